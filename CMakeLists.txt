@@ -1,5 +1,5 @@
-# The build behind the Makefile. A module is a directory: every *.cc in it that is not a *_test.cc is
-# the library, every *_test.cc is its unit-test program. New files need no edit here.
+# The build that the Makefile drives. A module is a directory: its *_test.cc files form its unit test program, and all
+# other *.cc files form its library. Adding a source file needs no change here.
 cmake_minimum_required(VERSION 3.25)
 file(STRINGS core/base/version.h version REGEX "kVersion")
 string(REGEX MATCH "[0-9]+\\.[0-9]+\\.[0-9]+" version "${version}")
@@ -11,22 +11,22 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
-option(SIXFOLD_UNITY "compile each directory as a few large units (clean builds)" OFF)
-option(SIXFOLD_TESTS "build the unit tests" ON)
-option(SIXFOLD_STATIC_DEPENDENCIES "programs that need nothing but the system's own libraries" OFF)
-set(SIXFOLD_SANITIZE "" CACHE STRING "address,undefined or thread")
+option(SIXFOLD_UNITY "Compile each module as a few large units, which speeds up clean builds" OFF)
+option(SIXFOLD_TESTS "Build the tests" ON)
+option(SIXFOLD_STATIC_DEPENDENCIES "Link everything except the system libraries statically" OFF)
+set(SIXFOLD_SANITIZE "" CACHE STRING "The sanitizers to enable: address,undefined or thread")
 
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release)
 endif()
-# NDEBUG: DCHECKs are for Debug and sanitizer builds; CHECKs stay. Any x86-64 runs the result.
+# NDEBUG disables DCHECK but not CHECK. There is no -march flag, so release builds run on any x86-64 CPU.
 set(CMAKE_CXX_FLAGS_RELEASE
     "-O2 -DNDEBUG -g1 -fno-omit-frame-pointer -fno-plt -fstack-protector-strong -D_FORTIFY_SOURCE=2")
 set(CMAKE_EXE_LINKER_FLAGS_RELEASE "-Wl,-z,relro,-z,now")
 set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g1")
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
-  # Programs do not depend on the directory they were built in: paths in them count from the source's,
-  # however the compiler was told them (ccache makes them relative). The last that fits counts.
+  # Make the programs independent of the build location: embedded paths are relative to the source directory, whether
+  # the compiler received them as absolute paths or as relative ones (from ccache). The last matching prefix applies.
   cmake_path(RELATIVE_PATH CMAKE_SOURCE_DIR BASE_DIRECTORY ${CMAKE_BINARY_DIR} OUTPUT_VARIABLE up)
   foreach(map "${up}/=" "${CMAKE_SOURCE_DIR}/=" "${CMAKE_BINARY_DIR}=." "${CMAKE_BINARY_DIR}/=")
     add_compile_options(-ffile-prefix-map=${map})
@@ -37,20 +37,20 @@ add_compile_options(-Wall -Wextra -Wno-unused-parameter -Wno-missing-field-initi
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   add_compile_options(-Wthread-safety -Werror=thread-safety)  # See core/base/mutex.h.
 endif()
-option(SIXFOLD_FUZZ "for long runs of the fuzzers (clang): all that guides them, and no tests" OFF)
+option(SIXFOLD_FUZZ "Build only the fuzzers, with full coverage instrumentation (needs Clang)" OFF)
 if(SIXFOLD_FUZZ)
   set(SIXFOLD_TESTS OFF)
   set(SIXFOLD_SANITIZE address,undefined)
   add_compile_options(-fsanitize=fuzzer-no-link -Wno-unused-function)
   set(with_fuzzers ON)
 elseif(SIXFOLD_SANITIZE MATCHES address AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-  # Counters of edges cost the tests next to nothing, and do for a short run.
+  # Edge counters barely slow down the tests, and are sufficient for a short run of the fuzzers.
   add_compile_options(-fsanitize-coverage=inline-8bit-counters,pc-table)
   set(with_fuzzers ON)
 endif()
 if(SIXFOLD_SANITIZE AND NOT SIXFOLD_FUZZ)
-  # Optimising what sanitizers add takes three times as long as compiling it, and more than these
-  # modules would win back in their tests. The first one has the precompiled header for all.
+  # Optimizing instrumented code takes three times as long as compiling it, which the tests of these modules would not
+  # recover. The first module in the list provides the precompiled header for all of them.
   set(unoptimized core_sql core_catalog core_plan core_exec core_server core_control)
 endif()
 if(SIXFOLD_SANITIZE)
@@ -63,14 +63,14 @@ if(MOLD)
 endif()
 find_program(CCACHE ccache)
 if(CCACHE)
-  # Checkouts and build directories share what they compiled: paths count relative to the checkout's
-  # parent, and a precompiled header (system headers only) by the name of its parts, not its bytes.
+  # Let checkouts and build directories share the cache. Paths are hashed relative to the checkout's parent. A
+  # precompiled header contains only system headers, so it is identified by its build settings rather than its bytes.
   cmake_path(GET CMAKE_SOURCE_DIR PARENT_PATH checkouts)
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env
       CCACHE_SLOPPINESS=pch_defines,time_macros
       CCACHE_BASEDIR=${checkouts} CCACHE_NOHASHDIR=1 CCACHE_PCH_EXTSUM=1 ${CCACHE})
   foreach(owner core_base core_sql test_main)
-    foreach(kind gch pch)  # as GCC and Clang call it
+    foreach(kind gch pch)  # The extensions of GCC and Clang.
       file(WRITE ${CMAKE_BINARY_DIR}/CMakeFiles/${owner}.dir/cmake_pch.hxx.${kind}.sum
            "${owner} ${CMAKE_BUILD_TYPE} ${SIXFOLD_SANITIZE} ${CMAKE_CXX_COMPILER_VERSION}")
     endforeach()
@@ -86,7 +86,7 @@ if(SIXFOLD_UNITY)
   set(CMAKE_UNITY_BUILD_BATCH_SIZE 12)
 endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  add_compile_options("SHELL:--param ggc-min-heapsize=1048576")  # KiB: time for memory
+  add_compile_options("SHELL:--param ggc-min-heapsize=1048576")  # In KiB. Trades memory for compile time.
 endif()
 
 find_package(Threads REQUIRED)
@@ -117,7 +117,7 @@ if(SIXFOLD_TESTS)
   enable_testing()
 endif()
 
-# A precompiled header serves only what is optimised as it was, or not.
+# Gives a target its precompiled header. Optimized and unoptimized targets cannot share one.
 function(sixfold_precompile name)
   set(owner core_base)
   if(name IN_LIST unoptimized)
@@ -131,7 +131,7 @@ function(sixfold_precompile name)
   endif()
 endfunction()
 
-# sixfold_module(<directory> DEPS <module or library> ...)
+# sixfold_module(<directory> DEPS <module or library> ...) defines a module's library and its unit test program.
 function(sixfold_module directory)
   cmake_parse_arguments(ARG "" "" "DEPS" ${ARGN})
   string(REPLACE "/" "_" name ${directory})
@@ -161,9 +161,9 @@ endfunction()
 
 if(SIXFOLD_TESTS)
   add_library(test_main STATIC test/tools/test_main.cc)
-  add_custom_target(tsan_tests)  # what `make sanitize` runs under the thread sanitizer
+  add_custom_target(tsan_tests)  # The tests that `make test-tsan` runs.
   target_link_libraries(test_main PUBLIC core_base GTest::gtest GTest::gmock)
-  # A test's own code runs once: it is compiled faster instead. What it tests is the release's.
+  # Test code runs only once, so it is built for compile speed. The code under test keeps the flags of the build type.
   target_compile_options(test_main PUBLIC $<IF:$<CONFIG:Release>,-Og,-O0>)
   target_precompile_headers(test_main PRIVATE core/base/precompiled.h <gtest/gtest.h> <gmock/gmock.h>)
 endif()
@@ -178,8 +178,8 @@ sixfold_module(core/types DEPS core_base ICU::uc ICU::i18n absl::time absl::stri
 set(target ${CMAKE_BINARY_DIR}/weight_table_text.cc)
 include(core/types/weights/embed.cmake)
 target_sources(core_types PRIVATE ${target})
-# Boost.Geometry compiles slowly: alone, beside the others, and without the debug information and
-# late optimisations that would double it. What GCC warns of in its headers is nothing of ours.
+# Boost.Geometry compiles slowly, so these files are compiled separately, and without the debug information and higher
+# optimization levels that would double the time. GCC's warnings about Boost's own headers are suppressed.
 set_source_files_properties(core/types/geometry/boost_geometry.cc core/types/geometry/transform.cc PROPERTIES
   SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON
   COMPILE_DEFINITIONS BOOST_ALLOW_DEPRECATED_HEADERS
@@ -202,18 +202,18 @@ set(directory ${CMAKE_SOURCE_DIR}/core/control/console)
 set(target ${CMAKE_BINARY_DIR}/console_files.cc)
 include(core/control/console/embed.cmake)
 target_sources(core_control PRIVATE ${target})
-# What waits for people and other processes need not be compiled for speed.
+# The control plane mostly waits for users and other processes, so it needs little optimization.
 target_compile_options(core_control PRIVATE $<$<CONFIG:Release>:-O1>)
 sixfold_module(proxy DEPS core_protocol core_topology nlohmann_json::nlohmann_json)
 
-# Programs: one directory under cmd/ each; the target `programs` builds them all and no tests.
+# Each directory under cmd/ is one program. The target `programs` builds all of them, without the tests.
 add_custom_target(programs)
 function(sixfold_program name)
   file(GLOB sources CONFIGURE_DEPENDS cmd/${name}/*.cc)
   if(sources)
     add_executable(${name} ${sources})
     target_link_libraries(${name} PRIVATE ${ARGN} CLI11::CLI11 ${SIXFOLD_PROGRAM_OBJECTS})
-    target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>)  # starts what does the work
+    target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>)  # The hot code is in the libraries.
     if(unoptimized)
       list(APPEND unoptimized ${name})
     endif()

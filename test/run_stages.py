@@ -21,7 +21,7 @@ def cpu_seconds():
 
 
 def run_stage(target):
-    """Returns whether the stage passed, and its line for the summary."""
+    """Runs one make target. Returns True if it passed, and its line for the summary."""
     print(f"=== {target}", flush=True)
     start, cpu_before = time.monotonic(), cpu_seconds()
     passed = subprocess.run(["make", "--no-print-directory", target], cwd=ROOT, check=False).returncode == 0

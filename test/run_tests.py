@@ -1,15 +1,15 @@
 #!/usr/bin/python3
-"""Runs the tests of a build and closes with `N passed, N failed, N skipped`.
+"""Runs the tests of a build and ends with the line `N passed, N failed, N skipped`.
 
     run_tests.py --build build/release [--tier TIER] [--only unit|sim|sql|mysql|integration|model]
                  [--filter TEXT] [--jobs 2] [--new-seeds 500]
 
 unit         every bin/*_test (GoogleTest)
-sim          bin/sim: histories of the simulated cluster, one a seed (docs/testing.md)
+sim          bin/sim: one history of the simulated cluster for each seed (docs/internals/testing.md)
 sql          test/sql/**/*.test against a cluster started for it
-mysql        the same files against a real MySQL 8.0 (test/sql/mysql_server.py), which must answer as expected
-integration  every test_file in test/integration/*/*.py that defines test cases (unittest)
-model        the models of the quorum, searched by SPIN (test/model)
+mysql        the same files against a real MySQL 8.0 (test/sql/mysql_server.py), which must give the same results
+integration  every file in test/integration/*/*.py that defines test cases (unittest)
+model        the models of the quorum protocol, checked by SPIN (test/model)
 
 A unit test is slow if its name contains "Slow", an integration test if it is marked @slow. The tiers are:
 
@@ -51,19 +51,21 @@ KINDS_OF_TIER = {"test": KINDS, "all": KINDS, "slow": ("unit", "integration"), "
 DURATIONS = ROOT / "test/durations.json"
 SLOWEST_SHOWN = 15
 SLOW_TEST_S = 60
-SIM_FIRST_LOSING_SEED = 1_000_001  # disks lose what was written, too (test/sim/scenario.h)
-# These seeds have found faults.
+SIM_FIRST_DATA_LOSS_SEED = 1_000_001  # From this seed on, disks also lose written data (test/sim/scenario.h).
+# These seeds have found bugs.
 SIM_REGRESSIONS = [range(seed, seed + 1) for seed in (1_000_147, 1_000_556, 1_000_979, 21_000_243, 22_000_948, 33_003_762)]
-SIM_TEST_SEEDS = [range(1, 101), range(SIM_FIRST_LOSING_SEED, SIM_FIRST_LOSING_SEED + 100), *SIM_REGRESSIONS]
+SIM_TEST_SEEDS = [range(1, 101), range(SIM_FIRST_DATA_LOSS_SEED, SIM_FIRST_DATA_LOSS_SEED + 100), *SIM_REGRESSIONS]
 SIM_SEEDS = {"check": [range(1, 61), *SIM_REGRESSIONS], "sanitize": [range(1, 21), *SIM_REGRESSIONS],
              "test": SIM_TEST_SEEDS, "all": SIM_TEST_SEEDS, "long-sim": [range(101, 1001)]}
-SIM_SEEDS_AT_ONCE = 50
+SIM_SEEDS_PER_JOB = 50
 SIM_SEEDS_FOR_MARKS = 800
 FAILURE = re.compile(r": Failure|ThreadSanitizer:|AddressSanitizer:|LeakSanitizer:|runtime error:|^(FAIL|ERROR|FAILED|Traceback)\b")
 TOTALS = re.compile(r"(\d+) passed, (\d+) failed, (\d+) skipped")
 
 
 class Outcome:
+    """The test counts of one job, and the lines to print under its summary."""
+
     def __init__(self):
         self.passed, self.failed, self.skipped, self.notes, self.seconds = 0, 0, 0, [], 0.0
         self.test_seconds = []  # (seconds, name) for each unit or integration test
@@ -80,7 +82,7 @@ class Outcome:
 
 
 def run(command, log, timeout, environment=None):
-    """Exit status, or None after the timeout (then the whole process group is gone)."""
+    """Runs a command with its output in `log`. Returns the exit status, or None if it was killed after the timeout."""
     with open(log, "wb") as output:
         process = subprocess.Popen(command, cwd=ROOT, stdout=output, stderr=subprocess.STDOUT, start_new_session=True,
                                    env={**os.environ, **(environment or {})})
@@ -97,7 +99,10 @@ def run(command, log, timeout, environment=None):
 
 
 def excerpt(log):
-    """What a log says of its first failure, else its end: at most 60 lines. The machine that has the log may be gone."""
+    """Returns up to 60 lines of a log, around its first failure or else from its end.
+
+    The lines are printed because the log file may not outlive the machine that ran the tests.
+    """
     lines = log.read_text(errors="replace").splitlines() if log.exists() else []
     first = next((number for number, line in enumerate(lines) if FAILURE.search(line)), None)
     chosen = lines[-40:] if first is None else lines[max(0, first - 2):first + 58]
@@ -106,12 +111,12 @@ def excerpt(log):
 
 def describe_exit(status, timeout):
     if status is None:
-        return f"no end after {timeout} s"
-    return f"exit status {status}" if status >= 0 else f"ended by {signal.Signals(-status).name}"
+        return f"timed out after {timeout} s"
+    return f"exit status {status}" if status >= 0 else f"killed by {signal.Signals(-status).name}"
 
 
 def sanitizer_environment():
-    """The sanitizers report errors through the exit status; leaks count."""
+    """Returns the options that make the sanitizers report errors, including leaks, through the exit status."""
     return {"ASAN_OPTIONS": "detect_leaks=1:abort_on_error=0:strict_string_checks=1",
             "UBSAN_OPTIONS": "print_stacktrace=1:halt_on_error=1",
             "TSAN_OPTIONS": "halt_on_error=0:second_deadlock_stack=1"}
@@ -147,7 +152,7 @@ def run_unit(binary, options):
 
 
 def run_sim(first, count, options):
-    """Seeds from `first`; a failing one ends them and leaves its replay command in the log."""
+    """Runs `count` seeds from `first`. A failing seed ends the job and leaves its replay command in the log."""
     outcome = Outcome()
     log = options.logs / f"sim-{first}.log"
     command = [str(options.build / "bin" / "sim"), "--seed", str(first), "--seeds", str(count),
@@ -161,7 +166,7 @@ def run_sim(first, count, options):
 
 
 def run_sim_cases(options):
-    """Runs the written cases of the simulator (test/sim/cases.cc)."""
+    """Runs the scripted cases of the simulator (test/sim/cases.cc)."""
     outcome = Outcome()
     log = options.logs / "sim-cases.log"
     status = run([str(options.build / "bin" / "sim"), "--case", "all"], log, SIM_TIMEOUT_S, sanitizer_environment())
@@ -173,11 +178,11 @@ def run_sim_cases(options):
 
 
 def run_marks(options):
-    """Every rare branch was reached by the seeds before, or is by the written cases and some more seeds."""
+    """Checks that every rare branch is reached by the earlier jobs, the scripted cases or some additional seeds."""
     outcome = Outcome()
     log, reached = options.logs / "sim-marks.log", options.logs / "sim.reached"
     reached.write_text("".join(part.read_text() for part in sorted(options.logs.glob("sim-*.reached"))))
-    status = run([str(options.build / "bin" / "sim"), "--case", "all", "--seed", str(SIM_FIRST_LOSING_SEED),
+    status = run([str(options.build / "bin" / "sim"), "--case", "all", "--seed", str(SIM_FIRST_DATA_LOSS_SEED),
                   "--seeds", str(SIM_SEEDS_FOR_MARKS), "--reached", str(reached), "--until-reached"],
                  log, SIM_TIMEOUT_S, sanitizer_environment())
     if status == 0:
@@ -189,7 +194,7 @@ def run_marks(options):
 
 
 def run_sql(options, server="sql"):
-    """All SQL tests against one cluster, or ("mysql") against a MySQL."""
+    """Runs all SQL tests against one Sixfold cluster, or against MySQL if `server` is "mysql"."""
     outcome = Outcome()
     log = options.logs / f"{server}.log"
     command = [sys.executable]
@@ -262,13 +267,13 @@ def sim_jobs(options):
     jobs = {}
     ranges = list(SIM_SEEDS[options.tier])
     if options.tier == "long-sim":
-        first = SIM_FIRST_LOSING_SEED + secrets.randbelow(1 << 40)
+        first = SIM_FIRST_DATA_LOSS_SEED + secrets.randbelow(1 << 40)
         ranges.append(range(first, first + options.new_seeds))
     elif options.tier in ("test", "all"):
         jobs["sim cases"] = run_sim_cases
     for seeds in ranges:
-        for first in seeds[::SIM_SEEDS_AT_ONCE]:
-            count = min(SIM_SEEDS_AT_ONCE, seeds.stop - first)
+        for first in seeds[::SIM_SEEDS_PER_JOB]:
+            count = min(SIM_SEEDS_PER_JOB, seeds.stop - first)
             jobs[f"sim {first}-{first + count - 1}"] = functools.partial(run_sim, first, count)
     return jobs
 
@@ -294,7 +299,7 @@ def jobs_of_kind(kind, options):
 
 def missing_programs(kind):
     outcome = Outcome()
-    outcome.skip(f"{kind}: this build has not all five programs")
+    outcome.skip(f"{kind}: this build lacks one of the five programs")
     return outcome
 
 
@@ -340,11 +345,11 @@ def run_jobs(jobs, options, totals):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--build", type=pathlib.Path, required=True)
-    parser.add_argument("--tier", choices=KINDS_OF_TIER, default="test")
-    parser.add_argument("--only", choices=KINDS)
-    parser.add_argument("--filter")
-    parser.add_argument("--jobs", type=int, default=2)
+    parser.add_argument("--build", type=pathlib.Path, required=True, help="the build directory")
+    parser.add_argument("--tier", choices=KINDS_OF_TIER, default="test", help="the tier to run (default: test)")
+    parser.add_argument("--only", choices=KINDS, help="run only this kind of test")
+    parser.add_argument("--filter", help="run only the unit, SQL and integration tests whose names contain this text")
+    parser.add_argument("--jobs", type=int, default=2, help="the number of concurrent jobs (default: 2)")
     parser.add_argument("--new-seeds", type=int, default=500, help="the number of random seeds in the tier long-sim")
     options = parser.parse_args()
     if options.only not in (None, *KINDS_OF_TIER[options.tier]):

@@ -1,23 +1,22 @@
 #!/usr/bin/python3
-"""Benchmarks Sixfold side by side with MariaDB, in one run on one machine.
+"""Benchmarks Sixfold and MariaDB with sysbench, in one run on one machine.
 
-    bench.py [--seconds 60] [--rounds 3] [--connections 1,8,32] [--workloads oltp_point_select,…]
+    bench.py [--seconds 60] [--rounds 3] [--connections 1,8,32] [--workloads oltp_point_select,...]
              [--tables 4] [--rows 250000] [--bin build/release/bin] [--out build/bench] [--mysql]
              [--before DIRECTORY]
 
-Both servers keep their data below --out, on one file system. MariaDB runs with
-innodb_flush_log_at_trx_commit=1 and a 4 GB buffer pool, its binary log off; Sixfold with one writer
-and six copies over three AZs. TLS is off on both. --mysql measures a MySQL 8.0 beside them, set up as MariaDB is
-(test/sql/mysql_server.py says where it comes from), --before the programs of another build of Sixfold.
-Rounds are interleaved: each workload runs on
-MariaDB, on Sixfold through the cluster endpoint and on the writer's own endpoint before the next
-workload begins, and another target is first in each round. (Both endpoints hand the client's socket
-to the writer: what differs is how it is chosen.)
+Both servers store their data under --out, on the same file system, and neither uses TLS. MariaDB runs with
+innodb_flush_log_at_trx_commit=1, a 4 GB buffer pool and no binary log. Sixfold runs with one writer and six copies in
+three AZs. --mysql also measures MySQL 8.0, configured like MariaDB (see test/sql/mysql_server.py for its origin).
+--before also measures another build of Sixfold.
 
-Measured: transactions a second as sysbench reports them, and CPU seconds (user + system) of all
-processes of the server under test over the measured time, per transaction. What Sixfold has left
-to drain to its copies at the end is drained inside the CPU measurement. Reported: the median of
-the rounds, the spread (smallest and largest), and ratios to MariaDB's medians.
+The targets are interleaved. Each workload runs on MariaDB, on Sixfold's cluster endpoint and on the writer's instance
+endpoint before the next workload starts, and each round begins with a different target. Both endpoints hand the
+client's socket to the writer; they differ only in how they choose it.
+
+Throughput is the transactions per second that sysbench reports. CPU cost is the user and system time of all server
+processes, per transaction, and includes a final checkpoint of all of Sixfold's copies. The report shows the median of
+the rounds, the minimum and maximum, and the ratios to MariaDB's medians.
 """
 import argparse
 import json
@@ -40,7 +39,7 @@ TICKS = os.sysconf("SC_CLK_TCK")
 
 
 def cpu_seconds(pids):
-    """User and system time of the processes so far, their finished children included."""
+    """Returns the user and system CPU seconds of the processes, including their terminated children."""
     total = 0
     for pid in pids:
         try:
@@ -63,7 +62,7 @@ def wait_until(what, condition, seconds=120):
     deadline = time.monotonic() + seconds
     while not condition():
         if time.monotonic() > deadline:
-            sys.exit(f"{what}: not within {seconds} s")
+            sys.exit(f"{what}: timed out after {seconds} s")
         time.sleep(0.05)
 
 
@@ -151,8 +150,8 @@ class Sixfold:
     def pids(self):
         return descendants(self.process.pid)
 
-    def ask_storage(self, command):
-        """What each storage daemon answers."""
+    def call_storage(self, command):
+        """Sends a control command to each storage daemon and yields the replies."""
         for path in self.run.glob("storage-*.control.sock"):
             with socket.socket(socket.AF_UNIX) as control:
                 control.connect(str(path))
@@ -161,17 +160,17 @@ class Sixfold:
                     yield json.loads(answer.readline())
 
     def settle(self):
-        """Until the bases of all copies hold what is durable: at once instead of within minutes."""
-        def drained():
-            list(self.ask_storage("drain"))
+        """Requests checkpoints until the base stores of all copies hold every durable commit."""
+        def is_checkpointed():
+            list(self.call_storage("checkpoint"))
             durable = self.status()["volume"]["vdl"]
-            return all(copy["base_lsn"] >= durable for daemon in self.ask_storage("status") for copy in daemon["copies"])
-        wait_until("drain", drained)
+            return all(copy["base_lsn"] >= durable for daemon in self.call_storage("status") for copy in daemon["copies"])
+        wait_until("checkpoint", is_checkpointed)
 
     def stop(self):
         self.process.send_signal(signal.SIGTERM)
         self.process.wait()
-        for directory in self.recent:  # it survives its daemons, for a restart
+        for directory in self.recent:  # The recent layer outlives its daemon, so that a restart can reuse it.
             shutil.rmtree(directory, ignore_errors=True)
 
 
@@ -207,7 +206,7 @@ def measure(options, target, workload, threads):
 
 def report(options, results, loads):
     lines = [f"{options.tables} tables of {options.rows} rows, {options.seconds} s each, {options.rounds} rounds, "
-             f"{os.cpu_count()} cores, load average {loads[0]:.1f} before and {loads[1]:.1f} after; tps: median (min-max); cpu: µs a transaction", ""]
+             f"{os.cpu_count()} cores, load average {loads[0]:.1f} before and {loads[1]:.1f} after; tps: median (min-max); cpu: µs per transaction", ""]
     header = f"{'workload':<20}{'conn':>5}  {'target':<18}{'tps':>28}{'ratio':>8}{'cpu':>9}{'ratio':>8}{'p95 ms':>9}"
     lines += [header, "-" * len(header)]
     for (workload, threads), by_target in results.items():
@@ -232,13 +231,13 @@ def main():
     parser.add_argument("--tables", type=int, default=4)
     parser.add_argument("--rows", type=int, default=250_000)
     parser.add_argument("--bin", type=pathlib.Path, default=pathlib.Path("build/release/bin"))
-    parser.add_argument("--mysql", action="store_true", help="measure MySQL 8.0 too")
-    parser.add_argument("--before", type=pathlib.Path, help="measure the programs in this directory too")
+    parser.add_argument("--mysql", action="store_true", help="also measure MySQL 8.0")
+    parser.add_argument("--before", type=pathlib.Path, help="also measure the Sixfold programs in this directory")
     parser.add_argument("--out", type=pathlib.Path, default=pathlib.Path("build/bench"))
     options = parser.parse_args()
     options.bin, options.out = options.bin.resolve(), options.out.resolve()
     shutil.rmtree(options.out, ignore_errors=True)
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))  # so that the servers are stopped
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))  # Unwind, so that the servers are stopped.
     servers = []
     try:
         maria = MariaDb(options.out / "mariadb")
@@ -262,12 +261,12 @@ def main():
         for round_number in range(options.rounds):
             for workload in options.workloads.split(","):
                 for threads in map(int, options.connections.split(",")):
-                    turn = round_number % len(targets)  # nobody is always the one behind somebody
+                    turn = round_number % len(targets)  # Rotate the order, so that no target always runs first.
                     for target in targets[turn:] + targets[:turn]:
-                        figures = measure(options, target, workload, threads)
-                        results.setdefault((workload, threads), {}).setdefault(target.name, []).append(figures)
+                        metrics = measure(options, target, workload, threads)
+                        results.setdefault((workload, threads), {}).setdefault(target.name, []).append(metrics)
                         print(f"round {round_number + 1} {workload} {threads} {target.name}: "
-                              f"{figures['tps']:.0f} tps, {figures['cpu_us']:.0f} us cpu", flush=True)
+                              f"{metrics['tps']:.0f} tps, {metrics['cpu_us']:.0f} us cpu", flush=True)
         loads.append(os.getloadavg()[0])
         text = report(options, results, loads)
         (options.out / "report.txt").write_text(text + "\n")

@@ -1,16 +1,17 @@
 #!/usr/bin/python3
-"""Measures what Performance Insights, the counting of load every second, costs an instance.
+"""Measures the overhead of Performance Insights, which samples an instance's load every second.
 
     bench_insights.py [--seconds 5] [--pairs 24] [--connections 32] [--workload oltp_point_select]
                       [--tables 4] [--rows 100000] [--bin build/release/bin] [--out build/bench-insights]
 
-One sysbench runs against one cluster for the whole time. Meanwhile `sixfold_performance_insights` is switched on and off, for
-so many seconds each, in pairs of which every second one begins with off: what drifts meets both alike. Of each stretch
-the instance's own count of statements gives the throughput, and the processor time of the instance and of sixfoldd, which
-collects and keeps the samples, the cost of a statement.
+One sysbench process runs against one cluster for the whole time, while `sixfold_performance_insights` is switched on and
+off for intervals of --seconds. The intervals form pairs, and every second pair starts with off, so that drift affects
+both settings equally. The throughput of an interval comes from the instance's statement counter. The cost of a
+statement is the CPU time of the instance and of sixfoldd, which collects and stores the samples.
 
-Reported: for each pair what `on` has more or less than `off`, in per cent; the mean over the pairs and its standard error. A
-difference within two standard errors of zero was not seen. On a quiet machine 24 pairs of 5 s tell a half per cent.
+The report gives the relative difference between on and off, in percent, as the mean over all pairs with its standard
+error. A difference within two standard errors of zero is not significant. On an idle machine, 24 pairs of 5 seconds
+resolve a difference of 0.5%.
 """
 import argparse
 import json
@@ -26,11 +27,11 @@ import time
 
 from bench import Sixfold, Target, cpu_seconds, sysbench
 
-SETTLE_S = 0.2  # a statement that began before the switch ends meanwhile
+SETTLE_S = 0.2  # The time for statements that started before a switch to finish.
 
 
 def statements(cluster):
-    """How many the instance has run."""
+    """Returns the number of statements that the instance has run."""
     with socket.socket(socket.AF_UNIX) as control:
         control.connect(str(cluster.run / "db-1.control.sock"))
         control.sendall(b'{"cmd":"counters"}\n')
@@ -44,14 +45,14 @@ def switch(cluster, on):
     time.sleep(SETTLE_S)
 
 
-def stretch(cluster, pids, seconds, on):
-    """Statements a second, and microseconds of processor time for each."""
+def measure_interval(cluster, pids, seconds, on):
+    """Measures one interval. Returns the statements per second and the CPU microseconds per statement."""
     switch(cluster, on)
     start, count, cpu = time.monotonic(), statements(cluster), cpu_seconds(pids)
     time.sleep(seconds)
     count, cpu = statements(cluster) - count, cpu_seconds(pids) - cpu
     if count == 0:
-        sys.exit("nothing ran: did sysbench end?")
+        sys.exit("no statements ran during the interval; sysbench may have exited")
     return count / (time.monotonic() - start), cpu / count * 1e6
 
 
@@ -74,7 +75,7 @@ def main():
     options = parser.parse_args()
     options.bin, options.out = options.bin.resolve(), options.out.resolve()
     shutil.rmtree(options.out, ignore_errors=True)
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))  # so that the cluster is stopped
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))  # Unwind, so that the cluster is stopped.
     cluster, load = Sixfold(options.out, options.bin), None
     try:
         target = Target("sixfold", cluster, cluster.ports["bench"])
@@ -86,17 +87,17 @@ def main():
              "--mysql-user=admin", "--mysql-password=sixfold", "--mysql-db=sbtest", "--mysql-ssl=off", f"--tables={options.tables}",
              f"--table-size={options.rows}", f"--threads={options.connections}", "--time=0", "--rand-type=uniform", "run"],
             stdout=subprocess.DEVNULL)
-        stretch(cluster, pids, min(options.seconds, 2), on=True)  # warm-up
+        measure_interval(cluster, pids, min(options.seconds, 2), on=True)  # warm-up
         throughput, cost = [], []
         for pair in range(options.pairs):
             order = (True, False) if pair % 2 == 0 else (False, True)
-            found = {on: stretch(cluster, pids, options.seconds, on) for on in order}
+            found = {on: measure_interval(cluster, pids, options.seconds, on) for on in order}
             throughput.append((found[True][0] / found[False][0] - 1) * 100)
             cost.append((found[True][1] / found[False][1] - 1) * 100)
             print(f"pair {pair + 1}: on {found[True][0]:.0f}/s {found[True][1]:.2f} us, off {found[False][0]:.0f}/s "
                   f"{found[False][1]:.2f} us", flush=True)
-        lines = [f"{options.workload}, {options.connections} connections, stretches of {options.seconds} s",
-                 summary("statements a second", throughput), summary("processor time a statement", cost)]
+        lines = [f"{options.workload}, {options.connections} connections, intervals of {options.seconds} s",
+                 summary("statements per second", throughput), summary("CPU time per statement", cost)]
         (options.out / "report.txt").write_text("\n".join(lines) + "\n")
         print("\n" + "\n".join(lines))
     finally:

@@ -1,7 +1,11 @@
-// What reading, applying and draining cost beside LMDB alone, in one run: Google Benchmark.
-//   bench_engine [--benchmark_filter=…]
-// Reads go through the maps of three real daemons whose bases hold all rows; the bare ones are
-// lookups in the very same LMDB file. Every read renews its transaction, as each statement does.
+// Microbenchmarks (Google Benchmark) that compare the cost of reading, applying and checkpointing
+// rows with the cost of the same work on bare LMDB, in one run.
+//
+//   bench_engine [--benchmark_filter=REGEX]
+//
+// Reads go through the memory maps of three real storage daemons whose base stores hold all rows.
+// The bare benchmarks read the same LMDB file directly. Every point read renews its transaction, as
+// each SQL statement does.
 #include <benchmark/benchmark.h>
 #include <lmdb.h>
 
@@ -23,7 +27,8 @@ constexpr size_t kValueBytes = 100;
 
 std::string BenchKey(uint64_t row) { return fmt::format("row/{:012}", row); }
 
-/// Rows in the bases of a running cluster, and half of them changed behind a snapshot that is held.
+/// A running storage cluster whose base stores hold kRows rows. Half of the rows were changed after
+/// the snapshot old(), which remains held.
 class LoadedVolume {
  public:
   LoadedVolume() : cluster_("checkpoint_interval_ms: 1000") {
@@ -32,11 +37,11 @@ class LoadedVolume {
     Write(0, 1, 'a');
     reader_ = *OpenVolumeReader(cluster_.Options());
     reader_->WaitApplied(last_, 60'000'000);
-    WaitFor([&] { return Drained(); }, 120);
+    WaitFor([&] { return IsCheckpointed(); }, 120);
     old_ = *reader_->Hold(reader_->Progress().applied, ConnectionId(1));
     Write(1, 2, 'b');
     reader_->WaitApplied(last_, 60'000'000);
-    WaitFor([&] { return Drained(); }, 120);
+    WaitFor([&] { return IsCheckpointed(); }, 120);
     newest_ = *reader_->Hold(reader_->Progress().applied, ConnectionId(2));
   }
 
@@ -57,7 +62,7 @@ class LoadedVolume {
       last_ = CommitLater(*writer_, TxnId(row + 1), mutations).get().lsn;
     }
   }
-  bool Drained() const {
+  bool IsCheckpointed() const {
     cluster_.Drain('a');
     const nlohmann::json status = cluster_.Status('a');
     return !status.is_null() && status["copies"][0]["base_lsn"].get<uint64_t>() >= last_.value();
@@ -146,9 +151,9 @@ void ScanBare(benchmark::State& state) {
   state.SetItemsProcessed(static_cast<int64_t>(rows));
 }
 
-// ---- writing ----
+// ---- Writes ----
 
-/// Records of `rows` rows each, in random order of keys.
+/// Returns `records` encoded log records, each of which puts `rows` randomly chosen keys.
 std::vector<std::string> Records(size_t records, size_t rows, SeededRandom& random) {
   std::vector<std::string> encoded(records);
   const std::string value(kValueBytes, 'v');
@@ -182,38 +187,40 @@ void ApplyFourRows(benchmark::State& state) {
   state.SetItemsProcessed(4 * state.iterations());
 }
 
-constexpr size_t kDrainRecords = 5'000, kDrainRows = 10;
+constexpr size_t kCheckpointRecords = 5'000, kRowsPerRecord = 10;
 
-/// A drain of as many changed rows, each with a version that a snapshot still sees: two puts a row.
-void DrainRows(benchmark::State& state) {
-  const TemporaryDirectory directory("drain", "/tmp");
+/// Measures a checkpoint of changed rows whose old versions a snapshot still needs. Each such row
+/// costs two LMDB puts.
+void CheckpointRows(benchmark::State& state) {
+  const TemporaryDirectory directory("checkpoint", "/tmp");
   auto base = *BaseStore::Open({.directory = directory / "base", .volume = Uuid()});
   SeededRandom random(1);
   uint64_t lsn = 1;
   size_t rows = 0;
   for (auto _ : state) {
     state.PauseTiming();
-    const std::vector<std::string> records = Records(kDrainRecords, kDrainRows, random);
+    const std::vector<std::string> records = Records(kCheckpointRecords, kRowsPerRecord, random);
     const Lsn before(lsn);
     state.ResumeTiming();
-    RecordStretch stretch;
+    RecordStretch batch;
     for (const std::string& each : records) {
       std::string_view bytes = each;
-      (void)stretch.Add(Lsn(++lsn), *RecordView::Parse(&bytes, Lsn()));
+      (void)batch.Add(Lsn(++lsn), *RecordView::Parse(&bytes, Lsn()));
     }
     DrainFloors floors;
     floors.snapshots = {before};
-    const auto drained = base->Drain(stretch, Lsn(lsn), floors);
-    if (!drained.ok()) return state.SkipWithError(ToString(drained.status()).c_str());
-    rows += drained->rows_written;
+    const auto result = base->Drain(batch, Lsn(lsn), floors);
+    if (!result.ok()) return state.SkipWithError(ToString(result.status()).c_str());
+    rows += result->rows_written;
   }
   state.SetItemsProcessed(static_cast<int64_t>(rows));
 }
 
-/// A drain with a few changes in each of 64 groups; argument 1: side by side.
-void DrainGroups(benchmark::State& state) {
+/// Measures a checkpoint with a few changes in each of 64 protection groups. With the argument 1,
+/// the groups are written concurrently.
+void CheckpointGroups(benchmark::State& state) {
   constexpr int kGroups = 64;
-  const TemporaryDirectory directory("drain", "/tmp");
+  const TemporaryDirectory directory("checkpoint", "/tmp");
   BaseOptions options{.directory = directory / "base", .volume = Uuid()};
   for (int group = 1; group < kGroups; ++group)
     options.split_keys.push_back(BenchKey(group * kRows / kGroups));
@@ -224,12 +231,11 @@ void DrainGroups(benchmark::State& state) {
   uint64_t lsn = 1;
   for (auto _ : state) {
     const std::string record = Records(1, 10 * kGroups, random)[0];
-    RecordStretch stretch;
+    RecordStretch batch;
     std::string_view bytes = record;
-    (void)stretch.Add(Lsn(++lsn), *RecordView::Parse(&bytes, Lsn()));
-    const auto drained =
-        base->Drain(stretch, Lsn(lsn), {}, state.range(0) == 1 ? &worker : nullptr);
-    if (!drained.ok()) return state.SkipWithError(ToString(drained.status()).c_str());
+    (void)batch.Add(Lsn(++lsn), *RecordView::Parse(&bytes, Lsn()));
+    const auto result = base->Drain(batch, Lsn(lsn), {}, state.range(0) == 1 ? &worker : nullptr);
+    if (!result.ok()) return state.SkipWithError(ToString(result.status()).c_str());
   }
   state.SetItemsProcessed(kGroups * state.iterations());
 }
@@ -246,7 +252,7 @@ void TwoPutsBare(benchmark::State& state) {
   for (auto _ : state) {
     state.PauseTiming();
     std::set<std::string> keys;
-    for (size_t i = 0; i < kDrainRecords * kDrainRows; ++i)
+    for (size_t i = 0; i < kCheckpointRecords * kRowsPerRecord; ++i)
       keys.insert(BenchKey(random.Uniform(kRows)));
     ++number;
     state.ResumeTiming();
@@ -271,8 +277,13 @@ BENCHMARK(Scan)->Unit(benchmark::kMillisecond);
 BENCHMARK(ScanBare)->Unit(benchmark::kMillisecond);
 BENCHMARK(ScanOld)->Unit(benchmark::kMillisecond);
 BENCHMARK(ApplyFourRows)->Unit(benchmark::kMicrosecond);
-BENCHMARK(DrainRows)->Unit(benchmark::kMillisecond)->Iterations(8)->UseRealTime();
-BENCHMARK(DrainGroups)->Unit(benchmark::kMillisecond)->Arg(0)->Arg(1)->Iterations(5)->UseRealTime();
+BENCHMARK(CheckpointRows)->Unit(benchmark::kMillisecond)->Iterations(8)->UseRealTime();
+BENCHMARK(CheckpointGroups)
+    ->Unit(benchmark::kMillisecond)
+    ->Arg(0)
+    ->Arg(1)
+    ->Iterations(5)
+    ->UseRealTime();
 BENCHMARK(TwoPutsBare)->Unit(benchmark::kMillisecond)->Iterations(8)->UseRealTime();
 
 }  // namespace

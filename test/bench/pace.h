@@ -1,4 +1,4 @@
-// What a load driver measures.
+// Types that describe the load of a storage benchmark and collect its results.
 #pragma once
 
 #include <algorithm>
@@ -10,17 +10,19 @@ namespace sixfold::storage {
 
 using SteadyClock = std::chrono::steady_clock;
 
+/// Returns the milliseconds that have passed since `start`.
 inline double MillisSince(SteadyClock::time_point start) {
   return std::chrono::duration<double, std::milli>(SteadyClock::now() - start).count();
 }
 
-/// What was measured, in one turn or several.
+/// The throughput and latencies measured during one or more intervals.
 struct Pace {
   std::vector<double> waits_ms;
   double rows = 0;
   double seconds = 0;
 
   double per_s() const { return rows / seconds; }
+  /// Returns the given percentile (0 to 99) of the latencies. There must be at least one sample.
   double PercentileMs(size_t percent) {
     const auto nth = waits_ms.begin() + static_cast<ptrdiff_t>(waits_ms.size() * percent / 100);
     std::ranges::nth_element(waits_ms, nth);
@@ -28,9 +30,11 @@ struct Pace {
   }
 };
 
+/// The shape of a commit load.
 struct Load {
+  /// The number of concurrent clients.
   size_t clients;
-  size_t bytes;  // a row
+  size_t bytes;  // The size of a row.
 };
 
 }  // namespace sixfold::storage

@@ -23,7 +23,8 @@ constexpr size_t kRecordHeadBytes = 80;
 
 size_t RoundBytes(const Load& load) { return load.clients * (load.bytes + kRecordHeadBytes); }
 
-/// `begin` has the next round written; `written` counts the rounds that each file has.
+/// Runs rounds for `seconds`. `begin` starts the writes of a round, and `written` counts the rounds
+/// that each file has completed.
 void RunRounds(const Load& load, double seconds, EventLoop& loop,
                const std::vector<uint64_t>& written, const std::function<void()>& begin,
                Pace* pace) {
@@ -64,7 +65,7 @@ double SequentialWriteMs(uint64_t bytes) {
   return MillisSince(start);
 }
 
-/// Zeroed files that are written round and round as logs are.
+/// A set of zero-filled files that are overwritten cyclically, like log segments.
 class BareFiles {
  public:
   BareFiles(EventLoop& loop, size_t files, const Load& load)
@@ -95,7 +96,7 @@ class BareFiles {
   PosixDisk disk_;
   AlignedBuffer block_;
   std::vector<std::unique_ptr<File>> files_;
-  std::vector<uint64_t> written_;  // rounds, by file
+  std::vector<uint64_t> written_;  // The number of completed rounds, by file.
   uint64_t offset_ = 0;
 };
 
@@ -138,7 +139,7 @@ RelayedWrites::RelayedWrites(const Load& load) : load_(load), written_(kFiles) {
   for (size_t i = 0; i < kRelays; ++i) {
     std::array<int, 2> ends;
     CHECK_EQ(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, ends.data()), 0);
-    const int buffer_bytes = 1 << 20;  // as the volume's sockets have
+    const int buffer_bytes = 1 << 20;  // The volume's sockets use this size too.
     ::setsockopt(ends[1], SOL_SOCKET, SO_SNDBUF, &buffer_bytes, sizeof(buffer_bytes));
     relays_.push_back(std::make_unique<Relay>(UniqueFd(ends[0]), load));
     connections_.push_back(MakePosixConnection(loop_, UniqueFd(ends[1]), nullptr));

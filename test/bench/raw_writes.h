@@ -1,6 +1,9 @@
-// What this machine's disk takes without the volume. Durable commits have two limits: nothing but
-// the writes, and nothing but the writes and the ways to three daemons. In both the rows of all
-// clients go to each of six files in one write, and at four of six the next ones do.
+// Measures the disk of this machine without the volume, to give two upper bounds for the rate of
+// durable commits. RawWrites performs only the disk writes. RelayedWrites adds the round trips to
+// three storage daemons.
+//
+// Both work in rounds. A round writes one row of every client to each of six files, with a single
+// write per file. The next round starts when four of the six writes have completed.
 #pragma once
 
 #include <memory>
@@ -14,15 +17,16 @@ namespace sixfold::storage {
 
 class BareFiles;
 
-/// How long so many bytes take to a new file, 1 MiB at a time, until they are durable. Not zeros:
-/// virtual disks take those half again as fast.
+/// Returns the milliseconds needed to write `bytes` to a new file, 1 MiB at a time, and make them
+/// durable. The data is random, because virtual disks write zeros about 50% faster.
 double SequentialWriteMs(uint64_t bytes);
 
-/// One thread writes all six.
+/// Writes all six files from one thread.
 class RawWrites {
  public:
   explicit RawWrites(const Load& load);
   ~RawWrites();
+  /// Runs rounds for `seconds` and adds the results to `measurement`.
   void Run(double seconds, Pace* pace);
 
  private:
@@ -31,12 +35,14 @@ class RawWrites {
   std::unique_ptr<BareFiles> files_;
 };
 
-/// Three threads behind sockets write two each and answer. They check, copy and apply nothing: no
-/// volume whose copies belong to daemons is faster.
+/// Writes the files through three relay threads, each of which listens on a socket, writes two
+/// files and replies. The relays do not verify, copy or apply anything, so no volume whose copies
+/// are owned by daemons can be faster.
 class RelayedWrites {
  public:
   explicit RelayedWrites(const Load& load);
   ~RelayedWrites();
+  /// Runs rounds for `seconds` and adds the results to `measurement`.
   void Run(double seconds, Pace* pace);
 
  private:
@@ -46,7 +52,7 @@ class RelayedWrites {
   EventLoop loop_;
   std::vector<std::unique_ptr<Relay>> relays_;
   std::vector<std::unique_ptr<Connection>> connections_;
-  std::vector<uint64_t> written_;  // rounds, by file
+  std::vector<uint64_t> written_;  // The number of completed rounds, by file.
 };
 
 }  // namespace sixfold::storage

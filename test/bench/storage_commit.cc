@@ -1,6 +1,9 @@
-// How long a commit of a few rows takes to four of six durable copies, and what it costs: three
-// real daemons, clients that wait for each commit.
-//   bench_storage_commit [clients = 1] [seconds = 5] [rows = 1] [bytes a row = 200]
+// Measures the latency and CPU cost of committing a few rows to four of six copies. It runs three
+// real storage daemons, and clients that wait for each commit.
+//
+//   bench_storage_commit [CLIENTS [SECONDS [ROWS [BYTES_PER_ROW]]]]
+//
+// The defaults are 1 client, 5 seconds, 1 row per commit and 200 bytes per row.
 #include <sys/resource.h>
 
 #include <algorithm>
@@ -40,7 +43,8 @@ void Run(int clients, int seconds, int rows, int bytes) {
     std::fprintf(stderr, "%s\n", ToString(writer.status()).c_str());
     return;
   }
-  std::this_thread::sleep_for(std::chrono::seconds(1));  // segments are written ahead meanwhile
+  // Let the daemons preallocate log segments.
+  std::this_thread::sleep_for(std::chrono::seconds(1));
   const double own = CpuSeconds(RUSAGE_SELF);
   double daemons = 0;
   for (char az : StorageCluster::kAzs) daemons -= CpuOf(cluster.pid(az));
@@ -73,7 +77,7 @@ void Run(int clients, int seconds, int rows, int bytes) {
   std::sort(all.begin(), all.end());
   const double count = static_cast<double>(all.size());
   std::printf(
-      "%d clients, %d rows of %d bytes: %.0f commits/s, p50 %u us, p99 %u us; CPU a commit: "
+      "%d clients, %d rows of %d bytes: %.0f commits/s, p50 %u us, p99 %u us; CPU per commit: "
       "daemons %.1f us, writer %.1f us\n",
       clients, rows, bytes, count / seconds, all[all.size() / 2], all[all.size() * 99 / 100],
       daemons / count * 1e6, (CpuSeconds(RUSAGE_SELF) - own) / count * 1e6);

@@ -1,12 +1,21 @@
-// Loads the volume over three real daemons, or the disk beneath it alone, and prints one line of
-// JSON; test/bench/bench_storage.py puts them side by side.
-//   bench_storage_load commits SECONDS (CLIENTS BYTES)…  clients that wait for each commit of a
-//                                          row, and their limits (raw_writes.h)
-//   bench_storage_load reopen MIB          a dead writer's log ends in so much
-//   bench_storage_load rebuild MIB TIMES   a disk with so many rows is replaced: a line each
-//   bench_storage_load rebuild-beside MIB CLIENTS BYTES TIMES  … while clients commit: a line each
-//   bench_storage_load az-away SECONDS     commits with all AZs, one that hangs, one that is dead
-//   bench_storage_load updates MILLIONS    rows are changed again and again: a line each
+// Puts a load on a volume with three real storage daemons, or on the underlying disk alone, and
+// prints one line of JSON for each measurement. test/bench/bench_storage.py turns these lines into
+// tables.
+//
+// Usage: bench_storage_load COMMAND
+//
+//   commits SECONDS [CLIENTS BYTES]...
+//       Measures single-row commits and their upper bounds (raw_writes.h) for each load.
+//   reopen MIB
+//       Measures opening a volume for writing with MIB of log that is not checkpointed.
+//   rebuild MIB TIMES
+//       Measures the rebuild of a copy of MIB after its disk is replaced.
+//   rebuild-under-load MIB CLIENTS BYTES TIMES
+//       Measures how much such a rebuild slows down concurrent commits.
+//   az-outage SECONDS
+//       Measures commits while the third AZ is up, hung and down.
+//   updates MILLIONS
+//       Updates the same rows repeatedly, and reports the space in use after each million.
 #include <algorithm>
 #include <cstdio>
 #include <deque>
@@ -23,22 +32,22 @@ namespace sixfold::storage {
 namespace {
 
 struct ClientWork {
-  size_t bytes = 0;               // of a row
-  uint64_t rows = 1'000;          // that it changes in turn
-  uint64_t commits = UINT64_MAX;  // unless it is stopped before
-  uint64_t large_one_in = 0;      // rows of kLargeBytes; 0: none
+  size_t bytes = 0;               // The size of a row.
+  uint64_t rows = 1'000;          // The number of rows that the client updates in rotation.
+  uint64_t commits = UINT64_MAX;  // The number of commits after which the client stops.
+  uint64_t large_one_in = 0;      // One row in this many has kLargeBytes; 0 means none.
 };
-constexpr size_t kLargeBytes = 9'000;  // which LMDB keeps on pages of their own
+constexpr size_t kLargeBytes = 9'000;  // LMDB stores values of this size on overflow pages.
 
-/// One that commits a row, hears that it is durable, and commits the next. As a server's sessions
-/// do it has no thread of its own that would have to be woken.
+/// A client that commits one row, waits until it is durable, and then commits the next. Like a
+/// server session, it runs in commit callbacks and has no thread that would have to be woken.
 class Client {
  public:
   Client(VolumeWriter& writer, uint64_t number, const ClientWork& work)
       : writer_(writer), number_(number), work_(work), value_(work.bytes, 'v') {}
 
   void Commit() {
-    constexpr uint64_t kStep = 7919;  // neighbours do not come together
+    constexpr uint64_t kStep = 7919;  // Scatters consecutive commits over the key range.
     const std::string key = fmt::format("{:03}/{:06}", number_, count_ * kStep % work_.rows);
     const bool large = work_.large_one_in != 0 && count_ % work_.large_one_in == 0;
     CommitRequest request;
@@ -52,7 +61,8 @@ class Client {
       Commit();
     });
   }
-  /// Until it has stopped; then it may begin again.
+  /// Waits until the client has stopped, and adds its results to `measurement`. The client can then
+  /// be started again.
   void WaitAndAddTo(Pace* pace) {
     idle_.acquire();
     pace->waits_ms.insert(pace->waits_ms.end(), times_.begin(), times_.end());
@@ -75,7 +85,7 @@ class Client {
   std::binary_semaphore idle_{0};
 };
 
-/// Rows of 10 KB, so many MiB.
+/// Writes about `mib` MiB in rows of 10 KB. Returns the LSN of the last commit.
 Lsn Fill(VolumeWriter& writer, uint64_t mib) {
   const std::string value(10'000, 'f');
   std::deque<std::future<Committed>> under_way;
@@ -85,23 +95,24 @@ Lsn Fill(VolumeWriter& writer, uint64_t mib) {
                                     {{MutationKind::kPut, fmt::format("fill/{:08}", row), value}}));
     if (under_way.size() < 64) continue;
     last = under_way.front().get().lsn;
-    CHECK(writer.durable() >= last && last != Lsn(), "the volume takes no commits");
+    CHECK(writer.durable() >= last && last != Lsn(), "the volume does not accept commits");
     under_way.pop_front();
   }
   for (auto& commit : under_way) last = commit.get().lsn;
   return last;
 }
 
-/// Until all bases have it, the recent layers are empty, and the log's files spare.
-void DrainAll(const StorageCluster& cluster, Lsn last) {
+/// Requests checkpoints until the base stores have reached `last` and the recent layers are empty.
+/// The log segments are then free for reuse.
+void CheckpointAll(const StorageCluster& cluster, Lsn last) {
   constexpr uint64_t kEmptyBytes = 1 << 20;
-  const auto drained = [&](char az) {
+  const auto is_checkpointed = [&](char az) {
     cluster.Drain(az);
     const nlohmann::json status = cluster.Status(az);
     return !status.is_null() && status["recent_bytes"].get<uint64_t>() < kEmptyBytes &&
            status["copies"][1]["base_lsn"].get<uint64_t>() >= last.value();
   };
-  for (char az : StorageCluster::kAzs) WaitFor([&] { return drained(az); }, 300);
+  for (char az : StorageCluster::kAzs) WaitFor([&] { return is_checkpointed(az); }, 300);
 }
 
 std::deque<Client> MakeClients(VolumeWriter& writer, size_t count, const ClientWork& work) {
@@ -110,7 +121,8 @@ std::deque<Client> MakeClients(VolumeWriter& writer, size_t count, const ClientW
   return clients;
 }
 
-/// The clients commit for as long as `meanwhile` takes; without one, until their work is done.
+/// Lets the clients commit for as long as `meanwhile` runs. If it is null, they commit until their
+/// work is done.
 void CommitDuring(std::deque<Client>& clients, const std::function<void()>& meanwhile, Pace* pace) {
   Client::stop = false;
   const auto begun = SteadyClock::now();
@@ -128,23 +140,23 @@ void CommitFor(std::deque<Client>& clients, double seconds, Pace* pace) {
       clients, [=] { std::this_thread::sleep_for(std::chrono::duration<double>(seconds)); }, pace);
 }
 
-/// On a volume in service: its log goes to files that were used before, as the limits' do. The
-/// three take turns of a second, because a disk's pace drifts.
+/// Measures commits on a volume in steady state, whose log reuses old files as the raw benchmarks
+/// do. The volume and its two upper bounds alternate every second, because disk speed drifts.
 void Commits(int seconds, const std::vector<Load>& loads) {
-  constexpr uint64_t kUsedMib = 512;  // as many spare files a copy keeps
+  constexpr uint64_t kUsedMib = 512;  // The size of the spare segments that a copy retains.
   StorageCluster cluster("segment_bytes: 67108864, keep_log_bytes: 1048576");
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
   Fill(**writer, kUsedMib);
   for (const Load& load : loads) {
-    DrainAll(cluster, (*writer)->durable());
+    CheckpointAll(cluster, (*writer)->durable());
     auto clients = MakeClients(**writer, load.clients, {.bytes = load.bytes});
     RawWrites limit(load);
     RelayedWrites relayed_limit(load);
     Pace ours, raw, relayed;
     for (int turn = 0; turn < seconds; ++turn) {
       CommitFor(clients, 1, &ours);
-      // What the daemons still have to do is not to slow the limit down.
+      // Stop the daemons, so that their background work does not slow down the raw benchmarks.
       for (char az : StorageCluster::kAzs) cluster.Signal(az, SIGSTOP);
       limit.Run(1, &raw);
       relayed_limit.Run(1, &relayed);
@@ -169,7 +181,8 @@ void Reopen(uint64_t mib) {
   }
   std::vector<double> times;
   for (int i = 0; i < 5; ++i) {
-    std::this_thread::sleep_for(std::chrono::seconds(2));  // segments are written ahead meanwhile
+    // Let the daemons preallocate log segments.
+    std::this_thread::sleep_for(std::chrono::seconds(2));
     const auto start = SteadyClock::now();
     auto writer = OpenVolumeWriter(cluster.Options());
     times.push_back(MillisSince(start));
@@ -185,7 +198,7 @@ void OrderCopy(const StorageCluster& cluster, const char* command, uint64_t copy
   if (!reply.ok()) fmt::print(stderr, "{}: {}\n", command, ToString(reply.status()));
 }
 
-/// Takes the disk of one of AZ c's copies away, and has an empty one there. The copy's id.
+/// Detaches one copy of AZ c and replaces its disk with an empty one. Returns the id of the copy.
 uint64_t LoseDisk(const StorageCluster& cluster) {
   const auto copy = cluster.Status('c')["copies"][1]["id"].get<uint64_t>();
   OrderCopy(cluster, "detach", copy);
@@ -199,13 +212,13 @@ void Rebuild(uint64_t mib, uint64_t times) {
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
   const Lsn last = Fill(**writer, mib);
-  DrainAll(cluster, last);
+  CheckpointAll(cluster, last);
   const auto bytes = cluster.Status('a')["bytes"].get<uint64_t>();
   const double size_mib = static_cast<double>(bytes) / (1 << 20);
   for (uint64_t i = 0; i < times; ++i) {
     const double write_ms = SequentialWriteMs(bytes);
     const uint64_t copy = LoseDisk(cluster);
-    ::sync();  // the disk is told of what was removed
+    ::sync();  // Flush the deletions to the disk before measuring.
     const auto start = SteadyClock::now();
     OrderCopy(cluster, "attach", copy);
     CHECK(WaitFor([&] { return cluster.CaughtUp('c', last); }, 600));
@@ -214,7 +227,8 @@ void Rebuild(uint64_t mib, uint64_t times) {
   }
 }
 
-/// Both copies have the same base, and all up to `last`. What comes all the time they may lack.
+/// Returns true if both copies have the same checkpoint LSN and hold the log up to `last`. They may
+/// lack commits that have arrived since.
 bool Follow(const nlohmann::json& status, Lsn last) {
   if (status.is_null()) return false;
   if (status["copies"][0]["base_lsn"] != status["copies"][1]["base_lsn"]) return false;
@@ -224,13 +238,13 @@ bool Follow(const nlohmann::json& status, Lsn last) {
   });
 }
 
-/// What clients that commit all the time notice of it. Their pace without it is taken for as long,
-/// and from a drain on as well: both times have as many drains in them.
+/// Measures the effect of a rebuild on clients that commit continuously. The baseline runs for the
+/// same time and also starts right after a checkpoint, so both contain equally many checkpoints.
 void RebuildBesideCommits(uint64_t mib, const Load& load, uint64_t times) {
   StorageCluster cluster("segment_bytes: 67108864, keep_log_bytes: 1048576");
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
-  DrainAll(cluster, Fill(**writer, mib));
+  CheckpointAll(cluster, Fill(**writer, mib));
   auto clients = MakeClients(**writer, load.clients, {.bytes = load.bytes});
   for (uint64_t i = 0; i < times; ++i) {
     const uint64_t copy = LoseDisk(cluster);
@@ -240,11 +254,12 @@ void RebuildBesideCommits(uint64_t mib, const Load& load, uint64_t times) {
     };
     Pace beside, alone;
     CommitDuring(clients, rebuild, &beside);
-    DrainAll(cluster, (*writer)->durable());
+    CheckpointAll(cluster, (*writer)->durable());
     CommitFor(clients, beside.seconds, &alone);
-    DrainAll(cluster, (*writer)->durable());
-    fmt::print("{{\"alone_per_s\": {:.1f}, \"beside_per_s\": {:.1f}, \"rebuild_s\": {:.1f}}}\n",
-               alone.per_s(), beside.per_s(), beside.seconds);
+    CheckpointAll(cluster, (*writer)->durable());
+    fmt::print(
+        "{{\"baseline_per_s\": {:.1f}, \"under_rebuild_per_s\": {:.1f}, \"rebuild_s\": {:.1f}}}\n",
+        alone.per_s(), beside.per_s(), beside.seconds);
     std::fflush(stdout);
   }
 }
@@ -260,14 +275,14 @@ void AzAway(int seconds) {
     fmt::print("{{\"az\": \"{}\", \"per_s\": {:.0f}, \"p50_ms\": {:.3f}, \"p99_ms\": {:.3f}}}\n",
                state, pace.per_s(), pace.PercentileMs(50), pace.PercentileMs(99));
   };
-  measure("is there");
+  measure("up");
   cluster.Signal('c', SIGSTOP);
-  measure("stands still");
+  measure("hung");
   cluster.Kill('c');
-  measure("is dead");
+  measure("down");
 }
 
-/// Pages of an environment that hold nothing, and how many there are.
+/// Returns the number of free pages and the total number of pages of an LMDB environment.
 std::pair<size_t, size_t> FreePagesIn(const std::string& directory) {
   const auto env = LmdbEnv::Open(directory, {});
   const auto read = LmdbReadTxn::Begin(*env);
@@ -284,7 +299,7 @@ std::string RecentOf(const StorageCluster& cluster) {
   return directory;
 }
 
-/// What LMDB frees it must find and use again, however long that goes on.
+/// Checks that LMDB keeps finding and reusing its free pages during a long series of updates.
 void Updates(uint64_t millions) {
   constexpr size_t kClients = 64;
   constexpr uint64_t kRows = 1'000'000;
@@ -294,7 +309,7 @@ void Updates(uint64_t millions) {
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
   auto clients = MakeClients(**writer, kClients, kWork);
-  for (uint64_t million = 0; million <= millions; ++million) {  // the first one makes the rows
+  for (uint64_t million = 0; million <= millions; ++million) {  // The first pass inserts the rows.
     Pace pace;
     CommitDuring(clients, nullptr, &pace);
     const auto [recent_free, recent] = FreePagesIn(RecentOf(cluster));
@@ -324,14 +339,14 @@ int main(int argc, char** argv) {
     Reopen(number(2));
   } else if (what == "rebuild") {
     Rebuild(number(2), number(3));
-  } else if (what == "rebuild-beside") {
+  } else if (what == "rebuild-under-load") {
     RebuildBesideCommits(number(2), {number(3), number(4)}, number(5));
-  } else if (what == "az-away") {
+  } else if (what == "az-outage") {
     AzAway(static_cast<int>(number(2)));
   } else if (what == "updates") {
     Updates(number(2));
   } else {
-    std::fprintf(stderr, "see the top of test/bench/storage_load.cc\n");
+    std::fprintf(stderr, "unknown command; the usage is described in test/bench/storage_load.cc\n");
     return 64;
   }
   return 0;

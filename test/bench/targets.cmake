@@ -1,4 +1,4 @@
-# Programs that measure; `make bench` runs test/bench/bench.py, `make bench-storage` bench_storage.py.
+# The benchmark programs. `make bench-storage` runs them through bench_storage.py; `make bench` runs bench.py.
 foreach(name storage_commit storage_load)
   add_executable(bench_${name} test/bench/${name}.cc)
   set_target_properties(bench_${name} PROPERTIES UNITY_BUILD OFF)

@@ -1,5 +1,5 @@
-// Pieces of a base that a peer sends. Input: the length of each (u16), then what is in it before
-// its checksum.
+// Fuzzes the import of a base store image that a peer sends. The input is a list of pieces, each a
+// 16-bit length followed by the piece without its checksum.
 #include "core/base/bytes.h"
 #include "core/base/check.h"
 #include "core/base/checksum.h"
@@ -16,7 +16,8 @@ Status AddSealed(BaseImport& import, std::string piece) {
   return import.Add(piece);
 }
 
-/// Of one group, which is never complete: LMDB is not what is tried here.
+/// Returns the first piece of an image with one protection group. The group is never completed,
+/// because LMDB itself is not under test.
 std::string MapPiece() {
   std::string piece;
   PutLengthPrefixed(&piece, GroupMap::Cut({}).Encode());

@@ -1,5 +1,6 @@
-// A batch of the log, as read from a segment or a connection: header, records, their mutations and
-// payloads. Input: the batch. Its checksum is set right, or nothing behind it would ever be tried.
+// Fuzzes the parsing of a log batch, as read from a segment or a connection: the header, the
+// records, and their mutations and payloads. The input is the batch. Its checksum is corrected,
+// because the code after the checksum test would otherwise never run.
 #include "core/base/checksum.h"
 #include "storage/log/batch.h"
 #include "storage/quorum/membership.h"
@@ -21,7 +22,7 @@ Status WalkRecord(const RecordView& record) {
   auto dropped = record.DroppedPrefixes();
   if (!dropped.ok()) return dropped.status();
   for (std::string_view prefix : *dropped) sum += Checksum64(prefix);
-  return sum == 0 ? OkStatus() : Corrupt("looked at");
+  return sum == 0 ? OkStatus() : Corrupt("this status only keeps the checksums in use");
 }
 
 }  // namespace

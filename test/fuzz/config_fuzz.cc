@@ -1,5 +1,5 @@
-// The YAML, as people and the API write it, and changes of one place in it. Input: which change,
-// then the text.
+// Fuzzes the parser and the editor of the configuration file. The input is one byte that selects an
+// edit, followed by the text of the file.
 #include "core/config/cluster_config.h"
 #include "core/control/reconfigure/config_file.h"
 #include "test/fuzz/input.h"

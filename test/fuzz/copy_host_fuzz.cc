@@ -1,5 +1,6 @@
-// A copy between writers and peers that send whatever they like, with crashes in between. Input: a
-// list of steps, each a byte that says what and a few that say how.
+// Fuzzes a copy (CopyHost) with arbitrary messages from writers and peers, and with crashes in
+// between. The input is a list of steps. The first byte of a step selects the action, and the
+// following bytes are its arguments.
 #include "core/base/check.h"
 #include "core/base/log.h"
 #include "storage/node/disk/copy_host.h"
@@ -64,7 +65,7 @@ class Copy {
     CHECK(state.tail() == host_->log().tail());
   }
 
-  /// What is acknowledged can be read.
+  /// Checks that the acknowledged part of the log can be read.
   void Read() {
     disk_.Flush();
     std::string batches;
@@ -88,7 +89,7 @@ class Copy {
     return kFirstLogLsn + uint64_t{blocks} * kBlockBytes;
   }
 
-  /// Behind the tail, or behind anything sent before; or the same again.
+  /// Returns a batch that follows the tail or an earlier batch, or repeats an earlier batch.
   SharedBatch Make(fuzz::Input& input) {
     const auto how = input.Take<uint8_t>();
     const auto annulled = uint64_t{input.Take<uint8_t>()} * kBlockBytes;

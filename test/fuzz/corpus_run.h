@@ -1,5 +1,6 @@
-// A fuzzer without libFuzzer, as a test: it meets its corpus, then changes of it, the same each
-// time. What it cannot take ends the program, which says by which input.
+// Runs a fuzz target as a unit test, without libFuzzer. The target receives its corpus and then a
+// deterministic series of mutations of it. If an input crashes the program, it is saved to a file
+// whose path is printed.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -17,19 +18,23 @@
 
 namespace sixfold::fuzz {
 
+/// The signature of a libFuzzer entry point.
 using Target = int (*)(const uint8_t* data, size_t size);
 
+/// The input that the target is processing.
 inline std::string last_input;
 
+/// Handles a fatal signal: saves the current input to a file and raises the signal again.
 inline void KeepLastInput(int signal_number) {
   const std::string path = std::filesystem::temp_directory_path() / "sixfold-fuzz-input";
   std::ofstream(path, std::ios::binary) << last_input;
-  std::fprintf(stderr, "the input is left as %s\n", path.c_str());
+  std::fprintf(stderr, "the failing input was saved to %s\n", path.c_str());
   ::signal(signal_number, SIG_DFL);
   ::raise(signal_number);
 }
 
-/// In order, whatever the file system's is.
+/// Returns the inputs in test/fuzz/corpus/<name>, sorted so that the order does not depend on the
+/// file system.
 inline std::vector<std::string> CorpusOf(const std::string& name) {
   std::vector<std::string> inputs;
   for (const auto& entry : std::filesystem::directory_iterator("test/fuzz/corpus/" + name)) {
@@ -40,7 +45,8 @@ inline std::vector<std::string> CorpusOf(const std::string& name) {
   return inputs;
 }
 
-/// Some bytes are others, are gone, or come from elsewhere.
+/// Returns `input` after one to four random mutations. Each replaces a byte, flips a bit, erases
+/// some bytes or inserts bytes from `other`.
 inline std::string Changed(std::string input, const std::string& other, Random& random) {
   constexpr size_t kBytesMax = 4096;
   for (uint64_t left = 1 + random.Uniform(4); left > 0; --left) {
@@ -64,6 +70,8 @@ inline std::string Changed(std::string input, const std::string& other, Random& 
   return input;
 }
 
+/// Runs `target` on each input of the corpus `name`, and then on 2,000 mutations. Fails the test if
+/// the corpus is empty.
 inline void MeetCorpus(const std::string& name, Target target) {
   constexpr int kChanges = 2'000;
   for (const int number : {SIGABRT, SIGSEGV, SIGBUS, SIGFPE}) ::signal(number, KeepLastInput);

@@ -1,5 +1,5 @@
-// Writes the fuzzers' first inputs, made by the real encoders: first_inputs DIRECTORY makes a
-// directory a fuzzer there. run_fuzzers.py --first-inputs puts them into corpus/.
+// Generates the seed inputs of the fuzzers with the real encoders. `fuzz_first_inputs DIRECTORY`
+// creates one subdirectory for each fuzzer. `run_fuzzers.py --first-inputs` runs it on corpus/.
 #include <filesystem>
 #include <fstream>
 
@@ -115,13 +115,14 @@ void AddFiles(Inputs& inputs) {
   AppendBucketEntry(&bucket, "suffix2", value);
   inputs.Add("row_value_fuzz", "bucket", char(0) + bucket);
 
-  // {needed, then edits: file, what, block, offset (2), length, bytes}
+  // The first byte selects the LSN from which the log is needed. Each edit after it consists of
+  // {file, action, block, offset (2 bytes), length, bytes}.
   using namespace std::string_literals;
   inputs.Add("segment_log_fuzz", "cut", "\0\1\0\3\0\0\0"s);
   inputs.Add("segment_log_fuzz", "misdirected", "\0\1\1\0\0\0\1x"s);
   inputs.Add("segment_log_fuzz", "flipped", "\0\2\2\2\5\0\1\1"s);
-  // Steps: promise of epoch 1, an opening and two batches of it {what, sender, how, annulled,
-  // epoch, VDL}, all written, a restart, a peer's batch.
+  // The steps are a promise of epoch 1, its opening and two batches, a flush, a restart and a batch
+  // from a peer. A batch is {action, sender, variant, annulled blocks, epoch, VDL}.
   inputs.Add("copy_host_fuzz", "writer", "\0\1\2\0\6\1\1\2\1\1\6\1\1\0\1\2\6\1\1\0\1\3\2\0"s);
   inputs.Add("copy_host_fuzz", "restart", "\0\1\2\0\6\1\1\2\1\1\2\0\3\0\4\1\1\0\1\4\2\0"s);
   inputs.Add("segment_log_fuzz", "other_header", "\4\1\3\0\40\0\1\1\2\3\2\60\0\1\1"s);

@@ -1,5 +1,5 @@
-// What strangers may send to the ports of the console and of the metrics. Input: the bytes of one
-// connection.
+// Fuzzes the HTTP server of the console and the metrics, which unauthenticated clients can reach.
+// The input is the bytes of one connection.
 #include <sys/socket.h>
 
 #include "core/base/check.h"
@@ -13,7 +13,7 @@ namespace {
 
 using namespace sixfold;  // NOLINT
 
-constexpr int kTurnsMax = 1'000;  // an end is noticed within a few
+constexpr int kTurnsMax = 1'000;  // The server notices a closed connection within a few iterations.
 
 struct Service {
   const TemporaryDirectory directory{"http-fuzz"};

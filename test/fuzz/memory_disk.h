@@ -1,4 +1,4 @@
-// A disk in memory whose writes finish at Flush(), for what reads files that are not right.
+// An in-memory Disk for fuzzing the code that reads corrupt files.
 #pragma once
 
 #include <map>
@@ -8,8 +8,10 @@
 
 namespace sixfold::fuzz {
 
+/// A Disk whose asynchronous operations complete in Flush().
 class MemoryDisk final : public Disk {
  public:
+  /// Returns the contents of the files by path. The caller may modify them.
   std::map<std::string, std::shared_ptr<std::string>>& files() { return files_; }
 
   StatusOr<std::unique_ptr<File>> Open(const std::string& path) override {

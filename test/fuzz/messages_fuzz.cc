@@ -1,5 +1,5 @@
-// What writers, daemons and peers send each other. Input: the message's type, then its body. What
-// is understood is written again and must be understood again.
+// Fuzzes the messages between writers, storage daemons and peers. The input is the message type
+// followed by the body. A message that decodes must survive a round trip through its encoder.
 #include "core/base/check.h"
 #include "storage/quorum/messages.h"
 #include "test/fuzz/input.h"
@@ -24,7 +24,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace sixfold::storage;
   sixfold::fuzz::Input input(data, size);
   const uint8_t type = input.Take<uint8_t>();
-  // Of its own size, so that a read past its end is seen.
+  // Copy the body into its own allocation, so that the sanitizer detects a read past its end.
   const std::string body(input.rest());
   switch (type) {
     case 1:

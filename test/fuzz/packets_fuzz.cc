@@ -1,5 +1,6 @@
-// What a client may send before and after it is known: handshake, COM_CHANGE_USER, COM_QUERY,
-// COM_STMT_EXECUTE, PROXY headers. Input: which, capabilities, a count, the bytes.
+// Fuzzes the packets that a client can send before and after authentication: the handshake
+// response, COM_CHANGE_USER, COM_QUERY, COM_STMT_EXECUTE and PROXY headers. The input is the packet
+// kind, the capability flags, a parameter count and the packet's bytes.
 #include "core/protocol/execute_request.h"
 #include "core/protocol/handshake.h"
 #include "core/protocol/proxy_header.h"

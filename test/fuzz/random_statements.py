@@ -1,11 +1,11 @@
 #!/usr/bin/python3
-"""Random statements against a cluster: any may fail with an error of its own, none may end the instance.
+"""Runs random SQL statements against a cluster. A statement may fail, but it must not crash the server.
 
     random_statements.py --build build/asan [--seed 1] [--seconds 60]
 
-Tables of random types are made, filled, changed, altered and read by expressions over every function there is. The
-same seed begins with the same statements. What ends the instance is printed with the tables it read; what a sanitizer
-or a CHECK says of the others fails the run when the cluster is stopped.
+The statements create tables with random column types, modify and alter them, and query them with expressions that use
+the built-in functions. The same seed starts with the same statements. A statement that crashes the server is printed
+with the table definitions. Any other report of a sanitizer or a CHECK fails the run when the cluster stops.
 """
 import argparse
 import pathlib
@@ -21,10 +21,10 @@ sys.path.insert(0, str(ROOT / "test/integration"))
 from lib.cluster import Cluster, eventually  # noqa: E402
 
 TABLES = 4
-LOST = (2006, 2013)
-NO_SUCH_CALL = (1064, 1305)
-# They wait, or make values as long as they are told to.
-NOT_CALLED = {"sleep", "benchmark", "get_lock", "release_lock", "release_all_locks", "is_free_lock", "is_used_lock",
+CONNECTION_LOST = (2006, 2013)
+UNKNOWN_FUNCTION = (1064, 1305)
+# These functions block, or return values of any requested length.
+EXCLUDED_FUNCTIONS = {"sleep", "benchmark", "get_lock", "release_lock", "release_all_locks", "is_free_lock", "is_used_lock",
               "wait_for_executed_gtid_set", "repeat", "space", "rpad", "lpad", "random_bytes"}
 FUNCTION = re.compile(r'^ *\{"([a-z_0-9]+)", (\d+), (-?\d+),', re.M)
 
@@ -52,15 +52,19 @@ SQL_MODES = ["", "STRICT_TRANS_TABLES", "ONLY_FULL_GROUP_BY", "NO_ZERO_DATE,STRI
 
 
 def known_functions():
-    """(name, arguments at least, at most or -1), from the tables that define them."""
+    """Returns (name, minimum arguments, maximum arguments or -1) for each function in the server's source tables."""
     sources = (ROOT / "core/exec/functions").rglob("*_functions.cc")
     found = {match[1]: (int(match[2]), int(match[3])) for source in sorted(sources)
              for match in FUNCTION.finditer(source.read_text())}
-    return [(name, *arguments) for name, arguments in sorted(found.items()) if name not in NOT_CALLED]
+    return [(name, *arguments) for name, arguments in sorted(found.items()) if name not in EXCLUDED_FUNCTIONS]
 
 
 class Statements:
-    """`tables`: the columns of those that exist, by name; `parameters`: what stands for the ? of a prepared one."""
+    """Generates random statements.
+
+    `tables` maps the name of each existing table to its columns. While a prepared statement is generated, `parameters`
+    collects the values of its placeholders.
+    """
 
     def __init__(self, seed, functions):
         self.random = random.Random(seed)
@@ -82,7 +86,7 @@ class Statements:
         return "?"
 
     def prepared(self):
-        """What prepares one, and what executes it."""
+        """Returns the statements that prepare a random statement, set its parameters and execute it."""
         self.parameters = []
         text = self.change() if self.chance(0.3) else self.select()
         values, self.parameters = self.parameters, None
@@ -94,32 +98,32 @@ class Statements:
     def expression(self, columns, depth=2):
         if depth == 0 or self.chance(0.15):
             return self.any(*columns) if columns and self.chance(0.6) else self.literal()
-        def of():
+        def operand():
             return self.expression(columns, depth - 1)
         def call():
-            name, least, most = self.any(*self.functions)
-            count = self.random.randint(least, most if most >= 0 else least + 2)
-            return f"{name}({', '.join(of() for _ in range(count))})"
+            name, min_args, max_args = self.any(*self.functions)
+            count = self.random.randint(min_args, max_args if max_args >= 0 else min_args + 2)
+            return f"{name}({', '.join(operand() for _ in range(count))})"
         return self.any(
             call, call, call, call,
-            lambda: f"({of()} {self.any(*OPERATORS)} {of()})",
-            lambda: f"({of()} {self.any(*OPERATORS)} {of()})",
-            lambda: f"CAST({of()} AS {self.any(*CAST_TYPES)})",
-            lambda: f"CONVERT({of()} USING {self.any('utf8mb4', 'latin1', 'ucs2', 'binary', 'sjis')})",
-            lambda: f"({of()}) COLLATE {self.any(*COLLATIONS)}",
-            lambda: f"({of()} {self.any('+', '-')} INTERVAL {of()} {self.any(*UNITS)})",
-            lambda: f"EXTRACT({self.any(*UNITS)} FROM {of()})",
-            lambda: f"CASE {of()} WHEN {of()} THEN {of()} ELSE {of()} END",
-            lambda: f"({of()} IN ({of()}, {of()}))",
-            lambda: f"({of()} BETWEEN {of()} AND {of()})",
-            lambda: f"(({of()}, {of()}) = ({of()}, {of()}))",
-            lambda: f"{self.any('-', 'NOT', '~', 'BINARY')} ({of()})",
-            lambda: f"(@{self.any('v', 'w')} := {of()})",
+            lambda: f"({operand()} {self.any(*OPERATORS)} {operand()})",
+            lambda: f"({operand()} {self.any(*OPERATORS)} {operand()})",
+            lambda: f"CAST({operand()} AS {self.any(*CAST_TYPES)})",
+            lambda: f"CONVERT({operand()} USING {self.any('utf8mb4', 'latin1', 'ucs2', 'binary', 'sjis')})",
+            lambda: f"({operand()}) COLLATE {self.any(*COLLATIONS)}",
+            lambda: f"({operand()} {self.any('+', '-')} INTERVAL {operand()} {self.any(*UNITS)})",
+            lambda: f"EXTRACT({self.any(*UNITS)} FROM {operand()})",
+            lambda: f"CASE {operand()} WHEN {operand()} THEN {operand()} ELSE {operand()} END",
+            lambda: f"({operand()} IN ({operand()}, {operand()}))",
+            lambda: f"({operand()} BETWEEN {operand()} AND {operand()})",
+            lambda: f"(({operand()}, {operand()}) = ({operand()}, {operand()}))",
+            lambda: f"{self.any('-', 'NOT', '~', 'BINARY')} ({operand()})",
+            lambda: f"(@{self.any('v', 'w')} := {operand()})",
             lambda: self.subquery(columns),
         )()
 
     def source(self):
-        """A table and its columns with its name."""
+        """Returns a random table and the qualified names of its columns."""
         table = self.any(*self.tables)
         return table, [f"{table}.{column}" for column in self.tables[table]]
 
@@ -210,7 +214,7 @@ class Client:
             cursor.execute("SET SESSION max_execution_time = 5000, @v = 1, @w = NULL")
 
     def run(self, statement):
-        """The error's number, 0 without one."""
+        """Runs a statement. Returns its error number, or 0 if it succeeded."""
         self.sent += 1
         try:
             with self.connection.cursor() as cursor:
@@ -219,8 +223,8 @@ class Client:
             return 0
         except pymysql.MySQLError as error:
             self.failed += 1
-            return error.args[0] or LOST[0] if error.args else LOST[0]
-        except ValueError:  # the driver cannot read a value that MySQL can write, as 0000-00-00
+            return error.args[0] or CONNECTION_LOST[0] if error.args else CONNECTION_LOST[0]
+        except ValueError:  # The driver cannot decode some valid values, such as 0000-00-00.
             self.connect()
             return 0
 
@@ -234,11 +238,11 @@ class Client:
 
 
 def try_statements(cluster, seed, seconds):
-    """Gives the statements that ended the instance."""
+    """Runs random statements for `seconds`. Returns those that crashed the server."""
     client = Client(cluster)
-    calls = [(name, least, most) for name, least, most in known_functions()
-             if client.run(f"SELECT {name}({', '.join(['1'] * least)})") not in NO_SUCH_CALL]
-    statements, killers = Statements(seed, calls), []
+    calls = [(name, min_args, max_args) for name, min_args, max_args in known_functions()
+             if client.run(f"SELECT {name}({', '.join(['1'] * min_args)})") not in UNKNOWN_FUNCTION]
+    statements, crashes = Statements(seed, calls), []
     end = time.monotonic() + seconds
     while time.monotonic() < end:
         if len(statements.tables) < TABLES or statements.chance(0.01):
@@ -256,18 +260,18 @@ def try_statements(cluster, seed, seconds):
             if statements.chance(0.02):
                 client.run(f"SET sql_mode = '{statements.any(*SQL_MODES)}'")
             if statements.chance(0.2):
-                texts = statements.prepared()
+                batch = statements.prepared()
             else:
-                texts = [statements.change() if statements.chance(0.3) else statements.select()]
-            text, error = ";\n".join(texts), 0
-            for one in texts:
+                batch = [statements.change() if statements.chance(0.3) else statements.select()]
+            text, error = ";\n".join(batch), 0
+            for one in batch:
                 error = error or client.run(one)
-        if error in LOST:
+        if error in CONNECTION_LOST:
             client.connect()
-            killers.append(text)
-            print(f"FAILED  the connection was lost by\n{text};", *client.definitions(statements.tables), sep="\n    ", flush=True)
-    print(f"{client.sent:,} statements, {client.failed:,} refused")
-    return killers
+            crashes.append(text)
+            print(f"FAILED  the connection was lost while running\n{text};", *client.definitions(statements.tables), sep="\n    ", flush=True)
+    print(f"{client.sent:,} statements, {client.failed:,} returned an error")
+    return crashes
 
 
 def main():
@@ -277,8 +281,8 @@ def main():
     parser.add_argument("--seconds", type=float, default=60)
     options = parser.parse_args()
     with Cluster(options.build.resolve()) as cluster:
-        killers = try_statements(cluster, options.seed, options.seconds)
-    sys.exit(1 if killers else 0)
+        crashes = try_statements(cluster, options.seed, options.seconds)
+    sys.exit(1 if crashes else 0)
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
-// What pages of the base and of the recent layer hold: row values, buckets of long keys. Input: the
-// length of a key, the key, the value.
+// Fuzzes the values stored in the base store and the recent layer: row values, and buckets of long
+// keys. The input is the length of a key, the key and the value.
 #include "core/base/bytes.h"
 #include "core/base/checksum.h"
 #include "storage/copy/format/row_value.h"

@@ -1,11 +1,11 @@
 #!/usr/bin/python3
-"""Runs the fuzzers of a build on their corpora and closes with `N passed, N failed, 0 skipped`.
+"""Runs the fuzzers of a build on their corpora and ends with the line `N passed, N failed, 0 skipped`.
 
     run_fuzzers.py --build build/fuzz [--seconds 3] [--only TEXT] [--jobs 2] [--keep] [--first-inputs]
 
-Each fuzzer first meets all of test/fuzz/corpus/<fuzzer>, then changes of it for so many seconds. An input that
-crashes one is left under <build>/crashes with the command that meets it again. --keep adds to the corpus what reached
-new code; --first-inputs writes those that the real encoders make.
+Each fuzzer first runs all inputs in test/fuzz/corpus/<fuzzer>, and then mutations of them for --seconds. An input that
+crashes a fuzzer is saved in <build>/crashes, and the command that reproduces the crash is printed. --keep adds the
+inputs that reached new code to the corpus. --first-inputs regenerates the seed inputs with the real encoders.
 """
 import argparse
 import concurrent.futures
@@ -18,9 +18,9 @@ import time
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 CORPUS = ROOT / "test/fuzz/corpus"
-INPUT_BYTES_MAX = 4096
-MEMORY_MB_MAX = 1024
-PATIENCE_S = 600
+MAX_INPUT_BYTES = 4096
+MAX_MEMORY_MB = 1024
+TIMEOUT_MARGIN_S = 600
 
 
 def run(fuzzer, options):
@@ -29,12 +29,12 @@ def run(fuzzer, options):
     crashes = options.build / "crashes"
     crashes.mkdir(exist_ok=True)
     with tempfile.TemporaryDirectory(prefix="sixfold-fuzz-") as found:
-        limits = [f"-max_len={INPUT_BYTES_MAX}", "-timeout=20", f"-rss_limit_mb={MEMORY_MB_MAX}"]
+        limits = [f"-max_len={MAX_INPUT_BYTES}", "-timeout=20", f"-rss_limit_mb={MAX_MEMORY_MB}"]
         command = [str(fuzzer), f"-max_total_time={options.seconds}", *limits,
                    f"-artifact_prefix={crashes}/{fuzzer.name}-", "-print_final_stats=1", found, str(corpus)]
         start = time.monotonic()
         done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False,
-                              timeout=options.seconds + PATIENCE_S)
+                              timeout=options.seconds + TIMEOUT_MARGIN_S)
         text = done.stdout.decode(errors="replace")
         if options.keep and done.returncode == 0:
             subprocess.run([str(fuzzer), "-merge=1", "-use_counters=0", *limits, str(corpus), found], check=False,
@@ -50,8 +50,8 @@ def number(pattern, text):
 def report(fuzzer, status, text, seconds):
     if status == 0:
         inputs, edges = number(r"number_of_executed_units: (\d+)", text), number(r"cov: (\d+)", text)
-        kept = len(list((CORPUS / fuzzer.name).iterdir()))
-        print(f"{fuzzer.name}: {inputs:,} inputs, {edges:,} edges, {kept} kept, {seconds:.1f} s", flush=True)
+        corpus_size = len(list((CORPUS / fuzzer.name).iterdir()))
+        print(f"{fuzzer.name}: {inputs:,} inputs, {edges:,} edges, {corpus_size} in the corpus, {seconds:.1f} s", flush=True)
         return
     print(f"FAILED  {fuzzer.name}: exit status {status}")
     lines = text.split("\n")
@@ -59,7 +59,7 @@ def report(fuzzer, status, text, seconds):
                  max(0, len(lines) - 40))
     print("\n".join("    | " + line[:240] for line in lines[first:first + 40]))
     for path in re.findall(r"Test unit written to (\S+)", text):
-        print(f"    again: {fuzzer} {path}")
+        print(f"    to reproduce: {fuzzer} {path}")
 
 
 def main():

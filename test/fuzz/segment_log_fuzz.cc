@@ -1,6 +1,7 @@
-// A log whose files are damaged: opened, read, appended to, opened again. Input: edits of the files
-// of a log of three epochs, each {file, what, offset, length, bytes}; some set the checksum of the
-// block's batch or segment header right again.
+// Fuzzes a log with corrupt files by opening it, reading it, appending to it and opening it again.
+// The input is a list of edits to the files of a log with three epochs. Each edit is {file, action,
+// offset, length, bytes}. Some actions also correct the checksum of the batch or segment header in
+// the edited block.
 #include "core/base/check.h"
 #include "core/base/checksum.h"
 #include "core/base/log.h"
@@ -71,7 +72,7 @@ void Edit(fuzz::Input& input, std::map<std::string, std::shared_ptr<std::string>
     case 0:
       bytes.resize(std::min(bytes.size(), block));
       return;
-    case 1:  // a misdirected write
+    case 1:  // A misdirected write.
       std::advance(other, change.size() % files.size());
       bytes = *other->second;
       return;
@@ -117,7 +118,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     if (!log.ok()) return 0;
     disk.Flush();
     ReadAll(**log);
-    // What is cut and written again is the log afterwards.
+    // Truncate the log and append to it. The next round must be able to open the result.
     const auto& index = (*log)->index();
     if (index.size() > 2) (*log)->TruncateTo(index[index.size() / 2].end);
     AppendTo(disk, **log, 9 + static_cast<uint64_t>(round), uint64_t{1} << 21);

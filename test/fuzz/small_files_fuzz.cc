@@ -1,5 +1,5 @@
-// The small files of a base: `groups`, `splits`, `moments`. Input: what one holds before its
-// checksum.
+// Fuzzes the metadata files of a base store: `groups`, `splits` and `moments`. The input is the
+// contents of one file without its checksum.
 #include "core/base/check.h"
 #include "storage/copy/format/small_file.h"
 #include "storage/copy/group/group_map.h"

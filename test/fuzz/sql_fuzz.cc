@@ -1,5 +1,6 @@
-// The lexer, the parser, the plan cache's scan and the printer. Input: a mode, the statement. What
-// parses prints, and what is printed parses to the same.
+// Fuzzes the lexer, the parser, the plan cache's parameterization and the printer. The input is a
+// byte that selects the SQL mode, followed by the statement. A statement that parses must be
+// printable, and parsing and printing the result must give the same text.
 #include "core/base/arena.h"
 #include "core/base/check.h"
 #include "core/sql/ast/ast.h"
@@ -24,7 +25,7 @@ void Try(const std::string& text, uint64_t sql_mode) {
   ParameterizedText parameterized;
   Parameterize(text, sql_mode, &arena, &parameterized);
   const ParseResult result = Parse(text, options, &arena);
-  // Those two are kept as text.
+  // These two kinds of statement are stored as text.
   const Statement::Kind kind = result.statement->kind;
   if (kind == Statement::Kind::kUnsupported || kind == Statement::Kind::kHandler) return;
   if (sql_mode != 0) return;

@@ -1,4 +1,5 @@
-// A slot of a copy's superblock. Input: its bytes, from the front; the checksum is set right.
+// Fuzzes one slot of a copy's superblock. The input is the start of the slot. It is padded with
+// zeros and given a correct checksum.
 #include "core/base/bytes.h"
 #include "core/base/checksum.h"
 #include "storage/log/superblock.h"

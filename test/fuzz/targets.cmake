@@ -1,5 +1,5 @@
-# Fuzzers, one program a *_fuzz.cc, and the program that writes their first inputs. Built by clang
-# with ASan, run by run_fuzzers.py. Every other build has all of them in one test.
+# Builds the fuzzers. With Clang and ASan, each *_fuzz.cc becomes a program that run_fuzzers.py runs, and another
+# program generates their seed inputs. Every other build combines all fuzz targets into one unit test.
 file(GLOB fuzz_sources RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS test/fuzz/*_fuzz.cc)
 set(fuzzed storage_node core_topology core_protocol core_sql core_control)
 if(with_fuzzers)
@@ -21,7 +21,7 @@ else()
     get_filename_component(name ${source} NAME_WE)
     string(APPEND text "\n#define LLVMFuzzerTestOneInput ${name}\n#include \"${source}\"\n"
       "#undef LLVMFuzzerTestOneInput\n"
-      "TEST(Corpus, ${name}) { sixfold::fuzz::MeetCorpus(\"${name}\", ${name}); }\n")
+      "TEST(Corpus, ${name}) { sixfold::fuzz::RunCorpus(\"${name}\", ${name}); }\n")
   endforeach()
   file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/fuzz_corpus_test.cc CONTENT "${text}" @ONLY)
   add_executable(fuzz_corpus_test ${CMAKE_BINARY_DIR}/fuzz_corpus_test.cc)

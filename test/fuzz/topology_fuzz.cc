@@ -1,4 +1,4 @@
-// The topology record, and the configuration that comes with it. Input: the text.
+// Fuzzes the topology record and the configuration that it carries. The input is the record's text.
 #include "core/base/check.h"
 #include "core/topology/topology.h"
 

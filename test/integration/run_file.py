@@ -1,10 +1,10 @@
 #!/usr/bin/python3
-"""Runs the test cases of one story (a unittest module in this directory).
+"""Runs the test cases of one integration test file, which is a unittest module under this directory.
 
-    run_file.py STORY.py --build build/release [--tier TIER] [--filter TEXT] [--report FILE]
+    run_file.py FILE.py --build build/release [--tier TIER] [--filter TEXT] [--report FILE]
 
-A case gets the build as self.build and may tell measurements with self.report("…"). The marks in test_case.py
-assign it to tiers, which test/run_tests.py describes. The default tier, `all`, ignores the marks.
+A test case finds the build directory in self.build and can record measurements with self.report(). The marks in
+lib/test_case.py assign it to tiers, which test/run_tests.py describes. The default tier, `all`, ignores the marks.
 """
 import argparse
 import importlib.util
@@ -21,6 +21,8 @@ OUTSIDE_MAKE_TEST = {"slow", "browser"}
 
 
 class Report(unittest.TestResult):
+    """Prints the result of each test case and collects the results for the JSON report."""
+
     def __init__(self):
         super().__init__()
         self.cases = []
@@ -30,45 +32,46 @@ class Report(unittest.TestResult):
         self.started = time.monotonic()
         print(f"=== {test.id()}", flush=True)
 
-    def note(self, test, result, reason=""):
+    def record(self, test, result, reason=""):
         seconds = time.monotonic() - getattr(self, "started", time.monotonic())
         print(f"=== {test.id()}: {result} ({seconds:.1f} s) {reason}", flush=True)
         self.cases.append({"name": test.id(), "result": result, "reason": reason, "seconds": seconds,
                            "measurements": getattr(test, "measurements", [])})
 
     def addSuccess(self, test):
-        self.note(test, "passed")
+        self.record(test, "passed")
 
     def addSkip(self, test, reason):
-        self.note(test, "skipped", reason)
+        self.record(test, "skipped", reason)
 
     def addFailure(self, test, error):
         traceback.print_exception(*error)
         super().addFailure(test, error)
-        self.note(test, "failed", str(error[1]))
+        self.record(test, "failed", str(error[1]))
 
     def addError(self, test, error):
         traceback.print_exception(*error)
         super().addError(test, error)
-        self.note(test, "failed", str(error[1]))
+        self.record(test, "failed", str(error[1]))
 
     def addSubTest(self, test, subtest, error):
         super().addSubTest(test, subtest, error)
         if error is None:
             return
         traceback.print_exception(*error)
-        self.note(test, "failed", f"{subtest._subDescription()}: {error[1]}")
+        self.record(test, "failed", f"{subtest._subDescription()}: {error[1]}")
 
 
-def cases_of(suite):
+def flatten_suite(suite):
     for entry in suite:
         if isinstance(entry, unittest.TestSuite):
-            yield from cases_of(entry)
+            yield from flatten_suite(entry)
         else:
             yield entry
 
 
-def wanted(case, options):
+def is_selected(case, options):
+    """Returns true if the test case matches the filter and belongs to the requested tier."""
     method = getattr(case, case._testMethodName, None)
     marks = getattr(method, "marks", set()) | getattr(type(case), "marks", set())
     if options.filter and options.filter not in case.id():
@@ -92,9 +95,9 @@ def main():
     module = importlib.util.module_from_spec(spec)
     spec.loader.exec_module(module)
     suite = unittest.TestSuite()
-    for case in cases_of(unittest.defaultTestLoader.loadTestsFromModule(module)):
+    for case in flatten_suite(unittest.defaultTestLoader.loadTestsFromModule(module)):
         case.build = options.build.resolve()
-        if wanted(case, options):
+        if is_selected(case, options):
             suite.addTest(case)
     report = Report()
     suite.run(report)

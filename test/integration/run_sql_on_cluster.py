@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Starts a cluster and runs test/sql against its writer; its last line has the totals."""
+"""Starts a cluster and runs the tests in test/sql against its writer. The last line of output gives the totals."""
 import argparse
 import pathlib
 import subprocess

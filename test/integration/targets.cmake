@@ -1,4 +1,4 @@
-# C++ stories over real processes: one program per *_test.cc, run with the unit tests.
+# C++ integration tests that use real processes. Each *_test.cc is one program, which runs with the unit tests.
 file(GLOB_RECURSE integration_sources CONFIGURE_DEPENDS test/integration/*_test.cc)
 foreach(source ${integration_sources})
   get_filename_component(name ${source} NAME_WE)
@@ -9,7 +9,7 @@ foreach(source ${integration_sources})
   add_dependencies(integration_${name} sixfold-storage)
 endforeach()
 
-# An application on MySQL Connector/C++, run by the story in stock_clients.py (which fails when it was not built).
+# A client program for MySQL Connector/C++. The test in stock_clients.py runs it, and fails if it was not built.
 find_library(MYSQL_CONNECTOR_CPP mysqlcppconn)
 if(MYSQL_CONNECTOR_CPP)
   add_executable(connector_client test/integration/clients/connector_client.cc)

@@ -1,4 +1,4 @@
-// A base in a temporary directory, and a log to drain into it. For tests only.
+// A test fixture with a base store in a temporary directory, and a log to checkpoint into it.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -17,6 +17,7 @@
 
 namespace sixfold::storage {
 
+/// A snapshot registry whose contents the test sets directly.
 class HeldSnapshots final : public SnapshotRegistry {
  public:
   bool Holds(Lsn lsn) const override { return held.contains(lsn); }
@@ -42,7 +43,7 @@ class BaseStoreTest : public testing::Test {
     return std::move(*store);
   }
 
-  // Adds a record to what the next Drain takes.
+  // Adds a record to the log, for the next checkpoint.
   void Log(Lsn lsn, std::vector<Mutation> mutations) {
     std::sort(mutations.begin(), mutations.end(),
               [](const Mutation& a, const Mutation& b) { return a.key < b.key; });
@@ -50,6 +51,7 @@ class BaseStoreTest : public testing::Test {
     EncodeRecord({}, mutations, {}, bytes.get());
     log_.emplace_back(lsn, std::move(bytes));
   }
+  /// Checkpoints the log up to `to` into `store`, and preserves the given snapshots.
   StatusOr<DrainResult> Drain(BaseStore& store, Lsn to, std::vector<Lsn> snapshots = {}) {
     RecordStretch stretch;
     for (const auto& [lsn, bytes] : log_) {
@@ -63,13 +65,14 @@ class BaseStoreTest : public testing::Test {
     floors.snapshots = std::move(snapshots);
     return store.Drain(stretch, to, floors);
   }
+  /// Checkpoints into `store_`, asserts success and stores the result in `last_`.
   void MustDrain(Lsn to, std::vector<Lsn> snapshots = {}) {
     auto result = Drain(*store_, to, std::move(snapshots));
     ASSERT_TRUE(result.ok()) << result.status();
     last_ = *result;
   }
 
-  /// Copies an image, in pieces of about so many bytes.
+  /// Builds the base store `name` from an image, in pieces of about `bytes`.
   StatusOr<std::unique_ptr<BaseStore>> Rebuild(const std::string& name, BaseImage& image,
                                                size_t bytes = 10'000) {
     ASSIGN_OR_RETURN(const auto import, BaseImport::Begin(Options(name), image.lsn()));
@@ -80,6 +83,8 @@ class BaseStoreTest : public testing::Test {
     }
   }
 
+  /// Returns the value of `key` at `lsn`, "none" if there is no such row, or the first 16
+  /// characters of the error message.
   std::string Get(Lsn lsn, std::string_view key) {
     auto reader = BaseReader::Open(store_->directory());
     EXPECT_TRUE(reader.ok()) << reader.status();

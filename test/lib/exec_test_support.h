@@ -1,4 +1,5 @@
-// What the tests of core/exec share: a volume in memory, a session, and SQL in, text out.
+// Test fixtures for core/exec: an in-memory volume, a session, and a function that runs SQL and
+// returns the result as text.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -33,6 +34,7 @@
 
 namespace sixfold::exec {
 
+/// An empty set of virtual tables.
 class NoVirtualTables final : public VirtualTables {
  public:
   const VirtualTable* Find(std::string_view, std::string_view) const override { return nullptr; }
@@ -41,6 +43,7 @@ class NoVirtualTables final : public VirtualTables {
   std::vector<catalog::ViewPtr> ListViews(std::string_view) const override { return {}; }
 };
 
+/// A session that has all privileges, a fixed statement time and configurable system variables.
 class TestSession final : public SessionContext {
  public:
   explicit TestSession(txn::TransactionManager& manager) : manager_(manager) {}
@@ -148,7 +151,7 @@ class TestSession final : public SessionContext {
   NoVirtualTables virtual_tables_;
 };
 
-/// Rows as text: values parted by '|', each row ended by a line break.
+/// Formats rows as text, with '|' between values and a newline after each row.
 class TextSink final : public ResultSink {
  public:
   void BeginRows(std::span<const ResultColumn> columns) override {
@@ -175,6 +178,7 @@ class TextSink final : public ResultSink {
   std::vector<ResultColumn> columns_;
 };
 
+/// A fixture that runs statements against an in-memory volume whose current database is `test`.
 class ExecTest : public testing::Test {
  protected:
   ExecTest() : manager_(volume_, clock_), session_(manager_) {
@@ -184,7 +188,8 @@ class ExecTest : public testing::Test {
     Run("CREATE DATABASE test");
   }
 
-  /// Autocommit; the rows, or "" for statements without. Errors come out as "ERROR number: text".
+  /// Runs `sql` in its own transaction. Returns the rows in the format of TextSink, an empty string
+  /// if there are none, or "ERROR <number>: <message>" on failure.
   std::string Run(const std::string& sql, std::vector<Parameter> parameters = {}) {
     session_.diagnostics().Clear();
     session_.Begin();

@@ -1,4 +1,5 @@
-// A copy's log in a temporary directory, and a recent layer that is fed from it. For tests only.
+// Provides a test fixture with a copy's log in a temporary directory, and a recent layer that is
+// fed from it.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -53,7 +54,7 @@ class FedLayerTest : public testing::Test {
     return condition();
   }
 
-  /// One batch with one record, durable everywhere when this returns. Its first LSN.
+  /// Appends a batch with one record, and makes it durable. Returns the first LSN of the batch.
   Lsn Append(uint64_t txn, uint16_t flags = 0, uint32_t part = 0, size_t value_bytes = 1,
              MutationKind kind = MutationKind::kPut) {
     const std::string key = fmt::format("key {:03} of {:03}", part, txn);
@@ -81,14 +82,14 @@ class FedLayerTest : public testing::Test {
     host_->OnVdl(Epoch(1), header.end_lsn);
     return header.first_lsn;
   }
-  /// Parts first … last of a transaction whose values fill several rounds.
+  /// Appends the parts `first` to `last` of a transaction that needs several rounds to apply.
   void AppendParts(uint64_t txn, uint32_t first, uint32_t last) {
     for (uint32_t part = first; part <= last; ++part) {
       const uint16_t end = part == last ? kLastPart : 0;
       Append(txn, static_cast<uint16_t>(kPart | end), part, 512 << 10);
     }
   }
-  /// True when there is more to do.
+  /// Applies one slice. Returns true if there is more to do.
   bool Advance() {
     const StatusOr<bool> more = feeder_->Advance(feeder_->amid_round() ? nullptr : host_);
     EXPECT_TRUE(more.ok()) << more.status();
@@ -99,7 +100,7 @@ class FedLayerTest : public testing::Test {
   EventLoop loop_;
   PosixDisk disk_{loop_};
   const TemporaryDirectory directory_{"feeder"};
-  std::unique_ptr<CopyHost> owned_host_;  // a test may put it into a slot
+  std::unique_ptr<CopyHost> owned_host_;  // A test may move this into a slot.
   CopyHost* host_ = nullptr;
   std::unique_ptr<RecentFeeder> feeder_;
 };

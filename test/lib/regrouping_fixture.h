@@ -1,4 +1,5 @@
-// A base whose rows change at random while its groups are split and merged. For tests only.
+// A test fixture with a base store whose rows change at random while its groups are split and
+// merged.
 #pragma once
 
 #include <unistd.h>
@@ -13,12 +14,13 @@ namespace sixfold::storage {
 
 using Rows = std::map<std::string, std::string>;
 
-/// Changes rows at random, drains, and knows what every snapshot must show.
+/// Changes rows at random, checkpoints them, and tracks the rows that each snapshot must see.
 class RegroupingTest : public BaseStoreTest {
  protected:
   static std::string AnyKey(Random& random) {
     return std::string(random.Uniform(3) * 245, 'k') + fmt::format("{:03}", random.Uniform(200));
   }
+  /// Logs `changes` random puts and deletes, and sometimes registers a snapshot afterwards.
   void ChangeSome(int changes) {
     for (int i = 0; i < changes; ++i) {
       lsn_ += 1 + random_.Uniform(3);
@@ -34,6 +36,7 @@ class RegroupingTest : public BaseStoreTest {
     }
     if (random_.Uniform(3) == 0) HoldNow();
   }
+  /// Registers a snapshot at the current LSN and records its expected rows.
   void HoldNow() {
     registry_.held.insert(Lsn(lsn_));
     seen_[Lsn(lsn_)] = rows_;
@@ -46,6 +49,7 @@ class RegroupingTest : public BaseStoreTest {
   bool HasDirectory(GroupId group) const {
     return ::access(GroupDirectory(store_->directory(), group).c_str(), F_OK) == 0;
   }
+  /// Checkpoints all logged records, splits and merges, and clears the log.
   void DrainAll(DrainFloors floors = {}) {
     RecordStretch stretch;
     for (const auto& [lsn, bytes] : log_) {
@@ -60,7 +64,7 @@ class RegroupingTest : public BaseStoreTest {
     ASSERT_TRUE(drained.ok()) << drained.status();
     log_.clear();
   }
-  /// True: the map changed.
+  /// Runs one step of the pending split or merge. Returns true if the group map has changed.
   bool Step(size_t bytes) {
     const auto step = store_->RegroupStep(bytes);
     EXPECT_TRUE(step.ok()) << step.status();
@@ -94,10 +98,11 @@ class RegroupingTest : public BaseStoreTest {
     EXPECT_TRUE(status.ok()) << status;
     return rows;
   }
+  /// Expects `view` to return the recorded rows at every snapshot, in scans and in point reads.
   void ExpectAll(BaseView& view) {
     for (const auto& [lsn, rows] : seen_) {
       SCOPED_TRACE(lsn.value());
-      view.Renew(lsn, store_->applied_lsn());  // nothing is in a recent layer
+      view.Renew(lsn, store_->applied_lsn());  // There is no recent layer.
       EXPECT_EQ(Scan(view, true), rows);
       EXPECT_EQ(Scan(view, false), rows);
       for (int i = 0; i < 20; ++i) {

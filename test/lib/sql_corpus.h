@@ -1,4 +1,4 @@
-// Statements of every kind, for tests that want to try them all.
+// A corpus of SQL statements of every kind, for tests of the parser and the printer.
 #pragma once
 
 #include <string_view>

@@ -1,4 +1,4 @@
-// For tests: a certificate authority and what it signs, as PEM files.
+// Generates a CA and host certificates as PEM files, for tests.
 #pragma once
 
 #include <openssl/evp.h>
@@ -14,9 +14,10 @@
 
 namespace sixfold {
 
+/// Acts as a CA that issues certificates into one directory.
 class TestAuthority {
  public:
-  /// Writes `directory`/`name`.pem.
+  /// Creates the CA and writes its certificate to <directory>/<name>.pem.
   TestAuthority(std::string directory, const std::string& name)
       : directory_(std::move(directory)),
         name_(name),
@@ -28,7 +29,8 @@ class TestAuthority {
     ca_ = WriteCertificate(name, certificate_.get());
   }
 
-  /// A certificate for the host, valid so long (negative: it ran out), and its key.
+  /// Writes a key and a certificate for `host` and returns their paths. The certificate expires in
+  /// `valid_s` seconds; a negative value yields one that has already expired.
   TlsFiles Issue(const std::string& host, long valid_s = 3600) {
     const Key key(NewKey());
     const Certificate certificate(Blank(host, valid_s));

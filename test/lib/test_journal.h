@@ -1,5 +1,7 @@
-// A journal for tests. Its socket has one place, so this thread, and those it starts, get a /run of
-// their own for it; that takes root.
+// Provides a fake systemd journal for tests.
+//
+// The journal's socket has a fixed path. The calling thread, and the threads that it starts,
+// therefore get a private /run in a new mount namespace, which requires root.
 #pragma once
 
 #include <sched.h>
@@ -15,6 +17,7 @@
 
 namespace sixfold {
 
+/// Receives the entries that are sent to the journal's socket.
 class TestJournal {
  public:
   TestJournal() {
@@ -29,14 +32,15 @@ class TestJournal {
         ::bind(socket_.get(), reinterpret_cast<const sockaddr*>(&address), sizeof(address)) == 0;
   }
 
+  /// Returns true if the fake journal could be set up.
   bool there() const { return there_; }
-  /// Waits for an entry that is on its way; "" if none comes.
+  /// Waits up to 10 seconds for the next entry. Returns an empty string if none arrives.
   std::string Next() const {
     const timeval patience{10, 0};
     ::setsockopt(socket_.get(), SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
     return Receive(0);
   }
-  /// "": there is none now.
+  /// Returns the next entry without waiting, or an empty string if there is none.
   std::string Waiting() const { return Receive(MSG_DONTWAIT); }
 
  private:

@@ -1,4 +1,4 @@
-// Whom the tests of a daemon are about.
+// Defines the volume and writer ids that tests of the storage daemon use.
 #pragma once
 
 #include "core/base/uuid.h"

@@ -1,4 +1,5 @@
-// What the tests of core/txn share: a volume, a manager, a table, and rows written in a line.
+// Provides the fixture for the tests of core/txn: an in-memory volume, a TransactionManager, and
+// functions that create tables and read and write rows.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -62,6 +63,7 @@ inline catalog::IndexDef Index(std::string name, catalog::IndexKind kind,
 
 inline CommitResult CommitNow(Transaction& transaction) { return CommitAndWaitFor(transaction); }
 
+/// Starts each test with a bootstrapped writer and an empty schema named "test".
 class TxnTest : public testing::Test {
  protected:
   TxnTest() : manager_(volume_, clock_) {
@@ -75,6 +77,7 @@ class TxnTest : public testing::Test {
     EXPECT_EQ(CommitNow(*t), CommitResult::kOk);
   }
 
+  /// Begins a transaction and its first statement.
   std::unique_ptr<Transaction> Begin(Isolation isolation = Isolation::kRepeatableRead,
                                      uint64_t lock_wait_timeout_ms = 5000) {
     TransactionOptions options;
@@ -85,7 +88,7 @@ class TxnTest : public testing::Test {
     return transaction;
   }
 
-  /// id INT PRIMARY KEY, k INT NULL, c VARCHAR(100); KEY (k) or UNIQUE (k).
+  /// Creates a table (id INT PRIMARY KEY, k INT NULL, c VARCHAR(100)) with KEY (k) or UNIQUE (k).
   catalog::TablePtr CreateTable(std::string name, bool unique_k = false) {
     catalog::TableDef def;
     def.schema = "test";
@@ -115,13 +118,14 @@ class TxnTest : public testing::Test {
     return t.NewWriter(table)->Insert(row, &arena_);
   }
 
+  /// Inserts and commits the row (id, id * 10, "row") for each id.
   void InsertRows(const catalog::TablePtr& table, std::vector<int64_t> ids) {
     auto t = Begin();
     for (const int64_t id : ids) EXPECT_TRUE(Insert(*t, table, Row(id, id * 10, "row")).ok);
     EXPECT_EQ(CommitNow(*t), CommitResult::kOk);
   }
 
-  /// All columns of the row with this id; nothing: no such row.
+  /// Returns all columns of the row with this id, or nullopt if there is no such row.
   std::optional<std::vector<Value>> Get(Transaction& t, const catalog::TablePtr& table, int64_t id,
                                         LockMode lock = LockMode::kNone,
                                         LockWait wait = LockWait::kWait) {
@@ -137,7 +141,7 @@ class TxnTest : public testing::Test {
     return row;
   }
 
-  /// Column 0 of the rows of a scan.
+  /// Runs a scan and returns column 0 of its rows.
   std::vector<int64_t> Scan(Transaction& t, const catalog::TablePtr& table, ScanRequest request) {
     const uint32_t column = 0;
     request.columns = std::span(&column, 1);

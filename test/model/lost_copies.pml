@@ -1,14 +1,14 @@
-/* Declaring copies lost (docs/quorum.md), in small: four places, a write quorum of three and two survivors stand for
-   six places, four and three. As in the real volume, two sets of survivors can be disjoint. Copies 0 to 3 found the
-   volume and copy 4 is a spare.
+/* A scaled-down model of declaring copies lost (docs/internals/quorum.md). Four places, a write quorum of three and two
+   survivors stand for six places, four and three. As in the real volume, two sets of survivors can be disjoint. Copies
+   0 to 3 are the founding members of the volume, and copy 4 is a spare.
 
    No copy ever fails here, because a failed copy is merely one that takes no steps. Every copy that is declared lost
    can therefore return at any time, together with its old writer. A declaration is stored by a single survivor, which
    is what a crash of the command leaves behind.
 
-   quorum.pml and membership.pml cover the steps that are merged here. A candidate collects its promises in one step.
-   A writer has one batch in flight, and in one step its whole log reaches either a write quorum, or a single copy
-   after which the writer stops. */
+   quorum.pml and membership.pml cover the steps that are merged here. A candidate collects its promises in one step. A
+   writer has one batch in flight, and in one step its whole log reaches either a write quorum, or a single copy after
+   which the writer stops. */
 
 #ifndef K
 #define K 2 /* writers, in the order of their epochs; writer 0 is open at the start */
@@ -66,18 +66,18 @@ byte promised[COPIES];
 int held[COPIES];
 int newest[COPIES]; /* the record in the superblock */
 
-int known[K]; /* the record by which the writer counts */
+int known[K]; /* the record that defines the writer's quorums */
 int logs[K];
 byte length[K];
 mtype = {candidate, sending, idle, stopped};
 mtype phase[K];
-int opened[K]; /* the log with which it opened */
+int opened[K]; /* the log with which the writer opened its epoch */
 int durable;
 byte batches, declarations, last_survivors;
 
 hidden byte c;
 hidden int r, best, m, n;
-hidden byte acknowledged_is_lost; /* 0: names what an assertion is about */
+hidden byte acknowledged_is_lost; /* always 0; labels an assertion in SPIN's output */
 
 /* Sets r to the newest record and best to the best log among the copies of Set. */
 inline survey(Set) {
@@ -191,7 +191,7 @@ inline declare(Set, i) {
   fi
 }
 
-/* Whatever any writer called durable is in the log of every later epoch that opens. */
+/* Checks that every batch that a writer reported as durable is in the log of each later epoch that opens. */
 inline check() {
   c = 1;
   do

@@ -1,15 +1,16 @@
-/* Membership changes of storage/quorum in small, beside what quorum.pml says: five copies of which three found the
-   volume, a write quorum of two, and K candidates of which the first begins as the open writer. Data is left out: what
-   must not be lost are the records that open epochs and those that change the membership. The quorums of a set and of
-   the next need not meet here (of 4 of 6 they would), so only the rules keep things together.
+/* A scaled-down model of the membership changes in storage/quorum, which complements quorum.pml. It has five copies, of
+   which three are founding members, a write quorum of two, and K candidates, of which the first starts as the open
+   writer. Data batches are omitted: the records that must not be lost are those that open an epoch or change the
+   membership. Unlike quorums of 4 out of 6, the quorums of the current and the next set need not intersect here, so
+   safety depends on the protocol's rules alone.
 
-   A membership is a record: who counts, and, while a change is under way, who will. A copy keeps the newest it ever
-   took, in its superblock: that of a batch which is annulled later stays there. */
+   A membership record lists the current members and, during a change, the next members. A copy stores the newest record
+   that it ever accepted in its superblock. The record stays there even if its batch is annulled later. */
 
 #ifndef K
 #define K 3
 #endif
-#define D 2 /* membership records a candidate may make; of the first, the second and the others: */
+#define D 2 /* the maximum membership records of a candidate; FIRST, SECOND and OTHERS set the actual limits */
 #ifndef FIRST
 #define FIRST D
 #endif
@@ -19,7 +20,7 @@
 #ifndef OTHERS
 #define OTHERS 0
 #endif
-#define MADE (FIRST + SECOND + OTHERS * (K - 2)) /* all of them together */
+#define MADE (FIRST + SECOND + OTHERS * (K - 2)) /* the maximum number of records in total */
 #define makes(k) ((k) == 0 -> FIRST : ((k) == 1 -> SECOND : OTHERS))
 #define COPIES 5
 #define FOUNDERS 3
@@ -36,20 +37,20 @@
 
 typedef Copy {
   byte promised;
-  bool member; /* its standing: rebuilt, and named by a membership once */
+  bool member; /* the copy has been rebuilt and was named by some membership */
   int held;
   int acked;
-  byte newest /* membership record */
+  byte newest /* the newest membership record */
 };
 Copy copy[COPIES];
 
-/* Membership records, in the order in which they were made; the first founds the volume. */
+/* The membership records in the order of their creation. Record 0 founds the volume. */
 byte members[MADE + 1], next_members[MADE + 1], version[MADE + 1], maker[MADE + 1];
-byte record[K * W]; /* of a batch; 0: none */
+byte record[K * W]; /* the membership record in each batch, or 0 */
 byte made;
 
-byte known[K];   /* the membership a candidate goes by */
-byte answers[K]; /* set of copies */
+byte known[K];   /* the membership record that each candidate uses */
+byte answers[K]; /* the set of copies that have promised */
 int best[K];
 bool chosen[K], open[K];
 int kept[K];
@@ -58,7 +59,7 @@ int durable;
 
 hidden byte c, n, e, was;
 hidden int next, below, x;
-hidden byte acknowledged_is_lost; /* 0: names what an assertion is about */
+hidden byte acknowledged_is_lost; /* always 0; labels an assertion in SPIN's output */
 
 #define among(i, Set) (((Set) >> (i)) & 1)
 #define size(Set) (among(0, Set) + among(1, Set) + among(2, Set) + among(3, Set) + among(4, Set))
@@ -71,17 +72,17 @@ hidden byte acknowledged_is_lost; /* 0: names what an assertion is about */
 #define write_quorum(r, Set) \
   (size((Set) & members[r]) >= VW && (next_members[r] == 0 || size((Set) & next_members[r]) >= VW))
 #endif
-/* Membership::NewerThan: two writers may have given one number to different changes. */
+/* Membership::NewerThan. Two writers may have given the same version to different changes. */
 #ifdef BREAK_TIES
 #define newer(r, s) (version[r] > version[s])
 #else
 #define newer(r, s) (maker[r] > maker[s] || maker[r] == maker[s] && version[r] > version[s])
 #endif
 
-/* A candidate that cannot get enough promises any more asks in vain. */
+/* A candidate that can no longer collect enough promises stops requesting them. */
 #define at_hand(i, k) (copy[i].promised <= k)
 #define may_win(k) (chosen[k] || count(at_hand, k) >= VW)
-/* CopyState::OnPromise, RecoverySession::OnPromise: a newer membership starts the candidate over. */
+/* CopyState::OnPromise, RecoverySession::OnPromise. A candidate starts over when it learns of a newer membership. */
 #define grants(i, k) (copy[i].promised < k && copy[i].held <= up_to(k))
 #define PROMISE(i, k) \
   :: d_step { (grants(i, k) || copy[i].promised == k && !chosen[k] && !among(i, answers[k])) && may_win(k) && \
@@ -112,7 +113,8 @@ inline report(Copy_, Candidate) {
   :: d_step { !chosen[k] && write_quorum(known[k], answers[k]) -> printf("%d chooses\n", k); \
     chosen[k] = true; kept[k] = best[k]; best[k] = 0; answers[k] = 0 }
 
-/* CopyHost::OnAppend, TakeMembership; AppendTracker::OnAck, Recount: by the newest membership its writer made. */
+/* CopyHost::OnAppend, TakeMembership; AppendTracker::OnAck, Recount. Acknowledgements are counted against the newest
+   membership that the writer has logged. */
 #define follows(i, k) (copy[i].promised == k && chosen[k] && copy[i].held <= up_to(k))
 #define has_acked(i, b) ((copy[i].acked & (b)) != 0)
 #define acks(b) \
@@ -147,7 +149,7 @@ inline take(Copy_, Candidate) {
 #define APPEND(i, k) \
   :: d_step { follows(i, k) && (log_of(k) & ~copy[i].held) != 0 -> printf("copy %d takes a batch of %d\n", i, k); \
     take(i, k) }
-/* What a candidate kept is confirmed to a copy that has more, by cutting it: the opening does that. */
+/* A copy that holds more than the recovered log needs no step of its own, because the opening truncates it. */
 
 /* QuorumWriter::LookForNewcomers, OnOpened, SendMembership; Membership::Replacing, Settled. One change at a time. */
 #ifdef BREAK_ONE_CHANGE
@@ -163,7 +165,7 @@ inline make(Candidate, Members, Next) {
   data[Candidate]++;
   record[batch(Candidate, data[Candidate])] = made
 }
-/* A change that its candidate only heard of is logged again first: few may know of it. */
+/* A candidate first logs an inherited change again, because only a few copies may know it. */
 #ifdef BREAK_LOG_AGAIN
 #define logged(k) 1
 #else
@@ -192,10 +194,11 @@ inline check() {
   x = 0
 }
 
-/* Acknowledgements of what is durable, or never will be, and answers to who cannot get enough, tell nothing. */
+/* Merges states by clearing irrelevant data: acknowledgements of batches that are durable or can never become durable,
+   and promises to candidates that cannot collect enough of them. */
 #define may_ack(i, k) ((copy[i].promised <= k || has_acked(i, own(k))) << i)
 inline forget() {
-  x = ~durable; /* bits worth keeping */
+  x = ~durable; /* the bits to retain */
   e = 0;
   do
   :: e == K -> break
@@ -215,7 +218,7 @@ inline forget() {
   c = 0;
   do :: c == COPIES -> break :: else -> copy[c].acked = copy[c].acked & x; c++ od
 }
-/* Copies are alike: states that differ by their order alone are one. */
+/* Copies are interchangeable, so sorting them merges states that differ only in their order. */
 #define weight(i) \
   (among(i, members[0]) << 28 | among(i, members[made]) << 27 | among(i, next_members[made]) << 26 | \
    copy[i].promised << 23 | copy[i].newest << 20 | copy[i].member << 19 | copy[i].held)

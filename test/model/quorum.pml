@@ -1,15 +1,17 @@
-/* The protocol of storage/quorum in small: N copies, a write quorum VW, a read quorum VR, and K candidates. The first
-   begins as the open writer; each other may try to take over at any time. docs/quorum.md says which function each
-   action stands for, and what is left out.
+/* A scaled-down model of the protocol in storage/quorum, with N copies, a write quorum VW, a read quorum VR and K
+   candidates. The first candidate starts as the open writer, and each of the others may try to take over at any time.
+   docs/internals/quorum.md lists the function that each action stands for, and what the model omits.
 
-   Chance stands for what is not modelled. A message is what its receiver does about it, at any time or never; a
-   candidate may stop for ever, or wake up in a later epoch; a torn batch never came. What only its own side can see
-   (an acknowledgement heard, a log chosen) happens at once: later would be the same as doing nothing in between.
+   Nondeterminism replaces what is not modeled. A message is represented by its effect on the receiver, which happens at
+   any time or never. A candidate may stop forever, or resume during a later epoch. A torn batch is one that never
+   arrived. Purely local steps, such as counting an acknowledgement or choosing a log, happen immediately, because
+   delaying them is equivalent to taking no step in between.
 
-   A batch is the j-th of its candidate: 0 opens the epoch, 1 … D are data. Bit k * W + j of a set stands for it, and
-   a log is the set of its batches: since each names what it chains to, a greater one never comes before a smaller.
+   The batches of a candidate are numbered: batch 0 opens the epoch, and batches 1 to D hold data. Bit k * W + j of a
+   set stands for batch j of candidate k. A log is the set of its batches. Each batch names its predecessor, so the
+   batches of a log are always in ascending order.
 
-   Each rule can be taken out (-DBREAK_…): run_models.py looks that then something is lost. */
+   Each safety rule can be disabled with -DBREAK_<rule>. run_models.py checks that an invariant is then violated. */
 
 #ifndef N
 #define N 4
@@ -24,13 +26,13 @@
 #define K 4
 #endif
 #ifndef D
-#define D 1 /* data batches a candidate may make */
+#define D 1 /* the maximum number of data batches of one candidate */
 #endif
 #ifndef DATA
-#define DATA 2 /* … and all of them together */
+#define DATA 2 /* the maximum number of data batches in total */
 #endif
 #ifndef ROTS
-#define ROTS 0 /* how many last batches may be found damaged */
+#define ROTS 0 /* the maximum number of last batches that are found corrupt */
 #endif
 #define AHEAD D /* L: how far an LSN may run ahead of the durable one */
 #define W (D + 1)
@@ -39,8 +41,8 @@
 #define batch(k, j) ((k) * W + (j))
 #define opening(k) bit(batch(k, 0))
 #define older(k) (opening(k) - 1)                  /* all batches of the candidates before k */
-#define up_to(k) (opening((k) + 1) - 1)            /* … and of k */
-#define own(k) (((2 << data[k]) - 1) << ((k) * W)) /* what k made */
+#define up_to(k) (opening((k) + 1) - 1)            /* all batches of the candidates up to and including k */
+#define own(k) (((2 << data[k]) - 1) << ((k) * W)) /* the batches that k created */
 #define log_of(k) (kept[k] | own(k))
 #define known_durable(k) (kept[k] | own(k) & ((2 << batch(k, vdl[k])) - 1))
 #ifdef TWINS /* the last two candidates take the same epoch */
@@ -49,29 +51,29 @@
 #define epoch(k) ((k) + 1)
 #endif
 
-/* applied is the beginning of verified, verified of held. */
+/* The state of a copy. `applied` is a prefix of `verified`, which is a prefix of `held`. */
 typedef Copy {
-  byte promised;  /* to the candidate of the newest epoch */
-  bool uncertain; /* the end of the log was found damaged */
+  byte promised;  /* the candidate with the newest promised epoch */
+  bool uncertain; /* the end of the log was found corrupt */
   short held;     /* the log */
-  short verified; /* known to be of the promised epoch's log */
-  short applied;  /* known durable: what readers see */
-  short acked     /* acknowledged to its writer, and not durable yet */
+  short verified; /* the batches known to belong to the promised epoch's log */
+  short applied;  /* the batches known to be durable, which readers see */
+  short acked     /* the batches acknowledged to their writer but not durable yet */
 };
 Copy copy[N];
 
-/* Candidates. */
-byte answers[K], certain[K]; /* promises it has; those of them that vouch for the end of their log */
-short best[K];               /* the log to be kept, of those reported */
+/* The state of the candidates. */
+byte answers[K], certain[K]; /* the number of promises, and of those from copies with an intact log end */
+short best[K];               /* the best log reported so far */
 bool chosen[K], open[K];
 short kept[K];
-byte data[K], vdl[K]; /* batches made; the last durable one, once open */
-byte opens_at[K];     /* LSN */
+byte data[K], vdl[K]; /* the number of data batches, and the last durable one once open */
+byte opens_at[K];     /* the LSN of the opening */
 byte made, rots;
-short durable; /* all that any writer called so */
+short durable; /* all batches that any writer has reported as durable */
 
 hidden byte c, n, e, news;
-/* Always 0: they name what an assertion is about. */
+/* These variables are always 0. They label the assertions in SPIN's output. */
 hidden byte acknowledged_is_lost, epoch_has_two_writers, lsn_is_used_twice, applied_is_not_durable, copies_differ,
   copy_refuses_without_reason;
 hidden int next, below, x, y;
@@ -101,7 +103,7 @@ hidden int next, below, x, y;
 #define vouches(i) (!copy[i].uncertain)
 #endif
 
-/* Newer: the epoch of the last batch, then the length. */
+/* Records a promise. Logs are compared by the epoch of their last batch, and then by length. */
 inline report(Copy_, Candidate) {
   answers[Candidate]++;
   certain[Candidate] = certain[Candidate] + vouches(Copy_);
@@ -119,8 +121,8 @@ inline report(Copy_, Candidate) {
 #else
 #define annulled(k) (AHEAD + (k) + 1)
 #endif
-/* RecoverySession::Choose and opening_lsn. That the opening comes to no copy before what was kept is seen to by the
-   order in which a copy takes batches. */
+/* RecoverySession::Choose and opening_lsn. A copy accepts batches in order, so it never receives the opening before the
+   recovered log. */
 inline choose(Candidate) {
   chosen[Candidate] = true; kept[Candidate] = best[Candidate];
   best[Candidate] = 0; answers[Candidate] = 0; certain[Candidate] = 0;
@@ -132,7 +134,7 @@ inline choose(Candidate) {
   news = 1
 }
 
-/* A candidate that cannot get enough promises any more asks in vain. */
+/* A candidate that can no longer collect enough promises stops requesting them. */
 #define PROMISE(i, k) \
   :: d_step { grants(i, k) && (chosen[k] || answers[k] + count(grants, k) >= ENOUGH) -> \
     printf("copy %d promises to %d\n", i, k); \
@@ -149,8 +151,8 @@ inline choose(Candidate) {
 #define follows(i, k) (copy[i].promised == k && chosen[k] && copy[i].held <= up_to(k))
 #endif
 
-/* CopyState::Place: a copy takes the next of Log that it lacks, and cuts what is in its way, but nothing Firm. It is
-   asked for that (kDiverged) only by who was overtaken: then a later candidate opened. */
+/* CopyState::Place. The copy accepts the next batch of Log that it lacks and truncates conflicting batches, but never
+   those in Firm. Only a superseded writer can request that (kDiverged), so a later candidate must have opened. */
 inline place(Copy_, Log, Firm, Last) {
   next = (Log) & ~copy[Copy_].held;
   next = next & -next;
@@ -168,7 +170,7 @@ inline place(Copy_, Log, Firm, Last) {
     copy[Copy_].uncertain = false
   fi
 }
-/* … an opening, whatever it lacks of what was kept. */
+/* A broken variant of place(): the copy accepts an opening even if it lacks part of the recovered log. */
 inline place_out_of_order(Copy_, Candidate) {
   if
   :: copy[Copy_].held & opening(Candidate) -> copy[Copy_].held = copy[Copy_].held | own(Candidate)
@@ -176,7 +178,7 @@ inline place_out_of_order(Copy_, Candidate) {
   fi;
   copy[Copy_].verified = copy[Copy_].held
 }
-/* … of an open writer the last batch, whatever is missing in front of it. */
+/* A broken variant of place(): the copy accepts the writer's last batch even if earlier ones are missing. */
 inline place_last(Copy_, Candidate) {
   next = log_of(Candidate) & ~copy[Copy_].held;
   if
@@ -225,15 +227,15 @@ inline acknowledge(Copy_, Candidate) {
 #define APPEND(i, k) \
   :: d_step { follows(i, k) && (log_of(k) & ~copy[i].verified) != 0 -> printf("copy %d takes a batch of %d\n", i, k); \
     takes(i, k); acknowledge(i, k) }
-/* QuorumWriter::CloseOne, within AppendTracker::room: a batch is made, and one copy has it. */
+/* QuorumWriter::CloseOne, limited by AppendTracker::room. The writer creates a batch, and one copy accepts it. */
 #define COMMIT(i, k) \
   :: d_step { open[k] && made < DATA && data[k] < D && data[k] < vdl[k] + AHEAD && follows(i, k) && \
       log_of(k) == copy[i].held -> printf("%d makes a batch, which copy %d takes\n", k, i); \
     data[k]++; made++; takes(i, k); acknowledge(i, k); news = 1 }
 
-/* ---- what is durable gets around: CopyState::OnVdl; PeerCatchUp, CopyState::given_to_peers, OnPeerBatch ---- */
+/* ---- propagation of the VDL: CopyState::OnVdl; PeerCatchUp, CopyState::given_to_peers, OnPeerBatch ---- */
 
-#ifdef BREAK_VERIFIED /* a left-over tail is taken for what the VDL is about */
+#ifdef BREAK_VERIFIED /* the VDL is applied to an unverified tail */
 #define may_apply(i, k) copy[i].held
 #else
 #define may_apply(i, k) (copy[i].verified & known_durable(k))
@@ -248,13 +250,13 @@ inline acknowledge(Copy_, Candidate) {
 #else
 #define given_by(d) copy[d].applied
 #endif
-/* What is durable beats all that is not known to be. */
+/* A durable batch from a peer replaces any conflicting batch that is not known to be durable. */
 #define PEER(i, d) \
   :: d_step { i != d && (given_by(d) & ~copy[i].applied) != 0 -> printf("copy %d is given a batch by copy %d\n", i, d); \
     place(i, given_by(d), copy[i].applied, -1); \
     copy[i].applied = copy[i].verified & given_by(d) }
 
-/* A restart that finds the last batch damaged: SegmentLog::Scanner::DamageAtTail. */
+/* A restart that finds the last batch corrupt (SegmentLog::Scanner). */
 #if ROTS
 #define ROT(i) \
   :: d_step { rots < ROTS && copy[i].held != copy[i].applied -> printf("copy %d finds its last batch damaged\n", i); \
@@ -268,8 +270,8 @@ inline acknowledge(Copy_, Candidate) {
 
 /* ---- invariants ---- */
 
-/* Looked at where a candidate chose, made a batch or called one durable: nothing acknowledged is lost, one epoch has
-   one writer, and what an open writer used of the LSNs lies below where each later epoch begins. */
+/* Runs after a candidate chooses a log, creates a batch or reports one as durable. Checks that no acknowledged batch is
+   lost, that each epoch has one writer, and that the LSNs of an open writer are below the start of each later epoch. */
 inline check_candidates() {
   c = 0;
   do
@@ -287,7 +289,7 @@ inline check_candidates() {
     c++
   od
 }
-/* A copy applies only what is durable; what one applied is the beginning of what another did. */
+/* Checks that a copy applies only durable batches, and that of any two applied logs one is a prefix of the other. */
 inline check_copies() {
   c = 0;
   do
@@ -308,12 +310,13 @@ inline check_copies() {
   od
 }
 
-/* ---- fewer states ---- */
+/* ---- state reduction ---- */
 
-/* Acknowledgements of what is durable, or never will be, and promises to who cannot get enough, tell nothing. */
+/* Merges states by clearing irrelevant data: acknowledgements of batches that are durable or can never become durable,
+   and promises to candidates that cannot collect enough of them. */
 #define can_ack(i, k) (copy[i].promised <= k || (copy[i].acked & own(k)) != 0)
 inline forget() {
-  y = ~durable; /* bits worth keeping */
+  y = ~durable; /* the bits to retain */
   e = 0;
   do
   :: e == K -> break
@@ -334,7 +337,7 @@ inline forget() {
   c = 0;
   do :: c == N -> break :: else -> copy[c].acked = copy[c].acked & y; c++ od
 }
-/* Copies are alike: states that differ by their order alone are one. */
+/* Copies are interchangeable, so sorting them merges states that differ only in their order. */
 #define weight1(i) (copy[i].promised << 20 | copy[i].held << 4 | copy[i].uncertain)
 #define weight2(i) (copy[i].verified << 12 | copy[i].applied)
 #define heavier(i, d) \
@@ -360,7 +363,7 @@ inline sort() {
   od
 }
 
-/* ---- */
+/* ---- main loop ---- */
 
 #if N == 4
 #define EACH_COPY(Action, k) Action(0, k) Action(1, k) Action(2, k) Action(3, k)

@@ -24,7 +24,8 @@ std::string ReadWhole(const std::string& path) {
   return std::string((std::istreambuf_iterator<char>(file)), {});
 }
 
-/// The n-th entry of a table; nothing where there are none.
+/// Sets `value` to that of entry `number` of the table. Returns false if the entry does not exist
+/// or its value is empty.
 bool EntryAt(MDB_txn* txn, unsigned table, uint64_t number, MDB_val* value) {
   MDB_cursor* cursor = nullptr;
   CHECK_EQ(mdb_cursor_open(txn, table, &cursor), MDB_SUCCESS);

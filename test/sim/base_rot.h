@@ -1,5 +1,5 @@
-// What disks do to the files of bases. LMDB is the real one, on files of this machine: so they are
-// changed beneath it.
+// Disk faults for the files of a base store. The simulator runs the real LMDB on real files, so
+// these faults modify the files directly.
 #pragma once
 
 #include <functional>
@@ -10,25 +10,31 @@
 
 namespace sixfold::sim {
 
-/// Flips a bit of a row's value somewhere in the base. False: it has none.
+/// Flips one bit in the value of a random row of a random protection group. Returns false if that
+/// group has no rows or cannot be opened.
 bool RotRow(SimWorld& world, const std::string& base_directory);
-/// … of the row with the highest key.
+/// Flips one bit in the value of the row with the highest key. Returns false if the last protection
+/// group has no rows or cannot be opened.
 bool RotLastRow(SimWorld& world, const std::string& base_directory);
 
-/// The pages that lead into one of its files are noise: nothing of the base can be used.
+/// Overwrites the meta pages of one LMDB file with random bytes, which makes the base store
+/// unusable.
 void LoseBase(SimWorld& world, const std::string& base_directory);
 
-/// Lets the power go amid a commit of LMDB. Its pages reach the disk in any order, or not at all;
-/// the one that makes them count comes last, and does not come. One at a time.
+/// Simulates a power failure during an LMDB commit. Each page of the commit may be written, lost or
+/// garbled. The meta page, which LMDB writes last to complete the commit, is always lost. Only one
+/// PowerCut may exist at a time.
 class PowerCut final : public CommitWatch {
  public:
-  /// Amid the next commit of a base below `mounts`; then `cut` is called, once, within it.
+  /// Arms the fault for the next commit of a base store whose path starts with `mounts`. `cut` is
+  /// called once, from inside that commit.
   PowerCut(SimWorld& world, std::string mounts, std::function<void()> cut);
   ~PowerCut() override { commit_watch = nullptr; }
 
   void Before(const std::string& directory) override;
   bool After(const std::string& directory) override;
-  /// Once nobody has the file open any more: as the disk has it.
+  /// Rewrites the LMDB file to the state in which the power failure left it. No process may have
+  /// the file open. Does nothing if the fault has not occurred.
   void LeaveOnDisk();
 
  private:

@@ -4,7 +4,7 @@
 #include <array>
 #include <map>
 
-// Set by the linker around the section that SIM_MARK fills.
+// The linker defines these symbols at the start and the end of the section that SIM_MARK fills.
 extern "C" sixfold::sim::Mark __start_sim_marks[];
 extern "C" sixfold::sim::Mark __stop_sim_marks[];
 
@@ -17,7 +17,7 @@ constexpr std::array<std::string_view, static_cast<size_t>(Canary::kCount)> kNam
     "small-write-quorum",
     "fencing-skipped",
     "ack-before-disk",
-    "epoch-for-two",
+    "epoch-promised-twice",
     "shortest-tail-kept",
     "opened-early",
     "positions-used-twice",
@@ -27,9 +27,9 @@ constexpr std::array<std::string_view, static_cast<size_t>(Canary::kCount)> kNam
     "row-lost",
     "trimmed-early",
     "announced-early",
-    "peers-give-all",
+    "non-durable-served",
     "old-membership",
-    "rot-taken-for-torn",
+    "corruption-as-torn-write",
     "vacancies-count"};
 
 }  // namespace

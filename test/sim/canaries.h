@@ -1,5 +1,5 @@
-// What core/base/sim_hooks.h has: the canaries by name, rules that can be left out to see whether
-// the simulator notices, and the marks at rare branches.
+// Looks up the canaries and marks of core/base/sim_hooks.h by name. A canary is a deliberate bug
+// that the simulator must detect. A mark is a rare branch that the simulator must reach.
 #pragma once
 
 #include <optional>
@@ -11,13 +11,16 @@
 
 namespace sixfold::sim {
 
+/// Returns every canary except Canary::kNone.
 std::vector<Canary> AllCanaries();
+/// Returns the name by which `sim --canary` selects the canary.
 std::string_view NameOf(Canary canary);
+/// Returns the canary with this name, or nullopt if there is none.
 std::optional<Canary> CanaryOf(std::string_view name);
 
-/// The marks of the program (SIM_MARK) that histories of this process reached, and those that none
-/// did; sorted.
+/// Returns the sorted names of the marks (SIM_MARK) that this process has reached.
 std::vector<std::string> MarksReached();
+/// Returns the sorted names of the marks that this process has not reached.
 std::vector<std::string> MarksNotReached();
 
 }  // namespace sixfold::sim

@@ -14,9 +14,9 @@ namespace {
 constexpr uint64_t kPatienceNs = 30 * kSecond;
 constexpr uint64_t kSomeCommits = 40;
 
-/// A writer is open and its clients have committed something.
+/// Waits until a writer is open and its clients have committed some transactions.
 void AwaitCommits(Stage& stage) {
-  stage.Until(kPatienceNs, "nobody commits", [&stage] {
+  stage.Until(kPatienceNs, "no writer committed", [&stage] {
     SimInstance* const writer = stage.cluster().Writer();
     return writer != nullptr && writer->workload() != nullptr &&
            writer->workload()->durable() >= kSomeCommits;
@@ -28,7 +28,7 @@ void Pass(Stage& stage, uint64_t ns) {
                          [&stage] { return stage.cluster().oracle().failed(); });
 }
 
-// ---- the power goes everywhere amid one batch: all copies hold its beginning, none its end ----
+// ---- All hosts lose power during one batch, so every copy holds only its beginning ----
 
 void WriteLargeBatchesSlowly(ClusterOptions& options) {
   options.workload.large_one_in = 1;
@@ -42,7 +42,7 @@ void TearOneBatchEverywhere(Stage& stage) {
   for (size_t n = 0; n < kHosts; ++n) {
     for (SimDrives::Mount& mount : cluster.host(n).drives->mounts()) mount.slow_factor = 20;
   }
-  stage.Until(kPatienceNs, "no batch is being written everywhere", [&cluster] {
+  stage.Until(kPatienceNs, "no batch was in flight on all copies", [&cluster] {
     for (size_t n = 0; n < kHosts; ++n) {
       if (!cluster.host(n).drives->AmidLongWrites()) return false;
     }
@@ -54,11 +54,11 @@ void TearOneBatchEverywhere(Stage& stage) {
   }
 }
 
-// ---- a copy whose log goes on from a base that is gone, when no peer has drained as much ----
+// ---- A copy loses its base store while no peer has a checkpoint that is as recent ----
 
 void DrainSeldom(ClusterOptions& options) {
-  options.drain.interval_ms = 8000;
-  options.drain.bytes = 64 << 20;
+  options.checkpoint.interval_ms = 8000;
+  options.checkpoint.bytes = 64 << 20;
   options.recent_bytes = 64 << 20;
   options.scrub.interval_ms = 2000;
 }
@@ -68,26 +68,26 @@ void LoseABaseAheadOfAllOthers(Stage& stage) {
   SimCluster& cluster = stage.cluster();
   if (cluster.oracle().failed()) return;
   const size_t host = (cluster.Writer()->host() + 1) % kHosts;
-  cluster.host(host).instances.clear();  // they have its file open
+  cluster.host(host).instances.clear();  // The instances have the base store's file open.
   cluster.KillNode(host);
   cluster.LoseBase(host, 0);
   Pass(stage, 10 * kSecond);
 }
 
-// ---- a counter is to grow whose row in the base is beyond reading ----
+// ---- A counter is incremented while its row in the base store is corrupt ----
 
 void CommitSeldomDrainOften(ClusterOptions& options) {
   options.workload.think_ns = 3 * kSecond;
   options.lanes = 2;
-  options.drain.interval_ms = 100;
-  options.drain.age_min_ms = 50;
+  options.checkpoint.interval_ms = 100;
+  options.checkpoint.age_min_ms = 50;
   options.scrub.interval_ms = 1000;
   options.scrub.bytes_per_s = 16 << 20;
 }
 
 void RotACounterBeforeItGrows(Stage& stage) {
   SimCluster& cluster = stage.cluster();
-  stage.Until(kPatienceNs, "no moment when all is drained", [&stage, &cluster] {
+  stage.Until(kPatienceNs, "the copies did not checkpoint all commits", [&stage, &cluster] {
     SimInstance* const writer = cluster.Writer();
     return writer != nullptr && writer->workload() != nullptr &&
            writer->workload()->durable() > 0 && writer->workload()->idle() &&
@@ -97,25 +97,27 @@ void RotACounterBeforeItGrows(Stage& stage) {
   Pass(stage, 5 * kSecond);
 }
 
-// ---- what the rules of the quorum are for (docs/quorum.md) ----
+// ---- Cases for the quorum rules (docs/internals/quorum.md) ----
 //
-// The writer is in AZ a; where the story has single copies, here they are pairs.
+// The first writer is in AZ a. Where the document describes single copies, these cases use the two
+// copies of an AZ.
 
-constexpr uint64_t kAwayNs = 1000 * kSecond;  // until it is told to come back
+// Long enough that a host stays down until the case brings it back.
+constexpr uint64_t kAwayNs = 1000 * kSecond;
 
 struct Azs {
-  SimInstance* first = nullptr;  // the writer; null: the history failed already
+  SimInstance* first = nullptr;  // The first writer, or null if the history has already failed.
   size_t a = 0, b = 0, c = 0;
 };
 
-/// Everybody has all that was committed, nobody writes anything, and from here on only the story
-/// goes on.
+/// Waits until every copy holds all commits and no transaction is in flight. Also disables
+/// automatic promotion, so that only the case starts writers.
 Azs Begin(Stage& stage) {
   AwaitCommits(stage);
   stage.PromoteNobody();
   SimCluster& cluster = stage.cluster();
   SimInstance* const writer = cluster.Writer();
-  const bool quiet = stage.Until(kPatienceNs, "no moment when all have all", [&] {
+  const bool quiet = stage.Until(kPatienceNs, "the copies did not catch up with the writer", [&] {
     return writer != nullptr && writer->workload()->idle() &&
            stage.HeldByAllOf({0, 1, 2}) == writer->writer().durable();
   });
@@ -136,17 +138,18 @@ void TakeAway(Stage& stage, size_t host) {
 void BringBack(Stage& stage, size_t host) { stage.KeepNodeDown(host, 0); }
 
 bool AwaitOpen(Stage& stage, const SimInstance& candidate) {
-  return stage.Until(kPatienceNs, "the candidate does not open the volume",
+  return stage.Until(kPatienceNs, "the candidate did not open the volume",
                      [&] { return candidate.writes(); });
 }
 
-/// The writer goes on with nobody but its own AZ, which has more of its epoch than is durable.
+/// Isolates the writer with its own AZ, and waits until the copies there hold a tail that is not
+/// durable. Returns false if the history has failed.
 bool LeaveATail(Stage& stage, const Azs& az) {
   for (const size_t other : {az.b, az.c}) {
     Cut(stage, az.a, other);
     Cut(stage, other, az.a);
   }
-  return stage.Until(kPatienceNs, "nothing is written in one AZ alone",
+  return stage.Until(kPatienceNs, "no batch reached only the writer's AZ",
                      [&] { return stage.HeldByAllOf({az.a}) > az.first->writer().durable(); });
 }
 
@@ -155,10 +158,10 @@ void GivePatience(ClusterOptions& options) {
   options.workload.large_one_in = 1000;
   options.volume.quorum_loss_timeout_ms = 5000;
   options.volume.commit_timeout_ms = 20'000;
-  options.drain.keep_log_bytes = 64 << 20;
+  options.checkpoint.keep_log_bytes = 64 << 20;
 }
 
-/// Then what was sent to one AZ alone is longer than an opening.
+/// Uses large batches, so that the tail in a single AZ is longer than an epoch's opening.
 void CommitMuchAtOnce(ClusterOptions& options) {
   GivePatience(options);
   options.workload.large_one_in = 1;
@@ -166,7 +169,8 @@ void CommitMuchAtOnce(ClusterOptions& options) {
   options.log.segment_bytes = 1 << 20;
 }
 
-/// The longest tail of an older epoch against a shorter one of a newer; and its LSNs are used.
+/// Makes recovery choose between a long tail of an older epoch and a shorter tail of a newer one.
+/// The LSNs of the older tail must not be reused.
 void MeetAnOlderTail(Stage& stage) {
   const Azs az = Begin(stage);
   if (az.first == nullptr || !LeaveATail(stage, az)) return;
@@ -174,7 +178,7 @@ void MeetAnOlderTail(Stage& stage) {
   const auto commits = [&] {
     return second.workload() != nullptr && second.workload()->durable() > 3;
   };
-  if (!stage.Until(kPatienceNs, "the second writer does not commit", commits)) return;
+  if (!stage.Until(kPatienceNs, "the second writer did not commit", commits)) return;
   SimCluster& cluster = stage.cluster();
   cluster.KillInstance(*az.first);
   cluster.KillInstance(second);
@@ -183,13 +187,13 @@ void MeetAnOlderTail(Stage& stage) {
   AwaitOpen(stage, stage.Promote(az.a));
 }
 
-/// Two of the four copies that a candidate reaches lack what is durable.
+/// Opens the volume while two of the four reachable copies lack durable commits.
 void OpenWithCopiesBehind(Stage& stage) {
   const Azs az = Begin(stage);
   if (az.first == nullptr) return;
   TakeAway(stage, az.c);
   const uint64_t before = az.first->workload()->durable();
-  if (!stage.Until(kPatienceNs, "nobody commits with two AZs",
+  if (!stage.Until(kPatienceNs, "no commits with two AZs",
                    [&] { return az.first->workload()->durable() > before + 3; }))
     return;
   stage.cluster().KillInstance(*az.first);
@@ -198,8 +202,8 @@ void OpenWithCopiesBehind(Stage& stage) {
   AwaitOpen(stage, stage.Promote(az.a));
 }
 
-/// A candidate brings a tail to a write quorum, but not its opening: another opening, which
-/// annulled that tail, is still around.
+/// Lets a candidate replicate a tail to a write quorum but fail to replicate its opening. An
+/// earlier opening that annulled this tail still exists in another AZ.
 void ShipATailButNoOpening(Stage& stage) {
   const Azs az = Begin(stage);
   if (az.first == nullptr || !LeaveATail(stage, az)) return;
@@ -208,24 +212,27 @@ void ShipATailButNoOpening(Stage& stage) {
   const Epoch epoch = az.first->writer().epoch();
   cluster.KillInstance(*az.first);
   TakeAway(stage, az.a);
-  cluster.wires().PowerLost(cluster.host(az.a).machine);  // what was held back never arrives
+  cluster.wires().PowerLost(cluster.host(az.a).machine);  // Drop the delayed messages.
   cluster.wires().HealAll();
-  // The opening of the second reaches one AZ.
+  // The opening of the second writer reaches only one AZ.
   SimInstance& second = stage.Promote(az.b);
-  if (!stage.Until(kPatienceNs, "no promise", [&] { return stage.PromisedByAllOf(az.c) > epoch; }))
+  if (!stage.Until(kPatienceNs, "no newer epoch was promised",
+                   [&] { return stage.PromisedByAllOf(az.c) > epoch; }))
     return;
   Cut(stage, az.b, az.c);
-  if (!stage.Until(kPatienceNs, "no opening", [&] { return stage.HeldByAllOf({az.b}) > common; }))
+  if (!stage.Until(kPatienceNs, "no opening was written",
+                   [&] { return stage.HeldByAllOf({az.b}) > common; }))
     return;
   cluster.KillInstance(second);
   TakeAway(stage, az.b);
   TakeAway(stage, az.c);
   cluster.wires().HealAll();
-  // The third does not hear of it, and brings the tail to AZ c.
+  // The third writer does not learn of that opening, and replicates the tail to AZ c.
   BringBack(stage, az.a);
   BringBack(stage, az.c);
   SimInstance& third = stage.Promote(az.a);
-  if (!stage.Until(kPatienceNs, "no tail", [&] { return stage.HeldByAllOf({az.c}) > common; }))
+  if (!stage.Until(kPatienceNs, "the tail was not replicated",
+                   [&] { return stage.HeldByAllOf({az.c}) > common; }))
     return;
   Cut(stage, az.a, az.c);
   Pass(stage, kSecond);
@@ -238,16 +245,16 @@ void ShipATailButNoOpening(Stage& stage) {
   AwaitOpen(stage, stage.Promote(az.b));
 }
 
-/// One of the copies that are reached slept while another one was replaced.
+/// Opens the volume through a copy that was offline while another copy was replaced.
 void OpenAfterAReplacement(Stage& stage) {
   const Azs az = Begin(stage);
   if (az.first == nullptr) return;
   SimCluster& cluster = stage.cluster();
   SimDrives::Mount& asleep = cluster.host(az.c).drives->mounts()[1];
   asleep.fails_writes = true;
-  if (!stage.Until(kPatienceNs, "no copy fails", [&] { return !cluster.IsWell(az.c); })) return;
+  if (!stage.Until(kPatienceNs, "no copy failed", [&] { return !cluster.IsWell(az.c); })) return;
   cluster.WipeDisk(az.b, 1);
-  if (!stage.Until(2 * kPatienceNs, "no copy is replaced",
+  if (!stage.Until(2 * kPatienceNs, "no copy was replaced",
                    [&] { return stage.MembershipOf(az.b) >= 3; }))
     return;
   cluster.KillInstance(*az.first);
@@ -263,14 +270,15 @@ void DrainSeldomWithPatience(ClusterOptions& options) {
   GivePatience(options);
 }
 
-/// The last commit is in two AZs: in one it rots, the other one takes its time to answer.
+/// Stores the last commit in two AZs. It is then corrupted in one of them, and the other is slow to
+/// reply.
 void RotTheLastCommit(Stage& stage) {
   const Azs az = Begin(stage);
   if (az.first == nullptr) return;
   SimCluster& cluster = stage.cluster();
   TakeAway(stage, az.c);
   const uint64_t before = az.first->workload()->durable();
-  if (!stage.Until(kPatienceNs, "nobody commits with two AZs", [&] {
+  if (!stage.Until(kPatienceNs, "no commits with two AZs", [&] {
         return az.first->workload()->durable() > before + 3 && az.first->workload()->idle();
       }))
     return;
@@ -293,7 +301,7 @@ void PromoteTwoAtOnce(Stage& stage) {
   stage.cluster().KillInstance(*az.first);
   const SimInstance& one = stage.Promote(az.b);
   const SimInstance& other = stage.Promote(az.c);
-  stage.Until(3 * kSecond, "two candidates are in each other's way",
+  stage.Until(3 * kSecond, "neither candidate opened the volume",
               [&] { return one.writes() || other.writes(); });
 }
 
@@ -321,14 +329,14 @@ void PromiseANewCopyToALoser(Stage& stage) {
     connection->Send(static_cast<uint16_t>(storage::MessageType::kPromise),
                      storage::Promise{epoch, Uuid::Generate(loser.random())}.Encode());
   });
-  stage.Until(kPatienceNs, "the new copy promises nothing",
+  stage.Until(kPatienceNs, "the new copy did not promise the epoch",
               [&] { return stage.PromisedByAllOf(az.b) == epoch; });
   cluster.wires().HealAll();
-  stage.Until(kPatienceNs, "the writer keeps an epoch that the new copy cannot join",
+  stage.Until(kPatienceNs, "the writer did not end the epoch that the new copy cannot join",
               [&] { return az.first->over(); });
 }
 
-/// Three copies take what is committed, the three others are there afterwards.
+/// Leaves only three copies to accept commits, and then only the other three to open the volume.
 void OpenWithTheOtherThree(Stage& stage) {
   const Azs az = Begin(stage);
   if (az.first == nullptr) return;
@@ -340,7 +348,7 @@ void OpenWithTheOtherThree(Stage& stage) {
   cluster.KillInstance(*az.first);
   TakeAway(stage, az.a);
   mounts[1].fails_writes = false;
-  mounts[0].fails_reads = true;  // Otherwise its greeting would tell the candidate what is durable.
+  mounts[0].fails_reads = true;  // Otherwise its hello reply would reveal the durable LSN.
   cluster.KillNode(az.b);
   BringBack(stage, az.c);
   stage.Promote(az.c);
@@ -361,7 +369,7 @@ void LosePowerWithSlowDisks(Stage& stage) {
   TakeAway(stage, az.c);
   for (const size_t host : {az.a, az.b}) disk(host, 1).slow_factor = 1000;
   const uint64_t before = cluster.oracle().durable();
-  stage.Until(kPatienceNs, "nothing is committed on slow disks",
+  stage.Until(kPatienceNs, "no commits on slow disks",
               [&] { return cluster.oracle().durable() >= before + 5; });
   for (const size_t host : {az.a, az.b}) {
     stage.PowerOff(host);
@@ -369,7 +377,7 @@ void LosePowerWithSlowDisks(Stage& stage) {
     disk(host, 1).slow_factor = 1;
   }
   BringBack(stage, az.c);
-  stage.Until(kPatienceNs, "the hosts do not return", [&] {
+  stage.Until(kPatienceNs, "the hosts did not restart", [&] {
     return cluster.host(az.a).node != nullptr && cluster.host(az.b).node != nullptr;
   });
   AwaitOpen(stage, stage.Promote(az.c));
@@ -377,14 +385,15 @@ void LosePowerWithSlowDisks(Stage& stage) {
   for (const size_t host : {az.a, az.b}) disk(host, 0).fails_reads = false;
 }
 
-/// The end of the log is in one AZ, and the copy that a candidate reads it from has it no more.
+/// Leaves the tail of the log in one AZ, and corrupts it on the copy from which the candidate reads
+/// it.
 void RotWhatIsKept(Stage& stage) {
   const Azs az = Begin(stage);
   if (az.first == nullptr || !LeaveATail(stage, az)) return;
   SimCluster& cluster = stage.cluster();
   cluster.RotLastBatch(az.a, 0);
   cluster.KillInstance(*az.first);
-  cluster.wires().PowerLost(cluster.host(az.a).machine);  // what was held back never arrives
+  cluster.wires().PowerLost(cluster.host(az.a).machine);  // Drop the delayed messages.
   cluster.wires().HealAll();
   AwaitOpen(stage, stage.Promote(az.b));
 }
@@ -396,7 +405,7 @@ void WriteInManyParts(ClusterOptions& options) {
   options.volume.batch_bytes = 8 << 10;
 }
 
-/// The writer dies when some parts of a transaction are durable.
+/// Kills the writer when only some parts of a large transaction are durable.
 void LeaveParts(Stage& stage) {
   const Azs az = Begin(stage);
   if (az.first == nullptr) return;
@@ -405,12 +414,13 @@ void LeaveParts(Stage& stage) {
   const auto amid_one = [&] {
     return az.first->writer().durable() > common && az.first->workload()->durable() == commits;
   };
-  if (!stage.Until(kPatienceNs, "no part is durable alone", amid_one)) return;
+  if (!stage.Until(kPatienceNs, "no transaction was partly durable", amid_one)) return;
   stage.cluster().KillInstance(*az.first);
   AwaitOpen(stage, stage.Promote(az.b));
 }
 
-/// A copy that lacks much has a sibling whose tail was annulled, and chains to what it has.
+/// Lets a lagging copy catch up while its sibling holds an annulled tail that chains to the lagging
+/// copy's log.
 void LackWhatTheSiblingHasWrong(Stage& stage) {
   const Azs az = Begin(stage);
   if (az.first == nullptr) return;
@@ -418,15 +428,14 @@ void LackWhatTheSiblingHasWrong(Stage& stage) {
   SimDrives::Mount& asleep = cluster.host(az.a).drives->mounts()[1];
   asleep.fails_writes = true;
   for (const size_t other : {az.b, az.c}) Cut(stage, az.a, other);
-  if (!stage.Until(kPatienceNs, "nothing is written", [&] { return !cluster.IsWell(az.a); }))
-    return;
+  if (!stage.Until(kPatienceNs, "no write failed", [&] { return !cluster.IsWell(az.a); })) return;
   Pass(stage, 100 * kMs);
   cluster.KillInstance(*az.first);
   TakeAway(stage, az.a);
   asleep.fails_writes = false;
-  cluster.wires().PowerLost(cluster.host(az.a).machine);  // what was held back never arrives
+  cluster.wires().PowerLost(cluster.host(az.a).machine);  // Drop the delayed messages.
   cluster.wires().HealAll();
-  // Two epochs later no writer has any more what follows there.
+  // Two epochs later, no writer still holds the batches that the lagging copy needs next.
   SimInstance& second = stage.Promote(az.b);
   if (!AwaitOpen(stage, second)) return;
   cluster.KillInstance(second);
@@ -434,9 +443,9 @@ void LackWhatTheSiblingHasWrong(Stage& stage) {
   BringBack(stage, az.a);
 }
 
-// ---- an AZ and one more copy are lost (docs/quorum.md, "Declaring copies lost") ----
+// ---- Loss of an AZ and one more copy (docs/internals/quorum.md) ----
 
-/// Returns a disaster that lives as long as the stage's pending events.
+/// Returns a disaster that lives as long as the harness's pending events.
 Disaster& NewDisaster(Stage& stage, const Disaster::Extent& extent) {
   const auto disaster = std::make_shared<Disaster>(stage, extent, 1);
   stage.Later(kAwayNs, [disaster] {});
@@ -448,13 +457,13 @@ bool AwaitDeclaration(Stage& stage, Disaster& disaster, size_t host) {
     disaster.DeclareAt(host);
     Pass(stage, kSecond);
   }
-  return stage.Until(kPatienceNs, "the copies are not declared lost",
+  return stage.Until(kPatienceNs, "the copies were not declared lost",
                      [&] { return disaster.declared(); });
 }
 
 bool AwaitMoreCommits(Stage& stage, SimInstance& writer) {
   const uint64_t before = writer.workload() == nullptr ? 0 : writer.workload()->durable();
-  return stage.Until(kPatienceNs, "the writer does not commit", [&] {
+  return stage.Until(kPatienceNs, "the writer did not commit", [&] {
     return writer.workload() != nullptr && writer.workload()->durable() > before + 3;
   });
 }
@@ -514,28 +523,29 @@ void InterruptADeclaration(Stage& stage) {
   const uint64_t process = stage.cluster().host(az.b).node->process().id();
   stage.cluster().host(az.b).node->disk().EndAtRequest(0);
   disaster.DeclareAt(az.b);
-  const bool crashed = stage.Until(kPatienceNs, "the daemon does not crash", [&] {
+  const bool crashed = stage.Until(kPatienceNs, "the daemon did not crash", [&] {
     SimNode* const node = stage.cluster().host(az.b).node.get();
     return node == nullptr || node->process().id() != process;
   });
   if (!crashed || !AwaitDeclaration(stage, disaster, az.b)) return;
-  if (!stage.Until(kPatienceNs, "the old writer goes on", [&] { return az.first->over(); })) return;
+  if (!stage.Until(kPatienceNs, "the old writer was not fenced", [&] { return az.first->over(); }))
+    return;
   AwaitMoreCommits(stage, stage.Promote(az.a));
 }
 
-// ---- missing files and full disks ----
+// ---- Missing files and full disks ----
 
 void SplitAndCheckpointOften(ClusterOptions& options) {
   options.watches_disks = true;
   options.group_bytes = 32 << 10;
   options.workload.think_ns = 100 * kMs;
-  options.drain.interval_ms = 200;
-  options.drain.history_seconds = 3;
+  options.checkpoint.interval_ms = 200;
+  options.checkpoint.history_seconds = 3;
   options.scrub.interval_ms = 0;  // A scrub would repair what opening the copy has overlooked.
 }
 
 bool AwaitWell(Stage& stage) {
-  return stage.Until(kPatienceNs, "the copies do not recover", [&stage] {
+  return stage.Until(kPatienceNs, "the copies did not recover", [&stage] {
     return stage.cluster().IsWell(0) && stage.cluster().IsWell(1) && stage.cluster().IsWell(2);
   });
 }
@@ -553,7 +563,7 @@ void LoseEachKindOfFile(Stage& stage) {
       }
       return !path.empty();
     };
-    if (!AwaitWell(stage) || !stage.Until(kPatienceNs, "the file does not appear", find)) return;
+    if (!AwaitWell(stage) || !stage.Until(kPatienceNs, "the file did not appear", find)) return;
     stage.PowerOff(1);
     cluster.LoseFile(1, path);
   }
@@ -571,7 +581,7 @@ void LoseTheLogOfTheLastCommits(Stage& stage) {
   SimCluster& cluster = stage.cluster();
   TakeAway(stage, az.c);
   const uint64_t before = az.first->workload()->durable();
-  if (!stage.Until(kPatienceNs, "nobody commits with two AZs",
+  if (!stage.Until(kPatienceNs, "no commits with two AZs",
                    [&] { return az.first->workload()->durable() > before + 3; }))
     return;
   TakeAway(stage, az.a);
@@ -600,31 +610,32 @@ void FillTheRecentLayerQuickly(ClusterOptions& options) {
 
 /// The served copies of two AZs have full disks, so every commit needs both of their siblings.
 void FillOneDiskInTwoAzs(Stage& stage) {
-  constexpr uint64_t kCommits = 600;  // several times what the recent layer holds
+  constexpr uint64_t kCommits = 600;  // Several times the capacity of the recent layer.
   AwaitCommits(stage);
   SimCluster& cluster = stage.cluster();
   if (cluster.oracle().failed()) return;
   for (const size_t host : {0, 1}) cluster.host(host).drives->mounts()[0].full = true;
   const uint64_t before = cluster.oracle().durable();
-  stage.Until(kPatienceNs, "a full disk stops the other copy of its AZ",
+  stage.Until(kPatienceNs, "too few commits with a full disk in two AZs",
               [&] { return cluster.oracle().durable() >= before + kCommits; });
 }
 
 constexpr std::array kCases = {
-    Case{"torn-everywhere", WriteLargeBatchesSlowly, TearOneBatchEverywhere},
-    Case{"base-lost-ahead-of-peers", DrainSeldom, LoseABaseAheadOfAllOthers},
-    Case{"counter-rots", CommitSeldomDrainOften, RotACounterBeforeItGrows},
-    Case{"kept-log-rots", DrainSeldomWithPatience, RotWhatIsKept},
-    Case{"older-tail", GivePatience, MeetAnOlderTail, Canary::kShortestTailKept},
-    Case{"used-positions", CommitMuchAtOnce, MeetAnOlderTail, Canary::kPositionsUsedTwice},
-    Case{"copies-behind", GivePatience, OpenWithCopiesBehind, Canary::kOpenedEarly},
+    Case{"torn-write-on-all-copies", WriteLargeBatchesSlowly, TearOneBatchEverywhere},
+    Case{"base-store-lost", DrainSeldom, LoseABaseAheadOfAllOthers},
+    Case{"corrupt-counter-row", CommitSeldomDrainOften, RotACounterBeforeItGrows},
+    Case{"corrupt-recovered-tail", DrainSeldomWithPatience, RotWhatIsKept},
+    Case{"older-epoch-tail", GivePatience, MeetAnOlderTail, Canary::kShortestTailKept},
+    Case{"lsn-reuse", CommitMuchAtOnce, MeetAnOlderTail, Canary::kPositionsUsedTwice},
+    Case{"lagging-copies", GivePatience, OpenWithCopiesBehind, Canary::kOpenedEarly},
     Case{"tail-without-opening", GivePatience, ShipATailButNoOpening, Canary::kAnnouncedEarly},
     Case{"outdated-membership", GivePatience, OpenAfterAReplacement, Canary::kOldMembership},
-    Case{"last-commit-rots", DrainSeldomWithPatience, RotTheLastCommit, Canary::kRotTakenForTorn},
-    Case{"other-three", GivePatience, OpenWithTheOtherThree, Canary::kSmallWriteQuorum},
+    Case{"corrupt-last-commit", DrainSeldomWithPatience, RotTheLastCommit,
+         Canary::kRotTakenForTorn},
+    Case{"disjoint-copy-sets", GivePatience, OpenWithTheOtherThree, Canary::kSmallWriteQuorum},
     Case{"slow-disks-lose-power", GivePatience, LosePowerWithSlowDisks, Canary::kAckBeforeDisk},
-    Case{"parts-left", WriteInManyParts, LeaveParts, Canary::kAnnulmentLost},
-    Case{"wrong-sibling", GivePatience, LackWhatTheSiblingHasWrong, Canary::kPeersGiveAll},
+    Case{"partial-transaction", WriteInManyParts, LeaveParts, Canary::kAnnulmentLost},
+    Case{"annulled-sibling-tail", GivePatience, LackWhatTheSiblingHasWrong, Canary::kPeersGiveAll},
     Case{"two-candidates", GivePatience, PromoteTwoAtOnce, Canary::kEpochForTwo},
     Case{"new-copy-promised-to-loser", GivePatience, PromiseANewCopyToALoser},
     Case{"three-survivors", GivePatience, RecoverFromThreeSurvivors, Canary::kVacanciesCount},

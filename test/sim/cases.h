@@ -1,4 +1,5 @@
-// Courses written down step by step: what chance leads to too seldom.
+// Scripted cases of the simulator. Each one injects a fixed sequence of faults to produce a
+// situation that random seeds reach too rarely.
 #pragma once
 
 #include <span>
@@ -9,16 +10,21 @@
 
 namespace sixfold::sim {
 
+/// One scripted case.
 struct Case {
+  /// The name by which `sim --case` selects the case.
   std::string_view name;
+  /// Adjusts the cluster's options before it starts.
   void (*adjust)(ClusterOptions&);
+  /// Injects the faults.
   void (*course)(Stage&);
-  /// The rule without which it must fail.
+  /// The canary that must make this case fail, if there is one.
   Canary left_out = Canary::kNone;
 };
 
+/// Returns all scripted cases.
 std::span<const Case> AllCases();
-/// Null: there is none of this name.
+/// Returns the case with this name, or null if there is none.
 const Case* CaseOf(std::string_view name);
 
 }  // namespace sixfold::sim

@@ -50,7 +50,7 @@ void Disaster::Isolate() {
     cluster.wires().Cut(cluster.host(n).machine, isolated);
   }
   other_mount().fails_writes = other_mount().fails_reads = true;
-  cluster.KillNode(extent_.other_host);  // it restarts without the copy
+  cluster.KillNode(extent_.other_host);  // The daemon restarts without the copy.
 }
 
 void Disaster::Reconnect() {

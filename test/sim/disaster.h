@@ -9,6 +9,8 @@
 
 namespace sixfold::sim {
 
+/// Injects the loss of three copies, and acts as the operator who runs `sixfoldctl copy
+/// declare-lost`.
 class Disaster {
  public:
   /// Both copies of `az_host` are affected, and so is `other_copy` of `other_host`.
@@ -18,10 +20,11 @@ class Disaster {
     size_t other_copy = 0;
   };
 
-  /// The time that the operator needs when the daemons wait for an AZ that does not answer.
+  /// The time that the operator needs if the daemons have to wait for an unreachable AZ.
   static constexpr uint64_t kResponseNs = 7 * kSecond;
 
-  /// The disaster must exist as long as the stage's world runs. Its choices are drawn from `seed`.
+  /// The disaster must exist as long as the harness's world runs. Its choices are drawn from
+  /// `seed`.
   Disaster(Stage& stage, const Extent& extent, uint64_t seed);
 
   /// Erases the three copies. The AZ's host returns with empty disks after `host_down_ns`.

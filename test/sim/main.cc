@@ -1,9 +1,13 @@
-// Runs histories of the simulated cluster: `sim --seed 7` one, `sim --seed 7 --seeds 100` a
-// hundred, `sim --case all` those whose course is written down. Stops at the first that fails, with
-// the command that runs it again.
+// The command-line program of the simulator. It runs histories of the simulated cluster, and stops
+// at the first failure with the command that replays it.
 //
-// --reached FILE adds the marks that were reached to a file, a name a line; those that are there
-// already count. With --until-reached it stops once all are, and fails if some never were.
+//   sim --seed 7               Runs the history of one seed.
+//   sim --seed 7 --seeds 100   Runs the histories of 100 consecutive seeds.
+//   sim --case all             Runs the scripted cases.
+//
+// `--reached FILE` appends the marks that were reached to a file, one name per line. Marks that the
+// file already lists count as reached. With `--until-reached`, the program stops as soon as all
+// marks are reached, and fails if some never are.
 #include <malloc.h>
 
 #include <CLI/CLI.hpp>
@@ -22,9 +26,9 @@ namespace sixfold::sim {
 namespace {
 
 struct Arguments {
-  std::string only;  // a case, or all of them
+  std::string only;  // The name of a scripted case, or "all".
   uint64_t seed = 1;
-  std::optional<uint64_t> seeds;  // one, or none beside cases
+  std::optional<uint64_t> seeds;  // The default is 1, or 0 if a case is given.
   bool print = false;
   bool marks = false;
   std::string reached;
@@ -34,8 +38,8 @@ struct Arguments {
 
 constexpr size_t kLinesShown = 60;
 
-std::string again;            // the command that runs the present history once more
-SimWorld* current = nullptr;  // … its world
+std::string again;            // The command that replays the current history.
+SimWorld* current = nullptr;  // The world of the current history.
 
 void ShowEnd() {
   if (current != nullptr) {
@@ -44,17 +48,17 @@ void ShowEnd() {
          ++i)
       std::printf("%s\n", lines[i].c_str());
   }
-  std::printf("again: %s\n", again.c_str());
+  std::printf("to reproduce: %s\n", again.c_str());
   std::fflush(stdout);
 }
 
-/// A CHECK of the code under test failed.
+/// Handles a failed CHECK or a segmentation fault in the code under test.
 void OnAbort(int) {
   ShowEnd();
   std::_Exit(2);
 }
 
-/// Marks that neither this process nor others, which share the file, reached.
+/// Returns the marks that this process has not reached and that `before` does not list.
 std::vector<std::string> Missing(const std::set<std::string>& before) {
   std::vector<std::string> missing = MarksNotReached();
   std::erase_if(missing, [&](const std::string& mark) { return before.contains(mark); });
@@ -135,8 +139,9 @@ bool RunAll(const Arguments& arguments, const std::set<std::string>& reached_bef
   return true;
 }
 
-/// LMDB allocates megabytes of zeros for each environment and hardly uses them. As mappings of
-/// their own they are never touched. All other memory stays in the heap for the next history.
+/// LMDB allocates megabytes of zeroed memory for each environment and hardly uses it. If each such
+/// allocation is a separate mapping, its pages are never touched. All other memory stays in the
+/// heap for the next history.
 void TuneAllocator() {
   mallopt(M_MMAP_THRESHOLD, 1'000'000);
   mallopt(M_TRIM_THRESHOLD, 1 << 30);
@@ -172,17 +177,21 @@ int Run(const Arguments& arguments) {
 }  // namespace sixfold::sim
 
 int main(int argc, char** argv) {
-  CLI::App app("Simulated histories of the volume");
+  CLI::App app("Run deterministic simulations of the storage volume");
   sixfold::sim::Arguments arguments;
   app.add_option("--case", arguments.only,
-                 "one whose course is written down, or \"all\"; \"?\" lists them");
-  app.add_option("--seed", arguments.seed, "the first history");
-  app.add_option("--seeds", arguments.seeds, "how many");
-  app.add_flag("--marks", arguments.marks, "say which rare branches were not reached");
-  app.add_option("--reached", arguments.reached, "a file of the rare branches that were reached");
-  app.add_flag("--until-reached", arguments.until_reached, "only until all rare branches were");
-  app.add_flag("--print", arguments.print, "print the history");
-  app.add_option("--canary", arguments.canary, "a rule to leave out; \"?\" lists them");
+                 "Run the named scripted case, or \"all\"; \"?\" lists the cases");
+  app.add_option("--seed", arguments.seed, "The first seed to run (default: 1)");
+  app.add_option("--seeds", arguments.seeds,
+                 "The number of seeds to run (default: 1, or 0 with --case)");
+  app.add_flag("--marks", arguments.marks, "List the rare branches that were not reached");
+  app.add_option("--reached", arguments.reached,
+                 "Read and extend this file of rare branches that were reached");
+  app.add_flag("--until-reached", arguments.until_reached,
+               "Stop once all rare branches are reached, and fail if some are not");
+  app.add_flag("--print", arguments.print, "Print the trace of each history");
+  app.add_option("--canary", arguments.canary,
+                 "Enable the named deliberate bug; \"?\" lists the canaries");
   CLI11_PARSE(app, argc, argv);
   return sixfold::sim::Run(arguments);
 }

@@ -18,7 +18,7 @@ void MissingFiles::Begin(size_t host, size_t copy) {
   });
 }
 
-/// Waits for all copies to be well, so that the others always have what this one loses.
+/// Does nothing unless all copies are healthy, so that the others always have what this one loses.
 void MissingFiles::Strike(size_t host, size_t copy) {
   SimCluster& cluster = stage_.cluster();
   for (size_t each = 0; each < kHosts; ++each) {

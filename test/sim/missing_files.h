@@ -1,8 +1,9 @@
-// The fault of files that disappear from a copy while its host is down: the superblock, a log
-// segment, the base's metadata files, a group's directory or data file, or the whole base.
+// A fault that removes files from a copy while its host is down: the superblock, a log segment, a
+// metadata file of the base store, the directory or data file of a protection group, or the whole
+// base store.
 //
-// It draws from a random stream of its own, so that a seed without it has the history that it had
-// before the fault existed.
+// The fault draws from its own random stream, so it does not change the histories of seeds that do
+// not have it.
 #pragma once
 
 #include <cstdint>
@@ -11,9 +12,10 @@
 
 namespace sixfold::sim {
 
+/// Injects the fault into one history.
 class MissingFiles {
  public:
-  /// Returns whether the history of `seed` has this fault. Half of the seeds from 10,000,001 do.
+  /// Returns true if the history of `seed` has this fault. Half of the seeds from 10,000,001 do.
   static bool IsOnFor(uint64_t seed);
 
   MissingFiles(Stage& stage, uint64_t seed) : stage_(stage), random_(seed ^ kStream) {}

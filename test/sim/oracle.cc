@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::string_view kLastName = "last";
 
-/// The ancestor of a step with this number.
+/// Returns `step` or its ancestor at position `number` of the lane.
 const LaneStep* Ancestor(const LaneStep* step, uint64_t number) {
   while (step != nullptr && step->number > number) step = step->before;
   return step;
@@ -40,9 +40,9 @@ std::string FirstDifference(const Rows& seen, const Rows& expected) {
     }
   }
   for (const auto& [key, value] : seen) {
-    if (!expected.contains(key)) return fmt::format("{} is there", key.substr(0, 40));
+    if (!expected.contains(key)) return fmt::format("{} should not exist", key.substr(0, 40));
   }
-  return "nothing";
+  return "no difference";
 }
 
 }  // namespace
@@ -86,15 +86,17 @@ void Oracle::OnOpened(Epoch epoch, const std::string& writer, Lsn durable) {
   CheckEpochs();
 }
 
-/// Each goes on from behind all that was acknowledged before it, whenever that was told.
+/// Checks that each epoch opens above all LSNs that earlier epochs acknowledged or used, regardless
+/// of the order in which those were reported.
 void Oracle::CheckEpochs() {
   Lsn acked, used;
   for (const auto& [epoch, open] : epochs_) {
     if (open.opened != Lsn() && open.opened < acked)
-      Fail(fmt::format("epoch {} goes on from {}, but {} is acknowledged", epoch, open.opened,
-                       acked));
+      Fail(fmt::format("epoch {} continues from LSN {}, but LSN {} was acknowledged", epoch,
+                       open.opened, acked));
     if (open.opened != Lsn() && open.opened <= used)
-      Fail(fmt::format("epoch {} begins at {}, but {} was used before", epoch, open.opened, used));
+      Fail(fmt::format("epoch {} begins at LSN {}, but LSN {} was already used", epoch, open.opened,
+                       used));
     acked = std::max(acked, open.acked);
     used = std::max(used, open.used);
   }
@@ -118,9 +120,10 @@ void Oracle::OnOutcome(SimTxn& txn, Epoch epoch, storage::CommitOutcome outcome,
   highest_acked_ = std::max(highest_acked_, lsn);
   epochs_[epoch].acked = std::max(epochs_[epoch].acked, lsn);
   CheckEpochs();
-  if (!by_lsn_.emplace(lsn, &txn).second) Fail(fmt::format("two transactions at {}", lsn));
+  if (!by_lsn_.emplace(lsn, &txn).second)
+    Fail(fmt::format("two transactions were committed at LSN {}", lsn));
   for (const LaneStep& step : txn.steps) {
-    // A fenced writer may hear late of what became durable before it was.
+    // A fenced writer may learn late of a commit that became durable before it was fenced.
     auto& acked = acked_[step.lane];
     const auto own = acked.emplace(lsn, &step).first;
     if (own != acked.begin()) CheckFollows(step, *std::prev(own)->second);
@@ -130,8 +133,9 @@ void Oracle::OnOutcome(SimTxn& txn, Epoch epoch, storage::CommitOutcome outcome,
 
 void Oracle::CheckFollows(const LaneStep& step, const LaneStep& acked) {
   if (Ancestor(step.before, acked.number) == &acked) return;
-  Fail(fmt::format("transaction {} of lane {}, acknowledged at {}, is not what {} follows",
-                   acked.txn->id, step.lane, acked.txn->lsn, step.txn->id));
+  Fail(fmt::format(
+      "transaction {} of lane {}, acknowledged at LSN {}, is not an ancestor of transaction {}",
+      acked.txn->id, step.lane, acked.txn->lsn, step.txn->id));
 }
 
 const LaneStep* Oracle::StepOf(const std::string& who, size_t lane, const ViewRows& view) {
@@ -141,15 +145,16 @@ const LaneStep* Oracle::StepOf(const std::string& who, size_t lane, const ViewRo
   uint64_t id = 0;
   std::from_chars(row->second.data(), row->second.data() + row->second.size(), id);
   if (id == 0 || id > txns_.size()) {
-    Fail(fmt::format("{}: lane {} names transaction {}", who, lane, row->second));
+    Fail(fmt::format("{}: lane {} names the unknown transaction {}", who, lane, row->second));
     return nullptr;
   }
   const SimTxn& txn = txns_[id - 1];
   const Lsn lsn = view.lsns.at(key);
   if (txn.state == SimTxn::State::kRefused)
-    Fail(fmt::format("{}: transaction {} was refused, and is there", who, id));
+    Fail(fmt::format("{}: transaction {} was refused but is visible", who, id));
   if (txn.state == SimTxn::State::kDurable && txn.lsn != lsn)
-    Fail(fmt::format("{}: transaction {} was committed at {}, not {}", who, id, txn.lsn, lsn));
+    Fail(fmt::format("{}: transaction {} was committed at LSN {}, but its row has LSN {}", who, id,
+                     txn.lsn, lsn));
   for (const LaneStep& step : txn.steps) {
     if (step.lane == lane) return &step;
   }
@@ -164,11 +169,11 @@ void Oracle::CheckHoldsAcked(const std::string& who, const LaneStep& seen, Lsn a
   --last;
   const LaneStep* const held = Ancestor(&seen, last->second->number);
   if (held == last->second) return;
-  Fail(
-      fmt::format("{}: at {} lane {} stands at step {} of transaction {}, without transaction {}, "
-                  "step {}, acknowledged at {}",
-                  who, at, seen.lane, seen.number, seen.txn->id, last->second->txn->id,
-                  last->second->number, last->first));
+  Fail(fmt::format(
+      "{}: at LSN {}, lane {} is at step {} of transaction {} and lacks transaction {}, "
+      "step {}, which was acknowledged at LSN {}",
+      who, at, seen.lane, seen.number, seen.txn->id, last->second->txn->id, last->second->number,
+      last->first));
 }
 
 std::vector<const LaneStep*> Oracle::CheckView(const std::string& who, Lsn at, ViewRows view) {
@@ -181,10 +186,11 @@ std::vector<const LaneStep*> Oracle::CheckView(const std::string& who, Lsn at, V
     view.rows.erase(view.rows.lower_bound(TablePrefix(lane, 0)),
                     view.rows.lower_bound(std::max(step->table, TablePrefix(lane, 0))));
     const auto begin = view.rows.lower_bound(Prefix(lane));
-    const auto end = view.rows.lower_bound(fmt::format("L{}0", lane));  // '0' follows '/'
+    // '0' sorts right after '/'.
+    const auto end = view.rows.lower_bound(fmt::format("L{}0", lane));
     if (!std::equal(begin, end, step->rows.begin(), step->rows.end())) {
-      Fail(fmt::format("{}: at {} lane {} at transaction {}: {}", who, at, lane, step->txn->id,
-                       FirstDifference(Rows(begin, end), step->rows)));
+      Fail(fmt::format("{}: at LSN {}, lane {} differs from the result of transaction {}: {}", who,
+                       at, lane, step->txn->id, FirstDifference(Rows(begin, end), step->rows)));
     }
     CheckHoldsAcked(who, *step, at);
     highest = std::max(highest, step->txn->highest_id);
@@ -193,8 +199,8 @@ std::vector<const LaneStep*> Oracle::CheckView(const std::string& who, Lsn at, V
   for (const LaneStep* head : heads) {
     for (const LaneStep& step : head->txn->steps) {
       if (head->number == 0 || Ancestor(heads[step.lane], step.number) == &step) continue;
-      Fail(fmt::format("{}: at {} lane {} has transaction {}, lane {} has not", who, at, head->lane,
-                       head->txn->id, step.lane));
+      Fail(fmt::format("{}: at LSN {}, lane {} contains transaction {} but lane {} does not", who,
+                       at, head->lane, head->txn->id, step.lane));
     }
   }
   const auto stored = view.rows.find(std::string(kHighestKey));
@@ -202,16 +208,17 @@ std::vector<const LaneStep*> Oracle::CheckView(const std::string& who, Lsn at, V
                             ? 0
                             : LoadBigEndian64(stored->second.data());
   if (seen != highest)
-    Fail(fmt::format("{}: at {} the highest transaction is {}, not {}", who, at, seen, highest));
+    Fail(fmt::format("{}: at LSN {}, the highest transaction id is {} instead of {}", who, at, seen,
+                     highest));
   const uint64_t hash = HashOf(view);
   if (views_at_.emplace(at, hash).first->second != hash)
-    Fail(fmt::format("{}: at {} it sees something else than was seen there before", who, at));
+    Fail(fmt::format("{}: the view at LSN {} differs from an earlier view at that LSN", who, at));
   if (failed()) return {};
   return heads;
 }
 
 void Oracle::CheckForward(const std::string& what, Lsn before, Lsn after) {
-  if (after < before) Fail(fmt::format("{} went back from {} to {}", what, before, after));
+  if (after < before) Fail(fmt::format("{} decreased from {} to {}", what, before, after));
 }
 
 }  // namespace sixfold::sim

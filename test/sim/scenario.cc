@@ -34,7 +34,7 @@ Scenario::Scenario(uint64_t seed, bool print)
   if (seed >= kFirstLosingSeed && seed % 11 == 4) PlanDisaster(seed);
 }
 
-/// Draws from a stream of its own, so that other seeds keep their histories. The victim of the
+/// Draws from a separate random stream, so that other seeds keep their histories. The victim of the
 /// other faults is among the three lost copies, because a fourth loss may lose commits.
 void Scenario::PlanDisaster(uint64_t seed) {
   SeededRandom random(~seed);
@@ -74,7 +74,7 @@ void Scenario::CutSome() {
     SimHost& to = host();
     cluster().wires().Cut(from, to);
     if (world().Chance(2)) cluster().wires().Cut(to, from);
-    world().Trace(fmt::format("cut from {} to {}", from.name, to.name));
+    world().Trace(fmt::format("the link from {} to {} is cut", from.name, to.name));
   }
   stage_.Later(world().Between(20, 3000) * kMs, [this] { cluster().wires().HealAll(); });
 }
@@ -83,7 +83,7 @@ void Scenario::PauseFor(SimProcess& process, uint64_t longest_ns) {
   if (process.paused()) return;
   process.Pause();
   world().Trace(process.name() + " is paused");
-  // It may be gone by then.
+  // The process may be gone when the pause ends, so look it up by id.
   const uint64_t id = process.id();
   stage_.Later(world().Between(kMs, longest_ns), [this, id] {
     for (size_t n = 0; n < kHosts; ++n) {
@@ -96,8 +96,9 @@ void Scenario::PauseFor(SimProcess& process, uint64_t longest_ns) {
   });
 }
 
-/// What acknowledged commits must survive: one AZ is away and so takes nothing, another one goes
-/// for good with a copy of the third, whose other copy is slow.
+/// Injects the failure that acknowledged commits must survive. One AZ is down and misses some
+/// commits. A second AZ then loses power, together with the failure of one disk of host `n`, whose
+/// other disk has been slow.
 void Scenario::LoseAzPlusOne(size_t n, size_t copy) {
   const bool forward = world().Chance(2);
   const size_t away = (n + (forward ? 1 : 2)) % kHosts;
@@ -116,8 +117,8 @@ void Scenario::LoseAzPlusOne(size_t n, size_t copy) {
     stage_.Later(world().Between(500, 2000) * kMs, [&failing] { failing.fails_writes = false; });
     stage_.PowerOff(goes);
     if (!world().Chance(2)) return;
-    // Who still remembers goes too: the daemon what the slow disk was to write, the writer what it
-    // sent.
+    // Also kill the processes that still have the data in memory: the daemon holds the pending
+    // writes of the slow disk, and the writer holds the batches that it sent.
     stage_.KeepNodeDown(n, world().Between(0, 100) * kMs);
     cluster().KillNode(n);
     if (SimInstance* const writer = cluster().Writer(); writer != nullptr)
@@ -125,7 +126,8 @@ void Scenario::LoseAzPlusOne(size_t n, size_t copy) {
   });
 }
 
-/// Most often nothing is being written: torn batches in several copies want the right moment.
+/// Cuts the power of all hosts once each has a write in flight, or after `waits` retries. Disks are
+/// idle most of the time, so batches would otherwise rarely be torn on several copies.
 void Scenario::PowerOffAllAmidWrites(size_t waits) {
   if (cluster().calm()) return;
   bool amid = true;

@@ -1,5 +1,5 @@
-// One history: a cluster, clients, faults from the seed; then the faults stop and everything must
-// come together.
+// A randomized history. Clients run against a simulated cluster while faults drawn from the seed
+// are injected. The faults then stop, and all copies must converge.
 #pragma once
 
 #include <cstdint>
@@ -13,11 +13,13 @@
 
 namespace sixfold::sim {
 
+/// The history of one seed.
 class Scenario {
  public:
-  /// `print`: the history as it happens.
+  /// If `print` is true, the trace is printed as the history runs.
   Scenario(uint64_t seed, bool print);
 
+  /// Runs the history to its end or its first failure. Call it only once.
   Outcome Run();
   SimWorld& world() { return stage_.world(); }
 
@@ -45,7 +47,8 @@ class Scenario {
     kMisdirected,
     kCount,
   };
-  /// From here on disks lose what was written: in histories of seeds from kFirstLosingSeed.
+  /// This fault and those after it make disks lose written data. Only seeds from kFirstDataLossSeed
+  /// on have them.
   static constexpr Fault kFirstLosingFault = Fault::kPowerAmidCommit;
   static constexpr uint64_t kFirstLosingSeed = 1'000'001;
 
@@ -61,8 +64,8 @@ class Scenario {
   Stage stage_;
   SharedMemoryFaults shared_memory_faults_;
   MissingFiles missing_files_;
-  std::vector<Fault> faults_;  // of this history
-  // Where disks lose what they had. In one place, so that there is always enough left.
+  std::vector<Fault> faults_;  // The kinds of fault that this history injects.
+  // The only copy whose disk loses data, so that enough intact copies always remain.
   size_t victim_host_ = 0;
   size_t victim_copy_ = 0;
   std::optional<Disaster> disaster_;

@@ -14,7 +14,7 @@ namespace {
 
 constexpr uint64_t kSharedMemoryStream = 0x73686d'6661756c;
 
-/// Returns the directory of the environment that a progress page names; empty if there is none.
+/// Returns the LMDB directory that the progress page names, or an empty string if there is none.
 std::string PublishedEnvironment(const std::string& directory) {
   const auto progress = storage::Progress::OpenAbandoned(directory);
   if (!progress.ok()) return "";
@@ -82,22 +82,23 @@ void SharedMemoryFaults::Save(size_t host, const std::string& directory) {
   }
 }
 
-/// Puts the saved copy back in place of what is there, while the host's daemon is down.
+/// Kills the host's daemon and replaces its shared memory with the saved copy.
 void SharedMemoryFaults::Restore(size_t host) {
-  stage_.world().Trace("  the saved copy is put back");
+  stage_.world().Trace("  the saved copy is restored");
   SimCluster& cluster = stage_.cluster();
   cluster.KillNode(host);
   CHECK(cluster.SharedMemoryOf(host).Remove().ok());
   for (const auto& [path, saved] : std::exchange(saved_[host], {})) {
     const std::filesystem::path parent = std::filesystem::path(path).parent_path();
     for (const auto& directory : {parent.parent_path(), parent})
-      SharedMemoryDirectories::Create(directory.string()).IgnoreError();  // it may exist
+      SharedMemoryDirectories::Create(directory.string()).IgnoreError();  // It may already exist.
     const UniqueFd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
     CHECK_EQ(::write(file.get(), saved.bytes.data(), saved.bytes.size()),
              static_cast<ssize_t>(saved.bytes.size()));
     CHECK_EQ(::ftruncate(file.get(), static_cast<off_t>(saved.size)), 0);
   }
-  // The copy names a daemon that has ended. Here all daemons are one process, which has not.
+  // The restored page names a daemon that has exited. All simulated daemons share one real process,
+  // which is still alive, so clear the start time that identifies it.
   for (const std::string& directory : cluster.SharedMemoryOf(host).List()) {
     const auto progress = storage::Progress::OpenAbandoned(directory);
     if (progress.ok()) progress->page().daemon_start.store(0);
@@ -135,7 +136,7 @@ void SharedMemoryFaults::CorruptProgressPage(const std::string& directory) {
       offsetof(ProgressPage, applied),      offsetof(ProgressPage, catalog),
       offsetof(ProgressPage, drain_target), offsetof(ProgressPage, floor),
       offsetof(ProgressPage, covered_from), offsetof(ProgressPage, recent_txn)};
-  // Corrupting both words of a number alike is beyond what a mirror can detect.
+  // The mirrored word cannot reveal identical corruption of both words, so avoid a second flip.
   const auto progress = storage::Progress::OpenAbandoned(directory);
   if (!progress.ok() || !progress->NumbersAreIntact()) return;
   const size_t offset = kNumbers[random_.Uniform(kNumbers.size())] + random_.Uniform(16);

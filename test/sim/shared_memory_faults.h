@@ -1,6 +1,6 @@
-// Faults of a host's shared memory: it is deleted, replaced by an earlier copy of itself, or a bit
-// of a row version or of the progress page changes. They strike in every second history, beside its
-// other faults, and draw from a random stream of their own.
+// Faults of a host's shared memory. The memory is deleted, replaced by an earlier copy of itself,
+// or has one bit of a row version or of the progress page flipped. These faults occur in half of
+// the histories, in addition to the other faults, and draw from their own random stream.
 #pragma once
 
 #include <array>
@@ -12,19 +12,20 @@
 
 namespace sixfold::sim {
 
+/// Injects the faults into one history.
 class SharedMemoryFaults {
  public:
   SharedMemoryFaults(Stage& stage, uint64_t seed);
 
-  /// Schedules the faults, which end when the cluster becomes calm.
+  /// Schedules the faults. They continue until SimCluster::StopFaults() is called.
   void Start();
 
  private:
   struct SavedFile {
-    std::string bytes;  // up to the last byte in use
+    std::string bytes;  // The contents up to the last byte in use.
     uint64_t size = 0;
   };
-  using SavedDirectory = std::map<std::string, SavedFile>;  // by path
+  using SavedDirectory = std::map<std::string, SavedFile>;  // The key is the file's path.
 
   void Strike();
   void Delete(const std::string& directory);

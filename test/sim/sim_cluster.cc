@@ -21,7 +21,7 @@ std::string AddressOf(size_t host) { return "sim:storage-" + AzName(host); }
 
 }  // namespace
 
-// ---- a storage daemon ----
+// ---- SimNode ----
 
 SimNode::SimNode(SimCluster& cluster, size_t host)
     : cluster_(cluster),
@@ -54,7 +54,7 @@ Status SimNode::Open(bool create) {
   return OkStatus();
 }
 
-// ---- the cluster ----
+// ---- SimCluster ----
 
 SimCluster::SimCluster(SimWorld& world, const ClusterOptions& options, const std::string& root)
     : world_(world),
@@ -122,7 +122,7 @@ storage::NodeOptions SimCluster::NodeOptionsOf(size_t host) const {
   options.volume = volume_;
   options.records_log_extent = options_.watches_disks;
   options.log = options_.log;
-  options.drain = options_.drain;
+  options.drain = options_.checkpoint;
   options.scrub = options_.scrub;
   if (options_.archives) options.archive.directory = HostDirectory(host);
   options.retain_log_bytes = options_.retain_log_bytes;
@@ -148,9 +148,11 @@ void SimCluster::StartNode(size_t n) {
   NoteSharedMemoryFault();
   at.node = std::make_unique<SimNode>(*this, n);
   const Status status = at.node->Open(!at.formatted);
-  if (at.node->process().doomed()) return;  // buried next
-  world_.Trace(fmt::format("{} {}", at.machine.name,
-                           status.ok() ? "serves" : WithoutPaths("fails: " + ToString(status))));
+  if (at.node->process().doomed()) return;  // OnCrashed() will destroy it.
+  world_.Trace(fmt::format(
+      "{} {}", at.machine.name,
+      status.ok() ? "storage daemon started"
+                  : WithoutPaths("storage daemon failed to start: " + ToString(status))));
   if (!status.ok()) {
     at.node.reset();
     return;
@@ -180,11 +182,11 @@ bool SimCluster::BlameCorruptVersion() {
 
 void SimCluster::KillNode(size_t n) {
   if (host(n).node == nullptr) return;
-  world_.Trace(host(n).machine.name + " ends");
+  world_.Trace(host(n).machine.name + " storage daemon is killed");
   host(n).node.reset();
 }
 
-/// By itself, or because the power went.
+/// Cleans up after a daemon that crashed, either by itself or because of a power failure.
 void SimCluster::OnDoomed(size_t n) {
   if (off_ == nullptr) return KillNode(n);
   std::exchange(off_, nullptr)();
@@ -196,7 +198,7 @@ void SimCluster::CutPowerAmidCommit(size_t n, std::function<void()> off) {
   // The host's directory may also hold its recent layer, which a power failure discards anyway.
   const std::string mounts = HostDirectory(n) + "/disk-";
   cut_ = std::make_unique<PowerCut>(world_, mounts, [this, n, off = std::move(off)] {
-    world_.Trace("the power goes amid a commit in " + host(n).machine.name);
+    world_.Trace("the power fails during a commit in " + host(n).machine.name);
     off_ = off;
     host(n).node->process().Doom();
   });
@@ -209,7 +211,7 @@ void SimCluster::ForgetCut() {
 void SimCluster::RotLog(size_t n, size_t copy) {
   rotten_ = true;
   if (host(n).drives->Rot(CopyDirectoryOf(n, copy) + (world_.Chance(4) ? "/superblock" : "/log/")))
-    world_.Trace("a bit of a log turns in " + host(n).machine.name);
+    world_.Trace("a log or superblock is corrupted in " + host(n).machine.name);
 }
 
 void SimCluster::Misdirect(size_t n, size_t copy, bool write) {
@@ -217,31 +219,31 @@ void SimCluster::Misdirect(size_t n, size_t copy, bool write) {
   SimDrives::Mount& mount = host(n).drives->mounts()[copy];
   (write ? mount.misdirects_write : mount.misdirects_read) = true;
   world_.Trace(
-      fmt::format("a {} goes astray in {}", write ? "write" : "read", host(n).machine.name));
+      fmt::format("a {} is misdirected in {}", write ? "write" : "read", host(n).machine.name));
 }
 
 void SimCluster::RotLastBatch(size_t n, size_t copy) {
   rotten_ = true;
   CHECK(host(n).drives->RotLastBatch(CopyDirectoryOf(n, copy) + "/log"));
-  world_.Trace("a bit of the last batch turns in " + host(n).machine.name);
+  world_.Trace("the last batch is corrupted in " + host(n).machine.name);
 }
 
 void SimCluster::RotRow(size_t n, size_t copy) {
   rotten_ = true;
   if (sim::RotRow(world_, CopyDirectoryOf(n, copy) + "/base"))
-    world_.Trace("a bit of a row turns in " + host(n).machine.name);
+    world_.Trace("a row is corrupted in " + host(n).machine.name);
 }
 
 void SimCluster::RotLastRow(size_t n, size_t copy) {
   rotten_ = true;
   CHECK(sim::RotLastRow(world_, CopyDirectoryOf(n, copy) + "/base"));
-  world_.Trace("a bit of the last row turns in " + host(n).machine.name);
+  world_.Trace("the last row is corrupted in " + host(n).machine.name);
 }
 
 void SimCluster::LoseBase(size_t n, size_t copy) {
   CHECK(host(n).node == nullptr);
   rotten_ = true;
-  world_.Trace("a base is lost in " + host(n).machine.name);
+  world_.Trace("a base store is destroyed in " + host(n).machine.name);
   sim::LoseBase(world_, CopyDirectoryOf(n, copy) + "/base");
 }
 
@@ -273,7 +275,7 @@ void SimCluster::LoseFile(size_t n, const std::string& path) {
 
 void SimCluster::WipeDisk(size_t n, size_t copy) {
   KillNode(n);
-  world_.Trace("an empty disk in " + host(n).machine.name);
+  world_.Trace("a disk is replaced by an empty one in " + host(n).machine.name);
   host(n).drives->Wipe(host(n).drives->mounts()[copy]);
   std::filesystem::create_directory(std::filesystem::path(CopyDirectoryOf(n, copy)).parent_path());
 }
@@ -285,7 +287,7 @@ SimInstance& SimCluster::StartInstance(size_t n) {
 }
 
 void SimCluster::KillInstance(SimInstance& instance) {
-  world_.Trace(instance.process().name() + " ends");
+  world_.Trace(instance.process().name() + " is killed");
   std::erase_if(host(instance.host()).instances,
                 [&](const auto& held) { return held.get() == &instance; });
 }

@@ -1,6 +1,6 @@
-// A cluster in the simulated world: three hosts, on each a storage daemon and any number of
-// database instances, all running the production code of storage/*. What a supervisor would do
-// (start, restart, promote) is asked for from outside.
+// A cluster in the simulated world. It has three hosts, each with a storage daemon and any number
+// of database instances, all of which run the production code of storage/. The cluster does not
+// supervise itself: the caller starts, restarts and promotes processes.
 #pragma once
 
 #include <array>
@@ -20,34 +20,37 @@
 
 namespace sixfold::sim {
 
+/// The number of hosts. Each is an AZ with two copies.
 inline constexpr size_t kHosts = 3;
 
+/// The configuration of a simulated cluster and its workload.
 struct ClusterOptions {
   storage::SegmentLogOptions log;
-  storage::DrainOptions drain;
+  storage::DrainOptions checkpoint;
   storage::ScrubOptions scrub;
   uint64_t retain_log_bytes = 0;
   uint64_t recent_bytes = 4 << 20;
-  uint64_t memory_share_bytes = uint64_t{1} << 30;  // of /dev/shm, for each AZ
+  uint64_t memory_share_bytes = uint64_t{1} << 30;  // Each AZ's share of /dev/shm.
   uint64_t group_bytes = 1 << 20;
-  storage::VolumeOptions volume;  // the writer's times and sizes
+  storage::VolumeOptions volume;  // The writer's timeouts and batch sizes.
   WorkloadOptions workload;
   size_t lanes = 4;
   bool archives = false;
-  /// Turns on what seeds gained later: the log extent in superblocks, measurement of free space,
-  /// and checkpoints that fail on a full disk. Older seeds run without, to keep their histories.
+  /// Enables the log extent in superblocks, the measurement of free space, and checkpoints that
+  /// fail on a full disk. Older seeds run without these, so that they keep their histories.
   bool watches_disks = false;
-  bool one_machine = false;  // instances may read in every AZ
+  bool one_machine = false;  // All AZs share a machine, so an instance can read from any AZ.
 };
 
 class SimCluster;
 
-/// A run of a storage daemon.
+/// One run of a storage daemon, from its start to its exit.
 class SimNode {
  public:
   SimNode(SimCluster& cluster, size_t host);
   ~SimNode();
-  /// Not OK: it ends at once, as the program does.
+  /// Opens the daemon's copies, formatting them if `create` is true. On an error the caller must
+  /// destroy the node, just as the real program would exit.
   Status Open(bool create);
 
   SimProcess& process() { return process_; }
@@ -65,7 +68,8 @@ class SimNode {
   std::unique_ptr<storage::StorageNode> node_;
 };
 
-/// A run of a database instance: it reads in its AZ, and may become the writer.
+/// One run of a database instance. It reads the volume in its AZ, passes each view to the oracle,
+/// and may become the writer.
 class SimInstance {
  public:
   SimInstance(SimCluster& cluster, size_t host, const std::string& name);
@@ -73,15 +77,19 @@ class SimInstance {
 
   SimProcess& process() { return process_; }
   size_t host() const { return host_; }
-  /// Opens the volume for writing, then runs the workload.
+  /// Starts to open the volume for writing, and runs the workload once it is open. Call it at most
+  /// once.
   void Promote();
   bool promoted() const { return writer_ != nullptr; }
-  /// Open, and not fenced.
+  /// Returns true if the instance has opened the volume for writing and has not been fenced.
   bool writes() const { return opened_ && !writer_->fenced(); }
-  /// Could not open the volume, or was fenced: nothing comes of it any more.
+  /// Returns true if the instance failed to open the volume or was fenced. It will not write again.
   bool over() const { return gave_up_ || (opened_ && writer_->fenced()); }
+  /// Returns the workload, or null if it has not started.
   Workload* workload() { return workload_.get(); }
+  /// Returns the volume writer. The instance must have been promoted.
   const storage::QuorumWriter& writer() const { return *writer_; }
+  /// Returns the volume reader, or null if it is not open yet.
   storage::MappedVolumeReader* reader() { return reader_.get(); }
 
  private:
@@ -92,7 +100,8 @@ class SimInstance {
   void Turn();
   bool HaveReader();
   StatusOr<ViewRows> ReadAt(Lsn at);
-  /// True where the view could be read.
+  /// Reads and checks the view at `at`, and sets `heads` to the last step of each lane. Returns
+  /// false if the view cannot be read or the history has failed.
   bool LookAt(Lsn at, std::vector<const LaneStep*>* heads);
   void LookAround();
   void ExpectReadable(const Status& refused);
@@ -107,7 +116,7 @@ class SimInstance {
   std::vector<Held> held_;
   Lsn seen_applied_;
   Lsn seen_durable_;
-  bool lost_ = false;  // what was readable here is not, until it is rebuilt
+  bool lost_ = false;  // True while previously readable data is being rebuilt.
   std::unique_ptr<storage::QuorumWriter> writer_;
   bool opened_ = false;
   bool gave_up_ = false;
@@ -115,63 +124,79 @@ class SimInstance {
   TaskLoop::Timer turn_;
 };
 
+/// Owns the hosts, the network and the oracle, and injects faults into them. Functions identify a
+/// host by its index and a copy by its index on the host (0 or 1).
 class SimCluster {
   friend class SimNode;
 
  public:
+  /// Creates the hosts' directories under `root`, which the destructor removes. Starts no process.
   SimCluster(SimWorld& world, const ClusterOptions& options, const std::string& root);
   ~SimCluster();
 
+  /// A machine with its disks and processes.
   struct Host {
     SimHost machine;
     std::unique_ptr<SimDrives> drives;
+    /// Null while no daemon runs.
     std::unique_ptr<SimNode> node;
     std::vector<std::unique_ptr<SimInstance>> instances;
     bool formatted = false;
-    uint64_t nodes_started = 0;  // since it was booted
+    uint64_t nodes_started = 0;  // The number of daemons started since the last boot.
   };
 
+  /// Starts the host's daemon unless one is running. If it fails to start, the host has none.
   void StartNode(size_t host);
-  /// As by SIGKILL.
+  /// Kills the host's daemon as SIGKILL would. Does nothing if none is running.
   void KillNode(size_t host);
+  /// Starts a new read-only instance on the host.
   SimInstance& StartInstance(size_t host);
+  /// Kills and destroys the instance.
   void KillInstance(SimInstance& instance);
-  /// Everything on the host ends, its memory is lost.
+  /// Cuts the host's power. All of its processes die, and its shared memory is lost.
   void PowerOff(size_t host);
-  /// … amid the next commit to a base there: then `off` is to do it. One host at a time.
+  /// Arranges a power failure during the next commit of a base store on the host. `off` is then
+  /// called and must power off the host. Does nothing if such a failure is already pending on any
+  /// host, or if the daemon is not running.
   void CutPowerAmidCommit(size_t host, std::function<void()> off);
-  /// Nothing comes of that any more.
+  /// Cancels a pending CutPowerDuringCommit() that has not occurred yet.
   void ForgetCut();
-  /// A bit of a copy's log or superblock, or of a row of its base, is not what was written.
+  /// Flips a random bit in a copy's log or superblock.
   void RotLog(size_t host, size_t copy);
-  /// The next write or read of a copy's log or superblock goes elsewhere.
+  /// Misdirects the next write (or read) of a copy's log or superblock to another offset.
   void Misdirect(size_t host, size_t copy, bool write);
+  /// Flips a bit in the last batch of a copy's log, which must have one.
   void RotLastBatch(size_t host, size_t copy);
+  /// Flips a bit in a random row of a copy's base store, if one is found.
   void RotRow(size_t host, size_t copy);
+  /// Flips a bit in the row with the highest key of a copy's base store, which must have one.
   void RotLastRow(size_t host, size_t copy);
-  /// A copy's base is beyond use when its daemon, which does not run, starts again.
+  /// Makes a copy's base store unusable. The daemon must not be running.
   void LoseBase(size_t host, size_t copy);
+  /// Returns true if any of the faults above may have corrupted a disk in this history.
   bool rotten() const { return rotten_; }
   /// Returns the files and directories of a copy that a careless operator or fsck may remove.
   std::vector<std::string> FilesOfCopy(size_t host, size_t copy) const;
-  /// Deletes one of them. Nothing may run on the host.
+  /// Deletes a path that FilesOfCopy() returned. No process may be running on the host.
   void LoseFile(size_t host, const std::string& path);
-  /// A disk is replaced by an empty one, and the operator says so; its daemon ends first.
+  /// Kills the host's daemon and replaces one disk with an empty one, which is prepared for a new
+  /// copy as an operator would do it.
   void WipeDisk(size_t host, size_t copy);
 
-  /// Notes that a host's shared memory was tampered with, which its readers may notice for a while.
+  /// Records that a host's shared memory was tampered with. Reads may then fail for a short time.
   void NoteSharedMemoryFault() { shared_memory_fault_ns_ = world_.now_ns(); }
-  /// Notes that a row version was corrupted, which stays unnoticed until somebody reads it.
+  /// Records that a row version was corrupted. This goes undetected until the version is read.
   void NoteCorruptVersion() { ++unnoticed_corrupt_versions_; }
-  /// Attributes a failed read to such a version, once for each. Returns false if there is none.
+  /// Attributes a failed read to a corrupt row version, at most once for each version. Returns
+  /// false if no such version remains.
   bool BlameCorruptVersion();
-  /// Returns the time of the last such fault or of the last start of a daemon, whichever is later.
+  /// Returns the time of the last shared memory fault or daemon start, whichever is later.
   uint64_t shared_memory_fault_ns() const { return shared_memory_fault_ns_; }
 
-  /// No fault happens any more.
+  /// Tells all sources of faults to stop.
   void BeCalm() { calm_ = true; }
   bool calm() const { return calm_; }
-  /// Both copies of the host serve and lack nothing.
+  /// Returns true if the host's daemon is running and reports the state "ok" for both copies.
   bool IsWell(size_t host) const;
   /// Returns the VDL that the host's daemon knows. The daemon must be running.
   Lsn KnownDurable(size_t host) const;
@@ -182,8 +207,10 @@ class SimCluster {
   Host& host(size_t n) { return *hosts_[n]; }
   const ClusterOptions& options() const { return options_; }
   const Uuid& volume() const { return volume_; }
+  /// Returns the instances of all hosts.
   std::vector<SimInstance*> instances();
-  /// The instance that may write, as far as it knows; null: none.
+  /// Returns the instance with the highest epoch among those that consider themselves the writer,
+  /// or null if there is none.
   SimInstance* Writer();
 
   storage::NodeOptions NodeOptionsOf(size_t host) const;
@@ -191,7 +218,7 @@ class SimCluster {
   SharedMemoryDirectories SharedMemoryOf(size_t host) const;
   std::string CopyDirectoryOf(size_t host, size_t copy) const;
   std::string MountOf(size_t host, size_t copy) const;
-  /// The same text whatever the run's directories are called.
+  /// Returns `text` without the paths that differ between runs, so that traces are reproducible.
   std::string WithoutPaths(std::string_view text) const;
 
  private:
@@ -214,7 +241,7 @@ class SimCluster {
   uint64_t next_instance_ = 1;
   std::unique_ptr<PowerCut> cut_;
   size_t cut_host_ = 0;
-  std::function<void()> off_;  // the power went amid a commit
+  std::function<void()> off_;  // Set once the power has failed during a commit.
 };
 
 }  // namespace sixfold::sim

@@ -17,7 +17,7 @@ namespace {
 constexpr uint64_t kWriteMinNs = 50 * kUs;
 constexpr uint64_t kWriteMaxNs = 400 * kUs;
 constexpr uint64_t kSlowWriteNs = 30 * kMs;
-constexpr uint64_t kTornBytes = 512;  // what a disk writes whole
+constexpr uint64_t kTornBytes = 512;  // The unit that a disk writes atomically.
 
 Status Ended() { return Unavailable("the process is ending"); }
 
@@ -83,7 +83,7 @@ class SimFile final : public File {
   std::shared_ptr<bool> wanted_ = std::make_shared<bool>(true);
 };
 
-// ---- the host's disks ----
+// ---- SimDrives ----
 
 SimDrives::Mount& SimDrives::AddMount(const std::string& directory) {
   std::filesystem::create_directories(directory);
@@ -112,7 +112,7 @@ uint64_t SimDrives::Elsewhere(const SimFileData& file, uint64_t offset, uint64_t
   return place * kBlockBytes == offset ? (place + 1) % places * kBlockBytes : place * kBlockBytes;
 }
 
-/// Each block old, new, or a beginning of the new one over the old.
+/// Leaves each block unchanged, writes it entirely, or writes only its first sectors.
 void SimDrives::ApplyTorn(const Write& write) {
   for (size_t at = 0; at < write.bytes.size(); at += kBlockBytes) {
     const uint64_t fate = world_.random().Uniform(4);
@@ -207,7 +207,7 @@ bool SimDrives::RotLastBatch(const std::string& directory) {
   return true;
 }
 
-// ---- one process's access ----
+// ---- SimDisk ----
 
 Status SimDisk::Request() {
   if (process_.doomed()) return Ended();
@@ -258,14 +258,14 @@ void SimDisk::Flush() {
                                              : world.Between(kWriteMinNs, kWriteMaxNs);
     world.Schedule(nullptr, usual * drives_.MountOf(write->file->path).slow_factor,
                    [this, drives = &drives_, write, alive = alive_] {
-                     // Else the power went, or its process ended.
+                     // The write is gone if the power failed or its process died.
                      if (std::erase(drives->under_way_, write) == 0) return;
                      if (*alive) Done(write);
                    });
   }
 }
 
-/// The disk has it, or cannot; the process hears of it next.
+/// Applies the write or fails it, and schedules the completion callback.
 void SimDisk::Done(const std::shared_ptr<SimDrives::Write>& write) {
   Status status;
   SimDrives::Mount& mount = drives_.MountOf(write->file->path);
@@ -334,7 +334,7 @@ Status SimDisk::Remove(const std::string& path) {
 
 void SimDisk::RemoveInBackground(const std::string& path) {
   removing_.push_back(path);
-  if (removing_.size() > 1) return;  // one after the other
+  if (removing_.size() > 1) return;  // Files are removed one at a time.
   RemoveNext();
 }
 

@@ -1,9 +1,9 @@
-// Simulated disks. The log and the superblock of a copy are files of 4 KiB blocks in memory; the
-// directories around them are real ones, because LMDB's environments lie there too.
+// Simulated disks. The log and the superblock of a copy are in-memory files of 4 KiB blocks. The
+// directories that contain them are real, because they also hold the LMDB environments.
 //
-// A write is in the process until Flush(), then at the disk, then done. When the process dies those
-// at the disk happen whole or not at all; when the power goes each of their blocks is as before, as
-// asked for, or torn. What was done stays.
+// A write is queued in its process until Flush(), then in flight at the disk, and then complete. If
+// the process dies, each write in flight is applied entirely or not at all. If the power fails,
+// each block of a write in flight is left unchanged, written or torn. Completed writes are durable.
 #pragma once
 
 #include <array>
@@ -19,47 +19,57 @@
 
 namespace sixfold::sim {
 
+/// The contents of a simulated file.
 struct SimFileData {
   std::string path;
   uint64_t bytes = 0;
-  std::map<uint64_t, std::array<char, kBlockBytes>> blocks;  // missing: zeros
+  std::map<uint64_t, std::array<char, kBlockBytes>> blocks;  // Absent blocks are zeros.
 };
 
-/// The disks of one host; outlives its processes.
+/// The disks of one host. They outlive the host's processes.
 class SimDrives {
  public:
+  /// One disk and the faults that currently affect it.
   struct Mount {
     std::string directory;
-    bool full = false;          // no new file
-    bool fails_writes = false;  // EIO
+    bool full = false;          // Creating a file fails with ENOSPC.
+    bool fails_writes = false;  // Writes fail with EIO.
+    /// Reads fail with EIO.
     bool fails_reads = false;
-    bool misdirects_write = false;  // the next one lands elsewhere in its file
-    bool misdirects_read = false;   // the next one gives what lies elsewhere in its file
+    bool misdirects_write = false;  // The next write goes to another offset of its file.
+    bool misdirects_read = false;   // The next read returns data from another offset of its file.
+    /// The factor by which the disk's latencies are multiplied.
     uint64_t slow_factor = 1;
   };
 
   explicit SimDrives(SimWorld& world) : world_(world) {}
 
+  /// Adds a disk and creates its directory. Invalidates references to other mounts.
   Mount& AddMount(const std::string& directory);
   std::vector<Mount>& mounts() { return mounts_; }
-  /// Without this, daemons do not monitor free space, and meet a full disk only as a failed write.
+  /// Enables ResizeReserve(). Without it, daemons do not monitor free space, and notice a full disk
+  /// only when a write fails.
   void SupportReserves() { supports_reserves_ = true; }
+  /// Applies or drops, at random, each write that a dead process had in flight.
   void ProcessEnded(const SimProcess& process);
+  /// Tears or drops all writes in flight.
   void PowerLost();
   size_t writes_under_way() const { return under_way_.size(); }
-  /// Each mount writes more than one block at once.
+  /// Returns true if every mount has a write of more than one block in flight.
   bool AmidLongWrites() const;
-  /// When the power goes next, the first block of each write is there and the last one is not.
+  /// Makes the next power failure keep only the first block of each multi-block write, and drop all
+  /// other writes in flight.
   void TearNextAtHead() { tears_at_head_ = true; }
-  /// Everything on the mount is gone.
+  /// Deletes everything on the mount.
   void Wipe(const Mount& mount);
   /// Returns the sorted paths of the simulated files that start with `prefix`.
   std::vector<std::string> FilesWithPrefix(const std::string& prefix) const;
   /// Deletes a simulated or a real file, or a real directory. No daemon may be running.
   void Delete(const std::string& path);
-  /// Flips a bit of a block that is not zeros, of a file whose path contains `part`. False: none.
+  /// Flips a bit in a random written block of the files whose path contains `part`. Returns false
+  /// if there is no such block.
   bool Rot(const std::string& part);
-  /// … of the last batch of the log in the directory. False: there is none.
+  /// Flips a bit in the last batch of the log in `directory`. Returns false if there is no batch.
   bool RotLastBatch(const std::string& directory);
 
  private:
@@ -72,11 +82,11 @@ class SimDrives {
     std::string bytes;
     bool at_disk = false;
     std::function<void(Status)> done;
-    std::shared_ptr<bool> wanted;  // its File lives
+    std::shared_ptr<bool> wanted;  // False once the write's File has been destroyed.
   };
   Mount& MountOf(const std::string& path);
   static void Apply(const Write& write);
-  /// Where a request goes that the disk misdirects.
+  /// Returns the offset at which the disk performs a misdirected request.
   uint64_t Elsewhere(const SimFileData& file, uint64_t offset, uint64_t bytes);
   void ApplyTorn(const Write& write);
 
@@ -84,18 +94,19 @@ class SimDrives {
   std::vector<Mount> mounts_;
   std::map<std::string, std::shared_ptr<SimFileData>> files_;
   std::vector<std::shared_ptr<Write>> under_way_;
-  std::set<std::string> locked_;  // directories
+  std::set<std::string> locked_;  // The directories that are locked.
   bool tears_at_head_ = false;
   bool supports_reserves_ = false;
 };
 
-/// A process's access to them.
+/// The Disk through which one process accesses its host's SimDrives.
 class SimDisk final : public Disk {
  public:
   SimDisk(SimDrives& drives, SimProcess& process) : drives_(drives), process_(process) {}
   ~SimDisk() override { *alive_ = false; }
 
-  /// The process ends just before its n-th request from now on.
+  /// Lets `number` more modifying requests succeed, and crashes the process at the next one.
+  /// UINT64_MAX cancels the crash.
   void EndAtRequest(uint64_t number) { requests_left_ = number; }
 
   StatusOr<std::unique_ptr<File>> Open(const std::string& path) override;
@@ -117,7 +128,7 @@ class SimDisk final : public Disk {
 
  private:
   friend class SimFile;
-  /// Not OK: the process ended here.
+  /// Counts a modifying request. Returns an error if the process has crashed or crashes now.
   Status Request();
   void Done(const std::shared_ptr<SimDrives::Write>& write);
   void RemoveNext();

@@ -1,5 +1,5 @@
-// A simulated database instance: reads views and checks them, holds snapshots and looks again, and
-// runs the workload while it is the writer.
+// Implements SimInstance (sim_cluster.h). An instance reads views and checks them, holds snapshots
+// and reads them again later, and runs the workload while it is the writer.
 #include <absl/strings/match.h>
 #include <fmt/format.h>
 
@@ -43,7 +43,7 @@ void SimInstance::Promote() {
         cluster_.world().Trace(fmt::format(
             "{}: {}", process_.name(),
             status.ok() ? fmt::format("epoch {} open at {}", writer_->epoch(), writer_->durable())
-                        : "gives up: " + ToString(status)));
+                        : "cannot open the volume: " + ToString(status)));
         if (opened_)
           cluster_.oracle().OnOpened(writer_->epoch(), process_.name(), writer_->durable());
       });
@@ -51,7 +51,7 @@ void SimInstance::Promote() {
 
 bool SimInstance::HaveReader() {
   if (reader_ != nullptr) return true;
-  // Where no daemon ran since the host was booted there is nothing to map.
+  // There is nothing to map until a daemon has started since the host's last boot.
   if (cluster_.host(host_).nodes_started == 0 || cluster_.host(host_).node == nullptr) return false;
   std::vector<SharedMemoryDirectories> azs = {cluster_.SharedMemoryOf(host_)};
   for (size_t n = 0; cluster_.options().one_machine && n < kHosts; ++n) {
@@ -67,12 +67,12 @@ void SimInstance::Turn() {
   if (!HaveReader()) return;
   const storage::VolumeProgress progress = reader_->Progress();
   Oracle& oracle = cluster_.oracle();
-  // Nothing is readable here for as long as both bases are being rebuilt.
+  // Nothing is readable on this host while both base stores are being rebuilt.
   lost_ |= progress.applied == Lsn();
   if (lost_ && progress.applied < seen_applied_) return;
   lost_ = false;
-  oracle.CheckForward(process_.name() + ": what is readable", seen_applied_, progress.applied);
-  oracle.CheckForward(process_.name() + ": what is durable", seen_durable_, progress.durable);
+  oracle.CheckForward(process_.name() + ": the applied LSN", seen_applied_, progress.applied);
+  oracle.CheckForward(process_.name() + ": the durable LSN", seen_durable_, progress.durable);
   seen_applied_ = progress.applied;
   seen_durable_ = progress.durable;
   if (opened_ && workload_ == nullptr) BeginWorkload();
@@ -107,7 +107,7 @@ bool SimInstance::LookAt(Lsn at, std::vector<const LaneStep*>* heads) {
   return !heads->empty();
 }
 
-/// What is newest can be read wherever nothing is amiss.
+/// Fails the history because the latest view was refused, unless a recent fault explains it.
 void SimInstance::ExpectReadable(const Status& refused) {
   if (!cluster_.calm()) return;
   // A daemon and then its readers need a moment to notice that shared memory must be replaced.
@@ -118,12 +118,12 @@ void SimInstance::ExpectReadable(const Status& refused) {
     // After losing its shared memory, an AZ must hear from a writer that its last batch is durable.
     if (!cluster_.IsWell(n) || cluster_.KnownDurable(n) < seen_applied_) return;
   }
-  if (cluster_.rotten() && refused.code() == StatusCode::kDataLoss) return;  // not mended yet
+  if (cluster_.rotten() && refused.code() == StatusCode::kDataLoss) return;  // Not repaired yet.
   const bool names_shared_memory = absl::StrContains(refused.message(), "recent layer in") ||
                                    absl::StrContains(refused.message(), "shared memory");
   if (names_shared_memory && cluster_.BlameCorruptVersion()) return;
-  cluster_.oracle().Fail(
-      fmt::format("{} cannot read though all is well: {}", process_.name(), ToString(refused)));
+  cluster_.oracle().Fail(fmt::format("{} cannot read although the cluster is healthy: {}",
+                                     process_.name(), ToString(refused)));
 }
 
 void SimInstance::LookAround() {
@@ -146,7 +146,8 @@ void SimInstance::LookAtHeld() {
   }
 }
 
-/// The clients of a new writer begin with what it found.
+/// Starts the workload of a new writer from the state that it reads, once all recovered commits are
+/// visible.
 void SimInstance::BeginWorkload() {
   const Lsn at = writer_->durable();
   if (seen_applied_ < at) return;

@@ -13,16 +13,16 @@ namespace {
 constexpr uint64_t kLatencyMinNs = 20 * kUs;
 constexpr uint64_t kLatencyMaxNs = 200 * kUs;
 constexpr uint64_t kConnectTimeoutNs = 1 * kSecond;
-constexpr size_t kSocketBytes = 1 << 20;  // what the kernel takes before bytes queue in the process
+constexpr size_t kSocketBytes = 1 << 20;  // The capacity of the kernel's socket buffer.
 
 }  // namespace
 
-/// One connection. Each end belongs to a process as long as it is open.
+/// The shared state of one connection. Each end belongs to a process while it is open.
 struct SimPipe : std::enable_shared_from_this<SimPipe> {
   struct Message {
     uint16_t type = 0;
     std::string body;
-    bool end = false;  // the other side closed
+    bool end = false;  // Marks that the sender has closed the connection.
   };
   struct End {
     SimProcess* process = nullptr;
@@ -31,9 +31,9 @@ struct SimPipe : std::enable_shared_from_this<SimPipe> {
     bool started = false;
     Connection::OnMessage on_message;
     Connection::OnClose on_close;
-    std::deque<Message> flight;  // on the way here
-    std::deque<Message> inbox;   // arrived
-    size_t bytes = 0;            // of both
+    std::deque<Message> flight;  // Messages on their way to this end.
+    std::deque<Message> inbox;   // Messages that have arrived but are not delivered yet.
+    size_t bytes = 0;            // The total size of both queues.
     uint64_t last_arrival_ns = 0;
   };
 
@@ -56,8 +56,8 @@ struct SimPipe : std::enable_shared_from_this<SimPipe> {
     world.Schedule(nullptr, world.Between(10 * kMs, kSecond), [self] { self->Break(kUs, kUs); });
     const bool in_time = world.Chance(3), late = in_time || world.Chance(2);
     world.Trace(fmt::format("a message of type {} to {} {}", message.type, ends[to].host->name,
-                            in_time ? "comes twice"
-                            : late  ? "is overtaken"
+                            in_time ? "is duplicated"
+                            : late  ? "is reordered"
                                     : "is lost"));
     if (in_time) Carry(to, message);
     if (!late) return;
@@ -81,7 +81,7 @@ struct SimPipe : std::enable_shared_from_this<SimPipe> {
     wires.world_.Schedule(nullptr, delay_ns, [self = shared_from_this(), to] { self->Arrive(to); });
   }
 
-  /// One more message is there, unless the wire is cut: then all wait until it heals.
+  /// Moves the next message to the inbox. If the link is cut, all messages wait until it heals.
   void Arrive(size_t to) {
     End& end = ends[to];
     if (broken || !end.open || end.flight.empty()) return;
@@ -103,7 +103,8 @@ struct SimPipe : std::enable_shared_from_this<SimPipe> {
       end.inbox.pop_front();
       end.bytes -= message.body.size();
       if (message.end) return Close(to, Unavailable("closed by the other side"));
-      const Connection::OnMessage on_message = end.on_message;  // it may destroy the connection
+      // Call a copy, because the callback may destroy the connection.
+      const Connection::OnMessage on_message = end.on_message;
       on_message(message.type, message.body);
       if (end.open && end.process->doomed()) return;
     }
@@ -117,7 +118,7 @@ struct SimPipe : std::enable_shared_from_this<SimPipe> {
     if (on_close) on_close(why);
   }
 
-  /// What is under way is lost; the end hears of it after the delay.
+  /// Drops the messages in flight, and notifies each end after its delay.
   void Break(uint64_t delay_0_ns, uint64_t delay_1_ns) {
     if (broken) return;
     broken = true;
@@ -249,12 +250,12 @@ void SimWires::HealAll() {
   for (const auto& pipe : Live()) {
     for (size_t to = 0; to < 2; ++to) {
       if (!healed.contains({pipe->ends[1 - to].host->name, pipe->ends[to].host->name})) continue;
-      // Some connections outlive it, some have timed out.
+      // Some connections survive the cut, and others have timed out.
       if (world_.Chance(3)) {
         pipe->Break(world_.Between(kMs, kSecond), world_.Between(kMs, kSecond));
         break;
       }
-      // Held back, and those whose arrival is still to come: one event each is enough.
+      // Schedule one arrival for each message, whether it was delayed by the cut or is still due.
       for (size_t i = 0; i < pipe->ends[to].flight.size(); ++i) pipe->ArriveIn(to, Latency() + i);
     }
   }
@@ -300,7 +301,8 @@ void SimNetwork::Reach(const std::string& address, const OnConnect& on_connect) 
     return fail(kConnectTimeoutNs, DeadlineExceeded("connect to {}: no answer", address));
   auto pipe = std::make_shared<SimPipe>(wires_, process_, server);
   wires_.pipes_.push_back(pipe);
-  // The callbacks own the ends until they hand them over; a process that dies before closes them.
+  // The callbacks own the ends until they hand them over. If a process dies first, its end is
+  // closed.
   auto accepted =
       std::make_shared<std::unique_ptr<Connection>>(std::make_unique<SimConnection>(pipe, 1));
   world.Schedule(&server, 1, [address, accepted, wires = &wires_, process = &server] {

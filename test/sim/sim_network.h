@@ -1,13 +1,14 @@
-// The simulated network: streams of whole messages between processes, as the transport gives them.
+// The simulated network. Like the real transport, it carries streams of whole messages between
+// processes.
 //
-// What can happen to a stream: each message takes its own time, but those of one direction stay in
-// order; between connections nothing is ordered. A cut between two hosts, one way or both, holds
-// messages back until it heals, or the connection breaks. A break loses what is under way, in both
-// directions, and each side hears of it at another time.
+// Each message has its own latency, but the messages in one direction of a connection stay in
+// order. There is no order between connections. A cut between two hosts, in one or both directions,
+// delays messages until it heals or the connection breaks. A break loses the messages in flight in
+// both directions, and the two ends learn of it at different times.
 //
-// In a storm single messages are also lost, come twice, or overtake each other. No stream does
-// that, and progress relies on it: so such a connection breaks within a second. What is
-// acknowledged and what is read must not rely on it.
+// With SetMangleRate(), single messages are also lost, duplicated or reordered. A real stream never
+// does that, and liveness depends on it, so the affected connection breaks within a second. Safety
+// must not depend on it: acknowledgements and reads have to remain correct.
 #pragma once
 
 #include <deque>
@@ -25,22 +26,24 @@ namespace sixfold::sim {
 
 struct SimPipe;
 
-/// The wires between all hosts; outlives the processes.
+/// The links between all hosts. They outlive the processes.
 class SimWires {
  public:
   explicit SimWires(SimWorld& world) : world_(world) {}
 
-  /// Nothing gets from one host to the other until healed.
+  /// Blocks all messages from one host to the other until HealAll().
   void Cut(const SimHost& from, const SimHost& to);
+  /// Removes all cuts. Each affected connection either delivers its delayed messages or breaks.
   void HealAll();
   bool IsCut(const SimHost& from, const SimHost& to) const;
-  /// Breaks a connection, whichever. False where there is none.
+  /// Breaks a random connection. Returns false if there is none.
   bool BreakOne();
-  /// Whoever talks to this host hears nothing more of it, and much later that it was gone.
+  /// Breaks all connections of the host. Its peers receive nothing more from it, and learn of the
+  /// break up to three seconds later.
   void PowerLost(const SimHost& host);
-  /// One message in so many takes up to `slow_ns`.
+  /// Makes one message in `one_in` slow, with a latency of up to `slow_ns`.
   void SetWeather(uint64_t one_in, uint64_t slow_ns);
-  /// One message in so many is lost, repeated or overtaken; 0: none.
+  /// Makes one message in `one_in` be lost, duplicated or reordered. 0 turns this off.
   void SetStorm(uint64_t one_in) { mangled_one_in_ = one_in; }
   SimWorld& world() { return world_; }
 
@@ -63,7 +66,7 @@ class SimWires {
   uint64_t slow_ns_ = 5 * kMs;
 };
 
-/// What one process sees of them.
+/// The Network through which one process uses the SimWires.
 class SimNetwork final : public Network {
  public:
   SimNetwork(SimWires& wires, SimProcess& process) : wires_(wires), process_(process) {}

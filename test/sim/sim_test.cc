@@ -1,4 +1,4 @@
-// The simulator itself: it must be replayable, notice broken rules and get to the rare branches.
+// Tests the simulator itself. It must be deterministic, detect every canary, and know its marks.
 #include <gtest/gtest.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -37,8 +37,8 @@ Outcome RunCase(const Case& each) {
   return stage.Play([&] { each.course(stage); });
 }
 
-/// Runs histories with a rule left out, in a process of their own: a CHECK of the code under test
-/// may notice too. True where something did.
+/// Runs `fails` with a canary enabled. Returns true if it reports a failure or crashes. It runs in
+/// a child process, because a CHECK in the code under test may detect the canary first.
 bool Noticed(Canary left_out, const std::function<bool()>& fails) {
   const pid_t child = ::fork();
   if (child == 0) {
@@ -65,7 +65,7 @@ TEST(Simulator, SlowCasesFailWithoutTheirRule) {
 }
 
 TEST(Simulator, SlowNoticesEveryOtherCanary) {
-  constexpr uint64_t kSeeds = 500;  // as many as the rarest may take; most need a few
+  constexpr uint64_t kSeeds = 500;  // Enough for the rarest canary; most need only a few.
   const auto some_seed_fails = [] {
     for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
       if (!RunSeed(seed).failure.empty()) return true;

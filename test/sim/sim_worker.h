@@ -1,5 +1,4 @@
-// The drain thread of a simulated process: a job runs whole at some later instant, and its owner
-// hears of it later still, so that crashes fall before, between and behind.
+// The background thread of a simulated process, which runs checkpoints and similar jobs.
 #pragma once
 
 #include <deque>
@@ -11,6 +10,8 @@
 
 namespace sixfold::sim {
 
+/// Runs each job atomically after a random delay, and its completion callback after another delay.
+/// A crash can therefore occur before the job, between the two, or after both.
 class SimWorker final : public BackgroundWorker {
  public:
   explicit SimWorker(SimProcess& process) : process_(process) {}

@@ -30,7 +30,7 @@ class SimClock final : public Clock {
   const SimProcess& process_;
 };
 
-/// A timer's next event; forgotten with its handle.
+/// Holds the next event of a timer, and cancels it when the timer's handle is destroyed.
 class SimTimer final : public TaskLoop::Timer::State {
  public:
   SimTimer(SimProcess& process, uint64_t delay_ns, bool again, std::function<void()> callback)
@@ -49,14 +49,14 @@ class SimTimer final : public TaskLoop::Timer::State {
   void Arm() {
     armed_ = true;
     key_ = process_.world().Schedule(&process_, delay_ns_, [this, alive = alive_] {
-      // Run late, after a pause, it may have been cancelled meanwhile.
+      // If a pause deferred this event, the timer may have been canceled in the meantime.
       if (*alive) Fire();
     });
   }
   void Fire() {
     armed_ = false;
     if (again_) Arm();
-    const auto callback = callback_;  // the callback may end the timer
+    const auto callback = callback_;  // The callback may destroy the timer.
     (*callback)();
   }
 
@@ -148,7 +148,8 @@ SimWorld::Key SimWorld::Schedule(SimProcess* process, uint64_t delay_ns,
 }
 
 void SimWorld::Forget(const SimProcess& process) {
-  // Destroyed after the walk: what a callback owns may cancel others.
+  // Destroy the events after the loop, because objects that a callback owns may cancel other
+  // events.
   std::vector<Event> forgotten;
   for (auto event = events_.begin(); event != events_.end();) {
     if (event->second.process != &process) {

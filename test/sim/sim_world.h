@@ -1,9 +1,9 @@
-// The simulated world: one queue of events over simulated time, and the processes they belong to.
+// The simulated world: a single queue of events in simulated time, and the processes that own them.
 //
-// Events run in order of their time; what falls on one instant runs in an order drawn from the
-// seed. Killing a process throws its events away; those of a paused one wait until it goes on.
-// Nothing here knows of wall time or of real randomness: the same seed gives the same history, and
-// hash() tells whether it did.
+// Events run in time order. Events of the same instant run in an order drawn from the seed. Killing
+// a process discards its events, and the events of a paused process wait until it resumes. Nothing
+// here uses real time or real randomness, so the same seed always gives the same history, which
+// hash() verifies.
 #pragma once
 
 #include <cstdint>
@@ -21,37 +21,40 @@
 
 namespace sixfold::sim {
 
+/// Units of simulated time, in nanoseconds.
 inline constexpr uint64_t kUs = 1'000;
 inline constexpr uint64_t kMs = 1'000'000;
 inline constexpr uint64_t kSecond = 1'000'000'000;
 
 class SimWorld;
 
-/// A machine: its processes share one monotonic clock and one wall clock.
+/// A machine. Its processes share one monotonic clock and one wall clock.
 struct SimHost {
   std::string name;
-  uint64_t boot_ns = 0;      // what the monotonic clock shows at simulated time 0
-  int64_t wall_jump_us = 0;  // by which the wall clock is wrong
+  uint64_t boot_ns = 0;      // The value of the monotonic clock at simulated time 0.
+  int64_t wall_jump_us = 0;  // The error of the wall clock.
 };
 
-/// One run of a program. Killed once, never started again: a restart is another process.
+/// One run of a program. A killed process never runs again; a restart creates a new process.
 class SimProcess {
  public:
   SimProcess(SimWorld& world, SimHost& host, std::string name);
-  /// Destroy what runs in it first.
+  /// Discards the process's events. Destroy the objects that run in the process first.
   ~SimProcess();
 
   const std::string& name() const { return name_; }
   SimHost& host() const { return host_; }
   SimWorld& world() const { return world_; }
   bool paused() const { return paused_; }
+  /// Defers the process's events until Resume(), as SIGSTOP would.
   void Pause() { paused_ = true; }
   void Resume();
-  /// Ends it, between two requests to a disk inside one callback: from here on nothing it asks for
-  /// happens, and it is killed once the callback returns.
+  /// Crashes the process, possibly in the middle of a callback. Its further disk and network
+  /// requests have no effect, and `on_crash` runs once the callback returns.
   void Doom();
   bool doomed() const { return doomed_; }
-  /// It is being killed: what its objects still say while they go is heard by nobody.
+  /// Marks the process as crashed without calling `on_crash`. Call it before destroying the
+  /// process, so that the requests and log lines of its destructors are ignored.
   void Silence() { doomed_ = true; }
   uint64_t id() const { return id_; }
 
@@ -59,7 +62,7 @@ class SimProcess {
   const Clock& clock() const { return *clock_; }
   Random& random() { return random_; }
 
-  /// What ends it, called once it is doomed, outside its callbacks.
+  /// Destroys the process after Crash(). It is called outside the process's own callbacks.
   std::function<void()> on_doom;
 
  private:
@@ -73,40 +76,48 @@ class SimProcess {
   SeededRandom random_;
   std::unique_ptr<TaskLoop> loop_;
   std::unique_ptr<Clock> clock_;
-  std::deque<std::function<void()>> late_;  // came while it was paused
+  std::deque<std::function<void()>> late_;  // The events that came due during a pause.
 };
 
+/// Owns simulated time, the event queue and the trace of one history.
 class SimWorld {
  public:
-  /// Names an event in the queue.
-  using Key = std::tuple<uint64_t, uint64_t, uint64_t>;  // time, draw, number
+  /// Identifies an event and determines its position in the queue.
+  using Key = std::tuple<uint64_t, uint64_t, uint64_t>;  // Time, tie-breaker, sequence number.
 
   explicit SimWorld(uint64_t seed) : random_(seed) {}
 
   uint64_t now_ns() const { return now_ns_; }
-  /// Of the world's own chances: delays, faults.
+  /// Returns the generator for the world's own choices, such as delays and faults.
   Random& random() { return random_; }
+  /// Returns true with a probability of 1 in `one_in`.
   bool Chance(uint64_t one_in) { return random_.Uniform(one_in) == 0; }
+  /// Returns a uniformly distributed number between the two bounds, inclusive.
   uint64_t Between(uint64_t least, uint64_t most) {
     return least + random_.Uniform(most - least + 1);
   }
 
-  /// Runs the callback as `process` (null: as the world itself, which nobody kills). `in_order`:
-  /// those of one instant run in the order they were asked for.
+  /// Schedules the callback to run in `process` after `delay_ns`. If `process` is null, the event
+  /// belongs to the world and survives every crash. Events with `in_order` that fall on the same
+  /// instant run in the order in which they were scheduled.
   Key Schedule(SimProcess* process, uint64_t delay_ns, std::function<void()> callback,
                bool in_order = false);
   void Cancel(const Key& key) { events_.erase(key); }
-  /// Throws away what waits for the process.
+  /// Discards all pending events of the process.
   void Forget(const SimProcess& process);
 
-  /// Until `until_ns`, the condition or nothing is left to do. True where the condition held.
+  /// Runs events until the condition holds or simulated time reaches `until_ns`. Returns true if
+  /// the condition holds.
   bool RunUntil(uint64_t until_ns, const std::function<bool()>& condition);
+  /// Returns the number of events that have been processed.
   uint64_t steps() const { return steps_; }
-  /// Whose callback runs; null: the world's own.
+  /// Returns the process whose callback is running, or null if there is none.
   const SimProcess* running() const { return running_; }
 
-  /// One line of the history: kept among the last ones, counted in the hash, printed when told so.
+  /// Appends a line to the trace. The line is included in hash() and last_lines(), and is printed
+  /// if set_print(true) was called.
   void Trace(const std::string& line);
+  /// Returns a hash of the whole trace.
   uint64_t hash() const { return hash_; }
   const std::deque<std::string>& last_lines() const { return lines_; }
   void set_print(bool print) { print_ = print; }

@@ -20,10 +20,10 @@ namespace {
 
 constexpr uint64_t kSuperviseNs = 50 * kMs;
 constexpr uint64_t kComeTogetherNs = 120 * kSecond;
-constexpr uint64_t kNoticedNs = 60 * kSecond;  // … with a rule left out, which may never end
+constexpr uint64_t kNoticedNs = 60 * kSecond;  // With a canary, the copies may never converge.
 constexpr uint64_t kLastCommits = 5;
 
-/// Log lines are part of the history. One world at a time.
+/// The world and the cluster whose trace receives the log lines.
 SimWorld* logging_world = nullptr;
 SimCluster* logging_cluster = nullptr;
 
@@ -33,7 +33,8 @@ void TakeLogLine(log::Level, std::string_view text) {
   if (process != nullptr && process->doomed()) return;
   const std::string line =
       logging_cluster == nullptr ? std::string(text) : logging_cluster->WithoutPaths(text);
-  const bool differ = text.find("rows from ") != std::string::npos;  // a scrub says so
+  // A scrub logs this on a mismatch.
+  const bool differ = text.find("rows from ") != std::string::npos;
   if (differ && logging_cluster != nullptr && !logging_cluster->rotten())
     logging_cluster->oracle().Fail("copies differ at one LSN: " + line);
   logging_world->Trace(fmt::format("  [{}] {}", process == nullptr ? "-" : process->name(), line));
@@ -44,10 +45,10 @@ ClusterOptions OptionsFor(Random& random) {
   options.log.segment_bytes = (64 << 10) << random.Uniform(3);
   options.log.spare_segments = 1 + random.Uniform(2);
   options.log.max_spare_segments = 1 + random.Uniform(4);
-  options.drain.interval_ms = 100 + random.Uniform(900);
-  options.drain.bytes = (64 << 10) << random.Uniform(4);
-  options.drain.age_min_ms = 50 + random.Uniform(300);
-  options.drain.keep_log_bytes = (64 << 10) << random.Uniform(6);
+  options.checkpoint.interval_ms = 100 + random.Uniform(900);
+  options.checkpoint.bytes = (64 << 10) << random.Uniform(4);
+  options.checkpoint.age_min_ms = 50 + random.Uniform(300);
+  options.checkpoint.keep_log_bytes = (64 << 10) << random.Uniform(6);
   options.scrub.interval_ms = random.Uniform(3) == 0 ? 0 : 100 + random.Uniform(1500);
   options.scrub.bytes_per_s = (1 << 20) << random.Uniform(5);
   options.scrub.range_bytes = (16 << 10) << random.Uniform(6);
@@ -73,10 +74,10 @@ Stage::Stage(uint64_t seed, bool print, const std::function<void(ClusterOptions&
   log::Redirect(TakeLogLine);
   const std::string root = fmt::format("/dev/shm/sixfold-simulated-{}", ::getpid());
   ClusterOptions options = OptionsFor(world_.random());
-  // Told by the seed itself, so that the other histories are what they always were.
+  // These options derive from the seed without a random draw, so other seeds keep their histories.
   options.workload.tables = seed % 3 == 0;
   options.one_machine = seed % 5 == 0;
-  if (seed % 4 == 2) options.drain.history_seconds = 2 + seed % 7;
+  if (seed % 4 == 2) options.checkpoint.history_seconds = 2 + seed % 7;
   options.archives = seed % 7 == 3;
   if (seed % 11 >= 6) options.retain_log_bytes = uint64_t{4 << 10} << seed % 11;
   // The recent layer starts in shared memory, and moves to disk and back as it grows and shrinks.
@@ -93,9 +94,9 @@ Stage::~Stage() {
   logging_world = nullptr;
 }
 
-void Stage::Later(uint64_t delay_ns, std::function<void()> what) {
-  world_.Schedule(nullptr, delay_ns, [what = std::move(what), alive = alive_] {
-    if (*alive) what();
+void Stage::Later(uint64_t delay_ns, std::function<void()> callback) {
+  world_.Schedule(nullptr, delay_ns, [callback = std::move(callback), alive = alive_] {
+    if (*alive) callback();
   });
 }
 
@@ -118,7 +119,7 @@ SimInstance& Stage::Promote(size_t host) {
   return candidate;
 }
 
-// ---- what a supervisor does ----
+// ---- Supervision ----
 
 void Stage::Supervise() {
   for (size_t n = 0; n < kHosts; ++n) {
@@ -140,7 +141,7 @@ void Stage::Supervise() {
   Later(kSuperviseNs, [this] { Supervise(); });
 }
 
-/// Those that were fenced, or could not open the volume, are started anew, sooner or later.
+/// Eventually replaces instances that were fenced or could not open the volume.
 void Stage::SuperviseInstances(size_t host) {
   auto& instances = cluster_->host(host).instances;
   for (size_t i = 0; promotes_ && i < instances.size(); ++i) {
@@ -152,8 +153,8 @@ void Stage::SuperviseInstances(size_t host) {
   if (instances.empty()) cluster_->StartInstance(host);
 }
 
-/// An operator has looked after the disk and, while things go wrong, starts the daemon again. In
-/// calm a copy comes back by itself: whoever restarts a daemon again and again keeps it from that.
+/// Acts as an operator who restarts a daemon after its disk has been fixed. Once the faults have
+/// stopped, a failed copy must recover by itself, and repeated restarts would prevent that.
 void Stage::RestartFailedCopies() {
   for (size_t n = 0; n < kHosts; ++n) {
     SimNode* const node = cluster_->host(n).node.get();
@@ -167,8 +168,8 @@ void Stage::RestartFailedCopies() {
   }
 }
 
-/// A copy whose superblock is lost or unreadable is nobody's any more: the operator does what its
-/// message says, and a new one is built there.
+/// Replaces the disk of a copy whose superblock is missing or unreadable, as the copy's error
+/// message advises. A new copy is then built there. Returns true if a disk was replaced.
 bool Stage::ReplaceLostCopies(size_t host, const SimNode& node) {
   const auto status = nlohmann::json::parse(node.StatusJson());
   for (size_t copy = 0; copy < status["copies"].size(); ++copy) {
@@ -182,7 +183,7 @@ bool Stage::ReplaceLostCopies(size_t host, const SimNode& node) {
   return false;
 }
 
-// ---- the course ----
+// ---- Running a history ----
 
 Outcome Stage::Play(const std::function<void()>& course) {
   for (size_t n = 0; n < kHosts; ++n) cluster_->StartNode(n);
@@ -204,7 +205,7 @@ Outcome Stage::Play(const std::function<void()>& course) {
 
 void Stage::EndFaults() {
   cluster_->BeCalm();
-  world_.Trace("no more faults");
+  world_.Trace("fault injection ends");
   cluster_->wires().HealAll();
   cluster_->wires().SetWeather(100, 5 * kMs);
   cluster_->wires().SetStorm(0);
@@ -228,7 +229,7 @@ void Stage::EndFaults() {
   }
 }
 
-bool Stage::Until(uint64_t limit_ns, const std::string& what,
+bool Stage::Until(uint64_t limit_ns, const std::string& description,
                   const std::function<bool()>& condition) {
   Oracle& oracle = cluster_->oracle();
   const auto over = [&] { return oracle.failed() || condition(); };
@@ -242,17 +243,18 @@ bool Stage::Until(uint64_t limit_ns, const std::string& what,
       Workload* const workload = instance->workload();
       states +=
           fmt::format("\n  {}{}{}{}", instance->process().name(),
-                      instance->promoted() ? " promoted" : "", instance->writes() ? " writes" : "",
+                      instance->promoted() ? " promoted" : "", instance->writes() ? " writer" : "",
                       workload == nullptr ? ""
                       : workload->idle()  ? " idle"
-                                          : " commits");
+                                          : " committing");
     }
-    oracle.Fail(fmt::format("{} within {} s:{}", what, limit_ns / kSecond, states));
+    oracle.Fail(fmt::format("{} within {} s:{}", description, limit_ns / kSecond, states));
   }
   return !oracle.failed();
 }
 
-/// Of the host's copies; 0: one does not run.
+/// Returns the lowest value of a status field among the host's copies, or 0 if its daemon is not
+/// running.
 uint64_t Stage::LowestOf(size_t host, const char* field) const {
   const SimNode* const node = cluster_->host(host).node.get();
   if (node == nullptr) return 0;
@@ -284,7 +286,8 @@ bool Stage::AllCopiesAt(Lsn lsn) {
   return true;
 }
 
-/// Clients of the last writer commit, then stop; all copies hold all of it.
+/// Stops the last writer's clients once they have committed a few transactions. Returns true when
+/// all copies hold every commit and the scrubs have completed.
 bool Stage::Together() {
   SimInstance* const writer = cluster_->Writer();
   if (writer == nullptr || writer->workload() == nullptr) return false;
@@ -294,7 +297,8 @@ bool Stage::Together() {
   return workload.idle() && AllCopiesAt(writer->writer().durable()) && LookedThrough();
 }
 
-/// All that rot did was found, once everything was read again from beginning to end.
+/// Returns true once every daemon has completed a full scrub of its logs and rows, which finds all
+/// injected corruption.
 bool Stage::LookedThrough() {
   if (!cluster_->rotten()) return true;
   bool all = true;
@@ -305,7 +309,7 @@ bool Stage::LookedThrough() {
                       status["row_checks"].get<uint64_t>()};
     Checked& before = checked_[n];
     if (before.process != now.process) before = now;
-    // The pass that was under way then does not count.
+    // The pass that was in progress at the baseline does not count.
     all = all && now.logs >= before.logs + 2 && now.rows >= before.rows + 2;
   }
   return all;
@@ -321,21 +325,22 @@ void Stage::ComeTogether() {
     };
   };
   const uint64_t limit_ns = canary == Canary::kNone ? kComeTogetherNs : kNoticedNs;
-  if (!Until(limit_ns, "copies do not come together", seldom([this] { return Together(); })))
+  if (!Until(limit_ns, "the copies did not converge", seldom([this] { return Together(); })))
     return;
   const Lsn durable = cluster_->Writer()->writer().durable();
   if (cluster_->oracle().highest_acked() > durable)
-    cluster_->oracle().Fail("the last writer does not know all that was acknowledged");
-  // The instances look once more.
+    cluster_->oracle().Fail("the last writer's durable LSN is below an acknowledged commit");
+  // Let the instances check the final state.
   const uint64_t views = cluster_->oracle().views();
-  if (!Until(10 * kSecond, "nobody reads",
+  if (!Until(10 * kSecond, "no instance read the volume",
              seldom([&] { return cluster_->oracle().views() >= views + kLastCommits; })))
     return;
   CompareBases(durable);
   if (cluster_->options().archives) CompareArchives();
 }
 
-/// The comparison the daemons have: all rows of each copy at one LSN.
+/// Stops all processes and checks that all base stores have the same rows at `lsn`, with the range
+/// hash that the daemons use.
 void Stage::CompareBases(Lsn lsn) {
   for (size_t n = 0; n < kHosts; ++n) {
     cluster_->host(n).instances.clear();
@@ -355,11 +360,11 @@ void Stage::CompareBases(Lsn lsn) {
   }
 }
 
-/// All archives tell of one log: a batch that an epoch annulled would be a second one behind the
-/// same predecessor.
+/// Checks that all archives describe the same log. An annulled batch would show up as a second
+/// batch after the same predecessor.
 void Stage::CompareArchives() {
   Oracle& oracle = cluster_->oracle();
-  std::map<Lsn, uint64_t> follows;  // the end of a batch -> the next one's checksum
+  std::map<Lsn, uint64_t> follows;  // Maps the end of a batch to the next one's checksum.
   for (size_t n = 0; n < kHosts; ++n) {
     const storage::NodeOptions node = cluster_->NodeOptionsOf(n);
     const auto files = storage::ListArchive(
@@ -374,24 +379,25 @@ void Stage::CompareArchives() {
         rest.remove_prefix(batch->bytes().size());
         const storage::BatchHeader& header = batch->header();
         if (follows.emplace(header.prev_end, header.checksum).first->second != header.checksum)
-          oracle.Fail(fmt::format("archives differ behind {}", header.prev_end));
+          oracle.Fail(fmt::format("archives differ after LSN {}", header.prev_end));
       }
     }
   }
 }
 
-/// Each moment of a base's history window shows what the volume was then.
+/// Checks that each restore point in a base store's history window shows the volume as it was at
+/// that time.
 void Stage::CheckWindow(const std::string& base_directory) {
   Oracle& oracle = cluster_->oracle();
-  const auto moments = storage::LoadMoments(base_directory);
-  if (!moments.ok()) return oracle.Fail(ToString(moments.status()));
-  for (const storage::Moment& moment : *moments) {
-    const auto past = storage::PastView::Open(base_directory, moment.wall_us);
+  const auto points = storage::LoadMoments(base_directory);
+  if (!points.ok()) return oracle.Fail(ToString(points.status()));
+  for (const storage::Moment& point : *points) {
+    const auto past = storage::PastView::Open(base_directory, point.wall_us);
     if (!past.ok()) return oracle.Fail(ToString(past.status()));
     ViewRows view;
     const Status read = (*past)->Visit("", [&](std::string_view key, std::string_view value,
                                                Lsn lsn) { return view.Add(key, value, lsn); });
-    // Rows that are mended lose their past.
+    // Repaired rows lose their history.
     if (cluster_->rotten() && (absl::IsOutOfRange(read) || absl::IsDataLoss(read))) continue;
     if (!read.ok()) return oracle.Fail(ToString(read));
     oracle.CheckView("the history window", (*past)->moment().lsn, std::move(view));

@@ -1,6 +1,7 @@
-// A simulated cluster and who looks after it: somebody starts, promotes and replaces what is
-// missing, and in the end everything must come together. What happens in between is the business of
-// a Scenario (faults from a seed) or a Case (a course written down).
+// Runs one history on a simulated cluster. The harness acts as supervisor and operator: it restarts
+// daemons, promotes a writer and replaces lost copies. At the end it stops all faults and checks
+// that the copies converge. The faults in between come from a Scenario (drawn from a seed) or a
+// Case (scripted).
 #pragma once
 
 #include <cstdint>
@@ -13,56 +14,65 @@
 
 namespace sixfold::sim {
 
+/// The result of one history.
 struct Outcome {
-  std::string failure;  // empty: none
-  uint64_t hash = 0;    // of the history
+  std::string failure;  // Empty if the history passed.
+  uint64_t hash = 0;    // The hash of the trace.
   uint64_t commits = 0;
   uint64_t views = 0;
   uint64_t steps = 0;
   uint64_t simulated_ms = 0;
 };
 
+/// Owns the world and the cluster of one history. Only one harness may exist at a time.
 class Stage {
  public:
-  /// Sizes and intervals come from the seed; `adjust` may change them.
+  /// Draws the cluster's sizes and intervals from the seed. `adjust` may then change them.
   Stage(uint64_t seed, bool print, const std::function<void(ClusterOptions&)>& adjust = nullptr);
   ~Stage();
 
-  /// One history: the cluster starts, `course` happens to it, faults end and all comes together.
+  /// Starts the cluster and calls `script`. Unless the history has failed by then, it stops the
+  /// faults and checks that the copies converge. Call it only once.
   Outcome Play(const std::function<void()>& course);
 
   SimWorld& world() { return world_; }
   SimCluster& cluster() { return *cluster_; }
-  /// The world's own doing, whatever became of any process.
-  void Later(uint64_t delay_ns, std::function<void()> what);
-  /// Lets time pass until the condition holds; false, and a failure of the history, when it does
-  /// not within the limit.
-  bool Until(uint64_t limit_ns, const std::string& what, const std::function<bool()>& condition);
+  /// Runs `callback` after `delay_ns`, independently of any simulated process.
+  void Later(uint64_t delay_ns, std::function<void()> callback);
+  /// Runs the world until the condition holds. If it does not hold within `limit_ns`, the history
+  /// fails with `description`, which should say what did not happen. Returns false if the history
+  /// has failed for any reason.
+  bool Until(uint64_t limit_ns, const std::string& description,
+             const std::function<bool()>& condition);
 
-  /// From here until the end of the faults nobody is promoted, nor replaced, but by the course.
+  /// Stops promoting and replacing instances automatically until the faults end.
   void PromoteNobody() { promotes_ = false; }
-  /// A new instance that is to open the volume.
+  /// Starts a new instance on the host and has it open the volume for writing.
   SimInstance& Promote(size_t host);
 
-  /// The host comes back by itself. Where all is one machine, everything goes.
+  /// Cuts the host's power, which returns after a random delay. If all AZs share one machine, all
+  /// of them lose power.
   void PowerOff(size_t host);
-  /// A daemon that ends is started again, but not before so much time has passed.
+  /// Prevents the host's daemon from being restarted during the next `for_ns`.
   void KeepNodeDown(size_t host, uint64_t for_ns);
-  /// Up to where all copies of these hosts hold the log and know it to be of the present epoch;
-  /// 0: one does not run.
+  /// Returns the LSN up to which all copies of these hosts hold the log and have verified it for
+  /// the current epoch. Returns 0 if one of the daemons is not running.
   Lsn HeldByAllOf(std::initializer_list<size_t> hosts) const;
-  /// The lowest epoch that a copy of the host promised, and the lowest number of a membership.
+  /// Returns the lowest epoch that the host's copies have promised, or 0 if its daemon is not
+  /// running.
   Epoch PromisedByAllOf(size_t host) const;
+  /// Returns the lowest membership version of the host's copies, or 0 if its daemon is not running.
   uint64_t MembershipOf(size_t host) const;
-  /// All copies serve and hold everything up to there.
+  /// Returns true if every copy is healthy and has applied and checkpointed the log exactly up to
+  /// `lsn`.
   bool AllCopiesAt(Lsn lsn);
 
  private:
   struct HostPlan {
     bool powered = true;
-    uint64_t node_from_ns = 0;  // not started before
+    uint64_t node_from_ns = 0;  // The earliest time at which the daemon may start.
   };
-  /// What a daemon had looked through when the copies had come together.
+  /// The number of scrub passes that a daemon had completed when the copies converged.
   struct Checked {
     uint64_t process = 0;
     uint64_t logs = 0;

@@ -1,4 +1,4 @@
-# The simulator: storage/* once more, with its canaries and marks (-DSIXFOLD_SIM), and the world around it.
+# Builds the simulator. It links a second build of storage/, with canaries and marks enabled (-DSIXFOLD_SIM).
 set(simulated)
 foreach(directory log quorum lmdb recent copy node client)
   file(GLOB_RECURSE simulated_sources CONFIGURE_DEPENDS storage/${directory}/*.cc)

@@ -15,7 +15,7 @@ namespace {
 
 constexpr size_t kAccounts = 4;
 constexpr size_t kRing = 5;
-constexpr size_t kJournal = 12;  // the last so many steps have a row each
+constexpr size_t kJournal = 12;  // The number of recent steps that have a journal row.
 constexpr int64_t kFirstBalance = 1000;
 constexpr uint64_t kDecidedUs = 100'000;
 
@@ -34,14 +34,14 @@ int64_t Number(const Rows& rows, const std::string& key) {
   return number;
 }
 
-/// The first step of a lane makes its rows.
+/// Creates the rows that the first step of a lane starts with.
 void Found(size_t lane, Rows* rows) {
   for (size_t i = 0; i < kAccounts; ++i)
     (*rows)[AccountKey(lane, i)] = std::to_string(kFirstBalance);
   for (size_t i = 0; i < kRing; ++i) (*rows)[RingKey(lane, i)] = std::to_string((i + 1) % kRing);
 }
 
-/// Moves a node behind another one.
+/// Swaps two nodes of the lane's ring.
 void Relink(size_t lane, Rows* rows, Random& random) {
   std::vector<size_t> order = {0};
   while (order.size() < kRing)
@@ -126,7 +126,7 @@ void Workload::Change(size_t lane, Rows* rows, uint64_t number) {
     EraseUnder(rows, prefix + "u/");
     (*rows)[fmt::format("{}u/{}", prefix, random.Uniform(1'000'000))] = prefix;
   }
-  if (random.Uniform(8) == 0) {  // longer than LMDB takes as a key
+  if (random.Uniform(8) == 0) {  // A key that exceeds LMDB's maximum key size.
     const std::string key =
         fmt::format("{}k/{}{}", prefix, std::string(500, 'k'), random.Uniform(4));
     if (rows->erase(key) == 0) (*rows)[key] = std::to_string(number);
@@ -157,7 +157,7 @@ void Workload::ChangeTable(LaneStep& step) {
   }
 }
 
-/// The bank's sum stays, over both lanes.
+/// Moves an amount between two accounts. The total over both lanes does not change.
 void Workload::Transfer(size_t from, size_t to, Rows* from_rows, Rows* to_rows) {
   Random& random = process_.random();
   const int64_t amount = static_cast<int64_t>(random.Uniform(50));
@@ -189,7 +189,8 @@ void Workload::Write(SimTxn& txn) {
   PutBigEndian64(&highest, txn.id);
   request.mutations.push_back({MutationKind::kMax, Oracle::kHighestKey, highest});
   request.changes_catalog = process_.random().Uniform(50) == 0;
-  // The callback outlives this workload: what is undecided is told when the writer goes.
+  // The callback may outlive this workload, because pending commits are reported when the writer is
+  // destroyed.
   writer_.Commit(request, [this, &txn, &oracle = oracle_, epoch = writer_.epoch(), alive = alive_](
                               storage::CommitOutcome outcome, Lsn lsn) {
     oracle.OnOutcome(txn, epoch, outcome, lsn);
@@ -198,7 +199,7 @@ void Workload::Write(SimTxn& txn) {
 }
 
 void Workload::Finished(SimTxn& txn, storage::CommitOutcome outcome, Lsn) {
-  if (outcome == storage::CommitOutcome::kUnknown) return;  // its lanes wait until it is decided
+  if (outcome == storage::CommitOutcome::kUnknown) return;  // Its lanes wait for the decision.
   const bool durable = outcome == storage::CommitOutcome::kDurable;
   durable_ += durable ? 1 : 0;
   for (const LaneStep& step : txn.steps) {

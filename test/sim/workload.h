@@ -1,7 +1,9 @@
-// What an instance's clients do while it is the writer: transactions over the oracle's lanes, each
-// lane with one at a time. All kinds keep something: a bank its sum (also across lanes), a ring its
-// cycle, a unique key its owner, a counter its direction; large transactions come in parts. Where
-// there are tables, they are dropped and made anew.
+// The clients of the writer instance. They run transactions over the oracle's lanes, one at a time
+// in each lane.
+//
+// The transactions transfer money between accounts (also across lanes), relink a ring, move a
+// unique key and increment a counter. Some are large enough to be logged in several parts. If
+// tables are enabled, transactions also drop and recreate them.
 #pragma once
 
 #include <memory>
@@ -13,29 +15,33 @@
 
 namespace sixfold::sim {
 
+/// The shape of the workload.
 struct WorkloadOptions {
-  uint64_t think_ns = 10 * kMs;  // up to so long between two transactions of a lane
+  uint64_t think_ns = 10 * kMs;  // The maximum pause between two transactions of a lane.
+  /// One step in this many writes `large_bytes` of additional rows.
   uint64_t large_one_in = 20;
   size_t large_bytes = 24 << 10;
   bool tables = false;
 };
 
+/// Submits transactions from its construction until it is stopped or the writer is fenced.
 class Workload {
  public:
-  /// `heads`: where each lane stands.
+  /// `heads` holds the last step of each lane, from which the workload continues.
   Workload(SimProcess& process, storage::VolumeWriter& writer, Oracle& oracle,
            std::vector<const LaneStep*> heads, const WorkloadOptions& options);
 
-  /// Begins nothing new.
+  /// Stops starting new transactions.
   void Stop() { stopped_ = true; }
+  /// Returns true if no transaction is in flight or has an unknown outcome.
   bool idle() const;
-  /// Commits that were told durable here.
+  /// Returns the number of this workload's commits that were acknowledged as durable.
   uint64_t durable() const { return durable_; }
 
  private:
   struct Lane {
     const LaneStep* head = nullptr;
-    SimTxn* under_way = nullptr;  // or unknown
+    SimTxn* under_way = nullptr;  // Also set while the outcome is unknown.
     TaskLoop::Timer next;
   };
   void Think(size_t lane);

@@ -1,15 +1,15 @@
-// The main() of every unit-test program.
+// The main() function of every unit test program.
 #include <gtest/gtest.h>
 #include <signal.h>
 
 #if defined(__SANITIZE_THREAD__)
-// The packaged LMDB orders its readers and its writer through plain stores that are not
-// instrumented; of all it does only its calls of memcpy would be seen, and taken for races.
+// The packaged LMDB is not instrumented, so ThreadSanitizer does not see the stores that order its
+// readers and its writer. It would see only LMDB's calls of memcpy and report them as races.
 extern "C" const char* __tsan_default_suppressions() { return "called_from_lib:liblmdb.so\n"; }
 #endif
 
 int main(int argc, char** argv) {
-  signal(SIGPIPE, SIG_IGN);  // as every program of ours does
+  signal(SIGPIPE, SIG_IGN);  // Every Sixfold program ignores it too.
   testing::InitGoogleTest(&argc, argv);
   return RUN_ALL_TESTS();
 }

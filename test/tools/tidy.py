@@ -1,11 +1,11 @@
 #!/usr/bin/python3
-"""clang-tidy over what ships, by the rules of .clang-tidy.
+"""Runs clang-tidy on the production code, with the checks in .clang-tidy.
 
     tidy.py BUILD
 
-BUILD is a configured unity build (cmake has run; nothing need be compiled). Whole directories are checked at a time, as
-the unity build joins them, without GCC's precompiled header, which clang cannot read. Prints each offence once; exit
-status 1 if there is one.
+BUILD is a configured unity build: CMake must have run, but nothing has to be compiled. The unity source files are
+checked without GCC's precompiled header, which Clang cannot read. Each diagnostic is printed once. The exit status is
+1 if there is any.
 """
 import concurrent.futures
 import json
@@ -19,7 +19,7 @@ import tempfile
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PRECOMPILED = re.compile(r"-include \S*cmake_pch\S*|-Winvalid-pch|-fpch-\S+")
 SHIPPED = re.compile(r"/CMakeFiles/(core|storage|proxy)_\w+(?<!_test)\.dir/Unity/|/CMakeFiles/proxy\.dir/Unity/|/cmd/")
-OFFENCE = re.compile(r"^(/\S+?:\d+:\d+: (?:error|warning): .*)$", re.M)
+DIAGNOSTIC = re.compile(r"^(/\S+?:\d+:\d+: (?:error|warning): .*)$", re.M)
 
 
 def commands_without_precompiled_headers(build, directory):
@@ -31,9 +31,9 @@ def commands_without_precompiled_headers(build, directory):
     return [entry["file"] for entry in shipped]
 
 
-def offences_in(file, directory):
+def diagnostics_in(file, directory):
     done = subprocess.run(["clang-tidy", "-quiet", "-p", str(directory), file], cwd=ROOT, capture_output=True, text=True)
-    found = set(OFFENCE.findall(done.stdout))
+    found = set(DIAGNOSTIC.findall(done.stdout))
     if done.returncode != 0 and not found:
         found.add(f"{file}: clang-tidy failed: {done.stderr.strip()[-400:]}")
     return found
@@ -48,9 +48,9 @@ def main():
         if not files:
             print(f"tidy: {build} is not a configured unity build")
             return 1
-        for some in pool.map(lambda file: offences_in(file, directory), files):
+        for some in pool.map(lambda file: diagnostics_in(file, directory), files):
             found |= some
-    print("\n".join(sorted(line.replace(f"{ROOT}/", "") for line in found)) or f"tidy: {len(files)} files fine")
+    print("\n".join(sorted(line.replace(f"{ROOT}/", "") for line in found)) or f"tidy: {len(files)} files passed")
     return 1 if found else 0
 
 

@@ -1,4 +1,4 @@
-"""An administrator can always get in: at max_connections, at the open-file limit, and without the master password."""
+"""Tests that an administrator has access at max_connections, at the open-file limit and without the master password."""
 import concurrent.futures
 import contextlib
 import json
@@ -28,7 +28,7 @@ def run(connection, *statements):
 
 
 def error_of(function, *arguments, **options):
-    """Returns the number of the MySQL error, or None."""
+    """Calls the function and returns the number of the MySQL error that it raises, or None if it succeeds."""
     try:
         function(*arguments, **options)
     except pymysql.MySQLError as error:
@@ -96,18 +96,18 @@ class Sessions(IntegrationTest):
                 eventually(lambda: thread not in sessions(cluster), what="the end of the event")
                 self.assertEqual(run(admin, "SELECT id FROM d.t FOR UPDATE"), ((1,),))
 
-    def test_silent_sockets_keep_nobody_out(self):
+    def test_unauthenticated_sockets_do_not_block_logins(self):
         with self.cluster(settings={"max_connections": 2}) as cluster, contextlib.ExitStack() as stack:
             port = cluster.port()
             run(stack.enter_context(cluster.connect()), CREATE_APP, "SET GLOBAL connect_timeout = 600")
-            silent = []
+            idle = []
             for _ in range(100):
-                silent.append(stack.enter_context(socket.create_connection(("127.0.0.1", port), 30)))
-                self.assertTrue(silent[-1].recv(1))
+                idle.append(stack.enter_context(socket.create_connection(("127.0.0.1", port), 30)))
+                self.assertTrue(idle[-1].recv(1))
             stack.enter_context(cluster.connect(**APP))
             self.assertEqual(error_of(cluster.connect, **APP), ER_CON_COUNT_ERROR)
             self.assertEqual(run(stack.enter_context(cluster.connect()), "SELECT 1"), ((1,),))
-            self.assertIn(b"Too many connections", stack.enter_context(silent[0].makefile("rb")).read())
+            self.assertIn(b"Too many connections", stack.enter_context(idle[0].makefile("rb")).read())
 
     def test_max_connections_follows_the_open_file_limit(self):
         cluster = self.cluster(settings={"workers": 2})
@@ -130,7 +130,7 @@ class Sessions(IntegrationTest):
             self.assertEqual(run(admin, "SET GLOBAL max_connections = 5000", "SHOW WARNINGS")[0][1], 1292)
             self.assertEqual(run(admin, "SELECT @@max_connections"), ((limit,),))
 
-            for connection in fill("relay"):  # the proxy runs out of descriptors first
+            for connection in fill("relay"):  # The proxy runs out of descriptors first.
                 connection.close()
             eventually(lambda: len(sessions(cluster)) == 1, what="the end of the relayed sessions")
             held = fill("main")
@@ -139,11 +139,11 @@ class Sessions(IntegrationTest):
             cluster.ctl("failover")
             self.assertEqual([run(connection, "SELECT 1") for connection in held], [((1,),)] * len(held))
 
-    def test_a_long_list_is_complete(self):
+    def test_a_long_session_list_is_complete(self):
         with self.cluster() as cluster, contextlib.ExitStack() as stack:
             port = cluster.port()
             clients = [stack.enter_context(cluster.connect(port=port)) for _ in range(50)]
-            for client in clients:  # JSON needs six bytes for each control character
+            for client in clients:  # JSON needs six bytes for each control character.
                 client._execute_command(pymysql.constants.COMMAND.COM_QUERY, f"DO SLEEP(600), '{chr(1) * 1000}', 'cut off here'")
             eventually(lambda: cluster.api("GET", "/v1/sessions")[1]["more"], what="a list of several pages")
             self.assertEqual(list(sessions(cluster)), [client.thread_id() for client in clients])
@@ -164,23 +164,23 @@ class ResetPassword(IntegrationTest):
         with subprocess.Popen(self.command(cluster), stdin=program, stdout=program, stderr=program, start_new_session=True) as process:
             os.close(program)
             shown, typed = "", 0
-            with contextlib.suppress(OSError):  # the program has closed the terminal
+            with contextlib.suppress(OSError):  # The program has closed the terminal.
                 while select.select([terminal], [], [], 60)[0]:
                     shown += os.read(terminal, 4096).decode()
                     if shown.count("New password for admin: ") > typed:
                         typed += 1
-                        eventually(lambda: not termios.tcgetattr(terminal)[3] & termios.ECHO, what="the echo being turned off")
+                        eventually(lambda: not termios.tcgetattr(terminal)[3] & termios.ECHO, what="terminal echo to be turned off")
                         os.write(terminal, f"{password}\n".encode())
             os.close(terminal)
         self.assertEqual((process.returncode, typed), (0, 2), shown)
         return shown
 
-    def test_it_recovers_the_master_account(self):
+    def test_reset_password_recovers_the_master_account(self):
         with self.cluster() as cluster:
             password = "secret"
             with cluster.connect() as connection:
                 run(connection, "SET GLOBAL general_log = ON, GLOBAL server_audit_events = 'CONNECT,QUERY', GLOBAL server_audit_logging = ON")
-            for number, (mistake, note) in enumerate((
+            for number, (lockout, expected) in enumerate((
                     ("ALTER USER admin IDENTIFIED BY 'forgotten' RETAIN CURRENT PASSWORD", "secondary password was discarded"),
                     ("ALTER USER admin ACCOUNT LOCK", "unlocked"),
                     ("ALTER USER admin PASSWORD EXPIRE", "was reset"),
@@ -189,13 +189,13 @@ class ResetPassword(IntegrationTest):
                     ("ALTER USER admin WITH MAX_QUERIES_PER_HOUR 1", "limits were removed"),
                     ("REVOKE ALL, GRANT OPTION FROM admin", "privileges were granted"))):
                 with cluster.connect(password=password) as connection:
-                    run(connection, mistake)
+                    run(connection, lockout)
                 self.assertIsNotNone(error_of(cluster.connect, password="wrong"))
-                if mistake.startswith("DROP"):  # the initial password does not come back
+                if lockout.startswith("DROP"):  # The initial password must not be restored.
                     self.assertEqual(error_of(cluster.connect, password="secret"), ER_ACCESS_DENIED_ERROR)
                 password = f"hush '\"\\ {number}"
                 done = self.reset(cluster, password)
-                self.assertIn(note, done.stdout, f"{mistake}: {done.stderr}")
+                self.assertIn(expected, done.stdout, f"{lockout}: {done.stderr}")
                 with cluster.connect(password=password) as connection:
                     run(connection, "CREATE USER probe", "DROP USER probe")
             self.assertEqual(error_of(cluster.connect, password="secret"), ER_ACCESS_DENIED_ERROR)

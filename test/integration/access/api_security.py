@@ -1,5 +1,4 @@
-"""What keeps strangers and pages of other sites out of the API, and secrets out of every log; certificates that are
-replaced."""
+"""Tests API authorization, protection against cross-site requests, redaction of secrets and certificate renewal."""
 import contextlib
 import http.client
 import json
@@ -13,7 +12,7 @@ import pymysql
 import yaml
 
 from lib.cluster import ROOT, eventually
-from control.console import ask
+from lib.http_client import http_request
 from lib.test_case import IntegrationTest, check
 
 ROLES = (None, "viewer", "operator", "admin")
@@ -24,43 +23,46 @@ def tokens(cluster):
 
 
 @check
-class ApiRights(IntegrationTest):
-    def test_every_operation_wants_its_role(self):
+class ApiAuthorization(IntegrationTest):
+    def test_every_operation_requires_its_role(self):
         described = yaml.safe_load((ROOT / "docs/openapi.yaml").read_text())["paths"]
-        asked = 0
+        checked = 0
         with self.cluster(fakes=True, change=lambda c: c.update(console="127.0.0.1:0")) as cluster:
-            address, of = cluster.status()["console"], tokens(cluster)
+            address, token_by_role = cluster.status()["console"], tokens(cluster)
             before = cluster.config_path.read_text()
             for path, operations in described.items():
                 for method, operation in operations.items():
-                    if "x-role" not in operation:  # parameters of all operations
+                    if "x-role" not in operation:  # This entry holds the parameters that the path's operations share.
                         continue
-                    place, asked = re.sub(r"{\w+}", "db-2", path), asked + 1
-                    least = ROLES.index(operation["x-role"])
-                    refused = {role: ask(address, place, of.get(role), method.upper())[0] for role in ROLES[:least]}
-                    self.assertEqual(refused, {role: 403 if role else 401 for role in ROLES[:least]}, f"{method} {path}")
-            self.assertGreater(asked, 25)
+                    concrete_path, checked = re.sub(r"{\w+}", "db-2", path), checked + 1
+                    required = ROLES.index(operation["x-role"])
+                    refused = {role: http_request(address, concrete_path, token_by_role.get(role), method.upper())[0] for role in ROLES[:required]}
+                    self.assertEqual(refused, {role: 403 if role else 401 for role in ROLES[:required]}, f"{method} {path}")
+            self.assertGreater(checked, 25)
             self.assertEqual(cluster.config_path.read_text(), before)
 
-    def test_pages_of_other_sites_do_nothing(self):
-        """A browser sends their forms, with all that it adds by itself; it lets them read nothing that does not allow it."""
+    def test_cross_site_requests_have_no_effect(self):
+        """Browsers add cookies and Basic credentials to cross-site requests, so neither may authenticate a request.
+
+        No response may have a CORS header that would let another site read it.
+        """
         with self.cluster(fakes=True, change=lambda c: c.update(console="127.0.0.1:0")) as cluster:
             host, admin = cluster.status()["console"].removeprefix("http://"), tokens(cluster)["admin"]
 
-            def sent(method, path, **headers):
+            def send(method, path, **headers):
                 with contextlib.closing(http.client.HTTPConnection(host, timeout=20)) as connection:
                     connection.request(method, path, "{}", {"Origin": "http://other.example", **headers})
-                    answer = connection.getresponse()
-                    answer.read()
-                    self.assertIsNone(answer.headers["Access-Control-Allow-Origin"])
-                    self.assertIsNone(answer.headers["Set-Cookie"])
-                    return answer.status
+                    response = connection.getresponse()
+                    response.read()
+                    self.assertIsNone(response.headers["Access-Control-Allow-Origin"])
+                    self.assertIsNone(response.headers["Set-Cookie"])
+                    return response.status
 
             for headers in ({}, {"Cookie": f"token={admin}; Authorization=Bearer {admin}"}, {"Authorization": f"Basic {admin}"}):
-                self.assertEqual(sent("POST", "/v1/failover", **{"Content-Type": "text/plain", **headers}), 401)
-                self.assertEqual(sent("POST", f"/v1/failover?token={admin}", **headers), 401)
-            self.assertNotEqual(sent("OPTIONS", "/v1/failover", **{"Access-Control-Request-Headers": "authorization"}), 200)
-            self.assertEqual(sent("GET", "/v1/status", Authorization=f"Bearer {admin}"), 200)
+                self.assertEqual(send("POST", "/v1/failover", **{"Content-Type": "text/plain", **headers}), 401)
+                self.assertEqual(send("POST", f"/v1/failover?token={admin}", **headers), 401)
+            self.assertNotEqual(send("OPTIONS", "/v1/failover", **{"Access-Control-Request-Headers": "authorization"}), 200)
+            self.assertEqual(send("GET", "/v1/status", Authorization=f"Bearer {admin}"), 200)
             self.assertEqual(cluster.writer(), "db-1")
 
 
@@ -78,7 +80,7 @@ class Secrets(IntegrationTest):
     TABLES = ("SELECT argument FROM mysql.general_log", "SELECT sql_text FROM mysql.slow_log",
               "SELECT query_sample_text FROM performance_schema.events_statements_summary_by_digest")
 
-    def test_no_log_has_any(self):
+    def test_no_log_contains_a_secret(self):
         with self.cluster(change=lambda c: c.update(master_password="hush-master", console="127.0.0.1:0")) as cluster:
             with contextlib.closing(cluster.connect(password="hush-master")) as connection, connection.cursor() as cursor:
                 cursor.execute("CREATE DATABASE d")
@@ -91,9 +93,9 @@ class Secrets(IntegrationTest):
                 cursor.execute("SELECT 'the last'")
                 for table in self.TABLES:
                     cursor.execute(table)
-                    told = cursor.fetchall()
-                    self.assertGreater(len(told), 5, table)
-                    self.assertNotIn("hush", str(told))
+                    rows = cursor.fetchall()
+                    self.assertGreater(len(rows), 5, table)
+                    self.assertNotIn("hush", str(rows))
             with self.assertRaises(pymysql.MySQLError):
                 cluster.connect(password="hush-wrong")
             logs = cluster.directory / "var/log"
@@ -101,35 +103,35 @@ class Secrets(IntegrationTest):
                 eventually(lambda: "the last" in (logs / f"db-1-{kind}.log").read_text(), what=f"the {kind} log")
             token = tokens(cluster)["admin"]
             address = cluster.status()["console"]
-            self.assertEqual(ask(address, "/v1/status", token)[0], 200)
-            self.assertEqual(ask(address, "/v1/status", token[:-1] + "x")[0], 401)
+            self.assertEqual(http_request(address, "/v1/status", token)[0], 200)
+            self.assertEqual(http_request(address, "/v1/status", token[:-1] + "x")[0], 401)
             cluster.rewrite(lambda c: c.update(master_password="hush-new", tags={"a": "b"}))
             applied = cluster.ctl("apply", check=False)
-            told = {"apply": applied.stdout + applied.stderr, "events": json.dumps(cluster.api("GET", "/v1/events")[1]),
-                    "load": cluster.ask("GET", "/v1/load?by=statement")[1], **{log.name: log.read_text() for log in cluster.logs()}}
-            self.assertGreater(len(told), 10)
-            for name, text in told.items():
+            outputs = {"apply": applied.stdout + applied.stderr, "events": json.dumps(cluster.api("GET", "/v1/events")[1]),
+                       "load": cluster.api_text("GET", "/v1/load?by=statement")[1], **{log.name: log.read_text() for log in cluster.logs()}}
+            self.assertGreater(len(outputs), 10)
+            for name, text in outputs.items():
                 for secret in ("hush", token[:-1]):
                     self.assertNotIn(secret, text, name)
 
 
 class Certificates(IntegrationTest):
-    def test_new_ones_are_shown_and_nobody_is_cut_off(self):
+    def test_renewed_certificates_are_served_without_dropping_connections(self):
         with self.cluster(change=lambda c: c.update(console="0.0.0.0:0")) as cluster:
             mysql, console = cluster.port(), int(cluster.status()["console"].rsplit(":", 1)[1])
             directory, pids = cluster.directory / "var/control-tls", cluster.pids()
-            guest = cluster.connect(ssl={"ca": str(directory / "ca.pem")})
-            authority = str(directory / "server-cert.pem")  # the new one is its own
+            existing = cluster.connect(ssl={"ca": str(directory / "ca.pem")})
+            ca_file = str(directory / "server-cert.pem")  # The new certificate is self-signed.
             subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "9", "-subj", "/CN=renewed",
                             "-addext", "subjectAltName=DNS:renewed,IP:127.0.0.1", "-keyout", directory / "new-key.pem",
                             "-out", directory / "new-cert.pem"], check=True, capture_output=True)
             for part in ("key", "cert"):
                 os.replace(directory / f"new-{part}.pem", directory / f"server-{part}.pem")
-            with contextlib.closing(cluster.connect(port=mysql, ssl={"ca": authority})) as fresh:  # checks name and certificate
+            with contextlib.closing(cluster.connect(port=mysql, ssl={"ca": ca_file})) as fresh:  # Verifies the host name too.
                 fresh.ping(reconnect=False)
-            context = ssl.create_default_context(cafile=authority)
+            context = ssl.create_default_context(cafile=ca_file)
             with socket.create_connection(("127.0.0.1", console), 20) as plain, \
-                    context.wrap_socket(plain, server_hostname="127.0.0.1") as shown:
-                self.assertEqual(dict(pair[0] for pair in shown.getpeercert()["subject"])["commonName"], "renewed")
-            guest.ping(reconnect=False)
+                    context.wrap_socket(plain, server_hostname="127.0.0.1") as tls:
+                self.assertEqual(dict(pair[0] for pair in tls.getpeercert()["subject"])["commonName"], "renewed")
+            existing.ping(reconnect=False)
             self.assertEqual(cluster.pids(), pids)

@@ -1,4 +1,6 @@
-"""Files, directories and sockets are private whatever the umask, and directories of other users are refused."""
+"""Tests that files, directories and sockets are private under any umask, and that sixfoldd refuses directories that
+belong to other users.
+"""
 import contextlib
 import os
 import socket
@@ -10,7 +12,7 @@ import pymysql
 from lib.cluster import eventually
 from lib.test_case import IntegrationTest, check
 
-OTHER_USER = 61002  # needs no account
+OTHER_USER = 61002  # This UID does not need an account.
 
 
 def entries(cluster):
@@ -23,6 +25,7 @@ def entries(cluster):
 
 
 def not_private(cluster):
+    """Returns the paths and modes of all entries whose mode is not 0700 (directories) or 0600 (everything else)."""
     return {path: oct(mode) for path, mode in entries(cluster) if stat.S_IMODE(mode) != (0o700 if stat.S_ISDIR(mode) else 0o600)}
 
 
@@ -38,7 +41,7 @@ class FilePermissions(IntegrationTest):
                           "SET GLOBAL general_log = ON", "SELECT a FROM d.t INTO OUTFILE 'rows.csv'"):
             cluster.query(statement)
         eventually((cluster.directory / "var/log/db-1-general.log").exists, what="the general log")
-        cluster.ctl("compare")  # makes a checkpoint
+        cluster.ctl("compare")  # This forces a checkpoint.
         self.assertLessEqual({"rows.csv", "data.mdb", "api.sock", "db-1.mysql.sock", "storage-az-a.sock", "topology"},
                              {os.path.basename(path) for path, _ in entries(cluster)})
 
@@ -79,8 +82,8 @@ class FilePermissions(IntegrationTest):
             def add(path):
                 return cluster.api("POST", "/v1/endpoints", {"name": "local", "type": "cluster", "listen": f"unix:{path}"})
 
-            for path, reason in ((cluster.directory / "var/format", "is not a socket"), (cluster.run / "api.sock", "is taken"),
-                                 (cluster.run / "db-1.handoff.sock", "is taken")):
+            for path, reason in ((cluster.directory / "var/format", "is not a socket"), (cluster.run / "api.sock", "is in use"),
+                                 (cluster.run / "db-1.handoff.sock", "is in use")):
                 before = path.stat()
                 status, answer = add(path)
                 self.assertEqual(status, 409, answer)

@@ -8,11 +8,8 @@ import shutil
 import subprocess
 import tempfile
 
+from lib.client_apps import APPLICATIONS, NODE_PATHS
 from lib.test_case import IntegrationTest
-
-APPLICATIONS = pathlib.Path(__file__).parent / "apps"
-NODE_PATHS = (*filter(None, os.environ.get("NODE_PATH", "").split(":")), pathlib.Path(__file__).resolve().parents[3] / "build/node/node_modules",
-              "/usr/share/nodejs", "/usr/local/lib/node_modules", "/usr/lib/node_modules")
 
 SHOP = """
 CREATE TABLE parent (id INT PRIMARY KEY, code CHAR(3) UNIQUE);

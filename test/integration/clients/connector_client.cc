@@ -1,9 +1,10 @@
-// An application on MySQL Connector/C++, run by the story in stock_clients.py against a live
-// endpoint.
+// Runs a small application on MySQL Connector/C++. The integration test in stock_clients.py starts
+// it against a live endpoint.
 //
-// usage: connector_client PORT USER PASSWORD
-// Works in its own database, drops it at the end. Exit status 0 and a line "ok", or 1 and the line
-// that failed.
+// Usage: connector_client PORT USER PASSWORD
+//
+// It works in a database of its own, which it drops at the end. On success it prints "ok" and exits
+// with status 0. Otherwise it prints the failed check and exits with status 1.
 #include <cppconn/connection.h>
 #include <cppconn/driver.h>
 #include <cppconn/exception.h>

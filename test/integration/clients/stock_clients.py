@@ -447,7 +447,7 @@ class Clients(IntegrationTest):
             volume = dict(cluster.query("SHOW VOLUME STATUS", "db-2"))
             self.assertEqual((volume["Disks"], volume["Nodes"]), ("1", "6"))
             self.assertGreater(int(volume["Bytes"]), 0)
-            self.assertEqual((volume["Damage_found"], volume["Damage_mended"]), ("0", "0"))
+            self.assertEqual((volume["Corruptions_found"], volume["Corruptions_repaired"]), ("0", "0"))
             self.assertEqual(cluster.query("SELECT @@aurora_server_id, @@innodb_read_only", "db-2"), (("db-2", 1),))
 
     @check

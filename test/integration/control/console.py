@@ -1,4 +1,4 @@
-"""The API over TCP, with its tokens, and the console's page; what made an instance's load."""
+"""Tests the API over TCP and its tokens, the web console, the monitoring files and the database load reports."""
 import json
 import os
 import pathlib
@@ -9,25 +9,11 @@ import ssl
 import subprocess
 import threading
 import time
-import urllib.error
-import urllib.request
 
-from clients.applications import APPLICATIONS, NODE_PATHS
+from lib.client_apps import APPLICATIONS, NODE_PATHS
 from lib.cluster import eventually
+from lib.http_client import http_request
 from lib.test_case import IntegrationTest, browser, check
-
-
-def ask(address, path, token=None, method="GET", body=None, context=None):
-    """HTTP status, headers and text."""
-    data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
-    request = urllib.request.Request(address + path, method=method, data=data)
-    if token:
-        request.add_header("Authorization", f"Bearer {token}")
-    try:
-        with urllib.request.urlopen(request, timeout=30, context=context) as answer:
-            return answer.status, answer.headers, answer.read().decode()
-    except urllib.error.HTTPError as error:
-        return error.code, error.headers, error.read().decode()
 
 
 @check
@@ -38,18 +24,18 @@ class ConsoleAccess(IntegrationTest):
     def token(self, cluster, role):
         return cluster.ctl("console", "--role", role).stdout.strip().split("#")[1]
 
-    def test_tokens_say_who_may_do_what(self):
+    def test_token_roles_limit_operations(self):
         with self.console() as cluster:
             address = cluster.status()["console"]
             viewer, operator, admin = (self.token(cluster, role) for role in ("viewer", "operator", "admin"))
-            self.assertEqual(ask(address, "/v1/status")[0], 401)
-            self.assertEqual(ask(address, "/v1/status", viewer)[0], 200)
-            for token, may in ((viewer, False), (operator, True)):
-                status, _, text = ask(address, "/v1/instances/db-2/reboot", token, "POST", {"drain_s": 0})
-                self.assertEqual(status, 200 if may else 403, text)
-            for token, may in ((operator, False), (admin, True)):
-                status, _, text = ask(address, "/v1/instances/db-2", token, "PUT", {"tier": 3})
-                self.assertEqual(status, 200 if may else 403, text)
+            self.assertEqual(http_request(address, "/v1/status")[0], 401)
+            self.assertEqual(http_request(address, "/v1/status", viewer)[0], 200)
+            for token, allowed in ((viewer, False), (operator, True)):
+                status, _, text = http_request(address, "/v1/instances/db-2/reboot", token, "POST", {"drain_timeout_s": 0})
+                self.assertEqual(status, 200 if allowed else 403, text)
+            for token, allowed in ((operator, False), (admin, True)):
+                status, _, text = http_request(address, "/v1/instances/db-2", token, "PUT", {"tier": 3})
+                self.assertEqual(status, 200 if allowed else 403, text)
             self.assertNotEqual(cluster.ctl("console", "--role", "king", check=False).returncode, 0)
 
     def test_a_deeply_nested_body_is_refused(self):
@@ -57,25 +43,25 @@ class ConsoleAccess(IntegrationTest):
             address, operator = cluster.status()["console"], self.token(cluster, "operator")
             for nested in ("[" * 32_000 + "]" * 32_000, '{"":' * 12_000 + "1" + "}" * 12_000):
                 body = f'{{"x": {nested}, "cmd": "status"}}'.encode()
-                status, _, text = ask(address, "/v1/storage/az-a", operator, "POST", body)
+                status, _, text = http_request(address, "/v1/storage/az-a", operator, "POST", body)
                 self.assertEqual(status, 400, text)
-            self.assertEqual(ask(address, "/v1/status", operator)[0], 200)
+            self.assertEqual(http_request(address, "/v1/status", operator)[0], 200)
 
-    def test_logs_are_for_operators(self):
+    def test_logs_require_the_operator_role(self):
         with self.console() as cluster:
             address, viewer, operator = cluster.status()["console"], self.token(cluster, "viewer"), self.token(cluster, "operator")
-            long = "".join(f"line {number}\n" for number in range(200_000))  # more than one answer has
+            long = "".join(f"line {number}\n" for number in range(200_000))  # Larger than one API response.
             (cluster.directory / "var/log/long.log").write_text(long)
             for path in ("/v1/logs", "/v1/logs/long.log"):
-                self.assertEqual(ask(address, path, viewer)[0], 403)
-            listed = {log["name"]: log["bytes"] for log in json.loads(ask(address, "/v1/logs", operator)[2])["logs"]}
+                self.assertEqual(http_request(address, path, viewer)[0], 403)
+            listed = {log["name"]: log["bytes"] for log in json.loads(http_request(address, "/v1/logs", operator)[2])["logs"]}
             self.assertEqual(listed["long.log"], len(long))
             self.assertIn("compute-db-1.log", listed)
-            status, headers, text = ask(address, "/v1/logs/long.log?bytes=20", operator)
+            status, headers, text = http_request(address, "/v1/logs/long.log?bytes=20", operator)
             self.assertEqual((status, text), (200, "line 199999\n"))
             self.assertTrue(headers["Content-Type"].startswith("text/plain"))
             for name in ("none.log", "..", "..%2f..%2fsixfold.yaml", "%2e%2e/%2e%2e/sixfold.yaml"):
-                self.assertEqual(ask(address, f"/v1/logs/{name}", operator)[0], 404, name)
+                self.assertEqual(http_request(address, f"/v1/logs/{name}", operator)[0], 404, name)
             self.assertEqual(cluster.ctl("logs", "long.log", "--all").stdout, long)
             self.assertEqual(cluster.ctl("logs", "long.log", "--bytes", "20").stdout, "line 199999\n")
 
@@ -83,47 +69,47 @@ class ConsoleAccess(IntegrationTest):
         with self.console() as cluster:
             address, good = cluster.status()["console"], self.token(cluster, "admin")
             forged = good.replace("admin", "viewer")
-            answers = [ask(address, "/v1/status", forged)[0] for _ in range(12)]
-            self.assertEqual(answers[:10] + answers[-1:], [401] * 10 + [429])
-            self.assertEqual(ask(address, "/v1/status", good)[0], 200)
+            statuses = [http_request(address, "/v1/status", forged)[0] for _ in range(12)]
+            self.assertEqual(statuses[:10] + statuses[-1:], [401] * 10 + [429])
+            self.assertEqual(http_request(address, "/v1/status", good)[0], 200)
 
     def test_revoked_tokens_are_refused(self):
         with self.console() as cluster:
             address = cluster.status()["console"]
-            lost, kept = self.token(cluster, "admin"), self.token(cluster, "admin")
+            revoked, valid = self.token(cluster, "admin"), self.token(cluster, "admin")
             listed = [token["id"] for token in json.loads(cluster.ctl("token", "list", "--json").stdout)["tokens"]]
-            self.assertEqual(listed, [token.split("-")[3] for token in (lost, kept)])
+            self.assertEqual(listed, [token.split("-")[3] for token in (revoked, valid)])
             cluster.ctl("token", "revoke", listed[0])
-            self.assertEqual([ask(address, "/v1/status", token)[0] for token in (lost, kept)], [401, 200])
+            self.assertEqual([http_request(address, "/v1/status", token)[0] for token in (revoked, valid)], [401, 200])
             self.assertNotIn(listed[0], cluster.ctl("token", "list").stdout)
             self.assertIn("no valid token", cluster.ctl("token", "revoke", listed[0], check=False).stderr)
             self.assertEqual(cluster.ctl("token", "revoke", check=False).returncode, 1)
             cluster.ctl("token", "revoke", "--all")
-            self.assertEqual([ask(address, "/v1/status", token)[0] for token in (kept, self.token(cluster, "viewer"))], [401, 200])
+            self.assertEqual([http_request(address, "/v1/status", token)[0] for token in (valid, self.token(cluster, "viewer"))], [401, 200])
 
-    def test_the_page_is_kept_from_other_sites(self):
+    def test_the_page_is_served_and_cannot_be_framed(self):
         with self.console() as cluster:
             address = cluster.status()["console"]
             for path, kind in (("/", "text/html"), ("/console.js", "text/javascript"), ("/console.css", "text/css")):
-                status, headers, text = ask(address, path)
+                status, headers, text = http_request(address, path)
                 self.assertEqual(status, 200)
                 self.assertTrue(headers["Content-Type"].startswith(kind))
                 self.assertIn("frame-ancestors 'none'", headers["Content-Security-Policy"])
                 self.assertGreater(len(text), 1000)
-            self.assertEqual(ask(address, "/../sixfold.yaml")[0], 401)
+            self.assertEqual(http_request(address, "/../sixfold.yaml")[0], 401)
 
-    def test_beyond_this_machine_it_speaks_tls(self):
+    def test_a_non_loopback_address_uses_tls(self):
         with self.console("0.0.0.0") as cluster:
             address = cluster.status()["console"]
             self.assertTrue(address.startswith("https://0.0.0.0:"))
-            trusting = ssl.create_default_context()
-            trusting.check_hostname, trusting.verify_mode = False, ssl.CERT_NONE
-            here = address.replace("0.0.0.0", "127.0.0.1")
-            self.assertEqual(ask(here, "/v1/health", self.token(cluster, "viewer"), context=trusting)[0], 200)
+            unverified = ssl.create_default_context()
+            unverified.check_hostname, unverified.verify_mode = False, ssl.CERT_NONE
+            loopback = address.replace("0.0.0.0", "127.0.0.1")
+            self.assertEqual(http_request(loopback, "/v1/health", self.token(cluster, "viewer"), context=unverified)[0], 200)
             with self.assertRaises((OSError, ValueError)):
-                ask(here.replace("https", "http"), "/")
+                http_request(loopback.replace("https", "http"), "/")
 
-    def test_idle_clients_do_not_keep_others_out_of_the_cluster(self):
+    def test_idle_clients_do_not_block_cluster_management(self):
         with self.console() as cluster:
             host, port = cluster.status()["console"].removeprefix("http://").rsplit(":", 1)
             idle = []
@@ -133,7 +119,7 @@ class ConsoleAccess(IntegrationTest):
                 client.connect((host, int(port)))
                 client.sendall(b"GET / HTTP/1.1\r\nX-Slow: ")
                 idle.append(client)
-            self.assertEqual(cluster.api("GET", "/v1/health")[0], 200)  # by its own socket
+            self.assertEqual(cluster.api("GET", "/v1/health")[0], 200)  # This request uses the Unix socket.
             cluster.kill("db-2")
             cluster.wait()
             for client in idle:
@@ -144,18 +130,18 @@ class ConsoleAccess(IntegrationTest):
 class Monitoring(IntegrationTest):
     directory = pathlib.Path(__file__).resolve().parents[3] / "packaging/monitoring"
 
-    def test_rules_and_dashboard_ask_for_metrics_that_are_there(self):
+    def test_alert_rules_and_dashboard_use_existing_metrics(self):
         with self.cluster(fakes=True, settings={"os_metrics_interval_s": 1}, change=lambda c: c.update(metrics="127.0.0.1:0")) as cluster:
             address = "http://" + cluster.status()["metrics"]
-            eventually(lambda: "sixfold_CPUUtilization" in ask(address, "/metrics")[2], 20, "the first figures of the host")
-            text = ask(address, "/metrics")[2]
-        there = set(re.findall(r"^# TYPE (\w+)", text, re.M))
+            eventually(lambda: "sixfold_CPUUtilization" in http_request(address, "/metrics")[2], 20, "the first OS metrics")
+            text = http_request(address, "/metrics")[2]
+        exported = set(re.findall(r"^# TYPE (\w+)", text, re.M))
         for name in ("alerts.yml", "grafana.json"):
-            asked = set(re.findall(r"\bsixfold_\w+", (self.directory / name).read_text()))
-            self.assertTrue(asked)
-            self.assertEqual(asked - there, set(), name)
+            used = set(re.findall(r"\bsixfold_\w+", (self.directory / name).read_text()))
+            self.assertTrue(used)
+            self.assertEqual(used - exported, set(), name)
 
-    def test_the_rules_alert_when_they_should(self):
+    def test_alert_rules_pass_their_promtool_tests(self):
         if not shutil.which("promtool"):
             self.skipTest("prometheus is not installed")
         done = subprocess.run(["promtool", "test", "rules", self.directory / "alerts_test.yml"], capture_output=True, text=True,
@@ -164,7 +150,7 @@ class Monitoring(IntegrationTest):
 
 
 class Console(IntegrationTest):
-    def test_the_load_is_known_by_wait_and_statement(self):
+    def test_load_is_grouped_by_wait_statement_and_user(self):
         with self.cluster() as cluster:
             cluster.ctl("parameter", "set", "--instance", "db-2", "sixfold_performance_insights=OFF")
             sleepers = [threading.Thread(target=cluster.query, args=("SELECT SLEEP(8)", endpoint), kwargs={"timeout_s": 30})
@@ -173,16 +159,16 @@ class Console(IntegrationTest):
                 sleeper.start()
 
             def load(by, instance="db-1"):
-                status, answer = cluster.api("GET", f"/v1/load?minutes=5&by={by}&instance={instance}")
+                status, response = cluster.api("GET", f"/v1/load?minutes=5&by={by}&instance={instance}")
                 self.assertEqual(status, 200)
-                return {one["name"]: one["average"] for one in answer["series"]}
+                return {series["name"]: series["average"] for series in response["series"]}
             waits = eventually(lambda: load("wait"), 20, "the first samples")
             self.assertEqual(list(waits), ["synch/cond/sql/Item_func_sleep::cond"])
-            self.assertEqual(load("wait", "db-2"), {})  # switched off
+            self.assertEqual(load("wait", "db-2"), {})  # Performance Insights is off on db-2.
             self.assertEqual(list(load("statement")), ["SELECT `SLEEP` (?)"])
             self.assertEqual(list(load("user")), ["admin"])
             self.assertEqual(list(load("statement&user=admin&wait=synch/cond/sql/Item_func_sleep::cond")), ["SELECT `SLEEP` (?)"])
-            self.assertEqual(load("statement&user=nobody"), {})
+            self.assertEqual(load("statement&user=unknown"), {})
             self.assertEqual(load(f"user&to={int(time.time()) - 86400}"), {})
             self.assertIn("SELECT `SLEEP` (?)", cluster.ctl("load", "--user", "admin", "--minutes", "5").stdout)
             self.assertNotIn("SLEEP", cluster.ctl("load", "--statement", "SELECT `SLEEP` (?), ?").stdout)
@@ -199,7 +185,7 @@ class Console(IntegrationTest):
         with self.cluster(settings={"os_metrics_interval_s": 1}, change=lambda c: c.update(console="127.0.0.1:0")) as cluster:
             cluster.query("SELECT SLEEP(6)")
             link = cluster.ctl("console").stdout.strip()
-            pictures = os.environ.get("SIXFOLD_PICTURES", str(cluster.directory))
-            done = subprocess.run(["node", APPLICATIONS / "console_app.js", link, pictures], capture_output=True, text=True,
+            screenshots = os.environ.get("SIXFOLD_PICTURES", str(cluster.directory))
+            done = subprocess.run(["node", APPLICATIONS / "console_app.js", link, screenshots], capture_output=True, text=True,
                                   timeout=120, env={**os.environ, "NODE_PATH": home, "CHROMIUM": chromium})
             self.assertEqual(done.stdout.strip(), "ok", done.stderr)

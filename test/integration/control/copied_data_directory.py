@@ -1,4 +1,6 @@
-"""A copied, moved or replaced data directory: sixfoldd adopts only its own processes and leaves the original alone."""
+"""Tests copied, moved and replaced data directories: sixfoldd adopts only its own processes and does not disturb the
+original cluster.
+"""
 import contextlib
 import os
 import pathlib
@@ -36,18 +38,18 @@ def frozen(cluster):
 class CopiedDataDirectory(IntegrationTest):
     SETTINGS = {"hang_after_ms": 60_000}
 
-    def elsewhere(self, original, **options):
-        """Returns a cluster of the same id with other paths, which is not started yet."""
+    def cluster_with_same_id(self, original, **options):
+        """Returns a cluster, not yet started, that has the ID of `original` but different paths."""
         other = self.cluster(settings=self.SETTINGS, change=lambda c: c.update(id=original.id), **options)
         other.id = original.id
         self.addCleanup(other.clean_up)
         return other
 
-    def test_a_snapshot_of_a_running_cluster_runs_beside_it(self):
+    def test_a_snapshot_of_a_running_cluster_runs_alongside_the_original(self):
         with self.cluster(settings=self.SETTINGS) as original:
             for statement in ("CREATE DATABASE d", "CREATE TABLE d.t (v VARCHAR(20))", "INSERT INTO d.t VALUES ('both')"):
                 original.query(statement)
-            pids, copy = original.pids(), self.elsewhere(original)
+            pids, copy = original.pids(), self.cluster_with_same_id(original)
             with frozen(original):
                 subprocess.run(["cp", "-a", *directories(original), copy.directory], check=True)
             original.query("INSERT INTO d.t VALUES ('original')")
@@ -71,11 +73,11 @@ class CopiedDataDirectory(IntegrationTest):
         self.addCleanup(original.clean_up)
         original.start()
         original.query("CREATE DATABASE kept")
-        pids, moved = original.pids(), self.elsewhere(original)
+        pids, moved = original.pids(), self.cluster_with_same_id(original)
         original.kill_daemon()
         for directory in directories(original):
             directory.rename(moved.directory / directory.name)
-        moved.allow_error(f"{original.directory}/az-")  # the former daemons lose their mounts
+        moved.allow_error(f"{original.directory}/az-")  # The former daemons lose their mounts.
         moved.rewrite(lambda c: c.update(tags={"place": "new"}))
         moved.start()
         self.assertEqual([name for name, pid in pids.items() if alive(pid)], [])

@@ -1,5 +1,8 @@
-"""Health is true (docs/health.md): `writable` agrees with what a commit does, a degraded cluster says why, and
-actions that would stop all writes need --force."""
+"""Tests that the reported health is accurate.
+
+`writable` agrees with the outcome of a commit, a degraded cluster reports the reason, and actions that would stop all
+writes require --force.
+"""
 import os
 import signal
 
@@ -7,13 +10,13 @@ import pymysql
 
 from lib.cluster import eventually
 from lib.test_case import IntegrationTest, check
-from lib.three_hosts_cluster import ThreeHosts, why_not_here
+from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason
 
 SETTINGS = {"quorum_loss_timeout_ms": 2000, "max_replica_lag_ms": 1500}
 
 
 def metric(cluster, name, label=""):
-    lines = cluster.ask("GET", "/metrics")[1].split("\n")
+    lines = cluster.api_text("GET", "/metrics")[1].split("\n")
     return next(float(line.split()[-1]) for line in lines if line.startswith(name + "{") and label in line)
 
 
@@ -30,13 +33,13 @@ def wait_for_event(cluster, text):
 
 
 def stall_logs(cluster, nodes, seconds=3600):
-    """The logs of these copies write nothing more, while their daemons still hear the writer."""
+    """Stalls log writes on the given copies. Their storage daemons still receive messages from the writer."""
     for node in nodes:
         cluster.query(f"ALTER SYSTEM SIMULATE 100 PERCENT DISK FAILURE IN NODE {node} FOR INTERVAL {seconds} SECOND")
 
 
 def stall_az(cluster, index):
-    """Returns once the AZ has a durable batch that it cannot apply."""
+    """Stalls both copies of an AZ and waits until there is a durable batch that the AZ cannot apply."""
     stall_logs(cluster, (2 * index, 2 * index + 1))
 
     def lags():
@@ -57,7 +60,7 @@ class OneHost(IntegrationTest):
     def test_super_read_only(self):
         with self.cluster() as cluster:
             cluster.query("SET GLOBAL super_read_only = ON")
-            eventually(lambda: has_reason(cluster, "super_read_only is ON"), 30, "the reason")
+            eventually(lambda: has_reason(cluster, "super_read_only is ON"), 30, "the reason in the health report")
             self.assertFalse(health(cluster)["writable"])
             cluster.query("SET GLOBAL super_read_only = OFF")
             cluster.ctl("wait", "--healthy")
@@ -95,7 +98,7 @@ class OneHost(IntegrationTest):
 
             cluster.allow_error("promotion failed: .*fewer than 4 copies")
             cluster.kill(cluster.writer())
-            eventually(lambda: has_reason(cluster, "there is no writer: a promotion needs a write quorum"), 30, "the cause")
+            eventually(lambda: has_reason(cluster, "there is no writer: a promotion needs a write quorum"), 30, "the missing quorum in the health report")
             for copy in ("1", "3", "5"):
                 cluster.ctl("copy", "attach", copy)
             cluster.ctl("wait", "--healthy")
@@ -115,7 +118,7 @@ class OneHost(IntegrationTest):
                 except pymysql.OperationalError:
                     return True
             eventually(commit_hangs, 30, "a commit that hangs")
-            eventually(lambda: not health(cluster)["writable"], 30, "not writable")
+            eventually(lambda: not health(cluster)["writable"], 30, "the cluster to become unwritable")
             stall_logs(cluster, (0, 2, 4), seconds=0)
             cluster.ctl("wait", "--healthy")
             cluster.query("INSERT INTO d.t VALUES ()")
@@ -136,9 +139,9 @@ class OneHost(IntegrationTest):
             eventually(lambda: cluster.query("SELECT id FROM d.t WHERE id = -1", "db-3"), 20, "the row at the reader")
             with self.assertRaisesRegex(pymysql.MySQLError, "1142"):
                 read_as_ann()
-            eventually(lambda: has_reason(cluster, "AZ az-c cannot apply the log"), 30, "the reason")
+            eventually(lambda: has_reason(cluster, "AZ az-c cannot apply the log"), 30, "the reason in the health report")
             self.assertGreater(metric(cluster, "sixfold_apply_lag_seconds", "az-c"), 1)
-            eventually(lambda: health(cluster)["writable"], 30, "writable")
+            eventually(lambda: health(cluster)["writable"], 30, "the cluster to become writable")
             stall_logs(cluster, (4, 5), seconds=0)
             cluster.ctl("wait", "--healthy")
 
@@ -169,7 +172,7 @@ class OneHost(IntegrationTest):
 class OnThreeHosts(IntegrationTest):
     @check
     def test_an_az_that_cannot_apply_loses_its_writer_and_its_readers(self):
-        if reason := why_not_here():
+        if reason := three_hosts_skip_reason():
             self.skipTest(reason)
         with ThreeHosts(self.build, settings=SETTINGS) as cluster:
             create_table(cluster)
@@ -185,16 +188,17 @@ class OnThreeHosts(IntegrationTest):
             eventually(handed_over, 90, "a writer on another host")
             eventually(lambda: cluster.query("INSERT INTO d.t VALUES ()") == (), 30, "a commit")
 
-            def left_out():
+            def is_excluded():
                 status = observer.status()
                 instance = next(entry for entry in status["instances"] if entry["id"] == old)
                 readers = next(entry["targets"] for entry in status["endpoints"] if entry["type"] == "reader")
                 return instance["state"] == "ready" and instance["replica_lag_ms"] > 1500 and readers and old not in readers
-            eventually(left_out, 60, "the old writer as a reader outside the endpoint")
-            eventually(lambda: has_reason(observer, "cannot apply the log") and health(observer)["writable"], 30, "degraded")
+            eventually(is_excluded, 60, "the old writer as a reader outside the endpoint")
+            eventually(lambda: has_reason(observer, "cannot apply the log") and health(observer)["writable"], 30, "a degraded but writable cluster")
 
             def is_refused():
-                """The leading host may learn later than the observer that the instance has restarted."""
+                """Returns true for the expected refusal. The leader may learn of the restart later than the observer.
+                """
                 done = observer.ctl("failover", "--to", old, check=False)
                 self.assertNotEqual(done.returncode, 0)
                 return "cannot take over" in done.stderr

@@ -1,4 +1,4 @@
-"""What sixfoldd knows of its host, how it holds instances to their size classes there, and the unit it runs in."""
+"""Tests OS metrics, the control groups that enforce instance size classes, and the systemd unit."""
 import contextlib
 import json
 import os
@@ -18,9 +18,9 @@ class OsMetrics(IntegrationTest):
     def newest(self, cluster):
         return cluster.api("GET", "/v1/os-metrics")[1]["metrics"]
 
-    def test_they_come_in_the_interval_of_the_yaml(self):
+    def test_metrics_are_sampled_at_the_configured_interval(self):
         with self.cluster(fakes=True, settings={"os_metrics_interval_s": 1}) as cluster:
-            eventually(lambda: len(self.newest(cluster)[0]["processList"]) == 8, 20, "a document with all processes")
+            eventually(lambda: len(self.newest(cluster)[0]["processList"]) == 8, 20, "a sample that lists all processes")
             (newest,) = self.newest(cluster)
             self.assertEqual({process["name"]: process["id"] for process in newest["processList"]},
                              {"sixfoldd": cluster.daemon.pid, "proxy": cluster.pids()["proxy"],
@@ -32,30 +32,30 @@ class OsMetrics(IntegrationTest):
                 self.assertGreater(process["rss"], 1000)
             self.assertLessEqual({str(cluster.directory / "az-b/disk2"), "/dev/shm"}, {mount["mountPoint"] for mount in newest["fileSys"]})
             self.assertEqual(newest["numVCPUs"], os.cpu_count())
-            for figure in ("cpuUtilization", "loadAverageMinute", "memory", "swap", "tasks", "diskIO", "network", "uptime"):
-                self.assertIn(figure, newest)
-            # By time; who asks for nonsense is told what to ask for.
-            eventually(lambda: len(cluster.api("GET", "/v1/os-metrics?from=0")[1]["metrics"]) >= 2, 20, "another document")
+            for section in ("cpuUtilization", "loadAverageMinute", "memory", "swap", "tasks", "diskIO", "network", "uptime"):
+                self.assertIn(section, newest)
+            # Samples can be selected by time. An invalid time is rejected with the expected format.
+            eventually(lambda: len(cluster.api("GET", "/v1/os-metrics?from=0")[1]["metrics"]) >= 2, 20, "a second sample")
             self.assertEqual(cluster.api("GET", f"/v1/os-metrics?from={int(time.time()) + 3600}")[1]["metrics"], [])
             self.assertEqual(cluster.api("GET", "/v1/os-metrics?to=1")[1]["metrics"], [])
             for query in ("from=yesterday", "to=", "from=1.5", "to=99999999999999999999"):
-                status, answer = cluster.api("GET", f"/v1/os-metrics?{query}")
+                status, response = cluster.api("GET", f"/v1/os-metrics?{query}")
                 self.assertEqual(status, 400, query)
-                self.assertIn("seconds since 1970", answer["error"])
+                self.assertIn("seconds since 1970", response["error"])
             self.assertRegex(cluster.ctl("os-metrics").stdout, r"vCPUs [\d.]+ % busy(.|\n)*\nstorage-az-a +\d+")
             self.assertEqual(json.loads(cluster.ctl("os-metrics", "--json").stdout)["engine"], "Sixfold")
-            figures = cluster.ask("GET", "/metrics")[1]
+            prometheus_text = cluster.api_text("GET", "/metrics")[1]
             for name in ("CPUUtilization", "FreeableMemory", "SwapUsage", "FreeLocalStorage", "AuroraVolumeBytesLeftTotal"):
-                self.assertRegex(figures, rf'\nsixfold_{name}{{cluster="{cluster.id}"}} \d')
+                self.assertRegex(prometheus_text, rf'\nsixfold_{name}{{cluster="{cluster.id}"}} \d')
 
             cluster.rewrite(lambda c: c["settings"].update(os_metrics_interval_s=0))
             self.assertIn("settings.os_metrics_interval_s changed", cluster.ctl("apply").stdout)
-            eventually(lambda: self.newest(cluster) == [], 20, "an end of them")
-            self.assertIn("os_metrics_interval_s: 0", cluster.ctl("os-metrics", check=False).stderr)
+            eventually(lambda: self.newest(cluster) == [], 20, "OS metrics to be disabled")
+            self.assertIn("os_metrics_interval_s is 0", cluster.ctl("os-metrics", check=False).stderr)
 
 
 def cgroup2():
-    """Where control groups of version 2 can be made, or None."""
+    """Returns a writable cgroup v2 mount point, or None if there is none."""
     for line in pathlib.Path("/proc/self/mountinfo").read_text().splitlines():
         if " - cgroup2 " in line and os.access(line.split()[4], os.W_OK):
             return pathlib.Path(line.split()[4])
@@ -65,11 +65,11 @@ def cgroup2():
 @check
 class ControlGroups(IntegrationTest):
     @contextlib.contextmanager
-    def own_group(self):
-        """A group as a service manager makes one for sixfoldd."""
+    def temporary_group(self):
+        """Yields a new control group like the one that a service manager creates for sixfoldd."""
         root = cgroup2()
         if root is None:
-            self.skipTest("no control groups of version 2 can be made here")
+            self.skipTest("there is no writable cgroup v2 hierarchy")
         group = pathlib.Path(tempfile.mkdtemp(prefix="sixfold-t-", dir=root))
         try:
             yield group
@@ -83,15 +83,15 @@ class ControlGroups(IntegrationTest):
     def members(self, group):
         return {int(pid) for pid in (group / "cgroup.procs").read_text().split()}
 
-    def test_each_instance_with_a_class_has_its_own(self):
-        with self.own_group() as group, \
+    def test_each_instance_with_a_class_has_its_own_control_group(self):
+        with self.temporary_group() as group, \
                 self.cluster(fakes=True, change=lambda c: c["instances"][1].update({"class": "db.t.small"})) as cluster:
-            # Started as in a terminal: without groups.
+            # Started from a terminal, sixfoldd uses no control groups.
             limits = cluster.status()["class_limits"]
             self.assertEqual((limits["memory"], limits["cpu"]), (False, False))
             self.assertIn("control group", limits["reason"])
 
-            # The next sixfoldd has a group, and takes there what runs.
+            # The next sixfoldd has its own control group and moves the running processes into subgroups.
             before = cluster.pids()
             cluster.kill_daemon()
             cluster.launcher = ["/bin/sh", "-c", f'echo $$ >{group}/cgroup.procs && exec "$@"', "sh"]
@@ -103,7 +103,7 @@ class ControlGroups(IntegrationTest):
             self.assertEqual(self.members(group / "control"),
                              {cluster.daemon.pid, *(pid for name, pid in before.items() if name != "db-2")})
 
-            # A class counts from an instance's next start, whoever is sixfoldd meanwhile.
+            # A class takes effect at the instance's next start, even if sixfoldd restarts in between.
             cluster.ctl("instance", "change", "db-2", "--class", "none")
             cluster.ctl("instance", "change", "db-3", "--class", "db.t.small")
             cluster.kill_daemon()
@@ -121,7 +121,7 @@ class ControlGroups(IntegrationTest):
 
 @check
 class ServiceUnit(IntegrationTest):
-    def test_systemd_understands_it_and_calls_it_safe(self):
+    def test_systemd_verifies_the_unit_and_rates_it_secure(self):
         if not shutil.which("systemd-analyze"):
             self.skipTest("systemd is not installed")
         with tempfile.TemporaryDirectory() as directory:
@@ -129,18 +129,18 @@ class ServiceUnit(IntegrationTest):
             text = (ROOT / "packaging/sixfold.service").read_text()
             unit.write_text(text.replace("/usr/sbin/sixfoldd", str(self.build / "bin/sixfoldd")))
             verified = subprocess.run(["systemd-analyze", "--man=no", "verify", unit], capture_output=True, text=True, timeout=60)
-            judged = subprocess.run(["systemd-analyze", "--offline=yes", "security", unit], capture_output=True, text=True,
+            security = subprocess.run(["systemd-analyze", "--offline=yes", "security", unit], capture_output=True, text=True,
                                     timeout=60)
         self.assertEqual(verified.stdout + verified.stderr, "")
-        exposure = float(re.search(r"level for sixfold.service: ([\d.]+)", judged.stdout)[1])
+        exposure = float(re.search(r"level for sixfold.service: ([\d.]+)", security.stdout)[1])
         self.assertLess(exposure, 3.0)
-        self.report(f"systemd calls it {exposure} of 10 exposed")
+        self.report(f"systemd exposure level: {exposure} of 10")
 
     def test_the_password_stays_out_of_the_journal(self):
         with self.cluster(fakes=True) as cluster:
-            said = eventually(lambda: re.search("mysql .*", (cluster.directory / "sixfoldd-1.log").read_text()), what="a line to paste")
-            self.assertTrue(said[0].endswith("-u admin -p"), said[0])
+            hint = eventually(lambda: re.search("mysql .*", (cluster.directory / "sixfoldd-1.log").read_text()), what="the mysql command line in the log")
+            self.assertTrue(hint[0].endswith("-u admin -p"), hint[0])
 
-    def test_what_it_runs_after_sixfoldd_is_harmless_elsewhere(self):
+    def test_lift_limits_does_nothing_outside_systemd(self):
         done = subprocess.run([self.build / "bin/sixfoldd", "--lift-limits"], capture_output=True, text=True, timeout=60)
         self.assertEqual((done.returncode, done.stdout, done.stderr), (0, "", ""))

@@ -1,23 +1,25 @@
-"""Logs that go to systemd's journal. Its socket is this story's, in a mount namespace of its own; where that is not
-allowed the cases are skipped."""
+"""Tests logging to the systemd journal.
+
+The test provides the journal socket itself, in a private mount namespace. It is skipped if it cannot create one.
+"""
 import contextlib
 import pathlib
 import socket
 import subprocess
 
 from lib.cluster import eventually
-from lib.test_case import IntegrationTest, check, own_mounts
+from lib.test_case import IntegrationTest, check, enter_mount_namespace
 
 SOCKET = pathlib.Path("/run/systemd/journal/socket")
 
 
 def fields(entry):
-    """Of a datagram in the journal's native protocol."""
+    """Returns the fields of a datagram in the journal's native protocol."""
     found = {}
     while entry:
         line, entry = entry.split(b"\n", 1)
-        name, written_simply, value = line.partition(b"=")
-        if not written_simply:
+        name, separator, value = line.partition(b"=")
+        if not separator:
             size = int.from_bytes(entry[:8], "little")
             value, entry = entry[8:8 + size], entry[8 + size + 1:]
         found[name.decode()] = value.decode()
@@ -27,7 +29,7 @@ def fields(entry):
 class Journal(IntegrationTest):
     @classmethod
     def setUpClass(cls):
-        own_mounts()
+        enter_mount_namespace()
         subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/run"], check=True)
         SOCKET.parent.mkdir(parents=True)
         cls.journal = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
@@ -37,16 +39,16 @@ class Journal(IntegrationTest):
     def tearDownClass(cls):
         cls.journal.close()
 
-    def entry(self, cluster, **wanted):
-        """The next entry with these fields."""
+    def entry(self, cluster, **expected):
+        """Returns the next journal entry that has the given field values."""
         self.journal.settimeout(20 * cluster.slow)
         while True:
             found = fields(self.journal.recv(1 << 20))
-            if wanted.items() <= found.items():
+            if expected.items() <= found.items():
                 return found
 
     @check
-    def test_queries_and_what_is_audited(self):
+    def test_general_slow_and_audit_logs(self):
         with self.cluster() as cluster, contextlib.closing(cluster.connect()) as connection, connection.cursor() as cursor:
             logs = cluster.directory / "var/log"
             cursor.execute("SET GLOBAL log_output = 'JOURNAL,TABLE', GLOBAL general_log = ON, GLOBAL slow_query_log = ON,"
@@ -68,4 +70,4 @@ class Journal(IntegrationTest):
             self.assertEqual(list(logs.glob("db-1-*.log")), [])
             cursor.execute("SET GLOBAL server_audit_output_type = 'FILE'")
             cursor.execute("DROP DATABASE audited")
-            eventually(lambda: "'DROP DATABASE audited'" in (logs / "db-1-audit.log").read_text(), what="the audit log's file")
+            eventually(lambda: "'DROP DATABASE audited'" in (logs / "db-1-audit.log").read_text(), what="the statement in the audit log file")

@@ -1,5 +1,4 @@
-"""A running cluster changed: instances and endpoints come and go, settings count, and who is connected notices
-nothing."""
+"""Tests changes to the instances, endpoints and settings of a running cluster, without disrupting its clients."""
 import concurrent.futures
 import json
 import os
@@ -12,8 +11,8 @@ import unittest
 import yaml
 
 from lib.cluster import alive, eventually
+from lib.fake_client import FakeClient
 from lib.test_case import IntegrationTest, check, sanitize
-from control.supervision import Session
 
 
 def endpoint(name, kind="reader", **more):
@@ -22,36 +21,36 @@ def endpoint(name, kind="reader", **more):
 
 @check
 @sanitize
-class Changes(IntegrationTest):
-    def test_a_reader_comes_and_goes(self):
+class Reconfiguration(IntegrationTest):
+    def test_a_reader_is_added_changed_and_removed(self):
         with self.cluster(fakes=True) as cluster:
-            session = Session(cluster.port("main-ro"))
-            told = cluster.ctl("instance", "add", "db-4", "--az", "az-b", "--tier", "5").stdout
-            self.assertIn("instance db-4 added in az-b, tier 5", told)
+            session = FakeClient(cluster.port("main-ro"))
+            output = cluster.ctl("instance", "add", "db-4", "--az", "az-b", "--tier", "5").stdout
+            self.assertIn("instance db-4 added in az-b, tier 5", output)
             eventually(lambda: "db-4" in cluster.targets("main-ro"), 10, "the new reader")
             self.assertIn("db-4", cluster.config_path.read_text())
             pid = cluster.pids()["db-4"]
-            self.assertIn("nothing to change",
+            self.assertIn("no changes",
                           cluster.ctl("instance", "add", "db-4", "--az", "az-b", "--tier", "5").stdout)
             cluster.ctl("instance", "change", "db-4", "--tier", "0")
             self.assertEqual(cluster.instance("db-4")["tier"], 0)
             cluster.ctl("instance", "remove", "db-4")
-            eventually(lambda: not alive(pid), 10, "its end")
+            eventually(lambda: not alive(pid), 10, "the process to exit")
             self.assertNotIn("db-4", cluster.targets("main-ro"))
-            self.assertTrue(session.ask().endswith(" reader"))
+            self.assertTrue(session.identify().endswith(" reader"))
 
-    def test_what_is_refused_leaves_all_as_it_was(self):
+    def test_rejected_changes_have_no_effect(self):
         with self.cluster(fakes=True, settings={"max_custom_endpoints": 1}) as cluster:
             cluster.ctl("endpoint", "remove", "db-1")
             text = cluster.config_path.read_text()
             for arguments, expected in (
                     (("instance", "remove", "db-1"), "it is the writer"),
-                    (("instance", "remove", "db-3"), "expected the id of an instance"),  # an endpoint names it
+                    (("instance", "remove", "db-3"), "expected the id of an instance"),  # An endpoint refers to it.
                     (("instance", "add", "db-4", "--az", "az-x"), "the name of an AZ"),
-                    (("endpoint", "change", "main", "--type", "reader", "--members", "db-2"), "only where type is custom"),
+                    (("endpoint", "change", "main", "--type", "reader", "--members", "db-2"), "only for an endpoint of type custom"),
                     (("endpoint", "change", "custom", "--role", "writer"), "expected reader or any"),
                     (("endpoint", "add", "more", "--type", "custom", "--listen", "127.0.0.1:0", "--members", "db-2"),
-                     "max_custom_endpoints under settings raises the limit")):
+                     "to allow more, raise settings.max_custom_endpoints")):
                 done = cluster.ctl(*arguments, check=False)
                 self.assertEqual(done.returncode, 1, arguments)
                 self.assertIn(expected, done.stderr)
@@ -59,49 +58,49 @@ class Changes(IntegrationTest):
             with socket.create_server(("127.0.0.1", 0)) as taken:
                 address = "127.0.0.1:%d" % taken.getsockname()[1]
                 done = cluster.ctl("endpoint", "change", "main", "--listen", address, check=False)
-                self.assertIn(f"{address} is taken", done.stderr)
+                self.assertIn(f"{address} is in use", done.stderr)
             self.assertEqual(cluster.config_path.read_text(), text)
-            self.assertEqual(Session(cluster.port("main")).instance, "db-1")
+            self.assertEqual(FakeClient(cluster.port("main")).instance, "db-1")
 
-    def test_endpoints_change_and_nobody_is_cut_off(self):
+    def test_endpoint_changes_preserve_connections(self):
         with self.cluster(fakes=True) as cluster:
-            relayed, handed = Session(cluster.port("relay")), Session(cluster.port("main"))
+            relayed, handed_off = FakeClient(cluster.port("relay")), FakeClient(cluster.port("main"))
             port, proxy = cluster.port("main"), cluster.pids()["proxy"]
             cluster.ctl("endpoint", "add", "reports", "--type", "custom", "--listen", "127.0.0.1:0", "--members",
                         "db-2,db-3")
-            self.assertIn(Session(cluster.port("reports")).instance, ("db-2", "db-3"))
+            self.assertIn(FakeClient(cluster.port("reports")).instance, ("db-2", "db-3"))
             cluster.ctl("endpoint", "change", "reports", "--exclude", "db-1,db-2")
-            self.assertEqual({Session(cluster.port("reports")).instance for _ in range(4)}, {"db-3"})
-            # To let others in: the same port on every address.
+            self.assertEqual({FakeClient(cluster.port("reports")).instance for _ in range(4)}, {"db-3"})
+            # Keep the port, but listen on all addresses to admit remote clients.
             cluster.ctl("endpoint", "change", "main", "--listen", f"127.0.0.1:{port}")
-            self.assertEqual(Session(port).instance, "db-1")
+            self.assertEqual(FakeClient(port).instance, "db-1")
             cluster.ctl("endpoint", "change", "main", "--listen", f"0.0.0.0:{port}")
-            self.assertEqual(Session(port).instance, "db-1")
+            self.assertEqual(FakeClient(port).instance, "db-1")
             cluster.ctl("endpoint", "remove", "relay")
-            self.assertEqual(relayed.ask(), "db-1 writer")
-            self.assertEqual(handed.ask(), "db-1 writer")
+            self.assertEqual(relayed.identify(), "db-1 writer")
+            self.assertEqual(handed_off.identify(), "db-1 writer")
             self.assertEqual(cluster.pids()["proxy"], proxy)
             self.assertNotIn("relay", [entry["name"] for entry in cluster.status()["endpoints"]])
 
-    def test_the_yaml_is_applied_on_request_and_by_sighup(self):
+    def test_the_configuration_file_is_applied_on_request_and_on_sighup(self):
         with self.cluster(fakes=True) as cluster:
             cluster.rewrite(lambda c: (c["endpoints"].append(endpoint("more")), c["settings"].update(max_connections=77)))
-            told = cluster.ctl("apply", "--check").stdout
-            self.assertIn("would be: endpoint more added", told)
-            self.assertIn("later: settings.max_connections", told)
+            output = cluster.ctl("apply", "--check").stdout
+            self.assertIn("would apply: endpoint more added", output)
+            self.assertIn("pending: settings.max_connections", output)
             names = [entry["name"] for entry in cluster.status()["endpoints"]]
             self.assertNotIn("more", names)
             cluster.daemon.send_signal(signal.SIGHUP)
-            eventually(lambda: Session(cluster.port("more")).instance in ("db-2", "db-3"), 10, "the new endpoint")
-            self.assertIn("nothing to change", cluster.ctl("apply").stdout)
+            eventually(lambda: FakeClient(cluster.port("more")).instance in ("db-2", "db-3"), 10, "the new endpoint")
+            self.assertIn("no changes", cluster.ctl("apply").stdout)
             cluster.rewrite(lambda c: c["azs"][0].update(mounts=[str(cluster.directory / "other")]))
-            self.assertIn("azs cannot change while it runs", cluster.ctl("apply", check=False).stderr)
+            self.assertIn("azs cannot be changed while the cluster is running", cluster.ctl("apply", check=False).stderr)
 
-    def test_another_yaml_takes_the_place_of_the_first(self):
+    def test_applying_another_file_replaces_the_configuration_file(self):
         with self.cluster(fakes=True) as cluster:
             text, other = cluster.config_path.read_text(), cluster.directory / "other.yaml"
             other.write_text("# ours\n" + text.replace("tier: 1", "tier: 7"))
-            self.assertIn("would be: instance db-2: tier 7", cluster.ctl("apply", str(other), "--check").stdout)
+            self.assertIn("would apply: instance db-2: tier 7", cluster.ctl("apply", str(other), "--check").stdout)
             self.assertEqual(cluster.config_path.read_text(), text)
             self.assertIn("instance db-2: tier 7", cluster.ctl("apply", str(other)).stdout)
             self.assertEqual((cluster.instance("db-2")["tier"], cluster.config_path.read_text()), (7, other.read_text()))
@@ -112,8 +111,9 @@ class Changes(IntegrationTest):
             self.assertIn("other.yaml:1: ", cluster.ctl("apply", str(other), check=False).stderr)
             self.assertIn("# ours", cluster.config_path.read_text())
 
-    def test_changes_of_the_same_moment_all_count(self):
-        """By `sixfoldctl`, which writes the YAML itself, and by the API, several at once each."""
+    def test_concurrent_changes_are_all_applied(self):
+        """Changes tags concurrently through the API and through sixfoldctl, which edits the configuration file itself.
+        """
         with self.cluster(fakes=True) as cluster, concurrent.futures.ThreadPoolExecutor(4) as pool:
             by_api = [pool.submit(cluster.api, "PUT", "/v1/tags", {f"api-{n}": "1"}) for n in range(40)]
             for n in range(10):
@@ -123,78 +123,78 @@ class Changes(IntegrationTest):
             self.assertEqual(set(cluster.status()["tags"]), expected)
             self.assertEqual(set(yaml.safe_load(cluster.config_path.read_text())["clusters"][0]["tags"]), expected)
 
-    def test_children_do_not_meet_a_yaml_that_is_being_edited(self):
+    def test_restarted_processes_ignore_unapplied_edits(self):
         with self.cluster(fakes=True) as cluster:
-            pids, port, whole = cluster.pids(), cluster.port("db-2"), cluster.config_path.read_text()
+            pids, port, valid_text = cluster.pids(), cluster.port("db-2"), cluster.config_path.read_text()
             cluster.config_path.write_text("clusters: [")
             for name in ("db-2", "proxy"):
                 os.kill(pids[name], signal.SIGKILL)
-                eventually(lambda: not alive(pids[name]), 10, "its end")
-            self.assertEqual(Session(port).instance, "db-2")
-            cluster.config_path.write_text(whole)
+                eventually(lambda: not alive(pids[name]), 10, "the process to exit")
+            self.assertEqual(FakeClient(port).instance, "db-2")
+            cluster.config_path.write_text(valid_text)
 
-    def test_a_new_sixfoldd_applies_what_was_changed_meanwhile(self):
+    def test_a_new_sixfoldd_applies_edits_made_while_it_was_down(self):
         with self.cluster(fakes=True) as cluster:
-            session, pids = Session(cluster.port("main")), cluster.pids()
+            session, pids = FakeClient(cluster.port("main")), cluster.pids()
             cluster.kill_daemon()
             cluster.rewrite(lambda c: (c["endpoints"].append(endpoint("more")),
                                        c["instances"].append({"id": "db-4", "az": "az-a"})))
             cluster.start()
             eventually(lambda: "db-4" in cluster.targets("more"), 10, "the new reader at the new endpoint")
-            self.assertEqual(Session(cluster.port("more")).instance[:3], "db-")
-            self.assertEqual(session.ask(), "db-1 writer")
+            self.assertEqual(FakeClient(cluster.port("more")).instance[:3], "db-")
+            self.assertEqual(session.identify(), "db-1 writer")
             now = cluster.pids()
             self.assertEqual({name: now[name] for name in pids}, pids)
 
-    def test_instances_are_started_anew_one_by_one(self):
+    def test_reboot_all_restarts_instances_one_by_one(self):
         with self.cluster(fakes=True) as cluster:
             pids = cluster.pids()
-            told = cluster.ctl("reboot", "--all", "--drain", "0").stdout.split("\n")
-            self.assertEqual(told[2], "db-1 is ready")  # the writer came last …
-            self.assertNotEqual(cluster.writer(), "db-1")  # … and handed over
+            output = cluster.ctl("reboot", "--all", "--drain-timeout", "0").stdout.split("\n")
+            self.assertEqual(output[2], "db-1 is ready")  # The writer was restarted last.
+            self.assertNotEqual(cluster.writer(), "db-1")  # It failed over before its restart.
             now = cluster.pids()
             self.assertTrue(all(now[name] != pids[name] for name in ("db-1", "db-2", "db-3")))
             self.assertIn("no instance db-9", cluster.ctl("reboot", "db-9", check=False).stderr)
 
-    def test_the_api_does_the_same(self):
+    def test_changes_through_the_api(self):
         with self.cluster(fakes=True) as cluster:
             self.assertEqual(cluster.api("POST", "/v1/instances", {"id": "db-4", "az": "az-c"}),
-                             (200, {"ok": True, "changes": ["instance db-4 added in az-c, tier 1"], "later": []}))
+                             (200, {"ok": True, "changes": ["instance db-4 added in az-c, tier 1"], "pending": []}))
             self.assertEqual(cluster.api("PUT", "/v1/endpoints/custom", {"members": ["db-3", "db-4"]})[0], 200)
             eventually(lambda: set(cluster.targets("custom")) == {"db-3", "db-4"}, 10, "the new member")
-            self.assertEqual(cluster.api("POST", "/v1/instances/db-2/reboot", {"drain_s": 0})[0], 200)
-            status, answer = cluster.api("PUT", "/v1/instances/db-9", {"tier": 2})
-            self.assertEqual((status, answer["ok"]), (404, False))
+            self.assertEqual(cluster.api("POST", "/v1/instances/db-2/reboot", {"drain_timeout_s": 0})[0], 200)
+            status, response = cluster.api("PUT", "/v1/instances/db-9", {"tier": 2})
+            self.assertEqual((status, response["ok"]), (404, False))
             self.assertEqual(cluster.api("POST", "/v1/instances", {"az": "az-c"})[0], 400)
             self.assertEqual(cluster.api("GET", "/v1/nothing")[0], 404)
 
-    def test_every_command_answers_in_json(self):
+    def test_commands_support_json_output(self):
         with self.cluster(fakes=True, change=lambda c: c.update(console="127.0.0.1:0")) as cluster:
-            answers = {}
+            responses = {}
             for command in ("wait", "status", "events", "logs", "logs compute-db-2.log", "apply --check",
                             "instance add db-4 --az az-b", "instance change db-4 --tier 3", "endpoint change custom --members db-2",
                             "parameter list", "tag set team=shop since=2024", "tag unset since", "copy detach 1", "copy attach 1",
-                            "failover --to db-2 --drain 0", "reboot db-3 --drain 0", "console"):
-                answers[command] = json.loads(cluster.ctl(*command.split(), "--json").stdout)
-                self.assertIsInstance(answers[command], dict, command)
-            self.assertEqual(answers["instance add db-4 --az az-b"]["changes"], ["instance db-4 added in az-b, tier 1"])
-            self.assertEqual(answers["reboot db-3 --drain 0"]["instances"], ["db-3"])
-            self.assertEqual(answers["failover --to db-2 --drain 0"]["writer"], "db-2")
+                            "failover --to db-2 --drain-timeout 0", "reboot db-3 --drain-timeout 0", "console"):
+                responses[command] = json.loads(cluster.ctl(*command.split(), "--json").stdout)
+                self.assertIsInstance(responses[command], dict, command)
+            self.assertEqual(responses["instance add db-4 --az az-b"]["changes"], ["instance db-4 added in az-b, tier 1"])
+            self.assertEqual(responses["reboot db-3 --drain-timeout 0"]["instances"], ["db-3"])
+            self.assertEqual(responses["failover --to db-2 --drain-timeout 0"]["writer"], "db-2")
             self.assertEqual(cluster.status()["tags"], {"team": "shop"})
             refused = cluster.ctl("endpoint", "change", "custom", "--members", "db-9", "--json", check=False)
             self.assertEqual((refused.returncode, refused.stdout), (1, ""))
             self.assertIn("expected the id of an instance", refused.stderr)
 
-    def test_requests_of_the_wrong_shape_are_refused(self):
+    def test_malformed_requests_are_rejected(self):
         with self.cluster(fakes=True) as cluster:
             for path, body in (("tokens", {"role": 1}), ("tokens", {"hours": "long"}), ("apply", {"config": 7}),
-                               ("apply", {"check": "yes"}), ("instances/db-2/reboot", {"drain_s": -1}),
-                               ("failover", {"drain_s": "long"})):
+                               ("apply", {"check": "yes"}), ("instances/db-2/reboot", {"drain_timeout_s": -1}),
+                               ("failover", {"drain_timeout_s": "long"})):
                 self.assertEqual(cluster.api("POST", f"/v1/{path}", body)[0], 400, (path, body))
 
 
-class RunningClusterChanges(IntegrationTest):
-    def test_a_new_reader_serves_at_once(self):
+class ReconfigurationWithRealInstances(IntegrationTest):
+    def test_a_new_reader_serves_queries_immediately(self):
         with self.cluster() as cluster:
             cluster.query("CREATE DATABASE shop")
             cluster.query("CREATE TABLE shop.item (id INT PRIMARY KEY)")
@@ -204,49 +204,49 @@ class RunningClusterChanges(IntegrationTest):
             cluster.ctl("instance", "add", "db-4", "--az", "az-b")
             self.assertEqual(cluster.query("SELECT COUNT(*), @@aurora_server_id FROM shop.item", port=port), ((2, "db-4"),))
             took = time.monotonic() - start
-            self.report(f"from `instance add` to the new reader's first answer: {took * 1000:.0f} ms")
+            self.report(f"from `instance add` to the new reader's first result: {took * 1000:.0f} ms")
             self.assertLess(took, 10 * cluster.slow)
             members = cluster.query("SELECT server_id FROM information_schema.replica_host_status")
             self.assertEqual({row[0] for row in members}, {"db-1", "db-2", "db-3", "db-4"})
 
-    def test_a_custom_endpoint_for_readers_leaves_out_the_new_writer(self):
+    def test_a_custom_reader_endpoint_excludes_the_new_writer(self):
         with self.cluster() as cluster:
-            def leads_to():
+            def reached_instances():
                 return {cluster.query("SELECT @@aurora_server_id", port=port)[0][0] for _ in range(4)}
             cluster.ctl("endpoint", "add", "reports", "--type", "custom", "--listen", "127.0.0.1:0", "--members", "db-2,db-3",
                         "--role", "reader")
             port = cluster.port("reports")
-            self.assertEqual(leads_to(), {"db-2", "db-3"})
+            self.assertEqual(reached_instances(), {"db-2", "db-3"})
             cluster.ctl("failover", "--to", "db-2")
-            eventually(lambda: leads_to() == {"db-3"}, 10, "the new writer left out")
+            eventually(lambda: reached_instances() == {"db-3"}, 10, "the endpoint to exclude the new writer")
             self.assertEqual(cluster.targets("reports"), ["db-3"])
-            # The writer alone is no target either, and nothing is missing for that.
+            # The writer is excluded even if it is the only member, and the cluster still counts as up.
             cluster.ctl("endpoint", "change", "reports", "--members", "db-2")
             self.assertEqual(cluster.targets("reports"), [])
             cluster.wait()
             cluster.ctl("endpoint", "change", "reports", "--role", "any")
-            self.assertEqual(leads_to(), {"db-2"})
+            self.assertEqual(reached_instances(), {"db-2"})
 
     def test_an_instance_moves_to_another_az(self):
         with self.cluster() as cluster:
             def az():
                 instance = cluster.instance("db-2")
                 return instance["az"], instance["pending_reboot"]
-            told = cluster.ctl("instance", "change", "db-2", "--az", "az-c").stdout
-            self.assertIn("later: instance db-2: az az-c, from its next start", told)
+            output = cluster.ctl("instance", "change", "db-2", "--az", "az-c").stdout
+            self.assertIn("pending: instance db-2: az az-c, effective at its next restart", output)
             self.assertEqual(az(), ("az-b", ["az"]))
             cluster.ctl("reboot", "db-2")
             self.assertEqual(az(), ("az-c", []))
             self.assertEqual(cluster.query("SELECT @@aurora_server_id", "db-2"), (("db-2",),))
 
-    def test_transactions_get_time_to_end_before_a_reboot(self):
+    def test_a_reboot_waits_for_open_transactions(self):
         with self.cluster() as cluster:
             client = cluster.connect("db-2")
             client.begin()
             rebooting = subprocess.Popen([cluster.programs / "sixfoldctl", "--config", cluster.config_path, "reboot", "db-2",
-                                          "--drain", "60"], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
-            self.assertEqual(rebooting.stderr.readline(), "db-2: reboot; transactions get 60 s to end\n")
-            eventually(lambda: cluster.targets("main-ro") == ["db-3"], 10, "new clients going elsewhere")
+                                          "--drain-timeout", "60"], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+            self.assertEqual(rebooting.stderr.readline(), "db-2: rebooting; open transactions have 60 s to finish\n")
+            eventually(lambda: cluster.targets("main-ro") == ["db-3"], 10, "the reader endpoint to exclude db-2")
             with client.cursor() as cursor:
                 cursor.execute("SELECT @@aurora_server_id")
                 self.assertEqual(cursor.fetchall(), (("db-2",),))

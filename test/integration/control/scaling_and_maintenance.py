@@ -1,17 +1,18 @@
-"""What a cluster does by itself: readers come and go with the load, and what waits for a restart gets it in the
-maintenance window. And what it leaves to people: a YAML they keep by hand."""
-import datetime
+"""Tests auto scaling of readers, restarts in the maintenance window, and manually managed configuration files."""
 import json
-import re
 import unittest
 
 from lib.cluster import alive, eventually
+from lib.fake_client import FakeClient
+from lib.maintenance import current_maintenance_window, find_in_daemon_logs
 from lib.test_case import IntegrationTest, check, sanitize
-from control.supervision import Session
 
 
 def scaling(**more):
-    """For Cluster(change=…): two connections a reader, and two readers to begin with, none of them in az-c."""
+    """Returns a `change` function for Cluster that enables auto scaling with a target of two connections per reader.
+
+    The cluster starts with two readers, neither of which is in az-c.
+    """
     def change(cluster):
         cluster["instances"][2]["az"] = "az-b"
         cluster["auto_scaling"] = {"min": 1, "max": 4, "metric": "connections", "target": 2, "scale_out_cooldown_s": 1,
@@ -20,67 +21,57 @@ def scaling(**more):
 
 
 def one_reader(**more):
+    """Returns a `change` function like scaling(), for a cluster that starts with one reader."""
     def change(cluster):
         scaling(**more)(cluster)
         cluster.update(instances=cluster["instances"][:2], endpoints=cluster["endpoints"][:2])
     return change
 
 
-def window_of_now():
-    now = datetime.datetime.now(datetime.timezone.utc)
-    begin, end = now - datetime.timedelta(hours=1), now + datetime.timedelta(hours=2)
-    return f"{begin:%a:%H:%M}-{end:%a:%H:%M}".lower()
-
-
-def told(cluster, pattern):
-    """Of what the sixfoldds have logged."""
-    return [found for log in sorted(cluster.directory.glob("sixfoldd-*.log")) for found in re.findall(pattern, log.read_text())]
-
-
 @check
 @sanitize
 class AutoScaling(IntegrationTest):
-    def test_readers_come_with_connections_and_go_after_them(self):
+    def test_readers_are_added_and_removed_with_the_connection_count(self):
         with self.cluster(fakes=True, change=scaling()) as cluster:
             port, text = cluster.port("main-ro"), cluster.config_path.read_text()
-            sessions = [Session(port) for _ in range(5)]
+            sessions = [FakeClient(port) for _ in range(5)]
             eventually(lambda: "scaled-1" in cluster.targets("main-ro"), 20, "the new reader")
-            made = cluster.instance("scaled-1")
-            self.assertEqual((made["az"], made["tier"], made["scaled"]), ("az-c", 15, True))
+            added = cluster.instance("scaled-1")
+            self.assertEqual((added["az"], added["tier"], added["scaled"]), ("az-c", 15, True))
             self.assertFalse(cluster.instance("db-2")["scaled"])
             self.assertIn("reader (auto scaling)", cluster.ctl("status").stdout)
-            eventually(lambda: sessions.append(Session(port)) or sessions[-1].instance == "scaled-1", 10, "a client there")
+            eventually(lambda: sessions.append(FakeClient(port)) or sessions[-1].instance == "scaled-1", 10, "a connection to the new reader")
 
-            # It is not in the YAML, and stays when that is applied.
+            # The new reader is not in the configuration file, and applying the file does not remove it.
             self.assertEqual(cluster.config_path.read_text(), text)
             cluster.ctl("endpoint", "add", "more", "--type", "reader", "--listen", "127.0.0.1:0")
-            self.assertIn("nothing to change", cluster.ctl("apply").stdout)
-            self.assertIn("by itself", cluster.ctl("instance", "remove", "scaled-1", check=False).stderr)
+            self.assertIn("no changes", cluster.ctl("apply").stdout)
+            self.assertIn("managed by auto scaling", cluster.ctl("instance", "remove", "scaled-1", check=False).stderr)
             self.assertNotIn("scaled", cluster.config_path.read_text())
 
-            # A new sixfoldd takes it over …
+            # A new sixfoldd adopts the reader.
             cluster.kill_daemon()
             cluster.start()
-            self.assertEqual(cluster.instance("scaled-1")["pid"], made["pid"])
-            self.assertEqual(sessions[-1].ask(), "scaled-1 reader")
+            self.assertEqual(cluster.instance("scaled-1")["pid"], added["pid"])
+            self.assertEqual(sessions[-1].identify(), "scaled-1 reader")
 
-            # … and lets it go.
+            # The new sixfoldd removes the reader once the clients have disconnected.
             for session in sessions:
                 session.socket.shutdown(2)
-            eventually(lambda: not alive(made["pid"]), 20, "its end")
-            eventually(lambda: "scaled-1" not in cluster.pids(), 10, "a status without it")
+            eventually(lambda: not alive(added["pid"]), 20, "the removal of the scaled reader")
+            eventually(lambda: "scaled-1" not in cluster.pids(), 10, "the reader to disappear from the status")
             self.assertEqual(set(cluster.targets("main-ro")), {"db-2", "db-3"})
 
-    def test_min_holds_when_a_reader_is_removed_and_none_is_left_without_auto_scaling(self):
+    def test_the_minimum_is_maintained_and_disabling_removes_scaled_readers(self):
         with self.cluster(fakes=True, change=scaling(min=2)) as cluster:
             for endpoint in ("custom", "db-3"):
                 cluster.ctl("endpoint", "remove", endpoint)
             cluster.ctl("instance", "remove", "db-3")
-            eventually(lambda: set(cluster.targets("main-ro")) == {"db-2", "scaled-1"}, 20, "another one")
-            told_off = json.loads(cluster.ctl("scaling", "off", "--json").stdout)
-            self.assertEqual(set(told_off["changes"]), {"instance scaled-1 removed", "no auto scaling"})
+            eventually(lambda: set(cluster.targets("main-ro")) == {"db-2", "scaled-1"}, 20, "a replacement reader")
+            disabled = json.loads(cluster.ctl("scaling", "off", "--json").stdout)
+            self.assertEqual(set(disabled["changes"]), {"instance scaled-1 removed", "no auto scaling"})
             self.assertEqual(set(cluster.targets("main-ro")), {"db-2"})
-            self.assertIn("no auto scaling", cluster.ctl("scaling", "show").stdout)
+            self.assertIn("auto scaling is disabled", cluster.ctl("scaling", "show").stdout)
             self.assertIn("metric: missing", cluster.ctl("scaling", "set", "--max", "3", check=False).stderr)
             cluster.ctl("scaling", "set", "--max", "3", "--metric", "connections", "--target", "50")
             self.assertEqual(json.loads(cluster.ctl("scaling", "show", "--json").stdout)["target"], 50)
@@ -91,17 +82,17 @@ class AutoScaling(IntegrationTest):
             self.assertNotIn("auto_scaling", cluster.config_path.read_text())
 
 
-class AutoScalingByWork(IntegrationTest):
-    def test_readers_come_for_processor_time(self):
+class AutoScalingUnderLoad(IntegrationTest):
+    def test_high_cpu_usage_adds_a_reader(self):
         with self.cluster(fakes=True, change=one_reader(metric="cpu", target=15, max=2)) as cluster:
-            session = Session(cluster.port("main-ro"))
+            session = FakeClient(cluster.port("main-ro"))
 
             def compute():
                 session.socket.sendall(b"compute\n")
                 return session.stream.readline()
             eventually(lambda: compute() and "scaled-1" in cluster.targets("main-ro"), 40, "the new reader")
 
-    def test_a_client_goes_on_when_its_reader_leaves(self):
+    def test_a_session_survives_the_removal_of_its_reader(self):
         with self.cluster(change=one_reader(max=2)) as cluster:
             port = cluster.port("main-ro")
             clients = [cluster.connect(port=port) for _ in range(3)]
@@ -112,73 +103,73 @@ class AutoScalingByWork(IntegrationTest):
                     cursor.execute("SELECT @@aurora_server_id")
                     return cursor.fetchall()[0][0]
 
-            def on_the_new_one():
+            def connect_to_new_reader():
                 clients.append(cluster.connect(port=port))
                 return instance(clients[-1]) == "scaled-1"
-            eventually(on_the_new_one, 10, "a client there")
+            eventually(connect_to_new_reader, 10, "a connection to the new reader")
             client = clients.pop()
             for other in clients:
                 other.close()
-            eventually(lambda: "scaled-1" not in cluster.pids(), 30, "its end")
+            eventually(lambda: "scaled-1" not in cluster.pids(), 30, "the removal of the scaled reader")
             self.assertEqual(instance(client), "db-2")
 
 
 @check
 class Maintenance(IntegrationTest):
-    def test_what_waits_for_a_restart_gets_it_in_the_window(self):
+    def test_pending_restarts_run_in_the_maintenance_window(self):
         with self.cluster(fakes=True) as cluster:
             pids = cluster.pids()
             cluster.rewrite(lambda c: c["settings"].update(max_connections=77))
             cluster.ctl("apply")
 
-            def waiting():
+            def pending():
                 return [entry["pending_reboot"] for entry in cluster.status()["instances"]]
-            self.assertEqual(waiting(), [["settings"]] * 3)
+            self.assertEqual(pending(), [["settings"]] * 3)
             cluster.kill_daemon()
             cluster.start()
-            self.assertEqual(waiting(), [["settings"]] * 3)
-            self.assertEqual(told(cluster, r"maintenance: (\S+) starts"), [])
-            window = window_of_now()
+            self.assertEqual(pending(), [["settings"]] * 3)
+            self.assertEqual(find_in_daemon_logs(cluster, r"maintenance: restarting (\S+)"), [])
+            window = current_maintenance_window()
             cluster.ctl("maintenance", "set", window)
             self.assertEqual(cluster.status()["maintenance_window"], window)
-            eventually(lambda: waiting() == [[]] * 3, 60, "the restarts")
+            eventually(lambda: pending() == [[]] * 3, 60, "the restarts")
             cluster.wait()
-            self.assertEqual(told(cluster, r"maintenance: (\S+) starts"), ["db-2", "db-3", "db-1"])
+            self.assertEqual(find_in_daemon_logs(cluster, r"maintenance: restarting (\S+)"), ["db-2", "db-3", "db-1"])
             now = cluster.pids()
             self.assertEqual({name for name in pids if now[name] != pids[name]}, {"db-1", "db-2", "db-3"})
             cluster.ctl("maintenance", "off")
             self.assertNotIn("maintenance_window", cluster.status())
 
 
-class MaintenanceOfParameters(IntegrationTest):
-    def test_static_parameters_count_and_clients_go_on(self):
-        with self.cluster(change=lambda c: c.update(maintenance_window=window_of_now())) as cluster:
+class ParameterMaintenance(IntegrationTest):
+    def test_static_parameters_take_effect_and_sessions_survive(self):
+        with self.cluster(change=lambda c: c.update(maintenance_window=current_maintenance_window())) as cluster:
             clients = [cluster.connect(f"db-{n}", timeout_s=30) for n in (1, 2, 3)]
-            self.assertIn("later: parameter back_log", cluster.ctl("parameter", "set", "back_log=77").stdout)
+            self.assertIn("pending: parameter back_log", cluster.ctl("parameter", "set", "back_log=77").stdout)
 
             def values():
                 return [cluster.query("SELECT @@back_log", f"db-{n}", timeout_s=30)[0][0] for n in (1, 2, 3)]
             eventually(lambda: values() == [77, 77, 77], 60, "the restarts")
-            self.assertEqual(told(cluster, r"maintenance: (\S+) starts anew, for back_log"), ["db-2", "db-3", "db-1"])
+            self.assertEqual(find_in_daemon_logs(cluster, r"maintenance: restarting (\S+) to apply back_log"), ["db-2", "db-3", "db-1"])
             for client in clients:
                 client.ping(reconnect=False)
 
 
 @check
-class KeptByHand(IntegrationTest):
-    def test_nothing_but_people_changes_the_yaml(self):
+class ManuallyManagedConfiguration(IntegrationTest):
+    def test_sixfoldctl_and_the_api_do_not_edit_the_file(self):
         with self.cluster(fakes=True, settings={"api_writes_config": False}) as cluster:
             text = cluster.config_path.read_text()
             for arguments in (("instance", "add", "db-4", "--az", "az-b"), ("endpoint", "remove", "relay"),
                               ("parameter", "set", "wait_timeout=60"), ("maintenance", "set", "sun:03:00-sun:04:00")):
                 done = cluster.ctl(*arguments, check=False)
                 self.assertEqual(done.returncode, 1, arguments)
-                self.assertIn("is kept by hand", done.stderr)
+                self.assertIn("is managed manually", done.stderr)
             for method, path, body in (("POST", "instances", {"id": "db-4", "az": "az-b"}), ("DELETE", "endpoints/relay", None),
                                        ("PUT", "tags", {"team": "shop"})):
-                status, answer = cluster.api(method, f"/v1/{path}", body)
+                status, response = cluster.api(method, f"/v1/{path}", body)
                 self.assertEqual(status, 409)
-                self.assertIn("sixfoldctl apply", answer["error"])
+                self.assertIn("sixfoldctl apply", response["error"])
             self.assertEqual(cluster.config_path.read_text(), text)
             cluster.rewrite(lambda c: c["instances"].append({"id": "db-4", "az": "az-b"}))
             self.assertIn("instance db-4 added", cluster.ctl("apply").stdout)

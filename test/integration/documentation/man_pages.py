@@ -1,5 +1,7 @@
-"""What the programs' --help says stands in their manual pages, and for sixfoldctl in the shell's completion, which
-also knows what the cluster has. A command line that makes no sense is told so."""
+"""Tests that the man pages and the shell completion of sixfoldctl cover everything that --help lists.
+
+It also tests that the completion offers the names in a running cluster, and that usage errors are explained.
+"""
 import os
 import pathlib
 import re
@@ -11,9 +13,9 @@ PACKAGING = pathlib.Path(__file__).resolve().parents[3] / "packaging"
 
 
 @check
-class Manuals(IntegrationTest):
+class ManPages(IntegrationTest):
     def help(self, *command):
-        """The options and the subcommands that a command has."""
+        """Returns the options and the subcommands that the command's --help lists."""
         done = subprocess.run([self.build / "bin" / command[0], *command[1:], "--help"], capture_output=True, text=True, timeout=20)
         self.assertEqual(done.returncode, 0, done.stderr)
         options = set(re.findall(r"^ +(?:-\w,)?(--[\w-]+)", done.stdout, re.M)) - {"--help", "--version"}
@@ -31,21 +33,21 @@ class Manuals(IntegrationTest):
             manual = self.manual(program)
             self.assertEqual({option for option in options if option not in manual}, set(), program)
 
-    def test_every_verb_is_in_the_manual_and_completed(self):
+    def test_every_command_is_in_the_manual_and_the_completion(self):
         completion = (PACKAGING / "completion/sixfoldctl").read_text()
-        everywhere, verbs = self.help("sixfoldctl")
+        global_options, verbs = self.help("sixfoldctl")
         self.assertGreater(len(verbs), 10)
         entries = [re.sub(r"^\.\w+ \"?", "", entry) for entry in self.manual("sixfoldctl").split(".TP\n")[1:]]
         for verb in verbs:
-            options, under = self.help("sixfoldctl", verb)
-            for each in under:
-                options |= self.help("sixfoldctl", verb, each)[0]
+            options, subcommands = self.help("sixfoldctl", verb)
+            for subcommand in subcommands:
+                options |= self.help("sixfoldctl", verb, subcommand)[0]
             entry = "".join(entry for entry in entries if entry.startswith(f"{verb} ") or entry.startswith(f"{verb}\n"))
             self.assertTrue(entry, f"{verb} has no entry in the manual")
             choices = re.search(rf"^ +{verb}\)\s+choices\+=\" ?(.*?)\"", completion, re.M | re.S)
             completed = set(choices.group(1).split()) if choices else set()
-            self.assertEqual((options | set(under)) - everywhere - completed, set(), f"{verb} is not completed")
-            for word in options | set(under):
+            self.assertEqual((options | set(subcommands)) - global_options - completed, set(), f"{verb} is incomplete in the completion script")
+            for word in options | set(subcommands):
                 self.assertIn(word, entry, f"{verb} {word} is not in the manual")
             self.assertRegex(completion, rf"\"\"\) choices\+=\".*\b{verb}\b", verb)
 
@@ -65,19 +67,19 @@ class Manuals(IntegrationTest):
             self.assertEqual(completed("copy detach"), ["1", "2"])
             self.assertEqual(completed("instance add db-4 --az"), ["az-a", "az-b", "az-c"])
             self.assertIn("proxy.log", completed("logs"))
-            self.assertEqual(completed("reboot", "--d"), ["--drain"])
+            self.assertEqual(completed("reboot", "--d"), ["--drain-timeout"])
             self.assertEqual(completed("", "failo"), ["failover"])
 
-    def test_a_wrong_command_line_is_told_so(self):
+    def test_usage_errors_are_explained(self):
         for line, expected in (
-                ("", "sixfoldctl: say which command: wait, status, "),
-                ("sttaus", "sixfoldctl: there is no command sttaus\n"),
-                ("endpoint", "sixfoldctl endpoint: say which command: add, change, remove\n"),
-                ("endpoint romove x", "sixfoldctl endpoint: there is no command romove\n"),
+                ("", "sixfoldctl: specify a command: wait, status, "),
+                ("sttaus", "sixfoldctl: unknown command sttaus\n"),
+                ("endpoint", "sixfoldctl endpoint: specify a command: add, change, remove\n"),
+                ("endpoint romove x", "sixfoldctl endpoint: unknown command romove\n"),
                 ("instance add", "sixfoldctl instance add: name is required\n"),
                 ("instance add db-4 --zone az-b", "sixfoldctl instance add: "),
                 ("wait --timeout soon", "sixfoldctl wait: ")):
             done = subprocess.run([self.build / "bin/sixfoldctl", *line.split()], capture_output=True, text=True, timeout=20)
             self.assertEqual((done.returncode, done.stdout), (1, ""), line)
             self.assertTrue(done.stderr.startswith(expected), f"{line}: {done.stderr}")
-            self.assertIn("--help` tells more", done.stderr)
+            self.assertIn("--help` for more information", done.stderr)

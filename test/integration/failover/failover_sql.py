@@ -1,4 +1,4 @@
-"""What a writer was told to do later is done by the next one: prepared XA transactions and events."""
+"""Tests that prepared XA transactions and scheduled events survive a failover."""
 import contextlib
 
 import pymysql
@@ -9,7 +9,7 @@ from lib.test_case import IntegrationTest
 
 class FailoverSql(IntegrationTest):
     def replace_writer(self, cluster):
-        """Kills the writer; another instance takes over."""
+        """Kills the writer and waits until another instance has taken over."""
         old = cluster.writer()
         cluster.allow_error(f"{old}.*(signal|killed|ended)")
         cluster.kill(old)
@@ -38,7 +38,7 @@ class FailoverSql(IntegrationTest):
             self.assertEqual(list(cluster.query("SELECT * FROM x.t")), [(1, 10), (2, 2)])
             self.assertEqual(list(cluster.query("XA RECOVER")), [])
 
-    def test_events_go_on(self):
+    def test_events_continue_on_the_new_writer(self):
         with self.cluster() as cluster:
             cluster.query("CREATE DATABASE x")
             cluster.query("CREATE TABLE x.t (id INT PRIMARY KEY AUTO_INCREMENT, writer VARCHAR(20))")
@@ -47,6 +47,6 @@ class FailoverSql(IntegrationTest):
             def ran_on(writer):
                 return cluster.query(f"SELECT COUNT(*) FROM x.t WHERE writer = '{writer}'")[0][0] >= 2
             for _ in range(2):
-                eventually(lambda: ran_on(cluster.writer()), 30, "two runs")
+                eventually(lambda: ran_on(cluster.writer()), 30, "two runs of the event")
                 self.replace_writer(cluster)
-            eventually(lambda: ran_on(cluster.writer()), 30, "two runs")
+            eventually(lambda: ran_on(cluster.writer()), 30, "two runs of the event")

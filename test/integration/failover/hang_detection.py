@@ -1,4 +1,4 @@
-"""What takes long is not taken for a hang: sleeps, lock waits, heavy statements, commits without a quorum."""
+"""Tests that sleeps, lock waits, expensive statements and commits without a quorum are not treated as hangs."""
 import contextlib
 import os
 import signal
@@ -10,7 +10,10 @@ from lib.test_case import IntegrationTest, check
 
 
 def in_background(cluster, statements, port):
-    """Runs the statements, one after the other, on a connection of their own; gives the thread and its error."""
+    """Runs the statements in order on a new connection, in a background thread.
+
+    Returns the thread and a dictionary whose key "error" is set if a statement fails.
+    """
     result = {}
 
     def work():
@@ -25,8 +28,8 @@ def in_background(cluster, statements, port):
     return thread, result
 
 
-class Patience(IntegrationTest):
-    def nothing_changes(self, cluster, work):
+class HangDetection(IntegrationTest):
+    def assert_no_failover_or_restart(self, cluster, work):
         writer, pids = cluster.writer(), cluster.pids()
         for thread, result in work(cluster.port("main")):
             thread.join(120)
@@ -48,11 +51,11 @@ class Patience(IntegrationTest):
                 holder.begin()
                 holder.cursor().execute("UPDATE t SET n = n + 1")
                 running += [in_background(cluster, ["UPDATE d.t SET n = n + 1"], port) for _ in range(4)]
-                time.sleep(2)  # the length of the wait is the point
+                time.sleep(2)  # Deliberately wait for longer than hang_after_ms.
                 holder.commit()
                 holder.close()
                 return running
-            self.nothing_changes(cluster, work)
+            self.assert_no_failover_or_restart(cluster, work)
 
     def test_a_heavy_statement(self):
         with self.cluster(settings={"hang_after_ms": 300}) as cluster:
@@ -60,7 +63,7 @@ class Patience(IntegrationTest):
             cluster.query("CREATE TABLE d.t (id INT PRIMARY KEY AUTO_INCREMENT, n INT)")
             cluster.query("INSERT INTO d.t (n) VALUES " + ",".join(f"({n})" for n in range(1500)))
             heavy = "SELECT COUNT(DISTINCT (a.n * b.n) % 1009) FROM d.t a, d.t b WHERE (a.n + b.n) % 3 = 1"
-            self.nothing_changes(cluster, lambda port: [in_background(cluster, [heavy], port) for _ in range(3)])
+            self.assert_no_failover_or_restart(cluster, lambda port: [in_background(cluster, [heavy], port) for _ in range(3)])
 
     def test_commits_without_a_quorum(self):
         with self.cluster(settings={"hang_after_ms": 500}) as cluster:
@@ -72,9 +75,9 @@ class Patience(IntegrationTest):
                 for pid in daemons:
                     os.kill(pid, signal.SIGSTOP)
                 running = [in_background(cluster, ["INSERT INTO d.t (n) VALUES (1)"], port) for _ in range(6)]
-                time.sleep(2)  # the length of the wait is the point
+                time.sleep(2)  # Deliberately wait for longer than hang_after_ms.
                 for pid in daemons:
                     os.kill(pid, signal.SIGCONT)
                 return running
-            self.nothing_changes(cluster, work)
+            self.assert_no_failover_or_restart(cluster, work)
             eventually(lambda: cluster.query("SELECT COUNT(*) FROM d.t")[0][0] == 6, 20, "six rows")

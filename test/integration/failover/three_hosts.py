@@ -1,5 +1,8 @@
-"""Three hosts (conf/three-hosts.yaml) as network namespaces: an AZ each, storage over mutual TLS, etcd for who decides.
-Hosts are killed, cut off and slowed under a write load, and every row is accounted for; never do two decide at once."""
+"""Tests a cluster on three hosts (conf/three-hosts.yaml), which are simulated by network namespaces.
+
+Each host is one AZ. Storage traffic uses mutual TLS, and etcd elects the leader. Hosts are killed, partitioned and
+slowed down under a write load. Every row is checked afterwards, and there must never be two leaders at once.
+"""
 import contextlib
 import socket
 import ssl
@@ -8,24 +11,16 @@ import time
 import pymysql
 
 from lib.cluster import eventually
+from lib.maintenance import current_maintenance_window, find_in_daemon_logs
 from lib.test_case import IntegrationTest, check
-from lib.three_hosts_cluster import ThreeHosts, why_not_here
-from control.scaling_and_maintenance import told, window_of_now
-from lib.workload import WriteLoad
+from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason
+from lib.workload import prepare_load_on_hosts
 
 
-def load_on(cluster, threads=4):
-    """Its clients come by the proxy of any host."""
-    cluster.query("CREATE DATABASE IF NOT EXISTS load_test")
-    load = WriteLoad(lambda: cluster.connect(database="load_test", timeout_s=8), threads)
-    load.prepare()
-    return load
-
-
-class ThreeHostsStory(IntegrationTest):
+class ThreeHostFailover(IntegrationTest):
     @classmethod
     def setUpClass(cls):
-        cls.reason = why_not_here()
+        cls.reason = three_hosts_skip_reason()
 
     def setUp(self):
         if self.reason:
@@ -35,27 +30,30 @@ class ThreeHostsStory(IntegrationTest):
         return ThreeHosts(self.build, **options)
 
     def verify(self, cluster, load):
-        """All hosts are back: nothing acknowledged is lost and six copies are equal."""
+        """Waits for all hosts, then checks that no acknowledged commit is lost and that the six copies are equal."""
         cluster.wait()
         with contextlib.closing(cluster.connect(database="load_test", timeout_s=60)) as connection:
-            wrong = load.check(connection)
-        self.assertEqual(wrong[:10], [], load.summary())
+            violations = load.check(connection)
+        self.assertEqual(violations[:10], [], load.summary())
         self.assertGreater(len(load.acknowledged), 0)
         eventually(cluster.copies_equal, 120, "six equal copies")
 
-    def hurt_writers_host(self, hurt, allow=()):
-        """A load; the writer's host is hurt; another host's instance must write; all heals."""
+    def run_with_fault_on_writers_host(self, inject_fault, allow=()):
+        """Injects a fault on the writer's host under load, and checks that another host takes over without data loss.
+
+        `inject_fault(cluster, host)` returns a function that repairs the fault. `allow` lists the expected log errors.
+        """
         with self.hosts() as cluster:
             for pattern in allow:
                 cluster.allow_error(pattern)
-            load = load_on(cluster)
+            load = prepare_load_on_hosts(cluster)
             with load:
                 load.wait_for_progress(30)
                 victim = cluster.host_of(cluster.hosts["host-b"].writer())
                 began = time.monotonic()
-                heal = hurt(cluster, victim)
-                watcher = cluster.others(victim)[0]
-                eventually(lambda: watcher.writer() and cluster.host_of(watcher.writer()) is not victim, 60,
+                heal = inject_fault(cluster, victim)
+                observer = cluster.others(victim)[0]
+                eventually(lambda: observer.writer() and cluster.host_of(observer.writer()) is not victim, 60,
                            "a writer on another host")
                 gap = load.wait_for_acknowledgement(began)
                 load.wait_for_progress(30)
@@ -63,11 +61,11 @@ class ThreeHostsStory(IntegrationTest):
                 cluster.wait()
                 load.wait_for_progress(30)
             self.verify(cluster, load)
-            self.report(f"{hurt.__name__.replace('_', ' ')}: next commit after {gap:.1f} s; {load.summary()}")
+            self.report(f"{inject_fault.__name__.replace('_', ' ')}: next commit after {gap:.1f} s; {load.summary()}")
 
     @check
     def test_serves_through_every_host(self):
-        """Each proxy leads to the writer and to every instance; clients are known by their own address."""
+        """Each proxy routes to the writer and to every instance, and the server sees the client's own address."""
         with self.hosts() as cluster:
             cluster.query("CREATE DATABASE d")
             cluster.query("CREATE TABLE d.t (id INT PRIMARY KEY, v INT)")
@@ -81,16 +79,16 @@ class ThreeHostsStory(IntegrationTest):
                     self.assertEqual(user, f"{cluster.user}@10.77.0.254")
             for host in cluster.hosts.values():
                 eventually(lambda: cluster.query("SELECT COUNT(*) FROM d.t", host, 3307)[0][0] == 3, 10, "rows on readers")
-                self.assertEqual(cluster.hosts["host-a"].decides(), host.decides())
-            self.strangers_are_refused(cluster)
-            moved = cluster.others(cluster.hosts[cluster.hosts["host-a"].decides()])[0]
-            moved.ctl("failover", "--to", "db-3")
-            eventually(lambda: moved.writer() == "db-3", 10, "the new writer known here")
-            cluster.query("INSERT INTO d.t VALUES (9, 9)", moved)
+                self.assertEqual(cluster.hosts["host-a"].leader(), host.leader())
+            self.assert_unauthenticated_peers_are_refused(cluster)
+            follower = cluster.others(cluster.hosts[cluster.hosts["host-a"].leader()])[0]
+            follower.ctl("failover", "--to", "db-3")
+            eventually(lambda: follower.writer() == "db-3", 10, "the follower to see the new writer")
+            cluster.query("INSERT INTO d.t VALUES (9, 9)", follower)
             eventually(cluster.copies_equal, 60, "six equal copies")
 
-    def strangers_are_refused(self, cluster):
-        """Without a certificate of the cluster nobody gets further than the handshake, nor may relay."""
+    def assert_unauthenticated_peers_are_refused(self, cluster):
+        """Checks that a peer without a cluster certificate fails the handshake and cannot relay connections."""
         address = cluster.hosts["host-b"].address
         for port in (7400, 7402):
             with socket.create_connection((address, port), 10) as plain:
@@ -117,37 +115,37 @@ class ThreeHostsStory(IntegrationTest):
         def writers_host_killed(cluster, victim):
             victim.kill()
             return victim.start
-        self.hurt_writers_host(writers_host_killed)
+        self.run_with_fault_on_writers_host(writers_host_killed)
 
     def test_writers_host_cut_off(self):
         def writers_host_cut_off(cluster, victim):
             victim.cut_off()
             return victim.heal
-        self.hurt_writers_host(writers_host_cut_off)
+        self.run_with_fault_on_writers_host(writers_host_cut_off)
 
-    def test_writers_host_mute(self):
-        """What it sends is lost; what the others send arrives."""
-        def writers_host_mute(cluster, victim):
+    def test_writers_host_cannot_send(self):
+        """Packets from the writer's host to the other hosts are dropped. Packets to it still arrive."""
+        def writers_host_cannot_send(cluster, victim):
             for other in cluster.others(victim):
-                victim.mute_towards(other)
+                victim.drop_packets_to(other)
             return victim.heal
-        self.hurt_writers_host(writers_host_mute)
+        self.run_with_fault_on_writers_host(writers_host_cannot_send)
 
-    def test_writers_host_deaf(self):
-        """What it sends arrives; what the others send is lost."""
-        def writers_host_deaf(cluster, victim):
+    def test_writers_host_cannot_receive(self):
+        """Packets from the other hosts to the writer's host are dropped. Packets from it still arrive."""
+        def writers_host_cannot_receive(cluster, victim):
             for other in cluster.others(victim):
-                other.mute_towards(victim)
+                other.drop_packets_to(victim)
 
             def heal():
                 for host in cluster.hosts.values():
                     host.heal()
             return heal
-        self.hurt_writers_host(writers_host_deaf)
+        self.run_with_fault_on_writers_host(writers_host_cannot_receive)
 
     def test_each_host_killed_in_turn(self):
         with self.hosts() as cluster:
-            load = load_on(cluster)
+            load = prepare_load_on_hosts(cluster)
             with load:
                 for victim in cluster.hosts.values():
                     load.wait_for_progress(20)
@@ -161,93 +159,95 @@ class ThreeHostsStory(IntegrationTest):
             self.verify(cluster, load)
             self.report(load.summary())
 
-    def test_decider_killed_and_two_hosts_that_miss_each_other(self):
-        """sixfoldd of the host that decides dies: nothing else ends; then the others cannot reach each other."""
+    def test_leader_killed_and_then_two_hosts_partitioned(self):
+        """Killing the leader's sixfoldd causes no failover. Writes also continue when the other two hosts are
+        partitioned.
+        """
         with self.hosts() as cluster:
-            load = load_on(cluster)
+            load = prepare_load_on_hosts(cluster)
             with load:
                 load.wait_for_progress(20)
-                decider = cluster.hosts[cluster.hosts["host-a"].decides()]
-                writer = decider.writer()
-                decider.daemon.kill()
-                decider.killed_at.append(time.time())
-                decider.daemon.wait()
-                one, other = cluster.others(decider)
-                eventually(lambda: one.decides() in (one.name, other.name), 30, "another host decides")
+                leader = cluster.hosts[cluster.hosts["host-a"].leader()]
+                writer = leader.writer()
+                leader.daemon.kill()
+                leader.killed_at.append(time.time())
+                leader.daemon.wait()
+                one, other = cluster.others(leader)
+                eventually(lambda: one.leader() in (one.name, other.name), 30, "a new leader")
                 load.wait_for_progress(20)
                 self.assertEqual(one.writer(), writer)
-                decider.start_daemon()
+                leader.start_daemon()
                 cluster.wait()
-                one.mute_towards(other)
-                other.mute_towards(one)
+                one.drop_packets_to(other)
+                other.drop_packets_to(one)
                 load.wait_for_progress(50)
                 one.heal(), other.heal()
                 load.wait_for_progress(20)
             self.verify(cluster, load)
             self.report(load.summary())
 
-    def test_the_maintenance_window_is_for_all_hosts(self):
-        """Whoever decides starts all instances anew, the writer, which is another host's, last."""
-        with self.hosts(change=lambda c: c.update(maintenance_window=window_of_now())) as cluster:
-            decider = cluster.hosts[cluster.hosts["host-a"].decides()]
-            writer = next(name for name, host in cluster.instance_hosts.items() if host != decider.name)
-            decider.ctl("failover", "--to", writer)
+    def test_the_maintenance_window_covers_all_hosts(self):
+        """The leader restarts all instances. The writer, which runs on another host, is restarted last."""
+        with self.hosts(change=lambda c: c.update(maintenance_window=current_maintenance_window())) as cluster:
+            leader = cluster.hosts[cluster.hosts["host-a"].leader()]
+            writer = next(name for name, host in cluster.instance_hosts.items() if host != leader.name)
+            leader.ctl("failover", "--to", writer)
             cluster.wait()
             cluster.rewrite(lambda c: c.update(parameters={"back_log": 77}))
             for host in cluster.hosts.values():
-                self.assertIn("later: parameter back_log", host.ctl("apply").stdout)
+                self.assertIn("pending: parameter back_log", host.ctl("apply").stdout)
 
             def values():
                 return [cluster.query("SELECT @@back_log", port=port)[0][0] for port in (3311, 3312, 3313)]
             eventually(lambda: values() == [77] * 3, 90, "the restarts")
-            turns = told(decider, r"maintenance: (\S+) starts anew, for back_log")
-            self.assertEqual((len(turns), turns[-1]), (3, writer))
+            restarted = find_in_daemon_logs(leader, r"maintenance: restarting (\S+) to apply back_log")
+            self.assertEqual((len(restarted), restarted[-1]), (3, writer))
 
-    def test_readers_come_with_the_load_and_go_whoever_decides(self):
+    def test_auto_scaling_continues_under_a_new_leader(self):
         def scaling(cluster):
             cluster["auto_scaling"] = {"min": 1, "max": 3, "metric": "connections", "target": 2, "scale_out_cooldown_s": 1,
                                        "scale_in_cooldown_s": 1}
         with self.hosts(change=scaling) as cluster:
-            decider = cluster.hosts[cluster.hosts["host-a"].decides()]
+            leader = cluster.hosts[cluster.hosts["host-a"].leader()]
             clients = [cluster.connect(port=3307, timeout_s=60) for _ in range(5)]
 
-            def seen(host):
+            def scaled_reader(host):
                 return next((entry for entry in host.status()["instances"] if entry["id"] == "scaled-1"), None)
             for host in cluster.hosts.values():
-                eventually(lambda: seen(host)["state"] == "ready", 30, f"the new reader known on {host.name}")
+                eventually(lambda: scaled_reader(host)["state"] == "ready", 30, f"{host.name} to see the new reader")
                 eventually(lambda: cluster.query("SELECT @@aurora_server_id", host, 3307)[0][0] == "scaled-1", 30,
-                           f"a client there by way of {host.name}")
-            self.assertEqual([entry["host"] for entry in decider.status()["instances"]].count(seen(decider)["host"]), 2)
+                           f"a connection to the new reader through {host.name}")
+            self.assertEqual([entry["host"] for entry in leader.status()["instances"]].count(scaled_reader(leader)["host"]), 2)
 
-            pid = seen(decider)["pid"]
-            decider.daemon.kill()
-            decider.killed_at.append(time.time())
-            decider.daemon.wait()
-            one, other = cluster.others(decider)
-            eventually(lambda: one.decides() in (one.name, other.name), 30, "another host decides")
-            silent = seen(one)["host"] == decider.name  # then nothing is heard of the reader
-            self.assertIn(seen(one)["state"], ("ready", "unknown") if silent else ("ready",))
-            decider.start_daemon()
+            pid = scaled_reader(leader)["pid"]
+            leader.daemon.kill()
+            leader.killed_at.append(time.time())
+            leader.daemon.wait()
+            one, other = cluster.others(leader)
+            eventually(lambda: one.leader() in (one.name, other.name), 30, "a new leader")
+            unreachable = scaled_reader(one)["host"] == leader.name  # If so, no sixfoldd reports the reader's state.
+            self.assertIn(scaled_reader(one)["state"], ("ready", "unknown") if unreachable else ("ready",))
+            leader.start_daemon()
             cluster.wait()
-            self.assertEqual((seen(one)["state"], seen(one)["pid"]), ("ready", pid))
+            self.assertEqual((scaled_reader(one)["state"], scaled_reader(one)["pid"]), ("ready", pid))
             for client in clients:
                 client.close()
             for host in cluster.hosts.values():
-                eventually(lambda: seen(host) is None, 60, f"none left on {host.name}")
+                eventually(lambda: scaled_reader(host) is None, 60, f"{host.name} to see the reader removed")
             cluster.wait()
 
     def test_slow_host(self):
-        """A thin line to one host, a reader's, then the writer's: writes go on."""
+        """Writes continue over a slow link, first to a reader's host and then to the writer's host."""
         with self.hosts() as cluster:
-            load = load_on(cluster)
+            load = prepare_load_on_hosts(cluster)
             with load:
                 load.wait_for_progress(30)
-                writers = cluster.host_of(cluster.hosts["host-a"].writer())
-                for victim in (cluster.others(writers)[0], writers):
-                    how = victim.slow_down()
+                writers_host = cluster.host_of(cluster.hosts["host-a"].writer())
+                for victim in (cluster.others(writers_host)[0], writers_host):
+                    qdisc = victim.slow_down()
                     began, before = time.monotonic(), len(load.acknowledged)
                     load.wait_for_progress(500)
-                    self.report(f"{'the writer' if victim is writers else 'a reader'}'s host slowed ({how}): "
+                    self.report(f"{'the writer' if victim is writers_host else 'a reader'}'s host slowed ({qdisc}): "
                                 f"{(len(load.acknowledged) - before) / (time.monotonic() - began):.0f} commits/s")
                     victim.heal()
             self.verify(cluster, load)

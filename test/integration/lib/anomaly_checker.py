@@ -1,19 +1,21 @@
-"""Random transactions that append to lists and read them, and the anomalies that their history proves.
+"""Runs random transactions that append to lists and read them, and finds the isolation anomalies in their history.
 
-After Kingsbury and Alvaro, "Elle: Inferring Isolation Anomalies from Experimental Observations" (2020). Every element is
-appended once, so a list tells who wrote each of its versions and in which order. That gives the dependencies of Adya's
-"Weak Consistency" (1999) between committed transactions:
+The method is that of Kingsbury and Alvaro, "Elle: Inferring Isolation Anomalies from Experimental Observations" (2020).
+Every element is appended only once, so a list shows which transaction wrote each of its versions, and in which order.
+This yields the dependencies between two committed transactions that Adya defines in "Weak Consistency" (1999):
 
-    ww  the second appended right behind the first
-    wr  the second read what the first appended last
-    rw  the second appended right behind what the first read
+    ww  the second appended directly after the first
+    wr  the second read a list whose last element was appended by the first
+    rw  the second appended directly after the version that the first read
+
+These anomalies are reported:
 
     G0        a cycle of ww
-    G1a, G1b  an element was read whose transaction was rolled back, or appended more to that list
+    G1a, G1b  a read saw an element whose transaction rolled back (G1a) or later appended to the same list (G1b)
     G1c       a cycle of ww and wr
-    G-single  a cycle with one rw; "G-single of a reader" where that one is of a transaction that only read
+    G-single  a cycle with one rw; "G-single of a reader" if that rw starts at a read-only transaction
     G2        a cycle with any rw
-    lost      a list that was read is no beginning of the final one, or a committed element is not in that
+    lost      a list that was read is not a prefix of the final list, or the final list lacks a committed element
 """
 import collections
 import dataclasses
@@ -28,8 +30,8 @@ DEADLOCK = 1213
 
 @dataclasses.dataclass(eq=False)
 class Transaction:
-    appends: list = dataclasses.field(default_factory=list)  # (list's id, element)
-    reads: list = dataclasses.field(default_factory=list)  # (list's id, its elements)
+    appends: list = dataclasses.field(default_factory=list)  # (list ID, element) pairs.
+    reads: list = dataclasses.field(default_factory=list)  # (list ID, elements read) pairs.
     committed: bool = True
 
 
@@ -39,7 +41,11 @@ def read(cursor, key):
 
 
 def run_transaction(connection, random, keys, elements):
-    """`elements` gives those to append, each once; None: it only reads. Some roll back of their own accord."""
+    """Runs one random transaction and returns its Transaction record.
+
+    `elements` is an iterator of unique values to append, or None for a read-only transaction. About one transaction in
+    ten rolls back on purpose.
+    """
     done, cursor = Transaction(), connection.cursor()
     try:
         connection.begin()
@@ -60,12 +66,12 @@ def run_transaction(connection, random, keys, elements):
 
 
 def anomalies(history, final):
-    """Their names. `final`: each list when all had ended."""
-    writers = {element: one for one in history for _, element in one.appends}
-    committed = [one for one in history if one.committed]
-    found = set(wrong_reads(committed, final, writers))
+    """Returns the names of the anomalies in `history`. `final` holds each list after all transactions have ended."""
+    writers = {element: transaction for transaction in history for _, element in transaction.appends}
+    committed = [transaction for transaction in history if transaction.committed]
+    found = set(read_anomalies(committed, final, writers))
     if found:
-        return found  # the order of versions is not known
+        return found  # The version order is unknown, so no dependencies can be derived.
     edges = dependencies(committed, final, writers)
     if has_cycle(edges, ["ww"]):
         found.add("G0")
@@ -74,29 +80,29 @@ def anomalies(history, final):
     if not found and has_cycle(edges, ["ww", "wr", "rw"]):
         found.add("G2")
         found.update("G-single" if reader.appends else "G-single of a reader" for reader, later in edges["rw"].items()
-                     if reader in reached(edges, ["ww", "wr"], later))
+                     if reader in reachable(edges, ["ww", "wr"], later))
     return found
 
 
-def wrong_reads(committed, final, writers):
+def read_anomalies(committed, final, writers):
     if any(not writers[element].committed for elements in final.values() for element in elements):
         yield "G1a"
-    for one in committed:
-        if any(element not in final[key] for key, element in one.appends):
+    for transaction in committed:
+        if any(element not in final[key] for key, element in transaction.appends):
             yield "lost"
-        for key, elements in one.reads:
+        for key, elements in transaction.reads:
             if any(not writers[element].committed for element in elements):
                 yield "G1a"
             elif elements != final[key][:len(elements)]:
                 yield "lost"
-            elif elements and writers[elements[-1]] is not one:
+            elif elements and writers[elements[-1]] is not transaction:
                 last = [element for at, element in writers[elements[-1]].appends if at == key][-1]
                 if last != elements[-1]:
                     yield "G1b"
 
 
 def dependencies(committed, final, writers):
-    """By kind, who comes after whom."""
+    """Returns the dependency graph: for each kind of edge, a map from a transaction to those that depend on it."""
     edges = {kind: collections.defaultdict(set) for kind in ("ww", "wr", "rw")}
 
     def add(kind, first, second):
@@ -106,23 +112,23 @@ def dependencies(committed, final, writers):
     for elements in final.values():
         for first, second in itertools.pairwise(elements):
             add("ww", writers[first], writers[second])
-    for one in committed:
-        for key, elements in one.reads:
+    for transaction in committed:
+        for key, elements in transaction.reads:
             if elements:
-                add("wr", writers[elements[-1]], one)
+                add("wr", writers[elements[-1]], transaction)
             if len(elements) < len(final[key]):
-                add("rw", one, writers[final[key][len(elements)]])
+                add("rw", transaction, writers[final[key][len(elements)]])
     return edges
 
 
-def after(edges, kinds, one):
-    return set().union(*(edges[kind].get(one, ()) for kind in kinds))
+def dependents(edges, kinds, transaction):
+    return set().union(*(edges[kind].get(transaction, ()) for kind in kinds))
 
 
-def reached(edges, kinds, starts):
+def reachable(edges, kinds, starts):
     seen, waiting = set(starts), list(starts)
     while waiting:
-        new = after(edges, kinds, waiting.pop()) - seen
+        new = dependents(edges, kinds, waiting.pop()) - seen
         seen |= new
         waiting += new
     return seen
@@ -130,7 +136,7 @@ def reached(edges, kinds, starts):
 
 def has_cycle(edges, kinds):
     try:
-        graphlib.TopologicalSorter({one: after(edges, kinds, one) for kind in kinds for one in edges[kind]}).prepare()
+        graphlib.TopologicalSorter({transaction: dependents(edges, kinds, transaction) for kind in kinds for transaction in edges[kind]}).prepare()
     except graphlib.CycleError:
         return True
     return False

@@ -1,8 +1,8 @@
-"""A cluster of real processes for a test: written YAML, started, looked at, hurt, stopped, cleaned up.
+"""Runs a cluster of real processes on one host: configures, starts, inspects, kills, stops and removes it.
 
-Everything listens on port 0 or in a temporary directory. Waiting is always for a condition, with a limit.
-A cluster that is stopped must stop in order, leave no process, and have logged no ERROR line that the
-test did not list with allow_error().
+Every process listens on an ephemeral port or on a socket in a temporary directory. Tests wait for conditions, always
+with a timeout. Stopping a cluster fails the test unless it shuts down cleanly, leaves no process running, and has
+logged no errors other than those permitted with allow_error().
 """
 import contextlib
 import http.client
@@ -28,32 +28,38 @@ class Failure(AssertionError):
 
 
 def eventually(condition, timeout_s=20, what="the condition"):
-    """The first true value of condition(); exceptions count as false until the time is over."""
+    """Polls condition() and returns its first true value. An exception counts as false.
+
+    Raises Failure after `timeout_s` seconds. `what` describes the awaited condition in the failure message.
+    """
     deadline, last = time.monotonic() + timeout_s, None
     while True:
         try:
             value = condition()
             if value:
                 return value
-        except Exception as error:  # the last one is reported
+        except Exception as error:  # The last exception is reported on timeout.
             last = error
         if time.monotonic() > deadline:
-            raise Failure(f"{what}: not within {timeout_s} s" + (f" (last: {last!r})" if last else ""))
+            raise Failure(f"timed out after {timeout_s} s waiting for {what}" + (f" (last error: {last!r})" if last else ""))
         time.sleep(0.01)
 
 
-def leave_nothing(cluster_id, directory):
-    """Of a cluster whose processes are gone; SIXFOLD_KEEP=1 leaves its directory to be looked at."""
+def remove_cluster_files(cluster_id, directory):
+    """Removes the shared memory and the directory of a stopped cluster. SIXFOLD_KEEP=1 preserves the directory."""
     for shared in pathlib.Path("/dev/shm").glob(f"sixfold-{cluster_id}-*"):
         shutil.rmtree(shared, ignore_errors=True)
     if os.environ.get("SIXFOLD_KEEP"):
-        print(f"kept: {directory}")
+        print(f"preserved the test directory {directory}")
     else:
         shutil.rmtree(directory, ignore_errors=True)
 
 
 def alive(pid):
-    """A thread of it has not ended: the first one may have, and what the process held is open still."""
+    """Returns true if any thread of the process is running.
+
+    The main thread can exit before the others, and the files of the process stay open until the last one has exited.
+    """
     def ended(task):
         with contextlib.suppress(OSError):
             return (task / "stat").read_text().rsplit(")", 1)[1].split()[0] in "ZX"
@@ -65,16 +71,21 @@ def alive(pid):
 
 
 class Cluster:
-    """`fakes` takes storage and compute from test/integration/fakes (supervision only)."""
+    """A cluster with three AZs and three instances, for use as a context manager.
+
+    `settings` overrides entries under `settings` in the configuration file, and `mounts` is the number of mounts per
+    AZ. `change` is a function that edits the cluster's configuration before it is written. If `fakes` is true, the
+    programs in test/integration/fakes replace storage and compute, which is sufficient for testing supervision.
+    """
 
     def __init__(self, build, settings=None, mounts=2, fakes=False, change=None):
         self.build = pathlib.Path(build)
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="sixfold-t-"))
         self.id = "t" + self.directory.name.rsplit("-", 1)[1]
-        self.slow = 4 if any(word in self.build.name for word in ("asan", "tsan")) else 1
+        self.slow = 4 if any(word in self.build.name for word in ("asan", "tsan")) else 1  # Scales timeouts.
         self.daemon, self.daemons, self.allowed = None, 0, []
-        self.environment = {}  # sixfoldd's, beside this process's own
-        self.launcher = []  # words before sixfoldd's command
+        self.environment = {}  # Additional environment variables for sixfoldd.
+        self.launcher = []  # A command prefix for starting sixfoldd.
         self.programs = self.build / "bin"
         if fakes:
             self.programs = self.directory / "bin"
@@ -117,7 +128,7 @@ class Cluster:
             self.show_logs()
             self.clean_up()
 
-    # -- starting and stopping
+    # Starting and stopping.
 
     def start_daemon(self):
         self.daemons += 1
@@ -132,7 +143,7 @@ class Cluster:
         return self
 
     def wait(self, timeout_s=30):
-        """Until everything is up."""
+        """Waits until the whole cluster is up. Raises Failure on timeout."""
         timeout_s *= self.slow
         done = subprocess.run([self.programs / "sixfoldctl", "--config", self.config_path, "wait", "--timeout", str(timeout_s)],
                               capture_output=True, text=True)
@@ -140,6 +151,9 @@ class Cluster:
             raise Failure(f"the cluster did not come up: {done.stderr.strip()}")
 
     def stop(self):
+        """Shuts the cluster down. Raises Failure if sixfoldd fails, a process survives or an unexpected error was
+        logged.
+        """
         if self.daemon is None:
             return
         pids = self.pids()
@@ -150,18 +164,18 @@ class Cluster:
             raise Failure(f"sixfoldd stopped with exit status {status}")
         left = {name: pid for name, pid in pids.items() if alive(pid)}
         if left:
-            raise Failure(f"left running: {left}")
+            raise Failure(f"processes are still running after the shutdown: {left}")
         self.check_logs()
 
     def clean_up(self):
-        """Ends what is left, whatever happened."""
+        """Kills all remaining processes and removes the cluster's files. It can be called in any state."""
         pids = {}
         with contextlib.suppress(Exception):
             pids = self.pids()
         if self.daemon is not None and self.daemon.poll() is None:
             self.daemon.kill()
             self.daemon.wait()
-        # What a killed sixfoldd left running has this cluster's directory in its command line.
+        # Find the orphans of a killed sixfoldd by the cluster's directory in their command lines.
         for entry in pathlib.Path("/proc").iterdir():
             with contextlib.suppress(OSError, ValueError):
                 words = (entry / "cmdline").read_bytes().split(b"\0") if entry.name.isdigit() else []
@@ -173,16 +187,18 @@ class Cluster:
                 os.kill(pid, signal.SIGKILL)
         with contextlib.suppress(Failure):
             eventually(lambda: not any(alive(pid) for pid in pids.values()), 10)
-        leave_nothing(self.id, self.directory)
+        remove_cluster_files(self.id, self.directory)
 
     def rewrite(self, change):
-        """Edits the YAML; what runs does not know of it yet."""
+        """Edits the configuration file with `change`, without applying it to the running cluster."""
         change(self.config["clusters"][0])
         self.config_path.write_text(yaml.safe_dump(self.config))
 
-    # -- looking
+    # Inspecting the cluster.
 
     def ctl(self, *arguments, check=True, timeout_s=90):
+        """Runs sixfoldctl and returns the completed process. If `check` is true, raises Failure when the command fails.
+        """
         done = subprocess.run([self.programs / "sixfoldctl", "--config", self.config_path, *arguments], capture_output=True,
                               text=True, timeout=timeout_s)
         if check and done.returncode != 0:
@@ -193,28 +209,29 @@ class Cluster:
         return json.loads(self.ctl("status", "--json").stdout)
 
     def api(self, method, path, body=None):
-        """The HTTP status and the JSON of one request."""
-        status, text = self.ask(method, path, body)
+        """Sends a request to the API socket and returns the HTTP status and the parsed JSON body."""
+        status, text = self.api_text(method, path, body)
         return status, json.loads(text)
 
-    def ask(self, method, path, body=None):
+    def api_text(self, method, path, body=None):
+        """Sends a request to the API socket and returns the HTTP status and the body as text."""
         connection = http.client.HTTPConnection("sixfold", timeout=90)
         connection.sock = socket.socket(socket.AF_UNIX)
         connection.sock.connect(str(self.run / "api.sock"))
         with contextlib.closing(connection):
             connection.request(method, path, None if body is None else json.dumps(body))
-            answer = connection.getresponse()
-            return answer.status, answer.read().decode()
+            response = connection.getresponse()
+            return response.status, response.read().decode()
 
     def instance(self, name):
         return next(entry for entry in self.status()["instances"] if entry["id"] == name)
 
     def writer(self):
-        """The writer's id, or None."""
+        """Returns the ID of the writer instance, or None if there is no writer."""
         return next((entry["id"] for entry in self.status()["instances"] if entry["role"] == "writer"), None)
 
     def pids(self):
-        """Of every child, by name: "db-1", "az-a", "proxy"."""
+        """Returns the PIDs of the running children of sixfoldd by name, such as "db-1", "az-a" or "proxy"."""
         status = self.status()
         pids = {entry["id"]: entry["pid"] for entry in status["instances"]}
         pids.update({entry["az"]: entry["pid"] for entry in status["storage"]})
@@ -222,6 +239,7 @@ class Cluster:
         return {name: pid for name, pid in pids.items() if pid}
 
     def targets(self, endpoint):
+        """Returns the IDs of the instances to which the endpoint routes connections."""
         return next(entry["targets"] for entry in self.status()["endpoints"] if entry["name"] == endpoint)
 
     def port(self, endpoint="main"):
@@ -234,15 +252,15 @@ class Cluster:
                                read_timeout=timeout_s * self.slow, write_timeout=timeout_s * self.slow, **options)
 
     def query(self, sql, endpoint="main", port=None, timeout_s=10):
-        """Rows of one statement on a connection of its own."""
+        """Runs one statement on a new connection and returns its rows."""
         with contextlib.closing(self.connect(endpoint, port, timeout_s)) as connection, connection.cursor() as cursor:
             cursor.execute(sql)
             return cursor.fetchall()
 
-    # -- hurting
+    # Injecting faults.
 
     def kill(self, name, number=signal.SIGKILL):
-        """Signals a child by name; gives its pid."""
+        """Sends a signal to the named child of sixfoldd and returns the child's PID."""
         pid = self.pids()[name]
         os.kill(pid, number)
         return pid
@@ -251,24 +269,26 @@ class Cluster:
         self.daemon.kill()
         self.daemon.wait()
 
-    # -- logs
+    # Checking logs.
 
     def allow_error(self, pattern):
+        """Permits logged errors that match the regular expression."""
         self.allowed.append(re.compile(pattern))
 
     def logs(self):
         return sorted((self.directory / "var/log").glob("*.log")) + sorted(self.directory.glob("sixfoldd-*.log"))
 
     def check_logs(self):
+        """Raises Failure if a log contains an error, failed assertion or sanitizer report that was not permitted."""
         found = []
         for log in self.logs():
             for line in log.read_text(errors="replace").split("\n"):
-                marked = " error [" in line or "CHECK failed" in line or "AddressSanitizer" in line or \
+                is_error = " error [" in line or "CHECK failed" in line or "AddressSanitizer" in line or \
                     "runtime error:" in line or "LeakSanitizer" in line
-                if marked and not any(pattern.search(line) for pattern in self.allowed):
+                if is_error and not any(pattern.search(line) for pattern in self.allowed):
                     found.append(f"{log.name}: {line}")
         if found:
-            raise Failure("unlisted ERROR lines:\n" + "\n".join(found[:20]))
+            raise Failure("unexpected errors in the logs:\n" + "\n".join(found[:20]))
 
     def show_logs(self, lines=60):
         for log in self.logs():

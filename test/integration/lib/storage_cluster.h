@@ -1,4 +1,4 @@
-// Three real sixfold-storage processes over temporary directories, for tests.
+// Runs three real sixfold-storage processes on temporary directories, for integration tests.
 #pragma once
 
 #include <fcntl.h>
@@ -28,7 +28,7 @@ extern char** environ;
 
 namespace sixfold::storage {
 
-/// Calls the condition until it holds; false after the limit.
+/// Polls `condition` until it holds. Returns false if it still does not after `seconds`.
 template <typename Condition>
 bool WaitFor(Condition condition, int seconds = 30) {
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(seconds);
@@ -89,7 +89,7 @@ class StorageCluster {
 
   void StartAll(bool create = true) {
     for (char az : kAzs) Start(az, create);
-    // A daemon killed before it formatted both of its copies would come back with a lost one.
+    // A daemon that is killed before it has formatted both copies would restart with one lost.
     for (char az : kAzs) {
       EXPECT_TRUE(WaitFor([&] {
         const nlohmann::json status = Status(az);
@@ -125,7 +125,7 @@ class StorageCluster {
   }
   pid_t pid(char az) const { return pids_[az - 'a']; }
   void Signal(char az, int signal_number) { kill(pids_[az - 'a'], signal_number); }
-  /// The exit status once it ended by itself.
+  /// Waits until the daemon exits by itself, and returns its wait status.
   int WaitExit(char az) {
     int status = 0;
     waitpid(std::exchange(pids_[az - 'a'], 0), &status, 0);
@@ -136,21 +136,26 @@ class StorageCluster {
     return {std::istreambuf_iterator<char>(in), {}};
   }
 
+  /// Returns the daemon's status, or null if it does not answer.
   nlohmann::json Status(char az) const {
     const auto reply =
         topology::ControlCall(cluster_.StorageControlSocket(Az(az)), R"({"cmd":"status"})", 2000);
     return reply.ok() ? nlohmann::json::parse(*reply) : nlohmann::json();
   }
+  /// Asks the daemon to checkpoint. Does not wait for the checkpoint.
   void Drain(char az) const {
-    (void)topology::ControlCall(cluster_.StorageControlSocket(Az(az)), R"({"cmd":"drain"})", 2000);
+    (void)topology::ControlCall(cluster_.StorageControlSocket(Az(az)), R"({"cmd":"checkpoint"})",
+                                2000);
   }
-  /// Of each copy's base: {"copies": [{id, base_lsn, hash}]}.
+  /// Returns the hash of each base store as {"copies": [{id, base_lsn, hash}]}, or null if the
+  /// daemon does not answer.
   nlohmann::json Hash(char az, int patience_s = 20) const {
     const auto reply = topology::ControlCall(cluster_.StorageControlSocket(Az(az)),
                                              R"({"cmd":"hash"})", patience_s * 1000);
     return reply.ok() ? nlohmann::json::parse(*reply) : nlohmann::json();
   }
-  /// After a drain: six bases of one LSN and content. `patience_s`: for an AZ to read its two.
+  /// Requests checkpoints, and returns true if all six base stores have the same LSN and content.
+  /// `timeout_s` limits the time that one AZ may take to read its two.
   bool AllCopiesEqual(int patience_s = 20) const {
     std::set<std::pair<uint64_t, std::string>> seen;
     size_t copies = 0;
@@ -174,14 +179,14 @@ class StorageCluster {
       options.storage_sockets.push_back("unix:" + cluster_.StorageSocket(Az(each)));
     return options;
   }
-  /// … of a writer that soon refuses, or gives up on, what has no quorum.
+  /// Returns options for a writer that times out quickly when there is no quorum.
   VolumeOptions ImpatientOptions() const {
     VolumeOptions options = Options();
     options.quorum_loss_timeout_ms = 5000;
     options.commit_timeout_ms = 4000;
     return options;
   }
-  /// All copies of the AZ hold everything up to `lsn` and serve.
+  /// Returns true if all copies of the AZ are healthy and hold everything up to `lsn`.
   bool CaughtUp(char az, Lsn lsn) const {
     const nlohmann::json status = Status(az);
     if (status.is_null() || status["applied_lsn"].get<uint64_t>() < lsn.value()) return false;
@@ -193,7 +198,7 @@ class StorageCluster {
 
  private:
   std::string LogPath(char az) const { return directory_ / "var/log/storage-" + az + ".log"; }
-  /// How the daemon is, and the end of its log.
+  /// Prints the state of the daemon's process and the end of its log.
   void PrintLog(char az) {
     constexpr size_t kShownBytes = 2000;
     int status = 0;
@@ -203,7 +208,7 @@ class StorageCluster {
     const size_t from = log.size() > kShownBytes ? log.size() - kShownBytes : 0;
     fprintf(stderr, "--- storage az-%c: %s\n%s", az,
             ended != 0     ? fmt::format("ended with wait status {:#x}", status).c_str()
-            : pid(az) != 0 ? "runs"
+            : pid(az) != 0 ? "running"
                            : "killed by the test",
             log.c_str() + from);
   }
@@ -214,11 +219,12 @@ class StorageCluster {
   pid_t pids_[3] = {};
 };
 
-/// One commit, waited for.
+/// Holds the result of a commit.
 struct Committed {
   CommitOutcome outcome;
   Lsn lsn;
 };
+/// Starts a commit, and returns a future for its result.
 inline std::future<Committed> CommitLater(VolumeWriter& writer, TxnId txn,
                                           const std::vector<Mutation>& mutations) {
   auto promise = std::make_shared<std::promise<Committed>>();
@@ -231,6 +237,7 @@ inline std::future<Committed> CommitLater(VolumeWriter& writer, TxnId txn,
   });
   return future;
 }
+/// Commits one row, and waits for the result.
 inline Committed PutRow(VolumeWriter& writer, uint64_t txn, const std::string& key,
                         const std::string& value) {
   return CommitLater(writer, TxnId(txn), {{MutationKind::kPut, key, value}}).get();

@@ -1,4 +1,4 @@
-"""What every story builds on: a test case that knows its build and tells measurements, and the tier marks."""
+"""Provides the base class of all integration tests and the marks that assign tests to tiers."""
 import ctypes
 import os
 import subprocess
@@ -10,6 +10,7 @@ CLONE_NEWNS = 0x00020000
 
 
 def marked(name):
+    """Returns a decorator that adds the mark `name` to a test method or class."""
     def mark(target):
         target.marks = getattr(target, "marks", set()) | {name}
         return target
@@ -22,8 +23,11 @@ slow = marked("slow")  # Takes over a minute: runs in `make test-slow` instead o
 browser = marked("browser")  # Needs Chromium: runs in `make test-browser` instead of `make test`.
 
 
-def own_mounts():
-    """What this process, and those it starts, mount from now on is nobody else's. Skips where that is not allowed."""
+def enter_mount_namespace():
+    """Moves this process to a private mount namespace, which its future children inherit.
+
+    Skips the test if that is not permitted.
+    """
     libc = ctypes.CDLL(None, use_errno=True)
     if libc.unshare(CLONE_NEWNS) != 0:
         raise unittest.SkipTest(f"no mount namespace: {os.strerror(ctypes.get_errno())}")
@@ -31,10 +35,11 @@ def own_mounts():
 
 
 class IntegrationTest(unittest.TestCase):
-    build = None
+    build = None  # The build directory, set by run_file.py.
     longMessage = True
 
     def report(self, text):
+        """Records a measurement, which is printed with the test results."""
         self.measurements = getattr(self, "measurements", []) + [text]
         print(f"measurement: {text}", flush=True)
 

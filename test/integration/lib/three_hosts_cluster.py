@@ -1,8 +1,10 @@
-"""A cluster on three hosts for a test: network namespaces of one machine, joined by a bridge, each with its own
-etcd, sixfoldd and directory. What conf/three-hosts.yaml says is used as it stands, but for the cluster's id and smaller
-files. Hosts are killed, cut off (both ways or one) and slowed; everything is gone with the processes.
+"""Runs a cluster on three simulated hosts: network namespaces of one machine that are joined by a bridge.
 
-The test's process moves to a namespace of its own, which holds the bridge: the network of the clients.
+Each host has its own etcd, sixfoldd and directory. The configuration is conf/three-hosts.yaml with a unique cluster ID,
+smaller files and test timeouts. Tests can kill a host, partition it in one or both directions, and slow its network
+down. The namespaces disappear when their processes exit.
+
+The test process moves to a namespace of its own, which contains the bridge and serves as the network of the clients.
 """
 import contextlib
 import ctypes
@@ -20,11 +22,11 @@ import time
 
 import yaml
 
-from lib.cluster import ROOT, Failure, alive, eventually, leave_nothing
+from lib.cluster import ROOT, Failure, alive, eventually, remove_cluster_files
 
 CLONE_NEWNET = 0x40000000
 HOSTS = ("host-a", "host-b", "host-c")
-NOBODY = "02:00:00:00:0f:ff"  # a link address no host has
+UNUSED_MAC_ADDRESS = "02:00:00:00:0f:ff"  # Packets sent to this address are lost.
 
 
 def run(*command, check=True):
@@ -34,23 +36,23 @@ def run(*command, check=True):
     return done
 
 
-def why_not_here():
-    """Why this machine cannot play three hosts; None when it can."""
+def three_hosts_skip_reason():
+    """Returns the reason why this machine cannot simulate three hosts, or None if it can."""
     for program in ("ip", "nsenter", "unshare", "openssl", "etcd"):
         if shutil.which(program) is None:
-            return f"there is no {program}"
+            return f"{program} is not installed"
     probe = "ip link set lo up && ip link add switch type bridge && ip link add end1 type veth peer name end2"
     done = run("unshare", "--net", "sh", "-c", probe, check=False)
     return None if done.returncode == 0 else f"no network namespaces: {done.stderr.strip()}"
 
 
 class Switch:
-    """The bridge between the hosts, in a namespace that this process moves to. One in a process."""
-    made = False
+    """The bridge between the hosts. It is created once per process, in a new namespace that the process enters."""
+    created = False
 
     @classmethod
-    def make(cls):
-        if cls.made:
+    def create(cls):
+        if cls.created:
             return
         if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET) != 0:
             raise Failure(f"unshare: {os.strerror(ctypes.get_errno())}")
@@ -58,15 +60,15 @@ class Switch:
         run("ip", "link", "add", "br0", "type", "bridge")
         run("ip", "address", "add", "10.77.0.254/24", "dev", "br0")
         run("ip", "link", "set", "br0", "up")
-        cls.made = True
+        cls.created = True
 
 
 class Host:
-    """A namespace, and what runs in it."""
+    """A simulated host: a network namespace and the processes that run in it."""
 
     def __init__(self, cluster, number, name, address):
         self.cluster, self.name, self.address = cluster, name, address
-        self.port = f"port{number}"  # its end at the bridge
+        self.port = f"port{number}"  # The bridge's end of the veth pair.
         self.link = f"02:00:00:00:00:{number:02x}"
         self.directory = cluster.directory / name
         self.daemon = self.etcd = None
@@ -88,12 +90,13 @@ class Host:
         return f"/proc/{self.holder.pid}/ns/net"
 
     def inside(self, *command):
+        """Returns a command line that runs `command` in this host's namespace."""
         return ["nsenter", f"--net={self.namespace()}", *map(str, command)]
 
     def ip(self, *arguments, check=True):
         return run(*self.inside("ip", *arguments), check=check)
 
-    # -- processes
+    # Managing processes.
 
     def spawn(self, name, *command):
         self.starts += 1
@@ -120,7 +123,7 @@ class Host:
         self.start_daemon()
 
     def processes(self):
-        """All in the namespace but its holder."""
+        """Returns the PIDs of all processes in the namespace, except the one that keeps the namespace alive."""
         own, found = os.readlink(self.namespace()), []
         for entry in pathlib.Path("/proc").iterdir():
             with contextlib.suppress(OSError):
@@ -129,7 +132,7 @@ class Host:
         return found
 
     def kill(self):
-        """Every process at once, as when the host loses its power."""
+        """Kills all processes of the host at once, as a power failure would."""
         self.killed_at.append(time.time())
         killed = set()
         for number in (signal.SIGSTOP, signal.SIGKILL):
@@ -137,31 +140,31 @@ class Host:
                 killed.add(pid)
                 with contextlib.suppress(OSError):
                     os.kill(pid, number)
-        # A process that ends leaves its namespaces before it closes its sockets.
-        eventually(lambda: not any(alive(pid) for pid in killed), 20, f"{self.name} to be dead")
+        # An exiting process leaves its namespaces before it closes its sockets, so wait for the PIDs.
+        eventually(lambda: not any(alive(pid) for pid in killed), 20, f"the processes of {self.name} to exit")
         for child in (self.daemon, self.etcd):
             if child is not None:
                 child.wait()
         self.daemon = self.etcd = None
 
-    def wait_for_end(self):
+    def wait_for_exit(self):
         status = self.daemon.wait(60 * self.cluster.slow)
         self.daemon = None
         if status != 0:
             raise Failure(f"sixfoldd of {self.name} stopped with exit status {status}")
 
-    # -- the network
+    # Injecting network faults.
 
     def cut_off(self):
-        """From everybody, both ways."""
+        """Disconnects the host from all other hosts and clients, in both directions."""
         run("ip", "link", "set", self.port, "down")
 
-    def mute_towards(self, other):
-        """What this host sends the other is lost; what comes from there arrives."""
-        self.ip("neighbour", "replace", other.address, "lladdr", NOBODY, "nud", "permanent", "dev", "eth0")
+    def drop_packets_to(self, other):
+        """Drops the packets that this host sends to `other`. Packets from `other` still arrive."""
+        self.ip("neighbour", "replace", other.address, "lladdr", UNUSED_MAC_ADDRESS, "nud", "permanent", "dev", "eth0")
 
     def slow_down(self):
-        """A thin line in both directions; longer ways too where the kernel can."""
+        """Limits bandwidth in both directions, and adds latency if the kernel has netem. Returns the qdisc's name."""
         shape = ["netem", "delay", "40ms", "rate", "20mbit"]
         if run("tc", "qdisc", "replace", "dev", self.port, "root", *shape, check=False).returncode != 0:
             shape = ["tbf", "rate", "2mbit", "burst", "8kbit", "latency", "300ms"]
@@ -170,6 +173,7 @@ class Host:
         return shape[0]
 
     def heal(self):
+        """Removes all network faults that were injected on this host."""
         run("ip", "link", "set", self.port, "up")
         for other in self.cluster.hosts.values():
             if other is not self:
@@ -177,7 +181,7 @@ class Host:
         run("tc", "qdisc", "del", "dev", self.port, "root", check=False)
         run(*self.inside("tc", "qdisc", "del", "dev", "eth0", "root"), check=False)
 
-    # -- looking
+    # Inspecting state.
 
     def ctl(self, *arguments, check=True, timeout_s=90):
         done = subprocess.run([self.cluster.build / "bin/sixfoldctl", "--config", self.cluster.config_path, *arguments],
@@ -192,17 +196,19 @@ class Host:
     def writer(self):
         return next((entry["id"] for entry in self.status()["instances"] if entry["role"] == "writer"), None)
 
-    def decides(self):
-        """Which host decides, as this one knows."""
-        return next((entry["name"] for entry in self.status()["hosts"] if entry["decides"]), None)
+    def leader(self):
+        """Returns the name of the leader as this host sees it, or None if it knows of no leader."""
+        return next((entry["name"] for entry in self.status()["hosts"] if entry["leader"]), None)
 
     def logs(self):
         return sorted((self.directory / "var/log").glob("*.log")) + sorted(self.directory.glob("*.log"))
 
 
 class ThreeHosts:
+    """A cluster on three simulated hosts, for use as a context manager. The arguments are those of Cluster."""
+
     def __init__(self, build, settings=None, change=lambda cluster: None):
-        Switch.make()
+        Switch.create()
         self.build = pathlib.Path(build)
         self.slow = 4 if any(word in self.build.name for word in ("asan", "tsan")) else 1
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="sixfold-h-"))
@@ -231,26 +237,26 @@ class ThreeHosts:
                 host.start()
             self.wait()
         except BaseException:
-            self.give_up()
+            self.show_logs_and_clean_up()
             raise
         return self
 
     def __exit__(self, kind, error, trace):
         if kind is not None:
-            return self.give_up()
+            return self.show_logs_and_clean_up()
         try:
             for host in self.hosts.values():
                 host.daemon.terminate()
             for host in self.hosts.values():
-                host.wait_for_end()
+                host.wait_for_exit()
             self.check_logs()
-            self.check_deciders()
+            self.check_single_leader()
         except BaseException:
-            self.give_up()
+            self.show_logs_and_clean_up()
             raise
         self.clean_up()
 
-    def give_up(self):
+    def show_logs_and_clean_up(self):
         print(f"--- logs of {self.directory}")
         for host in self.hosts.values():
             print(f"--- status of {host.name}")
@@ -267,26 +273,26 @@ class ThreeHosts:
                 host.kill()
             host.holder.kill()
             host.holder.wait()
-            run("ip", "link", "del", host.port, check=False)  # the namespace itself ends when the kernel likes
+            run("ip", "link", "del", host.port, check=False)  # The kernel destroys the namespace asynchronously.
         for host in self.hosts.values():
-            with contextlib.suppress(Failure):  # it ends with the namespace, soon
+            with contextlib.suppress(Failure):  # The link will soon disappear with the namespace.
                 eventually(lambda: run("ip", "link", "show", host.port, check=False).returncode != 0, 10)
-        leave_nothing(self.id, self.directory)
+        remove_cluster_files(self.id, self.directory)
 
     def wait(self, timeout_s=90):
-        """Until every host finds everything up."""
+        """Waits until every host reports that the whole cluster is up. Raises Failure on timeout."""
         for host in self.hosts.values():
             done = host.ctl("wait", "--timeout", str(timeout_s * self.slow), check=False, timeout_s=timeout_s * self.slow + 10)
             if done.returncode != 0:
                 raise Failure(f"{host.name} did not come up: {done.stderr.strip()}")
 
     def rewrite(self, change):
-        """Edits the YAML, which all hosts read; none knows of it yet."""
+        """Edits the configuration file, which all hosts share, without applying it."""
         config = yaml.safe_load(self.config_path.read_text())
         change(config["clusters"][0])
         self.config_path.write_text(yaml.safe_dump(config))
 
-    # -- looking
+    # Inspecting state.
 
     def host_of(self, instance):
         return self.hosts[self.instance_hosts[instance]]
@@ -295,7 +301,7 @@ class ThreeHosts:
         return [host for host in self.hosts.values() if host not in hosts]
 
     def connect(self, host=None, port=3306, timeout_s=8, **options):
-        """Through the proxy of that host, or of any; one that is cut off is soon given up."""
+        """Connects through the proxy of `host`, or of a random host. Times out quickly if that host is unreachable."""
         import pymysql
         address = (host or random.choice(list(self.hosts.values()))).address
         return pymysql.connect(host=address, port=port, user=self.user, password=self.password, autocommit=True,
@@ -313,7 +319,7 @@ class ThreeHosts:
         return (len(copies) == 6 and all(copy["state"] == "ok" for copy in copies) and
                 host.ctl("compare", "--json", check=False).returncode == 0)
 
-    # -- logs
+    # Checking logs.
 
     def allow_error(self, pattern):
         self.allowed.append(re.compile(pattern))
@@ -325,40 +331,43 @@ class ThreeHosts:
                 if log.name.startswith("etcd"):
                     continue
                 for line in log.read_text(errors="replace").split("\n"):
-                    marked = " error [" in line or "CHECK failed" in line or "Sanitizer" in line or "runtime error:" in line
-                    if marked and not any(pattern.search(line) for pattern in self.allowed):
+                    is_error = " error [" in line or "CHECK failed" in line or "Sanitizer" in line or "runtime error:" in line
+                    if is_error and not any(pattern.search(line) for pattern in self.allowed):
                         found.append(f"{host.name} {log.name}: {line}")
         if found:
-            raise Failure("unlisted ERROR lines:\n" + "\n".join(found[:20]))
+            raise Failure("unexpected errors in the logs:\n" + "\n".join(found[:20]))
 
     def leaderships(self):
-        """(from, until, host) of every time a host decided, as the daemons logged it (one machine, one clock)."""
+        """Returns the sorted (start, end, host name) tuples of all leadership terms in the sixfoldd logs.
+
+        The times are comparable because all hosts share one clock.
+        """
         found = []
         for host in self.hosts.values():
             for log in sorted(host.directory.glob("sixfoldd-*.log"), key=lambda log: int(log.stem.rsplit("-", 1)[1])):
                 began = None
                 lines = log.read_text(errors="replace").split("\n")
                 for line in lines:
-                    if "decides from now on" in line:
-                        began = seconds_of(line)
-                    elif "decides no more" in line and began is not None:
-                        found.append((began, seconds_of(line), host.name))
+                    if "this host is now the leader" in line:
+                        began = log_timestamp(line)
+                    elif "this host is no longer the leader" in line and began is not None:
+                        found.append((began, log_timestamp(line), host.name))
                         began = None
                     elif "] promoting " in line and began is None:
-                        raise Failure(f"{host.name} promotes though it does not decide: {line}")
-                if began is not None:  # killed
+                        raise Failure(f"{host.name} promoted an instance without being the leader: {line}")
+                if began is not None:  # The leader was killed.
                     ends = [at for at in host.killed_at if at >= began]
                     found.append((began, ends[0] if ends else float("inf"), host.name))
         return sorted(found)
 
-    def check_deciders(self):
-        """No two sixfoldds ever decided at one time."""
+    def check_single_leader(self):
+        """Raises Failure if two leadership terms overlap."""
         times = self.leaderships()
         for (_, until, one), (begin, _, other) in zip(times, times[1:]):
             if begin < until:
-                raise Failure(f"{one} and {other} decided at one time: {times}")
+                raise Failure(f"{one} and {other} were leaders at the same time: {times}")
 
 
-def seconds_of(line):
-    """Since 1970, from a log line's time."""
+def log_timestamp(line):
+    """Returns the time of a log line in seconds since the Unix epoch."""
     return datetime.datetime.fromisoformat(line[:23]).timestamp()

@@ -1,13 +1,13 @@
-"""A write load whose every transaction is accounted for.
+"""A write load that records the outcome of every transaction.
 
-Each transaction inserts a pair of rows that carry one client-made unique id, then commits. What the
-client learns of it decides its class:
+Each transaction inserts a pair of rows with the same client-generated unique ID and then commits. It is classified by
+the outcome that the client sees:
 
-    acknowledged  COMMIT was answered with OK: both rows must be there for ever
-    refused       the server answered with an error, or COMMIT was never sent: no row may ever be there
-    unknown       the connection ended between sending COMMIT and its answer: both rows or none
+    acknowledged  COMMIT returned OK: both rows must exist from then on
+    refused       the server returned an error, or COMMIT was never sent: neither row may ever exist
+    unknown       the connection was lost after COMMIT was sent: either both rows exist or neither does
 
-check() compares that with the table and returns what is wrong as a list of sentences.
+check() compares these records with the table.
 """
 import itertools
 import threading
@@ -21,11 +21,11 @@ TABLE = "CREATE TABLE IF NOT EXISTS pairs (id VARCHAR(40) NOT NULL, half INT NOT
 
 class WriteLoad:
     def __init__(self, connect, threads=4):
-        """connect: returns a new PyMySQL connection to the database of the load; may raise."""
+        """`connect` is a function that returns a new PyMySQL connection to the load's database. It may raise."""
         self.connect = connect
         self.acknowledged, self.refused, self.unknown = set(), set(), set()
-        self.acknowledged_at = []  # (time.monotonic() of the acknowledgement, of its connection's opening)
-        self._renew = 0.0  # connections opened before this are given up
+        self.acknowledged_at = []  # (acknowledged, connection opened) pairs of time.monotonic() values.
+        self._reconnect_before = 0.0  # Clients replace connections that were opened before this time.
         self._lock = threading.Lock()
         self._stopping = threading.Event()
         self._counter = itertools.count()
@@ -48,7 +48,7 @@ class WriteLoad:
         for thread in self._threads:
             thread.join(120)
             if thread.is_alive():
-                raise AssertionError("a client of the load hangs")
+                raise AssertionError("a client thread of the write load did not stop")
 
     def __enter__(self):
         return self.start()
@@ -57,9 +57,11 @@ class WriteLoad:
         self.stop()
 
     def wait_for_acknowledgement(self, since, seconds=60):
-        """Seconds from `since` to the first acknowledgement on a connection opened after it: one that was
-        on its way before does not count. Clients that noticed nothing connect again, too."""
-        self._renew = since
+        """Returns the seconds from `since` to the first commit that is acknowledged on a connection opened after it.
+
+        Commits that were already in flight do not count. All clients reconnect, including those that saw no error.
+        """
+        self._reconnect_before = since
         deadline = time.monotonic() + seconds
         while time.monotonic() < deadline:
             with self._lock:
@@ -70,7 +72,7 @@ class WriteLoad:
         raise AssertionError(f"no commit was acknowledged within {seconds} s")
 
     def wait_for_progress(self, commits, seconds=60):
-        """Until so many more commits were acknowledged."""
+        """Waits until `commits` more commits have been acknowledged."""
         goal = len(self.acknowledged_at) + commits
         deadline = time.monotonic() + seconds
         while len(self.acknowledged_at) < goal:
@@ -88,7 +90,7 @@ class WriteLoad:
                 except pymysql.MySQLError:
                     self._stopping.wait(0.01)
                     continue
-            if not self._transaction(connection, opened) or opened < self._renew:
+            if not self._transaction(connection, opened) or opened < self._reconnect_before:
                 try:
                     connection.close()
                 except pymysql.MySQLError:
@@ -98,7 +100,7 @@ class WriteLoad:
             connection.close()
 
     def _transaction(self, connection, opened):
-        """Runs one transaction and classes it; False: the connection is of no more use."""
+        """Runs one transaction and records its outcome. Returns false if the connection must be replaced."""
         row = f"{self._run}-{next(self._counter)}"
         sent_commit = False
         try:
@@ -119,17 +121,39 @@ class WriteLoad:
             return False
 
     def check(self, connection):
+        """Compares the table with the recorded outcomes and returns a message for each violation."""
         with connection.cursor() as cursor:
             cursor.execute("SELECT id, half FROM pairs")
             halves = {}
             for row, half in cursor.fetchall():
                 halves.setdefault(row, set()).add(int(half))
-        wrong = [f"{row} was acknowledged and is not there" for row in self.acknowledged - halves.keys()]
-        wrong += [f"{row} was refused and is there" for row in self.refused & halves.keys()]
-        wrong += [f"{row} is there by half" for row, parts in halves.items() if parts != {0, 1}]
-        strangers = halves.keys() - self.acknowledged - self.refused - self.unknown
-        wrong += [f"{row} was never written by this load" for row in strangers if row.startswith(self._run)]
-        return wrong
+        violations = [f"{row} was acknowledged but is missing" for row in self.acknowledged - halves.keys()]
+        violations += [f"{row} was refused but exists" for row in self.refused & halves.keys()]
+        violations += [f"{row} has only one of its two rows" for row, parts in halves.items() if parts != {0, 1}]
+        unexpected = halves.keys() - self.acknowledged - self.refused - self.unknown
+        violations += [f"{row} was never written by this load" for row in unexpected if row.startswith(self._run)]
+        return violations
 
     def summary(self):
         return f"{len(self.acknowledged)} acknowledged, {len(self.refused)} refused, {len(self.unknown)} unknown"
+
+
+def prepare_load(cluster, endpoint="main", threads=4):
+    """Creates the database load_test and returns a WriteLoad, not yet started, that writes through `endpoint`.
+
+    It also creates the table load_test.probe, which tests can use for single writes outside the load.
+    """
+    port = cluster.port(endpoint)
+    load = WriteLoad(lambda: cluster.connect(port=port, database="load_test"), threads)
+    cluster.query("CREATE DATABASE IF NOT EXISTS load_test")
+    load.prepare()
+    cluster.query("CREATE TABLE IF NOT EXISTS load_test.probe (id INT)")
+    return load
+
+
+def prepare_load_on_hosts(cluster, threads=4):
+    """Returns a WriteLoad, not yet started, for a ThreeHosts cluster. Its clients connect through random hosts."""
+    cluster.query("CREATE DATABASE IF NOT EXISTS load_test")
+    load = WriteLoad(lambda: cluster.connect(database="load_test", timeout_s=8), threads)
+    load.prepare()
+    return load

@@ -2,14 +2,14 @@
 import pymysql
 
 from lib.cluster import eventually
-from storage.durability import load_on
 from lib.test_case import IntegrationTest
+from lib.workload import prepare_load
 
 
 class LongTransactions(IntegrationTest):
     def test_a_snapshot_held_too_long_is_given_up_and_its_connection_named(self):
         with self.cluster(settings={"snapshot_age_max_s": 2, "checkpoint_interval_ms": 200}) as cluster:
-            load = load_on(cluster)
+            load = prepare_load(cluster)
             with load:
                 load.wait_for_progress(50)
                 held = cluster.connect("db-2", database="load_test", autocommit=False)

@@ -6,8 +6,8 @@ import threading
 
 import pymysql
 
-from lib.concurrent_ddl import amid_change
 from lib.cluster import eventually
+from lib.concurrent_ddl import commit_during_ddl
 from lib.test_case import IntegrationTest
 
 ROWS = 1 << 15
@@ -86,13 +86,13 @@ class OnlineIndexes(IntegrationTest):
         with self.cluster() as cluster:
             self.fill(cluster)
             build = "CREATE UNIQUE INDEX by_u ON d.t (u)"
-            self.assertEqual(amid_change(cluster, build, "UPDATE d.t SET u = 7 WHERE id = 8"), DUPLICATE)
-            self.assertEqual(amid_change(cluster, build, "UPDATE d.t SET u = 9 WHERE id = 8", "DELETE FROM d.t WHERE id = 9"), 0)
+            self.assertEqual(commit_during_ddl(cluster, build, "UPDATE d.t SET u = 7 WHERE id = 8"), DUPLICATE)
+            self.assertEqual(commit_during_ddl(cluster, build, "UPDATE d.t SET u = 9 WHERE id = 8", "DELETE FROM d.t WHERE id = 9"), 0)
             self.expect_whole(cluster, "by_u", "u")
 
     def test_too_many_changes_fail_the_build_alone(self):
         with self.cluster() as cluster:
             self.fill(cluster)
             cluster.query("SET GLOBAL innodb_online_alter_log_max_size = 65536")
-            self.assertEqual(amid_change(cluster, "CREATE INDEX by_k ON d.t (k)", "UPDATE d.t SET k = -1 WHERE id < 10000"), 1799)
+            self.assertEqual(commit_during_ddl(cluster, "CREATE INDEX by_k ON d.t (k)", "UPDATE d.t SET k = -1 WHERE id < 10000"), 1799)
             self.assertEqual(cluster.query("SELECT COUNT(*) FROM d.t WHERE k = -1"), ((10000,),))

@@ -6,8 +6,8 @@ import threading
 
 import pymysql
 
-from lib.concurrent_ddl import amid_change, held_change
 from lib.cluster import eventually
+from lib.concurrent_ddl import commit_during_ddl, paused_ddl
 from lib.test_case import IntegrationTest
 
 ROWS, WRITERS = 1 << 13, 3
@@ -106,7 +106,7 @@ class OnlineRebuilds(IntegrationTest):
     def amid(self, cluster, writers, sql):
         """As beside(), with one change of each that is sure to be committed while it runs."""
         statements = [one for writer in writers for one in writer.change(writer.rows)]
-        with held_change(cluster, sql, *statements) as (altering, other):
+        with paused_ddl(cluster, sql, *statements) as (altering, other):
             self.assertFalse(altering.done(), sql)
             other.commit()
             altering.result()
@@ -141,21 +141,21 @@ class OnlineRebuilds(IntegrationTest):
         with self.cluster() as cluster:
             self.fill(cluster)
             key, not_null = f"ALTER TABLE d.t ADD PRIMARY KEY (u){ONLINE}", f"ALTER TABLE d.t MODIFY k INT NOT NULL{ONLINE}"
-            self.assertEqual(amid_change(cluster, key, "UPDATE d.t SET u = 7 WHERE id = 8"), DUPLICATE)
-            self.assertEqual(amid_change(cluster, not_null, "UPDATE d.t SET k = NULL WHERE id = 8"), NULL_IN_ROWS)
+            self.assertEqual(commit_during_ddl(cluster, key, "UPDATE d.t SET u = 7 WHERE id = 8"), DUPLICATE)
+            self.assertEqual(commit_during_ddl(cluster, not_null, "UPDATE d.t SET k = NULL WHERE id = 8"), NULL_IN_ROWS)
             self.assertEqual(cluster.query("SELECT k, u FROM d.t WHERE id = 8"), ((None, 7),))
             cluster.query("UPDATE d.t SET u = 8 WHERE id = 8")
-            self.assertEqual(amid_change(cluster, key, "UPDATE d.t SET u = 17 - u WHERE id IN (8, 9)"), 0)
+            self.assertEqual(commit_during_ddl(cluster, key, "UPDATE d.t SET u = 17 - u WHERE id IN (8, 9)"), 0)
             self.assertEqual(cluster.query("SELECT id FROM d.t WHERE u = 9"), ((8,),))
             cluster.query("SET GLOBAL innodb_online_alter_log_max_size = 65536")
-            self.assertEqual(amid_change(cluster, "ALTER TABLE d.t FORCE", "UPDATE d.t SET u = u + 100000"), LOG_TOO_BIG)
+            self.assertEqual(commit_during_ddl(cluster, "ALTER TABLE d.t FORCE", "UPDATE d.t SET u = u + 100000"), LOG_TOO_BIG)
             self.assertEqual(cluster.query("SELECT COUNT(*) FROM d.t WHERE u >= 100000"), ((ROWS,),))
 
     def test_numbers_taken_meanwhile_are_not_given_again(self):
         with self.cluster() as cluster:
             cluster.query("CREATE DATABASE d")
             cluster.query("CREATE TABLE d.t (id INT AUTO_INCREMENT PRIMARY KEY)")
-            self.assertEqual(amid_change(cluster, "ALTER TABLE d.t FORCE", "INSERT INTO d.t VALUES (), ()", "DELETE FROM d.t WHERE id = 2"), 0)
+            self.assertEqual(commit_during_ddl(cluster, "ALTER TABLE d.t FORCE", "INSERT INTO d.t VALUES (), ()", "DELETE FROM d.t WHERE id = 2"), 0)
             cluster.query("INSERT INTO d.t VALUES ()")
             self.assertEqual(cluster.query("SELECT id FROM d.t"), ((1,), (3,)))
 
@@ -166,7 +166,7 @@ class OnlineRebuilds(IntegrationTest):
                                     ("", "ADD FOREIGN KEY (k) REFERENCES t (id), LOCK = SHARED"),
                                     (f"PARTITION BY RANGE (id) ({upper})", f"REORGANIZE PARTITION q INTO ({lower}, {upper})")):
                 self.fill(cluster, options)
-                with held_change(cluster, f"ALTER TABLE d.t {change}", "SELECT COUNT(*) FROM d.t") as (altering, other):
+                with paused_ddl(cluster, f"ALTER TABLE d.t {change}", "SELECT COUNT(*) FROM d.t") as (altering, other):
                     self.assertFalse(altering.done(), change)
                     other.commit()
                     self.assertIsNone(altering.exception(), change)
@@ -176,7 +176,7 @@ class OnlineRebuilds(IntegrationTest):
         with self.cluster() as cluster:
             self.fill(cluster)
             before = cluster.query("SHOW CREATE TABLE d.t")
-            with held_change(cluster, "ALTER TABLE d.t ADD PRIMARY KEY (id)", "DELETE FROM d.t WHERE id = 1") as (altering, other):
+            with paused_ddl(cluster, "ALTER TABLE d.t ADD PRIMARY KEY (id)", "DELETE FROM d.t WHERE id = 1") as (altering, other):
                 (connection,), = cluster.query("SELECT ID FROM information_schema.PROCESSLIST WHERE INFO LIKE 'ALTER%'")
                 cluster.query(f"KILL QUERY {connection}")
                 self.assertEqual(altering.exception().args[0], INTERRUPTED)
@@ -189,7 +189,7 @@ class OnlineRebuilds(IntegrationTest):
             self.fill(cluster)
             for left, change in ((20, "ADD KEY by_u (u)"), (10, "ADD PRIMARY KEY (id)")):
                 before, writer = cluster.query("SHOW CREATE TABLE d.t"), cluster.writer()
-                with held_change(cluster, f"ALTER TABLE d.t {change}", "DELETE FROM d.t WHERE id = 1") as (altering, _):
+                with paused_ddl(cluster, f"ALTER TABLE d.t {change}", "DELETE FROM d.t WHERE id = 1") as (altering, _):
                     cluster.allow_error(f"{writer}.*(signal|killed|ended)")
                     cluster.kill(writer)
                     self.assertIsNotNone(altering.exception())

@@ -1,5 +1,5 @@
 """No statement crashes or exhausts an instance: depth, planning time, memory, temporary files and crash reports
-(docs/limits.md)."""
+(docs/reference/limits.md)."""
 import concurrent.futures
 import contextlib
 import ctypes

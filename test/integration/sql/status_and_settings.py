@@ -75,7 +75,7 @@ class StatusAndSettings(IntegrationTest):
         rows = run(self.admin, "SHOW GLOBAL STATUS")
         status = dict(rows)
         self.assertEqual(len(status), len(rows), "a variable is listed twice")
-        self.assertEqual(documented("metrics.md", "Always zero", status), constant)
+        self.assertEqual(documented("reference/metrics.md", "Always zero", status), constant)
         self.assertEqual({status[name] for name in constant}, {"0"})
 
     @check
@@ -148,7 +148,7 @@ class StatusAndSettings(IntegrationTest):
     @check
     def test_the_manual_lists_exactly_the_parameters_with_an_effect(self):
         rows = self.shared.api("GET", "/v1/instances/db-1/parameters")[1]["parameters"]
-        self.assertEqual(documented("variables.md", "Variables that have an effect", [row["name"] for row in rows]),
+        self.assertEqual(documented("reference/variables.md", "Variables that have an effect", [row["name"] for row in rows]),
                          {row["name"] for row in rows if row["has_effect"]})
 
     def set_init_connect(self, statements):

@@ -11,7 +11,7 @@ import subprocess
 import yaml
 
 from lib.cluster import alive, eventually
-from storage.durability import all_copies_equal
+from lib.copies import all_copies_equal
 from lib.test_case import IntegrationTest
 
 ROWS = 300
@@ -113,7 +113,7 @@ class CopyDirectories(IntegrationTest):
 
     def test_log_segments_that_are_deleted_while_it_runs_are_reported_and_cost_no_commit(self):
         with self.cluster() as cluster:
-            cluster.allow_error("no file for what comes")
+            cluster.allow_error("cannot create a segment file: (?!.*the disk is full)")
             fill(cluster)
             copies = cluster.status()["copies"]
             for each in copies:
@@ -190,7 +190,7 @@ class CopyDirectories(IntegrationTest):
 
     def test_a_lost_control_directory_never_leads_to_a_new_volume(self):
         with self.cluster() as cluster:
-            cluster.allow_error("promotion failed: .*fewer than 4 copies answer")  # It is retried until the mounts return.
+            cluster.allow_error("promotion failed: .*fewer than 4 copies are reachable")  # It is retried until the mounts return.
             cluster.allow_error("mount .* is empty")
             fill(cluster)
             cluster.stop()

@@ -15,8 +15,9 @@ import struct
 import subprocess
 
 from lib.cluster import eventually
-from storage.durability import all_copies_equal, load_on
-from lib.test_case import IntegrationTest, own_mounts
+from lib.copies import all_copies_equal
+from lib.test_case import IntegrationTest, enter_mount_namespace
+from lib.workload import prepare_load
 
 SEED = int(os.environ.get("SIXFOLD_SEED", "1"))
 EXT4_IOC_SHUTDOWN = 0x8004587D
@@ -66,14 +67,14 @@ class LoopDisk:
 class DiskTroubles(IntegrationTest):
     @classmethod
     def setUpClass(cls):
-        own_mounts()
+        enter_mount_namespace()
 
     # -- what every case does
 
     def started(self):
         """A cluster, not started yet."""
         cluster = self.cluster(settings=SETTINGS)
-        cluster.allow_error("takes no part any more|no (room|file) for what comes|drain of copy|is rebuilt from peers")
+        cluster.allow_error("was taken offline|cannot create a segment file|checkpoint of copy|rebuilding its base store")
         return cluster
 
     def victim(self, cluster):
@@ -90,7 +91,7 @@ class DiskTroubles(IntegrationTest):
         """Waits until the copy is out; its log and the status must say why."""
         copy = eventually(lambda: (found := self.copy_at(cluster, path))["state"] == "failed" and found, 30, "the copy out")
         self.assertRegex(copy["reason"], reason)
-        self.assertRegex(self.log_of(cluster, copy["az"]), f"takes no part any more: .*({reason})")
+        self.assertRegex(self.log_of(cluster, copy["az"]), f"was taken offline: .*({reason})")
         shown = cluster.ctl("status").stdout
         self.assertRegex(shown, f"copy .* at {path}: .*({reason})")
 
@@ -106,7 +107,7 @@ class DiskTroubles(IntegrationTest):
 
     def fails_and_returns(self, cluster, hurt, reason, heal):
         with cluster:
-            load = load_on(cluster, threads=2)
+            load = prepare_load(cluster, threads=2)
             path = self.victim(cluster)["path"]
             with load:
                 load.wait_for_progress(30)
@@ -144,7 +145,7 @@ class DiskTroubles(IntegrationTest):
             self.skipTest(str(error))
         self.addCleanup(subprocess.run, ["umount", "-l", mount], capture_output=True)
         with cluster:
-            load = load_on(cluster)
+            load = prepare_load(cluster)
             path = self.victim(cluster)["path"]
             with load:
                 load.wait_for_progress(30)
@@ -185,7 +186,7 @@ class DiskTroubles(IntegrationTest):
             # The old file system lives until the daemon has closed its files.
             eventually(lambda: self.log_of(cluster, "az-b").count("its files are closed") > 0, 20, "closed files")
             disk.attach()
-        self.fails_and_returns(cluster, lambda _: run("umount", "-l", disk.mount), "is gone", closed_and_mounted)
+        self.fails_and_returns(cluster, lambda _: run("umount", "-l", disk.mount), "has disappeared", closed_and_mounted)
 
     def test_files_that_may_not_be_written(self):
         cluster = self.started()
@@ -199,7 +200,7 @@ class DiskTroubles(IntegrationTest):
         cluster = self.started()
         disk = self.loop_disk(cluster, cluster.directory / "az-b/disk2")
         with cluster:
-            load = load_on(cluster, threads=2)
+            load = prepare_load(cluster, threads=2)
             path = self.victim(cluster)["path"]
             with load:
                 load.wait_for_progress(30)
@@ -230,8 +231,8 @@ class DiskTroubles(IntegrationTest):
         """Hurts files of a copy, its daemon stopped (or running, killed a while later): it must end with six
         equal copies, whatever the daemon made of it in between."""
         with self.started() as cluster:
-            cluster.allow_error("az-b|apply: |cut|damage")
-            load = load_on(cluster, threads=2)
+            cluster.allow_error("az-b|cannot apply durable log: |cut|damage|corrupt")
+            load = prepare_load(cluster, threads=2)
             victim = self.victim(cluster)
             directory = pathlib.Path(victim["path"])
             with load:
@@ -253,7 +254,7 @@ class DiskTroubles(IntegrationTest):
         """Rows and batches that are not what was written are mended, the copy stays."""
         settings = SETTINGS | {"scrub_interval_ms": 300, "scrub_bytes_per_s": 64 << 20}
         with self.cluster(settings=settings) as cluster:
-            load = load_on(cluster, threads=2)
+            load = prepare_load(cluster, threads=2)
             cluster.query("CREATE TABLE load_test.still (id INT PRIMARY KEY, t VARCHAR(100))")
             cluster.query("INSERT INTO load_test.still VALUES " + ", ".join(f"({i}, 'still row number {i:06}')" for i in range(1000)))
             directory = pathlib.Path(self.victim(cluster)["path"])
@@ -327,7 +328,7 @@ class DiskTroubles(IntegrationTest):
     def test_a_superblock_of_noise(self):
         """Nobody knows any more which copy that was: a new one is built once it is moved away."""
         with self.started() as cluster:
-            load = load_on(cluster, threads=2)
+            load = prepare_load(cluster, threads=2)
             victim = self.victim(cluster)
             directory = pathlib.Path(victim["path"])
             with load:

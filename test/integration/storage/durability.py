@@ -14,32 +14,9 @@ import time
 import pymysql
 
 from lib.cluster import alive, eventually
+from lib.copies import all_copies_equal, copy_state
 from lib.test_case import IntegrationTest, check
-from lib.workload import WriteLoad
-
-
-def load_on(cluster, endpoint="main", threads=4):
-    """A load through the endpoint, its table made."""
-    port = cluster.port(endpoint)
-    load = WriteLoad(lambda: cluster.connect(port=port, database="load_test"), threads)
-    cluster.query("CREATE DATABASE IF NOT EXISTS load_test")
-    load.prepare()
-    cluster.query("CREATE TABLE IF NOT EXISTS load_test.nobody (id INT)")
-    return load
-
-
-def all_copies_equal(cluster):
-    """Every copy has applied everything and their rows have one digest."""
-    status = cluster.status()
-    copies = status["copies"]
-    if len(copies) != 6 or any(copy["state"] != "ok" for copy in copies):
-        return False
-    compared = cluster.ctl("compare", "--json", check=False)
-    return compared.returncode == 0
-
-
-def copy_state(cluster, path):
-    return next(copy["state"] for copy in cluster.status()["copies"] if copy["path"] == path)
+from lib.workload import prepare_load
 
 
 def refused_with(cluster):
@@ -47,14 +24,14 @@ def refused_with(cluster):
     try:
         with contextlib.closing(cluster.connect(database="load_test", timeout_s=30)) as connection:
             with connection.cursor() as cursor:
-                cursor.execute("INSERT INTO nobody VALUES (1)")
+                cursor.execute("INSERT INTO probe VALUES (1)")
         return 0
     except pymysql.MySQLError as error:
         return error.args[0]
 
 
 def in_a_newer_format(superblock):
-    """Its slots as a later release might write them (docs/formats/superblock.md)."""
+    """Its slots as a later release might write them (docs/internals/formats/superblock.md)."""
     checksum = ctypes.CDLL("libxxhash.so.0").XXH3_64bits
     checksum.restype, checksum.argtypes = ctypes.c_uint64, [ctypes.c_char_p, ctypes.c_size_t]
     slots = []
@@ -85,7 +62,7 @@ class Durability(IntegrationTest):
 
     def test_writer_killed_twenty_times(self):
         with self.cluster() as cluster:
-            load, gaps = load_on(cluster), []
+            load, gaps = prepare_load(cluster), []
             with load:
                 load.wait_for_progress(50)
                 for _ in range(20):
@@ -104,7 +81,7 @@ class Durability(IntegrationTest):
     @check
     def test_writer_killed_under_load(self):
         with self.cluster() as cluster:
-            load = load_on(cluster)
+            load = prepare_load(cluster)
             with load:
                 load.wait_for_progress(20)
                 killed = time.monotonic()
@@ -115,7 +92,7 @@ class Durability(IntegrationTest):
 
     def test_each_zone_killed_in_turn(self):
         with self.cluster() as cluster:
-            load = load_on(cluster)
+            load = prepare_load(cluster)
             with load:
                 for az in ("az-b", "az-c", "az-a"):
                     load.wait_for_progress(30)
@@ -130,7 +107,7 @@ class Durability(IntegrationTest):
         """An AZ is killed and one copy of another leaves: writes wait, reads go on; both back: all catches up."""
         with self.cluster(settings={"quorum_loss_timeout_ms": 2000, "restart_delay_ms_max": 300}) as cluster:
             cluster.allow_error("az-b.*(another sixfold-storage|ended|exit)")
-            load = load_on(cluster)
+            load = prepare_load(cluster)
             victim = next(copy for copy in cluster.status()["copies"] if copy["az"] == "az-c")
             with load:
                 load.wait_for_progress(30)
@@ -154,8 +131,8 @@ class Durability(IntegrationTest):
     def test_a_disk_that_vanishes_takes_out_one_copy(self):
         """The other copy of its AZ goes on; the disk is back, empty: a new copy is built there."""
         with self.cluster() as cluster:
-            cluster.allow_error("copy .* takes no part any more|no file for what comes")
-            load = load_on(cluster)
+            cluster.allow_error("copy .* was taken offline|cannot create a segment file: (?!.*the disk is full)")
+            load = prepare_load(cluster)
             victim, sibling = [copy for copy in cluster.status()["copies"] if copy["az"] == "az-b"]
             with load:
                 load.wait_for_progress(30)
@@ -179,11 +156,11 @@ class Durability(IntegrationTest):
     def test_a_base_file_cut_under_readers(self):
         """A statement may fail for it; the server and the daemon live, and reads go on elsewhere."""
         with self.cluster(settings={"checkpoint_interval_ms": 100}) as cluster:
-            cluster.allow_error("copy .* takes no part any more|drain")
-            load = load_on(cluster)
+            cluster.allow_error("copy .* was taken offline|checkpoint")
+            load = prepare_load(cluster)
             with load:
                 load.wait_for_progress(2000)
-            self.assertTrue(eventually(lambda: all_copies_equal(cluster), 60, "six drained copies"))
+            self.assertTrue(eventually(lambda: all_copies_equal(cluster), 60, "six checkpointed copies"))
             pids, rows = cluster.pids(), 2 * len(load.acknowledged)
             reader = cluster.connect("db-2", database="load_test")
             for path in [copy["path"] for copy in cluster.status()["copies"] if copy["az"] == "az-b"]:
@@ -204,15 +181,15 @@ class Durability(IntegrationTest):
             seen = [count_or_storage_error() for _ in range(20)]
             self.assertTrue(set(seen) <= {None, rows}, seen)
             self.assertEqual(eventually(count, 30, "rows read elsewhere"), rows)
-            again = load_on(cluster)
+            again = prepare_load(cluster)
             with again:
-                again.wait_for_progress(30)  # drains meet the damage
+                again.wait_for_progress(30)  # Checkpoints hit the corruption.
             self.assertEqual(cluster.pids(), pids)
             self.verify(cluster, again)
 
     def test_a_stopped_writer_is_fenced_by_epoch_alone(self):
         with self.cluster(settings={"kill_old_writer": False, "hang_after_ms": 500}) as cluster:
-            load = load_on(cluster)
+            load = prepare_load(cluster)
             old = cluster.writer()
             held = cluster.connect(old, database="load_test")
             with load:
@@ -235,7 +212,7 @@ class Durability(IntegrationTest):
 
     def test_a_stopped_writer_loses_its_clients_within_the_failover(self):
         with self.cluster(settings={"hang_after_ms": 500}) as cluster:
-            load = load_on(cluster)
+            load = prepare_load(cluster)
             with load:
                 load.wait_for_progress(20)
                 old = cluster.writer()
@@ -250,7 +227,7 @@ class Durability(IntegrationTest):
 
     def test_control_and_proxy_killed_under_load(self):
         with self.cluster() as cluster:
-            load = load_on(cluster)
+            load = prepare_load(cluster)
             session = cluster.connect()
             with load:
                 load.wait_for_progress(20)
@@ -273,7 +250,7 @@ class Durability(IntegrationTest):
 
     def test_a_wiped_disk_is_rebuilt(self):
         with self.cluster() as cluster:
-            load = load_on(cluster)
+            load = prepare_load(cluster)
             with load:
                 load.wait_for_progress(200)
                 victim = next(copy for copy in cluster.status()["copies"] if copy["az"] == "az-b")
@@ -295,7 +272,7 @@ class Durability(IntegrationTest):
 
     def test_everything_is_there_after_a_restart(self):
         with self.cluster() as cluster:
-            load = load_on(cluster)
+            load = prepare_load(cluster)
             with load:
                 load.wait_for_progress(100)
             cluster.stop()
@@ -313,7 +290,7 @@ class Durability(IntegrationTest):
             done = subprocess.run([cluster.programs / "sixfoldd", "--config", cluster.config_path], cwd=cluster.directory,
                                   capture_output=True, text=True, timeout=60 * cluster.slow)
             self.assertEqual(done.returncode, 1, done.stderr)
-            self.assertIn(f"{superblock}: use a newer program: superblock has format 2, this program knows up to 1", done.stderr)
+            self.assertIn(f"{superblock}: use a newer release: the superblock has format version 2, but this program supports only up to 1", done.stderr)
             self.assertEqual(superblock.read_bytes(), newer)
             superblock.write_bytes(ours)
             cluster.start()
@@ -321,7 +298,7 @@ class Durability(IntegrationTest):
 
     def test_a_new_volume_where_an_old_ones_shared_memory_is_left(self):
         with self.cluster() as cluster:
-            load = load_on(cluster)
+            load = prepare_load(cluster)
             with load:
                 load.wait_for_progress(500)
             cluster.stop()
@@ -329,14 +306,14 @@ class Durability(IntegrationTest):
                 shutil.rmtree(cluster.directory / directory)
             cluster.start()
             self.assertEqual(cluster.query("SHOW DATABASES LIKE 'load_test'"), ())
-            again = load_on(cluster)
+            again = prepare_load(cluster)
             with again:
                 again.wait_for_progress(50)
             self.verify(cluster, again)
 
     def test_everything_killed_at_once(self):
         with self.cluster() as cluster:
-            load = load_on(cluster)
+            load = prepare_load(cluster)
             load.start()
             load.wait_for_progress(100)
             pids = cluster.pids()

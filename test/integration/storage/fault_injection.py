@@ -5,8 +5,9 @@ import time
 import pymysql
 
 from lib.cluster import alive, eventually
-from storage.durability import all_copies_equal, load_on
+from lib.copies import all_copies_equal
 from lib.test_case import IntegrationTest
+from lib.workload import prepare_load
 
 EVERY_KIND = ("ALTER SYSTEM CRASH", "ALTER SYSTEM CRASH DISPATCHER", "ALTER SYSTEM CRASH NODE",
               "ALTER SYSTEM SIMULATE 1 PERCENT READ REPLICA FAILURE TO ALL FOR INTERVAL 1 SECOND",
@@ -49,7 +50,7 @@ class FaultSql(IntegrationTest):
     def test_crashes(self):
         with self.cluster() as cluster:
             cluster.allow_error("db-[12].*(signal|killed|ended)")
-            load = load_on(cluster)
+            load = prepare_load(cluster)
             with load:
                 load.wait_for_progress(20)
                 for endpoint, sql in (("db-2", "ALTER SYSTEM CRASH"), ("main", "ALTER SYSTEM CRASH NODE")):
@@ -66,14 +67,14 @@ class FaultSql(IntegrationTest):
     def test_a_crash_of_the_dispatcher(self):
         """The writer's connections to storage are gone and made anew; no client notices."""
         with self.cluster() as cluster:
-            load = load_on(cluster)
+            load = prepare_load(cluster)
             with load:
                 load.wait_for_progress(20)
                 pids = cluster.pids()
 
                 def partings():
                     logs = [(cluster.directory / f"var/log/storage-az-{az}.log").read_text() for az in "abc"]
-                    return [log.count("is gone") for log in logs]
+                    return [log.count(" disconnected: ") for log in logs]
                 before = partings()
                 cluster.query("ALTER SYSTEM CRASH DISPATCHER")
                 eventually(lambda: all(now > then for now, then in zip(partings(), before)), 20, "three broken connections")
@@ -85,7 +86,7 @@ class FaultSql(IntegrationTest):
 
     def test_a_disk_failure(self):
         with self.cluster() as cluster:
-            load = load_on(cluster)
+            load = prepare_load(cluster)
             with load:
                 load.wait_for_progress(20)
                 cluster.query("ALTER SYSTEM SIMULATE 100 PERCENT DISK FAILURE IN NODE 3 FOR INTERVAL 1 HOUR")
@@ -140,7 +141,7 @@ class FaultSql(IntegrationTest):
                 return cluster.query("SELECT COUNT(*) FROM d.t", endpoint=endpoint)[0][0]
             eventually(lambda: count("db-2") == 0 and count("db-3") == 0, 20, "the table at the readers")
             cluster.query('ALTER SYSTEM SIMULATE 100 PERCENT READ REPLICA FAILURE TO "db-2" FOR INTERVAL 1 HOUR')
-            eventually(lambda: "it stands still" in (cluster.directory / "var/log/compute-db-2.log").read_text() or count("db-2") < 0,
+            eventually(lambda: "its view of the volume is frozen" in (cluster.directory / "var/log/compute-db-2.log").read_text() or count("db-2") < 0,
                        20, "db-2 standing still")
             for number in range(5):
                 cluster.query(f"INSERT INTO d.t VALUES ({number})")

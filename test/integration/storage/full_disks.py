@@ -8,8 +8,8 @@ import subprocess
 import pymysql
 
 from lib.cluster import eventually
-from storage.durability import all_copies_equal
-from lib.test_case import IntegrationTest, own_mounts
+from lib.copies import all_copies_equal
+from lib.test_case import IntegrationTest, enter_mount_namespace
 
 ER_DISK_FULL = 1021
 SETTINGS = {"segment_bytes": 1 << 20, "keep_log_bytes": 4 << 20, "hang_after_ms": 10_000}
@@ -25,7 +25,7 @@ def fill_up(path):
 class FullDisks(IntegrationTest):
     @classmethod
     def setUpClass(cls):
-        own_mounts()
+        enter_mount_namespace()
 
     def small_disk(self, cluster, mount, megabytes):
         mount.mkdir(parents=True)
@@ -52,7 +52,7 @@ class FullDisks(IntegrationTest):
     def assert_quiet_and_intact(self, cluster):
         for log in cluster.logs():
             text = log.read_text(errors="replace")
-            self.assertNotRegex(text, "DATA_LOSS|takes no part any more", log.name)
+            self.assertNotRegex(text, "DATA_LOSS|was taken offline", log.name)
             self.assertLess(text.count("No space left"), 60, log.name)
 
     def test_a_cluster_whose_only_disk_is_full(self):

@@ -1,5 +1,5 @@
-// Stories of a volume that grows and shrinks over three real storage daemons: its groups split and
-// merge while writers write and readers read.
+// Tests a volume that grows and shrinks, on three real storage daemons. Its protection groups are
+// split and merged during writes and reads.
 #include <sys/stat.h>
 
 #include "test/integration/lib/storage_cluster.h"
@@ -7,12 +7,12 @@
 namespace sixfold::storage {
 namespace {
 
-// The least that may be configured, and drains often.
+// These settings use the smallest group size that is allowed, and frequent checkpoints.
 constexpr uint64_t kSmallGroupBytes = 1 << 20;
 constexpr const char* kSmallGroups =
     "segment_bytes: 4194304, checkpoint_interval_ms: 200, group_bytes: 1048576, keep_log_bytes: "
     "8388608";
-constexpr int kValueBytes = 1900;  // two rows fill a page
+constexpr int kValueBytes = 1900;  // Two rows fill a page.
 constexpr uint64_t kPageBytes = 4096;
 
 std::string GrowthKey(uint64_t row) { return fmt::format("row/{:08}", row); }
@@ -20,7 +20,8 @@ std::string GrowthValue(uint64_t row) {
   return fmt::format("{:08}", row) + std::string(kValueBytes, 'g');
 }
 
-/// Rows [from, to), `step` at a time, in no order that splits would favour.
+/// Writes the rows [from, to) in a scattered order that does not favour splits. Returns the last
+/// LSN.
 Lsn WriteGrowth(VolumeWriter& writer, uint64_t from, uint64_t to, uint64_t rows_a_commit = 40) {
   Lsn last;
   for (uint64_t row = from; row < to; row += rows_a_commit) {
@@ -40,7 +41,8 @@ Lsn WriteGrowth(VolumeWriter& writer, uint64_t from, uint64_t to, uint64_t rows_
   return last;
 }
 
-/// The least and the most groups a copy has, and whether some are being split or merged.
+/// Holds the lowest and highest number of groups among the copies, and whether any copy is
+/// splitting or merging.
 struct Groups {
   size_t least = SIZE_MAX;
   size_t most = 0;
@@ -55,20 +57,22 @@ Groups GroupsOf(const StorageCluster& cluster) {
       const size_t count = copy.value("groups", size_t{0});
       groups.least = std::min(groups.least, count);
       groups.most = std::max(groups.most, count);
-      groups.regrouping |= copy.value("regrouping", true);
+      groups.regrouping |= copy.value("splitting", true);
     }
   }
   return groups;
 }
 
-/// All copies have come to rest with as many.
+/// Returns true if all copies have the same number of groups, which is within the given bounds, and
+/// none is splitting or merging.
 bool SettledWith(const StorageCluster& cluster, size_t least, size_t most) {
   const Groups groups = GroupsOf(cluster);
   return groups.least == groups.most && !groups.regrouping && groups.least >= least &&
          groups.most <= most;
 }
 
-/// What the groups of all copies take of their disks; one that is removed meanwhile takes nothing.
+/// Returns the disk space used by the groups of all copies. Groups that vanish meanwhile count as
+/// 0.
 uint64_t DiskBytesOfGroups(const StorageCluster& cluster) {
   uint64_t bytes = 0;
   for (char az : StorageCluster::kAzs) {
@@ -84,7 +88,7 @@ uint64_t DiskBytesOfGroups(const StorageCluster& cluster) {
   return bytes;
 }
 
-/// All before `end` ("": all).
+/// Expects exactly the first `count` rows before the key `end`. An empty `end` means no limit.
 void ExpectGrowthRows(ReadView& view, uint64_t count, const std::string& end = "") {
   auto cursor = view.NewCursor("", end);
   ASSERT_TRUE(cursor->SeekForward("").ok());
@@ -104,7 +108,7 @@ TEST(Growth, groups_split_while_writers_write_and_readers_read) {
   ASSERT_TRUE(writer.ok()) << writer.status();
   constexpr uint64_t kFirst = 400, kAll = 6'000;
   const Lsn first = WriteGrowth(**writer, 0, kFirst);
-  // Reads the first rows over and over, at a snapshot of then, from maps of then.
+  // Read the first rows repeatedly, at a snapshot and with mappings from before the splits.
   auto reader = OpenVolumeReader(cluster.Options('b'));
   ASSERT_TRUE(reader.ok()) << reader.status();
   ASSERT_TRUE((*reader)->WaitApplied(first, 20'000'000));
@@ -146,7 +150,7 @@ TEST(Growth, groups_split_though_a_drain_is_always_due) {
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
   ASSERT_TRUE(writer.ok()) << writer.status();
-  // A few rows at each look, several times a tick. How many come until then is a matter of speed.
+  // Write a few rows at each poll, several times per tick. The total depends on the machine.
   constexpr uint64_t kRowsAtOnce = 20;
   constexpr size_t kSplitMeanwhile = 10;
   uint64_t rows = 0;
@@ -182,8 +186,8 @@ TEST(Growth, a_copy_killed_amid_splits_and_a_rebuilt_one_have_the_same_groups) {
   EXPECT_TRUE(WaitFor([&] { return cluster.AllCopiesEqual(); }));
 }
 
-/// One table's rows are deleted, another one is dropped; the first rows stay and are read all
-/// along.
+/// The rows of one table are deleted, and another table is dropped. The first rows remain, and are
+/// read throughout.
 TEST(Growth, groups_that_emptied_are_merged_and_give_their_space_back) {
   StorageCluster cluster(kSmallGroups);
   cluster.StartAll();
@@ -216,7 +220,8 @@ TEST(Growth, groups_that_emptied_are_merged_and_give_their_space_back) {
       (*view)->Release();
     }
   });
-  constexpr uint64_t kDroppedFrom = 3'000;  // "row/00003…" to "row/00005…"
+  // The keys with the prefixes "row/00003" to "row/00005".
+  constexpr uint64_t kDroppedFrom = 3'000;
   for (uint64_t row = kKept; row < kDroppedFrom; row += 100) {
     std::vector<std::string> keys;
     for (uint64_t i = row; i < row + 100; ++i) keys.push_back(GrowthKey(i));
@@ -230,15 +235,14 @@ TEST(Growth, groups_that_emptied_are_merged_and_give_their_space_back) {
   drop.dropped_prefixes = {"row/00003", "row/00004", "row/00005"};
   (*writer)->Commit(drop, [&](CommitOutcome, Lsn lsn) { dropped.set_value(lsn); });
   const Lsn last = dropped.get_future().get();
-  // Of what the first rows take two neighbours have more than a quarter of a group's limit.
+  // Any two neighbouring groups that remain hold more than a quarter of the group limit.
   constexpr uint64_t kMaxLeft = 2 * kKept * kValueBytes / (kSmallGroupBytes / 4) + 1;
   EXPECT_TRUE(WaitFor([&] { return SettledWith(cluster, 1, kMaxLeft); }, 60))
       << cluster.Status('a').dump(1);
   stop = true;
   reading.join();
-  // The groups that are left punch holes for their free pages some drains later, where those come
-  // to more than 4 MiB. How many groups are left, and with it how much, depends on which neighbours
-  // met.
+  // The remaining groups punch holes for their free pages a few checkpoints later, if those exceed
+  // 4 MiB. The number of remaining groups, and so their space, depends on which neighbours merged.
   constexpr uint64_t kMaxOfGroup = (4 << 20) + 2 * kSmallGroupBytes;
   const uint64_t most_left = 6 * GroupsOf(cluster).most * kMaxOfGroup;
   EXPECT_TRUE(WaitFor([&] {
@@ -257,8 +261,8 @@ TEST(Growth, groups_that_emptied_are_merged_and_give_their_space_back) {
   }));
 }
 
-/// Reads the first rows over and over until it is destroyed, as of when it began: from maps of then
-/// at first, from those of groups that were split and merged later on.
+/// Reads the first rows repeatedly at one snapshot, until it is destroyed. It starts with the
+/// original mappings, and later uses those of groups that were split and merged.
 class ReadingAlong {
  public:
   ReadingAlong(const StorageCluster& cluster, Lsn from, uint64_t rows)
@@ -274,7 +278,7 @@ class ReadingAlong {
 
  private:
   void Read(Lsn from, uint64_t rows) {
-    // Its own AZ may be behind the one that ended the wait.
+    // The reader's own AZ may be behind the one that ended the wait.
     const auto hold = reader_->Hold(std::max(from, reader_->Progress().applied), ConnectionId(1));
     ASSERT_TRUE(hold.ok()) << hold.status();
     auto view = reader_->OpenView((*hold)->lsn());
@@ -284,7 +288,7 @@ class ReadingAlong {
       ASSERT_TRUE(renewed.ok()) << renewed;
       ExpectGrowthRows(**view, rows, GrowthKey(rows));
       (*view)->Release();
-      std::this_thread::sleep_for(std::chrono::milliseconds(20));  // a client thinks, too
+      std::this_thread::sleep_for(std::chrono::milliseconds(20));  // Simulates think time.
     }
   }
 
@@ -294,7 +298,7 @@ class ReadingAlong {
   std::thread thread_;
 };
 
-/// With groups of a MiB in `make test-slow`, of SIXFOLD_GROUP_MIB (64) in `make soak`.
+/// Uses groups of 1 MiB in `make test-slow`. `make soak` sets SIXFOLD_GROUP_MIB to 64.
 class SlowGrowth : public testing::Test {
  protected:
   static constexpr uint64_t kGroups = 200;
@@ -306,10 +310,10 @@ class SlowGrowth : public testing::Test {
     return (wanted == nullptr ? 1 : std::stoull(wanted)) << 20;
   }
   void SetUp() override {
-    // Half of what the groups may have, a quarter more while some are split, and the logs.
+    // Groups are half full, splits need a quarter more, and each copy has a log.
     const uint64_t needed = 6 * (kGroups * group_bytes_ / 2 * 5 / 4 + kLogBytes);
     if (std::filesystem::space("/tmp").available < needed)
-      GTEST_SKIP() << "six copies need " << (needed >> 30) << " GiB, which /tmp has not";
+      GTEST_SKIP() << "six copies need " << (needed >> 30) << " GiB, which /tmp does not have";
     cluster_ = std::make_unique<StorageCluster>(
         fmt::format("segment_bytes: 16777216, checkpoint_interval_ms: 1000, group_bytes: {}, "
                     "checkpoint_bytes: {}, recent_bytes: {}, keep_log_bytes: 33554432",
@@ -317,7 +321,7 @@ class SlowGrowth : public testing::Test {
     cluster_->StartAll();
     writer_ = *OpenVolumeWriter(cluster_->Options());
   }
-  /// In order, so that what a cut leaves, hardly more than half a group, stays as it is.
+  /// Writes in key order, so that the groups left by a split stay at about half the limit.
   void WriteRows(uint64_t count) {
     for (const uint64_t end = rows_ + count; rows_ < end; rows_ += kRowsInOrder)
       last_ = WriteGrowth(*writer_, rows_, rows_ + kRowsInOrder, 400);
@@ -349,7 +353,7 @@ class SlowGrowth : public testing::Test {
         patience_s_));
   }
   Lsn DropAllButKept() {
-    std::vector<std::string> prefixes;  // of "row/00010000" and all that follow
+    std::vector<std::string> prefixes;  // These cover "row/00010000" and all later keys.
     for (const char* const zeros : {"row/000", "row/00", "row/0"}) {
       for (char digit = '1'; digit <= '9'; ++digit) prefixes.push_back(std::string(zeros) + digit);
     }
@@ -362,7 +366,7 @@ class SlowGrowth : public testing::Test {
   }
 
   const uint64_t group_bytes_ = GroupBytes();
-  static constexpr uint64_t kLogBytes = 512 << 20;  // of a copy, at most
+  static constexpr uint64_t kLogBytes = 512 << 20;  // The most log that a copy holds.
   const int patience_s_ = 400 + static_cast<int>(group_bytes_ >> 20) * 30;
   std::unique_ptr<StorageCluster> cluster_;
   std::unique_ptr<VolumeWriter> writer_;
@@ -375,7 +379,7 @@ TEST_F(SlowGrowth, a_volume_of_200_groups_is_written_read_opened_and_emptied) {
   if (HasFailure()) return;
   ExpectEqualCopies();
 
-  // A daemon opens all of them at its start.
+  // A daemon opens all groups at startup.
   const auto begun = std::chrono::steady_clock::now();
   cluster_->Kill('b');
   cluster_->Start('b');
@@ -383,7 +387,7 @@ TEST_F(SlowGrowth, a_volume_of_200_groups_is_written_read_opened_and_emptied) {
   const std::chrono::duration<double> opened = std::chrono::steady_clock::now() - begun;
   RecordProperty("seconds_to_open", fmt::format("{:.2f}", opened.count()));
 
-  // Some rows of each group are changed in one transaction, and drained side by side.
+  // One transaction changes rows in every group, and the groups are checkpointed in parallel.
   std::vector<std::string> keys;
   for (uint64_t row = kKept; row < rows_; row += rows_ / 1'000) keys.push_back(GrowthKey(row));
   std::vector<Mutation> mutations;
@@ -411,7 +415,7 @@ TEST_F(SlowGrowth, a_volume_of_200_groups_is_written_read_opened_and_emptied) {
   cursor.reset();
   (*view)->Release();
 
-  // What is left of them is read while all others go.
+  // The remaining rows are read while all others are removed.
   const uint64_t bytes_before = DiskBytesOfGroups(*cluster_);
   const ReadingAlong reading(*cluster_, DropAllButKept(), kKept);
   const uint64_t most_groups = 2 * kKept * kPageBytes / (group_bytes_ / 4) + 1;

@@ -1,5 +1,5 @@
 """`sixfoldctl copy declare-lost`: after the loss of an AZ and one more copy, the three survivors write again and rebuild
-the others, and every acknowledged commit is still there (docs/disaster-recovery.md)."""
+the others, and every acknowledged commit is still there (docs/how-to/disaster-recovery.md)."""
 import contextlib
 import json
 import os
@@ -9,13 +9,13 @@ import signal
 import socket
 
 from lib.cluster import alive, eventually
-from control.console import ask
-from storage.durability import all_copies_equal, copy_state, load_on
+from lib.copies import all_copies_equal, copy_state
+from lib.http_client import http_request
 from lib.test_case import IntegrationTest, check
-from failover.three_hosts import load_on as load_on_hosts
-from lib.three_hosts_cluster import ThreeHosts, why_not_here
+from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason
+from lib.workload import prepare_load, prepare_load_on_hosts
 
-EXPECTED_ERRORS = "takes no part any more|no file for what comes|is empty|No such file|promotion failed"
+EXPECTED_ERRORS = "was taken offline|cannot create a segment file: (?!.*the disk is full)|is empty|No such file|promotion failed"
 
 
 def declare_lost(node, *arguments):
@@ -66,12 +66,12 @@ class LostCopies(IntegrationTest):
         with self.cluster(settings={"quorum_loss_timeout_ms": 3000}) as cluster:
             cluster.allow_error(EXPECTED_ERRORS)
             paths = {copy["id"]: copy["path"] for copy in cluster.status()["copies"]}
-            load = load_on(cluster)
+            load = prepare_load(cluster)
             for copy in (5, 6):
                 self.assertTrue(tell_storage(cluster, "az-c", {"cmd": "detach", "copy": copy})["ok"])
             with load:
                 load.wait_for_progress(30)
-            cluster.query("INSERT INTO load_test.nobody VALUES (42)")
+            cluster.query("INSERT INTO load_test.probe VALUES (42)")
             cut_power(cluster)
             for copy in (1, 2, 4):
                 replace_by_empty_disk(paths[copy])
@@ -88,8 +88,8 @@ class LostCopies(IntegrationTest):
             self.assertIn("The declaration is stored", done.stderr)
             self.assertEqual(json.loads(done.stdout), {"ok": True, "writable": True, "members": 6, "rebuilding": []})
             cluster.wait()
-            self.assertEqual(cluster.query("SELECT id FROM load_test.nobody"), ((42,),))
-            cluster.query("INSERT INTO load_test.nobody VALUES (43)")
+            self.assertEqual(cluster.query("SELECT id FROM load_test.probe"), ((42,),))
+            cluster.query("INSERT INTO load_test.probe VALUES (43)")
             self.assert_nothing_lost(cluster.connect(database="load_test", timeout_s=60), load)
             eventually(lambda: all_copies_equal(cluster), 60, "six equal copies")
 
@@ -113,10 +113,10 @@ class LostCopies(IntegrationTest):
             operator = cluster.ctl("console", "--role", "operator").stdout.strip().split("#")[1]
             request = {"cmd": "declare_lost", "copies": [2, 4, 6], "confirm": True}
             for path in ("/v1/storage/az-a/declare-lost", "/v1/storage/az-a"):
-                self.assertEqual(ask(address, path, operator, "POST", request)[0], 403, path)
+                self.assertEqual(http_request(address, path, operator, "POST", request)[0], 403, path)
             # The daemon's control socket takes one request per line, so line breaks in a body must not reach it.
             smuggled = f'{{"cmd": "status", "x":\n{json.dumps(request)}\n}}'.encode()
-            status, _, text = ask(address, "/v1/storage/az-a", operator, "POST", smuggled)
+            status, _, text = http_request(address, "/v1/storage/az-a", operator, "POST", smuggled)
             self.assertEqual((status, json.loads(text).get("az")), (200, "az-a"))
 
             # An interrupted command has reached only one daemon.
@@ -133,11 +133,11 @@ class LostCopies(IntegrationTest):
             eventually(lambda: all_copies_equal(cluster), 60, "six equal copies")
 
     def test_a_lost_host_returns_with_its_writer(self):
-        if reason := why_not_here():
+        if reason := three_hosts_skip_reason():
             self.skipTest(reason)
         with ThreeHosts(self.build) as cluster:
             cluster.allow_error(EXPECTED_ERRORS)
-            load = load_on_hosts(cluster)
+            load = prepare_load_on_hosts(cluster)
             with load:
                 load.wait_for_progress(30)
                 lost = cluster.host_of(cluster.hosts["host-b"].writer())

@@ -1,5 +1,5 @@
-// Stories of copies whose disks give back other bytes than were written, over three real storage
-// daemons: what is wrong is found and mended while the copy goes on being there.
+// Tests copies whose disks corrupt data, on three real storage daemons. The corruption must be
+// found and repaired while the copy stays online.
 #include <atomic>
 
 #include "test/integration/lib/storage_cluster.h"
@@ -10,12 +10,13 @@ namespace {
 constexpr const char* kOftenScrubbed =
     "segment_bytes: 1048576, checkpoint_interval_ms: 200, keep_log_bytes: 4194304, "
     "scrub_interval_ms: 200, scrub_bytes_per_s: 67108864";
-constexpr uint64_t kStillRows = 2'000;  // written once
+constexpr uint64_t kStillRows = 2'000;  // These rows are written only once.
 
 std::string StillKey(uint64_t row) { return fmt::format("still/{:08}", row); }
 std::string StillValue(uint64_t row) { return fmt::format("<value of still row {:08}>", row); }
 
-/// A byte of each place where these bytes are in the files below a directory; how many there are.
+/// Corrupts one byte of every occurrence of `bytes` in the files under `directory`. Returns the
+/// number of occurrences.
 size_t Damage(const std::string& directory, const std::string& bytes) {
   size_t found = 0;
   for (const auto& entry : std::filesystem::recursive_directory_iterator(directory)) {
@@ -80,8 +81,8 @@ TEST(Healing, bytes_that_turn_in_bases_and_logs_under_load) {
            status["copies"][1]["base_lsn"].get<uint64_t>() >= still.value();
   };
   for (char az : StorageCluster::kAzs) EXPECT_TRUE(WaitFor([&] { return drained(az); }));
-  // One copy of each AZ, elsewhere in each; both of one AZ at once, in the same row. None lies in a
-  // page with rows that change: a drain could just have written it anew, elsewhere.
+  // Corrupt a different row in one copy each of the AZs a and b, and the same row in both copies of
+  // c. None shares a page with rows that change, because a checkpoint could move such a page.
   const std::string a = cluster.CopyDirectory('a', 0), b = cluster.CopyDirectory('b', 1);
   EXPECT_GT(Damage(a + "/base", StillValue(500)), 0u);
   const std::string late = "<a row that is in the log yet>";
@@ -105,7 +106,7 @@ TEST(Healing, bytes_that_turn_in_bases_and_logs_under_load) {
   load.join();
   EXPECT_TRUE(WaitFor([&] { return cluster.AllCopiesEqual(); }));
   for (char az : StorageCluster::kAzs)
-    EXPECT_EQ(cluster.Log(az).find("takes no part any more"), std::string::npos) << cluster.Log(az);
+    EXPECT_EQ(cluster.Log(az).find("was taken offline"), std::string::npos) << cluster.Log(az);
   auto reader = OpenVolumeReader(cluster.Options('c'));
   ASSERT_TRUE(reader.ok()) << reader.status();
   auto view = (*reader)->OpenView((*reader)->Progress().applied);
@@ -134,7 +135,7 @@ TEST(Healing, a_disk_that_stays_away_is_replaced_in_the_membership) {
            status["copies"][1]["state"] == "ok";
   };
   EXPECT_TRUE(WaitFor(replaced, 60)) << cluster.Status('b').dump(1);
-  // The old one is a stranger when its disk is back, over a restart too.
+  // The old copy is ignored when its disk returns, even after a restart.
   std::filesystem::rename(mount + "-away", mount);
   cluster.Kill('b');
   cluster.Start('b');

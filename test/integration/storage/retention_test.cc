@@ -1,5 +1,4 @@
-// Stories of what a volume keeps of its past, over three real storage daemons: archived log, and
-// the history window.
+// Tests the log archive and the history window, on three real storage daemons.
 #include "storage/copy/format/small_file.h"
 #include "storage/copy/history/past_view.h"
 #include "storage/log/archive_file.h"
@@ -16,7 +15,7 @@ class LongLife : public testing::Test {
     cluster_->StartAll();
     writer_ = *OpenVolumeWriter(cluster_->Options());
   }
-  /// A batch each, which is mostly padding.
+  /// Commits `count` rows. Each gets its own batch, which is mostly padding.
   Lsn Commit(int count) {
     for (int i = 0; i < count; ++i)
       commits_.push_back(
@@ -31,7 +30,8 @@ class LongLife : public testing::Test {
     ASSERT_TRUE(WaitFor([&] { return OfCopy("base_lsn") >= lsn; }));
   }
 
-  /// The commits in AZ a's archive, whose batches must chain from the beginning of the log.
+  /// Returns the commits in the archive of AZ a, whose batches must chain from the start of the
+  /// log.
   std::vector<Lsn> Archived() const {
     const std::string volume = cluster_->Status('b')["volume_id"];
     const auto files = ListArchive(archive_ + "/" + volume + "-az-a");
@@ -64,7 +64,7 @@ class LongLife : public testing::Test {
     EXPECT_TRUE(std::equal(archived.begin(), archived.end(), commits_.begin()));
   }
 
-  /// "none": there was no row.
+  /// Returns the value of the test row at `wall_us`, or "none" if it did not exist.
   StatusOr<std::string> ValueAt(int64_t wall_us) const {
     ASSIGN_OR_RETURN(const auto past,
                      PastView::Open(cluster_->CopyDirectory('a', 0) + "/base", wall_us));
@@ -75,7 +75,7 @@ class LongLife : public testing::Test {
     }));
     return found;
   }
-  /// Commits go on until the window shows this value. Since when it does.
+  /// Commits until a restore point shows `value`, and returns the time of that restore point.
   int64_t WaitForMomentWith(const std::string& value) {
     int64_t wall_us = 0;
     EXPECT_TRUE(WaitFor([&] {

@@ -13,7 +13,7 @@ import threading
 import pymysql
 
 from lib.cluster import alive, eventually
-from lib.test_case import IntegrationTest, check, own_mounts, slow
+from lib.test_case import IntegrationTest, check, enter_mount_namespace, slow
 
 SHM = pathlib.Path("/dev/shm")
 NOBODY = 65534
@@ -301,7 +301,7 @@ class TamperedSharedMemory(SharedMemoryCase):
 class SmallSharedMemory(IntegrationTest):
     def with_shm(self, size, settings):
         """Returns a cluster with default settings but for `settings`, and a /dev/shm of its own."""
-        own_mounts()
+        enter_mount_namespace()
         subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={size}", "tmpfs", SHM], check=True)
         self.addCleanup(subprocess.run, ["umount", "-l", SHM], check=True)
         return self.cluster(change=lambda config: config.update(settings={"hang_after_ms": 20_000, **settings}))

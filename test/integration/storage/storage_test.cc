@@ -1,5 +1,5 @@
-// Stories of the volume over three real storage daemons: writes, a lost AZ, recovery, fencing,
-// catching up, rebuilding.
+// Tests the volume on three real storage daemons: writes, the loss of an AZ, recovery, fencing,
+// catching up and rebuilding.
 #include "storage/lmdb/version_key.h"
 #include "storage/quorum/messages.h"
 #include "test/integration/lib/storage_cluster.h"
@@ -7,7 +7,7 @@
 namespace sixfold::storage {
 namespace {
 
-/// A view of now, which is `lsn` at least: what was replaced since need not be kept.
+/// Opens a view at the newest LSN, which is at least `lsn`. Older row versions may already be gone.
 std::unique_ptr<ReadView> ViewOfNow(VolumeReader& reader, Lsn lsn) {
   EXPECT_TRUE(reader.WaitApplied(lsn, 20'000'000));
   auto view = reader.OpenView(std::max(lsn, reader.Progress().applied));
@@ -15,7 +15,7 @@ std::unique_ptr<ReadView> ViewOfNow(VolumeReader& reader, Lsn lsn) {
   return view.ok() ? std::move(*view) : nullptr;
 }
 
-/// Every key of "k0" … "k<count-1>" reads as `value` in the AZ at `lsn`.
+/// Expects the keys "k0" to "k<count-1>" to have `value` in the AZ, once it has applied `lsn`.
 void ExpectRows(const StorageCluster& cluster, char az, Lsn lsn, int count,
                 const std::string& value) {
   auto reader = OpenVolumeReader(cluster.Options(az));
@@ -88,7 +88,7 @@ TEST(StorageStory, an_az_that_stands_still_holds_nobody) {
   ASSERT_TRUE(writer.ok()) << writer.status();
   WriteRows(**writer, 5, "v1");
   cluster.Signal('b', SIGSTOP);
-  const Lsn last = WriteRows(**writer, 60, "v2");  // each is durable while that one answers nothing
+  const Lsn last = WriteRows(**writer, 60, "v2");  // Each commit is durable although AZ b hangs.
   EXPECT_TRUE((*writer)->writable());
   EXPECT_TRUE(WaitFor([&] { return cluster.CaughtUp('a', last) && cluster.CaughtUp('c', last); }));
   cluster.Signal('b', SIGCONT);
@@ -96,8 +96,8 @@ TEST(StorageStory, an_az_that_stands_still_holds_nobody) {
   ExpectRows(cluster, 'b', last, 60, "v2");
 }
 
-/// Two AZs stand still: however much is to be written, the log runs ahead of what is durable no
-/// further than its bound, and all of it becomes durable when they go on.
+/// Two AZs hang. However much is committed, the log runs ahead of the VDL by no more than its
+/// bound. All of it becomes durable when the AZs resume.
 TEST(StorageStory, without_a_quorum_the_log_stays_within_its_bound) {
   StorageCluster cluster("segment_bytes: 16777216, checkpoint_interval_ms: 300");
   cluster.StartAll();
@@ -177,7 +177,7 @@ TEST(StorageStory, a_commit_with_an_lsn_is_unknown_and_still_becomes_durable) {
   const Committed unknown = PutRow(**writer, 7, "unknown", "x");
   EXPECT_EQ(unknown.outcome, CommitOutcome::kUnknown);
   EXPECT_NE(unknown.lsn, Lsn());
-  // By now it is plain that they hang: what comes gets no LSN and is refused.
+  // The writer now knows that the AZs hang, so new commits get no LSN and are refused.
   EXPECT_FALSE((*writer)->writable());
   EXPECT_EQ(PutRow(**writer, 8, "refused", "x").outcome, CommitOutcome::kRefused);
   cluster.Signal('b', SIGCONT);
@@ -239,11 +239,11 @@ TEST(StorageStory, an_empty_mount_is_rebuilt_and_only_then_counts) {
   const Lsn last = WriteRows(**writer, 50, "v2");
   cluster.Start('b');
   ASSERT_TRUE(WaitFor([&] { return cluster.CaughtUp('b', last); })) << cluster.Status('b').dump(1);
-  // Joint and settled: two records above the founding one.
+  // The joint and the final membership are two versions above the initial one.
   ASSERT_TRUE(WaitFor([&] { return MembersVersion(cluster, 'a') == 3; }));
   EXPECT_NE(cluster.Status('b')["copies"][1]["id"], 4);
   EXPECT_EQ(cluster.Status('b')["copies"][0]["id"], 3);
-  // It counts now: with AZ c gone the quorum needs it.
+  // The new copy counts now, because the quorum needs it once AZ c is down.
   cluster.Kill('c');
   const Lsn more = WriteRows(**writer, 50, "v3");
   ExpectRows(cluster, 'b', more, 50, "v3");
@@ -276,7 +276,7 @@ std::string ShortLogs(uint64_t retain_log_bytes) {
       retain_log_bytes);
 }
 
-/// Returns whether `field` of every copy in the AZs a and c is at least `lsn`.
+/// Returns true if `field` of every copy in the AZs a and c is at least `lsn`.
 bool PeersOfBReached(const StorageCluster& cluster, const char* field, Lsn lsn) {
   for (char az : {'a', 'c'}) {
     const nlohmann::json status = cluster.Status(az);
@@ -288,7 +288,8 @@ bool PeersOfBReached(const StorageCluster& cluster, const char* field, Lsn lsn) 
   return true;
 }
 
-/// Writes until no log of the AZs a and c, nor what the writer keeps, reaches back to now.
+/// Writes until neither the logs of the AZs a and c nor the writer's buffer reach back to the
+/// current LSN.
 void OutrunLogs(const StorageCluster& cluster, VolumeWriter& writer) {
   const Lsn from = writer.durable();
   for (int i = 0; i < 40; ++i) PutRow(writer, 1000 + i, "filler", std::string(900'000, 'f'));
@@ -338,21 +339,22 @@ TEST(StorageStory, a_copy_whose_peers_recycled_their_log_is_rebuilt_from_a_base)
   cluster.Start('b');
   ASSERT_TRUE(WaitFor([&] { return cluster.CaughtUp('b', last); })) << cluster.Status('b').dump(1);
   EXPECT_NE(cluster.Log('a').find("no longer retains log for copy 3"), std::string::npos);
-  EXPECT_NE(cluster.Log('b').find("rebuilding from a base"), std::string::npos);
+  EXPECT_NE(cluster.Log('b').find("peers have recycled the log that it needs"), std::string::npos);
   ExpectRows(cluster, 'b', last, 50, "v2");
 }
 
-constexpr uint64_t kRowsAfterRebuild = 1 << 20;  // bytes of log
+constexpr uint64_t kRowsAfterRebuild = 1 << 20;  // In bytes of log.
 
 size_t BasesRebuilt(std::string_view log) {
   size_t times = 0;
-  for (size_t at = log.find("base rebuilt"); at != log.npos; at = log.find("base rebuilt", at + 1))
+  for (size_t at = log.find("base store rebuilt"); at != log.npos;
+       at = log.find("base store rebuilt", at + 1))
     ++times;
   return times;
 }
 
-/// The rebuilt copies' logs start where their images end, and rows go on coming meanwhile: none may
-/// be missing for the AZ's readers.
+/// The logs of the rebuilt copies start where their images end, and rows keep arriving meanwhile.
+/// The AZ's readers must see all of them.
 TEST(StorageStory, an_az_rebuilt_under_load_lacks_no_row) {
   StorageCluster cluster(ShortLogs(4 << 20));
   cluster.StartAll();
@@ -370,8 +372,8 @@ TEST(StorageStory, an_az_rebuilt_under_load_lacks_no_row) {
   cluster.Kill('b');
   OutrunLogs(cluster, **writer);
   cluster.Start('b');
-  // Rows come until both copies stand on a base, and for a while after. (A writer at full speed may
-  // be faster than one disk that six copies share lets an AZ catch up.)
+  // Write until both base stores are rebuilt, and for a while after that. The writes must then
+  // stop, because an AZ may be unable to catch up with them on a disk that six copies share.
   const bool rebuilt = WaitFor([&] { return BasesRebuilt(cluster.Log('b')) >= 2; }, 60);
   const Lsn then = (*writer)->durable();
   const bool went_on = WaitFor([&] { return (*writer)->durable() > then + kRowsAfterRebuild; });
@@ -382,7 +384,7 @@ TEST(StorageStory, an_az_rebuilt_under_load_lacks_no_row) {
   ASSERT_TRUE(WaitFor([&] { return cluster.CaughtUp('b', last); }, 60))
       << cluster.Status('b').dump(1);
   VolumeOptions own = cluster.Options('b');
-  own.storage_sockets = {};  // its own AZ's maps only
+  own.storage_sockets = {};  // Read only from this AZ's own files.
   auto reader = OpenVolumeReader(own);
   ASSERT_TRUE(reader.ok()) << reader.status();
   const auto view = ViewOfNow(**reader, last);
@@ -425,7 +427,7 @@ TEST(StorageStory, a_large_transaction_given_up_on_is_named_once_it_is_durable) 
   EXPECT_LE(decided[0].lsn, (*writer)->durable());
 }
 
-/// Its bases must not have gone past the transaction's beginning: the parts before would be lost.
+/// The base stores must not pass the start of the transaction, or its earlier parts would be lost.
 TEST(StorageStory, a_daemon_killed_amid_a_large_transaction_has_all_of_it) {
   StorageCluster cluster("segment_bytes: 1048576, checkpoint_interval_ms: 50");
   cluster.StartAll();
@@ -442,12 +444,12 @@ TEST(StorageStory, a_daemon_killed_amid_a_large_transaction_has_all_of_it) {
     const nlohmann::json status = cluster.Status('b');
     return !status.is_null() && status["applied_lsn"].get<uint64_t>() > before.value() + (8 << 20);
   }));
-  // Without four copies it stands still, some of its parts applied.
+  // Without a write quorum the transaction stalls, with some of its parts applied.
   cluster.Signal('c', SIGSTOP);
   cluster.Signal('a', SIGSTOP);
   ASSERT_EQ(large.wait_for(std::chrono::seconds(0)), std::future_status::timeout);
   int rounds = 0;
-  ASSERT_TRUE(WaitFor([&] {  // drains have run
+  ASSERT_TRUE(WaitFor([&] {  // Wait until checkpoints have run.
     cluster.Drain('b');
     if (++rounds < 30) return false;
     const nlohmann::json status = cluster.Status('b');
@@ -500,7 +502,7 @@ TEST(StorageStory, large_transactions_come_whole) {
       ASSERT_TRUE(*view->Get("k" + std::to_string(i), &row))
           << "k" << i << " in " << az << " at " << view->lsn().value() << ", want " << last.value();
       ASSERT_EQ(row.value, std::string(10'000, 'a' + i % 26));
-      ASSERT_EQ(row.lsn, last);  // one LSN for all its parts
+      ASSERT_EQ(row.lsn, last);  // All parts have the same LSN.
     }
   }
 }
@@ -526,7 +528,8 @@ TEST(StorageStory, copies_are_equal_after_kills_under_load) {
   for (char az : {'a', 'b', 'c', 'a', 'c'}) {
     const uint64_t before = acknowledged;
     cluster.Kill(az);
-    EXPECT_TRUE(WaitFor([&] { return acknowledged > before + 50; }));  // writes go on without it
+    // Writes continue without the AZ.
+    EXPECT_TRUE(WaitFor([&] { return acknowledged > before + 50; }));
     cluster.Start(az);
     const Lsn now = (*writer)->durable();
     ASSERT_TRUE(WaitFor([&] { return cluster.CaughtUp(az, now); })) << cluster.Status(az).dump(1);
@@ -573,7 +576,7 @@ TEST(StorageStory, a_snapshot_beyond_the_age_limit_fails_and_is_named) {
       const auto found = (*view)->Get("k" + std::to_string(i), &row);
       last = found.status();
       if (last.ok()) {
-        EXPECT_EQ(*found ? row.value : "none", "v1");  // never wrong
+        EXPECT_EQ(*found ? row.value : "none", "v1");  // A read may fail, but is never wrong.
       }
     }
     return !last.ok();
@@ -584,7 +587,8 @@ TEST(StorageStory, a_snapshot_beyond_the_age_limit_fails_and_is_named) {
             std::string::npos);
 }
 
-/// Runs in a process of its own: opens a view on all it has and goes on as told.
+/// Forks a process that opens a read view, writes a byte to `ready`, raises `signal_number` unless
+/// it is 0, and then sleeps. Returns its pid.
 pid_t HoldARead(const VolumeOptions& options, int signal_number, int ready) {
   const pid_t child = fork();
   if (child != 0) return child;
@@ -607,7 +611,7 @@ void ExpectKilledForItsRead(StorageCluster& cluster, VolumeWriter& writer, int s
   ASSERT_EQ(read(ready[0], &byte, 1), 1);
   int status = 0;
   ASSERT_TRUE(WaitFor([&] {
-    WriteRows(writer, 5, "later");  // its read is not the newest any more
+    WriteRows(writer, 5, "later");  // The child's transaction is then no longer the newest.
     return waitpid(child, &status, WNOHANG) == child;
   }));
   EXPECT_TRUE(WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL) << status;

@@ -56,7 +56,7 @@ const assert = require("assert");
   await page.getByRole("row", { name: "reports" }).getByRole("button", { name: "Change…" }).click();
   assert.strictEqual(await page.getByLabel("Instances").inputValue(), "db-2, db-3");
   await page.getByLabel("Instances").fill("db-1");
-  await page.getByLabel("It leads to").selectOption("all but these");
+  await page.getByLabel("List mode").selectOption("exclude");
   await page.getByRole("button", { name: "Change", exact: true }).click();
   await page.getByRole("dialog").waitFor({ state: "hidden" });
   await page.getByRole("row", { name: "reports" }).getByText("db-2, db-3, db-4").waitFor();
@@ -67,13 +67,13 @@ const assert = require("assert");
 
   // What made the load leads to the load it made.
   await page.locator("#load-top").getByRole("button", { name: "admin" }).click();
-  await page.getByText("Only admin").waitFor();
+  await page.getByText("Filtered by admin").waitFor();
   await page.getByRole("tab", { name: "Waits" }).click();
   await page.locator("#load-top").getByText("Item_func_sleep").waitFor();
   await page.getByRole("button", { name: "Show all" }).click();
-  await page.getByText("Only admin").waitFor({ state: "hidden" });
+  await page.getByText("Filtered by admin").waitFor({ state: "hidden" });
   await page.getByRole("tab", { name: "Statements" }).click();
-  await page.getByRole("img", { name: "Statements a second, by instance" }).locator("canvas").waitFor();
+  await page.getByRole("img", { name: "Statements per second, by instance" }).locator("canvas").waitFor();
 
   // The last cluster endpoint goes only by force, and the cluster is degraded without it.
   const remove = (name) => page.getByRole("row", { name }).getByRole("button", { name: "Remove…" }).click();
