@@ -115,7 +115,7 @@ bool Dispatcher::HandOver(Client* client, const topology::Member& member) {
     log::Debug("instance {}: {}", instance, MessageOf(offered));
     // A full socket only means that the instance has a backlog, so it may be retried in the next
     // round.
-    if (offered.code() != StatusCode::kResourceExhausted) view_.Rest(instance);
+    if (offered.code() != StatusCode::kResourceExhausted) view_.BackOff(instance);
     return false;
   }
   view_.AddInFlight(instance, 1);
@@ -136,7 +136,7 @@ void Dispatcher::OnHandoffDone(Client client, topology::HandoffVerdict verdict,
   } else if (verdict == topology::HandoffVerdict::kNotRestored) {
     client.stranded = true;  // Another instance may still accept it in this round.
   } else {
-    view_.Rest(instance);
+    view_.BackOff(instance);
   }
   client.tried.push_back(instance);
   Admit(std::move(client));
@@ -147,11 +147,11 @@ bool Dispatcher::StartRelay(Client* client, const topology::Member& member) {
   Endpoint* const endpoint = client->endpoint;
   const std::string instance = member.id;
   Relay::Events events;
-  events.greeted = [this, id] { NotInFlight(&relays_[id]); };
-  events.lost = [this, id, instance](Client back, const Status& why) {
-    log::Debug("instance {}: {}", instance, MessageOf(why));
+  events.greeted = [this, id] { ClearInFlight(&relays_[id]); };
+  events.lost = [this, id, instance](Client back, const Status& reason) {
+    log::Debug("instance {}: {}", instance, MessageOf(reason));
     CloseRelay(id);
-    view_.Rest(instance);
+    view_.BackOff(instance);
     back.tried.push_back(instance);
     Admit(std::move(back));
   };
@@ -163,7 +163,7 @@ bool Dispatcher::StartRelay(Client* client, const topology::Member& member) {
       // No descriptors are left, so refuse the client instead of letting it wait.
       client->met_full_instance = true;
     } else {
-      view_.Rest(instance);
+      view_.BackOff(instance);
     }
     return false;
   }
@@ -174,7 +174,7 @@ bool Dispatcher::StartRelay(Client* client, const topology::Member& member) {
   return true;
 }
 
-void Dispatcher::NotInFlight(OpenRelay* relay) {
+void Dispatcher::ClearInFlight(OpenRelay* relay) {
   if (relay->counted) view_.AddInFlight(relay->instance, -1);
   relay->counted = false;
 }
@@ -182,7 +182,7 @@ void Dispatcher::NotInFlight(OpenRelay* relay) {
 void Dispatcher::CloseRelay(uint64_t id) {
   const auto found = relays_.find(id);
   if (found == relays_.end()) return;
-  NotInFlight(&found->second);
+  ClearInFlight(&found->second);
   ended_relays_.push_back(std::move(found->second.relay));
   relays_.erase(found);
   reaping_ = loop_.After(0, [this] { ended_relays_.clear(); });
@@ -240,22 +240,22 @@ void Dispatcher::OnWaitingReadable(std::list<Waiting>::iterator waiting) {
   // disconnected. A returned client may have sent its next statement, which is left for the
   // instance to read.
   char byte;
-  const bool speaks = waiting->client.session.valid() &&
+  const bool has_input = waiting->client.session.valid() &&
                       ::recv(waiting->client.fd.get(), &byte, 1, MSG_PEEK | MSG_DONTWAIT) > 0;
-  if (speaks) return waiting->hangup.Cancel();
+  if (has_input) return waiting->hangup.Cancel();
   waiting_.erase(waiting);
 }
 
 void Dispatcher::RetryWaiting() {
   std::list<Waiting> again;
   again.swap(waiting_);
-  std::map<const Endpoint*, bool> hopeless;  // Each endpoint's targets are checked once per round.
+  std::map<const Endpoint*, bool> no_target;  // Each endpoint's targets are checked once per round.
   const uint64_t now_ms = clock_.MonotonicMillis();
   while (!again.empty()) {
     const Endpoint* endpoint = again.front().client.endpoint;
     const bool expired = now_ms >= again.front().client.deadline_ms;
-    if (!hopeless.contains(endpoint)) hopeless[endpoint] = view_.Targets(endpoint->config).empty();
-    if (hopeless[endpoint] && !expired) {
+    if (!no_target.contains(endpoint)) no_target[endpoint] = view_.Targets(endpoint->config).empty();
+    if (no_target[endpoint] && !expired) {
       waiting_.splice(waiting_.end(), again, again.begin());
       continue;
     }
@@ -263,7 +263,7 @@ void Dispatcher::RetryWaiting() {
     again.front().hangup.Cancel();
     again.pop_front();
     if (Deliver(&client)) continue;
-    hopeless[endpoint] = true;
+    no_target[endpoint] = true;
     Enqueue(std::move(client));
   }
   if (waiting_.empty()) retry_.Cancel();

@@ -71,7 +71,7 @@ class Dispatcher {
   bool StartRelay(Client* client, const topology::Member& member);
   void OnHandoffDone(Client client, topology::HandoffVerdict verdict, const std::string& instance);
   void CloseRelay(uint64_t id);
-  void NotInFlight(OpenRelay* relay);
+  void ClearInFlight(OpenRelay* relay);
   void Refuse(const Client& client, std::string_view text);
   void Enqueue(Client client);
   void OnWaitingReadable(std::list<Waiting>::iterator waiting);

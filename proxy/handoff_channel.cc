@@ -16,11 +16,11 @@ constexpr uint64_t kReconnectUs = 1'000'000;
 }  // namespace
 
 HandoffChannel::HandoffChannel(EventLoop& loop, const Clock& clock, std::string path,
-                               uint64_t confirm_ms, FindEndpoint find_endpoint, TakeBack take_back)
+                               uint64_t confirm_timeout_ms, FindEndpoint find_endpoint, TakeBack take_back)
     : loop_(loop),
       clock_(clock),
       path_(std::move(path)),
-      confirm_ms_(confirm_ms),
+      confirm_timeout_ms_(confirm_timeout_ms),
       find_endpoint_(std::move(find_endpoint)),
       take_back_(std::move(take_back)) {}
 HandoffChannel::~HandoffChannel() = default;
@@ -51,7 +51,7 @@ Status HandoffChannel::Offer(Client* client, bool expects_writer, Done done) {
     return sent;
   }
   pending_.emplace(handoff.id, Pending{std::move(*client), std::move(done),
-                                       clock_.MonotonicMillis() + confirm_ms_});
+                                       clock_.MonotonicMillis() + confirm_timeout_ms_});
   if (!deadlines_.active())
     deadlines_ = loop_.Every(kDeadlineCheckUs, [this] { CheckDeadlines(); });
   return OkStatus();
@@ -111,7 +111,7 @@ void HandoffChannel::CheckDeadlines() {
     Break("the instance did not confirm within confirm_handoff_ms");
 }
 
-void HandoffChannel::Break(std::string_view why) {
+void HandoffChannel::Break(std::string_view reason) {
   Received received;
   // Shut down first so that no more replies can arrive, then read the queued ones. Any client still
   // pending was never accepted. Clients handed back meanwhile cannot be confirmed, so the instance
@@ -124,7 +124,7 @@ void HandoffChannel::Break(std::string_view why) {
   deadlines_.Cancel();
   reconnect_ = loop_.After(kReconnectUs, [this] { KeepConnected(); });
   if (!pending_.empty())
-    log::Warning("handoff to {} failed: {}; rerouting {} clients", path_, why, pending_.size());
+    log::Warning("handoff to {} failed: {}; rerouting {} clients", path_, reason, pending_.size());
   for (auto& [id, pending] : pending_)
     settled.emplace_back(std::move(pending), topology::HandoffVerdict::kNotReady);
   pending_.clear();

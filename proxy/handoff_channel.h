@@ -29,7 +29,7 @@ class HandoffChannel {
   /// Receives a client that the instance handed back.
   using TakeBack = std::function<void(Client client)>;
 
-  HandoffChannel(EventLoop& loop, const Clock& clock, std::string path, uint64_t confirm_ms,
+  HandoffChannel(EventLoop& loop, const Clock& clock, std::string path, uint64_t confirm_timeout_ms,
                  FindEndpoint find_endpoint, TakeBack take_back);
   ~HandoffChannel();
 
@@ -64,12 +64,12 @@ class HandoffChannel {
   void CheckDeadlines();
   /// Shuts the connection down, completes the handoffs that were already answered, and fails the
   /// others with kNotReady.
-  void Break(std::string_view why);
+  void Break(std::string_view reason);
 
   EventLoop& loop_;
   const Clock& clock_;
   std::string path_;
-  uint64_t confirm_ms_;
+  uint64_t confirm_timeout_ms_;
   FindEndpoint find_endpoint_;
   TakeBack take_back_;
   UniqueFd socket_;

@@ -7,12 +7,12 @@ using topology::Member;
 
 namespace {
 
-constexpr uint64_t kRestMs = 100;
+constexpr uint64_t kBackoffMs = 100;
 
 }  // namespace
 
-void InstanceView::Rest(const std::string& instance) {
-  known_[instance].rests_until_ms = clock_.MonotonicMillis() + kRestMs;
+void InstanceView::BackOff(const std::string& instance) {
+  tracked_[instance].backoff_until_ms = clock_.MonotonicMillis() + kBackoffMs;
 }
 
 std::vector<InstanceView::Target> InstanceView::Targets(const EndpointConfig& endpoint) {
@@ -21,20 +21,20 @@ std::vector<InstanceView::Target> InstanceView::Targets(const EndpointConfig& en
   const uint64_t now_ms = clock_.MonotonicMillis();
   for (size_t i = 0; i < health.size(); ++i) {
     const Member& member = topology_.members[i];
-    Known& known = known_[member.id];
-    sessions[i] = static_cast<uint64_t>(std::max<int64_t>(known.in_flight, 0));
-    if (!known.page)
-      known.page = std::make_unique<topology::InstanceStatusReader>(config_.StatusPage(member.id));
-    const auto status = known.page->Read();
+    TrackedInstance& tracked = tracked_[member.id];
+    sessions[i] = static_cast<uint64_t>(std::max<int64_t>(tracked.in_flight, 0));
+    if (!tracked.page)
+      tracked.page = std::make_unique<topology::InstanceStatusReader>(config_.StatusPage(member.id));
+    const auto status = tracked.page->Read();
     // sixfoldd maintains the page of an instance on another host. While that page is missing or
     // stale, only the topology record counts.
     if (!member.local && (!status.ok() || !status->RemoteAndFresh(clock_.MonotonicNanos()))) {
-      health[i].ready = known.rests_until_ms <= now_ms;
+      health[i].ready = tracked.backoff_until_ms <= now_ms;
       continue;
     }
     if (!status.ok()) continue;
     health[i].ready =
-        status->state == topology::InstanceState::kReady && known.rests_until_ms <= now_ms;
+        status->state == topology::InstanceState::kReady && tracked.backoff_until_ms <= now_ms;
     health[i].lag_ms = status->replica_lag_us / 1000;
     sessions[i] += status->sessions;
   }

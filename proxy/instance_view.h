@@ -32,21 +32,21 @@ class InstanceView {
 
   /// Adjusts the number of clients that were sent to an instance but may not be in its session
   /// count yet.
-  void AddInFlight(const std::string& instance, int delta) { known_[instance].in_flight += delta; }
+  void AddInFlight(const std::string& instance, int delta) { tracked_[instance].in_flight += delta; }
   /// Excludes an instance from Targets() for 100 ms, after it has failed to accept a client.
-  void Rest(const std::string& instance);
+  void BackOff(const std::string& instance);
 
  private:
-  struct Known {
+  struct TrackedInstance {
     int64_t in_flight = 0;
-    uint64_t rests_until_ms = 0;
+    uint64_t backoff_until_ms = 0;
     std::unique_ptr<topology::InstanceStatusReader> page;
   };
 
   const ClusterConfig& config_;
   const Clock& clock_;
   topology::Topology topology_;
-  std::map<std::string, Known> known_;
+  std::map<std::string, TrackedInstance> tracked_;
 };
 
 }  // namespace sixfold::proxy

@@ -42,7 +42,7 @@ class FakeInstance {
 
   topology::InstanceStatusWriter& status() { return *status_; }
   HandoffVerdict verdict = HandoffVerdict::kAccepted;
-  bool silent = false;  // If true, it receives clients but confirms none.
+  bool unresponsive = false;  // If true, it receives clients but confirms none.
   bool keep_sessions = false;
   std::string last_header;  // The PROXY header of a relayed client.
   std::vector<topology::Handoff> unconfirmed;
@@ -52,7 +52,7 @@ class FakeInstance {
   std::vector<UniqueFd> sessions;
 
   /// Hands the newest session's client back with the given state, as an instance does at shutdown.
-  void GiveBack(std::string_view endpoint, std::string_view state) {
+  void HandBack(std::string_view endpoint, std::string_view state) {
     topology::Handoff handoff;
     handoff.endpoint = endpoint;
     handoff.client_address = "localhost";
@@ -94,16 +94,16 @@ class FakeInstance {
         continue;
       }
       auto received = std::get<topology::Handoff>(std::move(**event));
-      if (silent) {
+      if (unresponsive) {
         unconfirmed.push_back(std::move(received));
         continue;
       }
       if (verdict == HandoffVerdict::kAccepted) status_->BeginSession(received.endpoint);
       EXPECT_TRUE(topology::SendReply(proxy.get(), {received.id, verdict}).ok());
       if (verdict != HandoffVerdict::kAccepted) continue;
-      const bool goes_on = received.session.valid();
+      const bool resumed = received.session.valid();
       Greet(std::move(received.client),
-            goes_on ? " " + *topology::ReadSessionFile(received.session.get(), 100) : "");
+            resumed ? " " + *topology::ReadSessionFile(received.session.get(), 100) : "");
     }
   }
   void AcceptRelay() {
@@ -197,7 +197,7 @@ class ProxyTest : public testing::Test {
     const ssize_t count = ::read(fd, buffer, sizeof(buffer));
     return std::string(buffer, static_cast<size_t>(std::max<ssize_t>(count, 0)));
   }
-  std::string Ask(const std::string& endpoint) { return ReadSome(Connect(endpoint).get()); }
+  std::string ReadGreeting(const std::string& endpoint) { return ReadSome(Connect(endpoint).get()); }
 
   const TemporaryDirectory directory_{"proxy"};
   ClusterConfig config_;
@@ -211,7 +211,7 @@ class ProxyTest : public testing::Test {
 TEST_F(ProxyTest, HandsClientsToTheWriterAndBalancesReaders) {
   for (auto& [id, instance] : instances_) instance->keep_sessions = true;
   Serve([&] {
-    EXPECT_EQ(Ask("demo"), "db-1");
+    EXPECT_EQ(ReadGreeting("demo"), "db-1");
     std::map<std::string, int> counts;
     std::vector<UniqueFd> open;
     for (int i = 0; i < 10; ++i) {
@@ -226,16 +226,16 @@ TEST_F(ProxyTest, HandsClientsToTheWriterAndBalancesReaders) {
 TEST_F(ProxyTest, ARefusedClientGoesToAnotherTarget) {
   instances_["db-2"]->verdict = HandoffVerdict::kTooMany;
   Serve([&] {
-    for (int i = 0; i < 5; ++i) EXPECT_EQ(Ask("demo-ro"), "db-3");
+    for (int i = 0; i < 5; ++i) EXPECT_EQ(ReadGreeting("demo-ro"), "db-3");
   });
 }
 
-TEST_F(ProxyTest, AClientOfAFullWriterIsToldSoAtOnce) {
+TEST_F(ProxyTest, FullWriterRefusesImmediately) {
   instances_["db-1"]->verdict = HandoffVerdict::kTooMany;
   config_.settings.wait_for_writer_ms = 600'000;
   Serve([&] {
     for (int i = 0; i < 3; ++i) {
-      const std::string packet = Ask("demo");
+      const std::string packet = ReadGreeting("demo");
       ASSERT_GT(packet.size(), 7u);
       EXPECT_EQ(packet.substr(4), "\xff\x10\x04Too many connections");
     }
@@ -243,10 +243,10 @@ TEST_F(ProxyTest, AClientOfAFullWriterIsToldSoAtOnce) {
 }
 
 TEST_F(ProxyTest, AnInstanceThatConfirmsTooLateGetsNoClient) {
-  instances_["db-2"]->silent = true;
+  instances_["db-2"]->unresponsive = true;
   instances_["db-3"]->status().page().sessions = 100;  // Makes db-2 the preferred target.
   Serve([&] {
-    EXPECT_EQ(Ask("demo-ro"), "db-3");
+    EXPECT_EQ(ReadGreeting("demo-ro"), "db-3");
     OnLoop([&] {
       FakeInstance& late = *instances_["db-2"];
       ASSERT_EQ(late.unconfirmed.size(), 1u);
@@ -262,7 +262,7 @@ TEST_F(ProxyTest, AnInstanceThatConfirmsTooLateGetsNoClient) {
 TEST_F(ProxyTest, ADeadInstanceIsSkipped) {
   instances_["db-2"]->Close();
   Serve([&] {
-    for (int i = 0; i < 5; ++i) EXPECT_EQ(Ask("demo-ro"), "db-3");
+    for (int i = 0; i < 5; ++i) EXPECT_EQ(ReadGreeting("demo-ro"), "db-3");
   });
 }
 
@@ -281,11 +281,11 @@ TEST_F(ProxyTest, ClientsWaitForAWriterInsteadOfFailing) {
   });
 }
 
-TEST_F(ProxyTest, WhoWaitsTooLongIsToldSo) {
+TEST_F(ProxyTest, WaitTimeoutSendsAnError) {
   topology_.writer = "";
   config_.settings.wait_for_writer_ms = 30;
   Serve([&] {
-    const std::string packet = Ask("demo");
+    const std::string packet = ReadGreeting("demo");
     ASSERT_GT(packet.size(), 7u);
     EXPECT_EQ(static_cast<unsigned char>(packet[4]), 0xff);
     EXPECT_EQ(packet.substr(5, 2), "\x10\x04");  // ER_CON_COUNT_ERROR (1040)
@@ -325,7 +325,7 @@ TEST_F(ProxyTest, ARelayToADeadInstanceGoesElsewhere) {
   config_.endpoints[1].handoff = false;
   instances_["db-2"]->Close();
   Serve([&] {
-    for (int i = 0; i < 5; ++i) EXPECT_EQ(Ask("demo-ro"), "db-3");
+    for (int i = 0; i < 5; ++i) EXPECT_EQ(ReadGreeting("demo-ro"), "db-3");
   });
 }
 
@@ -357,7 +357,7 @@ TEST_F(ProxyTest, AClientThatLeavesWhileWaitingIsForgotten) {
   });
 }
 
-TEST_F(ProxyTest, AClientGivenBackGoesOnAtAnotherInstance) {
+TEST_F(ProxyTest, ReturnedClientResumesOnAnotherInstance) {
   for (auto& [id, instance] : instances_) instance->keep_sessions = true;
   instances_["db-3"]->status().page().sessions = 100;
   Serve([&] {
@@ -365,7 +365,7 @@ TEST_F(ProxyTest, AClientGivenBackGoesOnAtAnotherInstance) {
     EXPECT_EQ(ReadSome(client.get()), "db-2");
     OnLoop([&] {
       instances_["db-2"]->status().SetState(InstanceState::kDraining);
-      instances_["db-2"]->GiveBack("demo-ro", "with its state");
+      instances_["db-2"]->HandBack("demo-ro", "with its state");
     });
     EXPECT_EQ(ReadSome(client.get()), "db-3 with its state");
     OnLoop([&] {
@@ -375,7 +375,7 @@ TEST_F(ProxyTest, AClientGivenBackGoesOnAtAnotherInstance) {
   });
 }
 
-TEST_F(ProxyTest, AClientGivenBackByTheWriterWaitsForTheNextWithItsStatement) {
+TEST_F(ProxyTest, ReturnedClientWaitsForTheNextWriter) {
   for (auto& [id, instance] : instances_) instance->keep_sessions = true;
   Serve([&] {
     const UniqueFd client = Connect("demo");
@@ -384,7 +384,7 @@ TEST_F(ProxyTest, AClientGivenBackByTheWriterWaitsForTheNextWithItsStatement) {
       topology_.writer = "";
       instances_["db-1"]->status().SetState(InstanceState::kDraining);
       Publish();
-      instances_["db-1"]->GiveBack("demo", "state");
+      instances_["db-1"]->HandBack("demo", "state");
     });
     ASSERT_EQ(::write(client.get(), "statement", 9), 9);
     EXPECT_EQ(ReadSome(client.get(), 50), "nothing");
@@ -398,7 +398,7 @@ TEST_F(ProxyTest, AClientGivenBackByTheWriterWaitsForTheNextWithItsStatement) {
   });
 }
 
-TEST_F(ProxyTest, AClientWhoseSessionNobodyRestoresIsClosed) {
+TEST_F(ProxyTest, ClientWithUnrestorableSessionIsClosed) {
   for (auto& [id, instance] : instances_) instance->keep_sessions = true;
   instances_["db-3"]->status().page().sessions = 100;
   Serve([&] {
@@ -407,7 +407,7 @@ TEST_F(ProxyTest, AClientWhoseSessionNobodyRestoresIsClosed) {
     OnLoop([&] {
       instances_["db-2"]->status().SetState(InstanceState::kDraining);
       instances_["db-3"]->verdict = HandoffVerdict::kNotRestored;
-      instances_["db-2"]->GiveBack("demo-ro", "state");
+      instances_["db-2"]->HandBack("demo-ro", "state");
     });
     EXPECT_EQ(ReadSome(client.get()), "");
   });

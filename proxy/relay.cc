@@ -18,7 +18,7 @@ namespace sixfold::proxy {
 namespace {
 
 constexpr size_t kSpliceBytes = 64 << 10;  // The default capacity of a pipe.
-constexpr uint64_t kGreetLimitUs = 2'000'000;
+constexpr uint64_t kGreetingTimeoutUs = 2'000'000;
 
 StatusOr<UniqueFd> ConnectTcp(const std::string& address) {
   const size_t colon = address.rfind(':');
@@ -71,8 +71,8 @@ StatusOr<std::unique_ptr<Relay>> Relay::Start(EventLoop& loop, Client* client,
   relay->Watch();
   // An unreachable host sends no error, so time out and let the client try another instance.
   if (!address.starts_with("unix:"))
-    relay->greet_limit_ = loop.After(kGreetLimitUs, [raw = relay.get()] {
-      raw->Finish(DeadlineExceeded("relay: no greeting within {} s", kGreetLimitUs / 1'000'000));
+    relay->greeting_timeout_ = loop.After(kGreetingTimeoutUs, [raw = relay.get()] {
+      raw->Finish(DeadlineExceeded("relay: no greeting within {} s", kGreetingTimeoutUs / 1'000'000));
     });
   return relay;
 }
@@ -104,7 +104,7 @@ void Relay::OnReady() {
   }
   if (down_.passed > 0 && !greeted_) {
     greeted_ = true;
-    greet_limit_.Cancel();
+    greeting_timeout_.Cancel();
     events_.greeted();
   }
   // An instance that closes before sending anything has refused the client, so another one may be
@@ -182,7 +182,7 @@ void Relay::WatchOne(int fd, unsigned interest, unsigned* watched, EventLoop::Wa
 void Relay::Finish(const Status& status) {
   client_watch_.Cancel();
   backend_watch_.Cancel();
-  greet_limit_.Cancel();
+  greeting_timeout_.Cancel();
   backend_.Reset();
   const bool untouched = up_.passed + up_.waiting + down_.passed + down_.waiting == 0;
   // The handlers may destroy this object.

@@ -75,7 +75,7 @@ class Relay {
   unsigned backend_interest_ = 0;
   EventLoop::Watch client_watch_;
   EventLoop::Watch backend_watch_;
-  EventLoop::Watch greet_limit_;
+  EventLoop::Watch greeting_timeout_;
 };
 
 }  // namespace sixfold::proxy

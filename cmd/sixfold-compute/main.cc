@@ -61,7 +61,7 @@ int Run(const std::string& config_path, const std::string& cluster_id, const std
   sixfold::InstallCrashHandler("compute " + instance_id);
   sixfold::UseStatementThreadStacks();
   std::signal(SIGPIPE, SIG_IGN);
-  sixfold::AllowManyOpenFiles();
+  sixfold::RaiseOpenFileLimit();
   sixfold::storage::InstallMapGuard();
   sixfold::server::Server server(*cluster, *self);
   const sixfold::Status status = server.Start();

@@ -33,7 +33,7 @@ int Run(const std::string& config_path, const std::string& cluster_id, const std
   log::Init("proxy", log::LevelOf(cluster->settings.log_level));
   InstallCrashHandler("proxy");
   std::signal(SIGPIPE, SIG_IGN);
-  AllowManyOpenFiles();
+  RaiseOpenFileLimit();
   const char* inherited = std::getenv(topology::kListenFdsVariable);
   auto listeners = topology::ParseInheritedListeners(inherited != nullptr ? inherited : "");
   if (!listeners.ok()) {

@@ -92,12 +92,12 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   const ClusterSettings& settings = cluster.settings;
   options.allow_network_filesystem = settings.allow_network_filesystem;
   options.log.segment_bytes = RoundUpToBlock(settings.segment_bytes);
-  options.drain.interval_ms = settings.checkpoint_interval_ms;
-  options.drain.bytes = settings.checkpoint_bytes;
-  options.drain.keep_log_bytes = settings.keep_log_bytes;
+  options.checkpoint.interval_ms = settings.checkpoint_interval_ms;
+  options.checkpoint.bytes = settings.checkpoint_bytes;
+  options.checkpoint.keep_log_bytes = settings.keep_log_bytes;
   options.retain_log_bytes = settings.retain_log_bytes;
-  options.drain.history_seconds = settings.history_seconds;
-  options.drain.snapshot_age_max_ms = settings.snapshot_age_max_s * 1000;
+  options.checkpoint.history_seconds = settings.history_seconds;
+  options.checkpoint.snapshot_age_max_ms = settings.snapshot_age_max_s * 1000;
   options.read_hold_max_ms = settings.read_hold_max_s * 1000;
   options.replace_after_ms = settings.replace_after_s * 1'000;
   options.scrub.interval_ms = settings.scrub_interval_ms;
@@ -186,7 +186,7 @@ int main(int argc, char** argv) {
   app.add_option("--volume-id", arguments.volume_id, "UUID of the volume (required with --create)");
   CLI11_PARSE(app, argc, argv);
   signal(SIGPIPE, SIG_IGN);
-  sixfold::AllowManyOpenFiles();
+  sixfold::RaiseOpenFileLimit();
   sixfold::SetUpMalloc();
   sixfold::InstallCrashHandler("storage " + arguments.az);
   sixfold::storage::InstallMapGuard();

@@ -49,8 +49,8 @@ StatusOr<Json> FetchSessions(const ClusterConfig& cluster, std::string instance)
   for (bool more = true; more;) {
     const uint64_t after = sessions.empty() ? 0 : sessions.back().at("id").get<uint64_t>();
     const std::string path = fmt::format("/v1/sessions?instance={}&after={}", instance, after);
-    ASSIGN_OR_RETURN(const std::string answer, AskApi(cluster, "GET", path, "", kAccessTimeoutMs));
-    const Json page = Json::parse(answer);
+    ASSIGN_OR_RETURN(const std::string response, SendApiRequest(cluster, "GET", path, "", kAccessTimeoutMs));
+    const Json page = Json::parse(response);
     instance = page.at("instance").get<std::string>();
     for (const Json& session : page.at("sessions")) sessions.push_back(session);
     more = page.at("more").get<bool>();
@@ -60,8 +60,8 @@ StatusOr<Json> FetchSessions(const ClusterConfig& cluster, std::string instance)
 
 int ShowSessions(const ClusterConfig& cluster, const std::string& instance, bool as_json) {
   const auto list = FetchSessions(cluster, instance);
-  if (!list.ok()) return Fail(MessageOf(list.status()));
-  if (as_json) return Done(as_json, *list, "");
+  if (!list.ok()) return ReportFailure(MessageOf(list.status()));
+  if (as_json) return ReportSuccess(as_json, *list, "");
   std::vector<std::vector<std::string>> rows = {
       {"ID", "USER", "HOST", "DATABASE", "COMMAND", "TIME", "TRANSACTION", "STATE", "STATEMENT"}};
   for (const Json& session : list->at("sessions")) {
@@ -77,28 +77,28 @@ int ShowSessions(const ClusterConfig& cluster, const std::string& instance, bool
 
 int ResetPassword(const ClusterConfig& cluster, bool as_json) {
   const auto password = ReadNewPassword(cluster.master_user);
-  if (!password.ok()) return Fail(MessageOf(password.status()));
+  if (!password.ok()) return ReportFailure(MessageOf(password.status()));
   std::string body;
   try {
     body = Json{{"password", *password}}.dump();
     // The exception's message would quote a byte of the password.
   } catch (const Json::type_error&) {
-    return Fail("the password is not valid UTF-8");
+    return ReportFailure("the password is not valid UTF-8");
   }
-  const auto answer = AskApi(cluster, "PUT", "/v1/master_password", body, kAccessTimeoutMs);
-  if (!answer.ok()) return Fail(MessageOf(answer.status()));
-  const Json json = Json::parse(*answer);
+  const auto response = SendApiRequest(cluster, "PUT", "/v1/master_password", body, kAccessTimeoutMs);
+  if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+  const Json json = Json::parse(*response);
   std::string text = fmt::format("The password of {} was reset.\n", json.value("account", ""));
   for (const Json& note : json.at("notes")) text += note.get<std::string>() + "\n";
-  return Done(as_json, json,
+  return ReportSuccess(as_json, json,
               text + "The configuration and the password file still hold the initial password.");
 }
 
 int ListTokens(const ClusterConfig& cluster, bool as_json) {
-  const auto answer = AskApi(cluster, "GET", "/v1/tokens", "", kAccessTimeoutMs);
-  if (!answer.ok()) return Fail(MessageOf(answer.status()));
-  const Json json = Json::parse(*answer);
-  if (as_json) return Done(as_json, json, "");
+  const auto response = SendApiRequest(cluster, "GET", "/v1/tokens", "", kAccessTimeoutMs);
+  if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+  const Json json = Json::parse(*response);
+  if (as_json) return ReportSuccess(as_json, json, "");
   std::vector<std::vector<std::string>> rows = {{"ID", "ROLE", "EXPIRES (UTC)"}};
   for (const Json& token : json.at("tokens"))
     rows.push_back({token.value("id", ""), token.value("role", ""),
@@ -143,21 +143,21 @@ int AccessCommands::Run(const ClusterConfig& cluster, bool as_json) const {
 
 int AccessCommands::Kill(const ClusterConfig& cluster, bool as_json) const {
   const Json body{{"instance", instance_}, {"query_only", query_only_}};
-  const auto answer = AskApi(cluster, "POST", fmt::format("/v1/sessions/{}/kill", session_),
+  const auto response = SendApiRequest(cluster, "POST", fmt::format("/v1/sessions/{}/kill", session_),
                              body.dump(), kAccessTimeoutMs);
-  if (!answer.ok()) return Fail(MessageOf(answer.status()));
-  const Json json = Json::parse(*answer);
-  return Done(as_json, json,
+  if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+  const Json json = Json::parse(*response);
+  return ReportSuccess(as_json, json,
               fmt::format("Killed {}session {} on {}.", query_only_ ? "the statement of " : "",
                           session_, json.value("instance", "")));
 }
 
 int AccessCommands::RevokeTokens(const ClusterConfig& cluster, bool as_json) const {
-  if (!all_tokens_ && token_id_.empty()) return Fail("token revoke: specify a token id or --all");
+  if (!all_tokens_ && token_id_.empty()) return ReportFailure("token revoke: specify a token id or --all");
   const std::string path = all_tokens_ ? "/v1/tokens" : "/v1/tokens/" + token_id_;
-  const auto answer = AskApi(cluster, "DELETE", path, "", kAccessTimeoutMs);
-  if (!answer.ok()) return Fail(MessageOf(answer.status()));
-  return Done(as_json, Json::parse(*answer),
+  const auto response = SendApiRequest(cluster, "DELETE", path, "", kAccessTimeoutMs);
+  if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+  return ReportSuccess(as_json, Json::parse(*response),
               all_tokens_ ? "Revoked all tokens." : fmt::format("Revoked token {}.", token_id_));
 }
 

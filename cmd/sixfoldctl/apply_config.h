@@ -14,13 +14,13 @@ namespace sixfold::control {
 ///
 /// Returns Unavailable if sixfoldd does not respond, FailedPrecondition if it rejects the request
 /// or its socket is not accessible, and Internal if the response is malformed.
-StatusOr<std::string> AskApi(const ClusterConfig& cluster, const std::string& method,
-                             const std::string& path, const std::string& body, uint64_t limit_ms,
-                             const std::function<void()>& meanwhile = {});
+StatusOr<std::string> SendApiRequest(const ClusterConfig& cluster, const std::string& method,
+                             const std::string& path, const std::string& body, uint64_t timeout_ms,
+                             const std::function<void()>& on_wait = {});
 
 /// Converts a command-line argument to a value for ConfigEdit. Numbers are unchanged, and anything
 /// else is quoted.
-std::string YamlOf(const std::string& text);
+std::string ToYamlScalar(const std::string& text);
 
 struct ApplyOptions {
   bool as_json = false;

@@ -11,8 +11,8 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-constexpr uint64_t kStatusLimitMs = 10'000;
-constexpr uint64_t kRebootLimitMs = 70'000;  // In addition to the drain timeout.
+constexpr uint64_t kStatusTimeoutMs = 10'000;
+constexpr uint64_t kRebootTimeoutMs = 70'000;  // In addition to the drain timeout.
 constexpr char kForceHelp[] = "Proceed even if no cluster endpoint would remain";
 
 struct Option {
@@ -49,18 +49,18 @@ ChangeCommands::ChangeCommands(CLI::App& app) {
   apply_->add_option("file", file_, "Replace sixfoldd's configuration file with this file first");
   apply_->add_flag("--check", check_, "Show what would change without changing it");
   apply_->add_flag("--force", force_, kForceHelp);
-  AddList(app, "instance", "instances");
-  AddList(app, "endpoint", "endpoints");
+  AddListCommand(app, "instance", "instances");
+  AddListCommand(app, "endpoint", "endpoints");
   reboot_ = app.add_subcommand("reboot", "Restart an instance; a writer fails over first");
   reboot_->add_option("id", edit_.name, "Instance id");
   reboot_->add_flag("--all", all_, "Restart all instances one at a time, the writer last");
   reboot_
-      ->add_option("--drain-timeout", drain_s_,
+      ->add_option("--drain-timeout", drain_timeout_s_,
                    "Wait this many seconds for open transactions to finish (default: 5)")
       ->check(CLI::Range(0, 600));
 }
 
-void ChangeCommands::AddList(CLI::App& app, const std::string& command, const std::string& list) {
+void ChangeCommands::AddListCommand(CLI::App& app, const std::string& command, const std::string& list) {
   CLI::App* const group =
       app.add_subcommand(command, fmt::format("Add, change or remove an {}", command));
   group->require_subcommand(1);
@@ -83,9 +83,9 @@ void ChangeCommands::AddList(CLI::App& app, const std::string& command, const st
     for (const Option& option : kOptions) {
       if (option.list != list) continue;
       if (option.kind == Option::kNames)
-        sub->add_option(option.flag, names_[option.key], option.help)->delimiter(',');
+        sub->add_option(option.flag, list_values_[option.key], option.help)->delimiter(',');
       else
-        sub->add_option(option.flag, texts_[option.key], option.help);
+        sub->add_option(option.flag, scalar_values_[option.key], option.help);
     }
   }
 }
@@ -106,39 +106,39 @@ int ChangeCommands::Run(const ClusterConfig& cluster, const std::string& config_
 int ChangeCommands::Edit(const ClusterConfig& cluster, const std::string& config_path,
                          bool as_json) {
   edit_.cluster = cluster.id;
-  for (const auto& [key, text] : texts_) {
-    const bool out = key == "class" && text == "none";
-    if (!text.empty()) edit_.values.emplace_back(key, out ? "" : YamlOf(text));
+  for (const auto& [key, text] : scalar_values_) {
+    const bool remove_key = key == "class" && text == "none";
+    if (!text.empty()) edit_.values.emplace_back(key, remove_key ? "" : ToYamlScalar(text));
   }
-  for (const auto& [key, names] : names_)
+  for (const auto& [key, names] : list_values_)
     if (!names.empty()) edit_.values.emplace_back(key, Json(names).dump());
   // A custom endpoint has either `members` or `exclude`, so setting one removes the other.
   if (edit_.action == ConfigEdit::Action::kChange &&
-      names_["members"].empty() != names_["exclude"].empty())
-    edit_.values.emplace_back(names_["members"].empty() ? "members" : "exclude", "");
+      list_values_["members"].empty() != list_values_["exclude"].empty())
+    edit_.values.emplace_back(list_values_["members"].empty() ? "members" : "exclude", "");
   return EditAndApply(cluster, config_path, edit_, as_json, force_);
 }
 
 int ChangeCommands::Reboot(const ClusterConfig& cluster, bool as_json) {
-  if (all_ != edit_.name.empty()) return Fail("reboot: specify either an instance id or --all");
+  if (all_ != edit_.name.empty()) return ReportFailure("reboot: specify either an instance id or --all");
   std::vector<std::string> ids = {edit_.name};
   if (all_) {
-    const auto status = AskApi(cluster, "GET", "/v1/status", "", kStatusLimitMs);
-    if (!status.ok()) return Fail(MessageOf(status.status()));
+    const auto status = SendApiRequest(cluster, "GET", "/v1/status", "", kStatusTimeoutMs);
+    if (!status.ok()) return ReportFailure(MessageOf(status.status()));
     ids.clear();
-    const Json seen = Json::parse(*status);
-    for (const Json& instance : seen.at("instances"))
+    const Json result = Json::parse(*status);
+    for (const Json& instance : result.at("instances"))
       ids.insert(instance.at("role") == "writer" ? ids.end() : ids.begin(), instance.at("id"));
   }
   Progress progress(cluster);
   for (const std::string& id : ids) {
-    const auto answer = AskApi(cluster, "POST", fmt::format("/v1/instances/{}/reboot", id),
-                               Json{{"drain_timeout_s", drain_s_}}.dump(),
-                               drain_s_ * 1000 + kRebootLimitMs, std::ref(progress));
-    if (!answer.ok()) return Fail(MessageOf(answer.status()));
+    const auto response = SendApiRequest(cluster, "POST", fmt::format("/v1/instances/{}/reboot", id),
+                               Json{{"drain_timeout_s", drain_timeout_s_}}.dump(),
+                               drain_timeout_s_ * 1000 + kRebootTimeoutMs, std::ref(progress));
+    if (!response.ok()) return ReportFailure(MessageOf(response.status()));
     if (!as_json) fmt::print("{} is ready\n", id);
   }
-  return Done(as_json, Json{{"ok", true}, {"instances", ids}}, "");
+  return ReportSuccess(as_json, Json{{"ok", true}, {"instances", ids}}, "");
 }
 
 }  // namespace sixfold::control

@@ -25,7 +25,7 @@ class ChangeCommands {
  private:
   /// Adds `command`, whose subcommands add, change and remove entries of the configuration's
   /// `list`.
-  void AddList(CLI::App& app, const std::string& command, const std::string& list);
+  void AddListCommand(CLI::App& app, const std::string& command, const std::string& list);
   int Edit(const ClusterConfig& cluster, const std::string& config_path, bool as_json);
   int Reboot(const ClusterConfig& cluster, bool as_json);
 
@@ -33,14 +33,14 @@ class ChangeCommands {
   CLI::App* reboot_;
   std::vector<CLI::App*> lists_;
   ConfigEdit edit_;
-  std::map<std::string, std::string> texts_;  // Scalar option values by configuration key.
+  std::map<std::string, std::string> scalar_values_;  // Scalar option values by configuration key.
   /// List option values by configuration key.
-  std::map<std::string, std::vector<std::string>> names_;
+  std::map<std::string, std::vector<std::string>> list_values_;
   std::string file_;
   bool check_ = false;
   bool force_ = false;
   bool all_ = false;
-  uint64_t drain_s_ = 5;
+  uint64_t drain_timeout_s_ = 5;
 };
 
 }  // namespace sixfold::control

@@ -12,10 +12,10 @@ namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kHashTimeoutMs = 60'000;
-constexpr uint64_t kDrainTimeoutMs = 5'000;
-constexpr unsigned kAgainUs = 200'000;
+constexpr uint64_t kStorageRequestTimeoutMs = 5'000;
+constexpr unsigned kRetryDelayUs = 200'000;
 
-void AskAz(const ClusterConfig& cluster, const AzConfig& az, std::vector<CopyDigest>* digests) {
+void CollectDigests(const ClusterConfig& cluster, const AzConfig& az, std::vector<CopyDigest>* digests) {
   const auto reply = StorageCall(cluster, az, R"({"cmd":"hash"})", kHashTimeoutMs);
   const auto json =
       nlohmann::json::parse(reply.ok() ? *reply : "", nullptr, /*allow_exceptions=*/false);
@@ -34,7 +34,7 @@ void AskAz(const ClusterConfig& cluster, const AzConfig& az, std::vector<CopyDig
 uint64_t HighestAppliedLsn(const ClusterConfig& cluster) {
   uint64_t highest = 0;
   for (const AzConfig& az : cluster.azs) {
-    const auto reply = StorageCall(cluster, az, R"({"cmd":"status"})", kDrainTimeoutMs);
+    const auto reply = StorageCall(cluster, az, R"({"cmd":"status"})", kStorageRequestTimeoutMs);
     const auto json =
         nlohmann::json::parse(reply.value_or(""), nullptr, /*allow_exceptions=*/false);
     if (json.is_object()) highest = std::max(highest, json.value("applied_lsn", uint64_t{0}));
@@ -44,10 +44,10 @@ uint64_t HighestAppliedLsn(const ClusterConfig& cluster) {
 
 }  // namespace
 
-Comparison Judge(const std::vector<CopyDigest>& digests, size_t expected_copies) {
-  if (digests.size() != expected_copies) return Comparison::kNotNow;
+Comparison CompareDigests(const std::vector<CopyDigest>& digests, size_t expected_copies) {
+  if (digests.size() != expected_copies) return Comparison::kInconclusive;
   for (const CopyDigest& digest : digests)
-    if (digest.hash.empty() || digest.base_lsn != digests[0].base_lsn) return Comparison::kNotNow;
+    if (digest.hash.empty() || digest.base_lsn != digests[0].base_lsn) return Comparison::kInconclusive;
   for (const CopyDigest& digest : digests)
     if (digest.hash != digests[0].hash) return Comparison::kDifferent;
   return Comparison::kEqual;
@@ -60,15 +60,15 @@ Comparison CompareCopies(const ClusterConfig& cluster, double timeout_s,
   const uint64_t wanted_lsn = HighestAppliedLsn(cluster);
   while (true) {
     for (const AzConfig& az : cluster.azs)
-      (void)StorageCall(cluster, az, R"({"cmd":"checkpoint"})", kDrainTimeoutMs);
-    ::usleep(kAgainUs);
+      (void)StorageCall(cluster, az, R"({"cmd":"checkpoint"})", kStorageRequestTimeoutMs);
+    ::usleep(kRetryDelayUs);
     digests->clear();
-    for (const AzConfig& az : cluster.azs) AskAz(cluster, az, digests);
-    Comparison comparison = Judge(*digests, 2 * cluster.azs.size());
+    for (const AzConfig& az : cluster.azs) CollectDigests(cluster, az, digests);
+    Comparison comparison = CompareDigests(*digests, 2 * cluster.azs.size());
     // Copies that are equal at an earlier checkpoint say nothing about the rows written since.
     if (comparison == Comparison::kEqual && digests->front().base_lsn < wanted_lsn)
-      comparison = Comparison::kNotNow;
-    if (comparison != Comparison::kNotNow || clock.MonotonicMillis() >= deadline_ms)
+      comparison = Comparison::kInconclusive;
+    if (comparison != Comparison::kInconclusive || clock.MonotonicMillis() >= deadline_ms)
       return comparison;
   }
 }

@@ -20,11 +20,11 @@ struct CopyDigest {
 enum class Comparison {
   kEqual,      // All copies are at one LSN and have the same hash.
   kDifferent,  // All copies are at one LSN, but their hashes differ.
-  kNotNow,     // Copies are missing or at different LSNs. A retry may succeed.
+  kInconclusive,     // Copies are missing or at different LSNs. A retry may succeed.
 };
 /// Compares the digests. The result is inconclusive unless there are `expected_copies` hashes, all
 /// at the same LSN.
-Comparison Judge(const std::vector<CopyDigest>& digests, size_t expected_copies);
+Comparison CompareDigests(const std::vector<CopyDigest>& digests, size_t expected_copies);
 
 /// Requests a checkpoint and the copies' hashes from every storage daemon, and repeats this until
 /// the result is conclusive or `timeout_s` seconds have passed. `digests` receives the last hashes.

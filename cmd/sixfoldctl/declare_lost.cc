@@ -52,7 +52,7 @@ StatusOr<DeclarationReplies> SendDeclaration(const ClusterConfig& cluster,
   const std::string body = nlohmann::json{{"copies", copies}, {"confirm", confirm}}.dump();
   DeclarationReplies replies;
   for (const AzConfig& az : azs) {
-    const auto text = AskApi(cluster, "POST", fmt::format("/v1/storage/{}/declare-lost", az.name),
+    const auto text = SendApiRequest(cluster, "POST", fmt::format("/v1/storage/{}/declare-lost", az.name),
                              body, kDeclarationTimeoutMs);
     if (!text.ok() && replies.stored) {
       // The declaration is in force. The volume may even have all six members again by now.
@@ -157,7 +157,7 @@ RecoveryState FollowRecovery(const ClusterConfig& cluster, const std::vector<AzC
 
 int ReportRecovery(const RecoveryState& state, uint64_t timeout_s, bool as_json) {
   if (!state.writable) {
-    return Fail(fmt::format(
+    return ReportFailure(fmt::format(
         "the copies are declared lost, but the volume was not writable after {} s. Recovery "
         "continues; check `sixfoldctl status`, or run this command again",
         timeout_s));
@@ -169,7 +169,7 @@ int ReportRecovery(const RecoveryState& state, uint64_t timeout_s, bool as_json)
                                {"writable", true},
                                {"members", state.members},
                                {"rebuilding", state.rebuilding}};
-  return Done(as_json, json, text);
+  return ReportSuccess(as_json, json, text);
 }
 
 }  // namespace
@@ -190,17 +190,17 @@ int DeclareLostCommand::Run(const ClusterConfig& cluster, bool as_json) const {
   std::vector<AzConfig> azs = cluster.azs;
   std::erase_if(azs, [&](const AzConfig& az) { return PollStorage(cluster, az).is_null(); });
   if (azs.empty())
-    return Fail(
+    return ReportFailure(
         "no storage daemon is reachable. Start sixfoldd on the hosts of the surviving copies");
 
   const auto plan = SendDeclaration(cluster, azs, copies_, /*confirm=*/false);
-  if (!plan.ok()) return Fail(MessageOf(plan.status()));
+  if (!plan.ok()) return ReportFailure(MessageOf(plan.status()));
   PrintDeclarationPlan(*plan);
   if (!confirmed_)
-    return Fail("nothing was changed. A declaration cannot be undone; add --confirm to make it");
+    return ReportFailure("nothing was changed. A declaration cannot be undone; add --confirm to make it");
 
   const auto declared = SendDeclaration(cluster, azs, copies_, /*confirm=*/true);
-  if (!declared.ok()) return Fail(MessageOf(declared.status()));
+  if (!declared.ok()) return ReportFailure(MessageOf(declared.status()));
   fmt::print(stderr, "The declaration {}.\n", declared->stored ? "is stored" : "was already made");
   for (const std::string& problem : declared->problems)
     fmt::print(stderr, "Warning: {}\n", problem);

@@ -16,7 +16,7 @@ namespace {
 constexpr uint64_t kHealthTimeoutMs = 5'000;
 constexpr unsigned kWaitStepUs = 25'000;
 
-std::vector<std::string> TextsOf(const nlohmann::ordered_json& health, const char* key) {
+std::vector<std::string> StringsOf(const nlohmann::ordered_json& health, const char* key) {
   return health.value(key, std::vector<std::string>());
 }
 
@@ -26,8 +26,8 @@ std::string HealthText(const std::string& health_json) {
   const auto health = nlohmann::ordered_json::parse(health_json);
   std::string text = fmt::format("health: {}, {}", health.value("ok", false) ? "ok" : "DEGRADED",
                                  health.value("writable", false) ? "writable" : "NOT WRITABLE");
-  for (const std::string& reason : TextsOf(health, "reasons")) text += "\n  - " + reason;
-  for (const std::string& warning : TextsOf(health, "warnings")) text += "\nwarning: " + warning;
+  for (const std::string& reason : StringsOf(health, "reasons")) text += "\n  - " + reason;
+  for (const std::string& warning : StringsOf(health, "warnings")) text += "\nwarning: " + warning;
   return text;
 }
 
@@ -36,17 +36,17 @@ int WaitForCluster(const ClusterConfig& cluster, double timeout_s, bool healthy,
   const uint64_t deadline_ms = clock.MonotonicMillis() + static_cast<uint64_t>(timeout_s * 1000);
   while (true) {
     // If the cluster is degraded, the error message is the body of the response.
-    const auto answer = AskApi(cluster, "GET", "/v1/health", "", kHealthTimeoutMs);
-    std::string text = answer.ok() ? *answer : std::string(MessageOf(answer.status()));
+    const auto response = SendApiRequest(cluster, "GET", "/v1/health", "", kHealthTimeoutMs);
+    std::string text = response.ok() ? *response : std::string(MessageOf(response.status()));
     const auto health = nlohmann::ordered_json::parse(text, nullptr, /*allow_exceptions=*/false);
-    if (answer.ok()) return Done(as_json, health, "");
+    if (response.ok()) return ReportSuccess(as_json, health, "");
     if (health.is_object()) {
-      if (!healthy && health.value("writable", false) && TextsOf(health, "missing").empty())
-        return Done(as_json, health, HealthText(text));
-      text = fmt::format("{}", fmt::join(TextsOf(health, "reasons"), "; "));
+      if (!healthy && health.value("writable", false) && StringsOf(health, "missing").empty())
+        return ReportSuccess(as_json, health, HealthText(text));
+      text = fmt::format("{}", fmt::join(StringsOf(health, "reasons"), "; "));
     }
     if (clock.MonotonicMillis() >= deadline_ms)
-      return Fail(fmt::format("not ready after {} s: {}", timeout_s, text));
+      return ReportFailure(fmt::format("not ready after {} s: {}", timeout_s, text));
     ::usleep(kWaitStepUs);
   }
 }

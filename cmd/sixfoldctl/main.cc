@@ -52,10 +52,10 @@ void PrintList(const Json& list, const std::vector<std::pair<std::string, const 
 }
 
 int ShowStatus(const ClusterConfig& cluster, bool as_json) {
-  const auto answer = AskApi(cluster, "GET", "/v1/status", "", kCallTimeoutMs);
-  if (!answer.ok()) return Fail(MessageOf(answer.status()));
-  const Json json = Json::parse(*answer);
-  if (as_json) return Done(as_json, json, "");
+  const auto response = SendApiRequest(cluster, "GET", "/v1/status", "", kCallTimeoutMs);
+  if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+  const Json json = Json::parse(*response);
+  if (as_json) return ReportSuccess(as_json, json, "");
   if (json.contains("health")) fmt::print("{}\n\n", HealthText(json["health"].dump()));
   const Json& volume = json.at("volume");
   fmt::print("cluster {}: volume {}, epoch {}, VDL {}, {} bytes in {} group{}\n\n", cluster.id,
@@ -84,7 +84,7 @@ int ShowStatus(const ClusterConfig& cluster, bool as_json) {
       pending += fmt::format("{0}: changes pending a restart (sixfoldctl reboot {0}): {1}\n",
                              Cell(instance, "id"), Cell(instance, "pending_reboot"));
   if (!pending.empty()) fmt::print("{}\n", pending);
-  for (const std::string& text : {ScalingText(*answer), WindowText(*answer)})
+  for (const std::string& text : {ScalingText(*response), MaintenanceWindowText(*response)})
     if (!text.empty()) fmt::print("{}\n\n", text);
   if (json.contains("hosts"))
     PrintList(json.at("hosts"),
@@ -102,14 +102,14 @@ int ShowStatus(const ClusterConfig& cluster, bool as_json) {
   return 0;
 }
 
-int Failover(const ClusterConfig& cluster, const std::string& to, uint64_t drain_s, bool as_json) {
-  Json body{{"drain_timeout_s", drain_s}};
+int Failover(const ClusterConfig& cluster, const std::string& to, uint64_t drain_timeout_s, bool as_json) {
+  Json body{{"drain_timeout_s", drain_timeout_s}};
   if (!to.empty()) body["to"] = to;
-  const auto answer = AskApi(cluster, "POST", "/v1/failover", body.dump(),
-                             drain_s * 1000 + kFailoverTimeoutMs, Progress(cluster));
-  if (!answer.ok()) return Fail(MessageOf(answer.status()));
-  const Json json = Json::parse(*answer);
-  return Done(
+  const auto response = SendApiRequest(cluster, "POST", "/v1/failover", body.dump(),
+                             drain_timeout_s * 1000 + kFailoverTimeoutMs, Progress(cluster));
+  if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+  const Json json = Json::parse(*response);
+  return ReportSuccess(
       as_json, json,
       fmt::format("the writer is {} (epoch {})", Cell(json, "writer"), Cell(json, "epoch")));
 }
@@ -132,7 +132,7 @@ int Compare(const ClusterConfig& cluster, double timeout_s, bool as_json) {
         {{"COPY", "id"}, {"AZ", "az"}, {"LSN", "base_lsn"}, {"HASH", "hash"}, {"ERROR", "error"}});
   }
   if (comparison == Comparison::kEqual) return 0;
-  return Fail(
+  return ReportFailure(
       comparison == Comparison::kDifferent
           ? "the copies DIFFER at the same LSN"
           : fmt::format("the six copies did not reach the same LSN within {} s. Pause writes and "
@@ -142,34 +142,34 @@ int Compare(const ClusterConfig& cluster, double timeout_s, bool as_json) {
 
 /// Issues a token and prints a link that logs in to the console with it.
 int Console(const ClusterConfig& cluster, const std::string& role, uint64_t hours, bool as_json) {
-  const auto status = AskApi(cluster, "GET", "/v1/status", "", kCallTimeoutMs);
-  if (!status.ok()) return Fail(MessageOf(status.status()));
+  const auto status = SendApiRequest(cluster, "GET", "/v1/status", "", kCallTimeoutMs);
+  if (!status.ok()) return ReportFailure(MessageOf(status.status()));
   const std::string address = Json::parse(*status).value("console", "");
   if (address.empty())
-    return Fail(
+    return ReportFailure(
         "the console is not enabled for this cluster. Set `console: \"127.0.0.1:8306\"` in the "
         "configuration file and restart sixfoldd");
-  const auto answer = AskApi(cluster, "POST", "/v1/tokens",
+  const auto response = SendApiRequest(cluster, "POST", "/v1/tokens",
                              Json{{"role", role}, {"hours", hours}}.dump(), kCallTimeoutMs);
-  if (!answer.ok()) return Fail(MessageOf(answer.status()));
-  Json token = Json::parse(*answer);
+  if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+  Json token = Json::parse(*response);
   token["link"] = fmt::format("{}/#{}", address, token.value("token", ""));
-  return Done(as_json, token, token.value("link", ""));
+  return ReportSuccess(as_json, token, token.value("link", ""));
 }
 
 int Switch(const ClusterConfig& cluster, uint64_t copy, bool attach, bool force, bool as_json) {
   const Status status = SwitchCopy(cluster, copy, attach, force);
-  if (!status.ok()) return Fail(MessageOf(status));
+  if (!status.ok()) return ReportFailure(MessageOf(status));
   const char* const state = attach ? "attached" : "detached";
-  return Done(as_json, Json{{"ok", true}, {"copy", copy}, {"state", state}},
+  return ReportSuccess(as_json, Json{{"ok", true}, {"copy", copy}, {"state", state}},
               fmt::format("copy {} is {}", copy, state));
 }
 
 int Replace(const ClusterConfig& cluster, const std::string& az, const std::string& mount,
             bool as_json) {
   const Status status = ReplaceDisk(cluster, az, mount);
-  if (!status.ok()) return Fail(MessageOf(status));
-  return Done(as_json, Json{{"ok", true}, {"az", az}, {"mount", mount}},
+  if (!status.ok()) return ReportFailure(MessageOf(status));
+  return ReportSuccess(as_json, Json{{"ok", true}, {"az", az}, {"mount", mount}},
               fmt::format("a new copy is being built on {}; `sixfoldctl status` shows its progress",
                           mount));
 }
@@ -203,9 +203,9 @@ int main(int argc, char** argv) {
       app.add_subcommand("status", "Show the health, volume, endpoints, instances and copies");
   auto* const failover = app.add_subcommand("failover", "Promote a reader to be the writer");
   failover->add_option("--to", to, "Promote this instance (default: the best reader)");
-  uint64_t drain_s = 5;
+  uint64_t drain_timeout_s = 5;
   failover
-      ->add_option("--drain-timeout", drain_s,
+      ->add_option("--drain-timeout", drain_timeout_s,
                    "Wait this many seconds for open transactions to finish (default: 5)")
       ->check(CLI::Range(0, 600));
   auto* const compare =
@@ -254,9 +254,9 @@ int main(int argc, char** argv) {
   }
 
   const auto config = LoadConfig(config_path, MissingPassword::kIgnore);
-  if (!config.ok()) return control::Fail(MessageOf(config.status()));
+  if (!config.ok()) return control::ReportFailure(MessageOf(config.status()));
   const auto cluster = config->Cluster(cluster_id);
-  if (!cluster.ok()) return control::Fail(MessageOf(cluster.status()));
+  if (!cluster.ok()) return control::ReportFailure(MessageOf(cluster.status()));
   if (changes.parsed()) return changes.Run(*cluster, config->path, as_json);
   if (parameters.parsed()) return parameters.Run(*cluster, config->path, as_json);
   if (scaling.parsed()) return scaling.Run(*cluster, config->path, as_json);
@@ -272,5 +272,5 @@ int main(int argc, char** argv) {
   if (declare_lost.parsed()) return declare_lost.Run(*cluster, as_json);
   if (replace->parsed()) return control::Replace(*cluster, replaced_az, replaced_mount, as_json);
   if (copy->parsed()) return control::Switch(*cluster, copy_id, attach->parsed(), force, as_json);
-  return control::Failover(*cluster, to, drain_s, as_json);
+  return control::Failover(*cluster, to, drain_timeout_s, as_json);
 }

@@ -13,16 +13,16 @@ using Json = nlohmann::ordered_json;
 constexpr uint64_t kShowWindowTimeoutMs = 10'000;
 
 int ShowMaintenanceWindow(const ClusterConfig& cluster, bool as_json) {
-  const auto answer = AskApi(cluster, "GET", "/v1/status", "", kShowWindowTimeoutMs);
-  if (!answer.ok()) return Fail(MessageOf(answer.status()));
-  const std::string text = WindowText(*answer);
-  return Done(as_json, Json::parse(*answer).value("maintenance_window", Json()),
+  const auto response = SendApiRequest(cluster, "GET", "/v1/status", "", kShowWindowTimeoutMs);
+  if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+  const std::string text = MaintenanceWindowText(*response);
+  return ReportSuccess(as_json, Json::parse(*response).value("maintenance_window", Json()),
               text.empty() ? "no maintenance window" : text);
 }
 
 }  // namespace
 
-std::string WindowText(const std::string& status) {
+std::string MaintenanceWindowText(const std::string& status) {
   const std::string window = Json::parse(status).value("maintenance_window", "");
   return window.empty() ? "" : fmt::format("maintenance window: {}, UTC", window);
 }
@@ -42,7 +42,7 @@ int MaintenanceCommands::Run(const ClusterConfig& cluster, const std::string& co
                              bool as_json) const {
   if (show_->parsed()) return ShowMaintenanceWindow(cluster, as_json);
   ConfigEdit edit{.action = ConfigEdit::Action::kSetNames, .cluster = cluster.id};
-  edit.values.emplace_back("maintenance_window", set_->parsed() ? YamlOf(window_) : "");
+  edit.values.emplace_back("maintenance_window", set_->parsed() ? ToYamlScalar(window_) : "");
   return EditAndApply(cluster, config_path, edit, as_json);
 }
 

@@ -11,7 +11,7 @@ namespace sixfold::control {
 
 /// Returns one line that describes the maintenance window, or an empty string if there is none.
 /// `status` is the response to `GET /v1/status`.
-std::string WindowText(const std::string& status);
+std::string MaintenanceWindowText(const std::string& status);
 
 class MaintenanceCommands {
  public:

@@ -13,11 +13,11 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-constexpr uint64_t kOsMetricsLimitMs = 10'000;
+constexpr uint64_t kOsMetricsTimeoutMs = 10'000;
 
 using Columns = std::vector<std::pair<std::string, const char*>>;  // Headings and JSON keys.
 
-void PrintEach(const Json& list, const Columns& columns) {
+void PrintOsTable(const Json& list, const Columns& columns) {
   std::vector<std::vector<std::string>> rows(1);
   for (const auto& column : columns) rows[0].push_back(column.first);
   for (const Json& entry : list) {
@@ -30,7 +30,7 @@ void PrintEach(const Json& list, const Columns& columns) {
   PrintTable(rows);
 }
 
-void PrintForPeople(const Json& document) {
+void PrintOsSummary(const Json& document) {
   const Json& cpu = document.at("cpuUtilization");
   const Json& load = document.at("loadAverageMinute");
   const Json& memory = document.at("memory");
@@ -42,40 +42,40 @@ void PrintForPeople(const Json& document) {
              load.at("five").dump(), load.at("fifteen").dump());
   fmt::print("memory: {} KiB, {} free, {} cached\n\n", memory.at("total").dump(),
              memory.at("free").dump(), memory.at("cached").dump());
-  PrintEach(document.at("processList"), {{"PROCESS", "name"},
+  PrintOsTable(document.at("processList"), {{"PROCESS", "name"},
                                          {"PID", "id"},
                                          {"CPU %", "cpuUsedPc"},
                                          {"RESIDENT KIB", "rss"},
                                          {"VIRTUAL KIB", "vss"}});
-  PrintEach(document.at("diskIO"), {{"DISK", "device"},
+  PrintOsTable(document.at("diskIO"), {{"DISK", "device"},
                                     {"BUSY %", "util"},
                                     {"READS/S", "readIOsPS"},
                                     {"KIB/S", "readKbPS"},
                                     {"WRITES/S", "writeIOsPS"},
                                     {"KIB/S", "writeKbPS"},
                                     {"AWAIT MS", "await"}});
-  PrintEach(
+  PrintOsTable(
       document.at("fileSys"),
       {{"DIRECTORY", "name"}, {"USED %", "usedPercent"}, {"KIB", "total"}, {"PATH", "mountPoint"}});
-  PrintEach(document.at("network"),
+  PrintOsTable(document.at("network"),
             {{"INTERFACE", "interface"}, {"RECEIVED B/S", "rx"}, {"SENT B/S", "tx"}});
 }
 
 }  // namespace
 
 int ShowOsMetrics(const ClusterConfig& cluster, bool as_json) {
-  const auto answer = AskApi(cluster, "GET", "/v1/os-metrics", "", kOsMetricsLimitMs);
-  if (!answer.ok()) return Fail(MessageOf(answer.status()));
-  const Json json = Json::parse(*answer);
+  const auto response = SendApiRequest(cluster, "GET", "/v1/os-metrics", "", kOsMetricsTimeoutMs);
+  if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+  const Json json = Json::parse(*response);
   const uint64_t interval_s = json.at("interval_s").get<uint64_t>();
   if (interval_s == 0)
-    return Fail("OS metrics are disabled because settings.os_metrics_interval_s is 0");
+    return ReportFailure("OS metrics are disabled because settings.os_metrics_interval_s is 0");
   if (json.at("metrics").empty())
-    return Fail(fmt::format("no OS metrics yet: the first are available {} s after sixfoldd starts",
+    return ReportFailure(fmt::format("no OS metrics yet: the first are available {} s after sixfoldd starts",
                             interval_s));
   const Json& newest = json.at("metrics").back();
-  if (as_json) return Done(as_json, newest, "");
-  PrintForPeople(newest);
+  if (as_json) return ReportSuccess(as_json, newest, "");
+  PrintOsSummary(newest);
   return 0;
 }
 

@@ -10,7 +10,7 @@
 namespace sixfold::control {
 
 /// Prints an error message and returns the exit status 1.
-inline int Fail(std::string_view text) {
+inline int ReportFailure(std::string_view text) {
   fmt::print(stderr, "sixfoldctl: {}\n", text);
   return 1;
 }
@@ -25,7 +25,7 @@ void PrintJson(const Json& json) {
 /// Prints `json` if `as_json` is set, and otherwise `text` unless it is empty. Returns the exit
 /// status 0.
 template <typename Json>
-int Done(bool as_json, const Json& json, std::string_view text) {
+int ReportSuccess(bool as_json, const Json& json, std::string_view text) {
   if (as_json) {
     PrintJson(json);
   } else if (!text.empty()) {

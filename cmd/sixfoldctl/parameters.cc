@@ -11,7 +11,7 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-constexpr uint64_t kListLimitMs = 10'000;
+constexpr uint64_t kListTimeoutMs = 10'000;
 
 }  // namespace
 
@@ -34,14 +34,14 @@ ParameterCommands::ParameterCommands(CLI::App& app)
     each->add_option("--instance", instance_,
                      "Select one instance; its parameters override those of the cluster");
   list_->add_flag("--all", all_, "Also list the instance's parameters that have default values");
-  set_->add_option("variables", given_, "Assignments as in my.cnf, such as long_query_time=0.5")
+  set_->add_option("variables", arguments_, "Assignments as in my.cnf, such as long_query_time=0.5")
       ->required()
       ->type_name("NAME=VALUE");
-  set_tags_->add_option("tags", given_, "Assignments such as team=shop")
+  set_tags_->add_option("tags", arguments_, "Assignments such as team=shop")
       ->required()
       ->type_name("NAME=TEXT");
   for (auto* const each : {unset, unset_tags})
-    each->add_option("names", given_, "Names to remove")->required()->type_name("NAME");
+    each->add_option("names", arguments_, "Names to remove")->required()->type_name("NAME");
 }
 
 int ParameterCommands::Run(const ClusterConfig& cluster, const std::string& config_path,
@@ -53,11 +53,11 @@ int ParameterCommands::Run(const ClusterConfig& cluster, const std::string& conf
                   .list = instance_.empty() ? "" : "instances",
                   .name = instance_,
                   .mapping = tags_->parsed() ? "tags" : "parameters"};
-  for (const std::string& given : given_) {
-    const size_t equals = given.find('=');
-    if (sets != (equals != given.npos))
-      return Fail(fmt::format("expected {}, found {}", sets ? "NAME=VALUE" : "a name", given));
-    edit.values.emplace_back(given.substr(0, equals), sets ? YamlOf(given.substr(equals + 1)) : "");
+  for (const std::string& argument : arguments_) {
+    const size_t equals = argument.find('=');
+    if (sets != (equals != argument.npos))
+      return ReportFailure(fmt::format("expected {}, found {}", sets ? "NAME=VALUE" : "a name", argument));
+    edit.values.emplace_back(argument.substr(0, equals), sets ? ToYamlScalar(argument.substr(equals + 1)) : "");
   }
   return EditAndApply(cluster, config_path, edit, as_json);
 }
@@ -65,10 +65,10 @@ int ParameterCommands::Run(const ClusterConfig& cluster, const std::string& conf
 int ParameterCommands::List(const ClusterConfig& cluster, bool as_json) const {
   const std::string path =
       instance_.empty() ? "/v1/parameters" : fmt::format("/v1/instances/{}/parameters", instance_);
-  const auto answer = AskApi(cluster, "GET", path, "", kListLimitMs);
-  if (!answer.ok()) return Fail(MessageOf(answer.status()));
-  const Json parameters = Json::parse(*answer).value("parameters", Json());
-  if (as_json) return Done(as_json, parameters, "");
+  const auto response = SendApiRequest(cluster, "GET", path, "", kListTimeoutMs);
+  if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+  const Json parameters = Json::parse(*response).value("parameters", Json());
+  if (as_json) return ReportSuccess(as_json, parameters, "");
   std::vector<std::vector<std::string>> rows = {{"PARAMETER", "VALUE"}};
   if (instance_.empty()) {
     for (const auto& [name, value] : parameters.items())

@@ -28,7 +28,7 @@ class ParameterCommands {
   CLI::App* set_;
   CLI::App* set_tags_;
   std::string instance_;            // Empty for all instances.
-  std::vector<std::string> given_;  // NAME=VALUE for `set`, NAME for `unset`.
+  std::vector<std::string> arguments_;  // NAME=VALUE for `set`, NAME for `unset`.
   bool all_ = false;
 };
 

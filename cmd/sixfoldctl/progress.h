@@ -17,7 +17,7 @@ class Progress {
 
  private:
   const ClusterConfig& cluster_;
-  int64_t told_ms_;  // Unix time up to which events were printed or are skipped.
+  int64_t printed_until_ms_;  // Unix time up to which events were printed or are skipped.
 };
 
 }  // namespace sixfold::control

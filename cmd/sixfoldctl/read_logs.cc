@@ -14,7 +14,7 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-constexpr uint64_t kReadLimitMs = 10'000;
+constexpr uint64_t kLogRequestTimeoutMs = 10'000;
 constexpr uint64_t kMaxBytes = 1 << 20;  // The limit for one response.
 
 std::string LocalTime(int64_t ms) {
@@ -34,24 +34,24 @@ LogCommands::LogCommands(CLI::App& app)
 
 int LogCommands::Run(const ClusterConfig& cluster, bool as_json) const {
   if (logs_->parsed()) return name_.empty() ? List(cluster, as_json) : Read(cluster, as_json);
-  const auto answer = AskApi(cluster, "GET", "/v1/events", "", kReadLimitMs);
-  if (!answer.ok()) return Fail(MessageOf(answer.status()));
-  const Json seen = Json::parse(*answer);
+  const auto response = SendApiRequest(cluster, "GET", "/v1/events", "", kLogRequestTimeoutMs);
+  if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+  const Json result = Json::parse(*response);
   std::string text;
-  for (const Json& event : seen.at("events"))
+  for (const Json& event : result.at("events"))
     text += fmt::format("{}{}  {:<7}  {}", text.empty() ? "" : "\n",
                         LocalTime(event.value("at_ms", int64_t{0})), event.value("level", ""),
                         event.value("text", ""));
-  return Done(as_json, seen, text);
+  return ReportSuccess(as_json, result, text);
 }
 
 int LogCommands::List(const ClusterConfig& cluster, bool as_json) const {
-  const auto answer = AskApi(cluster, "GET", "/v1/logs", "", kReadLimitMs);
-  if (!answer.ok()) return Fail(MessageOf(answer.status()));
-  const Json seen = Json::parse(*answer);
-  if (as_json) return Done(as_json, seen, "");
+  const auto response = SendApiRequest(cluster, "GET", "/v1/logs", "", kLogRequestTimeoutMs);
+  if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+  const Json result = Json::parse(*response);
+  if (as_json) return ReportSuccess(as_json, result, "");
   std::vector<std::vector<std::string>> rows = {{"LOG", "BYTES", "MODIFIED"}};
-  for (const Json& log : seen.at("logs"))
+  for (const Json& log : result.at("logs"))
     rows.push_back({log.value("name", ""), fmt::format("{}", log.value("bytes", uint64_t{0})),
                     LocalTime(log.value("written", int64_t{0}) * 1000)});
   PrintTable(rows);
@@ -62,23 +62,23 @@ int LogCommands::Read(const ClusterConfig& cluster, bool as_json) const {
   std::string text;  // Accumulates the output for --json.
   for (uint64_t from = 0;;) {
     const std::string part = all_ ? fmt::format("from={}", from) : fmt::format("bytes={}", bytes_);
-    const auto answer =
+    const auto response =
         CallApi(cluster.ApiSocket(), {"GET", fmt::format("{}{}?{}", kLogPath, name_, part), ""},
-                kReadLimitMs);
-    if (!answer.ok()) return Fail(MessageOf(answer.status()));
-    if (answer->http_status != 200) {
-      const Json refusal = Json::parse(answer->body, nullptr, /*allow_exceptions=*/false);
-      return Fail(refusal.is_object() ? refusal.value("error", answer->body) : answer->body);
+                kLogRequestTimeoutMs);
+    if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+    if (response->http_status != 200) {
+      const Json refusal = Json::parse(response->body, nullptr, /*allow_exceptions=*/false);
+      return ReportFailure(refusal.is_object() ? refusal.value("error", response->body) : response->body);
     }
     if (as_json) {
-      text += answer->body;
+      text += response->body;
     } else {
-      std::fwrite(answer->body.data(), 1, answer->body.size(), stdout);
+      std::fwrite(response->body.data(), 1, response->body.size(), stdout);
     }
-    from += answer->body.size();
-    if (!all_ || answer->body.empty()) break;
+    from += response->body.size();
+    if (!all_ || response->body.empty()) break;
   }
-  return as_json ? Done(as_json, Json{{"ok", true}, {"name", name_}, {"text", text}}, "") : 0;
+  return as_json ? ReportSuccess(as_json, Json{{"ok", true}, {"name", name_}, {"text", text}}, "") : 0;
 }
 
 }  // namespace sixfold::control

@@ -31,10 +31,10 @@ constexpr ScalingOption kScalingOptions[] = {
 };
 
 int ShowScaling(const ClusterConfig& cluster, bool as_json) {
-  const auto answer = AskApi(cluster, "GET", "/v1/status", "", kShowScalingTimeoutMs);
-  if (!answer.ok()) return Fail(MessageOf(answer.status()));
-  const std::string text = ScalingText(*answer);
-  return Done(as_json, Json::parse(*answer).value("auto_scaling", Json()),
+  const auto response = SendApiRequest(cluster, "GET", "/v1/status", "", kShowScalingTimeoutMs);
+  if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+  const std::string text = ScalingText(*response);
+  return ReportSuccess(as_json, Json::parse(*response).value("auto_scaling", Json()),
               text.empty() ? "auto scaling is disabled" : text);
 }
 
@@ -65,8 +65,8 @@ int ScalingCommands::Run(const ClusterConfig& cluster, const std::string& config
   if (set_->parsed()) {
     edit.mapping = "auto_scaling";
     for (const auto& [key, text] : values_)
-      if (!text.empty()) edit.values.emplace_back(key, text == "none" ? "" : YamlOf(text));
-    if (edit.values.empty()) return Fail("scaling set: specify an option, for example --max 5");
+      if (!text.empty()) edit.values.emplace_back(key, text == "none" ? "" : ToYamlScalar(text));
+    if (edit.values.empty()) return ReportFailure("scaling set: specify an option, for example --max 5");
   } else {
     edit.values.emplace_back("auto_scaling", "");
   }

@@ -14,12 +14,12 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-constexpr uint64_t kLoadLimitMs = 10'000;
-constexpr uint64_t kMinutesKept = 7 * 1440;
+constexpr uint64_t kLoadTimeoutMs = 10'000;
+constexpr uint64_t kRetentionMinutes = 7 * 1440;
 constexpr const char* kDimensions[] = {"wait", "statement", "user", "host", "database"};
 
 /// Percent-encodes a value for the query string of a URL.
-std::string Escaped(const std::string& text) {
+std::string PercentEncode(const std::string& text) {
   std::string escaped;
   for (const char c : text) {
     const auto byte = static_cast<unsigned char>(c);
@@ -39,13 +39,13 @@ LoadCommand::LoadCommand(CLI::App& app)
           CLI::IsMember(std::vector<std::string>(std::begin(kDimensions), std::end(kDimensions))));
   load_->add_option("--instance", instance_, "Instance id (default: the writer)");
   load_->add_option("--minutes", minutes_, "Cover a period of this many minutes (default: 60)")
-      ->check(CLI::Range(uint64_t{1}, kMinutesKept));
+      ->check(CLI::Range(uint64_t{1}, kRetentionMinutes));
   load_->add_option("--ago", ago_, "End the period this many minutes ago (default: 0)")
-      ->check(CLI::Range(uint64_t{0}, kMinutesKept));
-  load_->add_option("--limit", most_, "Show at most this many rows (default: 10)")
+      ->check(CLI::Range(uint64_t{0}, kRetentionMinutes));
+  load_->add_option("--limit", limit_, "Show at most this many rows (default: 10)")
       ->check(CLI::Range(uint64_t{1}, uint64_t{100}));
-  for (size_t i = 0; i < only_.size(); ++i)
-    load_->add_option(fmt::format("--{}", kDimensions[i]), only_[i],
+  for (size_t i = 0; i < filters_.size(); ++i)
+    load_->add_option(fmt::format("--{}", kDimensions[i]), filters_[i],
                       fmt::format("Count only the load of this {}, as shown by `--by {}`",
                                   kDimensions[i], kDimensions[i]));
 }
@@ -53,14 +53,14 @@ LoadCommand::LoadCommand(CLI::App& app)
 int LoadCommand::Run(const ClusterConfig& cluster, bool as_json) const {
   const int64_t end_s = SystemClock().WallMicros() / 1'000'000 - static_cast<int64_t>(ago_) * 60;
   std::string path = fmt::format("/v1/load?by={}&minutes={}&step_minutes={}&limit={}&to={}", by_,
-                                 minutes_, std::min<uint64_t>(minutes_, 1440), most_, end_s);
-  if (!instance_.empty()) path += "&instance=" + Escaped(instance_);
-  for (size_t i = 0; i < only_.size(); ++i)
-    if (!only_[i].empty()) path += fmt::format("&{}={}", kDimensions[i], Escaped(only_[i]));
-  const auto answer = AskApi(cluster, "GET", path, "", kLoadLimitMs);
-  if (!answer.ok()) return Fail(MessageOf(answer.status()));
-  const Json json = Json::parse(*answer);
-  if (as_json) return Done(as_json, json, "");
+                                 minutes_, std::min<uint64_t>(minutes_, 1440), limit_, end_s);
+  if (!instance_.empty()) path += "&instance=" + PercentEncode(instance_);
+  for (size_t i = 0; i < filters_.size(); ++i)
+    if (!filters_[i].empty()) path += fmt::format("&{}={}", kDimensions[i], PercentEncode(filters_[i]));
+  const auto response = SendApiRequest(cluster, "GET", path, "", kLoadTimeoutMs);
+  if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+  const Json json = Json::parse(*response);
+  if (as_json) return ReportSuccess(as_json, json, "");
   std::string heading = by_;
   for (char& c : heading) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
   std::vector<std::vector<std::string>> rows = {{"SESSIONS", heading}};

@@ -19,8 +19,8 @@ class LoadCommand {
  private:
   CLI::App* load_;
   std::string by_ = "statement", instance_;
-  std::array<std::string, 5> only_;  // One per dimension; empty matches everything.
-  uint64_t minutes_ = 60, ago_ = 0, most_ = 10;
+  std::array<std::string, 5> filters_;  // One per dimension; empty matches everything.
+  uint64_t minutes_ = 60, ago_ = 0, limit_ = 10;
 };
 
 }  // namespace sixfold::control

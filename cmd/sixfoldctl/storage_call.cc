@@ -7,14 +7,14 @@ namespace sixfold::control {
 
 StatusOr<std::string> StorageCall(const ClusterConfig& cluster, const AzConfig& az,
                                   const std::string& request, uint64_t timeout_ms) {
-  if (!cluster.several_hosts())
+  if (!cluster.is_multi_host())
     return topology::ControlCall(cluster.StorageControlSocket(az.name), request, timeout_ms);
   ASSIGN_OR_RETURN(
-      const ApiAnswer answer,
+      const ApiResponse response,
       CallApi(cluster.ApiSocket(), {"POST", "/v1/storage/" + az.name, request}, timeout_ms));
-  if (answer.http_status != 200)
-    return Unavailable("storage daemon of {}: {}", az.name, answer.body);
-  return answer.body;
+  if (response.http_status != 200)
+    return Unavailable("storage daemon of {}: {}", az.name, response.body);
+  return response.body;
 }
 
 }  // namespace sixfold::control

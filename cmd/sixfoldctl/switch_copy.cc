@@ -9,7 +9,7 @@
 namespace sixfold::control {
 namespace {
 
-constexpr uint64_t kLookTimeoutMs = 2'000;
+constexpr uint64_t kFindCopyTimeoutMs = 2'000;
 constexpr uint64_t kSwitchTimeoutMs = 60'000;
 
 StatusOr<nlohmann::json> CallStorage(const ClusterConfig& cluster, const AzConfig& az,
@@ -24,7 +24,7 @@ StatusOr<nlohmann::json> CallStorage(const ClusterConfig& cluster, const AzConfi
 StatusOr<nlohmann::json> CallThroughApi(const ClusterConfig& cluster, const AzConfig& az,
                                         const nlohmann::json& request) {
   const auto reply =
-      AskApi(cluster, "POST", "/v1/storage/" + az.name, request.dump(), kSwitchTimeoutMs);
+      SendApiRequest(cluster, "POST", "/v1/storage/" + az.name, request.dump(), kSwitchTimeoutMs);
   if (reply.status().code() == StatusCode::kUnavailable)
     return Unavailable("{}. sixfoldd checks the write quorum; --force detaches without that check",
                        MessageOf(reply.status()));
@@ -43,10 +43,10 @@ bool HasCopy(const nlohmann::json& status, uint64_t copy) {
 }  // namespace
 
 Status SwitchCopy(const ClusterConfig& cluster, uint64_t copy, bool attach, bool force) {
-  std::string silent;
+  std::string unreachable_azs;
   for (const AzConfig& az : cluster.azs) {
-    const auto status = CallStorage(cluster, az, {{"cmd", "status"}}, kLookTimeoutMs);
-    if (!status.ok()) silent += " " + az.name;
+    const auto status = CallStorage(cluster, az, {{"cmd", "status"}}, kFindCopyTimeoutMs);
+    if (!status.ok()) unreachable_azs += " " + az.name;
     if (!status.ok() || !HasCopy(*status, copy)) continue;
     const nlohmann::json request{
         {"cmd", attach ? "attach" : "detach"}, {"copy", copy}, {"force", force}};
@@ -58,7 +58,7 @@ Status SwitchCopy(const ClusterConfig& cluster, uint64_t copy, bool attach, bool
   }
   return NotFound(
       "no copy {} in cluster {}{}", copy, cluster.id,
-      silent.empty() ? "" : "; it may be in an AZ whose storage daemon is unreachable:" + silent);
+      unreachable_azs.empty() ? "" : "; it may be in an AZ whose storage daemon is unreachable:" + unreachable_azs);
 }
 
 Status ReplaceDisk(const ClusterConfig& cluster, const std::string& az, const std::string& mount) {

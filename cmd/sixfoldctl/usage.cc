@@ -8,7 +8,7 @@ namespace sixfold::control {
 namespace {
 
 /// Returns the message for a command whose required subcommand is missing or unknown.
-std::string WhichCommand(const CLI::App& command, const std::vector<std::string>& unknown) {
+std::string MissingCommandMessage(const CLI::App& command, const std::vector<std::string>& unknown) {
   if (!unknown.empty()) return fmt::format("unknown command {}", unknown.front());
   std::vector<std::string> names;
   for (const CLI::App* each : command.get_subcommands([](const CLI::App*) { return true; }))
@@ -28,7 +28,7 @@ std::string UsageError(const CLI::App* app, const CLI::Error& error) {
   const bool no_command =
       command->get_require_subcommand_min() > 0 && command->get_subcommands().empty();
   return fmt::format("{}: {}\nRun `{} --help` for more information.\n", words,
-                     no_command ? WhichCommand(*command, app->remaining(/*recurse=*/true))
+                     no_command ? MissingCommandMessage(*command, app->remaining(/*recurse=*/true))
                                 : std::string(error.what()),
                      words);
 }

@@ -28,7 +28,7 @@ namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kWatchUs = 50'000;
-constexpr uint64_t kComplainEveryMs = 10'000;
+constexpr uint64_t kStartupWarningIntervalMs = 10'000;
 constexpr size_t kRecentLines = 200;  // The number of log lines retained as events.
 
 class Daemon {
@@ -54,10 +54,10 @@ class Daemon {
     const auto on_int = loop_.OnSignal(SIGINT, [this] { Stop(); });
     const auto on_hangup = loop_.OnSignal(SIGHUP, [this] { Apply(); });
     const auto watch = loop_.Every(kWatchUs, [this] { Watch(); });
-    EventLoop::Watch alive;
+    EventLoop::Watch watchdog;
     if (const uint64_t us = service_manager_.watchdog_us(); us != 0)
-      alive = loop_.Every(us / 2, [this] {
-        if (told_ready_) service_manager_.Alive();
+      watchdog = loop_.Every(us / 2, [this] {
+        if (notified_ready_) service_manager_.PingWatchdog();
       });
     if (clusters_.empty()) return status_;
     if (status_ != 0) Stop();
@@ -69,7 +69,7 @@ class Daemon {
   struct Cluster {
     std::unique_ptr<ClusterControl> control;
     bool announced = false;
-    uint64_t complained_ms = 0;
+    uint64_t last_warning_ms = 0;
   };
 
   void Fail(const std::string& text) {
@@ -83,11 +83,11 @@ class Daemon {
       return;
     }
     stopping_ = true;
-    service_manager_.Stopping();
-    left_ = clusters_.size();
+    service_manager_.NotifyStopping();
+    running_clusters_ = clusters_.size();
     for (const Cluster& cluster : clusters_)
       cluster.control->Stop([this] {
-        if (--left_ == 0) loop_.Stop();
+        if (--running_clusters_ == 0) loop_.Stop();
       });
   }
 
@@ -118,18 +118,18 @@ class Daemon {
         continue;
       }
       const uint64_t now_ms = clock_.MonotonicMillis();
-      if (cluster.complained_ms == 0) cluster.complained_ms = now_ms;
-      if (now_ms - cluster.complained_ms < kComplainEveryMs) continue;
-      cluster.complained_ms = now_ms;
+      if (cluster.last_warning_ms == 0) cluster.last_warning_ms = now_ms;
+      if (now_ms - cluster.last_warning_ms < kStartupWarningIntervalMs) continue;
+      cluster.last_warning_ms = now_ms;
       const std::string text =
           fmt::format("cluster {}: still waiting: {}", cluster.control->config().id,
                       fmt::join(health.missing, "; "));
       log::Warning("{}", text);
-      service_manager_.StillStarting(text, 3 * kComplainEveryMs * 1000);
+      service_manager_.ExtendStartTimeout(text, 3 * kStartupWarningIntervalMs * 1000);
     }
-    if (!told_ready_ &&
+    if (!notified_ready_ &&
         std::all_of(clusters_.begin(), clusters_.end(), std::mem_fn(&Cluster::announced)))
-      told_ready_ = service_manager_.Ready("all endpoints are available");
+      notified_ready_ = service_manager_.NotifyReady("all endpoints are available");
   }
 
   const Config config_;
@@ -138,8 +138,8 @@ class Daemon {
   const SystemClock clock_;
   EventLoop loop_;
   std::vector<Cluster> clusters_;
-  size_t left_ = 0;
-  bool told_ready_ = false;
+  size_t running_clusters_ = 0;
+  bool notified_ready_ = false;
   bool stopping_ = false;
   int status_ = 0;
 };
@@ -160,14 +160,14 @@ int Main(const std::string& config_path, const std::string& host) {
   log::Init("sixfoldd", log::LevelOf(config->clusters[0].settings.log_level));
   log::KeepRecent(kRecentLines);
   InstallCrashHandler("sixfoldd");
-  AllowManyOpenFiles();
+  RaiseOpenFileLimit();
   std::signal(SIGPIPE, SIG_IGN);
   std::signal(SIGHUP, SIG_IGN);
   for (const std::string& warning : config->warnings) log::Warning("{}", warning);
   return Daemon(std::move(*config), service_manager).Run();
 }
 
-int EndOfService() {
+int RunLiftLimits() {
   const Status lifted = LiftLimits();
   if (!lifted.ok()) fmt::print(stderr, "sixfoldd: {}\n", MessageOf(lifted));
   return lifted.ok() ? 0 : 1;
@@ -189,6 +189,6 @@ int main(int argc, char** argv) {
   app.add_flag("--lift-limits", lift_limits,
                "Reset the control group so that systemd can start sixfoldd again, then exit");
   CLI11_PARSE(app, argc, argv);
-  if (lift_limits) return sixfold::control::EndOfService();
+  if (lift_limits) return sixfold::control::RunLiftLimits();
   return sixfold::control::Main(config_path, host);
 }

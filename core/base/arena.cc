@@ -28,12 +28,12 @@ void Arena::Reset() {
     bytes_allocated_ = 0;
     return;
   }
-  std::unique_ptr<char[]> kept;
+  std::unique_ptr<char[]> reused;
   for (auto& block : blocks_) {
-    if (block.get() == block_) kept = std::move(block);
+    if (block.get() == block_) reused = std::move(block);
   }
   blocks_.clear();
-  blocks_.push_back(std::move(kept));
+  blocks_.push_back(std::move(reused));
   used_ = 0;
   bytes_allocated_ = kBlockBytes;
 }

@@ -9,8 +9,8 @@ thread_local BlockingHook* thread_hook = nullptr;
 
 void SetThreadBlockingHook(BlockingHook* hook) { thread_hook = hook; }
 
-void NoteLongWork() {
-  if (thread_hook != nullptr) thread_hook->NoteLongWork();
+void ReportLongWork() {
+  if (thread_hook != nullptr) thread_hook->ReportLongWork();
 }
 
 BlockingScope::BlockingScope() : hook_(thread_hook) {

@@ -12,7 +12,7 @@ class BlockingHook {
   virtual ~BlockingHook() = default;
   virtual void BeginBlocking() = 0;
   virtual void EndBlocking() = 0;
-  virtual void NoteLongWork() {}
+  virtual void ReportLongWork() {}
 };
 
 /// Installs the hook of the calling thread. Null removes it.
@@ -20,7 +20,7 @@ void SetThreadBlockingHook(BlockingHook* hook);
 
 /// Reports that the current task may take longer than a short statement. The worker pool then
 /// completes the earlier tasks of this thread, so that their replies do not wait for this one.
-void NoteLongWork();
+void ReportLongWork();
 
 /// Marks a scope in which the calling thread waits, for example for a lock, SLEEP() or LOAD DATA
 /// input.

@@ -17,7 +17,7 @@ namespace sixfold {
 class LagTracker {
  public:
   /// Records that the log was durable up to `lsn` at `at_ns` (monotonic).
-  void NoteDurable(Lsn lsn, uint64_t at_ns) {
+  void RecordDurable(Lsn lsn, uint64_t at_ns) {
     if (lsn <= durable_) return;
     durable_ = lsn;
     if (!pending_.empty() && at_ns < pending_.back().since_ns + ResolutionNanos()) {
@@ -28,7 +28,7 @@ class LagTracker {
   }
 
   /// Records the follower's position. It may move backward, as it does when a copy is rebuilt.
-  void NoteReached(Lsn lsn, uint64_t now_ns) {
+  void RecordReached(Lsn lsn, uint64_t now_ns) {
     while (!pending_.empty() && pending_.front().lsn <= lsn) pending_.pop_front();
     if (pending_.empty() && lsn < durable_) pending_.push_back({durable_, now_ns});
   }

@@ -36,9 +36,9 @@ Level FromSpdlog(spdlog::level::level_enum level) {
   return level == spdlog::level::warn ? Level::kWarning : Level::kInfo;
 }
 
-class Redirection final : public spdlog::sinks::base_sink<spdlog::details::null_mutex> {
+class CallbackSink final : public spdlog::sinks::base_sink<spdlog::details::null_mutex> {
  public:
-  explicit Redirection(Sink sink) : sink_(sink) {}
+  explicit CallbackSink(Sink sink) : sink_(sink) {}
 
  private:
   void sink_it_(const spdlog::details::log_msg& line) override {
@@ -67,7 +67,7 @@ class JournalPriority final : public spdlog::custom_flag_formatter {
 /// Copies warnings and errors to the journal when standard error is a file, so that the problems of
 /// all processes of a service appear in one place. An entry that cannot be sent is dropped; it is
 /// still in the file.
-class JournalEntries final : public spdlog::sinks::base_sink<std::mutex> {
+class JournalSink final : public spdlog::sinks::base_sink<std::mutex> {
  private:
   void sink_it_(const spdlog::details::log_msg& line) override {
     JournalEntry entry(line.level == spdlog::level::warn ? 4 : 3);
@@ -92,7 +92,7 @@ bool StderrIsTheJournal() {
 
 }  // namespace
 
-void Init(std::string_view program, Level least) {
+void Init(std::string_view program, Level min_level) {
   auto logger = spdlog::stderr_logger_mt(std::string(program));
   if (StderrIsTheJournal()) {  // The journal adds its own timestamps.
     auto formatter = std::make_unique<spdlog::pattern_formatter>();
@@ -101,12 +101,12 @@ void Init(std::string_view program, Level least) {
   } else {
     logger->set_pattern("%Y-%m-%dT%H:%M:%S.%e %^%l%$ [%n] %v");
     if (std::getenv("JOURNAL_STREAM") != nullptr) {
-      auto entries = std::make_shared<JournalEntries>();
+      auto entries = std::make_shared<JournalSink>();
       entries->set_level(spdlog::level::warn);
       logger->sinks().push_back(std::move(entries));
     }
   }
-  logger->set_level(ToSpdlog(least));
+  logger->set_level(ToSpdlog(min_level));
   spdlog::set_default_logger(std::move(logger));
 }
 
@@ -145,7 +145,7 @@ std::vector<Line> Recent() {
 }
 
 void Redirect(Sink sink) {
-  auto logger = std::make_shared<spdlog::logger>("", std::make_shared<Redirection>(sink));
+  auto logger = std::make_shared<spdlog::logger>("", std::make_shared<CallbackSink>(sink));
   spdlog::set_default_logger(std::move(logger));
 }
 

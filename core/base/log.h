@@ -16,7 +16,7 @@ enum class Level { kDebug, kInfo, kWarning, kError };
 
 /// Sets the minimum level to log and the program name that appears in every line, such as "compute
 /// db-1". Call it once, before other threads start.
-void Init(std::string_view program, Level least);
+void Init(std::string_view program, Level min_level);
 /// Returns the level called "debug", "info", "warning" or "error". Returns kInfo for any other
 /// name.
 Level LevelOf(std::string_view name);

@@ -8,9 +8,9 @@
 namespace sixfold {
 namespace {
 
-TEST(Log, TroublesOfAServicesProcessesGoToTheJournalToo) {
+TEST(Log, WarningsOfAServiceAlsoGoToTheJournal) {
   const TestJournal journal;
-  if (!journal.there()) GTEST_SKIP() << "mounting the test journal requires root";
+  if (!journal.available()) GTEST_SKIP() << "mounting the test journal requires root";
   ::setenv("JOURNAL_STREAM", "0:0", 1);
   log::Init("compute db-1", log::Level::kInfo);
   ::unsetenv("JOURNAL_STREAM");
@@ -20,7 +20,7 @@ TEST(Log, TroublesOfAServicesProcessesGoToTheJournalToo) {
       "PRIORITY=4\nSYSLOG_IDENTIFIER=sixfold\nSIXFOLD_PROCESS=compute db-1\nMESSAGE\n";
   PutFixed<uint64_t>(&expected, 14);
   EXPECT_EQ(journal.Next(), expected + "a disk\nis slow\n");
-  EXPECT_EQ(journal.Waiting(), "");
+  EXPECT_EQ(journal.TryNext(), "");
 }
 
 }  // namespace

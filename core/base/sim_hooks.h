@@ -28,7 +28,7 @@ enum class Canary {
   kSmallWriteQuorum,    // A write counts as durable on three of six copies.
   kFencingSkipped,      // A copy accepts appends of an epoch older than it promised.
   kAckBeforeDisk,       // A copy acknowledges data that is not on its disk yet.
-  kEpochForTwo,         // A copy promises the same epoch to two writers.
+  kEpochPromisedTwice,         // A copy promises the same epoch to two writers.
   kShortestTailKept,    // Recovery keeps the shortest log tail instead of the newest.
   kOpenedEarly,         // An epoch opens before a write quorum holds the recovered tail.
   kPositionsUsedTwice,  // An epoch starts at the end of the recovered tail, reusing LSNs.
@@ -38,9 +38,9 @@ enum class Canary {
   kRowLost,             // A checkpoint omits a row.
   kTrimmedEarly,        // The recent layer drops data that one of two base stores lacks.
   kAnnouncedEarly,      // An epoch is in use before its opening reaches a write quorum.
-  kPeersGiveAll,        // A copy serves its peers records that may not be durable.
+  kNonDurableServed,        // A copy serves its peers records that may not be durable.
   kOldMembership,       // A candidate writer uses the oldest membership that it learns of.
-  kRotTakenForTorn,     // A copy treats a corrupt last batch as a torn write.
+  kCorruptionAsTornWrite,     // A copy treats a corrupt last batch as a torn write.
   kVacanciesCount,      // The slot of a copy declared lost counts toward a write quorum.
   kCount,
 };

@@ -24,11 +24,11 @@ JournalEntry& JournalEntry::Add(std::string_view field, std::string_view value) 
   return *this;
 }
 
-Journal::Journal(uint32_t patience_ms)
+Journal::Journal(uint32_t timeout_ms)
     : socket_(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0)),
-      flags_(MSG_NOSIGNAL | (patience_ms == 0 ? MSG_DONTWAIT : 0)) {
-  const timeval patience{patience_ms / 1000, patience_ms % 1000 * 1000};
-  ::setsockopt(socket_.get(), SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience));
+      flags_(MSG_NOSIGNAL | (timeout_ms == 0 ? MSG_DONTWAIT : 0)) {
+  const timeval timeout{timeout_ms / 1000, timeout_ms % 1000 * 1000};
+  ::setsockopt(socket_.get(), SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof(timeout));
 }
 
 bool Journal::Send(std::string_view entry) const {

@@ -28,7 +28,7 @@ class JournalEntry {
 class Journal {
  public:
   /// Sets how long Send() may block while the journal is busy. With 0 it never blocks.
-  explicit Journal(uint32_t patience_ms);
+  explicit Journal(uint32_t timeout_ms);
   /// Sends the bytes of a JournalEntry. Returns false and sets errno on failure. Thread-safe.
   bool Send(std::string_view entry) const;
 

@@ -16,7 +16,7 @@ constexpr int kAccountFormat = 1;
 std::vector<uint8_t> Bytes(const std::string& text) { return {text.begin(), text.end()}; }
 std::string Text(const std::vector<uint8_t>& bytes) { return {bytes.begin(), bytes.end()}; }
 
-void PutPolicy(const Account& account, Json* out) {
+void WritePolicy(const Account& account, Json* out) {
   const PasswordPolicy& policy = account.policy;
   const ResourceLimits& limits = account.limits;
   (*out)["policy"] = {policy.history,       policy.reuse_days, policy.require_current,
@@ -28,7 +28,7 @@ void PutPolicy(const Account& account, Json* out) {
     (*out)["old_passwords"].push_back({old.set_s, Bytes(old.authentication_string)});
 }
 
-void TakePolicy(const Json& in, Account* account) {
+void ReadPolicy(const Json& in, Account* account) {
   if (!in.contains("policy")) return;
   const Json& policy = in.at("policy");
   account->policy = {policy.at(0), policy.at(1), policy.at(2),
@@ -43,7 +43,7 @@ void TakePolicy(const Json& in, Account* account) {
   }
 }
 
-void PutGrants(const Account& account, Json* out) {
+void WriteGrants(const Account& account, Json* out) {
   for (const auto& [pattern, set] : account.databases)
     (*out)["databases"].push_back({pattern, set.bits()});
   for (const auto& [schema, set] : account.restrictions)
@@ -59,7 +59,7 @@ void PutGrants(const Account& account, Json* out) {
     (*out)["roles"].push_back({role.first, role.second, admin});
 }
 
-void TakeGrants(const Json& in, Account* account) {
+void ReadGrants(const Json& in, Account* account) {
   const auto list = [&in](const char* name) { return in.value(name, Json::array()); };
   for (const Json& entry : list("databases"))
     account->databases[entry.at(0).get<std::string>()] = PrivilegeSet(entry.at(1).get<uint64_t>());
@@ -84,7 +84,7 @@ void TakeGrants(const Json& in, Account* account) {
   }
 }
 
-Account Taken(const Json& in) {
+Account AccountFromJson(const Json& in) {
   Account account;
   account.user = in.at("user");
   account.host = in.at("host");
@@ -105,8 +105,8 @@ Account Taken(const Json& in) {
   account.default_roles = in.at("default_roles").get<std::vector<AccountName>>();
   account.password_changed_s = in.at("password_changed_s");
   account.password_lifetime_days = in.value("password_lifetime_days", Account::kDefaultLifetime);
-  TakePolicy(in, &account);
-  TakeGrants(in, &account);
+  ReadPolicy(in, &account);
+  ReadGrants(in, &account);
   return account;
 }
 
@@ -133,8 +133,8 @@ std::string EncodeAccount(const Account& account) {
               {"default_roles", account.default_roles},
               {"password_changed_s", account.password_changed_s},
               {"password_lifetime_days", account.password_lifetime_days}};
-  PutPolicy(account, &out);
-  PutGrants(account, &out);
+  WritePolicy(account, &out);
+  WriteGrants(account, &out);
   return out.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
@@ -143,7 +143,7 @@ std::optional<Account> DecodeAccount(std::string_view bytes) {
   if (in.is_discarded() || !in.is_object() || in.value("format", 0) != kAccountFormat)
     return std::nullopt;
   try {
-    return Taken(in);
+    return AccountFromJson(in);
   } catch (const Json::exception&) {
     return std::nullopt;
   }

@@ -141,7 +141,7 @@ size_t HostRank(std::string_view host) {
 }
 
 /// Returns the global privileges that apply to the schema after partial revokes.
-PrivilegeSet Unrestricted(const Account& account, std::string_view schema) {
+PrivilegeSet GlobalPrivilegesInSchema(const Account& account, std::string_view schema) {
   PrivilegeSet global = account.global;
   if (account.restrictions.empty()) return global;
   const auto restriction = account.restrictions.find(std::string(schema));
@@ -150,7 +150,7 @@ PrivilegeSet Unrestricted(const Account& account, std::string_view schema) {
 }
 
 bool HasOnSchema(const Account& account, Privilege privilege, std::string_view schema) {
-  if (Unrestricted(account, schema).Has(privilege)) return true;
+  if (GlobalPrivilegesInSchema(account, schema).Has(privilege)) return true;
   for (const auto& [pattern, set] : account.databases) {
     if (set.Has(privilege) && PatternMatches(pattern, schema, false)) return true;
   }
@@ -316,7 +316,7 @@ bool AccountSet::Has(const Account& account, const std::vector<AccountName>& rol
 bool AccountSet::HasOnSchemas(const Account& account, const std::vector<AccountName>& roles,
                               Privilege privilege, std::string_view pattern) const {
   return AnyOf(account, roles, [&](const Account& a) {
-    return Unrestricted(a, pattern).Has(privilege) ||
+    return GlobalPrivilegesInSchema(a, pattern).Has(privilege) ||
            std::ranges::any_of(a.databases, [&](const auto& grant) {
              return grant.second.Has(privilege) && PatternCovers(grant.first, pattern);
            });
@@ -332,10 +332,10 @@ bool AccountSet::HasOnRoutine(const Account& account, const std::vector<AccountN
   });
 }
 
-bool AccountSet::SeesSchema(const Account& account, const std::vector<AccountName>& roles,
+bool AccountSet::CanSeeSchema(const Account& account, const std::vector<AccountName>& roles,
                             std::string_view schema) const {
   return AnyOf(account, roles, [&](const Account& a) {
-    PrivilegeSet global = Unrestricted(a, schema);
+    PrivilegeSet global = GlobalPrivilegesInSchema(a, schema);
     global.Remove(Privilege::kGrantOption);
     if ((global.bits() & kDatabasePrivileges.bits()) != 0 ||
         a.global.Has(Privilege::kShowDatabases))
@@ -353,10 +353,10 @@ bool AccountSet::SeesSchema(const Account& account, const std::vector<AccountNam
   });
 }
 
-bool AccountSet::SeesTable(const Account& account, const std::vector<AccountName>& roles,
+bool AccountSet::CanSeeTable(const Account& account, const std::vector<AccountName>& roles,
                            std::string_view schema, std::string_view table) const {
   return AnyOf(account, roles, [&](const Account& a) {
-    if ((Unrestricted(a, schema).bits() & kTablePrivileges.bits()) != 0) return true;
+    if ((GlobalPrivilegesInSchema(a, schema).bits() & kTablePrivileges.bits()) != 0) return true;
     for (const auto& [pattern, set] : a.databases) {
       if ((set.bits() & kTablePrivileges.bits()) != 0 && PatternMatches(pattern, schema, false))
         return true;
@@ -376,9 +376,9 @@ Account AccountSet::WithRoles(const Account& account, const std::vector<AccountN
       set.RemoveAll(given);
     }
     for (const auto& [schema, set] : a.restrictions) {
-      PrivilegeSet taken = set;
-      taken.RemoveAll(merged.global);
-      merged.restrictions[schema].AddAll(taken);
+      PrivilegeSet revoked = set;
+      revoked.RemoveAll(merged.global);
+      merged.restrictions[schema].AddAll(revoked);
     }
     merged.global.AddAll(a.global);
     merged.dynamic.insert(a.dynamic.begin(), a.dynamic.end());

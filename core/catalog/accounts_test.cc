@@ -28,7 +28,7 @@ TEST(Accounts, NetmasksMatchAddresses) {
   EXPECT_EQ(set.Match("ann", "h", "192.168.2.77"), nullptr);
 }
 
-TEST(Accounts, ALevelIncludesThoseAboveIt) {
+TEST(Accounts, HigherLevelGrantsApplyToLowerLevels) {
   Account account = Named("ann", "%");
   account.databases["sales\\_%"].Add(Privilege::kSelect);
   account.tables[{"hr", "people"}].columns["name"].Add(Privilege::kSelect);
@@ -39,8 +39,8 @@ TEST(Accounts, ALevelIncludesThoseAboveIt) {
   EXPECT_FALSE(set.Has(ann, {}, Privilege::kInsert, "sales_eu", "t", "c"));
   EXPECT_TRUE(set.Has(ann, {}, Privilege::kSelect, "hr", "people", "name"));
   EXPECT_FALSE(set.Has(ann, {}, Privilege::kSelect, "hr", "people", "salary"));
-  EXPECT_TRUE(set.SeesSchema(ann, {}, "hr"));
-  EXPECT_FALSE(set.SeesSchema(ann, {}, "mysql"));
+  EXPECT_TRUE(set.CanSeeSchema(ann, {}, "hr"));
+  EXPECT_FALSE(set.CanSeeSchema(ann, {}, "mysql"));
 }
 
 TEST(Accounts, ActiveRolesGiveTheirPrivilegesAndThoseOfTheirRoles) {
@@ -56,7 +56,7 @@ TEST(Accounts, ActiveRolesGiveTheirPrivilegesAndThoseOfTheirRoles) {
   EXPECT_FALSE(set.HasGlobal(account, {{"outer", "%"}}, Privilege::kFile));
 }
 
-TEST(Accounts, RowsRoundTripAndHostileOnesAreRefused) {
+TEST(Accounts, EncodingRoundTripsAndRejectsMalformedRows) {
   Account account =
       MasterAccount("admin", "caching_sha2_password", std::string("$A$005$\x01\xff\0", 10));
   account.databases["d"].Add(Privilege::kSelect);

@@ -112,9 +112,9 @@ int TableDef::AutoIncrementColumn() const {
   return -1;
 }
 
-std::optional<TableDef::NumberGroups> TableDef::GroupsOfNumbers() const {
+std::optional<TableDef::AutoIncrementGrouping> TableDef::GroupedAutoIncrement() const {
   const int column = AutoIncrementColumn();
-  std::optional<NumberGroups> found;
+  std::optional<AutoIncrementGrouping> found;
   if (column < 0) return found;
   for (uint32_t i = 0; i < indexes.size(); ++i) {
     if (!indexes[i].stored()) continue;

@@ -42,7 +42,7 @@ struct ColumnDef {
   bool invisible = false;
   /// True if CHARACTER SET or COLLATE was specified for the column. SHOW CREATE TABLE then prints
   /// both, even if they equal the table's defaults.
-  bool collation_written = false;
+  bool collation_specified = false;
   /// True for an internal generated column that statements cannot refer to. It holds the value of a
   /// functional key part or of a partitioning expression.
   bool hidden = false;
@@ -95,7 +95,7 @@ struct IndexDef {
   bool visible = true;
   std::string comment;
   /// True if USING BTREE was specified. SHOW CREATE TABLE then prints it.
-  bool btree_written = false;
+  bool btree_specified = false;
   /// True if the index was created implicitly for a foreign key. It is dropped when another index
   /// can replace it.
   bool for_foreign_key = false;
@@ -182,8 +182,8 @@ struct PartitionValue {
 /// The MAX_ROWS and MIN_ROWS options of a partition, or 0 if not specified. They are stored but
 /// have no effect.
 struct RowLimits {
-  uint64_t most = 0;
-  uint64_t least = 0;
+  uint64_t max_rows = 0;
+  uint64_t min_rows = 0;
 };
 
 /// The physical storage of one partition or subpartition. Its rows are stored under a table ID of
@@ -207,24 +207,24 @@ struct PartitionDef {
 
 /// How the statement specified the partitions: as a count, as a list of definitions, or not at all,
 /// in which case there is one partition.
-enum class PartitionsGiven : uint8_t { kAsNumber, kOneByOne, kNot };
+enum class PartitionSyntax : uint8_t { kByCount, kDefinitionList, kOmitted };
 
 /// The partitioning of a table. Stores are numbered consecutively across partitions: with two
 /// subpartitions per partition, partition 1 has the stores 2 and 3.
 struct Partitioning {
   PartitionFunction by, sub_by;
-  PartitionsGiven given = PartitionsGiven::kAsNumber;
+  PartitionSyntax given = PartitionSyntax::kByCount;
   bool sub_listed = false;  // True if the subpartitions were defined individually.
   std::vector<PartitionDef> partitions;
 
   /// Returns true if the table is partitioned.
   bool active() const { return !partitions.empty(); }
-  uint32_t stores_each() const { return static_cast<uint32_t>(partitions[0].stores.size()); }
+  uint32_t stores_per_partition() const { return static_cast<uint32_t>(partitions[0].stores.size()); }
   uint32_t store_count() const {
-    return active() ? static_cast<uint32_t>(partitions.size()) * stores_each() : 0;
+    return active() ? static_cast<uint32_t>(partitions.size()) * stores_per_partition() : 0;
   }
   const PartitionStore& store(uint32_t ordinal) const {
-    return partitions[ordinal / stores_each()].stores[ordinal % stores_each()];
+    return partitions[ordinal / stores_per_partition()].stores[ordinal % stores_per_partition()];
   }
 };
 
@@ -269,7 +269,7 @@ struct TableDef {
   /// For each partition store, the definition used to read and write its rows. These are derived
   /// when the definition is loaded (core/catalog/partitioning.h) and are not persisted.
   std::vector<std::shared_ptr<const TableDef>> stores;
-  TableId whole_id;  // In the definition of a partition store, the ID of the partitioned table.
+  TableId partitioned_table_id;  // In the definition of a partition store, the ID of the partitioned table.
   MergeDef merge;
   bool temporary = false;
   int64_t create_time_s = 0;
@@ -297,13 +297,13 @@ struct TableDef {
   int AutoIncrementColumn() const;
   /// Describes a grouped AUTO_INCREMENT column, as in MyISAM. The column is not the first part of
   /// any index, and each distinct value of the key parts before it has its own sequence.
-  struct NumberGroups {
+  struct AutoIncrementGrouping {
     uint32_t index = 0;
     uint32_t parts = 0;  // The number of key parts before the column.
   };
   /// Returns the grouping of the AUTO_INCREMENT column, or nullopt if the table has no such column
   /// or it is not grouped.
-  std::optional<NumberGroups> GroupsOfNumbers() const;
+  std::optional<AutoIncrementGrouping> GroupedAutoIncrement() const;
 };
 
 /// The definition of a view.
@@ -410,7 +410,7 @@ using SchemaPtr = std::shared_ptr<const SchemaDef>;
 
 /// Returns the definitions under which the table's rows are stored: its partition stores, or the
 /// table itself if it is not partitioned.
-inline std::vector<TablePtr> StoresOrWhole(const TablePtr& table) {
+inline std::vector<TablePtr> PhysicalTables(const TablePtr& table) {
   return table->stores.empty() ? std::vector{table} : table->stores;
 }
 

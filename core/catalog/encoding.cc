@@ -91,18 +91,18 @@ void List(FieldReader& f, std::vector<T>& items, Visit visit) {
   for (T& item : items) visit(item);
 }
 
-void Labels(FieldWriter& f, const types::DataType& type) {
-  f.Number(type.labels == nullptr ? 0 : type.labels->size() + 1);
-  if (type.labels == nullptr) return;
-  for (const std::string& label : types::LabelTexts(type)) f.Text(label);
+void VisitMembers(FieldWriter& f, const types::DataType& type) {
+  f.Number(type.members == nullptr ? 0 : type.members->size() + 1);
+  if (type.members == nullptr) return;
+  for (const std::string& member : types::MemberNames(type)) f.Text(member);
 }
-void Labels(FieldReader& f, types::DataType& type) {
-  type.labels = nullptr;
+void VisitMembers(FieldReader& f, types::DataType& type) {
+  type.members = nullptr;
   const size_t count = f.Count();
   if (count == 0) return;
-  std::vector<std::string> labels(count - 1);
-  for (std::string& label : labels) label = f.Text();
-  types::SetLabels(labels, &type);
+  std::vector<std::string> members(count - 1);
+  for (std::string& member : members) member = f.Text();
+  types::AssignMembers(members, &type);
 }
 
 template <typename F, typename T>
@@ -115,27 +115,27 @@ void VisitType(F& f, T& type) {
   f.Field(type.scale);
   f.Field(type.length);
   f.Field(type.collation);
-  Labels(f, type);
+  VisitMembers(f, type);
 }
 
-void Elements(FieldWriter& f, const ColumnDef& column) {
+void VisitElementType(FieldWriter& f, const ColumnDef& column) {
   f.Number(column.elements.has_value());
   if (column.elements) VisitType(f, *column.elements);
 }
-void Elements(FieldReader& f, ColumnDef& column) {
+void VisitElementType(FieldReader& f, ColumnDef& column) {
   if (f.Number() != 0) VisitType(f, column.elements.emplace());
 }
 
-void Stopwords(FieldWriter& f, const types::WordLimits& words) {
-  f.Number(words.own_stopwords != nullptr);
-  if (words.own_stopwords == nullptr) return;
-  List(f, *words.own_stopwords, [&f](const std::string& key) { f.Field(key); });
+void VisitStopwords(FieldWriter& f, const types::WordLimits& words) {
+  f.Number(words.custom_stopwords != nullptr);
+  if (words.custom_stopwords == nullptr) return;
+  List(f, *words.custom_stopwords, [&f](const std::string& key) { f.Field(key); });
 }
-void Stopwords(FieldReader& f, types::WordLimits& words) {
+void VisitStopwords(FieldReader& f, types::WordLimits& words) {
   if (f.Number() == 0) return;
   std::vector<std::string> keys;
   List(f, keys, [&f](std::string& key) { f.Field(key); });
-  words.own_stopwords = std::make_shared<const std::vector<std::string>>(std::move(keys));
+  words.custom_stopwords = std::make_shared<const std::vector<std::string>>(std::move(keys));
 }
 
 /// Visits the options that are stored only to be displayed.
@@ -281,15 +281,15 @@ void VisitTable(F& f, T& table) {
     f.Field(name.second);
   });
   if (f.AtEnd()) return;
-  for (auto& column : table.columns) f.Field(column.collation_written);
+  for (auto& column : table.columns) f.Field(column.collation_specified);
   if (f.AtEnd()) return;
-  for (auto& index : table.indexes) f.Field(index.btree_written);
+  for (auto& index : table.indexes) f.Field(index.btree_specified);
   for (auto& partition : table.partitioning.partitions) {
-    f.Field(partition.rows.most);
-    f.Field(partition.rows.least);
+    f.Field(partition.rows.max_rows);
+    f.Field(partition.rows.min_rows);
     for (auto& store : partition.stores) {
-      f.Field(store.rows.most);
-      f.Field(store.rows.least);
+      f.Field(store.rows.max_rows);
+      f.Field(store.rows.min_rows);
     }
   }
   if (f.AtEnd()) return;
@@ -301,13 +301,13 @@ void VisitTable(F& f, T& table) {
   if (f.AtEnd()) return;
   f.Field(table.tablespace);
   if (f.AtEnd()) return;
-  for (auto& column : table.columns) Elements(f, column);
+  for (auto& column : table.columns) VisitElementType(f, column);
   if (f.AtEnd()) return;
   for (auto& index : table.indexes) f.Field(index.words.ngrams);
   if (f.AtEnd()) return;
   VisitAttributes(f, table);
   if (f.AtEnd()) return;
-  for (auto& index : table.indexes) Stopwords(f, index.words);
+  for (auto& index : table.indexes) VisitStopwords(f, index.words);
   if (f.AtEnd()) return;
   for (auto& column : table.columns) f.Field(column.default_dropped);
   for (auto& index : table.indexes) f.Field(index.for_foreign_key);
@@ -423,7 +423,7 @@ std::shared_ptr<T> Decode(std::string_view bytes, Visit visit) {
 }
 
 /// Returns true if the table has columns and indexes, and all column ordinals in it are valid.
-bool Consistent(const TableDef& table) {
+bool IsConsistentTable(const TableDef& table) {
   if (table.columns.empty() || table.indexes.empty()) return false;
   for (const IndexDef& index : table.indexes) {
     for (const KeyPart& part : index.parts) {
@@ -470,7 +470,7 @@ std::shared_ptr<SchemaDef> DecodeSchema(std::string_view bytes) {
 }
 std::shared_ptr<TableDef> DecodeTable(std::string_view bytes) {
   auto table = Decode<TableDef>(bytes, [](auto& f, auto& o) { VisitTable(f, o); });
-  if (table == nullptr || !Consistent(*table)) return nullptr;
+  if (table == nullptr || !IsConsistentTable(*table)) return nullptr;
   MakeStores(table.get());
   return table;
 }

@@ -89,14 +89,14 @@ int64_t NextRun(const EventDef& event, int64_t after_us) {
 }
 
 int64_t DueTime(const EventDef& event, int64_t last_run_us, int64_t now_us) {
-  constexpr int64_t kMakeUpUs = 60'000'000;
+  constexpr int64_t kCatchUpWindowUs = 60'000'000;
   if (event.status != EventStatus::kEnabled) return 0;
   if (event.at_us != 0) return last_run_us >= event.at_us ? 0 : event.at_us;
   if (last_run_us > now_us + kClockToleranceUs) {
     const int64_t next_us = NextRun(event, now_us);
     if (next_us != 0 && next_us < last_run_us) return next_us;
   }
-  return NextRun(event, std::max({last_run_us, event.starts_us - 1, now_us - kMakeUpUs}));
+  return NextRun(event, std::max({last_run_us, event.starts_us - 1, now_us - kCatchUpWindowUs}));
 }
 
 }  // namespace sixfold::catalog

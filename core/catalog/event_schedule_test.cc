@@ -36,7 +36,7 @@ TEST(EventSchedule, DoesNotRepeatADailyRunAfterTheClockWasSetBackAnHour) {
   EXPECT_EQ(DueTime(event, At(2030, 5, 1, 12), At(2030, 5, 1, 11, 10)), At(2030, 5, 2, 12));
 }
 
-TEST(EventSchedule, RunsOnceWhereThereIsOneTime) {
+TEST(EventSchedule, OneTimeEventRunsOnce) {
   EventDef event;
   event.at_us = At(2030, 1, 1);
   EXPECT_EQ(NextRun(event, At(2029, 12, 31)), At(2030, 1, 1));

@@ -15,7 +15,7 @@ void PutDouble(std::string* out, double value) {
   out->append(reinterpret_cast<const char*>(&value), sizeof value);
 }
 
-const char* TypeWord(types::TypeId type) {
+const char* DataTypeLabel(types::TypeId type) {
   using types::TypeId;
   switch (type) {
     case TypeId::kTinyInt:
@@ -63,15 +63,15 @@ double Histogram::Below(std::string_view key, bool inclusive) const {
   for (const HistogramBucket& bucket : buckets) {
     if (key < bucket.low) return before;
     if (key > bucket.high || (inclusive && key == bucket.high)) {
-      before = bucket.until;
+      before = bucket.cumulative_frequency;
       continue;
     }
     // The key is inside this bucket. Assume that all values are equally frequent, and that a key
     // other than the bounds lies in the middle.
-    const double share = bucket.until - before;
+    const double share = bucket.cumulative_frequency - before;
     const double one = share / static_cast<double>(std::max<uint64_t>(1, bucket.distinct));
     if (key == bucket.low) return before + (inclusive ? one : 0);
-    if (key == bucket.high) return bucket.until - one;
+    if (key == bucket.high) return bucket.cumulative_frequency - one;
     return before + share / 2;
   }
   return before;
@@ -82,8 +82,8 @@ double Histogram::Equal(std::string_view key) const {
   for (const HistogramBucket& bucket : buckets) {
     if (key < bucket.low) return 0;
     if (key <= bucket.high)
-      return (bucket.until - before) / static_cast<double>(std::max<uint64_t>(1, bucket.distinct));
-    before = bucket.until;
+      return (bucket.cumulative_frequency - before) / static_cast<double>(std::max<uint64_t>(1, bucket.distinct));
+    before = bucket.cumulative_frequency;
   }
   return 0;
 }
@@ -92,16 +92,16 @@ std::string Histogram::ToJson() const {
   std::string list;
   for (const HistogramBucket& bucket : buckets) {
     if (!list.empty()) list += ", ";
-    list += singleton ? fmt::format("[{}, {}]", bucket.low_text, bucket.until)
+    list += singleton ? fmt::format("[{}, {}]", bucket.low_text, bucket.cumulative_frequency)
                       : fmt::format("[{}, {}, {}, {}]", bucket.low_text, bucket.high_text,
-                                    bucket.until, bucket.distinct);
+                                    bucket.cumulative_frequency, bucket.distinct);
   }
   return fmt::format(
       "{{\"buckets\": [{}], \"data-type\": \"{}\", \"null-values\": {}, \"collation-id\": {}, "
       "\"last-updated\": \"{}\", \"sampling-rate\": 1.0, \"histogram-type\": \"{}\", "
       "\"number-of-buckets-specified\": {}}}",
-      list, TypeWord(type), nulls, collation, TimeText(made_us),
-      singleton ? "singleton" : "equi-height", buckets_wanted);
+      list, DataTypeLabel(type), nulls, collation, TimeText(updated_us),
+      singleton ? "singleton" : "equi-height", requested_buckets);
 }
 
 std::string EncodeHistogram(const Histogram& histogram) {
@@ -109,14 +109,14 @@ std::string EncodeHistogram(const Histogram& histogram) {
   PutVarint(&out, static_cast<uint64_t>(histogram.type));
   PutVarint(&out, histogram.collation);
   PutVarint(&out, histogram.singleton ? 1 : 0);
-  PutVarint(&out, histogram.buckets_wanted);
+  PutVarint(&out, histogram.requested_buckets);
   PutDouble(&out, histogram.nulls);
-  PutVarint(&out, static_cast<uint64_t>(histogram.made_us));
+  PutVarint(&out, static_cast<uint64_t>(histogram.updated_us));
   PutVarint(&out, histogram.buckets.size());
   for (const HistogramBucket& bucket : histogram.buckets) {
     for (const std::string* text : {&bucket.low, &bucket.high, &bucket.low_text, &bucket.high_text})
       PutLengthPrefixed(&out, *text);
-    PutDouble(&out, bucket.until);
+    PutDouble(&out, bucket.cumulative_frequency);
     PutVarint(&out, bucket.distinct);
   }
   return out;
@@ -129,14 +129,14 @@ std::optional<Histogram> DecodeHistogram(std::string_view bytes) {
   histogram.type = static_cast<types::TypeId>(in.Varint());
   histogram.collation = static_cast<uint16_t>(in.Varint());
   histogram.singleton = in.Varint() != 0;
-  histogram.buckets_wanted = static_cast<uint32_t>(in.Varint());
+  histogram.requested_buckets = static_cast<uint32_t>(in.Varint());
   histogram.nulls = in.Fixed<double>();
-  histogram.made_us = static_cast<int64_t>(in.Varint());
+  histogram.updated_us = static_cast<int64_t>(in.Varint());
   for (uint64_t left = in.Varint(); left > 0 && in.ok(); left--) {
     HistogramBucket& bucket = histogram.buckets.emplace_back();
     for (std::string* text : {&bucket.low, &bucket.high, &bucket.low_text, &bucket.high_text})
       *text = in.LengthPrefixed();
-    bucket.until = in.Fixed<double>();
+    bucket.cumulative_frequency = in.Fixed<double>();
     bucket.distinct = in.Varint();
   }
   if (!in.ok()) return std::nullopt;

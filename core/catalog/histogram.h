@@ -20,7 +20,7 @@ namespace sixfold::catalog {
 struct HistogramBucket {
   std::string low, high;            // The keys of the smallest and the largest value.
   std::string low_text, high_text;  // Those two values as JSON text.
-  double until = 0;  // The fraction of all rows whose value is not NULL and is at most `high`.
+  double cumulative_frequency = 0;  // The fraction of all rows whose value is not NULL and is at most `high`.
   uint64_t distinct = 0;
 };
 
@@ -28,9 +28,9 @@ struct Histogram {
   types::TypeId type = types::TypeId::kNull;
   uint16_t collation = 0;
   bool singleton = false;  // True if each value has its own bucket.
-  uint32_t buckets_wanted = 100;
+  uint32_t requested_buckets = 100;
   double nulls = 0;  // The fraction of all rows that are NULL.
-  int64_t made_us = 0;
+  int64_t updated_us = 0;
   std::vector<HistogramBucket> buckets;
 
   /// Returns the estimated fraction of all rows that are less than `key`, or less than or equal to

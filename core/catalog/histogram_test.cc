@@ -13,7 +13,7 @@ Histogram Example() {
   return histogram;
 }
 
-TEST(HistogramTest, TellsPartsOfTheRows) {
+TEST(HistogramTest, EstimatesRowFractions) {
   const Histogram histogram = Example();
   EXPECT_DOUBLE_EQ(histogram.Below("a", true), 0);
   EXPECT_DOUBLE_EQ(histogram.Below("b", false), 0);
@@ -27,7 +27,7 @@ TEST(HistogramTest, TellsPartsOfTheRows) {
   EXPECT_DOUBLE_EQ(histogram.Equal("e"), 0);
 }
 
-TEST(HistogramTest, ComesBackFromItsBytes) {
+TEST(HistogramTest, EncodingRoundTrips) {
   const Histogram histogram = Example();
   const std::string bytes = EncodeHistogram(histogram);
   const std::optional<Histogram> back = DecodeHistogram(bytes);

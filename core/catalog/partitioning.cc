@@ -71,7 +71,7 @@ void HashColumn(const Value& value, const types::DataType& type, KeyHash* hash) 
   hash->Add(bytes);
 }
 
-uint32_t LinearPart(uint64_t hash, uint32_t count) {
+uint32_t LinearHashPartition(uint64_t hash, uint32_t count) {
   uint64_t mask = 1;
   while (mask < count) mask <<= 1;
   const uint64_t part = hash & (mask - 1);
@@ -79,12 +79,12 @@ uint32_t LinearPart(uint64_t hash, uint32_t count) {
 }
 
 /// Returns which of `count` HASH or KEY partitions the row belongs to.
-uint32_t HashedPart(const TableDef& table, const PartitionFunction& function,
+uint32_t HashPartitionOf(const TableDef& table, const PartitionFunction& function,
                     std::span<const Value> row, uint32_t count) {
   if (function.method == PartitionMethod::kHash) {
     const Value& value = row[function.columns[0]];
     const int64_t number = value.is_null() ? 0 : value.int_value();
-    if (function.linear) return LinearPart(static_cast<uint64_t>(number), count);
+    if (function.linear) return LinearHashPartition(static_cast<uint64_t>(number), count);
     const int64_t part = number % static_cast<int64_t>(count);
     return static_cast<uint32_t>(part < 0 ? -part : part);
   }
@@ -93,7 +93,7 @@ uint32_t HashedPart(const TableDef& table, const PartitionFunction& function,
     HashColumn(row[column], table.columns[column].type, &hash);
   }
   const auto number = static_cast<uint32_t>(hash.first);
-  return function.linear ? LinearPart(number, count) : number % count;
+  return function.linear ? LinearHashPartition(number, count) : number % count;
 }
 
 std::string RowKey(const TableDef& table, const PartitionFunction& function,
@@ -157,12 +157,12 @@ int StoreOf(const TableDef& table, std::span<const Value> row) {
     if (found < 0) return -1;
     partition = static_cast<uint32_t>(found);
   } else {
-    partition = HashedPart(table, partitioning.by, row, count);
+    partition = HashPartitionOf(table, partitioning.by, row, count);
   }
-  const uint32_t each = partitioning.stores_each();
+  const uint32_t each = partitioning.stores_per_partition();
   const uint32_t part = partitioning.sub_by.method == PartitionMethod::kNone
                             ? 0
-                            : HashedPart(table, partitioning.sub_by, row, each);
+                            : HashPartitionOf(table, partitioning.sub_by, row, each);
   return static_cast<int>(partition * each + part);
 }
 
@@ -171,7 +171,7 @@ void MakeStores(TableDef* table) {
   if (!table->partitioning.active()) return;
   TableDef common = *table;
   common.partitioning = {};
-  common.whole_id = table->id;
+  common.partitioned_table_id = table->id;
   for (uint32_t i = 0; i < table->partitioning.store_count(); ++i) {
     common.id = table->partitioning.store(i).id;
     table->stores.push_back(std::make_shared<const TableDef>(common));

@@ -167,9 +167,9 @@ std::string Policy(const PasswordPolicy& policy) {
 std::string Account::Quoted() const { return QuotedAccount({user, host}, '`'); }
 
 std::vector<std::string> ShowGrants(const Account& account, char quote) {
-  const std::string who = QuotedAccount({account.user, account.host}, quote);
+  const std::string grantee = QuotedAccount({account.user, account.host}, quote);
   std::vector<std::string> lines;
-  const std::string to = " TO " + who;
+  const std::string to = " TO " + grantee;
   // At the global level, unlike the others, MySQL lists each privilege instead of printing ALL.
   lines.push_back(fmt::format("GRANT {} ON *.*{}{}",
                               PrivilegeList(account.global, PrivilegeSet(UINT64_MAX)), to,
@@ -178,7 +178,7 @@ std::vector<std::string> ShowGrants(const Account& account, char quote) {
   for (const auto& [schema, set] : account.restrictions) {
     lines.push_back(fmt::format("REVOKE {} ON {}.* FROM {}",
                                 PrivilegeList(set, PrivilegeSet(UINT64_MAX)),
-                                QuotedName(schema, quote), who));
+                                QuotedName(schema, quote), grantee));
   }
   for (const auto& [pattern, set] : account.databases) {
     lines.push_back(fmt::format("GRANT {} ON {}.*{}{}", PrivilegeList(set, kDatabasePrivileges),

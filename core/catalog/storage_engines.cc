@@ -7,18 +7,18 @@
 namespace sixfold::catalog {
 namespace {
 
-constexpr std::string_view kKeptInVolume =
+constexpr std::string_view kStoredInVolume =
     "Accepted for compatibility; tables are stored like InnoDB tables";
 
 constexpr StorageEngine kEngines[] = {
     {"InnoDB", "InnoDB", "",
      "Supports transactions, row-level locking, and foreign keys (six-copy volume)"},
-    {"MyISAM", "MyISAM", "", kKeptInVolume},
-    {"MEMORY", "MEMORY", "HEAP", kKeptInVolume},
+    {"MyISAM", "MyISAM", "", kStoredInVolume},
+    {"MEMORY", "MEMORY", "HEAP", kStoredInVolume},
     {"MRG_MYISAM", "MRG_MyISAM", "MERGE", "Collection of identical tables"},
-    {"CSV", "CSV", "", kKeptInVolume},
-    {"ARCHIVE", "ARCHIVE", "", kKeptInVolume},
-    {"BLACKHOLE", "BLACKHOLE", "", kKeptInVolume},
+    {"CSV", "CSV", "", kStoredInVolume},
+    {"ARCHIVE", "ARCHIVE", "", kStoredInVolume},
+    {"BLACKHOLE", "BLACKHOLE", "", kStoredInVolume},
     {"FEDERATED", "FEDERATED", "", ""},
     {"ndbcluster", "ndbcluster", "NDB", ""},
     {"Aria", "Aria", "", ""}};

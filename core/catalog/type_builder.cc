@@ -154,34 +154,34 @@ void BuildChar(TypeId text_id, const TypeSyntax& syntax, const TypeContext& cont
   type->length = static_cast<uint32_t>(length);
 }
 
-std::string_view TrimLabel(std::string_view label) {
-  while (!label.empty() && label.back() == ' ') label.remove_suffix(1);
-  return label;
+std::string_view TrimMemberName(std::string_view member) {
+  while (!member.empty() && member.back() == ' ') member.remove_suffix(1);
+  return member;
 }
 
-void BuildLabels(const TypeSyntax& syntax, const TypeContext& context, DataType* type) {
+void BuildEnumOrSet(const TypeSyntax& syntax, const TypeContext& context, DataType* type) {
   const bool is_set = syntax.keyword == TypeKeyword::kSet;
   type->id = is_set ? TypeId::kSet : TypeId::kEnum;
   type->collation = StringCollation(syntax, context);
   if (is_set && syntax.elements.size() > 64) throw MakeError(ErrorCode::kTooBigSet, context.column);
-  std::vector<std::string> labels;
+  std::vector<std::string> members;
   size_t longest = 0, total = 0;
   for (const std::string_view written : syntax.elements) {
-    const std::string_view label = type->collation->IsBinary() ? written : TrimLabel(written);
-    if (is_set && label.find(',') != std::string_view::npos) {
-      throw MakeError(ErrorCode::kIllegalValueForType, "set", label);
+    const std::string_view member = type->collation->IsBinary() ? written : TrimMemberName(written);
+    if (is_set && member.find(',') != std::string_view::npos) {
+      throw MakeError(ErrorCode::kIllegalValueForType, "set", member);
     }
-    labels.emplace_back(label);
-    const size_t chars = types::CharLength(types::kUtf8mb4Charset, label);
+    members.emplace_back(member);
+    const size_t chars = types::CharLength(types::kUtf8mb4Charset, member);
     longest = std::max(longest, chars);
     total += chars;
   }
-  type->length = static_cast<uint32_t>(is_set ? total + labels.size() - 1 : longest);
-  types::SetLabels(labels, type);
-  for (size_t i = 0; i < labels.size(); ++i) {
-    if (types::FindLabel(*type, (*type->labels)[i]) > i) continue;
+  type->length = static_cast<uint32_t>(is_set ? total + members.size() - 1 : longest);
+  types::AssignMembers(members, type);
+  for (size_t i = 0; i < members.size(); ++i) {
+    if (types::FindMemberIndex(*type, (*type->members)[i]) > i) continue;
     const SqlError repeated = MakeError(ErrorCode::kDuplicatedValueInType, context.column,
-                                        labels[i], is_set ? "SET" : "ENUM");
+                                        members[i], is_set ? "SET" : "ENUM");
     if (context.notes == nullptr) throw SqlError(repeated);
     context.notes->Add(types::Severity::kNote, repeated);
   }
@@ -297,7 +297,7 @@ types::DataType BuildType(const sql::TypeSyntax& syntax, const TypeContext& cont
       break;
     case TypeKeyword::kEnum:
     case TypeKeyword::kSet:
-      BuildLabels(syntax, context, &type);
+      BuildEnumOrSet(syntax, context, &type);
       break;
     case TypeKeyword::kJson:
       type.id = TypeId::kJson;

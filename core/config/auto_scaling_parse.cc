@@ -10,7 +10,7 @@ constexpr uint64_t kMaxCooldownSeconds = 86'400;
 constexpr uint64_t kMaxPercent = 100;
 constexpr uint64_t kMaxConnections = 1'000'000;
 
-StatusOr<ScalingMetric> ParseMetric(const YamlReader& yaml, const YamlReader::Place& parent) {
+StatusOr<ScalingMetric> ParseMetric(const YamlReader& yaml, const YamlReader::Location& parent) {
   constexpr std::string_view kWhat = "cpu or connections";
   ASSIGN_OR_RETURN(const std::string text, yaml.Text(parent, "metric", kWhat));
   for (const auto metric : {ScalingMetric::kCpu, ScalingMetric::kConnections})
@@ -20,7 +20,7 @@ StatusOr<ScalingMetric> ParseMetric(const YamlReader& yaml, const YamlReader::Pl
 
 }  // namespace
 
-StatusOr<std::string> ParseSizeClass(const YamlReader& yaml, const YamlReader::Place& parent) {
+StatusOr<std::string> ParseSizeClass(const YamlReader& yaml, const YamlReader::Location& parent) {
   const auto size = yaml.Key(parent, "class");
   if (!size.node.IsDefined()) return std::string();
   if (size.node.IsScalar() && FindSizeClass(size.node.Scalar()) != nullptr)
@@ -31,35 +31,35 @@ StatusOr<std::string> ParseSizeClass(const YamlReader& yaml, const YamlReader::P
 }
 
 StatusOr<AutoScalingConfig> ParseAutoScaling(const YamlReader& yaml,
-                                             const YamlReader::Place& place) {
-  RETURN_IF_ERROR(yaml.CheckMap(place, {"min", "max", "metric", "target", "scale_out_cooldown_s",
+                                             const YamlReader::Location& location) {
+  RETURN_IF_ERROR(yaml.CheckMap(location, {"min", "max", "metric", "target", "scale_out_cooldown_s",
                                         "scale_in_cooldown_s", "class"}));
   AutoScalingConfig scaling;
-  ASSIGN_OR_RETURN(scaling.metric, ParseMetric(yaml, place));
-  ASSIGN_OR_RETURN(scaling.size_class, ParseSizeClass(yaml, place));
+  ASSIGN_OR_RETURN(scaling.metric, ParseMetric(yaml, location));
+  ASSIGN_OR_RETURN(scaling.size_class, ParseSizeClass(yaml, location));
   for (const char* const key : {"max", "target"})
-    if (!yaml.Key(place, key).node.IsDefined()) return yaml.Missing(place, key, "a whole number");
+    if (!yaml.Key(location, key).node.IsDefined()) return yaml.Missing(location, key, "a whole number");
   struct Number {
     const char* key;
     uint64_t AutoScalingConfig::*member;
-    uint64_t least;
-    uint64_t most;
+    uint64_t min_value;
+    uint64_t max_value;
   };
-  const uint64_t most = scaling.metric == ScalingMetric::kCpu ? kMaxPercent : kMaxConnections;
+  const uint64_t max_value = scaling.metric == ScalingMetric::kCpu ? kMaxPercent : kMaxConnections;
   for (const Number& number :
        {Number{"min", &AutoScalingConfig::min, 1, kMaxReaders},
         Number{"max", &AutoScalingConfig::max, 1, kMaxReaders},
-        Number{"target", &AutoScalingConfig::target, 1, most},
+        Number{"target", &AutoScalingConfig::target, 1, max_value},
         Number{"scale_out_cooldown_s", &AutoScalingConfig::scale_out_cooldown_s, 0,
                kMaxCooldownSeconds},
         Number{"scale_in_cooldown_s", &AutoScalingConfig::scale_in_cooldown_s, 0,
                kMaxCooldownSeconds}}) {
-    const auto at = yaml.Key(place, number.key);
+    const auto at = yaml.Key(location, number.key);
     if (!at.node.IsDefined()) continue;
-    ASSIGN_OR_RETURN(scaling.*number.member, yaml.Number(at, number.least, number.most));
+    ASSIGN_OR_RETURN(scaling.*number.member, yaml.Number(at, number.min_value, number.max_value));
   }
   if (scaling.max < scaling.min)
-    return yaml.Error(yaml.Key(place, "max"), "expected at least the value of min ({}), found {}",
+    return yaml.Error(yaml.Key(location, "max"), "expected at least the value of min ({}), found {}",
                       scaling.min, scaling.max);
   return scaling;
 }

@@ -164,9 +164,9 @@ std::string ClusterConfig::CopyDir(const AzConfig& az, uint32_t n) const {
 }
 
 StatusOr<std::unique_ptr<TlsIdentity>> LoadTlsIdentity(const ClusterConfig& cluster) {
-  if (!cluster.several_hosts()) return std::unique_ptr<TlsIdentity>();
+  if (!cluster.is_multi_host()) return std::unique_ptr<TlsIdentity>();
   ASSIGN_OR_RETURN(auto identity, TlsIdentity::Load(cluster.tls, cluster.HostNames()));
-  RETURN_IF_ERROR(identity->CheckOwn(cluster.this_host));
+  RETURN_IF_ERROR(identity->CheckOwnCertificate(cluster.this_host));
   return identity;
 }
 

@@ -197,7 +197,7 @@ struct SettingChange {
   std::string name;
   /// True if sixfoldd and the proxy, its only users, apply it without a restart. Otherwise each
   /// process reads it at its next start.
-  bool at_once = false;
+  bool dynamic = false;
   bool instances = false;  // True if instances must restart to apply it.
 };
 /// Returns the settings that differ between `from` and `to`.
@@ -239,7 +239,7 @@ struct ClusterConfig {
   /// InvalidArgument if the cluster has no such host. For a single-host cluster, `name` must be
   /// empty.
   Status SelectHost(const std::string& name);
-  bool several_hosts() const { return !hosts.empty(); }
+  bool is_multi_host() const { return !hosts.empty(); }
   /// Returns the name of the instance's host, or an empty string in a single-host cluster.
   std::string HostOf(const InstanceConfig& instance) const;
   /// Returns the cluster's settings with the limits of the instance's size class applied.

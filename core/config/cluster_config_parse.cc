@@ -32,7 +32,7 @@ class ConfigParser : private YamlReader {
   StatusOr<Config> Parse(const YAML::Node& root);
 
  private:
-  StatusOr<std::vector<std::string>> InstanceIds(const Place& parent, const char* key,
+  StatusOr<std::vector<std::string>> InstanceIds(const Location& parent, const char* key,
                                                  const ClusterConfig& cluster);
   std::string Absolute(const std::string& path) {
     auto full = (std::filesystem::path(base_dir_) / path).lexically_normal().string();
@@ -40,41 +40,41 @@ class ConfigParser : private YamlReader {
     return full;
   }
 
-  StatusOr<ClusterConfig> Cluster(const Place& place);
-  Status MasterPassword(const Place& place, ClusterConfig* cluster);
-  Status MasterAuthPlugin(const Place& place, ClusterConfig* cluster);
-  Status Hosts(const Place& place, ClusterConfig* cluster);
-  StatusOr<HostConfig> Host(const Place& place, const ClusterConfig& cluster);
-  Status Tls(const Place& place, ClusterConfig* cluster);
-  Status Etcd(const Place& place, ClusterConfig* cluster);
-  Status Ports(const Place& place, const ClusterConfig& cluster);
-  StatusOr<uint16_t> Port(const Place& place, const ClusterConfig& cluster, size_t otherwise);
-  Status Azs(const Place& place, ClusterConfig* cluster);
-  StatusOr<AzConfig> Az(const Place& place, const ClusterConfig& cluster);
-  StatusOr<TextMap> Texts(const Place& parent, const char* key, size_t most_bytes);
-  StatusOr<TextMap> Parameters(const Place& parent);
-  Status Instances(const Place& place, ClusterConfig* cluster);
-  StatusOr<InstanceConfig> Instance(const Place& place, const ClusterConfig& cluster);
-  Status Endpoints(const Place& place, ClusterConfig* cluster);
-  StatusOr<EndpointConfig> Endpoint(const Place& place, const ClusterConfig& cluster);
-  StatusOr<EndpointType> Type(const Place& parent);
-  StatusOr<EndpointRole> Role(const Place& place);
-  StatusOr<ListenAddress> Listen(const Place& parent, const char* key = "listen");
-  Status Rule(const Place& place, const ClusterConfig& cluster, EndpointConfig* endpoint);
-  Status BalancingRule(const Place& place, const ClusterConfig& cluster, EndpointConfig* endpoint);
-  Status Upkeep(const Place& place, ClusterConfig* cluster);
-  Status SocketPaths(const Place& place, const ClusterConfig& cluster);
+  StatusOr<ClusterConfig> Cluster(const Location& location);
+  Status MasterPassword(const Location& location, ClusterConfig* cluster);
+  Status MasterAuthPlugin(const Location& location, ClusterConfig* cluster);
+  Status Hosts(const Location& location, ClusterConfig* cluster);
+  StatusOr<HostConfig> Host(const Location& location, const ClusterConfig& cluster);
+  Status Tls(const Location& location, ClusterConfig* cluster);
+  Status Etcd(const Location& location, ClusterConfig* cluster);
+  Status Ports(const Location& location, const ClusterConfig& cluster);
+  StatusOr<uint16_t> Port(const Location& location, const ClusterConfig& cluster, size_t default_port);
+  Status Azs(const Location& location, ClusterConfig* cluster);
+  StatusOr<AzConfig> Az(const Location& location, const ClusterConfig& cluster);
+  StatusOr<TextMap> StringMap(const Location& parent, const char* key, size_t max_bytes);
+  StatusOr<TextMap> Parameters(const Location& parent);
+  Status Instances(const Location& location, ClusterConfig* cluster);
+  StatusOr<InstanceConfig> Instance(const Location& location, const ClusterConfig& cluster);
+  Status Endpoints(const Location& location, ClusterConfig* cluster);
+  StatusOr<EndpointConfig> Endpoint(const Location& location, const ClusterConfig& cluster);
+  StatusOr<EndpointType> Type(const Location& parent);
+  StatusOr<EndpointRole> Role(const Location& location);
+  StatusOr<ListenAddress> Listen(const Location& parent, const char* key = "listen");
+  Status InstanceSelection(const Location& location, const ClusterConfig& cluster, EndpointConfig* endpoint);
+  Status BalancingRule(const Location& location, const ClusterConfig& cluster, EndpointConfig* endpoint);
+  Status ScalingAndMaintenance(const Location& location, ClusterConfig* cluster);
+  Status SocketPaths(const Location& location, const ClusterConfig& cluster);
 
   std::string base_dir_;
   MissingPassword missing_password_;
   std::vector<std::string> warnings_;
 };
 
-StatusOr<std::vector<std::string>> ConfigParser::InstanceIds(const Place& parent, const char* key,
+StatusOr<std::vector<std::string>> ConfigParser::InstanceIds(const Location& parent, const char* key,
                                                              const ClusterConfig& cluster) {
   ASSIGN_OR_RETURN(const auto entries, List(parent, key, "a list of instance ids"));
   std::vector<std::string> ids;
-  for (const Place& entry : entries) {
+  for (const Location& entry : entries) {
     if (!entry.node.IsScalar() || cluster.FindInstance(entry.node.Scalar()) == nullptr)
       return Expected(entry, "the id of an instance of this cluster");
     ids.push_back(entry.node.Scalar());
@@ -83,14 +83,14 @@ StatusOr<std::vector<std::string>> ConfigParser::InstanceIds(const Place& parent
 }
 
 StatusOr<Config> ConfigParser::Parse(const YAML::Node& root) {
-  const Place top{root, ""};
-  if (!root.IsMap()) return Expected(Place{root, "document"}, "a mapping with the key clusters");
+  const Location top{root, ""};
+  if (!root.IsMap()) return Expected(Location{root, "document"}, "a mapping with the key clusters");
   RETURN_IF_ERROR(CheckMap(top, {"clusters"}));
   ASSIGN_OR_RETURN(const auto entries, List(top, "clusters", "a list of clusters"));
   if (entries.empty()) return Expected(Key(top, "clusters"), "at least one cluster");
   Config config;
   config.path = file();
-  for (const Place& entry : entries) {
+  for (const Location& entry : entries) {
     ASSIGN_OR_RETURN(ClusterConfig cluster, Cluster(entry));
     for (const ClusterConfig& other : config.clusters) {
       if (other.id == cluster.id) return Expected(Key(entry, "id"), "a unique cluster id");
@@ -103,56 +103,56 @@ StatusOr<Config> ConfigParser::Parse(const YAML::Node& root) {
   return config;
 }
 
-StatusOr<ClusterConfig> ConfigParser::Cluster(const Place& place) {
+StatusOr<ClusterConfig> ConfigParser::Cluster(const Location& location) {
   RETURN_IF_ERROR(CheckMap(
-      place, {"id", "master_user", "master_password", "master_password_file", "master_auth_plugin",
+      location, {"id", "master_user", "master_password", "master_password_file", "master_auth_plugin",
               "data_dir", "log_dir", "metrics", "console", "hosts", "tls", "etcd", "azs",
               "instances", "endpoints", "parameters", "tags", "settings",
               // Changes that sixfoldd makes automatically.
               "auto_scaling", "maintenance_window"}));
   ClusterConfig cluster;
-  ASSIGN_OR_RETURN(cluster.id, Id(place, "id", "the cluster's id"));
-  ASSIGN_OR_RETURN(cluster.master_user, Text(place, "master_user", "the master user's name"));
+  ASSIGN_OR_RETURN(cluster.id, Id(location, "id", "the cluster's id"));
+  ASSIGN_OR_RETURN(cluster.master_user, Text(location, "master_user", "the master user's name"));
   if (cluster.master_user.size() > 32)
-    return Expected(Key(place, "master_user"), "a user name of at most 32 characters");
+    return Expected(Key(location, "master_user"), "a user name of at most 32 characters");
   ASSIGN_OR_RETURN(const std::string data_dir,
-                   Text(place, "data_dir", "a directory for sockets, logs and control state"));
+                   Text(location, "data_dir", "a directory for sockets, logs and control state"));
   cluster.data_dir = Absolute(data_dir);
-  if (Key(place, "log_dir").node.IsDefined()) {
-    ASSIGN_OR_RETURN(const std::string log_dir, Text(place, "log_dir", "a directory for logs"));
+  if (Key(location, "log_dir").node.IsDefined()) {
+    ASSIGN_OR_RETURN(const std::string log_dir, Text(location, "log_dir", "a directory for logs"));
     cluster.log_dir = Absolute(log_dir);
   }
-  if (Key(place, "metrics").node.IsDefined()) {
-    ASSIGN_OR_RETURN(cluster.metrics, Listen(place, "metrics"));
+  if (Key(location, "metrics").node.IsDefined()) {
+    ASSIGN_OR_RETURN(cluster.metrics, Listen(location, "metrics"));
   }
-  if (Key(place, "console").node.IsDefined()) {
-    ASSIGN_OR_RETURN(cluster.console, Listen(place, "console"));
+  if (Key(location, "console").node.IsDefined()) {
+    ASSIGN_OR_RETURN(cluster.console, Listen(location, "console"));
   }
-  RETURN_IF_ERROR(MasterPassword(place, &cluster));
-  RETURN_IF_ERROR(MasterAuthPlugin(place, &cluster));
-  RETURN_IF_ERROR(Hosts(place, &cluster));
-  RETURN_IF_ERROR(Azs(place, &cluster));
-  RETURN_IF_ERROR(Instances(place, &cluster));
-  RETURN_IF_ERROR(Ports(place, cluster));
-  RETURN_IF_ERROR(Endpoints(place, &cluster));
-  ASSIGN_OR_RETURN(cluster.parameters, Parameters(place));
-  ASSIGN_OR_RETURN(cluster.tags, Texts(place, "tags", kMaxTagBytes));
-  RETURN_IF_ERROR(Upkeep(place, &cluster));
-  if (const Place settings = Key(place, "settings"); settings.node.IsDefined())
+  RETURN_IF_ERROR(MasterPassword(location, &cluster));
+  RETURN_IF_ERROR(MasterAuthPlugin(location, &cluster));
+  RETURN_IF_ERROR(Hosts(location, &cluster));
+  RETURN_IF_ERROR(Azs(location, &cluster));
+  RETURN_IF_ERROR(Instances(location, &cluster));
+  RETURN_IF_ERROR(Ports(location, cluster));
+  RETURN_IF_ERROR(Endpoints(location, &cluster));
+  ASSIGN_OR_RETURN(cluster.parameters, Parameters(location));
+  ASSIGN_OR_RETURN(cluster.tags, StringMap(location, "tags", kMaxTagBytes));
+  RETURN_IF_ERROR(ScalingAndMaintenance(location, &cluster));
+  if (const Location settings = Key(location, "settings"); settings.node.IsDefined())
     RETURN_IF_ERROR(ParseSettings(*this, settings, &cluster.settings));
-  RETURN_IF_ERROR(CheckCustomEndpoints(*this, place, cluster));
-  RETURN_IF_ERROR(SocketPaths(place, cluster));
+  RETURN_IF_ERROR(CheckCustomEndpoints(*this, location, cluster));
+  RETURN_IF_ERROR(SocketPaths(location, cluster));
   return cluster;
 }
 
-Status ConfigParser::MasterPassword(const Place& place, ClusterConfig* cluster) {
-  const Place in_file = Key(place, "master_password_file");
+Status ConfigParser::MasterPassword(const Location& location, ClusterConfig* cluster) {
+  const Location in_file = Key(location, "master_password_file");
   if (!in_file.node.IsDefined()) {
     ASSIGN_OR_RETURN(cluster->master_password,
-                     Text(place, "master_password", "a password (or master_password_file)"));
+                     Text(location, "master_password", "a password (or master_password_file)"));
     return OkStatus();
   }
-  if (Key(place, "master_password").node.IsDefined())
+  if (Key(location, "master_password").node.IsDefined())
     return Error(in_file, "expected either master_password or master_password_file, found both");
   if (!in_file.node.IsScalar()) return Expected(in_file, "a file name");
   const std::string name = Absolute(in_file.node.Scalar());
@@ -173,8 +173,8 @@ Status ConfigParser::MasterPassword(const Place& place, ClusterConfig* cluster) 
   return OkStatus();
 }
 
-Status ConfigParser::MasterAuthPlugin(const Place& place, ClusterConfig* cluster) {
-  const Place plugin = Key(place, "master_auth_plugin");
+Status ConfigParser::MasterAuthPlugin(const Location& location, ClusterConfig* cluster) {
+  const Location plugin = Key(location, "master_auth_plugin");
   if (!plugin.node.IsDefined()) return OkStatus();
   if (plugin.node.IsScalar()) cluster->master_auth_plugin = plugin.node.Scalar();
   if (cluster->master_auth_plugin != "mysql_native_password" &&
@@ -184,45 +184,45 @@ Status ConfigParser::MasterAuthPlugin(const Place& place, ClusterConfig* cluster
   return OkStatus();
 }
 
-Status ConfigParser::Hosts(const Place& place, ClusterConfig* cluster) {
-  if (!Key(place, "hosts").node.IsDefined()) {
+Status ConfigParser::Hosts(const Location& location, ClusterConfig* cluster) {
+  if (!Key(location, "hosts").node.IsDefined()) {
     for (const char* key : {"tls", "etcd"})
-      if (const Place at = Key(place, key); at.node.IsDefined())
+      if (const Location at = Key(location, key); at.node.IsDefined())
         return Error(at, "allowed only in a multi-host cluster; remove it, or add a hosts list");
     return OkStatus();
   }
-  ASSIGN_OR_RETURN(const auto entries, List(place, "hosts", "a list of hosts"));
+  ASSIGN_OR_RETURN(const auto entries, List(location, "hosts", "a list of hosts"));
   if (entries.size() < 2)
-    return Error(Key(place, "hosts"),
+    return Error(Key(location, "hosts"),
                  "expected at least two hosts, found {}; omit hosts for a single-host cluster",
                  entries.size());
-  for (const Place& entry : entries) {
+  for (const Location& entry : entries) {
     ASSIGN_OR_RETURN(HostConfig host, Host(entry, *cluster));
     cluster->hosts.push_back(std::move(host));
   }
-  RETURN_IF_ERROR(Tls(place, cluster));
-  return Etcd(place, cluster);
+  RETURN_IF_ERROR(Tls(location, cluster));
+  return Etcd(location, cluster);
 }
 
-StatusOr<HostConfig> ConfigParser::Host(const Place& place, const ClusterConfig& cluster) {
-  RETURN_IF_ERROR(CheckMap(place, {"name", "address", "port"}));
+StatusOr<HostConfig> ConfigParser::Host(const Location& location, const ClusterConfig& cluster) {
+  RETURN_IF_ERROR(CheckMap(location, {"name", "address", "port"}));
   HostConfig host;
-  ASSIGN_OR_RETURN(host.name, Id(place, "name", "the host name used in its certificate"));
-  ASSIGN_OR_RETURN(host.address, Text(place, "address",
+  ASSIGN_OR_RETURN(host.name, Id(location, "name", "the host name used in its certificate"));
+  ASSIGN_OR_RETURN(host.address, Text(location, "address",
                                       "an IP address or DNS name that the other hosts can reach"));
-  if (const Place port = Key(place, "port"); port.node.IsDefined()) {
+  if (const Location port = Key(location, "port"); port.node.IsDefined()) {
     ASSIGN_OR_RETURN(const uint64_t value, Number(port, 1, 65'535));
     host.port = static_cast<uint16_t>(value);
   }
   if (cluster.FindHost(host.name) != nullptr)
-    return Expected(Key(place, "name"), "a unique host name");
+    return Expected(Key(location, "name"), "a unique host name");
   return host;
 }
 
-Status ConfigParser::Tls(const Place& place, ClusterConfig* cluster) {
-  const Place tls = Key(place, "tls");
+Status ConfigParser::Tls(const Location& location, ClusterConfig* cluster) {
+  const Location tls = Key(location, "tls");
   if (!tls.node.IsDefined())
-    return Missing(place, "tls",
+    return Missing(location, "tls",
                    "a mapping with ca, cert and key, because hosts communicate over TLS");
   RETURN_IF_ERROR(CheckMap(tls, {"ca", "cert", "key"}));
   const std::pair<const char*, std::string*> files[] = {
@@ -234,15 +234,15 @@ Status ConfigParser::Tls(const Place& place, ClusterConfig* cluster) {
   return OkStatus();
 }
 
-Status ConfigParser::Etcd(const Place& place, ClusterConfig* cluster) {
-  const Place etcd = Key(place, "etcd");
+Status ConfigParser::Etcd(const Location& location, ClusterConfig* cluster) {
+  const Location etcd = Key(location, "etcd");
   if (!etcd.node.IsDefined())
-    return Missing(place, "etcd",
+    return Missing(location, "etcd",
                    "a mapping with endpoints, because hosts elect their leader through etcd");
   RETURN_IF_ERROR(CheckMap(etcd, {"endpoints", "lease_s"}));
   ASSIGN_OR_RETURN(const auto entries, List(etcd, "endpoints", "a list of http://host:port URLs"));
   if (entries.empty()) return Expected(Key(etcd, "endpoints"), "at least one http://host:port URL");
-  for (const Place& entry : entries) {
+  for (const Location& entry : entries) {
     const std::string text = entry.node.IsScalar() ? entry.node.Scalar() : "";
     const size_t colon = text.rfind(':');
     uint16_t port = 0;
@@ -254,7 +254,7 @@ Status ConfigParser::Etcd(const Place& place, ClusterConfig* cluster) {
                       "trusted network)");
     cluster->etcd.endpoints.push_back(text.substr(7));
   }
-  if (const Place lease = Key(etcd, "lease_s"); lease.node.IsDefined()) {
+  if (const Location lease = Key(etcd, "lease_s"); lease.node.IsDefined()) {
     ASSIGN_OR_RETURN(cluster->etcd.lease_s, Number(lease, 2, 60));
   }
   return OkStatus();
@@ -262,17 +262,17 @@ Status ConfigParser::Etcd(const Place& place, ClusterConfig* cluster) {
 
 /// Verifies that the daemons of each host use distinct ports. Conflicts with the ports of endpoints
 /// are detected when those are opened.
-Status ConfigParser::Ports(const Place& place, const ClusterConfig& cluster) {
+Status ConfigParser::Ports(const Location& location, const ClusterConfig& cluster) {
   std::map<std::pair<std::string, uint16_t>, std::string> taken;
   const auto take = [&](const char* list, size_t at, const std::string& host, uint16_t port,
-                        const std::string& who) -> Status {
-    const auto [entry, fresh] = taken.try_emplace({host, port}, who);
+                        const std::string& owner) -> Status {
+    const auto [entry, fresh] = taken.try_emplace({host, port}, owner);
     if (fresh) return OkStatus();
-    return Error(Place{place.node[list][at], fmt::format("{}.{}[{}]", place.path, list, at)},
+    return Error(Location{location.node[list][at], fmt::format("{}.{}[{}]", location.path, list, at)},
                  "port {} is already used by {} on host {}; choose another port", port,
                  entry->second, host);
   };
-  if (!cluster.several_hosts()) return OkStatus();
+  if (!cluster.is_multi_host()) return OkStatus();
   for (size_t i = 0; i < cluster.hosts.size(); ++i)
     RETURN_IF_ERROR(take("hosts", i, cluster.hosts[i].name, cluster.hosts[i].port, "sixfoldd"));
   for (size_t i = 0; i < cluster.azs.size(); ++i)
@@ -285,22 +285,22 @@ Status ConfigParser::Ports(const Place& place, const ClusterConfig& cluster) {
 
 /// Parses the `port` of an AZ or an instance, which only a multi-host cluster may set. If it is
 /// absent, returns `default_port` in a multi-host cluster and 0 otherwise.
-StatusOr<uint16_t> ConfigParser::Port(const Place& place, const ClusterConfig& cluster,
-                                      size_t otherwise) {
-  const Place port = Key(place, "port");
-  if (!port.node.IsDefined()) return static_cast<uint16_t>(cluster.several_hosts() ? otherwise : 0);
-  if (!cluster.several_hosts())
+StatusOr<uint16_t> ConfigParser::Port(const Location& location, const ClusterConfig& cluster,
+                                      size_t default_port) {
+  const Location port = Key(location, "port");
+  if (!port.node.IsDefined()) return static_cast<uint16_t>(cluster.is_multi_host() ? default_port : 0);
+  if (!cluster.is_multi_host())
     return Error(port, "allowed only in a multi-host cluster; remove it, or add a hosts list");
   ASSIGN_OR_RETURN(const uint64_t value, Number(port, 1, 65'535));
   return static_cast<uint16_t>(value);
 }
 
-Status ConfigParser::Azs(const Place& place, ClusterConfig* cluster) {
-  ASSIGN_OR_RETURN(const auto entries, List(place, "azs", "a list of three AZs"));
+Status ConfigParser::Azs(const Location& location, ClusterConfig* cluster) {
+  ASSIGN_OR_RETURN(const auto entries, List(location, "azs", "a list of three AZs"));
   if (entries.size() != 3)
-    return Error(Key(place, "azs"), "expected exactly 3 AZs (six copies, two in each), found {}",
+    return Error(Key(location, "azs"), "expected exactly 3 AZs (six copies, two in each), found {}",
                  entries.size());
-  for (const Place& entry : entries) {
+  for (const Location& entry : entries) {
     ASSIGN_OR_RETURN(AzConfig az, Az(entry, *cluster));
     if (az.mounts.size() == 1)
       warnings_.push_back(fmt::format(
@@ -312,23 +312,23 @@ Status ConfigParser::Azs(const Place& place, ClusterConfig* cluster) {
   return OkStatus();
 }
 
-StatusOr<AzConfig> ConfigParser::Az(const Place& place, const ClusterConfig& cluster) {
-  RETURN_IF_ERROR(CheckMap(place, {"name", "mounts", "host", "port"}));
+StatusOr<AzConfig> ConfigParser::Az(const Location& location, const ClusterConfig& cluster) {
+  RETURN_IF_ERROR(CheckMap(location, {"name", "mounts", "host", "port"}));
   AzConfig az;
-  ASSIGN_OR_RETURN(az.name, Id(place, "name", "the AZ's name"));
-  if (cluster.FindAz(az.name) != nullptr) return Expected(Key(place, "name"), "a unique AZ name");
-  if (cluster.several_hosts()) {
-    ASSIGN_OR_RETURN(az.host, Text(place, "host", "the name of a host listed under hosts"));
+  ASSIGN_OR_RETURN(az.name, Id(location, "name", "the AZ's name"));
+  if (cluster.FindAz(az.name) != nullptr) return Expected(Key(location, "name"), "a unique AZ name");
+  if (cluster.is_multi_host()) {
+    ASSIGN_OR_RETURN(az.host, Text(location, "host", "the name of a host listed under hosts"));
     if (cluster.FindHost(az.host) == nullptr)
-      return Expected(Key(place, "host"), "the name of a host listed under hosts");
-  } else if (const Place host = Key(place, "host"); host.node.IsDefined()) {
+      return Expected(Key(location, "host"), "the name of a host listed under hosts");
+  } else if (const Location host = Key(location, "host"); host.node.IsDefined()) {
     return Error(host, "allowed only in a multi-host cluster; remove it, or add a hosts list");
   }
-  ASSIGN_OR_RETURN(az.port, Port(place, cluster, kFirstStoragePort + cluster.azs.size()));
-  ASSIGN_OR_RETURN(const auto entries, List(place, "mounts", "a list of one or two directories"));
+  ASSIGN_OR_RETURN(az.port, Port(location, cluster, kFirstStoragePort + cluster.azs.size()));
+  ASSIGN_OR_RETURN(const auto entries, List(location, "mounts", "a list of one or two directories"));
   if (entries.empty() || entries.size() > 2)
-    return Error(Key(place, "mounts"), "expected one or two directories, found {}", entries.size());
-  for (const Place& entry : entries) {
+    return Error(Key(location, "mounts"), "expected one or two directories, found {}", entries.size());
+  for (const Location& entry : entries) {
     if (!entry.node.IsScalar() || entry.node.Scalar().empty())
       return Expected(entry, "a directory");
     const std::string mount = Absolute(entry.node.Scalar());
@@ -343,29 +343,29 @@ StatusOr<AzConfig> ConfigParser::Az(const Place& place, const ClusterConfig& clu
 }
 
 /// Parses an optional mapping of names to scalar values, each at most `max_bytes` long.
-StatusOr<TextMap> ConfigParser::Texts(const Place& parent, const char* key, size_t most_bytes) {
-  TextMap texts;
-  const Place map = Key(parent, key);
-  if (!map.node.IsDefined() || map.node.IsNull()) return texts;
+StatusOr<TextMap> ConfigParser::StringMap(const Location& parent, const char* key, size_t max_bytes) {
+  TextMap values;
+  const Location map = Key(parent, key);
+  if (!map.node.IsDefined() || map.node.IsNull()) return values;
   if (!map.node.IsMap()) return Expected(map, "a mapping of names to values");
   for (const auto& entry : map.node) {
     const std::string name = entry.first.Scalar();
-    const Place at{entry.second, map.path + "." + name};
-    if (name.empty() || name.size() > most_bytes)
-      return Error(map, "expected names of 1 to {} characters, found one of {}", most_bytes,
+    const Location at{entry.second, map.path + "." + name};
+    if (name.empty() || name.size() > max_bytes)
+      return Error(map, "expected names of 1 to {} characters, found one of {}", max_bytes,
                    name.size());
-    if (!entry.second.IsScalar() || entry.second.Scalar().size() > most_bytes)
-      return Expected(at, fmt::format("a value of at most {} characters", most_bytes));
-    if (!texts.emplace(name, entry.second.Scalar()).second)
+    if (!entry.second.IsScalar() || entry.second.Scalar().size() > max_bytes)
+      return Expected(at, fmt::format("a value of at most {} characters", max_bytes));
+    if (!values.emplace(name, entry.second.Scalar()).second)
       return Error(at, "duplicate key; specify it only once");
   }
-  return texts;
+  return values;
 }
 
 /// Parses `parameters` and checks only the syntax of the names. The instances alone know which
 /// system variables exist and which values they accept.
-StatusOr<TextMap> ConfigParser::Parameters(const Place& parent) {
-  ASSIGN_OR_RETURN(TextMap parameters, Texts(parent, "parameters", kMaxParameterBytes));
+StatusOr<TextMap> ConfigParser::Parameters(const Location& parent) {
+  ASSIGN_OR_RETURN(TextMap parameters, StringMap(parent, "parameters", kMaxParameterBytes));
   const auto belongs = [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_';
   };
@@ -378,45 +378,45 @@ StatusOr<TextMap> ConfigParser::Parameters(const Place& parent) {
   return parameters;
 }
 
-Status ConfigParser::Instances(const Place& place, ClusterConfig* cluster) {
-  ASSIGN_OR_RETURN(const auto entries, List(place, "instances", "a list of 1 to 16 instances"));
+Status ConfigParser::Instances(const Location& location, ClusterConfig* cluster) {
+  ASSIGN_OR_RETURN(const auto entries, List(location, "instances", "a list of 1 to 16 instances"));
   if (entries.empty() || entries.size() > kMaxInstances)
-    return Error(Key(place, "instances"),
+    return Error(Key(location, "instances"),
                  "expected 1 to {} instances (a writer and up to 15 readers), found {}",
                  kMaxInstances, entries.size());
-  for (const Place& entry : entries) {
+  for (const Location& entry : entries) {
     ASSIGN_OR_RETURN(InstanceConfig instance, Instance(entry, *cluster));
     cluster->instances.push_back(std::move(instance));
   }
   return OkStatus();
 }
 
-StatusOr<InstanceConfig> ConfigParser::Instance(const Place& place, const ClusterConfig& cluster) {
-  RETURN_IF_ERROR(CheckMap(place, {"id", "az", "tier", "port", "class", "parameters", "tags"}));
+StatusOr<InstanceConfig> ConfigParser::Instance(const Location& location, const ClusterConfig& cluster) {
+  RETURN_IF_ERROR(CheckMap(location, {"id", "az", "tier", "port", "class", "parameters", "tags"}));
   InstanceConfig instance;
-  ASSIGN_OR_RETURN(instance.id, Id(place, "id", "the instance's id"));
+  ASSIGN_OR_RETURN(instance.id, Id(location, "id", "the instance's id"));
   if (cluster.FindInstance(instance.id) != nullptr || instance.id == "proxy")
-    return Expected(Key(place, "id"), "a unique instance id (\"proxy\" is reserved)");
-  ASSIGN_OR_RETURN(instance.az, Text(place, "az", "the name of an AZ of this cluster"));
+    return Expected(Key(location, "id"), "a unique instance id (\"proxy\" is reserved)");
+  ASSIGN_OR_RETURN(instance.az, Text(location, "az", "the name of an AZ of this cluster"));
   if (cluster.FindAz(instance.az) == nullptr)
-    return Expected(Key(place, "az"), "the name of an AZ of this cluster");
-  if (const Place tier = Key(place, "tier"); tier.node.IsDefined()) {
+    return Expected(Key(location, "az"), "the name of an AZ of this cluster");
+  if (const Location tier = Key(location, "tier"); tier.node.IsDefined()) {
     ASSIGN_OR_RETURN(const uint64_t value, Number(tier, 0, 15));
     instance.tier = static_cast<uint32_t>(value);
   }
-  ASSIGN_OR_RETURN(instance.port, Port(place, cluster, kFirstRelayPort + cluster.instances.size()));
-  ASSIGN_OR_RETURN(instance.size_class, ParseSizeClass(*this, place));
-  ASSIGN_OR_RETURN(instance.parameters, Parameters(place));
-  ASSIGN_OR_RETURN(instance.tags, Texts(place, "tags", kMaxTagBytes));
+  ASSIGN_OR_RETURN(instance.port, Port(location, cluster, kFirstRelayPort + cluster.instances.size()));
+  ASSIGN_OR_RETURN(instance.size_class, ParseSizeClass(*this, location));
+  ASSIGN_OR_RETURN(instance.parameters, Parameters(location));
+  ASSIGN_OR_RETURN(instance.tags, StringMap(location, "tags", kMaxTagBytes));
   return instance;
 }
 
-Status ConfigParser::Endpoints(const Place& place, ClusterConfig* cluster) {
-  ASSIGN_OR_RETURN(const auto entries, List(place, "endpoints", "a list of endpoints"));
+Status ConfigParser::Endpoints(const Location& location, ClusterConfig* cluster) {
+  ASSIGN_OR_RETURN(const auto entries, List(location, "endpoints", "a list of endpoints"));
   if (entries.size() > kMaxEndpoints)
-    return Error(Key(place, "endpoints"), "expected at most {} endpoints, found {}", kMaxEndpoints,
+    return Error(Key(location, "endpoints"), "expected at most {} endpoints, found {}", kMaxEndpoints,
                  entries.size());
-  for (const Place& entry : entries) {
+  for (const Location& entry : entries) {
     ASSIGN_OR_RETURN(EndpointConfig endpoint, Endpoint(entry, *cluster));
     for (const EndpointConfig& other : cluster->endpoints) {
       if (other.name == endpoint.name)
@@ -432,27 +432,27 @@ Status ConfigParser::Endpoints(const Place& place, ClusterConfig* cluster) {
   return OkStatus();
 }
 
-StatusOr<EndpointConfig> ConfigParser::Endpoint(const Place& place, const ClusterConfig& cluster) {
+StatusOr<EndpointConfig> ConfigParser::Endpoint(const Location& location, const ClusterConfig& cluster) {
   RETURN_IF_ERROR(
-      CheckMap(place, {"name", "type", "listen", "members", "exclude", "role", "instance",
+      CheckMap(location, {"name", "type", "listen", "members", "exclude", "role", "instance",
                        "balancing", "weights", "max_lag_ms", "handoff", "tags"}));
   EndpointConfig endpoint;
-  ASSIGN_OR_RETURN(endpoint.name, Id(place, "name", "the endpoint's name"));
-  ASSIGN_OR_RETURN(endpoint.type, Type(place));
-  ASSIGN_OR_RETURN(endpoint.listen, Listen(place));
-  RETURN_IF_ERROR(Rule(place, cluster, &endpoint));
-  RETURN_IF_ERROR(BalancingRule(place, cluster, &endpoint));
-  if (const Place lag = Key(place, "max_lag_ms"); lag.node.IsDefined()) {
+  ASSIGN_OR_RETURN(endpoint.name, Id(location, "name", "the endpoint's name"));
+  ASSIGN_OR_RETURN(endpoint.type, Type(location));
+  ASSIGN_OR_RETURN(endpoint.listen, Listen(location));
+  RETURN_IF_ERROR(InstanceSelection(location, cluster, &endpoint));
+  RETURN_IF_ERROR(BalancingRule(location, cluster, &endpoint));
+  if (const Location lag = Key(location, "max_lag_ms"); lag.node.IsDefined()) {
     ASSIGN_OR_RETURN(endpoint.max_lag_ms, Number(lag, 1, 86'400'000));
   }
-  if (const Place handoff = Key(place, "handoff"); handoff.node.IsDefined()) {
+  if (const Location handoff = Key(location, "handoff"); handoff.node.IsDefined()) {
     ASSIGN_OR_RETURN(endpoint.handoff, Bool(handoff));
   }
-  ASSIGN_OR_RETURN(endpoint.tags, Texts(place, "tags", kMaxTagBytes));
+  ASSIGN_OR_RETURN(endpoint.tags, StringMap(location, "tags", kMaxTagBytes));
   return endpoint;
 }
 
-StatusOr<EndpointType> ConfigParser::Type(const Place& parent) {
+StatusOr<EndpointType> ConfigParser::Type(const Location& parent) {
   const std::string_view what = "cluster, reader, custom or instance";
   ASSIGN_OR_RETURN(const std::string text, Text(parent, "type", what));
   for (const auto type : {EndpointType::kCluster, EndpointType::kReader, EndpointType::kCustom,
@@ -461,14 +461,14 @@ StatusOr<EndpointType> ConfigParser::Type(const Place& parent) {
   return Expected(Key(parent, "type"), what);
 }
 
-StatusOr<EndpointRole> ConfigParser::Role(const Place& place) {
-  if (!place.node.IsDefined()) return EndpointRole::kAny;
+StatusOr<EndpointRole> ConfigParser::Role(const Location& location) {
+  if (!location.node.IsDefined()) return EndpointRole::kAny;
   for (const auto role : {EndpointRole::kAny, EndpointRole::kReader})
-    if (place.node.IsScalar() && place.node.Scalar() == ToString(role)) return role;
-  return Expected(place, "reader or any");
+    if (location.node.IsScalar() && location.node.Scalar() == ToString(role)) return role;
+  return Expected(location, "reader or any");
 }
 
-StatusOr<ListenAddress> ConfigParser::Listen(const Place& parent, const char* key) {
+StatusOr<ListenAddress> ConfigParser::Listen(const Location& parent, const char* key) {
   const std::string_view what = "\"host:port\" (port 0 picks a free port) or \"unix:/path\"";
   ASSIGN_OR_RETURN(const std::string text, Text(parent, key, what));
   ListenAddress address;
@@ -492,38 +492,38 @@ StatusOr<ListenAddress> ConfigParser::Listen(const Place& parent, const char* ke
 
 /// Parses the keys that select an endpoint's instances: `members`, `exclude`, `role` and
 /// `instance`.
-Status ConfigParser::Rule(const Place& place, const ClusterConfig& cluster,
+Status ConfigParser::InstanceSelection(const Location& location, const ClusterConfig& cluster,
                           EndpointConfig* endpoint) {
-  const Place members = Key(place, "members"), exclude = Key(place, "exclude"),
-              role = Key(place, "role"), instance = Key(place, "instance");
+  const Location members = Key(location, "members"), exclude = Key(location, "exclude"),
+              role = Key(location, "role"), instance = Key(location, "instance");
   const bool custom = endpoint->type == EndpointType::kCustom;
-  for (const Place& key : {members, exclude, role})
+  for (const Location& key : {members, exclude, role})
     if (key.node.IsDefined() && !custom)
       return Error(key, "allowed only for an endpoint of type custom");
   if (instance.node.IsDefined() && endpoint->type != EndpointType::kInstance)
     return Error(instance, "allowed only for an endpoint of type instance");
   if (endpoint->type == EndpointType::kInstance) {
     ASSIGN_OR_RETURN(endpoint->instance,
-                     Text(place, "instance", "the id of an instance of this cluster"));
+                     Text(location, "instance", "the id of an instance of this cluster"));
     if (cluster.FindInstance(endpoint->instance) == nullptr)
       return Expected(instance, "the id of an instance of this cluster");
   }
   if (!custom) return OkStatus();
   ASSIGN_OR_RETURN(endpoint->role, Role(role));
   if (members.node.IsDefined() == exclude.node.IsDefined())
-    return Error(place, "expected either members or exclude, found {}",
+    return Error(location, "expected either members or exclude, found {}",
                  members.node.IsDefined() ? "both" : "neither");
   if (exclude.node.IsDefined()) {
-    ASSIGN_OR_RETURN(endpoint->exclude, InstanceIds(place, "exclude", cluster));
+    ASSIGN_OR_RETURN(endpoint->exclude, InstanceIds(location, "exclude", cluster));
     return OkStatus();
   }
-  ASSIGN_OR_RETURN(endpoint->members, InstanceIds(place, "members", cluster));
+  ASSIGN_OR_RETURN(endpoint->members, InstanceIds(location, "members", cluster));
   return endpoint->members.empty() ? Expected(members, "at least one instance id") : OkStatus();
 }
 
-Status ConfigParser::BalancingRule(const Place& place, const ClusterConfig& cluster,
+Status ConfigParser::BalancingRule(const Location& location, const ClusterConfig& cluster,
                                    EndpointConfig* endpoint) {
-  if (const Place rule = Key(place, "balancing"); rule.node.IsDefined()) {
+  if (const Location rule = Key(location, "balancing"); rule.node.IsDefined()) {
     bool known = false;
     for (const auto balancing :
          {Balancing::kLeastConnections, Balancing::kRoundRobin, Balancing::kWeighted}) {
@@ -533,13 +533,13 @@ Status ConfigParser::BalancingRule(const Place& place, const ClusterConfig& clus
     }
     if (!known) return Expected(rule, "least_connections, round_robin or weighted");
   }
-  const Place weights = Key(place, "weights");
+  const Location weights = Key(location, "weights");
   if (!weights.node.IsDefined()) return OkStatus();
   if (endpoint->balancing != Balancing::kWeighted)
     return Error(weights, "allowed only with balancing: weighted");
   if (!weights.node.IsMap()) return Expected(weights, "a mapping of instance id to weight");
   for (const auto& entry : weights.node) {
-    const Place at{entry.second, weights.path + "." + entry.first.Scalar()};
+    const Location at{entry.second, weights.path + "." + entry.first.Scalar()};
     if (cluster.FindInstance(entry.first.Scalar()) == nullptr)
       return Error(at, "expected the id of an instance of this cluster as the key");
     ASSIGN_OR_RETURN(const uint64_t weight, Number(at, 0, 1000));
@@ -549,8 +549,8 @@ Status ConfigParser::BalancingRule(const Place& place, const ClusterConfig& clus
 }
 
 /// Parses `auto_scaling` and `maintenance_window`.
-Status ConfigParser::Upkeep(const Place& place, ClusterConfig* cluster) {
-  const Place scaling = Key(place, "auto_scaling"), window = Key(place, "maintenance_window");
+Status ConfigParser::ScalingAndMaintenance(const Location& location, ClusterConfig* cluster) {
+  const Location scaling = Key(location, "auto_scaling"), window = Key(location, "maintenance_window");
   if (scaling.node.IsDefined()) {
     ASSIGN_OR_RETURN(cluster->auto_scaling, ParseAutoScaling(*this, scaling));
   }
@@ -563,7 +563,7 @@ Status ConfigParser::Upkeep(const Place& place, ClusterConfig* cluster) {
 }
 
 /// Verifies that `data_dir` is short enough for the paths of the Unix sockets in it.
-Status ConfigParser::SocketPaths(const Place& place, const ClusterConfig& cluster) {
+Status ConfigParser::SocketPaths(const Location& location, const ClusterConfig& cluster) {
   std::string longest = cluster.ProxyControlSocket();
   for (const AzConfig& az : cluster.azs) {
     const std::string path = cluster.StorageControlSocket(az.name);
@@ -574,7 +574,7 @@ Status ConfigParser::SocketPaths(const Place& place, const ClusterConfig& cluste
     if (path.size() > longest.size()) longest = path;
   }
   if (longest.size() <= kMaxUnixPath) return OkStatus();
-  return Error(Key(place, "data_dir"),
+  return Error(Key(location, "data_dir"),
                "expected a shorter path: the socket path {} would have {} characters, but the "
                "system limit is {}",
                longest, longest.size(), kMaxUnixPath);

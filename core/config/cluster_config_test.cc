@@ -134,7 +134,7 @@ TEST(ClusterConfig, ChecksEndpointRules) {
   EXPECT_EQ(config->clusters[0].endpoints[2].role, EndpointRole::kReader);
 }
 
-TEST(ClusterConfig, AllowsSoManyCustomEndpoints) {
+TEST(ClusterConfig, LimitsCustomEndpoints) {
   std::string more;  // In addition to the one in the sample.
   for (int i = 2; i <= 6; ++i)
     more += fmt::format(
@@ -186,7 +186,7 @@ TEST(ClusterConfig, RefusesParametersAndClassesOfAWrongForm) {
   EXPECT_THAT(error("tags: {team: {a: b}}"), HasSubstr("tags.team: expected a value"));
 }
 
-TEST(ClusterConfig, ReadsWhatTheClusterDoesByItself) {
+TEST(ClusterConfig, ReadsAutoScalingAndMaintenanceWindow) {
   const auto config =
       ParseConfig(fmt::format("{}    auto_scaling: {{max: 5, metric: connections, target: 200}}\n"
                               "    maintenance_window: \"sun:03:00-sun:04:00\"\n",
@@ -202,7 +202,7 @@ TEST(ClusterConfig, ReadsWhatTheClusterDoesByItself) {
   EXPECT_TRUE(cluster.settings.api_writes_config);
 }
 
-TEST(ClusterConfig, SaysWhatIsWrongWithAutoScalingAndTheWindow) {
+TEST(ClusterConfig, RejectsInvalidAutoScalingAndMaintenanceWindow) {
   const auto error = [](std::string_view lines) {
     return ErrorOf(fmt::format("{}    {}\n", kSample, lines));
   };
@@ -226,7 +226,7 @@ TEST(ClusterConfig, SaysWhatIsWrongWithAutoScalingAndTheWindow) {
   EXPECT_THAT(error("maintenance_window: [sun]"), HasSubstr("found a list"));
 }
 
-TEST(ClusterConfig, WarnsOfOneMountAndWantsThreeAzs) {
+TEST(ClusterConfig, WarnsOfOneMountAndRequiresThreeAzs) {
   const auto config = ParseConfig(
       With("[./var/az-b/disk1, ./var/az-b/disk2]", "[./var/az-b/disk1]"), "c.yaml", "/base");
   ASSERT_TRUE(config.ok());
@@ -241,7 +241,7 @@ TEST(ClusterConfig, WarnsOfOneMountAndWantsThreeAzs) {
               HasSubstr("a directory that is not already used as a mount"));
 }
 
-TEST(ClusterConfig, MakesUpAPasswordOnceWhereItMay) {
+TEST(ClusterConfig, GeneratesAMissingPasswordOnce) {
   const TemporaryDirectory directory("config");
   const std::string text =
       With("master_password: sixfold", "master_password_file: " + directory / "password");
@@ -265,7 +265,7 @@ TEST(ClusterConfig, MakesUpAPasswordOnceWhereItMay) {
   }
 }
 
-TEST(ClusterConfig, KeepsLogsWhereItIsTold) {
+TEST(ClusterConfig, HonorsLogDir) {
   EXPECT_EQ(ParseConfig(kSample, "c.yaml", "/base")->clusters[0].LogFile("compute", "db-1"),
             "/base/var/log/compute-db-1.log");
   const auto config = ParseConfig(
@@ -310,7 +310,7 @@ TEST(ClusterConfig, ReadsSeveralHosts) {
   ASSERT_TRUE(config.ok()) << ToString(config.status());
   ClusterConfig cluster = config->clusters[0];
   ASSERT_TRUE(cluster.SelectHost("host-b").ok());
-  EXPECT_TRUE(cluster.several_hosts());
+  EXPECT_TRUE(cluster.is_multi_host());
   EXPECT_EQ(cluster.tls.ca, "/base/tls/ca.pem");
   EXPECT_EQ(cluster.etcd.endpoints, std::vector<std::string>{"127.0.0.1:2379"});
   EXPECT_EQ(cluster.etcd.lease_s, 3u);
@@ -334,7 +334,7 @@ TEST(ClusterConfig, ReadsSeveralHosts) {
   EXPECT_EQ(one_machine.StorageTlsAddress(one_machine.azs[1]), "");
 }
 
-TEST(ClusterConfig, SeveralHostsNeedAllOfIt) {
+TEST(ClusterConfig, ValidatesMultiHostKeys) {
   EXPECT_THAT(
       ErrorOf(Hosts("host: host-b", "host: host-x")),
       HasSubstr(
@@ -360,7 +360,7 @@ TEST(ClusterConfig, SeveralHostsNeedAllOfIt) {
               HasSubstr("allowed only in a multi-host cluster"));
 }
 
-TEST(ClusterConfig, SaysWhereTheYamlItselfIsBroken) {
+TEST(ClusterConfig, ReportsDocumentErrors) {
   EXPECT_THAT(ErrorOf(With("[db-3]", "[db-3")), HasSubstr("c.yaml:"));
   EXPECT_THAT(ErrorOf(""), HasSubstr("expected a mapping with the key clusters"));
   EXPECT_THAT(ErrorOf(With("./var\n", std::string("./") + std::string(100, 'x') + "\n")),

@@ -10,9 +10,9 @@ namespace {
 struct NumberSetting {
   const char* name;
   uint64_t ClusterSettings::*member;
-  uint64_t least;
-  uint64_t most = UINT64_MAX;
-  bool at_once = false;  // See SettingChange for this field and the next.
+  uint64_t min_value;
+  uint64_t max_value = UINT64_MAX;
+  bool dynamic = false;  // See SettingChange for this field and the next.
   bool instances = false;
 };
 constexpr NumberSetting kNumberSettings[] = {
@@ -52,7 +52,7 @@ constexpr NumberSetting kNumberSettings[] = {
 struct BoolSetting {
   const char* name;
   bool ClusterSettings::*member;
-  bool at_once = false;
+  bool dynamic = false;
 };
 constexpr BoolSetting kBoolSettings[] = {
     {"direct_io", &ClusterSettings::direct_io},
@@ -81,13 +81,13 @@ std::vector<std::string_view> SettingNames() {
   return names;
 }
 
-Status ParseLogLevel(const YamlReader& yaml, const YamlReader::Place& place, std::string* level) {
+Status ParseLogLevel(const YamlReader& yaml, const YamlReader::Location& location, std::string* level) {
   for (const char* known : {"debug", "info", "warning", "error"}) {
-    if (!place.node.IsScalar() || place.node.Scalar() != known) continue;
+    if (!location.node.IsScalar() || location.node.Scalar() != known) continue;
     *level = known;
     return OkStatus();
   }
-  return yaml.Expected(place, "debug, info, warning or error");
+  return yaml.Expected(location, "debug, info, warning or error");
 }
 
 /// Returns true for the intervals that Aurora's Enhanced Monitoring offers.
@@ -98,47 +98,47 @@ bool IsOsMetricsInterval(uint64_t seconds) {
 
 }  // namespace
 
-Status ParseSettings(const YamlReader& yaml, const YamlReader::Place& place,
+Status ParseSettings(const YamlReader& yaml, const YamlReader::Location& location,
                      ClusterSettings* settings) {
-  RETURN_IF_ERROR(yaml.CheckMap(place, SettingNames()));
+  RETURN_IF_ERROR(yaml.CheckMap(location, SettingNames()));
   for (const NumberSetting& setting : kNumberSettings) {
-    const auto at = yaml.Key(place, setting.name);
+    const auto at = yaml.Key(location, setting.name);
     if (!at.node.IsDefined()) continue;
-    ASSIGN_OR_RETURN(settings->*setting.member, yaml.Number(at, setting.least, setting.most));
+    ASSIGN_OR_RETURN(settings->*setting.member, yaml.Number(at, setting.min_value, setting.max_value));
   }
   for (const BoolSetting& setting : kBoolSettings) {
-    const auto at = yaml.Key(place, setting.name);
+    const auto at = yaml.Key(location, setting.name);
     if (!at.node.IsDefined()) continue;
     ASSIGN_OR_RETURN(settings->*setting.member, yaml.Bool(at));
   }
   if (!IsOsMetricsInterval(settings->os_metrics_interval_s))
-    return yaml.Expected(yaml.Key(place, "os_metrics_interval_s"), "0, 1, 5, 10, 15, 30 or 60");
-  if (const auto at = yaml.Key(place, "log_level"); at.node.IsDefined())
+    return yaml.Expected(yaml.Key(location, "os_metrics_interval_s"), "0, 1, 5, 10, 15, 30 or 60");
+  if (const auto at = yaml.Key(location, "log_level"); at.node.IsDefined())
     RETURN_IF_ERROR(ParseLogLevel(yaml, at, &settings->log_level));
   for (const DirectorySetting& setting : kDirectorySettings) {
-    const auto at = yaml.Key(place, setting.name);
+    const auto at = yaml.Key(location, setting.name);
     if (!at.node.IsDefined()) continue;
     if (!at.node.IsScalar() || !at.node.Scalar().starts_with('/'))
       return yaml.Expected(at, "the absolute path of a directory");
     settings->*setting.member = at.node.Scalar();
   }
   if (settings->restart_delay_ms_max < settings->restart_delay_ms_min)
-    return yaml.Error(place, "restart_delay_ms_max must not be less than restart_delay_ms_min");
+    return yaml.Error(location, "restart_delay_ms_max must not be less than restart_delay_ms_min");
   return OkStatus();
 }
 
-Status CheckCustomEndpoints(const YamlReader& yaml, const YamlReader::Place& place,
+Status CheckCustomEndpoints(const YamlReader& yaml, const YamlReader::Location& location,
                             const ClusterConfig& cluster) {
-  const uint64_t most = cluster.settings.max_custom_endpoints;
-  const auto list = yaml.Key(place, "endpoints");
+  const uint64_t max_value = cluster.settings.max_custom_endpoints;
+  const auto list = yaml.Key(location, "endpoints");
   uint64_t count = 0;
   for (size_t i = 0; i < cluster.endpoints.size(); ++i) {
     const EndpointConfig& endpoint = cluster.endpoints[i];
-    if (endpoint.type != EndpointType::kCustom || ++count <= most) continue;
+    if (endpoint.type != EndpointType::kCustom || ++count <= max_value) continue;
     return yaml.Error({list.node[i], fmt::format("{}[{}]", list.path, i)},
                       "expected at most {} endpoints of type custom, but {} exceeds that limit; "
                       "to allow more, raise settings.max_custom_endpoints",
-                      most, endpoint.name);
+                      max_value, endpoint.name);
   }
   return OkStatus();
 }
@@ -147,10 +147,10 @@ std::vector<SettingChange> ChangedSettings(const ClusterSettings& from, const Cl
   std::vector<SettingChange> changes;
   for (const NumberSetting& setting : kNumberSettings)
     if (from.*setting.member != to.*setting.member)
-      changes.push_back({setting.name, setting.at_once, setting.instances});
+      changes.push_back({setting.name, setting.dynamic, setting.instances});
   for (const BoolSetting& setting : kBoolSettings)
     if (from.*setting.member != to.*setting.member)
-      changes.push_back({setting.name, setting.at_once});
+      changes.push_back({setting.name, setting.dynamic});
   if (from.log_level != to.log_level) changes.push_back({"log_level", false, true});
   for (const DirectorySetting& setting : kDirectorySettings)
     if (from.*setting.member != to.*setting.member)

@@ -10,20 +10,20 @@
 
 namespace sixfold {
 
-/// Parses the `settings` mapping at `place`. Settings that it omits keep their values.
-Status ParseSettings(const YamlReader& yaml, const YamlReader::Place& place,
+/// Parses the `settings` mapping at `location`. Settings that it omits keep their values.
+Status ParseSettings(const YamlReader& yaml, const YamlReader::Location& location,
                      ClusterSettings* settings);
 
-/// Verifies that the cluster at `place` has at most `max_custom_endpoints` custom endpoints.
-Status CheckCustomEndpoints(const YamlReader& yaml, const YamlReader::Place& place,
+/// Verifies that the cluster at `location` has at most `max_custom_endpoints` custom endpoints.
+Status CheckCustomEndpoints(const YamlReader& yaml, const YamlReader::Location& location,
                             const ClusterConfig& cluster);
 
 /// Returns the size class named by the `class` key of `parent`, or an empty string if the key is
 /// absent.
-StatusOr<std::string> ParseSizeClass(const YamlReader& yaml, const YamlReader::Place& parent);
+StatusOr<std::string> ParseSizeClass(const YamlReader& yaml, const YamlReader::Location& parent);
 
-/// Parses the `auto_scaling` mapping at `place`.
+/// Parses the `auto_scaling` mapping at `location`.
 StatusOr<AutoScalingConfig> ParseAutoScaling(const YamlReader& yaml,
-                                             const YamlReader::Place& place);
+                                             const YamlReader::Location& location);
 
 }  // namespace sixfold

@@ -32,7 +32,7 @@ std::optional<uint32_t> MinuteOfWeek(std::string_view text) {
   return static_cast<uint32_t>(day - kDays.begin()) * kDayMinutes + *hour * 60 + *minute;
 }
 
-std::string MomentOfWeek(uint32_t minute) {
+std::string FormatMinuteOfWeek(uint32_t minute) {
   return fmt::format("{}:{:02}:{:02}", kDays[minute / kDayMinutes], minute % kDayMinutes / 60,
                      minute % 60);
 }
@@ -40,7 +40,7 @@ std::string MomentOfWeek(uint32_t minute) {
 }  // namespace
 
 std::string MaintenanceWindow::ToString() const {
-  return fmt::format("{}-{}", MomentOfWeek(begin), MomentOfWeek((begin + minutes) % kWeekMinutes));
+  return fmt::format("{}-{}", FormatMinuteOfWeek(begin), FormatMinuteOfWeek((begin + minutes) % kWeekMinutes));
 }
 
 std::optional<int64_t> MaintenanceWindow::BeganAt(int64_t now_s) const {

@@ -8,7 +8,7 @@ namespace {
 constexpr int64_t kHour = 3600;
 constexpr int64_t kSunday = 1'797'724'800;  // 2026-12-20, 00:00 UTC
 
-TEST(MaintenanceWindow, IsReadAndPrintedAsAurorasAre) {
+TEST(MaintenanceWindow, UsesAurorasFormat) {
   for (const char* text : {"sun:03:00-sun:04:00", "mon:00:00-mon:00:30", "sat:23:45-sun:00:15",
                            "sun:23:00-mon:01:00"}) {
     const auto window = ParseMaintenanceWindow(text);
@@ -23,7 +23,7 @@ TEST(MaintenanceWindow, IsReadAndPrintedAsAurorasAre) {
     EXPECT_FALSE(ParseMaintenanceWindow(text)) << text;
 }
 
-TEST(MaintenanceWindow, HoldsItsTimeAndNoOther) {
+TEST(MaintenanceWindow, ContainsOnlyItsOwnTimeRange) {
   const MaintenanceWindow window = *ParseMaintenanceWindow("sun:03:00-sun:04:00");
   const int64_t begin = kSunday + 3 * kHour;
   EXPECT_EQ(window.BeganAt(begin - 1), std::nullopt);

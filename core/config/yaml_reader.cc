@@ -20,12 +20,12 @@ std::string YamlReader::Found(const YAML::Node& node) {
   return fmt::format("\"{}\"", node.Scalar());
 }
 
-Status YamlReader::CheckMap(const Place& place, std::span<const std::string_view> known) const {
-  if (!place.node.IsMap()) return Expected(place, "a mapping");
+Status YamlReader::CheckMap(const Location& location, std::span<const std::string_view> known) const {
+  if (!location.node.IsMap()) return Expected(location, "a mapping");
   std::set<std::string> seen;
-  for (const auto& entry : place.node) {
+  for (const auto& entry : location.node) {
     const std::string key = entry.first.Scalar();
-    const Place at{entry.first, PathOf(place, key)};
+    const Location at{entry.first, PathOf(location, key)};
     if (std::find(known.begin(), known.end(), key) == known.end())
       return Error(at, "unknown key; expected one of {}", fmt::join(known, ", "));
     if (!seen.insert(key).second) return Error(at, "duplicate key; specify it only once");
@@ -33,15 +33,15 @@ Status YamlReader::CheckMap(const Place& place, std::span<const std::string_view
   return OkStatus();
 }
 
-StatusOr<std::string> YamlReader::Text(const Place& parent, const char* key,
+StatusOr<std::string> YamlReader::Text(const Location& parent, const char* key,
                                        std::string_view what) const {
-  const Place place = Key(parent, key);
-  if (!place.node.IsDefined()) return Missing(parent, key, what);
-  if (!place.node.IsScalar() || place.node.Scalar().empty()) return Expected(place, what);
-  return place.node.Scalar();
+  const Location location = Key(parent, key);
+  if (!location.node.IsDefined()) return Missing(parent, key, what);
+  if (!location.node.IsScalar() || location.node.Scalar().empty()) return Expected(location, what);
+  return location.node.Scalar();
 }
 
-StatusOr<std::string> YamlReader::Id(const Place& parent, const char* key,
+StatusOr<std::string> YamlReader::Id(const Location& parent, const char* key,
                                      std::string_view what) const {
   ASSIGN_OR_RETURN(const std::string text, Text(parent, key, what));
   bool good = text.size() <= kMaxIdLength && std::isalpha(static_cast<unsigned char>(text[0]));
@@ -52,34 +52,34 @@ StatusOr<std::string> YamlReader::Id(const Place& parent, const char* key,
                                                 what, kMaxIdLength));
 }
 
-StatusOr<uint64_t> YamlReader::Number(const Place& place, uint64_t least, uint64_t most) const {
-  const std::string what = most == UINT64_MAX
-                               ? fmt::format("a whole number of at least {}", least)
-                               : fmt::format("a whole number from {} to {}", least, most);
-  if (!place.node.IsScalar()) return Expected(place, what);
-  const std::string text = place.node.Scalar();
+StatusOr<uint64_t> YamlReader::Number(const Location& location, uint64_t min_value, uint64_t max_value) const {
+  const std::string what = max_value == UINT64_MAX
+                               ? fmt::format("a whole number of at least {}", min_value)
+                               : fmt::format("a whole number from {} to {}", min_value, max_value);
+  if (!location.node.IsScalar()) return Expected(location, what);
+  const std::string text = location.node.Scalar();
   uint64_t value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size() || value < least || value > most)
-    return Expected(place, what);
+  if (error != std::errc() || end != text.data() + text.size() || value < min_value || value > max_value)
+    return Expected(location, what);
   return value;
 }
 
-StatusOr<bool> YamlReader::Bool(const Place& place) const {
+StatusOr<bool> YamlReader::Bool(const Location& location) const {
   bool value = false;
-  if (!place.node.IsScalar() || !YAML::convert<bool>::decode(place.node, value))
-    return Expected(place, "true or false");
+  if (!location.node.IsScalar() || !YAML::convert<bool>::decode(location.node, value))
+    return Expected(location, "true or false");
   return value;
 }
 
-StatusOr<std::vector<YamlReader::Place>> YamlReader::List(const Place& parent, const char* key,
+StatusOr<std::vector<YamlReader::Location>> YamlReader::List(const Location& parent, const char* key,
                                                           std::string_view what) const {
-  const Place place = Key(parent, key);
-  if (!place.node.IsDefined()) return Missing(parent, key, what);
-  if (!place.node.IsSequence()) return Expected(place, what);
-  std::vector<Place> entries;
-  for (size_t i = 0; i < place.node.size(); ++i)
-    entries.push_back(Place{place.node[i], fmt::format("{}[{}]", place.path, i)});
+  const Location location = Key(parent, key);
+  if (!location.node.IsDefined()) return Missing(parent, key, what);
+  if (!location.node.IsSequence()) return Expected(location, what);
+  std::vector<Location> entries;
+  for (size_t i = 0; i < location.node.size(); ++i)
+    entries.push_back(Location{location.node[i], fmt::format("{}[{}]", location.path, i)});
   return entries;
 }
 

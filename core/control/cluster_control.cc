@@ -50,7 +50,7 @@ Status ClusterControl::Open(const ControlOptions& options) {
   ASSIGN_OR_RETURN(const auto recorded, ClaimProcesses(config_, data_dir_->state()));
   const bool resumed = ResumeAppliedConfig(recorded);
   if (!resumed) {
-    RETURN_IF_ERROR(CheckOwnNames(config_));
+    RETURN_IF_ERROR(CheckReservedNames(config_));
     RETURN_IF_ERROR(ReplaceFile(config_.AppliedConfigFile(), options.config_text));
   }
   RETURN_IF_ERROR(CheckStorageDirectories(recorded));
@@ -68,7 +68,7 @@ Status ClusterControl::Open(const ControlOptions& options) {
   ASSIGN_OR_RETURN(monitoring_, Monitoring::Open(loop_, clock_, config_, *supervisor_));
   health_events_ = std::make_unique<HealthEvents>(config_.id, clock_.MonotonicMillis());
   supervisor_->StopUnconfiguredProcesses(recorded);
-  RETURN_IF_ERROR(NoteDataFormat(config_));
+  RETURN_IF_ERROR(RecordDataFormat(config_));
 
   // Nothing can fail from here on.
   supervisor_->Start(recorded);
@@ -189,12 +189,12 @@ void ClusterControl::Poll() {
   // This must run before the election publishes the members.
   reconfigurer_->SyncScaledReaders(now_ms);
   failover_->election().Tick();
-  if (health_events_->Due(now_ms)) health_events_->Note(view_->CheckHealth(), now_ms);
+  if (health_events_->Due(now_ms)) health_events_->Record(view_->CheckHealth(), now_ms);
   failover_->reboots().Poll(now_ms);
   monitoring_->Poll(now_ms);
   reconfigurer_->Poll(now_ms);
-  if (supervisor_->instances_started()) scaling_->Poll(now_ms, topology_->store().leads());
-  if (topology_->store().leads()) reconfigurer_->maintenance().Poll(now_ms);
+  if (supervisor_->instances_started()) scaling_->Poll(now_ms, topology_->store().is_leader());
+  if (topology_->store().is_leader()) reconfigurer_->maintenance().Poll(now_ms);
 }
 
 void ClusterControl::ReloadConfig() {

@@ -47,7 +47,7 @@ class ControlTest : public testing::Test {
   std::unique_ptr<ControlState> state_;
 };
 
-TEST_F(ControlTest, StateOutlivesItsEnvironment) {
+TEST_F(ControlTest, StateSurvivesReopening) {
   ASSERT_TRUE(state_->Put("volume/id", "x").ok());
   ASSERT_TRUE(state_->RecordProcess("db-1", {17, 99}).ok());
   ASSERT_TRUE(state_->RecordProcess("db-2", {18, 98}).ok());
@@ -64,7 +64,7 @@ TEST_F(ControlTest, StateOutlivesItsEnvironment) {
   EXPECT_EQ(processes->at("db-1").start_time, 99u);
 }
 
-TEST_F(ControlTest, AChildInheritsWhatItIsGivenAndNothingElse) {
+TEST_F(ControlTest, ChildInheritsOnlyListedDescriptors) {
   std::ofstream(directory_ / "given") << "given";
   const UniqueFd given(::open((directory_ / "given").c_str(), O_RDONLY | O_CLOEXEC));
   const UniqueFd other(::open((directory_ / "given").c_str(), O_RDONLY));
@@ -84,7 +84,7 @@ TEST_F(ControlTest, AChildInheritsWhatItIsGivenAndNothingElse) {
   EXPECT_THAT(LogText(), HasSubstr("\n5\n"));  // Descriptors 0 to 3, and the one that ls opens.
 }
 
-TEST_F(ControlTest, AdoptsALivingProcessAndNotAnotherOfItsNumber) {
+TEST_F(ControlTest, AdoptionChecksTheStartTime) {
   auto started = Process::Spawn(loop_, *state_, Shell("sleep 1000"), [](const ProcessEnd&) {});
   ASSERT_TRUE(started.ok());
   const ProcessIdentity identity = (*started)->identity();
@@ -123,7 +123,7 @@ TEST_F(ControlTest, RestartsWithBackOffUntilStopped) {
   EXPECT_TRUE(stopped);
 }
 
-TEST_F(ControlTest, AChildThatIgnoresItsEndIsKilledAfterTheLimit) {
+TEST_F(ControlTest, ChildThatIgnoresSigtermIsKilledAfterTimeout) {
   ClusterSettings settings;
   settings.stop_timeout_ms = 50;
   Supervised child(
@@ -144,7 +144,7 @@ TEST_F(ControlTest, AChildThatIgnoresItsEndIsKilledAfterTheLimit) {
   EXPECT_TRUE(state_->Processes()->empty());
 }
 
-TEST_F(ControlTest, AProgramThatIsNotThereIsALogLine) {
+TEST_F(ControlTest, MissingProgramIsLogged) {
   ProcessSpec spec = Shell("");
   spec.arguments = {"/nonexistent/program"};
   ProcessEnd end;
@@ -157,17 +157,17 @@ TEST_F(ControlTest, AProgramThatIsNotThereIsALogLine) {
   EXPECT_EQ(LastLogLine(spec.log_file), "cannot run the program: No such file or directory");
 }
 
-TEST_F(ControlTest, TheApiAnswersAtOnceAndLater) {
-  ApiReply kept;
+TEST_F(ControlTest, ApiSupportsImmediateAndDeferredReplies) {
+  ApiReply saved_reply;
   const ClusterSettings settings;
   const std::string path = directory_ / "api";
   auto server =
       ApiServer::Open(loop_, settings, path, [&](const ApiRequest& request, ApiReply reply) {
         if (request.path == "/later") {
-          kept = std::move(reply);
-          loop_.Post([&] { kept(200, "later"); });
+          saved_reply = std::move(reply);
+          loop_.Post([&] { saved_reply(200, "later"); });
         } else if (request.path == "/never") {
-          kept = std::move(reply);
+          saved_reply = std::move(reply);
         } else {
           reply(404, request.method + " " + request.body);
         }
@@ -182,14 +182,14 @@ TEST_F(ControlTest, TheApiAnswersAtOnceAndLater) {
     EXPECT_EQ(CallApi(path, {"GET", "/never", ""}, 20).status().code(),
               StatusCode::kDeadlineExceeded);
     // The client of /never has disconnected, so the reply must have no effect.
-    loop_.Post([&] { kept(200, "too late"); });
+    loop_.Post([&] { saved_reply(200, "too late"); });
     loop_.Stop();
   });
   loop_.Run();
   client.join();
 }
 
-TEST_F(ControlTest, LogsAreReadInPartsAndNothingElseIs) {
+TEST_F(ControlTest, ReadsLogRangesAndRejectsOtherFiles) {
   const std::string logs = directory_ / "logs";
   std::filesystem::create_directories(logs + "/directory");
   std::ofstream(logs + "/a.log") << "first\nsecond\nthird\n";
@@ -208,7 +208,7 @@ TEST_F(ControlTest, LogsAreReadInPartsAndNothingElseIs) {
     EXPECT_EQ(ReadLogFile(logs, name, 0, 100).status().code(), StatusCode::kNotFound) << name;
 }
 
-TEST_F(ControlTest, DirectoriesAreMadeAndForeignVolumesRefused) {
+TEST_F(ControlTest, CreatesDirectoriesAndRejectsForeignVolumes) {
   ClusterConfig config;
   config.id = "demo";
   config.data_dir = directory_ / "var";
@@ -239,11 +239,11 @@ TEST_F(ControlTest, DataOfANewerReleaseIsRefused) {
     return CheckDataFormat(config);
   };
   EXPECT_TRUE(CheckDataFormat(config).ok());
-  EXPECT_TRUE(NoteDataFormat(config).ok());
+  EXPECT_TRUE(RecordDataFormat(config).ok());
   EXPECT_TRUE(CheckDataFormat(config).ok());
-  std::string noted;
-  std::getline(std::ifstream(directory_ / "format"), noted);
-  EXPECT_EQ(noted, fmt::format("{} {}", kDataFormat, kVersion));
+  std::string recorded;
+  std::getline(std::ifstream(directory_ / "format"), recorded);
+  EXPECT_EQ(recorded, fmt::format("{} {}", kDataFormat, kVersion));
 
   const Status refused = write(fmt::format("{} 9.8.7\n", kDataFormat + 1));
   EXPECT_THAT(std::string(MessageOf(refused)), HasSubstr("Install 9.8.7 or later"));
@@ -253,17 +253,17 @@ TEST_F(ControlTest, DataOfANewerReleaseIsRefused) {
   EXPECT_FALSE(write("nonsense\n").ok());
 }
 
-TEST(Successor, ByNearnessThenTierThenLag) {
-  EXPECT_EQ(ChooseSuccessor({}), std::nullopt);
-  EXPECT_EQ(ChooseSuccessor({{"a", 1, 0, 10, 0}, {"b", 0, 0, 99, 0}}), "b");
-  EXPECT_EQ(ChooseSuccessor({{"a", 1, 0, 10, 0}, {"b", 1, 0, 5, 0}}), "b");
-  EXPECT_EQ(ChooseSuccessor({{"a", 1, 0, 5, 0}, {"b", 1, 0, 5, 0}}), "a");
-  EXPECT_EQ(ChooseSuccessor({{"a", 0, 1 << 30, 5, 0}, {"b", 1, 4096, 5, 0}}), "b");
-  EXPECT_EQ(ChooseSuccessor({{"a", 0, 0, 5, 1}, {"b", 1, 0, 5, 0}}), "b");
-  EXPECT_EQ(ChooseSuccessor({{"a", 0, 0, 5, 0, /*cannot_read=*/true}, {"b", 1, 0, 5, 1}}), "b");
+TEST(FailoverTargetTest, RanksByProximityThenTierThenLag) {
+  EXPECT_EQ(ChooseFailoverTarget({}), std::nullopt);
+  EXPECT_EQ(ChooseFailoverTarget({{"a", 1, 0, 10, 0}, {"b", 0, 0, 99, 0}}), "b");
+  EXPECT_EQ(ChooseFailoverTarget({{"a", 1, 0, 10, 0}, {"b", 1, 0, 5, 0}}), "b");
+  EXPECT_EQ(ChooseFailoverTarget({{"a", 1, 0, 5, 0}, {"b", 1, 0, 5, 0}}), "a");
+  EXPECT_EQ(ChooseFailoverTarget({{"a", 0, 1 << 30, 5, 0}, {"b", 1, 4096, 5, 0}}), "b");
+  EXPECT_EQ(ChooseFailoverTarget({{"a", 0, 0, 5, 1}, {"b", 1, 0, 5, 0}}), "b");
+  EXPECT_EQ(ChooseFailoverTarget({{"a", 0, 0, 5, 0, /*cannot_read=*/true}, {"b", 1, 0, 5, 1}}), "b");
 }
 
-TEST(StorageStatus, IsReadAndNonsenseIsAnError) {
+TEST(StorageStatus, ParsesValidInputAndRejectsMalformedInput) {
   const auto status = ParseStorageStatus(
       R"({"ok":true,"az":"az-a","volume_id":"v","epoch":3,"vdl":4096,"bytes":7,"groups":2,"copies":[)"
       R"({"id":1,"az":"az-a","path":"/p","state":"failed","reason":"gone","durable_lsn":5,"applied_lsn":4}]})");

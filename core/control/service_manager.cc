@@ -35,19 +35,19 @@ ServiceManager ServiceManager::FromEnvironment() {
   return manager;
 }
 
-bool ServiceManager::Ready(std::string_view status) const {
-  return Tell(fmt::format("READY=1\nSTATUS={}", status), 0);
+bool ServiceManager::NotifyReady(std::string_view status) const {
+  return Notify(fmt::format("READY=1\nSTATUS={}", status), 0);
 }
 
-void ServiceManager::StillStarting(std::string_view status, uint64_t us) const {
-  Tell(fmt::format("EXTEND_TIMEOUT_USEC={}\nSTATUS={}", us, status));
+void ServiceManager::ExtendStartTimeout(std::string_view status, uint64_t us) const {
+  Notify(fmt::format("EXTEND_TIMEOUT_USEC={}\nSTATUS={}", us, status));
 }
 
-void ServiceManager::Stopping() const { Tell("STOPPING=1\nSTATUS=shutting down"); }
+void ServiceManager::NotifyStopping() const { Notify("STOPPING=1\nSTATUS=shutting down"); }
 
-void ServiceManager::Alive() const { Tell("WATCHDOG=1", 0); }
+void ServiceManager::PingWatchdog() const { Notify("WATCHDOG=1", 0); }
 
-bool ServiceManager::Tell(std::string_view lines, uint64_t patience_ms) const {
+bool ServiceManager::Notify(std::string_view lines, uint64_t timeout_ms) const {
   sockaddr_un address{};
   if (socket_.empty()) return true;
   if (socket_.size() >= sizeof(address.sun_path)) {
@@ -60,15 +60,15 @@ bool ServiceManager::Tell(std::string_view lines, uint64_t patience_ms) const {
   const auto length = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + socket_.size() +
                                              (socket_[0] != '@'));
   const UniqueFd fd(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
-  const timeval patience{static_cast<time_t>(patience_ms / 1'000),
-                         static_cast<suseconds_t>(patience_ms % 1'000 * 1'000)};
-  if (fd.valid()) ::setsockopt(fd.get(), SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience));
-  const int flags = MSG_NOSIGNAL | (patience_ms == 0 ? MSG_DONTWAIT : 0);
+  const timeval timeout{static_cast<time_t>(timeout_ms / 1'000),
+                         static_cast<suseconds_t>(timeout_ms % 1'000 * 1'000)};
+  if (fd.valid()) ::setsockopt(fd.get(), SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof(timeout));
+  const int flags = MSG_NOSIGNAL | (timeout_ms == 0 ? MSG_DONTWAIT : 0);
   if (fd.valid() && ::sendto(fd.get(), lines.data(), lines.size(), flags,
                              reinterpret_cast<const sockaddr*>(&address), length) >= 0)
     return true;
   const bool full = errno == EAGAIN;
-  if (!full || patience_ms != 0)
+  if (!full || timeout_ms != 0)
     log::Warning("cannot notify the service manager at {}: {}", socket_, std::strerror(errno));
   return !full;
 }

@@ -17,13 +17,13 @@ class ServiceManager {
 
   /// Reports that startup is complete, without blocking. Returns false if the manager's queue is
   /// full. The caller must then retry, or the start eventually times out.
-  [[nodiscard]] bool Ready(std::string_view status) const;
+  [[nodiscard]] bool NotifyReady(std::string_view status) const;
   /// Extends the startup timeout to `us` microseconds from now.
-  void StillStarting(std::string_view status, uint64_t us) const;
+  void ExtendStartTimeout(std::string_view status, uint64_t us) const;
   /// Reports that shutdown has begun.
-  void Stopping() const;
+  void NotifyStopping() const;
   /// Resets the watchdog timer, without blocking.
-  void Alive() const;
+  void PingWatchdog() const;
 
   /// Returns the watchdog timeout in microseconds, or 0 if the watchdog is disabled. A ready
   /// service that does not call PingWatchdog() for this long is considered hung.
@@ -32,7 +32,7 @@ class ServiceManager {
  private:
   /// Sends one datagram. Returns false if the manager's queue is still full after `timeout_ms`.
   /// Other errors are only logged.
-  bool Tell(std::string_view lines, uint64_t patience_ms = 1'000) const;
+  bool Notify(std::string_view lines, uint64_t timeout_ms = 1'000) const;
 
   std::string socket_;  // A path, or an abstract name if it starts with '@'.
   uint64_t watchdog_us_ = 0;

@@ -17,42 +17,42 @@ using testing::Not;
 /// decisions take effect immediately.
 class ScalingPolicyTest : public testing::Test {
  protected:
-  uint64_t Look(double load) {
+  uint64_t Step(double load) {
     now_ms_ += 1'000;
-    ScalingPolicy::Seen seen{now_ms_, own_ + scaled_, scaled_, own_ + scaled_ - starting_, load};
-    const uint64_t readers = policy_.Wanted(config_, seen);
+    ScalingPolicy::Observation seen{now_ms_, configured_ + scaled_, scaled_, configured_ + scaled_ - starting_, load};
+    const uint64_t readers = policy_.DesiredReaders(config_, seen);
     changes_ += readers != seen.readers;
-    EXPECT_GE(readers, own_);
-    scaled_ = readers - own_;
+    EXPECT_GE(readers, configured_);
+    scaled_ = readers - configured_;
     return readers;
   }
   /// Returns the number of seconds until there are `readers` readers, or 0 if that does not happen
   /// within an hour.
   int SecondsUntil(uint64_t readers, double load) {
     for (int s = 1; s <= 3'600; ++s)
-      if (Look(load) == readers) return s;
+      if (Step(load) == readers) return s;
     return 0;
   }
 
   AutoScalingConfig config_{.min = 1, .max = 5, .target = 60};
   ScalingPolicy policy_;
   uint64_t now_ms_ = 1'000'000;
-  uint64_t own_ = 2;
+  uint64_t configured_ = 2;
   uint64_t scaled_ = 0;
   uint64_t starting_ = 0;
   int changes_ = 0;
 };
 
-TEST_F(ScalingPolicyTest, LoadAboveTheTargetForTenSecondsBringsAllThatAreNeeded) {
+TEST_F(ScalingPolicyTest, ScalesOutFullyAfterTenSecondsAboveTarget) {
   EXPECT_EQ(SecondsUntil(4, 230), 11);  // 115% per reader.
   EXPECT_EQ(changes_, 1);
 }
 
-TEST_F(ScalingPolicyTest, AMomentAboveTheTargetBringsNobody) {
-  for (int i = 0; i < 1'000; ++i) EXPECT_EQ(Look(i % 10 == 0 ? 100 : 190), 2u);
+TEST_F(ScalingPolicyTest, IgnoresShortSpikes) {
+  for (int i = 0; i < 1'000; ++i) EXPECT_EQ(Step(i % 10 == 0 ? 100 : 190), 2u);
 }
 
-TEST_F(ScalingPolicyTest, MoreComeAfterTheCooldownAndNeverMoreThanMax) {
+TEST_F(ScalingPolicyTest, ScaleOutRespectsCooldownAndMaximum) {
   EXPECT_EQ(SecondsUntil(3, 150), 11);
   EXPECT_EQ(SecondsUntil(4, 200), 300);
   EXPECT_EQ(SecondsUntil(5, 900), 300);
@@ -65,7 +65,7 @@ TEST_F(ScalingPolicyTest, AShortCooldownShortensTheWaitToo) {
   EXPECT_EQ(SecondsUntil(4, 200), 3);
 }
 
-TEST_F(ScalingPolicyTest, ReadersLeaveOneByOneWhenTheOthersHaveRoomForTheirLoad) {
+TEST_F(ScalingPolicyTest, ScalesInOneReaderAtATime) {
   scaled_ = 2;
   EXPECT_EQ(SecondsUntil(3, 150), 0);  // 50% per reader is not far enough below the target.
   EXPECT_EQ(SecondsUntil(3, 140), 301);
@@ -73,41 +73,41 @@ TEST_F(ScalingPolicyTest, ReadersLeaveOneByOneWhenTheOthersHaveRoomForTheirLoad)
   EXPECT_EQ(SecondsUntil(1, 0), 0);  // The remaining readers are configured by the user.
 }
 
-TEST_F(ScalingPolicyTest, AMomentOfLoadStartsTheWaitAnew) {
+TEST_F(ScalingPolicyTest, SpikeRestartsScaleInCooldown) {
   scaled_ = 1;
-  for (int i = 0; i < 1'000; ++i) EXPECT_EQ(Look(i % 200 == 0 ? 170 : 10), 3u);
+  for (int i = 0; i < 1'000; ++i) EXPECT_EQ(Step(i % 200 == 0 ? 170 : 10), 3u);
 }
 
-TEST_F(ScalingPolicyTest, NoLoadMakesReadersComeAndGo) {
+TEST_F(ScalingPolicyTest, ConstantLoadNeverCausesOscillation) {
   config_.scale_out_cooldown_s = config_.scale_in_cooldown_s = 1;
   for (int load = 0; load <= 400; load += 7) {
     changes_ = 0;
     scaled_ = 0;
-    for (int i = 0; i < 600; ++i) Look(load);
+    for (int i = 0; i < 600; ++i) Step(load);
     EXPECT_LE(changes_, 1) << load;
   }
   for (int load = 400; load >= 0; load -= 7) {
     changes_ = 0;
-    for (int i = 0; i < 600; ++i) Look(load);
+    for (int i = 0; i < 600; ++i) Step(load);
     EXPECT_LE(changes_, 1) << load;
   }
 }
 
-TEST_F(ScalingPolicyTest, MinAndMaxHoldAtOnce) {
+TEST_F(ScalingPolicyTest, EnforcesMinAndMaxImmediately) {
   config_.min = 2;
-  EXPECT_EQ(Look(0), 2u);
-  own_ = 1;  // The user removed a reader.
-  EXPECT_EQ(Look(0), 2u);
+  EXPECT_EQ(Step(0), 2u);
+  configured_ = 1;  // The user removed a reader.
+  EXPECT_EQ(Step(0), 2u);
   EXPECT_EQ(scaled_, 1u);
   EXPECT_EQ(SecondsUntil(1, 0), 0);
-  own_ = 4;
+  configured_ = 4;
   config_.max = 4;
-  EXPECT_EQ(Look(900), 4u);
-  own_ = 6;  // Configured readers stay even above the maximum.
-  EXPECT_EQ(Look(900), 6u);
+  EXPECT_EQ(Step(900), 4u);
+  configured_ = 6;  // Configured readers stay even above the maximum.
+  EXPECT_EQ(Step(900), 6u);
 }
 
-TEST_F(ScalingPolicyTest, WhoIsStartingIsWaitedFor) {
+TEST_F(ScalingPolicyTest, WaitsForStartingReaders) {
   scaled_ = starting_ = 1;
   EXPECT_EQ(SecondsUntil(4, 170), 0);  // 85% per reader until the third is ready.
   EXPECT_EQ(SecondsUntil(2, 0), 0);
@@ -131,7 +131,7 @@ constexpr std::string_view kYaml = R"(clusters:
     auto_scaling: {max: 5, metric: cpu, target: 60, class: db.r.large}
 )";
 
-TEST(ScaledReaders, ComeWhereTheFewestInstancesAre) {
+TEST(ScaledReaders, ArePlacedInTheAzWithFewestInstances) {
   ClusterConfig cluster = ParseConfig(kYaml, "c.yaml", "/base")->clusters[0];
   std::vector<std::string> places;
   for (int i = 0; i < 4; ++i) {
@@ -145,7 +145,7 @@ TEST(ScaledReaders, ComeWhereTheFewestInstancesAre) {
               ElementsAre("scaled-1 az-b", "scaled-3 az-a", "scaled-4 az-b", "scaled-5 az-c"));
 }
 
-TEST(ScaledReaders, AreLeftOutOfAnAzThatIsDownAndHavePortsWhereThereAreHosts) {
+TEST(ScaledReaders, AvoidUnreachableAzsAndGetPortsOnMultipleHosts) {
   ClusterConfig cluster = ParseConfig(kYaml, "c.yaml", "/base")->clusters[0];
   cluster.hosts = {{"host-a", "10.77.0.1", 7400}};
   const InstanceConfig reader = NextReader(cluster, {"scaled-1"}, {"az-b", "az-c"});
@@ -154,7 +154,7 @@ TEST(ScaledReaders, AreLeftOutOfAnAzThatIsDownAndHavePortsWhereThereAreHosts) {
   EXPECT_EQ(NextReader(cluster, {}, {"az-a", "az-b", "az-c"}).az, "az-b");
 }
 
-TEST(ScaledReaders, AreTheSameOnEveryHost) {
+TEST(ScaledReaders, SurviveEncodingAndParsing) {
   const std::vector<InstanceConfig> readers = {
       {.id = "scaled-1", .az = "az-b", .tier = 15, .port = 7431, .size_class = "db.r.large"},
       {.id = "scaled-3", .az = "az-c", .tier = 15, .port = 7433}};
@@ -165,10 +165,10 @@ TEST(ScaledReaders, AreTheSameOnEveryHost) {
     EXPECT_FALSE(ParseReaders(nonsense).ok()) << nonsense;
 }
 
-TEST(ScaledReaders, StandInTheAppliedYamlAndAreKnownThere) {
+TEST(ScaledReaders, AreRecordedInTheAppliedConfiguration) {
   const auto own = ParseConfig(kYaml, "c.yaml", "/base");
   ASSERT_TRUE(own.ok()) << ToString(own.status());
-  EXPECT_TRUE(CheckOwnNames(own->clusters[0]).ok());
+  EXPECT_TRUE(CheckReservedNames(own->clusters[0]).ok());
   const InstanceConfig reader = NextReader(own->clusters[0], {});
   const auto with = WithScaledReaders(*own, "shop", {reader});
   ASSERT_TRUE(with.ok()) << ToString(with.status());
@@ -180,7 +180,7 @@ TEST(ScaledReaders, StandInTheAppliedYamlAndAreKnownThere) {
   EXPECT_EQ(cluster.endpoints, own->clusters[0].endpoints);
   // Other YAML parsers may not accept explicit tags.
   EXPECT_THAT(with->text, Not(HasSubstr("!<")));
-  EXPECT_THAT(std::string(MessageOf(CheckOwnNames(cluster))),
+  EXPECT_THAT(std::string(MessageOf(CheckReservedNames(cluster))),
               HasSubstr("instance scaled-1 has a name that is reserved for auto_scaling"));
 
   EXPECT_EQ(WithScaledReaders(*with, "shop", {reader})->text, with->text);
@@ -188,7 +188,7 @@ TEST(ScaledReaders, StandInTheAppliedYamlAndAreKnownThere) {
   EXPECT_EQ(without->clusters[0].instances, own->clusters[0].instances);
 }
 
-TEST(ScaledReaders, AreNoneWithoutAutoScaling) {
+TEST(ScaledReaders, DoNotExistWithoutAutoScaling) {
   EXPECT_TRUE(IsScaledName("scaled-12"));
   for (const char* name : {"scaled-", "scaled-1a", "scaled", "db-1"})
     EXPECT_FALSE(IsScaledName(name)) << name;
@@ -197,10 +197,10 @@ TEST(ScaledReaders, AreNoneWithoutAutoScaling) {
   EXPECT_TRUE(IsScaledReader(cluster, "scaled-1"));
   cluster.auto_scaling.reset();
   EXPECT_FALSE(IsScaledReader(cluster, "scaled-1"));
-  EXPECT_TRUE(CheckOwnNames(cluster).ok());
+  EXPECT_TRUE(CheckReservedNames(cluster).ok());
 }
 
-TEST(Maintenance, ReadersFirstTheWriterLastAndNobodyTwice) {
+TEST(Maintenance, RestartsEachInstanceOnceAndTheWriterLast) {
   std::vector<MaintainedInstance> instances = {{"db-1", /*writer=*/true, true, true},
                                                {"db-2", false, true, false},
                                                {"db-3", false, true, true},

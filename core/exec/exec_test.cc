@@ -43,7 +43,7 @@ TEST_F(StatementsTest, RangesOrderAndLimit) {
   EXPECT_EQ(Run("SELECT id, k + 1 AS x FROM t WHERE k > 10 ORDER BY x, id"), "2|21\n3|21\n");
 }
 
-TEST_F(StatementsTest, InsertReportsWhatItDid) {
+TEST_F(StatementsTest, InsertReportsRowCountsAndInsertId) {
   MakeTables();
   EXPECT_EQ(Run("INSERT INTO t (k, c) VALUES (1, 'n')"), "");
   EXPECT_EQ(last_.insert_id, 5u);
@@ -138,7 +138,7 @@ TEST_F(StatementsTest, SetOperationsAndCtes) {
             "10\n");
 }
 
-TEST_F(StatementsTest, ManyTablesChange) {
+TEST_F(StatementsTest, MultiTableUpdateAndDelete) {
   MakeTables();
   EXPECT_EQ(Run("UPDATE t JOIN u ON u.t_id = t.id SET t.c = 'hit', u.v = u.v + 1"), "");
   EXPECT_EQ(last_.affected_rows, 5u);
@@ -156,7 +156,7 @@ TEST_F(StatementsTest, Windows) {
             "1|1\n2|3\n3|6\n4|10\n");
 }
 
-TEST_F(StatementsTest, ExplainNamesTheAccess) {
+TEST_F(StatementsTest, ExplainShowsAccessPath) {
   MakeTables();
   EXPECT_EQ(Run("EXPLAIN SELECT c FROM t WHERE id = 1"),
             "1|SIMPLE|t|NULL|const|PRIMARY|PRIMARY|4|const|1|100.00|NULL\n");
@@ -165,7 +165,7 @@ TEST_F(StatementsTest, ExplainNamesTheAccess) {
   EXPECT_THAT(Run("EXPLAIN FORMAT=TREE SELECT k FROM t ORDER BY c"), testing::HasSubstr("-> Sort"));
 }
 
-TEST_F(StatementsTest, ViewsTakeInserts) {
+TEST_F(StatementsTest, InsertThroughView) {
   MakeTables();
   ASSERT_EQ(Run("CREATE VIEW v AS SELECT id AS i, k AS kk FROM t WHERE k > 5 WITH CHECK OPTION"),
             "");
@@ -184,7 +184,7 @@ TEST_F(StatementsTest, LoadDataReadsTheClientsFile) {
   EXPECT_EQ(Run("SELECT * FROM t WHERE id > 4"), "7|70|x,y\n8|NULL|z\n");
 }
 
-TEST_F(StatementsTest, IndexesAnswerExtremesAndSubqueries) {
+TEST_F(StatementsTest, MinMaxAndSubqueriesOnIndexedColumns) {
   MakeTables();
   EXPECT_EQ(Run("SELECT MIN(k), 1 FROM t"), "10|1\n");
   EXPECT_EQ(Run("SELECT MAX(id) FROM t WHERE id < 3"), "2\n");
@@ -215,7 +215,7 @@ TEST_F(StatementsTest, OnDuplicateReadsTheSource) {
   EXPECT_EQ(Run("SELECT id, k FROM t WHERE id < 3"), "1|101\n2|101\n");
 }
 
-TEST_F(StatementsTest, LateralsSeeTheTablesBefore) {
+TEST_F(StatementsTest, LateralReferencesPrecedingTables) {
   MakeTables();
   EXPECT_EQ(Run("SELECT t.id, d.n FROM t JOIN LATERAL (SELECT COUNT(*) n FROM u WHERE t_id = t.id) "
                 "d ON TRUE ORDER BY 1"),
@@ -223,13 +223,13 @@ TEST_F(StatementsTest, LateralsSeeTheTablesBefore) {
   EXPECT_EQ(Run("SELECT (1) a, (SELECT a) b"), "1|1\n");
 }
 
-TEST_F(StatementsTest, QuotientsThatPrintAlikeAreOneGroup) {
+TEST_F(StatementsTest, DistinctComparesRoundedQuotients) {
   Run("CREATE TABLE q (a DECIMAL(6,2), b DECIMAL(20,0))");
   Run("INSERT INTO q VALUES (1.00, 9007199254740992), (2.00, 9007199254740992)");
   EXPECT_EQ(Run("SELECT DISTINCT a / b FROM q"), "0.000000\n");
 }
 
-TEST_F(StatementsTest, ZeroDatesAreNullWhereNullCannotBe) {
+TEST_F(StatementsTest, IsNullMatchesZeroDateInNotNullColumn) {
   session_.mode = 0;
   Run("CREATE TABLE d (id INT PRIMARY KEY, day DATE NOT NULL)");
   Run("INSERT INTO d VALUES (1, '0000-00-00'), (2, '2020-01-02')");

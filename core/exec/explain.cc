@@ -171,16 +171,16 @@ class ExplainPlan final : public Plan {
 
   /// Formats the measurements of EXPLAIN ANALYZE for `node`. As in MySQL, times and row counts are
   /// averages per loop.
-  std::string Actual(const PlanNode& node, const plan::RunProfile& profile) const {
+  std::string FormatActualStats(const PlanNode& node, const plan::RunProfile& profile) const {
     if (!analyze_) return "";
     const auto found = profile.find(&node);
     if (found == profile.end() || found->second.loops == 0) return " (never executed)";
-    const plan::NodeProfile& did = found->second;
-    const auto loops = static_cast<double>(did.loops);
+    const plan::NodeProfile& measured = found->second;
+    const auto loops = static_cast<double>(measured.loops);
     return fmt::format(" (actual time={:.3g}..{:.3g} rows={:.3g} loops={})",
-                       static_cast<double>(did.first_ns) / loops / 1e6,
-                       static_cast<double>(did.total_ns) / loops / 1e6,
-                       static_cast<double>(did.rows) / loops, did.loops);
+                       static_cast<double>(measured.first_ns) / loops / 1e6,
+                       static_cast<double>(measured.total_ns) / loops / 1e6,
+                       static_cast<double>(measured.rows) / loops, measured.loops);
   }
 
   void AppendTree(const PlanNode& node, int depth, const plan::RunProfile& profile,
@@ -191,11 +191,11 @@ class ExplainPlan final : public Plan {
       if (line.empty()) continue;
       text->append(static_cast<size_t>(depth) * 4, ' ');
       text->append(fmt::format("-> {}  (cost={:.2f} rows={:.0f}){}\n", line, node.estimated_cost,
-                               node.estimated_rows, Actual(node, profile)));
+                               node.estimated_rows, FormatActualStats(node, profile)));
       depth++;
     }
     for (const PlanNode* child : node.children()) AppendTree(*child, depth, profile, text);
-    for (const std::string& note : node.inner_notes()) {
+    for (const std::string& note : node.access_descriptions()) {
       text->append(static_cast<size_t>(depth) * 4, ' ');
       text->append("-> ").append(note).append("\n");
     }
@@ -238,7 +238,7 @@ std::unique_ptr<Plan> PlanExplain(SessionContext& session, const sql::Statement&
   auto plan = std::make_unique<ExplainPlan>();
   plan->inner_ = MakePlan(session, *explain.statement, text, known);
   plan->memory.privileges = plan->inner_->memory.privileges;
-  plan->memory.shown = true;
+  plan->memory.is_explained = true;
   plan->memory.used_tables = plan->inner_->memory.used_tables;
   plan->memory.blocks = plan->inner_->memory.blocks;
   plan->memory.unresolved_hints = plan->inner_->memory.unresolved_hints;

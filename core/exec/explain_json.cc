@@ -47,7 +47,7 @@ Json TableObject(const ExplainStep& step, double* rows_so_far) {
 
 /// Nests `tables` inside one object for each operation that follows the joins: grouping or
 /// duplicate removal, then sorting.
-Json Wrapped(const QueryBlock& block, Json tables) {
+Json WrapInOperations(const QueryBlock& block, Json tables) {
   const std::string& extra = block.steps[0].extra;
   auto wrap = [&](const char* name, const char* uses) {
     Json operation = Json::Object();
@@ -89,7 +89,7 @@ Json BlockObject(const QueryBlock& block) {
   } else {
     joined.SetMember("nested_loop", std::move(tables));
   }
-  for (auto& member : Wrapped(block, std::move(joined)).members)
+  for (auto& member : WrapInOperations(block, std::move(joined)).members)
     object.SetMember(member.first, std::move(member.second));
   return object;
 }

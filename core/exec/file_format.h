@@ -24,7 +24,7 @@ inline size_t FixedWidthOf(const types::DataType& type) {
 /// Returns how many bytes at the start of `text`, which must not be empty, have to be handled as a
 /// unit. This is the length of the first character in character sets such as sjis, gbk and big5,
 /// where a trailing byte can look like a backslash or a delimiter. It is 1 in all others.
-inline size_t InseparableBytes(const types::Charset& charset, std::string_view text) {
+inline size_t AtomicCharacterBytes(const types::Charset& charset, std::string_view text) {
   return charset.kind == types::CharsetKind::kMultiByte ? types::PrefixBytes(charset, text, 1) : 1;
 }
 

@@ -50,7 +50,7 @@ std::string StateOf(const std::string& result) {
 
 using FunctionsDocument = ExecTest;
 
-TEST_F(FunctionsDocument, SaysWhatIs) {
+TEST_F(FunctionsDocument, ExamplesHaveDocumentedStatus) {
   Run("CREATE TABLE t (j JSON, d INT DEFAULT 1, g INT)");
   const std::vector<Row> rows = ReadRows();
   EXPECT_GT(rows.size(), 300u);

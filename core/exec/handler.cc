@@ -70,11 +70,11 @@ class HandlerRead {
 
   StatementResult Run(ResultSink& sink) {
     Execution execution(session_, Subqueries(), {}, memory_.constant_count, memory_.state_count);
-    RowWork work(*program_, execution, /*ignore=*/true);
+    RowBuilder work(*program_, execution, /*ignore=*/true);
     uint64_t skip = offset_ == nullptr ? 0 : ToCount(offset_->Eval(work.context()));
     const uint64_t wanted = count_ == nullptr ? 1 : ToCount(count_->Eval(work.context()));
     OpenScan(work);
-    sink.BeginRows(handler_.shown);
+    sink.BeginRows(handler_.result_columns);
     RowBatch out(static_cast<uint32_t>(handler_.columns.size()), kBatchRows);
     StatementResult result;
     result.has_rows = true;
@@ -86,7 +86,7 @@ class HandlerRead {
       }
       const uint32_t at = out.AddRow();
       for (uint32_t c = 0; c < handler_.columns.size(); ++c) {
-        out.at(c, at) = Keep(work.column(handler_.columns[c]), out.arena());
+        out.at(c, at) = RetainValue(work.column(handler_.columns[c]), out.arena());
       }
       ++result.affected_rows;
       if (out.full()) Send(sink, &out);
@@ -106,7 +106,7 @@ class HandlerRead {
     batch->Reset();
   }
 
-  void OpenScan(RowWork& work) {
+  void OpenScan(RowBuilder& work) {
     HandlerPosition& position = handler_.position;
     const uint32_t order = tree_.index.empty() ? kNaturalOrder : index_;
     if (position.index != order) position = {};
@@ -121,7 +121,7 @@ class HandlerRead {
         start_ = {};
         break;
       case HandlerStep::kNext:
-        GoOn(Side::kBehindAll);
+        ResumeScan(Side::kAfterLast);
         break;
       case HandlerStep::kLast:
         start_ = {};
@@ -129,15 +129,15 @@ class HandlerRead {
         break;
       case HandlerStep::kPrevious:
         request_.backward = true;
-        GoOn(Side::kBeforeAll);
+        ResumeScan(Side::kBeforeFirst);
         break;
       case HandlerStep::kKey:
         SearchKey(work);
         break;
     }
     // If no row is found, the next READ starts from the end of the index that this one reached.
-    if (position.side == Side::kNowhere) {
-      position.side = request_.backward ? Side::kBeforeAll : Side::kBehindAll;
+    if (position.side == Side::kUnset) {
+      position.side = request_.backward ? Side::kBeforeFirst : Side::kAfterLast;
     }
     reader_ = session_.transaction().NewReader(handler_.table);
     if (!exhausted_) reader_->Open(request_);
@@ -145,7 +145,7 @@ class HandlerRead {
 
   /// Resumes the scan at the entry that was read last. `end` is the position at which no rows
   /// remain in the scan direction.
-  void GoOn(Side end) {
+  void ResumeScan(Side end) {
     exhausted_ = start_.side == end;
     if (start_.side != Side::kAtKey) return;
     SetBound(start_.values, /*inclusive=*/true);
@@ -160,7 +160,7 @@ class HandlerRead {
     bound = {values, inclusive};
   }
 
-  void SearchKey(RowWork& work) {
+  void SearchKey(RowBuilder& work) {
     const auto& parts = table_.indexes[index_].parts;
     if (key_.size() > parts.size()) throw MakeError(ErrorCode::kTooManyKeyParts, parts.size());
     HandlerPosition& position = handler_.position;
@@ -169,7 +169,7 @@ class HandlerRead {
     work.NextRow(1);
     for (size_t i = 0; i < key_.size(); ++i) {
       work.Assign(parts[i].column, key_[i], false);
-      position.values.push_back(Keep(work.column(parts[i].column), position.arena.get()));
+      position.values.push_back(RetainValue(work.column(parts[i].column), position.arena.get()));
       txn::AppendKeyPart(&position.entry, table_, parts[i], position.values.back());
     }
     const bool closed = tree_.match != HandlerMatch::kGreater && tree_.match != HandlerMatch::kLess;
@@ -181,7 +181,7 @@ class HandlerRead {
     position.side = Side::kAtKey;
   }
 
-  bool NextRow(RowWork& work) {
+  bool NextRow(RowBuilder& work) {
     if (exhausted_) return false;
     for (;;) {
       session_.CheckInterrupted();
@@ -192,7 +192,7 @@ class HandlerRead {
         return false;
       }
       for (uint32_t c = 0; c < table_.columns.size(); ++c) {
-        work.column(c) = Keep(row.at(c, 0), work.arena());
+        work.column(c) = RetainValue(row.at(c, 0), work.arena());
       }
       const uint64_t row_id =
           table_.implicit_row_id
@@ -220,14 +220,14 @@ class HandlerRead {
     return request_.backward ? entry >= start_.entry : entry <= start_.entry;
   }
 
-  void SetPosition(RowWork& work, std::string entry) {
+  void SetPosition(RowBuilder& work, std::string entry) {
     HandlerPosition& position = handler_.position;
     position.side = Side::kAtKey;
     position.entry = std::move(entry);
     position.arena = std::make_shared<Arena>();
     position.values.clear();
     for (const catalog::KeyPart& part : table_.indexes[index_].parts) {
-      position.values.push_back(Keep(work.column(part.column), position.arena.get()));
+      position.values.push_back(RetainValue(work.column(part.column), position.arena.get()));
     }
   }
 
@@ -252,7 +252,7 @@ class HandlerRead {
 
 /// Returns the result columns of SELECT * on the table. Throws if the session lacks the privileges
 /// for that query.
-std::vector<ResultColumn> ShownColumns(SessionContext& session, const catalog::TableDef& table) {
+std::vector<ResultColumn> SelectStarColumns(SessionContext& session, const catalog::TableDef& table) {
   std::string text = "SELECT * FROM ";
   sql::AppendIdentifier(&text, table.schema);
   text += '.';
@@ -265,7 +265,7 @@ std::vector<ResultColumn> ShownColumns(SessionContext& session, const catalog::T
 
 /// Checks the SELECT privilege on all columns. This is repeated for each READ because privileges
 /// can be revoked. Invisible columns are included because keys and WHERE can refer to them.
-void RequireToReadAll(SessionContext& session, const OpenHandler& handler) {
+void RequireSelectOnAllColumns(SessionContext& session, const OpenHandler& handler) {
   const catalog::TableDef& table = *handler.table;
   if (!table.temporary)
     session.RequireColumns("SELECT", table.schema, table.name, handler.readable,
@@ -273,16 +273,16 @@ void RequireToReadAll(SessionContext& session, const OpenHandler& handler) {
 }
 
 /// Points the handler at the given table definition and clears its position.
-void Take(SessionContext& session, const catalog::TablePtr& table, OpenHandler* handler) {
+void AttachTable(SessionContext& session, const catalog::TablePtr& table, OpenHandler* handler) {
   handler->table = table;
   handler->position = {};
-  handler->shown = ShownColumns(session, *table);
+  handler->result_columns = SelectStarColumns(session, *table);
   handler->readable.clear();
   for (const catalog::ColumnDef& column : table->columns) {
     if (!column.hidden) handler->readable.insert(column.name);
   }
   handler->columns.clear();
-  for (const ResultColumn& column : handler->shown) {
+  for (const ResultColumn& column : handler->result_columns) {
     handler->columns.push_back(static_cast<uint32_t>(table->ColumnOrdinal(column.original_name)));
   }
 }
@@ -303,7 +303,7 @@ void Handlers::Open(SessionContext& session, const sql::HandlerStatement& tree) 
     // A handler whose table has been dropped or altered counts as closed.
     const catalog::TableDef& table = *known->second.table;
     const catalog::TablePtr now = catalog.FindTable(table.schema, table.name);
-    if (known->second.gave_way || (now != nullptr && now->version == table.version))
+    if (known->second.lock_yielded || (now != nullptr && now->version == table.version))
       throw MakeError(ErrorCode::kNonuniqTable, std::string(NameOf(tree)));
     open_.erase(known);
   }
@@ -320,15 +320,15 @@ void Handlers::Open(SessionContext& session, const sql::HandlerStatement& tree) 
     txn::ThrowMissingTable(session.transaction().catalog(), schema, tree.table.table);
   }
   if (table->engine == "CSV") throw MakeError(ErrorCode::kIllegalHa, table->name);
-  Take(session, table, &handler);
+  AttachTable(session, table, &handler);
   open_.emplace(name, std::move(handler));
 }
 
-void Handlers::GiveWay(bool all) {
+void Handlers::ReleaseMetadataLocks(bool all) {
   for (auto& [name, handler] : open_) {
     if (handler.hold == nullptr) continue;
-    handler.gave_way = !all && handler.hold->IsAwaited();
-    if (all || handler.gave_way) handler.hold.reset();
+    handler.lock_yielded = !all && handler.hold->HasWaiters();
+    if (all || handler.lock_yielded) handler.hold.reset();
   }
 }
 
@@ -337,17 +337,17 @@ std::map<std::string, OpenHandler>::iterator Handlers::Find(SessionContext& sess
   const auto found = open_.find(LowerName(tree.table.table));
   if (found != open_.end()) {
     OpenHandler& handler = found->second;
-    if (handler.gave_way && tree.action == sql::HandlerAction::kClose) return found;
+    if (handler.lock_yielded && tree.action == sql::HandlerAction::kClose) return found;
     const catalog::TablePtr table = handler.table;
     if (handler.hold == nullptr)
       handler.hold = session.transaction().HoldTable(table->schema, table->name);
     const catalog::TablePtr now =
         session.transaction().catalog().FindTable(table->schema, table->name);
-    if (handler.gave_way) {
+    if (handler.lock_yielded) {
       if (now == nullptr) handler.hold.reset();
       if (now == nullptr) throw MakeError(ErrorCode::kNoSuchTable, table->schema, table->name);
-      Take(session, now, &handler);
-      handler.gave_way = false;
+      AttachTable(session, now, &handler);
+      handler.lock_yielded = false;
     }
     if (now != nullptr && now->version == handler.table->version) return found;
     open_.erase(found);
@@ -355,7 +355,7 @@ std::map<std::string, OpenHandler>::iterator Handlers::Find(SessionContext& sess
   throw MakeError(ErrorCode::kUnknownTable, std::string(tree.table.table), "HANDLER");
 }
 
-void Handlers::LosePositions(std::string_view schema, std::string_view table) {
+void Handlers::ResetPositions(std::string_view schema, std::string_view table) {
   for (auto& [name, handler] : open_) {
     const bool named = handler.table->schema == schema && handler.table->name == table;
     if (table.empty() || named) handler.position = {};
@@ -373,7 +373,7 @@ StatementResult Handlers::Run(SessionContext& session, const sql::HandlerStateme
     open_.erase(found);
     return {};
   }
-  RequireToReadAll(session, found->second);
+  RequireSelectOnAllColumns(session, found->second);
   return HandlerRead(session, tree, text, &found->second).Run(sink);
 }
 

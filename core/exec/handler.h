@@ -31,9 +31,9 @@ namespace sixfold::exec {
 
 /// The position from which the next READ ... NEXT or READ ... PREV continues.
 struct HandlerPosition {
-  enum class Side : uint8_t { kNowhere, kAtKey, kBehindAll, kBeforeAll };
+  enum class Side : uint8_t { kUnset, kAtKey, kAfterLast, kBeforeFirst };
 
-  Side side = Side::kNowhere;
+  Side side = Side::kUnset;
   uint32_t index = 0;  // The ordinal of the index that the position refers to.
   /// The encoded index entry that was read last, or the search key that was not found.
   std::string entry;
@@ -45,13 +45,13 @@ struct HandlerPosition {
 struct OpenHandler {
   catalog::TablePtr table;
   std::vector<uint32_t> columns;  // The ordinals of the columns that READ returns.
-  std::vector<ResultColumn> shown;
+  std::vector<ResultColumn> result_columns;
   /// The names of the columns that READ can access, including invisible columns.
   std::set<std::string, std::less<>> readable;
   HandlerPosition position;
   std::unique_ptr<txn::DefinitionHold> hold;
   /// True if the metadata lock was released for another session since the last READ.
-  bool gave_way = false;
+  bool lock_yielded = false;
 };
 
 /// The open handlers of one session.
@@ -67,11 +67,11 @@ class Handlers {
                       std::string_view text, ResultSink& sink);
   /// Resets the position of every handler on the given table, or of all handlers if `table` is
   /// empty. FLUSH TABLES calls this.
-  void LosePositions(std::string_view schema, std::string_view table);
+  void ResetPositions(std::string_view schema, std::string_view table);
   /// Releases the metadata locks that other sessions are waiting for. Called before the session's
   /// other statements. If `all` is true, releases every lock, because the statement may itself need
   /// an exclusive lock on one of the tables.
-  void GiveWay(bool all);
+  void ReleaseMetadataLocks(bool all);
   bool empty() const { return open_.empty(); }
 
  private:

@@ -54,18 +54,18 @@ class PreparedPlan final : public PreparedStatement {
 
   StatementResult Execute(SessionContext& session, std::span<const Parameter> parameters,
                           ResultSink& sink) override {
-    AskForDefinitions(session);
+    AcquireDefinitionLocks(session);
     const bool outdated = !IsCurrent(session);
     if (outdated || !types_known_ || plan_->memory.volatile_plan || !TypesMatch(parameters)) {
       Replan(session, parameters);
       if (outdated) ++outdated_plans_;
-      AskForDefinitions(session);
+      AcquireDefinitionLocks(session);
     }
     RequirePrivileges(session);
-    RequireFitting(parameters);
+    RequireConvertibleParameters(parameters);
     for (const std::string& text : plan_->memory.unresolved_hints)
       session.diagnostics().Add(types::Severity::kWarning, ErrorCode::kUnresolvedHintName, text);
-    if (ChangesRows(tree_)) session.transaction().ReadForChanges();
+    if (ChangesRows(tree_)) session.transaction().MarkReadsForChanges();
     Execution execution(session, Subqueries(), parameters, plan_->memory.constant_count,
                         plan_->memory.state_count);
     const bool strict = plan_->strict && (session.sql_mode() & types::kSqlModeStrict) != 0;
@@ -108,14 +108,14 @@ class PreparedPlan final : public PreparedStatement {
       }
       catalog::TablePtr table;
       if (!used.alias.empty()) table = catalog.FindTable(used.schema, used.name);
-      if (table == nullptr || table->id == looks_past_)
+      if (table == nullptr || table->id == ignored_temporary_table_)
         table = catalog.FindPermanentTable(used.schema, used.name);
       if (table == nullptr || table->version != used.version) return false;
     }
     return true;
   }
 
-  void LookPast(TableId made) override { looks_past_ = made; }
+  void IgnoreTemporaryTable(TableId created) override { ignored_temporary_table_ = created; }
 
   std::span<const txn::Transaction::NamedTable> tables() const override { return plan_->tables; }
 
@@ -145,13 +145,13 @@ class PreparedPlan final : public PreparedStatement {
 
   /// Acquires metadata locks on the statement's tables and stored functions before anything is
   /// read. This waits for sessions that are changing the definitions or have locked the tables.
-  void AskForDefinitions(SessionContext& session) const {
+  void AcquireDefinitionLocks(SessionContext& session) const {
     if (!needs_transaction()) return;
     txn::Transaction& transaction = session.transaction();
     for (const PlanMemory::UsedFunction& used : plan_->memory.used_functions)
-      transaction.KeepRoutine(used.schema, catalog::RoutineType::kFunction, used.name);
-    if (transaction.AsksForTables() || transaction.KeepsDefinitions())
-      transaction.AskForTables(tables());
+      transaction.LockRoutineForUse(used.schema, catalog::RoutineType::kFunction, used.name);
+    if (transaction.TableLocksInUse() || transaction.RetainsMetadataLocks())
+      transaction.LockStatementTables(tables());
   }
 
   bool TypesMatch(std::span<const Parameter> parameters) const {
@@ -161,7 +161,7 @@ class PreparedPlan final : public PreparedStatement {
     return types_.size() == parameters.size();
   }
 
-  void RequireFitting(std::span<const Parameter> parameters) const {
+  void RequireConvertibleParameters(std::span<const Parameter> parameters) const {
     for (const PlanMemory::NarrowParameter& narrow : plan_->memory.narrow_parameters) {
       const Parameter& given = parameters[narrow.ordinal];
       if (!given.value.is_string() || given.type.collation == nullptr ||
@@ -199,7 +199,7 @@ class PreparedPlan final : public PreparedStatement {
   std::vector<types::DataType> types_;
   uint32_t parameter_count_ = 0;
   bool types_known_ = false;
-  TableId looks_past_;
+  TableId ignored_temporary_table_;
 };
 
 }  // namespace

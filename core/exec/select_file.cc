@@ -60,7 +60,7 @@ class FieldFormatter {
         type.collation == nullptr ? &types::kBinaryCharset : type.collation->charset;
     if (charset_ != nullptr && charset != &types::kBinaryCharset) charset = charset_;
     for (size_t bytes = 0; !text.empty(); text.remove_prefix(bytes)) {
-      bytes = InseparableBytes(*charset, text);
+      bytes = AtomicCharacterBytes(*charset, text);
       if (bytes == 1 && !format_.fields_escaped.empty() && NeedsEscape(text[0], enclosed)) {
         out->append(format_.fields_escaped).push_back(text[0] == '\0' ? '0' : text[0]);
       } else {
@@ -84,7 +84,7 @@ class SelectIntoFilePlan final : public Plan {
   const PlanNode* root() const override { return query_->root; }
 
   StatementResult Run(Execution& execution, ResultSink&) const override {
-    NewServerFile file(ServerFilePath(execution.session(), path_), path_);
+    ServerFileWriter file(ServerFilePath(execution.session(), path_), path_);
     auto cursor = NewCursor(*query_->root, execution);
     cursor->Open(nullptr);
     StatementResult result;
@@ -109,7 +109,7 @@ class SelectIntoFilePlan final : public Plan {
 
  private:
   void WriteRow(const RowBatch& batch, uint32_t row, Execution& execution,
-                NewServerFile* file) const {
+                ServerFileWriter* file) const {
     const FieldFormatter formatter(format_, charset_);
     std::string line, text;
     if (!dump_) formatter.BeginRow(&line);

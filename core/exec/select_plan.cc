@@ -190,7 +190,7 @@ std::unique_ptr<Plan> PlanSelectInto(Binder& binder, std::unique_ptr<SelectIntoP
 /// Estimates the number of row combinations that the largest join examines. Query blocks without
 /// base tables are ignored, so that SHOW statements work regardless of max_join_size.
 double RowsExamined(const BoundQuery& query) {
-  double most = 0;
+  double max_rows = 0;
   for (const plan::QueryBlock& block : query.blocks) {
     const bool reads = std::any_of(block.tables.begin(), block.tables.end(), [](const auto& table) {
       return table.kind == plan::TableKind::kBase;
@@ -198,11 +198,11 @@ double RowsExamined(const BoundQuery& query) {
     if (!reads) continue;
     double joined = 1;
     for (const plan::ExplainStep& step : block.steps) {
-      most = std::max(most, joined * step.rows);
+      max_rows = std::max(max_rows, joined * step.rows);
       joined *= step.rows * step.filtered / 100;
     }
   }
-  return most;
+  return max_rows;
 }
 
 /// Wraps `item` in the subquery (SELECT item). DO behaves like a SELECT whose row is discarded.
@@ -249,9 +249,9 @@ std::unique_ptr<Plan> PlanDo(SessionContext& session, const sql::Statement& tree
   const auto& statement = sql::As<sql::DoStatement>(tree);
   for (sql::Expression* e : statement.expressions) {
     const bool needs_query = plan::ContainsAggregate(*e) || plan::ContainsWindowCall(*e);
-    if (needs_query && !statement.gives_values) e = SelectOf(e, binder.arena());
+    if (needs_query && !statement.returns_values) e = SelectOf(e, binder.arena());
     plan->expressions_.push_back(binder.BindScalarIn(*e, scope, plan::Clause::kSelect));
-    if (!statement.gives_values) continue;
+    if (!statement.returns_values) continue;
     ResultColumn column;
     column.type = plan->expressions_.back()->type();
     plan->columns.push_back(std::move(column));

@@ -18,7 +18,7 @@ namespace {
 constexpr size_t kFileBufferBytes = 256 * 1024;
 
 /// Reads a global string variable into `text`. Returns false if the variable is NULL.
-bool GlobalText(SessionContext& session, std::string_view name, std::string* text) {
+bool ReadGlobalString(SessionContext& session, std::string_view name, std::string* text) {
   Arena scratch;
   types::DataType type;
   const types::Value value =
@@ -38,10 +38,10 @@ bool GlobalText(SessionContext& session, std::string_view name, std::string* tex
 std::string ServerFilePath(SessionContext& session, std::string_view written) {
   session.RequirePrivilege("FILE", "", "", "");
   std::string allowed;
-  if (!GlobalText(session, "secure_file_priv", &allowed))
+  if (!ReadGlobalString(session, "secure_file_priv", &allowed))
     throw MakeError(ErrorCode::kOptionPreventsStatement, "--secure-file-priv");
   std::string data;
-  GlobalText(session, "datadir", &data);
+  ReadGlobalString(session, "datadir", &data);
   const auto canonical = [](const std::filesystem::path& path) {
     std::error_code ignored;
     return std::filesystem::weakly_canonical(path, ignored);
@@ -81,25 +81,25 @@ std::string ServerFileReader::Next() {
   return piece;
 }
 
-NewServerFile::NewServerFile(std::string path, std::string_view written) : path_(std::move(path)) {
+ServerFileWriter::ServerFileWriter(std::string path, std::string_view written) : path_(std::move(path)) {
   file_ = ::open(path_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
   if (file_ >= 0) return;
   if (errno == EEXIST) throw MakeError(ErrorCode::kFileExistsError, written);
   FailFile(ErrorCode::kCantCreateFile, path_);
 }
 
-NewServerFile::~NewServerFile() {
+ServerFileWriter::~ServerFileWriter() {
   if (file_ < 0) return;
   ::close(file_);
   ::unlink(path_.c_str());
 }
 
-void NewServerFile::Write(std::string_view bytes) {
+void ServerFileWriter::Write(std::string_view bytes) {
   buffer_.append(bytes);
   if (buffer_.size() >= kFileBufferBytes) Flush();
 }
 
-void NewServerFile::Flush() {
+void ServerFileWriter::Flush() {
   for (std::string_view rest = buffer_; !rest.empty();) {
     const ssize_t bytes = ::write(file_, rest.data(), rest.size());
     if (bytes <= 0) FailFile(ErrorCode::kErrorOnWrite, path_);
@@ -108,7 +108,7 @@ void NewServerFile::Flush() {
   buffer_.clear();
 }
 
-void NewServerFile::Finish() {
+void ServerFileWriter::Finish() {
   Flush();
   const int closed = ::close(file_);
   file_ = -1;

@@ -44,14 +44,14 @@ class ServerFileReader {
 
 /// Creates a new file and writes it sequentially. The destructor removes the file unless Finish()
 /// has closed it.
-class NewServerFile {
+class ServerFileWriter {
  public:
   /// Creates the file. Throws ER_FILE_EXISTS_ERROR (1086), naming the file as `written` in the
   /// statement, if it already exists. Throws ER_CANT_CREATE_FILE (1004) on other failures.
-  NewServerFile(std::string path, std::string_view written);
-  ~NewServerFile();
-  NewServerFile(const NewServerFile&) = delete;
-  NewServerFile& operator=(const NewServerFile&) = delete;
+  ServerFileWriter(std::string path, std::string_view written);
+  ~ServerFileWriter();
+  ServerFileWriter(const ServerFileWriter&) = delete;
+  ServerFileWriter& operator=(const ServerFileWriter&) = delete;
 
   /// Appends `bytes` through a buffer. Throws ER_ERROR_ON_WRITE (1026) if writing fails.
   void Write(std::string_view bytes);

@@ -48,7 +48,7 @@ class PreparedStatement {
   /// Makes IsCurrent() ignore a temporary table that was created after planning. A name that
   /// referred to a permanent table then continues to do so, even though the temporary table hides
   /// it.
-  virtual void LookPast(TableId made) = 0;
+  virtual void IgnoreTemporaryTable(TableId created) = 0;
   /// Returns the tables and views that the statement uses, including those it uses through views.
   /// The span is valid until the plan is rebuilt.
   virtual std::span<const txn::Transaction::NamedTable> tables() const = 0;

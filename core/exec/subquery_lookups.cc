@@ -29,7 +29,7 @@ SubqueryLookups::SubqueryLookups(const SubqueryExpr& node, Execution& execution)
   operands_.resize(node.left().size());
 }
 
-bool SubqueryLookups::Pay() const {
+bool SubqueryLookups::IsWorthwhile() const {
   return (node_.left().size() == 1 || node_.filters()) &&
          (is_correlated_ || cost_ < node_.query().root->estimated_cost);
 }
@@ -41,25 +41,25 @@ Value SubqueryLookups::In(EvalContext& context) {
     operands_[c] = node_.left()[c]->Eval(context);
     has_null = has_null || operands_[c].is_null();
   }
-  if (!has_null && Finds(context)) return Value::Bool(true);
+  if (!has_null && HasMatchingRow(context)) return Value::Bool(true);
   if (node_.filters()) return Value::Bool(false);
   const bool is_unknown = has_null ? HasRows(context) : HasNull(context);
   return is_unknown ? Value::Null() : Value::Bool(false);
 }
 
-bool SubqueryLookups::Finds(EvalContext& context) {
+bool SubqueryLookups::HasMatchingRow(EvalContext& context) {
   cost_ += node_.probe().cost;
   probe_->Open(&context);
   while (const RowBatch* rows = probe_->Next()) {
     execution_.session().CheckInterrupted();
     for (uint32_t row = 0; row < rows->rows(); row++) {
-      if (IsLikeOperands(*rows, row, context)) return true;
+      if (MatchesOperands(*rows, row, context)) return true;
     }
   }
   return false;
 }
 
-bool SubqueryLookups::IsLikeOperands(const RowBatch& rows, uint32_t row, EvalContext& context) {
+bool SubqueryLookups::MatchesOperands(const RowBatch& rows, uint32_t row, EvalContext& context) {
   for (uint32_t c = 0; c < operands_.size(); c++) {
     const Value& operand = operands_[c];
     const Value& value = rows.at(c, row);
@@ -74,7 +74,7 @@ bool SubqueryLookups::IsLikeOperands(const RowBatch& rows, uint32_t row, EvalCon
 bool SubqueryLookups::HasNull(EvalContext& context) {
   if (!has_null_ || is_correlated_) {
     operands_[0] = Value::Null();
-    has_null_ = Finds(context);
+    has_null_ = HasMatchingRow(context);
   }
   return *has_null_;
 }

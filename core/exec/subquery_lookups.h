@@ -29,14 +29,14 @@ class SubqueryLookups {
 
   /// Returns true if In() is applicable and worth using: the subquery is correlated, or the lookups
   /// so far have cost less than reading the whole subquery would.
-  bool Pay() const;
+  bool IsWorthwhile() const;
   /// Evaluates the IN predicate for the current row of `context`. Returns true, false or NULL.
   Value In(EvalContext& context);
 
  private:
   /// Returns true if the subquery has a row that equals `operands_`. Here NULL matches NULL.
-  bool Finds(EvalContext& context);
-  bool IsLikeOperands(const RowBatch& rows, uint32_t row, EvalContext& context);
+  bool HasMatchingRow(EvalContext& context);
+  bool MatchesOperands(const RowBatch& rows, uint32_t row, EvalContext& context);
   bool HasNull(EvalContext& context);
   bool HasRows(EvalContext& context);
 

@@ -62,7 +62,7 @@ class SubqueryRun final : public RunState {
   std::optional<Value> LookUp(EvalContext& context) {
     if (node_.probe().root == nullptr || single_.known) return std::nullopt;
     if (!lookups_) lookups_.emplace(node_, execution_);
-    return lookups_->Pay() ? std::optional(lookups_->In(context)) : std::nullopt;
+    return lookups_->IsWorthwhile() ? std::optional(lookups_->In(context)) : std::nullopt;
   }
 
  private:
@@ -76,7 +76,7 @@ class SubqueryRun final : public RunState {
       AppendKey(context, reference);
     auto [at, added] = memo_.try_emplace(key_);
     if (!added && at->second.known) return at->second;
-    if (BatchPays()) {
+    if (ShouldUseBatch()) {
       memo_.clear();
       LoadBatch();
       return FromBatch(context);
@@ -93,7 +93,7 @@ class SubqueryRun final : public RunState {
 
   /// Counts one more run, and returns true if the runs so far have cost more than computing the
   /// results for all outer rows at once would.
-  bool BatchPays() {
+  bool ShouldUseBatch() {
     const plan::SubqueryBatch& batch = node_.batch();
     if (batch.query == nullptr || ++runs_ < kSingleRunsMin) return false;
     return static_cast<double>(runs_) * std::max(1.0, node_.query().root->estimated_cost) >
@@ -197,14 +197,14 @@ class SubqueryRun final : public RunState {
     result->row.assign(width, Value::Null());
     RowBatch* batch = cursor_->Next();
     if (batch == nullptr) return;
-    if (batch->rows() > 1) return RefuseRows(result);
-    for (uint32_t c = 0; c < width; c++) result->row[c] = Keep(batch->at(c, 0), &arena_);
-    if (cursor_->Next() != nullptr) RefuseRows(result);
+    if (batch->rows() > 1) return HandleTooManyRows(result);
+    for (uint32_t c = 0; c < width; c++) result->row[c] = RetainValue(batch->at(c, 0), &arena_);
+    if (cursor_->Next() != nullptr) HandleTooManyRows(result);
   }
 
   /// Handles a scalar subquery that returned several rows. Throws ER_SUBQUERY_NO_1_ROW (1242) or,
   /// under IGNORE, adds a warning and sets the result to NULL.
-  void RefuseRows(SubqueryResult* result) {
+  void HandleTooManyRows(SubqueryResult* result) {
     if (!execution_.ignores_errors) throw MakeError(ErrorCode::kSubqueryNo1Row);
     execution_.session().diagnostics().Warn(ErrorCode::kSubqueryNo1Row);
     std::fill(result->row.begin(), result->row.end(), Value::Null());
@@ -362,7 +362,7 @@ Value QueryRunner::Eval(const SubqueryExpr& node, EvalContext& context) {
   SubqueryRun& run = RunOf(node, *context.execution);
   switch (node.kind()) {
     case plan::SubqueryKind::kScalar:
-      return Keep(run.Result(context).row[node.column()], context.arena);
+      return RetainValue(run.Result(context).row[node.column()], context.arena);
     case plan::SubqueryKind::kExists:
       return Value::Bool(run.Result(context).exists);
     case plan::SubqueryKind::kIn:

@@ -7,7 +7,7 @@
 
 namespace sixfold::plan {
 
-bool PushesConditionsDown(SessionContext& session) {
+bool IsConditionPushdownEnabled(SessionContext& session) {
   Arena arena;
   types::DataType type;
   const types::Value flags =

@@ -6,6 +6,6 @@ namespace sixfold::plan {
 class SessionContext;
 
 /// Returns true unless the session has turned off the derived_condition_pushdown flag.
-bool PushesConditionsDown(SessionContext& session);
+bool IsConditionPushdownEnabled(SessionContext& session);
 
 }  // namespace sixfold::plan

@@ -23,7 +23,7 @@ void FitText(DataType* type) {
   if (type->id == TypeId::kEnum || type->id == TypeId::kSet) {
     type->length = types::DisplayLength(*type);
     type->id = TypeId::kVarchar;
-    type->labels = nullptr;
+    type->members = nullptr;
   }
   if (!type->IsString() || types::IsLargeObject(type->id)) return;
   const bool is_text = !type->collation->IsBinary();
@@ -49,7 +49,7 @@ void FitSubquery(DataType* type) {
 }  // namespace
 
 types::DataType TypeToStore(const ResultColumn& column) {
-  constexpr uint32_t kLongestKeptInt = 9, kLongestInt = 11;
+  constexpr uint32_t kLongestShortInt = 9, kLongestInt = 11;
   DataType type = column.type;
   if (column.source == ColumnSource::kStored) return type;
   if (type.IsTemporal()) {  // Clear the length and collation, which describe its string form.
@@ -70,11 +70,11 @@ types::DataType TypeToStore(const ResultColumn& column) {
   const bool is_number =
       type.IsInteger() || type.id == TypeId::kBit || (is_subquery && type.id == TypeId::kYear);
   if (is_number && column.source != ColumnSource::kIfNull) {
-    const bool is_kept =
+    const bool uses_short_int =
         column.source == ColumnSource::kLiteral || column.source == ColumnSource::kWindow;
     type.is_unsigned |= !type.IsInteger();
     if (type.length == 0) type.length = types::DisplayLength(type);
-    FitInteger(&type, is_kept ? kLongestKeptInt : kLongestInt);
+    FitInteger(&type, uses_short_int ? kLongestShortInt : kLongestInt);
   }
   return type;
 }

@@ -30,13 +30,13 @@ struct ResultColumn {
   types::DataType type;
   ColumnSource source = ColumnSource::kFunction;
   /// True if the values pass through an internal temporary table, whose column then describes them.
-  bool was_kept = false;
+  bool is_materialized = false;
   bool primary_key = false, unique_key = false, multiple_key = false, auto_increment = false,
        no_default = false, set_to_now = false;  // A TIMESTAMP with DEFAULT or ON UPDATE.
   bool now_on_update = false;                   // A TIMESTAMP with ON UPDATE.
 
   /// Returns true if this is a column of a table, which may be an internal temporary table.
-  bool IsOfTable() const { return source == ColumnSource::kStored || was_kept; }
+  bool IsTableColumn() const { return source == ColumnSource::kStored || is_materialized; }
 };
 
 /// Returns the type that a new table or view uses for a column that holds the values of `column`.

@@ -100,7 +100,7 @@ class SessionContext {
   virtual void set_last_insert_id(uint64_t value) = 0;
   /// Returns the AUTO_INCREMENT value that `WHERE auto_increment_column IS NULL` selects when
   /// sql_auto_is_null is on, or 0 if there is none.
-  virtual uint64_t IdForNull() const { return 0; }
+  virtual uint64_t AutoIsNullId() const { return 0; }
   virtual int64_t row_count() const = 0;  // The value of ROW_COUNT().
   virtual uint64_t found_rows() const = 0;
   virtual void set_found_rows(uint64_t value) = 0;
@@ -122,7 +122,7 @@ class SessionContext {
   }
   /// Throws ER_TABLEACCESS_DENIED_ERROR (1142) unless the account has some privilege on the table
   /// or on one of its columns. `command` is the operation that the message reports as denied.
-  virtual void RequireSight(std::string_view /*command*/, std::string_view /*schema*/,
+  virtual void RequireTableVisible(std::string_view /*command*/, std::string_view /*schema*/,
                             std::string_view /*table*/) {}
   /// Throws ER_TABLEACCESS_DENIED_ERROR (1142) unless the account has the UPDATE, DELETE or LOCK
   /// TABLES privilege for the table.

@@ -152,9 +152,9 @@ TEST_F(Auth, KeysSurviveARestart) {
 
 /// Returns true if a client that trusts only the CA in `ca_file` can verify the server's
 /// certificate.
-bool ShowsCertificateOf(const std::string& authority, const KeyPair& keys) {
+bool IsTrustedByCa(const std::string& ca_file, const KeyPair& keys) {
   SSL_CTX* const trusting = SSL_CTX_new(TLS_client_method());
-  EXPECT_EQ(SSL_CTX_load_verify_locations(trusting, authority.c_str(), nullptr), 1) << authority;
+  EXPECT_EQ(SSL_CTX_load_verify_locations(trusting, ca_file.c_str(), nullptr), 1) << ca_file;
   auto server = TlsSession::Accept(keys.tls_context());
   auto client = TlsSession::Connect(trusting);
   PacketStream at_server(1 << 20), at_client(1 << 20);
@@ -171,22 +171,22 @@ bool ShowsCertificateOf(const std::string& authority, const KeyPair& keys) {
   return verified;
 }
 
-TEST_F(Auth, ACertificateThatIsReplacedIsShownAtOnce) {
+TEST_F(Auth, ReplacedCertificateIsServedImmediately) {
   const TemporaryDirectory here("tls"), other("tls");
   const auto keys = KeyPair::LoadOrCreate(here.path());
   ASSERT_TRUE(keys.ok() && KeyPair::LoadOrCreate(other.path()).ok());
-  EXPECT_TRUE(ShowsCertificateOf(here / "ca.pem", **keys));
-  EXPECT_FALSE(ShowsCertificateOf(other / "ca.pem", **keys));
+  EXPECT_TRUE(IsTrustedByCa(here / "ca.pem", **keys));
+  EXPECT_FALSE(IsTrustedByCa(other / "ca.pem", **keys));
   const auto take = [&](const char* name) {
     std::filesystem::copy_file(other / name, here / name,
                                std::filesystem::copy_options::overwrite_existing);
   };
   take("server-cert.pem");  // The matching key is not installed yet.
-  EXPECT_TRUE(ShowsCertificateOf(here / "ca.pem", **keys));
+  EXPECT_TRUE(IsTrustedByCa(here / "ca.pem", **keys));
   take("server-key.pem");
-  EXPECT_TRUE(ShowsCertificateOf(other / "ca.pem", **keys));
+  EXPECT_TRUE(IsTrustedByCa(other / "ca.pem", **keys));
   std::ofstream(here / "server-cert.pem") << "no certificate";
-  EXPECT_TRUE(ShowsCertificateOf(other / "ca.pem", **keys));
+  EXPECT_TRUE(IsTrustedByCa(other / "ca.pem", **keys));
 }
 
 TEST_F(Auth, TlsCarriesPackets) {

@@ -22,7 +22,7 @@ std::string Packet(std::string_view payload) {
   return std::string(out.view());
 }
 
-TEST_P(CompressionTest, PacketsComeThroughWhateverTheFragments) {
+TEST_P(CompressionTest, ReassemblesFragmentedFrames) {
   std::string packets;
   for (size_t size : {0u, 10u, 49u, 50u, 5000u, 300'000u, 3'000'000u})
     packets += Packet(std::string(size, 'x'));
@@ -43,7 +43,7 @@ TEST_P(CompressionTest, PacketsComeThroughWhateverTheFragments) {
   }
 }
 
-TEST_P(CompressionTest, WhatDoesNotShrinkIsSentAsItIs) {
+TEST_P(CompressionTest, IncompressibleDataIsSentUncompressed) {
   SystemRandom random;
   std::string noise(1000, '\0');
   for (char& c : noise) c = static_cast<char>(random.Next64());
@@ -54,14 +54,14 @@ TEST_P(CompressionTest, WhatDoesNotShrinkIsSentAsItIs) {
   EXPECT_EQ(wire.substr(4, 3), std::string(3, '\0'));
 }
 
-TEST_P(CompressionTest, AnswersGoOnWithTheNumberOfTheLastFrame) {
+TEST_P(CompressionTest, RepliesContinueTheSequenceNumber) {
   Compression client(GetParam());
-  std::string question;
-  client.Send("abc", &question);
-  question[3] = 7;
+  std::string request;
+  client.Send("abc", &request);
+  request[3] = 7;
   Compression server(GetParam());
   PacketStream stream(1 << 20);
-  ASSERT_TRUE(server.Receive(question, &stream).ok());
+  ASSERT_TRUE(server.Receive(request, &stream).ok());
   std::string answer;
   server.Send("def", &answer);
   server.Send("ghi", &answer);

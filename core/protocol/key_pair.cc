@@ -25,8 +25,8 @@ constexpr int kKeyBits = 2048;
 constexpr long kCertificateSeconds = 10L * 365 * 24 * 3600;
 constexpr char kKeyFile[] = "/server-key.pem";
 constexpr char kCertificateFile[] = "/server-cert.pem";
-constexpr char kAuthorityFile[] = "/ca.pem";
-constexpr char kAuthorityKeyFile[] = "/ca-key.pem";
+constexpr char kCaFile[] = "/ca.pem";
+constexpr char kCaKeyFile[] = "/ca-key.pem";
 
 struct BioDeleter {
   void operator()(BIO* bio) const { BIO_free(bio); }
@@ -92,7 +92,7 @@ StatusOr<UniqueCertificate> Certify(const char* name, EVP_PKEY* key,
 }
 
 /// Returns the subject alternative names under which clients may reach this machine.
-std::string OwnNames() {
+std::string SubjectAltNames() {
   char host[256] = "";
   ::gethostname(host, sizeof(host) - 1);
   const std::string names = "DNS:localhost,IP:127.0.0.1,IP:::1";
@@ -123,26 +123,26 @@ Status WriteKey(const std::string& path, EVP_PKEY* key) {
 Status CreateFiles(const std::string& directory) {
   const UniqueKey key(EVP_RSA_gen(kKeyBits));
   if (key == nullptr) return OpenSslError("generate an RSA key");
-  const std::vector<Extension> of_server = {{NID_subject_key_identifier, "hash"},
-                                            {NID_subject_alt_name, OwnNames()}};
+  const std::vector<Extension> server_extensions = {{NID_subject_key_identifier, "hash"},
+                                            {NID_subject_alt_name, SubjectAltNames()}};
   UniqueCertificate certificate;
-  if (access((directory + kAuthorityFile).c_str(), F_OK) == 0 &&
-      access((directory + kAuthorityKeyFile).c_str(), F_OK) != 0) {
-    ASSIGN_OR_RETURN(certificate, Certify("sixfold-auto-generated", key.get(), of_server));
+  if (access((directory + kCaFile).c_str(), F_OK) == 0 &&
+      access((directory + kCaKeyFile).c_str(), F_OK) != 0) {
+    ASSIGN_OR_RETURN(certificate, Certify("sixfold-auto-generated", key.get(), server_extensions));
   } else {
-    const UniqueKey authority_key(EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256"));
-    if (authority_key == nullptr) return OpenSslError("generate an EC key");
-    ASSIGN_OR_RETURN(const UniqueCertificate authority,
-                     Certify("sixfold-auto-generated-ca", authority_key.get(),
+    const UniqueKey ca_key(EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256"));
+    if (ca_key == nullptr) return OpenSslError("generate an EC key");
+    ASSIGN_OR_RETURN(const UniqueCertificate ca,
+                     Certify("sixfold-auto-generated-ca", ca_key.get(),
                              {{NID_basic_constraints, "critical,CA:TRUE"},
                               {NID_key_usage, "critical,keyCertSign,cRLSign"},
                               {NID_subject_key_identifier, "hash"}}));
-    std::vector<Extension> signed_ones = of_server;
-    signed_ones.push_back({NID_authority_key_identifier, "keyid:always"});
-    ASSIGN_OR_RETURN(certificate, Certify("sixfold-auto-generated", key.get(), signed_ones,
-                                          authority.get(), authority_key.get()));
-    RETURN_IF_ERROR(WriteKey(directory + kAuthorityKeyFile, authority_key.get()));
-    RETURN_IF_ERROR(WriteCertificate(directory + kAuthorityFile, authority.get()));
+    std::vector<Extension> signed_extensions = server_extensions;
+    signed_extensions.push_back({NID_authority_key_identifier, "keyid:always"});
+    ASSIGN_OR_RETURN(certificate, Certify("sixfold-auto-generated", key.get(), signed_extensions,
+                                          ca.get(), ca_key.get()));
+    RETURN_IF_ERROR(WriteKey(directory + kCaKeyFile, ca_key.get()));
+    RETURN_IF_ERROR(WriteCertificate(directory + kCaFile, ca.get()));
   }
   // The key is written last, so its presence shows that all the files exist.
   RETURN_IF_ERROR(WriteCertificate(directory + kCertificateFile, certificate.get()));
@@ -171,7 +171,7 @@ StatusOr<TlsRenewal::Context> ReadCertificate(const std::string& directory) {
 
 /// Makes a handshake use the newest valid certificate. As SSL_CTX_set_cert_cb(3) specifies, it
 /// returns 1 to continue the handshake and 0 to abort it.
-int ShowNewest(SSL* session, void* renewal) {
+int UseNewestCertificate(SSL* session, void* renewal) {
   const TlsRenewal::Context newest = static_cast<TlsRenewal*>(renewal)->Newest();
   if (newest == nullptr) return 1;  // The context's own certificate is current.
   STACK_OF(X509)* chain = nullptr;
@@ -184,25 +184,25 @@ int ShowNewest(SSL* session, void* renewal) {
 
 /// Makes `context` reload the certificate when it is replaced. The context owns the TlsRenewal,
 /// because it may outlive its KeyPair.
-void Renew(SSL_CTX* context, const std::string& directory) {
-  static const int kPlace = SSL_CTX_get_ex_new_index(
+void EnableRenewal(SSL_CTX* context, const std::string& directory) {
+  static const int kExDataIndex = SSL_CTX_get_ex_new_index(
       0, nullptr, nullptr, nullptr, [](void*, void* owned, CRYPTO_EX_DATA*, int, long, void*) {
         delete static_cast<TlsRenewal*>(owned);
       });
   auto* const renewal =
       new TlsRenewal({directory + kCertificateFile, directory + kKeyFile}, directory, "clients",
                      [directory] { return ReadCertificate(directory); });
-  SSL_CTX_set_ex_data(context, kPlace, renewal);
-  SSL_CTX_set_cert_cb(context, ShowNewest, renewal);
+  SSL_CTX_set_ex_data(context, kExDataIndex, renewal);
+  SSL_CTX_set_cert_cb(context, UseNewestCertificate, renewal);
 }
 
 /// Requests a certificate from clients if the CA file is readable. An invalid certificate does not
 /// abort the handshake, because the account's REQUIRE clause decides whether one is needed.
-Status AskForCertificates(SSL_CTX* context, const std::string& authority_path) {
-  if (access(authority_path.c_str(), R_OK) != 0) return OkStatus();
-  if (SSL_CTX_load_verify_locations(context, authority_path.c_str(), nullptr) != 1)
-    return OpenSslError("load " + authority_path);
-  SSL_CTX_set_client_CA_list(context, SSL_load_client_CA_file(authority_path.c_str()));
+Status RequestClientCertificates(SSL_CTX* context, const std::string& ca_path) {
+  if (access(ca_path.c_str(), R_OK) != 0) return OkStatus();
+  if (SSL_CTX_load_verify_locations(context, ca_path.c_str(), nullptr) != 1)
+    return OpenSslError("load " + ca_path);
+  SSL_CTX_set_client_CA_list(context, SSL_load_client_CA_file(ca_path.c_str()));
   SSL_CTX_set_verify(context, SSL_VERIFY_PEER, [](int, X509_STORE_CTX*) { return 1; });
   constexpr unsigned char kSessions[] = "sixfold";  // Resumed sessions keep their certificate.
   SSL_CTX_set_session_id_context(context, kSessions, sizeof(kSessions) - 1);
@@ -234,12 +234,12 @@ StatusOr<std::unique_ptr<KeyPair>> KeyPair::LoadOrCreate(const std::string& dire
   SSL_CTX_set_min_proto_version(pair->tls_context_, TLS1_2_VERSION);
   SSL_CTX_set_mode(pair->tls_context_, SSL_MODE_RELEASE_BUFFERS);
   // Do this before reading the files, so that no change is missed.
-  Renew(pair->tls_context_, directory);
+  EnableRenewal(pair->tls_context_, directory);
   if (SSL_CTX_use_certificate_chain_file(pair->tls_context_, certificate_path.c_str()) != 1 ||
       SSL_CTX_use_PrivateKey(pair->tls_context_, pair->key_) != 1) {
     return OpenSslError("load " + certificate_path);
   }
-  RETURN_IF_ERROR(AskForCertificates(pair->tls_context_, directory + kAuthorityFile));
+  RETURN_IF_ERROR(RequestClientCertificates(pair->tls_context_, directory + kCaFile));
   return pair;
 }
 

@@ -87,8 +87,8 @@ class OutputBuffer {
   }
 
   /// Returns space for `max_bytes` bytes at the end of the buffer. Fill it, then call Advance().
-  char* Reserve(size_t most) {
-    if (capacity_ - size_ < most) Grow(most);
+  char* Reserve(size_t max_bytes) {
+    if (capacity_ - size_ < max_bytes) Grow(max_bytes);
     return data_ + size_;
   }
   /// Adds `actual` bytes of the space returned by Reserve() to the contents.

@@ -19,12 +19,12 @@ size_t PayloadLength(const char* header) { return LoadFixed<uint32_t>(header) & 
 
 }  // namespace
 
-char* PacketStream::Room(size_t least, size_t* room) {
+char* PacketStream::PrepareWrite(size_t min_bytes, size_t* room) {
   if (begin_ == end_) {
     begin_ = end_ = 0;
     if (buffer_.size() > kKeepStreamBytes) std::string().swap(buffer_);
   }
-  if (buffer_.size() - end_ < least && begin_ > 0) {
+  if (buffer_.size() - end_ < min_bytes && begin_ > 0) {
     std::memmove(buffer_.data(), buffer_.data() + begin_, end_ - begin_);
     end_ -= begin_;
     begin_ = 0;
@@ -36,8 +36,8 @@ char* PacketStream::Room(size_t least, size_t* room) {
       buffer_.resize(begin_ + whole);
     }
   }
-  if (buffer_.size() - end_ < least) {
-    buffer_.resize(std::max({kFirstStreamBytes, end_ + least, buffer_.size() * 2}));
+  if (buffer_.size() - end_ < min_bytes) {
+    buffer_.resize(std::max({kFirstStreamBytes, end_ + min_bytes, buffer_.size() * 2}));
   }
   *room = buffer_.size() - end_;
   return buffer_.data() + end_;
@@ -53,9 +53,9 @@ void PacketStream::ReleaseLargeBuffers() {
 void PacketStream::Append(std::string_view bytes) {
   if (bytes.empty()) return;
   size_t room;
-  char* to = Room(bytes.size(), &room);
+  char* to = PrepareWrite(bytes.size(), &room);
   std::memcpy(to, bytes.data(), bytes.size());
-  Filled(bytes.size());
+  CommitWrite(bytes.size());
 }
 
 bool PacketStream::HasPacket() {

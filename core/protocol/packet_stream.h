@@ -26,9 +26,9 @@ class PacketStream {
   void set_max_payload(size_t bytes) { max_payload_ = bytes; }
 
   /// Returns space for at least `min_bytes` bytes of input, and sets `*room` to its actual size.
-  char* Room(size_t least, size_t* room);
+  char* PrepareWrite(size_t min_bytes, size_t* room);
   /// Adds `count` bytes that were written to the space returned by PrepareWrite().
-  void Filled(size_t count) { end_ += count; }
+  void CommitWrite(size_t count) { end_ += count; }
   void Append(std::string_view bytes);
 
   /// Returns kPacket and sets `*payload` if a whole payload is available. The view is valid until

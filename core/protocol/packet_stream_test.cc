@@ -8,7 +8,7 @@
 namespace sixfold::protocol {
 namespace {
 
-TEST(PacketStream, GivesPacketsWhateverTheFragments) {
+TEST(PacketStream, ReassemblesFragmentedPackets) {
   OutputBuffer out;
   for (int i = 0; i < 50; ++i) {
     out.set_sequence(0);
@@ -61,7 +61,7 @@ TEST(PacketStream, JoinsPayloadsOver16Megabytes) {
   }
 }
 
-TEST(PacketStream, ReadsWhatIsTooLargeToItsEnd) {
+TEST(PacketStream, SkipsOversizedPayloads) {
   PacketStream stream(100);
   std::string_view payload;
   stream.Append(std::string("\x65\x00\x00\x00", 4));

@@ -191,7 +191,7 @@ bool CheckNativeScramble(std::string_view response, std::string_view challenge,
 
 bool CheckSha2Password(std::string_view password, std::string_view stored) {
   if (stored.empty()) return password.empty();
-  if (password.size() > kLongestSha2Password) return false;
+  if (password.size() > kMaxSha2PasswordBytes) return false;
   if (!ValidAuthenticationString(kCachingSha2Plugin, stored)) return false;
   const std::string_view salt = stored.substr(kSha2Prefix.size(), kSaltBytes);
   return SameBytes(ShaCrypt(password, salt), stored.substr(kSha2Prefix.size() + kSaltBytes));

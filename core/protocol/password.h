@@ -29,7 +29,7 @@ inline constexpr std::string_view kCachingSha2Plugin = "caching_sha2_password";
 
 /// The maximum password length for caching_sha2_password, as in MySQL. The cost of hashing grows
 /// with the square of the length.
-inline constexpr size_t kLongestSha2Password = 256;
+inline constexpr size_t kMaxSha2PasswordBytes = 256;
 
 using Sha256Digest = std::array<uint8_t, 32>;
 

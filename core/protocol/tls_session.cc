@@ -46,7 +46,7 @@ TlsSession::~TlsSession() {
   if (ssl_ != nullptr) SSL_free(ssl_);
 }
 
-void TlsSession::Drain(std::string* cipher_out) {
+void TlsSession::TakeCiphertext(std::string* cipher_out) {
   BIO* bio = SSL_get_wbio(ssl_);
   char* bytes = nullptr;
   const long size = BIO_get_mem_data(bio, &bytes);
@@ -64,7 +64,7 @@ Status TlsSession::Receive(std::string_view cipher_in, PacketStream* plain,
   }
   if (!established_) {
     const int done = SSL_do_handshake(ssl_);
-    Drain(cipher_out);
+    TakeCiphertext(cipher_out);
     if (done != 1) {
       const int error = SSL_get_error(ssl_, done);
       if (error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE) return OkStatus();
@@ -74,13 +74,13 @@ Status TlsSession::Receive(std::string_view cipher_in, PacketStream* plain,
   }
   for (;;) {
     size_t room;
-    char* to = plain->Room(kRecordBytes, &room);
+    char* to = plain->PrepareWrite(kRecordBytes, &room);
     const int count = SSL_read(ssl_, to, static_cast<int>(std::min<size_t>(room, 1 << 30)));
     if (count > 0) {
-      plain->Filled(static_cast<size_t>(count));
+      plain->CommitWrite(static_cast<size_t>(count));
       continue;
     }
-    Drain(cipher_out);
+    TakeCiphertext(cipher_out);
     const int error = SSL_get_error(ssl_, count);
     if (error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE) return OkStatus();
     return TlsError("TLS read");
@@ -107,7 +107,7 @@ Status TlsSession::Send(std::string_view plain, std::string* cipher_out) {
     const int count = SSL_write(ssl_, plain.data(), piece);
     if (count <= 0) return TlsError("TLS write");
     plain.remove_prefix(static_cast<size_t>(count));
-    Drain(cipher_out);
+    TakeCiphertext(cipher_out);
   }
   return OkStatus();
 }

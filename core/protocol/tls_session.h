@@ -59,7 +59,7 @@ class TlsSession {
  private:
   TlsSession() = default;
   static std::unique_ptr<TlsSession> Make(ssl_ctx_st* context, bool server);
-  void Drain(std::string* cipher_out);
+  void TakeCiphertext(std::string* cipher_out);
 
   ssl_st* ssl_ = nullptr;
   bool established_ = false;

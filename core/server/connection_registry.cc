@@ -124,14 +124,14 @@ void ConnectionRegistry::EvictOldestLogin() {
   if (connections_.size() < threshold) return;
   Connection* victim = nullptr;
   const auto rank = [](const Connection& one) { return std::pair(one.has_responded(), one.id()); };
-  uint64_t staying = 0;
+  uint64_t not_evicted = 0;
   for (const auto& [id, connection] : connections_) {
     if (connection->evicted()) continue;
-    ++staying;
+    ++not_evicted;
     if (connection->logged_in() || connection->origin().has_session) continue;
     if (victim == nullptr || rank(*connection) < rank(*victim)) victim = connection.get();
   }
-  if (victim == nullptr || staying < threshold) return;
+  if (victim == nullptr || not_evicted < threshold) return;
   victim->set_evicted();
   victim->slot().events().Post([this, id = victim->id()] {
     MutexLock lookup(mutex_);

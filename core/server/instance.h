@@ -85,7 +85,7 @@ class Instance {
   std::unique_ptr<TlsIdentity> tls_;  // Null unless the cluster has several hosts.
   Mutex promoting_;                   // Serializes calls of Promote().
   SystemRandom random_;
-  std::unique_ptr<StandingReader> reader_;
+  std::unique_ptr<FrozenReader> reader_;
   std::unique_ptr<storage::VolumeWriter> writer_;
   std::unique_ptr<txn::TransactionManager> transactions_;
   std::atomic<bool> writing_{false};

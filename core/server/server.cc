@@ -56,7 +56,7 @@ struct Server::MainLoop {
   EventLoop loop;
   std::optional<ClientAcceptor> acceptor;
   std::optional<HandoffPort> handoffs;
-  std::optional<Departure> departure;
+  std::optional<GracefulShutdown> graceful_shutdown;
   EventLoop::Watch tick;
   EventLoop::Watch sampling;
   EventLoop::Watch terminate;
@@ -116,7 +116,7 @@ Status Server::ApplyConfiguration() {
   variables_->SetStartupValues(cluster_, self_.id);
   // This must happen before the value becomes the parameter's default.
   connections_->limit().ClampVariable();
-  return variables_->parameters().Begin(
+  return variables_->parameters().Initialize(
       {self_.size_class, cluster_.parameters, self_.parameters, self_.az});
 }
 
@@ -134,7 +134,7 @@ Status Server::OpenControlSocket() {
 Status Server::OpenVolume() {
   RETURN_IF_ERROR(instance_->OpenReader(kOpenReaderMs));
   instance_->transactions()->locks().OnDeadlock(
-      [this](const txn::Deadlock& deadlock) { monitoring_->deadlock_log().Note(deadlock); });
+      [this](const txn::Deadlock& deadlock) { monitoring_->deadlock_log().Record(deadlock); });
   return OkStatus();
 }
 
@@ -157,16 +157,16 @@ Status Server::OpenClientSockets() {
   RETURN_IF_ERROR(acceptor.ListenLocal(cluster_.MysqlSocket(self_.id)));
   HandoffPort& handoffs = main_->handoffs.emplace(acceptor, main_->loop, state_->status_page());
   RETURN_IF_ERROR(handoffs.Listen(cluster_.HandoffSocket(self_.id)));
-  main_->departure.emplace(clock_, *instance_, *state_, *connections_, *pool_, main_->loop,
+  main_->graceful_shutdown.emplace(clock_, *instance_, *state_, *connections_, *pool_, main_->loop,
                            handoffs);
-  if (cluster_.several_hosts()) RETURN_IF_ERROR(acceptor.ListenForRelays(self_.port));
+  if (cluster_.is_multi_host()) RETURN_IF_ERROR(acceptor.ListenForRelays(self_.port));
   return OkStatus();
 }
 
 void Server::WatchTimersAndSignals() {
   EventLoop& loop = main_->loop;
   main_->tick = loop.Every(kTickUs, [this] { Tick(); });
-  main_->sampling = loop.Every(kSampleUs, [this] { monitoring_->load_samples().Take(); });
+  main_->sampling = loop.Every(kSampleUs, [this] { monitoring_->load_samples().TakeSample(); });
   main_->terminate = loop.OnSignal(SIGTERM, [this] { RequestStop(); });
   main_->interrupt = loop.OnSignal(SIGINT, [this] { RequestStop(); });
 }
@@ -191,11 +191,11 @@ void Server::RunUntilStopped() {
   std::_Exit(0);
 }
 
-void Server::RequestStop() { Leave({}); }
+void Server::RequestStop() { StopGracefully({}); }
 
-void Server::Leave(std::function<void()> then) {
+void Server::StopGracefully(std::function<void()> then) {
   main_->loop.Post([this, then = std::move(then)] {
-    main_->departure->Leave([this, then] {
+    main_->graceful_shutdown->StopGracefully([this, then] {
       if (then) then();
       // Stop in the next iteration of the loop, so that the reply is sent first.
       main_->loop.Post([this] { main_->loop.Stop(); });
@@ -205,7 +205,7 @@ void Server::Leave(std::function<void()> then) {
 
 void Server::Tick() {
   state_->Publish(*instance_);
-  if (instance_->is_writer()) instance_->transactions()->SettleUndecided();
+  if (instance_->is_writer()) instance_->transactions()->ResolveUndecidedCommits();
   if (state_->fenced() || !instance_->fenced()) return;
   state_->SetFenced(instance_->Progress().epoch);
   connections_->KillAllClients();
@@ -219,12 +219,12 @@ void Server::GlobalsChanged() {
 
 bool Server::refuses_changes(Session& session) {
   const ReadOnlyScope read_only = variables_->read_only_scope();
-  if (read_only != ReadOnlyScope::kOrdinaryAccounts) return read_only == ReadOnlyScope::kEverybody;
+  if (read_only != ReadOnlyScope::kOrdinaryAccounts) return read_only == ReadOnlyScope::kAllAccounts;
   return session.security().bound_account() != nullptr && !accounts_->IsAdministrator(session);
 }
 
 GlobalVariables& Server::globals() { return variables_->globals(); }
 HandoffPort& Server::handoffs() { return *main_->handoffs; }
-Departure& Server::departure() { return *main_->departure; }
+GracefulShutdown& Server::graceful_shutdown() { return *main_->graceful_shutdown; }
 
 }  // namespace sixfold::server

@@ -38,7 +38,7 @@ namespace sixfold::server {
 
 class Accounts;
 class ConnectionRegistry;
-class Departure;
+class GracefulShutdown;
 class EventScheduler;
 class GlobalVariables;
 class HandoffPort;
@@ -64,7 +64,7 @@ class Server {
   /// Hands the clients back to the proxy, then ends the main loop. Does not wait. Thread-safe.
   void RequestStop();
   /// Works like RequestStop(), and calls `then` on the main loop once the clients have gone.
-  void Leave(std::function<void()> then);
+  void StopGracefully(std::function<void()> then);
 
   /// Updates the parts that cache global variables. Call it after changing any. Thread-safe.
   void GlobalsChanged();
@@ -91,7 +91,7 @@ class Server {
   // Start() creates the following parts.
   WorkerPool& pool() { return *pool_; }
   HandoffPort& handoffs();
-  Departure& departure();
+  GracefulShutdown& graceful_shutdown();
   const protocol::KeyPair* keys() const { return keys_.get(); }
   /// Returns the time of Start() on the monotonic clock, in milliseconds.
   uint64_t started_ms() const { return started_ms_; }

@@ -32,7 +32,7 @@ void ServerState::Publish(const Instance& instance) {
 void ServerState::SetReady() { status_->SetState(topology::InstanceState::kReady); }
 
 void ServerState::SetDraining(bool draining) {
-  if (fenced_ || leaving() || draining_ == draining) return;
+  if (fenced_ || shutting_down() || draining_ == draining) return;
   draining_ = draining;
   log::Info("{}", draining ? "draining connections: new clients are not accepted"
                            : "accepting new clients again");
@@ -40,9 +40,9 @@ void ServerState::SetDraining(bool draining) {
                              : topology::InstanceState::kReady);
 }
 
-void ServerState::BeginLeaving() {
+void ServerState::BeginShutdown() {
   SetDraining(true);
-  leaving_.store(true, std::memory_order_relaxed);
+  shutting_down_.store(true, std::memory_order_relaxed);
 }
 
 void ServerState::SetStopping() { status_->SetState(topology::InstanceState::kDraining); }

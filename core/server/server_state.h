@@ -46,7 +46,7 @@ class ServerState {
   /// fenced.
   void SetDraining(bool draining);
   /// Stops accepting new clients and tells the connections to hand theirs back to the proxy.
-  void BeginLeaving();
+  void BeginShutdown();
   /// Announces that the main loop has ended and the process is about to exit.
   void SetStopping();
   /// Records that the writer of `epoch` has replaced this one.
@@ -55,7 +55,7 @@ class ServerState {
   bool accepts_clients() const { return !fenced_ && !draining_; }
   bool fenced() const { return fenced_; }
   /// Returns true once BeginShutdown() has been called. Thread-safe.
-  bool leaving() const { return leaving_.load(std::memory_order_relaxed); }
+  bool shutting_down() const { return shutting_down_.load(std::memory_order_relaxed); }
 
   /// Returns the status page, which also counts the sessions of each endpoint. Thread-safe.
   topology::InstanceStatusWriter& status_page() { return *status_; }
@@ -68,7 +68,7 @@ class ServerState {
   std::unique_ptr<topology::InstanceStatusWriter> status_;
   bool draining_ = false;
   bool fenced_ = false;
-  std::atomic<bool> leaving_{false};
+  std::atomic<bool> shutting_down_{false};
 };
 
 }  // namespace sixfold::server

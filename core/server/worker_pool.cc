@@ -13,9 +13,9 @@ namespace sixfold::server {
 namespace {
 
 constexpr int64_t kStallUs = 2'000;
-constexpr int64_t kIdleWatchUs = 20'000;
+constexpr int64_t kIdleStallCheckUs = 20'000;
 constexpr size_t kMaxThreads = 4096;
-constexpr size_t kAnswersTogether = 8;
+constexpr size_t kReplyBatchSize = 8;
 
 bool Running(uint64_t ticket) { return (ticket & 1) != 0; }
 
@@ -24,7 +24,7 @@ bool Running(uint64_t ticket) { return (ticket & 1) != 0; }
 struct LoopSlot::Queue {
   // Only the loop's current driver uses these members.
   std::deque<Task*> ready;
-  std::vector<Task*> answered;  // Tasks that have run and still need Finished().
+  std::vector<Task*> completed;  // Tasks that have run and still need Finished().
 };
 
 LoopSlot::LoopSlot() : events_(std::make_unique<EventLoop>()), queue_(std::make_unique<Queue>()) {}
@@ -39,7 +39,7 @@ struct WorkerPool::Shared {
   size_t idle ABSL_GUARDED_BY(mutex) = 0;
   bool stop ABSL_GUARDED_BY(mutex) = false;
   std::atomic<bool> stop_flag{false};
-  std::thread watcher;
+  std::thread stall_detector;
 };
 
 struct WorkerPool::Worker final : BlockingHook {
@@ -51,7 +51,7 @@ struct WorkerPool::Worker final : BlockingHook {
       hook->BeginBlocking();
     if (pool.gauges_.busy != nullptr) pool.gauges_.busy->fetch_sub(1, std::memory_order_relaxed);
     if (slot == nullptr || !pool.TakeAway(*slot, ticket)) return;
-    pool.FinishAnswered(*slot);
+    pool.FinishCompletedTasks(*slot);
     pool.AddOrphan(*slot);
   }
   void EndBlocking() override {
@@ -60,12 +60,12 @@ struct WorkerPool::Worker final : BlockingHook {
       hook->EndBlocking();
     if (pool.gauges_.busy != nullptr) pool.gauges_.busy->fetch_add(1, std::memory_order_relaxed);
   }
-  void NoteLongWork() override {
+  void ReportLongWork() override {
     // Do this only once per task, because the stall detector takes a new ticket for progress.
-    if (!std::exchange(answers_wait, false) || depth > 0) return;
+    if (!std::exchange(replies_pending, false) || depth > 0) return;
     // Take the loop away briefly, so that no other thread can take it while the replies are sent.
     if (!pool.TakeAway(*slot, ticket)) return;
-    pool.FinishAnswered(*slot);
+    pool.FinishCompletedTasks(*slot);
     ticket += 2;
     slot->ticket_.store(ticket, std::memory_order_release);
   }
@@ -74,7 +74,7 @@ struct WorkerPool::Worker final : BlockingHook {
   Task* task = nullptr;      // The task that this thread is running.
   LoopSlot* slot = nullptr;  // The loop of that task.
   uint64_t ticket = 0;
-  bool answers_wait = false;  // True if earlier tasks still need Finished().
+  bool replies_pending = false;  // True if earlier tasks still need Finished().
   int depth = 0;
 };
 
@@ -88,7 +88,7 @@ WorkerPool::~WorkerPool() { Stop(); }
 
 void WorkerPool::Start() {
   for (auto& slot : slots_) AddOrphan(*slot);
-  shared_->watcher = std::thread([this] { Watch(); });
+  shared_->stall_detector = std::thread([this] { DetectStalls(); });
 }
 
 void WorkerPool::Stop() {
@@ -111,7 +111,7 @@ void WorkerPool::Stop() {
     }
     thread.join();
   }
-  if (shared_->watcher.joinable()) shared_->watcher.join();
+  if (shared_->stall_detector.joinable()) shared_->stall_detector.join();
 }
 
 LoopSlot& WorkerPool::LeastLoaded() {
@@ -177,7 +177,7 @@ void WorkerPool::DriveLoops(Worker& worker) {
 // Drives the loop until it is taken away or the pool stops.
 void WorkerPool::Drive(Worker& worker, LoopSlot& slot) {
   auto& ready = slot.queue_->ready;
-  FinishAnswered(slot);  // The previous driver may have left completed tasks.
+  FinishCompletedTasks(slot);  // The previous driver may have left completed tasks.
   while (!shared_->stop_flag.load(std::memory_order_relaxed)) {
     if (ready.empty()) slot.events().RunOnce();
     // Run only the tasks that are queued now, so that a task that requeues itself cannot starve the
@@ -188,9 +188,9 @@ void WorkerPool::Drive(Worker& worker, LoopSlot& slot) {
       RunTask(worker, slot, task);
       if (worker.slot == nullptr) return;
       worker.slot = nullptr;
-      if (slot.queue_->answered.size() >= kAnswersTogether) FinishAnswered(slot);
+      if (slot.queue_->completed.size() >= kReplyBatchSize) FinishCompletedTasks(slot);
     }
-    FinishAnswered(slot);
+    FinishCompletedTasks(slot);
     if (!ready.empty()) slot.events().RunPending();
   }
 }
@@ -200,7 +200,7 @@ void WorkerPool::RunTask(Worker& worker, LoopSlot& slot, Task* task) {
   DCHECK(Running(ticket));
   worker.slot = &slot;
   worker.ticket = ticket;
-  worker.answers_wait = !slot.queue_->answered.empty();
+  worker.replies_pending = !slot.queue_->completed.empty();
   slot.ticket_.store(ticket, std::memory_order_release);
   worker.task = task;
   task->Run();
@@ -209,7 +209,7 @@ void WorkerPool::RunTask(Worker& worker, LoopSlot& slot, Task* task) {
   if (gauges_.busy != nullptr) gauges_.busy->fetch_sub(1, std::memory_order_relaxed);
   if (gauges_.progress != nullptr) gauges_.progress->fetch_add(1, std::memory_order_relaxed);
   if (TakeAway(slot, worker.ticket)) {
-    slot.queue_->answered.push_back(task);
+    slot.queue_->completed.push_back(task);
     return;
   }
   worker.slot = nullptr;
@@ -217,30 +217,30 @@ void WorkerPool::RunTask(Worker& worker, LoopSlot& slot, Task* task) {
 }
 
 // Calls Finished() on the completed tasks. Finished() may queue tasks but never runs one.
-void WorkerPool::FinishAnswered(LoopSlot& slot) {
+void WorkerPool::FinishCompletedTasks(LoopSlot& slot) {
   const SharedWorkScope for_other_sessions;  // This may run in the middle of a statement.
-  auto& answered = slot.queue_->answered;
-  for (Task* task : answered) task->Finished();
-  answered.clear();
+  auto& completed = slot.queue_->completed;
+  for (Task* task : completed) task->Finished();
+  completed.clear();
 }
 
 /// Runs the stall detector, which takes a loop away from a driver that is still running the same
 /// task as at the previous check.
-void WorkerPool::Watch() {
+void WorkerPool::DetectStalls() {
   bool active = false;
   MutexLock lock(shared_->mutex);
   while (!shared_->stop) {
-    shared_->stopping.WaitFor(shared_->mutex, active ? kStallUs : kIdleWatchUs);
+    shared_->stopping.WaitFor(shared_->mutex, active ? kStallUs : kIdleStallCheckUs);
     lock.Unlock();
     active = false;
     for (auto& slot : slots_) {
       const uint64_t ticket = slot->ticket_.load(std::memory_order_acquire);
-      if (ticket != slot->watched_) {
+      if (ticket != slot->last_seen_ticket_) {
         active = true;
       } else if (Running(ticket) && TakeAway(*slot, ticket)) {
         AddOrphan(*slot);
       }
-      slot->watched_ = ticket;
+      slot->last_seen_ticket_ = ticket;
     }
     lock.Lock();
   }

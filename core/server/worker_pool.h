@@ -90,10 +90,10 @@ class WorkerPool {
   void DriveLoops(Worker& worker);
   void Drive(Worker& worker, LoopSlot& slot);
   void RunTask(Worker& worker, LoopSlot& slot, Task* task);
-  void FinishAnswered(LoopSlot& slot);
+  void FinishCompletedTasks(LoopSlot& slot);
   bool TakeAway(LoopSlot& slot, uint64_t ticket);
   void AddOrphan(LoopSlot& slot);
-  void Watch();
+  void DetectStalls();
   void StartThread();
 
   std::vector<std::unique_ptr<LoopSlot>> slots_;
@@ -117,7 +117,7 @@ class LoopSlot {
   std::unique_ptr<EventLoop> events_;
   std::unique_ptr<Queue> queue_;
   std::atomic<uint64_t> ticket_{0};
-  uint64_t watched_ = 0;  // The ticket at the previous check for stalled tasks.
+  uint64_t last_seen_ticket_ = 0;  // The ticket at the previous check for stalled tasks.
 };
 
 }  // namespace sixfold::server

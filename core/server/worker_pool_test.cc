@@ -69,7 +69,7 @@ class Workers : public ::testing::Test {
   WorkerPool pool_{1, WorkerGauges{&progress_, &busy_}};
 };
 
-TEST_F(Workers, RunsWhatIsReady) {
+TEST_F(Workers, RunsQueuedTasks) {
   pool_.Start();
   int runs = 0;
   TestTask task([&] { ++runs; });
@@ -83,7 +83,7 @@ TEST_F(Workers, RunsWhatIsReady) {
   EXPECT_EQ(pool_.threads(), 1u);
 }
 
-TEST_F(Workers, ABlockedTaskGivesItsLoopAway) {
+TEST_F(Workers, BlockedTaskReleasesItsLoop) {
   pool_.Start();
   Gate gate;
   TestTask blocked([&] {
@@ -102,22 +102,22 @@ TEST_F(Workers, ABlockedTaskGivesItsLoopAway) {
 }
 
 // Checks that the thread that is running a long task finishes the task before it.
-TEST_F(Workers, AnswersDoNotWaitForALongTask) {
+TEST_F(Workers, LongTaskDoesNotDelayReplies) {
   pool_.Start();
   for (const bool blocks : {false, true}) {
     // On a busy machine the stall detector sometimes acts first, so try repeatedly.
-    bool by_the_long_one = false;
-    for (int round = 1; round <= 1000 && !by_the_long_one; ++round) {
+    bool finished_by_long_task = false;
+    for (int round = 1; round <= 1000 && !finished_by_long_task; ++round) {
       TestTask short_task([] {});
       TestTask long_task([&] {
         std::optional<BlockingScope> waiting;
         if (blocks) {
           waiting.emplace();
         } else {
-          NoteLongWork();
+          ReportLongWork();
         }
         short_task.WaitFinished(1);
-        by_the_long_one = short_task.finished_on() == std::this_thread::get_id();
+        finished_by_long_task = short_task.finished_on() == std::this_thread::get_id();
       });
       pool_.slot(0).events().Post([&] {
         pool_.Ready(pool_.slot(0), &short_task);
@@ -125,7 +125,7 @@ TEST_F(Workers, AnswersDoNotWaitForALongTask) {
       });
       long_task.WaitFinished(1);
     }
-    EXPECT_TRUE(by_the_long_one) << blocks;
+    EXPECT_TRUE(finished_by_long_task) << blocks;
   }
 }
 
@@ -161,7 +161,7 @@ TEST_F(Workers, ManyWaitersWakeEachOther) {
   EXPECT_EQ(arrived.load(), kTasks);
 }
 
-TEST_F(Workers, ATaskThatRequeuesItselfLetsTheLoopTurn) {
+TEST_F(Workers, RequeuedTaskDoesNotStarveLoop) {
   pool_.Start();
   std::atomic<bool> stop{false};
   struct Endless final : Task {

@@ -12,10 +12,10 @@
 namespace sixfold::sql {
 namespace {
 
-constexpr std::string_view kGoes = " is deprecated and will be removed in a future release.";
+constexpr std::string_view kDeprecatedSuffix = " is deprecated and will be removed in a future release.";
 /// The deprecated system variables, each with its replacement (empty if it has none). Variables
 /// with "slave" or "master" in their names are deprecated too; see ReplacementVariableName().
-constexpr std::pair<std::string_view, std::string_view> kOldVariables[] = {
+constexpr std::pair<std::string_view, std::string_view> kDeprecatedVariables[] = {
     {"avoid_temporal_upgrade", ""},
     {"binlog_max_flush_queue_time", ""},
     {"default_authentication_plugin", "authentication_policy"},
@@ -47,7 +47,7 @@ constexpr std::pair<std::string_view, std::string_view> kOldVariables[] = {
 
 /// Returns `name` with "slave" changed to "replica" or "master" changed to "source". Returns an
 /// empty string if the name contains neither word.
-std::string NewVariableName(std::string name) {
+std::string ReplacementVariableName(std::string name) {
   constexpr std::pair<std::string_view, std::string_view> kWords[] = {{"slave", "replica"},
                                                                       {"master", "source"}};
   for (const auto& [old_word, new_word] : kWords) {
@@ -58,7 +58,7 @@ std::string NewVariableName(std::string name) {
   return {};
 }
 
-constexpr std::string_view kSupportGoes =
+constexpr std::string_view kSupportDeprecatedSuffix =
     " is deprecated and support for it will be removed in a future release.";
 
 }  // namespace
@@ -72,83 +72,83 @@ void Parser::WarnReplaced(std::string_view what, std::string_view replacement) {
        FormatError(ErrorCode::kWarnDeprecatedSyntax, what, replacement));
 }
 
-void Parser::WarnGoes(ErrorCode code, std::string_view what, std::string_view advice) {
+void Parser::WarnDeprecated(ErrorCode code, std::string_view what, std::string_view advice) {
   std::string text(what);
-  text.append(kGoes);
+  text.append(kDeprecatedSuffix);
   if (!advice.empty()) text.append(" ").append(advice);
   Warn(code, text);
 }
 
-std::string_view Parser::WarnOfCharset(std::string_view name) {
-  const types::CharsetWarning warning = types::WarningAboutCharset(name);
+std::string_view Parser::WarnIfDeprecatedCharset(std::string_view name) {
+  const types::CharsetWarning warning = types::CharsetDeprecationWarning(name);
   if (!warning.message.empty()) Warn(warning.code, warning.message);
   return name;
 }
 
-std::string_view Parser::WarnOfCollation(std::string_view name) {
-  const types::CharsetWarning warning = types::WarningAboutCollation(name);
+std::string_view Parser::WarnIfDeprecatedCollation(std::string_view name) {
+  const types::CharsetWarning warning = types::CollationDeprecationWarning(name);
   if (!warning.message.empty()) Warn(warning.code, warning.message);
   return name;
 }
 
-void Parser::WarnOfNational() {
+void Parser::WarnDeprecatedNational() {
   Warn(ErrorCode::kDeprecatedNational, FormatError(ErrorCode::kDeprecatedNational));
 }
 
 // Warns about a deprecated display width, digit count or UNSIGNED attribute of a numeric type.
 // These warnings follow the one for ZEROFILL.
-void Parser::WarnOfNumber(const TypeSyntax& type, bool is_unsigned) {
+void Parser::WarnIfDeprecatedNumeric(const TypeSyntax& type, bool is_unsigned) {
   constexpr ErrorCode kCode = ErrorCode::kWarnDeprecatedSyntaxNoReplacement;
-  const auto support_goes = [&](std::string_view what) {
-    Warn(kCode, std::string(what).append(kSupportGoes));
+  const auto warn_support_deprecated = [&](std::string_view what) {
+    Warn(kCode, std::string(what).append(kSupportDeprecatedSuffix));
   };
   switch (type.keyword) {
     case TypeKeyword::kYear:
       if (type.length >= 0) WarnReplaced("YEAR(4)", "YEAR");
-      if (is_unsigned) support_goes("UNSIGNED for the YEAR data type");
+      if (is_unsigned) warn_support_deprecated("UNSIGNED for the YEAR data type");
       return;
     case TypeKeyword::kFloat:
     case TypeKeyword::kDouble:
       if (type.decimals >= 0) {
-        WarnGoes(kCode, "Specifying number of digits for floating point data types");
+        WarnDeprecated(kCode, "Specifying number of digits for floating point data types");
       }
       [[fallthrough]];
     case TypeKeyword::kDecimal:
-      if (is_unsigned) support_goes("UNSIGNED for decimal and floating point data types");
+      if (is_unsigned) warn_support_deprecated("UNSIGNED for decimal and floating point data types");
       return;
     default:
-      if (type.length >= 0) WarnGoes(kCode, "Integer display width");
+      if (type.length >= 0) WarnDeprecated(kCode, "Integer display width");
   }
 }
 
-void Parser::WarnOfZerofill() {
-  WarnGoes(ErrorCode::kWarnDeprecatedSyntaxNoReplacement, "The ZEROFILL attribute",
+void Parser::WarnDeprecatedZerofill() {
+  WarnDeprecated(ErrorCode::kWarnDeprecatedSyntaxNoReplacement, "The ZEROFILL attribute",
            "Use the LPAD function to zero-pad numbers, or store the formatted numbers in a CHAR "
            "column.");
 }
 
-void Parser::WarnOfDollar() {
+void Parser::WarnIfLeadingDollar() {
   if (!Is(T::kIdentifier) || !lexer_.TextOf(token_).starts_with('$')) return;
-  WarnGoes(ErrorCode::kWarnDeprecatedSyntaxNoReplacement,
+  WarnDeprecated(ErrorCode::kWarnDeprecatedSyntaxNoReplacement,
            "'$ as the first character of an unquoted identifier'");
 }
 
-void Parser::WarnOfInnerInto() {
+void Parser::WarnDeprecatedInnerInto() {
   Warn(ErrorCode::kWarnDeprecatedInnerInto, FormatError(ErrorCode::kWarnDeprecatedInnerInto));
 }
 
-void Parser::WarnOfVariable(std::string_view name) {
+void Parser::WarnIfDeprecatedVariable(std::string_view name) {
   const std::string_view lower = Lower(name);
   const auto* const found =
-      std::ranges::find(kOldVariables, lower, [](const auto& entry) { return entry.first; });
+      std::ranges::find(kDeprecatedVariables, lower, [](const auto& entry) { return entry.first; });
   std::string replacement;
-  if (found != std::end(kOldVariables)) {
+  if (found != std::end(kDeprecatedVariables)) {
     replacement = found->second;
   } else {
-    replacement = NewVariableName(std::string(lower));
+    replacement = ReplacementVariableName(std::string(lower));
     if (replacement.empty()) return;
   }
-  WarnGoes(ErrorCode::kWarnDeprecatedSyntax, "'@@" + std::string(lower) + "'",
+  WarnDeprecated(ErrorCode::kWarnDeprecatedSyntax, "'@@" + std::string(lower) + "'",
            replacement.empty() ? replacement : "Please use " + replacement + " instead.");
 }
 

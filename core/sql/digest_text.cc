@@ -32,14 +32,14 @@ bool IsLiteral(const Token& token) {
 }
 
 /// Builds the digest text of one statement, token by token.
-class StatementText {
+class DigestTextBuilder {
  public:
-  StatementText(std::string_view text, uint64_t sql_mode) : lexer_(text, sql_mode) {}
+  DigestTextBuilder(std::string_view text, uint64_t sql_mode) : lexer_(text, sql_mode) {}
 
-  std::string Text(size_t most_tokens) {
+  std::string Text(size_t max_tokens) {
     for (Token token = lexer_.Next(), next; token.type != TokenType::kEnd; token = next) {
-      if (most_tokens-- == 0) {
-        CutToRows();
+      if (max_tokens-- == 0) {
+        TruncateAfterLastRowList();
         break;
       }
       next = lexer_.Next();
@@ -48,7 +48,7 @@ class StatementText {
       if (IsLiteral(token)) {
         AddValue();
       } else {
-        words_.push_back(WordOf(token, next));
+        words_.push_back(NormalizeToken(token, next));
         if (token.type == TokenType::kRightParen) CloseRow();
       }
     }
@@ -60,7 +60,7 @@ class StatementText {
  private:
   // Removes everything after the last list of rows, so that the digest of a truncated statement
   // does not depend on where in a row it was cut.
-  void CutToRows() {
+  void TruncateAfterLastRowList() {
     const auto rows = std::find_if(words_.rbegin(), words_.rend(), [](const std::string& word) {
       return word == kRows || word == kWideRows;
     });
@@ -98,7 +98,7 @@ class StatementText {
     }
   }
 
-  std::string WordOf(const Token& token, const Token& next) {
+  std::string NormalizeToken(const Token& token, const Token& next) {
     const std::string_view written = lexer_.TextOf(token);
     const bool is_name =
         token.type == TokenType::kIdentifier || token.type == TokenType::kQuotedIdentifier;
@@ -119,8 +119,8 @@ class StatementText {
 
 }  // namespace
 
-std::string DigestText(std::string_view text, uint64_t sql_mode, size_t most_tokens) {
-  return StatementText(text, sql_mode).Text(most_tokens);
+std::string DigestText(std::string_view text, uint64_t sql_mode, size_t max_tokens) {
+  return DigestTextBuilder(text, sql_mode).Text(max_tokens);
 }
 
 std::string DigestOf(std::string_view digest_text) {

@@ -71,18 +71,18 @@ bool IsHintWordByte(char c) {
 
 /// Parses all of `digits` as an integer. Returns false if it is not an integer or is out of range.
 template <typename Number>
-bool ReadWholeNumber(std::string_view digits, Number* number) {
+bool ParseInteger(std::string_view digits, Number* number) {
   const auto [end, error] = std::from_chars(digits.begin(), digits.end(), *number);
   return error == std::errc() && end == digits.end();
 }
 
 /// Converts an unquoted hint value to an SQL literal. A number is unchanged, a size such as 16M is
 /// expanded to digits, and any other word becomes a quoted string.
-std::string LiteralOfHintWord(std::string_view word) {
+std::string HintWordToLiteral(std::string_view word) {
   if (word.find_first_not_of("0123456789.") == std::string_view::npos) return std::string(word);
   const size_t unit = std::string_view("kmg").find(static_cast<char>(word.back() | 0x20));
   uint64_t number = 0;
-  if (unit != std::string_view::npos && ReadWholeNumber(word.substr(0, word.size() - 1), &number)) {
+  if (unit != std::string_view::npos && ParseInteger(word.substr(0, word.size() - 1), &number)) {
     const size_t bits = 10 * (unit + 1);
     if (number <= UINT64_MAX >> bits) return std::to_string(number << bits);
   }
@@ -104,9 +104,9 @@ class HintParser {
 
   List<OptimizerHint> Run() {
     Advance();
-    bool sound = ParseHint();
-    while (sound && !token_.empty()) sound = ParseHint();
-    if (!sound) WarnHere(ErrorCode::kWarnOptimizerHintSyntaxError);
+    bool ok = ParseHint();
+    while (ok && !token_.empty()) ok = ParseHint();
+    if (!ok) WarnHere(ErrorCode::kWarnOptimizerHintSyntaxError);
     return hints_;
   }
 
@@ -146,7 +146,7 @@ class HintParser {
     const std::string_view near = token_.empty() ? "*/" : text_.substr(begin_);
     const auto line = 1 + std::ranges::count(text_.substr(0, begin_), '\n');
     const std::string message =
-        FormatError(ErrorCode::kParseError, FormatError(what), BeginningOf(near, kNearBytes), line);
+        FormatError(ErrorCode::kParseError, FormatError(what), TruncateUtf8(near, kNearBytes), line);
     warnings_->Add(arena_, {ErrorCode::kParseError, arena_->Copy(message)});
   }
 
@@ -206,7 +206,7 @@ class HintParser {
     if (digits.empty() || digits.find_first_not_of("0123456789") != std::string_view::npos)
       return false;
     Advance();
-    if (uint32_t fits = 0; ReadWholeNumber(digits, &fits)) {
+    if (uint32_t fits = 0; ParseInteger(digits, &fits)) {
       hint->value = digits;
     } else {
       WarnHere(ErrorCode::kWarnBadMaxExecutionTime);
@@ -225,7 +225,7 @@ class HintParser {
 
   bool ParseValue(OptimizerHint* hint) {
     if (!IsWord() && !IsQuotedBy('\'') && !IsQuotedBy('"')) return false;
-    hint->value = IsWord() ? arena_->Copy(LiteralOfHintWord(token_)) : token_;
+    hint->value = IsWord() ? arena_->Copy(HintWordToLiteral(token_)) : token_;
     Advance();
     return true;
   }

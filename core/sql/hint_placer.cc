@@ -12,7 +12,7 @@
 namespace sixfold::sql {
 namespace {
 
-std::string NameByNumber(size_t number) { return fmt::format("select#{}", number); }
+std::string DefaultBlockName(size_t number) { return fmt::format("select#{}", number); }
 
 /// Returns the address of the hints of the query's first SELECT. Returns null if `query` is null or
 /// begins with TABLE or VALUES.
@@ -80,7 +80,7 @@ bool HintsConflict(const OptimizerHint& earlier, const OptimizerHint& later) {
 
 /// Splits a hint that lists several tables or indexes into one hint for each, if its type treats
 /// them independently. Returns any other hint unchanged.
-std::vector<OptimizerHint> SingleHints(const OptimizerHint& hint, Arena* arena) {
+std::vector<OptimizerHint> SplitHint(const OptimizerHint& hint, Arena* arena) {
   std::vector<OptimizerHint> singles;
   if (hint.type->shape == HintShape::kEachTable) {
     for (const HintedTable& table : hint.tables)
@@ -105,18 +105,18 @@ void HintPlacer::AddSelect(QuerySpecification* select) {
 void HintPlacer::Place(Statement* statement, Use use) {
   statement_ = statement;
   use_ = use;
-  AddOwnBlock();
+  AddDmlBlock();
   NumberBlocks();
   for (Block& block : blocks_) {
-    for (const OptimizerHint& hint : block.written) PlaceWritten(hint, &block);
+    for (const OptimizerHint& hint : block.written) PlaceHint(hint, &block);
   }
   for (const Block* block : numbered_) DropUnresolved(*block);
 }
 
 /// Adds the top-level block of an INSERT, REPLACE, UPDATE or DELETE statement. INSERT ... SELECT
 /// forms a single block that has two hint comments.
-void HintPlacer::AddOwnBlock() {
-  Block own{change_, &statement_->hints};
+void HintPlacer::AddDmlBlock() {
+  Block own{dml_keyword_, &statement_->hints};
   if (const auto* update = TryAs<UpdateStatement>(statement_)) {
     own.from = update->tables;
   } else if (const auto* remove = TryAs<DeleteStatement>(statement_)) {
@@ -127,7 +127,7 @@ void HintPlacer::AddOwnBlock() {
         std::ranges::find(blocks_, HintsOfFirstSelect(insert->query), &Block::hints);
     if (select != blocks_.end()) {
       select->target = own.target;
-      select->written = ParseHints(text_, change_, sql_mode_, arena_, warnings_);
+      select->written = ParseHints(text_, dml_keyword_, sql_mode_, arena_, warnings_);
       return;
     }
   } else {
@@ -155,7 +155,7 @@ void HintPlacer::NumberBlocks() {
 HintPlacer::Block* HintPlacer::FindBlock(std::string_view name) const {
   CountWork(numbered_.size());
   for (size_t i = 0; i < numbered_.size(); ++i) {
-    if (EqualNames(numbered_[i]->name, name) || EqualNames(NameByNumber(i + 1), name))
+    if (EqualNames(numbered_[i]->name, name) || EqualNames(DefaultBlockName(i + 1), name))
       return numbered_[i];
   }
   return nullptr;
@@ -164,10 +164,10 @@ HintPlacer::Block* HintPlacer::FindBlock(std::string_view name) const {
 std::string_view HintPlacer::NameOf(const Block& block) const {
   if (!block.name.empty()) return block.name;
   const auto number = std::ranges::find(numbered_, &block) - numbered_.begin() + 1;
-  return arena_->Copy(NameByNumber(static_cast<size_t>(number)));
+  return arena_->Copy(DefaultBlockName(static_cast<size_t>(number)));
 }
 
-void HintPlacer::PlaceWritten(const OptimizerHint& hint, Block* where) {
+void HintPlacer::PlaceHint(const OptimizerHint& hint, Block* where) {
   switch (hint.type->kind) {
     case HintKind::kBlockName:
       return NameBlock(hint, where);
@@ -177,12 +177,12 @@ void HintPlacer::PlaceWritten(const OptimizerHint& hint, Block* where) {
         constexpr ErrorCode kCode = ErrorCode::kWarnUnsupportedMaxExecutionTime;
         return Warn(kCode, FormatError(kCode));
       }
-      return Keep(hint, &statement_->hints);
+      return AddHint(hint, &statement_->hints);
     case HintKind::kResourceGroup:
     case HintKind::kSetVar:
-      return Keep(hint, &statement_->hints);
+      return AddHint(hint, &statement_->hints);
     default:
-      for (const OptimizerHint& single : SingleHints(hint, arena_)) PlaceInBlock(single, where);
+      for (const OptimizerHint& single : SplitHint(hint, arena_)) PlaceInBlock(single, where);
   }
 }
 
@@ -198,7 +198,7 @@ void HintPlacer::PlaceInBlock(OptimizerHint hint, Block* where) {
     constexpr ErrorCode kCode = ErrorCode::kWarnInvalidHint;
     return Warn(kCode, FormatError(kCode, HintText(hint)));
   }
-  Keep(hint, block->hints);
+  AddHint(hint, block->hints);
 }
 
 void HintPlacer::NameBlock(const OptimizerHint& hint, Block* block) {
@@ -207,14 +207,14 @@ void HintPlacer::NameBlock(const OptimizerHint& hint, Block* block) {
     return Warn(kCode, FormatError(kCode, HintText(hint)));
   }
   block->name = hint.names[0];
-  Keep(hint, block->hints);
+  AddHint(hint, block->hints);
 }
 
-void HintPlacer::Keep(const OptimizerHint& hint, OptimizerHints** hints) {
+void HintPlacer::AddHint(const OptimizerHint& hint, OptimizerHints** hints) {
   if (*hints == nullptr) *hints = arena_->New<OptimizerHints>();
-  constexpr size_t kHintsMax = 512;  // Limits the quadratic cost of the conflict check for a block.
+  constexpr size_t kMaxHints = 512;  // Limits the quadratic cost of the conflict check for a block.
   const auto conflicts = [&](const OptimizerHint& earlier) { return HintsConflict(earlier, hint); };
-  if ((*hints)->all.size() >= kHintsMax || std::ranges::any_of((*hints)->all, conflicts)) {
+  if ((*hints)->all.size() >= kMaxHints || std::ranges::any_of((*hints)->all, conflicts)) {
     constexpr ErrorCode kCode = ErrorCode::kWarnConflictingHint;
     return Warn(kCode, FormatError(kCode, HintText(hint)));
   }
@@ -233,7 +233,7 @@ void HintPlacer::DropUnresolved(const Block& block) {
 }
 
 bool HintPlacer::Resolves(const OptimizerHint& hint, const Block& block) {
-  if (hint.type->shape == HintShape::kTableOrder) return ResolvesOrder(hint, block);
+  if (hint.type->shape == HintShape::kTableOrder) return ResolvesJoinOrder(hint, block);
   if (hint.tables.empty() || HasTable(block, hint.table())) return true;
   if (hint.type->shape != HintShape::kEachIndex || hint.names.empty())
     Warn(ErrorCode::kUnresolvedHintName, UnresolvedHintText(hint));
@@ -242,7 +242,7 @@ bool HintPlacer::Resolves(const OptimizerHint& hint, const Block& block) {
   return false;
 }
 
-bool HintPlacer::ResolvesOrder(const OptimizerHint& hint, const Block& block) {
+bool HintPlacer::ResolvesJoinOrder(const OptimizerHint& hint, const Block& block) {
   for (const HintedTable& table : hint.tables) {
     const Block* home = table.block.empty() ? &block : FindBlock(table.block);
     if (home != nullptr && HasTable(*home, table.alias)) continue;

@@ -29,7 +29,7 @@ class HintPlacer {
  public:
   /// Specifies whether the statement runs immediately or is stored in a view or stored program. For
   /// a stored statement, unresolved table names in hints produce no warning at this stage.
-  enum class Use : uint8_t { kRunsNow, kStored };
+  enum class Use : uint8_t { kImmediate, kStored };
 
   HintPlacer(std::string_view text, uint64_t sql_mode, Arena* arena, List<ParseWarning>* warnings)
       : text_(text), sql_mode_(sql_mode), arena_(arena), warnings_(warnings) {}
@@ -37,7 +37,7 @@ class HintPlacer {
   /// Registers a SELECT block. Call this after the whole block has been parsed.
   void AddSelect(QuerySpecification* select);
   /// Records the byte offset of the statement's INSERT, REPLACE, UPDATE or DELETE keyword.
-  void AddChange(uint32_t keyword) { change_ = keyword; }
+  void SetDmlKeyword(uint32_t keyword) { dml_keyword_ = keyword; }
   /// Parses the hint comments of all registered blocks and stores each valid hint in the block or
   /// statement that it applies to. Invalid hints are dropped. Call this once.
   void Place(Statement* statement, Use use);
@@ -54,17 +54,17 @@ class HintPlacer {
     List<OptimizerHint> written;
   };
 
-  void AddOwnBlock();
+  void AddDmlBlock();
   void NumberBlocks();
   Block* FindBlock(std::string_view name) const;
   std::string_view NameOf(const Block& block) const;
-  void PlaceWritten(const OptimizerHint& hint, Block* where);
+  void PlaceHint(const OptimizerHint& hint, Block* where);
   void PlaceInBlock(OptimizerHint hint, Block* where);
   void NameBlock(const OptimizerHint& hint, Block* block);
-  void Keep(const OptimizerHint& hint, OptimizerHints** hints);
+  void AddHint(const OptimizerHint& hint, OptimizerHints** hints);
   void DropUnresolved(const Block& block);
   bool Resolves(const OptimizerHint& hint, const Block& block);
-  bool ResolvesOrder(const OptimizerHint& hint, const Block& block);
+  bool ResolvesJoinOrder(const OptimizerHint& hint, const Block& block);
   void Warn(ErrorCode code, std::string_view message);
   static bool HasTable(const Block& block, std::string_view alias);
 
@@ -73,9 +73,9 @@ class HintPlacer {
   Arena* const arena_;
   List<ParseWarning>* const warnings_;
   Statement* statement_ = nullptr;
-  Use use_ = Use::kRunsNow;
+  Use use_ = Use::kImmediate;
   /// The offset passed to SetDmlKeyword().
-  uint32_t change_ = 0;
+  uint32_t dml_keyword_ = 0;
   std::vector<Block> blocks_;     // The blocks in the order in which their parsing finished.
   std::vector<Block*> numbered_;  // The blocks in order of their numbers, select#1 first.
 };

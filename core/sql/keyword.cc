@@ -814,7 +814,7 @@ constexpr KeywordInfo kKeywords[] = {
 // clang-format on
 
 constexpr size_t kSlots = 4096;
-constexpr size_t kLongestKeyword = 29;
+constexpr size_t kMaxKeywordLength = 29;
 
 // Computes a case-insensitive hash. Masking with 0xDF converts letters to uppercase and leaves '_'
 // unchanged.
@@ -852,7 +852,7 @@ std::span<const KeywordInfo> Keywords() { return kKeywords; }
 const KeywordInfo& InfoOf(Keyword keyword) { return kKeywords[static_cast<size_t>(keyword)]; }
 
 Keyword LookUpKeyword(std::string_view word) {
-  if (word.size() < 2 || word.size() > kLongestKeyword) return Keyword::kNotKeyword;
+  if (word.size() < 2 || word.size() > kMaxKeywordLength) return Keyword::kNotKeyword;
   size_t slot = HashWord(word) % kSlots;
   while (kWordSlots[slot] != 0) {
     if (EqualsIgnoringCase(word, kKeywords[kWordSlots[slot]].text)) {

@@ -8,12 +8,12 @@
 namespace sixfold::sql {
 namespace {
 
-enum CharClass : uint8_t { kOther, kBlank, kWordChar, kDigit, kHexLetter };
+enum CharClass : uint8_t { kOther, kWhitespace, kWordChar, kDigit, kHexLetter };
 
 constexpr std::array<uint8_t, 256> BuildClasses() {
   std::array<uint8_t, 256> classes{};
   for (int c = 0; c < 256; ++c) {
-    if (c == ' ' || (c >= '\t' && c <= '\r')) classes[c] = kBlank;
+    if (c == ' ' || (c >= '\t' && c <= '\r')) classes[c] = kWhitespace;
     if (c >= '0' && c <= '9') classes[c] = kDigit;
     if ((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')) classes[c] = kWordChar;
     if ((c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F')) classes[c] = kHexLetter;
@@ -24,7 +24,7 @@ constexpr std::array<uint8_t, 256> BuildClasses() {
 constexpr std::array<uint8_t, 256> kClasses = BuildClasses();
 
 inline uint8_t ClassOf(char c) { return kClasses[static_cast<unsigned char>(c)]; }
-inline bool IsBlankChar(char c) { return ClassOf(c) == kBlank; }
+inline bool IsWhitespaceChar(char c) { return ClassOf(c) == kWhitespace; }
 inline bool IsWordChar(char c) { return ClassOf(c) >= kWordChar; }
 inline bool IsDigitChar(char c) { return ClassOf(c) == kDigit; }
 inline bool IsHexChar(char c) { return ClassOf(c) >= kDigit; }
@@ -126,16 +126,16 @@ bool Lexer::SkipBlockComment() {
   return false;
 }
 
-bool Lexer::SkipBlanks() {
+bool Lexer::SkipWhitespace() {
   uint32_t& position = state_.position;
   while (position < size_) {
     const char c = text_[position];
-    if (IsBlankChar(c)) {
+    if (IsWhitespaceChar(c)) {
       ++position;
     } else if (c == '#') {
       SkipLine();
     } else if (c == '-' && At(position + 1) == '-' &&
-               (position + 2 >= size_ || IsBlankChar(text_[position + 2]) ||
+               (position + 2 >= size_ || IsWhitespaceChar(text_[position + 2]) ||
                 static_cast<unsigned char>(text_[position + 2]) < 0x20)) {
       SkipLine();
     } else if (c == '/' && At(position + 1) == '*') {
@@ -164,7 +164,7 @@ Token Lexer::Next() {
     return Make(TokenType::kIdentifier, state_.position,
                 SkipWord(state_.position) - state_.position);
   }
-  if (!SkipBlanks()) return Make(TokenType::kInvalid, state_.position, size_ - state_.position);
+  if (!SkipWhitespace()) return Make(TokenType::kInvalid, state_.position, size_ - state_.position);
   const uint32_t begin = state_.position;
   if (begin >= size_) {
     if (state_.in_version_comment) {
@@ -217,7 +217,7 @@ Token Lexer::Word() {
       InfoOf(token.keyword).keyword_class == KeywordClass::kFunction) {
     uint32_t next = end;
     if (ignore_space_) {
-      while (IsBlankChar(At(next))) ++next;
+      while (IsWhitespaceChar(At(next))) ++next;
     }
     if (At(next) != '(') token.keyword = Keyword::kNotKeyword;
   }
@@ -270,8 +270,8 @@ Token Lexer::Number() {
 
 Token Lexer::Point() {
   const uint32_t begin = state_.position;
-  const bool behind_word = begin > 0 && IsWordChar(text_[begin - 1]);
-  if (IsDigitChar(At(begin + 1)) && !behind_word) {
+  const bool after_word = begin > 0 && IsWordChar(text_[begin - 1]);
+  if (IsDigitChar(At(begin + 1)) && !after_word) {
     uint32_t position = begin + 1;
     while (IsDigitChar(At(position))) ++position;
     if (At(position) == 'e' || At(position) == 'E') {
@@ -401,7 +401,7 @@ Token Lexer::Operator() {
   }
 }
 
-std::string_view Lexer::Undouble(std::string_view body, char quote, Arena* arena) const {
+std::string_view Lexer::UnescapeDoubledQuotes(std::string_view body, char quote, Arena* arena) const {
   char* out = static_cast<char*>(arena->Allocate(body.size(), 1));
   size_t size = 0;
   for (size_t i = 0; i < body.size(); ++i) {
@@ -465,12 +465,12 @@ std::string_view Lexer::Value(const Token& token, Arena* arena) const {
       const char quote = body.front();
       body = body.substr(1, body.size() - 2);
       if (token.plain) return body;
-      return backslash_escapes_ ? Unescape(body, quote, arena) : Undouble(body, quote, arena);
+      return backslash_escapes_ ? Unescape(body, quote, arena) : UnescapeDoubledQuotes(body, quote, arena);
     }
     case TokenType::kQuotedIdentifier: {
       const char quote = body.front();
       body = body.substr(1, body.size() - 2);
-      return token.plain ? body : Undouble(body, quote, arena);
+      return token.plain ? body : UnescapeDoubledQuotes(body, quote, arena);
     }
     case TokenType::kUserVariable: {
       body.remove_prefix(1);
@@ -479,7 +479,7 @@ std::string_view Lexer::Value(const Token& token, Arena* arena) const {
       body = body.substr(1, body.size() - 2);
       if (token.plain) return body;
       return quote != '`' && backslash_escapes_ ? Unescape(body, quote, arena)
-                                                : Undouble(body, quote, arena);
+                                                : UnescapeDoubledQuotes(body, quote, arena);
     }
     default:
       return body;

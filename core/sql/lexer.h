@@ -121,7 +121,7 @@ class Lexer {
 
  private:
   char At(uint32_t position) const { return position < size_ ? text_[position] : '\0'; }
-  bool SkipBlanks();
+  bool SkipWhitespace();
   bool SkipBlockComment();
   void SkipLine();
   uint32_t SkipWord(uint32_t position) const;
@@ -134,7 +134,7 @@ class Lexer {
   Token Operator();
   Token Make(TokenType type, uint32_t begin, uint32_t length);
   std::string_view Unescape(std::string_view body, char quote, Arena* arena) const;
-  std::string_view Undouble(std::string_view body, char quote, Arena* arena) const;
+  std::string_view UnescapeDoubledQuotes(std::string_view body, char quote, Arena* arena) const;
 
   std::string_view text_;
   uint32_t size_;

@@ -33,7 +33,7 @@ std::vector<std::string> TokensOf(std::string_view text) {
 
 // Parses `text` and, on success, prints the tree and parses the result. Returns true if `text`
 // parsed.
-bool Try(const std::string& text, uint64_t sql_mode) {
+bool ParseAndRoundTrip(const std::string& text, uint64_t sql_mode) {
   Arena arena;
   ParseOptions options;
   options.sql_mode = sql_mode;
@@ -91,7 +91,7 @@ TEST(ParserMutation, SurvivesMutatedStatements) {
     std::string text;
     for (const std::string& token : tokens) text += token + " ";
     if (round % 3 == 0 && !text.empty()) text.resize(pick(text.size()));
-    if (Try(text, kModes[round % 5 < 3 ? 0 : round % 5 - 2])) ++parsed;
+    if (ParseAndRoundTrip(text, kModes[round % 5 < 3 ? 0 : round % 5 - 2])) ++parsed;
     if (HasFailure()) return;
   }
   EXPECT_GT(parsed, 500);
@@ -103,7 +103,7 @@ TEST(ParserMutation, SurvivesRandomBytes) {
   for (int round = 0; round < 20000; ++round) {
     std::string text = round % 2 == 0 ? "select " : "";
     for (size_t size = random() % 40; size > 0; --size) text += kBytes[random() % kBytes.size()];
-    Try(text, kModes[round % 3]);
+    ParseAndRoundTrip(text, kModes[round % 3]);
     if (HasFailure()) return;
   }
 }

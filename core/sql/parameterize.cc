@@ -7,22 +7,22 @@
 namespace sixfold::sql {
 namespace {
 
-constexpr size_t kLongestText = 16 * 1024;
+constexpr size_t kMaxTextBytes = 16 * 1024;
 constexpr size_t kMaxLiterals = 512;
-constexpr size_t kDeepestNesting = 64;
+constexpr size_t kMaxNesting = 64;
 
 // The state of one nesting level of parentheses.
 struct Level {
   // True where literals must not be replaced: in a select list, GROUP BY, ORDER BY, LIMIT or the
   // arguments of a function.
-  bool closed = false;
+  bool keep_literals = false;
   bool value_list = false;  // True in an IN list or a row of VALUES.
 };
 
 /// Scans a statement with a window of five tokens and builds its cache key.
-class Scan {
+class LiteralScanner {
  public:
-  Scan(std::string_view text, uint64_t sql_mode, Arena* arena, ParameterizedText* result)
+  LiteralScanner(std::string_view text, uint64_t sql_mode, Arena* arena, ParameterizedText* result)
       : lexer_(text, sql_mode), text_(text), arena_(arena), result_(result) {}
 
   bool Run();
@@ -32,8 +32,8 @@ class Scan {
   using T = TokenType;
 
   Level& level() { return levels_[depth_]; }
-  bool Open();
-  void Word();
+  bool OpenLevel();
+  void HandleKeyword();
   void Advance();
   bool IsComparison(const Token& token) const {
     return token.type >= T::kLess && token.type <= T::kNullSafeEqual;
@@ -47,12 +47,12 @@ class Scan {
   std::string_view text_;
   Arena* arena_;
   ParameterizedText* result_;
-  Token earlier_;
-  Token before_;
+  Token third_previous_;
+  Token second_previous_;
   Token previous_;
   Token token_;
   Token next_;
-  Level levels_[kDeepestNesting];
+  Level levels_[kMaxNesting];
   size_t depth_ = 0;
   size_t copied_ = 0;
   bool insert_ = false;
@@ -61,9 +61,9 @@ class Scan {
   bool and_of_between_ = false;  // True if the preceding AND belongs to a BETWEEN.
 };
 
-void Scan::Advance() {
-  earlier_ = before_;
-  before_ = previous_;
+void LiteralScanner::Advance() {
+  third_previous_ = second_previous_;
+  second_previous_ = previous_;
   previous_ = token_;
   token_ = next_;
   next_ = lexer_.Next();
@@ -71,14 +71,14 @@ void Scan::Advance() {
 
 // Returns true if `token` is a name or a closing parenthesis, so that a literal compared with it
 // can be replaced.
-bool Scan::IsOperand(const Token& token) const {
+bool LiteralScanner::IsOperand(const Token& token) const {
   return token.type == T::kQuotedIdentifier || token.type == T::kRightParen ||
          (token.type == T::kIdentifier &&
           (token.keyword == K::kNotKeyword ||
            InfoOf(token.keyword).keyword_class != KeywordClass::kReserved));
 }
 
-bool Scan::EndsOperand(const Token& token) const {
+bool LiteralScanner::EndsOperand(const Token& token) const {
   switch (token.type) {
     case T::kRightParen:
     case T::kComma:
@@ -120,14 +120,14 @@ bool Scan::EndsOperand(const Token& token) const {
   }
 }
 
-bool Scan::IsLiteralContext() const {
+bool LiteralScanner::IsLiteralContext() const {
   const Level& here = levels_[depth_];
-  if (here.closed) return false;
+  if (here.keep_literals) return false;
   if (!EndsOperand(next_)) return false;
   const bool negative = previous_.type == T::kMinus;
   if (negative && (token_.type == T::kString || previous_.end != token_.begin)) return false;
-  const Token& left = negative ? before_ : previous_;
-  const Token& before_left = negative ? earlier_ : before_;
+  const Token& left = negative ? second_previous_ : previous_;
+  const Token& before_left = negative ? third_previous_ : second_previous_;
   if (here.value_list) return left.type == T::kLeftParen || left.type == T::kComma;
   if (IsComparison(left)) return IsOperand(before_left);
   if (negative) return false;
@@ -135,7 +135,7 @@ bool Scan::IsLiteralContext() const {
   return left.keyword == K::kAnd && and_of_between_;
 }
 
-void Scan::Replace() {
+void LiteralScanner::Replace() {
   TextLiteral literal;
   literal.span = {token_.begin, token_.end};
   const std::string_view written = lexer_.TextOf(token_);
@@ -178,18 +178,18 @@ void Scan::Replace() {
 }
 
 // Enters a nesting level at '('. Returns false if the nesting is too deep.
-bool Scan::Open() {
-  if (depth_ + 1 >= kDeepestNesting) return false;
+bool LiteralScanner::OpenLevel() {
+  if (depth_ + 1 >= kMaxNesting) return false;
   Level inner;
   const bool row = in_values_ && depth_ == 0 &&
                    (previous_.type == T::kComma || previous_.keyword == K::kValues ||
                     previous_.keyword == K::kValue);
   const bool in_list =
-      previous_.keyword == K::kIn && (IsOperand(before_) || before_.keyword == K::kNot);
+      previous_.keyword == K::kIn && (IsOperand(second_previous_) || second_previous_.keyword == K::kNot);
   const bool query = next_.keyword == K::kSelect || next_.type == T::kLeftParen;
   const bool call = IsOperand(previous_) && previous_.type != T::kRightParen;
   inner.value_list = row || (in_list && !query);
-  inner.closed = level().closed || (call && !query && !in_values_);
+  inner.keep_literals = level().keep_literals || (call && !query && !in_values_);
   if (previous_.keyword != K::kNotKeyword && !inner.value_list && !query &&
       InfoOf(previous_.keyword).keyword_class != KeywordClass::kOrdinary) {
     // A reserved word before '(' is an operator (AND, WHERE) or a function (IF, LEFT).
@@ -205,32 +205,32 @@ bool Scan::Open() {
       case K::kJoin:
         break;
       default:
-        inner.closed = true;
+        inner.keep_literals = true;
     }
   }
-  if (in_values_ && !row && depth_ >= 1) inner.closed = true;
+  if (in_values_ && !row && depth_ >= 1) inner.keep_literals = true;
   levels_[++depth_] = inner;
   return true;
 }
 
-void Scan::Word() {
+void LiteralScanner::HandleKeyword() {
   switch (token_.keyword) {
     case K::kSelect:
       in_values_ = false;
-      level().closed = true;
+      level().keep_literals = true;
       break;
     case K::kFrom:
       // FROM ends the select list, so literals can be replaced again unless the enclosing level
       // forbids it.
-      level().closed = depth_ > 0 && levels_[depth_ - 1].closed;
+      level().keep_literals = depth_ > 0 && levels_[depth_ - 1].keep_literals;
       break;
     case K::kGroup:
     case K::kOrder:
     case K::kLimit:
-      level().closed = true;
+      level().keep_literals = true;
       break;
     case K::kHaving:
-      level().closed = depth_ > 0 && levels_[depth_ - 1].closed;
+      level().keep_literals = depth_ > 0 && levels_[depth_ - 1].keep_literals;
       break;
     case K::kValues:
     case K::kValue:
@@ -253,11 +253,11 @@ void Scan::Word() {
   }
 }
 
-bool Scan::Run() {
+bool LiteralScanner::Run() {
   result_->cacheable = false;
   result_->key.clear();
   result_->literals.clear();
-  if (text_.size() > kLongestText) return false;
+  if (text_.size() > kMaxTextBytes) return false;
   next_ = lexer_.Next();
   Advance();
   switch (token_.keyword) {
@@ -281,14 +281,14 @@ bool Scan::Run() {
       case T::kParameter:
         return false;
       case T::kLeftParen:
-        if (!Open()) return false;
+        if (!OpenLevel()) return false;
         break;
       case T::kRightParen:
         if (depth_ == 0) return false;
         --depth_;
         break;
       case T::kIdentifier:
-        if (token_.keyword != K::kNotKeyword) Word();
+        if (token_.keyword != K::kNotKeyword) HandleKeyword();
         break;
       case T::kInteger:
       case T::kDecimal:
@@ -312,7 +312,7 @@ bool Scan::Run() {
 
 void Parameterize(std::string_view text, uint64_t sql_mode, Arena* arena,
                   ParameterizedText* result) {
-  Scan(text, sql_mode, arena, result).Run();
+  LiteralScanner(text, sql_mode, arena, result).Run();
 }
 
 }  // namespace sixfold::sql

@@ -32,7 +32,7 @@ TEST_F(ParameterizeTest, ReplacesComparedLiterals) {
             "select a from t where b = ?u");
 }
 
-TEST_F(ParameterizeTest, ReplacesWrittenValues) {
+TEST_F(ParameterizeTest, ReplacesInsertedAndAssignedValues) {
   EXPECT_EQ(KeyOf("INSERT INTO t (a, b) VALUES (1, 'x'), (-2, f(3))"),
             "INSERT INTO t (a, b) VALUES (?i, ?s), (-?i, f(3))");
   EXPECT_EQ(KeyOf("UPDATE t SET k=k+1, c='y' WHERE id=7"), "UPDATE t SET k=k+1, c=?s WHERE id=?i");
@@ -41,7 +41,7 @@ TEST_F(ParameterizeTest, ReplacesWrittenValues) {
             "INSERT INTO t SET a = ?i ON DUPLICATE KEY UPDATE b = ?i");
 }
 
-TEST_F(ParameterizeTest, LeavesWhatGivesNamesTypesOrdinalsAndShapes) {
+TEST_F(ParameterizeTest, KeepsLiteralsThatAffectNamesTypesOrPlans) {
   for (const char* text : {
            "SELECT 1, a = 5 FROM t",
            "SELECT (SELECT b FROM t WHERE c = 5) FROM t",
@@ -67,7 +67,7 @@ TEST_F(ParameterizeTest, FindsLiteralsInSubqueriesAndUnions) {
             "select a from t where exists (select 1 from u where u.x = ?i)");
 }
 
-TEST_F(ParameterizeTest, RefusesOtherStatements) {
+TEST_F(ParameterizeTest, DoesNotCacheOtherStatements) {
   EXPECT_EQ(KeyOf("SET a = 1"), "not cacheable");
   EXPECT_EQ(KeyOf("SELECT a FROM t WHERE b = ?"), "not cacheable");
   EXPECT_EQ(KeyOf("SELECT 'open"), "not cacheable");
@@ -75,7 +75,7 @@ TEST_F(ParameterizeTest, RefusesOtherStatements) {
   EXPECT_EQ(KeyOf("SELECT ("), "not cacheable");
 }
 
-TEST_F(ParameterizeTest, GivesTheParserItsParameters) {
+TEST_F(ParameterizeTest, ParserTurnsLiteralsIntoParameters) {
   const std::string_view text = "select 1 from t where a = 5 and b in ('x', 'y')";
   ASSERT_NE(KeyOf(text), "not cacheable");
   ParseOptions options;

@@ -90,7 +90,7 @@ void Parser::SyntaxErrorAt(uint32_t begin, std::string_view what) const {
         "You have an error in your SQL syntax; check the manual that corresponds to your MySQL "
         "server version for the right syntax to use";
   }
-  throw MakeError(ErrorCode::kParseError, what, BeginningOf(text.substr(begin), kNearTextBytes),
+  throw MakeError(ErrorCode::kParseError, what, TruncateUtf8(text.substr(begin), kNearTextBytes),
                   line);
 }
 
@@ -117,7 +117,7 @@ ParseResult Parser::ParseOne() {
   if (!AtEnd()) SyntaxError();
   result.statement->span = {begin, previous_end_};
   for (uint32_t i = 0; i < lexer_.nested_comments(); ++i) {
-    WarnGoes(ErrorCode::kWarnDeprecatedSyntaxNoReplacement, "Nested comment syntax");
+    WarnDeprecated(ErrorCode::kWarnDeprecatedSyntaxNoReplacement, "Nested comment syntax");
   }
   result.statement->warnings = warnings_;
   result.parameter_count = parameters_;

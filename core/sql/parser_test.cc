@@ -72,7 +72,7 @@ TEST_F(ParserTest, QuotesTheTextNearAnError) {
             "1064 Only integers allowed as number here near '2.0' at line 1");
 }
 
-TEST_F(ParserTest, RefusesWhatHasNoPlace) {
+TEST_F(ParserTest, RejectsMisplacedClauses) {
   EXPECT_EQ(NearOf("select (select a from t into @a)"), "near 'into @a)' at line 1");
   EXPECT_EQ(ErrorOf("select exists (select a into @a from t)").substr(0, 4), "3954");
   EXPECT_EQ(NearOf("create table t (a text, fulltext key using btree (a))"),
@@ -81,7 +81,7 @@ TEST_F(ParserTest, RefusesWhatHasNoPlace) {
   EXPECT_EQ(NearOf("handler test.t read first"), "near 'read first' at line 1");
 }
 
-TEST_F(ParserTest, RefusesEmptyQueries) {
+TEST_F(ParserTest, RejectsEmptyQueries) {
   EXPECT_EQ(ErrorOf(""), "1065 Query was empty");
   EXPECT_EQ(ErrorOf("  "), "1065 Query was empty");
   EXPECT_EQ(ErrorOf("  /* c */ -- d"), "no error");
@@ -90,7 +90,7 @@ TEST_F(ParserTest, RefusesEmptyQueries) {
   EXPECT_EQ(ErrorOf(";"), "1065 Query was empty");
 }
 
-TEST_F(ParserTest, TakesOneStatementAtATime) {
+TEST_F(ParserTest, ParsesOneStatementAtATime) {
   const std::string_view text = "select 1; select 2 ; ";
   ParseResult first = Parse(text, options_, &arena_);
   EXPECT_EQ(first.consumed, 9u);
@@ -131,7 +131,7 @@ TEST_F(ParserTest, RunsVersionComments) {
   EXPECT_EQ(Select("select /*! 1, */ 2 /*+ hint */").items.size(), 2u);
 }
 
-TEST_F(ParserTest, TellsQueriesFromExpressionsInParentheses) {
+TEST_F(ParserTest, DistinguishesParenthesizedQueriesFromExpressions) {
   EXPECT_EQ(Select("select ((select 1) + 1)").items[0].expression->kind, Expression::Kind::kBinary);
   EXPECT_EQ(Select("select ((select 1) union (select 2))").items[0].expression->kind,
             Expression::Kind::kSubquery);
@@ -147,7 +147,7 @@ TEST_F(ParserTest, TellsQueriesFromExpressionsInParentheses) {
             TableReference::Kind::kJoin);
 }
 
-TEST_F(ParserTest, HangsJoinsWithoutConditionsToTheLeft) {
+TEST_F(ParserTest, AssociatesJoinsWithoutConditionsToTheLeft) {
   const auto& join = As<JoinTable>(*Select("select * from a join b left join c on 1").from);
   EXPECT_EQ(join.type, JoinType::kLeft);
   EXPECT_EQ(join.left->kind, TableReference::Kind::kJoin);
@@ -168,7 +168,7 @@ TEST_F(ParserTest, KeepsRoutineBodiesWhole) {
   ParseAs<CreateRoutineStatement>("create definer=`a`@`b` function f() returns int return 1");
 }
 
-TEST_F(ParserTest, TreatsWordsBehindDotsAsNames) {
+TEST_F(ParserTest, TreatsWordsAfterDotsAsNames) {
   const auto& select = Select("select t.select, `from`.`where` from db.table t");
   EXPECT_EQ(select.items[0].name, "select");
   EXPECT_EQ(As<BaseTable>(*select.from).name.table, "table");
@@ -209,7 +209,7 @@ TEST_F(ParserTest, CarriesTheScopeOfSetToTheNextNames) {
   EXPECT_EQ(set.items[4].scope, VariableScope::kSession);
 }
 
-TEST_F(ParserTest, TakesQuotedWordsForStoredFunctions) {
+TEST_F(ParserTest, TreatsQuotedFunctionNamesAsStoredFunctions) {
   const auto& select = Select("select `get_format`(1), count (a), `concat`(b), `if`()");
   const auto name = [&](size_t i) { return As<FunctionCall>(*select.items[i].expression).name; };
   EXPECT_EQ(name(0), "`get_format`");

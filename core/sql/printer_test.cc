@@ -47,7 +47,7 @@ TEST_F(PrinterTest, ShowsPrecedence) {
   EXPECT_EQ(Expr("@a := @b := 1 + 2"), "(@`a`:=(@`b`:=(1 + 2)))");
 }
 
-TEST_F(PrinterTest, ShowsConditionsAsMysqlKeepsThem) {
+TEST_F(PrinterTest, NormalizesConditionsAsMysqlDoes) {
   EXPECT_EQ(Expr("not (a > 1 and b <= 2 or c)"), "(((`a` <= 1) or (`b` > 2)) and (0 = `c`))");
   EXPECT_EQ(Expr("a and (b and not (c or d = 1))"),
             "((0 <> `a`) and (0 <> `b`) and (0 = `c`) and (`d` <> 1))");
@@ -128,7 +128,7 @@ class ViewNames : public PrintNames {
   }
 };
 
-TEST_F(PrinterTest, TakesResolvedNames) {
+TEST_F(PrinterTest, UsesResolvedNames) {
   const ViewNames names;
   PrintOptions options;
   options.names = &names;
@@ -136,7 +136,7 @@ TEST_F(PrinterTest, TakesResolvedNames) {
             "select `t`.`a` AS `a`,`t`.`b` AS `b`,`t`.`a` AS `c` from `db`.`t`");
 }
 
-TEST_F(PrinterTest, PrintsWhatParsesToTheSame) {
+TEST_F(PrinterTest, PrintedStatementsRoundTrip) {
   ParseOptions options;
   options.allow_parameters = true;
   for (const std::string_view text : kTestCorpus) {

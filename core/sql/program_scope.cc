@@ -81,7 +81,7 @@ uint32_t ProgramScope::Cursor(std::string_view name) const {
   throw MakeError(ErrorCode::kSpCursorMismatch, name);
 }
 
-void ProgramScope::NoteHandled(const ConditionValue& value) {
+void ProgramScope::RecordHandledCondition(const ConditionValue& value) {
   for (const ConditionValue& other : blocks_.back().handled) {
     if (other.type == value.type && other.number == value.number &&
         other.sqlstate == value.sqlstate) {

@@ -35,7 +35,7 @@ class ProgramScope {
   /// Returns the slot of NEW.name or OLD.name in a trigger, declaring it on first use.
   uint32_t RowColumn(bool is_new, std::string_view name);
   /// Records that the variable in `slot` is passed as an argument to CALL.
-  void HandOut(uint32_t slot) { program_->variables[slot].handed_out = true; }
+  void MarkCallArgument(uint32_t slot) { program_->variables[slot].is_call_argument = true; }
 
   /// Declares a named condition. Throws ER_SP_DUP_COND (1332) if the innermost block already has
   /// one with that name.
@@ -53,7 +53,7 @@ class ProgramScope {
 
   /// Records that a handler in the innermost block handles `value`. Throws ER_SP_DUP_HANDLER (1413)
   /// if the block already handles that condition.
-  void NoteHandled(const ConditionValue& value);
+  void RecordHandledCondition(const ConditionValue& value);
 
   /// Enters a block or loop with the label `name`, which is empty if it has no label. Throws
   /// ER_SP_LABEL_REDEFINE (1309) if a visible enclosing statement has the same label.

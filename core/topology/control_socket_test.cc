@@ -62,14 +62,14 @@ TEST_F(ControlSocket, AReplyMayComeLaterFromAnotherThread) {
   answering.join();
 }
 
-TEST_F(ControlSocket, ASilentServerIsATimeoutAndAnAbsentOneUnavailable) {
+TEST_F(ControlSocket, ReportsTimeoutAndMissingServer) {
   EXPECT_EQ(ControlCall(path_, "x", 100).status().code(), StatusCode::kUnavailable);
-  ControlReply kept;
-  Serve([&](std::string, ControlReply reply) { kept = std::move(reply); },
+  ControlReply saved_reply;
+  Serve([&](std::string, ControlReply reply) { saved_reply = std::move(reply); },
         [&] {
           EXPECT_EQ(ControlCall(path_, "x", 20).status().code(), StatusCode::kDeadlineExceeded);
         });
-  kept("too late");  // This must not access the destroyed server.
+  saved_reply("too late");  // This must not access the destroyed server.
 }
 
 TEST_F(ControlSocket, AnEndlessLineClosesTheConnection) {

@@ -77,7 +77,7 @@ TEST_F(EndpointRule, CustomOfRoleReaderNeverLeadsToTheWriter) {
   EXPECT_FALSE(WaitsForReader(endpoint_, topology_));
 }
 
-TEST_F(EndpointRule, InstanceLeadsToItHoweverFarBehind) {
+TEST_F(EndpointRule, InstanceEndpointIgnoresLag) {
   endpoint_.instance = "db-2";
   health_[1].lag_ms = 100'000;
   EXPECT_EQ(Targets(EndpointType::kInstance), "db-2 ");

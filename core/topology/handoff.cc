@@ -176,12 +176,12 @@ StatusOr<UniqueFd> MakeSessionFile(std::string_view state) {
   return file;
 }
 
-StatusOr<std::string> ReadSessionFile(int file, size_t bytes_max) {
+StatusOr<std::string> ReadSessionFile(int file, size_t max_bytes) {
   struct stat about {};
   if (::fstat(file, &about) != 0) return ErrnoStatus(errno, "stat the session state file");
-  if (!S_ISREG(about.st_mode) || static_cast<uint64_t>(about.st_size) > bytes_max)
+  if (!S_ISREG(about.st_mode) || static_cast<uint64_t>(about.st_size) > max_bytes)
     return InvalidArgument("the session state is not a regular file of at most {} bytes",
-                           bytes_max);
+                           max_bytes);
   std::string state(static_cast<size_t>(about.st_size), '\0');
   size_t done = 0;
   while (done < state.size()) {

@@ -82,6 +82,6 @@ StatusOr<std::optional<HandoffEvent>> ReceiveHandoff(int socket);
 StatusOr<UniqueFd> MakeSessionFile(std::string_view state);
 /// Returns the contents of a session file. Returns InvalidArgument if it is not a regular file or
 /// is larger than `max_bytes`.
-StatusOr<std::string> ReadSessionFile(int file, size_t bytes_max);
+StatusOr<std::string> ReadSessionFile(int file, size_t max_bytes);
 
 }  // namespace sixfold::topology

@@ -91,7 +91,7 @@ TEST_F(HandoffTest, AFullSocketIsExhaustedAndAClosedOneAborted) {
   EXPECT_FALSE(ReceiveHandoff(proxy_.get()).ok());
 }
 
-TEST_F(HandoffTest, NonsenseIsRefused) {
+TEST_F(HandoffTest, InvalidMessagesAreRejected) {
   ASSERT_EQ(::send(proxy_.get(), "hello", 5, 0), 5);
   EXPECT_EQ(ReceiveHandoff(compute_.get()).status().code(), StatusCode::kInvalidArgument);
   const std::string zeros(208, '\0');

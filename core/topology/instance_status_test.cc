@@ -55,7 +55,7 @@ TEST_F(InstanceStatusPageTest, AReaderFollowsANewProcess) {
   EXPECT_EQ(reader.Read()->epoch, 2u);
 }
 
-TEST_F(InstanceStatusPageTest, RefusesWhatIsNoStatusPage) {
+TEST_F(InstanceStatusPageTest, RejectsAnInvalidFile) {
   std::ofstream(path_) << "hello";
   InstanceStatusReader reader(path_);
   EXPECT_EQ(reader.Read().status().code(), StatusCode::kDataLoss);

@@ -87,7 +87,7 @@ StatusOr<UniqueFd> OpenUnixListener(const EndpointConfig& endpoint) {
 
 }  // namespace
 
-StatusOr<UniqueFd> OpenListener(const EndpointConfig& endpoint, const std::vector<int>& leaving) {
+StatusOr<UniqueFd> OpenListener(const EndpointConfig& endpoint, const std::vector<int>& replaced) {
   if (!endpoint.listen.unix_path.empty()) return OpenUnixListener(endpoint);
   ASSIGN_OR_RETURN(const ResolvedAddress resolved, ResolveListen(endpoint));
   UniqueFd fd(::socket(resolved.address.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
@@ -97,8 +97,8 @@ StatusOr<UniqueFd> OpenListener(const EndpointConfig& endpoint, const std::vecto
   // Accepted sockets inherit these options.
   ::setsockopt(fd.get(), SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
   ::setsockopt(fd.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
-  std::vector<int> sharing = leaving;
-  if (!leaving.empty()) sharing.push_back(fd.get());
+  std::vector<int> sharing = replaced;
+  if (!replaced.empty()) sharing.push_back(fd.get());
   SharePort(sharing, 1);
   const bool listens = ::bind(fd.get(), reinterpret_cast<const sockaddr*>(&resolved.address),
                               resolved.length) == 0 &&

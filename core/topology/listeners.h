@@ -28,7 +28,7 @@ using Listeners = std::map<std::string, UniqueFd>;
 /// new one is in service; the new socket may share a port with them until then. A Unix socket gets
 /// mode 0666, and replaces only a socket file on which no process listens.
 StatusOr<UniqueFd> OpenListener(const EndpointConfig& endpoint,
-                                const std::vector<int>& leaving = {});
+                                const std::vector<int>& replaced = {});
 /// Returns the address on which `fd` listens, such as "127.0.0.1:3306", with port 0 replaced by the
 /// assigned port.
 std::string ListenerAddress(const EndpointConfig& endpoint, int fd);

@@ -31,7 +31,7 @@ TEST(Listeners, PortZeroPicksOneAndATakenPortIsNamed) {
               testing::HasSubstr("endpoint demo: address " + address));
 }
 
-TEST(Listeners, ComeBackFromTheProcessThatHoldsThem) {
+TEST(Listeners, CanBeFetchedFromAnotherProcess) {
   const TemporaryDirectory directory("listeners");
   Listeners listeners;
   listeners.emplace("a", std::move(*OpenListener(Loopback(0))));
@@ -43,12 +43,12 @@ TEST(Listeners, ComeBackFromTheProcessThatHoldsThem) {
   auto server = ListenerServer::Open(loop, path, listeners);
   ASSERT_TRUE(server.ok());
   StatusOr<Listeners> fetched = Internal("not asked");
-  std::thread asking([&] {
+  std::thread fetcher([&] {
     fetched = FetchListeners(path, 2000);
     loop.Stop();
   });
   loop.Run();
-  asking.join();
+  fetcher.join();
   ASSERT_TRUE(fetched.ok()) << ToString(fetched.status());
   ASSERT_EQ(fetched->size(), 2u);
   EXPECT_EQ(ListenerAddress(Loopback(0), fetched->at("b").get()), address);

@@ -16,7 +16,7 @@ namespace {
 using Json = nlohmann::json;
 
 constexpr int kTopologyVersion = 1;
-constexpr uint64_t kSecondLookUs = 1'000'000;
+constexpr uint64_t kPollIntervalUs = 1'000'000;
 
 Json EncodeMember(const Member& member, bool writer) {
   return Json{{"id", member.id},
@@ -145,7 +145,7 @@ Status TopologyWatcher::Start() {
     }
     Check();
   });
-  periodic_ = loop_.Every(kSecondLookUs, [this] { Check(); });
+  periodic_ = loop_.Every(kPollIntervalUs, [this] { Check(); });
   Check();
   return OkStatus();
 }

@@ -27,7 +27,7 @@ class TopologyTest : public testing::Test {
   std::string path_;
 };
 
-TEST_F(TopologyTest, SurvivesItsText) {
+TEST_F(TopologyTest, RoundTripsThroughJson) {
   const Topology topology = Sample(3, 4);
   const auto parsed = ParseTopology(EncodeTopology(topology));
   ASSERT_TRUE(parsed.ok()) << ToString(parsed.status());

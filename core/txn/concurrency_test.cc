@@ -95,7 +95,7 @@ class ConcurrencyTest : public testing::Test {
   catalog::TablePtr table_;
 };
 
-TEST_F(ConcurrencyTest, TheBankKeepsItsSum) {
+TEST_F(ConcurrencyTest, TransfersPreserveTheTotalBalance) {
   std::atomic<bool> stop{false};
   std::atomic<int> transfers{0};
   std::atomic<int> deadlocks{0};

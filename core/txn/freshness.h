@@ -30,14 +30,14 @@ class Freshness {
   }
 
   /// Records that a key in `slot` was changed by a commit at `lsn`.
-  void Note(uint32_t slot, Lsn lsn) {
+  void Record(uint32_t slot, Lsn lsn) {
     DCHECK(slot < kSlots);
     Raise((*slots_)[slot], lsn);
   }
   /// Records that any key may have been changed at or below `lsn`.
-  void NoteAll(Lsn lsn) { Raise(floor_, lsn); }
+  void RecordAll(Lsn lsn) { Raise(floor_, lsn); }
   /// Returns the lowest LSN at which a view shows all recorded changes to the keys in `slot`.
-  Lsn Needed(uint32_t slot) const {
+  Lsn RequiredLsn(uint32_t slot) const {
     DCHECK(slot < kSlots);
     const uint64_t slot_lsn = (*slots_)[slot].load(std::memory_order_acquire);
     const uint64_t floor = floor_.load(std::memory_order_acquire);

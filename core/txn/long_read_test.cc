@@ -59,7 +59,7 @@ class LongReadTest : public testing::Test {
       EXPECT_TRUE(t->NewWriter(table_)->Insert(row, &arena_).ok);
     }
     EXPECT_EQ(CommitNow(*t), CommitResult::kOk);
-    volume_->Drain();
+    volume_->Checkpoint();
   }
 
   static std::string Text(int id) { return "original-" + std::to_string(id); }
@@ -88,7 +88,7 @@ class LongReadTest : public testing::Test {
       }
       reader.reset();
       EXPECT_EQ(CommitNow(*t), CommitResult::kOk);
-      volume_->Drain();
+      volume_->Checkpoint();
     }
     clock_.Step(step_ms);
   }
@@ -122,9 +122,9 @@ class LongReadTest : public testing::Test {
   }
 
   /// Advances the clock until the statement is old enough to register its snapshot.
-  void LiveLong(Transaction& t) {
+  void AgeStatement(Transaction& t) {
     clock_.Step(kLongMs);
-    t.EndOldReads();
+    t.ReleaseExpiredViews();
   }
 
   /// Scans all rows while other transactions change them between every two batches.
@@ -136,7 +136,7 @@ class LongReadTest : public testing::Test {
     int seen = 0;
     while (reader->Next(&batch)) {
       EXPECT_EQ(volume_->StaleReads(), 0u);
-      LiveLong(*t);
+      AgeStatement(*t);
       auto probe = t->NewReader(table_);
       Read(*probe, 0, LockMode::kNone);
       ChangeAll();
@@ -158,21 +158,21 @@ class LongReadTest : public testing::Test {
   int changes_ = 0;
 };
 
-TEST_F(LongReadTest, AScanLetsGoBetweenBatchesAndSeesItsSnapshot) {
+TEST_F(LongReadTest, ScanReleasesViewBetweenBatchesAndSeesItsSnapshot) {
   ScanWhileAllChanges(Isolation::kRepeatableRead, 0, false);
 }
 
-TEST_F(LongReadTest, SoDoesOneBackwardThroughASecondaryIndex) {
+TEST_F(LongReadTest, BackwardSecondaryIndexScanReleasesViewAndSeesItsSnapshot) {
   ScanWhileAllChanges(Isolation::kReadCommitted, 1, true);
 }
 
-TEST_F(LongReadTest, WhatAnotherReaderHandedOutStays) {
+TEST_F(LongReadTest, RowsReturnedByAnotherReaderStayValid) {
   auto t = Begin();
   auto outer = t->NewReader(table_);
   Open(*outer, 0);
   types::RowBatch rows(2, 32);
   ASSERT_TRUE(outer->Next(&rows));
-  LiveLong(*t);
+  AgeStatement(*t);
   auto inner = t->NewReader(table_);
   const std::vector<Value> point = Read(*inner, 7, LockMode::kNone);
   ChangeAll();
@@ -201,7 +201,7 @@ TEST_F(LongReadTest, AShortScanIsNotDisturbed) {
 
 // Checkpoints do not wait for unregistered snapshots. A statement that tries to register too late
 // keeps its view open and continues to read from it.
-TEST_F(LongReadTest, ASnapshotThatCameTooLateIsReadToItsEnd) {
+TEST_F(LongReadTest, SnapshotTooOldToRegisterIsReadToTheEnd) {
   auto t = Begin(Isolation::kReadCommitted);
   auto reader = t->NewReader(table_);
   Open(*reader, 0);
@@ -221,7 +221,7 @@ TEST_F(LongReadTest, ASnapshotThatCameTooLateIsReadToItsEnd) {
   t->EndStatement();
 }
 
-TEST_F(LongReadTest, ALockingScanLetsGoToo) {
+TEST_F(LongReadTest, LockingScanReleasesView) {
   auto t = Begin();
   auto reader = t->NewReader(table_);
   Open(*reader, 0, LockMode::kExclusive);
@@ -237,7 +237,7 @@ TEST_F(LongReadTest, ALockingScanLetsGoToo) {
     schema.collation = &types::kUtf8mb4Collation;
     other->catalog_writer().CreateSchema(schema);
     ASSERT_EQ(CommitNow(*other), CommitResult::kOk);
-    volume_->Drain();
+    volume_->Checkpoint();
     clock_.Step(kLongMs);
   }
   EXPECT_FALSE(reader->Next(&batch));
@@ -245,7 +245,7 @@ TEST_F(LongReadTest, ALockingScanLetsGoToo) {
 
 // After a long idle period, a transaction reopens its latest view, however far checkpoints have
 // advanced.
-TEST_F(LongReadTest, TheLatestViewOutlivesDrains) {
+TEST_F(LongReadTest, LatestViewSurvivesCheckpoints) {
   auto t = Begin();
   auto reader = t->NewReader(table_);
   Read(*reader, 0, LockMode::kExclusive);
@@ -259,7 +259,7 @@ TEST_F(LongReadTest, TheLatestViewOutlivesDrains) {
             "changed-" + std::to_string(changes_ - kRows + 2));
 }
 
-TEST_F(LongReadTest, WhoWaitsForALockReadsNothingMeanwhile) {
+TEST_F(LongReadTest, LockWaitReleasesViews) {
   auto holder = Begin();
   auto held = holder->NewReader(table_);
   Read(*held, 50, LockMode::kExclusive);
@@ -289,7 +289,7 @@ TEST_F(LongReadTest, WhoWaitsForALockReadsNothingMeanwhile) {
   schema.collation = &types::kUtf8mb4Collation;
   other->catalog_writer().CreateSchema(schema);
   ASSERT_EQ(CommitNow(*other), CommitResult::kOk);
-  volume_->Drain();
+  volume_->Checkpoint();
   holder->ReleaseViews();
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(20);
   while (volume_->StaleReads() > 0 && std::chrono::steady_clock::now() < deadline) {
@@ -300,7 +300,7 @@ TEST_F(LongReadTest, WhoWaitsForALockReadsNothingMeanwhile) {
   waiter.join();
 }
 
-TEST_F(LongReadTest, AnIndexIsBuiltThoughEveryReadIsOld) {
+TEST_F(LongReadTest, IndexBuildSucceedsWhenEveryViewExpires) {
   constexpr int kMany = 3000;
   auto t = Begin();
   for (int i = kRows; i < kMany; ++i) {

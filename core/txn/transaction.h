@@ -49,7 +49,7 @@ class LockTable;
 class DefinitionHold;  // core/txn/lock/definition_hold.h
 class TableLocks;
 class TemporaryTables;  // core/txn/table/temporary_tables.h
-class WordIndex;
+class FulltextIndex;
 
 enum class Isolation : uint8_t { kReadUncommitted, kReadCommitted, kRepeatableRead, kSerializable };
 /// The mode of a lock. An intention mode on a table declares that the owner locks individual rows
@@ -158,7 +158,7 @@ class Transaction {
   /// Rollback() has the same effect as Commit().
   virtual bool has_changes() const = 0;
   /// Returns true if there are changes to the volume, as opposed to temporary tables.
-  virtual bool has_lasting_changes() const = 0;
+  virtual bool has_permanent_changes() const = 0;
   /// Sets the timeouts for row locks and metadata locks, so that a new innodb_lock_wait_timeout
   /// also applies to an open transaction.
   virtual void SetWaitTimeouts(uint64_t lock_ms, uint64_t metadata_ms) = 0;
@@ -192,10 +192,10 @@ class Transaction {
   /// wait for each other. NewWriter() does this automatically; DDL statements call it before they
   /// begin. Throws ER_CANT_UPDATE_WITH_READLOCK (1223) if the session itself holds the global read
   /// lock.
-  virtual void AnnounceChanges() = 0;
+  virtual void LockChangeIntention() = 0;
   /// Declares that the transaction is about to commit, so that the commit and FLUSH TABLES WITH
   /// READ LOCK wait for each other.
-  virtual void AnnounceCommit() = 0;
+  virtual void LockCommitIntention() = 0;
 
   /// Sets a savepoint, replacing an earlier one of the same name.
   virtual void Savepoint(std::string_view name) = 0;
@@ -227,7 +227,7 @@ class Transaction {
   virtual std::unique_ptr<TableWriter> NewWriter(const catalog::TablePtr& table) = 0;
   /// Returns a reader for `index`, which must be a FULLTEXT index of `table` that has entries. See
   /// FulltextIndex for the meaning of `newest`.
-  virtual std::unique_ptr<WordIndex> NewWordIndex(const catalog::TablePtr& table,
+  virtual std::unique_ptr<FulltextIndex> NewFulltextIndex(const catalog::TablePtr& table,
                                                   const catalog::IndexDef& index, bool newest) = 0;
 
   /// Reserves `count` consecutive AUTO_INCREMENT values of the form offset + n * increment, and
@@ -241,11 +241,11 @@ class Transaction {
   /// Returns the AUTO_INCREMENT value for `row` in a table that numbers rows per group (see
   /// table/grouped_auto_increment.h). Other transactions cannot get one for this table until this
   /// transaction ends.
-  virtual uint64_t NextNumberInGroup(const catalog::TablePtr& table,
+  virtual uint64_t NextAutoIncrementInGroup(const catalog::TablePtr& table,
                                      std::span<const types::Value> row, uint64_t increment,
                                      uint64_t offset) = 0;
   /// Advances the AUTO_INCREMENT counter past a value that was inserted explicitly.
-  virtual void NoteAutoIncrement(const catalog::TableDef& table, uint64_t value) = 0;
+  virtual void AdvanceAutoIncrement(const catalog::TableDef& table, uint64_t value) = 0;
   /// Describes a table or view that a statement uses. `alias` is its name in the statement, or
   /// empty if the statement uses it only through a view.
   struct NamedTable {
@@ -255,16 +255,16 @@ class Transaction {
   };
   /// Returns true if any session of this instance holds or waits for table locks. Statements must
   /// then call LockStatementTables() before they read the first row.
-  virtual bool AsksForTables() const = 0;
+  virtual bool TableLocksInUse() const = 0;
   /// Returns true for a multi-statement transaction on the writer. The definitions of the tables it
   /// uses must not change until it ends, so its statements also call LockStatementTables().
-  virtual bool KeepsDefinitions() const = 0;
+  virtual bool RetainsMetadataLocks() const = 0;
   /// Takes metadata locks on the tables of a statement. Throws if a lock wait fails. Under LOCK
   /// TABLES, also throws ER_TABLE_NOT_LOCKED (1100) or ER_TABLE_NOT_LOCKED_FOR_WRITE (1099).
-  virtual void AskForTables(std::span<const NamedTable> tables) = 0;
+  virtual void LockStatementTables(std::span<const NamedTable> tables) = 0;
   /// Prevents changes to the routine, if it exists, until the transaction ends or rolls back to an
   /// earlier savepoint. Throws if the lock wait fails.
-  virtual void KeepRoutine(std::string_view schema, catalog::RoutineType type,
+  virtual void LockRoutineForUse(std::string_view schema, catalog::RoutineType type,
                            std::string_view name) = 0;
   /// Returns a metadata lock that prevents changes to the table's definition for as long as the
   /// returned object exists. Returns null for a temporary table and on a reader instance. Throws if
@@ -278,10 +278,10 @@ class Transaction {
                                                       std::string_view name) = 0;
   /// Declares that this statement is only planned and reads no rows, so it does not wait for table
   /// locks.
-  virtual void OnlyPlan() = 0;
+  virtual void MarkPlanOnly() = 0;
   /// Declares that this statement's changes depend on the rows it reads. Under REPEATABLE READ and
   /// SERIALIZABLE, its plain reads then see the latest rows and take shared locks.
-  virtual void ReadForChanges() = 0;
+  virtual void MarkReadsForChanges() = 0;
 
   /// Releases the LMDB read transactions before a wait. The snapshot is registered first, so the
   /// statement can continue afterwards; its next read renews the views. Must not be called from
@@ -289,7 +289,7 @@ class Transaction {
   virtual void ReleaseViews() = 0;
   /// Releases the LMDB read transactions that have been open for too long. Call this between
   /// batches.
-  virtual void EndOldReads() = 0;
+  virtual void ReleaseExpiredViews() = 0;
 };
 
 }  // namespace sixfold::txn

@@ -5,7 +5,7 @@
 namespace sixfold::txn {
 namespace {
 
-TEST(TransactionIds, BeginAnewWithEachEpoch) {
+TEST(TransactionIds, RestartWithEachEpoch) {
   TransactionIds ids;
   ids.Begin(Epoch(5));
   const TxnId first = ids.Next();
@@ -14,7 +14,7 @@ TEST(TransactionIds, BeginAnewWithEachEpoch) {
   EXPECT_GT(ids.Next().value(), first.value() + TransactionIds::kCounterMax);
 }
 
-TEST(TransactionIds, NeverRunIntoTheNextEpochs) {
+TEST(TransactionIds, NeverOverflowIntoTheNextEpoch) {
   TransactionIds ids;
   ids.Begin(Epoch(5), TransactionIds::kCounterMax - 1);
   EXPECT_EQ(ids.Next().value() >> TransactionIds::kCounterBits, 5u);

@@ -49,9 +49,9 @@ void TransactionManager::SetWriter(storage::VolumeWriter* writer) {
   if (writer != nullptr) {
     // Everything that previous writers committed must be readable, in particular the definitions.
     WaitApplied(writer->durable(), nullptr);
-    freshness_.NoteAll(writer->durable());
-    ForgetUndecided();
-    catalog_.NoteChange(reader_.Progress().catalog);
+    freshness_.RecordAll(writer->durable());
+    ReleaseUndecidedCommits();
+    catalog_.RecordChange(reader_.Progress().catalog);
     ids_.Begin(writer->epoch());
     MutexLock sequences(sequences_mutex_);
     sequences_.clear();
@@ -132,7 +132,7 @@ uint64_t TransactionManager::TakeNumbers(SequenceKind kind, uint64_t id, uint64_
   return first;
 }
 
-uint64_t TakeSteps(uint64_t* taken, uint64_t count, uint64_t increment, uint64_t offset) {
+uint64_t TakeAutoIncrementValues(uint64_t* taken, uint64_t count, uint64_t increment, uint64_t offset) {
   CHECK(count > 0 && increment > 0);
   if (offset > increment) offset = 0;  // MySQL ignores such an offset
   const uint64_t base = offset == 0 ? increment : offset;
@@ -154,7 +154,7 @@ uint64_t TransactionManager::TakeAutoIncrement(const catalog::TableDef& table, u
   MutexLock lock(sequences_mutex_);
   uint64_t& taken = LoadSequence(SequenceKind::kAutoIncrement, table.id.value(),
                                  table.initial_auto_increment - 1);
-  const uint64_t first = TakeSteps(&taken, count, increment, offset);
+  const uint64_t first = TakeAutoIncrementValues(&taken, count, increment, offset);
   *last = taken;
   return first;
 }
@@ -239,7 +239,7 @@ void TransactionManager::AddRows(TableId table, int64_t delta) {
 
 // ---- completion of commits ----
 
-void TransactionManager::NoteCommit(Lsn lsn) {
+void TransactionManager::RecordCommit(Lsn lsn) {
   uint64_t seen = last_commit_.load(std::memory_order_relaxed);
   while (seen < lsn.value() && !last_commit_.compare_exchange_weak(seen, lsn.value())) {
   }
@@ -253,28 +253,28 @@ void TransactionManager::Finish(const std::shared_ptr<TransactionCore>& core,
     return;
   }
   if (outcome == storage::CommitOutcome::kDurable) {
-    NoteCommit(lsn);
-    if (core->everything_changed) freshness_.NoteAll(lsn);
-    for (const uint32_t slot : core->slots) freshness_.Note(slot, lsn);
-    if (core->changes_catalog) catalog_.NoteChange(lsn);
+    RecordCommit(lsn);
+    if (core->everything_changed) freshness_.RecordAll(lsn);
+    for (const uint32_t slot : core->slots) freshness_.Record(slot, lsn);
+    if (core->changes_catalog) catalog_.RecordChange(lsn);
     for (const auto& [table, delta] : core->row_deltas) AddRows(table, delta);
   }
   locks_.ReleaseAll(core->owner);
 }
 
-void TransactionManager::SettleUndecided() {
+void TransactionManager::ResolveUndecidedCommits() {
   storage::VolumeWriter* writer = this->writer();
   if (writer == nullptr) return;
   const Lsn durable = writer->durable();
   // A large commit that timed out before its last part got an LSN is reported by transaction id.
-  std::map<TxnId, Lsn> told;
-  for (const storage::DecidedCommit& commit : writer->TakeDecided()) told[commit.txn] = commit.lsn;
+  std::map<TxnId, Lsn> decided_lsns;
+  for (const storage::DecidedCommit& commit : writer->TakeDecided()) decided_lsns[commit.txn] = commit.lsn;
   std::vector<Undecided> decided;
   {
     MutexLock lock(undecided_mutex_);
     for (Undecided& commit : undecided_) {
-      const auto named = told.find(commit.core->owner.id());
-      if (named != told.end()) commit.lsn = named->second;
+      const auto named = decided_lsns.find(commit.core->owner.id());
+      if (named != decided_lsns.end()) commit.lsn = named->second;
     }
     const auto open = std::stable_partition(undecided_.begin(), undecided_.end(),
                                             [durable](const Undecided& commit) {
@@ -288,7 +288,7 @@ void TransactionManager::SettleUndecided() {
   }
 }
 
-void TransactionManager::ForgetUndecided() {
+void TransactionManager::ReleaseUndecidedCommits() {
   std::vector<Undecided> decided;
   {
     MutexLock lock(undecided_mutex_);

@@ -49,7 +49,7 @@ struct TransactionLimits {
 
 /// Takes `count` AUTO_INCREMENT values of the form offset + n * increment that are greater than
 /// `*taken`, and returns the first. Sets `*taken` to the last. Saturates at UINT64_MAX.
-uint64_t TakeSteps(uint64_t* taken, uint64_t count, uint64_t increment, uint64_t offset);
+uint64_t TakeAutoIncrementValues(uint64_t* taken, uint64_t count, uint64_t increment, uint64_t offset);
 
 class TransactionManager {
  public:
@@ -118,7 +118,7 @@ class TransactionManager {
   /// Completes the commits whose outcome was unknown and that have since become durable, which
   /// releases their locks. The server calls this periodically while the instance is the writer.
   /// Commits that a writer leaves unresolved are resolved by the next epoch (see SetWriter()).
-  void SettleUndecided();
+  void ResolveUndecidedCommits();
   /// Completes a commit: publishes its effects if it is durable, and releases its locks. If the
   /// outcome is unknown, the locks stay held until it is resolved. Usually runs on the volume
   /// writer's thread.
@@ -126,7 +126,7 @@ class TransactionManager {
               Lsn lsn);
   /// Records that a commit is durable at `lsn`, so that new snapshots include it. Finish() does
   /// this for transactions; code that commits directly, such as an index build, calls it itself.
-  void NoteCommit(Lsn lsn);
+  void RecordCommit(Lsn lsn);
   /// Adds `delta` to the cached row count of `table`, if there is one.
   void AddRows(TableId table, int64_t delta);
   /// Returns true if a commit that adds `delta` rows should also store the table's row count,
@@ -136,7 +136,7 @@ class TransactionManager {
  private:
   /// Releases the locks of the commits that earlier writers in this process left undecided. Opening
   /// the new epoch has either made them durable or discarded them.
-  void ForgetUndecided();
+  void ReleaseUndecidedCommits();
   struct RowCount {
     int64_t rows = 0;
     int64_t persisted = 0;

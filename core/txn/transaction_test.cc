@@ -76,7 +76,7 @@ class LaggingReader final : public storage::VolumeReader {
   const Lsn behind_;
 };
 
-TEST_F(TxnTest, AnAzBehindShowsNothingOld) {
+TEST_F(TxnTest, LaggingAzCausesNoStaleReads) {
   const auto table = CreateTable("t");
   InsertRows(table, {1});
   LaggingReader reader(volume_);
@@ -106,7 +106,7 @@ TEST_F(TxnTest, AnAzBehindShowsNothingOld) {
   EXPECT_NE(t->catalog().FindTable("test", "u"), nullptr);
 }
 
-TEST_F(TxnTest, AWaitForAnAzThatDoesNotApplyEnds) {
+TEST_F(TxnTest, WaitForStalledAzTimesOut) {
   struct RunningClock final : Clock {
     uint64_t MonotonicNanos() const override { return now_ns += 1'000'000'000; }
     int64_t WallMicros() const override { return 0; }
@@ -117,7 +117,7 @@ TEST_F(TxnTest, AWaitForAnAzThatDoesNotApplyEnds) {
   EXPECT_EQ(ErrorOf([&] { manager.WaitApplied(never, nullptr); }), 1105);
 }
 
-TEST_F(TxnTest, WithoutGapLocksAScanSeesWhatWasAcknowledged) {
+TEST_F(TxnTest, ScanWithoutGapLocksSeesAcknowledgedCommits) {
   const auto table = CreateTable("t");
   LaggingReader reader(volume_);
   TransactionManager manager(reader, clock_);
@@ -384,7 +384,7 @@ TEST_F(TxnTest, AutoIncrementSurvivesANewWriter) {
   auto t = Begin();
   EXPECT_EQ(t->ReserveAutoIncrement(*table, 3, 1, 1), 1u);
   EXPECT_EQ(t->ReserveAutoIncrement(*table, 1, 1, 1), 4u);
-  t->NoteAutoIncrement(*table, 100);
+  t->AdvanceAutoIncrement(*table, 100);
   EXPECT_EQ(t->ReserveAutoIncrement(*table, 1, 10, 3), 103u);
   Insert(*t, table, {Value::Int(103)});
   ASSERT_EQ(CommitNow(*t), CommitResult::kOk);
@@ -437,7 +437,7 @@ TEST_F(TxnTest, ReadersRefuseWrites) {
   EXPECT_EQ(ErrorOf([&] { read_only->NewWriter(table); }), 1792);
 }
 
-TEST_F(TxnTest, RefusedCommitsGiveLocksBackAndUnknownOnesKeepThem) {
+TEST_F(TxnTest, RefusedCommitsReleaseLocksAndUnknownOnesKeepThem) {
   const auto table = CreateTable("t");
   volume_.set_outcome(storage::CommitOutcome::kRefused);
   auto t = Begin();
@@ -452,18 +452,18 @@ TEST_F(TxnTest, RefusedCommitsGiveLocksBackAndUnknownOnesKeepThem) {
   EXPECT_EQ(ErrorOf([&] { Insert(*other, table, Row(1, 1, "x")); }), 1205);
   other.reset();
   // The locks are held while the outcome is unknown, and are released once it is known.
-  manager_.SettleUndecided();
+  manager_.ResolveUndecidedCommits();
   other = Begin(Isolation::kRepeatableRead, 50);
   EXPECT_EQ(ErrorOf([&] { Insert(*other, table, Row(1, 1, "x")); }), 1205);
   other.reset();
   volume_.set_outcome(storage::CommitOutcome::kDurable);
   InsertRows(table, {7});
-  manager_.SettleUndecided();
+  manager_.ResolveUndecidedCommits();
   other = Begin(Isolation::kRepeatableRead, 50);
   Insert(*other, table, Row(1, 1, "x"));
 }
 
-TEST_F(TxnTest, UnknownCommitsWithoutAnLsnAreDecidedByName) {
+TEST_F(TxnTest, UnknownCommitsWithoutAnLsnAreResolvedByTransactionId) {
   const auto table = CreateTable("t");
   volume_.set_unknown_has_lsn(false);
   volume_.set_outcome(storage::CommitOutcome::kUnknown);
@@ -472,17 +472,17 @@ TEST_F(TxnTest, UnknownCommitsWithoutAnLsnAreDecidedByName) {
   EXPECT_EQ(CommitNow(*t), CommitResult::kUnknown);
   volume_.set_outcome(storage::CommitOutcome::kDurable);
   InsertRows(table, {7});  // A later commit does not reveal the outcome of this one.
-  manager_.SettleUndecided();
+  manager_.ResolveUndecidedCommits();
   auto other = Begin(Isolation::kRepeatableRead, 50);
   EXPECT_EQ(ErrorOf([&] { Insert(*other, table, Row(1, 1, "x")); }), 1205);
   other.reset();
   volume_.DecideUnknown();
-  manager_.SettleUndecided();
+  manager_.ResolveUndecidedCommits();
   other = Begin(Isolation::kRepeatableRead, 50);
   Insert(*other, table, Row(1, 1, "x"));
 }
 
-TEST_F(TxnTest, WhatAWriterLeftUndecidedIsDecidedByTheNextEpoch) {
+TEST_F(TxnTest, NextEpochResolvesUndecidedCommits) {
   const auto table = CreateTable("t");
   volume_.set_unknown_has_lsn(false);
   volume_.set_outcome(storage::CommitOutcome::kUnknown);
@@ -533,7 +533,7 @@ TEST_F(TxnTest, AUniqueIndexIsNotBuiltOverDuplicates) {
       1062);
 }
 
-TEST_F(TxnTest, ACoveringIndexAnswersByItself) {
+TEST_F(TxnTest, CoveringIndexScanReturnsAllColumns) {
   const auto table = CreateTable("t");
   InsertRows(table, {3, 1, 2});
   auto t = Begin();
@@ -555,7 +555,7 @@ TEST_F(TxnTest, ACoveringIndexAnswersByItself) {
   EXPECT_EQ(batch.at(1, 3).int_value(), 3);
 }
 
-TEST_F(TxnTest, TemporaryTablesAreTheSessionsOwn) {
+TEST_F(TxnTest, TemporaryTablesArePrivateToTheSession) {
   const auto shadowed = CreateTable("t");
   TemporaryTables temporary;
   TransactionOptions options;
@@ -612,7 +612,7 @@ TEST_F(TxnTest, ARefusedCommitLeavesTemporaryTablesUnchanged) {
   EXPECT_TRUE(All(*t, scratch).empty());
 }
 
-TEST_F(TxnTest, ReadOnlyIsToldBeforeALockForReading) {
+TEST_F(TxnTest, ReadOnlyErrorPrecedesReadLockError) {
   CreateTable("t");
   bool refused = true;
   TransactionOptions options;
@@ -623,9 +623,9 @@ TEST_F(TxnTest, ReadOnlyIsToldBeforeALockForReading) {
   auto t = manager_.Begin(options);
   t->BeginStatement();
   const Transaction::NamedTable changed{"test", "t", "t", true};
-  EXPECT_EQ(ErrorOf([&] { t->AskForTables(std::span(&changed, 1)); }), 1290);
+  EXPECT_EQ(ErrorOf([&] { t->LockStatementTables(std::span(&changed, 1)); }), 1290);
   refused = false;
-  EXPECT_EQ(ErrorOf([&] { t->AskForTables(std::span(&changed, 1)); }), 1099);
+  EXPECT_EQ(ErrorOf([&] { t->LockStatementTables(std::span(&changed, 1)); }), 1099);
 }
 
 TEST_F(TxnTest, CountsRows) {

@@ -180,8 +180,8 @@ uint64_t VolumeCatalogView::EstimatedRows(const catalog::TableDef& table) {
   uint64_t rows = 0;
   if (table.merge.active) {
     for (const auto& [schema, name] : table.merge.tables) {
-      const catalog::TablePtr under = FindTable(schema, name);
-      if (under != nullptr && !under->merge.active) rows += EstimatedRows(*under);
+      const catalog::TablePtr underlying = FindTable(schema, name);
+      if (underlying != nullptr && !underlying->merge.active) rows += EstimatedRows(*underlying);
     }
     return rows;
   }

@@ -48,7 +48,7 @@ void VolumeCatalogWriter::LockTable(std::string_view schema, std::string_view ta
   transaction_.metadata_locks.LockTableName(schema, table, LockMode::kExclusive);
 }
 
-void VolumeCatalogWriter::KeepTable(std::string_view schema, std::string_view table) {
+void VolumeCatalogWriter::LockTableForUse(std::string_view schema, std::string_view table) {
   transaction_.metadata_locks.LockTableName(schema, table, LockMode::kIntendShared);
 }
 
@@ -100,15 +100,15 @@ void VolumeCatalogWriter::AssignIds(catalog::TableDef* table) {
   catalog::MakeStores(table);
 }
 
-void VolumeCatalogWriter::MeetRelatives(catalog::TableDef* table) {
+void VolumeCatalogWriter::LinkForeignKeys(catalog::TableDef* table) {
   CatalogReader reader(transaction_.views.FreshCatalogView(), &transaction_.changes.permanent());
   for (const catalog::ForeignKeyDef& key : table->foreign_keys) {
     const bool itself = key.parent_schema == table->schema && key.parent_table == table->name;
     if (itself || reader.Table(key.parent_schema, key.parent_table) != nullptr) continue;
-    Put(AwaitedKey(key.parent_schema, key.parent_table, table->schema, table->name), {});
+    Put(MissingParentKey(key.parent_schema, key.parent_table, table->schema, table->name), {});
   }
-  for (const auto& child : reader.Awaiting(table->schema, table->name)) {
-    Delete(AwaitedKey(table->schema, table->name, child.first, child.second));
+  for (const auto& child : reader.ChildrenOfMissingParent(table->schema, table->name)) {
+    Delete(MissingParentKey(table->schema, table->name, child.first, child.second));
     const catalog::TablePtr def = reader.Table(child.first, child.second);
     const bool names_it =
         def != nullptr && std::any_of(def->foreign_keys.begin(), def->foreign_keys.end(),
@@ -154,7 +154,7 @@ catalog::TablePtr VolumeCatalogWriter::CreateTable(catalog::TableDef table) {
     table.create_time_s = transaction_.context.manager().clock().WallMicros() / 1'000'000;
   }
   AssignIds(&table);
-  MeetRelatives(&table);
+  LinkForeignKeys(&table);
   Put(TableKey(table.schema, table.name), catalog::EncodeTable(table));
   return std::make_shared<const catalog::TableDef>(std::move(table));
 }
@@ -177,27 +177,27 @@ catalog::TablePtr VolumeCatalogWriter::ReplaceTable(const catalog::TableDef& old
   }
   AssignIds(&new_table);
   for (const catalog::TablePtr& store : old_table.stores) {
-    const bool kept = std::any_of(new_table.stores.begin(), new_table.stores.end(),
+    const bool retained = std::any_of(new_table.stores.begin(), new_table.stores.end(),
                                   [&store](const auto& s) { return s->id == store->id; });
-    if (kept) {
-      DropGoneIndexes(*store, new_table);
+    if (retained) {
+      DropRemovedIndexes(*store, new_table);
     } else {
       DropRows(*store);
     }
   }
-  if (old_table.stores.empty()) DropGoneIndexes(old_table, new_table);
+  if (old_table.stores.empty()) DropRemovedIndexes(old_table, new_table);
   transaction_.metadata_locks.ForgetTable(old_table.id);
-  MeetRelatives(&new_table);
+  LinkForeignKeys(&new_table);
   Put(TableKey(new_table.schema, new_table.name), catalog::EncodeTable(new_table));
   return std::make_shared<const catalog::TableDef>(std::move(new_table));
 }
 
-void VolumeCatalogWriter::DropGoneIndexes(const catalog::TableDef& rows,
+void VolumeCatalogWriter::DropRemovedIndexes(const catalog::TableDef& rows,
                                           const catalog::TableDef& new_table) {
   for (const catalog::IndexDef& index : rows.indexes) {
-    const bool kept = std::any_of(new_table.indexes.begin(), new_table.indexes.end(),
+    const bool retained = std::any_of(new_table.indexes.begin(), new_table.indexes.end(),
                                   [&index](const auto& i) { return i.id == index.id; });
-    if (!kept) transaction_.changes.DropPrefix(IndexPrefix(rows.id, index.id));
+    if (!retained) transaction_.changes.DropPrefix(IndexPrefix(rows.id, index.id));
   }
 }
 
@@ -228,11 +228,11 @@ uint64_t VolumeCatalogWriter::Rebuild(const catalog::TablePtr& from, const catal
   return RebuildRows(transaction_, from, to, conversion, options);
 }
 
-void VolumeCatalogWriter::LetOthersIn(const catalog::TableDef& table, LockMode mode) {
+void VolumeCatalogWriter::DowngradeMetadataLock(const catalog::TableDef& table, LockMode mode) {
   if (!table.temporary) transaction_.metadata_locks.Downgrade(table, mode);
 }
 
-void VolumeCatalogWriter::ShutOthersOut(const catalog::TableDef& table) {
+void VolumeCatalogWriter::UpgradeMetadataLock(const catalog::TableDef& table) {
   if (!table.temporary) transaction_.metadata_locks.UpgradeToExclusive(table);
 }
 
@@ -250,7 +250,7 @@ void VolumeCatalogWriter::DropTable(const catalog::TableDef& table) {
   // Child tables that remain (foreign_key_checks=0) will refer to the next table of this name.
   for (const auto& [schema, child] : table.referenced_by) {
     if (schema == table.schema && child == table.name) continue;
-    Put(AwaitedKey(table.schema, table.name, schema, child), {});
+    Put(MissingParentKey(table.schema, table.name, schema, child), {});
   }
   for (const catalog::TablePtr& store : table.stores) DropRows(*store);
   DropRows(table);
@@ -272,11 +272,11 @@ void VolumeCatalogWriter::PutHistogram(const catalog::TableDef& table,
 // ---- AUTO_INCREMENT ----
 
 uint64_t VolumeCatalogWriter::LargestAutoIncrement(const catalog::TableDef& table) {
-  uint64_t of_stores = 0;
+  uint64_t largest_in_stores = 0;
   for (const catalog::TablePtr& store : table.stores) {
-    of_stores = std::max(of_stores, LargestAutoIncrement(*store));
+    largest_in_stores = std::max(largest_in_stores, LargestAutoIncrement(*store));
   }
-  if (!table.stores.empty()) return of_stores;
+  if (!table.stores.empty()) return largest_in_stores;
   const int column = table.AutoIncrementColumn();
   for (size_t i = 0; i < table.indexes.size(); ++i) {
     const catalog::IndexDef& index = table.indexes[i];
@@ -351,7 +351,7 @@ void VolumeCatalogWriter::DropEvent(const catalog::EventDef& event) {
   Delete(EventRunKey(event.schema, event.name));
 }
 
-void VolumeCatalogWriter::NoteEventRun(const catalog::EventDef& event, int64_t ran_us) {
+void VolumeCatalogWriter::RecordEventRun(const catalog::EventDef& event, int64_t ran_us) {
   transaction_.context.RequireWritable();
   transaction_.changes.Put(EventRunKey(event.schema, event.name),
                            EncodeSequence(static_cast<uint64_t>(ran_us)));

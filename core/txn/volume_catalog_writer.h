@@ -19,7 +19,7 @@ class VolumeCatalogWriter final : public CatalogWriter {
   explicit VolumeCatalogWriter(const TransactionParts& transaction) : transaction_(transaction) {}
 
   void LockTable(std::string_view schema, std::string_view table) override;
-  void KeepTable(std::string_view schema, std::string_view table) override;
+  void LockTableForUse(std::string_view schema, std::string_view table) override;
   void LockRoutine(std::string_view schema, catalog::RoutineType type,
                    std::string_view name) override;
   catalog::SchemaPtr CreateSchema(catalog::SchemaDef schema) override;
@@ -33,8 +33,8 @@ class VolumeCatalogWriter final : public CatalogWriter {
                     const BuildOptions& options) override;
   uint64_t Rebuild(const catalog::TablePtr& from, const catalog::TablePtr& to,
                    RowConversion& conversion, const BuildOptions& options) override;
-  void LetOthersIn(const catalog::TableDef& table, LockMode mode) override;
-  void ShutOthersOut(const catalog::TableDef& table) override;
+  void DowngradeMetadataLock(const catalog::TableDef& table, LockMode mode) override;
+  void UpgradeMetadataLock(const catalog::TableDef& table) override;
   void DropTable(const catalog::TableDef& table) override;
   void SetAutoIncrement(const catalog::TableDef& table, uint64_t next) override;
   uint64_t PeekAutoIncrement(const catalog::TableDef& table) override;
@@ -42,7 +42,7 @@ class VolumeCatalogWriter final : public CatalogWriter {
   void DropView(const catalog::ViewDef& view) override;
   void PutEvent(catalog::EventDef event) override;
   void DropEvent(const catalog::EventDef& event) override;
-  void NoteEventRun(const catalog::EventDef& event, int64_t ran_us) override;
+  void RecordEventRun(const catalog::EventDef& event, int64_t ran_us) override;
   void PutRoutine(catalog::RoutineDef routine) override;
   void DropRoutine(const catalog::RoutineDef& routine) override;
   void LockReferenceSystems() override;
@@ -63,11 +63,11 @@ class VolumeCatalogWriter final : public CatalogWriter {
   void AssignIds(catalog::TableDef* table);
   /// Drops the entries of the indexes of `rows` that `new_table` no longer has. `rows` is a table
   /// or one store of a partitioned table.
-  void DropGoneIndexes(const catalog::TableDef& rows, const catalog::TableDef& new_table);
+  void DropRemovedIndexes(const catalog::TableDef& rows, const catalog::TableDef& new_table);
   void DropRows(const catalog::TableDef& rows);
   /// Records the foreign key parents of `table` that do not exist yet, and adds to `referenced_by`
   /// the children that referred to `table` before it existed.
-  void MeetRelatives(catalog::TableDef* table);
+  void LinkForeignKeys(catalog::TableDef* table);
   void Put(std::string_view key, std::string_view value);
   void Delete(std::string_view key);
   uint64_t LargestAutoIncrement(const catalog::TableDef& table);

@@ -221,11 +221,11 @@ std::unique_ptr<TableWriter> VolumeTransaction::NewWriter(const catalog::TablePt
   return std::make_unique<VolumeTableWriter>(parts_, table);
 }
 
-std::unique_ptr<WordIndex> VolumeTransaction::NewWordIndex(const catalog::TablePtr& table,
+std::unique_ptr<FulltextIndex> VolumeTransaction::NewFulltextIndex(const catalog::TablePtr& table,
                                                            const catalog::IndexDef& index,
                                                            bool newest) {
   context_.CheckOpen();
-  return std::make_unique<WordIndex>(parts_, table, index, newest);
+  return std::make_unique<FulltextIndex>(parts_, table, index, newest);
 }
 
 // ---- AUTO_INCREMENT ----
@@ -246,23 +246,23 @@ void VolumeTransaction::ReturnAutoIncrement(const catalog::TableDef& table, uint
   sequences_.ReturnAutoIncrement(table, from, reserved_to);
 }
 
-void VolumeTransaction::NoteAutoIncrement(const catalog::TableDef& table, uint64_t value) {
+void VolumeTransaction::AdvanceAutoIncrement(const catalog::TableDef& table, uint64_t value) {
   if (const catalog::TablePtr into = MergeInsertTable(catalog_view_, table); into != nullptr)
-    return NoteAutoIncrement(*into, value);
+    return AdvanceAutoIncrement(*into, value);
   sequences_.AdvanceAutoIncrement(table, value);
 }
 
-uint64_t VolumeTransaction::NextNumberInGroup(const catalog::TablePtr& table,
+uint64_t VolumeTransaction::NextAutoIncrementInGroup(const catalog::TablePtr& table,
                                               std::span<const types::Value> row, uint64_t increment,
                                               uint64_t offset) {
   if (const catalog::TablePtr into = MergeInsertTable(catalog_view_, *table); into != nullptr)
-    return NextNumberInGroup(into, row, increment, offset);
+    return NextAutoIncrementInGroup(into, row, increment, offset);
   return NextGroupedAutoIncrement(parts_, table, row, increment, offset);
 }
 
 // ---- metadata locks ----
 
-bool VolumeTransaction::KeepsDefinitions() const {
+bool VolumeTransaction::RetainsMetadataLocks() const {
   return !context_.options().autocommit && context_.manager().is_writer();
 }
 

@@ -47,7 +47,7 @@ class VolumeTransaction final : public Transaction {
   TxnId id() const override { return context_.lock_owner().id(); }
   const TransactionOptions& options() const override { return context_.options(); }
   bool has_changes() const override { return !changes_.empty(); }
-  bool has_lasting_changes() const override { return !changes_.permanent().empty(); }
+  bool has_permanent_changes() const override { return !changes_.permanent().empty(); }
   void SetWaitTimeouts(uint64_t lock_ms, uint64_t metadata_ms) override {
     context_.SetWaitTimeouts(lock_ms, metadata_ms);
   }
@@ -58,8 +58,8 @@ class VolumeTransaction final : public Transaction {
   void BeginInnerStatement() override;
   void EndInnerStatement() override { statements_.EndInner(); }
   void RollbackInnerStatement() override;
-  void OnlyPlan() override { statements_.set_only_plans(); }
-  void ReadForChanges() override { statements_.set_reads_for_changes(); }
+  void MarkPlanOnly() override { statements_.set_only_plans(); }
+  void MarkReadsForChanges() override { statements_.set_reads_for_changes(); }
 
   void Savepoint(std::string_view name) override;
   void RollbackToSavepoint(std::string_view name) override;
@@ -73,31 +73,31 @@ class VolumeTransaction final : public Transaction {
 
   void TakeSnapshot() override { views_.TakeSnapshot(); }
   void ReleaseViews() override { views_.Pause(); }
-  void EndOldReads() override { views_.PauseExpired(); }
+  void ReleaseExpiredViews() override { views_.PauseExpired(); }
 
   CatalogView& catalog() override { return catalog_view_; }
   CatalogWriter& catalog_writer() override;
   std::unique_ptr<TableReader> NewReader(const catalog::TablePtr& table) override;
   std::unique_ptr<TableWriter> NewWriter(const catalog::TablePtr& table) override;
-  std::unique_ptr<WordIndex> NewWordIndex(const catalog::TablePtr& table,
+  std::unique_ptr<FulltextIndex> NewFulltextIndex(const catalog::TablePtr& table,
                                           const catalog::IndexDef& index, bool newest) override;
 
   uint64_t ReserveAutoIncrement(const catalog::TableDef& table, uint64_t count, uint64_t increment,
                                 uint64_t offset) override;
   void ReturnAutoIncrement(const catalog::TableDef& table, uint64_t from,
                            uint64_t reserved_to) override;
-  uint64_t NextNumberInGroup(const catalog::TablePtr& table, std::span<const types::Value> row,
+  uint64_t NextAutoIncrementInGroup(const catalog::TablePtr& table, std::span<const types::Value> row,
                              uint64_t increment, uint64_t offset) override;
-  void NoteAutoIncrement(const catalog::TableDef& table, uint64_t value) override;
+  void AdvanceAutoIncrement(const catalog::TableDef& table, uint64_t value) override;
 
-  void AnnounceChanges() override { metadata_locks_.LockChangeIntention(); }
-  void AnnounceCommit() override { metadata_locks_.LockCommitIntention(); }
-  bool AsksForTables() const override { return metadata_locks_.TableLocksInUse(); }
-  bool KeepsDefinitions() const override;
-  void AskForTables(std::span<const NamedTable> tables) override {
+  void LockChangeIntention() override { metadata_locks_.LockChangeIntention(); }
+  void LockCommitIntention() override { metadata_locks_.LockCommitIntention(); }
+  bool TableLocksInUse() const override { return metadata_locks_.TableLocksInUse(); }
+  bool RetainsMetadataLocks() const override;
+  void LockStatementTables(std::span<const NamedTable> tables) override {
     metadata_locks_.LockStatementTables(tables);
   }
-  void KeepRoutine(std::string_view schema, catalog::RoutineType type,
+  void LockRoutineForUse(std::string_view schema, catalog::RoutineType type,
                    std::string_view name) override {
     metadata_locks_.LockRoutineForUse(schema, type, name);
   }

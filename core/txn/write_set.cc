@@ -26,8 +26,8 @@ int WriteSet::RandomHeight() {
 WriteSet::Entry** WriteSet::FindLinks(std::string_view key, Entry*** before) {
   if (latest_ != nullptr && latest_->key < key &&
       (latest_->next[0] == nullptr || latest_->next[0]->key >= key)) {
-    if (before != nullptr) std::copy_n(behind_latest_, height_, before);
-    return behind_latest_[0];
+    if (before != nullptr) std::copy_n(links_after_latest_, height_, before);
+    return links_after_latest_[0];
   }
   Entry** links = head_next_;
   for (int level = height_ - 1; level >= 0; --level) {
@@ -55,7 +55,7 @@ WriteSet::Entry* WriteSet::FindOrInsert(std::string_view key) {
     before[level] = &entry->next[level];
   }
   latest_ = entry;
-  std::copy_n(before, height_, behind_latest_);
+  std::copy_n(before, height_, links_after_latest_);
   return entry;
 }
 

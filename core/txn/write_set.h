@@ -83,7 +83,7 @@ class WriteSet {
   void Clear();
 
  private:
-  struct Undone {
+  struct UndoRecord {
     Entry* entry;  // Null for a DropPrefix() call.
   };
 
@@ -103,8 +103,8 @@ class WriteSet {
   /// The most recently inserted entry, and the links that follow it at each level. Rows usually
   /// arrive in key order, so these give the position of the next insert without a search.
   Entry* latest_ = nullptr;
-  Entry** behind_latest_[kMaxHeight] = {};
-  std::vector<Undone> undo_;
+  Entry** links_after_latest_[kMaxHeight] = {};
+  std::vector<UndoRecord> undo_;
   std::vector<std::string> dropped_;
 };
 

@@ -20,7 +20,7 @@ std::vector<std::string> KeysOf(const WriteSet& set) {
 }
 
 /// Inserts ascending and descending runs of adjacent keys from random positions, as statements do.
-TEST(WriteSetTest, KeepsKeysInOrderHoweverTheyCome) {
+TEST(WriteSetTest, SortsKeysForAnyInsertionOrder) {
   std::mt19937 random(7);
   WriteSet set(kPlenty);
   for (int round = 0; round < 3; ++round) {
@@ -54,7 +54,7 @@ TEST(WriteSetTest, KeepsKeysInOrderHoweverTheyCome) {
   }
 }
 
-TEST(WriteSetTest, UndoTakesBackWhatCameAfterTheMark) {
+TEST(WriteSetTest, UndoRemovesChangesAfterTheMark) {
   WriteSet set(kPlenty);
   set.Put("a", "1", 1);
   const size_t mark = set.Mark();

@@ -23,7 +23,7 @@ bool IsText(const DataType& type) {
 }
 // Returns true if the type is compared as an integer. This includes hexadecimal literals, which act
 // as numbers when they are compared with numbers.
-bool IsWholeNumber(const DataType& type) {
+bool ComparesAsInteger(const DataType& type) {
   return type.IsHexLiteral() || type.IsInteger() || type.id == TypeId::kYear ||
          type.id == TypeId::kBit;
 }
@@ -83,9 +83,9 @@ CompareKind CompareKindOf(const DataType& a, const DataType& b) {
   if (a.id == TypeId::kTime || b.id == TypeId::kTime) return CompareKind::kTime;
   if ((IsText(a) || a.id == TypeId::kGeometry) && (IsText(b) || b.id == TypeId::kGeometry))
     return CompareKind::kString;
-  if (IsWholeNumber(a) && IsWholeNumber(b)) return CompareKind::kInteger;
+  if (ComparesAsInteger(a) && ComparesAsInteger(b)) return CompareKind::kInteger;
   auto is_exact = [](const DataType& type) {
-    return IsWholeNumber(type) || type.id == TypeId::kDecimal;
+    return ComparesAsInteger(type) || type.id == TypeId::kDecimal;
   };
   return is_exact(a) && is_exact(b) ? CompareKind::kDecimal : CompareKind::kDouble;
 }
@@ -153,7 +153,7 @@ int CompareSameType(const Value& a, const Value& b, const DataType& type) {
     case ValueKind::kString:
       if (!b.is_string()) break;
       if (type.id == TypeId::kEnum) return ThreeWay(a.enum_index(), b.enum_index());
-      if (type.id == TypeId::kSet && type.labels)
+      if (type.id == TypeId::kSet && type.members)
         return ThreeWay(SetBits(type, a.bytes()), SetBits(type, b.bytes()));
       return (type.collation != nullptr ? *type.collation : kBinaryCollation)
           .Compare(a.bytes(), b.bytes());
@@ -171,8 +171,8 @@ int CompareSameType(const Value& a, const Value& b, const DataType& type) {
     default:
       break;
   }
-  Arena texts;  // A user variable may hold a different kind of value in each row.
-  const ConversionContext context{.time_zone = &TimeZone::Utc(), .arena = &texts};
+  Arena arena_for_text;  // A user variable may hold a different kind of value in each row.
+  const ConversionContext context{.time_zone = &TimeZone::Utc(), .arena = &arena_for_text};
   return CompareAs(CompareKindOf(type, type), a, type, b, type, type.collation, context);
 }
 

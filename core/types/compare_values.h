@@ -41,7 +41,7 @@ inline bool HasBytes(const Value& value) {
          value.kind() == ValueKind::kJson;
 }
 /// Returns a value that stays valid as long as `arena`, copying its bytes there if it has any.
-inline Value Keep(const Value& value, Arena* arena) {
+inline Value RetainValue(const Value& value, Arena* arena) {
   return HasBytes(value) ? CopyValue(value, arena) : value;
 }
 

@@ -155,7 +155,7 @@ Integer ParseIntegerText(std::string_view text, const ConversionContext& context
 }
 
 // Returns the numeric value of an ENUM (its index) or a SET (its bits).
-uint64_t LabelNumber(const Value& value, const DataType& type) {
+uint64_t EnumOrSetNumber(const Value& value, const DataType& type) {
   return type.id == TypeId::kEnum ? value.enum_index() : SetBits(type, value.bytes());
 }
 
@@ -170,8 +170,8 @@ Integer HexLiteralNumber(std::string_view bytes, const ConversionContext& contex
   return {static_cast<int64_t>(number), true};
 }
 
-bool HasLabels(const DataType& type) {
-  return (type.id == TypeId::kEnum || type.id == TypeId::kSet) && type.labels;
+bool HasMembers(const DataType& type) {
+  return (type.id == TypeId::kEnum || type.id == TypeId::kSet) && type.members;
 }
 
 const char* KindName(TemporalKind kind) {
@@ -202,7 +202,7 @@ bool TextToDatetime(std::string_view text, const DateRules& rules, const Convers
     return false;
   }
   if (parsed.warnings.any()) WarnTruncated(context, "datetime", text);
-  WarnOfDelimiter(parsed, text, context.diagnostics);
+  WarnDeprecatedDelimiter(parsed, text, context.diagnostics);
   ApplyOffset(parsed, context, out);
   if (parsed.nanoseconds > 0)
     RoundDatetime(out, parsed.nanoseconds, 6, TruncatesFractions(context));
@@ -270,7 +270,7 @@ SplitNumber NumberParts(const Value& value) {
 
 // Returns the type with which to print `value` in a warning. A floating-point value is printed with
 // all its digits, regardless of the column's scale.
-DataType WrittenInFull(const Value& value, const DataType& type) {
+DataType FullPrecisionType(const Value& value, const DataType& type) {
   if (value.kind() != ValueKind::kDouble) return type;
   return {.id = TypeId::kDouble, .scale = kNotFixedDecimals};
 }
@@ -282,7 +282,7 @@ bool NumberAsDatetime(const Value& value, const DataType& type, const DateRules&
   const bool ok =
       !number.negative && !number.overflow && NumberToDatetime(number.whole, rules, out, &warnings);
   if (!ok) {
-    WarnIncorrect(context, "datetime", ToText(value, WrittenInFull(value, type), context));
+    WarnIncorrect(context, "datetime", ToText(value, FullPrecisionType(value, type), context));
     return false;
   }
   if (number.microsecond > 0 || number.nanoseconds > 0) {
@@ -317,9 +317,9 @@ DateRules DateRulesOf(uint64_t sql_mode) {
 
 bool OnlySpaces(std::string_view text) { return SkipSpaceBytes(text) == text.size(); }
 
-void WarnOfDelimiter(const ParsedTemporal& parsed, std::string_view text,
+void WarnDeprecatedDelimiter(const ParsedTemporal& parsed, std::string_view text,
                      Diagnostics* diagnostics) {
-  const auto [position, standard] = parsed.odd_delimiter;
+  const auto [position, standard] = parsed.deprecated_delimiter;
   if (position < 0 || diagnostics == nullptr || parsed.warnings.any()) return;
   const std::string_view odd = text.substr(static_cast<size_t>(position), 1);
   if (standard == 0) {
@@ -398,7 +398,7 @@ Integer ToInteger(const Value& value, const DataType& type, const ConversionCont
     case ValueKind::kDecimal:
       return IntegerOfDecimal(value.decimal());
     case ValueKind::kString:
-      if (HasLabels(type)) return {static_cast<int64_t>(LabelNumber(value, type)), false};
+      if (HasMembers(type)) return {static_cast<int64_t>(EnumOrSetNumber(value, type)), false};
       if (type.IsHexLiteral()) return HexLiteralNumber(value.bytes(), context);
       return ParseIntegerText(AsciiBasedText(value, type, context), context);
     case ValueKind::kJson: {
@@ -429,7 +429,7 @@ double ToDouble(const Value& value, const DataType& type, const ConversionContex
     case ValueKind::kDecimal:
       return value.decimal().ToDouble();
     case ValueKind::kString:
-      if (HasLabels(type)) return static_cast<double>(LabelNumber(value, type));
+      if (HasMembers(type)) return static_cast<double>(EnumOrSetNumber(value, type));
       if (type.IsHexLiteral()) return HexLiteralNumber(value.bytes(), context).ToDouble();
       if (IsStoredLargeObject(type)) {  // MySQL converts a TEXT column without a warning.
         ConversionContext quiet = context;
@@ -464,7 +464,7 @@ Decimal ToDecimal(const Value& value, const DataType& type, const ConversionCont
     case ValueKind::kDecimal:
       return value.decimal();
     case ValueKind::kString:
-      if (HasLabels(type)) return Decimal::FromUint(LabelNumber(value, type));
+      if (HasMembers(type)) return Decimal::FromUint(EnumOrSetNumber(value, type));
       if (type.IsHexLiteral()) {
         return Decimal::FromUint(
             static_cast<uint64_t>(HexLiteralNumber(value.bytes(), context).bits));
@@ -594,7 +594,7 @@ bool TextToTime(std::string_view text, const ConversionContext& context, int64_t
   if (!ok || parsed.warnings.any()) WarnTruncated(context, KindName(TemporalKind::kTime), text);
   if (!ok) return false;
   if (parsed.value.kind != TemporalKind::kTime) {
-    WarnOfDelimiter(parsed, text, context.diagnostics);
+    WarnDeprecatedDelimiter(parsed, text, context.diagnostics);
     ApplyOffset(parsed, context, &parsed.value);
     return TimeOfDayOnly(parsed.value, micros);
   }

@@ -18,9 +18,9 @@ namespace {
 const DataType kInt{.id = TypeId::kBigInt};
 const DataType kReal{.id = TypeId::kDouble, .scale = 31};
 const DataType kText{.id = TypeId::kVarchar, .length = 100, .collation = &kUtf8mb4Collation};
-const DataType kDay{.id = TypeId::kDate};
-const DataType kMoment{.id = TypeId::kDatetime, .scale = 6};
-const DataType kClock{.id = TypeId::kTime};
+const DataType kDateType{.id = TypeId::kDate};
+const DataType kDatetimeType{.id = TypeId::kDatetime, .scale = 6};
+const DataType kTimeType{.id = TypeId::kTime};
 
 class ConvertTest : public ::testing::Test {
  protected:
@@ -111,17 +111,17 @@ TEST_F(ConvertTest, TextToNumbers) {
 TEST_F(ConvertTest, Temporals) {
   DateTime t;
   ASSERT_TRUE(ToDatetime(Value::String("2024-02-29 10:11:12.5"), kText, {}, Context(), &t));
-  EXPECT_EQ(ToDouble(Value::Datetime(PackDatetime(t)), kMoment, Context()), 20240229101112.5);
-  EXPECT_EQ(ToInteger(Value::Date(PackDate(t)), kDay, Context()).bits, 20240229);
+  EXPECT_EQ(ToDouble(Value::Datetime(PackDatetime(t)), kDatetimeType, Context()), 20240229101112.5);
+  EXPECT_EQ(ToInteger(Value::Date(PackDate(t)), kDateType, Context()).bits, 20240229);
   EXPECT_FALSE(ToDatetime(Value::String("no"), kText, {}, Context(), &t));
   EXPECT_EQ(Warnings(), "1292 Incorrect datetime value: 'no';");
   ASSERT_TRUE(ToDatetime(Value::Int(20240229), kInt, {}, Context(), &t));
   EXPECT_EQ(t.kind, TemporalKind::kDate);
   int64_t micros;
   ASSERT_TRUE(ToTime(Value::String("10:11:12"), kText, Context(), &micros));
-  EXPECT_EQ(ToText(Value::Time(micros), kClock, Context()), "10:11:12");
+  EXPECT_EQ(ToText(Value::Time(micros), kTimeType, Context()), "10:11:12");
   ASSERT_TRUE(ToTime(Value::Int(101112), kInt, Context(), &micros));
-  EXPECT_EQ(ToInteger(Value::Time(micros), kClock, Context()).bits, 101112);
+  EXPECT_EQ(ToInteger(Value::Time(micros), kTimeType, Context()).bits, 101112);
 }
 
 TEST_F(ConvertTest, Compares) {
@@ -135,12 +135,12 @@ TEST_F(ConvertTest, Compares) {
   EXPECT_EQ(compare(Value::String("10"), kText, Value::Int(9), kInt), 1);
   EXPECT_EQ(compare(Value::String("10"), kText, Value::String("9"), kText), -1);
   EXPECT_EQ(compare(Value::String("1e1"), kText, Value::Int(10), kInt), 0);
-  EXPECT_EQ(compare(Value::Date(PackDate(2024, 2, 29)), kDay, Value::String("2024-2-29"), kText),
+  EXPECT_EQ(compare(Value::Date(PackDate(2024, 2, 29)), kDateType, Value::String("2024-2-29"), kText),
             0);
-  EXPECT_EQ(compare(Value::Date(PackDate(2024, 2, 29)), kDay, Value::Int(20240301), kInt), -1);
-  EXPECT_EQ(compare(Value::Time(3600000000), kClock, Value::String("01:00:00"), kText), 0);
+  EXPECT_EQ(compare(Value::Date(PackDate(2024, 2, 29)), kDateType, Value::Int(20240301), kInt), -1);
+  EXPECT_EQ(compare(Value::Time(3600000000), kTimeType, Value::String("01:00:00"), kText), 0);
   EXPECT_EQ(compare(Value::Double(0.5), kReal, Value::Int(0), kInt), 1);
-  EXPECT_THROW(CompareAs(CompareKind::kDatetime, Value::Date(0), kDay, Value::String("abc"), kText,
+  EXPECT_THROW(CompareAs(CompareKind::kDatetime, Value::Date(0), kDateType, Value::String("abc"), kText,
                          nullptr, Context(), true),
                SqlError);
 }

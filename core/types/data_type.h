@@ -63,7 +63,7 @@ struct DataType {
   /// The collation of a string, ENUM or SET type. Usually null for other types.
   const Collation* collation = nullptr;
   /// The members of an ENUM or SET type, in the character set of `collation`.
-  std::shared_ptr<const std::vector<std::string>> labels;
+  std::shared_ptr<const std::vector<std::string>> members;
 
   bool IsInteger() const { return id >= TypeId::kTinyInt && id <= TypeId::kBigInt; }
   bool IsNumeric() const { return id >= TypeId::kTinyInt && id <= TypeId::kYear; }

@@ -20,24 +20,24 @@ namespace {
 const DataType kTextType{.id = TypeId::kVarchar, .collation = &kUtf8mb4Bin};
 
 /// Returns true if the entire text is an integer with an optional sign.
-bool IsWholeNumber(std::string_view text) {
+bool IsIntegerText(std::string_view text) {
   if (!text.empty() && (text[0] == '-' || text[0] == '+')) text.remove_prefix(1);
   return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
 }
 
-ElementFit FitOf(ErrorCode code, JsonView element, const DataType& type) {
-  if (type.IsTemporal()) return ElementFit::kNoTime;
-  if (code == ErrorCode::kDataTooLong) return ElementFit::kTooLong;
-  if (code != ErrorCode::kWarnDataOutOfRange) return ElementFit::kInvalid;
+ElementStatus StatusOf(ErrorCode code, JsonView element, const DataType& type) {
+  if (type.IsTemporal()) return ElementStatus::kInvalidTemporal;
+  if (code == ErrorCode::kDataTooLong) return ElementStatus::kTooLong;
+  if (code != ErrorCode::kWarnDataOutOfRange) return ElementStatus::kInvalid;
   const bool has_64_bits =
       element.type() == Json::Type::kInt || element.type() == Json::Type::kUint;
   const bool is_small = element.type() == Json::Type::kDouble && element.AsDouble() > -9.2e18 &&
                         element.AsDouble() < 1.8e19;
-  return type.IsInteger() && !has_64_bits && !is_small ? ElementFit::kBeyond
-                                                       : ElementFit::kOutOfRange;
+  return type.IsInteger() && !has_64_bits && !is_small ? ElementStatus::kExceeds64Bits
+                                                       : ElementStatus::kOutOfRange;
 }
 
-[[noreturn]] void ThrowDamaged() {
+[[noreturn]] void ThrowCorruptKeyArray() {
   throw MakeError(ErrorCode::kNotKeyfile, "with a multi-valued key");
 }
 
@@ -63,15 +63,15 @@ Value ScalarOf(JsonView element, const DataType& to, Arena* arena, DataType* typ
 
 DataType KeyArrayType() { return {.id = TypeId::kLongBlob, .collation = &kBinaryCollation}; }
 
-ElementFit AddElement(JsonView element, const DataType& type, const ConversionContext& context,
+ElementStatus AddElement(JsonView element, const DataType& type, const ConversionContext& context,
                       std::vector<std::string>* keys) {
-  if (!element.IsScalar()) return ElementFit::kNested;
-  if (element.type() == Json::Type::kNull) return ElementFit::kInvalid;
-  if (type.IsInteger() && element.type() == Json::Type::kString && !IsWholeNumber(element.text()))
-    return ElementFit::kInvalid;
+  if (!element.IsScalar()) return ElementStatus::kNested;
+  if (element.type() == Json::Type::kNull) return ElementStatus::kInvalid;
+  if (type.IsInteger() && element.type() == Json::Type::kString && !IsIntegerText(element.text()))
+    return ElementStatus::kInvalid;
   if (type.IsTemporal() &&
       (element.type() == Json::Type::kBool || element.type() == Json::Type::kDouble))
-    return ElementFit::kNoTime;
+    return ElementStatus::kInvalidTemporal;
   Arena arena;
   Diagnostics quiet;
   StoreContext store{.conversion = context};
@@ -84,10 +84,10 @@ ElementFit AddElement(JsonView element, const DataType& type, const ConversionCo
     std::string key;
     AppendKeyPart(StoreValue(value, from, type, "", store), type, {}, &key);
     keys->push_back(std::move(key));
-    return ElementFit::kFits;
+    return ElementStatus::kOk;
   } catch (const SqlError& error) {
     if (!IsStatementError(error.code())) throw;
-    return FitOf(error.code(), element, type);
+    return StatusOf(error.code(), element, type);
   }
 }
 
@@ -106,13 +106,13 @@ std::vector<std::string_view> UnpackKeyArray(std::string_view array) {
   std::vector<std::string_view> keys;
   ByteReader in(array);
   while (!in.empty()) keys.push_back(in.LengthPrefixed());
-  if (!in.ok()) ThrowDamaged();
+  if (!in.ok()) ThrowCorruptKeyArray();
   return keys;
 }
 
 Value ElementValue(std::string_view key, const DataType& type, Arena* arena) {
   Value value;
-  if (!DecodeKeyPart(&key, type, {}, arena, &value)) ThrowDamaged();
+  if (!DecodeKeyPart(&key, type, {}, arena, &value)) ThrowCorruptKeyArray();
   return value;
 }
 

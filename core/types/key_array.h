@@ -21,12 +21,12 @@ class JsonView;
 
 /// The result of converting a JSON value to an array element. MySQL has an error for each kind of
 /// failure.
-enum class ElementFit : uint8_t {
-  kFits,
+enum class ElementStatus : uint8_t {
+  kOk,
   kInvalid,     // JSON null, or a string that is not a number.
-  kBeyond,      // A number that does not fit in 64 bits.
+  kExceeds64Bits,      // A number that does not fit in 64 bits.
   kOutOfRange,  // Outside the range of the element type.
-  kNoTime,      // Not a valid date or time.
+  kInvalidTemporal,      // Not a valid date or time.
   kTooLong,
   kNested,  // An array or an object.
 };
@@ -36,7 +36,7 @@ DataType KeyArrayType();
 
 /// Converts `element` to `type` and appends its key part to `keys`. The value is rounded as if it
 /// were stored into a column. Appends nothing unless the result is kOk.
-ElementFit AddElement(JsonView element, const DataType& type, const ConversionContext& context,
+ElementStatus AddElement(JsonView element, const DataType& type, const ConversionContext& context,
                       std::vector<std::string>* keys);
 
 /// Returns the key array for the given key parts, sorted and without duplicates.

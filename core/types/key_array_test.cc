@@ -11,16 +11,16 @@ namespace {
 
 std::string ArrayOf(std::string_view json, const DataType& type) {
   std::vector<std::string> keys;
-  for (const Json& element : JsonOfPrinted(json).items)
-    EXPECT_EQ(AddElement(JsonView(EncodeJson(element)), type, {}, &keys), ElementFit::kFits)
+  for (const Json& element : ParsePrintedJson(json).items)
+    EXPECT_EQ(AddElement(JsonView(EncodeJson(element)), type, {}, &keys), ElementStatus::kOk)
         << json;
   return PackKeyArray(std::move(keys));
 }
 
-ElementFit FitOf(std::string_view element, const DataType& type) {
+ElementStatus StatusOf(std::string_view element, const DataType& type) {
   std::vector<std::string> keys;
-  const ElementFit fit = AddElement(JsonView(EncodeJson(JsonOfPrinted(element))), type, {}, &keys);
-  EXPECT_EQ(keys.size(), fit == ElementFit::kFits ? 1u : 0u) << element;
+  const ElementStatus fit = AddElement(JsonView(EncodeJson(ParsePrintedJson(element))), type, {}, &keys);
+  EXPECT_EQ(keys.size(), fit == ElementStatus::kOk ? 1u : 0u) << element;
   return fit;
 }
 
@@ -37,25 +37,25 @@ TEST(KeyArray, HoldsEachElementOnceInTheKeysOrder) {
             "[\"2020-01-01\", \"2020-01-02\"]");
 }
 
-TEST(KeyArray, TextsDifferByEveryByte) {
+TEST(KeyArray, StringsCompareBytewise) {
   const DataType text{
       .id = TypeId::kVarchar, .length = 3, .collation = FindCollation("utf8mb4_0900_bin")};
   EXPECT_EQ(UnpackKeyArray(ArrayOf("[\"a\", \"A\", \"a \", \"\"]", text)).size(), 4u);
-  EXPECT_EQ(FitOf("\"abcd\"", text), ElementFit::kTooLong);
+  EXPECT_EQ(StatusOf("\"abcd\"", text), ElementStatus::kTooLong);
   Arena arena;
   const std::string array = ArrayOf("[\"a b\"]", text);
   EXPECT_EQ(ElementValue(UnpackKeyArray(array)[0], text, &arena).bytes(), "a b");
 }
 
-TEST(KeyArray, TellsWhatKeepsAValueOut) {
-  EXPECT_EQ(FitOf("null", kSigned), ElementFit::kInvalid);
-  EXPECT_EQ(FitOf("[1]", kSigned), ElementFit::kNested);
-  EXPECT_EQ(FitOf("\"1.5\"", kSigned), ElementFit::kInvalid);
-  EXPECT_EQ(FitOf("-1", kUnsigned), ElementFit::kOutOfRange);
-  EXPECT_EQ(FitOf("1e30", kSigned), ElementFit::kBeyond);
-  EXPECT_EQ(FitOf("12345", kDecimal), ElementFit::kOutOfRange);
-  EXPECT_EQ(FitOf("true", kDate), ElementFit::kNoTime);
-  EXPECT_EQ(FitOf("\"2020-13-01\"", kDate), ElementFit::kNoTime);
+TEST(KeyArray, ReportsWhyAnElementIsRejected) {
+  EXPECT_EQ(StatusOf("null", kSigned), ElementStatus::kInvalid);
+  EXPECT_EQ(StatusOf("[1]", kSigned), ElementStatus::kNested);
+  EXPECT_EQ(StatusOf("\"1.5\"", kSigned), ElementStatus::kInvalid);
+  EXPECT_EQ(StatusOf("-1", kUnsigned), ElementStatus::kOutOfRange);
+  EXPECT_EQ(StatusOf("1e30", kSigned), ElementStatus::kExceeds64Bits);
+  EXPECT_EQ(StatusOf("12345", kDecimal), ElementStatus::kOutOfRange);
+  EXPECT_EQ(StatusOf("true", kDate), ElementStatus::kInvalidTemporal);
+  EXPECT_EQ(StatusOf("\"2020-13-01\"", kDate), ElementStatus::kInvalidTemporal);
 }
 
 }  // namespace

@@ -373,14 +373,14 @@ void AppendOtherKeyPart(const Value& value, const DataType& type, KeyPartFormat 
 
 }  // namespace internal
 
-void AppendKeyPartBeginning(std::string_view text, const DataType& type, KeyPartFormat format,
+void AppendKeyPartPrefix(std::string_view text, const DataType& type, KeyPartFormat format,
                             std::string* out) {
   const size_t start = out->size();
   const Collation& collation = KeyCollation(type);
   if (format.prefix_length > 0)
     text = text.substr(0, PrefixBytes(*collation.charset, text, format.prefix_length));
   if (type.nullable) out->push_back(1);
-  AppendSortKeyBeginning(collation, text, out);
+  AppendSortKeyPrefix(collation, text, out);
   if (!format.descending) return;
   for (size_t i = start; i < out->size(); ++i) (*out)[i] = static_cast<char>(~(*out)[i]);
 }

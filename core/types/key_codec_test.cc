@@ -93,12 +93,12 @@ TEST(KeyCodecTest, Temporals) {
 }
 
 TEST(KeyCodecTest, EnumAndSetByNumber) {
-  auto labels =
+  auto members =
       std::make_shared<const std::vector<std::string>>(std::vector<std::string>{"z", "y", "x"});
-  const DataType an_enum{.id = TypeId::kEnum, .collation = &kUtf8mb4Collation, .labels = labels};
+  const DataType an_enum{.id = TypeId::kEnum, .collation = &kUtf8mb4Collation, .members = members};
   ExpectOrdered(an_enum, {Value::Null(), Value::String("", 0), Value::String("z", 1),
                           Value::String("y", 2), Value::String("x", 3)});
-  const DataType set{.id = TypeId::kSet, .collation = &kUtf8mb4Collation, .labels = labels};
+  const DataType set{.id = TypeId::kSet, .collation = &kUtf8mb4Collation, .members = members};
   ExpectOrdered(set, {Value::String(""), Value::String("z"), Value::String("y"),
                       Value::String("z,y"), Value::String("x")});
 }
@@ -122,7 +122,7 @@ TEST(KeyCodecTest, Strings) {
             Key(Value::String("éac"), char_bin, {.prefix_length = 2}));
 }
 
-TEST(KeyCodecTest, DamagedKeysAreRefused) {
+TEST(KeyCodecTest, CorruptKeysAreRejected) {
   const DataType type{.id = TypeId::kVarchar, .length = 20, .collation = &kUtf8mb4Collation};
   for (const bool descending : {false, true}) {
     const KeyPartFormat format{.descending = descending};

@@ -9,11 +9,11 @@
 namespace sixfold::types {
 namespace {
 
-const Collation& LabelCollation(const DataType& type) {
+const Collation& MemberCollation(const DataType& type) {
   return type.collation != nullptr ? *type.collation : kUtf8mb4Collation;
 }
 
-std::string Converted(std::string_view text, const Charset& from, const Charset& to) {
+std::string ConvertMemberName(std::string_view text, const Charset& from, const Charset& to) {
   // Malformed text comes from a hexadecimal literal and is already in the column's character set.
   if (WellFormedBytes(from, text) != text.size()) return std::string(text);
   std::string converted;
@@ -35,41 +35,41 @@ size_t FindComma(const Charset& charset, std::string_view text) {
 
 }  // namespace
 
-void SetLabels(const std::vector<std::string>& texts, DataType* type) {
-  std::vector<std::string> labels;
-  for (const std::string& text : texts)
-    labels.push_back(Converted(text, kUtf8mb4Charset, *LabelCollation(*type).charset));
-  type->labels = std::make_shared<const std::vector<std::string>>(std::move(labels));
+void AssignMembers(const std::vector<std::string>& names, DataType* type) {
+  std::vector<std::string> members;
+  for (const std::string& text : names)
+    members.push_back(ConvertMemberName(text, kUtf8mb4Charset, *MemberCollation(*type).charset));
+  type->members = std::make_shared<const std::vector<std::string>>(std::move(members));
 }
 
-std::vector<std::string> LabelTexts(const DataType& type) {
-  std::vector<std::string> texts;
-  for (const std::string& label : *type.labels)
-    texts.push_back(Converted(label, *LabelCollation(type).charset, kUtf8mb4Charset));
-  return texts;
+std::vector<std::string> MemberNames(const DataType& type) {
+  std::vector<std::string> names;
+  for (const std::string& member : *type.members)
+    names.push_back(ConvertMemberName(member, *MemberCollation(type).charset, kUtf8mb4Charset));
+  return names;
 }
 
 Value EnumValue(const DataType& type, uint16_t index) {
-  if (index == 0 || type.labels == nullptr || index > type.labels->size())
+  if (index == 0 || type.members == nullptr || index > type.members->size())
     return Value::String("", 0);
-  return Value::String((*type.labels)[index - 1], index);
+  return Value::String((*type.members)[index - 1], index);
 }
 
-uint16_t FindLabel(const DataType& type, std::string_view text) {
-  const Collation& collation = LabelCollation(type);
+uint16_t FindMemberIndex(const DataType& type, std::string_view text) {
+  const Collation& collation = MemberCollation(type);
   if (!collation.IsBinary()) text = TrimTrailingSpaces(*collation.charset, text);
-  for (size_t i = 0; i < type.labels->size(); ++i) {
-    if (collation.Equal((*type.labels)[i], text)) return static_cast<uint16_t>(i + 1);
+  for (size_t i = 0; i < type.members->size(); ++i) {
+    if (collation.Equal((*type.members)[i], text)) return static_cast<uint16_t>(i + 1);
   }
   return 0;
 }
 
 uint64_t SetBits(const DataType& type, std::string_view text, bool* unknown) {
-  const Charset& charset = *LabelCollation(type).charset;
+  const Charset& charset = *MemberCollation(type).charset;
   uint64_t bits = 0;
   while (!text.empty()) {
     const size_t comma = FindComma(charset, text);
-    const uint16_t index = FindLabel(type, text.substr(0, comma));
+    const uint16_t index = FindMemberIndex(type, text.substr(0, comma));
     if (index > 0) {
       bits |= uint64_t{1} << (index - 1);
     } else if (unknown != nullptr) {
@@ -82,12 +82,12 @@ uint64_t SetBits(const DataType& type, std::string_view text, bool* unknown) {
 }
 
 std::string_view SetText(const DataType& type, uint64_t bits, Arena* arena) {
-  const Charset& charset = *LabelCollation(type).charset;
+  const Charset& charset = *MemberCollation(type).charset;
   std::string text;
-  for (size_t i = 0; i < type.labels->size(); ++i) {
+  for (size_t i = 0; i < type.members->size(); ++i) {
     if ((bits >> i & 1) == 0) continue;
     if (!text.empty()) EncodeChar(charset, ',', &text);
-    text += (*type.labels)[i];
+    text += (*type.members)[i];
   }
   return arena->Copy(text);
 }

@@ -64,17 +64,17 @@ static_assert(TypeRowsAreComplete());
 
 const TypeRow& RowOf(TypeId id) { return kTypeRows[static_cast<size_t>(id)]; }
 
-uint64_t LabelChars(const DataType& type) {
+uint64_t MaxMemberChars(const DataType& type) {
   const Charset& charset = type.collation != nullptr ? *type.collation->charset : kUtf8mb4Charset;
   uint64_t longest = 0;
   uint64_t sum = 0;
-  for (const std::string& label : *type.labels) {
-    const uint64_t chars = CharLength(charset, label);
+  for (const std::string& member : *type.members) {
+    const uint64_t chars = CharLength(charset, member);
     longest = std::max(longest, chars);
     sum += chars;
   }
   if (type.id == TypeId::kEnum) return longest;
-  return sum + (type.labels->empty() ? 0 : type.labels->size() - 1);
+  return sum + (type.members->empty() ? 0 : type.members->size() - 1);
 }
 
 bool IsBinaryString(const DataType& type) {
@@ -90,8 +90,8 @@ uint32_t ClampLength(uint64_t length) {
 // code for its length, while a column value that passes through the expression keeps a column's
 // type code. The length counts each byte as one character.
 void FillComputedText(const DataType& type, uint64_t sent_width, WireMetadata* out) {
-  const uint64_t most = LargeObjectBytes(type.id);
-  const uint64_t chars = type.length > 0 ? type.length : most;
+  const uint64_t max_bytes = LargeObjectBytes(type.id);
+  const uint64_t chars = type.length > 0 ? type.length : max_bytes;
   const Charset& own = type.collation != nullptr ? *type.collation->charset : kBinaryCharset;
   out->length = ClampLength(chars * own.mbmaxlen / own.mbminlen * sent_width);
   constexpr uint8_t kMediumBlob = 250, kLongBlob = 251;
@@ -130,15 +130,15 @@ void FillStringMetadata(const DataType& type, const Collation* results, bool fro
     out->length = ClampLength(LargeObjectBytes(type.id) * sent_width);
     return;
   }
-  const bool has_labels = type.id == TypeId::kEnum || type.id == TypeId::kSet;
-  out->length = ClampLength((has_labels ? LabelChars(type) : type.length) * sent_width);
+  const bool has_members = type.id == TypeId::kEnum || type.id == TypeId::kSet;
+  out->length = ClampLength((has_members ? MaxMemberChars(type) : type.length) * sent_width);
 }
 
-std::string QuotedLabels(const DataType& type) {
+std::string QuotedMembers(const DataType& type) {
   std::string text = "(";
-  for (const std::string& label : LabelTexts(type)) {
+  for (const std::string& member : MemberNames(type)) {
     if (text.size() > 1) text += ',';
-    text += QuotedText(label);
+    text += QuotedText(member);
   }
   return text + ')';
 }
@@ -177,7 +177,7 @@ uint64_t LargeObjectBytes(TypeId id) {
 }
 
 uint64_t CharacterMaximumLength(const DataType& type) {
-  if (type.id == TypeId::kEnum || type.id == TypeId::kSet) return LabelChars(type);
+  if (type.id == TypeId::kEnum || type.id == TypeId::kSet) return MaxMemberChars(type);
   if (!type.IsString()) return 0;
   if (!IsLargeObject(type.id)) return type.length;
   const uint8_t width = IsBinaryString(type) ? 1 : type.collation->charset->mbminlen;
@@ -210,7 +210,7 @@ uint32_t DisplayLength(const DataType& type) {
     }
     case TypeId::kEnum:
     case TypeId::kSet:
-      return ClampLength(LabelChars(type));
+      return ClampLength(MaxMemberChars(type));
     case TypeId::kNull:
       return 0;
     default:
@@ -325,7 +325,7 @@ std::string ColumnTypeText(const DataType& type) {
       break;
     case TypeId::kEnum:
     case TypeId::kSet:
-      text += QuotedLabels(type);
+      text += QuotedMembers(type);
       break;
     default:
       break;

@@ -8,8 +8,8 @@
 namespace sixfold::types {
 namespace {
 
-TEST(MetadataTest, TypeTexts) {
-  auto labels =
+TEST(MetadataTest, ColumnTypeStrings) {
+  auto members =
       std::make_shared<const std::vector<std::string>>(std::vector<std::string>{"a", "it's"});
   EXPECT_EQ(ColumnTypeText({.id = TypeId::kInt}), "int");
   EXPECT_EQ(ColumnTypeText({.id = TypeId::kInt, .is_unsigned = true}), "int unsigned");
@@ -23,7 +23,7 @@ TEST(MetadataTest, TypeTexts) {
             "varchar(20)");
   EXPECT_EQ(ColumnTypeText({.id = TypeId::kDatetime, .scale = 6}), "datetime(6)");
   EXPECT_EQ(
-      ColumnTypeText({.id = TypeId::kEnum, .collation = &kUtf8mb4Collation, .labels = labels}),
+      ColumnTypeText({.id = TypeId::kEnum, .collation = &kUtf8mb4Collation, .members = members}),
       "enum('a','it''s')");
   EXPECT_EQ(ColumnTypeText({.id = TypeId::kYear, .is_unsigned = true}), "year");
 }
@@ -54,7 +54,7 @@ TEST(MetadataTest, Wire) {
 
 // A value computed by a function gets the type code for its length. A column value that only passes
 // through an expression keeps a column's type code.
-TEST(MetadataTest, WireOfComputedTexts) {
+TEST(MetadataTest, WireOfComputedStrings) {
   const Collation* results = FindCollation("utf8mb4_general_ci");
   const auto text = [&](TypeId id, uint32_t length) {
     return WireMetadataOf({.id = id, .length = length, .collation = &kUtf8mb4Collation}, results,

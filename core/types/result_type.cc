@@ -110,7 +110,7 @@ DataType TextOf(uint64_t length, const Collation* collation, bool large) {
   return result;
 }
 
-DataType MergeTexts(const DataType& a, const DataType& b) {
+DataType MergeStrings(const DataType& a, const DataType& b) {
   const Collation* collation = a.collation != nullptr   ? a.collation
                                : b.collation != nullptr ? b.collation
                                                         : &kUtf8mb4Collation;
@@ -147,8 +147,8 @@ DataType Merge(const DataType& a, const DataType& b) {
   if (family_a == Family::kJson && family_b == Family::kJson) return a;
   if (a.id == TypeId::kGeometry && b.id == TypeId::kGeometry) return MergeGeometries(a, b);
   if (family_a == Family::kTemporal && family_b == Family::kTemporal) return MergeTemporals(a, b);
-  const bool texts = family_a >= Family::kTemporal || family_b >= Family::kTemporal;
-  if (texts) return MergeTexts(a, b);
+  const bool merges_as_text = family_a >= Family::kTemporal || family_b >= Family::kTemporal;
+  if (merges_as_text) return MergeStrings(a, b);
   if (family_a == Family::kReal || family_b == Family::kReal) return MergeReals(a, b);
   if (family_a == Family::kInteger && family_b == Family::kInteger) return MergeIntegers(a, b);
   DataType result = MakeDecimal(std::max(IntegerDigitsOf(a), IntegerDigitsOf(b)),
@@ -295,7 +295,7 @@ bool NeedsConversion(const DataType& from, const DataType& to) {
   }
   if (from.IsInteger() && to.IsInteger()) return from.is_unsigned != to.is_unsigned;
   return from.id != to.id || from.scale < to.scale ||
-         (from.id == TypeId::kDecimal && from.scale != to.scale) || from.labels != to.labels;
+         (from.id == TypeId::kDecimal && from.scale != to.scale) || from.members != to.members;
 }
 
 Value ConvertToType(const Value& value, const DataType& from, const DataType& to,
@@ -307,7 +307,7 @@ Value ConvertToType(const Value& value, const DataType& from, const DataType& to
   if (to.IsNumeric() || to.id == TypeId::kBit) return ToNumberType(value, from, to, context);
   const Charset& charset = to.collation != nullptr ? *to.collation->charset : kBinaryCharset;
   const std::string_view text = ToTextIn(value, from, charset, context);
-  if (to.id == TypeId::kEnum && to.labels) return EnumValue(to, FindLabel(to, text));
+  if (to.id == TypeId::kEnum && to.members) return EnumValue(to, FindMemberIndex(to, text));
   return Value::String(text);
 }
 

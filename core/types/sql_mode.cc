@@ -70,7 +70,7 @@ std::optional<uint64_t> ParseSqlMode(std::string_view text, std::string* bad) {
   return Expand(mode);
 }
 
-bool NamesObsoleteSqlMode(std::string_view text) {
+bool ContainsObsoleteSqlMode(std::string_view text) {
   while (!text.empty()) {
     const std::string_view name = text.substr(0, text.find(','));
     if (EqualsIgnoreAsciiCase(name, kObsoleteMode)) return true;

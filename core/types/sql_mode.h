@@ -41,7 +41,7 @@ inline constexpr uint64_t kSqlModeDefault =
 /// is null. NO_AUTO_CREATE_USER is ignored: MySQL 8.0 removed it, but old dumps and drivers set it.
 std::optional<uint64_t> ParseSqlMode(std::string_view text, std::string* bad);
 /// Returns true if the list contains the obsolete mode NO_AUTO_CREATE_USER.
-bool NamesObsoleteSqlMode(std::string_view text);
+bool ContainsObsoleteSqlMode(std::string_view text);
 /// Returns `bits` with the combination modes expanded, or nullopt if an unknown bit is set.
 std::optional<uint64_t> SqlModeFromNumber(uint64_t bits);
 /// Returns the names of the flags in `mode` as a comma-separated list.

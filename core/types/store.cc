@@ -41,7 +41,7 @@ namespace {
 
 constexpr size_t kShownValueBytes = 128;
 // The arguments of one StoreValue() call, with methods that report errors and warnings.
-struct Store {
+struct StoreOperation {
   const Value& value;
   const DataType& from;
   const DataType& to;
@@ -70,18 +70,18 @@ struct Store {
     Report(ErrorCode::kWarnDataTruncated,
            FormatError(ErrorCode::kWarnDataTruncated, column, diagnostics().row()));
   }
-  void NoteTruncated() const {
+  void AddTruncationNote() const {
     diagnostics().Note(ErrorCode::kWarnDataTruncated, column, diagnostics().row());
   }
   /// Adds a note that the column stores only the date or only the time of the value.
-  void NotePart(std::string_view kind) const {
-    if (!context.IsStrict()) return NoteTruncated();
+  void AddPartialValueNote(std::string_view kind) const {
+    if (!context.IsStrict()) return AddTruncationNote();
     diagnostics().Add(Severity::kNote, ErrorCode::kTruncatedWrongValue,
                       FormatError(ErrorCode::kTruncatedWrongValueForField, kind,
                                   Text().substr(0, kShownValueBytes), column, diagnostics().row()));
   }
   void ReportTooLong() const {
-    if (context.ignore || (!context.IsStrict() && !context.bends)) return ReportTruncated();
+    if (context.ignore || (!context.IsStrict() && !context.adjusts_invalid_values)) return ReportTruncated();
     Report(ErrorCode::kDataTooLong,
            FormatError(ErrorCode::kDataTooLong, column, diagnostics().row()));
   }
@@ -93,7 +93,7 @@ struct Store {
   std::string_view Text() const { return ToTextIn(value, from, kUtf8mb4Charset, Quiet()); }
 };
 
-bool IsPlainText(const Store& s) {
+bool IsPlainText(const StoreOperation& s) {
   return s.value.is_string() && !s.from.IsHexLiteral() && s.from.id != TypeId::kEnum &&
          s.from.id != TypeId::kSet;
 }
@@ -104,7 +104,7 @@ Value IntegerOfType(uint64_t bits, const DataType& type) {
   return type.is_unsigned ? Value::Uint(bits) : Value::Int(static_cast<int64_t>(bits));
 }
 
-Value StoreRange(const Store& s, Integer number) {
+Value StoreRange(const StoreOperation& s, Integer number) {
   const IntegerRange range = RangeOf(s.to);
   if (number.IsNegative() ? number.bits < range.low
                           : static_cast<uint64_t>(number.bits) > range.high) {
@@ -124,13 +124,13 @@ bool FitsInteger(const Decimal& decimal) {
 
 // Parses a string as an integer, rounding a number such as "12.5e1". Parsing stops at the first
 // invalid character. Reports a string that is not entirely a number.
-Integer IntegerOfText(const Store& s, std::string_view text) {
+Integer IntegerOfText(const StoreOperation& s, std::string_view text) {
   size_t consumed;
   bool overflow;
   Integer result = ParseInteger(text, &consumed, &overflow);
-  const bool goes_on = consumed < text.size() &&
+  const bool has_fraction_or_exponent = consumed < text.size() &&
                        (text[consumed] == '.' || text[consumed] == 'e' || text[consumed] == 'E');
-  if (consumed == 0 || goes_on) {
+  if (consumed == 0 || has_fraction_or_exponent) {
     size_t start = 0;
     while (start < text.size() && text[start] == ' ') ++start;
     Decimal decimal;
@@ -161,12 +161,12 @@ Integer IntegerOfText(const Store& s, std::string_view text) {
   return result;
 }
 
-Integer ReadInteger(const Store& s) {
+Integer ReadInteger(const StoreOperation& s) {
   if (IsPlainText(s)) return IntegerOfText(s, s.Text());
   return ToInteger(s.value, s.from, s.conversion());
 }
 
-Value StoreInteger(const Store& s) {
+Value StoreInteger(const StoreOperation& s) {
   if (s.value.kind() == ValueKind::kDecimal && !FitsInteger(s.value.decimal())) {
     s.ReportOutOfRange();
     const IntegerRange limits = RangeOf(s.to);
@@ -185,11 +185,11 @@ Value StoreInteger(const Store& s) {
 
 /// Returns true for a hexadecimal literal of more than eight bytes. It is out of range for every
 /// numeric type, even if its leading bytes are zero.
-bool IsLongHexLiteral(const Store& s) {
+bool IsLongHexLiteral(const StoreOperation& s) {
   return s.from.IsHexLiteral() && s.value.is_string() && s.value.bytes().size() > sizeof(uint64_t);
 }
 
-Value StoreLongHexLiteral(const Store& s) {
+Value StoreLongHexLiteral(const StoreOperation& s) {
   s.ReportOutOfRange();
   if (s.to.id == TypeId::kYear) return Value::Int(0);
   if (s.to.IsInteger()) return IntegerOfType(RangeOf(s.to).high, s.to);
@@ -202,7 +202,7 @@ bool IsShortNumber(std::string_view text) {
   return !text.empty() && text.size() < 4 && text[0] >= '0' && text[0] <= '9';
 }
 
-Value StoreYear(const Store& s) {
+Value StoreYear(const StoreOperation& s) {
   const Integer number = ReadInteger(s);
   int64_t year = number.bits;
   const bool from_text = IsPlainText(s);
@@ -220,7 +220,7 @@ Value StoreYear(const Store& s) {
   return Value::Int(year);
 }
 
-Value StoreBit(const Store& s) {
+Value StoreBit(const StoreOperation& s) {
   const uint64_t limit = s.to.length >= 64 ? UINT64_MAX : (uint64_t{1} << s.to.length) - 1;
   uint64_t bits = 0;
   bool too_long = false;
@@ -239,7 +239,7 @@ Value StoreBit(const Store& s) {
 
 // Floating-point numbers.
 
-double RealOfText(const Store& s, std::string_view text) {
+double RealOfText(const StoreOperation& s, std::string_view text) {
   size_t consumed;
   const double result = ParseDouble(text, &consumed);
   if (std::abs(result) == DBL_MAX && std::isinf(std::strtod(std::string(text).c_str(), nullptr))) {
@@ -250,7 +250,7 @@ double RealOfText(const Store& s, std::string_view text) {
   return result;
 }
 
-Value StoreReal(const Store& s) {
+Value StoreReal(const StoreOperation& s) {
   double number =
       IsPlainText(s) ? RealOfText(s, s.Text()) : ToDouble(s.value, s.from, s.conversion());
   if (s.to.is_unsigned && number < 0) {  // The sign is checked before rounding.
@@ -275,7 +275,7 @@ Value StoreReal(const Store& s) {
 
 // Decimals.
 
-Decimal ReadDecimal(const Store& s) {
+Decimal ReadDecimal(const StoreOperation& s) {
   if (!IsPlainText(s)) return ToDecimal(s.value, s.from, s.conversion());
   const std::string_view text = s.Text();
   size_t start = 0;
@@ -286,12 +286,12 @@ Decimal ReadDecimal(const Store& s) {
   if (consumed == 0) {
     s.ReportIncorrect("decimal", text);
   } else if (!OnlySpaces(text.substr(start + consumed))) {
-    s.context.IsStrict() ? s.ReportIncorrect("decimal", text) : s.NoteTruncated();
+    s.context.IsStrict() ? s.ReportIncorrect("decimal", text) : s.AddTruncationNote();
   }
   return result;
 }
 
-Value StoreDecimal(const Store& s) {
+Value StoreDecimal(const StoreOperation& s) {
   const Decimal exact = ReadDecimal(s);
   Decimal rounded = exact.Rounded(s.to.scale);
   if (s.to.is_unsigned && exact.is_negative()) {
@@ -302,7 +302,7 @@ Value StoreDecimal(const Store& s) {
     s.ReportOutOfRange();
     rounded = Decimal::Max(s.to.precision, s.to.scale, rounded.is_negative());
   } else if (rounded != exact && s.value.kind() != ValueKind::kDouble) {
-    s.NoteTruncated();
+    s.AddTruncationNote();
   }
   return Value::DecimalRef(s.arena()->New<Decimal>(rounded));
 }
@@ -311,7 +311,7 @@ Value StoreDecimal(const Store& s) {
 
 // Reports an invalid date or time. Strict mode throws an error that quotes the value. Other modes
 // warn that the value was truncated or out of range.
-void ReportTemporal(const Store& s, std::string_view kind, bool truncated) {
+void ReportTemporal(const StoreOperation& s, std::string_view kind, bool truncated) {
   if (s.context.IsStrict()) {
     throw SqlError(ErrorCode::kTruncatedWrongValue,
                    LookUpError(ErrorCode::kTruncatedWrongValue).sqlstate,
@@ -324,7 +324,7 @@ void ReportTemporal(const Store& s, std::string_view kind, bool truncated) {
 
 // Converts the value to a rounded datetime. If it is not a valid date, reports that and returns
 // false.
-bool ReadDatetime(const Store& s, std::string_view kind, DateTime* out) {
+bool ReadDatetime(const StoreOperation& s, std::string_view kind, DateTime* out) {
   const DateRules rules = DateRulesOf(s.conversion().sql_mode);
   Diagnostics conditions;
   conditions.set_row(s.diagnostics().row());
@@ -332,7 +332,7 @@ bool ReadDatetime(const Store& s, std::string_view kind, DateTime* out) {
   conversion.diagnostics = &conditions;
   const bool truncates = s.conversion().sql_mode & kSqlModeTimeTruncateFractional;
   const bool ok = ToDatetime(s.value, s.from, rules, conversion, out);
-  if (ok && !conditions.HasFlaw(Severity::kNote)) {
+  if (ok && !conditions.HasValueCondition(Severity::kNote)) {
     s.diagnostics().Append(conditions, 0);
     const int fsp = s.to.id == TypeId::kDate ? 6 : s.to.scale;
     if (RoundDatetime(out, 0, fsp, truncates)) return true;
@@ -350,14 +350,14 @@ bool ReadDatetime(const Store& s, std::string_view kind, DateTime* out) {
   return ok;
 }
 
-Value StoreDate(const Store& s) {
+Value StoreDate(const StoreOperation& s) {
   DateTime t;
   if (!ReadDatetime(s, "date", &t)) return Value::Date(0);
-  if (t.hour != 0 || t.minute != 0 || t.second != 0 || t.microsecond != 0) s.NotePart("date");
+  if (t.hour != 0 || t.minute != 0 || t.second != 0 || t.microsecond != 0) s.AddPartialValueNote("date");
   return Value::Date(PackDate(t));
 }
 
-Value StoreDatetime(const Store& s) {
+Value StoreDatetime(const StoreOperation& s) {
   DateTime t;
   if (!ReadDatetime(s, "datetime", &t)) return Value::Datetime(0);
   return Value::Datetime(PackDatetime(t));
@@ -365,7 +365,7 @@ Value StoreDatetime(const Store& s) {
 
 /// Returns true if the value is a string with a time zone offset, as in '2021-11-07
 /// 01:30:00-05:00'.
-bool NamesItsOffset(const Store& s) {
+bool HasTimeZoneOffset(const StoreOperation& s) {
   constexpr size_t kOffsetChars = 6;
   if (!IsPlainText(s)) return false;
   const std::string_view text = s.Text();
@@ -374,8 +374,8 @@ bool NamesItsOffset(const Store& s) {
   return (sign == '+' || sign == '-') && ParseDatetime(text, {}, &parsed) && parsed.has_offset;
 }
 
-Value StoreTimestamp(const Store& s) {
-  if (s.conversion().time_zone != &TimeZone::Utc() && NamesItsOffset(s)) {
+Value StoreTimestamp(const StoreOperation& s) {
+  if (s.conversion().time_zone != &TimeZone::Utc() && HasTimeZoneOffset(s)) {
     // Convert directly to UTC. Local time in the session time zone is ambiguous for one hour when
     // daylight saving time ends.
     StoreContext in_utc = s.context;
@@ -406,7 +406,7 @@ Value StoreTimestamp(const Store& s) {
 }
 
 /// Returns true if the value includes a date, which a TIME column cannot store.
-bool HasDate(const Store& s) {
+bool HasDate(const StoreOperation& s) {
   constexpr int64_t kFirstDatetimeNumber = 10000000000;
   constexpr size_t kShortestDatetime = 12;
   if (IsPlainText(s)) {
@@ -417,20 +417,20 @@ bool HasDate(const Store& s) {
   return s.from.IsNumeric() && ToInteger(s.value, s.from, s.Quiet()).bits >= kFirstDatetimeNumber;
 }
 
-Value StoreTime(const Store& s) {
+Value StoreTime(const StoreOperation& s) {
   Diagnostics conditions;
   conditions.set_row(s.diagnostics().row());
   ConversionContext conversion = s.conversion();
   conversion.diagnostics = &conditions;
   int64_t micros;
   const bool ok = ToTime(s.value, s.from, conversion, &micros);
-  if (ok && !conditions.HasFlaw(Severity::kNote)) {
+  if (ok && !conditions.HasValueCondition(Severity::kNote)) {
     s.diagnostics().Append(conditions, 0);
   } else {
     const bool clamped = std::abs(micros) == kMaxTimeMicros;
     ReportTemporal(s, "time", ok && !clamped);
   }
-  if (ok && HasDate(s)) s.NotePart("time");
+  if (ok && HasDate(s)) s.AddPartialValueNote("time");
   const bool truncates = s.conversion().sql_mode & kSqlModeTimeTruncateFractional;
   return Value::Time(RoundTimeMicros(micros, 0, s.to.scale, truncates));
 }
@@ -439,7 +439,7 @@ Value StoreTime(const Store& s) {
 
 // Returns the text of a floating-point value, with fewer digits or with an exponent if that makes
 // it fit into a short column.
-std::string_view RealThatFits(const Store& s, std::string_view text) {
+std::string_view ShortenRealToFit(const StoreOperation& s, std::string_view text) {
   if (IsLargeObject(s.to.id) || text.size() <= s.to.length) return text;
   std::string shorter;
   for (int digits = 17; digits >= 1; --digits) {
@@ -453,9 +453,9 @@ std::string_view RealThatFits(const Store& s, std::string_view text) {
 // Returns the value as text in the column's character set, and reports invalid characters. A
 // character that cannot be converted becomes '?'. A malformed string that needs no conversion is
 // truncated at the first invalid byte.
-std::string_view TextForColumn(const Store& s, const Charset& target) {
+std::string_view TextForColumn(const StoreOperation& s, const Charset& target) {
   std::string_view text = ToText(s.value, s.from, s.Quiet());
-  if (s.value.kind() == ValueKind::kDouble) text = RealThatFits(s, text);
+  if (s.value.kind() == ValueKind::kDouble) text = ShortenRealToFit(s, text);
   if (target.kind == CharsetKind::kBinary) return text;
   const Charset* source = &kUtf8mb4Charset;
   if (s.value.is_string() && s.from.collation != nullptr) source = s.from.collation->charset;
@@ -489,7 +489,7 @@ std::string_view TextForColumn(const Store& s, const Charset& target) {
   return s.arena()->Copy(converted);
 }
 
-std::string_view CutToLength(const Store& s, const Charset& charset, std::string_view text) {
+std::string_view TruncateToLength(const StoreOperation& s, const Charset& charset, std::string_view text) {
   size_t fits;
   if (IsLargeObject(s.to.id)) {
     fits = std::min<uint64_t>(text.size(), LargeObjectBytes(s.to.id));
@@ -503,14 +503,14 @@ std::string_view CutToLength(const Store& s, const Charset& charset, std::string
   if (!only_spaces) {
     s.ReportTooLong();
   } else if (s.to.id != TypeId::kChar) {
-    s.NoteTruncated();
+    s.AddTruncationNote();
   }
   return text.substr(0, fits);
 }
 
-Value StoreString(const Store& s) {
+Value StoreString(const StoreOperation& s) {
   const Charset& charset = s.to.collation != nullptr ? *s.to.collation->charset : kBinaryCharset;
-  std::string_view text = CutToLength(s, charset, TextForColumn(s, charset));
+  std::string_view text = TruncateToLength(s, charset, TextForColumn(s, charset));
   if (s.to.id == TypeId::kChar) text = TrimTrailingSpaces(charset, text);
   if (s.to.id == TypeId::kBinary && text.size() < s.to.length) {
     std::string padded(text);
@@ -521,13 +521,13 @@ Value StoreString(const Store& s) {
 }
 
 // Returns the value as text in the character set of the column's ENUM or SET members.
-std::string_view LabelText(const Store& s) {
+std::string_view MemberText(const StoreOperation& s) {
   return s.to.collation == nullptr ? s.Text()
                                    : ToTextIn(s.value, s.from, *s.to.collation->charset, s.Quiet());
 }
 
-Value StoreEnum(const Store& s) {
-  const size_t count = s.to.labels->size();
+Value StoreEnum(const StoreOperation& s) {
+  const size_t count = s.to.members->size();
   if (!s.value.is_string()) {
     const Integer number = ToInteger(s.value, s.from, s.conversion());
     const auto index = static_cast<uint64_t>(number.bits);
@@ -536,7 +536,7 @@ Value StoreEnum(const Store& s) {
     s.ReportTruncated();
     return EnumValue(s.to, 0);
   }
-  if (const uint16_t index = FindLabel(s.to, LabelText(s)); index > 0)
+  if (const uint16_t index = FindMemberIndex(s.to, MemberText(s)); index > 0)
     return EnumValue(s.to, index);
   const std::string_view text = s.Text();
   unsigned index = 0;
@@ -550,13 +550,13 @@ Value StoreEnum(const Store& s) {
   return EnumValue(s.to, 0);
 }
 
-Value StoreSet(const Store& s) {
-  const size_t count = s.to.labels->size();
+Value StoreSet(const StoreOperation& s) {
+  const size_t count = s.to.members->size();
   const uint64_t all = count >= 64 ? UINT64_MAX : (uint64_t{1} << count) - 1;
   uint64_t bits;
   bool unknown = false;
   if (s.value.is_string()) {
-    bits = SetBits(s.to, LabelText(s), &unknown);
+    bits = SetBits(s.to, MemberText(s), &unknown);
     const std::string_view text = s.Text();
     uint64_t number = 0;
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
@@ -574,7 +574,7 @@ Value StoreSet(const Store& s) {
   return Value::String(SetText(s.to, bits, s.arena()));
 }
 
-Value StoreJson(const Store& s) {
+Value StoreJson(const StoreOperation& s) {
   if (s.value.kind() == ValueKind::kJson) return s.value;
   if (s.from.collation != nullptr && s.from.collation->IsBinary())
     throw MakeError(ErrorCode::kInvalidJsonCharset, "binary");
@@ -590,7 +590,7 @@ Value StoreJson(const Store& s) {
 
 /// Reports ER_INVALID_JSON_VALUE_FOR_CAST (3156) if a JSON value that is stored into a numeric
 /// column cannot be converted to a number.
-void RequireNumberInDocument(const Store& s) {
+void RequireNumberInDocument(const StoreOperation& s) {
   if (JsonView(s.value.bytes()).CountsAsNumber()) return;
   const bool is_decimal = s.to.id == TypeId::kDecimal;
   const char* wanted = s.to.IsInteger() ? "INTEGER" : is_decimal ? "DECIMAL" : "DOUBLE";
@@ -599,11 +599,11 @@ void RequireNumberInDocument(const Store& s) {
       FormatError(ErrorCode::kInvalidJsonValueForCast, wanted, s.column, s.diagnostics().row()));
 }
 
-Value StoreGeometry(const Store& s) {
+Value StoreGeometry(const StoreOperation& s) {
   uint32_t srid;
   geometry::Geometry geometry;
   if (!s.value.is_string() || !geometry::ParseValue(s.value.bytes(), &srid, &geometry) ||
-      !geometry::Takes(geometry::KindOf(s.to), geometry.kind))
+      !geometry::AcceptsKind(geometry::KindOf(s.to), geometry.kind))
     throw MakeError(ErrorCode::kCantCreateGeometryObject);
   const std::optional<uint32_t> wanted = geometry::SridOf(s.to);
   if (wanted && *wanted != srid)
@@ -620,7 +620,7 @@ bool StoresUnchanged(const Value& value, const DataType& from, const DataType& t
 }  // namespace
 
 bool StoreContext::IsStrict() const {
-  return (conversion.sql_mode & kSqlModeStrict) != 0 && !ignore && !bends;
+  return (conversion.sql_mode & kSqlModeStrict) != 0 && !ignore && !adjusts_invalid_values;
 }
 
 Value StoreValue(const Value& value, const DataType& from, const DataType& to,
@@ -628,7 +628,7 @@ Value StoreValue(const Value& value, const DataType& from, const DataType& to,
   if (StoresUnchanged(value, from, to)) return value;
   CHECK(!value.is_null());
   CHECK(context.conversion.diagnostics != nullptr && context.conversion.arena != nullptr);
-  const Store s{value, from, to, column, context};
+  const StoreOperation s{value, from, to, column, context};
   if ((to.IsNumeric() || to.id == TypeId::kYear) && IsLongHexLiteral(s))
     return StoreLongHexLiteral(s);
   if (value.kind() == ValueKind::kJson) {

@@ -23,7 +23,7 @@ struct StoreContext {
   bool ignore = false;
   /// True if strict mode is on but invalid values are adjusted with a warning. STRICT_TRANS_TABLES
   /// does this after the first row inserted into a table that names a nontransactional engine.
-  bool bends = false;
+  bool adjusts_invalid_values = false;
 
   /// Returns true if an invalid value causes an error rather than a warning.
   bool IsStrict() const;

@@ -16,7 +16,7 @@ namespace sixfold::types {
 namespace {
 
 const DataType kLiteral{.id = TypeId::kVarchar, .length = 100, .collation = &kUtf8mb4Collation};
-const DataType kWhole{.id = TypeId::kBigInt};
+const DataType kBigIntType{.id = TypeId::kBigInt};
 
 class StoreTest : public ::testing::Test {
  protected:
@@ -55,11 +55,11 @@ class StoreTest : public ::testing::Test {
 TEST_F(StoreTest, Integers) {
   const DataType tiny{.id = TypeId::kTinyInt};
   const DataType tiny_unsigned{.id = TypeId::kTinyInt, .is_unsigned = true};
-  EXPECT_EQ(Store(Value::Int(127), kWhole, tiny), "127");
-  EXPECT_EQ(Store(Value::Int(128), kWhole, tiny), "error 1264");
+  EXPECT_EQ(Store(Value::Int(127), kBigIntType, tiny), "127");
+  EXPECT_EQ(Store(Value::Int(128), kBigIntType, tiny), "error 1264");
   EXPECT_EQ(message_, "Out of range value for column 'a' at row 1");
-  EXPECT_EQ(Store(Value::Int(128), kWhole, tiny, 0), "127 !1264");
-  EXPECT_EQ(Store(Value::Int(-1), kWhole, tiny_unsigned, 0), "0 !1264");
+  EXPECT_EQ(Store(Value::Int(128), kBigIntType, tiny, 0), "127 !1264");
+  EXPECT_EQ(Store(Value::Int(-1), kBigIntType, tiny_unsigned, 0), "0 !1264");
   EXPECT_EQ(Store(Value::Double(2.5), {.id = TypeId::kDouble}, tiny), "2");
   EXPECT_EQ(Store(Value::Double(-1e30), {.id = TypeId::kDouble}, tiny, 0), "-128 !1264");
   EXPECT_EQ(StoreText("12", tiny), "12");
@@ -86,18 +86,18 @@ TEST_F(StoreTest, OtherNumbers) {
   EXPECT_EQ(StoreText("123.456", {.id = TypeId::kDouble, .scale = 2, .length = 5}), "123.46");
   EXPECT_EQ(StoreText("1234", {.id = TypeId::kDouble, .scale = 2, .length = 5}, 0), "999.99 !1264");
   const DataType year{.id = TypeId::kYear};
-  EXPECT_EQ(Store(Value::Int(0), kWhole, year), "0000");
+  EXPECT_EQ(Store(Value::Int(0), kBigIntType, year), "0000");
   EXPECT_EQ(StoreText("0", year), "2000");
   EXPECT_EQ(StoreText("69", year), "2069");
   EXPECT_EQ(StoreText("70", year), "1970");
   EXPECT_EQ(StoreText("1900", year), "error 1264");
-  EXPECT_EQ(Store(Value::Int(5), kWhole, {.id = TypeId::kBit, .length = 3}), "\x05");
-  EXPECT_EQ(Store(Value::Int(8), kWhole, {.id = TypeId::kBit, .length = 3}), "error 1406");
+  EXPECT_EQ(Store(Value::Int(5), kBigIntType, {.id = TypeId::kBit, .length = 3}), "\x05");
+  EXPECT_EQ(Store(Value::Int(8), kBigIntType, {.id = TypeId::kBit, .length = 3}), "error 1406");
 }
 
 TEST_F(StoreTest, Temporals) {
   const DataType date{.id = TypeId::kDate};
-  const DataType moment{.id = TypeId::kDatetime};
+  const DataType datetime{.id = TypeId::kDatetime};
   const DataType stamp{.id = TypeId::kTimestamp};
   const DataType clock{.id = TypeId::kTime, .scale = 1};
   EXPECT_EQ(StoreText("2024-02-29", date), "2024-02-29");
@@ -108,15 +108,15 @@ TEST_F(StoreTest, Temporals) {
   EXPECT_EQ(StoreText("abc", date, 0), "0000-00-00 !1265");
   EXPECT_EQ(StoreText("0000-00-00", date), "error 1292");
   EXPECT_EQ(StoreText("0000-00-00", date, 0), "0000-00-00");
-  EXPECT_EQ(StoreText("2024-02-29 23:59:59.5", moment), "2024-03-01 00:00:00");
-  EXPECT_EQ(StoreText("2024-02-29 23:59:59.5", moment, kSqlModeTimeTruncateFractional),
+  EXPECT_EQ(StoreText("2024-02-29 23:59:59.5", datetime), "2024-03-01 00:00:00");
+  EXPECT_EQ(StoreText("2024-02-29 23:59:59.5", datetime, kSqlModeTimeTruncateFractional),
             "2024-02-29 23:59:59");
   EXPECT_EQ(StoreText("2024-02-29 10:00:00", stamp), "2024-02-29 10:00:00");
   EXPECT_EQ(StoreText("2040-01-01", stamp), "error 1292");
   EXPECT_EQ(StoreText("10:11:12.26", clock), "10:11:12.3");
   EXPECT_EQ(StoreText("900:00:00", clock, 0), "838:59:59.0 !1264");
   EXPECT_EQ(StoreText("nope", clock), "error 1292");
-  EXPECT_EQ(Store(Value::Int(20240229101112), kWhole, moment), "2024-02-29 10:11:12");
+  EXPECT_EQ(Store(Value::Int(20240229101112), kBigIntType, datetime), "2024-02-29 10:11:12");
 }
 
 TEST_F(StoreTest, Strings) {
@@ -137,23 +137,23 @@ TEST_F(StoreTest, Strings) {
           {.id = TypeId::kVarchar, .length = 3, .collation = FindCollation("latin1_swedish_ci")},
           0),
       "? !1366");
-  EXPECT_EQ(Store(Value::Int(42), kWhole, three), "42");
+  EXPECT_EQ(Store(Value::Int(42), kBigIntType, three), "42");
   EXPECT_EQ(StoreText("a", {.id = TypeId::kBinary, .length = 3, .collation = &kBinaryCollation}),
             std::string("a\0\0", 3));
 }
 
-TEST_F(StoreTest, LabelsAndJson) {
-  auto labels =
+TEST_F(StoreTest, EnumSetAndJson) {
+  auto members =
       std::make_shared<const std::vector<std::string>>(std::vector<std::string>{"red", "green"});
-  const DataType an_enum{.id = TypeId::kEnum, .collation = &kUtf8mb4Collation, .labels = labels};
-  const DataType a_set{.id = TypeId::kSet, .collation = &kUtf8mb4Collation, .labels = labels};
+  const DataType an_enum{.id = TypeId::kEnum, .collation = &kUtf8mb4Collation, .members = members};
+  const DataType a_set{.id = TypeId::kSet, .collation = &kUtf8mb4Collation, .members = members};
   EXPECT_EQ(StoreText("GREEN", an_enum), "green");
-  EXPECT_EQ(Store(Value::Int(1), kWhole, an_enum), "red");
+  EXPECT_EQ(Store(Value::Int(1), kBigIntType, an_enum), "red");
   EXPECT_EQ(StoreText("2", an_enum), "green");
   EXPECT_EQ(StoreText("blue", an_enum), "error 1265");
   EXPECT_EQ(StoreText("blue", an_enum, 0), " !1265");
   EXPECT_EQ(StoreText("green,red", a_set), "red,green");
-  EXPECT_EQ(Store(Value::Int(3), kWhole, a_set), "red,green");
+  EXPECT_EQ(Store(Value::Int(3), kBigIntType, a_set), "red,green");
   EXPECT_EQ(StoreText("red,blue", a_set, 0), "red !1265");
   EXPECT_EQ(StoreText("{\"b\":1, \"a\":2}", {.id = TypeId::kJson}), "{\"a\": 2, \"b\": 1}");
   EXPECT_EQ(StoreText("{", {.id = TypeId::kJson}), "error 3140");

@@ -18,10 +18,10 @@ Status BeingRebuilt() {
 
 }  // namespace
 
-bool ReadPlaces::faulted() const { return recent->faulted() || base->faulted(); }
+bool ReadEnvironments::faulted() const { return recent->faulted() || base->faulted(); }
 
 Status ReadState::Renew(Lsn lsn) {
-  if (places->recent->faulted() || az->corrupt()) [[unlikely]]
+  if (envs->recent->faulted() || az->corrupt()) [[unlikely]]
     return BeingRebuilt();
   if (const Lsn covered_from(az->page().covered_from.load()); lsn <= covered_from) {
     recent->Release();
@@ -33,7 +33,7 @@ Status ReadState::Renew(Lsn lsn) {
   // LMDB takes a transaction's id from the lock file, and its root from the meta pages.
   const uint64_t visible_txn = std::min(recent->id(), recent->env().last_txn_id());
   if (visible_txn < committed_txn && az->IsCurrent(*this)) [[unlikely]]
-    return places->recent->Failed(Corrupt("it was overwritten with an older state"));
+    return envs->recent->Failed(Corrupt("it was overwritten with an older state"));
   // The recent layer may have been trimmed in the meantime.
   base->Renew(lsn, Lsn(az->page().covered_from.load()));
   return recent_cursor->Renew(lsn);
@@ -51,7 +51,7 @@ StatusOr<std::unique_ptr<AzMaps>> AzMaps::Open(const std::string& directory) {
   std::unique_ptr<AzMaps> maps(
       new AzMaps(std::move(progress), std::move(snapshots), std::move(file)));
   MutexLock lock(maps->mutex_);
-  RETURN_IF_ERROR(maps->CurrentPlaces().status());
+  RETURN_IF_ERROR(maps->CurrentEnvironments().status());
   return maps;
 }
 
@@ -73,59 +73,59 @@ void AzMaps::Retire() {
   MutexLock lock(mutex_);
   retired_ = true;
   pool_.clear();
-  places_.reset();
+  envs_.reset();
   snapshots_.Detach();
 }
 
-void AzMaps::ReleaseStalePlaces() {
+void AzMaps::ReleaseStaleEnvironments() {
   MutexLock lock(mutex_);
-  if (places_ == nullptr || places_->generation == page().generation.load()) return;
+  if (envs_ == nullptr || envs_->generation == page().generation.load()) return;
   pool_.clear();
-  places_.reset();
+  envs_.reset();
 }
 
-StatusOr<std::shared_ptr<ReadPlaces>> AzMaps::OpenPlaces(const Progress::Places& named) const {
-  if (named.base_directory.empty())
+StatusOr<std::shared_ptr<ReadEnvironments>> AzMaps::OpenEnvironments(const Progress::ServedPaths& paths) const {
+  if (paths.base_directory.empty())
     return Unavailable("the storage daemon of this AZ does not serve a copy yet");
   // Once the AZ's directory has been removed, any user can create another one of the same name.
   if (Abandoned()) return BeingRebuilt();
-  auto recent = RecentEnv::OpenToRead(named.recent_directory);
+  auto recent = RecentEnv::OpenToRead(paths.recent_directory);
   if (Abandoned()) return BeingRebuilt();
   const bool unusable =
       absl::IsDataLoss(recent.status()) || absl::IsFailedPrecondition(recent.status());
-  if (unusable && page().generation.load() == named.generation) ReportCorruption();
-  auto places = std::make_shared<ReadPlaces>();
-  places->generation = named.generation;
-  ASSIGN_OR_RETURN(places->recent, std::move(recent));
-  ASSIGN_OR_RETURN(places->base, BaseReader::Open(named.base_directory));
-  return places;
+  if (unusable && page().generation.load() == paths.generation) ReportCorruption();
+  auto envs = std::make_shared<ReadEnvironments>();
+  envs->generation = paths.generation;
+  ASSIGN_OR_RETURN(envs->recent, std::move(recent));
+  ASSIGN_OR_RETURN(envs->base, BaseReader::Open(paths.base_directory));
+  return envs;
 }
 
-StatusOr<std::shared_ptr<const ReadPlaces>> AzMaps::CurrentPlaces() {
+StatusOr<std::shared_ptr<const ReadEnvironments>> AzMaps::CurrentEnvironments() {
   if (retired_ || corrupt()) return BeingRebuilt();
   // They are reopened once their last user is gone.
-  if (places_ != nullptr && places_->faulted()) {
-    if (places_->recent->faulted()) ReportCorruption();
+  if (envs_ != nullptr && envs_->faulted()) {
+    if (envs_->recent->faulted()) ReportCorruption();
     pool_.clear();
-    places_.reset();
+    envs_.reset();
   }
-  if (places_ != nullptr && places_->generation == page().generation.load()) return places_;
-  ASSIGN_OR_RETURN(Progress::Places named, progress_.AwaitPlaces());
-  auto places = OpenPlaces(named);
+  if (envs_ != nullptr && envs_->generation == page().generation.load()) return envs_;
+  ASSIGN_OR_RETURN(Progress::ServedPaths paths, progress_.AwaitPaths());
+  auto envs = OpenEnvironments(paths);
   // The files of a generation may be removed as soon as there is a newer generation.
-  if (!places.ok() && page().generation.load() != named.generation) {
-    ASSIGN_OR_RETURN(named, progress_.AwaitPlaces());
-    places = OpenPlaces(named);
+  if (!envs.ok() && page().generation.load() != paths.generation) {
+    ASSIGN_OR_RETURN(paths, progress_.AwaitPaths());
+    envs = OpenEnvironments(paths);
   }
-  RETURN_IF_ERROR(places.status());
+  RETURN_IF_ERROR(envs.status());
   pool_.clear();
-  places_ = *std::move(places);
-  return places_;
+  envs_ = *std::move(envs);
+  return envs_;
 }
 
 StatusOr<std::unique_ptr<ReadState>> AzMaps::TakeState() {
   MutexLock lock(mutex_);
-  ASSIGN_OR_RETURN(auto places, CurrentPlaces());
+  ASSIGN_OR_RETURN(auto envs, CurrentEnvironments());
   if (!pool_.empty()) {
     auto state = std::move(pool_.back());
     pool_.pop_back();
@@ -133,18 +133,18 @@ StatusOr<std::unique_ptr<ReadState>> AzMaps::TakeState() {
   }
   auto state = std::make_unique<ReadState>();
   state->az = this;
-  state->places = std::move(places);
-  ASSIGN_OR_RETURN(state->recent, LmdbReadTxn::Begin(state->places->recent->tree()));
+  state->envs = std::move(envs);
+  ASSIGN_OR_RETURN(state->recent, LmdbReadTxn::Begin(state->envs->recent->tree()));
   ASSIGN_OR_RETURN(state->recent_cursor,
-                   RecentCursor::Open(*state->places->recent, *state->recent));
-  state->base = std::make_unique<BaseView>(state->places->base, *this);
+                   RecentCursor::Open(*state->envs->recent, *state->recent));
+  state->base = std::make_unique<BaseView>(state->envs->base, *this);
   return state;
 }
 
-void AzMaps::GiveBack(std::unique_ptr<ReadState> state) {
+void AzMaps::ReturnState(std::unique_ptr<ReadState> state) {
   DCHECK(state->az == this);
   MutexLock lock(mutex_);
-  if (state->places != places_ || pool_.size() >= kPooledStates) return;
+  if (state->envs != envs_ || pool_.size() >= kPooledStates) return;
   pool_.push_back(std::move(state));
 }
 
@@ -160,7 +160,7 @@ Status AzMaps::Register(Lsn lsn, ConnectionId owner, uint64_t now_ns) {
     ASSIGN_OR_RETURN(slot, snapshots_.Publish(lsn, owner, now_ns));
   }
   // The slot is published, so every checkpoint that starts from now on sees it (snapshot_table.h).
-  if (page().drain_target.load() > lsn.value()) {
+  if (page().checkpoint_target.load() > lsn.value()) {
     SnapshotTable::Empty(slot);
     spare_slots_.push_back(slot);
     return MakeStatus(StatusCode::kOutOfRange,
@@ -189,7 +189,7 @@ bool AzMaps::Holds(Lsn lsn) const {
   {
     MutexLock lock(mutex_);
     const auto held = held_.find(lsn);
-    if (held == held_.end() || !snapshots_.Shows(held->second.slot, lsn, held->second.since_ns))
+    if (held == held_.end() || !snapshots_.IsRegistered(held->second.slot, lsn, held->second.since_ns))
       return false;
   }
   return !Abandoned();

@@ -20,7 +20,7 @@ namespace sixfold::storage {
 
 /// The recent layer and the base store of one generation. The storage daemon starts a new
 /// generation whenever readers must reopen either of them.
-struct ReadPlaces {
+struct ReadEnvironments {
   uint64_t generation = 0;
   std::unique_ptr<RecentEnv> recent;
   std::shared_ptr<BaseReader> base;
@@ -41,7 +41,7 @@ class AzMaps;
 /// volume without writes), the transaction on the recent layer stays inactive.
 struct ReadState {
   AzMaps* az = nullptr;
-  std::shared_ptr<const ReadPlaces> places;
+  std::shared_ptr<const ReadEnvironments> envs;
   std::unique_ptr<LmdbReadTxn> recent;
   std::unique_ptr<RecentCursor> recent_cursor;  // Used for point lookups.
   std::unique_ptr<BaseView> base;
@@ -81,7 +81,7 @@ class AzMaps final : public SnapshotRegistry {
   /// Releases the memory of abandoned maps. Threads that still use this object get errors.
   void Retire();
   /// Closes environments that the daemon has replaced, so that their space is freed.
-  void ReleaseStalePlaces();
+  void ReleaseStaleEnvironments();
   /// Waits until the AZ has applied `lsn`. Returns false on timeout.
   bool WaitApplied(Lsn lsn, uint64_t timeout_us) const {
     return progress_.WaitApplied(lsn, timeout_us);
@@ -91,10 +91,10 @@ class AzMaps final : public SnapshotRegistry {
   /// Unavailable while the AZ's shared memory is being rebuilt.
   StatusOr<std::unique_ptr<ReadState>> TakeState();
   /// Returns a released ReadState to the pool. Destroys it if it is outdated or the pool is full.
-  void GiveBack(std::unique_ptr<ReadState> state);
+  void ReturnState(std::unique_ptr<ReadState> state);
   /// Returns true if `state` belongs to the AZ's current generation.
   bool IsCurrent(const ReadState& state) const {
-    return state.places->generation == page().generation.load(std::memory_order_acquire);
+    return state.envs->generation == page().generation.load(std::memory_order_acquire);
   }
 
   /// Registers a snapshot at `lsn`, so that checkpoints retain its row versions. Each LSN takes one
@@ -115,15 +115,15 @@ class AzMaps final : public SnapshotRegistry {
       : progress_(std::move(progress)),
         snapshots_(std::move(snapshots)),
         snapshots_file_(std::move(snapshots_file)) {}
-  StatusOr<std::shared_ptr<ReadPlaces>> OpenPlaces(const Progress::Places& named) const;
-  StatusOr<std::shared_ptr<const ReadPlaces>> CurrentPlaces() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  StatusOr<std::shared_ptr<ReadEnvironments>> OpenEnvironments(const Progress::ServedPaths& paths) const;
+  StatusOr<std::shared_ptr<const ReadEnvironments>> CurrentEnvironments() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   Progress progress_;
   SnapshotTable snapshots_;
   const WatchedFile snapshots_file_;
 
   mutable Mutex mutex_;
-  std::shared_ptr<const ReadPlaces> places_ ABSL_GUARDED_BY(mutex_);
+  std::shared_ptr<const ReadEnvironments> envs_ ABSL_GUARDED_BY(mutex_);
   std::vector<std::unique_ptr<ReadState>> pool_ ABSL_GUARDED_BY(mutex_);
   std::map<Lsn, Registration> held_ ABSL_GUARDED_BY(mutex_);
   /// Slots that this process has claimed but does not use at present.

@@ -26,42 +26,42 @@ namespace sixfold::storage {
 /// Estimates the number of concurrent committers and applies the rules above. Not thread-safe.
 class BatchPace {
  public:
-  static constexpr size_t kFullBatchesUnderWay = 2;
-  static constexpr uint64_t kCompanyUs = 200;
-  static constexpr uint64_t kLatelyUs = 20'000;
+  static constexpr size_t kMaxFullBatchesInFlight = 2;
+  static constexpr uint64_t kGroupCommitDelayUs = 200;
+  static constexpr uint64_t kRecentWindowUs = 20'000;
 
   /// Records that batches with `decided` commits became durable while `waiting` commits were
   /// queued.
   void OnDurable(size_t decided, size_t waiting, uint64_t now_us) {
-    before_ = now_us - durable_us_ < kLatelyUs ? last_ : 0;
-    last_ = decided + waiting;
+    previous_committers_ = now_us - durable_us_ < kRecentWindowUs ? last_committers_ : 0;
+    last_committers_ = decided + waiting;
     durable_us_ = now_us;
   }
   /// Records that a batch was sent.
-  void OnSent() { first_us_ = 0; }
+  void OnSent() { delay_start_us_ = 0; }
 
   /// Returns true if a batch of the `waiting` commits (at least one) may be sent now. `in_flight`
   /// is the number of batches that are not durable yet. `full` means that the commits fill a batch.
-  bool MayLeave(size_t under_way, size_t waiting, bool full, uint64_t now_us) {
-    if (full) return under_way < kFullBatchesUnderWay;
-    if (under_way > 0) return false;
-    if (waiting >= Enough(now_us)) return true;
-    if (first_us_ == 0) first_us_ = now_us;
-    return now_us - first_us_ >= kCompanyUs;
+  bool MaySend(size_t in_flight, size_t waiting, bool full, uint64_t now_us) {
+    if (full) return in_flight < kMaxFullBatchesInFlight;
+    if (in_flight > 0) return false;
+    if (waiting >= TargetCommits(now_us)) return true;
+    if (delay_start_us_ == 0) delay_start_us_ = now_us;
+    return now_us - delay_start_us_ >= kGroupCommitDelayUs;
   }
 
   /// Returns the number of commits at which a batch is sent without waiting for more.
-  size_t Enough(uint64_t now_us) const {
-    if (now_us - durable_us_ >= kLatelyUs) return 1;
-    return std::max<size_t>((std::max(last_, before_) + 1) / 2, 1);
+  size_t TargetCommits(uint64_t now_us) const {
+    if (now_us - durable_us_ >= kRecentWindowUs) return 1;
+    return std::max<size_t>((std::max(last_committers_, previous_committers_) + 1) / 2, 1);
   }
 
  private:
-  size_t last_ = 0;  // The commits decided or waiting at the last OnDurable().
+  size_t last_committers_ = 0;  // The commits decided or waiting at the last OnDurable().
   /// The value of last_committers_ before that call; 0 if it was not recent.
-  size_t before_ = 0;
+  size_t previous_committers_ = 0;
   uint64_t durable_us_ = 0;
-  uint64_t first_us_ = 0;  // The start of the current group commit delay; 0 if there is none.
+  uint64_t delay_start_us_ = 0;  // The start of the current group commit delay; 0 if there is none.
 };
 
 }  // namespace sixfold::storage

@@ -10,7 +10,7 @@ CommitInbox::Verdict CommitInbox::Put(PendingCommit& commit) {
   if (closed_) return Verdict::kClosed;
   bytes_ += commit.bytes();
   queued_.push_back(std::move(commit));
-  if (woken_ || !Due()) return Verdict::kQueued;
+  if (woken_ || !IsWakeUpDue()) return Verdict::kQueued;
   woken_ = true;
   return Verdict::kWake;
 }
@@ -27,7 +27,7 @@ void CommitInbox::TakeInto(std::deque<PendingCommit>* to) {
 bool CommitInbox::WakeAt(size_t commits) {
   MutexLock lock(mutex_);
   wake_at_ = commits;
-  if (woken_ || queued_.empty() || !Due()) return false;
+  if (woken_ || queued_.empty() || !IsWakeUpDue()) return false;
   woken_ = true;
   return true;
 }

@@ -35,7 +35,7 @@ class CommitInbox {
   void Close();
 
  private:
-  bool Due() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
+  bool IsWakeUpDue() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     return queued_.size() >= wake_at_ || bytes_ >= full_bytes_;
   }
 

@@ -30,21 +30,21 @@ class CommitInboxTest : public testing::Test {
   uint64_t last_ = 0;
 };
 
-TEST_F(CommitInboxTest, WakesOnceUntilSomebodyLooks) {
+TEST_F(CommitInboxTest, WakesOnceUntilCommitsAreTaken) {
   EXPECT_EQ(Put(), Verdict::kWake);
   EXPECT_EQ(Put(), Verdict::kQueued);
   EXPECT_EQ(Take(), (std::vector<uint64_t>{1, 2}));
   EXPECT_EQ(Put(), Verdict::kWake);
 }
 
-TEST_F(CommitInboxTest, WakesWhenAsManyAreThereAsAreWanted) {
+TEST_F(CommitInboxTest, WakesAtTheThreshold) {
   EXPECT_FALSE(inbox_.WakeAt(3));
   EXPECT_EQ(Put(), Verdict::kQueued);
   EXPECT_EQ(Put(), Verdict::kQueued);
   EXPECT_EQ(Put(), Verdict::kWake);
 }
 
-TEST_F(CommitInboxTest, SaysSoWhenTheyAreThereAlready) {
+TEST_F(CommitInboxTest, ReportsAThresholdThatIsAlreadyReached) {
   EXPECT_FALSE(inbox_.WakeAt(3));
   EXPECT_EQ(Put(), Verdict::kQueued);
   EXPECT_EQ(Put(), Verdict::kQueued);
@@ -62,7 +62,7 @@ TEST_F(CommitInboxTest, AFullBatchWakesInAnyCase) {
   EXPECT_EQ(Put(kFullBytes - 1), Verdict::kQueued);
 }
 
-TEST_F(CommitInboxTest, TakesNothingOnceClosed) {
+TEST_F(CommitInboxTest, RejectsCommitsOnceClosed) {
   EXPECT_EQ(Put(), Verdict::kWake);
   inbox_.Close();
   EXPECT_EQ(Put(), Verdict::kClosed);

@@ -30,7 +30,7 @@ class Bank {
     std::map<int, int> all;
     for (int i = 0; i < kAccounts; ++i) all[i] = balance_[i] = 100;
     Write(all);
-    volume_->DrainEvery(37);
+    volume_->CheckpointEvery(37);
   }
 
   void Write(const std::map<int, int>& balances) {
@@ -68,24 +68,24 @@ class Bank {
 
   /// Checks the total of all accounts. After every `rows_per_read` rows, the scan releases the view
   /// and resumes after its last key.
-  void Check(ReadView& view, bool forward, uint64_t rows_a_read) {
+  void Check(ReadView& view, bool forward, uint64_t rows_per_read) {
     int total = 0;
     uint64_t rows = 0;
     auto cursor = view.NewCursor("account-", "account.");
     Status status = forward ? cursor->SeekForward("") : cursor->SeekBackward("");
     while (status.ok() && cursor->Valid()) {
       total += std::atoi(std::string(cursor->row().value).c_str());
-      if (++rows % rows_a_read != 0) {
+      if (++rows % rows_per_read != 0) {
         status = forward ? cursor->Next() : cursor->Prev();
       } else {
-        status = GoOn(view, *cursor, forward);
+        status = Resume(view, *cursor, forward);
       }
     }
     ASSERT_TRUE(status.ok()) << status;
     ASSERT_EQ(total, kTotal);
   }
 
-  static Status GoOn(ReadView& view, RowCursor& cursor, bool forward) {
+  static Status Resume(ReadView& view, RowCursor& cursor, bool forward) {
     const std::string last(cursor.row().key);
     view.Release();
     RETURN_IF_ERROR(view.Renew(view.lsn()));

@@ -7,7 +7,7 @@ namespace sixfold::storage {
 namespace {
 
 constexpr uint64_t kRetryUs = 20'000;
-constexpr uint64_t kGreetingUs = 2'000'000;
+constexpr uint64_t kGreetingTimeoutUs = 2'000'000;
 
 }  // namespace
 
@@ -26,7 +26,7 @@ void DaemonLink::Connect() {
   network_.Connect(address_, [this, alive = alive_](StatusOr<std::unique_ptr<Connection>> made) {
     if (!*alive) return;
     connecting_ = false;
-    if (!made.ok()) return Down(made.status());
+    if (!made.ok()) return Disconnect(made.status());
     OnConnected(std::move(*made));
   });
 }
@@ -35,23 +35,23 @@ void DaemonLink::OnConnected(std::unique_ptr<Connection> connection) {
   connection_ = std::move(connection);
   state_ = State::kGreeting;
   connection_->Start([this](uint16_t type, std::string_view body) { OnMessage(type, body); },
-                     [this](const Status& why) { Down(why); });
+                     [this](const Status& why) { Disconnect(why); });
   const Hello hello{cluster_id_, sender_};
   connection_->Send(static_cast<uint16_t>(MessageType::kHello), hello.Encode());
-  impatience_ = loop_.After(kGreetingUs, [this] {
+  greeting_timer_ = loop_.After(kGreetingTimeoutUs, [this] {
     if (state_ == State::kGreeting || state_ == State::kPromising)
-      Down(DeadlineExceeded("the storage daemon did not reply within {} ms", kGreetingUs / 1000));
+      Disconnect(DeadlineExceeded("the storage daemon did not reply within {} ms", kGreetingTimeoutUs / 1000));
   });
 }
 
-void DaemonLink::Down(const Status& why) {
+void DaemonLink::Disconnect(const Status& why) {
   if (state_ > State::kGreeting) {
     log::Info("lost the connection to the storage daemon of {}: {}; reconnecting", hello_.az,
               ToString(why));
   }
   state_ = State::kDown;
   tried_ = true;
-  why_down_ = WithContext(why, address_);
+  down_reason_ = WithContext(why, address_);
   connection_.reset();
   copies_.clear();
   cursor = kMaxLsn;
@@ -59,7 +59,7 @@ void DaemonLink::Down(const Status& why) {
   owner_.OnLinkChanged(*this);
 }
 
-void DaemonLink::Ask(const Promise& promise) {
+void DaemonLink::RequestPromise(const Promise& promise) {
   promise_ = promise;
   if (state_ < State::kGreeted) return;
   state_ = State::kPromising;
@@ -73,7 +73,7 @@ void DaemonLink::Send(MessageType type, std::string_view head, std::string_view 
 
 void DaemonLink::OnMessage(uint16_t type, std::string_view body) {
   const Status status = Handle(static_cast<MessageType>(type), body);
-  if (!status.ok()) Down(status);
+  if (!status.ok()) Disconnect(status);
 }
 
 Status DaemonLink::Handle(MessageType type, std::string_view body) {
@@ -84,7 +84,7 @@ Status DaemonLink::Handle(MessageType type, std::string_view body) {
       hello_ = std::move(reply);
       state_ = State::kGreeted;
       tried_ = true;
-      if (promise_.epoch != Epoch()) Ask(promise_);
+      if (promise_.epoch != Epoch()) RequestPromise(promise_);
       owner_.OnLinkChanged(*this);
       return OkStatus();
     }
@@ -106,9 +106,9 @@ Status DaemonLink::Handle(MessageType type, std::string_view body) {
       owner_.OnFetchReply(*this, reply);
       return OkStatus();
     }
-    case MessageType::kRegroup: {
-      ASSIGN_OR_RETURN(const Regroup wanted, Regroup::Decode(body));
-      owner_.OnRegroup(wanted);
+    case MessageType::kGroupChangeRequest: {
+      ASSIGN_OR_RETURN(const GroupChangeRequest request, GroupChangeRequest::Decode(body));
+      owner_.OnGroupChangeRequest(request);
       return OkStatus();
     }
     case MessageType::kSpace: {

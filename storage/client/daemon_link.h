@@ -33,7 +33,7 @@ class DaemonLink {
     virtual void OnLinkChanged(DaemonLink& link) = 0;
     virtual void OnAck(DaemonLink& link, const Ack& ack) = 0;
     virtual void OnFetchReply(DaemonLink& link, const FetchReply& reply) = 0;
-    virtual void OnRegroup(const Regroup& wanted) = 0;
+    virtual void OnGroupChangeRequest(const GroupChangeRequest& request) = 0;
     virtual void OnSpaceReport(const SpaceReport& report) = 0;
   };
 
@@ -56,10 +56,10 @@ class DaemonLink {
   void Connect();
   /// Closes the connection, if there is one. The link reconnects shortly afterwards.
   void Break(const Status& why) {
-    if (connection_ != nullptr) Down(why);
+    if (connection_ != nullptr) Disconnect(why);
   }
   /// Requests `promise` as soon as the daemon has been greeted, and again after each reconnection.
-  void Ask(const Promise& promise);
+  void RequestPromise(const Promise& promise);
   /// Sends a message whose body is `head` followed by `rest`. Drops it if there is no connection.
   void Send(MessageType type, std::string_view head, std::string_view rest = {});
 
@@ -69,7 +69,7 @@ class DaemonLink {
   const std::string& address() const { return address_; }
   const std::string& az() const { return hello_.az; }
   const HelloReply& hello() const { return hello_; }
-  const Status& why_down() const { return why_down_; }
+  const Status& down_reason() const { return down_reason_; }
   size_t queued_bytes() const { return connection_ == nullptr ? 0 : connection_->queued_bytes(); }
   std::map<CopyId, Copy>& copies() { return copies_; }
 
@@ -81,7 +81,7 @@ class DaemonLink {
   void OnConnected(std::unique_ptr<Connection> connection);
   void OnMessage(uint16_t type, std::string_view body);
   Status Handle(MessageType type, std::string_view body);
-  void Down(const Status& why);
+  void Disconnect(const Status& why);
 
   TaskLoop& loop_;
   Network& network_;
@@ -95,10 +95,10 @@ class DaemonLink {
   Promise promise_;
   HelloReply hello_;
   std::map<CopyId, Copy> copies_;
-  Status why_down_;
+  Status down_reason_;
   std::unique_ptr<Connection> connection_;
   TaskLoop::Timer retry_;
-  TaskLoop::Timer impatience_;
+  TaskLoop::Timer greeting_timer_;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 

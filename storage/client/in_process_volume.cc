@@ -45,14 +45,14 @@ struct InProcessVolume::State {
   CommitOutcome outcome ABSL_GUARDED_BY(mutex) = CommitOutcome::kDurable;
   std::thread thread;
 
-  Mutex storing;  // Serializes the writer's thread and Checkpoint().
-  Lsn end ABSL_GUARDED_BY(storing) = Lsn(kFirstLsn);  // The end of the simulated log.
-  uint64_t drain_every ABSL_GUARDED_BY(storing) = 0;
-  uint64_t commits_since_drain ABSL_GUARDED_BY(storing) = 0;
-  std::vector<DroppedPrefix> dropped ABSL_GUARDED_BY(storing);  // Since the last checkpoint.
+  Mutex store_mutex;  // Serializes the writer's thread and Checkpoint().
+  Lsn end ABSL_GUARDED_BY(store_mutex) = Lsn(kFirstLsn);  // The end of the simulated log.
+  uint64_t checkpoint_every ABSL_GUARDED_BY(store_mutex) = 0;
+  uint64_t commits_since_checkpoint ABSL_GUARDED_BY(store_mutex) = 0;
+  std::vector<DroppedPrefix> dropped ABSL_GUARDED_BY(store_mutex);  // Since the last checkpoint.
 
   void Run();
-  void DrainAll() ABSL_EXCLUSIVE_LOCKS_REQUIRED(storing);
+  void CheckpointAll() ABSL_EXCLUSIVE_LOCKS_REQUIRED(store_mutex);
   void Decide(QueuedCommit commit, CommitOutcome decided);
 };
 
@@ -78,7 +78,7 @@ void InProcessVolume::State::Decide(QueuedCommit commit, CommitOutcome decided) 
     commit.done(decided, Lsn(0));
     return;
   }
-  MutexLock storing_lock(storing);
+  MutexLock store_lock(store_mutex);
   std::string_view input = commit.record;
   auto record = RecordView::Parse(&input, end);
   CHECK(record.ok(), "{}", ToString(record.status()));
@@ -95,24 +95,24 @@ void InProcessVolume::State::Decide(QueuedCommit commit, CommitOutcome decided) 
       dropped.push_back({std::string(prefix), end});
     }
   }
-  ++commits_since_drain;
-  if (drain_every != 0 && commits_since_drain >= drain_every) DrainAll();
+  ++commits_since_checkpoint;
+  if (checkpoint_every != 0 && commits_since_checkpoint >= checkpoint_every) CheckpointAll();
   Lsn lsn = end;
-  storing_lock.Unlock();
+  store_lock.Unlock();
   commit.done(CommitOutcome::kDurable, lsn);
 }
 
-void InProcessVolume::State::DrainAll() {
-  commits_since_drain = 0;
+void InProcessVolume::State::CheckpointAll() {
+  commits_since_checkpoint = 0;
   Lsn to = recent->applied();
-  DrainFloors floors = PrepareDrain(*recent, to);
-  auto stretch = StretchFromRecent(*recent, base->applied_lsn(), to);
-  CHECK(stretch.ok(), "{}", ToString(stretch.status()));
-  for (const DroppedPrefix& prefix : dropped) (*stretch)->AddDropped(prefix.prefix, prefix.lsn);
-  auto drained = base->Drain(**stretch, to, floors);
-  CHECK(drained.ok(), "{}", ToString(drained.status()));
+  CheckpointFloors floors = PrepareCheckpoint(*recent, to);
+  auto batch = CheckpointBatchFromRecent(*recent, base->applied_lsn(), to);
+  CHECK(batch.ok(), "{}", ToString(batch.status()));
+  for (const DroppedPrefix& prefix : dropped) (*batch)->AddDropped(prefix.prefix, prefix.lsn);
+  auto checkpointed = base->Checkpoint(**batch, to, floors);
+  CHECK(checkpointed.ok(), "{}", ToString(checkpointed.status()));
   dropped.clear();
-  stretch->reset();
+  batch->reset();
   Status trimmed = recent->Trim(to);
   CHECK(trimmed.ok(), "{}", ToString(trimmed));
 }
@@ -210,13 +210,13 @@ bool InProcessVolume::fenced() const {
 
 bool InProcessVolume::writable() const { return !fenced(); }
 
-void InProcessVolume::Drain() {
-  MutexLock lock(state_->storing);
-  state_->DrainAll();
+void InProcessVolume::Checkpoint() {
+  MutexLock lock(state_->store_mutex);
+  state_->CheckpointAll();
 }
 
 size_t InProcessVolume::StaleReads() const {
-  MutexLock lock(state_->storing);
+  MutexLock lock(state_->store_mutex);
   auto envs = state_->base->Envs();
   envs.push_back(state_->recent->env().tree());
   size_t stale = 0;
@@ -227,9 +227,9 @@ size_t InProcessVolume::StaleReads() const {
   return stale;
 }
 
-void InProcessVolume::DrainEvery(uint64_t commits) {
-  MutexLock lock(state_->storing);
-  state_->drain_every = commits;
+void InProcessVolume::CheckpointEvery(uint64_t commits) {
+  MutexLock lock(state_->store_mutex);
+  state_->checkpoint_every = commits;
 }
 
 void InProcessVolume::Pause(bool paused) {

@@ -35,9 +35,9 @@ class InProcessVolume final : public VolumeReader, public VolumeWriter {
   /// Moves all committed rows from the recent layer into the base store, as a storage daemon does.
   /// The row versions of registered snapshots are retained. Views at other, older LSNs fail with
   /// "snapshot too old".
-  void Drain();
+  void Checkpoint();
   /// Runs a checkpoint automatically after every `commits` commits. 0, the default, disables this.
-  void DrainEvery(uint64_t commits);
+  void CheckpointEvery(uint64_t commits);
   /// Returns the number of open LMDB read transactions that are older than the latest commit or
   /// checkpoint. Such transactions prevent LMDB from reusing pages.
   size_t StaleReads() const;

@@ -29,7 +29,7 @@ std::string Dump(ReadView& view, std::string_view begin, std::string_view end, b
   return rows;
 }
 
-TEST(InProcessVolumeTest, ReadsWhatWasCommittedAtItsSnapshot) {
+TEST(InProcessVolumeTest, ReadsCommittedRowsAtASnapshot) {
   auto volume = InProcessVolume::Create();
   ASSERT_TRUE(volume.ok()) << volume.status();
   Lsn first = CommitAndWait(**volume, {{MutationKind::kPut, "b", "1"},

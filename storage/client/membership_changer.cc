@@ -15,7 +15,7 @@ constexpr uint64_t kNewcomerDistanceBytes = 4 << 20;
 
 bool SeeksAdmission(const Membership& membership, const CopyReport& report) {
   return !membership.Contains(report.copy) &&
-         (report.standing == CopyStanding::kRebuilding || membership.IsVacant(report.place));
+         (report.membership_state == MembershipState::kRebuilding || membership.IsVacant(report.place));
 }
 
 std::optional<Membership> MembershipChanger::NextRecord(const Membership& current, Lsn vdl) const {
@@ -27,7 +27,7 @@ std::optional<Membership> MembershipChanger::NextRecord(const Membership& curren
   if (auto admitting = AdmitNewcomer(current, vdl)) return admitting;
   if (!AnyMemberMissedRecord(current, vdl)) return std::nullopt;
   SIM_MARK("the membership is logged again for a copy that was away");
-  return current.LoggedAgain();
+  return current.WithNextVersion();
 }
 
 void MembershipChanger::OnRecordSent(Lsn end) {

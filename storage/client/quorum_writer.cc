@@ -22,7 +22,7 @@ namespace sixfold::storage {
 namespace {
 
 constexpr size_t kRecordBytesMax = kMaxAheadBytes - (2 << 20);  // A record must fit into one batch.
-constexpr size_t kKeptBytesMax = 32 << 20;       // Durable batches, for daemons that reconnect.
+constexpr size_t kMaxRetainedBytes = 32 << 20;       // Durable batches, for daemons that reconnect.
 constexpr size_t kLinkQueueBytesMax = 32 << 20;  // Above this, sending to a slow daemon pauses.
 constexpr uint64_t kStalledMs = 1'000;
 constexpr uint64_t kTickUs = 50'000;
@@ -56,7 +56,7 @@ QuorumWriter::QuorumWriter(const VolumeOptions& options, const Seams& seams)
       random_(seams.random),
       network_(seams.network),
       inbox_(options.batch_bytes),
-      company_timer_(loop_.MakeOneShot([this] { TakeQueued(); })),
+      group_commit_timer_(loop_.MakeOneShot([this] { TakeQueued(); })),
       vdl_timer_(loop_.MakeOneShot([this] { SendDueVdl(); })) {
   for (const std::string& address : options.storage_sockets) {
     links_.push_back(std::make_unique<DaemonLink>(loop_, network_, address, options.cluster_id,
@@ -96,8 +96,8 @@ void QuorumWriter::Start(const OpenedCallback& opened) {
                                            });
   // This timeout is replaced by the periodic tick once the volume is open.
   tick_ = loop_.After(options_.quorum_loss_timeout_ms * 1000, [this, opened] {
-    log::Warning("cannot open the volume for writing: {}", ToString(opener_->WhyNotYet()));
-    opened(opener_->WhyNotYet());
+    log::Warning("cannot open the volume for writing: {}", ToString(opener_->TimeoutStatus()));
+    opened(opener_->TimeoutStatus());
     StopLoop();
   });
   for (const auto& link : links_) link->Connect();
@@ -144,14 +144,14 @@ void QuorumWriter::OnOpened(StatusOr<VolumeOpener::Opened> opened, const OpenedC
   tail_ = {header.end_lsn, header.epoch, header.first_lsn, header.checksum};
   tracker_.emplace(opened->membership, header.end_lsn);
   durable_.store(header.end_lsn.value());
-  kept_bytes_ = opened->opening.padded.size();
-  kept_.push_back(std::move(opened->opening));
+  retained_bytes_ = opened->opening.padded.size();
+  retained_.push_back(std::move(opened->opening));
   for (const auto& link : links_) {
     if (link->state() == DaemonLink::State::kReady) JoinStream(*link);
   }
   UpdateWritable();
   OnDurable();
-  shared_since_ms_ = clock_.MonotonicMillis();
+  contested_since_ms_ = clock_.MonotonicMillis();
   tick_ = loop_.Every(kTickUs, [this] { Tick(); });
   log::Info("volume {} is open for writing in epoch {}, which starts at LSN {}", volume_.ToString(),
             epoch_, header.first_lsn);
@@ -159,7 +159,7 @@ void QuorumWriter::OnOpened(StatusOr<VolumeOpener::Opened> opened, const OpenedC
   // copies, so the record is logged again.
   const Membership& membership = tracker_->membership();
   if (!membership.next.empty() || membership.vacancies() > 0)
-    SendMembership(membership.LoggedAgain());
+    SendMembership(membership.WithNextVersion());
   result(OkStatus());
 }
 
@@ -185,10 +185,10 @@ void QuorumWriter::Commit(const CommitRequest& request, CommitCallback done) {
 
 void QuorumWriter::Simulate(const VolumeFault& fault) {
   using Kind = VolumeFault::Kind;
-  FaultOrder order;
-  order.kind = fault.kind == Kind::kDiskFailure      ? FaultOrder::Kind::kDiskFailure
-               : fault.kind == Kind::kDiskCongestion ? FaultOrder::Kind::kDiskCongestion
-                                                     : FaultOrder::Kind::kReplicaFailure;
+  FaultRequest order;
+  order.kind = fault.kind == Kind::kDiskFailure      ? FaultRequest::Kind::kDiskFailure
+               : fault.kind == Kind::kDiskCongestion ? FaultRequest::Kind::kDiskCongestion
+                                                     : FaultRequest::Kind::kReplicaFailure;
   order.copies = fault.copies;
   order.min_us = fault.min_us;
   order.max_us = fault.max_us;
@@ -212,7 +212,7 @@ void QuorumWriter::BreakConnections() {
 
 void QuorumWriter::TakeQueued() {
   inbox_.TakeInto(&waiting_);
-  if (fenced()) return RefuseAndGiveUp(UINT64_MAX);
+  if (fenced()) return ExpireCommits(UINT64_MAX);
   CloseBatches();
 }
 
@@ -223,11 +223,11 @@ std::optional<std::string> QuorumWriter::FullDiskFor(const PendingCommit& commit
   if (commit.handed_over() || commit.frees_space()) return std::nullopt;
   const uint64_t bytes = RoundUpToBlock(bytes_ahead + commit.bytes());
   if (space_.FitsEverywhere(bytes)) return std::nullopt;
-  return space_.FindFullDisk(bytes, tracker_->membership(), Following());
+  return space_.FindFullDisk(bytes, tracker_->membership(), FollowingCopies());
 }
 
 /// Refuses commits from the front of the queue until one fits on the disks of a write quorum.
-void QuorumWriter::RefuseWhatDoesNotFit() {
+void QuorumWriter::RefuseCommitsWithoutSpace() {
   while (!waiting_.empty() && !fenced()) {
     std::optional<std::string> full_disk = FullDiskFor(waiting_.front(), 0);
     if (!full_disk.has_value()) return;
@@ -257,11 +257,11 @@ void QuorumWriter::OnSpaceReport(const SpaceReport& report) {
 }
 
 bool QuorumWriter::MayCloseBatch() {
-  RefuseWhatDoesNotFit();
+  RefuseCommitsWithoutSpace();
   if (waiting_.empty() || fenced()) return false;
   // Without a write quorum, only the remaining parts of a partly sent transaction get an LSN.
   if (!writable() && !waiting_.front().handed_over()) return false;
-  if (!pace_.MayLeave(open_batches_.size(), waiting_.size(), IsBatchFull(), NowUs())) return false;
+  if (!pace_.MaySend(open_batches_.size(), waiting_.size(), IsBatchFull(), NowUs())) return false;
   const PendingCommit& next = waiting_.front();
   const uint64_t bytes = RoundUpToBlock(kBatchHeaderBytes + next.records[next.next].size());
   return std::max<uint64_t>(bytes, options_.batch_bytes) <= tracker_->room();
@@ -279,17 +279,17 @@ bool QuorumWriter::IsBatchFull() const {
 
 void QuorumWriter::CloseBatches() {
   while (MayCloseBatch()) CloseOne();
-  if (inbox_.WakeAt(WantedCommits())) loop_.Post([this] { TakeQueued(); });
+  if (inbox_.WakeAt(WakeThreshold())) loop_.Post([this] { TakeQueued(); });
 }
 
 /// Returns the number of new commits for which the writer's thread should be woken. Starts the
 /// group commit timer if the waiting commits are being delayed.
-size_t QuorumWriter::WantedCommits() {
+size_t QuorumWriter::WakeThreshold() {
   if (!open_batches_.empty() && !fenced()) return SIZE_MAX;
   if (waiting_.empty() || fenced() || !writable()) return 1;
-  const size_t enough = pace_.Enough(NowUs());
+  const size_t enough = pace_.TargetCommits(NowUs());
   if (waiting_.size() >= enough) return 1;
-  company_timer_->Arm(BatchPace::kCompanyUs);
+  group_commit_timer_->Arm(BatchPace::kGroupCommitDelayUs);
   return enough - waiting_.size();
 }
 
@@ -326,28 +326,28 @@ void QuorumWriter::SendBatch(BatchBuilder& builder, uint16_t flags, size_t commi
   batch.header.sent_ns = clock_.MonotonicNanos();
   batch.padded = builder.Finish(&batch.header);
   tail_ = {batch.header.end_lsn, epoch_, batch.header.first_lsn, batch.header.checksum};
-  CHECK_EQ(batch.header.prev_end, kept_.back().header.end_lsn);  // retained_ has no gaps.
+  CHECK_EQ(batch.header.prev_end, retained_.back().header.end_lsn);  // retained_ has no gaps.
   tracker_->OnSent(tail_.end);
   space_.Spend(batch.padded.size());
   if (open_batches_.empty()) progress_ms_ = clock_.MonotonicMillis();
   open_batches_.push_back({tail_.end, commits});
   pace_.OnSent();
-  kept_bytes_ += batch.padded.size();
-  kept_.push_back(std::move(batch));
+  retained_bytes_ += batch.padded.size();
+  retained_.push_back(std::move(batch));
   vdl_due_ = false;
   announced_ = tracker_->vdl();
-  for (const auto& link : links_) Pump(*link);
+  for (const auto& link : links_) SendPendingBatches(*link);
 }
 
 // ---- The stream of batches to each daemon ----
 
 /// Sends the retained batches from the link's cursor on, as far as its send queue allows.
-void QuorumWriter::Pump(DaemonLink& link) {
+void QuorumWriter::SendPendingBatches(DaemonLink& link) {
   if (link.state() != DaemonLink::State::kReady || link.cursor == kMaxLsn) return;
-  auto batch = kept_.end();
-  while (batch != kept_.begin() && std::prev(batch)->header.prev_end >= link.cursor) --batch;
+  auto batch = retained_.end();
+  while (batch != retained_.begin() && std::prev(batch)->header.prev_end >= link.cursor) --batch;
   const std::string head = AppendView::EncodeHead(epoch_);
-  for (; batch != kept_.end() && link.queued_bytes() < kLinkQueueBytesMax; ++batch) {
+  for (; batch != retained_.end() && link.queued_bytes() < kLinkQueueBytesMax; ++batch) {
     link.Send(MessageType::kAppend, head, batch->unpadded());
     link.cursor = batch->header.end_lsn;
   }
@@ -356,7 +356,7 @@ void QuorumWriter::Pump(DaemonLink& link) {
 /// Moves the link's cursor back to `from`. Returns false if the batch that follows `from` is no
 /// longer retained, in which case the daemon must fetch it from its peers.
 bool QuorumWriter::Rewind(DaemonLink& link, Lsn from) {
-  if (from < kept_.front().header.prev_end) return false;
+  if (from < retained_.front().header.prev_end) return false;
   if (link.cursor == kMaxLsn || from < link.cursor) link.cursor = from;
   return true;
 }
@@ -369,7 +369,7 @@ void QuorumWriter::JoinStream(DaemonLink& link) {
     if (DeclaresLoss(report.membership, tracker_->membership())) {
       log::Warning("ending epoch {}: copies were declared lost, so the volume must be reopened",
                    epoch_);
-      return GiveUpEpoch();
+      return EndEpoch();
     }
     if (!report.accepted) {
       if (report.promised > epoch_) return Fence(report.promised);
@@ -381,15 +381,15 @@ void QuorumWriter::JoinStream(DaemonLink& link) {
     // The copy's last batch is sent again, which verifies its log (CopyState::verified).
     Lsn from = ours ? std::min(report.tail.last_lsn, tail_.end) : report.vdl;
     // The batch that opens an epoch chains to a position below its own start.
-    if (from == kept_.front().header.first_lsn) from = kept_.front().header.prev_end;
+    if (from == retained_.front().header.first_lsn) from = retained_.front().header.prev_end;
     Rewind(link, from);
   }
   // The daemon is too far behind, and fetches the durable batches from its peers. Peers do not
   // serve batches that are not durable, and this daemon may be needed to make them durable. They
   // are therefore sent now, and again once the daemon reports that it has reached them.
   if (link.cursor == kMaxLsn)
-    link.cursor = std::max(tracker_->vdl(), kept_.front().header.prev_end);
-  Pump(link);
+    link.cursor = std::max(tracker_->vdl(), retained_.front().header.prev_end);
+  SendPendingBatches(link);
   SendVdl(link);
 }
 
@@ -429,7 +429,7 @@ void QuorumWriter::OnAck(DaemonLink& link, const Ack& ack) {
     if (copy.rewound_to == copy_ack.end && now_ms - copy.rewound_ms < kRewindAgainMs) continue;
     copy.rewound_to = copy_ack.end;
     copy.rewound_ms = now_ms;
-    if (Rewind(link, copy_ack.end)) Pump(link);
+    if (Rewind(link, copy_ack.end)) SendPendingBatches(link);
   }
   if (states_changed) UpdateWritable();
   if (moved) OnDurable();
@@ -457,7 +457,7 @@ void QuorumWriter::OnDurable() {
   CloseBatches();  // The next batch carries the VDL and is sent before the callbacks run.
   if (announced_ < vdl) SendVdlSoon();
   DecideInFlight();
-  ForgetOldBatches();
+  TrimRetainedBatches();
 }
 
 void QuorumWriter::DecideInFlight() {
@@ -480,12 +480,12 @@ std::vector<DecidedCommit> QuorumWriter::TakeDecided() {
   return std::exchange(decided_, {});
 }
 
-void QuorumWriter::ForgetOldBatches() {
-  while (kept_.size() > 1 && kept_bytes_ > kKeptBytesMax &&
-         kept_.front().header.end_lsn <= tracker_->vdl()) {
-    CHECK_GE(kept_bytes_, kept_.front().padded.size());
-    kept_bytes_ -= kept_.front().padded.size();
-    kept_.pop_front();
+void QuorumWriter::TrimRetainedBatches() {
+  while (retained_.size() > 1 && retained_bytes_ > kMaxRetainedBytes &&
+         retained_.front().header.end_lsn <= tracker_->vdl()) {
+    CHECK_GE(retained_bytes_, retained_.front().padded.size());
+    retained_bytes_ -= retained_.front().padded.size();
+    retained_.pop_front();
   }
 }
 
@@ -520,19 +520,19 @@ void QuorumWriter::Tick() {
   inbox_.TakeInto(&waiting_);
   for (const auto& link : links_) {
     SendVdl(*link);
-    Pump(*link);
+    SendPendingBatches(*link);
   }
   vdl_due_ = false;
   UpdateWritable();
   AdvanceMembership();
-  RefuseAndGiveUp(clock_.MonotonicMillis());
-  LeaveASharedEpoch(clock_.MonotonicMillis());
+  ExpireCommits(clock_.MonotonicMillis());
+  EndContestedEpoch(clock_.MonotonicMillis());
   CloseBatches();
 }
 
 /// Refuses the waiting commits that have timed out, and reports timed-out commits that have an LSN
 /// as unknown. Once the writer is fenced, every commit counts as timed out.
-void QuorumWriter::RefuseAndGiveUp(uint64_t now_ms) {
+void QuorumWriter::ExpireCommits(uint64_t now_ms) {
   // A timeout runs only while the VDL stands still. As long as it advances, every commit will be
   // reached eventually.
   const auto waited = [&](uint64_t since_ms, uint64_t limit_ms) {
@@ -541,7 +541,7 @@ void QuorumWriter::RefuseAndGiveUp(uint64_t now_ms) {
   while (!waiting_.empty() && !waiting_.front().handed_over() &&
          waited(waiting_.front().since_ms, options_.quorum_loss_timeout_ms)) {
     SIM_MARK("a commit is refused");
-    RefuseFirst(space_.FindFullDisk(kBlockBytes, tracker_->membership(), Following()).value_or(""));
+    RefuseFirst(space_.FindFullDisk(kBlockBytes, tracker_->membership(), FollowingCopies()).value_or(""));
   }
   // If some parts of a large transaction have an LSN, the remaining parts must still be sent, but
   // the client need not wait for them.
@@ -561,10 +561,10 @@ void QuorumWriter::Fence(Epoch by) {
       "the writer of epoch {} is fenced: a copy has promised epoch {} to another writer; "
       "this writer accepts no more commits",
       epoch_, by);
-  GiveUpEpoch();
+  EndEpoch();
 }
 
-void QuorumWriter::GiveUpEpoch() {
+void QuorumWriter::EndEpoch() {
   fenced_.store(true, std::memory_order_release);
   writable_.store(false, std::memory_order_release);
   if (inbox_.WakeAt(1)) loop_.Post([this] { TakeQueued(); });  // New commits are refused at once.
@@ -581,38 +581,38 @@ void QuorumWriter::GiveUpEpoch() {
 /// Returns true if copies that promised this same epoch to another candidate are needed for a write
 /// quorum, or if one of them is waiting to become a member. Such copies never accept batches from
 /// this writer.
-bool QuorumWriter::NeedsCopiesOfARival() const {
+bool QuorumWriter::NeedsCopiesPromisedToRival() const {
   const Membership& membership = tracker_->membership();
-  std::set<CopyId> answer = Following();
-  const bool enough = membership.IsWriteQuorum(answer);
+  std::set<CopyId> reachable = FollowingCopies();
+  const bool enough = membership.IsWriteQuorum(reachable);
   for (const auto& link : links_) {
     for (const auto& [id, copy] : link->copies()) {
       const CopyReport& report = copy.report;
       // The epoch that it promised is not newer, or this writer would be fenced.
       if (report.accepted) continue;
       if (report.promised == epoch_ && SeeksAdmission(membership, report)) return true;
-      answer.insert(id);
+      reachable.insert(id);
     }
   }
-  return !enough && membership.IsWriteQuorum(answer);
+  return !enough && membership.IsWriteQuorum(reachable);
 }
 
 /// Ends the epoch if copies that promised it to another candidate have been needed for longer than
 /// the quorum loss timeout. Those copies can promise the next epoch.
-void QuorumWriter::LeaveASharedEpoch(uint64_t now_ms) {
-  if (!NeedsCopiesOfARival()) {
-    shared_since_ms_ = now_ms;
-  } else if (now_ms - shared_since_ms_ >= options_.quorum_loss_timeout_ms) {
+void QuorumWriter::EndContestedEpoch(uint64_t now_ms) {
+  if (!NeedsCopiesPromisedToRival()) {
+    contested_since_ms_ = now_ms;
+  } else if (now_ms - contested_since_ms_ >= options_.quorum_loss_timeout_ms) {
     log::Warning(
         "ending epoch {}: copies that this writer needs have promised the same epoch to another "
         "candidate, so the volume must be reopened",
         epoch_);
-    GiveUpEpoch();
+    EndEpoch();
   }
 }
 
 /// Returns the connected copies that have promised this epoch and accept its batches.
-std::set<CopyId> QuorumWriter::Following() const {
+std::set<CopyId> QuorumWriter::FollowingCopies() const {
   std::set<CopyId> following;
   for (const auto& link : links_) {
     if (link->state() != DaemonLink::State::kReady) continue;
@@ -624,7 +624,7 @@ std::set<CopyId> QuorumWriter::Following() const {
 }
 
 void QuorumWriter::UpdateWritable() {
-  const std::set<CopyId> following = Following();
+  const std::set<CopyId> following = FollowingCopies();
   // A daemon that hangs keeps its connection, so only missing acknowledgements reveal it.
   const bool stalled =
       !open_batches_.empty() && clock_.MonotonicMillis() - progress_ms_ > kStalledMs;
@@ -668,20 +668,20 @@ void QuorumWriter::AdvanceMembership() {
 
 /// Logs the requested splits and merges. A request is ignored unless the daemon's base store
 /// already includes the changes that were logged last, so that no change is logged twice.
-void QuorumWriter::OnRegroup(const Regroup& wanted) {
-  if (!tracker_.has_value() || !writable() || wanted.known < last_regroup_) return;
+void QuorumWriter::OnGroupChangeRequest(const GroupChangeRequest& wanted) {
+  if (!tracker_.has_value() || !writable() || wanted.known < last_group_change_) return;
   if (wanted.changes.empty() || tracker_->room() < options_.batch_bytes) return;
   BatchBuilder builder(tail_.end);
-  for (const Regroup::Change& change : wanted.changes) {
+  for (const GroupChangeRequest::Change& change : wanted.changes) {
     const bool merge = change.key.empty();
     RecordHeader header{.epoch = epoch_, .wall_us = clock_.WallMicros()};
     header.kind = merge ? RecordKind::kGroupMerge : RecordKind::kGroupSplit;
     std::string record;
     EncodeControlRecord(
         header,
-        merge ? GroupMerge{change.group}.Encode() : GroupSplit{change.group, change.key}.Encode(),
+        merge ? GroupMergeRecord{change.group}.Encode() : GroupSplitRecord{change.group, change.key}.Encode(),
         &record);
-    last_regroup_ = builder.Append(record);
+    last_group_change_ = builder.Append(record);
     log::Info("protection group {} {}", change.group,
               merge ? "has shrunk; merging it into the preceding group"
                     : fmt::format("has reached its size limit; splitting it at key {}",

@@ -102,36 +102,36 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   void OnLinkChanged(DaemonLink& link) override;
   void OnAck(DaemonLink& link, const Ack& ack) override;
   void OnFetchReply(DaemonLink& link, const FetchReply& reply) override;
-  void OnRegroup(const Regroup& wanted) override;
+  void OnGroupChangeRequest(const GroupChangeRequest& wanted) override;
   void OnSpaceReport(const SpaceReport& report) override;
 
   void TakeQueued();
   void CloseBatches();
   bool MayCloseBatch();
   std::optional<std::string> FullDiskFor(const PendingCommit& commit, uint64_t bytes_ahead) const;
-  void RefuseWhatDoesNotFit();
+  void RefuseCommitsWithoutSpace();
   void RefuseFirst(std::string full_disk);
-  size_t WantedCommits();
+  size_t WakeThreshold();
   bool IsBatchFull() const;
   void CloseOne();
   void SendBatch(BatchBuilder& builder, uint16_t flags, size_t commits);
   void SendMembership(Membership membership);
-  void Pump(DaemonLink& link);
+  void SendPendingBatches(DaemonLink& link);
   void JoinStream(DaemonLink& link);
   bool Rewind(DaemonLink& link, Lsn from);
   void OnDurable();
   void DecideInFlight();
-  void ForgetOldBatches();
+  void TrimRetainedBatches();
   void SendVdl(DaemonLink& link);
   void SendVdlSoon();
   void SendDueVdl();
   void Tick();
-  void RefuseAndGiveUp(uint64_t now_ms);
+  void ExpireCommits(uint64_t now_ms);
   void Fence(Epoch by);
-  void GiveUpEpoch();
-  bool NeedsCopiesOfARival() const;
-  void LeaveASharedEpoch(uint64_t now_ms);
-  std::set<CopyId> Following() const;
+  void EndEpoch();
+  bool NeedsCopiesPromisedToRival() const;
+  void EndContestedEpoch(uint64_t now_ms);
+  std::set<CopyId> FollowingCopies() const;
   uint64_t NowUs() const { return clock_.MonotonicNanos() / 1000; }
   void UpdateWritable();
   void AdvanceMembership();
@@ -149,21 +149,21 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   Epoch epoch_;
   std::optional<AppendTracker> tracker_;
   LogTail tail_;                // The end of the log that was sent.
-  std::deque<SentBatch> kept_;  // The most recent batches, without gaps, up to tail_.
-  size_t kept_bytes_ = 0;
+  std::deque<SentBatch> retained_;  // The most recent batches, without gaps, up to tail_.
+  size_t retained_bytes_ = 0;
   std::deque<PendingCommit> waiting_;
   std::deque<InFlight> in_flight_;  // In LSN order.
   /// The time at which the VDL last advanced, or the first of the open batches was sent.
   uint64_t progress_ms_ = 0;
   std::deque<OpenBatch> open_batches_;  // The batches above the VDL.
-  uint64_t shared_since_ms_ = 0;  // The last time at which NeedsCopiesPromisedToRival() was false.
+  uint64_t contested_since_ms_ = 0;  // The last time at which NeedsCopiesPromisedToRival() was false.
   Lsn announced_;                 // The highest VDL that was sent or scheduled for all daemons.
-  Lsn last_regroup_;              // The LSN of the last group split or merge that was sent.
+  Lsn last_group_change_;              // The LSN of the last group split or merge that was sent.
   CommitInbox inbox_;
   BatchPace pace_;
   SpaceBudget space_;
   MembershipChanger membership_changer_{links_};
-  std::unique_ptr<TaskLoop::OneShot> company_timer_;
+  std::unique_ptr<TaskLoop::OneShot> group_commit_timer_;
   bool vdl_due_ = false;
   std::unique_ptr<TaskLoop::OneShot> vdl_timer_;
   TaskLoop::Timer tick_;

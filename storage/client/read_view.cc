@@ -11,14 +11,14 @@ namespace sixfold::storage {
 
 MappedReadView::~MappedReadView() {
   CHECK(cursors_.empty(), "a cursor outlives its view");
-  GiveBackState();
+  ReturnStateToPool();
 }
 
-void MappedReadView::GiveBackState() {
+void MappedReadView::ReturnStateToPool() {
   if (state_ == nullptr) return;
   state_->Release();
   AzMaps* az = state_->az;
-  az->GiveBack(std::move(state_));
+  az->ReturnState(std::move(state_));
 }
 
 Status MappedReadView::Renew(Lsn lsn) {
@@ -29,25 +29,25 @@ Status MappedReadView::Renew(Lsn lsn) {
     return FailedPrecondition("cannot read at LSN {}: no AZ on this host has applied it yet", lsn);
   if (state_ == nullptr || state_->az != az || !az->IsCurrent(*state_)) {
     for (MergedCursor* cursor : cursors_) cursor->Detach();
-    GiveBackState();
+    ReturnStateToPool();
     auto state = az->TakeState();
-    if (!state.ok()) reader_.NoteFailure(*az, state.status());
+    if (!state.ok()) reader_.RecordFailure(*az, state.status());
     ASSIGN_OR_RETURN(state_, std::move(state));
   }
   lsn_ = lsn;
-  RETURN_IF_ERROR(Noted(state_->Renew(lsn)));
+  RETURN_IF_ERROR(Reported(state_->Renew(lsn)));
   active_ = true;
   return OkStatus();
 }
 
-void MappedReadView::NoteFailure(const Status& status) const {
-  if (state_->places->recent->faulted()) state_->az->ReportCorruption();
-  reader_.NoteFailure(*state_->az, status);
+void MappedReadView::RecordFailure(const Status& status) const {
+  if (state_->envs->recent->faulted()) state_->az->ReportCorruption();
+  reader_.RecordFailure(*state_->az, status);
 }
 
 Status MappedReadView::Verify() const {
-  if (state_ == nullptr || !state_->places->faulted()) return OkStatus();
-  return Noted(
+  if (state_ == nullptr || !state_->envs->faulted()) return OkStatus();
+  return Reported(
       MakeStatus(StatusCode::kDataLoss, "cannot read a page of the AZ's memory-mapped files"));
 }
 
@@ -64,8 +64,8 @@ StatusOr<bool> MappedReadView::Get(std::string_view key, RowView* row) {
   if (state_->reads_recent()) {
     RecentVersion recent;
     const auto found = state_->recent_cursor->Get(key, &recent);
-    if (!found.ok()) return Noted(found.status());
-    if (state_->places->recent->faulted()) [[unlikely]]
+    if (!found.ok()) return Reported(found.status());
+    if (state_->envs->recent->faulted()) [[unlikely]]
       return Verify();
     if (*found) {
       if (recent.tombstone) return false;
@@ -75,7 +75,7 @@ StatusOr<bool> MappedReadView::Get(std::string_view key, RowView* row) {
   }
   StoredVersion stored;
   auto found = state_->base->Get(key, &stored);
-  if (!found.ok()) return Noted(found.status());
+  if (!found.ok()) return Reported(found.status());
   if (*found) *row = {key, stored.value, stored.lsn};
   return found;
 }
@@ -107,7 +107,7 @@ Status MergedCursor::Prepare() {
     recent_.reset();
   } else {
     if (recent_ == nullptr) {
-      ASSIGN_OR_RETURN(recent_, RecentCursor::Open(*state.places->recent, *state.recent));
+      ASSIGN_OR_RETURN(recent_, RecentCursor::Open(*state.envs->recent, *state.recent));
     }
     RETURN_IF_ERROR(recent_->Renew(view_.lsn_));
   }
@@ -123,35 +123,35 @@ Status MergedCursor::Position(bool forward, std::string_view target) {
 }
 
 Status MergedCursor::SeekForward(std::string_view target) {
-  RETURN_IF_ERROR(view_.Noted(Prepare()));
-  RETURN_IF_ERROR(view_.Noted(Position(true, std::max<std::string_view>(target, begin_))));
-  return view_.Noted(Settle());
+  RETURN_IF_ERROR(view_.Reported(Prepare()));
+  RETURN_IF_ERROR(view_.Reported(Position(true, std::max<std::string_view>(target, begin_))));
+  return view_.Reported(FindLiveRow());
 }
 
 Status MergedCursor::SeekBackward(std::string_view target) {
-  RETURN_IF_ERROR(view_.Noted(Prepare()));
+  RETURN_IF_ERROR(view_.Reported(Prepare()));
   bool to_end = target.empty() || (!end_.empty() && target > end_);
-  RETURN_IF_ERROR(view_.Noted(Position(false, to_end ? std::string_view(end_) : target)));
-  return view_.Noted(Settle());
+  RETURN_IF_ERROR(view_.Reported(Position(false, to_end ? std::string_view(end_) : target)));
+  return view_.Reported(FindLiveRow());
 }
 
 Status MergedCursor::Next() {
   DCHECK(valid_ && renewals_ == view_.renewals_);
-  if (!forward_) RETURN_IF_ERROR(view_.Noted(Turn(true)));
-  RETURN_IF_ERROR(view_.Noted(Advance()));
-  return view_.Noted(Settle());
+  if (!forward_) RETURN_IF_ERROR(view_.Reported(ReverseDirection(true)));
+  RETURN_IF_ERROR(view_.Reported(Advance()));
+  return view_.Reported(FindLiveRow());
 }
 
 Status MergedCursor::Prev() {
   DCHECK(valid_ && renewals_ == view_.renewals_);
-  if (forward_) RETURN_IF_ERROR(view_.Noted(Turn(false)));
-  RETURN_IF_ERROR(view_.Noted(Advance()));
-  return view_.Noted(Settle());
+  if (forward_) RETURN_IF_ERROR(view_.Reported(ReverseDirection(false)));
+  RETURN_IF_ERROR(view_.Reported(Advance()));
+  return view_.Reported(FindLiveRow());
 }
 
 // Reverses the scan direction. Afterwards each underlying cursor is on the current key, or past it
 // in the new direction.
-Status MergedCursor::Turn(bool forward) {
+Status MergedCursor::ReverseDirection(bool forward) {
   std::string key(row_.key);
   if (!forward) key += '\0';  // A backward seek from the next possible key finds the key itself.
   RETURN_IF_ERROR(Position(forward, key));
@@ -174,7 +174,7 @@ Status MergedCursor::Advance() {
   return OkStatus();
 }
 
-Status MergedCursor::Settle() {
+Status MergedCursor::FindLiveRow() {
   valid_ = false;
   while (true) {
     bool in_recent = RecentValid() && InRange(recent_->key());

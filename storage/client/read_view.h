@@ -35,15 +35,15 @@ class MappedReadView final : public ReadView {
 
  private:
   friend class MergedCursor;
-  void GiveBackState();
+  void ReturnStateToPool();
   /// Returns `status` unchanged. Reports a failure to the reader, which may then switch to another
   /// AZ.
-  Status Noted(Status status) const {
+  Status Reported(Status status) const {
     if (!status.ok()) [[unlikely]]
-      NoteFailure(status);
+      RecordFailure(status);
     return status;
   }
-  void NoteFailure(const Status& status) const;
+  void RecordFailure(const Status& status) const;
 
   MappedVolumeReader& reader_;
   std::unique_ptr<ReadState> state_;
@@ -78,12 +78,12 @@ class MergedCursor final : public RowCursor {
   /// Opens or renews the underlying cursors if the view was renewed since they were last used.
   Status Prepare();
   Status Position(bool forward, std::string_view target);
-  Status Turn(bool forward);
+  Status ReverseDirection(bool forward);
   /// Moves every underlying cursor that is on the current key one step in the scan direction.
   Status Advance();
   /// Finds the next live row within the range, starting at the positions of the underlying cursors
   /// and skipping tombstones.
-  Status Settle();
+  Status FindLiveRow();
   bool RecentValid() const { return recent_ != nullptr && recent_->valid(); }
   bool InRange(std::string_view key) const {
     return forward_ ? end_.empty() || key < end_ : key >= begin_;

@@ -142,7 +142,7 @@ class ReadViewModel {
       CommitSome();
       if (random_.Uniform(8) == 0) HoldNewest();
       if (random_.Uniform(10) == 0) DropOne();
-      if (random_.Uniform(12) == 0) volume_->Drain();
+      if (random_.Uniform(12) == 0) volume_->Checkpoint();
       if (step % 5 == 0) CheckAll(newest_);
       if (step % 7 == 0 && !holds_.empty()) {
         CheckAll(holds_[random_.Uniform(holds_.size())]->lsn());
@@ -165,7 +165,7 @@ class ReadViewModel {
   Lsn newest_;
 };
 
-TEST(ReadViewTest, AgreesWithAModelOverDrainsAndSnapshots) {
+TEST(ReadViewTest, AgreesWithAModelOverCheckpointsAndSnapshots) {
   for (uint64_t seed = 1; seed <= 4; ++seed) {
     SCOPED_TRACE(seed);
     ReadViewModel(seed, {}).Run(400);
@@ -189,14 +189,14 @@ Lsn Commit(InProcessVolume& volume, std::vector<Mutation> mutations,
   return decided.get_future().get();
 }
 
-TEST(ReadViewTest, AnUnregisteredSnapshotBelowADrainIsRefused) {
+TEST(ReadViewTest, AnUnregisteredSnapshotBelowACheckpointIsRefused) {
   auto volume = InProcessVolume::Create();
   ASSERT_TRUE(volume.ok());
   Lsn first = Commit(**volume, {{MutationKind::kPut, "a", "1"}});
   Commit(**volume, {{MutationKind::kPut, "a", "2"}});
   auto view = (*volume)->OpenView(first);
   ASSERT_TRUE(view.ok());
-  (*volume)->Drain();
+  (*volume)->Checkpoint();
   RowView row;
   EXPECT_EQ((*view)->Get("b", &row).status().code(), StatusCode::kOutOfRange);
   ASSERT_TRUE((*view)->Renew(first).ok());
@@ -210,9 +210,9 @@ TEST(ReadViewTest, DroppedPrefixesLoseTheirRows) {
   Commit(**volume, {{MutationKind::kPut, "t1-a", "1"},
                     {MutationKind::kPut, "t1-b", "1"},
                     {MutationKind::kPut, "t2-a", "1"}});
-  (*volume)->Drain();
+  (*volume)->Checkpoint();
   Lsn dropped = Commit(**volume, {{MutationKind::kPut, "catalog", "1"}}, {"t1-"});
-  (*volume)->Drain();
+  (*volume)->Checkpoint();
   auto view = (*volume)->OpenView(dropped);
   ASSERT_TRUE(view.ok());
   RowView row;
@@ -220,11 +220,11 @@ TEST(ReadViewTest, DroppedPrefixesLoseTheirRows) {
   EXPECT_TRUE(*(*view)->Get("t2-a", &row));
 }
 
-TEST(ReadViewTest, ACursorGoesOnAfterItsViewIsRenewed) {
+TEST(ReadViewTest, ACursorResumesAfterItsViewIsRenewed) {
   auto volume = InProcessVolume::Create();
   ASSERT_TRUE(volume.ok());
   Lsn lsn = Commit(**volume, {{MutationKind::kPut, "a", "1"}, {MutationKind::kPut, "b", "1"}});
-  (*volume)->Drain();
+  (*volume)->Checkpoint();
   auto view = (*volume)->OpenView(lsn);
   ASSERT_TRUE(view.ok());
   auto cursor = (*view)->NewCursor("", "");
@@ -249,7 +249,7 @@ TEST(ReadViewTest, LargeValuesGoThroughInSlices) {
   std::vector<Mutation> mutations;
   for (int i = 0; i < 6; ++i) mutations.push_back({MutationKind::kPut, keys[i], values[i]});
   Lsn lsn = Commit(**volume, mutations);
-  for (int drained = 0; drained < 2; ++drained) {
+  for (int checkpointed = 0; checkpointed < 2; ++checkpointed) {
     auto view = (*volume)->OpenView(lsn);
     ASSERT_TRUE(view.ok());
     for (int i = 0; i < 6; ++i) {
@@ -257,15 +257,15 @@ TEST(ReadViewTest, LargeValuesGoThroughInSlices) {
       ASSERT_TRUE(*(*view)->Get(keys[i], &row));
       EXPECT_TRUE(row.value == values[i]);
     }
-    (*volume)->Drain();
+    (*volume)->Checkpoint();
   }
 }
 
-TEST(ReadViewTest, MaxMeetsTheBase) {
+TEST(ReadViewTest, MaxComparesWithTheBaseStore) {
   auto volume = InProcessVolume::Create();
   ASSERT_TRUE(volume.ok());
   Commit(**volume, {{MutationKind::kMax, "s", "5"}});
-  (*volume)->Drain();
+  (*volume)->Checkpoint();
   Lsn lsn = Commit(**volume, {{MutationKind::kMax, "s", "3"}});
   auto view = (*volume)->OpenView(lsn);
   ASSERT_TRUE(view.ok());

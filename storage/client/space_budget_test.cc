@@ -15,7 +15,7 @@ class SpaceBudgetTest : public testing::Test {
     std::set<CopyId> copies;
     for (const uint64_t copy : following) copies.emplace(copy);
     const Membership members =
-        Membership::Founding({CopyId(1), CopyId(2), CopyId(3), CopyId(4), CopyId(5), CopyId(6)});
+        Membership::Initial({CopyId(1), CopyId(2), CopyId(3), CopyId(4), CopyId(5), CopyId(6)});
     return budget_.FindFullDisk(bytes, members, copies).value_or("");
   }
 

@@ -5,12 +5,12 @@
 
 namespace sixfold::storage {
 
-StatusOr<VolumeDamage> ReadVolumeDamage(std::string_view cluster_id, std::string_view data_dir,
+StatusOr<VolumeCorruption> ReadVolumeCorruption(std::string_view cluster_id, std::string_view data_dir,
                                         std::string_view az) {
   for (const std::string& directory : SharedMemoryDirectories(cluster_id, data_dir, az).List()) {
     const auto progress = Progress::Open(directory);
     if (!progress.ok()) continue;
-    return VolumeDamage{progress->page().corruptions_found.load(),
+    return VolumeCorruption{progress->page().corruptions_found.load(),
                         progress->page().corruptions_repaired.load()};
   }
   return Unavailable("the storage daemon of {} is not running", az);

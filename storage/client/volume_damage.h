@@ -9,13 +9,13 @@
 namespace sixfold::storage {
 
 /// The number of corruptions that a storage daemon has found and repaired since it started.
-struct VolumeDamage {
+struct VolumeCorruption {
   uint64_t found = 0;
-  uint64_t mended = 0;
+  uint64_t repaired = 0;
 };
 /// Returns the counters of the storage daemon of `az`. `data_dir` is the cluster's data directory.
 /// Fails with Unavailable if that daemon is not running on this host.
-StatusOr<VolumeDamage> ReadVolumeDamage(std::string_view cluster_id, std::string_view data_dir,
+StatusOr<VolumeCorruption> ReadVolumeCorruption(std::string_view cluster_id, std::string_view data_dir,
                                         std::string_view az);
 
 }  // namespace sixfold::storage

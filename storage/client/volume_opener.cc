@@ -8,7 +8,7 @@ namespace sixfold::storage {
 
 namespace {
 
-constexpr uint64_t kPatienceUs = 100'000;
+constexpr uint64_t kGracePeriodUs = 100'000;
 constexpr uint64_t kStartOverMinUs = 2'000;
 constexpr uint64_t kStartOverSpreadUs = 30'000;
 
@@ -22,8 +22,8 @@ VolumeOpener::VolumeOpener(TaskLoop& loop, const Clock& clock, Random& random,
       links_(links),
       done_(std::move(done)),
       writer_(Uuid::Generate(random)) {
-  patience_ = loop_.After(kPatienceUs, [this] {
-    patient_ = false;
+  grace_timer_ = loop_.After(kGracePeriodUs, [this] {
+    in_grace_period_ = false;
     if (!finished_ && !session_.has_value()) StartWhenGreeted();
   });
 }
@@ -36,7 +36,7 @@ void VolumeOpener::OnLinkChanged(DaemonLink& link) {
   }
   if (link.state() == DaemonLink::State::kDown && shipping_)
     return StartOver();  // The lost daemon may have been the source of the log.
-  Look();
+  Advance();
 }
 
 bool VolumeOpener::AllAnswered() const {
@@ -55,8 +55,8 @@ void VolumeOpener::StartWhenGreeted() {
   Epoch highest;
   size_t copies = 0;
   for (const auto& link : links_) {
-    const bool silent = !link->tried() || link->state() == DaemonLink::State::kGreeting;
-    if (silent && patient_) return;
+    const bool no_reply = !link->tried() || link->state() == DaemonLink::State::kGreeting;
+    if (no_reply && in_grace_period_) return;
     if (link->state() < DaemonLink::State::kGreeted) continue;
     if (link->hello().volume.IsNil()) continue;  // Its disks are not mounted, so it has no copy.
     if (volume_.IsNil()) volume_ = link->hello().volume;
@@ -85,7 +85,7 @@ void VolumeOpener::StartSession(Epoch epoch) {
   counted_.clear();
   shipping_ = false;
   opening_.reset();
-  for (const auto& link : links_) link->Ask({epoch, writer_});
+  for (const auto& link : links_) link->RequestPromise({epoch, writer_});
 }
 
 /// Restarts recovery with a higher epoch after a short random delay.
@@ -111,7 +111,7 @@ void VolumeOpener::ChooseLog() {
 }
 
 /// Performs the action that the session's current step requires.
-void VolumeOpener::Look() {
+void VolumeOpener::Advance() {
   using Step = RecoverySession::Step;
   if (finished_ || restarting_ || !session_.has_value()) return;
   if (session_->step() == Step::kCollect) ChooseLog();
@@ -146,9 +146,9 @@ void VolumeOpener::BeginShipping() {
   if (source == nullptr) return StartOver();
   const Lsn log_start = source->copies()[session_->source()].report.log_start;
   // Send at least the last batch, which verifies the log of a copy that already has it.
-  ship_position_ = session_->kept().last_lsn;
-  for (const RecoverySession::Behind& behind : session_->behind()) {
-    if (behind.from >= log_start) ship_position_ = std::min(ship_position_, behind.from);
+  ship_position_ = session_->chosen().last_lsn;
+  for (const RecoverySession::LaggingCopy& lagging : session_->lagging()) {
+    if (lagging.from >= log_start) ship_position_ = std::min(ship_position_, lagging.from);
   }
   shipping_ = true;
   // A copy may have been offline for so long that the source no longer has the log that it lacks.
@@ -160,11 +160,11 @@ void VolumeOpener::BeginShipping() {
   log::Info(
       "recovery of epoch {}: using the log of copy {}, which ends at LSN {}; sending it to the "
       "other copies from LSN {}",
-      session_->epoch(), session_->source(), session_->kept().end, ship_position_);
-  AskForNextPiece();
+      session_->epoch(), session_->source(), session_->chosen().end, ship_position_);
+  FetchNextBatches();
 }
 
-void VolumeOpener::AskForNextPiece() {
+void VolumeOpener::FetchNextBatches() {
   DaemonLink* source = LinkOf(session_->source());
   if (source == nullptr) return StartOver();
   Fetch fetch;
@@ -199,7 +199,7 @@ void VolumeOpener::OnFetchReply(DaemonLink& link, const FetchReply& reply) {
     rest.remove_prefix(batch->bytes().size());
     ship_position_ = batch->header().end_lsn;
   }
-  if (ship_position_ < session_->kept().end && ship_position_ > before) AskForNextPiece();
+  if (ship_position_ < session_->chosen().end && ship_position_ > before) FetchNextBatches();
 }
 
 void VolumeOpener::SendTo(DaemonLink& link, std::string_view unpadded) {
@@ -213,16 +213,16 @@ void VolumeOpener::OnAck(DaemonLink&, const Ack& ack) {
     if (copy.state == AckState::kFenced) return StartOver();
     session_->OnAck(copy.copy, copy.end);
   }
-  Look();
+  Advance();
 }
 
 void VolumeOpener::SendOpening() {
   if (opening_.has_value()) return;
-  const LogTail& kept = session_->kept();
+  const LogTail& chosen = session_->chosen();
   const Lsn start = session_->opening_lsn();
   BatchBuilder builder(start);
   std::string record;
-  const EpochOpening content{kept.end, start, std::string(writer_.view())};
+  const EpochOpening content{chosen.end, start, std::string(writer_.view())};
   EncodeControlRecord({.kind = RecordKind::kEpochOpening,
                        .epoch = session_->epoch(),
                        .wall_us = clock_.WallMicros()},
@@ -232,7 +232,7 @@ void VolumeOpener::SendOpening() {
   header.flags = kBatchOpensEpoch;
   header.volume = volume_;
   header.epoch = session_->epoch();
-  kept.Chain(&header);
+  chosen.Chain(&header);
   header.sent_ns = clock_.MonotonicNanos();
   opening_.emplace();
   opening_->padded = builder.Finish(&header);
@@ -241,11 +241,11 @@ void VolumeOpener::SendOpening() {
   for (const auto& link : links_) SendTo(*link, opening_->unpadded());
 }
 
-Status VolumeOpener::WhyNotYet() const {
+Status VolumeOpener::TimeoutStatus() const {
   std::string text;
   for (const auto& link : links_) {
     if (link->state() == DaemonLink::State::kDown)
-      text += "; " + std::string(MessageOf(link->why_down()));
+      text += "; " + std::string(MessageOf(link->down_reason()));
   }
   if (!session_.has_value())
     return Unavailable("fewer than {} copies are reachable{}", WriteQuorumOf(membership_.members),

@@ -45,7 +45,7 @@ class VolumeOpener {
   void OnAck(DaemonLink& link, const Ack& ack);
   void OnFetchReply(DaemonLink& link, const FetchReply& reply);
   /// Returns an Unavailable status that explains what recovery is still waiting for.
-  Status WhyNotYet() const;
+  Status TimeoutStatus() const;
   /// Returns the random id under which this candidate requests promises.
   const Uuid& writer() const { return writer_; }
 
@@ -54,10 +54,10 @@ class VolumeOpener {
   void StartSession(Epoch epoch);
   void StartOver();
   void ChooseLog();
-  void Look();
+  void Advance();
   bool AllAnswered() const;
   void BeginShipping();
-  void AskForNextPiece();
+  void FetchNextBatches();
   DaemonLink* LinkOf(CopyId copy);
   void SendOpening();
   void SendTo(DaemonLink& link, std::string_view unpadded);
@@ -79,8 +79,8 @@ class VolumeOpener {
   std::optional<SentBatch> opening_;
   bool finished_ = false;
   bool restarting_ = false;
-  bool patient_ = true;  // True at first, while the opener waits for slow daemons to reply.
-  TaskLoop::Timer patience_;
+  bool in_grace_period_ = true;  // True at first, while the opener waits for slow daemons to reply.
+  TaskLoop::Timer grace_timer_;
   TaskLoop::Timer restart_;
 };
 

@@ -14,15 +14,15 @@ namespace {
 // Other AZs are considered after this long without a heartbeat.
 constexpr uint64_t kQuietNs = 100'000'000;
 // Switch to an AZ whose last heartbeat is this much newer.
-constexpr uint64_t kSilentNs = 200'000'000;
+constexpr uint64_t kHeartbeatGapNs = 200'000'000;
 constexpr uint64_t kLaggingUs = 200'000;  // Switch to an AZ whose lag is this much lower.
 // Return home even if its last heartbeat is this much older.
 constexpr uint64_t kHomeSlackNs = 50'000'000;
-constexpr uint64_t kTellAgainNs = 60'000'000'000;
-constexpr uint64_t kShunNs = 5'000'000'000;
+constexpr uint64_t kLogIntervalNs = 60'000'000'000;
+constexpr uint64_t kAvoidAfterFailureNs = 5'000'000'000;
 constexpr uint64_t kRefreshMapsNs = 100'000'000;
 // The wait for the current AZ before the others are checked.
-constexpr uint64_t kReaderPatienceUs = 20'000;
+constexpr uint64_t kWaitSliceUs = 20'000;
 
 class HeldSnapshot final : public SnapshotHold {
  public:
@@ -36,18 +36,18 @@ class HeldSnapshot final : public SnapshotHold {
 };
 
 /// Returns true if `to` has progressed at least as far as `from`.
-bool HasAllOf(const ProgressPage& to, const ProgressPage& from) {
+bool HasCaughtUpWith(const ProgressPage& to, const ProgressPage& from) {
   return to.applied.load() >= from.applied.load() && to.durable.load() >= from.durable.load();
 }
 
 /// Raises `reported` to `now` if that is higher, and returns the result. An AZ that has lost its
 /// shared memory or a disk restarts at a lower LSN. Progress that was reported earlier remains
 /// true, and readers wait until the AZ has caught up again.
-Lsn NeverBack(std::atomic<uint64_t>& shown, uint64_t now) {
-  uint64_t most = shown.load(std::memory_order_relaxed);
-  while (now > most && !shown.compare_exchange_weak(most, now, std::memory_order_relaxed)) {
+Lsn AdvanceReported(std::atomic<uint64_t>& reported, uint64_t now) {
+  uint64_t highest = reported.load(std::memory_order_relaxed);
+  while (now > highest && !reported.compare_exchange_weak(highest, now, std::memory_order_relaxed)) {
   }
-  return Lsn(std::max(now, most));
+  return Lsn(std::max(now, highest));
 }
 
 }  // namespace
@@ -116,7 +116,7 @@ Status MappedVolumeReader::Attach(Az& az, uint64_t now_ns) const {
   if (old == nullptr) return OkStatus();
   SIM_MARK("a reader moves to new shared memory");
   old->Retire();
-  az.shunned_until_ns.store(0);
+  az.avoid_until_ns.store(0);
   return OkStatus();
 }
 
@@ -128,18 +128,18 @@ void MappedVolumeReader::RefreshMaps() const {
   MutexLock lock(mutex_);
   for (const auto& az : azs_) {
     AzMaps* const maps = az->maps.load();
-    if (maps != nullptr) maps->ReleaseStalePlaces();
+    if (maps != nullptr) maps->ReleaseStaleEnvironments();
     if (maps == nullptr || maps->Abandoned()) Attach(*az, clock_.MonotonicNanos()).IgnoreError();
   }
 }
 
-bool MappedVolumeReader::IsNews(std::atomic<uint64_t>* next_told_ns) const {
+bool MappedVolumeReader::ShouldLog(std::atomic<uint64_t>* next_log_ns) const {
   const uint64_t now = clock_.MonotonicNanos();
-  uint64_t due = next_told_ns->load();
-  return now >= due && next_told_ns->compare_exchange_strong(due, now + kTellAgainNs);
+  uint64_t due = next_log_ns->load();
+  return now >= due && next_log_ns->compare_exchange_strong(due, now + kLogIntervalNs);
 }
 
-void MappedVolumeReader::Reconsider() const {
+void MappedVolumeReader::ReselectAz() const {
   RefreshMaps();
   size_t at = current_.load(std::memory_order_acquire);
   const ProgressPage& here = azs_[at]->maps.load()->page();
@@ -148,12 +148,12 @@ void MappedVolumeReader::Reconsider() const {
   if (at == 0 && lag_us < kLaggingUs && clock_.RecentNanos() < heard + kQuietNs) [[likely]]
     return;
   if (AzMaps* home = azs_[0]->maps.load(); at != 0 && home != nullptr) {
-    bool shunned = clock_.MonotonicNanos() < azs_[0]->shunned_until_ns.load();
-    if (!shunned && home->page().heard_ns.load() + kHomeSlackNs >= heard &&
-        HasAllOf(home->page(), here)) {
+    bool avoided = clock_.MonotonicNanos() < azs_[0]->avoid_until_ns.load();
+    if (!avoided && home->page().heard_ns.load() + kHomeSlackNs >= heard &&
+        HasCaughtUpWith(home->page(), here)) {
       if (!current_.compare_exchange_strong(at, 0)) return;
       SIM_MARK("reads go home");
-      if (IsNews(&next_told_home_ns_)) log::Info("switching reads back to this instance's own AZ");
+      if (ShouldLog(&next_home_log_ns_)) log::Info("switching reads back to this instance's own AZ");
       return;
     }
   }
@@ -161,34 +161,34 @@ void MappedVolumeReader::Reconsider() const {
     const AzMaps* other = azs_[i]->maps.load();
     if (i == at || other == nullptr) continue;
     const ProgressPage& there = other->page();
-    const bool silent = there.heard_ns.load() >= heard + kSilentNs;
+    const bool no_heartbeat = there.heard_ns.load() >= heard + kHeartbeatGapNs;
     const bool lags = lag_us >= there.lag_us.load() + kLaggingUs &&
                       there.applied.load() > here.applied.load() &&
-                      clock_.MonotonicNanos() >= azs_[i]->shunned_until_ns.load();
-    if (!(silent || lags) || !HasAllOf(there, here)) continue;
+                      clock_.MonotonicNanos() >= azs_[i]->avoid_until_ns.load();
+    if (!(no_heartbeat || lags) || !HasCaughtUpWith(there, here)) continue;
     if (!current_.compare_exchange_strong(at, i)) return;
     SIM_MARK("reads leave a stalled AZ");
-    if (IsNews(&next_told_away_ns_)) {
+    if (ShouldLog(&next_away_log_ns_)) {
       log::Warning("{} {}; switching reads to {}", azs_[at]->name,
-                   silent ? "receives no heartbeats from the writer" : "lags in applying the log",
+                   no_heartbeat ? "receives no heartbeats from the writer" : "lags in applying the log",
                    azs_[i]->name);
     }
     return;
   }
 }
 
-void MappedVolumeReader::NoteFailure(const AzMaps& az, const Status& status) const {
+void MappedVolumeReader::RecordFailure(const AzMaps& az, const Status& status) const {
   if (!absl::IsUnavailable(status) && !absl::IsDataLoss(status)) return;
   uint64_t now = clock_.MonotonicNanos();
   size_t at = current_.load();
   for (const auto& one : azs_) {
-    if (one->maps.load() == &az) one->shunned_until_ns.store(now + kShunNs);
+    if (one->maps.load() == &az) one->avoid_until_ns.store(now + kAvoidAfterFailureNs);
   }
   if (azs_[at]->maps.load() != &az) return;
   for (size_t i = 0; i < azs_.size(); ++i) {
     const AzMaps* other = azs_[i]->maps.load();
-    bool fit = i != at && other != nullptr && now >= azs_[i]->shunned_until_ns.load() &&
-               HasAllOf(other->page(), az.page());
+    bool fit = i != at && other != nullptr && now >= azs_[i]->avoid_until_ns.load() &&
+               HasCaughtUpWith(other->page(), az.page());
     if (!fit || !current_.compare_exchange_strong(at, i)) continue;
     SIM_MARK("reads leave an AZ after a failed read");
     log::Warning("switching reads to {} after a read failed: {}", azs_[i]->name, ToString(status));
@@ -197,19 +197,19 @@ void MappedVolumeReader::NoteFailure(const AzMaps& az, const Status& status) con
 }
 
 VolumeProgress MappedVolumeReader::Progress() const {
-  Reconsider();
+  ReselectAz();
   const AzMaps& here = current();
   const ProgressPage& page = here.page();
   VolumeProgress progress;
   progress.epoch = Epoch(page.epoch.load(std::memory_order_acquire));
   // The values are loaded in this order so that, within one AZ, catalog <= applied <= durable.
   const uint64_t catalog = here.catalog().value();
-  progress.applied = NeverBack(shown_applied_, page.applied.load(std::memory_order_acquire));
-  progress.durable = NeverBack(shown_durable_, page.durable.load(std::memory_order_acquire));
+  progress.applied = AdvanceReported(reported_applied_, page.applied.load(std::memory_order_acquire));
+  progress.durable = AdvanceReported(reported_durable_, page.durable.load(std::memory_order_acquire));
   // A snapshot at the durable LSN may be read in another AZ, whose catalog LSN then counts.
   if (page.applied.load(std::memory_order_relaxed) < progress.durable.value())
     AzFor(progress.durable);
-  progress.catalog = NeverBack(shown_catalog_, catalog);
+  progress.catalog = AdvanceReported(reported_catalog_, catalog);
   progress.heard_ns = page.heard_ns.load(std::memory_order_relaxed);
   progress.lag_us = page.lag_us.load(std::memory_order_relaxed);
   progress.fault_until_ns = page.fault_until_ns.load(std::memory_order_acquire);
@@ -228,7 +228,7 @@ AzMaps* MappedVolumeReader::AzFor(Lsn lsn) const {
   for (const auto& az : azs_) {
     AzMaps* maps = az->maps.load();
     if (maps == nullptr || maps->applied() < lsn) continue;
-    NeverBack(shown_catalog_, maps->catalog().value());
+    AdvanceReported(reported_catalog_, maps->catalog().value());
     if (maps->CanRead(lsn)) return maps;
     if (reached == nullptr) reached = maps;
   }
@@ -237,12 +237,12 @@ AzMaps* MappedVolumeReader::AzFor(Lsn lsn) const {
 
 bool MappedVolumeReader::WaitApplied(Lsn lsn, uint64_t timeout_us) {
   while (true) {
-    uint64_t patience_us = std::min(timeout_us, kReaderPatienceUs);
-    if (current().WaitApplied(lsn, patience_us)) return true;
+    uint64_t slice_us = std::min(timeout_us, kWaitSliceUs);
+    if (current().WaitApplied(lsn, slice_us)) return true;
     if (AzFor(lsn) != nullptr) return true;  // Views at `lsn` will use that AZ.
-    timeout_us -= patience_us;
+    timeout_us -= slice_us;
     if (timeout_us == 0) return false;
-    Reconsider();
+    ReselectAz();
   }
 }
 
@@ -253,15 +253,15 @@ StatusOr<std::unique_ptr<ReadView>> MappedVolumeReader::OpenView(Lsn lsn) {
 }
 
 StatusOr<VolumeSize> MappedVolumeReader::Size() {
-  const auto size = SizeNow();
+  const auto size = MeasureSize();
   // Retry if a group was merged in the meantime.
-  return absl::IsNotFound(size.status()) ? SizeNow() : size;
+  return absl::IsNotFound(size.status()) ? MeasureSize() : size;
 }
 
-StatusOr<VolumeSize> MappedVolumeReader::SizeNow() {
-  Reconsider();
+StatusOr<VolumeSize> MappedVolumeReader::MeasureSize() {
+  ReselectAz();
   ASSIGN_OR_RETURN(auto state, current().TakeState());
-  BaseReader& base = *state->places->base;
+  BaseReader& base = *state->envs->base;
   VolumeSize size{base.map().size(), 0};
   for (size_t i = 0; i < base.map().size(); ++i) {
     ASSIGN_OR_RETURN(const BaseReader::Group group, base.OpenGroup(i));
@@ -307,12 +307,12 @@ StatusOr<std::unique_ptr<VolumeReader>> OpenVolumeReader(const VolumeOptions& op
   std::vector<SharedMemoryDirectories> azs = {
       {options.cluster_id, options.runtime_dir, options.az}};
   // The names of the other AZs are taken from their socket paths, which end in storage-<az>.sock.
-  constexpr std::string_view kBefore = "storage-", kBehind = ".sock";
+  constexpr std::string_view kPrefix = "storage-", kSuffix = ".sock";
   for (std::string_view socket : options.storage_sockets) {
-    size_t at = socket.rfind(kBefore);
-    if (at == std::string_view::npos || !socket.ends_with(kBehind)) continue;
-    socket.remove_prefix(at + kBefore.size());
-    socket.remove_suffix(kBehind.size());
+    size_t at = socket.rfind(kPrefix);
+    if (at == std::string_view::npos || !socket.ends_with(kSuffix)) continue;
+    socket.remove_prefix(at + kPrefix.size());
+    socket.remove_suffix(kSuffix.size());
     if (socket != options.az) azs.emplace_back(options.cluster_id, options.runtime_dir, socket);
   }
   ASSIGN_OR_RETURN(auto reader, MappedVolumeReader::OpenAzs(azs, clock));

@@ -60,17 +60,17 @@ class MappedVolumeReader final : public VolumeReader {
   void Drop(Lsn lsn);
   /// Records that a read in `az` failed with `status`. If the data was corrupt or unavailable,
   /// later reads use another AZ for a while, provided that one is not behind `az`.
-  void NoteFailure(const AzMaps& az, const Status& status) const;
+  void RecordFailure(const AzMaps& az, const Status& status) const;
 
  private:
-  StatusOr<VolumeSize> SizeNow();
+  StatusOr<VolumeSize> MeasureSize();
   struct Az {
     StatusOr<std::unique_ptr<AzMaps>> OpenMaps() const;
 
     std::string name;
     std::function<std::vector<std::string>()> list_directories;
     std::atomic<AzMaps*> maps = nullptr;  // Null until the AZ has been opened.
-    std::atomic<uint64_t> shunned_until_ns = 0;
+    std::atomic<uint64_t> avoid_until_ns = 0;
   };
   struct Held {
     ConnectionId owner;
@@ -81,26 +81,26 @@ class MappedVolumeReader final : public VolumeReader {
   AzMaps& current() const { return *azs_[current_.load(std::memory_order_acquire)]->maps.load(); }
   /// Switches away from an AZ that has lost contact with the writer or lags, and switches back home
   /// when possible. It is cheap while the home AZ is healthy.
-  void Reconsider() const;
+  void ReselectAz() const;
   /// Opens the AZs that are not open yet or have new shared memory, and releases stale maps.
   void RefreshMaps() const;
   Status Attach(Az& az, uint64_t now_ns) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   Status AttachAll();
   /// Returns true at most once per minute for each `next_log_ns`. This limits logging on a host
   /// that is short of CPU time, where reads switch between AZs constantly.
-  bool IsNews(std::atomic<uint64_t>* next_told_ns) const;
+  bool ShouldLog(std::atomic<uint64_t>* next_log_ns) const;
 
   const Clock& clock_;
   std::vector<std::unique_ptr<Az>> azs_;
   mutable std::atomic<size_t> current_ = 0;
   /// The highest value that Progress() has returned.
-  mutable std::atomic<uint64_t> shown_applied_ = 0;
-  mutable std::atomic<uint64_t> shown_durable_ = 0;
+  mutable std::atomic<uint64_t> reported_applied_ = 0;
+  mutable std::atomic<uint64_t> reported_durable_ = 0;
   /// Also covers every AZ that AzFor() has returned.
-  mutable std::atomic<uint64_t> shown_catalog_ = 0;
+  mutable std::atomic<uint64_t> reported_catalog_ = 0;
   mutable std::atomic<uint64_t> next_try_ns_ = 0;  // The time at which RefreshMaps() is due again.
-  mutable std::atomic<uint64_t> next_told_away_ns_ = 0;
-  mutable std::atomic<uint64_t> next_told_home_ns_ = 0;
+  mutable std::atomic<uint64_t> next_away_log_ns_ = 0;
+  mutable std::atomic<uint64_t> next_home_log_ns_ = 0;
 
   mutable Mutex mutex_;
   // The current maps of every AZ, and the retired ones, to which threads may still point.

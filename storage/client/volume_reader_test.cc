@@ -66,7 +66,7 @@ class TwoAzTest : public testing::Test {
     ASSERT_TRUE(reader.ok()) << reader.status();
     reader_ = std::move(*reader);
   }
-  void Hear(int i) { azs_[i].recent->progress().page().heard_ns.store(clock_.now_ns); }
+  void ReceiveHeartbeat(int i) { azs_[i].recent->progress().page().heard_ns.store(clock_.now_ns); }
   void Put(int i, Lsn lsn, std::string_view value, bool changes_catalog = false) {
     std::string bytes;
     Mutation mutation{MutationKind::kPut, "k", value};
@@ -93,12 +93,12 @@ class TwoAzTest : public testing::Test {
   std::unique_ptr<MappedVolumeReader> reader_;
 };
 
-TEST_F(TwoAzTest, AViewOfWhatTheBaseHasHoldsNothingOfTheRecentLayer) {
+TEST_F(TwoAzTest, AViewOfCheckpointedRowsDoesNotPinTheRecentLayer) {
   RecentLayer& recent = *azs_[0].recent;
   Put(0, Lsn(10), "1");
-  const DrainFloors floors = PrepareDrain(recent, Lsn(10));
+  const CheckpointFloors floors = PrepareCheckpoint(recent, Lsn(10));
   ASSERT_TRUE(
-      azs_[0].base->Drain(**StretchFromRecent(recent, Lsn(), Lsn(10)), Lsn(10), floors).ok());
+      azs_[0].base->Checkpoint(**CheckpointBatchFromRecent(recent, Lsn(), Lsn(10)), Lsn(10), floors).ok());
   ASSERT_TRUE(recent.Trim(Lsn(10)).ok());
   Put(0, Lsn(20), "2");
   OpenReader();
@@ -113,20 +113,20 @@ TEST_F(TwoAzTest, AViewOfWhatTheBaseHasHoldsNothingOfTheRecentLayer) {
   }
 }
 
-TEST_F(TwoAzTest, MovesAwayFromASilentAzAndHomeAgain) {
+TEST_F(TwoAzTest, LeavesAnAzWithoutHeartbeatsAndReturnsHome) {
   Put(0, Lsn(10), "1");
   Put(1, Lsn(10), "1");
-  Hear(0);
-  Hear(1);
+  ReceiveHeartbeat(0);
+  ReceiveHeartbeat(1);
   OpenReader();
   EXPECT_EQ(reader_->Progress().durable, Lsn(10));
   clock_.now_ns += 300'000'000;
-  Hear(1);
+  ReceiveHeartbeat(1);
   Put(1, Lsn(20), "2");
   EXPECT_EQ(reader_->Progress().durable, Lsn(20));
   EXPECT_EQ(Get(Lsn(20)), "2");
   // The home AZ gets heartbeats again but is behind. Switching back would hide visible commits.
-  Hear(0);
+  ReceiveHeartbeat(0);
   EXPECT_EQ(reader_->Progress().durable, Lsn(20));
   Put(0, Lsn(20), "2");
   Put(0, Lsn(30), "3");
@@ -134,9 +134,9 @@ TEST_F(TwoAzTest, MovesAwayFromASilentAzAndHomeAgain) {
   EXPECT_EQ(Get(Lsn(30)), "3");
 }
 
-TEST_F(TwoAzTest, TellsOfItsMovesOnceAMinute) {
+TEST_F(TwoAzTest, LogsSwitchesOnceAMinute) {
   log::KeepRecent(100);
-  const auto told = [] {
+  const auto logged = [] {
     return std::ranges::count_if(log::Recent(), [](const log::Line& line) {
       return line.text.find("switching reads") != std::string::npos;
     });
@@ -144,32 +144,32 @@ TEST_F(TwoAzTest, TellsOfItsMovesOnceAMinute) {
   Put(0, Lsn(10), "1");
   Put(1, Lsn(10), "1");
   OpenReader();
-  const auto before = told();
+  const auto before = logged();
   const auto move_and_return = [this] {
     for (const int i : {1, 0}) {
       clock_.now_ns += 300'000'000;
-      Hear(i);
+      ReceiveHeartbeat(i);
       EXPECT_EQ(reader_->Progress().heard_ns, clock_.now_ns);
     }
   };
   for (int i = 0; i < 5; ++i) move_and_return();
-  EXPECT_EQ(told() - before, 2);  // One line for each direction.
+  EXPECT_EQ(logged() - before, 2);  // One line for each direction.
   clock_.now_ns += 60'000'000'000;
   move_and_return();
-  EXPECT_EQ(told() - before, 4);
+  EXPECT_EQ(logged() - before, 4);
 }
 
-TEST_F(TwoAzTest, StaysWhenAllAreSilent) {
+TEST_F(TwoAzTest, StaysWhenNoAzGetsHeartbeats) {
   Put(0, Lsn(10), "1");
   Put(1, Lsn(20), "1");
-  Hear(0);
-  Hear(1);
+  ReceiveHeartbeat(0);
+  ReceiveHeartbeat(1);
   OpenReader();
   clock_.now_ns += 10'000'000'000;
   EXPECT_EQ(reader_->Progress().durable, Lsn(10));
 }
 
-TEST_F(TwoAzTest, AWaitEndsWhereAnotherAzIsFarEnough) {
+TEST_F(TwoAzTest, AWaitEndsWhenAnotherAzHasAppliedTheLsn) {
   Put(0, Lsn(10), "1");
   Put(1, Lsn(20), "2");
   OpenReader();
@@ -192,11 +192,11 @@ TEST_F(TwoAzTest, TheCatalogLsnCoversTheAzThatAViewGoesTo) {
   EXPECT_EQ(reader_->Progress().catalog, Lsn(30));
 }
 
-TEST_F(TwoAzTest, MovesAwayFromAnAzThatHearsTheWriterButLags) {
+TEST_F(TwoAzTest, LeavesAnAzThatGetsHeartbeatsButLags) {
   Put(0, Lsn(10), "1");
   Put(1, Lsn(20), "2");
-  Hear(0);
-  Hear(1);
+  ReceiveHeartbeat(0);
+  ReceiveHeartbeat(1);
   OpenReader();
   EXPECT_EQ(reader_->Progress().applied, Lsn(10));
   azs_[0].recent->progress().page().lag_us.store(300'000);
@@ -241,7 +241,7 @@ TEST_F(TwoAzTest, AReaderFollowsItsDaemonIntoNewSharedMemory) {
   Start(0);
   Put(0, Lsn(10), "new");
   clock_.now_ns += 1'000'000'000;
-  Hear(0);
+  ReceiveHeartbeat(0);
   EXPECT_EQ(reader_->Progress().applied, Lsn(10));
   EXPECT_EQ(Get(Lsn(10)), "new");
   EXPECT_EQ(azs_[0].recent->snapshots().Collect().size(), 1u);
@@ -250,7 +250,7 @@ TEST_F(TwoAzTest, AReaderFollowsItsDaemonIntoNewSharedMemory) {
 TEST_F(TwoAzTest, FilesThatReplaceARemovedDirectoryAreNotOpened) {
   const auto maps = *AzMaps::Open(azs_[0].directory);
   ASSERT_TRUE(azs_[0].recent->Reset(Lsn(10), root_ + "/base-0").ok());
-  maps->ReleaseStalePlaces();
+  maps->ReleaseStaleEnvironments();
   const std::string planted = azs_[0].directory + "-planted";
   std::filesystem::create_directory(planted);
   for (const auto& entry : std::filesystem::directory_iterator(azs_[0].directory)) {
@@ -317,7 +317,7 @@ TEST_F(TwoAzTest, AViewFollowsItsAzIntoANewGeneration) {
 }
 
 /// The daemon publishes a new generation after each split of a protection group.
-TEST_F(TwoAzTest, AViewIsRenewedWhileItsAzNamesItsPlacesAnew) {
+TEST_F(TwoAzTest, AViewIsRenewedWhileItsAzPublishesNewGenerations) {
   Put(0, Lsn(10), "1");
   OpenReader();
   const auto view = *reader_->OpenView(Lsn(10));
@@ -333,7 +333,7 @@ TEST_F(TwoAzTest, AViewIsRenewedWhileItsAzNamesItsPlacesAnew) {
   }
 }
 
-TEST_F(TwoAzTest, NobodyWaitsForADaemonThatDiedAmidNamingItsPlaces) {
+TEST_F(TwoAzTest, ReadsDoNotWaitForADaemonThatDiedWhilePublishing) {
   Put(0, Lsn(10), "1");
   Put(1, Lsn(10), "2");
   OpenReader();
@@ -381,7 +381,7 @@ TEST_F(TwoAzTest, ABaseThatDoesNotReachTheRecentLayerIsNotRead) {
 }
 
 /// A mapped file is truncated. The current read fails, and later reads use the other AZ.
-TEST_F(TwoAzTest, ABaseFileCutUnderAReaderFailsTheReadOnly) {
+TEST_F(TwoAzTest, ATruncatedBaseStoreFileFailsOnlyTheCurrentRead) {
 #if defined(__SANITIZE_THREAD__)
   GTEST_SKIP() << "ThreadSanitizer delivers signals itself and cannot be left by a jump";
 #endif
@@ -399,10 +399,10 @@ TEST_F(TwoAzTest, ABaseFileCutUnderAReaderFailsTheReadOnly) {
     ASSERT_TRUE(azs_[0].recent->Apply(std::span(&durable, 1), Lsn(i)).ok());
   }
   page.durable.store(1000);
-  auto stretch = StretchFromRecent(*azs_[0].recent, Lsn(0), Lsn(1000));
-  ASSERT_TRUE(stretch.ok());
+  auto batch = CheckpointBatchFromRecent(*azs_[0].recent, Lsn(0), Lsn(1000));
+  ASSERT_TRUE(batch.ok());
   ASSERT_TRUE(
-      azs_[0].base->Drain(**stretch, Lsn(1000), PrepareDrain(*azs_[0].recent, Lsn(1000))).ok());
+      azs_[0].base->Checkpoint(**batch, Lsn(1000), PrepareCheckpoint(*azs_[0].recent, Lsn(1000))).ok());
   ASSERT_TRUE(azs_[0].recent->Trim(Lsn(1000)).ok());
   OpenReader();
   auto view = reader_->OpenView(Lsn(1000));
@@ -421,15 +421,15 @@ TEST_F(TwoAzTest, ABaseFileCutUnderAReaderFailsTheReadOnly) {
   EXPECT_EQ(row.value, "1");  // The value comes from the other AZ.
 }
 
-struct CutFile {
+struct TruncatedFile {
   const char* name;
   size_t value_bytes;  // The size of a value that is stored in this file.
 };
-class CutRecentLayerTest : public TwoAzTest, public testing::WithParamInterface<CutFile> {};
+class TruncatedRecentLayerTest : public TwoAzTest, public testing::WithParamInterface<TruncatedFile> {};
 
 /// When a file of the recent layer is truncated, rows that were already returned turn into zeros.
 /// The statement that read them must not succeed.
-TEST_P(CutRecentLayerTest, RowsUnderAReaderDoNotLeave) {
+TEST_P(TruncatedRecentLayerTest, RowsAlreadyReadFailVerification) {
 #if defined(__SANITIZE_THREAD__)
   GTEST_SKIP() << "ThreadSanitizer delivers signals itself and cannot be left by a jump";
 #endif
@@ -452,9 +452,9 @@ TEST_P(CutRecentLayerTest, RowsUnderAReaderDoNotLeave) {
   EXPECT_FALSE((*view)->Renew(Lsn(10)).ok());
 }
 
-INSTANTIATE_TEST_SUITE_P(Files, CutRecentLayerTest,
-                         testing::Values(CutFile{"/values", 100'000},
-                                         CutFile{"/data.mdb", 2'000'000}),
+INSTANTIATE_TEST_SUITE_P(Files, TruncatedRecentLayerTest,
+                         testing::Values(TruncatedFile{"/values", 100'000},
+                                         TruncatedFile{"/data.mdb", 2'000'000}),
                          [](const auto& each) { return each.index == 0 ? "Values" : "Tree"; });
 
 }  // namespace

@@ -16,13 +16,13 @@ class BaseFilesTest : public testing::Test {
     const auto base = BaseStore::Open(options_);
     ASSERT_TRUE(base.ok()) << base.status();
     std::filesystem::copy_file(Path("groups"), root_ / "old-groups");
-    RecordStretch split, nothing;
+    LogCheckpointBatch split, nothing;
     split.AddGroupChange({.lsn = Lsn(10), .group = GroupId(2), .key = "t"});
-    ASSERT_TRUE((*base)->Drain(split, Lsn(10), {}).ok());
+    ASSERT_TRUE((*base)->Checkpoint(split, Lsn(10), {}).ok());
     for (int step = 0; step < 10 && !(*base)->has_new_map(); ++step)
-      ASSERT_TRUE((*base)->RegroupStep(1 << 20).ok());
+      ASSERT_TRUE((*base)->SplitStep(1 << 20).ok());
     ASSERT_TRUE((*base)->InstallMap().ok());
-    ASSERT_TRUE((*base)->Drain(nothing, Lsn(20), {}).ok());
+    ASSERT_TRUE((*base)->Checkpoint(nothing, Lsn(20), {}).ok());
     ASSERT_EQ((*base)->map().size(), 3u);
   }
   std::string Path(const std::string& name) const { return options_.directory + "/" + name; }

@@ -21,7 +21,7 @@ constexpr size_t kPage = 4096;
 
 std::string RowKey(int i) { return fmt::format("key-{:05}", i); }
 
-class BaseMendTest : public BaseStoreTest {
+class BaseRepairTest : public BaseStoreTest {
  protected:
   void SetUp() override {
     BaseStoreTest::SetUp();
@@ -33,16 +33,16 @@ class BaseMendTest : public BaseStoreTest {
     std::vector<Mutation> mutations;
     for (size_t i = 0; i < keys.size(); ++i) mutations.push_back({kPut, keys[i], values[i]});
     Log(Lsn(100), mutations);
-    MustDrain(Lsn(100));
+    MustCheckpoint(Lsn(100));
     other_ = Open("b");
-    ASSERT_TRUE(Drain(*other_, Lsn(100)).ok());
+    ASSERT_TRUE(Checkpoint(*other_, Lsn(100)).ok());
   }
   static std::string DataFile(const BaseStore& store) {
     return store.directory() + "/pg-1/data.mdb";
   }
   /// Overwrites the first byte of every occurrence of `bytes` in the data file. Returns the number
   /// of occurrences.
-  int Damage(const BaseStore& store, const std::string& bytes) {
+  int CorruptBytes(const BaseStore& store, const std::string& bytes) {
     std::ifstream in(DataFile(store), std::ios::binary);
     const std::string all((std::istreambuf_iterator<char>(in)), {});
     std::fstream out(DataFile(store), std::ios::in | std::ios::out | std::ios::binary);
@@ -68,12 +68,12 @@ class BaseMendTest : public BaseStoreTest {
     ASSIGN_OR_RETURN(const auto base, store.Export());
     const BaseExport* const one = base.get();
     ASSIGN_OR_RETURN(const auto digests, DigestRange({&one, 1}, begin, right.end, SIZE_MAX));
-    RETURN_IF_ERROR(digests[0].damage);
+    RETURN_IF_ERROR(digests[0].corruption);
     return digests[0].hash == right.hash ? OkStatus() : Corrupt("other rows");
   }
   /// Compares `store` with `other_` range by range and repairs the ranges that differ, as a scrub
   /// does. Returns the number of ranges repaired.
-  StatusOr<int> Mend(BaseStore& store, size_t range_bytes) {
+  StatusOr<int> Repair(BaseStore& store, size_t range_bytes) {
     int wrong = 0;
     std::string begin;
     do {
@@ -89,8 +89,8 @@ class BaseMendTest : public BaseStoreTest {
     } while (!begin.empty());
     return wrong;
   }
-  int MendAll(size_t range_bytes) {
-    const auto wrong = Mend(*store_, range_bytes);
+  int RepairAll(size_t range_bytes) {
+    const auto wrong = Repair(*store_, range_bytes);
     EXPECT_TRUE(wrong.ok()) << wrong.status();
     return wrong.value_or(-1);
   }
@@ -98,70 +98,70 @@ class BaseMendTest : public BaseStoreTest {
   std::unique_ptr<BaseStore> other_;
 };
 
-TEST_F(BaseMendTest, RangesOfEqualCopiesAreEqual) {
-  for (const size_t bytes : {1, 100, 3'000, 1 << 20}) EXPECT_EQ(MendAll(bytes), 0) << bytes;
+TEST_F(BaseRepairTest, RangesOfEqualCopiesAreEqual) {
+  for (const size_t bytes : {1, 100, 3'000, 1 << 20}) EXPECT_EQ(RepairAll(bytes), 0) << bytes;
 }
 
-TEST_F(BaseMendTest, DamagedRowsAreReplaced) {
-  ASSERT_GT(Damage(*store_, "value of 00123"), 0);
-  ASSERT_GT(Damage(*store_, "value of 00513"), 0);  // This row is in a bucket of long keys.
+TEST_F(BaseRepairTest, CorruptRowsAreReplaced) {
+  ASSERT_GT(CorruptBytes(*store_, "value of 00123"), 0);
+  ASSERT_GT(CorruptBytes(*store_, "value of 00513"), 0);  // This row is in a bucket of long keys.
   EXPECT_FALSE(store_->Verify().ok());
-  EXPECT_EQ(MendAll(2'000), 2);
+  EXPECT_EQ(RepairAll(2'000), 2);
   EXPECT_TRUE(store_->Verify().ok());
   EXPECT_EQ(*store_->RangeHash(Lsn(100)), *other_->RangeHash(Lsn(100)));
   EXPECT_EQ(Get(Lsn(100), RowKey(123)), "value of 00123");
   // Checkpoints still work after the repair.
   Log(Lsn(200), {{kPut, RowKey(123), "new"}, {MutationKind::kDelete, RowKey(124), ""}});
-  MustDrain(Lsn(200));
-  ASSERT_TRUE(Drain(*other_, Lsn(200)).ok());
+  MustCheckpoint(Lsn(200));
+  ASSERT_TRUE(Checkpoint(*other_, Lsn(200)).ok());
   EXPECT_EQ(*store_->RangeHash(Lsn(200)), *other_->RangeHash(Lsn(200)));
 }
 
-TEST_F(BaseMendTest, RowsThatAreMissingTooManyOrOldAreReplaced) {
+TEST_F(BaseRepairTest, MissingExtraAndStaleRowsAreReplaced) {
   auto log = std::move(log_);
   log_.clear();
   Log(Lsn(110), {{kPut, RowKey(3), "new"},
                  {kPut, "key-99999", "new"},
                  {MutationKind::kDelete, RowKey(400), ""}});
-  MustDrain(Lsn(110));
+  MustCheckpoint(Lsn(110));
   log_.clear();
   Log(Lsn(105), {{kPut, "unrelated", "1"}});
-  ASSERT_TRUE(Drain(*other_, Lsn(110)).ok());  // This copy lacks the changes above.
-  EXPECT_GT(MendAll(2'000), 2);
+  ASSERT_TRUE(Checkpoint(*other_, Lsn(110)).ok());  // This copy lacks the changes above.
+  EXPECT_GT(RepairAll(2'000), 2);
   EXPECT_EQ(*store_->RangeHash(Lsn(110)), *other_->RangeHash(Lsn(110)));
   EXPECT_EQ(Get(Lsn(110), "key-99999"), "none");
 }
 
-TEST_F(BaseMendTest, OldSnapshotsAreRefusedWhereHistoryWasGivenUp) {
+TEST_F(BaseRepairTest, OldSnapshotsAreRefusedAfterHistoryIsDiscarded) {
   registry_.held = {Lsn(100)};
   Log(Lsn(200), {{kPut, RowKey(5), "new value"}});
-  MustDrain(Lsn(200), {Lsn(100)});
-  ASSERT_TRUE(Drain(*other_, Lsn(200)).ok());
+  MustCheckpoint(Lsn(200), {Lsn(100)});
+  ASSERT_TRUE(Checkpoint(*other_, Lsn(200)).ok());
   EXPECT_EQ(Get(Lsn(100), RowKey(5)), "value of 00005");
-  ASSERT_GT(Damage(*store_, "new value"), 0);
-  EXPECT_EQ(MendAll(2'000), 1);
+  ASSERT_GT(CorruptBytes(*store_, "new value"), 0);
+  EXPECT_EQ(RepairAll(2'000), 1);
   EXPECT_EQ(Get(Lsn(200), RowKey(5)), "new value");
   EXPECT_EQ(Get(Lsn(100), RowKey(5)), "snapshot too old");
 }
 
-TEST_F(BaseMendTest, ADrainReplacesDamagedRows) {
+TEST_F(BaseRepairTest, ACheckpointReplacesCorruptRows) {
   registry_.held = {Lsn(100)};
-  ASSERT_GT(Damage(*store_, "value of 00005"), 0);
-  ASSERT_GT(Damage(*store_, "value of 00006"), 0);
-  ASSERT_GT(Damage(*store_, "value of 00504"), 0);  // This row is in a bucket.
+  ASSERT_GT(CorruptBytes(*store_, "value of 00005"), 0);
+  ASSERT_GT(CorruptBytes(*store_, "value of 00006"), 0);
+  ASSERT_GT(CorruptBytes(*store_, "value of 00504"), 0);  // This row is in a bucket.
   const std::string long_key = std::string(700, 'a') + RowKey(4);
   Log(Lsn(200),
       {{kPut, RowKey(5), "new"}, {MutationKind::kDelete, RowKey(6), ""}, {kPut, long_key, "new"}});
-  MustDrain(Lsn(200), {Lsn(100)});
+  MustCheckpoint(Lsn(200), {Lsn(100)});
   EXPECT_EQ(last_.rows_lost, 3u);
-  ASSERT_TRUE(Drain(*other_, Lsn(200)).ok());
+  ASSERT_TRUE(Checkpoint(*other_, Lsn(200)).ok());
   EXPECT_EQ(*store_->RangeHash(Lsn(200)), *other_->RangeHash(Lsn(200)));
   EXPECT_EQ(Get(Lsn(100), RowKey(7)), "snapshot too old");
 }
 
 // LMDB must not modify a page whose structure is corrupt. It may modify a page in which only keys
 // and values are corrupt.
-TEST_F(BaseMendTest, DamagedPagesAreToldFromDamagedRows) {
+TEST_F(BaseRepairTest, CorruptPagesAreDistinguishedFromCorruptRows) {
 #if defined(__SANITIZE_THREAD__)
   GTEST_SKIP()
       << "ThreadSanitizer intercepts signals and does not support jumping out of a handler";
@@ -174,7 +174,7 @@ TEST_F(BaseMendTest, DamagedPagesAreToldFromDamagedRows) {
   };
   ASSERT_TRUE(check().ok()) << check();
   std::ifstream in(DataFile(*store_), std::ios::binary);
-  const std::string sound((std::istreambuf_iterator<char>(in)), {});
+  const std::string intact((std::istreambuf_iterator<char>(in)), {});
   std::fstream out(DataFile(*store_), std::ios::in | std::ios::out | std::ios::binary);
   const auto write = [&](size_t at, std::string_view bytes) {
     out.seekp(static_cast<std::streamoff>(at));
@@ -183,8 +183,8 @@ TEST_F(BaseMendTest, DamagedPagesAreToldFromDamagedRows) {
   };
   // Find every page that contains this row. One of them is the leaf that is in use.
   std::vector<size_t> pages;
-  for (size_t at = sound.find("value of 00250"); at != std::string::npos;
-       at = sound.find("value of 00250", at + 1))
+  for (size_t at = intact.find("value of 00250"); at != std::string::npos;
+       at = intact.find("value of 00250", at + 1))
     pages.push_back(at / kPage * kPage);
   ASSERT_FALSE(pages.empty());
   // The offsets are those of the page number, the flags, the two bounds and the first entry
@@ -194,33 +194,33 @@ TEST_F(BaseMendTest, DamagedPagesAreToldFromDamagedRows) {
     EXPECT_EQ(check().code(), StatusCode::kDataLoss) << field;
     EXPECT_EQ(store_->ReplaceRows("", "", *(*other_->Export())->ChunkOf("", "")).code(),
               StatusCode::kDataLoss);
-    for (const size_t page : pages) write(page, std::string_view(sound).substr(page, kPage));
+    for (const size_t page : pages) write(page, std::string_view(intact).substr(page, kPage));
   }
   EXPECT_TRUE(check().ok()) << check();
 }
 
 /// Corrupts whole pages of a base store that continues to receive checkpoints.
-class LostPagesTest : public BaseMendTest {
+class LostPagesTest : public BaseRepairTest {
  protected:
   static constexpr int kRows = 6'000;
-  static constexpr unsigned kPatienceS = 60;
+  static constexpr unsigned kTimeoutSeconds = 60;
   // The outcomes of a run, as exit statuses.
-  static constexpr int kWhole = 20;    // The base store is correct after the repair.
+  static constexpr int kRepaired = 20;    // The base store is correct after the repair.
   static constexpr int kRebuilt = 21;  // Corruption was detected that requires a rebuild.
   static constexpr int kStuck = 22;    // Operations keep failing, but no corruption is detected.
   static constexpr int kWrong = 23;
 
   /// Saves the data files of both copies, and that of the first copy before its last checkpoint.
   void SetUp() override {
-    BaseMendTest::SetUp();
+    BaseRepairTest::SetUp();
     SeededRandom random(1);
     for (uint64_t lsn = 110; lsn <= 150; lsn += 10) {
       Change(Lsn(lsn), random, lsn == 110 ? kRows : kRows / 10);
       if (lsn == 150) before_ = ReadFile(*store_);
-      MustDrain(Lsn(lsn));
-      ASSERT_TRUE(Drain(*other_, Lsn(lsn)).ok());
+      MustCheckpoint(Lsn(lsn));
+      ASSERT_TRUE(Checkpoint(*other_, Lsn(lsn)).ok());
     }
-    sound_ = ReadFile(*store_);
+    intact_ = ReadFile(*store_);
     others_ = ReadFile(*other_);
     store_.reset();
     other_.reset();
@@ -242,28 +242,28 @@ class LostPagesTest : public BaseMendTest {
     }
     std::vector<Mutation> mutations;
     for (const auto& [key, value] : values) {
-      const bool goes = random.Uniform(5) == 0;
-      mutations.push_back({goes ? MutationKind::kDelete : kPut, key,
-                           goes ? std::string_view() : std::string_view(value)});
+      const bool remove = random.Uniform(5) == 0;
+      mutations.push_back({remove ? MutationKind::kDelete : kPut, key,
+                           remove ? std::string_view() : std::string_view(value)});
     }
     Log(lsn, mutations);
   }
 
-  std::string WithAPageLost(SeededRandom& random) const {
-    const auto page = [&] { return random.Uniform(sound_.size() / kPage) * kPage; };
-    std::string bytes = sound_;
+  std::string WithCorruptPage(SeededRandom& random) const {
+    const auto page = [&] { return random.Uniform(intact_.size() / kPage) * kPage; };
+    std::string bytes = intact_;
     size_t at = page();
     switch (random.Uniform(4)) {
       case 0: {  // Lost write: the page keeps its previous contents.
         const std::string_view before = before_;
-        while (at < before.size() && before.substr(at, kPage) == sound_.substr(at, kPage))
+        while (at < before.size() && before.substr(at, kPage) == intact_.substr(at, kPage))
           at = page();
         std::string old(before.substr(std::min(at, before.size()), kPage));
         old.resize(kPage);
         return bytes.replace(at, kPage, old);
       }
       case 1:  // Misdirected write: the page has the contents of another.
-        return bytes.replace(at, kPage, sound_.substr(page(), kPage));
+        return bytes.replace(at, kPage, intact_.substr(page(), kPage));
       default:
         for (size_t left = 1 + random.Uniform(kPage); left > 0 && at < bytes.size(); --left, ++at)
           bytes[at] = static_cast<char>(random.Next64());
@@ -273,41 +273,41 @@ class LostPagesTest : public BaseMendTest {
 
   /// Checkpoints, scrubs and repairs the corrupt copy as a storage daemon would. Returns the
   /// outcome.
-  int Live(SeededRandom& random) {
+  int RunLikeDaemon(SeededRandom& random) {
     constexpr size_t kRangeBytes = 100'000;
     constexpr uint64_t kEnd = 700;
     other_ = Open("b");
-    auto hurt = BaseStore::Open(Options("a"));
-    if (!hurt.ok()) return kRebuilt;
+    auto victim = BaseStore::Open(Options("a"));
+    if (!victim.ok()) return kRebuilt;
     const uint64_t compared_at = 200 + 100 * random.Uniform(4);
     for (uint64_t lsn = 200; lsn <= kEnd; lsn += 100) {
       Change(Lsn(lsn), random, kRows / 20);
-      if (!Drain(*other_, Lsn(lsn)).ok()) return kWrong;
-      if (!Drain(**hurt, Lsn(lsn)).ok()) {  // Reopen and verify the copy, then try again.
-        hurt->reset();
-        hurt = BaseStore::Open(Options("a"));
-        if (!hurt.ok() || !(*hurt)->Verify().ok()) return kRebuilt;
-        if (!Drain(**hurt, Lsn(lsn)).ok()) return kStuck;
+      if (!Checkpoint(*other_, Lsn(lsn)).ok()) return kWrong;
+      if (!Checkpoint(**victim, Lsn(lsn)).ok()) {  // Reopen and verify the copy, then try again.
+        victim->reset();
+        victim = BaseStore::Open(Options("a"));
+        if (!victim.ok() || !(*victim)->Verify().ok()) return kRebuilt;
+        if (!Checkpoint(**victim, Lsn(lsn)).ok()) return kStuck;
       }
       if (lsn != compared_at && lsn != kEnd) continue;
-      const auto mended = Mend(**hurt, kRangeBytes);
-      if (!mended.ok()) return absl::IsDataLoss(mended.status()) ? kRebuilt : kStuck;
+      const auto repaired = Repair(**victim, kRangeBytes);
+      if (!repaired.ok()) return absl::IsDataLoss(repaired.status()) ? kRebuilt : kStuck;
     }
-    const auto ours = (*hurt)->RangeHash(Lsn(kEnd)), theirs = other_->RangeHash(Lsn(kEnd));
-    return ours.ok() && *ours == *theirs ? kWhole : kWrong;
+    const auto ours = (*victim)->RangeHash(Lsn(kEnd)), theirs = other_->RangeHash(Lsn(kEnd));
+    return ours.ok() && *ours == *theirs ? kRepaired : kWrong;
   }
   /// Verifies the copy, as a storage daemon does after repeated crashes during checkpoints.
-  int ReadThrough() {
-    const auto hurt = BaseStore::Open(Options("a"));
-    return hurt.ok() && (*hurt)->Verify().ok() ? kStuck : kRebuilt;
+  int VerifyAfterCrash() {
+    const auto victim = BaseStore::Open(Options("a"));
+    return victim.ok() && (*victim)->Verify().ok() ? kStuck : kRebuilt;
   }
   /// Runs `work` in a child process. Returns its exit status, or the negated number of the signal
   /// that killed it.
   template <typename Work>
-  static int InAProcess(Work work) {
+  static int RunInChildProcess(Work work) {
     const pid_t child = ::fork();
     if (child == 0) {
-      ::alarm(kPatienceS);
+      ::alarm(kTimeoutSeconds);
       (void)!std::freopen("/dev/null", "w", stderr);
       InstallMapGuard();
       ::_exit(work());
@@ -317,12 +317,12 @@ class LostPagesTest : public BaseMendTest {
     return WIFEXITED(status) ? WEXITSTATUS(status) : -WTERMSIG(status);
   }
 
-  std::string before_, sound_, others_;
+  std::string before_, intact_, others_;
 };
 
 /// LMDB trusts its pages, so a corrupt page can cause anything, including a crash. In every case
 /// the storage daemon must recover by comparing copies, verifying the base store or rebuilding it.
-TEST_F(LostPagesTest, SlowABaseIsWholeAgainOrBuiltAnew) {
+TEST_F(LostPagesTest, SlowABaseStoreIsRepairedOrRebuilt) {
 #if defined(__SANITIZE_THREAD__)
   GTEST_SKIP()
       << "ThreadSanitizer intercepts signals and does not support jumping out of a handler";
@@ -332,19 +332,19 @@ TEST_F(LostPagesTest, SlowABaseIsWholeAgainOrBuiltAnew) {
   std::map<int, int> ends;
   for (uint64_t seed = 1; seed <= seeds; ++seed) {
     SeededRandom random(seed);
-    WriteFile("a", WithAPageLost(random));
+    WriteFile("a", WithCorruptPage(random));
     WriteFile("b", others_);
-    int end = InAProcess([&] { return Live(random); });
+    int end = RunInChildProcess([&] { return RunLikeDaemon(random); });
     EXPECT_NE(end, -SIGALRM) << seed;
-    if (end < kWhole) {
+    if (end < kRepaired) {
       ++ends[end];
-      end = InAProcess([&] { return ReadThrough(); });
+      end = RunInChildProcess([&] { return VerifyAfterCrash(); });
     }
     ++ends[end];
-    EXPECT_TRUE(end == kWhole || end == kRebuilt) << "seed " << seed << " ends with " << end;
+    EXPECT_TRUE(end == kRepaired || end == kRebuilt) << "seed " << seed << " ends with " << end;
   }
   for (const auto& [end, count] : ends) RecordProperty(fmt::format("ends_with_{}", end), count);
-  EXPECT_GT(ends[kWhole], 0);
+  EXPECT_GT(ends[kRepaired], 0);
   EXPECT_GT(ends[kRebuilt], 0);
 }
 

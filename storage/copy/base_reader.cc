@@ -77,7 +77,7 @@ void BaseView::GroupView::Close() {
 }
 
 void BaseView::Renew(Lsn snapshot, Lsn covered_from) {
-  for (const auto& group : left_) group->Close();
+  for (const auto& group : merged_groups_) group->Close();
   snapshot_ = snapshot;
   covered_from_ = covered_from;
   ++renewals_;
@@ -88,7 +88,7 @@ void BaseView::Release() {
     if (group->txn != nullptr) group->txn->Release();
     group->renewal = 0;
   }
-  for (const auto& group : left_) group->Close();
+  for (const auto& group : merged_groups_) group->Close();
 }
 
 Status BaseView::Check(const GroupState& state) const {
@@ -98,9 +98,9 @@ Status BaseView::Check(const GroupState& state) const {
   }
   if (snapshots_ == nullptr) [[unlikely]]
     return OkStatus();
-  bool kept = snapshot_.value() >= state.floor &&
+  bool readable = snapshot_.value() >= state.floor &&
               (snapshot_.value() >= state.applied || snapshots_->Holds(snapshot_));
-  if (kept) [[likely]]
+  if (readable) [[likely]]
     return OkStatus();
   return MakeStatus(StatusCode::kOutOfRange,
                     "snapshot too old: cannot read at LSN {}; the copy is checkpointed to LSN {} "
@@ -146,7 +146,7 @@ Status BaseView::FollowMap(size_t index, const Status& touched) {
     groups.back()->id = id;
   }
   for (auto& group : groups_) {
-    if (group != nullptr) left_.push_back(std::move(group));
+    if (group != nullptr) merged_groups_.push_back(std::move(group));
   }
   groups_ = std::move(groups);
   reader_ = newer;
@@ -208,9 +208,9 @@ StatusOr<bool> BaseView::Resolve(GroupView& group, std::string_view user_key,
   return FromHistory(group, user_key, version->previous, version);
 }
 
-StatusOr<bool> BaseView::FromHistory(GroupView& group, std::string_view user_key, Lsn drain,
+StatusOr<bool> BaseView::FromHistory(GroupView& group, std::string_view user_key, Lsn checkpoint,
                                      StoredVersion* version) {
-  if (drain != Lsn(0)) {
+  if (checkpoint != Lsn(0)) {
     if (group.history == nullptr) {
       int code = GuardedCursorOpen(group.txn->get(), group.group.tables.history, &group.history);
       if (code != MDB_SUCCESS) return LmdbStatus(code, "open history");
@@ -220,24 +220,24 @@ StatusOr<bool> BaseView::FromHistory(GroupView& group, std::string_view user_key
     }
     group.history_renewal = renewals_;
   }
-  while (drain != Lsn(0)) {
+  while (checkpoint != Lsn(0)) {
     Lsn older;
     ASSIGN_OR_RETURN(bool found, IsLongKey(user_key)
-                                     ? HistoryBucketStep(group, user_key, drain, &older, version)
-                                     : HistoryStep(group, user_key, drain, &older, version));
+                                     ? HistoryBucketStep(group, user_key, checkpoint, &older, version)
+                                     : HistoryStep(group, user_key, checkpoint, &older, version));
     if (found) return !version->tombstone;
-    if (older >= drain)
+    if (older >= checkpoint)
       return Corrupt("history of row {} is corrupt: it does not lead to an older checkpoint",
                      ToHex(user_key));
-    drain = older;
+    checkpoint = older;
   }
   return false;
 }
 
-StatusOr<bool> BaseView::HistoryStep(GroupView& group, std::string_view user_key, Lsn drain,
+StatusOr<bool> BaseView::HistoryStep(GroupView& group, std::string_view user_key, Lsn checkpoint,
                                      Lsn* older, StoredVersion* version) {
   KeyBuffer wanted;
-  wanted.Append64(drain.value());
+  wanted.Append64(checkpoint.value());
   wanted.AppendStored(user_key);
   wanted.AppendVersion(snapshot_);
   MDB_val key = ValOf(wanted.view()), value;
@@ -254,7 +254,7 @@ StatusOr<bool> BaseView::HistoryStep(GroupView& group, std::string_view user_key
   if (code == MDB_NOTFOUND ||
       (code == MDB_SUCCESS && !SameHistoryKey(ViewOf(key), wanted.view()))) {
     return Corrupt("history of row {} from the checkpoint at LSN {} is missing", ToHex(user_key),
-                   drain);
+                   checkpoint);
   }
   if (code != MDB_SUCCESS) return LmdbStatus(code, "read history");
   ASSIGN_OR_RETURN(StoredVersion oldest, DecodeRowValue(user_key, ViewOf(value)));
@@ -262,17 +262,17 @@ StatusOr<bool> BaseView::HistoryStep(GroupView& group, std::string_view user_key
   return false;
 }
 
-StatusOr<bool> BaseView::HistoryBucketStep(GroupView& group, std::string_view user_key, Lsn drain,
+StatusOr<bool> BaseView::HistoryBucketStep(GroupView& group, std::string_view user_key, Lsn checkpoint,
                                            Lsn* older, StoredVersion* version) {
   KeyBuffer wanted;
-  wanted.Append64(drain.value());
+  wanted.Append64(checkpoint.value());
   wanted.AppendStored(user_key);
   wanted.AppendVersion(kMaxLsn);
   MDB_val key = ValOf(wanted.view()), value;
   int code = GuardedCursorGet(group.history, &key, &value, MDB_SET_KEY);
   if (code == MDB_NOTFOUND) {
     return Corrupt("history of row {} from the checkpoint at LSN {} is missing", ToHex(user_key),
-                   drain);
+                   checkpoint);
   }
   if (code != MDB_SUCCESS) return LmdbStatus(code, "read history");
   if (!ParseBucket(ViewOf(value), &bucket_)) return Corrupt("history bucket is corrupt");
@@ -286,7 +286,7 @@ StatusOr<bool> BaseView::HistoryBucketStep(GroupView& group, std::string_view us
   }
   if (!any)
     return Corrupt("history of row {} from the checkpoint at LSN {} is missing", ToHex(user_key),
-                   drain);
+                   checkpoint);
   return false;
 }
 
@@ -343,9 +343,9 @@ Status BaseCursor::LoadBucket() {
   for (const BucketEntry& entry : parsed_) {
     long_key_.assign(stored_.substr(0, kMaxPlainKeyBytes)).append(entry.suffix);
     VisibleEntry visible{entry.suffix, {}};
-    ASSIGN_OR_RETURN(bool there,
+    ASSIGN_OR_RETURN(bool is_visible,
                      view_.Resolve(*group_, long_key_, entry.payload, &visible.version));
-    if (there) bucket_.push_back(visible);
+    if (is_visible) bucket_.push_back(visible);
   }
   return OkStatus();
 }
@@ -365,8 +365,8 @@ StatusOr<bool> BaseCursor::Emit(bool forward) {
     EmitBucket(forward ? 0 : bucket_.size() - 1);
     return true;
   }
-  ASSIGN_OR_RETURN(bool there, view_.Resolve(*group_, stored_, payload_, &version_));
-  if (!there) return false;
+  ASSIGN_OR_RETURN(bool is_visible, view_.Resolve(*group_, stored_, payload_, &version_));
+  if (!is_visible) return false;
   key_ = stored_;
   valid_ = true;
   return true;

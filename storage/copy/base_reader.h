@@ -130,13 +130,13 @@ class BaseView {
   /// does not exist at the snapshot.
   StatusOr<bool> Resolve(GroupView& group, std::string_view user_key, std::string_view bytes,
                          StoredVersion* version);
-  StatusOr<bool> FromHistory(GroupView& group, std::string_view user_key, Lsn drain,
+  StatusOr<bool> FromHistory(GroupView& group, std::string_view user_key, Lsn checkpoint,
                              StoredVersion* version);
   /// Searches the history that one checkpoint wrote. Returns true if it has a version at or below
   /// the snapshot. Otherwise sets `*older` to the LSN of the next checkpoint to search.
-  StatusOr<bool> HistoryStep(GroupView& group, std::string_view user_key, Lsn drain, Lsn* older,
+  StatusOr<bool> HistoryStep(GroupView& group, std::string_view user_key, Lsn checkpoint, Lsn* older,
                              StoredVersion* version);
-  StatusOr<bool> HistoryBucketStep(GroupView& group, std::string_view user_key, Lsn drain,
+  StatusOr<bool> HistoryBucketStep(GroupView& group, std::string_view user_key, Lsn checkpoint,
                                    Lsn* older, StoredVersion* version);
 
   std::shared_ptr<BaseReader> reader_;
@@ -144,7 +144,7 @@ class BaseView {
   std::vector<std::unique_ptr<GroupView>> groups_;  // In the order of the group map.
   // Groups that were merged into others. They stay readable until the next renewal. The objects are
   // never freed before the view, because cursors point to them.
-  std::vector<std::unique_ptr<GroupView>> left_;
+  std::vector<std::unique_ptr<GroupView>> merged_groups_;
   std::vector<BucketEntry> bucket_;
   Lsn snapshot_;
   Lsn covered_from_;

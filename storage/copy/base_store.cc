@@ -22,21 +22,21 @@ namespace sixfold::storage {
 namespace {
 
 /// Loads the restore points, and treats a corrupt file as empty: current rows do not depend on it.
-StatusOr<std::vector<Moment>> MomentsOrNone(const std::string& directory) {
-  auto moments = LoadMoments(directory);
-  if (!absl::IsDataLoss(moments.status())) return moments;
+StatusOr<std::vector<RestorePoint>> LoadRestorePointsOrNone(const std::string& directory) {
+  auto restore_points = LoadRestorePoints(directory);
+  if (!absl::IsDataLoss(restore_points.status())) return restore_points;
   log::Warning("{}: the list of restore points is corrupt, so the history window starts over: {}",
-               directory, ToString(moments.status()));
-  return std::vector<Moment>();
+               directory, ToString(restore_points.status()));
+  return std::vector<RestorePoint>();
 }
 
 }  // namespace
 
-DrainFloors PrepareDrain(RecentLayer& recent, Lsn to, uint64_t now_ns, uint64_t oldest_ns) {
+CheckpointFloors PrepareCheckpoint(RecentLayer& recent, Lsn to, uint64_t now_ns, uint64_t oldest_ns) {
   ProgressPage& page = recent.progress().page();
-  if (page.drain_target.load() < to.value()) page.drain_target.store(to.value());
+  if (page.checkpoint_target.load() < to.value()) page.checkpoint_target.store(to.value());
   std::atomic_thread_fence(std::memory_order_seq_cst);
-  DrainFloors floors;
+  CheckpointFloors floors;
   for (const SnapshotTable::Live& live : recent.snapshots().Collect()) {
     bool too_old = oldest_ns != 0 && now_ns > live.since_ns && now_ns - live.since_ns > oldest_ns;
     if (!too_old) floors.snapshots.push_back(live.lsn);
@@ -56,8 +56,8 @@ StatusOr<std::unique_ptr<BaseStore>> BaseStore::Open(const BaseOptions& options)
     MutexLock lock(store->changes_mutex_);
     store->group_changes_ = std::move(changes);
   }
-  ASSIGN_OR_RETURN(store->moments_, MomentsOrNone(options.directory));
-  RETURN_IF_ERROR(store->FindGone());
+  ASSIGN_OR_RETURN(store->restore_points_, LoadRestorePointsOrNone(options.directory));
+  RETURN_IF_ERROR(store->FindObsoleteDirectories());
   for (size_t i = 0; i < store->map_.size(); ++i) {
     GroupId id = store->map_.group(i).id;
     ASSIGN_OR_RETURN(auto group, BaseGroup::Open(GroupDirectory(options.directory, id), id,
@@ -66,14 +66,14 @@ StatusOr<std::unique_ptr<BaseStore>> BaseStore::Open(const BaseOptions& options)
       return Corrupt("{}/groups is older than group {}", options.directory, id);
     store->groups_.push_back(std::move(group));
   }
-  store->PlaceGroups();
-  for (const auto& group : store->groups_) RETURN_IF_ERROR(group->LookBeyondEnd());
+  store->ConfigureGroups();
+  for (const auto& group : store->groups_) RETURN_IF_ERROR(group->CheckForRowsBeyondEnd());
   return store;
 }
 
 /// Finds the directories that a crash left behind: merged groups, targets of unfinished splits, and
 /// an unfinished import.
-Status BaseStore::FindGone() {
+Status BaseStore::FindObsoleteDirectories() {
   MutexLock lock(changes_mutex_);
   std::error_code error;
   for (const auto& entry : std::filesystem::directory_iterator(options_.directory, error)) {
@@ -82,19 +82,19 @@ Status BaseStore::FindGone() {
     bool known = !entry.is_directory(unknown);
     for (size_t i = 0; !known && i < map_.size(); ++i)
       known = path == GroupDirectory(options_.directory, map_.group(i).id);
-    if (!known) gone_.push_back(path);
+    if (!known) obsolete_directories_.push_back(path);
   }
   const std::string import = ImportDirectory(options_.directory);
   ASSIGN_OR_RETURN(const bool has_import, PathExists(import));
-  if (has_import) gone_.push_back(import);
-  std::sort(gone_.begin(), gone_.end());
+  if (has_import) obsolete_directories_.push_back(import);
+  std::sort(obsolete_directories_.begin(), obsolete_directories_.end());
   return error ? Internal("read {}: {}", options_.directory, error.message()) : OkStatus();
 }
 
-void BaseStore::PlaceGroups() {
+void BaseStore::ConfigureGroups() {
   CHECK_EQ(groups_.size(), map_.size());
   for (size_t i = 0; i < groups_.size(); ++i) {
-    groups_[i]->SetPlace(map_.changes(), map_.group(i).end);
+    groups_[i]->SetMapPosition(map_.changes(), map_.group(i).end);
     groups_[i]->set_memory_bytes_max(options_.memory_bytes / groups_.size());
   }
 }
@@ -118,108 +118,108 @@ Lsn BaseStore::floor() const {
 }
 
 /// The part of a checkpoint that goes to one group.
-struct BaseStore::Share {
+struct BaseStore::GroupTask {
   BaseGroup* group;
   std::string_view begin;
   std::string_view end;
-  StatusOr<DrainResult> result = DrainResult();
+  StatusOr<CheckpointResult> result = CheckpointResult();
 
-  StatusOr<DrainResult> Take(Stretch& stretch, Lsn to, const DrainFloors& floors) const;
+  StatusOr<CheckpointResult> Apply(CheckpointBatch& batch, Lsn to, const CheckpointFloors& floors) const;
 };
 
-StatusOr<DrainResult> BaseStore::Share::Take(Stretch& stretch, Lsn to,
-                                             const DrainFloors& floors) const {
-  ASSIGN_OR_RETURN(const auto drain, group->BeginDrain(to, floors));
-  for (const DroppedPrefix& dropped : stretch.dropped()) RETURN_IF_ERROR(drain->AddDead(dropped));
-  ASSIGN_OR_RETURN(const auto keys, stretch.Keys(begin, end));
+StatusOr<CheckpointResult> BaseStore::GroupTask::Apply(CheckpointBatch& batch, Lsn to,
+                                             const CheckpointFloors& floors) const {
+  ASSIGN_OR_RETURN(const auto checkpoint, group->BeginCheckpoint(to, floors));
+  for (const DroppedPrefix& dropped : batch.dropped()) RETURN_IF_ERROR(checkpoint->AddDeadPrefix(dropped));
+  ASSIGN_OR_RETURN(const auto keys, batch.Keys(begin, end));
   std::string_view key;
-  std::vector<StretchVersion> versions;
+  std::vector<CheckpointVersion> versions;
   while (true) {
     ASSIGN_OR_RETURN(const bool more, keys->Next(&key, &versions));
-    if (!more) return drain->Finish();
+    if (!more) return checkpoint->Finish();
     DCHECK(key >= begin);
-    RETURN_IF_ERROR(drain->Take(key, versions));
+    RETURN_IF_ERROR(checkpoint->Apply(key, versions));
   }
 }
 
-std::vector<BaseStore::Share> BaseStore::SharesOfDrain(Lsn to) {
-  std::vector<Share> shares;
+std::vector<BaseStore::GroupTask> BaseStore::PlanGroupTasks(Lsn to) {
+  std::vector<GroupTask> tasks;
   for (size_t i = 0; i < groups_.size(); ++i) {
     const GroupRange& range = map_.group(i);
-    if (groups_[i]->applied() < to) shares.push_back({groups_[i].get(), range.begin, range.end});
+    if (groups_[i]->applied() < to) tasks.push_back({groups_[i].get(), range.begin, range.end});
   }
-  if (regrouping_ == nullptr) return shares;
-  BaseGroup& into = regrouping_->into();
-  if (!regrouping_->change().merges() && into.applied() < to) {
-    shares.push_back({&into, regrouping_->begin(), regrouping_->held_end()});
+  if (split_ == nullptr) return tasks;
+  BaseGroup& into = split_->into();
+  if (!split_->change().merges() && into.applied() < to) {
+    tasks.push_back({&into, split_->begin(), split_->copied_end()});
   }
-  for (Share& share : shares) {
-    if (share.group == &into) share.end = regrouping_->held_end();
+  for (GroupTask& task : tasks) {
+    if (task.group == &into) task.end = split_->copied_end();
   }
-  return shares;
+  return tasks;
 }
 
 /// Returns the floors to pass to the groups. They list all restore points that the history window
 /// has after it has moved.
-DrainFloors BaseStore::WithWindow(DrainFloors floors) const {
+CheckpointFloors BaseStore::WithWindow(CheckpointFloors floors) const {
   if (!floors.window_start_us.has_value()) return {.snapshots = std::move(floors.snapshots)};
   Lsn furthest;
   for (const auto& group : groups_) furthest = std::max(furthest, group->applied());
-  floors.moments = MoveWindow(moments_, floors.moments, furthest, *floors.window_start_us);
+  floors.restore_points = MoveWindow(restore_points_, floors.restore_points, furthest, *floors.window_start_us);
   return floors;
 }
 
-StatusOr<DrainFloors> BaseStore::StoreWindow(const DrainFloors& floors) {
-  DrainFloors moved = WithWindow(floors);
-  if (moved.moments == moments_) return moved;
-  RETURN_IF_ERROR(StoreMoments(options_.directory, moved.moments));
-  moments_ = moved.moments;
+StatusOr<CheckpointFloors> BaseStore::StoreWindow(const CheckpointFloors& floors) {
+  CheckpointFloors moved = WithWindow(floors);
+  if (moved.restore_points == restore_points_) return moved;
+  RETURN_IF_ERROR(StoreRestorePoints(options_.directory, moved.restore_points));
+  restore_points_ = moved.restore_points;
   return moved;
 }
 
-StatusOr<DrainResult> BaseStore::Drain(Stretch& stretch, Lsn to, const DrainFloors& floors,
+StatusOr<CheckpointResult> BaseStore::Checkpoint(CheckpointBatch& batch, Lsn to, const CheckpointFloors& floors,
                                        BackgroundWorker* worker) {
   DCHECK(std::is_sorted(floors.snapshots.begin(), floors.snapshots.end()));
   CHECK(!next_map_.has_value(), "InstallMap() must be called first");
-  RETURN_IF_ERROR(Remember(stretch.group_changes(), to));
-  if (regrouping_ != nullptr && regrouping_->out_of_step()) GiveUpRegrouping();
-  ASSIGN_OR_RETURN(const DrainFloors kept, StoreWindow(floors));
-  std::vector<Share> shares = SharesOfDrain(to);
-  const auto take = [&](size_t i) { shares[i].result = shares[i].Take(stretch, to, kept); };
+  RETURN_IF_ERROR(RecordGroupChanges(batch.group_changes(), to));
+  if (split_ != nullptr && split_->out_of_sync()) AbortSplit();
+  ASSIGN_OR_RETURN(const CheckpointFloors window_floors, StoreWindow(floors));
+  std::vector<GroupTask> tasks = PlanGroupTasks(to);
+  const auto take = [&](size_t i) { tasks[i].result = tasks[i].Apply(batch, to, window_floors); };
   if (worker != nullptr) {
-    worker->RunParts(shares.size(), take);
+    worker->RunParts(tasks.size(), take);
   } else {
-    for (size_t i = 0; i < shares.size(); ++i) take(i);
+    for (size_t i = 0; i < tasks.size(); ++i) take(i);
   }
-  DrainResult total;
-  for (const Share& share : shares) {
-    RETURN_IF_ERROR(share.result.status());
-    total.rows_written += share.result->rows_written;
-    total.rows_lost += share.result->rows_lost;
-    total.history_written += share.result->history_written;
-    total.trimmed += share.result->trimmed;
+  CheckpointResult total;
+  for (const GroupTask& task : tasks) {
+    RETURN_IF_ERROR(task.result.status());
+    total.rows_written += task.result->rows_written;
+    total.rows_lost += task.result->rows_lost;
+    total.history_written += task.result->history_written;
+    total.trimmed += task.result->trimmed;
   }
   return total;
 }
 
-bool BaseStore::HasUntrimmed(const DrainFloors& floors) const {
-  const DrainFloors kept = WithWindow(floors);
+bool BaseStore::HasUntrimmed(const CheckpointFloors& floors) const {
+  const CheckpointFloors window_floors = WithWindow(floors);
   return std::any_of(groups_.begin(), groups_.end(), [&](const auto& group) {
-    return group->untrimmed() <= kept.Lowest(group->applied());
+    return group->untrimmed() <= window_floors.Lowest(group->applied());
   });
 }
 
 /// Trims by running empty checkpoints.
-Status BaseStore::TrimMore(const DrainFloors& floors, BackgroundWorker& worker) {
-  ASSIGN_OR_RETURN(const DrainFloors kept, StoreWindow(floors));
+Status BaseStore::TrimMore(const CheckpointFloors& floors, BackgroundWorker& worker) {
+  ASSIGN_OR_RETURN(const CheckpointFloors window_floors, StoreWindow(floors));
   std::vector<BaseGroup*> groups;
   for (const auto& group : groups_) {
-    if (group->untrimmed() <= kept.Lowest(group->applied())) groups.push_back(group.get());
+    if (group->untrimmed() <= window_floors.Lowest(group->applied())) groups.push_back(group.get());
   }
   std::vector<Status> results(groups.size());
   worker.RunParts(groups.size(), [&](size_t i) {
-    auto drain = groups[i]->BeginDrain(groups[i]->applied(), kept);
-    results[i] = drain.ok() ? (*drain)->Finish().status() : drain.status();
+    auto checkpoint = groups[i]->BeginCheckpoint(groups[i]->applied(), window_floors);
+    results[i] = checkpoint.ok() ? (*checkpoint)->Finish().status() : checkpoint.status();
   });
   for (const Status& result : results) RETURN_IF_ERROR(result);
   return OkStatus();
@@ -280,7 +280,7 @@ std::vector<std::shared_ptr<LmdbEnv>> BaseStore::Envs() const {
 Status BaseStore::ReplaceRows(std::string_view begin, std::string_view end,
                               std::string_view chunk) {
   CHECK(!next_map_.has_value(), "InstallMap() must be called first");
-  GiveUpRegrouping();  // It may have copied the rows that are replaced here, so it must restart.
+  AbortSplit();  // It may have copied the rows that are replaced here, so it must restart.
   ASSIGN_OR_RETURN(const auto rows, RowsOfChunk(chunk));
   auto next = rows.begin();
   for (size_t i = map_.IndexOf(begin); i < map_.size(); ++i) {

@@ -32,7 +32,7 @@ namespace sixfold::storage {
 /// reads the snapshot table, so that a reader that registers too late is refused (see
 /// snapshot_table.h). Snapshots older than `oldest_ns` nanoseconds are not preserved; 0 means no
 /// limit.
-DrainFloors PrepareDrain(RecentLayer& recent, Lsn to, uint64_t now_ns = 0, uint64_t oldest_ns = 0);
+CheckpointFloors PrepareCheckpoint(RecentLayer& recent, Lsn to, uint64_t now_ns = 0, uint64_t oldest_ns = 0);
 
 /// The options for opening a base store.
 struct BaseOptions {
@@ -74,15 +74,15 @@ class BaseStore {
   /// Writes a batch that covers (applied_lsn(), to] to the base store, and records the splits and
   /// merges in it. Versions that a group has already applied are skipped. If `worker` is not null,
   /// the call must run as one of its jobs, and the groups are written in parallel.
-  StatusOr<DrainResult> Drain(Stretch& stretch, Lsn to, const DrainFloors& floors,
+  StatusOr<CheckpointResult> Checkpoint(CheckpointBatch& batch, Lsn to, const CheckpointFloors& floors,
                               BackgroundWorker* worker = nullptr);
 
   /// Returns true if, given these floors, a backlog of obsolete history or dropped rows remains.
   /// Each checkpoint trims only a limited amount.
-  bool HasUntrimmed(const DrainFloors& floors) const;
+  bool HasUntrimmed(const CheckpointFloors& floors) const;
   /// Trims more of that backlog without applying new rows. Must run as a job of `worker`, and not
   /// concurrently with a checkpoint.
-  Status TrimMore(const DrainFloors& floors, BackgroundWorker& worker);
+  Status TrimMore(const CheckpointFloors& floors, BackgroundWorker& worker);
 
   /// Raises the floor to the applied LSN, so that older snapshots are refused. This is needed when
   /// the history was retained for a different set of snapshots. Must not run concurrently with a
@@ -96,19 +96,19 @@ class BaseStore {
   std::vector<GroupChange> group_changes() const;
   /// Returns true if a split or merge is pending, or an earlier one has left rows or directories to
   /// remove. Home thread.
-  bool regrouping() const;
+  bool has_pending_splits() const;
   /// Returns true if such work is pending and SplitStep() can do it without waiting for another
   /// checkpoint. Must not run concurrently with a checkpoint.
-  bool may_regroup() const;
+  bool can_advance_split() const;
   /// Returns true if the files are much larger than their tables. SplitStep() releases the space
   /// when it has nothing else to do. Home thread.
-  bool has_spare() const;
+  bool has_reclaimable_space() const;
   /// Makes the groups return even small amounts of free pages to the file system. Home thread.
   void SetLowOnSpace(bool low);
   /// Advances the pending split or merge by copying or removing about `bytes` of rows. Returns the
   /// number of bytes processed. Runs on a background thread, and not concurrently with a
   /// checkpoint.
-  StatusOr<size_t> RegroupStep(size_t bytes);
+  StatusOr<size_t> SplitStep(size_t bytes);
   /// Returns true if the last SplitStep() has changed the group map on disk. InstallMap() must then
   /// be called before any other operation.
   bool has_new_map() const { return next_map_.has_value(); }
@@ -144,33 +144,33 @@ class BaseStore {
  private:
   explicit BaseStore(BaseOptions options) : options_(std::move(options)) {}
 
-  struct Share;
-  std::vector<Share> SharesOfDrain(Lsn to);
-  DrainFloors WithWindow(DrainFloors floors) const;
-  StatusOr<DrainFloors> StoreWindow(const DrainFloors& floors);
-  Status Remember(const std::vector<GroupChange>& logged, Lsn to);
+  struct GroupTask;
+  std::vector<GroupTask> PlanGroupTasks(Lsn to);
+  CheckpointFloors WithWindow(CheckpointFloors floors) const;
+  StatusOr<CheckpointFloors> StoreWindow(const CheckpointFloors& floors);
+  Status RecordGroupChanges(const std::vector<GroupChange>& logged, Lsn to);
   Status ReplaceGroupChanges(std::vector<GroupChange> changes);
-  Status BeginRegrouping(const GroupChange& change);
-  Status FinishRegrouping();
-  void GiveUpRegrouping();
-  bool AllHave(Lsn lsn) const;
-  void PlaceGroups();
-  Status FindGone();
-  StatusOr<bool> RemoveGone();
-  StatusOr<size_t> GiveSpareBack();
+  Status BeginSplit(const GroupChange& change);
+  Status FinishSplit();
+  void AbortSplit();
+  bool AllGroupsApplied(Lsn lsn) const;
+  void ConfigureGroups();
+  Status FindObsoleteDirectories();
+  StatusOr<bool> RemoveObsoleteDirectory();
+  StatusOr<size_t> ReleaseFreeSpace();
 
   BaseOptions options_;
   GroupMap map_;
   std::vector<std::unique_ptr<BaseGroup>> groups_;
-  std::vector<Moment> moments_;  // The contents of the file `moments`.
-  std::unique_ptr<Regrouping> regrouping_;
+  std::vector<RestorePoint> restore_points_;  // The contents of the file `moments`.
+  std::unique_ptr<GroupSplit> split_;
   std::optional<GroupMap> next_map_;  // Set by SplitStep() for InstallMap().
 
   mutable Mutex changes_mutex_;
   /// The pending splits and merges. The first one is in progress.
   std::vector<GroupChange> group_changes_ ABSL_GUARDED_BY(changes_mutex_);
   /// Directories that belong to no group of the map and are waiting to be removed.
-  std::vector<std::string> gone_ ABSL_GUARDED_BY(changes_mutex_);
+  std::vector<std::string> obsolete_directories_ ABSL_GUARDED_BY(changes_mutex_);
 };
 
 /// A consistent view of all rows of a base store at one LSN. It holds a read transaction on every
@@ -187,7 +187,7 @@ class BaseExport {
   std::unique_ptr<GroupCheck> Check(size_t group) const;
   /// Visits the live rows in [begin, end) across all groups. See VisitRows().
   Status Visit(std::string_view begin, std::string_view end, const RowVisitor& visit,
-               const DamageVisitor& damaged) const;
+               const CorruptionVisitor& on_corruption) const;
   /// Returns the live rows in [begin, end), encoded as one chunk (docs/internals/formats/base.md,
   /// "Rows").
   StatusOr<std::string> ChunkOf(std::string_view begin, std::string_view end) const;

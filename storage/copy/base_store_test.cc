@@ -37,10 +37,10 @@ int Replace(const std::string& base_directory, const std::string& from, const st
   return found;
 }
 
-TEST_F(BaseStoreTest, KeepsWhatItDrainedOverReopening) {
+TEST_F(BaseStoreTest, CheckpointedRowsSurviveReopening) {
   Log(Lsn(10), {{kPut, "a", "1"}, {kPut, "b", "1"}});
   Log(Lsn(20), {{kPut, "a", "2"}, {kDelete, "b", ""}, {kPut, std::string(700, 'k'), "long"}});
-  MustDrain(Lsn(20));
+  MustCheckpoint(Lsn(20));
   EXPECT_EQ(last_.rows_written, 2u);  // Versions are coalesced; "b" was inserted and deleted.
   store_.reset();
   store_ = Open("a");
@@ -51,14 +51,14 @@ TEST_F(BaseStoreTest, KeepsWhatItDrainedOverReopening) {
   EXPECT_EQ(Get(Lsn(19), "a"), "snapshot too old");
 }
 
-TEST_F(BaseStoreTest, DrainingTheSameStretchAgainChangesNothing) {
+TEST_F(BaseStoreTest, CheckpointingTheSameBatchAgainChangesNothing) {
   Log(Lsn(10), {{kPut, "a", "1"}, {MutationKind::kMax, "m", "5"}});
-  MustDrain(Lsn(10));
+  MustCheckpoint(Lsn(10));
   auto hash = store_->RangeHash(Lsn(10));
-  MustDrain(Lsn(10));
+  MustCheckpoint(Lsn(10));
   EXPECT_EQ(last_.rows_written, 0u);
   Log(Lsn(20), {{MutationKind::kMax, "m", "3"}});
-  MustDrain(Lsn(20));  // The batch contains the first record again.
+  MustCheckpoint(Lsn(20));  // The batch contains the first record again.
   EXPECT_EQ(last_.rows_written, 1u);
   EXPECT_EQ(Get(Lsn(20), "m"), "5");
   EXPECT_EQ(store_->RangeHash(Lsn(10)).status().code(), StatusCode::kFailedPrecondition);
@@ -67,12 +67,12 @@ TEST_F(BaseStoreTest, DrainingTheSameStretchAgainChangesNothing) {
 
 TEST_F(BaseStoreTest, RegisteredSnapshotsKeepTheirVersions) {
   Log(Lsn(10), {{kPut, "a", "1"}, {kPut, "gone", "1"}});
-  MustDrain(Lsn(10));
+  MustCheckpoint(Lsn(10));
   Log(Lsn(20), {{kPut, "a", "2"}});
   Log(Lsn(30), {{kPut, "a", "3"}, {kDelete, "gone", ""}, {kPut, "new", "3"}});
   Log(Lsn(40), {{kPut, "a", "4"}});
   registry_.held = {Lsn(12), Lsn(25)};
-  MustDrain(Lsn(40), {Lsn(12), Lsn(25)});
+  MustCheckpoint(Lsn(40), {Lsn(12), Lsn(25)});
   EXPECT_EQ(last_.history_written, 3u);
   EXPECT_EQ(Get(Lsn(12), "a"), "1");
   EXPECT_EQ(Get(Lsn(25), "a"), "2");
@@ -86,7 +86,7 @@ TEST_F(BaseStoreTest, RegisteredSnapshotsKeepTheirVersions) {
   // A second checkpoint extends the history chain, and the older snapshot ends.
   Log(Lsn(50), {{kPut, "a", "5"}});
   registry_.held = {Lsn(25), Lsn(40)};
-  MustDrain(Lsn(50), {Lsn(25), Lsn(40)});
+  MustCheckpoint(Lsn(50), {Lsn(25), Lsn(40)});
   EXPECT_EQ(Get(Lsn(25), "a"), "2");
   EXPECT_EQ(Get(Lsn(40), "a"), "4");
   EXPECT_EQ(Get(Lsn(50), "a"), "5");
@@ -96,17 +96,17 @@ TEST_F(BaseStoreTest, RegisteredSnapshotsKeepTheirVersions) {
 TEST_F(BaseStoreTest, FloorsTrimHistoryAndTombstones) {
   std::string longer(600, 'z');
   Log(Lsn(10), {{kPut, "a", "1"}, {kPut, "b", "1"}, {kPut, longer, "1"}});
-  MustDrain(Lsn(10));
+  MustCheckpoint(Lsn(10));
   Log(Lsn(20), {{kPut, "a", "2"}, {kDelete, "b", ""}, {kDelete, longer, ""}});
   registry_.held = {Lsn(10)};
-  MustDrain(Lsn(20), {Lsn(10)});
+  MustCheckpoint(Lsn(20), {Lsn(10)});
   EXPECT_EQ(store_->floor(), Lsn(10));
   EXPECT_EQ(last_.history_written, 3u);
   EXPECT_EQ(Get(Lsn(10), longer), "1");
-  MustDrain(Lsn(21), {Lsn(10)});
+  MustCheckpoint(Lsn(21), {Lsn(10)});
   EXPECT_EQ(last_.trimmed, 0u);
   registry_.held = {};
-  MustDrain(Lsn(22));
+  MustCheckpoint(Lsn(22));
   EXPECT_EQ(store_->floor(), Lsn(22));
   // Three history entries (a, b and the bucket) and two tombstone entries are trimmed.
   EXPECT_EQ(last_.trimmed, 5u);
@@ -117,7 +117,7 @@ TEST_F(BaseStoreTest, FloorsTrimHistoryAndTombstones) {
 
 TEST_F(BaseStoreTest, AWrongByteInARowIsFound) {
   Log(Lsn(10), {{kPut, "a", "a value that can be found in the file"}});
-  MustDrain(Lsn(10));
+  MustCheckpoint(Lsn(10));
   store_.reset();
   std::string path = root_ / "a/pg-1/data.mdb";
   std::fstream file(path, std::ios::in | std::ios::out | std::ios::binary);
@@ -137,7 +137,7 @@ TEST_F(BaseStoreTest, AWrongByteInARowIsFound) {
 
 TEST_F(BaseStoreTest, AWrongByteInTheStateOfAGroupIsFound) {
   Log(Lsn(0x1234567890abcd), {{kPut, "a", "1"}});
-  MustDrain(Lsn(0x1234567890abcd));
+  MustCheckpoint(Lsn(0x1234567890abcd));
   store_.reset();
   std::string applied;
   PutFixed(&applied, uint64_t{0x1234567890abcd});
@@ -146,31 +146,31 @@ TEST_F(BaseStoreTest, AWrongByteInTheStateOfAGroupIsFound) {
   EXPECT_EQ(BaseStore::Open(Options("a")).status().code(), StatusCode::kDataLoss);
 }
 
-TEST_F(BaseStoreTest, DamagedFirstPagesAreFound) {
+TEST_F(BaseStoreTest, CorruptMetaPagesAreDetected) {
   Log(Lsn(10), {{kPut, "a", "1"}});
-  MustDrain(Lsn(10));
+  MustCheckpoint(Lsn(10));
   store_.reset();
   const std::string path = root_ / "a/pg-1/data.mdb";
-  const std::string sound = ReadAll(path);
+  const std::string intact = ReadAll(path);
   // The offsets are those of the page number, flags, magic, version, page size, depth, root and
   // last page.
   for (const size_t at : {0, 10, 16, 20, 40, 46, 85, 141, 4096, 4096 + 41, 4096 + 133}) {
     SCOPED_TRACE(at);
-    std::string bytes = sound;
+    std::string bytes = intact;
     bytes[at] = static_cast<char>(bytes[at] ^ 0x5a);
     std::ofstream(path, std::ios::binary) << bytes;
     EXPECT_EQ(BaseStore::Open(Options("a")).status().code(), StatusCode::kDataLoss);
   }
-  std::ofstream(path, std::ios::binary) << sound.substr(0, 5000);
+  std::ofstream(path, std::ios::binary) << intact.substr(0, 5000);
   EXPECT_EQ(BaseStore::Open(Options("a")).status().code(), StatusCode::kDataLoss);
-  std::ofstream(path, std::ios::binary) << sound;
+  std::ofstream(path, std::ios::binary) << intact;
   store_ = Open("a");
   EXPECT_TRUE(store_->Verify().ok());
 }
 
 // Bytes from disk must not trigger an assertion, not even one of LMDB. Reading a corrupt file
 // returns either rows that were written or an error.
-TEST_F(BaseStoreTest, NoiseAnywhereIsAnErrorAtWorst) {
+TEST_F(BaseStoreTest, RandomCorruptionIsAnErrorAtWorst) {
 #if defined(__SANITIZE_THREAD__)
   GTEST_SKIP()
       << "ThreadSanitizer intercepts signals and does not support jumping out of a handler";
@@ -181,16 +181,16 @@ TEST_F(BaseStoreTest, NoiseAnywhereIsAnErrorAtWorst) {
   std::vector<Mutation> mutations;
   for (const std::string& key : keys) mutations.push_back({kPut, key, key});
   Log(Lsn(100), mutations);
-  MustDrain(Lsn(100));
+  MustCheckpoint(Lsn(100));
   const uint64_t hash = *store_->RangeHash(Lsn(100));
   store_.reset();
   const std::string path = root_ / "a/pg-1/data.mdb";
-  const std::string sound = ReadAll(path);
+  const std::string intact = ReadAll(path);
   int found = 0;
   for (uint64_t seed = 1; seed <= 200; ++seed) {
     SCOPED_TRACE(seed);
     SeededRandom random(seed);
-    std::string bytes = sound;
+    std::string bytes = intact;
     const size_t noise = 1 + random.Uniform(8'192), at = random.Uniform(bytes.size() - noise);
     for (size_t i = at; i < at + noise; ++i) bytes[i] = static_cast<char>(random.Next64());
     std::ofstream(path, std::ios::binary) << bytes;
@@ -217,7 +217,7 @@ TEST_F(BaseStoreTest, NoiseAnywhereIsAnErrorAtWorst) {
   EXPECT_GT(found, 100);
 }
 
-TEST_F(BaseStoreTest, CopiesWithOtherDrainsAndSnapshotsHashTheSame) {
+TEST_F(BaseStoreTest, HashIsIndependentOfCheckpointsAndSnapshots) {
   SeededRandom random(3);
   auto other = Open("b");
   uint64_t lsn = 0;
@@ -227,13 +227,13 @@ TEST_F(BaseStoreTest, CopiesWithOtherDrainsAndSnapshotsHashTheSame) {
         std::string(random.Uniform(3) * 245, 'k') + std::to_string(random.Uniform(50));
     std::string value = std::to_string(lsn);
     Log(Lsn(lsn), {{random.Uniform(3) == 0 ? kDelete : kPut, key, value}});
-    if (random.Uniform(20) == 0) MustDrain(Lsn(lsn), {Lsn(lsn / 2)});
+    if (random.Uniform(20) == 0) MustCheckpoint(Lsn(lsn), {Lsn(lsn / 2)});
     if (random.Uniform(50) == 0) {
-      ASSERT_TRUE(Drain(*other, Lsn(lsn)).ok());
+      ASSERT_TRUE(Checkpoint(*other, Lsn(lsn)).ok());
     }
   }
-  MustDrain(Lsn(lsn), {Lsn(lsn / 2)});
-  ASSERT_TRUE(Drain(*other, Lsn(lsn)).ok());
+  MustCheckpoint(Lsn(lsn), {Lsn(lsn / 2)});
+  ASSERT_TRUE(Checkpoint(*other, Lsn(lsn)).ok());
   EXPECT_EQ(*store_->RangeHash(Lsn(lsn)), *other->RangeHash(Lsn(lsn)));
 }
 
@@ -250,7 +250,7 @@ class ManyThreads final : public BackgroundWorker {
   size_t parts = 0;
 };
 
-TEST_F(BaseStoreTest, GroupsDrainSideBySide) {
+TEST_F(BaseStoreTest, GroupsAreCheckpointedInParallel) {
   BaseOptions options = Options("groups");
   options.split_keys = {"1", "2", "3", "4", "5", "6", "7"};
   const auto groups = BaseStore::Open(options);
@@ -263,13 +263,13 @@ TEST_F(BaseStoreTest, GroupsDrainSideBySide) {
     std::vector<Mutation> mutations;
     for (const auto& [key, value] : rows)
       mutations.push_back({key.ends_with('7') ? kDelete : kPut, key, value});
-    RecordStretch stretch;
+    LogCheckpointBatch batch;
     Log(Lsn(lsn), mutations);
     std::string_view input = *log_.back().second;
-    ASSERT_TRUE(stretch.Add(Lsn(lsn), *RecordView::Parse(&input, Lsn(0))).ok());
-    ASSERT_TRUE((*groups)->Drain(stretch, Lsn(lsn), {}, &worker).ok());
+    ASSERT_TRUE(batch.Add(Lsn(lsn), *RecordView::Parse(&input, Lsn(0))).ok());
+    ASSERT_TRUE((*groups)->Checkpoint(batch, Lsn(lsn), {}, &worker).ok());
     EXPECT_EQ(worker.parts, 8u);
-    MustDrain(Lsn(lsn));
+    MustCheckpoint(Lsn(lsn));
   }
   EXPECT_EQ(*(*groups)->RangeHash(Lsn(500)), *store_->RangeHash(Lsn(500)));
 }
@@ -284,7 +284,7 @@ TEST_F(BaseStoreTest, AnImpossibleKeyOfAPeerIsRefused) {
 }
 
 // A process that is killed at any time leaves the base store as of its last completed checkpoint.
-TEST_F(BaseStoreTest, AKilledDrainLeavesTheLastOne) {
+TEST_F(BaseStoreTest, AKilledCheckpointLeavesThePreviousOneIntact) {
   store_.reset();
   for (int round = 0; round < 5; ++round) {
     int pipe_ends[2];
@@ -302,7 +302,7 @@ TEST_F(BaseStoreTest, AKilledDrainLeavesTheLastOne) {
         std::vector<Mutation> mutations;
         for (const std::string& key : keys) mutations.push_back({kPut, key, value});
         Log(Lsn(n), mutations);
-        if (!Drain(**store, Lsn(n)).ok()) ::_exit(2);
+        if (!Checkpoint(**store, Lsn(n)).ok()) ::_exit(2);
         if (::write(pipe_ends[1], &n, sizeof(n)) != sizeof(n)) ::_exit(3);
       }
     }
@@ -325,7 +325,7 @@ TEST_F(BaseStoreTest, AKilledDrainLeavesTheLastOne) {
 }
 
 // Wherever the file is truncated, the checkpoint fails and the process survives.
-TEST_F(BaseStoreTest, ADrainIntoABaseThatIsCutFails) {
+TEST_F(BaseStoreTest, ACheckpointIntoATruncatedFileFails) {
 #if defined(__SANITIZE_THREAD__)
   GTEST_SKIP()
       << "ThreadSanitizer intercepts signals and does not support jumping out of a handler";
@@ -350,7 +350,7 @@ TEST_F(BaseStoreTest, ADrainIntoABaseThatIsCutFails) {
     std::filesystem::remove_all(Options("a").directory);
     store_ = Open("a");
     change_all(1, Lsn(100));
-    MustDrain(Lsn(100));
+    MustCheckpoint(Lsn(100));
     for (const auto& entry :
          std::filesystem::recursive_directory_iterator(Options("a").directory)) {
       if (entry.path().filename() != "data.mdb") continue;
@@ -359,12 +359,12 @@ TEST_F(BaseStoreTest, ADrainIntoABaseThatIsCutFails) {
       }
     }
     change_all(7, Lsn(200));
-    const auto drained = Drain(*store_, Lsn(200));
-    if (drained.ok()) continue;
+    const auto checkpointed = Checkpoint(*store_, Lsn(200));
+    if (checkpointed.ok()) continue;
     ++failed;
-    EXPECT_EQ(drained.status().code(), StatusCode::kDataLoss) << drained.status();
+    EXPECT_EQ(checkpointed.status().code(), StatusCode::kDataLoss) << checkpointed.status();
     EXPECT_EQ(store_->applied_lsn(), Lsn(100));
-    EXPECT_FALSE(Drain(*store_, Lsn(200)).ok());
+    EXPECT_FALSE(Checkpoint(*store_, Lsn(200)).ok());
   }
   EXPECT_GT(failed, 20);
 }

@@ -40,7 +40,7 @@ StatusOr<std::unique_ptr<BaseExport>> BaseStore::Export() const {
 }
 
 Status BaseExport::Visit(std::string_view begin, std::string_view end, const RowVisitor& visit,
-                         const DamageVisitor& damaged) const {
+                         const CorruptionVisitor& on_corruption) const {
   bool more = true;
   const RowVisitor one = [&](std::string_view key, std::string_view value,
                              Lsn lsn) -> StatusOr<bool> {
@@ -52,7 +52,7 @@ Status BaseExport::Visit(std::string_view begin, std::string_view end, const Row
     if (!end.empty() && group.begin >= end) break;
     RETURN_IF_ERROR(VisitRows(txns_[i]->get(), tables_[i],
                               std::max<std::string_view>(begin, group.begin),
-                              LowerEnd(end, group.end), one, damaged));
+                              LowerEnd(end, group.end), one, on_corruption));
   }
   return OkStatus();
 }

@@ -298,12 +298,12 @@ Status LmdbEnv::Reserve(size_t bytes) {
     return ErrnoStatus(errno, "reserve space for " + directory_);
   }
   if (options_.memory_only && map_ != nullptr)
-    MapAhead({map_ + std::max(reserved_bytes_, used_bytes()), map_ + target});
+    PrefaultPages({map_ + std::max(reserved_bytes_, used_bytes()), map_ + target});
   reserved_bytes_ = target;
   return OkStatus();
 }
 
-Status LmdbEnv::SyncFromNowOn() {
+Status LmdbEnv::EnableSync() {
   if (int code = mdb_env_sync(env_, 1)) return LmdbStatus(code, "sync " + directory_);
   if (int code = mdb_env_set_flags(env_, MDB_NOSYNC, 0)) return LmdbStatus(code, "set flags");
   return OkStatus();

@@ -106,7 +106,7 @@ class LmdbEnv {
   /// here, instead of a signal (with `memory_only`) or a failed commit.
   Status Reserve(size_t bytes);
   /// Ends `sync_later` mode: syncs all previous commits, and makes future commits durable.
-  Status SyncFromNowOn();
+  Status EnableSync();
   /// Returns true if a mapped page could not be read and was replaced by zeros. Nothing read from
   /// the environment can be trusted after that.
   bool faulted() const { return range_.faulted(); }

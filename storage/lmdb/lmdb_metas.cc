@@ -60,7 +60,7 @@ Status CheckLmdbMetas(const std::string& path, size_t map_bytes) {
   return OkStatus();
 }
 
-StatusOr<std::string> LmdbMetasAsOf(const LmdbEnv& env, size_t txn) {
+StatusOr<std::string> ReadLmdbMetasAsOf(const LmdbEnv& env, size_t txn) {
   std::string pages(2 * kMetaPageBytes, '\0');
   const uint64_t number = txn % 2, other = 1 - number;
   char* const meta = pages.data() + number * kMetaPageBytes;
@@ -80,7 +80,7 @@ StatusOr<std::string> LmdbMetasAsOf(const LmdbEnv& env, size_t txn) {
   return pages;
 }
 
-uint64_t PagesByLmdbMetas(std::string_view metas) {
+uint64_t PageCountFromLmdbMetas(std::string_view metas) {
   return LoadFixed<uint64_t>(metas.data() + kLastPageAt) + 1;
 }
 

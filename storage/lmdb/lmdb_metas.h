@@ -36,8 +36,8 @@ Status CheckLmdbMetas(const std::string& path, size_t map_bytes);
 
 /// Returns two meta pages that both describe the state after the transaction `txn`. Returns
 /// Unavailable if a later transaction has committed, since the page may have been overwritten.
-StatusOr<std::string> LmdbMetasAsOf(const LmdbEnv& env, size_t txn);
+StatusOr<std::string> ReadLmdbMetasAsOf(const LmdbEnv& env, size_t txn);
 /// Returns the number of pages of a file that has these meta pages.
-uint64_t PagesByLmdbMetas(std::string_view metas);
+uint64_t PageCountFromLmdbMetas(std::string_view metas);
 
 }  // namespace sixfold::storage

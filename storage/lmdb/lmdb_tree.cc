@@ -44,9 +44,9 @@ class TreeWalk {
     const bool leaf = levels_left == 1;
     std::vector<TreeEntry> entries;
     RETURN_IF_ERROR(Parse(number, page.get(), leaf, &entries));
-    const size_t first_that_counts = leaf ? 0 : 1;
-    if (entries.size() > first_that_counts &&
-        (entries[first_that_counts].key < from || (!to.empty() && entries.back().key >= to)))
+    const size_t first_compared = leaf ? 0 : 1;
+    if (entries.size() > first_compared &&
+        (entries[first_compared].key < from || (!to.empty() && entries.back().key >= to)))
       return Corrupt("page {} holds keys outside its parent's range", number);
     for (size_t i = 0; i < entries.size(); ++i) {
       if (leaf && entries[i].page != 0) RETURN_IF_ERROR(CheckOverflow(entries[i]));
@@ -58,9 +58,9 @@ class TreeWalk {
   }
 
   /// Collects leaf page numbers without reading the leaves.
-  Status FindLeaves(uint64_t number, size_t levels_left, size_t most,
+  Status FindLeaves(uint64_t number, size_t levels_left, size_t max_leaves,
                     std::vector<uint64_t>* leaves) {
-    if (leaves->size() >= most) return OkStatus();
+    if (leaves->size() >= max_leaves) return OkStatus();
     if (levels_left == 1) {
       leaves->push_back(number);
       return OkStatus();
@@ -71,19 +71,19 @@ class TreeWalk {
     RETURN_IF_ERROR(Parse(number, page, /*leaf=*/false, &entries));
     for (size_t i = 0; i < entries.size(); ++i)
       if (IsWanted(entries, i))
-        RETURN_IF_ERROR(FindLeaves(entries[i].page, levels_left - 1, most, leaves));
+        RETURN_IF_ERROR(FindLeaves(entries[i].page, levels_left - 1, max_leaves, leaves));
     return OkStatus();
   }
 
   /// A page and the lower bound of its keys.
-  struct Beginning {
+  struct PageStart {
     std::string key;
     uint64_t page;
   };
   /// Returns the children of adjacent pages on one level, or their entries if the pages are leaves.
-  StatusOr<std::vector<Beginning>> GoDown(const std::vector<Beginning>& pages, bool leaves) {
-    std::vector<Beginning> below;
-    for (const Beginning& at : pages) {
+  StatusOr<std::vector<PageStart>> Descend(const std::vector<PageStart>& pages, bool leaves) {
+    std::vector<PageStart> below;
+    for (const PageStart& at : pages) {
       char page[kTreePageBytes];
       RETURN_IF_ERROR(Copy(at.page, kTreePageBytes, page));
       std::vector<TreeEntry> entries;
@@ -125,8 +125,8 @@ class TreeWalk {
         return Corrupt("page {}: an entry extends beyond the end of the page", number);
       entry.key = {page + offset + kEntryHeaderBytes, LoadFixed<uint16_t>(page + offset + 6)};
       // The first key of a branch page is ignored: its child covers all smaller keys.
-      const size_t first_that_counts = leaf ? 0 : 1;
-      if (entries->size() > first_that_counts && entry.key <= entries->back().key)
+      const size_t first_compared = leaf ? 0 : 1;
+      if (entries->size() > first_compared && entry.key <= entries->back().key)
         return Corrupt("page {}: keys are out of order", number);
       entries->push_back(entry);
       bytes += size;
@@ -167,8 +167,8 @@ class TreeWalk {
   /// Returns true if child `i` overlaps the key range or is adjacent to a child that does.
   bool IsWanted(const std::vector<TreeEntry>& entries, size_t i) const {
     const bool ends_before = i + 2 < entries.size() && entries[i + 2].key <= begin_;
-    const bool begins_behind = i > 1 && !end_.empty() && entries[i - 1].key >= end_;
-    return !ends_before && !begins_behind;
+    const bool begins_after = i > 1 && !end_.empty() && entries[i - 1].key >= end_;
+    return !ends_before && !begins_after;
   }
 
   const LmdbEnv& env_;
@@ -213,24 +213,24 @@ Status CheckLmdbTree(const LmdbEnv& env, MDB_txn* txn, std::string_view table,
   return WithContext(TreeWalk(env, begin, end).Check(root.page, root.levels), env.directory());
 }
 
-StatusOr<std::vector<uint64_t>> LeavesFrom(const LmdbEnv& env, MDB_txn* txn, std::string_view table,
-                                           std::string_view key, size_t most) {
+StatusOr<std::vector<uint64_t>> FindLeafPages(const LmdbEnv& env, MDB_txn* txn, std::string_view table,
+                                           std::string_view key, size_t max_leaves) {
   ASSIGN_OR_RETURN(const TreeRoot root, RootOf(env, txn, table));
   std::vector<uint64_t> leaves;
   if (root.levels != 0)
-    RETURN_IF_ERROR(TreeWalk(env, key, "").FindLeaves(root.page, root.levels, most, &leaves));
+    RETURN_IF_ERROR(TreeWalk(env, key, "").FindLeaves(root.page, root.levels, max_leaves, &leaves));
   return leaves;
 }
 
-StatusOr<std::vector<std::string>> KeysAcross(const LmdbEnv& env, MDB_txn* txn,
-                                              std::string_view table, size_t least) {
+StatusOr<std::vector<std::string>> SampleKeys(const LmdbEnv& env, MDB_txn* txn,
+                                              std::string_view table, size_t min_keys) {
   ASSIGN_OR_RETURN(const TreeRoot root, RootOf(env, txn, table));
   std::vector<std::string> keys;
   if (root.levels == 0) return keys;
   TreeWalk walk(env, "", "");
-  std::vector<TreeWalk::Beginning> level = {{"", root.page}};
-  for (size_t below = root.levels; below > 0 && level.size() <= least; --below) {
-    ASSIGN_OR_RETURN(level, walk.GoDown(level, /*leaves=*/below == 1));
+  std::vector<TreeWalk::PageStart> level = {{"", root.page}};
+  for (size_t below = root.levels; below > 0 && level.size() <= min_keys; --below) {
+    ASSIGN_OR_RETURN(level, walk.Descend(level, /*leaves=*/below == 1));
   }
   for (size_t i = 1; i < level.size(); ++i) keys.push_back(std::move(level[i].key));
   return keys;

@@ -124,7 +124,7 @@ std::span<char> MapOf(const std::string& path) {
   return found;
 }
 
-void MapAhead(std::span<char> pages) {
+void PrefaultPages(std::span<char> pages) {
   constexpr int kPopulateWrite = 23;  // MADV_POPULATE_WRITE, which older headers lack
   ::madvise(pages.data(), pages.size(), kPopulateWrite);
 }

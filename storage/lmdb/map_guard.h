@@ -37,7 +37,7 @@ std::span<char> MapOf(const std::string& path);
 /// Faults in a range of pages for writing. The first write to a page otherwise causes a page fault
 /// that takes half the time of the write; faulting many pages at once costs a fifth of that. Has no
 /// effect before Linux 5.14.
-void MapAhead(std::span<char> pages);
+void PrefaultPages(std::span<char> pages);
 
 /// A mapped range that is guarded while this object lives.
 class GuardedRange {

@@ -49,7 +49,7 @@ class MapGuardTest : public testing::Test {
   const char* map_ = nullptr;
 };
 
-TEST_F(MapGuardTest, AGuardedCallIsLeftWithAnError) {
+TEST_F(MapGuardTest, AGuardedCallFailsWithEio) {
   range_.Set(map_, kBytes);
   Cut(1);
   for (int i = 0; i < 3; ++i) {
@@ -64,7 +64,7 @@ TEST_F(MapGuardTest, AGuardedCallIsLeftWithAnError) {
 }
 
 /// A corrupt page can lead LMDB to any address.
-TEST_F(MapGuardTest, AGuardedCallIsLeftAtAWildAddressAndAtAnAssertion) {
+TEST_F(MapGuardTest, AGuardedCallFailsOnAWildAddressOrAnAssertion) {
   const volatile char* const nowhere = reinterpret_cast<const char*>(uintptr_t{4096});
   for (int i = 0; i < 3; ++i) {
     EXPECT_EQ(GuardedMapCall([&] { return nowhere[0] == 'x' ? 0 : 1; }), EIO);
@@ -85,7 +85,7 @@ TEST_F(MapGuardTest, ElsewhereZerosAreReadAndTheRangeIsMarked) {
   EXPECT_EQ(map_[0], 'x');
 }
 
-TEST_F(MapGuardTest, EachThreadLeavesItsOwnCall) {
+TEST_F(MapGuardTest, EachThreadAbortsItsOwnCall) {
   range_.Set(map_, kBytes);
   Cut(1);
   std::vector<std::thread> threads;

@@ -12,7 +12,7 @@ namespace {
 // The leaves prefetched at once. The next window is requested halfway through.
 constexpr uint32_t kWindowLeaves = 1024;
 // The most leaves between two checks while all pages are cached.
-constexpr uint32_t kMaxUnseen = 4096;
+constexpr uint32_t kMaxCheckInterval = 4096;
 constexpr size_t kSamples = 4;
 constexpr uint64_t kGapPages = 8;  // Reading a gap this small is cheaper than another system call.
 
@@ -23,24 +23,24 @@ bool IsInMemory(char* page, size_t bytes) {
 
 }  // namespace
 
-void ScanAhead::Ask(MDB_txn* txn, std::string_view table, std::string_view key) {
+void ScanAhead::Prefetch(MDB_txn* txn, std::string_view table, std::string_view key) {
   next_ = leaves_ + interval_;
   const LmdbEnv& env = LmdbEnv::Of(txn);
-  auto leaves = LeavesFrom(env, txn, table, key, kWindowLeaves);
+  auto leaves = FindLeafPages(env, txn, table, key, kWindowLeaves);
   if (!leaves.ok() || leaves->empty()) return;  // The scan itself will report any error.
   const uint64_t last = leaves->back();
-  if (const auto asked = std::find(leaves->begin(), leaves->end(), asked_to_);
-      asked != leaves->end())
-    leaves->erase(leaves->begin(), asked + 1);
-  asked_to_ = last;
+  if (const auto prefetched = std::find(leaves->begin(), leaves->end(), last_prefetched_);
+      prefetched != leaves->end())
+    leaves->erase(leaves->begin(), prefetched + 1);
+  last_prefetched_ = last;
   char* const map = static_cast<char*>(const_cast<void*>(env.map()));
-  bool all_there = true;
+  bool all_resident = true;
   for (size_t i = 0; i < kSamples && !leaves->empty(); ++i)
-    all_there &= IsInMemory(map + (*leaves)[i * (leaves->size() - 1) / (kSamples - 1)] * kPageBytes,
+    all_resident &= IsInMemory(map + (*leaves)[i * (leaves->size() - 1) / (kSamples - 1)] * kPageBytes,
                             kPageBytes);
-  interval_ = all_there ? std::min(2 * interval_, kMaxUnseen) : kWindowLeaves / 2;
+  interval_ = all_resident ? std::min(2 * interval_, kMaxCheckInterval) : kWindowLeaves / 2;
   next_ = leaves_ + interval_;
-  if (all_there) return;
+  if (all_resident) return;
   std::sort(leaves->begin(), leaves->end());
   for (auto from = leaves->begin(); from != leaves->end();) {
     auto to = std::next(from);

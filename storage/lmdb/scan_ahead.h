@@ -23,7 +23,7 @@ class ScanAhead {
       return;
     page_ = page;
     if (++leaves_ == next_) [[unlikely]]
-      Ask(txn, table, key);
+      Prefetch(txn, table, key);
   }
   /// Resets the state for a scan that starts at another position.
   void Reset() { *this = ScanAhead(); }
@@ -32,13 +32,13 @@ class ScanAhead {
   static constexpr uintptr_t kPageBytes = 4096;
   static constexpr uint32_t kFirstLeaves = 16;  // Shorter scans are not prefetched.
 
-  void Ask(MDB_txn* txn, std::string_view table, std::string_view key);
+  void Prefetch(MDB_txn* txn, std::string_view table, std::string_view key);
 
   uintptr_t page_ = 0;
   uint32_t leaves_ = 0;  // The number of leaves seen so far.
   uint32_t next_ = kFirstLeaves;
   uint32_t interval_ = 512;
-  uint64_t asked_to_ = 0;  // The last page of the previous prefetch window.
+  uint64_t last_prefetched_ = 0;  // The last page of the previous prefetch window.
 };
 
 }  // namespace sixfold::storage

@@ -54,9 +54,9 @@ class ScanAheadTest : public testing::Test {
   MDB_cursor* cursor_ = nullptr;
 };
 
-TEST_F(ScanAheadTest, LeavesAreThoseAScanComesTo) {
+TEST_F(ScanAheadTest, FindsTheLeavesThatAScanVisits) {
   for (const std::string& key : {std::string(), KeyOf(0), KeyOf(12'345), KeyOf(kRows - 1)}) {
-    auto leaves = LeavesFrom(*env_, txn_->get(), "rows", key, SIZE_MAX);
+    auto leaves = FindLeafPages(*env_, txn_->get(), "rows", key, SIZE_MAX);
     ASSERT_TRUE(leaves.ok()) << ToString(leaves.status());
     const std::vector<uint64_t> pages = PagesFrom(key.empty() ? "0" : key);
     ASSERT_GE(leaves->size(), pages.size());
@@ -64,10 +64,10 @@ TEST_F(ScanAheadTest, LeavesAreThoseAScanComesTo) {
     leaves->erase(leaves->begin(), leaves->end() - static_cast<ptrdiff_t>(pages.size()));
     EXPECT_EQ(*leaves, pages);
   }
-  EXPECT_EQ(LeavesFrom(*env_, txn_->get(), "rows", "", 100)->size(), 100u);
+  EXPECT_EQ(FindLeafPages(*env_, txn_->get(), "rows", "", 100)->size(), 100u);
 }
 
-TEST_F(ScanAheadTest, AScanGoesOnWhateverIsAskedFor) {
+TEST_F(ScanAheadTest, PrefetchingDoesNotChangeAScan) {
   MDB_val key{0, nullptr}, value;
   ScanAhead ahead;
   int rows = 0;

@@ -12,8 +12,8 @@ constexpr size_t kBatchChecksumOffset = 120;
 static_assert(kBatchChecksumOffset + sizeof(uint64_t) == kBatchHeaderBytes);
 
 uint64_t BatchChecksum(std::string_view unpadded) {
-  const uint64_t of_header = Checksum64(unpadded.substr(0, kBatchChecksumOffset));
-  return Checksum64(unpadded.substr(kBatchHeaderBytes), of_header);
+  const uint64_t header_checksum = Checksum64(unpadded.substr(0, kBatchChecksumOffset));
+  return Checksum64(unpadded.substr(kBatchHeaderBytes), header_checksum);
 }
 
 }  // namespace
@@ -50,7 +50,7 @@ StatusOr<BatchHeader> BatchHeader::Decode(std::string_view bytes) {
   return h;
 }
 
-bool BatchHeader::MayHaveBeen(std::string_view bytes, const Uuid& volume) {
+bool BatchHeader::LooksLikeCorruptHeader(std::string_view bytes, const Uuid& volume) {
   constexpr size_t kVolumeOffset = 16;
   if (bytes.size() < kBatchHeaderBytes) return false;
   return bytes.starts_with(kBatchMagic) || bytes.substr(kVolumeOffset).starts_with(volume.view());

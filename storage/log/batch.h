@@ -80,7 +80,7 @@ struct BatchHeader {
   static StatusOr<BatchHeader> Decode(std::string_view bytes);
   /// Returns true if `bytes`, which failed to decode, may be a corrupt batch header of `volume`:
   /// either the magic or the volume id is intact.
-  static bool MayHaveBeen(std::string_view bytes, const Uuid& volume);
+  static bool LooksLikeCorruptHeader(std::string_view bytes, const Uuid& volume);
   /// Writes kBatchHeaderBytes to `out`, with the checksum field set to zero.
   void EncodeTo(char* out) const;
 };

@@ -63,7 +63,7 @@ void EncodeControlRecord(const RecordHeader& header, std::string_view payload, s
 std::string EpochOpening::Encode() const {
   CHECK_EQ(writer.size(), 16u);
   std::string out;
-  PutFixed(&out, kept_end.value());
+  PutFixed(&out, recovered_end.value());
   PutFixed(&out, new_start.value());
   out.append(writer);
   return out;
@@ -72,24 +72,24 @@ std::string EpochOpening::Encode() const {
 StatusOr<EpochOpening> EpochOpening::Decode(std::string_view payload) {
   ByteReader in(payload);
   EpochOpening opening;
-  opening.kept_end = Lsn(in.Fixed<uint64_t>());
+  opening.recovered_end = Lsn(in.Fixed<uint64_t>());
   opening.new_start = Lsn(in.Fixed<uint64_t>());
   opening.writer = in.Bytes(16);
-  if (!in.ok() || opening.new_start < opening.kept_end)
+  if (!in.ok() || opening.new_start < opening.recovered_end)
     return Corrupt("the epoch-opening record is corrupt");
   return opening;
 }
 
-std::string GroupSplit::Encode() const {
+std::string GroupSplitRecord::Encode() const {
   std::string out;
   PutFixed(&out, group.value());
   PutLengthPrefixed(&out, key);
   return out;
 }
 
-StatusOr<GroupSplit> GroupSplit::Decode(std::string_view payload) {
+StatusOr<GroupSplitRecord> GroupSplitRecord::Decode(std::string_view payload) {
   ByteReader in(payload);
-  GroupSplit split;
+  GroupSplitRecord split;
   split.group = GroupId(in.Fixed<uint64_t>());
   split.key = in.LengthPrefixed();
   if (!in.ok() || split.key.empty() || split.key.size() > kMaxSplitKeyBytes)
@@ -97,15 +97,15 @@ StatusOr<GroupSplit> GroupSplit::Decode(std::string_view payload) {
   return split;
 }
 
-std::string GroupMerge::Encode() const {
+std::string GroupMergeRecord::Encode() const {
   std::string out;
   PutFixed(&out, group.value());
   return out;
 }
 
-StatusOr<GroupMerge> GroupMerge::Decode(std::string_view payload) {
+StatusOr<GroupMergeRecord> GroupMergeRecord::Decode(std::string_view payload) {
   ByteReader in(payload);
-  const GroupMerge merge{GroupId(in.Fixed<uint64_t>())};
+  const GroupMergeRecord merge{GroupId(in.Fixed<uint64_t>())};
   if (!in.ok()) return Corrupt("the group merge record is corrupt");
   return merge;
 }

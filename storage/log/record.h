@@ -85,7 +85,7 @@ void EncodeControlRecord(const RecordHeader& header, std::string_view payload, s
 /// The payload of a kEpochOpening record. It annuls the LSNs in (recovered_end, new_start], and the
 /// parts of all unfinished large transactions.
 struct EpochOpening {
-  Lsn kept_end;
+  Lsn recovered_end;
   Lsn new_start;
   std::string writer;  // The writer's UUID, as 16 bytes.
 
@@ -98,22 +98,22 @@ inline constexpr size_t kMaxSplitKeyBytes = 490;  // The longest key that LMDB s
 /// The payload of a kGroupSplit record. The keys of `group` from `key` on become a new protection
 /// group, whose id is the record's LSN. The record has no effect if `key` is no longer inside the
 /// group.
-struct GroupSplit {
+struct GroupSplitRecord {
   GroupId group;
   std::string key;  // From 1 to kMaxSplitKeyBytes bytes long.
 
   std::string Encode() const;
-  static StatusOr<GroupSplit> Decode(std::string_view payload);
+  static StatusOr<GroupSplitRecord> Decode(std::string_view payload);
 };
 
 /// The payload of a kGroupMerge record. The preceding protection group takes over the rows and the
 /// key range of `group`. The record has no effect if the group no longer exists or is the first
 /// one.
-struct GroupMerge {
+struct GroupMergeRecord {
   GroupId group;
 
   std::string Encode() const;
-  static StatusOr<GroupMerge> Decode(std::string_view payload);
+  static StatusOr<GroupMergeRecord> Decode(std::string_view payload);
 };
 
 /// A group split or merge, together with the LSN of its record.

@@ -52,7 +52,7 @@ TEST(Record, EveryTruncationIsAnErrorAndNeverAnOverrun) {
   }
 }
 
-TEST(Batch, RoundTripAndDamage) {
+TEST(Batch, RoundTripAndCorruption) {
   BatchBuilder builder(Lsn(8192));
   const std::string first = RecordOf({{MutationKind::kPut, "a", "1"}});
   const std::string second = RecordOf({{MutationKind::kPut, "b", std::string(6000, 'x')}});

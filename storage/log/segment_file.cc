@@ -82,19 +82,19 @@ Lsn StartByFirstBatch(File& file, const Uuid& volume) {
   return batch->header().first_lsn;
 }
 
-LogDamage FindDamage(const LogPiece& piece) {
-  LogDamage damage;
+LogCorruption FindCorruption(const LogPiece& piece) {
+  LogCorruption corruption;
   AlignedBuffer block(kBlockBytes);
   block.Resize(kBlockBytes);
   const Status read = piece.file->Read(0, kBlockBytes, block.data());
-  damage.header =
+  corruption.header =
       !read.ok() || block.view() != EncodeSegmentHeader(piece.volume, piece.segment_start);
   WindowReader reader(*piece.file);
   for (const BatchEntry& entry : piece.batches) {
     const auto batch = BatchAt(reader, kBlockBytes + (entry.first - piece.segment_start));
-    if (!batch.ok() || batch->header().checksum != entry.checksum) damage.batches.push_back(entry);
+    if (!batch.ok() || batch->header().checksum != entry.checksum) corruption.batches.push_back(entry);
   }
-  return damage;
+  return corruption;
 }
 
 }  // namespace sixfold::storage

@@ -61,12 +61,12 @@ struct LogPiece {
 };
 
 /// The parts of a LogPiece that are unreadable or differ from what was written.
-struct LogDamage {
+struct LogCorruption {
   /// True if the segment header is corrupt.
   bool header = false;
   std::vector<BatchEntry> batches;
 };
 /// Reads the segment header and all batches of `piece` from disk, and returns the corrupt ones.
-LogDamage FindDamage(const LogPiece& piece);
+LogCorruption FindCorruption(const LogPiece& piece);
 
 }  // namespace sixfold::storage

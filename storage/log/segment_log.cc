@@ -45,8 +45,8 @@ class SegmentLog::Scanner {
     for (FileRun& run : runs_) FindParent(run);
     const std::vector<size_t> chain = ChooseChain();
     BuildIndex(chain);
-    log_.damaged_at_tail_ = DamageAtTail(chain);
-    KeepFiles(chain);
+    log_.corrupt_at_tail_ = HasCorruptionAtTail(chain);
+    AssignFiles(chain);
     if (needed_from_.has_value() && log_.tail_.end < *needed_from_)
       log_.RestartAt({.end = *needed_from_});
     return OkStatus();
@@ -72,7 +72,7 @@ class SegmentLog::Scanner {
       const BatchHeader& header = batch->header();
       if (header.first_lsn != position || header.volume != log_.volume_) return OkStatus();
       if (!run.batches.empty() && !Chains(header, run.batches.back())) return OkStatus();
-      by_name_[{header.first_lsn, header.checksum}] = {number, run.batches.size()};
+      by_position_[{header.first_lsn, header.checksum}] = {number, run.batches.size()};
       run.batches.push_back(header);
       position = header.end_lsn;
     }
@@ -82,8 +82,8 @@ class SegmentLog::Scanner {
   void FindParent(FileRun& run) {
     if (run.batches.empty()) return;
     const BatchHeader& first = run.batches.front();
-    const auto parent = by_name_.find({first.prev_lsn, first.prev_checksum});
-    if (parent != by_name_.end() &&
+    const auto parent = by_position_.find({first.prev_lsn, first.prev_checksum});
+    if (parent != by_position_.end() &&
         Chains(first, runs_[parent->second.first].batches[parent->second.second]) &&
         runs_[parent->second.first].whole) {
       run.parent = parent->second.first;
@@ -146,7 +146,7 @@ class SegmentLog::Scanner {
   }
 
   /// Returns true if there are traces of a completed append at or after the tail.
-  bool DamageAtTail(const std::vector<size_t>& chain) {
+  bool HasCorruptionAtTail(const std::vector<size_t>& chain) {
     for (const FileRun& run : runs_) {
       if (run.segment.start >= log_.tail_.end) return true;
     }
@@ -160,13 +160,13 @@ class SegmentLog::Scanner {
       if (header.ok() && header->first_lsn == at) return true;
       // The next batch would have started here. A reused file may hold a valid header of an old
       // batch here, but a corrupt header is suspicious.
-      if (!header.ok() && at == log_.tail_.end && BatchHeader::MayHaveBeen(bytes, log_.volume_))
+      if (!header.ok() && at == log_.tail_.end && BatchHeader::LooksLikeCorruptHeader(bytes, log_.volume_))
         return true;
     }
     return false;
   }
 
-  void KeepFiles(const std::vector<size_t>& chain) {
+  void AssignFiles(const std::vector<size_t>& chain) {
     for (size_t i = 0; i < runs_.size(); ++i) {
       Segment& segment = runs_[i].segment;
       if (std::find(chain.begin(), chain.end(), i) == chain.end()) {
@@ -182,7 +182,7 @@ class SegmentLog::Scanner {
   std::optional<Lsn> needed_from_;
   std::vector<FileRun> runs_;
   std::map<std::pair<Lsn, uint64_t>, std::pair<size_t, size_t>>
-      by_name_;  // Maps a position and checksum to a run and a batch in it.
+      by_position_;  // Maps a position and checksum to a run and a batch in it.
 };
 
 StatusOr<std::unique_ptr<SegmentLog>> SegmentLog::Open(Disk& disk, const std::string& directory,
@@ -221,9 +221,9 @@ StatusOr<std::unique_ptr<SegmentLog>> SegmentLog::Open(Disk& disk, const std::st
     (*start == kMaxLsn ? log->spares_ : files).push_back(std::move(segment));
   }
   RETURN_IF_ERROR(Scanner(*log, std::move(files), needed_from).Run());
-  log->damaged_at_tail_ |= lost;
-  if (log->damaged_at_tail_) SIM_MARK("corruption after the end of a log");
-  log->OrderSpare();
+  log->corrupt_at_tail_ |= lost;
+  if (log->corrupt_at_tail_) SIM_MARK("corruption after the end of a log");
+  log->RequestSpare();
   return log;
 }
 
@@ -256,13 +256,13 @@ void SegmentLog::FailWaiting() {
   }
 }
 
-SegmentLog::Done SegmentLog::Counted(size_t bytes, Done done) {
-  ++writes_under_way_;
+SegmentLog::Done SegmentLog::TrackWrite(size_t bytes, Done done) {
+  ++writes_in_flight_;
   return [this, alive = alive_, bytes, done = std::move(done)](Status status) {
     if (*alive) {
-      CHECK_GT(writes_under_way_, 0u);
+      CHECK_GT(writes_in_flight_, 0u);
       CHECK_GE(unwritten_bytes_, bytes);
-      --writes_under_way_;
+      --writes_in_flight_;
       unwritten_bytes_ -= bytes;
     }
     done(std::move(status));
@@ -301,7 +301,7 @@ bool SegmentLog::StartSegment(const Waiting& write) {
   const auto spare = std::find_if(spares_.begin(), spares_.end(), fits);
   if (spare == spares_.end()) {
     SIM_MARK("a write waits for a segment");
-    OrderSpare(bytes);
+    RequestSpare(bytes);
     return false;
   }
   Segment segment = std::move(*spare);
@@ -309,7 +309,7 @@ bool SegmentLog::StartSegment(const Waiting& write) {
   CHECK_EQ(segment.file.use_count(), 1);  // Invariant 2: a file that is reused has no readers.
   segment.start = write.first;
   segments_.insert_or_assign(write.first, std::move(segment));
-  OrderSpare();
+  RequestSpare();
   return true;
 }
 
@@ -319,7 +319,7 @@ void SegmentLog::WriteBatch(Waiting write) {
   const uint64_t offset = kBlockBytes + (write.first - segment.start);
   const std::string_view bytes = write.padded->view();
   CHECK_LE(offset + bytes.size(), segment.file->size());
-  write.done = Counted(bytes.size(), std::move(write.done));
+  write.done = TrackWrite(bytes.size(), std::move(write.done));
   if (write.first != segment.start) {
     segment.file->SubmitWrite(offset, bytes,
                               [buffer = std::move(write.padded), done = std::move(write.done)](
@@ -347,20 +347,20 @@ void SegmentLog::WriteBatch(Waiting write) {
   segment.file->SubmitWrite(offset, bytes, one);
 }
 
-void SegmentLog::OrderSpare(uint64_t needed) {
-  if (spare_ordered_ || (needed == 0 && spares_.size() >= options_.spare_segments)) return;
-  spare_ordered_ = true;
+void SegmentLog::RequestSpare(uint64_t needed) {
+  if (spare_requested_ || (needed == 0 && spares_.size() >= options_.spare_segments)) return;
+  spare_requested_ = true;
   const std::string path = NewPath();
   const uint64_t bytes = std::max(NextSegmentBytes(), needed);
   disk_.CreateZeroedInBackground(
       path, bytes, [this, path, alive = alive_](StatusOr<std::unique_ptr<File>> file) {
         if (!*alive) return;
-        spare_ordered_ = false;
-        NoteRoom(file.status());
+        spare_requested_ = false;
+        RecordCreationResult(file.status());
         if (!file.ok()) return FailWaiting();
         spares_.push_back({path, std::move(*file), kMaxLsn});
         RunWaiting();
-        OrderSpare();
+        RequestSpare();
         disk_.Flush();
       });
 }
@@ -388,26 +388,26 @@ void SegmentLog::SetLowOnSpace(bool low) {
 }
 
 void SegmentLog::Retry() {
-  if (!spare_ordered_) FailWaiting();
+  if (!spare_requested_) FailWaiting();
   RunWaiting();
-  OrderSpare();
+  RequestSpare();
   // Recycled segments have made a new file unnecessary, so no later attempt would clear the error.
-  if (!spare_ordered_) NoteRoom(OkStatus());
+  if (!spare_requested_) RecordCreationResult(OkStatus());
 }
 
 void SegmentLog::MakeRoom(uint64_t bytes) {
   if (!low_on_space_ && bytes_on_disk() < bytes && spares_.size() < options_.max_spare_segments)
-    OrderSpare(options_.segment_bytes);
+    RequestSpare(options_.segment_bytes);
 }
 
-void SegmentLog::NoteRoom(const Status& made) {
-  const bool news = made.ok() != room_.ok();
-  room_ = made;
-  if (!news) return;
+void SegmentLog::RecordCreationResult(const Status& result) {
+  const bool changed = result.ok() != room_.ok();
+  room_ = result;
+  if (!changed) return;
   SIM_MARK("creating a segment fails, or succeeds again");
-  if (!made.ok()) {
-    const bool full = made.code() == StatusCode::kResourceExhausted;
-    log::Error("log {}: cannot create a segment file: {}{}", directory_, ToString(made),
+  if (!result.ok()) {
+    const bool full = result.code() == StatusCode::kResourceExhausted;
+    log::Error("log {}: cannot create a segment file: {}{}", directory_, ToString(result),
                full ? "; the disk is full, so writes to this copy wait until space is freed" : "");
   } else {
     log::Info("log {}: segment files are available again", directory_);
@@ -445,7 +445,7 @@ void SegmentLog::RestartAt(const LogTail& tail) {
   index_.clear();
   DropSegmentsFrom(Lsn());
   tail_ = tail;
-  damaged_at_tail_ = false;
+  corrupt_at_tail_ = false;
 }
 
 SegmentLog::Segment* SegmentLog::SegmentOf(Lsn lsn) {
@@ -472,11 +472,11 @@ Status SegmentLog::Read(Lsn from, Lsn limit, size_t max_bytes, std::string* out)
     CHECK(holds != nullptr);
     if (holds != segment) reader.emplace(*(segment = holds)->file);
     auto batch = BatchAt(*reader, kBlockBytes + (entry->first - segment->start));
-    const bool sound = batch.ok() && batch->header().checksum == entry->checksum;
-    if (!sound && !out->empty()) break;
+    const bool intact = batch.ok() && batch->header().checksum == entry->checksum;
+    if (!intact && !out->empty()) break;
     if (!batch.ok())
       return WithContext(batch.status(), fmt::format("{} at LSN {}", segment->path, entry->first));
-    if (!sound) {
+    if (!intact) {
       return Corrupt("{}: the log batch at LSN {} is not the one that was written there",
                      segment->path, entry->first);
     }
@@ -507,40 +507,40 @@ bool SegmentLog::Holds(const BatchEntry& wanted) const {
          entry->checksum == wanted.checksum && entry->end <= PlacedEnd();
 }
 
-void SegmentLog::MendBatch(std::shared_ptr<const AlignedBuffer> padded, const BatchEntry& entry,
+void SegmentLog::RepairBatch(std::shared_ptr<const AlignedBuffer> padded, const BatchEntry& entry,
                            Done done) {
   CHECK(Holds(entry));
   CHECK_EQ(padded->size(), entry.end - entry.first);
   const Segment& segment = *SegmentOf(entry.first);
-  WriteAgain(segment.file, kBlockBytes + (entry.first - segment.start), std::move(padded),
+  Rewrite(segment.file, kBlockBytes + (entry.first - segment.start), std::move(padded),
              std::move(done));
 }
 
-void SegmentLog::MendHeader(Lsn segment_start, Done done) {
+void SegmentLog::RepairHeader(Lsn segment_start, Done done) {
   const auto segment = segments_.find(segment_start);
   if (segment == segments_.end()) return;
   auto header = std::make_shared<AlignedBuffer>();
   header->Append(EncodeSegmentHeader(volume_, segment_start));
-  WriteAgain(segment->second.file, 0, std::move(header), std::move(done));
+  Rewrite(segment->second.file, 0, std::move(header), std::move(done));
 }
 
-void SegmentLog::WriteAgain(const std::shared_ptr<File>& file, uint64_t offset,
+void SegmentLog::Rewrite(const std::shared_ptr<File>& file, uint64_t offset,
                             std::shared_ptr<const AlignedBuffer> padded, Done done) {
-  mending_.push_back(file);
+  repairing_.push_back(file);
   unwritten_bytes_ += padded->size();
   const std::string_view bytes = padded->view();
   done = [this, alive = alive_, raw = file.get(), done = std::move(done)](Status status) {
     if (!*alive) return;
-    const auto held = std::find_if(mending_.begin(), mending_.end(),
+    const auto held = std::find_if(repairing_.begin(), repairing_.end(),
                                    [raw](const auto& each) { return each.get() == raw; });
-    CHECK(held != mending_.end());
+    CHECK(held != repairing_.end());
     // The file must be destroyed last, because this is one of its callbacks.
-    const std::shared_ptr<File> mended = std::move(*held);
-    mending_.erase(held);
+    const std::shared_ptr<File> repaired = std::move(*held);
+    repairing_.erase(held);
     done(std::move(status));
   };
   file->SubmitWrite(offset, bytes,
-                    [padded = std::move(padded), done = Counted(bytes.size(), std::move(done))](
+                    [padded = std::move(padded), done = TrackWrite(bytes.size(), std::move(done))](
                         Status status) { done(status); });
   disk_.Flush();
 }

@@ -94,12 +94,12 @@ class SegmentLog {
   const std::deque<BatchEntry>& index() const { return index_; }
   /// Returns true if Open() found data after the tail that may be the remains of an acknowledged
   /// batch.
-  bool damaged_at_tail() const { return damaged_at_tail_; }
+  bool corrupt_at_tail() const { return corrupt_at_tail_; }
   /// Returns the highest VDL that any batch of the log has carried.
   Lsn vdl_seen() const { return vdl_seen_; }
   /// Resets corrupt_at_tail(). Call this once the doubtful batch has been received again, or is
   /// known never to have been durable.
-  void ClearDamage() { damaged_at_tail_ = false; }
+  void ClearTailCorruption() { corrupt_at_tail_ = false; }
 
   /// Appends a batch, which must chain to the tail, and calls `done` when it is durable or the
   /// write has failed. The buffer is shared so that both copies of a daemon can write the same
@@ -133,10 +133,10 @@ class SegmentLog {
   /// segment.
   bool Holds(const BatchEntry& entry) const;
   /// Rewrites a batch in place. Requires Holds(entry).
-  void MendBatch(std::shared_ptr<const AlignedBuffer> padded, const BatchEntry& entry, Done done);
+  void RepairBatch(std::shared_ptr<const AlignedBuffer> padded, const BatchEntry& entry, Done done);
   /// Rewrites the header of the segment that starts at `segment_start`. If that segment no longer
   /// exists, does nothing and does not call `done`.
-  void MendHeader(Lsn segment_start, Done done);
+  void RepairHeader(Lsn segment_start, Done done);
 
   /// Retries creating a segment file after a failure. If the disk is full, appended batches keep
   /// waiting for the file. After any other error they fail.
@@ -145,8 +145,8 @@ class SegmentLog {
   /// most one file.
   void MakeRoom(uint64_t bytes);
   /// Speeds up the disk's background work if a batch waits for a file, because that delays commits.
-  void Hurry() {
-    if (!waiting_.empty()) disk_.Hurry();
+  void Expedite() {
+    if (!waiting_.empty()) disk_.Expedite();
   }
   /// While `low` is set, the log keeps only the minimum number of unused segment files.
   void SetLowOnSpace(bool low);
@@ -160,7 +160,7 @@ class SegmentLog {
   /// Returns the number of batches that wait for a segment file.
   size_t writes_waiting() const { return waiting_.size(); }
   /// Returns the number of writes that were submitted to the disk and have not completed.
-  size_t writes_under_way() const { return writes_under_way_; }
+  size_t writes_in_flight() const { return writes_in_flight_; }
   /// Returns the total size of the batches that are waiting or in flight.
   size_t unwritten_bytes() const { return unwritten_bytes_; }
   const std::string& directory() const { return directory_; }
@@ -190,15 +190,15 @@ class SegmentLog {
   bool StartSegment(const Waiting& write);
   /// Starts creating a spare file in the background. If `needed` is not 0, the file has at least
   /// that many bytes. If it is 0, a file is created only if there are too few spares.
-  void OrderSpare(uint64_t needed = 0);
+  void RequestSpare(uint64_t needed = 0);
   uint64_t NextSegmentBytes() const;
   /// Stores the result of creating a file, and logs each change between success and failure.
-  void NoteRoom(const Status& made);
+  void RecordCreationResult(const Status& result);
   void RunWaiting();
   void FailWaiting();
   /// Counts a write as in flight, and returns a callback that uncounts it and then calls `done`.
-  Done Counted(size_t bytes, Done done);
-  void WriteAgain(const std::shared_ptr<File>& file, uint64_t offset,
+  Done TrackWrite(size_t bytes, Done done);
+  void Rewrite(const std::shared_ptr<File>& file, uint64_t offset,
                   std::shared_ptr<const AlignedBuffer> padded, Done done);
   void DropSegmentsFrom(Lsn lsn);
   Segment* SegmentOf(Lsn lsn);
@@ -211,16 +211,16 @@ class SegmentLog {
   SegmentLogOptions options_;
   std::map<Lsn, Segment> segments_;  // Keyed by start LSN.
   std::vector<Segment> spares_;
-  std::vector<std::shared_ptr<File>> mending_;  // One entry for each repair write in flight.
+  std::vector<std::shared_ptr<File>> repairing_;  // One entry for each repair write in flight.
   std::deque<BatchEntry> index_;
   std::deque<Waiting> waiting_;  // The batches that wait for a segment file.
   LogTail tail_;
   Lsn vdl_seen_;
-  bool damaged_at_tail_ = false;
-  bool spare_ordered_ = false;
+  bool corrupt_at_tail_ = false;
+  bool spare_requested_ = false;
   bool low_on_space_ = false;
   Status room_;  // The result of the last attempt to create a file.
-  size_t writes_under_way_ = 0;
+  size_t writes_in_flight_ = 0;
   size_t unwritten_bytes_ = 0;
   uint64_t next_number_ = 1;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);

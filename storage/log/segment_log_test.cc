@@ -107,7 +107,7 @@ class SegmentLogTest : public testing::Test {
   }
 
   /// Overwrites one byte of the batch at `lsn`, or of the header of its segment.
-  void Damage(Lsn lsn, char with, size_t offset = 150, bool in_header = false) {
+  void CorruptByte(Lsn lsn, char with, size_t offset = 150, bool in_header = false) {
     const auto names = disk_->List(directory_ / "log");
     for (const auto& name : *names) {
       if (name.ends_with(".partial")) continue;  // The next file is still being created.
@@ -141,7 +141,7 @@ TEST_F(SegmentLogTest, SurvivesReopenAcrossSegments) {
   Reopen();
   EXPECT_EQ(log_->tail(), tail);
   EXPECT_EQ(log_->index().size(), batches);
-  EXPECT_FALSE(log_->damaged_at_tail());
+  EXPECT_FALSE(log_->corrupt_at_tail());
   std::string bytes;
   ASSERT_TRUE(log_->Read(kFirstLogLsn, kMaxLsn, 1 << 30, &bytes).ok());
   size_t found = 0;
@@ -154,7 +154,7 @@ TEST_F(SegmentLogTest, SurvivesReopenAcrossSegments) {
   Append(10);
 }
 
-TEST_F(SegmentLogTest, EpochOpeningCutsTheOldTailForGood) {
+TEST_F(SegmentLogTest, EpochOpeningTruncatesTheOldTailDurably) {
   for (int i = 0; i < 3; ++i) Append(10);
   const LogTail kept = log_->tail();
   for (int i = 0; i < 12; ++i) Append(10);  // This reaches into a second segment.
@@ -180,13 +180,13 @@ TEST_F(SegmentLogTest, AFailedOpeningDoesNotHideTheKeptLog) {
   log_->TruncateTo(kept.end);
   Append(10);
   EXPECT_EQ(log_->tail().end, longer.end);
-  const Lsn drained = log_->tail().end;
+  const Lsn checkpointed = log_->tail().end;
   Append(10, Epoch(3), 2 << 20);
   const LogTail tail = log_->tail();
   Reopen();
   EXPECT_EQ(log_->tail(), tail);
   EXPECT_EQ(log_->index().size(), 3u);
-  Reopen(drained);
+  Reopen(checkpointed);
   EXPECT_EQ(log_->tail(), tail);
 }
 
@@ -203,52 +203,52 @@ TEST_F(SegmentLogTest, TheLogAgreesWithTheBase) {
   EXPECT_EQ(log_->tail(), longer);
 }
 
-TEST_F(SegmentLogTest, TornOrRottenTailIsReported) {
+TEST_F(SegmentLogTest, TornOrCorruptTailIsReported) {
   for (int i = 0; i < 4; ++i) Append(10);
   const Lsn last = log_->tail().last_lsn;
-  Damage(last, 'x');
+  CorruptByte(last, 'x');
   Reopen();
   EXPECT_EQ(log_->tail().end, last);
-  EXPECT_TRUE(log_->damaged_at_tail());
+  EXPECT_TRUE(log_->corrupt_at_tail());
   Append(10);  // The position may be written again, because it was never reported as durable.
   Reopen();
-  EXPECT_FALSE(log_->damaged_at_tail());
+  EXPECT_FALSE(log_->corrupt_at_tail());
 }
 
-TEST_F(SegmentLogTest, ALastBatchWhoseHeaderIsDamagedIsReported) {
+TEST_F(SegmentLogTest, ALastBatchWithACorruptHeaderIsReported) {
   for (int i = 0; i < 4; ++i) Append(10);
   const Lsn last = log_->tail().last_lsn;
   // The offsets of the magic, version, volume, position and length.
   for (const size_t at : {3, 9, 20, 45, 90}) {
-    Damage(last, 'x', at);
+    CorruptByte(last, 'x', at);
     Reopen();
     EXPECT_EQ(log_->tail().end, last) << at;
-    EXPECT_TRUE(log_->damaged_at_tail()) << at;
+    EXPECT_TRUE(log_->corrupt_at_tail()) << at;
     Append(10);
   }
 }
 
 /// A file with a corrupt header must not be treated as empty, because its batches were
 /// acknowledged.
-TEST_F(SegmentLogTest, ADamagedHeaderDoesNotEndTheLog) {
+TEST_F(SegmentLogTest, ACorruptSegmentHeaderDoesNotEndTheLog) {
   for (int i = 0; i < 4; ++i) Append(10);
   const LogTail tail = log_->tail();
-  Damage(tail.last_lsn, 'x', 30, true);
+  CorruptByte(tail.last_lsn, 'x', 30, true);
   Reopen();
   EXPECT_EQ(log_->tail(), tail);
-  EXPECT_FALSE(log_->damaged_at_tail());
-  Damage(kFirstLogLsn, 'x');
+  EXPECT_FALSE(log_->corrupt_at_tail());
+  CorruptByte(kFirstLogLsn, 'x');
   Reopen();
   EXPECT_EQ(log_->tail().end, kFirstLogLsn);
-  EXPECT_TRUE(log_->damaged_at_tail());
+  EXPECT_TRUE(log_->corrupt_at_tail());
 }
 
-TEST_F(SegmentLogTest, DamageInTheMiddleIsNotTakenForTheEnd) {
+TEST_F(SegmentLogTest, CorruptionInTheMiddleIsNotTreatedAsTheEnd) {
   for (int i = 0; i < 20; ++i) Append(10);
-  Damage(kFirstLogLsn + 2 * kBlockBytes, 'x');
+  CorruptByte(kFirstLogLsn + 2 * kBlockBytes, 'x');
   Reopen();
   EXPECT_EQ(log_->tail().end, kFirstLogLsn + 2 * kBlockBytes);
-  EXPECT_TRUE(log_->damaged_at_tail());
+  EXPECT_TRUE(log_->corrupt_at_tail());
   Append(10);
 }
 
@@ -337,7 +337,7 @@ TEST_F(SegmentLogTest, ANewLogStartsWithSmallFiles) {
   log_.reset();
 }
 
-TEST_F(SegmentLogTest, FilesAreMadeAheadForWhatIsToCome) {
+TEST_F(SegmentLogTest, FilesArePreallocated) {
   CountedFiles disk(*disk_);
   log_ = std::move(
       *SegmentLog::Open(disk, directory_ / "new", kVolume, {.segment_bytes = 4 << 20}, Lsn()));
@@ -444,7 +444,7 @@ TEST_F(SegmentLogTest, RefusesALogOfAnotherVolume) {
   log_.reset();
 }
 
-TEST(SuperblockSlot, OneThatNobodyCouldHaveWrittenIsRefused) {
+TEST(SuperblockSlot, AnOverlongFieldIsRefused) {
   const std::string name(kSuperblockNameBytesMax, 'n');
   std::string slot = Superblock{.cluster_id = name}.Encode();
   EXPECT_EQ(Superblock::Decode(slot)->cluster_id, name);
@@ -518,25 +518,25 @@ TEST_F(SegmentLogTest, TheFirstSuperblockIsNotOverwrittenByTheNext) {
   EXPECT_EQ((*again)->current().promised, Epoch());
 }
 
-TEST_F(SegmentLogTest, DamageIsFoundAndMended) {
+TEST_F(SegmentLogTest, CorruptionIsFoundAndRepaired) {
   for (int i = 0; i < 12; ++i) Append(2'000);
   const BatchEntry lost = log_->index()[5];
   std::string batch;
   ASSERT_TRUE(log_->Read(lost.first, lost.end, 1, &batch).ok());
-  const auto damage = [&] {
-    LogDamage all;
+  const auto corruption = [&] {
+    LogCorruption all;
     for (Lsn at;;) {
       const LogPiece piece = log_->PieceAt(at, kMaxLsn, 10'000);
       if (piece.batches.empty()) return all;
-      const LogDamage found = FindDamage(piece);
+      const LogCorruption found = FindCorruption(piece);
       all.header |= found.header;
       all.batches.insert(all.batches.end(), found.batches.begin(), found.batches.end());
       at = piece.batches.back().end;
     }
   };
-  EXPECT_FALSE(damage().header);
-  EXPECT_TRUE(damage().batches.empty());
-  Damage(lost.first, 'x');
+  EXPECT_FALSE(corruption().header);
+  EXPECT_TRUE(corruption().batches.empty());
+  CorruptByte(lost.first, 'x');
   std::string before;
   EXPECT_TRUE(log_->Read(kFirstLogLsn, kMaxLsn, 1 << 20, &before).ok());
   EXPECT_EQ(before.size(), 5 * batch.size());
@@ -545,9 +545,9 @@ TEST_F(SegmentLogTest, DamageIsFoundAndMended) {
   const LogPiece piece = log_->PieceAt(lost.first, lost.end, 1);
   ASSERT_EQ(piece.batches.size(), 1u);
   ASSERT_TRUE(piece.file->WriteNow(0, std::string(kBlockBytes, 'x')).ok());
-  EXPECT_TRUE(damage().header);
-  ASSERT_EQ(damage().batches.size(), 1u);
-  EXPECT_EQ(damage().batches[0].first, lost.first);
+  EXPECT_TRUE(corruption().header);
+  ASSERT_EQ(corruption().batches.size(), 1u);
+  EXPECT_EQ(corruption().batches[0].first, lost.first);
 
   const auto view = BatchView::Parse(batch);
   auto padded = std::make_shared<AlignedBuffer>(view->header().padded_bytes());
@@ -558,11 +558,11 @@ TEST_F(SegmentLogTest, DamageIsFoundAndMended) {
     EXPECT_TRUE(status.ok()) << status;
     if (++written == 2) loop_.Stop();
   };
-  log_->MendBatch(std::move(padded), lost, done);
-  log_->MendHeader(piece.segment_start, done);
+  log_->RepairBatch(std::move(padded), lost, done);
+  log_->RepairHeader(piece.segment_start, done);
   loop_.Run();
-  EXPECT_FALSE(damage().header);
-  EXPECT_TRUE(damage().batches.empty());
+  EXPECT_FALSE(corruption().header);
+  EXPECT_TRUE(corruption().batches.empty());
   const LogTail tail = log_->tail();
   Reopen();
   EXPECT_EQ(log_->tail(), tail);

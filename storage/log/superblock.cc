@@ -26,7 +26,7 @@ std::string Superblock::Encode() const {
   PutFixed(&out, copy.value());
   PutFixed(&out, promised.value());
   out.append(writer.view());
-  PutFixed(&out, static_cast<uint8_t>(standing));
+  PutFixed(&out, static_cast<uint8_t>(membership_state));
   PutLengthPrefixed(&out, cluster_id);
   PutLengthPrefixed(&out, az);
   PutLengthPrefixed(&out, membership);
@@ -59,7 +59,7 @@ StatusOr<Superblock> Superblock::Decode(std::string_view slot) {
   s.copy = CopyId(in.Fixed<uint64_t>());
   s.promised = Epoch(in.Fixed<uint64_t>());
   std::memcpy(s.writer.bytes.data(), in.Bytes(16).data(), 16);
-  s.standing = static_cast<CopyStanding>(in.Fixed<uint8_t>());
+  s.membership_state = static_cast<MembershipState>(in.Fixed<uint8_t>());
   s.cluster_id = in.LengthPrefixed();
   s.az = in.LengthPrefixed();
   s.membership = in.LengthPrefixed();

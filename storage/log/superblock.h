@@ -28,7 +28,7 @@ inline constexpr size_t kSuperblockNameBytesMax = 255;
 inline constexpr size_t kSuperblockMembershipBytesMax = 2048;
 
 /// Says whether a copy counts towards quorums. The values are stored on disk.
-enum class CopyStanding : uint8_t {
+enum class MembershipState : uint8_t {
   kMember = 1,  // The copy counts in quorums, provided that the membership lists it.
   /// The copy started with an empty disk. It counts in no quorum until it has been rebuilt and
   /// admitted.
@@ -40,7 +40,7 @@ struct Superblock {
   uint64_t sequence = 0;
   Uuid volume;
   CopyId copy;
-  CopyStanding standing = CopyStanding::kMember;
+  MembershipState membership_state = MembershipState::kMember;
   /// The highest epoch that the copy has promised.
   Epoch promised;
   Uuid writer;  // The writer to which that epoch was promised.

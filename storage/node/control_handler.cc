@@ -25,7 +25,7 @@ void ControlHandler::Answer(const std::string& request, topology::ControlReply r
     return reply(EncodeOutcome(copy_switch_.AcceptNewDisk(ControlMount(request))));
   if (!serving_.started()) return reply(R"({"error":"this AZ has no usable copy yet"})");
   if (command == "checkpoint") {
-    serving_.drainer().DrainSoon();
+    serving_.checkpointer().ForceCheckpoint();
     return reply("{}");
   }
   if (command == "hash") return AnswerHash(std::move(reply));
@@ -46,7 +46,7 @@ void ControlHandler::AnswerAttachOrDetach(const std::string& request, bool attac
 void ControlHandler::AnswerHash(topology::ControlReply reply) {
   auto hashes = std::make_shared<std::vector<CopyHash>>();
   // A split that has just finished replaces the base store's groups on the home thread.
-  serving_.drainer().RunAloneWhenIdle(
+  serving_.checkpointer().RunExclusiveWhenIdle(
       [this, hashes] {
         for (const auto& slot : copies_.slots()) {
           if (!slot->serves()) continue;

@@ -12,10 +12,10 @@ namespace sixfold::storage {
 
 namespace {
 
-constexpr uint64_t kLookMs = 500;
-constexpr uint64_t kReturnMsMin = 1'000;   // The first delay before a failed copy is probed.
-constexpr uint64_t kReturnMsMax = 30'000;  // The delay doubles up to this limit.
-constexpr uint64_t kWellMs = 60'000;       // This much time online resets the delay.
+constexpr uint64_t kDiskCheckIntervalMs = 500;
+constexpr uint64_t kMinProbeDelayMs = 1'000;   // The first delay before a failed copy is probed.
+constexpr uint64_t kMaxProbeDelayMs = 30'000;  // The delay doubles up to this limit.
+constexpr uint64_t kProbeDelayResetMs = 60'000;       // This much time online resets the delay.
 
 }  // namespace
 
@@ -29,7 +29,7 @@ CopySwitch::CopySwitch(Disk& disk, const Clock& clock, const NodeOptions& option
       serving_(serving),
       sessions_(sessions),
       catch_up_(catch_up) {
-  for (Order& order : orders_) order.failed_ms = clock_.MonotonicMillis();
+  for (Transition& transition : transitions_) transition.failed_ms = clock_.MonotonicMillis();
 }
 
 CopySlot* CopySwitch::Find(CopyId copy) {
@@ -42,15 +42,15 @@ CopySlot* CopySwitch::Find(CopyId copy) {
 void CopySwitch::Detach(CopyId copy, Done done) {
   CopySlot* slot = Find(copy);
   if (slot == nullptr) return done(NotFound("AZ {} has no copy {}", options_.az, copy));
-  slot->trouble = OkStatus();
+  slot->failure = OkStatus();
   if (slot->detached()) {
     slot->Close();  // A failed copy that is being examined holds its lock.
     return done(OkStatus());
   }
-  Order& order = orders_[slot->number];
-  order.attach = false;
-  order.waiting.push_back(std::move(done));
-  Leave(*slot);
+  Transition& transition = transitions_[slot->number];
+  transition.attach = false;
+  transition.waiting.push_back(std::move(done));
+  TakeOffline(*slot);
 }
 
 void CopySwitch::Attach(CopyId copy, Done done) {
@@ -61,14 +61,14 @@ void CopySwitch::Attach(CopyId copy, Done done) {
   if (!mounted.ok()) return done(mounted);
   if (slot->detached()) {
     slot->directory = directory;
-    return done(Open(*slot, /*base_sound=*/true));
+    return done(Open(*slot, /*base_intact=*/true));
   }
-  if (!slot->out && slot->host->health().ok()) return done(OkStatus());
+  if (!slot->offline && slot->host->health().ok()) return done(OkStatus());
   // The copy has failed or is still leaving. Its files must be closed before it is reopened.
-  Order& order = orders_[slot->number];
-  order.attach = true;
-  order.waiting.push_back(std::move(done));
-  Leave(*slot);
+  Transition& transition = transitions_[slot->number];
+  transition.attach = true;
+  transition.waiting.push_back(std::move(done));
+  TakeOffline(*slot);
 }
 
 Status CopySwitch::AcceptNewDisk(const std::string& mount) {
@@ -83,7 +83,7 @@ Status CopySwitch::AcceptNewDisk(const std::string& mount) {
     ASSIGN_OR_RETURN(const auto found, FindCopy(disk_, options, slot->directory));
     if (found.has_value()) continue;
     RETURN_IF_ERROR(AcceptEmptyDisk(disk_, slot->directory));
-    RETURN_IF_ERROR(Open(*slot, /*base_sound=*/true));
+    RETURN_IF_ERROR(Open(*slot, /*base_intact=*/true));
     accepted = true;
   }
   if (accepted) return OkStatus();
@@ -93,11 +93,11 @@ Status CopySwitch::AcceptNewDisk(const std::string& mount) {
       mount);
 }
 
-void CopySwitch::Leave(CopySlot& slot) {
-  if (!slot.out) {
+void CopySwitch::TakeOffline(CopySlot& slot) {
+  if (!slot.offline) {
     log::Info("copy {} at {} is going offline", slot.id(), slot.directory);
-    slot.out_id = slot.id();
-    slot.out = true;
+    slot.offline_id = slot.id();
+    slot.offline = true;
     sessions_.ReleaseComparisons();
     serving_.ChooseServedCopy();
     copies_.MarkChanged();
@@ -108,21 +108,21 @@ void CopySwitch::Leave(CopySlot& slot) {
 
 Status CopySwitch::ReplaceLostCopy(CopySlot& slot) {
   RETURN_IF_ERROR(disk_.MakeDirectories(slot.directory));
-  return Open(slot, /*base_sound=*/true);
+  return Open(slot, /*base_intact=*/true);
 }
 
 void CopySwitch::Tick() {
   for (const auto& slot : copies_.slots()) {
-    TakeOutFailed(*slot);
-    if (slot->out && !slot->detached()) CloseFiles(*slot);
+    TakeOfflineIfFailed(*slot);
+    if (slot->offline && !slot->detached()) CloseFiles(*slot);
   }
   const uint64_t now_ms = clock_.MonotonicMillis();
-  if (now_ms < looked_ms_ + kLookMs) return;
-  looked_ms_ = now_ms;
+  if (now_ms < last_check_ms_ + kDiskCheckIntervalMs) return;
+  last_check_ms_ = now_ms;
   for (const auto& slot : copies_.slots()) {
-    LookForItsDisk(*slot);
+    CheckDirectoryExists(*slot);
     CheckLogFiles(*slot);
-    LookForItsReturn(*slot, now_ms);
+    ProbeFailedCopy(*slot, now_ms);
   }
   StartVolumeOnceFound();
 }
@@ -146,38 +146,38 @@ void CopySwitch::CheckLogFiles(CopySlot& slot) {
         slot.id(), deleted);
   }
   slot.deleted_segment = std::move(deleted);
-  if (!slot.deleted_segment.empty()) serving_.drainer().DrainSoon();
+  if (!slot.deleted_segment.empty()) serving_.checkpointer().ForceCheckpoint();
 }
 
 /// Fails the copy if its directory has been removed or unmounted. Writes to its open files could
 /// still succeed, but their data would be lost.
-void CopySwitch::LookForItsDisk(CopySlot& slot) {
-  if (slot.host == nullptr || slot.out || !slot.host->health().ok()) return;
+void CopySwitch::CheckDirectoryExists(CopySlot& slot) {
+  if (slot.host == nullptr || slot.offline || !slot.host->health().ok()) return;
   if (CopyHost::Exists(disk_, slot.directory).value_or(false)) return;
-  const Status there = CheckItIsThere(slot);
-  if (!there.ok()) slot.host->Fail(there);
+  const Status present = CheckSameCopyIsPresent(slot);
+  if (!present.ok()) slot.host->Fail(present);
 }
 
-void CopySwitch::TakeOutFailed(CopySlot& slot) {
-  if (slot.host == nullptr || slot.out || slot.host->health().ok()) return;
-  slot.trouble = slot.host->health();
-  Order& order = orders_[slot.number];
+void CopySwitch::TakeOfflineIfFailed(CopySlot& slot) {
+  if (slot.host == nullptr || slot.offline || slot.host->health().ok()) return;
+  slot.failure = slot.host->health();
+  Transition& transition = transitions_[slot.number];
   const uint64_t now_ms = clock_.MonotonicMillis();
-  if (now_ms >= order.returned_ms + kWellMs) order.pause_ms = 0;
-  order.pause_ms = std::clamp(2 * order.pause_ms, kReturnMsMin, kReturnMsMax);
-  order.look_at_ms = now_ms + order.pause_ms;
-  order.failed_ms = now_ms;
-  Leave(slot);
+  if (now_ms >= transition.returned_ms + kProbeDelayResetMs) transition.probe_delay_ms = 0;
+  transition.probe_delay_ms = std::clamp(2 * transition.probe_delay_ms, kMinProbeDelayMs, kMaxProbeDelayMs);
+  transition.next_probe_ms = now_ms + transition.probe_delay_ms;
+  transition.failed_ms = now_ms;
+  TakeOffline(slot);
 }
 
 bool CopySwitch::MayReturn(const CopySlot& slot) const {
-  return slot.detached() && !slot.trouble.ok();
+  return slot.detached() && !slot.failure.ok();
 }
 
 /// Returns OK if the slot's directory holds the same copy that failed. An empty directory may be
 /// the mount point of a missing disk, so no copy is created there unless an operator requests it.
 /// Moving an unreadable copy out of the way counts as such a request.
-Status CopySwitch::CheckItIsThere(const CopySlot& slot) const {
+Status CopySwitch::CheckSameCopyIsPresent(const CopySlot& slot) const {
   ASSIGN_OR_RETURN(const auto found, FindCopy(disk_, options_, slot.directory));
   if (!found.has_value() && slot.id() == CopyId())
     return CheckDiskIsMounted(disk_, options_, slot.directory);
@@ -195,18 +195,18 @@ Status CopySwitch::CheckItIsThere(const CopySlot& slot) const {
   return OkStatus();
 }
 
-void CopySwitch::LookForItsReturn(CopySlot& slot, uint64_t now_ms) {
-  Order& order = orders_[slot.number];
-  if (!MayReturn(slot) || order.looking || now_ms < order.look_at_ms) return;
+void CopySwitch::ProbeFailedCopy(CopySlot& slot, uint64_t now_ms) {
+  Transition& transition = transitions_[slot.number];
+  if (!MayReturn(slot) || transition.probing || now_ms < transition.next_probe_ms) return;
   // There may be a substitute copy on the sibling's disk, which may have been unmounted too.
   if (HasEmptyMount(slot)) slot.directory = DirectoryOfCopy(disk_, options_, slot.number);
-  if (const Status there = CheckItIsThere(slot); !there.ok()) {
+  if (const Status present = CheckSameCopyIsPresent(slot); !present.ok()) {
     if (MayBeReplaced(slot, now_ms)) return Replace(slot, now_ms);
-    return StayOut(slot, there);
+    return KeepOffline(slot, present);
   }
-  if (!CopyHost::Exists(disk_, slot.directory).value_or(true)) return Return(slot, true);
-  if (const Status locked = copies_.LockDirectory(slot); !locked.ok()) return StayOut(slot, locked);
-  order.looking = true;
+  if (!CopyHost::Exists(disk_, slot.directory).value_or(true)) return BringOnline(slot, true);
+  if (const Status locked = copies_.LockDirectory(slot); !locked.ok()) return KeepOffline(slot, locked);
+  transition.probing = true;
   const std::string probe = slot.directory + "/probe";
   disk_.CreateZeroedInBackground(
       probe, kBlockBytes,
@@ -214,7 +214,7 @@ void CopySwitch::LookForItsReturn(CopySlot& slot, uint64_t now_ms) {
         if (!*alive) return;
         // A full disk does not keep the copy offline, because writes wait until there is space.
         const bool full = made.status().code() == StatusCode::kResourceExhausted;
-        OnDiskTried(slot, full ? OkStatus() : made.ok() ? disk_.Remove(probe) : made.status());
+        OnDiskProbed(slot, full ? OkStatus() : made.ok() ? disk_.Remove(probe) : made.status());
       });
 }
 
@@ -224,7 +224,7 @@ bool CopySwitch::MayBeReplaced(const CopySlot& slot, uint64_t now_ms) const {
   const NodeOptions& options = options_;
   const CopySlot& other = copies_.sibling(slot);
   if (options.replace_after_ms == 0 || options.mounts.size() < 2 || !other.serves()) return false;
-  if (now_ms < orders_[slot.number].failed_ms + options.replace_after_ms) return false;
+  if (now_ms < transitions_[slot.number].failed_ms + options.replace_after_ms) return false;
   if (slot.directory != options.copy_directories[slot.number]) return false;
   struct statvfs room;
   const auto bytes = other.base->Bytes();
@@ -235,90 +235,90 @@ bool CopySwitch::MayBeReplaced(const CopySlot& slot, uint64_t now_ms) const {
 void CopySwitch::Replace(CopySlot& slot, uint64_t now_ms) {
   const std::string directory = SubstituteDirectory(options_, slot.number);
   log::Warning("copy {} at {} has been offline for {} s; building a replacement at {}", slot.id(),
-               slot.directory, (now_ms - orders_[slot.number].failed_ms) / 1'000, directory);
+               slot.directory, (now_ms - transitions_[slot.number].failed_ms) / 1'000, directory);
   slot.Close();
   slot.directory = directory;
-  slot.out_id = CopyId();
-  if (const Status opened = Open(slot, /*base_sound=*/true); !opened.ok()) StayOut(slot, opened);
+  slot.offline_id = CopyId();
+  if (const Status opened = Open(slot, /*base_intact=*/true); !opened.ok()) KeepOffline(slot, opened);
 }
 
-void CopySwitch::OnDiskTried(CopySlot& slot, const Status& status) {
-  orders_[slot.number].looking = false;
+void CopySwitch::OnDiskProbed(CopySlot& slot, const Status& status) {
+  transitions_[slot.number].probing = false;
   if (!MayReturn(slot)) return;
   const uint64_t now_ms = clock_.MonotonicMillis();
   if (!status.ok() && MayBeReplaced(slot, now_ms)) return Replace(slot, now_ms);
-  if (!status.ok()) return StayOut(slot, status);
-  if (!slot.base_suspect || !serving_.started()) return Return(slot, true);
-  orders_[slot.number].looking = true;
+  if (!status.ok()) return KeepOffline(slot, status);
+  if (!slot.base_suspect || !serving_.started()) return BringOnline(slot, true);
+  transitions_[slot.number].probing = true;
   log::Info("copy {} at {}: verifying its base store before it comes back online", slot.id(),
             slot.directory);
-  auto sound = std::make_shared<Status>();
+  auto verified = std::make_shared<Status>();
   const BaseOptions options{.directory = slot.base_directory(), .volume = copies_.volume()};
-  serving_.drainer().RunInBackground(
-      [options, sound] {
+  serving_.checkpointer().RunInBackground(
+      [options, verified] {
         auto base = BaseStore::Open(options);
-        *sound = base.ok() ? (*base)->Verify() : base.status();
+        *verified = base.ok() ? (*base)->Verify() : base.status();
       },
-      [this, &slot, sound, alive = alive_] {
+      [this, &slot, verified, alive = alive_] {
         if (!*alive) return;
-        orders_[slot.number].looking = false;
+        transitions_[slot.number].probing = false;
         if (!MayReturn(slot)) return;
-        if (!sound->ok()) {
+        if (!verified->ok()) {
           log::Warning(
               "copy {} at {}: verification failed: {}; rebuilding its base store from the other "
               "copies",
-              slot.id(), slot.directory, ToString(*sound));
+              slot.id(), slot.directory, ToString(*verified));
         }
-        Return(slot, sound->ok());
+        BringOnline(slot, verified->ok());
       });
 }
 
-void CopySwitch::Return(CopySlot& slot, bool base_sound) {
+void CopySwitch::BringOnline(CopySlot& slot, bool base_intact) {
   const CopyId id = slot.id();
-  if (const Status opened = Open(slot, base_sound); !opened.ok()) return StayOut(slot, opened);
+  if (const Status opened = Open(slot, base_intact); !opened.ok()) return KeepOffline(slot, opened);
   log::Info("copy {} at {} is back online", id, slot.directory);
 }
 
-void CopySwitch::StayOut(CopySlot& slot, const Status& why) {
-  Order& order = orders_[slot.number];
-  order.pause_ms = std::clamp(2 * order.pause_ms, kReturnMsMin, kReturnMsMax);
-  if (HasEmptyMount(slot)) order.pause_ms = kReturnMsMin;  // This probe is cheap.
-  order.look_at_ms = clock_.MonotonicMillis() + order.pause_ms;
+void CopySwitch::KeepOffline(CopySlot& slot, const Status& why) {
+  Transition& transition = transitions_[slot.number];
+  transition.probe_delay_ms = std::clamp(2 * transition.probe_delay_ms, kMinProbeDelayMs, kMaxProbeDelayMs);
+  if (HasEmptyMount(slot)) transition.probe_delay_ms = kMinProbeDelayMs;  // This probe is cheap.
+  transition.next_probe_ms = clock_.MonotonicMillis() + transition.probe_delay_ms;
   slot.Close();
-  if (ToString(why) != ToString(slot.trouble))
+  if (ToString(why) != ToString(slot.failure))
     log::Info("copy {} at {} remains offline: {}", slot.id(), slot.directory, ToString(why));
-  slot.trouble = why;
+  slot.failure = why;
 }
 
 /// Closes the copy's files, unless a checkpoint, a rebuild or a write still uses them. In that case
 /// the next tick tries again.
 void CopySwitch::CloseFiles(CopySlot& slot) {
-  Order& order = orders_[slot.number];
-  if (order.closing || !slot.host->idle()) return;
-  if (serving_.started() && serving_.drainer().busy()) return;
-  if (!catch_up_.Leave(slot)) return;
-  order.closing = true;
+  Transition& transition = transitions_[slot.number];
+  if (transition.closing || !slot.host->idle()) return;
+  if (serving_.started() && serving_.checkpointer().busy()) return;
+  if (!catch_up_.TakeOffline(slot)) return;
+  transition.closing = true;
   if (!serving_.started()) {
     slot.base.reset();
-    return Closed(slot);
+    return OnFilesClosed(slot);
   }
   // Close it on the checkpoint thread, after any comparison that is still reading it there.
-  serving_.drainer().RunInBackground([&slot] { slot.base.reset(); },
-                                     [this, &slot] { Closed(slot); });
+  serving_.checkpointer().RunInBackground([&slot] { slot.base.reset(); },
+                                     [this, &slot] { OnFilesClosed(slot); });
 }
 
-void CopySwitch::Closed(CopySlot& slot) {
-  Order& order = orders_[slot.number];
+void CopySwitch::OnFilesClosed(CopySlot& slot) {
+  Transition& transition = transitions_[slot.number];
   slot.Close();
-  order.closing = false;
-  log::Info("copy {} at {} is {}: its files are closed", slot.out_id, slot.directory,
-            slot.trouble.ok() ? "detached" : "offline");
-  const Status status = order.attach ? Open(slot, /*base_sound=*/true) : OkStatus();
-  order.attach = false;
-  for (const Done& done : std::exchange(order.waiting, {})) done(status);
+  transition.closing = false;
+  log::Info("copy {} at {} is {}: its files are closed", slot.offline_id, slot.directory,
+            slot.failure.ok() ? "detached" : "offline");
+  const Status status = transition.attach ? Open(slot, /*base_intact=*/true) : OkStatus();
+  transition.attach = false;
+  for (const Done& done : std::exchange(transition.waiting, {})) done(status);
 }
 
-Status CopySwitch::Open(CopySlot& slot, bool base_sound) {
+Status CopySwitch::Open(CopySlot& slot, bool base_intact) {
   CHECK(slot.detached());
   ASSIGN_OR_RETURN(const auto found, FindCopy(disk_, options_, slot.directory));
   // A daemon that started without either of its disks does not know the volume yet.
@@ -328,21 +328,21 @@ Status CopySwitch::Open(CopySlot& slot, bool base_sound) {
                               found->volume.ToString(), copies_.volume().ToString());
   }
   slot.rebuilding = false;
-  slot.waits_for.clear();
+  slot.blocked_reason.clear();
   if (found.has_value()) {
     if (Status opened = copies_.OpenCopy(slot); !opened.ok()) {
       slot.Close();
       return opened;
     }
   }
-  if (!base_sound && slot.host != nullptr) {
+  if (!base_intact && slot.host != nullptr) {
     slot.base.reset();
     slot.rebuilding = true;
   }
-  slot.out = slot.base_suspect = false;
-  slot.trouble = OkStatus();
-  orders_[slot.number].returned_ms = clock_.MonotonicMillis();
-  catch_up_.Enter(slot);
+  slot.offline = slot.base_suspect = false;
+  slot.failure = OkStatus();
+  transitions_[slot.number].returned_ms = clock_.MonotonicMillis();
+  catch_up_.OnCopyOnline(slot);
   // Make the writer reconnect, so that it requests a promise from this copy.
   sessions_.CloseWriters(Unavailable("a copy came online, so the writer must reconnect"));
   return OkStatus();

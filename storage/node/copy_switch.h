@@ -65,34 +65,34 @@ class CopySwitch {
 
  private:
   /// Holds the progress of one slot on its way offline or back online.
-  struct Order {
+  struct Transition {
     bool attach = false;  // Reopen the copy once its files are closed.
     bool closing = false;
     std::vector<Done> waiting;
     // These apply to a failed copy. Times are on the monotonic clock.
-    bool looking = false;      // A background job is checking its disk or base store.
-    uint64_t look_at_ms = 0;   // The time of the next probe.
-    uint64_t pause_ms = 0;     // The current delay between probes.
+    bool probing = false;      // A background job is checking its disk or base store.
+    uint64_t next_probe_ms = 0;   // The time of the next probe.
+    uint64_t probe_delay_ms = 0;     // The current delay between probes.
     uint64_t returned_ms = 0;  // The time at which it last came online.
     uint64_t failed_ms = 0;    // The time at which it failed.
   };
   CopySlot* Find(CopyId copy);
-  void Leave(CopySlot& slot);
+  void TakeOffline(CopySlot& slot);
   void CloseFiles(CopySlot& slot);
-  void Closed(CopySlot& slot);
-  Status Open(CopySlot& slot, bool base_sound);
+  void OnFilesClosed(CopySlot& slot);
+  Status Open(CopySlot& slot, bool base_intact);
   void StartVolumeOnceFound();
-  void LookForItsDisk(CopySlot& slot);
+  void CheckDirectoryExists(CopySlot& slot);
   void CheckLogFiles(CopySlot& slot);
-  void TakeOutFailed(CopySlot& slot);
+  void TakeOfflineIfFailed(CopySlot& slot);
   bool MayReturn(const CopySlot& slot) const;
-  Status CheckItIsThere(const CopySlot& slot) const;
-  void LookForItsReturn(CopySlot& slot, uint64_t now_ms);
+  Status CheckSameCopyIsPresent(const CopySlot& slot) const;
+  void ProbeFailedCopy(CopySlot& slot, uint64_t now_ms);
   bool MayBeReplaced(const CopySlot& slot, uint64_t now_ms) const;
   void Replace(CopySlot& slot, uint64_t now_ms);
-  void OnDiskTried(CopySlot& slot, const Status& status);
-  void Return(CopySlot& slot, bool base_sound);
-  void StayOut(CopySlot& slot, const Status& why);
+  void OnDiskProbed(CopySlot& slot, const Status& status);
+  void BringOnline(CopySlot& slot, bool base_intact);
+  void KeepOffline(CopySlot& slot, const Status& why);
 
   Disk& disk_;
   const Clock& clock_;
@@ -101,8 +101,8 @@ class CopySwitch {
   ServingState& serving_;
   SessionSet& sessions_;
   PeerCatchUp& catch_up_;
-  std::array<Order, 2> orders_;  // Indexed by slot.
-  uint64_t looked_ms_ = 0;
+  std::array<Transition, 2> transitions_;  // Indexed by slot.
+  uint64_t last_check_ms_ = 0;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 

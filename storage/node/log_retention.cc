@@ -46,7 +46,7 @@ void LogRetention::UpdatePositions() {
     for (const CopyReport& report : peer->hello.copies) positions_[report.copy] = report.vdl;
   }
   for (const auto& slot : slots_) {
-    if (slot->takes_part()) positions_[slot->id()] = slot->host->state().applicable();
+    if (slot->online()) positions_[slot->id()] = slot->host->state().applicable();
   }
 }
 

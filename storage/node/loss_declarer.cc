@@ -121,7 +121,7 @@ bool LossDeclarer::IsSurveyComplete() const {
 std::vector<CopyReport> LossDeclarer::CollectReports() const {
   std::vector<CopyReport> reports;
   for (const auto& slot : copies_.slots()) {
-    if (slot->takes_part() && slot->host->health().ok()) reports.push_back(slot->host->Report());
+    if (slot->online() && slot->host->health().ok()) reports.push_back(slot->host->Report());
   }
   for (const auto& peer : operation_->peers->peers()) {
     if (!peer->greeted) continue;
@@ -135,7 +135,7 @@ bool LossDeclarer::StoreDeclaration() {
   bool complete = true;
   for (const auto& slot : copies_.slots()) {
     if (!declaration.survivors.contains(slot->id())) continue;
-    if (!slot->takes_part() || !slot->host->health().ok()) {
+    if (!slot->online() || !slot->host->health().ok()) {
       operation_->write_status.Update(Unavailable(
           "copy {} failed during the declaration; check its disk and try again", slot->id()));
       continue;
@@ -161,7 +161,7 @@ std::vector<LossDeclarer::Replacement> LossDeclarer::ReplaceLostCopies() {
   for (const auto& slot : copies_.slots()) {
     const size_t place = 2 * options_.az_index + slot->number;
     if (!operation_->declaration.membership.IsVacant(place)) continue;
-    if (!slot->detached() || slot->trouble.ok()) continue;
+    if (!slot->detached() || slot->failure.ok()) continue;
     const auto found = FindCopy(seams_.disk, options_, slot->directory);
     if (found.ok() && found->has_value()) continue;  // The copy may still return.
     const bool replace = found.ok() && operation_->request.confirmed;

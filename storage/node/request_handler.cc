@@ -27,7 +27,7 @@ AckState AckStateFor(CopyState::AppendVerdict verdict) {
     case Verdict::kFenced:
       return AckState::kFenced;
     case Verdict::kDiverged:
-    case Verdict::kChoked:
+    case Verdict::kBackpressure:
       return AckState::kFailed;
     case Verdict::kGap:
     case Verdict::kUnpromised:
@@ -118,7 +118,7 @@ Status RequestHandler::OnHello(NodeSession& session, std::string_view body) {
   } else {
     session.sender = hello.sender.empty() ? "unnamed client" : hello.sender;
     for (const auto& slot : copies_.slots()) {
-      if (slot->takes_part()) reply.copies.push_back(slot->host->Report());
+      if (slot->online()) reply.copies.push_back(slot->host->Report());
     }
   }
   session.connection->Send(Code(MessageType::kHelloReply), reply.Encode());
@@ -136,7 +136,7 @@ Status RequestHandler::OnPromise(NodeSession& session, std::string_view body) {
   gathered->reply.epoch = promise.epoch;
   std::vector<CopyHost*> hosts;
   for (const auto& slot : copies_.slots()) {
-    if (slot->takes_part() && slot->host->health().ok()) hosts.push_back(slot->host.get());
+    if (slot->online() && slot->host->health().ok()) hosts.push_back(slot->host.get());
   }
   gathered->left = hosts.size();
   const auto answer = [this, gathered, raw = &session, alive = alive_] {
@@ -172,7 +172,7 @@ Status RequestHandler::OnAppend(NodeSession& session, std::string_view body) {
   bool writing = false;
   Ack refusal{append.epoch, {}};
   for (const auto& slot : copies_.slots()) {
-    if (!slot->takes_part() || slot->rebuilding) continue;
+    if (!slot->online() || slot->rebuilding) continue;
     const auto verdict = slot->host->OnAppend(append.epoch, batch);
     const CopyState& state = slot->host->state();
     // The verdict on another writer's append must not be reported to the current writer.
@@ -196,7 +196,7 @@ Status RequestHandler::OnAppend(NodeSession& session, std::string_view body) {
     session.connection->Send(Code(MessageType::kAck), refusal.Encode());
     if (refusal.copies.size() == copies_.slots().size()) return OkStatus();
   }
-  if (writing && serving_.started()) serving_.feeder().Remember(batch);
+  if (writing && serving_.started()) serving_.feeder().CacheBatch(batch);
   serving_.RecordWriterProgress(append.epoch, view.header().vdl,
                                 SendTimeNs(session, view.header().sent_ns));
   if (!writing) sessions_.SendAcks();
@@ -236,7 +236,7 @@ CopySlot* RequestHandler::ChooseFetchSource(const NodeSession& session, const Fe
   for (const auto& slot : copies_.slots()) {
     if (fetch.copy != CopyId()) {
       const bool its = slot->id() == fetch.copy && session.epoch == fetch.epoch;
-      if (its && slot->takes_part() && slot->host->health().ok() &&
+      if (its && slot->online() && slot->host->health().ok() &&
           slot->host->state().promised() == fetch.epoch)
         return slot.get();
       continue;
@@ -256,9 +256,9 @@ Status RequestHandler::OnFetch(NodeSession& session, std::string_view body) {
   if (CopySlot* const from = ChooseFetchSource(session, fetch); from != nullptr) {
     const bool whole = fetch.copy != CopyId();
     const CopyState& state = from->host->state();
-    reply.vdl = state.given_to_peers();
+    reply.vdl = state.peer_read_limit();
     reply.log_start = from->host->log().start();
-    const Lsn limit = whole ? state.given_to_candidate(fetch.epoch) : reply.vdl;
+    const Lsn limit = whole ? state.candidate_read_limit(fetch.epoch) : reply.vdl;
     const Status status = from->host->log().Read(
         fetch.from, limit, std::min(fetch.max_bytes, kMaxFetchBytes), &reply.batches);
     reply.result = status.ok()                                ? FetchResult::kOk
@@ -287,7 +287,7 @@ void RequestHandler::HandleUnreadableLog(CopySlot& slot, const Fetch& fetch, con
 
 /// Gives the session an image of the base store with the highest LSN.
 void RequestHandler::BeginImage(NodeSession& session) {
-  if (serving_.started()) serving_.drainer().DrainForPeer();
+  if (serving_.started()) serving_.checkpointer().CheckpointForRebuild();
   session.image.reset();
   for (const auto& slot : copies_.slots()) {
     if (!slot->serves()) continue;
@@ -325,23 +325,23 @@ Status RequestHandler::OnFetchBase(NodeSession& session, std::string_view body) 
 }
 
 Status RequestHandler::OnCompare(NodeSession& session, std::string_view body) {
-  ASSIGN_OR_RETURN(const Compare question, Compare::Decode(body));
-  if (question.session == 0 && serving_.started()) {
+  ASSIGN_OR_RETURN(const Compare request, Compare::Decode(body));
+  if (request.session == 0 && serving_.started()) {
     session.compared = ComparedBases::Of(copies_.slots());
     session.compared_id = seams_.random.Next64() | 1;
   }
   session.compared_ms = seams_.clock.MonotonicMillis();
   auto reply = std::make_shared<CompareReply>();
-  reply->tag = question.tag;
+  reply->tag = request.tag;
   reply->session = session.compared_id;
   reply->result = FetchResult::kRefused;
-  const bool known = question.session == 0 || question.session == session.compared_id;
+  const bool known = request.session == 0 || request.session == session.compared_id;
   if (session.compared == nullptr || !known) {
     session.connection->Send(Code(MessageType::kCompareReply), reply->Encode());
     return OkStatus();
   }
-  serving_.drainer().RunInBackground(
-      [question, reply, bases = session.compared.get()] { bases->Answer(question, reply.get()); },
+  serving_.checkpointer().RunInBackground(
+      [request, reply, bases = session.compared.get()] { bases->Answer(request, reply.get()); },
       [this, reply, raw = &session, bases = session.compared, alive = alive_] {
         if (!*alive || !sessions_.Contains(raw) || raw->compared_id != reply->session) return;
         raw->connection->Send(Code(MessageType::kCompareReply), reply->Encode());
@@ -350,11 +350,11 @@ Status RequestHandler::OnCompare(NodeSession& session, std::string_view body) {
 }
 
 Status RequestHandler::OnFault(NodeSession& session, std::string_view body) {
-  ASSIGN_OR_RETURN(const FaultOrder order, FaultOrder::Decode(body));
+  ASSIGN_OR_RETURN(const FaultRequest order, FaultRequest::Decode(body));
   if (order.epoch != session.epoch || order.epoch != serving_.heard_epoch()) return OkStatus();
   const uint64_t now_ns = seams_.clock.MonotonicNanos();
   const uint64_t until_us = now_ns / 1000 + std::min(order.for_us, kFaultUsMax);
-  if (order.kind == FaultOrder::Kind::kReplicaFailure) {
+  if (order.kind == FaultRequest::Kind::kReplicaFailure) {
     if (!serving_.started()) return OkStatus();
     ProgressPage& page = serving_.feeder().recent().progress().page();
     page.fault_reader.store(order.reader);
@@ -364,7 +364,7 @@ Status RequestHandler::OnFault(NodeSession& session, std::string_view body) {
                  static_cast<double>(order.percent_millis) / 1000, order.for_us / 1000);
     return OkStatus();
   }
-  const bool blocks = order.kind == FaultOrder::Kind::kDiskFailure;
+  const bool blocks = order.kind == FaultRequest::Kind::kDiskFailure;
   for (const auto& slot : copies_.slots()) {
     const uint32_t place = 2 * options_.az_index + slot->number;
     if ((order.copies >> place & 1) == 0) continue;

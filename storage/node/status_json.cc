@@ -11,11 +11,11 @@ namespace {
 
 std::string StateOf(const CopySlot& slot, Lsn vdl) {
   if (HasEmptyMount(slot)) return "empty";
-  if (slot.out && !slot.trouble.ok()) return "failed";
-  if (slot.out) return slot.detached() ? "detached" : "leaving";
+  if (slot.offline && !slot.failure.ok()) return "failed";
+  if (slot.offline) return slot.detached() ? "detached" : "leaving";
   if (slot.host == nullptr) return "empty";
   if (!slot.host->health().ok()) return "failed";
-  if (slot.rebuilding || slot.host->state().standing() == CopyStanding::kRebuilding)
+  if (slot.rebuilding || slot.host->state().membership_state() == MembershipState::kRebuilding)
     return "rebuilding";
   if (const CopyReport report = slot.host->Report(); report.membership.IsVacant(report.place))
     return "rebuilding";  // It was declared lost and has not been admitted again.
@@ -26,8 +26,8 @@ std::string StateOf(const CopySlot& slot, Lsn vdl) {
 
 /// Returns an explanation of the copy's state for the operator, or "" if there is no problem.
 std::string ReasonOf(const CopySlot& slot) {
-  if (!slot.trouble.ok()) return std::string(MessageOf(slot.trouble));
-  if (slot.host == nullptr) return slot.out ? "" : slot.waits_for;
+  if (!slot.failure.ok()) return std::string(MessageOf(slot.failure));
+  if (slot.host == nullptr) return slot.offline ? "" : slot.blocked_reason;
   if (!slot.host->health().ok()) return std::string(MessageOf(slot.host->health()));
   if (!slot.deleted_segment.empty()) {
     return fmt::format(
@@ -38,7 +38,7 @@ std::string ReasonOf(const CopySlot& slot) {
   if (slot.space.full()) return DescribeFullDisk(slot);
   if (slot.host->log_is_incomplete()) return DescribeIncompleteLog(*slot.host);
   if (!slot.host->log().room().ok()) return std::string(MessageOf(slot.host->log().room()));
-  return slot.waits_for;
+  return slot.blocked_reason;
 }
 
 /// Describes the newest membership record that a copy of the AZ knows.
@@ -93,7 +93,7 @@ std::string EncodeNodeStatus(const NodeStatus& status) {
     if (slot->serves()) {
       const GroupMap& map = slot->base->map();
       copy["groups"] = map.size();
-      copy["splitting"] = slot->base->regrouping();
+      copy["splitting"] = slot->base->has_pending_splits();
       const auto size = slot->base->Bytes();
       if (size.ok() && (groups == 0 || map.changes() > group_changes)) {
         bytes = *size;

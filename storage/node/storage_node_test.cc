@@ -130,18 +130,18 @@ class StorageNodeTest : public testing::Test {
     return {.directory = options_.copy_directories[copy] + "/base", .volume = kVolume};
   }
   /// Checkpoints a single row into the copy's base store. The daemon must not be running.
-  void DrainRow(size_t copy, const std::string& key, const std::string& value,
+  void CheckpointRow(size_t copy, const std::string& key, const std::string& value,
                 Lsn lsn = Lsn(8192)) {
     std::string bytes;
     EncodeRecord({}, std::vector<Mutation>{{MutationKind::kPut, key, value}}, {}, &bytes);
     std::string_view input = bytes;
-    RecordStretch stretch;
-    ASSERT_TRUE(stretch.Add(lsn, *RecordView::Parse(&input, Lsn())).ok());
+    LogCheckpointBatch changes;
+    ASSERT_TRUE(changes.Add(lsn, *RecordView::Parse(&input, Lsn())).ok());
     auto store = BaseStore::Open(BaseOf(copy));
     ASSERT_TRUE(store.ok()) << store.status();
-    ASSERT_TRUE((*store)->Drain(stretch, lsn, {}).ok());
+    ASSERT_TRUE((*store)->Checkpoint(changes, lsn, {}).ok());
   }
-  void DamageRow(size_t copy, const std::string& value) {
+  void CorruptRow(size_t copy, const std::string& value) {
     const std::string data = BaseOf(copy).directory + "/pg-1/data.mdb";
     std::ifstream file(data, std::ios::binary);
     const std::string bytes((std::istreambuf_iterator<char>(file)), {});
@@ -233,7 +233,7 @@ class StorageNodeTest : public testing::Test {
 
 /// The refusal of an old writer's append must not reach the new writer. The new writer would
 /// conclude that it has lost its quorum, stop sending, and never recover.
-TEST_F(StorageNodeTest, ARefusedAppendOfAnOldWriterIsNoAnswerToTheNewOne) {
+TEST_F(StorageNodeTest, AnOldWritersRefusalIsNotSentToTheNewWriter) {
   TestWriter& old = Connect();
   Promise(old, 1);
   old.Append(true);
@@ -279,7 +279,7 @@ TEST_F(StorageNodeTest, OnlyItsCandidateReadsALogBeyondWhatIsDurable) {
   EXPECT_TRUE(candidate.fetched[1].batches.empty());
 }
 
-TEST_F(StorageNodeTest, ACopyWhoseSuperblockIsNoiseLeavesTheOtherOneServing) {
+TEST_F(StorageNodeTest, ACorruptSuperblockLeavesTheOtherCopyServing) {
   node_.reset();
   const std::string lost = options_.copy_directories[0];
   Overwrite(lost + "/superblock", 0, 8192);
@@ -313,7 +313,7 @@ TEST_F(StorageNodeTest, ACopyWhoseMountIsGoneReturnsByItself) {
   EXPECT_TRUE(Until([&] { return writer.Acknowledged(); }));
 }
 
-TEST_F(StorageNodeTest, AMountThatIsMissingAtTheStartTakesOutItsCopyAlone) {
+TEST_F(StorageNodeTest, AMountMissingAtStartupTakesOnlyItsCopyOffline) {
   node_.reset();
   const std::string mount = options_.mounts[0];
   std::filesystem::rename(mount, mount + "-away");
@@ -475,28 +475,28 @@ TEST_F(InheritedMemoryTest, ADirectoryThatOthersCanAccessIsDiscarded) {
 }
 
 /// After two consecutive crashes during checkpoints, a corrupt base store may be the cause.
-TEST_F(StorageNodeTest, BasesAreReadThroughAfterDeathsAmidDrains) {
+TEST_F(StorageNodeTest, BaseStoresAreVerifiedAfterCrashesDuringCheckpoints) {
   node_.reset();
   {
     auto mapping =
         SharedMapping::Open(Directories().List().at(0) + "/progress", sizeof(ProgressPage), false);
     ASSERT_TRUE(mapping.ok());
-    static_cast<ProgressPage*>(mapping->data())->drains_unfinished.store(2);
+    static_cast<ProgressPage*>(mapping->data())->checkpoints_unfinished.store(2);
   }
-  DrainRow(0, "k", "a value of the base");
-  DamageRow(0, "a value of the base");
+  CheckpointRow(0, "k", "a value of the base");
+  CorruptRow(0, "a value of the base");
   Restart();
   EXPECT_EQ(CopiesInState("behind"), 1u);
   EXPECT_EQ(CopiesInState("rebuilding"), 1u);
 }
 
 /// Raising a counter requires its current row. If that is corrupt, the other copy's row is used.
-TEST_F(StorageNodeTest, ACounterWhoseRowIsDamagedGoesOnFromTheOtherCopys) {
+TEST_F(StorageNodeTest, ACorruptCounterIsReadFromTheOtherCopy) {
   node_.reset();
   EXPECT_TRUE(Directories().Remove().ok());
-  for (size_t copy = 0; copy < 2; ++copy) DrainRow(copy, "n", "9 was counted");
-  DamageRow(0, "9 was counted");
-  options_.drain.interval_ms = options_.drain.age_min_ms = 100;
+  for (size_t copy = 0; copy < 2; ++copy) CheckpointRow(copy, "n", "9 was counted");
+  CorruptRow(0, "9 was counted");
+  options_.checkpoint.interval_ms = options_.checkpoint.age_min_ms = 100;
   Restart();
   TestWriter& writer = Connect();
   Promise(writer, 1);
@@ -504,12 +504,12 @@ TEST_F(StorageNodeTest, ACounterWhoseRowIsDamagedGoesOnFromTheOtherCopys) {
   writer.Append(true, {MutationKind::kMax, "n", "5"});
   ASSERT_TRUE(Until([&] { return writer.Acknowledged(); }));
   writer.Send(MessageType::kVdl, VdlNotice{writer.epoch, writer.tail.end, 0}.Encode());
-  const std::string drained = fmt::format("\"base_lsn\":{}", writer.tail.end);
-  const auto both_drained = [&] {
+  const std::string checkpointed = fmt::format("\"base_lsn\":{}", writer.tail.end);
+  const auto both_checkpointed = [&] {
     const std::string json = node_->StatusJson();
-    return json.find(drained) != json.rfind(drained);
+    return json.find(checkpointed) != json.rfind(checkpointed);
   };
-  ASSERT_TRUE(Until(both_drained)) << node_->StatusJson();
+  ASSERT_TRUE(Until(both_checkpointed)) << node_->StatusJson();
   node_.reset();
   for (size_t copy = 0; copy < 2; ++copy) {
     const auto base = BaseStore::Open(BaseOf(copy));
@@ -521,7 +521,7 @@ TEST_F(StorageNodeTest, ACounterWhoseRowIsDamagedGoesOnFromTheOtherCopys) {
 }
 
 /// A new recent layer starts from the base store that is behind. The other one has later values.
-TEST_F(StorageNodeTest, ACounterDoesNotKnowWhatOnlyTheBaseAheadHas) {
+TEST_F(StorageNodeTest, ACounterIsNotReadFromABaseStoreThatIsAhead) {
   TestWriter& writer = Connect();
   Promise(writer, 1);
   writer.Append(true, {MutationKind::kMax, "n", "5"});
@@ -534,14 +534,14 @@ TEST_F(StorageNodeTest, ACounterDoesNotKnowWhatOnlyTheBaseAheadHas) {
   writers_.clear();
   node_.reset();
   EXPECT_TRUE(Directories().Remove().ok());
-  DrainRow(0, "n", "9", second);
+  CheckpointRow(0, "n", "9", second);
   Restart();
   const std::string applied = fmt::format("\"applied_lsn\":{}", second);
   ASSERT_TRUE(Until([&] { return node_->StatusJson().find(applied) != std::string::npos; }))
       << node_->StatusJson();
   const Progress progress = *Progress::Open(Directories().List().at(0));
   EXPECT_LT(Lsn(progress.page().covered_from.load()), first);
-  const auto env = *RecentEnv::OpenToRead(progress.ReadPlaces()->recent_directory);
+  const auto env = *RecentEnv::OpenToRead(progress.ReadPaths()->recent_directory);
   const auto read = LmdbReadTxn::Begin(env->tree());
   const auto cursor = RecentCursor::Open(*env, **read);
   RecentVersion version;
@@ -550,12 +550,12 @@ TEST_F(StorageNodeTest, ACounterDoesNotKnowWhatOnlyTheBaseAheadHas) {
   EXPECT_EQ(version.value, "5");
 }
 
-TEST_F(StorageNodeTest, ACounterWhoseRowIsDamagedInBothCopiesIsFetchedFromPeers) {
+TEST_F(StorageNodeTest, ACounterCorruptInBothCopiesTriggersARebuild) {
   node_.reset();
   EXPECT_TRUE(Directories().Remove().ok());
   for (size_t copy = 0; copy < 2; ++copy) {
-    DrainRow(copy, "n", "9 was counted");
-    DamageRow(copy, "9 was counted");
+    CheckpointRow(copy, "n", "9 was counted");
+    CorruptRow(copy, "9 was counted");
   }
   Restart();
   TestWriter& writer = Connect();
@@ -577,7 +577,7 @@ TEST_F(StorageNodeTest, ACounterWhoseRowIsDamagedInBothCopiesIsFetchedFromPeers)
 }
 
 /// No other copy may have the corrupt batch, and the candidate would choose this log forever.
-TEST_F(StorageNodeTest, ACopyWhoseLogACandidateCannotReadSaysHowFarItIsWhole) {
+TEST_F(StorageNodeTest, ACopyWithAnUnreadableLogReportsItsIntactPart) {
   TestWriter& writer = Connect();
   Promise(writer, 1);
   writer.Append(true);
@@ -601,7 +601,7 @@ TEST_F(StorageNodeTest, ACopyWhoseLogACandidateCannotReadSaysHowFarItIsWhole) {
 }
 
 /// The sibling supplies the lost batch, and the daemon has the headers and superblock in memory.
-TEST_F(StorageNodeTest, WhatADiskLostOfALogIsWrittenAgain) {
+TEST_F(StorageNodeTest, ScrubRepairsBatchesHeadersAndTheSuperblock) {
   node_.reset();
   options_.scrub.interval_ms = 100;
   Restart();
@@ -615,22 +615,22 @@ TEST_F(StorageNodeTest, WhatADiskLostOfALogIsWrittenAgain) {
   const std::string directory = options_.copy_directories[1];
   const std::string segment = SegmentInUse(1);
   ASSERT_NE(segment, "");
-  const auto mended = [&](int count) {
+  const auto repaired = [&](int count) {
     return node_->StatusJson().find(fmt::format("\"corruptions_repaired\":{}", count)) !=
            std::string::npos;
   };
   Overwrite(segment, 2 * 4096 + 140, 8);
-  EXPECT_TRUE(Until([&] { return mended(1); })) << node_->StatusJson();
+  EXPECT_TRUE(Until([&] { return repaired(1); })) << node_->StatusJson();
   Overwrite(segment, 0, 4096);
-  EXPECT_TRUE(Until([&] { return mended(2); })) << node_->StatusJson();
+  EXPECT_TRUE(Until([&] { return repaired(2); })) << node_->StatusJson();
   Overwrite(directory + "/superblock", 0, 8192);
-  EXPECT_TRUE(Until([&] { return mended(3); })) << node_->StatusJson();
+  EXPECT_TRUE(Until([&] { return repaired(3); })) << node_->StatusJson();
   EXPECT_EQ(CopiesInState("ok"), 2u);
   Restart();
   EXPECT_EQ(CopiesInState("failed"), 0u);
 }
 
-TEST_F(StorageNodeTest, ACopyThatStaysAwayIsReplacedBesideTheOtherOne) {
+TEST_F(StorageNodeTest, ACopyThatStaysOfflineIsReplacedOnTheOtherDisk) {
   node_.reset();
   options_.replace_after_ms = 1'500;
   Restart();

@@ -61,11 +61,11 @@ class ChaosCopy {
   /// Starts the copy from the contents of its disk.
   void Restart() {
     log_.clear();
-    CopyState::Found found;
+    CopyState::StartupState found;
     found.vdl = kFirstLogLsn;
     FindLog(&found);
-    for (const auto& [first, batch] : disk_) found.damaged |= first >= found.tail.end;
-    found.damaged |= torn_.contains(found.tail.end);
+    for (const auto& [first, batch] : disk_) found.corrupt_tail |= first >= found.tail.end;
+    found.corrupt_tail |= torn_.contains(found.tail.end);
     found.copy = id_;
     found.promised = promised_;
     found.writer = writer_;
@@ -116,7 +116,7 @@ class ChaosCopy {
  private:
   /// Mirrors the startup scan of SegmentLog: among the complete chains, chooses the one with the
   /// highest epoch, and then the longest one.
-  void FindLog(CopyState::Found* found) {
+  void FindLog(CopyState::StartupState* found) {
     std::vector<BatchHeader> ends;
     for (const auto& [first, batch] : disk_) ends.push_back(batch);
     std::sort(ends.begin(), ends.end(), [](const auto& a, const auto& b) {
@@ -160,7 +160,7 @@ class ChaosCopy {
   }
   std::vector<ToWriter> AnswerPromises() {
     std::vector<ToWriter> out;
-    if (state_->writes_under_way()) return out;
+    if (state_->writes_in_flight()) return out;
     for (const auto& [epoch, writer] : waiting_promises_) {
       const bool newest = epoch >= promised_;
       if (newest) {

@@ -53,7 +53,7 @@ class World {
  public:
   explicit World(uint64_t seed) : random_(seed) {
     for (uint64_t id = 1; id <= kCopies; ++id) ids_.emplace_back(id);
-    membership_ = Membership::Founding(ids_);
+    membership_ = Membership::Initial(ids_);
     for (CopyId id : ids_)
       copies_.emplace(id, std::make_unique<ChaosCopy>(id, membership_, random_));
   }
@@ -72,7 +72,7 @@ class World {
       } else if (dice < 45) {
         BreakLine();
       } else if (dice < 60) {
-        Help();
+        FetchFromPeer();
       } else {
         Progress();
       }
@@ -141,10 +141,10 @@ class World {
     writer.lines[AnyId()] = Line();
   }
 
-  void Help() {
-    ChaosCopy& behind = AnyCopy();
+  void FetchFromPeer() {
+    ChaosCopy& lagging = AnyCopy();
     ChaosCopy& ahead = AnyCopy();
-    if (&behind != &ahead && behind.up() && ahead.up()) behind.TakeFromPeer(ahead);
+    if (&lagging != &ahead && lagging.up() && ahead.up()) lagging.TakeFromPeer(ahead);
   }
 
   /// Performs one normal event: a write completes, a message arrives, or a writer appends a batch.
@@ -180,13 +180,13 @@ class World {
 
   /// Delivers acknowledgements to the writer that the copy follows, and rejections to the
   /// requester.
-  void Answer(CopyId id, const std::vector<ToWriter>& answers, ChaosWriter* asker = nullptr) {
+  void Answer(CopyId id, const std::vector<ToWriter>& answers, ChaosWriter* requester = nullptr) {
     for (const ToWriter& answer : answers) {
       for (auto& writer : writers_) {
         if (writer->epoch != answer.epoch || writer->dead) continue;
         const bool refusal = answer.type == MessageType::kPromiseReply && !answer.report.accepted;
-        if (refusal && writer.get() != asker) continue;
-        if (answer.ack.state == AckState::kFenced && writer.get() != asker) continue;
+        if (refusal && writer.get() != requester) continue;
+        if (answer.ack.state == AckState::kFenced && writer.get() != requester) continue;
         if (answer.type == MessageType::kAck && answer.ack.state != AckState::kFenced &&
             copies_.at(id)->state().writer() != writer->id) {
           continue;
@@ -221,7 +221,7 @@ class World {
     if (!writer.tracker.has_value()) {
       writer.session.OnAck(id, message.ack.end);
     } else {
-      if (writer.tracker->OnAck(id, message.ack.end)) NoteDurable(writer);
+      if (writer.tracker->OnAck(id, message.ack.end)) RecordDurable(writer);
       if (message.ack.state == AckState::kGap && line.rewound != message.ack.end) {
         line.rewound = message.ack.end;
         Resend(writer, id, message.ack.end);
@@ -272,11 +272,11 @@ class World {
       return;
     }
     writer.shipped = true;
-    for (const auto& behind : writer.session.behind()) {
+    for (const auto& lagging : writer.session.lagging()) {
       for (const BatchHeader& batch : source.log()) {
-        if (batch.end_lsn > writer.session.kept().end) break;
-        if (batch.first_lsn < std::min(behind.from, writer.session.kept().last_lsn)) continue;
-        writer.lines[behind.copy].out.push_back(
+        if (batch.end_lsn > writer.session.chosen().end) break;
+        if (batch.first_lsn < std::min(lagging.from, writer.session.chosen().last_lsn)) continue;
+        writer.lines[lagging.copy].out.push_back(
             {MessageType::kAppend, writer.epoch, writer.id, batch, {}});
       }
     }
@@ -284,8 +284,8 @@ class World {
 
   void SendOpening(ChaosWriter& writer) {
     if (!writer.sent.empty()) return;
-    BatchHeader header = Batch(writer, writer.session.kept(),
-                               writer.session.opening_lsn() - writer.session.kept().end);
+    BatchHeader header = Batch(writer, writer.session.chosen(),
+                               writer.session.opening_lsn() - writer.session.chosen().end);
     header.flags = kBatchOpensEpoch;
     header.end_lsn = header.first_lsn + kBlockBytes;
     writer.sent.push_back(header);
@@ -311,7 +311,7 @@ class World {
     ASSERT_TRUE(opened_.emplace(writer.epoch, writer.id).second)
         << "epoch " << writer.epoch.value() << " opened twice";
     writer.tracker.emplace(membership_, writer.sent.front().end_lsn);
-    NoteDurable(writer);
+    RecordDurable(writer);
     // The log of the new epoch must contain every batch that was ever reported as durable.
     const std::map<Lsn, uint64_t> chain = ChainBelow(writer.sent.front());
     for (const auto& [prev_end, checksum] : durable_) {
@@ -359,7 +359,7 @@ class World {
     }
   }
 
-  void NoteDurable(const ChaosWriter& writer) {
+  void RecordDurable(const ChaosWriter& writer) {
     for (const BatchHeader& batch : writer.sent) {
       if (batch.end_lsn > writer.tracker->vdl()) break;
       const auto [held, fresh] = durable_.emplace(batch.prev_end, batch.checksum);

@@ -13,11 +13,11 @@ LogTail TailAt(const BatchEntry& entry) {
 
 }  // namespace
 
-CopyState::CopyState(const Found& found)
+CopyState::CopyState(const StartupState& found)
     : copy_(found.copy),
-      standing_(found.standing),
+      membership_state_(found.membership_state),
       promised_(found.promised),
-      asked_(found.promised),
+      requested_(found.promised),
       writer_(found.writer),
       membership_(found.membership),
       anchor_{.end = found.log_start},
@@ -27,25 +27,25 @@ CopyState::CopyState(const Found& found)
       vdl_(verified_),
       vdl_heard_(found.vdl),
       log_start_(found.log_start),
-      damaged_(found.damaged) {
-  for (const BatchEntry& entry : found.index) open_.push_back({entry, true});
-  if (open_.empty()) anchor_ = tail_;
+      corrupt_tail_(found.corrupt_tail) {
+  for (const BatchEntry& entry : found.index) tracked_.push_back({entry, true});
+  if (tracked_.empty()) anchor_ = tail_;
   LearnVdl(vdl_);
 }
 
 CopyState::PromiseVerdict CopyState::OnPromise(Epoch epoch, const Uuid& writer) {
-  if (epoch < asked_ || epoch < tail_.epoch) return PromiseVerdict::kRefused;
-  if (epoch == asked_) {
-    if (writer != writer_ && !SIM_BROKEN(kEpochForTwo)) return PromiseVerdict::kRefused;
-    return promised_ == asked_ ? PromiseVerdict::kHeld : PromiseVerdict::kPersist;
+  if (epoch < requested_ || epoch < tail_.epoch) return PromiseVerdict::kRefused;
+  if (epoch == requested_) {
+    if (writer != writer_ && !SIM_BROKEN(kEpochPromisedTwice)) return PromiseVerdict::kRefused;
+    return promised_ == requested_ ? PromiseVerdict::kHeld : PromiseVerdict::kPersist;
   }
-  asked_ = epoch;
+  requested_ = epoch;
   writer_ = writer;
   return PromiseVerdict::kPersist;
 }
 
 void CopyState::PromisePersisted(Epoch epoch) {
-  CHECK_LE(epoch, asked_);
+  CHECK_LE(epoch, requested_);
   CHECK_GE(epoch, promised_);
   promised_ = epoch;
   // Batches of an older epoch above the VDL are unverified until the new writer confirms them.
@@ -54,7 +54,7 @@ void CopyState::PromisePersisted(Epoch epoch) {
 }
 
 CopyState::AppendVerdict CopyState::OnAppend(Epoch sender, const BatchHeader& header) {
-  if (!SIM_BROKEN(kFencingSkipped) && (sender < asked_ || sender < tail_.epoch))
+  if (!SIM_BROKEN(kFencingSkipped) && (sender < requested_ || sender < tail_.epoch))
     return AppendVerdict::kFenced;
   if (sender > promised_) return AppendVerdict::kUnpromised;
   if (header.epoch > sender) return AppendVerdict::kDiverged;
@@ -79,7 +79,7 @@ CopyState::AppendVerdict CopyState::OnPeerBatch(const BatchHeader& header, Lsn v
 
 /// Decides where a batch fits into the log, and updates the state. Never truncates the log below
 /// `truncation_floor`.
-CopyState::AppendVerdict CopyState::Place(const BatchHeader& header, Lsn firm) {
+CopyState::AppendVerdict CopyState::Place(const BatchHeader& header, Lsn truncation_floor) {
   if (header.end_lsn <= anchor_.end) return AppendVerdict::kDuplicate;
   if (header.first_lsn < tail_.end && MatchesHeld(header)) return AppendVerdict::kDuplicate;
   if (tail_.Accepts(header)) {
@@ -92,23 +92,23 @@ CopyState::AppendVerdict CopyState::Place(const BatchHeader& header, Lsn firm) {
     SIM_MARK("a batch after a gap");
     return AppendVerdict::kGap;
   }
-  if (header.prev_end < firm) return AppendVerdict::kDiverged;
+  if (header.prev_end < truncation_floor) return AppendVerdict::kDiverged;
   // Batches of earlier writers above prev_end conflict with this one and must be truncated. They
   // may have a newer epoch than this batch, if they are an opening that never reached its quorum.
-  size_t keep = open_.size();
-  while (keep > 0 && open_[keep - 1].entry.end > header.prev_end) --keep;
-  const LogTail cut = keep > 0 ? TailAt(open_[keep - 1].entry) : anchor_;
+  size_t keep = tracked_.size();
+  while (keep > 0 && tracked_[keep - 1].entry.end > header.prev_end) --keep;
+  const LogTail cut = keep > 0 ? TailAt(tracked_[keep - 1].entry) : anchor_;
   if (!cut.Accepts(header)) {
     // The batch's predecessor is missing here. A different batch is in its place, and will be
     // truncated when the predecessor arrives.
-    return cut.end == header.prev_end && cut.end <= firm ? AppendVerdict::kDiverged
+    return cut.end == header.prev_end && cut.end <= truncation_floor ? AppendVerdict::kDiverged
                                                          : AppendVerdict::kGap;
   }
   if (!header.opens_epoch() && cut.last_lsn != Lsn() && cut.epoch != header.epoch)
     return AppendVerdict::kDiverged;
   SIM_MARK("a tail is truncated");
   CHECK_GE(cut.end, vdl_);  // Rule 3: the log is never truncated below the known VDL.
-  open_.resize(keep);
+  tracked_.resize(keep);
   tail_ = cut;
   durable_ = std::min(durable_, cut.end);
   verified_ = std::min(verified_, cut.end);
@@ -117,35 +117,35 @@ CopyState::AppendVerdict CopyState::Place(const BatchHeader& header, Lsn firm) {
 }
 
 bool CopyState::MatchesHeld(const BatchHeader& header) const {
-  for (auto open = open_.rbegin(); open != open_.rend(); ++open) {
-    if (open->entry.first == header.first_lsn) {
-      return open->entry.checksum == header.checksum && open->entry.epoch == header.epoch;
+  for (auto tracked = tracked_.rbegin(); tracked != tracked_.rend(); ++tracked) {
+    if (tracked->entry.first == header.first_lsn) {
+      return tracked->entry.checksum == header.checksum && tracked->entry.epoch == header.epoch;
     }
-    if (open->entry.first < header.first_lsn) return false;
+    if (tracked->entry.first < header.first_lsn) return false;
   }
   return false;
 }
 
 void CopyState::Push(const BatchHeader& header) {
-  open_.push_back(
+  tracked_.push_back(
       {{header.prev_end, header.first_lsn, header.end_lsn, header.epoch, header.checksum}, false});
-  tail_ = TailAt(open_.back().entry);
-  damaged_ = false;
+  tail_ = TailAt(tracked_.back().entry);
+  corrupt_tail_ = false;
 }
 
 void CopyState::OnWritten(Lsn first, Epoch epoch) {
-  for (auto open = open_.rbegin(); open != open_.rend(); ++open) {
-    if (open->entry.first != first || open->entry.epoch != epoch) continue;
-    open->written = true;
+  for (auto tracked = tracked_.rbegin(); tracked != tracked_.rend(); ++tracked) {
+    if (tracked->entry.first != first || tracked->entry.epoch != epoch) continue;
+    tracked->written = true;
     return AdvanceDurable();
   }
 }
 
 void CopyState::AdvanceDurable() {
-  for (const Open& open : open_) {
-    if (open.entry.end <= durable_) continue;
-    if (!open.written) break;
-    durable_ = open.entry.end;
+  for (const TrackedBatch& tracked : tracked_) {
+    if (tracked.entry.end <= durable_) continue;
+    if (!tracked.written) break;
+    durable_ = tracked.entry.end;
   }
   LearnVdl(vdl_heard_);
 }
@@ -161,25 +161,25 @@ void CopyState::OnVdl(Epoch epoch, Lsn vdl) {
 void CopyState::LearnVdl(Lsn vdl) {
   vdl_heard_ = std::max(vdl_heard_, vdl);
   vdl_ = std::max(vdl_, std::min(vdl, verified_));
-  while (!open_.empty() && open_.front().written &&
-         open_.front().entry.end <= std::min(vdl_, durable_)) {
-    anchor_ = TailAt(open_.front().entry);
-    open_.pop_front();
+  while (!tracked_.empty() && tracked_.front().written &&
+         tracked_.front().entry.end <= std::min(vdl_, durable_)) {
+    anchor_ = TailAt(tracked_.front().entry);
+    tracked_.pop_front();
   }
   CheckInvariants();
 }
 
 void CopyState::OnRebuilt(const LogTail& tail) {
-  open_.clear();
+  tracked_.clear();
   anchor_ = tail_ = tail;
   durable_ = verified_ = vdl_ = log_start_ = tail.end;
   vdl_heard_ = std::max(vdl_heard_, vdl_);
-  damaged_ = false;
+  corrupt_tail_ = false;
   CheckInvariants();
 }
 
 void CopyState::CheckInvariants() const {
-  CHECK_LE(promised_, asked_);
+  CHECK_LE(promised_, requested_);
   CHECK_LE(vdl_, verified_);
   CHECK_LE(vdl_, vdl_heard_);
   CHECK_LE(durable_, tail_.end);
@@ -188,8 +188,8 @@ void CopyState::CheckInvariants() const {
 CopyReport CopyState::Report() const {
   CopyReport report;
   report.copy = copy_;
-  report.standing = standing_;
-  report.uncertain = damaged_;
+  report.membership_state = membership_state_;
+  report.uncertain = corrupt_tail_;
   report.promised = promised_;
   report.tail = tail_;
   report.log_start = log_start_;

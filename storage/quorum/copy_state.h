@@ -33,9 +33,9 @@ namespace sixfold::storage {
 /// The protocol state of one copy.
 class CopyState {
  public:
-  struct Found {  // The state that is read from the superblock and the log at startup.
+  struct StartupState {  // The state that is read from the superblock and the log at startup.
     CopyId copy;
-    CopyStanding standing = CopyStanding::kMember;
+    MembershipState membership_state = MembershipState::kMember;
     Epoch promised;
     Uuid writer;
     Membership membership;
@@ -44,9 +44,9 @@ class CopyState {
     Lsn log_start;
     Lsn vdl;
     /// True if the log ends in a torn or corrupt batch.
-    bool damaged = false;
+    bool corrupt_tail = false;
   };
-  explicit CopyState(const Found& found);
+  explicit CopyState(const StartupState& found);
 
   /// The action that the caller must take for a promise request.
   enum class PromiseVerdict {
@@ -71,7 +71,7 @@ class CopyState {
     kFenced,              // Refused: the sender's epoch is outdated.
     kUnpromised,          // Refused: the sender's epoch has not been promised here yet.
     kDiverged,            // Refused: it contradicts the known log, which means a bug or corruption.
-    kChoked,              // Refused by CopyHost: too much data already waits for the disk.
+    kBackpressure,              // Refused by CopyHost: too much data already waits for the disk.
   };
   /// Handles a batch from the writer or candidate of the epoch `sender`.
   AppendVerdict OnAppend(Epoch sender, const BatchHeader& header);
@@ -89,11 +89,11 @@ class CopyState {
   /// from there.
   void OnRebuilt(const LogTail& tail);
   void set_membership(const Membership& membership) { membership_ = membership; }
-  void set_standing(CopyStanding standing) { standing_ = standing; }
+  void set_membership_state(MembershipState membership_state) { membership_state_ = membership_state; }
   void set_log_start(Lsn start) { log_start_ = start; }
 
   CopyId copy() const { return copy_; }
-  CopyStanding standing() const { return standing_; }
+  MembershipState membership_state() const { return membership_state_; }
   Epoch promised() const { return promised_; }
   const Uuid& writer() const { return writer_; }
   const Membership& membership() const { return membership_; }
@@ -112,22 +112,22 @@ class CopyState {
   }
   /// Returns the LSN up to which peers may fetch the log. They get only batches that are known to
   /// be durable in the volume. All other batches must come from the writer.
-  Lsn given_to_peers() const { return SIM_BROKEN(kPeersGiveAll) ? durable_ : applicable(); }
+  Lsn peer_read_limit() const { return SIM_BROKEN(kNonDurableServed) ? durable_ : applicable(); }
   /// Returns the LSN up to which the candidate of `epoch` may fetch the log: everything on disk if
   /// that epoch is the promised one, and otherwise 0.
-  Lsn given_to_candidate(Epoch epoch) const { return epoch == promised_ ? durable_ : Lsn(); }
-  bool writes_under_way() const { return durable_ != tail_.end; }
+  Lsn candidate_read_limit(Epoch epoch) const { return epoch == promised_ ? durable_ : Lsn(); }
+  bool writes_in_flight() const { return durable_ != tail_.end; }
   /// Returns true if the log ends in a torn or corrupt batch that may have been acknowledged.
-  bool uncertain() const { return damaged_; }
+  bool uncertain() const { return corrupt_tail_; }
   /// Returns the copy's state for a reply. The caller fills in `place`, `accepted` and `applied`.
   CopyReport Report() const;
 
  private:
-  struct Open {  // A batch that is above the VDL or not on disk yet.
+  struct TrackedBatch {  // A batch that is above the VDL or not on disk yet.
     BatchEntry entry;
     bool written = false;
   };
-  AppendVerdict Place(const BatchHeader& header, Lsn firm);
+  AppendVerdict Place(const BatchHeader& header, Lsn truncation_floor);
   void Push(const BatchHeader& header);
   void LearnVdl(Lsn vdl);
   void AdvanceDurable();
@@ -135,21 +135,21 @@ class CopyState {
   bool MatchesHeld(const BatchHeader& header) const;
 
   CopyId copy_;
-  CopyStanding standing_;
+  MembershipState membership_state_;
   Epoch promised_;
-  Epoch asked_;  // The highest epoch that is promised or being persisted.
+  Epoch requested_;  // The highest epoch that is promised or being persisted.
   Uuid writer_;
   Membership membership_;
   /// The tail of the log before the first batch of tracked_. It is at or below the VDL.
   LogTail anchor_;
-  std::deque<Open> open_;
+  std::deque<TrackedBatch> tracked_;
   LogTail tail_;
   Lsn durable_;
   Lsn verified_;
   Lsn vdl_;  // Never above verified_.
   Lsn vdl_heard_;
   Lsn log_start_;
-  bool damaged_;
+  bool corrupt_tail_;
 };
 
 }  // namespace sixfold::storage

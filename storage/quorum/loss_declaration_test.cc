@@ -30,7 +30,7 @@ class LossDeclarationTest : public ::testing::Test {
   }
 
   const Membership six_ =
-      Membership::Founding({CopyId(1), CopyId(2), CopyId(3), CopyId(4), CopyId(5), CopyId(6)});
+      Membership::Initial({CopyId(1), CopyId(2), CopyId(3), CopyId(4), CopyId(5), CopyId(6)});
   const Membership three_ = six_.Without(Copies({4, 5, 6}));
 };
 
@@ -58,7 +58,7 @@ TEST_F(LossDeclarationTest, RefusesWhenUnsafeOrUnnecessary) {
 
 TEST_F(LossDeclarationTest, NewAndDeclaredCopiesAreNoSurvivors) {
   auto reports = Reports({1, 2, 1000}, six_);
-  reports[2].standing = CopyStanding::kRebuilding;
+  reports[2].membership_state = MembershipState::kRebuilding;
   ExpectRefusal(reports, {3, 4, 5, 6}, "fewer than 3");
   reports = Reports({2, 4, 5, 6}, six_);
   reports[0].membership = three_;
@@ -93,9 +93,9 @@ TEST_F(LossDeclarationTest, IsOrderedBetweenItsRecordAndEveryLaterOne) {
 }
 
 TEST_F(LossDeclarationTest, AnAnnulledRecordOfALostCopyDoesNotOverrideIt) {
-  Membership annulled = six_.Replacing(CopyId(6), CopyId(7))->LoggedAgain().LoggedAgain();
+  Membership annulled = six_.Replacing(CopyId(6), CopyId(7))->WithNextVersion().WithNextVersion();
   annulled.epoch = Epoch(3);
-  Membership logged = three_.LoggedAgain();
+  Membership logged = three_.WithNextVersion();
   logged.epoch = Epoch(4);
   ASSERT_GT(annulled.version, logged.version);
   EXPECT_TRUE(logged.NewerThan(annulled));
@@ -119,7 +119,7 @@ TEST_F(LossDeclarationTest, RecoveryWaitsForEverySurvivorAndKeepsTheLongestLog) 
                      .membership = six_});
   session.Choose(/*all_answered=*/true);
   EXPECT_EQ(session.step(), RecoverySession::Step::kShip);
-  EXPECT_EQ(session.kept(), longest);
+  EXPECT_EQ(session.chosen(), longest);
 }
 
 TEST_F(LossDeclarationTest, TheWriteQuorumIsFourAgainWithTheFourthCopy) {

@@ -43,7 +43,7 @@ size_t WriteQuorumOf(const std::vector<CopyId>& places) {
   return VacanciesOf(places) + kWriteQuorum > kCopies ? kReadQuorum : kWriteQuorum;
 }
 
-Membership Membership::Founding(std::vector<CopyId> members) {
+Membership Membership::Initial(std::vector<CopyId> members) {
   CHECK_EQ(members.size(), kCopies);
   return {.version = 1, .members = std::move(members)};
 }
@@ -73,7 +73,7 @@ Membership Membership::Without(const std::set<CopyId>& lost) const {
   return reduced;
 }
 
-Membership Membership::LoggedAgain() const {
+Membership Membership::WithNextVersion() const {
   Membership again = *this;
   ++again.version;
   return again;

@@ -46,7 +46,7 @@ struct Membership {
   std::vector<CopyId> next;  // The new set during a change; otherwise empty.
 
   /// Returns the membership of a new volume. `members` must have six copies.
-  static Membership Founding(std::vector<CopyId> members);
+  static Membership Initial(std::vector<CopyId> members);
   /// Returns the record that starts replacing `lost` with `fresh`. Fails with NotFound if `lost` is
   /// not a member, and otherwise like Admitting().
   StatusOr<Membership> Replacing(CopyId lost, CopyId fresh) const;
@@ -58,7 +58,7 @@ struct Membership {
   Membership Without(const std::set<CopyId>& lost) const;
   /// Returns this record with its version incremented. A writer logs it to spread a membership that
   /// only a few copies may know.
-  Membership LoggedAgain() const;
+  Membership WithNextVersion() const;
   /// Returns the record that completes the current change. Fails with FailedPrecondition if no
   /// change is in progress.
   StatusOr<Membership> Settled() const;

@@ -35,7 +35,7 @@ StatusOr<T> Finished(const ByteReader& in, T&& message) {
 void PutReport(std::string* out, const CopyReport& r) {
   Put(out, r.copy);
   PutFixed(out, r.place);
-  PutFixed(out, static_cast<uint8_t>(r.standing));
+  PutFixed(out, static_cast<uint8_t>(r.membership_state));
   PutFixed(out, static_cast<uint8_t>(r.accepted));
   PutFixed(out, static_cast<uint8_t>(r.uncertain));
   Put(out, r.promised);
@@ -53,7 +53,7 @@ StatusOr<CopyReport> TakeReport(ByteReader& in) {
   CopyReport r;
   r.copy = Take<CopyId>(in);
   r.place = in.Fixed<uint8_t>();
-  r.standing = static_cast<CopyStanding>(in.Fixed<uint8_t>());
+  r.membership_state = static_cast<MembershipState>(in.Fixed<uint8_t>());
   r.accepted = in.Fixed<uint8_t>() != 0;
   r.uncertain = in.Fixed<uint8_t>() != 0;
   r.promised = Take<Epoch>(in);
@@ -223,7 +223,7 @@ StatusOr<SpaceReport> SpaceReport::Decode(std::string_view body) {
   return Finished(in, std::move(m));
 }
 
-std::string Regroup::Encode() const {
+std::string GroupChangeRequest::Encode() const {
   std::string out;
   Put(&out, known);
   PutVarint(&out, changes.size());
@@ -233,9 +233,9 @@ std::string Regroup::Encode() const {
   }
   return out;
 }
-StatusOr<Regroup> Regroup::Decode(std::string_view body) {
+StatusOr<GroupChangeRequest> GroupChangeRequest::Decode(std::string_view body) {
   ByteReader in(body);
-  Regroup m;
+  GroupChangeRequest m;
   m.known = Take<Lsn>(in);
   const uint64_t count = in.Varint();
   if (count > kMaxChanges)
@@ -265,7 +265,7 @@ StatusOr<VdlNotice> VdlNotice::Decode(std::string_view body) {
   return Finished(in, std::move(m));
 }
 
-std::string FaultOrder::Encode() const {
+std::string FaultRequest::Encode() const {
   std::string out;
   Put(&out, epoch);
   PutFixed(&out, static_cast<uint8_t>(kind));
@@ -277,9 +277,9 @@ std::string FaultOrder::Encode() const {
   PutFixed(&out, reader);
   return out;
 }
-StatusOr<FaultOrder> FaultOrder::Decode(std::string_view body) {
+StatusOr<FaultRequest> FaultRequest::Decode(std::string_view body) {
   ByteReader in(body);
-  FaultOrder m;
+  FaultRequest m;
   m.epoch = Take<Epoch>(in);
   m.kind = static_cast<Kind>(in.Fixed<uint8_t>());
   m.copies = in.Fixed<uint8_t>();

@@ -41,7 +41,7 @@ enum class MessageType : uint16_t {
   kFetchBaseReply = 11,
   kFloor = 12,
   kFault = 13,
-  kRegroup = 14,
+  kGroupChangeRequest = 14,
   kCompare = 15,
   kCompareReply = 16,
   kSpace = 17,
@@ -61,7 +61,7 @@ struct CopyReport {
   CopyId copy;
   /// The index in Membership::members (0 to 5) that the copy holds or is to take.
   uint8_t place = 0;
-  CopyStanding standing = CopyStanding::kMember;
+  MembershipState membership_state = MembershipState::kMember;
   bool accepted = false;  // In a reply to a promise request: true if the promise was given.
   /// True if the log ends in a corrupt batch that may have been acknowledged.
   bool uncertain = false;
@@ -152,7 +152,7 @@ struct SpaceReport {
 /// Asks the writer to log splits of protection groups that have outgrown their size limit, or
 /// merges of groups into their predecessors. The daemon's base store contains the log up to
 /// `known`. The writer ignores the request if it has logged a split or merge after that LSN.
-struct Regroup {
+struct GroupChangeRequest {
   struct Change {
     GroupId group;
     /// The split key; empty for a merge.
@@ -163,7 +163,7 @@ struct Regroup {
   Lsn known;
   std::vector<Change> changes;  // The changes, in the order in which they are to be logged.
   std::string Encode() const;
-  static StatusOr<Regroup> Decode(std::string_view body);
+  static StatusOr<GroupChangeRequest> Decode(std::string_view body);
 };
 
 /// The writer's heartbeat, which carries the current VDL.
@@ -176,7 +176,7 @@ struct VdlNotice {
 };
 
 /// Asks a storage daemon to simulate a fault (ALTER SYSTEM SIMULATE). There is no reply.
-struct FaultOrder {
+struct FaultRequest {
   enum class Kind : uint8_t {
     kDiskFailure = 1,     // Writes of `copies` block until the fault ends.
     kDiskCongestion = 2,  // Writes of `copies` are delayed by `min_us` to `max_us`.
@@ -192,7 +192,7 @@ struct FaultOrder {
   uint64_t percent_millis = 0;  // In thousandths of a percent, so 100'000 means all.
   uint64_t reader = 0;          // The hash of the affected reader's name; 0 for all readers.
   std::string Encode() const;
-  static StatusOr<FaultOrder> Decode(std::string_view body);
+  static StatusOr<FaultRequest> Decode(std::string_view body);
 };
 
 /// Requests the log, starting with the first batch at or after `from`. If `copy` is zero, the

@@ -14,7 +14,7 @@ using Append = CopyState::AppendVerdict;
 using PromiseIs = CopyState::PromiseVerdict;
 
 Membership Six() {
-  return Membership::Founding({CopyId(1), CopyId(2), CopyId(3), CopyId(4), CopyId(5), CopyId(6)});
+  return Membership::Initial({CopyId(1), CopyId(2), CopyId(3), CopyId(4), CopyId(5), CopyId(6)});
 }
 std::set<CopyId> Ids(std::initializer_list<int> ids) {
   std::set<CopyId> set;
@@ -38,7 +38,7 @@ BatchHeader Next(const LogTail& tail, Epoch epoch, uint64_t checksum, uint64_t a
 LogTail After(const BatchHeader& h) { return {h.end_lsn, h.epoch, h.first_lsn, h.checksum}; }
 
 CopyState Fresh(int id = 1) {
-  CopyState::Found found;
+  CopyState::StartupState found;
   found.copy = CopyId(id);
   found.membership = Six();
   found.log_start = kFirstLogLsn;
@@ -168,7 +168,7 @@ TEST(CopyAppend, OnlyAnEpochOpeningCutsAndOnlyAboveTheVdl) {
   EXPECT_EQ(l.copy.acknowledged(), opening.end_lsn);
 }
 
-TEST(CopyAppend, WhatThisEpochConfirmedIsNeverCut) {
+TEST(CopyAppend, VerifiedBatchesAreNeverTruncated) {
   LeftOver l;
   const BatchHeader opening2 = Next(After(l.b1), Epoch(2), 9, 1 << 20);
   AppendNow(l.copy, 2, opening2);
@@ -222,21 +222,21 @@ TEST(CopyPeers, GiveOnlyWhatIsDurable) {
 
 TEST(CopyPeers, AreGivenOnlyWhatIsKnownDurableInThisEpoch) {
   LeftOver l;
-  EXPECT_EQ(l.copy.given_to_peers(), l.b1.end_lsn);  // Epoch 2 may annul b2.
-  EXPECT_EQ(l.copy.given_to_candidate(Epoch(2)), l.b2.end_lsn);
-  EXPECT_EQ(l.copy.given_to_candidate(Epoch(1)), Lsn());
+  EXPECT_EQ(l.copy.peer_read_limit(), l.b1.end_lsn);  // Epoch 2 may annul b2.
+  EXPECT_EQ(l.copy.candidate_read_limit(Epoch(2)), l.b2.end_lsn);
+  EXPECT_EQ(l.copy.candidate_read_limit(Epoch(1)), Lsn());
   EXPECT_EQ(AppendNow(l.copy, 2, l.b2), Append::kDuplicate);
-  EXPECT_EQ(l.copy.given_to_peers(), l.b1.end_lsn);  // b2 is verified, but not durable yet.
+  EXPECT_EQ(l.copy.peer_read_limit(), l.b1.end_lsn);  // b2 is verified, but not durable yet.
   l.copy.OnVdl(Epoch(1), l.b2.end_lsn);
-  EXPECT_EQ(l.copy.given_to_peers(), l.b1.end_lsn);  // That VDL came from another epoch.
+  EXPECT_EQ(l.copy.peer_read_limit(), l.b1.end_lsn);  // That VDL came from another epoch.
   l.copy.OnVdl(Epoch(2), l.b2.end_lsn);
-  EXPECT_EQ(l.copy.given_to_peers(), l.b2.end_lsn);
+  EXPECT_EQ(l.copy.peer_read_limit(), l.b2.end_lsn);
 }
 
 TEST(CopyRestart, KnowsOnlyItsVdlToBeDurable) {
   const BatchHeader b1 = Next({}, Epoch(1), 1, 4096);
   const BatchHeader b2 = Next(After(b1), Epoch(1), 2, 0, b1.end_lsn);
-  CopyState::Found found;
+  CopyState::StartupState found;
   found.copy = CopyId(1);
   found.promised = Epoch(1);
   found.writer = kWriterA;
@@ -358,7 +358,7 @@ TEST(Recovery, NeedsAWriteQuorumOfPromises) {
   for (int id : {1, 2, 3}) r.OnPromise(Promised(id, TailOf(4, 8192)));
   r.OnPromise(Promised(99, TailOf(4, 8192)));  // This copy is not a member.
   CopyReport amnesiac = Promised(4, TailOf(4, 8192));
-  amnesiac.standing = CopyStanding::kRebuilding;
+  amnesiac.membership_state = MembershipState::kRebuilding;
   r.OnPromise(amnesiac);
   r.Choose(true);
   EXPECT_EQ(r.step(), Step::kCollect);
@@ -375,13 +375,13 @@ TEST(Recovery, HighestEpochThenLongestOneHolderIsEnough) {
   r.OnPromise(Promised(4, TailOf(3, 1 << 20), Lsn(8192)));
   r.Choose(true);
   ASSERT_EQ(r.step(), Step::kShip);
-  EXPECT_EQ(r.kept(), TailOf(4, 45056));
+  EXPECT_EQ(r.chosen(), TailOf(4, 45056));
   EXPECT_EQ(r.source(), CopyId(3));
-  const auto behind = r.behind();
-  ASSERT_EQ(behind.size(), 3u);
-  EXPECT_EQ(behind[0].from, Lsn());       // Copy 1: the tail of an older epoch proves nothing.
-  EXPECT_EQ(behind[1].from, Lsn(40960));  // Copy 2: its log is a prefix of the recovered log.
-  EXPECT_EQ(behind[2].from, Lsn(8192));
+  const auto lagging = r.lagging();
+  ASSERT_EQ(lagging.size(), 3u);
+  EXPECT_EQ(lagging[0].from, Lsn());       // Copy 1: the tail of an older epoch proves nothing.
+  EXPECT_EQ(lagging[1].from, Lsn(40960));  // Copy 2: its log is a prefix of the recovered log.
+  EXPECT_EQ(lagging[2].from, Lsn(8192));
   r.OnAck(CopyId(2), Lsn(45056));
   r.OnAck(CopyId(1), Lsn(40960));
   r.OnAck(CopyId(4), Lsn(45056));
@@ -408,13 +408,13 @@ TEST(Recovery, TheSourceIsTheCopyWhoseLogBeginsFirst) {
 }
 
 /// A copy that was replaced, or is not admitted yet, may hold batches that were annulled long ago.
-TEST(Recovery, WhatAStrangerHoldsIsNotKept) {
+TEST(Recovery, TheLogOfANonMemberIsNotChosen) {
   RecoverySession r(Six(), Epoch(5));
   r.OnPromise(Promised(99, TailOf(4, 1 << 20), Lsn(1 << 20)));
   for (int id : {1, 2, 3, 4}) r.OnPromise(Promised(id, TailOf(4, 8192)));
   r.Choose(true);
   EXPECT_EQ(r.step(), Step::kOpen);
-  EXPECT_EQ(r.kept(), TailOf(4, 8192));
+  EXPECT_EQ(r.chosen(), TailOf(4, 8192));
 }
 
 /// Four copies were restored from a backup, and they answer before the two newer ones.
@@ -433,7 +433,7 @@ TEST(Recovery, WaitsForACopyThatReportedAHigherDurableLsn) {
   r.OnPromise(newer);
   r.Choose(false);
   EXPECT_EQ(r.step(), Step::kShip);
-  EXPECT_EQ(r.kept(), newer.tail);
+  EXPECT_EQ(r.chosen(), newer.tail);
 }
 
 TEST(Recovery, NoTwoCandidatesOpenAtOnePosition) {
@@ -442,7 +442,7 @@ TEST(Recovery, NoTwoCandidatesOpenAtOnePosition) {
   for (int id : {3, 4, 5, 6}) second.OnPromise(Promised(id, TailOf(4, 8192), Lsn(), 6));
   first.Choose(true);
   second.Choose(true);
-  ASSERT_EQ(first.kept(), second.kept());
+  ASSERT_EQ(first.chosen(), second.chosen());
   EXPECT_GE(second.opening_lsn(), first.opening_lsn() + kBlockBytes);
 }
 
@@ -471,7 +471,7 @@ TEST(Recovery, AnUncertainTailDoesNotVouchForTheEnd) {
   EXPECT_EQ(r.step(), Step::kCollect);
   r.OnPromise(Promised(5, TailOf(4, 12288)));  // A fifth copy does hold the missing batch.
   r.Choose(false);
-  EXPECT_EQ(r.kept(), TailOf(4, 12288));
+  EXPECT_EQ(r.chosen(), TailOf(4, 12288));
 }
 
 TEST(Recovery, UncertainTailsAreTornWhenEveryReachableCopyAnswered) {
@@ -506,7 +506,7 @@ TEST(Recovery, StartsOverWithANewerMembership) {
   EXPECT_EQ(r.membership(), newer.membership);
 }
 
-TEST(Recovery, GivesWayToANewerEpoch) {
+TEST(Recovery, RestartsAboveANewerEpoch) {
   RecoverySession r(Six(), Epoch(5));
   CopyReport refused = Promised(1, TailOf(4, 8192));
   refused.accepted = false;
@@ -516,19 +516,19 @@ TEST(Recovery, GivesWayToANewerEpoch) {
   EXPECT_EQ(r.above_epoch(), Epoch(9));
 }
 
-TEST(Messages, WantedChangesOfGroupsRoundTrip) {
-  const Regroup wanted{.known = Lsn(4096), .changes = {{GroupId(1), "key"}, {GroupId(9), ""}}};
-  const std::string bytes = wanted.Encode();
-  const auto back = Regroup::Decode(bytes);
+TEST(Messages, GroupChangeRequestRoundTrips) {
+  const GroupChangeRequest request{.known = Lsn(4096), .changes = {{GroupId(1), "key"}, {GroupId(9), ""}}};
+  const std::string bytes = request.Encode();
+  const auto back = GroupChangeRequest::Decode(bytes);
   ASSERT_TRUE(back.ok()) << back.status();
   EXPECT_EQ(back->known, Lsn(4096));
   ASSERT_EQ(back->changes.size(), 2u);
   EXPECT_EQ(back->changes[0].key, "key");
   EXPECT_EQ(back->changes[1].group, GroupId(9));
   for (size_t cut = 0; cut < bytes.size(); ++cut)
-    EXPECT_FALSE(Regroup::Decode(bytes.substr(0, cut)).ok()) << cut;
+    EXPECT_FALSE(GroupChangeRequest::Decode(bytes.substr(0, cut)).ok()) << cut;
   EXPECT_FALSE(
-      Regroup::Decode(Regroup{.changes = {{GroupId(1), std::string(491, 'k')}}}.Encode()).ok());
+      GroupChangeRequest::Decode(GroupChangeRequest{.changes = {{GroupId(1), std::string(491, 'k')}}}.Encode()).ok());
 }
 
 TEST(Messages, RoundTripAndTruncation) {

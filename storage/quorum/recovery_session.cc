@@ -37,7 +37,7 @@ void RecoverySession::OnPromise(const CopyReport& report) {
     }
     return;
   }
-  if (!membership_.Contains(report.copy) || report.standing != CopyStanding::kMember) return;
+  if (!membership_.Contains(report.copy) || report.membership_state != MembershipState::kMember) return;
   if (report.promised != epoch_) return;  // This answers an earlier request.
   promised_.emplace(report.copy, report);
 }
@@ -71,45 +71,45 @@ void RecoverySession::Choose(bool all_answered) {
         "backup",
         durable, best->tail.end));
   }
-  kept_ = best->tail;
+  chosen_ = best->tail;
   vdl_ = vdl;
   // Among the copies that hold the chosen log, the one whose log starts earliest can serve the most
   // lagging copies.
   source_ = best->copy;
   for (const auto& [copy, report] : promised_) {
-    if (report.tail != kept_) continue;
-    at_kept_.insert(copy);
+    if (report.tail != chosen_) continue;
+    caught_up_.insert(copy);
     if (report.log_start < promised_.at(source_).log_start) source_ = copy;
   }
-  CHECK_LE(vdl_, kept_.end);  // Rule 4.
-  CHECK(at_kept_.contains(source_));
+  CHECK_LE(vdl_, chosen_.end);  // Rule 4.
+  CHECK(caught_up_.contains(source_));
   step_ = Step::kShip;
-  CheckBroughtUp();
+  CheckCaughtUp();
 }
 
-std::vector<RecoverySession::Behind> RecoverySession::behind() const {
-  std::vector<Behind> behind;
+std::vector<RecoverySession::LaggingCopy> RecoverySession::lagging() const {
+  std::vector<LaggingCopy> lagging;
   for (const auto& [copy, report] : promised_) {
-    if (at_kept_.contains(copy)) continue;
+    if (caught_up_.contains(copy)) continue;
     // Each epoch has one writer, so a log whose last batch has the chosen log's epoch is a prefix
     // of the chosen log. Any other log is known to match only up to its VDL.
-    const bool beginning = report.tail.epoch == kept_.epoch && report.tail.end <= kept_.end;
+    const bool is_prefix = report.tail.epoch == chosen_.epoch && report.tail.end <= chosen_.end;
     // A copy that has lost log files knows a VDL beyond the end of its log. Only its base store is
     // then known to match.
-    const Lsn sure =
+    const Lsn known_good =
         report.vdl <= report.tail.end ? report.vdl : std::max(report.applied, report.log_start);
-    behind.push_back({copy, beginning ? report.tail.end : sure});
+    lagging.push_back({copy, is_prefix ? report.tail.end : known_good});
   }
-  return behind;
+  return lagging;
 }
 
 void RecoverySession::OnAck(CopyId copy, Lsn end) {
   if (!promised_.contains(copy)) return;
-  if (step_ == Step::kShip && end >= kept_.end) {
-    at_kept_.insert(copy);
-    CheckBroughtUp();
+  if (step_ == Step::kShip && end >= chosen_.end) {
+    caught_up_.insert(copy);
+    CheckCaughtUp();
   } else if (step_ == Step::kOpen && opening_end_ != Lsn() && end >= opening_end_) {
-    at_kept_.insert(copy);
+    caught_up_.insert(copy);
     at_opening_.insert(copy);
     if (membership_.IsWriteQuorum(at_opening_) || SIM_BROKEN(kAnnouncedEarly)) step_ = Step::kDone;
   }
@@ -121,8 +121,8 @@ void RecoverySession::OnOpening(Lsn end) {
   opening_end_ = end;
 }
 
-void RecoverySession::CheckBroughtUp() {
-  if (membership_.IsWriteQuorum(at_kept_) || SIM_BROKEN(kOpenedEarly)) step_ = Step::kOpen;
+void RecoverySession::CheckCaughtUp() {
+  if (membership_.IsWriteQuorum(caught_up_) || SIM_BROKEN(kOpenedEarly)) step_ = Step::kOpen;
 }
 
 void RecoverySession::Fail(Status status) {

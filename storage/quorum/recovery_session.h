@@ -59,18 +59,18 @@ class RecoverySession {
   bool has_quorum() const;
 
   // Returns the tail of the chosen log. This and the following functions are valid from kShip on.
-  const LogTail& kept() const { return kept_; }
+  const LogTail& chosen() const { return chosen_; }
   /// Returns the LSN up to which the chosen log is known to be durable.
   Lsn vdl() const { return vdl_; }
   /// Returns a copy that holds the chosen log up to its end.
   CopyId source() const { return source_; }
   /// A copy that lacks part of the chosen log, and the LSN from which the log must be sent to it.
-  struct Behind {
+  struct LaggingCopy {
     CopyId copy;
     Lsn from;
   };
   /// Returns the copies that have promised and do not hold the whole chosen log yet.
-  std::vector<Behind> behind() const;
+  std::vector<LaggingCopy> lagging() const;
   /// Returns the position of the epoch-opening batch. The LSNs between the end of the chosen log
   /// and this position are never used.
   ///
@@ -78,13 +78,13 @@ class RecoverySession {
   /// LSNs. An opening that never reached its quorum may remain on some copy, and no position may be
   /// used twice. An opening batch takes one block.
   Lsn opening_lsn() const {
-    if (SIM_BROKEN(kPositionsUsedTwice)) return kept_.end;
-    return kept_.end + kMaxAheadBytes + epoch_.value() * kBlockBytes;
+    if (SIM_BROKEN(kPositionsUsedTwice)) return chosen_.end;
+    return chosen_.end + kMaxAheadBytes + epoch_.value() * kBlockBytes;
   }
 
  private:
   void Fail(Status status);
-  void CheckBroughtUp();
+  void CheckCaughtUp();
 
   Membership membership_;
   Epoch epoch_;
@@ -93,11 +93,11 @@ class RecoverySession {
   Status status_;
   std::map<CopyId, CopyReport> promised_;
   Lsn greeted_vdl_;  // The highest VDL that any member reported in its greeting.
-  LogTail kept_;
+  LogTail chosen_;
   Lsn vdl_;
   CopyId source_;
   /// The copies that hold the whole chosen log.
-  std::set<CopyId> at_kept_;
+  std::set<CopyId> caught_up_;
   Lsn opening_end_;
   std::set<CopyId> at_opening_;
 };

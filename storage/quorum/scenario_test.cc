@@ -20,15 +20,15 @@ Uuid WriterOf(int epoch, char name) {
   return *Uuid::Parse(fmt::format("{0}{0}{0}{0}{0}{0}{0}{0}-0000-4000-8000-{1:012}", name, epoch));
 }
 
-Membership Founders() {
+Membership InitialMembership() {
   std::vector<CopyId> six;
   for (uint64_t id = 1; id <= kCopies; ++id) six.emplace_back(id);
-  return Membership::Founding(six);
+  return Membership::Initial(six);
 }
 
 LogTail TailAfter(const BatchHeader& h) { return {h.end_lsn, h.epoch, h.first_lsn, h.checksum}; }
 
-class Story : public testing::Test {
+class QuorumScenario : public testing::Test {
  protected:
   struct Writer {
     Epoch epoch;
@@ -37,11 +37,11 @@ class Story : public testing::Test {
     LogTail tail;
   };
 
-  Story() {
+  QuorumScenario() {
     for (uint64_t id = 1; id <= kCopies; ++id) {
-      CopyState::Found found;
+      CopyState::StartupState found;
       found.copy = CopyId(id);
-      found.membership = Founders();
+      found.membership = InitialMembership();
       found.log_start = kFirstLogLsn;
       copies_.emplace(id, found);
     }
@@ -74,32 +74,32 @@ class Story : public testing::Test {
     return verdict;
   }
 
-  CopyReport AskPromise(int id, const Writer& writer) {
+  CopyReport RequestPromise(int id, const Writer& writer) {
     const auto verdict = copy(id).OnPromise(writer.epoch, writer.id);
     if (verdict == CopyState::PromiseVerdict::kPersist) copy(id).PromisePersisted(writer.epoch);
     CopyReport report = copy(id).Report();
     report.accepted = verdict != CopyState::PromiseVerdict::kRefused;
     return report;
   }
-  Writer Candidate(int epoch, Copies asked, char name = 'a') {
+  Writer Candidate(int epoch, Copies requested, char name = 'a') {
     const Epoch number(static_cast<uint64_t>(epoch));
-    Writer writer{number, WriterOf(epoch, name), RecoverySession(Founders(), number), {}};
-    for (int id : asked) writer.session.OnPromise(AskPromise(id, writer));
+    Writer writer{number, WriterOf(epoch, name), RecoverySession(InitialMembership(), number), {}};
+    for (int id : requested) writer.session.OnPromise(RequestPromise(id, writer));
     return writer;
   }
   /// Collects promises from the copies in `requested`, which must all hold the same log, and sends
   /// the opening batch to the copies in `reached`.
-  Writer Open(int epoch, Copies asked, Copies reached) {
-    Writer writer = Candidate(epoch, asked);
+  Writer Open(int epoch, Copies requested, Copies reached) {
+    Writer writer = Candidate(epoch, requested);
     writer.session.Choose(true);
     EXPECT_EQ(writer.session.step(), RecoveryStep::kOpen);
     SendOpening(writer, reached);
     return writer;
   }
   void SendOpening(Writer& writer, Copies reached) {
-    const LogTail kept = writer.session.kept();
+    const LogTail chosen = writer.session.chosen();
     const auto epoch = static_cast<int>(writer.epoch.value());
-    const BatchHeader opening = Batch(epoch, kept, writer.session.opening_lsn() - kept.end);
+    const BatchHeader opening = Batch(epoch, chosen, writer.session.opening_lsn() - chosen.end);
     writer.session.OnOpening(opening.end_lsn);
     writer.tail = TailAfter(opening);
     last_opening_ = opening;
@@ -114,7 +114,7 @@ class Story : public testing::Test {
   uint64_t checksums_ = 0;
 };
 
-TEST_F(Story, TheLongestTailOfAnOlderEpochAgainstAShorterOneOfANewer) {
+TEST_F(QuorumScenario, TheLongestTailOfAnOlderEpochAgainstAShorterOneOfANewer) {
   Writer first = Open(1, {1, 2, 3, 4, 5, 6}, {1, 2, 3, 4, 5, 6});
   // The batch is longer than the protocol allows, so that only its epoch counts against it.
   const BatchHeader left_over = Batch(1, first.tail, 0, 3 * kMaxAheadBytes);
@@ -123,10 +123,10 @@ TEST_F(Story, TheLongestTailOfAnOlderEpochAgainstAShorterOneOfANewer) {
   ASSERT_EQ(second.session.step(), RecoveryStep::kDone);
   Writer third = Candidate(3, {1, 2, 5, 6});
   third.session.Choose(true);
-  EXPECT_EQ(third.session.kept(), second.tail);
+  EXPECT_EQ(third.session.chosen(), second.tail);
 }
 
-TEST_F(Story, TheOpeningIsNotWrittenBeforeTheCopiesAreBroughtUp) {
+TEST_F(QuorumScenario, TheOpeningIsNotWrittenBeforeTheCopiesAreBroughtUp) {
   Writer first = Open(1, {1, 2, 3, 4, 5, 6}, {1, 2, 3, 4, 5, 6});
   const BatchHeader commit = Batch(1, first.tail);
   for (int id : {1, 2, 3, 4}) ASSERT_EQ(Append(id, 1, commit), Verdict::kAppend);
@@ -145,7 +145,7 @@ TEST_F(Story, TheOpeningIsNotWrittenBeforeTheCopiesAreBroughtUp) {
   EXPECT_EQ(second.session.step(), RecoveryStep::kOpen);
 }
 
-TEST_F(Story, ATailIsNotDurableBeforeTheOpeningIsAtAWriteQuorum) {
+TEST_F(QuorumScenario, ATailIsNotDurableBeforeTheOpeningIsAtAWriteQuorum) {
   Writer first = Open(1, {1, 2, 3, 4, 5, 6}, {1, 2, 3, 4, 5, 6});
   const BatchHeader tail = Batch(1, first.tail);
   Append(1, 1, tail);
@@ -154,7 +154,7 @@ TEST_F(Story, ATailIsNotDurableBeforeTheOpeningIsAtAWriteQuorum) {
   // The third writer does not see that opening, chooses the tail, and sends it to a write quorum.
   Writer third = Candidate(3, {1, 3, 4, 5, 6});
   third.session.Choose(true);
-  ASSERT_EQ(third.session.kept(), TailAfter(tail));
+  ASSERT_EQ(third.session.chosen(), TailAfter(tail));
   for (int id : {1, 3, 4, 5, 6}) {
     Append(id, 3, tail);
     third.session.OnAck(CopyId(static_cast<uint64_t>(id)), copy(id).acknowledged());
@@ -165,10 +165,10 @@ TEST_F(Story, ATailIsNotDurableBeforeTheOpeningIsAtAWriteQuorum) {
   // The fourth writer chooses the opening of the second, which annulled the tail.
   Writer fourth = Candidate(4, {2, 3, 4, 5});
   fourth.session.Choose(true);
-  EXPECT_EQ(fourth.session.kept(), opening_at_two);
+  EXPECT_EQ(fourth.session.chosen(), opening_at_two);
 }
 
-TEST_F(Story, APeerOutsideTheEpochFillsNoGapWithAnnulledBatches) {
+TEST_F(QuorumScenario, APeerOutsideTheEpochFillsNoGapWithAnnulledBatches) {
   Writer first = Open(1, {1, 2, 3, 4, 5, 6}, {1, 2, 3, 4, 5, 6});
   const BatchHeader annulled = Batch(1, first.tail);
   Append(1, 1, annulled);
@@ -176,17 +176,17 @@ TEST_F(Story, APeerOutsideTheEpochFillsNoGapWithAnnulledBatches) {
   ASSERT_EQ(second.session.step(), RecoveryStep::kDone);
   // Copy 1 is still in epoch 1, but may receive the current VDL.
   copy(1).OnVdl(Epoch(2), second.tail.end);
-  EXPECT_LE(copy(1).given_to_peers(), first.tail.end);
-  AskPromise(1, second);
+  EXPECT_LE(copy(1).peer_read_limit(), first.tail.end);
+  RequestPromise(1, second);
   copy(1).OnVdl(Epoch(2), second.tail.end);
-  EXPECT_LE(copy(1).given_to_peers(), first.tail.end);
+  EXPECT_LE(copy(1).peer_read_limit(), first.tail.end);
   EXPECT_EQ(Append(6, 2, last_opening_), Verdict::kAppend);
   EXPECT_EQ(copy(6).acknowledged(), second.tail.end);
 }
 
 /// A copy that missed an epoch accepts durable batches from its peers, even if they conflict with
 /// batches from its own, superseded writer.
-TEST_F(Story, APeerOutsideTheEpochTakesWhatIsDurable) {
+TEST_F(QuorumScenario, APeerOutsideTheEpochTakesWhatIsDurable) {
   Writer first = Open(1, {1, 2, 3, 4, 5, 6}, {1, 2, 3, 4, 5, 6});
   copy(1).OnVdl(Epoch(1), first.tail.end);
   const BatchHeader annulled = Batch(1, first.tail);
@@ -198,8 +198,8 @@ TEST_F(Story, APeerOutsideTheEpochTakesWhatIsDurable) {
   EXPECT_EQ(Append(1, 1, Batch(1, TailAfter(annulled))), Verdict::kFenced);
 }
 
-TEST_F(Story, ACandidateWithAnOutdatedMembershipStartsOver) {
-  const Membership changed = *Founders().Replacing(CopyId(6), CopyId(7));
+TEST_F(QuorumScenario, ACandidateWithAnOutdatedMembershipStartsOver) {
+  const Membership changed = *InitialMembership().Replacing(CopyId(6), CopyId(7));
   copy(4).set_membership(changed);
   Writer outdated = Candidate(2, {1, 2, 3, 4});
   EXPECT_EQ(outdated.session.step(), RecoveryStep::kRestart);
@@ -208,10 +208,10 @@ TEST_F(Story, ACandidateWithAnOutdatedMembershipStartsOver) {
 
 /// An annulled membership record stays in the superblock of the copy that stored it. The next
 /// writer uses the same version number for a different change.
-TEST_F(Story, OfTwoMembershipsOfOneNumberTheNewerEpochsCounts) {
-  Membership annulled = *Founders().Replacing(CopyId(1), CopyId(7));
+TEST_F(QuorumScenario, TheNewerEpochWinsBetweenMembershipsOfOneVersion) {
+  Membership annulled = *InitialMembership().Replacing(CopyId(1), CopyId(7));
   annulled.epoch = Epoch(1);
-  Membership durable = *Founders().Replacing(CopyId(2), CopyId(8));
+  Membership durable = *InitialMembership().Replacing(CopyId(2), CopyId(8));
   durable.epoch = Epoch(2);
   ASSERT_EQ(annulled.version, durable.version);
   EXPECT_TRUE(durable.NewerThan(annulled));
@@ -219,46 +219,46 @@ TEST_F(Story, OfTwoMembershipsOfOneNumberTheNewerEpochsCounts) {
   EXPECT_EQ(*Membership::Decode(durable.Encode()), durable);
   copy(3).set_membership(durable);
   Writer misled{Epoch(3), WriterOf(3, 'a'), RecoverySession(annulled, Epoch(3)), {}};
-  misled.session.OnPromise(AskPromise(3, misled));
+  misled.session.OnPromise(RequestPromise(3, misled));
   EXPECT_EQ(misled.session.step(), RecoveryStep::kRestart);
   EXPECT_EQ(misled.session.membership(), durable);
 }
 
-TEST_F(Story, ARottenLastBatchIsNotTakenForATornOne) {
+TEST_F(QuorumScenario, ACorruptLastBatchIsNotTreatedAsTorn) {
   Writer first = Open(1, {1, 2, 3, 4, 5, 6}, {1, 2, 3, 4, 5, 6});
   const BatchHeader commit = Batch(1, first.tail);
   for (int id : {1, 2, 3, 4}) ASSERT_EQ(Append(id, 1, commit), Verdict::kAppend);
   for (int id : {1, 2}) {  // These copies restart and can no longer read the batch.
-    CopyState::Found found;
+    CopyState::StartupState found;
     found.copy = CopyId(static_cast<uint64_t>(id));
     found.promised = Epoch(1);
-    found.membership = Founders();
+    found.membership = InitialMembership();
     found.tail = first.tail;
     found.log_start = first.tail.end;
-    found.damaged = true;
+    found.corrupt_tail = true;
     copies_.erase(static_cast<uint64_t>(id));
     copies_.emplace(id, found);
   }
   Writer second = Candidate(2, {1, 2, 5, 6});
   second.session.Choose(false);
   EXPECT_EQ(second.session.step(), RecoveryStep::kCollect);
-  second.session.OnPromise(AskPromise(3, second));
+  second.session.OnPromise(RequestPromise(3, second));
   second.session.Choose(false);
-  EXPECT_EQ(second.session.kept(), TailAfter(commit));
+  EXPECT_EQ(second.session.chosen(), TailAfter(commit));
 }
 
-TEST_F(Story, AnEqualEpochIsNotGivenToTwoWriters) {
+TEST_F(QuorumScenario, AnEqualEpochIsNotGivenToTwoWriters) {
   Writer one = Candidate(1, {1, 2, 3, 4}, 'a');
-  Writer other{Epoch(1), WriterOf(1, 'b'), RecoverySession(Founders(), Epoch(1)), {}};
-  for (int id : {3, 4, 5, 6}) other.session.OnPromise(AskPromise(id, other));
+  Writer other{Epoch(1), WriterOf(1, 'b'), RecoverySession(InitialMembership(), Epoch(1)), {}};
+  for (int id : {3, 4, 5, 6}) other.session.OnPromise(RequestPromise(id, other));
   EXPECT_TRUE(one.session.has_quorum());
   EXPECT_FALSE(other.session.has_quorum());
   EXPECT_EQ(other.session.step(), RecoveryStep::kRestart);
 }
 
-TEST_F(Story, NoLsnThatAnOpenWriterUsedIsUsedAgain) {
+TEST_F(QuorumScenario, NoLsnThatAnOpenWriterUsedIsUsedAgain) {
   Writer first = Open(1, {1, 2, 3, 4, 5, 6}, {1, 2, 3, 4, 5, 6});
-  AppendTracker tracker(Founders(), first.tail.end);
+  AppendTracker tracker(InitialMembership(), first.tail.end);
   LogTail tail = first.tail;
   while (tracker.room() > 0) {  // Send as far ahead as allowed, to copy 1 only.
     const BatchHeader batch =

@@ -92,7 +92,7 @@ void ForEachMirroredNumber(ProgressPage& page, Visit visit) {
                        &page.fault_until_ns, &page.recent_txn}) {
     visit(*number);
   }
-  for (auto* number : {&page.catalog, &page.drain_target, &page.floor, &page.covered_from})
+  for (auto* number : {&page.catalog, &page.checkpoint_target, &page.floor, &page.covered_from})
     visit(*number);
 }
 
@@ -110,12 +110,12 @@ bool HasCurrentFormat(const ProgressPage& page) {
   return page.magic.load() == ProgressPage::kMagic && page.version == ProgressPage::kVersion;
 }
 
-uint64_t PlacesChecksum(uint64_t generation, std::string_view recent_directory,
+uint64_t PathsChecksum(uint64_t generation, std::string_view recent_directory,
                         std::string_view base_directory) {
   return Checksum64(base_directory, Checksum64(recent_directory, generation));
 }
 
-bool DaemonLives(const ProgressPage& page) {
+bool IsDaemonAlive(const ProgressPage& page) {
   const uint64_t start = page.daemon_start.load();
   return start != 0 && start == ProcessStartTime(static_cast<int>(page.daemon_pid.load()));
 }
@@ -129,7 +129,7 @@ StatusOr<Progress> Progress::Create(const std::string& directory, const Uuid& vo
   ProgressPage& page = progress.page();
   page.daemon_start.store(0);
   ClearPage(page, volume);
-  progress.PublishPlaces("", "");
+  progress.PublishPaths("", "");
   page.version = ProgressPage::kVersion;
   page.magic.store(ProgressPage::kMagic);
   progress.TakeOver();
@@ -170,7 +170,7 @@ Status Progress::Verify(const Uuid& volume) const {
                       p.daemon_pid.load() == static_cast<uint64_t>(::getpid()) &&
                       p.daemon_start.load() == own_start_ &&
                       std::memcmp(p.volume, volume.bytes.data(), sizeof(p.volume)) == 0 &&
-                      NumbersAreIntact() && ReadPlaces().ok();
+                      NumbersAreIntact() && ReadPaths().ok();
   return intact ? OkStatus() : Corrupt("the progress page was overwritten");
 }
 
@@ -184,7 +184,7 @@ StatusOr<Progress> Progress::Open(const std::string& directory) {
     return FailedPrecondition("open {}/progress: unsupported format version {}", directory,
                               page.version);
   }
-  if (!DaemonLives(page))
+  if (!IsDaemonAlive(page))
     return Unavailable("open {}/progress: the storage daemon is not running", directory);
   return progress;
 }
@@ -223,48 +223,48 @@ bool Progress::WaitApplied(Lsn lsn, uint64_t timeout_us) const {
   return reached;
 }
 
-void Progress::PublishPlaces(std::string_view recent_directory, std::string_view base_directory) {
+void Progress::PublishPaths(std::string_view recent_directory, std::string_view base_directory) {
   ProgressPage& p = page();
   uint64_t before = p.generation.load();
   p.generation.store(before | 1);  // It is already odd if a previous daemon died here.
   StorePath(p.recent_directory, recent_directory);
   StorePath(p.base_directory, base_directory);
   const uint64_t generation = (before | 1) + 1;
-  p.places_checksum.store(PlacesChecksum(generation, recent_directory, base_directory));
+  p.paths_checksum.store(PathsChecksum(generation, recent_directory, base_directory));
   p.generation.store(generation);
 }
 
-StatusOr<Progress::Places> Progress::ReadPlaces() const {
+StatusOr<Progress::ServedPaths> Progress::ReadPaths() const {
   ProgressPage& p = page();
-  Places places;
-  places.generation = p.generation.load();
-  if (places.generation % 2 != 0 || places.generation == 0) {
+  ServedPaths paths;
+  paths.generation = p.generation.load();
+  if (paths.generation % 2 != 0 || paths.generation == 0) {
     return Unavailable("the storage daemon is switching to another recent layer or copy");
   }
   char text[ProgressPage::kPathBytes];
   std::memcpy(text, p.recent_directory, sizeof(text));
-  places.recent_directory.assign(text, strnlen(text, sizeof(text)));
+  paths.recent_directory.assign(text, strnlen(text, sizeof(text)));
   std::memcpy(text, p.base_directory, sizeof(text));
-  places.base_directory.assign(text, strnlen(text, sizeof(text)));
-  const uint64_t checksum = p.places_checksum.load();
+  paths.base_directory.assign(text, strnlen(text, sizeof(text)));
+  const uint64_t checksum = p.paths_checksum.load();
   std::atomic_thread_fence(std::memory_order_seq_cst);
-  if (p.generation.load() != places.generation) {
+  if (p.generation.load() != paths.generation) {
     return Unavailable("the storage daemon is switching to another recent layer or copy");
   }
-  if (checksum != PlacesChecksum(places.generation, places.recent_directory, places.base_directory))
+  if (checksum != PathsChecksum(paths.generation, paths.recent_directory, paths.base_directory))
     return Corrupt("the progress page in shared memory is corrupt");
-  return places;
+  return paths;
 }
 
-StatusOr<Progress::Places> Progress::AwaitPlaces() const {
-  auto places = ReadPlaces();
-  if (places.ok() || page().generation.load() == 0) return places;
+StatusOr<Progress::ServedPaths> Progress::AwaitPaths() const {
+  auto paths = ReadPaths();
+  if (paths.ok() || page().generation.load() == 0) return paths;
   const uint64_t deadline = NowMicros() + kChangeMaxUs;
-  while (absl::IsUnavailable(places.status()) && DaemonLives(page()) && NowMicros() < deadline) {
+  while (absl::IsUnavailable(paths.status()) && IsDaemonAlive(page()) && NowMicros() < deadline) {
     ::sched_yield();
-    places = ReadPlaces();
+    paths = ReadPaths();
   }
-  return places;
+  return paths;
 }
 
 uint64_t ProcessStartTime(int pid) {

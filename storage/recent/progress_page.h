@@ -43,7 +43,7 @@ struct ProgressPage {
   MirroredNumber<Safer::kLower> heard_ns;  // When the writer was last heard from (CLOCK_MONOTONIC).
   std::atomic<uint64_t> lag_us;  // The delay from sending a heartbeat until its LSN is readable.
   /// No checkpoint has included versions above this LSN.
-  MirroredNumber<Safer::kHigher> drain_target;
+  MirroredNumber<Safer::kHigher> checkpoint_target;
   MirroredNumber<Safer::kHigher> floor;  // The served copy refuses snapshots below this LSN.
   std::atomic<uint64_t> daemon_pid;
   std::atomic<uint64_t> daemon_start;  // The daemon's start time (field 22 of /proc/<pid>/stat).
@@ -53,7 +53,7 @@ struct ProgressPage {
   /// Versions at or below this LSN are only in the base store, which must have applied it.
   MirroredNumber<Safer::kHigher> covered_from;
   /// The checkpoints begun since the last one that finished.
-  std::atomic<uint64_t> drains_unfinished;
+  std::atomic<uint64_t> checkpoints_unfinished;
   // Fault injection: until `fault_until_ns`, readers miss a share of the new commits.
   MirroredNumber<Safer::kLower> fault_until_ns;  // CLOCK_MONOTONIC, or 0 if no fault is injected.
   std::atomic<uint64_t> fault_percent_millis;    // The share missed; 100'000 means all.
@@ -69,7 +69,7 @@ struct ProgressPage {
   // The LogFingerprint of the log batch that ends at `applied`, and the previous one. Both are
   // needed because the daemon may crash between storing a fingerprint and storing the LSN.
   std::atomic<uint64_t> fingerprints[2];
-  std::atomic<uint64_t> places_checksum;  // Covers the generation and the two paths.
+  std::atomic<uint64_t> paths_checksum;  // Covers the generation and the two paths.
   /// Nonzero if a process has found corruption. No process may read then.
   std::atomic<uint64_t> corrupt;
   uint64_t reserved[24];
@@ -129,20 +129,20 @@ class Progress {
   bool WaitApplied(Lsn lsn, uint64_t timeout_us) const;
 
   /// The directories that readers use in one generation.
-  struct Places {
+  struct ServedPaths {
     uint64_t generation = 0;
     std::string recent_directory;
     std::string base_directory;  // Empty if no copy is served.
   };
   /// Publishes the directories of the next generation. Daemon only.
-  void PublishPlaces(std::string_view recent_directory, std::string_view base_directory);
+  void PublishPaths(std::string_view recent_directory, std::string_view base_directory);
   /// Returns a consistent copy of the paths. Returns Unavailable while the daemon is changing them,
   /// and DataLoss if they are corrupt.
-  StatusOr<Places> ReadPlaces() const;
+  StatusOr<ServedPaths> ReadPaths() const;
   /// Reads the paths, and waits if the daemon is changing them. That takes microseconds unless the
   /// daemon is preempted. Returns Unavailable if the daemon has died during the change or stalls
   /// for a second.
-  StatusOr<Places> AwaitPlaces() const;
+  StatusOr<ServedPaths> AwaitPaths() const;
 
  private:
   explicit Progress(SharedMapping mapping) : mapping_(std::move(mapping)) {}

@@ -119,8 +119,8 @@ Status RecentEnv::VerifyEntry(std::string_view stored_key, std::string_view* val
 
 Status RecentEnv::Decode(std::string_view payload, Lsn lsn, RecentVersion* version) const {
   *version = DecodeRecentValue(payload, lsn);
-  if (payload.empty() || (payload[0] & kRecentValueApart) == 0) return OkStatus();
-  ValuePlace place;
+  if (payload.empty() || (payload[0] & kRecentValueExternal) == 0) return OkStatus();
+  ValueLocation place;
   if (version->value.size() != sizeof(place))
     return Failed(Corrupt("the version at LSN {} has an impossible size", lsn));
   std::memcpy(&place, version->value.data(), sizeof(place));

@@ -28,7 +28,7 @@ struct RecentVersion {
 /// a u64 LSN precedes it.
 inline constexpr uint8_t kRecentTombstone = 1;
 /// The bytes are a ValueLocation. This flag is never used in a bucket.
-inline constexpr uint8_t kRecentValueApart = 2;
+inline constexpr uint8_t kRecentValueExternal = 2;
 /// The value of every LMDB entry ends with a u32 checksum.
 inline constexpr size_t kEntryChecksumBytes = 4;
 

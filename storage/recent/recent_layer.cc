@@ -69,7 +69,7 @@ StatusOr<std::unique_ptr<RecentLayer>> RecentLayer::Inherit(const RecentOptions&
 
 StatusOr<std::unique_ptr<RecentLayer>> RecentLayer::Assemble(const RecentOptions& options,
                                                              Progress progress) {
-  ASSIGN_OR_RETURN(const Progress::Places places, progress.ReadPlaces());
+  ASSIGN_OR_RETURN(const Progress::ServedPaths paths, progress.ReadPaths());
   const Lsn applied(progress.page().applied.load());
   ASSIGN_OR_RETURN(SnapshotTable snapshots, SnapshotTable::Open(options.directory, true));
   std::unique_ptr<RecentLayer> layer(
@@ -77,11 +77,11 @@ StatusOr<std::unique_ptr<RecentLayer>> RecentLayer::Assemble(const RecentOptions
   for (const char* name : {"/progress", "/snapshots"}) {
     ASSIGN_OR_RETURN(layer->files_.emplace_back(), WatchedFile::At(options.directory + name));
   }
-  layer->published_ = {places.recent_directory, places.base_directory, applied,
-                       /*inherited=*/!places.recent_directory.empty()};
+  layer->published_ = {paths.recent_directory, paths.base_directory, applied,
+                       /*inherited=*/!paths.recent_directory.empty()};
   for (const std::string& directory : {options.directory, options.space.disk_directory})
-    RETURN_IF_ERROR(RemoveEnvironments(directory, places.recent_directory));
-  RETURN_IF_ERROR(layer->Reset(options.start, places.base_directory));
+    RETURN_IF_ERROR(RemoveEnvironments(directory, paths.recent_directory));
+  RETURN_IF_ERROR(layer->Reset(options.start, paths.base_directory));
   return layer;
 }
 
@@ -342,7 +342,7 @@ void RecentLayer::SwitchReaders() {
   published_.inherited = false;
   ProgressPage& page = progress_.page();
   page.recent_txn.store(0);
-  progress_.PublishPlaces(published_.recent_directory, published_.base_directory);
+  progress_.PublishPaths(published_.recent_directory, published_.base_directory);
   page.recent_txn.store(writer_->last_txn_id());
   if (old.empty()) return;
   if (const Status removed = RecentEnv::Remove(old); !removed.ok())
@@ -351,7 +351,7 @@ void RecentLayer::SwitchReaders() {
 
 void RecentLayer::ServeBase(std::string_view base_directory) {
   published_.base_directory = base_directory;
-  progress_.PublishPlaces(published_.recent_directory, published_.base_directory);
+  progress_.PublishPaths(published_.recent_directory, published_.base_directory);
 }
 
 std::shared_ptr<const RecentEnv> RecentLayer::ShareEnv() const {
@@ -375,11 +375,11 @@ Status RecentLayer::VerifyFiles() const {
   RETURN_IF_ERROR(progress_.Verify(options_.volume));
   const ProgressPage& page = progress_.page();
   if (page.corrupt.load() != 0) return Corrupt("an instance has found corruption in it");
-  ASSIGN_OR_RETURN(const Progress::Places places, progress_.ReadPlaces());
+  ASSIGN_OR_RETURN(const Progress::ServedPaths paths, progress_.ReadPaths());
   if (Lsn(page.applied.load()) != published_.applied ||
       Lsn(page.covered_from.load()) != covered_from() ||
-      places.recent_directory != published_.recent_directory ||
-      places.base_directory != published_.base_directory) {
+      paths.recent_directory != published_.recent_directory ||
+      paths.base_directory != published_.base_directory) {
     return Corrupt("the progress page is stale");
   }
   return OkStatus();

@@ -35,7 +35,7 @@ class RecentLayerTest : public testing::Test {
     layer_ = std::move(*layer);
   }
   std::string PublishedDirectory() const {
-    return layer_->progress().ReadPlaces()->recent_directory;
+    return layer_->progress().ReadPaths()->recent_directory;
   }
   void Apply(Lsn lsn, std::vector<Mutation> mutations) {
     std::sort(mutations.begin(), mutations.end(),
@@ -280,14 +280,14 @@ TEST(RecentSpace, TheLayerIsSizedFromTheSpaceThatExists) {
   EXPECT_EQ(size(8 * kMiB, 128 * kMiB), std::pair(8 * kMiB, Medium::kMemory));
 }
 
-TEST_F(RecentLayerTest, MaxComparesWithAValueBesideTheTree) {
+TEST_F(RecentLayerTest, MaxComparesWithAValueInTheValueFile) {
   const std::string larger(1'000, '7');
   Apply(Lsn(10), {{MutationKind::kMax, "n", larger}});
   Apply(Lsn(20), {{MutationKind::kMax, "n", std::string(1'000, '6')}});
   EXPECT_EQ(Get(Lsn(20), "n"), larger);
 }
 
-TEST_F(RecentLayerTest, UsesTheRoomOfTrimmedValuesAgain) {
+TEST_F(RecentLayerTest, ReusesTheSpaceOfTrimmedValues) {
   PutLargeRows(Lsn(10), 'a');
   Lsn lsn = ReplaceLargeRows(Lsn(10), 3, 'b');
   const size_t file_bytes = layer_->env().values().size();
@@ -300,7 +300,7 @@ TEST_F(RecentLayerTest, UsesTheRoomOfTrimmedValuesAgain) {
   EXPECT_LT(layer_->bytes(), size_t{64} << 10);
 }
 
-TEST_F(RecentLayerTest, ATrimmedValueStaysForItsReaderAlsoOverARestart) {
+TEST_F(RecentLayerTest, ATrimmedValueStaysReadableAcrossARestart) {
   PutLargeRows(Lsn(10), 'a');
   const auto env = *RecentEnv::OpenToRead(layer_->env().tree()->directory());
   const auto txn = *LmdbReadTxn::Begin(env->tree());
@@ -314,7 +314,7 @@ TEST_F(RecentLayerTest, ATrimmedValueStaysForItsReaderAlsoOverARestart) {
   EXPECT_TRUE(version.value == std::string(100'000, 'a'));
 }
 
-TEST_F(RecentLayerTest, ValuesThatAnUnfinishedTrimHasLeftStay) {
+TEST_F(RecentLayerTest, AnUnfinishedTrimDoesNotFreeValues) {
   PutLargeRows(Lsn(10), 'a');
   ASSERT_FALSE(*layer_->TrimStep(Lsn(10), 5));
   for (uint64_t lsn = 20; lsn < 50; ++lsn) Put(Lsn(lsn), "other", std::string(100'000, 'b'));
@@ -362,13 +362,13 @@ TEST_F(RecentLayerTest, AnotherVolumeStartsEmpty) {
   EXPECT_EQ(environments, 1u);
 }
 
-TEST_F(RecentLayerTest, StartingOverFromABaseTellsReaders) {
+TEST_F(RecentLayerTest, ResetIsPublishedToReaders) {
   Put(Lsn(10), "a", "1");
   ProgressPage& page = layer_->progress().page();
   const uint64_t generation = page.generation.load();
   ASSERT_TRUE(layer_->Reset(Lsn(50), "/rebuilt").ok());
   EXPECT_GT(page.generation.load(), generation);
-  EXPECT_EQ(layer_->progress().ReadPlaces()->base_directory, "/rebuilt");
+  EXPECT_EQ(layer_->progress().ReadPaths()->base_directory, "/rebuilt");
   EXPECT_EQ(page.applied.load(), 50u);
   EXPECT_EQ(page.covered_from.load(), 50u);
   // The skipped records may have changed the catalog.

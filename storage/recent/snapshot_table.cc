@@ -52,7 +52,7 @@ void SnapshotTable::Withdraw(SnapshotSlot* slot) {
   slot->pid.store(0);
 }
 
-bool SnapshotTable::Shows(const SnapshotSlot* slot, Lsn lsn, uint64_t since_ns) const {
+bool SnapshotTable::IsRegistered(const SnapshotSlot* slot, Lsn lsn, uint64_t since_ns) const {
   return static_cast<uint64_t>(slot - slots()) < header().used.load() &&
          slot->pid.load() == own_pid_ && slot->process_start.load() == own_start_ &&
          slot->lsn.load() == lsn.value() && slot->since_ns.load() == since_ns;

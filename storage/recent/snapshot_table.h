@@ -56,7 +56,7 @@ class SnapshotTable {
 
   /// Returns true if Collect() would report `slot` with this snapshot. A reader checks this before
   /// it relies on its registration, because corruption may have removed it.
-  bool Shows(const SnapshotSlot* slot, Lsn lsn, uint64_t since_ns) const;
+  bool IsRegistered(const SnapshotSlot* slot, Lsn lsn, uint64_t since_ns) const;
   /// Releases the shared memory. Pointers to slots remain valid, but other processes no longer see
   /// their contents.
   void Detach() { mapping_.Detach(); }

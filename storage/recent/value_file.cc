@@ -33,7 +33,7 @@ ValueFile::~ValueFile() {
   if (map_ != nullptr) ::munmap(map_, kMapBytes);
 }
 
-Status ValueFile::Read(ValuePlace place, std::string_view* value) const {
+Status ValueFile::Read(ValueLocation place, std::string_view* value) const {
   if (place.offset > kMapBytes - place.bytes)
     return Corrupt("a value is located beyond the end of {}", path_);
   *value = {map_ + place.offset, place.bytes};
@@ -56,7 +56,7 @@ Status ValueFile::Grow(size_t bytes) {
           ::posix_fallocate(file_.get(), static_cast<off_t>(from), static_cast<off_t>(taken))) {
     return ErrnoStatus(error, "grow " + path_);
   }
-  if (!sim::kSimulated) MapAhead({map_ + size_, bytes});
+  if (!sim::kSimulated) PrefaultPages({map_ + size_, bytes});
   size_ += bytes;
   return OkStatus();
 }

@@ -22,12 +22,12 @@
 namespace sixfold::storage {
 
 /// The location and checksum of a value in the file.
-struct [[gnu::packed]] ValuePlace {
+struct [[gnu::packed]] ValueLocation {
   uint64_t offset;
   uint32_t bytes;
   uint32_t checksum;  // The result of RecentEnv::ValueChecksum().
 };
-static_assert(sizeof(ValuePlace) == 16);
+static_assert(sizeof(ValueLocation) == 16);
 
 /// A mapping of the file `values`.
 class ValueFile {
@@ -41,7 +41,7 @@ class ValueFile {
 
   /// Points `*value` at the value in the mapping. Returns DataLoss if the location is outside the
   /// mapping. In a read-only file, it also returns an error if the file has been truncated.
-  Status Read(ValuePlace place, std::string_view* value) const;
+  Status Read(ValueLocation place, std::string_view* value) const;
   /// Returns the start of the mapping. It spans kMapBytes, of which the first size() are backed by
   /// the file.
   char* data() const { return map_; }

@@ -13,7 +13,7 @@ StatusOr<uint64_t> ValueHeap::Allocate(size_t bytes, Lsn lsn) {
   CHECK_LE(bytes, kValueBytesMax);
   CHECK_GT(lsn, Lsn());
   if (filled_.empty() || filled_.back().value_bytes + bytes > kValueBytesMax) {
-    ASSIGN_OR_RETURN(const uint64_t extent, TakeFree());
+    ASSIGN_OR_RETURN(const uint64_t extent, AllocateExtent());
     filled_.push_back({extent, lsn});
   }
   Filled& last = filled_.back();
@@ -25,8 +25,8 @@ StatusOr<uint64_t> ValueHeap::Allocate(size_t bytes, Lsn lsn) {
   return offset;
 }
 
-StatusOr<uint64_t> ValueHeap::TakeFree() {
-  if (free_.empty() && !retired_.empty()) FreeUnseen();
+StatusOr<uint64_t> ValueHeap::AllocateExtent() {
+  if (free_.empty() && !retired_.empty()) ReclaimRetired();
   if (free_.empty()) {
     const uint64_t extent = file_.size() / kExtentBytes * kExtentBytes;
     RETURN_IF_ERROR(file_.Grow(extent + kExtentBytes - file_.size()));
@@ -40,7 +40,7 @@ StatusOr<uint64_t> ValueHeap::TakeFree() {
 
 /// Frees the retired extents that no reader can see. Like LMDB, it keeps a margin of one
 /// transaction, because a reader may have begun but not yet filled its reader slot.
-void ValueHeap::FreeUnseen() {
+void ValueHeap::ReclaimRetired() {
   size_t oldest = tree_.last_txn_id();
   for (const LmdbReader& reader : tree_.Readers()) oldest = std::min(oldest, reader.txn_id);
   for (; !retired_.empty() && retired_.front().txn_id < oldest; retired_.pop_front())

@@ -54,8 +54,8 @@ class ValueHeap {
     size_t txn_id;  // The first transaction whose readers cannot see the extent.
   };
 
-  StatusOr<uint64_t> TakeFree();
-  void FreeUnseen();
+  StatusOr<uint64_t> AllocateExtent();
+  void ReclaimRetired();
 
   ValueFile& file_;
   const LmdbEnv& tree_;

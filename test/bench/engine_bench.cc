@@ -22,7 +22,7 @@ namespace sixfold::storage {
 namespace {
 
 constexpr uint64_t kRows = 200'000;
-constexpr uint64_t kRowsACommit = 500;
+constexpr uint64_t kRowsPerCommit = 500;
 constexpr size_t kValueBytes = 100;
 
 std::string BenchKey(uint64_t row) { return fmt::format("row/{:012}", row); }
@@ -53,9 +53,9 @@ class LoadedVolume {
  private:
   void Write(uint64_t from, uint64_t step, char fill) {
     const std::string value(kValueBytes, fill);
-    for (uint64_t row = from; row < kRows; row += kRowsACommit * step) {
+    for (uint64_t row = from; row < kRows; row += kRowsPerCommit * step) {
       std::vector<std::string> keys;
-      for (uint64_t i = row; i < std::min(row + kRowsACommit * step, kRows); i += step)
+      for (uint64_t i = row; i < std::min(row + kRowsPerCommit * step, kRows); i += step)
         keys.push_back(BenchKey(i));
       std::vector<Mutation> mutations;
       for (const std::string& key : keys) mutations.push_back({MutationKind::kPut, key, value});
@@ -63,7 +63,7 @@ class LoadedVolume {
     }
   }
   bool IsCheckpointed() const {
-    cluster_.Drain('a');
+    cluster_.Checkpoint('a');
     const nlohmann::json status = cluster_.Status('a');
     return !status.is_null() && status["copies"][0]["base_lsn"].get<uint64_t>() >= last_.value();
   }
@@ -202,14 +202,14 @@ void CheckpointRows(benchmark::State& state) {
     const std::vector<std::string> records = Records(kCheckpointRecords, kRowsPerRecord, random);
     const Lsn before(lsn);
     state.ResumeTiming();
-    RecordStretch batch;
+    LogCheckpointBatch batch;
     for (const std::string& each : records) {
       std::string_view bytes = each;
       (void)batch.Add(Lsn(++lsn), *RecordView::Parse(&bytes, Lsn()));
     }
-    DrainFloors floors;
+    CheckpointFloors floors;
     floors.snapshots = {before};
-    const auto result = base->Drain(batch, Lsn(lsn), floors);
+    const auto result = base->Checkpoint(batch, Lsn(lsn), floors);
     if (!result.ok()) return state.SkipWithError(ToString(result.status()).c_str());
     rows += result->rows_written;
   }
@@ -231,10 +231,10 @@ void CheckpointGroups(benchmark::State& state) {
   uint64_t lsn = 1;
   for (auto _ : state) {
     const std::string record = Records(1, 10 * kGroups, random)[0];
-    RecordStretch batch;
+    LogCheckpointBatch batch;
     std::string_view bytes = record;
     (void)batch.Add(Lsn(++lsn), *RecordView::Parse(&bytes, Lsn()));
-    const auto result = base->Drain(batch, Lsn(lsn), {}, state.range(0) == 1 ? &worker : nullptr);
+    const auto result = base->Checkpoint(batch, Lsn(lsn), {}, state.range(0) == 1 ? &worker : nullptr);
     if (!result.ok()) return state.SkipWithError(ToString(result.status()).c_str());
   }
   state.SetItemsProcessed(kGroups * state.iterations());

@@ -16,16 +16,16 @@ inline double MillisSince(SteadyClock::time_point start) {
 }
 
 /// The throughput and latencies measured during one or more intervals.
-struct Pace {
-  std::vector<double> waits_ms;
+struct Measurement {
+  std::vector<double> latencies_ms;
   double rows = 0;
   double seconds = 0;
 
   double per_s() const { return rows / seconds; }
   /// Returns the given percentile (0 to 99) of the latencies. There must be at least one sample.
   double PercentileMs(size_t percent) {
-    const auto nth = waits_ms.begin() + static_cast<ptrdiff_t>(waits_ms.size() * percent / 100);
-    std::ranges::nth_element(waits_ms, nth);
+    const auto nth = latencies_ms.begin() + static_cast<ptrdiff_t>(latencies_ms.size() * percent / 100);
+    std::ranges::nth_element(latencies_ms, nth);
     return *nth;
   }
 };

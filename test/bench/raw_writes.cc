@@ -18,7 +18,7 @@
 namespace sixfold::storage {
 namespace {
 
-constexpr size_t kRelays = 3, kFilesARelay = 2, kFiles = kRelays * kFilesARelay, kQuorum = 4;
+constexpr size_t kRelays = 3, kFilesPerRelay = 2, kFiles = kRelays * kFilesPerRelay, kQuorum = 4;
 constexpr size_t kRecordHeadBytes = 80;
 
 size_t RoundBytes(const Load& load) { return load.clients * (load.bytes + kRecordHeadBytes); }
@@ -27,7 +27,7 @@ size_t RoundBytes(const Load& load) { return load.clients * (load.bytes + kRecor
 /// that each file has completed.
 void RunRounds(const Load& load, double seconds, EventLoop& loop,
                const std::vector<uint64_t>& written, const std::function<void()>& begin,
-               Pace* pace) {
+               Measurement* measurement) {
   const auto begun = SteadyClock::now();
   uint64_t round = written[0];
   const auto wait_for = [&](size_t files) {
@@ -39,10 +39,10 @@ void RunRounds(const Load& load, double seconds, EventLoop& loop,
     ++round;
     begin();
     wait_for(kQuorum);
-    pace->waits_ms.push_back(MillisSince(start));
-    pace->rows += static_cast<double>(load.clients);
+    measurement->latencies_ms.push_back(MillisSince(start));
+    measurement->rows += static_cast<double>(load.clients);
   }
-  pace->seconds += MillisSince(begun) / 1000;
+  measurement->seconds += MillisSince(begun) / 1000;
   wait_for(kFiles);
 }
 
@@ -105,21 +105,21 @@ RawWrites::RawWrites(const Load& load)
 
 RawWrites::~RawWrites() = default;
 
-void RawWrites::Run(double seconds, Pace* pace) {
+void RawWrites::Run(double seconds, Measurement* measurement) {
   RunRounds(
-      load_, seconds, loop_, files_->written(), [this] { files_->WriteRound(); }, pace);
+      load_, seconds, loop_, files_->written(), [this] { files_->WriteRound(); }, measurement);
 }
 
 class RelayedWrites::Relay {
  public:
   Relay(UniqueFd socket, const Load& load)
-      : files_(loop_, kFilesARelay, load),
+      : files_(loop_, kFilesPerRelay, load),
         connection_(MakePosixConnection(loop_, std::move(socket), nullptr)) {
     connection_->Start([this](uint16_t, std::string_view) { files_.WriteRound(); },
                        [](const Status&) {});
     files_.disk().SetAfterCompletions([this] {
       const auto* counts = reinterpret_cast<const char*>(files_.written().data());
-      connection_->Send(0, {counts, kFilesARelay * sizeof(uint64_t)});
+      connection_->Send(0, {counts, kFilesPerRelay * sizeof(uint64_t)});
     });
     thread_ = BackgroundThread([this] { loop_.Run(); });
   }
@@ -145,7 +145,7 @@ RelayedWrites::RelayedWrites(const Load& load) : load_(load), written_(kFiles) {
     connections_.push_back(MakePosixConnection(loop_, UniqueFd(ends[1]), nullptr));
     connections_.back()->Start(
         [this, i](uint16_t, std::string_view counts) {
-          std::memcpy(&written_[i * kFilesARelay], counts.data(), counts.size());
+          std::memcpy(&written_[i * kFilesPerRelay], counts.data(), counts.size());
         },
         [](const Status&) {});
   }
@@ -153,12 +153,12 @@ RelayedWrites::RelayedWrites(const Load& load) : load_(load), written_(kFiles) {
 
 RelayedWrites::~RelayedWrites() = default;
 
-void RelayedWrites::Run(double seconds, Pace* pace) {
+void RelayedWrites::Run(double seconds, Measurement* measurement) {
   const std::string rows(RoundBytes(load_), 'r');
   const auto send = [&] {
     for (const auto& connection : connections_) connection->Send(0, rows);
   };
-  RunRounds(load_, seconds, loop_, written_, send, pace);
+  RunRounds(load_, seconds, loop_, written_, send, measurement);
 }
 
 }  // namespace sixfold::storage

@@ -27,7 +27,7 @@ class RawWrites {
   explicit RawWrites(const Load& load);
   ~RawWrites();
   /// Runs rounds for `seconds` and adds the results to `measurement`.
-  void Run(double seconds, Pace* pace);
+  void Run(double seconds, Measurement* measurement);
 
  private:
   const Load load_;
@@ -43,7 +43,7 @@ class RelayedWrites {
   explicit RelayedWrites(const Load& load);
   ~RelayedWrites();
   /// Runs rounds for `seconds` and adds the results to `measurement`.
-  void Run(double seconds, Pace* pace);
+  void Run(double seconds, Measurement* measurement);
 
  private:
   class Relay;

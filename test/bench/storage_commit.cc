@@ -23,7 +23,7 @@ double CpuSeconds(int who) {
   return seconds(usage.ru_utime) + seconds(usage.ru_stime);
 }
 
-double CpuOf(pid_t pid) {
+double ProcessCpuSeconds(pid_t pid) {
   std::ifstream in("/proc/" + std::to_string(pid) + "/stat");
   std::string text((std::istreambuf_iterator<char>(in)), {});
   std::istringstream rest(text.substr(text.rfind(')') + 2));
@@ -47,7 +47,7 @@ void Run(int clients, int seconds, int rows, int bytes) {
   std::this_thread::sleep_for(std::chrono::seconds(1));
   const double own = CpuSeconds(RUSAGE_SELF);
   double daemons = 0;
-  for (char az : StorageCluster::kAzs) daemons -= CpuOf(cluster.pid(az));
+  for (char az : StorageCluster::kAzs) daemons -= ProcessCpuSeconds(cluster.pid(az));
   std::atomic<bool> stop{false};
   std::vector<std::vector<uint32_t>> times(clients);
   std::vector<std::thread> threads;
@@ -71,7 +71,7 @@ void Run(int clients, int seconds, int rows, int bytes) {
   std::this_thread::sleep_for(std::chrono::seconds(seconds));
   stop = true;
   for (std::thread& thread : threads) thread.join();
-  for (char az : StorageCluster::kAzs) daemons += CpuOf(cluster.pid(az));
+  for (char az : StorageCluster::kAzs) daemons += ProcessCpuSeconds(cluster.pid(az));
   std::vector<uint32_t> all;
   for (const auto& each : times) all.insert(all.end(), each.begin(), each.end());
   std::sort(all.begin(), all.end());
@@ -87,7 +87,7 @@ void Run(int clients, int seconds, int rows, int bytes) {
 }  // namespace sixfold::storage
 
 int main(int argc, char** argv) {
-  const auto word = [&](int i, int otherwise) { return argc > i ? std::atoi(argv[i]) : otherwise; };
+  const auto word = [&](int i, int default_value) { return argc > i ? std::atoi(argv[i]) : default_value; };
   sixfold::storage::Run(word(1, 1), word(2, 5), word(3, 1), word(4, 200));
   return 0;
 }

@@ -63,10 +63,10 @@ class Client {
   }
   /// Waits until the client has stopped, and adds its results to `measurement`. The client can then
   /// be started again.
-  void WaitAndAddTo(Pace* pace) {
+  void WaitAndAddTo(Measurement* measurement) {
     idle_.acquire();
-    pace->waits_ms.insert(pace->waits_ms.end(), times_.begin(), times_.end());
-    pace->rows += static_cast<double>(times_.size());
+    measurement->latencies_ms.insert(measurement->latencies_ms.end(), times_.begin(), times_.end());
+    measurement->rows += static_cast<double>(times_.size());
     times_.clear();
   }
 
@@ -88,17 +88,17 @@ class Client {
 /// Writes about `mib` MiB in rows of 10 KB. Returns the LSN of the last commit.
 Lsn Fill(VolumeWriter& writer, uint64_t mib) {
   const std::string value(10'000, 'f');
-  std::deque<std::future<Committed>> under_way;
+  std::deque<std::future<Committed>> in_flight;
   Lsn last;
   for (uint64_t row = 0; row < mib * 100; ++row) {
-    under_way.push_back(CommitLater(writer, TxnId(row + 1),
+    in_flight.push_back(CommitLater(writer, TxnId(row + 1),
                                     {{MutationKind::kPut, fmt::format("fill/{:08}", row), value}}));
-    if (under_way.size() < 64) continue;
-    last = under_way.front().get().lsn;
+    if (in_flight.size() < 64) continue;
+    last = in_flight.front().get().lsn;
     CHECK(writer.durable() >= last && last != Lsn(), "the volume does not accept commits");
-    under_way.pop_front();
+    in_flight.pop_front();
   }
-  for (auto& commit : under_way) last = commit.get().lsn;
+  for (auto& commit : in_flight) last = commit.get().lsn;
   return last;
 }
 
@@ -107,7 +107,7 @@ Lsn Fill(VolumeWriter& writer, uint64_t mib) {
 void CheckpointAll(const StorageCluster& cluster, Lsn last) {
   constexpr uint64_t kEmptyBytes = 1 << 20;
   const auto is_checkpointed = [&](char az) {
-    cluster.Drain(az);
+    cluster.Checkpoint(az);
     const nlohmann::json status = cluster.Status(az);
     return !status.is_null() && status["recent_bytes"].get<uint64_t>() < kEmptyBytes &&
            status["copies"][1]["base_lsn"].get<uint64_t>() >= last.value();
@@ -123,7 +123,7 @@ std::deque<Client> MakeClients(VolumeWriter& writer, size_t count, const ClientW
 
 /// Lets the clients commit for as long as `meanwhile` runs. If it is null, they commit until their
 /// work is done.
-void CommitDuring(std::deque<Client>& clients, const std::function<void()>& meanwhile, Pace* pace) {
+void CommitDuring(std::deque<Client>& clients, const std::function<void()>& meanwhile, Measurement* measurement) {
   Client::stop = false;
   const auto begun = SteadyClock::now();
   for (Client& client : clients) client.Commit();
@@ -131,13 +131,13 @@ void CommitDuring(std::deque<Client>& clients, const std::function<void()>& mean
     meanwhile();
     Client::stop = true;
   }
-  for (Client& client : clients) client.WaitAndAddTo(pace);
-  pace->seconds += MillisSince(begun) / 1000;
+  for (Client& client : clients) client.WaitAndAddTo(measurement);
+  measurement->seconds += MillisSince(begun) / 1000;
 }
 
-void CommitFor(std::deque<Client>& clients, double seconds, Pace* pace) {
+void CommitFor(std::deque<Client>& clients, double seconds, Measurement* measurement) {
   CommitDuring(
-      clients, [=] { std::this_thread::sleep_for(std::chrono::duration<double>(seconds)); }, pace);
+      clients, [=] { std::this_thread::sleep_for(std::chrono::duration<double>(seconds)); }, measurement);
 }
 
 /// Measures commits on a volume in steady state, whose log reuses old files as the raw benchmarks
@@ -153,7 +153,7 @@ void Commits(int seconds, const std::vector<Load>& loads) {
     auto clients = MakeClients(**writer, load.clients, {.bytes = load.bytes});
     RawWrites limit(load);
     RelayedWrites relayed_limit(load);
-    Pace ours, raw, relayed;
+    Measurement ours, raw, relayed;
     for (int turn = 0; turn < seconds; ++turn) {
       CommitFor(clients, 1, &ours);
       // Stop the daemons, so that their background work does not slow down the raw benchmarks.
@@ -191,7 +191,7 @@ void Reopen(uint64_t mib) {
   fmt::print("{{\"reopen_ms\": {:.1f}}}\n", times[times.size() / 2]);
 }
 
-void OrderCopy(const StorageCluster& cluster, const char* command, uint64_t copy) {
+void SendCopyCommand(const StorageCluster& cluster, const char* command, uint64_t copy) {
   const auto reply =
       topology::ControlCall(cluster.cluster().StorageControlSocket(StorageCluster::Az('c')),
                             fmt::format(R"({{"cmd":"{}","copy":{}}})", command, copy), 10'000);
@@ -201,7 +201,7 @@ void OrderCopy(const StorageCluster& cluster, const char* command, uint64_t copy
 /// Detaches one copy of AZ c and replaces its disk with an empty one. Returns the id of the copy.
 uint64_t LoseDisk(const StorageCluster& cluster) {
   const auto copy = cluster.Status('c')["copies"][1]["id"].get<uint64_t>();
-  OrderCopy(cluster, "detach", copy);
+  SendCopyCommand(cluster, "detach", copy);
   std::filesystem::remove_all(cluster.Mount('c', '2'));
   std::filesystem::create_directories(cluster.Mount('c', '2'));
   return copy;
@@ -220,7 +220,7 @@ void Rebuild(uint64_t mib, uint64_t times) {
     const uint64_t copy = LoseDisk(cluster);
     ::sync();  // Flush the deletions to the disk before measuring.
     const auto start = SteadyClock::now();
-    OrderCopy(cluster, "attach", copy);
+    SendCopyCommand(cluster, "attach", copy);
     CHECK(WaitFor([&] { return cluster.CaughtUp('c', last); }, 600));
     fmt::print("{{\"rebuild_mib_s\": {:.1f}, \"write_mib_s\": {:.1f}}}\n",
                size_mib * 1000 / MillisSince(start), size_mib * 1000 / write_ms);
@@ -229,7 +229,7 @@ void Rebuild(uint64_t mib, uint64_t times) {
 
 /// Returns true if both copies have the same checkpoint LSN and hold the log up to `last`. They may
 /// lack commits that have arrived since.
-bool Follow(const nlohmann::json& status, Lsn last) {
+bool CopiesCaughtUp(const nlohmann::json& status, Lsn last) {
   if (status.is_null()) return false;
   if (status["copies"][0]["base_lsn"] != status["copies"][1]["base_lsn"]) return false;
   return std::ranges::all_of(status["copies"], [&](const nlohmann::json& copy) {
@@ -240,7 +240,7 @@ bool Follow(const nlohmann::json& status, Lsn last) {
 
 /// Measures the effect of a rebuild on clients that commit continuously. The baseline runs for the
 /// same time and also starts right after a checkpoint, so both contain equally many checkpoints.
-void RebuildBesideCommits(uint64_t mib, const Load& load, uint64_t times) {
+void RebuildUnderLoad(uint64_t mib, const Load& load, uint64_t times) {
   StorageCluster cluster("segment_bytes: 67108864, keep_log_bytes: 1048576");
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
@@ -249,31 +249,31 @@ void RebuildBesideCommits(uint64_t mib, const Load& load, uint64_t times) {
   for (uint64_t i = 0; i < times; ++i) {
     const uint64_t copy = LoseDisk(cluster);
     const auto rebuild = [&, last = (*writer)->durable()] {
-      OrderCopy(cluster, "attach", copy);
-      CHECK(WaitFor([&] { return Follow(cluster.Status('c'), last); }, 600));
+      SendCopyCommand(cluster, "attach", copy);
+      CHECK(WaitFor([&] { return CopiesCaughtUp(cluster.Status('c'), last); }, 600));
     };
-    Pace beside, alone;
-    CommitDuring(clients, rebuild, &beside);
+    Measurement under_rebuild, baseline;
+    CommitDuring(clients, rebuild, &under_rebuild);
     CheckpointAll(cluster, (*writer)->durable());
-    CommitFor(clients, beside.seconds, &alone);
+    CommitFor(clients, under_rebuild.seconds, &baseline);
     CheckpointAll(cluster, (*writer)->durable());
     fmt::print(
         "{{\"baseline_per_s\": {:.1f}, \"under_rebuild_per_s\": {:.1f}, \"rebuild_s\": {:.1f}}}\n",
-        alone.per_s(), beside.per_s(), beside.seconds);
+        baseline.per_s(), under_rebuild.per_s(), under_rebuild.seconds);
     std::fflush(stdout);
   }
 }
 
-void AzAway(int seconds) {
+void AzOutage(int seconds) {
   StorageCluster cluster("segment_bytes: 67108864");
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
   auto clients = MakeClients(**writer, 8, {.bytes = 100});
   const auto measure = [&](const char* state) {
-    Pace pace;
-    CommitFor(clients, seconds, &pace);
+    Measurement measurement;
+    CommitFor(clients, seconds, &measurement);
     fmt::print("{{\"az\": \"{}\", \"per_s\": {:.0f}, \"p50_ms\": {:.3f}, \"p99_ms\": {:.3f}}}\n",
-               state, pace.per_s(), pace.PercentileMs(50), pace.PercentileMs(99));
+               state, measurement.per_s(), measurement.PercentileMs(50), measurement.PercentileMs(99));
   };
   measure("up");
   cluster.Signal('c', SIGSTOP);
@@ -291,7 +291,7 @@ std::pair<size_t, size_t> FreePagesIn(const std::string& directory) {
   return {static_cast<size_t>(std::ranges::count(*free, true)), pages};
 }
 
-std::string RecentOf(const StorageCluster& cluster) {
+std::string RecentLayerDirectory(const StorageCluster& cluster) {
   const std::string directory = cluster.SharedMemoryOf('a').List().at(0);
   for (const auto& entry : std::filesystem::directory_iterator(directory)) {
     if (entry.path().filename().string().starts_with("recent-")) return entry.path();
@@ -310,14 +310,14 @@ void Updates(uint64_t millions) {
   auto writer = OpenVolumeWriter(cluster.Options());
   auto clients = MakeClients(**writer, kClients, kWork);
   for (uint64_t million = 0; million <= millions; ++million) {  // The first pass inserts the rows.
-    Pace pace;
-    CommitDuring(clients, nullptr, &pace);
-    const auto [recent_free, recent] = FreePagesIn(RecentOf(cluster));
+    Measurement measurement;
+    CommitDuring(clients, nullptr, &measurement);
+    const auto [recent_free, recent] = FreePagesIn(RecentLayerDirectory(cluster));
     const auto [base_free, base] = FreePagesIn(cluster.CopyDirectory('a', 0) + "/base/pg-1");
     fmt::print(
         "{{\"millions\": {}, \"per_s\": {:.0f}, \"p50_ms\": {:.2f}, \"p99_ms\": {:.2f}, "
         "\"recent_mib\": {}, \"recent_free_mib\": {}, \"base_mib\": {}, \"base_free_mib\": {}}}\n",
-        million, pace.per_s(), pace.PercentileMs(50), pace.PercentileMs(99), recent >> 8,
+        million, measurement.per_s(), measurement.PercentileMs(50), measurement.PercentileMs(99), recent >> 8,
         recent_free >> 8, base >> 8, base_free >> 8);
     std::fflush(stdout);
   }
@@ -329,21 +329,21 @@ void Updates(uint64_t millions) {
 int main(int argc, char** argv) {
   using namespace sixfold::storage;
   sixfold::log::Init("storage_load", sixfold::log::Level::kWarning);
-  const std::string what = argc > 1 ? argv[1] : "";
+  const std::string command_name = argc > 1 ? argv[1] : "";
   const auto number = [&](int i) { return argc > i ? std::strtoull(argv[i], nullptr, 10) : 1; };
-  if (what == "commits") {
+  if (command_name == "commits") {
     std::vector<Load> loads;
     for (int i = 3; i + 1 < argc; i += 2) loads.push_back({number(i), number(i + 1)});
     Commits(static_cast<int>(number(2)), loads);
-  } else if (what == "reopen") {
+  } else if (command_name == "reopen") {
     Reopen(number(2));
-  } else if (what == "rebuild") {
+  } else if (command_name == "rebuild") {
     Rebuild(number(2), number(3));
-  } else if (what == "rebuild-under-load") {
-    RebuildBesideCommits(number(2), {number(3), number(4)}, number(5));
-  } else if (what == "az-outage") {
-    AzAway(static_cast<int>(number(2)));
-  } else if (what == "updates") {
+  } else if (command_name == "rebuild-under-load") {
+    RebuildUnderLoad(number(2), {number(3), number(4)}, number(5));
+  } else if (command_name == "az-outage") {
+    AzOutage(static_cast<int>(number(2)));
+  } else if (command_name == "updates") {
     Updates(number(2));
   } else {
     std::fprintf(stderr, "unknown command; the usage is described in test/bench/storage_load.cc\n");

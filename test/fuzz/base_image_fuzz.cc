@@ -11,7 +11,7 @@
 namespace sixfold::storage {
 namespace {
 
-Status AddSealed(BaseImport& import, std::string piece) {
+Status AddWithChecksum(BaseImport& import, std::string piece) {
   PutFixed(&piece, Checksum64(piece));
   return import.Add(piece);
 }
@@ -37,10 +37,10 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   options.map_bytes = 1 << 20;
   auto import = BaseImport::Begin(options, sixfold::Lsn(1));
   CHECK(import.ok());
-  CHECK(AddSealed(**import, MapPiece()).ok());
+  CHECK(AddWithChecksum(**import, MapPiece()).ok());
   while (!input.empty()) {
     const auto bytes = input.Take<uint16_t>();
-    (void)AddSealed(**import, std::string(input.Bytes(bytes)));
+    (void)AddWithChecksum(**import, std::string(input.Bytes(bytes)));
   }
   return 0;
 }

@@ -19,24 +19,24 @@ const Uuid kWriters[] = {*Uuid::Parse("aaaaaaaa-0000-4000-8000-000000000001"),
 Membership SixCopies() {
   std::vector<CopyId> six;
   for (uint64_t id = 1; id <= kCopies; ++id) six.emplace_back(id);
-  return Membership::Founding(six);
+  return Membership::Initial(six);
 }
 
 class Copy {
  public:
   Copy() {
-    CHECK(CopyHost::Format(disk_, kCopyDirectory, kIdentity, CopyId(1), CopyStanding::kMember,
+    CHECK(CopyHost::Format(disk_, kCopyDirectory, kIdentity, CopyId(1), MembershipState::kMember,
                            SixCopies())
               .ok());
     Restart();
   }
 
   void Step(fuzz::Input& input) {
-    const auto what = input.Take<uint8_t>();
+    const auto action = input.Take<uint8_t>();
     const Epoch epoch(input.Take<uint8_t>() % 8);
-    switch (what % 8) {
+    switch (action % 8) {
       case 0:
-        host_->OnPromise(epoch, kWriters[what / 8 % 2], [](const CopyReport&) {});
+        host_->OnPromise(epoch, kWriters[action / 8 % 2], [](const CopyReport&) {});
         break;
       case 1:
         host_->OnVdl(epoch, Position(input));
@@ -45,18 +45,18 @@ class Copy {
         disk_.Flush();
         break;
       case 3:
-        if (what / 8 % 4 == 0) Restart();
+        if (action / 8 % 4 == 0) Restart();
         break;
       case 4: {
-        const SharedBatch batch = Make(input);
-        (void)host_->OnPeerBatch(batch, what / 8 % 2 == 0 ? batch.header.end_lsn : Position(input));
+        const SharedBatch batch = MakeBatch(input);
+        (void)host_->OnPeerBatch(batch, action / 8 % 2 == 0 ? batch.header.end_lsn : Position(input));
         break;
       }
       case 5:
         host_->RecycleBefore(host_->state().applicable());
         break;
       default:
-        (void)host_->OnAppend(epoch, Make(input));
+        (void)host_->OnAppend(epoch, MakeBatch(input));
     }
     const CopyState& state = host_->state();
     CHECK_LE(state.applicable(), state.acknowledged());
@@ -90,27 +90,27 @@ class Copy {
   }
 
   /// Returns a batch that follows the tail or an earlier batch, or repeats an earlier batch.
-  SharedBatch Make(fuzz::Input& input) {
-    const auto how = input.Take<uint8_t>();
+  SharedBatch MakeBatch(fuzz::Input& input) {
+    const auto variant = input.Take<uint8_t>();
     const auto annulled = uint64_t{input.Take<uint8_t>()} * kBlockBytes;
-    if (how % 8 == 7 && !sent_.empty()) return sent_[how / 8 % sent_.size()];
+    if (variant % 8 == 7 && !sent_.empty()) return sent_[variant / 8 % sent_.size()];
     LogTail tail = host_->state().tail();
-    if (how % 8 == 6 && !sent_.empty()) {
-      const BatchHeader& h = sent_[how / 8 % sent_.size()].header;
+    if (variant % 8 == 6 && !sent_.empty()) {
+      const BatchHeader& h = sent_[variant / 8 % sent_.size()].header;
       tail = {h.end_lsn, h.epoch, h.first_lsn, h.checksum};
     }
     BatchBuilder builder(tail.end + annulled);
     std::string record;
     BatchHeader header;
     header.flags = annulled > 0 ? kBatchOpensEpoch : 0;
-    if (how % 8 == 5) {
+    if (variant % 8 == 5) {
       Membership changed = SixCopies();
       changed.version = input.Take<uint8_t>();
-      changed.members[how / 8 % kCopies] = CopyId(1000);
+      changed.members[variant / 8 % kCopies] = CopyId(1000);
       EncodeControlRecord({.kind = RecordKind::kMembership}, changed.Encode(), &record);
       header.flags |= kBatchMembership;
     } else {
-      const std::string value(how % 8 * 1000, 'v');
+      const std::string value(variant % 8 * 1000, 'v');
       const Mutation put{MutationKind::kPut, "key", value};
       EncodeRecord({}, {&put, 1}, {}, &record);
     }

@@ -25,7 +25,7 @@ using Target = int (*)(const uint8_t* data, size_t size);
 inline std::string last_input;
 
 /// Handles a fatal signal: saves the current input to a file and raises the signal again.
-inline void KeepLastInput(int signal_number) {
+inline void SaveLastInput(int signal_number) {
   const std::string path = std::filesystem::temp_directory_path() / "sixfold-fuzz-input";
   std::ofstream(path, std::ios::binary) << last_input;
   std::fprintf(stderr, "the failing input was saved to %s\n", path.c_str());
@@ -35,7 +35,7 @@ inline void KeepLastInput(int signal_number) {
 
 /// Returns the inputs in test/fuzz/corpus/<name>, sorted so that the order does not depend on the
 /// file system.
-inline std::vector<std::string> CorpusOf(const std::string& name) {
+inline std::vector<std::string> ReadCorpus(const std::string& name) {
   std::vector<std::string> inputs;
   for (const auto& entry : std::filesystem::directory_iterator("test/fuzz/corpus/" + name)) {
     std::ifstream in(entry.path(), std::ios::binary);
@@ -47,8 +47,8 @@ inline std::vector<std::string> CorpusOf(const std::string& name) {
 
 /// Returns `input` after one to four random mutations. Each replaces a byte, flips a bit, erases
 /// some bytes or inserts bytes from `other`.
-inline std::string Changed(std::string input, const std::string& other, Random& random) {
-  constexpr size_t kBytesMax = 4096;
+inline std::string Mutate(std::string input, const std::string& other, Random& random) {
+  constexpr size_t kMaxInputBytes = 4096;
   for (uint64_t left = 1 + random.Uniform(4); left > 0; --left) {
     const size_t at = random.Uniform(input.size() + 1), bytes = random.Uniform(16);
     const size_t from = random.Uniform(other.size() + 1);
@@ -66,25 +66,25 @@ inline std::string Changed(std::string input, const std::string& other, Random& 
         input.insert(at, other.substr(from, bytes));
     }
   }
-  input.resize(std::min(input.size(), kBytesMax));
+  input.resize(std::min(input.size(), kMaxInputBytes));
   return input;
 }
 
 /// Runs `target` on each input of the corpus `name`, and then on 2,000 mutations. Fails the test if
 /// the corpus is empty.
-inline void MeetCorpus(const std::string& name, Target target) {
-  constexpr int kChanges = 2'000;
-  for (const int number : {SIGABRT, SIGSEGV, SIGBUS, SIGFPE}) ::signal(number, KeepLastInput);
+inline void RunCorpus(const std::string& name, Target target) {
+  constexpr int kMutations = 2'000;
+  for (const int number : {SIGABRT, SIGSEGV, SIGBUS, SIGFPE}) ::signal(number, SaveLastInput);
   const auto run = [target](std::string input) {
     last_input = std::move(input);
     target(reinterpret_cast<const uint8_t*>(last_input.data()), last_input.size());
   };
-  const std::vector<std::string> corpus = CorpusOf(name);
+  const std::vector<std::string> corpus = ReadCorpus(name);
   ASSERT_FALSE(corpus.empty()) << name;
   for (const std::string& input : corpus) run(input);
   SeededRandom random(1);
   const auto any = [&]() -> const std::string& { return corpus[random.Uniform(corpus.size())]; };
-  for (int i = 0; i < kChanges; ++i) run(Changed(any(), any(), random));
+  for (int i = 0; i < kMutations; ++i) run(Mutate(any(), any(), random));
 }
 
 }  // namespace sixfold::fuzz

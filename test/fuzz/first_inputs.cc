@@ -36,7 +36,7 @@ const Uuid kSomeUuid = *Uuid::Parse("0b8a7a51-8d0e-4a3c-9a51-1d2c3b4a5f60");
 Membership SomeMembership() {
   std::vector<CopyId> six;
   for (uint64_t id = 1; id <= kCopies; ++id) six.emplace_back(id);
-  return *Membership::Founding(six).Replacing(CopyId(2), CopyId(1007));
+  return *Membership::Initial(six).Replacing(CopyId(2), CopyId(1007));
 }
 
 CopyReport SomeReport() {
@@ -134,10 +134,10 @@ void AddSmallFiles(Inputs& inputs) {
   };
   add("groups", GroupMap::Cut({"m"}).Encode());
   add("splits", EncodeGroupChanges({{Lsn(9), GroupId(1), "c"}, {Lsn(10), GroupId(2), ""}}));
-  add("moments", EncodeMoments({{1, Lsn(2)}, {3, Lsn(4)}}));
+  add("moments", EncodeRestorePoints({{1, Lsn(2)}, {3, Lsn(4)}}));
 }
 
-void AddTexts(Inputs& inputs) {
+void AddTextInputs(Inputs& inputs) {
   topology::Topology topology;
   topology.cluster = "cluster";
   topology.epoch = Epoch(3);
@@ -203,7 +203,7 @@ int main(int count, char** arguments) {
   AddMessages(inputs);
   AddFiles(inputs);
   AddSmallFiles(inputs);
-  AddTexts(inputs);
+  AddTextInputs(inputs);
   AddPackets(inputs);
   return 0;
 }

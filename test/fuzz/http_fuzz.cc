@@ -13,7 +13,7 @@ namespace {
 
 using namespace sixfold;  // NOLINT
 
-constexpr int kTurnsMax = 1'000;  // The server notices a closed connection within a few iterations.
+constexpr int kMaxIterations = 1'000;  // The server notices a closed connection within a few iterations.
 
 struct Service {
   const TemporaryDirectory directory{"http-fuzz"};
@@ -43,7 +43,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   (void)::send(client->get(), data, size, MSG_NOSIGNAL);
   ::shutdown(client->get(), SHUT_WR);
   char answer[4096];
-  for (int turn = 0; turn < kTurnsMax; ++turn) {
+  for (int turn = 0; turn < kMaxIterations; ++turn) {
     service.loop.RunPending();
     if (::recv(client->get(), answer, sizeof(answer), 0) == 0) break;
   }

@@ -64,11 +64,11 @@ void Edit(fuzz::Input& input, std::map<std::string, std::shared_ptr<std::string>
   std::advance(file, input.Take<uint8_t>() % files.size());
   auto other = files.begin();
   std::string& bytes = *file->second;
-  const auto what = input.Take<uint8_t>();
+  const auto action = input.Take<uint8_t>();
   const size_t block = input.Take<uint8_t>() % 16 * kBlockBytes;
   const size_t offset = block + input.Take<uint16_t>() % kBlockBytes;
   const std::string_view change = input.Bytes(input.Take<uint8_t>());
-  switch (what % 4) {
+  switch (action % 4) {
     case 0:
       bytes.resize(std::min(bytes.size(), block));
       return;
@@ -79,7 +79,7 @@ void Edit(fuzz::Input& input, std::map<std::string, std::shared_ptr<std::string>
     default:
       for (size_t i = 0; i < change.size() && offset + i < bytes.size(); ++i)
         bytes[offset + i] = static_cast<char>(bytes[offset + i] ^ change[i]);
-      if (what % 4 == 3) SetChecksum(bytes, block);
+      if (action % 4 == 3) SetChecksum(bytes, block);
   }
 }
 

@@ -1,4 +1,4 @@
-// Fuzzes the metadata files of a base store: `groups`, `splits` and `moments`. The input is the
+// Fuzzes the metadata files of a base store: `groups`, `splits` and `restore_points`. The input is the
 // contents of one file without its checksum.
 #include "core/base/check.h"
 #include "storage/copy/format/small_file.h"
@@ -18,7 +18,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
       if (map.Allows(change)) map = map.After(change);
     }
   }
-  if (const auto moments = DecodeMoments(bytes); moments.ok())
-    CHECK(EncodeMoments(*moments) == bytes);
+  if (const auto restore_points = DecodeRestorePoints(bytes); restore_points.ok())
+    CHECK(EncodeRestorePoints(*restore_points) == bytes);
   return 0;
 }

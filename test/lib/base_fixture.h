@@ -52,22 +52,22 @@ class BaseStoreTest : public testing::Test {
     log_.emplace_back(lsn, std::move(bytes));
   }
   /// Checkpoints the log up to `to` into `store`, and preserves the given snapshots.
-  StatusOr<DrainResult> Drain(BaseStore& store, Lsn to, std::vector<Lsn> snapshots = {}) {
-    RecordStretch stretch;
+  StatusOr<CheckpointResult> Checkpoint(BaseStore& store, Lsn to, std::vector<Lsn> snapshots = {}) {
+    LogCheckpointBatch batch;
     for (const auto& [lsn, bytes] : log_) {
       if (lsn > to) break;
       std::string_view input = *bytes;
       auto record = RecordView::Parse(&input, Lsn(0));
       RETURN_IF_ERROR(record.status());
-      RETURN_IF_ERROR(stretch.Add(lsn, *record));
+      RETURN_IF_ERROR(batch.Add(lsn, *record));
     }
-    DrainFloors floors;
+    CheckpointFloors floors;
     floors.snapshots = std::move(snapshots);
-    return store.Drain(stretch, to, floors);
+    return store.Checkpoint(batch, to, floors);
   }
   /// Checkpoints into `store_`, asserts success and stores the result in `last_`.
-  void MustDrain(Lsn to, std::vector<Lsn> snapshots = {}) {
-    auto result = Drain(*store_, to, std::move(snapshots));
+  void MustCheckpoint(Lsn to, std::vector<Lsn> snapshots = {}) {
+    auto result = Checkpoint(*store_, to, std::move(snapshots));
     ASSERT_TRUE(result.ok()) << result.status();
     last_ = *result;
   }
@@ -100,7 +100,7 @@ class BaseStoreTest : public testing::Test {
   std::unique_ptr<BaseStore> store_;
   std::vector<std::pair<Lsn, std::unique_ptr<std::string>>> log_;
   HeldSnapshots registry_;
-  DrainResult last_;
+  CheckpointResult last_;
 };
 
 }  // namespace sixfold::storage

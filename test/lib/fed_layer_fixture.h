@@ -19,7 +19,7 @@ class FedLayerTest : public testing::Test {
     std::vector<CopyId> ids;
     for (uint64_t id = 1; id <= kCopies; ++id) ids.emplace_back(id);
     ASSERT_TRUE(CopyHost::Format(disk_, directory_ / "copy", {kVolume, "c", "az-a"}, CopyId(1),
-                                 CopyStanding::kMember, Membership::Founding(ids))
+                                 MembershipState::kMember, Membership::Initial(ids))
                     .ok());
     auto host = CopyHost::Open(disk_, directory_ / "copy", {.segment_bytes = 16 << 20}, Lsn(),
                                [this] { loop_.Stop(); });
@@ -91,7 +91,7 @@ class FedLayerTest : public testing::Test {
   }
   /// Applies one slice. Returns true if there is more to do.
   bool Advance() {
-    const StatusOr<bool> more = feeder_->Advance(feeder_->amid_round() ? nullptr : host_);
+    const StatusOr<bool> more = feeder_->Advance(feeder_->in_round() ? nullptr : host_);
     EXPECT_TRUE(more.ok()) << more.status();
     return more.ok() && *more;
   }

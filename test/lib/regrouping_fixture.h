@@ -15,7 +15,7 @@ namespace sixfold::storage {
 using Rows = std::map<std::string, std::string>;
 
 /// Changes rows at random, checkpoints them, and tracks the rows that each snapshot must see.
-class RegroupingTest : public BaseStoreTest {
+class GroupSplitTest : public BaseStoreTest {
  protected:
   static std::string AnyKey(Random& random) {
     return std::string(random.Uniform(3) * 245, 'k') + fmt::format("{:03}", random.Uniform(200));
@@ -34,10 +34,10 @@ class RegroupingTest : public BaseStoreTest {
         rows_[key] = value;
       }
     }
-    if (random_.Uniform(3) == 0) HoldNow();
+    if (random_.Uniform(3) == 0) HoldSnapshot();
   }
   /// Registers a snapshot at the current LSN and records its expected rows.
-  void HoldNow() {
+  void HoldSnapshot() {
     registry_.held.insert(Lsn(lsn_));
     seen_[Lsn(lsn_)] = rows_;
   }
@@ -50,36 +50,36 @@ class RegroupingTest : public BaseStoreTest {
     return ::access(GroupDirectory(store_->directory(), group).c_str(), F_OK) == 0;
   }
   /// Checkpoints all logged records, splits and merges, and clears the log.
-  void DrainAll(DrainFloors floors = {}) {
-    RecordStretch stretch;
+  void CheckpointAll(CheckpointFloors floors = {}) {
+    LogCheckpointBatch batch;
     for (const auto& [lsn, bytes] : log_) {
       std::string_view input = *bytes;
       auto record = RecordView::Parse(&input, Lsn(0));
       ASSERT_TRUE(record.ok());
-      ASSERT_TRUE(stretch.Add(lsn, *record).ok());
+      ASSERT_TRUE(batch.Add(lsn, *record).ok());
     }
-    for (const GroupChange& change : std::exchange(pending_, {})) stretch.AddGroupChange(change);
+    for (const GroupChange& change : std::exchange(pending_, {})) batch.AddGroupChange(change);
     floors.snapshots.assign(registry_.held.begin(), registry_.held.end());
-    const auto drained = store_->Drain(stretch, Lsn(lsn_), floors);
-    ASSERT_TRUE(drained.ok()) << drained.status();
+    const auto checkpointed = store_->Checkpoint(batch, Lsn(lsn_), floors);
+    ASSERT_TRUE(checkpointed.ok()) << checkpointed.status();
     log_.clear();
   }
   /// Runs one step of the pending split or merge. Returns true if the group map has changed.
   bool Step(size_t bytes) {
-    const auto step = store_->RegroupStep(bytes);
+    const auto step = store_->SplitStep(bytes);
     EXPECT_TRUE(step.ok()) << step.status();
     if (!step.ok() || !store_->has_new_map()) return false;
     EXPECT_TRUE(store_->InstallMap().ok());
     return true;
   }
-  void FinishRegrouping() {
-    for (int i = 0; i < 10'000 && store_->regrouping(); ++i) Step(300);
-    ASSERT_FALSE(store_->regrouping());
+  void FinishSplit() {
+    for (int i = 0; i < 10'000 && store_->has_pending_splits(); ++i) Step(300);
+    ASSERT_FALSE(store_->has_pending_splits());
   }
 
-  void Tidy() {
-    for (int i = 0; i < 100 && store_->has_spare(); ++i) Step(1000);
-    EXPECT_FALSE(store_->has_spare());
+  void ReclaimSpace() {
+    for (int i = 0; i < 100 && store_->has_reclaimable_space(); ++i) Step(1000);
+    EXPECT_FALSE(store_->has_reclaimable_space());
   }
 
   static Rows Scan(BaseView& view, bool forward) {

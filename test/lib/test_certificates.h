@@ -15,14 +15,14 @@
 namespace sixfold {
 
 /// Acts as a CA that issues certificates into one directory.
-class TestAuthority {
+class TestCa {
  public:
   /// Creates the CA and writes its certificate to <directory>/<name>.pem.
-  TestAuthority(std::string directory, const std::string& name)
+  TestCa(std::string directory, const std::string& name)
       : directory_(std::move(directory)),
         name_(name),
         key_(NewKey()),
-        certificate_(Blank(name, 3600)) {
+        certificate_(NewCertificate(name, 3600)) {
     AddExtension(NID_basic_constraints, "critical,CA:TRUE");
     X509_set_issuer_name(certificate_.get(), X509_get_subject_name(certificate_.get()));
     Sign(certificate_.get(), key_.get(), key_.get());
@@ -33,7 +33,7 @@ class TestAuthority {
   /// `valid_s` seconds; a negative value yields one that has already expired.
   TlsFiles Issue(const std::string& host, long valid_s = 3600) {
     const Key key(NewKey());
-    const Certificate certificate(Blank(host, valid_s));
+    const Certificate certificate(NewCertificate(host, valid_s));
     X509_set_issuer_name(certificate.get(), X509_get_subject_name(certificate_.get()));
     AddTo(certificate.get(), NID_subject_alt_name, "DNS:" + host);
     Sign(certificate.get(), key.get(), key_.get());
@@ -51,7 +51,7 @@ class TestAuthority {
 
   static Key NewKey() { return Key(EVP_EC_gen("P-256")); }
 
-  static Certificate Blank(const std::string& name, long valid_s) {
+  static Certificate NewCertificate(const std::string& name, long valid_s) {
     Certificate certificate(X509_new());
     static long serial = 0;
     X509_set_version(certificate.get(), X509_VERSION_3);

@@ -28,20 +28,20 @@ class TestJournal {
     ::mkdir("/run/systemd", 0755);
     ::mkdir("/run/systemd/journal", 0755);
     const sockaddr_un address{AF_UNIX, "/run/systemd/journal/socket"};
-    there_ =
+    available_ =
         ::bind(socket_.get(), reinterpret_cast<const sockaddr*>(&address), sizeof(address)) == 0;
   }
 
   /// Returns true if the fake journal could be set up.
-  bool there() const { return there_; }
+  bool available() const { return available_; }
   /// Waits up to 10 seconds for the next entry. Returns an empty string if none arrives.
   std::string Next() const {
-    const timeval patience{10, 0};
-    ::setsockopt(socket_.get(), SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
+    const timeval timeout{10, 0};
+    ::setsockopt(socket_.get(), SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout));
     return Receive(0);
   }
   /// Returns the next entry without waiting, or an empty string if there is none.
-  std::string Waiting() const { return Receive(MSG_DONTWAIT); }
+  std::string TryNext() const { return Receive(MSG_DONTWAIT); }
 
  private:
   std::string Receive(int flags) const {
@@ -52,7 +52,7 @@ class TestJournal {
   }
 
   const UniqueFd socket_{::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0)};
-  bool there_ = false;
+  bool available_ = false;
 };
 
 }  // namespace sixfold

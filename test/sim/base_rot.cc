@@ -37,7 +37,7 @@ bool EntryAt(MDB_txn* txn, unsigned table, uint64_t number, MDB_val* value) {
   return code == MDB_SUCCESS && value->mv_size > 0;
 }
 
-bool RotOne(SimWorld& world, const std::string& base_directory, bool last) {
+bool CorruptOneRow(SimWorld& world, const std::string& base_directory, bool last) {
   const auto reader = storage::BaseReader::Open(base_directory);
   if (!reader.ok()) return false;
   const size_t groups = (*reader)->map().size();
@@ -61,14 +61,14 @@ bool RotOne(SimWorld& world, const std::string& base_directory, bool last) {
 
 }  // namespace
 
-bool RotRow(SimWorld& world, const std::string& base_directory) {
-  return RotOne(world, base_directory, false);
+bool CorruptRow(SimWorld& world, const std::string& base_directory) {
+  return CorruptOneRow(world, base_directory, false);
 }
-bool RotLastRow(SimWorld& world, const std::string& base_directory) {
-  return RotOne(world, base_directory, true);
+bool CorruptLastRow(SimWorld& world, const std::string& base_directory) {
+  return CorruptOneRow(world, base_directory, true);
 }
 
-void LoseBase(SimWorld& world, const std::string& base_directory) {
+void DestroyBaseStore(SimWorld& world, const std::string& base_directory) {
   std::vector<std::string> files;
   for (const auto& entry : std::filesystem::recursive_directory_iterator(base_directory)) {
     if (entry.path().filename() == "data.mdb") files.push_back(entry.path());
@@ -96,7 +96,7 @@ bool PowerCut::After(const std::string& directory) {
   return false;
 }
 
-void PowerCut::LeaveOnDisk() {
+void PowerCut::ApplyToDisk() {
   if (!is_cut_) return;
   std::string now = ReadWhole(file_);
   before_.resize(std::max(before_.size(), now.size()));

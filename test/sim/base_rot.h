@@ -12,14 +12,14 @@ namespace sixfold::sim {
 
 /// Flips one bit in the value of a random row of a random protection group. Returns false if that
 /// group has no rows or cannot be opened.
-bool RotRow(SimWorld& world, const std::string& base_directory);
+bool CorruptRow(SimWorld& world, const std::string& base_directory);
 /// Flips one bit in the value of the row with the highest key. Returns false if the last protection
 /// group has no rows or cannot be opened.
-bool RotLastRow(SimWorld& world, const std::string& base_directory);
+bool CorruptLastRow(SimWorld& world, const std::string& base_directory);
 
 /// Overwrites the meta pages of one LMDB file with random bytes, which makes the base store
 /// unusable.
-void LoseBase(SimWorld& world, const std::string& base_directory);
+void DestroyBaseStore(SimWorld& world, const std::string& base_directory);
 
 /// Simulates a power failure during an LMDB commit. Each page of the commit may be written, lost or
 /// garbled. The meta page, which LMDB writes last to complete the commit, is always lost. Only one
@@ -35,7 +35,7 @@ class PowerCut final : public CommitWatch {
   bool After(const std::string& directory) override;
   /// Rewrites the LMDB file to the state in which the power failure left it. No process may have
   /// the file open. Does nothing if the fault has not occurred.
-  void LeaveOnDisk();
+  void ApplyToDisk();
 
  private:
   SimWorld& world_;

@@ -42,7 +42,7 @@ std::vector<Canary> AllCanaries() {
 
 std::string_view NameOf(Canary canary) { return kNames[static_cast<size_t>(canary)]; }
 
-std::optional<Canary> CanaryOf(std::string_view name) {
+std::optional<Canary> FindCanary(std::string_view name) {
   for (size_t i = 0; i < kNames.size(); ++i) {
     if (kNames[i] == name) return static_cast<Canary>(i);
   }

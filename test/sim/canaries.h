@@ -16,7 +16,7 @@ std::vector<Canary> AllCanaries();
 /// Returns the name by which `sim --canary` selects the canary.
 std::string_view NameOf(Canary canary);
 /// Returns the canary with this name, or nullopt if there is none.
-std::optional<Canary> CanaryOf(std::string_view name);
+std::optional<Canary> FindCanary(std::string_view name);
 
 /// Returns the sorted names of the marks (SIM_MARK) that this process has reached.
 std::vector<std::string> MarksReached();

@@ -17,14 +17,14 @@ struct Case {
   /// Adjusts the cluster's options before it starts.
   void (*adjust)(ClusterOptions&);
   /// Injects the faults.
-  void (*course)(Stage&);
+  void (*script)(Harness&);
   /// The canary that must make this case fail, if there is one.
-  Canary left_out = Canary::kNone;
+  Canary detected_canary = Canary::kNone;
 };
 
 /// Returns all scripted cases.
 std::span<const Case> AllCases();
 /// Returns the case with this name, or null if there is none.
-const Case* CaseOf(std::string_view name);
+const Case* FindCase(std::string_view name);
 
 }  // namespace sixfold::sim

@@ -25,24 +25,24 @@ std::set<CopyId> RecommendedCopies(const Status& refusal) {
 
 }  // namespace
 
-Disaster::Disaster(Stage& stage, const Extent& extent, uint64_t seed)
-    : stage_(stage), extent_(extent), random_(seed) {}
+Disaster::Disaster(Harness& harness, const Extent& extent, uint64_t seed)
+    : harness_(harness), extent_(extent), random_(seed) {}
 
 SimDrives::Mount& Disaster::other_mount() {
-  return stage_.cluster().host(extent_.other_host).drives->mounts()[extent_.other_copy];
+  return harness_.cluster().host(extent_.other_host).drives->mounts()[extent_.other_copy];
 }
 
 void Disaster::Destroy(uint64_t host_down_ns) {
-  stage_.world().Trace("an AZ and one more copy are destroyed");
-  stage_.KeepNodeDown(extent_.az_host, host_down_ns);
-  stage_.PowerOff(extent_.az_host);
-  for (size_t copy = 0; copy < 2; ++copy) stage_.cluster().WipeDisk(extent_.az_host, copy);
-  stage_.cluster().WipeDisk(extent_.other_host, extent_.other_copy);
+  harness_.world().Trace("an AZ and one more copy are destroyed");
+  harness_.KeepNodeDown(extent_.az_host, host_down_ns);
+  harness_.PowerOff(extent_.az_host);
+  for (size_t copy = 0; copy < 2; ++copy) harness_.cluster().WipeDisk(extent_.az_host, copy);
+  harness_.cluster().WipeDisk(extent_.other_host, extent_.other_copy);
 }
 
 void Disaster::Isolate() {
-  stage_.world().Trace("an AZ and one more copy are isolated");
-  SimCluster& cluster = stage_.cluster();
+  harness_.world().Trace("an AZ and one more copy are isolated");
+  SimCluster& cluster = harness_.cluster();
   const SimHost& isolated = cluster.host(extent_.az_host).machine;
   for (size_t n = 0; n < kHosts; ++n) {
     if (n == extent_.az_host) continue;
@@ -54,44 +54,44 @@ void Disaster::Isolate() {
 }
 
 void Disaster::Reconnect() {
-  stage_.world().Trace("the isolated copies return");
-  stage_.cluster().wires().HealAll();
+  harness_.world().Trace("the isolated copies return");
+  harness_.cluster().wires().HealAll();
   other_mount().fails_writes = other_mount().fails_reads = false;
 }
 
 void Disaster::ScheduleRandomly() {
-  stage_.Later((500 + random_.Uniform(1500)) * kMs, [this] {
-    if (stage_.cluster().calm()) return;
+  harness_.RunAfter((500 + random_.Uniform(1500)) * kMs, [this] {
+    if (harness_.cluster().faults_stopped()) return;
     const uint64_t duration_ns = kSecond + random_.Uniform(2 * kResponseNs);
     if (random_.Uniform(2) == 0) {
       Destroy(duration_ns);
     } else {
       Isolate();
-      stage_.Later(duration_ns, [this] { Reconnect(); });
+      harness_.RunAfter(duration_ns, [this] { Reconnect(); });
     }
     KeepDeclaring();
   });
 }
 
 void Disaster::KeepDeclaring() {
-  const SimInstance* const writer = stage_.cluster().Writer();
+  const SimInstance* const writer = harness_.cluster().Writer();
   if (writer == nullptr || !writer->writer().writable()) DeclareAt(random_.Uniform(kHosts));
-  stage_.Later((50 + random_.Uniform(400)) * kMs, [this] { KeepDeclaring(); });
+  harness_.RunAfter((50 + random_.Uniform(400)) * kMs, [this] { KeepDeclaring(); });
 }
 
 void Disaster::DeclareAt(size_t host) { Send(host, {}); }
 
 void Disaster::Send(size_t host, const std::set<CopyId>& lost) {
-  SimNode* const node = stage_.cluster().host(host).node.get();
+  SimNode* const node = harness_.cluster().host(host).node.get();
   if (node == nullptr) return;
   const auto on_reply = [this, host](const StatusOr<storage::LossDeclarer::Result>& result) {
     declared_ |= result.ok();
     const std::set<CopyId> missing = RecommendedCopies(result.status());
     const auto survives = [this](CopyId copy) { return IsSurvivor(copy); };
     if (missing.empty() || std::ranges::any_of(missing, survives)) return;
-    stage_.Later(kMs, [this, host, missing] { Send(host, missing); });
+    harness_.RunAfter(kMs, [this, host, missing] { Send(host, missing); });
   };
-  stage_.world().Schedule(&node->process(), 0, [node, lost, on_reply] {
+  harness_.world().Schedule(&node->process(), 0, [node, lost, on_reply] {
     if (storage::StorageNode* const daemon = node->daemon(); daemon != nullptr)
       daemon->loss_declarer().Declare({.lost = lost, .confirmed = true}, on_reply);
   });

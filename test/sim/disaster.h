@@ -25,7 +25,7 @@ class Disaster {
 
   /// The disaster must exist as long as the harness's world runs. Its choices are drawn from
   /// `seed`.
-  Disaster(Stage& stage, const Extent& extent, uint64_t seed);
+  Disaster(Harness& harness, const Extent& extent, uint64_t seed);
 
   /// Erases the three copies. The AZ's host returns with empty disks after `host_down_ns`.
   void Destroy(uint64_t host_down_ns);
@@ -49,7 +49,7 @@ class Disaster {
   bool IsSurvivor(CopyId copy) const;
   SimDrives::Mount& other_mount();
 
-  Stage& stage_;
+  Harness& harness_;
   const Extent extent_;
   SeededRandom random_;
   bool declared_ = false;

@@ -26,7 +26,7 @@ namespace sixfold::sim {
 namespace {
 
 struct Arguments {
-  std::string only;  // The name of a scripted case, or "all".
+  std::string case_name;  // The name of a scripted case, or "all".
   uint64_t seed = 1;
   std::optional<uint64_t> seeds;  // The default is 1, or 0 if a case is given.
   bool print = false;
@@ -38,28 +38,28 @@ struct Arguments {
 
 constexpr size_t kLinesShown = 60;
 
-std::string again;            // The command that replays the current history.
+std::string replay_command;            // The command that replays the current history.
 SimWorld* current = nullptr;  // The world of the current history.
 
-void ShowEnd() {
+void PrintTraceTail() {
   if (current != nullptr) {
     const auto& lines = current->last_lines();
     for (size_t i = lines.size() > kLinesShown ? lines.size() - kLinesShown : 0; i < lines.size();
          ++i)
       std::printf("%s\n", lines[i].c_str());
   }
-  std::printf("to reproduce: %s\n", again.c_str());
+  std::printf("to reproduce: %s\n", replay_command.c_str());
   std::fflush(stdout);
 }
 
 /// Handles a failed CHECK or a segmentation fault in the code under test.
 void OnAbort(int) {
-  ShowEnd();
+  PrintTraceTail();
   std::_Exit(2);
 }
 
 /// Returns the marks that this process has not reached and that `before` does not list.
-std::vector<std::string> Missing(const std::set<std::string>& before) {
+std::vector<std::string> MissingMarks(const std::set<std::string>& before) {
   std::vector<std::string> missing = MarksNotReached();
   std::erase_if(missing, [&](const std::string& mark) { return before.contains(mark); });
   return missing;
@@ -82,17 +82,17 @@ class Histories {
   explicit Histories(bool print) : print_(print) {}
 
   bool RunSeed(uint64_t seed) {
-    again = fmt::format("make sim SEED={}", seed);
+    replay_command = fmt::format("make sim SEED={}", seed);
     Scenario scenario(seed, print_);
     current = &scenario.world();
     return Count(fmt::format("seed {}", seed), scenario.Run());
   }
 
   bool RunCase(const Case& each) {
-    again = fmt::format("make sim CASE={}", each.name);
-    Stage stage(1, print_, each.adjust);
-    current = &stage.world();
-    return Count(fmt::format("case {}", each.name), stage.Play([&] { each.course(stage); }));
+    replay_command = fmt::format("make sim CASE={}", each.name);
+    Harness harness(1, print_, each.adjust);
+    current = &harness.world();
+    return Count(fmt::format("case {}", each.name), harness.RunHistory([&] { each.script(harness); }));
   }
 
   void PrintTotals() const {
@@ -106,7 +106,7 @@ class Histories {
  private:
   bool Count(const std::string& name, const Outcome& outcome) {
     if (!outcome.failure.empty()) {
-      if (!print_) ShowEnd();
+      if (!print_) PrintTraceTail();
       std::printf("%s failed: %s\n", name.c_str(), outcome.failure.c_str());
     }
     current = nullptr;
@@ -128,12 +128,12 @@ class Histories {
 bool RunAll(const Arguments& arguments, const std::set<std::string>& reached_before,
             Histories* histories) {
   for (const Case& each : AllCases()) {
-    const bool wanted = arguments.only == "all" || arguments.only == each.name;
+    const bool wanted = arguments.case_name == "all" || arguments.case_name == each.name;
     if (wanted && !histories->RunCase(each)) return false;
   }
-  const uint64_t seeds = arguments.seeds.value_or(arguments.only.empty() ? 1 : 0);
+  const uint64_t seeds = arguments.seeds.value_or(arguments.case_name.empty() ? 1 : 0);
   for (uint64_t seed = arguments.seed; seed < arguments.seed + seeds; ++seed) {
-    if (arguments.until_reached && Missing(reached_before).empty()) break;
+    if (arguments.until_reached && MissingMarks(reached_before).empty()) break;
     if (!histories->RunSeed(seed)) return false;
   }
   return true;
@@ -148,12 +148,12 @@ void TuneAllocator() {
 }
 
 int Run(const Arguments& arguments) {
-  const auto canary_on = CanaryOf(arguments.canary);
+  const auto canary_on = FindCanary(arguments.canary);
   if (!canary_on.has_value()) {
     for (const Canary each : AllCanaries()) std::printf("%s\n", std::string(NameOf(each)).c_str());
     return 64;
   }
-  if (!arguments.only.empty() && arguments.only != "all" && CaseOf(arguments.only) == nullptr) {
+  if (!arguments.case_name.empty() && arguments.case_name != "all" && FindCase(arguments.case_name) == nullptr) {
     for (const Case& each : AllCases()) std::printf("%s\n", std::string(each.name).c_str());
     return 64;
   }
@@ -165,7 +165,7 @@ int Run(const Arguments& arguments) {
   Histories histories(arguments.print);
   if (!RunAll(arguments, reached_before, &histories)) return 1;
   histories.PrintTotals();
-  const std::vector<std::string> missing = Missing(reached_before);
+  const std::vector<std::string> missing = MissingMarks(reached_before);
   if (arguments.marks || arguments.until_reached) {
     for (const std::string& mark : missing) std::printf("not reached: %s\n", mark.c_str());
   }
@@ -179,7 +179,7 @@ int Run(const Arguments& arguments) {
 int main(int argc, char** argv) {
   CLI::App app("Run deterministic simulations of the storage volume");
   sixfold::sim::Arguments arguments;
-  app.add_option("--case", arguments.only,
+  app.add_option("--case", arguments.case_name,
                  "Run the named scripted case, or \"all\"; \"?\" lists the cases");
   app.add_option("--seed", arguments.seed, "The first seed to run (default: 1)");
   app.add_option("--seeds", arguments.seeds,

@@ -11,20 +11,20 @@ bool MissingFiles::IsOnFor(uint64_t seed) {
 }
 
 void MissingFiles::Begin(size_t host, size_t copy) {
-  stage_.Later((200 + random_.Uniform(1'500)) * kMs, [this, host, copy] {
-    if (stage_.cluster().calm()) return;
-    Strike(host, copy);
+  harness_.RunAfter((200 + random_.Uniform(1'500)) * kMs, [this, host, copy] {
+    if (harness_.cluster().faults_stopped()) return;
+    InjectRandomFault(host, copy);
     Begin(host, copy);
   });
 }
 
 /// Does nothing unless all copies are healthy, so that the others always have what this one loses.
-void MissingFiles::Strike(size_t host, size_t copy) {
-  SimCluster& cluster = stage_.cluster();
+void MissingFiles::InjectRandomFault(size_t host, size_t copy) {
+  SimCluster& cluster = harness_.cluster();
   for (size_t each = 0; each < kHosts; ++each) {
-    if (!cluster.IsWell(each)) return;
+    if (!cluster.IsHealthy(each)) return;
   }
-  stage_.PowerOff(host);
+  harness_.PowerOff(host);
   const std::vector<std::string> paths = cluster.FilesOfCopy(host, copy);
   for (uint64_t left = 1 + random_.Uniform(3); left > 0; --left)
     cluster.LoseFile(host, paths[random_.Uniform(paths.size())]);

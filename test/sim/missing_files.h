@@ -18,7 +18,7 @@ class MissingFiles {
   /// Returns true if the history of `seed` has this fault. Half of the seeds from 10,000,001 do.
   static bool IsOnFor(uint64_t seed);
 
-  MissingFiles(Stage& stage, uint64_t seed) : stage_(stage), random_(seed ^ kStream) {}
+  MissingFiles(Harness& harness, uint64_t seed) : harness_(harness), random_(seed ^ kStream) {}
 
   /// Removes files of one copy from time to time, until the faults end.
   void Begin(size_t host, size_t copy);
@@ -26,9 +26,9 @@ class MissingFiles {
  private:
   static constexpr uint64_t kStream = 0x6d697373696e6721;
 
-  void Strike(size_t host, size_t copy);
+  void InjectRandomFault(size_t host, size_t copy);
 
-  Stage& stage_;
+  Harness& harness_;
   SeededRandom random_;
 };
 

@@ -73,8 +73,8 @@ SimTxn& Oracle::NewTxn() {
   return txns_.back();
 }
 
-void Oracle::Fail(const std::string& what) {
-  if (failure_.empty()) failure_ = what;
+void Oracle::Fail(const std::string& description) {
+  if (failure_.empty()) failure_ = description;
 }
 
 void Oracle::OnOpened(Epoch epoch, const std::string& writer, Lsn durable) {
@@ -138,31 +138,31 @@ void Oracle::CheckFollows(const LaneStep& step, const LaneStep& acked) {
       acked.txn->id, step.lane, acked.txn->lsn, step.txn->id));
 }
 
-const LaneStep* Oracle::StepOf(const std::string& who, size_t lane, const ViewRows& view) {
+const LaneStep* Oracle::StepOf(const std::string& reader, size_t lane, const ViewRows& view) {
   const std::string key = Prefix(lane).append(kLastName);
   const auto row = view.rows.find(key);
   if (row == view.rows.end()) return origin(lane);
   uint64_t id = 0;
   std::from_chars(row->second.data(), row->second.data() + row->second.size(), id);
   if (id == 0 || id > txns_.size()) {
-    Fail(fmt::format("{}: lane {} names the unknown transaction {}", who, lane, row->second));
+    Fail(fmt::format("{}: lane {} names the unknown transaction {}", reader, lane, row->second));
     return nullptr;
   }
   const SimTxn& txn = txns_[id - 1];
   const Lsn lsn = view.lsns.at(key);
   if (txn.state == SimTxn::State::kRefused)
-    Fail(fmt::format("{}: transaction {} was refused but is visible", who, id));
+    Fail(fmt::format("{}: transaction {} was refused but is visible", reader, id));
   if (txn.state == SimTxn::State::kDurable && txn.lsn != lsn)
-    Fail(fmt::format("{}: transaction {} was committed at LSN {}, but its row has LSN {}", who, id,
+    Fail(fmt::format("{}: transaction {} was committed at LSN {}, but its row has LSN {}", reader, id,
                      txn.lsn, lsn));
   for (const LaneStep& step : txn.steps) {
     if (step.lane == lane) return &step;
   }
-  Fail(fmt::format("{}: transaction {} made no step in lane {}", who, id, lane));
+  Fail(fmt::format("{}: transaction {} made no step in lane {}", reader, id, lane));
   return nullptr;
 }
 
-void Oracle::CheckHoldsAcked(const std::string& who, const LaneStep& seen, Lsn at) {
+void Oracle::CheckHoldsAcked(const std::string& reader, const LaneStep& seen, Lsn at) {
   const auto& acked = acked_[seen.lane];
   auto last = acked.upper_bound(at);
   if (last == acked.begin()) return;
@@ -172,16 +172,16 @@ void Oracle::CheckHoldsAcked(const std::string& who, const LaneStep& seen, Lsn a
   Fail(fmt::format(
       "{}: at LSN {}, lane {} is at step {} of transaction {} and lacks transaction {}, "
       "step {}, which was acknowledged at LSN {}",
-      who, at, seen.lane, seen.number, seen.txn->id, last->second->txn->id, last->second->number,
+      reader, at, seen.lane, seen.number, seen.txn->id, last->second->txn->id, last->second->number,
       last->first));
 }
 
-std::vector<const LaneStep*> Oracle::CheckView(const std::string& who, Lsn at, ViewRows view) {
+std::vector<const LaneStep*> Oracle::CheckView(const std::string& reader, Lsn at, ViewRows view) {
   ++views_;
   std::vector<const LaneStep*> heads;
   uint64_t highest = 0;
   for (size_t lane = 0; lane < lanes(); ++lane) {
-    const LaneStep* step = StepOf(who, lane, view);
+    const LaneStep* step = StepOf(reader, lane, view);
     if (step == nullptr) return {};
     view.rows.erase(view.rows.lower_bound(TablePrefix(lane, 0)),
                     view.rows.lower_bound(std::max(step->table, TablePrefix(lane, 0))));
@@ -189,17 +189,17 @@ std::vector<const LaneStep*> Oracle::CheckView(const std::string& who, Lsn at, V
     // '0' sorts right after '/'.
     const auto end = view.rows.lower_bound(fmt::format("L{}0", lane));
     if (!std::equal(begin, end, step->rows.begin(), step->rows.end())) {
-      Fail(fmt::format("{}: at LSN {}, lane {} differs from the result of transaction {}: {}", who,
+      Fail(fmt::format("{}: at LSN {}, lane {} differs from the result of transaction {}: {}", reader,
                        at, lane, step->txn->id, FirstDifference(Rows(begin, end), step->rows)));
     }
-    CheckHoldsAcked(who, *step, at);
+    CheckHoldsAcked(reader, *step, at);
     highest = std::max(highest, step->txn->highest_id);
     heads.push_back(step);
   }
   for (const LaneStep* head : heads) {
     for (const LaneStep& step : head->txn->steps) {
       if (head->number == 0 || Ancestor(heads[step.lane], step.number) == &step) continue;
-      Fail(fmt::format("{}: at LSN {}, lane {} contains transaction {} but lane {} does not", who,
+      Fail(fmt::format("{}: at LSN {}, lane {} contains transaction {} but lane {} does not", reader,
                        at, head->lane, head->txn->id, step.lane));
     }
   }
@@ -208,17 +208,17 @@ std::vector<const LaneStep*> Oracle::CheckView(const std::string& who, Lsn at, V
                             ? 0
                             : LoadBigEndian64(stored->second.data());
   if (seen != highest)
-    Fail(fmt::format("{}: at LSN {}, the highest transaction id is {} instead of {}", who, at, seen,
+    Fail(fmt::format("{}: at LSN {}, the highest transaction id is {} instead of {}", reader, at, seen,
                      highest));
   const uint64_t hash = HashOf(view);
   if (views_at_.emplace(at, hash).first->second != hash)
-    Fail(fmt::format("{}: the view at LSN {} differs from an earlier view at that LSN", who, at));
+    Fail(fmt::format("{}: the view at LSN {} differs from an earlier view at that LSN", reader, at));
   if (failed()) return {};
   return heads;
 }
 
-void Oracle::CheckForward(const std::string& what, Lsn before, Lsn after) {
-  if (after < before) Fail(fmt::format("{} decreased from {} to {}", what, before, after));
+void Oracle::CheckMonotonic(const std::string& description, Lsn before, Lsn after) {
+  if (after < before) Fail(fmt::format("{} decreased from {} to {}", description, before, after));
 }
 
 }  // namespace sixfold::sim

@@ -47,9 +47,9 @@ struct LaneStep {
 
 /// A transaction that the workload has submitted.
 struct SimTxn {
-  enum class State { kAsked, kDurable, kRefused, kUnknown };
+  enum class State { kSubmitted, kDurable, kRefused, kUnknown };
   uint64_t id = 0;
-  State state = State::kAsked;
+  State state = State::kSubmitted;
   Lsn lsn;
   uint64_t highest_id = 0;  // The highest id among this transaction and its predecessors.
   std::vector<LaneStep> steps;
@@ -81,12 +81,12 @@ class Oracle {
   void OnOutcome(SimTxn& txn, Epoch epoch, storage::CommitOutcome outcome, Lsn lsn);
   /// Checks the view that `reader` saw at the LSN `at`. Returns the last step of each lane in it,
   /// or an empty vector if the history has failed.
-  std::vector<const LaneStep*> CheckView(const std::string& who, Lsn at, ViewRows view);
+  std::vector<const LaneStep*> CheckView(const std::string& reader, Lsn at, ViewRows view);
   /// Fails the history if `after` is below `before`. `description` names the value in the message.
-  void CheckForward(const std::string& what, Lsn before, Lsn after);
+  void CheckMonotonic(const std::string& description, Lsn before, Lsn after);
 
   /// Fails the history. Only the first failure is recorded.
-  void Fail(const std::string& what);
+  void Fail(const std::string& description);
   bool failed() const { return !failure_.empty(); }
   const std::string& failure() const { return failure_; }
   /// Returns the number of transactions that were acknowledged as durable.
@@ -110,9 +110,9 @@ class Oracle {
     Lsn used;    // The highest LSN of any commit that was not refused.
   };
   void CheckEpochs();
-  const LaneStep* StepOf(const std::string& who, size_t lane, const ViewRows& view);
+  const LaneStep* StepOf(const std::string& reader, size_t lane, const ViewRows& view);
   void CheckFollows(const LaneStep& step, const LaneStep& acked);
-  void CheckHoldsAcked(const std::string& who, const LaneStep& seen, Lsn at);
+  void CheckHoldsAcked(const std::string& reader, const LaneStep& seen, Lsn at);
 
   SimTxn origins_;
   std::deque<SimTxn> txns_;

@@ -21,15 +21,15 @@ class Scenario {
 
   /// Runs the history to its end or its first failure. Call it only once.
   Outcome Run();
-  SimWorld& world() { return stage_.world(); }
+  SimWorld& world() { return harness_.world(); }
 
  private:
   enum class Fault {
     kKillNode,
-    kEndNodeAtRequest,
-    kPowerOfOne,
-    kPowerOfAll,
-    kCut,
+    kCrashNodeAtRequest,
+    kPowerOffOneHost,
+    kPowerOffAllHosts,
+    kCutLinks,
     kBreakConnections,
     kPauseNode,
     kPauseInstance,
@@ -40,28 +40,28 @@ class Scenario {
     kFullDisk,
     kFailingDisk,
     kAzPlusOne,
-    kPowerAmidCommit,
-    kRotLog,
-    kRotRow,
+    kPowerOffDuringCommit,
+    kCorruptLog,
+    kCorruptRow,
     kWipedDisk,
     kMisdirected,
     kCount,
   };
   /// This fault and those after it make disks lose written data. Only seeds from kFirstDataLossSeed
   /// on have them.
-  static constexpr Fault kFirstLosingFault = Fault::kPowerAmidCommit;
-  static constexpr uint64_t kFirstLosingSeed = 1'000'001;
+  static constexpr Fault kFirstDataLossFault = Fault::kPowerOffDuringCommit;
+  static constexpr uint64_t kFirstDataLossSeed = 1'000'001;
 
-  SimCluster& cluster() { return stage_.cluster(); }
+  SimCluster& cluster() { return harness_.cluster(); }
   void PlanDisaster(uint64_t seed);
-  void Strike();
-  void Do(Fault fault);
-  void PowerOffAllAmidWrites(size_t waits);
-  void CutSome();
+  void InjectRandomFault();
+  void Inject(Fault fault);
+  void PowerOffAllDuringWrites(size_t waits);
+  void CutRandomLinks();
   void LoseAzPlusOne(size_t n, size_t copy);
   void PauseFor(SimProcess& process, uint64_t longest_ns);
 
-  Stage stage_;
+  Harness harness_;
   SharedMemoryFaults shared_memory_faults_;
   MissingFiles missing_files_;
   std::vector<Fault> faults_;  // The kinds of fault that this history injects.

@@ -18,7 +18,7 @@ constexpr uint64_t kSharedMemoryStream = 0x73686d'6661756c;
 std::string PublishedEnvironment(const std::string& directory) {
   const auto progress = storage::Progress::OpenAbandoned(directory);
   if (!progress.ok()) return "";
-  const auto places = progress->ReadPlaces();
+  const auto places = progress->ReadPaths();
   return places.ok() ? places->recent_directory : "";
 }
 
@@ -35,22 +35,22 @@ std::string ReadUsedPart(const std::string& path) {
 
 }  // namespace
 
-SharedMemoryFaults::SharedMemoryFaults(Stage& stage, uint64_t seed)
-    : stage_(stage), random_(seed ^ kSharedMemoryStream) {}
+SharedMemoryFaults::SharedMemoryFaults(Harness& harness, uint64_t seed)
+    : harness_(harness), random_(seed ^ kSharedMemoryStream) {}
 
 void SharedMemoryFaults::Start() {
-  if (random_.Uniform(2) == 0) stage_.Later(random_.Uniform(kSecond), [this] { Strike(); });
+  if (random_.Uniform(2) == 0) harness_.RunAfter(random_.Uniform(kSecond), [this] { InjectRandomFault(); });
 }
 
-void SharedMemoryFaults::Strike() {
-  SimCluster& cluster = stage_.cluster();
-  if (cluster.calm()) return;
-  stage_.Later((100 + random_.Uniform(1400)) * kMs, [this] { Strike(); });
+void SharedMemoryFaults::InjectRandomFault() {
+  SimCluster& cluster = harness_.cluster();
+  if (cluster.faults_stopped()) return;
+  harness_.RunAfter((100 + random_.Uniform(1400)) * kMs, [this] { InjectRandomFault(); });
   const size_t host = random_.Uniform(kHosts);
   const std::vector<std::string> directories = cluster.SharedMemoryOf(host).List();
   if (directories.empty()) return;
-  cluster.NoteSharedMemoryFault();
-  stage_.world().Trace("shared memory is tampered with in " + cluster.host(host).machine.name);
+  cluster.RecordSharedMemoryFault();
+  harness_.world().Trace("shared memory is tampered with in " + cluster.host(host).machine.name);
   switch (random_.Uniform(6)) {
     case 0:
       return Delete(directories[0]);
@@ -69,12 +69,12 @@ void SharedMemoryFaults::Delete(const std::string& directory) {
                                             directory + "/snapshots",
                                             environment.empty() ? directory : environment};
   const size_t choice = random_.Uniform(paths.size());
-  stage_.world().Trace(fmt::format("  part {} is deleted", choice));
+  harness_.world().Trace(fmt::format("  part {} is deleted", choice));
   std::filesystem::remove_all(paths[choice]);
 }
 
 void SharedMemoryFaults::Save(size_t host, const std::string& directory) {
-  stage_.world().Trace("  a copy of it is saved");
+  harness_.world().Trace("  a copy of it is saved");
   for (const auto& entry : std::filesystem::recursive_directory_iterator(directory)) {
     // Closing a lock file would release the locks that this process holds on it.
     if (!entry.is_regular_file() || entry.path().filename() == "lock.mdb") continue;
@@ -84,8 +84,8 @@ void SharedMemoryFaults::Save(size_t host, const std::string& directory) {
 
 /// Kills the host's daemon and replaces its shared memory with the saved copy.
 void SharedMemoryFaults::Restore(size_t host) {
-  stage_.world().Trace("  the saved copy is restored");
-  SimCluster& cluster = stage_.cluster();
+  harness_.world().Trace("  the saved copy is restored");
+  SimCluster& cluster = harness_.cluster();
   cluster.KillNode(host);
   CHECK(cluster.SharedMemoryOf(host).Remove().ok());
   for (const auto& [path, saved] : std::exchange(saved_[host], {})) {
@@ -123,8 +123,8 @@ void SharedMemoryFaults::CorruptVersion(const std::string& directory) {
   if (parts.empty()) return;
   const std::string_view part = parts[random_.Uniform(parts.size())];
   const char* const byte = part.data() + random_.Uniform(part.size());
-  stage_.world().Trace("  a bit of a row version changes");
-  stage_.cluster().NoteCorruptVersion();
+  harness_.world().Trace("  a bit of a row version changes");
+  harness_.cluster().RecordCorruptVersion();
   FlipBit(environment + "/data.mdb",
           static_cast<uint64_t>(byte - static_cast<const char*>((*env)->tree()->map())));
 }
@@ -134,13 +134,13 @@ void SharedMemoryFaults::CorruptProgressPage(const std::string& directory) {
   constexpr std::array kNumbers = {
       offsetof(ProgressPage, epoch),        offsetof(ProgressPage, durable),
       offsetof(ProgressPage, applied),      offsetof(ProgressPage, catalog),
-      offsetof(ProgressPage, drain_target), offsetof(ProgressPage, floor),
+      offsetof(ProgressPage, checkpoint_target), offsetof(ProgressPage, floor),
       offsetof(ProgressPage, covered_from), offsetof(ProgressPage, recent_txn)};
   // The mirrored word cannot reveal identical corruption of both words, so avoid a second flip.
   const auto progress = storage::Progress::OpenAbandoned(directory);
   if (!progress.ok() || !progress->NumbersAreIntact()) return;
   const size_t offset = kNumbers[random_.Uniform(kNumbers.size())] + random_.Uniform(16);
-  stage_.world().Trace(fmt::format("  a bit of the progress page changes at {}", offset));
+  harness_.world().Trace(fmt::format("  a bit of the progress page changes at {}", offset));
   FlipBit(directory + "/progress", offset);
 }
 

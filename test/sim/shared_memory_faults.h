@@ -15,7 +15,7 @@ namespace sixfold::sim {
 /// Injects the faults into one history.
 class SharedMemoryFaults {
  public:
-  SharedMemoryFaults(Stage& stage, uint64_t seed);
+  SharedMemoryFaults(Harness& harness, uint64_t seed);
 
   /// Schedules the faults. They continue until SimCluster::StopFaults() is called.
   void Start();
@@ -27,7 +27,7 @@ class SharedMemoryFaults {
   };
   using SavedDirectory = std::map<std::string, SavedFile>;  // The key is the file's path.
 
-  void Strike();
+  void InjectRandomFault();
   void Delete(const std::string& directory);
   void Save(size_t host, const std::string& directory);
   void Restore(size_t host);
@@ -35,7 +35,7 @@ class SharedMemoryFaults {
   void CorruptProgressPage(const std::string& directory);
   void FlipBit(const std::string& path, uint64_t offset);
 
-  Stage& stage_;
+  Harness& harness_;
   SeededRandom random_;
   std::array<SavedDirectory, kHosts> saved_;
 };

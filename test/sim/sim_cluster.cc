@@ -29,11 +29,11 @@ SimNode::SimNode(SimCluster& cluster, size_t host)
       process_(cluster.world(), cluster.host(host).machine, "storage " + AzName(host)),
       disk_(*cluster.host(host).drives, process_),
       network_(cluster.wires(), process_) {
-  process_.on_doom = [&cluster, host] { cluster.OnDoomed(host); };
+  process_.on_crash = [&cluster, host] { cluster.OnCrashed(host); };
 }
 
 SimNode::~SimNode() {
-  process_.Silence();
+  process_.MarkCrashed();
   cluster_.host(host_).drives->ProcessEnded(process_);
 }
 
@@ -47,7 +47,7 @@ Status SimNode::Open(bool create) {
                                           process_.random(),
                                           nullptr,
                                           [this] { return std::make_unique<SimWorker>(process_); },
-                                          [this](const Status&) { process_.Doom(); }};
+                                          [this](const Status&) { process_.Crash(); }};
   auto node = storage::StorageNode::Open(seams, options);
   if (!node.ok()) return node.status();
   node_ = std::move(*node);
@@ -122,7 +122,7 @@ storage::NodeOptions SimCluster::NodeOptionsOf(size_t host) const {
   options.volume = volume_;
   options.records_log_extent = options_.watches_disks;
   options.log = options_.log;
-  options.drain = options_.checkpoint;
+  options.checkpoint = options_.checkpoint;
   options.scrub = options_.scrub;
   if (options_.archives) options.archive.directory = HostDirectory(host);
   options.retain_log_bytes = options_.retain_log_bytes;
@@ -145,10 +145,10 @@ void SimCluster::StartNode(size_t n) {
   Host& at = host(n);
   if (at.node != nullptr) return;
   std::filesystem::create_directories(SharedMemoryOf(n).disk_parent());
-  NoteSharedMemoryFault();
+  RecordSharedMemoryFault();
   at.node = std::make_unique<SimNode>(*this, n);
   const Status status = at.node->Open(!at.formatted);
-  if (at.node->process().doomed()) return;  // OnCrashed() will destroy it.
+  if (at.node->process().crashed()) return;  // OnCrashed() will destroy it.
   world_.Trace(fmt::format(
       "{} {}", at.machine.name,
       status.ok() ? "storage daemon started"
@@ -161,22 +161,22 @@ void SimCluster::StartNode(size_t n) {
   ++at.nodes_started;
 }
 
-bool SimCluster::IsWell(size_t host) const {
+bool SimCluster::IsHealthy(size_t host) const {
   const SimNode* const node = hosts_[host]->node.get();
   if (node == nullptr) return false;
   const auto status = nlohmann::json::parse(node->StatusJson());
-  const auto is_well = [](const nlohmann::json& copy) { return copy["state"] == "ok"; };
-  return status.contains("copies") && std::ranges::all_of(status["copies"], is_well);
+  const auto is_healthy = [](const nlohmann::json& copy) { return copy["state"] == "ok"; };
+  return status.contains("copies") && std::ranges::all_of(status["copies"], is_healthy);
 }
 
 Lsn SimCluster::KnownDurable(size_t host) const {
   return Lsn(nlohmann::json::parse(hosts_[host]->node->StatusJson())["vdl"].get<uint64_t>());
 }
 
-bool SimCluster::BlameCorruptVersion() {
+bool SimCluster::AttributeToCorruptVersion() {
   if (unnoticed_corrupt_versions_ == 0) return false;
   --unnoticed_corrupt_versions_;
-  NoteSharedMemoryFault();
+  RecordSharedMemoryFault();
   return true;
 }
 
@@ -187,12 +187,12 @@ void SimCluster::KillNode(size_t n) {
 }
 
 /// Cleans up after a daemon that crashed, either by itself or because of a power failure.
-void SimCluster::OnDoomed(size_t n) {
+void SimCluster::OnCrashed(size_t n) {
   if (off_ == nullptr) return KillNode(n);
   std::exchange(off_, nullptr)();
 }
 
-void SimCluster::CutPowerAmidCommit(size_t n, std::function<void()> off) {
+void SimCluster::CutPowerDuringCommit(size_t n, std::function<void()> off) {
   if (cut_ != nullptr || host(n).node == nullptr) return;
   cut_host_ = n;
   // The host's directory may also hold its recent layer, which a power failure discards anyway.
@@ -200,51 +200,51 @@ void SimCluster::CutPowerAmidCommit(size_t n, std::function<void()> off) {
   cut_ = std::make_unique<PowerCut>(world_, mounts, [this, n, off = std::move(off)] {
     world_.Trace("the power fails during a commit in " + host(n).machine.name);
     off_ = off;
-    host(n).node->process().Doom();
+    host(n).node->process().Crash();
   });
 }
 
-void SimCluster::ForgetCut() {
+void SimCluster::CancelPowerCut() {
   if (off_ == nullptr) cut_.reset();
 }
 
-void SimCluster::RotLog(size_t n, size_t copy) {
-  rotten_ = true;
-  if (host(n).drives->Rot(CopyDirectoryOf(n, copy) + (world_.Chance(4) ? "/superblock" : "/log/")))
+void SimCluster::CorruptLog(size_t n, size_t copy) {
+  corruption_injected_ = true;
+  if (host(n).drives->CorruptBlock(CopyDirectoryOf(n, copy) + (world_.Chance(4) ? "/superblock" : "/log/")))
     world_.Trace("a log or superblock is corrupted in " + host(n).machine.name);
 }
 
 void SimCluster::Misdirect(size_t n, size_t copy, bool write) {
-  rotten_ = true;
+  corruption_injected_ = true;
   SimDrives::Mount& mount = host(n).drives->mounts()[copy];
   (write ? mount.misdirects_write : mount.misdirects_read) = true;
   world_.Trace(
       fmt::format("a {} is misdirected in {}", write ? "write" : "read", host(n).machine.name));
 }
 
-void SimCluster::RotLastBatch(size_t n, size_t copy) {
-  rotten_ = true;
-  CHECK(host(n).drives->RotLastBatch(CopyDirectoryOf(n, copy) + "/log"));
+void SimCluster::CorruptLastBatch(size_t n, size_t copy) {
+  corruption_injected_ = true;
+  CHECK(host(n).drives->CorruptLastBatch(CopyDirectoryOf(n, copy) + "/log"));
   world_.Trace("the last batch is corrupted in " + host(n).machine.name);
 }
 
-void SimCluster::RotRow(size_t n, size_t copy) {
-  rotten_ = true;
-  if (sim::RotRow(world_, CopyDirectoryOf(n, copy) + "/base"))
+void SimCluster::CorruptRow(size_t n, size_t copy) {
+  corruption_injected_ = true;
+  if (sim::CorruptRow(world_, CopyDirectoryOf(n, copy) + "/base"))
     world_.Trace("a row is corrupted in " + host(n).machine.name);
 }
 
-void SimCluster::RotLastRow(size_t n, size_t copy) {
-  rotten_ = true;
-  CHECK(sim::RotLastRow(world_, CopyDirectoryOf(n, copy) + "/base"));
+void SimCluster::CorruptLastRow(size_t n, size_t copy) {
+  corruption_injected_ = true;
+  CHECK(sim::CorruptLastRow(world_, CopyDirectoryOf(n, copy) + "/base"));
   world_.Trace("the last row is corrupted in " + host(n).machine.name);
 }
 
-void SimCluster::LoseBase(size_t n, size_t copy) {
+void SimCluster::DestroyBaseStore(size_t n, size_t copy) {
   CHECK(host(n).node == nullptr);
-  rotten_ = true;
+  corruption_injected_ = true;
   world_.Trace("a base store is destroyed in " + host(n).machine.name);
-  sim::LoseBase(world_, CopyDirectoryOf(n, copy) + "/base");
+  sim::DestroyBaseStore(world_, CopyDirectoryOf(n, copy) + "/base");
 }
 
 bool SimCluster::IsDiskFull(const std::string& path) const {
@@ -302,7 +302,7 @@ void SimCluster::PowerOff(size_t n) {
   at.nodes_started = 0;
   CHECK(SharedMemoryOf(n).Remove().ok());
   if (cut_ == nullptr || cut_host_ != n) return;
-  cut_->LeaveOnDisk();
+  cut_->ApplyToDisk();
   cut_.reset();
 }
 
@@ -317,7 +317,7 @@ std::vector<SimInstance*> SimCluster::instances() {
 SimInstance* SimCluster::Writer() {
   SimInstance* newest = nullptr;
   for (SimInstance* instance : instances()) {
-    if (!instance->writes()) continue;
+    if (!instance->is_writer()) continue;
     if (newest == nullptr || newest->writer().epoch() < instance->writer().epoch())
       newest = instance;
   }

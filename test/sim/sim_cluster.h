@@ -26,7 +26,7 @@ inline constexpr size_t kHosts = 3;
 /// The configuration of a simulated cluster and its workload.
 struct ClusterOptions {
   storage::SegmentLogOptions log;
-  storage::DrainOptions checkpoint;
+  storage::CheckpointOptions checkpoint;
   storage::ScrubOptions scrub;
   uint64_t retain_log_bytes = 0;
   uint64_t recent_bytes = 4 << 20;
@@ -82,9 +82,9 @@ class SimInstance {
   void Promote();
   bool promoted() const { return writer_ != nullptr; }
   /// Returns true if the instance has opened the volume for writing and has not been fenced.
-  bool writes() const { return opened_ && !writer_->fenced(); }
+  bool is_writer() const { return opened_ && !writer_->fenced(); }
   /// Returns true if the instance failed to open the volume or was fenced. It will not write again.
-  bool over() const { return gave_up_ || (opened_ && writer_->fenced()); }
+  bool finished() const { return open_failed_ || (opened_ && writer_->fenced()); }
   /// Returns the workload, or null if it has not started.
   Workload* workload() { return workload_.get(); }
   /// Returns the volume writer. The instance must have been promoted.
@@ -93,19 +93,19 @@ class SimInstance {
   storage::MappedVolumeReader* reader() { return reader_.get(); }
 
  private:
-  struct Held {
+  struct HeldSnapshot {
     std::unique_ptr<storage::SnapshotHold> hold;
     uint64_t until_ns;
   };
-  void Turn();
-  bool HaveReader();
+  void Poll();
+  bool EnsureReader();
   StatusOr<ViewRows> ReadAt(Lsn at);
   /// Reads and checks the view at `at`, and sets `heads` to the last step of each lane. Returns
   /// false if the view cannot be read or the history has failed.
-  bool LookAt(Lsn at, std::vector<const LaneStep*>* heads);
-  void LookAround();
+  bool CheckViewAt(Lsn at, std::vector<const LaneStep*>* heads);
+  void CheckLatestView();
   void ExpectReadable(const Status& refused);
-  void LookAtHeld();
+  void CheckHeldSnapshots();
   void BeginWorkload();
 
   SimCluster& cluster_;
@@ -113,15 +113,15 @@ class SimInstance {
   SimProcess process_;
   SimNetwork network_;
   std::unique_ptr<storage::MappedVolumeReader> reader_;
-  std::vector<Held> held_;
+  std::vector<HeldSnapshot> held_;
   Lsn seen_applied_;
   Lsn seen_durable_;
-  bool lost_ = false;  // True while previously readable data is being rebuilt.
+  bool rebuilding_ = false;  // True while previously readable data is being rebuilt.
   std::unique_ptr<storage::QuorumWriter> writer_;
   bool opened_ = false;
-  bool gave_up_ = false;
+  bool open_failed_ = false;
   std::unique_ptr<Workload> workload_;
-  TaskLoop::Timer turn_;
+  TaskLoop::Timer poll_timer_;
 };
 
 /// Owns the hosts, the network and the oracle, and injects faults into them. Functions identify a
@@ -158,23 +158,23 @@ class SimCluster {
   /// Arranges a power failure during the next commit of a base store on the host. `off` is then
   /// called and must power off the host. Does nothing if such a failure is already pending on any
   /// host, or if the daemon is not running.
-  void CutPowerAmidCommit(size_t host, std::function<void()> off);
+  void CutPowerDuringCommit(size_t host, std::function<void()> off);
   /// Cancels a pending CutPowerDuringCommit() that has not occurred yet.
-  void ForgetCut();
+  void CancelPowerCut();
   /// Flips a random bit in a copy's log or superblock.
-  void RotLog(size_t host, size_t copy);
+  void CorruptLog(size_t host, size_t copy);
   /// Misdirects the next write (or read) of a copy's log or superblock to another offset.
   void Misdirect(size_t host, size_t copy, bool write);
   /// Flips a bit in the last batch of a copy's log, which must have one.
-  void RotLastBatch(size_t host, size_t copy);
+  void CorruptLastBatch(size_t host, size_t copy);
   /// Flips a bit in a random row of a copy's base store, if one is found.
-  void RotRow(size_t host, size_t copy);
+  void CorruptRow(size_t host, size_t copy);
   /// Flips a bit in the row with the highest key of a copy's base store, which must have one.
-  void RotLastRow(size_t host, size_t copy);
+  void CorruptLastRow(size_t host, size_t copy);
   /// Makes a copy's base store unusable. The daemon must not be running.
-  void LoseBase(size_t host, size_t copy);
+  void DestroyBaseStore(size_t host, size_t copy);
   /// Returns true if any of the faults above may have corrupted a disk in this history.
-  bool rotten() const { return rotten_; }
+  bool corruption_injected() const { return corruption_injected_; }
   /// Returns the files and directories of a copy that a careless operator or fsck may remove.
   std::vector<std::string> FilesOfCopy(size_t host, size_t copy) const;
   /// Deletes a path that FilesOfCopy() returned. No process may be running on the host.
@@ -184,20 +184,20 @@ class SimCluster {
   void WipeDisk(size_t host, size_t copy);
 
   /// Records that a host's shared memory was tampered with. Reads may then fail for a short time.
-  void NoteSharedMemoryFault() { shared_memory_fault_ns_ = world_.now_ns(); }
+  void RecordSharedMemoryFault() { shared_memory_fault_ns_ = world_.now_ns(); }
   /// Records that a row version was corrupted. This goes undetected until the version is read.
-  void NoteCorruptVersion() { ++unnoticed_corrupt_versions_; }
+  void RecordCorruptVersion() { ++unnoticed_corrupt_versions_; }
   /// Attributes a failed read to a corrupt row version, at most once for each version. Returns
   /// false if no such version remains.
-  bool BlameCorruptVersion();
+  bool AttributeToCorruptVersion();
   /// Returns the time of the last shared memory fault or daemon start, whichever is later.
   uint64_t shared_memory_fault_ns() const { return shared_memory_fault_ns_; }
 
   /// Tells all sources of faults to stop.
-  void BeCalm() { calm_ = true; }
-  bool calm() const { return calm_; }
+  void StopFaults() { faults_stopped_ = true; }
+  bool faults_stopped() const { return faults_stopped_; }
   /// Returns true if the host's daemon is running and reports the state "ok" for both copies.
-  bool IsWell(size_t host) const;
+  bool IsHealthy(size_t host) const;
   /// Returns the VDL that the host's daemon knows. The daemon must be running.
   Lsn KnownDurable(size_t host) const;
 
@@ -222,11 +222,11 @@ class SimCluster {
   std::string WithoutPaths(std::string_view text) const;
 
  private:
-  void OnDoomed(size_t host);
+  void OnCrashed(size_t host);
   bool IsDiskFull(const std::string& path) const;
 
-  bool calm_ = false;
-  bool rotten_ = false;
+  bool faults_stopped_ = false;
+  bool corruption_injected_ = false;
   uint64_t shared_memory_fault_ns_ = 0;
   size_t unnoticed_corrupt_versions_ = 0;
   std::string HostDirectory(size_t host) const;

@@ -17,9 +17,9 @@ namespace {
 constexpr uint64_t kWriteMinNs = 50 * kUs;
 constexpr uint64_t kWriteMaxNs = 400 * kUs;
 constexpr uint64_t kSlowWriteNs = 30 * kMs;
-constexpr uint64_t kTornBytes = 512;  // The unit that a disk writes atomically.
+constexpr uint64_t kSectorBytes = 512;  // The unit that a disk writes atomically.
 
-Status Ended() { return Unavailable("the process is ending"); }
+Status ProcessEndingError() { return Unavailable("the process is ending"); }
 
 class SimDirectoryLock final : public DirectoryLock {
  public:
@@ -37,21 +37,21 @@ class SimDirectoryLock final : public DirectoryLock {
 class SimFile final : public File {
  public:
   SimFile(SimDisk& disk, std::shared_ptr<SimFileData> data) : disk_(disk), data_(std::move(data)) {}
-  ~SimFile() override { *wanted_ = false; }
+  ~SimFile() override { *file_alive_ = false; }
 
   void SubmitWrite(uint64_t offset, std::string_view bytes, Done done) override {
     CHECK_EQ(offset % kBlockBytes, 0u);
     CHECK_EQ(bytes.size() % kBlockBytes, 0u);
     CHECK_LE(offset + bytes.size(), data_->bytes);
-    if (!disk_.Request().ok()) return;
+    if (!disk_.CountRequest().ok()) return;
     disk_.queued_.push_back(std::make_shared<SimDrives::Write>(SimDrives::Write{
-        &disk_.process_, data_, offset, std::string(bytes), false, std::move(done), wanted_}));
+        &disk_.process_, data_, offset, std::string(bytes), false, std::move(done), file_alive_}));
   }
 
   Status WriteNow(uint64_t offset, std::string_view bytes) override {
     CHECK_EQ(offset % kBlockBytes, 0u);
     CHECK_EQ(bytes.size() % kBlockBytes, 0u);
-    RETURN_IF_ERROR(disk_.Request());
+    RETURN_IF_ERROR(disk_.CountRequest());
     if (disk_.drives_.MountOf(data_->path).fails_writes)
       return ErrnoStatus(EIO, "write " + data_->path);
     SimDrives::Apply({nullptr, data_, offset, std::string(bytes), true, nullptr, nullptr});
@@ -66,7 +66,7 @@ class SimFile final : public File {
     SimDrives::Mount& mount = disk_.drives_.MountOf(data_->path);
     if (mount.fails_reads) return ErrnoStatus(EIO, "read " + data_->path);
     if (std::exchange(mount.misdirects_read, false))
-      offset = disk_.drives_.Elsewhere(*data_, offset, bytes);
+      offset = disk_.drives_.MisdirectedOffset(*data_, offset, bytes);
     std::memset(out, 0, bytes);
     for (auto block = data_->blocks.lower_bound(offset / kBlockBytes);
          block != data_->blocks.end() && block->first * kBlockBytes < offset + bytes; ++block) {
@@ -80,7 +80,7 @@ class SimFile final : public File {
  private:
   SimDisk& disk_;
   std::shared_ptr<SimFileData> data_;
-  std::shared_ptr<bool> wanted_ = std::make_shared<bool>(true);
+  std::shared_ptr<bool> file_alive_ = std::make_shared<bool>(true);
 };
 
 // ---- SimDrives ----
@@ -106,7 +106,7 @@ void SimDrives::Apply(const Write& write) {
   }
 }
 
-uint64_t SimDrives::Elsewhere(const SimFileData& file, uint64_t offset, uint64_t bytes) {
+uint64_t SimDrives::MisdirectedOffset(const SimFileData& file, uint64_t offset, uint64_t bytes) {
   const uint64_t places = (file.bytes - bytes) / kBlockBytes + 1;
   const uint64_t place = world_.random().Uniform(places);
   return place * kBlockBytes == offset ? (place + 1) % places * kBlockBytes : place * kBlockBytes;
@@ -118,7 +118,7 @@ void SimDrives::ApplyTorn(const Write& write) {
     const uint64_t fate = world_.random().Uniform(4);
     if (fate == 0) continue;
     const size_t written =
-        fate == 1 ? kTornBytes * world_.random().Uniform(kBlockBytes / kTornBytes) : kBlockBytes;
+        fate == 1 ? kSectorBytes * world_.random().Uniform(kBlockBytes / kSectorBytes) : kBlockBytes;
     if (written == 0) continue;
     auto& block = write.file->blocks[(write.offset + at) / kBlockBytes];
     std::memcpy(block.data(), write.bytes.data() + at, written);
@@ -126,7 +126,7 @@ void SimDrives::ApplyTorn(const Write& write) {
 }
 
 void SimDrives::ProcessEnded(const SimProcess& process) {
-  std::erase_if(under_way_, [&](const auto& write) {
+  std::erase_if(in_flight_, [&](const auto& write) {
     if (write->process != &process) return false;
     if (world_.Chance(2)) Apply(*write);
     return true;
@@ -134,7 +134,7 @@ void SimDrives::ProcessEnded(const SimProcess& process) {
 }
 
 void SimDrives::PowerLost() {
-  for (const auto& write : under_way_) {
+  for (const auto& write : in_flight_) {
     if (!tears_at_head_) {
       ApplyTorn(*write);
     } else if (write->bytes.size() > kBlockBytes) {
@@ -143,13 +143,13 @@ void SimDrives::PowerLost() {
       Apply(head);
     }
   }
-  under_way_.clear();
+  in_flight_.clear();
   tears_at_head_ = false;
 }
 
-bool SimDrives::AmidLongWrites() const {
+bool SimDrives::AllMountsHaveLongWrites() const {
   return std::ranges::all_of(mounts_, [this](const Mount& mount) {
-    return std::ranges::any_of(under_way_, [&](const auto& write) {
+    return std::ranges::any_of(in_flight_, [&](const auto& write) {
       return write->bytes.size() > kBlockBytes &&
              write->file->path.starts_with(mount.directory + "/");
     });
@@ -176,7 +176,7 @@ void SimDrives::Delete(const std::string& path) {
   std::filesystem::remove_all(path);
 }
 
-bool SimDrives::Rot(const std::string& part) {
+bool SimDrives::CorruptBlock(const std::string& part) {
   std::vector<std::pair<SimFileData*, uint64_t>> candidates;
   for (const auto& [path, file] : files_) {
     if (path.find(part) == std::string::npos) continue;
@@ -189,7 +189,7 @@ bool SimDrives::Rot(const std::string& part) {
   return true;
 }
 
-bool SimDrives::RotLastBatch(const std::string& directory) {
+bool SimDrives::CorruptLastBatch(const std::string& directory) {
   char* last = nullptr;
   storage::BatchHeader found;
   for (const auto& [path, file] : files_) {
@@ -209,11 +209,11 @@ bool SimDrives::RotLastBatch(const std::string& directory) {
 
 // ---- SimDisk ----
 
-Status SimDisk::Request() {
-  if (process_.doomed()) return Ended();
+Status SimDisk::CountRequest() {
+  if (process_.crashed()) return ProcessEndingError();
   if (requests_left_ != UINT64_MAX && requests_left_-- == 0) {
-    process_.Doom();
-    return Ended();
+    process_.Crash();
+    return ProcessEndingError();
   }
   return OkStatus();
 }
@@ -226,7 +226,7 @@ StatusOr<std::unique_ptr<File>> SimDisk::Open(const std::string& path) {
 }
 
 StatusOr<std::unique_ptr<File>> SimDisk::CreateZeroed(const std::string& path, uint64_t bytes) {
-  RETURN_IF_ERROR(Request());
+  RETURN_IF_ERROR(CountRequest());
   const SimDrives::Mount& mount = drives_.MountOf(path);
   if (mount.full) return ErrnoStatus(ENOSPC, "create " + path);
   if (mount.fails_writes) return ErrnoStatus(EIO, "create " + path);
@@ -243,7 +243,7 @@ void SimDisk::CreateZeroedInBackground(const std::string& path, uint64_t bytes, 
   process_.world().Schedule(&process_, delay_ns, [this, alive = alive_, path, bytes, done] {
     if (!*alive) return;
     auto file = CreateZeroed(path, bytes);
-    if (!process_.doomed()) done(std::move(file));
+    if (!process_.crashed()) done(std::move(file));
   });
 }
 
@@ -253,13 +253,13 @@ void SimDisk::Flush() {
     auto write = std::move(queued_.front());
     queued_.pop_front();
     write->at_disk = true;
-    drives_.under_way_.push_back(write);
+    drives_.in_flight_.push_back(write);
     const uint64_t usual = world.Chance(200) ? world.Between(kWriteMaxNs, kSlowWriteNs)
                                              : world.Between(kWriteMinNs, kWriteMaxNs);
     world.Schedule(nullptr, usual * drives_.MountOf(write->file->path).slow_factor,
                    [this, drives = &drives_, write, alive = alive_] {
                      // The write is gone if the power failed or its process died.
-                     if (std::erase(drives->under_way_, write) == 0) return;
+                     if (std::erase(drives->in_flight_, write) == 0) return;
                      if (*alive) Done(write);
                    });
   }
@@ -273,12 +273,12 @@ void SimDisk::Done(const std::shared_ptr<SimDrives::Write>& write) {
     status = ErrnoStatus(EIO, "write " + write->file->path);
   } else {
     if (std::exchange(mount.misdirects_write, false))
-      write->offset = drives_.Elsewhere(*write->file, write->offset, write->bytes.size());
+      write->offset = drives_.MisdirectedOffset(*write->file, write->offset, write->bytes.size());
     SimDrives::Apply(*write);
   }
   process_.world().Schedule(&process_, kUs, [this, write, status, alive = alive_] {
     if (!*alive) return;
-    if (*write->wanted) write->done(status);
+    if (*write->file_alive) write->done(status);
     if (*alive && after_) after_();
     if (*alive) Flush();
   });
@@ -311,14 +311,14 @@ StatusOr<DiskSpace> SimDisk::Space(const std::string& path) {
 }
 
 Status SimDisk::MakeDirectories(const std::string& path) {
-  RETURN_IF_ERROR(Request());
+  RETURN_IF_ERROR(CountRequest());
   std::error_code error;
   std::filesystem::create_directories(path, error);
   return error ? ErrnoStatus(error.value(), "create directory " + path) : OkStatus();
 }
 
 Status SimDisk::Rename(const std::string& from, const std::string& to) {
-  RETURN_IF_ERROR(Request());
+  RETURN_IF_ERROR(CountRequest());
   auto file = drives_.files_.extract(from);
   if (file.empty()) return ErrnoStatus(ENOENT, "rename " + from);
   file.mapped()->path = to;
@@ -327,7 +327,7 @@ Status SimDisk::Rename(const std::string& from, const std::string& to) {
 }
 
 Status SimDisk::Remove(const std::string& path) {
-  RETURN_IF_ERROR(Request());
+  RETURN_IF_ERROR(CountRequest());
   if (drives_.files_.erase(path) == 0) return ErrnoStatus(ENOENT, "remove " + path);
   return OkStatus();
 }

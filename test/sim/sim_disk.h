@@ -54,9 +54,9 @@ class SimDrives {
   void ProcessEnded(const SimProcess& process);
   /// Tears or drops all writes in flight.
   void PowerLost();
-  size_t writes_under_way() const { return under_way_.size(); }
+  size_t writes_in_flight() const { return in_flight_.size(); }
   /// Returns true if every mount has a write of more than one block in flight.
-  bool AmidLongWrites() const;
+  bool AllMountsHaveLongWrites() const;
   /// Makes the next power failure keep only the first block of each multi-block write, and drop all
   /// other writes in flight.
   void TearNextAtHead() { tears_at_head_ = true; }
@@ -68,9 +68,9 @@ class SimDrives {
   void Delete(const std::string& path);
   /// Flips a bit in a random written block of the files whose path contains `part`. Returns false
   /// if there is no such block.
-  bool Rot(const std::string& part);
+  bool CorruptBlock(const std::string& part);
   /// Flips a bit in the last batch of the log in `directory`. Returns false if there is no batch.
-  bool RotLastBatch(const std::string& directory);
+  bool CorruptLastBatch(const std::string& directory);
 
  private:
   friend class SimDisk;
@@ -82,18 +82,18 @@ class SimDrives {
     std::string bytes;
     bool at_disk = false;
     std::function<void(Status)> done;
-    std::shared_ptr<bool> wanted;  // False once the write's File has been destroyed.
+    std::shared_ptr<bool> file_alive;  // False once the write's File has been destroyed.
   };
   Mount& MountOf(const std::string& path);
   static void Apply(const Write& write);
   /// Returns the offset at which the disk performs a misdirected request.
-  uint64_t Elsewhere(const SimFileData& file, uint64_t offset, uint64_t bytes);
+  uint64_t MisdirectedOffset(const SimFileData& file, uint64_t offset, uint64_t bytes);
   void ApplyTorn(const Write& write);
 
   SimWorld& world_;
   std::vector<Mount> mounts_;
   std::map<std::string, std::shared_ptr<SimFileData>> files_;
-  std::vector<std::shared_ptr<Write>> under_way_;
+  std::vector<std::shared_ptr<Write>> in_flight_;
   std::set<std::string> locked_;  // The directories that are locked.
   bool tears_at_head_ = false;
   bool supports_reserves_ = false;
@@ -107,7 +107,7 @@ class SimDisk final : public Disk {
 
   /// Lets `number` more modifying requests succeed, and crashes the process at the next one.
   /// UINT64_MAX cancels the crash.
-  void EndAtRequest(uint64_t number) { requests_left_ = number; }
+  void CrashAtRequest(uint64_t number) { requests_left_ = number; }
 
   StatusOr<std::unique_ptr<File>> Open(const std::string& path) override;
   StatusOr<std::unique_ptr<File>> CreateZeroed(const std::string& path, uint64_t bytes) override;
@@ -129,7 +129,7 @@ class SimDisk final : public Disk {
  private:
   friend class SimFile;
   /// Counts a modifying request. Returns an error if the process has crashed or crashes now.
-  Status Request();
+  Status CountRequest();
   void Done(const std::shared_ptr<SimDrives::Write>& write);
   void RemoveNext();
 

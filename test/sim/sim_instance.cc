@@ -10,8 +10,8 @@ namespace sixfold::sim {
 
 namespace {
 
-constexpr uint64_t kTurnUs = 12'000;
-constexpr size_t kHeldMax = 4;
+constexpr uint64_t kPollIntervalUs = 12'000;
+constexpr size_t kMaxHeldSnapshots = 4;
 
 }  // namespace
 
@@ -20,12 +20,12 @@ SimInstance::SimInstance(SimCluster& cluster, size_t host, const std::string& na
       host_(host),
       process_(cluster.world(), cluster.host(host).machine, name),
       network_(cluster.wires(), process_) {
-  process_.on_doom = [&cluster, this] { cluster.KillInstance(*this); };
-  turn_ = process_.loop().Every(kTurnUs, [this] { Turn(); });
+  process_.on_crash = [&cluster, this] { cluster.KillInstance(*this); };
+  poll_timer_ = process_.loop().Every(kPollIntervalUs, [this] { Poll(); });
 }
 
 SimInstance::~SimInstance() {
-  process_.Silence();
+  process_.MarkCrashed();
   workload_.reset();
   writer_.reset();
   held_.clear();
@@ -39,7 +39,7 @@ void SimInstance::Promote() {
       {process_.loop(), process_.clock(), process_.random(), network_},
       cluster_.VolumeOptionsOf(host_), [this](const Status& status) {
         opened_ = status.ok();
-        gave_up_ = !status.ok();
+        open_failed_ = !status.ok();
         cluster_.world().Trace(fmt::format(
             "{}: {}", process_.name(),
             status.ok() ? fmt::format("epoch {} open at {}", writer_->epoch(), writer_->durable())
@@ -49,7 +49,7 @@ void SimInstance::Promote() {
       });
 }
 
-bool SimInstance::HaveReader() {
+bool SimInstance::EnsureReader() {
   if (reader_ != nullptr) return true;
   // There is nothing to map until a daemon has started since the host's last boot.
   if (cluster_.host(host_).nodes_started == 0 || cluster_.host(host_).node == nullptr) return false;
@@ -63,21 +63,21 @@ bool SimInstance::HaveReader() {
   return true;
 }
 
-void SimInstance::Turn() {
-  if (!HaveReader()) return;
+void SimInstance::Poll() {
+  if (!EnsureReader()) return;
   const storage::VolumeProgress progress = reader_->Progress();
   Oracle& oracle = cluster_.oracle();
   // Nothing is readable on this host while both base stores are being rebuilt.
-  lost_ |= progress.applied == Lsn();
-  if (lost_ && progress.applied < seen_applied_) return;
-  lost_ = false;
-  oracle.CheckForward(process_.name() + ": the applied LSN", seen_applied_, progress.applied);
-  oracle.CheckForward(process_.name() + ": the durable LSN", seen_durable_, progress.durable);
+  rebuilding_ |= progress.applied == Lsn();
+  if (rebuilding_ && progress.applied < seen_applied_) return;
+  rebuilding_ = false;
+  oracle.CheckMonotonic(process_.name() + ": the applied LSN", seen_applied_, progress.applied);
+  oracle.CheckMonotonic(process_.name() + ": the durable LSN", seen_durable_, progress.durable);
   seen_applied_ = progress.applied;
   seen_durable_ = progress.durable;
   if (opened_ && workload_ == nullptr) BeginWorkload();
-  LookAtHeld();
-  if (process_.random().Uniform(4) == 0) LookAround();
+  CheckHeldSnapshots();
+  if (process_.random().Uniform(4) == 0) CheckLatestView();
 }
 
 StatusOr<ViewRows> SimInstance::ReadAt(Lsn at) {
@@ -94,7 +94,7 @@ StatusOr<ViewRows> SimInstance::ReadAt(Lsn at) {
   return rows;
 }
 
-bool SimInstance::LookAt(Lsn at, std::vector<const LaneStep*>* heads) {
+bool SimInstance::CheckViewAt(Lsn at, std::vector<const LaneStep*>* heads) {
   auto rows = ReadAt(at);
   if (!rows.ok()) {
     if (at == seen_applied_) ExpectReadable(rows.status());
@@ -109,40 +109,40 @@ bool SimInstance::LookAt(Lsn at, std::vector<const LaneStep*>* heads) {
 
 /// Fails the history because the latest view was refused, unless a recent fault explains it.
 void SimInstance::ExpectReadable(const Status& refused) {
-  if (!cluster_.calm()) return;
+  if (!cluster_.faults_stopped()) return;
   // A daemon and then its readers need a moment to notice that shared memory must be replaced.
   if (cluster_.world().now_ns() < cluster_.shared_memory_fault_ns() + kSecond / 2) return;
   for (size_t n = 0; n < kHosts; ++n) {
     const bool read_there = n == host_ || cluster_.options().one_machine;
     if (!read_there) continue;
     // After losing its shared memory, an AZ must hear from a writer that its last batch is durable.
-    if (!cluster_.IsWell(n) || cluster_.KnownDurable(n) < seen_applied_) return;
+    if (!cluster_.IsHealthy(n) || cluster_.KnownDurable(n) < seen_applied_) return;
   }
-  if (cluster_.rotten() && refused.code() == StatusCode::kDataLoss) return;  // Not repaired yet.
+  if (cluster_.corruption_injected() && refused.code() == StatusCode::kDataLoss) return;  // Not repaired yet.
   const bool names_shared_memory = absl::StrContains(refused.message(), "recent layer in") ||
                                    absl::StrContains(refused.message(), "shared memory");
-  if (names_shared_memory && cluster_.BlameCorruptVersion()) return;
+  if (names_shared_memory && cluster_.AttributeToCorruptVersion()) return;
   cluster_.oracle().Fail(fmt::format("{} cannot read although the cluster is healthy: {}",
                                      process_.name(), ToString(refused)));
 }
 
-void SimInstance::LookAround() {
+void SimInstance::CheckLatestView() {
   if (seen_applied_ == Lsn()) return;
   std::vector<const LaneStep*> heads;
-  if (!LookAt(seen_applied_, &heads) || held_.size() >= kHeldMax) return;
+  if (!CheckViewAt(seen_applied_, &heads) || held_.size() >= kMaxHeldSnapshots) return;
   auto hold = reader_->Hold(seen_applied_, ConnectionId(1));
   if (!hold.ok()) return;
   held_.push_back(
       {std::move(*hold), cluster_.world().now_ns() + process_.random().Uniform(2 * kSecond)});
 }
 
-void SimInstance::LookAtHeld() {
+void SimInstance::CheckHeldSnapshots() {
   const uint64_t now_ns = cluster_.world().now_ns();
-  std::erase_if(held_, [&](const Held& held) { return held.until_ns <= now_ns; });
-  for (const Held& held : held_) {
+  std::erase_if(held_, [&](const HeldSnapshot& held) { return held.until_ns <= now_ns; });
+  for (const HeldSnapshot& held : held_) {
     if (process_.random().Uniform(8) != 0) continue;
     std::vector<const LaneStep*> heads;
-    (void)LookAt(held.hold->lsn(), &heads);
+    (void)CheckViewAt(held.hold->lsn(), &heads);
   }
 }
 
@@ -152,7 +152,7 @@ void SimInstance::BeginWorkload() {
   const Lsn at = writer_->durable();
   if (seen_applied_ < at) return;
   std::vector<const LaneStep*> heads;
-  if (!LookAt(seen_applied_, &heads)) return;
+  if (!CheckViewAt(seen_applied_, &heads)) return;
   workload_ = std::make_unique<Workload>(process_, *writer_, cluster_.oracle(), std::move(heads),
                                          cluster_.options().workload);
 }

@@ -31,7 +31,7 @@ struct SimPipe : std::enable_shared_from_this<SimPipe> {
     bool started = false;
     Connection::OnMessage on_message;
     Connection::OnClose on_close;
-    std::deque<Message> flight;  // Messages on their way to this end.
+    std::deque<Message> in_transit;  // Messages on their way to this end.
     std::deque<Message> inbox;   // Messages that have arrived but are not delivered yet.
     size_t bytes = 0;            // The total size of both queues.
     uint64_t last_arrival_ns = 0;
@@ -46,7 +46,7 @@ struct SimPipe : std::enable_shared_from_this<SimPipe> {
 
   void Send(size_t to, Message message) {
     if (message.end || wires.mangled_one_in_ == 0 || !wires.world_.Chance(wires.mangled_one_in_))
-      return Carry(to, std::move(message));
+      return Transmit(to, std::move(message));
     Mangle(to, std::move(message));
   }
 
@@ -59,19 +59,19 @@ struct SimPipe : std::enable_shared_from_this<SimPipe> {
                             in_time ? "is duplicated"
                             : late  ? "is reordered"
                                     : "is lost"));
-    if (in_time) Carry(to, message);
+    if (in_time) Transmit(to, message);
     if (!late) return;
     world.Schedule(nullptr, world.Between(kUs, world.Chance(2) ? kMs : 200 * kMs),
                    [self, to, message = std::move(message)] {
-                     if (self->ends[1 - to].open) self->Carry(to, message);
+                     if (self->ends[1 - to].open) self->Transmit(to, message);
                    });
   }
 
-  void Carry(size_t to, Message message) {
+  void Transmit(size_t to, Message message) {
     End& end = ends[to];
     if (broken || !end.open) return;
     end.bytes += message.body.size();
-    end.flight.push_back(std::move(message));
+    end.in_transit.push_back(std::move(message));
     end.last_arrival_ns =
         std::max(end.last_arrival_ns + 1, wires.world_.now_ns() + wires.Latency());
     ArriveIn(to, end.last_arrival_ns - wires.world_.now_ns());
@@ -84,10 +84,10 @@ struct SimPipe : std::enable_shared_from_this<SimPipe> {
   /// Moves the next message to the inbox. If the link is cut, all messages wait until it heals.
   void Arrive(size_t to) {
     End& end = ends[to];
-    if (broken || !end.open || end.flight.empty()) return;
+    if (broken || !end.open || end.in_transit.empty()) return;
     if (wires.IsCut(*ends[1 - to].host, *end.host)) return;
-    end.inbox.push_back(std::move(end.flight.front()));
-    end.flight.pop_front();
+    end.inbox.push_back(std::move(end.in_transit.front()));
+    end.in_transit.pop_front();
     if (end.started) Wake(to);
   }
 
@@ -106,16 +106,16 @@ struct SimPipe : std::enable_shared_from_this<SimPipe> {
       // Call a copy, because the callback may destroy the connection.
       const Connection::OnMessage on_message = end.on_message;
       on_message(message.type, message.body);
-      if (end.open && end.process->doomed()) return;
+      if (end.open && end.process->crashed()) return;
     }
   }
 
-  void Close(size_t to, const Status& why) {
+  void Close(size_t to, const Status& error) {
     End& end = ends[to];
     if (!end.open || !end.started) return;
     const Connection::OnClose on_close = std::move(end.on_close);
     end.on_close = nullptr;
-    if (on_close) on_close(why);
+    if (on_close) on_close(error);
   }
 
   /// Drops the messages in flight, and notifies each end after its delay.
@@ -124,7 +124,7 @@ struct SimPipe : std::enable_shared_from_this<SimPipe> {
     broken = true;
     const uint64_t delays[2] = {delay_0_ns, delay_1_ns};
     for (size_t i = 0; i < 2; ++i) {
-      ends[i].flight.clear();
+      ends[i].in_transit.clear();
       if (!ends[i].open) continue;
       wires.world_.Schedule(ends[i].process, delays[i], [self = shared_from_this(), i] {
         self->ends[i].inbox.clear();
@@ -152,7 +152,7 @@ class SimConnection final : public Connection {
     end.open = false;
     end.on_message = nullptr;
     end.on_close = nullptr;
-    end.flight.clear();
+    end.in_transit.clear();
     end.inbox.clear();
     SimPipe::Message last;
     last.end = true;
@@ -172,7 +172,7 @@ class SimConnection final : public Connection {
   }
 
   void Send(uint16_t type, std::string_view head, std::string_view rest) override {
-    if (pipe_->ends[own_].process->doomed()) return;
+    if (pipe_->ends[own_].process->crashed()) return;
     SimPipe::Message message;
     message.type = type;
     message.body.reserve(head.size() + rest.size());
@@ -217,21 +217,21 @@ uint64_t SimWires::Latency() {
   return world_.Between(kLatencyMinNs, kLatencyMaxNs);
 }
 
-void SimWires::SetWeather(uint64_t one_in, uint64_t slow_ns) {
+void SimWires::SetSlowMessageRate(uint64_t one_in, uint64_t slow_ns) {
   slow_one_in_ = one_in;
   slow_ns_ = std::max(slow_ns, kLatencyMaxNs);
 }
 
-std::vector<std::shared_ptr<SimPipe>> SimWires::Live() {
+std::vector<std::shared_ptr<SimPipe>> SimWires::LivePipes() {
   std::vector<std::shared_ptr<SimPipe>> live;
-  std::vector<std::weak_ptr<SimPipe>> kept;
+  std::vector<std::weak_ptr<SimPipe>> retained;
   for (const auto& weak : pipes_) {
     auto pipe = weak.lock();
     if (pipe == nullptr || pipe->broken) continue;
-    kept.push_back(weak);
+    retained.push_back(weak);
     live.push_back(std::move(pipe));
   }
-  pipes_ = std::move(kept);
+  pipes_ = std::move(retained);
   return live;
 }
 
@@ -247,7 +247,7 @@ void SimWires::Cut(const SimHost& from, const SimHost& to) {
 void SimWires::HealAll() {
   if (cuts_.empty()) return;
   const auto healed = std::exchange(cuts_, {});
-  for (const auto& pipe : Live()) {
+  for (const auto& pipe : LivePipes()) {
     for (size_t to = 0; to < 2; ++to) {
       if (!healed.contains({pipe->ends[1 - to].host->name, pipe->ends[to].host->name})) continue;
       // Some connections survive the cut, and others have timed out.
@@ -256,13 +256,13 @@ void SimWires::HealAll() {
         break;
       }
       // Schedule one arrival for each message, whether it was delayed by the cut or is still due.
-      for (size_t i = 0; i < pipe->ends[to].flight.size(); ++i) pipe->ArriveIn(to, Latency() + i);
+      for (size_t i = 0; i < pipe->ends[to].in_transit.size(); ++i) pipe->ArriveIn(to, Latency() + i);
     }
   }
 }
 
 bool SimWires::BreakOne() {
-  const auto live = Live();
+  const auto live = LivePipes();
   if (live.empty()) return false;
   const auto& pipe = live[world_.random().Uniform(live.size())];
   pipe->Break(world_.Between(kUs, 50 * kMs), world_.Between(kUs, 50 * kMs));
@@ -270,7 +270,7 @@ bool SimWires::BreakOne() {
 }
 
 void SimWires::PowerLost(const SimHost& host) {
-  for (const auto& pipe : Live()) {
+  for (const auto& pipe : LivePipes()) {
     if (pipe->Touches(host))
       pipe->Break(world_.Between(50 * kMs, 3 * kSecond), world_.Between(50 * kMs, 3 * kSecond));
   }
@@ -278,23 +278,23 @@ void SimWires::PowerLost(const SimHost& host) {
 
 StatusOr<std::unique_ptr<Listener>> SimNetwork::Listen(const std::string& address,
                                                        OnAccept on_accept) {
-  if (process_.doomed()) return Unavailable("the process is ending");
+  if (process_.crashed()) return Unavailable("the process is ending");
   return std::make_unique<SimListener<SimWires::Accepting>>(
       wires_.listeners_, address, SimWires::Accepting{&process_, std::move(on_accept)});
 }
 
 void SimNetwork::Connect(const std::string& address, OnConnect on_connect) {
   wires_.world_.Schedule(&process_, wires_.Latency(),
-                         [this, address, on_connect] { Reach(address, on_connect); });
+                         [this, address, on_connect] { FinishConnect(address, on_connect); });
 }
 
-void SimNetwork::Reach(const std::string& address, const OnConnect& on_connect) {
+void SimNetwork::FinishConnect(const std::string& address, const OnConnect& on_connect) {
   SimWorld& world = wires_.world_;
-  const auto fail = [&](uint64_t delay_ns, Status why) {
-    world.Schedule(&process_, delay_ns, [on_connect, why] { on_connect(why); });
+  const auto fail = [&](uint64_t delay_ns, Status error) {
+    world.Schedule(&process_, delay_ns, [on_connect, error] { on_connect(error); });
   };
   const auto found = wires_.listeners_.find(address);
-  if (found == wires_.listeners_.end() || found->second->process->doomed())
+  if (found == wires_.listeners_.end() || found->second->process->crashed())
     return fail(wires_.Latency(), Unavailable("connect to {}: refused", address));
   SimProcess& server = *found->second->process;
   if (wires_.IsCut(process_.host(), server.host()) || wires_.IsCut(server.host(), process_.host()))

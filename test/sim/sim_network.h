@@ -42,9 +42,9 @@ class SimWires {
   /// break up to three seconds later.
   void PowerLost(const SimHost& host);
   /// Makes one message in `one_in` slow, with a latency of up to `slow_ns`.
-  void SetWeather(uint64_t one_in, uint64_t slow_ns);
+  void SetSlowMessageRate(uint64_t one_in, uint64_t slow_ns);
   /// Makes one message in `one_in` be lost, duplicated or reordered. 0 turns this off.
-  void SetStorm(uint64_t one_in) { mangled_one_in_ = one_in; }
+  void SetMangleRate(uint64_t one_in) { mangled_one_in_ = one_in; }
   SimWorld& world() { return world_; }
 
  private:
@@ -55,7 +55,7 @@ class SimWires {
     Network::OnAccept on_accept;
   };
   uint64_t Latency();
-  std::vector<std::shared_ptr<SimPipe>> Live();
+  std::vector<std::shared_ptr<SimPipe>> LivePipes();
 
   SimWorld& world_;
   std::map<std::string, Accepting*> listeners_;
@@ -75,7 +75,7 @@ class SimNetwork final : public Network {
   void Connect(const std::string& address, OnConnect on_connect) override;
 
  private:
-  void Reach(const std::string& address, const OnConnect& on_connect);
+  void FinishConnect(const std::string& address, const OnConnect& on_connect);
 
   SimWires& wires_;
   SimProcess& process_;

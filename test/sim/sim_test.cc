@@ -19,7 +19,7 @@ Outcome RunSeed(uint64_t seed) {
   return scenario.Run();
 }
 
-TEST(Simulator, OneSeedIsOneHistory) {
+TEST(Simulator, SameSeedGivesSameHistory) {
   for (const uint64_t seed : {3, 68, 363}) {
     const Outcome first = RunSeed(seed);
     const Outcome second = RunSeed(seed);
@@ -30,20 +30,20 @@ TEST(Simulator, OneSeedIsOneHistory) {
   }
 }
 
-TEST(Simulator, OtherSeedsAreOtherHistories) { EXPECT_NE(RunSeed(1).hash, RunSeed(2).hash); }
+TEST(Simulator, DifferentSeedsGiveDifferentHistories) { EXPECT_NE(RunSeed(1).hash, RunSeed(2).hash); }
 
 Outcome RunCase(const Case& each) {
-  Stage stage(1, false, each.adjust);
-  return stage.Play([&] { each.course(stage); });
+  Harness harness(1, false, each.adjust);
+  return harness.RunHistory([&] { each.script(harness); });
 }
 
 /// Runs `fails` with a canary enabled. Returns true if it reports a failure or crashes. It runs in
 /// a child process, because a CHECK in the code under test may detect the canary first.
-bool Noticed(Canary left_out, const std::function<bool()>& fails) {
+bool IsDetected(Canary detected_canary, const std::function<bool()>& fails) {
   const pid_t child = ::fork();
   if (child == 0) {
     (void)!std::freopen("/dev/null", "w", stderr);
-    canary = left_out;
+    canary = detected_canary;
     ::_exit(fails() ? 1 : 0);
   }
   int status = 0;
@@ -51,20 +51,20 @@ bool Noticed(Canary left_out, const std::function<bool()>& fails) {
   return !WIFEXITED(status) || WEXITSTATUS(status) != 0;
 }
 
-bool HasItsCase(Canary left_out) {
-  return std::ranges::find(AllCases(), left_out, &Case::left_out) != AllCases().end();
+bool HasScriptedCase(Canary detected_canary) {
+  return std::ranges::find(AllCases(), detected_canary, &Case::detected_canary) != AllCases().end();
 }
 
-TEST(Simulator, SlowCasesFailWithoutTheirRule) {
+TEST(Simulator, SlowCasesDetectTheirCanaries) {
   for (const Case& each : AllCases()) {
-    if (each.left_out == Canary::kNone) continue;
+    if (each.detected_canary == Canary::kNone) continue;
     EXPECT_EQ(RunCase(each).failure, "") << each.name;
-    EXPECT_TRUE(Noticed(each.left_out, [&] { return !RunCase(each).failure.empty(); }))
-        << each.name << " without " << NameOf(each.left_out);
+    EXPECT_TRUE(IsDetected(each.detected_canary, [&] { return !RunCase(each).failure.empty(); }))
+        << each.name << " without " << NameOf(each.detected_canary);
   }
 }
 
-TEST(Simulator, SlowNoticesEveryOtherCanary) {
+TEST(Simulator, SlowSeedsDetectRemainingCanaries) {
   constexpr uint64_t kSeeds = 500;  // Enough for the rarest canary; most need only a few.
   const auto some_seed_fails = [] {
     for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
@@ -73,10 +73,10 @@ TEST(Simulator, SlowNoticesEveryOtherCanary) {
     return false;
   };
   for (const Canary each : AllCanaries())
-    EXPECT_TRUE(HasItsCase(each) || Noticed(each, some_seed_fails)) << NameOf(each);
+    EXPECT_TRUE(HasScriptedCase(each) || IsDetected(each, some_seed_fails)) << NameOf(each);
 }
 
-TEST(Simulator, KnowsItsMarks) { EXPECT_GT(MarksNotReached().size() + MarksReached().size(), 0u); }
+TEST(Simulator, MarksAreRegistered) { EXPECT_GT(MarksNotReached().size() + MarksReached().size(), 0u); }
 
 }  // namespace
 }  // namespace sixfold::sim

@@ -30,10 +30,10 @@ class SimWorker final : public BackgroundWorker {
     SimWorld& world = process_.world();
     next_ = process_.loop().After(world.Between(1'000, 30'000), [this] {
       jobs_.front().run();
-      told_ = process_.loop().After(process_.world().Between(1, 5'000), [this] { Told(); });
+      notify_timer_ = process_.loop().After(process_.world().Between(1, 5'000), [this] { NotifyDone(); });
     });
   }
-  void Told() {
+  void NotifyDone() {
     const std::function<void()> done = std::move(jobs_.front().done);
     jobs_.pop_front();
     if (!jobs_.empty()) Next();
@@ -43,7 +43,7 @@ class SimWorker final : public BackgroundWorker {
   SimProcess& process_;
   std::deque<Job> jobs_;
   TaskLoop::Timer next_;
-  TaskLoop::Timer told_;
+  TaskLoop::Timer notify_timer_;
 };
 
 }  // namespace sixfold::sim

@@ -12,7 +12,7 @@ namespace sixfold::sim {
 
 namespace {
 
-constexpr size_t kLinesKept = 400;
+constexpr size_t kMaxTraceLines = 400;
 
 class SimClock final : public Clock {
  public:
@@ -33,10 +33,10 @@ class SimClock final : public Clock {
 /// Holds the next event of a timer, and cancels it when the timer's handle is destroyed.
 class SimTimer final : public TaskLoop::Timer::State {
  public:
-  SimTimer(SimProcess& process, uint64_t delay_ns, bool again, std::function<void()> callback)
+  SimTimer(SimProcess& process, uint64_t delay_ns, bool repeats, std::function<void()> callback)
       : process_(process),
         delay_ns_(delay_ns),
-        again_(again),
+        repeats_(repeats),
         callback_(std::make_shared<std::function<void()>>(std::move(callback))) {
     Arm();
   }
@@ -55,14 +55,14 @@ class SimTimer final : public TaskLoop::Timer::State {
   }
   void Fire() {
     armed_ = false;
-    if (again_) Arm();
+    if (repeats_) Arm();
     const auto callback = callback_;  // The callback may destroy the timer.
     (*callback)();
   }
 
   SimProcess& process_;
   uint64_t delay_ns_;
-  bool again_;
+  bool repeats_;
   bool armed_ = false;
   SimWorld::Key key_;
   std::shared_ptr<std::function<void()>> callback_;
@@ -123,21 +123,21 @@ SimProcess::SimProcess(SimWorld& world, SimHost& host, std::string name)
       clock_(std::make_unique<SimClock>(*this)) {}
 
 SimProcess::~SimProcess() {
-  world_.Forget(*this);
-  std::erase(world_.doomed_, this);
+  world_.CancelEventsOf(*this);
+  std::erase(world_.crashed_, this);
 }
 
 void SimProcess::Resume() {
   paused_ = false;
-  std::deque<std::function<void()>> late;
-  late.swap(late_);
-  for (auto& callback : late) world_.Schedule(this, 1, std::move(callback), true);
+  std::deque<std::function<void()>> deferred;
+  deferred.swap(deferred_);
+  for (auto& callback : deferred) world_.Schedule(this, 1, std::move(callback), true);
 }
 
-void SimProcess::Doom() {
-  if (doomed_) return;
-  doomed_ = true;
-  world_.doomed_.push_back(this);
+void SimProcess::Crash() {
+  if (crashed_) return;
+  crashed_ = true;
+  world_.crashed_.push_back(this);
 }
 
 SimWorld::Key SimWorld::Schedule(SimProcess* process, uint64_t delay_ns,
@@ -147,16 +147,16 @@ SimWorld::Key SimWorld::Schedule(SimProcess* process, uint64_t delay_ns,
   return key;
 }
 
-void SimWorld::Forget(const SimProcess& process) {
+void SimWorld::CancelEventsOf(const SimProcess& process) {
   // Destroy the events after the loop, because objects that a callback owns may cancel other
   // events.
-  std::vector<Event> forgotten;
+  std::vector<Event> canceled;
   for (auto event = events_.begin(); event != events_.end();) {
     if (event->second.process != &process) {
       ++event;
       continue;
     }
-    forgotten.push_back(std::move(event->second));
+    canceled.push_back(std::move(event->second));
     event = events_.erase(event);
   }
 }
@@ -174,7 +174,7 @@ bool SimWorld::RunUntil(uint64_t until_ns, const std::function<bool()>& conditio
     events_.erase(next);
     ++steps_;
     RunOne(std::move(event));
-    BuryDoomed();
+    ReapCrashed();
   }
   return true;
 }
@@ -182,9 +182,9 @@ bool SimWorld::RunUntil(uint64_t until_ns, const std::function<bool()>& conditio
 void SimWorld::RunOne(Event event) {
   SimProcess* const process = event.process;
   if (process == nullptr) return event.callback();
-  if (process->doomed_) return;
+  if (process->crashed_) return;
   if (process->paused_) {
-    process->late_.push_back(std::move(event.callback));
+    process->deferred_.push_back(std::move(event.callback));
     return;
   }
   running_ = process;
@@ -192,13 +192,13 @@ void SimWorld::RunOne(Event event) {
   running_ = nullptr;
 }
 
-void SimWorld::BuryDoomed() {
-  while (!doomed_.empty()) {
-    SimProcess* const process = doomed_.back();
-    doomed_.pop_back();
-    const auto bury = process->on_doom;
-    CHECK(bury != nullptr);
-    bury();
+void SimWorld::ReapCrashed() {
+  while (!crashed_.empty()) {
+    SimProcess* const process = crashed_.back();
+    crashed_.pop_back();
+    const auto reap = process->on_crash;
+    CHECK(reap != nullptr);
+    reap();
   }
 }
 
@@ -207,7 +207,7 @@ void SimWorld::Trace(const std::string& line) {
   hash_ = Checksum64(text, hash_);
   if (print_) std::printf("%s\n", text.c_str());
   lines_.push_back(text);
-  if (lines_.size() > kLinesKept) lines_.pop_front();
+  if (lines_.size() > kMaxTraceLines) lines_.pop_front();
 }
 
 }  // namespace sixfold::sim

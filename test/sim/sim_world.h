@@ -51,11 +51,11 @@ class SimProcess {
   void Resume();
   /// Crashes the process, possibly in the middle of a callback. Its further disk and network
   /// requests have no effect, and `on_crash` runs once the callback returns.
-  void Doom();
-  bool doomed() const { return doomed_; }
+  void Crash();
+  bool crashed() const { return crashed_; }
   /// Marks the process as crashed without calling `on_crash`. Call it before destroying the
   /// process, so that the requests and log lines of its destructors are ignored.
-  void Silence() { doomed_ = true; }
+  void MarkCrashed() { crashed_ = true; }
   uint64_t id() const { return id_; }
 
   TaskLoop& loop() { return *loop_; }
@@ -63,7 +63,7 @@ class SimProcess {
   Random& random() { return random_; }
 
   /// Destroys the process after Crash(). It is called outside the process's own callbacks.
-  std::function<void()> on_doom;
+  std::function<void()> on_crash;
 
  private:
   friend class SimWorld;
@@ -72,11 +72,11 @@ class SimProcess {
   std::string name_;
   uint64_t id_;
   bool paused_ = false;
-  bool doomed_ = false;
+  bool crashed_ = false;
   SeededRandom random_;
   std::unique_ptr<TaskLoop> loop_;
   std::unique_ptr<Clock> clock_;
-  std::deque<std::function<void()>> late_;  // The events that came due during a pause.
+  std::deque<std::function<void()>> deferred_;  // The events that came due during a pause.
 };
 
 /// Owns simulated time, the event queue and the trace of one history.
@@ -93,8 +93,8 @@ class SimWorld {
   /// Returns true with a probability of 1 in `one_in`.
   bool Chance(uint64_t one_in) { return random_.Uniform(one_in) == 0; }
   /// Returns a uniformly distributed number between the two bounds, inclusive.
-  uint64_t Between(uint64_t least, uint64_t most) {
-    return least + random_.Uniform(most - least + 1);
+  uint64_t Between(uint64_t min_value, uint64_t max_value) {
+    return min_value + random_.Uniform(max_value - min_value + 1);
   }
 
   /// Schedules the callback to run in `process` after `delay_ns`. If `process` is null, the event
@@ -104,7 +104,7 @@ class SimWorld {
                bool in_order = false);
   void Cancel(const Key& key) { events_.erase(key); }
   /// Discards all pending events of the process.
-  void Forget(const SimProcess& process);
+  void CancelEventsOf(const SimProcess& process);
 
   /// Runs events until the condition holds or simulated time reaches `until_ns`. Returns true if
   /// the condition holds.
@@ -128,7 +128,7 @@ class SimWorld {
     std::function<void()> callback;
   };
   void RunOne(Event event);
-  void BuryDoomed();
+  void ReapCrashed();
 
   friend class SimProcess;
   SeededRandom random_;
@@ -137,7 +137,7 @@ class SimWorld {
   uint64_t steps_ = 0;
   const SimProcess* running_ = nullptr;
   std::map<Key, Event> events_;
-  std::vector<SimProcess*> doomed_;
+  std::vector<SimProcess*> crashed_;
   uint64_t next_process_ = 1;
   uint64_t hash_ = 0;
   bool print_ = false;

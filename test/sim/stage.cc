@@ -19,28 +19,28 @@ namespace sixfold::sim {
 namespace {
 
 constexpr uint64_t kSuperviseNs = 50 * kMs;
-constexpr uint64_t kComeTogetherNs = 120 * kSecond;
-constexpr uint64_t kNoticedNs = 60 * kSecond;  // With a canary, the copies may never converge.
-constexpr uint64_t kLastCommits = 5;
+constexpr uint64_t kConvergenceTimeoutNs = 120 * kSecond;
+constexpr uint64_t kCanaryTimeoutNs = 60 * kSecond;  // With a canary, the copies may never converge.
+constexpr uint64_t kFinalCommits = 5;
 
 /// The world and the cluster whose trace receives the log lines.
 SimWorld* logging_world = nullptr;
 SimCluster* logging_cluster = nullptr;
 
-void TakeLogLine(log::Level, std::string_view text) {
+void TraceLogLine(log::Level, std::string_view text) {
   if (logging_world == nullptr) return;
   const SimProcess* const process = logging_world->running();
-  if (process != nullptr && process->doomed()) return;
+  if (process != nullptr && process->crashed()) return;
   const std::string line =
       logging_cluster == nullptr ? std::string(text) : logging_cluster->WithoutPaths(text);
   // A scrub logs this on a mismatch.
   const bool differ = text.find("rows from ") != std::string::npos;
-  if (differ && logging_cluster != nullptr && !logging_cluster->rotten())
+  if (differ && logging_cluster != nullptr && !logging_cluster->corruption_injected())
     logging_cluster->oracle().Fail("copies differ at one LSN: " + line);
   logging_world->Trace(fmt::format("  [{}] {}", process == nullptr ? "-" : process->name(), line));
 }
 
-ClusterOptions OptionsFor(Random& random) {
+ClusterOptions RandomClusterOptions(Random& random) {
   ClusterOptions options;
   options.log.segment_bytes = (64 << 10) << random.Uniform(3);
   options.log.spare_segments = 1 + random.Uniform(2);
@@ -67,13 +67,13 @@ ClusterOptions OptionsFor(Random& random) {
 
 }  // namespace
 
-Stage::Stage(uint64_t seed, bool print, const std::function<void(ClusterOptions&)>& adjust)
+Harness::Harness(uint64_t seed, bool print, const std::function<void(ClusterOptions&)>& adjust)
     : world_(seed) {
   world_.set_print(print);
   logging_world = &world_;
-  log::Redirect(TakeLogLine);
+  log::Redirect(TraceLogLine);
   const std::string root = fmt::format("/dev/shm/sixfold-simulated-{}", ::getpid());
-  ClusterOptions options = OptionsFor(world_.random());
+  ClusterOptions options = RandomClusterOptions(world_.random());
   // These options derive from the seed without a random draw, so other seeds keep their histories.
   options.workload.tables = seed % 3 == 0;
   options.one_machine = seed % 5 == 0;
@@ -87,33 +87,33 @@ Stage::Stage(uint64_t seed, bool print, const std::function<void(ClusterOptions&
   logging_cluster = cluster_.get();
 }
 
-Stage::~Stage() {
+Harness::~Harness() {
   *alive_ = false;
   logging_cluster = nullptr;
   cluster_.reset();
   logging_world = nullptr;
 }
 
-void Stage::Later(uint64_t delay_ns, std::function<void()> callback) {
+void Harness::RunAfter(uint64_t delay_ns, std::function<void()> callback) {
   world_.Schedule(nullptr, delay_ns, [callback = std::move(callback), alive = alive_] {
     if (*alive) callback();
   });
 }
 
-void Stage::PowerOff(size_t host) {
+void Harness::PowerOff(size_t host) {
   for (size_t n = 0; n < kHosts; ++n) {
     if (!plans_[n].powered || (n != host && !cluster_->options().one_machine)) continue;
     cluster_->PowerOff(n);
     plans_[n].powered = false;
-    Later(world_.Between(50, 2000) * kMs, [this, n] { plans_[n].powered = true; });
+    RunAfter(world_.Between(50, 2000) * kMs, [this, n] { plans_[n].powered = true; });
   }
 }
 
-void Stage::KeepNodeDown(size_t host, uint64_t for_ns) {
+void Harness::KeepNodeDown(size_t host, uint64_t for_ns) {
   plans_[host].node_from_ns = world_.now_ns() + for_ns;
 }
 
-SimInstance& Stage::Promote(size_t host) {
+SimInstance& Harness::Promote(size_t host) {
   SimInstance& candidate = cluster_->StartInstance(host);
   candidate.Promote();
   return candidate;
@@ -121,32 +121,32 @@ SimInstance& Stage::Promote(size_t host) {
 
 // ---- Supervision ----
 
-void Stage::Supervise() {
+void Harness::Supervise() {
   for (size_t n = 0; n < kHosts; ++n) {
     if (!plans_[n].powered) continue;
     if (cluster_->host(n).node == nullptr && world_.now_ns() >= plans_[n].node_from_ns)
       cluster_->StartNode(n);
     SuperviseInstances(n);
   }
-  if (cluster_->calm() || world_.Chance(20)) RestartFailedCopies();
+  if (cluster_->faults_stopped() || world_.Chance(20)) RestartFailedCopies();
   const auto all = cluster_->instances();
-  const bool wanted = std::none_of(all.begin(), all.end(), [](SimInstance* instance) {
-    return instance->promoted() && !instance->over();
+  const bool needs_writer = std::none_of(all.begin(), all.end(), [](SimInstance* instance) {
+    return instance->promoted() && !instance->finished();
   });
-  if (promotes_ && wanted && !all.empty() && world_.now_ns() >= promote_from_ns_) {
+  if (auto_promote_ && needs_writer && !all.empty() && world_.now_ns() >= promote_from_ns_) {
     promote_from_ns_ = world_.now_ns() + world_.Between(100, 1500) * kMs;
     SimInstance* const chosen = all[world_.random().Uniform(all.size())];
     if (!chosen->promoted() && !chosen->process().paused()) chosen->Promote();
   }
-  Later(kSuperviseNs, [this] { Supervise(); });
+  RunAfter(kSuperviseNs, [this] { Supervise(); });
 }
 
 /// Eventually replaces instances that were fenced or could not open the volume.
-void Stage::SuperviseInstances(size_t host) {
+void Harness::SuperviseInstances(size_t host) {
   auto& instances = cluster_->host(host).instances;
-  for (size_t i = 0; promotes_ && i < instances.size(); ++i) {
+  for (size_t i = 0; auto_promote_ && i < instances.size(); ++i) {
     SimInstance& instance = *instances[i];
-    if (!instance.over() || instance.process().paused() || !world_.Chance(4)) continue;
+    if (!instance.finished() || instance.process().paused() || !world_.Chance(4)) continue;
     cluster_->KillInstance(instance);
     break;
   }
@@ -155,7 +155,7 @@ void Stage::SuperviseInstances(size_t host) {
 
 /// Acts as an operator who restarts a daemon after its disk has been fixed. Once the faults have
 /// stopped, a failed copy must recover by itself, and repeated restarts would prevent that.
-void Stage::RestartFailedCopies() {
+void Harness::RestartFailedCopies() {
   for (size_t n = 0; n < kHosts; ++n) {
     SimNode* const node = cluster_->host(n).node.get();
     if (node == nullptr || node->process().paused()) continue;
@@ -164,13 +164,13 @@ void Stage::RestartFailedCopies() {
     if (std::any_of(mounts.begin(), mounts.end(),
                     [](const auto& mount) { return mount.fails_writes || mount.fails_reads; }))
       continue;
-    if (!ReplaceLostCopies(n, *node) && !cluster_->calm()) cluster_->KillNode(n);
+    if (!ReplaceLostCopies(n, *node) && !cluster_->faults_stopped()) cluster_->KillNode(n);
   }
 }
 
 /// Replaces the disk of a copy whose superblock is missing or unreadable, as the copy's error
 /// message advises. A new copy is then built there. Returns true if a disk was replaced.
-bool Stage::ReplaceLostCopies(size_t host, const SimNode& node) {
+bool Harness::ReplaceLostCopies(size_t host, const SimNode& node) {
   const auto status = nlohmann::json::parse(node.StatusJson());
   for (size_t copy = 0; copy < status["copies"].size(); ++copy) {
     const std::string reason = status["copies"][copy]["reason"];
@@ -185,13 +185,13 @@ bool Stage::ReplaceLostCopies(size_t host, const SimNode& node) {
 
 // ---- Running a history ----
 
-Outcome Stage::Play(const std::function<void()>& course) {
+Outcome Harness::RunHistory(const std::function<void()>& script) {
   for (size_t n = 0; n < kHosts; ++n) cluster_->StartNode(n);
   Supervise();
-  course();
+  script();
   if (!cluster_->oracle().failed()) {
     EndFaults();
-    ComeTogether();
+    AwaitConvergence();
   }
   Outcome outcome;
   outcome.failure = cluster_->oracle().failure();
@@ -203,14 +203,14 @@ Outcome Stage::Play(const std::function<void()>& course) {
   return outcome;
 }
 
-void Stage::EndFaults() {
-  cluster_->BeCalm();
+void Harness::EndFaults() {
+  cluster_->StopFaults();
   world_.Trace("fault injection ends");
   cluster_->wires().HealAll();
-  cluster_->wires().SetWeather(100, 5 * kMs);
-  cluster_->wires().SetStorm(0);
-  cluster_->ForgetCut();
-  promotes_ = true;
+  cluster_->wires().SetSlowMessageRate(100, 5 * kMs);
+  cluster_->wires().SetMangleRate(0);
+  cluster_->CancelPowerCut();
+  auto_promote_ = true;
   for (size_t n = 0; n < kHosts; ++n) {
     plans_[n].powered = true;
     plans_[n].node_from_ns = 0;
@@ -221,7 +221,7 @@ void Stage::EndFaults() {
     }
     SimNode* const node = cluster_->host(n).node.get();
     if (node == nullptr) continue;
-    node->disk().EndAtRequest(UINT64_MAX);
+    node->disk().CrashAtRequest(UINT64_MAX);
     if (node->process().paused()) node->process().Resume();
   }
   for (SimInstance* instance : cluster_->instances()) {
@@ -229,11 +229,11 @@ void Stage::EndFaults() {
   }
 }
 
-bool Stage::Until(uint64_t limit_ns, const std::string& description,
+bool Harness::WaitUntil(uint64_t limit_ns, const std::string& description,
                   const std::function<bool()>& condition) {
   Oracle& oracle = cluster_->oracle();
-  const auto over = [&] { return oracle.failed() || condition(); };
-  if (!world_.RunUntil(world_.now_ns() + limit_ns, over)) {
+  const auto finished = [&] { return oracle.failed() || condition(); };
+  if (!world_.RunUntil(world_.now_ns() + limit_ns, finished)) {
     std::string states;
     for (size_t n = 0; n < kHosts; ++n) {
       const SimNode* const node = cluster_->host(n).node.get();
@@ -243,7 +243,7 @@ bool Stage::Until(uint64_t limit_ns, const std::string& description,
       Workload* const workload = instance->workload();
       states +=
           fmt::format("\n  {}{}{}{}", instance->process().name(),
-                      instance->promoted() ? " promoted" : "", instance->writes() ? " writer" : "",
+                      instance->promoted() ? " promoted" : "", instance->is_writer() ? " writer" : "",
                       workload == nullptr ? ""
                       : workload->idle()  ? " idle"
                                           : " committing");
@@ -255,7 +255,7 @@ bool Stage::Until(uint64_t limit_ns, const std::string& description,
 
 /// Returns the lowest value of a status field among the host's copies, or 0 if its daemon is not
 /// running.
-uint64_t Stage::LowestOf(size_t host, const char* field) const {
+uint64_t Harness::MinStatusField(size_t host, const char* field) const {
   const SimNode* const node = cluster_->host(host).node.get();
   if (node == nullptr) return 0;
   const auto status = nlohmann::json::parse(node->StatusJson());
@@ -265,15 +265,15 @@ uint64_t Stage::LowestOf(size_t host, const char* field) const {
   return lowest;
 }
 
-Lsn Stage::HeldByAllOf(std::initializer_list<size_t> hosts) const {
+Lsn Harness::MinDurableLsn(std::initializer_list<size_t> hosts) const {
   uint64_t lowest = UINT64_MAX;
-  for (const size_t host : hosts) lowest = std::min(lowest, LowestOf(host, "durable_lsn"));
+  for (const size_t host : hosts) lowest = std::min(lowest, MinStatusField(host, "durable_lsn"));
   return Lsn(lowest);
 }
-Epoch Stage::PromisedByAllOf(size_t host) const { return Epoch(LowestOf(host, "epoch")); }
-uint64_t Stage::MembershipOf(size_t host) const { return LowestOf(host, "members"); }
+Epoch Harness::MinPromisedEpoch(size_t host) const { return Epoch(MinStatusField(host, "epoch")); }
+uint64_t Harness::MinMembershipVersion(size_t host) const { return MinStatusField(host, "members"); }
 
-bool Stage::AllCopiesAt(Lsn lsn) {
+bool Harness::AllCopiesAt(Lsn lsn) {
   for (size_t n = 0; n < kHosts; ++n) {
     const SimNode* const node = cluster_->host(n).node.get();
     if (node == nullptr) return false;
@@ -288,26 +288,26 @@ bool Stage::AllCopiesAt(Lsn lsn) {
 
 /// Stops the last writer's clients once they have committed a few transactions. Returns true when
 /// all copies hold every commit and the scrubs have completed.
-bool Stage::Together() {
+bool Harness::HasConverged() {
   SimInstance* const writer = cluster_->Writer();
   if (writer == nullptr || writer->workload() == nullptr) return false;
   Workload& workload = *writer->workload();
-  if (workload.durable() < kLastCommits) return false;
+  if (workload.durable() < kFinalCommits) return false;
   workload.Stop();
-  return workload.idle() && AllCopiesAt(writer->writer().durable()) && LookedThrough();
+  return workload.idle() && AllCopiesAt(writer->writer().durable()) && ScrubsCompleted();
 }
 
 /// Returns true once every daemon has completed a full scrub of its logs and rows, which finds all
 /// injected corruption.
-bool Stage::LookedThrough() {
-  if (!cluster_->rotten()) return true;
+bool Harness::ScrubsCompleted() {
+  if (!cluster_->corruption_injected()) return true;
   bool all = true;
   for (size_t n = 0; n < kHosts; ++n) {
     SimNode& node = *cluster_->host(n).node;
     const auto status = nlohmann::json::parse(node.StatusJson());
-    const Checked now{node.process().id(), status["log_checks"].get<uint64_t>(),
+    const ScrubCounts now{node.process().id(), status["log_checks"].get<uint64_t>(),
                       status["row_checks"].get<uint64_t>()};
-    Checked& before = checked_[n];
+    ScrubCounts& before = scrub_baselines_[n];
     if (before.process != now.process) before = now;
     // The pass that was in progress at the baseline does not count.
     all = all && now.logs >= before.logs + 2 && now.rows >= before.rows + 2;
@@ -315,33 +315,33 @@ bool Stage::LookedThrough() {
   return all;
 }
 
-void Stage::ComeTogether() {
-  uint64_t looked_ns = 0;
-  const auto seldom = [&](const std::function<bool()>& look) {
-    return [this, look, &looked_ns] {
-      if (world_.now_ns() < looked_ns + 20 * kMs) return false;
-      looked_ns = world_.now_ns();
-      return look();
+void Harness::AwaitConvergence() {
+  uint64_t last_check_ns = 0;
+  const auto rate_limited = [&](const std::function<bool()>& check) {
+    return [this, check, &last_check_ns] {
+      if (world_.now_ns() < last_check_ns + 20 * kMs) return false;
+      last_check_ns = world_.now_ns();
+      return check();
     };
   };
-  const uint64_t limit_ns = canary == Canary::kNone ? kComeTogetherNs : kNoticedNs;
-  if (!Until(limit_ns, "the copies did not converge", seldom([this] { return Together(); })))
+  const uint64_t limit_ns = canary == Canary::kNone ? kConvergenceTimeoutNs : kCanaryTimeoutNs;
+  if (!WaitUntil(limit_ns, "the copies did not converge", rate_limited([this] { return HasConverged(); })))
     return;
   const Lsn durable = cluster_->Writer()->writer().durable();
   if (cluster_->oracle().highest_acked() > durable)
     cluster_->oracle().Fail("the last writer's durable LSN is below an acknowledged commit");
   // Let the instances check the final state.
   const uint64_t views = cluster_->oracle().views();
-  if (!Until(10 * kSecond, "no instance read the volume",
-             seldom([&] { return cluster_->oracle().views() >= views + kLastCommits; })))
+  if (!WaitUntil(10 * kSecond, "no instance read the volume",
+             rate_limited([&] { return cluster_->oracle().views() >= views + kFinalCommits; })))
     return;
-  CompareBases(durable);
+  CompareBaseStores(durable);
   if (cluster_->options().archives) CompareArchives();
 }
 
 /// Stops all processes and checks that all base stores have the same rows at `lsn`, with the range
 /// hash that the daemons use.
-void Stage::CompareBases(Lsn lsn) {
+void Harness::CompareBaseStores(Lsn lsn) {
   for (size_t n = 0; n < kHosts; ++n) {
     cluster_->host(n).instances.clear();
     cluster_->KillNode(n);
@@ -356,13 +356,13 @@ void Stage::CompareBases(Lsn lsn) {
     world_.Trace(fmt::format("copy {}: {:016x}", i, *hash));
     if (i == 0) first = *hash;
     if (*hash != first) cluster_->oracle().Fail(fmt::format("copies 0 and {} differ", i));
-    CheckWindow(directory);
+    CheckHistoryWindow(directory);
   }
 }
 
 /// Checks that all archives describe the same log. An annulled batch would show up as a second
 /// batch after the same predecessor.
-void Stage::CompareArchives() {
+void Harness::CompareArchives() {
   Oracle& oracle = cluster_->oracle();
   std::map<Lsn, uint64_t> follows;  // Maps the end of a batch to the next one's checksum.
   for (size_t n = 0; n < kHosts; ++n) {
@@ -387,20 +387,20 @@ void Stage::CompareArchives() {
 
 /// Checks that each restore point in a base store's history window shows the volume as it was at
 /// that time.
-void Stage::CheckWindow(const std::string& base_directory) {
+void Harness::CheckHistoryWindow(const std::string& base_directory) {
   Oracle& oracle = cluster_->oracle();
-  const auto points = storage::LoadMoments(base_directory);
+  const auto points = storage::LoadRestorePoints(base_directory);
   if (!points.ok()) return oracle.Fail(ToString(points.status()));
-  for (const storage::Moment& point : *points) {
+  for (const storage::RestorePoint& point : *points) {
     const auto past = storage::PastView::Open(base_directory, point.wall_us);
     if (!past.ok()) return oracle.Fail(ToString(past.status()));
     ViewRows view;
     const Status read = (*past)->Visit("", [&](std::string_view key, std::string_view value,
                                                Lsn lsn) { return view.Add(key, value, lsn); });
     // Repaired rows lose their history.
-    if (cluster_->rotten() && (absl::IsOutOfRange(read) || absl::IsDataLoss(read))) continue;
+    if (cluster_->corruption_injected() && (absl::IsOutOfRange(read) || absl::IsDataLoss(read))) continue;
     if (!read.ok()) return oracle.Fail(ToString(read));
-    oracle.CheckView("the history window", (*past)->moment().lsn, std::move(view));
+    oracle.CheckView("the history window", (*past)->restore_point().lsn, std::move(view));
   }
 }
 

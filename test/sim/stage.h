@@ -25,28 +25,28 @@ struct Outcome {
 };
 
 /// Owns the world and the cluster of one history. Only one harness may exist at a time.
-class Stage {
+class Harness {
  public:
   /// Draws the cluster's sizes and intervals from the seed. `adjust` may then change them.
-  Stage(uint64_t seed, bool print, const std::function<void(ClusterOptions&)>& adjust = nullptr);
-  ~Stage();
+  Harness(uint64_t seed, bool print, const std::function<void(ClusterOptions&)>& adjust = nullptr);
+  ~Harness();
 
   /// Starts the cluster and calls `script`. Unless the history has failed by then, it stops the
   /// faults and checks that the copies converge. Call it only once.
-  Outcome Play(const std::function<void()>& course);
+  Outcome RunHistory(const std::function<void()>& script);
 
   SimWorld& world() { return world_; }
   SimCluster& cluster() { return *cluster_; }
   /// Runs `callback` after `delay_ns`, independently of any simulated process.
-  void Later(uint64_t delay_ns, std::function<void()> callback);
+  void RunAfter(uint64_t delay_ns, std::function<void()> callback);
   /// Runs the world until the condition holds. If it does not hold within `limit_ns`, the history
   /// fails with `description`, which should say what did not happen. Returns false if the history
   /// has failed for any reason.
-  bool Until(uint64_t limit_ns, const std::string& description,
+  bool WaitUntil(uint64_t limit_ns, const std::string& description,
              const std::function<bool()>& condition);
 
   /// Stops promoting and replacing instances automatically until the faults end.
-  void PromoteNobody() { promotes_ = false; }
+  void DisableAutoPromotion() { auto_promote_ = false; }
   /// Starts a new instance on the host and has it open the volume for writing.
   SimInstance& Promote(size_t host);
 
@@ -57,12 +57,12 @@ class Stage {
   void KeepNodeDown(size_t host, uint64_t for_ns);
   /// Returns the LSN up to which all copies of these hosts hold the log and have verified it for
   /// the current epoch. Returns 0 if one of the daemons is not running.
-  Lsn HeldByAllOf(std::initializer_list<size_t> hosts) const;
+  Lsn MinDurableLsn(std::initializer_list<size_t> hosts) const;
   /// Returns the lowest epoch that the host's copies have promised, or 0 if its daemon is not
   /// running.
-  Epoch PromisedByAllOf(size_t host) const;
+  Epoch MinPromisedEpoch(size_t host) const;
   /// Returns the lowest membership version of the host's copies, or 0 if its daemon is not running.
-  uint64_t MembershipOf(size_t host) const;
+  uint64_t MinMembershipVersion(size_t host) const;
   /// Returns true if every copy is healthy and has applied and checkpointed the log exactly up to
   /// `lsn`.
   bool AllCopiesAt(Lsn lsn);
@@ -73,31 +73,31 @@ class Stage {
     uint64_t node_from_ns = 0;  // The earliest time at which the daemon may start.
   };
   /// The number of scrub passes that a daemon had completed when the copies converged.
-  struct Checked {
+  struct ScrubCounts {
     uint64_t process = 0;
     uint64_t logs = 0;
     uint64_t rows = 0;
   };
 
-  uint64_t LowestOf(size_t host, const char* field) const;
+  uint64_t MinStatusField(size_t host, const char* field) const;
   void Supervise();
   void SuperviseInstances(size_t host);
   void RestartFailedCopies();
   bool ReplaceLostCopies(size_t host, const SimNode& node);
   void EndFaults();
-  void ComeTogether();
-  bool Together();
-  bool LookedThrough();
-  void CompareBases(Lsn lsn);
+  void AwaitConvergence();
+  bool HasConverged();
+  bool ScrubsCompleted();
+  void CompareBaseStores(Lsn lsn);
   void CompareArchives();
-  void CheckWindow(const std::string& base_directory);
+  void CheckHistoryWindow(const std::string& base_directory);
 
   SimWorld world_;
   std::unique_ptr<SimCluster> cluster_;
   HostPlan plans_[kHosts];
   uint64_t promote_from_ns_ = 0;
-  bool promotes_ = true;
-  Checked checked_[kHosts];
+  bool auto_promote_ = true;
+  ScrubCounts scrub_baselines_[kHosts];
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 

@@ -17,7 +17,7 @@ constexpr size_t kAccounts = 4;
 constexpr size_t kRing = 5;
 constexpr size_t kJournal = 12;  // The number of recent steps that have a journal row.
 constexpr int64_t kFirstBalance = 1000;
-constexpr uint64_t kDecidedUs = 100'000;
+constexpr uint64_t kDecidedPollIntervalUs = 100'000;
 
 std::string AccountKey(size_t lane, size_t account) {
   return fmt::format("{}a/{}", Oracle::Prefix(lane), account);
@@ -35,7 +35,7 @@ int64_t Number(const Rows& rows, const std::string& key) {
 }
 
 /// Creates the rows that the first step of a lane starts with.
-void Found(size_t lane, Rows* rows) {
+void CreateInitialRows(size_t lane, Rows* rows) {
   for (size_t i = 0; i < kAccounts; ++i)
     (*rows)[AccountKey(lane, i)] = std::to_string(kFirstBalance);
   for (size_t i = 0; i < kRing; ++i) (*rows)[RingKey(lane, i)] = std::to_string((i + 1) % kRing);
@@ -70,12 +70,12 @@ Workload::Workload(SimProcess& process, storage::VolumeWriter& writer, Oracle& o
     lanes_[lane].head = heads[lane];
     Think(lane);
   }
-  decided_ = process_.loop().Every(kDecidedUs, [this] { LookForDecided(); });
+  decided_ = process_.loop().Every(kDecidedPollIntervalUs, [this] { PollDecidedCommits(); });
 }
 
 bool Workload::idle() const {
   return std::all_of(lanes_.begin(), lanes_.end(),
-                     [](const Lane& lane) { return lane.under_way == nullptr; });
+                     [](const Lane& lane) { return lane.in_flight == nullptr; });
 }
 
 void Workload::Think(size_t lane) {
@@ -84,14 +84,14 @@ void Workload::Think(size_t lane) {
 }
 
 void Workload::Run(size_t lane) {
-  if (stopped_ || lanes_[lane].under_way != nullptr) return;
+  if (stopped_ || lanes_[lane].in_flight != nullptr) return;
   if (writer_.fenced()) {
     stopped_ = true;
     return;
   }
   std::vector<size_t> taken = {lane};
   const size_t other = process_.random().Uniform(lanes_.size());
-  if (other != lane && lanes_[other].under_way == nullptr && process_.random().Uniform(3) == 0)
+  if (other != lane && lanes_[other].in_flight == nullptr && process_.random().Uniform(3) == 0)
     taken.push_back(other);
   SimTxn& txn = oracle_.NewTxn();
   txn.highest_id = txn.id;
@@ -108,7 +108,7 @@ void Workload::Run(size_t lane) {
     step.rows[Oracle::Prefix(each) + "last"] = std::to_string(txn.id);
     txn.highest_id = std::max(txn.highest_id, step.before->txn->highest_id);
     txn.steps.push_back(std::move(step));
-    lanes_[each].under_way = &txn;
+    lanes_[each].in_flight = &txn;
   }
   Transfer(taken.front(), taken.back(), &txn.steps.front().rows, &txn.steps.back().rows);
   Write(txn);
@@ -117,7 +117,7 @@ void Workload::Run(size_t lane) {
 void Workload::Change(size_t lane, Rows* rows, uint64_t number) {
   Random& random = process_.random();
   const std::string prefix = Oracle::Prefix(lane);
-  if (number == 1) Found(lane, rows);
+  if (number == 1) CreateInitialRows(lane, rows);
   (*rows)[prefix + "counter"] = std::to_string(Number(*rows, prefix + "counter") + 1);
   (*rows)[fmt::format("{}j/{:08}", prefix, number)] = std::to_string(random.Uniform(1000));
   if (number > kJournal) rows->erase(fmt::format("{}j/{:08}", prefix, number - kJournal));
@@ -194,29 +194,29 @@ void Workload::Write(SimTxn& txn) {
   writer_.Commit(request, [this, &txn, &oracle = oracle_, epoch = writer_.epoch(), alive = alive_](
                               storage::CommitOutcome outcome, Lsn lsn) {
     oracle.OnOutcome(txn, epoch, outcome, lsn);
-    if (*alive) Finished(txn, outcome, lsn);
+    if (*alive) OnFinished(txn, outcome, lsn);
   });
 }
 
-void Workload::Finished(SimTxn& txn, storage::CommitOutcome outcome, Lsn) {
+void Workload::OnFinished(SimTxn& txn, storage::CommitOutcome outcome, Lsn) {
   if (outcome == storage::CommitOutcome::kUnknown) return;  // Its lanes wait for the decision.
   const bool durable = outcome == storage::CommitOutcome::kDurable;
   durable_ += durable ? 1 : 0;
   for (const LaneStep& step : txn.steps) {
     Lane& lane = lanes_[step.lane];
-    lane.under_way = nullptr;
+    lane.in_flight = nullptr;
     if (durable) lane.head = &step;
     Think(step.lane);
   }
 }
 
-void Workload::LookForDecided() {
+void Workload::PollDecidedCommits() {
   for (const storage::DecidedCommit& decided : writer_.TakeDecided()) {
     for (Lane& lane : lanes_) {
-      if (lane.under_way == nullptr || lane.under_way->id != decided.txn.value()) continue;
-      SimTxn& txn = *lane.under_way;
+      if (lane.in_flight == nullptr || lane.in_flight->id != decided.txn.value()) continue;
+      SimTxn& txn = *lane.in_flight;
       oracle_.OnOutcome(txn, writer_.epoch(), storage::CommitOutcome::kDurable, decided.lsn);
-      Finished(txn, storage::CommitOutcome::kDurable, decided.lsn);
+      OnFinished(txn, storage::CommitOutcome::kDurable, decided.lsn);
       break;
     }
   }

@@ -41,7 +41,7 @@ class Workload {
  private:
   struct Lane {
     const LaneStep* head = nullptr;
-    SimTxn* under_way = nullptr;  // Also set while the outcome is unknown.
+    SimTxn* in_flight = nullptr;  // Also set while the outcome is unknown.
     TaskLoop::Timer next;
   };
   void Think(size_t lane);
@@ -50,8 +50,8 @@ class Workload {
   void ChangeTable(LaneStep& step);
   void Transfer(size_t from, size_t to, Rows* from_rows, Rows* to_rows);
   void Write(SimTxn& txn);
-  void Finished(SimTxn& txn, storage::CommitOutcome outcome, Lsn lsn);
-  void LookForDecided();
+  void OnFinished(SimTxn& txn, storage::CommitOutcome outcome, Lsn lsn);
+  void PollDecidedCommits();
 
   SimProcess& process_;
   storage::VolumeWriter& writer_;

@@ -62,7 +62,7 @@ class Disk {
   virtual void CreateZeroedInBackground(const std::string& path, uint64_t bytes, OpenDone done) = 0;
   /// Stops throttling the file that is being created in the background, because a caller is waiting
   /// for it. This may slow down other writes.
-  virtual void Hurry() {}
+  virtual void Expedite() {}
   /// Submits all queued writes to the kernel in one system call.
   virtual void Flush() = 0;
   /// Sets a function that runs after each round of completion callbacks. It lets the caller

@@ -9,7 +9,7 @@
 namespace sixfold {
 namespace {
 
-TEST(FileSystem, AFailureToLookIsNotAMissingFile) {
+TEST(FileSystem, StatErrorIsNotAMissingFile) {
   const TemporaryDirectory root("files");
   EXPECT_TRUE(PathExists(root.path()).value());
   EXPECT_FALSE(PathExists(root / "none").value());

@@ -22,7 +22,7 @@ class ForwardingDisk : public Disk {
   void CreateZeroedInBackground(const std::string& path, uint64_t bytes, OpenDone done) override {
     below_.CreateZeroedInBackground(path, bytes, std::move(done));
   }
-  void Hurry() override { below_.Hurry(); }
+  void Expedite() override { below_.Expedite(); }
   void Flush() override { below_.Flush(); }
   void SetAfterCompletions(std::function<void()> after) override {
     below_.SetAfterCompletions(std::move(after));

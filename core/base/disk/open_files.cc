@@ -4,7 +4,7 @@
 
 namespace sixfold {
 
-void AllowManyOpenFiles() {
+void RaiseOpenFileLimit() {
   rlimit limit;
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
   limit.rlim_cur = limit.rlim_max;

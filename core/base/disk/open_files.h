@@ -7,7 +7,7 @@ namespace sixfold {
 
 /// Raises the soft limit to the hard limit, ignoring failure. Services start with a soft limit of
 /// 1024, and each protection group of a base store needs three descriptors.
-void AllowManyOpenFiles();
+void RaiseOpenFileLimit();
 
 /// Returns the number of descriptors that this process may have open now.
 uint64_t OpenFileLimit();

@@ -23,10 +23,10 @@ namespace sixfold {
 namespace {
 
 constexpr size_t kZeroChunkBytes = 1 << 20;
-constexpr size_t kRestingChunkBytes = 128 << 10;
+constexpr size_t kThrottledChunkBytes = 128 << 10;
 // Zero filling stays this many times ahead of foreground writes.
-constexpr uint64_t kZerosAhead = 3;
-constexpr uint64_t kRests = 3;  // A pause lasts this many times as long as the preceding write.
+constexpr uint64_t kZeroFillLeadFactor = 3;
+constexpr uint64_t kZeroFillPauseFactor = 3;  // A pause lasts this many times as long as the preceding write.
 
 struct NetworkFileSystem {
   unsigned long magic;
@@ -51,27 +51,27 @@ std::string ParentOf(const std::string& path) {
 /// Fills a file with zeros. If `foreground` is not null, the disk is shared, so this writes small
 /// chunks and pauses after each. It runs at full speed if a caller waits for the file, or if
 /// foreground writes are so fast that the file will be needed soon.
-Status WriteZeros(int fd, uint64_t bytes, const PosixDisk::Others* others) {
+Status WriteZeros(int fd, uint64_t bytes, const PosixDisk::ForegroundActivity* foreground) {
   AlignedBuffer zeros(std::min<uint64_t>(kZeroChunkBytes, bytes));
   std::memset(zeros.data(), 0, zeros.capacity());
   const SystemClock clock;
-  const uint64_t before = others == nullptr ? 0 : others->written_bytes.load();
+  const uint64_t before = foreground == nullptr ? 0 : foreground->written_bytes.load();
   uint64_t part = 0;
   for (uint64_t at = 0; at < bytes; at += part) {
     const uint64_t begin_ns = clock.MonotonicNanos();
-    const bool rests = others != nullptr && !others->waited_for &&
-                       at >= kZerosAhead * (others->written_bytes - before);
-    part = std::min<uint64_t>(rests ? kRestingChunkBytes : zeros.capacity(), bytes - at);
+    const bool throttled = foreground != nullptr && !foreground->expedited &&
+                       at >= kZeroFillLeadFactor * (foreground->written_bytes - before);
+    part = std::min<uint64_t>(throttled ? kThrottledChunkBytes : zeros.capacity(), bytes - at);
     RETURN_IF_ERROR(WriteFully(fd, at, {zeros.data(), part}));
-    if (rests)
-      ::usleep(static_cast<useconds_t>(kRests * (clock.MonotonicNanos() - begin_ns) / 1000));
+    if (throttled)
+      ::usleep(static_cast<useconds_t>(kZeroFillPauseFactor * (clock.MonotonicNanos() - begin_ns) / 1000));
   }
   return OkStatus();
 }
 
 /// Creates the file under a temporary name and renames it, so that a crash cannot leave a partly
 /// zeroed file at `path`.
-Status WriteZeroFile(const std::string& path, uint64_t bytes, const PosixDisk::Others* others) {
+Status WriteZeroFile(const std::string& path, uint64_t bytes, const PosixDisk::ForegroundActivity* foreground) {
   const std::string partial = path + ".partial";
   {
     UniqueFd fd(open(partial.c_str(), O_CREAT | O_TRUNC | O_WRONLY | O_CLOEXEC | O_DIRECT, 0600));
@@ -82,7 +82,7 @@ Status WriteZeroFile(const std::string& path, uint64_t bytes, const PosixDisk::O
       unlink(partial.c_str());
       return ErrnoStatus(ENOSPC, fmt::format("create {} of {} bytes", path, bytes));
     }
-    RETURN_IF_ERROR(WithContext(WriteZeros(fd.get(), bytes, others), path));
+    RETURN_IF_ERROR(WithContext(WriteZeros(fd.get(), bytes, foreground), path));
     if (fsync(fd.get()) != 0) return ErrnoStatus(errno, fmt::format("sync {}", partial));
   }
   if (rename(partial.c_str(), path.c_str()) != 0)
@@ -124,13 +124,13 @@ class PosixDisk::PosixFile final : public File {
  public:
   PosixFile(PosixDisk& disk, std::shared_ptr<WriteRing::Target> target, uint64_t size)
       : disk_(disk), target_(std::move(target)), size_(size) {}
-  ~PosixFile() override { target_->wanted = false; }
+  ~PosixFile() override { target_->callbacks_enabled = false; }
 
   void SubmitWrite(uint64_t offset, std::string_view bytes, Done done) override {
     CHECK_EQ(offset % kBlockBytes, 0u);
     CHECK_EQ(bytes.size() % kBlockBytes, 0u);
     CHECK_EQ(reinterpret_cast<uintptr_t>(bytes.data()) % kBlockBytes, 0u);
-    disk_.others_.written_bytes.fetch_add(bytes.size(), std::memory_order_relaxed);
+    disk_.foreground_.written_bytes.fetch_add(bytes.size(), std::memory_order_relaxed);
     disk_.ring_->Submit(target_, offset, bytes, std::move(done));
   }
 
@@ -195,8 +195,8 @@ void PosixDisk::CreateZeroedInBackground(const std::string& path, uint64_t bytes
   auto status = std::make_shared<Status>();
   background_->Run(
       [this, path, bytes, status] {
-        *status = WriteZeroFile(path, bytes, &others_);
-        others_.waited_for = false;  // A caller that still waits calls Expedite() again.
+        *status = WriteZeroFile(path, bytes, &foreground_);
+        foreground_.expedited = false;  // A caller that still waits calls Expedite() again.
       },
       // This callback is posted to the loop, so it may run after the disk is destroyed.
       [this, alive = std::weak_ptr<bool>(alive_), path, status, done = std::move(done)] {

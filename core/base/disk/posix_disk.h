@@ -29,7 +29,7 @@ class PosixDisk final : public Disk {
   StatusOr<std::unique_ptr<File>> Open(const std::string& path) override;
   StatusOr<std::unique_ptr<File>> CreateZeroed(const std::string& path, uint64_t bytes) override;
   void CreateZeroedInBackground(const std::string& path, uint64_t bytes, OpenDone done) override;
-  void Hurry() override { others_.waited_for = true; }
+  void Expedite() override { foreground_.expedited = true; }
   void Flush() override;
   void SetAfterCompletions(std::function<void()> after) override;
   StatusOr<std::vector<std::string>> List(const std::string& directory) override;
@@ -48,16 +48,16 @@ class PosixDisk final : public Disk {
   size_t pending_writes() const;
 
   /// Describes the foreground activity by which the background thread throttles its zero filling.
-  struct Others {
+  struct ForegroundActivity {
     std::atomic<uint64_t> written_bytes = 0;
-    std::atomic<bool> waited_for = false;  // True if a caller waits for the new file.
+    std::atomic<bool> expedited = false;  // True if a caller waits for the new file.
   };
 
  private:
   class PosixFile;
 
   std::unique_ptr<WriteRing> ring_;
-  Others others_;
+  ForegroundActivity foreground_;
   /// Expires when the disk is destroyed.
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
   std::multiset<std::string> removing_;

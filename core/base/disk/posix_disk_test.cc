@@ -13,7 +13,7 @@ class PosixDiskTest : public testing::TestWithParam<bool> {
   EventLoop loop_;
 };
 
-TEST_P(PosixDiskTest, WritesAreThereAfterDone) {
+TEST_P(PosixDiskTest, CompletedWritesCanBeRead) {
   PosixDisk disk(loop_, GetParam());
   auto file = disk.CreateZeroed(directory_ / "a", 64 << 10);
   ASSERT_TRUE(file.ok()) << file.status();
@@ -40,14 +40,14 @@ TEST_P(PosixDiskTest, WritesAreThereAfterDone) {
 }
 
 /// Adjacent writes are coalesced into one, but each still gets its own callback.
-TEST_P(PosixDiskTest, ManyNeighboursAreAllThereAfterDone) {
+TEST_P(PosixDiskTest, CoalescedWritesAllComplete) {
   constexpr size_t kWrites = 700;  // More than fit in the ring or in one coalesced write.
   PosixDisk disk(loop_, GetParam());
   auto first = disk.CreateZeroed(directory_ / "a", kWrites * kBlockBytes);
   auto second = disk.CreateZeroed(directory_ / "b", kWrites * kBlockBytes);
   ASSERT_TRUE(first.ok() && second.ok());
   std::vector<AlignedBuffer> blocks;
-  std::vector<int> told(kWrites);
+  std::vector<int> callback_counts(kWrites);
   size_t left = kWrites;
   for (size_t i = 0; i < kWrites; ++i) {
     blocks.emplace_back(kBlockBytes)
@@ -55,13 +55,13 @@ TEST_P(PosixDiskTest, ManyNeighboursAreAllThereAfterDone) {
     File& file = i % 100 == 99 ? **second : **first;
     file.SubmitWrite(i * kBlockBytes, blocks.back().view(), [&, i](const Status& status) {
       EXPECT_TRUE(status.ok()) << status;
-      ++told[i];
+      ++callback_counts[i];
       if (--left == 0) loop_.Stop();
     });
   }
   disk.Flush();
   loop_.Run();
-  EXPECT_EQ(told, std::vector<int>(kWrites, 1));
+  EXPECT_EQ(callback_counts, std::vector<int>(kWrites, 1));
   AlignedBuffer back(kBlockBytes);
   for (size_t i = 0; i < kWrites; ++i) {
     File& file = i % 100 == 99 ? **second : **first;
@@ -82,9 +82,9 @@ TEST_P(PosixDiskTest, NoFinishedWriteGoesUnnoticed) {
     for (size_t i = 0; i < writes; ++i)
       file->SubmitWrite(2 * i * kBlockBytes, block.view(), [&](const Status&) { ++done; });
     disk.Flush();
-    bool given_up = false;
-    const auto patience = loop_.After(30'000'000, [&] { given_up = true; });
-    while (done < writes && !given_up) loop_.RunOnce();
+    bool timed_out = false;
+    const auto timeout = loop_.After(30'000'000, [&] { timed_out = true; });
+    while (done < writes && !timed_out) loop_.RunOnce();
     ASSERT_EQ(done, writes) << "round " << round;
   }
 }
@@ -93,9 +93,9 @@ TEST_P(PosixDiskTest, CreatesInBackground) {
   PosixDisk disk(loop_, GetParam());
   std::unique_ptr<File> file;
   disk.CreateZeroedInBackground(directory_ / "b", 3 << 20,
-                                [&](StatusOr<std::unique_ptr<File>> made) {
-                                  ASSERT_TRUE(made.ok()) << made.status();
-                                  file = std::move(*made);
+                                [&](StatusOr<std::unique_ptr<File>> created) {
+                                  ASSERT_TRUE(created.ok()) << created.status();
+                                  file = std::move(*created);
                                   loop_.Stop();
                                 });
   loop_.Run();

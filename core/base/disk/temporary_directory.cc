@@ -11,19 +11,19 @@
 
 namespace sixfold {
 
-StatusOr<TemporaryDirectory> TemporaryDirectory::Create(std::string_view what,
+StatusOr<TemporaryDirectory> TemporaryDirectory::Create(std::string_view purpose,
                                                         const std::string& parent) {
-  std::string path = fmt::format("{}/sixfold-{}-XXXXXX", parent, what);
+  std::string path = fmt::format("{}/sixfold-{}-XXXXXX", parent, purpose);
   if (::mkdtemp(path.data()) == nullptr) return ErrnoStatus(errno, "create " + path);
-  TemporaryDirectory made;
-  made.path_ = std::move(path);
-  return made;
+  TemporaryDirectory created;
+  created.path_ = std::move(path);
+  return created;
 }
 
-TemporaryDirectory::TemporaryDirectory(std::string_view what, const std::string& parent) {
-  auto made = Create(what, parent);
-  CHECK(made.ok(), "{}", made.ok() ? "" : ToString(made.status()));
-  *this = std::move(*made);
+TemporaryDirectory::TemporaryDirectory(std::string_view purpose, const std::string& parent) {
+  auto created = Create(purpose, parent);
+  CHECK(created.ok(), "{}", created.ok() ? "" : ToString(created.status()));
+  *this = std::move(*created);
 }
 
 TemporaryDirectory::~TemporaryDirectory() {

@@ -12,9 +12,9 @@ namespace sixfold {
 class TemporaryDirectory {
  public:
   /// Creates the directory <parent>/sixfold-<purpose>-XXXXXX with mkdtemp(3).
-  static StatusOr<TemporaryDirectory> Create(std::string_view what, const std::string& parent);
+  static StatusOr<TemporaryDirectory> Create(std::string_view purpose, const std::string& parent);
   /// Creates the directory as Create() does, but aborts on failure. It is meant for tests.
-  explicit TemporaryDirectory(std::string_view what, const std::string& parent = "/tmp");
+  explicit TemporaryDirectory(std::string_view purpose, const std::string& parent = "/tmp");
   ~TemporaryDirectory();
   TemporaryDirectory(TemporaryDirectory&& other) noexcept;
   TemporaryDirectory& operator=(TemporaryDirectory&& other) noexcept;

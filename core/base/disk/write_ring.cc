@@ -10,7 +10,7 @@ namespace sixfold {
 namespace {
 
 constexpr unsigned kRingEntries = 256;
-constexpr size_t kJoinedBytesMax = 1 << 20;
+constexpr size_t kMaxCoalescedBytes = 1 << 20;
 
 }  // namespace
 
@@ -25,13 +25,13 @@ Status WriteFully(int fd, uint64_t offset, std::string_view bytes) {
   return OkStatus();
 }
 
-bool WriteRing::Joined::Takes(const Write& next) const {
+bool WriteRing::CoalescedWrite::CanAppend(const Write& next) const {
   const Write& first = *writes.front();
   return next.target == first.target && next.offset == first.offset + bytes &&
-         bytes + next.bytes.size() <= kJoinedBytesMax;
+         bytes + next.bytes.size() <= kMaxCoalescedBytes;
 }
 
-void WriteRing::Joined::Add(WritePtr write) {
+void WriteRing::CoalescedWrite::Add(WritePtr write) {
   pieces.push_back({const_cast<char*>(write->bytes.data()), write->bytes.size()});
   bytes += write->bytes.size();
   writes.push_back(std::move(write));
@@ -53,24 +53,24 @@ WriteRing::WriteRing(EventLoop& loop, bool use_io_uring)
   wakeup_watch_ = loop_.WatchFd(wakeup_.get(), EventLoop::kRead, [this](unsigned) {
     uint64_t count;
     (void)!read(wakeup_.get(), &count, sizeof(count));
-    TellFinished();
+    ProcessCompletions();
   });
   if (has_ring_)
     ring_watch_ =
-        loop_.WatchFd(ring_.ring_fd, EventLoop::kRead, [this](unsigned) { TellFinished(); });
+        loop_.WatchFd(ring_.ring_fd, EventLoop::kRead, [this](unsigned) { ProcessCompletions(); });
 }
 
 WriteRing::~WriteRing() {
   ring_watch_.Cancel();
   if (!has_ring_) return;
-  while (under_way_ > 0) {
+  while (in_flight_ > 0) {
     io_uring_cqe* cqe = nullptr;
     const int waited = io_uring_wait_cqe(&ring_, &cqe);
     if (waited == -EINTR) continue;
     CHECK_EQ(waited, 0);
-    delete static_cast<Joined*>(io_uring_cqe_get_data(cqe));
+    delete static_cast<CoalescedWrite*>(io_uring_cqe_get_data(cqe));
     io_uring_cqe_seen(&ring_, cqe);
-    --under_way_;
+    --in_flight_;
   }
   io_uring_queue_exit(&ring_);
 }
@@ -85,7 +85,7 @@ void WriteRing::Flush() {
   while (!queued_.empty()) {
     if (!has_ring_ || queued_.front()->target->synchronous) {
       WriteNow(TakeQueued());
-    } else if (!GiveToKernel()) {
+    } else if (!PrepareSubmission()) {
       break;  // The rest is submitted when completions make room.
     }
   }
@@ -101,46 +101,46 @@ WriteRing::WritePtr WriteRing::TakeQueued() {
 
 /// Adds the next queued write, coalesced with the adjacent writes that follow it, to the submission
 /// queue. Returns false if the ring is full.
-bool WriteRing::GiveToKernel() {
-  io_uring_sqe* sqe = under_way_ < kRingEntries ? io_uring_get_sqe(&ring_) : nullptr;
+bool WriteRing::PrepareSubmission() {
+  io_uring_sqe* sqe = in_flight_ < kRingEntries ? io_uring_get_sqe(&ring_) : nullptr;
   if (sqe == nullptr) return false;
-  auto joined = std::make_unique<Joined>();
-  joined->Add(TakeQueued());
-  while (!queued_.empty() && joined->Takes(*queued_.front())) joined->Add(TakeQueued());
-  const Write& first = *joined->writes.front();
-  io_uring_prep_writev(sqe, first.target->fd.get(), joined->pieces.data(),
-                       static_cast<unsigned>(joined->pieces.size()), first.offset);
-  io_uring_sqe_set_data(sqe, joined.release());
-  ++under_way_;
+  auto coalesced = std::make_unique<CoalescedWrite>();
+  coalesced->Add(TakeQueued());
+  while (!queued_.empty() && coalesced->CanAppend(*queued_.front())) coalesced->Add(TakeQueued());
+  const Write& first = *coalesced->writes.front();
+  io_uring_prep_writev(sqe, first.target->fd.get(), coalesced->pieces.data(),
+                       static_cast<unsigned>(coalesced->pieces.size()), first.offset);
+  io_uring_sqe_set_data(sqe, coalesced.release());
+  ++in_flight_;
   return true;
 }
 
-void WriteRing::TellFinished() {
+void WriteRing::ProcessCompletions() {
   std::vector<Finished> finished;
   finished.swap(finished_);
   io_uring_cqe* cqe = nullptr;
   while (has_ring_ && io_uring_peek_cqe(&ring_, &cqe) == 0) {
-    const std::unique_ptr<Joined> joined(static_cast<Joined*>(io_uring_cqe_get_data(cqe)));
+    const std::unique_ptr<CoalescedWrite> coalesced(static_cast<CoalescedWrite*>(io_uring_cqe_get_data(cqe)));
     const int result = cqe->res;
     io_uring_cqe_seen(&ring_, cqe);
-    --under_way_;
-    OnCompletion(*joined, result, &finished);
+    --in_flight_;
+    OnCompletion(*coalesced, result, &finished);
   }
   for (auto& [write, status] : finished) {
-    if (write->target->wanted) write->done(std::move(status));
+    if (write->target->callbacks_enabled) write->done(std::move(status));
   }
   if (after_ && !finished.empty()) after_();
   Flush();
 }
 
-void WriteRing::OnCompletion(Joined& joined, int result, std::vector<Finished>* finished) {
+void WriteRing::OnCompletion(CoalescedWrite& coalesced, int result, std::vector<Finished>* finished) {
   const bool refused = result == -EINVAL || result == -EOPNOTSUPP;
-  if (refused) joined.writes.front()->target->synchronous = true;
+  if (refused) coalesced.writes.front()->target->synchronous = true;
   // A short write is repeated in full, which is safe because it writes the same bytes at the same
   // offset.
   const bool again = refused || result == -EINTR || result == -EAGAIN ||
-                     (result >= 0 && result < static_cast<int>(joined.bytes));
-  for (WritePtr& write : joined.writes) {
+                     (result >= 0 && result < static_cast<int>(coalesced.bytes));
+  for (WritePtr& write : coalesced.writes) {
     if (again) {
       queued_.push_back(std::move(write));
       continue;

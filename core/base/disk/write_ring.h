@@ -34,7 +34,7 @@ class WriteRing {
     std::string path;
     UniqueFd fd;
     bool synchronous = false;  // True if writes use pwrite() and fdatasync().
-    bool wanted = true;        // If false, the callbacks of its writes are skipped.
+    bool callbacks_enabled = true;        // If false, the callbacks of its writes are skipped.
   };
 
   /// Creates the ring. If `use_io_uring` is false, all writes use the fallback.
@@ -53,7 +53,7 @@ class WriteRing {
   /// Sets a function that runs after each round of completion callbacks.
   void set_after(std::function<void()> after) { after_ = std::move(after); }
   /// Returns the number of writes that are queued, in flight or waiting for their callback.
-  size_t pending() const { return queued_.size() + under_way_ + finished_.size(); }
+  size_t pending() const { return queued_.size() + in_flight_ + finished_.size(); }
 
  private:
   struct Write {
@@ -64,12 +64,12 @@ class WriteRing {
   };
   using WritePtr = std::unique_ptr<Write>;
   /// Holds adjacent writes to one file that are submitted as a single vectored write.
-  struct Joined {
+  struct CoalescedWrite {
     std::vector<WritePtr> writes;
     std::vector<iovec> pieces;
     size_t bytes = 0;
 
-    bool Takes(const Write& next) const;
+    bool CanAppend(const Write& next) const;
     void Add(WritePtr write);
   };
   struct Finished {
@@ -79,9 +79,9 @@ class WriteRing {
 
   static bool Start(io_uring* ring);
   WritePtr TakeQueued();
-  bool GiveToKernel();
-  void TellFinished();
-  void OnCompletion(Joined& joined, int result, std::vector<Finished>* finished);
+  bool PrepareSubmission();
+  void ProcessCompletions();
+  void OnCompletion(CoalescedWrite& coalesced, int result, std::vector<Finished>* finished);
   void WriteNow(WritePtr write);
 
   EventLoop& loop_;
@@ -92,7 +92,7 @@ class WriteRing {
   EventLoop::Watch ring_watch_;
   std::deque<WritePtr> queued_;
   std::vector<Finished> finished_;  // Writes completed by WriteNow().
-  size_t under_way_ = 0;
+  size_t in_flight_ = 0;
   std::function<void()> after_;
 };
 

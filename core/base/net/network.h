@@ -18,7 +18,7 @@ class Connection {
   /// Receives one message. `body` is valid until the callback returns. The callback may destroy the
   /// connection.
   using OnMessage = std::function<void(uint16_t type, std::string_view body)>;
-  using OnClose = std::function<void(const Status& why)>;
+  using OnClose = std::function<void(const Status& reason)>;
 
   /// Closes the connection without calling any callback.
   virtual ~Connection() = default;

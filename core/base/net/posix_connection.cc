@@ -17,13 +17,13 @@ namespace {
 constexpr size_t kFrameHeaderBytes = 8;
 constexpr size_t kReadChunkBytes = 64 << 10;
 constexpr size_t kReadBudgetBytes = 4 << 20;  // After this much, other sockets get their turn.
-constexpr size_t kSealTogetherBytes = 16 << 10;
+constexpr size_t kMaxSingleRecordBytes = 16 << 10;
 
 class PosixConnection final : public Connection {
  public:
   PosixConnection(EventLoop& loop, UniqueFd fd, std::unique_ptr<TlsStream> tls)
       : loop_(loop), fd_(std::move(fd)), tls_(std::move(tls)) {
-    if (tls_ != nullptr) sealed_.resize(kReadChunkBytes);
+    if (tls_ != nullptr) ciphertext_.resize(kReadChunkBytes);
   }
   ~PosixConnection() override {
     if (alive_ != nullptr) *alive_ = false;
@@ -48,7 +48,7 @@ class PosixConnection final : public Connection {
     std::string_view parts[3] = {{frame, sizeof(frame)}, head, rest};
     const bool was_empty = unsent() == 0;
     if (tls_ != nullptr) {
-      Seal(parts);
+      Encrypt(parts);
       if (was_empty) WriteOut();
     } else {
       if (was_empty) WriteParts(parts);
@@ -88,12 +88,12 @@ class PosixConnection final : public Connection {
   }
 
   /// Encrypts a message into `out_`. A small message becomes a single TLS record.
-  void Seal(const std::string_view (&parts)[3]) {
+  void Encrypt(const std::string_view (&parts)[3]) {
     const std::string front = std::string(parts[0]).append(parts[1]);
-    const bool together = front.size() + parts[2].size() <= kSealTogetherBytes;
+    const bool together = front.size() + parts[2].size() <= kMaxSingleRecordBytes;
     Status sealed = tls_->Write(together ? front + std::string(parts[2]) : front);
     if (sealed.ok() && !together) sealed = tls_->Write(parts[2]);
-    tls_->TakeCipher(&out_);
+    tls_->TakeCiphertext(&out_);
     if (!sealed.ok()) Break(std::move(sealed));
   }
 
@@ -129,18 +129,18 @@ class PosixConnection final : public Connection {
     size_t budget = kReadBudgetBytes;
     while (alive && !broken_ && budget > 0) {
       MakeRoom();
-      char* const to = tls_ != nullptr ? sealed_.data() : in_.data() + in_filled_;
-      const size_t room = tls_ != nullptr ? sealed_.size() : in_.size() - in_filled_;
+      char* const to = tls_ != nullptr ? ciphertext_.data() : in_.data() + in_filled_;
+      const size_t room = tls_ != nullptr ? ciphertext_.size() : in_.size() - in_filled_;
       const ssize_t n = recv(fd_.get(), to, room, MSG_DONTWAIT);
       const bool nothing = n < 0 && (errno == EAGAIN || errno == EINTR);
-      if (nothing && (tls_ == nullptr || opened_)) return;
+      if (nothing && (tls_ == nullptr || has_decrypted_)) return;
       if (!nothing && n <= 0)
         return Break(n == 0 ? Unavailable("connection closed by the peer")
                             : ErrnoStatus(errno, "receive"));
       const size_t count = nothing ? 0 : static_cast<size_t>(n);
       if (tls_ == nullptr) {
         in_filled_ += count;
-      } else if (Status opened = Open({to, count}); !opened.ok()) {
+      } else if (Status opened = Decrypt({to, count}); !opened.ok()) {
         return Break(std::move(opened));
       }
       budget -= std::min(budget, count);
@@ -155,8 +155,8 @@ class PosixConnection final : public Connection {
   }
 
   /// Decrypts received ciphertext and appends the plaintext to `in_`.
-  Status Open(std::string_view sealed) {
-    opened_ = true;
+  Status Decrypt(std::string_view sealed) {
+    has_decrypted_ = true;
     tls_->Received(sealed);
     for (size_t count = 1; count > 0;) {
       MakeRoom();
@@ -164,7 +164,7 @@ class PosixConnection final : public Connection {
       in_filled_ += count;
     }
     const bool was_empty = unsent() == 0;
-    tls_->TakeCipher(&out_);  // A key update from the peer requires a reply.
+    tls_->TakeCiphertext(&out_);  // A key update from the peer requires a reply.
     if (unsent() > 0 && was_empty) Watch();
     return OkStatus();
   }
@@ -189,23 +189,23 @@ class PosixConnection final : public Connection {
 
   /// Marks the connection as broken. `on_close_` is called later from the loop, never from within
   /// Send().
-  void Break(Status why) {
+  void Break(Status reason) {
     if (broken_) return;
     broken_ = true;
     first_read_.Cancel();
-    watch_ = loop_.After(0, [this, why = std::move(why)] {
+    watch_ = loop_.After(0, [this, reason = std::move(reason)] {
       watch_.Cancel();
       fd_.Reset();
       const OnClose on_close = std::move(on_close_);  // The callback may destroy this connection.
-      if (on_close) on_close(why);
+      if (on_close) on_close(reason);
     });
   }
 
   EventLoop& loop_;
   UniqueFd fd_;
   const std::unique_ptr<TlsStream> tls_;  // Null if the connection is not encrypted.
-  std::vector<char> sealed_;              // The receive buffer for ciphertext.
-  bool opened_ = false;  // True once data left over from the handshake has been decrypted.
+  std::vector<char> ciphertext_;              // The receive buffer for ciphertext.
+  bool has_decrypted_ = false;  // True once data left over from the handshake has been decrypted.
   OnMessage on_message_;
   OnClose on_close_;
   bool broken_ = false;

@@ -20,8 +20,8 @@ namespace sixfold {
 namespace {
 
 constexpr size_t kMaxHandshakes = 256;  // Concurrent TLS handshakes on one listener.
-constexpr uint64_t kConnectLimitUs = 2'000'000;
-constexpr uint64_t kRefusalEveryMs = 1'000;
+constexpr uint64_t kConnectTimeoutUs = 2'000'000;
+constexpr uint64_t kRefusalLogIntervalMs = 1'000;
 
 struct SocketAddress {
   sockaddr_storage storage{};
@@ -137,18 +137,18 @@ class PosixListener final : public Listener {
       } else {
         // Drop the oldest handshake, so that idle peers cannot lock out the cluster's hosts.
         if (handshakes_.size() >= kMaxHandshakes) handshakes_.erase(handshakes_.begin());
-        Greet(std::move(client), NumericAddress(peer, length));
+        StartHandshake(std::move(client), NumericAddress(peer, length));
       }
     }
   }
 
-  void Greet(UniqueFd client, std::string peer) {
+  void StartHandshake(UniqueFd client, std::string peer) {
     const uint64_t id = next_handshake_++;
     handshakes_[id] = std::make_unique<TlsHandshake>(
         loop_, std::move(client), TlsStream::Accept(*tls_),
         [this, id, peer = std::move(peer)](const Status& status) {
           const auto handshake = std::move(handshakes_.extract(id).mapped());
-          if (!status.ok()) return refusals_.Note(peer, status);
+          if (!status.ok()) return refusals_.Record(peer, status);
           on_accept_(MakePosixConnection(loop_, handshake->TakeFd(), handshake->TakeStream()));
         });
   }
@@ -175,17 +175,17 @@ StatusOr<UniqueFd> BeginConnect(SocketAddress& address, const std::string& text)
 
 }  // namespace
 
-void RefusalLog::Note(const std::string& peer, const Status& why) {
+void RefusalLog::Record(const std::string& peer, const Status& reason) {
   const uint64_t now_ms = clock_.MonotonicMillis();
-  if (logged_ms_ != 0 && now_ms - logged_ms_ < kRefusalEveryMs) {
-    ++left_out_;
+  if (logged_ms_ != 0 && now_ms - logged_ms_ < kRefusalLogIntervalMs) {
+    ++suppressed_;
     return;
   }
   logged_ms_ = now_ms;
-  const uint64_t left_out = std::exchange(left_out_, 0);
+  const uint64_t suppressed = std::exchange(suppressed_, 0);
   log::Warning(
-      "refused {}: {}{}", peer, MessageOf(why),
-      left_out == 0 ? "" : fmt::format(" ({} earlier refusals were not logged)", left_out));
+      "refused {}: {}{}", peer, MessageOf(reason),
+      suppressed == 0 ? "" : fmt::format(" ({} earlier refusals were not logged)", suppressed));
 }
 
 /// Establishes one outgoing connection: the socket connect and, for TLS, the handshake.
@@ -201,9 +201,9 @@ class PosixNetwork::Attempt {
     }
     watch_ =
         network_.loop_.WatchFd(fd_.get(), EventLoop::kWrite, [this](unsigned) { Connected(); });
-    limit_ = network_.loop_.After(kConnectLimitUs, [this] {
+    timeout_ = network_.loop_.After(kConnectTimeoutUs, [this] {
       Finish(DeadlineExceeded("connect to {}: timed out after {} s", text_,
-                              kConnectLimitUs / 1'000'000));
+                              kConnectTimeoutUs / 1'000'000));
     });
   }
 
@@ -222,7 +222,7 @@ class PosixNetwork::Attempt {
 
   void Connected() {
     const EventLoop::Watch watch = std::move(watch_);
-    limit_.Cancel();
+    timeout_.Cancel();
     int error = 0;
     socklen_t length = sizeof(error);
     getsockopt(fd_.get(), SOL_SOCKET, SO_ERROR, &error, &length);
@@ -230,21 +230,21 @@ class PosixNetwork::Attempt {
     if (!tls_) return Finish(MakePosixConnection(network_.loop_, std::move(fd_), nullptr));
     handshake_ = std::make_unique<TlsHandshake>(network_.loop_, std::move(fd_),
                                                 TlsStream::Connect(*network_.tls_, peer_),
-                                                [this](const Status& status) { Greeted(status); });
+                                                [this](const Status& status) { OnHandshakeDone(status); });
   }
 
-  void Greeted(const Status& status) {
+  void OnHandshakeDone(const Status& status) {
     const auto handshake = std::move(handshake_);
     if (!status.ok()) {
-      network_.refusals_.Note(text_, status);
+      network_.refusals_.Record(text_, status);
       return Finish(WithContext(status, text_));
     }
     Finish(MakePosixConnection(network_.loop_, handshake->TakeFd(), handshake->TakeStream()));
   }
 
-  void Finish(StatusOr<std::unique_ptr<Connection>> made) {
+  void Finish(StatusOr<std::unique_ptr<Connection>> connected) {
     const Finished finished = std::move(finished_);  // The callback destroys this attempt.
-    finished(std::move(made));
+    finished(std::move(connected));
   }
 
   PosixNetwork& network_;
@@ -255,7 +255,7 @@ class PosixNetwork::Attempt {
   std::string peer_;
   std::unique_ptr<TlsHandshake> handshake_;
   EventLoop::Watch watch_;
-  EventLoop::Watch limit_;
+  EventLoop::Watch timeout_;
 };
 
 PosixNetwork::PosixNetwork(EventLoop& loop, const TlsIdentity* tls) : loop_(loop), tls_(tls) {}
@@ -287,9 +287,9 @@ void PosixNetwork::Connect(const std::string& text, OnConnect on_connect) {
   const uint64_t id = next_attempt_++;
   attempts_[id] = std::make_unique<Attempt>(
       *this, text,
-      [this, id, on_connect = std::move(on_connect)](StatusOr<std::unique_ptr<Connection>> made) {
+      [this, id, on_connect = std::move(on_connect)](StatusOr<std::unique_ptr<Connection>> connected) {
         const auto attempt = std::move(attempts_.extract(id).mapped());
-        on_connect(std::move(made));
+        on_connect(std::move(connected));
       });
 }
 

@@ -29,12 +29,12 @@ class TlsIdentity;
 class RefusalLog {
  public:
   /// Logs a warning, or only counts the failure if the last warning was less than a second ago.
-  void Note(const std::string& peer, const Status& why);
+  void Record(const std::string& peer, const Status& reason);
 
  private:
   const SystemClock clock_{};
   uint64_t logged_ms_ = 0;
-  uint64_t left_out_ = 0;
+  uint64_t suppressed_ = 0;
 };
 
 /// Creates listeners and connections on real sockets.

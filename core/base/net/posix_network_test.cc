@@ -26,9 +26,9 @@ void RunEcho(const std::string& address) {
   ASSERT_TRUE(listener.ok()) << listener.status();
   const std::string big(9 << 20, 'b');
   int answers = 0;
-  network.Connect((*listener)->address(), [&](StatusOr<std::unique_ptr<Connection>> made) {
-    ASSERT_TRUE(made.ok()) << made.status();
-    echo.client = std::move(*made);
+  network.Connect((*listener)->address(), [&](StatusOr<std::unique_ptr<Connection>> connected) {
+    ASSERT_TRUE(connected.ok()) << connected.status();
+    echo.client = std::move(*connected);
     echo.client->Start(
         [&](uint16_t type, std::string_view body) {
           ++answers;
@@ -60,8 +60,8 @@ TEST(PosixNetwork, RefusedConnectionIsReported) {
   PosixNetwork network(loop);
   Status status;
   network.Connect("unix:/tmp/sixfold-no-listener.sock",
-                  [&](StatusOr<std::unique_ptr<Connection>> made) {
-                    status = made.status();
+                  [&](StatusOr<std::unique_ptr<Connection>> connected) {
+                    status = connected.status();
                     loop.Stop();
                   });
   loop.Run();

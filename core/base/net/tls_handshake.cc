@@ -8,7 +8,7 @@ namespace sixfold {
 
 namespace {
 
-constexpr uint64_t kHandshakeLimitUs = 5'000'000;
+constexpr uint64_t kHandshakeTimeoutUs = 5'000'000;
 constexpr size_t kHandshakeReadBytes = 16 << 10;
 
 }  // namespace
@@ -16,20 +16,20 @@ constexpr size_t kHandshakeReadBytes = 16 << 10;
 TlsHandshake::TlsHandshake(EventLoop& loop, UniqueFd fd, std::unique_ptr<TlsStream> stream,
                            Done done)
     : loop_(loop), fd_(std::move(fd)), stream_(std::move(stream)), done_(std::move(done)) {
-  limit_ = loop_.After(kHandshakeLimitUs, [this] {
-    Finish(DeadlineExceeded("TLS handshake: timed out after {} s", kHandshakeLimitUs / 1'000'000));
+  timeout_ = loop_.After(kHandshakeTimeoutUs, [this] {
+    Finish(DeadlineExceeded("TLS handshake: timed out after {} s", kHandshakeTimeoutUs / 1'000'000));
   });
   // The connecting side sends first. The accepting side finds nothing to read and waits.
   watch_ = loop_.After(0, [this] { OnReady(); });
 }
 
 void TlsHandshake::OnReady() {
-  const auto over = Advance();
+  const auto complete = Advance();
   // Send even after a failure, because the TLS alert gives the peer the reason.
   const Status sent = SendOut();
-  if (!over.ok()) return Finish(over.status());
+  if (!complete.ok()) return Finish(complete.status());
   if (!sent.ok()) return Finish(sent);
-  if (*over && out_.empty()) return Finish(OkStatus());
+  if (*complete && out_.empty()) return Finish(OkStatus());
   Watch();
 }
 
@@ -40,9 +40,9 @@ StatusOr<bool> TlsHandshake::Advance() {
   if (count < 0 && errno != EAGAIN && errno != EINTR)
     return ErrnoStatus(errno, "TLS handshake: receive");
   if (count > 0) stream_->Received({bytes, static_cast<size_t>(count)});
-  auto over = stream_->Handshake();
-  stream_->TakeCipher(&out_);
-  return over;
+  auto complete = stream_->Handshake();
+  stream_->TakeCiphertext(&out_);
+  return complete;
 }
 
 Status TlsHandshake::SendOut() {
@@ -62,7 +62,7 @@ void TlsHandshake::Watch() {
 
 void TlsHandshake::Finish(const Status& status) {
   watch_.Cancel();
-  limit_.Cancel();
+  timeout_.Cancel();
   const Done done = std::move(done_);  // The callback may destroy this handshake.
   done(status);
 }

@@ -38,7 +38,7 @@ class TlsHandshake {
   Done done_;
   std::string out_;
   EventLoop::Watch watch_;
-  EventLoop::Watch limit_;
+  EventLoop::Watch timeout_;
 };
 
 }  // namespace sixfold

@@ -80,7 +80,7 @@ TlsIdentity::TlsIdentity(TlsFiles files, std::vector<std::string> peers)
       peers_(std::move(peers)),
       renewal_(std::make_unique<TlsRenewal>(
           std::vector<std::string>{files_.ca, files_.cert, files_.key}, files_.cert, "other hosts",
-          [this] { return ReadAgain(); })) {}
+          [this] { return Reload(); })) {}
 
 TlsIdentity::~TlsIdentity() = default;
 
@@ -91,12 +91,12 @@ StatusOr<std::unique_ptr<TlsIdentity>> TlsIdentity::Load(const TlsFiles& files,
   return identity;
 }
 
-Status TlsIdentity::CheckOwn(const std::string& host) {
+Status TlsIdentity::CheckOwnCertificate(const std::string& host) {
   own_name_ = host;
   return CheckCertificate(context_.get(), files_.cert, host);
 }
 
-StatusOr<std::shared_ptr<ssl_ctx_st>> TlsIdentity::ReadAgain() const {
+StatusOr<std::shared_ptr<ssl_ctx_st>> TlsIdentity::Reload() const {
   ASSIGN_OR_RETURN(TlsRenewal::Context read, ReadIdentity(files_));
   if (!own_name_.empty()) RETURN_IF_ERROR(CheckCertificate(read.get(), files_.cert, own_name_));
   return read;
@@ -183,7 +183,7 @@ Status TlsStream::Write(std::string_view plain) {
   return OkStatus();
 }
 
-void TlsStream::TakeCipher(std::string* out) {
+void TlsStream::TakeCiphertext(std::string* out) {
   BIO* const bio = SSL_get_wbio(ssl_);
   char* bytes = nullptr;
   const long size = BIO_get_mem_data(bio, &bytes);

@@ -45,7 +45,7 @@ class TlsIdentity {
   /// Verifies that other hosts will accept this host's certificate: it is signed by the CA, is
   /// currently valid and names `host`. Returns FailedPrecondition otherwise. Replacement files must
   /// pass the same check from then on. Call it before sharing the identity with other threads.
-  Status CheckOwn(const std::string& host);
+  Status CheckOwnCertificate(const std::string& host);
 
   const std::vector<std::string>& peers() const { return peers_; }
   /// Returns the OpenSSL context for a new connection, reloading files that have changed.
@@ -54,11 +54,11 @@ class TlsIdentity {
 
  private:
   TlsIdentity(TlsFiles files, std::vector<std::string> peers);
-  StatusOr<std::shared_ptr<ssl_ctx_st>> ReadAgain() const;
+  StatusOr<std::shared_ptr<ssl_ctx_st>> Reload() const;
 
   const TlsFiles files_;
   const std::vector<std::string> peers_;
-  std::string own_name_;                 // Empty until CheckOwn() is called.
+  std::string own_name_;                 // Empty until CheckOwnCertificate() is called.
   std::shared_ptr<ssl_ctx_st> context_;  // The context of the initially loaded files.
   std::unique_ptr<TlsRenewal> renewal_;
 };
@@ -87,7 +87,7 @@ class TlsStream {
   Status Write(std::string_view plain);
   /// Appends the ciphertext that must be sent to `out`. Call it after each Handshake(), Read() and
   /// Write(), even a failed one.
-  void TakeCipher(std::string* out);
+  void TakeCiphertext(std::string* out);
 
  private:
   TlsStream(const TlsIdentity& identity, bool connects, std::string host);

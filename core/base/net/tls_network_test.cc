@@ -48,9 +48,9 @@ class TlsNetworkTest : public testing::Test {
     std::vector<std::unique_ptr<Connection>> accepted;
     std::unique_ptr<Connection> connection;
     bool echoed = false;
-    const auto listener = server.Listen("tls:127.0.0.1:0", [&](std::unique_ptr<Connection> made) {
+    const auto listener = server.Listen("tls:127.0.0.1:0", [&](std::unique_ptr<Connection> connected) {
       ++accepted_;
-      accepted.push_back(std::move(made));
+      accepted.push_back(std::move(connected));
       accepted.back()->Start([&, raw = accepted.back().get()](
                                  uint16_t type, std::string_view body) { raw->Send(type, body); },
                              [](const Status&) {});
@@ -59,24 +59,24 @@ class TlsNetworkTest : public testing::Test {
     const std::string address = (*listener)->address();
     EXPECT_TRUE(address.starts_with("tls:127.0.0.1:"));
     client.Connect(fmt::format("tls:{}@{}", name, address.substr(4)),
-                   [&](StatusOr<std::unique_ptr<Connection>> made) {
-                     error_ = made.status();
-                     if (!made.ok()) return loop_.Stop();
-                     connection = std::move(*made);
+                   [&](StatusOr<std::unique_ptr<Connection>> connected) {
+                     error_ = connected.status();
+                     if (!connected.ok()) return loop_.Stop();
+                     connection = std::move(*connected);
                      connection->Start(
                          [&](uint16_t, std::string_view body) {
                            echoed = body == "hello";
                            loop_.Stop();
                          },
-                         [&](const Status& why) {
-                           error_ = why;
+                         [&](const Status& reason) {
+                           error_ = reason;
                            loop_.Stop();
                          });
                      connection->Send(7, "hel", "lo");
                    });
     loop_.Run();
     // Give the other side time to log its refusal.
-    for (int i = 0; !echoed && i < 100 && log_.find("refused") == std::string::npos; ++i) Turn();
+    for (int i = 0; !echoed && i < 100 && log_.find("refused") == std::string::npos; ++i) RunLoopBriefly();
     return echoed;
   }
   /// Replaces each file atomically, as certificate renewal tools do.
@@ -86,15 +86,15 @@ class TlsNetworkTest : public testing::Test {
       std::filesystem::rename(files.*file + ".new", files.*file);
     }
   }
-  void Turn() {
+  void RunLoopBriefly() {
     const auto limit = loop_.After(10'000, [this] { loop_.Stop(); });
     loop_.Run();
   }
 
   EventLoop loop_;
   const TemporaryDirectory directory_{"tls"};
-  TestAuthority ours_{directory_.path(), "ca"};
-  TestAuthority theirs_{directory_.path(), "other-ca"};
+  TestCa ours_{directory_.path(), "ca"};
+  TestCa theirs_{directory_.path(), "other-ca"};
   std::string log_;
   Status error_;
   int accepted_ = 0;
@@ -111,16 +111,16 @@ TEST_F(TlsNetworkTest, LargeMessagesAndManySmallOnesPass) {
   std::unique_ptr<Connection> server, client;
   const std::string big(9 << 20, 'b');
   size_t answers = 0, bytes = 0;
-  const auto listener = network.Listen("tls:127.0.0.1:0", [&](std::unique_ptr<Connection> made) {
-    server = std::move(made);
+  const auto listener = network.Listen("tls:127.0.0.1:0", [&](std::unique_ptr<Connection> connected) {
+    server = std::move(connected);
     server->Start([&](uint16_t type, std::string_view body) { server->Send(type + 1, body); },
                   [&](const Status&) {});
   });
   ASSERT_TRUE(listener.ok());
   network.Connect("tls:host-a@" + (*listener)->address().substr(4),
-                  [&](StatusOr<std::unique_ptr<Connection>> made) {
-                    ASSERT_TRUE(made.ok()) << ToString(made.status());
-                    client = std::move(*made);
+                  [&](StatusOr<std::unique_ptr<Connection>> connected) {
+                    ASSERT_TRUE(connected.ok()) << ToString(connected.status());
+                    client = std::move(*connected);
                     client->Send(1, "before Start");
                     client->Start(
                         [&](uint16_t type, std::string_view body) {
@@ -130,7 +130,7 @@ TEST_F(TlsNetworkTest, LargeMessagesAndManySmallOnesPass) {
                           loop_.Stop();
                           client.reset();  // This also destroys the running lambda.
                         },
-                        [&](const Status& why) { FAIL() << ToString(why); });
+                        [&](const Status& reason) { FAIL() << ToString(reason); });
                     client->Send(1, "ab", big);
                     for (int i = 0; i < 1000; ++i) client->Send(1, "small", "one");
                   });
@@ -139,14 +139,14 @@ TEST_F(TlsNetworkTest, LargeMessagesAndManySmallOnesPass) {
   EXPECT_EQ(bytes, 12 + 2 + big.size() + 8000);
 }
 
-TEST_F(TlsNetworkTest, AnotherAuthorityIsRefusedByBothSides) {
+TEST_F(TlsNetworkTest, AnotherCaIsRefusedByBothSides) {
   EXPECT_FALSE(Echoes(ours_.Issue("host-a"), theirs_.Issue("host-b"), "host-a"));
   EXPECT_EQ(accepted_, 0);
   EXPECT_THAT(log_, HasSubstr("refused tls:host-a@127.0.0.1:"));
   EXPECT_THAT(log_, HasSubstr("certificate is refused: unable to get local issuer"));
 }
 
-TEST_F(TlsNetworkTest, AClientOfAnotherAuthorityIsRefusedThoughItBelievesUs) {
+TEST_F(TlsNetworkTest, ClientOfAnotherCaIsRefusedEvenIfItTrustsOurs) {
   TlsFiles files = theirs_.Issue("host-b");
   files.ca = ours_.Issue("host-b").ca;
   EXPECT_FALSE(Echoes(ours_.Issue("host-a"), files, "host-a"));
@@ -161,7 +161,7 @@ TEST_F(TlsNetworkTest, AnExpiredCertificateIsRefused) {
   EXPECT_THAT(log_, HasSubstr("the peer's certificate is refused: certificate has expired"));
 }
 
-TEST_F(TlsNetworkTest, AnotherHostsCertificateIsNotEnoughToConnectTo) {
+TEST_F(TlsNetworkTest, ServerWithAnotherHostsCertificateIsRefused) {
   EXPECT_FALSE(Echoes(ours_.Issue("host-b"), ours_.Issue("host-a"), "host-a"));
   EXPECT_THAT(std::string(MessageOf(error_)), HasSubstr("it does not name host-a"));
 }
@@ -172,13 +172,13 @@ TEST_F(TlsNetworkTest, AHostThatIsNotOfTheClusterIsRefused) {
   EXPECT_THAT(log_, HasSubstr("it names no host of this cluster"));
 }
 
-TEST_F(TlsNetworkTest, FilesThatAreReplacedCountFromTheNextConnection) {
+TEST_F(TlsNetworkTest, ReplacedFilesApplyToTheNextConnection) {
   const TlsFiles files{directory_ / "live-ca.pem", directory_ / "live.pem",
                        directory_ / "live.key"};
   Replace(files, ours_.Issue("host-a"));
   const auto renewed = Load(files), of_ours = Load(ours_.Issue("host-b")),
              of_theirs = Load(theirs_.Issue("host-b"));
-  ASSERT_TRUE(renewed->CheckOwn("host-a").ok());
+  ASSERT_TRUE(renewed->CheckOwnCertificate("host-a").ok());
   EXPECT_TRUE(Echoes(*renewed, *of_ours, "host-a"));
   EXPECT_FALSE(Echoes(*renewed, *of_theirs, "host-a"));
 
@@ -201,44 +201,44 @@ TEST_F(TlsNetworkTest, PlainBytesAreRefused) {
       tls.Listen("tls:127.0.0.1:0", [&](std::unique_ptr<Connection>) { ++accepted; });
   ASSERT_TRUE(listener.ok());
   std::unique_ptr<Connection> connection;
-  Status why;
+  Status reason;
   plain.Connect("tcp:" + (*listener)->address().substr(4),
-                [&](StatusOr<std::unique_ptr<Connection>> made) {
-                  ASSERT_TRUE(made.ok());
-                  connection = std::move(*made);
+                [&](StatusOr<std::unique_ptr<Connection>> connected) {
+                  ASSERT_TRUE(connected.ok());
+                  connection = std::move(*connected);
                   connection->Start([](uint16_t, std::string_view) { FAIL(); },
                                     [&](const Status& status) {
-                                      why = status;
+                                      reason = status;
                                       loop_.Stop();
                                     });
                   connection->Send(1, "hello");
                 });
   loop_.Run();
-  EXPECT_FALSE(why.ok());
+  EXPECT_FALSE(reason.ok());
   EXPECT_EQ(accepted, 0);
   EXPECT_THAT(log_, HasSubstr("refused 127.0.0.1:"));
   EXPECT_THAT(log_, HasSubstr("wrong version number"));
 }
 
-TEST_F(TlsNetworkTest, WhoNeverBeginsTheHandshakeKeepsNobodyOut) {
+TEST_F(TlsNetworkTest, IdlePeersDoNotBlockHandshakes) {
   const auto identity = Load(ours_.Issue("host-a"));
   PosixNetwork network(loop_, identity.get());
   const auto listener = network.Listen("tls:127.0.0.1:0", [](std::unique_ptr<Connection>) {});
   ASSERT_TRUE(listener.ok());
   const std::string address = (*listener)->address().substr(4);
-  std::vector<std::unique_ptr<Connection>> silent;
+  std::vector<std::unique_ptr<Connection>> idle;
   for (size_t wanted = 100; wanted <= 300; wanted += 100) {  // Stay within the listen backlog.
     for (int i = 0; i < 100; ++i)
-      network.Connect("tcp:" + address, [&](StatusOr<std::unique_ptr<Connection>> made) {
-        ASSERT_TRUE(made.ok()) << ToString(made.status());
-        silent.push_back(std::move(*made));
-        if (silent.size() == wanted) loop_.Stop();
+      network.Connect("tcp:" + address, [&](StatusOr<std::unique_ptr<Connection>> connected) {
+        ASSERT_TRUE(connected.ok()) << ToString(connected.status());
+        idle.push_back(std::move(*connected));
+        if (idle.size() == wanted) loop_.Stop();
       });
     loop_.Run();
   }
   Status status;
-  network.Connect("tls:host-a@" + address, [&](StatusOr<std::unique_ptr<Connection>> made) {
-    status = made.status();
+  network.Connect("tls:host-a@" + address, [&](StatusOr<std::unique_ptr<Connection>> connected) {
+    status = connected.status();
     loop_.Stop();
   });
   loop_.Run();
@@ -249,8 +249,8 @@ TEST_F(TlsNetworkTest, WithoutACertificateThereIsNoTls) {
   PosixNetwork network(loop_);
   EXPECT_FALSE(network.Listen("tls:127.0.0.1:0", [](std::unique_ptr<Connection>) {}).ok());
   Status status;
-  network.Connect("tls:host-a@127.0.0.1:1", [&](StatusOr<std::unique_ptr<Connection>> made) {
-    status = made.status();
+  network.Connect("tls:host-a@127.0.0.1:1", [&](StatusOr<std::unique_ptr<Connection>> connected) {
+    status = connected.status();
     loop_.Stop();
   });
   loop_.Run();
@@ -260,20 +260,20 @@ TEST_F(TlsNetworkTest, WithoutACertificateThereIsNoTls) {
 TEST_F(TlsNetworkTest, TheLogIsNotFlooded) {
   const auto identity = Load(ours_.Issue("host-a"));
   RefusalLog refusals;
-  for (int i = 0; i < 1000; ++i) refusals.Note("10.0.0.1:1", Unavailable("no"));
+  for (int i = 0; i < 1000; ++i) refusals.Record("10.0.0.1:1", Unavailable("no"));
   EXPECT_LE(std::count(log_.begin(), log_.end(), '\n'), 2);
 }
 
 TEST_F(TlsNetworkTest, FilesAreCheckedAtTheStart) {
   const TlsFiles good = ours_.Issue("host-a");
-  EXPECT_TRUE(Load(good)->CheckOwn("host-a").ok());
-  EXPECT_THAT(std::string(MessageOf(Load(good)->CheckOwn("host-b"))),
+  EXPECT_TRUE(Load(good)->CheckOwnCertificate("host-a").ok());
+  EXPECT_THAT(std::string(MessageOf(Load(good)->CheckOwnCertificate("host-b"))),
               HasSubstr("does not name host host-b"));
-  EXPECT_THAT(std::string(MessageOf(Load(ours_.Issue("host-a", -60))->CheckOwn("host-a"))),
+  EXPECT_THAT(std::string(MessageOf(Load(ours_.Issue("host-a", -60))->CheckOwnCertificate("host-a"))),
               HasSubstr("certificate has expired"));
   TlsFiles files = theirs_.Issue("host-a");
   files.ca = good.ca;
-  EXPECT_THAT(std::string(MessageOf(Load(files)->CheckOwn("host-a"))),
+  EXPECT_THAT(std::string(MessageOf(Load(files)->CheckOwnCertificate("host-a"))),
               HasSubstr("unable to get local issuer"));
   files = good;
   files.key = ours_.Issue("host-a").key;

@@ -6,16 +6,16 @@
 
 namespace sixfold {
 
-TlsRenewal::TlsRenewal(std::vector<std::string> files, std::string name, std::string viewers,
+TlsRenewal::TlsRenewal(std::vector<std::string> files, std::string name, std::string audience,
                        Read read)
     : files_(std::move(files)),
       name_(std::move(name)),
-      viewers_(std::move(viewers)),
+      audience_(std::move(audience)),
       read_(std::move(read)),
-      seen_(Look()) {}
+      fingerprint_(Fingerprint()) {}
 
 /// Returns a string that changes whenever one of the files is replaced or modified.
-std::string TlsRenewal::Look() const {
+std::string TlsRenewal::Fingerprint() const {
   std::string seen;
   for (const std::string& file : files_) {
     struct stat info {};
@@ -28,16 +28,16 @@ std::string TlsRenewal::Look() const {
 
 TlsRenewal::Context TlsRenewal::Newest() {
   MutexLock lock(mutex_);
-  std::string now = Look();
-  if (now == seen_) return newest_;
-  seen_ = std::move(now);
+  std::string now = Fingerprint();
+  if (now == fingerprint_) return newest_;
+  fingerprint_ = std::move(now);
   auto read = read_();
   if (read.ok()) {
     newest_ = *std::move(read);
-    log::Info("reloaded certificate {}; serving it to {} from now on", name_, viewers_);
+    log::Info("reloaded certificate {}; serving it to {} from now on", name_, audience_);
   } else {
     log::Warning("cannot reload certificate {}: {}; still serving the previous certificate to {}",
-                 name_, MessageOf(read.status()), viewers_);
+                 name_, MessageOf(read.status()), audience_);
   }
   return newest_;
 }

@@ -26,21 +26,21 @@ class TlsRenewal {
   /// Records the current state of `files`. Construct it before the files are first read, so that no
   /// change is missed. `read` loads them. `name` identifies the files in log messages, and
   /// `audience` names the peers that receive the certificate.
-  TlsRenewal(std::vector<std::string> files, std::string name, std::string viewers, Read read);
+  TlsRenewal(std::vector<std::string> files, std::string name, std::string audience, Read read);
 
   /// Reloads the files if they have changed, and returns the last context that loaded successfully.
   /// Returns null if no replacement has been loaded yet.
   Context Newest();
 
  private:
-  std::string Look() const;
+  std::string Fingerprint() const;
 
   const std::vector<std::string> files_;
   const std::string name_;
-  const std::string viewers_;
+  const std::string audience_;
   const Read read_;
   Mutex mutex_;
-  std::string seen_ ABSL_GUARDED_BY(mutex_);
+  std::string fingerprint_ ABSL_GUARDED_BY(mutex_);
   Context newest_ ABSL_GUARDED_BY(mutex_);
 };
 

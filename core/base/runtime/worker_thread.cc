@@ -28,14 +28,14 @@ void SetDiskPriority(int priority) {
 
 /// Puts the calling thread in the idle I/O class. With an I/O scheduler that supports priorities
 /// (mq-deadline, bfq), its requests then wait for all others, for up to ten seconds on a busy disk.
-void ReadAndWriteLast() {
+void SetIdleIoPriority() {
   constexpr int kClassShift = 13, kIdleClass = 3;
   SetDiskPriority(kIdleClass << kClassShift);
 }
 
 /// Lowers the calling thread's CPU priority so that it gets about a tenth of a contended CPU. It
 /// must not be starved completely, because it may hold a lock that other threads wait for.
-void ComputeLast() {
+void LowerCpuPriority() {
   constexpr int kNice = 10;
   (void)::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), kNice);
 }
@@ -51,8 +51,8 @@ struct WorkerThread::Queue {
   Queue(TaskLoop& loop, Priority priority)
       : home(loop), thread([this, priority] {
           const AlternateSignalStack signal_stack;
-          if (priority != Priority::kNormal) ReadAndWriteLast();
-          if (priority == Priority::kLast) ComputeLast();
+          if (priority != Priority::kNormal) SetIdleIoPriority();
+          if (priority == Priority::kLowIoAndCpu) LowerCpuPriority();
           Loop();
         }) {}
   ~Queue() {
@@ -111,14 +111,14 @@ void WorkerThread::RunParts(size_t count, const std::function<void(size_t)>& par
   for (std::thread& other : others) other.join();
 }
 
-InTurnAtDisk::InTurnAtDisk(bool wanted)
-    : before_(wanted ? static_cast<int>(syscall(SYS_ioprio_get, kWhoProcess, kThisThread)) : -1) {
-  constexpr int kAsOthers = 0;
-  if (before_ != -1) SetDiskPriority(kAsOthers);
+NormalIoPriorityScope::NormalIoPriorityScope(bool enabled)
+    : previous_(enabled ? static_cast<int>(syscall(SYS_ioprio_get, kWhoProcess, kThisThread)) : -1) {
+  constexpr int kDefaultPriority = 0;
+  if (previous_ != -1) SetDiskPriority(kDefaultPriority);
 }
 
-InTurnAtDisk::~InTurnAtDisk() {
-  if (before_ != -1) SetDiskPriority(before_);
+NormalIoPriorityScope::~NormalIoPriorityScope() {
+  if (previous_ != -1) SetDiskPriority(previous_);
 }
 
 }  // namespace sixfold

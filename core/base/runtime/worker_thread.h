@@ -14,8 +14,8 @@ class WorkerThread final : public BackgroundWorker {
  public:
   enum class Priority {
     kNormal,
-    kReadAndWriteLast,  // Idle I/O priority, for work that can be delayed by seconds.
-    kLast,              // Idle I/O priority and reduced CPU priority.
+    kLowIo,  // Idle I/O priority, for work that can be delayed by seconds.
+    kLowIoAndCpu,              // Idle I/O priority and reduced CPU priority.
   };
 
   /// Starts the thread. Completion callbacks are posted to `home`.
@@ -32,16 +32,16 @@ class WorkerThread final : public BackgroundWorker {
 /// Gives the calling thread normal I/O priority until the end of the scope, regardless of its
 /// worker's priority. Threads started in the scope inherit it. Use it for a job that other work is
 /// waiting for.
-class InTurnAtDisk {
+class NormalIoPriorityScope {
  public:
   /// Has no effect if `enabled` is false.
-  explicit InTurnAtDisk(bool wanted);
-  ~InTurnAtDisk();
-  InTurnAtDisk(const InTurnAtDisk&) = delete;
-  InTurnAtDisk& operator=(const InTurnAtDisk&) = delete;
+  explicit NormalIoPriorityScope(bool enabled);
+  ~NormalIoPriorityScope();
+  NormalIoPriorityScope(const NormalIoPriorityScope&) = delete;
+  NormalIoPriorityScope& operator=(const NormalIoPriorityScope&) = delete;
 
  private:
-  const int before_;  // The previous priority, or -1 if it was not changed.
+  const int previous_;  // The previous priority, or -1 if it was not changed.
 };
 
 }  // namespace sixfold

@@ -12,11 +12,11 @@
 namespace sixfold {
 namespace {
 
-TEST(WorkerThread, JobsRunInTurnElsewhereAndAreToldAtHome) {
+TEST(WorkerThread, JobsRunInOrderAndCompleteOnTheLoop) {
   EventLoop loop;
   WorkerThread worker(loop);
   const std::thread::id home = std::this_thread::get_id();
-  std::vector<int> ran, told;
+  std::vector<int> ran, completed;
   for (int i = 0; i < 3; ++i) {
     worker.Run(
         [&, i] {
@@ -25,17 +25,17 @@ TEST(WorkerThread, JobsRunInTurnElsewhereAndAreToldAtHome) {
         },
         [&, i] {
           EXPECT_EQ(std::this_thread::get_id(), home);
-          told.push_back(i);
+          completed.push_back(i);
           if (i == 2) loop.Stop();
         });
   }
   loop.Run();
   EXPECT_EQ(ran, (std::vector<int>{0, 1, 2}));
-  EXPECT_EQ(told, ran);
+  EXPECT_EQ(completed, ran);
 }
 
 /// Each part waits for the others, so they could not finish if they ran sequentially.
-TEST(WorkerThread, PartsRunSideBySide) {
+TEST(WorkerThread, PartsRunConcurrently) {
   EventLoop loop;
   WorkerThread worker(loop);
   constexpr size_t kParts = 4;

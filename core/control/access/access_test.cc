@@ -12,7 +12,7 @@
 namespace sixfold::control {
 namespace {
 
-TEST(HttpStatusOf, TellsServerFailuresFromConflicts) {
+TEST(HttpStatusOf, DistinguishesServerFailuresFromConflicts) {
   EXPECT_EQ(HttpStatusOf(InvalidArgument("x")), 400);
   EXPECT_EQ(HttpStatusOf(NotFound("x")), 404);
   EXPECT_EQ(HttpStatusOf(FailedPrecondition("x")), 409);
@@ -37,9 +37,9 @@ TEST_F(ApiTokensTest, RevokesOneOfTwoTokensWithTheSameRoleAndExpiry) {
   const ApiTokens::Issued second = *tokens_->Issue(ApiRole::kAdmin, 100, 0);
   ASSERT_TRUE(tokens_->Revoke(first.id, 1).ok());
   const auto reopened = *ApiTokens::Open(*state_);
-  EXPECT_EQ(reopened->Check(first.token, 1), ApiRole::kNobody);
+  EXPECT_EQ(reopened->Check(first.token, 1), ApiRole::kUnauthenticated);
   EXPECT_EQ(reopened->Check(second.token, 1), ApiRole::kAdmin);
-  EXPECT_EQ(reopened->Check(second.token, 100), ApiRole::kNobody);
+  EXPECT_EQ(reopened->Check(second.token, 100), ApiRole::kUnauthenticated);
   EXPECT_TRUE(reopened->List(100).empty());
 }
 
@@ -51,7 +51,7 @@ TEST_F(ApiTokensTest, AcceptsTokensWithoutAnIdUntilAllAreRevoked) {
   const std::string token = text + ToHex({reinterpret_cast<const char*>(digest), sizeof(digest)});
   EXPECT_EQ(tokens_->Check(token, 1), ApiRole::kViewer);
   ASSERT_TRUE(tokens_->RevokeAll().ok());
-  EXPECT_EQ(tokens_->Check(token, 1), ApiRole::kNobody);
+  EXPECT_EQ(tokens_->Check(token, 1), ApiRole::kUnauthenticated);
 }
 
 }  // namespace

@@ -12,8 +12,8 @@
 
 namespace sixfold::control {
 
-StatusOr<ApiAnswer> CallApi(const std::string& socket, const ApiRequest& request,
-                            uint64_t timeout_ms, const std::function<void()>& meanwhile) {
+StatusOr<ApiResponse> CallApi(const std::string& socket, const ApiRequest& request,
+                            uint64_t timeout_ms, const std::function<void()>& on_wait) {
   ASSIGN_OR_RETURN(const UniqueFd fd, topology::ConnectUnix(socket, SOCK_STREAM));
   // With HTTP/1.0 the response ends when the connection closes, so only the status line needs
   // parsing.
@@ -25,7 +25,7 @@ StatusOr<ApiAnswer> CallApi(const std::string& socket, const ApiRequest& request
     return ErrnoStatus(errno, "send to " + socket);
   const SystemClock clock;
   const uint64_t deadline_ms = clock.MonotonicMillis() + timeout_ms;
-  std::string answer;
+  std::string response;
   char buffer[16384];
   while (true) {
     const uint64_t now_ms = clock.MonotonicMillis();
@@ -34,19 +34,19 @@ StatusOr<ApiAnswer> CallApi(const std::string& socket, const ApiRequest& request
     pollfd waiting{fd.get(), POLLIN, 0};
     const int ready =
         ::poll(&waiting, 1, static_cast<int>(std::min<uint64_t>(deadline_ms - now_ms, 1000)));
-    if (ready == 0 && meanwhile) meanwhile();
+    if (ready == 0 && on_wait) on_wait();
     const ssize_t count = ::recv(fd.get(), buffer, sizeof(buffer), 0);
     if (count < 0 && (errno == EAGAIN || errno == EINTR)) continue;
     if (count < 0) return ErrnoStatus(errno, "receive from " + socket);
     if (count == 0) break;
-    answer.append(buffer, static_cast<size_t>(count));
+    response.append(buffer, static_cast<size_t>(count));
   }
-  ApiAnswer parsed;
-  const size_t body = answer.find("\r\n\r\n");
-  if (std::sscanf(answer.c_str(), "HTTP/1.%*d %d", &parsed.http_status) != 1 ||
+  ApiResponse parsed;
+  const size_t body = response.find("\r\n\r\n");
+  if (std::sscanf(response.c_str(), "HTTP/1.%*d %d", &parsed.http_status) != 1 ||
       body == std::string::npos)
     return Unavailable("{}: the connection closed without a response", socket);
-  parsed.body = answer.substr(body + 4);
+  parsed.body = response.substr(body + 4);
   return parsed;
 }
 

@@ -14,13 +14,13 @@ namespace sixfold::control {
 namespace {
 
 constexpr size_t kMaxClients = 256;
-constexpr uint64_t kLookAfterClientsUs = 100'000;
-constexpr uint64_t kNextRequestMs = 30'000;  // The idle timeout after a response.
-constexpr uint64_t kReadAnswerMs = 600'000;
-constexpr uint64_t kNoLimit = UINT64_MAX;
+constexpr uint64_t kClientCheckIntervalUs = 100'000;
+constexpr uint64_t kKeepAliveTimeoutMs = 30'000;  // The idle timeout after a response.
+constexpr uint64_t kResponseTimeoutMs = 600'000;
+constexpr uint64_t kNoDeadline = UINT64_MAX;
 
 /// Returns true if evhttp has released the connection, which clears its callbacks.
-bool IsGone(bufferevent* client) {
+bool IsReleased(bufferevent* client) {
   bufferevent_event_cb on_event = nullptr;
   bufferevent_getcb(client, nullptr, nullptr, &on_event, nullptr);
   return on_event == nullptr;
@@ -29,76 +29,76 @@ bool IsGone(bufferevent* client) {
 /// Stops reading from a released connection, which our reference would otherwise keep active.
 void OnInput(evbuffer*, const evbuffer_cb_info*, void* argument) {
   auto* const client = static_cast<bufferevent*>(argument);
-  if (IsGone(client)) bufferevent_disable(client, EV_READ);
+  if (IsReleased(client)) bufferevent_disable(client, EV_READ);
 }
 
 /// Shuts down the socket. evhttp sees the end of the stream in the loop's next iteration.
 void Close(std::pair<bufferevent* const, uint64_t>& client) {
   ::shutdown(bufferevent_getfd(client.first), SHUT_RDWR);
-  client.second = kNoLimit;
+  client.second = kNoDeadline;
 }
 
 }  // namespace
 
 ApiClients::ApiClients(EventLoop& loop, evconnlistener* listener, const ClusterSettings& settings)
     : loop_(loop), listener_(listener), settings_(settings) {
-  look_ = loop_.Every(kLookAfterClientsUs, [this] {
-    LetIn();
-    CloseLate();
+  check_timer_ = loop_.Every(kClientCheckIntervalUs, [this] {
+    ResumeAccepting();
+    CloseExpired();
   });
 }
 
 ApiClients::~ApiClients() {
-  for (const auto& [client, until_ms] : until_ms_) bufferevent_decref(client);
+  for (const auto& [client, until_ms] : deadlines_ms_) bufferevent_decref(client);
 }
 
 void ApiClients::Add(bufferevent* client) {
-  ForgetGone();
-  if (until_ms_.size() >= kMaxClients)
-    if (const auto next = Next(); next != until_ms_.end()) Close(*next);
+  RemoveClosed();
+  if (deadlines_ms_.size() >= kMaxClients)
+    if (const auto next = EarliestDeadline(); next != deadlines_ms_.end()) Close(*next);
   bufferevent_incref(client);
   evbuffer_add_cb(bufferevent_get_input(client), OnInput, client);
-  until_ms_[client] = clock_.MonotonicMillis() + settings_.http_request_timeout_ms;
-  if (until_ms_.size() < kMaxClients) return;
+  deadlines_ms_[client] = clock_.MonotonicMillis() + settings_.http_request_timeout_ms;
+  if (deadlines_ms_.size() < kMaxClients) return;
   // At the limit, accept one connection per loop iteration, so that the evicted client's descriptor
   // is closed before the next one is needed.
   evconnlistener_disable(listener_);
-  next_turn_ = loop_.After(0, [this] { LetIn(); });
+  resume_timer_ = loop_.After(0, [this] { ResumeAccepting(); });
 }
 
-void ApiClients::OnRequest(bufferevent* client) { SetLimit(client, kNoLimit); }
-void ApiClients::OnAnswer(bufferevent* client) { SetLimit(client, kReadAnswerMs); }
-void ApiClients::OnAnswered(bufferevent* client) { SetLimit(client, kNextRequestMs); }
+void ApiClients::OnRequest(bufferevent* client) { SetDeadline(client, kNoDeadline); }
+void ApiClients::OnResponseStarted(bufferevent* client) { SetDeadline(client, kResponseTimeoutMs); }
+void ApiClients::OnResponseSent(bufferevent* client) { SetDeadline(client, kKeepAliveTimeoutMs); }
 
-void ApiClients::SetLimit(bufferevent* client, uint64_t limit_ms) {
-  const auto found = until_ms_.find(client);
-  if (found == until_ms_.end()) return;
-  found->second = limit_ms == kNoLimit ? kNoLimit : clock_.MonotonicMillis() + limit_ms;
+void ApiClients::SetDeadline(bufferevent* client, uint64_t timeout_ms) {
+  const auto found = deadlines_ms_.find(client);
+  if (found == deadlines_ms_.end()) return;
+  found->second = timeout_ms == kNoDeadline ? kNoDeadline : clock_.MonotonicMillis() + timeout_ms;
 }
 
-void ApiClients::ForgetGone() {
-  std::erase_if(until_ms_, [](const auto& entry) {
-    if (!IsGone(entry.first)) return false;
+void ApiClients::RemoveClosed() {
+  std::erase_if(deadlines_ms_, [](const auto& entry) {
+    if (!IsReleased(entry.first)) return false;
     bufferevent_decref(entry.first);
     return true;
   });
 }
 
-ApiClients::Limits::iterator ApiClients::Next() {
+ApiClients::Deadlines::iterator ApiClients::EarliestDeadline() {
   const auto next =
-      std::min_element(until_ms_.begin(), until_ms_.end(),
+      std::min_element(deadlines_ms_.begin(), deadlines_ms_.end(),
                        [](const auto& a, const auto& b) { return a.second < b.second; });
-  return next == until_ms_.end() || next->second == kNoLimit ? until_ms_.end() : next;
+  return next == deadlines_ms_.end() || next->second == kNoDeadline ? deadlines_ms_.end() : next;
 }
 
-void ApiClients::LetIn() {
-  ForgetGone();
-  if (until_ms_.size() < kMaxClients || Next() != until_ms_.end()) evconnlistener_enable(listener_);
+void ApiClients::ResumeAccepting() {
+  RemoveClosed();
+  if (deadlines_ms_.size() < kMaxClients || EarliestDeadline() != deadlines_ms_.end()) evconnlistener_enable(listener_);
 }
 
-void ApiClients::CloseLate() {
+void ApiClients::CloseExpired() {
   const uint64_t now_ms = clock_.MonotonicMillis();
-  for (auto& client : until_ms_)
+  for (auto& client : deadlines_ms_)
     if (client.second < now_ms) Close(client);
 }
 

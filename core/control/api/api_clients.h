@@ -36,28 +36,28 @@ class ApiClients {
   /// Suspends the client's deadline, because its request is complete.
   void OnRequest(bufferevent* client);
   /// Starts the deadline for reading the response.
-  void OnAnswer(bufferevent* client);
+  void OnResponseStarted(bufferevent* client);
   /// Starts the deadline for the next request, because the response has been sent.
-  void OnAnswered(bufferevent* client);
+  void OnResponseSent(bufferevent* client);
 
  private:
-  using Limits = std::map<bufferevent*, uint64_t>;
+  using Deadlines = std::map<bufferevent*, uint64_t>;
 
-  void SetLimit(bufferevent* client, uint64_t limit_ms);
-  void ForgetGone();
+  void SetDeadline(bufferevent* client, uint64_t timeout_ms);
+  void RemoveClosed();
   /// Returns the client with the earliest deadline, or the end iterator if no client has one.
-  Limits::iterator Next();
+  Deadlines::iterator EarliestDeadline();
   /// Resumes accepting connections if there is room or a client can be evicted.
-  void LetIn();
-  void CloseLate();
+  void ResumeAccepting();
+  void CloseExpired();
 
   const SystemClock clock_{};
   EventLoop& loop_;
   evconnlistener* const listener_;
   const ClusterSettings& settings_;
-  Limits until_ms_;
-  EventLoop::Watch look_;
-  EventLoop::Watch next_turn_;
+  Deadlines deadlines_ms_;
+  EventLoop::Watch check_timer_;
+  EventLoop::Watch resume_timer_;
 };
 
 }  // namespace sixfold::control

@@ -18,12 +18,12 @@ namespace sixfold::control {
 namespace {
 
 constexpr size_t kMaxBodyBytes = 1 << 20;
-constexpr size_t kMaxStrangersBodyBytes = 64 << 10;  // Hundreds of them may be buffered.
+constexpr size_t kMaxTcpBodyBytes = 64 << 10;  // Hundreds of them may be buffered.
 constexpr size_t kMaxHeaderBytes = 16 << 10;
-constexpr int kSilenceS = 30;
+constexpr int kIdleTimeoutS = 30;
 constexpr std::string_view kBearer = "Bearer ";
 
-const char* TypeOf(std::string_view path) {
+const char* ContentTypeOf(std::string_view path) {
   if (path == kMetricsPath) return "text/plain; version=0.0.4; charset=utf-8";
   if (path == kOpenApiPath) return "application/yaml";
   if (path == "/" || path.ends_with(".html")) return "text/html; charset=utf-8";
@@ -74,7 +74,7 @@ void ForgetRequest(evhttp_connection*, void* argument) {
   static_cast<OpenRequest*>(argument)->request = nullptr;
 }
 
-void SendAnswer(OpenRequest* open, int http_status, const std::string& text) {
+void SendResponse(OpenRequest* open, int http_status, const std::string& text) {
   evhttp_request* const request = std::exchange(open->request, nullptr);
   if (request == nullptr) return;
   evhttp_connection_set_closecb(evhttp_request_get_connection(request), nullptr, nullptr);
@@ -89,11 +89,11 @@ void SendAnswer(OpenRequest* open, int http_status, const std::string& text) {
                     "frame-ancestors 'none'; base-uri 'none'; form-action 'none'");
   evbuffer* const body = evbuffer_new();
   evbuffer_add(body, text.data(), text.size());
-  open->clients->OnAnswer(ClientOf(request));
+  open->clients->OnResponseStarted(ClientOf(request));
   evhttp_request_set_on_complete_cb(
       request,
       [](evhttp_request* sent, void* clients) {
-        static_cast<ApiClients*>(clients)->OnAnswered(ClientOf(sent));
+        static_cast<ApiClients*>(clients)->OnResponseSent(ClientOf(sent));
       },
       open->clients);
   evhttp_send_reply(request, http_status, nullptr, body);
@@ -169,7 +169,7 @@ struct ApiServer::State {
     const char* path = uri != nullptr ? evhttp_uri_get_path(uri) : nullptr;
     request.path = path != nullptr ? path : "/";
     request.query = QueryOf(uri);
-    open->type = TypeOf(request.path);
+    open->type = ContentTypeOf(request.path);
     const char* const header =
         evhttp_find_header(evhttp_request_get_input_headers(raw), "Authorization");
     if (header != nullptr && std::string_view(header).starts_with(kBearer))
@@ -182,7 +182,7 @@ struct ApiServer::State {
     request.body.resize(evbuffer_get_length(input));
     evbuffer_remove(input, request.body.data(), request.body.size());
     state->handler(request, [open](int http_status, const std::string& body) {
-      SendAnswer(open.get(), http_status, body);
+      SendResponse(open.get(), http_status, body);
     });
   }
 };
@@ -216,9 +216,9 @@ StatusOr<std::unique_ptr<ApiServer>> ApiServer::Open(EventLoop& loop,
   state->clients =
       std::make_unique<ApiClients>(loop, evhttp_bound_socket_get_listener(bound), settings);
   evhttp_set_bevcb(state->http, State::OnClient, state.get());
-  evhttp_set_max_body_size(state->http, domain == AF_UNIX ? kMaxBodyBytes : kMaxStrangersBodyBytes);
+  evhttp_set_max_body_size(state->http, domain == AF_UNIX ? kMaxBodyBytes : kMaxTcpBodyBytes);
   evhttp_set_max_headers_size(state->http, kMaxHeaderBytes);
-  evhttp_set_timeout(state->http, kSilenceS);
+  evhttp_set_timeout(state->http, kIdleTimeoutS);
   evhttp_set_gencb(state->http, State::OnRequest, state.get());
   return std::unique_ptr<ApiServer>(new ApiServer(std::move(state)));
 }

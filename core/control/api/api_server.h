@@ -66,14 +66,14 @@ class ApiServer {
   std::unique_ptr<State> state_;
 };
 
-struct ApiAnswer {
+struct ApiResponse {
   int http_status = 0;
   std::string body;
 };
 /// Sends one request on a new connection to the Unix socket `socket`, and blocks until the response
 /// is complete. `on_wait` runs once a second while no data arrives. Returns DeadlineExceeded after
 /// `timeout_ms`. An HTTP error status is a normal result.
-StatusOr<ApiAnswer> CallApi(const std::string& socket, const ApiRequest& request,
-                            uint64_t timeout_ms, const std::function<void()>& meanwhile = {});
+StatusOr<ApiResponse> CallApi(const std::string& socket, const ApiRequest& request,
+                            uint64_t timeout_ms, const std::function<void()>& on_wait = {});
 
 }  // namespace sixfold::control

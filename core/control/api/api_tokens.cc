@@ -20,9 +20,9 @@ constexpr std::string_view kTokenListKey = "api/tokens";
 constexpr size_t kKeyBytes = 32;
 constexpr size_t kTokenIdBytes = 8;
 constexpr size_t kMaxValidTokens = 10'000;
-constexpr uint64_t kGuessWindowMs = 10'000;
-constexpr uint32_t kMaxGuesses = 10;
-constexpr size_t kMaxGuessers = 10'000;  // Bounds the memory used by the counts.
+constexpr uint64_t kInvalidTokenWindowMs = 10'000;
+constexpr uint32_t kMaxInvalidTokens = 10;
+constexpr size_t kMaxTrackedAddresses = 10'000;  // Bounds the memory used by the counts.
 
 StatusOr<std::string> SecureRandomBytes(size_t count) {
   std::string bytes(count, '\0');
@@ -56,7 +56,7 @@ StatusOr<std::unique_ptr<ApiTokens>> ApiTokens::Open(ControlState& state) {
   std::istringstream lines(list.value_or(""));
   std::string role;
   for (Entry entry; lines >> entry.id >> role >> entry.until_s;) {
-    entry.role = ParseApiRole(role).value_or(ApiRole::kNobody);
+    entry.role = ParseApiRole(role).value_or(ApiRole::kUnauthenticated);
     tokens->entries_.push_back(entry);
   }
   return tokens;
@@ -121,12 +121,12 @@ Status ApiTokens::RevokeAll() {
 ApiRole ApiTokens::Check(std::string_view token, int64_t now_s) const {
   const size_t end = token.rfind('-');
   if (!token.starts_with(kPrefix) || end == std::string_view::npos || end < kPrefix.size())
-    return ApiRole::kNobody;
+    return ApiRole::kUnauthenticated;
   const std::string_view signed_text = token.substr(0, end + 1), signature = token.substr(end + 1);
   const std::string expected = Signature(signed_text);
   if (signature.size() != expected.size() ||
       CRYPTO_memcmp(signature.data(), expected.data(), expected.size()) != 0)
-    return ApiRole::kNobody;
+    return ApiRole::kUnauthenticated;
   std::string_view rest = signed_text.substr(kPrefix.size());
   const std::string_view role = rest.substr(0, rest.find('-'));
   rest.remove_prefix(std::min(rest.size(), role.size() + 1));
@@ -135,18 +135,18 @@ ApiRole ApiTokens::Check(std::string_view token, int64_t now_s) const {
   rest.remove_prefix(rest.find('-') + 1);
   const std::string_view id = rest.substr(0, rest.find('-'));
   if (!id.empty() && std::ranges::find(entries_, id, &Entry::id) == entries_.end())
-    return ApiRole::kNobody;
-  return until_s > now_s ? ParseApiRole(role).value_or(ApiRole::kNobody) : ApiRole::kNobody;
+    return ApiRole::kUnauthenticated;
+  return until_s > now_s ? ParseApiRole(role).value_or(ApiRole::kUnauthenticated) : ApiRole::kUnauthenticated;
 }
 
-bool GuessLimit::Exceeded(const std::string& address, uint64_t now_ms) {
-  if (now_ms - since_ms_ >= kGuessWindowMs) {
-    guesses_.clear();
+bool InvalidTokenLimiter::Exceeded(const std::string& address, uint64_t now_ms) {
+  if (now_ms - since_ms_ >= kInvalidTokenWindowMs) {
+    invalid_tokens_.clear();
     since_ms_ = now_ms;
   }
-  const auto found = guesses_.find(address);
-  return guesses_.size() >= kMaxGuessers ||
-         (found != guesses_.end() && found->second >= kMaxGuesses);
+  const auto found = invalid_tokens_.find(address);
+  return invalid_tokens_.size() >= kMaxTrackedAddresses ||
+         (found != invalid_tokens_.end() && found->second >= kMaxInvalidTokens);
 }
 
 }  // namespace sixfold::control

@@ -25,7 +25,7 @@ namespace sixfold::control {
 class ControlState;
 
 /// Each role includes the permissions of the roles before it.
-enum class ApiRole : uint8_t { kNobody, kViewer, kOperator, kAdmin };
+enum class ApiRole : uint8_t { kUnauthenticated, kViewer, kOperator, kAdmin };
 /// Returns the name of the role as the API spells it.
 std::string_view NameOf(ApiRole role);
 /// Parses "viewer", "operator" or "admin". Returns nothing for any other name.
@@ -36,7 +36,7 @@ class ApiTokens {
  public:
   struct Entry {
     std::string id;
-    ApiRole role = ApiRole::kNobody;
+    ApiRole role = ApiRole::kUnauthenticated;
     int64_t until_s = 0;
   };
   struct Issued {
@@ -74,16 +74,16 @@ class ApiTokens {
 /// Counts invalid tokens by client address. After ten within ten seconds, further invalid ones are
 /// answered with HTTP status 429. Valid tokens are never refused: all local users, and all clients
 /// of a reverse proxy, share one address.
-class GuessLimit {
+class InvalidTokenLimiter {
  public:
   /// Returns true if `address` has reached the limit in the current ten-second window, or if too
   /// many addresses are being tracked.
   bool Exceeded(const std::string& address, uint64_t now_ms);
   /// Records one invalid token from `address`.
-  void Count(const std::string& address) { ++guesses_[address]; }
+  void Count(const std::string& address) { ++invalid_tokens_[address]; }
 
  private:
-  std::map<std::string, uint32_t> guesses_;  // Counts by address in the current window.
+  std::map<std::string, uint32_t> invalid_tokens_;  // Counts by address in the current window.
   uint64_t since_ms_ = 0;
 };
 

@@ -79,11 +79,11 @@ void HttpServers::OnConsole(ApiRequest request, const ApiReply& reply) {
     reply(http_status, nlohmann::json{{"ok", false}, {"error", text}}.dump());
   };
   request.role = tokens_->Check(request.token, clock_.WallMicros() / 1'000'000);
-  if (request.role != ApiRole::kNobody) return api_(request, reply);
-  if (guesses_.Exceeded(request.address, clock_.MonotonicMillis()))
+  if (request.role != ApiRole::kUnauthenticated) return api_(request, reply);
+  if (invalid_tokens_.Exceeded(request.address, clock_.MonotonicMillis()))
     return refuse(429,
                   "too many invalid tokens from this address; `sixfoldctl console` issues one");
-  if (!request.token.empty()) guesses_.Count(request.address);
+  if (!request.token.empty()) invalid_tokens_.Count(request.address);
   refuse(401,
          "expected a valid token in the header \"Authorization: Bearer <token>\"; `sixfoldctl "
          "console` issues one");

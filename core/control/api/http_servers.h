@@ -51,7 +51,7 @@ class HttpServers {
   const ClusterConfig& config_;
   const ApiHandler api_;
   std::unique_ptr<ApiTokens> tokens_;
-  GuessLimit guesses_;
+  InvalidTokenLimiter invalid_tokens_;
   std::string metrics_address_;
   std::string console_address_;
   std::unique_ptr<protocol::KeyPair> console_keys_;  // Null unless the console uses TLS.

@@ -93,7 +93,7 @@ bool IsForced(const Exchange& call) {
 
 /// Returns `drain_timeout_s`. Anything but an unsigned integer is mapped to a value that is out of
 /// range, so that the service reports the valid range.
-std::optional<uint64_t> DrainSeconds(const Exchange& call) {
+std::optional<uint64_t> DrainTimeoutSeconds(const Exchange& call) {
   const auto found = call.body.find("drain_timeout_s");
   if (found == call.body.end()) return std::nullopt;
   return found->is_number_unsigned() ? found->get<uint64_t>() : UINT64_MAX;
@@ -281,7 +281,7 @@ void ResetMasterPassword(Exchange& call) {
 void FailOver(Exchange& call) {
   if (call.body.contains("to") && !call.body["to"].is_string())
     return SendError(call.reply, 400, R"(expected {"to": "<instance>"} or {})");
-  const FailoverRequest request{call.body.value("to", ""), DrainSeconds(call)};
+  const FailoverRequest request{call.body.value("to", ""), DrainTimeoutSeconds(call)};
   call.service.Failover(request, [reply = call.reply](const StatusOr<FailoverResult>& result) {
     if (!result.ok()) return SendError(reply, result.status());
     reply(200, Serialize({{"epoch", result->epoch}, {"ok", true}, {"writer", result->writer}}));
@@ -289,7 +289,7 @@ void FailOver(Exchange& call) {
 }
 
 void RebootInstance(Exchange& call) {
-  const RebootRequest request{call.name, DrainSeconds(call)};
+  const RebootRequest request{call.name, DrainTimeoutSeconds(call)};
   call.service.RebootInstance(request, [reply = call.reply, id = call.name](const Status& status) {
     if (!status.ok()) return SendError(reply, status);
     reply(200, Serialize({{"ok", true}, {"instance", id}}));

@@ -17,7 +17,7 @@ std::string WithStar(std::string path) {
   return begin == path.npos ? path : path.replace(begin, path.find('}') - begin + 1, "*");
 }
 
-TEST(OpenApi, DescribesWhatIsServedAndNothingElse) {
+TEST(OpenApi, DescribesExactlyTheServedRoutes) {
   std::set<std::string> served, described;
   for (const auto& route : NativeApi::Routes())
     served.insert(
@@ -35,7 +35,7 @@ TEST(OpenApi, DescribesWhatIsServedAndNothingElse) {
   EXPECT_GT(served.size(), 20u);
 }
 
-TEST(OpenApi, KnowsTheSizeClasses) {
+TEST(OpenApi, ListsAllSizeClasses) {
   const YAML::Node document = YAML::Load(std::string(OpenApiText()));
   std::set<std::string> known, described;
   for (const SizeClass& size : SizeClasses()) known.emplace(size.name);

@@ -18,11 +18,11 @@ namespace {
 
 /// When a cluster starts, its instances become ready one by one. The election waits this long for
 /// the instance with the best promotion tier.
-constexpr uint64_t kGatherMs = 2'000;
+constexpr uint64_t kStartupWaitMs = 2'000;
 constexpr uint64_t kRetryPromotionMs = 100;
 constexpr uint64_t kDemoteTimeoutMs = 5'000;
-constexpr uint64_t kAskAgainMs = 500;
-constexpr uint64_t kPutAgainMs = 500;
+constexpr uint64_t kResendPromoteMs = 500;
+constexpr uint64_t kPublishRetryMs = 500;
 /// The storage of a host is unreachable while its sixfoldd is. That sixfoldd must therefore report
 /// on the writer for this long before the writer counts as cut off from the log.
 constexpr uint64_t kConfirmCutOffMs = 1'000;
@@ -59,18 +59,18 @@ Instance* Election::Find(const std::string& id) {
 
 void Election::SetInstances(std::vector<Instance*> instances) {
   instances_ = std::move(instances);
-  if (leading_ && !stopped_) RefreshMembers();
+  if (is_leader_ && !stopped_) RefreshMembers();
 }
 
 void Election::Begin() {
   const uint64_t now_ms = clock_.MonotonicMillis();
   for (const auto& instance : instances_) instance->Poll(now_ms);
-  if (store_.leads()) TakeOver();
+  if (store_.is_leader()) BecomeLeader();
 }
 
 /// Starts acting as the leader, from the stored record, which another host may have written.
-void Election::TakeOver() {
-  leading_ = true;
+void Election::BecomeLeader() {
+  is_leader_ = true;
   writer_could_read_ms_ = clock_.MonotonicMillis();
   published_ = topology_ = store_.record();
   topology_.cluster = config_.id;
@@ -83,9 +83,9 @@ void Election::TakeOver() {
   }
   Instance* const writer = Find(topology_.writer);
   // A writer on another host may not have been reported yet. Keep it until that host times out.
-  const bool unheard = config_.several_hosts() && writer != nullptr && !writer->page() &&
-                       (writer->running() || (writer->unknown() && WriterIsHeard()));
-  if (unheard || (writer != nullptr && writer->ready() && writer->writer())) {
+  const bool unreported = config_.is_multi_host() && writer != nullptr && !writer->page() &&
+                       (writer->running() || (writer->unknown() && ReadersSeeWriter()));
+  if (unreported || (writer != nullptr && writer->ready() && writer->writer())) {
     phase_ = Phase::kSteady;
     lost_ms_ = 0;
   } else {
@@ -97,30 +97,30 @@ void Election::TakeOver() {
 }
 
 /// Stops acting as the leader. Any failover in progress is left to the next leader.
-void Election::LetGo() {
-  leading_ = false;
+void Election::StepDown() {
+  is_leader_ = false;
   call_ = {};
-  again_.Cancel();
+  retry_timer_.Cancel();
   candidate_.clear();
-  asked_again_ = false;
+  promotion_retried_ = false;
   phase_ = Phase::kNone;
   topology_ = {};
-  Answer(Aborted("this host is no longer the leader; try again"));
+  FinishPlannedFailover(Aborted("this host is no longer the leader; try again"));
 }
 
 void Election::Stop() {
   stopped_ = true;
   call_ = {};
-  Answer(Aborted("the cluster is being stopped"));
+  FinishPlannedFailover(Aborted("the cluster is being stopped"));
 }
 
 void Election::Tick() {
   if (stopped_) return;
-  if (!store_.leads()) {
-    if (leading_) LetGo();
+  if (!store_.is_leader()) {
+    if (is_leader_) StepDown();
     return RestartBroken();
   }
-  if (!leading_) TakeOver();
+  if (!is_leader_) BecomeLeader();
   switch (phase_) {
     case Phase::kSteady:
       CheckWriter();
@@ -142,7 +142,7 @@ void Election::CheckWriter() {
   Instance* const writer = Find(topology_.writer);
   if (writer->unknown() || !storage_.IsCutOff(writer->config()))
     writer_could_read_ms_ = clock_.MonotonicMillis();
-  if (!writer->running() && writer->unknown() && WriterIsHeard()) return;
+  if (!writer->running() && writer->unknown() && ReadersSeeWriter()) return;
   if (!writer->running())
     return LoseWriter(config_.IsLocal(writer->config())
                           ? "its process exited"
@@ -156,27 +156,27 @@ void Election::CheckWriter() {
   if (writer->fenced()) return LoseWriter("it was fenced");
   if (!writer->writer()) return LoseWriter("it no longer has the writer role");
   if (AdoptNewerWriter()) return;  // For example, after a promotion whose reply was lost.
-  HandOverIfCutOff(*writer);
+  FailOverIfCutOff(*writer);
 }
 
 /// Fails over if no AZ on the writer's host applies the log, because the writer's statements then
 /// wait indefinitely to see its own commits. The writer is kept unless a reader can read the log
 /// and there is a write quorum, which that reader needs to open the volume.
-void Election::HandOverIfCutOff(const Instance& writer) {
+void Election::FailOverIfCutOff(const Instance& writer) {
   if (writer.seen_ms() < writer_could_read_ms_ + kConfirmCutOffMs) return;
-  if (planned_ || !storage_.HasWriteQuorum()) return;
-  const auto successor = Choose(writer.id());
-  if (!successor || !storage_.CanRead(Find(*successor)->config())) return;
+  if (planned_reply_ || !storage_.HasWriteQuorum()) return;
+  const auto target_id = Choose(writer.id());
+  if (!target_id || !storage_.CanRead(Find(*target_id)->config())) return;
   log::Warning("failing over from {} to {}: no AZ on the writer's host is applying the log",
-               writer.id(), *successor);
-  Failover(*successor, /*drain_timeout_ms=*/0, [](const Status& status) {
+               writer.id(), *target_id);
+  Failover(*target_id, /*drain_timeout_ms=*/0, [](const Status& status) {
     if (!status.ok())
       log::Warning("failover to a host that applies the log failed: {}", MessageOf(status));
   });
 }
 
-std::string Election::WhyNoWriter() const {
-  if (!leading_) {
+std::string Election::NoWriterReason() const {
+  if (!is_leader_) {
     return store_.leader().empty()
                ? "no host holds the leader lease in etcd, so no reader can be promoted"
                : fmt::format("the leader (host {}) has not promoted a reader yet", store_.leader());
@@ -197,7 +197,7 @@ std::string Election::WhyNoWriter() const {
 
 /// Returns true if a reader's replica lag shows that the writer is still writing to the volume. In
 /// that case only the writer's sixfoldd is unreachable, not the writer itself.
-bool Election::WriterIsHeard() const {
+bool Election::ReadersSeeWriter() const {
   for (const Instance* const instance : instances_) {
     if (instance->id() == topology_.writer || !instance->ready()) continue;
     if (instance->page()->epoch == topology_.epoch.value() &&
@@ -231,7 +231,7 @@ bool Election::AdoptNewerWriter() {
 }
 
 void Election::CheckCandidate() {
-  if (asked_again_ && AdoptNewerWriter()) return;
+  if (promotion_retried_ && AdoptNewerWriter()) return;
   // Killing a hung candidate closes its connection, which ends the promote request.
   Instance* const candidate = Find(candidate_);
   if (candidate->hung() && config_.settings.supervise && config_.settings.kill_old_writer)
@@ -255,7 +255,7 @@ bool Election::MayChooseNow() {
     any |= instance->ready();
   }
   if (any && first_ready_ms_ == 0) first_ready_ms_ = now_ms;
-  return all || (any && now_ms - first_ready_ms_ >= kGatherMs);
+  return all || (any && now_ms - first_ready_ms_ >= kStartupWaitMs);
 }
 
 std::optional<std::string> Election::Choose(const std::string& except) {
@@ -268,15 +268,15 @@ std::optional<std::string> Election::Choose(const std::string& except) {
     candidates.push_back({instance->id(), instance->config().tier, behind, page.replica_lag_us,
                           failures_[instance->id()], !storage_.CanRead(instance->config())});
   }
-  return ChooseSuccessor(candidates);
+  return ChooseFailoverTarget(candidates);
 }
 
 void Election::Promote(const std::string& id) {
   log::Info("promoting {}", id);
-  asked_again_ = asked_again_ && candidate_ == id;
+  promotion_retried_ = promotion_retried_ && candidate_ == id;
   candidate_ = id;
   phase_ = Phase::kPromoting;
-  call_ = Find(id)->Ask(R"({"cmd":"promote"})", config_.settings.promote_timeout_ms,
+  call_ = Find(id)->SendRequest(R"({"cmd":"promote"})", config_.settings.promote_timeout_ms,
                         [this, id](StatusOr<std::string> reply) { OnPromoted(id, reply); });
 }
 
@@ -291,16 +291,16 @@ void Election::OnPromoted(const std::string& id, const StatusOr<std::string>& re
   // compete with the first. So the current one continues. If it hangs, CheckCandidate() kills it.
   if (why.code() == StatusCode::kDeadlineExceeded ||
       MessageOf(why).find(topology::kPromotionInProgress) != std::string_view::npos)
-    return AskAgain(id, why);
+    return RetryPromotionLater(id, why);
   PromotionFailed(id, why);
 }
 
-void Election::AskAgain(const std::string& id, const Status& why) {
+void Election::RetryPromotionLater(const std::string& id, const Status& why) {
   log::Warning("the promotion of {} has not finished yet, still waiting: {}", id, MessageOf(why));
-  if (planned_)
-    Answer(Unavailable("the promotion of {} has not finished yet: {}", id, MessageOf(why)));
-  asked_again_ = true;
-  again_ = loop_.After(kAskAgainMs * 1000, [this, id] {
+  if (planned_reply_)
+    FinishPlannedFailover(Unavailable("the promotion of {} has not finished yet: {}", id, MessageOf(why)));
+  promotion_retried_ = true;
+  retry_timer_ = loop_.After(kResendPromoteMs * 1000, [this, id] {
     if (phase_ == Phase::kPromoting && candidate_ == id) Promote(id);
   });
 }
@@ -313,7 +313,7 @@ void Election::PromotionFailed(const std::string& id, const Status& why) {
   phase_ = Phase::kNone;
   lost_ms_ = clock_.MonotonicMillis();
   not_before_ms_ = lost_ms_ + kRetryPromotionMs;
-  if (planned_ && id == planned_target_) Answer(WithContext(why, "cannot promote " + id));
+  if (planned_reply_ && id == planned_target_) FinishPlannedFailover(WithContext(why, "cannot promote " + id));
 }
 
 void Election::SetWriter(const std::string& id, Epoch epoch) {
@@ -322,7 +322,7 @@ void Election::SetWriter(const std::string& id, Epoch epoch) {
   topology_.revision = 0;
   candidate_.clear();
   call_ = {};
-  asked_again_ = false;
+  promotion_retried_ = false;
   failures_.clear();
   last_failure_.clear();
   phase_ = Phase::kSteady;
@@ -337,13 +337,13 @@ void Election::SetWriter(const std::string& id, Epoch epoch) {
               epoch.value(), clock_.MonotonicMillis() - lost_ms_);
   else
     log::Info("{} is now the writer (epoch {})", id, epoch.value());
-  Answer(OkStatus());
+  FinishPlannedFailover(OkStatus());
 }
 
-void Election::Failover(const std::string& to, uint64_t patience_ms, Reply reply) {
-  if (!leading_ || !store_.leads())
+void Election::Failover(const std::string& to, uint64_t drain_timeout_ms, Reply reply) {
+  if (!is_leader_ || !store_.is_leader())
     return reply(Unavailable("this host is not the leader; try again"));
-  if (phase_ != Phase::kSteady || planned_)
+  if (phase_ != Phase::kSteady || planned_reply_)
     return reply(Unavailable("another failover is in progress; try again when it has finished"));
   if (!to.empty() && Find(to) == nullptr) return reply(NotFound("there is no instance {}", to));
   if (to == topology_.writer) return reply(OkStatus());
@@ -359,9 +359,9 @@ void Election::Failover(const std::string& to, uint64_t patience_ms, Reply reply
         *target));
   const std::string old_writer = topology_.writer;
   log::Info("planned failover from {} to {}", old_writer, *target);
-  planned_ = std::move(reply);
+  planned_reply_ = std::move(reply);
   planned_target_ = *target;
-  call_ = Find(old_writer)->Drain(patience_ms, [this, old_writer](const auto&) {
+  call_ = Find(old_writer)->Drain(drain_timeout_ms, [this, old_writer](const auto&) {
     if (phase_ == Phase::kSteady && topology_.writer == old_writer) Demote(old_writer);
   });
 }
@@ -369,14 +369,14 @@ void Election::Failover(const std::string& to, uint64_t patience_ms, Reply reply
 void Election::Demote(const std::string& old_writer) {
   const std::string target = planned_target_;
   if (Instance* const next = Find(target); next == nullptr || !next->ready())
-    return Answer(FailedPrecondition("failover canceled: instance {} is no longer ready", target));
+    return FinishPlannedFailover(FailedPrecondition("failover canceled: instance {} is no longer ready", target));
   topology_.writer.clear();
   lost_ms_ = clock_.MonotonicMillis();
   phase_ = Phase::kDemoting;
   RefreshMembers();
   Publish();
   call_ = Find(old_writer)
-              ->Ask(R"({"cmd":"demote"})", kDemoteTimeoutMs,
+              ->SendRequest(R"({"cmd":"demote"})", kDemoteTimeoutMs,
                     [this, old_writer, target](StatusOr<std::string> answer) {
                       OnDemoted(old_writer, target, answer);
                     });
@@ -415,7 +415,7 @@ void Election::RefreshMembers() {
     if (instance->id() == topology_.writer && instance->unknown()) member.state = MemberState::kUp;
     // An instance that acts as the writer without being the chosen one must not receive clients.
     if (instance->writer() && instance->id() != topology_.writer) member.state = MemberState::kDown;
-    if (config_.several_hosts()) {
+    if (config_.is_multi_host()) {
       member.local = false;  // Each host marks its own instances as local.
       member.mysql_address = config_.RelayAddress(instance->config());
     } else {
@@ -436,16 +436,16 @@ void Election::Publish() {
                              ? std::max(topology_.revision, published_.revision + 1)
                              : topology_.revision;
     published_ = topology_;
-  } else if (store_.record() == published_ || now_ms - put_ms_ < kPutAgainMs) {
+  } else if (store_.record() == published_ || now_ms - put_ms_ < kPublishRetryMs) {
     return;  // Otherwise the record has not been stored, and is sent again.
   }
   put_ms_ = now_ms;
   store_.Put(published_);
 }
 
-void Election::Answer(const Status& status) {
+void Election::FinishPlannedFailover(const Status& status) {
   planned_target_.clear();
-  if (planned_) std::exchange(planned_, nullptr)(status);
+  if (planned_reply_) std::exchange(planned_reply_, nullptr)(status);
 }
 
 }  // namespace sixfold::control

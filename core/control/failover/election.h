@@ -56,34 +56,34 @@ class Election {
   /// `reply` receives OK once there is a new writer, Unavailable if this host is not the leader or
   /// another failover is in progress, NotFound if there is no such instance, and FailedPrecondition
   /// if the target cannot take over.
-  void Failover(const std::string& to, uint64_t patience_ms, Reply reply);
+  void Failover(const std::string& to, uint64_t drain_timeout_ms, Reply reply);
   /// Returns true if a reader is ready to be promoted.
-  bool HasSuccessor() { return Choose(topology().writer).has_value(); }
+  bool HasFailoverTarget() { return Choose(topology().writer).has_value(); }
   /// Replaces the list of instances. An instance may be left out only if CanRemove() allows it.
   void SetInstances(std::vector<Instance*> instances);
   /// Returns true if the cluster has a writer and it is not the instance `id`.
-  bool CanDoWithout(const std::string& id) const { return steady() && id != topology().writer; }
+  bool CanRemove(const std::string& id) const { return steady() && id != topology().writer; }
   /// Stops the election for good. A pending planned failover receives Aborted.
   void Stop();
 
   /// Returns this election's record on the leader, and the stored record on any other host.
-  const topology::Topology& topology() const { return leading_ ? topology_ : store_.record(); }
+  const topology::Topology& topology() const { return is_leader_ ? topology_ : store_.record(); }
   /// Returns true if the cluster has a writer.
   bool steady() const {
-    return leading_ ? phase_ == Phase::kSteady : !store_.record().writer.empty();
+    return is_leader_ ? phase_ == Phase::kSteady : !store_.record().writer.empty();
   }
   /// Returns a message that explains why steady() is false.
-  std::string WhyNoWriter() const;
+  std::string NoWriterReason() const;
 
  private:
   enum class Phase { kNone, kDemoting, kPromoting, kSteady };
 
   Instance* Find(const std::string& id);
-  void TakeOver();
-  void LetGo();
+  void BecomeLeader();
+  void StepDown();
   void CheckWriter();
-  void HandOverIfCutOff(const Instance& writer);
-  bool WriterIsHeard() const;
+  void FailOverIfCutOff(const Instance& writer);
+  bool ReadersSeeWriter() const;
   void CheckCandidate();
   void LoseWriter(std::string_view why);
   /// Looks for a ready instance that has opened the volume for writing with a higher epoch than the
@@ -95,7 +95,7 @@ class Election {
   bool MayChooseNow();
   void Promote(const std::string& id);
   void OnPromoted(const std::string& id, const StatusOr<std::string>& reply);
-  void AskAgain(const std::string& id, const Status& why);
+  void RetryPromotionLater(const std::string& id, const Status& why);
   void PromotionFailed(const std::string& id, const Status& why);
   void SetWriter(const std::string& id, Epoch epoch);
   void Demote(const std::string& old_writer);
@@ -105,7 +105,7 @@ class Election {
   void RestartBroken();
   void RefreshMembers();
   void Publish();
-  void Answer(const Status& status);
+  void FinishPlannedFailover(const Status& status);
 
   EventLoop& loop_;
   const Clock& clock_;
@@ -113,7 +113,7 @@ class Election {
   ClusterStore& store_;
   const StorageHealth& storage_;
   std::vector<Instance*> instances_;
-  bool leading_ = false;
+  bool is_leader_ = false;
   topology::Topology topology_;
   topology::Topology published_;
   uint64_t put_ms_ = 0;
@@ -121,7 +121,7 @@ class Election {
   bool allowed_ = false;
   bool stopped_ = false;
   std::string candidate_;                     // The instance that is being promoted.
-  bool asked_again_ = false;                  // The `promote` request had to be sent again.
+  bool promotion_retried_ = false;                  // The `promote` request had to be sent again.
   std::map<std::string, uint32_t> failures_;  // Failed promotions since the last success.
   std::string last_failure_;                  // A description of the most recent failure.
   uint64_t lost_ms_ = 0;          // When the writer was lost or a promotion last failed.
@@ -131,8 +131,8 @@ class Election {
   uint64_t first_ready_ms_ = 0;
   uint64_t not_before_ms_ = 0;  // The earliest time for the next promotion after a failed one.
   Call call_;
-  EventLoop::Watch again_;
-  Reply planned_;  // Set while a planned failover is in progress.
+  EventLoop::Watch retry_timer_;
+  Reply planned_reply_;  // Set while a planned failover is in progress.
   std::string planned_target_;
 };
 

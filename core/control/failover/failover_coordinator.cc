@@ -11,7 +11,7 @@ using Json = nlohmann::json;
 
 namespace {
 
-constexpr uint64_t kForwardLimitMs = 60'000;
+constexpr uint64_t kForwardTimeoutMs = 60'000;
 constexpr uint64_t kRemoteRebootMs = 180'000;  // Longer than the other host's own timeout.
 
 StatusOr<FailoverResult> ParseFailoverReply(const StatusOr<std::string>& reply) {
@@ -46,12 +46,12 @@ FailoverCoordinator::FailoverCoordinator(EventLoop& loop, const Clock& clock,
 void FailoverCoordinator::Failover(const std::string& target, uint64_t drain_timeout_ms,
                                    const ResultCallback<FailoverResult>& done) {
   const std::string leader = store_.leader();
-  if (store_.leads()) return FailoverLocally(target, drain_timeout_ms, done);
+  if (store_.is_leader()) return FailoverLocally(target, drain_timeout_ms, done);
   if (leader.empty() || leader == config_.this_host || config_.FindHost(leader) == nullptr)
     return done(
         Unavailable("cannot fail over: the cluster has no leader at the moment; try again"));
   const Json request{{"cmd", "failover"}, {"to", target}, {"drain_timeout_ms", drain_timeout_ms}};
-  peers_.CallHost(leader, request.dump(), drain_timeout_ms + kForwardLimitMs,
+  peers_.CallHost(leader, request.dump(), drain_timeout_ms + kForwardTimeoutMs,
                   [done](const StatusOr<std::string>& reply) { done(ParseFailoverReply(reply)); });
 }
 

@@ -6,12 +6,12 @@
 namespace sixfold::control {
 namespace {
 
-constexpr uint64_t kStartLimitMs = 60'000;
+constexpr uint64_t kStartTimeoutMs = 60'000;
 
 }  // namespace
 
-void Reboots::Add(Instance& instance, uint64_t patience_ms, Answer answer) {
-  queue_.push_back(Reboot{&instance, patience_ms, std::move(answer)});
+void Reboots::Add(Instance& instance, uint64_t drain_timeout_ms, Answer answer) {
+  queue_.push_back(Reboot{&instance, drain_timeout_ms, std::move(answer)});
 }
 
 void Reboots::Forget(const Instance& instance) {
@@ -29,21 +29,21 @@ void Reboots::Forget(const Instance& instance) {
 void Reboots::Begin(Reboot& reboot, uint64_t now_ms) {
   Instance& instance = *reboot.instance;
   log::Info("{}: rebooting; open transactions have {} s to finish", instance.id(),
-            reboot.patience_ms / 1000);
+            reboot.drain_timeout_ms / 1000);
   reboot.old_pid = instance.pid();
-  if (instance.id() == election_.topology().writer && election_.HasSuccessor()) {
+  if (instance.id() == election_.topology().writer && election_.HasFailoverTarget()) {
     reboot.phase = Phase::kStarting;
-    reboot.until_ms = now_ms + reboot.patience_ms + kStartLimitMs;
-    reboot.hands_over = true;
+    reboot.until_ms = now_ms + reboot.drain_timeout_ms + kStartTimeoutMs;
+    reboot.failing_over = true;
     // If the failover is refused, the callback runs immediately and destroys `reboot`.
-    return failover_(reboot.patience_ms, [this, &instance](const StatusOr<std::string>& answer) {
+    return failover_(reboot.drain_timeout_ms, [this, &instance](const StatusOr<std::string>& answer) {
       if (queue_.empty() || queue_.front().instance != &instance) return;
-      queue_.front().hands_over = false;
+      queue_.front().failing_over = false;
       if (!answer.ok()) Finish(answer.status());
     });
   }
   reboot.phase = Phase::kDraining;
-  reboot.drain = instance.Drain(reboot.patience_ms, [](const auto&) {});
+  reboot.drain = instance.Drain(reboot.drain_timeout_ms, [](const auto&) {});
 }
 
 void Reboots::Poll(uint64_t now_ms) {
@@ -57,21 +57,21 @@ void Reboots::Poll(uint64_t now_ms) {
       if (reboot.drain.active()) return;
       instance.Terminate();
       reboot.phase = Phase::kStarting;
-      reboot.until_ms = now_ms + kStartLimitMs;
+      reboot.until_ms = now_ms + kStartTimeoutMs;
       return;
     case Phase::kStarting:
       // The new process may be ready before the new writer is. Wait for the failover too, because
       // the caller may request another failover next.
-      if (!reboot.hands_over && instance.pid() != 0 && instance.pid() != reboot.old_pid &&
+      if (!reboot.failing_over && instance.pid() != 0 && instance.pid() != reboot.old_pid &&
           instance.ready())
         return Finish(OkStatus());
       // If the former writer keeps running as a reader, restart it like any other reader.
-      if (instance.ready() && !instance.writer() && election_.CanDoWithout(instance.id()))
+      if (instance.ready() && !instance.writer() && election_.CanRemove(instance.id()))
         instance.Terminate();
       if (now_ms >= reboot.until_ms)
         Finish(
             DeadlineExceeded("instance {} did not become ready within {} s; see `sixfoldctl logs`",
-                             instance.id(), kStartLimitMs / 1000));
+                             instance.id(), kStartTimeoutMs / 1000));
   }
 }
 

@@ -28,7 +28,7 @@ class Reboots {
   using Answer = std::function<void(const Status&)>;
 
   /// Makes another instance the writer, by way of whichever host is the leader.
-  using Failover = std::function<void(uint64_t patience_ms, const Call::Done& answer)>;
+  using Failover = std::function<void(uint64_t drain_timeout_ms, const Call::Done& answer)>;
 
   Reboots(Election& election, Failover failover)
       : election_(election), failover_(std::move(failover)) {}
@@ -36,7 +36,7 @@ class Reboots {
   /// Queues a restart of `instance`. Sessions that cannot move to another instance get
   /// `drain_timeout_ms` to finish. `answer` receives OK when the new process is ready,
   /// DeadlineExceeded if it does not become ready in time, or the error of a failed failover.
-  void Add(Instance& instance, uint64_t patience_ms, Answer answer);
+  void Add(Instance& instance, uint64_t drain_timeout_ms, Answer answer);
   /// Cancels all restarts of an instance that is being removed. Their callbacks receive Aborted.
   void Forget(const Instance& instance);
   /// Advances the restart at the front of the queue.
@@ -46,11 +46,11 @@ class Reboots {
   enum class Phase { kWaiting, kDraining, kStarting };
   struct Reboot {
     Instance* instance;
-    uint64_t patience_ms;
+    uint64_t drain_timeout_ms;
     Answer answer;
     Phase phase = Phase::kWaiting;
     uint64_t old_pid = 0;
-    bool hands_over = false;  // A failover is in progress.
+    bool failing_over = false;  // A failover is in progress.
     uint64_t until_ms = 0;
     Call drain;
   };

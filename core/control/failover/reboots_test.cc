@@ -14,9 +14,9 @@ namespace {
 using topology::InstanceRole;
 using topology::InstanceState;
 
-class StatedInstance final : public Instance {
+class FakeInstance final : public Instance {
  public:
-  explicit StatedInstance(const std::string& id) : Instance({id, "az-a", 0, 1}) {
+  explicit FakeInstance(const std::string& id) : Instance({id, "az-a", 0, 1}) {
     Start(InstanceRole::kReader);
   }
   /// Simulates a new process that is ready immediately.
@@ -35,7 +35,7 @@ class StatedInstance final : public Instance {
   uint64_t start_time() const override { return 1; }
   uint64_t restarts() const override { return 0; }
   uint64_t seen_ms() const override { return 1; }
-  Call Ask(std::string_view /*request*/, uint64_t /*timeout_ms*/, Call::Done /*done*/) override {
+  Call SendRequest(std::string_view /*request*/, uint64_t /*timeout_ms*/, Call::Done /*done*/) override {
     return {};  // The fake has nothing to drain, so it returns a call that is already inactive.
   }
   void Kill() override { Start(InstanceRole::kReader); }
@@ -55,7 +55,7 @@ class RebootsTest : public testing::Test {
     writer_.Start(InstanceRole::kWriter);
     election_.Begin();
   }
-  void Reboot(StatedInstance& instance) {
+  void Reboot(FakeInstance& instance) {
     reboots_.Add(instance, /*drain_timeout_ms=*/0,
                  [this](const Status& status) { ended_ = status; });
     reboots_.Poll(++now_ms_);
@@ -66,7 +66,7 @@ class RebootsTest : public testing::Test {
   SystemClock clock_;
   ClusterConfig config_;
   LocalStore store_{{}, [](const auto&) {}};
-  StatedInstance writer_{"db-1"}, reader_{"db-2"};
+  FakeInstance writer_{"db-1"}, reader_{"db-2"};
   StorageHealth storage_{config_};
   Election election_{loop_, clock_, config_, store_, storage_, {&writer_, &reader_}};
   Call::Done failover_;
@@ -74,7 +74,7 @@ class RebootsTest : public testing::Test {
   std::optional<Status> ended_;
 };
 
-TEST_F(RebootsTest, AReaderStartsAnew) {
+TEST_F(RebootsTest, RestartsAReader) {
   const uint64_t old_pid = reader_.pid();
   Reboot(reader_);
   reboots_.Poll(++now_ms_);
@@ -85,7 +85,7 @@ TEST_F(RebootsTest, AReaderStartsAnew) {
   EXPECT_FALSE(failover_);
 }
 
-TEST_F(RebootsTest, AWriterIsRebootedOnceAnotherOneWrites) {
+TEST_F(RebootsTest, WriterRebootFinishesAfterTheFailover) {
   Reboot(writer_);
   ASSERT_TRUE(failover_);
   writer_.Start(InstanceRole::kReader);  // The old writer restarts before the failover ends.
@@ -97,7 +97,7 @@ TEST_F(RebootsTest, AWriterIsRebootedOnceAnotherOneWrites) {
   EXPECT_TRUE(ended_->ok()) << ToString(*ended_);
 }
 
-TEST_F(RebootsTest, AWriterThatCannotHandOverStays) {
+TEST_F(RebootsTest, WriterKeepsRunningIfTheFailoverFails) {
   const uint64_t old_pid = writer_.pid();
   Reboot(writer_);
   ASSERT_TRUE(failover_);

@@ -10,7 +10,7 @@ constexpr uint64_t kNearBytes = 8 << 20;
 
 }  // namespace
 
-std::optional<std::string> ChooseSuccessor(const std::vector<Candidate>& candidates) {
+std::optional<std::string> ChooseFailoverTarget(const std::vector<Candidate>& candidates) {
   const auto rank = [](const Candidate& candidate) {
     return std::tuple(candidate.cannot_read, candidate.failures,
                       candidate.behind_bytes > kNearBytes, candidate.tier, candidate.lag_us,

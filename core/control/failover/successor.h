@@ -24,6 +24,6 @@ struct Candidate {
 /// 2. It has the fewest failed promotions.
 /// 3. It is within 8 MiB of the durable LSN.
 /// 4. It has the lowest tier, then the lowest replica lag, then the lowest id.
-std::optional<std::string> ChooseSuccessor(const std::vector<Candidate>& candidates);
+std::optional<std::string> ChooseFailoverTarget(const std::vector<Candidate>& candidates);
 
 }  // namespace sixfold::control

@@ -16,8 +16,8 @@ bool PreventsWrites(ReasonKind kind) {
 
 }  // namespace
 
-void HealthEvents::Note(const Health& health, uint64_t now_ms) {
-  noted_ms_ = now_ms;
+void HealthEvents::Record(const Health& health, uint64_t now_ms) {
+  recorded_ms_ = now_ms;
   starting_ = starting_ && !health.missing.empty() && now_ms < started_ms_ + kQuietStartMs;
   if (starting_) return;
   LogResolvedReasons(health);

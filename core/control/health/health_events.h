@@ -20,9 +20,9 @@ class HealthEvents {
       : cluster_(std::move(cluster)), started_ms_(started_ms) {}
 
   /// Returns true if it is time for the next periodic call of Record().
-  bool Due(uint64_t now_ms) const { return now_ms >= noted_ms_ + kIntervalMs; }
+  bool Due(uint64_t now_ms) const { return now_ms >= recorded_ms_ + kIntervalMs; }
   /// Logs the differences between `health` and what was logged before.
-  void Note(const Health& health, uint64_t now_ms);
+  void Record(const Health& health, uint64_t now_ms);
 
  private:
   static constexpr uint64_t kIntervalMs = 250;
@@ -39,7 +39,7 @@ class HealthEvents {
 
   const std::string cluster_;
   const uint64_t started_ms_;
-  uint64_t noted_ms_ = 0;
+  uint64_t recorded_ms_ = 0;
   bool starting_ = true;
   std::map<Key, Known> known_;
   std::string_view logged_state_ = "ok";

@@ -32,9 +32,9 @@ void StorageHealth::Observe(size_t az_index, const StatusOr<StorageStatus>& answ
     az.reachable = true;
     az.answered_ms = now_ms;
     for (Az& each : azs_)
-      for (LagTracker& lag : each.copy_lag) lag.NoteDurable(Lsn(answer->vdl), now_ms * kNsPerMs);
+      for (LagTracker& lag : each.copy_lag) lag.RecordDurable(Lsn(answer->vdl), now_ms * kNsPerMs);
     for (size_t slot = 0; slot < std::min(az.copy_lag.size(), answer->copies.size()); ++slot)
-      az.copy_lag[slot].NoteReached(Lsn(answer->copies[slot].durable_lsn), now_ms * kNsPerMs);
+      az.copy_lag[slot].RecordReached(Lsn(answer->copies[slot].durable_lsn), now_ms * kNsPerMs);
   } else {
     az.error = MessageOf(answer.status());
     az.reachable &= answer.status().code() == StatusCode::kDeadlineExceeded &&
@@ -102,7 +102,7 @@ std::vector<const StorageHealth::Az*> StorageHealth::AzsReadBy(
     const InstanceConfig& instance) const {
   std::vector<const Az*> azs;
   for (size_t i = 0; i < azs_.size(); ++i)
-    if (!config_.several_hosts() || config_.azs[i].host == config_.HostOf(instance))
+    if (!config_.is_multi_host() || config_.azs[i].host == config_.HostOf(instance))
       azs.push_back(&azs_[i]);
   return azs;
 }

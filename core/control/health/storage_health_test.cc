@@ -80,7 +80,7 @@ TEST_F(StorageHealthTest, CopiesThatAreAlwaysSlightlyBehindAreHealthy) {
   }
 }
 
-TEST_F(StorageHealthTest, ACopyThatStaysBehindIsReportedThoughItsDaemonKnowsNothing) {
+TEST_F(StorageHealthTest, ReportsALaggingCopyWhoseDaemonHasAStaleVdl) {
   azs_[0].vdl = azs_[1].vdl = 500;
   for (uint64_t id = 1; id <= 4; ++id) Copy(id).durable_lsn = 500;
   for (int second = 0; second <= 10; ++second) Observe();
@@ -117,7 +117,7 @@ TEST_F(StorageHealthTest, OnOneHostAnyAzThatAppliesIsEnough) {
   EXPECT_THAT(Reasons(), testing::Contains("AZ az-a cannot apply the log: no space left"));
 }
 
-TEST_F(StorageHealthTest, AReasonOfACopyDegradesAndAWarningDoesNot) {
+TEST_F(StorageHealthTest, CopyErrorDegradesTheClusterButWarningDoesNot) {
   azs_[1].warnings = {"the recent layer is on disk"};
   Observe();
   EXPECT_FALSE(Report().degraded());

@@ -20,11 +20,11 @@ namespace sixfold::control {
 class ClusterStore {
  public:
   /// Receives each new record when it takes effect.
-  using InForce = std::function<void(const topology::Topology& record)>;
+  using RecordCallback = std::function<void(const topology::Topology& record)>;
 
   virtual ~ClusterStore() = default;
   /// Returns true if this sixfoldd is the leader.
-  virtual bool leads() const = 0;
+  virtual bool is_leader() const = 0;
   /// Returns the name of the last known leader. Returns an empty string if there is none or the
   /// cluster has a single host.
   virtual std::string leader() const = 0;
@@ -41,20 +41,20 @@ class ClusterStore {
 /// memory; the callback is responsible for writing it to the topology file.
 class LocalStore final : public ClusterStore {
  public:
-  LocalStore(topology::Topology last, InForce in_force)
-      : record_(std::move(last)), in_force_(std::move(in_force)) {}
-  bool leads() const override { return true; }
+  LocalStore(topology::Topology last, RecordCallback on_record)
+      : record_(std::move(last)), on_record_(std::move(on_record)) {}
+  bool is_leader() const override { return true; }
   std::string leader() const override { return ""; }
   const topology::Topology& record() const override { return record_; }
   void Put(const topology::Topology& record) override {
     record_ = record;
-    in_force_(record_);
+    on_record_(record_);
   }
   void Resign() override {}
 
  private:
   topology::Topology record_;
-  InForce in_force_;
+  RecordCallback on_record_;
 };
 
 }  // namespace sixfold::control

@@ -11,7 +11,7 @@
 namespace sixfold::control {
 namespace {
 
-constexpr uint64_t kEtcdLimitUs = 1'000'000;
+constexpr uint64_t kEtcdTimeoutUs = 1'000'000;
 
 /// Splits "host:port" or "[::1]:port" into the host and the port.
 std::pair<std::string, uint16_t> SplitAddress(const std::string& address) {
@@ -56,7 +56,7 @@ void EtcdClient::Post(const std::string& path, const std::string& json, Done don
   CHECK(!busy());
   Connect();
   done_ = std::move(done);
-  request_ = evhttp_request_new(OnAnswer, this);
+  request_ = evhttp_request_new(OnResponse, this);
   CHECK(request_ != nullptr);
   evkeyvalq* const headers = evhttp_request_get_output_headers(request_);
   evhttp_add_header(headers, "Host", endpoints_[current_].c_str());
@@ -67,12 +67,12 @@ void EtcdClient::Post(const std::string& path, const std::string& json, Done don
     request_ = nullptr;  // evhttp has already freed it.
     return Finish(Unavailable("cannot connect"));
   }
-  limit_ = loop_.After(kEtcdLimitUs, [this] {
-    Finish(DeadlineExceeded("no response within {} ms", kEtcdLimitUs / 1000));
+  timeout_ = loop_.After(kEtcdTimeoutUs, [this] {
+    Finish(DeadlineExceeded("no response within {} ms", kEtcdTimeoutUs / 1000));
   });
 }
 
-void EtcdClient::OnAnswer(evhttp_request* request, void* self) {
+void EtcdClient::OnResponse(evhttp_request* request, void* self) {
   auto* const client = static_cast<EtcdClient*>(self);
   client->request_ = nullptr;  // evhttp frees it after this callback.
   const int code = request == nullptr ? 0 : evhttp_request_get_response_code(request);
@@ -85,7 +85,7 @@ void EtcdClient::OnAnswer(evhttp_request* request, void* self) {
 /// Runs the callback from the event loop, because an evhttp connection must not be freed inside its
 /// own callback.
 void EtcdClient::Finish(StatusOr<std::string> answer) {
-  limit_.Cancel();
+  timeout_.Cancel();
   finishing_ = loop_.After(0, [this, answer = std::move(answer)] {
     if (!answer.ok()) Disconnect();
     const Done done = std::exchange(done_, nullptr);

@@ -32,7 +32,7 @@ class EtcdClient {
   const std::string& endpoint() const { return endpoints_[current_]; }
 
  private:
-  static void OnAnswer(evhttp_request* request, void* self);
+  static void OnResponse(evhttp_request* request, void* self);
   void Finish(StatusOr<std::string> answer);
   void Connect();
   void Disconnect();
@@ -43,7 +43,7 @@ class EtcdClient {
   evhttp_connection* connection_ = nullptr;
   evhttp_request* request_ = nullptr;
   Done done_;
-  EventLoop::Watch limit_;
+  EventLoop::Watch timeout_;
   EventLoop::Watch finishing_;
 };
 

@@ -41,16 +41,16 @@ std::string PutWhere(const Json& compare, const std::string& key, const std::str
 }  // namespace
 
 EtcdStore::EtcdStore(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
-                     InForce in_force)
+                     RecordCallback on_record)
     : loop_(loop),
       clock_(clock),
       config_(config),
-      in_force_(std::move(in_force)),
+      on_record_(std::move(on_record)),
       client_(loop, config.etcd.endpoints) {
   tick_ = loop_.Every(kTickUs, [this] {
-    if (holds_lead_ && !leads()) SetLeads(false, "its etcd lease expired");
+    if (holds_leader_key_ && !is_leader()) SetLeader(false, "its etcd lease expired");
     if (clock_.MonotonicMillis() - read_ms_ >= kReadEveryMs) read_due_ = true;
-    Next();
+    SendNextRequest();
   });
 }
 
@@ -62,49 +62,49 @@ std::string EtcdStore::Key(const std::string& name) const {
 
 std::string EtcdStore::LeaderValue() const { return config_.this_host + " " + lease_; }
 
-bool EtcdStore::leads() const {
-  return holds_lead_ && !resigned_ && clock_.MonotonicMillis() < lease_until_ms_;
+bool EtcdStore::is_leader() const {
+  return holds_leader_key_ && !resigned_ && clock_.MonotonicMillis() < lease_until_ms_;
 }
 
-void EtcdStore::SetLeads(bool leads, std::string_view why) {
-  if (holds_lead_ == leads) return;
-  holds_lead_ = leads;
-  if (!leads) {
-    wanted_.reset();
-    wanted_readers_.reset();
+void EtcdStore::SetLeader(bool is_leader, std::string_view why) {
+  if (holds_leader_key_ == is_leader) return;
+  holds_leader_key_ = is_leader;
+  if (!is_leader) {
+    pending_record_.reset();
+    pending_readers_.reset();
   }
   log::Info("cluster {}: this host {}{}{}", config_.id,
-            leads ? "is now the leader" : "is no longer the leader",
-            leads || why.empty() ? "" : ": ", leads ? "" : why);
+            is_leader ? "is now the leader" : "is no longer the leader",
+            is_leader || why.empty() ? "" : ": ", is_leader ? "" : why);
 }
 
 void EtcdStore::LoseLease(std::string_view why) {
   lease_.clear();
-  SetLeads(false, why);
+  SetLeader(false, why);
 }
 
-void EtcdStore::NoteTrouble(const std::string& trouble) {
-  if (trouble_.empty() && !trouble.empty()) log::Warning("cluster {}: {}", config_.id, trouble);
-  if (!trouble_.empty() && trouble.empty())
+void EtcdStore::RecordError(const std::string& last_error) {
+  if (last_error_.empty() && !last_error.empty()) log::Warning("cluster {}: {}", config_.id, last_error);
+  if (!last_error_.empty() && last_error.empty())
     log::Info("cluster {}: etcd is reachable again", config_.id);
-  trouble_ = trouble;
+  last_error_ = last_error;
 }
 
 void EtcdStore::Put(const topology::Topology& record) {
-  if (!leads()) return;
-  wanted_ = record;
-  Next();
+  if (!is_leader()) return;
+  pending_record_ = record;
+  SendNextRequest();
 }
 
 void EtcdStore::PutReaders(const std::string& readers) {
-  if (!leads()) return;
-  wanted_readers_ = readers;
-  Next();
+  if (!is_leader()) return;
+  pending_readers_ = readers;
+  SendNextRequest();
 }
 
 void EtcdStore::Resign() {
   if (resigned_) return;
-  SetLeads(false, "sixfoldd is shutting down");
+  SetLeader(false, "sixfoldd is shutting down");
   resigned_ = true;
   tick_.Cancel();
   if (!client_.busy()) Revoke();
@@ -118,42 +118,42 @@ void EtcdStore::Revoke() {
 }
 
 /// Sends the most urgent request that is due, unless one is in progress.
-void EtcdStore::Next() {
+void EtcdStore::SendNextRequest() {
   if (client_.busy() || resigned_) return;
   const uint64_t now_ms = clock_.MonotonicMillis();
   const uint64_t third_ms = config_.etcd.lease_s * 1000 / 3;
   if (lease_.empty()) return GrantLease();
-  if (now_ms - kept_alive_ms_ >= third_ms) return KeepAlive();
-  if (wanted_ && leads()) return StoreRecord();
-  if (wanted_readers_ && leads()) return StoreReaders();
+  if (now_ms - renewed_ms_ >= third_ms) return KeepAlive();
+  if (pending_record_ && is_leader()) return StoreRecord();
+  if (pending_readers_ && is_leader()) return StoreReaders();
   if (read_due_) return ReadKeys();
   if (!known_) return;
-  if (leader_.empty()) return ClaimLead();
+  if (leader_.empty()) return ClaimLeadership();
   if (volume_id_.empty() && !proposed_volume_.empty())
     return CreateKey("volume", proposed_volume_, "");
-  if (!created_ && note_created_) return CreateKey("created", "1", "");
+  if (!created_ && record_created_) return CreateKey("created", "1", "");
 }
 
 void EtcdStore::Post(const std::string& path, const std::string& json, Handle handle) {
-  const uint64_t asked_ms = clock_.MonotonicMillis();
-  client_.Post(path, json, [this, handle, asked_ms](StatusOr<std::string> answer) {
+  const uint64_t sent_ms = clock_.MonotonicMillis();
+  client_.Post(path, json, [this, handle, sent_ms](StatusOr<std::string> answer) {
     if (resigned_) return Revoke();
-    if (!answer.ok()) return GotNoAnswer(std::string(MessageOf(answer.status())));
+    if (!answer.ok()) return OnRequestFailed(std::string(MessageOf(answer.status())));
     try {
-      (this->*handle)(*answer, asked_ms);
+      (this->*handle)(*answer, sent_ms);
     } catch (const Json::exception& error) {
-      return GotNoAnswer(fmt::format("etcd sent a malformed response: {}", error.what()));
+      return OnRequestFailed(fmt::format("etcd sent a malformed response: {}", error.what()));
     }
-    NoteTrouble("");
-    Next();
+    RecordError("");
+    SendNextRequest();
   });
 }
 
 /// Handles a failed request. It may or may not have taken effect, so the keys are read again.
-void EtcdStore::GotNoAnswer(const std::string& trouble) {
+void EtcdStore::OnRequestFailed(const std::string& last_error) {
   storing_.reset();
   read_due_ = true;
-  NoteTrouble(trouble);
+  RecordError(last_error);
 }
 
 void EtcdStore::GrantLease() {
@@ -161,22 +161,22 @@ void EtcdStore::GrantLease() {
        &EtcdStore::OnGranted);
 }
 
-void EtcdStore::OnGranted(const std::string& json, uint64_t asked_ms) {
+void EtcdStore::OnGranted(const std::string& json, uint64_t sent_ms) {
   lease_ = Json::parse(json).at("ID").get<std::string>();
-  kept_alive_ms_ = asked_ms;
-  lease_until_ms_ = asked_ms + config_.etcd.lease_s * 900;
+  renewed_ms_ = sent_ms;
+  lease_until_ms_ = sent_ms + config_.etcd.lease_s * 900;
 }
 
 void EtcdStore::KeepAlive() {
-  Post("/v3/lease/keepalive", Json{{"ID", lease_}}.dump(), &EtcdStore::OnKeptAlive);
+  Post("/v3/lease/keepalive", Json{{"ID", lease_}}.dump(), &EtcdStore::OnLeaseRenewed);
 }
 
-void EtcdStore::OnKeptAlive(const std::string& json, uint64_t asked_ms) {
+void EtcdStore::OnLeaseRenewed(const std::string& json, uint64_t sent_ms) {
   const Json result = Json::parse(json).at("result");
   if (TextOf(result, "TTL", "0") == "0")
     return LoseLease("etcd reports that its lease has expired");
-  kept_alive_ms_ = asked_ms;
-  lease_until_ms_ = asked_ms + config_.etcd.lease_s * 900;
+  renewed_ms_ = sent_ms;
+  lease_until_ms_ = sent_ms + config_.etcd.lease_s * 900;
 }
 
 void EtcdStore::ReadKeys() {
@@ -213,7 +213,7 @@ void EtcdStore::OnRead(const std::string& json, uint64_t) {
     auto parsed = topology::ParseTopology(record);
     if (parsed.ok()) {
       record_ = std::move(*parsed);
-      in_force_(record_);
+      on_record_(record_);
     } else if (revision != "0") {
       log::Error("cluster {}: ignoring an invalid topology record in etcd: {}", config_.id,
                  MessageOf(parsed.status()));
@@ -221,7 +221,7 @@ void EtcdStore::OnRead(const std::string& json, uint64_t) {
   }
   known_ = true;
   // Leadership is updated last, because a leader must know the current record.
-  SetLeads(!lease_.empty() && leader == LeaderValue(),
+  SetLeader(!lease_.empty() && leader == LeaderValue(),
            leader.empty() ? "" : "the leader key in etcd belongs to " + leader_);
 }
 
@@ -231,13 +231,13 @@ void EtcdStore::CreateKey(const std::string& name, const std::string& value,
   Post("/v3/kv/txn", PutWhere(absent, Key(name), value, lease), &EtcdStore::OnWritten);
 }
 
-void EtcdStore::ClaimLead() { CreateKey("leader", LeaderValue(), lease_); }
+void EtcdStore::ClaimLeadership() { CreateKey("leader", LeaderValue(), lease_); }
 
 /// Schedules a read of the keys, which shows whether this host's write succeeded.
 void EtcdStore::OnWritten(const std::string&, uint64_t) { read_due_ = true; }
 
 void EtcdStore::StoreRecord() {
-  storing_ = std::exchange(wanted_, std::nullopt);
+  storing_ = std::exchange(pending_record_, std::nullopt);
   const Json as_read = CompareTo(Key("topology"), "MOD", "mod_revision", record_revision_);
   Post("/v3/kv/txn",
        PutWhere(Json::array({Holds(Key("leader"), LeaderValue()), as_read}), Key("topology"),
@@ -246,7 +246,7 @@ void EtcdStore::StoreRecord() {
 }
 
 void EtcdStore::StoreReaders() {
-  const std::string readers = *std::exchange(wanted_readers_, std::nullopt);
+  const std::string readers = *std::exchange(pending_readers_, std::nullopt);
   Post("/v3/kv/txn",
        PutWhere(Json::array({Holds(Key("leader"), LeaderValue())}), Key("readers"), readers),
        &EtcdStore::OnWritten);
@@ -257,11 +257,11 @@ void EtcdStore::OnStored(const std::string& json, uint64_t) {
   if (!answer.value("succeeded", false)) {
     storing_.reset();
     read_due_ = true;
-    return SetLeads(false, "the leader key or the topology record in etcd changed concurrently");
+    return SetLeader(false, "the leader key or the topology record in etcd changed concurrently");
   }
   record_revision_ = answer.at("header").at("revision").get<std::string>();
   record_ = std::move(*std::exchange(storing_, std::nullopt));
-  in_force_(record_);
+  on_record_(record_);
 }
 
 }  // namespace sixfold::control

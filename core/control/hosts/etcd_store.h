@@ -35,10 +35,10 @@ namespace sixfold::control {
 
 class EtcdStore final : public ClusterStore {
  public:
-  EtcdStore(EventLoop& loop, const Clock& clock, const ClusterConfig& config, InForce in_force);
+  EtcdStore(EventLoop& loop, const Clock& clock, const ClusterConfig& config, RecordCallback on_record);
   ~EtcdStore() override;
 
-  bool leads() const override;
+  bool is_leader() const override;
   std::string leader() const override { return leader_; }
   const topology::Topology& record() const override { return record_; }
   void Put(const topology::Topology& record) override;
@@ -53,7 +53,7 @@ class EtcdStore final : public ClusterStore {
   /// that was chosen.
   void ProposeVolume(const std::string& id) { proposed_volume_ = id; }
   /// Records in etcd, asynchronously, that the volume has been created.
-  void NoteCreated() { note_created_ = true; }
+  void RecordCreated() { record_created_ = true; }
   /// Returns the encoded list of auto scaling readers, or an empty string if there are none.
   const std::string& readers() const { return readers_; }
   /// Stores the list of readers asynchronously. Does nothing if this host is not the leader.
@@ -62,49 +62,49 @@ class EtcdStore final : public ClusterStore {
   /// Reads the keys as soon as possible. Call it when another host announces a new record.
   void ReadSoon() {
     read_due_ = true;
-    Next();
+    SendNextRequest();
   }
   /// Returns the error of the last request to etcd, or an empty string if it succeeded.
-  const std::string& trouble() const { return trouble_; }
+  const std::string& last_error() const { return last_error_; }
 
  private:
-  using Handle = void (EtcdStore::*)(const std::string& json, uint64_t asked_ms);
+  using Handle = void (EtcdStore::*)(const std::string& json, uint64_t sent_ms);
 
-  void Next();
+  void SendNextRequest();
   void Post(const std::string& path, const std::string& json, Handle handle);
-  void GotNoAnswer(const std::string& trouble);
-  void OnGranted(const std::string& json, uint64_t asked_ms);
-  void OnKeptAlive(const std::string& json, uint64_t asked_ms);
-  void OnRead(const std::string& json, uint64_t asked_ms);
-  void OnWritten(const std::string& json, uint64_t asked_ms);
-  void OnStored(const std::string& json, uint64_t asked_ms);
+  void OnRequestFailed(const std::string& last_error);
+  void OnGranted(const std::string& json, uint64_t sent_ms);
+  void OnLeaseRenewed(const std::string& json, uint64_t sent_ms);
+  void OnRead(const std::string& json, uint64_t sent_ms);
+  void OnWritten(const std::string& json, uint64_t sent_ms);
+  void OnStored(const std::string& json, uint64_t sent_ms);
   void GrantLease();
   void KeepAlive();
   void ReadKeys();
-  void ClaimLead();
+  void ClaimLeadership();
   void StoreRecord();
   void StoreReaders();
   void CreateKey(const std::string& name, const std::string& value, const std::string& lease);
   void Revoke();
   void LoseLease(std::string_view why);
-  void SetLeads(bool leads, std::string_view why);
-  void NoteTrouble(const std::string& trouble);
+  void SetLeader(bool is_leader, std::string_view why);
+  void RecordError(const std::string& last_error);
   std::string Key(const std::string& name) const;
   std::string LeaderValue() const;
 
   EventLoop& loop_;
   const Clock& clock_;
   const ClusterConfig& config_;
-  const InForce in_force_;
+  const RecordCallback on_record_;
   EtcdClient client_;
   EventLoop::Watch tick_;
-  std::string trouble_;
+  std::string last_error_;
   bool resigned_ = false;
 
   std::string lease_;            // Empty if there is no lease.
   uint64_t lease_until_ms_ = 0;  // By this host's monotonic clock.
-  uint64_t kept_alive_ms_ = 0;   // When the last successful renewal was sent.
-  bool holds_lead_ = false;      // According to the last read of the keys.
+  uint64_t renewed_ms_ = 0;   // When the last successful renewal was sent.
+  bool holds_leader_key_ = false;      // According to the last read of the keys.
   std::string leader_;
 
   bool known_ = false;
@@ -112,14 +112,14 @@ class EtcdStore final : public ClusterStore {
   uint64_t read_ms_ = 0;
   topology::Topology record_;
   std::string record_revision_ = "0";  // The record key's etcd revision; "0" if it is absent.
-  std::optional<topology::Topology> wanted_;
+  std::optional<topology::Topology> pending_record_;
   std::optional<topology::Topology> storing_;
   std::string volume_id_;
   bool created_ = false;
   std::string proposed_volume_;
-  bool note_created_ = false;
+  bool record_created_ = false;
   std::string readers_;
-  std::optional<std::string> wanted_readers_;
+  std::optional<std::string> pending_readers_;
 };
 
 }  // namespace sixfold::control

@@ -16,9 +16,9 @@ namespace {
 
 using Json = nlohmann::json;
 
-class SmallEtcd {
+class FakeEtcd {
  public:
-  explicit SmallEtcd(EventLoop& loop) : http_(evhttp_new(loop.base())) {
+  explicit FakeEtcd(EventLoop& loop) : http_(evhttp_new(loop.base())) {
     evhttp_bound_socket* const bound =
         evhttp_bind_socket_with_handle(http_, "127.0.0.1", 0);  // Any free port.
     sockaddr_in address{};
@@ -27,10 +27,10 @@ class SmallEtcd {
     port_ = ntohs(address.sin_port);
     evhttp_set_gencb(http_, OnRequest, this);
   }
-  ~SmallEtcd() { evhttp_free(http_); }
+  ~FakeEtcd() { evhttp_free(http_); }
 
-  enum class Mood { kAnswers, kFails, kSpeaksNonsense };
-  Mood mood = Mood::kAnswers;
+  enum class Behavior { kAnswers, kFails, kSendsMalformedJson };
+  Behavior behavior = Behavior::kAnswers;
   std::string address() const { return fmt::format("127.0.0.1:{}", port_); }
   size_t revoked() const { return revoked_; }
   void Set(const std::string& key, const std::string& value) {
@@ -46,16 +46,16 @@ class SmallEtcd {
   };
 
   static void OnRequest(evhttp_request* request, void* self) {
-    static_cast<SmallEtcd*>(self)->Answer(request);
+    static_cast<FakeEtcd*>(self)->Answer(request);
   }
   void Answer(evhttp_request* request) {
     evbuffer* const input = evhttp_request_get_input_buffer(request);
     std::string body(evbuffer_get_length(input), '\0');
     evbuffer_remove(input, body.data(), body.size());
     const std::string path = evhttp_request_get_uri(request);
-    if (mood == Mood::kFails) return evhttp_send_error(request, 503, "no leader");
+    if (behavior == Behavior::kFails) return evhttp_send_error(request, 503, "no leader");
     const Json answer = Result(path, Json::parse(body));
-    const std::string text = mood == Mood::kSpeaksNonsense ? "{\"result\": 7" : answer.dump();
+    const std::string text = behavior == Behavior::kSendsMalformedJson ? "{\"result\": 7" : answer.dump();
     evbuffer* const out = evbuffer_new();
     evbuffer_add(out, text.data(), text.size());
     evhttp_send_reply(request, 200, "OK", out);
@@ -145,30 +145,30 @@ class EtcdStoreTest : public testing::Test {
 
   EventLoop loop_;
   SystemClock clock_;
-  SmallEtcd etcd_{loop_};
+  FakeEtcd etcd_{loop_};
   Host a_, b_;
 };
 
-TEST_F(EtcdStoreTest, OneOfTwoLeads) {
+TEST_F(EtcdStoreTest, ElectsOneOfTwoHosts) {
   EtcdStore& a = Start(a_);
-  ASSERT_TRUE(Until([&] { return a.leads(); }));
+  ASSERT_TRUE(Until([&] { return a.is_leader(); }));
   EtcdStore& b = Start(b_);
   ASSERT_TRUE(Until([&] { return b.known(); }));
   EXPECT_EQ(b.leader(), "host-a");
-  EXPECT_FALSE(b.leads());
+  EXPECT_FALSE(b.is_leader());
 }
 
-TEST_F(EtcdStoreTest, ARecordComesIntoForceOnBothHosts) {
+TEST_F(EtcdStoreTest, RecordTakesEffectOnBothHosts) {
   EtcdStore& a = Start(a_);
-  ASSERT_TRUE(Until([&] { return a.leads(); }));
+  ASSERT_TRUE(Until([&] { return a.is_leader(); }));
   Start(b_);
   a.Put(Record(7));
   EXPECT_TRUE(Until([&] { return a_.in_force.revision == 7 && b_.in_force.revision == 7; }));
 }
 
-TEST_F(EtcdStoreTest, WhoDoesNotLeadStoresNothing) {
+TEST_F(EtcdStoreTest, OnlyTheLeaderStoresRecords) {
   EtcdStore& a = Start(a_);
-  ASSERT_TRUE(Until([&] { return a.leads(); }));
+  ASSERT_TRUE(Until([&] { return a.is_leader(); }));
   EtcdStore& b = Start(b_);
   ASSERT_TRUE(Until([&] { return b.known(); }));
   b.Put(Record(9));
@@ -177,9 +177,9 @@ TEST_F(EtcdStoreTest, WhoDoesNotLeadStoresNothing) {
   EXPECT_EQ(b_.in_force.revision, 7u);
 }
 
-TEST_F(EtcdStoreTest, TheReadersOfWhoLeadsAreKnownToAll) {
+TEST_F(EtcdStoreTest, AllHostsSeeTheLeadersReaders) {
   EtcdStore& a = Start(a_);
-  ASSERT_TRUE(Until([&] { return a.leads(); }));
+  ASSERT_TRUE(Until([&] { return a.is_leader(); }));
   EtcdStore& b = Start(b_);
   ASSERT_TRUE(Until([&] { return b.known(); }));
   b.PutReaders("b's");
@@ -189,28 +189,28 @@ TEST_F(EtcdStoreTest, TheReadersOfWhoLeadsAreKnownToAll) {
   EXPECT_TRUE(Until([&] { return a.readers().empty() && b.readers().empty(); }));
 }
 
-TEST_F(EtcdStoreTest, WithoutEtcdNobodyLeadsSoon) {
+TEST_F(EtcdStoreTest, LeadershipExpiresWithoutEtcd) {
   EtcdStore& a = Start(a_);
-  ASSERT_TRUE(Until([&] { return a.leads(); }));
-  etcd_.mood = SmallEtcd::Mood::kFails;
-  EXPECT_TRUE(Until([&] { return !a.leads(); }));
-  EXPECT_NE(a.trouble().find("503"), std::string::npos);
-  etcd_.mood = SmallEtcd::Mood::kAnswers;
-  EXPECT_TRUE(Until([&] { return a.leads() && a.trouble().empty(); }));
+  ASSERT_TRUE(Until([&] { return a.is_leader(); }));
+  etcd_.behavior = FakeEtcd::Behavior::kFails;
+  EXPECT_TRUE(Until([&] { return !a.is_leader(); }));
+  EXPECT_NE(a.last_error().find("503"), std::string::npos);
+  etcd_.behavior = FakeEtcd::Behavior::kAnswers;
+  EXPECT_TRUE(Until([&] { return a.is_leader() && a.last_error().empty(); }));
 }
 
-TEST_F(EtcdStoreTest, WhoseKeyIsGoneLeadsNoMore) {
+TEST_F(EtcdStoreTest, LosingTheLeaderKeyEndsLeadership) {
   EtcdStore& a = Start(a_);
-  ASSERT_TRUE(Until([&] { return a.leads(); }));
+  ASSERT_TRUE(Until([&] { return a.is_leader(); }));
   etcd_.Set(kLeaderKey, "host-b 99");
-  EXPECT_TRUE(Until([&] { return !a.leads() && a.leader() == "host-b"; }));
+  EXPECT_TRUE(Until([&] { return !a.is_leader() && a.leader() == "host-b"; }));
   etcd_.Remove(kLeaderKey);
-  EXPECT_TRUE(Until([&] { return a.leads(); }));
+  EXPECT_TRUE(Until([&] { return a.is_leader(); }));
 }
 
-TEST_F(EtcdStoreTest, NoRecordReplacesOneThatWasNotSeen) {
+TEST_F(EtcdStoreTest, DoesNotOverwriteAnUnreadRecord) {
   EtcdStore& a = Start(a_);
-  ASSERT_TRUE(Until([&] { return a.leads(); }));
+  ASSERT_TRUE(Until([&] { return a.is_leader(); }));
   etcd_.Set(kRecordKey, topology::EncodeTopology(Record(20)));
   a.Put(Record(7));
   ASSERT_TRUE(Until([&] { return a_.in_force.revision != 0; }));
@@ -218,25 +218,25 @@ TEST_F(EtcdStoreTest, NoRecordReplacesOneThatWasNotSeen) {
 }
 
 /// etcd stores the record, but its response cannot be parsed.
-TEST_F(EtcdStoreTest, AfterAnAnswerThatIsNonsenseTheKeysAreReadAgain) {
+TEST_F(EtcdStoreTest, RereadsTheKeysAfterAMalformedResponse) {
   EtcdStore& a = Start(a_);
-  ASSERT_TRUE(Until([&] { return a.leads(); }));
-  etcd_.mood = SmallEtcd::Mood::kSpeaksNonsense;
+  ASSERT_TRUE(Until([&] { return a.is_leader(); }));
+  etcd_.behavior = FakeEtcd::Behavior::kSendsMalformedJson;
   a.Put(Record(7));
-  ASSERT_TRUE(Until([&] { return a.trouble().find("malformed") != std::string::npos; }));
+  ASSERT_TRUE(Until([&] { return a.last_error().find("malformed") != std::string::npos; }));
   EXPECT_EQ(a_.in_force.revision, 0u);
-  etcd_.mood = SmallEtcd::Mood::kAnswers;
+  etcd_.behavior = FakeEtcd::Behavior::kAnswers;
   EXPECT_TRUE(Until([&] { return a_.in_force.revision == 7; }));
-  ASSERT_TRUE(Until([&] { return a.leads(); }));
+  ASSERT_TRUE(Until([&] { return a.is_leader(); }));
   a.Put(Record(8));
   EXPECT_TRUE(Until([&] { return a_.in_force.revision == 8; }));
 }
 
-TEST_F(EtcdStoreTest, WhoResignsGivesItsLeaseBack) {
+TEST_F(EtcdStoreTest, ResigningRevokesTheLease) {
   EtcdStore& a = Start(a_);
-  ASSERT_TRUE(Until([&] { return a.leads(); }));
+  ASSERT_TRUE(Until([&] { return a.is_leader(); }));
   a.Resign();
-  EXPECT_FALSE(a.leads());
+  EXPECT_FALSE(a.is_leader());
   EXPECT_TRUE(Until([&] { return etcd_.revoked() == 1; }));
 }
 

@@ -12,10 +12,10 @@ using Json = nlohmann::json;
 
 namespace {
 
-constexpr uint16_t kQuestion = 1, kReply = 2;
+constexpr uint16_t kRequest = 1, kReply = 2;
 constexpr uint64_t kKeepConnectedUs = 50'000;
 constexpr uint64_t kReconnectMs = 100;
-constexpr uint64_t kSilentMs = 2'000;
+constexpr uint64_t kReplyTimeoutMs = 2'000;
 
 }  // namespace
 
@@ -23,11 +23,11 @@ struct HostLinks::Peer {
   HostConfig host;
   std::unique_ptr<Connection> connection;
   bool connecting = false;
-  bool told_down = false;  // The host has been logged as unreachable.
+  bool logged_down = false;  // The host has been logged as unreachable.
   uint64_t retry_ms = 0;
-  uint64_t asked_ms = 0;  // When the wait for the next reply began; 0 if there is none.
-  Status why_down = Unavailable("not connected yet");
-  std::map<uint64_t, std::weak_ptr<Call::State>> asked;  // The pending requests, by tag.
+  uint64_t sent_ms = 0;  // When the wait for the next reply began; 0 if there is none.
+  Status last_error = Unavailable("not connected yet");
+  std::map<uint64_t, std::weak_ptr<Call::State>> pending;  // The pending requests, by tag.
 };
 
 HostLinks::HostLinks(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
@@ -66,8 +66,8 @@ Status HostLinks::Listen() {
 void HostLinks::KeepConnected(Peer& peer) {
   const uint64_t now_ms = clock_.MonotonicMillis();
   if (peer.connection != nullptr) {
-    if (peer.asked_ms != 0 && now_ms - peer.asked_ms > kSilentMs)
-      Drop(peer, DeadlineExceeded("no reply for {} ms", now_ms - peer.asked_ms));
+    if (peer.sent_ms != 0 && now_ms - peer.sent_ms > kReplyTimeoutMs)
+      Drop(peer, DeadlineExceeded("no reply for {} ms", now_ms - peer.sent_ms));
     return;
   }
   if (peer.connecting || now_ms < peer.retry_ms) return;
@@ -82,7 +82,7 @@ void HostLinks::OnConnected(Peer& peer, StatusOr<std::unique_ptr<Connection>> ma
   peer.connecting = false;
   if (!made.ok()) return Drop(peer, made.status());
   peer.connection = std::move(*made);
-  if (std::exchange(peer.told_down, false)) log::Info("host {} is reachable again", peer.host.name);
+  if (std::exchange(peer.logged_down, false)) log::Info("host {} is reachable again", peer.host.name);
   peer.connection->Start(
       [this, &peer](uint16_t type, std::string_view body) {
         if (type == kReply) OnReply(peer, body);
@@ -91,18 +91,18 @@ void HostLinks::OnConnected(Peer& peer, StatusOr<std::unique_ptr<Connection>> ma
 }
 
 void HostLinks::Drop(Peer& peer, const Status& why) {
-  if (!std::exchange(peer.told_down, true))
+  if (!std::exchange(peer.logged_down, true))
     log::Info("host {} is unreachable: {}", peer.host.name, MessageOf(why));
   peer.connection.reset();
-  peer.why_down = why;
+  peer.last_error = why;
   peer.retry_ms = clock_.MonotonicMillis() + kReconnectMs;
-  peer.asked_ms = 0;
-  for (const auto& [tag, asked] : std::exchange(peer.asked, {}))
-    if (const auto state = asked.lock())
+  peer.sent_ms = 0;
+  for (const auto& [tag, pending] : std::exchange(peer.pending, {}))
+    if (const auto state = pending.lock())
       state->Finish(Unavailable("host {}: {}", peer.host.name, MessageOf(why)));
 }
 
-Call HostLinks::Ask(const std::string& host, const std::string& to, std::string_view request,
+Call HostLinks::SendRequest(const std::string& host, const std::string& to, std::string_view request,
                     uint64_t timeout_ms, Call::Done done) {
   auto state = std::make_shared<Call::State>();
   state->done = std::move(done);
@@ -112,18 +112,18 @@ Call HostLinks::Ask(const std::string& host, const std::string& to, std::string_
   CHECK(found != peers_.end(), "no other host {}", host);
   Peer& peer = **found;
   if (peer.connection == nullptr) {
-    state->limit = loop_.After(0, [weak, host, why = peer.why_down] {
+    state->limit = loop_.After(0, [weak, host, why = peer.last_error] {
       if (const auto self = weak.lock())
         self->Finish(Unavailable("host {}: {}", host, MessageOf(why)));
     });
     return Call(std::move(state));
   }
   const uint64_t tag = next_++;
-  peer.asked[tag] = weak;
-  if (peer.asked_ms == 0) peer.asked_ms = clock_.MonotonicMillis();
-  const Json question{
+  peer.pending[tag] = weak;
+  if (peer.sent_ms == 0) peer.sent_ms = clock_.MonotonicMillis();
+  const Json message{
       {"cluster", config_.id}, {"tag", tag}, {"to", to}, {"request", std::string(request)}};
-  peer.connection->Send(kQuestion, question.dump());
+  peer.connection->Send(kRequest, message.dump());
   state->limit = loop_.After(timeout_ms * 1000, [weak, host, to, timeout_ms] {
     if (const auto self = weak.lock())
       self->Finish(
@@ -133,15 +133,15 @@ Call HostLinks::Ask(const std::string& host, const std::string& to, std::string_
 }
 
 void HostLinks::OnReply(Peer& peer, std::string_view body) {
-  peer.asked_ms = 0;
-  std::erase_if(peer.asked, [](const auto& entry) { return entry.second.expired(); });
+  peer.sent_ms = 0;
+  std::erase_if(peer.pending, [](const auto& entry) { return entry.second.expired(); });
   const Json json = Json::parse(body, nullptr, /*allow_exceptions=*/false);
   if (!json.is_object() || !json.contains("tag") || !json["tag"].is_number_unsigned()) return;
-  const auto found = peer.asked.find(json["tag"].get<uint64_t>());
-  if (found == peer.asked.end()) return;  // The caller has canceled the request.
+  const auto found = peer.pending.find(json["tag"].get<uint64_t>());
+  if (found == peer.pending.end()) return;  // The caller has canceled the request.
   const auto state = found->second.lock();
-  peer.asked.erase(found);
-  if (!peer.asked.empty()) peer.asked_ms = clock_.MonotonicMillis();
+  peer.pending.erase(found);
+  if (!peer.pending.empty()) peer.sent_ms = clock_.MonotonicMillis();
   if (state == nullptr) return;
   if (json.contains("reply") && json["reply"].is_string())
     return state->Finish(json["reply"].get<std::string>());
@@ -156,12 +156,12 @@ void HostLinks::Accept(std::unique_ptr<Connection> connection) {
   incoming_[id] = std::move(connection);
   raw->Start(
       [this, id](uint16_t type, std::string_view body) {
-        if (type == kQuestion) OnQuestion(id, body);
+        if (type == kRequest) OnRequest(id, body);
       },
       [this, id](const Status&) { incoming_.erase(id); });
 }
 
-void HostLinks::OnQuestion(uint64_t incoming, std::string_view body) {
+void HostLinks::OnRequest(uint64_t incoming, std::string_view body) {
   const Json json = Json::parse(body, nullptr, /*allow_exceptions=*/false);
   const auto is_text = [&](const char* key) { return json.contains(key) && json[key].is_string(); };
   if (!json.is_object() || !json.contains("tag") || !is_text("to") || !is_text("request") ||

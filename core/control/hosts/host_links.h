@@ -37,7 +37,7 @@ class HostLinks {
   /// Sends a request to the recipient `to` on another host. `done` receives the reply, Unavailable
   /// if there is no connection or the other host reports an error, or DeadlineExceeded. It never
   /// runs before this function returns.
-  Call Ask(const std::string& host, const std::string& to, std::string_view request,
+  Call SendRequest(const std::string& host, const std::string& to, std::string_view request,
            uint64_t timeout_ms, Call::Done done);
 
  private:
@@ -50,7 +50,7 @@ class HostLinks {
   void OnReply(Peer& peer, std::string_view body);
   void Drop(Peer& peer, const Status& why);
   void Accept(std::unique_ptr<Connection> connection);
-  void OnQuestion(uint64_t incoming, std::string_view body);
+  void OnRequest(uint64_t incoming, std::string_view body);
 
   EventLoop& loop_;
   const Clock& clock_;

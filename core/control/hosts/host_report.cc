@@ -61,13 +61,13 @@ std::string EncodeHostReport(const HostReport& report) {
                {"super_read_only", instance.super_read_only},
                {"pending_reboot", instance.pending_reboot}};
     if (instance.page) entry["page"] = EncodePage(*instance.page);
-    if (const auto& time = instance.processor_time)
-      entry["processor_time"] = Json{{"used_ms", time->used_ms}, {"processors", time->processors}};
+    if (const auto& time = instance.cpu_time)
+      entry["processor_time"] = Json{{"used_ms", time->used_ms}, {"processors", time->cpus}};
     instances[id] = std::move(entry);
   }
   for (const auto& [az, process] : report.storage) storage[az] = EncodeProcess(process);
   return Json{{"host", report.host},
-              {"leads", report.leads},
+              {"leads", report.is_leader},
               {"instances", std::move(instances)},
               {"storage", std::move(storage)},
               {"proxy", EncodeProcess(report.proxy)}}
@@ -80,7 +80,7 @@ StatusOr<HostReport> ParseHostReport(std::string_view text) {
   try {
     HostReport report;
     report.host = json.at("host").get<std::string>();
-    report.leads = json.at("leads").get<bool>();
+    report.is_leader = json.at("leads").get<bool>();
     for (const auto& [id, entry] : json.at("instances").items()) {
       InstanceReport instance;
       instance.process = ParseProcess(entry.at("process"));
@@ -95,7 +95,7 @@ StatusOr<HostReport> ParseHostReport(std::string_view text) {
       }
       if (entry.contains("processor_time")) {
         const Json& time = entry.at("processor_time");
-        instance.processor_time = ProcessorTime{time.at("used_ms").get<uint64_t>(),
+        instance.cpu_time = CpuTime{time.at("used_ms").get<uint64_t>(),
                                                 time.at("processors").get<uint64_t>()};
       }
       report.instances[id] = std::move(instance);

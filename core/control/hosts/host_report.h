@@ -28,7 +28,7 @@ struct InstanceReport {
   bool hung = false;
   std::optional<topology::InstanceStatus> page;
   std::vector<std::string> pending_reboot;
-  std::optional<ProcessorTime> processor_time;  // Set only if auto scaling uses the CPU metric.
+  std::optional<CpuTime> cpu_time;  // Set only if auto scaling uses the CPU metric.
   uint64_t without_quorum_ms = 0;
   bool super_read_only = false;
 };
@@ -36,7 +36,7 @@ struct InstanceReport {
 /// Describes all processes of one host.
 struct HostReport {
   std::string host;
-  bool leads = false;  // The host considers itself the leader.
+  bool is_leader = false;  // The host considers itself the leader.
   std::map<std::string, InstanceReport> instances;
   std::map<std::string, ProcessReport> storage;  // By AZ name.
   ProcessReport proxy;

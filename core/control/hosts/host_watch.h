@@ -25,7 +25,7 @@ class HostWatch {
   const HostReport* report(const std::string& host) const;
   /// Returns true if the host has not replied for `host_timeout_ms`. Before its first reply, the
   /// time counts from the construction of this object.
-  bool silent(const std::string& host) const;
+  bool unreachable(const std::string& host) const;
   /// Returns the monotonic time at which the latest report was requested, or 0 if there is none.
   uint64_t seen_ms(const std::string& host) const { return hosts_.at(host).seen_ms; }
 
@@ -33,14 +33,14 @@ class HostWatch {
   struct Host {
     std::optional<HostReport> last;
     /// When the last request was sent.
-    uint64_t asked_ms = 0;
+    uint64_t sent_ms = 0;
     /// When the request that returned `last` was sent.
     uint64_t seen_ms = 0;
     /// When `last` arrived.
-    uint64_t heard_ms = 0;
+    uint64_t received_ms = 0;
     Call call;
   };
-  void Ask(const std::string& name, Host& host);
+  void SendRequest(const std::string& name, Host& host);
 
   const Clock& clock_;
   const ClusterConfig& config_;

@@ -22,7 +22,7 @@ using testing::HasSubstr;
 class HostsTest : public testing::Test {
  protected:
   HostsTest() {
-    TestAuthority authority(directory_.path(), "ca");
+    TestCa authority(directory_.path(), "ca");
     for (const char* host : {"host-a", "host-b"}) {
       ClusterConfig& config = configs_[host];
       config.id = "demo";
@@ -51,14 +51,14 @@ class HostsTest : public testing::Test {
     return condition();
   }
   /// Repeats a request until it succeeds, because the connection may not be established yet.
-  std::string AskUntilAnswered(HostLinks& links, const std::string& host, const std::string& to,
+  std::string SendUntilAnswered(HostLinks& links, const std::string& host, const std::string& to,
                                const std::string& request) {
     std::string answer;
     Call call;
     EXPECT_TRUE(Until([&] {
       if (!answer.empty()) return true;
       if (!call.active())
-        call = links.Ask(host, to, request, 500, [&](StatusOr<std::string> reply) {
+        call = links.SendRequest(host, to, request, 500, [&](StatusOr<std::string> reply) {
           if (reply.ok()) answer = *reply;
         });
       return false;
@@ -72,7 +72,7 @@ class HostsTest : public testing::Test {
   std::map<std::string, ClusterConfig> configs_;
 };
 
-TEST_F(HostsTest, QuestionsAreAnsweredInAnyOrderAndNeverTwice) {
+TEST_F(HostsTest, DeliversRepliesInAnyOrderAtMostOnce) {
   const auto a = Open("host-a", [](const auto&, const auto&, const auto&) { FAIL(); });
   std::map<std::string, HostLinks::Answer> open;
   const auto b = Open("host-b", [&](const std::string& to, const std::string& request,
@@ -80,15 +80,15 @@ TEST_F(HostsTest, QuestionsAreAnsweredInAnyOrderAndNeverTwice) {
     if (request == "now") return answer("reply from " + to);
     open[request] = answer;
   });
-  EXPECT_EQ(AskUntilAnswered(*a, "host-b", "db-2", "now"), "reply from db-2");
+  EXPECT_EQ(SendUntilAnswered(*a, "host-b", "db-2", "now"), "reply from db-2");
   std::vector<std::string> answers;
   const auto note = [&](StatusOr<std::string> reply) {
     answers.push_back(reply.ok() ? *reply : std::string(MessageOf(reply.status())));
   };
-  Call first = a->Ask("host-b", "x", "1", 10'000, note);
-  Call second = a->Ask("host-b", "x", "2", 10'000, note);
-  Call given_up = a->Ask("host-b", "x", "3", 10'000, note);
-  Call late = a->Ask("host-b", "x", "4", 50, note);
+  Call first = a->SendRequest("host-b", "x", "1", 10'000, note);
+  Call second = a->SendRequest("host-b", "x", "2", 10'000, note);
+  Call given_up = a->SendRequest("host-b", "x", "3", 10'000, note);
+  Call late = a->SendRequest("host-b", "x", "4", 50, note);
   ASSERT_TRUE(Until([&] { return open.size() == 4; }));
   given_up = Call();
   open["3"]("canceled");
@@ -97,17 +97,17 @@ TEST_F(HostsTest, QuestionsAreAnsweredInAnyOrderAndNeverTwice) {
   ASSERT_TRUE(Until([&] { return answers.size() == 3; }));
   open["4"]("too late");
   open["2"]("again");
-  EXPECT_EQ(AskUntilAnswered(*a, "host-b", "db-2", "now"), "reply from db-2");
+  EXPECT_EQ(SendUntilAnswered(*a, "host-b", "db-2", "now"), "reply from db-2");
   EXPECT_THAT(answers,
               testing::UnorderedElementsAre("two", "host host-b: not one",
                                             "x on host host-b did not reply within 50 ms"));
 }
 
-TEST_F(HostsTest, AHostThatIsNotThereIsAnErrorAtOnce) {
+TEST_F(HostsTest, RequestToAnUnreachableHostFailsImmediately) {
   const auto a = Open("host-a", [](const auto&, const auto&, const auto&) { FAIL(); });
   Status status;
   bool answered = false;
-  const Call call = a->Ask("host-b", "sixfoldd", "?", 10'000, [&](StatusOr<std::string> reply) {
+  const Call call = a->SendRequest("host-b", "sixfoldd", "?", 10'000, [&](StatusOr<std::string> reply) {
     answered = true;
     status = reply.status();
   });
@@ -116,16 +116,16 @@ TEST_F(HostsTest, AHostThatIsNotThereIsAnErrorAtOnce) {
   EXPECT_THAT(std::string(MessageOf(status)), HasSubstr("host host-b"));
 }
 
-TEST_F(HostsTest, AReportArrivesAsItWasAndSilenceIsSeen) {
+TEST_F(HostsTest, DeliversReportsAndDetectsAnUnreachableHost) {
   const auto a = Open("host-a", [](const auto&, const auto&, const auto&) {});
   HostReport report;
   report.host = "host-b";
-  report.leads = true;
+  report.is_leader = true;
   report.storage["az-b"] = {7, 8, 9};
   InstanceReport& instance = report.instances["db-2"];
   instance.process = {4711, 12, 1};
   instance.pending_reboot = {"back_log"};
-  instance.processor_time = {12'345, 8};
+  instance.cpu_time = {12'345, 8};
   instance.page.emplace();
   instance.page->state = topology::InstanceState::kReady;
   instance.page->role = topology::InstanceRole::kWriter;
@@ -146,16 +146,16 @@ TEST_F(HostsTest, AReportArrivesAsItWasAndSilenceIsSeen) {
     remote.Poll(0);
     return remote.ready();
   }));
-  EXPECT_TRUE(watch.report("host-b")->leads);
+  EXPECT_TRUE(watch.report("host-b")->is_leader);
   EXPECT_EQ(watch.report("host-b")->storage.at("az-b").restarts, 9u);
   EXPECT_TRUE(remote.writer());
   EXPECT_EQ(remote.page()->epoch, 5u);
   EXPECT_EQ(remote.page()->SessionsOf("demo"), 3u);
   EXPECT_EQ(remote.pid(), 4711u);
   EXPECT_EQ(remote.pending_reboot(), std::vector<std::string>{"back_log"});
-  ASSERT_TRUE(remote.processor_time());
-  EXPECT_EQ(remote.processor_time()->used_ms, 12'345u);
-  EXPECT_EQ(remote.processor_time()->processors, 8u);
+  ASSERT_TRUE(remote.cpu_time());
+  EXPECT_EQ(remote.cpu_time()->used_ms, 12'345u);
+  EXPECT_EQ(remote.cpu_time()->cpus, 8u);
   const auto mirrored =
       topology::InstanceStatusReader(configs_["host-a"].StatusPage("db-2")).Read();
   ASSERT_TRUE(mirrored.ok());
@@ -180,14 +180,14 @@ TEST_F(HostsTest, AnotherClusterIsNotServed) {
   ASSERT_TRUE(Until([&] {
     if (error.find("serves cluster other") != std::string::npos) return true;
     if (!call.active())
-      call = a->Ask("host-b", "sixfoldd", "?", 500, [&](StatusOr<std::string> reply) {
+      call = a->SendRequest("host-b", "sixfoldd", "?", 500, [&](StatusOr<std::string> reply) {
         error = std::string(MessageOf(reply.status()));
       });
     return false;
   }));
 }
 
-TEST(HostReport, NonsenseIsAnError) {
+TEST(HostReport, RejectsMalformedInput) {
   for (const char* text : {"", "{}", "[]", R"({"host":"a","leads":1})",
                            R"({"host":"a","leads":true,"instances":[],"storage":{},"proxy":7})"})
     EXPECT_FALSE(ParseHostReport(text).ok()) << text;
@@ -199,7 +199,7 @@ TEST(EtcdClient, SpeaksBase64) {
   EXPECT_FALSE(DecodeBase64("*").ok());
 }
 
-TEST(EtcdClient, NobodyAnsweringIsAnErrorAndTheNextOneIsAsked) {
+TEST(EtcdClient, TriesTheNextEndpointAfterAFailure) {
   EventLoop loop;
   EtcdClient client(loop, {"127.0.0.1:1", "127.0.0.1:2"});
   std::vector<std::string> errors;
@@ -217,11 +217,11 @@ TEST(EtcdClient, NobodyAnsweringIsAnErrorAndTheNextOneIsAsked) {
   EXPECT_THAT(errors[2], HasSubstr("etcd at 127.0.0.1:1"));
 }
 
-TEST(LocalStore, LeadsAndPutsInForceAtOnce) {
+TEST(LocalStore, IsTheLeaderAndAppliesRecordsImmediately) {
   std::vector<uint64_t> in_force;
   LocalStore store({},
                    [&](const topology::Topology& record) { in_force.push_back(record.revision); });
-  EXPECT_TRUE(store.leads());
+  EXPECT_TRUE(store.is_leader());
   topology::Topology record;
   record.revision = 3;
   store.Put(record);

@@ -13,7 +13,7 @@ StatusOr<std::unique_ptr<PeerHosts>> PeerHosts::Open(EventLoop& loop, const Cloc
                                                      const ClusterConfig& config,
                                                      HostLinks::Handler handler) {
   std::unique_ptr<PeerHosts> peers(new PeerHosts(loop, clock, config));
-  if (!config.several_hosts()) return peers;
+  if (!config.is_multi_host()) return peers;
   ASSIGN_OR_RETURN(peers->links_, HostLinks::Open(loop, clock, config, std::move(handler)));
   peers->watch_ = std::make_unique<HostWatch>(clock, config, *peers->links_);
   return peers;
@@ -27,7 +27,7 @@ void PeerHosts::CallHost(const std::string& host, std::string_view request, uint
                          Call::Done done) {
   calls_.Keep(
       [&](Call::Done answered) {
-        return links_->Ask(host, kSixfolddRecipient, request, timeout_ms, std::move(answered));
+        return links_->SendRequest(host, kSixfolddRecipient, request, timeout_ms, std::move(answered));
       },
       std::move(done));
 }
@@ -37,7 +37,7 @@ Call PeerHosts::CallStorage(const AzConfig& az, const std::string& request, uint
   if (config_.IsLocal(az))
     return Call::OnSocket(loop_, config_.StorageControlSocket(az.name), request, timeout_ms,
                           std::move(done));
-  return links_->Ask(az.host, std::string(kStorageRecipientPrefix) + az.name, request, timeout_ms,
+  return links_->SendRequest(az.host, std::string(kStorageRecipientPrefix) + az.name, request, timeout_ms,
                      std::move(done));
 }
 

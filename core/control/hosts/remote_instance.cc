@@ -8,8 +8,8 @@ void RemoteInstance::Poll(uint64_t) {
   page_.reset();
   hung_ = false;
   process_ = {};
-  processor_time_.reset();
-  running_ = !watch_.silent(host_);
+  cpu_time_.reset();
+  running_ = !watch_.unreachable(host_);
   const HostReport* const report = watch_.report(host_);
   if (report == nullptr) return;
   const auto found = report->instances.find(id());
@@ -20,7 +20,7 @@ void RemoteInstance::Poll(uint64_t) {
   hung_ = found->second.hung;
   without_quorum_ms_ = found->second.without_quorum_ms;
   super_read_only_ = found->second.super_read_only;
-  processor_time_ = found->second.processor_time;
+  cpu_time_ = found->second.cpu_time;
   pending_reboot_ = found->second.pending_reboot;
   Mirror();
 }
@@ -47,8 +47,8 @@ void RemoteInstance::Mirror() {
   page.updated_ns.store(clock_.MonotonicNanos());
 }
 
-Call RemoteInstance::Ask(std::string_view request, uint64_t timeout_ms, Call::Done done) {
-  return links_.Ask(host_, id(), request, timeout_ms, std::move(done));
+Call RemoteInstance::SendRequest(std::string_view request, uint64_t timeout_ms, Call::Done done) {
+  return links_.SendRequest(host_, id(), request, timeout_ms, std::move(done));
 }
 
 }  // namespace sixfold::control

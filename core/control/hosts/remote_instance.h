@@ -32,8 +32,8 @@ class RemoteInstance final : public Instance {
   uint64_t start_time() const override { return process_.start_time; }
   uint64_t restarts() const override { return process_.restarts; }
   uint64_t seen_ms() const override { return watch_.seen_ms(host_); }
-  std::optional<ProcessorTime> processor_time() const override { return processor_time_; }
-  Call Ask(std::string_view request, uint64_t timeout_ms, Call::Done done) override;
+  std::optional<CpuTime> cpu_time() const override { return cpu_time_; }
+  Call SendRequest(std::string_view request, uint64_t timeout_ms, Call::Done done) override;
   void Kill() override {}
   void Terminate() override {}
 
@@ -50,7 +50,7 @@ class RemoteInstance final : public Instance {
   uint64_t mirrored_ms_ = 0;
   bool running_ = true;  // Assumed until the first report or timeout.
   ProcessReport process_;
-  std::optional<ProcessorTime> processor_time_;
+  std::optional<CpuTime> cpu_time_;
 };
 
 }  // namespace sixfold::control

@@ -11,7 +11,7 @@ using OrderedJson = nlohmann::ordered_json;
 
 namespace {
 
-constexpr uint64_t kStorageCallLimitMs = 60'000;
+constexpr uint64_t kStorageCallTimeoutMs = 60'000;
 
 /// Turns a storage daemon's refusal into an error, and logs a stored declaration as an event.
 StatusOr<std::string> CheckLossDeclaration(const std::string& az, const std::string& answer) {
@@ -46,7 +46,7 @@ StorageDaemons::StorageDaemons(EventLoop& loop, const Clock& clock, const Cluste
 void StorageDaemons::Send(size_t az_index, const std::string& command, Call::Done done) {
   calls_.Keep(
       [&](Call::Done answered) {
-        return peers_.CallStorage(config_.azs[az_index], command, kStorageCallLimitMs,
+        return peers_.CallStorage(config_.azs[az_index], command, kStorageCallTimeoutMs,
                                   std::move(answered));
       },
       std::move(done));

@@ -14,7 +14,7 @@ TopologyPublisher::TopologyPublisher(EventLoop& loop, const Clock& clock,
     : config_(config),
       peers_(peers),
       record_(topology::ReadTopology(config.TopologyFile()).value_or(topology::Topology())) {
-  if (!config_.several_hosts()) {
+  if (!config_.is_multi_host()) {
     MakeLocalStore();
     return;
   }
@@ -32,7 +32,7 @@ void TopologyPublisher::DiscardRecord() {
   std::error_code ignored;
   std::filesystem::remove(config_.TopologyFile(), ignored);
   record_ = {};
-  if (!config_.several_hosts()) MakeLocalStore();
+  if (!config_.is_multi_host()) MakeLocalStore();
 }
 
 void TopologyPublisher::MakeLocalStore() {
@@ -43,13 +43,13 @@ void TopologyPublisher::MakeLocalStore() {
 void TopologyPublisher::OnRecord(const topology::Topology& record) {
   if (!record.Supersedes(record_)) return;
   record_ = record;
-  if (config_.several_hosts()) {
+  if (config_.is_multi_host()) {
     for (topology::Member& member : record_.members) {
       const InstanceConfig* const instance = config_.FindInstance(member.id);
       member.local = instance != nullptr && config_.IsLocal(*instance);
       if (member.local) member.mysql_address = "unix:" + config_.MysqlSocket(member.id);
     }
-    if (store_ != nullptr && store_->leads()) peers_.AnnounceTopologyChange();
+    if (store_ != nullptr && store_->is_leader()) peers_.AnnounceTopologyChange();
   }
   WriteRecord();
 }

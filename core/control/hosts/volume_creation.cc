@@ -20,7 +20,7 @@ Status VolumeCreation::Decide(EventLoop& loop, const Clock& clock) {
   ASSIGN_OR_RETURN(const auto known, state_.Get("volume/id"));
   ASSIGN_OR_RETURN(const auto created, state_.Get("volume/created"));
   if (known) volume_id_ = *known;
-  if (config_.several_hosts()) return created ? OkStatus() : AgreeOnVolume(loop, clock);
+  if (config_.is_multi_host()) return created ? OkStatus() : AgreeOnVolume(loop, clock);
   creating_ = known && !created;  // The first start was interrupted.
   if (known || created) return OkStatus();
   ASSIGN_OR_RETURN(creating_, IsFirstStart(config_));
@@ -44,7 +44,7 @@ Status VolumeCreation::AgreeOnVolume(EventLoop& loop, const Clock& clock) {
       return Unavailable(
           "cluster {}: the first start requires etcd, which did not respond within {} s: {}",
           config_.id, kEtcdFirstStartTimeoutMs / 1000,
-          etcd.trouble().empty() ? "etcd has no leader" : etcd.trouble());
+          etcd.last_error().empty() ? "etcd has no leader" : etcd.last_error());
     loop.RunOnce();
   }
   volume_id_ = etcd.volume_id();
@@ -68,7 +68,7 @@ bool VolumeCreation::TryComplete(const StorageMonitor& storage) {
     return false;
   }
   log::Info("cluster {}: created volume {} with six copies", config_.id, volume_id_);
-  if (EtcdStore* const etcd = topology_.etcd()) etcd->NoteCreated();
+  if (EtcdStore* const etcd = topology_.etcd()) etcd->RecordCreated();
   creating_ = false;
   return true;
 }

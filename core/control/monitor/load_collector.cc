@@ -16,13 +16,13 @@ StatusOr<std::unique_ptr<LoadCollector>> LoadCollector::Open(const std::string& 
 }
 
 void LoadCollector::Poll(uint64_t now_ms) {
-  if (now_ms - asked_ms_ < kCollectLoadMs) return;
-  asked_ms_ = now_ms;
+  if (now_ms - last_request_ms_ < kCollectLoadMs) return;
+  last_request_ms_ = now_ms;
   for (const auto& instance : instances_) {
     if (!instance->ready()) continue;
     const std::string& id = instance->id();
     const std::string request = fmt::format(R"({{"cmd":"load","after":{}}})", after_s_[id]);
-    instances_.Ask(id, request, [this, id](const StatusOr<std::string>& answer) {
+    instances_.SendRequest(id, request, [this, id](const StatusOr<std::string>& answer) {
       if (!answer.ok()) return;
       const auto next = history_->Add(id, *answer);
       if (next.ok())

@@ -29,7 +29,7 @@ class LoadCollector {
   std::unique_ptr<LoadHistory> history_;
   const InstanceList& instances_;
   std::map<std::string, int64_t> after_s_;  // The last second collected, by instance.
-  uint64_t asked_ms_ = 0;
+  uint64_t last_request_ms_ = 0;
 };
 
 }  // namespace sixfold::control

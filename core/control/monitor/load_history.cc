@@ -13,12 +13,12 @@ namespace sixfold::control {
 namespace {
 
 constexpr size_t kMaxHistoryBytes = 1ull << 30;
-constexpr uint32_t kMinutesADay = 1440;
-constexpr uint32_t kDaysKept = 7;
+constexpr uint32_t kHistoryMinutesPerDay = 1440;
+constexpr uint32_t kRetentionDays = 7;
 
 /// The stored form of one combination of dimensions, in the machine's byte order.
 struct LoadRow {
-  std::array<uint64_t, kLoadDimensions> kind;
+  std::array<uint64_t, kLoadDimensions> dimensions;
   uint64_t seconds;
 };
 static_assert(sizeof(LoadRow) == 48);
@@ -57,17 +57,17 @@ StatusOr<int64_t> LoadHistory::Add(const std::string& instance, std::string_view
     for (const auto& text : json.at("texts")) {
       const std::string bytes = text.get<std::string>();
       hashes.push_back(Checksum64(bytes));
-      texts_.try_emplace(hashes.back(), bytes);
+      strings_.try_emplace(hashes.back(), bytes);
     }
     for (const auto& second : json.at("seconds")) {
       const auto number = static_cast<uint32_t>(second.at("at").get<int64_t>() / 60);
-      Minute& minute = running_[instance];
-      if (minute.number != number) RETURN_IF_ERROR(Finish(instance, minute));
+      Minute& minute = current_minutes_[instance];
+      if (minute.number != number) RETURN_IF_ERROR(FlushMinute(instance, minute));
       minute.number = number;
       for (const auto& entry : second.at("load")) {
-        Kind kind;
-        for (size_t i = 0; i < kind.size(); ++i) kind[i] = hashes.at(entry.at(i).get<size_t>());
-        minute.seconds[kind] += entry.at(kind.size()).get<uint32_t>();
+        DimensionHashes dimensions;
+        for (size_t i = 0; i < dimensions.size(); ++i) dimensions[i] = hashes.at(entry.at(i).get<size_t>());
+        minute.seconds[dimensions] += entry.at(dimensions.size()).get<uint32_t>();
       }
     }
     // The current second is not complete yet.
@@ -77,35 +77,35 @@ StatusOr<int64_t> LoadHistory::Add(const std::string& instance, std::string_view
   }
 }
 
-Status LoadHistory::Finish(const std::string& instance, Minute& minute) {
+Status LoadHistory::FlushMinute(const std::string& instance, Minute& minute) {
   if (minute.seconds.empty()) return OkStatus();
   KeyStore::Changes changes;
   std::string rows;
-  for (const auto& [kind, seconds] : minute.seconds) {
-    const LoadRow row{kind, seconds};
+  for (const auto& [dimensions, seconds] : minute.seconds) {
+    const LoadRow row{dimensions, seconds};
     rows.append(reinterpret_cast<const char*>(&row), sizeof(row));
-    for (const uint64_t hash : kind) {
-      const auto text = texts_.find(hash);
-      if (text == texts_.end()) continue;  // Another row has already written it.
-      changes.emplace_back(TextKey(hash), BigEndian(minute.number / kMinutesADay) + text->second);
-      texts_.erase(text);
+    for (const uint64_t hash : dimensions) {
+      const auto text = strings_.find(hash);
+      if (text == strings_.end()) continue;  // Another row has already written it.
+      changes.emplace_back(TextKey(hash), BigEndian(minute.number / kHistoryMinutesPerDay) + text->second);
+      strings_.erase(text);
     }
   }
   changes.emplace_back(MinuteKey(instance, minute.number), std::move(rows));
-  DropOld(minute.number, &changes);
+  DropExpired(minute.number, &changes);
   minute.seconds.clear();
   return store_->Write(changes);
 }
 
 /// Adds the deletion of expired minutes and strings to `changes`, at most once a day.
-void LoadHistory::DropOld(uint32_t minute, KeyStore::Changes* changes) {
-  const uint32_t day = minute / kMinutesADay;
+void LoadHistory::DropExpired(uint32_t minute, KeyStore::Changes* changes) {
+  const uint32_t day = minute / kHistoryMinutesPerDay;
   if (day == dropped_day_) return;
   dropped_day_ = day;
-  const uint32_t first_day = day > kDaysKept ? day - kDaysKept : 0;
+  const uint32_t first_day = day > kRetentionDays ? day - kRetentionDays : 0;
   (void)store_->Scan("m", [&](std::string_view key, std::string_view value) {
     const bool of_minute = key.front() == 'm';
-    const uint32_t then = of_minute ? FromBigEndian(key.substr(key.size() - 4)) / kMinutesADay
+    const uint32_t then = of_minute ? FromBigEndian(key.substr(key.size() - 4)) / kHistoryMinutesPerDay
                                     : FromBigEndian(value.substr(0, 4));
     if (then < first_day) changes->emplace_back(std::string(key), std::nullopt);
     return true;
@@ -113,7 +113,7 @@ void LoadHistory::DropOld(uint32_t minute, KeyStore::Changes* changes) {
 }
 
 StatusOr<std::string> LoadHistory::TextOf(uint64_t hash) const {
-  if (const auto found = texts_.find(hash); found != texts_.end()) return found->second;
+  if (const auto found = strings_.find(hash); found != strings_.end()) return found->second;
   ASSIGN_OR_RETURN(const auto stored, store_->Get(TextKey(hash)));
   return stored ? stored->substr(4) : "?";
 }
@@ -121,16 +121,16 @@ StatusOr<std::string> LoadHistory::TextOf(uint64_t hash) const {
 StatusOr<std::vector<LoadSeries>> LoadHistory::Query(const LoadQuery& query) const {
   const auto steps =
       static_cast<size_t>((query.to_s - query.from_s + query.step_s - 1) / query.step_s);
-  std::array<std::optional<uint64_t>, kLoadDimensions> only;
-  for (size_t i = 0; i < only.size(); ++i)
-    if (query.only[i]) only[i] = Checksum64(*query.only[i]);
-  std::map<uint64_t, std::vector<double>> sums;
-  const auto add = [&](uint32_t minute, const Kind& kind, uint64_t seconds) {
+  std::array<std::optional<uint64_t>, kLoadDimensions> filters;
+  for (size_t i = 0; i < filters.size(); ++i)
+    if (query.filters[i]) filters[i] = Checksum64(*query.filters[i]);
+  std::map<uint64_t, std::vector<double>> totals;
+  const auto add = [&](uint32_t minute, const DimensionHashes& dimensions, uint64_t seconds) {
     const int64_t at_s = int64_t{minute} * 60 - query.from_s;
     if (at_s < 0 || at_s >= query.to_s - query.from_s) return;
-    for (size_t i = 0; i < only.size(); ++i)
-      if (only[i] && *only[i] != kind[i]) return;
-    auto& values = sums[kind[static_cast<size_t>(query.by)]];
+    for (size_t i = 0; i < filters.size(); ++i)
+      if (filters[i] && *filters[i] != dimensions[i]) return;
+    auto& values = totals[dimensions[static_cast<size_t>(query.by)]];
     values.resize(steps);
     values[static_cast<size_t>(at_s / query.step_s)] += static_cast<double>(seconds);
   };
@@ -142,25 +142,25 @@ StatusOr<std::vector<LoadSeries>> LoadHistory::Query(const LoadQuery& query) con
     for (; value.size() >= sizeof(LoadRow); value.remove_prefix(sizeof(LoadRow))) {
       LoadRow row;
       std::memcpy(&row, value.data(), sizeof(row));
-      add(minute, row.kind, row.seconds);
+      add(minute, row.dimensions, row.seconds);
     }
     return int64_t{minute} * 60 < query.to_s;
   }));
-  if (const auto running = running_.find(query.instance); running != running_.end())
-    for (const auto& [kind, seconds] : running->second.seconds)
-      add(running->second.number, kind, seconds);
+  if (const auto running = current_minutes_.find(query.instance); running != current_minutes_.end())
+    for (const auto& [dimensions, seconds] : running->second.seconds)
+      add(running->second.number, dimensions, seconds);
 
   std::vector<std::pair<double, uint64_t>> order;
-  for (const auto& [hash, values] : sums)
+  for (const auto& [hash, values] : totals)
     order.emplace_back(std::accumulate(values.begin(), values.end(), 0.0), hash);
   std::sort(order.rbegin(), order.rend());
-  order.resize(std::min(order.size(), query.most));
+  order.resize(std::min(order.size(), query.max_series));
   std::vector<LoadSeries> series;
   for (const auto& [sum, hash] : order) {
     LoadSeries one;
     ASSIGN_OR_RETURN(one.name, TextOf(hash));
     one.average = sum / static_cast<double>(query.to_s - query.from_s);
-    one.values = std::move(sums[hash]);
+    one.values = std::move(totals[hash]);
     for (double& value : one.values) value /= static_cast<double>(query.step_s);
     series.push_back(std::move(one));
   }

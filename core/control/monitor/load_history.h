@@ -34,9 +34,9 @@ struct LoadQuery {
   int64_t to_s = 0;    // Unix time, exclusive.
   int64_t step_s = 60;
   LoadDimension by = LoadDimension::kWait;
-  size_t most = 10;  // The number of series to return, heaviest first.
+  size_t max_series = 10;  // The number of series to return, heaviest first.
   /// Restricts the load to one value in each dimension that is set. The values are series names.
-  std::array<std::optional<std::string>, kLoadDimensions> only{};
+  std::array<std::optional<std::string>, kLoadDimensions> filters{};
 };
 
 /// The load that belongs to one value of a dimension.
@@ -58,21 +58,21 @@ class LoadHistory {
   StatusOr<std::vector<LoadSeries>> Query(const LoadQuery& query) const;
 
  private:
-  using Kind = std::array<uint64_t, kLoadDimensions>;  // The hashes of one string per dimension.
+  using DimensionHashes = std::array<uint64_t, kLoadDimensions>;  // The hashes of one string per dimension.
   struct Minute {
     uint32_t number = 0;
-    std::map<Kind, uint32_t> seconds;  // Active session-seconds.
+    std::map<DimensionHashes, uint32_t> seconds;  // Active session-seconds.
   };
 
   explicit LoadHistory(std::unique_ptr<KeyStore> store) : store_(std::move(store)) {}
   /// Writes a completed minute to the store and clears it.
-  Status Finish(const std::string& instance, Minute& minute);
-  void DropOld(uint32_t minute, KeyStore::Changes* changes);
+  Status FlushMinute(const std::string& instance, Minute& minute);
+  void DropExpired(uint32_t minute, KeyStore::Changes* changes);
   StatusOr<std::string> TextOf(uint64_t hash) const;
 
   std::unique_ptr<KeyStore> store_;
-  std::map<std::string, Minute> running_;
-  std::map<uint64_t, std::string> texts_;  // Strings used in the current minutes, by hash.
+  std::map<std::string, Minute> current_minutes_;
+  std::map<uint64_t, std::string> strings_;  // Strings used in the current minutes, by hash.
   uint32_t dropped_day_ = 0;
 };
 

@@ -9,7 +9,7 @@ namespace sixfold::control {
 namespace {
 
 std::string HostName(const ClusterConfig& config) {
-  if (config.several_hosts()) return config.this_host;
+  if (config.is_multi_host()) return config.this_host;
   char name[256] = {};
   ::gethostname(name, sizeof(name) - 1);
   return name;

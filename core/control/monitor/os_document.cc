@@ -21,7 +21,7 @@ constexpr uint64_t kSectorBytes = 512;  // The kernel's unit, regardless of the 
 
 /// Returns the increase of a counter, or 0 if it decreased. Some kernel counters occasionally do,
 /// in particular the I/O wait time.
-double Grown(uint64_t before, uint64_t now) {
+double CounterIncrease(uint64_t before, uint64_t now) {
   return now > before ? static_cast<double>(now - before) : 0;
 }
 
@@ -37,14 +37,14 @@ struct CpuShares {
 };
 
 CpuShares SharesOf(const CpuTicks& before, const CpuTicks& now) {
-  CpuShares shares{.user = Grown(before.user, now.user),
-                   .nice = Grown(before.nice, now.nice),
-                   .system = Grown(before.system, now.system),
-                   .idle = Grown(before.idle, now.idle),
-                   .wait = Grown(before.wait, now.wait),
-                   .irq = Grown(before.irq, now.irq),
-                   .steal = Grown(before.steal, now.steal),
-                   .guest = Grown(before.guest, now.guest),
+  CpuShares shares{.user = CounterIncrease(before.user, now.user),
+                   .nice = CounterIncrease(before.nice, now.nice),
+                   .system = CounterIncrease(before.system, now.system),
+                   .idle = CounterIncrease(before.idle, now.idle),
+                   .wait = CounterIncrease(before.wait, now.wait),
+                   .irq = CounterIncrease(before.irq, now.irq),
+                   .steal = CounterIncrease(before.steal, now.steal),
+                   .guest = CounterIncrease(before.guest, now.guest),
                    .all = 0};
   shares.all = shares.user + shares.nice + shares.system + shares.idle + shares.wait + shares.irq +
                shares.steal + shares.guest;
@@ -85,7 +85,7 @@ OrderedJson MemoryJson(const OsSample& sample) {
                                                             {"total", "MemTotal"},
                                                             {"writeback", "Writeback"}};
   OrderedJson json = OrderedJson::object();
-  for (const auto& [name, kernels] : kNames) json[name] = MemoryOf(sample, kernels);
+  for (const auto& [name, kernel_name] : kNames) json[name] = MemoryOf(sample, kernel_name);
   return json;
 }
 
@@ -93,8 +93,8 @@ OrderedJson SwapJson(const OsSample& before, const OsSample& now) {
   const double page_kb = static_cast<double>(::sysconf(_SC_PAGESIZE)) / 1024;
   return {{"cached", MemoryOf(now, "SwapCached")},
           {"free", MemoryOf(now, "SwapFree")},
-          {"in", page_kb * Grown(before.pages_swapped_in, now.pages_swapped_in)},
-          {"out", page_kb * Grown(before.pages_swapped_out, now.pages_swapped_out)},
+          {"in", page_kb * CounterIncrease(before.pages_swapped_in, now.pages_swapped_in)},
+          {"out", page_kb * CounterIncrease(before.pages_swapped_out, now.pages_swapped_out)},
           {"total", MemoryOf(now, "SwapTotal")}};
 }
 
@@ -118,11 +118,11 @@ bool IsSameDisk(const DiskCounters& before, const DiskCounters& now) {
 
 OrderedJson DiskJson(const std::string& name, const DiskCounters& before, const DiskCounters& now,
                      double seconds) {
-  const double reads = Grown(before.reads, now.reads), writes = Grown(before.writes, now.writes);
+  const double reads = CounterIncrease(before.reads, now.reads), writes = CounterIncrease(before.writes, now.writes);
   const double requests = reads + writes;
-  const double read_kb = Grown(before.sectors_read, now.sectors_read) * kSectorBytes / 1024;
+  const double read_kb = CounterIncrease(before.sectors_read, now.sectors_read) * kSectorBytes / 1024;
   const double written_kb =
-      Grown(before.sectors_written, now.sectors_written) * kSectorBytes / 1024;
+      CounterIncrease(before.sectors_written, now.sectors_written) * kSectorBytes / 1024;
   const double served_ms =
       MillisBetween(before.read_ms, now.read_ms) + MillisBetween(before.write_ms, now.write_ms);
   const auto each = [requests](double sum) {
@@ -137,13 +137,13 @@ OrderedJson DiskJson(const std::string& name, const DiskCounters& before, const 
           {"readIOsPS", per_second(reads)},
           {"readKb", read_kb},
           {"readKbPS", per_second(read_kb)},
-          {"rrqmPS", per_second(Grown(before.reads_merged, now.reads_merged))},
+          {"rrqmPS", per_second(CounterIncrease(before.reads_merged, now.reads_merged))},
           {"tps", per_second(requests)},
           {"util", std::min(100.0, Percent(busy_s, seconds))},
           {"writeIOsPS", per_second(writes)},
           {"writeKb", written_kb},
           {"writeKbPS", per_second(written_kb)},
-          {"wrqmPS", per_second(Grown(before.writes_merged, now.writes_merged))}};
+          {"wrqmPS", per_second(CounterIncrease(before.writes_merged, now.writes_merged))}};
 }
 
 /// Returns the metrics of the disks that have ever been used.
@@ -168,26 +168,26 @@ OrderedJson NetworkJson(const OsSample& before, const OsSample& now, double seco
     if (counters.bytes_received < received || counters.bytes_sent < sent) continue;
     interfaces.push_back(
         OrderedJson{{"interface", name},
-                    {"rx", Hundredths(Grown(received, counters.bytes_received) / seconds)},
-                    {"tx", Hundredths(Grown(sent, counters.bytes_sent) / seconds)}});
+                    {"rx", Hundredths(CounterIncrease(received, counters.bytes_received) / seconds)},
+                    {"tx", Hundredths(CounterIncrease(sent, counters.bytes_sent) / seconds)}});
   }
   return interfaces;
 }
 
 OrderedJson FileSystemsJson(const OsSample& sample) {
   OrderedJson file_systems = OrderedJson::array();
-  for (const FileSystemRoom& room : sample.file_systems)
+  for (const FileSystemUsage& file_system : sample.file_systems)
     file_systems.push_back(OrderedJson{
-        {"maxFiles", room.files_max},
-        {"mountPoint", room.path},
-        {"name", room.name},
-        {"total", room.total_bytes / 1024},
-        {"used", room.used_bytes / 1024},
+        {"maxFiles", file_system.files_max},
+        {"mountPoint", file_system.path},
+        {"name", file_system.name},
+        {"total", file_system.total_bytes / 1024},
+        {"used", file_system.used_bytes / 1024},
         {"usedFilePercent",
-         Percent(static_cast<double>(room.files_used), static_cast<double>(room.files_max))},
-        {"usedFiles", room.files_used},
+         Percent(static_cast<double>(file_system.files_used), static_cast<double>(file_system.files_max))},
+        {"usedFiles", file_system.files_used},
         {"usedPercent",
-         Percent(static_cast<double>(room.used_bytes), static_cast<double>(room.total_bytes))}});
+         Percent(static_cast<double>(file_system.used_bytes), static_cast<double>(file_system.total_bytes))}});
   return file_systems;
 }
 
@@ -198,7 +198,7 @@ OrderedJson ProcessesJson(const OsSample& before, const OsSample& now, double se
     const auto then = std::find_if(before.processes.begin(), before.processes.end(),
                                    [&](const auto& other) { return other.pid == process.pid; });
     if (then == before.processes.end()) continue;
-    const double cpu_s = Grown(then->usage.cpu_ms, process.usage.cpu_ms) / 1000;
+    const double cpu_s = CounterIncrease(then->usage.cpu_ms, process.usage.cpu_ms) / 1000;
     const uint64_t resident_kb = process.usage.resident_bytes / 1024;
     processes.push_back(
         OrderedJson{{"cpuUsedPc", Percent(cpu_s, seconds)},
@@ -234,7 +234,7 @@ double UsedCpuPercent(const CpuTicks& before, const CpuTicks& now) {
 }
 
 std::string OsDocument(const OsDocumentOwner& owner, const OsSample& before, const OsSample& now) {
-  const double seconds = std::max(1.0, Grown(before.monotonic_ms, now.monotonic_ms)) / 1000;
+  const double seconds = std::max(1.0, CounterIncrease(before.monotonic_ms, now.monotonic_ms)) / 1000;
   const auto& [one, five, fifteen] = now.load;
   return OrderedJson{{"engine", "Sixfold"},
                      {"instanceID", owner.host},
@@ -242,7 +242,7 @@ std::string OsDocument(const OsDocumentOwner& owner, const OsSample& before, con
                      {"timestamp", Timestamp(now.at_us)},
                      {"version", 1.0},
                      {"uptime", UptimeText(now.uptime_s)},
-                     {"numVCPUs", now.processors},
+                     {"numVCPUs", now.cpu_count},
                      {"cpuUtilization", CpuJson(before.cpu, now.cpu)},
                      {"loadAverageMinute", {{"one", one}, {"five", five}, {"fifteen", fifteen}}},
                      {"memory", MemoryJson(now)},

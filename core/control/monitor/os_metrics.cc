@@ -10,7 +10,7 @@
 namespace sixfold::control {
 namespace {
 
-constexpr uint64_t kDocumentKeptMs = 3'600'000;
+constexpr uint64_t kDocumentRetentionMs = 3'600'000;
 constexpr size_t kMaxDocumentBytes = 16 << 20;  // Enough for an hour of one document a second.
 
 }  // namespace
@@ -21,7 +21,7 @@ OsMetrics::OsMetrics(TaskLoop& loop, const Clock& clock, OsDocumentOwner owner,
 
 OsMetrics::~OsMetrics() = default;
 
-void OsMetrics::Forget() {
+void OsMetrics::Clear() {
   read_ms_.reset();
   sample_.reset();
   used_cpu_percent_.reset();
@@ -31,7 +31,7 @@ void OsMetrics::Forget() {
 
 void OsMetrics::Poll(uint64_t now_ms, uint64_t interval_s) {
   if (reading_) return;
-  if (interval_s == 0) return Forget();
+  if (interval_s == 0) return Clear();
   if (read_ms_ && now_ms - *read_ms_ < interval_s * 1000) return;
   read_ms_ = now_ms;
   reading_ = true;
@@ -53,7 +53,7 @@ void OsMetrics::Add(OsSample sample) {
     document_bytes_ += documents_.back().json.size();
   }
   while (!documents_.empty() &&
-         (sample.monotonic_ms - documents_.front().monotonic_ms >= kDocumentKeptMs ||
+         (sample.monotonic_ms - documents_.front().monotonic_ms >= kDocumentRetentionMs ||
           document_bytes_ > kMaxDocumentBytes)) {
     document_bytes_ -= documents_.front().json.size();
     documents_.pop_front();

@@ -51,7 +51,7 @@ class OsMetrics {
     uint64_t monotonic_ms;
     std::string json;
   };
-  void Forget();
+  void Clear();
 
   TaskLoop& loop_;
   const Clock& clock_;

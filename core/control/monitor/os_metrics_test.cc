@@ -36,7 +36,7 @@ OsSample SampleAt(uint64_t seconds) {
   return sample;
 }
 
-TEST(OsSample, ReadsWhatTheKernelWrites) {
+TEST(OsSample, ParsesProcFiles) {
   OsSample sample;
   ParseStat(
       "cpu  400 30 20 1000 50 1 2 3 100 10\ncpu0 1 1 1 1\ncpu1 1 1 1 1\nintr 99 0 0\n"
@@ -46,7 +46,7 @@ TEST(OsSample, ReadsWhatTheKernelWrites) {
   EXPECT_EQ(sample.cpu.nice, 20u);
   EXPECT_EQ(sample.cpu.irq, 3u);
   EXPECT_EQ(sample.cpu.guest, 110u);
-  EXPECT_EQ(sample.processors, 2u);
+  EXPECT_EQ(sample.cpu_count, 2u);
   ParseLoadAverage("2.78 2.27 0.05 3/306 9016\n", &sample);
   EXPECT_THAT(sample.load, ElementsAre(2.78, 2.27, 0.05));
   EXPECT_EQ(sample.tasks, 306u);
@@ -69,7 +69,7 @@ TEST(OsSample, ReadsWhatTheKernelWrites) {
   EXPECT_EQ(sample.interfaces["eth0"].bytes_sent, 206u);
 }
 
-TEST(OsSample, PartitionsAreNoDisks) {
+TEST(OsSample, SkipsPartitions) {
   OsSample sample;
   ParseDisks(
       "   7  1 loop1 1 0 0 0 0 0 0 0 0 0 0\n   7 10 loop10 1 0 0 0 0 0 0 0 0 0 0\n"
@@ -85,7 +85,7 @@ TEST(OsSample, PartitionsAreNoDisks) {
   EXPECT_EQ(disk.queued_ms, 21u);
 }
 
-TEST(OsSample, NonsenseIsNothing) {
+TEST(OsSample, MalformedInputYieldsZeros) {
   for (const std::string_view text :
        {"", "\n\n", "cpu", "cpu x y", ":", " : ", "eth0:", "7", "7 1", "7 1 sda", "a/b/c", "0.5 /",
         "99999999999999999999999", "MemTotal:", "\xff\xfe: \xff"}) {
@@ -100,11 +100,11 @@ TEST(OsSample, NonsenseIsNothing) {
   }
 }
 
-TEST(OsDocument, TellsWhatWasInBetween) {
+TEST(OsDocument, DescribesTheIntervalBetweenSamples) {
   OsSample before = SampleAt(0), now = SampleAt(10);
   before.cpu = {.user = 1000, .idle = 5000, .wait = 70};
   now.cpu = {.user = 1100, .system = 100, .idle = 5800, .wait = 60};  // The I/O wait decreases.
-  now.processors = 2;
+  now.cpu_count = 2;
   now.tasks = 306, now.running = 3, now.blocked = 1;
   now.uptime_s = 10 * 86'400 + 3'600 + 53 * 60 + 4;
   now.memory = {{"MemTotal", 4096}, {"SwapCached", 7}};
@@ -150,7 +150,7 @@ TEST(OsDocument, TellsWhatWasInBetween) {
   EXPECT_EQ(document.at("fileSys").at(0).at("usedPercent"), 25);
 }
 
-TEST(OsDocument, WhatCameWentOrBeganAnewIsLeftOut) {
+TEST(OsDocument, OmitsAddedRemovedAndResetCounters) {
   OsSample before = SampleAt(0), now = SampleAt(1);
   before.disks = {{"gone", {.reads = 1}}, {"new disk, old name", {.reads = 9}}, {"sda", {}}};
   now.disks = {{"came", {.reads = 1}}, {"new disk, old name", {.reads = 8}}, {"sda", {.reads = 1}}};
@@ -179,7 +179,7 @@ class OsMetricsTest : public testing::Test {
   OsMetrics metrics_{loop_, clock_, kOwner, [this] { return targets_; }};
 };
 
-TEST_F(OsMetricsTest, TheLastHourIsKept) {
+TEST_F(OsMetricsTest, RetainsTheLastHour) {
   for (uint64_t second = 0; second <= 7200; ++second) metrics_.Add(SampleAt(second));
   EXPECT_EQ(Documents(0, INT64_MAX).size(), 3600u);
   EXPECT_EQ(Documents(7000, 7009).size(), 10u);
@@ -187,7 +187,7 @@ TEST_F(OsMetricsTest, TheLastHourIsKept) {
   EXPECT_EQ(json::parse(metrics_.Newest()).at(0).at("timestamp"), "1970-01-01T02:00:00Z");
 }
 
-TEST_F(OsMetricsTest, LargeDocumentsAreFewer) {
+TEST_F(OsMetricsTest, BoundsTheMemoryOfDocuments) {
   OsSample sample = SampleAt(0);
   for (int i = 0; i < 100; ++i)
     sample.file_systems.push_back({.name = std::string(10'000, 'x'), .path = "/"});
@@ -200,7 +200,7 @@ TEST_F(OsMetricsTest, LargeDocumentsAreFewer) {
   EXPECT_LT(bytes, 17u << 20);
 }
 
-TEST_F(OsMetricsTest, TakesThemInTheBackgroundWhileThereIsAnInterval) {
+TEST_F(OsMetricsTest, SamplesInTheBackgroundUntilDisabled) {
   metrics_.Poll(1000, 1);
   while (metrics_.sample() == nullptr) loop_.RunOnce();
   metrics_.Poll(1999, 1);  // No sample is due yet.

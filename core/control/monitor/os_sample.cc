@@ -88,7 +88,7 @@ void ParseStat(std::string_view text, OsSample* sample) {
     if (name == "cpu")
       sample->cpu = CpuTicksOf(line);
     else if (name.starts_with("cpu"))
-      ++sample->processors;
+      ++sample->cpu_count;
     else if (name == "procs_running")
       sample->running = TakeNumber(&line);
     else if (name == "procs_blocked")
@@ -166,15 +166,15 @@ OsSample ReadOsSample(const OsTargets& targets, const Clock& clock) {
   for (const auto& [name, pid] : targets.processes)
     if (const auto usage = UsageOf(pid)) sample.processes.push_back({name, pid, *usage});
   for (const auto& [name, path] : targets.directories) {
-    struct statvfs room {};
-    if (::statvfs(path.c_str(), &room) != 0) continue;  // sixfold-storage reports such errors.
+    struct statvfs file_system {};
+    if (::statvfs(path.c_str(), &file_system) != 0) continue;  // sixfold-storage reports such errors.
     sample.file_systems.push_back({.name = name,
                                    .path = path,
-                                   .total_bytes = room.f_blocks * room.f_frsize,
-                                   .used_bytes = (room.f_blocks - room.f_bfree) * room.f_frsize,
-                                   .free_bytes = room.f_bavail * room.f_frsize,
-                                   .files_max = room.f_files,
-                                   .files_used = room.f_files - room.f_ffree});
+                                   .total_bytes = file_system.f_blocks * file_system.f_frsize,
+                                   .used_bytes = (file_system.f_blocks - file_system.f_bfree) * file_system.f_frsize,
+                                   .free_bytes = file_system.f_bavail * file_system.f_frsize,
+                                   .files_max = file_system.f_files,
+                                   .files_used = file_system.f_files - file_system.f_ffree});
   }
   return sample;
 }

@@ -36,7 +36,7 @@ struct InterfaceCounters {
   uint64_t bytes_received = 0, bytes_sent = 0;
 };
 
-struct FileSystemRoom {
+struct FileSystemUsage {
   std::string name;
   std::string path;
   uint64_t total_bytes = 0;
@@ -57,7 +57,7 @@ struct OsSample {
   int64_t at_us = 0;  // Unix time.
   uint64_t monotonic_ms = 0;
   CpuTicks cpu;
-  size_t processors = 0;
+  size_t cpu_count = 0;
   uint64_t tasks = 0, running = 0, blocked = 0;  // Numbers of threads.
   std::array<double, 3> load{};                  // Averages over 1, 5 and 15 minutes.
   uint64_t uptime_s = 0;
@@ -65,7 +65,7 @@ struct OsSample {
   uint64_t pages_swapped_in = 0, pages_swapped_out = 0;
   std::map<std::string, DiskCounters> disks;            // Whole disks, without partitions.
   std::map<std::string, InterfaceCounters> interfaces;  // All except the loopback interface.
-  std::vector<FileSystemRoom> file_systems;
+  std::vector<FileSystemUsage> file_systems;
   std::vector<NamedProcess> processes;
 };
 

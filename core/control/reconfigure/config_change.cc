@@ -7,7 +7,7 @@
 namespace sixfold::control {
 namespace {
 
-Status CheckWhatStays(const ClusterConfig& running, const ClusterConfig& wanted) {
+Status CheckImmutableKeys(const ClusterConfig& running, const ClusterConfig& wanted) {
   std::vector<std::string_view> changed;
   if (running.data_dir != wanted.data_dir) changed.push_back("data_dir");
   if (running.log_dir != wanted.log_dir) changed.push_back("log_dir");
@@ -38,16 +38,16 @@ void CompareParameters(const std::string& instance, const TextMap& running, cons
 /// Compares an instance that exists in both configurations.
 void CompareInstance(const InstanceConfig& running, const InstanceConfig& wanted,
                      ConfigChange* change) {
-  const auto tell = [&wanted](std::vector<std::string>* list, std::string_view what) {
+  const auto describe = [&wanted](std::vector<std::string>* list, std::string_view what) {
     list->push_back(fmt::format("instance {}: {}", wanted.id, what));
   };
-  if (running.tier != wanted.tier) tell(&change->applied, fmt::format("tier {}", wanted.tier));
-  if (running.tags != wanted.tags) tell(&change->applied, "tags changed");
+  if (running.tier != wanted.tier) describe(&change->applied, fmt::format("tier {}", wanted.tier));
+  if (running.tags != wanted.tags) describe(&change->applied, "tags changed");
   if (running.size_class != wanted.size_class)
-    tell(&change->pending, fmt::format("class {}, effective at its next restart",
+    describe(&change->pending, fmt::format("class {}, effective at its next restart",
                                        wanted.size_class.empty() ? "none" : wanted.size_class));
   if (running.az != wanted.az)
-    tell(&change->pending, fmt::format("az {}, effective at its next restart", wanted.az));
+    describe(&change->pending, fmt::format("az {}, effective at its next restart", wanted.az));
   CompareParameters(wanted.id, running.parameters, wanted.parameters, change);
 }
 
@@ -55,7 +55,7 @@ Status CompareInstances(const ClusterConfig& running, const ClusterConfig& wante
                         ConfigChange* change) {
   for (const InstanceConfig& instance : running.instances) {
     if (wanted.FindInstance(instance.id) != nullptr) continue;
-    change->gone_instances.push_back(instance.id);
+    change->removed_instances.push_back(instance.id);
     change->applied.push_back(fmt::format("instance {} removed", instance.id));
   }
   for (const InstanceConfig& instance : wanted.instances) {
@@ -67,7 +67,7 @@ Status CompareInstances(const ClusterConfig& running, const ClusterConfig& wante
       CompareParameters(instance.id, {}, instance.parameters, change);
       continue;
     }
-    const bool moves = running.several_hosts() && now->az != instance.az;
+    const bool moves = running.is_multi_host() && now->az != instance.az;
     if (moves || now->port != instance.port)
       return FailedPrecondition(
           "instance {}: its {} cannot be changed{}. Remove the instance, then add it again",
@@ -96,7 +96,7 @@ void CompareEndpoints(const ClusterConfig& running, const ClusterConfig& wanted,
 void CompareSettings(const ClusterConfig& running, const ClusterConfig& wanted,
                      ConfigChange* change) {
   for (const SettingChange& setting : ChangedSettings(running.settings, wanted.settings)) {
-    if (setting.at_once) {
+    if (setting.dynamic) {
       change->applied.push_back(fmt::format("settings.{} changed", setting.name));
       change->proxy = true;
     } else {
@@ -107,7 +107,7 @@ void CompareSettings(const ClusterConfig& running, const ClusterConfig& wanted,
   }
 }
 
-void CompareUpkeep(const ClusterConfig& running, const ClusterConfig& wanted,
+void CompareScalingAndMaintenance(const ClusterConfig& running, const ClusterConfig& wanted,
                    ConfigChange* change) {
   if (running.auto_scaling != wanted.auto_scaling) {
     const auto& scaling = wanted.auto_scaling;
@@ -129,18 +129,18 @@ std::string_view UnitOf(std::string_view metric) {
   return metric == ToString(ScalingMetric::kCpu) ? "percent CPU" : "connections";
 }
 
-void ConfigChange::TellParameters(const ParameterFindings& findings) {
+void ConfigChange::DescribeParameters(const ParameterFindings& findings) {
   warnings = findings.warnings;
   const std::vector<std::string>& static_names = findings.static_names;
   for (const ParameterChange& parameter : parameters) {
-    const bool waits =
+    const bool needs_restart =
         std::find(static_names.begin(), static_names.end(), parameter.name) != static_names.end();
     const std::string whose =
         parameter.instance.empty() ? "" : fmt::format("instance {}: ", parameter.instance);
     const std::string what = parameter.value ? *parameter.value : "unset";
-    (waits ? pending : applied)
+    (needs_restart ? pending : applied)
         .push_back(fmt::format("{}parameter {}: {}{}", whose, parameter.name, what,
-                               waits ? ", effective in each instance at its next restart" : ""));
+                               needs_restart ? ", effective in each instance at its next restart" : ""));
   }
 }
 
@@ -157,12 +157,12 @@ Status CheckClusterEndpointRemains(const ClusterConfig& running, const ClusterCo
 }
 
 StatusOr<ConfigChange> CompareClusters(const ClusterConfig& running, const ClusterConfig& wanted) {
-  RETURN_IF_ERROR(CheckWhatStays(running, wanted));
+  RETURN_IF_ERROR(CheckImmutableKeys(running, wanted));
   ConfigChange change;
   RETURN_IF_ERROR(CompareInstances(running, wanted, &change));
   CompareEndpoints(running, wanted, &change);
   CompareSettings(running, wanted, &change);
-  CompareUpkeep(running, wanted, &change);
+  CompareScalingAndMaintenance(running, wanted, &change);
   CompareParameters("", running.parameters, wanted.parameters, &change);
   if (running.tags != wanted.tags) change.applied.push_back("tags changed");
   if (running.master_user != wanted.master_user ||

@@ -30,7 +30,7 @@ struct ParameterFindings {
 /// Lists the differences between the running configuration and a new one.
 struct ConfigChange {
   std::vector<InstanceConfig> new_instances;
-  std::vector<std::string> gone_instances;
+  std::vector<std::string> removed_instances;
   std::vector<ParameterChange> parameters;  // Not validated yet; only an instance can do that.
   bool proxy = false;                       // The proxy must reload its configuration.
   bool instance_settings = false;           // A setting changed that instances read at startup.
@@ -41,7 +41,7 @@ struct ConfigChange {
   bool empty() const { return applied.empty() && pending.empty() && parameters.empty(); }
   /// Adds a description of each parameter change to `pending` if the parameter is static, and to
   /// `applied` otherwise. Also sets `warnings`.
-  void TellParameters(const ParameterFindings& findings);
+  void DescribeParameters(const ParameterFindings& findings);
 };
 
 /// Returns the unit of an auto scaling target, for messages. `metric` is the name that the

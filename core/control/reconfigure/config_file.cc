@@ -182,11 +182,11 @@ StatusOr<std::string> EditedList(std::string_view text, const ConfigEdit& edit) 
 
   const std::string name_key = NameKeyOf(edit.list);
   const YAML::Node entry = FindEntry(list, NameKeyOf(edit.list), edit.name);
-  const bool there = !entry.IsNull();
+  const bool exists = !entry.IsNull();
 
   Lines lines = SplitLines(text);
   if (edit.action == ConfigEdit::Action::kRemove) {
-    if (!there) return std::string(text);
+    if (!exists) return std::string(text);
     if (list.size() == 1)
       return FailedPrecondition("cannot remove {}: it is the last entry in {}", edit.name,
                                 edit.list);
@@ -199,7 +199,7 @@ StatusOr<std::string> EditedList(std::string_view text, const ConfigEdit& edit) 
   Fields fields = {{name_key, edit.name}};
   if (edit.action == ConfigEdit::Action::kAdd) {
     SetFields(edit.values, &fields);
-    if (there) {
+    if (exists) {
       Fields now;
       for (const auto& field : entry)
         now.emplace_back(field.first.Scalar(), FlowText(field.second));
@@ -213,7 +213,7 @@ StatusOr<std::string> EditedList(std::string_view text, const ConfigEdit& edit) 
     return Joined(lines);
   }
 
-  if (!there) return NotFound("there is no {} in {}", edit.name, edit.list);
+  if (!exists) return NotFound("there is no {} in {}", edit.name, edit.list);
   fields.clear();
   for (const auto& field : entry) fields.emplace_back(field.first.Scalar(), FlowText(field.second));
   const Fields before = fields;
@@ -311,9 +311,9 @@ void SetInBlock(const YAML::Node& mapping, const std::string& name, const std::s
 }
 
 /// Moves the "- " of a list entry to its second key if `removed_key` is its first key.
-void PassOnDash(const YAML::Node& entry, const std::string& leaving, Lines* lines) {
+void MoveDashToNextKey(const YAML::Node& entry, const std::string& removed_key, Lines* lines) {
   auto field = entry.begin();
-  if (entry.size() < 2 || field->first.Scalar() != leaving) return;
+  if (entry.size() < 2 || field->first.Scalar() != removed_key) return;
   const auto from = field->first.Mark();
   ++field;
   const auto to = field->first.Mark();
@@ -365,22 +365,22 @@ StatusOr<std::string> WithName(const std::string& text, const ConfigEdit& edit,
     return NotFound("there is no {} in {}", edit.list.empty() ? edit.cluster : edit.name,
                     edit.list.empty() ? "clusters" : edit.list);
   const YAML::Node mapping = owner[edit.mapping];
-  const bool there = mapping && mapping.IsMap();
-  const bool has = there && mapping[name];
+  const bool exists = mapping && mapping.IsMap();
+  const bool has = exists && mapping[name];
   if (value.empty() && !has) return text;
   if (has && !value.empty() && FlowText(mapping[name]) == FlowText(YAML::Load(value))) return text;
   const bool last = value.empty() && mapping.size() == 1;
-  const ConfigEdit anew{ConfigEdit::Action::kChange,
+  const ConfigEdit rewrite_entry{ConfigEdit::Action::kChange,
                         edit.cluster,
                         edit.list,
                         edit.name,
                         {{edit.mapping, last ? "" : FlowWith(mapping, name, value)}}};
   const bool one_line = owner.Style() == YAML::EmitterStyle::Flow && !edit.list.empty();
-  if (one_line && (last || !there)) return EditedList(text, anew);
+  if (one_line && (last || !exists)) return EditedList(text, rewrite_entry);
   Lines lines = SplitLines(text);
-  if (there && mapping.Style() == YAML::EmitterStyle::Flow) {
+  if (exists && mapping.Style() == YAML::EmitterStyle::Flow) {
     RETURN_IF_ERROR(SetInFlow(mapping, name, value, &lines));
-  } else if (there) {
+  } else if (exists) {
     SetInBlock(mapping, name, value, &lines);
     if (last) DropKey(owner, edit.mapping, &lines);
   } else if (owner.Style() == YAML::EmitterStyle::Flow) {
@@ -411,7 +411,7 @@ StatusOr<std::string> WithKey(const std::string& text, const ConfigEdit& edit,
         edit.cluster, key);
   Lines lines = SplitLines(text);
   if (has) {
-    if (value.empty()) PassOnDash(cluster, key, &lines);
+    if (value.empty()) MoveDashToNextKey(cluster, key, &lines);
     SetInBlock(cluster, key, value, &lines);
     return Joined(lines);
   }
@@ -489,7 +489,7 @@ StatusOr<std::string> EditedConfig(std::string_view text, const ConfigEdit& edit
   }
 }
 
-std::string KeptByHand(const Config& config) {
+std::string ManuallyManagedMessage(const Config& config) {
   return fmt::format(
       "{} is managed manually (settings: api_writes_config: false). Edit the file, then run "
       "`sixfoldctl "
@@ -508,7 +508,7 @@ StatusOr<Config> EditedConfig(const Config& before, const ConfigEdit& edit) {
   const auto text = EditedConfig(before.text, edit);
   if (!text.ok()) return WithContext(text.status(), before.path);
   if (*text != before.text && !cluster.settings.api_writes_config)
-    return FailedPrecondition("{}", KeptByHand(before));
+    return FailedPrecondition("{}", ManuallyManagedMessage(before));
   std::error_code error;
   const std::string directory = std::filesystem::current_path(error).string();
   auto edited = ParseConfig(*text, before.path, directory, MissingPassword::kIgnore);
@@ -516,11 +516,11 @@ StatusOr<Config> EditedConfig(const Config& before, const ConfigEdit& edit) {
   return edited;
 }
 
-std::optional<UniqueFd> TakeConfigTurn(const std::string& path, bool wait) {
+std::optional<UniqueFd> LockConfigFile(const std::string& path, bool wait) {
   std::error_code error;
   const auto directory = std::filesystem::canonical(path, error).parent_path();
-  UniqueFd turn(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!turn.valid() || ::flock(turn.get(), LOCK_EX | (wait ? 0 : LOCK_NB)) == 0) return turn;
+  UniqueFd lock(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (!lock.valid() || ::flock(lock.get(), LOCK_EX | (wait ? 0 : LOCK_NB)) == 0) return lock;
   if (errno == EWOULDBLOCK) return std::nullopt;
   return UniqueFd();
 }

@@ -51,7 +51,7 @@ StatusOr<std::string> EditedConfig(std::string_view text, const ConfigEdit& edit
 StatusOr<Config> EditedConfig(const Config& before, const ConfigEdit& edit);
 
 /// Returns the error message for an edit that is refused because `api_writes_config` is false.
-std::string KeptByHand(const Config& config);
+std::string ManuallyManagedMessage(const Config& config);
 
 /// Acquires the lock that sixfoldctl and sixfoldd hold while they read, edit and write the
 /// configuration file. Closing the descriptor releases it. The lock is on the file's directory,
@@ -59,7 +59,7 @@ std::string KeptByHand(const Config& config);
 ///
 /// Returns nullopt if another process holds the lock and `wait` is false. Returns an invalid
 /// descriptor if the directory cannot be locked, for example on NFS; edits are then not serialized.
-std::optional<UniqueFd> TakeConfigTurn(const std::string& path, bool wait);
+std::optional<UniqueFd> LockConfigFile(const std::string& path, bool wait);
 
 /// Replaces the configuration file with `text`. Returns Aborted if the file no longer matches
 /// `before`, which can happen because manual edits do not take the lock. Returns FailedPrecondition

@@ -56,7 +56,7 @@ std::string Edit(const ConfigEdit& edit) {
   return text.ok() ? *text : std::string(MessageOf(text.status()));
 }
 
-TEST(ConfigFile, AddsBehindTheLastEntry) {
+TEST(ConfigFile, AddsAfterTheLastEntry) {
   EXPECT_EQ(Edit({Action::kAdd, "shop", "instances", "db-3", {{"az", "az-c"}, {"tier", "2"}}}),
             With("        tier: 3\n", "        tier: 3\n      - {id: db-3, az: az-c, tier: 2}\n"));
   EXPECT_EQ(Edit({Action::kAdd,
@@ -77,7 +77,7 @@ TEST(ConfigFile, ChangesOneEntryAndKeepsItsComment) {
                  "- {id: db-2, az: az-b}\n"));
 }
 
-TEST(ConfigFile, RemovesAnEntryAndLeavesWhatStandsAround) {
+TEST(ConfigFile, RemovesAnEntryAndKeepsSurroundingLines) {
   EXPECT_EQ(
       Edit({Action::kRemove, "shop", "instances", "db-2", {}}),
       With("      - id: db-2\n        az: az-b      # the big machine\n        tier: 3\n", ""));
@@ -89,7 +89,7 @@ ConfigEdit SetParameters(const std::string& instance,
           std::move(values), "parameters"};
 }
 
-TEST(ConfigFile, ParametersBeginWhereThereWereNone) {
+TEST(ConfigFile, CreatesAMissingParameterMapping) {
   EXPECT_EQ(Edit(SetParameters("", {{"long_query_time", "0.5"}, {"sql_mode", "\"ANSI,ONLY\""}})),
             std::string(kSample) +
                 "    parameters:\n      long_query_time: 0.5\n      sql_mode: \"ANSI,ONLY\"\n");
@@ -138,7 +138,7 @@ TEST(ConfigFile, ParametersChangeOneByOneAndKeepTheirComments) {
                                "{since: \"2024\", \"cost centre\": \"7 \\\"x\\\"\"} # a year"));
 }
 
-TEST(ConfigFile, QuotesAndBracesInAMappingEndNothing) {
+TEST(ConfigFile, QuotedBracesDoNotEndAMapping) {
   std::string text(kSample);
   text += "    tags: {a: it's, b: 'it''s }', c: \"\\\" }\"}\n    parameters: {}\n";
   ConfigEdit edit = SetParameters("", {{"d", "1"}});
@@ -159,7 +159,7 @@ TEST(ConfigFile, AMappingThatWasEmptiedIsFilledAgain) {
   EXPECT_EQ(*EditedConfig(*filled, SetParameters("", {{"back_log", ""}})), text);
 }
 
-TEST(ConfigFile, KeysOfTheClusterComeChangeAndGo) {
+TEST(ConfigFile, AddsChangesAndRemovesClusterKeys) {
   const auto set = [](std::string_view text, const char* key, const char* value) {
     const auto after =
         EditedConfig(text, {Action::kSetNames, "shop", "", "", {{std::string(key), value}}});
@@ -185,14 +185,14 @@ TEST(ConfigFile, KeysOfTheClusterComeChangeAndGo) {
               HasSubstr("Change its maintenance_window manually"));
 }
 
-TEST(ConfigFile, TheSameTwiceChangesNothing) {
+TEST(ConfigFile, EditsAreIdempotent) {
   EXPECT_EQ(Edit({Action::kAdd, "shop", "instances", "db-1", {{"tier", "0"}, {"az", "az-a"}}}),
             kSample);
   EXPECT_EQ(Edit({Action::kChange, "shop", "instances", "db-1", {{"tier", "0"}}}), kSample);
   EXPECT_EQ(Edit({Action::kRemove, "shop", "instances", "db-9", {}}), kSample);
 }
 
-TEST(ConfigFile, SaysWhyNot) {
+TEST(ConfigFile, ExplainsRefusedEdits) {
   EXPECT_THAT(Edit({Action::kAdd, "shop", "instances", "db-1", {{"az", "az-c"}}}),
               HasSubstr("db-1 already exists in instances"));
   EXPECT_THAT(Edit({Action::kChange, "shop", "instances", "db-9", {{"tier", "1"}}}),
@@ -231,7 +231,7 @@ class ConfigFileTest : public testing::Test {
   const ConfigEdit add_{Action::kAdd, "shop", "instances", "db-3", {{"az", "az-c"}}};
 };
 
-TEST_F(ConfigFileTest, KeepsItsModeAndRefusesNonsense) {
+TEST_F(ConfigFileTest, KeepsTheFileModeAndRejectsInvalidEdits) {
   Write(std::string(kSample));
   ASSERT_EQ(::chmod(path_.c_str(), 0640), 0);
   const auto nonsense = Edited({Action::kAdd, "shop", "instances", "db-3", {{"az", "az-x"}}});
@@ -247,7 +247,7 @@ TEST_F(ConfigFileTest, KeepsItsModeAndRefusesNonsense) {
   EXPECT_EQ(info.st_mode & 07777, 0640u);
 }
 
-TEST_F(ConfigFileTest, WhatIsRefusedGoesByItsName) {
+TEST_F(ConfigFileTest, ErrorsNameTheEntry) {
   Write(std::string(kSample));
   const auto refusal = [this](const ConfigEdit& edit) {
     return std::string(MessageOf(Edited(edit).status()));
@@ -264,7 +264,7 @@ TEST_F(ConfigFileTest, WhatIsRefusedGoesByItsName) {
               StartsWith("maintenance_window: expected"));
 }
 
-TEST_F(ConfigFileTest, WhatSomebodyWroteMeanwhileStays) {
+TEST_F(ConfigFileTest, PreservesAConcurrentEdit) {
   Write(std::string(kSample));
   const auto before = LoadConfig(path_), after = Edited(add_);
   const std::string theirs = With("tier: 3", "tier: 4");
@@ -275,16 +275,16 @@ TEST_F(ConfigFileTest, WhatSomebodyWroteMeanwhileStays) {
   EXPECT_FALSE(std::filesystem::exists(path_ + ".new"));
 }
 
-TEST_F(ConfigFileTest, IsChangedInTurns) {
+TEST_F(ConfigFileTest, LockIsExclusive) {
   Write(std::string(kSample));
-  auto turn = TakeConfigTurn(path_, /*wait=*/true);
-  ASSERT_TRUE(turn && turn->valid());
-  EXPECT_FALSE(TakeConfigTurn(path_, /*wait=*/false).has_value());
-  turn.reset();
-  EXPECT_TRUE(TakeConfigTurn(path_, /*wait=*/false).has_value());
+  auto lock = LockConfigFile(path_, /*wait=*/true);
+  ASSERT_TRUE(lock && lock->valid());
+  EXPECT_FALSE(LockConfigFile(path_, /*wait=*/false).has_value());
+  lock.reset();
+  EXPECT_TRUE(LockConfigFile(path_, /*wait=*/false).has_value());
 }
 
-TEST_F(ConfigFileTest, WhatPeopleKeepByHandIsLeftToThem) {
+TEST_F(ConfigFileTest, RefusesToEditAManuallyManagedFile) {
   const auto refusal = [this](const ConfigEdit& edit) {
     return std::string(MessageOf(Edited(edit).status()));
   };
@@ -304,7 +304,7 @@ ClusterConfig Parsed(const std::string& text) {
   return config->clusters[0];
 }
 
-TEST(ConfigChange, SaysWhatChanges) {
+TEST(ConfigChange, DescribesChanges) {
   const ClusterConfig running = Parsed(std::string(kSample));
   EXPECT_TRUE(CompareClusters(running, running)->empty());
 
@@ -329,7 +329,7 @@ TEST(ConfigChange, SaysWhatChanges) {
   EXPECT_THAT(settings->pending, ElementsAre(HasSubstr("settings.max_connections")));
 }
 
-TEST(ConfigChange, WhatTheClusterDoesByItselfCountsAtOnce) {
+TEST(ConfigChange, ScalingAndMaintenanceApplyImmediately) {
   const ClusterConfig running = Parsed(std::string(kSample));
   const ClusterConfig wanted =
       Parsed(std::string(kSample) +
@@ -348,7 +348,7 @@ TEST(ConfigChange, WhatTheClusterDoesByItselfCountsAtOnce) {
           ->instance_settings);
 }
 
-TEST(ConfigChange, AnInstanceTellsWhichParametersWait) {
+TEST(ConfigChange, StaticParametersNeedARestart) {
   const ClusterConfig running = Parsed(With("tier: 0}", "tier: 0, parameters: {back_log: 70}}"));
   auto change = CompareClusters(
       running, Parsed(With("tier: 0}", "tier: 0, class: db.t.small, tags: {a: b}}") +
@@ -357,7 +357,7 @@ TEST(ConfigChange, AnInstanceTellsWhichParametersWait) {
   EXPECT_THAT(change->parameters, ElementsAre(ParameterChange{"db-1", "back_log", std::nullopt},
                                               ParameterChange{"", "back_log", "80"},
                                               ParameterChange{"", "wait_timeout", "60"}));
-  change->TellParameters({.static_names = {"back_log"}});
+  change->DescribeParameters({.static_names = {"back_log"}});
   EXPECT_THAT(change->applied,
               ElementsAre("instance db-1: tags changed", "parameter wait_timeout: 60"));
   EXPECT_THAT(
@@ -375,13 +375,13 @@ TEST(ConfigChange, AnInstanceMovesToAnotherAzAtItsNextStart) {
   ASSERT_TRUE(change.ok()) << ToString(change.status());
   EXPECT_THAT(change->pending,
               ElementsAre("instance db-1: az az-b, effective at its next restart"));
-  EXPECT_THAT(change->gone_instances, testing::IsEmpty());
+  EXPECT_THAT(change->removed_instances, testing::IsEmpty());
   running.hosts = wanted.hosts = {{"host-a", "10.0.0.1"}, {"host-b", "10.0.0.2"}};
   EXPECT_THAT(std::string(MessageOf(CompareClusters(running, wanted).status())),
               HasSubstr("instance db-1: its az cannot be changed in a cluster with several hosts"));
 }
 
-TEST(ConfigChange, WhatAnInstanceAnswersMayBeAnything) {
+TEST(ConfigChange, HandlesMalformedInstanceReplies) {
   EXPECT_THAT(ParseParameterFindings(R"({"ok": true, "static": ["back_log"]})")->static_names,
               ElementsAre("back_log"));
   EXPECT_THAT(*PendingParameters(R"({"ok": true})"), testing::IsEmpty());
@@ -391,7 +391,7 @@ TEST(ConfigChange, WhatAnInstanceAnswersMayBeAnything) {
   EXPECT_EQ(MessageOf(ParseParameterFindings(R"({"ok": false, "error": "no"})").status()), "no");
 }
 
-TEST(ConfigChange, WhereTheDataIsCannotChange) {
+TEST(ConfigChange, DataLocationCannotChange) {
   const ClusterConfig running = Parsed(std::string(kSample));
   const auto refusal = [&](std::string_view from, std::string_view to) {
     return std::string(MessageOf(CompareClusters(running, Parsed(With(from, to))).status()));

@@ -6,12 +6,12 @@
 namespace sixfold::control {
 namespace {
 
-constexpr uint64_t kLookAgainMs = 1'000;
+constexpr uint64_t kDeliveryIntervalMs = 1'000;
 
 }  // namespace
 
 /// Tries the instances in `ids` from last to first, until one replies.
-void InstanceParameters::AskOneOf(std::vector<std::string> ids, const std::string& request,
+void InstanceParameters::SendToAny(std::vector<std::string> ids, const std::string& request,
                                   const Call::Done& answer) const {
   if (ids.empty())
     return answer(
@@ -19,9 +19,9 @@ void InstanceParameters::AskOneOf(std::vector<std::string> ids, const std::strin
                     "when one is ready"));
   const std::string id = std::move(ids.back());
   ids.pop_back();
-  instances_.Ask(id, request, [this, ids, request, answer](StatusOr<std::string> reply) {
+  instances_.SendRequest(id, request, [this, ids, request, answer](StatusOr<std::string> reply) {
     if (reply.ok()) return answer(std::move(reply));
-    AskOneOf(ids, request, answer);
+    SendToAny(ids, request, answer);
   });
 }
 
@@ -35,7 +35,7 @@ void InstanceParameters::Check(const std::vector<ParameterChange>& changes,
       for (const auto& instance : instances_)
         if (instance->ready() == ready && instance->writer() == writer)
           ids.push_back(instance->id());
-  AskOneOf(std::move(ids), CheckParametersRequest(changes),
+  SendToAny(std::move(ids), CheckParametersRequest(changes),
            [changes, done](const StatusOr<std::string>& reply) {
              if (reply.ok()) return done(ParseParameterFindings(*reply));
              // Parameters can be unset without validation. That takes effect at the next restart.
@@ -48,7 +48,7 @@ void InstanceParameters::Check(const std::vector<ParameterChange>& changes,
            });
 }
 
-void InstanceParameters::Tell(std::function<void()> done) {
+void InstanceParameters::Deliver(std::function<void()> done) {
   auto left = std::make_shared<size_t>(1);
   const auto one_less = [left, done = std::move(done)] {
     if (--*left == 0) done();
@@ -66,11 +66,11 @@ void InstanceParameters::Tell(std::function<void()> done) {
 void InstanceParameters::Configure(const LocalInstance& instance, const std::string& configuration,
                                    std::function<void()> done) {
   const std::string& id = instance.id();
-  ++being_told_;
-  instances_.Ask(id, configuration,
+  ++pending_deliveries_;
+  instances_.SendRequest(id, configuration,
                  [this, id, pid = instance.pid(), configuration,
                   done = std::move(done)](const StatusOr<std::string>& reply) {
-                   --being_told_;
+                   --pending_deliveries_;
                    auto pending = reply.ok() ? PendingParameters(*reply) : reply.status();
                    if (!pending.ok())
                      log::Warning("cannot apply parameters to {}: {}", id,
@@ -78,16 +78,16 @@ void InstanceParameters::Configure(const LocalInstance& instance, const std::str
                    // An instance that refused the parameters is not retried until they change.
                    for (LocalInstance* const each : instances_.local())
                      if (reply.ok() && each->id() == id)
-                       each->NoteConfigured(pid, configuration,
+                       each->RecordConfigured(pid, configuration,
                                             pending.ok() ? *pending : std::vector<std::string>());
                    done();
                  });
 }
 
 void InstanceParameters::Poll(uint64_t now_ms) {
-  if (now_ms - told_ms_ < kLookAgainMs || being_told_ != 0) return;
-  told_ms_ = now_ms;
-  Tell([] {});
+  if (now_ms - delivered_ms_ < kDeliveryIntervalMs || pending_deliveries_ != 0) return;
+  delivered_ms_ = now_ms;
+  Deliver([] {});
 }
 
 }  // namespace sixfold::control

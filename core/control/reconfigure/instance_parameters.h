@@ -26,21 +26,21 @@ class InstanceParameters {
   void Check(const std::vector<ParameterChange>& changes, const Checked& done) const;
   /// Sends the current parameters to every ready local instance that lacks them, then runs `done`.
   /// Instances on other hosts get theirs from their own sixfoldd and its configuration file.
-  void Tell(std::function<void()> done);
+  void Deliver(std::function<void()> done);
   /// Calls Deliver() once a second. This reaches instances that were starting during a change or
   /// were started by a previous sixfoldd.
   void Poll(uint64_t now_ms);
 
  private:
-  void AskOneOf(std::vector<std::string> ids, const std::string& request,
+  void SendToAny(std::vector<std::string> ids, const std::string& request,
                 const Call::Done& answer) const;
   void Configure(const LocalInstance& instance, const std::string& configuration,
                  std::function<void()> done);
 
   const ClusterConfig& config_;
   const InstanceList& instances_;
-  size_t being_told_ = 0;
-  uint64_t told_ms_ = 0;
+  size_t pending_deliveries_ = 0;
+  uint64_t delivered_ms_ = 0;
 };
 
 }  // namespace sixfold::control

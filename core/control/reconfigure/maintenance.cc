@@ -10,7 +10,7 @@ namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kMaintenanceDrainMs = 60'000;  // Generous, because maintenance is not urgent.
-constexpr uint64_t kLookAtWindowMs = 1'000;
+constexpr uint64_t kWindowPollMs = 1'000;
 
 /// These functions return an instance's keys in the control state.
 std::string OldSettingsKey(const std::string& id) { return "settings/" + id; }
@@ -27,39 +27,39 @@ Maintenance::Maintenance(const Clock& clock, const ClusterConfig& config, Contro
       election_(election),
       reboot_(std::move(reboot)) {}
 
-void Maintenance::NoteOldSettings() {
+void Maintenance::RecordOutdatedSettings() {
   for (const LocalInstance* const instance : instances_.local()) {
     if (!instance->running()) continue;
-    const Status noted =
+    const Status recorded =
         state_.Put(OldSettingsKey(instance->id()), std::to_string(instance->start_time()));
-    if (!noted.ok())
+    if (!recorded.ok())
       log::Error("cannot record that {} needs a restart for new settings: {}", instance->id(),
-                 MessageOf(noted));
+                 MessageOf(recorded));
   }
 }
 
-std::vector<std::string> Maintenance::WaitingFor(const Instance& instance) const {
+std::vector<std::string> Maintenance::PendingChanges(const Instance& instance) const {
   std::vector<std::string> waiting = instance.pending_reboot();
-  const auto noted = state_.Get(OldSettingsKey(instance.id()));
-  if (noted.ok() && *noted == std::to_string(instance.start_time())) waiting.push_back("settings");
+  const auto recorded = state_.Get(OldSettingsKey(instance.id()));
+  if (recorded.ok() && *recorded == std::to_string(instance.start_time())) waiting.push_back("settings");
   return waiting;
 }
 
 bool Maintenance::TakeTurn(const std::string& id, const std::string& turn) {
   const auto last = state_.Get(LastTurnKey(id));
   if (last.ok() && *last == turn) return false;
-  const Status noted = last.ok() ? state_.Put(LastTurnKey(id), turn) : last.status();
-  if (!noted.ok())
+  const Status recorded = last.ok() ? state_.Put(LastTurnKey(id), turn) : last.status();
+  if (!recorded.ok())
     log::Error("maintenance: skipping the restart of {} because it cannot be recorded: {}", id,
-               MessageOf(noted));
-  return noted.ok();
+               MessageOf(recorded));
+  return recorded.ok();
 }
 
 void Maintenance::Poll(uint64_t now_ms) {
   if (!config_.maintenance_window || rebooting_ || !election_.steady() ||
-      now_ms - looked_ms_ < kLookAtWindowMs)
+      now_ms - polled_ms_ < kWindowPollMs)
     return;
-  looked_ms_ = now_ms;
+  polled_ms_ = now_ms;
   const auto began_s = config_.maintenance_window->BeganAt(clock_.WallMicros() / 1'000'000);
   if (!began_s) return;
   const std::string turn = std::to_string(*began_s);
@@ -69,7 +69,7 @@ void Maintenance::Poll(uint64_t now_ms) {
     instances.push_back({.id = instance->id(),
                          .writer = instance->id() == election_.topology().writer,
                          .ready = instance->ready(),
-                         .waits = !WaitingFor(*instance).empty(),
+                         .needs_restart = !PendingChanges(*instance).empty(),
                          .had_turn = !last.ok() || *last == turn});
   }
   const auto next = NextTurn(instances);
@@ -77,7 +77,7 @@ void Maintenance::Poll(uint64_t now_ms) {
   // The restart is recorded first, so that an instance that fails to start is not retried forever.
   if (!TakeTurn(*next, turn)) return;
   log::Info("maintenance: restarting {} to apply {}", *next,
-            fmt::join(WaitingFor(*instances_.Find(*next)), ", "));
+            fmt::join(PendingChanges(*instances_.Find(*next)), ", "));
   rebooting_ = true;
   reboot_(
       *next, kMaintenanceDrainMs, turn, [this, id = *next](const StatusOr<std::string>& answer) {

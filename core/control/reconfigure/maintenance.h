@@ -18,7 +18,7 @@ class Maintenance {
  public:
   /// Restarts an instance on any host. Open transactions get `drain_timeout_ms` to finish. `turn`
   /// identifies the maintenance window and is passed to TakeTurn() on the instance's host.
-  using Reboot = std::function<void(const std::string& id, uint64_t patience_ms,
+  using Reboot = std::function<void(const std::string& id, uint64_t drain_timeout_ms,
                                     const std::string& turn, const Call::Done& answer)>;
 
   /// The arguments must outlive the object.
@@ -33,10 +33,10 @@ class Maintenance {
   /// also records this for its own instances, in case the leader changes.
   bool TakeTurn(const std::string& id, const std::string& turn);
   /// Records that the running local instances were started with settings that have since changed.
-  void NoteOldSettings();
+  void RecordOutdatedSettings();
   /// Returns the changes that take effect at the instance's next restart: parameter names, "class",
   /// "az" and "settings".
-  std::vector<std::string> WaitingFor(const Instance& instance) const;
+  std::vector<std::string> PendingChanges(const Instance& instance) const;
 
  private:
   const Clock& clock_;
@@ -45,7 +45,7 @@ class Maintenance {
   const InstanceList& instances_;
   const Election& election_;
   const Reboot reboot_;
-  uint64_t looked_ms_ = 0;
+  uint64_t polled_ms_ = 0;
   bool rebooting_ = false;
 };
 

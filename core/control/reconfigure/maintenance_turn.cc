@@ -7,7 +7,7 @@ std::optional<std::string> NextTurn(const std::vector<MaintainedInstance>& insta
   std::optional<std::string> reader;
   for (const MaintainedInstance& instance : instances) {
     if (!instance.ready) return std::nullopt;
-    if (!instance.waits || instance.had_turn) continue;
+    if (!instance.needs_restart || instance.had_turn) continue;
     std::optional<std::string>& next = instance.writer ? writer : reader;
     if (!next) next = instance.id;
   }

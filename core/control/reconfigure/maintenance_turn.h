@@ -13,7 +13,7 @@ struct MaintainedInstance {
   std::string id;
   bool writer = false;
   bool ready = false;
-  bool waits = false;     // It has changes that take effect at its next restart.
+  bool needs_restart = false;     // It has changes that take effect at its next restart.
   bool had_turn = false;  // It has already been restarted in this window.
 };
 

@@ -64,7 +64,7 @@ void Reconfigurer::DryRun(const StatusOr<Config>& config, bool force, const Chan
   parameters_.Check(prepared->change.parameters,
                     [done, change = prepared->change](const auto& findings) mutable {
                       if (!findings.ok()) return done(findings.status());
-                      change.TellParameters(*findings);
+                      change.DescribeParameters(*findings);
                       done(SummaryOf(change));
                     });
 }
@@ -81,7 +81,7 @@ void Reconfigurer::Poll(uint64_t now_ms) {
 
 void Reconfigurer::StartNextEdit() {
   if (edits_.empty() || editing_) return;
-  auto turn = TakeConfigTurn(config_path_, /*wait=*/false);
+  auto turn = LockConfigFile(config_path_, /*wait=*/false);
   if (!turn) return;  // Try again at the next poll.
   editing_ = true;
   ChangeRequest request = std::move(edits_.front());
@@ -112,7 +112,7 @@ void Reconfigurer::Execute(ChangeRequest request) {
       Execute(std::move(request));
     });
   }
-  change.TellParameters(request.findings);
+  change.DescribeParameters(request.findings);
   if (own->text != before->text) prepared->edited = PreparedChange::Edited{*before, *own};
   if (change.empty() && !prepared->edited) return request.done(SummaryOf(change));
   CommitChange(*prepared, request.done);
@@ -132,15 +132,15 @@ StatusOr<Reconfigurer::PreparedChange> Reconfigurer::PrepareChange(ClusterConfig
   if (supervisor_.stopping()) return Unavailable("the cluster is being stopped");
   PreparedChange prepared{text, std::move(wanted), {}};
   ASSIGN_OR_RETURN(prepared.change, CompareClusters(config_, prepared.wanted));
-  for (const std::string& id : prepared.change.gone_instances) {
-    if (failover_.election().CanDoWithout(id)) continue;
+  for (const std::string& id : prepared.change.removed_instances) {
+    if (failover_.election().CanRemove(id)) continue;
     return FailedPrecondition(
         "instance {} cannot be removed: {}", id,
         failover_.election().steady()
             ? "it is the writer. Run `sixfoldctl failover` first"
             : "the cluster has no writer at the moment. Try again when a writer has been promoted");
   }
-  const std::set<std::string> leaving = supervisor_.instances().Leaving();
+  const std::set<std::string> leaving = supervisor_.instances().RemovingIds();
   for (const InstanceConfig& instance : prepared.change.new_instances)
     if (leaving.contains(instance.id))
       return Unavailable("instance {} is still being removed. Try again", instance.id);
@@ -151,7 +151,7 @@ StatusOr<Config> Reconfigurer::WithReaders(const StatusOr<Config>& own) const {
   if (!own.ok()) return own.status();
   ASSIGN_OR_RETURN(const ClusterConfig cluster, own->Cluster(config_.id));
   if (!cluster.auto_scaling) return own;
-  RETURN_IF_ERROR(CheckOwnNames(cluster));
+  RETURN_IF_ERROR(CheckReservedNames(cluster));
   ASSIGN_OR_RETURN(std::vector<InstanceConfig> readers, AgreedReaders());
   readers.resize(std::min(readers.size(), kMaxInstances - cluster.instances.size()));
   return WithScaledReaders(*own, config_.id, readers);
@@ -164,8 +164,8 @@ void Reconfigurer::CommitChange(const PreparedChange& prepared, const ChangeCall
   if (const Status written = WriteConfigFiles(prepared); !written.ok()) return done(written);
   for (const std::string& line : change.applied) log::Info("applied: {}", line);
   for (const std::string& line : change.pending) log::Info("pending: {}", line);
-  if (change.instance_settings) maintenance_.NoteOldSettings();
-  sockets_.Take(prepared.wanted, *listeners);
+  if (change.instance_settings) maintenance_.RecordOutdatedSettings();
+  sockets_.Commit(prepared.wanted, *listeners);
   config_.endpoints = prepared.wanted.endpoints;
   config_.settings = prepared.wanted.settings;
   config_.instances = prepared.wanted.instances;
@@ -174,7 +174,7 @@ void Reconfigurer::CommitChange(const PreparedChange& prepared, const ChangeCall
   config_.auto_scaling = prepared.wanted.auto_scaling;
   config_.maintenance_window = prepared.wanted.maintenance_window;
   ChangeInstances(change);
-  parameters_.Tell([this, done, summary = SummaryOf(change), proxy = change.proxy] {
+  parameters_.Deliver([this, done, summary = SummaryOf(change), proxy = change.proxy] {
     if (!proxy) return done(summary);
     supervisor_.ReloadProxy([done, summary] { done(summary); });
   });
@@ -194,7 +194,7 @@ Status Reconfigurer::WriteConfigFiles(const PreparedChange& prepared) const {
 }
 
 void Reconfigurer::ChangeInstances(const ConfigChange& change) {
-  for (const std::string& id : change.gone_instances) RemoveInstance(id);
+  for (const std::string& id : change.removed_instances) RemoveInstance(id);
   for (const InstanceConfig& config : change.new_instances) supervisor_.AddInstance(config);
   for (const auto& instance : supervisor_.instances())
     instance->SetTier(config_.FindInstance(instance->id())->tier);
@@ -213,7 +213,7 @@ void Reconfigurer::RemoveInstance(const std::string& id) {
 void Reconfigurer::ProposeScaledReaders(const std::vector<InstanceConfig>& readers,
                                         const StatusCallback& done) {
   if (etcd_ == nullptr) return ApplyScaledReaders(readers, done);
-  if (!etcd_->leads()) return done(Unavailable("this host is no longer the leader"));
+  if (!etcd_->is_leader()) return done(Unavailable("this host is no longer the leader"));
   etcd_->PutReaders(EncodeReaders(readers));
   done(OkStatus());  // SyncScaledReaders() applies them on each host.
 }

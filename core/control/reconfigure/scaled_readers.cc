@@ -60,7 +60,7 @@ std::vector<InstanceConfig> ScaledReaders(const ClusterConfig& cluster) {
   return readers;
 }
 
-Status CheckOwnNames(const ClusterConfig& cluster) {
+Status CheckReservedNames(const ClusterConfig& cluster) {
   const auto scaled = ScaledReaders(cluster);
   if (scaled.empty()) return OkStatus();
   return InvalidArgument(
@@ -76,7 +76,7 @@ InstanceConfig NextReader(const ClusterConfig& cluster, const std::set<std::stri
     const std::string id = fmt::format("{}{}", kScaledPrefix, n);
     if (cluster.FindInstance(id) != nullptr || taken.contains(id)) continue;
     reader.id = id;
-    if (cluster.several_hosts()) reader.port = static_cast<uint16_t>(kRelayPortsFrom + n);
+    if (cluster.is_multi_host()) reader.port = static_cast<uint16_t>(kRelayPortsFrom + n);
   }
   std::map<std::string, size_t> instances;
   for (const InstanceConfig& instance : cluster.instances) ++instances[instance.az];

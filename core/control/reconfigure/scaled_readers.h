@@ -24,7 +24,7 @@ std::vector<InstanceConfig> ScaledReaders(const ClusterConfig& cluster);
 
 /// Checks the operator's configuration. Returns InvalidArgument if one of its instances has a name
 /// that is reserved for scaled readers.
-Status CheckOwnNames(const ClusterConfig& cluster);
+Status CheckReservedNames(const ClusterConfig& cluster);
 
 /// Returns the configuration of a new scaled reader, in the AZ with the fewest instances and with
 /// the lowest promotion priority. The ids in `taken` are not used. The AZs in `down` are avoided

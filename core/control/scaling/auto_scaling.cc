@@ -8,35 +8,35 @@
 namespace sixfold::control {
 namespace {
 
-constexpr uint64_t kLookAtLoadMs = 1'000;
-constexpr uint64_t kUsageMs = 10'000;
+constexpr uint64_t kEvaluationIntervalMs = 1'000;
+constexpr uint64_t kCpuWindowMs = 10'000;
 
 /// Returns the number of CPUs that an instance can keep busy on a host that has `all` CPUs.
-double ProcessorsOf(const ClusterConfig& cluster, const std::string& id, uint64_t all) {
+double UsableCpus(const ClusterConfig& cluster, const std::string& id, uint64_t all) {
   const uint64_t workers = cluster.SettingsOf(*cluster.FindInstance(id)).workers;
   return static_cast<double>(workers == 0 ? all : std::min(all, workers));
 }
 
 }  // namespace
 
-int AutoScaling::Look(const ClusterConfig& cluster, const std::vector<Instance*>& instances,
+int AutoScaling::Evaluate(const ClusterConfig& cluster, const std::vector<Instance*>& instances,
                       const std::string& writer, uint64_t now_ms) {
   if (now_ms < next_ms_) return 0;
-  next_ms_ = now_ms + kLookAtLoadMs;
-  ScalingPolicy::Seen seen;
-  seen.now_ms = now_ms;
+  next_ms_ = now_ms + kEvaluationIntervalMs;
+  ScalingPolicy::Observation observed;
+  observed.now_ms = now_ms;
   for (const Instance* const instance : instances) {
     if (instance->id() == writer) continue;
-    ++seen.readers;
-    if (IsScaledReader(cluster, instance->id())) ++seen.removable;
+    ++observed.readers;
+    if (IsScaledReader(cluster, instance->id())) ++observed.removable;
     const auto load = LoadOf(cluster, *instance);
     if (!load) continue;
-    ++seen.ready;
-    seen.load += *load;
+    ++observed.ready;
+    observed.load += *load;
   }
-  average_ = seen.ready == 0 ? 0 : seen.load / static_cast<double>(seen.ready);
-  return static_cast<int>(policy_.Wanted(*cluster.auto_scaling, seen)) -
-         static_cast<int>(seen.readers);
+  average_ = observed.ready == 0 ? 0 : observed.load / static_cast<double>(observed.ready);
+  return static_cast<int>(policy_.DesiredReaders(*cluster.auto_scaling, observed)) -
+         static_cast<int>(observed.readers);
 }
 
 std::optional<double> AutoScaling::LoadOf(const ClusterConfig& cluster, const Instance& instance) {
@@ -47,19 +47,19 @@ std::optional<double> AutoScaling::LoadOf(const ClusterConfig& cluster, const In
 
 std::optional<double> AutoScaling::CpuPercent(const ClusterConfig& cluster,
                                               const Instance& instance) {
-  const auto time = instance.processor_time();
+  const auto time = instance.cpu_time();
   if (!time) return std::nullopt;
   const uint64_t at_ms = instance.seen_ms();
   std::deque<Usage>& usages = usages_[instance.id()];
   if (!usages.empty() && usages.back().pid != instance.pid()) usages.clear();
   usages.push_back({at_ms, instance.pid(), time->used_ms});
-  while (at_ms - usages.front().at_ms > kUsageMs) usages.pop_front();
+  while (at_ms - usages.front().at_ms > kCpuWindowMs) usages.pop_front();
   const Usage& first = usages.front();
   if (first.at_ms == at_ms) return std::nullopt;
   const auto used = static_cast<double>(time->used_ms - first.cpu_ms);
   return 100 * used /
          (static_cast<double>(at_ms - first.at_ms) *
-          ProcessorsOf(cluster, instance.id(), time->processors));
+          UsableCpus(cluster, instance.id(), time->cpus));
 }
 
 }  // namespace sixfold::control

@@ -9,8 +9,8 @@ namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kScalingDrainMs = 60'000;  // Generous, because scaling in is not urgent.
-constexpr uint64_t kAfterTroubleMs = 60'000;
-constexpr uint64_t kAfterChangeMs = 1'000;  // Time for all hosts to learn of the change.
+constexpr uint64_t kDelayAfterErrorMs = 60'000;
+constexpr uint64_t kDelayAfterChangeMs = 1'000;  // Time for all hosts to learn of the change.
 
 }  // namespace
 
@@ -25,34 +25,34 @@ ReaderScaling::ReaderScaling(const Clock& clock, const ClusterConfig& config,
       down_azs_(std::move(down_azs)),
       set_readers_(std::move(set_readers)) {}
 
-void ReaderScaling::Poll(uint64_t now_ms, bool decides) {
+void ReaderScaling::Poll(uint64_t now_ms, bool is_leader) {
   if (!config_.auto_scaling || !election_.steady()) return;
   // The previous leader may have been draining a reader's connections in order to remove it.
-  if (decides && !decided_)
-    for (const InstanceConfig& reader : ScaledReaders(config_)) instances_.ServeOn(reader.id);
-  decided_ = decides;
+  if (is_leader && !was_leader_)
+    for (const InstanceConfig& reader : ScaledReaders(config_)) instances_.StopDraining(reader.id);
+  was_leader_ = is_leader;
   const int more =
-      scaling_.Look(config_, instances_.Pointers(), election_.topology().writer, now_ms);
-  if (!decides) return;
+      scaling_.Evaluate(config_, instances_.Pointers(), election_.topology().writer, now_ms);
+  if (!is_leader) return;
   if (more > 0) Add(more);
   if (more < 0) RemoveOne();  // One at a time; the next evaluation shows whether that was enough.
 }
 
-void ReaderScaling::Settle(const Status& status) {
+void ReaderScaling::FinishChange(const Status& status) {
   if (!status.ok())
     log::Warning("auto scaling: cannot change the number of readers: {}", MessageOf(status));
-  scaling_.WaitUntil(clock_.MonotonicMillis() + (status.ok() ? kAfterChangeMs : kAfterTroubleMs));
+  scaling_.WaitUntil(clock_.MonotonicMillis() + (status.ok() ? kDelayAfterChangeMs : kDelayAfterErrorMs));
 }
 
 void ReaderScaling::Add(int count) {
   ClusterConfig wanted = config_;
   for (; count > 0; --count)
-    wanted.instances.push_back(NextReader(wanted, instances_.Leaving(), down_azs_()));
+    wanted.instances.push_back(NextReader(wanted, instances_.RemovingIds(), down_azs_()));
   log::Info(
       "auto scaling: adding readers; the average per reader is {:.1f} {} and the target is {}",
       average(), UnitOf(ToString(config_.auto_scaling->metric)), config_.auto_scaling->target);
   set_readers_(ScaledReaders(wanted),
-               [this](const StatusOr<std::string>& answer) { Settle(answer.status()); });
+               [this](const StatusOr<std::string>& answer) { FinishChange(answer.status()); });
 }
 
 /// Drains the connections of the newest scaled reader and removes it. Its idle clients move to
@@ -71,14 +71,14 @@ void ReaderScaling::RemoveOne() {
         // If auto scaling was turned off meanwhile, the name may now belong to a configured
         // instance.
         if (!IsScaledReader(config_, id)) {
-          instances_.ServeOn(id);
-          return Settle(OkStatus());
+          instances_.StopDraining(id);
+          return FinishChange(OkStatus());
         }
         std::vector<InstanceConfig> readers = ScaledReaders(config_);
         std::erase_if(readers, [&id](const auto& reader) { return reader.id == id; });
         set_readers_(readers, [this, id](const StatusOr<std::string>& answer) {
-          if (!answer.ok()) instances_.ServeOn(id);
-          Settle(answer.status());
+          if (!answer.ok()) instances_.StopDraining(id);
+          FinishChange(answer.status());
         });
       });
 }

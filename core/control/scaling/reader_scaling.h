@@ -33,7 +33,7 @@ class ReaderScaling {
 
   /// Evaluates the load and, if `is_leader` is true, adds or removes readers. Does nothing while
   /// the cluster has no writer.
-  void Poll(uint64_t now_ms, bool decides);
+  void Poll(uint64_t now_ms, bool is_leader);
   /// Returns the average load of a ready reader, in the unit of the target.
   double average() const { return scaling_.average(); }
 
@@ -41,7 +41,7 @@ class ReaderScaling {
   void Add(int count);
   void RemoveOne();
   /// Logs a failure, and delays the next evaluation after a change.
-  void Settle(const Status& status);
+  void FinishChange(const Status& status);
 
   const Clock& clock_;
   const ClusterConfig& config_;
@@ -50,7 +50,7 @@ class ReaderScaling {
   OpenCalls& calls_;
   const DownAzs down_azs_;
   const SetReaders set_readers_;
-  bool decided_ = false;  // As of the previous poll.
+  bool was_leader_ = false;  // As of the previous poll.
   AutoScaling scaling_;
 };
 

@@ -24,7 +24,7 @@ class ScalingPolicy {
   static constexpr uint64_t kAboveMs = 10'000;
 
   /// Describes the readers at one point in time.
-  struct Seen {
+  struct Observation {
     uint64_t now_ms = 0;
     uint64_t readers = 0;
     uint64_t removable = 0;  // The readers that auto scaling created.
@@ -33,12 +33,12 @@ class ScalingPolicy {
   };
   /// Returns the number of readers that the cluster should have. The cooldown periods start on the
   /// assumption that the caller acts on the result.
-  uint64_t Wanted(const AutoScalingConfig& config, const Seen& seen);
+  uint64_t DesiredReaders(const AutoScalingConfig& config, const Observation& observed);
 
  private:
   std::optional<uint64_t> above_since_ms_;
   std::optional<uint64_t> below_since_ms_;
-  std::optional<uint64_t> grew_ms_;
+  std::optional<uint64_t> scaled_out_ms_;
 };
 
 }  // namespace sixfold::control

@@ -12,15 +12,15 @@
 namespace sixfold::control {
 namespace {
 
-constexpr uint64_t kDefaultDrainSeconds = 5;
-constexpr uint64_t kMaxDrainSeconds = 600;
+constexpr uint64_t kDefaultDrainTimeoutSeconds = 5;
+constexpr uint64_t kMaxDrainTimeoutSeconds = 600;
 constexpr int64_t kMaxLogBytes = 1 << 20;  // The limit for one reply.
 constexpr int64_t kMinutesPerDay = 1440;
 
 StatusOr<uint64_t> DrainTimeoutMs(std::optional<uint64_t> requested_s) {
-  const uint64_t seconds = requested_s.value_or(kDefaultDrainSeconds);
-  if (seconds > kMaxDrainSeconds)
-    return InvalidArgument("\"drain_timeout_s\" must be an integer from 0 to {}", kMaxDrainSeconds);
+  const uint64_t seconds = requested_s.value_or(kDefaultDrainTimeoutSeconds);
+  if (seconds > kMaxDrainTimeoutSeconds)
+    return InvalidArgument("\"drain_timeout_s\" must be an integer from 0 to {}", kMaxDrainTimeoutSeconds);
   return seconds * 1000;
 }
 
@@ -75,8 +75,8 @@ StatusOr<LoadReport> ClusterService::GetLoad(const LoadRequest& request) const {
   query.step_s = 60 * ClampedOrDefault(request.step_minutes, default_step, kMinutesPerDay);
   query.to_s = (ClampedOrDefault(request.to_s, now_s, now_s) + 59) / 60 * 60;
   query.from_s = query.to_s - minutes * 60;
-  query.most = static_cast<size_t>(ClampedOrDefault(request.max_series, 10, 100));
-  query.only = request.filters;
+  query.max_series = static_cast<size_t>(ClampedOrDefault(request.max_series, 10, 100));
+  query.filters = request.filters;
   auto series = monitoring_.load_history().Query(query);
   if (!series.ok()) return Unavailable("{}", MessageOf(series.status()));
   return LoadReport{query.instance, query.from_s, query.step_s, *std::move(series)};

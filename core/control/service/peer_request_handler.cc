@@ -15,7 +15,7 @@ using Json = nlohmann::json;
 
 namespace {
 
-constexpr uint64_t kRelayedLimitMs = 660'000;  // The requesting host has a shorter timeout.
+constexpr uint64_t kRelayTimeoutMs = 660'000;  // The requesting host has a shorter timeout.
 
 ProcessReport ReportOf(const Supervised& child) {
   const ProcessIdentity identity = child.identity();
@@ -39,7 +39,7 @@ void PeerRequestHandler::Handle(const std::string& to, const std::string& reques
   if (socket.empty()) return answer(NotFound("there is no {} on {}", to, config_.this_host));
   calls_.Keep(
       [&](Call::Done done) {
-        return Call::OnSocket(loop_, socket, request, kRelayedLimitMs, std::move(done));
+        return Call::OnSocket(loop_, socket, request, kRelayTimeoutMs, std::move(done));
       },
       answer);
 }
@@ -72,15 +72,15 @@ void PeerRequestHandler::HandleCommand(const std::string& request, const Call::D
 HostReport PeerRequestHandler::MakeReport() const {
   HostReport report;
   report.host = config_.this_host;
-  report.leads = topology_.store().leads();
+  report.is_leader = topology_.store().is_leader();
   const auto& scaling = config_.auto_scaling;
-  const bool by_processor = scaling && scaling->metric == ScalingMetric::kCpu;
+  const bool scales_by_cpu = scaling && scaling->metric == ScalingMetric::kCpu;
   for (const LocalInstance* const instance : supervisor_.instances().local())
     report.instances[instance->id()] = {ReportOf(instance->process()),
                                         instance->hung(),
                                         instance->page(),
-                                        maintenance_.WaitingFor(*instance),
-                                        by_processor ? instance->processor_time() : std::nullopt,
+                                        maintenance_.PendingChanges(*instance),
+                                        scales_by_cpu ? instance->cpu_time() : std::nullopt,
                                         instance->without_quorum_ms(),
                                         instance->super_read_only()};
   for (size_t i = 0; i < config_.azs.size(); ++i)

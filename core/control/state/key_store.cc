@@ -31,13 +31,13 @@ int InTransaction(MDB_env* environment, unsigned flags, Body body) {
 }  // namespace
 
 StatusOr<std::unique_ptr<KeyStore>> KeyStore::Open(const std::string& directory,
-                                                   std::string_view what, size_t most_bytes) {
+                                                   std::string_view what, size_t max_bytes) {
   RETURN_IF_ERROR(WithContext(CreatePrivateDirectories(directory), what));
   MDB_env* environment = nullptr;
   if (const int error = mdb_env_create(&environment); error != 0)
     return Internal("{}: create environment: {}", what, mdb_strerror(error));
   std::unique_ptr<KeyStore> store(new KeyStore(environment, what));
-  int error = mdb_env_set_mapsize(environment, most_bytes);
+  int error = mdb_env_set_mapsize(environment, max_bytes);
   if (error == 0) error = mdb_env_open(environment, directory.c_str(), 0, 0600);
   if (error != 0) return store->Failure(error, "open " + directory);
   return store;

@@ -22,7 +22,7 @@ class KeyStore {
   /// Opens the store, creating the directory and the environment if they are missing. `what` names
   /// the store in error messages. The store cannot grow beyond `max_bytes`.
   static StatusOr<std::unique_ptr<KeyStore>> Open(const std::string& directory,
-                                                  std::string_view what, size_t most_bytes);
+                                                  std::string_view what, size_t max_bytes);
   ~KeyStore();
   KeyStore(const KeyStore&) = delete;
 

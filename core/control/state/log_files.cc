@@ -27,7 +27,7 @@ std::vector<LogFileInfo> ListLogFiles(const std::string& directory) {
 }
 
 StatusOr<std::string> ReadLogFile(const std::string& directory, const std::string& name,
-                                  std::optional<uint64_t> from, size_t most) {
+                                  std::optional<uint64_t> from, size_t max_bytes) {
   // The name must not lead outside the directory, even through a symbolic link.
   const bool is_name = !name.empty() && name.find('/') == name.npos;
   const std::string path = directory + "/" + name;
@@ -37,8 +37,8 @@ StatusOr<std::string> ReadLogFile(const std::string& directory, const std::strin
   if (!file.valid() || ::fstat(file.get(), &info) != 0 || !S_ISREG(info.st_mode))
     return NotFound("there is no log {}", name);
   const auto size = static_cast<uint64_t>(info.st_size);
-  const uint64_t begin = std::min(size, from.value_or(size - std::min<uint64_t>(size, most)));
-  std::string text(std::min<uint64_t>(most, size - begin), '\0');
+  const uint64_t begin = std::min(size, from.value_or(size - std::min<uint64_t>(size, max_bytes)));
+  std::string text(std::min<uint64_t>(max_bytes, size - begin), '\0');
   const ssize_t count = ::pread(file.get(), text.data(), text.size(), static_cast<off_t>(begin));
   if (count < 0) return ErrnoStatus(errno, "read log " + name);
   text.resize(static_cast<size_t>(count));

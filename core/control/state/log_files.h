@@ -24,6 +24,6 @@ std::vector<LogFileInfo> ListLogFiles(const std::string& directory);
 /// of the log, starting at a line boundary. Returns NotFound unless `name` is a readable regular
 /// file in the directory.
 StatusOr<std::string> ReadLogFile(const std::string& directory, const std::string& name,
-                                  std::optional<uint64_t> from, size_t most);
+                                  std::optional<uint64_t> from, size_t max_bytes);
 
 }  // namespace sixfold::control

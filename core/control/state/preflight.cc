@@ -115,7 +115,7 @@ Status CheckDataFormat(const ClusterConfig& config) {
       found.release);
 }
 
-Status NoteDataFormat(const ClusterConfig& config) {
+Status RecordDataFormat(const ClusterConfig& config) {
   ASSIGN_OR_RETURN(const DataFormat found, ReadDataFormat(config));
   if (found.number >= kDataFormat) return OkStatus();
   return ReplaceFile(DataFormatFile(config), fmt::format("{} {}\n", kDataFormat, kVersion));

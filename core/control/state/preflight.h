@@ -25,7 +25,7 @@ Status CheckMounts(const ClusterConfig& config);
 /// release that wrote that format here. The packages also read it before a downgrade.
 Status CheckDataFormat(const ClusterConfig& config);
 /// Raises the number in the file `format` to kDataFormat. Call it before writing any data.
-Status NoteDataFormat(const ClusterConfig& config);
+Status RecordDataFormat(const ClusterConfig& config);
 
 /// Returns true if `type`, as /proc/self/mountinfo shows it, is a network or FUSE file system.
 bool IsNetworkFilesystem(std::string_view type);

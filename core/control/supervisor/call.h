@@ -35,11 +35,11 @@ class Call {
   Call(Call&&) noexcept = default;
   Call& operator=(Call&& other) noexcept {
     if (this == &other) return *this;
-    GiveUp();
+    Abandon();
     state_ = std::move(other.state_);
     return *this;
   }
-  ~Call() { GiveUp(); }
+  ~Call() { Abandon(); }
 
   /// Returns true while the call is waiting for its reply.
   bool active() const { return state_ != nullptr && state_->done; }
@@ -58,7 +58,7 @@ class Call {
   }
 
  private:
-  void GiveUp() {
+  void Abandon() {
     if (state_ == nullptr) return;
     state_->done = nullptr;
     state_->limit.Cancel();

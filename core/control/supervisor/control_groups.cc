@@ -23,9 +23,9 @@ constexpr uint64_t kCpuPeriodUs = 100'000;
 /// memory.high is 1/64 below memory.max. An instance in that band is throttled a little while the
 /// kernel reclaims cached pages. With a wider band, an instance that is merely large would be
 /// throttled until it counts as hung.
-constexpr uint64_t kBrakePart = 64;
+constexpr uint64_t kMemoryHighDivisor = 64;
 /// The subgroup in which systemd runs the auxiliary commands of a service that has subgroups.
-constexpr std::string_view kBesideService = "/.control";
+constexpr std::string_view kSystemdControlSubgroup = "/.control";
 
 std::string FileText(const std::string& path) {
   std::ifstream stream(path);
@@ -105,67 +105,67 @@ Status EnterGroup(const std::string& directory, uint64_t pid) {
 
 Status LiftLimits() {
   const std::string own = OwnDirectory();
-  if (!own.ends_with(kBesideService)) return OkStatus();
-  return LiftLimits(own.substr(0, own.size() - kBesideService.size()));
+  if (!own.ends_with(kSystemdControlSubgroup)) return OkStatus();
+  return LiftLimits(own.substr(0, own.size() - kSystemdControlSubgroup.size()));
 }
 
 Status LiftLimits(const std::string& directory) {
   const std::string path = directory + "/cgroup.subtree_control";
-  std::istringstream dealt_out(FileText(path));
-  std::string taken_back;
-  for (std::string controller; dealt_out >> controller;)
-    taken_back += fmt::format("{}-{}", taken_back.empty() ? "" : " ", controller);
-  return taken_back.empty() ? OkStatus() : WriteRequest(path, taken_back);
+  std::istringstream enabled(FileText(path));
+  std::string disable_command;
+  for (std::string controller; enabled >> controller;)
+    disable_command += fmt::format("{}-{}", disable_command.empty() ? "" : " ", controller);
+  return disable_command.empty() ? OkStatus() : WriteRequest(path, disable_command);
 }
 
 ControlGroups ControlGroups::OfThisProcess() {
   const auto directory = FindOwnGroup();
   ControlGroups groups =
       directory.ok() ? ControlGroups(*directory) : ControlGroups(directory.status());
-  if (groups.trouble_.empty())
+  if (groups.last_error_.empty())
     log::Info("size classes: memory and CPU limits are enforced with control groups");
   else
     log::Info("size classes: not all memory and CPU limits can be enforced with control groups: {}",
-              groups.trouble_);
+              groups.last_error_);
   return groups;
 }
 
 ControlGroups::ControlGroups(const std::string& directory)
     : directory_(directory), control_(directory + "/control") {
-  if (const Status taken = TakeProcesses(); !taken.ok()) {
+  if (const Status taken = MoveProcesses(); !taken.ok()) {
     control_.clear();
-    trouble_ = MessageOf(taken);
+    last_error_ = MessageOf(taken);
     return;
   }
-  DealOut();
+  EnableControllers();
 }
 
-Status ControlGroups::TakeProcesses() {
+Status ControlGroups::MoveProcesses() {
   RETURN_IF_ERROR(MakeGroup(control_));
   std::istringstream pids(FileText(directory_ + "/cgroup.procs"));
   for (uint64_t pid = 0; pids >> pid;) RETURN_IF_ERROR(EnterGroup(control_, pid));
   return OkStatus();
 }
 
-void ControlGroups::DealOut() {
+void ControlGroups::EnableControllers() {
   std::istringstream controllers(FileText(directory_ + "/cgroup.controllers"));
-  const std::set<std::string> there{std::istream_iterator<std::string>(controllers), {}};
+  const std::set<std::string> available{std::istream_iterator<std::string>(controllers), {}};
   std::vector<std::string> wanted, missing;
   for (const char* controller : {"memory", "cpu"})
-    there.contains(controller) ? wanted.push_back(fmt::format("+{}", controller))
+    available.contains(controller) ? wanted.push_back(fmt::format("+{}", controller))
                                : missing.push_back(controller);
   if (!missing.empty())
-    trouble_ =
+    last_error_ =
         fmt::format("{} has no controller for {}", directory_, fmt::join(missing, " and for "));
   if (wanted.empty()) return;
-  const Status dealt = WriteRequest(directory_ + "/cgroup.subtree_control",
+  const Status enabled_status = WriteRequest(directory_ + "/cgroup.subtree_control",
                                     fmt::format("{}", fmt::join(wanted, " ")));
-  if (!dealt.ok()) {
-    trouble_ = MessageOf(dealt);
+  if (!enabled_status.ok()) {
+    last_error_ = MessageOf(enabled_status);
     return;
   }
-  limits_memory_ = there.contains("memory");
-  limits_cpu_ = there.contains("cpu");
+  limits_memory_ = available.contains("memory");
+  limits_cpu_ = available.contains("cpu");
 }
 
 std::string ControlGroups::Make(const std::string& name, const GroupLimits& limits) const {
@@ -178,7 +178,7 @@ std::string ControlGroups::Make(const std::string& name, const GroupLimits& limi
   }
   std::vector<std::pair<const char*, std::string>> values;
   if (limits_memory_) {
-    const uint64_t high = limits.memory_bytes - limits.memory_bytes / kBrakePart;
+    const uint64_t high = limits.memory_bytes - limits.memory_bytes / kMemoryHighDivisor;
     values.emplace_back("/memory.high", std::to_string(high));
     values.emplace_back("/memory.max", std::to_string(limits.memory_bytes));
   }

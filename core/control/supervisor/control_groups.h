@@ -39,7 +39,7 @@ class ControlGroups {
   bool limits_memory() const { return limits_memory_; }
   bool limits_cpu() const { return limits_cpu_; }
   /// Returns the reason why memory or CPU cannot be limited, or an empty string if both can.
-  const std::string& trouble() const { return trouble_; }
+  const std::string& last_error() const { return last_error_; }
   /// Returns the directory of the group without limits, or an empty string if control groups are
   /// unavailable.
   const std::string& control() const { return control_; }
@@ -52,13 +52,13 @@ class ControlGroups {
   bool Remove(const std::string& name) const;
 
  private:
-  explicit ControlGroups(const Status& trouble) : trouble_(MessageOf(trouble)) {}
-  Status TakeProcesses();
-  void DealOut();
+  explicit ControlGroups(const Status& last_error) : last_error_(MessageOf(last_error)) {}
+  Status MoveProcesses();
+  void EnableControllers();
 
   std::string directory_;
   std::string control_;
-  std::string trouble_;
+  std::string last_error_;
   bool limits_memory_ = false;
   bool limits_cpu_ = false;
 };

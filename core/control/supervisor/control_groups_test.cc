@@ -34,10 +34,10 @@ class ControlGroupsTest : public testing::Test {
   const TemporaryDirectory directory_{"groups"};
 };
 
-TEST_F(ControlGroupsTest, AnInstanceGetsWhatItsClassAllows) {
+TEST_F(ControlGroupsTest, AppliesTheLimitsOfTheSizeClass) {
   const ControlGroups groups(directory_.path());
   EXPECT_TRUE(groups.limits_memory() && groups.limits_cpu());
-  EXPECT_EQ(groups.trouble(), "");
+  EXPECT_EQ(groups.last_error(), "");
   EXPECT_EQ(Read("control/cgroup.procs"), std::to_string(::getpid()));
   EXPECT_EQ(Read("cgroup.subtree_control"), "+memory +cpu");
   const std::string group = groups.Make("db-1@demo", {.memory_bytes = 64 << 20, .cores = 3});
@@ -49,21 +49,21 @@ TEST_F(ControlGroupsTest, AnInstanceGetsWhatItsClassAllows) {
   EXPECT_EQ(Read("db-1@demo/cgroup.procs"), "17");
 }
 
-TEST_F(ControlGroupsTest, WhatTheGroupCannotDealOutIsNotLimited) {
+TEST_F(ControlGroupsTest, MissingControllerIsNotLimited) {
   Write("cgroup.controllers", "cpu pids\n");
   const ControlGroups groups(directory_.path());
   EXPECT_TRUE(groups.limits_cpu());
   EXPECT_FALSE(groups.limits_memory());
-  EXPECT_EQ(groups.trouble(), directory_.path() + " has no controller for memory");
+  EXPECT_EQ(groups.last_error(), directory_.path() + " has no controller for memory");
   EXPECT_EQ(Read("cgroup.subtree_control"), "+cpu");
   groups.Make("db-1@demo", {.memory_bytes = 64 << 20, .cores = 3});
   EXPECT_EQ(Read("db-1@demo/cpu.max"), "300000 100000");
   EXPECT_FALSE(std::filesystem::exists(directory_ / "db-1@demo/memory.max"));
 }
 
-TEST_F(ControlGroupsTest, WithoutGroupsEverythingGoesOn) {
+TEST_F(ControlGroupsTest, WorksWithoutControlGroups) {
   const ControlGroups groups(directory_ / "gone");
-  EXPECT_THAT(groups.trouble(), HasSubstr("create the control group"));
+  EXPECT_THAT(groups.last_error(), HasSubstr("create the control group"));
   EXPECT_EQ(groups.control(), "");
   EXPECT_EQ(groups.Make("db-1@demo", {.memory_bytes = 64 << 20, .cores = 3}), "");
   EXPECT_FALSE(groups.Remove("db-1@demo"));
@@ -72,7 +72,7 @@ TEST_F(ControlGroupsTest, WithoutGroupsEverythingGoesOn) {
   EXPECT_EQ(others.Make("no/directory", {.memory_bytes = 64 << 20, .cores = 3}), others.control());
 }
 
-TEST_F(ControlGroupsTest, TellsWhoTookTooMuchMemory) {
+TEST_F(ControlGroupsTest, ReportsAnOomKill) {
   const ControlGroups groups(directory_.path());
   groups.Make("db-1@demo", {.memory_bytes = 64 << 20, .cores = 3});
   EXPECT_FALSE(groups.Remove("db-1@demo"));

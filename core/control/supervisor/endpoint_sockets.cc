@@ -24,7 +24,7 @@ Status EndpointSockets::Open(bool proxy_runs) {
     if (const auto found = held.find(endpoint.name); found != held.end()) {
       listeners_[endpoint.name] = std::move(found->second);
     } else {
-      ASSIGN_OR_RETURN(listeners_[endpoint.name], OpenAsBefore(endpoint));
+      ASSIGN_OR_RETURN(listeners_[endpoint.name], OpenWithPreviousPort(endpoint));
     }
   }
   ASSIGN_OR_RETURN(server_, topology::ListenerServer::Open(
@@ -34,7 +34,7 @@ Status EndpointSockets::Open(bool proxy_runs) {
 
 /// Opens an endpoint's socket. For port 0, it tries the port that was assigned last time, so that
 /// clients find the cluster at the same address after a restart or crash.
-StatusOr<UniqueFd> EndpointSockets::OpenAsBefore(const EndpointConfig& endpoint,
+StatusOr<UniqueFd> EndpointSockets::OpenWithPreviousPort(const EndpointConfig& endpoint,
                                                  const std::vector<int>& leaving) const {
   if (!endpoint.listen.unix_path.empty() || endpoint.listen.port != 0)
     return topology::OpenListener(endpoint, leaving);
@@ -72,13 +72,13 @@ StatusOr<topology::Listeners> EndpointSockets::OpenNew(const ClusterConfig& want
     if (const int held = socket_at(endpoint.listen); held >= 0) {
       opened[endpoint.name].Reset(::fcntl(held, F_DUPFD_CLOEXEC, 3));
     } else {
-      ASSIGN_OR_RETURN(opened[endpoint.name], OpenAsBefore(endpoint, leaving));
+      ASSIGN_OR_RETURN(opened[endpoint.name], OpenWithPreviousPort(endpoint, leaving));
     }
   }
   return opened;
 }
 
-void EndpointSockets::Take(const ClusterConfig& wanted, topology::Listeners& opened) {
+void EndpointSockets::Commit(const ClusterConfig& wanted, topology::Listeners& opened) {
   for (auto& [name, socket] : opened) listeners_[name] = std::move(socket);
   std::erase_if(listeners_,
                 [&](const auto& entry) { return wanted.FindEndpoint(entry.first) == nullptr; });

@@ -29,7 +29,7 @@ class EndpointSockets {
   /// the address of another also takes over its socket, so that no client is refused.
   StatusOr<topology::Listeners> OpenNew(const ClusterConfig& wanted) const;
   /// Adopts the sockets that OpenNew() returned, and closes those of endpoints not in `wanted`.
-  void Take(const ClusterConfig& wanted, topology::Listeners& opened);
+  void Commit(const ClusterConfig& wanted, topology::Listeners& opened);
 
   /// Returns the address on which the endpoint listens, with port 0 replaced by the actual port.
   std::string Address(const EndpointConfig& endpoint) const;
@@ -37,7 +37,7 @@ class EndpointSockets {
   void PassTo(ProcessSpec* proxy) const;
 
  private:
-  StatusOr<UniqueFd> OpenAsBefore(const EndpointConfig& endpoint,
+  StatusOr<UniqueFd> OpenWithPreviousPort(const EndpointConfig& endpoint,
                                   const std::vector<int>& leaving = {}) const;
 
   EventLoop& loop_;

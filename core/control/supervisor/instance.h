@@ -17,9 +17,9 @@
 namespace sixfold::control {
 
 /// Holds a sample of a process's CPU usage.
-struct ProcessorTime {
+struct CpuTime {
   uint64_t used_ms = 0;     // The CPU time used since the process started.
-  uint64_t processors = 0;  // The number of CPUs on its host.
+  uint64_t cpus = 0;  // The number of CPUs on its host.
 };
 
 class Instance {
@@ -38,15 +38,15 @@ class Instance {
   /// Returns a monotonic time at or after which the current state was observed.
   virtual uint64_t seen_ms() const = 0;
   /// Returns the CPU usage as of seen_ms(), or nullopt if it is unknown.
-  virtual std::optional<ProcessorTime> processor_time() const { return std::nullopt; }
+  virtual std::optional<CpuTime> cpu_time() const { return std::nullopt; }
   /// Sends a request to the instance's control socket.
-  virtual Call Ask(std::string_view request, uint64_t timeout_ms, Call::Done done) = 0;
+  virtual Call SendRequest(std::string_view request, uint64_t timeout_ms, Call::Done done) = 0;
   /// Tells the instance to drain its connections before a shutdown. `done` runs when the process
   /// can exit without disturbing clients, or after `drain_timeout_ms`.
-  Call Drain(uint64_t patience_ms, Call::Done done) {
-    constexpr uint64_t kAnswerMs = 1'000;
-    return Ask(fmt::format(R"({{"cmd":"drain","drain_timeout_ms":{}}})", patience_ms),
-               patience_ms + kAnswerMs, std::move(done));
+  Call Drain(uint64_t drain_timeout_ms, Call::Done done) {
+    constexpr uint64_t kReplyMarginMs = 1'000;
+    return SendRequest(fmt::format(R"({{"cmd":"drain","drain_timeout_ms":{}}})", drain_timeout_ms),
+               drain_timeout_ms + kReplyMarginMs, std::move(done));
   }
   /// Sends SIGKILL to the process, which is then restarted. Does nothing for a remote instance.
   virtual void Kill() = 0;

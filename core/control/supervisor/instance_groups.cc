@@ -24,7 +24,7 @@ std::string InstanceGroups::GroupOf(const std::string& id, const std::string& si
   return groups_.control();
 }
 
-std::string InstanceGroups::OfNew(const std::string& id) const {
+std::string InstanceGroups::CreateForInstance(const std::string& id) const {
   const InstanceConfig* const instance = config_.FindInstance(id);
   const std::string size_class = instance == nullptr ? "" : instance->size_class;
   const std::string key = "class/" + id;
@@ -35,7 +35,7 @@ std::string InstanceGroups::OfNew(const std::string& id) const {
   return GroupOf(id, size_class);
 }
 
-void InstanceGroups::TakeIn(const std::map<std::string, ProcessIdentity>& recorded) const {
+void InstanceGroups::AdoptProcesses(const std::map<std::string, ProcessIdentity>& recorded) const {
   if (groups_.control().empty()) return;
   for (const auto& [name, identity] : recorded) {
     if (!topology::ProcessAlive(identity.pid, identity.start_time)) continue;
@@ -47,7 +47,7 @@ void InstanceGroups::TakeIn(const std::map<std::string, ProcessIdentity>& record
   }
 }
 
-void InstanceGroups::Leave(const std::string& id) const {
+void InstanceGroups::OnInstanceExit(const std::string& id) const {
   if (groups_.Remove(id + "@" + config_.id))
     log::Warning(
         "{}: killed by the kernel (out of memory) because it used more memory than its size class "

@@ -20,11 +20,11 @@ class InstanceGroups {
 
   /// Creates the group for a new process of an instance and returns its directory. Records the size
   /// class, so that the process retains it if a later sixfoldd adopts it.
-  std::string OfNew(const std::string& id) const;
+  std::string CreateForInstance(const std::string& id) const;
   /// Moves the running processes of a previous sixfoldd into their groups.
-  void TakeIn(const std::map<std::string, ProcessIdentity>& recorded) const;
+  void AdoptProcesses(const std::map<std::string, ProcessIdentity>& recorded) const;
   /// Removes the group of an instance whose process has exited, and logs an out-of-memory kill.
-  void Leave(const std::string& id) const;
+  void OnInstanceExit(const std::string& id) const;
 
  private:
   std::string GroupOf(const std::string& id, const std::string& size_class) const;

@@ -7,7 +7,7 @@
 namespace sixfold::control {
 namespace {
 
-constexpr uint64_t kInstanceAnswersMs = 5'000;
+constexpr uint64_t kRequestTimeoutMs = 5'000;
 
 }  // namespace
 
@@ -29,46 +29,46 @@ LocalInstance* InstanceList::AddLocal(std::unique_ptr<LocalInstance> instance) {
   return local_.back();
 }
 
-void InstanceList::Remove(const std::string& id, const std::function<void(const Instance&)>& gone) {
+void InstanceList::Remove(const std::string& id, const std::function<void(const Instance&)>& on_removed) {
   const auto found = std::find_if(all_.begin(), all_.end(),
                                   [&](const auto& instance) { return instance->id() == id; });
   CHECK(found != all_.end(), "{}", id);
   std::unique_ptr<Instance> instance = std::move(*found);
   all_.erase(found);
-  gone(*instance);
+  on_removed(*instance);
   const auto local = std::find(local_.begin(), local_.end(), instance.get());
   if (local == local_.end()) return;  // The instance's own host stops it.
   Supervised& process = (*local)->process();
   local_.erase(local);
-  leaving_.push_back(std::move(instance));
+  removing_.push_back(std::move(instance));
   process.Stop([this, id] {
     // Erasing is deferred, because the instance to be erased owns this callback.
     loop_.Post([this, id] {
-      std::erase_if(leaving_, [&](const auto& leaving) { return leaving->id() == id; });
+      std::erase_if(removing_, [&](const auto& leaving) { return leaving->id() == id; });
     });
   });
 }
 
-std::set<std::string> InstanceList::Leaving() const {
+std::set<std::string> InstanceList::RemovingIds() const {
   std::set<std::string> ids;
-  for (const auto& instance : leaving_) ids.insert(instance->id());
+  for (const auto& instance : removing_) ids.insert(instance->id());
   return ids;
 }
 
 std::vector<Supervised*> InstanceList::Processes() const {
   std::vector<Supervised*> processes;
   for (LocalInstance* const instance : local_) processes.push_back(&instance->process());
-  for (const auto& instance : leaving_)
+  for (const auto& instance : removing_)
     processes.push_back(&static_cast<LocalInstance&>(*instance).process());
   return processes;
 }
 
-void InstanceList::Ask(const std::string& id, const std::string& request,
+void InstanceList::SendRequest(const std::string& id, const std::string& request,
                        const Call::Done& answer) const {
   Instance* const instance = Find(id);
   if (instance == nullptr) return answer(NotFound("there is no instance {}", id));
   calls_.Keep(
-      [&](Call::Done done) { return instance->Ask(request, kInstanceAnswersMs, std::move(done)); },
+      [&](Call::Done done) { return instance->SendRequest(request, kRequestTimeoutMs, std::move(done)); },
       answer);
 }
 

@@ -30,18 +30,18 @@ class InstanceList {
   LocalInstance* AddLocal(std::unique_ptr<LocalInstance> instance);
   /// Removes an instance, which must exist, and then calls `on_removed`. After that, stops the
   /// instance's process if it runs on this host.
-  void Remove(const std::string& id, const std::function<void(const Instance&)>& gone);
+  void Remove(const std::string& id, const std::function<void(const Instance&)>& on_removed);
   /// Returns the ids of the removed instances whose processes are still stopping.
-  std::set<std::string> Leaving() const;
+  std::set<std::string> RemovingIds() const;
   /// Returns the processes of the local instances, including those that are being removed.
   std::vector<Supervised*> Processes() const;
 
   /// Sends a request to an instance's control socket, with a timeout of five seconds. `answer`
   /// receives NotFound if there is no such instance.
-  void Ask(const std::string& id, const std::string& request, const Call::Done& answer) const;
+  void SendRequest(const std::string& id, const std::string& request, const Call::Done& answer) const;
   /// Tells an instance to stop draining connections and to accept new clients again.
-  void ServeOn(const std::string& id) const {
-    Ask(id, R"({"cmd":"undrain"})", [](const auto&) {});
+  void StopDraining(const std::string& id) const {
+    SendRequest(id, R"({"cmd":"undrain"})", [](const auto&) {});
   }
 
  private:
@@ -49,7 +49,7 @@ class InstanceList {
   OpenCalls& calls_;
   std::vector<std::unique_ptr<Instance>> all_;
   std::vector<LocalInstance*> local_;
-  std::vector<std::unique_ptr<Instance>> leaving_;
+  std::vector<std::unique_ptr<Instance>> removing_;
 };
 
 }  // namespace sixfold::control

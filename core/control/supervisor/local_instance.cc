@@ -30,7 +30,7 @@ LocalInstance::LocalInstance(EventLoop& loop, const Clock& clock, ControlState& 
                                   [this, ended = std::move(ended)](const ProcessEnd&) {
                                     page_.reset();
                                     hung_ = probe_failed_ = super_read_only_ = false;
-                                    NoteQuorum(/*without_quorum=*/false);
+                                    RecordQuorum(/*without_quorum=*/false);
                                     configuration_.clear();
                                     pending_reboot_.clear();
                                     if (const auto* now = config_.FindInstance(id()))
@@ -40,11 +40,11 @@ LocalInstance::LocalInstance(EventLoop& loop, const Clock& clock, ControlState& 
                                   }}),
       reader_(config.StatusPage(instance.id)) {}
 
-Call LocalInstance::Ask(std::string_view request, uint64_t timeout_ms, Call::Done done) {
+Call LocalInstance::SendRequest(std::string_view request, uint64_t timeout_ms, Call::Done done) {
   return Call::OnSocket(loop_, config_.ControlSocket(id()), request, timeout_ms, std::move(done));
 }
 
-void LocalInstance::NoteConfigured(uint64_t pid, std::string configuration,
+void LocalInstance::RecordConfigured(uint64_t pid, std::string configuration,
                                    std::vector<std::string> pending) {
   if (pid != this->pid()) return;  // That process has exited since.
   configuration_ = std::move(configuration);
@@ -60,14 +60,14 @@ void LocalInstance::Poll(uint64_t now_ms) {
   // The page may have been left behind by the instance's previous process.
   if (!page.ok() || page->pid != process_.identity().pid) return;
   page_ = std::move(*page);
-  JudgeProgress(now_ms, gap_ms > kAsleepMs ? gap_ms : 0);
+  CheckProgress(now_ms, gap_ms > kAsleepMs ? gap_ms : 0);
   Probe(now_ms);
 }
 
 /// Returns true if the process has used enough CPU time to count as working. A statement may
 /// compute for a long time without reporting progress, whereas a process whose workers are stuck
 /// uses far less CPU time, only for its heartbeats.
-bool LocalInstance::UsedProcessor(uint64_t since_cpu_ms, uint64_t elapsed_ms) const {
+bool LocalInstance::UsedCpu(uint64_t since_cpu_ms, uint64_t elapsed_ms) const {
   return CpuMillis() >= since_cpu_ms + std::max<uint64_t>(elapsed_ms / kWorkingShare, 10);
 }
 
@@ -84,10 +84,10 @@ bool LocalInstance::Runnable() const {
   return false;
 }
 
-std::optional<ProcessorTime> LocalInstance::processor_time() const {
+std::optional<CpuTime> LocalInstance::cpu_time() const {
   const auto usage = UsageOf(process_.identity().pid);
   if (!usage) return std::nullopt;
-  return ProcessorTime{usage->cpu_ms,
+  return CpuTime{usage->cpu_ms,
                        static_cast<uint64_t>(std::max(1L, ::sysconf(_SC_NPROCESSORS_ONLN)))};
 }
 
@@ -95,11 +95,11 @@ uint64_t LocalInstance::CpuMillis() const {
   return UsageOf(process_.identity().pid).value_or(ProcessUsage()).cpu_ms;
 }
 
-void LocalInstance::JudgeProgress(uint64_t now_ms, uint64_t asleep_ms) {
+void LocalInstance::CheckProgress(uint64_t now_ms, uint64_t asleep_ms) {
   bool progressed = page_->busy == 0 || page_->worker_progress != progress_ || progressed_ms_ == 0;
   if (!progressed && !progressed_cpu_ms_) progressed_cpu_ms_ = CpuMillis();
   if (!progressed && now_ms - progressed_ms_ >= config_.settings.hang_after_ms / 2)
-    progressed = UsedProcessor(*progressed_cpu_ms_, now_ms - progressed_ms_);
+    progressed = UsedCpu(*progressed_cpu_ms_, now_ms - progressed_ms_);
   if (progressed) {
     progressed_ms_ = now_ms;
     progressed_cpu_ms_.reset();
@@ -129,22 +129,22 @@ void LocalInstance::Probe(uint64_t now_ms) {
       page_->state == topology::InstanceState::kStarting)
     return;
   probed_ms_ = now_ms;
-  const uint64_t asked_ms = now_ms, asked_cpu_ms = CpuMillis();
+  const uint64_t sent_ms = now_ms, sent_cpu_ms = CpuMillis();
   probe_ = topology::ControlCallAsync(
       loop_, config_.ControlSocket(id()), R"({"cmd":"status"})", config_.settings.hang_after_ms,
-      [this, asked_ms, asked_cpu_ms](StatusOr<std::string> reply) {
+      [this, sent_ms, sent_cpu_ms](StatusOr<std::string> reply) {
         // A timeout proves nothing if sixfoldd itself was paused. The next probe decides.
-        const bool slept = polled_ms_ - asked_ms > config_.settings.hang_after_ms + kAsleepMs;
+        const bool slept = polled_ms_ - sent_ms > config_.settings.hang_after_ms + kAsleepMs;
         probe_failed_ = reply.status().code() == StatusCode::kDeadlineExceeded && !slept &&
-                        !UsedProcessor(asked_cpu_ms, config_.settings.hang_after_ms) && !Runnable();
+                        !UsedCpu(sent_cpu_ms, config_.settings.hang_after_ms) && !Runnable();
         if (!reply.ok()) return;
         const auto status = nlohmann::json::parse(*reply, nullptr, /*allow_exceptions=*/false);
-        NoteQuorum(status.contains("without_quorum") && status["without_quorum"] == true);
+        RecordQuorum(status.contains("without_quorum") && status["without_quorum"] == true);
         super_read_only_ = status.contains("super_read_only") && status["super_read_only"] == true;
       });
 }
 
-void LocalInstance::NoteQuorum(bool without_quorum) {
+void LocalInstance::RecordQuorum(bool without_quorum) {
   // A writer whose commits become durable is slow, but it has a quorum.
   const uint64_t durable_lsn = page_ ? page_->durable_lsn : 0;
   if (!without_quorum || durable_lsn != quorum_lsn_) quorum_seen_ms_ = polled_ms_;

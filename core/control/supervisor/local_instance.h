@@ -34,14 +34,14 @@ class LocalInstance final : public Instance {
   uint64_t start_time() const override { return process_.identity().start_time; }
   uint64_t restarts() const override { return process_.restarts(); }
   uint64_t seen_ms() const override { return polled_ms_; }
-  std::optional<ProcessorTime> processor_time() const override;
-  Call Ask(std::string_view request, uint64_t timeout_ms, Call::Done done) override;
+  std::optional<CpuTime> cpu_time() const override;
+  Call SendRequest(std::string_view request, uint64_t timeout_ms, Call::Done done) override;
   void Kill() override { process_.Kill(); }
   void Terminate() override { process_.Terminate(); }
 
   /// Records that process `pid` has received the request `configuration` (see InstanceParameters),
   /// and that the changes in `pending` need a restart. Does nothing if that process has exited.
-  void NoteConfigured(uint64_t pid, std::string configuration, std::vector<std::string> pending);
+  void RecordConfigured(uint64_t pid, std::string configuration, std::vector<std::string> pending);
   /// Returns true if `configuration` is the last one that the running process has received.
   bool IsConfigured(const std::string& configuration) const {
     return configuration_ == configuration;
@@ -51,14 +51,14 @@ class LocalInstance final : public Instance {
   const Supervised& process() const { return process_; }
 
  private:
-  void JudgeProgress(uint64_t now_ms, uint64_t asleep_ms);
+  void CheckProgress(uint64_t now_ms, uint64_t asleep_ms);
   void Probe(uint64_t now_ms);
-  void NoteQuorum(bool without_quorum);
+  void RecordQuorum(bool without_quorum);
   /// Returns true if a thread of the process is running or waiting for a CPU, for example on an
   /// overloaded host.
   bool Runnable() const;
   uint64_t CpuMillis() const;  // Returns the process's total user and system time.
-  bool UsedProcessor(uint64_t since_cpu_ms, uint64_t elapsed_ms) const;
+  bool UsedCpu(uint64_t since_cpu_ms, uint64_t elapsed_ms) const;
 
   EventLoop& loop_;
   const ClusterConfig& config_;

@@ -14,9 +14,9 @@ class OpenCalls {
  public:
   /// Starts a call by invoking `start` with a completion callback, and passes the reply to
   /// `answer`.
-  void Keep(const std::function<Call(Call::Done)>& ask, Call::Done answer) {
+  void Keep(const std::function<Call(Call::Done)>& start, Call::Done answer) {
     const uint64_t id = next_++;
-    calls_[id] = ask([this, id, answer = std::move(answer)](StatusOr<std::string> reply) {
+    calls_[id] = start([this, id, answer = std::move(answer)](StatusOr<std::string> reply) {
       const auto ended = calls_.extract(id);  // The call owns this lambda, so keep it alive.
       answer(std::move(reply));
     });

@@ -10,10 +10,10 @@ using Json = nlohmann::json;
 
 namespace {
 
-constexpr uint64_t kStorageAskMs = 50;
-constexpr uint64_t kStorageQuietMs = 1'000;
-constexpr uint64_t kRefreshLimitMs = 300;
-constexpr uint64_t kStorageLimitMs = 1'000;
+constexpr uint64_t kStorageFastPollMs = 50;
+constexpr uint64_t kStorageSlowPollMs = 1'000;
+constexpr uint64_t kRefreshTimeoutMs = 300;
+constexpr uint64_t kStatusTimeoutMs = 1'000;
 
 /// Returns a number that is encoded as a JSON number or a string of digits, and 0 for anything
 /// else.
@@ -79,25 +79,25 @@ bool IsNewer(const StorageStatus& status, const StorageStatus& other) {
 }
 
 StorageMonitor::StorageMonitor(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
-                               AskAz ask, Observer observer)
+                               Sender sender, Observer observer)
     : loop_(loop),
       clock_(clock),
       config_(config),
-      ask_(std::move(ask)),
+      sender_(std::move(sender)),
       observer_(std::move(observer)),
       azs_(config.azs.size()) {}
 
 void StorageMonitor::Poll() {
   const uint64_t now_ms = clock_.MonotonicMillis();
-  const uint64_t period_ms = AllAnswer() ? kStorageQuietMs : kStorageAskMs;
+  const uint64_t period_ms = AllAnswer() ? kStorageSlowPollMs : kStorageFastPollMs;
   for (size_t i = 0; i < azs_.size(); ++i)
-    if (!azs_[i].call.active() && now_ms - azs_[i].asked_ms >= period_ms) Ask(i);
+    if (!azs_[i].call.active() && now_ms - azs_[i].sent_ms >= period_ms) RequestStatus(i);
 }
 
-void StorageMonitor::Ask(size_t az_index) {
+void StorageMonitor::RequestStatus(size_t az_index) {
   Az& az = azs_[az_index];
-  az.asked_ms = clock_.MonotonicMillis();
-  az.call = ask_(config_.azs[az_index], R"({"cmd":"status"})", kStorageLimitMs,
+  az.sent_ms = clock_.MonotonicMillis();
+  az.call = sender_(config_.azs[az_index], R"({"cmd":"status"})", kStatusTimeoutMs,
                  [this, az_index](StatusOr<std::string> reply) {
                    Az& answered = azs_[az_index];
                    auto status = reply.ok() ? ParseStorageStatus(*reply)
@@ -112,9 +112,9 @@ void StorageMonitor::Ask(size_t az_index) {
 void StorageMonitor::Refresh(std::function<void()> done) {
   refreshed_.push_back(std::move(done));
   for (size_t i = 0; i < azs_.size(); ++i)
-    if (!azs_[i].call.active()) Ask(i);
+    if (!azs_[i].call.active()) RequestStatus(i);
   if (!refresh_limit_.active())
-    refresh_limit_ = loop_.After(kRefreshLimitMs * 1000, [this] { EndRefresh(); });
+    refresh_limit_ = loop_.After(kRefreshTimeoutMs * 1000, [this] { EndRefresh(); });
 }
 
 void StorageMonitor::SettleRefresh() {

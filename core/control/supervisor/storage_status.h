@@ -63,12 +63,12 @@ bool IsNewer(const StorageStatus& status, const StorageStatus& other);
 class StorageMonitor {
  public:
   /// Sends a request to the storage daemon of an AZ, on any host.
-  using AskAz = std::function<Call(const AzConfig& az, const std::string& request,
+  using Sender = std::function<Call(const AzConfig& az, const std::string& request,
                                    uint64_t timeout_ms, Call::Done done)>;
   /// Receives the result of every status request.
   using Observer = std::function<void(size_t az_index, const StatusOr<StorageStatus>& answer)>;
 
-  StorageMonitor(EventLoop& loop, const Clock& clock, const ClusterConfig& config, AskAz ask,
+  StorageMonitor(EventLoop& loop, const Clock& clock, const ClusterConfig& config, Sender sender,
                  Observer observer);
 
   /// Sends the status requests that are due: every 50 ms while any daemon is unreachable, and once
@@ -89,13 +89,13 @@ class StorageMonitor {
   const StorageStatus* Newest() const;
 
  private:
-  void Ask(size_t az_index);
+  void RequestStatus(size_t az_index);
   void SettleRefresh();
   void EndRefresh();
 
   struct Az {
     Call call;
-    uint64_t asked_ms = 0;
+    uint64_t sent_ms = 0;
     bool answers = false;
     std::optional<StorageStatus> last;
   };
@@ -103,7 +103,7 @@ class StorageMonitor {
   EventLoop& loop_;
   const Clock& clock_;
   const ClusterConfig& config_;
-  const AskAz ask_;
+  const Sender sender_;
   const Observer observer_;
   std::vector<Az> azs_;
   std::vector<std::function<void()>> refreshed_;

@@ -16,9 +16,9 @@ namespace {
 
 // After this time, instances start even if a storage daemon is unreachable.
 constexpr uint64_t kStorageGraceMs = 3'000;
-constexpr uint64_t kReloadLimitMs = 5'000;
+constexpr uint64_t kReloadTimeoutMs = 5'000;
 constexpr uint64_t kProbeProxyMs = 1'000;
-constexpr uint64_t kProxyHangs = 3;   // The proxy's probe timeout, as a multiple of hang_after_ms.
+constexpr uint64_t kProxyHangFactor = 3;   // The proxy's probe timeout, as a multiple of hang_after_ms.
 constexpr int kCannotWorkStatus = 2;  // A child's exit status for invalid configuration or data.
 
 std::optional<ProcessIdentity> RecordedOf(const RecordedProcesses& recorded,
@@ -73,7 +73,7 @@ ProcessSpec Supervisor::Spec(const std::string& program, const std::string& name
   spec.name = name;
   spec.arguments = {program_dir_ + "/" + program, "--config", config_.AppliedConfigFile(),
                     "--cluster", config_.id};
-  if (config_.several_hosts())
+  if (config_.is_multi_host())
     spec.arguments.insert(spec.arguments.end(), {"--host", config_.this_host});
   spec.arguments.insert(spec.arguments.end(), arguments.begin(), arguments.end());
   return spec;
@@ -102,10 +102,10 @@ void Supervisor::StopUnconfiguredProcesses(const RecordedProcesses& recorded) {
     if (config_.IsLocal(instance)) ours.insert(instance.id);
   for (const auto& [name, identity] : recorded) {
     if (ours.contains(name)) continue;
-    if (const auto stranger = Process::Adopt(loop_, identity, [](const ProcessEnd&) {});
-        stranger.ok()) {
+    if (const auto unconfigured = Process::Adopt(loop_, identity, [](const ProcessEnd&) {});
+        unconfigured.ok()) {
       log::Warning("{} is no longer in the configuration; stopping process {}", name, identity.pid);
-      (*stranger)->Signal(SIGTERM);
+      (*unconfigured)->Signal(SIGTERM);
     }
     (void)state_.ForgetProcess(name);
   }
@@ -113,7 +113,7 @@ void Supervisor::StopUnconfiguredProcesses(const RecordedProcesses& recorded) {
 
 void Supervisor::Start(const RecordedProcesses& recorded) {
   started_ms_ = clock_.MonotonicMillis();
-  groups_.TakeIn(recorded);
+  groups_.AdoptProcesses(recorded);
   for (size_t i = 0; i < config_.azs.size(); ++i) {
     const AzConfig& az = config_.azs[i];
     storage_.push_back(nullptr);
@@ -142,12 +142,12 @@ LocalInstance* Supervisor::MakeInstance(const InstanceConfig& config) {
       [this, id = config.id] {
         ProcessSpec spec = Spec("sixfold-compute", id, {"--instance", id});
         spec.log_file = config_.LogFile("compute", id);
-        spec.control_group = groups_.OfNew(id);
+        spec.control_group = groups_.CreateForInstance(id);
         return spec;
       },
       [this, id = config.id] {
         if (!stopping_) hooks_.instance_exited();
-        groups_.Leave(id);
+        groups_.OnInstanceExit(id);
       }));
 }
 
@@ -160,7 +160,7 @@ void Supervisor::MakeInstances(const RecordedProcesses& recorded) {
       if (!topology::ProcessAlive(identity->pid, identity->start_time)) continue;
       started_ms_ = 0;
       // The previous sixfoldd may have been draining its connections.
-      instances_.ServeOn(config.id);
+      instances_.StopDraining(config.id);
     }
   }
 }
@@ -185,7 +185,7 @@ void Supervisor::ProbeProxy(uint64_t now_ms) {
   if (proxy_probe_.active() || now_ms - proxy_probed_ms_ < kProbeProxyMs || !proxy_->running())
     return;
   proxy_probed_ms_ = now_ms;
-  const uint64_t limit_ms = kProxyHangs * config_.settings.hang_after_ms;
+  const uint64_t limit_ms = kProxyHangFactor * config_.settings.hang_after_ms;
   const uint64_t pid = proxy_->identity().pid;
   proxy_probe_ = topology::ControlCallAsync(
       loop_, config_.ProxyControlSocket(), R"({"cmd":"status"})", limit_ms,
@@ -204,7 +204,7 @@ void Supervisor::ReloadProxy(std::function<void()> done) {
   calls_.Keep(
       [&](Call::Done answered) {
         return Call::OnSocket(loop_, config_.ProxyControlSocket(), R"({"cmd":"reload"})",
-                              kReloadLimitMs, std::move(answered));
+                              kReloadTimeoutMs, std::move(answered));
       },
       [this, done = std::move(done)](const StatusOr<std::string>& reply) {
         const auto json =
@@ -221,7 +221,7 @@ void Supervisor::ReloadProxy(std::function<void()> done) {
 }
 
 std::optional<std::string> Supervisor::FatalProblem() const {
-  const auto told = [](const Supervised& child, const std::string& log) {
+  const auto describe = [](const Supervised& child, const std::string& log) {
     return fmt::format("{}: {} (log: {})", child.name(), LastLogLine(log), log);
   };
   // A storage daemon exits if a mount is unusable. After two exits, the error is taken as
@@ -229,14 +229,14 @@ std::optional<std::string> Supervisor::FatalProblem() const {
   for (size_t i = 0; i < storage_.size(); ++i)
     if (storage_[i] != nullptr && storage_[i]->restarts() >= 2 &&
         storage_[i]->last_end()->exit_status > 0 && !storage_monitor_.last(i))
-      return told(*storage_[i], config_.LogFile("storage", config_.azs[i].name));
+      return describe(*storage_[i], config_.LogFile("storage", config_.azs[i].name));
   for (const LocalInstance* const instance : instances_.local()) {
     const auto& end = instance->process().last_end();
     if (end && end->exit_status == kCannotWorkStatus)
-      return told(instance->process(), config_.LogFile("compute", instance->id()));
+      return describe(instance->process(), config_.LogFile("compute", instance->id()));
   }
   if (proxy_->last_end() && proxy_->last_end()->exit_status == kCannotWorkStatus)
-    return told(*proxy_, config_.LogFile("proxy", ""));
+    return describe(*proxy_, config_.LogFile("proxy", ""));
   return std::nullopt;
 }
 

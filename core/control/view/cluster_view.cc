@@ -66,7 +66,7 @@ Health ClusterView::CheckHealth() const {
                          .instances = sources_.supervisor.instances().Pointers(),
                          .endpoints_without_target = std::move(without_target),
                          .proxy_running = sources_.supervisor.proxy().running(),
-                         .has_leader = sources_.store.leads() || !sources_.store.leader().empty()});
+                         .has_leader = sources_.store.is_leader() || !sources_.store.leader().empty()});
 }
 
 ClusterDescription ClusterView::Describe() const {
@@ -91,8 +91,8 @@ ClusterDescription ClusterView::Describe() const {
   const Supervised& proxy = sources_.supervisor.proxy();
   cluster.proxy = {proxy.identity().pid, proxy.running(), proxy.restarts()};
   const ControlGroups& groups = sources_.groups;
-  cluster.class_limits = {groups.limits_memory(), groups.limits_cpu(), groups.trouble()};
-  if (config.several_hosts())
+  cluster.class_limits = {groups.limits_memory(), groups.limits_cpu(), groups.last_error()};
+  if (config.is_multi_host())
     for (const HostConfig& host : config.hosts) cluster.hosts.push_back(DescribeHost(host));
   return cluster;
 }
@@ -105,7 +105,7 @@ InstanceDescription ClusterView::DescribeInstance(const Instance& instance) cons
   result.id = instance.id();
   result.writer = instance.id() == writer();
   result.az = running.az;
-  if (config.several_hosts()) result.host = config.HostOf(running);
+  if (config.is_multi_host()) result.host = config.HostOf(running);
   result.tier = running.tier;
   result.size_class = wanted.size_class;
   result.scaled = IsScaledReader(config, instance.id());
@@ -115,7 +115,7 @@ InstanceDescription ClusterView::DescribeInstance(const Instance& instance) cons
   result.state = InstanceStateName(instance);
   result.pid = instance.pid();
   result.restarts = instance.restarts();
-  result.pending_reboot = sources_.maintenance.WaitingFor(instance);
+  result.pending_reboot = sources_.maintenance.PendingChanges(instance);
   if (const auto& page = instance.page()) {
     result.epoch = page->epoch;
     result.replica_lag_us = result.writer ? 0 : page->replica_lag_us;
@@ -131,7 +131,7 @@ StorageDescription ClusterView::DescribeStorage(size_t az_index) const {
   const bool answers = sources_.storage.monitor().answers(az_index);
   StorageDescription result;
   result.az = az.name;
-  if (sources_.config.several_hosts()) result.host = az.host;
+  if (sources_.config.is_multi_host()) result.host = az.host;
   if (const Supervised* const local = sources_.supervisor.storage_daemon(az_index)) {
     result.daemon = {local->identity().pid, answers, local->restarts()};
   } else {
@@ -176,7 +176,7 @@ HostDescription ClusterView::DescribeHost(const HostConfig& host) const {
           .address = HostAddress(host),
           .reachable = self || sources_.peers.report(host.name) != nullptr,
           .self = self,
-          .leader = self ? store.leads() : host.name == store.leader() && !store.leads()};
+          .leader = self ? store.is_leader() : host.name == store.leader() && !store.is_leader()};
 }
 
 }  // namespace sixfold::control

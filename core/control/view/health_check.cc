@@ -32,7 +32,7 @@ std::string WriterProblem(const HealthInputs& inputs) {
 bool ReportWriter(const HealthInputs& inputs, Health* health) {
   if (!inputs.election.steady()) {
     health->AddMissing({ReasonKind::kWriter, "the writer",
-                        "there is no writer: " + inputs.election.WhyNoWriter()});
+                        "there is no writer: " + inputs.election.NoWriterReason()});
     return false;
   }
   const std::string problem = WriterProblem(inputs);

@@ -15,7 +15,7 @@ namespace {
 
 using nlohmann::json;
 
-constexpr uint64_t kAnswerLimitMs = 2'000;
+constexpr uint64_t kMetricsRequestTimeoutMs = 2'000;
 
 /// A metric that exports one of an instance's counters, under its CloudWatch name if it has one.
 struct CounterMetric {
@@ -70,7 +70,7 @@ constexpr EndpointMetric kEndpointMetrics[] = {
 struct MetricsExporter::Replies {
   std::map<std::string, json> instances;
   json proxy;
-  size_t left = 0;
+  size_t outstanding = 0;
 };
 
 MetricsExporter::MetricsExporter(EventLoop& loop, const ClusterConfig& config,
@@ -86,9 +86,9 @@ MetricsExporter::MetricsExporter(EventLoop& loop, const ClusterConfig& config,
 
 void MetricsExporter::Collect(const std::function<void(const std::string& text)>& done) {
   auto replies = std::make_shared<Replies>();
-  replies->left = instances_.size() + 2;
+  replies->outstanding = instances_.size() + 2;
   const auto settle = [this, replies, done] {
-    if (--replies->left == 0) done(Format(*replies));
+    if (--replies->outstanding == 0) done(Format(*replies));
   };
   const auto parsed = [](const StatusOr<std::string>& answer) {
     return json::parse(answer.ok() ? *answer : "", nullptr, /*allow_exceptions=*/false);
@@ -97,7 +97,7 @@ void MetricsExporter::Collect(const std::function<void(const std::string& text)>
   for (const auto& instance : instances_) {
     calls_.Keep(
         [&](Call::Done answered) {
-          return instance->Ask(R"({"cmd":"counters"})", kAnswerLimitMs, std::move(answered));
+          return instance->SendRequest(R"({"cmd":"counters"})", kMetricsRequestTimeoutMs, std::move(answered));
         },
         [replies, settle, parsed, id = instance->id()](const StatusOr<std::string>& answer) {
           replies->instances[id] = parsed(answer);
@@ -107,7 +107,7 @@ void MetricsExporter::Collect(const std::function<void(const std::string& text)>
   calls_.Keep(
       [&](Call::Done answered) {
         return Call::OnSocket(loop_, config_.ProxyControlSocket(), R"({"cmd":"status"})",
-                              kAnswerLimitMs, std::move(answered));
+                              kMetricsRequestTimeoutMs, std::move(answered));
       },
       [replies, settle, parsed](const StatusOr<std::string>& answer) {
         replies->proxy = parsed(answer);
@@ -158,13 +158,13 @@ void MetricsExporter::AddReplicaLagRange(MetricsText* text) const {
     if (instance->page() && !instance->writer())
       lags_us.push_back(instance->page()->replica_lag_us);
   if (lags_us.empty()) return;
-  const auto [least, most] = std::minmax_element(lags_us.begin(), lags_us.end());
+  const auto [lowest, highest] = std::minmax_element(lags_us.begin(), lags_us.end());
   text->Begin("sixfold_AuroraReplicaLagMinimum",
               "Lowest replica lag of any reader, in milliseconds.");
-  text->Add({}, static_cast<double>(*least) / 1000);
+  text->Add({}, static_cast<double>(*lowest) / 1000);
   text->Begin("sixfold_AuroraReplicaLagMaximum",
               "Highest replica lag of any reader, in milliseconds.");
-  text->Add({}, static_cast<double>(*most) / 1000);
+  text->Add({}, static_cast<double>(*highest) / 1000);
 }
 
 void MetricsExporter::AddInstanceMetrics(const Replies& replies, MetricsText* text) const {
@@ -193,16 +193,16 @@ void MetricsExporter::AddInstanceMetrics(const Replies& replies, MetricsText* te
       if (answer.is_object() && answer.contains(metric.counter))
         text->Add({{"instance", id}}, answer.value(metric.counter, 0.0));
   }
-  const std::pair<const char*, const char*> sums[] = {
+  const std::pair<const char*, const char*> statement_metrics[] = {
       {"sixfold_statements_total", "count"}, {"sixfold_statement_seconds_total", "seconds"}};
-  for (const auto& [name, key] : sums) {
+  for (const auto& [name, key] : statement_metrics) {
     text->Begin(name,
                 "Statement count or execution time by kind: select, insert, update, delete, ddl, "
                 "commit or other.");
     for (const auto& [id, answer] : replies.instances) {
       if (!answer.is_object() || !answer.contains("statements")) continue;
-      for (const auto& [kind, figures] : answer["statements"].items())
-        text->Add({{"instance", id}, {"kind", kind}}, figures.value(key, 0.0));
+      for (const auto& [kind, statistics] : answer["statements"].items())
+        text->Add({{"instance", id}, {"kind", kind}}, statistics.value(key, 0.0));
     }
   }
 }
@@ -277,19 +277,19 @@ void MetricsExporter::AddOsMetrics(MetricsText* text) const {
   text->Add({}, memory_bytes("MemAvailable"));
   text->Begin("sixfold_SwapUsage", "Swap space in use, in bytes.");
   text->Add({}, memory_bytes("SwapTotal") - memory_bytes("SwapFree"));
-  std::optional<uint64_t> least;
-  for (const FileSystemRoom& room : sample->file_systems) {
-    if (room.path != config_.data_dir) {
-      least = std::min(least.value_or(room.free_bytes), room.free_bytes);
+  std::optional<uint64_t> lowest;
+  for (const FileSystemUsage& file_system : sample->file_systems) {
+    if (file_system.path != config_.data_dir) {
+      lowest = std::min(lowest.value_or(file_system.free_bytes), file_system.free_bytes);
       continue;
     }
     text->Begin("sixfold_FreeLocalStorage", "Free space for logs and temporary files, in bytes.");
-    text->Add({}, static_cast<double>(room.free_bytes));
+    text->Add({}, static_cast<double>(file_system.free_bytes));
   }
-  if (!least) return;
+  if (!lowest) return;
   text->Begin("sixfold_AuroraVolumeBytesLeftTotal",
               "Free space on the fullest disk that holds a copy, in bytes.");
-  text->Add({}, static_cast<double>(*least));
+  text->Add({}, static_cast<double>(*lowest));
 }
 
 }  // namespace sixfold::control

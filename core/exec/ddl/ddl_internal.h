@@ -40,12 +40,12 @@ catalog::TablePtr RequireTable(SessionContext& session, const DdlName& name);
 /// Reports the tables or views that a DROP statement did not find, each given as "schema.name".
 /// Throws one ER_BAD_TABLE_ERROR (1051) for all of them, or adds a note for each if `if_exists` is
 /// set. Does nothing if `missing` is empty.
-void ReportMissing(SessionContext& session, const std::vector<std::string>& missing,
+void ReportMissingTables(SessionContext& session, const std::vector<std::string>& missing,
                    bool if_exists);
 
 /// Takes an exclusive metadata lock on the table until the transaction ends. Temporary tables are
 /// not locked, because no other session can access them.
-void LockToChange(SessionContext& session, const DdlName& name);
+void LockTableForDdl(SessionContext& session, const DdlName& name);
 /// Throws unless the session has `privilege` on the table. A temporary table belongs to its session
 /// and requires no privileges.
 void RequireTablePrivilege(SessionContext& session, std::string_view privilege,
@@ -57,9 +57,9 @@ bool IsNameTaken(SessionContext& session, const DdlName& name, bool temporary);
 /// Throws unless the session has SELECT, UPDATE and DELETE on each member of a MERGE table. The
 /// check is by name, whether or not the member exists yet, because later users of the MERGE table
 /// are not checked for privileges on its members.
-void RequireToMerge(SessionContext& session, const catalog::TableDef& table);
+void RequireMergePrivileges(SessionContext& session, const catalog::TableDef& table);
 /// Throws unless the session has ALTER and DROP on `from`, and CREATE and INSERT on `to`.
-void RequireToRename(SessionContext& session, const DdlName& from, const DdlName& to);
+void RequireRenamePrivileges(SessionContext& session, const DdlName& from, const DdlName& to);
 
 StatementResult CreateDatabase(SessionContext& session, const sql::CreateDatabaseStatement& tree);
 StatementResult AlterDatabase(SessionContext& session, const sql::AlterDatabaseStatement& tree);
@@ -81,7 +81,7 @@ StatementResult DropView(SessionContext& session, const sql::DropViewStatement& 
 StatementResult CreateRoutine(SessionContext& session, const sql::CreateRoutineStatement& tree);
 StatementResult AlterRoutine(SessionContext& session, const sql::AlterRoutineStatement& tree);
 /// Removes the privileges on a dropped routine from all accounts.
-void ForgetGrants(SessionContext& session, const catalog::RoutineDef& routine);
+void RevokeRoutineGrants(SessionContext& session, const catalog::RoutineDef& routine);
 StatementResult DropRoutine(SessionContext& session, const sql::DropRoutineStatement& tree);
 
 StatementResult CreateTrigger(SessionContext& session, const sql::CreateTriggerStatement& tree);
@@ -100,10 +100,10 @@ void CheckProgramName(std::string_view name);
 /// Returns the definer of a view or stored program as user@host. This is `account` if a DEFINER
 /// clause was `written`, and otherwise the session's account. Naming another account requires SUPER
 /// or SET_USER_ID, and also SYSTEM_USER if that account has it.
-std::string DefinerOf(SessionContext& session, bool written, const sql::AccountName& account);
+std::string ResolveDefiner(SessionContext& session, bool written, const sql::AccountName& account);
 /// Throws ER_SPECIFIC_ACCESS_DENIED_ERROR if `definer` (user@host) has SYSTEM_USER and the session
 /// does not. Such a session may not alter or drop that account's routines and events.
-void RequireToActFor(SessionContext& session, std::string_view definer);
+void RequireSystemUserForDefiner(SessionContext& session, std::string_view definer);
 /// Returns the character_set_client to store with the definition `text`, which dumps use to
 /// recreate the object. This is the session's character set if the text reads the same in it.
 /// Otherwise it is utf8mb4, in which definitions are stored.
@@ -127,25 +127,25 @@ void LinkForeignKeys(SessionContext& session, const catalog::TableDef* old_table
 /// - ER_FK_INCOMPATIBLE_COLUMNS (3780) if its new type is incompatible;
 /// - ER_DROP_INDEX_FK (1553) if no index covers the referenced columns any longer;
 /// - ER_FK_CANNOT_CHANGE_ENGINE (3776) if a parent or child table is moved out of InnoDB.
-void RequireKeptForChildren(SessionContext& session, const catalog::TableDef& old_table,
+void CheckReferencingKeys(SessionContext& session, const catalog::TableDef& old_table,
                             const catalog::TableDef& new_table);
 /// Throws ER_FK_COLUMN_CANNOT_CHANGE (1832) or ER_FK_COLUMN_CANNOT_CHANGE_CHILD (1833) if ALTER
 /// TABLE would convert the values of a column on either side of a foreign key. Does nothing if
 /// foreign_key_checks is off.
-void RequireKeptKeyValues(SessionContext& session, const catalog::TableDef& old_table,
+void RequireKeyValuesUnchanged(SessionContext& session, const catalog::TableDef& old_table,
                           const catalog::TableDef& new_table);
 /// Validates a newly created or renamed table against the foreign keys that already referenced its
 /// name while no such table existed. `old_table` is the definition before the rename, or null for a
 /// new table. Throws ER_FK_NO_INDEX_PARENT (1822), ER_FK_NO_COLUMN_PARENT (3734) or
 /// ER_FK_INCOMPATIBLE_COLUMNS (3780).
-void RequireFitForNewChildren(SessionContext& session, const catalog::TableDef* old_table,
+void CheckOrphanedForeignKeys(SessionContext& session, const catalog::TableDef* old_table,
                               const catalog::TableDef& table);
 /// Returns the foreign keys that ALTER TABLE adds, which existing rows must be checked against.
 /// Keys are compared by name.
 std::vector<catalog::ForeignKeyDef> NewForeignKeys(const catalog::TableDef& old_table,
                                                    const catalog::TableDef& new_table);
 /// Updates the foreign keys of other tables that reference a column that ALTER TABLE renames.
-void FollowRenamedColumns(SessionContext& session, const catalog::TableDef& old_table,
+void PropagateColumnRenames(SessionContext& session, const catalog::TableDef& old_table,
                           const catalog::TableDef& new_table);
 /// Throws ER_FK_CANNOT_DROP_PARENT (3730) if a table that is not in `also_dropped` has a foreign
 /// key that references `table`. Does nothing if foreign_key_checks is off.

@@ -21,21 +21,21 @@ void RequireUpdateOf(Binder& binder, const FromColumn& column) {
   if (const auto name = GrantedName(table)) {
     binder.RequireColumns("UPDATE", name->first, name->second);
     binder.UseColumn("UPDATE", name->first, name->second, table.column_names[column.ordinal]);
-    binder.ReadsOnlyColumns(name->first, name->second);
+    binder.MakeSelectOptional(name->first, name->second);
   }
   if (table.merged == nullptr) return;
-  const Binder::BehindView rights(&binder, table.merged->view);
-  FromColumn behind = column;
-  if (FollowBehind(binder, &behind)) RequireUpdateOf(binder, behind);
+  const Binder::ScopedViewContext view_context(&binder, table.merged->view);
+  FromColumn underlying = column;
+  if (FollowOneLevel(binder, &underlying)) RequireUpdateOf(binder, underlying);
 }
 
 void RequireDeleteFrom(Binder& binder, const FromTable& table) {
   if (const auto name = GrantedName(table)) {
     binder.RequirePrivilege("DELETE", name->first, name->second);
-    binder.ReadsOnlyColumns(name->first, name->second);
+    binder.MakeSelectOptional(name->first, name->second);
   }
   if (table.merged == nullptr) return;
-  const Binder::BehindView rights(&binder, table.merged->view);
+  const Binder::ScopedViewContext view_context(&binder, table.merged->view);
   RequireDeleteFrom(binder, table.merged->scope->tables.front());
 }
 
@@ -44,7 +44,7 @@ void TargetPrivileges::ForEachStep(const Require& require, size_t from) {
   if (from == through_.levels.size()) return require(table_.schema, table_.name, nullptr);
   const ViewTarget::Level& level = through_.levels[from];
   require(level.view->schema, level.view->name, &level);
-  const Binder::BehindView rights(&binder_, level.view);
+  const Binder::ScopedViewContext view_context(&binder_, level.view);
   ForEachStep(require, from + 1);
 }
 

@@ -154,7 +154,7 @@ void BindDelete(SessionContext& session, const sql::DeleteStatement& statement, 
   binder.set_scope(scope);
   if (!statement.with.empty())
     scope->ctes = binder.AddCtes(statement.with, statement.recursive, nullptr, nullptr);
-  binder.BindChangedTables(*statement.tables, statement.hints, "DELETE", scope, &block->joins);
+  binder.BindTargetTables(*statement.tables, statement.hints, "DELETE", scope, &block->joins);
   plan->single_ = statement.targets.empty();
   plan->ignore_ = statement.ignore;
   plan->strict = !statement.ignore;
@@ -202,7 +202,7 @@ void BindDelete(SessionContext& session, const sql::DeleteStatement& statement, 
   }
   for (size_t t = 0; t < plan->targets_.size(); t++) {
     const FromTable& named = *names[t];
-    RefuseReadsOfTarget(binder, *plan->targets_[t].table,
+    RejectReadsOfTarget(binder, *plan->targets_[t].table,
                         {"DELETE", named.alias, plan::ViewOf(named)});
   }
   plan->root_ = plan::PlanBlock(binder, block);

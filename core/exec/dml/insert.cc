@@ -34,7 +34,7 @@ namespace {
 
 /// Returns true if the view exposes a base column more than once. Such a view is not insertable,
 /// because the column's value would be ambiguous.
-bool ShowsColumnTwice(const ViewTarget& view) {
+bool ExposesColumnTwice(const ViewTarget& view) {
   std::vector<uint32_t> ordinals;
   for (const ViewTarget::Column& column : view.columns) ordinals.push_back(column.ordinal);
   std::sort(ordinals.begin(), ordinals.end());
@@ -45,7 +45,7 @@ class InsertPlan final : public Plan {
  public:
   StatementResult Run(Execution& execution, ResultSink&) const override {
     execution.ignores_errors = target_.ignore;
-    for (const std::string& column : computed_anyway_) {
+    for (const std::string& column : ignored_generated_columns_) {
       execution.session().diagnostics().Warn(ErrorCode::kNonDefaultValueForGeneratedColumn, column,
                                              target_.table->name);
     }
@@ -63,7 +63,7 @@ class InsertPlan final : public Plan {
   std::vector<std::vector<Expression*>> rows_;  // A null expression stands for DEFAULT.
   std::shared_ptr<BoundQuery> query_;
   // The generated columns whose explicit values are ignored with a warning.
-  std::vector<std::string> computed_anyway_;
+  std::vector<std::string> ignored_generated_columns_;
 
  private:
   void RunValues(InsertRun& run) const {
@@ -96,7 +96,7 @@ class InsertPlan final : public Plan {
         }
         for (uint32_t i = 0; i < target_.program->extra_values; i++) {
           run.work().column(target_.program->extra_begin() + i) =
-              Keep(batch->at(static_cast<uint32_t>(columns_.size()) + i, r), run.work().arena());
+              RetainValue(batch->at(static_cast<uint32_t>(columns_.size()) + i, r), run.work().arena());
         }
         run.WriteRow();
       }
@@ -130,23 +130,23 @@ class InsertBinder {
     if (view_def_ != nullptr) {
       target.program->through = view_def_;
       AddViewChecks(binder_, *view_def_, view_, target.program);
-      ShowViewColumns(binder_, view_, target.program);
+      ExposeViewColumns(binder_, view_, target.program);
     }
     BindColumns(*table);
     TargetPrivileges privileges(binder_, *table, view_);
     privileges.RequireOnColumns("INSERT", plan_->columns_, insert_.columns.empty());
     if (insert_.replace) privileges.RequireOnTable("DELETE");
-    if (view_def_ == nullptr) binder_.MayReadColumns(table->schema, table->name);
+    if (view_def_ == nullptr) binder_.RequireSelectIfRead(table->schema, table->name);
     target.assigned.assign(table->columns.size(), false);
     for (uint32_t c : plan_->columns_) target.assigned[c] = true;
     if (insert_.query != nullptr) {
       plan_->query_ = binder_.BindTopQuery(*QueryWithSources(*table));
       if (plan_->query_->columns.size() != plan_->columns_.size() + sources_.size())
         throw MakeError(ErrorCode::kWrongValueCountOnRow, 1);
-      RefuseNamesOfBoth();
+      RejectAmbiguousColumns();
       target.program->extra_values = static_cast<uint32_t>(sources_.size());
       for (const uint32_t c : plan_->columns_)
-        if (table->columns[c].generated) RefuseValueOf(table->columns[c], *table);
+        if (table->columns[c].generated) RejectGeneratedColumnValue(table->columns[c], *table);
     } else {
       BindRows(*table);
       target.values_read_columns = !target.program->ref->references.empty();
@@ -154,7 +154,7 @@ class InsertBinder {
     BindOnDuplicate(*table);
     // INSERT ... SELECT may read its target, because the rows are then materialized first.
     if (insert_.query == nullptr)
-      RefuseReadsOfTarget(binder_, *table,
+      RejectReadsOfTarget(binder_, *table,
                           {"INSERT", insert_.table.table, view_def_.get(),
                            view_def_ != nullptr ? std::string_view(view_.alias) : table->name});
     AssignRowSlots(target.program);
@@ -166,7 +166,7 @@ class InsertBinder {
                                  ? std::string_view(session_.current_schema())
                                  : insert_.table.schema);
     if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
-    binder_.RequireSight(insert_.replace ? "INSERT, DELETE" : "INSERT", schema,
+    binder_.RequireTableVisible(insert_.replace ? "INSERT, DELETE" : "INSERT", schema,
                          insert_.table.table);
     catalog::TablePtr table =
         binder_.FindTable(schema, insert_.table.table, insert_.table.table, /*writes=*/true);
@@ -187,7 +187,7 @@ class InsertBinder {
       for (const sql::ColumnReference* name : insert_.columns) view_.RequireStored(name->column);
       if (insert_.columns.empty() && !view_.computed.empty())
         view_.RequireStored(view_.computed.front().name);
-      if (view_.table == nullptr || !view_.computed.empty() || ShowsColumnTwice(view_))
+      if (view_.table == nullptr || !view_.computed.empty() || ExposesColumnTwice(view_))
         throw MakeError(ErrorCode::kNonInsertableTable, view->name, "INSERT");
       view_def_ = view;
       table = view_.table;
@@ -258,7 +258,7 @@ class InsertBinder {
         const auto* keyword = sql::TryAs<sql::Default>(&item);
         const bool is_default = keyword != nullptr && keyword->column == nullptr;
         const catalog::ColumnDef& column = table.columns[plan_->columns_[i]];
-        if (column.generated && !is_default) RefuseValueOf(column, table);
+        if (column.generated && !is_default) RejectGeneratedColumnValue(column, table);
         bound.push_back(is_default ? nullptr : BindValue(item, column));
       }
       plan_->rows_.push_back(std::move(bound));
@@ -275,10 +275,10 @@ class InsertBinder {
   /// Rejects an explicit value for a generated column in strict mode. Otherwise the value is
   /// ignored with a warning, because mariadb-dump writes such values and disables strict mode for
   /// the restore.
-  void RefuseValueOf(const catalog::ColumnDef& column, const catalog::TableDef& table) {
+  void RejectGeneratedColumnValue(const catalog::ColumnDef& column, const catalog::TableDef& table) {
     if ((session_.sql_mode() & types::kSqlModeStrict) != 0)
       throw MakeError(ErrorCode::kNonDefaultValueForGeneratedColumn, column.name, table.name);
-    std::vector<std::string>& known = plan_->computed_anyway_;
+    std::vector<std::string>& known = plan_->ignored_generated_columns_;
     if (std::find(known.begin(), known.end(), column.name) == known.end())
       known.push_back(column.name);
   }
@@ -333,7 +333,7 @@ class InsertBinder {
 
   /// Throws ER_NON_UNIQ_ERROR (1052) if a column name in ON DUPLICATE KEY UPDATE exists both in the
   /// target and in the SELECT's tables.
-  void RefuseNamesOfBoth() const {
+  void RejectAmbiguousColumns() const {
     if (plan_->query_->blocks.size() != 1 || plan_->query_->blocks[0].grouped) return;
     for (const sql::ColumnReference* name : own_names_) {
       FromColumn storage;

@@ -21,7 +21,7 @@ InsertRun::InsertRun(const InsertTarget& target, Execution& execution)
       work_(*target.program, execution, target.ignore),
       writer_(session_.transaction().NewWriter(target.table)),
       triggers_(session_, *target.table),
-      in_groups_(target.table->GroupsOfNumbers().has_value()),
+      grouped_auto_increment_(target.table->GroupedAutoIncrement().has_value()),
       last_insert_id_before_(session_.last_insert_id()) {
   if (!target.stores.empty()) writer_->SelectStores(target.stores);
   writer_->set_foreign_key_checks(session_.UnsignedVariable("foreign_key_checks") != 0);
@@ -43,11 +43,11 @@ InsertRun::InsertRun(const InsertTarget& target, Execution& execution)
 InsertRun::~InsertRun() = default;
 
 void InsertRun::PrepareTriggers() {
-  given_ = target_.assigned;
-  for (uint32_t c = 0; c < given_.size(); ++c) {
-    if (given_[c] || target_.program->defaults[c].expression != nullptr) continue;
+  has_value_ = target_.assigned;
+  for (uint32_t c = 0; c < has_value_.size(); ++c) {
+    if (has_value_[c] || target_.program->defaults[c].expression != nullptr) continue;
     if (!triggers_.Sets(catalog::TriggerEvent::kInsert, c)) continue;
-    given_[c] = true;
+    has_value_[c] = true;
     set_by_triggers_.push_back(c);
   }
   work_.ExpectFromTriggers(set_by_triggers_);
@@ -60,10 +60,10 @@ void InsertRun::BeginRow() {
   // nontransactional table, because it cannot roll back the rows it has written.
   if (rows_ == 2 && target_.table->engine != "InnoDB" &&
       (session_.sql_mode() & types::kSqlModeStrictAllTables) == 0) {
-    work_.BendValues();
+    work_.DisableStrictMode();
   }
   work_.NextRow(rows_);
-  work_.SetDefaults(triggers_.any() ? given_ : target_.assigned, target_.values_read_columns);
+  work_.SetDefaults(triggers_.any() ? has_value_ : target_.assigned, target_.values_read_columns);
   for (const uint32_t c : set_by_triggers_) work_.column(c) = Value::Null();
 }
 
@@ -83,7 +83,7 @@ void InsertRun::RunBeforeInsert() {
   if (!IsTrue(number)) number = Value::Null();
 }
 
-void InsertRun::ReserveNumbers() {
+void InsertRun::ReserveAutoIncrementValues() {
   const uint64_t wanted = reserved_next_ == 0 ? session_.UnsignedVariable("insert_id") : 0;
   if (wanted != 0) {
     reserved_next_ = wanted;
@@ -104,29 +104,29 @@ void InsertRun::ReserveNumbers() {
 }
 
 uint64_t InsertRun::NextAutoIncrement() {
-  if (in_groups_)
-    return session_.transaction().NextNumberInGroup(target_.table, work_.Row(), increment_,
+  if (grouped_auto_increment_)
+    return session_.transaction().NextAutoIncrementInGroup(target_.table, work_.Row(), increment_,
                                                     offset_);
-  if (reserved_left_ == 0) ReserveNumbers();
+  if (reserved_left_ == 0) ReserveAutoIncrementValues();
   const uint64_t value = reserved_next_;
-  if (forced_) session_.transaction().NoteAutoIncrement(*target_.table, value);
+  if (forced_) session_.transaction().AdvanceAutoIncrement(*target_.table, value);
   reserved_left_--;
   reserved_next_ += increment_;
   return value;
 }
 
 /// Releases the value generated for the current row, so that the next row uses it.
-void InsertRun::GiveNumberBack() {
+void InsertRun::ReleaseGeneratedValue() {
   if (generated_ == 0) return;
   generated_ = 0;
-  if (in_groups_) return;
+  if (grouped_auto_increment_) return;
   reserved_next_ -= increment_;
   reserved_left_++;
 }
 
 /// Returns the unused reserved values to the table's counter. MySQL does this for MyISAM and
 /// partitioned tables; other InnoDB tables are left with a gap.
-void InsertRun::ReturnNumbers() {
+void InsertRun::ReturnUnusedValues() {
   if (reserved_left_ == 0 || forced_) return;
   if (target_.table->engine == "InnoDB" && !target_.table->partitioning.active()) return;
   session_.transaction().ReturnAutoIncrement(*target_.table, reserved_next_,
@@ -136,7 +136,7 @@ void InsertRun::ReturnNumbers() {
 
 /// Discards the reserved values up to and including an explicit `value`. With VALUES (NULL), (7),
 /// (NULL), the last row gets 8.
-void InsertRun::SkipNumbersTo(uint64_t value) {
+void InsertRun::SkipReservedValuesThrough(uint64_t value) {
   if (reserved_left_ == 0 || value < reserved_next_) return;
   const uint64_t skipped = std::min(reserved_left_, (value - reserved_next_) / increment_ + 1);
   reserved_left_ -= skipped;
@@ -144,7 +144,7 @@ void InsertRun::SkipNumbersTo(uint64_t value) {
 }
 
 void InsertRun::AssignAutoIncrement() {
-  generated_ = brought_ = 0;
+  generated_ = supplied_value_ = 0;
   const int ordinal = target_.program->auto_increment;
   if (ordinal < 0) return;
   const auto column = static_cast<uint32_t>(ordinal);
@@ -176,7 +176,7 @@ void InsertRun::AssignAutoIncrement() {
   }
   const bool negative = value.kind() == types::ValueKind::kInt && value.int_value() < 0;
   if (negative) return;
-  explicit_value_ = brought_ = ToCount(value);
+  explicit_value_ = supplied_value_ = ToCount(value);
 }
 
 /// Accounts for an inserted row. An explicit AUTO_INCREMENT value advances the counter only here,
@@ -184,13 +184,13 @@ void InsertRun::AssignAutoIncrement() {
 void InsertRun::CountInserted() {
   inserted_++;
   if (first_generated_ == 0 && target_.shows_auto_increment) first_generated_ = generated_;
-  if (brought_ == 0) return;
-  SkipNumbersTo(brought_);
-  session_.transaction().NoteAutoIncrement(*target_.table, brought_);
+  if (supplied_value_ == 0) return;
+  SkipReservedValuesThrough(supplied_value_);
+  session_.transaction().AdvanceAutoIncrement(*target_.table, supplied_value_);
 }
 
 void InsertRun::WriteRow() {
-  work_.SetReadingDefaults(target_.assigned);
+  work_.SetDependentDefaults(target_.assigned);
   if (triggers_.HasBefore(catalog::TriggerEvent::kInsert)) RunBeforeInsert();
   AssignAutoIncrement();
   work_.ComputeGenerated();
@@ -199,7 +199,7 @@ void InsertRun::WriteRow() {
     const std::span<const Value> row = work_.Row();
     txn::WriteResult result;
     if (!TryChange(target_.ignore, session_, [&] { result = writer_->Insert(row, work_.arena()); }))
-      return GiveNumberBack();
+      return ReleaseGeneratedValue();
     if (result.ok) {
       CountInserted();
       triggers_.After(catalog::TriggerEvent::kInsert, {}, row, work_.arena());
@@ -218,7 +218,7 @@ void InsertRun::WriteRow() {
 }
 
 void InsertRun::Skip(int index) {
-  GiveNumberBack();
+  ReleaseGeneratedValue();
   session_.diagnostics().Add(types::Severity::kWarning, ErrorCode::kDupEntry,
                              DuplicateMessage(session_, *target_.table, index, work_.Row()));
 }
@@ -257,7 +257,7 @@ void InsertRun::UpdateExisting(const txn::WriteResult& conflict) {
   work_.ComputeGenerated();
   if (ai >= 0) {
     updated_value_ = ToCount(work_.column(static_cast<uint32_t>(ai)));
-    if (updated_value_ != generated_) GiveNumberBack();
+    if (updated_value_ != generated_) ReleaseGeneratedValue();
   }
   bool changed = !SameRow(work_.Row(), existing);
   for (const RowProgram::Computed& on_update : program.on_update) {
@@ -283,13 +283,13 @@ void InsertRun::UpdateExisting(const txn::WriteResult& conflict) {
     if (!target_.ignore) RaiseDuplicate(session_, *target_.table, result.duplicate_index, row);
     return Skip(result.duplicate_index);
   }
-  if (ai >= 0) session_.transaction().NoteAutoIncrement(*target_.table, updated_value_);
+  if (ai >= 0) session_.transaction().AdvanceAutoIncrement(*target_.table, updated_value_);
   updated_++;
   triggers_.After(catalog::TriggerEvent::kUpdate, existing, row, work_.arena());
 }
 
 StatementResult InsertRun::Finish(bool with_info) {
-  ReturnNumbers();
+  ReturnUnusedValues();
   StatementResult result;
   result.affected_rows = inserted_ + replaced_ + 2 * updated_;
   result.matched_rows = result.affected_rows + (target_.updates.empty() ? 0 : unchanged_);

@@ -44,7 +44,7 @@ class InsertRun {
   InsertRun(const InsertTarget& target, Execution& execution);
   ~InsertRun();
 
-  RowWork& work() { return work_; }
+  RowBuilder& work() { return work_; }
   /// Sets the number of rows that the statement will insert, or 0 if it is unknown. This determines
   /// how many AUTO_INCREMENT values are reserved at a time.
   void ExpectRows(uint64_t rows) { expected_rows_ = rows; }
@@ -63,10 +63,10 @@ class InsertRun {
   void RunBeforeInsert();
   void AssignAutoIncrement();
   uint64_t NextAutoIncrement();
-  void ReserveNumbers();
-  void GiveNumberBack();
-  void ReturnNumbers();
-  void SkipNumbersTo(uint64_t value);
+  void ReserveAutoIncrementValues();
+  void ReleaseGeneratedValue();
+  void ReturnUnusedValues();
+  void SkipReservedValuesThrough(uint64_t value);
   void CountInserted();
   void Replace(const txn::WriteResult& conflict);
   void UpdateExisting(const txn::WriteResult& conflict);
@@ -74,13 +74,13 @@ class InsertRun {
 
   const InsertTarget& target_;
   SessionContext& session_;
-  RowWork work_;
+  RowBuilder work_;
   std::unique_ptr<txn::TableWriter> writer_;
   TriggerCalls triggers_;
   /// The omitted columns that have no default but are set by a BEFORE INSERT trigger.
   std::vector<uint32_t> set_by_triggers_;
   /// For each column, true if the statement or such a trigger supplies a value.
-  std::vector<bool> given_;
+  std::vector<bool> has_value_;
   uint64_t rows_ = 0, inserted_ = 0, replaced_ = 0, updated_ = 0, unchanged_ = 0;
   uint64_t expected_rows_ = 1;
   uint64_t reserved_next_ = 0, reserved_left_ = 0, reserve_size_ = 1;
@@ -89,9 +89,9 @@ class InsertRun {
   /// The AUTO_INCREMENT value generated for this row, or 0 if there is none.
   uint64_t generated_ = 0;
   /// The explicit AUTO_INCREMENT value of this row, or 0 if it has none or it is negative.
-  uint64_t brought_ = 0;
+  uint64_t supplied_value_ = 0;
   bool forced_ = false;   // True if the generated values start at the session's insert_id.
-  const bool in_groups_;  // True if the table uses grouped AUTO_INCREMENT.
+  const bool grouped_auto_increment_;  // True if the table uses grouped AUTO_INCREMENT.
   uint64_t last_insert_id_before_ = 0;
   uint64_t increment_ = 1, offset_ = 1;
 };

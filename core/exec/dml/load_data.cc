@@ -40,7 +40,7 @@ class ClientFile {
   /// Returns the next chunk, or an empty string at the end of the file.
   std::string Next() {
     sending_ = false;  // Remains false if the read throws.
-    std::string piece = session_.ReadLocalInfile(name_, !std::exchange(asked_, true));
+    std::string piece = session_.ReadLocalInfile(name_, !std::exchange(requested_, true));
     sending_ = !piece.empty();
     return piece;
   }
@@ -53,7 +53,7 @@ class ClientFile {
  private:
   SessionContext& session_;
   const std::string_view name_;
-  bool asked_ = false;
+  bool requested_ = false;
   bool sending_ = false;
 };
 
@@ -143,7 +143,7 @@ class LoadDataPlan final : public Plan {
         session.SetUserVariable(fields_[i].variable, value, text_type_);
         continue;
       }
-      if (missing) Object(session, MakeError(ErrorCode::kWarnTooFewRecords, record));
+      if (missing) ReportDataError(session, MakeError(ErrorCode::kWarnTooFewRecords, record));
       if (!is_null || run.work().nulls_allowed()) {
         run.work().AssignValue(fields_[i].column, value, text_type_, true);
       } else if (!SetEmpty(run.work(), fields_[i], missing)) {
@@ -151,16 +151,16 @@ class LoadDataPlan final : public Plan {
       }
     }
     for (const uint32_t c : not_null)
-      Object(session,
+      ReportDataError(session,
              MakeError(ErrorCode::kWarnNullToNotnull, target_.table->columns[c].name, record));
     if (fields.size() > fields_.size())
-      Object(session, MakeError(ErrorCode::kWarnTooManyRecords, record));
+      ReportDataError(session, MakeError(ErrorCode::kWarnTooManyRecords, record));
   }
 
   /// Assigns the column of a field that is NULL or is missing at the end of a line. For a missing
   /// field, a column that has a default gets its empty or zero value rather than NULL or the
   /// default. Returns false if the column is NOT NULL and the caller must report that.
-  bool SetEmpty(RowWork& work, const Field& field, bool missing) const {
+  bool SetEmpty(RowBuilder& work, const Field& field, bool missing) const {
     const catalog::ColumnDef& def = target_.table->columns[field.column];
     if (field.now != nullptr) {
       work.Assign(field.column, field.now, true);
@@ -177,10 +177,10 @@ class LoadDataPlan final : public Plan {
 
   /// Throws `error` in strict mode, unless the statement ignores errors. Otherwise adds it as a
   /// warning.
-  void Object(SessionContext& session, const SqlError& flaw) const {
+  void ReportDataError(SessionContext& session, const SqlError& error) const {
     const bool strict = (session.sql_mode() & types::kSqlModeStrict) != 0;
-    if (strict && !target_.ignore) throw flaw;
-    session.diagnostics().Add(types::Severity::kWarning, flaw.code(), flaw.message());
+    if (strict && !target_.ignore) throw error;
+    session.diagnostics().Add(types::Severity::kWarning, error.code(), error.message());
   }
 };
 
@@ -208,7 +208,7 @@ ViewTarget FindLoadTarget(SessionContext& session, const sql::TableName& name, B
                                                : name.schema);
   if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
   ViewTarget target;
-  binder.RequireSight("INSERT", schema, name.table);
+  binder.RequireTableVisible("INSERT", schema, name.table);
   target.table = binder.FindTable(schema, name.table, name.table, /*writes=*/true);
   if (target.table != nullptr) {
     binder.memory().UseTable(schema, name.table, *target.table, name.table, /*writes=*/true);
@@ -232,7 +232,7 @@ ViewTarget FindLoadTarget(SessionContext& session, const sql::TableName& name, B
   return target;
 }
 
-void RefuseComputedColumns(const sql::LoadDataStatement& load, const ViewTarget& view) {
+void RejectComputedColumns(const sql::LoadDataStatement& load, const ViewTarget& view) {
   if (load.targets.empty() && !view.computed.empty())
     view.RequireStored(view.computed.front().name);
   for (const sql::Expression* target : load.targets) {
@@ -263,10 +263,10 @@ std::vector<ViewTarget::Column> BindLoadTarget(SessionContext& session,
   plan->target_.program = NewRowProgram(binder, table, found.alias);
   plan->target_.assigned.assign(table->columns.size(), false);
   if (view != nullptr) {
-    RefuseComputedColumns(load, found);
+    RejectComputedColumns(load, found);
     plan->target_.program->through = view;
     AddViewChecks(binder, *view, found, plan->target_.program);
-    ShowViewColumns(binder, found, plan->target_.program);
+    ExposeViewColumns(binder, found, plan->target_.program);
   }
   return found.columns;
 }

@@ -8,14 +8,14 @@ namespace {
 
 char Unescaped(char letter) {
   constexpr std::string_view kLetters = "0bnrtZ";
-  constexpr char kMeant[] = {'\0', '\b', '\n', '\r', '\t', '\x1a'};
+  constexpr char kUnescaped[] = {'\0', '\b', '\n', '\r', '\t', '\x1a'};
   const size_t at = kLetters.find(letter);
-  return at == std::string_view::npos ? letter : kMeant[at];
+  return at == std::string_view::npos ? letter : kUnescaped[at];
 }
 
 }  // namespace
 
-bool LoadReader::Have(size_t bytes) {
+bool LoadReader::EnsureBuffered(size_t bytes) {
   while (text_.size() - at_ < bytes && !finished_) {
     if (at_ > 0) {
       text_.erase(0, at_);
@@ -29,7 +29,7 @@ bool LoadReader::Have(size_t bytes) {
 }
 
 bool LoadReader::At(std::string_view mark) {
-  return !mark.empty() && Have(mark.size()) && text_.compare(at_, mark.size(), mark) == 0;
+  return !mark.empty() && EnsureBuffered(mark.size()) && text_.compare(at_, mark.size(), mark) == 0;
 }
 
 bool LoadReader::Skip(std::string_view mark) {
@@ -63,12 +63,12 @@ bool LoadDataReader::FindLineStart() {
 }
 
 bool LoadDataReader::ReadCharacter(std::string* to) {
-  if (Have(format_.fields_escaped.size() + 1) && Skip(format_.fields_escaped)) {
+  if (EnsureBuffered(format_.fields_escaped.size() + 1) && Skip(format_.fields_escaped)) {
     to->push_back(Unescaped(text_[at_++]));
     return to->back() == 'N';
   }
-  Have(charset_.mbmaxlen);
-  for (size_t left = InseparableBytes(charset_, std::string_view(text_).substr(at_)); left > 0;
+  EnsureBuffered(charset_.mbmaxlen);
+  for (size_t left = AtomicCharacterBytes(charset_, std::string_view(text_).substr(at_)); left > 0;
        --left)
     to->push_back(text_[at_++]);
   return false;
@@ -104,14 +104,14 @@ bool LoadDataReader::ReadField(LoadField* field) {
 }
 
 void LoadDataReader::ReadFixedRecord(std::vector<LoadField>* fields) {
-  const auto goes_on = [this] { return !AtEnd() && !At(format_.lines_terminated); };
-  while (fields->size() < widths_.size() && goes_on()) {
+  const auto line_continues = [this] { return !AtEnd() && !At(format_.lines_terminated); };
+  while (fields->size() < widths_.size() && line_continues()) {
     const size_t width = widths_[fields->size()];
     std::string& text = fields->emplace_back().text;
-    while (text.size() < width && goes_on()) ReadCharacter(&text);
+    while (text.size() < width && line_continues()) ReadCharacter(&text);
   }
   if (format_.lines_terminated.empty()) return;
-  if (goes_on()) fields->emplace_back();  // Add a field so that the caller reports the extra data.
+  if (line_continues()) fields->emplace_back();  // Add a field so that the caller reports the extra data.
   SkipRecord();
 }
 

@@ -31,12 +31,12 @@ class LoadReader {
  protected:
   /// Reads input until at least `bytes` unread bytes are buffered. Returns false if the input ends
   /// first.
-  bool Have(size_t bytes);
+  bool EnsureBuffered(size_t bytes);
   /// Returns true if `mark` is not empty and the unread input starts with it.
   bool At(std::string_view mark);
   /// Consumes `mark` and returns true if the unread input starts with it.
   bool Skip(std::string_view mark);
-  bool AtEnd() { return !Have(1); }
+  bool AtEnd() { return !EnsureBuffered(1); }
 
   std::string text_;
   size_t at_ = 0;

@@ -46,20 +46,20 @@ bool LoadXmlReader::FindRecord() {
 
 bool LoadXmlReader::SkipOtherMarkup() {
   if (At("<!--")) {
-    SkipBehind("-->");
+    SkipPast("-->");
   } else if (At(kCdataBegin)) {
-    SkipBehind(kCdataEnd);
+    SkipPast(kCdataEnd);
   } else if (At("<?")) {
-    SkipBehind("?>");
+    SkipPast("?>");
   } else if (At("<!")) {
-    SkipBehind(">");
+    SkipPast(">");
   } else {
     return false;
   }
   return true;
 }
 
-void LoadXmlReader::SkipBehind(std::string_view mark) {
+void LoadXmlReader::SkipPast(std::string_view mark) {
   while (!AtEnd() && !At(mark)) at_++;
   if (!AtEnd()) at_ += mark.size();
 }
@@ -73,7 +73,7 @@ bool LoadXmlReader::ReadTag() {
   const bool is_row = element == row_tag_;
   ReadAttributes(&element);
   if (At("/")) {
-    SkipBehind(">");
+    SkipPast(">");
     depth_--;
     return is_row;
   }
@@ -85,7 +85,7 @@ bool LoadXmlReader::ReadTag() {
 bool LoadXmlReader::CloseTag() {
   at_++;
   const std::string element = ReadName();
-  SkipBehind(">");
+  SkipPast(">");
   if (depth_ > 0) depth_--;
   return !element.empty() && element == row_tag_;
 }
@@ -109,7 +109,7 @@ void LoadXmlReader::ReadAttributes(std::string* element) {
       *element = std::move(value);
     } else {
       // Attributes get the same depth as child elements, because both are fields of this element.
-      Keep(depth_ + 1, std::move(name), std::move(value));
+      AddValue(depth_ + 1, std::move(name), std::move(value));
     }
   }
 }
@@ -123,7 +123,7 @@ void LoadXmlReader::ReadElementText(std::string name) {
     if (!AtEnd()) at_ += kCdataEnd.size();
     text += ReadText("<");
   }
-  Keep(depth_, std::move(name), std::move(text));
+  AddValue(depth_, std::move(name), std::move(text));
 }
 
 std::string LoadXmlReader::ReadText(std::string_view ends) {
@@ -140,7 +140,7 @@ std::string LoadXmlReader::ReadText(std::string_view ends) {
 
 std::string LoadXmlReader::ReadEntity() {
   for (const auto& [name, character] : kEntities) {
-    if (Have(name.size() + 2) && text_.compare(at_ + 1, name.size(), name) == 0 &&
+    if (EnsureBuffered(name.size() + 2) && text_.compare(at_ + 1, name.size(), name) == 0 &&
         text_[at_ + 1 + name.size()] == ';') {
       at_ += name.size() + 2;
       return {character};
@@ -162,7 +162,7 @@ void LoadXmlReader::SkipSpaces() {
   while (!AtEnd() && IsSpace(text_[at_])) at_++;
 }
 
-void LoadXmlReader::Keep(size_t depth, std::string name, std::string text) {
+void LoadXmlReader::AddValue(size_t depth, std::string name, std::string text) {
   if (!text.empty()) values_.push_back({depth, std::move(name), std::move(text)});
 }
 

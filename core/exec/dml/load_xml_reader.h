@@ -49,11 +49,11 @@ class LoadXmlReader final : public LoadReader {
   std::string ReadName();
   std::string ReadEntity();
   void SkipSpaces();
-  void SkipBehind(std::string_view mark);
+  void SkipPast(std::string_view mark);
   /// Skips a comment, CDATA section, processing instruction or declaration. Returns false if the
   /// input is at an element tag instead.
   bool SkipOtherMarkup();
-  void Keep(size_t depth, std::string name, std::string text);
+  void AddValue(size_t depth, std::string name, std::string text);
 
   /// The name of the record element without brackets. Empty if the tag was malformed.
   std::string row_tag_;

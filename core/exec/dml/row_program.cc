@@ -64,14 +64,14 @@ RowProgram::Default BindDefaultOf(Binder& binder, const RowProgram& program,
       column.default_literal->substr(0, 2) == "b'") {
     result.expression = BitDefault(binder, *column.default_literal);
   } else if (column.default_literal) {
-    result.expression = binder.StringLiteral8(*column.default_literal);
+    result.expression = binder.Utf8StringLiteral(*column.default_literal);
   } else if (column.defaults_to_null()) {
     result.expression = binder.NullLiteral();
-  } else if (column.type.id == types::TypeId::kEnum && column.type.labels &&
-             !column.type.labels->empty()) {  // An ENUM column always has a default.
+  } else if (column.type.id == types::TypeId::kEnum && column.type.members &&
+             !column.type.members->empty()) {  // An ENUM column always has a default.
     result.expression = column.type.nullable
                             ? binder.NullLiteral()
-                            : binder.StringLiteral8(types::LabelTexts(column.type)[0]);
+                            : binder.Utf8StringLiteral(types::MemberNames(column.type)[0]);
   }
   return result;
 }
@@ -82,7 +82,7 @@ bool HasNoEmptyValue(const types::DataType& type) {
 }
 
 /// Returns the value that a column without a default gets when the omission is only a warning.
-Value InsteadOfDefault(const types::DataType& type, Arena* arena) {
+Value FallbackDefault(const types::DataType& type, Arena* arena) {
   return type.nullable ? Value::Null() : types::ImplicitDefault(type, arena);
 }
 
@@ -140,7 +140,7 @@ void AssignRowSlots(RowProgram* program) {
   }
 }
 
-RowWork::RowWork(const RowProgram& program, Execution& execution, bool ignore)
+RowBuilder::RowBuilder(const RowProgram& program, Execution& execution, bool ignore)
     : program_(program),
       execution_(execution),
       ignore_(ignore),
@@ -156,18 +156,18 @@ RowWork::RowWork(const RowProgram& program, Execution& execution, bool ignore)
   store_.ignore = ignore;
 }
 
-std::span<const Value> RowWork::Row() {
+std::span<const Value> RowBuilder::Row() {
   for (uint32_t c = 0; c < row_.size(); c++) row_[c] = batch_.at(c, 0);
   return row_;
 }
 
-void RowWork::NextRow(uint64_t row_number) {
+void RowBuilder::NextRow(uint64_t row_number) {
   arena_.Reset();
-  numbered_ = false;
+  auto_increment_assigned_ = false;
   execution_.session().diagnostics().set_row(row_number);
 }
 
-Value RowWork::MissingDefault(uint32_t c) {
+Value RowBuilder::MissingDefault(uint32_t c) {
   const catalog::ColumnDef& column = program_.table->columns[c];
   const catalog::ViewDef* view = program_.through.get();
   const SqlError missing =
@@ -175,38 +175,38 @@ Value RowWork::MissingDefault(uint32_t c) {
                       : MakeError(ErrorCode::kNoDefaultForViewField, view->schema, view->name);
   if (store_.IsStrict() || HasNoEmptyValue(column.type)) throw SqlError(missing);
   execution_.session().diagnostics().Add(types::Severity::kWarning, missing);
-  return InsteadOfDefault(column.type, &arena_);
+  return FallbackDefault(column.type, &arena_);
 }
 
-Value RowWork::OmittedValue(uint32_t c) {
+Value RowBuilder::OmittedValue(uint32_t c) {
   if (program_.defaults[c].expression != nullptr) return DefaultValue(c);
-  if (default_known_[c]) return InsteadOfDefault(program_.table->columns[c].type, &arena_);
+  if (default_known_[c]) return FallbackDefault(program_.table->columns[c].type, &arena_);
   default_known_[c] = true;
   return MissingDefault(c);
 }
 
-Value RowWork::DefaultValue(uint32_t c) {
+Value RowBuilder::DefaultValue(uint32_t c) {
   const RowProgram::Default& def = program_.defaults[c];
   const catalog::ColumnDef& column = program_.table->columns[c];
   if (def.expression == nullptr) return MissingDefault(c);
   if (def.constant && default_known_[c]) return default_values_[c];
   const Value value = def.expression->Eval(context_);
   if (value.is_null()) {
-    return numbered_ && column.auto_increment ? types::ImplicitDefault(column.type, &arena_)
+    return auto_increment_assigned_ && column.auto_increment ? types::ImplicitDefault(column.type, &arena_)
                                               : NullFor(c, true);
   }
   types::StoreContext store = store_;
   if (def.constant) store.conversion.arena = &default_arena_;
   Value stored = types::StoreValue(value, def.expression->type(), column.type, column.name, store);
   if (def.constant) {
-    stored = Keep(stored, &default_arena_);
+    stored = RetainValue(stored, &default_arena_);
     default_values_[c] = stored;
     default_known_[c] = true;
   }
   return stored;
 }
 
-void RowWork::SetDefaults(const std::vector<bool>& assigned, bool fill) {
+void RowBuilder::SetDefaults(const std::vector<bool>& assigned, bool fill) {
   for (uint32_t c = 0; c < program_.width(); c++) {
     const catalog::ColumnDef& def = program_.table->columns[c];
     if (def.generated) {
@@ -223,41 +223,41 @@ void RowWork::SetDefaults(const std::vector<bool>& assigned, bool fill) {
   }
 }
 
-void RowWork::SetReadingDefaults(const std::vector<bool>& assigned) {
+void RowBuilder::SetDependentDefaults(const std::vector<bool>& assigned) {
   for (uint32_t c = 0; c < program_.width(); c++) {
     if (program_.defaults[c].reads_row && !assigned[c]) column(c) = OmittedValue(c);
   }
 }
 
-void RowWork::BendValues() {
-  store_.bends = (store_.conversion.sql_mode & types::kSqlModeStrict) != 0;
+void RowBuilder::DisableStrictMode() {
+  store_.adjusts_invalid_values = (store_.conversion.sql_mode & types::kSqlModeStrict) != 0;
   execution_.session().diagnostics().set_strict(false);
 }
 
-Value RowWork::NullFor(uint32_t c, bool several_rows) {
+Value RowBuilder::NullFor(uint32_t c, bool several_rows) {
   const catalog::ColumnDef& def = program_.table->columns[c];
   if (def.type.nullable || def.generated || nulls_allowed_) return Value::Null();
-  if (def.auto_increment && !numbered_) return Value::Null();
+  if (def.auto_increment && !auto_increment_assigned_) return Value::Null();
   if (def.type.id == types::TypeId::kTimestamp &&
       execution_.session().UnsignedVariable("explicit_defaults_for_timestamp") == 0)
     return StatementTimestamp(execution_.session(), def.type);
-  const bool strict = (store_.conversion.sql_mode & types::kSqlModeStrict) != 0 && !store_.bends;
+  const bool strict = (store_.conversion.sql_mode & types::kSqlModeStrict) != 0 && !store_.adjusts_invalid_values;
   if (!ignore_ && (strict || !several_rows)) throw MakeError(ErrorCode::kBadNullError, def.name);
   if (HasNoEmptyValue(def.type)) throw MakeError(ErrorCode::kBadNullErrorNotIgnored, def.name);
-  if (nulls_told_.empty() || !nulls_told_[c])
+  if (null_warned_.empty() || !null_warned_[c])
     execution_.session().diagnostics().Warn(ErrorCode::kBadNullError, def.name);
-  if (!nulls_told_.empty()) nulls_told_[c] = true;
+  if (!null_warned_.empty()) null_warned_[c] = true;
   return EmptyValue(c);
 }
 
-Value RowWork::EmptyValue(uint32_t c) {
+Value RowBuilder::EmptyValue(uint32_t c) {
   const types::DataType& type = program_.table->columns[c].type;
   // The implicit default of an ENUM is its first member, which applies only to omitted columns.
   if (type.id == types::TypeId::kEnum) return types::EnumValue(type, 0);
   return types::ImplicitDefault(type, &arena_);
 }
 
-void RowWork::CheckNulls(bool several_rows) {
+void RowBuilder::CheckNulls(bool several_rows) {
   const bool allowed = std::exchange(nulls_allowed_, false);
   for (uint32_t c = 0; c < program_.width(); c++) {
     if (!column(c).is_null()) continue;
@@ -267,18 +267,18 @@ void RowWork::CheckNulls(bool several_rows) {
   nulls_allowed_ = allowed;
 }
 
-void RowWork::AssignValue(uint32_t c, const Value& value, const types::DataType& from,
+void RowBuilder::AssignValue(uint32_t c, const Value& value, const types::DataType& from,
                           bool several_rows) {
   const catalog::ColumnDef& def = program_.table->columns[c];
   column(c) = value.is_null() ? NullFor(c, several_rows)
                               : types::StoreValue(value, from, def.type, def.name, store_);
 }
 
-void RowWork::Assign(uint32_t c, Expression* expression, bool several_rows) {
+void RowBuilder::Assign(uint32_t c, Expression* expression, bool several_rows) {
   AssignValue(c, expression->Eval(context_), expression->type(), several_rows);
 }
 
-void RowWork::ComputeGenerated() {
+void RowBuilder::ComputeGenerated() {
   for (const RowProgram::Computed& computed : program_.generated) {
     const catalog::ColumnDef& def = program_.table->columns[computed.column];
     const Value value = computed.expression->Eval(context_);
@@ -290,7 +290,7 @@ void RowWork::ComputeGenerated() {
   }
 }
 
-bool RowWork::Check() {
+bool RowBuilder::Check() {
   for (const RowProgram::Check& check : program_.checks) {
     const Value value = check.expression->Eval(context_);
     if (value.is_null() || IsTrue(value)) continue;

@@ -73,9 +73,9 @@ void AssignRowSlots(RowProgram* program);
 
 /// Builds one row at a time according to a RowProgram. If `ignore` is true, most invalid values
 /// produce warnings instead of errors, as the IGNORE keyword requires.
-class RowWork {
+class RowBuilder {
  public:
-  RowWork(const RowProgram& program, Execution& execution, bool ignore);
+  RowBuilder(const RowProgram& program, Execution& execution, bool ignore);
 
   types::RowBatch& batch() { return batch_; }
   types::Value& column(uint32_t c) { return batch_.at(c, 0); }
@@ -92,9 +92,9 @@ class RowWork {
   bool nulls_allowed() const { return nulls_allowed_; }
   /// Marks the current row as already having its AUTO_INCREMENT value, so that assigning NULL to
   /// that column does not request a new one.
-  void KeepNumbers() { numbered_ = true; }
+  void MarkAutoIncrementAssigned() { auto_increment_assigned_ = true; }
   /// Limits the warnings about NULL in a NOT NULL column to one per column, as INSERT requires.
-  void WarnOfNullsOnce() { nulls_told_.assign(program_.width(), false); }
+  void WarnOfNullsOnce() { null_warned_.assign(program_.width(), false); }
   /// Applies the NOT NULL rules that AllowNulls() deferred. See Assign() for `several_rows`.
   void CheckNulls(bool several_rows);
   /// Declares the omitted columns that have no default but may be set by a BEFORE trigger. If one
@@ -103,7 +103,7 @@ class RowWork {
 
   /// Disables strict mode for the remaining rows, so that invalid values are adjusted with a
   /// warning.
-  void BendValues();
+  void DisableStrictMode();
 
   /// Starts a new row and frees the memory of the previous one. `row_number` is the number that
   /// errors and warnings report.
@@ -116,7 +116,7 @@ class RowWork {
   /// strict mode, each call adds that error as a warning instead.
   types::Value DefaultValue(uint32_t c);
   /// Sets the defaults that SetDefaults() skipped because they refer to other columns.
-  void SetReadingDefaults(const std::vector<bool>& assigned);
+  void SetDependentDefaults(const std::vector<bool>& assigned);
   /// Evaluates `expression`, converts the result to the type of column `c` and stores it. A NULL
   /// for a NOT NULL column throws ER_BAD_NULL_ERROR (1048). As in MySQL, this is only a warning
   /// under IGNORE, or if `several_rows` is true and strict mode is off.
@@ -147,7 +147,7 @@ class RowWork {
   bool ignore_;
   bool nulls_allowed_ = false;
   std::vector<uint32_t> expected_;
-  bool numbered_ = false;
+  bool auto_increment_assigned_ = false;
   types::RowBatch batch_;
   std::vector<types::Value> row_;
   Arena arena_, default_arena_;
@@ -156,7 +156,7 @@ class RowWork {
   std::vector<types::Value> default_values_;
   std::vector<bool> default_known_;
   /// The columns that have had a NULL warning. If empty, every NULL produces one.
-  std::vector<bool> nulls_told_;
+  std::vector<bool> null_warned_;
 };
 
 /// Calls `change` and returns true if it succeeds. If `ignore` is true, a foreign key violation or

@@ -54,12 +54,12 @@ void AppendRowIdentity(const ChangeTarget& target, const types::Value* row, std:
   for (const catalog::KeyPart& part : target.table->indexes[0].parts) append(row[part.column]);
 }
 
-void RefuseReadsOfTarget(const Binder& binder, const catalog::TableDef& table,
+void RejectReadsOfTarget(const Binder& binder, const catalog::TableDef& table,
                          const NamedTarget& target) {
   const catalog::ViewDef* view = target.view;
-  for (const Binder::ReadInPlace& read : binder.read_by_subqueries()) {
+  for (const Binder::SubqueryTableRead& read : binder.read_by_subqueries()) {
     if (read.table != table.id.value()) continue;
-    if (!target.only_as.empty() && read.alias != target.only_as) continue;
+    if (!target.only_alias.empty() && read.alias != target.only_alias) continue;
     const bool same_view = view != nullptr && read.view != nullptr &&
                            view->name == read.view->name && view->schema == read.view->schema;
     if (same_view || (view == nullptr && read.view == nullptr))

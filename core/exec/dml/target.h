@@ -48,12 +48,12 @@ struct NamedTarget {
   std::string_view called;       // The target's name or alias in the statement.
   const catalog::ViewDef* view;  // The view that the table is modified through, or null.
   /// If not empty, only reads of the table under this alias are rejected.
-  std::string_view only_as = {};
+  std::string_view only_alias = {};
 };
 /// Throws ER_UPDATE_TABLE_USED (1093) if a subquery reads the target table without materializing
 /// it. If the subquery and the target do not reach the table through the same view, the error is
 /// ER_VIEW_PREVENT_UPDATE (1443).
-void RefuseReadsOfTarget(const Binder& binder, const catalog::TableDef& table,
+void RejectReadsOfTarget(const Binder& binder, const catalog::TableDef& table,
                          const NamedTarget& target);
 
 /// Throws ER_UPDATE_WITHOUT_KEY_IN_SAFE_MODE (1175) if sql_safe_updates is enabled and a

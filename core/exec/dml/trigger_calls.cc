@@ -17,7 +17,7 @@ TriggerCalls::TriggerCalls(SessionContext& session, const catalog::TableDef& tab
   }
 }
 
-void TriggerCalls::Before(TriggerEvent event, std::span<const Value> old_row, RowWork& work,
+void TriggerCalls::Before(TriggerEvent event, std::span<const Value> old_row, RowBuilder& work,
                           bool several_rows) {
   if (!HasBefore(event)) return;
   work.Row();

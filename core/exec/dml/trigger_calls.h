@@ -9,7 +9,7 @@
 
 namespace sixfold::exec {
 
-class RowWork;
+class RowBuilder;
 
 /// Runs the row triggers of one table during one statement. All calls do nothing if the table has
 /// no triggers.
@@ -29,7 +29,7 @@ class TriggerCalls {
 
   /// Runs the BEFORE INSERT or BEFORE UPDATE triggers, which may modify the row in `work`. Then
   /// applies the deferred NOT NULL checks and recomputes the generated columns.
-  void Before(catalog::TriggerEvent event, std::span<const types::Value> old_row, RowWork& work,
+  void Before(catalog::TriggerEvent event, std::span<const types::Value> old_row, RowBuilder& work,
               bool several_rows);
   /// Runs the BEFORE DELETE triggers for `row`.
   void BeforeDelete(std::span<const types::Value> row, Arena* arena);

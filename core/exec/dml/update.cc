@@ -87,11 +87,11 @@ class ChangedRows {
     }
   }
 
-  void Note(const ChangeTarget& target, const std::string& identity, std::span<const Value> row) {
+  void Record(const ChangeTarget& target, const std::string& identity, std::span<const Value> row) {
     if (!shared_.contains(target.table->id.value())) return;
-    std::vector<Value>& kept = rows_[KeyOf(target, identity)];
-    kept.clear();
-    for (const Value& value : row) kept.push_back(types::CopyValue(value, &arena_));
+    std::vector<Value>& stored = rows_[KeyOf(target, identity)];
+    stored.clear();
+    for (const Value& value : row) stored.push_back(types::CopyValue(value, &arena_));
   }
 
   /// Overwrites the columns of `*row`, but not its row ID, with the recorded values. Does nothing
@@ -121,7 +121,7 @@ class UpdatePlan final : public Plan {
     execution.ignores_errors = ignore_;
     if (single_) RequireKeyInSafeMode(execution.session(), block_);
     CheckLimitWithoutKey(execution.session(), view_without_key_, "UPDATE");
-    matched_changed counts;
+    UpdateCounts counts;
     if (targets_.size() == 1 && single_) {
       RunSingle(execution, &counts);
     } else {
@@ -148,15 +148,15 @@ class UpdatePlan final : public Plan {
   uint32_t width_ = 0;
 
  private:
-  struct matched_changed {
+  struct UpdateCounts {
     uint64_t matched = 0, changed = 0, insert_id_before = 0;
   };
 
-  void RunSingle(Execution& execution, matched_changed* counts) const {
+  void RunSingle(Execution& execution, UpdateCounts* counts) const {
     const UpdateTarget& target = targets_[0];
     counts->insert_id_before = execution.session().last_insert_id();
     auto writer = NewTargetWriter(target.change, execution);
-    RowWork work(*target.program, execution, ignore_);
+    RowBuilder work(*target.program, execution, ignore_);
     TriggerCalls triggers(execution.session(), *target.change.table);
     if (triggers.HasBefore(TriggerEvent::kUpdate)) work.AllowNulls();
     const std::vector<uint64_t>& numbers = execution.read_numbers.rows;
@@ -200,7 +200,7 @@ class UpdatePlan final : public Plan {
     return MovesRows(target) || AssignsPartOf(read, target) ? nullptr : node;
   }
 
-  void RunJoined(Execution& execution, matched_changed* counts) const {
+  void RunJoined(Execution& execution, UpdateCounts* counts) const {
     counts->insert_id_before = execution.session().last_insert_id();
     RowStore rows(width_);
     auto cursor = NewCursor(*root_, execution);
@@ -214,7 +214,7 @@ class UpdatePlan final : public Plan {
     for (const UpdateTarget& target : targets_) {
       std::unordered_set<std::string> seen;
       auto writer = NewTargetWriter(target.change, execution);
-      RowWork work(*target.program, execution, ignore_);
+      RowBuilder work(*target.program, execution, ignore_);
       TriggerCalls triggers(execution.session(), *target.change.table);
       if (triggers.HasBefore(TriggerEvent::kUpdate)) work.AllowNulls();
       for (size_t i = 0; i < rows.size(); i++) {
@@ -239,16 +239,16 @@ class UpdatePlan final : public Plan {
         }
         if (!WriteRow(target, work, old_row, *writer, triggers)) continue;
         counts->changed++;
-        changed_rows.Note(target.change, key, work.Row());
+        changed_rows.Record(target.change, key, work.Row());
       }
     }
   }
 
   /// Rereads the row and loads it into `work`. Returns false if the row no longer exists.
-  static bool BeginRow(const UpdateTarget& target, RowWork& work, txn::TableWriter& writer,
+  static bool BeginRow(const UpdateTarget& target, RowBuilder& work, txn::TableWriter& writer,
                        std::span<Value> old_full, uint64_t number) {
     work.NextRow(number);
-    work.KeepNumbers();
+    work.MarkAutoIncrementAssigned();
     const std::span<Value> old_row = old_full.first(target.change.width());
     if (!writer.Reread(old_row, target.change.RowIdOf(old_full), work.arena())) return false;
     for (uint32_t c = 0; c < old_row.size(); c++) work.column(c) = old_row[c];
@@ -256,17 +256,17 @@ class UpdatePlan final : public Plan {
   }
 
   /// Advances the AUTO_INCREMENT counter past an explicitly assigned value.
-  static void NoteAutoIncrement(const UpdateTarget& target, RowWork& work,
+  static void AdvanceAutoIncrement(const UpdateTarget& target, RowBuilder& work,
                                 std::span<const Value> row, std::span<const Value> old_row) {
     const int ordinal = target.program->auto_increment;
     if (ordinal < 0) return;
     const Value& value = row[ordinal];
     const bool negative = value.kind() == types::ValueKind::kInt && value.int_value() < 0;
     if (negative || SameRow({&value, 1}, {&old_row[ordinal], 1})) return;
-    work.context().session->transaction().NoteAutoIncrement(*target.change.table, ToCount(value));
+    work.context().session->transaction().AdvanceAutoIncrement(*target.change.table, ToCount(value));
   }
 
-  static void SetTimes(const UpdateTarget& target, RowWork& work) {
+  static void ApplyOnUpdateValues(const UpdateTarget& target, RowBuilder& work) {
     for (const RowProgram::Computed& on_update : target.program->on_update) {
       bool assigned = false;
       for (const UpdateTarget::Assignment& assignment : target.assignments)
@@ -276,12 +276,12 @@ class UpdatePlan final : public Plan {
   }
 
   /// Completes the row, runs its triggers and writes it. Returns true if the row was changed.
-  bool WriteRow(const UpdateTarget& target, RowWork& work, std::span<const Value> old_full,
+  bool WriteRow(const UpdateTarget& target, RowBuilder& work, std::span<const Value> old_full,
                 txn::TableWriter& writer, TriggerCalls& triggers) const {
     const std::span<const Value> old_row = old_full.first(target.change.width());
     work.ComputeGenerated();
     bool changed = !SameRow(work.Row(), old_row);
-    if (changed) SetTimes(target, work);
+    if (changed) ApplyOnUpdateValues(target, work);
     if (triggers.any()) {
       triggers.Before(TriggerEvent::kUpdate, old_row, work, false);
       changed = !SameRow(work.Row(), old_row);
@@ -295,7 +295,7 @@ class UpdatePlan final : public Plan {
 
   /// Checks and writes the new row. Returns false if IGNORE turned an error into a warning and the
   /// row was left unchanged.
-  bool Change(const UpdateTarget& target, RowWork& work, std::span<const Value> old_full,
+  bool Change(const UpdateTarget& target, RowBuilder& work, std::span<const Value> old_full,
               txn::TableWriter& writer) const {
     const std::span<const Value> old_row = old_full.first(target.change.width());
     if (!work.Check()) return false;
@@ -305,7 +305,7 @@ class UpdatePlan final : public Plan {
     const auto change = [&] { result = writer.Update(old_row, row, row_id, work.arena()); };
     if (!TryChange(ignore_, *work.context().session, change)) return false;
     if (result.ok) {
-      NoteAutoIncrement(target, work, row, old_row);
+      AdvanceAutoIncrement(target, work, row, old_row);
       return true;
     }
     if (!ignore_)
@@ -332,7 +332,7 @@ class UpdateBinder {
     binder_.set_scope(scope);
     if (!update_.with.empty())
       scope->ctes = binder_.AddCtes(update_.with, update_.recursive, nullptr, nullptr);
-    binder_.BindChangedTables(*update_.tables, update_.hints, "UPDATE", scope, &block->joins);
+    binder_.BindTargetTables(*update_.tables, update_.hints, "UPDATE", scope, &block->joins);
     plan_->single_ = update_.tables->kind == sql::TableReference::Kind::kBase &&
                      scope->tables.size() == 1 && scope->tables[0].merged == nullptr &&
                      block->tables.size() == 1;
@@ -349,12 +349,12 @@ class UpdateBinder {
                       &target.read_by_checks);
     }
     BindAssignments(scope, block);
-    RefuseKeyConflicts();
+    RejectKeyConflicts();
     block->visible = static_cast<uint32_t>(block->output.size());
     BindOrder(scope, block);
     const FromTable& first = scope->tables[0];  // Error messages name the first table.
     for (const UpdateTarget& target : plan_->targets_)
-      RefuseReadsOfTarget(binder_, *target.change.table,
+      RejectReadsOfTarget(binder_, *target.change.table,
                           {"UPDATE", first.alias, plan::ViewOf(first)});
     for (UpdateTarget& target : plan_->targets_) AssignRowSlots(target.program);
     plan_->root_ = plan::PlanBlock(binder_, block);
@@ -375,7 +375,7 @@ class UpdateBinder {
       // Derived tables are read-only, even when they are merged.
       if (plan::ViewOf(*column.table) == nullptr)
         throw MakeError(ErrorCode::kNonUpdatableTable, written, "UPDATE");
-      if (!FollowBehind(binder_, &column))
+      if (!FollowOneLevel(binder_, &column))
         throw MakeError(ErrorCode::kNonupdateableColumn, std::string(name.column));
     }
     const TableRef& table = *column.table->ref;
@@ -405,11 +405,11 @@ class UpdateBinder {
 
   /// Requires the UPDATE privilege on the column as the statement names it, in a view or a table.
   /// Throws ER_VIEW_MULTIUPDATE (1393) if a second base table is modified through the same view.
-  void RequireUpdate(Scope* scope, const sql::ColumnReference& name, const FromColumn& behind) {
+  void RequireUpdate(Scope* scope, const sql::ColumnReference& name, const FromColumn& underlying) {
     FromColumn storage;
     const FromColumn& column = *binder_.FindColumn(*scope, name, &storage);
     const catalog::ViewDef* view = plan::ViewOf(*column.table);
-    const TableRef& table = *behind.table->ref;
+    const TableRef& table = *underlying.table->ref;
     if (view != nullptr &&
         changed_by_view_.emplace(column.table->merged, &table).first->second != &table)
       throw MakeError(ErrorCode::kViewMultiupdate, view->schema, view->name);
@@ -448,7 +448,7 @@ class UpdateBinder {
 
   /// Throws ER_MULTI_UPDATE_KEY_CONFLICT (1706) if a table is updated under two aliases and one of
   /// them changes the primary key or partition. The result would be unpredictable.
-  void RefuseKeyConflicts() const {
+  void RejectKeyConflicts() const {
     for (auto a = plan_->targets_.begin(); a != plan_->targets_.end(); ++a) {
       for (auto b = std::next(a); b != plan_->targets_.end(); ++b) {
         if (a->change.table->id != b->change.table->id || !(MovesRows(*a) || MovesRows(*b)))

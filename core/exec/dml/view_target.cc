@@ -205,7 +205,7 @@ ViewTarget FindJoinViewTarget(Binder& binder, const catalog::ViewPtr& view,
   return none;
 }
 
-bool FollowBehind(Binder& binder, FromColumn* column) {
+bool FollowOneLevel(Binder& binder, FromColumn* column) {
   const plan::MergedView::Item& item = column->table->merged->items[column->ordinal];
   if (item.expression == nullptr) {
     *column = item.column;
@@ -223,7 +223,7 @@ bool FollowBehind(Binder& binder, FromColumn* column) {
 
 bool FollowToTable(Binder& binder, FromColumn* column) {
   while (column->table->merged != nullptr) {
-    if (!FollowBehind(binder, column)) return false;
+    if (!FollowOneLevel(binder, column)) return false;
   }
   return true;
 }
@@ -249,9 +249,9 @@ bool LacksKey(Binder& binder, const FromTable& written, const catalog::TableDef&
 
 namespace {
 
-bool IsBehind(const Scope& scope, const TableRef& table) {
+bool ContainsTable(const Scope& scope, const TableRef& table) {
   return std::any_of(scope.tables.begin(), scope.tables.end(), [&](const FromTable& named) {
-    return named.merged == nullptr ? named.ref == &table : IsBehind(*named.merged->scope, table);
+    return named.merged == nullptr ? named.ref == &table : ContainsTable(*named.merged->scope, table);
   });
 }
 
@@ -267,10 +267,10 @@ Scope* ScopeOfNames(Binder& binder, const RowProgram& program, const ViewTarget:
   table.merged = binder.arena()->New<plan::MergedView>();
   table.merged->scope = program.scope;
   for (const ViewTarget::Column& column : named.columns) {
-    const FromColumn behind_it{column.name, &program.scope->tables[0], column.ordinal};
+    const FromColumn underlying{column.name, &program.scope->tables[0], column.ordinal};
     scope->columns.push_back(
         {column.name, &table, static_cast<uint32_t>(table.column_names.size())});
-    table.merged->items.push_back({nullptr, behind_it});
+    table.merged->items.push_back({nullptr, underlying});
     table.column_names.push_back(column.name);
   }
   return scope;
@@ -285,9 +285,9 @@ Scope* ScopeOfLevels(Binder& binder, const RowProgram& program, const ViewTarget
   const ViewTarget::Level& level = levels.front();
   FromTable& table = scope->tables.front();
   table.merged->view = level.view;
-  binder.MayReadColumns(level.view->schema, level.view->name);
+  binder.RequireSelectIfRead(level.view->schema, level.view->name);
   if (level.computed.empty()) return scope;
-  const Binder::BehindView rights(&binder, level.view);
+  const Binder::ScopedViewContext view_context(&binder, level.view);
   table.merged->scope = ScopeOfLevels(binder, program, level.source, levels.subspan(1));
   for (const ViewTarget::Computed& computed : level.computed) {
     scope->columns.push_back(
@@ -308,12 +308,12 @@ class UpdateChecks {
   /// statement names, or null at the outermost level.
   void Add(const Scope& scope, const catalog::ViewDef* called, bool cascaded) {
     for (const FromTable& table : scope.tables) {
-      if (table.merged == nullptr || !IsBehind(*table.merged->scope, target_)) continue;
+      if (table.merged == nullptr || !ContainsTable(*table.merged->scope, target_)) continue;
       const catalog::ViewDef* view = table.merged->view.get();
       const catalog::ViewDef* named = called != nullptr ? called : view;
       const std::string_view option = view == nullptr ? "" : std::string_view(view->check_option);
       Scope* inside = table.merged->scope;
-      const Binder::BehindView rights(&binder_, table.merged->view);
+      const Binder::ScopedViewContext view_context(&binder_, table.merged->view);
       Add(*inside, named, cascaded || option == "CASCADED");
       if (!cascaded && option.empty()) continue;
       const sql::QuerySpecification& select = *inside->specification;
@@ -368,17 +368,17 @@ void AddUpdateChecks(Binder& binder, const Scope& scope, QueryBlock* block, cons
   UpdateChecks(binder, block, target, program, read).Add(scope, nullptr, false);
 }
 
-void ShowViewColumns(Binder& binder, const ViewTarget& behind, RowProgram* program) {
-  const catalog::ViewPtr& view = behind.levels.front().view;
+void ExposeViewColumns(Binder& binder, const ViewTarget& resolved, RowProgram* program) {
+  const catalog::ViewPtr& view = resolved.levels.front().view;
   program->scope = ScopeOfLevels(binder, *program,
-                                 {view->schema, view->name, false, behind.columns}, behind.levels);
+                                 {view->schema, view->name, false, resolved.columns}, resolved.levels);
 }
 
-void AddViewChecks(Binder& binder, const catalog::ViewDef& view, const ViewTarget& behind,
+void AddViewChecks(Binder& binder, const catalog::ViewDef& view, const ViewTarget& resolved,
                    RowProgram* program) {
-  for (const ViewTarget::Check& check : behind.checks) {
+  for (const ViewTarget::Check& check : resolved.checks) {
     Scope* scope = ScopeOfNames(binder, *program, check.source);
-    const Binder::BehindView rights(&binder, check.view);
+    const Binder::ScopedViewContext view_context(&binder, check.view);
     program->view_checks.push_back(
         {view.schema, view.name,
          binder.BindScalarIn(*check.condition, scope, plan::Clause::kWhere)});

@@ -59,7 +59,7 @@ struct RowProgram;
 
 /// Replaces a column of a merged view with the column one level below it. Returns false if the view
 /// column is an expression.
-bool FollowBehind(Binder& binder, FromColumn* column);
+bool FollowOneLevel(Binder& binder, FromColumn* column);
 /// Replaces a view column with the base table column that it refers to, through any number of
 /// views. Returns false if it is an expression at any level.
 bool FollowToTable(Binder& binder, FromColumn* column);
@@ -93,10 +93,10 @@ void AddUpdateChecks(Binder& binder, const Scope& scope, QueryBlock* block, cons
 bool LacksKey(Binder& binder, const FromTable& written, const catalog::TableDef& table);
 /// Replaces the table's columns in the program's scope with the view's columns, including computed
 /// ones. Reading one of them requires the SELECT privilege on it.
-void ShowViewColumns(Binder& binder, const ViewTarget& behind, RowProgram* program);
+void ExposeViewColumns(Binder& binder, const ViewTarget& resolved, RowProgram* program);
 /// Binds the WITH CHECK OPTION conditions in `resolved`, the target that was found for `view`, to
 /// the program's row.
-void AddViewChecks(Binder& binder, const catalog::ViewDef& view, const ViewTarget& behind,
+void AddViewChecks(Binder& binder, const catalog::ViewDef& view, const ViewTarget& resolved,
                    RowProgram* program);
 
 }  // namespace sixfold::exec

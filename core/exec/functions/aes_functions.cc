@@ -21,7 +21,7 @@ using std::string_view;
 using types::Value;
 
 constexpr size_t kIvBytes = 16;
-constexpr int kFewestIterations = 1000;
+constexpr int kMinIterations = 1000;
 constexpr int kMaxIterations = 65535;
 
 const unsigned char* Bytes(string_view text) {
@@ -81,11 +81,11 @@ std::string HkdfKey(string_view password, string_view salt, string_view info, si
 
 std::string Pbkdf2Key(string_view password, string_view salt, string_view iterations,
                       size_t key_bytes) {
-  int rounds = kFewestIterations;
+  int rounds = kMinIterations;
   if (!iterations.empty()) {
     const auto end = iterations.data() + iterations.size();
     const auto read = std::from_chars(iterations.data(), end, rounds);
-    if (read.ptr != end || rounds < kFewestIterations || rounds > kMaxIterations)
+    if (read.ptr != end || rounds < kMinIterations || rounds > kMaxIterations)
       throw MakeError(ErrorCode::kAesInvalidKdfIterations);
   }
   std::string key(key_bytes, '\0');
@@ -167,7 +167,7 @@ void BindAesDecrypt(FunctionCall& call, BindContext&) { BindBinary(call, ArgLeng
 
 constexpr FunctionDef kAesTable[] = {
     {"aes_decrypt", 2, 6, BindAesDecrypt, EvalAes<false>},
-    {"aes_encrypt", 2, 6, NullOfNull<BindAesEncrypt>, EvalAes<true>},
+    {"aes_encrypt", 2, 6, NullIfArgNull<BindAesEncrypt>, EvalAes<true>},
 };
 
 }  // namespace

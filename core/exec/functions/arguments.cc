@@ -40,7 +40,7 @@ namespace {
 // BLOB columns without warnings.
 types::ConversionContext NumberConversionOf(const Value& value, const Expression& arg,
                                             std::string_view wanted, EvalContext& context) {
-  types::ConversionContext conversion = DocumentConversionOf(value, arg, wanted, context);
+  types::ConversionContext conversion = NumericConversionFor(value, arg, wanted, context);
   if (types::IsStoredLargeObject(arg.type())) conversion.diagnostics = nullptr;
   return conversion;
 }
@@ -63,7 +63,7 @@ const types::TimeZone& SessionZone(EvalContext& context) {
 namespace {
 
 // Throws ER_CANNOT_CONVERT_STRING (3854) if `bytes` is not well formed in `charset`.
-void RequireText(std::string_view bytes, const types::Charset& charset) {
+void RequireWellFormed(std::string_view bytes, const types::Charset& charset) {
   if (types::WellFormedBytes(charset, bytes) == bytes.size()) return;
   throw MakeError(ErrorCode::kCannotConvertString, types::HexEscaped(bytes), "binary",
                   charset.name);
@@ -82,7 +82,7 @@ bool TextArg(const FunctionCall& call, size_t i, EvalContext& context, std::stri
     *out = value.bytes();
     return true;
   }
-  if (value.is_string() && type.collation->IsBinary()) RequireText(value.bytes(), *wanted->charset);
+  if (value.is_string() && type.collation->IsBinary()) RequireWellFormed(value.bytes(), *wanted->charset);
   const types::ConversionContext conversion = ConversionOf(context);
   *out = wanted != nullptr ? types::ToTextIn(value, type, *wanted->charset, conversion)
                            : types::ToText(value, type, conversion);
@@ -97,14 +97,14 @@ bool BytesArg(const FunctionCall& call, size_t i, EvalContext& context, std::str
   return true;
 }
 
-bool AsciiArg(const FunctionCall& call, size_t i, EvalContext& context, std::string_view* out) {
+bool Utf8Arg(const FunctionCall& call, size_t i, EvalContext& context, std::string_view* out) {
   const Value value = call.EvalArg(i, context);
   if (value.is_null()) return false;
   *out = types::ToTextIn(value, call.arg(i).type(), types::kUtf8mb4Charset, ConversionOf(context));
   return true;
 }
 
-std::string_view AsciiIn(const types::Charset& charset, std::string_view ascii,
+std::string_view EncodeAscii(const types::Charset& charset, std::string_view ascii,
                          EvalContext& context) {
   if (charset.IsAsciiBased()) return ascii;
   std::string text;
@@ -112,18 +112,18 @@ std::string_view AsciiIn(const types::Charset& charset, std::string_view ascii,
   return context.arena->Copy(text);
 }
 
-void WarnBeyondInteger(const Value& value, const DataType& type, const types::Integer& integer,
+void WarnIfIntegerOverflow(const Value& value, const DataType& type, const types::Integer& integer,
                        const types::ConversionContext& conversion) {
-  constexpr double kBeyondSigned = 9223372036854775808.0;
+  constexpr double kSignedLimit = 9223372036854775808.0;
   if (value.kind() == types::ValueKind::kDouble) {
-    if (std::abs(value.double_value()) >= kBeyondSigned)
+    if (std::abs(value.double_value()) >= kSignedLimit)
       types::WarnTruncated(conversion, "INTEGER", types::ToText(value, type, conversion));
     return;
   }
-  const types::Decimal kept = integer.is_unsigned
+  const types::Decimal converted = integer.is_unsigned
                                   ? types::Decimal::FromUint(static_cast<uint64_t>(integer.bits))
                                   : types::Decimal::FromInt(integer.bits);
-  if (value.decimal().Rounded(0) != kept)
+  if (value.decimal().Rounded(0) != converted)
     types::WarnTruncated(conversion, "DECIMAL", types::ToText(value, type, conversion));
 }
 
@@ -143,7 +143,7 @@ bool IntArg(const FunctionCall& call, size_t i, EvalContext& context, int64_t* o
   if (value.kind() == types::ValueKind::kDecimal ||
       (value.kind() == types::ValueKind::kDouble && call.arg(i).type().id == TypeId::kDouble &&
        dynamic_cast<const plan::ColumnExpr*>(&call.arg(i)) != nullptr))
-    WarnBeyondInteger(value, call.arg(i).type(), integer, conversion);
+    WarnIfIntegerOverflow(value, call.arg(i).type(), integer, conversion);
   *out = integer.bits;
   if (is_unsigned != nullptr) *is_unsigned = integer.is_unsigned;
   return true;
@@ -172,11 +172,11 @@ bool DecimalArg(const FunctionCall& call, size_t i, EvalContext& context, types:
   *out = value.kind() == types::ValueKind::kDecimal
              ? value.decimal()
              : types::ToDecimal(value, call.arg(i).type(),
-                                DocumentConversionOf(value, call.arg(i), "DECIMAL", context));
+                                NumericConversionFor(value, call.arg(i), "DECIMAL", context));
   return true;
 }
 
-Value KnownValue(const Expression& expression, Arena* arena) {
+Value BindTimeValue(const Expression& expression, Arena* arena) {
   EvalContext none;
   none.arena = arena;
   if (dynamic_cast<const LiteralExpr*>(&expression) != nullptr) return expression.Eval(none);
@@ -185,7 +185,7 @@ Value KnownValue(const Expression& expression, Arena* arena) {
   if (call == nullptr || (call->def().name != "unary minus" && call->def().name != "get_format"))
     return Value::Null();
   for (const Expression* arg : call->args()) {
-    if (KnownValue(*arg, arena).is_null()) return Value::Null();
+    if (BindTimeValue(*arg, arena).is_null()) return Value::Null();
   }
   return expression.Eval(none);
 }
@@ -221,7 +221,7 @@ const types::Charset& CharsetOfArg(const FunctionCall& call, size_t i) {
   return collation != nullptr ? *collation->charset : types::kUtf8mb4Charset;
 }
 
-bool TooLong(const FunctionCall& call, EvalContext& context, uint64_t bytes) {
+bool ExceedsMaxPacket(const FunctionCall& call, EvalContext& context, uint64_t bytes) {
   constexpr uint64_t kMinLimit = 1024;  // The minimum value of max_allowed_packet.
   if (bytes <= kMinLimit) return false;
   const uint64_t limit = context.session->UnsignedVariable("max_allowed_packet");

@@ -34,14 +34,14 @@ bool TextArg(const FunctionCall& call, size_t i, EvalContext& context, std::stri
 bool BytesArg(const FunctionCall& call, size_t i, EvalContext& context, std::string_view* out);
 /// Reads argument `i` as a utf8mb4 string, for functions that parse numbers, dates or names.
 /// Returns false if it is NULL.
-bool AsciiArg(const FunctionCall& call, size_t i, EvalContext& context, std::string_view* out);
+bool Utf8Arg(const FunctionCall& call, size_t i, EvalContext& context, std::string_view* out);
 /// Returns the ASCII string `ascii` encoded in `charset`. The result is `ascii` itself if the
 /// character set is ASCII-based, and is otherwise allocated in the arena.
-std::string_view AsciiIn(const types::Charset& charset, std::string_view ascii,
+std::string_view EncodeAscii(const types::Charset& charset, std::string_view ascii,
                          EvalContext& context);
 /// Adds a truncation warning if the DOUBLE or DECIMAL `value` was out of range when it was
 /// converted to `integer`. A DOUBLE is checked against the signed 64-bit range.
-void WarnBeyondInteger(const types::Value& value, const types::DataType& type,
+void WarnIfIntegerOverflow(const types::Value& value, const types::DataType& type,
                        const types::Integer& integer, const types::ConversionContext& conversion);
 /// Reads argument `i`, rounded to an integer. Returns false if it is NULL. An unsigned value above
 /// INT64_MAX keeps its bit pattern; `*is_unsigned` reports how to interpret the result.
@@ -65,7 +65,7 @@ types::ConversionContext ConversionOf(EvalContext& context);
 /// Returns the value of `expression` if it is known at bind time: a literal, or unary minus or
 /// GET_FORMAT applied to known values. Returns NULL otherwise. This includes parameters, which are
 /// constant but have no value yet.
-types::Value KnownValue(const Expression& expression, Arena* arena);
+types::Value BindTimeValue(const Expression& expression, Arena* arena);
 
 /// Copies `text` into the arena and returns it as a string value.
 types::Value TextResult(EvalContext& context, std::string_view text);
@@ -88,14 +88,14 @@ enum class CollationUse : uint8_t { kResult, kComparison };
 ///
 /// Throws ER_CANT_AGGREGATE_2COLLATIONS (1267), ER_CANT_AGGREGATE_3COLLATIONS (1270) or
 /// ER_CANT_AGGREGATE_NCOLLATIONS (1271) if the collations conflict.
-const types::Collation* AgreeOnCollation(const FunctionCall& call, size_t from, size_t to,
+const types::Collation* AggregateCollations(const FunctionCall& call, size_t from, size_t to,
                                          BindContext& context, uint8_t* coercibility,
                                          CollationUse use = CollationUse::kResult);
 /// The declared length of a string result whose length has no known bound.
-inline constexpr uint64_t kAnyTextLength = 16777216;
+inline constexpr uint64_t kUnboundedTextLength = 16777216;
 /// The maximum declared length of a string computed by a function. It is one less than the length
 /// of a LONGTEXT column, which lets IsStoredLargeObject() distinguish the two.
-inline constexpr uint64_t kLongestMadeText = UINT32_MAX - 1;
+inline constexpr uint64_t kMaxComputedTextLength = UINT32_MAX - 1;
 /// A function that returns the maximum length of argument `i`: ArgBytes() if the result is a binary
 /// string, and ArgLength() otherwise.
 using ArgMeasure = uint64_t (*)(const FunctionCall& call, size_t i);
@@ -112,7 +112,7 @@ void BindText(FunctionCall& call, BindContext& context, TextMeasure length, size
 void BindTextLike(FunctionCall& call, BindContext& context, size_t text, uint64_t length);
 /// Sets the result type of a function that returns all or part of argument `text`. Unlike
 /// BindTextLike(), it does not cap `length` at kUnboundedTextLength bytes.
-void BindPartOf(FunctionCall& call, BindContext& context, size_t text, uint64_t length);
+void BindSubstringType(FunctionCall& call, BindContext& context, size_t text, uint64_t length);
 /// Sets the result type to a nullable string of `length` characters in the connection's collation.
 /// If that collation is not ASCII-based, the function produces utf8mb4 and the binder adds a
 /// conversion.
@@ -124,10 +124,10 @@ void BindBinary(FunctionCall& call, uint64_t length);
 void BindSystemText(FunctionCall& call, uint64_t length);
 /// Makes a string result nullable if any argument is nullable. In strict SQL mode it is always
 /// nullable, as in MySQL.
-void SetTextNulls(FunctionCall& call, BindContext& context);
+void SetTextNullability(FunctionCall& call, BindContext& context);
 /// Marks a string result as NOT NULL regardless of the arguments, for functions such as CHARSET().
 /// In strict SQL mode it is always nullable, as in MySQL.
-void SetNeverNull(FunctionCall& call, BindContext& context);
+void SetNotNullUnlessStrict(FunctionCall& call, BindContext& context);
 /// Marks the result as nullable.
 void SetNullable(FunctionCall& call);
 
@@ -135,14 +135,14 @@ using BindFunction = void (*)(FunctionCall& call, BindContext& context);
 /// Calls `bind` and then SetTextNullability(). Use it in a function table for a function that
 /// returns NULL only if an argument is NULL.
 template <BindFunction bind>
-void NullOfNull(FunctionCall& call, BindContext& context) {
+void NullIfArgNull(FunctionCall& call, BindContext& context) {
   bind(call, context);
-  SetTextNulls(call, context);
+  SetTextNullability(call, context);
 }
 /// Calls `bind` and then marks the result as nullable. Use it in a function table for a function
 /// that can return NULL for any arguments.
 template <BindFunction bind>
-void NullOfAny(FunctionCall& call, BindContext& context) {
+void AlwaysNullable(FunctionCall& call, BindContext& context) {
   bind(call, context);
   SetNullable(call);
 }
@@ -154,7 +154,7 @@ void BindBigInt(FunctionCall& call, bool is_unsigned = false);
 /// Sets the result type to a BIGINT that is nullable even if no argument is.
 void BindNullableInt(FunctionCall& call, uint32_t length, bool is_unsigned = false);
 /// Sets the result type to a BIGINT that is NOT NULL regardless of the arguments.
-void BindNeverNull(FunctionCall& call, uint32_t length, bool is_unsigned = false);
+void BindNotNullInt(FunctionCall& call, uint32_t length, bool is_unsigned = false);
 /// Sets the result type to a Boolean BIGINT, nullable if any argument is.
 void BindBool(FunctionCall& call);
 /// Sets the result type to a nullable DOUBLE.
@@ -177,6 +177,6 @@ const types::Charset& CharsetOf(const FunctionCall& call);
 const types::Charset& CharsetOfArg(const FunctionCall& call, size_t i);
 /// Returns true and adds the warning ER_WARN_ALLOWED_PACKET_OVERFLOWED (1301) if `bytes` exceeds
 /// max_allowed_packet. The caller must then return NULL.
-bool TooLong(const FunctionCall& call, EvalContext& context, uint64_t bytes);
+bool ExceedsMaxPacket(const FunctionCall& call, EvalContext& context, uint64_t bytes);
 
 }  // namespace sixfold::exec

@@ -27,7 +27,7 @@ using types::TypeId;
 using types::Value;
 
 constexpr uint32_t kUnlimited = UINT32_MAX;
-constexpr uint32_t kLongestReal = 23, kLongestYear = 5;  // Both include a sign.
+constexpr uint32_t kMaxRealLength = 23, kMaxYearLength = 5;  // Both include a sign.
 
 // Stores the n of CAST(x AS CHAR(n)) or BINARY(n). The length in the call's type is that of the
 // result, and is set even if the cast specifies none.
@@ -45,7 +45,7 @@ void BindTextCast(FunctionCall& call, BindContext& context, DataType type) {
     // A cast to BINARY measures the length in bytes rather than characters.
     const types::Collation* from = call.arg(0).type().collation;
     const uint64_t width = is_binary && from != nullptr ? from->charset->mbmaxlen : 1;
-    type.length = static_cast<uint32_t>(std::min(ArgLength(call, 0) * width, kLongestMadeText));
+    type.length = static_cast<uint32_t>(std::min(ArgLength(call, 0) * width, kMaxComputedTextLength));
   }
   const uint64_t bytes = uint64_t{type.length} * type.collation->charset->mbmaxlen;
   if (bytes > 16777215) {
@@ -58,7 +58,7 @@ void BindTextCast(FunctionCall& call, BindContext& context, DataType type) {
   call.set_type(type);
   call.set_coercibility(2);
   call.set_state(std::move(state));
-  SetTextNulls(call, context);
+  SetTextNullability(call, context);
 }
 
 void BindCast(FunctionCall& call, BindContext& context) {
@@ -66,9 +66,9 @@ void BindCast(FunctionCall& call, BindContext& context) {
   // A cast to a temporal type or to JSON can fail, so its result is always nullable.
   type.nullable = call.arg(0).type().nullable || type.IsTemporal() || type.id == TypeId::kJson;
   if (type.IsString()) return BindTextCast(call, context, type);
-  if (type.id == TypeId::kFloat || type.id == TypeId::kDouble) type.length = kLongestReal;
+  if (type.id == TypeId::kFloat || type.id == TypeId::kDouble) type.length = kMaxRealLength;
   if (type.id == TypeId::kYear) {
-    type.length = kLongestYear;
+    type.length = kMaxYearLength;
     type.is_unsigned = false;
     type.nullable = true;
   }
@@ -76,7 +76,7 @@ void BindCast(FunctionCall& call, BindContext& context) {
   call.set_coercibility(5);
 }
 
-std::string_view CutText(const FunctionCall& call, std::string_view text, EvalContext& context) {
+std::string_view TruncateOrPad(const FunctionCall& call, std::string_view text, EvalContext& context) {
   const auto& state = static_cast<const CastState&>(*call.state());
   const types::Charset& charset = CharsetOf(call);
   const size_t fits =
@@ -97,26 +97,26 @@ Value CastToText(const FunctionCall& call, const Value& value, EvalContext& cont
   const DataType& from = call.arg(0).type();
   const types::Charset& charset = CharsetOf(call);
   std::string_view text = types::ToTextIn(value, from, charset, ConversionOf(context));
-  const bool of_bytes = from.collation != nullptr && from.collation->IsBinary();
-  if (of_bytes && !CutToWellFormed(charset, context, &text)) return Value::Null();
-  return Value::String(CutText(call, text, context));
+  const bool from_binary = from.collation != nullptr && from.collation->IsBinary();
+  if (from_binary && !TruncateToWellFormed(charset, context, &text)) return Value::Null();
+  return Value::String(TruncateOrPad(call, text, context));
 }
 
-constexpr double kBeyondSigned = 9223372036854775808.0;
+constexpr double kSignedLimit = 9223372036854775808.0;
 
 Value CastToInteger(const FunctionCall& call, const Value& value, EvalContext& context) {
   const types::ConversionContext conversion =
-      DocumentConversionOf(value, call.arg(0), "INTEGER", context);
+      NumericConversionFor(value, call.arg(0), "INTEGER", context);
   const DataType& from = call.arg(0).type();
   types::Integer number = types::ToInteger(value, from, conversion);
   if (value.kind() == types::ValueKind::kDouble) {
     // Floating-point values are converted as signed numbers, even if the target is unsigned.
-    WarnBeyondInteger(value, from, number, conversion);
-    if (value.double_value() >= kBeyondSigned) number = {INT64_MAX, false};
+    WarnIfIntegerOverflow(value, from, number, conversion);
+    if (value.double_value() >= kSignedLimit) number = {INT64_MAX, false};
   } else if (value.kind() == types::ValueKind::kDecimal) {
     if (!call.type().is_unsigned && number.is_unsigned && number.bits < 0)
       number = {INT64_MAX, false};
-    WarnBeyondInteger(value, from, number, conversion);
+    WarnIfIntegerOverflow(value, from, number, conversion);
   }
   if (call.type().is_unsigned) {
     if (value.is_string() && number.IsNegative()) {
@@ -139,7 +139,7 @@ Value CastToInteger(const FunctionCall& call, const Value& value, EvalContext& c
 Value CastToDecimal(const FunctionCall& call, const Value& value, EvalContext& context) {
   const DataType& to = call.type();
   Decimal result = types::ToDecimal(value, call.arg(0).type(),
-                                    DocumentConversionOf(value, call.arg(0), "DECIMAL", context))
+                                    NumericConversionFor(value, call.arg(0), "DECIMAL", context))
                        .Rounded(to.scale);
   if (result.IntegerDigits() > to.precision - to.scale) {
     const auto* written = static_cast<const plan::WrittenCall*>(call.state());
@@ -156,11 +156,11 @@ Value CastToTemporal(const FunctionCall& call, const Value& value, EvalContext& 
   const DataType& from = call.arg(0).type();
   const types::ConversionContext conversion = ConversionOf(context);
   const bool truncates = (conversion.sql_mode & types::kSqlModeTimeTruncateFractional) != 0;
-  if (RefusesDocument(value, call.arg(0), context)) return Value::Null();
+  if (RejectNonTemporalJson(value, call.arg(0), context)) return Value::Null();
   if (to.id == TypeId::kTime) {
     int64_t micros;
     if (!types::ToTime(value, from, conversion, &micros)) return Value::Null();
-    if (IsNumberBeyondTime(value, from, conversion)) return Value::Null();
+    if (IsNumberOutOfTimeRange(value, from, conversion)) return Value::Null();
     return Value::Time(types::RoundTimeMicros(micros, 0, to.scale, truncates));
   }
   types::DateTime t;
@@ -235,13 +235,13 @@ Value EvalCast(const FunctionCall& call, EvalContext& context) {
     case TypeId::kDouble: {
       const Value real =
           types::ConvertToType(value, call.arg(0).type(), to,
-                               DocumentConversionOf(value, call.arg(0), "DOUBLE", context));
+                               NumericConversionFor(value, call.arg(0), "DOUBLE", context));
       if (!std::isfinite(real.double_value())) ThrowOutOfRange(call, context, "DOUBLE");
       return real;
     }
     default:
       return types::ConvertToType(value, call.arg(0).type(), to,
-                                  DocumentConversionOf(value, call.arg(0), "DOUBLE", context));
+                                  NumericConversionFor(value, call.arg(0), "DOUBLE", context));
   }
 }
 

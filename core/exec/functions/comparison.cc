@@ -24,15 +24,15 @@ bool MayMeanYear(const Expression& expression) {
 
 /// Returns true if `expression` consists only of literals from the statement text, including
 /// literals that the plan cache has replaced with parameters.
-bool IsWrittenOut(const Expression& expression) {
+bool ConsistsOfLiterals(const Expression& expression) {
   if (const auto* constant = dynamic_cast<const plan::ConstantExpr*>(&expression))
-    return IsWrittenOut(*constant->inner());
+    return ConsistsOfLiterals(*constant->inner());
   if (const auto* parameter = dynamic_cast<const plan::ParameterExpr*>(&expression))
     return parameter->example() != nullptr;
   const auto* call = dynamic_cast<const FunctionCall*>(&expression);
   if (call == nullptr) return dynamic_cast<const LiteralExpr*>(&expression) != nullptr;
   return call->IsConstant() && std::ranges::all_of(call->args(), [](const Expression* arg) {
-           return IsWrittenOut(*arg);
+           return ConsistsOfLiterals(*arg);
          });
 }
 
@@ -71,7 +71,7 @@ const types::Collation* Comparison::SharedCollation(const FunctionCall& call, Bi
                                                     const types::Collation** all) {
   if (*all != nullptr) return *all;
   uint8_t coercibility;
-  return *all = AgreeOnCollation(call, 0, call.args().size(), context, &coercibility,
+  return *all = AggregateCollations(call, 0, call.args().size(), context, &coercibility,
                                  CollationUse::kComparison);
 }
 
@@ -81,7 +81,7 @@ Comparison::Comparison(const FunctionCall& call, size_t a, size_t b, BindContext
   kind_ = types::CompareKindOf(*x_type_, *y_type_);
   if (kind_ == CompareKind::kDatetime || kind_ == CompareKind::kTime) {
     const Expression& text = x_type_->IsString() ? call.arg(a) : call.arg(b);
-    strict_dates_ = text.type().IsString() && IsWrittenOut(text);
+    strict_dates_ = text.type().IsString() && ConsistsOfLiterals(text);
   }
   // A computed TIME is compared with a string as a string. A TIME column is too, unless the string
   // is a constant.
@@ -117,8 +117,8 @@ Comparison::Comparison(const FunctionCall& call, size_t a, size_t b, BindContext
                                         is_decimal_and_text(call.arg(b), call.arg(a)))) {
     kind_ = CompareKind::kDecimal;
   }
-  y_beside_year_ = x_type_->id == TypeId::kYear && MayMeanYear(call.arg(b));
-  x_beside_year_ = y_type_->id == TypeId::kYear && MayMeanYear(call.arg(a));
+  y_is_year_constant_ = x_type_->id == TypeId::kYear && MayMeanYear(call.arg(b));
+  x_is_year_constant_ = y_type_->id == TypeId::kYear && MayMeanYear(call.arg(a));
   auto is_integer = [](const DataType& type) {
     return type.IsInteger() || type.id == TypeId::kYear || type.id == TypeId::kBit;
   };
@@ -134,7 +134,7 @@ Comparison::Comparison(const FunctionCall& call, size_t a, size_t b, BindContext
   // column that displays as 1.2345 equals 1.2345.
   const int decimals = std::min(FixedDecimals(call.arg(a)), FixedDecimals(call.arg(b)));
   if (kind_ == CompareKind::kDouble && decimals >= 0)
-    same_below_ = 0.5 * std::pow(10, -std::max(x_type_->scale, y_type_->scale));
+    tolerance_ = 0.5 * std::pow(10, -std::max(x_type_->scale, y_type_->scale));
   if (kind_ != CompareKind::kString) return;
   const types::Collation* pair = nullptr;
   collation_ = SharedCollation(call, context, all != nullptr ? all : &pair);
@@ -149,10 +149,10 @@ Comparison::Comparison(const FunctionCall& call, size_t a, size_t b, BindContext
 int Comparison::CompareMixed(const Value& x, const Value& y, EvalContext& context) const {
   types::ConversionContext conversion = ConversionOf(context);
   if (quiet_) conversion.diagnostics = nullptr;
-  if (x_beside_year_ || y_beside_year_) {
+  if (x_is_year_constant_ || y_is_year_constant_) {
     const auto year =
-        x_beside_year_ ? YearOf(x, *x_type_, conversion) : YearOf(y, *y_type_, conversion);
-    if (year && x_beside_year_)
+        x_is_year_constant_ ? YearOf(x, *x_type_, conversion) : YearOf(y, *y_type_, conversion);
+    if (year && x_is_year_constant_)
       return types::CompareIntegers({*year, false}, {y.int_value(), false});
     if (year) return types::CompareIntegers({x.int_value(), false}, {*year, false});
   }
@@ -169,10 +169,10 @@ int Comparison::CompareMixed(const Value& x, const Value& y, EvalContext& contex
                            : types::CompareIntegers(other, number);
     }
   }
-  if (same_below_ > 0) {
+  if (tolerance_ > 0) {
     const double difference =
         types::ToDouble(x, *x_type_, conversion) - types::ToDouble(y, *y_type_, conversion);
-    if (std::abs(difference) < same_below_) return 0;
+    if (std::abs(difference) < tolerance_) return 0;
     return difference < 0 ? -1 : 1;
   }
   return types::CompareAs(kind_, x, *x_type_, y, *y_type_, collation_, conversion, strict_dates_);

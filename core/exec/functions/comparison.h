@@ -29,7 +29,7 @@ class Comparison {
   /// than `y`. Neither value may be NULL.
   int Compare(const types::Value& x, const types::Value& y, EvalContext& context) const {
     const bool integers = x.kind() == types::ValueKind::kInt && y.kind() == types::ValueKind::kInt;
-    if (integers && !x_beside_year_ && !y_beside_year_) {
+    if (integers && !x_is_year_constant_ && !y_is_year_constant_) {
       return x.int_value() < y.int_value() ? -1 : x.int_value() > y.int_value();
     }
     if (same_charset_ && x.is_string() && y.is_string())
@@ -45,16 +45,16 @@ class Comparison {
   /// Forces the values to be compared as datetimes, regardless of their types.
   void CompareDates() {
     kind_ = types::CompareKind::kDatetime;
-    same_below_ = 0;
+    tolerance_ = 0;
     same_charset_ = false;
   }
   /// Makes a constant string that is not a valid date cause a warning instead of an error. Such a
   /// string sorts before all dates.
-  void TakeAnyText() { strict_dates_ = false; }
+  void AllowInvalidDates() { strict_dates_ = false; }
   /// Forces the values to be compared as doubles, regardless of their types.
   void CompareNumbers() {
     kind_ = types::CompareKind::kDouble;
-    same_below_ = 0;
+    tolerance_ = 0;
     same_charset_ = false;
   }
   types::CompareKind kind() const { return kind_; }
@@ -78,11 +78,11 @@ class Comparison {
   /// as a number.
   bool quiet_ = false;
   /// Doubles that differ by less than this are equal. Zero means an exact comparison.
-  double same_below_ = 0;
+  double tolerance_ = 0;
   // True if the operand is a constant that is compared with a YEAR value. It is then interpreted as
   // a year: 99 means 1999, and '0' means 2000.
-  bool x_beside_year_ = false;
-  bool y_beside_year_ = false;
+  bool x_is_year_constant_ = false;
+  bool y_is_year_constant_ = false;
 };
 
 /// The comparisons that a call performs. By default, element i compares the first argument with

@@ -47,7 +47,7 @@ void BindCompareFirst(FunctionCall& call, BindContext& context) {
 // warn, whereas the binary operators fail.
 std::unique_ptr<ComparisonState> CompareWithList(const FunctionCall& call, BindContext& context) {
   auto state = CompareFirst(call, context);
-  for (Comparison& comparison : state->comparisons) comparison.TakeAnyText();
+  for (Comparison& comparison : state->comparisons) comparison.AllowInvalidDates();
   return state;
 }
 
@@ -197,16 +197,16 @@ struct ExtremeState : CallState {
 void BindExtreme(FunctionCall& call, BindContext& context) {
   std::vector<const types::DataType*> all;
   auto state = std::make_unique<ExtremeState>();
-  bool beside_year = false;
+  bool has_year = false;
   for (const Expression* arg : call.args()) {
     all.push_back(&arg->type());
-    beside_year |= arg->type().id == types::TypeId::kYear;
+    has_year |= arg->type().id == types::TypeId::kYear;
     state->fsp = std::max(state->fsp, FspOf(call, all.size() - 1));
     if (!arg->type().IsTemporal() || arg->type().id == types::TypeId::kTime) continue;
     state->by_date = true;
     state->has_time |= arg->type().id != types::TypeId::kDate;
   }
-  state->by_date = state->by_date && !beside_year;  // With a YEAR, dates compare as strings.
+  state->by_date = state->by_date && !has_year;  // With a YEAR, dates compare as strings.
   types::DataType type = types::CommonType(all);
   type.nullable = AnyNullable(call) || state->by_date;
   if (type.IsString()) {
@@ -267,7 +267,7 @@ Value ExtremeByDate(const FunctionCall& call, int direction, EvalContext& contex
   } else {
     types::AppendDate(types::PackDate(types::UnpackDatetime(best)), &text);
   }
-  return Value::String(AsciiIn(CharsetOf(call), context.arena->Copy(text), context));
+  return Value::String(EncodeAscii(CharsetOf(call), context.arena->Copy(text), context));
 }
 
 template <int direction>
@@ -303,7 +303,7 @@ Value EvalInterval(const FunctionCall& call, EvalContext& context) {
 
 void BindField(FunctionCall& call, BindContext& context) {
   BindCompareFirst(call, context);
-  BindNeverNull(call, 3);
+  BindNotNullInt(call, 3);
 }
 
 bool AllText(const FunctionCall& call) {
@@ -344,12 +344,12 @@ void BindLike(FunctionCall& call, BindContext& context) {
   if (call.args().size() > 2 && !call.arg(2).IsConstant())
     throw MakeError(ErrorCode::kWrongArguments, "ESCAPE");
   auto state = std::make_unique<LikeState>();
-  const bool backslash = context.session == nullptr || context.kept ||
+  const bool backslash = context.session == nullptr || context.in_table_definition ||
                          (context.session->sql_mode() & types::kSqlModeNoBackslashEscapes) == 0;
   state->escape = backslash ? '\\' : 0;
   uint8_t coercibility;
   state->collation =
-      AgreeOnCollation(call, 0, 2, context, &coercibility, CollationUse::kComparison);
+      AggregateCollations(call, 0, 2, context, &coercibility, CollationUse::kComparison);
   call.set_state(std::move(state));
   BindBool(call);
 }
@@ -408,7 +408,7 @@ Value EvalNumberText(const FunctionCall& call, EvalContext& context) {
     types::AppendDouble(number, types::kNotFixedScale, &text);
   }
   if (context.diagnostics->total() == warnings_before) return value;
-  return Value::String(AsciiIn(CharsetOf(call), context.arena->Copy(text), context));
+  return Value::String(EncodeAscii(CharsetOf(call), context.arena->Copy(text), context));
 }
 
 constexpr FunctionDef kComparisonTable[] = {
@@ -442,12 +442,12 @@ constexpr FunctionDef kComparisonTable[] = {
 
 }  // namespace
 
-std::optional<std::string> BeginningOfLike(const FunctionCall& like, EvalContext& context) {
+std::optional<std::string> EvalLikePrefix(const FunctionCall& like, EvalContext& context) {
   const Value pattern = like.EvalArg(1, context);
   if (pattern.is_null()) return std::nullopt;
   const auto& state = *static_cast<const LikeState*>(like.state());
   const types::Charset& charset = *state.collation->charset;
-  return types::LikeBeginning(
+  return types::LikeLiteralPrefix(
       charset, types::ToTextIn(pattern, like.arg(1).type(), charset, ConversionOf(context)),
       EscapeOf(like, state, context));
 }

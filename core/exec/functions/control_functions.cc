@@ -24,7 +24,7 @@ void BindResults(FunctionCall& call, BindContext& context, const std::vector<siz
     std::vector<Expression*> texts;
     for (const size_t i : results) texts.push_back(&call.arg(i));
     FunctionCall results_only(&call.def(), texts);
-    type.collation = AgreeOnCollation(results_only, 0, texts.size(), context, &coercibility);
+    type.collation = AggregateCollations(results_only, 0, texts.size(), context, &coercibility);
     const bool has_document = std::any_of(texts.begin(), texts.end(), [](const Expression* text) {
       return text->type().id == types::TypeId::kJson;
     });
@@ -45,14 +45,14 @@ void BindResults(FunctionCall& call, BindContext& context, const std::vector<siz
   call.set_coercibility(coercibility);
 }
 
-Value Give(const FunctionCall& call, size_t i, EvalContext& context) {
+Value EvalBranch(const FunctionCall& call, size_t i, EvalContext& context) {
   const Value value = call.EvalArg(i, context);
   const types::DataType& from = call.arg(i).type();
   if (value.is_null() || !types::NeedsConversion(from, call.type())) return value;
   return types::ConvertToType(value, from, call.type(), ConversionOf(context));
 }
 
-bool Holds(const FunctionCall& call, size_t i, EvalContext& context) {
+bool IsConditionTrue(const FunctionCall& call, size_t i, EvalContext& context) {
   const Value x = call.EvalArg(i, context);
   if (x.kind() == types::ValueKind::kInt) return x.int_value() != 0;
   if (x.kind() ==
@@ -75,14 +75,14 @@ void BindCaseWhen(FunctionCall& call, BindContext& context) {
 Value EvalCaseWhen(const FunctionCall& call, EvalContext& context) {
   const size_t count = call.args().size();
   for (size_t i = 0; i + 1 < count; i += 2) {
-    if (Holds(call, i, context)) return Give(call, i + 1, context);
+    if (IsConditionTrue(call, i, context)) return EvalBranch(call, i + 1, context);
   }
-  return count % 2 == 1 ? Give(call, count - 1, context) : Value::Null();
+  return count % 2 == 1 ? EvalBranch(call, count - 1, context) : Value::Null();
 }
 
 void BindIf(FunctionCall& call, BindContext& context) { BindResults(call, context, {1, 2}, false); }
 Value EvalIf(const FunctionCall& call, EvalContext& context) {
-  return Give(call, Holds(call, 0, context) ? 1 : 2, context);
+  return EvalBranch(call, IsConditionTrue(call, 0, context) ? 1 : 2, context);
 }
 
 void BindCoalesce(FunctionCall& call, BindContext& context) {
@@ -100,7 +100,7 @@ void BindCoalesce(FunctionCall& call, BindContext& context) {
 
 Value EvalCoalesce(const FunctionCall& call, EvalContext& context) {
   for (size_t i = 0; i < call.args().size(); ++i) {
-    const Value value = Give(call, i, context);
+    const Value value = EvalBranch(call, i, context);
     if (!value.is_null()) return value;
   }
   return Value::Null();
@@ -125,7 +125,7 @@ Value EvalNullIf(const FunctionCall& call, EvalContext& context) {
   const Value y = call.EvalArg(1, context);
   const Comparison& comparison = static_cast<const ComparisonState*>(call.state())->comparisons[0];
   if (!y.is_null() && comparison.Equal(x, y, context)) return Value::Null();
-  return Give(call, 0, context);
+  return EvalBranch(call, 0, context);
 }
 
 constexpr FunctionDef kControlTable[] = {

@@ -17,7 +17,7 @@ using types::Value;
 
 bool DigestArg(const FunctionCall& call, EvalContext& context, std::string* out) {
   std::string_view text;
-  if (!AsciiArg(call, 0, context, &text)) return false;
+  if (!Utf8Arg(call, 0, context, &text)) return false;
   const uint64_t mode = context.session->sql_mode();
   Arena arena;
   try {
@@ -35,7 +35,7 @@ bool DigestArg(const FunctionCall& call, EvalContext& context, std::string* out)
 
 void BindDigest(FunctionCall& call, BindContext& context) { BindPlainText(call, context, 64); }
 void BindDigestText(FunctionCall& call, BindContext& context) {
-  BindPlainText(call, context, kAnyTextLength);
+  BindPlainText(call, context, kUnboundedTextLength);
 }
 
 Value EvalDigestText(const FunctionCall& call, EvalContext& context) {

@@ -302,7 +302,7 @@ TEST_F(FunctionsTest, Bits) {
       "0");
 }
 
-TEST_F(FunctionsTest, JsonLooking) {
+TEST_F(FunctionsTest, JsonExtractionAndSearch) {
   const char* const document = R"({"a": 1, "b": [10, {"c": "x"}], "d": null})";
   auto doc = [&] { return Text(document); };
   EXPECT_EQ(Call("json_extract", {doc(), Text("$.a")}), "1");
@@ -331,7 +331,7 @@ TEST_F(FunctionsTest, JsonLooking) {
   EXPECT_EQ(Call("json_value", {doc(), Text("$.b[1].c"), Int(0), Null(), Int(0), Null()}), "x");
 }
 
-TEST_F(FunctionsTest, JsonMakingAndChanging) {
+TEST_F(FunctionsTest, JsonCreationAndModification) {
   EXPECT_EQ(Call("json_array", {Int(1), Text("a"), Null(), Dec("1.50")}), "[1, \"a\", null, 1.50]");
   EXPECT_EQ(Call("json_object", {Text("b"), Int(1), Text("a"), Real(2)}), "{\"a\": 2.0, \"b\": 1}");
   EXPECT_EQ(Call("json_object", {Null(), Int(1)}), "error 3158");
@@ -360,7 +360,7 @@ TEST_F(FunctionsTest, JsonMakingAndChanging) {
   EXPECT_EQ(Call("json_pretty", {Text("[1,{}]")}), "[\n  1,\n  {}\n]");
 }
 
-TEST_F(FunctionsTest, HexLiteralsAreNumbersWhereOneIsWanted) {
+TEST_F(FunctionsTest, HexLiteralsAreNumbersInNumericContext) {
   auto hex = [&](std::string_view bytes) {
     return Add({.id = TypeId::kVarbinary,
                 .is_unsigned = true,
@@ -376,7 +376,7 @@ TEST_F(FunctionsTest, HexLiteralsAreNumbersWhereOneIsWanted) {
   EXPECT_EQ(Call("cast", {hex("A")}, {.id = TypeId::kBigInt}), "65");
 }
 
-TEST_F(FunctionsTest, DatesMeetOtherTypes) {
+TEST_F(FunctionsTest, DatesWithOtherTypes) {
   EXPECT_EQ(Call("greatest", {Date("1995-05-05"), Text("10-10-10")}), "2010-10-10");
   EXPECT_EQ(Call("greatest", {Text("11"), Int(5), Int(2)}), "5");
   EXPECT_EQ(Call("=", {Date("2024-02-29"), Int(20240229)}), "1");

@@ -26,7 +26,7 @@ using GtidSet = std::map<std::string, GtidRanges>;  // Keyed by server UUID.
 
 std::string_view TakeUntil(char separator, std::string_view* text) {
   const size_t at = std::min(text->find(separator), text->size());
-  const std::string_view taken = types::WithoutBlanks(text->substr(0, at));
+  const std::string_view taken = types::TrimWhitespace(text->substr(0, at));
   text->remove_prefix(std::min(at + 1, text->size()));
   return taken;
 }
@@ -41,10 +41,10 @@ bool ReadRange(std::string_view text, GtidRange* range) {
   const std::string_view first = TakeUntil('-', &text);
   if (!ReadNumber(first, &range->first)) return false;
   range->last = range->first;
-  return text.empty() || ReadNumber(types::WithoutBlanks(text), &range->last);
+  return text.empty() || ReadNumber(types::TrimWhitespace(text), &range->last);
 }
 
-GtidRanges Joined(GtidRanges ranges) {
+GtidRanges MergeRanges(GtidRanges ranges) {
   std::sort(ranges.begin(), ranges.end(),
             [](const GtidRange& a, const GtidRange& b) { return a.first < b.first; });
   GtidRanges joined;
@@ -73,17 +73,17 @@ GtidSet ReadGtids(std::string_view text) {
       ranges.push_back(range);
     }
   }
-  for (auto& [uuid, ranges] : set) ranges = Joined(std::move(ranges));
+  for (auto& [uuid, ranges] : set) ranges = MergeRanges(std::move(ranges));
   return set;
 }
 
-GtidRanges Without(const GtidRanges& from, const GtidRanges& taken) {
+GtidRanges SubtractRanges(const GtidRanges& from, const GtidRanges& taken) {
   GtidRanges left;
   for (GtidRange range : from) {
-    for (const GtidRange& gone : taken) {
-      if (gone.last < range.first || gone.first > range.last) continue;
-      if (gone.first > range.first) left.push_back({range.first, gone.first - 1});
-      range.first = gone.last + 1;
+    for (const GtidRange& removed : taken) {
+      if (removed.last < range.first || removed.first > range.last) continue;
+      if (removed.first > range.first) left.push_back({range.first, removed.first - 1});
+      range.first = removed.last + 1;
     }
     if (range.first <= range.last) left.push_back(range);
   }
@@ -92,8 +92,8 @@ GtidRanges Without(const GtidRanges& from, const GtidRanges& taken) {
 
 GtidSet Subtract(GtidSet from, const GtidSet& taken) {
   for (auto& [uuid, ranges] : from) {
-    const auto gone = taken.find(uuid);
-    if (gone != taken.end()) ranges = Without(ranges, gone->second);
+    const auto removed = taken.find(uuid);
+    if (removed != taken.end()) ranges = SubtractRanges(ranges, removed->second);
   }
   std::erase_if(from, [](const auto& member) { return member.second.empty(); });
   return from;
@@ -112,7 +112,7 @@ std::string TextOf(const GtidSet& set) {
 
 bool GtidArgs(const FunctionCall& call, EvalContext& context, GtidSet* a, GtidSet* b) {
   std::string_view first, second;
-  if (!AsciiArg(call, 0, context, &first) || !AsciiArg(call, 1, context, &second)) return false;
+  if (!Utf8Arg(call, 0, context, &first) || !Utf8Arg(call, 1, context, &second)) return false;
   *a = ReadGtids(first);
   *b = ReadGtids(second);
   return true;

@@ -132,7 +132,7 @@ std::optional<Uuid> ParseUuid(string_view text) {
 
 Value EvalIsUuid(const FunctionCall& call, EvalContext& context) {
   string_view text;
-  if (!AsciiArg(call, 0, context, &text)) return Value::Null();
+  if (!Utf8Arg(call, 0, context, &text)) return Value::Null();
   return Value::Bool(ParseUuid(text).has_value());
 }
 
@@ -155,7 +155,7 @@ std::string SwapUuid(string_view bytes, bool to_stored) {
 Value EvalUuidToBin(const FunctionCall& call, EvalContext& context) {
   string_view text;
   int64_t swap = 0;
-  if (!AsciiArg(call, 0, context, &text)) return Value::Null();
+  if (!Utf8Arg(call, 0, context, &text)) return Value::Null();
   if (call.args().size() > 1 && !IntArg(call, 1, context, &swap)) return Value::Null();
   const auto uuid = ParseUuid(text);
   if (!uuid) throw MakeError(ErrorCode::kWrongValueForType, "string", text, "uuid_to_bin");
@@ -257,9 +257,9 @@ NamedLocks& Locks() {
   return locks;
 }
 
-bool LockName(const FunctionCall& call, EvalContext& context, std::string* name) {
+bool LockNameArg(const FunctionCall& call, EvalContext& context, std::string* name) {
   string_view text;
-  if (!AsciiArg(call, 0, context, &text) || text.empty() || text.size() > 64) {
+  if (!Utf8Arg(call, 0, context, &text) || text.empty() || text.size() > 64) {
     throw MakeError(ErrorCode::kUserLockWrongName, text);
   }
   name->clear();
@@ -270,7 +270,7 @@ bool LockName(const FunctionCall& call, EvalContext& context, std::string* name)
 Value EvalGetLock(const FunctionCall& call, EvalContext& context) {
   std::string name;
   double seconds;
-  LockName(call, context, &name);
+  LockNameArg(call, context, &name);
   if (!DoubleArg(call, 1, context, &seconds)) seconds = 0;
   const uint64_t owner = context.session->connection_id().value();
   // A negative timeout means an infinite wait.
@@ -285,20 +285,20 @@ Value EvalGetLock(const FunctionCall& call, EvalContext& context) {
 
 Value EvalReleaseLock(const FunctionCall& call, EvalContext& context) {
   std::string name;
-  LockName(call, context, &name);
+  LockNameArg(call, context, &name);
   const int released = Locks().Unlock(name, context.session->connection_id().value());
   return released < 0 ? Value::Null() : Value::Int(released);
 }
 
 Value EvalIsFreeLock(const FunctionCall& call, EvalContext& context) {
   std::string name;
-  LockName(call, context, &name);
+  LockNameArg(call, context, &name);
   return Value::Bool(Locks().Owner(name) == 0);
 }
 
 Value EvalIsUsedLock(const FunctionCall& call, EvalContext& context) {
   std::string name;
-  LockName(call, context, &name);
+  LockNameArg(call, context, &name);
   const uint64_t owner = Locks().Owner(name);
   return owner == 0 ? Value::Null() : Value::Uint(owner);
 }
@@ -326,13 +326,13 @@ void BindFile(FunctionCall& call, BindContext&) { BindBinary(call, UINT32_MAX); 
 /// Evaluates LOAD_FILE. Returns NULL if the file cannot be read, including for lack of privileges.
 Value EvalLoadFile(const FunctionCall& call, EvalContext& context) {
   string_view name;
-  if (!AsciiArg(call, 0, context, &name)) return Value::Null();
+  if (!Utf8Arg(call, 0, context, &name)) return Value::Null();
   std::string contents;
   try {
     ServerFileReader file(ServerFilePath(*context.session, name));
     for (std::string piece = file.Next(); !piece.empty(); piece = file.Next()) {
       contents += piece;
-      if (TooLong(call, context, contents.size())) return Value::Null();
+      if (ExceedsMaxPacket(call, context, contents.size())) return Value::Null();
     }
   } catch (const SqlError& error) {
     const ErrorCode code = error.code();
@@ -346,28 +346,28 @@ Value EvalLoadFile(const FunctionCall& call, EvalContext& context) {
 
 void BindUnsigned(FunctionCall& call, BindContext&) { BindBigInt(call, true); }
 void BindSigned(FunctionCall& call, BindContext&) { BindBigInt(call, false); }
-void BindOne(FunctionCall& call, BindContext&) { BindNullableInt(call, 1); }
+void BindNullableFlag(FunctionCall& call, BindContext&) { BindNullableInt(call, 1); }
 void BindNullableUnsigned(FunctionCall& call, BindContext&) { BindNullableInt(call, 21, true); }
 void BindBytes16(FunctionCall& call, BindContext&) { BindBinary(call, 16); }
 
 constexpr FunctionDef kMiscTable[] = {
     {"any_value", 1, 1, BindAsFirst, EvalAnyValue},
     {"aurora_version", 0, 0, BindName<60>, EvalAuroraVersion, false},
-    {"benchmark", 2, 2, BindOne, EvalBenchmark, false},
+    {"benchmark", 2, 2, BindNullableFlag, EvalBenchmark, false},
     {"bin_to_uuid", 1, 2, BindUuidText, EvalBinToUuid},
     {"connection_id", 0, 0, BindUnsigned, EvalConnectionId, false},
     {"current_user", 0, 0, BindName<288>, EvalCurrentUser, false},
     {"database", 0, 0, BindName<34>, EvalDatabase, false},
     {"found_rows", 0, 0, BindSigned, EvalFoundRows, false},
-    {"get_lock", 2, 2, BindOne, EvalGetLock, false},
-    {"is_free_lock", 1, 1, BindOne, EvalIsFreeLock, false},
+    {"get_lock", 2, 2, BindNullableFlag, EvalGetLock, false},
+    {"is_free_lock", 1, 1, BindNullableFlag, EvalIsFreeLock, false},
     {"is_used_lock", 1, 1, BindNullableUnsigned, EvalIsUsedLock, false},
     {"is_uuid", 1, 1, BindIsUuid, EvalIsUuid},
     {"last_insert_id", 0, 1, BindUnsigned, EvalLastInsertId, false},
     {"load_file", 1, 1, BindFile, EvalLoadFile, false},
     {"name_const", 2, 2, BindNameConst, EvalNameConst},
     {"release_all_locks", 0, 0, BindUnsigned, EvalReleaseAllLocks, false},
-    {"release_lock", 1, 1, BindOne, EvalReleaseLock, false},
+    {"release_lock", 1, 1, BindNullableFlag, EvalReleaseLock, false},
     {"row_count", 0, 0, BindSigned, EvalRowCount, false},
     {"schema", 0, 0, BindName<34>, EvalDatabase, false},
     {"session_user", 0, 0, BindName<288>, EvalUser, false},

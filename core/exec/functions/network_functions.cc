@@ -36,7 +36,7 @@ std::string AddressBytes(std::string_view text) {
 
 Value EvalInet6Aton(const FunctionCall& call, EvalContext& context) {
   std::string_view text;
-  if (!AsciiArg(call, 0, context, &text)) return Value::Null();
+  if (!Utf8Arg(call, 0, context, &text)) return Value::Null();
   const std::string bytes = AddressBytes(text);
   if (!bytes.empty()) return TextResult(context, bytes);
   WarnWrongArgument(call, context);
@@ -58,13 +58,13 @@ Value EvalInet6Ntoa(const FunctionCall& call, EvalContext& context) {
 Value EvalIsIpv6(const FunctionCall& call, EvalContext& context) {
   std::string_view text;
   if (IsNumber(call, 0)) return Value::Bool(false);
-  if (!AsciiArg(call, 0, context, &text)) return Value::Null();
+  if (!Utf8Arg(call, 0, context, &text)) return Value::Null();
   return Value::Bool(AddressBytes(text).size() == 16);
 }
 
 // Returns true if the IPv6 address `bytes` embeds an IPv4 address: its first 80 bits are zero and
 // the next 16 bits equal `marker`.
-bool CarriesIpv4(std::string_view bytes, std::string_view marker) {
+bool EmbedsIpv4(std::string_view bytes, std::string_view marker) {
   return bytes.size() == 16 &&
          bytes.substr(0, 10) == std::string_view("\0\0\0\0\0\0\0\0\0\0", 10) &&
          bytes.substr(10, 2) == marker;
@@ -72,12 +72,12 @@ bool CarriesIpv4(std::string_view bytes, std::string_view marker) {
 
 Value EvalIsIpv4Mapped(const FunctionCall& call, EvalContext& context) {
   std::string_view bytes;
-  return Value::Bool(BytesArg(call, 0, context, &bytes) && CarriesIpv4(bytes, "\xFF\xFF"));
+  return Value::Bool(BytesArg(call, 0, context, &bytes) && EmbedsIpv4(bytes, "\xFF\xFF"));
 }
 
 Value EvalIsIpv4Compat(const FunctionCall& call, EvalContext& context) {
   std::string_view bytes;
-  if (!BytesArg(call, 0, context, &bytes) || !CarriesIpv4(bytes, std::string_view("\0\0", 2)))
+  if (!BytesArg(call, 0, context, &bytes) || !EmbedsIpv4(bytes, std::string_view("\0\0", 2)))
     return Value::Bool(false);
   // The addresses :: and ::1 are not IPv4-compatible addresses.
   return Value::Bool(bytes.substr(12, 3) != std::string_view("\0\0\0", 3) ||
@@ -93,7 +93,7 @@ const types::Collation& WeightCollation(const FunctionCall& call) {
 }
 
 void BindWeightString(FunctionCall& call, BindContext&) {
-  constexpr uint64_t kShortest = 8;
+  constexpr uint64_t kMinLength = 8;
   EvalContext none;
   const int64_t length = call.arg(1).Eval(none).int_value();
   const int64_t bytes = call.arg(3).Eval(none).int_value();
@@ -102,7 +102,7 @@ void BindWeightString(FunctionCall& call, BindContext&) {
   if (as_binary && length >= 0) return BindBinary(call, static_cast<uint64_t>(length));
   // Use MySQL's estimate: it counts each byte as a character, and AS CHAR(n) never reduces it.
   const uint64_t chars = std::max<uint64_t>(ArgBytes(call, 0), std::max<int64_t>(length, 0));
-  BindBinary(call, std::max(chars * WeightCollation(call).WeightBytes(), kShortest));
+  BindBinary(call, std::max(chars * WeightCollation(call).WeightBytes(), kMinLength));
 }
 
 // Returns the weight string of a date or time: its packed integer form, encoded so that the bytes
@@ -143,12 +143,12 @@ Value EvalWeightString(const FunctionCall& call, EvalContext& context) {
   }
   std::string weights, space;
   collation.AppendWeights(text, &weights);
-  collation.AppendWeights(AsciiIn(*collation.charset, " ", context), &space);
+  collation.AppendWeights(EncodeAscii(*collation.charset, " ", context), &space);
   if (!collation.pad_space) missing = 0;
   const size_t limit = context.session->UnsignedVariable("max_allowed_packet");
   for (; missing > 0 && weights.size() < limit; --missing) weights += space;
   if (bytes >= 0) {
-    if (TooLong(call, context, static_cast<uint64_t>(bytes))) return Value::Null();
+    if (ExceedsMaxPacket(call, context, static_cast<uint64_t>(bytes))) return Value::Null();
     while (weights.size() < static_cast<size_t>(bytes)) weights += space;
     weights.resize(static_cast<size_t>(bytes));
   }
@@ -171,8 +171,8 @@ void BindQuantity(FunctionCall& call, BindContext&) { BindSystemText(call, 11); 
 
 /// Formats `value` with two decimals and a unit. Large values use scientific notation.
 std::string QuantityText(double value, const char* unit) {
-  constexpr double kLong = 100'000;
-  return std::abs(value) >= kLong ? fmt::format("{:.2e} {}", value, unit)
+  constexpr double kScientificThreshold = 100'000;
+  return std::abs(value) >= kScientificThreshold ? fmt::format("{:.2e} {}", value, unit)
                                   : fmt::format("{:.2f} {}", value, unit);
 }
 
@@ -204,8 +204,8 @@ Value EvalFormatPicoTime(const FunctionCall& call, EvalContext& context) {
 }
 
 void BindRoles(FunctionCall& call, BindContext& context) {
-  BindSystemText(call, kAnyTextLength);
-  SetNeverNull(call, context);
+  BindSystemText(call, kUnboundedTextLength);
+  SetNotNullUnlessStrict(call, context);
 }
 void BindIcuVersion(FunctionCall& call, BindContext& context) { BindPlainText(call, context, 64); }
 Value EvalIcuVersion(const FunctionCall&, EvalContext& context) {
@@ -220,7 +220,7 @@ Value EvalCurrentRole(const FunctionCall&, EvalContext& context) {
 
 constexpr FunctionDef kNetworkTable[] = {
     {"current_role", 0, 0, BindRoles, EvalCurrentRole},
-    {"format_bytes", 1, 1, NullOfNull<BindQuantity>, EvalFormatBytes},
+    {"format_bytes", 1, 1, NullIfArgNull<BindQuantity>, EvalFormatBytes},
     {"format_pico_time", 1, 1, BindQuantity, EvalFormatPicoTime},
     {"icu_version", 0, 0, BindIcuVersion, EvalIcuVersion},
     {"inet6_aton", 1, 1, BindAddress, EvalInet6Aton},

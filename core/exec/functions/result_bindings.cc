@@ -29,12 +29,12 @@ namespace {
 // Sets a nullable string result type. `length` is capped at `max_bytes` bytes, because a length
 // that was computed as a sum or product can be very large.
 void SetText(FunctionCall& call, const Collation* collation, uint64_t length, uint8_t coercibility,
-             uint64_t most = kAnyTextLength) {
+             uint64_t max_bytes = kUnboundedTextLength) {
   DataType type;
   type.collation = collation;
   const bool binary = collation->IsBinary();
   const uint64_t width = collation->charset->mbmaxlen;
-  if (length != kAnyTextLength) length = std::min(length, most / width);
+  if (length != kUnboundedTextLength) length = std::min(length, max_bytes / width);
   const uint64_t bytes = length * width;
   if (bytes <= 65535) {
     type.id = binary ? TypeId::kVarbinary : TypeId::kVarchar;
@@ -43,7 +43,7 @@ void SetText(FunctionCall& call, const Collation* collation, uint64_t length, ui
   } else {
     type.id = binary ? TypeId::kLongBlob : TypeId::kLongText;
   }
-  type.length = static_cast<uint32_t>(std::min(length, kLongestMadeText));
+  type.length = static_cast<uint32_t>(std::min(length, kMaxComputedTextLength));
   type.nullable = true;
   call.set_type(type);
   call.set_coercibility(coercibility);
@@ -79,34 +79,34 @@ void SetStrictNulls(FunctionCall& call, BindContext& context, bool nullable) {
 
 }  // namespace
 
-void SetTextNulls(FunctionCall& call, BindContext& context) {
+void SetTextNullability(FunctionCall& call, BindContext& context) {
   SetStrictNulls(call, context, AnyNullable(call));
 }
-void SetNeverNull(FunctionCall& call, BindContext& context) {
+void SetNotNullUnlessStrict(FunctionCall& call, BindContext& context) {
   SetStrictNulls(call, context, false);
 }
 
 void BindText(FunctionCall& call, BindContext& context, TextMeasure length, size_t from,
               size_t to) {
   uint8_t coercibility;
-  const Collation* collation = AgreeOnCollation(call, from, to, context, &coercibility);
+  const Collation* collation = AggregateCollations(call, from, to, context, &coercibility);
   SetText(call, collation, length(call, collation->IsBinary() ? ArgBytes : ArgLength),
           coercibility);
-  SetTextNulls(call, context);
+  SetTextNullability(call, context);
 }
 
 void BindTextLike(FunctionCall& call, BindContext& context, size_t text, uint64_t length) {
   uint8_t coercibility;
-  const Collation* collation = AgreeOnCollation(call, text, text + 1, context, &coercibility);
+  const Collation* collation = AggregateCollations(call, text, text + 1, context, &coercibility);
   SetText(call, collation, length, coercibility);
-  SetTextNulls(call, context);
+  SetTextNullability(call, context);
 }
 
-void BindPartOf(FunctionCall& call, BindContext& context, size_t text, uint64_t length) {
+void BindSubstringType(FunctionCall& call, BindContext& context, size_t text, uint64_t length) {
   uint8_t coercibility;
-  const Collation* collation = AgreeOnCollation(call, text, text + 1, context, &coercibility);
+  const Collation* collation = AggregateCollations(call, text, text + 1, context, &coercibility);
   SetText(call, collation, length, coercibility, UINT64_MAX);
-  SetTextNulls(call, context);
+  SetTextNullability(call, context);
 }
 
 void BindSystemText(FunctionCall& call, uint64_t length) {
@@ -133,7 +133,7 @@ void BindNullableInt(FunctionCall& call, uint32_t length, bool is_unsigned) {
   BindInt(call, length, is_unsigned);
   SetNullable(call);
 }
-void BindNeverNull(FunctionCall& call, uint32_t length, bool is_unsigned) {
+void BindNotNullInt(FunctionCall& call, uint32_t length, bool is_unsigned) {
   BindInt(call, length, is_unsigned);
   DataType type = call.type();
   type.nullable = false;
@@ -151,9 +151,9 @@ void BindBool(FunctionCall& call) {
 void BindDouble(FunctionCall& call) { SetNumber(call, TypeId::kDouble, 23, false); }
 
 uint64_t TextLength(const DataType& type) {
-  constexpr uint64_t kLongestDouble = 22;
+  constexpr uint64_t kMaxDoubleLength = 22;
   if (type.id == TypeId::kNull) return 0;
-  if (type.id == TypeId::kDouble) return kLongestDouble;
+  if (type.id == TypeId::kDouble) return kMaxDoubleLength;
   if (type.IsString()) return type.length;
   return types::DisplayLength(type);
 }

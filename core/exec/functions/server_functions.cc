@@ -44,7 +44,7 @@ Value EvalThread(const FunctionCall& call, EvalContext& context) {
 
 Value EvalStrength(const FunctionCall& call, EvalContext& context) {
   std::string_view password;
-  if (!AsciiArg(call, 0, context, &password)) return Value::Null();
+  if (!Utf8Arg(call, 0, context, &password)) return Value::Null();
   return Value::Int(PasswordStrength(*context.session, password));
 }
 

@@ -68,14 +68,14 @@ std::unique_ptr<Cursor> NewPlainCursor(const PlanNode& node, Execution& executio
 void DeepCopySlots(const RowBatch& from, uint32_t from_row, RowBatch* to, uint32_t to_row,
                    uint32_t begin, uint32_t end) {
   for (uint32_t s = begin; s < end; s++)
-    to->at(s, to_row) = Keep(from.at(s, from_row), to->arena());
+    to->at(s, to_row) = RetainValue(from.at(s, from_row), to->arena());
 }
 
 void FilterBatch(const std::vector<Expression*>& filters, EvalContext& context, RowBatch* batch,
                  uint32_t begin, uint32_t end, std::vector<uint64_t>* numbers) {
   if (filters.empty()) return;
   context.batch = batch;
-  uint32_t kept = 0;
+  uint32_t output_rows = 0;
   for (uint32_t row = 0; row < batch->rows(); row++) {
     context.row = row;
     bool pass = true;
@@ -86,11 +86,11 @@ void FilterBatch(const std::vector<Expression*>& filters, EvalContext& context, 
       }
     }
     if (!pass) continue;
-    if (kept != row) CopySlots(*batch, row, batch, kept, begin, end);
-    if (numbers != nullptr) (*numbers)[kept] = (*numbers)[row];
-    kept++;
+    if (output_rows != row) CopySlots(*batch, row, batch, output_rows, begin, end);
+    if (numbers != nullptr) (*numbers)[output_rows] = (*numbers)[row];
+    output_rows++;
   }
-  batch->set_rows(kept);
+  batch->set_rows(output_rows);
 }
 
 }  // namespace sixfold::exec

@@ -23,7 +23,7 @@ class DistinctCursor final : public Cursor {
         batch_(op.width) {}
 
   void Open(const EvalContext* outer) override {
-    Forget();
+    ClearHashTable();
     pending_.clear();
     depth_ = 0;
     source_ = {};
@@ -34,14 +34,14 @@ class DistinctCursor final : public Cursor {
   RowBatch* Next() override {
     while (RowBatch* batch = NextInput()) {
       execution_.session().CheckInterrupted();
-      uint32_t kept = 0;
+      uint32_t output_rows = 0;
       for (uint32_t row = 0; row < batch->rows(); row++) {
         if (!IsNew(batch, row)) continue;
-        if (kept != row) CopySlots(*batch, row, batch, kept, 0, op_.width);
-        kept++;
+        if (output_rows != row) CopySlots(*batch, row, batch, output_rows, 0, op_.width);
+        output_rows++;
       }
-      batch->set_rows(kept);
-      if (kept > 0) return batch;
+      batch->set_rows(output_rows);
+      if (output_rows > 0) return batch;
     }
     return nullptr;
   }
@@ -53,7 +53,7 @@ class DistinctCursor final : public Cursor {
     return ordinals;
   }
 
-  void Forget() {
+  void ClearHashTable() {
     seen_.Clear();
     index_.Clear();
     spilled_ = nullptr;
@@ -62,21 +62,21 @@ class DistinctCursor final : public Cursor {
   /// Returns the child's batches, followed by those of each spilled partition in turn.
   RowBatch* NextInput() {
     while (true) {
-      RowBatch* batch = source_.of == nullptr ? child_->Next() : NextOfPart();
+      RowBatch* batch = source_.partitions == nullptr ? child_->Next() : NextOfPart();
       if (batch != nullptr) return batch;
       if (spilled_ != nullptr) AddPending(spilled_, &pending_);
       spilled_ = nullptr;
       if (pending_.empty()) return nullptr;
-      Forget();
+      ClearHashTable();
       source_ = pending_.back();
       pending_.pop_back();
-      depth_ = source_.of->depth() + 1;
-      source_.of->part(source_.part).Rewind();
+      depth_ = source_.partitions->depth() + 1;
+      source_.partitions->part(source_.part).Rewind();
     }
   }
 
   RowBatch* NextOfPart() {
-    return source_.of->part(source_.part).Next(&batch_) ? &batch_ : nullptr;
+    return source_.partitions->part(source_.part).Next(&batch_) ? &batch_ : nullptr;
   }
 
   bool IsNew(RowBatch* batch, uint32_t row) {

@@ -20,20 +20,20 @@ class ProfiledCursor final : public Cursor {
     first_ = true;
     const uint64_t begin = clock_.MonotonicNanos();
     cursor_->Open(outer);
-    Took(begin);
+    RecordElapsed(begin);
   }
 
   RowBatch* Next() override {
     const uint64_t begin = clock_.MonotonicNanos();
     RowBatch* batch = cursor_->Next();
-    Took(begin);
+    RecordElapsed(begin);
     first_ = false;
     if (batch != nullptr) profile_.rows += batch->rows();
     return batch;
   }
 
  private:
-  void Took(uint64_t begin) {
+  void RecordElapsed(uint64_t begin) {
     const uint64_t ns = clock_.MonotonicNanos() - begin;
     profile_.total_ns += ns;
     if (first_) profile_.first_ns += ns;

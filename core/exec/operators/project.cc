@@ -15,7 +15,7 @@ class ProjectCursor final : public Cursor {
   void Open(const EvalContext* outer) override {
     outer_ = outer;
     done_ = false;
-    given_ = 0;
+    rows_returned_ = 0;
     if (child_ != nullptr) child_->Open(outer);
   }
 
@@ -32,7 +32,7 @@ class ProjectCursor final : public Cursor {
     for (uint32_t row = 0; row < rows; row++) {
       context.row = row;
       // Warnings report this row number.
-      if (outer_ == nullptr) context.diagnostics->set_row(++given_);
+      if (outer_ == nullptr) context.diagnostics->set_row(++rows_returned_);
       for (uint32_t c = 0; c < op_.output.size(); c++)
         batch_.at(c, row) = op_.output[c]->Eval(context);
     }
@@ -56,7 +56,7 @@ class ProjectCursor final : public Cursor {
   std::unique_ptr<Cursor> child_;
   RowBatch batch_;
   const EvalContext* outer_ = nullptr;
-  uint64_t given_ = 0;  // The number of rows returned so far.
+  uint64_t rows_returned_ = 0;  // The number of rows returned so far.
   bool done_ = false;
 };
 

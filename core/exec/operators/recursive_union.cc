@@ -91,11 +91,11 @@ class RecursiveUnionCursor final : public Cursor {
 
   /// Converts a value from a recursive part to the column type that the seed query determined. This
   /// can fail with errors such as ER_DATA_TOO_LONG (1406).
-  Value Fitted(const Value& value, uint32_t column) {
+  Value FitToColumn(const Value& value, uint32_t column) {
     const types::DataType &from = (*source_types_)[column], &to = op_.types[column];
     if (value.is_null() || source_ == seed_.get() || to.id == types::TypeId::kNull) return value;
     const types::ConversionContext conversion = execution_.Conversion(batch_.arena());
-    if (!op_.columns[column].any_size)
+    if (!op_.columns[column].has_unknown_size)
       return StoreValue(value, from, to, op_.columns[column].name, {.conversion = conversion});
     return from.id == to.id && from.collation == to.collation
                ? value
@@ -108,7 +108,7 @@ class RecursiveUnionCursor final : public Cursor {
     uint32_t rows = 0;
     for (uint32_t r = 0; r < from.rows(); r++) {
       for (uint32_t c = 0; c < Width(); c++) {
-        row_[c] = Fitted(from.at(c, r), c);
+        row_[c] = FitToColumn(from.at(c, r), c);
         batch_.at(c, rows) = row_[c];
       }
       if (!op_.distinct || IsNew()) rows++;

@@ -32,7 +32,7 @@ class SetOperationCursor final : public Cursor {
 
   void Open(const EvalContext* outer) override {
     outer_ = outer;
-    Forget();
+    ClearHashTable();
     pending_.clear();
     source_ = {};
     on_right_ = false;
@@ -55,7 +55,7 @@ class SetOperationCursor final : public Cursor {
 
  private:
   /// The spilled rows of both inputs. When used as a source, `part` selects one partition.
-  struct Parted {
+  struct SpilledInputs {
     std::shared_ptr<SpillPartitions> left, right;  // `right` is null if no right rows were spilled.
     uint32_t part = 0;
   };
@@ -68,7 +68,7 @@ class SetOperationCursor final : public Cursor {
     return ordinals;
   }
 
-  void Forget() {
+  void ClearHashTable() {
     rows_.Clear();
     index_.Clear();
     counts_.clear();
@@ -91,7 +91,7 @@ class SetOperationCursor final : public Cursor {
     }
     spilled_ = {};
     if (pending_.empty()) return false;
-    Forget();
+    ClearHashTable();
     source_ = std::move(pending_.back());
     pending_.pop_back();
     source_.left->part(source_.part).Rewind();
@@ -160,20 +160,20 @@ class SetOperationCursor final : public Cursor {
   }
 
   void Select() {
-    uint32_t kept = 0;
+    uint32_t output_rows = 0;
     for (uint32_t row = 0; row < batch_.rows(); row++) {
       const uint64_t hash = TakeKey(row);
       const uint32_t at = index_.Find(key_.data(), hash);
-      if (!(at == HashIndex::kNone ? WantsNew(hash, row) : WantsKnown(at))) continue;
-      if (kept != row) CopySlots(batch_, row, &batch_, kept, 0, Width());
-      kept++;
+      if (!(at == HashIndex::kNone ? AcceptUnseenRow(hash, row) : AcceptSeenRow(at))) continue;
+      if (output_rows != row) CopySlots(batch_, row, &batch_, output_rows, 0, Width());
+      output_rows++;
     }
-    batch_.set_rows(kept);
+    batch_.set_rows(output_rows);
   }
 
   /// Returns true if a left row that is not in the hash table belongs in the result. Returns false
   /// if the row is spilled, because its partition decides that later.
-  bool WantsNew(uint64_t hash, uint32_t row) {
+  bool AcceptUnseenRow(uint64_t hash, uint32_t row) {
     if (spilled_.right == nullptr) {  // The right input has no such row.
       if (op_.operation == plan::SetOperationKind::kIntersect) return false;
       if (op_.all) return true;
@@ -186,7 +186,7 @@ class SetOperationCursor final : public Cursor {
     return true;
   }
 
-  bool WantsKnown(uint32_t at) {
+  bool AcceptSeenRow(uint32_t at) {
     if (IsUnion()) return false;
     const bool in_right = counts_[at] > 0;
     if (op_.all) {
@@ -206,9 +206,9 @@ class SetOperationCursor final : public Cursor {
   std::vector<int64_t> counts_;
   std::vector<bool> emitted_;
   std::vector<Value> key_;
-  Parted spilled_;
-  std::vector<Parted> pending_;
-  Parted source_;  // `left` is null while the children are being read.
+  SpilledInputs spilled_;
+  std::vector<SpilledInputs> pending_;
+  SpilledInputs source_;  // `left` is null while the children are being read.
   RowBatch batch_;
   const EvalContext* outer_ = nullptr;
   bool on_right_ = false;

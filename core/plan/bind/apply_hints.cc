@@ -37,10 +37,10 @@ void AddHinted(const sql::OptimizerHint& hint, const std::vector<std::string>& i
 }
 
 /// Returns the block's tables for a name in FROM. A merged view can stand for several tables.
-TableMask TablesBehind(const FromTable& table) {
+TableMask UnderlyingTables(const FromTable& table) {
   if (table.merged == nullptr) return table.ref->mask();
   TableMask tables = 0;
-  for (const FromTable& inner : table.merged->scope->tables) tables |= TablesBehind(inner);
+  for (const FromTable& inner : table.merged->scope->tables) tables |= UnderlyingTables(inner);
   return tables;
 }
 
@@ -48,12 +48,12 @@ TableMask TablesBehind(const FromTable& table) {
 std::vector<TableMask> HintedSequence(const sql::OptimizerHint& hint, const Scope& scope) {
   std::vector<TableMask> sequence;
   TableMask others = 0;
-  for (const FromTable& table : scope.tables) others |= TablesBehind(table);
+  for (const FromTable& table : scope.tables) others |= UnderlyingTables(table);
   for (const sql::HintedTable& named : hint.tables) {
     const auto table = std::ranges::find(scope.tables, named.alias, &FromTable::alias);
     if (table == scope.tables.end() || (!named.block.empty() && named.block != hint.block))
       continue;
-    sequence.push_back(TablesBehind(*table));
+    sequence.push_back(UnderlyingTables(*table));
     others &= ~sequence.back();
   }
   if (hint.type->kind == HintKind::kJoinPrefix) sequence.push_back(others);
@@ -77,10 +77,10 @@ void RequireSequence(const std::vector<TableMask>& sequence, std::deque<TableRef
       if ((mask & through.mask()) != 0) mask |= after[through.ordinal];
     }
   }
-  const auto in_circle = [&](const TableRef& table) {
+  const auto in_cycle = [&](const TableRef& table) {
     return (after[table.ordinal] & table.mask()) != 0;
   };
-  if (std::ranges::any_of(*tables, in_circle)) return;
+  if (std::ranges::any_of(*tables, in_cycle)) return;
   for (TableRef& table : *tables) table.after = after[table.ordinal];
 }
 
@@ -118,9 +118,9 @@ bool HintsForbidMerge(const Scope& scope, std::string_view alias) {
   return hint != nullptr && hint->type->forbids();
 }
 
-bool TakesConditions(const Scope& scope, std::string_view alias, SessionContext& session) {
+bool AllowsConditionPushdown(const Scope& scope, std::string_view alias, SessionContext& session) {
   const sql::OptimizerHint* hint = sql::FindHint(scope.hints, HintKind::kConditionPushdown, alias);
-  return hint == nullptr ? PushesConditionsDown(session) : !hint->type->forbids();
+  return hint == nullptr ? IsConditionPushdownEnabled(session) : !hint->type->forbids();
 }
 
 bool HintsForbidSemiJoin(const sql::QuerySpecification& select) {

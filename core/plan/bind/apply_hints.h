@@ -24,7 +24,7 @@ void ApplyOrderHints(const sql::OptimizerHints& hints, const Scope& scope, JoinN
 bool HintsForbidMerge(const Scope& scope, std::string_view alias);
 /// Returns true if conditions may be pushed into the derived table `alias`. A
 /// [NO_]DERIVED_CONDITION_PUSHDOWN hint takes precedence over optimizer_switch.
-bool TakesConditions(const Scope& scope, std::string_view alias, SessionContext& session);
+bool AllowsConditionPushdown(const Scope& scope, std::string_view alias, SessionContext& session);
 
 /// Returns true if the subquery has a SUBQUERY hint, or a NO_SEMIJOIN hint without strategies.
 bool HintsForbidSemiJoin(const sql::QuerySpecification& select);

@@ -19,7 +19,7 @@ namespace {
 
 // Returns the type of a derived table's column. It is the type in the query, except that a computed
 // BIGINT that is short enough is reported to clients as INT.
-types::DataType TypeInside(const OutputColumn& column) {
+types::DataType DerivedColumnType(const OutputColumn& column) {
   constexpr uint32_t kShortOfInt = 10;
   types::DataType type = column.type;
   const bool computed =
@@ -36,10 +36,10 @@ void RequireDerivedWidth(size_t columns) {
 }
 
 /// Returns true if the expression refers to a column outside of its subqueries.
-bool NamesColumn(const sql::Expression& expression) {
+bool ReferencesColumn(const sql::Expression& expression) {
   bool names = expression.kind == sql::Expression::Kind::kColumnReference;
   ForEachOperand(expression,
-                 [&](const sql::Expression& operand) { names |= NamesColumn(operand); });
+                 [&](const sql::Expression& operand) { names |= ReferencesColumn(operand); });
   return names;
 }
 
@@ -66,7 +66,7 @@ void Binder::AddDerived(std::shared_ptr<BoundQuery> query, std::string_view sche
   ref->name = ref->alias = std::string(alias);
   ref->lateral = lateral;
   ref->temporary_id = temporary_id;
-  ref->takes_conditions = TakesConditions(*scope, alias, session_);
+  ref->allows_pushdown = AllowsConditionPushdown(*scope, alias, session_);
   query->readers++;
   for (size_t c = 0; c < query->columns.size(); c++) {
     OutputColumn column = query->columns[c];
@@ -78,7 +78,7 @@ void Binder::AddDerived(std::shared_ptr<BoundQuery> query, std::string_view sche
     }
     column.info.table = std::string(alias);
     if (!schema.empty()) column.info.schema = schema;
-    column.type = TypeInside(column);
+    column.type = DerivedColumnType(column);
     column.info.type = column.type;
     column.info.source = ColumnSource::kStored;
     column.info.primary_key = column.info.unique_key = column.info.multiple_key = false;
@@ -92,7 +92,7 @@ void Binder::AddDerived(std::shared_ptr<BoundQuery> query, std::string_view sche
 
 /// Makes the columns of all tables so far visible, and returns the previous column list. A LATERAL
 /// table needs this, because the columns of a join are added to the scope only when it is complete.
-std::vector<FromColumn> Binder::ShowAllTables(Scope* scope) {
+std::vector<FromColumn> Binder::ExposeAllColumns(Scope* scope) {
   std::vector<FromColumn> joined_so_far = std::move(scope->columns);
   scope->columns.clear();
   for (const FromTable& table : scope->tables) {
@@ -104,7 +104,7 @@ std::vector<FromColumn> Binder::ShowAllTables(Scope* scope) {
 
 void Binder::BindDerived(const sql::DerivedTable& derived, Scope* scope, JoinNest* nest) {
   if (derived.alias.empty()) throw MakeError(ErrorCode::kDerivedMustHaveAlias);
-  const Deeper within(&derived_depth_);
+  const ScopedIncrement within(&derived_depth_);
   std::vector<std::string> names;
   for (std::string_view name : derived.columns) names.push_back(std::string(name));
   if (!derived.lateral &&
@@ -119,25 +119,25 @@ void Binder::BindDerived(const sql::DerivedTable& derived, Scope* scope, JoinNes
     level_ = scope->block->level;
   }
   std::vector<FromColumn> joined_so_far;
-  if (derived.lateral) joined_so_far = ShowAllTables(scope);
+  if (derived.lateral) joined_so_far = ExposeAllColumns(scope);
   auto query = BindQuery(*derived.query, parent, level_, scope->ctes);
   level_ = saved_level;
   if (derived.lateral) scope->columns = std::move(joined_so_far);
   AddDerived(std::move(query), "", derived.alias, names, scope, nest, derived.lateral, NewState());
-  scope->tables.back().names_results = HasRowsOfItsTables(*derived.query);
+  scope->tables.back().defines_result_names = HasMergeableForm(*derived.query);
 }
 
-void Binder::BindChangedTables(const sql::TableReference& from, const sql::OptimizerHints* hints,
+void Binder::BindTargetTables(const sql::TableReference& from, const sql::OptimizerHints* hints,
                                std::string_view command, Scope* scope, JoinNest* nest) {
   // With several tables, it is not yet known which of them are modified and which are only read.
-  changing_command_ = from.kind == sql::TableReference::Kind::kBase ? command : "SELECT";
-  const Deeper within(&changed_depth_);
+  target_command_ = from.kind == sql::TableReference::Kind::kBase ? command : "SELECT";
+  const ScopedIncrement within(&target_depth_);
   BindTables(from, hints, scope, nest);
 }
 
 bool Binder::MergesEagerly(const catalog::ViewDef& view, const sql::QueryExpression& query) {
-  const bool is_changed = changed_depth_ > 0 && subquery_depth_ == 0 && derived_depth_ == 0;
-  if (!(is_changed || locked_views_.contains(query.body)) || !HasRowsOfItsTables(query))
+  const bool is_changed = target_depth_ > 0 && subquery_depth_ == 0 && derived_depth_ == 0;
+  if (!(is_changed || locked_views_.contains(query.body)) || !HasMergeableForm(query))
     return false;
   const auto plain = [this](const sql::SelectItem& item) {
     return IsMergeable(*item.expression, functions_, /*eagerly=*/false);
@@ -146,7 +146,7 @@ bool Binder::MergesEagerly(const catalog::ViewDef& view, const sql::QueryExpress
   if (std::all_of(items.begin(), items.end(), plain)) return false;
   if (view.algorithm == "MERGE") return true;
   for (const sql::SelectItem& item : items) {
-    if (HasSubqueryOperand(*item.expression) && NamesColumn(*item.expression)) return false;
+    if (HasSubqueryOperand(*item.expression) && ReferencesColumn(*item.expression)) return false;
   }
   // Only binding can show whether a subquery is correlated, and a merge cannot be undone. Therefore
   // the view is bound once on trial with a separate binder.
@@ -174,8 +174,8 @@ void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scop
   if (std::ranges::count(open_views_, name) > 0)
     throw MakeError(ErrorCode::kViewRecursive, view->schema, view->name);
   open_views_.push_back(name);
-  if (view->algorithm != "TEMPTABLE") NoteLockOfView(*scope, view->schema, alias, *query);
-  const BehindView rights(this, view);
+  if (view->algorithm != "TEMPTABLE") RecordViewLockingClause(*scope, view->schema, alias, *query);
+  const ScopedViewContext view_context(this, view);
   try {
     const bool merged = view->algorithm != "TEMPTABLE" &&
                         TryMerge(*query, view->schema, alias, view->column_names, scope, nullptr,
@@ -183,7 +183,7 @@ void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scop
     if (merged) {
       scope->tables.back().merged->view = view;
     } else {
-      const Deeper within(&derived_depth_);
+      const ScopedIncrement within(&derived_depth_);
       const uint32_t saved_level = level_;
       level_ = scope->block->level;
       const txn::LockMode saved_lock = forced_lock;
@@ -194,8 +194,8 @@ void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scop
       AddDerived(std::move(bound), view->schema, alias, view->column_names, scope, nest, false,
                  NewState());
       scope->tables.back().view = view;
-      scope->tables.back().names_results =
-          view->algorithm != "TEMPTABLE" && HasRowsOfItsTables(*query);
+      scope->tables.back().defines_result_names =
+          view->algorithm != "TEMPTABLE" && HasMergeableForm(*query);
     }
   } catch (const SqlError& error) {
     const ErrorCode code = error.code();
@@ -215,7 +215,7 @@ bool Binder::TryMerge(const sql::QueryExpression& query, std::string_view schema
                       std::string_view alias, const std::vector<std::string>& names, Scope* scope,
                       Scope* inner_parent, const CteEntry* ctes, JoinNest* nest, bool eagerly) {
   const auto* select = sql::TryAs<sql::QuerySpecification>(query.body);
-  if (!HasRowsOfItsTables(query) || !query.with.empty() || !query.locking.empty() ||
+  if (!HasMergeableForm(query) || !query.with.empty() || !query.locking.empty() ||
       select->sql_calc_found_rows || HintsForbidMerge(*scope, alias)) {
     return false;
   }
@@ -255,7 +255,7 @@ bool Binder::TryMerge(const sql::QueryExpression& query, std::string_view schema
   table.schema = schema;
   table.alias = std::string(alias);
   table.merged = merged;
-  table.names_results = true;
+  table.defines_result_names = true;
   for (uint32_t i = 0; i < merged->items.size(); i++) {
     const std::string& name = names.empty() ? merged->items[i].column.name : names[i];
     CountWork(i);

@@ -88,20 +88,20 @@ catalog::TablePtr Binder::FindTable(std::string_view schema, std::string_view ta
   auto find = [&] {
     return InView() ? catalog.FindPermanentTable(schema, table) : catalog.FindTable(schema, table);
   };
-  if (!transaction.AsksForTables()) return find();
+  if (!transaction.TableLocksInUse()) return find();
   const bool is_table =
       find() != nullptr || (session_.virtual_tables().Find(schema, table) == nullptr &&
                             catalog.FindView(schema, table) == nullptr);
-  if (is_table) transaction.AskForTables({{{schema, table, called, writes}}});
+  if (is_table) transaction.LockStatementTables({{{schema, table, called, writes}}});
   return find();
 }
 
 void Binder::UseView(const catalog::ViewDef& view, std::string_view called) {
   if (view.version == 0) return;  // Built-in views never change.
   txn::Transaction& transaction = session_.transaction();
-  if (transaction.AsksForTables()) {
+  if (transaction.TableLocksInUse()) {
     const txn::Transaction::NamedTable named{view.schema, view.name, called, false, true};
-    transaction.AskForTables({&named, 1});
+    transaction.LockStatementTables({&named, 1});
   }
   memory_.used_tables.push_back({view.schema, view.name, view.version, true, std::string(called)});
 }
@@ -176,7 +176,7 @@ void Binder::BindBaseTable(const sql::BaseTable& base, Scope* scope, JoinNest* n
   const std::string schema(base.name.schema.empty() ? std::string_view(session_.current_schema())
                                                     : base.name.schema);
   if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
-  RequireSight(changed_depth_ > 0 ? changing_command_ : "SELECT", schema, base.name.table);
+  RequireTableVisible(target_depth_ > 0 ? target_command_ : "SELECT", schema, base.name.table);
   if (resolved != nullptr && !InView()) resolved->AddTable(base, arena()->Copy(schema));
   txn::CatalogView& catalog = session_.transaction().catalog();
   const catalog::TablePtr known = InView() ? catalog.FindPermanentTable(schema, base.name.table)
@@ -213,7 +213,7 @@ void Binder::BindBaseTable(const sql::BaseTable& base, Scope* scope, JoinNest* n
   if (!base.partitions.empty()) ref->stores = StoresOf(*ref->table, base.partitions);
   FromTable* table = AddFromTable(scope, ref, true);
   table->aliased = !base.alias.empty();
-  table->names_results = ref->virtual_table != nullptr && ref->virtual_table->is_view();
+  table->defines_result_names = ref->virtual_table != nullptr && ref->virtual_table->is_view();
   nest->tables.push_back(ref);
 }
 

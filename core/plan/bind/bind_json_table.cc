@@ -103,7 +103,7 @@ void Binder::BindJsonTable(const sql::JsonTable& json, Scope* scope, JoinNest* n
   inner->block = &bound->blocks.emplace_back();
   inner->block->level = level_;
   inner->ctes = scope->ctes;
-  std::vector<FromColumn> joined_so_far = ShowAllTables(scope);
+  std::vector<FromColumn> joined_so_far = ExposeAllColumns(scope);
   Expression* document = Scalar(BindIn(*json.document, inner, Clause::kOn));
   scope->columns = std::move(joined_so_far);
   JsonTablePath root;

@@ -157,7 +157,7 @@ std::shared_ptr<BoundQuery> Binder::BindQuery(const sql::QueryExpression& query,
   bound->select_number = select_count_ + 1;
   open_queries_.push_back({level, bound.get()});
   if (!query.with.empty()) ctes = AddCtes(query.with, query.recursive, ctes, parent);
-  NoteLocksOfLast(query);
+  RecordTrailingLockingClauses(query);
   if (query.body->kind == sql::QueryBody::Kind::kSpecification ||
       query.body->kind == sql::QueryBody::Kind::kTable) {
     BindBody(*query.body, &query, parent, level, ctes, bound.get());
@@ -250,7 +250,7 @@ void Binder::BindSetOperation(const sql::SetOperation& operation, Scope* parent,
   std::vector<types::DataType> types;
   for (size_t c = 0; c < query->columns.size(); c++) {
     OutputColumn& column = query->columns[c];
-    column.any_size = sides[0].columns[c].any_size || sides[1].columns[c].any_size;
+    column.has_unknown_size = sides[0].columns[c].has_unknown_size || sides[1].columns[c].has_unknown_size;
     types.push_back(SetColumnType(sides[0].columns[c], sides[1].columns[c], &column.coercibility));
     ResultColumn info;
     info.name = info.original_name = column.info.name;
@@ -282,8 +282,8 @@ void Binder::BindSetOperation(const sql::SetOperation& operation, Scope* parent,
   if (sides[1].blocks.empty()) SetRole(&sides[1], roles[static_cast<int>(kind)]);
   for (BoundQuery& side : sides) {
     // Expressions point to the tables of these blocks, so the blocks must keep their addresses.
-    auto* kept = arena()->New<std::deque<QueryBlock>>(std::move(side.blocks));
-    query->side_blocks.push_back(kept);
+    auto* retained = arena()->New<std::deque<QueryBlock>>(std::move(side.blocks));
+    query->side_blocks.push_back(retained);
     query->side_blocks.insert(query->side_blocks.end(), side.side_blocks.begin(),
                               side.side_blocks.end());
   }
@@ -321,7 +321,7 @@ void Binder::BindValues(const sql::ValuesBody& values, Scope* parent, uint32_t l
     column.info.source = ColumnSource::kStored;
     column.info.name = "column_" + std::to_string(c);
     column.coercibility = rows[0][c]->coercibility();
-    column.any_size = HasAnySize(rows[0][c]);
+    column.has_unknown_size = HasUnknownSize(rows[0][c]);
     query->columns.push_back(column);
     types.push_back(type);
   }
@@ -411,7 +411,7 @@ void Binder::BindCte(CteEntry* entry, std::string_view alias, Scope* scope, Join
     nest->tables.push_back(ref);
     return;
   }
-  const Deeper within(&derived_depth_);
+  const ScopedIncrement within(&derived_depth_);
   std::vector<std::string> names;
   for (std::string_view name : entry->cte->columns) names.push_back(std::string(name));
   const auto* operation = sql::TryAs<sql::SetOperation>(entry->cte->query->body);
@@ -442,7 +442,7 @@ void Binder::BindCte(CteEntry* entry, std::string_view alias, Scope* scope, Join
   AddDerived(entry->bound, "", alias, names, scope, nest, false, entry->temporary_id);
   // Later references share this plan, which can run only once at a time, so materialize its rows.
   scope->tables.back().ref->shared = true;
-  scope->tables.back().names_results = HasRowsOfItsTables(*entry->cte->query);
+  scope->tables.back().defines_result_names = HasMergeableForm(*entry->cte->query);
 }
 
 std::shared_ptr<BoundQuery> Binder::BindRecursive(CteEntry* entry,
@@ -502,7 +502,7 @@ std::shared_ptr<BoundQuery> Binder::BindRecursive(CteEntry* entry,
       arena()->New<RecursiveUnion>(seed.root, std::move(recursive_roots), std::move(part_types),
                                    types, distinct, working->state_id);
   for (const OutputColumn& column : bound->columns)
-    root->columns.push_back({column.info.name, column.any_size});
+    root->columns.push_back({column.info.name, column.has_unknown_size});
   bound->root = root;
   open_queries_.pop_back();
   if (!entry->cte->query->order_by.empty() || entry->cte->query->has_limit) {

@@ -32,7 +32,7 @@ struct SavedState {
   bool inside_aggregate, aliases_visible;
   uint32_t binding_alias, outer_join_depth;
   std::vector<Expression*> pending;
-  bool trusted;
+  bool in_any_value;
   JoinNest* semi_joins;
 };
 
@@ -48,7 +48,7 @@ void Binder::BindSelect(const sql::QuerySpecification& select, const sql::QueryE
   SavedState saved{
       scope_,           level_,         clause_,           inside_aggregate_,
       aliases_visible_, binding_alias_, outer_join_depth_, std::move(pending_inner_conditions_),
-      trusted_,         semi_joins_};
+      inside_any_value_,         semi_joins_};
   pending_inner_conditions_.clear();
   QueryBlock* block = &query->blocks.emplace_back();
   block->level = level;
@@ -62,7 +62,7 @@ void Binder::BindSelect(const sql::QuerySpecification& select, const sql::QueryE
   block->scope = scope;
   scope_ = scope;
   level_ = level;
-  inside_aggregate_ = aliases_visible_ = trusted_ = false;
+  inside_aggregate_ = aliases_visible_ = inside_any_value_ = false;
   binding_alias_ = outer_join_depth_ = 0;
   semi_joins_ = nullptr;
 
@@ -91,8 +91,8 @@ void Binder::BindSelect(const sql::QuerySpecification& select, const sql::QueryE
     if (owner->has_limit) BindLimit(owner->limit, scope, block);
     if (owner->order_by.empty()) InheritOrder(scope, block);
   }
-  if (!block->windows.empty()) DescribeWindowed(*scope, query);
-  if (Group(select, owner, block, query)) query->root = PlanBlock(*this, block);
+  if (!block->windows.empty()) DescribeWindowedColumns(*scope, query);
+  if (FinishGrouping(select, owner, block, query)) query->root = PlanBlock(*this, block);
 
   scope_ = saved.scope;
   level_ = saved.level;
@@ -102,14 +102,14 @@ void Binder::BindSelect(const sql::QuerySpecification& select, const sql::QueryE
   binding_alias_ = saved.binding_alias;
   outer_join_depth_ = saved.outer_join_depth;
   pending_inner_conditions_ = std::move(saved.pending);
-  trusted_ = saved.trusted;
+  inside_any_value_ = saved.in_any_value;
   semi_joins_ = saved.semi_joins;
 }
 
 namespace {
 
 /// Makes the warnings of a call name the column alias instead of the source text of the call.
-void NameWritten(const SelectAlias& alias, Expression* bound) {
+void UseAliasInWarnings(const SelectAlias& alias, Expression* bound) {
   auto* call = dynamic_cast<FunctionCall*>(bound);
   if (!alias.is_explicit || call == nullptr) return;
   if (dynamic_cast<const WrittenCall*>(call->state()) == nullptr) return;
@@ -125,13 +125,13 @@ const FromColumn* ColumnNamedBy(Binder& binder, const Scope& scope, const Select
 }
 
 /// Returns true if other clauses may depend on the select list, so that EXISTS cannot ignore it.
-bool NamesItsOutput(const sql::QuerySpecification& select, const sql::QueryExpression& owner) {
+bool MayUseSelectList(const sql::QuerySpecification& select, const sql::QueryExpression& owner) {
   return !select.group_by.empty() || select.having != nullptr || !owner.order_by.empty() ||
          (select.distinct && owner.has_limit);
 }
 
 /// Returns true if a subquery in `item` contains an aggregate that belongs to `block`.
-bool ReadsResultsOf(const QueryBlock& block, Expression* item) {
+bool HasOuterAggregateOf(const QueryBlock& block, Expression* item) {
   bool reads = false;
   WalkExpression(item, [&](Expression* node) {
     const auto* subquery = dynamic_cast<SubqueryExpr*>(node);
@@ -158,7 +158,7 @@ void Binder::BindOutput(const sql::QuerySpecification& select, const sql::QueryE
     if (const auto* wildcard = sql::TryAs<sql::Wildcard>(item.expression)) {
       const bool for_existence = UseOf(owner) == SubqueryUse::kExistence;
       if (select.from == nullptr && !for_existence) throw MakeError(ErrorCode::kNoTablesUsed);
-      const bool read = !for_existence || NamesItsOutput(select, *owner);
+      const bool read = !for_existence || MayUseSelectList(select, *owner);
       std::vector<FromColumn> columns;
       if (select.from != nullptr) columns = ExpandWildcard(*wildcard, *scope, read);
       if (select.from == nullptr || !read) {
@@ -194,7 +194,7 @@ void Binder::BindOutput(const sql::QuerySpecification& select, const sql::QueryE
     clause_ = Clause::kSelect;
     Expression* bound =
         alias.expression == nullptr ? BindFromColumn(alias.column) : BindScalar(*alias.expression);
-    NameWritten(alias, bound);
+    UseAliasInWarnings(alias, bound);
     OutputColumn column;
     column.info = ColumnInfo(*bound);
     if (const auto* written =
@@ -202,14 +202,14 @@ void Binder::BindOutput(const sql::QuerySpecification& select, const sql::QueryE
         written != nullptr && written->column != nullptr)
       column.info = ColumnInfo(*BindColumn(*written->column));
     if (IsWindowCall(alias.expression)) column.info.source = ColumnSource::kWindow;
-    if (IsAnyValue(alias.expression)) ForgetOrigin(&column.info);
+    if (IsAnyValue(alias.expression)) ClearColumnOrigin(&column.info);
     FromColumn storage;
     if (const FromColumn* named = ColumnNamedBy(*this, *scope, alias, &storage))
-      DescribeAs(*named, &column.info);
+      SetColumnOrigin(*named, &column.info);
     column.info.name = alias.name;
     column.type = bound->type();
     column.coercibility = bound->coercibility();
-    column.any_size = HasAnySize(bound);
+    column.has_unknown_size = HasUnknownSize(bound);
     if (bound->IsConstant()) column.constant = bound;
     query->columns.push_back(std::move(column));
     block->output.push_back(CacheConstant(bound));
@@ -217,7 +217,7 @@ void Binder::BindOutput(const sql::QuerySpecification& select, const sql::QueryE
   block->visible = static_cast<uint32_t>(block->output.size());
 }
 
-bool Binder::Group(const sql::QuerySpecification& select, const sql::QueryExpression* owner,
+bool Binder::FinishGrouping(const sql::QuerySpecification& select, const sql::QueryExpression* owner,
                    QueryBlock* block, BoundQuery* query) {
   block->grouped = !select.group_by.empty() || !block->aggregates.empty();
   block->single_group = block->grouped && select.group_by.empty();
@@ -229,8 +229,8 @@ bool Binder::Group(const sql::QuerySpecification& select, const sql::QueryExpres
     return true;
   }
   if (owner != nullptr && owner == keys_query_) return SelectOuterKeys(block, query);
-  const bool means_nothing = UseOf(owner) != SubqueryUse::kRows && block->limit == nullptr;
-  if (block->single_group || means_nothing) {
+  const bool order_is_irrelevant = UseOf(owner) != SubqueryUse::kRows && block->limit == nullptr;
+  if (block->single_group || order_is_irrelevant) {
     block->order_by.clear();
     block->output.resize(block->visible);
   }
@@ -286,7 +286,7 @@ Expression* Binder::BindGroupKey(const sql::Expression& written, Scope* scope, i
     throw MakeError(ErrorCode::kWrongGroupField, alias->name);
   *output = static_cast<int>(alias - scope->aliases->data());
   Expression* item = block.output[static_cast<size_t>(*output)];
-  if (ReadsResultsOf(block, item)) throw MakeError(ErrorCode::kWrongGroupField, alias->name);
+  if (HasOuterAggregateOf(block, item)) throw MakeError(ErrorCode::kWrongGroupField, alias->name);
   if (dynamic_cast<ColumnExpr*>(item) == nullptr) return item;
   clause_ = Clause::kGroupBy;
   return BindAlias(*scope, *alias);
@@ -363,7 +363,7 @@ void Binder::InheritOrder(Scope* scope, QueryBlock* block) {
       const auto ordinal = static_cast<uint32_t>(literal->integer - 1);
       key = BindFromColumn({"", &scope->tables[0], ordinal});
     } else {
-      const BehindView rights(this, view.view);
+      const ScopedViewContext view_context(this, view.view);
       key = Scalar(BindIn(*item.expression, view.scope, Clause::kOrderBy));
     }
     AddOrderKey(key, item.descending, block);

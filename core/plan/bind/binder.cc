@@ -31,15 +31,15 @@ types::DataType Binder::session_text_type() const {
   return type;
 }
 
-Expression* Binder::StringLiteral8(std::string_view text) {
+Expression* Binder::Utf8StringLiteral(std::string_view text) {
   return arena()->New<LiteralExpr>(types::Value::String(arena()->Copy(text)), session_text_type());
 }
 
 Expression* Binder::BindText(std::string_view text, Scope* scope, Clause clause) {
-  return BindDefined(*sql::ParseExpression(arena()->Copy(text), {}, arena()), scope, clause);
+  return BindDefinitionExpression(*sql::ParseExpression(arena()->Copy(text), {}, arena()), scope, clause);
 }
 
-Expression* Binder::BindDefined(const sql::Expression& tree, Scope* scope, Clause clause) {
+Expression* Binder::BindDefinitionExpression(const sql::Expression& tree, Scope* scope, Clause clause) {
   definition_depth_++;
   Expression* bound = Scalar(BindIn(tree, scope, clause));
   definition_depth_--;
@@ -57,7 +57,7 @@ Expression* Binder::BindGenerated(const catalog::TableDef& table, const catalog:
     if (part != nullptr && &table.columns[part->column] == &column) index = def.name;
   }
   return CallDef(functions_.Find("cast array"),
-                 {BindDefined(*cast.operand, scope, clause), StringLiteral8(index)},
+                 {BindDefinitionExpression(*cast.operand, scope, clause), Utf8StringLiteral(index)},
                  &*column.elements);
 }
 
@@ -87,7 +87,7 @@ Expression* Binder::DefaultOf(const catalog::ColumnDef& column, const catalog::T
     if (column.defaults_to_null()) return NullLiteral();
     if (column.type.id != types::TypeId::kEnum || column.default_dropped)
       throw MakeError(ErrorCode::kNoDefaultForField, column.name);
-    return arena()->New<LiteralExpr>(types::Value::String(arena()->Copy((*column.type.labels)[0])),
+    return arena()->New<LiteralExpr>(types::Value::String(arena()->Copy((*column.type.members)[0])),
                                      session_text_type());
   }
   return arena()->New<LiteralExpr>(types::Value::String(arena()->Copy(*column.default_literal)),

@@ -105,7 +105,7 @@ class Binder final : public OptimizerContext {
   /// Returns a string literal with the collation of the connection.
   Expression* StringLiteral(std::string_view text);
   /// Returns a utf8mb4 string literal, whatever the character set of the connection is.
-  Expression* StringLiteral8(std::string_view text) override;
+  Expression* Utf8StringLiteral(std::string_view text) override;
   Expression* IntLiteral(int64_t value) override;
   Expression* BoolLiteral(bool value);
   Expression* NullLiteral();
@@ -156,7 +156,7 @@ class Binder final : public OptimizerContext {
   /// it can be modified even if its select list has subqueries, unless they depend on its rows.
   /// `command` is the operation that is reported as denied if the session has no privilege on a
   /// table.
-  void BindChangedTables(const sql::TableReference& from, const sql::OptimizerHints* hints,
+  void BindTargetTables(const sql::TableReference& from, const sql::OptimizerHints* hints,
                          std::string_view command, Scope* scope, JoinNest* nest);
   Expression* NewColumn(TableRef* table, uint32_t ordinal) override;
   /// Returns a new expression that reads `column`, and records the SELECT privilege that it needs.
@@ -173,7 +173,7 @@ class Binder final : public OptimizerContext {
   /// Throws ER_TABLEACCESS_DENIED_ERROR (1142) immediately if the session has no privilege at all
   /// on the table. This prevents other errors from revealing whether the table or its columns
   /// exist.
-  void RequireSight(std::string_view command, std::string_view schema, std::string_view table);
+  void RequireTableVisible(std::string_view command, std::string_view schema, std::string_view table);
   /// Records that the statement needs `privilege` on the whole table. Recorded privileges are
   /// checked on every execution.
   void RequirePrivilege(std::string_view privilege, std::string_view schema,
@@ -186,31 +186,31 @@ class Binder final : public OptimizerContext {
                  std::string_view column, bool wildcard = false);
   /// Waives the recorded SELECT requirement on a table that is modified, provided that the
   /// statement reads none of its columns.
-  void ReadsOnlyColumns(std::string_view schema, std::string_view table);
+  void MakeSelectOptional(std::string_view schema, std::string_view table);
   /// Records that the target table of an INSERT needs SELECT on the columns that are read, if any.
-  void MayReadColumns(std::string_view schema, std::string_view table);
+  void RequireSelectIfRead(std::string_view schema, std::string_view table);
 
   /// While this object exists, names are resolved as part of the definition of `view`. Privileges
   /// are required of the view's definer, unless it has SQL SECURITY INVOKER. If `view` is null, as
   /// it is for a derived table, the object has no effect.
-  class BehindView {
+  class ScopedViewContext {
    public:
-    BehindView(Binder* binder, const catalog::ViewPtr& view);
-    ~BehindView();
-    BehindView(const BehindView&) = delete;
+    ScopedViewContext(Binder* binder, const catalog::ViewPtr& view);
+    ~ScopedViewContext();
+    ScopedViewContext(const ScopedViewContext&) = delete;
 
    private:
     Binder& binder_;
     catalog::ViewPtr outer_view_, outer_definer_view_;
   };
   /// A table that a subquery reads directly, rather than through a derived table.
-  struct ReadInPlace {
+  struct SubqueryTableRead {
     uint64_t table;                // The table ID.
     std::string_view alias;        // The table's own alias, which may be inside a view.
     const catalog::ViewDef* view;  // The view that the statement names, or null if there is none.
     std::string_view called;       // The name or alias of that view in the statement.
   };
-  const std::vector<ReadInPlace>& read_by_subqueries() const { return read_by_subqueries_; }
+  const std::vector<SubqueryTableRead>& read_by_subqueries() const { return read_by_subqueries_; }
   void set_scope(Scope* scope) { scope_ = scope; }
   uint32_t level() const override { return level_; }
   void set_level(uint32_t level) override { level_ = level; }
@@ -242,7 +242,7 @@ class Binder final : public OptimizerContext {
   bool InView() const { return inner_view_ != nullptr; }
   /// Binds an expression of a table definition, which needs no privileges and ignores SQL modes
   /// such as PAD_CHAR_TO_FULL_LENGTH.
-  Expression* BindDefined(const sql::Expression& tree, Scope* scope, Clause clause);
+  Expression* BindDefinitionExpression(const sql::Expression& tree, Scope* scope, Clause clause);
 
   friend class SelectBinder;
   friend class QueryBinder;
@@ -252,11 +252,11 @@ class Binder final : public OptimizerContext {
     BoundQuery* query;
   };
   /// Increments a depth counter for the lifetime of this object.
-  class Deeper {
+  class ScopedIncrement {
    public:
-    explicit Deeper(uint32_t* depth) : depth_(depth) { ++*depth_; }
-    ~Deeper() { --*depth_; }
-    Deeper(const Deeper&) = delete;
+    explicit ScopedIncrement(uint32_t* depth) : depth_(depth) { ++*depth_; }
+    ~ScopedIncrement() { --*depth_; }
+    ScopedIncrement(const ScopedIncrement&) = delete;
 
    private:
     uint32_t* depth_;
@@ -293,7 +293,7 @@ class Binder final : public OptimizerContext {
   Expression* CompareCase(Expression* operand, Expression* when);
   Expression* BindCollate(const sql::Collate& collate);
   /// Throws ER_VIEW_SELECT_VARIABLE (1351) if the definition of a new view is being bound.
-  void RefuseInView() const;
+  void RejectVariableInView() const;
   Expression* BindUserVariable(const sql::UserVariable& variable);
   Expression* BindAssignment(const sql::UserVariableAssignment& assignment);
   Expression* BindSystemVariable(const sql::SystemVariable& variable);
@@ -309,7 +309,7 @@ class Binder final : public OptimizerContext {
   /// Wraps a constant call or system variable so that it is evaluated once per execution. Returns
   /// other expressions unchanged.
   Expression* CacheConstant(Expression* expression, Warns warns = Warns::kEachRow);
-  void ReadNumbersOnce(const FunctionDef& def, std::vector<Expression*>* args);
+  void ConvertNumericStringsOnce(const FunctionDef& def, std::vector<Expression*>* args);
 
   // Function calls (expression/bind_call.cc).
   Expression* BindFunction(const sql::FunctionCall& call);
@@ -349,11 +349,11 @@ class Binder final : public OptimizerContext {
   Expression* BindColumn(const sql::ColumnReference& name);
   /// Pads a CHAR column or variable with spaces if the SQL mode PAD_CHAR_TO_FULL_LENGTH is on.
   /// Returns other expressions unchanged.
-  Expression* PadIfAsked(Expression* stored);
+  Expression* PadCharIfEnabled(Expression* stored);
   Expression* BindAlias(const Scope& scope, const SelectAlias& alias);
   bool IsGroupColumn(const Scope& scope, const sql::ColumnReference& name);
-  bool HavingSees(const Scope& scope, const FromColumn& column);
-  void NoteItemColumn(const Scope& scope, const sql::ColumnReference& name,
+  bool IsVisibleInHaving(const Scope& scope, const FromColumn& column);
+  void RecordItemColumn(const Scope& scope, const sql::ColumnReference& name,
                       const SelectAlias& alias);
   Expression* GroupKeyOf(const Scope& scope, const SelectAlias& alias);
   const SelectAlias* FindAlias(const Scope& scope, std::string_view name);
@@ -387,7 +387,7 @@ class Binder final : public OptimizerContext {
 
   /// Converts `condition`, whose bound form is `bound`, to a join if possible. Returns true if it
   /// did, in which case the caller drops the condition.
-  bool BecomesJoin(const sql::Expression& condition, Expression* bound, Scope* scope);
+  bool TryConvertToSemiJoin(const sql::Expression& condition, Expression* bound, Scope* scope);
   void AddSemiJoin(const sql::QuerySpecification& select, const sql::Expression* operand,
                    JoinKind kind, Scope* scope);
 
@@ -396,7 +396,7 @@ class Binder final : public OptimizerContext {
   void BindBaseTable(const sql::BaseTable& base, Scope* scope, JoinNest* nest);
   void BindDerived(const sql::DerivedTable& derived, Scope* scope, JoinNest* nest);
   void BindJsonTable(const sql::JsonTable& json, Scope* scope, JoinNest* nest);
-  std::vector<FromColumn> ShowAllTables(Scope* scope);
+  std::vector<FromColumn> ExposeAllColumns(Scope* scope);
   bool NeedsPrivileges(std::string_view schema, std::string_view table) const;
   PlanMemory::Privilege* FindRequired(std::string_view privilege, std::string_view schema,
                                       std::string_view table, bool by_column);
@@ -432,10 +432,10 @@ class Binder final : public OptimizerContext {
   void ApplyLocks(const Scope& scope);
   /// Records that the locking clauses after a set operation or parentheses apply to the last
   /// SELECT.
-  void NoteLocksOfLast(const sql::QueryExpression& query);
+  void RecordTrailingLockingClauses(const sql::QueryExpression& query);
   /// Records the locking clause, if any, that covers the view `alias`, so that its underlying
   /// tables are locked. Must be called before the view is bound.
-  void NoteLockOfView(const Scope& scope, std::string_view schema, std::string_view alias,
+  void RecordViewLockingClause(const Scope& scope, std::string_view schema, std::string_view alias,
                       const sql::QueryExpression& query);
   void ApplyLocksOf(const sql::QueryExpression* owner, const Scope& scope);
   void ApplyLock(const sql::LockingClause& clause, const FromTable& table);
@@ -456,7 +456,7 @@ class Binder final : public OptimizerContext {
   /// Decides how the rows are grouped, and rewrites later expressions to read the grouped layout.
   /// Returns false if the block is being bound as a batch or for its keys, and that is not
   /// possible.
-  bool Group(const sql::QuerySpecification& select, const sql::QueryExpression* owner,
+  bool FinishGrouping(const sql::QuerySpecification& select, const sql::QueryExpression* owner,
              QueryBlock* block, BoundQuery* query);
   SubqueryUse UseOf(const sql::QueryExpression* query) const;
   void BindLimit(const sql::Limit& limit, Scope* scope, QueryBlock* block);
@@ -498,7 +498,7 @@ class Binder final : public OptimizerContext {
   // Counts the bound references to an alias or aggregate of an enclosing query. An aggregate over
   // such a reference cannot belong to that query too.
   uint32_t outer_results_ = 0;
-  bool trusted_ = false;  // True while the argument of ANY_VALUE is being bound.
+  bool inside_any_value_ = false;  // True while the argument of ANY_VALUE is being bound.
   std::map<const sql::QueryExpression*, SubqueryUse> subquery_uses_;
   /// Maps the last SELECT of a query expression to that expression, if it has locking clauses.
   std::map<const sql::QueryBody*, const sql::QueryExpression*> last_selects_;
@@ -531,10 +531,10 @@ class Binder final : public OptimizerContext {
   std::string_view named_view_alias_;
   uint32_t subquery_depth_ = 0;
   uint32_t derived_depth_ = 0;
-  std::string_view changing_command_;
-  uint32_t changed_depth_ = 0;       // Nonzero within BindTargetTables().
+  std::string_view target_command_;
+  uint32_t target_depth_ = 0;       // Nonzero within BindTargetTables().
   bool has_dependent_item_ = false;  // True if the outermost select list has a correlated subquery.
-  std::vector<ReadInPlace> read_by_subqueries_;
+  std::vector<SubqueryTableRead> read_by_subqueries_;
   uint32_t definition_depth_ = 0;  // Nonzero within an expression of a table definition.
   catalog::ViewPtr inner_view_;    // The view of the innermost ScopedViewContext.
   catalog::ViewPtr definer_view_;  // The innermost view with SQL SECURITY DEFINER.
@@ -548,7 +548,7 @@ void SetRole(BoundQuery* query, std::string_view role);
 std::string_view ItemName(const sql::SelectItem& item);
 /// Returns true if `query` is one SELECT with tables and without grouping, HAVING, named windows,
 /// DISTINCT or LIMIT. MySQL merges a view or derived table of this form into the enclosing query.
-bool HasRowsOfItsTables(const sql::QueryExpression& query);
+bool HasMergeableForm(const sql::QueryExpression& query);
 /// Returns true if a select item can be evaluated anywhere and any number of times. It must not
 /// contain aggregates, window functions or user variables. Unless `eagerly` is true, it must not
 /// contain subqueries, stored functions or nondeterministic functions either.
@@ -584,17 +584,17 @@ Expression* Unpadded(Expression* expression);
 const Expression* Unpadded(const Expression* expression);
 /// Returns true if the expression depends on user variables or parameters, so that its length and
 /// scale are not known in advance. See OutputColumn::has_unknown_size.
-bool HasAnySize(Expression* expression);
+bool HasUnknownSize(Expression* expression);
 /// Returns the result column metadata that MySQL reports for `expression`.
 ResultColumn ColumnInfo(const Expression& expression);
 /// Records in `info` that the result column comes from `column` of a table, view or derived table.
-void DescribeAs(const FromColumn& column, ResultColumn* info);
+void SetColumnOrigin(const FromColumn& column, ResultColumn* info);
 /// Clears everything but the type. ANY_VALUE(column) needs this, because it is bound as the column
 /// but reported to clients as a function.
-void ForgetOrigin(ResultColumn* info);
+void ClearColumnOrigin(ResultColumn* info);
 /// Returns true if `written` itself is a window function call. Returns false if it is null.
 bool IsWindowCall(const sql::Expression* written);
 /// Adjusts the result metadata of a SELECT with window functions to match what MySQL reports.
-void DescribeWindowed(const Scope& scope, BoundQuery* query);
+void DescribeWindowedColumns(const Scope& scope, BoundQuery* query);
 
 }  // namespace sixfold::plan

@@ -33,13 +33,13 @@ std::string QuotedLockName(const sql::TableName& name) {
   return name.schema.empty() ? table : sql::PrintIdentifier(name.schema) + "." + table;
 }
 
-bool NamesLocked(const sql::TableName& name, std::string_view schema, std::string_view alias) {
+bool MatchesLockTarget(const sql::TableName& name, std::string_view schema, std::string_view alias) {
   return alias == name.table && (name.schema.empty() || schema == name.schema);
 }
 
 const FromTable& TableToLock(const Scope& scope, const sql::TableName& name) {
   const auto found = std::ranges::find_if(scope.tables, [&](const FromTable& table) {
-    return NamesLocked(name, table.schema, table.alias);
+    return MatchesLockTarget(name, table.schema, table.alias);
   });
   if (found == scope.tables.end())
     throw MakeError(ErrorCode::kUnresolvedTableLock, QuotedLockName(name));
@@ -54,11 +54,11 @@ const sql::QueryBody* LastPartOf(const sql::QueryBody& body) {
 }
 
 /// Returns the locking clause of `query` that covers the table, or null. `query` may be null.
-const sql::LockingClause* ClauseAbout(const sql::QueryExpression* query, std::string_view schema,
+const sql::LockingClause* FindLockingClause(const sql::QueryExpression* query, std::string_view schema,
                                       std::string_view alias) {
   if (query == nullptr) return nullptr;
   const auto names_it = [&](const sql::TableName& name) {
-    return NamesLocked(name, schema, alias);
+    return MatchesLockTarget(name, schema, alias);
   };
   for (const sql::LockingClause& clause : query->locking) {
     if (clause.of.empty() || std::ranges::any_of(clause.of, names_it)) return &clause;
@@ -66,9 +66,9 @@ const sql::LockingClause* ClauseAbout(const sql::QueryExpression* query, std::st
   return nullptr;
 }
 
-void LockBehind(const sql::LockingClause& clause, const FromTable& table) {
+void LockUnderlyingTables(const sql::LockingClause& clause, const FromTable& table) {
   if (ViewOf(table) != nullptr) {
-    for (const FromTable& inner : table.merged->scope->tables) LockBehind(clause, inner);
+    for (const FromTable& inner : table.merged->scope->tables) LockUnderlyingTables(clause, inner);
   } else if (table.ref != nullptr && table.ref->kind == TableKind::kBase) {
     table.ref->lock = std::max(table.ref->lock, LockOf(clause.strength));
     table.ref->wait = WaitOf(clause.wait);
@@ -78,7 +78,7 @@ void LockBehind(const sql::LockingClause& clause, const FromTable& table) {
 }  // namespace
 
 void Binder::ApplyLock(const sql::LockingClause& clause, const FromTable& table) {
-  LockBehind(clause, table);
+  LockUnderlyingTables(clause, table);
   if (clause.strength != sql::LockStrength::kUpdate) return;
   if (const catalog::ViewDef* view = table.view != nullptr ? table.view.get() : ViewOf(table)) {
     RequirePrivilege(PlanMemory::kLockRows, view->schema, view->name);
@@ -87,20 +87,20 @@ void Binder::ApplyLock(const sql::LockingClause& clause, const FromTable& table)
   }
 }
 
-void Binder::NoteLocksOfLast(const sql::QueryExpression& query) {
+void Binder::RecordTrailingLockingClauses(const sql::QueryExpression& query) {
   const sql::QueryBody* last = query.body;
   while (const sql::QueryBody* inner = LastPartOf(*last)) last = inner;
   if (last != query.body && !query.locking.empty()) last_selects_[last] = &query;
 }
 
 // A materialized view is planned before ApplyLocks() runs, so it must know its clause in advance.
-void Binder::NoteLockOfView(const Scope& scope, std::string_view schema, std::string_view alias,
+void Binder::RecordViewLockingClause(const Scope& scope, std::string_view schema, std::string_view alias,
                             const sql::QueryExpression& query) {
-  if (!HasRowsOfItsTables(query)) return;
-  const sql::LockingClause* clause = ClauseAbout(scope.owner, schema, alias);
+  if (!HasMergeableForm(query)) return;
+  const sql::LockingClause* clause = FindLockingClause(scope.owner, schema, alias);
   if (const auto outer = last_selects_.find(scope.specification);
       clause == nullptr && outer != last_selects_.end())
-    clause = ClauseAbout(outer->second, schema, alias);
+    clause = FindLockingClause(outer->second, schema, alias);
   if (const auto view = locked_views_.find(scope.specification); view != locked_views_.end())
     clause = view->second;
   if (clause != nullptr) locked_views_[query.body] = clause;
@@ -108,7 +108,7 @@ void Binder::NoteLockOfView(const Scope& scope, std::string_view schema, std::st
 
 void Binder::ApplyLocks(const Scope& scope) {
   if (const auto view = locked_views_.find(scope.specification); view != locked_views_.end()) {
-    for (const FromTable& table : scope.tables) LockBehind(*view->second, table);
+    for (const FromTable& table : scope.tables) LockUnderlyingTables(*view->second, table);
   }
   if (const auto outer = last_selects_.find(scope.specification); outer != last_selects_.end()) {
     ApplyLocksOf(outer->second, scope);

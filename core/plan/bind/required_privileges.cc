@@ -5,7 +5,7 @@
 
 namespace sixfold::plan {
 
-Binder::BehindView::BehindView(Binder* binder, const catalog::ViewPtr& view)
+Binder::ScopedViewContext::ScopedViewContext(Binder* binder, const catalog::ViewPtr& view)
     : binder_(*binder),
       outer_view_(binder->inner_view_),
       outer_definer_view_(binder->definer_view_) {
@@ -14,7 +14,7 @@ Binder::BehindView::BehindView(Binder* binder, const catalog::ViewPtr& view)
   if (!view->security_invoker) binder_.definer_view_ = view;
 }
 
-Binder::BehindView::~BehindView() {
+Binder::ScopedViewContext::~ScopedViewContext() {
   binder_.definer_view_ = std::move(outer_definer_view_);
   binder_.inner_view_ = std::move(outer_view_);
 }
@@ -29,9 +29,9 @@ bool Binder::NeedsPrivileges(std::string_view schema, std::string_view table) co
   return found == nullptr || !found->temporary;
 }
 
-void Binder::RequireSight(std::string_view command, std::string_view schema,
+void Binder::RequireTableVisible(std::string_view command, std::string_view schema,
                           std::string_view table) {
-  if (!InView() && NeedsPrivileges(schema, table)) session_.RequireSight(command, schema, table);
+  if (!InView() && NeedsPrivileges(schema, table)) session_.RequireTableVisible(command, schema, table);
 }
 
 void Binder::RequirePrivilege(std::string_view privilege, std::string_view schema,
@@ -41,14 +41,14 @@ void Binder::RequirePrivilege(std::string_view privilege, std::string_view schem
   memory_.privileges.push_back({.privilege = privilege,
                                 .schema = std::string(schema),
                                 .table = std::string(table),
-                                .of_view = definer_view_});
+                                .definer_view = definer_view_});
 }
 
 PlanMemory::Privilege* Binder::FindRequired(std::string_view privilege, std::string_view schema,
                                             std::string_view table, bool by_column) {
   for (PlanMemory::Privilege& p : memory_.privileges) {
     if (p.privilege == privilege && p.schema == schema && p.table == table &&
-        p.by_column == by_column && p.of_view == definer_view_) {
+        p.by_column == by_column && p.definer_view == definer_view_) {
       return &p;
     }
   }
@@ -66,7 +66,7 @@ void Binder::RequireColumns(std::string_view privilege, std::string_view schema,
                                 .schema = std::string(schema),
                                 .table = std::string(table),
                                 .by_column = true,
-                                .of_view = definer_view_});
+                                .definer_view = definer_view_});
 }
 
 void Binder::UseColumn(std::string_view privilege, std::string_view schema, std::string_view table,
@@ -78,15 +78,15 @@ void Binder::UseColumn(std::string_view privilege, std::string_view schema, std:
   if (!required->columns.contains(column)) required->columns.emplace(column);
 }
 
-void Binder::ReadsOnlyColumns(std::string_view schema, std::string_view table) {
+void Binder::MakeSelectOptional(std::string_view schema, std::string_view table) {
   PlanMemory::Privilege* required = FindRequired("SELECT", schema, table, true);
   if (required != nullptr) required->needs_column = false;
 }
 
-void Binder::MayReadColumns(std::string_view schema, std::string_view table) {
+void Binder::RequireSelectIfRead(std::string_view schema, std::string_view table) {
   if (FindRequired("SELECT", schema, table, true) != nullptr) return;
   RequireColumns("SELECT", schema, table);
-  ReadsOnlyColumns(schema, table);
+  MakeSelectOptional(schema, table);
 }
 
 void Binder::ReadColumn(const FromColumn& column, bool wildcard) {

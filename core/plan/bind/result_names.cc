@@ -23,7 +23,7 @@ std::string_view ItemName(const sql::SelectItem& item) {
   return item.name;
 }
 
-bool HasRowsOfItsTables(const sql::QueryExpression& query) {
+bool HasMergeableForm(const sql::QueryExpression& query) {
   const auto* select = sql::TryAs<sql::QuerySpecification>(query.body);
   if (select == nullptr || query.has_limit || select->distinct || select->from == nullptr)
     return false;
@@ -40,7 +40,7 @@ std::string Binder::ResultName(const Scope& scope, const sql::SelectItem& item) 
   if (name == nullptr || item.has_alias) return std::string(ItemName(item));
   FromColumn storage;
   const FromColumn* column = FindColumn(scope, *name, &storage);
-  if (column == nullptr || !column->table->names_results) return std::string(name->column);
+  if (column == nullptr || !column->table->defines_result_names) return std::string(name->column);
   return column->table->column_names[column->ordinal];
 }
 
@@ -48,18 +48,18 @@ namespace {
 
 /// Returns true if the expression returns one of several input values, as COALESCE and MAX do.
 /// MySQL reports a collation for such a temporal result, as it does for a string.
-bool GivesArgument(const Expression& expression) {
-  constexpr std::string_view kGivers[] = {"any_value", "case",   "coalesce", "greatest",
+bool SelectsOneInput(const Expression& expression) {
+  constexpr std::string_view kSelectingFunctions[] = {"any_value", "case",   "coalesce", "greatest",
                                           "if",        "ifnull", "least"};
   if (dynamic_cast<const SlotExpr*>(&expression) != nullptr ||
       dynamic_cast<const SubqueryExpr*>(&expression) != nullptr)
     return true;
   const auto* call = dynamic_cast<const FunctionCall*>(&expression);
-  return call != nullptr && std::ranges::find(kGivers, call->def().name) != std::end(kGivers);
+  return call != nullptr && std::ranges::find(kSelectingFunctions, call->def().name) != std::end(kSelectingFunctions);
 }
 
 /// Returns the type of the internal temporary table column that holds values of `type`.
-types::DataType KeptType(types::DataType type) {
+types::DataType MaterializedType(types::DataType type) {
   constexpr uint32_t kLongestInt = 9;
   if (type.IsInteger() || type.id == types::TypeId::kYear || type.id == types::TypeId::kBit) {
     type.is_unsigned |= type.id == types::TypeId::kBit;
@@ -73,21 +73,21 @@ types::DataType KeptType(types::DataType type) {
   if (type.id == types::TypeId::kEnum || type.id == types::TypeId::kSet) {
     type.length = types::DisplayLength(type);
     type.id = types::TypeId::kVarchar;
-    type.labels = nullptr;
+    type.members = nullptr;
   }
   return type;
 }
 
 }  // namespace
 
-bool HasAnySize(Expression* expression) {
+bool HasUnknownSize(Expression* expression) {
   bool any = HasNode<UserVariableExpr, AssignVariableExpr, ParameterExpr>(expression);
   WalkExpression(expression, [&any](Expression* node) {
     if (const auto* column = dynamic_cast<ColumnExpr*>(node);
         column != nullptr && column->table() != nullptr)
-      any |= column->table()->columns[column->ordinal()].any_size;
+      any |= column->table()->columns[column->ordinal()].has_unknown_size;
     if (const auto* subquery = dynamic_cast<SubqueryExpr*>(node))
-      any |= std::ranges::any_of(subquery->query().columns, &OutputColumn::any_size);
+      any |= std::ranges::any_of(subquery->query().columns, &OutputColumn::has_unknown_size);
   });
   return any;
 }
@@ -103,22 +103,22 @@ ResultColumn ColumnInfo(const Expression& expression) {
   } else if (dynamic_cast<const LiteralExpr*>(&expression) != nullptr) {
     info.source = ColumnSource::kLiteral;
   } else if (dynamic_cast<const UserVariableExpr*>(&expression) != nullptr) {
-    info.type = AnyOfVariable(expression.type());
+    info.type = VariableResultType(expression.type());
     return info;
   } else if (dynamic_cast<const SlotExpr*>(&expression) != nullptr) {
     info.source = ColumnSource::kAggregate;
   } else if (const auto* subquery = dynamic_cast<const SubqueryExpr*>(&expression);
              subquery != nullptr && subquery->kind() == SubqueryKind::kScalar) {
     info.source = ColumnSource::kSubquery;
-    if (subquery->GivesItem()) info = subquery->query().columns[subquery->column()].info;
+    if (subquery->IsSingleExpression()) info = subquery->query().columns[subquery->column()].info;
   }
   info.type = expression.type();
-  if (info.type.IsTemporal() && GivesArgument(expression))
+  if (info.type.IsTemporal() && SelectsOneInput(expression))
     info.type.collation = &types::kUtf8mb4Collation;
   return info;
 }
 
-void DescribeAs(const FromColumn& column, ResultColumn* info) {
+void SetColumnOrigin(const FromColumn& column, ResultColumn* info) {
   const FromTable& table = *column.table;
   info->table = table.alias;
   if (table.merged == nullptr && table.ref->kind != TableKind::kDerived) return;
@@ -131,7 +131,7 @@ void DescribeAs(const FromColumn& column, ResultColumn* info) {
   }
 }
 
-void ForgetOrigin(ResultColumn* info) {
+void ClearColumnOrigin(ResultColumn* info) {
   types::DataType type = std::move(info->type);
   if (type.IsTemporal()) type.collation = &types::kUtf8mb4Collation;
   *info = {};
@@ -145,7 +145,7 @@ bool IsWindowCall(const sql::Expression* written) {
 
 /// MySQL evaluates window functions in a temporary table whose columns are named after the result
 /// columns. Constants and expressions over aggregates are not stored in that table.
-void DescribeWindowed(const Scope& scope, BoundQuery* query) {
+void DescribeWindowedColumns(const Scope& scope, BoundQuery* query) {
   const QueryBlock& block = *scope.block;
   if (block.grouped_syntax && block.group_by.empty()) return;
   for (size_t i = 0; i < query->columns.size(); ++i) {
@@ -155,9 +155,9 @@ void DescribeWindowed(const Scope& scope, BoundQuery* query) {
         written != nullptr && !IsWindowCall(written) && ContainsAggregate(*written);
     if (info.source == ColumnSource::kStored || block.output[i]->IsConstant() || is_of_group)
       continue;
-    info.was_kept = true;
+    info.is_materialized = true;
     info.original_name = info.name;
-    info.type = KeptType(std::move(info.type));
+    info.type = MaterializedType(std::move(info.type));
   }
 }
 

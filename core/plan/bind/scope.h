@@ -50,7 +50,7 @@ struct FromTable {
   std::vector<bool> invisible;  // One flag per column, or empty if all columns are visible.
   // True if result columns take their names from `column_names` rather than from the spelling in
   // the query (see result_names.cc).
-  bool names_results = false;
+  bool defines_result_names = false;
 };
 
 /// Returns the merged view that `table` stands for, or null if it is not a merged view.

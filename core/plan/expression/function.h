@@ -63,7 +63,7 @@ struct BindContext {
   /// The plan in which to record parameters whose values may not be convertible. May be null.
   PlanMemory* memory = nullptr;
   /// True if the call is part of a table definition, which is stored independently of the SQL mode.
-  bool kept = false;
+  bool in_table_definition = false;
 };
 
 /// The definition of a built-in function or operator.

@@ -23,21 +23,21 @@ types::Value ParameterExpr::Eval(EvalContext& context) const {
 
 types::Value ConstantExpr::Eval(EvalContext& context) const {
   if (context.execution == nullptr) return inner_->Eval(context);
-  Execution::Constant& kept = context.execution->constant(id_);
-  if (kept.known) return kept.value;
+  Execution::Constant& cached = context.execution->constant(id_);
+  if (cached.known) return cached.value;
   if (warns_each_row_ && context.diagnostics != nullptr) {
     const uint32_t warnings = context.diagnostics->total();
     const types::Value value = inner_->Eval(context);
     if (context.diagnostics->total() != warnings) return value;
-    kept.value = Keep(value, context.execution->arena());
-    kept.known = true;
+    cached.value = RetainValue(value, context.execution->arena());
+    cached.known = true;
   } else {
     EvalContext own = context;
     own.arena = context.execution->arena();
-    kept.value = Keep(inner_->Eval(own), own.arena);
-    kept.known = true;
+    cached.value = RetainValue(inner_->Eval(own), own.arena);
+    cached.known = true;
   }
-  return kept.value;
+  return cached.value;
 }
 
 types::Value UserVariableExpr::Eval(EvalContext& context) const {
@@ -58,7 +58,7 @@ types::Value UserVariableExpr::Eval(EvalContext& context) const {
           types::ToTextIn(value, current, charset, context.execution->Conversion(context.arena)));
     }
   }
-  return Keep(value, context.arena);  // An assignment in the same row may overwrite the variable.
+  return RetainValue(value, context.arena);  // An assignment in the same row may overwrite the variable.
 }
 
 types::Value AssignVariableExpr::Eval(EvalContext& context) const {

@@ -16,7 +16,7 @@ bool SubqueryExpr::is_row() const {
   return kind_ == SubqueryKind::kScalar && !is_part_ && query_->columns.size() > 1;
 }
 
-bool SubqueryExpr::GivesItem() const {
+bool SubqueryExpr::IsSingleExpression() const {
   if (query_->blocks.size() != 1) return false;
   const QueryBlock& block = query_->blocks.front();
   return block.tables.empty() && block.conditions.empty() && block.having.empty() &&

@@ -86,7 +86,7 @@ class SubqueryExpr final : public Expression {
   bool is_row() const;
   /// Returns true if the subquery is a SELECT without tables, conditions, grouping, windows or
   /// LIMIT. MySQL treats such a subquery as the expression that it selects.
-  bool GivesItem() const;
+  bool IsSingleExpression() const;
 
  private:
   SubqueryKind kind_;

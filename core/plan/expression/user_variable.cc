@@ -35,29 +35,29 @@ DataType Text(uint64_t length, const types::Collation* collation) {
 }  // namespace
 
 DataType VariableType(const DataType& type, const types::Collation* dates) {
-  DataType kept;
+  DataType stored;
   if (type.id == TypeId::kNull) return type;
   if (type.IsInteger() || type.id == TypeId::kYear || type.id == TypeId::kBit) {
-    kept.id = TypeId::kBigInt;
-    kept.is_unsigned = type.is_unsigned || type.id == TypeId::kBit;
-    kept.length = types::DisplayLength(type);
+    stored.id = TypeId::kBigInt;
+    stored.is_unsigned = type.is_unsigned || type.id == TypeId::kBit;
+    stored.length = types::DisplayLength(type);
   } else if (type.id == TypeId::kFloat || type.id == TypeId::kDouble) {
-    kept = {.id = TypeId::kDouble, .scale = types::kNotFixedDecimals, .length = 23};
+    stored = {.id = TypeId::kDouble, .scale = types::kNotFixedDecimals, .length = 23};
   } else if (type.id == TypeId::kDecimal) {
-    kept = type;
-    kept.is_unsigned = kept.zerofill = false;
+    stored = type;
+    stored.is_unsigned = stored.zerofill = false;
   } else if (type.id == TypeId::kGeometry) {
-    kept = Text(UINT32_MAX, &types::kBinaryCollation);
+    stored = Text(UINT32_MAX, &types::kBinaryCollation);
   } else if (type.id == TypeId::kJson) {
-    kept = Text(UINT32_MAX, &types::kUtf8mb4Bin);
+    stored = Text(UINT32_MAX, &types::kUtf8mb4Bin);
   } else {
-    kept = Text(types::TextLengthOf(type), type.IsTemporal() ? dates : type.collation);
+    stored = Text(types::TextLengthOf(type), type.IsTemporal() ? dates : type.collation);
   }
-  kept.nullable = type.nullable;
-  return kept;
+  stored.nullable = type.nullable;
+  return stored;
 }
 
-DataType AnyOfVariable(const DataType& type) {
+DataType VariableResultType(const DataType& type) {
   constexpr uint32_t kLongestUnset = 16383;
   DataType any = type;
   any.nullable = true;

@@ -12,6 +12,6 @@ types::DataType VariableType(const types::DataType& type, const types::Collation
 /// Returns the type that is reported to a client for a variable that currently has `type`. It is
 /// the widest type of the same kind, because the variable may be assigned before the rows are sent.
 /// A variable that was never set is reported as a string with the connection's collation.
-types::DataType AnyOfVariable(const types::DataType& type);
+types::DataType VariableResultType(const types::DataType& type);
 
 }  // namespace sixfold::plan

@@ -20,10 +20,10 @@ bool Contains(const std::vector<std::string>& names, const std::string& name) {
 /// An additional selectivity factor for bounding boxes, which restrict two coordinates.
 constexpr double kBoxSelectivity = 0.1;
 
-bool Covers(const AccessQuestion& question, uint32_t index) {
-  const catalog::TableDef& table = *question.table->table;
+bool Covers(const AccessRequest& request, uint32_t index) {
+  const catalog::TableDef& table = *request.table->table;
   if (index == 0) return true;
-  for (uint32_t column : question.used_columns) {
+  for (uint32_t column : request.used_columns) {
     bool found = column == table.columns.size();
     // Index entries hold grid cells rather than geometries, and single elements rather than arrays.
     if (!found && (table.columns[column].type.id == types::TypeId::kGeometry ||
@@ -41,26 +41,26 @@ bool Covers(const AccessQuestion& question, uint32_t index) {
 }
 
 /// Returns the estimated number of rows for an equality on the first `parts` columns of `index`.
-double EqualRows(const AccessQuestion& question, const catalog::IndexDef& index, uint32_t parts,
+double EqualRows(const AccessRequest& request, const catalog::IndexDef& index, uint32_t parts,
                  bool unique_key) {
-  if (!unique_key && parts > 0 && question.statistics != nullptr) {
-    const double rows = question.statistics->RowsPerKey(*question.table->table, index, parts);
+  if (!unique_key && parts > 0 && request.statistics != nullptr) {
+    const double rows = request.statistics->RowsPerKey(*request.table->table, index, parts);
     if (rows > 0) return rows;
   }
-  return plan::EqualRows(question.table_rows, parts, unique_key);
+  return plan::EqualRows(request.table_rows, parts, unique_key);
 }
 
 /// Returns the predicates on the leading partitioning columns, in the order of those columns.
-std::vector<KeyPartAccess> PartitionParts(const AccessQuestion& question, bool dependent) {
-  const catalog::TableDef& table = *question.table->table;
+std::vector<KeyPartAccess> PartitionParts(const AccessRequest& request, bool dependent) {
+  const catalog::TableDef& table = *request.table->table;
   std::vector<KeyPartAccess> parts;
   for (const uint32_t column : table.partitioning.by.columns) {
     KeyPartAccess part;
     part.column = column;
     part.type = table.columns[column].type;
-    for (const Sarg& sarg : question.sargs) {
-      if (sarg.table != question.table || sarg.column != column) continue;
-      if ((sarg.depends & ~question.available) != 0 || (sarg.depends != 0 && !dependent)) continue;
+    for (const Sarg& sarg : request.sargs) {
+      if (sarg.table != request.table || sarg.column != column) continue;
+      if ((sarg.depends & ~request.available) != 0 || (sarg.depends != 0 && !dependent)) continue;
       // LIKE gives no bounds.
       if (std::ranges::any_of(sarg.intervals, &IntervalSpec::like)) continue;
       part.predicates.push_back(sarg.intervals);
@@ -76,13 +76,13 @@ std::vector<KeyPartAccess> PartitionParts(const AccessQuestion& question, bool d
 /// that has no sargs, or after the first part that is not restricted to individual values.
 class PathBuilder {
  public:
-  PathBuilder(const AccessQuestion& question, uint32_t index, bool dependent)
-      : question_(question),
-        table_(*question.table->table),
+  PathBuilder(const AccessRequest& request, uint32_t index, bool dependent)
+      : request_(request),
+        table_(*request.table->table),
         index_(table_.indexes[index]),
         dependent_(dependent) {
     choice_.path.index = index;
-    choice_.path.covering = Covers(question, index);
+    choice_.path.covering = Covers(request, index);
   }
 
   AccessChoice Build() && {
@@ -98,15 +98,15 @@ class PathBuilder {
     }
     Estimate();
     if (table_.partitioning.active())
-      choice_.path.partition_parts = PartitionParts(question_, choice_.depends_on_tables);
+      choice_.path.partition_parts = PartitionParts(request_, choice_.depends_on_tables);
     return std::move(choice_);
   }
 
  private:
   bool IsUsable(const Sarg& sarg, uint32_t column) const {
-    return sarg.table == question_.table && sarg.column == column &&
-           (sarg.depends & ~question_.available) == 0 && (sarg.depends == 0 || dependent_) &&
-           (sarg.intervals[0].meets != nullptr) == (index_.kind == catalog::IndexKind::kSpatial);
+    return sarg.table == request_.table && sarg.column == column &&
+           (sarg.depends & ~request_.available) == 0 && (sarg.depends == 0 || dependent_) &&
+           (sarg.intervals[0].intersects != nullptr) == (index_.kind == catalog::IndexKind::kSpatial);
   }
 
   /// Adds `part` to the path if it has usable sargs. Returns false if no further part can be used.
@@ -115,7 +115,7 @@ class PathBuilder {
     if (std::ranges::count(taken, part.column, &KeyPartAccess::column) > 0) return false;
     const Sarg* equality = nullptr;
     std::vector<const Sarg*> others;
-    for (const Sarg& sarg : question_.sargs) {
+    for (const Sarg& sarg : request_.sargs) {
       if (!IsUsable(sarg, part.column)) continue;
       if (!sarg.single_equality) {
         others.push_back(&sarg);
@@ -178,8 +178,8 @@ class PathBuilder {
     const bool both_bounds =
         (first.lower != nullptr && first.upper != nullptr) || first.like != nullptr;
     return IntervalSelectivity(static_cast<size_t>(IntervalCount(sarg)), HasPointsOnly(sarg),
-                               both_bounds, question_.table_rows) *
-           (first.meets != nullptr ? kBoxSelectivity : 1);
+                               both_bounds, request_.table_rows) *
+           (first.intersects != nullptr ? kBoxSelectivity : 1);
   }
 
   void Estimate() {
@@ -191,15 +191,15 @@ class PathBuilder {
           const IntervalSpec& spec = part.predicates[0][0];
           return part.single_value && part.prefix_length == 0 && !spec.is_null && !spec.null_safe;
         });
-    double rows = EqualRows(question_, index_, equal_parts_, unique_key) * points_ * selectivity_;
-    if (!question_.counted_rows.empty() && !choice_.depends_on_tables)
-      rows = question_.counted_rows[path.index].value_or(rows);
-    choice_.rows = path.parts.empty() ? question_.table_rows
-                                      : std::min(std::max(rows, 1.0), question_.table_rows);
+    double rows = EqualRows(request_, index_, equal_parts_, unique_key) * points_ * selectivity_;
+    if (!request_.counted_rows.empty() && !choice_.depends_on_tables)
+      rows = request_.counted_rows[path.index].value_or(rows);
+    choice_.rows = path.parts.empty() ? request_.table_rows
+                                      : std::min(std::max(rows, 1.0), request_.table_rows);
     choice_.cost = bounds_cost_ + ScanCost(choice_.rows, points_, path.index == 0 || path.covering);
   }
 
-  const AccessQuestion& question_;
+  const AccessRequest& request_;
   const catalog::TableDef& table_;
   const catalog::IndexDef& index_;
   const bool dependent_;
@@ -247,18 +247,18 @@ KeyPartAccess AccessTo(const catalog::TableDef& table, const catalog::KeyPart& p
           .descending = part.descending};
 }
 
-AccessChoice AccessThrough(const AccessQuestion& question, uint32_t index, bool dependent) {
-  return PathBuilder(question, index, dependent).Build();
+AccessChoice AccessThrough(const AccessRequest& request, uint32_t index, bool dependent) {
+  return PathBuilder(request, index, dependent).Build();
 }
 
-AccessChoice ChooseAccess(const AccessQuestion& question, bool dependent) {
-  const catalog::TableDef& table = *question.table->table;
-  AccessChoice best = AccessThrough(question, 0, dependent);
-  const bool forced = !question.table->hints.force.empty();
+AccessChoice ChooseAccess(const AccessRequest& request, bool dependent) {
+  const catalog::TableDef& table = *request.table->table;
+  AccessChoice best = AccessThrough(request, 0, dependent);
+  const bool forced = !request.table->hints.force.empty();
   if (forced && best.path.parts.empty()) best.cost *= 1000;
   for (uint32_t i = 1; i < table.indexes.size(); i++) {
-    if (!IndexAllowed(*question.table, i)) continue;
-    AccessChoice choice = AccessThrough(question, i, dependent);
+    if (!IndexAllowed(*request.table, i)) continue;
+    AccessChoice choice = AccessThrough(request, i, dependent);
     if (choice.path.parts.empty()) {
       // A full scan of a secondary index is worthwhile only if the index is covering.
       if (!choice.path.covering || best.path.unique_point || !best.path.parts.empty()) continue;

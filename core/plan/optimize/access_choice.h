@@ -24,7 +24,7 @@ struct AccessChoice {
 };
 
 /// The inputs for choosing an access path. `available` holds the tables that are already joined.
-struct AccessQuestion {
+struct AccessRequest {
   const TableRef* table = nullptr;
   std::span<const Sarg> sargs;
   TableMask available = 0;
@@ -38,10 +38,10 @@ struct AccessQuestion {
 
 /// Returns the cheapest access path. If `dependent` is false, it uses only the sargs that do not
 /// depend on other tables of the block. Otherwise it also uses those on the available tables.
-AccessChoice ChooseAccess(const AccessQuestion& question, bool dependent);
+AccessChoice ChooseAccess(const AccessRequest& request, bool dependent);
 /// Returns the access path through `index` that uses as many sargs as possible, whether or not
 /// another index is cheaper.
-AccessChoice AccessThrough(const AccessQuestion& question, uint32_t index, bool dependent);
+AccessChoice AccessThrough(const AccessRequest& request, uint32_t index, bool dependent);
 /// Returns the key parts by which the entries of an index are ordered: its own parts, followed by
 /// those of the clustered index.
 std::vector<catalog::KeyPart> EntryParts(const catalog::TableDef& table, uint32_t index);

@@ -12,7 +12,7 @@ namespace sixfold::plan {
 namespace {
 
 /// Returns true if `value` is the same for all rows of an execution.
-bool IsKnown(Expression* value) {
+bool IsFixedForExecution(Expression* value) {
   bool known = true;
   WalkExpression(value, [&known](Expression* e) {
     const auto* call = dynamic_cast<const FunctionCall*>(e);
@@ -26,7 +26,7 @@ bool IsKnown(Expression* value) {
 }
 
 /// Returns true if MEMBER OF has the same meaning for `value` after conversion to the element type.
-bool IsLikeElements(const types::DataType& value, const types::DataType& elements) {
+bool MatchesElementType(const types::DataType& value, const types::DataType& elements) {
   using types::TypeId;
   if (elements.IsNumeric()) return value.IsNumeric();
   if (value.IsString() || value.id == TypeId::kJson) return true;
@@ -43,9 +43,9 @@ bool HasAllowedKey(const TableRef& table, uint32_t ordinal) {
   return false;
 }
 
-class ArrayColumn {
+class ArrayConditionRewriter {
  public:
-  ArrayColumn(OptimizerContext& context, TableRef* table, uint32_t ordinal,
+  ArrayConditionRewriter(OptimizerContext& context, TableRef* table, uint32_t ordinal,
               const Expression* document)
       : context_(context),
         table_(table),
@@ -53,32 +53,32 @@ class ArrayColumn {
         document_(document),
         elements_(*table->table->columns[ordinal].elements) {}
 
-  void AskIn(Expression*& condition) {
+  void RewriteCondition(Expression*& condition) {
     auto* call = dynamic_cast<FunctionCall*>(condition);
     if (call == nullptr) return;
     const std::string_view name = call->def().name;
     if (name == "and" || name == "or")
-      return call->ForEachChild([this](Expression*& part) { AskIn(part); });
-    if (name == "member of" && IsLikeElements(call->arg(0).type(), elements_)) {
-      Ask(*call, 1, "array has", &condition);
+      return call->ForEachChild([this](Expression*& part) { RewriteCondition(part); });
+    if (name == "member of" && MatchesElementType(call->arg(0).type(), elements_)) {
+      TryRewrite(*call, 1, "array has", &condition);
     } else if (name == "json_contains" && call->args().size() == 2) {
-      Ask(*call, 0, "array has all", &condition);
+      TryRewrite(*call, 0, "array has all", &condition);
     } else if (name == "json_overlaps") {
-      if (!Ask(*call, 0, "array has any", &condition)) Ask(*call, 1, "array has any", &condition);
+      if (!TryRewrite(*call, 0, "array has any", &condition)) TryRewrite(*call, 1, "array has any", &condition);
     }
   }
 
  private:
-  bool Ask(const FunctionCall& call, size_t document, std::string_view question,
+  bool TryRewrite(const FunctionCall& call, size_t document, std::string_view function_name,
            Expression** condition) {
     Expression* value = call.args()[1 - document];
-    if (!SameExpression(call.args()[document], document_) || !IsKnown(value)) return false;
+    if (!SameExpression(call.args()[document], document_) || !IsFixedForExecution(value)) return false;
     Expression* searched =
         context_.CallDef(context_.functions().Find("searched elements"),
-                         {value, context_.StringLiteral8(call.def().name),
+                         {value, context_.Utf8StringLiteral(call.def().name),
                           context_.IntLiteral(static_cast<int64_t>(2 - document))},
                          &elements_);
-    *condition = context_.Call(question, {context_.NewColumn(table_, ordinal_), searched});
+    *condition = context_.Call(function_name, {context_.NewColumn(table_, ordinal_), searched});
     return true;
   }
 
@@ -91,11 +91,11 @@ class ArrayColumn {
 
 }  // namespace
 
-void AskArrayColumn(OptimizerContext& context, QueryBlock* block, TableRef* table, uint32_t ordinal,
+void RewriteArrayConditions(OptimizerContext& context, QueryBlock* block, TableRef* table, uint32_t ordinal,
                     const Expression* document) {
   if (!HasAllowedKey(*table, ordinal)) return;
-  ArrayColumn column(context, table, ordinal, document);
-  for (Expression*& condition : block->conditions) column.AskIn(condition);
+  ArrayConditionRewriter column(context, table, ordinal, document);
+  for (Expression*& condition : block->conditions) column.RewriteCondition(condition);
 }
 
 }  // namespace sixfold::plan

@@ -30,7 +30,7 @@ bool HasParameters(const AccessPath& path) {
 
 }  // namespace
 
-AccessQuestion JoinPlanner::QuestionOf(const TableRef& table, std::span<const Sarg> sargs,
+AccessRequest JoinPlanner::MakeAccessRequest(const TableRef& table, std::span<const Sarg> sargs,
                                        TableMask available) {
   const auto [entry, is_new] = facts_.try_emplace(&table);
   TableFacts& facts = entry->second;
@@ -39,24 +39,24 @@ AccessQuestion JoinPlanner::QuestionOf(const TableRef& table, std::span<const Sa
       if (reference->table() == &table) facts.used_columns.push_back(reference->ordinal());
     }
   }
-  AccessQuestion question{&table,           sargs, available, TableRows(table), facts.used_columns,
+  AccessRequest request{&table,           sargs, available, TableRows(table), facts.used_columns,
                           Statistics(table)};
-  if (is_new && table.kind == TableKind::kBase) facts.counted_rows = CountRanges(question);
-  question.counted_rows = facts.counted_rows;
-  return question;
+  if (is_new && table.kind == TableKind::kBase) facts.counted_rows = CountRanges(request);
+  request.counted_rows = facts.counted_rows;
+  return request;
 }
 
-std::vector<std::optional<double>> JoinPlanner::CountRanges(const AccessQuestion& question) {
-  const TableRef& table = *question.table;
-  if (context_.range_counter() == nullptr || question.sargs.empty()) return {};
+std::vector<std::optional<double>> JoinPlanner::CountRanges(const AccessRequest& request) {
+  const TableRef& table = *request.table;
+  if (context_.range_counter() == nullptr || request.sargs.empty()) return {};
   std::vector<AccessPath> paths;
-  double fewest_rows = question.table_rows;
+  double fewest_rows = request.table_rows;
   bool unpredictable = false;
   bool has_choice =
       block_->tables.size() > 1 || (block_->limit != nullptr && !block_->order_by.empty());
   for (uint32_t i = 0; i < table.table->indexes.size(); i++) {
     if (!IndexAllowed(table, i)) continue;
-    AccessChoice guess = AccessThrough(question, i, false);
+    AccessChoice guess = AccessThrough(request, i, false);
     if (guess.path.unique_point) return {};
     fewest_rows = std::min(fewest_rows, guess.rows);
     if (!HasConstantBounds(guess.path)) continue;
@@ -65,7 +65,7 @@ std::vector<std::optional<double>> JoinPlanner::CountRanges(const AccessQuestion
     paths.push_back(std::move(guess.path));
   }
   const bool is_cheap = fewest_rows < kRowsWorthCounting;
-  const bool is_small = question.table_rows < kRowsWorthCounting;
+  const bool is_small = request.table_rows < kRowsWorthCounting;
   if (!(has_choice && !is_cheap) && !(unpredictable && (is_small || !is_cheap))) return {};
   std::vector<std::optional<double>> rows(table.table->indexes.size());
   for (const AccessPath& path : paths) {

@@ -36,7 +36,7 @@ uint32_t KeyBytes(const types::DataType& type, uint32_t prefix_length) {
       return bytes +
              static_cast<uint32_t>(types::Decimal::EncodedBytes(type.precision, type.scale));
     case TypeId::kEnum:
-      return bytes + (type.labels != nullptr && type.labels->size() > 255 ? 2 : 1);
+      return bytes + (type.members != nullptr && type.members->size() > 255 ? 2 : 1);
     case TypeId::kBit:
       return bytes + (type.length + 7) / 8;
     case TypeId::kGeometry:
@@ -60,41 +60,41 @@ std::string RefText(const Expression* expression) {
 }  // namespace
 
 void JoinPlanner::ExplainAccess(const catalog::TableDef& table, const AccessChoice& access,
-                                const Nest* nest, ExplainStep* note) const {
+                                const Nest* nest, ExplainStep* explain_row) const {
   for (size_t i = 0; i < table.indexes.size(); i++) {
     const catalog::IndexDef& index = table.indexes[i];
     if (!index.stored() || index.parts.empty()) continue;
     for (const Sarg& sarg : nest->sargs) {
       if (sarg.table->table.get() != &table || sarg.column != index.parts[0].column) continue;
       if (!IndexAllowed(*sarg.table, static_cast<uint32_t>(i))) continue;
-      if (!note->possible_keys.empty()) note->possible_keys += ",";
-      note->possible_keys += index.name;
+      if (!explain_row->possible_keys.empty()) explain_row->possible_keys += ",";
+      explain_row->possible_keys += index.name;
       break;
     }
   }
   if (!access.merged.empty()) {
-    note->access = "index_merge";
+    explain_row->access = "index_merge";
     for (const AccessPath& path : access.merged) {
-      if (!note->key.empty()) note->key += ",";
-      note->key += table.indexes[path.index].name;
+      if (!explain_row->key.empty()) explain_row->key += ",";
+      explain_row->key += table.indexes[path.index].name;
     }
-    note->extra = "Using union(" + note->key + ")";
+    explain_row->extra = "Using union(" + explain_row->key + ")";
     return;
   }
   if (access.path.match != nullptr) {
-    note->access = "fulltext";
-    note->key = table.indexes[access.path.match_index].name;
-    if (!note->possible_keys.empty()) note->possible_keys += ",";
-    note->possible_keys += note->key;
-    note->key_length = "0";
-    note->ref = "const";
+    explain_row->access = "fulltext";
+    explain_row->key = table.indexes[access.path.match_index].name;
+    if (!explain_row->possible_keys.empty()) explain_row->possible_keys += ",";
+    explain_row->possible_keys += explain_row->key;
+    explain_row->key_length = "0";
+    explain_row->ref = "const";
     return;
   }
   const catalog::IndexDef& index = table.indexes[access.path.index];
   const bool whole_table =
       access.path.parts.empty() && access.path.index == 0 && !access.path.ordered;
   if (whole_table) return;
-  note->key = index.name;
+  explain_row->key = index.name;
   uint32_t bytes = 0;
   bool single = true;
   for (size_t p = 0; p < access.path.parts.size(); p++) {
@@ -102,24 +102,24 @@ void JoinPlanner::ExplainAccess(const catalog::TableDef& table, const AccessChoi
     bytes += KeyBytes(part.type, part.prefix_length);
     single = single && part.single_value;
     if (!single) continue;
-    if (!note->ref.empty()) note->ref += ",";
-    note->ref += RefText(part.predicates[0][0].lower);
+    if (!explain_row->ref.empty()) explain_row->ref += ",";
+    explain_row->ref += RefText(part.predicates[0][0].lower);
   }
   if (access.path.parts.empty()) {
     for (const catalog::KeyPart& part : index.parts)
       bytes += KeyBytes(table.columns[part.column].key_type(), part.prefix_length);
   }
-  note->key_length = std::to_string(bytes);
+  explain_row->key_length = std::to_string(bytes);
   if (access.path.group_ends) {
-    note->access = "range";
-    note->ref.clear();
+    explain_row->access = "range";
+    explain_row->ref.clear();
   } else if (access.path.parts.empty()) {
-    note->access = "index";
+    explain_row->access = "index";
   } else if (access.path.unique_point) {
-    note->access = access.depends_on_tables ? "eq_ref" : "const";
+    explain_row->access = access.depends_on_tables ? "eq_ref" : "const";
   } else {
-    note->access = single ? "ref" : "range";
-    if (!single) note->ref.clear();
+    explain_row->access = single ? "ref" : "range";
+    if (!single) explain_row->ref.clear();
   }
 }
 

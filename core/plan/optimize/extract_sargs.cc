@@ -24,7 +24,7 @@ constexpr uint8_t kColumnCoercibility = 2;
 bool IsText(const DataType& type) { return type.IsString() && type.collation != nullptr; }
 
 /// Returns true if comparing a string, ENUM or SET column with `other` uses the column's collation.
-bool YieldsToColumn(const DataType& column, const Expression& other) {
+bool UsesColumnCollation(const DataType& column, const Expression& other) {
   const DataType& type = other.type();
   if (!type.IsString()) return false;
   if (column.collation == type.collation) return true;
@@ -50,12 +50,12 @@ bool ComparesInOrder(const DataType& column, const Expression& other) {
             (type.id == column.id || other.IsConstant() || type.id != TypeId::kTime)) ||
            ((type.IsString() || type.IsNumeric()) && other.IsConstant());
   }
-  return column.IsString() && YieldsToColumn(column, other);
+  return column.IsString() && UsesColumnCollation(column, other);
 }
 
 /// Returns true if an index lookup finds exactly the values that are equal to `other`.
 bool EqualsAsIndexed(const DataType& column, const Expression& other) {
-  return column.id == TypeId::kEnum ? YieldsToColumn(column, other)
+  return column.id == TypeId::kEnum ? UsesColumnCollation(column, other)
                                     : ComparesInOrder(column, other);
 }
 
@@ -67,7 +67,7 @@ bool IndexFindsEqual(const DataType& column, const Expression& other) {
   return column.collation->charset->IsUtf8() || column.collation->charset->mbmaxlen == 1;
 }
 
-using Suits = bool (*)(const DataType& column, const Expression& other);
+using CompatibilityTest = bool (*)(const DataType& column, const Expression& other);
 
 /// Returns the negation of a comparison operator, or an empty string if it is not one.
 std::string_view Opposite(std::string_view comparison) {
@@ -114,23 +114,23 @@ void JoinBounds(std::vector<Sarg>* sargs) {
 
 /// Adds the intervals of the next OR branch to the sargs on the same column. Drops the sargs on
 /// columns that the branch does not restrict.
-void Unite(std::vector<Sarg>* kept, const std::vector<Sarg>& branch) {
+void MergeOrBranch(std::vector<Sarg>* merged_sargs, const std::vector<Sarg>& branch) {
   const auto widen = [&](Sarg& sarg) {
     CountWork(branch.size());
     const auto next = std::ranges::find_if(branch, [&](const Sarg& other) {
       return other.table == sarg.table && other.column == sarg.column &&
-             (other.intervals[0].meets == nullptr) == (sarg.intervals[0].meets == nullptr);
+             (other.intervals[0].intersects == nullptr) == (sarg.intervals[0].intersects == nullptr);
     });
     if (next == branch.end()) return sarg.intervals.clear();
     sarg.intervals.insert(sarg.intervals.end(), next->intervals.begin(), next->intervals.end());
     sarg.depends |= next->depends;
     sarg.unpredictable |= next->unpredictable;
   };
-  std::ranges::for_each(*kept, widen);
-  std::erase_if(*kept, [](const Sarg& sarg) { return sarg.intervals.empty(); });
+  std::ranges::for_each(*merged_sargs, widen);
+  std::erase_if(*merged_sargs, [](const Sarg& sarg) { return sarg.intervals.empty(); });
 }
 
-bool DecidesExactly(const DataType& column, const DataType& other) {
+bool RangesAreExact(const DataType& column, const DataType& other) {
   if (column.IsInteger()) return other.IsInteger();
   if (column.id == TypeId::kDecimal) return other.IsInteger() || other.id == TypeId::kDecimal;
   if (column.IsTemporal()) return other.id == column.id && other.scale <= column.scale;
@@ -140,7 +140,7 @@ bool DecidesExactly(const DataType& column, const DataType& other) {
 
 /// Returns true for the functions that are false unless the minimum bounding rectangles of their
 /// two geometries intersect.
-bool NeedsMeetingBoxes(std::string_view name) {
+bool RequiresMbrIntersection(std::string_view name) {
   static constexpr std::string_view kNames[] = {
       "mbrcontains", "mbrcoveredby",  "mbrcovers",   "mbrequals",   "mbrintersects",
       "mbroverlaps", "mbrtouches",    "mbrwithin",   "st_contains", "st_crosses",
@@ -184,7 +184,7 @@ class SargExtractor {
     if (negated) return;
     if (name == "like") return FromLike(*call, found);
     if (name.starts_with("array has")) return FromArray(*call, found);
-    if (NeedsMeetingBoxes(name)) {
+    if (RequiresMbrIntersection(name)) {
       FromSpatial(*call, 0, found);
       FromSpatial(*call, 1, found);
     }
@@ -263,7 +263,7 @@ class SargExtractor {
     if ((tables & sarg.table->mask()) != 0) return;
     sarg.depends = tables;
     IntervalSpec spec;
-    spec.meets = value;
+    spec.intersects = value;
     sarg.intervals.push_back(spec);
     found->push_back(std::move(sarg));
   }
@@ -297,12 +297,12 @@ class SargExtractor {
   /// Records that `sarg` uses `value` as a bound. Returns false if the value depends on the
   /// column's own table, or cannot be looked up in an index on the column.
   bool Use(Sarg* sarg, const ColumnExpr& column, Expression* value,
-           Suits suits = ComparesInOrder) const {
+           CompatibilityTest is_compatible = ComparesInOrder) const {
     const TableMask tables = TablesOf(value, block_);
     if ((tables & sarg->table->mask()) != 0) return false;
-    if (!suits(column.type(), *value)) return false;
+    if (!is_compatible(column.type(), *value)) return false;
     sarg->depends |= tables;
-    sarg->exact = sarg->exact && DecidesExactly(column.type(), value->type());
+    sarg->exact = sarg->exact && RangesAreExact(column.type(), value->type());
     return true;
   }
 
@@ -384,7 +384,7 @@ class SargExtractor {
       std::vector<Sarg> own;
       From(branch, negated, &own);
       if (united) {
-        Unite(&*united, own);
+        MergeOrBranch(&*united, own);
       } else {
         united = std::move(own);
       }

@@ -12,8 +12,8 @@
 namespace sixfold::plan {
 namespace {
 
-constexpr std::string_view kReadingColumns[] = {"=", "<=>", "<", "<=", ">", ">=", "between", "in"};
-constexpr std::string_view kRising[] = {"year", "to_days", "to_seconds"};
+constexpr std::string_view kIndexablePredicates[] = {"=", "<=>", "<", "<=", ">", ">=", "between", "in"};
+constexpr std::string_view kMonotonicFunctions[] = {"year", "to_days", "to_seconds"};
 
 template <size_t count>
 bool Contains(const std::string_view (&names)[count], std::string_view name) {
@@ -22,7 +22,7 @@ bool Contains(const std::string_view (&names)[count], std::string_view name) {
 
 FunctionCall* ComparisonOf(Expression* condition) {
   auto* call = dynamic_cast<FunctionCall*>(Unwrap(condition));
-  return call != nullptr && Contains(kReadingColumns, call->def().name) ? call : nullptr;
+  return call != nullptr && Contains(kIndexablePredicates, call->def().name) ? call : nullptr;
 }
 
 bool SameKind(const types::DataType& a, const types::DataType& b) {
@@ -39,7 +39,7 @@ class HiddenColumn {
   void Use() {
     const Expression* written = Unwrap(context_.GeneratedColumnPattern(block_, table_, ordinal_));
     if (table_->table->columns[ordinal_].elements) {
-      return AskArrayColumn(context_, block_, table_, ordinal_,
+      return RewriteArrayConditions(context_, block_, table_, ordinal_,
                             static_cast<const FunctionCall*>(written)->args()[0]);
     }
     if (SameKind(written->type(), table_->columns[ordinal_].type)) Replace(written);
@@ -61,7 +61,7 @@ class HiddenColumn {
   /// column.
   void FollowColumn(const Expression* written) {
     const auto* function = dynamic_cast<const FunctionCall*>(written);
-    if (function == nullptr || !Contains(kRising, function->def().name)) return;
+    if (function == nullptr || !Contains(kMonotonicFunctions, function->def().name)) return;
     const Expression* column = function->args()[0];
     const types::TypeId type = column->type().id;
     if (type != types::TypeId::kDate && type != types::TypeId::kDatetime) return;
@@ -108,7 +108,7 @@ class HiddenColumn {
 
 }  // namespace
 
-void ReadHiddenColumns(OptimizerContext& context, QueryBlock* block) {
+void SubstituteHiddenColumns(OptimizerContext& context, QueryBlock* block) {
   if (block->conditions.empty()) return;
   for (TableRef& table : block->tables) {
     if (table.kind != TableKind::kBase) continue;

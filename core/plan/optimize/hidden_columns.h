@@ -16,6 +16,6 @@ class OptimizerContext;
 struct QueryBlock;
 
 /// Rewrites the conditions of `block` to use the hidden columns of its base tables.
-void ReadHiddenColumns(OptimizerContext& context, QueryBlock* block);
+void SubstituteHiddenColumns(OptimizerContext& context, QueryBlock* block);
 
 }  // namespace sixfold::plan

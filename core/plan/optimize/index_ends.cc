@@ -12,7 +12,7 @@ namespace {
 constexpr double kRowsWorthSeeking = 32;
 
 /// Returns the column of a MIN or MAX aggregate if an index has the same order, and otherwise null.
-const ColumnExpr* ExtremeColumn(const Aggregate& aggregate, const QueryBlock* block) {
+const ColumnExpr* MinMaxColumn(const Aggregate& aggregate, const QueryBlock* block) {
   if (aggregate.kind != AggregateKind::kMin && aggregate.kind != AggregateKind::kMax)
     return nullptr;
   const ColumnExpr* column = ColumnOf(aggregate.args[0], block);
@@ -43,7 +43,7 @@ struct DecidingColumns {
     }
     if (!block->first_values.empty() || !add_all(block->group_by)) return std::nullopt;
     for (const Aggregate& aggregate : block->aggregates) {
-      if (const ColumnExpr* column = ExtremeColumn(aggregate, block)) {
+      if (const ColumnExpr* column = MinMaxColumn(aggregate, block)) {
         const bool is_min = aggregate.kind == AggregateKind::kMin;
         (is_min ? deciding.least : deciding.greatest).insert(column->ordinal());
       } else if (!aggregate.distinct || !aggregate.order_by.empty() || !add_all(aggregate.args)) {
@@ -65,10 +65,10 @@ struct DecidingColumns {
       if (part.descending || part.prefix_length != 0 || column.elements ||
           column.type.id == types::TypeId::kGeometry)
         return std::nullopt;
-      const bool tells_groups_apart = missing.each_value.erase(part.column) > 0;
+      const bool is_group_column = missing.each_value.erase(part.column) > 0;
       const bool wants_least = missing.least.erase(part.column) > 0;
       const bool wants_greatest = missing.greatest.erase(part.column) > 0;
-      if (ends.columns.size() >= used_parts && missing.empty() && !tells_groups_apart)
+      if (ends.columns.size() >= used_parts && missing.empty() && !is_group_column)
         return GroupEnds{ends.columns, part.column, wants_least, wants_greatest};
       ends.columns.push_back(part.column);
     }
@@ -78,7 +78,7 @@ struct DecidingColumns {
   bool empty() const { return each_value.empty() && least.empty() && greatest.empty(); }
 };
 
-bool DecidesAll(const AccessChoice& choice, size_t conjuncts) {
+bool CoversAllConjuncts(const AccessChoice& choice, size_t conjuncts) {
   const std::set<size_t> exact(choice.exact_conjuncts.begin(), choice.exact_conjuncts.end());
   return exact.size() == conjuncts && !choice.path.unique_point;
 }
@@ -86,17 +86,17 @@ bool DecidesAll(const AccessChoice& choice, size_t conjuncts) {
 }  // namespace
 
 /// MIN(c) or MAX(c) is at one end of an index range if each key part before c has a single value.
-bool JoinPlanner::UseExtreme(Nest* nest) {
+bool JoinPlanner::UseIndexForMinMax(Nest* nest) {
   if (!block_->single_group || block_->aggregates.size() != 1) return false;
-  const ColumnExpr* column = ExtremeColumn(block_->aggregates[0], block_);
+  const ColumnExpr* column = MinMaxColumn(block_->aggregates[0], block_);
   if (column == nullptr) return false;
   Step& step = nest->steps[0];
   const catalog::TableDef& table = *step.table->table;
-  const AccessQuestion question = QuestionOf(*step.table, nest->sargs, 0);
+  const AccessRequest request = MakeAccessRequest(*step.table, nest->sargs, 0);
   for (uint32_t i = 0; i < table.indexes.size(); i++) {
     if (!IndexAllowed(*step.table, i)) continue;
-    AccessChoice choice = AccessThrough(question, i, false);
-    if (!DecidesAll(choice, nest->conjuncts.size())) continue;
+    AccessChoice choice = AccessThrough(request, i, false);
+    if (!CoversAllConjuncts(choice, nest->conjuncts.size())) continue;
     const std::vector<catalog::KeyPart> parts = EntryParts(table, i);
     size_t at = 0;
     while (at < choice.path.parts.size() && choice.path.parts[at].single_value) at++;
@@ -121,18 +121,18 @@ void JoinPlanner::UseGroupEnds(Nest* nest) {
   const catalog::TableDef& table = *step.table->table;
   const std::optional<DecidingColumns> deciding = DecidingColumns::Of(block_);
   if (!deciding || step.table->lock != txn::LockMode::kNone || table.merge.active) return;
-  const AccessQuestion question = QuestionOf(*step.table, nest->sargs, 0);
+  const AccessRequest request = MakeAccessRequest(*step.table, nest->sargs, 0);
   for (uint32_t i = 0; i < table.indexes.size(); i++) {
     if (!IndexAllowed(*step.table, i) || table.indexes[i].kind == catalog::IndexKind::kFulltext)
       continue;
-    AccessChoice choice = AccessThrough(question, i, false);
-    if (!DecidesAll(choice, nest->conjuncts.size())) continue;
+    AccessChoice choice = AccessThrough(request, i, false);
+    if (!CoversAllConjuncts(choice, nest->conjuncts.size())) continue;
     choice.path.group_ends = deciding->EndsIn(table, i, choice.path.parts.size());
     if (!choice.path.group_ends) continue;
     const size_t parts = choice.path.group_ends->columns.size();
     if (parts > table.indexes[i].parts.size()) continue;
     const double rows_of_group =
-        parts == 0 ? choice.rows : question.statistics->RowsPerKey(table, table.indexes[i], parts);
+        parts == 0 ? choice.rows : request.statistics->RowsPerKey(table, table.indexes[i], parts);
     if (rows_of_group < kRowsWorthSeeking) continue;
     choice.rows = std::max(1.0, choice.rows / rows_of_group);
     choice.cost = choice.rows * kRowsWorthSeeking / 2;
@@ -144,7 +144,7 @@ void JoinPlanner::UseGroupEnds(Nest* nest) {
 void JoinPlanner::UseIndexEnds(Nest* nest) {
   if (nest->steps.size() != 1 || nest->steps[0].table->kind != TableKind::kBase) return;
   if (!block_->grouped && !block_->distinct) return;
-  if (!UseExtreme(nest)) UseGroupEnds(nest);
+  if (!UseIndexForMinMax(nest)) UseGroupEnds(nest);
 }
 
 }  // namespace sixfold::plan

@@ -16,12 +16,12 @@ std::vector<Sarg> SargsOf(Expression* branch, const QueryBlock* block) {
   return sargs;
 }
 
-bool MergeBranches(const AccessQuestion& question, FunctionCall& alternatives,
+bool MergeBranches(const AccessRequest& request, FunctionCall& alternatives,
                    const QueryBlock* block, AccessChoice* merged) {
   merged->rows = merged->cost = 0;
   for (Expression* branch : alternatives.args()) {
     const std::vector<Sarg> sargs = SargsOf(branch, block);
-    AccessQuestion part = question;
+    AccessRequest part = request;
     part.sargs = sargs;
     part.counted_rows = {};
     AccessChoice access = ChooseAccess(part, false);
@@ -36,17 +36,17 @@ bool MergeBranches(const AccessQuestion& question, FunctionCall& alternatives,
 
 }  // namespace
 
-void ConsiderIndexMerge(const AccessQuestion& question, const std::vector<Conjunct>& conjuncts,
+void ConsiderIndexMerge(const AccessRequest& request, const std::vector<Conjunct>& conjuncts,
                         const QueryBlock* block, AccessChoice* choice) {
-  const TableRef& table = *question.table;
+  const TableRef& table = *request.table;
   if (choice->path.unique_point) return;
   for (const Conjunct& conjunct : conjuncts) {
     Expression* condition = Unwrap(conjunct.expression);
     if (conjunct.is_volatile || conjunct.tables != table.mask() || !IsCallOf(condition, "or"))
       continue;
     AccessChoice merged;
-    if (!MergeBranches(question, *static_cast<FunctionCall*>(condition), block, &merged)) continue;
-    merged.rows = std::min(merged.rows, question.table_rows);
+    if (!MergeBranches(request, *static_cast<FunctionCall*>(condition), block, &merged)) continue;
+    merged.rows = std::min(merged.rows, request.table_rows);
     // If all branches use the index that is already chosen, a range scan of it is better.
     const auto is_chosen = [&](const AccessPath& path) { return path.index == choice->path.index; };
     if (!choice->path.parts.empty() && std::ranges::all_of(merged.merged, is_chosen)) continue;

@@ -10,7 +10,7 @@ namespace sixfold::plan {
 
 /// Replaces `*choice` with an index merge if an OR among `conjuncts` allows a cheaper one. The
 /// condition must still be evaluated for the rows that are found.
-void ConsiderIndexMerge(const AccessQuestion& question, const std::vector<Conjunct>& conjuncts,
+void ConsiderIndexMerge(const AccessRequest& request, const std::vector<Conjunct>& conjuncts,
                         const QueryBlock* block, AccessChoice* choice);
 
 }  // namespace sixfold::plan

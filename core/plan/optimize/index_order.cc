@@ -59,7 +59,7 @@ namespace {
 
 /// The cost of sorting one row, in addition to reading it.
 constexpr double kSortCost = 0.5;
-constexpr double kRowsOfGroup = 10;
+constexpr double kRowsPerGroup = 10;
 /// A safety factor, because matching rows are seldom spread evenly over an index.
 constexpr double kUnevenness = 2;
 
@@ -75,10 +75,10 @@ bool OrdersByFirstGroupKeys(const QueryBlock& block) {
 }
 
 double CountOf(const Expression* count) {
-  constexpr double kOfParameter = 20;
+  constexpr double kParameterEstimate = 20;
   if (count == nullptr) return 0;
   const auto* literal = dynamic_cast<const LiteralExpr*>(count);
-  return literal == nullptr ? kOfParameter : static_cast<double>(literal->value().uint_value());
+  return literal == nullptr ? kParameterEstimate : static_cast<double>(literal->value().uint_value());
 }
 
 bool IsPlainAccess(const AccessChoice& access) {
@@ -110,19 +110,19 @@ std::optional<JoinPlanner::WantedOrder> JoinPlanner::OrderOfRows() const {
   return wanted;
 }
 
-double JoinPlanner::PartUntilLimit(const WantedOrder& wanted, const Nest& nest) const {
+double JoinPlanner::FractionUntilLimit(const WantedOrder& wanted, const Nest& nest) const {
   if (!wanted.is_final || block_->limit == nullptr || block_->calc_found_rows) return 1;
   const double rows = (CountOf(block_->limit) + CountOf(block_->offset)) *
-                      (block_->grouped || block_->distinct ? kRowsOfGroup : 1);
+                      (block_->grouped || block_->distinct ? kRowsPerGroup : 1);
   return std::min(1.0, kUnevenness * rows / nest.rows);
 }
 
-double JoinPlanner::OrderBehind(Nest* nest, TableRef* table, AccessChoice access, double part) {
+double JoinPlanner::OrderAfterFirstTable(Nest* nest, TableRef* table, AccessChoice access, double part) {
   Step first{.table = table, .access = std::move(access), .mask = table->mask()};
-  const double kept = LocalSelectivity(nest->sargs, nest->conjuncts, *table, first.access, 0, {});
+  const double selectivity = LocalSelectivity(nest->sargs, nest->conjuncts, *table, first.access, 0, {});
   first.access.rows *= part;
   first.access.cost *= part;
-  first.joined_rows = std::max(1.0, first.access.rows * kept);
+  first.joined_rows = std::max(1.0, first.access.rows * selectivity);
   const double rows = first.joined_rows, cost = first.access.cost + rows;
   nest->steps = {std::move(first)};
   nest->outer_of_step = {SIZE_MAX};
@@ -132,7 +132,7 @@ double JoinPlanner::OrderBehind(Nest* nest, TableRef* table, AccessChoice access
 bool JoinPlanner::MayComeFirst(const Nest& nest, const TableRef& table) const {
   if (nest.steps[0].table == &table) return true;
   return !nest.straight && std::ranges::count(nest.tables, &table) > 0 &&
-         !HintedLater(nest, 0, table);
+         !IsDeferredByHint(nest, 0, table);
 }
 
 bool JoinPlanner::ReadInOrder(Nest* nest, const WantedOrder& wanted, double part) {
@@ -146,20 +146,20 @@ bool JoinPlanner::ReadInOrder(Nest* nest, const WantedOrder& wanted, double part
   if (!(is_limited || forced) || !MayComeFirst(*nest, table)) return false;
   const bool anyway = is_full_scan && (forced || !block_->grouped);
   double least = anyway ? std::numeric_limits<double>::max() : nest->cost + kSortCost * nest->rows;
-  const AccessQuestion question = QuestionOf(table, nest->sargs, 0);
+  const AccessRequest request = MakeAccessRequest(table, nest->sargs, 0);
   std::optional<AccessChoice> best;
   for (uint32_t i = 0; i < table.table->indexes.size(); i++) {
     if (!IndexAllowedForOrder(table, i)) continue;
-    AccessChoice choice = AccessThrough(question, i, false);
+    AccessChoice choice = AccessThrough(request, i, false);
     if (!wanted.IsProvidedBy(choice.path, &choice.path.backward)) continue;
     choice.path.ordered = true;
-    const double cost = OrderBehind(nest, &table, choice, part);
+    const double cost = OrderAfterFirstTable(nest, &table, choice, part);
     if (cost >= least) continue;
     least = cost;
     best = std::move(choice);
   }
   if (best) {
-    OrderBehind(nest, &table, *best, part);
+    OrderAfterFirstTable(nest, &table, *best, part);
   } else {
     OrderFrom(nest, 0, before.table);
   }
@@ -183,7 +183,7 @@ void JoinPlanner::UseIndexOrder(Nest* nest) {
   const std::optional<WantedOrder> wanted = block_->grouped ? OrderOfGroups() : OrderOfRows();
   if (!wanted || path.match != nullptr || (path.unique_point && wanted->table == first.table))
     return;
-  const double part = PartUntilLimit(*wanted, *nest);
+  const double part = FractionUntilLimit(*wanted, *nest);
   bool backward = false;
   const bool is_provided = wanted->table == first.table && IsPlainAccess(first.access) &&
                            wanted->IsProvidedBy(path, &backward);
@@ -195,7 +195,7 @@ void JoinPlanner::UseIndexOrder(Nest* nest) {
     path.ordered = true;
   }
   if (is_provided || wanted->table == nullptr) {
-    if (part < 1 && nest->steps.size() > 1) OrderBehind(nest, first.table, first.access, part);
+    if (part < 1 && nest->steps.size() > 1) OrderAfterFirstTable(nest, first.table, first.access, part);
     if (!is_provided) return;
   } else if (!ReadInOrder(nest, *wanted, part)) {
     return;

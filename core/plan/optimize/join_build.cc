@@ -54,18 +54,18 @@ std::vector<Expression*> JoinPlanner::TakeLocal(std::vector<Conjunct>* conjuncts
 
 void JoinPlanner::Explain(const Nest* nest, const Step& step, bool filtered) {
   const TableRef& table = *step.table;
-  ExplainStep note;
-  note.table = table.kind == TableKind::kDerived
+  ExplainStep explain_row;
+  explain_row.table = table.kind == TableKind::kDerived
                    ? fmt::format("<derived{}>", table.derived->select_number)
                    : table.alias;
-  note.rows = std::max(1.0, step.access.rows);
-  note.access = "ALL";
-  if (table.kind == TableKind::kBase) ExplainAccess(*table.table, step.access, nest, &note);
+  explain_row.rows = std::max(1.0, step.access.rows);
+  explain_row.access = "ALL";
+  if (table.kind == TableKind::kBase) ExplainAccess(*table.table, step.access, nest, &explain_row);
   std::vector<std::string_view> extras;
   if (filtered) extras.push_back("Using where");
   if (step.access.path.group_ends)
     extras.push_back("Using index for group-by");
-  else if (step.access.path.covering && note.access != "ALL" && step.access.path.index != 0)
+  else if (step.access.path.covering && explain_row.access != "ALL" && step.access.path.index != 0)
     extras.push_back("Using index");
   if (step.access.path.match != nullptr && step.access.path.ordered)
     extras.push_back(IsBooleanSearch(*step.access.path.match) ? "Ft_hints: no_ranking"
@@ -73,10 +73,10 @@ void JoinPlanner::Explain(const Nest* nest, const Step& step, bool filtered) {
   if (step.hash && nest->steps.size() > 1 && &step != &nest->steps[0])
     extras.push_back("Using join buffer (hash join)");
   for (std::string_view extra : extras) {
-    if (!note.extra.empty()) note.extra += "; ";
-    note.extra += extra;
+    if (!explain_row.extra.empty()) explain_row.extra += "; ";
+    explain_row.extra += extra;
   }
-  block_->steps.push_back(std::move(note));
+  block_->steps.push_back(std::move(explain_row));
 }
 
 ScanOutput JoinPlanner::OutputOf(const TableRef& table, std::vector<Expression*> filters) const {
@@ -106,7 +106,7 @@ DerivedScan* JoinPlanner::ScanOfDerived(const TableRef& table, std::vector<Expre
                                                   OutputOf(table, std::move(filters)), state_id);
   for (uint32_t i = 0; i < table.used.size(); i++) {
     const OutputColumn& column = table.columns[table.used[i]];
-    if (column.type.id == types::TypeId::kDecimal && !column.any_size)
+    if (column.type.id == types::TypeId::kDecimal && !column.has_unknown_size)
       scan->decimals.push_back({table.slot_begin + i, column.type.scale});
   }
   return scan;

@@ -27,7 +27,7 @@ namespace sixfold::plan {
 namespace {
 
 /// The estimated fraction of rows that pass a semijoin or antijoin.
-constexpr double kSemiJoinKeeps = 0.5;
+constexpr double kSemiJoinSelectivity = 0.5;
 /// In a join of up to this many tables, every table is tried as the first one.
 constexpr size_t kMaxStarts = 10;
 
@@ -178,7 +178,7 @@ const PlanNode* JoinPlanner::Plan(std::vector<Expression*>* rest) {
   if (std::ranges::all_of(*rest, &Expression::IsConstant)) UseIndexEnds(root_.get());
   UseIndexOrder(root_.get());
   AdoptLookups(root_.get());
-  CollectDead(root_.get());
+  CollectUnneededReferences(root_.get());
   uint32_t next = 0;
   AssignSlots(root_.get(), &next);
   block_->joined_width = next;
@@ -213,7 +213,7 @@ void JoinPlanner::Order(Nest* nest, TableMask outside) {
   const TableRef* best = nullptr;
   double least = 0;
   for (const TableRef* start : nest->tables) {
-    if (LateralTables(*start) != 0 || HintedLater(*nest, outside, *start)) continue;
+    if (LateralTables(*start) != 0 || IsDeferredByHint(*nest, outside, *start)) continue;
     const double cost = OrderFrom(nest, outside, start);
     if (best == nullptr || cost < least) {
       best = start;
@@ -280,19 +280,19 @@ double JoinPlanner::DistinctValues(Expression* side) const {
   return most;
 }
 
-JoinPlanner::Step JoinPlanner::Consider(Nest* nest, TableRef* table, std::span<const Sarg> sargs,
+JoinPlanner::Step JoinPlanner::EstimateStep(Nest* nest, TableRef* table, std::span<const Sarg> sargs,
                                         const std::vector<Conjunct>& conjuncts, TableMask available,
                                         double rows, bool outer, double* cost, double* fanout) {
   Step step;
   step.table = table;
   step.outer = outer;
   step.mask = table->mask();
-  const AccessQuestion question = QuestionOf(*table, sargs, available);
+  const AccessRequest request = MakeAccessRequest(*table, sargs, available);
   AccessChoice leaf;
-  leaf.rows = leaf.cost = question.table_rows;
+  leaf.rows = leaf.cost = request.table_rows;
   if (table->kind == TableKind::kBase) {
-    leaf = ChooseAccess(question, false);
-    ConsiderIndexMerge(question, conjuncts, block_, &leaf);
+    leaf = ChooseAccess(request, false);
+    ConsiderIndexMerge(request, conjuncts, block_, &leaf);
     ConsiderMatch(*table, conjuncts, &leaf);
   }
   const bool first = available == 0;
@@ -313,7 +313,7 @@ JoinPlanner::Step JoinPlanner::Consider(Nest* nest, TableRef* table, std::span<c
     *cost = leaf.cost + leaf.rows + rows * (equalities.empty() ? 0.2 * leaf.rows : 0.5);
     *fanout = leaf.rows * matches;
     if (table->kind == TableKind::kBase) {
-      AccessChoice dependent = ChooseAccess(question, true);
+      AccessChoice dependent = ChooseAccess(request, true);
       const double index_cost = rows * (dependent.cost + 0.5);
       if (dependent.depends_on_tables && index_cost < *cost) {
         step.access = dependent;
@@ -330,7 +330,7 @@ JoinPlanner::Step JoinPlanner::Consider(Nest* nest, TableRef* table, std::span<c
 }
 
 /// Returns true if no condition connects `table` with the joined tables. Such tables come last.
-bool JoinPlanner::PairsAllRows(const Nest& nest, TableMask available, const TableRef& table) {
+bool JoinPlanner::IsCrossProduct(const Nest& nest, TableMask available, const TableRef& table) {
   const auto is_one_row = [](const Step& step) { return step.access.path.unique_point; };
   if (available == 0 || std::all_of(nest.steps.begin(), nest.steps.end(), is_one_row)) return false;
   return std::none_of(nest.conjuncts.begin(), nest.conjuncts.end(), [&](const Conjunct& conjunct) {
@@ -340,7 +340,7 @@ bool JoinPlanner::PairsAllRows(const Nest& nest, TableMask available, const Tabl
 
 /// Returns true if hints require another table of the nest to be read first. Hints are ignored if
 /// the block has lateral tables, because they could conflict with the order that those require.
-bool JoinPlanner::HintedLater(const Nest& nest, TableMask available, const TableRef& table) const {
+bool JoinPlanner::IsDeferredByHint(const Nest& nest, TableMask available, const TableRef& table) const {
   const TableMask awaited = table.after & ~available;
   if (awaited == 0) return false;
   const auto is_lateral = [](const TableRef& other) { return LateralTables(other) != 0; };
@@ -358,13 +358,13 @@ double JoinPlanner::ChooseNext(Nest* nest, TableMask available, const TableRef* 
   size_t best_outer = SIZE_MAX;
   for (TableRef* table : nest->tables) {
     if ((available & table->mask()) != 0 || (only != nullptr && table != only)) continue;
-    if ((LateralTables(*table) & ~available) != 0 || HintedLater(*nest, available, *table))
+    if ((LateralTables(*table) & ~available) != 0 || IsDeferredByHint(*nest, available, *table))
       continue;
     double cost = 0, fanout = 1;
-    Step step = Consider(nest, table, nest->sargs, nest->conjuncts, available, *rows, false, &cost,
+    Step step = EstimateStep(nest, table, nest->sargs, nest->conjuncts, available, *rows, false, &cost,
                          &fanout);
     const double weight = cost + *rows * fanout;
-    const bool pairs = PairsAllRows(*nest, available, *table);
+    const bool pairs = IsCrossProduct(*nest, available, *table);
     if (!found || (pairs == best_pairs ? weight < best_cost : best_pairs)) {
       best = std::move(step);
       best_pairs = pairs;
@@ -385,12 +385,12 @@ double JoinPlanner::ChooseNext(Nest* nest, TableMask available, const TableRef* 
     double cost = 0, fanout = 1;
     Step step;
     if (join.inner->tables.size() == 1 && join.inner->outer_joins.empty()) {
-      step = Consider(nest, join.inner->tables[0], join.sargs, join.on, available, *rows, true,
+      step = EstimateStep(nest, join.inner->tables[0], join.sargs, join.on, available, *rows, true,
                       &cost, &fanout);
     } else {
-      step = ConsiderInnerSide(join, *rows, &cost, &fanout);
+      step = EstimateInnerSide(join, *rows, &cost, &fanout);
     }
-    if (join.kind != JoinKind::kLeft) fanout = kSemiJoinKeeps;
+    if (join.kind != JoinKind::kLeft) fanout = kSemiJoinSelectivity;
     step.nest = join.inner.get();
     step.outer = true;
     step.mask = join.inner->mask;
@@ -418,7 +418,7 @@ double JoinPlanner::ChooseNext(Nest* nest, TableMask available, const TableRef* 
   return best_cost;
 }
 
-void JoinPlanner::CollectDead(Nest* nest) {
+void JoinPlanner::CollectUnneededReferences(Nest* nest) {
   for (size_t s = 0; s < nest->steps.size(); s++) {
     const Step& step = nest->steps[s];
     if (step.table == nullptr) continue;
@@ -428,13 +428,13 @@ void JoinPlanner::CollectDead(Nest* nest) {
       conjuncts[c].applied = true;
       WalkExpression(conjuncts[c].expression, [&](Expression* e) {
         auto* column = dynamic_cast<ColumnExpr*>(e);
-        if (column != nullptr && column->table() == step.table) dead_.insert(column);
+        if (column != nullptr && column->table() == step.table) unneeded_references_.insert(column);
       });
     }
   }
   for (Nest::OuterJoin& join : nest->outer_joins) {
     if (join.inner->steps.empty()) continue;
-    CollectDead(join.inner.get());
+    CollectUnneededReferences(join.inner.get());
   }
 }
 
@@ -460,7 +460,7 @@ void JoinPlanner::AssignSlots(Nest* nest, uint32_t* next) {
     if (const auto& ends = step.access.path.group_ends)
       used.insert(ends->columns.begin(), ends->columns.end());
     for (const ColumnExpr* reference : table.references) {
-      if (reference->table() == &table && !dead_.contains(reference))
+      if (reference->table() == &table && !unneeded_references_.contains(reference))
         used.insert(reference->ordinal());
     }
     table.used.assign(used.begin(), used.end());
@@ -468,7 +468,7 @@ void JoinPlanner::AssignSlots(Nest* nest, uint32_t* next) {
     *next += static_cast<uint32_t>(table.used.size());
     table.slot_end = *next;
     for (ColumnExpr* reference : table.references) {
-      if (reference->table() == &table && !dead_.contains(reference)) {
+      if (reference->table() == &table && !unneeded_references_.contains(reference)) {
         reference->set_slot(table.SlotOf(reference->ordinal()));
       }
     }

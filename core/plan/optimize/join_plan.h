@@ -107,14 +107,14 @@ class JoinPlanner {
   /// total cost.
   double OrderRest(Nest* nest, TableMask available, const TableRef* start, double rows,
                    double cost);
-  static bool PairsAllRows(const Nest& nest, TableMask available, const TableRef& table);
-  bool HintedLater(const Nest& nest, TableMask available, const TableRef& table) const;
+  static bool IsCrossProduct(const Nest& nest, TableMask available, const TableRef& table);
+  bool IsDeferredByHint(const Nest& nest, TableMask available, const TableRef& table) const;
   /// Appends the cheapest next step, updates `*rows` and returns the added cost. If `only` is not
   /// null, no other inner-joined table is considered.
   double ChooseNext(Nest* nest, TableMask available, const TableRef* only, double* rows);
   /// Returns the best step for joining `table` to `rows` rows. Sets `*cost`, and sets `*fanout` to
   /// the number of output rows for each input row.
-  Step Consider(Nest* nest, TableRef* table, std::span<const Sarg> sargs,
+  Step EstimateStep(Nest* nest, TableRef* table, std::span<const Sarg> sargs,
                 const std::vector<Conjunct>& conjuncts, TableMask available, double rows,
                 bool outer, double* cost, double* fanout);
 
@@ -123,7 +123,7 @@ class JoinPlanner {
   /// Orders the inner side twice: for one evaluation, and for a lookup from each outer row.
   void OrderInnerSide(Nest::OuterJoin* join);
   /// Returns the best step for joining such a side, with the same outputs as EstimateStep().
-  static Step ConsiderInnerSide(const Nest::OuterJoin& join, double rows, double* cost,
+  static Step EstimateInnerSide(const Nest::OuterJoin& join, double rows, double* cost,
                                 double* fanout);
   /// Installs the lookup order in each side that uses it. Must be called once the order is final.
   static void AdoptLookups(Nest* nest);
@@ -139,36 +139,36 @@ class JoinPlanner {
 
   /// Returns the inputs for choosing an access path to `table`. `sargs` must be the same in every
   /// call for that table, because the row counts are cached.
-  AccessQuestion QuestionOf(const TableRef& table, std::span<const Sarg> sargs,
+  AccessRequest MakeAccessRequest(const TableRef& table, std::span<const Sarg> sargs,
                             TableMask available);
-  std::vector<std::optional<double>> CountRanges(const AccessQuestion& question);
+  std::vector<std::optional<double>> CountRanges(const AccessRequest& request);
 
   // Use of the index order (index_order.cc).
   void UseIndexOrder(Nest* nest);
   std::optional<WantedOrder> OrderOfRows() const;
   std::optional<WantedOrder> OrderOfGroups() const;
   /// Returns the fraction of the joined rows that must be read to reach LIMIT in the wanted order.
-  double PartUntilLimit(const WantedOrder& wanted, const Nest& nest) const;
+  double FractionUntilLimit(const WantedOrder& wanted, const Nest& nest) const;
   /// Plans the nest again, starting from an index that has the wanted order. Returns false if that
   /// is not possible or a sort is cheaper.
   bool ReadInOrder(Nest* nest, const WantedOrder& wanted, double part);
   bool MayComeFirst(const Nest& nest, const TableRef& table) const;
   /// Orders the nest after `table`, of which only the fraction `part` is read. Returns the cost.
-  double OrderBehind(Nest* nest, TableRef* table, AccessChoice access, double part);
+  double OrderAfterFirstTable(Nest* nest, TableRef* table, AccessChoice access, double part);
 
   // MIN, MAX and loose index scans (index_ends.cc).
   void UseIndexEnds(Nest* nest);
-  bool UseExtreme(Nest* nest);
+  bool UseIndexForMinMax(Nest* nest);
   void UseGroupEnds(Nest* nest);
 
   /// Marks the conjuncts that index ranges fully enforce as applied, and collects their column
   /// references, which do not have to be read.
-  void CollectDead(Nest* nest);
+  void CollectUnneededReferences(Nest* nest);
   void AssignSlots(Nest* nest, uint32_t* next);
   const PlanNode* Build(Nest* nest);
   void Explain(const Nest* nest, const Step& step, bool filtered);
   void ExplainAccess(const catalog::TableDef& table, const AccessChoice& access, const Nest* nest,
-                     ExplainStep* note) const;
+                     ExplainStep* explain_row) const;
   TableAccess AccessOf(const Step& step) const;
   const PlanNode* MergedScan(const Step& step, std::vector<Expression*> filters);
   const PlanNode* LateralScan(const TableRef& table);
@@ -191,7 +191,7 @@ class JoinPlanner {
   OptimizerContext& context_;
   QueryBlock* block_;
   std::unique_ptr<Nest> root_;
-  std::set<const Expression*> dead_;
+  std::set<const Expression*> unneeded_references_;
   std::map<const TableRef*, TableFacts> facts_;
   bool ordered_ = false;
   bool groups_in_order_ = false;

@@ -49,7 +49,7 @@ bool IsBooleanSearch(const FunctionCall& match) {
 
 void ConsiderMatch(const TableRef& table, const std::vector<Conjunct>& conjuncts,
                    AccessChoice* choice) {
-  constexpr double kFound = 0.05;  // The estimated fraction of the table's rows.
+  constexpr double kMatchSelectivity = 0.05;  // The estimated fraction of the table's rows.
   if (choice->path.unique_point) return;
   for (const Conjunct& conjunct : conjuncts) {
     const FunctionCall* match = MatchIn(conjunct.expression);
@@ -60,7 +60,7 @@ void ConsiderMatch(const TableRef& table, const std::vector<Conjunct>& conjuncts
     choice->path.covering = true;
     choice->path.match = match;
     choice->path.match_index = static_cast<uint32_t>(index - table.table->indexes.data());
-    choice->rows = choice->cost = std::max(1.0, all * kFound);
+    choice->rows = choice->cost = std::max(1.0, all * kMatchSelectivity);
     return;
   }
 }

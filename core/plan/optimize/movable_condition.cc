@@ -47,10 +47,10 @@ bool IsMovable(Expression* condition) {
                              [&](const Expression* e) { return IsMovableOperand(e, *call); });
 }
 
-bool TellsEqualsApart(Expression* movable) {
-  bool tells = false;
-  WalkExpression(movable, [&](Expression* e) { tells = tells || IsCallOf(e, "like"); });
-  return tells;
+bool DistinguishesEqualValues(Expression* movable) {
+  bool distinguishes = false;
+  WalkExpression(movable, [&](Expression* e) { distinguishes = distinguishes || IsCallOf(e, "like"); });
+  return distinguishes;
 }
 
 bool HoldSameValues(const types::DataType& a, const types::DataType& b) {
@@ -62,11 +62,11 @@ bool HoldSameValues(const types::DataType& a, const types::DataType& b) {
   if (a.id == TypeId::kBinary || b.id == TypeId::kBinary)
     return a.id == b.id && a.length == b.length;
   if (a.IsString() && b.IsString()) return a.IsHexLiteral() == b.IsHexLiteral();
-  return a.id == b.id && a.scale == b.scale && a.labels == b.labels &&
+  return a.id == b.id && a.scale == b.scale && a.members == b.members &&
          (a.id != TypeId::kBit || a.length == b.length);
 }
 
-Expression* Moved(OptimizerContext& context, Expression* movable,
+Expression* SubstituteColumns(OptimizerContext& context, Expression* movable,
                   const ColumnSubstitute& substitute) {
   if (const auto* column = dynamic_cast<const ColumnExpr*>(movable)) {
     Expression* other = substitute(*column);
@@ -78,7 +78,7 @@ Expression* Moved(OptimizerContext& context, Expression* movable,
   const auto& call = static_cast<const FunctionCall&>(*movable);
   std::vector<Expression*> args;
   for (Expression* arg : call.args()) {
-    args.push_back(Moved(context, arg, substitute));
+    args.push_back(SubstituteColumns(context, arg, substitute));
     if (args.back() == nullptr) return nullptr;
   }
   return context.CallDef(&call.def(), std::move(args));

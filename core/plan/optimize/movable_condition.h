@@ -18,7 +18,7 @@ bool IsMovable(Expression* condition);
 
 /// Returns true if the condition can have different results for equal values. For example, LIKE
 /// distinguishes 'a' from 'a '.
-bool TellsEqualsApart(Expression* movable);
+bool DistinguishesEqualValues(Expression* movable);
 
 /// Returns true if a value is represented and compared in the same way in both types.
 bool HoldSameValues(const types::DataType& a, const types::DataType& b);
@@ -29,7 +29,7 @@ using ColumnSubstitute = std::function<Expression*(const ColumnExpr&)>;
 /// Returns a copy of the condition with each column replaced by its substitute. The copy shares the
 /// constants of the original. Returns null if a column has no substitute that holds the same
 /// values.
-Expression* Moved(OptimizerContext& context, Expression* movable,
+Expression* SubstituteColumns(OptimizerContext& context, Expression* movable,
                   const ColumnSubstitute& substitute);
 
 }  // namespace sixfold::plan

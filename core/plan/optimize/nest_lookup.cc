@@ -13,7 +13,7 @@ namespace {
 /// The cost of starting the plan of the inner side, in rows read.
 constexpr double kNestStartCost = 2;
 /// The estimated fraction of the inner side that matches one outer row if no index applies.
-constexpr double kNestMatches = 0.1;
+constexpr double kNestSelectivity = 0.1;
 
 /// Returns true if all of `tables` are base tables. Only these can be read repeatedly at a cost
 /// that is proportional to the rows read.
@@ -59,12 +59,12 @@ void JoinPlanner::OrderInnerSide(Nest::OuterJoin* join) {
   OrderFrom(inner, 0, first);
 }
 
-JoinPlanner::Step JoinPlanner::ConsiderInnerSide(const Nest::OuterJoin& join, double rows,
+JoinPlanner::Step JoinPlanner::EstimateInnerSide(const Nest::OuterJoin& join, double rows,
                                                  double* cost, double* fanout) {
   Step step;
   step.hash = true;
   *cost = join.inner->cost + rows;
-  *fanout = std::max(1.0, join.inner->rows * kNestMatches);
+  *fanout = std::max(1.0, join.inner->rows * kNestSelectivity);
   if (!join.lookup) return step;
   const double lookups_cost = rows * (kNestStartCost + join.lookup->cost);
   step.hash = *cost < lookups_cost;

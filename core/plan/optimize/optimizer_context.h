@@ -50,7 +50,7 @@ class OptimizerContext {
   /// Returns an integer literal.
   virtual Expression* IntLiteral(int64_t value) = 0;
   /// Returns a utf8mb4 string literal, whatever the character set of the connection is.
-  virtual Expression* StringLiteral8(std::string_view text) = 0;
+  virtual Expression* Utf8StringLiteral(std::string_view text) = 0;
   /// Returns a call of the built-in function or operator with this lowercase name. Throws
   /// ER_NOT_SUPPORTED_YET (1235) if there is none, and otherwise the errors of CallDef().
   virtual Expression* Call(std::string_view function, std::vector<Expression*> args) = 0;

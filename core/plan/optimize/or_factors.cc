@@ -50,7 +50,7 @@ class FactorFinder {
     // An OR on one table is evaluated in its scan anyway.
     if ((tables & (tables - 1)) == 0) return;
     for (TableMask rest = tables; rest != 0; rest &= rest - 1)
-      AddShare(branches, rest & ~(rest - 1), out);
+      AddTableFactor(branches, rest & ~(rest - 1), out);
   }
 
  private:
@@ -68,7 +68,7 @@ class FactorFinder {
   }
 
   /// Adds the OR of the conditions that each branch has on `table`, unless some branch has none.
-  void AddShare(const Branches& branches, TableMask table, std::vector<Conjunct>* out) {
+  void AddTableFactor(const Branches& branches, TableMask table, std::vector<Conjunct>* out) {
     std::vector<Expression*> shares;
     for (const std::vector<Expression*>& branch : branches) {
       std::vector<Expression*> share;

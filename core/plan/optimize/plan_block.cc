@@ -45,7 +45,7 @@ void AppendExtra(ExplainStep* step, std::string_view text) {
   step->extra += text;
 }
 
-void NoteExtras(QueryBlock* block, const JoinPlanner& planner) {
+void AddExplainExtras(QueryBlock* block, const JoinPlanner& planner) {
   if (block->steps.empty()) return;
   ExplainStep& first = block->steps[0];
   const bool hashes_groups = block->grouped && !block->single_group && !planner.groups_in_order();
@@ -138,7 +138,7 @@ const PlanNode* PlanNodes(OptimizerContext& context, QueryBlock* block) {
   }
   if (!block->having.empty()) root = Stack<Filter>(arena, root, 0.5, block->having, 0, width);
   root = PlanWindows(arena, root, block, &width);
-  NoteExtras(block, planner);
+  AddExplainExtras(block, planner);
   // Do not evaluate the select list for rows that LIMIT skips. It may be slow or have side effects.
   const bool ends_early =
       root != nullptr && !block->distinct && (block->order_by.empty() || planner.ordered());
@@ -161,7 +161,7 @@ const PlanNode* PlanNodes(OptimizerContext& context, QueryBlock* block) {
 const PlanNode* PlanBlock(OptimizerContext& context, QueryBlock* block) {
   if (block->root == nullptr) context.memory().blocks.push_back(block);
   block->steps.clear();
-  ReadHiddenColumns(context, block);
+  SubstituteHiddenColumns(context, block);
   block->root = PlanNodes(context, block);
   return block->root;
 }

@@ -50,7 +50,7 @@ bool AddToWhere(Expression* condition, QueryBlock* block) {
   return true;
 }
 
-const PlanNode* NarrowedBlock(OptimizerContext& context, QueryBlock* block,
+const PlanNode* PushIntoBlock(OptimizerContext& context, QueryBlock* block,
                               std::span<Expression* const> conditions) {
   if (block->limit != nullptr || block->rollup || block->tables.empty()) return block->root;
   const bool unites_equals = block->grouped || block->distinct || !block->windows.empty();
@@ -62,15 +62,15 @@ const PlanNode* NarrowedBlock(OptimizerContext& context, QueryBlock* block,
   context.set_level(block->level);
   bool added = false;
   for (Expression* condition : conditions) {
-    if (unites_equals && TellsEqualsApart(condition)) continue;
-    added |= AddToWhere(Moved(context, condition, source), block);
+    if (unites_equals && DistinguishesEqualValues(condition)) continue;
+    added |= AddToWhere(SubstituteColumns(context, condition, source), block);
   }
   if (added) PlanBlock(context, block);
   context.set_level(level);
   return block->root;
 }
 
-const PlanNode* NarrowedSetOperation(OptimizerContext& context, const SetOperation& operation,
+const PlanNode* PushIntoSetOperation(OptimizerContext& context, const SetOperation& operation,
                                      std::span<Expression* const> conditions) {
   const bool unites_equals = !operation.all || operation.operation != SetOperationKind::kUnion;
   const auto narrowed = [&](const PlanNode* side, const std::vector<types::DataType>& types) {
@@ -79,10 +79,10 @@ const PlanNode* NarrowedSetOperation(OptimizerContext& context, const SetOperati
     };
     std::vector<Expression*> passed;
     for (Expression* condition : conditions) {
-      if (unites_equals && TellsEqualsApart(condition)) continue;
-      if (Expression* moved = Moved(context, condition, source)) passed.push_back(moved);
+      if (unites_equals && DistinguishesEqualValues(condition)) continue;
+      if (Expression* moved = SubstituteColumns(context, condition, source)) passed.push_back(moved);
     }
-    return Narrowed(context, side, passed);
+    return PushConditionsInto(context, side, passed);
   };
   const PlanNode* left = narrowed(operation.left, operation.left_types);
   const PlanNode* right = narrowed(operation.right, operation.right_types);
@@ -109,21 +109,21 @@ const ColumnExpr* EqualColumnOf(const TableRef& table, const ColumnExpr& column,
 
 }  // namespace
 
-const PlanNode* Narrowed(OptimizerContext& context, const PlanNode* root,
+const PlanNode* PushConditionsInto(OptimizerContext& context, const PlanNode* root,
                          std::span<Expression* const> conditions) {
   RequireStack();
   if (conditions.empty()) return root;
   if (root->kind == NodeKind::kSetOperation)
-    return NarrowedSetOperation(context, static_cast<const SetOperation&>(*root), conditions);
+    return PushIntoSetOperation(context, static_cast<const SetOperation&>(*root), conditions);
   const std::vector<QueryBlock*>& blocks = context.memory().blocks;
   CountWork(blocks.size());
   const auto block = std::ranges::find(blocks, root, &QueryBlock::root);
-  return block == blocks.end() ? root : NarrowedBlock(context, *block, conditions);
+  return block == blocks.end() ? root : PushIntoBlock(context, *block, conditions);
 }
 
 void PushIntoDerived(OptimizerContext& context, const TableRef& table,
                      std::span<const Conjunct> own, std::span<const Conjunct> later) {
-  if (table.kind != TableKind::kDerived || !table.takes_conditions) return;
+  if (table.kind != TableKind::kDerived || !table.allows_pushdown) return;
   BoundQuery& query = *table.derived;
   if (query.volatile_result || query.readers > 1) return;
   std::vector<Expression*> conditions;
@@ -131,9 +131,9 @@ void PushIntoDerived(OptimizerContext& context, const TableRef& table,
     Expression* condition = conjunct.expression;
     if (conjunct.tables == 0 || !IsMovable(condition)) return;
     const bool is_about_others = conjunct.tables != table.mask();
-    if (is_about_others && ((conjunct.tables & table.mask()) != 0 || TellsEqualsApart(condition)))
+    if (is_about_others && ((conjunct.tables & table.mask()) != 0 || DistinguishesEqualValues(condition)))
       return;
-    condition = Moved(context, condition, [&](const ColumnExpr& column) -> Expression* {
+    condition = SubstituteColumns(context, condition, [&](const ColumnExpr& column) -> Expression* {
       const ColumnExpr* source = is_about_others ? EqualColumnOf(table, column, own) : &column;
       if (source == nullptr) return nullptr;
       return ResultColumnExpr(context, source->ordinal(), query.columns[source->ordinal()].type);
@@ -144,7 +144,7 @@ void PushIntoDerived(OptimizerContext& context, const TableRef& table,
   for (const Conjunct& conjunct : later) {
     if ((conjunct.tables & table.mask()) == 0) add(conjunct);
   }
-  const PlanNode* root = Narrowed(context, query.root, conditions);
+  const PlanNode* root = PushConditionsInto(context, query.root, conditions);
   query.narrowed |= root != query.root;
   query.root = root;
 }
@@ -156,8 +156,8 @@ void PushHavingIntoWhere(OptimizerContext& context, QueryBlock* block) {
   };
   for (Expression* condition : block->having) {
     if (condition->IsConstant() || !IsMovable(condition)) continue;
-    if (block->grouped && TellsEqualsApart(condition)) continue;
-    AddToWhere(Moved(context, condition, source), block);
+    if (block->grouped && DistinguishesEqualValues(condition)) continue;
+    AddToWhere(SubstituteColumns(context, condition, source), block);
   }
 }
 

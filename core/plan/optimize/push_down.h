@@ -37,7 +37,7 @@ void PushHavingIntoWhere(OptimizerContext& context, QueryBlock* block);
 /// rows of `root` that satisfy `conditions`, and possibly others. The conditions must be movable
 /// (movable_condition.h), and the ordinals of their columns refer to the result columns of the
 /// plan.
-const PlanNode* Narrowed(OptimizerContext& context, const PlanNode* root,
+const PlanNode* PushConditionsInto(OptimizerContext& context, const PlanNode* root,
                          std::span<Expression* const> conditions);
 
 }  // namespace sixfold::plan

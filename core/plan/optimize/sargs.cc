@@ -12,7 +12,7 @@ namespace {
 
 /// Returns true if the call returns session information, which can differ between executions but is
 /// the same for all rows of one execution.
-bool TellsOfSession(const FunctionCall& call) {
+bool ReadsSessionState(const FunctionCall& call) {
   static constexpr std::string_view kNames[] = {
       "connection_id", "current_user", "database",    "last_insert_id", "ps_current_thread_id",
       "schema",        "session_user", "system_user", "user",           "version"};
@@ -50,7 +50,7 @@ Conjunct MakeConjunct(Expression* expression, const QueryBlock* block) {
   conjunct.tables = TablesOf(expression, block);
   WalkExpression(expression, [&](Expression* e) {
     if (const auto* call = dynamic_cast<const FunctionCall*>(e))
-      conjunct.is_volatile |= !call->def().deterministic && !TellsOfSession(*call);
+      conjunct.is_volatile |= !call->def().deterministic && !ReadsSessionState(*call);
     if (dynamic_cast<const AssignVariableExpr*>(e) != nullptr) conjunct.is_volatile = true;
   });
   return conjunct;
@@ -59,7 +59,7 @@ Conjunct MakeConjunct(Expression* expression, const QueryBlock* block) {
 namespace {
 
 /// Returns true if the expression is NULL whenever the columns of `tables` are NULL.
-bool IsNullWith(Expression* expression, const QueryBlock* block, TableMask tables) {
+bool PropagatesNull(Expression* expression, const QueryBlock* block, TableMask tables) {
   if (ColumnExpr* column = ColumnOf(expression, block))
     return (column->table()->mask() & tables) != 0;
   auto* call = dynamic_cast<FunctionCall*>(expression);
@@ -69,7 +69,7 @@ bool IsNullWith(Expression* expression, const QueryBlock* block, TableMask table
       name != "%")
     return false;
   for (Expression* arg : call->args()) {
-    if (IsNullWith(arg, block, tables)) return true;
+    if (PropagatesNull(arg, block, tables)) return true;
   }
   return false;
 }
@@ -94,10 +94,10 @@ bool RejectsNulls(Expression* expression, const QueryBlock* block, TableMask tab
   }
   if (name == "=" || name == "<" || name == "<=" || name == ">" || name == ">=" || name == "<>" ||
       name == "like") {
-    return IsNullWith(call->args()[0], block, tables) || IsNullWith(call->args()[1], block, tables);
+    return PropagatesNull(call->args()[0], block, tables) || PropagatesNull(call->args()[1], block, tables);
   }
   if (name == "between" || name == "in" || name == "is not null")
-    return IsNullWith(call->args()[0], block, tables);
+    return PropagatesNull(call->args()[0], block, tables);
   return false;
 }
 

@@ -21,9 +21,9 @@ const LiteralExpr* KnownValue(Expression* expression) {
   return dynamic_cast<const LiteralExpr*>(bare);
 }
 
-class HistogramGuess {
+class HistogramEstimator {
  public:
-  HistogramGuess(OptimizerContext& context, const QueryBlock* block, const TableRef& table)
+  HistogramEstimator(OptimizerContext& context, const QueryBlock* block, const TableRef& table)
       : context_(context), block_(block), table_(table) {}
 
   /// Returns the selectivity of `call`, or nullopt if no histogram applies.
@@ -118,11 +118,11 @@ class HistogramGuess {
 
 double ConditionSelectivity(OptimizerContext& context, const QueryBlock* block,
                             const TableRef& table, Expression* condition) {
-  constexpr double kLeast = 0.0001;  // A histogram may be out of date.
+  constexpr double kMinSelectivity = 0.0001;  // A histogram may be out of date.
   const auto* call = dynamic_cast<const FunctionCall*>(Unwrap(condition));
   if (call != nullptr && table.kind == TableKind::kBase) {
-    if (const auto part = HistogramGuess(context, block, table).Of(*call))
-      return std::clamp(*part, kLeast, 1.0);
+    if (const auto part = HistogramEstimator(context, block, table).Of(*call))
+      return std::clamp(*part, kMinSelectivity, 1.0);
   }
   return FilterSelectivity(IsCallOf(condition, "="));
 }

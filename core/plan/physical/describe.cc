@@ -65,7 +65,7 @@ std::string DerivedScan::Condition() const { return ConditionText(output.filters
 std::string IndexJoin::Condition() const { return ConditionText(conditions); }
 std::string LateralJoin::Condition() const { return ConditionText(conditions); }
 
-std::vector<std::string> IndexMerge::inner_notes() const {
+std::vector<std::string> IndexMerge::access_descriptions() const {
   std::vector<std::string> notes;
   for (const TableAccess& part : parts) notes.push_back(part.Describe());
   return notes;

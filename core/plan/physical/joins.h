@@ -34,7 +34,7 @@ struct IndexJoin final : PlanNode {
   std::string Describe() const override;
   std::string Condition() const override;
   std::vector<const PlanNode*> children() const override { return {left}; }
-  std::vector<std::string> inner_notes() const override { return {access.Describe()}; }
+  std::vector<std::string> access_descriptions() const override { return {access.Describe()}; }
 
   const PlanNode* left;
   TableAccess access;
@@ -88,11 +88,11 @@ struct HashJoin final : PlanNode {
     types::DataType type;    // The type to which both sides are converted.
     bool null_safe = false;  // True if NULL matches NULL.
   };
-  HashJoin(const PlanNode* rows, const PlanNode* kept, JoinKind join_kind, JoinLayout slots,
+  HashJoin(const PlanNode* rows, const PlanNode* right_rows, JoinKind join_kind, JoinLayout slots,
            std::vector<Key> on_keys, std::vector<Expression*> on, bool in_order)
       : PlanNode(NodeKind::kHashJoin),
         left(rows),
-        right(kept),
+        right(right_rows),
         join(join_kind),
         layout(slots),
         keys(std::move(on_keys)),

@@ -50,7 +50,7 @@ struct PlanNode {
   /// node. Returns an empty string if there is no condition.
   virtual std::string Condition() const { return {}; }
   /// Returns the EXPLAIN lines for the table accesses that the node performs without a child node.
-  virtual std::vector<std::string> inner_notes() const { return {}; }
+  virtual std::vector<std::string> access_descriptions() const { return {}; }
 
   const NodeKind kind;
   double estimated_rows = 1;

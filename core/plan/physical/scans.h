@@ -33,7 +33,7 @@ struct IndexMerge final : PlanNode {
       : PlanNode(NodeKind::kIndexMerge), parts(std::move(reads)), filters(std::move(conditions)) {}
   std::string Describe() const override { return "Deduplicate rows sorted by row ID"; }
   std::string Condition() const override;
-  std::vector<std::string> inner_notes() const override;
+  std::vector<std::string> access_descriptions() const override;
 
   std::vector<TableAccess> parts;
   std::vector<Expression*> filters;

@@ -44,7 +44,7 @@ struct IntervalSpec {
   Expression* elements = nullptr;
   bool all_elements = false;  // True if a row must have all elements, so one lookup is enough.
   /// For a SPATIAL index, the geometry whose bounding box must intersect that of the column.
-  Expression* meets = nullptr;
+  Expression* intersects = nullptr;
   /// For col LIKE pattern, the call. The interval holds the strings with the pattern's fixed
   /// prefix.
   FunctionCall* like = nullptr;

@@ -66,7 +66,7 @@ struct RecursiveUnion final : PlanNode {
   std::vector<types::DataType> types;  // The column types of the seed.
   struct Column {
     std::string name;  // Used in error messages.
-    bool any_size;     // See OutputColumn::has_unknown_size.
+    bool has_unknown_size;     // See OutputColumn::has_unknown_size.
   };
   std::vector<Column> columns;
   bool distinct;

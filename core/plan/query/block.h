@@ -50,7 +50,7 @@ struct OutputColumn {
   Expression* constant = nullptr;  // The underlying expression, if it is constant.
   /// True if the value depends on user variables or parameters. The length and scale of `type` then
   /// describe only the values that these had during planning.
-  bool any_size = false;
+  bool has_unknown_size = false;
 };
 
 /// A reference to the current row of an enclosing block: either a column or the slot of an
@@ -104,7 +104,7 @@ struct TableRef {
   std::shared_ptr<BoundQuery> derived;  // Set for derived tables, CTEs and unmerged views.
   uint32_t temporary_id = UINT32_MAX;   // The state ID of the materialized rows.
   bool lateral = false;
-  bool takes_conditions = true;       // True if hints and optimizer_switch allow pushdown.
+  bool allows_pushdown = true;       // True if hints and optimizer_switch allow pushdown.
   std::vector<OutputColumn> columns;  // All columns, by ordinal.
   bool inner_of_outer_join = false;   // True if its rows may be NULL-complemented.
   bool shared = false;                // True for a CTE, whose plan other references may share.

@@ -8,7 +8,7 @@ namespace sixfold::plan {
 
 namespace {
 
-void RequireOf(SessionContext& session, const PlanMemory::Privilege& p) {
+void RequireOnePrivilege(SessionContext& session, const PlanMemory::Privilege& p) {
   if (p.by_column && !p.needs_column && p.columns.empty()) return;
   if (p.privilege == PlanMemory::kLockRows) return session.RequireToLockRows(p.schema, p.table);
   if (!p.by_column) return session.RequirePrivilege(p.privilege, p.schema, p.table, "");
@@ -21,13 +21,13 @@ bool IsDenial(ErrorCode code) {
          code == ErrorCode::kDbaccessDeniedError;
 }
 
-void RequireToShow(const PlanMemory& plan, SessionContext& session) {
+void RequireExplainPrivileges(const PlanMemory& plan, SessionContext& session) {
   try {
     for (const PlanMemory::UsedTable& used : plan.used_tables) {
       if (used.is_view) session.RequirePrivilege("SHOW VIEW", used.schema, used.name, "");
     }
     for (const PlanMemory::Privilege& p : plan.privileges) {
-      if (p.of_view != nullptr) RequireOf(session, p);
+      if (p.definer_view != nullptr) RequireOnePrivilege(session, p);
     }
   } catch (const SqlError& error) {
     if (!IsDenial(error.code())) throw;
@@ -51,20 +51,20 @@ void RunAsDefinerOf(const catalog::ViewDef* view, SessionContext& session,
 void PlanMemory::RequirePrivileges(SessionContext& session) const {
   // Switching to a definer costs more than a check, so consecutive checks share one switch.
   for (auto next = privileges.begin(); next != privileges.end();) {
-    const catalog::ViewDef* const view = next->of_view.get();
+    const catalog::ViewDef* const view = next->definer_view.get();
     if (view == nullptr) {
-      RequireOf(session, *next++);
+      RequireOnePrivilege(session, *next++);
       continue;
     }
     RunAsDefinerOf(view, session, [&] {
-      while (next != privileges.end() && next->of_view.get() == view) RequireOf(session, *next++);
+      while (next != privileges.end() && next->definer_view.get() == view) RequireOnePrivilege(session, *next++);
     });
   }
   for (const UsedFunction& used : used_functions) {
-    RunAsDefinerOf(used.of_view.get(), session,
+    RunAsDefinerOf(used.definer_view.get(), session,
                    [&] { session.stored_programs()->RequireExecutable(used.schema, used.name); });
   }
-  if (shown) RequireToShow(*this, session);
+  if (is_explained) RequireExplainPrivileges(*this, session);
 }
 
 }  // namespace sixfold::plan

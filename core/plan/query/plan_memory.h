@@ -58,7 +58,7 @@ struct PlanMemory {
     std::string schema, name;
     uint64_t version = 0;  // 0 for a built-in routine.
     /// The view whose definer needs EXECUTE, or null if the session's account needs it.
-    catalog::ViewPtr of_view;
+    catalog::ViewPtr definer_view;
   };
   std::vector<UsedFunction> used_functions;
 
@@ -76,12 +76,12 @@ struct PlanMemory {
     bool wildcard = false;  // True if columns were selected by `*`.
     std::set<std::string, std::less<>> columns;
     /// The view whose definer needs the privilege, or null if the session's account needs it.
-    catalog::ViewPtr of_view;
+    catalog::ViewPtr definer_view;
   };
   std::vector<Privilege> privileges;
   /// True if the plan is for EXPLAIN, which reveals the contents of views. This requires SHOW VIEW,
   /// and the session's own account must have the privileges on the underlying tables.
-  bool shown = false;
+  bool is_explained = false;
   /// Checks all recorded privileges. Throws one of the following errors:
   ///
   /// - ER_TABLEACCESS_DENIED_ERROR (1142), ER_COLUMNACCESS_DENIED_ERROR (1143) or

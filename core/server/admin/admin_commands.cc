@@ -133,10 +133,10 @@ StatusOr<std::string> KillSession(ConnectionRegistry& connections, uint64_t sess
 }
 
 StatusOr<std::string> ResetMasterPassword(Server& server, std::string_view password) {
-  if (password.empty() || password.size() > protocol::kLongestSha2Password ||
+  if (password.empty() || password.size() > protocol::kMaxSha2PasswordBytes ||
       password.find('\0') != std::string_view::npos)
     return InvalidArgument("the password must have 1 to {} bytes and no NUL character",
-                           protocol::kLongestSha2Password);
+                           protocol::kMaxSha2PasswordBytes);
   if (!server.instance().is_writer())
     return Unavailable("the password was not changed: this instance is not the writer. Try again");
   try {

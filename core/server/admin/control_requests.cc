@@ -62,7 +62,7 @@ std::string CheckParameters(const json& request, const PersistedVariables& persi
     if (index == kNoVariable) continue;
     const VariableDef& def = AllVariables()[index];
     if (def.read_only) fixed.push_back(name);
-    if (const auto value = persisted.Held(def.name)) {
+    if (const auto value = persisted.PersistedValue(def.name)) {
       warnings.push_back(
           fmt::format("{0} is overridden by SET PERSIST {0} = {1}; to use the parameter, run RESET "
                       "PERSIST {0} and reboot the instances",
@@ -104,14 +104,14 @@ void ControlRequests::Serve(const std::string& request, Reply reply) {
         server_.monitoring().load_samples().Json(after.is_number() ? after.get<int64_t>() : 0));
   }
   if (command == "check_parameters")
-    return RunBeside([this, parsed, reply = std::move(reply)] {
+    return RunInBackground([this, parsed, reply = std::move(reply)] {
       reply(AnswerOrFailure(
           [&] { return CheckParameters(parsed, server_.variables().persisted()); }));
     });
   if (command == "parameters")
-    return RunBeside([this, reply = std::move(reply)] { reply(ShowParameters()); });
+    return RunInBackground([this, reply = std::move(reply)] { reply(ShowParameters()); });
   if (command == "configure")
-    return RunBeside([this, request, reply = std::move(reply)] {
+    return RunInBackground([this, request, reply = std::move(reply)] {
       reply(AnswerOrFailure([&] { return Configure(request); }));
     });
   if (command == "sessions")
@@ -125,21 +125,21 @@ void ControlRequests::Serve(const std::string& request, Reply reply) {
                                         parsed.value("query_only", false)));
     }));
   if (command == "reset_password")
-    return RunBeside([this, parsed, reply = std::move(reply)] {
+    return RunInBackground([this, parsed, reply = std::move(reply)] {
       reply(AnswerOrFailure([&] {
         return ReplyOrFailure(
             ResetMasterPassword(server_, parsed.at("password").get<std::string>()));
       }));
     });
   if (command == "drain") {
-    const json patience = parsed.value("drain_timeout_ms", json(0));
-    return server_.departure().Prepare(patience.is_number_unsigned() ? patience.get<uint64_t>() : 0,
+    const json timeout = parsed.value("drain_timeout_ms", json(0));
+    return server_.graceful_shutdown().DrainConnections(timeout.is_number_unsigned() ? timeout.get<uint64_t>() : 0,
                                        [reply = std::move(reply)] {
                                          reply(json{{"ok", true}}.dump());
                                        });
   }
   if (command == "undrain") {
-    server_.departure().StopPreparing();
+    server_.graceful_shutdown().CancelConnectionDraining();
     server_.state().SetDraining(false);
     return reply(json{{"ok", true}}.dump());
   }
@@ -192,14 +192,14 @@ std::string ControlRequests::Counters() const {
   });
   counted["active_transactions"] = open;
   counted["blocked_transactions"] = blocked;
-  const WaitSums rows = AllWaits(server_.monitoring().past_waits(),
+  const WaitStats rows = AllWaits(server_.monitoring().past_waits(),
                                  server_.connections())[static_cast<size_t>(txn::WaitFor::kRow)];
   counted["row_lock_ms"] = rows.total_ns / 1'000'000;
-  constexpr const char* kWorks[StatusCounters::kWorks] = {"select", "insert", "update", "delete",
+  constexpr const char* kWorkCount[StatusCounters::kWorkCount] = {"select", "insert", "update", "delete",
                                                           "ddl",    "commit", "other"};
-  for (size_t i = 0; i < StatusCounters::kWorks; ++i) {
+  for (size_t i = 0; i < StatusCounters::kWorkCount; ++i) {
     const double seconds = static_cast<double>(counters.work_us[i].load()) / 1e6;
-    counted["statements"][kWorks[i]] = {{"count", counters.work_count[i].load()},
+    counted["statements"][kWorkCount[i]] = {{"count", counters.work_count[i].load()},
                                         {"seconds", seconds}};
   }
   return counted.dump();
@@ -207,9 +207,9 @@ std::string ControlRequests::Counters() const {
 
 /// Runs a job that may wait for a lock or a log file on a background thread, so that it does not
 /// block the main loop. Jobs run one at a time, in order.
-void ControlRequests::RunBeside(std::function<void()> job) {
-  auto before = std::make_shared<BackgroundThread>(std::move(beside_));
-  beside_ = BackgroundThread([before, job = std::move(job)] {
+void ControlRequests::RunInBackground(std::function<void()> job) {
+  auto before = std::make_shared<BackgroundThread>(std::move(background_));
+  background_ = BackgroundThread([before, job = std::move(job)] {
     before->Join();
     job();
   });
@@ -269,7 +269,7 @@ void ControlRequests::Promote(Reply reply) {
 }
 
 void ControlRequests::EndProcess(Reply reply) {
-  server_.Leave([reply = std::move(reply)] { reply(json{{"ok", true}}.dump()); });
+  server_.StopGracefully([reply = std::move(reply)] { reply(json{{"ok", true}}.dump()); });
 }
 
 }  // namespace sixfold::server

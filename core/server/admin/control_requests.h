@@ -52,7 +52,7 @@ class ControlRequests {
  private:
   std::string Status() const;
   std::string Counters() const;
-  void RunBeside(std::function<void()> job);
+  void RunInBackground(std::function<void()> job);
   std::string ShowParameters() const;
   std::string Configure(const std::string& request);
   void Promote(Reply reply);
@@ -62,7 +62,7 @@ class ControlRequests {
   EventLoop& loop_;
   BackgroundThread promotion_;
   bool promoting_ = false;
-  BackgroundThread beside_;
+  BackgroundThread background_;
 };
 
 }  // namespace sixfold::server

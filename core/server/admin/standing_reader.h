@@ -20,9 +20,9 @@
 
 namespace sixfold::server {
 
-class StandingReader final : public storage::VolumeReader {
+class FrozenReader final : public storage::VolumeReader {
  public:
-  StandingReader(std::unique_ptr<storage::VolumeReader> reader, const std::string& instance,
+  FrozenReader(std::unique_ptr<storage::VolumeReader> reader, const std::string& instance,
                  const Clock& clock, Random& random);
 
   storage::VolumeProgress Progress() const override;
@@ -37,21 +37,21 @@ class StandingReader final : public storage::VolumeReader {
     return reader_->Hold(lsn, owner);
   }
   /// Records that this instance has been promoted, after which simulated failures do not apply.
-  void BecomeWriter() { of_writer_.store(true); }
+  void BecomeWriter() { is_writer_.store(true); }
 
  private:
-  bool IsFor(const storage::VolumeProgress& progress) const;
-  storage::VolumeProgress Stand(const storage::VolumeProgress& now) const;
+  bool IsFailureActive(const storage::VolumeProgress& progress) const;
+  storage::VolumeProgress FrozenProgress(const storage::VolumeProgress& now) const;
 
   std::unique_ptr<storage::VolumeReader> reader_;
   const uint64_t instance_;
   const Clock& clock_;
   Random& random_;
-  std::atomic<bool> of_writer_{false};
-  mutable std::atomic<bool> stands_{false};
+  std::atomic<bool> is_writer_{false};
+  mutable std::atomic<bool> frozen_{false};
   mutable Mutex mutex_;
-  mutable std::optional<storage::VolumeProgress> stood_at_ ABSL_GUARDED_BY(mutex_);
-  mutable Lsn looked_at_ ABSL_GUARDED_BY(mutex_);
+  mutable std::optional<storage::VolumeProgress> frozen_at_ ABSL_GUARDED_BY(mutex_);
+  mutable Lsn last_seen_lsn_ ABSL_GUARDED_BY(mutex_);
   mutable std::unique_ptr<storage::SnapshotHold> held_ ABSL_GUARDED_BY(mutex_);
 };
 

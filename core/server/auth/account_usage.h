@@ -17,7 +17,7 @@ namespace sixfold::server {
 class AccountUsage {
  public:
   /// Represents one open connection of an account. Destroying the last copy releases the slot.
-  using Seat = std::shared_ptr<void>;
+  using ConnectionSlot = std::shared_ptr<void>;
 
   /// Records a login attempt for FAILED_LOGIN_ATTEMPTS. `allowed` is true if the password was
   /// correct. Throws ER_USER_ACCESS_DENIED_FOR_USER_ACCOUNT_BLOCKED_BY_PASSWORD_LOCK (3955) if the
@@ -28,31 +28,31 @@ class AccountUsage {
   /// for none. It applies if the account has no limit of its own. Throws
   /// ER_TOO_MANY_USER_CONNECTIONS (1203) at the global limit, and ER_USER_LIMIT_REACHED (1226) at a
   /// limit of the account.
-  Seat Connect(const catalog::Account& account, uint64_t most_at_once, int64_t now_s);
+  ConnectionSlot Connect(const catalog::Account& account, uint64_t max_user_connections, int64_t now_s);
   /// Counts a statement against the account's hourly limits. Throws ER_USER_LIMIT_REACHED (1226) if
   /// one has been reached. Callers skip this for accounts without limits.
   void CountStatement(const catalog::Account& account, bool changes_rows, int64_t now_s);
 
   /// Resets the hourly counters of all accounts, for FLUSH USER_RESOURCES.
-  void ResetHours();
+  void ResetHourlyCounters();
   /// Resets the failed logins of all accounts and ends their temporary locks, for FLUSH PRIVILEGES.
-  void ForgetFailures();
+  void ResetFailedLogins();
 
  private:
-  struct Use {
+  struct Usage {
     uint64_t failures = 0;  // The number of consecutive failed logins.
     int64_t failed_us = 0;  // The time of the last attempt that was counted.
-    bool closed = false;    // True if the account has been locked since `failed_us`.
+    bool locked = false;    // True if the account has been locked since `failed_us`.
     int64_t hour_s = 0;     // The start of the hour that the next three counters cover.
     uint64_t questions = 0, updates = 0, connections = 0;
     uint64_t open = 0;  // The number of open connections.
   };
 
   /// Returns the account's counters. Resets the hourly ones first if their hour has passed.
-  Use& Of(const catalog::Account& account, int64_t now_s) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  Usage& UsageOf(const catalog::Account& account, int64_t now_s) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   Mutex mutex_;
-  std::map<catalog::AccountName, Use> uses_ ABSL_GUARDED_BY(mutex_);
+  std::map<catalog::AccountName, Usage> usage_by_account_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold::server

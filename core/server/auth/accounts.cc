@@ -90,7 +90,7 @@ protocol::AuthAccount Accounts::Login(Session& session) {
 
 int64_t Accounts::NowSeconds() const { return clock_.WallMicros() / 1'000'000; }
 
-void Accounts::Refuse(Session& session) {
+void Accounts::RecordFailedLogin(Session& session) {
   const BoundAccount& bound = *session.security().bound_account();
   if (bound.exists)
     usage_.CountLogin(bound.account, session.host(), /*allowed=*/false, clock_.WallMicros());
@@ -144,8 +144,8 @@ void Accounts::Admit(Session& session) {
       globals_.IsOn("disconnect_on_expired_password")) {
     throw MakeError(ErrorCode::kMustChangePasswordLogin);
   }
-  const auto most = globals_.Get(FindVariable("max_user_connections")).integer;
-  bound.seat = usage_.Connect(bound.account, static_cast<uint64_t>(most), NowSeconds());
+  const auto max_user_connections = globals_.Get(FindVariable("max_user_connections")).integer;
+  bound.connection_slot = usage_.Connect(bound.account, static_cast<uint64_t>(max_user_connections), NowSeconds());
   bound.active_roles = RolesAtLogin(bound.account);
   session.SetAccount(PlainName(bound.account));
 }
@@ -160,8 +160,8 @@ void Accounts::Readmit(Session& session, const AccountName& name, std::vector<Ac
     throw MakeError(ErrorCode::kAccountHasBeenLocked, session.user(), session.host());
   bound->account = *found;
   bound->exists = true;
-  const auto most = globals_.Get(FindVariable("max_user_connections")).integer;
-  bound->seat = usage_.Connect(bound->account, static_cast<uint64_t>(most), NowSeconds());
+  const auto max_user_connections = globals_.Get(FindVariable("max_user_connections")).integer;
+  bound->connection_slot = usage_.Connect(bound->account, static_cast<uint64_t>(max_user_connections), NowSeconds());
   const auto granted = GrantedRoles(bound->account);
   std::erase_if(roles, [&](const AccountName& role) { return !granted.contains(role); });
   bound->active_roles = std::move(roles);
@@ -191,11 +191,11 @@ bool Accounts::PasswordHasExpired(const Account& account) const {
 }
 
 void Accounts::RequireChangedPassword(Session& session) {
-  session.security().set_must_change_password(PasswordHasExpired(Refreshed(session).account));
+  session.security().set_must_change_password(PasswordHasExpired(RefreshAccount(session).account));
   if (session.security().must_change_password()) throw MakeError(ErrorCode::kMustChangePassword);
 }
 
-BoundAccount& Accounts::Refreshed(Session& session) {
+BoundAccount& Accounts::RefreshAccount(Session& session) {
   CHECK(session.security().bound_account() != nullptr);
   BoundAccount& bound = *session.security().bound_account();
   // Read the LSN before the accounts, so that a concurrent change is detected by the next call.
@@ -223,7 +223,7 @@ BoundAccount& Accounts::Refreshed(Session& session) {
 }
 
 void Accounts::SetRoles(Session& session, std::vector<AccountName> roles) {
-  BoundAccount& bound = Refreshed(session);
+  BoundAccount& bound = RefreshAccount(session);
   const auto granted = GrantedRoles(bound.account);
   for (const AccountName& role : roles) {
     if (!granted.contains(role)) {
@@ -248,14 +248,14 @@ std::unique_ptr<BoundAccount> Accounts::Definer(std::string_view user_at_host) {
 }
 
 void Accounts::RequireOnSchemas(Session& session, Privilege privilege, std::string_view pattern) {
-  const BoundAccount& bound = Refreshed(session);
+  const BoundAccount& bound = RefreshAccount(session);
   if (bound.set->HasOnSchemas(bound.account, bound.active_roles, privilege, pattern)) return;
   throw MakeError(ErrorCode::kDbaccessDeniedError, bound.account.user, bound.account.host, pattern);
 }
 
 void Accounts::RequireRoutine(Session& session, Privilege privilege,
                               const catalog::RoutineDef& routine) {
-  const BoundAccount& bound = Refreshed(session);
+  const BoundAccount& bound = RefreshAccount(session);
   if (bound.set->HasOnRoutine(bound.account, bound.active_roles, privilege, GrantedNameOf(routine)))
     return;
   throw MakeError(ErrorCode::kProcaccessDeniedError,
@@ -264,7 +264,7 @@ void Accounts::RequireRoutine(Session& session, Privilege privilege,
 }
 
 bool Accounts::HasGlobal(Session& session, Privilege privilege) {
-  const BoundAccount& bound = Refreshed(session);
+  const BoundAccount& bound = RefreshAccount(session);
   return bound.set->HasGlobal(bound.account, bound.active_roles, privilege);
 }
 
@@ -274,49 +274,49 @@ bool Accounts::IsAdministrator(Session& session) {
 
 bool Accounts::WasGranted(Session& session, Privilege privilege, std::string_view schema,
                           std::string_view table) {
-  const BoundAccount& bound = Refreshed(session);
+  const BoundAccount& bound = RefreshAccount(session);
   return bound.set->Has(bound.account, bound.active_roles, privilege, schema, table, "");
 }
 
-void Accounts::RequireVisible(Session& session, std::string_view schema) {
-  if (SeesSchema(session, schema)) return;
-  const Account& account = Refreshed(session).account;
+void Accounts::RequireSchemaVisible(Session& session, std::string_view schema) {
+  if (CanSeeSchema(session, schema)) return;
+  const Account& account = RefreshAccount(session).account;
   throw MakeError(ErrorCode::kDbaccessDeniedError, account.user, account.host, schema);
 }
 
-bool Accounts::SeesSchema(Session& session, std::string_view schema) {
+bool Accounts::CanSeeSchema(Session& session, std::string_view schema) {
   if (IsVirtualSchema(schema)) return true;
-  const BoundAccount& bound = Refreshed(session);
-  return bound.set->SeesSchema(bound.account, bound.active_roles, schema);
+  const BoundAccount& bound = RefreshAccount(session);
+  return bound.set->CanSeeSchema(bound.account, bound.active_roles, schema);
 }
 
-bool Accounts::SeesTable(Session& session, std::string_view schema, std::string_view table) {
+bool Accounts::CanSeeTable(Session& session, std::string_view schema, std::string_view table) {
   if (IsVirtualSchema(schema)) return true;
-  const BoundAccount& bound = Refreshed(session);
-  return bound.set->SeesTable(bound.account, bound.active_roles, schema, table);
+  const BoundAccount& bound = RefreshAccount(session);
+  return bound.set->CanSeeTable(bound.account, bound.active_roles, schema, table);
 }
 
 void Accounts::DenyOnTable(Session& session, std::string_view command, std::string_view table) {
-  throw MakeError(ErrorCode::kTableaccessDeniedError, command, Refreshed(session).account.user,
+  throw MakeError(ErrorCode::kTableaccessDeniedError, command, RefreshAccount(session).account.user,
                   session.host(), table);
 }
 
-void Accounts::RequireSight(Session& session, std::string_view command, std::string_view schema,
+void Accounts::RequireTableVisible(Session& session, std::string_view command, std::string_view schema,
                             std::string_view table) {
-  if (!SeesTable(session, schema, table)) DenyOnTable(session, command, table);
+  if (!CanSeeTable(session, schema, table)) DenyOnTable(session, command, table);
 }
 
 void Accounts::RequireToLockRows(Session& session, std::string_view schema,
                                  std::string_view table) {
   using enum Privilege;
   if (!HasAny(session, {kUpdate, kDelete, kLockTables}, schema, table, "") &&
-      !HasOnSomeColumn(Refreshed(session), kUpdate, schema, table))
+      !HasOnSomeColumn(RefreshAccount(session), kUpdate, schema, table))
     DenyOnTable(session, plan::PlanMemory::kLockRows, table);
 }
 
 bool Accounts::HasAny(Session& session, std::initializer_list<Privilege> privileges,
                       std::string_view schema, std::string_view table, std::string_view column) {
-  const BoundAccount& bound = Refreshed(session);
+  const BoundAccount& bound = RefreshAccount(session);
   return std::ranges::any_of(privileges, [&](Privilege privilege) {
     return bound.set->Has(bound.account, bound.active_roles, privilege, schema, table, column);
   });
@@ -334,19 +334,19 @@ void Accounts::RequireOnTable(Session& session, std::string_view command, std::s
   DenyOnTable(session, command, table);
 }
 
-bool Accounts::SeesColumn(Session& session, std::string_view schema, std::string_view table,
+bool Accounts::CanSeeColumn(Session& session, std::string_view schema, std::string_view table,
                           std::string_view column) {
   using enum Privilege;
   return IsVirtualSchema(schema) ||
          HasAny(session, {kSelect, kInsert, kUpdate, kReferences}, schema, table, column);
 }
 
-bool Accounts::SeesRoutine(Session& session, const catalog::RoutineDef& routine) {
+bool Accounts::CanSeeRoutine(Session& session, const catalog::RoutineDef& routine) {
   using enum Privilege;
   if (routine.definer == session.account() || HasGlobal(session, kSelect) ||
       HasDynamic(session, "SHOW_ROUTINE"))
     return true;
-  const BoundAccount& bound = Refreshed(session);
+  const BoundAccount& bound = RefreshAccount(session);
   return std::ranges::any_of(std::array{kExecute, kAlterRoutine, kCreateRoutine},
                              [&](Privilege privilege) {
                                return bound.set->HasOnRoutine(bound.account, bound.active_roles,
@@ -354,13 +354,13 @@ bool Accounts::SeesRoutine(Session& session, const catalog::RoutineDef& routine)
                              });
 }
 
-bool Accounts::SeesBodyOf(Session& session, const catalog::ViewDef& view) {
+bool Accounts::CanSeeViewDefinition(Session& session, const catalog::ViewDef& view) {
   return view.definer == session.account() ||
          (HasAny(session, {Privilege::kShowView}, view.schema, view.name, "") &&
           HasAny(session, {Privilege::kSelect}, view.schema, view.name, ""));
 }
 
-void Accounts::RequireToRead(Session& session, std::string_view schema, std::string_view table) {
+void Accounts::RequireVirtualTableReadable(Session& session, std::string_view schema, std::string_view table) {
   if (types::EqualsIgnoreAsciiCase(schema, "information_schema")) {
     if (table.starts_with("INNODB_") || table == "FILES")
       RequireGlobal(session, Privilege::kProcess);
@@ -368,7 +368,7 @@ void Accounts::RequireToRead(Session& session, std::string_view schema, std::str
   }
   // Any account may read these tables. They reveal no more about other sessions than the account's
   // PROCESS privilege allows.
-  constexpr std::string_view kForAll[] = {"global_status",
+  constexpr std::string_view kPublicTables[] = {"global_status",
                                           "global_variables",
                                           "persisted_variables",
                                           "processlist",
@@ -376,7 +376,7 @@ void Accounts::RequireToRead(Session& session, std::string_view schema, std::str
                                           "session_status",
                                           "session_variables",
                                           "variables_info"};
-  if (std::ranges::count(kForAll, table) > 0 ||
+  if (std::ranges::count(kPublicTables, table) > 0 ||
       HasAny(session, {Privilege::kSelect}, schema, table, ""))
     return;
   DenyOnTable(session, "SELECT", table);
@@ -388,7 +388,7 @@ void Accounts::RequireGlobal(Session& session, Privilege privilege) {
 }
 
 bool Accounts::HasDynamic(Session& session, std::string_view privilege) {
-  const BoundAccount& bound = Refreshed(session);
+  const BoundAccount& bound = RefreshAccount(session);
   return bound.set->HasDynamic(bound.account, bound.active_roles, privilege);
 }
 
@@ -401,10 +401,10 @@ void Accounts::Require(Session& session, std::string_view name, std::string_view
                        std::string_view table, std::string_view column) {
   const auto privilege = catalog::FindPrivilege(name);
   if (!privilege) return RequireDynamic(session, name);
-  const BoundAccount& bound = Refreshed(session);
+  const BoundAccount& bound = RefreshAccount(session);
   const Account& account = bound.account;
   if (IsVirtualSchema(schema)) {
-    if (*privilege == Privilege::kSelect) return RequireToRead(session, schema, table);
+    if (*privilege == Privilege::kSelect) return RequireVirtualTableReadable(session, schema, table);
     if (table.empty() || types::EqualsIgnoreAsciiCase(schema, "information_schema"))
       throw MakeError(ErrorCode::kDbaccessDeniedError, account.user, account.host, schema);
     DenyOnTable(session, catalog::PrivilegeName(*privilege), table);
@@ -418,7 +418,7 @@ void Accounts::Require(Session& session, std::string_view name, std::string_view
   if (table.empty()) {
     throw MakeError(ErrorCode::kDbaccessDeniedError, account.user, account.host, schema);
   }
-  if (!column.empty() && bound.set->SeesTable(account, bound.active_roles, schema, table)) {
+  if (!column.empty() && bound.set->CanSeeTable(account, bound.active_roles, schema, table)) {
     throw MakeError(ErrorCode::kColumnaccessDeniedError, catalog::PrivilegeName(*privilege),
                     account.user, session.host(), column, table);
   }
@@ -430,7 +430,7 @@ void Accounts::RequireColumns(Session& session, std::string_view name, std::stri
                               const std::set<std::string, std::less<>>& columns, bool wildcard) {
   const auto privilege = catalog::FindPrivilege(name);
   CHECK(privilege.has_value(), "{}", name);
-  const BoundAccount& bound = Refreshed(session);
+  const BoundAccount& bound = RefreshAccount(session);
   if (bound.account.global.Has(*privilege) && bound.account.restrictions.empty()) return;
   const auto has = [&](std::string_view column) {
     return bound.set->Has(bound.account, bound.active_roles, *privilege, schema, table, column);

@@ -38,7 +38,7 @@ struct BoundAccount {
   catalog::Account account;
   std::vector<catalog::AccountName> active_roles;
   bool exists = false;
-  AccountUsage::Seat seat;  // Held while the session is logged in.
+  AccountUsage::ConnectionSlot connection_slot;  // Held while the session is logged in.
 };
 
 class Accounts {
@@ -67,7 +67,7 @@ class Accounts {
                std::vector<catalog::AccountName> roles);
   /// Records a wrong password. Throws the error of AccountUsage::CountLogin() if the account is now
   /// temporarily locked.
-  void Refuse(Session& session);
+  void RecordFailedLogin(Session& session);
   /// Counts a statement against the hourly limits of the session's account. Throws
   /// ER_USER_LIMIT_REACHED (1226) if one has been reached.
   void CountStatement(Session& session, bool changes_rows);
@@ -104,14 +104,14 @@ class Accounts {
                   std::string_view table);
   /// Returns true if the session has any privilege in the database. information_schema and
   /// performance_schema are always visible.
-  bool SeesSchema(Session& session, std::string_view schema);
+  bool CanSeeSchema(Session& session, std::string_view schema);
   /// Throws ER_DBACCESS_DENIED_ERROR (1044) unless CanSeeSchema() is true.
-  void RequireVisible(Session& session, std::string_view schema);
+  void RequireSchemaVisible(Session& session, std::string_view schema);
   /// Returns true if the session has any privilege on the table or on one of its columns. The
   /// tables of information_schema and performance_schema are always visible.
-  bool SeesTable(Session& session, std::string_view schema, std::string_view table);
+  bool CanSeeTable(Session& session, std::string_view schema, std::string_view table);
   /// Throws ER_TABLEACCESS_DENIED_ERROR (1142), naming `command`, unless CanSeeTable() is true.
-  void RequireSight(Session& session, std::string_view command, std::string_view schema,
+  void RequireTableVisible(Session& session, std::string_view command, std::string_view schema,
                     std::string_view table);
   /// Checks for UPDATE, DELETE or LOCK TABLES, one of which SELECT ... FOR UPDATE needs in addition
   /// to SELECT. Throws ER_TABLEACCESS_DENIED_ERROR (1142).
@@ -122,16 +122,16 @@ class Accounts {
                       std::string_view table);
   /// Returns true if the session has SELECT, INSERT, UPDATE or REFERENCES on the column, or if the
   /// table is virtual.
-  bool SeesColumn(Session& session, std::string_view schema, std::string_view table,
+  bool CanSeeColumn(Session& session, std::string_view schema, std::string_view table,
                   std::string_view column);
   /// Returns true if the session's account is the routine's definer, has the global SELECT or
   /// SHOW_ROUTINE privilege, or has EXECUTE, ALTER ROUTINE or CREATE ROUTINE for the routine.
-  bool SeesRoutine(Session& session, const catalog::RoutineDef& routine);
+  bool CanSeeRoutine(Session& session, const catalog::RoutineDef& routine);
   /// Returns true if the session's account is the view's definer, or has both SHOW VIEW and SELECT
   /// on the view.
-  bool SeesBodyOf(Session& session, const catalog::ViewDef& view);
+  bool CanSeeViewDefinition(Session& session, const catalog::ViewDef& view);
   /// Returns the session's account, which is reloaded first if the catalog has changed.
-  const BoundAccount& Bound(Session& session) { return Refreshed(session); }
+  const BoundAccount& Bound(Session& session) { return RefreshAccount(session); }
   /// Returns the current set of all accounts.
   catalog::AccountSetPtr Current();
   /// Returns the master account as configured, which is the first account of a new volume.
@@ -155,13 +155,13 @@ class Accounts {
   std::vector<catalog::AccountName> MandatoryRoles() const;
 
  private:
-  BoundAccount& Refreshed(Session& session);
+  BoundAccount& RefreshAccount(Session& session);
   std::vector<catalog::AccountName> RolesAtLogin(const catalog::Account& account) const;
   [[noreturn]] void DenyOnTable(Session& session, std::string_view command, std::string_view table);
   bool HasAny(Session& session, std::initializer_list<catalog::Privilege> privileges,
               std::string_view schema, std::string_view table, std::string_view column);
   /// Throws unless the session may read this table of information_schema or performance_schema.
-  void RequireToRead(Session& session, std::string_view schema, std::string_view table);
+  void RequireVirtualTableReadable(Session& session, std::string_view schema, std::string_view table);
   void RequireTransport(Session& session, const catalog::Account& account) const;
   int64_t NowSeconds() const;
   bool PasswordHasExpired(const catalog::Account& account) const;

@@ -103,12 +103,12 @@ void Committer::CommitAndWait(bool chain) {
 /// them. Changes that were made before FLUSH TABLES WITH READ LOCK wait for that lock instead.
 void Committer::RequireCommitAllowed() {
   txn::Transaction& transaction = *session_.transaction_state().current();
-  if (!transaction.has_lasting_changes()) return;
+  if (!transaction.has_permanent_changes()) return;
   try {
     if (session_.statement().changes_refused()) {
       throw MakeError(ErrorCode::kOptionPreventsStatement, "--read-only");
     }
-    transaction.AnnounceCommit();
+    transaction.LockCommitIntention();
   } catch (const SqlError&) {
     session_.transaction_state().Rollback();
     throw;
@@ -148,7 +148,7 @@ void Committer::ThrowOutcomeUnknown() {
 void Committer::AcquireDdlLock() {
   if (session_.resources().backup_lock() != nullptr) return;
   ddl_lock_ = std::make_unique<txn::InstanceLock>(*instance_.transactions());
-  ddl_lock_->ForChange(session_.MetadataLockWaitOptions());
+  ddl_lock_->LockForDdl(session_.MetadataLockWaitOptions());
 }
 
 void Committer::ReleaseDdlLock() { ddl_lock_.reset(); }

@@ -101,7 +101,7 @@ ConstantValue EvaluateExpression(StatementRunner& runner, const sql::Expression&
                                  std::string_view source) {
   Arena arena;
   sql::DoStatement tree;
-  tree.gives_values = true;
+  tree.returns_values = true;
   tree.expressions.Add(&arena, const_cast<sql::Expression*>(&expression));
   std::unique_ptr<exec::PreparedStatement> plan;
   CollectingSink rows;

@@ -15,7 +15,7 @@ namespace {
 constexpr uint64_t kPartsOfStrictMode =
     types::kSqlModeNoZeroDate | types::kSqlModeNoZeroInDate | types::kSqlModeErrorForDivisionByZero;
 
-void WarnOfMode(types::Diagnostics& diagnostics, uint64_t mode) {
+void WarnAboutSqlMode(types::Diagnostics& diagnostics, uint64_t mode) {
   const uint64_t parts = mode & kPartsOfStrictMode;
   const bool strict = (mode & types::kSqlModeStrict) != 0;
   if (parts != (strict ? kPartsOfStrictMode : 0)) diagnostics.Warn(ErrorCode::kSqlModeMerged);
@@ -26,17 +26,17 @@ void WarnOfMode(types::Diagnostics& diagnostics, uint64_t mode) {
 
 }  // namespace
 
-void WarnOfSyntax(Session& session, const sql::Statement& tree) {
+void WarnAboutSyntax(Session& session, const sql::Statement& tree) {
   for (const sql::ParseWarning& warning : tree.warnings) {
     session.diagnostics().Add(types::Severity::kWarning, warning.code,
                               std::string(warning.message));
   }
 }
 
-void WarnOfValue(Session& session, const VariableDef& def, const ConstantValue& given,
+void WarnAboutDeprecatedValue(Session& session, const VariableDef& def, const ConstantValue& given,
                  const VariableValue& value) {
   types::Diagnostics& diagnostics = session.diagnostics();
-  if (def.name == "sql_mode") return WarnOfMode(diagnostics, static_cast<uint64_t>(value.integer));
+  if (def.name == "sql_mode") return WarnAboutSqlMode(diagnostics, static_cast<uint64_t>(value.integer));
   if (def.name == "explicit_defaults_for_timestamp" && value.integer == 0) {
     return diagnostics.Add(
         types::Severity::kWarning, ErrorCode::kWarnDeprecatedSyntax,
@@ -47,9 +47,9 @@ void WarnOfValue(Session& session, const VariableDef& def, const ConstantValue& 
     // The name as written distinguishes utf8 from utf8mb3.
     const bool named = given.value.is_string();
     warning =
-        types::WarningAboutCharset(named ? absl::AsciiStrToLower(given.AsText()) : value.text);
+        types::CharsetDeprecationWarning(named ? absl::AsciiStrToLower(given.AsText()) : value.text);
   } else if (def.name.starts_with("collation_")) {
-    warning = types::WarningAboutCollation(value.text);
+    warning = types::CollationDeprecationWarning(value.text);
   }
   if (!warning.message.empty()) {
     diagnostics.Add(types::Severity::kWarning, warning.code, warning.message);

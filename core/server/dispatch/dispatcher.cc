@@ -30,7 +30,7 @@ namespace {
 using sql::Statement;
 
 /// Updates the session's current database after a statement that may have dropped or altered it.
-void FollowCurrentSchema(Session& session, const sql::Statement* done) {
+void UpdateCurrentSchema(Session& session, const sql::Statement* done) {
   const std::string& current = session.current_schema();
   const auto* drop = sql::TryAs<sql::DropDatabaseStatement>(done);
   if (drop != nullptr && drop->name == current) return session.SetSchema("", nullptr);
@@ -51,15 +51,15 @@ void ReleaseHandlerTables(exec::Handlers& handlers, const Statement& tree) {
     case Statement::Kind::kDelete:
     case Statement::Kind::kLoadData:
     case Statement::Kind::kHandler:
-      return handlers.GiveWay(/*all=*/false);
+      return handlers.ReleaseMetadataLocks(/*all=*/false);
     case Statement::Kind::kLockTables:
     case Statement::Kind::kMaintainTable:
-      return handlers.GiveWay(/*all=*/true);
+      return handlers.ReleaseMetadataLocks(/*all=*/true);
     case Statement::Kind::kCreateDatabase:
     case Statement::Kind::kAlterDatabase:
       return;
     default:
-      if (exec::IsDdl(tree)) handlers.GiveWay(/*all=*/true);
+      if (exec::IsDdl(tree)) handlers.ReleaseMetadataLocks(/*all=*/true);
   }
 }
 
@@ -137,14 +137,14 @@ exec::StatementResult ExecuteServerStatement(StatementContext& context, const St
 
 }  // namespace
 
-Dispatcher::Dispatcher(StatementRunner& runner, PlanRunner& plans, StatementMeasures& measures)
+Dispatcher::Dispatcher(StatementRunner& runner, PlanRunner& plans, StatementMonitor& statement_monitor)
     : runner_(runner),
       server_(runner.server()),
       session_(runner.session()),
       bracket_(runner.bracket()),
       committer_(runner.committer()),
       plans_(plans),
-      measures_(measures) {}
+      monitor_(statement_monitor) {}
 
 ExecutedStatement Dispatcher::Dispatch(const StatementRequest& request, exec::ResultSink& sink) {
   using Kind = Statement::Kind;
@@ -177,7 +177,7 @@ ExecutedStatement Dispatcher::Dispatch(const StatementRequest& request, exec::Re
     case Kind::kCommit:
       return RunCommit(request);
     case Kind::kTruncateTable:
-      if (TruncateSums(runner_, sql::As<sql::TruncateTableStatement>(tree))) return {};
+      if (TruncateSummaryTable(runner_, sql::As<sql::TruncateTableStatement>(tree))) return {};
       break;
     default:
       break;
@@ -240,29 +240,29 @@ ExecutedStatement Dispatcher::RunCommit(const StatementRequest& request) {
 
 ExecutedStatement Dispatcher::RunDdl(const StatementRequest& request, exec::ResultSink& sink) {
   const Statement& tree = *request.tree;
-  runner_.programs().GiveUpHolds();
+  runner_.programs().ReleaseProcedureHolds();
   if (exec::IsTemporaryDdl(tree)) return RunTemporaryDdl(request, sink);
   committer_.CommitAndWait();
-  const bool temporary_only = ChangesOwnTablesOnly(session_, tree);
+  const bool temporary_only = ChangesTemporaryTablesOnly(session_, tree);
   if (!server_.instance().is_writer() || session_.statement().changes_refused()) {
     if (temporary_only) return bracket_.Run([&] { return ExecuteDdl(request, sink); });
     throw MakeError(ErrorCode::kOptionPreventsStatement, "--read-only");
   }
   committer_.AcquireDdlLock();
-  LockedDefinitions locked(session_, tree);
+  LockedTablesDdlGuard locked(session_, tree);
   session_.OpenTransaction(/*explicitly=*/false);  // DDL commits even if autocommit is off.
   ExecutedStatement executed = bracket_.Run([&] {
-    if (!temporary_only) session_.transaction().AnnounceChanges();
+    if (!temporary_only) session_.transaction().LockChangeIntention();
     return ExecuteDdl(request, sink);
   });
-  measures_.NoteDefinition(tree);
-  executed.needs_commit = !locked.follows();
-  if (locked.follows()) {  // The session's table locks can change only after the commit.
+  monitor_.AuditDdl(tree);
+  executed.needs_commit = !locked.needs_lock_update();
+  if (locked.needs_lock_update()) {  // The session's table locks can change only after the commit.
     committer_.CommitAndWait();
     locked.Committed();
     committer_.ReleaseDdlLock();
   }
-  FollowCurrentSchema(session_, &tree);
+  UpdateCurrentSchema(session_, &tree);
   return executed;
 }
 

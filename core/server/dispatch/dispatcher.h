@@ -16,13 +16,13 @@ class Committer;
 class PlanRunner;
 class Server;
 class Session;
-class StatementMeasures;
+class StatementMonitor;
 class StatementRunner;
 class TransactionBracket;
 
 class Dispatcher {
  public:
-  Dispatcher(StatementRunner& runner, PlanRunner& plans, StatementMeasures& measures);
+  Dispatcher(StatementRunner& runner, PlanRunner& plans, StatementMonitor& statement_monitor);
 
   /// Executes the statement and sends its rows to `sink`. Throws SqlError, and in particular
   /// ER_NOT_SUPPORTED_YET (1235) for a statement that MySQL has and Sixfold does not.
@@ -44,7 +44,7 @@ class Dispatcher {
   TransactionBracket& bracket_;
   Committer& committer_;
   PlanRunner& plans_;
-  StatementMeasures& measures_;
+  StatementMonitor& monitor_;
 };
 
 }  // namespace sixfold::server

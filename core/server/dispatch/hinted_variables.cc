@@ -70,7 +70,7 @@ constexpr std::string_view kHintable[] = {"auto_increment_increment",
                                           "use_secondary_engine",
                                           "windowing_use_high_precision"};
 
-void WarnOfResourceGroup(Session& session, std::string_view name) {
+void WarnAboutResourceGroup(Session& session, std::string_view name) {
   if (EqualNames(name, "USR_default")) return;
   session.diagnostics().Warn(ErrorCode::kResourceGroupNotExists, name);
 }
@@ -89,7 +89,7 @@ HintedVariables::HintedVariables(StatementRunner& runner, Session& session,
     } else if (hint.type->kind == sql::HintKind::kMaxExecutionTime) {
       std::from_chars(hint.value.data(), hint.value.data() + hint.value.size(), time_limit_ms_);
     } else if (hint.type->kind == sql::HintKind::kResourceGroup) {
-      WarnOfResourceGroup(session, hint.names[0]);
+      WarnAboutResourceGroup(session, hint.names[0]);
     }
   }
 }

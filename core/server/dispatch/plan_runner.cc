@@ -51,7 +51,7 @@ exec::StatementResult PlanRunner::Execute(exec::PreparedStatement& plan,
                                           const StatementRequest& request, exec::ResultSink& sink) {
   if (session_.transaction_state().xa() != nullptr) RequireTablesAllowedInXa(session_, plan);
   if (bracket_.in_function()) RequireUnusedTargets(plan);
-  measures_.NoteTables(plan.tables());
+  monitor_.AuditTableAccess(plan.tables());
   EnterStage("executing");
   const bool traced = session_.traces().on() && IsTopLevel();
   running_.push_back(&plan);
@@ -61,7 +61,7 @@ exec::StatementResult PlanRunner::Execute(exec::PreparedStatement& plan,
   exec::StatementResult result = plan.Execute(session_, request.parameters, sink);
   std::move(failed).Cancel();
   session_.counters().Add(Counted::kHandlerCommits, counts);
-  if (traced) measures_.Trace(plan);
+  if (traced) monitor_.Trace(plan);
   return result;
 }
 
@@ -81,7 +81,7 @@ void PlanRunner::RequireUnusedTargets(const exec::PreparedStatement& plan) const
 bool PlanRunner::IsTopLevel() const { return running_.empty() && programs_.running() == nullptr; }
 
 void PlanRunner::EnterStage(std::string_view stage) {
-  if (session_.profiles().measures() && IsTopLevel()) session_.profiles().Enter(stage);
+  if (session_.profiles().in_progress() && IsTopLevel()) session_.profiles().Enter(stage);
 }
 
 }  // namespace sixfold::server

@@ -13,14 +13,14 @@ namespace sixfold::server {
 
 class Session;
 class SessionPrograms;
-class StatementMeasures;
+class StatementMonitor;
 class TransactionBracket;
 
 class PlanRunner {
  public:
   PlanRunner(Session& session, const TransactionBracket& bracket, SessionPrograms& programs,
-             StatementMeasures& measures)
-      : session_(session), bracket_(bracket), programs_(programs), measures_(measures) {}
+             StatementMonitor& statement_monitor)
+      : session_(session), bracket_(bracket), programs_(programs), monitor_(statement_monitor) {}
 
   /// Plans the statement unless its slot has a plan, and executes it. The caller must be inside
   /// TransactionBracket::Run(). Throws SqlError.
@@ -40,7 +40,7 @@ class PlanRunner {
   Session& session_;
   const TransactionBracket& bracket_;
   SessionPrograms& programs_;
-  StatementMeasures& measures_;
+  StatementMonitor& monitor_;
   std::vector<exec::PreparedStatement*> running_;  // The outermost plan comes first.
 };
 

@@ -12,12 +12,12 @@ namespace sixfold::server {
 namespace {
 
 types::DataType TypeOf(const ResultColumnSpec& spec) {
-  constexpr uint64_t kLongestVarchar = 16383;
+  constexpr uint64_t kMaxVarcharLength = 16383;
   types::DataType type;
-  type.nullable = spec.nulls == Nulls::kMayBe;
+  type.nullable = spec.nulls == Nulls::kNullable;
   type.length = static_cast<uint32_t>(spec.length);
   if (spec.type == ResultType::kText) {
-    type.id = spec.length > kLongestVarchar ? types::TypeId::kMediumText : types::TypeId::kVarchar;
+    type.id = spec.length > kMaxVarcharLength ? types::TypeId::kMediumText : types::TypeId::kVarchar;
     type.collation = &types::kUtf8mb4Collation;
   } else if (spec.type == ResultType::kSeconds) {
     type.id = types::TypeId::kDouble;
@@ -32,8 +32,8 @@ types::DataType TypeOf(const ResultColumnSpec& spec) {
 }  // namespace
 
 ResultColumnSpec DefinitionColumn(std::string_view name, std::string_view text, Nulls nulls) {
-  constexpr size_t kShortest = 1024;
-  return {name, std::max(text.size(), kShortest), ResultType::kText, nulls};
+  constexpr size_t kMinLength = 1024;
+  return {name, std::max(text.size(), kMinLength), ResultType::kText, nulls};
 }
 
 ResultRows::ResultRows(exec::ResultSink& sink, std::initializer_list<ResultColumnSpec> columns)

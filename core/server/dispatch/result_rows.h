@@ -14,7 +14,7 @@ namespace sixfold::server {
 /// Lists the column types. Integers are unsigned. A kSeconds cell is given in nanoseconds and sent
 /// as a DOUBLE number of seconds.
 enum class ResultType : uint8_t { kText, kInt, kBigInt, kSeconds };
-enum class Nulls : uint8_t { kNever, kMayBe };
+enum class Nulls : uint8_t { kNever, kNullable };
 
 /// Describes one column of a ResultRows.
 struct ResultColumnSpec {

@@ -101,14 +101,14 @@ StatementRunner::StatementRunner(Server& server, Session& session, ReplyWriter& 
       session_(session),
       reply_(&reply),
       listener_(listener),
-      measures_(server, session),
+      monitor_(server, session),
       bracket_(session),
       committer_(server.instance(), session),
       programs_(std::make_unique<SessionPrograms>(*this)),
       prepared_statements_(std::make_unique<PreparedStatements>(
           session, server.monitoring().counters().prepared_statements)),
-      plans_(session, bracket_, *programs_, measures_),
-      dispatcher_(*this, plans_, measures_) {
+      plans_(session, bracket_, *programs_, monitor_),
+      dispatcher_(*this, plans_, monitor_) {
   session_.set_stored_programs(programs_.get());
 }
 
@@ -143,8 +143,8 @@ bool StatementRunner::Admit(const StatementRequest& request) {
   session_.BeginStatement(request.statement_text, KeepsDiagnostics(*request.tree));
   conditions_at_start_ = session_.diagnostics().total();
   if (request.slot.owner != PlanSlot::Owner::kPreparedStatement)
-    WarnOfSyntax(session_, *request.tree);
-  measures_.Begin(request);
+    WarnAboutSyntax(session_, *request.tree);
+  monitor_.Begin(request);
   if (session_.security().bound_account() != nullptr &&
       session_.security().bound_account()->account.limits.any()) {
     server_.accounts().CountStatement(session_, IsUpdate(*request.tree));
@@ -154,7 +154,7 @@ bool StatementRunner::Admit(const StatementRequest& request) {
       !exec::ChangesOwnPasswordOnly(session_, *request.tree)) {
     server_.accounts().RequireChangedPassword(session_);
   }
-  measures_.LogBegun(request);
+  monitor_.WriteGeneralLog(request);
   return true;
 }
 
@@ -201,7 +201,7 @@ StatementRunner::Outcome StatementRunner::ReplyToCommit(txn::CommitResult result
     case txn::CommitResult::kRefused: {
       const SqlError error = committer_.RefusedError();
       ReplyError(error);
-      measures_.Finish({.error = error.number()});
+      monitor_.Finish({.error = error.number()});
       return Outcome::kFailed;
     }
     case txn::CommitResult::kUnknown:
@@ -215,7 +215,7 @@ StatementRunner::Outcome StatementRunner::ReplyToCommit(txn::CommitResult result
 
 StatementRunner::Outcome StatementRunner::ReplySuccess() {
   const exec::StatementResult& result = pending_.statement.result;
-  measures_.Finish({.rows_affected = pending_.has_rows ? 0 : result.affected_rows,
+  monitor_.Finish({.rows_affected = pending_.has_rows ? 0 : result.affected_rows,
                     .rows_sent = pending_.rows_sent});
   uint64_t affected = result.affected_rows;
   if (session_.settings().capabilities() & protocol::capability::kFoundRows) {
@@ -240,7 +240,7 @@ StatementRunner::Outcome StatementRunner::Fail(const SqlError& error) {
   ReplyError(error);
   committer_.ReleaseDdlLock();
   session_.statement().End(-1);
-  measures_.Finish({.error = error.number()});
+  monitor_.Finish({.error = error.number()});
   return Outcome::kFailed;
 }
 
@@ -249,7 +249,7 @@ StatementRunner::Outcome StatementRunner::Fail(const SqlError& error) {
 void StatementRunner::BeginCommand() {
   reply_->BeginReply();
   pending_ = {};
-  measures_.Forget();
+  monitor_.Cancel();
 }
 
 void StatementRunner::ReplyOk() {
@@ -274,7 +274,7 @@ void StatementRunner::ReplyStatementError(const SqlError& error) {
 
 exec::StatementResult StatementRunner::RunInProgram(const StatementRequest& request) {
   const ParameterScope scope(*this, request.parameters, /*execute=*/nullptr);
-  measures_.Count(*request.tree);
+  monitor_.Count(*request.tree);
   // Each statement of a procedure has a reply of its own. Those of a function have none.
   const bool has_reply = !bracket_.in_function();
   if (has_reply) {

@@ -128,7 +128,7 @@ class StatementRunner {
   Session& session_;
   ReplyWriter* reply_;
   CommitListener* const listener_;
-  StatementMeasures measures_;
+  StatementMonitor monitor_;
   TransactionBracket bracket_;
   Committer committer_;
   const std::unique_ptr<SessionPrograms> programs_;

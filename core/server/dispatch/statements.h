@@ -62,7 +62,7 @@ bool ReleasesConnection(Session& session, sql::YesNo written);
 void EndTransactionScope(Session& session, bool chain);
 /// Adds the warnings that a rollback does not undo creating (1751) or dropping (1752) a temporary
 /// table, if the transaction did either.
-void WarnOfTemporaryTables(Session& session);
+void WarnAboutTemporaryTables(Session& session);
 
 // set_statement.cc
 exec::StatementResult SetVariables(StatementContext& context,
@@ -95,7 +95,7 @@ exec::StatementResult ChecksumTables(StatementContext& context,
                                      const sql::MaintainTableStatement& statement);
 /// Executes TRUNCATE TABLE on a summary table of performance_schema. Returns false without doing
 /// anything if the statement targets another table.
-bool TruncateSums(StatementRunner& runner, const sql::TruncateTableStatement& statement);
+bool TruncateSummaryTable(StatementRunner& runner, const sql::TruncateTableStatement& statement);
 exec::StatementResult Signal(StatementContext& context, const sql::SignalStatement& statement);
 exec::StatementResult AlterSystem(StatementContext& context,
                                   const sql::AlterSystemStatement& statement);
@@ -127,21 +127,21 @@ std::vector<std::pair<FullName, FullName>> TablesRenamedBy(Session& session,
 std::vector<FullName> TablesChangedBy(Session& session, const sql::Statement& tree);
 /// Returns true if a DDL statement changes only existing temporary tables of the session. That is
 /// allowed even on a read-only instance.
-bool ChangesOwnTablesOnly(Session& session, const sql::Statement& tree);
+bool ChangesTemporaryTablesOnly(Session& session, const sql::Statement& tree);
 
 /// Checks a DDL statement against the session's LOCK TABLES locks and keeps those locks up to date:
 /// a renamed table stays locked under its new name. The constructor throws ER_TABLE_NOT_LOCKED
 /// (1100), ER_TABLE_NOT_LOCKED_FOR_WRITE (1099) or ER_LOCK_OR_ACTIVE_TRANSACTION (1192) if the
 /// locks do not allow the statement.
-class LockedDefinitions {
+class LockedTablesDdlGuard {
  public:
-  LockedDefinitions(Session& session, const sql::Statement& tree);
-  ~LockedDefinitions();
-  LockedDefinitions(const LockedDefinitions&) = delete;
-  LockedDefinitions& operator=(const LockedDefinitions&) = delete;
+  LockedTablesDdlGuard(Session& session, const sql::Statement& tree);
+  ~LockedTablesDdlGuard();
+  LockedTablesDdlGuard(const LockedTablesDdlGuard&) = delete;
+  LockedTablesDdlGuard& operator=(const LockedTablesDdlGuard&) = delete;
 
   /// Returns true if the locks must be updated by calling Committed() after the commit.
-  bool follows() const { return !gone_.empty() || !added_.empty(); }
+  bool needs_lock_update() const { return !removed_.empty() || !added_.empty(); }
   /// Releases the locks on names that no longer exist, and keeps those on new names.
   void Committed();
 
@@ -150,7 +150,7 @@ class LockedDefinitions {
 
   Session& session_;
   std::vector<FullName> added_;  // Unlocked again unless the statement commits.
-  std::vector<FullName> gone_;
+  std::vector<FullName> removed_;
 };
 
 // programs/call_statement.cc

@@ -24,7 +24,7 @@ ExecutedStatement TransactionBracket::Run(Body body) {
   } catch (const SqlError& error) {
     if (error.code() == ErrorCode::kLockDeadlock) {
       session_.transaction_state().Detach().reset();
-      if (in_xa) session_.transaction_state().xa()->NoteRollback(error.code());
+      if (in_xa) session_.transaction_state().xa()->RecordRollback(error.code());
     } else if (session_.transaction_state().in_transaction() && !transaction.options().autocommit) {
       transaction.RollbackStatement();
     } else {

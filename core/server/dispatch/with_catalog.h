@@ -16,10 +16,10 @@ template <typename Body>
 auto WithCatalog(Session& session, Body body) {
   struct Guard {
     Session& session;
-    const bool mine = session.transaction_state().current() == nullptr;
+    const bool owns_transaction = session.transaction_state().current() == nullptr;
     bool ended = false;
     ~Guard() {
-      if (mine) {
+      if (owns_transaction) {
         session.transaction_state().Rollback();
       } else if (!ended && session.transaction_state().current() != nullptr) {
         session.transaction_state().current()->RollbackStatement();

@@ -27,11 +27,11 @@ class Instance;
 class ServerState;
 class WorkerPool;
 
-class Departure {
+class GracefulShutdown {
  public:
   using Done = std::function<void()>;
 
-  Departure(const Clock& clock, const Instance& instance, ServerState& state,
+  GracefulShutdown(const Clock& clock, const Instance& instance, ServerState& state,
             ConnectionRegistry& connections, WorkerPool& pool, EventLoop& loop,
             HandoffPort& handoffs)
       : clock_(clock),
@@ -44,17 +44,17 @@ class Departure {
 
   /// Starts draining connections. Calls `done` when the transactions that are open now have ended
   /// and, on a reader, no client is pinned to this process, or else after `timeout_ms`.
-  void Prepare(uint64_t patience_ms, Done done);
+  void DrainConnections(uint64_t timeout_ms, Done done);
   /// Stops waiting for connections to drain and calls the pending callback. Does nothing once
   /// StopGracefully() has been called.
-  void StopPreparing();
+  void CancelConnectionDraining();
   /// Hands the clients back to the proxy. Calls `done` when no more of them can be handed off, or
   /// after three seconds.
-  void Leave(Done done);
+  void StopGracefully(Done done);
 
  private:
-  void Look();
-  bool NeedsTime(Connection& connection, uint64_t elapsed_ms) const;
+  void Poll();
+  bool NeedsMoreTime(Connection& connection, uint64_t elapsed_ms) const;
   void Finish();
 
   const Clock& clock_;
@@ -68,10 +68,10 @@ class Departure {
   std::vector<Done> done_;
   /// The wall-clock time at which connection draining began. Older transactions have had their time
   /// to finish.
-  int64_t prepared_us_ = 0;
-  uint64_t began_ms_ = 0;
-  uint64_t patience_ms_ = 0;
-  bool left_ = false;
+  int64_t draining_since_us_ = 0;
+  uint64_t phase_start_ms_ = 0;
+  uint64_t timeout_ms_ = 0;
+  bool handoff_finished_ = false;
 };
 
 }  // namespace sixfold::server

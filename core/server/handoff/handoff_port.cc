@@ -15,13 +15,13 @@ namespace {
 
 using topology::HandoffVerdict;
 
-constexpr int kMessagesPerTurn = 64;  // The limit keeps the main loop responsive.
+constexpr int kMaxMessagesPerRead = 64;  // The limit keeps the main loop responsive.
 // This is less than the socket buffer holds, so the proxy always has room to reply.
-constexpr size_t kMaxLeavingAtOnce = 64;
+constexpr size_t kMaxPendingOffers = 64;
 
 /// Calls a method on the connection's event loop. The connection exists until then, because it is
 /// in transit and only that loop destroys it.
-void AtItsLoop(Connection& connection, void (Connection::*what)()) {
+void PostToConnection(Connection& connection, void (Connection::*what)()) {
   connection.slot().events().Post([&connection, what] { (connection.*what)(); });
 }
 
@@ -56,32 +56,32 @@ void HandoffPort::Watch(uint64_t id) {
 }
 
 void HandoffPort::Read(uint64_t id) {
-  for (int i = 0; i < kMessagesPerTurn; ++i) {
+  for (int i = 0; i < kMaxMessagesPerRead; ++i) {
     const auto found = proxies_.find(id);
     if (found == proxies_.end() || !found->second.answers.empty()) return;
     auto event = topology::ReceiveHandoff(found->second.socket.get());
     if (!event.ok()) return Close(id);
     if (!event->has_value()) return;
     if (auto* handoff = std::get_if<topology::Handoff>(&**event)) {
-      Take(id, std::move(*handoff));
+      ReceiveClient(id, std::move(*handoff));
     } else {
       OnReply(found->second, std::get<topology::HandoffReply>(**event));
-      SendDeparting();
+      OfferOutgoingClients();
     }
   }
 }
 
 // ---- Incoming clients ----
 
-void HandoffPort::Take(uint64_t id, topology::Handoff handoff) {
-  Answer answer;
-  answer.reply = {handoff.id, acceptor_.Judge(handoff)};
+void HandoffPort::ReceiveClient(uint64_t id, topology::Handoff handoff) {
+  PendingAnswer answer;
+  answer.reply = {handoff.id, acceptor_.CheckAdmission(handoff)};
   answer.origin.endpoint = handoff.endpoint;
   answer.origin.address = handoff.client_address;
   answer.origin.local_socket = handoff.client_address == "localhost";
   if (answer.reply.verdict == HandoffVerdict::kAccepted) {
     if (handoff.session.valid()) {
-      if (TakeSession(id, handoff, answer.origin)) return;
+      if (ReceiveSession(id, handoff, answer.origin)) return;
       answer.reply.verdict = HandoffVerdict::kNotRestored;
     } else {
       answer.origin.endpoint_index = status_.BeginSession(handoff.endpoint);
@@ -91,7 +91,7 @@ void HandoffPort::Take(uint64_t id, topology::Handoff handoff) {
   Send(id, std::move(answer));
 }
 
-bool HandoffPort::TakeSession(uint64_t id, topology::Handoff& handoff, ClientOrigin origin) {
+bool HandoffPort::ReceiveSession(uint64_t id, topology::Handoff& handoff, ClientOrigin origin) {
   const auto bytes = topology::ReadSessionFile(handoff.session.get(), kMaxSessionStateBytes);
   auto state = bytes.ok() ? DecodeSessionState(*bytes) : bytes.status();
   if (!state.ok()) {
@@ -105,7 +105,7 @@ bool HandoffPort::TakeSession(uint64_t id, topology::Handoff& handoff, ClientOri
       std::move(handoff.client), std::move(origin), *std::move(state),
       [this, id, handoff_id = handoff.id](Connection& connection, HandoffVerdict verdict) {
         loop_.Post([this, id, handoff_id, &connection, verdict] {
-          Answer answer;
+          PendingAnswer answer;
           answer.reply = {handoff_id, verdict};
           answer.restored = &connection;
           Send(id, std::move(answer));
@@ -114,9 +114,9 @@ bool HandoffPort::TakeSession(uint64_t id, topology::Handoff& handoff, ClientOri
   return true;
 }
 
-void HandoffPort::Send(uint64_t id, Answer answer) {
+void HandoffPort::Send(uint64_t id, PendingAnswer answer) {
   const auto found = proxies_.find(id);
-  if (found == proxies_.end()) return Settle(std::move(answer), /*sent=*/false);
+  if (found == proxies_.end()) return FinishIncomingHandoff(std::move(answer), /*sent=*/false);
   found->second.answers.push_back(std::move(answer));
   if (found->second.answers.size() == 1) SendAnswers(id);
 }
@@ -133,20 +133,20 @@ void HandoffPort::SendAnswers(uint64_t id) {
       return;
     }
     if (!sent.ok()) return Close(id);
-    Answer answer = std::move(proxy.answers.front());
+    PendingAnswer answer = std::move(proxy.answers.front());
     proxy.answers.pop_front();
-    Settle(std::move(answer), /*sent=*/true);
+    FinishIncomingHandoff(std::move(answer), /*sent=*/true);
   }
   if (proxy.writable.active()) Watch(id);
 }
 
 // Serves or releases a client according to the reply. Nothing may be sent to the client before the
 // proxy has been told that this process took it.
-void HandoffPort::Settle(Answer answer, bool sent) {
+void HandoffPort::FinishIncomingHandoff(PendingAnswer answer, bool sent) {
   const bool ours = sent && answer.reply.verdict == HandoffVerdict::kAccepted;
   if (ours) status_.page().confirmed_handoffs.fetch_add(1);
   if (answer.restored != nullptr)
-    return AtItsLoop(*answer.restored, ours ? &Connection::Serve : &Connection::LetGo);
+    return PostToConnection(*answer.restored, ours ? &Connection::TakeOwnership : &Connection::CompleteHandoff);
   if (!answer.client.valid()) return;
   if (!ours) return status_.EndSession(answer.origin.endpoint_index);
   acceptor_.Adopt(std::move(answer.client), std::move(answer.origin));
@@ -154,52 +154,52 @@ void HandoffPort::Settle(Answer answer, bool sent) {
 
 // ---- Outgoing clients ----
 
-void HandoffPort::GiveBack(Connection& connection, UniqueFd session) {
+void HandoffPort::ReturnToProxy(Connection& connection, UniqueFd session) {
   // A posted function must be copyable, hence the shared_ptr.
   auto file = std::make_shared<UniqueFd>(std::move(session));
   loop_.Post([this, &connection, file = std::move(file)] {
-    departing_.push_back({&connection, std::move(*file)});
-    SendDeparting();
+    outgoing_.push_back({&connection, std::move(*file)});
+    OfferOutgoingClients();
   });
 }
 
-void HandoffPort::SendDeparting() {
-  while (!departing_.empty()) {
-    Connection& connection = *departing_.front().connection;
+void HandoffPort::OfferOutgoingClients() {
+  while (!outgoing_.empty()) {
+    Connection& connection = *outgoing_.front().connection;
     if (proxies_.empty()) {
-      AtItsLoop(connection, &Connection::Stay);
-      departing_.pop_front();
+      PostToConnection(connection, &Connection::CancelHandoff);
+      outgoing_.pop_front();
       continue;
     }
     auto& [id, proxy] = *proxies_.rbegin();
-    if (proxy.leaving.size() >= kMaxLeavingAtOnce) return;  // The next reply resumes sending.
+    if (proxy.offered.size() >= kMaxPendingOffers) return;  // The next reply resumes sending.
     topology::Handoff handoff;
     handoff.id = next_handoff_++;
     handoff.endpoint = connection.origin().endpoint;
     handoff.client_address = connection.origin().address;
     const Status sent = topology::SendClient(proxy.socket.get(), handoff, connection.socket_fd(),
-                                             departing_.front().session.get());
+                                             outgoing_.front().session.get());
     const bool full = sent.code() == StatusCode::kResourceExhausted;
-    if (full && !proxy.leaving.empty()) return;
+    if (full && !proxy.offered.empty()) return;
     if (!sent.ok() && !full) {
       Close(id);
       continue;
     }
     if (full) {
-      AtItsLoop(connection, &Connection::Stay);
+      PostToConnection(connection, &Connection::CancelHandoff);
     } else {
-      proxy.leaving.emplace(handoff.id, &connection);
+      proxy.offered.emplace(handoff.id, &connection);
     }
-    departing_.pop_front();
+    outgoing_.pop_front();
   }
 }
 
 void HandoffPort::OnReply(Proxy& proxy, const topology::HandoffReply& reply) {
-  const auto leaving = proxy.leaving.extract(reply.id);
-  if (leaving.empty())
+  const auto offered = proxy.offered.extract(reply.id);
+  if (offered.empty())
     return log::Warning("ignoring the proxy's reply to an unknown handoff (ID {})", reply.id);
-  AtItsLoop(*leaving.mapped(),
-            reply.verdict == HandoffVerdict::kAccepted ? &Connection::LetGo : &Connection::Stay);
+  PostToConnection(*offered.mapped(),
+            reply.verdict == HandoffVerdict::kAccepted ? &Connection::CompleteHandoff : &Connection::CancelHandoff);
 }
 
 void HandoffPort::Close(uint64_t id) {
@@ -215,13 +215,13 @@ void HandoffPort::Close(uint64_t id) {
     if (!event.ok() || !more) continue;
     if (const auto* reply = std::get_if<topology::HandoffReply>(&**event)) OnReply(proxy, *reply);
   }
-  for (Answer& answer : proxy.answers) Settle(std::move(answer), /*sent=*/false);
-  for (const auto& [handoff, connection] : proxy.leaving) AtItsLoop(*connection, &Connection::Stay);
+  for (PendingAnswer& answer : proxy.answers) FinishIncomingHandoff(std::move(answer), /*sent=*/false);
+  for (const auto& [handoff, connection] : proxy.offered) PostToConnection(*connection, &Connection::CancelHandoff);
 }
 
-void HandoffPort::KeepTheRest() {
+void HandoffPort::CancelPendingHandoffs() {
   while (!proxies_.empty()) Close(proxies_.begin()->first);
-  SendDeparting();
+  OfferOutgoingClients();
 }
 
 }  // namespace sixfold::server

@@ -40,14 +40,14 @@ class HandoffPort {
   /// Offers a client and the file with its session state to the proxy. Call it on the connection's
   /// event loop. Connection::CompleteHandoff() or Connection::CancelHandoff() is later called on
   /// that loop.
-  void GiveBack(Connection& connection, UniqueFd session);
+  void ReturnToProxy(Connection& connection, UniqueFd session);
   /// Closes the connections to the proxy. Clients that it has not taken yet stay in this process.
-  void KeepTheRest();
+  void CancelPendingHandoffs();
 
  private:
   /// Holds a reply to the proxy and the client to serve once it has been sent. That is either the
   /// socket `client` or the connection `restored`.
-  struct Answer {
+  struct PendingAnswer {
     topology::HandoffReply reply;
     UniqueFd client;
     ClientOrigin origin;
@@ -58,10 +58,10 @@ class HandoffPort {
     EventLoop::Watch readable;
     EventLoop::Watch writable;  // Active while `answers` is not empty.
     /// Replies that wait for room in the socket. No message is read meanwhile.
-    std::deque<Answer> answers;
-    std::map<uint64_t, Connection*> leaving;  // The offers that await a reply, by handoff ID.
+    std::deque<PendingAnswer> answers;
+    std::map<uint64_t, Connection*> offered;  // The offers that await a reply, by handoff ID.
   };
-  struct Departing {
+  struct OutgoingClient {
     Connection* connection;
     UniqueFd session;
   };
@@ -69,13 +69,13 @@ class HandoffPort {
   void Accept();
   void Watch(uint64_t id);
   void Read(uint64_t id);
-  void Take(uint64_t id, topology::Handoff handoff);
+  void ReceiveClient(uint64_t id, topology::Handoff handoff);
   /// Starts restoring a migrated session. Returns false if its state cannot be read or decoded.
-  bool TakeSession(uint64_t id, topology::Handoff& handoff, ClientOrigin origin);
-  void Send(uint64_t id, Answer answer);
+  bool ReceiveSession(uint64_t id, topology::Handoff& handoff, ClientOrigin origin);
+  void Send(uint64_t id, PendingAnswer answer);
   void SendAnswers(uint64_t id);
-  void Settle(Answer answer, bool sent);
-  void SendDeparting();
+  void FinishIncomingHandoff(PendingAnswer answer, bool sent);
+  void OfferOutgoingClients();
   void OnReply(Proxy& proxy, const topology::HandoffReply& reply);
   void Close(uint64_t id);
 
@@ -87,7 +87,7 @@ class HandoffPort {
   uint64_t next_proxy_ = 1;
   std::map<uint64_t, Proxy> proxies_;  // The last entry is the newest.
   uint64_t next_handoff_ = 1;
-  std::deque<Departing> departing_;  // Clients that have not been offered yet.
+  std::deque<OutgoingClient> outgoing_;  // Clients that have not been offered yet.
 };
 
 }  // namespace sixfold::server

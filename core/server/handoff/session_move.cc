@@ -81,7 +81,7 @@ SessionState::UserVariable SavedVariable(const std::string& name, const DataType
 }
 
 /// Returns true if an expression of `type` can have a value of `kind`.
-bool Suits(ValueKind kind, const DataType& type) {
+bool MatchesType(ValueKind kind, const DataType& type) {
   switch (kind) {
     case ValueKind::kNull:
       return true;
@@ -298,7 +298,7 @@ bool RestoreSession(Session& session, const SessionState& state) {
     const Value value = RestoredValue(saved, &arena);
     session.SetUserVariable(
         saved.name, value,
-        Suits(saved.kind, saved.type) ? saved.type : PlainType(saved.kind, saved.type));
+        MatchesType(saved.kind, saved.type) ? saved.type : PlainType(saved.kind, saved.type));
   }
   session.activity().SetCommand("Sleep", "", false);
   session.activity().SetSchema(state.schema);

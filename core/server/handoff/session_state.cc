@@ -53,7 +53,7 @@ void PutStatement(std::string* out, const SessionState::Statement& statement) {
 /// range.
 struct StateReader {
   ByteReader in;
-  std::string_view wrong = {};
+  std::string_view invalid_field = {};
 
   std::string Text() { return std::string(in.LengthPrefixed()); }
   bool Flag() { return in.Fixed<uint8_t>() != 0; }
@@ -61,15 +61,15 @@ struct StateReader {
     std::string first = Text();
     return {std::move(first), Text()};
   }
-  void Require(bool right, std::string_view what) {
-    if (!right && wrong.empty()) wrong = what;
+  void Require(bool valid, std::string_view what) {
+    if (!valid && invalid_field.empty()) invalid_field = what;
   }
 
   template <typename Entry, typename Read>
   void List(std::vector<Entry>* list, const Read& read) {
     const uint64_t count = in.Varint();
     Require(count <= kMaxEntries, "a list");
-    for (uint64_t i = 0; i < count && in.ok() && wrong.empty(); ++i) list->push_back(read());
+    for (uint64_t i = 0; i < count && in.ok() && invalid_field.empty(); ++i) list->push_back(read());
   }
 
   SessionState::UserVariable UserVariable() {
@@ -148,7 +148,7 @@ struct StateReader {
     state->next_starts_read_only = Flag();
   }
 
-  void Aftermath(SessionState* state) {
+  void ResultsAndStatements(SessionState* state) {
     state->last_insert_id = in.Fixed<uint64_t>();
     state->found_rows = in.Fixed<uint64_t>();
     state->row_count = in.Fixed<int64_t>();
@@ -212,9 +212,9 @@ StatusOr<SessionState> DecodeSessionState(std::string_view bytes) {
   SessionState state;
   reader.Identity(&state);
   reader.Settings(&state);
-  reader.Aftermath(&state);
-  if (!reader.wrong.empty())
-    return InvalidArgument("invalid session state: {} is out of range", reader.wrong);
+  reader.ResultsAndStatements(&state);
+  if (!reader.invalid_field.empty())
+    return InvalidArgument("invalid session state: {} is out of range", reader.invalid_field);
   if (!reader.in.ok()) return InvalidArgument("invalid session state: the data is truncated");
   if (!reader.in.empty())
     return InvalidArgument("invalid session state: {} unexpected bytes at the end",

@@ -49,7 +49,7 @@ SessionState Sample() {
   return state;
 }
 
-TEST(SessionState, ReadsBackAsItWas) {
+TEST(SessionState, RoundTrips) {
   const SessionState sample = Sample();
   const std::string bytes = EncodeSessionState(sample);
   const auto read = DecodeSessionState(bytes);
@@ -75,7 +75,7 @@ TEST(SessionState, ReadsBackAsItWas) {
   EXPECT_EQ(read->statements[1].name, "by_name");
 }
 
-TEST(SessionState, OfAnotherVersionIsRefused) {
+TEST(SessionState, RejectsOtherVersion) {
   std::string bytes = EncodeSessionState(Sample());
   ++bytes[4];
   const auto read = DecodeSessionState(bytes);
@@ -83,7 +83,7 @@ TEST(SessionState, OfAnotherVersionIsRefused) {
   EXPECT_NE(MessageOf(read.status()).find("version 2 instead of 1"), std::string_view::npos);
 }
 
-TEST(SessionState, CutShortOrTooLongIsRefused) {
+TEST(SessionState, RejectsTruncatedOrTrailingBytes) {
   const std::string bytes = EncodeSessionState(Sample());
   for (size_t length = 0; length < bytes.size(); ++length)
     EXPECT_FALSE(DecodeSessionState(std::string_view(bytes).substr(0, length)).ok()) << length;
@@ -91,7 +91,7 @@ TEST(SessionState, CutShortOrTooLongIsRefused) {
 }
 
 // Corrupt input must either be rejected or decode to a state that can be encoded again.
-TEST(SessionState, GarbageDoesNoHarm) {
+TEST(SessionState, HandlesCorruptInput) {
   const std::string sample = EncodeSessionState(Sample());
   std::mt19937 random(6);
   int read = 0, refused = 0;
@@ -109,7 +109,7 @@ TEST(SessionState, GarbageDoesNoHarm) {
   EXPECT_GT(refused, 0);
 }
 
-TEST(SessionState, AListThatClaimsToBeEndlessIsRefused) {
+TEST(SessionState, RejectsExcessiveListLength) {
   SessionState state;
   state.challenge = Sample().challenge;
   std::string bytes = EncodeSessionState(state);

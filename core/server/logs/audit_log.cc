@@ -16,11 +16,11 @@
 namespace sixfold::server {
 namespace {
 
-constexpr LogFile::Rotation kRotation{.most_bytes = 25 << 20, .files = 4};
+constexpr LogFile::Rotation kRotation{.max_bytes = 25 << 20, .files = 4};
 constexpr size_t kMaxAuditedBytes = 64 << 10;
 constexpr int64_t kToSyslog = 0;  // The values of server_audit_output_type are SYSLOG and FILE.
 
-std::vector<std::string> NamesIn(std::string_view list) {
+std::vector<std::string> SplitUserList(std::string_view list) {
   std::vector<std::string> names;
   while (!list.empty()) {
     const size_t comma = std::min(list.find(','), list.size());
@@ -35,7 +35,7 @@ std::vector<std::string> NamesIn(std::string_view list) {
 
 std::string Quoted(std::string_view text) {
   std::string quoted = "'";
-  for (const char c : BeginningOf(text, kMaxAuditedBytes)) {
+  for (const char c : TruncateUtf8(text, kMaxAuditedBytes)) {
     if (c == '\'' || c == '\\') quoted += '\\';
     quoted += c;
   }
@@ -60,8 +60,8 @@ void AuditLog::Configure(const GlobalVariables& globals) {
   {
     MutexLock lock(mutex_);
     host_ = globals.Get(vars::Hostname()).text;
-    included_ = NamesIn(globals.Get(vars::ServerAuditInclUsers()).text);
-    excluded_ = NamesIn(globals.Get(vars::ServerAuditExclUsers()).text);
+    included_ = SplitUserList(globals.Get(vars::ServerAuditInclUsers()).text);
+    excluded_ = SplitUserList(globals.Get(vars::ServerAuditExclUsers()).text);
     if (!writes || to_syslog) old_file = std::move(file_);
     if (!writes || !to_syslog) old_journal = std::move(journal_);
     if (writes && to_syslog && journal_ == nullptr)
@@ -79,12 +79,12 @@ bool AuditLog::IsAudited(std::string_view user) const {
   return included_.empty() ? !has(excluded_) : has(included_);
 }
 
-void AuditLog::NoteConnection(const Session& session, std::string_view operation, uint16_t error) {
+void AuditLog::RecordConnection(const Session& session, std::string_view operation, uint16_t error) {
   MutexLock lock(mutex_);
   Write(session, 0, operation, session.current_schema(), "", error);
 }
 
-void AuditLog::NoteQuery(const Session& session, uint64_t query, std::string_view text,
+void AuditLog::RecordQuery(const Session& session, uint64_t query, std::string_view text,
                          uint16_t error) {
   const std::string quoted = Quoted(text);
   MutexLock lock(mutex_);
@@ -92,7 +92,7 @@ void AuditLog::NoteQuery(const Session& session, uint64_t query, std::string_vie
     Write(session, query, "QUERY", session.current_schema(), quoted, error);
 }
 
-void AuditLog::NoteTable(const Session& session, uint64_t query, std::string_view operation,
+void AuditLog::RecordTableEvent(const Session& session, uint64_t query, std::string_view operation,
                          std::string_view schema, std::string_view object) {
   MutexLock lock(mutex_);
   if (IsAudited(session.user())) Write(session, query, operation, schema, object, 0);

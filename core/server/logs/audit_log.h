@@ -56,18 +56,18 @@ class AuditLog {
     return (events_.load(std::memory_order_relaxed) & events) != 0;
   }
   /// Returns a new query id. All audit lines of one statement carry the same id.
-  uint64_t NextQuery() { return queries_.fetch_add(1, std::memory_order_relaxed) + 1; }
+  uint64_t NextQueryId() { return queries_.fetch_add(1, std::memory_order_relaxed) + 1; }
 
   /// Records a CONNECT, FAILED_CONNECT or DISCONNECT event. Connection events are recorded for
   /// every user, regardless of server_audit_incl_users and server_audit_excl_users.
-  void NoteConnection(const Session& session, std::string_view operation, uint16_t error);
+  void RecordConnection(const Session& session, std::string_view operation, uint16_t error);
   /// Records a QUERY event if server_audit_incl_users and server_audit_excl_users select the
   /// session's user. The caller must have removed the passwords from `text`. It is truncated to 64
   /// KiB.
-  void NoteQuery(const Session& session, uint64_t query, std::string_view text, uint16_t error);
+  void RecordQuery(const Session& session, uint64_t query, std::string_view text, uint16_t error);
   /// Records a table event if server_audit_incl_users and server_audit_excl_users select the
   /// session's user. `operation` is READ, WRITE, CREATE, ALTER, RENAME or DROP.
-  void NoteTable(const Session& session, uint64_t query, std::string_view operation,
+  void RecordTableEvent(const Session& session, uint64_t query, std::string_view operation,
                  std::string_view schema, std::string_view object);
   /// Reopens the log file, for FLUSH LOGS after the file has been renamed.
   void Reopen();

@@ -15,7 +15,7 @@
 
 namespace sixfold::server {
 
-void DeadlockLog::Note(const txn::Deadlock& deadlock) {
+void DeadlockLog::Record(const txn::Deadlock& deadlock) {
   std::string text = Describe(deadlock);
   if (globals_.Get(vars::InnodbPrintAllDeadlocks()).integer != 0)
     log::Info("transactions deadlock detected, dumping detailed information.\n{}", text);

@@ -27,7 +27,7 @@ class DeadlockLog {
       : clock_(clock), instance_(instance), globals_(globals), connections_(connections) {}
   /// Stores a description of `deadlock` as the latest one, and logs it if
   /// innodb_print_all_deadlocks is on.
-  void Note(const txn::Deadlock& deadlock);
+  void Record(const txn::Deadlock& deadlock);
   /// Returns the description of the latest deadlock, or an empty string if none has occurred.
   std::string latest() const;
 

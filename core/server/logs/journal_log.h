@@ -28,14 +28,14 @@ class JournalLog {
   void Append(std::string_view log, std::initializer_list<Field> fields, std::string_view message);
 
  private:
-  void Take(std::string_view entries, uint64_t left_out);
-  bool TellWhatIsMissing();
+  void WriteEntries(std::string_view entries, uint64_t dropped);
+  bool ReportDroppedEntries();
 
   const std::string instance_;
   const Journal journal_;
   /// Only the queue's thread uses these two members.
-  uint64_t missing_ = 0;
-  bool complained_ = false;
+  uint64_t dropped_ = 0;
+  bool error_logged_ = false;
   /// Declared last, because its destructor sends the remaining entries using the other members.
   LogQueue queue_;
 };

@@ -7,9 +7,9 @@
 namespace sixfold::server {
 namespace {
 
-TEST(JournalLog, SaysWhoseEntryItIsAndHowManyAreMissing) {
+TEST(JournalLog, AddsFieldsAndReportsDroppedEntries) {
   const TestJournal journal;
-  if (!journal.there()) GTEST_SKIP() << "mounting requires root";
+  if (!journal.available()) GTEST_SKIP() << "mounting requires root";
   JournalLog log("db-1");
   log.Append("slow", {{"SIXFOLD_USER", "ann"}, {"SIXFOLD_QUERY_TIME", "2.5"}}, "SELECT 1");
   EXPECT_EQ(journal.Next(),

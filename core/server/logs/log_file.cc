@@ -18,21 +18,21 @@ LogFile::LogFile(std::string path, std::string header, Rotation rotation)
     : path_(std::move(path)),
       header_(std::move(header)),
       rotation_(rotation),
-      queue_([this](std::string_view text, uint64_t left_out) { Take(text, left_out); }) {
+      queue_([this](std::string_view text, uint64_t dropped) { WriteEntries(text, dropped); }) {
   // Creates the file before its first entry. If this fails, the first write reports the error.
   Open();
 }
 
-void LogFile::Take(std::string_view text, uint64_t left_out) {
+void LogFile::WriteEntries(std::string_view text, uint64_t dropped) {
   if (reopen_.exchange(false)) file_.Reset();
   bool written = Write(text);
-  if (left_out != 0)
+  if (dropped != 0)
     written &=
-        Write(fmt::format("# {} log entries were dropped: the disk was too slow\n", left_out));
-  if (!written && !complained_)
+        Write(fmt::format("# {} log entries were dropped: the disk was too slow\n", dropped));
+  if (!written && !error_logged_)
     log::Warning("cannot write to log file {}: {}; log entries are being dropped", path_,
                  std::strerror(errno));
-  complained_ = !written;
+  error_logged_ = !written;
 }
 
 bool LogFile::Write(std::string_view text) {
@@ -44,7 +44,7 @@ bool LogFile::Write(std::string_view text) {
     text.remove_prefix(static_cast<size_t>(written));
     file_bytes_ += static_cast<uint64_t>(written);
   }
-  if (rotation_.most_bytes != 0 && file_bytes_ >= rotation_.most_bytes) Rotate();
+  if (rotation_.max_bytes != 0 && file_bytes_ >= rotation_.max_bytes) Rotate();
   return true;
 }
 

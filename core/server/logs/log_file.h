@@ -22,7 +22,7 @@ class LogFile {
   /// previous "<path>.1" to "<path>.2", and so on. At most `files` files exist, including the
   /// current one. A `max_bytes` of 0 disables rotation.
   struct Rotation {
-    uint64_t most_bytes = 0;
+    uint64_t max_bytes = 0;
     int files = 1;
   };
 
@@ -37,7 +37,7 @@ class LogFile {
   const std::string& path() const { return path_; }
 
  private:
-  void Take(std::string_view text, uint64_t left_out);
+  void WriteEntries(std::string_view text, uint64_t dropped);
   bool Write(std::string_view text);
   bool Open();
   void Rotate();
@@ -48,7 +48,7 @@ class LogFile {
   /// After construction, only the queue's thread uses these three members.
   UniqueFd file_;
   uint64_t file_bytes_ = 0;
-  bool complained_ = false;
+  bool error_logged_ = false;
   /// Declared last, because its destructor writes the remaining entries using the other members.
   LogQueue queue_;
 };

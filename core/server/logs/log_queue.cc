@@ -5,11 +5,11 @@
 namespace sixfold::server {
 namespace {
 
-constexpr size_t kMaxWaitingBytes = 16 << 20;
+constexpr size_t kMaxBufferedBytes = 16 << 20;
 
 }  // namespace
 
-LogQueue::LogQueue(Taker take) : take_(std::move(take)), thread_([this] { Loop(); }) {}
+LogQueue::LogQueue(Consumer consumer) : consumer_(std::move(consumer)), thread_([this] { Loop(); }) {}
 
 LogQueue::~LogQueue() {
   {
@@ -23,12 +23,12 @@ LogQueue::~LogQueue() {
 void LogQueue::Append(std::string_view entry) {
   {
     MutexLock lock(mutex_);
-    if (waiting_.size() + entry.size() > kMaxWaitingBytes) {
-      ++left_out_;
+    if (buffer_.size() + entry.size() > kMaxBufferedBytes) {
+      ++dropped_;
       return;
     }
-    const bool asleep = waiting_.empty();
-    waiting_ += entry;
+    const bool asleep = buffer_.empty();
+    buffer_ += entry;
     if (!asleep) return;
   }
   wake_.NotifyOne();
@@ -38,13 +38,13 @@ void LogQueue::Loop() {
   std::string entries;
   MutexLock lock(mutex_);
   while (true) {
-    while (!stopping_ && waiting_.empty()) wake_.Wait(mutex_);
-    if (waiting_.empty()) return;
+    while (!stopping_ && buffer_.empty()) wake_.Wait(mutex_);
+    if (buffer_.empty()) return;
     entries.clear();
-    entries.swap(waiting_);
-    const uint64_t left_out = std::exchange(left_out_, 0);
+    entries.swap(buffer_);
+    const uint64_t dropped = std::exchange(dropped_, 0);
     lock.Unlock();
-    take_(entries, left_out);
+    consumer_(entries, dropped);
     lock.Lock();
   }
 }

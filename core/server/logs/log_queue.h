@@ -17,9 +17,9 @@ class LogQueue {
  public:
   /// The callback that writes entries. It runs on the queue's thread and receives the buffered
   /// entries, concatenated, and the number of entries dropped since the previous call.
-  using Taker = std::function<void(std::string_view entries, uint64_t left_out)>;
+  using Consumer = std::function<void(std::string_view entries, uint64_t dropped)>;
 
-  explicit LogQueue(Taker take);
+  explicit LogQueue(Consumer consumer);
   /// Blocks until the consumer has received all buffered entries.
   ~LogQueue();
 
@@ -29,11 +29,11 @@ class LogQueue {
  private:
   void Loop();
 
-  const Taker take_;
+  const Consumer consumer_;
   Mutex mutex_;
   ConditionVariable wake_;
-  std::string waiting_ ABSL_GUARDED_BY(mutex_);
-  uint64_t left_out_ ABSL_GUARDED_BY(mutex_) = 0;
+  std::string buffer_ ABSL_GUARDED_BY(mutex_);
+  uint64_t dropped_ ABSL_GUARDED_BY(mutex_) = 0;
   bool stopping_ ABSL_GUARDED_BY(mutex_) = false;
   BackgroundThread thread_;  // Declared last, because the thread uses the other members.
 };

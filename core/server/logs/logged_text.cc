@@ -14,22 +14,22 @@ using sql::Keyword;
 using sql::Token;
 using sql::TokenType;
 
-constexpr std::string_view kBlanksAndEnd = " \t\r\n;";
+constexpr std::string_view kWhitespaceAndSemicolon = " \t\r\n;";
 
 /// Detects the literals of a statement that are passwords: IDENTIFIED BY 'x', IDENTIFIED ... AS
 /// 'hash', REPLACE 'x', SET PASSWORD = 'x', SOURCE_PASSWORD = 'x' and OPTIONS (PASSWORD 'x'). These
 /// clauses can also occur in the bodies of routines, triggers and events. Values of a column that
 /// is named "password" are not treated as passwords.
-class Passwords {
+class PasswordDetector {
  public:
-  explicit Passwords(std::string_view text) : text_(text) {}
+  explicit PasswordDetector(std::string_view text) : text_(text) {}
 
   /// Returns true if `token` is a password. Must be called for every token, in order.
-  bool Has(const Token& token) {
-    if (before_.type == TokenType::kEnd) first_ = token.keyword;
+  bool IsPassword(const Token& token) {
+    if (previous_.type == TokenType::kEnd) first_ = token.keyword;
     const bool found = (token.type == TokenType::kString || token.type == TokenType::kHex) &&
                        (clause_ == Clause::kPassword ||
-                        (clause_ == Clause::kIdentified && LeadsToPassword(before_.keyword)));
+                        (clause_ == Clause::kIdentified && PrecedesPassword(previous_.keyword)));
     const bool begins_set = token.keyword == Keyword::kSet && StatementBegins();
     if (token.type == TokenType::kComma || token.type == TokenType::kSemicolon) {
       clause_ = Clause::kNone;
@@ -39,20 +39,20 @@ class Passwords {
       clause_ = Clause::kPassword;
     }
     after_set_ = begins_set;
-    about_server_ = about_server_ || token.keyword == Keyword::kServer;
-    before_ = token;
+    saw_server_ = saw_server_ || token.keyword == Keyword::kServer;
+    previous_ = token;
     return found;
   }
 
  private:
   enum class Clause { kNone, kIdentified, kPassword };
 
-  static bool LeadsToPassword(Keyword word) {
+  static bool PrecedesPassword(Keyword word) {
     return word == Keyword::kBy || word == Keyword::kAs || word == Keyword::kReplace;
   }
 
   bool StatementBegins() const {
-    switch (before_.keyword) {
+    switch (previous_.keyword) {
       case Keyword::kBegin:
       case Keyword::kThen:
       case Keyword::kElse:
@@ -61,15 +61,15 @@ class Passwords {
       case Keyword::kRepeat:
         return true;
       default:
-        return before_.type == TokenType::kEnd || before_.type == TokenType::kSemicolon ||
-               (before_.type == TokenType::kRightParen && first_ == Keyword::kCreate);
+        return previous_.type == TokenType::kEnd || previous_.type == TokenType::kSemicolon ||
+               (previous_.type == TokenType::kRightParen && first_ == Keyword::kCreate);
     }
   }
 
   bool NamesPassword(const Token& token) const {
     if (token.keyword == Keyword::kPassword)
       return after_set_ || first_ == Keyword::kStart ||
-             (about_server_ && (first_ == Keyword::kCreate || first_ == Keyword::kAlter));
+             (saw_server_ && (first_ == Keyword::kCreate || first_ == Keyword::kAlter));
     const std::string_view word = text_.substr(token.begin, token.end - token.begin);
     return EqualNames(word, "SOURCE_PASSWORD") || EqualNames(word, "MASTER_PASSWORD");
   }
@@ -78,8 +78,8 @@ class Passwords {
   Clause clause_ = Clause::kNone;
   Keyword first_ = Keyword::kNotKeyword;
   bool after_set_ = false;  // True if the previous token was a SET that begins a statement.
-  bool about_server_ = false;
-  Token before_;
+  bool saw_server_ = false;
+  Token previous_;
 };
 
 void AppendParameter(const plan::Parameter& parameter, std::string* out) {
@@ -107,8 +107,8 @@ void AppendParameter(const plan::Parameter& parameter, std::string* out) {
 
 std::string LoggedText(std::string_view text, std::span<const plan::Parameter> parameters,
                        uint64_t sql_mode) {
-  text = text.substr(0, text.find_last_not_of(kBlanksAndEnd) + 1);
-  text.remove_prefix(std::min(text.find_first_not_of(kBlanksAndEnd), text.size()));
+  text = text.substr(0, text.find_last_not_of(kWhitespaceAndSemicolon) + 1);
+  text.remove_prefix(std::min(text.find_first_not_of(kWhitespaceAndSemicolon), text.size()));
   std::string out;
   uint32_t copied = 0;
   const auto copy_to = [&](uint32_t end) {
@@ -116,16 +116,16 @@ std::string LoggedText(std::string_view text, std::span<const plan::Parameter> p
     copied = end;
   };
   sql::Lexer lexer(text, sql_mode);
-  Passwords passwords(text);
-  Token before;
+  PasswordDetector passwords(text);
+  Token previous;
   size_t parameter = 0;
   bool prepares = false;
   for (Token token = lexer.Next();
        token.type != TokenType::kEnd && token.type != TokenType::kInvalid;
-       before = token, token = lexer.Next()) {
+       previous = token, token = lexer.Next()) {
     if (token.begin == 0) prepares = token.keyword == Keyword::kPrepare;
-    const bool secret = passwords.Has(token);
-    if (prepares && before.keyword == Keyword::kFrom && token.type == TokenType::kString) {
+    const bool secret = passwords.IsPassword(token);
+    if (prepares && previous.keyword == Keyword::kFrom && token.type == TokenType::kString) {
       copy_to(token.begin);
       out += "...";
       copied = token.end;

@@ -7,7 +7,7 @@ namespace {
 
 std::string Logged(std::string_view text) { return LoggedText(text, {}, /*sql_mode=*/0); }
 
-TEST(LoggedText, HasNoPasswordWhereverItStands) {
+TEST(LoggedText, RedactsPasswordsInAllClauses) {
   for (const std::string_view text : {
            "CREATE USER a IDENTIFIED BY 'hush'",
            "CREATE USER a IDENTIFIED WITH caching_sha2_password BY \"hush\", b IDENTIFIED BY "
@@ -32,7 +32,7 @@ TEST(LoggedText, HasNoPasswordWhereverItStands) {
   }
 }
 
-TEST(LoggedText, KeepsWhatIsNoPassword) {
+TEST(LoggedText, PreservesOtherLiterals) {
   for (const std::string_view text : {
            "UPDATE account SET password = 'column' WHERE password = 'other'",
            "SELECT REPLACE('a', 'b', 'c') AS 'name', GROUP_CONCAT(a ORDER BY 'x') FROM t",

@@ -24,7 +24,7 @@ constexpr size_t kMaxTextBytes = 4096;  // The limit for the text in a table row
 constexpr size_t kMaxJournalBytes = 64 << 10;
 constexpr std::string_view kHeader = "Time                 Id Command    Argument\n";
 // The bits of log_output: NONE (which overrides the others), FILE, TABLE and JOURNAL.
-constexpr int64_t kNowhere = 1, kToFiles = 2, kToTables = 4, kToJournal = 8;
+constexpr int64_t kOutputNone = 1, kToFiles = 2, kToTables = 4, kToJournal = 8;
 constexpr int64_t kUtc = 0;  // The values of log_timestamps are UTC and SYSTEM.
 
 std::string Timestamp(int64_t time_us, bool in_utc) {
@@ -41,7 +41,7 @@ std::string AccountOf(const Session& session) {
 }
 
 template <typename Row>
-void Keep(std::deque<Row>* rows, Row row) {
+void AppendBounded(std::deque<Row>* rows, Row row) {
   if (rows->size() >= kMaxRows) rows->pop_front();
   rows->push_back(std::move(row));
 }
@@ -76,7 +76,7 @@ void QueryLog::CheckFile(std::string_view variable, std::string_view name) const
 
 void QueryLog::Configure(const GlobalVariables& globals) {
   int64_t output = globals.Get(vars::LogOutput()).integer;
-  if ((output & kNowhere) != 0) output = 0;
+  if ((output & kOutputNone) != 0) output = 0;
   const bool commands = output != 0 && globals.Get(vars::GeneralLog()).integer != 0;
   const bool slow = output != 0 && globals.Get(vars::SlowQueryLog()).integer != 0;
   // The destructors wait for pending writes, so they must run after the mutex is released.
@@ -87,10 +87,10 @@ void QueryLog::Configure(const GlobalVariables& globals) {
     to_files_ = (output & kToFiles) != 0;
     to_tables_ = (output & kToTables) != 0;
     in_utc_ = globals.Get(vars::LogTimestamps()).integer == kUtc;
-    old_command_file = Place(&command_file_,
+    old_command_file = SwitchFile(&command_file_,
                              commands && to_files_ ? globals.Get(vars::GeneralLogFile()).text : "");
     old_slow_file =
-        Place(&slow_file_, slow && to_files_ ? globals.Get(vars::SlowQueryLogFile()).text : "");
+        SwitchFile(&slow_file_, slow && to_files_ ? globals.Get(vars::SlowQueryLogFile()).text : "");
     const bool to_journal = (output & kToJournal) != 0 && (commands || slow);
     if (!to_journal) old_journal = std::move(journal_);
     if (to_journal && journal_ == nullptr) journal_ = std::make_unique<JournalLog>(instance_);
@@ -101,7 +101,7 @@ void QueryLog::Configure(const GlobalVariables& globals) {
 
 /// Points `*file` to the log file `name`, or sets it to null if `name` is empty or not allowed.
 /// Returns the file that was replaced, or null if there is none.
-std::unique_ptr<LogFile> QueryLog::Place(std::unique_ptr<LogFile>* file, std::string_view name) {
+std::unique_ptr<LogFile> QueryLog::SwitchFile(std::unique_ptr<LogFile>* file, std::string_view name) {
   if (!name.empty() && !IsAllowedFile(name)) {  // An earlier version may have persisted it.
     log::Warning(
         "query log file {} will not be written: its name is reserved or it is outside the log "
@@ -119,7 +119,7 @@ std::unique_ptr<LogFile> QueryLog::Place(std::unique_ptr<LogFile>* file, std::st
   return std::exchange(*file, std::move(next));
 }
 
-void QueryLog::NoteCommand(const Session& session, std::string_view command,
+void QueryLog::RecordCommand(const Session& session, std::string_view command,
                            std::string_view argument) {
   if (session.settings().Variable(vars::SqlLogOff()).integer != 0) return;
   LoggedCommand row;
@@ -134,15 +134,15 @@ void QueryLog::NoteCommand(const Session& session, std::string_view command,
         "general",
         {{"SIXFOLD_USER", session.user()}, {"SIXFOLD_CONNECTION", std::to_string(row.connection)}},
         argument.empty() ? std::string(command)
-                         : fmt::format("{} {}", command, BeginningOf(argument, kMaxJournalBytes)));
+                         : fmt::format("{} {}", command, TruncateUtf8(argument, kMaxJournalBytes)));
   if (!to_tables_) return;
   row.account = AccountOf(session);
   row.command = command;
-  row.argument = BeginningOf(argument, kMaxTextBytes);
-  Keep(&command_rows_, std::move(row));
+  row.argument = TruncateUtf8(argument, kMaxTextBytes);
+  AppendBounded(&command_rows_, std::move(row));
 }
 
-void QueryLog::NoteSlow(const Session& session, const StatementRun& run, std::string text) {
+void QueryLog::RecordSlowStatement(const Session& session, const StatementRun& run, std::string text) {
   LoggedStatement row;
   row.run = run;
   row.account = AccountOf(session);
@@ -166,8 +166,8 @@ void QueryLog::NoteSlow(const Session& session, const StatementRun& run, std::st
   }
   if (journal_ != nullptr) SendToJournal(session.user(), row);
   if (!to_tables_) return;
-  row.text.resize(BeginningOf(row.text, kMaxTextBytes).size());
-  Keep(&slow_rows_, std::move(row));
+  row.text.resize(TruncateUtf8(row.text, kMaxTextBytes).size());
+  AppendBounded(&slow_rows_, std::move(row));
 }
 
 void QueryLog::SendToJournal(std::string_view user, const LoggedStatement& statement) const {
@@ -200,12 +200,12 @@ std::vector<LoggedStatement> QueryLog::slow_statements() const {
   return {slow_rows_.begin(), slow_rows_.end()};
 }
 
-void QueryLog::ForgetCommands() {
+void QueryLog::TruncateGeneralLogTable() {
   MutexLock lock(mutex_);
   command_rows_.clear();
 }
 
-void QueryLog::ForgetSlowStatements() {
+void QueryLog::TruncateSlowLogTable() {
   MutexLock lock(mutex_);
   slow_rows_.clear();
 }

@@ -68,10 +68,10 @@ class QueryLog {
   bool wants_slow_statements() const { return slow_.load(std::memory_order_relaxed); }
 
   /// Writes a command to the general query log, unless the session has set sql_log_off.
-  void NoteCommand(const Session& session, std::string_view command, std::string_view argument);
+  void RecordCommand(const Session& session, std::string_view command, std::string_view argument);
   /// Writes a statement to the slow query log. The caller must have removed the passwords from
   /// `text`.
-  void NoteSlow(const Session& session, const StatementRun& run, std::string text);
+  void RecordSlowStatement(const Session& session, const StatementRun& run, std::string text);
   /// Reopens the log files, for FLUSH LOGS after the files have been renamed.
   void Reopen();
 
@@ -80,12 +80,12 @@ class QueryLog {
   /// Returns the rows of mysql.slow_log, oldest first.
   std::vector<LoggedStatement> slow_statements() const;
   /// Empties mysql.general_log. The log file is not affected.
-  void ForgetCommands();
+  void TruncateGeneralLogTable();
   /// Empties mysql.slow_log. The log file is not affected.
-  void ForgetSlowStatements();
+  void TruncateSlowLogTable();
 
  private:
-  std::unique_ptr<LogFile> Place(std::unique_ptr<LogFile>* file, std::string_view name)
+  std::unique_ptr<LogFile> SwitchFile(std::unique_ptr<LogFile>* file, std::string_view name)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void SendToJournal(std::string_view user, const LoggedStatement& statement) const
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);

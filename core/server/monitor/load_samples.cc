@@ -15,9 +15,9 @@
 namespace sixfold::server {
 namespace {
 
-constexpr size_t kMaxSeconds = 120;
+constexpr size_t kMaxSamples = 120;
 // The limit per sample. Further sessions are grouped by wait event only.
-constexpr size_t kMaxKinds = 500;
+constexpr size_t kMaxGroupsPerSample = 500;
 constexpr size_t kMaxStatementTokens = 200;
 constexpr size_t kMaxStatementBytes = 500;
 
@@ -28,19 +28,19 @@ std::string_view WaitName(txn::WaitFor what) {
 
 }  // namespace
 
-void LoadSamples::Take() {
+void LoadSamples::TakeSample() {
   if (!globals_.IsOn("sixfold_performance_insights")) return;
-  Second second{clock_.WallMicros() / 1'000'000, {}};
+  Sample second{clock_.WallMicros() / 1'000'000, {}};
   connections_.ForEachConnection([&](Connection& connection) {
     if (!connection.logged_in()) return;
     const Session& session = connection.session();
     const txn::WaitFor waits_for = session.activity().waits_for();
     const ProcessInfo process = session.activity().DescribeActive();
     if (!process.has_info) return;
-    LoadKind kind;
+    LoadDimensions kind;
     kind.wait = WaitName(waits_for);
-    if (second.load.size() < kMaxKinds) {
-      kind.statement = BeginningOf(
+    if (second.load.size() < kMaxGroupsPerSample) {
+      kind.statement = TruncateUtf8(
           sql::DigestText(process.info, /*sql_mode=*/0, kMaxStatementTokens), kMaxStatementBytes);
       kind.user = process.user;
       kind.host = process.host.substr(0, process.host.rfind(':'));
@@ -48,30 +48,30 @@ void LoadSamples::Take() {
     }
     ++second.load[std::move(kind)];
   });
-  if (!second.load.empty()) seconds_.push_back(std::move(second));
-  if (seconds_.size() > kMaxSeconds) seconds_.pop_front();
+  if (!second.load.empty()) samples_.push_back(std::move(second));
+  if (samples_.size() > kMaxSamples) samples_.pop_front();
 }
 
 std::string LoadSamples::Json(int64_t after_s) const {
-  std::vector<std::string_view> texts;
-  std::unordered_map<std::string_view, size_t> places;
-  const auto place_of = [&](const std::string& text) {
-    const auto [entry, fresh] = places.try_emplace(text, texts.size());
-    if (fresh) texts.push_back(text);
+  std::vector<std::string_view> strings;
+  std::unordered_map<std::string_view, size_t> indexes;
+  const auto index_of = [&](const std::string& text) {
+    const auto [entry, inserted] = indexes.try_emplace(text, strings.size());
+    if (inserted) strings.push_back(text);
     return entry->second;
   };
   nlohmann::json seconds = nlohmann::json::array();
-  for (const Second& second : seconds_) {
+  for (const Sample& second : samples_) {
     if (second.at_s <= after_s) continue;
     nlohmann::json load = nlohmann::json::array();
     for (const auto& [kind, count] : second.load)
-      load.push_back({place_of(kind.wait), place_of(kind.statement), place_of(kind.user),
-                      place_of(kind.host), place_of(kind.schema), count});
+      load.push_back({index_of(kind.wait), index_of(kind.statement), index_of(kind.user),
+                      index_of(kind.host), index_of(kind.schema), count});
     seconds.push_back({{"at", second.at_s}, {"load", std::move(load)}});
   }
   const int64_t now_s = clock_.WallMicros() / 1'000'000;
   return nlohmann::json{
-      {"ok", true}, {"now", now_s}, {"texts", texts}, {"seconds", std::move(seconds)}}
+      {"ok", true}, {"now", now_s}, {"texts", strings}, {"seconds", std::move(seconds)}}
       .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 

@@ -20,12 +20,12 @@ class GlobalVariables;
 
 /// The dimensions by which load is grouped. Sessions that agree in all of them are counted
 /// together.
-struct LoadKind {
+struct LoadDimensions {
   std::string wait;       // Aurora's name for the wait event, or "CPU".
   std::string statement;  // The digest text of the running statement.
   std::string user, host, schema;
 
-  auto operator<=>(const LoadKind&) const = default;
+  auto operator<=>(const LoadDimensions&) const = default;
 };
 
 class LoadSamples {
@@ -36,7 +36,7 @@ class LoadSamples {
 
   /// Samples the active sessions, unless sixfold_performance_insights is OFF. A sample without
   /// active sessions is discarded. The last 120 samples are retained.
-  void Take();
+  void TakeSample();
   /// Returns the samples taken after `after_s` (seconds since the Unix epoch), as JSON:
   ///
   ///   {"ok": true, "now": S, "texts": ["CPU", ...],
@@ -47,15 +47,15 @@ class LoadSamples {
   std::string Json(int64_t after_s) const;
 
  private:
-  struct Second {
+  struct Sample {
     int64_t at_s;
-    std::map<LoadKind, uint32_t> load;
+    std::map<LoadDimensions, uint32_t> load;
   };
 
   const Clock& clock_;
   const GlobalVariables& globals_;
   const ConnectionRegistry& connections_;
-  std::deque<Second> seconds_;
+  std::deque<Sample> samples_;
 };
 
 }  // namespace sixfold::server

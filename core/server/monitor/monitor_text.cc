@@ -50,7 +50,7 @@ std::string IndexText(Instance& instance, std::string_view prefix, uint64_t* tab
   uint64_t index_id = 0;
   txn::TakeOrderedVarint(&prefix, table_id);
   txn::TakeOrderedVarint(&prefix, &index_id);
-  const catalog::TablePtr table = instance.transactions()->catalog().KnownTable(TableId(*table_id));
+  const catalog::TablePtr table = instance.transactions()->catalog().FindCachedTable(TableId(*table_id));
   if (table == nullptr) return fmt::format("index {} of table `?`.`?`", index_id);
   const auto index = std::find_if(table->indexes.begin(), table->indexes.end(),
                                   [&](const auto& one) { return one.id == IndexId(index_id); });
@@ -69,7 +69,7 @@ std::map<uint64_t, MonitoredTransaction> OpenTransactions(Server& server) {
     MonitoredTransaction one = MonitoredTransaction::Of(connection.session());
     if (one.since_us != 0) all.emplace(one.connection, std::move(one));
   });
-  for (const txn::ShownLock& shown : server.instance().transactions()->locks().All()) {
+  for (const txn::LockInfo& shown : server.instance().transactions()->locks().All()) {
     const auto found = all.find(shown.connection.value());
     if (found == all.end() || txn::NameOfLock(shown.lock.low)) continue;
     found->second.waits |= shown.waiting;

@@ -22,19 +22,19 @@ void OptimizerTraces::SetWindow(int64_t offset, uint64_t limit) {
   traces_.clear();
 }
 
-void OptimizerTraces::Add(Trace trace, uint64_t most_bytes) {
+void OptimizerTraces::Add(Trace trace, uint64_t max_bytes) {
   if (read_) return;
   if (offset_ >= 0) {
     if (seen_++ < static_cast<uint64_t>(offset_) || traces_.size() >= limit_) return;
   } else if (traces_.size() >= static_cast<uint64_t>(-offset_)) {
     traces_.erase(traces_.begin());
   }
-  uint64_t room = std::min(most_bytes, kMaxTraceBytes);
-  for (const Trace& kept : traces_) room -= std::min(room, kept.query.size() + kept.json.size());
+  uint64_t remaining = std::min(max_bytes, kMaxTraceBytes);
+  for (const Trace& stored : traces_) remaining -= std::min(remaining, stored.query.size() + stored.json.size());
   for (std::string* text : {&trace.query, &trace.json}) {
-    std::string beginning(BeginningOf(*text, room));
+    std::string beginning(TruncateUtf8(*text, remaining));
     trace.missing_bytes += text->size() - beginning.size();
-    room -= beginning.size();
+    remaining -= beginning.size();
     text->swap(beginning);
   }
   traces_.push_back(std::move(trace));

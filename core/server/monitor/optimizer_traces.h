@@ -27,7 +27,7 @@ class OptimizerTraces {
   void BeginStatement() { read_ = false; }
   /// Stores `trace` if it falls into the window, truncated so that all stored traces total at most
   /// `max_bytes`. Does nothing if the current statement has called Read().
-  void Add(Trace trace, uint64_t most_bytes);
+  void Add(Trace trace, uint64_t max_bytes);
   /// Returns the traces in the window, and excludes the current statement from tracing. The span is
   /// valid until the next call to Add() or SetWindow().
   std::span<const Trace> Read();

@@ -4,12 +4,12 @@
 
 namespace sixfold::server {
 
-void PastStatements::AddSession(Account account, const SumsByEvent& sums) {
+void PastStatements::AddSession(Account account, const StatsByEvent& stats) {
   MutexLock lock(mutex_);
   if (accounts_.size() >= kMaxPastAccounts && !accounts_.contains(account)) account = {};
   Totals& totals = accounts_[std::move(account)];
   ++totals.connections;
-  AddSums(&totals.sums, sums);
+  AddStats(&totals.stats, stats);
 }
 
 std::map<PastStatements::Account, PastStatements::Totals> PastStatements::accounts() const {
@@ -17,25 +17,25 @@ std::map<PastStatements::Account, PastStatements::Totals> PastStatements::accoun
   return accounts_;
 }
 
-void PastStatements::ForgetSums() {
+void PastStatements::ResetStats() {
   MutexLock lock(mutex_);
-  for (auto& [account, totals] : accounts_) totals.sums.clear();
+  for (auto& [account, totals] : accounts_) totals.stats.clear();
 }
 
-void PastStatements::List(Listed statement) {
+void PastStatements::AddToLongHistory(HistoryEntry statement) {
   MutexLock lock(mutex_);
-  if (listed_.size() >= kMaxListed) listed_.pop_front();
-  listed_.push_back(std::move(statement));
+  if (long_history_.size() >= kMaxLongHistory) long_history_.pop_front();
+  long_history_.push_back(std::move(statement));
 }
 
-std::vector<PastStatements::Listed> PastStatements::listed() const {
+std::vector<PastStatements::HistoryEntry> PastStatements::long_history() const {
   MutexLock lock(mutex_);
-  return {listed_.begin(), listed_.end()};
+  return {long_history_.begin(), long_history_.end()};
 }
 
-void PastStatements::ForgetListed() {
+void PastStatements::ClearLongHistory() {
   MutexLock lock(mutex_);
-  listed_.clear();
+  long_history_.clear();
 }
 
 }  // namespace sixfold::server

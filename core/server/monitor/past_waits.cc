@@ -9,7 +9,7 @@
 namespace sixfold::server {
 
 void PastWaits::Add(Account account, const WaitsByKind& waits) {
-  if (std::all_of(waits.begin(), waits.end(), [](const WaitSums& sums) { return sums.count == 0; }))
+  if (std::all_of(waits.begin(), waits.end(), [](const WaitStats& stats) { return stats.count == 0; }))
     return;
   MutexLock lock(mutex_);
   if (accounts_.size() >= kMaxPastAccounts && !accounts_.contains(account)) account = {};
@@ -22,7 +22,7 @@ void PastWaits::ForEach(
   for (const auto& [account, waits] : accounts_) visit(account, waits);
 }
 
-void PastWaits::Forget() {
+void PastWaits::Reset() {
   MutexLock lock(mutex_);
   accounts_.clear();
 }
@@ -32,7 +32,7 @@ WaitsByKind AllWaits(const PastWaits& past_waits, const ConnectionRegistry& conn
   past_waits.ForEach(
       [&](const PastWaits::Account&, const WaitsByKind& waits) { AddWaits(&all, waits); });
   connections.ForEachConnection([&](Connection& connection) {
-    AddWaits(&all, connection.session().activity().waits().sums());
+    AddWaits(&all, connection.session().activity().waits().stats());
   });
   return all;
 }

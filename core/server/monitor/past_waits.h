@@ -27,7 +27,7 @@ class PastWaits {
   /// Calls `visit` for each account. The mutex is held, so `visit` must not call this object.
   void ForEach(
       const std::function<void(const Account& account, const WaitsByKind& waits)>& visit) const;
-  void Forget();
+  void Reset();
 
  private:
   mutable Mutex mutex_;

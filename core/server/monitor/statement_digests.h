@@ -29,12 +29,12 @@ class StatementDigest {
   static constexpr size_t kBuckets = 96;
 
   /// StatementStats extended with the first and last start time and a latency histogram.
-  struct Sums : StatementSums {
+  struct Stats : StatementStats {
     int64_t first_us = INT64_MAX, last_us = 0;
     std::array<uint32_t, kBuckets> durations{};
 
     void Add(const StatementRun& run);
-    void Add(const Sums& other);
+    void Add(const Stats& other);
     /// Returns the latency in microseconds that the fraction `share` of the executions did not
     /// exceed. It is rounded up to the end of its histogram bucket, but never exceeds the maximum
     /// latency.
@@ -47,8 +47,8 @@ class StatementDigest {
   /// Records one execution. `session` selects the shard.
   void Add(ConnectionId session, const StatementRun& run);
   /// Returns the statistics of all shards combined.
-  Sums sums() const;
-  void Forget();
+  Stats stats() const;
+  void Reset();
   const std::string& schema() const { return schema_; }
   /// Returns the digest text, which is empty for the overflow digest.
   const std::string& text() const { return text_; }
@@ -56,13 +56,13 @@ class StatementDigest {
   const std::string& sample() const { return sample_; }
 
  private:
-  struct alignas(64) Part {
+  struct alignas(64) Shard {
     mutable Mutex mutex;
-    Sums sums ABSL_GUARDED_BY(mutex);
+    Stats stats ABSL_GUARDED_BY(mutex);
   };
 
   const std::string schema_, text_, sample_;
-  std::array<Part, 4> parts_;
+  std::array<Shard, 4> shards_;
 };
 
 /// The table of all digests of an instance.
@@ -76,7 +76,7 @@ class StatementDigests {
   /// Calls `visit` for each digest, including the overflow digest, without holding the mutex.
   void ForEach(const std::function<void(const StatementDigest&)>& visit) const;
   /// Resets the statistics of all digests. The digests themselves remain.
-  void Forget();
+  void Reset();
   /// Returns how often a statement got no digest of its own because the table was full.
   uint64_t lost() const;
 
@@ -85,7 +85,7 @@ class StatementDigests {
   uint64_t lost_ ABSL_GUARDED_BY(mutex_) = 0;
   std::unordered_map<std::string, std::unique_ptr<StatementDigest>> digests_
       ABSL_GUARDED_BY(mutex_);
-  StatementDigest rest_{"", "", ""};
+  StatementDigest overflow_{"", "", ""};
 };
 
 }  // namespace sixfold::server

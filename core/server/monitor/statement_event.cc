@@ -132,7 +132,7 @@ StatementEvent MakeEvent(EventFamily family, int kind) {
 }
 
 /// Returns the name of `kind`, or an empty string if `names` has none.
-std::string_view NameAmong(std::span<const StatementName> names, uint8_t kind) {
+std::string_view FindName(std::span<const StatementName> names, uint8_t kind) {
   const auto found = std::ranges::find(names, kind, &StatementName::kind);
   return found == names.end() ? std::string_view() : found->name;
 }
@@ -141,11 +141,11 @@ std::string_view SqlNameOf(StatementEvent event) {
   const auto kind = static_cast<uint8_t>(event);
   switch (static_cast<EventFamily>(static_cast<int>(event) >> 8)) {
     case EventFamily::kStatement: {
-      const std::string_view main = NameAmong(kMainStatements, kind);
-      return main.empty() ? NameAmong(kOtherStatements, kind) : main;
+      const std::string_view main = FindName(kMainStatements, kind);
+      return main.empty() ? FindName(kOtherStatements, kind) : main;
     }
     case EventFamily::kShow:
-      return NameAmong(kShowStatements, kind);
+      return FindName(kShowStatements, kind);
     case EventFamily::kInsert:
       return kInsertNames[kind];
     case EventFamily::kCommand:

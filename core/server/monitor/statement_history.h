@@ -29,17 +29,17 @@ struct FinishedStatement {
   std::string sqlstate, message;  // Set if the statement failed.
 };
 
-using SumsByEvent = std::map<StatementEvent, StatementSums>;
+using StatsByEvent = std::map<StatementEvent, StatementStats>;
 
 /// Adds the statistics in `more` to those in `all`.
-void AddSums(SumsByEvent* all, const SumsByEvent& more);
+void AddStats(StatsByEvent* all, const StatsByEvent& more);
 
 /// A prepared statement and its statistics, as shown in prepared_statements_instances.
-struct PreparedFigures {
+struct PreparedStatementInfo {
   uint32_t id = 0;   // The statement id in the binary protocol, or 0 for a named statement.
   std::string name;  // The name given in PREPARE.
   std::string text;  // The truncated statement text, without passwords.
-  StatementSums sums;
+  StatementStats stats;
 };
 
 class StatementHistory {
@@ -55,17 +55,17 @@ class StatementHistory {
   uint64_t last_id() const { return last_id_; }
   /// Returns the last kMaxRecent statements since ClearRecent(), oldest first.
   std::vector<FinishedStatement> Recent() const;
-  void ForgetRecent() { forgotten_id_ = last_id_; }
+  void ClearRecent() { cleared_id_ = last_id_; }
 
-  SumsByEvent& sums() { return sums_; }
+  StatsByEvent& stats() { return stats_; }
   /// Returns the session's prepared statements, keyed by Prepared::instance.
-  std::map<uint64_t, PreparedFigures>& prepared() { return prepared_; }
+  std::map<uint64_t, PreparedStatementInfo>& prepared() { return prepared_; }
 
  private:
   std::array<FinishedStatement, kMaxRecent> recent_;  // A ring buffer indexed by event_id.
-  uint64_t last_id_ = 0, forgotten_id_ = 0;
-  SumsByEvent sums_;
-  std::map<uint64_t, PreparedFigures> prepared_;
+  uint64_t last_id_ = 0, cleared_id_ = 0;
+  StatsByEvent stats_;
+  std::map<uint64_t, PreparedStatementInfo> prepared_;
 };
 
 }  // namespace sixfold::server

@@ -87,7 +87,7 @@ uint32_t AuditEventsOf(const Statement& tree) {
   }
 }
 
-std::string_view AuditedDefinition(const Statement& tree) {
+std::string_view AuditOperationOf(const Statement& tree) {
   switch (tree.kind) {
     case Statement::Kind::kCreateTable:
     case Statement::Kind::kCreateView:
@@ -145,11 +145,11 @@ bool IsAdministrative(const Statement& tree) {
 
 }  // namespace
 
-void StatementMeasures::Begin(const StatementRequest& request) {
+void StatementMonitor::Begin(const StatementRequest& request) {
   const Statement& tree = *request.tree;
   begun_ = true;
   may_have_passwords_ = MayHavePasswords(tree);
-  administers_ = IsAdministrative(tree);
+  is_administrative_ = IsAdministrative(tree);
   work_ = WorkOf(tree);
   text_ = request.statement_text;
   // The parameters of an EXECUTE are no longer valid once the connection is parked.
@@ -163,49 +163,49 @@ void StatementMeasures::Begin(const StatementRequest& request) {
   session_.traces().BeginStatement();
   const bool audited = server_.monitoring().audit_log().wants(~0u);
   audit_events_ = audited ? AuditEventsOf(tree) : 0;
-  if (audited) audit_query_ = server_.monitoring().audit_log().NextQuery();
+  if (audited) audit_query_ = server_.monitoring().audit_log().NextQueryId();
   const auto* show = sql::TryAs<sql::ShowStatement>(&tree);
   shows_status_ = show != nullptr && show->show == sql::ShowKind::kStatus;
   session_.counters().Add(Counted::kQuestions);
   Count(tree);
 }
 
-void StatementMeasures::Count(const Statement& tree) const {
+void StatementMonitor::Count(const Statement& tree) const {
   session_.counters().Add(CountedOf(tree));
   if (tree.kind == Statement::Kind::kShow) session_.counters().Add(Counted::kShows);
 }
 
-void StatementMeasures::LogBegun(const StatementRequest& request) const {
+void StatementMonitor::WriteGeneralLog(const StatementRequest& request) const {
   if (!server_.monitoring().query_log().wants_commands()) return;
   const SharedWorkScope for_instance;
   const bool binary = request.is_execute_command;
-  server_.monitoring().query_log().NoteCommand(
+  server_.monitoring().query_log().RecordCommand(
       session_, binary ? "Execute" : "Query",
       LoggedText(request.statement_text, request.parameters, session_.sql_mode()));
 }
 
 /// Returns the statement's digest. If the statement has a cached plan, the digest is cached with
 /// it.
-StatementDigest* StatementMeasures::DigestOf(const StatementRequest& request) const {
-  StatementDigest** kept = request.digest;
-  if (kept != nullptr && *kept != nullptr) return *kept;
+StatementDigest* StatementMonitor::DigestOf(const StatementRequest& request) const {
+  StatementDigest** cached = request.digest;
+  if (cached != nullptr && *cached != nullptr) return *cached;
   const SharedWorkScope for_instance;
   StatementDigest& found = server_.monitoring().statement_digests().Find(
       session_.current_schema(), request.statement_text, session_.sql_mode());
-  if (kept != nullptr) *kept = &found;
+  if (cached != nullptr) *cached = &found;
   return &found;
 }
 
-void StatementMeasures::NoteTables(std::span<const txn::Transaction::NamedTable> tables) const {
+void StatementMonitor::AuditTableAccess(std::span<const txn::Transaction::NamedTable> tables) const {
   AuditLog& log = server_.monitoring().audit_log();
   if (!log.wants(AuditLog::kTable)) return;
   for (const auto& used : tables)
     if (!used.is_view)
-      log.NoteTable(session_, audit_query_, used.writes ? "WRITE" : "READ", used.schema,
+      log.RecordTableEvent(session_, audit_query_, used.writes ? "WRITE" : "READ", used.schema,
                     used.table);
 }
 
-void StatementMeasures::Trace(const exec::PreparedStatement& plan) const {
+void StatementMonitor::Trace(const exec::PreparedStatement& plan) const {
   const auto is_secret = [this](const txn::Transaction::NamedTable& used) {
     return used.is_view && !server_.accounts().WasGranted(session_, catalog::Privilege::kShowView,
                                                           used.schema, used.table);
@@ -216,27 +216,27 @@ void StatementMeasures::Trace(const exec::PreparedStatement& plan) const {
                         session_.UnsignedVariable("optimizer_trace_max_mem_size"));
 }
 
-void StatementMeasures::NoteDefinition(const Statement& tree) const {
+void StatementMonitor::AuditDdl(const Statement& tree) const {
   AuditLog& log = server_.monitoring().audit_log();
   if (!log.wants(AuditLog::kTable)) return;
   for (const auto& [from, to] : TablesRenamedBy(session_, tree))
-    log.NoteTable(session_, audit_query_, "RENAME", from.first,
+    log.RecordTableEvent(session_, audit_query_, "RENAME", from.first,
                   fmt::format("{}|{}.{}", from.second, to.first, to.second));
   for (const auto& [schema, table] : TablesChangedBy(session_, tree))
-    log.NoteTable(session_, audit_query_, AuditedDefinition(tree), schema, table);
+    log.RecordTableEvent(session_, audit_query_, AuditOperationOf(tree), schema, table);
 }
 
-void StatementMeasures::Finish(const Answer& answer) {
+void StatementMonitor::Finish(const Outcome& outcome) {
   if (!std::exchange(begun_, false)) return;
   const SharedWorkScope for_instance;  // The statistics and logs have their own memory limits.
   StatementRun run;
   run.began_us = session_.statement().start_us();
   run.elapsed_us =
       static_cast<uint64_t>(std::max<int64_t>(server_.clock().WallMicros() - run.began_us, 0));
-  run.failed = answer.error != 0;
+  run.failed = outcome.error != 0;
   run.warnings = session_.diagnostics().total() - (run.failed ? 1 : 0);
-  run.rows_affected = answer.rows_affected;
-  run.rows_sent = answer.rows_sent;
+  run.rows_affected = outcome.rows_affected;
+  run.rows_sent = outcome.rows_sent;
   run.work = session_.work();
   digest_->Add(session_.connection_id(), run);
   if (!shows_status_) session_.counters().AddWork(run.work);
@@ -245,39 +245,39 @@ void StatementMeasures::Finish(const Answer& answer) {
   session_.activity().AddTransactionRows(run.work.rows_inserted + run.work.rows_updated +
                                          run.work.rows_deleted);
   if (may_have_passwords_) {
-    Remember(LoggedText(text_, {}, session_.sql_mode()), run);
+    RecordInHistory(LoggedText(text_, {}, session_.sql_mode()), run);
   } else {
-    Remember(text_, run);
+    RecordInHistory(text_, run);
   }
   const auto kind = static_cast<size_t>(work_);
   StatusCounters::Add(server_.monitoring().counters().work_count[kind]);
   StatusCounters::Add(server_.monitoring().counters().work_us[kind], run.elapsed_us);
   if (server_.monitoring().audit_log().wants(audit_events_))
-    server_.monitoring().audit_log().NoteQuery(
-        session_, audit_query_, LoggedText(text_, parameters_, session_.sql_mode()), answer.error);
+    server_.monitoring().audit_log().RecordQuery(
+        session_, audit_query_, LoggedText(text_, parameters_, session_.sql_mode()), outcome.error);
   const bool slow =
       run.elapsed_us > session_.settings().long_query_time_us() + run.work.lock_wait_us;
   if (slow) session_.counters().Add(Counted::kSlowQueries);
-  if (ErrorCode{answer.error} == ErrorCode::kQueryTimeout)
+  if (ErrorCode{outcome.error} == ErrorCode::kQueryTimeout)
     session_.counters().Add(Counted::kTimeLimitsExceeded);
   if (server_.monitoring().query_log().wants_slow_statements()) LogSlow(run, slow);
 }
 
-void StatementMeasures::Remember(std::string_view text, const StatementRun& run) const {
+void StatementMonitor::RecordInHistory(std::string_view text, const StatementRun& run) const {
   session_.RecordFinishedStatement(text, prepared_, run);
-  if (session_.profiles().measures())
+  if (session_.profiles().in_progress())
     session_.profiles().Finish(text, session_.UnsignedVariable("profiling_history_size"));
 }
 
-void StatementMeasures::LogSlow(const StatementRun& run, bool slow) const {
+void StatementMonitor::LogSlow(const StatementRun& run, bool slow) const {
   const auto is_on = [this](VariableIndex index) {
     return server_.globals().Get(index).integer != 0;
   };
   if (!slow && !(run.work.scanned_whole_index && is_on(vars::LogQueriesNotUsingIndexes()))) return;
-  const int64_t least_rows = session_.settings().Variable(vars::MinExaminedRowLimit()).integer;
-  if (run.work.rows_examined < static_cast<uint64_t>(least_rows)) return;
-  if (administers_ && !is_on(vars::LogSlowAdminStatements())) return;
-  server_.monitoring().query_log().NoteSlow(session_, run,
+  const int64_t min_rows = session_.settings().Variable(vars::MinExaminedRowLimit()).integer;
+  if (run.work.rows_examined < static_cast<uint64_t>(min_rows)) return;
+  if (is_administrative_ && !is_on(vars::LogSlowAdminStatements())) return;
+  server_.monitoring().query_log().RecordSlowStatement(session_, run,
                                             LoggedText(text_, parameters_, session_.sql_mode()));
 }
 

@@ -30,47 +30,47 @@ class StatementDigest;
 struct StatementRequest;
 struct StatementRun;
 
-class StatementMeasures {
+class StatementMonitor {
  public:
   /// The result of a statement as reported to the client. `error` is 0 on success.
-  struct Answer {
+  struct Outcome {
     uint16_t error = 0;
     uint64_t rows_affected = 0, rows_sent = 0;
   };
 
-  StatementMeasures(Server& server, Session& session) : server_(server), session_(session) {}
+  StatementMonitor(Server& server, Session& session) : server_(server), session_(session) {}
 
   /// Starts measuring a statement, and counts it in Questions and in its Com_* counter.
   void Begin(const StatementRequest& request);
   /// Writes the statement to the general query log, if that is enabled. Call it once the statement
   /// is allowed to run.
-  void LogBegun(const StatementRequest& request) const;
+  void WriteGeneralLog(const StatementRequest& request) const;
   /// Records READ and WRITE events for `tables` in the audit log. Call it before a plan runs,
   /// including the plans of statements in stored programs.
-  void NoteTables(std::span<const txn::Transaction::NamedTable> tables) const;
+  void AuditTableAccess(std::span<const txn::Transaction::NamedTable> tables) const;
   /// Stores the optimizer trace of `plan`. Call it after the plan has run, if optimizer_trace is
   /// enabled.
   void Trace(const exec::PreparedStatement& plan) const;
   /// Records audit log events for the tables that a DDL statement has changed.
-  void NoteDefinition(const sql::Statement& tree) const;
+  void AuditDdl(const sql::Statement& tree) const;
   /// Ends the measurement and records it in the statistics and logs. Does nothing if no measurement
   /// is in progress. The text and parameters passed to Begin() must still be valid.
-  void Finish(const Answer& answer);
+  void Finish(const Outcome& outcome);
   /// Abandons the current measurement, if any, without recording it.
-  void Forget() { begun_ = false; }
+  void Cancel() { begun_ = false; }
   /// Increments the statement's Com_* counter. Begin() does this for a client's statement. Call it
   /// directly for statements in stored programs.
   void Count(const sql::Statement& tree) const;
 
  private:
   StatementDigest* DigestOf(const StatementRequest& request) const;
-  void Remember(std::string_view text, const StatementRun& run) const;
+  void RecordInHistory(std::string_view text, const StatementRun& run) const;
   void LogSlow(const StatementRun& run, bool slow) const;
 
   Server& server_;
   Session& session_;
   bool begun_ = false;
-  bool may_have_passwords_ = false, administers_ = false;
+  bool may_have_passwords_ = false, is_administrative_ = false;
   /// True for SHOW STATUS, which must not change the work counters that it reports.
   bool shows_status_ = false;
   StatusCounters::Work work_ = StatusCounters::Work::kOther;

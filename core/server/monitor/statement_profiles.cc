@@ -44,7 +44,7 @@ void StatementProfiles::Begin() {
 }
 
 void StatementProfiles::Enter(std::string_view state) {
-  if (measures() && stages_.back().state == state) return;
+  if (in_progress() && stages_.back().state == state) return;
   Lap();
   stages_.push_back({state});
 }
@@ -54,16 +54,16 @@ void StatementProfiles::Lap() {
   const int thread = std::exchange(lap_thread_, ::gettid());
   const Usage before = std::exchange(lap_usage_, UsageOfThisThread());
   if (stages_.empty()) return;
-  stages_.back().took_ns = lap_ns_ - began_ns;
+  stages_.back().duration_ns = lap_ns_ - began_ns;
   if (thread == lap_thread_) stages_.back().usage = UsageSince(before, lap_usage_);
 }
 
-void StatementProfiles::Finish(std::string_view text, size_t most) {
+void StatementProfiles::Finish(std::string_view text, size_t max_profiles) {
   Lap();
   profiles_.push_back(
-      {++last_id_, std::string(BeginningOf(text, kMaxProfiledBytes)), std::exchange(stages_, {})});
-  if (profiles_.size() > most)
-    profiles_.erase(profiles_.begin(), profiles_.end() - static_cast<ptrdiff_t>(most));
+      {++last_id_, std::string(TruncateUtf8(text, kMaxProfiledBytes)), std::exchange(stages_, {})});
+  if (profiles_.size() > max_profiles)
+    profiles_.erase(profiles_.begin(), profiles_.end() - static_cast<ptrdiff_t>(max_profiles));
 }
 
 }  // namespace sixfold::server

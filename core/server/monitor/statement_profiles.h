@@ -30,7 +30,7 @@ class StatementProfiles {
   };
   struct Stage {
     std::string_view state;
-    uint64_t took_ns = 0;
+    uint64_t duration_ns = 0;
     Usage usage;  // Zero if the stage ended on a different thread than it began on.
   };
   struct Profile {
@@ -48,12 +48,12 @@ class StatementProfiles {
   /// Starts a new profile in the stage "starting".
   void Begin();
   /// Returns true while a statement is being profiled, between Begin() and Finish().
-  bool measures() const { return !stages_.empty(); }
+  bool in_progress() const { return !stages_.empty(); }
   /// Ends the current stage and begins the stage `state`, unless that is the current one. Requires
   /// in_progress(). `state` must be a string literal.
   void Enter(std::string_view state);
   /// Stores the current statement's profile, and retains only the last `max_profiles` profiles.
-  void Finish(std::string_view text, size_t most);
+  void Finish(std::string_view text, size_t max_profiles);
   /// Discards the current statement's profile.
   void Cancel() { stages_.clear(); }
   /// Returns the stored profiles, oldest first.

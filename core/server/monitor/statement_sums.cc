@@ -4,7 +4,7 @@
 
 namespace sixfold::server {
 
-void StatementSums::Add(const StatementRun& run) {
+void StatementStats::Add(const StatementRun& run) {
   ++runs;
   elapsed_us += run.elapsed_us;
   elapsed_us_min = std::min(elapsed_us_min, run.elapsed_us);
@@ -14,10 +14,10 @@ void StatementSums::Add(const StatementRun& run) {
   rows_affected += run.rows_affected;
   rows_sent += run.rows_sent;
   work.Add(run.work);
-  whole_scans += run.work.scanned_whole_index ? 1 : 0;
+  full_scans += run.work.scanned_whole_index ? 1 : 0;
 }
 
-void StatementSums::Add(const StatementSums& other) {
+void StatementStats::Add(const StatementStats& other) {
   runs += other.runs;
   elapsed_us += other.elapsed_us;
   elapsed_us_min = std::min(elapsed_us_min, other.elapsed_us_min);
@@ -27,7 +27,7 @@ void StatementSums::Add(const StatementSums& other) {
   rows_affected += other.rows_affected;
   rows_sent += other.rows_sent;
   work.Add(other.work);
-  whole_scans += other.whole_scans;
+  full_scans += other.full_scans;
 }
 
 }  // namespace sixfold::server

@@ -7,17 +7,17 @@
 
 namespace sixfold::server {
 
-struct StatementSums {
+struct StatementStats {
   uint64_t runs = 0;
   uint64_t elapsed_us = 0, elapsed_us_min = UINT64_MAX, elapsed_us_max = 0;
   uint64_t errors = 0, warnings = 0;
   uint64_t rows_affected = 0, rows_sent = 0;
   txn::StatementWork work;
   /// The number of executions that scanned a whole table or index.
-  uint64_t whole_scans = 0;
+  uint64_t full_scans = 0;
 
   void Add(const StatementRun& run);
-  void Add(const StatementSums& other);
+  void Add(const StatementStats& other);
 };
 
 }  // namespace sixfold::server

@@ -9,7 +9,7 @@ void SessionCounters::AddWork(const txn::StatementWork& work) {
   Add(Counted::kRowsInserted, work.rows_inserted);
   Add(Counted::kRowsUpdated, work.rows_updated);
   Add(Counted::kRowsDeleted, work.rows_deleted);
-  Add(Counted::kWholeScans, work.scanned_whole_index ? 1 : 0);
+  Add(Counted::kFullScans, work.scanned_whole_index ? 1 : 0);
   Add(Counted::kSorts, work.sorts);
   Add(Counted::kSortedRows, work.sorted_rows);
   Add(Counted::kSortsOnDisk, work.sorts_on_disk);

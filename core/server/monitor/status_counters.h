@@ -51,7 +51,7 @@ enum class Counted : uint16_t {
   kRowsInserted,
   kRowsUpdated,
   kRowsDeleted,
-  kWholeScans,
+  kFullScans,
   kSorts,
   kSortedRows,
   kSortsOnDisk,
@@ -114,12 +114,12 @@ class StatusCounters {
 
   /// The statement categories that the exported metrics distinguish.
   enum class Work : uint8_t { kSelect, kInsert, kUpdate, kDelete, kDdl, kCommit, kOther, kCount };
-  static constexpr size_t kWorks = static_cast<size_t>(Work::kCount);
+  static constexpr size_t kWorkCount = static_cast<size_t>(Work::kCount);
   /// The number of statements and their total duration in microseconds, indexed by Work.
-  std::array<Counter, kWorks> work_count{}, work_us{};
+  std::array<Counter, kWorkCount> work_count{}, work_us{};
 
   /// Returns the total of a counter over all sessions, including closed ones.
-  uint64_t Get(Counted what) const { return of_sessions_[static_cast<size_t>(what)].load(); }
+  uint64_t Get(Counted what) const { return session_totals_[static_cast<size_t>(what)].load(); }
 
   static void Add(Counter& counter, uint64_t by = 1) {
     counter.fetch_add(by, std::memory_order_relaxed);
@@ -127,7 +127,7 @@ class StatusCounters {
 
  private:
   friend class SessionCounters;
-  std::array<Counter, kCountedCount> of_sessions_{};
+  std::array<Counter, kCountedCount> session_totals_{};
 };
 
 /// The status counters of one session.
@@ -140,7 +140,7 @@ class SessionCounters {
   void Add(Counted what, uint64_t by = 1) {
     if (by == 0) return;
     own_[static_cast<size_t>(what)] += by;
-    StatusCounters::Add(instance_.of_sessions_[static_cast<size_t>(what)], by);
+    StatusCounters::Add(instance_.session_totals_[static_cast<size_t>(what)], by);
   }
   /// Adds the row and index access counts of a finished statement.
   void AddWork(const txn::StatementWork& work);

@@ -31,7 +31,7 @@ std::string_view WaitEvent(txn::WaitFor what) {
   }
 }
 
-void WaitSums::Add(const WaitSums& other) {
+void WaitStats::Add(const WaitStats& other) {
   count += other.count;
   total_ns += other.total_ns;
   min_ns = std::min(min_ns, other.min_ns);
@@ -44,45 +44,45 @@ void AddWaits(WaitsByKind* all, const WaitsByKind& more) {
 
 void WaitMeter::BeginBlocking() {
   const txn::WaitFor what = waits_for();
-  if (what == txn::WaitFor::kNothing || goes_on_.load(kRelaxed)) return;
+  if (what == txn::WaitFor::kNothing || in_progress_.load(kRelaxed)) return;
   began_ns_.store(clock_.MonotonicNanos(), kRelaxed);
   last_.store(what, kRelaxed);
-  goes_on_.store(true, std::memory_order_release);
+  in_progress_.store(true, std::memory_order_release);
 }
 
 void WaitMeter::EndBlocking() {
-  if (!goes_on_.load(kRelaxed)) return;
+  if (!in_progress_.load(kRelaxed)) return;
   const txn::WaitFor what = last_.load(kRelaxed);
-  const uint64_t took_ns = clock_.MonotonicNanos() - began_ns_.load(kRelaxed);
-  took_ns_.store(took_ns, kRelaxed);
-  goes_on_.store(false, kRelaxed);
-  if (IsForLock(what)) statement_lock_ns_.fetch_add(took_ns, kRelaxed);
+  const uint64_t duration_ns = clock_.MonotonicNanos() - began_ns_.load(kRelaxed);
+  duration_ns_.store(duration_ns, kRelaxed);
+  in_progress_.store(false, kRelaxed);
+  if (IsForLock(what)) statement_lock_ns_.fetch_add(duration_ns, kRelaxed);
   Kind& kind = kinds_[static_cast<size_t>(what)];
   kind.count.fetch_add(1, kRelaxed);
-  kind.total_ns.fetch_add(took_ns, kRelaxed);
+  kind.total_ns.fetch_add(duration_ns, kRelaxed);
   // The only other writer is Reset(), and a race with it affects at most one wait.
-  if (took_ns < kind.min_ns.load(kRelaxed)) kind.min_ns.store(took_ns, kRelaxed);
-  if (took_ns > kind.max_ns.load(kRelaxed)) kind.max_ns.store(took_ns, kRelaxed);
+  if (duration_ns < kind.min_ns.load(kRelaxed)) kind.min_ns.store(duration_ns, kRelaxed);
+  if (duration_ns > kind.max_ns.load(kRelaxed)) kind.max_ns.store(duration_ns, kRelaxed);
 }
 
 WaitMeter::Wait WaitMeter::last() const {
-  const bool goes_on = goes_on_.load(std::memory_order_acquire);
+  const bool in_progress = in_progress_.load(std::memory_order_acquire);
   const uint64_t began_ns = began_ns_.load(kRelaxed);
-  const uint64_t took_ns = goes_on ? clock_.MonotonicNanos() - began_ns : took_ns_.load(kRelaxed);
-  return {last_.load(kRelaxed), began_ns, took_ns, goes_on};
+  const uint64_t duration_ns = in_progress ? clock_.MonotonicNanos() - began_ns : duration_ns_.load(kRelaxed);
+  return {last_.load(kRelaxed), began_ns, duration_ns, in_progress};
 }
 
-WaitsByKind WaitMeter::sums() const {
-  WaitsByKind sums;
-  for (size_t i = 0; i < sums.size(); ++i) {
+WaitsByKind WaitMeter::stats() const {
+  WaitsByKind stats;
+  for (size_t i = 0; i < stats.size(); ++i) {
     const Kind& kind = kinds_[i];
-    sums[i] = {kind.count.load(kRelaxed), kind.total_ns.load(kRelaxed), kind.min_ns.load(kRelaxed),
+    stats[i] = {kind.count.load(kRelaxed), kind.total_ns.load(kRelaxed), kind.min_ns.load(kRelaxed),
                kind.max_ns.load(kRelaxed)};
   }
-  return sums;
+  return stats;
 }
 
-void WaitMeter::Forget() {
+void WaitMeter::Reset() {
   for (Kind& kind : kinds_) {
     kind.count.store(0, kRelaxed);
     kind.total_ns.store(0, kRelaxed);

@@ -27,14 +27,14 @@ namespace sixfold::server {
 std::string_view WaitEvent(txn::WaitFor what);
 
 /// The number and duration of the waits of one kind.
-struct WaitSums {
+struct WaitStats {
   uint64_t count = 0, total_ns = 0, min_ns = UINT64_MAX, max_ns = 0;
 
-  void Add(const WaitSums& other);
+  void Add(const WaitStats& other);
 };
 
 /// Wait statistics indexed by txn::WaitFor.
-using WaitsByKind = std::array<WaitSums, static_cast<size_t>(txn::WaitFor::kCommit) + 1>;
+using WaitsByKind = std::array<WaitStats, static_cast<size_t>(txn::WaitFor::kCommit) + 1>;
 
 /// Adds the statistics in `more` to those in `all`.
 void AddWaits(WaitsByKind* all, const WaitsByKind& more);
@@ -44,15 +44,15 @@ class WaitMeter final : public BlockingHook {
   struct Wait {
     txn::WaitFor what = txn::WaitFor::kNothing;  // kNothing if the session has not waited yet.
     /// The monotonic start time, and the duration (so far, if the wait is in progress).
-    uint64_t began_ns = 0, took_ns = 0;
-    bool goes_on = false;
+    uint64_t began_ns = 0, duration_ns = 0;
+    bool in_progress = false;
   };
 
   explicit WaitMeter(const Clock& clock) : clock_(clock) {}
 
   /// Returns the variable in which callers store the reason for a wait. The reason must be set
   /// before the wait begins and stay set until it ends.
-  std::atomic<txn::WaitFor>* note() { return &waits_for_; }
+  std::atomic<txn::WaitFor>* wait_reason() { return &waits_for_; }
   txn::WaitFor waits_for() const { return waits_for_.load(std::memory_order_relaxed); }
   /// Begins a wait. Does nothing if no reason is stored or a wait is already in progress.
   void BeginBlocking() override;
@@ -66,8 +66,8 @@ class WaitMeter final : public BlockingHook {
   /// Returns the wait in progress, or else the most recent one.
   Wait last() const;
   /// Returns the statistics of all completed waits since the last Reset().
-  WaitsByKind sums() const;
-  void Forget();
+  WaitsByKind stats() const;
+  void Reset();
 
  private:
   struct Kind {
@@ -77,8 +77,8 @@ class WaitMeter final : public BlockingHook {
   const Clock& clock_;
   std::atomic<txn::WaitFor> waits_for_{txn::WaitFor::kNothing};
   std::atomic<txn::WaitFor> last_{txn::WaitFor::kNothing};
-  std::atomic<uint64_t> began_ns_{0}, took_ns_{0};
-  std::atomic<bool> goes_on_{false};
+  std::atomic<uint64_t> began_ns_{0}, duration_ns_{0};
+  std::atomic<bool> in_progress_{false};
   std::atomic<uint64_t> statement_lock_ns_{0};
   std::array<Kind, std::tuple_size_v<WaitsByKind>> kinds_;
 };

@@ -26,11 +26,11 @@ Channel::~Channel() = default;
 Channel::ReadResult Channel::Read() {
   if (tls_ != nullptr || compression_ != nullptr) return ReadLayered();
   size_t room;
-  char* to = in_.Room(kReadBytes, &room);
+  char* to = in_.PrepareWrite(kReadBytes, &room);
   const ssize_t count = ::recv(fd(), to, room, 0);
   if (count > 0) {
     traffic_.received += static_cast<size_t>(count);
-    in_.Filled(static_cast<size_t>(count));
+    in_.CommitWrite(static_cast<size_t>(count));
     return ReadResult::kData;
   }
   if (count < 0 && (errno == EAGAIN || errno == EINTR)) return ReadResult::kWouldBlock;
@@ -169,9 +169,9 @@ bool Channel::idle() const {
          (compression_ == nullptr || compression_->between_frames());
 }
 
-bool Channel::Abandoned() const {
-  pollfd asked{fd(), POLLRDHUP, 0};
-  return ::poll(&asked, 1, 0) > 0 && (asked.revents & (POLLRDHUP | POLLHUP | POLLERR)) != 0;
+bool Channel::PeerClosed() const {
+  pollfd hangup{fd(), POLLRDHUP, 0};
+  return ::poll(&hangup, 1, 0) > 0 && (hangup.revents & (POLLRDHUP | POLLHUP | POLLERR)) != 0;
 }
 
 void Channel::Shutdown() { ::shutdown(fd(), SHUT_RDWR); }

@@ -68,7 +68,7 @@ class Channel {
   /// Switches both directions to the compressed protocol, if `agreed` includes compression.
   void StartCompression(protocol::Capabilities agreed);
   /// Returns true if the client has closed its end, even if unread data remains. Thread-safe.
-  bool Abandoned() const;
+  bool PeerClosed() const;
   /// Shuts down both directions of the socket. The descriptor stays open until the channel is
   /// destroyed. Thread-safe.
   void Shutdown();

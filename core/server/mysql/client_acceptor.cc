@@ -98,7 +98,7 @@ void ClientAcceptor::AcceptRelays() {
   }
 }
 
-topology::HandoffVerdict ClientAcceptor::Judge(const topology::Handoff& handoff) const {
+topology::HandoffVerdict ClientAcceptor::CheckAdmission(const topology::Handoff& handoff) const {
   if (!server_.state().accepts_clients() ||
       (handoff.expects_writer && !server_.instance().is_writer()))
     return topology::HandoffVerdict::kNotReady;

@@ -42,7 +42,7 @@ class ClientAcceptor {
 
   /// Returns kAccepted if the client that the proxy offers may connect, or else the reason for
   /// refusing it.
-  topology::HandoffVerdict Judge(const topology::Handoff& handoff) const;
+  topology::HandoffVerdict CheckAdmission(const topology::Handoff& handoff) const;
   /// Starts the handshake with a new client. Sends it ER_CON_COUNT_ERROR (1040) if there are too
   /// many connections.
   void Adopt(UniqueFd socket, ClientOrigin origin);

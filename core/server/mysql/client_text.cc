@@ -8,7 +8,7 @@
 namespace sixfold::server {
 namespace {
 
-bool GoesAsItIs(std::string_view text, const types::Collation* results) {
+bool NeedsNoConversion(std::string_view text, const types::Collation* results) {
   return results == nullptr || results->IsBinary() || results->charset->IsUtf8() ||
          (results->charset->IsAsciiBased() && types::IsAscii(text));
 }
@@ -17,7 +17,7 @@ bool GoesAsItIs(std::string_view text, const types::Collation* results) {
 
 std::string_view NameForClient(std::string_view name, const types::Collation* results,
                                std::string* scratch) {
-  if (GoesAsItIs(name, results)) return name;
+  if (NeedsNoConversion(name, results)) return name;
   scratch->clear();
   types::ConvertCharset(name, types::kUtf8mb4Charset, *results->charset, scratch);
   return *scratch;
@@ -25,7 +25,7 @@ std::string_view NameForClient(std::string_view name, const types::Collation* re
 
 std::string_view MessageForClient(std::string_view message, const types::Collation* results,
                                   std::string* scratch) {
-  if (GoesAsItIs(message, results)) return message;
+  if (NeedsNoConversion(message, results)) return message;
   scratch->clear();
   const char* at = message.data();
   const char* const end = at + message.size();

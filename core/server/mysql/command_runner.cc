@@ -79,7 +79,7 @@ std::string_view CommandName(Command command) {
 
 // Returns true if the command is accepted while the password is expired. For COM_QUERY, each
 // statement is checked later.
-bool ServesExpiredPassword(Command command) {
+bool IsAllowedWithExpiredPassword(Command command) {
   switch (command) {
     case Command::kQuery:
     case Command::kQuit:
@@ -178,7 +178,7 @@ void CommandRunner::EndCommand() {
 
 CommandRunner::Outcome CommandRunner::Dispatch(uint8_t code, std::string_view body) {
   const auto command = static_cast<Command>(code);
-  if (session_.security().must_change_password() && !ServesExpiredPassword(command)) {
+  if (session_.security().must_change_password() && !IsAllowedWithExpiredPassword(command)) {
     server_.accounts().RequireChangedPassword(session_);
   }
   if (server_.monitoring().query_log().wants_commands()) LogCommand(command, body);
@@ -248,14 +248,14 @@ void CommandRunner::LogCommand(Command command, std::string_view body) {
   switch (command) {
     case Command::kInitDb:
     case Command::kFieldList:
-      return server_.monitoring().query_log().NoteCommand(session_, CommandName(command),
+      return server_.monitoring().query_log().RecordCommand(session_, CommandName(command),
                                                           body.substr(0, body.find('\0')));
     case Command::kQuit:
     case Command::kStatistics:
     case Command::kStmtClose:
     case Command::kStmtReset:
     case Command::kResetConnection:
-      return server_.monitoring().query_log().NoteCommand(session_, CommandName(command), "");
+      return server_.monitoring().query_log().RecordCommand(session_, CommandName(command), "");
     default:  // Statements are logged after they have been parsed.
       return;
   }
@@ -268,7 +268,7 @@ CommandRunner::Outcome CommandRunner::Query(std::string_view body) {
   if (!protocol::ParseQueryBody(body, session_.settings().capabilities(), &text).ok()) {
     throw MalformedPacket();
   }
-  return QueryText(WithoutEdges(text));
+  return QueryText(TrimStatement(text));
 }
 
 CommandRunner::Outcome CommandRunner::QueryText(std::string_view text) {
@@ -307,7 +307,7 @@ std::optional<StatementRunner::Outcome> CommandRunner::RunCached() {
   request.digest = &cached->digest;
   request.parameters = parameters_;
   const StatementRunner::Outcome outcome = statements_.Run(request);
-  plans_->NoteRun(cached);
+  plans_->RecordExecution(cached);
   return outcome;
 }
 

@@ -65,7 +65,7 @@ Connection::Connection(Server& server, LoopSlot& slot, ConnectionId id, UniqueFd
 
 Connection::~Connection() { slot_.attached.fetch_sub(1); }
 
-bool Connection::Secure() const {
+bool Connection::IsSecure() const {
   return channel_.tls() != nullptr || (origin_.local_socket && origin_.address == "localhost");
 }
 
@@ -124,7 +124,7 @@ void Connection::OnReadable() {
     return channel_.Read();
   }();
   if (result == Channel::ReadResult::kClosed) return Close();
-  if (result == Channel::ReadResult::kData) NoticePacket();
+  if (result == Channel::ReadResult::kData) ScheduleIfPacketReady();
 }
 
 // Consumes the PROXY header that a relaying proxy may send before the client's first packet.
@@ -156,7 +156,7 @@ bool Connection::TakeProxyHeader() {
   return true;
 }
 
-void Connection::NoticePacket() {
+void Connection::ScheduleIfPacketReady() {
   if (!TakeProxyHeader()) return;
   if (closing_) return Close();
   if (!channel_.in().HasPacket()) return;
@@ -172,13 +172,13 @@ void Connection::OnWritable() {
   if (queued_ || parked_) return;
   if (closing_) return Close();
   ResumeReading();
-  NoticePacket();
+  ScheduleIfPacketReady();
 }
 
 void Connection::Run() {
   const MemoryAccountScope account(session_->limits().account());
   session_->activity().set_last_active_ms(server_.clock().MonotonicMillis());
-  if (arrival_ != nullptr) return Restore();
+  if (incoming_ != nullptr) return Restore();
   CountTraffic();
   std::string_view payload;
   switch (channel_.in().Next(&payload)) {
@@ -197,11 +197,11 @@ void Connection::Run() {
   }
   channel_.out().set_sequence(static_cast<uint8_t>(channel_.in().sequence() + 1));
   switch (phase_) {
-    case Phase::kResponse:
-      RunResponse(payload);
+    case Phase::kHandshakeResponse:
+      HandleHandshakeResponse(payload);
       break;
-    case Phase::kExchange:
-      ContinueExchange(payload);
+    case Phase::kAuthentication:
+      ContinueAuthentication(payload);
       break;
     case Phase::kAborted:
       ReplyAborted();
@@ -211,7 +211,7 @@ void Connection::Run() {
         ChangeUser(payload.substr(1));
         break;
       }
-      said_goodbye_ = payload.starts_with(static_cast<char>(protocol::Command::kQuit));
+      received_quit_ = payload.starts_with(static_cast<char>(protocol::Command::kQuit));
       switch (commands_->Run(payload)) {
         case CommandRunner::Outcome::kReplied:
           break;
@@ -229,9 +229,9 @@ void Connection::Run() {
 void Connection::Finished() {
   queued_ = false;
   last_active_ms_ = session_->activity().last_active_ms();
-  if (arrival_ != nullptr) {
-    const std::unique_ptr<Arrival> arrival = std::move(arrival_);
-    return arrival->done(*this, arrival->verdict);
+  if (incoming_ != nullptr) {
+    const std::unique_ptr<IncomingSession> incoming = std::move(incoming_);
+    return incoming->done(*this, incoming->verdict);
   }
   if (parked_) {
     if (!commit_arrived_) return;
@@ -252,9 +252,9 @@ void Connection::Finished() {
   if (closing_) return;
   CountTraffic();
   channel_.in().ReleaseLargeBuffers();
-  if (server_.state().leaving()) ConsiderLeaving();
+  if (server_.state().shutting_down()) CheckHandoff();
   ResumeReading();
-  if (channel_.in().HasPacket()) NoticePacket();
+  if (channel_.in().HasPacket()) ScheduleIfPacketReady();
 }
 
 BlockingHook* Connection::wait_hook() { return &session_->activity().waits(); }
@@ -280,7 +280,7 @@ void Connection::CloseSoon() {
 void Connection::CheckIdle(uint64_t now_ms) {
   // As in MySQL, a statement that is computing continues after its client has gone. Only long waits
   // are interrupted.
-  if (!queued_ || !session_->activity().waiting() || !channel_.Abandoned()) {
+  if (!queued_ || !session_->activity().waiting() || !channel_.PeerClosed()) {
     abandoned_since_ms_ = 0;
   } else if (abandoned_since_ms_ == 0) {
     abandoned_since_ms_ = now_ms;
@@ -290,11 +290,11 @@ void Connection::CheckIdle(uint64_t now_ms) {
   if (queued_ || parked_ || closing_ || in_transit_) return;
   const uint64_t limit_ms = logged_in() ? session_->settings().idle_timeout_ms()
                                         : server_.variables().connect_timeout_ms();
-  if (now_ms > last_active_ms_ + limit_ms) EndIdle();
+  if (now_ms > last_active_ms_ + limit_ms) CloseIdle();
 }
 
 // The client reads the error in place of its next reply. The server does not wait for that.
-void Connection::EndIdle() {
+void Connection::CloseIdle() {
   if (logged_in() && !channel_.wants_write()) {
     const SqlError error = MakeError(ErrorCode::kClientInteractionTimeout);
     channel_.out().set_sequence(0);
@@ -318,10 +318,10 @@ void Connection::CountTraffic() {
 
 void Connection::End() {
   CountTraffic();
-  if (logged_in() && !said_goodbye_ && !in_transit_)
+  if (logged_in() && !received_quit_ && !in_transit_)
     StatusCounters::Add(server_.monitoring().counters().aborted_clients);
   if (logged_in() && server_.monitoring().audit_log().wants(AuditLog::kConnect))
-    server_.monitoring().audit_log().NoteConnection(*session_, "DISCONNECT", 0);
+    server_.monitoring().audit_log().RecordConnection(*session_, "DISCONNECT", 0);
   readable_.Cancel();
   writable_.Cancel();
   reading_ = false;
@@ -332,40 +332,40 @@ void Connection::End() {
 
 // ---- Handoff between processes ----
 
-void Connection::Resume(std::unique_ptr<SessionState> state, Restored done) {
-  arrival_ = std::make_unique<Arrival>(
-      Arrival{std::move(state), std::move(done), topology::HandoffVerdict::kNotRestored});
+void Connection::Resume(std::unique_ptr<SessionState> state, RestoreCallback done) {
+  incoming_ = std::make_unique<IncomingSession>(
+      IncomingSession{std::move(state), std::move(done), topology::HandoffVerdict::kNotRestored});
   queued_ = true;
   server_.pool().Ready(slot_, this);
 }
 
 void Connection::Restore() {
   try {
-    if (!RestoreSession(*session_, *arrival_->state)) {
-      arrival_->verdict = topology::HandoffVerdict::kNotReady;
+    if (!RestoreSession(*session_, *incoming_->state)) {
+      incoming_->verdict = topology::HandoffVerdict::kNotReady;
       return;
     }
     if (!TryAdmit()) {
-      arrival_->verdict = topology::HandoffVerdict::kTooMany;
+      incoming_->verdict = topology::HandoffVerdict::kTooMany;
       return;
     }
-    commands_->prepared().Restore(*arrival_->state);
+    commands_->prepared().Restore(*incoming_->state);
   } catch (const std::exception& error) {
     const auto* refusal = dynamic_cast<const SqlError*>(&error);
     log::Info("client {}: cannot restore its session on this instance: {}", origin_.address,
               refusal != nullptr ? refusal->message() : error.what());
     return;
   }
-  challenge_ = arrival_->state->challenge;
+  challenge_ = incoming_->state->challenge;
   LogConnect("");
   channel_.in().set_max_payload(session_->settings().max_allowed_packet());
   channel_.StartCompression(session_->settings().capabilities());
   phase_ = Phase::kCommand;
   logged_in_.store(true, std::memory_order_relaxed);
-  arrival_->verdict = topology::HandoffVerdict::kAccepted;
+  incoming_->verdict = topology::HandoffVerdict::kAccepted;
 }
 
-void Connection::Serve() {
+void Connection::TakeOwnership() {
   in_transit_ = false;
   last_active_ms_ = server_.clock().MonotonicMillis();
   if (closing_ || session_->activity().killed() == static_cast<int>(KillKind::kConnection))
@@ -373,35 +373,35 @@ void Connection::Serve() {
   ResumeReading();
 }
 
-void Connection::LetGo() {
+void Connection::CompleteHandoff() {
   closing_ = true;
   End();
 }
 
-void Connection::Stay() {
-  refused_ = true;
-  hold_ = Hold::kBound;
-  Serve();
+void Connection::CancelHandoff() {
+  handoff_failed_ = true;
+  handoff_blocker_ = HandoffBlocker::kPinned;
+  TakeOwnership();
 }
 
-Hold Connection::LookForHold() const {
-  if (in_transit_) return Hold::kNothing;
+HandoffBlocker Connection::FindHandoffBlocker() const {
+  if (in_transit_) return HandoffBlocker::kNothing;
   if (queued_ || parked_ || closing_ || phase_ != Phase::kCommand || !channel_.idle())
-    return Hold::kWork;
+    return HandoffBlocker::kBusy;
   if (session_->transaction_state().in_transaction() ||
       session_->transaction_state().current() != nullptr)
-    return Hold::kTransaction;
-  const bool bound = refused_ || origin_.endpoint.empty() || IsPinnedToProcess(*session_) ||
-                     commands_->prepared().IsBound();
-  return bound ? Hold::kBound : Hold::kNothing;
+    return HandoffBlocker::kTransaction;
+  const bool pinned = handoff_failed_ || origin_.endpoint.empty() || IsPinnedToProcess(*session_) ||
+                     commands_->prepared().HasCursorOrLongData();
+  return pinned ? HandoffBlocker::kPinned : HandoffBlocker::kNothing;
 }
 
-void Connection::ConsiderLeaving() {
-  hold_ = LookForHold();
-  if (hold_ == Hold::kNothing && server_.state().leaving() && !in_transit_) GiveBack();
+void Connection::CheckHandoff() {
+  handoff_blocker_ = FindHandoffBlocker();
+  if (handoff_blocker_ == HandoffBlocker::kNothing && server_.state().shutting_down() && !in_transit_) ReturnToProxy();
 }
 
-void Connection::GiveBack() {
+void Connection::ReturnToProxy() {
   SessionState state;
   state.challenge = challenge_;
   SaveSession(*session_, &state);
@@ -413,11 +413,11 @@ void Connection::GiveBack() {
   if (!file.ok()) {
     log::Warning("client {} cannot be handed off and will be disconnected at shutdown: {}",
                  origin_.address, MessageOf(file.status()));
-    return Stay();
+    return CancelHandoff();
   }
   PauseReading();
   in_transit_ = true;
-  server_.handoffs().GiveBack(*this, *std::move(file));
+  server_.handoffs().ReturnToProxy(*this, *std::move(file));
 }
 
 void Connection::Fail(uint16_t number, std::string_view sqlstate, std::string_view message) {
@@ -425,7 +425,7 @@ void Connection::Fail(uint16_t number, std::string_view sqlstate, std::string_vi
   closing_ = true;
 }
 
-void Connection::RunResponse(std::string_view payload) {
+void Connection::HandleHandshakeResponse(std::string_view payload) {
   const auto response = protocol::ParseHandshakeResponse(payload);
   if (!response.ok()) {
     return Fail(static_cast<uint16_t>(ErrorCode::kHandshakeError), "08S01", "Bad handshake");
@@ -441,7 +441,7 @@ void Connection::RunResponse(std::string_view payload) {
   session_->settings().set_capabilities(response->capabilities &
                                         (protocol::kServerCapabilities | capability::kSsl));
   session_->activity().set_connect_attributes(response->attributes);
-  BeginExchange(
+  BeginAuthentication(
       (response->capabilities & capability::kPluginAuth) ? response->auth_plugin : std::string(),
       response->auth_response, response->user, response->database, response->collation);
 }
@@ -456,16 +456,16 @@ void Connection::ChangeUser(std::string_view body) {
   session_->SetSchema("", nullptr);
   commands_->Reset();
   session_->activity().set_connect_attributes(request->attributes);
-  BeginExchange(request->auth_plugin, request->auth_response, request->user, request->database,
+  BeginAuthentication(request->auth_plugin, request->auth_response, request->user, request->database,
                 request->collation);
 }
 
-void Connection::BeginExchange(std::string_view plugin, std::string_view response,
+void Connection::BeginAuthentication(std::string_view plugin, std::string_view response,
                                std::string_view user, std::string_view database,
                                uint16_t collation) {
   session_->security().set_user(std::string(user));
   pending_database_ = database;
-  phase_ = Phase::kExchange;
+  phase_ = Phase::kAuthentication;
   protocol::AuthAccount account;
   try {
     session_->settings().SetClientCollation(collation);
@@ -474,44 +474,44 @@ void Connection::BeginExchange(std::string_view plugin, std::string_view respons
     // Any error refuses the login and is sent to the client.
     return Fail(error.number(), error.sqlstate(), error.message());
   }
-  auth_ = std::make_unique<protocol::ServerAuth>(std::move(account), challenge_, Secure(),
+  auth_ = std::make_unique<protocol::ServerAuth>(std::move(account), challenge_, IsSecure(),
                                                  server_.keys(), &server_.sha2_cache());
   switch (auth_->Start(plugin, response, &channel_.out())) {
     case protocol::ServerAuth::Step::kWrotePacket:
       return;
     case protocol::ServerAuth::Step::kAllowed:
-      return FinishExchange(true);
+      return FinishAuthentication(true);
     case protocol::ServerAuth::Step::kDenied:
-      return FinishExchange(false);
+      return FinishAuthentication(false);
   }
 }
 
-void Connection::ContinueExchange(std::string_view payload) {
+void Connection::ContinueAuthentication(std::string_view payload) {
   CHECK(auth_ != nullptr);
   switch (auth_->Continue(payload, &channel_.out())) {
     case protocol::ServerAuth::Step::kWrotePacket:
       return;
     case protocol::ServerAuth::Step::kAllowed:
-      return FinishExchange(true);
+      return FinishAuthentication(true);
     case protocol::ServerAuth::Step::kDenied:
-      return FinishExchange(false);
+      return FinishAuthentication(false);
   }
 }
 
 void Connection::LogConnect(std::string_view refusal, uint16_t error) {
   if (server_.monitoring().audit_log().wants(AuditLog::kConnect))
-    server_.monitoring().audit_log().NoteConnection(
+    server_.monitoring().audit_log().RecordConnection(
         *session_, error == 0 ? "CONNECT" : "FAILED_CONNECT", error);
   if (!server_.monitoring().query_log().wants_commands()) return;
   std::string text(refusal);
   if (text.empty()) {
-    const char* way = session_->security().tls() != nullptr      ? "SSL/TLS"
+    const char* transport = session_->security().tls() != nullptr      ? "SSL/TLS"
                       : session_->security().client().ip.empty() ? "Socket"
                                                                  : "TCP/IP";
     text = fmt::format("{}@{} on {} using {}", session_->user(), session_->host(),
-                       session_->current_schema(), way);
+                       session_->current_schema(), transport);
   }
-  server_.monitoring().query_log().NoteCommand(*session_, "Connect", text);
+  server_.monitoring().query_log().RecordCommand(*session_, "Connect", text);
 }
 
 bool Connection::TryAdmit() {
@@ -519,12 +519,12 @@ bool Connection::TryAdmit() {
   return admitted_;
 }
 
-void Connection::FinishExchange(bool allowed) {
+void Connection::FinishAuthentication(bool allowed) {
   const bool used_password = auth_->used_password();
   auth_.reset();
   try {
     if (!allowed) {
-      server_.accounts().Refuse(*session_);
+      server_.accounts().RecordFailedLogin(*session_);
       throw MakeError(ErrorCode::kAccessDeniedError, session_->user(), session_->host(),
                       used_password ? "YES" : "NO");
     }

@@ -59,12 +59,12 @@ struct ClientOrigin {
 enum class KillKind : int { kNone = 0, kQuery = 1, kConnection = 2 };
 
 /// Lists the reasons why a client cannot be handed off during a graceful shutdown.
-enum class Hold : uint8_t {
+enum class HandoffBlocker : uint8_t {
   kUnknown,      // The connection has not been checked yet.
   kNothing,      // The client can be handed off, or is in transit.
-  kWork,         // A statement, commit, login or network transfer is in progress.
+  kBusy,         // A statement, commit, login or network transfer is in progress.
   kTransaction,  // A transaction is open.
-  kBound,        // The session has process-local state, or no proxy can take the client.
+  kPinned,        // The session has process-local state, or no proxy can take the client.
 };
 
 /// Serves one MySQL client, as described at the top of this file.
@@ -85,22 +85,22 @@ class Connection final : public Task, public CommitListener {
   void CommitDone() override;
 
   /// Receives the result of Resume() on the event loop.
-  using Restored = std::function<void(Connection& connection, topology::HandoffVerdict verdict)>;
+  using RestoreCallback = std::function<void(Connection& connection, topology::HandoffVerdict verdict)>;
   /// Restores a migrated session on a worker and reports the result to `done`. Call it instead of
   /// Start(). The client is not served until TakeOwnership() is called.
-  void Resume(std::unique_ptr<SessionState> state, Restored done);
+  void Resume(std::unique_ptr<SessionState> state, RestoreCallback done);
   /// Starts serving a client that was in transit and now belongs to this process alone.
-  void Serve();
+  void TakeOwnership();
   /// Destroys the connection without shutting down its socket, because the client now belongs to
   /// another process.
-  void LetGo();
+  void CompleteHandoff();
   /// Resumes serving a client that the proxy did not take. The client is not offered again.
-  void Stay();
+  void CancelHandoff();
   /// Updates handoff_blocker(). If nothing blocks a handoff and the process is shutting down,
   /// offers the client to the proxy.
-  void ConsiderLeaving();
+  void CheckHandoff();
   /// Returns the result of the last CheckHandoff(). Thread-safe.
-  Hold hold() const { return hold_.load(std::memory_order_relaxed); }
+  HandoffBlocker handoff_blocker() const { return handoff_blocker_.load(std::memory_order_relaxed); }
 
   /// Closes the connection if it has exceeded its idle or login timeout. Also kills it if its
   /// statement is still waiting some seconds after the client disconnected. Call it periodically.
@@ -129,11 +129,11 @@ class Connection final : public Task, public CommitListener {
  private:
   /// Lists the protocol phases. In kAborted, init_connect has failed and the next command gets an
   /// error.
-  enum class Phase { kResponse, kExchange, kCommand, kAborted };
+  enum class Phase { kHandshakeResponse, kAuthentication, kCommand, kAborted };
 
   void OnReadable();
   void OnWritable();
-  void NoticePacket();
+  void ScheduleIfPacketReady();
   void PauseReading();
   void ResumeReading();
   bool TakeProxyHeader();
@@ -141,17 +141,17 @@ class Connection final : public Task, public CommitListener {
   void Close();
   /// Closes an idle connection. A client that is logged in gets ER_CLIENT_INTERACTION_TIMEOUT
   /// (4031).
-  void EndIdle();
+  void CloseIdle();
   void End();
-  Hold LookForHold() const;
-  void GiveBack();
+  HandoffBlocker FindHandoffBlocker() const;
+  void ReturnToProxy();
   void Restore();
 
-  void RunResponse(std::string_view payload);
-  void BeginExchange(std::string_view plugin, std::string_view response, std::string_view user,
+  void HandleHandshakeResponse(std::string_view payload);
+  void BeginAuthentication(std::string_view plugin, std::string_view response, std::string_view user,
                      std::string_view database, uint16_t collation);
-  void ContinueExchange(std::string_view payload);
-  void FinishExchange(bool allowed);
+  void ContinueAuthentication(std::string_view payload);
+  void FinishAuthentication(bool allowed);
   void InitializeSession();
   void ReplyAborted();
   /// Counts this connection against max_connections. Returns false if there is no room.
@@ -161,7 +161,7 @@ class Connection final : public Task, public CommitListener {
   void LogConnect(std::string_view refusal, uint16_t error = 0);
   void ChangeUser(std::string_view body);
   void Fail(uint16_t number, std::string_view sqlstate, std::string_view message);
-  bool Secure() const;
+  bool IsSecure() const;
 
   Server& server_;
   LoopSlot& slot_;
@@ -171,7 +171,7 @@ class Connection final : public Task, public CommitListener {
   std::unique_ptr<Session> session_;
   std::unique_ptr<CommandRunner> commands_;
 
-  Phase phase_ = Phase::kResponse;
+  Phase phase_ = Phase::kHandshakeResponse;
   std::string challenge_;
   std::unique_ptr<protocol::ServerAuth> auth_;
   std::string pending_database_;
@@ -181,16 +181,16 @@ class Connection final : public Task, public CommitListener {
   std::atomic<bool> evicted_{false};
   bool admitted_ = false;  // True if the connection counts against max_connections.
 
-  struct Arrival {
+  struct IncomingSession {
     std::unique_ptr<SessionState> state;
-    Restored done;
+    RestoreCallback done;
     topology::HandoffVerdict verdict;
   };
-  std::unique_ptr<Arrival> arrival_;  // Set until a migrated session has been restored.
+  std::unique_ptr<IncomingSession> incoming_;  // Set until a migrated session has been restored.
   /// True while another process may own the client. The socket is then neither read nor shut down.
   std::atomic<bool> in_transit_;
-  std::atomic<Hold> hold_{Hold::kUnknown};
-  bool refused_ = false;  // True if a handoff of this client has failed.
+  std::atomic<HandoffBlocker> handoff_blocker_{HandoffBlocker::kUnknown};
+  bool handoff_failed_ = false;  // True if a handoff of this client has failed.
 
   EventLoop::Watch readable_;
   EventLoop::Watch writable_;
@@ -199,7 +199,7 @@ class Connection final : public Task, public CommitListener {
   bool parked_ = false;  // True while a commit is in flight.
   bool commit_arrived_ = false;
   bool closing_ = false;
-  bool said_goodbye_ = false;  // True if the client has sent COM_QUIT.
+  bool received_quit_ = false;  // True if the client has sent COM_QUIT.
   uint64_t last_active_ms_ = 0;
   /// The time at which the client of a waiting statement was found to be gone, or 0.
   uint64_t abandoned_since_ms_ = 0;

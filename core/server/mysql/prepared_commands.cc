@@ -54,7 +54,7 @@ void PreparedCommands::Prepare(std::string_view text) {
       static_cast<uint64_t>(server_.globals().Get(vars::MaxPreparedStmtCount()).integer));
   Prepared& prepared = statements_.Add(PrepareText(session_, text));
   if (server_.monitoring().query_log().wants_commands())
-    server_.monitoring().query_log().NoteCommand(session_, "Prepare",
+    server_.monitoring().query_log().RecordCommand(session_, "Prepare",
                                                  LoggedText(text, {}, session_.sql_mode()));
   std::span<const plan::ResultColumn> columns;
   if (prepared.plan != nullptr) columns = prepared.plan->columns();
@@ -91,7 +91,7 @@ StatementRunner::Outcome PreparedCommands::Execute(std::string_view body) {
   Complete(&prepared);
   prepared.cursor.reset();
   if (prepared.long_data_refused) {
-    prepared.ForgetLongData();
+    prepared.ClearLongData();
     throw session_.limits().OutOfMemoryError();
   }
   const Status status =
@@ -117,7 +117,7 @@ StatementRunner::Outcome PreparedCommands::Execute(std::string_view body) {
   const RunningStatement running(session_, prepared);
   const StatementRunner::Outcome outcome =
       wants_cursor ? OpenCursor(prepared, request) : runner_.Run(request);
-  if (!execute_.parameters.empty()) prepared.ForgetLongData();
+  if (!execute_.parameters.empty()) prepared.ClearLongData();
   return outcome;
 }
 
@@ -173,7 +173,7 @@ void PreparedCommands::Reset(std::string_view body) {
   session_.counters().Add(Counted::kResets);
   Prepared& prepared = Find(body, "mysqld_stmt_reset");
   prepared.cursor.reset();
-  prepared.ForgetLongData();
+  prepared.ClearLongData();
   runner_.ReplyOk();
 }
 
@@ -194,7 +194,7 @@ void PreparedCommands::AddLongData(std::string_view body) {
   prepared->has_long_data[parameter] = true;
   data.append(body.substr(6));
   if (session_.limits().HasRoom()) return;
-  prepared->ForgetLongData();
+  prepared->ClearLongData();
   // This command has no reply, so the next execution reports it.
   prepared->long_data_refused = true;
 }

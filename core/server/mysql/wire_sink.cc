@@ -33,7 +33,7 @@ bool IsText(const DataType& type) {
 void WriteColumnMetadata(protocol::OutputBuffer* out, const plan::ResultColumn& column,
                          const types::Collation* results, bool with_default) {
   const types::WireMetadata metadata =
-      types::WireMetadataOf(column.type, results, column.IsOfTable());
+      types::WireMetadataOf(column.type, results, column.IsTableColumn());
   ColumnDefinition definition;
   std::string names[5];
   definition.schema = NameForClient(column.schema, results, &names[0]);
@@ -128,7 +128,7 @@ WireColumn MakeWireColumn(const DataType& type, const types::Collation* results,
     if (from != nullptr && !same) {
       column.from = from;
       column.to = results->charset;
-      column.ascii_stays = from->IsAsciiBased() && results->charset->IsAsciiBased();
+      column.ascii_compatible = from->IsAsciiBased() && results->charset->IsAsciiBased();
     }
   }
   return column;
@@ -150,7 +150,7 @@ void WireSink::BeginRows(std::span<const plan::ResultColumn> columns) {
   for (const plan::ResultColumn& column : columns) {
     WriteColumnMetadata(&out_, column, results, /*with_default=*/false);
     columns_.push_back(
-        MakeWireColumn(column.type, results, zone, /*computed=*/!column.IsOfTable()));
+        MakeWireColumn(column.type, results, zone, /*computed=*/!column.IsTableColumn()));
   }
   protocol::WriteEofUnlessDeprecated(&out_, session_.settings().capabilities(),
                                      session_.StatusFlags() | extra_status_, 0);
@@ -192,7 +192,7 @@ void CursorSink::BeginRows(std::span<const plan::ResultColumn> columns) {
   columns_.assign(columns.begin(), columns.end());
   for (const auto& column : columns) {
     wire_.push_back(MakeWireColumn(column.type, session_.results_collation(), zone,
-                                   /*computed=*/!column.IsOfTable()));
+                                   /*computed=*/!column.IsTableColumn()));
   }
 }
 

@@ -16,19 +16,19 @@ namespace {
 using types::Value;
 using types::ValueKind;
 
-char* PutTwo(char* to, int value) {
+char* PutTwoDigits(char* to, int value) {
   *to++ = static_cast<char>('0' + value / 10 % 10);
   *to++ = static_cast<char>('0' + value % 10);
   return to;
 }
 
 char* PutDate(char* to, const types::DateTime& t) {
-  to = PutTwo(to, t.year / 100);
-  to = PutTwo(to, t.year % 100);
+  to = PutTwoDigits(to, t.year / 100);
+  to = PutTwoDigits(to, t.year % 100);
   *to++ = '-';
-  to = PutTwo(to, t.month);
+  to = PutTwoDigits(to, t.month);
   *to++ = '-';
-  return PutTwo(to, t.day);
+  return PutTwoDigits(to, t.day);
 }
 
 char* PutFraction(char* to, int microsecond, int digits) {
@@ -43,23 +43,23 @@ char* PutFraction(char* to, int microsecond, int digits) {
 
 char* PutClock(char* to, const types::DateTime& t, int digits) {
   if (t.hour >= 100) *to++ = static_cast<char>('0' + t.hour / 100);
-  to = PutTwo(to, t.hour % 100);
+  to = PutTwoDigits(to, t.hour % 100);
   *to++ = ':';
-  to = PutTwo(to, t.minute);
+  to = PutTwoDigits(to, t.minute);
   *to++ = ':';
-  to = PutTwo(to, t.second);
+  to = PutTwoDigits(to, t.second);
   return PutFraction(to, t.microsecond, digits);
 }
 
 int FractionDigits(const WireColumn& column) { return std::min<int>(column.scale, 6); }
 
-int64_t ShownDatetime(const WireColumn& column, const Value& value) {
+int64_t DatetimeInSessionZone(const WireColumn& column, const Value& value) {
   if (column.zone == nullptr) return value.int_value();
   return column.zone->TimestampToLocal(value.int_value());
 }
 
 std::string_view Converted(const WireColumn& column, std::string_view bytes, std::string* scratch) {
-  if (column.to == nullptr || (column.ascii_stays && types::IsAscii(bytes))) return bytes;
+  if (column.to == nullptr || (column.ascii_compatible && types::IsAscii(bytes))) return bytes;
   scratch->clear();
   types::ConvertCharset(bytes, *column.from, *column.to, scratch);
   return *scratch;
@@ -158,7 +158,7 @@ std::string_view AsText(const WireColumn& column, const Value& value, std::strin
       types::AppendTime(value.int_value(), FractionDigits(column), scratch);
       break;
     case ValueKind::kDatetime:
-      types::AppendDatetime(ShownDatetime(column, value), FractionDigits(column), scratch);
+      types::AppendDatetime(DatetimeInSessionZone(column, value), FractionDigits(column), scratch);
       break;
     default:
       break;
@@ -184,7 +184,7 @@ types::DateTime AsDateTime(const WireColumn& column, const Value& value) {
     case ValueKind::kDate:
       return types::UnpackDate(value.int_value());
     case ValueKind::kDatetime:
-      return types::UnpackDatetime(ShownDatetime(column, value));
+      return types::UnpackDatetime(DatetimeInSessionZone(column, value));
     case ValueKind::kString: {
       types::ParsedTemporal parsed;
       types::ParseDatetime(value.bytes(), {}, &parsed);
@@ -252,7 +252,7 @@ void WriteTextValue(protocol::TextRow* row, const WireColumn& column, const Valu
       });
     case ValueKind::kDatetime:
       return row->Formatted([&](char* to, char*) {
-        const types::DateTime t = types::UnpackDatetime(ShownDatetime(column, value));
+        const types::DateTime t = types::UnpackDatetime(DatetimeInSessionZone(column, value));
         to = PutDate(to, t);
         *to++ = ' ';
         return PutClock(to, t, FractionDigits(column));

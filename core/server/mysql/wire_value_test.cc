@@ -102,7 +102,7 @@ TEST(WireText, StringsAreConvertedToTheResultsCharset) {
   EXPECT_EQ(Text(bits, Value::Uint(0x2aa)), std::string("\x02\xaa"));
 }
 
-TEST(WireBinary, HasTheColumnsWidth) {
+TEST(WireBinary, UsesColumnWidth) {
   EXPECT_EQ(Binary(TypeOf(TypeId::kTinyInt), Value::Int(-1)), "\xff");
   EXPECT_EQ(Binary(TypeOf(TypeId::kSmallInt), Value::Int(2)), std::string("\x02\x00", 2));
   EXPECT_EQ(Binary(TypeOf(TypeId::kMediumInt), Value::Int(3)), std::string("\x03\x00\x00\x00", 4));

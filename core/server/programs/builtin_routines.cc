@@ -44,19 +44,19 @@ std::vector<catalog::RoutinePtr> MakeRoutines(std::string_view schema, std::stri
 
 }  // namespace
 
-std::span<const catalog::RoutinePtr> ListedBuiltinRoutines(std::string_view schema) {
+std::span<const catalog::RoutinePtr> ListBuiltinRoutines(std::string_view schema) {
   static const std::vector<catalog::RoutinePtr> kSys =
       MakeRoutines("sys", "mysql.sys@localhost", SysRoutines(), kFirstSysVersion);
   if (schema != "sys") return {};
   return kSys;
 }
 
-catalog::RoutinePtr BuiltinRoutine(std::string_view schema, catalog::RoutineType type,
+catalog::RoutinePtr FindBuiltinRoutine(std::string_view schema, catalog::RoutineType type,
                                    std::string_view name) {
   static const std::vector<catalog::RoutinePtr> kRds =
       MakeRoutines("mysql", "rdsadmin@localhost", kRdsProcedures, kFirstRdsVersion);
   for (const catalog::RoutinePtr& routine :
-       schema == "mysql" ? std::span(kRds) : ListedBuiltinRoutines(schema)) {
+       schema == "mysql" ? std::span(kRds) : ListBuiltinRoutines(schema)) {
     if (routine->type == type && catalog::SameName(routine->name, name)) return routine;
   }
   return nullptr;

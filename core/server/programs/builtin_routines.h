@@ -12,13 +12,13 @@
 namespace sixfold::server {
 
 /// Returns the built-in routine with the given schema, type and name, or null if there is none.
-catalog::RoutinePtr BuiltinRoutine(std::string_view schema, catalog::RoutineType type,
+catalog::RoutinePtr FindBuiltinRoutine(std::string_view schema, catalog::RoutineType type,
                                    std::string_view name);
 /// Returns true if `routine` is built in rather than stored in the catalog.
 bool IsBuiltin(const catalog::RoutineDef& routine);
 /// Returns the built-in routines of `schema` that information_schema and SHOW list. The RDS
 /// procedures are not listed, because a dump of the `mysql` schema would then try to create them.
-std::span<const catalog::RoutinePtr> ListedBuiltinRoutines(std::string_view schema);
+std::span<const catalog::RoutinePtr> ListBuiltinRoutines(std::string_view schema);
 
 /// The SQL source of a built-in routine.
 struct RoutineSource {

@@ -37,11 +37,11 @@ std::string SchemaOf(const StatementContext& context, const sql::TableName& name
 /// Protects the procedure from being altered or dropped. Inside a transaction, the protection lasts
 /// until the transaction ends and null is returned. Otherwise it lasts as long as the returned
 /// object.
-std::unique_ptr<txn::DefinitionHold> KeepProcedure(Session& session, bool in_function,
+std::unique_ptr<txn::DefinitionHold> LockProcedureDefinition(Session& session, bool in_function,
                                                    std::string_view schema, std::string_view name) {
   constexpr auto kProcedure = catalog::RoutineType::kProcedure;
   if (in_function || session.transaction_state().in_transaction()) {
-    session.transaction().KeepRoutine(schema, kProcedure, name);
+    session.transaction().LockRoutineForUse(schema, kProcedure, name);
     return nullptr;
   }
   return WithCatalog(session, [&](txn::CatalogView&) {
@@ -78,9 +78,9 @@ void CheckCall(StatementContext& context, const sql::CallStatement& call, const 
       caller->RequireSettable(local->ordinal);
   }
   if (context.runner.bracket().in_function()) sql::RequireAllowedInFunction(program, "function");
-  const bool takes_rows =
+  const bool accepts_result_sets =
       (context.session.settings().capabilities() & protocol::capability::kMultiResults) != 0;
-  if (program.returns_rows && !takes_rows) throw MakeError(ErrorCode::kSpBadselect, name);
+  if (program.returns_rows && !accepts_result_sets) throw MakeError(ErrorCode::kSpBadselect, name);
 }
 
 void PassArguments(StatementContext& context, const sql::CallStatement& call,
@@ -158,11 +158,11 @@ exec::StatementResult Call(StatementContext& context, const sql::CallStatement& 
   SessionPrograms& programs = context.runner.programs();
   const std::string schema = SchemaOf(context, call.procedure);
   const SessionPrograms::ProcedureHold hold(
-      programs, KeepProcedure(context.session, context.runner.bracket().in_function(), schema,
+      programs, LockProcedureDefinition(context.session, context.runner.bracket().in_function(), schema,
                               call.procedure.table));
   const std::shared_ptr<const ProgramCode> code = FindProcedure(context, schema, call.procedure);
   CheckCall(context, call, *code);
-  std::unique_ptr<Activation> activation = programs.Take(code);
+  std::unique_ptr<Activation> activation = programs.AcquireActivation(code);
   PassArguments(context, call, activation.get());
   ProgramRun* caller = programs.running();
   ProgramRun run(context.runner, *activation);
@@ -171,7 +171,7 @@ exec::StatementResult Call(StatementContext& context, const sql::CallStatement& 
     run.Execute();
   }
   ReturnArguments(context, call, *activation, caller);
-  programs.GiveBack(std::move(activation));
+  programs.ReleaseActivation(std::move(activation));
   exec::StatementResult result;  // Reports the row count of the procedure's last statement.
   result.affected_rows = static_cast<uint64_t>(std::max<int64_t>(0, context.session.row_count()));
   return result;

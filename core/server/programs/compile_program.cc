@@ -25,7 +25,7 @@ class Compiler {
 
  private:
   /// An enclosing block or loop that LEAVE and ITERATE can refer to.
-  struct Open {
+  struct JumpTarget {
     const Statement* statement;
     uint32_t groups;  // The number of handler groups outside the statement.
     uint32_t begin;   // The instruction that ITERATE jumps to.
@@ -66,10 +66,10 @@ class Compiler {
   void CompileJump(const sql::JumpStatement& jump);
   void CompileCursor(const sql::CursorStatement& statement);
   void CompileSet(const sql::SetVariablesStatement& set);
-  void EndOpen();
+  void EndJumpTarget();
 
   ProgramCode& out_;
-  std::vector<Open> open_;
+  std::vector<JumpTarget> jump_targets_;
   uint32_t groups_ = 0;
 };
 
@@ -96,18 +96,18 @@ void Compiler::Compile(const Statement& statement) {
   }
 }
 
-void Compiler::EndOpen() {
-  for (const uint32_t leave : open_.back().leaves) JumpTo(leave, here());
-  open_.pop_back();
+void Compiler::EndJumpTarget() {
+  for (const uint32_t leave : jump_targets_.back().leaves) JumpTo(leave, here());
+  jump_targets_.pop_back();
 }
 
 void Compiler::CompileBlock(const sql::BlockStatement& block) {
-  open_.push_back({&block, groups_, here()});
+  jump_targets_.push_back({&block, groups_, here()});
   for (const sql::VariableDeclaration& declared : block.variables) {
     EmitRange(Op::kAssign, declared.first_slot, declared.count, declared.value);
   }
   if (block.cursor_count != 0) {
-    EmitRange(Op::kForgetCursors, block.first_cursor, block.cursor_count);
+    EmitRange(Op::kResetCursors, block.first_cursor, block.cursor_count);
   }
   const auto first_handler = static_cast<uint32_t>(out_.handlers.size());
   if (!block.handlers.empty()) CompileHandlers(block);
@@ -119,7 +119,7 @@ void Compiler::CompileBlock(const sql::BlockStatement& block) {
     EmitRange(Op::kDropHandlers, 0, 1);
     --groups_;
   }
-  EndOpen();
+  EndJumpTarget();
 }
 
 // The handler bodies are preceded by a jump over them, so only a raised condition reaches them.
@@ -162,7 +162,7 @@ void Compiler::CompileIf(const sql::IfStatement& statement) {
 }
 
 void Compiler::CompileLoop(const sql::LoopStatement& loop) {
-  open_.push_back({&loop, groups_, here()});
+  jump_targets_.push_back({&loop, groups_, here()});
   const uint32_t begin = here();
   uint32_t test = 0;
   if (loop.form == sql::LoopForm::kWhile) test = Emit(Op::kJumpUnless, loop.condition);
@@ -177,12 +177,12 @@ void Compiler::CompileLoop(const sql::LoopStatement& loop) {
     JumpTo(test, here());
     out_.code[test].after = here();
   }
-  EndOpen();
+  EndJumpTarget();
 }
 
 void Compiler::CompileJump(const sql::JumpStatement& jump) {
-  for (size_t i = open_.size(); i-- > 0;) {
-    Open& target = open_[i];
+  for (size_t i = jump_targets_.size(); i-- > 0;) {
+    JumpTarget& target = jump_targets_[i];
     if (target.statement != jump.target) continue;
     if (groups_ > target.groups) EmitRange(Op::kDropHandlers, 0, groups_ - target.groups);
     const uint32_t from = Emit(Op::kJump);
@@ -212,7 +212,7 @@ void Compiler::CompileSet(const sql::SetVariablesStatement& set) {
       sql::DoStatement* value = out_.program->variables[item.slot].default_value;
       if (item.value != nullptr) {
         value = arena->New<sql::DoStatement>();
-        value->gives_values = true;
+        value->returns_values = true;
         value->expressions.Add(arena, item.value);
       }
       EmitRange(Op::kAssign, item.slot, 1, value);

@@ -30,7 +30,7 @@
 namespace sixfold::server {
 namespace {
 
-constexpr int64_t kLongestSleepUs = 1'000'000;
+constexpr int64_t kMaxSleepUs = 1'000'000;
 constexpr int64_t kSchedulerOn = 1;  // The value ON of event_scheduler.
 constexpr size_t kMaxRuns = 32;
 
@@ -85,14 +85,14 @@ void EventScheduler::Loop() {
     lock.Lock();
     if (!runs) {
       entries_.clear();
-      catalog_ = Lsn();
+      catalog_lsn_ = Lsn();
     }
-    if (!stopping_) wake_.WaitFor(mutex_, UntilNext());
+    if (!stopping_) wake_.WaitFor(mutex_, SleepTimeUs());
   }
 }
 
-int64_t EventScheduler::UntilNext() const {
-  int64_t sleep_us = kLongestSleepUs;
+int64_t EventScheduler::SleepTimeUs() const {
+  int64_t sleep_us = kMaxSleepUs;
   if (runs_.size() >= kMaxRuns) return sleep_us;  // An execution that ends wakes the loop.
   const int64_t now_us = server_.clock().WallMicros();
   for (const auto& [name, entry] : entries_) {
@@ -109,9 +109,9 @@ void EventScheduler::Refresh() {
     log::Warning("event scheduler: the system clock was set back; rescheduling all events");
     MutexLock lock(mutex_);
     entries_.clear();
-    catalog_ = Lsn();
+    catalog_lsn_ = Lsn();
   }
-  if (newest == catalog_ && newest != Lsn()) return;
+  if (newest == catalog_lsn_ && newest != Lsn()) return;
   std::map<std::string, Entry> entries;
   WithTransaction(server_, [&](txn::Transaction& transaction) {
     txn::CatalogView& catalog = transaction.catalog();
@@ -129,7 +129,7 @@ void EventScheduler::Refresh() {
       entry.due_us = known->second.due_us;
   }
   entries_ = std::move(entries);
-  catalog_ = newest;
+  catalog_lsn_ = newest;
 }
 
 void EventScheduler::StartDue() {
@@ -153,7 +153,7 @@ void EventScheduler::StartDue() {
 
 void EventScheduler::RunOne(const catalog::EventDef& event, int64_t due_us, Run* run) {
   try {
-    if (!WriteDown(event, due_us)) return;
+    if (!CommitExecutionTime(event, due_us)) return;
     Execute(event, run);
     if (catalog::NextRun(event, std::max(due_us, server_.clock().WallMicros())) == 0) Retire(event);
   } catch (const SqlError& error) {
@@ -164,10 +164,10 @@ void EventScheduler::RunOne(const catalog::EventDef& event, int64_t due_us, Run*
   }
 }
 
-bool EventScheduler::WriteDown(const catalog::EventDef& event, int64_t due_us) {
+bool EventScheduler::CommitExecutionTime(const catalog::EventDef& event, int64_t due_us) {
   bool written = false;
   WithTransaction(server_, [&](txn::Transaction& transaction) {
-    transaction.catalog_writer().NoteEventRun(event, std::max(due_us, event.starts_us));
+    transaction.catalog_writer().RecordEventRun(event, std::max(due_us, event.starts_us));
     written = txn::CommitAndWaitFor(transaction) == txn::CommitResult::kOk;
   });
   return written;
@@ -191,15 +191,15 @@ void EventScheduler::Execute(const catalog::EventDef& event, Run* run) {
     if (stopping_) return;
     run->session = &session;
   }
-  struct Leave {
+  struct SessionGuard {
     EventScheduler& scheduler;
     Run* run;
-    ~Leave() {
+    ~SessionGuard() {
       SetThreadBlockingHook(nullptr);
       MutexLock lock(scheduler.mutex_);
       run->session = nullptr;
     }
-  } leave{*this, run};
+  } session_guard{*this, run};
   session.activity().SetCommand("Connect", event.body, true);
   server_.connections().RegisterEvent(session);
   const absl::Cleanup unregister = [&] { server_.connections().UnregisterEvent(session); };
@@ -222,7 +222,7 @@ void EventScheduler::Execute(const catalog::EventDef& event, Run* run) {
 
 void EventScheduler::Retire(const catalog::EventDef& event) {
   WithTransaction(server_, [&](txn::Transaction& transaction) {
-    transaction.AnnounceChanges();
+    transaction.LockChangeIntention();
     txn::CatalogWriter& writer = transaction.catalog_writer();
     for (const catalog::EventPtr& now : transaction.catalog().ListEvents(event.schema)) {
       if (now->name != event.name || now->version != event.version) continue;

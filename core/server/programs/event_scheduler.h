@@ -53,14 +53,14 @@ class EventScheduler {
 
   void Loop();
   /// Returns how long the scheduler thread may sleep, in microseconds.
-  int64_t UntilNext() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  int64_t SleepTimeUs() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   /// Reloads the event definitions if the catalog has changed or the clock was set back.
   void Refresh();
   void StartDue();
   void RunOne(const catalog::EventDef& event, int64_t due_us, Run* run);
   /// Commits the event's execution time to the catalog. Returns false if the commit did not
   /// succeed, for example because another instance has become the writer.
-  bool WriteDown(const catalog::EventDef& event, int64_t due_us);
+  bool CommitExecutionTime(const catalog::EventDef& event, int64_t due_us);
   void Execute(const catalog::EventDef& event, Run* run);
   /// Drops or disables an event after its last execution, unless it has been altered since.
   void Retire(const catalog::EventDef& event);
@@ -69,7 +69,7 @@ class EventScheduler {
   Mutex mutex_;
   ConditionVariable wake_;
   bool stopping_ ABSL_GUARDED_BY(mutex_) = false;
-  Lsn catalog_;  // The catalog LSN that entries_ reflects. Used only by the scheduler thread.
+  Lsn catalog_lsn_;  // The catalog LSN that entries_ reflects. Used only by the scheduler thread.
   /// The wall-clock time of the last Refresh(). Used only by the scheduler thread.
   int64_t refreshed_us_ = 0;
   std::map<std::string, Entry> entries_ ABSL_GUARDED_BY(mutex_);  // Keyed by schema and name.

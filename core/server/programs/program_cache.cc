@@ -9,7 +9,7 @@ constexpr size_t kMaxPrograms = 4096;
 }
 
 template <typename Compile>
-std::shared_ptr<const ProgramCode> ProgramCache::FindOr(uint64_t version, Compile compile) {
+std::shared_ptr<const ProgramCode> ProgramCache::FindOrCompile(uint64_t version, Compile compile) {
   {
     MutexLock lock(mutex_);
     const auto found = by_version_.find(version);
@@ -28,16 +28,16 @@ std::shared_ptr<const ProgramCode> ProgramCache::FindOr(uint64_t version, Compil
 }
 
 std::shared_ptr<const ProgramCode> ProgramCache::Find(const catalog::RoutinePtr& routine) {
-  return FindOr(routine->version, [&] { return CompileRoutine(routine); });
+  return FindOrCompile(routine->version, [&] { return CompileRoutine(routine); });
 }
 
 std::shared_ptr<const ProgramCode> ProgramCache::FindTrigger(const catalog::TableDef& table,
                                                              size_t index) {
-  return FindOr(TriggerVersion(table, index), [&] { return CompileTrigger(table, index); });
+  return FindOrCompile(TriggerVersion(table, index), [&] { return CompileTrigger(table, index); });
 }
 
 std::shared_ptr<const ProgramCode> ProgramCache::FindEvent(const catalog::EventDef& event) {
-  return FindOr(event.version, [&] { return CompileEvent(event); });
+  return FindOrCompile(event.version, [&] { return CompileEvent(event); });
 }
 
 }  // namespace sixfold::server

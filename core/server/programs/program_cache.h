@@ -28,7 +28,7 @@ class ProgramCache {
 
  private:
   template <typename Compile>
-  std::shared_ptr<const ProgramCode> FindOr(uint64_t version, Compile compile);
+  std::shared_ptr<const ProgramCode> FindOrCompile(uint64_t version, Compile compile);
 
   const size_t max_bytes_;
   Mutex mutex_;

@@ -23,7 +23,7 @@ struct Instruction {
     kOperand,        // Stores the operand of CASE in `slot`, without conversion.
     kJump,           // Jumps to `to`.
     kJumpUnless,     // Jumps to `to` unless `statement` evaluates to true.
-    kForgetCursors,  // Closes the range of cursors on entry to their block.
+    kResetCursors,  // Closes the range of cursors on entry to their block.
     kOpen,           // Opens a cursor.
     kFetch,          // Fetches a row from a cursor.
     kClose,          // Closes a cursor.

@@ -13,7 +13,7 @@ using types::Severity;
 
 /// Returns how specifically `value` matches a condition: 3 by error number, 2 by SQLSTATE, 1 by
 /// class, and 0 if it does not match.
-int Closeness(const ConditionValue& value, std::string_view sqlstate, uint32_t number,
+int MatchSpecificity(const ConditionValue& value, std::string_view sqlstate, uint32_t number,
               Severity severity) {
   const std::string_view state_class = sqlstate.substr(0, 2);
   switch (value.type) {
@@ -33,7 +33,7 @@ int Closeness(const ConditionValue& value, std::string_view sqlstate, uint32_t n
 
 }  // namespace
 
-const ProgramRun::Handled* ProgramRun::handled() const {
+const ProgramRun::HandledCondition* ProgramRun::handled() const {
   return running_.empty() ? nullptr : &running_.back()->handled;
 }
 
@@ -49,13 +49,13 @@ ProgramRun::Match ProgramRun::FindHandler(std::string_view sqlstate, uint32_t nu
   for (auto group = static_cast<uint32_t>(groups_.size()); group-- > 0;) {
     if (IsHidden(group)) continue;
     Match best;
-    int closest = 0;
+    int best_specificity = 0;
     for (uint32_t i = 0; i < groups_[group].count; ++i) {
       const HandlerCode& handler = code_.handlers[groups_[group].first + i];
       for (const ConditionValue& value : handler.declaration->conditions) {
-        const int closeness = Closeness(value, sqlstate, number, severity);
-        if (closeness <= closest) continue;
-        closest = closeness;
+        const int specificity = MatchSpecificity(value, sqlstate, number, severity);
+        if (specificity <= best_specificity) continue;
+        best_specificity = specificity;
         best = {&handler, group};
       }
     }
@@ -74,7 +74,7 @@ bool ProgramRun::Handle(const SqlError& error, uint32_t resume) {
   const Match match = FindHandler(error.sqlstate(), error.number(), Severity::kError);
   if (match.handler == nullptr) return false;
   session_.diagnostics().Add(Severity::kError, error);
-  Begin(match, error, Severity::kError, resume);
+  EnterHandler(match, error, Severity::kError, resume);
   return true;
 }
 
@@ -87,17 +87,17 @@ void ProgramRun::HandleWarnings(size_t first, uint32_t resume) {
     const Match match =
         FindHandler(condition.sqlstate, static_cast<uint32_t>(condition.code), condition.severity);
     if (match.handler == nullptr) continue;
-    return Begin(match, condition.AsError(), condition.severity, resume);
+    return EnterHandler(match, condition.AsError(), condition.severity, resume);
   }
 }
 
-void ProgramRun::Begin(const Match& match, SqlError error, Severity severity, uint32_t resume) {
+void ProgramRun::EnterHandler(const Match& match, SqlError error, Severity severity, uint32_t resume) {
   running_.push_back(std::make_unique<RunningHandler>(
       RunningHandler{match.handler,
                      match.group,
                      groups_.size(),
                      resume,
-                     cleared_,
+                     clear_count_,
                      {std::move(error), severity, session_.diagnostics().conditions()}}));
   next_ = match.handler->entry;
 }
@@ -109,7 +109,7 @@ void ProgramRun::EndHandler() {
   groups_.resize(exits ? ended->group + 1 : ended->groups);
   next_ = exits ? ended->handler->leave_to : ended->resume;
   // Remove the handled condition, unless a statement of the handler has already cleared it.
-  if (ended->cleared == cleared_) session_.diagnostics().Clear();
+  if (ended->clear_count == clear_count_) session_.diagnostics().Clear();
 }
 
 }  // namespace sixfold::server

@@ -60,7 +60,7 @@ class StrictAssignment {
   types::Diagnostics& diagnostics_;
 };
 
-bool WantsProgramsVariables(const sql::SelectStatement& select) {
+bool SelectsIntoLocalVariables(const sql::SelectStatement& select) {
   for (const sql::Expression* target : select.query->into.variables) {
     if (target->kind == sql::Expression::Kind::kParameter) return true;
   }
@@ -69,7 +69,7 @@ bool WantsProgramsVariables(const sql::SelectStatement& select) {
 
 }  // namespace
 
-OpenCursor::~OpenCursor() = default;
+CursorState::~CursorState() = default;
 
 Activation::Activation(std::shared_ptr<const ProgramCode> program)
     : code(std::move(program)),
@@ -90,7 +90,7 @@ ProgramRun::~ProgramRun() = default;
 bool ProgramRun::CanSet(uint32_t slot) const {
   const sql::VariableKind kind = code_.program->variables[slot].kind;
   return kind != sql::VariableKind::kOldColumn &&
-         (kind != sql::VariableKind::kNewColumn || !row_is_fixed_);
+         (kind != sql::VariableKind::kNewColumn || !new_row_read_only_);
 }
 
 void ProgramRun::RequireSettable(uint32_t slot) const {
@@ -108,7 +108,7 @@ bool ProgramRun::Execute() {
     session_.CheckInterrupted();
     if (ClearsDiagnostics(instruction)) {
       session_.statement().ClearDiagnostics();
-      ++cleared_;
+      ++clear_count_;
     }
     const size_t known = session_.diagnostics().conditions().size();
     try {
@@ -139,13 +139,13 @@ void ProgramRun::Step(const Instruction& instruction) {
     case Op::kJumpUnless:
       if (!IsTrue(instruction)) next_ = instruction.to;
       return;
-    case Op::kForgetCursors:
+    case Op::kResetCursors:
       for (uint32_t i = 0; i < instruction.count; ++i) {
         activation_.cursors[instruction.slot + i].reset();
       }
       return;
     case Op::kOpen:
-      return OpenCursorOf(sql::As<sql::CursorStatement>(*instruction.statement));
+      return OpenDeclaredCursor(sql::As<sql::CursorStatement>(*instruction.statement));
     case Op::kFetch:
       return Fetch(sql::As<sql::CursorStatement>(*instruction.statement));
     case Op::kClose:
@@ -181,7 +181,7 @@ void ProgramRun::Step(const Instruction& instruction) {
 void ProgramRun::RunStatement(const Instruction& instruction) {
   const sql::Statement& tree = *instruction.statement;
   const auto* select = sql::TryAs<sql::SelectStatement>(&tree);
-  if (select != nullptr && WantsProgramsVariables(*select)) {
+  if (select != nullptr && SelectsIntoLocalVariables(*select)) {
     return RunSelectInto(instruction, *select);
   }
   StatementRequest request;
@@ -276,10 +276,10 @@ void ProgramRun::Store(const sql::Expression& target, const types::Value& value,
 
 // ---- cursors ----
 
-void ProgramRun::OpenCursorOf(const sql::CursorStatement& statement) {
-  std::unique_ptr<OpenCursor>& cursor = activation_.cursors[statement.cursor];
+void ProgramRun::OpenDeclaredCursor(const sql::CursorStatement& statement) {
+  std::unique_ptr<CursorState>& cursor = activation_.cursors[statement.cursor];
   if (cursor != nullptr) throw MakeError(ErrorCode::kSpCursorAlreadyOpen);
-  auto opened = std::make_unique<OpenCursor>();
+  auto opened = std::make_unique<CursorState>();
   opened->rows = std::make_unique<CollectingSink>();
   StatementRequest request;
   request.tree = code_.program->cursors[statement.cursor].query;
@@ -292,7 +292,7 @@ void ProgramRun::OpenCursorOf(const sql::CursorStatement& statement) {
 }
 
 void ProgramRun::Fetch(const sql::CursorStatement& statement) {
-  OpenCursor* cursor = activation_.cursors[statement.cursor].get();
+  CursorState* cursor = activation_.cursors[statement.cursor].get();
   if (cursor == nullptr) throw MakeError(ErrorCode::kSpCursorNotOpen);
   const auto& columns = cursor->rows->columns();
   if (columns.size() != statement.variables.size()) {

@@ -43,10 +43,10 @@ class StatementRunner;
 struct BoundAccount;
 
 /// The materialized rows of an open cursor and the position of the next FETCH.
-struct OpenCursor {
+struct CursorState {
   std::unique_ptr<CollectingSink> rows;
   size_t next = 0;
-  ~OpenCursor();
+  ~CursorState();
 };
 
 /// The state used by one call of a program. It is reused for later calls, because building the
@@ -58,7 +58,7 @@ struct Activation {
   const std::shared_ptr<const ProgramCode> code;
   ProgramFrame frame;
   std::vector<std::unique_ptr<exec::PreparedStatement>> plans;  // Indexed by instruction.
-  std::vector<std::unique_ptr<OpenCursor>> cursors;             // Null for a closed cursor.
+  std::vector<std::unique_ptr<CursorState>> cursors;             // Null for a closed cursor.
   std::unique_ptr<BoundAccount> definer;  // The definer's account; null until first needed.
 };
 
@@ -74,7 +74,7 @@ class ProgramRun {
 
   ProgramFrame& frame() { return activation_.frame; }
   /// Makes the NEW columns read-only, as they are in an AFTER trigger.
-  void FixRow() { row_is_fixed_ = true; }
+  void MakeNewRowReadOnly() { new_row_read_only_ = true; }
   /// Returns true if the variable is assignable, that is, neither an OLD column nor a read-only NEW
   /// column.
   bool CanSet(uint32_t slot) const;
@@ -91,13 +91,13 @@ class ProgramRun {
   size_t conditions_before_return() const { return conditions_before_return_; }
 
   /// The condition that activated a handler.
-  struct Handled {
+  struct HandledCondition {
     SqlError error;
     types::Severity severity;
     std::vector<types::Condition> conditions;  // The diagnostics area on entry to the handler.
   };
   /// Returns the condition of the innermost running handler, or null if no handler is running.
-  const Handled* handled() const;
+  const HandledCondition* handled() const;
 
  private:
   /// The handlers of one block: `count` entries of ProgramCode::handlers, starting at `first`.
@@ -109,8 +109,8 @@ class ProgramRun {
     uint32_t group;    // The group of the handler's block.
     size_t groups;     // The number of groups on entry to the handler.
     uint32_t resume;   // The instruction at which a CONTINUE handler resumes.
-    uint64_t cleared;  // The value of clear_count_ on entry to the handler.
-    Handled handled;
+    uint64_t clear_count;  // The value of clear_count_ on entry to the handler.
+    HandledCondition handled;
   };
 
   void Step(const Instruction& instruction);
@@ -120,7 +120,7 @@ class ProgramRun {
   bool IsTrue(const Instruction& instruction);
   template <typename Use>
   void Evaluate(const Instruction& instruction, Use use);
-  void OpenCursorOf(const sql::CursorStatement& statement);
+  void OpenDeclaredCursor(const sql::CursorStatement& statement);
   void Fetch(const sql::CursorStatement& statement);
   void Store(const sql::Expression& target, const types::Value& value, const types::DataType& type);
   void AssignSlot(uint32_t slot, const types::Value& value, const types::DataType& type);
@@ -135,7 +135,7 @@ class ProgramRun {
   };
   Match FindHandler(std::string_view sqlstate, uint32_t number, types::Severity severity) const;
   bool IsHidden(uint32_t group) const;
-  void Begin(const Match& match, SqlError error, types::Severity severity, uint32_t resume);
+  void EnterHandler(const Match& match, SqlError error, types::Severity severity, uint32_t resume);
   void EndHandler();
 
   StatementRunner& runner_;
@@ -145,10 +145,10 @@ class ProgramRun {
   uint32_t next_ = 0;
   std::vector<Group> groups_;
   std::vector<std::unique_ptr<RunningHandler>> running_;
-  uint64_t cleared_ = 0;  // How many times an instruction has cleared the diagnostics area.
+  uint64_t clear_count_ = 0;  // How many times an instruction has cleared the diagnostics area.
   size_t conditions_before_return_ = 0;
   std::string_view result_name_;
-  bool row_is_fixed_ = false;
+  bool new_row_read_only_ = false;
   const catalog::TableDef* table_ = nullptr;
 };
 

@@ -28,7 +28,7 @@ struct FunctionWithCode final : plan::StoredFunction {
 };
 
 /// Checks the EXECUTE privilege. It is granted by name, so the routine need not exist.
-void RequireToExecute(StatementRunner& runner, RoutineType type, std::string_view schema,
+void RequireExecutePrivilege(StatementRunner& runner, RoutineType type, std::string_view schema,
                       std::string_view name) {
   catalog::RoutineDef named;
   named.type = type;
@@ -47,7 +47,7 @@ std::shared_ptr<const ProgramCode> SessionPrograms::Find(RoutineType type, std::
   Server& server = runner_.server();
   catalog::RoutinePtr routine =
       server.instance().transactions()->catalog().Routine(schema, type, name).definition;
-  if (routine == nullptr) routine = BuiltinRoutine(schema, type, name);
+  if (routine == nullptr) routine = FindBuiltinRoutine(schema, type, name);
   return routine == nullptr ? nullptr : server.program_cache().Find(routine);
 }
 
@@ -56,11 +56,11 @@ std::shared_ptr<const ProgramCode> SessionPrograms::FindToExecute(RoutineType ty
                                                                   std::string_view name) {
   std::shared_ptr<const ProgramCode> code = Find(type, schema, name);
   if (!schema.empty())
-    RequireToExecute(runner_, type, schema, code != nullptr ? code->routine->name : name);
+    RequireExecutePrivilege(runner_, type, schema, code != nullptr ? code->routine->name : name);
   return code;
 }
 
-std::unique_ptr<Activation> SessionPrograms::Take(const std::shared_ptr<const ProgramCode>& code) {
+std::unique_ptr<Activation> SessionPrograms::AcquireActivation(const std::shared_ptr<const ProgramCode>& code) {
   const auto found = idle_.find(code->routine->version);
   if (found == idle_.end() || found->second.empty()) return std::make_unique<Activation>(code);
   std::unique_ptr<Activation> activation = std::move(found->second.back());
@@ -69,8 +69,8 @@ std::unique_ptr<Activation> SessionPrograms::Take(const std::shared_ptr<const Pr
   return activation;
 }
 
-void SessionPrograms::GiveBack(std::unique_ptr<Activation> activation) {
-  for (std::unique_ptr<OpenCursor>& cursor : activation->cursors) cursor.reset();
+void SessionPrograms::ReleaseActivation(std::unique_ptr<Activation> activation) {
+  for (std::unique_ptr<CursorState>& cursor : activation->cursors) cursor.reset();
   if (idle_.size() >= kMaxIdlePrograms) idle_.clear();
   idle_[activation->code->routine->version].push_back(std::move(activation));
 }
@@ -83,13 +83,13 @@ SessionPrograms::ProcedureHold::ProcedureHold(SessionPrograms& programs,
 
 SessionPrograms::ProcedureHold::~ProcedureHold() { programs_.holds_.pop_back(); }
 
-void SessionPrograms::GiveUpHolds() {
+void SessionPrograms::ReleaseProcedureHolds() {
   for (std::unique_ptr<txn::DefinitionHold>& hold : holds_) hold.reset();
 }
 
-const ProgramRun::Handled* SessionPrograms::handled() const {
+const ProgramRun::HandledCondition* SessionPrograms::handled() const {
   for (size_t i = runs_.size(); i-- > 0;) {
-    if (const ProgramRun::Handled* handled = runs_[i]->handled()) return handled;
+    if (const ProgramRun::HandledCondition* handled = runs_[i]->handled()) return handled;
   }
   return nullptr;
 }
@@ -120,7 +120,7 @@ std::shared_ptr<plan::StoredFunction> SessionPrograms::FindFunction(std::string_
 }
 
 void SessionPrograms::RequireExecutable(std::string_view schema, std::string_view function) {
-  RequireToExecute(runner_, RoutineType::kFunction, schema, function);
+  RequireExecutePrivilege(runner_, RoutineType::kFunction, schema, function);
 }
 
 void SessionPrograms::RequireAlterable(const catalog::RoutineDef& routine) {
@@ -133,7 +133,7 @@ types::Value SessionPrograms::CallFunction(const plan::StoredFunction& function,
                                            Arena* arena) {
   RequireStack();
   const auto& code = static_cast<const FunctionWithCode&>(function).code;
-  std::unique_ptr<Activation> activation = Take(code);
+  std::unique_ptr<Activation> activation = AcquireActivation(code);
   Session& session = runner_.session();
   ProgramRun run(runner_, *activation);
   run.set_result_name(function.called_as);
@@ -154,7 +154,7 @@ types::Value SessionPrograms::CallFunction(const plan::StoredFunction& function,
   }
   const types::Value result =
       types::CopyValue(activation->frame.at(code->result_slot()).value, arena);
-  GiveBack(std::move(activation));
+  ReleaseActivation(std::move(activation));
   return result;
 }
 
@@ -169,7 +169,7 @@ CallScope::CallScope(StatementRunner& runner, Activation& activation, ProgramRun
       activation.definer = session_.server().accounts().Definer(routine.definer);
     }
     account_ = routine.definer;
-    other_account_ = true;
+    switched_account_ = true;
     session_.security().SwapAccount(&activation.definer, &account_);
   }
   environment_ = {routine.schema, routine.sql_mode,
@@ -183,7 +183,7 @@ CallScope::~CallScope() {
   programs_.called_.pop_back();
   programs_.runs_.pop_back();
   session_.settings().SwapEnvironment(&environment_);
-  if (other_account_) session_.security().SwapAccount(&activation_.definer, &account_);
+  if (switched_account_) session_.security().SwapAccount(&activation_.definer, &account_);
 }
 
 void CallScope::CheckRecursion(const catalog::RoutineDef& routine) const {
@@ -198,7 +198,7 @@ void CallScope::CheckRecursion(const catalog::RoutineDef& routine) const {
 }
 
 FunctionScope::FunctionScope(StatementRunner& runner)
-    : runner_(runner), before_(runner.session().statement().BeginFunction()) {
+    : runner_(runner), caller_state_(runner.session().statement().BeginFunction()) {
   runner_.bracket().EnterFunction();
   runner_.session().transaction().OpenSavepointLevel();
 }
@@ -207,7 +207,7 @@ FunctionScope::~FunctionScope() {
   // The transaction object still exists even if a deadlock has rolled the transaction back.
   runner_.session().transaction().CloseSavepointLevel();
   runner_.bracket().LeaveFunction();
-  runner_.session().statement().EndFunction(std::move(before_), first_condition_);
+  runner_.session().statement().EndFunction(std::move(caller_state_), first_condition_);
 }
 
 }  // namespace sixfold::server

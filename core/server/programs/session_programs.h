@@ -47,9 +47,9 @@ class SessionPrograms final : public plan::StoredPrograms {
                                                    std::string_view schema, std::string_view name);
 
   /// Returns an Activation for one call of the program, reusing a cached one if possible.
-  std::unique_ptr<Activation> Take(const std::shared_ptr<const ProgramCode>& code);
+  std::unique_ptr<Activation> AcquireActivation(const std::shared_ptr<const ProgramCode>& code);
   /// Closes the cursors of `activation` and caches it for a later call.
-  void GiveBack(std::unique_ptr<Activation> activation);
+  void ReleaseActivation(std::unique_ptr<Activation> activation);
 
   /// Prevents other sessions from altering or dropping a procedure while a CALL runs it outside a
   /// transaction.
@@ -66,13 +66,13 @@ class SessionPrograms final : public plan::StoredPrograms {
   };
   /// Releases the holds of all running procedures. Call this before a statement that may alter or
   /// drop a procedure that the session itself is running.
-  void GiveUpHolds();
+  void ReleaseProcedureHolds();
 
   /// Returns the innermost running program, or null if there is none.
   ProgramRun* running() { return runs_.empty() ? nullptr : runs_.back(); }
   /// Returns the condition of the innermost running handler of any running program, or null if no
   /// handler is running.
-  const ProgramRun::Handled* handled() const;
+  const ProgramRun::HandledCondition* handled() const;
 
  private:
   friend class CallScope;
@@ -104,7 +104,7 @@ class CallScope {
   Session& session_;
   Activation& activation_;
   SessionSettings::Environment environment_;
-  bool other_account_ = false;
+  bool switched_account_ = false;
   std::string account_;
 };
 
@@ -122,7 +122,7 @@ class FunctionScope {
 
  private:
   StatementRunner& runner_;
-  LastStatementInfo before_;
+  LastStatementInfo caller_state_;
   size_t first_condition_ = SIZE_MAX;
 };
 

@@ -20,14 +20,14 @@ TableTriggers::TableTriggers(StatementRunner& runner, const catalog::TableDef& t
 }
 
 TableTriggers::~TableTriggers() {
-  for (Trigger& trigger : triggers_) runner_.programs().GiveBack(std::move(trigger.activation));
+  for (Trigger& trigger : triggers_) runner_.programs().ReleaseActivation(std::move(trigger.activation));
 }
 
 TableTriggers::Trigger TableTriggers::Prepare(size_t index) const {
   const catalog::TriggerDef& definition = table_.triggers[index];
   const std::shared_ptr<const ProgramCode> code =
       runner_.server().program_cache().FindTrigger(table_, index);
-  Trigger trigger{definition.time, definition.event, {}, runner_.programs().Take(code)};
+  Trigger trigger{definition.time, definition.event, {}, runner_.programs().AcquireActivation(code)};
   for (uint32_t slot = 0; slot < code->program->variables.size(); ++slot) {
     const sql::ProgramVariable& variable = code->program->variables[slot];
     const bool is_new = variable.kind == sql::VariableKind::kNewColumn;
@@ -36,10 +36,10 @@ TableTriggers::Trigger TableTriggers::Prepare(size_t index) const {
     if (ordinal < 0) {
       throw MakeError(ErrorCode::kBadFieldError, variable.name, is_new ? "NEW" : "OLD");
     }
-    const bool handed_out =
-        is_new && variable.handed_out && definition.time == TriggerTime::kBefore;
+    const bool is_call_argument =
+        is_new && variable.is_call_argument && definition.time == TriggerTime::kBefore;
     trigger.columns.push_back(
-        {slot, static_cast<uint32_t>(ordinal), is_new, variable.assigned, handed_out});
+        {slot, static_cast<uint32_t>(ordinal), is_new, variable.assigned, is_call_argument});
   }
   return trigger;
 }
@@ -79,14 +79,14 @@ void TableTriggers::RunOne(Trigger& trigger, std::span<const types::Value> old_r
   {
     ProgramRun run(runner_, *trigger.activation);
     run.set_table(table_);
-    if (trigger.time == TriggerTime::kAfter) run.FixRow();
+    if (trigger.time == TriggerTime::kAfter) run.MakeNewRowReadOnly();
     const FunctionScope function_scope(runner_);
     const CallScope scope(runner_, *trigger.activation, run);
     if (!trigger.checked) CheckDefiner(&trigger);
     run.Execute();
   }
   for (const Column& column : trigger.columns) {
-    if (!column.assigned && !column.handed_out) continue;
+    if (!column.assigned && !column.is_call_argument) continue;
     new_row[column.ordinal] = types::CopyValue(frame.at(column.slot).value, arena);
   }
 }

@@ -34,7 +34,7 @@ class TableTriggers final : public plan::RowTriggers {
     uint32_t ordinal;
     bool is_new;
     bool assigned;
-    bool handed_out;  // Passed to a procedure, which may assign to it.
+    bool is_call_argument;  // Passed to a procedure, which may assign to it.
   };
   struct Trigger {
     catalog::TriggerTime time;

@@ -85,10 +85,10 @@ CachedPlan* PlanCache::Find(Session& session, std::string_view text,
   if (const auto found = by_key_.find(key_); found != by_key_.end()) {
     entries_.splice(entries_.begin(), entries_, found->second);
     entry = found->second->get();
-  } else if (const SharedPlans::Answer answer = shared_.Find(key_); answer.plan != nullptr) {
-    entry = Insert(Adopt(*answer.plan));
+  } else if (const SharedPlans::LookupResult lookup = shared_.Find(key_); lookup.plan != nullptr) {
+    entry = Insert(Adopt(*lookup.plan));
     StatusCounters::Add(session.server().monitoring().counters().adopted_plans);
-  } else if (answer.seen_before) {
+  } else if (lookup.seen_before) {
     entry = Insert(Parse(session, text));
   }
   if (entry != nullptr) BindLiterals(session, parameters);
@@ -139,7 +139,7 @@ void PlanCache::Erase(Entries::iterator entry) {
   entries_.erase(entry);
 }
 
-void PlanCache::NoteRun(CachedPlan* entry) {
+void PlanCache::RecordExecution(CachedPlan* entry) {
   if (entry->plan == nullptr) return Erase(by_key_.at(entry->key));
   bytes_ -= entry->bytes;
   entry->bytes = entry->key.size() + entry->source->text.size() +

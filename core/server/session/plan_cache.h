@@ -50,7 +50,7 @@ class PlanCache {
                    std::vector<plan::Parameter>* parameters);
   /// Updates an entry after each execution. Shares a newly built plan, or removes the entry if
   /// planning failed. Then evicts entries, possibly this one, until the cache is within its size.
-  void NoteRun(CachedPlan* entry);
+  void RecordExecution(CachedPlan* entry);
   void Clear();
 
  private:

@@ -30,7 +30,7 @@ using types::DataType;
 using types::TypeId;
 using types::Value;
 
-bool IsExecutors(const sql::Statement& tree) {
+bool IsPlannedByExecutor(const sql::Statement& tree) {
   switch (tree.kind) {
     case Kind::kSelect:
     case Kind::kInsert:
@@ -70,7 +70,7 @@ bool MayBePrepared(const sql::Statement& tree) {
 // Plans the statement. This reads the catalog, so it uses a short transaction unless one is open.
 std::unique_ptr<exec::PreparedStatement> Plan(Session& session, const Prepared& prepared) {
   return WithCatalog(session, [&](txn::CatalogView&) {
-    session.transaction().OnlyPlan();
+    session.transaction().MarkPlanOnly();
     return exec::Prepare(session, *prepared.tree, prepared.text);
   });
 }
@@ -100,7 +100,7 @@ types::DateTime ToDateTime(const protocol::BinaryTemporal& t) {
 }
 
 // Returns true if all fields are in range. As in MySQL, an invalid value is bound as zero.
-bool SaneTemporal(const protocol::BinaryTemporal& t, bool is_time) {
+bool IsValidTemporal(const protocol::BinaryTemporal& t, bool is_time) {
   if (t.minute > 59 || t.second > 59 || t.microsecond > 999999) return false;
   if (is_time) return t.year <= 34;
   if (t.hour > 23) return false;
@@ -122,8 +122,8 @@ void BindText(Session& session, std::string_view bytes, protocol::FieldType fiel
   } else {
     out->type.id = TypeId::kVarchar;
     out->type.collation = connection;
-    const bool ascii_stays = client->charset->IsAsciiBased() && connection->charset->IsAsciiBased();
-    if (client->charset != connection->charset && !(ascii_stays && types::IsAscii(bytes))) {
+    const bool ascii_compatible = client->charset->IsAsciiBased() && connection->charset->IsAsciiBased();
+    if (client->charset != connection->charset && !(ascii_compatible && types::IsAscii(bytes))) {
       std::string converted;
       types::ConvertCharset(bytes, *client->charset, *connection->charset, &converted);
       bytes = arena->Copy(converted);
@@ -166,19 +166,19 @@ void BindOne(Session& session, const protocol::Parameter& p, std::string_view lo
     }
     case PKind::kDate:
       out->type.id = TypeId::kDate;
-      out->value = Value::Date(SaneTemporal(p.temporal, false) ? PackedDate(p.temporal) : 0);
+      out->value = Value::Date(IsValidTemporal(p.temporal, false) ? PackedDate(p.temporal) : 0);
       return;
     case PKind::kDatetime:
       out->type.id = TypeId::kDatetime;
       out->type.scale = p.temporal.microsecond != 0 ? 6 : 0;
       out->value = Value::Datetime(
-          SaneTemporal(p.temporal, false) ? types::PackDatetime(ToDateTime(p.temporal)) : 0);
+          IsValidTemporal(p.temporal, false) ? types::PackDatetime(ToDateTime(p.temporal)) : 0);
       return;
     case PKind::kTime: {
       out->type.id = TypeId::kTime;
       out->type.scale = p.temporal.microsecond != 0 ? 6 : 0;
       int64_t micros = 0;
-      if (SaneTemporal(p.temporal, true)) {
+      if (IsValidTemporal(p.temporal, true)) {
         micros = ((int64_t{p.temporal.year} * 24 + p.temporal.hour) * 60 + p.temporal.minute) * 60 +
                  p.temporal.second;
         micros = micros * types::kMicrosPerSecond + p.temporal.microsecond;
@@ -214,7 +214,7 @@ void ParseAndPlan(Session& session, Prepared* prepared) {
   if (!MayBePrepared(*prepared->tree)) throw MakeError(ErrorCode::kUnsupportedPs);
   // Throws ER_NO_DB_ERROR (1046) if a table has no database.
   TablesChangedBy(session, *prepared->tree);
-  if (IsExecutors(*prepared->tree)) {
+  if (IsPlannedByExecutor(*prepared->tree)) {
     prepared->plan = Plan(session, *prepared);
     prepared->parameter_count = prepared->plan->parameter_count();
   }
@@ -225,14 +225,14 @@ void ParseAndPlan(Session& session, Prepared* prepared) {
 Prepared::Prepared() = default;
 Prepared::~Prepared() = default;
 
-void Prepared::ForgetLongData() {
+void Prepared::ClearLongData() {
   has_long_data.assign(parameter_count, false);
   long_data.clear();  // Assigning empty strings would keep their capacity.
   long_data.resize(parameter_count);
   long_data_refused = false;
 }
 
-std::string_view WithoutEdges(std::string_view text) {
+std::string_view TrimStatement(std::string_view text) {
   constexpr std::string_view kSpace = " \t\n\v\f\r";
   text.remove_prefix(std::min(text.find_first_not_of(kSpace), text.size()));
   while (!text.empty() &&
@@ -244,27 +244,27 @@ std::string_view WithoutEdges(std::string_view text) {
 
 std::unique_ptr<Prepared> PrepareText(Session& session, std::string_view text) {
   auto prepared = std::make_unique<Prepared>();
-  prepared->text = WithoutEdges(text);
+  prepared->text = TrimStatement(text);
   prepared->schema = session.current_schema();
   prepared->sql_mode = session.sql_mode();
   ParseAndPlan(session, prepared.get());
   if (prepared->plan != nullptr) prepared->plan->RequirePrivileges(session);
-  WarnOfSyntax(session, *prepared->tree);
-  prepared->ForgetLongData();
+  WarnAboutSyntax(session, *prepared->tree);
+  prepared->ClearLongData();
   if (!session.limits().HasRoom()) throw session.limits().OutOfMemoryError();
   return prepared;
 }
 
 void CompletePrepared(Session& session, Prepared* prepared) {
   if (prepared->tree != nullptr) return;
-  struct Then {
+  struct EnvironmentScope {
     Session& session;
     SessionSettings::Environment environment;
-    Then(Session& s, const Prepared& p) : session(s), environment{p.schema, p.sql_mode} {
+    EnvironmentScope(Session& s, const Prepared& p) : session(s), environment{p.schema, p.sql_mode} {
       session.settings().SwapEnvironment(&environment);
     }
-    ~Then() { session.settings().SwapEnvironment(&environment); }
-  } then{session, *prepared};
+    ~EnvironmentScope() { session.settings().SwapEnvironment(&environment); }
+  } scope{session, *prepared};
   const uint32_t parameters = prepared->parameter_count;
   try {
     ParseAndPlan(session, prepared);
@@ -273,23 +273,23 @@ void CompletePrepared(Session& session, Prepared* prepared) {
     prepared->parameter_count = parameters;
     throw;
   }
-  if (prepared->parameter_count != parameters) prepared->ForgetLongData();
+  if (prepared->parameter_count != parameters) prepared->ClearLongData();
 }
 
 RunningStatement::RunningStatement(Session& session, Prepared& prepared)
     : session_(session),
       prepared_(prepared),
-      elsewhere_(prepared.schema != session.current_schema() &&
+      switches_schema_(prepared.schema != session.current_schema() &&
                  prepared.tree->kind != sql::Statement::Kind::kDropDatabase) {
   prepared_.running = true;
-  if (!elsewhere_) return;
+  if (!switches_schema_) return;
   schema_ = prepared.schema;
   session_.settings().SwapSchema(&schema_);
 }
 
 RunningStatement::~RunningStatement() {
   prepared_.running = false;
-  if (elsewhere_) session_.settings().SwapSchema(&schema_);
+  if (switches_schema_) session_.settings().SwapSchema(&schema_);
 }
 
 void BindParameters(Session& session, const Prepared& prepared,
@@ -306,25 +306,25 @@ void BindParameters(Session& session, const Prepared& prepared,
 
 PreparedStatements::~PreparedStatements() { Clear(); }
 
-void PreparedStatements::RequireRoom(uint64_t most) const {
-  if (open_.load() >= most) throw MakeError(ErrorCode::kMaxPreparedStmtCountReached, most);
+void PreparedStatements::RequireRoom(uint64_t limit) const {
+  if (open_.load() >= limit) throw MakeError(ErrorCode::kMaxPreparedStmtCountReached, limit);
 }
 
-void PreparedStatements::NoteOpened(std::string_view name, Prepared* prepared) {
+void PreparedStatements::RecordOpened(std::string_view name, Prepared* prepared) {
   open_.fetch_add(1);
   prepared->instance = ++last_instance_;
   std::string without_passwords;
   std::string_view text = prepared->text;
   if (prepared->plan == nullptr)  // Statements that have a plan contain no passwords.
     text = without_passwords = LoggedText(text, {}, prepared->sql_mode);
-  PreparedFigures figures{prepared->id, std::string(name),
-                          std::string(BeginningOf(text, StatementHistory::kMaxTextBytes))};
+  PreparedStatementInfo statistics{prepared->id, std::string(name),
+                          std::string(TruncateUtf8(text, StatementHistory::kMaxTextBytes))};
   session_.activity().WithHistory([&](StatementHistory& history) {
-    history.prepared().emplace(prepared->instance, std::move(figures));
+    history.prepared().emplace(prepared->instance, std::move(statistics));
   });
 }
 
-void PreparedStatements::NoteClosed(const Prepared& prepared) {
+void PreparedStatements::RecordClosed(const Prepared& prepared) {
   open_.fetch_sub(1);
   session_.activity().WithHistory(
       [&](StatementHistory& history) { history.prepared().erase(prepared.instance); });
@@ -332,7 +332,7 @@ void PreparedStatements::NoteClosed(const Prepared& prepared) {
 
 Prepared& PreparedStatements::Add(std::unique_ptr<Prepared> prepared) {
   prepared->id = next_id_++;
-  NoteOpened("", prepared.get());
+  RecordOpened("", prepared.get());
   Prepared& added = *prepared;
   by_id_.emplace(added.id, std::move(prepared));
   return added;
@@ -346,12 +346,12 @@ Prepared* PreparedStatements::Find(uint32_t id) {
 bool PreparedStatements::Close(uint32_t id) {
   const auto closed = by_id_.extract(id);
   if (closed.empty()) return false;
-  NoteClosed(*closed.mapped());
+  RecordClosed(*closed.mapped());
   return true;
 }
 
 void PreparedStatements::PutNamed(std::string_view name, std::unique_ptr<Prepared> prepared) {
-  NoteOpened(name, prepared.get());
+  RecordOpened(name, prepared.get());
   const bool is_new = by_name_.emplace(LowerName(name), std::move(prepared)).second;
   CHECK(is_new);
 }
@@ -384,7 +384,7 @@ bool PreparedStatements::CloseNamed(std::string_view name) {
   const auto found = by_name_.find(LowerName(name));
   if (found == by_name_.end()) return false;
   if (found->second->running) throw MakeError(ErrorCode::kPsNoRecursion);
-  NoteClosed(*found->second);
+  RecordClosed(*found->second);
   by_name_.erase(found);
   return true;
 }
@@ -396,7 +396,7 @@ void PreparedStatements::Clear() {
   by_name_.clear();
 }
 
-bool PreparedStatements::IsBound() const {
+bool PreparedStatements::HasCursorOrLongData() const {
   return std::any_of(by_id_.begin(), by_id_.end(), [](const auto& entry) {
     const Prepared& prepared = *entry.second;
     return prepared.cursor != nullptr ||
@@ -424,7 +424,7 @@ void PreparedStatements::Restore(const SessionState& state) {
     prepared->sql_mode = saved.sql_mode;
     prepared->parameter_count = saved.parameter_count;
     prepared->parameter_types = saved.parameter_types;
-    prepared->ForgetLongData();
+    prepared->ClearLongData();
     if (saved.id == 0) {
       if (FindNamed(saved.name) == nullptr) PutNamed(saved.name, std::move(prepared));
     } else if (!by_id_.contains(saved.id)) {

@@ -56,7 +56,7 @@ struct Prepared {
   bool running = false;  // True during execution, when it must not be executed again or replaced.
 
   /// Discards all long data and frees its memory.
-  void ForgetLongData();
+  void ClearLongData();
 
   /// Returns the slot of `plan`, or an empty slot if the statement has no plan.
   PlanSlot slot() {
@@ -66,7 +66,7 @@ struct Prepared {
 
 /// Returns `text` without leading whitespace and without trailing whitespace and semicolons. Error
 /// messages and the process list show statements in this form.
-std::string_view WithoutEdges(std::string_view text);
+std::string_view TrimStatement(std::string_view text);
 
 /// Parses and plans a statement and checks its privileges. Throws SqlError, and in particular
 /// ER_UNSUPPORTED_PS (1295) for a statement that cannot be prepared.
@@ -94,7 +94,7 @@ class RunningStatement {
  private:
   Session& session_;
   Prepared& prepared_;
-  const bool elsewhere_;
+  const bool switches_schema_;
   std::string schema_;  // The session's own database, if it had to be switched.
 };
 
@@ -111,7 +111,7 @@ class PreparedStatements {
 
   /// Throws ER_MAX_PREPARED_STMT_COUNT_REACHED (1461) if all sessions together have `limit` or more
   /// prepared statements.
-  void RequireRoom(uint64_t most) const;
+  void RequireRoom(uint64_t limit) const;
   /// Stores a statement of the binary protocol, assigns its ID and returns it.
   Prepared& Add(std::unique_ptr<Prepared> prepared);
   /// Returns the statement with this ID, or null.
@@ -137,7 +137,7 @@ class PreparedStatements {
 
   /// Returns true if a statement has an open cursor or long data. Save() does not store these, so
   /// the session cannot migrate.
-  bool IsBound() const;
+  bool HasCursorOrLongData() const;
   /// Adds all statements to `state`, for migration to another process.
   void Save(SessionState* state) const;
   /// Recreates the statements of a migrated session. They are parsed when they are first used.
@@ -145,8 +145,8 @@ class PreparedStatements {
 
  private:
   /// Adds a statement to the global count and to performance_schema.
-  void NoteOpened(std::string_view name, Prepared* prepared);
-  void NoteClosed(const Prepared& prepared);
+  void RecordOpened(std::string_view name, Prepared* prepared);
+  void RecordClosed(const Prepared& prepared);
 
   Session& session_;
   std::atomic<uint64_t>& open_;

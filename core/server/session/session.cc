@@ -66,14 +66,14 @@ void Session::SetAccount(std::string account) {
 }
 
 void Session::FlushAccountStatistics() {
-  const SumsByEvent sums = activity_.TakeStatementSums();
+  const StatsByEvent stats = activity_.TakeStatementStats();
   // During COM_CHANGE_USER, `security_` already has the name of the next user.
   const std::string previous_user = activity_.user();
   if (!previous_user.empty()) {
-    server_.monitoring().past_waits().Add({previous_user, host()}, activity_.waits().sums());
-    server_.monitoring().past_statements().AddSession({previous_user, host()}, sums);
+    server_.monitoring().past_waits().Add({previous_user, host()}, activity_.waits().stats());
+    server_.monitoring().past_statements().AddSession({previous_user, host()}, stats);
   }
-  activity_.waits().Forget();
+  activity_.waits().Reset();
 }
 
 void Session::SetSchema(std::string schema, const types::Collation* collation) {
@@ -137,7 +137,7 @@ txn::Transaction& Session::OpenTransaction(bool explicitly) {
     };
     options.table_locks = resources_.table_locks();
     options.killed = activity_.killed_flag();
-    options.waiting = activity_.waits().note();
+    options.waiting = activity_.waits().wait_reason();
     options.autocommit = !explicitly;
     options.progress = server_.state().worker_progress();
     options.work = &statement_.work();
@@ -149,9 +149,9 @@ txn::Transaction& Session::OpenTransaction(bool explicitly) {
   return transaction_state_.PrepareForStatement(explicitly);
 }
 
-txn::LockPatience Session::MetadataLockWaitOptions() {
+txn::LockWaitOptions Session::MetadataLockWaitOptions() {
   return {txn::LockWait::kWait, UnsignedVariable("lock_wait_timeout") * 1000,
-          activity_.killed_flag(), activity_.waits().note()};
+          activity_.killed_flag(), activity_.waits().wait_reason()};
 }
 
 void Session::CheckKilledOrTimedOut() {
@@ -168,7 +168,7 @@ void Session::RecordFinishedStatement(std::string_view text, uint64_t prepared,
   const FinishedStatement& finished =
       activity_.RecordFinished(text, settings_.schema(), prepared, run, statement_.diagnostics());
   PastStatements& past = server_.monitoring().past_statements();
-  if (past.lists()) past.List({id_.value(), finished});
+  if (past.long_history_enabled()) past.AddToLongHistory({id_.value(), finished});
 }
 
 uint16_t Session::StatusFlags() const {
@@ -222,9 +222,9 @@ void Session::RequirePrivilege(std::string_view privilege, std::string_view sche
   server_.accounts().Require(*this, privilege, schema, table, column);
 }
 
-void Session::RequireSight(std::string_view command, std::string_view schema,
+void Session::RequireTableVisible(std::string_view command, std::string_view schema,
                            std::string_view table) {
-  server_.accounts().RequireSight(*this, command, schema, table);
+  server_.accounts().RequireTableVisible(*this, command, schema, table);
 }
 
 void Session::RequireToLockRows(std::string_view schema, std::string_view table) {
@@ -249,8 +249,8 @@ txn::Transaction& Session::transaction() {
 }
 
 void Session::CheckInterrupted() {
-  NoteLongWork();
-  if (txn::Transaction* open = transaction_state_.current(); open != nullptr) open->EndOldReads();
+  ReportLongWork();
+  if (txn::Transaction* open = transaction_state_.current(); open != nullptr) open->ReleaseExpiredViews();
   CheckKilledOrTimedOut();
   CountWork();  // This checks the memory limit if the session has grown.
 }
@@ -282,7 +282,7 @@ std::string Session::ReadLocalInfile(std::string_view name, bool first) {
   return local_infile_reader_(name, first);
 }
 
-uint64_t Session::IdForNull() const {
+uint64_t Session::AutoIsNullId() const {
   return statement_.null_is_last_id() && settings_.Variable(vars::SqlAutoIsNull()).integer != 0
              ? statement_.last_insert_id()
              : 0;

@@ -33,7 +33,7 @@
 #include "core/server/session/user_variables.h"
 
 namespace sixfold::txn {
-struct LockPatience;
+struct LockWaitOptions;
 }
 
 namespace sixfold::server {
@@ -106,7 +106,7 @@ class Session final : public plan::SessionContext {
   /// and when autocommit is off: the transaction then stays open after the statement.
   txn::Transaction& OpenTransaction(bool explicitly);
   /// Returns the timeout and kill flag for a metadata lock that is taken outside a transaction.
-  txn::LockPatience MetadataLockWaitOptions();
+  txn::LockWaitOptions MetadataLockWaitOptions();
   /// Throws ER_QUERY_INTERRUPTED (1317) or ER_QUERY_TIMEOUT (3024). Unlike CheckInterrupted(), it
   /// may be called in the middle of a batch of rows.
   void CheckKilledOrTimedOut();
@@ -161,7 +161,7 @@ class Session final : public plan::SessionContext {
     statement_.set_last_insert_id(value);
     statement_.set_null_is_last_id(value != 0);
   }
-  uint64_t IdForNull() const override;
+  uint64_t AutoIsNullId() const override;
   int64_t row_count() const override { return statement_.row_count(); }
   uint64_t found_rows() const override { return statement_.found_rows(); }
   void set_found_rows(uint64_t value) override { statement_.set_found_rows(value); }
@@ -170,7 +170,7 @@ class Session final : public plan::SessionContext {
                         std::string_view column) override;
   void RequireColumns(std::string_view privilege, std::string_view schema, std::string_view table,
                       const std::set<std::string, std::less<>>& columns, bool wildcard) override;
-  void RequireSight(std::string_view command, std::string_view schema,
+  void RequireTableVisible(std::string_view command, std::string_view schema,
                     std::string_view table) override;
   void RequireToLockRows(std::string_view schema, std::string_view table) override;
   void RequireOnSchemas(std::string_view privilege, std::string_view pattern) override;

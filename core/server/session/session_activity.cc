@@ -57,11 +57,11 @@ const char* StageOf(std::string_view statement) {
 /// max_error_count prevented it from being stored.
 void RecordStatementError(const std::vector<types::Condition>& conditions,
                           FinishedStatement* statement) {
-  const bool kept = !conditions.empty() && conditions.back().severity == types::Severity::kError;
-  const SqlError error = kept ? conditions.back().AsError() : MakeError(ErrorCode::kUnknownError);
+  const bool stored = !conditions.empty() && conditions.back().severity == types::Severity::kError;
+  const SqlError error = stored ? conditions.back().AsError() : MakeError(ErrorCode::kUnknownError);
   statement->error = error.number();
   statement->sqlstate = error.sqlstate();
-  statement->message = BeginningOf(error.message(), kMaxErrorBytes);
+  statement->message = TruncateUtf8(error.message(), kMaxErrorBytes);
 }
 
 }  // namespace
@@ -172,7 +172,7 @@ const FinishedStatement& SessionActivity::RecordFinished(std::string_view text,
   finished_.event_id = ++finished_count_;
   finished_.event = running_event();
   finished_.prepared = prepared;
-  finished_.text.assign(BeginningOf(text, StatementHistory::kMaxTextBytes));
+  finished_.text.assign(TruncateUtf8(text, StatementHistory::kMaxTextBytes));
   finished_.schema.assign(schema);
   finished_.run = run;
   finished_.error = 0;
@@ -184,12 +184,12 @@ void SessionActivity::PublishFinished() {
   if (finished_.event_id != 0) history_.Add(&finished_);
 }
 
-SumsByEvent SessionActivity::TakeStatementSums() {
-  SumsByEvent sums;
+StatsByEvent SessionActivity::TakeStatementStats() {
+  StatsByEvent stats;
   MutexLock lock(mutex_);
   PublishFinished();
-  sums.swap(history_.sums());
-  return sums;
+  stats.swap(history_.stats());
+  return stats;
 }
 
 void SessionActivity::BeginTransaction(int64_t start_us, TransactionTraits traits) {

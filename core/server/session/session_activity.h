@@ -113,7 +113,7 @@ class SessionActivity {
 
   /// Discards a pending KILL QUERY. A pending KILL CONNECTION remains.
   void ClearQueryKill();
-  void set_waits_for(txn::WaitFor what) { waits_.note()->store(what, std::memory_order_relaxed); }
+  void set_waits_for(txn::WaitFor what) { waits_.wait_reason()->store(what, std::memory_order_relaxed); }
 
   /// Shows the client's user name, address and TLS parameters in the process list.
   void SetClient(const SecurityContext& security);
@@ -137,7 +137,7 @@ class SessionActivity {
                                           uint64_t prepared, const StatementRun& run,
                                           const types::Diagnostics& diagnostics);
   /// Returns the totals of all finished statements, and resets them.
-  SumsByEvent TakeStatementSums();
+  StatsByEvent TakeStatementStats();
 
   /// Shows a transaction that started at `start_us`, in microseconds since the Unix epoch.
   void BeginTransaction(int64_t start_us, TransactionTraits traits);

@@ -36,13 +36,13 @@ const types::Collation& RequireCollation(std::string_view name) {
   return *collation;
 }
 
-VariableValue Named(std::string_view text) {
+VariableValue TextValue(std::string_view text) {
   VariableValue value;
   value.text = text;
   return value;
 }
 
-VariableValue Whole(uint64_t number) {
+VariableValue IntegerValue(uint64_t number) {
   VariableValue value;
   value.integer = static_cast<int64_t>(number);
   return value;
@@ -138,7 +138,7 @@ const std::string& SessionSettings::PlanVariables(plan::SessionContext& session)
   PutFixed(&plan_variables_, Variable(vars::GroupConcatMaxLen()).integer);
   PutFixed(&plan_variables_, Variable(vars::SqlAutoIsNull()).integer);
   PutLengthPrefixed(&plan_variables_, time_zone_);
-  plan_variables_.push_back(static_cast<char>(plan::PushesConditionsDown(session)));
+  plan_variables_.push_back(static_cast<char>(plan::IsConditionPushdownEnabled(session)));
   return plan_variables_;
 }
 
@@ -153,9 +153,9 @@ void SessionSettings::SetClientCollation(uint16_t id) {
   results_collation_ = collation;
   for (VariableIndex index :
        {vars::CharacterSetClient(), vars::CharacterSetConnection(), vars::CharacterSetResults()}) {
-    variables_.Set(index, Named(collation->charset->name));
+    variables_.Set(index, TextValue(collation->charset->name));
   }
-  variables_.Set(vars::CollationConnection(), Named(collation->name));
+  variables_.Set(vars::CollationConnection(), TextValue(collation->name));
 }
 
 void SessionSettings::SetNames(std::string_view charset_name, std::string_view collation_name) {
@@ -208,20 +208,20 @@ void SessionSettings::SwapEnvironment(Environment* environment) {
   std::swap(schema_, environment->schema);
   if (environment->sql_mode != sql_mode_) {
     std::swap(sql_mode_, environment->sql_mode);
-    variables_.Set(vars::SqlMode(), Whole(sql_mode_));
+    variables_.Set(vars::SqlMode(), IntegerValue(sql_mode_));
     plan_variables_.clear();
   }
   const types::Collation* collation = environment->connection_collation;
   environment->connection_collation = connection_collation_;
   if (collation == nullptr || collation == connection_collation_) return;
   connection_collation_ = collation;
-  variables_.Set(vars::CollationConnection(), Named(collation->name));
-  variables_.Set(vars::CharacterSetConnection(), Named(collation->charset->name));
+  variables_.Set(vars::CollationConnection(), TextValue(collation->name));
+  variables_.Set(vars::CharacterSetConnection(), TextValue(collation->charset->name));
   plan_variables_.clear();
 }
 
 void SessionSettings::ApplyVariable(VariableIndex index, VariableValue value) {
-  index = NewestName(index);
+  index = CanonicalVariable(index);
   if (index == vars::CharacterSetClient() || index == vars::CharacterSetResults() ||
       index == vars::CharacterSetConnection() || index == vars::CharacterSetDatabase() ||
       index == vars::CharacterSetServer() || index == vars::CharacterSetFilesystem()) {
@@ -240,13 +240,13 @@ void SessionSettings::ApplyVariable(VariableIndex index, VariableValue value) {
     if (index == vars::CharacterSetResults()) results_collation_ = collation;
     if (index == vars::CharacterSetConnection()) {
       connection_collation_ = collation;
-      variables_.Set(vars::CollationConnection(), Named(collation->name));
+      variables_.Set(vars::CollationConnection(), TextValue(collation->name));
     }
     if (index == vars::CharacterSetDatabase()) {
-      variables_.Set(vars::CollationDatabase(), Named(collation->name));
+      variables_.Set(vars::CollationDatabase(), TextValue(collation->name));
     }
     if (index == vars::CharacterSetServer()) {
-      variables_.Set(vars::CollationServer(), Named(collation->name));
+      variables_.Set(vars::CollationServer(), TextValue(collation->name));
     }
   } else if (index == vars::CollationConnection() || index == vars::CollationDatabase() ||
              index == vars::CollationServer()) {
@@ -254,11 +254,11 @@ void SessionSettings::ApplyVariable(VariableIndex index, VariableValue value) {
     value.text = collation.name;
     if (index == vars::CollationConnection()) {
       connection_collation_ = &collation;
-      variables_.Set(vars::CharacterSetConnection(), Named(collation.charset->name));
+      variables_.Set(vars::CharacterSetConnection(), TextValue(collation.charset->name));
     } else if (index == vars::CollationDatabase()) {
-      variables_.Set(vars::CharacterSetDatabase(), Named(collation.charset->name));
+      variables_.Set(vars::CharacterSetDatabase(), TextValue(collation.charset->name));
     } else {
-      variables_.Set(vars::CharacterSetServer(), Named(collation.charset->name));
+      variables_.Set(vars::CharacterSetServer(), TextValue(collation.charset->name));
     }
   } else if (index == vars::SqlMode()) {
     const auto mode = types::SqlModeFromNumber(static_cast<uint64_t>(value.integer));
@@ -271,7 +271,7 @@ void SessionSettings::ApplyVariable(VariableIndex index, VariableValue value) {
   } else if (index == vars::TimeZone()) {
     ValidateTimeZone(value.text);
   } else if (index == vars::MaxJoinSize()) {
-    variables_.Set(vars::SqlBigSelects(), BigSelectsBeside(value));
+    variables_.Set(vars::SqlBigSelects(), SqlBigSelectsFor(value));
   }
   variables_.Set(index, std::move(value));
   CacheVariable(index);
@@ -292,17 +292,17 @@ void SessionSettings::TrackVariable(VariableIndex index) {
 VariableValue SessionSettings::CurrentValue(VariableIndex index, bool global) const {
   if (index == vars::ReadOnly() || index == vars::SuperReadOnly() ||
       index == vars::InnodbReadOnly()) {
-    if (!instance_.is_writer()) return Whole(1);
+    if (!instance_.is_writer()) return IntegerValue(1);
     return globals_.Get(index);
   }
-  index = NewestName(index);
+  index = CanonicalVariable(index);
   if (global) return globals_.Get(index);
   if (!AllVariables()[index].has_session()) return globals_.Get(index);
   if (index == vars::LastInsertId() || index == vars::Identity())
-    return Whole(statement_.last_insert_id());
-  if (index == vars::PseudoThreadId()) return Whole(id_.value());
-  if (index == vars::WarningCount()) return Whole(statement_.previous_warning_count());
-  if (index == vars::ErrorCount()) return Whole(statement_.previous_error_count());
+    return IntegerValue(statement_.last_insert_id());
+  if (index == vars::PseudoThreadId()) return IntegerValue(id_.value());
+  if (index == vars::WarningCount()) return IntegerValue(statement_.previous_warning_count());
+  if (index == vars::ErrorCount()) return IntegerValue(statement_.previous_error_count());
   if (index == vars::Timestamp()) {
     VariableValue value;
     value.real = static_cast<double>(statement_.time_us()) / 1e6;
@@ -348,10 +348,10 @@ Value SessionSettings::SystemVariable(std::string_view name, plan::VariableScope
     case VariableType::kString:
       break;
   }
-  constexpr uint32_t kLongestText = 65535 / 3;
+  constexpr uint32_t kMaxTextLength = 65535 / 3;
   type->id = TypeId::kVarchar;
   type->collation = &types::kUtf8mb3Collation;
-  type->length = kLongestText;
+  type->length = kMaxTextLength;
   if (value.null) return Value::Null();
   const std::string text = VariableText(def, value);
   return Value::String(arena->Copy(text));

@@ -10,7 +10,7 @@ constexpr size_t kMaxSeen = 1024;
 
 }  // namespace
 
-SharedPlans::Answer SharedPlans::Find(std::string_view key) {
+SharedPlans::LookupResult SharedPlans::Find(std::string_view key) {
   const uint64_t hash = Checksum64(key);
   Shard& shard = shards_[hash % kShards];
   MutexLock lock(shard.mutex);

@@ -53,12 +53,12 @@ class SharedPlans {
   explicit SharedPlans(size_t max_bytes = SIZE_MAX) : max_shard_bytes_(max_bytes / kShards) {}
 
   /// Holds the result of Find().
-  struct Answer {
+  struct LookupResult {
     std::shared_ptr<const SharedPlan> plan;  // Null if no plan is cached.
     bool seen_before = false;                // True if the key was recently looked up before.
   };
   /// Looks up the plan for `key`. On a miss, remembers that the key has been seen.
-  Answer Find(std::string_view key);
+  LookupResult Find(std::string_view key);
   /// Replaces the plan of the key. Ignores a plan that is larger than a shard may be.
   void Put(std::string_view key, std::shared_ptr<const SharedPlan> plan);
   size_t size() const;

@@ -15,7 +15,7 @@ std::shared_ptr<const SharedPlan> NamedPlan(std::string text) {
   return plan;
 }
 
-TEST(SharedPlans, SaysWhetherAKeyWasAskedForBefore) {
+TEST(SharedPlans, ReportsWhetherKeyWasSeenBefore) {
   SharedPlans plans;
   EXPECT_FALSE(plans.Find("a").seen_before);
   EXPECT_TRUE(plans.Find("a").seen_before);
@@ -23,7 +23,7 @@ TEST(SharedPlans, SaysWhetherAKeyWasAskedForBefore) {
   EXPECT_EQ(plans.Find("a").plan, nullptr);
 }
 
-TEST(SharedPlans, ANewerPlanTakesThePlace) {
+TEST(SharedPlans, PutReplacesExistingPlan) {
   SharedPlans plans;
   plans.Put("a", NamedPlan("old"));
   const auto old = plans.Find("a").plan;
@@ -33,19 +33,19 @@ TEST(SharedPlans, ANewerPlanTakesThePlace) {
   EXPECT_EQ(plans.size(), 1u);
 }
 
-TEST(SharedPlans, TheLeastRecentlyUsedGoesFirst) {
+TEST(SharedPlans, EvictsLeastRecentlyUsed) {
   SharedPlans plans;
   plans.Put("kept", NamedPlan("kept"));
-  const size_t most = SharedPlans::kShards * SharedPlans::kPlansPerShard;
-  for (size_t i = 0; i < 4 * most; ++i) {
+  const size_t capacity = SharedPlans::kShards * SharedPlans::kPlansPerShard;
+  for (size_t i = 0; i < 4 * capacity; ++i) {
     plans.Put(std::to_string(i), NamedPlan("x"));
     ASSERT_NE(plans.Find("kept").plan, nullptr) << i;
   }
-  EXPECT_EQ(plans.size(), most);
+  EXPECT_EQ(plans.size(), capacity);
   EXPECT_EQ(plans.Find("0").plan, nullptr);
 }
 
-TEST(SharedPlans, StaysWithinItsBytes) {
+TEST(SharedPlans, RespectsByteLimit) {
   SharedPlans plans(/*max_bytes=*/SharedPlans::kShards * 100);
   const auto plan_of = [](size_t bytes) {
     auto plan = std::make_shared<SharedPlan>();
@@ -58,7 +58,7 @@ TEST(SharedPlans, StaysWithinItsBytes) {
   EXPECT_EQ(plans.size(), 2 * SharedPlans::kShards);
 }
 
-TEST(SharedPlans, ThreadsFindWhatOthersPut) {
+TEST(SharedPlans, ConcurrentFindAndPut) {
   SharedPlans plans;
   std::vector<std::thread> threads;
   for (int t = 0; t < 4; ++t) {

@@ -58,16 +58,16 @@ void UserVariables::Clear() {
   slots_.clear();
 }
 
-std::map<std::string, std::optional<std::string>> UserVariables::Texts() const {
-  std::map<std::string, std::optional<std::string>> texts;
+std::map<std::string, std::optional<std::string>> UserVariables::CopyAsStrings() const {
+  std::map<std::string, std::optional<std::string>> strings;
   Arena arena;
   MutexLock lock(mutex_);
   for (const auto& [name, slot] : slots_) {
-    std::optional<std::string>& text = texts[name];
+    std::optional<std::string>& text = strings[name];
     if (slot.value.is_null()) continue;
-    text = BeginningOf(types::ToText(slot.value, slot.type, {.arena = &arena}), kMaxValueBytes);
+    text = TruncateUtf8(types::ToText(slot.value, slot.type, {.arena = &arena}), kMaxValueBytes);
   }
-  return texts;
+  return strings;
 }
 
 }  // namespace sixfold::server

@@ -40,7 +40,7 @@ class UserVariables {
   const std::map<std::string, Slot>& all() const ABSL_NO_THREAD_SAFETY_ANALYSIS { return slots_; }
   /// Returns the first 64 KiB of each value as text, by variable name. NULL is returned as nullopt.
   /// Thread-safe.
-  std::map<std::string, std::optional<std::string>> Texts() const;
+  std::map<std::string, std::optional<std::string>> CopyAsStrings() const;
 
  private:
   mutable Mutex mutex_;  // Held to change slots_, and by other threads to read it.

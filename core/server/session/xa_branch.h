@@ -40,16 +40,16 @@ class XaBranch {
   State state() const { return state_; }
   void set_state(State state) { state_ = state; }
   /// Keeps the destructor from releasing the XID, after XA PREPARE has taken responsibility for it.
-  void LeaveName() { owns_name_ = false; }
+  void DisownXid() { owns_xid_ = false; }
   /// Returns true while statements run in the branch's transaction.
   bool has_transaction() const { return state_ != State::kPrepared; }
 
   /// Records that the server has rolled back the branch's transaction because of the error
   /// `reason`.
-  void NoteRollback(ErrorCode reason);
+  void RecordRollback(ErrorCode reason);
   /// Does nothing unless the transaction has been rolled back. In that case, enters ROLLBACK ONLY
   /// and throws ER_XA_RBTIMEOUT (1613), ER_XA_RBDEADLOCK (1614) or ER_XA_RBROLLBACK (1402).
-  void RequireWhole();
+  void RequireNotRolledBack();
   /// Throws ER_XAER_RMFAIL (1399) with the name of the current state.
   [[noreturn]] void ThrowWrongState() const;
 
@@ -57,7 +57,7 @@ class XaBranch {
   txn::PreparedTransactions& branches_;
   const txn::Xid xid_;
   State state_ = State::kActive;
-  bool owns_name_ = true;
+  bool owns_xid_ = true;
   bool rolled_back_ = false;
   ErrorCode reason_{};
 };

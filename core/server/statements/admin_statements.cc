@@ -28,7 +28,7 @@ namespace {
 
 using sql::Statement;
 
-bool SameWord(std::string_view a, std::string_view b) { return types::EqualsIgnoreAsciiCase(a, b); }
+bool EqualsIgnoringCase(std::string_view a, std::string_view b) { return types::EqualsIgnoreAsciiCase(a, b); }
 
 std::string_view MaintenanceName(sql::MaintainKind kind) {
   switch (kind) {
@@ -48,7 +48,7 @@ std::string_view MaintenanceName(sql::MaintainKind kind) {
 
 /// Returns true if the view's query can no longer be planned, for example because a table is
 /// missing.
-bool IsBroken(Session& session, const catalog::ViewDef& view) {
+bool IsInvalidView(Session& session, const catalog::ViewDef& view) {
   try {
     WithPlan(session, QueryOver(view.schema, view.name), [](const exec::PreparedStatement&) {});
   } catch (const SqlError& error) {
@@ -59,23 +59,23 @@ bool IsBroken(Session& session, const catalog::ViewDef& view) {
 }
 
 /// The object that a table maintenance statement names.
-struct Maintained {
+struct MaintenanceTarget {
   bool exists = false;
   bool is_view = false;
   bool is_myisam = false;  // Declared as MyISAM, for which MySQL gives different results.
-  bool is_broken = false;  // A view whose definition is no longer valid.
+  bool is_invalid_view = false;  // A view whose definition is no longer valid.
 };
 
-Maintained FindMaintained(Session& session, txn::CatalogView& catalog, const std::string& schema,
+MaintenanceTarget FindMaintenanceTarget(Session& session, txn::CatalogView& catalog, const std::string& schema,
                           std::string_view name) {
   if (const catalog::TablePtr table = catalog.FindTable(schema, name); table != nullptr)
     return {.exists = true, .is_myisam = table->engine == "MyISAM"};
   if (const catalog::ViewPtr view = catalog.FindView(schema, name); view != nullptr)
-    return {.exists = true, .is_view = true, .is_broken = IsBroken(session, *view)};
+    return {.exists = true, .is_view = true, .is_invalid_view = IsInvalidView(session, *view)};
   return {.exists = session.virtual_tables().Has(schema, name)};
 }
 
-void RequireToMaintain(Session& session, sql::MaintainKind kind, std::string_view schema,
+void RequireMaintenancePrivileges(Session& session, sql::MaintainKind kind, std::string_view schema,
                        std::string_view table) {
   if (session.resources().HasTemporaryTable(schema, table)) return;
   if (kind == sql::MaintainKind::kCheck)
@@ -86,7 +86,7 @@ void RequireToMaintain(Session& session, sql::MaintainKind kind, std::string_vie
 
 /// Returns the error message if the session's table locks forbid maintenance of the table, or an
 /// empty string if they allow it.
-std::string RefusedByLocks(Session& session, std::string_view schema, std::string_view table,
+std::string TableLockError(Session& session, std::string_view schema, std::string_view table,
                            sql::MaintainKind kind) {
   if (!session.resources().HasLockedTables() ||
       session.resources().HasTemporaryTable(schema, table))
@@ -126,7 +126,7 @@ exec::StatementResult Savepoints(StatementContext& context, const Statement& tre
   if (tree.kind == Statement::Kind::kRollbackToSavepoint) {
     open->RollbackToSavepoint(name);
     session.counters().Add(Counted::kHandlerSavepointRollbacks);
-    WarnOfTemporaryTables(session);
+    WarnAboutTemporaryTables(session);
   } else {
     open->ReleaseSavepoint(name);
   }
@@ -136,13 +136,13 @@ exec::StatementResult Savepoints(StatementContext& context, const Statement& tre
 void UseSchema(Session& session, std::string_view schema) {
   if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
   for (std::string_view virtual_schema : {"information_schema", "performance_schema"}) {
-    if (SameWord(schema, virtual_schema)) {
+    if (EqualsIgnoringCase(schema, virtual_schema)) {
       return session.SetSchema(std::string(virtual_schema), &types::kUtf8mb3Collation);
     }
   }
   const catalog::SchemaPtr found =
       WithCatalog(session, [&](txn::CatalogView& view) { return view.FindSchema(schema); });
-  if (!session.server().accounts().SeesSchema(session, schema)) {
+  if (!session.server().accounts().CanSeeSchema(session, schema)) {
     const catalog::Account& account = session.security().bound_account()->account;
     throw MakeError(ErrorCode::kDbaccessDeniedError, account.user, account.host, schema);
   }
@@ -150,13 +150,13 @@ void UseSchema(Session& session, std::string_view schema) {
   session.SetSchema(std::string(schema), found->collation);
 }
 
-bool TruncateSums(StatementRunner& runner, const sql::TruncateTableStatement& statement) {
+bool TruncateSummaryTable(StatementRunner& runner, const sql::TruncateTableStatement& statement) {
   Session& session = runner.session();
   const sql::TableName& name = statement.table;
   const std::string schema(name.schema.empty() ? session.current_schema() : name.schema);
-  if (!CanForget(session, schema, name.table)) return false;
+  if (!CanTruncateVirtualTable(session, schema, name.table)) return false;
   runner.committer().CommitAndWait();  // Every TRUNCATE commits implicitly.
-  ForgetSums(session, schema, name.table);
+  TruncateVirtualTable(session, schema, name.table);
   return true;
 }
 
@@ -165,14 +165,14 @@ exec::StatementResult Kill(StatementContext& context, const sql::KillStatement& 
   const ConnectionId id{number.AsUint()};
   const KillKind kind = statement.query_only ? KillKind::kQuery : KillKind::kConnection;
   bool found = false;
-  bool mine = false;
+  bool same_user = false;
   context.server.connections().ForEachSession([&](Session& other, bool /*logged_in*/) {
     if (other.connection_id() != id) return;
     found = true;
-    mine = other.activity().Describe().user == context.session.user();
+    same_user = other.activity().Describe().user == context.session.user();
   });
   if (!found) throw MakeError(ErrorCode::kNoSuchThread, id.value());
-  if (!mine && !context.server.accounts().IsAdministrator(context.session)) {
+  if (!same_user && !context.server.accounts().IsAdministrator(context.session)) {
     throw MakeError(ErrorCode::kKillDeniedError, id.value());
   }
   context.server.connections().Kill(id, kind);
@@ -184,47 +184,47 @@ exec::StatementResult MaintainTables(StatementContext& context,
                                      const sql::MaintainTableStatement& statement) {
   Session& session = context.session;
   if (statement.maintain == sql::MaintainKind::kChecksum) return ChecksumTables(context, statement);
-  constexpr uint64_t kLongestMessage = 98304;
-  ResultRows rows(context.sink, {{"Table", 128, ResultType::kText, Nulls::kMayBe},
-                                 {"Op", 10, ResultType::kText, Nulls::kMayBe},
-                                 {"Msg_type", 10, ResultType::kText, Nulls::kMayBe},
-                                 {"Msg_text", kLongestMessage, ResultType::kText, Nulls::kMayBe}});
+  constexpr uint64_t kMaxMessageLength = 98304;
+  ResultRows rows(context.sink, {{"Table", 128, ResultType::kText, Nulls::kNullable},
+                                 {"Op", 10, ResultType::kText, Nulls::kNullable},
+                                 {"Msg_type", 10, ResultType::kText, Nulls::kNullable},
+                                 {"Msg_text", kMaxMessageLength, ResultType::kText, Nulls::kNullable}});
   for (const sql::TableName& name : statement.tables) {
     const std::string schema(name.schema.empty() ? session.current_schema() : name.schema);
     if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
-    RequireToMaintain(session, statement.maintain, schema, name.table);
+    RequireMaintenancePrivileges(session, statement.maintain, schema, name.table);
     const std::string full = fmt::format("{}.{}", schema, name.table);
     const std::string_view op = MaintenanceName(statement.maintain);
-    const Maintained maintained = WithCatalog(session, [&](txn::CatalogView& catalog) {
-      return FindMaintained(session, catalog, schema, name.table);
+    const MaintenanceTarget target = WithCatalog(session, [&](txn::CatalogView& catalog) {
+      return FindMaintenanceTarget(session, catalog, schema, name.table);
     });
-    if (!maintained.exists) {
+    if (!target.exists) {
       rows.Add({full, op, "Error", FormatError(ErrorCode::kNoSuchTable, schema, name.table)});
       rows.Add({full, op, "status", "Operation failed"});
       continue;
     }
-    if (const std::string refused = RefusedByLocks(session, schema, name.table, statement.maintain);
-        !refused.empty()) {
-      rows.Add({full, op, "Error", refused});
+    if (const std::string lock_error = TableLockError(session, schema, name.table, statement.maintain);
+        !lock_error.empty()) {
+      rows.Add({full, op, "Error", lock_error});
       rows.Add({full, op, "status", "Operation failed"});
       continue;
     }
-    if (maintained.is_view && statement.maintain != sql::MaintainKind::kCheck) {
+    if (target.is_view && statement.maintain != sql::MaintainKind::kCheck) {
       rows.Add({full, op, "Error",
                 FormatError(ErrorCode::kWrongObject, schema, name.table, "BASE TABLE")});
       rows.Add({full, op, "status", "Operation failed"});
       continue;
     }
-    if (maintained.is_broken) {
+    if (target.is_invalid_view) {
       rows.Add({full, op, "Error", FormatError(ErrorCode::kViewInvalid, schema, name.table)});
       rows.Add({full, op, "error", "Corrupt"});
       continue;
     }
-    if (statement.maintain == sql::MaintainKind::kOptimize && !maintained.is_myisam) {
+    if (statement.maintain == sql::MaintainKind::kOptimize && !target.is_myisam) {
       rows.Add(
           {full, op, "note", "Table does not support optimize, doing recreate + analyze instead"});
     }
-    if (statement.maintain == sql::MaintainKind::kRepair && !maintained.is_myisam) {
+    if (statement.maintain == sql::MaintainKind::kRepair && !target.is_myisam) {
       rows.Add({full, op, "note", "The storage engine for the table doesn't support repair"});
       continue;
     }

@@ -44,7 +44,7 @@ void StoreNumber(StatementContext& context, const sql::Expression& target, int64
 }
 
 /// Returns the value that SIGNAL set for the condition item `name`, or an empty string.
-std::string_view Signalled(const types::Condition& condition, std::string_view name) {
+std::string_view SignalledItem(const types::Condition& condition, std::string_view name) {
   if (condition.items == nullptr) return {};
   for (const auto& [item, value] : *condition.items) {
     if (NameIs(item, name)) return value;
@@ -57,7 +57,7 @@ void StoreItem(StatementContext& context, const sql::DiagnosticsItem& item,
   if (NameIs(item.name, "MYSQL_ERRNO")) {
     return StoreNumber(context, *item.target, static_cast<int64_t>(condition.code));
   }
-  std::string_view text = Signalled(condition, item.name);
+  std::string_view text = SignalledItem(condition, item.name);
   if (NameIs(item.name, "RETURNED_SQLSTATE")) {
     text = condition.sqlstate;
   } else if (NameIs(item.name, "MESSAGE_TEXT")) {
@@ -73,7 +73,7 @@ void StoreItem(StatementContext& context, const sql::DiagnosticsItem& item,
 
 exec::StatementResult GetDiagnostics(StatementContext& context,
                                      const sql::GetDiagnosticsStatement& statement) {
-  const ProgramRun::Handled* handled = context.runner.programs().handled();
+  const ProgramRun::HandledCondition* handled = context.runner.programs().handled();
   if (statement.stacked && handled == nullptr) {
     throw MakeError(ErrorCode::kGetStackedDaWithoutActiveHandler);
   }
@@ -109,8 +109,8 @@ constexpr size_t kMaxItemCharacters = 64;
 /// Returns `text` limited to the item's maximum length. A longer text is an error in strict mode,
 /// and is otherwise truncated with a warning.
 std::string ItemText(Session& session, std::string_view name, std::string text) {
-  const size_t most = NameIs(name, "MESSAGE_TEXT") ? kMaxMessageCharacters : kMaxItemCharacters;
-  if (types::CharLength(types::kUtf8mb4Charset, text) <= most) return text;
+  const size_t max_characters = NameIs(name, "MESSAGE_TEXT") ? kMaxMessageCharacters : kMaxItemCharacters;
+  if (types::CharLength(types::kUtf8mb4Charset, text) <= max_characters) return text;
   if ((session.sql_mode() & types::kSqlModeStrict) != 0) {
     throw MakeError(ErrorCode::kCondItemTooLong, name);
   }
@@ -118,7 +118,7 @@ std::string ItemText(Session& session, std::string_view name, std::string text) 
   size_t end = 0;
   for (size_t characters = 0; end < text.size(); ++end) {
     const bool begins = (static_cast<unsigned char>(text[end]) & 0xC0) != 0x80;
-    if (begins && characters++ == most) break;
+    if (begins && characters++ == max_characters) break;
   }
   text.resize(end);
   return text;
@@ -161,7 +161,7 @@ SqlError WithItems(StatementContext& context, const sql::SignalStatement& statem
 
 /// Restores the diagnostics area as it was on entry to the handler. Unless `all` is set, the last
 /// condition is omitted, because RESIGNAL raises it again.
-void RestoreConditions(Session& session, const ProgramRun::Handled& handled, bool all) {
+void RestoreConditions(Session& session, const ProgramRun::HandledCondition& handled, bool all) {
   const size_t count = handled.conditions.size();
   for (size_t i = 0; i < count; ++i) {
     const types::Condition& condition = handled.conditions[i];
@@ -172,7 +172,7 @@ void RestoreConditions(Session& session, const ProgramRun::Handled& handled, boo
 
 /// Throws ER_TABLEACCESS_DENIED_ERROR (1142) without the SELECT privilege, and ER_WRONG_OBJECT
 /// (1347) if the name refers to a view.
-void RequireTableToSum(Session& session, std::string_view schema, std::string_view name) {
+void RequireChecksumTable(Session& session, std::string_view schema, std::string_view name) {
   if (session.resources().HasTemporaryTable(schema, name)) return;
   session.RequireColumns("SELECT", schema, name, {}, /*wildcard=*/true);
   const bool is_view = WithCatalog(session, [&](txn::CatalogView& catalog) {
@@ -188,7 +188,7 @@ exec::StatementResult Signal(StatementContext& context, const sql::SignalStateme
   SqlError raised = ConditionOf(statement.sqlstate);
   bool stays_warning = false;  // For example, the NOT FOUND of SELECT ... INTO is a warning.
   if (statement.resignal) {
-    const ProgramRun::Handled* handled = context.runner.programs().handled();
+    const ProgramRun::HandledCondition* handled = context.runner.programs().handled();
     if (handled == nullptr) throw MakeError(ErrorCode::kResignalWithoutActiveHandler);
     raised = statement.has_sqlstate
                  ? SqlError(raised.code(), raised.sqlstate(), handled->error.message())
@@ -210,7 +210,7 @@ exec::StatementResult ChecksumTables(StatementContext& context,
     bool known;
     uint64_t sum;
   };
-  std::vector<Row> sums;
+  std::vector<Row> checksums;
   Session& session = context.session;
   for (const sql::TableName& name : statement.tables) {
     const std::string schema(name.schema.empty() ? std::string_view(session.current_schema())
@@ -218,27 +218,27 @@ exec::StatementResult ChecksumTables(StatementContext& context,
     if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
     Row row{fmt::format("{}.{}", schema, name.table), true, 0};
     try {
-      struct Summing final : exec::ResultSink {
+      struct ChecksumSink final : exec::ResultSink {
         void BeginRows(std::span<const plan::ResultColumn>) override {}
         void AddRows(const types::RowBatch& batch) override { sum += HashRows(batch); }
         void EndRows() override {}
         uint64_t sum = 0;
-      } summing;
-      RequireTableToSum(session, schema, name.table);
+      } checksum_sink;
+      RequireChecksumTable(session, schema, name.table);
       context.runner.RunInternal(fmt::format("SELECT * FROM {}.{}", sql::PrintIdentifier(schema),
                                              sql::PrintIdentifier(name.table)),
-                                 summing);
-      row.sum = summing.sum & 0xffffffff;
+                                 checksum_sink);
+      row.sum = checksum_sink.sum & 0xffffffff;
     } catch (const SqlError& error) {
       if (error.code() != ErrorCode::kNoSuchTable && error.code() != ErrorCode::kWrongObject) throw;
       session.diagnostics().Add(types::Severity::kError, error.code(), error.message());
       row.known = false;
     }
-    sums.push_back(std::move(row));
+    checksums.push_back(std::move(row));
   }
-  ResultRows rows(context.sink, {{"Table", 384, ResultType::kText, Nulls::kMayBe},
-                                 {"Checksum", 22, ResultType::kBigInt, Nulls::kMayBe}});
-  for (const Row& row : sums) {
+  ResultRows rows(context.sink, {{"Table", 384, ResultType::kText, Nulls::kNullable},
+                                 {"Checksum", 22, ResultType::kBigInt, Nulls::kNullable}});
+  for (const Row& row : checksums) {
     rows.Add({row.table, row.known ? ResultCell(row.sum) : ResultCell(nullptr)});
   }
   return rows.Finish();

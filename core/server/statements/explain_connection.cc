@@ -18,7 +18,7 @@ namespace sixfold::server {
 
 namespace {
 
-bool IsExplained(std::string_view text) {
+bool IsExplainable(std::string_view text) {
   Arena arena;
   const sql::ParseResult parsed = sql::Parse(text, {}, &arena);
   using Kind = sql::Statement::Kind;
@@ -33,7 +33,7 @@ bool IsExplained(std::string_view text) {
   }
 }
 
-std::string_view FormatWord(sql::ExplainFormat format) {
+std::string_view FormatClause(sql::ExplainFormat format) {
   switch (format) {
     case sql::ExplainFormat::kJson:
       return "FORMAT=JSON ";
@@ -45,19 +45,19 @@ std::string_view FormatWord(sql::ExplainFormat format) {
 }
 
 /// Changes the session's current database for the lifetime of this object.
-class SchemaOfAnother {
+class CurrentSchemaScope {
  public:
-  SchemaOfAnother(Session& session, const std::string& schema)
-      : session_(session), own_(session.current_schema()) {
+  CurrentSchemaScope(Session& session, const std::string& schema)
+      : session_(session), saved_schema_(session.current_schema()) {
     session.SetSchema(schema, nullptr);
   }
-  ~SchemaOfAnother() { session_.SetSchema(own_, nullptr); }
-  SchemaOfAnother(const SchemaOfAnother&) = delete;
-  SchemaOfAnother& operator=(const SchemaOfAnother&) = delete;
+  ~CurrentSchemaScope() { session_.SetSchema(saved_schema_, nullptr); }
+  CurrentSchemaScope(const CurrentSchemaScope&) = delete;
+  CurrentSchemaScope& operator=(const CurrentSchemaScope&) = delete;
 
  private:
   Session& session_;
-  std::string own_;
+  std::string saved_schema_;
 };
 
 }  // namespace
@@ -73,11 +73,11 @@ exec::StatementResult ExplainConnection(StatementContext& context,
   if (!found) throw MakeError(ErrorCode::kNoSuchThread, id.value());
   if (found->user != context.session.user())
     context.session.RequirePrivilege("PROCESS", "", "", "");
-  if (!found->has_info || !IsExplained(found->info))
+  if (!found->has_info || !IsExplainable(found->info))
     throw MakeError(ErrorCode::kExplainNotSupported);
-  const SchemaOfAnother schema(context.session, found->schema);
+  const CurrentSchemaScope schema(context.session, found->schema);
   return context.runner.RunInternal(
-      fmt::format("EXPLAIN {}{}", FormatWord(statement.format), found->info), context.sink);
+      fmt::format("EXPLAIN {}{}", FormatClause(statement.format), found->info), context.sink);
 }
 
 }  // namespace sixfold::server

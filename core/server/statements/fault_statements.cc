@@ -30,7 +30,7 @@ using storage::VolumeFault;
 
 constexpr std::string_view kSimulate = "ALTER SYSTEM SIMULATE";
 
-[[noreturn]] void WrongFault(std::string_view why) {
+[[noreturn]] void ThrowInvalidFault(std::string_view why) {
   throw MakeError(ErrorCode::kWrongArguments, fmt::format("{}: {}", kSimulate, why));
 }
 
@@ -64,14 +64,14 @@ uint64_t MicrosOf(const AlterSystemStatement& statement) {
 
 /// Returns the positions of the copies that the statement targets. Every copy holds a segment of
 /// every disk.
-std::vector<uint8_t> SegmentsMeant(const AlterSystemStatement& statement, uint64_t disks) {
+std::vector<uint8_t> TargetedSegments(const AlterSystemStatement& statement, uint64_t disks) {
   if (statement.place == "NODE") {
     if (statement.index >= storage::kVolumeNodes)
-      WrongFault(fmt::format("the highest NODE index is {}", storage::kVolumeNodes - 1));
+      ThrowInvalidFault(fmt::format("the highest NODE index is {}", storage::kVolumeNodes - 1));
     return {static_cast<uint8_t>(statement.index)};
   }
   if (statement.place == "DISK" && statement.index >= disks)
-    WrongFault(fmt::format("the highest DISK index is {}", disks - 1));
+    ThrowInvalidFault(fmt::format("the highest DISK index is {}", disks - 1));
   std::vector<uint8_t> all(storage::kVolumeNodes);
   for (size_t n = 0; n < all.size(); ++n) all[n] = static_cast<uint8_t>(n);
   return all;
@@ -79,12 +79,12 @@ std::vector<uint8_t> SegmentsMeant(const AlterSystemStatement& statement, uint64
 
 /// Chooses `percent` percent of `segments` at random. Returns a mask in which bit n is set if the
 /// copy at position n was chosen.
-uint8_t Marked(std::vector<uint8_t> segments, double percent, Random& random) {
+uint8_t ChooseSegments(std::vector<uint8_t> segments, double percent, Random& random) {
   const double exact = static_cast<double>(segments.size()) * percent / 100;
   auto count = static_cast<size_t>(exact);
-  constexpr uint64_t kFine = 1'000'000;
+  constexpr uint64_t kResolution = 1'000'000;
   const double rest = exact - static_cast<double>(count);
-  count += static_cast<double>(random.Uniform(kFine)) < rest * kFine;
+  count += static_cast<double>(random.Uniform(kResolution)) < rest * kResolution;
   uint8_t marked = 0;
   for (size_t i = 0; i < count; ++i) {
     std::swap(segments[i], segments[i + random.Uniform(segments.size() - i)]);
@@ -97,13 +97,13 @@ void RequireReader(const Instance& instance, std::string_view name) {
   for (const std::string& id : instance.MemberIds()) {
     if (id != name) continue;
     if (id != instance.id()) return;
-    WrongFault(fmt::format("{} is the writer, not a reader", name));
+    ThrowInvalidFault(fmt::format("{} is the writer, not a reader", name));
   }
-  WrongFault(fmt::format("there is no instance {}", name));
+  ThrowInvalidFault(fmt::format("there is no instance {}", name));
 }
 
 VolumeFault FaultOf(StatementContext& context, const AlterSystemStatement& statement) {
-  if (statement.percent > 100) WrongFault("the percentage must be between 0 and 100");
+  if (statement.percent > 100) ThrowInvalidFault("the percentage must be between 0 and 100");
   VolumeFault fault;
   fault.for_us = MicrosOf(statement);
   fault.percent = statement.percent;
@@ -116,11 +116,11 @@ VolumeFault FaultOf(StatementContext& context, const AlterSystemStatement& state
   const auto size = context.server.instance().transactions()->reader().Size();
   const uint64_t disks = size.ok() ? std::max<uint64_t>(size->groups, 1) : 1;
   fault.copies =
-      Marked(SegmentsMeant(statement, disks), statement.percent, context.server.random());
+      ChooseSegments(TargetedSegments(statement, disks), statement.percent, context.server.random());
   if (statement.fault == SystemFault::kDiskFailure) return fault;
   constexpr double kCongestionMsMax = 3'600'000;
   if (statement.minimum_ms > statement.maximum_ms || statement.maximum_ms > kCongestionMsMax)
-    WrongFault("BETWEEN requires a minimum followed by a maximum of at most one hour");
+    ThrowInvalidFault("BETWEEN requires a minimum followed by a maximum of at most one hour");
   fault.kind = VolumeFault::Kind::kDiskCongestion;
   fault.min_us = static_cast<uint64_t>(statement.minimum_ms * 1000);
   fault.max_us = static_cast<uint64_t>(statement.maximum_ms * 1000);
@@ -135,7 +135,7 @@ exec::StatementResult AlterSystem(StatementContext& context,
   Instance& instance = context.server.instance();
   if (statement.fault != SystemFault::kCrash) {
     if (!instance.is_writer())
-      WrongFault("this instance is a reader; run the statement on the writer");
+      ThrowInvalidFault("this instance is a reader; run the statement on the writer");
     instance.Simulate(FaultOf(context, statement));
     log::Warning("{} by {}", kSimulate, context.session.account());
     return {};

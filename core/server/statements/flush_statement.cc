@@ -33,8 +33,8 @@ void LockEverything(Session& session) {
 
 /// Adds a table of FLUSH TABLES t ... to the locks to take. The name refers to the permanent table
 /// even if a temporary table hides it. A view is accepted only with FOR EXPORT.
-void AddFlushed(Session& session, const FullName& name, bool for_export,
-                std::vector<TableLocks::Wanted>* wanted) {
+void AddFlushLockRequest(Session& session, const FullName& name, bool for_export,
+                std::vector<TableLocks::LockSpec>* wanted) {
   session.RequirePrivilege("LOCK TABLES", name.first, "", "");
   session.RequirePrivilege("SELECT", name.first, name.second, "");
   txn::CatalogView& catalog = session.transaction().catalog();
@@ -57,7 +57,7 @@ void FlushStatus(Session& session) {
 
 /// Returns the dynamic privilege that permits this kind of FLUSH without RELOAD, or an empty string
 /// if there is none.
-std::string_view PrivilegeToFlush(sql::FlushKind kind) {
+std::string_view DynamicFlushPrivilege(sql::FlushKind kind) {
   switch (kind) {
     case sql::FlushKind::kTables:
       return "FLUSH_TABLES";
@@ -73,22 +73,22 @@ std::string_view PrivilegeToFlush(sql::FlushKind kind) {
 }
 
 /// Throws ER_SPECIFIC_ACCESS_DENIED_ERROR (1227) if the session may not run this kind of FLUSH.
-void RequireToFlush(Session& session, sql::FlushKind kind) {
+void RequireFlushPrivilege(Session& session, sql::FlushKind kind) {
   Accounts& accounts = session.server().accounts();
-  const std::string_view own = PrivilegeToFlush(kind);
-  if (own.empty()) return accounts.RequireGlobal(session, catalog::Privilege::kReload);
+  const std::string_view dynamic_privilege = DynamicFlushPrivilege(kind);
+  if (dynamic_privilege.empty()) return accounts.RequireGlobal(session, catalog::Privilege::kReload);
   if (!accounts.HasGlobal(session, catalog::Privilege::kReload) &&
-      !accounts.HasDynamic(session, own))
-    throw MakeError(ErrorCode::kSpecificAccessDeniedError, fmt::format("RELOAD or {}", own));
+      !accounts.HasDynamic(session, dynamic_privilege))
+    throw MakeError(ErrorCode::kSpecificAccessDeniedError, fmt::format("RELOAD or {}", dynamic_privilege));
 }
 
 }  // namespace
 
 exec::StatementResult Flush(StatementContext& context, const sql::FlushStatement& statement) {
   Session& session = context.session;
-  for (const sql::FlushKind kind : statement.kinds) RequireToFlush(session, kind);
+  for (const sql::FlushKind kind : statement.kinds) RequireFlushPrivilege(session, kind);
   for (const sql::FlushKind kind : statement.kinds) {
-    if (kind == sql::FlushKind::kUserResources) context.server.accounts().usage().ResetHours();
+    if (kind == sql::FlushKind::kUserResources) context.server.accounts().usage().ResetHourlyCounters();
     if (kind == sql::FlushKind::kStatus) FlushStatus(session);
     if (kind == sql::FlushKind::kTables)
       StatusCounters::Add(context.server.monitoring().counters().flushes);
@@ -97,13 +97,13 @@ exec::StatementResult Flush(StatementContext& context, const sql::FlushStatement
       context.server.monitoring().audit_log().Reopen();
     }
     if (kind == sql::FlushKind::kTables && session.resources().handlers() != nullptr) {
-      if (statement.tables.empty()) session.resources().handlers()->LosePositions("", "");
+      if (statement.tables.empty()) session.resources().handlers()->ResetPositions("", "");
       for (const sql::TableName& table : statement.tables) {
         const FullName name = ResolvedName(session, table);
-        session.resources().handlers()->LosePositions(name.first, name.second);
+        session.resources().handlers()->ResetPositions(name.first, name.second);
       }
     }
-    if (kind == sql::FlushKind::kPrivileges) context.server.accounts().usage().ForgetFailures();
+    if (kind == sql::FlushKind::kPrivileges) context.server.accounts().usage().ResetFailedLogins();
   }
   const bool locks = statement.with_read_lock || statement.for_export;
   if (locks && session.resources().HasLockedTables())
@@ -120,10 +120,10 @@ exec::StatementResult Flush(StatementContext& context, const sql::FlushStatement
     if (session.resources().table_locks() == nullptr) LockEverything(session);
     return {};
   }
-  std::vector<TableLocks::Wanted> wanted = WithCatalog(session, [&](txn::CatalogView&) {
-    std::vector<TableLocks::Wanted> named;
+  std::vector<TableLocks::LockSpec> wanted = WithCatalog(session, [&](txn::CatalogView&) {
+    std::vector<TableLocks::LockSpec> named;
     for (const sql::TableName& table : statement.tables) {
-      AddFlushed(session, ResolvedName(session, table), statement.for_export, &named);
+      AddFlushLockRequest(session, ResolvedName(session, table), statement.for_export, &named);
     }
     return named;
   });

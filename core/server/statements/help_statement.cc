@@ -12,10 +12,10 @@
 namespace sixfold::server {
 namespace {
 
-std::string Capitals(std::string_view text) {
-  std::string capitals(text);
-  for (char& c : capitals) c = static_cast<char>(c >= 'a' && c <= 'z' ? c - 'a' + 'A' : c);
-  return capitals;
+std::string UpperCased(std::string_view text) {
+  std::string upper(text);
+  for (char& c : upper) c = static_cast<char>(c >= 'a' && c <= 'z' ? c - 'a' + 'A' : c);
+  return upper;
 }
 
 /// Returns true if `text` matches `pattern`, in which '%' and '_' are wildcards as in LIKE.
@@ -45,11 +45,11 @@ exec::StatementResult ShowContents(StatementContext& context) {
 }  // namespace
 
 exec::StatementResult Help(StatementContext& context, const sql::HelpStatement& statement) {
-  const std::string wanted = Capitals(statement.topic);
-  if (wanted == "CONTENTS") return ShowContents(context);
+  const std::string topic_pattern = UpperCased(statement.topic);
+  if (topic_pattern == "CONTENTS") return ShowContents(context);
   std::vector<const HelpTopic*> found;
   for (const HelpTopic& topic : HelpTopics()) {
-    if (IsLike(topic.name, wanted)) found.push_back(&topic);
+    if (IsLike(topic.name, topic_pattern)) found.push_back(&topic);
   }
   if (found.size() == 1) {
     ResultRows rows(context.sink, {{"name", 64}, {"description", 1000}, {"example", 1000}});
@@ -58,7 +58,7 @@ exec::StatementResult Help(StatementContext& context, const sql::HelpStatement& 
   }
   if (found.empty()) {
     for (const HelpTopic& topic : HelpTopics()) {
-      if (IsLike(Capitals(topic.category), wanted)) return ShowCategory(context, topic.category);
+      if (IsLike(UpperCased(topic.category), topic_pattern)) return ShowCategory(context, topic.category);
     }
   }
   ResultRows rows(context.sink, {{"name", 64}, {"is_it_category", 1}});

@@ -51,7 +51,7 @@ VariableValue FromText(Session& session, const VariableDef& def, VariableIndex i
     std::string bad;
     const auto mode = types::ParseSqlMode(text, &bad);
     if (!mode) throw MakeError(ErrorCode::kWrongValueForVar, "sql_mode", bad.empty() ? text : bad);
-    if (types::NamesObsoleteSqlMode(text)) {
+    if (types::ContainsObsoleteSqlMode(text)) {
       session.diagnostics().Warn(ErrorCode::kWarnDeprecatedSqlmode, "NO_AUTO_CREATE_USER");
     }
     value.integer = static_cast<int64_t>(*mode);
@@ -72,7 +72,7 @@ VariableValue FromText(Session& session, const VariableDef& def, VariableIndex i
 
 /// Returns `value`. If it was `changed` to fit the variable's limits, raises an error under
 /// STRICT_ALL_TABLES and a warning otherwise.
-VariableValue Fitted(Session& session, const VariableDef& def, const ConstantValue& given,
+VariableValue ReportIfClamped(Session& session, const VariableDef& def, const ConstantValue& given,
                      bool changed, VariableValue value) {
   if (changed) {
     if (session.sql_mode() & types::kSqlModeStrictAllTables) ThrowWrongValue(def, given);
@@ -92,12 +92,12 @@ VariableValue RealFromNumber(Session& session, const VariableDef& def, const Con
   VariableValue value;
   ParseVariable(def, given.AsText(), &value);
   const double wanted = value.real;
-  value.real = std::clamp(wanted, static_cast<double>(def.least), static_cast<double>(def.most));
+  value.real = std::clamp(wanted, static_cast<double>(def.min_value), static_cast<double>(def.max_value));
   ConstantValue real;
   real.value = types::Value::Double(wanted);
   if (def.name == "timestamp" && wanted > 0 && (wanted < 1 || wanted > INT32_MAX))
     ThrowWrongValue(def, real);  // The value is outside the TIMESTAMP range.
-  return Fitted(session, def, real, value.real != wanted, value);
+  return ReportIfClamped(session, def, real, value.real != wanted, value);
 }
 
 VariableValue FromNumber(Session& session, const VariableDef& def, const ConstantValue& given) {
@@ -117,7 +117,7 @@ VariableValue FromNumber(Session& session, const VariableDef& def, const Constan
                            &value, &clamped)) {
     ThrowWrongValue(def, given);
   }
-  return Fitted(session, def, given, clamped, value);
+  return ReportIfClamped(session, def, given, clamped, value);
 }
 
 /// Returns true if `name` is a valid stopword table. Uses the latest definitions, because SET runs
@@ -150,7 +150,7 @@ VariableValue ConvertVariable(Session& session, VariableIndex index, const Const
     const auto ceiling = static_cast<int64_t>(session.server().connections().limit().ceiling());
     const bool lowered = value.integer > ceiling;
     value.integer = std::min(value.integer, ceiling);
-    value = Fitted(session, def, given, lowered, std::move(value));
+    value = ReportIfClamped(session, def, given, lowered, std::move(value));
   }
   // DISABLED can be set only at startup.
   if (index == vars::EventScheduler() && VariableText(def, value) == "DISABLED")
@@ -162,7 +162,7 @@ VariableValue ConvertVariable(Session& session, VariableIndex index, const Const
   }
   if (names_stopwords && !IsStopwordTable(session, value.text)) ThrowWrongValue(def, given);
   CheckVariable(index, &value);
-  WarnOfValue(session, def, given, value);
+  WarnAboutDeprecatedValue(session, def, given, value);
   return value;
 }
 
@@ -188,7 +188,7 @@ bool IsTransactionCharacteristic(VariableIndex index) {
 
 /// Warns if max_allowed_packet would be less than net_buffer_length, the initial size of the packet
 /// buffer.
-void WarnOfSmallPacket(Session& session, VariableIndex index, const VariableValue& value) {
+void WarnIfPacketLimitTooSmall(Session& session, VariableIndex index, const VariableValue& value) {
   const GlobalVariables& globals = session.server().globals();
   const bool small = (index == vars::MaxAllowedPacket() &&
                       value.integer < globals.Get(vars::NetBufferLength()).integer) ||
@@ -201,8 +201,8 @@ void WarnOfSmallPacket(Session& session, VariableIndex index, const VariableValu
 
 /// Warns if the setting has no effect in Sixfold. This is not called for session scope: drivers and
 /// dump files set such variables routinely, and some clients treat a warning as an error.
-void WarnOfNoEffect(Session& session, VariableIndex index, const VariableValue& value) {
-  if (const auto warning = NoEffectWarning(AllVariables()[NewestName(index)], value))
+void WarnIfNoEffect(Session& session, VariableIndex index, const VariableValue& value) {
+  if (const auto warning = NoEffectWarning(AllVariables()[CanonicalVariable(index)], value))
     session.diagnostics().Add(types::Severity::kWarning, ErrorCode::kWarnOptionIgnored, *warning);
 }
 
@@ -215,8 +215,8 @@ void SetGlobal(Session& session, sql::VariableScope scope, VariableIndex index,
       (session.resources().HasLockedTables() || session.transaction_state().in_transaction())) {
     throw MakeError(ErrorCode::kLockOrActiveTransaction);
   }
-  WarnOfSmallPacket(session, index, value);
-  index = NewestName(index);
+  WarnIfPacketLimitTooSmall(session, index, value);
+  index = CanonicalVariable(index);
   // A reader cannot persist the value, so it does not change the runtime value either.
   const bool persists = scope != sql::VariableScope::kGlobal;
   if (persists && !server.instance().is_writer()) {
@@ -270,7 +270,7 @@ void SetSystemVariable(StatementContext& context, const sql::SetItem& item) {
   }
   if (global) {
     SetGlobal(session, item.scope, index, value);
-    if (item.value != nullptr) WarnOfNoEffect(session, index, value);
+    if (item.value != nullptr) WarnIfNoEffect(session, index, value);
     return;
   }
   if (IsTransactionCharacteristic(index) && item.is_atat &&

@@ -30,8 +30,8 @@ using txn::TableLocks;
 
 /// Appends the lock requests for one item of LOCK TABLES. A temporary table is private to the
 /// session and needs no lock.
-void AddWanted(Session& session, const FullName& name, std::string_view alias, bool write,
-               std::vector<TableLocks::Wanted>* wanted) {
+void AddLockRequest(Session& session, const FullName& name, std::string_view alias, bool write,
+               std::vector<TableLocks::LockSpec>* wanted) {
   session.RequirePrivilege("LOCK TABLES", name.first, "", "");
   session.RequirePrivilege("SELECT", name.first, name.second, "");
   txn::CatalogView& catalog = session.transaction().catalog();
@@ -56,9 +56,9 @@ void AddWanted(Session& session, const FullName& name, std::string_view alias, b
 }
 
 /// Appends lock requests for the underlying tables of the MERGE tables in `wanted`.
-void AddTablesUnderMerge(Session& session, std::vector<TableLocks::Wanted>* wanted) {
+void AddMergeChildTables(Session& session, std::vector<TableLocks::LockSpec>* wanted) {
   for (size_t i = 0; i < wanted->size(); ++i) {
-    const TableLocks::Wanted merge = (*wanted)[i];
+    const TableLocks::LockSpec merge = (*wanted)[i];
     const auto table = session.transaction().catalog().FindTable(merge.schema, merge.table);
     if (table == nullptr) continue;
     for (const std::pair<std::string, std::string>& part : table->merge.tables) {
@@ -81,7 +81,7 @@ FullName ResolvedName(Session& session, const sql::TableName& name) {
 }
 
 void AddViewToLock(Session& session, const FullName& view, std::string_view alias, bool write,
-                   std::vector<TableLocks::Wanted>* wanted) {
+                   std::vector<TableLocks::LockSpec>* wanted) {
   WithPlan(session, QueryOver(view.first, view.second), [&](const exec::PreparedStatement& plan) {
     for (const auto& used : plan.tables()) {
       const bool itself = !used.alias.empty();
@@ -92,7 +92,7 @@ void AddViewToLock(Session& session, const FullName& view, std::string_view alia
   });
 }
 
-void LockNamedTables(Session& session, std::vector<TableLocks::Wanted> wanted) {
+void LockNamedTables(Session& session, std::vector<TableLocks::LockSpec> wanted) {
   auto locks = std::make_shared<TableLocks>(*session.server().instance().transactions(),
                                             TableLocks::Scope::kNamed, session.connection_id());
   const size_t count = wanted.size();
@@ -155,7 +155,7 @@ std::vector<FullName> TablesChangedBy(Session& session, const Statement& tree) {
   return names;
 }
 
-bool ChangesOwnTablesOnly(Session& session, const Statement& tree) {
+bool ChangesTemporaryTablesOnly(Session& session, const Statement& tree) {
   if (tree.kind == Statement::Kind::kCreateTable || tree.kind == Statement::Kind::kCreateView)
     return false;
   const std::vector<FullName> names = TablesChangedBy(session, tree);
@@ -169,15 +169,15 @@ exec::StatementResult LockTables(StatementContext& context,
   Session& session = context.session;
   context.runner.committer().CommitAndWait();
   if (session.resources().HasLockedTables()) session.resources().ReleaseTableLocks();
-  std::vector<TableLocks::Wanted> wanted = WithCatalog(session, [&](txn::CatalogView&) {
-    std::vector<TableLocks::Wanted> named;
+  std::vector<TableLocks::LockSpec> wanted = WithCatalog(session, [&](txn::CatalogView&) {
+    std::vector<TableLocks::LockSpec> named;
     for (const sql::LockTableItem& item : statement.items) {
-      AddWanted(session, ResolvedName(session, item.table), item.alias,
+      AddLockRequest(session, ResolvedName(session, item.table), item.alias,
                 item.lock == sql::TableLock::kWrite, &named);
     }
-    AddTablesUnderMerge(session, &named);
+    AddMergeChildTables(session, &named);
     if (session.transaction_state().read_only() &&
-        std::ranges::any_of(named, &TableLocks::Wanted::write))
+        std::ranges::any_of(named, &TableLocks::LockSpec::write))
       throw MakeError(ErrorCode::kCantExecuteInReadOnlyTransaction);
     return named;
   });
@@ -207,7 +207,7 @@ exec::StatementResult LockInstance(StatementContext& context,
     session.resources().set_backup_lock(nullptr);
   } else if (session.resources().backup_lock() == nullptr) {
     auto lock = std::make_unique<txn::InstanceLock>(*context.server.instance().transactions());
-    lock->ForBackup(session.MetadataLockWaitOptions());
+    lock->LockForBackup(session.MetadataLockWaitOptions());
     session.resources().set_backup_lock(std::move(lock));
   }
   return {};
@@ -218,7 +218,7 @@ namespace {
 /// Rejects the statements that are not allowed under LOCK TABLES. Throws ER_TABLE_NOT_LOCKED (1100)
 /// for account statements, whose tables cannot be locked, and ER_LOCK_OR_ACTIVE_TRANSACTION (1192)
 /// for the others.
-void RefuseBesideLocks(const Statement& tree) {
+void RequireAllowedUnderLockTables(const Statement& tree) {
   using Kind = Statement::Kind;
   if (exec::IsAccountStatement(tree)) throw MakeError(ErrorCode::kTableNotLocked, "user");
   const auto* drop = sql::TryAs<sql::DropRoutineStatement>(&tree);
@@ -262,17 +262,17 @@ std::vector<FullName> TableOfTriggers(Session& session, const Statement& tree) {
 
 }  // namespace
 
-LockedDefinitions::LockedDefinitions(Session& session, const Statement& tree) : session_(session) {
+LockedTablesDdlGuard::LockedTablesDdlGuard(Session& session, const Statement& tree) : session_(session) {
   using Kind = Statement::Kind;
   if (!session.resources().HasLockedTables()) return;
-  RefuseBesideLocks(tree);
+  RequireAllowedUnderLockTables(tree);
   TableLocks& locks = *session.resources().table_locks();
   for (const FullName& name : TablesChangedBy(session, tree)) {
     // CREATE TABLE for a locked table changes nothing; it only reports that the table exists.
     if (tree.kind == Kind::kCreateTable && locks.Has(name.first, name.second)) continue;
     if (!session.resources().HasTemporaryTable(name.first, name.second)) {
       locks.CheckChanged(name.first, name.second);
-      if (tree.kind == Kind::kDropTable) gone_.push_back(name);
+      if (tree.kind == Kind::kDropTable) removed_.push_back(name);
     }
   }
   for (const FullName& name : TableOfTriggers(session, tree)) {
@@ -282,12 +282,12 @@ LockedDefinitions::LockedDefinitions(Session& session, const Statement& tree) : 
 }
 
 // A renamed table stays locked, under its new name.
-void LockedDefinitions::LockNewNames(const std::vector<std::pair<FullName, FullName>>& renames) {
+void LockedTablesDdlGuard::LockNewNames(const std::vector<std::pair<FullName, FullName>>& renames) {
   TableLocks& locks = *session_.resources().table_locks();
   std::set<FullName> names, live;
   for (const auto& [from, to] : renames) {
     locks.CheckChanged(from.first, from.second);
-    if (!locks.HasForItself(to.first, to.second)) {
+    if (!locks.HoldsExclusiveMetadataLock(to.first, to.second)) {
       locks.Lock(locks.Renamed(from.first, from.second, to.first, to.second),
                  session_.MetadataLockWaitOptions());
       added_.push_back(to);
@@ -297,22 +297,22 @@ void LockedDefinitions::LockNewNames(const std::vector<std::pair<FullName, FullN
     live.insert(to);
   }
   for (const FullName& name : names) {
-    if (!live.contains(name)) gone_.push_back(name);
+    if (!live.contains(name)) removed_.push_back(name);
   }
 }
 
-LockedDefinitions::~LockedDefinitions() {
+LockedTablesDdlGuard::~LockedTablesDdlGuard() {
   if (session_.resources().table_locks() == nullptr) return;
   for (const FullName& name : added_)
     session_.resources().table_locks()->Forget(name.first, name.second);
 }
 
-void LockedDefinitions::Committed() {
-  for (const FullName& name : gone_)
+void LockedTablesDdlGuard::Committed() {
+  for (const FullName& name : removed_)
     session_.resources().table_locks()->Forget(name.first, name.second);
   added_.clear();
   // Dropping the last locked table has the same effect as UNLOCK TABLES.
-  if (!gone_.empty() && session_.resources().table_locks()->empty())
+  if (!removed_.empty() && session_.resources().table_locks()->empty())
     session_.resources().ReleaseTableLocks();
 }
 

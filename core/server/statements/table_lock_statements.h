@@ -17,9 +17,9 @@ FullName ResolvedName(Session& session, const sql::TableName& name);
 /// privileges on the view. The underlying objects get no alias, so statements cannot name them
 /// directly.
 void AddViewToLock(Session& session, const FullName& view, std::string_view alias, bool write,
-                   std::vector<txn::TableLocks::Wanted>* wanted);
+                   std::vector<txn::TableLocks::LockSpec>* wanted);
 
 /// Acquires the requested locks, waiting if necessary. The session holds them until UNLOCK TABLES.
-void LockNamedTables(Session& session, std::vector<txn::TableLocks::Wanted> wanted);
+void LockNamedTables(Session& session, std::vector<txn::TableLocks::LockSpec> wanted);
 
 }  // namespace sixfold::server

@@ -18,7 +18,7 @@ namespace {
 constexpr int64_t kCompletionChain = 1;
 constexpr int64_t kCompletionRelease = 2;
 
-VariableValue WholeNumber(int64_t number) {
+VariableValue IntegerVariableValue(int64_t number) {
   VariableValue value;
   value.integer = number;
   return value;
@@ -65,7 +65,7 @@ void EndTransactionScope(Session& session, bool chain) {
   session.OpenTransaction(/*explicitly=*/true);
 }
 
-void WarnOfTemporaryTables(Session& session) {
+void WarnAboutTemporaryTables(Session& session) {
   const TransactionState::TemporaryChanges changes =
       session.transaction_state().temporary_changes();
   if (changes.created)
@@ -97,7 +97,7 @@ exec::StatementResult Rollback(StatementContext& context, const sql::RollbackSta
     session.transaction_state().current()->Rollback();
     session.counters().Add(Counted::kHandlerRollbacks);
   }
-  WarnOfTemporaryTables(session);
+  WarnAboutTemporaryTables(session);
   EndTransactionScope(session, chain);
   return {};
 }
@@ -118,10 +118,10 @@ exec::StatementResult SetTransaction(StatementContext& context,
       return {};
     case sql::VariableScope::kSession:
       if (isolation >= 0) {
-        session.settings().ApplyVariable(vars::TransactionIsolation(), WholeNumber(isolation));
+        session.settings().ApplyVariable(vars::TransactionIsolation(), IntegerVariableValue(isolation));
       }
       if (read_only >= 0) {
-        session.settings().ApplyVariable(vars::TransactionReadOnly(), WholeNumber(read_only));
+        session.settings().ApplyVariable(vars::TransactionReadOnly(), IntegerVariableValue(read_only));
       }
       return {};
     case sql::VariableScope::kGlobal:
@@ -131,10 +131,10 @@ exec::StatementResult SetTransaction(StatementContext& context,
   }
   context.server.accounts().RequireGlobal(session, catalog::Privilege::kSuper);
   if (isolation >= 0) {
-    context.server.globals().Set(vars::TransactionIsolation(), WholeNumber(isolation));
+    context.server.globals().Set(vars::TransactionIsolation(), IntegerVariableValue(isolation));
   }
   if (read_only >= 0) {
-    context.server.globals().Set(vars::TransactionReadOnly(), WholeNumber(read_only));
+    context.server.globals().Set(vars::TransactionReadOnly(), IntegerVariableValue(read_only));
   }
   return {};
 }

@@ -37,7 +37,7 @@ txn::PreparedTransactions& Branches(Session& session) {
   return session.server().instance().transactions()->prepared();
 }
 
-bool IsIn(const Session& session, const Xid& xid) {
+bool IsInBranch(const Session& session, const Xid& xid) {
   return session.transaction_state().xa() != nullptr &&
          session.transaction_state().xa()->xid() == xid &&
          session.transaction_state().xa()->xid().format_id == xid.format_id;
@@ -62,13 +62,13 @@ void End(Session& session, const sql::XaStatement& statement) {
     throw MakeError(ErrorCode::kXaerRmfail, "NON-EXISTING");
   if (session.transaction_state().xa()->state() != State::kActive)
     session.transaction_state().xa()->ThrowWrongState();
-  if (!IsIn(session, XidOf(statement))) throw MakeError(ErrorCode::kXaerNota);
-  session.transaction_state().xa()->RequireWhole();
+  if (!IsInBranch(session, XidOf(statement))) throw MakeError(ErrorCode::kXaerNota);
+  session.transaction_state().xa()->RequireNotRolledBack();
   session.transaction_state().xa()->set_state(State::kIdle);
 }
 
 /// Rolls back the session's transaction and detaches the session from its XA branch.
-void Leave(Session& session) {
+void LeaveBranch(Session& session) {
   session.transaction_state().Rollback();
   EndTransactionScope(session, /*chain=*/false);
   session.transaction_state().set_xa(nullptr);
@@ -88,9 +88,9 @@ void CheckOutcome(StatementContext& context, CommitResult result) {
 class XaCommitLock {
  public:
   explicit XaCommitLock(Session& session) : lock_(*session.server().instance().transactions()) {
-    const bool keeps_others_out =
+    const bool holds_global_read_lock =
         session.resources().table_locks() != nullptr && !session.resources().HasLockedTables();
-    if (!keeps_others_out) lock_.ForCommit(session.MetadataLockWaitOptions());
+    if (!holds_global_read_lock) lock_.LockForCommit(session.MetadataLockWaitOptions());
   }
 
  private:
@@ -98,12 +98,12 @@ class XaCommitLock {
 };
 
 /// Marks the session as waiting for a commit, for the process list and the wait statistics.
-class WaitForLog {
+class CommitWaitScope {
  public:
-  explicit WaitForLog(Session& session) : session_(session) {
+  explicit CommitWaitScope(Session& session) : session_(session) {
     session.activity().set_waits_for(txn::WaitFor::kCommit);
   }
-  ~WaitForLog() { session_.activity().set_waits_for(txn::WaitFor::kNothing); }
+  ~CommitWaitScope() { session_.activity().set_waits_for(txn::WaitFor::kNothing); }
 
  private:
   Session& session_;
@@ -116,14 +116,14 @@ void Prepare(StatementContext& context, const sql::XaStatement& statement) {
     throw MakeError(ErrorCode::kXaerRmfail, "NON-EXISTING");
   if (session.transaction_state().xa()->state() != State::kIdle)
     session.transaction_state().xa()->ThrowWrongState();
-  if (!IsIn(session, xid)) throw MakeError(ErrorCode::kXaerNota);
+  if (!IsInBranch(session, xid)) throw MakeError(ErrorCode::kXaerNota);
   session.OpenTransaction(/*explicitly=*/true);
   const XaCommitLock lock(session);
   const CommitResult result = [&] {
-    const WaitForLog wait(session);
+    const CommitWaitScope wait(session);
     return Branches(session).Prepare(session.transaction_state().Detach(), xid);
   }();
-  session.transaction_state().xa()->LeaveName();
+  session.transaction_state().xa()->DisownXid();
   EndTransactionScope(session, /*chain=*/false);
   if (result == CommitResult::kOk) session.counters().Add(Counted::kHandlerPrepares);
   if (result == CommitResult::kOk && !DetachesOnPrepare(session)) {
@@ -134,20 +134,20 @@ void Prepare(StatementContext& context, const sql::XaStatement& statement) {
   CheckOutcome(context, result);
 }
 
-void DecidePrepared(StatementContext& context, const Xid& xid, bool commit) {
+void FinishPrepared(StatementContext& context, const Xid& xid, bool commit) {
   Session& session = context.session;
   if (session.transaction_state().xa() == nullptr && session.transaction_state().in_transaction()) {
     throw MakeError(ErrorCode::kXaerRmfail, "NON-EXISTING");
   }
   const XaCommitLock lock(session);
   const std::optional<CommitResult> result = [&] {
-    const WaitForLog wait(session);
+    const CommitWaitScope wait(session);
     return Branches(session).Decide(xid, commit);
   }();
   if (!result) throw MakeError(ErrorCode::kXaerNota);
   if (*result == CommitResult::kOk)
     session.counters().Add(commit ? Counted::kHandlerCommits : Counted::kHandlerRollbacks);
-  if (*result == CommitResult::kOk && IsIn(session, xid))
+  if (*result == CommitResult::kOk && IsInBranch(session, xid))
     session.transaction_state().set_xa(nullptr);
   CheckOutcome(context, *result);
 }
@@ -155,22 +155,22 @@ void DecidePrepared(StatementContext& context, const Xid& xid, bool commit) {
 void Commit(StatementContext& context, const sql::XaStatement& statement) {
   Session& session = context.session;
   const Xid xid = XidOf(statement);
-  if (session.transaction_state().xa() != nullptr && !IsIn(session, xid))
+  if (session.transaction_state().xa() != nullptr && !IsInBranch(session, xid))
     session.transaction_state().xa()->ThrowWrongState();
   if (session.transaction_state().xa() == nullptr)
-    return DecidePrepared(context, xid, /*commit=*/true);
+    return FinishPrepared(context, xid, /*commit=*/true);
   switch (session.transaction_state().xa()->state()) {
     case State::kPrepared:
       if (statement.one_phase) session.transaction_state().xa()->ThrowWrongState();
-      return DecidePrepared(context, xid, /*commit=*/true);
+      return FinishPrepared(context, xid, /*commit=*/true);
     case State::kIdle:
       if (!statement.one_phase) session.transaction_state().xa()->ThrowWrongState();
       session.transaction_state().set_xa(nullptr);
       return context.runner.committer().CommitAndWait();
     case State::kRollbackOnly: {
       const auto branch = session.transaction_state().DetachXa();
-      Leave(session);
-      return branch->RequireWhole();
+      LeaveBranch(session);
+      return branch->RequireNotRolledBack();
     }
     case State::kActive:
       session.transaction_state().xa()->ThrowWrongState();
@@ -180,15 +180,15 @@ void Commit(StatementContext& context, const sql::XaStatement& statement) {
 void Rollback(StatementContext& context, const sql::XaStatement& statement) {
   Session& session = context.session;
   const Xid xid = XidOf(statement);
-  if (session.transaction_state().xa() != nullptr && !IsIn(session, xid))
+  if (session.transaction_state().xa() != nullptr && !IsInBranch(session, xid))
     session.transaction_state().xa()->ThrowWrongState();
   if (session.transaction_state().xa() == nullptr ||
       session.transaction_state().xa()->state() == State::kPrepared) {
-    return DecidePrepared(context, xid, /*commit=*/false);
+    return FinishPrepared(context, xid, /*commit=*/false);
   }
   if (session.transaction_state().xa()->state() == State::kActive)
     session.transaction_state().xa()->ThrowWrongState();
-  Leave(session);
+  LeaveBranch(session);
 }
 
 exec::StatementResult Recover(StatementContext& context, const sql::XaStatement& statement) {
@@ -233,15 +233,15 @@ XaBranch::XaBranch(txn::PreparedTransactions& branches, Xid xid)
 }
 
 XaBranch::~XaBranch() {
-  if (owns_name_) branches_.End(xid_);
+  if (owns_xid_) branches_.End(xid_);
 }
 
-void XaBranch::NoteRollback(ErrorCode reason) {
+void XaBranch::RecordRollback(ErrorCode reason) {
   rolled_back_ = true;
   reason_ = reason;
 }
 
-void XaBranch::RequireWhole() {
+void XaBranch::RequireNotRolledBack() {
   if (!rolled_back_) return;
   state_ = State::kRollbackOnly;
   if (reason_ == ErrorCode::kLockWaitTimeout) throw MakeError(ErrorCode::kXaRbtimeout);

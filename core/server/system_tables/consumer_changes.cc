@@ -54,7 +54,7 @@ bool UpdateConsumers(StatementRunner& runner, const StatementRequest& request,
     const std::string_view name = consumer[0].bytes();
     if (consumer[1].bytes() == wanted) continue;
     if (name == "events_statements_history_long") {
-      runner.server().monitoring().past_statements().set_lists(wanted == "YES");
+      runner.server().monitoring().past_statements().set_long_history_enabled(wanted == "YES");
       ++result->affected_rows;
     } else {
       session.diagnostics().Warn(ErrorCode::kNotSupportedYet, fmt::format("switching {}", name));

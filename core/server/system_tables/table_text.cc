@@ -44,9 +44,9 @@ VirtualColumn ColumnOf(std::string_view text) {
 std::vector<VirtualColumn> ColumnsOf(std::string_view text) {
   std::vector<VirtualColumn> columns;
   while (!text.empty()) {
-    const size_t blank = std::min(text.find(' '), text.size());
-    columns.push_back(ColumnOf(text.substr(0, blank)));
-    text.remove_prefix(std::min(blank + 1, text.size()));
+    const size_t space = std::min(text.find(' '), text.size());
+    columns.push_back(ColumnOf(text.substr(0, space)));
+    text.remove_prefix(std::min(space + 1, text.size()));
   }
   return columns;
 }
@@ -56,7 +56,7 @@ std::vector<VirtualColumn> ColumnsOf(std::string_view text) {
 void TextTables::Add(std::string_view schema, std::span<const TableText> tables) {
   for (const TableText& table : tables) {
     columns_.push_back(std::make_unique<std::vector<VirtualColumn>>(ColumnsOf(table.columns)));
-    specs_.push_back({schema, table.name, *columns_.back(), table.fill, table.forget});
+    specs_.push_back({schema, table.name, *columns_.back(), table.fill, table.on_truncate});
   }
 }
 

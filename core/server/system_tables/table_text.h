@@ -21,7 +21,7 @@ struct TableText {
   ///   f  DOUBLE
   std::string_view columns;
   VirtualFill fill = nullptr;
-  VirtualForget forget = nullptr;
+  VirtualTruncate on_truncate = nullptr;
 };
 
 /// Converts TableText definitions into VirtualTableSpecs, and owns the column lists that the specs

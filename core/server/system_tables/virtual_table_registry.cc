@@ -93,7 +93,7 @@ bool IsView(const VirtualTableSpec& spec) {
 
 /// Returns true if `column` compares case-sensitively. In MySQL, that applies to database, table
 /// and view names in the data dictionary views, but not in the computed tables.
-bool HasCase(const VirtualTableSpec& spec, std::string_view column) {
+bool IsCaseSensitive(const VirtualTableSpec& spec, std::string_view column) {
   constexpr std::string_view kEndings[] = {"_CATALOG",          "CATALOG_NAME", "_SCHEMA",
                                            "SCHEMA_NAME",       "TABLE_NAME",   "VIEW_NAME",
                                            "EVENT_OBJECT_TABLE"};
@@ -115,7 +115,7 @@ catalog::TablePtr MakeDefinition(const VirtualTableSpec& spec, uint64_t id) {
     catalog::ColumnDef& added = table->columns.emplace_back();
     added.name = column.name;
     added.type = TypeOf(column);
-    if (HasCase(spec, column.name)) added.type.collation = types::FindCollation("utf8mb3_bin");
+    if (IsCaseSensitive(spec, column.name)) added.type.collation = types::FindCollation("utf8mb3_bin");
     added.storage_id = storage_id++;
   }
   table->next_storage_id = storage_id;
@@ -148,7 +148,7 @@ class SpecTable final : public plan::VirtualTable {
     VirtualRow row(spec_.columns.size(), receive);
     spec_.fill(static_cast<Session&>(session), VirtualHints(spec_.columns, hints, read), row);
   }
-  VirtualForget forget() const { return spec_.forget; }
+  VirtualTruncate on_truncate() const { return spec_.on_truncate; }
 
  private:
   const VirtualTableSpec& spec_;
@@ -252,7 +252,7 @@ void VirtualRow::Send() {
   CHECK_EQ(values_.size(), columns_);
   receive_(values_);
   values_.clear();
-  kept_.clear();
+  strings_.clear();
 }
 
 std::string_view VirtualHints::Get(std::string_view column) const {
@@ -275,15 +275,15 @@ bool IsVirtualSchema(std::string_view schema) {
 
 std::unique_ptr<plan::VirtualTables> MakeVirtualTables() { return std::make_unique<SpecTables>(); }
 
-bool CanForget(Session& session, std::string_view schema, std::string_view table) {
+bool CanTruncateVirtualTable(Session& session, std::string_view schema, std::string_view table) {
   // The cast is safe because all virtual tables of a server are created in this file.
   const auto* found = static_cast<const SpecTable*>(session.virtual_tables().Find(schema, table));
-  return found != nullptr && found->forget() != nullptr;
+  return found != nullptr && found->on_truncate() != nullptr;
 }
 
-void ForgetSums(Session& session, std::string_view schema, std::string_view table) {
+void TruncateVirtualTable(Session& session, std::string_view schema, std::string_view table) {
   session.server().accounts().RequireGlobal(session, catalog::Privilege::kDrop);
-  static_cast<const SpecTable*>(session.virtual_tables().Find(schema, table))->forget()(session);
+  static_cast<const SpecTable*>(session.virtual_tables().Find(schema, table))->on_truncate()(session);
 }
 
 }  // namespace sixfold::server

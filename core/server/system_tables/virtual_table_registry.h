@@ -51,7 +51,7 @@ class VirtualRow {
     values_.reserve(columns);
     columns_ = columns;
   }
-  VirtualRow& Text(std::string_view text) { return Put(types::Value::String(Keep(text))); }
+  VirtualRow& Text(std::string_view text) { return Put(types::Value::String(CopyString(text))); }
   /// Appends `text`, or NULL if it is empty.
   VirtualRow& TextOrNull(std::string_view text) { return text.empty() ? Null() : Text(text); }
   VirtualRow& Int(int64_t number) { return Put(types::Value::Int(number)); }
@@ -71,14 +71,14 @@ class VirtualRow {
     values_.push_back(value);
     return *this;
   }
-  std::string_view Keep(std::string_view text) {
-    return *kept_.emplace_back(std::make_unique<std::string>(text));
+  std::string_view CopyString(std::string_view text) {
+    return *strings_.emplace_back(std::make_unique<std::string>(text));
   }
 
   const plan::RowReceiver& receive_;
   size_t columns_;
   std::vector<types::Value> values_;
-  std::vector<std::unique_ptr<std::string>> kept_;
+  std::vector<std::unique_ptr<std::string>> strings_;
 };
 
 /// Tells a fill function which rows and columns the statement needs, so that it can skip work.
@@ -102,7 +102,7 @@ class VirtualHints {
 /// A function that produces the rows of a virtual table.
 using VirtualFill = void (*)(Session& session, const VirtualHints& hints, VirtualRow& row);
 /// A function that implements TRUNCATE TABLE for a virtual table.
-using VirtualForget = void (*)(Session& session);
+using VirtualTruncate = void (*)(Session& session);
 
 /// The definition of a virtual table.
 struct VirtualTableSpec {
@@ -110,7 +110,7 @@ struct VirtualTableSpec {
   std::string_view name;
   std::span<const VirtualColumn> columns;
   VirtualFill fill;                // Null if the table is always empty.
-  VirtualForget forget = nullptr;  // Null if the table cannot be truncated.
+  VirtualTruncate on_truncate = nullptr;  // Null if the table cannot be truncated.
 };
 
 /// Converts seconds since the Unix epoch to a packed DATETIME in the session's time zone.
@@ -120,7 +120,7 @@ int64_t LocalDatetimeOfMicros(Session& session, int64_t us);
 
 /// Returns true if ROUTINES and SHOW CREATE may show the routine's body to the session. That
 /// requires being the definer or having the global SELECT or SHOW_ROUTINE privilege.
-bool MaySeeBody(Session& session, const catalog::RoutineDef& routine);
+bool CanSeeRoutineBody(Session& session, const catalog::RoutineDef& routine);
 
 /// Returns true if `schema` is information_schema or performance_schema, ignoring case.
 bool IsVirtualSchema(std::string_view schema);
@@ -128,10 +128,10 @@ bool IsVirtualSchema(std::string_view schema);
 /// Creates the registry of all virtual tables and `sys` views.
 std::unique_ptr<plan::VirtualTables> MakeVirtualTables();
 /// Returns true if the table is a virtual table that TRUNCATE TABLE can reset.
-bool CanForget(Session& session, std::string_view schema, std::string_view table);
+bool CanTruncateVirtualTable(Session& session, std::string_view schema, std::string_view table);
 /// Resets the statistics or log entries of a virtual table. Requires CanTruncateVirtualTable().
 /// Throws ER_SPECIFIC_ACCESS_DENIED_ERROR (1227) unless the session has the global DROP privilege.
-void ForgetSums(Session& session, std::string_view schema, std::string_view table);
+void TruncateVirtualTable(Session& session, std::string_view schema, std::string_view table);
 
 /// A view of the `sys` schema, defined as a query over virtual tables.
 struct VirtualViewSpec {

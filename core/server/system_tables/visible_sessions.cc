@@ -13,7 +13,7 @@ namespace {
 bool HasUser(Grouping by) { return by == Grouping::kAccount || by == Grouping::kUser; }
 bool HasHost(Grouping by) { return by == Grouping::kAccount || by == Grouping::kHost; }
 
-bool SeesAllSessions(Session& session) {
+bool CanSeeAllSessions(Session& session) {
   return session.server().accounts().HasGlobal(session, catalog::Privilege::kProcess);
 }
 
@@ -26,7 +26,7 @@ void ForEachSession(Session& session, bool all, const std::function<void(Session
 }  // namespace
 
 void ForEachVisibleSession(Session& session, const std::function<void(Session&)>& visit) {
-  ForEachSession(session, SeesAllSessions(session), visit);
+  ForEachSession(session, CanSeeAllSessions(session), visit);
 }
 
 std::map<SessionGroup, GroupTotals> TotalsBy(Grouping grouping, Session& session) {
@@ -35,12 +35,12 @@ std::map<SessionGroup, GroupTotals> TotalsBy(Grouping grouping, Session& session
     return &groups[{grouping == Grouping::kThread ? thread : 0, HasUser(grouping) ? user : "",
                     HasHost(grouping) ? host : ""}];
   };
-  const bool all = grouping == Grouping::kAll || SeesAllSessions(session);
+  const bool all = grouping == Grouping::kAll || CanSeeAllSessions(session);
   for (const auto& [account, past] : session.server().monitoring().past_statements().accounts()) {
     if (grouping == Grouping::kThread || (!all && account.first != session.user())) continue;
     GroupTotals* totals = group_of(0, account.first, account.second);
     totals->total_connections += past.connections;
-    AddSums(&totals->sums, past.sums);
+    AddStats(&totals->stats, past.stats);
   }
   ForEachSession(session, all, [&](Session& other) {
     GroupTotals* totals =
@@ -48,7 +48,7 @@ std::map<SessionGroup, GroupTotals> TotalsBy(Grouping grouping, Session& session
     ++totals->current_connections;
     ++totals->total_connections;
     other.activity().WithHistory(
-        [&](StatementHistory& history) { AddSums(&totals->sums, history.sums()); });
+        [&](StatementHistory& history) { AddStats(&totals->stats, history.stats()); });
   });
   return groups;
 }

@@ -19,11 +19,11 @@ void ForEachVisibleSession(Session& session, const std::function<void(Session&)>
 
 /// Returns the result of `extract` for each visible session, keyed by connection id. The
 /// restrictions of ForEachVisibleSession() apply to `extract`.
-template <typename Of>
-auto OfVisibleSessions(Session& session, Of of) {
-  std::map<uint64_t, decltype(of(session))> all;
+template <typename Extract>
+auto MapVisibleSessions(Session& session, Extract extract) {
+  std::map<uint64_t, decltype(extract(session))> all;
   ForEachVisibleSession(session,
-                        [&](Session& other) { all[other.connection_id().value()] = of(other); });
+                        [&](Session& other) { all[other.connection_id().value()] = extract(other); });
   return all;
 }
 
@@ -40,7 +40,7 @@ struct SessionGroup {
 /// The connection counts and statement statistics of one group.
 struct GroupTotals {
   uint64_t current_connections = 0, total_connections = 0;
-  SumsByEvent sums;
+  StatsByEvent stats;
 };
 
 /// Returns the totals of the visible sessions for each group. Closed sessions are included, except

@@ -10,29 +10,29 @@ txn::CatalogView& CatalogOf(Session& session) { return session.transaction().cat
 
 std::vector<std::string> SchemaNames(Session& session, std::string_view wanted) {
   std::vector<std::string> names;
-  const auto sees = [&session](std::string_view schema) {
-    return session.server().accounts().SeesSchema(session, schema);
+  const auto can_see = [&session](std::string_view schema) {
+    return session.server().accounts().CanSeeSchema(session, schema);
   };
   for (const std::string_view schema : {"information_schema", "performance_schema"}) {
     if (wanted.empty() || types::EqualsIgnoreAsciiCase(wanted, schema)) names.emplace_back(schema);
   }
   if (!wanted.empty()) {
     if (!names.empty()) return names;
-    if (CatalogOf(session).FindSchema(wanted) != nullptr && sees(wanted)) {
+    if (CatalogOf(session).FindSchema(wanted) != nullptr && can_see(wanted)) {
       names.emplace_back(wanted);
     }
     return names;
   }
   for (const auto& schema : CatalogOf(session).ListSchemas()) {
-    if (sees(schema->name)) names.push_back(schema->name);
+    if (can_see(schema->name)) names.push_back(schema->name);
   }
   return names;
 }
 
 void WithPlan(Session& session, const std::string& query,
-              const std::function<void(const exec::PreparedStatement&)>& look) {
+              const std::function<void(const exec::PreparedStatement&)>& inspect) {
   Arena arena;
-  look(*exec::Prepare(session, *sql::Parse(query, {}, &arena).statement, query));
+  inspect(*exec::Prepare(session, *sql::Parse(query, {}, &arena).statement, query));
 }
 
 std::string QueryOver(std::string_view schema, std::string_view view) {

@@ -32,7 +32,7 @@ std::vector<std::string> SchemaNames(Session& session, std::string_view wanted);
 /// Plans `query` without running it, and passes the plan to `inspect`. Throws SqlError if parsing
 /// or planning fails.
 void WithPlan(Session& session, const std::string& query,
-              const std::function<void(const exec::PreparedStatement&)>& look);
+              const std::function<void(const exec::PreparedStatement&)>& inspect);
 /// Returns the statement "SELECT * FROM schema.view", with quoted names.
 std::string QueryOver(std::string_view schema, std::string_view view);
 
@@ -42,8 +42,8 @@ std::string QueryOver(std::string_view schema, std::string_view view);
 template <typename Visit>
 void ForEachTable(Session& session, std::string_view wanted_schema, std::string_view wanted_table,
                   Visit visit) {
-  const auto sees = [&session](std::string_view schema, std::string_view table) {
-    return session.server().accounts().SeesTable(session, schema, table);
+  const auto can_see = [&session](std::string_view schema, std::string_view table) {
+    return session.server().accounts().CanSeeTable(session, schema, table);
   };
   for (const std::string& schema : SchemaNames(session, wanted_schema)) {
     const bool all_virtual = IsVirtualSchema(schema);
@@ -54,16 +54,16 @@ void ForEachTable(Session& session, std::string_view wanted_schema, std::string_
       }
       // The virtual tables of `mysql` and `sys` share their schema with stored tables, and are
       // listed like them.
-      if (all_virtual || sees(schema, definition.name)) visit(definition, all_virtual);
+      if (all_virtual || can_see(schema, definition.name)) visit(definition, all_virtual);
     }
     if (all_virtual) continue;
     if (!wanted_table.empty()) {
       const catalog::TablePtr table = CatalogOf(session).FindTable(schema, wanted_table);
-      if (table != nullptr && sees(schema, table->name)) visit(*table, false);
+      if (table != nullptr && can_see(schema, table->name)) visit(*table, false);
       continue;
     }
     for (const auto& table : CatalogOf(session).ListTables(schema)) {
-      if (sees(schema, table->name)) visit(*table, false);
+      if (can_see(schema, table->name)) visit(*table, false);
     }
   }
 }
@@ -79,7 +79,7 @@ void ForEachView(Session& session, std::string_view wanted_schema, std::string_v
                               session.server().virtual_tables().ListViews(schema)}) {
       for (const catalog::ViewPtr& view : views) {
         if (!wanted_view.empty() && view->name != wanted_view) continue;
-        if (session.server().accounts().SeesTable(session, schema, view->name)) visit(*view);
+        if (session.server().accounts().CanSeeTable(session, schema, view->name)) visit(*view);
       }
     }
   }

@@ -8,15 +8,15 @@ namespace {
 using namespace variable_columns;  // NOLINT
 
 constexpr VariableDef kMariadbVariables[] = {
-    {"histogram_size", U, A, kFree, "254", 0, 255},
-    {"histogram_type", E, A, kFree, "DOUBLE_PREC_HB", 0, 0,
+    {"histogram_size", U, A, kDynamic, "254", 0, 255},
+    {"histogram_type", E, A, kDynamic, "DOUBLE_PREC_HB", 0, 0,
      "SINGLE_PREC_HB,DOUBLE_PREC_HB,JSON_HB"},
-    {"join_buffer_space_limit", U, A, kFree, "2097152", 2048, kU64, {}, 2048},
-    {"join_cache_level", U, A, kFree, "2", 0, 8},
-    {"mrr_buffer_size", U, A, kFree, "262144", 8192, INT32_MAX},
-    {"optimizer_use_condition_selectivity", U, A, kFree, "4", 1, 5},
-    {"rowid_merge_buff_size", U, A, kFree, "8388608", 0, INT32_MAX},
-    {"use_stat_tables", E, A, kFree, "PREFERABLY_FOR_QUERIES", 0, 0,
+    {"join_buffer_space_limit", U, A, kDynamic, "2097152", 2048, kU64, {}, 2048},
+    {"join_cache_level", U, A, kDynamic, "2", 0, 8},
+    {"mrr_buffer_size", U, A, kDynamic, "262144", 8192, INT32_MAX},
+    {"optimizer_use_condition_selectivity", U, A, kDynamic, "4", 1, 5},
+    {"rowid_merge_buff_size", U, A, kDynamic, "8388608", 0, INT32_MAX},
+    {"use_stat_tables", E, A, kDynamic, "PREFERABLY_FOR_QUERIES", 0, 0,
      "NEVER,COMPLEMENTARY,PREFERABLY,COMPLEMENTARY_FOR_QUERIES,PREFERABLY_FOR_QUERIES"},
 };
 

@@ -49,7 +49,7 @@ constexpr ClusterVariable kClusterVariables[] = {
 };
 
 /// Returns the reason why the variable cannot be set as a parameter, or an empty string if it can.
-std::string_view WhyNoParameter(const VariableDef& def) {
+std::string_view NotSettableReason(const VariableDef& def) {
   if (!def.has_global()) return "it is a session variable and has no global value";
   for (const ClusterVariable& variable : kClusterVariables)
     if (variable.name == def.name) return variable.reason;
@@ -62,7 +62,7 @@ bool IsNumeric(const VariableDef& def) {
 }
 
 /// Parses an unsigned integer with an optional K, M, G or T suffix, so that "64M" is 67108864.
-std::optional<uint64_t> WholeNumberOf(std::string_view text) {
+std::optional<uint64_t> ParseSuffixedInteger(std::string_view text) {
   constexpr std::string_view kUnits = "KMGT";
   uint64_t factor = 1, number = 0;
   const size_t unit =
@@ -85,20 +85,20 @@ bool ParseNumeric(const VariableDef& def, std::string_view text, VariableValue* 
   bool rounded = false;
   if (def.type == VariableType::kDouble)
     return ParseVariable(def, text, value) && std::isfinite(value->real) &&
-           value->real >= static_cast<double>(def.least) &&
-           value->real <= static_cast<double>(def.most);
-  if (const auto number = WholeNumberOf(text)) {
-    const bool enough = def.least <= 0 || *number >= static_cast<uint64_t>(def.least);
-    return enough && *number <= def.most &&
+           value->real >= static_cast<double>(def.min_value) &&
+           value->real <= static_cast<double>(def.max_value);
+  if (const auto number = ParseSuffixedInteger(text)) {
+    const bool enough = def.min_value <= 0 || *number >= static_cast<uint64_t>(def.min_value);
+    return enough && *number <= def.max_value &&
            VariableFromInteger(def, /*is_unsigned=*/true, static_cast<int64_t>(*number), value,
                                &rounded);
   }
   return def.type == VariableType::kInt && ParseVariable(def, text, value) &&
-         value->integer >= def.least && value->integer < 0;
+         value->integer >= def.min_value && value->integer < 0;
 }
 
 /// Translates the boolean literals of YAML and JSON to MySQL's ON and OFF.
-std::string_view WithoutYamlBool(std::string_view text) {
+std::string_view TranslateYamlBool(std::string_view text) {
   if (text == "true" || text == "yes") return "ON";
   return text == "false" || text == "no" ? "OFF" : text;
 }
@@ -106,7 +106,7 @@ std::string_view WithoutYamlBool(std::string_view text) {
 bool ParseNamed(const VariableDef& def, std::string_view text, VariableValue* value) {
   if (ParseVariable(def, text, value)) return true;
   bool rounded = false;
-  const auto number = WholeNumberOf(text);
+  const auto number = ParseSuffixedInteger(text);
   return number && VariableFromInteger(def, /*is_unsigned=*/true, static_cast<int64_t>(*number),
                                        value, &rounded);
 }
@@ -122,7 +122,7 @@ bool ParseText(VariableIndex index, std::string_view text, VariableValue* value)
   switch (def.type) {
     case VariableType::kBool:
     case VariableType::kEnum:
-      return ParseNamed(def, WithoutYamlBool(text), value);
+      return ParseNamed(def, TranslateYamlBool(text), value);
     case VariableType::kFlags:
       *value = VariableDefault(def);
       return ChangeFlags(def, text, value);
@@ -133,7 +133,7 @@ bool ParseText(VariableIndex index, std::string_view text, VariableValue* value)
 
 /// Returns the names that an enumeration, set or flags variable accepts, without MySQL's NOT_USED
 /// placeholders.
-std::string NamesToChooseFrom(const VariableDef& def) {
+std::string AllowedNames(const VariableDef& def) {
   std::string names;
   for (std::string_view rest = def.values; !rest.empty();) {
     const std::string_view name = rest.substr(0, rest.find(','));
@@ -147,7 +147,7 @@ std::string NamesToChooseFrom(const VariableDef& def) {
 
 }  // namespace
 
-bool IsParameter(const VariableDef& def) { return WhyNoParameter(def).empty(); }
+bool IsParameter(const VariableDef& def) { return NotSettableReason(def).empty(); }
 
 std::string AllowedValues(const VariableDef& def) {
   switch (def.type) {
@@ -155,19 +155,19 @@ std::string AllowedValues(const VariableDef& def) {
       return "ON or OFF";
     case VariableType::kInt:
     case VariableType::kUint:
-      return def.most == UINT64_MAX
-                 ? fmt::format("a whole number of at least {}", def.least)
-                 : fmt::format("a whole number from {} to {}", def.least, def.most);
+      return def.max_value == UINT64_MAX
+                 ? fmt::format("a whole number of at least {}", def.min_value)
+                 : fmt::format("a whole number from {} to {}", def.min_value, def.max_value);
     case VariableType::kDouble:
-      return def.most == UINT64_MAX ? fmt::format("a number of at least {}", def.least)
-                                    : fmt::format("a number from {} to {}", def.least, def.most);
+      return def.max_value == UINT64_MAX ? fmt::format("a number of at least {}", def.min_value)
+                                    : fmt::format("a number from {} to {}", def.min_value, def.max_value);
     case VariableType::kEnum:
-      return "one of " + NamesToChooseFrom(def);
+      return "one of " + AllowedNames(def);
     case VariableType::kSet:
-      return "a comma-separated list of any of " + NamesToChooseFrom(def);
+      return "a comma-separated list of any of " + AllowedNames(def);
     case VariableType::kFlags:
       return "a comma-separated list of name=on or name=off, where name is one of " +
-             NamesToChooseFrom(def);
+             AllowedNames(def);
     case VariableType::kString:
       return "a string";
   }
@@ -180,10 +180,10 @@ StatusOr<ParameterValue> ParseParameter(std::string_view name, std::string_view 
   if (parameter.index == kNoVariable)
     return InvalidArgument("parameter {}: there is no system variable of that name", name);
   const VariableDef& def = AllVariables()[parameter.index];
-  if (const VariableIndex newest = NewestName(parameter.index); newest != parameter.index)
+  if (const VariableIndex canonical = CanonicalVariable(parameter.index); canonical != parameter.index)
     return InvalidArgument("parameter {}: the variable has been renamed; use {} instead", name,
-                           AllVariables()[newest].name);
-  if (const std::string_view reason = WhyNoParameter(def); !reason.empty())
+                           AllVariables()[canonical].name);
+  if (const std::string_view reason = NotSettableReason(def); !reason.empty())
     return InvalidArgument("parameter {} cannot be set: {}", name, reason);
   if (!ParseText(parameter.index, text, &parameter.value))
     return InvalidArgument("parameter {}: expected {}, found \"{}\"", name, AllowedValues(def),

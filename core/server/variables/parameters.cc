@@ -12,7 +12,7 @@ namespace {
 
 /// Returns the collation variable that belongs to a character set variable, or vice versa. Returns
 /// kNoVariable for other variables.
-VariableIndex PairOf(const VariableDef& def) {
+VariableIndex PairedVariable(const VariableDef& def) {
   constexpr std::string_view kCharset = "character_set_", kCollation = "collation_";
   if (def.name.starts_with(kCharset))
     return FindVariable(fmt::format("{}{}", kCollation, def.name.substr(kCharset.size())));
@@ -29,28 +29,28 @@ Status Parameters::Check(const Configuration& configuration) {
 
 StatusOr<Parameters::Settings> Parameters::Resolve(const Configuration& configuration) {
   Settings settings;
-  for (const bool own : {false, true}) {
-    for (const auto& [name, text] : own ? configuration.instance : configuration.cluster) {
+  for (const bool instance_level : {false, true}) {
+    for (const auto& [name, text] : instance_level ? configuration.instance : configuration.cluster) {
       ASSIGN_OR_RETURN(ParameterValue parameter, ParseParameter(name, text));
-      settings[parameter.index] = {std::move(parameter.value), own};
+      settings[parameter.index] = {std::move(parameter.value), instance_level};
     }
   }
   return settings;
 }
 
-const VariableValue& Parameters::Wanted(VariableIndex index) const {
+const VariableValue& Parameters::ConfiguredValue(VariableIndex index) const {
   const auto found = settings_.find(index);
   return found == settings_.end() ? (*defaults_)[index] : found->second.value;
 }
 
-Status Parameters::Begin(const Configuration& configuration) {
+Status Parameters::Initialize(const Configuration& configuration) {
   MutexLock lock(mutex_);
   CHECK(defaults_ == nullptr);
   defaults_ = globals_.Snapshot();
   ASSIGN_OR_RETURN(settings_, Resolve(configuration));
   at_start_ = settings_;
-  class_at_start_ = class_now_ = configuration.size_class;
-  az_at_start_ = az_now_ = configuration.az;
+  class_at_start_ = configured_class_ = configuration.size_class;
+  az_at_start_ = configured_az_ = configuration.az;
   for (const auto& [index, setting] : settings_) {
     globals_.Assign(index, setting.value);
     if (const auto warning = NoEffectWarning(AllVariables()[index], setting.value))
@@ -70,32 +70,32 @@ Status Parameters::Change(const Configuration& configuration) {
     for (const auto& [index, setting] : *side) {
       const auto old = before.find(index);
       const VariableValue& was = old == before.end() ? (*defaults_)[index] : old->second.value;
-      if (was != Wanted(index)) changed.insert(index);
+      if (was != ConfiguredValue(index)) changed.insert(index);
     }
   }
-  class_now_ = configuration.size_class;
-  az_now_ = configuration.az;
+  configured_class_ = configuration.size_class;
+  configured_az_ = configuration.az;
   // Setting a character set resets its collation, so a configured collation is applied again
   // afterward.
   for (const VariableIndex index : std::set(changed))
-    if (const VariableIndex pair = PairOf(all[index]); pair > index && settings_.contains(pair))
+    if (const VariableIndex pair = PairedVariable(all[index]); pair > index && settings_.contains(pair))
       changed.insert(pair);
   for (const VariableIndex index : changed)
     if (!all[index].read_only && !persisted_(all[index].name))
-      globals_.Assign(index, Wanted(index));
+      globals_.Assign(index, ConfiguredValue(index));
   return OkStatus();
 }
 
 bool Parameters::IsPending(VariableIndex index) const {
   const VariableDef& def = AllVariables()[index];
-  return def.read_only && Wanted(index) != globals_.Get(index) && !persisted_(def.name);
+  return def.read_only && ConfiguredValue(index) != globals_.Get(index) && !persisted_(def.name);
 }
 
 std::vector<std::string> Parameters::Pending() const {
   MutexLock lock(mutex_);
   std::vector<std::string> names;
-  if (class_now_ != class_at_start_) names.push_back("class");
-  if (az_now_ != az_at_start_) names.push_back("az");
+  if (configured_class_ != class_at_start_) names.push_back("class");
+  if (configured_az_ != az_at_start_) names.push_back("az");
   const auto all = AllVariables();
   for (VariableIndex index = 0; index < all.size(); ++index)
     if (IsParameter(all[index]) && IsPending(index)) names.emplace_back(all[index].name);
@@ -106,12 +106,12 @@ std::string_view Parameters::SourceOf(VariableIndex index, const VariableValue& 
   const VariableDef& def = AllVariables()[index];
   const auto persisted = persisted_(def.name);
   if (persisted && *persisted == VariableText(def, value)) return "persisted";
-  const auto layer = [](const Setting& setting) { return setting.own ? "instance" : "cluster"; };
+  const auto layer = [](const Setting& setting) { return setting.instance_level ? "instance" : "cluster"; };
   const Settings& settings = def.read_only ? at_start_ : settings_;
   const auto set = settings.find(index);
   if (set != settings.end() && set->second.value == value) return layer(set->second);
   if (value == (*defaults_)[index]) return "default";
-  const auto pair = settings.find(PairOf(def));
+  const auto pair = settings.find(PairedVariable(def));
   return set == settings.end() && pair != settings.end() ? layer(pair->second) : "global";
 }
 
@@ -121,7 +121,7 @@ std::vector<Parameters::Row> Parameters::Rows() const {
   const auto all = AllVariables();
   for (VariableIndex index = 0; index < all.size(); ++index) {
     const VariableDef& def = all[index];
-    if (!IsParameter(def) || NewestName(index) != index) continue;
+    if (!IsParameter(def) || CanonicalVariable(index) != index) continue;
     const VariableValue value = globals_.Get(index);
     rows.push_back({def.name, value.null ? "" : VariableText(def, value), SourceOf(index, value),
                     !def.read_only, IsPending(index), AllowedValues(def), HasEffect(def)});

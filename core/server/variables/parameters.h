@@ -37,9 +37,9 @@ class Parameters {
   };
   /// Returns the persisted value of a variable as SHOW VARIABLES prints it, or nullopt if the
   /// variable is not persisted.
-  using Persisted = std::function<std::optional<std::string>(std::string_view name)>;
+  using PersistedLookup = std::function<std::optional<std::string>(std::string_view name)>;
 
-  Parameters(GlobalVariables& globals, Persisted persisted)
+  Parameters(GlobalVariables& globals, PersistedLookup persisted)
       : globals_(globals), persisted_(std::move(persisted)) {}
 
   /// Validates all parameters. Returns InvalidArgument, naming the parameter, if one is invalid.
@@ -47,7 +47,7 @@ class Parameters {
   /// Applies the configuration at startup. Call it once, after the globals have their default
   /// values and before the persisted variables are loaded. Returns InvalidArgument if a parameter
   /// is invalid.
-  Status Begin(const Configuration& configuration);
+  Status Initialize(const Configuration& configuration);
   /// Applies a new configuration to the running instance. Returns InvalidArgument and changes
   /// nothing if a parameter is invalid.
   Status Change(const Configuration& configuration);
@@ -72,26 +72,26 @@ class Parameters {
  private:
   struct Setting {
     VariableValue value;
-    bool own = false;  // Set for this instance rather than for the whole cluster.
+    bool instance_level = false;  // Set for this instance rather than for the whole cluster.
   };
   using Settings = std::map<VariableIndex, Setting>;
 
   static StatusOr<Settings> Resolve(const Configuration& configuration);
   /// Returns the configured value of the variable, or its default if it is not configured.
-  const VariableValue& Wanted(VariableIndex index) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  const VariableValue& ConfiguredValue(VariableIndex index) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   bool IsPending(VariableIndex index) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   std::string_view SourceOf(VariableIndex index, const VariableValue& value) const
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   GlobalVariables& globals_;
-  const Persisted persisted_;
+  const PersistedLookup persisted_;
   mutable Mutex mutex_;
   VariableSnapshot defaults_ ABSL_GUARDED_BY(mutex_);
   Settings settings_ ABSL_GUARDED_BY(mutex_);
   Settings at_start_ ABSL_GUARDED_BY(mutex_);
-  std::string class_now_ ABSL_GUARDED_BY(mutex_);
+  std::string configured_class_ ABSL_GUARDED_BY(mutex_);
   std::string class_at_start_ ABSL_GUARDED_BY(mutex_);
-  std::string az_now_ ABSL_GUARDED_BY(mutex_);
+  std::string configured_az_ ABSL_GUARDED_BY(mutex_);
   std::string az_at_start_ ABSL_GUARDED_BY(mutex_);
 };
 

@@ -18,7 +18,7 @@ std::string Parsed(std::string_view name, std::string_view text) {
   return VariableText(AllVariables()[parameter->index], parameter->value);
 }
 
-TEST(ParameterValue, IsWrittenAsInAMyCnfOrAsInYaml) {
+TEST(ParameterValue, AcceptsMyCnfAndYamlSyntax) {
   EXPECT_EQ(Parsed("long_query_time", "0.5"), "0.500000");
   EXPECT_EQ(Parsed("max_allowed_packet", "64M"), "67108864");
   EXPECT_EQ(Parsed("max_allowed_packet", "1025"), "1024");
@@ -33,7 +33,7 @@ TEST(ParameterValue, IsWrittenAsInAMyCnfOrAsInYaml) {
   EXPECT_EQ(Parsed("init_connect", ""), "");
 }
 
-TEST(ParameterValue, SaysWhatIsAllowed) {
+TEST(ParameterValue, ErrorListsAllowedValues) {
   EXPECT_EQ(Parsed("long_query_time", "soon"),
             "parameter long_query_time: expected a number from 0 to 31536000, found \"soon\"");
   EXPECT_THAT(Parsed("long_query_time", "nan"), HasSubstr("expected a number"));
@@ -48,7 +48,7 @@ TEST(ParameterValue, SaysWhatIsAllowed) {
   EXPECT_THAT(Parsed("collation_server", "klingon_ci"), HasSubstr("klingon_ci"));
 }
 
-TEST(ParameterValue, SaysWhyAVariableIsNone) {
+TEST(ParameterValue, ErrorExplainsWhyVariableCannotBeSet) {
   EXPECT_THAT(Parsed("long_qurey_time", "1"), HasSubstr("no system variable of that name"));
   EXPECT_THAT(Parsed("server_id", "7"),
               HasSubstr("cannot be set: instances are identified by their instance ID"));
@@ -62,7 +62,7 @@ TEST(ParameterValue, SaysWhyAVariableIsNone) {
 
 class ParametersTest : public testing::Test {
  protected:
-  std::string InForce(std::string_view name) {
+  std::string EffectiveValue(std::string_view name) {
     const VariableIndex index = FindVariable(name);
     return VariableText(AllVariables()[index], globals_.Get(index));
   }
@@ -81,16 +81,16 @@ class ParametersTest : public testing::Test {
                          }};
 };
 
-TEST_F(ParametersTest, TheInstanceBeatsTheClusterAndTheDefault) {
+TEST_F(ParametersTest, InstanceOverridesClusterAndDefault) {
   globals_.SetText("max_connections", "2000");
   ASSERT_TRUE(parameters_
-                  .Begin({"",
+                  .Initialize({"",
                           {{"long_query_time", "3"}, {"wait_timeout", "60"}, {"back_log", "70"}},
                           {{"long_query_time", "4"}}})
                   .ok());
-  EXPECT_EQ(InForce("long_query_time"), "4.000000");
-  EXPECT_EQ(InForce("wait_timeout"), "60");
-  EXPECT_EQ(InForce("back_log"), "70");
+  EXPECT_EQ(EffectiveValue("long_query_time"), "4.000000");
+  EXPECT_EQ(EffectiveValue("wait_timeout"), "60");
+  EXPECT_EQ(EffectiveValue("back_log"), "70");
   EXPECT_EQ(Source("long_query_time"), "instance");
   EXPECT_EQ(Source("wait_timeout"), "cluster");
   EXPECT_EQ(Source("max_connections"), "default");
@@ -98,34 +98,34 @@ TEST_F(ParametersTest, TheInstanceBeatsTheClusterAndTheDefault) {
   EXPECT_THAT(parameters_.Pending(), IsEmpty());
 }
 
-TEST_F(ParametersTest, OnlyWhatChangedIsTakenOver) {
-  ASSERT_TRUE(parameters_.Begin({"", {{"wait_timeout", "60"}}, {}}).ok());
+TEST_F(ParametersTest, AppliesOnlyChangedParameters) {
+  ASSERT_TRUE(parameters_.Initialize({"", {{"wait_timeout", "60"}}, {}}).ok());
   globals_.SetText("wait_timeout", "61");  // SET GLOBAL
   globals_.SetText("net_read_timeout", "31");
   ASSERT_TRUE(
       parameters_.Change({"", {{"wait_timeout", "60"}, {"long_query_time", "2"}}, {}}).ok());
-  EXPECT_EQ(InForce("long_query_time"), "2.000000");
-  EXPECT_EQ(InForce("wait_timeout"), "61");
+  EXPECT_EQ(EffectiveValue("long_query_time"), "2.000000");
+  EXPECT_EQ(EffectiveValue("wait_timeout"), "61");
   EXPECT_EQ(Source("wait_timeout"), "global");
   EXPECT_EQ(Source("net_read_timeout"), "global");
   ASSERT_TRUE(parameters_.Change({"", {}, {}}).ok());
-  EXPECT_EQ(InForce("long_query_time"), "10.000000");
-  EXPECT_EQ(InForce("wait_timeout"), "28800");
+  EXPECT_EQ(EffectiveValue("long_query_time"), "10.000000");
+  EXPECT_EQ(EffectiveValue("wait_timeout"), "28800");
 }
 
-TEST_F(ParametersTest, WhatIsPersistedStays) {
-  ASSERT_TRUE(parameters_.Begin({"", {{"wait_timeout", "60"}}, {}}).ok());
+TEST_F(ParametersTest, PersistedValueOverridesParameter) {
+  ASSERT_TRUE(parameters_.Initialize({"", {{"wait_timeout", "60"}}, {}}).ok());
   globals_.SetText("wait_timeout", "50");
   persisted_["wait_timeout"] = "50";
   EXPECT_EQ(Source("wait_timeout"), "persisted");
   ASSERT_TRUE(parameters_.Change({"", {{"wait_timeout", "70"}}, {}}).ok());
-  EXPECT_EQ(InForce("wait_timeout"), "50");
+  EXPECT_EQ(EffectiveValue("wait_timeout"), "50");
 }
 
-TEST_F(ParametersTest, StaticOnesAndTheClassWaitForTheNextStart) {
-  ASSERT_TRUE(parameters_.Begin({"db.t.small", {{"back_log", "70"}}, {}}).ok());
+TEST_F(ParametersTest, StaticParametersAndClassArePendingUntilRestart) {
+  ASSERT_TRUE(parameters_.Initialize({"db.t.small", {{"back_log", "70"}}, {}}).ok());
   ASSERT_TRUE(parameters_.Change({"db.t.large", {{"back_log", "80"}}, {}}).ok());
-  EXPECT_EQ(InForce("back_log"), "70");
+  EXPECT_EQ(EffectiveValue("back_log"), "70");
   EXPECT_EQ(Source("back_log"), "cluster, pending");
   EXPECT_THAT(parameters_.Pending(), ElementsAre("class", "back_log"));
   ASSERT_TRUE(parameters_.Change({"db.t.small", {{"back_log", "70"}}, {}}).ok());
@@ -136,24 +136,24 @@ TEST_F(ParametersTest, StaticOnesAndTheClassWaitForTheNextStart) {
   EXPECT_THAT(parameters_.Pending(), ElementsAre("az"));
 }
 
-TEST_F(ParametersTest, ACharacterSetBringsItsCollationUnlessOneIsSet) {
-  ASSERT_TRUE(parameters_.Begin({"", {{"character_set_server", "latin1"}}, {}}).ok());
-  EXPECT_EQ(InForce("collation_server"), "latin1_swedish_ci");
+TEST_F(ParametersTest, CharacterSetImpliesCollationUnlessConfigured) {
+  ASSERT_TRUE(parameters_.Initialize({"", {{"character_set_server", "latin1"}}, {}}).ok());
+  EXPECT_EQ(EffectiveValue("collation_server"), "latin1_swedish_ci");
   EXPECT_EQ(Source("collation_server"), "cluster");
   ASSERT_TRUE(
       parameters_
           .Change(
               {"", {{"character_set_server", "utf8mb4"}, {"collation_server", "utf8mb4_bin"}}, {}})
           .ok());
-  EXPECT_EQ(InForce("character_set_server"), "utf8mb4");
-  EXPECT_EQ(InForce("collation_server"), "utf8mb4_bin");
+  EXPECT_EQ(EffectiveValue("character_set_server"), "utf8mb4");
+  EXPECT_EQ(EffectiveValue("collation_server"), "utf8mb4_bin");
 }
 
-TEST_F(ParametersTest, ABadOneChangesNothing) {
-  ASSERT_TRUE(parameters_.Begin({"", {{"wait_timeout", "60"}}, {}}).ok());
+TEST_F(ParametersTest, InvalidParameterChangesNothing) {
+  ASSERT_TRUE(parameters_.Initialize({"", {{"wait_timeout", "60"}}, {}}).ok());
   const Status changed = parameters_.Change({"", {{"wait_timeout", "70"}, {"port", "1"}}, {}});
   EXPECT_THAT(std::string(MessageOf(changed)), HasSubstr("parameter port cannot be set"));
-  EXPECT_EQ(InForce("wait_timeout"), "60");
+  EXPECT_EQ(EffectiveValue("wait_timeout"), "60");
 }
 
 }  // namespace

@@ -84,10 +84,10 @@ void PersistedVariables::Load() {
   try {
     auto now = txn::ReadPersistedVariables(*instance_.transactions());
     for (const txn::PersistedVariable& variable : now) {
-      const bool known = std::find(held_.begin(), held_.end(), variable) != held_.end();
+      const bool known = std::find(cached_.begin(), cached_.end(), variable) != cached_.end();
       if (!known) ApplyPersisted(globals_, variable);
     }
-    held_ = std::move(now);
+    cached_ = std::move(now);
   } catch (const SqlError& error) {
     // Any error is logged: the instance must start even if the volume cannot be read yet.
     log::Warning("persisted variables cannot be read: {}", error.message());
@@ -105,8 +105,8 @@ void PersistedVariables::Persist(Session& session, VariableIndex index,
   variable.set_us = clock_.WallMicros();
   txn::WritePersistedVariable(*instance_.transactions(), variable);
   MutexLock lock(mutex_);
-  std::erase_if(held_, [&](const auto& held) { return held.name == variable.name; });
-  held_.push_back(std::move(variable));
+  std::erase_if(cached_, [&](const auto& cached) { return cached.name == variable.name; });
+  cached_.push_back(std::move(variable));
 }
 
 void PersistedVariables::Reset(Session& session, std::string_view name, bool if_exists) {
@@ -124,16 +124,16 @@ void PersistedVariables::Reset(Session& session, std::string_view name, bool if_
   }
   txn::RemovePersistedVariables(manager, all);
   MutexLock lock(mutex_);
-  std::erase_if(held_, [&](const auto& held) {
+  std::erase_if(cached_, [&](const auto& cached) {
     return std::any_of(all.begin(), all.end(),
-                       [&](const auto& removed) { return removed.name == held.name; });
+                       [&](const auto& removed) { return removed.name == cached.name; });
   });
 }
 
-std::optional<std::string> PersistedVariables::Held(std::string_view name) const {
+std::optional<std::string> PersistedVariables::PersistedValue(std::string_view name) const {
   MutexLock lock(mutex_);
-  for (const txn::PersistedVariable& held : held_)
-    if (held.name == name) return held.value;
+  for (const txn::PersistedVariable& cached : cached_)
+    if (cached.name == name) return cached.value;
   return std::nullopt;
 }
 

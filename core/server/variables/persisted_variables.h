@@ -43,14 +43,14 @@ class PersistedVariables {
   void Reset(Session& session, std::string_view name, bool if_exists);
   /// Returns the persisted value of `name` that this instance has loaded or written, or nullopt if
   /// it knows of none. Does not read the volume.
-  std::optional<std::string> Held(std::string_view name) const;
+  std::optional<std::string> PersistedValue(std::string_view name) const;
 
  private:
   const Clock& clock_;
   Instance& instance_;
   GlobalVariables& globals_;
   mutable Mutex mutex_;
-  std::vector<txn::PersistedVariable> held_ ABSL_GUARDED_BY(mutex_);
+  std::vector<txn::PersistedVariable> cached_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold::server

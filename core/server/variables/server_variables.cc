@@ -11,7 +11,7 @@ namespace sixfold::server {
 
 ServerVariables::ServerVariables(const Clock& clock, Instance& instance)
     : persisted_(clock, instance, globals_),
-      parameters_(globals_, [this](std::string_view name) { return persisted_.Held(name); }) {}
+      parameters_(globals_, [this](std::string_view name) { return persisted_.PersistedValue(name); }) {}
 
 void ServerVariables::SetStartupValues(const ClusterConfig& cluster,
                                        const std::string& instance_id) {
@@ -40,11 +40,11 @@ uint64_t ServerVariables::connect_timeout_ms() const {
 }
 
 void ServerVariables::UpdateReadOnlyScope() {
-  const bool everybody = globals_.Get(vars::SuperReadOnly()).integer != 0;
+  const bool all_accounts = globals_.Get(vars::SuperReadOnly()).integer != 0;
   const bool ordinary = globals_.Get(vars::ReadOnly()).integer != 0;
-  read_only_.store(everybody  ? ReadOnlyScope::kEverybody
+  read_only_.store(all_accounts  ? ReadOnlyScope::kAllAccounts
                    : ordinary ? ReadOnlyScope::kOrdinaryAccounts
-                              : ReadOnlyScope::kNobody);
+                              : ReadOnlyScope::kNoAccounts);
 }
 
 }  // namespace sixfold::server

@@ -20,7 +20,7 @@ namespace sixfold::server {
 class Instance;
 
 /// The accounts that the variables read_only and super_read_only prevent from changing data.
-enum class ReadOnlyScope : uint8_t { kNobody, kOrdinaryAccounts, kEverybody };
+enum class ReadOnlyScope : uint8_t { kNoAccounts, kOrdinaryAccounts, kAllAccounts };
 
 class ServerVariables {
  public:
@@ -48,7 +48,7 @@ class ServerVariables {
   GlobalVariables globals_;
   PersistedVariables persisted_;
   Parameters parameters_;
-  std::atomic<ReadOnlyScope> read_only_{ReadOnlyScope::kNobody};
+  std::atomic<ReadOnlyScope> read_only_{ReadOnlyScope::kNoAccounts};
 };
 
 }  // namespace sixfold::server

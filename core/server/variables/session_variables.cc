@@ -44,13 +44,13 @@ constexpr std::pair<std::string_view, std::string_view> kRenamed[] = {
     {"tx_read_only", "transaction_read_only"},
 };
 
-std::vector<VariableIndex> NewestNames() {
-  std::vector<VariableIndex> newest(AllVariables().size());
-  std::iota(newest.begin(), newest.end(), VariableIndex{0});
+std::vector<VariableIndex> BuildCanonicalIndexes() {
+  std::vector<VariableIndex> canonical(AllVariables().size());
+  std::iota(canonical.begin(), canonical.end(), VariableIndex{0});
   for (const auto& [old_name, new_name] : kRenamed) {
-    newest[vars::Resolve(old_name)] = vars::Resolve(new_name);
+    canonical[vars::Resolve(old_name)] = vars::Resolve(new_name);
   }
-  return newest;
+  return canonical;
 }
 
 }  // namespace
@@ -80,12 +80,12 @@ void GlobalVariables::Set(VariableIndex index, VariableValue value) {
   values_ = std::move(changed);
 }
 
-VariableIndex NewestName(VariableIndex index) {
-  static const std::vector<VariableIndex> kNewest = NewestNames();
-  return kNewest[index];
+VariableIndex CanonicalVariable(VariableIndex index) {
+  static const std::vector<VariableIndex> kCanonical = BuildCanonicalIndexes();
+  return kCanonical[index];
 }
 
-VariableValue BigSelectsBeside(const VariableValue& max_join_size) {
+VariableValue SqlBigSelectsFor(const VariableValue& max_join_size) {
   VariableValue value;
   value.integer = static_cast<uint64_t>(max_join_size.integer) == UINT64_MAX ? 1 : 0;
   return value;
@@ -116,7 +116,7 @@ void GlobalVariables::Assign(VariableIndex index, VariableValue value) {
   const bool on = value.integer != 0;
   if (index == vars::SuperReadOnly() && on) Set(vars::ReadOnly(), value);
   if (index == vars::ReadOnly() && !on) Set(vars::SuperReadOnly(), value);
-  if (index == vars::MaxJoinSize()) Set(vars::SqlBigSelects(), BigSelectsBeside(value));
+  if (index == vars::MaxJoinSize()) Set(vars::SqlBigSelects(), SqlBigSelectsFor(value));
   Set(index, std::move(value));
 }
 
@@ -130,18 +130,18 @@ void GlobalVariables::SetText(std::string_view name, std::string_view text) {
 
 void SessionVariables::Set(VariableIndex index, VariableValue value) {
   MutexLock lock(mutex_);
-  own_[index] = std::move(value);
+  overrides_[index] = std::move(value);
 }
 
 void SessionVariables::Reset(VariableSnapshot globals) {
   MutexLock lock(mutex_);
   base_ = std::move(globals);
-  own_.clear();
+  overrides_.clear();
 }
 
 std::unique_ptr<SessionVariables> SessionVariables::Copy() const {
   MutexLock lock(mutex_);
-  return std::make_unique<SessionVariables>(base_, own_);
+  return std::make_unique<SessionVariables>(base_, overrides_);
 }
 
 }  // namespace sixfold::server

@@ -21,11 +21,11 @@ using VariableSnapshot = std::shared_ptr<const std::vector<VariableValue>>;
 
 /// Returns the index of the variable's current name. For an old name that MySQL has replaced, this
 /// is the index of the new name; otherwise it is `index`.
-VariableIndex NewestName(VariableIndex index);
+VariableIndex CanonicalVariable(VariableIndex index);
 
 /// Returns the value that sql_big_selects takes when max_join_size is set: ON if there is no limit,
 /// otherwise OFF.
-VariableValue BigSelectsBeside(const VariableValue& max_join_size);
+VariableValue SqlBigSelectsFor(const VariableValue& max_join_size);
 
 /// The global values of all system variables. This class is thread-safe.
 class GlobalVariables {
@@ -57,15 +57,15 @@ class GlobalVariables {
 class SessionVariables {
  public:
   explicit SessionVariables(VariableSnapshot globals,
-                            std::map<VariableIndex, VariableValue> own = {})
-      : base_(std::move(globals)), own_(std::move(own)) {}
+                            std::map<VariableIndex, VariableValue> overrides = {})
+      : base_(std::move(globals)), overrides_(std::move(overrides)) {}
 
   /// Returns the session's value. Only the owning thread may call this. It needs no lock, because
   /// no other thread changes the values.
   const VariableValue& Get(VariableIndex index) const ABSL_NO_THREAD_SAFETY_ANALYSIS {
-    if (!own_.empty()) {
-      const auto found = own_.find(index);
-      if (found != own_.end()) return found->second;
+    if (!overrides_.empty()) {
+      const auto found = overrides_.find(index);
+      if (found != overrides_.end()) return found->second;
     }
     return (*base_)[index];
   }
@@ -78,7 +78,7 @@ class SessionVariables {
  private:
   mutable Mutex mutex_;  // Held for all writes, and for reads by other threads.
   VariableSnapshot base_ ABSL_GUARDED_BY(mutex_);
-  std::map<VariableIndex, VariableValue> own_ ABSL_GUARDED_BY(mutex_);
+  std::map<VariableIndex, VariableValue> overrides_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold::server

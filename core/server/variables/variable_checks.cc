@@ -28,7 +28,7 @@ void RequireText(const VariableDef& def, const VariableValue& value) {
 }
 
 /// Parses the numeric ID of a locale or collation.
-std::optional<uint16_t> NumberIn(std::string_view text) {
+std::optional<uint16_t> ParseNumericId(std::string_view text) {
   uint16_t number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (text.empty() || error != std::errc() || end != text.data() + text.size()) return std::nullopt;
@@ -40,7 +40,7 @@ void CheckCharset(const VariableDef& def, VariableValue* value) {
   if (value->null && def.name == "character_set_results") return;
   RequireText(def, *value);
   const types::Charset* charset = types::FindCharset(value->text);
-  if (const auto number = NumberIn(value->text)) {
+  if (const auto number = ParseNumericId(value->text)) {
     const types::Collation* collation = types::FindCollation(*number);
     const bool primary =
         collation != nullptr && collation == &types::DefaultCollation(*collation->charset);
@@ -52,7 +52,7 @@ void CheckCharset(const VariableDef& def, VariableValue* value) {
 
 void CheckCollation(const VariableDef& def, VariableValue* value) {
   RequireText(def, *value);
-  const auto number = NumberIn(value->text);
+  const auto number = ParseNumericId(value->text);
   const types::Collation* collation =
       number ? types::FindCollation(*number) : types::FindCollation(value->text);
   if (collation == nullptr) throw MakeError(ErrorCode::kUnknownCollation, value->text);
@@ -78,7 +78,7 @@ void CheckLocale(const VariableDef& def, VariableValue* value) {
   RequireText(def, *value);
   const auto locales = types::Locales();
   const types::Locale* locale = types::FindLocale(value->text);
-  if (const auto number = NumberIn(value->text); number && *number < locales.size())
+  if (const auto number = ParseNumericId(value->text); number && *number < locales.size())
     locale = &locales[*number];
   if (locale == nullptr) throw MakeError(ErrorCode::kUnknownLocale, value->text);
   value->text = locale->name;
@@ -121,17 +121,17 @@ void CheckTimeZone(const VariableDef& def, VariableValue* value) {
 /// second. All must be different, except for the two quotation marks.
 void CheckBooleanSyntax(const VariableDef& def, VariableValue* value) {
   RequireText(def, *value);
-  constexpr size_t kSigns = 14, kLeftQuote = 10, kRightQuote = 11;
-  const std::string& signs = value->text;
-  bool good = signs.size() == kSigns && (signs[0] == ' ' || signs[1] == ' ');
-  for (size_t i = 0; good && i < kSigns; ++i) {
-    const auto c = static_cast<unsigned char>(signs[i]);
+  constexpr size_t kOperatorCount = 14, kLeftQuote = 10, kRightQuote = 11;
+  const std::string& operators = value->text;
+  bool good = operators.size() == kOperatorCount && (operators[0] == ' ' || operators[1] == ' ');
+  for (size_t i = 0; good && i < kOperatorCount; ++i) {
+    const auto c = static_cast<unsigned char>(operators[i]);
     good = c < 128 && std::isalnum(c) == 0;
     for (size_t j = 0; good && j < i; ++j) {
-      good = signs[i] != signs[j] || (i == kRightQuote && j == kLeftQuote);
+      good = operators[i] != operators[j] || (i == kRightQuote && j == kLeftQuote);
     }
   }
-  if (!good) throw MakeError(ErrorCode::kWrongValueForVar, def.name, signs);
+  if (!good) throw MakeError(ErrorCode::kWrongValueForVar, def.name, operators);
 }
 
 const std::map<std::string_view, Check>& Checks() {
@@ -176,7 +176,7 @@ constexpr std::string_view kRestricted[] = {"binlog_format",
                                             "sql_require_primary_key"};
 
 template <size_t N>
-bool Among(const std::string_view (&names)[N], std::string_view name) {
+bool ContainsName(const std::string_view (&names)[N], std::string_view name) {
   return std::find(std::begin(names), std::end(names), name) != std::end(names);
 }
 
@@ -189,10 +189,10 @@ void CheckVariable(VariableIndex index, VariableValue* value) {
 }
 
 void RequireSessionSettable(Session& session, const VariableDef& def) {
-  if (Among(kSessionReadOnly, def.name)) {
+  if (ContainsName(kSessionReadOnly, def.name)) {
     throw MakeError(ErrorCode::kVariableIsReadonly, "SESSION", def.name, "GLOBAL");
   }
-  if (!Among(kRestricted, def.name)) return;
+  if (!ContainsName(kRestricted, def.name)) return;
   Accounts& accounts = session.server().accounts();
   if (accounts.HasDynamic(session, "SYSTEM_VARIABLES_ADMIN") ||
       accounts.HasDynamic(session, "SESSION_VARIABLES_ADMIN")) {

@@ -23,23 +23,23 @@ enum class VariableType : uint8_t {
 };
 
 /// The scopes in which a variable exists.
-enum class VariableReach : uint8_t { kGlobal, kSession, kBoth };
+enum class VariableScopes : uint8_t { kGlobal, kSession, kBoth };
 
 /// The definition of one system variable.
 struct VariableDef {
   std::string_view name;
   VariableType type;
-  VariableReach reach;
+  VariableScopes scopes;
   bool read_only;
   /// The default value as SHOW VARIABLES prints it, or "\0" for NULL.
-  std::string_view fallback;
-  int64_t least = 0;
-  uint64_t most = UINT64_MAX;
+  std::string_view default_text;
+  int64_t min_value = 0;
+  uint64_t max_value = UINT64_MAX;
   std::string_view values = {};  // For kEnum, kSet and kFlags: the names, as in "OFF,ON,AUTO".
   uint32_t block = 1;            // Integers are rounded down to a multiple of this.
 
-  bool has_global() const { return reach != VariableReach::kSession; }
-  bool has_session() const { return reach != VariableReach::kGlobal; }
+  bool has_global() const { return scopes != VariableScopes::kSession; }
+  bool has_session() const { return scopes != VariableScopes::kGlobal; }
 };
 
 /// The value of a system variable. The variable's type determines which member is used.

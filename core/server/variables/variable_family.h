@@ -23,12 +23,12 @@ inline constexpr VariableType M = VariableType::kSet;
 inline constexpr VariableType F = VariableType::kFlags;
 inline constexpr VariableType S = VariableType::kString;
 
-inline constexpr VariableReach G = VariableReach::kGlobal;
-inline constexpr VariableReach L = VariableReach::kSession;
-inline constexpr VariableReach A = VariableReach::kBoth;
+inline constexpr VariableScopes G = VariableScopes::kGlobal;
+inline constexpr VariableScopes L = VariableScopes::kSession;
+inline constexpr VariableScopes A = VariableScopes::kBoth;
 
-inline constexpr bool kFixed = true;
-inline constexpr bool kFree = false;
+inline constexpr bool kStatic = true;
+inline constexpr bool kDynamic = false;
 inline constexpr std::string_view kNullText("\0", 1);
 inline constexpr uint64_t kU32 = UINT32_MAX;
 inline constexpr uint64_t kU64 = UINT64_MAX;

@@ -9,7 +9,7 @@
 namespace sixfold::server {
 namespace {
 
-std::vector<VariableDef> Merged() {
+std::vector<VariableDef> MergeFamilies() {
   std::vector<VariableDef> all;
   for (const auto family : {GeneralVariables(), InnodbVariables(), MariadbVariables(),
                             PerformanceVariables(), ReplicationVariables()}) {
@@ -24,7 +24,7 @@ std::vector<VariableDef> Merged() {
 }  // namespace
 
 std::span<const VariableDef> AllVariables() {
-  static const std::vector<VariableDef> kAll = Merged();
+  static const std::vector<VariableDef> kAll = MergeFamilies();
   return kAll;
 }
 

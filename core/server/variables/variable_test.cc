@@ -11,18 +11,18 @@ const VariableDef& Def(std::string_view name) {
   return AllVariables()[index];
 }
 
-TEST(Variables, EveryDefaultIsAValueAndPrintsAsItself) {
+TEST(Variables, DefaultsParseAndRoundTrip) {
   for (const VariableDef& def : AllVariables()) {
     const VariableValue value = VariableDefault(def);
     if (value.null) continue;
-    EXPECT_EQ(VariableText(def, value), def.fallback) << def.name;
+    EXPECT_EQ(VariableText(def, value), def.default_text) << def.name;
     VariableValue again;
-    EXPECT_TRUE(ParseVariable(def, def.fallback, &again)) << def.name;
+    EXPECT_TRUE(ParseVariable(def, def.default_text, &again)) << def.name;
     EXPECT_EQ(again, value) << def.name;
   }
 }
 
-TEST(Variables, AreFoundWithoutCase) {
+TEST(Variables, LookupIsCaseInsensitive) {
   EXPECT_NE(FindVariable("SQL_Mode"), kNoVariable);
   EXPECT_EQ(FindVariable("sql_mod"), kNoVariable);
   EXPECT_EQ(FindVariable(""), kNoVariable);
@@ -41,7 +41,7 @@ TEST(Variables, NumbersAreClamped) {
   EXPECT_FALSE(clamped);
 }
 
-TEST(Variables, BooleansAndEnumsRefuseWhatTheyAreNot) {
+TEST(Variables, BooleansAndEnumsRejectInvalidValues) {
   VariableValue value;
   bool clamped = false;
   EXPECT_TRUE(ParseVariable(Def("autocommit"), "on", &value));

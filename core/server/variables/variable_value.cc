@@ -40,7 +40,7 @@ bool ParseNumber(std::string_view text, T* number) {
   return error == std::errc() && end == text.data() + text.size();
 }
 
-std::string_view TrimBlanks(std::string_view text) {
+std::string_view TrimSpaces(std::string_view text) {
   while (!text.empty() && text.front() == ' ') text.remove_prefix(1);
   while (!text.empty() && text.back() == ' ') text.remove_suffix(1);
   return text;
@@ -53,7 +53,7 @@ bool ParseSet(const VariableDef& def, std::string_view text, VariableValue* valu
     return SplitNames(def.values).size() >= 64 || (bits >> SplitNames(def.values).size()) == 0;
   }
   for (std::string_view name : SplitNames(text)) {
-    name = TrimBlanks(name);
+    name = TrimSpaces(name);
     if (name.empty()) continue;
     const int index = NameIndex(def.values, name);
     if (index < 0) return false;
@@ -94,9 +94,9 @@ std::string FlagsText(const VariableDef& def, uint64_t bits) {
 /// Clamps a number to the given limits and rounds it down to a multiple of the variable's block
 /// size.
 template <typename T>
-T Fitted(const VariableDef& def, T wanted, T least, T most) {
-  const T number = std::min(wanted, most);
-  return std::max(static_cast<T>(number - number % static_cast<T>(def.block)), least);
+T ClampAndRound(const VariableDef& def, T wanted, T min_value, T max_value) {
+  const T number = std::min(wanted, max_value);
+  return std::max(static_cast<T>(number - number % static_cast<T>(def.block)), min_value);
 }
 
 }  // namespace
@@ -139,11 +139,11 @@ std::string VariableText(const VariableDef& def, const VariableValue& value) {
 
 VariableValue VariableDefault(const VariableDef& def) {
   VariableValue value;
-  if (def.fallback == std::string_view("\0", 1)) {
+  if (def.default_text == std::string_view("\0", 1)) {
     value.null = true;
     return value;
   }
-  const bool ok = ParseVariable(def, def.fallback, &value);
+  const bool ok = ParseVariable(def, def.default_text, &value);
   CHECK(ok, "default of {}", def.name);
   return value;
 }
@@ -217,14 +217,14 @@ bool VariableFromInteger(const VariableDef& def, bool is_unsigned, int64_t integ
       value->integer = integer;
       return bits <= 1;
     case VariableType::kInt: {
-      const auto most = static_cast<int64_t>(std::min<uint64_t>(def.most, INT64_MAX));
-      value->integer = is_unsigned && integer < 0 ? most : Fitted(def, integer, def.least, most);
+      const auto max_value = static_cast<int64_t>(std::min<uint64_t>(def.max_value, INT64_MAX));
+      value->integer = is_unsigned && integer < 0 ? max_value : ClampAndRound(def, integer, def.min_value, max_value);
       *clamped = value->integer != integer;
       return true;
     }
     case VariableType::kUint: {
       const uint64_t wanted = negative ? 0 : bits;
-      const uint64_t number = Fitted(def, wanted, static_cast<uint64_t>(def.least), def.most);
+      const uint64_t number = ClampAndRound(def, wanted, static_cast<uint64_t>(def.min_value), def.max_value);
       value->integer = static_cast<int64_t>(number);
       *clamped = negative || number != wanted;
       return true;

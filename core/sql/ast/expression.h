@@ -92,7 +92,7 @@ struct Literal : Expression {
   std::string_view text;
   /// The length in bytes of the first string if adjacent strings are concatenated ('a' 'b'). Only
   /// that part is used as the column name.
-  uint32_t first_bytes = UINT32_MAX;
+  uint32_t first_part_bytes = UINT32_MAX;
   /// The character set of the introducer: "utf8mb4" for _utf8mb4'...' and "utf8mb3" for N'...'.
   /// Empty if there is no introducer.
   std::string_view introducer;
@@ -336,7 +336,7 @@ struct FunctionCall : Expression {
   List<Expression*> arguments;
   std::string_view using_charset;  // The character set in CHAR(... USING charset).
   /// True if an argument has an alias, as in f(a AS b), which is valid only for loadable functions.
-  bool names_arguments = false;
+  bool has_named_arguments = false;
 };
 
 enum class AggregateFunction : uint8_t {

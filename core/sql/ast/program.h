@@ -37,7 +37,7 @@ struct ProgramVariable {
   /// find the columns of NEW that they modify.
   bool assigned = false;
   /// True if the variable is passed to a procedure, which may assign to it.
-  bool handed_out = false;
+  bool is_call_argument = false;
 };
 
 struct CursorDeclaration {

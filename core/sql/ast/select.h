@@ -251,7 +251,7 @@ struct SelectInto {
   /// The byte offset of the keyword INTO.
   uint32_t begin = 0;
   /// True if INTO directly follows the select list, as in SELECT a INTO @a FROM t.
-  bool behind_items = false;
+  bool after_select_list = false;
   std::string_view file;
   std::string_view charset;
   FileFormat format;

@@ -214,7 +214,7 @@ struct DoStatement : Statement {
   List<Expression*> expressions;
   /// If true, the values are returned as one row. This is used to evaluate the expressions of
   /// stored programs and of statements such as SET.
-  bool gives_values = false;
+  bool returns_values = false;
 };
 
 enum class HandlerAction : uint8_t { kOpen, kClose, kRead };

@@ -8,7 +8,7 @@
 namespace sixfold::sql {
 
 /// The kind of object that a TablespaceStatement operates on.
-enum class FileHolder : uint8_t { kTablespace, kUndoTablespace, kLogfileGroup };
+enum class TablespaceKind : uint8_t { kTablespace, kUndoTablespace, kLogfileGroup };
 enum class TablespaceAction : uint8_t {
   kCreate,
   kDrop,
@@ -33,7 +33,7 @@ struct TablespaceStatement : Statement {
   static constexpr Kind kKind = Kind::kTablespace;
   TablespaceStatement() : Statement(kKind) {}
 
-  FileHolder holder = FileHolder::kTablespace;
+  TablespaceKind object_kind = TablespaceKind::kTablespace;
   TablespaceAction action = TablespaceAction::kCreate;
   std::string_view name;
   std::optional<std::string_view> file;  // The file name for kCreate, kAddFile and kDropFile.

@@ -8,7 +8,7 @@ namespace sixfold::sql {
 enum class TriggerTime : uint8_t { kBefore, kAfter };
 enum class TriggerEvent : uint8_t { kInsert, kUpdate, kDelete };
 /// The position of a trigger among the table's triggers that have the same action time and event.
-enum class TriggerPlace : uint8_t { kLast, kFollows, kPrecedes };
+enum class TriggerOrder : uint8_t { kLast, kFollows, kPrecedes };
 
 struct CreateTriggerStatement : Statement {
   static constexpr Kind kKind = Kind::kCreateTrigger;
@@ -21,7 +21,7 @@ struct CreateTriggerStatement : Statement {
   TriggerTime time = TriggerTime::kBefore;
   TriggerEvent event = TriggerEvent::kInsert;
   TableName table;
-  TriggerPlace place = TriggerPlace::kLast;
+  TriggerOrder place = TriggerOrder::kLast;
   std::string_view other;  // The trigger named by FOLLOWS or PRECEDES.
   const Program* program = nullptr;
   std::string_view body;  // The source text of the body.

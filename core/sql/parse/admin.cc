@@ -17,7 +17,7 @@ Statement* Parser::ParseHintedStatement() {
   Statement* statement = ParseStatementByKeyword();
   hints_ = outer;
   const bool stored = program_ != nullptr || statement->kind == Statement::Kind::kCreateView;
-  hints.Place(statement, stored ? HintPlacer::Use::kStored : HintPlacer::Use::kRunsNow);
+  hints.Place(statement, stored ? HintPlacer::Use::kStored : HintPlacer::Use::kImmediate);
   return statement;
 }
 

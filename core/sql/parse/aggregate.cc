@@ -27,7 +27,7 @@ Expression* Parser::ParseAggregate(AggregateFunction function) {
     } else if (Accept(K::kAll) && function == AggregateFunction::kCount && Accept(T::kStar)) {
       call->star = true;
     }
-    if (!call->star) ParseAggregated(call);
+    if (!call->star) ParseAggregateArguments(call);
   }
   Expect(T::kRightParen);
   ParseOver(call);
@@ -36,7 +36,7 @@ Expression* Parser::ParseAggregate(AggregateFunction function) {
 
 // Parses the arguments of an aggregate. Most take one expression, JSON_OBJECTAGG takes two, and
 // COUNT(DISTINCT ...), GROUPING and ANY_VALUE are parsed with a list.
-void Parser::ParseAggregated(AggregateCall* call) {
+void Parser::ParseAggregateArguments(AggregateCall* call) {
   using A = AggregateFunction;
   const bool takes_list =
       (call->function == A::kCount && call->distinct) || call->function == A::kGrouping;
@@ -132,7 +132,7 @@ Expression* Parser::ParseStableInteger() {
   if (Is(T::kParameter) || Is(T::kUserVariable)) return ParsePrimary();
   const uint32_t begin = token_.begin;
   const std::string_view name = Identifier();
-  Parameter* variable = program_ == nullptr ? nullptr : VariableUse(name, begin);
+  Parameter* variable = program_ == nullptr ? nullptr : ResolveLocalVariable(name, begin);
   if (variable == nullptr) throw MakeError(ErrorCode::kSpUndeclaredVar, name);
   return variable;
 }
@@ -197,7 +197,7 @@ FrameBound Parser::ParseFrameBound() {
       bound.is_interval = true;
       bound.unit = interval.unit;
     } else {
-      bound.offset = ParseSimple();
+      bound.offset = ParseSimpleExpr();
     }
   }
   if (Accept(K::kPreceding)) {

@@ -127,8 +127,8 @@ void Parser::ParseAlterItem(AlterTableStatement* alter) {
         if (!Accept(K::kChar)) Expect(K::kCharacter);
         Expect(K::kSet);
       }
-      if (!Accept(K::kDefault)) item->charset = WarnOfCharset(CharsetName());
-      if (Accept(K::kCollate)) item->collation = WarnOfCollation(CollationName());
+      if (!Accept(K::kDefault)) item->charset = WarnIfDeprecatedCharset(CharsetName());
+      if (Accept(K::kCollate)) item->collation = WarnIfDeprecatedCollation(CollationName());
       break;
     case K::kForce:
       simple(AlterAction::kForce);

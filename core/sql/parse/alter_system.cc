@@ -27,7 +27,7 @@ Statement* Parser::ParseAlterSystem() {
     return Finish(alter);
   }
   Expect(K::kSimulate);
-  alter->percent = FaultNumber();
+  alter->percent = ParseFaultNumber();
   Expect(K::kPercent);
   if (Accept(K::kRead)) {
     Expect(K::kReplica, K::kFailure);
@@ -49,9 +49,9 @@ void Parser::ParseDiskFault(AlterSystemStatement* alter) {
   if (!Accept(K::kFailure)) {
     Expect(K::kCongestion, K::kBetween);
     alter->fault = SystemFault::kDiskCongestion;
-    alter->minimum_ms = FaultNumber();
+    alter->minimum_ms = ParseFaultNumber();
     Expect(K::kAnd);
-    alter->maximum_ms = FaultNumber();
+    alter->maximum_ms = ParseFaultNumber();
     Expect(K::kMilliseconds);
   }
   const bool in = Accept(K::kIn);
@@ -64,7 +64,7 @@ void Parser::ParseDiskFault(AlterSystemStatement* alter) {
   alter->index = UnsignedInteger();
 }
 
-double Parser::FaultNumber() {
+double Parser::ParseFaultNumber() {
   if (!Is(T::kInteger) && !Is(T::kDecimal) && !Is(T::kFloat)) SyntaxError();
   const std::string_view text = lexer_.TextOf(token_);
   double number = 0;

@@ -13,7 +13,7 @@ namespace sixfold::sql {
 // ---- variables ----
 
 // Returns a reference to the local variable `name`, or null if no such variable is in scope.
-Parameter* Parser::VariableUse(std::string_view name, uint32_t begin) {
+Parameter* Parser::ResolveLocalVariable(std::string_view name, uint32_t begin) {
   const std::optional<uint32_t> slot = program_->FindVariable(name);
   if (!slot) return nullptr;
   RequireVariablesAllowed();
@@ -33,8 +33,8 @@ void Parser::AddXPathVariables(FunctionCall* call) {
   if (call->arguments.size() != written) return;
   const auto* path = TryAs<Literal>(call->arguments[1]);
   if (path == nullptr || path->type != LiteralType::kString) return;
-  for (const std::string_view name : types::NamesOfXPathVariables(path->text)) {
-    Parameter* variable = VariableUse(name, call->span.begin);
+  for (const std::string_view name : types::XPathVariableNames(path->text)) {
+    Parameter* variable = ResolveLocalVariable(name, call->span.begin);
     if (variable == nullptr) continue;
     Literal* literal = New<Literal>();
     literal->type = LiteralType::kString;
@@ -47,7 +47,7 @@ void Parser::AddXPathVariables(FunctionCall* call) {
 
 // Returns a reference to the variable for OLD.column or NEW.column in a trigger. Returns null for
 // any other name.
-Parameter* Parser::RowColumnUse(const ColumnReference& name) {
+Parameter* Parser::ResolveTriggerColumn(const ColumnReference& name) {
   if (program_->program()->kind != RoutineKind::kTrigger || !name.schema.empty()) return nullptr;
   const std::string_view row = Lower(name.table);
   if (row != "old" && row != "new") return nullptr;
@@ -59,7 +59,7 @@ Parameter* Parser::RowColumnUse(const ColumnReference& name) {
 }
 
 // Parses a variable that SELECT ... INTO or GET DIAGNOSTICS assigns to.
-Expression* Parser::VariableTarget() {
+Expression* Parser::ParseVariableTarget() {
   const uint32_t begin = token_.begin;
   if (Is(T::kUserVariable)) {
     UserVariable* variable = New<UserVariable>();
@@ -71,7 +71,7 @@ Expression* Parser::VariableTarget() {
   ColumnReference* name = Column();
   if (program_ != nullptr) {
     Parameter* variable =
-        name->table.empty() ? VariableUse(name->column, begin) : RowColumnUse(*name);
+        name->table.empty() ? ResolveLocalVariable(name->column, begin) : ResolveTriggerColumn(*name);
     if (variable != nullptr) {
       program_->program()->variables[variable->ordinal].assigned = true;
       return variable;
@@ -81,10 +81,10 @@ Expression* Parser::VariableTarget() {
 }
 
 /// Wraps `expression` in a statement that evaluates it and returns its value.
-DoStatement* Parser::ValueOf(Expression* expression) {
+DoStatement* Parser::MakeValueStatement(Expression* expression) {
   DoStatement* value = arena_->New<DoStatement>();
   value->span = expression->span;
-  value->gives_values = true;
+  value->returns_values = true;
   Add(&value->expressions, expression);
   return value;
 }
@@ -125,7 +125,7 @@ Statement* Parser::ParseProgramStatement() {
         throw MakeError(ErrorCode::kSpBadreturn);
       }
       Advance();
-      statement->value = ValueOf(ParseExpr());
+      statement->value = MakeValueStatement(ParseExpr());
       program_->program()->has_return = true;
       return Finish(statement);
     }
@@ -183,14 +183,14 @@ Statement* Parser::ParseLoop(std::string_view label) {
   program_->OpenLabel(label, loop);
   if (word == K::kWhile) {
     loop->form = LoopForm::kWhile;
-    loop->condition = ValueOf(ParseExpr());
+    loop->condition = MakeValueStatement(ParseExpr());
     Expect(K::kDo);
   }
   loop->statements = ParseStatementList();
   if (word == K::kRepeat) {
     loop->form = LoopForm::kRepeat;
     Expect(K::kUntil);
-    loop->condition = ValueOf(ParseExpr());
+    loop->condition = MakeValueStatement(ParseExpr());
   }
   Expect(K::kEnd);
   Expect(word);
@@ -204,7 +204,7 @@ Statement* Parser::ParseIf() {
   Expect(K::kIf);
   do {
     ConditionalBranch branch;
-    branch.condition = ValueOf(ParseExpr());
+    branch.condition = MakeValueStatement(ParseExpr());
     Expect(K::kThen);
     branch.statements = ParseStatementList();
     Add(&statement->branches, branch);
@@ -220,7 +220,7 @@ Statement* Parser::ParseCaseStatement() {
   Expect(K::kCase);
   statement->is_case = true;
   if (!Is(K::kWhen)) {
-    statement->operand = ValueOf(ParseExpr());
+    statement->operand = MakeValueStatement(ParseExpr());
     ProgramVariable operand;
     operand.kind = VariableKind::kCaseOperand;
     statement->operand_slot = program_->Declare(operand);
@@ -236,7 +236,7 @@ Statement* Parser::ParseCaseStatement() {
       operand->variable = "case";
       condition = MakeBinary(BinaryOperator::kEqual, operand, condition);
     }
-    branch.condition = ValueOf(condition);
+    branch.condition = MakeValueStatement(condition);
     Expect(K::kThen);
     branch.statements = ParseStatementList();
     Add(&statement->branches, branch);
@@ -308,7 +308,7 @@ void Parser::ParseVariableDeclaration(BlockStatement* block) {
   ProgramVariable variable;
   variable.type = ParseVariableType();
   VariableDeclaration declaration;
-  if (Accept(K::kDefault)) declaration.value = ValueOf(ParseExpr());
+  if (Accept(K::kDefault)) declaration.value = MakeValueStatement(ParseExpr());
   variable.default_value = declaration.value;
   declaration.count = static_cast<uint32_t>(names.size());
   for (size_t i = 0; i < names.size(); ++i) {
@@ -339,7 +339,7 @@ void Parser::ParseHandlerDeclaration(BlockStatement* block) {
   Expect(K::kHandler, K::kFor);
   do {
     Add(&handler.conditions, ParseHandledCondition());
-    program_->NoteHandled(handler.conditions.back());
+    program_->RecordHandledCondition(handler.conditions.back());
   } while (Accept(T::kComma));
   program_->OpenHandler();
   handler.body = ParseProgramStatement();

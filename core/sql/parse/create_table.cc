@@ -155,7 +155,7 @@ bool Parser::ParseColumnAttribute(ColumnDefinition* column) {
       return true;
     case K::kCollate:
       Advance();
-      column->type.collation = WarnOfCollation(CollationName());
+      column->type.collation = WarnIfDeprecatedCollation(CollationName());
       return true;
     case K::kGenerated:
     case K::kAs:
@@ -430,7 +430,7 @@ bool Parser::ParseTableOption(TableOption* option) {
     option->kind = kind;
     Advance();
     SkipEqual();
-    option->integer = RoundedNumber();
+    option->integer = TruncatedNumber();
     return true;
   };
   const auto number_or_default = [&](O kind) {
@@ -438,7 +438,7 @@ bool Parser::ParseTableOption(TableOption* option) {
     Advance();
     SkipEqual();
     option->is_default = Accept(K::kDefault);
-    if (!option->is_default) option->integer = RoundedNumber();
+    if (!option->is_default) option->integer = TruncatedNumber();
     return true;
   };
   const auto string = [&](O kind) {
@@ -549,7 +549,7 @@ bool Parser::ParseTableOption(TableOption* option) {
       if (Accept(K::kCollate)) {
         option->kind = O::kCollation;
         SkipEqual();
-        option->text = WarnOfCollation(CollationName());
+        option->text = WarnIfDeprecatedCollation(CollationName());
         return true;
       }
       option->kind = O::kCharset;
@@ -559,7 +559,7 @@ bool Parser::ParseTableOption(TableOption* option) {
       }
       SkipEqual();
       option->is_default = Accept(K::kDefault);
-      if (!option->is_default) option->text = WarnOfCharset(CharsetName());
+      if (!option->is_default) option->text = WarnIfDeprecatedCharset(CharsetName());
       return true;
     default:
       return false;

@@ -157,8 +157,8 @@ Statement* Parser::ParseCreateView(CreateViewStatement* view) {
   allows_variables_ = false;
   view->query = ParseQuery();
   allows_variables_ = true;
-  if (view->query->into.behind_items) throw MakeError(ErrorCode::kViewSelectClause, "INTO");
-  RefuseInto(*view->query);
+  if (view->query->into.after_select_list) throw MakeError(ErrorCode::kViewSelectClause, "INTO");
+  RejectInto(*view->query);
   view->query_text = TextBetween(begin, previous_end_);
   if (Accept(K::kWith)) {
     view->check_option = Accept(K::kLocal) ? ViewCheckOption::kLocal : ViewCheckOption::kCascaded;
@@ -281,7 +281,7 @@ DatabaseOptions Parser::ParseDatabaseOptions() {
     Accept(K::kDefault);
     if (Accept(K::kCollate)) {
       SkipEqual();
-      options.collation = WarnOfCollation(CollationName());
+      options.collation = WarnIfDeprecatedCollation(CollationName());
     } else if (Accept(K::kEncryption)) {
       SkipEqual();
       options.encryption = String();
@@ -291,7 +291,7 @@ DatabaseOptions Parser::ParseDatabaseOptions() {
         Expect(K::kSet);
       }
       SkipEqual();
-      const std::string_view charset = WarnOfCharset(CharsetName());
+      const std::string_view charset = WarnIfDeprecatedCharset(CharsetName());
       if (!options.charset.empty() && options.charset != charset) {
         throw MakeError(ErrorCode::kConflictingDeclarations, "CHARACTER SET ", options.charset,
                         "CHARACTER SET ", charset);

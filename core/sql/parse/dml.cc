@@ -75,7 +75,7 @@ List<Assignment> Parser::ParseAssignments() {
 
 Statement* Parser::ParseInsert(bool replace) {
   InsertStatement* insert = New<InsertStatement>();
-  if (hints_ != nullptr) hints_->AddChange(token_.begin);
+  if (hints_ != nullptr) hints_->SetDmlKeyword(token_.begin);
   insert->replace = replace;
   Advance();
   if (Is(K::kLowPriority) || Is(K::kDelayed) || (!replace && Is(K::kHighPriority))) {
@@ -163,7 +163,7 @@ void Parser::ParseInsertSource(InsertStatement* insert) {
 
 Statement* Parser::ParseUpdate() {
   UpdateStatement* update = New<UpdateStatement>();
-  if (hints_ != nullptr) hints_->AddChange(token_.begin);
+  if (hints_ != nullptr) hints_->SetDmlKeyword(token_.begin);
   Expect(K::kUpdate);
   update->low_priority = Accept(K::kLowPriority);
   update->ignore = Accept(K::kIgnore);
@@ -181,7 +181,7 @@ Statement* Parser::ParseUpdate() {
 
 Statement* Parser::ParseDelete() {
   DeleteStatement* remove = New<DeleteStatement>();
-  if (hints_ != nullptr) hints_->AddChange(token_.begin);
+  if (hints_ != nullptr) hints_->SetDmlKeyword(token_.begin);
   Expect(K::kDelete);
   while (true) {
     if (Accept(K::kLowPriority)) {
@@ -271,11 +271,11 @@ Statement* Parser::ParseLoadData() {
     Expect(T::kRightParen);
   }
   if (Accept(K::kCharset)) {
-    load->charset = WarnOfCharset(CharsetName());
+    load->charset = WarnIfDeprecatedCharset(CharsetName());
   } else if (Is(K::kCharacter) || Is(K::kChar)) {
     Advance();
     Expect(K::kSet);
-    load->charset = WarnOfCharset(CharsetName());
+    load->charset = WarnIfDeprecatedCharset(CharsetName());
   }
   if (load->xml && Is(K::kRows)) {
     Advance();
@@ -314,7 +314,7 @@ Statement* Parser::ParseCall() {
   }
   for (const Expression* argument : call->arguments) {
     const auto* variable = TryAs<Parameter>(argument);
-    if (variable != nullptr && !variable->variable.empty()) program_->HandOut(variable->ordinal);
+    if (variable != nullptr && !variable->variable.empty()) program_->MarkCallArgument(variable->ordinal);
   }
   return Finish(call);
 }

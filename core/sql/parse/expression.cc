@@ -79,7 +79,7 @@ Expression* Parser::ParseAnd() {
 
 Expression* Parser::ParseNot() {
   if (pending_ != nullptr || !Is(K::kNot) || (options_.sql_mode & kModeHighNotPrecedence) != 0) {
-    return ParseTruth();
+    return ParseTruthTest();
   }
   const auto level = Descend();
   const uint32_t begin = token_.begin;
@@ -88,7 +88,7 @@ Expression* Parser::ParseNot() {
 }
 
 // Parses an operand and an optional IS [NOT] {TRUE | FALSE | UNKNOWN}, which cannot be chained.
-Expression* Parser::ParseTruth() {
+Expression* Parser::ParseTruthTest() {
   Expression* operand = ParseComparison();
   if (!Is(K::kIs)) return operand;
   Advance();
@@ -172,7 +172,7 @@ BitOperator BitOperatorOf(const Token& token) {
 
 /// Returns true if `operand` is a column reference or a stored program variable, including a column
 /// of NEW or OLD.
-bool IsNameOfValue(const Expression& operand) {
+bool IsColumnOrVariable(const Expression& operand) {
   const auto* parameter = TryAs<Parameter>(&operand);
   return parameter != nullptr ? !parameter->variable.empty()
                               : operand.kind == Expression::Kind::kColumnReference;
@@ -221,7 +221,7 @@ Expression* Parser::ParseComparison() {
 }
 
 Expression* Parser::ParsePredicate() {
-  Expression* operand = ParseBit(1);
+  Expression* operand = ParseBitExpr(1);
   if (!Is(T::kIdentifier)) return operand;
   switch (token_.keyword) {
     case K::kNot:
@@ -246,14 +246,14 @@ Expression* Parser::ParsePredicate() {
       if (!PeekIs(1, K::kLike)) return operand;
       Advance();
       Advance();
-      return MakeBinary(BinaryOperator::kSoundsLike, operand, ParseBit(1));
+      return MakeBinary(BinaryOperator::kSoundsLike, operand, ParseBitExpr(1));
     }
     case K::kMember: {
       if (!PeekIs(1, K::kOf) && !PeekIs(1, T::kLeftParen)) return operand;
       Advance();
       Accept(K::kOf);
       Expect(T::kLeftParen);
-      Expression* array = ParseSimple();
+      Expression* array = ParseSimpleExpr();
       Expect(T::kRightParen);
       return MakeBinary(BinaryOperator::kMemberOf, operand, array);
     }
@@ -272,7 +272,7 @@ Expression* Parser::ParseNegatablePredicate(Expression* operand, bool negated) {
     node->span.begin = begin;
     node->operand = operand;
     node->negated = negated;
-    node->low = ParseBit(1);
+    node->low = ParseBitExpr(1);
     Expect(K::kAnd);
     const auto level = Descend();
     node->high = ParsePredicate();
@@ -283,11 +283,11 @@ Expression* Parser::ParseNegatablePredicate(Expression* operand, bool negated) {
     node->span.begin = begin;
     node->operand = operand;
     node->negated = negated;
-    node->pattern = ParseSimple();
-    if (Accept(K::kEscape)) node->escape = ParseSimple();
+    node->pattern = ParseSimpleExpr();
+    if (Accept(K::kEscape)) node->escape = ParseSimpleExpr();
     return Finish(node);
   }
-  Expression* call = MakeCall("regexp_like", {operand, ParseBit(1)}, begin);
+  Expression* call = MakeCall("regexp_like", {operand, ParseBitExpr(1)}, begin);
   return negated ? MakeNot(call, begin) : call;
 }
 
@@ -317,9 +317,9 @@ Expression* Parser::ParseInTail(Expression* operand, bool negated) {
 
 /// Parses bitwise and arithmetic operators whose precedence is at least `lowest`. This corresponds
 /// to bit_expr in MySQL's grammar.
-Expression* Parser::ParseBit(int lowest) {
+Expression* Parser::ParseBitExpr(int lowest) {
   const auto chain = BeginChain();
-  Expression* left = ParseSimple();
+  Expression* left = ParseSimpleExpr();
   while (true) {
     const BitOperator bit = BitOperatorOf(token_);
     if (bit.precedence == 0 || bit.precedence < lowest) return left;
@@ -333,11 +333,11 @@ Expression* Parser::ParseBit(int lowest) {
       }
       pending_ = call;
     }
-    left = MakeBinary(bit.op, left, ParseBit(bit.precedence + 1));
+    left = MakeBinary(bit.op, left, ParseBitExpr(bit.precedence + 1));
   }
 }
 
-Expression* Parser::ParseSimple() {
+Expression* Parser::ParseSimpleExpr() {
   const auto chain = BeginChain();
   Expression* left = ParseUnary();
   while (Is(T::kOrOr) && (options_.sql_mode & kModePipesAsConcat) != 0) {
@@ -397,7 +397,7 @@ Expression* Parser::ParseUnary() {
 Expression* Parser::ParsePostfix() {
   const auto chain = BeginChain();
   Expression* operand = ParsePrimary();
-  if ((Is(T::kArrow) || Is(T::kArrowText)) && IsNameOfValue(*operand)) {
+  if ((Is(T::kArrow) || Is(T::kArrowText)) && IsColumnOrVariable(*operand)) {
     const bool unquote = Is(T::kArrowText);
     const uint32_t begin = operand->span.begin;
     Advance();

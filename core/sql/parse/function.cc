@@ -40,8 +40,8 @@ bool HasOwnGrammar(Keyword keyword) {
 // functions accept any number here; the binder rejects a wrong number with
 // ER_WRONG_PARAMCOUNT_TO_NATIVE_FCT (1582).
 struct Arity {
-  uint32_t least = 0;
-  uint32_t most = UINT32_MAX;
+  uint32_t min_arguments = 0;
+  uint32_t max_arguments = UINT32_MAX;
 };
 
 const Arity* FindArity(std::string_view name) {
@@ -111,7 +111,7 @@ Expression* Parser::ParseNameOrCall() {
     ColumnReference* column = New<ColumnReference>();
     column->column = Identifier();
     if (!Is(T::kDot)) {
-      Parameter* variable = program_ == nullptr ? nullptr : VariableUse(column->column, begin);
+      Parameter* variable = program_ == nullptr ? nullptr : ResolveLocalVariable(column->column, begin);
       return variable != nullptr ? variable : static_cast<Expression*>(Finish(column));
     }
     Advance();
@@ -124,7 +124,7 @@ Expression* Parser::ParseNameOrCall() {
       column->column = Identifier();
     }
     Finish(column);
-    Parameter* variable = program_ == nullptr ? nullptr : RowColumnUse(*column);
+    Parameter* variable = program_ == nullptr ? nullptr : ResolveTriggerColumn(*column);
     return variable != nullptr ? variable : static_cast<Expression*>(column);
   }
   const Keyword word = Is(T::kIdentifier) ? token_.keyword : Keyword::kNotKeyword;
@@ -155,19 +155,19 @@ Expression* Parser::ParseGenericCall(std::string_view schema, std::string_view n
   Expect(T::kLeftParen);
   if (!Is(T::kRightParen)) {
     do {
-      if (call->arguments.size() == arity.most) SyntaxError();
+      if (call->arguments.size() == arity.max_arguments) SyntaxError();
       Add(&call->arguments, ParseExpr());
       if (Accept(K::kAs) || IsIdentifierOrString()) {
         IdentifierOrString();
-        call->names_arguments = true;
+        call->has_named_arguments = true;
       }
-    } while (call->arguments.size() < arity.most && Accept(T::kComma));
+    } while (call->arguments.size() < arity.max_arguments && Accept(T::kComma));
   }
-  if (call->arguments.size() < arity.least) SyntaxError();
+  if (call->arguments.size() < arity.min_arguments) SyntaxError();
   Expect(T::kRightParen);
   if (program_ != nullptr) AddXPathVariables(call);
   if (schema.empty() && call->name == "found_rows") {
-    WarnGoes(ErrorCode::kWarnDeprecatedSyntax, "FOUND_ROWS()", "Consider using COUNT(*) instead.");
+    WarnDeprecated(ErrorCode::kWarnDeprecatedSyntax, "FOUND_ROWS()", "Consider using COUNT(*) instead.");
   } else if (schema.empty() && call->name == "json_merge") {
     WarnReplaced("JSON_MERGE", "JSON_MERGE_PRESERVE/JSON_MERGE_PATCH");
   } else if (schema.empty() && call->name == "master_pos_wait") {
@@ -184,11 +184,11 @@ Expression* Parser::ParseSimpleCall(std::string_view canonical) {
   Advance();
   const Arity arity = ArityOf(canonical);
   Expect(T::kLeftParen);
-  while (call->arguments.size() < arity.most && !Is(T::kRightParen)) {
+  while (call->arguments.size() < arity.max_arguments && !Is(T::kRightParen)) {
     Add(&call->arguments, ParseExpr());
-    if (call->arguments.size() == arity.most || !Accept(T::kComma)) break;
+    if (call->arguments.size() == arity.max_arguments || !Accept(T::kComma)) break;
   }
-  if (call->arguments.size() < arity.least) Expect(T::kComma);
+  if (call->arguments.size() < arity.min_arguments) Expect(T::kComma);
   Expect(T::kRightParen);
   return Finish(call);
 }

@@ -100,17 +100,17 @@ class Parser {
   /// Warns that `what` is deprecated in favor of `replacement`.
   void WarnReplaced(std::string_view what, std::string_view replacement);
   /// Warns that `what` is deprecated, and appends `advice` to the message.
-  void WarnGoes(ErrorCode code, std::string_view what, std::string_view advice = {});
+  void WarnDeprecated(ErrorCode code, std::string_view what, std::string_view advice = {});
   /// Warns if the character set is deprecated, and returns `name` unchanged.
-  std::string_view WarnOfCharset(std::string_view name);
+  std::string_view WarnIfDeprecatedCharset(std::string_view name);
   /// Warns if the collation is deprecated, and returns `name` unchanged.
-  std::string_view WarnOfCollation(std::string_view name);
-  void WarnOfNational();
-  void WarnOfNumber(const TypeSyntax& type, bool is_unsigned);
-  void WarnOfZerofill();
-  void WarnOfDollar();
-  void WarnOfInnerInto();
-  void WarnOfVariable(std::string_view name);
+  std::string_view WarnIfDeprecatedCollation(std::string_view name);
+  void WarnDeprecatedNational();
+  void WarnIfDeprecatedNumeric(const TypeSyntax& type, bool is_unsigned);
+  void WarnDeprecatedZerofill();
+  void WarnIfLeadingDollar();
+  void WarnDeprecatedInnerInto();
+  void WarnIfDeprecatedVariable(std::string_view name);
 
   // --- identifiers and other small elements (names.cc)
   static bool IsIdentifier(const Token& token);
@@ -122,7 +122,7 @@ class Parser {
   std::string_view String();
   std::string_view OptionalAlias();
   uint64_t UnsignedInteger();
-  uint64_t RoundedNumber();
+  uint64_t TruncatedNumber();
   std::string_view Lower(std::string_view text);
   std::string_view Upper(std::string_view text);
   std::string_view CharsetName();
@@ -145,19 +145,19 @@ class Parser {
   Expression* ParseXor();
   Expression* ParseAnd();
   Expression* ParseNot();
-  Expression* ParseTruth();
+  Expression* ParseTruthTest();
   Expression* ParseComparison();
   Expression* ParsePredicate();
   Expression* ParseNegatablePredicate(Expression* operand, bool negated);
   Expression* ParseInTail(Expression* operand, bool negated);
-  Expression* ParseBit(int lowest);
-  Expression* ParseSimple();
+  Expression* ParseBitExpr(int lowest);
+  Expression* ParseSimpleExpr();
   Expression* ParseUnary();
   Expression* ParsePostfix();
   Expression* ParsePrimary();
   Expression* ParseParenthesized();
   ExpressionOrQuery ParseExpressionOrQuery();
-  Expression* AfterParenthesis(ExpressionOrQuery inner, uint32_t begin);
+  Expression* FinishParenthesized(ExpressionOrQuery inner, uint32_t begin);
   QueryExpression* ParseParenthesizedSubquery();
   Expression* MakeSubquery(QueryExpression* query, uint32_t begin);
   Expression* MakeBinary(BinaryOperator op, Expression* left, Expression* right);
@@ -183,8 +183,8 @@ class Parser {
   // --- literals (literal.cc)
   Literal* ParseStringLiteral();
   Literal* ParseNumber();
-  Expression* ParameterOr(Literal* literal);
-  Literal* ParseIntroduced();
+  Expression* MaybeParameterize(Literal* literal);
+  Literal* ParseLiteralWithIntroducer();
   Literal* ParseHexOrBit();
   Literal* MakeKeywordLiteral(LiteralType type);
   Expression* ParseTemporalLiteral(LiteralType type);
@@ -213,7 +213,7 @@ class Parser {
   JsonFallback ParseJsonFallback();
   void ParseJsonFallbacks(JsonFallback* on_empty, JsonFallback* on_error);
   Expression* ParseAggregate(AggregateFunction function);
-  void ParseAggregated(AggregateCall* call);
+  void ParseAggregateArguments(AggregateCall* call);
   Expression* ParseGroupConcat();
   Expression* ParseWindowFunction(AggregateFunction function);
   void ParseWindowArguments(AggregateCall* call);
@@ -238,16 +238,16 @@ class Parser {
   QueryBody* ParseSpecification(QueryExpression* query);
   void ParseSelectOptions(QuerySpecification* select);
   SelectItem ParseSelectItem();
-  std::string_view NameOfItem(const Expression& expression, uint32_t begin);
+  std::string_view DefaultItemName(const Expression& expression, uint32_t begin);
   QueryBody* ParseValuesBody();
   List<OrderItem> ParseOrderList();
   void ParseLimit(Limit* limit);
   Expression* ParseLimitOption();
   LockingClause ParseLocking();
   void ParseInto(SelectInto* into);
-  void RefuseInto(const QueryExpression& subquery) const;
-  void RefuseIntoInside(const QueryExpression& query, const QueryBody& left) const;
-  void TakeIntoOfLastPart(QueryExpression* query);
+  void RejectInto(const QueryExpression& subquery) const;
+  void RejectIntoBeforeSetOperator(const QueryExpression& query, const QueryBody& left) const;
+  void HoistIntoFromLastOperand(QueryExpression* query);
   void ParseFileFormat(FileFormat* format);
   RowExpression* ParseValueRow();
 
@@ -341,14 +341,14 @@ class Parser {
   void ParseCharacteristics(RoutineCharacteristics* out);
   bool ParseDataAccess(RoutineCharacteristics* out);
   void ParseProgramBody(Program* program);
-  std::string_view TextWithoutVersionMarks(uint32_t begin, uint32_t end) const;
+  std::string_view TextWithoutVersionMarkers(uint32_t begin, uint32_t end) const;
   Statement* ParsePlainStatement();
   void RequireNoRoutineDefinition();
-  Parameter* VariableUse(std::string_view name, uint32_t begin);
+  Parameter* ResolveLocalVariable(std::string_view name, uint32_t begin);
   void AddXPathVariables(FunctionCall* call);
-  Parameter* RowColumnUse(const ColumnReference& name);
-  Expression* VariableTarget();
-  DoStatement* ValueOf(Expression* expression);
+  Parameter* ResolveTriggerColumn(const ColumnReference& name);
+  Expression* ParseVariableTarget();
+  DoStatement* MakeValueStatement(Expression* expression);
   Statement* ParseProgramStatement();
   bool EndsStatementList() const;
   List<Statement*> ParseStatementList();
@@ -367,7 +367,7 @@ class Parser {
   std::string_view ParseSqlState();
   void SkipRoutineBody();
   // --- triggers and events (trigger.cc)
-  const Program* ParseProgramOf(RoutineKind kind);
+  const Program* ParseTriggerOrEventBody(RoutineKind kind);
   Statement* ParseCreateTrigger(const CreateViewStatement& prefix);
   Statement* ParseEvent(const CreateViewStatement& prefix, bool alter);
   void ParseEventSchedule(EventSchedule* schedule);
@@ -393,10 +393,10 @@ class Parser {
   Statement* ParseAlterRoutine(RoutineKind kind);
   Statement* ParseAlterSystem();
   void ParseDiskFault(AlterSystemStatement* alter);
-  double FaultNumber();
+  double ParseFaultNumber();
   bool IsFaultUnit() const;
   /// Parses a number of partitions or subpartitions. Throws ER_NO_PARTS_ERROR (1504) if it is 0.
-  uint64_t CountOf(std::string_view what);
+  uint64_t ParsePartitionCount(std::string_view what);
   PartitionClause* ParsePartitionBy();
   void ParsePartitionMethod(PartitionClause* clause);
   List<PartitionDefinition*> ParsePartitionDefinitions();
@@ -409,7 +409,7 @@ class Parser {
   Statement* ParseReferenceSystem(bool drop, bool or_replace);
   bool ParseReferenceSystemAttribute(ReferenceSystemStatement* statement);
   // tablespace.cc
-  uint64_t SizeInBytes();
+  uint64_t ParseByteSize();
   Statement* ParseTablespace(TablespaceAction action);
   void ParseTablespaceFile(TablespaceStatement* statement);
   void ParseTablespaceChange(TablespaceStatement* statement);

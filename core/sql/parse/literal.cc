@@ -25,7 +25,7 @@ Literal* Parser::ParseNumber() {
 }
 
 // Returns a Parameter for `literal` if the plan cache has parameterized it, or else `literal`.
-Expression* Parser::ParameterOr(Literal* literal) {
+Expression* Parser::MaybeParameterize(Literal* literal) {
   if (options_.parameterized == nullptr) return literal;
   const auto& literals = options_.parameterized->literals;
   if (parameters_ >= literals.size()) return literal;
@@ -44,10 +44,10 @@ Literal* Parser::ParseStringLiteral() {
   literal->type = LiteralType::kString;
   if (Is(T::kNationalString)) {
     literal->introducer = "utf8mb3";
-    WarnOfNational();
+    WarnDeprecatedNational();
   }
   literal->text = lexer_.Value(token_, arena_);
-  literal->first_bytes = static_cast<uint32_t>(literal->text.size());
+  literal->first_part_bytes = static_cast<uint32_t>(literal->text.size());
   Advance();
   if (Is(T::kString)) {
     std::string whole(literal->text);
@@ -68,9 +68,9 @@ Literal* Parser::ParseHexOrBit() {
   return Finish(literal);
 }
 
-Literal* Parser::ParseIntroduced() {
+Literal* Parser::ParseLiteralWithIntroducer() {
   const uint32_t begin = token_.begin;
-  const std::string_view charset = WarnOfCharset(Lower(lexer_.TextOf(token_).substr(1)));
+  const std::string_view charset = WarnIfDeprecatedCharset(Lower(lexer_.TextOf(token_).substr(1)));
   Advance();
   Literal* literal = nullptr;
   if (Is(T::kString)) {

@@ -16,7 +16,7 @@ bool Parser::IsIdentifier(const Token& token) {
 
 std::string_view Parser::Identifier() {
   if (!IsIdentifier()) SyntaxError();
-  WarnOfDollar();
+  WarnIfLeadingDollar();
   const std::string_view name = lexer_.Value(token_, arena_);
   Advance();
   return name;
@@ -24,7 +24,7 @@ std::string_view Parser::Identifier() {
 
 std::string_view Parser::IdentifierOrString() {
   if (!IsIdentifierOrString()) SyntaxError();
-  WarnOfDollar();
+  WarnIfLeadingDollar();
   const std::string_view name = lexer_.Value(token_, arena_);
   Advance();
   return name;
@@ -68,7 +68,7 @@ uint64_t Parser::UnsignedInteger() {
 }
 
 // Parses the numeric value of a table option. Any number is accepted, and its fraction is dropped.
-uint64_t Parser::RoundedNumber() {
+uint64_t Parser::TruncatedNumber() {
   if (!Is(T::kDecimal) && !Is(T::kFloat)) return UnsignedInteger();
   const std::string_view text = lexer_.TextOf(token_);
   double value = 0;

@@ -42,7 +42,7 @@ void Parser::ParsePartitionMethod(PartitionClause* clause) {
   }
 }
 
-uint64_t Parser::CountOf(std::string_view what) {
+uint64_t Parser::ParsePartitionCount(std::string_view what) {
   if (Is(T::kDecimal) || Is(T::kFloat)) SyntaxError("Only integers allowed as number here");
   const uint64_t count = UnsignedInteger();
   if (count == 0) throw MakeError(ErrorCode::kNoPartsError, what);
@@ -55,7 +55,7 @@ PartitionClause* Parser::ParsePartitionBy() {
   Expect(K::kPartition);
   Expect(K::kBy);
   ParsePartitionMethod(clause);
-  if (Accept(K::kPartitions)) clause->partitions = CountOf("partitions");
+  if (Accept(K::kPartitions)) clause->partitions = ParsePartitionCount("partitions");
   if (Accept(K::kSubpartition)) {
     Expect(K::kBy);
     PartitionClause sub;
@@ -68,7 +68,7 @@ PartitionClause* Parser::ParsePartitionBy() {
     clause->subpartition_key_algorithm = sub.key_algorithm;
     clause->subpartition_expression = sub.expression;
     clause->subpartition_columns = sub.columns;
-    if (Accept(K::kSubpartitions)) clause->subpartitions = CountOf("subpartitions");
+    if (Accept(K::kSubpartitions)) clause->subpartitions = ParsePartitionCount("subpartitions");
   }
   if (Is(T::kLeftParen)) clause->definitions = ParsePartitionDefinitions();
   clause->text = TextBetween(begin, previous_end_);
@@ -129,10 +129,10 @@ bool Parser::ParsePartitionOption(PartitionDefinition* definition) {
     }
     case K::kMaxRows:
     case K::kMinRows: {
-      const bool most = Is(K::kMaxRows);
+      const bool is_max = Is(K::kMaxRows);
       Advance();
       SkipEqual();
-      (most ? definition->max_rows : definition->min_rows) = UnsignedInteger();
+      (is_max ? definition->max_rows : definition->min_rows) = UnsignedInteger();
       return true;
     }
     case K::kNodegroup:

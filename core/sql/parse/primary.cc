@@ -16,12 +16,12 @@ Expression* Parser::ParsePrimary() {
     case T::kInteger:
     case T::kDecimal:
     case T::kFloat:
-      return ParameterOr(ParseNumber());
+      return MaybeParameterize(ParseNumber());
     case T::kString:
     case T::kNationalString:
-      return ParameterOr(ParseStringLiteral());
+      return MaybeParameterize(ParseStringLiteral());
     case T::kIntroducer:
-      return ParseIntroduced();
+      return ParseLiteralWithIntroducer();
     case T::kHex:
     case T::kBit:
       return ParseHexOrBit();
@@ -52,12 +52,12 @@ Expression* Parser::ParsePrimary() {
 Expression* Parser::ParseParenthesized() {
   const uint32_t begin = token_.begin;
   Expect(T::kLeftParen);
-  return AfterParenthesis(ParseExpressionOrQuery(), begin);
+  return FinishParenthesized(ParseExpressionOrQuery(), begin);
 }
 
 // Completes a parenthesized subquery, expression or row such as (a, b), whose first element,
 // `inner`, has already been parsed. Consumes the closing ')'.
-Expression* Parser::AfterParenthesis(ExpressionOrQuery inner, uint32_t begin) {
+Expression* Parser::FinishParenthesized(ExpressionOrQuery inner, uint32_t begin) {
   if (inner.query != nullptr && !Is(T::kComma)) {
     Expect(T::kRightParen);
     return MakeSubquery(inner.query, begin);
@@ -85,7 +85,7 @@ Parser::ExpressionOrQuery Parser::ParseExpressionOrQuery() {
   Advance();
   const ExpressionOrQuery inner = ParseExpressionOrQuery();
   if (inner.query == nullptr || Is(T::kComma)) {
-    return {ParseExprFrom(AfterParenthesis(inner, begin)), nullptr};
+    return {ParseExprFrom(FinishParenthesized(inner, begin)), nullptr};
   }
   Expect(T::kRightParen);
   if (ContinuesQuery()) {
@@ -98,13 +98,13 @@ Parser::ExpressionOrQuery Parser::ParseExpressionOrQuery() {
 QueryExpression* Parser::ParseParenthesizedSubquery() {
   Expect(T::kLeftParen);
   QueryExpression* query = ParseQuery();
-  RefuseInto(*query);
+  RejectInto(*query);
   Expect(T::kRightParen);
   return query;
 }
 
 Expression* Parser::MakeSubquery(QueryExpression* query, uint32_t begin) {
-  RefuseInto(*query);
+  RejectInto(*query);
   Subquery* node = arena_->New<Subquery>();
   node->span.begin = begin;
   node->query = query;
@@ -195,7 +195,7 @@ Expression* Parser::ParseVariableAssignmentOrUse() {
     node->span.begin = begin;
     node->name = name;
     node->value = ParseExpr();
-    WarnGoes(ErrorCode::kWarnDeprecatedSyntax, "Setting user variables within expressions",
+    WarnDeprecated(ErrorCode::kWarnDeprecatedSyntax, "Setting user variables within expressions",
              "Consider alternatives: 'SET variable=expression, ...', or 'SELECT expression(s) INTO "
              "variables(s)'.");
     return Finish(node);
@@ -229,7 +229,7 @@ Expression* Parser::ParseSystemVariable() {
     node->base = first;
     node->name = AnyWord();
   }
-  WarnOfVariable(node->name);
+  WarnIfDeprecatedVariable(node->name);
   return Finish(node);
 }
 
@@ -359,7 +359,7 @@ bool Parser::ParseIntervalOrCall(Interval* interval, Expression** call) {
       *call = Finish(node);
       return false;
     }
-    interval->amount = ParseExprFrom(AfterParenthesis(inner, open));
+    interval->amount = ParseExprFrom(FinishParenthesized(inner, open));
   } else {
     interval->amount = ParseExpr();
   }

@@ -11,7 +11,7 @@ namespace {
 
 using Kind = Statement::Kind;
 
-std::string_view RoutineWord(RoutineKind kind) {
+std::string_view RoutineKeyword(RoutineKind kind) {
   switch (kind) {
     case RoutineKind::kProcedure:
       return "PROCEDURE";
@@ -26,7 +26,7 @@ std::string_view RoutineWord(RoutineKind kind) {
 
 /// Returns the name that ER_SP_BADSTATEMENT (1314) reports for a statement that is not allowed in
 /// stored programs, or an empty string if the statement is allowed.
-std::string_view ForbiddenWord(const Statement& statement) {
+std::string_view ForbiddenStatementName(const Statement& statement) {
   switch (statement.kind) {
     case Kind::kUse:
       return "USE";
@@ -90,7 +90,7 @@ bool EndsTransaction(const Statement& statement) {
   }
 }
 
-bool GivesRows(const Statement& statement) {
+bool ReturnsRows(const Statement& statement) {
   switch (statement.kind) {
     case Kind::kSelect:
       return As<SelectStatement>(statement).query->into.kind == IntoKind::kNone;
@@ -105,8 +105,8 @@ bool GivesRows(const Statement& statement) {
 }
 
 /// Updates the flags of `program` that say which kinds of statement it contains.
-void NoteContent(const Statement& statement, Program* program) {
-  program->returns_rows |= GivesRows(statement);
+void RecordStatementFlags(const Statement& statement, Program* program) {
+  program->returns_rows |= ReturnsRows(statement);
   program->ends_transaction |= EndsTransaction(statement);
   program->has_flush |= statement.kind == Kind::kFlush;
   const auto* unsupported = TryAs<UnsupportedStatement>(&statement);
@@ -137,16 +137,16 @@ void RequireAllowedInFunction(const Program& program, std::string_view where) {
 // holds the parts that have already been parsed.
 Statement* Parser::ParseStoredRoutine(CreateRoutineStatement* routine) {
   if (program_ != nullptr) {
-    throw MakeError(ErrorCode::kSpNoRecursiveCreate, RoutineWord(routine->routine));
+    throw MakeError(ErrorCode::kSpNoRecursiveCreate, RoutineKeyword(routine->routine));
   }
   Program* program = arena_->New<Program>();
   program->kind = routine->routine;
   ProgramScope scope(program, arena_);
   program_ = &scope;
-  struct Leave {
+  struct ScopeReset {
     Parser& parser;
-    ~Leave() { parser.program_ = nullptr; }
-  } leave{*this};
+    ~ScopeReset() { parser.program_ = nullptr; }
+  } scope_reset{*this};
   ParseRoutineParameters(program);
   if (program->kind == RoutineKind::kFunction) {
     Expect(K::kReturns);
@@ -168,12 +168,12 @@ void Parser::ParseProgramBody(Program* program) {
   // The stored text includes any comments that follow the body.
   uint32_t end = previous_end_;
   if (AtEnd()) end = Is(T::kEnd) ? static_cast<uint32_t>(lexer_.text().size()) : token_.begin;
-  const std::string_view text = TextWithoutVersionMarks(begin, end);
+  const std::string_view text = TextWithoutVersionMarkers(begin, end);
   program->body_text = text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
 }
 
 /// Returns the text in [begin, end) without the opening and closing markers of version comments.
-std::string_view Parser::TextWithoutVersionMarks(uint32_t begin, uint32_t end) const {
+std::string_view Parser::TextWithoutVersionMarkers(uint32_t begin, uint32_t end) const {
   std::string text;
   uint32_t from = begin;
   for (const SourceSpan& comment : lexer_.comments()) {
@@ -211,13 +211,13 @@ void Parser::ParseRoutineParameters(Program* program) {
     } while (Accept(T::kComma));
   }
   program->parameter_count = static_cast<uint32_t>(program->variables.size());
-  program->parameters_text = TextWithoutVersionMarks(begin, token_.begin);
+  program->parameters_text = TextWithoutVersionMarkers(begin, token_.begin);
   Expect(T::kRightParen);
 }
 
 TypeSyntax Parser::ParseVariableType() {
   TypeSyntax type = ParseType();
-  if (Accept(K::kCollate)) type.collation = WarnOfCollation(CollationName());
+  if (Accept(K::kCollate)) type.collation = WarnIfDeprecatedCollation(CollationName());
   return type;
 }
 
@@ -267,10 +267,10 @@ bool Parser::ParseDataAccess(RoutineCharacteristics* out) {
 Statement* Parser::ParsePlainStatement() {
   if (Is(K::kCreate) || Is(K::kAlter) || Is(K::kDrop)) RequireNoRoutineDefinition();
   Statement* statement = ParseStatement();
-  if (const std::string_view word = ForbiddenWord(*statement); !word.empty()) {
+  if (const std::string_view word = ForbiddenStatementName(*statement); !word.empty()) {
     throw MakeError(ErrorCode::kSpBadstatement, word);
   }
-  NoteContent(*statement, program_->program());
+  RecordStatementFlags(*statement, program_->program());
   return statement;
 }
 
@@ -282,7 +282,7 @@ void Parser::RequireNoRoutineDefinition() {
     if (!PeekIs(1, keyword)) continue;
     if (kind == RoutineKind::kTrigger && !creates) continue;
     throw MakeError(creates ? ErrorCode::kSpNoRecursiveCreate : ErrorCode::kSpNoDropSp,
-                    RoutineWord(kind));
+                    RoutineKeyword(kind));
   }
 }
 

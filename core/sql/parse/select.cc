@@ -100,39 +100,39 @@ void Parser::ParseQueryTail(QueryExpression* query, QueryBody* first) {
   }
   if (Is(K::kInto)) {
     ParseInto(&query->into);
-    if (Is(K::kFor) || Is(K::kLock)) WarnOfInnerInto();
+    if (Is(K::kFor) || Is(K::kLock)) WarnDeprecatedInnerInto();
   }
   while (Is(K::kFor) || (Is(K::kLock) && PeekIs(1, K::kIn))) {
     Add(&query->locking, ParseLocking());
   }
   if (Is(K::kInto)) ParseInto(&query->into);
-  TakeIntoOfLastPart(query);
+  HoistIntoFromLastOperand(query);
   Finish(query);
 }
 
 // Moves an INTO clause from the last operand of a set operation to the whole query, because SELECT
 // ... UNION (SELECT ... INTO @x) stores the result of the UNION. Warns that this position of INTO
 // is deprecated.
-void Parser::TakeIntoOfLastPart(QueryExpression* query) {
+void Parser::HoistIntoFromLastOperand(QueryExpression* query) {
   const auto* operation = TryAs<SetOperation>(query->body);
   if (operation == nullptr) return;
   if (const auto* part = TryAs<ParenthesizedQuery>(operation->right)) {
     const SelectInto into = part->query->into;
     if (into.kind == IntoKind::kNone) return;
-    if (!into.behind_items || query->into.kind != IntoKind::kNone) SyntaxErrorAt(into.begin);
+    if (!into.after_select_list || query->into.kind != IntoKind::kNone) SyntaxErrorAt(into.begin);
     query->into = into;
     part->query->into = {};
-    return WarnOfInnerInto();
+    return WarnDeprecatedInnerInto();
   }
   const auto* last = TryAs<QuerySpecification>(operation->right);
   const bool before_from = last != nullptr && (last->from != nullptr || last->from_dual);
-  if (query->into.behind_items && (before_from || !query->locking.empty())) WarnOfInnerInto();
+  if (query->into.after_select_list && (before_from || !query->locking.empty())) WarnDeprecatedInnerInto();
 }
 
 // Throws if an INTO clause precedes a set operator. `left` is the operator's left operand.
-void Parser::RefuseIntoInside(const QueryExpression& query, const QueryBody& left) const {
-  RefuseInto(query);
-  if (const auto* part = TryAs<ParenthesizedQuery>(&left)) RefuseInto(*part->query);
+void Parser::RejectIntoBeforeSetOperator(const QueryExpression& query, const QueryBody& left) const {
+  RejectInto(query);
+  if (const auto* part = TryAs<ParenthesizedQuery>(&left)) RejectInto(*part->query);
 }
 
 void Parser::ParseWith(bool* recursive, List<CommonTableExpression*>* with) {
@@ -148,7 +148,7 @@ void Parser::ParseWith(bool* recursive, List<CommonTableExpression*>* with) {
     Expect(K::kAs);
     Expect(T::kLeftParen);
     cte->query = ParseQuery();
-    RefuseInto(*cte->query);
+    RejectInto(*cte->query);
     Expect(T::kRightParen);
     Add(with, cte);
   } while (Accept(T::kComma));
@@ -160,7 +160,7 @@ QueryBody* Parser::ParseUnion(QueryExpression* query, QueryBody* first) {
   QueryBody* left = ParseIntersect(query, first);
   std::vector<SetOperation*> chain;  // The current run of identical operators.
   while (Is(K::kUnion) || Is(K::kExcept)) {
-    RefuseIntoInside(*query, *left);
+    RejectIntoBeforeSetOperator(*query, *left);
     SetOperation* node = arena_->New<SetOperation>();
     node->span.begin = left->span.begin;
     node->op = Is(K::kUnion) ? SetOperator::kUnion : SetOperator::kExcept;
@@ -182,7 +182,7 @@ QueryBody* Parser::ParseIntersect(QueryExpression* query, QueryBody* first) {
   const TreeDepth::Scope subtree(&depth_, 0, /*adopts=*/first != nullptr);
   QueryBody* left = first != nullptr ? first : ParseQueryPrimary(query);
   while (Is(K::kIntersect)) {
-    RefuseIntoInside(*query, *left);
+    RejectIntoBeforeSetOperator(*query, *left);
     SetOperation* node = arena_->New<SetOperation>();
     node->span.begin = left->span.begin;
     node->op = SetOperator::kIntersect;
@@ -254,11 +254,11 @@ void Parser::ParseSelectOptions(QuerySpecification* select) {
         break;
       case K::kSqlNoCache:
         select->sql_no_cache = true;
-        WarnGoes(ErrorCode::kWarnDeprecatedSyntaxNoReplacement, "'SQL_NO_CACHE'");
+        WarnDeprecated(ErrorCode::kWarnDeprecatedSyntaxNoReplacement, "'SQL_NO_CACHE'");
         break;
       case K::kSqlCalcFoundRows:
         select->sql_calc_found_rows = true;
-        WarnGoes(ErrorCode::kWarnDeprecatedSyntax, "SQL_CALC_FOUND_ROWS",
+        WarnDeprecated(ErrorCode::kWarnDeprecatedSyntax, "SQL_CALC_FOUND_ROWS",
                  "Consider using two separate queries instead.");
         break;
       default:
@@ -278,7 +278,7 @@ QueryBody* Parser::ParseSpecification(QueryExpression* query) {
   } while (Accept(T::kComma));
   if (Is(K::kInto)) {
     ParseInto(&query->into);
-    query->into.behind_items = true;
+    query->into.after_select_list = true;
   }
   if (Accept(K::kFrom)) {
     if (Accept(K::kDual)) {
@@ -340,9 +340,9 @@ SelectItem Parser::ParseSelectItem() {
     item.has_alias = IsIdentifierOrString();
   }
   if (item.has_alias) item.alias = IdentifierOrString();
-  item.name = item.has_alias ? item.alias : NameOfItem(*item.expression, begin);
+  item.name = item.has_alias ? item.alias : DefaultItemName(*item.expression, begin);
   if (!item.has_alias && item.name.data() == nullptr)
-    item.name = TextWithoutVersionMarks(begin, end);
+    item.name = TextWithoutVersionMarkers(begin, end);
   // Leading spaces and control characters are removed from the name.
   while (!item.name.empty() && static_cast<unsigned char>(item.name[0]) <= ' ')
     item.name.remove_prefix(1);
@@ -357,7 +357,7 @@ SelectItem Parser::ParseSelectItem() {
 
 // Returns the column name of a select item that has no alias. Returns a view whose data() is null
 // if the name is the item's source text.
-std::string_view Parser::NameOfItem(const Expression& expression, uint32_t begin) {
+std::string_view Parser::DefaultItemName(const Expression& expression, uint32_t begin) {
   if (const auto* column = TryAs<ColumnReference>(&expression)) return column->column;
   const auto* literal = TryAs<Literal>(&expression);
   if (literal == nullptr) return {};
@@ -372,7 +372,7 @@ std::string_view Parser::NameOfItem(const Expression& expression, uint32_t begin
     case LiteralType::kString:
       if (parenthesized) return {};
       return literal->text.data() == nullptr ? std::string_view("")
-                                             : literal->text.substr(0, literal->first_bytes);
+                                             : literal->text.substr(0, literal->first_part_bytes);
     default:
       // A leading plus sign is not part of a number's column name.
       return TextBetween(begin, begin + 1) == "+"
@@ -444,7 +444,7 @@ Expression* Parser::ParseLimitOption() {
   ColumnReference* variable = New<ColumnReference>();
   variable->column = Identifier();
   if (program_ == nullptr) return Finish(variable);
-  Parameter* local = VariableUse(variable->column, variable->span.begin);
+  Parameter* local = ResolveLocalVariable(variable->column, variable->span.begin);
   if (local == nullptr) throw MakeError(ErrorCode::kSpUndeclaredVar, variable->column);
   const ProgramVariable& declared = program_->program()->variables[local->ordinal];
   const TypeKeyword type = declared.type.keyword;
@@ -484,9 +484,9 @@ LockingClause Parser::ParseLocking() {
 }
 
 /// Throws if `subquery` has an INTO clause, which is allowed only in the outermost query.
-void Parser::RefuseInto(const QueryExpression& subquery) const {
+void Parser::RejectInto(const QueryExpression& subquery) const {
   if (subquery.into.kind == IntoKind::kNone) return;
-  if (subquery.into.behind_items) throw MakeError(ErrorCode::kMisplacedInto);
+  if (subquery.into.after_select_list) throw MakeError(ErrorCode::kMisplacedInto);
   SyntaxErrorAt(subquery.into.begin);
 }
 
@@ -498,11 +498,11 @@ void Parser::ParseInto(SelectInto* into) {
     into->kind = IntoKind::kOutfile;
     into->file = String();
     if (Accept(K::kCharset)) {
-      into->charset = WarnOfCharset(CharsetName());
+      into->charset = WarnIfDeprecatedCharset(CharsetName());
     } else if (Is(K::kCharacter) || (Is(K::kChar) && PeekIs(1, K::kSet))) {
       Advance();
       Expect(K::kSet);
-      into->charset = WarnOfCharset(CharsetName());
+      into->charset = WarnIfDeprecatedCharset(CharsetName());
     }
     ParseFileFormat(&into->format);
     return;
@@ -514,7 +514,7 @@ void Parser::ParseInto(SelectInto* into) {
   }
   into->kind = IntoKind::kVariables;
   do {
-    Add(&into->variables, VariableTarget());
+    Add(&into->variables, ParseVariableTarget());
   } while (Accept(T::kComma));
 }
 

@@ -114,7 +114,7 @@ void Parser::ParseSetVariableName(SetItem* item) {
   item->name = name.column;
   if (program_ == nullptr || item->is_atat || item->scope != VariableScope::kDefault) return;
   const Parameter* variable =
-      name.table.empty() ? VariableUse(name.column, token_.begin) : RowColumnUse(name);
+      name.table.empty() ? ResolveLocalVariable(name.column, token_.begin) : ResolveTriggerColumn(name);
   if (variable == nullptr) return;
   if (program_->program()->variables[variable->ordinal].kind == VariableKind::kOldColumn) {
     throw MakeError(ErrorCode::kTrgCantChangeRow, "OLD", "");
@@ -141,8 +141,8 @@ void Parser::ParseSetItem(SetVariablesStatement* set, VariableScope* scope) {
     Advance();
     if (Is(T::kEqual)) SyntaxError();
     item.target = SetTarget::kNames;
-    if (!Accept(K::kDefault)) item.charset = WarnOfCharset(CharsetName());
-    if (Accept(K::kCollate)) item.collation = WarnOfCollation(CollationName());
+    if (!Accept(K::kDefault)) item.charset = WarnIfDeprecatedCharset(CharsetName());
+    if (Accept(K::kCollate)) item.collation = WarnIfDeprecatedCollation(CollationName());
     Add(&set->items, item);
     return;
   }
@@ -181,7 +181,7 @@ void Parser::ParseSetItem(SetVariablesStatement* set, VariableScope* scope) {
     if (!IsIdentifier() && !default_cache) SyntaxError();
   }
   ParseSetVariableName(&item);
-  if (item.target == SetTarget::kSystemVariable) WarnOfVariable(item.name);
+  if (item.target == SetTarget::kSystemVariable) WarnIfDeprecatedVariable(item.name);
   if (!Accept(T::kEqual)) Expect(T::kAssign);
   if (item.target == SetTarget::kLocalVariable && Is(K::kDefault) && !PeekIs(1, T::kLeftParen)) {
     SyntaxError();

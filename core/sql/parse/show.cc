@@ -31,10 +31,10 @@ Statement* Parser::ParseShow() {
   Expect(K::kShow);
   show->extended = Accept(K::kExtended);
   show->full = Accept(K::kFull);
-  const bool of_tables = Is(K::kTables) || Is(K::kColumns) || Is(K::kFields);
-  const bool of_indexes = Is(K::kIndex) || Is(K::kIndexes) || Is(K::kKeys);
-  if (show->extended && !of_tables && !of_indexes) SyntaxError();
-  if (show->full && !of_tables && !Is(K::kProcesslist) && !Is(K::kTriggers)) SyntaxError();
+  const bool lists_tables_or_columns = Is(K::kTables) || Is(K::kColumns) || Is(K::kFields);
+  const bool lists_indexes = Is(K::kIndex) || Is(K::kIndexes) || Is(K::kKeys);
+  if (show->extended && !lists_tables_or_columns && !lists_indexes) SyntaxError();
+  if (show->full && !lists_tables_or_columns && !Is(K::kProcesslist) && !Is(K::kTriggers)) SyntaxError();
   if (Is(K::kGlobal) || Is(K::kSession) || Is(K::kLocal)) {
     show->scope = Is(K::kGlobal) ? VariableScope::kGlobal : VariableScope::kSession;
     Advance();

@@ -30,7 +30,7 @@ Expression* Parser::ParseConvert() {
   if (Accept(K::kUsing)) {
     ConvertUsing* convert = arena_->New<ConvertUsing>();
     convert->operand = operand;
-    convert->charset = WarnOfCharset(CharsetName());
+    convert->charset = WarnIfDeprecatedCharset(CharsetName());
     result = convert;
   } else {
     Expect(T::kComma);
@@ -145,7 +145,7 @@ Expression* Parser::ParsePosition() {
   call->written_name = lexer_.TextOf(token_);
   Advance();
   Expect(T::kLeftParen);
-  Add(&call->arguments, ParseBit(1));
+  Add(&call->arguments, ParseBitExpr(1));
   Expect(K::kIn);
   Add(&call->arguments, ParseExpr());
   Expect(T::kRightParen);
@@ -159,7 +159,7 @@ Expression* Parser::ParseCharCall() {
   Advance();
   Expect(T::kLeftParen);
   call->arguments = ParseExpressionList();
-  if (Accept(K::kUsing)) call->using_charset = WarnOfCharset(CharsetName());
+  if (Accept(K::kUsing)) call->using_charset = WarnIfDeprecatedCharset(CharsetName());
   Expect(T::kRightParen);
   return Finish(call);
 }
@@ -286,7 +286,7 @@ Expression* Parser::ParseMatch() {
   if (parentheses) Expect(T::kRightParen);
   Expect(K::kAgainst);
   Expect(T::kLeftParen);
-  node->against = ParseBit(1);
+  node->against = ParseBitExpr(1);
   if (Accept(K::kIn)) {
     if (Accept(K::kBoolean)) {
       Expect(K::kMode);
@@ -335,7 +335,7 @@ Expression* Parser::ParseJsonValue() {
   JsonValue* node = New<JsonValue>();
   Advance();
   Expect(T::kLeftParen);
-  node->document = ParseSimple();
+  node->document = ParseSimpleExpr();
   Expect(T::kComma);
   node->path = ParseStringLiteral();
   if (Accept(K::kReturning)) {

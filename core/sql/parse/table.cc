@@ -8,7 +8,7 @@ namespace {
 
 // Makes the leftmost table of `right` the right operand of `join`, which has no condition, and
 // returns the new root. For example, `a JOIN b JOIN c ON x` becomes ((a JOIN b) JOIN c ON x).
-TableReference* HangLeftmost(TableReference* right, JoinTable* join) {
+TableReference* AttachToLeftmostTable(TableReference* right, JoinTable* join) {
   JoinTable* parent = nullptr;
   TableReference* leftmost = right;
   while (JoinTable* inner = TryAs<JoinTable>(leftmost)) {
@@ -114,7 +114,7 @@ TableReference* Parser::ParseJoinTail(TableReference* left, JoinTable* join) {
     return Finish(join);
   }
   if (join->type == JoinType::kLeft || join->type == JoinType::kRight) SyntaxError();
-  return HangLeftmost(right, join);
+  return AttachToLeftmostTable(right, join);
 }
 
 TableReference* Parser::ParseTableFactor() {
@@ -168,7 +168,7 @@ Parser::TableOrQuery Parser::ParseTableOrQuery() {
 }
 
 TableReference* Parser::ParseDerived(QueryExpression* query, bool lateral, uint32_t begin) {
-  RefuseInto(*query);
+  RejectInto(*query);
   DerivedTable* derived = arena_->New<DerivedTable>();
   derived->span.begin = begin;
   derived->query = query;
@@ -291,7 +291,7 @@ JsonTableColumn* Parser::ParseJsonColumn() {
     return column;
   }
   column->type = ParseType();
-  if (Accept(K::kCollate)) column->type.collation = WarnOfCollation(CollationName());
+  if (Accept(K::kCollate)) column->type.collation = WarnIfDeprecatedCollation(CollationName());
   if (Accept(K::kExists)) column->kind = JsonColumnKind::kExistsPath;
   Expect(K::kPath);
   if (!Is(T::kString)) SyntaxError();

@@ -8,7 +8,7 @@
 namespace sixfold::sql {
 
 /// Parses a size with an optional K, M or G suffix, such as 16M, and returns it in bytes.
-uint64_t Parser::SizeInBytes() {
+uint64_t Parser::ParseByteSize() {
   if (!Is(T::kInteger) && !IsIdentifier()) SyntaxError();
   const std::string_view text = lexer_.TextOf(token_);
   uint64_t size = 0;
@@ -29,15 +29,15 @@ Statement* Parser::ParseTablespace(TablespaceAction action) {
   statement->action = action;
   if (Accept(K::kLogfile)) {
     Expect(K::kGroup);
-    statement->holder = FileHolder::kLogfileGroup;
+    statement->object_kind = TablespaceKind::kLogfileGroup;
   } else {
-    if (Accept(K::kUndo)) statement->holder = FileHolder::kUndoTablespace;
+    if (Accept(K::kUndo)) statement->object_kind = TablespaceKind::kUndoTablespace;
     Expect(K::kTablespace);
   }
   statement->name = Identifier();
   if (action == TablespaceAction::kSetOptions) ParseTablespaceChange(statement);
   const bool needs_file = action == TablespaceAction::kCreate &&
-                          (statement->holder != FileHolder::kTablespace || Is(K::kAdd));
+                          (statement->object_kind != TablespaceKind::kTablespace || Is(K::kAdd));
   if (needs_file) {
     Expect(K::kAdd);
     ParseTablespaceFile(statement);
@@ -51,21 +51,21 @@ Statement* Parser::ParseTablespace(TablespaceAction action) {
 }
 
 void Parser::ParseTablespaceFile(TablespaceStatement* statement) {
-  Expect(statement->holder == FileHolder::kLogfileGroup ? K::kUndofile : K::kDatafile);
+  Expect(statement->object_kind == TablespaceKind::kLogfileGroup ? K::kUndofile : K::kDatafile);
   statement->file = String();
 }
 
 /// Parses the action of an ALTER statement, if it does more than set options.
 void Parser::ParseTablespaceChange(TablespaceStatement* statement) {
   using A = TablespaceAction;
-  if (statement->holder == FileHolder::kUndoTablespace) {
+  if (statement->object_kind == TablespaceKind::kUndoTablespace) {
     Expect(K::kSet);
     statement->action = Accept(K::kActive) ? A::kActivate : A::kDeactivate;
     if (statement->action == A::kDeactivate) Expect(K::kInactive);
   } else if (Accept(K::kAdd)) {
     statement->action = A::kAddFile;
     ParseTablespaceFile(statement);
-  } else if (statement->holder == FileHolder::kLogfileGroup) {
+  } else if (statement->object_kind == TablespaceKind::kLogfileGroup) {
     SyntaxError();
   } else if (Accept(K::kDrop)) {
     statement->action = A::kDropFile;
@@ -116,11 +116,11 @@ bool Parser::ParseTablespaceOption(TablespaceOptions* options) {
       return true;
     case K::kAutoextendSize:
       value();
-      options->autoextend_size = SizeInBytes();
+      options->autoextend_size = ParseByteSize();
       return true;
     case K::kFileBlockSize:
       value();
-      options->file_block_size = SizeInBytes();
+      options->file_block_size = ParseByteSize();
       return true;
     case K::kInitialSize:
     case K::kMaxSize:
@@ -129,7 +129,7 @@ bool Parser::ParseTablespaceOption(TablespaceOptions* options) {
     case K::kUndoBufferSize:
     case K::kRedoBufferSize:
       value();
-      SizeInBytes();
+      ParseByteSize();
       return true;
     default:
       return false;

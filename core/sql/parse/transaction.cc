@@ -123,16 +123,16 @@ void Parser::ParseXid(XaStatement* xa) {
     return Is(T::kHex) || Is(T::kBit) ? ParseHexOrBit()->text : String();
   };
   xa->gtrid = part();
-  uint32_t refused_at = token_.begin;
+  uint32_t error_offset = token_.begin;
   if (Accept(T::kComma)) {
     xa->bqual = part();
-    refused_at = token_.begin;
+    error_offset = token_.begin;
     if (Accept(T::kComma)) {
-      refused_at = token_.begin;
+      error_offset = token_.begin;
       xa->format_id = UnsignedInteger();
     }
   }
-  if (xa->gtrid.size() > kMaxBytes || xa->bqual.size() > kMaxBytes) SyntaxErrorAt(refused_at);
+  if (xa->gtrid.size() > kMaxBytes || xa->bqual.size() > kMaxBytes) SyntaxErrorAt(error_offset);
 }
 
 Statement* Parser::ParseXa() {
@@ -313,7 +313,7 @@ Statement* Parser::ParseGetDiagnostics() {
     if (IsIdentifier()) {
       ColumnReference* name = Column();
       Parameter* variable =
-          program_ == nullptr ? nullptr : VariableUse(name->column, name->span.begin);
+          program_ == nullptr ? nullptr : ResolveLocalVariable(name->column, name->span.begin);
       get->condition = variable != nullptr ? variable : static_cast<Expression*>(name);
     } else {
       get->condition = ParsePrimary();
@@ -321,7 +321,7 @@ Statement* Parser::ParseGetDiagnostics() {
   }
   do {
     DiagnosticsItem item;
-    item.target = VariableTarget();
+    item.target = ParseVariableTarget();
     Expect(T::kEqual);
     if (get->condition == nullptr && (Is(K::kNumber) || Is(K::kRowCount))) {
       item.name = InfoOf(token_.keyword).text;

@@ -9,15 +9,15 @@
 namespace sixfold::sql {
 
 // Parses the body of a trigger or event.
-const Program* Parser::ParseProgramOf(RoutineKind kind) {
+const Program* Parser::ParseTriggerOrEventBody(RoutineKind kind) {
   Program* program = arena_->New<Program>();
   program->kind = kind;
   ProgramScope scope(program, arena_);
   program_ = &scope;
-  struct Leave {
+  struct ScopeReset {
     Parser& parser;
-    ~Leave() { parser.program_ = nullptr; }
-  } leave{*this};
+    ~ScopeReset() { parser.program_ = nullptr; }
+  } scope_reset{*this};
   ParseProgramBody(program);
   return program;
 }
@@ -66,12 +66,12 @@ Statement* Parser::ParseCreateTrigger(const CreateViewStatement& prefix) {
   Expect(K::kEach);
   Expect(K::kRow);
   if (Accept(K::kFollows)) {
-    trigger->place = TriggerPlace::kFollows;
+    trigger->place = TriggerOrder::kFollows;
   } else if (Accept(K::kPrecedes)) {
-    trigger->place = TriggerPlace::kPrecedes;
+    trigger->place = TriggerOrder::kPrecedes;
   }
-  if (trigger->place != TriggerPlace::kLast) trigger->other = IdentifierOrString();
-  trigger->program = ParseProgramOf(RoutineKind::kTrigger);
+  if (trigger->place != TriggerOrder::kLast) trigger->other = IdentifierOrString();
+  trigger->program = ParseTriggerOrEventBody(RoutineKind::kTrigger);
   trigger->body = TextBetween(trigger->program->body_span.begin, trigger->program->body_span.end);
   CheckRowColumns(*trigger);
   RequireAllowedInFunction(*trigger->program, "trigger");
@@ -132,7 +132,7 @@ Statement* Parser::ParseEvent(const CreateViewStatement& prefix, bool alter) {
   if (!alter || Is(K::kDo)) {
     Expect(K::kDo);
     if (program_ != nullptr) throw MakeError(ErrorCode::kEventRecursionForbidden);
-    event->program = ParseProgramOf(RoutineKind::kEvent);
+    event->program = ParseTriggerOrEventBody(RoutineKind::kEvent);
     event->body = TextBetween(event->program->body_span.begin, event->program->body_span.end);
   }
   const bool changes = event->schedule.written || event->preserve != YesNo::kNotWritten ||

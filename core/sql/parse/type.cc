@@ -35,13 +35,13 @@ void Parser::ParseNumericAttributes(TypeSyntax* type) {
       is_unsigned = true;
     } else if (Accept(K::kZerofill)) {
       type->zerofill = true;
-      WarnOfZerofill();
+      WarnDeprecatedZerofill();
     } else if (!Accept(K::kSigned)) {
       break;
     }
   }
   type->is_unsigned = is_unsigned || type->zerofill;
-  WarnOfNumber(*type, is_unsigned);
+  WarnIfDeprecatedNumeric(*type, is_unsigned);
 }
 
 // Parses the attributes CHARACTER SET, BINARY, ASCII, UNICODE and BYTE, in any order.
@@ -56,7 +56,7 @@ void Parser::ParseCharsetAttributes(TypeSyntax* type) {
         Advance();
         Advance();
       }
-      type->charset = WarnOfCharset(CharsetName());
+      type->charset = WarnIfDeprecatedCharset(CharsetName());
     } else if (Accept(K::kAscii)) {
       type->charset = "latin1";
       WarnReplaced("ASCII", "CHARACTER SET charset_name");
@@ -101,7 +101,7 @@ bool Parser::ParseCharacterType(TypeSyntax* type) {
   ParseCharsetAttributes(type);
   if (type->national) {
     type->charset = "utf8mb3";
-    WarnOfNational();
+    WarnDeprecatedNational();
   }
   return true;
 }

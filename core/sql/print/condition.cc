@@ -65,7 +65,7 @@ bool IsTruthValue(const Expression& expression) {
 }
 
 /// Returns the negation of the comparison `op`, or `op` itself if it has none, as for <=>.
-BinaryOperator Opposite(BinaryOperator op) {
+BinaryOperator NegateComparison(BinaryOperator op) {
   switch (op) {
     case BinaryOperator::kEqual:
       return BinaryOperator::kNotEqual;
@@ -93,21 +93,21 @@ Node Negated(const Node& node) {
 
 }  // namespace
 
-bool Printer::PrintBare(const Expression& expression) {
+bool Printer::PrintUnparenthesized(const Expression& expression) {
   switch (expression.kind) {
     case Expression::Kind::kBinary: {
       const auto& binary = As<Binary>(expression);
       if (binary.op != BinaryOperator::kMemberOf) return false;
-      PrintOperandsOf(binary, " member of (");
+      PrintBinaryOperands(binary, " member of (");
       Text(")");
       return true;
     }
     case Expression::Kind::kExists: {
       const QueryExpression& query = *As<Exists>(expression).query;
-      const QueryBody* outside = std::exchange(tested_, query.body);
+      const QueryBody* outside = std::exchange(exists_body_, query.body);
       Text("exists");
       PrintSubquery(query);
-      tested_ = outside;
+      exists_body_ = outside;
       return true;
     }
     case Expression::Kind::kInSubquery: {
@@ -120,18 +120,18 @@ bool Printer::PrintBare(const Expression& expression) {
     case Expression::Kind::kQuantified: {
       const auto& quantified = As<Quantified>(expression);
       Print(*quantified.left);
-      Text(OperatorWord(quantified.op));
+      Text(OperatorText(quantified.op));
       Text(quantified.all ? "all " : "any ");
       PrintSubquery(*quantified.query);
       return true;
     }
     case Expression::Kind::kIsTest: {
       const auto& test = As<IsTest>(expression);
-      const bool of_query = test.operand->kind == Expression::Kind::kExists ||
+      const bool tests_subquery = test.operand->kind == Expression::Kind::kExists ||
                             test.operand->kind == Expression::Kind::kInSubquery ||
                             test.operand->kind == Expression::Kind::kQuantified;
-      if (!of_query || !IsTruthTest(test)) return false;
-      PrintBare(*test.operand);
+      if (!tests_subquery || !IsTruthTest(test)) return false;
+      PrintUnparenthesized(*test.operand);
       PrintTest(test);
       return true;
     }
@@ -140,34 +140,34 @@ bool Printer::PrintBare(const Expression& expression) {
   }
 }
 
-void Printer::PrintCondition(const Expression& condition, bool filters) {
+void Printer::PrintCondition(const Expression& condition, bool is_filter) {
   GuardStack();
   if (const auto* unary = TryAs<Unary>(&condition); unary != nullptr && IsTruthValue(condition))
-    return PrintNegated(*unary->operand, filters);
+    return PrintNegated(*unary->operand, is_filter);
   if (const auto* logical = TryAs<Logical>(&condition))
-    return PrintLogical(*logical, filters, false);
-  if (const auto* in = TryAs<InSubquery>(&condition); in != nullptr && in->negated && filters)
-    return PrintNegated(Negated(*in), filters);
-  if (PrintBare(condition)) return;
+    return PrintLogical(*logical, is_filter, false);
+  if (const auto* in = TryAs<InSubquery>(&condition); in != nullptr && in->negated && is_filter)
+    return PrintNegated(Negated(*in), is_filter);
+  if (PrintUnparenthesized(condition)) return;
   if (IsTruthValue(condition)) return Print(condition);
   Text("(0 <> ");
   Print(condition);
   Text(")");
 }
 
-void Printer::PrintNegated(const Expression& condition, bool filters) {
+void Printer::PrintNegated(const Expression& condition, bool is_filter) {
   GuardStack();
   switch (condition.kind) {
     case Expression::Kind::kLogical:
-      return PrintLogical(As<Logical>(condition), filters, true);
+      return PrintLogical(As<Logical>(condition), is_filter, true);
     case Expression::Kind::kUnary:
       if (!IsTruthValue(condition)) break;
-      return PrintCondition(*As<Unary>(condition).operand, filters);
+      return PrintCondition(*As<Unary>(condition).operand, is_filter);
     case Expression::Kind::kBinary: {
       Binary binary = As<Binary>(condition);
       if (binary.op == BinaryOperator::kXor) return PrintXor(binary, true);
-      if (binary.op == Opposite(binary.op)) break;
-      binary.op = Opposite(binary.op);
+      if (binary.op == NegateComparison(binary.op)) break;
+      binary.op = NegateComparison(binary.op);
       return PrintBinary(binary);
     }
     case Expression::Kind::kIsTest:
@@ -180,22 +180,22 @@ void Printer::PrintNegated(const Expression& condition, bool filters) {
       return Print(Negated(As<Like>(condition)));
     case Expression::Kind::kQuantified: {
       Quantified quantified = As<Quantified>(condition);
-      quantified.op = Opposite(quantified.op);
+      quantified.op = NegateComparison(quantified.op);
       quantified.all = !quantified.all;
-      PrintBare(quantified);
+      PrintUnparenthesized(quantified);
       return;
     }
     case Expression::Kind::kInSubquery:
-      if (!filters || As<InSubquery>(condition).negated) {
-        PrintBare(Negated(As<InSubquery>(condition)));
+      if (!is_filter || As<InSubquery>(condition).negated) {
+        PrintUnparenthesized(Negated(As<InSubquery>(condition)));
         return;
       }
-      PrintBare(condition);
+      PrintUnparenthesized(condition);
       return Text(" is false");
     case Expression::Kind::kExists:
-      if (!filters) Text("(not ");
+      if (!is_filter) Text("(not ");
       Print(condition);
-      return Text(filters ? " is false" : ")");
+      return Text(is_filter ? " is false" : ")");
     case Expression::Kind::kFunctionCall:
       if (!IsNullTest(condition)) break;
       Text("(");
@@ -211,7 +211,7 @@ void Printer::PrintNegated(const Expression& condition, bool filters) {
 }
 
 void Printer::PrintIsTest(const IsTest& test) {
-  if (PrintBare(test)) return;
+  if (PrintUnparenthesized(test)) return;
   Text("(");
   IsTruthTest(test) ? PrintCondition(*test.operand, false) : Print(*test.operand);
   PrintTest(test);
@@ -232,27 +232,27 @@ void Printer::PrintXor(const Binary& binary, bool negated) {
   Text(")");
 }
 
-void Printer::PrintLogical(const Logical& logical, bool filters, bool negated) {
+void Printer::PrintLogical(const Logical& logical, bool is_filter, bool negated) {
   const bool is_and = logical.is_and != negated;
   Text("(");
-  PrintOperands(logical, is_and, filters, negated);
+  PrintOperands(logical, is_and, is_filter, negated);
   Text(")");
 }
 
 /// Prints the operands of an AND or OR. An operand that has the same operator is flattened into the
 /// list.
-void Printer::PrintOperands(const Logical& logical, bool is_and, bool filters, bool negated) {
+void Printer::PrintOperands(const Logical& logical, bool is_and, bool is_filter, bool negated) {
   Separated(logical.operands, is_and ? " and " : " or ", [&](const Expression* operand) {
-    bool turned = negated;
+    bool operand_negated = negated;
     while (const auto* unary = TryAs<Unary>(operand)) {
       if (unary->op != UnaryOperator::kNot) break;
       operand = unary->operand;
-      turned = !turned;
+      operand_negated = !operand_negated;
     }
     const auto* inner = TryAs<Logical>(operand);
-    if (inner != nullptr && (inner->is_and != turned) == is_and)
-      return PrintOperands(*inner, is_and, filters, turned);
-    turned ? PrintNegated(*operand, filters) : PrintCondition(*operand, filters);
+    if (inner != nullptr && (inner->is_and != operand_negated) == is_and)
+      return PrintOperands(*inner, is_and, is_filter, operand_negated);
+    operand_negated ? PrintNegated(*operand, is_filter) : PrintCondition(*operand, is_filter);
   });
 }
 

@@ -15,7 +15,7 @@
 namespace sixfold::sql {
 namespace {
 
-constexpr std::string_view kBinaryWords[] = {
+constexpr std::string_view kBinaryOperatorText[] = {
     " = ", " <=> ", " <> ",  " < ", " <= ", " > ", " >= ", " + ",  " - ",
     " * ", " / ",   " DIV ", " % ", " | ",  " & ", " ^ ",  " << ", " >> ",
 };
@@ -62,16 +62,16 @@ bool IsPlainWord(std::string_view word) {
 }
 
 // Function synonyms, each with the name that MySQL prints for it.
-constexpr std::pair<std::string_view, std::string_view> kShownNames[] = {
+constexpr std::pair<std::string_view, std::string_view> kCanonicalNames[] = {
     {"atan2", "atan"},     {"ceil", "ceiling"}, {"character_length", "char_length"},
     {"day", "dayofmonth"}, {"lcase", "lower"},  {"octet_length", "length"},
     {"power", "pow"},      {"sha1", "sha"},     {"ucase", "upper"},
 };
 
-std::string_view ShownName(std::string_view name) {
-  const auto found = std::find_if(std::begin(kShownNames), std::end(kShownNames),
+std::string_view CanonicalName(std::string_view name) {
+  const auto found = std::find_if(std::begin(kCanonicalNames), std::end(kCanonicalNames),
                                   [name](const auto& pair) { return pair.first == name; });
-  return found == std::end(kShownNames) ? name : found->second;
+  return found == std::end(kCanonicalNames) ? name : found->second;
 }
 
 std::string LowerUnit(IntervalUnit unit) {
@@ -84,7 +84,7 @@ std::string LowerUnit(IntervalUnit unit) {
 
 }  // namespace
 
-std::string_view OperatorWord(BinaryOperator op) { return kBinaryWords[static_cast<size_t>(op)]; }
+std::string_view OperatorText(BinaryOperator op) { return kBinaryOperatorText[static_cast<size_t>(op)]; }
 
 std::string_view AggregateName(AggregateFunction function) {
   return kAggregateNames[static_cast<size_t>(function)];
@@ -243,7 +243,7 @@ void Printer::PrintLiteral(const Literal& literal) {
   if (literal.is_odbc) Text("}");
 }
 
-void Printer::PrintOperandsOf(const Binary& binary, std::string_view word) {
+void Printer::PrintBinaryOperands(const Binary& binary, std::string_view word) {
   Print(*binary.left);
   Text(word);
   Print(*binary.right);
@@ -262,11 +262,11 @@ void Printer::PrintBinary(const Binary& binary) {
   if (binary.op == BinaryOperator::kXor) return PrintXor(binary, false);
   if (binary.op == BinaryOperator::kSoundsLike) {
     Text("(soundex(");
-    PrintOperandsOf(binary, ") = soundex(");
+    PrintBinaryOperands(binary, ") = soundex(");
     return Text("))");
   }
   Text("(");
-  PrintOperandsOf(binary, OperatorWord(binary.op));
+  PrintBinaryOperands(binary, OperatorText(binary.op));
   Text(binary.op == BinaryOperator::kMemberOf ? "))" : ")");
 }
 
@@ -310,7 +310,7 @@ void Printer::PrintCall(const FunctionCall& call) {
   } else {
     const bool plain = IsPlainWord(call.name);
     if (plain) {
-      Text(ShownName(call.name));
+      Text(CanonicalName(call.name));
     } else {
       Name(call.written_name);
     }
@@ -600,7 +600,7 @@ void Printer::Print(const Expression& expression) {
     case Expression::Kind::kInSubquery:
     case Expression::Kind::kQuantified:
       Text("(");
-      PrintBare(expression);
+      PrintUnparenthesized(expression);
       return Text(")");
     case Expression::Kind::kLike: {
       const auto& like = As<Like>(expression);
@@ -618,7 +618,7 @@ void Printer::Print(const Expression& expression) {
     case Expression::Kind::kCase:
       return PrintCase(As<Case>(expression));
     case Expression::Kind::kExists:
-      PrintBare(expression);
+      PrintUnparenthesized(expression);
       return;
     case Expression::Kind::kSubquery:
       return PrintSubquery(*As<Subquery>(expression).query);

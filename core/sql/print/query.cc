@@ -58,7 +58,7 @@ void Printer::Print(const QueryExpression& query) {
   Print(*query.body);
   if (!query.order_by.empty()) {
     Text(" order by ");
-    PrintOrderOf(query);
+    PrintQueryOrder(query);
   }
   if (query.has_limit) {
     Text(" limit ");
@@ -71,7 +71,7 @@ void Printer::Print(const QueryExpression& query) {
 // Prints the ORDER BY list of `query`. If resolved names are available, a reference to a select
 // item is replaced by the item's expression. An alias is printed unchanged if the query has
 // DISTINCT, GROUP BY or LIMIT.
-void Printer::PrintOrderOf(const QueryExpression& query) {
+void Printer::PrintQueryOrder(const QueryExpression& query) {
   if (options_.names == nullptr || query.body->kind != QueryBody::Kind::kSpecification) {
     return PrintOrder(query.order_by);
   }
@@ -88,7 +88,7 @@ void Printer::PrintOrderOf(const QueryExpression& query) {
 // nothing, if there is no such item or its alias must be printed instead.
 bool Printer::PrintOrderedItem(const QueryExpression& query, std::string_view name) {
   const auto& select = As<QuerySpecification>(*query.body);
-  const bool own_rows = !select.distinct && select.group_by.empty() && !query.has_limit;
+  const bool expands_aliases = !select.distinct && select.group_by.empty() && !query.has_limit;
   for (const SelectItem& item : select.items) {
     if (item.expression->kind == Expression::Kind::kWildcard) {
       for (const PrintedColumn& column :
@@ -100,11 +100,11 @@ bool Printer::PrintOrderedItem(const QueryExpression& query, std::string_view na
       continue;
     }
     const auto* column = TryAs<ColumnReference>(item.expression);
-    const std::string_view called = item.has_alias      ? item.alias
+    const std::string_view item_name = item.has_alias      ? item.alias
                                     : column != nullptr ? column->column
                                                         : item.name;
-    if (!EqualNames(called, name)) continue;
-    if (item.has_alias && !own_rows) return false;
+    if (!EqualNames(item_name, name)) continue;
+    if (item.has_alias && !expands_aliases) return false;
     Print(*item.expression);
     return true;
   }
@@ -222,7 +222,7 @@ void Printer::PrintSelectOptions(const QuerySpecification& select) {
 void Printer::PrintItem(const QuerySpecification& select, const SelectItem& item) {
   if (item.expression->kind == Expression::Kind::kWildcard) {
     if (options_.names != nullptr) {
-      if (tested_ == &select) return Text("1");
+      if (exists_body_ == &select) return Text("1");
       const auto columns = options_.names->Expand(select, As<Wildcard>(*item.expression));
       if (!columns.empty()) {
         return Separated(columns, ",", [&](const PrintedColumn& column) {
@@ -234,7 +234,7 @@ void Printer::PrintItem(const QuerySpecification& select, const SelectItem& item
     }
     return Print(*item.expression);
   }
-  if (!PrintBare(*item.expression)) Print(*item.expression);
+  if (!PrintUnparenthesized(*item.expression)) Print(*item.expression);
   if (!item.has_alias && in_expression_) return;
   Text(" AS ");
   Name(options_.names != nullptr ? options_.names->Item(item) : item.name);

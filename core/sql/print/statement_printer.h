@@ -12,7 +12,7 @@
 namespace sixfold::sql {
 
 /// Returns a comparison, arithmetic or bitwise operator with its surrounding spaces, such as " + ".
-std::string_view OperatorWord(BinaryOperator op);
+std::string_view OperatorText(BinaryOperator op);
 /// Returns true if `expression` is a call of ISNULL(), which MySQL prints as IS NULL.
 bool IsNullTest(const Expression& expression);
 
@@ -82,24 +82,24 @@ class Printer {
   void PrintJsonFallback(const JsonFallback& fallback, std::string_view event);
   void PrintJsonValue(const JsonValue& value);
   void PrintSystemVariable(const SystemVariable& variable);
-  void PrintOperandsOf(const Binary& binary, std::string_view word);
+  void PrintBinaryOperands(const Binary& binary, std::string_view word);
   void PrintSubquery(const QueryExpression& query);
 
   // condition.cc
   /// Prints an expression that is used as a boolean. `is_filter` is true in WHERE, HAVING and ON,
   /// where an unknown result is equivalent to false.
-  void PrintCondition(const Expression& condition, bool filters);
+  void PrintCondition(const Expression& condition, bool is_filter);
   /// Prints the negation of `condition`.
-  void PrintNegated(const Expression& condition, bool filters);
-  void PrintLogical(const Logical& logical, bool filters, bool negated);
-  void PrintOperands(const Logical& logical, bool is_and, bool filters, bool negated);
+  void PrintNegated(const Expression& condition, bool is_filter);
+  void PrintLogical(const Logical& logical, bool is_filter, bool negated);
+  void PrintOperands(const Logical& logical, bool is_and, bool is_filter, bool negated);
   void PrintXor(const Binary& binary, bool negated);
   void PrintIsTest(const IsTest& test);
   void PrintTest(const IsTest& test);
   /// Prints a predicate such as EXISTS or IN (SELECT ...) without enclosing parentheses, as MySQL
   /// does where no other operator can bind to it. Returns false, having printed nothing, for any
   /// other expression.
-  bool PrintBare(const Expression& expression);
+  bool PrintUnparenthesized(const Expression& expression);
 
   void PrintWith(bool recursive, const List<CommonTableExpression*>& with);
   void Print(const QueryBody& body);
@@ -108,7 +108,7 @@ class Printer {
   void PrintSelectOptions(const QuerySpecification& select);
   void PrintItem(const QuerySpecification& select, const SelectItem& item);
   void PrintOrder(const List<OrderItem>& order);
-  void PrintOrderOf(const QueryExpression& query);
+  void PrintQueryOrder(const QueryExpression& query);
   bool PrintOrderedItem(const QueryExpression& query, std::string_view name);
   void PrintLimit(const Limit& limit);
   void PrintLocking(const LockingClause& clause);
@@ -165,7 +165,7 @@ class Printer {
   /// True inside a subquery that is used as an expression, where select items are printed without
   /// their generated aliases.
   bool in_expression_ = false;
-  const QueryBody* tested_ = nullptr;  // The body of the EXISTS subquery being printed, or null.
+  const QueryBody* exists_body_ = nullptr;  // The body of the EXISTS subquery being printed, or null.
 };
 
 }  // namespace sixfold::sql

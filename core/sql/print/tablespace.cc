@@ -7,12 +7,12 @@ void Printer::Print(const TablespaceStatement& statement) {
   using A = TablespaceAction;
   const A action = statement.action;
   Text(action == A::kCreate ? "CREATE " : action == A::kDrop ? "DROP " : "ALTER ");
-  constexpr std::string_view kHolders[] = {"TABLESPACE ", "UNDO TABLESPACE ", "LOGFILE GROUP "};
-  Text(kHolders[static_cast<size_t>(statement.holder)]);
+  constexpr std::string_view kObjectKinds[] = {"TABLESPACE ", "UNDO TABLESPACE ", "LOGFILE GROUP "};
+  Text(kObjectKinds[static_cast<size_t>(statement.object_kind)]);
   Name(statement.name);
   if (statement.file) {
     Text(action == A::kDropFile ? " DROP " : " ADD ");
-    Text(statement.holder == FileHolder::kLogfileGroup ? "UNDOFILE " : "DATAFILE ");
+    Text(statement.object_kind == TablespaceKind::kLogfileGroup ? "UNDOFILE " : "DATAFILE ");
     Quoted(*statement.file);
   }
   if (action == A::kRename) {

@@ -55,8 +55,8 @@ void Printer::PrintTrigger(const CreateTriggerStatement& trigger) {
   Text(kEvents[static_cast<size_t>(trigger.event)]);
   Name(trigger.table);
   Text(" FOR EACH ROW ");
-  if (trigger.place != TriggerPlace::kLast) {
-    Text(trigger.place == TriggerPlace::kFollows ? "FOLLOWS " : "PRECEDES ");
+  if (trigger.place != TriggerOrder::kLast) {
+    Text(trigger.place == TriggerOrder::kFollows ? "FOLLOWS " : "PRECEDES ");
     Name(trigger.other);
     Text(" ");
   }

@@ -12,7 +12,7 @@
 namespace sixfold::txn {
 namespace {
 
-constexpr std::string_view kVersionFact = "catalog_version";
+constexpr std::string_view kVersionProperty = "catalog_version";
 constexpr std::string_view kCatalogVersion = "1";
 
 }  // namespace
@@ -21,7 +21,7 @@ bool BootstrapCatalog(TransactionManager& manager, const catalog::Account& maste
   VolumeTransaction transaction(manager, {});
   transaction.BeginStatement();
   CatalogReader reader(transaction.parts().views.NewestView(), nullptr);
-  if (const auto version = reader.Fact(kVersionFact); version.has_value()) {
+  if (const auto version = reader.Property(kVersionProperty); version.has_value()) {
     if (*version == kCatalogVersion) return false;
     throw SqlError(ErrorCode::kUnknownError, "HY000",
                    "catalog: the volume has catalog format " + *version +
@@ -36,7 +36,7 @@ bool BootstrapCatalog(TransactionManager& manager, const catalog::Account& maste
     writer.CreateSchema(std::move(schema));
   }
   writer.PutAccount(master);
-  transaction.parts().changes.Put(FactKey(kVersionFact), kCatalogVersion);
+  transaction.parts().changes.Put(PropertyKey(kVersionProperty), kCatalogVersion);
   if (CommitAndWaitFor(transaction) != CommitResult::kOk) {
     throw CommitRefusedError(manager.writer());
   }

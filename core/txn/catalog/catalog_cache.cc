@@ -18,7 +18,7 @@ Lsn CatalogCache::CatalogLsn() const {
   return std::max(reader_.Progress().catalog, Lsn(own_change_.load(std::memory_order_acquire)));
 }
 
-void CatalogCache::NoteChange(Lsn lsn) {
+void CatalogCache::RecordChange(Lsn lsn) {
   uint64_t seen = own_change_.load(std::memory_order_relaxed);
   while (seen < lsn.value() &&
          !own_change_.compare_exchange_weak(seen, lsn.value(), std::memory_order_release)) {
@@ -106,7 +106,7 @@ CachedDefinition<catalog::TablePtr> CatalogCache::Table(std::string_view schema,
       [&](CatalogReader& reader, Lsn* written) { return reader.Table(schema, table, written); });
 }
 
-catalog::TablePtr CatalogCache::KnownTable(TableId id) {
+catalog::TablePtr CatalogCache::FindCachedTable(TableId id) {
   const auto has_rows = [id](const catalog::TableDef& table) {
     for (uint32_t i = 0; i < table.partitioning.store_count(); ++i)
       if (table.partitioning.store(i).id == id) return true;

@@ -36,7 +36,7 @@ class CatalogCache {
   /// Returns the LSN of the newest catalog change that this instance knows of.
   Lsn CatalogLsn() const;
   /// Records that a catalog change made by this process is durable at `lsn`.
-  void NoteChange(Lsn lsn);
+  void RecordChange(Lsn lsn);
 
   /// Each lookup by name loads the definition if it is not cached. It throws SqlError if the volume
   /// cannot be read.
@@ -44,7 +44,7 @@ class CatalogCache {
   CachedDefinition<catalog::TablePtr> Table(std::string_view schema, std::string_view table);
   /// Returns the cached table that has this id or a partition with this id, or null. Never reads
   /// the volume.
-  catalog::TablePtr KnownTable(TableId id);
+  catalog::TablePtr FindCachedTable(TableId id);
   CachedDefinition<catalog::ViewPtr> View(std::string_view schema, std::string_view view);
   CachedDefinition<catalog::RoutinePtr> Routine(std::string_view schema, catalog::RoutineType type,
                                                 std::string_view name);

@@ -20,8 +20,8 @@ enum class CatalogTable : uint64_t {
   kSequences,
   kAccounts,
   kStatistics,
-  kFacts,
-  kAwaited,
+  kProperties,
+  kMissingParents,
   kPersisted,
   kRoutines,
   kEvents,
@@ -108,8 +108,8 @@ std::string HistogramsKey(TableId table) {
   AppendOrderedVarint(&key, table.value());
   return key;
 }
-std::string FactKey(std::string_view name) {
-  return NameKey(CatalogPrefix(CatalogTable::kFacts), name);
+std::string PropertyKey(std::string_view name) {
+  return NameKey(CatalogPrefix(CatalogTable::kProperties), name);
 }
 
 std::string PersistedKey(std::string_view name) {
@@ -138,9 +138,9 @@ uint64_t PieceOfPreparedKey(std::string_view key) {
   return piece;
 }
 
-std::string AwaitedKey(std::string_view parent_schema, std::string_view parent,
+std::string MissingParentKey(std::string_view parent_schema, std::string_view parent,
                        std::string_view child_schema, std::string_view child) {
-  return NameKey(NameKey(CatalogPrefix(CatalogTable::kAwaited), parent_schema, parent),
+  return NameKey(NameKey(CatalogPrefix(CatalogTable::kMissingParents), parent_schema, parent),
                  child_schema, child);
 }
 
@@ -369,10 +369,10 @@ std::vector<PersistedVariable> CatalogReader::PersistedVariables() {
   return out;
 }
 
-std::vector<std::pair<std::string, std::string>> CatalogReader::Awaiting(std::string_view schema,
+std::vector<std::pair<std::string, std::string>> CatalogReader::ChildrenOfMissingParent(std::string_view schema,
                                                                          std::string_view parent) {
   std::vector<std::pair<std::string, std::string>> out;
-  const std::string prefix = NameKey(CatalogPrefix(CatalogTable::kAwaited), schema, parent);
+  const std::string prefix = NameKey(CatalogPrefix(CatalogTable::kMissingParents), schema, parent);
   ScanPrefix(view_, changes_, prefix, [&](std::string_view key, std::string_view) {
     key.remove_prefix(prefix.size());
     const size_t end = key.find('\0');
@@ -436,9 +436,9 @@ std::string CatalogReader::HistogramsWith(TableId table, uint32_t storage_id,
   return all;
 }
 
-std::optional<std::string> CatalogReader::Fact(std::string_view name) {
+std::optional<std::string> CatalogReader::Property(std::string_view name) {
   std::string_view value;
-  if (!Get(FactKey(name), &value, nullptr)) return std::nullopt;
+  if (!Get(PropertyKey(name), &value, nullptr)) return std::nullopt;
   return std::string(value);
 }
 

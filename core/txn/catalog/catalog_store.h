@@ -46,7 +46,7 @@ std::string AccountKey(std::string_view user, std::string_view host);
 std::string StatisticsKey(TableId table);
 std::string HistogramsKey(TableId table);
 /// Returns the key of a named property of the catalog, such as its format version.
-std::string FactKey(std::string_view name);
+std::string PropertyKey(std::string_view name);
 /// Returns the key of a variable stored by SET PERSIST.
 std::string PersistedKey(std::string_view name);
 /// Returns the common prefix of the keys of all prepared XA branches.
@@ -60,7 +60,7 @@ uint64_t PieceOfPreparedKey(std::string_view key);
 std::string UnfinishedKey(std::string_view prefix);
 /// Returns the key of the marker which records that `child` has a foreign key to a table `parent`
 /// that does not exist.
-std::string AwaitedKey(std::string_view parent_schema, std::string_view parent,
+std::string MissingParentKey(std::string_view parent_schema, std::string_view parent,
                        std::string_view child_schema, std::string_view child);
 
 /// Returns the LockTable key of the metadata lock on a schema.
@@ -119,13 +119,13 @@ class CatalogReader {
   /// `histogram` removes it.
   std::string HistogramsWith(TableId table, uint32_t storage_id, std::string_view histogram);
   /// Returns the value stored under PropertyKey(name), or nullopt.
-  std::optional<std::string> Fact(std::string_view name);
+  std::optional<std::string> Property(std::string_view name);
   std::vector<PersistedVariable> PersistedVariables();  // Sorted by name.
   /// Returns the prefixes that have an UnfinishedKey() marker.
   std::vector<std::string> UnfinishedPrefixes();
   /// Returns the schema and name of each table that has a MissingParentKey() marker for this
   /// parent.
-  std::vector<std::pair<std::string, std::string>> Awaiting(std::string_view schema,
+  std::vector<std::pair<std::string, std::string>> ChildrenOfMissingParent(std::string_view schema,
                                                             std::string_view parent);
 
  private:

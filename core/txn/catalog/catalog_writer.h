@@ -43,7 +43,7 @@ class CatalogWriter {
   virtual void LockTable(std::string_view schema, std::string_view table) = 0;
   /// Takes a metadata lock that prevents other transactions from changing the table's definition.
   /// They can still change its rows.
-  virtual void KeepTable(std::string_view schema, std::string_view table) = 0;
+  virtual void LockTableForUse(std::string_view schema, std::string_view table) = 0;
   /// Takes the exclusive metadata lock on a routine.
   virtual void LockRoutine(std::string_view schema, catalog::RoutineType type,
                            std::string_view name) = 0;
@@ -78,10 +78,10 @@ class CatalogWriter {
   virtual uint64_t Rebuild(const catalog::TablePtr& from, const catalog::TablePtr& to,
                            RowConversion& conversion, const BuildOptions& options) = 0;
   /// Reduces the exclusive metadata lock on a table to `mode` for the duration of a long copy.
-  virtual void LetOthersIn(const catalog::TableDef& table, LockMode mode) = 0;
+  virtual void DowngradeMetadataLock(const catalog::TableDef& table, LockMode mode) = 0;
   /// Makes the lock exclusive again after DowngradeMetadataLock(), waiting as LockTable() does. If
   /// this causes a deadlock, the other transaction is the victim.
-  virtual void ShutOthersOut(const catalog::TableDef& table) = 0;
+  virtual void UpgradeMetadataLock(const catalog::TableDef& table) = 0;
   /// Drops a table's definition, rows, statistics and AUTO_INCREMENT counter.
   virtual void DropTable(const catalog::TableDef& table) = 0;
   /// Sets the next AUTO_INCREMENT value to `next`, or to the largest value in the table plus one if
@@ -99,7 +99,7 @@ class CatalogWriter {
   virtual void DropEvent(const catalog::EventDef& event) = 0;
   /// Records that the event ran at `ran_us` (microseconds since 1970). This does not count as a
   /// catalog change, so cached definitions stay valid.
-  virtual void NoteEventRun(const catalog::EventDef& event, int64_t ran_us) = 0;
+  virtual void RecordEventRun(const catalog::EventDef& event, int64_t ran_us) = 0;
   /// Creates a routine, or replaces the one of the same name and type.
   virtual void PutRoutine(catalog::RoutineDef routine) = 0;
   virtual void DropRoutine(const catalog::RoutineDef& routine) = 0;

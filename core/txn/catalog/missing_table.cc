@@ -10,8 +10,8 @@ namespace sixfold::txn {
 void ThrowMissingTable(CatalogView& catalog, std::string_view schema, std::string_view table) {
   if (EqualNames(schema, "information_schema"))
     throw MakeError(ErrorCode::kUnknownTable, UpperName(table), "information_schema");
-  const bool is_made_up = EqualNames(schema, "performance_schema") || EqualNames(schema, "sys");
-  if (!is_made_up && catalog.FindSchema(schema) == nullptr)
+  const bool is_virtual = EqualNames(schema, "performance_schema") || EqualNames(schema, "sys");
+  if (!is_virtual && catalog.FindSchema(schema) == nullptr)
     throw MakeError(ErrorCode::kBadDbError, schema);
   throw MakeError(ErrorCode::kNoSuchTable, schema, table);
 }

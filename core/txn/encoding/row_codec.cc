@@ -136,13 +136,13 @@ types::Value DecodeCell(std::string_view cell, const types::DataType& type, Aren
     case TypeId::kTimestamp:
       return Value::Datetime(LoadSigned(cell));
     case TypeId::kEnum:
-      if (LoadUnsigned(cell) > type.labels->size()) ThrowCorruptRow();
+      if (LoadUnsigned(cell) > type.members->size()) ThrowCorruptRow();
       return types::EnumValue(type, static_cast<uint16_t>(LoadUnsigned(cell)));
     case TypeId::kSet:
       return Value::String(types::SetText(type, LoadUnsigned(cell), arena));
     case TypeId::kJson:
       if (types::IsBinaryJson(cell)) return Value::Json(cell);
-      return types::JsonValue(types::JsonOfPrinted(cell), arena);
+      return types::JsonValue(types::ParsePrintedJson(cell), arena);
     default:
       return Value::String(cell);
   }

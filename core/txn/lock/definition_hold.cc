@@ -6,9 +6,9 @@ namespace sixfold::txn {
 
 DefinitionHold::DefinitionHold(TransactionManager& manager, LockOwner* transaction,
                                std::string_view lock_key, LockMode mode,
-                               const LockPatience& patience)
+                               const LockWaitOptions& wait_options)
     : locks_(manager.locks()), owner_(manager.NewTransactionId(), transaction) {
-  const LockOutcome outcome = locks_.LockRecord(owner_, lock_key, mode, patience);
+  const LockOutcome outcome = locks_.LockRecord(owner_, lock_key, mode, wait_options);
   RequireHeld(outcome);
   waited_ = outcome == LockOutcome::kWaited;
 }

@@ -19,7 +19,7 @@ class DefinitionHold {
   /// Acquires the lock, waiting for any DDL on the object. `transaction` owns the session's other
   /// locks, and is needed to detect deadlocks. Throws the errors of RequireHeld().
   DefinitionHold(TransactionManager& manager, LockOwner* transaction, std::string_view lock_key,
-                 LockMode mode, const LockPatience& patience);
+                 LockMode mode, const LockWaitOptions& wait_options);
   ~DefinitionHold();
   DefinitionHold(const DefinitionHold&) = delete;
   DefinitionHold& operator=(const DefinitionHold&) = delete;
@@ -27,7 +27,7 @@ class DefinitionHold {
   /// Returns true if the constructor had to wait, in which case the definition may have changed.
   bool waited() const { return waited_; }
   /// Returns true if another lock request is waiting for this lock.
-  bool IsAwaited() const { return locks_.IsAwaited(owner_); }
+  bool HasWaiters() const { return locks_.HasWaiters(owner_); }
 
  private:
   LockTable& locks_;

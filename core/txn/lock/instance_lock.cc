@@ -10,19 +10,19 @@ InstanceLock::InstanceLock(TransactionManager& manager)
 
 InstanceLock::~InstanceLock() { locks_.ReleaseAll(owner_); }
 
-void InstanceLock::ForBackup(const LockPatience& patience) {
-  Lock(InstanceWide::kDefinitions, LockMode::kShared, WaitFor::kBackupLock, patience);
+void InstanceLock::LockForBackup(const LockWaitOptions& wait_options) {
+  Lock(InstanceWide::kDefinitions, LockMode::kShared, WaitFor::kBackupLock, wait_options);
 }
-void InstanceLock::ForChange(const LockPatience& patience) {
-  Lock(InstanceWide::kDefinitions, LockMode::kIntendExclusive, WaitFor::kBackupLock, patience);
+void InstanceLock::LockForDdl(const LockWaitOptions& wait_options) {
+  Lock(InstanceWide::kDefinitions, LockMode::kIntendExclusive, WaitFor::kBackupLock, wait_options);
 }
-void InstanceLock::ForCommit(const LockPatience& patience) {
-  Lock(InstanceWide::kCommits, LockMode::kIntendExclusive, WaitFor::kCommitLock, patience);
+void InstanceLock::LockForCommit(const LockWaitOptions& wait_options) {
+  Lock(InstanceWide::kCommits, LockMode::kIntendExclusive, WaitFor::kCommitLock, wait_options);
 }
 
 void InstanceLock::Lock(InstanceWide what, LockMode mode, WaitFor wait,
-                        const LockPatience& patience) {
-  LockPatience own = patience;
+                        const LockWaitOptions& wait_options) {
+  LockWaitOptions own = wait_options;
   own.what = wait;
   RequireHeld(locks_.LockRecord(owner_, InstanceLockKey(what), mode, own));
 }

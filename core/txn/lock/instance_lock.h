@@ -25,14 +25,14 @@ class InstanceLock {
   InstanceLock& operator=(const InstanceLock&) = delete;
 
   /// Takes the definitions lock in shared mode, which blocks DDL.
-  void ForBackup(const LockPatience& patience);
+  void LockForBackup(const LockWaitOptions& wait_options);
   /// Takes the definitions lock in intention mode, before DDL.
-  void ForChange(const LockPatience& patience);
+  void LockForDdl(const LockWaitOptions& wait_options);
   /// Takes the commit lock in intention mode, before a commit.
-  void ForCommit(const LockPatience& patience);
+  void LockForCommit(const LockWaitOptions& wait_options);
 
  private:
-  void Lock(InstanceWide what, LockMode mode, WaitFor wait, const LockPatience& patience);
+  void Lock(InstanceWide what, LockMode mode, WaitFor wait, const LockWaitOptions& wait_options);
 
   LockTable& locks_;
   LockOwner owner_;

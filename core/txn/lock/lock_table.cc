@@ -32,7 +32,7 @@ bool Covers(LockMode held, LockMode wanted) {
 }
 
 /// Returns true if `prefix` is under table id 0, which holds metadata locks.
-bool IsOfDefinitions(std::string_view prefix) {
+bool IsMetadataLockPrefix(std::string_view prefix) {
   uint64_t table = 1;
   return TakeOrderedVarint(&prefix, &table) && table == 0;
 }
@@ -130,35 +130,35 @@ LockTable::IndexLocks& LockTable::IndexOf(std::string_view prefix) {
 }
 
 LockOutcome LockTable::LockRecord(LockOwner& owner, std::string_view key, LockMode mode,
-                                  const LockPatience& patience) {
+                                  const LockWaitOptions& wait_options) {
   CHECK(mode != LockMode::kNone);
   Request request{Request::Kind::kRecord, &owner, nullptr, IndexPrefixOf(key), {}, key, mode};
-  return Acquire(request, patience);
+  return Acquire(request, wait_options);
 }
 
 LockOutcome LockTable::LockInsert(LockOwner& owner, std::string_view key,
-                                  const LockPatience& patience) {
+                                  const LockWaitOptions& wait_options) {
   Request request{Request::Kind::kInsert, &owner, nullptr, IndexPrefixOf(key), {}, key,
                   LockMode::kExclusive};
-  return Acquire(request, patience);
+  return Acquire(request, wait_options);
 }
 
 LockOutcome LockTable::LockNextKey(LockOwner& owner, std::string_view index_prefix,
                                    std::string_view low, std::string_view high, LockMode mode,
-                                   const LockPatience& patience) {
+                                   const LockWaitOptions& wait_options) {
   CHECK(mode != LockMode::kNone && !high.empty());
   Request request{Request::Kind::kNextKey, &owner, nullptr, index_prefix, low, high, mode};
-  return Acquire(request, patience);
+  return Acquire(request, wait_options);
 }
 
 LockOutcome LockTable::LockGap(LockOwner& owner, std::string_view index_prefix,
                                std::string_view low, std::string_view high, LockMode mode,
-                               const LockPatience& patience) {
+                               const LockWaitOptions& wait_options) {
   Request request{Request::Kind::kGap, &owner, nullptr, index_prefix, low, high, mode};
-  return Acquire(request, patience);
+  return Acquire(request, wait_options);
 }
 
-LockOutcome LockTable::Acquire(Request& request, const LockPatience& patience) {
+LockOutcome LockTable::Acquire(Request& request, const LockWaitOptions& wait_options) {
   request.owner->touched_ = true;
   MutexLock lock(mutex_);
   request.index = &IndexOf(request.prefix);
@@ -166,20 +166,20 @@ LockOutcome LockTable::Acquire(Request& request, const LockPatience& patience) {
   if (!Blocked(request)) {
     return Grant(request) ? LockOutcome::kGranted : LockOutcome::kAlreadyHeld;
   }
-  if (patience.wait != LockWait::kWait || patience.timeout_ms == 0) {
-    return patience.wait == LockWait::kWait ? LockOutcome::kTimeout : LockOutcome::kUnavailable;
+  if (wait_options.wait != LockWait::kWait || wait_options.timeout_ms == 0) {
+    return wait_options.wait == LockWait::kWait ? LockOutcome::kTimeout : LockOutcome::kUnavailable;
   }
-  return Wait(request, patience);
+  return Wait(request, wait_options);
 }
 
-LockOutcome LockTable::Wait(Request& request, const LockPatience& patience) {
+LockOutcome LockTable::Wait(Request& request, const LockWaitOptions& wait_options) {
   CHECK(request.owner->waiting_ == nullptr, "an owner requests one lock at a time");
   waits_.fetch_add(1, std::memory_order_relaxed);
   request.state = Request::State::kWaiting;
   request.index->waiters.push_back(&request);
   request.owner->waiting_ = &request;
   if (request.owner->table_locks_ != nullptr) {
-    request.owner->table_locks_->in_front_ = request.owner;
+    request.owner->table_locks_->waiting_transaction_ = request.owner;
   }
   const std::vector<Deadlock> deadlocks = BreakDeadlocks(request);
 
@@ -189,18 +189,18 @@ LockOutcome LockTable::Wait(Request& request, const LockPatience& patience) {
     const MutexUnlock unlock(mutex_);
     if (deadlock_observer_)
       for (const Deadlock& deadlock : deadlocks) deadlock_observer_(deadlock);
-    if (patience.waiter != nullptr) patience.waiter->BeforeWait();
+    if (wait_options.waiter != nullptr) wait_options.waiter->BeforeWait();
     // Set this first, because the blocking hook reads it to learn the reason for the wait.
-    if (patience.waiting != nullptr)
-      patience.waiting->store(patience.what, std::memory_order_relaxed);
+    if (wait_options.waiting != nullptr)
+      wait_options.waiting->store(wait_options.what, std::memory_order_relaxed);
     blocking.emplace();
     began_ns = clock_.MonotonicNanos();
   }
-  const uint64_t deadline_ms = began_ns / 1'000'000 + patience.timeout_ms;
+  const uint64_t deadline_ms = began_ns / 1'000'000 + wait_options.timeout_ms;
   LockOutcome outcome = LockOutcome::kWaited;
   while (request.state == Request::State::kWaiting) {
     const uint64_t now_ms = clock_.MonotonicMillis();
-    if (patience.killed != nullptr && patience.killed->load(std::memory_order_relaxed) != 0) {
+    if (wait_options.killed != nullptr && wait_options.killed->load(std::memory_order_relaxed) != 0) {
       outcome = LockOutcome::kKilled;
       break;
     }
@@ -211,12 +211,12 @@ LockOutcome LockTable::Wait(Request& request, const LockPatience& patience) {
     const uint64_t sleep_ms = std::min(deadline_ms - now_ms, kKillPollMs);
     request.owner->wake_.WaitFor(mutex_, static_cast<int64_t>(sleep_ms * 1000));
   }
-  if (patience.waiting != nullptr)
-    patience.waiting->store(WaitFor::kNothing, std::memory_order_relaxed);
-  if (patience.waited_us != nullptr)
-    *patience.waited_us += (clock_.MonotonicNanos() - began_ns) / 1'000;
+  if (wait_options.waiting != nullptr)
+    wait_options.waiting->store(WaitFor::kNothing, std::memory_order_relaxed);
+  if (wait_options.waited_us != nullptr)
+    *wait_options.waited_us += (clock_.MonotonicNanos() - began_ns) / 1'000;
   request.owner->waiting_ = nullptr;
-  if (request.owner->table_locks_ != nullptr) request.owner->table_locks_->in_front_ = nullptr;
+  if (request.owner->table_locks_ != nullptr) request.owner->table_locks_->waiting_transaction_ = nullptr;
   if (request.state == Request::State::kGranted) return LockOutcome::kWaited;
   if (request.state == Request::State::kVictim) outcome = LockOutcome::kDeadlock;
   request.index->waiters.remove(&request);
@@ -260,14 +260,14 @@ bool LockTable::AnyBlocker(const Request& request, Visit visit) const {
   const IndexLocks& index = *request.index;
   bool holds_record = false;        // The owner's own locks cover the request.
   LockMode held = LockMode::kNone;  // The owner's own mode on the record.
-  const auto note_own = [&](LockMode mode) {
+  const auto record_own = [&](LockMode mode) {
     holds_record |= Covers(mode, request.mode);
     held = held == LockMode::kNone ? mode : Join(held, mode);
   };
   const auto visit_queue = [&](const RecordLock* l) {
     for (; l != nullptr; l = l->next_in_queue) {
       if (l->owner == request.owner)
-        note_own(l->mode);
+        record_own(l->mode);
       else if (Conflict(l->mode, request.mode) && visit(l->owner))
         return true;
     }
@@ -292,7 +292,7 @@ bool LockTable::AnyBlocker(const Request& request, Visit visit) const {
   }
   for (const auto& range : index.ranges) {
     if (range->owner == request.owner) {
-      if (request.WantsRecord() && range->HasRecord(request.key)) note_own(range->mode);
+      if (request.WantsRecord() && range->HasRecord(request.key)) record_own(range->mode);
       continue;
     }
     const bool blocks = request.WantsRecord() &&
@@ -301,7 +301,7 @@ bool LockTable::AnyBlocker(const Request& request, Visit visit) const {
     if (blocks && visit(range->owner)) return true;
   }
   if (!request.WantsRecord() || holds_record) return false;
-  const bool passes = !IsOfDefinitions(request.prefix);
+  const bool passes = !IsMetadataLockPrefix(request.prefix);
   if (!passes && held != LockMode::kNone && request.mode == LockMode::kExclusive) return false;
   for (const Request* ahead : index.waiters) {
     if (ahead == &request) break;
@@ -430,21 +430,21 @@ std::vector<Deadlock> LockTable::BreakDeadlocks(Request& request) {
   return found;
 }
 
-Deadlock LockTable::Describe(const std::vector<LockOwner*>& circle, const LockOwner* victim) const {
+Deadlock LockTable::Describe(const std::vector<LockOwner*>& cycle, const LockOwner* victim) const {
   Deadlock deadlock;
-  const LockOwner* before = circle.back();
-  for (const LockOwner* member : circle) {
-    deadlock.members.push_back({Show(*member->waiting_), InTheWay(*before->waiting_, *member),
+  const LockOwner* before = cycle.back();
+  for (const LockOwner* member : cycle) {
+    deadlock.members.push_back({DescribeRequest(*member->waiting_), FindBlockingLock(*before->waiting_, *member),
                                 member->record_count_ + member->ranges_.size(), member == victim});
     before = member;
   }
   return deadlock;
 }
 
-HeldLock LockTable::InTheWay(const Request& request, const LockOwner& holder) const {
+HeldLock LockTable::FindBlockingLock(const Request& request, const LockOwner& holder) const {
   const IndexLocks& index = *request.index;
   const std::string prefix(request.prefix);
-  const auto is_his = [&](const LockOwner* owner) {
+  const auto belongs_to_holder = [&](const LockOwner* owner) {
     return owner == &holder || owner == holder.table_locks_;
   };
   const bool is_range = request.IsRange();
@@ -452,12 +452,12 @@ HeldLock LockTable::InTheWay(const Request& request, const LockOwner& holder) co
   for (; it != index.queues.end(); ++it) {
     if (is_range && !request.key.empty() && it->first > request.key) break;
     for (const RecordLock* l = it->second; l != nullptr; l = l->next_in_queue)
-      if (is_his(l->owner) && Conflict(l->mode, request.mode))
+      if (belongs_to_holder(l->owner) && Conflict(l->mode, request.mode))
         return {false, false, l->mode, prefix, it->first, {}};
     if (!is_range) break;
   }
   for (const auto& range : index.ranges) {
-    if (is_his(range->owner) && range->InGap(request.key))
+    if (belongs_to_holder(range->owner) && range->InGap(request.key))
       return {true, range->closed, range->mode, prefix, range->low, range->high};
   }
   return {};
@@ -469,7 +469,7 @@ bool LockTable::FindCycle(LockOwner* from, LockOwner* target, std::vector<LockOw
   if (request == nullptr || request->state != Request::State::kWaiting) return false;
   return AnyBlocker(*request, [&](LockOwner* blocker) {
     mutex_.AssertHeld();
-    if (blocker->in_front_ != nullptr) blocker = blocker->in_front_;
+    if (blocker->waiting_transaction_ != nullptr) blocker = blocker->waiting_transaction_;
     if (blocker == target) return true;
     if (std::find(visited->begin(), visited->end(), blocker) != visited->end()) return false;
     visited->push_back(blocker);
@@ -495,15 +495,15 @@ void LockTable::LowerRecord(LockOwner& owner, std::string_view key, ModeOf mode_
   }
 }
 
-void LockTable::WeakenRecord(LockOwner& owner, std::string_view key, LockMode mode) {
+void LockTable::DowngradeRecord(LockOwner& owner, std::string_view key, LockMode mode) {
   LowerRecord(owner, key, [mode](const RecordLock&) { return mode; });
 }
 
 void LockTable::UnlockRecord(LockOwner& owner, std::string_view key) {
-  WeakenRecord(owner, key, LockMode::kNone);
+  DowngradeRecord(owner, key, LockMode::kNone);
 }
 
-void LockTable::TakeBackRecord(LockOwner& owner, std::string_view key) {
+void LockTable::UndoLastGrant(LockOwner& owner, std::string_view key) {
   LowerRecord(owner, key, [](const RecordLock& lock) { return lock.weaker; });
 }
 
@@ -512,17 +512,17 @@ void LockTable::ReleaseAll(LockOwner& owner) {
   MutexLock lock(mutex_);
   CHECK(owner.waiting_ == nullptr);
   std::vector<IndexLocks*> waited;
-  const auto note = [&waited](IndexLocks* index) {
+  const auto record_waiters = [&waited](IndexLocks* index) {
     if (!index->waiters.empty() && std::find(waited.begin(), waited.end(), index) == waited.end()) {
       waited.push_back(index);
     }
   };
   while (owner.records_ != nullptr) {
-    note(owner.records_->index);
+    record_waiters(owner.records_->index);
     RemoveRecord(owner.records_);
   }
   for (RangeLock* range : owner.ranges_) {
-    note(range->index);
+    record_waiters(range->index);
     range->index->ranges.erase(range->self);
   }
   CHECK_EQ(owner.record_count_, size_t{0});
@@ -531,7 +531,7 @@ void LockTable::ReleaseAll(LockOwner& owner) {
   for (IndexLocks* index : waited) GrantWaiters(*index);
 }
 
-bool LockTable::IsAwaited(const LockOwner& owner) const {
+bool LockTable::HasWaiters(const LockOwner& owner) const {
   MutexLock lock(mutex_);
   for (const RecordLock* l = owner.records_; l != nullptr; l = l->next_of_owner) {
     for (const Request* request : l->index->waiters) {
@@ -558,9 +558,9 @@ std::vector<HeldLock> LockTable::HeldBy(const LockOwner& owner) const {
   return held;
 }
 
-std::vector<ShownLock> LockTable::All() const {
+std::vector<LockInfo> LockTable::All() const {
   MutexLock lock(mutex_);
-  std::vector<ShownLock> all;
+  std::vector<LockInfo> all;
   for (const auto& [prefix, index] : indexes_) {
     for (const auto& [key, queue] : index->queues) {
       for (const RecordLock* l = queue; l != nullptr; l = l->next_in_queue)
@@ -573,14 +573,14 @@ std::vector<ShownLock> LockTable::All() const {
                      range->owner->connection_});
     }
     for (const Request* request : index->waiters)
-      if (request->state == Request::State::kWaiting) all.push_back(Show(*request));
+      if (request->state == Request::State::kWaiting) all.push_back(DescribeRequest(*request));
   }
   return all;
 }
 
-ShownLock LockTable::Show(const Request& request) const {
+LockInfo LockTable::DescribeRequest(const Request& request) const {
   const bool range = request.IsRange();
-  ShownLock shown{{range, request.kind == Request::Kind::kNextKey, request.mode,
+  LockInfo shown{{range, request.kind == Request::Kind::kNextKey, request.mode,
                    std::string(request.prefix), std::string(range ? request.low : request.key),
                    std::string(range ? request.key : std::string_view())},
                   request.owner->id_,

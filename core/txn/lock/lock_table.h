@@ -87,7 +87,7 @@ class LockWaiter {
 };
 
 /// Controls whether and how long a lock request waits. All pointers may be null.
-struct LockPatience {
+struct LockWaitOptions {
   LockWait wait = LockWait::kWait;
   uint64_t timeout_ms = 50'000;
   const std::atomic<int>* killed = nullptr;  // Ends the wait when it becomes nonzero.
@@ -109,7 +109,7 @@ struct HeldLock {
 };
 
 /// Describes a granted or waiting lock, for monitoring.
-struct ShownLock {
+struct LockInfo {
   HeldLock lock;
   TxnId owner;
   ConnectionId connection;
@@ -122,7 +122,7 @@ struct ShownLock {
 /// first.
 struct Deadlock {
   struct Member {
-    ShownLock wanted;
+    LockInfo wanted;
     /// The lock that the previous member waits for. Its `index` is empty if this member is only
     /// ahead of the previous one in the wait queue.
     HeldLock held;
@@ -141,37 +141,37 @@ class LockTable {
 
   /// Locks one key, whether or not a row has it. `mode` must not be kNone.
   LockOutcome LockRecord(LockOwner& owner, std::string_view key, LockMode mode,
-                         const LockPatience& patience);
+                         const LockWaitOptions& wait_options);
   /// Locks a key that is about to be inserted in exclusive mode, after waiting for the gap locks
   /// that cover it. Returns kAlreadyHeld if the owner already had the record lock and did not wait.
-  LockOutcome LockInsert(LockOwner& owner, std::string_view key, const LockPatience& patience);
+  LockOutcome LockInsert(LockOwner& owner, std::string_view key, const LockWaitOptions& wait_options);
   /// Locks the interval (low, high], including the record `high`, in the index with the key prefix
   /// `index_prefix`. An empty `low` means the start of the index.
   LockOutcome LockNextKey(LockOwner& owner, std::string_view index_prefix, std::string_view low,
-                          std::string_view high, LockMode mode, const LockPatience& patience);
+                          std::string_view high, LockMode mode, const LockWaitOptions& wait_options);
   /// Locks the interval (low, high) against inserts, after waiting for conflicting record locks
   /// inside it. An empty `high` means the end of the index. With mode kNone, it never waits.
   LockOutcome LockGap(LockOwner& owner, std::string_view index_prefix, std::string_view low,
-                      std::string_view high, LockMode mode, const LockPatience& patience);
+                      std::string_view high, LockMode mode, const LockWaitOptions& wait_options);
 
   /// Reduces the owner's lock on the record to `mode`. Does nothing if it has no record lock on
   /// `key`.
-  void WeakenRecord(LockOwner& owner, std::string_view key, LockMode mode);
+  void DowngradeRecord(LockOwner& owner, std::string_view key, LockMode mode);
   /// Releases the owner's record lock on `key`, if there is one.
   void UnlockRecord(LockOwner& owner, std::string_view key);
   /// Undoes the last grant on the record, for a row that did not match under READ COMMITTED. A
   /// shared lock that the owner held before that grant remains.
-  void TakeBackRecord(LockOwner& owner, std::string_view key);
+  void UndoLastGrant(LockOwner& owner, std::string_view key);
   /// Releases all locks of `owner`, which must not be waiting.
   void ReleaseAll(LockOwner& owner);
 
   /// Returns true if another request is waiting for one of the owner's record locks.
-  bool IsAwaited(const LockOwner& owner) const;
+  bool HasWaiters(const LockOwner& owner) const;
 
   /// Returns the locks that `owner` holds.
   std::vector<HeldLock> HeldBy(const LockOwner& owner) const;
   /// Returns a consistent snapshot of all granted and waiting locks.
-  std::vector<ShownLock> All() const;
+  std::vector<LockInfo> All() const;
   /// Reinstates a lock of a prepared transaction during recovery. It does not check for conflicts
   /// and never waits.
   void Restore(LockOwner& owner, const HeldLock& held);
@@ -202,8 +202,8 @@ class LockTable {
   IndexLocks& IndexOf(std::string_view prefix) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   std::string PrefixOf(const IndexLocks& index, std::string_view key) const
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  LockOutcome Acquire(Request& request, const LockPatience& patience);
-  LockOutcome Wait(Request& request, const LockPatience& patience)
+  LockOutcome Acquire(Request& request, const LockWaitOptions& wait_options);
+  LockOutcome Wait(Request& request, const LockWaitOptions& wait_options)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   bool HeldAlready(const Request& request) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   template <typename Visit>
@@ -223,12 +223,12 @@ class LockTable {
   void GrantWaiters(IndexLocks& index) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   /// Chooses a victim in each cycle that `request` is part of, and returns the cycles.
   std::vector<Deadlock> BreakDeadlocks(Request& request) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  Deadlock Describe(const std::vector<LockOwner*>& circle, const LockOwner* victim) const
+  Deadlock Describe(const std::vector<LockOwner*>& cycle, const LockOwner* victim) const
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   /// Returns the lock of `holder` that blocks `request`, or an empty HeldLock if there is none.
-  HeldLock InTheWay(const Request& request, const LockOwner& holder) const
+  HeldLock FindBlockingLock(const Request& request, const LockOwner& holder) const
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  ShownLock Show(const Request& request) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  LockInfo DescribeRequest(const Request& request) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   bool FindCycle(LockOwner* from, LockOwner* target, std::vector<LockOwner*>* path,
                  std::vector<LockOwner*>* visited) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
@@ -274,7 +274,7 @@ class LockOwner {
   ConnectionId connection_;
   LockOwner* const table_locks_;
   /// For an owner of table locks, the session's transaction while that is waiting.
-  LockOwner* in_front_ = nullptr;
+  LockOwner* waiting_transaction_ = nullptr;
   std::atomic<uint64_t> weight_{0};
   bool touched_ = false;  // Used only by the owner's thread.
   LockTable::RecordLock* records_ = nullptr;

@@ -50,7 +50,7 @@ class LockTableTest : public testing::Test {
 
 using enum LockOutcome;
 
-TEST_F(LockTableTest, SharedLocksAgreeAndExclusiveOnesDoNot) {
+TEST_F(LockTableTest, SharedLocksAreCompatibleAndExclusiveOnesConflict) {
   EXPECT_EQ(Record(a_, "k", LockMode::kShared), kGranted);
   EXPECT_EQ(Record(b_, "k", LockMode::kShared), kGranted);
   EXPECT_EQ(Record(b_, "k", LockMode::kShared), kAlreadyHeld);
@@ -63,17 +63,17 @@ TEST_F(LockTableTest, SharedLocksAgreeAndExclusiveOnesDoNot) {
   EXPECT_EQ(Record(a_, "k", LockMode::kShared), kUnavailable);
 }
 
-TEST_F(LockTableTest, IntentionsAgreeWithEachOther) {
+TEST_F(LockTableTest, IntentionModesFollowTheCompatibilityMatrix) {
   constexpr LockMode kModes[] = {LockMode::kIntendShared, LockMode::kIntendExclusive,
                                  LockMode::kShared, LockMode::kExclusive};
-  constexpr bool kAgree[4][4] = {{true, true, true, false},
+  constexpr bool kCompatible[4][4] = {{true, true, true, false},
                                  {true, true, false, false},
                                  {true, false, true, false},
                                  {false, false, false, false}};
   for (int held = 0; held < 4; ++held) {
-    for (int asked = 0; asked < 4; ++asked) {
+    for (int requested = 0; requested < 4; ++requested) {
       EXPECT_EQ(Record(a_, "t", kModes[held]), kGranted);
-      EXPECT_EQ(Record(b_, "t", kModes[asked]), kAgree[held][asked] ? kGranted : kUnavailable);
+      EXPECT_EQ(Record(b_, "t", kModes[requested]), kCompatible[held][requested] ? kGranted : kUnavailable);
       locks_.ReleaseAll(a_);
       locks_.ReleaseAll(b_);
     }
@@ -136,7 +136,7 @@ TEST_F(LockTableTest, AScanHoldsOneInterval) {
   EXPECT_EQ(Insert(b_, "999"), kUnavailable);
 }
 
-TEST_F(LockTableTest, AScanWaitsForRowsOnTheirWay) {
+TEST_F(LockTableTest, ScanWaitsForUncommittedInserts) {
   EXPECT_EQ(Insert(b_, "15"), kGranted);
   // Rows 10 and 20 are committed and 15 is not. The scan must wait, or 15 could become a phantom.
   EXPECT_EQ(NextKey(a_, "10", "20", LockMode::kShared), kUnavailable);
@@ -148,7 +148,7 @@ TEST_F(LockTableTest, AScanWaitsForRowsOnTheirWay) {
   EXPECT_EQ(Insert(b_, "16"), kUnavailable);
 }
 
-TEST_F(LockTableTest, WaitersGoInTurn) {
+TEST_F(LockTableTest, WaitersAreGrantedInArrivalOrder) {
   EXPECT_EQ(Record(a_, "k", LockMode::kShared), kGranted);
   std::thread exclusive([&] {
     EXPECT_EQ(Record(b_, "k", LockMode::kExclusive, LockWait::kWait), kWaited);
@@ -182,9 +182,9 @@ TEST_F(LockTableTest, TimesOutAndIsKilled) {
   waiter.join();
 }
 
-TEST_F(LockTableTest, TheCheaperOneOfADeadlockLoses) {
-  std::vector<Deadlock> heard;
-  locks_.OnDeadlock([&heard](const Deadlock& deadlock) { heard.push_back(deadlock); });
+TEST_F(LockTableTest, DeadlockVictimHasTheLowestWeight) {
+  std::vector<Deadlock> observed;
+  locks_.OnDeadlock([&observed](const Deadlock& deadlock) { observed.push_back(deadlock); });
   a_.set_weight(100);
   EXPECT_EQ(Record(a_, "1", LockMode::kExclusive), kGranted);
   EXPECT_EQ(Record(b_, "2", LockMode::kExclusive), kGranted);
@@ -199,10 +199,10 @@ TEST_F(LockTableTest, TheCheaperOneOfADeadlockLoses) {
   EXPECT_EQ(second, kDeadlock);
   EXPECT_EQ(locks_.deadlocks(), 1u);
 
-  ASSERT_EQ(heard.size(), 1u);
-  ASSERT_EQ(heard[0].members.size(), 2u);
-  const Deadlock::Member& first = heard[0].members[0];
-  const Deadlock::Member& loser = heard[0].members[1];
+  ASSERT_EQ(observed.size(), 1u);
+  ASSERT_EQ(observed[0].members.size(), 2u);
+  const Deadlock::Member& first = observed[0].members[0];
+  const Deadlock::Member& loser = observed[0].members[1];
   EXPECT_EQ(first.wanted.owner, a_.id());
   EXPECT_EQ(first.wanted.lock.low, Key("2"));
   EXPECT_EQ(first.held.low, Key("1"));
@@ -213,7 +213,7 @@ TEST_F(LockTableTest, TheCheaperOneOfADeadlockLoses) {
   EXPECT_TRUE(loser.is_victim);
 }
 
-TEST_F(LockTableTest, AnUpgradePassesWhoWaitsForItsOwner) {
+TEST_F(LockTableTest, UpgradeOvertakesWaitersBlockedByItsOwner) {
   EXPECT_EQ(Record(a_, "k", LockMode::kShared), kGranted);
   LockOutcome other = kGranted;
   std::thread waiter([&] {
@@ -229,38 +229,38 @@ TEST_F(LockTableTest, AnUpgradePassesWhoWaitsForItsOwner) {
 
 TEST_F(LockTableTest, AnUpgradeOfAMetadataLockBehindAnExclusiveRequestIsADeadlock) {
   const std::string key = IndexPrefix(TableId(0), IndexId(2)) + "k";
-  const LockPatience patience{LockWait::kWait, 10'000, nullptr};
-  EXPECT_EQ(locks_.LockRecord(a_, key, LockMode::kIntendShared, patience), kGranted);
+  const LockWaitOptions wait_options{LockWait::kWait, 10'000, nullptr};
+  EXPECT_EQ(locks_.LockRecord(a_, key, LockMode::kIntendShared, wait_options), kGranted);
   LockOutcome other = kGranted;
   std::thread waiter([&] {
-    other = locks_.LockRecord(b_, key, LockMode::kExclusive, patience);
+    other = locks_.LockRecord(b_, key, LockMode::kExclusive, wait_options);
     locks_.ReleaseAll(b_);
   });
   WaitUntilWaiting(1);
   a_.set_weight(1);
-  EXPECT_EQ(locks_.LockRecord(a_, key, LockMode::kIntendExclusive, patience), kWaited);
+  EXPECT_EQ(locks_.LockRecord(a_, key, LockMode::kIntendExclusive, wait_options), kWaited);
   waiter.join();
   EXPECT_EQ(other, kDeadlock);
 }
 
-TEST_F(LockTableTest, AWeakenedMetadataLockBecomesExclusiveAheadOfWhoWaits) {
+TEST_F(LockTableTest, DowngradedMetadataLockUpgradesAheadOfWaiters) {
   const std::string key = IndexPrefix(TableId(0), IndexId(2)) + "k";
-  const LockPatience patience{LockWait::kWait, 10'000, nullptr};
-  EXPECT_EQ(locks_.LockRecord(a_, key, LockMode::kExclusive, patience), kGranted);
-  locks_.WeakenRecord(a_, key, LockMode::kShared);
+  const LockWaitOptions wait_options{LockWait::kWait, 10'000, nullptr};
+  EXPECT_EQ(locks_.LockRecord(a_, key, LockMode::kExclusive, wait_options), kGranted);
+  locks_.DowngradeRecord(a_, key, LockMode::kShared);
   LockOutcome other = kGranted;
   std::thread waiter([&] {
-    other = locks_.LockRecord(b_, key, LockMode::kIntendExclusive, patience);
+    other = locks_.LockRecord(b_, key, LockMode::kIntendExclusive, wait_options);
     locks_.ReleaseAll(b_);
   });
   WaitUntilWaiting(1);
-  EXPECT_EQ(locks_.LockRecord(a_, key, LockMode::kExclusive, patience), kGranted);
+  EXPECT_EQ(locks_.LockRecord(a_, key, LockMode::kExclusive, wait_options), kGranted);
   locks_.ReleaseAll(a_);
   waiter.join();
   EXPECT_EQ(other, kWaited);
 }
 
-TEST_F(LockTableTest, AnInsertOverTheOwnersRecordWaitsForNobodyBehindIt) {
+TEST_F(LockTableTest, InsertOnOwnRecordIgnoresWaiters) {
   EXPECT_EQ(Record(a_, "k", LockMode::kExclusive), kGranted);
   std::thread waiter([&] {
     EXPECT_EQ(Record(b_, "k", LockMode::kExclusive, LockWait::kWait), kWaited);
@@ -305,7 +305,7 @@ TEST_F(LockTableTest, ThreeWayDeadlock) {
   second.join();
 }
 
-TEST_F(LockTableTest, UnlockRecordLetsTheNextOneIn) {
+TEST_F(LockTableTest, UnlockRecordGrantsTheNextWaiter) {
   EXPECT_EQ(Record(a_, "k", LockMode::kExclusive), kGranted);
   std::thread waiter(
       [&] { EXPECT_EQ(Record(b_, "k", LockMode::kExclusive, LockWait::kWait), kWaited); });
@@ -317,7 +317,7 @@ TEST_F(LockTableTest, UnlockRecordLetsTheNextOneIn) {
 // Owners take random kinds of locks on random keys. Each key has a plain integer that is only
 // accessed under the key's exclusive lock. Under TSan, this shows both mutual exclusion and the
 // absence of data races.
-TEST(LockTableStress, ExclusiveMeansAlone) {
+TEST(LockTableStress, ExclusiveLocksAreMutuallyExclusive) {
   SystemClock clock;
   LockTable locks(clock);
   constexpr int kKeys = 8;
@@ -336,24 +336,24 @@ TEST(LockTableStress, ExclusiveMeansAlone) {
         for (int step = 0; step < 3 && !failed; ++step) {
           const int key = static_cast<int>(random.Uniform(kKeys));
           const std::string bytes = prefix + std::to_string(key);
-          const LockPatience patience{LockWait::kWait, 20'000, nullptr};
+          const LockWaitOptions wait_options{LockWait::kWait, 20'000, nullptr};
           LockOutcome outcome;
           switch (random.Uniform(4)) {
             case 0:
               outcome = locks.LockGap(owner, prefix, bytes, prefix + std::to_string(key + 1),
-                                      LockMode::kNone, patience);
+                                      LockMode::kNone, wait_options);
               failed = !Holds(outcome);
               continue;
             case 1:
-              outcome = locks.LockInsert(owner, bytes, patience);
+              outcome = locks.LockInsert(owner, bytes, wait_options);
               break;
             case 2:
               outcome =
                   locks.LockNextKey(owner, prefix, key == 0 ? "" : prefix + std::to_string(key - 1),
-                                    bytes, LockMode::kExclusive, patience);
+                                    bytes, LockMode::kExclusive, wait_options);
               break;
             default:
-              outcome = locks.LockRecord(owner, bytes, LockMode::kExclusive, patience);
+              outcome = locks.LockRecord(owner, bytes, LockMode::kExclusive, wait_options);
           }
           ASSERT_TRUE(Holds(outcome) || outcome == kDeadlock);
           failed = !Holds(outcome);

@@ -12,15 +12,15 @@
 namespace sixfold::txn {
 namespace {
 
-bool IsTable(const TableLocks::Wanted& entry, std::string_view schema, std::string_view table) {
+bool IsTable(const TableLocks::LockSpec& entry, std::string_view schema, std::string_view table) {
   return !entry.is_view && entry.schema == schema && entry.table == table;
 }
 
-std::string_view NameOf(const TableLocks::Wanted& entry) {
+std::string_view NameOf(const TableLocks::LockSpec& entry) {
   return entry.alias.empty() ? entry.table : entry.alias;
 }
 
-void RequireUniqueNames(std::span<const TableLocks::Wanted> wanted) {
+void RequireUniqueNames(std::span<const TableLocks::LockSpec> wanted) {
   for (size_t i = 0; i < wanted.size(); ++i) {
     for (size_t j = 0; j < i; ++j) {
       if (!wanted[i].alias.empty() && wanted[i].schema == wanted[j].schema &&
@@ -49,58 +49,58 @@ void TableLocks::Release() {
   if (scope_ == Scope::kNamed) manager_.table_lockers().fetch_sub(1);
 }
 
-void TableLocks::LockKey(std::string_view key, LockMode mode, const LockPatience& patience,
+void TableLocks::LockKey(std::string_view key, LockMode mode, const LockWaitOptions& wait_options,
                          WaitFor what) {
-  LockPatience own = patience;
+  LockWaitOptions own = wait_options;
   own.what = what;
   RequireHeld(manager_.locks().LockRecord(owner_, key, mode, own));
 }
 
-void TableLocks::Lock(std::vector<Wanted> wanted, const LockPatience& patience) {
+void TableLocks::Lock(std::vector<LockSpec> wanted, const LockWaitOptions& wait_options) {
   RequireUniqueNames(wanted);
   tables_.insert(tables_.end(), wanted.begin(), wanted.end());
   // All sessions lock in the same order, to avoid deadlocks. The strongest lock on a table comes
   // first, so that it never needs an upgrade.
-  std::sort(tables_.begin(), tables_.end(), [](const Wanted& a, const Wanted& b) {
+  std::sort(tables_.begin(), tables_.end(), [](const LockSpec& a, const LockSpec& b) {
     return std::tie(a.schema, a.table, b.write) < std::tie(b.schema, b.table, a.write);
   });
-  const auto writes = [](const Wanted& entry) { return entry.write; };
-  if (!announced_ && std::any_of(tables_.begin(), tables_.end(), writes)) {
-    LockKey(InstanceLockKey(InstanceWide::kChanges), LockMode::kIntendExclusive, patience,
+  const auto writes = [](const LockSpec& entry) { return entry.write; };
+  if (!has_change_intention_ && std::any_of(tables_.begin(), tables_.end(), writes)) {
+    LockKey(InstanceLockKey(InstanceWide::kChanges), LockMode::kIntendExclusive, wait_options,
             WaitFor::kGlobalReadLock);
-    announced_ = true;
+    has_change_intention_ = true;
   }
-  for (const Wanted& entry : tables_) {
+  for (const LockSpec& entry : tables_) {
     if (entry.write)
-      LockKey(SchemaLockKey(entry.schema), LockMode::kIntendExclusive, patience,
+      LockKey(SchemaLockKey(entry.schema), LockMode::kIntendExclusive, wait_options,
               WaitFor::kSchemaMetadata);
     const LockMode mode = entry.is_view ? LockMode::kIntendShared  // only the definition
                           : entry.write ? LockMode::kExclusive
                                         : LockMode::kShared;
-    LockKey(TableLockKey(entry.schema, entry.table), mode, patience);
+    LockKey(TableLockKey(entry.schema, entry.table), mode, wait_options);
   }
 }
 
-void TableLocks::LockEverything(const LockPatience& patience) {
+void TableLocks::LockEverything(const LockWaitOptions& wait_options) {
   CHECK(scope_ == Scope::kEverything);
-  LockKey(InstanceLockKey(InstanceWide::kChanges), LockMode::kShared, patience,
+  LockKey(InstanceLockKey(InstanceWide::kChanges), LockMode::kShared, wait_options,
           WaitFor::kGlobalReadLock);
-  LockKey(InstanceLockKey(InstanceWide::kCommits), LockMode::kShared, patience,
+  LockKey(InstanceLockKey(InstanceWide::kCommits), LockMode::kShared, wait_options,
           WaitFor::kCommitLock);
 }
 
 bool TableLocks::HasView(std::string_view schema, std::string_view view) const {
-  return std::any_of(tables_.begin(), tables_.end(), [&](const Wanted& entry) {
+  return std::any_of(tables_.begin(), tables_.end(), [&](const LockSpec& entry) {
     return entry.is_view && entry.schema == schema && entry.table == view;
   });
 }
 
-std::vector<TableLocks::Wanted> TableLocks::Renamed(std::string_view schema, std::string_view table,
+std::vector<TableLocks::LockSpec> TableLocks::Renamed(std::string_view schema, std::string_view table,
                                                     std::string_view new_schema,
                                                     std::string_view new_table) const {
-  std::vector<Wanted> renamed{
+  std::vector<LockSpec> renamed{
       {std::string(new_schema), std::string(new_table), std::string(new_table), true}};
-  for (const Wanted& entry : tables_) {
+  for (const LockSpec& entry : tables_) {
     if (!IsTable(entry, schema, table) || NameOf(entry) == table) continue;
     renamed.push_back({renamed[0].schema, renamed[0].table, entry.alias, entry.write});
   }
@@ -108,20 +108,20 @@ std::vector<TableLocks::Wanted> TableLocks::Renamed(std::string_view schema, std
 }
 
 void TableLocks::Forget(std::string_view schema, std::string_view table) {
-  const auto gone = [&](const Wanted& entry) { return IsTable(entry, schema, table); };
+  const auto gone = [&](const LockSpec& entry) { return IsTable(entry, schema, table); };
   if (std::erase_if(tables_, gone) == 0) return;
   manager_.locks().UnlockRecord(owner_, TableLockKey(schema, table));
 }
 
 void TableLocks::CheckNamed(std::span<const Transaction::NamedTable> tables) const {
   if (scope_ == Scope::kEverything) return;
-  std::vector<const Wanted*> used;
+  std::vector<const LockSpec*> used;
   for (const Transaction::NamedTable& named : tables) {
     if (named.is_view) {
       if (named.alias.empty() || HasView(named.schema, named.table)) continue;
       throw MakeError(ErrorCode::kTableNotLocked, named.alias);
     }
-    const auto entry = std::find_if(tables_.begin(), tables_.end(), [&](const Wanted& e) {
+    const auto entry = std::find_if(tables_.begin(), tables_.end(), [&](const LockSpec& e) {
       return IsTable(e, named.schema, named.table) &&
              (named.alias.empty() || NameOf(e) == named.alias);
     });
@@ -147,7 +147,7 @@ void TableLocks::CheckChanged(std::string_view schema, std::string_view table) c
 
 LockMode TableLocks::Held(std::string_view schema, std::string_view table) const {
   LockMode held = LockMode::kNone;
-  for (const Wanted& entry : tables_) {
+  for (const LockSpec& entry : tables_) {
     if (!IsTable(entry, schema, table)) continue;
     if (entry.write) return LockMode::kExclusive;
     held = LockMode::kShared;
@@ -171,7 +171,7 @@ bool TableLocks::Covers(std::string_view schema, std::string_view table, LockMod
   }
 }
 
-bool TableLocks::HasForItself(std::string_view schema, std::string_view table) const {
+bool TableLocks::HoldsExclusiveMetadataLock(std::string_view schema, std::string_view table) const {
   return Held(schema, table) == LockMode::kExclusive;
 }
 

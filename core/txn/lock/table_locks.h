@@ -37,7 +37,7 @@ class TransactionManager;
 class TableLocks {
  public:
   /// Describes the lock on one table or view.
-  struct Wanted {
+  struct LockSpec {
     std::string schema, table;
     /// The alias, or the table's own name if it has none. Empty for a table that is locked only
     /// because a view uses it; statements may still refer to such a table by name.
@@ -62,20 +62,20 @@ class TableLocks {
   /// Acquires the locks in the order of their names. Throws ER_NONUNIQ_TABLE (1066) if an alias
   /// occurs twice, and the errors of RequireHeld(). After an error, the object may only be
   /// destroyed.
-  void Lock(std::vector<Wanted> wanted, const LockPatience& patience);
+  void Lock(std::vector<LockSpec> wanted, const LockWaitOptions& wait_options);
   /// Acquires the global read lock. The scope must be kEverything. Throws the errors of
   /// RequireHeld().
-  void LockEverything(const LockPatience& patience);
+  void LockEverything(const LockWaitOptions& wait_options);
   /// Returns true if these locks include the intention to change data, so that the session's
   /// transactions do not need to take it.
-  bool announced() const { return announced_; }
+  bool has_change_intention() const { return has_change_intention_; }
   /// Returns true if no locked table remains. Views do not count.
   bool empty() const {
-    return scope_ == Scope::kNamed && std::ranges::all_of(tables_, &Wanted::is_view);
+    return scope_ == Scope::kNamed && std::ranges::all_of(tables_, &LockSpec::is_view);
   }
   /// Returns the locks to take for a table that replaces `schema`.`table` under a new name: a WRITE
   /// lock for the new name, and one lock for each alias of the old table.
-  std::vector<Wanted> Renamed(std::string_view schema, std::string_view table,
+  std::vector<LockSpec> Renamed(std::string_view schema, std::string_view table,
                               std::string_view new_schema, std::string_view new_table) const;
   /// Releases the lock on a table that was dropped or renamed.
   void Forget(std::string_view schema, std::string_view table);
@@ -94,14 +94,14 @@ class TableLocks {
   /// under the global read lock.
   bool Covers(std::string_view schema, std::string_view table, LockMode mode) const;
   /// Returns true if the table has a WRITE lock.
-  bool HasForItself(std::string_view schema, std::string_view table) const;
+  bool HoldsExclusiveMetadataLock(std::string_view schema, std::string_view table) const;
   /// Returns true if the table is locked in any mode, under any alias.
   bool Has(std::string_view schema, std::string_view table) const {
     return Held(schema, table) != LockMode::kNone;
   }
 
  private:
-  void LockKey(std::string_view key, LockMode mode, const LockPatience& patience,
+  void LockKey(std::string_view key, LockMode mode, const LockWaitOptions& wait_options,
                WaitFor what = WaitFor::kTableMetadata);
   bool HasView(std::string_view schema, std::string_view view) const;
   /// Returns the strongest mode in which the table is locked under any alias.
@@ -110,9 +110,9 @@ class TableLocks {
   TransactionManager& manager_;
   const Scope scope_;
   bool released_ = false;
-  bool announced_ = false;
+  bool has_change_intention_ = false;
   LockOwner owner_;
-  std::vector<Wanted> tables_;  // Sorted by schema and table.
+  std::vector<LockSpec> tables_;  // Sorted by schema and table.
 };
 
 }  // namespace sixfold::txn

@@ -85,8 +85,8 @@ class Chunk {
   void Finish() {
     Flush();
     if (last_ == Lsn()) return;
-    transaction_.context.manager().freshness().NoteAll(last_);
-    transaction_.context.manager().NoteCommit(last_);
+    transaction_.context.manager().freshness().RecordAll(last_);
+    transaction_.context.manager().RecordCommit(last_);
   }
 
  private:
@@ -116,7 +116,7 @@ class IndexWalk {
     if (++steps_ == 1) {
       Seek(prefix_);
     } else {
-      if (steps_ % kStepsPerLook == 0) LookAtTheClock();
+      if (steps_ % kStepsPerClockCheck == 0) PauseExpiredViews();
       if (generation_ == Slot().generation()) {
         cursor_.Next();
       } else {
@@ -135,7 +135,7 @@ class IndexWalk {
   const WriteSet& changes() const { return changes_; }
 
  private:
-  static constexpr size_t kStepsPerLook = 256;
+  static constexpr size_t kStepsPerClockCheck = 256;
 
   ViewSlot& Slot() {
     return table_.temporary ? transaction_.views.TemporarySlot() : transaction_.views.latest();
@@ -148,7 +148,7 @@ class IndexWalk {
     generation_ = Slot().generation();
     cursor_.SeekForward(target);
   }
-  void LookAtTheClock() {
+  void PauseExpiredViews() {
     if (!table_.temporary) transaction_.views.PauseExpired();
   }
 
@@ -167,7 +167,7 @@ class IndexWalk {
 /// for the lifetime of this object.
 class StoreBuild {
  public:
-  StoreBuild(const TransactionParts& transaction, NewEntries entries, uint64_t log_bytes_max)
+  StoreBuild(const TransactionParts& transaction, IndexEntryBuilder entries, uint64_t log_bytes_max)
       : transaction_(transaction),
         log_(std::make_shared<BuildLog>(std::move(entries), log_bytes_max)),
         entries_(log_->entries()),
@@ -184,7 +184,7 @@ class StoreBuild {
     Chunk chunk(transaction_, table_);
     IndexWalk walk(transaction_, table_, IndexPrefix(table_.id, table_.indexes[0].id));
     while (walk.Next()) {
-      log_->RequireWhole();
+      log_->RequireNoOverflow();
       for (std::string& key :
            entries_.KeysOf(walk.view(), walk.changes(), walk.key(), walk.value()))
         chunk.Put(std::move(key), walk.key());
@@ -248,7 +248,7 @@ class StoreBuild {
   void CheckValues(const catalog::IndexDef& index, const std::string& values) {
     IndexWalk walk(transaction_, table_, values);
     CHECK(walk.Next());
-    if (walk.Next()) RefuseDuplicate(index, walk, ClusteredKeyOf(table_, walk.key(), walk.value()));
+    if (walk.Next()) ThrowDuplicate(index, walk, ClusteredKeyOf(table_, walk.key(), walk.value()));
   }
 
   /// Checks the index for duplicates, ignoring the entries of logged rows.
@@ -260,7 +260,7 @@ class StoreBuild {
       const std::string_view values = ValuesOf(walk.key(), row);
       if (values == previous) {
         if (log_->Has(row)) continue;
-        if (!log_->Has(previous_row)) RefuseDuplicate(index, walk, row);
+        if (!log_->Has(previous_row)) ThrowDuplicate(index, walk, row);
       }
       previous = values;
       previous_row = std::move(row);
@@ -268,9 +268,9 @@ class StoreBuild {
   }
 
   /// Throws ER_DUP_ENTRY (1062) for the row, unless one of its values in the index is NULL.
-  void RefuseDuplicate(const catalog::IndexDef& index, const IndexWalk& walk,
+  void ThrowDuplicate(const catalog::IndexDef& index, const IndexWalk& walk,
                        std::string_view clustered_key) const {
-    log_->RequireWhole();
+    log_->RequireNoOverflow();
     std::string_view stored;
     CHECK(MergedGet(walk.view(), &walk.changes(), kSeeAllStatements, clustered_key, &stored));
     Arena arena;
@@ -282,7 +282,7 @@ class StoreBuild {
 
   const TransactionParts& transaction_;
   const std::shared_ptr<BuildLog> log_;
-  const NewEntries& entries_;
+  const IndexEntryBuilder& entries_;
   const catalog::TableDef& table_;
 };
 
@@ -296,8 +296,8 @@ void BuildIndexEntries(const TransactionParts& transaction, const catalog::Table
   }
   if (stored.empty()) return;
   std::deque<StoreBuild> builds;
-  for (const catalog::TablePtr& store : catalog::StoresOrWhole(table))
-    builds.emplace_back(transaction, NewEntries(store, stored), options.log_bytes_max);
+  for (const catalog::TablePtr& store : catalog::PhysicalTables(table))
+    builds.emplace_back(transaction, IndexEntryBuilder(store, stored), options.log_bytes_max);
   if (table->temporary) return builds.front().Fill();
   std::vector<std::string> prefixes;
   for (const StoreBuild& build : builds) build.AddPrefixes(&prefixes);

@@ -11,7 +11,7 @@
 
 namespace sixfold::txn {
 
-bool BuildLog::MindsUpdate(const catalog::TableDef& earlier, std::span<const types::Value> old_row,
+bool BuildLog::ShouldLogUpdate(const catalog::TableDef& earlier, std::span<const types::Value> old_row,
                            std::span<const types::Value> new_row) const {
   for (size_t c = 0; c < old_row.size(); ++c) {
     if (entries_.Reads(earlier.columns[c].storage_id) && !IdenticalValues(old_row[c], new_row[c]))
@@ -42,14 +42,14 @@ bool BuildLog::Has(std::string_view clustered_key) const {
   return rows_.contains(clustered_key);
 }
 
-void BuildLog::RequireWhole() const {
+void BuildLog::RequireNoOverflow() const {
   if (!overflowed_.load(std::memory_order_relaxed)) return;
   throw MakeError(ErrorCode::kInnodbOnlineLogTooBig,
                   entries_.table().indexes[entries_.indexes().front()].name);
 }
 
 BuildLog::Rows BuildLog::Take() {
-  RequireWhole();
+  RequireNoOverflow();
   MutexLock lock(mutex_);
   return std::exchange(rows_, {});
 }

@@ -24,23 +24,23 @@ class BuildLog final : public ChangeLog {
   /// Maps the clustered key of each changed row to the index keys of its earlier versions.
   using Rows = std::map<std::string, std::set<std::string>, std::less<>>;
 
-  BuildLog(NewEntries entries, uint64_t bytes_max)
+  BuildLog(IndexEntryBuilder entries, uint64_t bytes_max)
       : entries_(std::move(entries)), bytes_max_(bytes_max) {}
 
-  const NewEntries& entries() const { return entries_; }
-  bool MindsUpdate(const catalog::TableDef& earlier, std::span<const types::Value> old_row,
+  const IndexEntryBuilder& entries() const { return entries_; }
+  bool ShouldLogUpdate(const catalog::TableDef& earlier, std::span<const types::Value> old_row,
                    std::span<const types::Value> new_row) const override;
   void BeforeChange(const TransactionParts& changer, std::string_view clustered_key) override;
   /// Returns true if the row is in the log.
   bool Has(std::string_view clustered_key) const;
   /// Throws ER_INNODB_ONLINE_LOG_TOO_BIG (1799) if the log has exceeded its size limit.
-  void RequireWhole() const;
+  void RequireNoOverflow() const;
   /// Returns the logged rows and empties the log. Call this when other transactions can no longer
   /// change rows. Throws ER_INNODB_ONLINE_LOG_TOO_BIG (1799) if the log has overflowed.
   Rows Take();
 
  private:
-  const NewEntries entries_;
+  const IndexEntryBuilder entries_;
   const uint64_t bytes_max_;
   std::atomic<bool> overflowed_{false};
 

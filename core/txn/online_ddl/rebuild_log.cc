@@ -21,7 +21,7 @@ void RebuildLog::BeforeChange(const TransactionParts& changer, std::string_view 
 }
 
 /// The log may be large, so it is filtered outside the mutex in order not to block writers.
-RebuildLog::Keys RebuildLog::TakeSettled() {
+RebuildLog::Keys RebuildLog::TakeFinishedKeys() {
   Changers taken;
   {
     MutexLock lock(mutex_);
@@ -41,7 +41,7 @@ RebuildLog::Keys RebuildLog::TakeSettled() {
   return settled;
 }
 
-void RebuildLog::AddOpen(Keys* keys) const {
+void RebuildLog::AddPendingKeys(Keys* keys) const {
   MutexLock lock(mutex_);
   for (const auto& [key, changer] : changers_) keys->insert(key);
 }

@@ -22,7 +22,7 @@ class RebuildLog final : public ChangeLog {
 
   explicit RebuildLog(uint64_t bytes_max) : bytes_max_(bytes_max) {}
 
-  bool MindsUpdate(const catalog::TableDef&, std::span<const types::Value>,
+  bool ShouldLogUpdate(const catalog::TableDef&, std::span<const types::Value>,
                    std::span<const types::Value>) const override {
     return true;
   }
@@ -31,9 +31,9 @@ class RebuildLog final : public ChangeLog {
   bool overflowed() const { return overflowed_.load(std::memory_order_relaxed); }
   /// Removes and returns the keys whose transactions have ended. Every later snapshot includes
   /// their changes.
-  Keys TakeSettled();
+  Keys TakeFinishedKeys();
   /// Adds the keys that are still in the log to `*keys`, without removing them.
-  void AddOpen(Keys* keys) const;
+  void AddPendingKeys(Keys* keys) const;
 
  private:
   using Changers = std::map<std::string, std::weak_ptr<const TransactionCore>>;

@@ -42,7 +42,7 @@ class TableRebuild {
   TableRebuild(const TransactionParts& transaction, const TablePtr& from, const TablePtr& to,
                RowConversion& conversion, uint64_t log_bytes_max)
       : transaction_(transaction),
-        stores_(catalog::StoresOrWhole(from)),
+        stores_(catalog::PhysicalTables(from)),
         conversion_(conversion),
         log_(std::make_shared<RebuildLog>(log_bytes_max)),
         shadow_(transaction, to),
@@ -70,10 +70,10 @@ class TableRebuild {
   size_t CatchUp() {
     // The order matters. The new snapshot includes the changes of all keys taken out before it, and
     // any other change that it includes is in the log by the time the open keys are added.
-    RebuildLog::Keys keys = log_->TakeSettled();
+    RebuildLog::Keys keys = log_->TakeFinishedKeys();
     std::unique_ptr<VolumeTransaction> newer = NewSnapshot();
-    log_->AddOpen(&keys);
-    RequireWholeLog();
+    log_->AddPendingKeys(&keys);
+    RequireNoLogOverflow();
     // Delete all rows before inserting any, because two rows may have swapped their unique values.
     PassOver(keys, &TableRebuild::Remove);
     snapshot_ = std::move(newer);
@@ -94,14 +94,14 @@ class TableRebuild {
     return snapshot;
   }
 
-  void RequireWholeLog() const {
+  void RequireNoLogOverflow() const {
     if (log_->overflowed())
       throw MakeError(ErrorCode::kInnodbOnlineLogTooBig, stores_[0]->indexes[0].name);
   }
 
   void Add(std::span<const types::Value> row, uint64_t row_id, Arena* arena) {
     const WriteResult written = shadow_.Insert(row, row_id, arena);
-    if (!written.ok) conversion_.RefuseDuplicate(written.duplicate_index);
+    if (!written.ok) conversion_.ThrowDuplicate(written.duplicate_index);
     CHECK(written.ok);
     ++rows_;
   }
@@ -131,7 +131,7 @@ class TableRebuild {
     types::RowBatch batch(static_cast<uint32_t>(columns_.size()), types::kMaxBatchRows);
     std::vector<types::Value> row(width_);
     for (batch.Reset(); reader->Next(&batch); batch.Reset()) {
-      RequireWholeLog();
+      RequireNoLogOverflow();
       for (uint32_t r = 0; r < batch.rows(); ++r) {
         for (uint32_t c = 0; c < width_; ++c) row[c] = batch.at(c, r);
         // A row keeps its implicit row id, so that later rounds can find it.
@@ -144,9 +144,9 @@ class TableRebuild {
 
   void AfterStep() {
     if (shadow_.IsFull()) return Commit();
-    snapshot_->EndOldReads();
+    snapshot_->ReleaseExpiredViews();
     transaction_.views.PauseExpired();
-    shadow_.EndOldReads();
+    shadow_.ReleaseExpiredViews();
   }
 
   /// Throws SqlError if the data that was read may be wrong.
@@ -177,7 +177,7 @@ uint64_t RebuildRows(const TransactionParts& transaction, const TablePtr& from, 
   CHECK(options.lock != LockMode::kIntendExclusive || from->implicit_row_id || !to->implicit_row_id,
         "concurrent changes cannot be applied to rows that get their row ids during the rebuild");
   std::vector<std::string> prefixes;
-  for (const TablePtr& store : catalog::StoresOrWhole(to))
+  for (const TablePtr& store : catalog::PhysicalTables(to))
     prefixes.push_back(TablePrefix(store->id));
   UnfinishedKeys unfinished(transaction, *to, std::move(prefixes));
   TableRebuild rebuild(transaction, from, to, conversion, options.log_bytes_max);

@@ -21,7 +21,7 @@ class InterruptedConversion final : public RowConversion {
     if (const auto others = before.find(++rows_); others != before.end()) others->second();
     return old_row;
   }
-  void RefuseDuplicate(int) override { throw MakeError(ErrorCode::kDupEntry, "", ""); }
+  void ThrowDuplicate(int) override { throw MakeError(ErrorCode::kDupEntry, "", ""); }
 
   std::map<int, std::function<void()>> before;
 
@@ -84,7 +84,7 @@ TEST_F(RebuildTest, AValueThatPassesFromRowToRowIsNoDuplicate) {
   EXPECT_EQ(IdsByK(), (std::vector<int64_t>{3, 2, 1}));
 }
 
-TEST_F(RebuildTest, AChangeThatIsOpenDuringARoundComesWithTheNext) {
+TEST_F(RebuildTest, UncommittedChangeIsAppliedInALaterRound) {
   auto open = Begin();
   conversion_.before[1] = [&] { Update(*open, from_, 1, Row(1, 99, "late")); };
   conversion_.before[4] = [&] {
@@ -96,7 +96,7 @@ TEST_F(RebuildTest, AChangeThatIsOpenDuringARoundComesWithTheNext) {
   EXPECT_EQ(IdsByK(), (std::vector<int64_t>{2, 3, 4, 1}));
 }
 
-TEST_F(RebuildTest, WhatIsPublishedOutlivesItsWriter) {
+TEST_F(RebuildTest, PublishedTableSurvivesANewWriter) {
   Rebuild();
   manager_.SetWriter(&volume_);
   EXPECT_EQ(IdsByK(), (std::vector<int64_t>{1, 2, 3}));
@@ -118,7 +118,7 @@ TEST_F(RebuildTest, ARollbackAfterItLeavesNothing) {
   EXPECT_FALSE(HasKeysUnder(UnfinishedKey("")));
 }
 
-TEST_F(RebuildTest, TheNextWriterDropsWhatIsLeftAndTakesOtherIds) {
+TEST_F(RebuildTest, NextWriterDropsUnfinishedKeysAndUsesNewIds) {
   conversion_.before[1] = [&] { SetK(1, 99); };
   conversion_.before[4] = [&] { volume_.set_outcome(storage::CommitOutcome::kRefused); };
   EXPECT_THROW(Rebuild(), SqlError);

@@ -16,7 +16,7 @@ class RowConversion {
                                                 Arena* arena) = 0;
   /// Throws ER_DUP_ENTRY (1062) for the last converted row, which is a duplicate in the index with
   /// ordinal `index`.
-  virtual void RefuseDuplicate(int index) = 0;
+  virtual void ThrowDuplicate(int index) = 0;
 };
 
 }  // namespace sixfold::txn

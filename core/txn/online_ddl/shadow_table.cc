@@ -62,8 +62,8 @@ void ShadowTable::Commit() {
   owner_.sequences.RecordHighest(SequenceKind::kRowId, table_->id.value(), row_id_max_);
 }
 
-void ShadowTable::EndOldReads() {
-  if (part_ != nullptr) part_->EndOldReads();
+void ShadowTable::ReleaseExpiredViews() {
+  if (part_ != nullptr) part_->ReleaseExpiredViews();
 }
 
 }  // namespace sixfold::txn

@@ -35,7 +35,7 @@ class ShadowTable {
   /// CommitRefusedError() if that fails.
   void Commit();
   /// Calls Transaction::ReleaseExpiredViews() on the current transaction, if there is one.
-  void EndOldReads();
+  void ReleaseExpiredViews();
 
  private:
   VolumeTableWriter& WriterFor(std::span<const types::Value> row);

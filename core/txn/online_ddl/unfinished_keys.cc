@@ -45,12 +45,12 @@ UnfinishedKeys::UnfinishedKeys(const TransactionParts& transaction, const catalo
                                std::vector<std::string> prefixes)
     : transaction_(transaction), prefixes_(std::move(prefixes)) {
   for (const std::string& prefix : prefixes_) CHECK(!prefix.empty());
-  VolumeTransaction note(transaction.context.manager(), {});
-  for (const std::string& prefix : prefixes_) note.parts().changes.Put(UnfinishedKey(prefix), {});
+  VolumeTransaction marker(transaction.context.manager(), {});
+  for (const std::string& prefix : prefixes_) marker.parts().changes.Put(UnfinishedKey(prefix), {});
   // The version number was taken after all other ids of the table.
-  note.parts().sequences.RecordHighest(SequenceKind::kIds, 0, table.version);
+  marker.parts().sequences.RecordHighest(SequenceKind::kIds, 0, table.version);
   transaction.views.Pause();
-  CommitUnfinished(note);
+  CommitUnfinished(marker);
 }
 
 UnfinishedKeys::~UnfinishedKeys() {

@@ -30,7 +30,7 @@ const TableLocks* MetadataLocks::table_locks() const {
   return locks == nullptr || locks->released() ? nullptr : locks;
 }
 
-LockPatience MetadataLocks::WaitOptions(WaitFor what) const {
+LockWaitOptions MetadataLocks::WaitOptions(WaitFor what) const {
   const TransactionOptions& options = context_.options();
   return {.timeout_ms = options.metadata_wait_timeout_ms,
           .killed = options.killed,
@@ -188,9 +188,9 @@ std::unique_ptr<DefinitionHold> MetadataLocks::HoldRoutine(std::string_view sche
 }
 
 std::unique_ptr<DefinitionHold> MetadataLocks::Hold(std::string_view lock_key, LockMode mode) {
-  const LockPatience patience = WaitOptions(WaitFor::kTableMetadata);
+  const LockWaitOptions wait_options = WaitOptions(WaitFor::kTableMetadata);
   auto hold =
-      std::make_unique<DefinitionHold>(manager_, &context_.lock_owner(), lock_key, mode, patience);
+      std::make_unique<DefinitionHold>(manager_, &context_.lock_owner(), lock_key, mode, wait_options);
   if (hold->waited()) views_.ForgetResolvedTables();
   return hold;
 }
@@ -203,7 +203,7 @@ void MetadataLocks::LockChangeIntention() {
   if (locks != nullptr && locks->scope() == TableLocks::Scope::kEverything) {
     throw MakeError(ErrorCode::kCantUpdateWithReadlock);
   }
-  if (locks != nullptr && locks->announced()) return;
+  if (locks != nullptr && locks->has_change_intention()) return;
   Lock(InstanceLockKey(InstanceWide::kChanges), LockMode::kIntendExclusive,
        WaitFor::kGlobalReadLock);
   has_change_intention_ = true;
@@ -228,14 +228,14 @@ void MetadataLocks::LockCommitIntention() {
 bool MetadataLocks::HasExclusiveAccess(const catalog::TableDef& table) const {
   if (!changes_.catalog_changed()) return writes_hidden_table_;
   const TableLocks* locks = table_locks();
-  if (locks != nullptr && locks->HasForItself(table.schema, table.name)) return true;
+  if (locks != nullptr && locks->HoldsExclusiveMetadataLock(table.schema, table.name)) return true;
   return manager_.locks().HoldsRecord(context_.lock_owner(), TableLockKey(table.schema, table.name),
                                       LockMode::kExclusive);
 }
 
 void MetadataLocks::Downgrade(const catalog::TableDef& table, LockMode mode) {
   CHECK(!table.temporary);
-  manager_.locks().WeakenRecord(context_.lock_owner(), TableLockKey(table.schema, table.name),
+  manager_.locks().DowngradeRecord(context_.lock_owner(), TableLockKey(table.schema, table.name),
                                 mode);
 }
 

@@ -104,7 +104,7 @@ class MetadataLocks {
     bool writes;
   };
 
-  LockPatience WaitOptions(WaitFor what) const;
+  LockWaitOptions WaitOptions(WaitFor what) const;
   LockOutcome Lock(std::string_view lock_key, LockMode mode, WaitFor what,
                    uint64_t extra_weight = 0);
   std::unique_ptr<DefinitionHold> Hold(std::string_view lock_key, LockMode mode);

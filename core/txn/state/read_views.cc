@@ -142,7 +142,7 @@ storage::ReadView& ReadViews::NewestView() {
 }
 
 bool ReadViews::RefreshLatest(uint32_t freshness_slot) {
-  const Lsn needed = manager_.freshness().Needed(freshness_slot);
+  const Lsn needed = manager_.freshness().RequiredLsn(freshness_slot);
   if (latest_.has_lsn() && latest_.lsn() >= needed) return false;
   manager_.WaitApplied(needed, context_.options().killed);
   AdvanceLatest(NewestApplied(needed));

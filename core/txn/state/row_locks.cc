@@ -18,7 +18,7 @@ RowLocks::RowLocks(Transaction& transaction, const TransactionContext& context,
       table_(context.manager().locks()),
       owner_(context.lock_owner()) {}
 
-LockPatience RowLocks::WaitOptions(LockWait wait) const {
+LockWaitOptions RowLocks::WaitOptions(LockWait wait) const {
   const TransactionOptions& options = context_.options();
   return {.wait = wait,
           .timeout_ms = options.lock_wait_timeout_ms,

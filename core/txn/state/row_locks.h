@@ -60,13 +60,13 @@ class RowLocks {
   void RequireGranted(LockOutcome outcome, LockWait wait);
 
   /// Reduces the lock on `key` to `mode`.
-  void Downgrade(std::string_view key, LockMode mode) { table_.WeakenRecord(owner_, key, mode); }
+  void Downgrade(std::string_view key, LockMode mode) { table_.DowngradeRecord(owner_, key, mode); }
   /// Returns the lock on `key` to the mode it had before it was last granted.
-  void UndoLastGrant(std::string_view key) { table_.TakeBackRecord(owner_, key); }
+  void UndoLastGrant(std::string_view key) { table_.UndoLastGrant(owner_, key); }
   void Unlock(std::string_view key) { table_.UnlockRecord(owner_, key); }
 
  private:
-  LockPatience WaitOptions(LockWait wait) const;
+  LockWaitOptions WaitOptions(LockWait wait) const;
 
   Transaction& transaction_;
   const TransactionContext& context_;

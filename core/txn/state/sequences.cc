@@ -14,7 +14,7 @@ uint64_t Sequences::ReserveAutoIncrement(const catalog::TableDef& table, uint64_
   if (table.temporary) {
     uint64_t& taken = context_.temporary_tables()->AutoIncrement(table.id);
     taken = std::max(taken, table.initial_auto_increment - 1);
-    return TakeSteps(&taken, count, increment, offset);
+    return TakeAutoIncrementValues(&taken, count, increment, offset);
   }
   context_.RequireWritable();
   uint64_t last = 0;
@@ -52,7 +52,7 @@ void Sequences::AdvanceAutoIncrement(const catalog::TableDef& table, uint64_t va
 uint64_t Sequences::NewRowId(const catalog::TableDef& table) {
   if (table.temporary) return context_.temporary_tables()->NewRowId();
   uint64_t last = 0;
-  const uint64_t counter = (table.whole_id != TableId() ? table.whole_id : table.id).value();
+  const uint64_t counter = (table.partitioned_table_id != TableId() ? table.partitioned_table_id : table.id).value();
   const uint64_t id = manager_.TakeNumbers(SequenceKind::kRowId, counter, 1, &last);
   RecordHighest(SequenceKind::kRowId, counter, last);
   return id;

@@ -14,7 +14,7 @@
 namespace sixfold::txn {
 namespace {
 
-constexpr int kPlaces = 12;
+constexpr int kSamplePositions = 12;
 constexpr int kMaxNeighbours = 64;  // The most rows counted at one position.
 constexpr size_t kMaxParts = 4;     // Further columns rarely add selectivity.
 // The assumed share of the table for a group too large to count.
@@ -34,7 +34,7 @@ class KeyScale {
         width_(static_cast<double>(Word(last) - low_)) {}
 
   /// Returns the position of `key` as a fraction of the range. KeyAt() is the inverse.
-  double PartAt(std::string_view key) const {
+  double FractionAt(std::string_view key) const {
     return width_ == 0 ? 1 : static_cast<double>(Word(key) - low_) / width_;
   }
   std::string KeyAt(double part) const {
@@ -118,17 +118,17 @@ std::vector<double> IndexStatistics::Sample(const catalog::TableDef& table,
   KeyWalk walk(**view, table, index);
   if (!walk.FindEnds()) return rows;
   for (double& sum : rows) sum = 0;
-  for (int place = 0; place < kPlaces; ++place) {
+  for (int place = 0; place < kSamplePositions; ++place) {
     // With few distinct values, every position falls between two of them, so sample both sides in
     // turn.
-    const std::string key = walk.KeyAt((place + 0.5) / kPlaces, place % 2 == 0);
+    const std::string key = walk.KeyAt((place + 0.5) / kSamplePositions, place % 2 == 0);
     for (size_t parts = 1; parts <= rows.size(); ++parts) {
       const int count = walk.CountEqual(key, parts);
       rows[parts - 1] +=
           count < kMaxNeighbours ? count : std::max<double>(count, table_rows * kLargeGroup);
     }
   }
-  for (double& sum : rows) sum /= kPlaces;
+  for (double& sum : rows) sum /= kSamplePositions;
   return rows;
 }
 
@@ -149,7 +149,7 @@ double IndexStatistics::KeysBetween(std::string_view begin, std::string_view end
   if (!cursor.Valid()) return count;
   const std::string reached(cursor.key());
   cursor.SeekBackward({});
-  const double part = KeyScale(first, cursor.key()).PartAt(reached);
+  const double part = KeyScale(first, cursor.key()).FractionAt(reached);
   return count / std::max(part, 1e-12);
 }
 

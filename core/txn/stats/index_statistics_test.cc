@@ -44,14 +44,14 @@ TEST_F(IndexStatisticsTest, CountsEqualNeighbours) {
   EXPECT_DOUBLE_EQ(RowsPerKey(table, 0, 1), 1);
 }
 
-TEST_F(IndexStatisticsTest, GuessesWhatIsTooManyToCount) {
+TEST_F(IndexStatisticsTest, EstimatesGroupsTooLargeToCount) {
   const auto table = Fill(
       "t", 4000, [](int) { return 7; }, [](int id) { return id < 3900 ? "" : "rare"; });
   EXPECT_DOUBLE_EQ(RowsPerKey(table, 1, 1), 200);  // a twentieth of the table
   EXPECT_GE(RowsPerKey(table, 2, 1), 64);
 }
 
-TEST_F(IndexStatisticsTest, KnowsEmptyAndTinyTables) {
+TEST_F(IndexStatisticsTest, HandlesEmptyAndTinyTables) {
   const auto nothing = [](int) { return std::string(); };
   const auto empty = Fill(
       "empty", 0, [](int) { return 0; }, nothing);
@@ -64,7 +64,7 @@ TEST_F(IndexStatisticsTest, KnowsEmptyAndTinyTables) {
   EXPECT_DOUBLE_EQ(RowsPerKey(two, 1, 1), 2);
 }
 
-TEST_F(IndexStatisticsTest, LooksAgainWhenTheTableGrew) {
+TEST_F(IndexStatisticsTest, ResamplesWhenTheTableGrows) {
   const auto table = Fill(
       "t", 10, [](int id) { return id; }, [](int) { return ""; });
   EXPECT_DOUBLE_EQ(RowsPerKey(table, 1, 1), 1);
@@ -74,7 +74,7 @@ TEST_F(IndexStatisticsTest, LooksAgainWhenTheTableGrew) {
   EXPECT_DOUBLE_EQ(RowsPerKey(table, 1, 1), 5);
 }
 
-TEST_F(IndexStatisticsTest, TakesNegativeNumbersAndTextsApart) {
+TEST_F(IndexStatisticsTest, DistinguishesNegativeNumbersAndStrings) {
   const auto table = Fill(
       "t", 2000, [](int id) { return (id % 500) * 1'000'000 - 250'000'000; },
       [](int id) { return std::string(1, static_cast<char>('a' + id % 20)); });

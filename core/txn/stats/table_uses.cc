@@ -4,7 +4,7 @@ namespace sixfold::txn {
 namespace {
 
 // The limit per shard; dropped tables leave their entries behind.
-constexpr size_t kMaxKept = 100'000;
+constexpr size_t kMaxEntriesPerShard = 100'000;
 
 }  // namespace
 
@@ -23,29 +23,29 @@ TableUse& UseOf(std::vector<TableUse>* uses, TableId table, IndexId index) {
 
 void TableUses::Add(ConnectionId connection, std::span<const TableUse> uses) {
   if (uses.empty()) return;
-  Part& part = parts_[connection.value() % parts_.size()];
-  MutexLock lock(part.mutex);
-  if (part.uses.size() > kMaxKept) part.uses.clear();
+  Shard& shard = shards_[connection.value() % shards_.size()];
+  MutexLock lock(shard.mutex);
+  if (shard.uses.size() > kMaxEntriesPerShard) shard.uses.clear();
   for (const TableUse& use : uses) {
     const Key key{use.table, use.index};
-    part.uses.try_emplace(key, TableUse{use.table, use.index}).first->second.Add(use);
+    shard.uses.try_emplace(key, TableUse{use.table, use.index}).first->second.Add(use);
   }
 }
 
 std::map<TableUses::Key, TableUse> TableUses::All() const {
   std::map<Key, TableUse> all;
-  for (const Part& part : parts_) {
-    MutexLock lock(part.mutex);
-    for (const auto& [key, use] : part.uses)
+  for (const Shard& shard : shards_) {
+    MutexLock lock(shard.mutex);
+    for (const auto& [key, use] : shard.uses)
       all.try_emplace(key, TableUse{use.table, use.index}).first->second.Add(use);
   }
   return all;
 }
 
 void TableUses::Forget() {
-  for (Part& part : parts_) {
-    MutexLock lock(part.mutex);
-    part.uses.clear();
+  for (Shard& shard : shards_) {
+    MutexLock lock(shard.mutex);
+    shard.uses.clear();
   }
 }
 

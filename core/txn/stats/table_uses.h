@@ -43,11 +43,11 @@ class TableUses {
 
  private:
   /// The counters are sharded by connection to reduce contention on the mutex.
-  struct alignas(64) Part {
+  struct alignas(64) Shard {
     mutable Mutex mutex;
     std::map<Key, TableUse> uses ABSL_GUARDED_BY(mutex);
   };
-  std::array<Part, 16> parts_;
+  std::array<Shard, 16> shards_;
 };
 
 }  // namespace sixfold::txn

@@ -16,7 +16,7 @@ constexpr uint64_t kDocumentIdStepMax = 65'535;
 
 }  // namespace
 
-std::unique_ptr<DocumentIds> DocumentIds::Of(const TransactionParts& transaction,
+std::unique_ptr<DocumentIds> DocumentIds::Create(const TransactionParts& transaction,
                                              const catalog::TableDef& table) {
   if (std::ranges::none_of(table.indexes, &catalog::IndexDef::is_fulltext)) return nullptr;
   const int column = table.ColumnOrdinal("FTS_DOC_ID");
@@ -40,7 +40,7 @@ bool DocumentIds::ChangesText(std::span<const types::Value> row,
   });
 }
 
-void DocumentIds::Take(std::span<const types::Value> row, std::span<const types::Value> old_row) {
+void DocumentIds::CheckAndRecord(std::span<const types::Value> row, std::span<const types::Value> old_row) {
   const uint64_t id = row[column_].uint_value();
   if (!old_row.empty() && id == old_row[column_].uint_value()) {
     if (ChangesText(row, old_row)) throw MakeError(ErrorCode::kInvalidFtsDocId);

@@ -22,13 +22,13 @@ class DocumentIds {
  public:
   /// Returns a validator for `table`. Returns null unless it is a permanent InnoDB table with a
   /// FULLTEXT index and an FTS_DOC_ID column.
-  static std::unique_ptr<DocumentIds> Of(const TransactionParts& transaction,
+  static std::unique_ptr<DocumentIds> Create(const TransactionParts& transaction,
                                          const catalog::TableDef& table);
   DocumentIds(const TransactionParts& transaction, const catalog::TableDef& table, uint32_t column);
 
   /// Validates and records the value in `row` before the row is written. `old_row` is empty for an
   /// insert. Throws HA_FTS_INVALID_DOCID (182) if the value breaks a rule.
-  void Take(std::span<const types::Value> row, std::span<const types::Value> old_row);
+  void CheckAndRecord(std::span<const types::Value> row, std::span<const types::Value> old_row);
 
  private:
   bool ChangesText(std::span<const types::Value> row, std::span<const types::Value> old_row) const;

@@ -28,7 +28,7 @@ catalog::ReferentialAction ActionOf(const CascadeStep& parent, const catalog::Fo
 }
 
 /// Returns true if the change of `parent` must fail when it has child rows under `key`.
-bool Refuses(const CascadeStep& parent, const catalog::TableDef& child,
+bool IsRestricted(const CascadeStep& parent, const catalog::TableDef& child,
              const catalog::ForeignKeyDef& key) {
   using Action = catalog::ReferentialAction;
   const Action action = ActionOf(parent, key);
@@ -40,7 +40,7 @@ bool Refuses(const CascadeStep& parent, const catalog::TableDef& child,
 }
 
 /// Returns true if the row is one of those whose changes triggered this cascade.
-bool IsUnderWay(const CascadeStep& parent, const catalog::TableDef& table,
+bool IsInCascade(const CascadeStep& parent, const catalog::TableDef& table,
                 std::span<const types::Value> row, types::Value row_id) {
   std::string key;
   AppendClusteredKey(&key, table, row, table.implicit_row_id ? row_id.uint_value() : 0);
@@ -51,15 +51,15 @@ bool IsUnderWay(const CascadeStep& parent, const catalog::TableDef& table,
 }
 
 /// Returns true if the index has exactly one entry for each row of the table.
-bool HasRowsOnce(const catalog::TableDef& table, const catalog::IndexDef& index) {
+bool HasOneEntryPerRow(const catalog::TableDef& table, const catalog::IndexDef& index) {
   return index.stored() && table.ArrayPart(index) == nullptr;
 }
 
 /// Returns the ordinal of an index that starts with `columns` in any order, or -1 if there is none.
-int IndexOver(const catalog::TableDef& table, std::span<const uint32_t> columns) {
+int FindIndexOn(const catalog::TableDef& table, std::span<const uint32_t> columns) {
   for (size_t i = 0; i < table.indexes.size(); ++i) {
     const catalog::IndexDef& index = table.indexes[i];
-    if (!HasRowsOnce(table, index) || index.parts.size() < columns.size()) continue;
+    if (!HasOneEntryPerRow(table, index) || index.parts.size() < columns.size()) continue;
     bool fits = true;
     for (size_t p = 0; p < columns.size() && fits; ++p) {
       fits = index.parts[p].prefix_length == 0 &&
@@ -76,11 +76,11 @@ struct PartialIndex {
   uint32_t ordinal = 0;
   size_t parts = 0;
 };
-PartialIndex IndexOverSome(const catalog::TableDef& table, std::span<const uint32_t> columns) {
+PartialIndex FindPartialIndex(const catalog::TableDef& table, std::span<const uint32_t> columns) {
   PartialIndex best;
   for (size_t i = 0; i < table.indexes.size(); ++i) {
     const catalog::IndexDef& index = table.indexes[i];
-    if (!HasRowsOnce(table, index)) continue;
+    if (!HasOneEntryPerRow(table, index)) continue;
     size_t parts = 0;
     while (parts < index.parts.size() && index.parts[parts].prefix_length == 0 &&
            std::find(columns.begin(), columns.end(), index.parts[parts].column) != columns.end()) {
@@ -177,8 +177,8 @@ bool ForeignKeys::ParentExists(const catalog::TablePtr& parent, const catalog::F
   const auto wanted = ValuesFor({*parent, columns}, {table_, key.columns}, row, &arena);
   if (!wanted) return false;
   const std::vector<types::Value>& values = *wanted;
-  const int ordinal = IndexOver(*parent, columns);
-  if (ordinal < 0) return ParentExistsBySome(parent, columns, values);
+  const int ordinal = FindIndexOn(*parent, columns);
+  if (ordinal < 0) return ParentExistsByPartialIndex(parent, columns, values);
   const catalog::IndexDef& index = parent->indexes[static_cast<size_t>(ordinal)];
   const std::vector<types::Value> ordered = InIndexOrder(index, columns, values);
 
@@ -201,10 +201,10 @@ bool ForeignKeys::ParentExists(const catalog::TablePtr& parent, const catalog::F
 /// Looks for the parent row through an index that starts with only some of `columns`, and compares
 /// the rest row by row. This is needed because a foreign key may also refer to the clustered key
 /// columns that implicitly follow a secondary index's own columns.
-bool ForeignKeys::ParentExistsBySome(const catalog::TablePtr& parent,
+bool ForeignKeys::ParentExistsByPartialIndex(const catalog::TablePtr& parent,
                                      std::span<const uint32_t> columns,
                                      std::span<const types::Value> values) {
-  const PartialIndex found = IndexOverSome(*parent, columns);
+  const PartialIndex found = FindPartialIndex(*parent, columns);
   if (found.parts == 0) return false;
   std::vector<types::Value> range;
   for (size_t p = 0; p < found.parts; ++p) {
@@ -307,7 +307,7 @@ void ForeignKeys::ActByKey(const CascadeStep& parent, const catalog::TablePtr& c
     if (parent.old_row[column].is_null()) return;  // No child row refers to NULL.
     changed = changed || !IdenticalValues(parent.old_row[column], parent.new_row[column]);
   }
-  const int ordinal = IndexOver(*child, key.columns);
+  const int ordinal = FindIndexOn(*child, key.columns);
   if (!changed || ordinal < 0) return;
   const auto values =
       ValuesFor({*child, key.columns}, {table_, parent_columns}, parent.old_row, arena);
@@ -315,7 +315,7 @@ void ForeignKeys::ActByKey(const CascadeStep& parent, const catalog::TablePtr& c
   const catalog::IndexDef& index = child->indexes[static_cast<size_t>(ordinal)];
   const std::vector<types::Value> ordered = InIndexOrder(index, key.columns, *values);
 
-  const bool refuses = Refuses(parent, *child, key);
+  const bool refuses = IsRestricted(parent, *child, key);
   const std::vector<uint32_t> columns = AllColumns(*child);
   VolumeTableReader reader(transaction_, child);
   reader.set_see_all();
@@ -338,7 +338,7 @@ void ForeignKeys::ActByKey(const CascadeStep& parent, const catalog::TablePtr& c
     const types::Value row_id = child->implicit_row_id
                                     ? batch.at(static_cast<uint32_t>(row.size()), 0)
                                     : types::Value::Null();
-    if (!IsUnderWay(parent, *child, row, row_id))
+    if (!IsInCascade(parent, *child, row, row_id))
       ActOnChild(parent, child, key, row, row_id, arena);
   }
 }

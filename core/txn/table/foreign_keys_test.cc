@@ -11,7 +11,7 @@ class ForeignKeysTest : public TxnTest {
  protected:
   /// Creates and fills parent(id) and child(id, parent_id NULL, KEY(parent_id), FOREIGN KEY
   /// (parent_id) REFERENCES parent(id)).
-  void CreateFamily(ReferentialAction on_delete, ReferentialAction on_update) {
+  void CreateParentAndChild(ReferentialAction on_delete, ReferentialAction on_update) {
     catalog::TableDef parent;
     parent.schema = "test";
     parent.name = "parent";
@@ -59,7 +59,7 @@ class ForeignKeysTest : public TxnTest {
 };
 
 TEST_F(ForeignKeysTest, ChildrenNeedTheirParent) {
-  CreateFamily(ReferentialAction::kNoAction, ReferentialAction::kNoAction);
+  CreateParentAndChild(ReferentialAction::kNoAction, ReferentialAction::kNoAction);
   auto t = Begin();
   const SqlError error = Refused([&] { Insert(*t, child_, {Value::Int(9), Value::Int(7)}); });
   EXPECT_EQ(error.number(), 1452);
@@ -75,7 +75,7 @@ TEST_F(ForeignKeysTest, ChildrenNeedTheirParent) {
 }
 
 TEST_F(ForeignKeysTest, ParentsWithChildrenStay) {
-  CreateFamily(ReferentialAction::kRestrict, ReferentialAction::kNoAction);
+  CreateParentAndChild(ReferentialAction::kRestrict, ReferentialAction::kNoAction);
   auto t = Begin();
   EXPECT_EQ(Refused([&] { Delete(*t, parent_, 1); }).number(), 1451);
   EXPECT_EQ(Refused([&] {
@@ -90,7 +90,7 @@ TEST_F(ForeignKeysTest, ParentsWithChildrenStay) {
 }
 
 TEST_F(ForeignKeysTest, ActionsCascade) {
-  CreateFamily(ReferentialAction::kCascade, ReferentialAction::kCascade);
+  CreateParentAndChild(ReferentialAction::kCascade, ReferentialAction::kCascade);
   auto t = Begin();
   Delete(*t, parent_, 1);
   Update(*t, parent_, 2, {Value::Int(20), Value::Null()});
@@ -106,7 +106,7 @@ TEST_F(ForeignKeysTest, ActionsCascade) {
 }
 
 TEST_F(ForeignKeysTest, ActionsSetNull) {
-  CreateFamily(ReferentialAction::kSetNull, ReferentialAction::kSetNull);
+  CreateParentAndChild(ReferentialAction::kSetNull, ReferentialAction::kSetNull);
   auto t = Begin();
   Delete(*t, parent_, 1);
   EXPECT_EQ(CommitNow(*t), CommitResult::kOk);
@@ -117,7 +117,7 @@ TEST_F(ForeignKeysTest, ActionsSetNull) {
 
 // The child exists before the parent, as when a dump is loaded with foreign_key_checks=0.
 TEST_F(ForeignKeysTest, AParentMadeLaterKnowsItsChildren) {
-  CreateFamily(ReferentialAction::kRestrict, ReferentialAction::kNoAction);
+  CreateParentAndChild(ReferentialAction::kRestrict, ReferentialAction::kNoAction);
   auto ddl = Begin();
   ddl->catalog_writer().DropTable(*parent_);
   ASSERT_EQ(CommitNow(*ddl), CommitResult::kOk);
@@ -165,8 +165,8 @@ TEST_F(ForeignKeysTest, ATableMayReferToItself) {
   EXPECT_EQ(CommitNow(*t), CommitResult::kOk);
 }
 
-TEST_F(ForeignKeysTest, AParentAboutToGoTakesNoNewChildren) {
-  CreateFamily(ReferentialAction::kRestrict, ReferentialAction::kNoAction);
+TEST_F(ForeignKeysTest, ParentBeingDeletedAcceptsNoNewChildren) {
+  CreateParentAndChild(ReferentialAction::kRestrict, ReferentialAction::kNoAction);
   auto t = Begin();
   for (const int64_t id : {2, 4}) Delete(*t, child_, id);
   ASSERT_EQ(CommitNow(*t), CommitResult::kOk);

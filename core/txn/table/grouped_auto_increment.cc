@@ -13,7 +13,7 @@ namespace sixfold::txn {
 uint64_t NextGroupedAutoIncrement(const TransactionParts& transaction,
                                   const catalog::TablePtr& table, std::span<const types::Value> row,
                                   uint64_t increment, uint64_t offset) {
-  const auto groups = table->GroupsOfNumbers();
+  const auto groups = table->GroupedAutoIncrement();
   if (!groups) return transaction.sequences.ReserveAutoIncrement(*table, 1, increment, offset);
   if (!table->temporary) {
     transaction.context.RequireWritable();
@@ -45,7 +45,7 @@ uint64_t NextGroupedAutoIncrement(const TransactionParts& transaction,
   };
   if (table->stores.empty()) look_in(table);
   for (const catalog::TablePtr& store : table->stores) look_in(store);
-  return TakeSteps(&taken, 1, increment, offset);
+  return TakeAutoIncrementValues(&taken, 1, increment, offset);
 }
 
 }  // namespace sixfold::txn

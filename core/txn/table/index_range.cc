@@ -12,13 +12,13 @@ namespace {
 /// Appends the values of `bound`. Stops and returns false at a NULL value for a NOT NULL column.
 bool AppendBound(const catalog::TableDef& table, const catalog::IndexDef& index,
                  const KeyBound& bound, std::string* out, bool* prefix_part) {
-  *prefix_part = bound.begins_texts;
+  *prefix_part = bound.is_string_prefix;
   for (size_t i = 0; i < bound.values.size(); ++i) {
     const catalog::KeyPart& part = EntryPart(table, index, i);
     const types::DataType& type = table.columns[part.column].type;
     if (bound.values[i].is_null() && !type.nullable) return false;
-    if (bound.begins_texts && i + 1 == bound.values.size()) {
-      types::AppendKeyPartBeginning(bound.values[i].bytes(), type,
+    if (bound.is_string_prefix && i + 1 == bound.values.size()) {
+      types::AppendKeyPartPrefix(bound.values[i].bytes(), type,
                                     {part.prefix_length, part.descending}, out);
     } else {
       AppendKeyPart(out, table, part, bound.values[i]);
@@ -63,7 +63,7 @@ RangeShape EncodeRange(const catalog::TableDef& table, const catalog::IndexDef& 
   const bool point = index.unique() && !table.implicit_row_id && !prefix_part &&
                      lower.values.size() == index.parts.size() && lower.inclusive &&
                      upper.values.size() == index.parts.size() && upper.inclusive &&
-                     !lower.begins_texts && PrefixEnd(*begin) == *end &&
+                     !lower.is_string_prefix && PrefixEnd(*begin) == *end &&
                      std::ranges::none_of(lower.values, &types::Value::is_null);
   return point ? RangeShape::kUniquePoint : RangeShape::kOther;
 }

@@ -33,15 +33,15 @@ bool SameColumns(const TableDef& a, const TableDef& b) {
   return true;
 }
 
-std::vector<TablePtr> TablesUnder(Transaction& transaction, const TableDef& merge) {
+std::vector<TablePtr> UnderlyingTables(Transaction& transaction, const TableDef& merge) {
   std::vector<TablePtr> tables;
   for (const auto& [schema, name] : merge.merge.tables) {
-    TablePtr under = transaction.catalog().FindTable(schema, name);
-    if (under == nullptr || under->merge.active || !SameColumns(merge, *under) ||
+    TablePtr underlying = transaction.catalog().FindTable(schema, name);
+    if (underlying == nullptr || underlying->merge.active || !SameColumns(merge, *underlying) ||
         tables.size() == kMaxTables) {
       throw MakeError(ErrorCode::kWrongMrgTable);
     }
-    tables.push_back(std::move(under));
+    tables.push_back(std::move(underlying));
   }
   return tables;
 }
@@ -66,7 +66,7 @@ TablePtr MergeInsertTable(CatalogView& definitions, const TableDef& table) {
 MergeReader::MergeReader(Transaction& transaction, TablePtr table)
     : transaction_(transaction),
       table_(std::move(table)),
-      under_(TablesUnder(transaction, *table_)) {}
+      underlying_(UnderlyingTables(transaction, *table_)) {}
 
 void MergeReader::Open(const ScanRequest& request) {
   CHECK_EQ(request.index, 0u);
@@ -78,25 +78,25 @@ void MergeReader::Open(const ScanRequest& request) {
 }
 
 bool MergeReader::OpenNext() {
-  if (next_ >= under_.size()) return false;
-  const TablePtr& under = under_[next_++];
+  if (next_ >= underlying_.size()) return false;
+  const TablePtr& underlying = underlying_[next_++];
   read_ = columns_;
-  if (!under->implicit_row_id) std::erase(read_, static_cast<uint32_t>(table_->columns.size()));
+  if (!underlying->implicit_row_id) std::erase(read_, static_cast<uint32_t>(table_->columns.size()));
   ScanRequest request = request_;
   request.columns = read_;
-  open_ = transaction_.NewReader(under);
+  open_ = transaction_.NewReader(underlying);
   open_->Open(request);
   return true;
 }
 
 /// Returns a hash of the row's primary key. The key columns are available because UPDATE and
 /// DELETE, which request row ids, read whole rows.
-uint64_t MergeReader::RowIdOf(const TableDef& under, const types::RowBatch& batch,
+uint64_t MergeReader::RowIdOf(const TableDef& underlying, const types::RowBatch& batch,
                               uint32_t row) const {
-  std::vector<Value> values(under.columns.size());
+  std::vector<Value> values(underlying.columns.size());
   for (uint32_t c = 0; c < read_.size(); ++c) values[read_[c]] = batch.at(c, row);
   std::string key;
-  AppendClusteredKey(&key, under, values, 0);
+  AppendClusteredKey(&key, underlying, values, 0);
   return Checksum64(key);
 }
 
@@ -109,14 +109,14 @@ bool MergeReader::Next(types::RowBatch* batch) {
       open_.reset();
       continue;
     }
-    const TableDef& under = *under_[next_ - 1];
+    const TableDef& underlying = *underlying_[next_ - 1];
     for (uint32_t r = 0; r < rows.rows(); ++r) {
       const uint32_t to = batch->AddRow();
       uint32_t from = 0;
       for (uint32_t c = 0; c < columns_.size(); ++c) {
-        const bool own = columns_[c] != row_id || under.implicit_row_id;
+        const bool own = columns_[c] != row_id || underlying.implicit_row_id;
         Value value = own ? types::CopyValue(rows.at(from++, r), batch->arena())
-                          : Value::Uint(RowIdOf(under, rows, r));
+                          : Value::Uint(RowIdOf(underlying, rows, r));
         if (columns_[c] == row_id) {
           value = Value::Uint((value.uint_value() & kRowMask) | static_cast<uint64_t>(next_ - 1)
                                                                     << kTableShift);
@@ -144,26 +144,26 @@ void MergeReader::UnlockLast() {
 MergeWriter::MergeWriter(Transaction& transaction, TablePtr table)
     : transaction_(transaction),
       table_(std::move(table)),
-      under_(TablesUnder(transaction, *table_)),
-      writers_(under_.size()) {}
+      underlying_(UnderlyingTables(transaction, *table_)),
+      writers_(underlying_.size()) {}
 
-TableWriter& MergeWriter::WriterOf(size_t under) {
-  CHECK_LT(under, writers_.size());
-  if (writers_[under] == nullptr) {
-    writers_[under] = transaction_.NewWriter(under_[under]);
-    writers_[under]->set_changes_duplicates(changes_duplicates_);
+TableWriter& MergeWriter::WriterOf(size_t underlying) {
+  CHECK_LT(underlying, writers_.size());
+  if (writers_[underlying] == nullptr) {
+    writers_[underlying] = transaction_.NewWriter(underlying_[underlying]);
+    writers_[underlying]->set_changes_duplicates(changes_duplicates_);
   }
-  return *writers_[under];
+  return *writers_[underlying];
 }
 
 WriteResult MergeWriter::Insert(std::span<const Value> row, Arena* arena) {
-  if (under_.empty() || table_->merge.insert == catalog::MergeInsert::kRefused)
+  if (underlying_.empty() || table_->merge.insert == catalog::MergeInsert::kRefused)
     throw MakeError(ErrorCode::kOpenAsReadonly, table_->name);
   const size_t into = InsertOrdinal(*table_);
   WriteResult result = WriterOf(into).Insert(row, arena);
   if (result.ok) return result;
   // Report the duplicate under the MERGE table's index of the same name. Its index 0 is the row id.
-  const std::string& name = under_[into]->indexes[result.duplicate_index].name;
+  const std::string& name = underlying_[into]->indexes[result.duplicate_index].name;
   for (size_t i = 1; i < table_->indexes.size(); ++i) {
     if (catalog::SameName(table_->indexes[i].name, name))
       result.duplicate_index = static_cast<int>(i);

@@ -32,12 +32,12 @@ class MergeReader final : public TableReader {
 
  private:
   bool OpenNext();
-  uint64_t RowIdOf(const catalog::TableDef& under, const types::RowBatch& batch,
+  uint64_t RowIdOf(const catalog::TableDef& underlying, const types::RowBatch& batch,
                    uint32_t row) const;
 
   Transaction& transaction_;
   const catalog::TablePtr table_;
-  std::vector<catalog::TablePtr> under_;
+  std::vector<catalog::TablePtr> underlying_;
   ScanRequest request_;
   std::vector<uint32_t> columns_;  // The requested columns.
   std::vector<uint32_t> read_;  // The columns read from the open table, which may have no row id.
@@ -57,11 +57,11 @@ class MergeWriter final : public TableWriter {
   void set_foreign_key_checks(bool on) override {}
 
  private:
-  TableWriter& WriterOf(size_t under);
+  TableWriter& WriterOf(size_t underlying);
 
   Transaction& transaction_;
   const catalog::TablePtr table_;
-  std::vector<catalog::TablePtr> under_;
+  std::vector<catalog::TablePtr> underlying_;
   std::vector<std::unique_ptr<TableWriter>> writers_;
 };
 

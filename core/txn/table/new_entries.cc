@@ -10,7 +10,7 @@
 
 namespace sixfold::txn {
 
-NewEntries::NewEntries(catalog::TablePtr table, std::vector<uint32_t> indexes)
+IndexEntryBuilder::IndexEntryBuilder(catalog::TablePtr table, std::vector<uint32_t> indexes)
     : table_(std::move(table)), indexes_(std::move(indexes)) {
   CHECK(!indexes_.empty());
   for (const uint32_t i : indexes_) {
@@ -19,12 +19,12 @@ NewEntries::NewEntries(catalog::TablePtr table, std::vector<uint32_t> indexes)
   }
 }
 
-bool NewEntries::Reads(uint32_t storage_id) const {
+bool IndexEntryBuilder::Reads(uint32_t storage_id) const {
   return std::ranges::any_of(
       columns_, [&](uint32_t c) { return table_->columns[c].storage_id == storage_id; });
 }
 
-std::vector<types::Value> NewEntries::Decode(storage::ReadView& view, const WriteSet& changes,
+std::vector<types::Value> IndexEntryBuilder::Decode(storage::ReadView& view, const WriteSet& changes,
                                              std::string_view stored, Arena* arena) const {
   std::vector<types::Value> row(table_->columns.size());
   const RowDecoder decoder(stored);
@@ -33,7 +33,7 @@ std::vector<types::Value> NewEntries::Decode(storage::ReadView& view, const Writ
   return row;
 }
 
-std::vector<std::string> NewEntries::KeysOf(storage::ReadView& view, const WriteSet& changes,
+std::vector<std::string> IndexEntryBuilder::KeysOf(storage::ReadView& view, const WriteSet& changes,
                                             std::string_view clustered_key,
                                             std::string_view stored) const {
   Arena arena;
@@ -41,7 +41,7 @@ std::vector<std::string> NewEntries::KeysOf(storage::ReadView& view, const Write
   std::vector<std::string> keys;
   for (const uint32_t i : indexes_) {
     const catalog::IndexDef& index = table_->indexes[i];
-    if (HasSeveralEntries(*table_, index)) {
+    if (IsMultiEntryIndex(*table_, index)) {
       for (std::string& entry : EntriesOf(*table_, index, row)) keys.push_back(std::move(entry));
     } else {
       AppendIndexColumns(&keys.emplace_back(), *table_, index, row);

@@ -23,11 +23,11 @@ namespace sixfold::txn {
 
 class WriteSet;
 
-class NewEntries {
+class IndexEntryBuilder {
  public:
   /// `indexes` holds ordinals of indexes in `table`. For a partitioned table, `table` is the
   /// definition of one store.
-  NewEntries(catalog::TablePtr table, std::vector<uint32_t> indexes);
+  IndexEntryBuilder(catalog::TablePtr table, std::vector<uint32_t> indexes);
 
   const catalog::TableDef& table() const { return *table_; }
   const std::vector<uint32_t>& indexes() const { return indexes_; }

@@ -18,8 +18,8 @@ using types::Value;
 
 // ---- reading ----
 
-struct PartitionedReader::Ahead {
-  Ahead(VolumeTableReader& from, size_t columns, uint32_t rows)
+struct PartitionedReader::ReadAhead {
+  ReadAhead(VolumeTableReader& from, size_t columns, uint32_t rows)
       : reader(from), batch(static_cast<uint32_t>(columns), rows) {}
 
   const std::string& key() const { return keys[at]; }
@@ -72,7 +72,7 @@ void PartitionedReader::Open(const ScanRequest& request) {
   for (const uint32_t store : selected_) {
     VolumeTableReader& reader = ReaderOf(store);
     reader.Open(request_);
-    ahead_.push_back(std::make_unique<Ahead>(reader, columns_.size(), rows));
+    ahead_.push_back(std::make_unique<ReadAhead>(reader, columns_.size(), rows));
   }
 }
 
@@ -94,7 +94,7 @@ bool PartitionedReader::Next(types::RowBatch* batch) {
   }
 }
 
-void PartitionedReader::Refill(Ahead* ahead) {
+void PartitionedReader::Refill(ReadAhead* ahead) {
   ahead->batch.Reset();
   ahead->keys.clear();
   ahead->at = 0;
@@ -122,7 +122,7 @@ bool PartitionedReader::NextMerged(types::RowBatch* batch) {
   }
   while (!batch->full() && !ahead_.empty()) {
     std::pop_heap(ahead_.begin(), ahead_.end(), later);
-    Ahead& first = *ahead_.back();
+    ReadAhead& first = *ahead_.back();
     const uint32_t to = batch->AddRow();
     for (uint32_t c = 0; c < columns_.size(); ++c) {
       batch->at(c, to) = types::CopyValue(first.batch.at(c, first.at), batch->arena());

@@ -33,14 +33,14 @@ class PartitionedReader final : public TableReader {
 
  private:
   /// Holds the rows of one store that were read ahead for merging.
-  struct Ahead;
+  struct ReadAhead;
 
   VolumeTableReader& ReaderOf(uint32_t store);
   /// Returns the only store that can hold a row with this unique key, or -1 if the key does not
   /// determine one.
   int StoreOfKey(uint32_t index, std::span<const types::Value> key) const;
   bool NextMerged(types::RowBatch* batch);
-  void Refill(Ahead* ahead);
+  void Refill(ReadAhead* ahead);
 
   const TransactionParts& transaction_;
   const catalog::TablePtr table_;
@@ -55,7 +55,7 @@ class PartitionedReader final : public TableReader {
   size_t next_store_ = 0;  // An index into `selected_`.
   VolumeTableReader* open_ = nullptr;
   bool merging_ = false;
-  std::vector<std::unique_ptr<Ahead>> ahead_;  // The stores that have rows left.
+  std::vector<std::unique_ptr<ReadAhead>> ahead_;  // The stores that have rows left.
 };
 
 /// Returns the ordinal of the store that `row` belongs in. Throws ER_NO_PARTITION_FOR_GIVEN_VALUE

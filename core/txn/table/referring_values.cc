@@ -30,7 +30,7 @@ std::optional<types::Value> ValueFor(const types::DataType& to, const types::Dat
   store.conversion.diagnostics = &conditions;
   store.conversion.arena = arena;
   const types::Value held = types::StoreValue(value, from, to, "", store);
-  const bool is_exact = !conditions.HasFlaw(types::Severity::kWarning) &&
+  const bool is_exact = !conditions.HasValueCondition(types::Severity::kWarning) &&
                         types::CompareAs(types::CompareKindOf(to, from), held, to, value, from,
                                          to.collation, store.conversion) == 0;
   return is_exact ? std::optional(held) : std::nullopt;

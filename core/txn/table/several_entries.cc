@@ -31,15 +31,15 @@ std::vector<std::string> EntriesOf(const catalog::TableDef& table, const catalog
   const std::span<const catalog::KeyPart> parts(index.parts);
   const auto at = static_cast<size_t>(array - index.parts.data());
   AppendParts(table, parts.first(at), row, &before);
-  std::string behind;
-  AppendParts(table, parts.subspan(at + 1), row, &behind);
+  std::string after;
+  AppendParts(table, parts.subspan(at + 1), row, &after);
   if (IsEmptyArray(row[array->column])) {
     AppendKeyPart(&before, table, *array, types::Value::Null());
-    entries.push_back(before + behind);
+    entries.push_back(before + after);
     return entries;
   }
   for (const std::string_view element : types::UnpackKeyArray(row[array->column].bytes()))
-    entries.emplace_back(before).append(element).append(behind);
+    entries.emplace_back(before).append(element).append(after);
   return entries;
 }
 

@@ -17,7 +17,7 @@
 namespace sixfold::txn {
 
 /// Returns true if `index` is a FULLTEXT or multi-valued index.
-inline bool HasSeveralEntries(const catalog::TableDef& table, const catalog::IndexDef& index) {
+inline bool IsMultiEntryIndex(const catalog::TableDef& table, const catalog::IndexDef& index) {
   return index.kind == catalog::IndexKind::kFulltext || table.ArrayPart(index) != nullptr;
 }
 

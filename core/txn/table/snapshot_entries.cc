@@ -15,7 +15,7 @@ namespace {
 
 bool MayBeNewerThanSnapshot(const TransactionParts& transaction, std::string_view key) {
   return transaction.views.has_snapshot() &&
-         transaction.context.manager().freshness().Needed(Freshness::SlotOf(key)) >
+         transaction.context.manager().freshness().RequiredLsn(Freshness::SlotOf(key)) >
              transaction.views.Snapshot().lsn();
 }
 
@@ -28,7 +28,7 @@ std::vector<uint32_t> SecondaryIndexesOf(const catalog::TableDef& table) {
 }
 
 /// Returns the sorted keys of the row's index entries in `view`, or none if the row is not in it.
-std::vector<std::string> CommittedEntries(const NewEntries& entries, storage::ReadView& view,
+std::vector<std::string> CommittedEntries(const IndexEntryBuilder& entries, storage::ReadView& view,
                                           std::string_view key) {
   const WriteSet no_changes(/*limit_bytes=*/0);
   std::string_view stored;
@@ -49,7 +49,7 @@ void AlignSnapshotEntries(const TransactionParts& transaction, const catalog::Ta
   std::vector<uint32_t> indexes = SecondaryIndexesOf(*table);
   if (indexes.empty()) return;
 
-  const NewEntries entries(table, std::move(indexes));
+  const IndexEntryBuilder entries(table, std::move(indexes));
   const auto then = CommittedEntries(entries, transaction.views.Snapshot().Use(), clustered_key);
   const auto now = CommittedEntries(entries, transaction.views.LatestView(), clustered_key);
   for (const std::string& entry : then) {

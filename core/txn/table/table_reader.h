@@ -28,7 +28,7 @@ struct KeyBound {
   bool inclusive = true;
   /// True if the last value stands for all strings that start with it (see
   /// core/types/text/sort_key_prefix.h).
-  bool begins_texts = false;
+  bool is_string_prefix = false;
 };
 
 /// A predicate on the requested columns of a row.
@@ -49,7 +49,7 @@ struct ScanRequest {
   std::vector<uint32_t>* rows_found = nullptr;
   /// If not null, the clustered keys of the rows returned so far. The scan skips these rows and
   /// adds to the set, because a multi-valued index can lead to the same row more than once.
-  std::unordered_set<std::string>* given = nullptr;
+  std::unordered_set<std::string>* returned_keys = nullptr;
   /// The ordinals of the columns to read; column i of the batch receives columns[i]. The ordinal
   /// TableDef::columns.size() stands for the implicit row id.
   std::span<const uint32_t> columns;
@@ -58,7 +58,7 @@ struct ScanRequest {
   /// If not null, enables InnoDB's semi-consistent read. Under READ COMMITTED, a scan of the
   /// clustered index then waits for a locked row only if its last committed version satisfies this
   /// predicate.
-  const RowTest* worth_waiting = nullptr;
+  const RowTest* semi_consistent_filter = nullptr;
 };
 
 class TableReader {

@@ -34,7 +34,7 @@ void TableStore::Delete(std::string_view key) const {
   changes_->Delete(key, statements_.number());
 }
 
-void TableStore::NoteChanged(std::string_view key) const {
+void TableStore::RecordChangedKey(std::string_view key) const {
   if (!temporary_) pending_.RecordChangedKey(key);
 }
 

@@ -38,7 +38,7 @@ class TableStore {
   void Delete(std::string_view key) const;
   /// Makes the commit advance the Freshness slot of an additional key that other transactions lock,
   /// such as a unique value. Does nothing for a temporary table.
-  void NoteChanged(std::string_view key) const;
+  void RecordChangedKey(std::string_view key) const;
 
  private:
   const StatementStack& statements_;

@@ -30,16 +30,16 @@ VolumeTableReader::VolumeTableReader(const TransactionParts& transaction, catalo
 
 VolumeTableReader::~VolumeTableReader() = default;
 
-LockMode VolumeTableReader::EffectiveLock(LockMode asked) const {
+LockMode VolumeTableReader::EffectiveLock(LockMode requested) const {
   if (store_.temporary()) return LockMode::kNone;
-  if (asked == LockMode::kNone && !latest_ && transaction_.row_locks.LocksPlainReads() &&
+  if (requested == LockMode::kNone && !latest_ && transaction_.row_locks.LocksPlainReads() &&
       transaction_.context.manager().is_writer()) {
     return LockMode::kShared;
   }
   // A reader instance does not share the writer's lock table, so shared locks would have no effect.
-  if (asked == LockMode::kShared && !transaction_.context.manager().is_writer())
+  if (requested == LockMode::kShared && !transaction_.context.manager().is_writer())
     return LockMode::kNone;
-  return asked;
+  return requested;
 }
 
 /// Throws SqlError if the transaction may not take the requested row locks. All locks require the
@@ -70,8 +70,8 @@ void VolumeTableReader::Open(const ScanRequest& request) {
   backward_ = request.backward;
   lock_ = EffectiveLock(request.lock);
   wait_ = request.wait;
-  worth_waiting_ =
-      index_ == 0 && !transaction_.context.LocksGaps() ? request.worth_waiting : nullptr;
+  semi_consistent_filter_ =
+      index_ == 0 && !transaction_.context.LocksGaps() ? request.semi_consistent_filter : nullptr;
   done_ = false;
   started_ = false;
   cursor_.reset();
@@ -86,7 +86,7 @@ void VolumeTableReader::Open(const ScanRequest& request) {
   rows_ = request.rows;
   whole_table_ = false;
   rows_found_ = request.rows_found;
-  given_ = request.given;
+  returned_keys_ = request.returned_keys;
   next_row_ = 0;
   row_.resize(columns_.size());
   if (rows_ != nullptr) {
@@ -130,7 +130,7 @@ void VolumeTableReader::PlanCovering() {
   covering_.clear();
   row_id_targets_.clear();
   is_covering_ = false;
-  if (index_ == 0 || lock_ != LockMode::kNone || given_ != nullptr) return;
+  if (index_ == 0 || lock_ != LockMode::kNone || returned_keys_ != nullptr) return;
   for (const catalog::KeyPart& part : index().parts) {
     covering_.push_back({part.column, part.prefix_length, part.descending, {}});
   }
@@ -180,7 +180,7 @@ bool VolumeTableReader::Next(types::RowBatch* batch) {
   transaction_.context.CheckInterrupted();
   transaction_.views.PauseExpired();
   const uint32_t before = batch->rows();
-  const bool any = rows_ != nullptr           ? NextOfRows(batch)
+  const bool any = rows_ != nullptr           ? NextByPosition(batch)
                    : lock_ == LockMode::kNone ? NextConsistent(batch)
                                               : NextLocking(batch);
   transaction_.counters.RecordRowsExamined(*table_, whole_table_ ? IndexId(0) : index().id,
@@ -303,7 +303,7 @@ std::string VolumeTableReader::GapEnd() const {
 
 /// Locks the gap next to the candidate `key` and, if possible in the same request, its record.
 /// Returns false if the caller must lock the record separately.
-bool VolumeTableReader::LockGapsHere(std::string_view key, LockOutcome* outcome) {
+bool VolumeTableReader::LockAdjacentGap(std::string_view key, LockOutcome* outcome) {
   RowLocks& locks = transaction_.row_locks;
   const std::string_view prefix = IndexPrefixOf(begin_);
   if (!backward_) {
@@ -319,14 +319,14 @@ bool VolumeTableReader::LockGapsHere(std::string_view key, LockOutcome* outcome)
   return !Holds(*outcome);
 }
 
-bool VolumeTableReader::IsWorthWaiting() {
+bool VolumeTableReader::CommittedVersionMatches() {
   transaction_.views.RefreshLatest(Freshness::SlotOf(clustered_key_));
   storage::ReadView& view = store_.LatestView();
   std::string_view stored;
   if (!MergedGet(view, &store_.changes(), statement_limit_, clustered_key_, &stored)) return false;
   Arena arena;
   Decode(stored, clustered_key_, columns_, row_.data(), &arena, view);
-  return (*worth_waiting_)(row_);
+  return (*semi_consistent_filter_)(row_);
 }
 
 VolumeTableReader::Locked VolumeTableReader::LockCandidate(std::string_view key) {
@@ -334,7 +334,7 @@ VolumeTableReader::Locked VolumeTableReader::LockCandidate(std::string_view key)
   locks.UpdateDeadlockWeight();
   locked_clustered_.clear();
   bool fresh = true;  // False once a wait or a refresh has made the cursor's row stale.
-  const auto note = [&](LockOutcome outcome, std::string_view freshness_key) {
+  const auto check_and_refresh = [&](LockOutcome outcome, std::string_view freshness_key) {
     transaction_.row_locks.RequireGranted(outcome, wait_);
     if (outcome == LockOutcome::kWaited) fresh = false;
     if (outcome == LockOutcome::kAlreadyHeld) return;
@@ -345,10 +345,10 @@ VolumeTableReader::Locked VolumeTableReader::LockCandidate(std::string_view key)
   const bool clustered = index_ == 0;
   bool record_done = false;
   if (transaction_.context.LocksGaps()) {
-    record_done = LockGapsHere(key, &outcome);
+    record_done = LockAdjacentGap(key, &outcome);
     if (outcome == LockOutcome::kUnavailable && wait_ == LockWait::kSkipLocked)
       return Locked::kSkip;
-    note(outcome, IndexPrefixOf(key));
+    check_and_refresh(outcome, IndexPrefixOf(key));
   }
   if (clustered) {
     clustered_key_ = key;
@@ -359,13 +359,13 @@ VolumeTableReader::Locked VolumeTableReader::LockCandidate(std::string_view key)
     record_done = false;
   }
   if (!record_done) {
-    const LockWait wait = worth_waiting_ != nullptr ? LockWait::kSkipLocked : wait_;
+    const LockWait wait = semi_consistent_filter_ != nullptr ? LockWait::kSkipLocked : wait_;
     outcome = locks.LockRecord(clustered_key_, lock_, wait);
     if (outcome == LockOutcome::kUnavailable && wait == LockWait::kSkipLocked) {
-      if (worth_waiting_ == nullptr || !IsWorthWaiting()) return Locked::kSkip;
+      if (semi_consistent_filter_ == nullptr || !CommittedVersionMatches()) return Locked::kSkip;
       outcome = locks.LockRecord(clustered_key_, lock_, wait_);
     }
-    note(outcome, clustered_key_);
+    check_and_refresh(outcome, clustered_key_);
     if (outcome != LockOutcome::kAlreadyHeld) locked_clustered_ = clustered_key_;
   }
   return fresh && generation_ == store_.Latest().generation() ? Locked::kReady : Locked::kStale;
@@ -403,7 +403,7 @@ bool VolumeTableReader::NextPoint(types::RowBatch* batch) {
   return true;
 }
 
-bool VolumeTableReader::NextOfRows(types::RowBatch* batch) {
+bool VolumeTableReader::NextByPosition(types::RowBatch* batch) {
   const uint32_t before = batch->rows();
   while (!batch->full() && next_row_ < rows_->size()) {
     begin_ = IndexPrefix(table_->id, table_->indexes[0].id) + (*rows_)[next_row_++];

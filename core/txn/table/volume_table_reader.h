@@ -51,7 +51,7 @@ class VolumeTableReader final : public TableReader {
   /// again.
   enum class Locked : uint8_t { kReady, kSkip, kGapOnly, kStale };
 
-  LockMode EffectiveLock(LockMode asked) const;
+  LockMode EffectiveLock(LockMode requested) const;
   /// Counts the start of a range scan and chooses row_counter_, as MySQL's Handler_read_* do.
   void CountSeek(const ScanRequest& request);
   /// Sets `is_covering_` and fills `covering_` if the index contains all requested columns.
@@ -67,16 +67,16 @@ class VolumeTableReader final : public TableReader {
   bool InRange(std::string_view key) const;
   bool NextConsistent(types::RowBatch* batch);
   bool NextPoint(types::RowBatch* batch);
-  bool NextOfRows(types::RowBatch* batch);
+  bool NextByPosition(types::RowBatch* batch);
   bool NextLocking(types::RowBatch* batch);
   void SeekLocking();
   /// Returns true if the last committed version of the current row, which another transaction has
   /// locked, satisfies the semi-consistent read predicate.
-  bool IsWorthWaiting();
+  bool CommittedVersionMatches();
   Locked LockCandidate(std::string_view key);
   std::string GapBegin();
   std::string GapEnd() const;
-  bool LockGapsHere(std::string_view key, LockOutcome* outcome);
+  bool LockAdjacentGap(std::string_view key, LockOutcome* outcome);
   void LockEnd();
   std::string NeighbourBelow(std::string_view key);
 
@@ -91,7 +91,7 @@ class VolumeTableReader final : public TableReader {
                        std::string_view* stored);
   void RequireMayLock() const;
   /// Returns true unless the scan has already returned the current row, and records it as returned.
-  bool IsNew() { return given_ == nullptr || given_->insert(clustered_key_).second; }
+  bool IsNew() { return returned_keys_ == nullptr || returned_keys_->insert(clustered_key_).second; }
   bool FindUnique(storage::ReadView& view, std::string_view prefix, std::string* key,
                   std::string_view* entry);
   types::Value DecodeExternal(std::string_view cell, const types::DataType& type,
@@ -124,7 +124,7 @@ class VolumeTableReader final : public TableReader {
   bool backward_ = false;
   LockMode lock_ = LockMode::kNone;
   LockWait wait_ = LockWait::kWait;
-  const RowTest* worth_waiting_ = nullptr;
+  const RowTest* semi_consistent_filter_ = nullptr;
   bool unique_point_ = false;  // The range is one value of all columns of a unique index.
   bool bounds_rows_ = false;   // A bound extends into the clustered key suffix.
   bool is_covering_ = false;
@@ -132,7 +132,7 @@ class VolumeTableReader final : public TableReader {
   std::vector<uint32_t> row_id_targets_;
   const std::vector<std::string>* rows_ = nullptr;  // ScanRequest::rows.
   std::vector<uint32_t>* rows_found_ = nullptr;
-  std::unordered_set<std::string>* given_ = nullptr;
+  std::unordered_set<std::string>* returned_keys_ = nullptr;
   size_t next_row_ = 0;
   bool done_ = true;
   bool whole_table_ = false;                        // The scan reads the whole table.

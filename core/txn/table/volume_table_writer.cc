@@ -32,7 +32,7 @@ VolumeTableWriter::VolumeTableWriter(const TransactionParts& transaction, catalo
       row_locks_(!table_->temporary && !transaction.metadata_locks.HasExclusiveAccess(*table_)),
       change_log_(row_locks_ ? transaction.context.manager().change_logs().Find(table_->id)
                              : nullptr),
-      document_ids_(DocumentIds::Of(transaction, *table_)) {
+      document_ids_(DocumentIds::Create(transaction, *table_)) {
   for (const catalog::ColumnDef& column : table_->columns) {
     may_be_external_ |= CanBeExternal(column.type);
     has_arrays_ |= column.elements.has_value();
@@ -73,20 +73,20 @@ bool VolumeTableWriter::LockAndFind(std::string_view key, Lock lock, Find find) 
   if (!row_locks_) return find();
   RowLocks& locks = transaction_.row_locks;
   locks.UpdateDeadlockWeight();
-  const auto note = [&](LockOutcome outcome) {
+  const auto check_and_refresh = [&](LockOutcome outcome) {
     transaction_.row_locks.RequireGranted(outcome, LockWait::kWait);
     transaction_.views.RefreshLatest(Freshness::SlotOf(key));
   };
   LockOutcome outcome = lock(changes_duplicates_ ? LockWait::kWait : LockWait::kNoWait);
   if (outcome == LockOutcome::kUnavailable) {
     const LockOutcome shared = locks.LockRecord(key, LockMode::kShared, LockWait::kWait);
-    note(shared);
+    check_and_refresh(shared);
     if (find()) return true;
     // Release the shared lock first. Two transactions that both tried to upgrade it would deadlock.
     if (shared != LockOutcome::kAlreadyHeld) locks.Unlock(key);
     outcome = lock(LockWait::kWait);
   }
-  note(outcome);
+  check_and_refresh(outcome);
   if (!find()) return false;
   if (!changes_duplicates_ && outcome == LockOutcome::kGranted)
     locks.Downgrade(key, LockMode::kShared);
@@ -224,7 +224,7 @@ bool VolumeTableWriter::Reread(std::span<types::Value> row, types::Value row_id,
 
 // ---- writing ----
 
-void VolumeTableWriter::NoteInLog(std::string_view clustered_key) {
+void VolumeTableWriter::RecordInChangeLog(std::string_view clustered_key) {
   if (change_log_ != nullptr) change_log_->BeforeChange(transaction_, clustered_key);
 }
 
@@ -240,11 +240,11 @@ void VolumeTableWriter::PutEntry(const catalog::IndexDef& index, std::span<const
                                  std::string_view clustered_key) {
   std::string key;
   const bool has_null = AppendIndexColumns(&key, *table_, index, row);
-  if (index.unique() && !has_null) store_.NoteChanged(key);
+  if (index.unique() && !has_null) store_.RecordChangedKey(key);
   const std::string_view suffix = ClusteredSuffix(clustered_key);
   key.append(suffix);
   store_.Put(key, SecondaryValue(suffix.size()));
-  store_.NoteChanged(IndexPrefixOf(key));
+  store_.RecordChangedKey(IndexPrefixOf(key));
 }
 
 void VolumeTableWriter::DeleteEntry(const catalog::IndexDef& index,
@@ -252,15 +252,15 @@ void VolumeTableWriter::DeleteEntry(const catalog::IndexDef& index,
                                     std::string_view clustered_key) {
   std::string key;
   const bool has_null = AppendIndexColumns(&key, *table_, index, row);
-  if (index.unique() && !has_null) store_.NoteChanged(key);
+  if (index.unique() && !has_null) store_.RecordChangedKey(key);
   key.append(ClusteredSuffix(clustered_key));
   store_.Delete(key);
-  store_.NoteChanged(IndexPrefixOf(key));
+  store_.RecordChangedKey(IndexPrefixOf(key));
 }
 
 /// Updates the FULLTEXT and multi-valued indexes. `old_row` is empty for an insert, and `new_row`
 /// is empty for a delete.
-void VolumeTableWriter::ChangeSeveral(std::span<const types::Value> old_row,
+void VolumeTableWriter::UpdateMultiEntryIndexes(std::span<const types::Value> old_row,
                                       std::span<const types::Value> new_row) {
   const bool stays = !old_row.empty() && !new_row.empty() && old_key_ == key_;
   for (const catalog::IndexDef& index : table_->indexes) {
@@ -274,16 +274,16 @@ void VolumeTableWriter::ChangeSeveral(std::span<const types::Value> old_row,
     };
     for (const std::string& entry : gone) {
       if (is_in(added, entry)) continue;
-      if (index.unique()) store_.NoteChanged(entry);
+      if (index.unique()) store_.RecordChangedKey(entry);
       store_.Delete(entry + std::string(ClusteredSuffix(old_key_)));
     }
     for (const std::string& entry : added) {
       if (is_in(gone, entry)) continue;
       const std::string_view suffix = ClusteredSuffix(key_);
-      if (index.unique()) store_.NoteChanged(entry);
+      if (index.unique()) store_.RecordChangedKey(entry);
       store_.Put(entry + std::string(suffix), SecondaryValue(suffix.size()));
     }
-    store_.NoteChanged(IndexPrefix(table_->id, index.id));
+    store_.RecordChangedKey(IndexPrefix(table_->id, index.id));
   }
 }
 
@@ -322,7 +322,7 @@ void VolumeTableWriter::PutRow(std::span<const types::Value> row, std::string_vi
   value_.clear();
   EncodeRow(&value_, *table_, row, external);
   store_.Put(clustered_key, value_);
-  store_.NoteChanged(IndexPrefixOf(clustered_key));
+  store_.RecordChangedKey(IndexPrefixOf(clustered_key));
 }
 
 WriteResult VolumeTableWriter::Insert(std::span<const types::Value> row, Arena* arena) {
@@ -345,15 +345,15 @@ WriteResult VolumeTableWriter::InsertAs(std::span<const types::Value> row, uint6
     if (index.stored()) LockEntries(index, row);
   }
   if (foreign_keys_ != nullptr && foreign_key_checks_) foreign_keys_->CheckParents(row, {}, cause_);
-  if (document_ids_ != nullptr) document_ids_->Take(row, {});
+  if (document_ids_ != nullptr) document_ids_->CheckAndRecord(row, {});
 
   AlignSnapshotEntries(transaction_, table_, key_);
-  NoteInLog(key_);
+  RecordInChangeLog(key_);
   PutRow(row, key_, {}, {});
   for (size_t i = 1; i < table_->indexes.size(); ++i) {
     if (HasOneEntry(table_->indexes[i])) PutEntry(table_->indexes[i], row, key_);
   }
-  ChangeSeveral({}, row);
+  UpdateMultiEntryIndexes({}, row);
   if (!table_->temporary) transaction_.statements.AddRowDelta(table_->id, 1);
   transaction_.counters.RecordRowWritten(*table_, &StatementWork::rows_inserted,
                                          &TableUse::inserted);
@@ -381,7 +381,7 @@ WriteResult VolumeTableWriter::Update(std::span<const types::Value> old_row,
     if (!index.stored() || (!moved && SameParts(index, old_row, new_row))) continue;
     LockEntries(index, new_row);
   }
-  if (document_ids_ != nullptr) document_ids_->Take(new_row, old_row);
+  if (document_ids_ != nullptr) document_ids_->CheckAndRecord(new_row, old_row);
   if (foreign_keys_ != nullptr && foreign_key_checks_) {
     foreign_keys_->CheckParents(new_row, old_row, cause_);
     foreign_keys_->ActOnChildren({cause_, table_->id, old_key_, old_row, new_row}, arena);
@@ -389,9 +389,9 @@ WriteResult VolumeTableWriter::Update(std::span<const types::Value> old_row,
 
   AlignSnapshotEntries(transaction_, table_, old_key_);
   if (moved) AlignSnapshotEntries(transaction_, table_, key_);
-  if (change_log_ != nullptr && (moved || change_log_->MindsUpdate(*table_, old_row, new_row))) {
-    NoteInLog(old_key_);
-    if (moved) NoteInLog(key_);
+  if (change_log_ != nullptr && (moved || change_log_->ShouldLogUpdate(*table_, old_row, new_row))) {
+    RecordInChangeLog(old_key_);
+    if (moved) RecordInChangeLog(key_);
   }
   std::string_view old_stored;
   std::string old_copy;
@@ -401,7 +401,7 @@ WriteResult VolumeTableWriter::Update(std::span<const types::Value> old_row,
   }
   if (moved) {
     store_.Delete(old_key_);
-    store_.NoteChanged(IndexPrefixOf(old_key_));
+    store_.RecordChangedKey(IndexPrefixOf(old_key_));
   }
   PutRow(new_row, key_, old_stored, old_row);
   for (size_t i = 1; i < table_->indexes.size(); ++i) {
@@ -412,7 +412,7 @@ WriteResult VolumeTableWriter::Update(std::span<const types::Value> old_row,
     PutEntry(index, new_row, key_);
   }
   transaction_.counters.RecordRowWritten(*table_, &StatementWork::rows_updated, &TableUse::updated);
-  ChangeSeveral(old_row, new_row);
+  UpdateMultiEntryIndexes(old_row, new_row);
   return {};
 }
 
@@ -431,17 +431,17 @@ void VolumeTableWriter::Delete(std::span<const types::Value> row, types::Value r
   if (foreign_keys_ != nullptr && foreign_key_checks_)
     foreign_keys_->ActOnChildren({cause_, table_->id, old_key_, row, {}}, arena);
   AlignSnapshotEntries(transaction_, table_, old_key_);
-  NoteInLog(old_key_);
+  RecordInChangeLog(old_key_);
   if (may_be_external_) {
     std::string_view stored;
     if (StoredRow(old_key_, &stored)) ChangeExternal(std::string(stored), row, {});
   }
   store_.Delete(old_key_);
-  store_.NoteChanged(IndexPrefixOf(old_key_));
+  store_.RecordChangedKey(IndexPrefixOf(old_key_));
   for (size_t i = 1; i < table_->indexes.size(); ++i) {
     if (HasOneEntry(table_->indexes[i])) DeleteEntry(table_->indexes[i], row, old_key_);
   }
-  ChangeSeveral(row, {});
+  UpdateMultiEntryIndexes(row, {});
   if (!table_->temporary) transaction_.statements.AddRowDelta(table_->id, -1);
   transaction_.counters.RecordRowWritten(*table_, &StatementWork::rows_deleted, &TableUse::deleted);
 }

@@ -66,14 +66,14 @@ class VolumeTableWriter final : public TableWriter {
   void LockEntries(const catalog::IndexDef& index, std::span<const types::Value> row);
   /// Reports to the change log of online DDL, if one is open, that the row is about to be inserted,
   /// updated or deleted.
-  void NoteInLog(std::string_view clustered_key);
+  void RecordInChangeLog(std::string_view clustered_key);
   void PutRow(std::span<const types::Value> row, std::string_view clustered_key,
               std::string_view old_stored, std::span<const types::Value> old_row);
   void PutEntry(const catalog::IndexDef& index, std::span<const types::Value> row,
                 std::string_view clustered_key);
   void DeleteEntry(const catalog::IndexDef& index, std::span<const types::Value> row,
                    std::string_view clustered_key);
-  void ChangeSeveral(std::span<const types::Value> old_row, std::span<const types::Value> new_row);
+  void UpdateMultiEntryIndexes(std::span<const types::Value> old_row, std::span<const types::Value> new_row);
   /// Returns true if `index` has one entry per row, which PutEntry() writes.
   /// UpdateMultiEntryIndexes() maintains the other indexes.
   bool HasOneEntry(const catalog::IndexDef& index) const {

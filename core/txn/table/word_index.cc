@@ -49,7 +49,7 @@ std::vector<std::string> IndexedWords(const catalog::TableDef& table,
   return words;
 }
 
-WordIndex::WordIndex(const TransactionParts& transaction, catalog::TablePtr table,
+FulltextIndex::FulltextIndex(const TransactionParts& transaction, catalog::TablePtr table,
                      const catalog::IndexDef& index, bool newest)
     : transaction_(transaction),
       table_(std::move(table)),
@@ -62,14 +62,14 @@ WordIndex::WordIndex(const TransactionParts& transaction, catalog::TablePtr tabl
 }
 
 template <typename Visit>
-void WordIndex::Walk(std::string_view prefix, Visit visit) {
-  constexpr uint32_t kEntriesPerLook = 256;
+void FulltextIndex::Walk(std::string_view prefix, Visit visit) {
+  constexpr uint32_t kEntriesPerClockCheck = 256;
   ViewSlot& slot = newest_ ? store_.Latest() : store_.Snapshot();
   MergedCursor cursor(slot.Use(), nullptr, 0, prefix, PrefixEnd(prefix));
   cursor.SeekForward(prefix);
   uint64_t generation = slot.generation();
   for (uint32_t entries = 1; cursor.Valid() && visit(cursor.key(), cursor.value()); ++entries) {
-    if (entries % kEntriesPerLook != 0) {
+    if (entries % kEntriesPerClockCheck != 0) {
       cursor.Next();
       continue;
     }
@@ -83,7 +83,7 @@ void WordIndex::Walk(std::string_view prefix, Visit visit) {
   }
 }
 
-uint64_t WordIndex::CountRows() {
+uint64_t FulltextIndex::CountRows() {
   const uint64_t estimated = transaction_.context.manager().EstimatedRows(*table_);
   if (estimated > kRowsCounted) return estimated;
   uint64_t rows = 0;
@@ -92,7 +92,7 @@ uint64_t WordIndex::CountRows() {
   return rows;
 }
 
-uint64_t WordIndex::Find(std::string_view word, bool is_prefix, std::vector<std::string>* rows) {
+uint64_t FulltextIndex::Find(std::string_view word, bool is_prefix, std::vector<std::string>* rows) {
   std::string prefix = IndexPrefix(table_->id, index_.id);
   AppendWord(&prefix, word, !is_prefix);
   uint64_t count = 0;

@@ -35,11 +35,11 @@ std::vector<std::string> IndexedWords(const catalog::TableDef& table,
                                       const catalog::IndexDef& index,
                                       std::span<const types::Value> row);
 
-class WordIndex {
+class FulltextIndex {
  public:
   /// `index` must be a FULLTEXT index of `table` that has entries. Pass `newest` if the rows found
   /// will be locked; the search then uses the latest rows instead of the transaction's snapshot.
-  WordIndex(const TransactionParts& transaction, catalog::TablePtr table,
+  FulltextIndex(const TransactionParts& transaction, catalog::TablePtr table,
             const catalog::IndexDef& index, bool newest);
 
   /// Returns the number of rows in the table. For a large table this is an estimate, which is

@@ -6,14 +6,14 @@
 namespace sixfold::txn {
 namespace {
 
-class WordIndexTest : public TxnTest {
+class FulltextIndexTest : public TxnTest {
  protected:
-  static catalog::IndexDef WordKey() { return Index("words", catalog::IndexKind::kFulltext, {2}); }
-  catalog::TablePtr CreateTexts() {
+  static catalog::IndexDef FulltextKey() { return Index("words", catalog::IndexKind::kFulltext, {2}); }
+  catalog::TablePtr CreateFulltextTable() {
     catalog::TableDef def = *CreateTable("source");
     def.id = TableId();
     def.name = "texts";
-    def.indexes = {Index("PRIMARY", catalog::IndexKind::kPrimary, {0}), WordKey()};
+    def.indexes = {Index("PRIMARY", catalog::IndexKind::kPrimary, {0}), FulltextKey()};
     return Create(std::move(def));
   }
   void Commit(std::unique_ptr<Transaction> t) { ASSERT_EQ(CommitNow(*t), CommitResult::kOk); }
@@ -23,7 +23,7 @@ class WordIndexTest : public TxnTest {
                             bool is_prefix = false, bool newest = false) {
     const catalog::IndexDef& key = *table->FindIndex("words");
     std::vector<std::string> rows;
-    const auto index = t.NewWordIndex(table, key, newest);
+    const auto index = t.NewFulltextIndex(table, key, newest);
     const uint64_t count = index->Find(WordRulesOf(*table, key).KeyOf(word), is_prefix, &rows);
     EXPECT_EQ(count, rows.size());
     std::sort(rows.begin(), rows.end());
@@ -35,8 +35,8 @@ class WordIndexTest : public TxnTest {
 
 using Ids = std::vector<int64_t>;
 
-TEST_F(WordIndexTest, EntriesComeAndGoWithTheirRows) {
-  const auto table = CreateTexts();
+TEST_F(FulltextIndexTest, EntriesAreInsertedAndDeletedWithTheirRows) {
+  const auto table = CreateFulltextTable();
   auto t = Begin();
   Insert(*t, table, Row(1, 0, "Brown trout, brown bear"));
   Insert(*t, table, Row(2, 0, "rainbow trout of the river"));
@@ -48,7 +48,7 @@ TEST_F(WordIndexTest, EntriesComeAndGoWithTheirRows) {
   EXPECT_EQ(With(*t, table, "the"), Ids{});
   EXPECT_EQ(With(*t, table, "trou"), Ids{});
   EXPECT_EQ(With(*t, table, "r", /*is_prefix=*/true), (Ids{2, 2}));  // rainbow, river
-  EXPECT_EQ(t->NewWordIndex(table, table->indexes[1], false)->CountRows(), 3u);
+  EXPECT_EQ(t->NewFulltextIndex(table, table->indexes[1], false)->CountRows(), 3u);
 
   Update(*t, table, 1, Row(1, 5, "brown bear"));
   Update(*t, table, 2, Row(7, 0, "rainbow trout"));
@@ -63,8 +63,8 @@ TEST_F(WordIndexTest, EntriesComeAndGoWithTheirRows) {
   EXPECT_EQ(With(*t, table, "b", /*is_prefix=*/true), Ids{});
 }
 
-TEST_F(WordIndexTest, OnlyWhatIsCommittedIsFound) {
-  const auto table = CreateTexts();
+TEST_F(FulltextIndexTest, FindsOnlyCommittedRows) {
+  const auto table = CreateFulltextTable();
   auto t = Begin();
   Insert(*t, table, Row(1, 0, "trout"));
   t->EndStatement();
@@ -75,8 +75,8 @@ TEST_F(WordIndexTest, OnlyWhatIsCommittedIsFound) {
   EXPECT_EQ(With(*t, table, "trout"), Ids{});
 }
 
-TEST_F(WordIndexTest, RowsToBeLockedAreTheNewest) {
-  const auto table = CreateTexts();
+TEST_F(FulltextIndexTest, RowsToBeLockedAreTheNewest) {
+  const auto table = CreateFulltextTable();
   auto old = Begin();
   EXPECT_EQ(With(*old, table, "trout"), Ids{});
   auto t = Begin();
@@ -85,15 +85,15 @@ TEST_F(WordIndexTest, RowsToBeLockedAreTheNewest) {
   EXPECT_EQ(With(*old, table, "trout"), Ids{});
   const catalog::IndexDef& key = table->indexes[1];
   const std::string trout = WordRulesOf(*table, key).KeyOf("trout");
-  EXPECT_EQ(old->NewWordIndex(table, key, /*newest=*/true)->Find(trout, false, nullptr), 1u);
+  EXPECT_EQ(old->NewFulltextIndex(table, key, /*newest=*/true)->Find(trout, false, nullptr), 1u);
 }
 
-TEST_F(WordIndexTest, IsBuiltFromRows) {
+TEST_F(FulltextIndexTest, IsBuiltFromRows) {
   const auto table = CreateTable("t");
   InsertRows(table, {3, 1, 2});
   auto ddl = Begin();
   catalog::TableDef changed = *table;
-  changed.indexes.push_back(WordKey());
+  changed.indexes.push_back(FulltextKey());
   const auto indexed = ddl->catalog_writer().ReplaceTable(*table, changed);
   const uint32_t ordinal = 2;
   ddl->catalog_writer().BuildIndexes(indexed, std::span(&ordinal, 1), {});
@@ -102,8 +102,8 @@ TEST_F(WordIndexTest, IsBuiltFromRows) {
   EXPECT_EQ(With(*t, indexed, "row"), (Ids{1, 2, 3}));
 }
 
-TEST_F(WordIndexTest, HoldsTheWordsOfItsRules) {
-  const auto table = CreateTexts();
+TEST_F(FulltextIndexTest, HoldsTheWordsOfItsRules) {
+  const auto table = CreateFulltextTable();
   catalog::IndexDef key = table->indexes[1];
   const auto count = [&](std::string_view text) {
     return IndexedWords(*table, key, Row(1, 0, text)).size();

@@ -15,7 +15,7 @@ constexpr char kPreparedVersion = 1;
 constexpr uint8_t kRange = 1;
 constexpr uint8_t kClosed = 2;
 
-[[noreturn]] void ThrowDamaged() {
+[[noreturn]] void ThrowCorruptRecord() {
   throw SqlError(ErrorCode::kUnknownError, "HY000",
                  "cannot decode the record of a prepared XA transaction; it is corrupt or was "
                  "written by a newer version of Sixfold");
@@ -44,12 +44,12 @@ void AppendLocks(const std::vector<HeldLock>& held, std::string* out) {
 }
 
 Xid ReadXid(ByteReader* in) {
-  if (in->Fixed<char>() != kPreparedVersion) ThrowDamaged();
+  if (in->Fixed<char>() != kPreparedVersion) ThrowCorruptRecord();
   Xid xid;
   xid.format_id = in->Varint();
   xid.gtrid = in->LengthPrefixed();
   xid.bqual = in->LengthPrefixed();
-  if (!in->ok()) ThrowDamaged();
+  if (!in->ok()) ThrowCorruptRecord();
   return xid;
 }
 
@@ -57,7 +57,7 @@ void RestoreChange(ByteReader* in, WriteSet* changes) {
   const auto kind = static_cast<storage::MutationKind>(in->Fixed<uint8_t>());
   const std::string_view key = in->LengthPrefixed();
   const std::string_view value = in->LengthPrefixed();
-  if (!in->ok()) ThrowDamaged();
+  if (!in->ok()) ThrowCorruptRecord();
   switch (kind) {
     case storage::MutationKind::kPut:
       return changes->Put(key, value, 0);
@@ -66,21 +66,21 @@ void RestoreChange(ByteReader* in, WriteSet* changes) {
     case storage::MutationKind::kMax:
       return changes->Max(key, value, 0);
   }
-  ThrowDamaged();
+  ThrowCorruptRecord();
 }
 
 HeldLock ReadLock(ByteReader* in) {
   HeldLock lock;
   const auto flags = in->Fixed<uint8_t>();
   const auto mode = in->Fixed<uint8_t>();
-  if (mode > static_cast<uint8_t>(LockMode::kExclusive)) ThrowDamaged();
+  if (mode > static_cast<uint8_t>(LockMode::kExclusive)) ThrowCorruptRecord();
   lock.range = (flags & kRange) != 0;
   lock.closed = (flags & kClosed) != 0;
   lock.mode = static_cast<LockMode>(mode);
   lock.index = in->LengthPrefixed();
   lock.low = in->LengthPrefixed();
   lock.high = in->LengthPrefixed();
-  if (!in->ok()) ThrowDamaged();
+  if (!in->ok()) ThrowCorruptRecord();
   return lock;
 }
 
@@ -119,7 +119,7 @@ void RestorePrepared(std::string_view text, const TransactionParts& transaction)
   }
   LockTable& locks = transaction.context.manager().locks();
   for (uint64_t left = in.Varint(); left > 0; --left) locks.Restore(core.owner, ReadLock(&in));
-  if (!in.ok() || !in.rest().empty()) ThrowDamaged();
+  if (!in.ok() || !in.rest().empty()) ThrowCorruptRecord();
   core.everything_changed = true;  // The record does not list the changed Freshness slots.
 }
 

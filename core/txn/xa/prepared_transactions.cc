@@ -91,15 +91,15 @@ CommitResult PreparedTransactions::Prepare(std::unique_ptr<Transaction> transact
     return CommitResult::kRefused;
   }
   branch.in_doubt = decided.outcome == storage::CommitOutcome::kUnknown;
-  if (!branch.in_doubt) manager_.NoteCommit(decided.lsn);
+  if (!branch.in_doubt) manager_.RecordCommit(decided.lsn);
   const bool in_doubt = branch.in_doubt;
-  Keep(xid, std::move(branch));
+  StoreBranch(xid, std::move(branch));
   return in_doubt ? CommitResult::kUnknown : CommitResult::kOk;
 }
 
 /// Stores the branch under `xid`, unless Load() for a new writer has replaced or removed its entry
 /// in the meantime.
-void PreparedTransactions::Keep(const Xid& xid, Branch branch) {
+void PreparedTransactions::StoreBranch(const Xid& xid, Branch branch) {
   MutexLock lock(mutex_);
   const auto found = branches_.find(xid);
   if (found == branches_.end() || found->second.transaction != nullptr) return Forget(&branch);
@@ -127,7 +127,7 @@ std::optional<CommitResult> PreparedTransactions::Decide(const Xid& xid, bool co
     branch = std::exchange(found->second, {});  // The XID stays reserved.
   }
   // The branch keeps its locks until it is decided, even if an exception is thrown.
-  absl::Cleanup keep_prepared = [&] { Keep(xid, std::move(branch)); };
+  absl::Cleanup keep_prepared = [&] { StoreBranch(xid, std::move(branch)); };
   CHECK(!branch.keys.empty(), "a prepared branch has rows for its decision to delete");
   CHECK(branch.transaction->parts().context.closed());
   if (branch.in_doubt && !IsOnVolume(branch)) return std::nullopt;

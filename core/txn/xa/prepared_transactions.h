@@ -82,7 +82,7 @@ class PreparedTransactions {
   };
 
   bool IsOnVolume(const Branch& branch);
-  void Keep(const Xid& xid, Branch branch);
+  void StoreBranch(const Xid& xid, Branch branch);
   void Forget(Branch* branch);
 
   TransactionManager& manager_;

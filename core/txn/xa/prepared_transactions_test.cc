@@ -66,7 +66,7 @@ TEST_F(PreparedTest, AnotherWriterTakesItOver) {
   EXPECT_EQ(next.locks().held_locks(), 0u);
 }
 
-TEST_F(PreparedTest, KeepsWhatSpansSeveralPieces) {
+TEST_F(PreparedTest, RecoversABranchStoredInSeveralPieces) {
   ASSERT_TRUE(manager_.prepared().Begin(xid_));
   auto t = Begin();
   for (int64_t id = 0; id < 3000; ++id) ASSERT_TRUE(Insert(*t, table_, Row(id, id, "row")).ok);

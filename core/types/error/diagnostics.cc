@@ -6,9 +6,9 @@
 
 namespace sixfold::types {
 
-bool Diagnostics::HasFlaw(Severity least) const {
-  return std::ranges::any_of(conditions_, [least](const Condition& condition) {
-    return condition.severity >= least &&
+bool Diagnostics::HasValueCondition(Severity min_severity) const {
+  return std::ranges::any_of(conditions_, [min_severity](const Condition& condition) {
+    return condition.severity >= min_severity &&
            condition.code != ErrorCode::kWarnDeprecatedDatetimeDelimiter &&
            condition.code != ErrorCode::kWarnDeprecatedSuperfluousDelimiter;
   });

@@ -89,7 +89,7 @@ class Diagnostics {
   /// Returns true if a stored condition has at least the given severity, ignoring warnings about
   /// deprecated delimiters. After a conversion, this means that the value was not accepted
   /// unchanged.
-  bool HasFlaw(Severity least) const;
+  bool HasValueCondition(Severity min_severity) const;
 
   /// Returns the 1-based number of the row being changed, for messages such as "... for column 'a'
   /// at row 3".

@@ -152,7 +152,7 @@ Point CentroidOf(const Shapes& shapes) {
   return {center.x(), center.y()};
 }
 
-Shapes Simplified(const Shapes& shapes, double distance) {
+Shapes SimplifyShapes(const Shapes& shapes, double distance) {
   Shapes result;
   result.points = shapes.points;
   PlaneLines lines;

@@ -50,10 +50,10 @@ uint32_t SquareAt(uint32_t grid, int level) { return level >= kCoordinateBits ? 
 struct Window {
   uint32_t min_x, min_y, max_x, max_y;  // Inclusive bounds, in squares.
 
-  bool Misses(uint64_t x, uint64_t y, uint64_t size) const {
+  bool IsDisjoint(uint64_t x, uint64_t y, uint64_t size) const {
     return x > max_x || y > max_y || x + size - 1 < min_x || y + size - 1 < min_y;
   }
-  bool Holds(uint64_t x, uint64_t y, uint64_t size) const {
+  bool Contains(uint64_t x, uint64_t y, uint64_t size) const {
     return x >= min_x && y >= min_y && x + size - 1 <= max_x && y + size - 1 <= max_y;
   }
 };
@@ -72,8 +72,8 @@ class Cover {
     while (blocks.size() < kBlocksMax) {
       const auto largest =
           std::max_element(blocks.begin(), blocks.end(),
-                           [this](const Block& a, const Block& b) { return Waste(a) < Waste(b); });
-      if (Waste(*largest) == 0) break;
+                           [this](const Block& a, const Block& b) { return SplitPriority(a) < SplitPriority(b); });
+      if (SplitPriority(*largest) == 0) break;
       const Block block = *largest;
       blocks.erase(largest);
       Quarter(block, &blocks);
@@ -106,15 +106,15 @@ class Cover {
     int bits;  // The block is 2^bits squares wide.
   };
 
-  uint64_t Waste(const Block& block) const {
-    return window_.Holds(block.x, block.y, uint64_t{1} << block.bits) ? 0 : block.bits;
+  uint64_t SplitPriority(const Block& block) const {
+    return window_.Contains(block.x, block.y, uint64_t{1} << block.bits) ? 0 : block.bits;
   }
   void Quarter(const Block& block, std::vector<Block>* out) const {
     const int bits = block.bits - 1;
     const uint64_t size = uint64_t{1} << bits;
     for (const uint64_t dy : {uint64_t{0}, size}) {
       for (const uint64_t dx : {uint64_t{0}, size}) {
-        if (!window_.Misses(block.x + dx, block.y + dy, size))
+        if (!window_.IsDisjoint(block.x + dx, block.y + dy, size))
           out->push_back({block.x + dx, block.y + dy, bits});
       }
     }
@@ -127,7 +127,7 @@ class Cover {
 /// available where index keys are built, so for those any box within the range of longitudes and
 /// latitudes counts as geographic. This is safe because the geographic bounding box contains the
 /// planar one.
-bool MayBeOnGlobe(const Box& flat, uint32_t srid) {
+bool MayBeGeographic(const Box& flat, uint32_t srid) {
   if (srid == 0) return false;
   if (const ReferenceSystem* system = FindBuiltinSystem(srid)) return system->is_geographic();
   return !flat.empty && flat.min_x >= -180 && flat.max_x <= 180 && flat.min_y >= -90 &&
@@ -151,7 +151,7 @@ Cell CellOf(const Box& box) {
           Interleave({SquareAt(low.x, level), SquareAt(low.y, level)})};
 }
 
-std::vector<CellRange> CellsMeeting(const Box& box) {
+std::vector<CellRange> CellsIntersecting(const Box& box) {
   std::vector<CellRange> ranges;
   if (box.empty) return ranges;
   for (int level = 0;; level = NextLevel(level)) {
@@ -169,8 +169,8 @@ std::vector<CellRange> CellsMeeting(const Box& box) {
 
 Box IndexBoxOf(const Geometry& geometry, uint32_t srid) {
   const Box flat = BoxOf(geometry);
-  if (!MayBeOnGlobe(flat, srid)) return flat;
-  Box box = GlobeBoxOf(geometry);
+  if (!MayBeGeographic(flat, srid)) return flat;
+  Box box = GeographicBoxOf(geometry);
   if (box.empty || (box.min_x == box.max_x && box.min_y == box.max_y)) return box;
   // Add a margin, because an edge on the ellipsoid deviates slightly from the edge on the sphere.
   const double slack = 1e-9 + (box.max_x - box.min_x + box.max_y - box.min_y) * 0.005;

@@ -49,7 +49,7 @@ Cell CellOf(const Box& box);
 /// Returns sorted, disjoint ranges of cells that contain every geometry whose bounding box
 /// intersects `box`. The ranges may contain other geometries too. Returns no ranges for an empty
 /// box.
-std::vector<CellRange> CellsMeeting(const Box& box);
+std::vector<CellRange> CellsIntersecting(const Box& box);
 
 /// Returns the bounding box that determines the cell of `geometry`. For geographic coordinates, the
 /// box includes the curvature of the edges and a margin for rounding errors.

@@ -15,7 +15,7 @@ Box BoxAround(Point a, Point b) {
   return box;
 }
 
-bool Finds(const std::vector<CellRange>& ranges, const Cell& cell) {
+bool RangesContain(const std::vector<CellRange>& ranges, const Cell& cell) {
   for (const CellRange& range : ranges) {
     if (range.first <= cell && cell <= range.last) return true;
   }
@@ -28,9 +28,9 @@ double RandomCoordinate(std::mt19937_64& random) {
   return share * std::pow(10, std::uniform_int_distribution<int>(-3, 9)(random));
 }
 
-TEST(CellsTest, BoxesThatMeetAreFound) {
+TEST(CellsTest, FindsIntersectingBoxes) {
   std::mt19937_64 random(7);
-  int meeting = 0;
+  int intersecting = 0;
   for (int i = 0; i < 40'000; ++i) {
     const Point corner{RandomCoordinate(random), RandomCoordinate(random)};
     const double size = std::abs(RandomCoordinate(random));
@@ -38,17 +38,17 @@ TEST(CellsTest, BoxesThatMeetAreFound) {
     const Box b = BoxAround({RandomCoordinate(random), RandomCoordinate(random)},
                             {RandomCoordinate(random), RandomCoordinate(random)});
     if (!a.Intersects(b)) continue;
-    ++meeting;
-    ASSERT_TRUE(Finds(CellsMeeting(b), CellOf(a))) << i;
+    ++intersecting;
+    ASSERT_TRUE(RangesContain(CellsIntersecting(b), CellOf(a))) << i;
   }
-  EXPECT_GT(meeting, 2'000);
+  EXPECT_GT(intersecting, 2'000);
 }
 
-TEST(CellsTest, RangesAreInOrderAndFew) {
+TEST(CellsTest, RangesAreSortedAndBounded) {
   std::mt19937_64 random(8);
   for (int i = 0; i < 1'000; ++i) {
     const std::vector<CellRange> ranges =
-        CellsMeeting(BoxAround({RandomCoordinate(random), RandomCoordinate(random)},
+        CellsIntersecting(BoxAround({RandomCoordinate(random), RandomCoordinate(random)},
                                {RandomCoordinate(random), RandomCoordinate(random)}));
     EXPECT_LE(ranges.size(), 12u * 15u);
     for (size_t k = 0; k < ranges.size(); ++k) {
@@ -60,25 +60,25 @@ TEST(CellsTest, RangesAreInOrderAndFew) {
   }
 }
 
-TEST(CellsTest, SmallSearchesLeaveMostOut) {
-  const std::vector<CellRange> ranges = CellsMeeting(BoxAround({48.1, 11.5}, {48.2, 11.6}));
+TEST(CellsTest, SmallSearchExcludesMostCells) {
+  const std::vector<CellRange> ranges = CellsIntersecting(BoxAround({48.1, 11.5}, {48.2, 11.6}));
   int found = 0;
   for (int x = 0; x < 100; ++x) {
     for (int y = 0; y < 100; ++y) {
       const Point point{x + 0.15, y + 0.55};
-      found += Finds(ranges, CellOf(BoxAround(point, point))) ? 1 : 0;
+      found += RangesContain(ranges, CellOf(BoxAround(point, point))) ? 1 : 0;
     }
   }
   EXPECT_GE(found, 1);
   EXPECT_LE(found, 20);
 }
 
-TEST(CellsTest, EdgesOfTheNumbersHaveTheirPlace) {
+TEST(CellsTest, HandlesExtremeCoordinates) {
   const double huge = std::numeric_limits<double>::max();
   const Box everything = BoxAround({-huge, -huge}, {huge, huge});
-  EXPECT_TRUE(Finds(CellsMeeting(BoxAround({0, 0}, {0, 0})), CellOf(everything)));
-  EXPECT_TRUE(Finds(CellsMeeting(everything), CellOf(BoxAround({-0.0, 0.0}, {huge, huge}))));
-  EXPECT_TRUE(CellsMeeting(Box()).empty());
+  EXPECT_TRUE(RangesContain(CellsIntersecting(BoxAround({0, 0}, {0, 0})), CellOf(everything)));
+  EXPECT_TRUE(RangesContain(CellsIntersecting(everything), CellOf(BoxAround({-0.0, 0.0}, {huge, huge}))));
+  EXPECT_TRUE(CellsIntersecting(Box()).empty());
 }
 
 }  // namespace

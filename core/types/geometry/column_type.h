@@ -31,7 +31,7 @@ inline void SetSrid(uint32_t srid, types::DataType* type) {
 }
 
 /// Returns true if a column of kind `column` accepts a geometry of kind `value`.
-inline bool Takes(GeometryKind column, GeometryKind value) {
+inline bool AcceptsKind(GeometryKind column, GeometryKind value) {
   return column == GeometryKind::kGeometry || column == value;
 }
 

@@ -13,7 +13,7 @@ namespace {
 constexpr double kDegree = std::numbers::pi / 180;
 
 /// Returns the difference between two longitudes, normalized to the range -180 to 180 degrees.
-double LongitudeStep(double from, double to) {
+double LongitudeDifference(double from, double to) {
   double step = to - from;
   if (step > 180) step -= 360;
   if (step < -180) step += 360;
@@ -21,7 +21,7 @@ double LongitudeStep(double from, double to) {
 }
 
 template <typename Map>
-Shapes Mapped(const Shapes& shapes, Map map) {
+Shapes MapPoints(const Shapes& shapes, Map map) {
   Shapes result;
   result.from_collection = shapes.from_collection;
   const auto line_of = [&map](const Line& line) {
@@ -51,7 +51,7 @@ void Orient(Shapes* shapes) {
 
 /// Returns the distance in metres from `point` to the nearest point of the edge from `a` to `b`.
 double EdgeDistance(const Ellipsoid& ellipsoid, Point point, Point a, Point b) {
-  const double step = LongitudeStep(a.x, b.x);
+  const double step = LongitudeDifference(a.x, b.x);
   // Approximate the geodesic by projecting points of the chord onto the surface. This is accurate
   // enough for the edge lengths found in practice.
   const auto at = [&](double t) {
@@ -65,12 +65,12 @@ double EdgeDistance(const Ellipsoid& ellipsoid, Point point, Point a, Point b) {
   constexpr int kSteps = 60;
   for (int i = 0; i < kSteps; ++i) {
     const double third = (high - low) / 3;
-    const double left = GlobeDistance(ellipsoid, point, at(low + third));
-    const double right = GlobeDistance(ellipsoid, point, at(high - third));
+    const double left = GeodesicDistance(ellipsoid, point, at(low + third));
+    const double right = GeodesicDistance(ellipsoid, point, at(high - third));
     (left < right ? high : low) = left < right ? high - third : low + third;
   }
-  return std::min({GlobeDistance(ellipsoid, point, at((low + high) / 2)),
-                   GlobeDistance(ellipsoid, point, a), GlobeDistance(ellipsoid, point, b)});
+  return std::min({GeodesicDistance(ellipsoid, point, at((low + high) / 2)),
+                   GeodesicDistance(ellipsoid, point, a), GeodesicDistance(ellipsoid, point, b)});
 }
 
 std::vector<Line> LinesOf(const Shapes& shapes) {
@@ -82,7 +82,7 @@ std::vector<Line> LinesOf(const Shapes& shapes) {
 }
 
 double DistanceToLine(const Ellipsoid& ellipsoid, Point point, const Line& line) {
-  if (line.size() == 1) return GlobeDistance(ellipsoid, point, line[0]);
+  if (line.size() == 1) return GeodesicDistance(ellipsoid, point, line[0]);
   double nearest = std::numeric_limits<double>::infinity();
   for (size_t i = 0; i + 1 < line.size(); ++i)
     nearest = std::min(nearest, EdgeDistance(ellipsoid, point, line[i], line[i + 1]));
@@ -91,8 +91,8 @@ double DistanceToLine(const Ellipsoid& ellipsoid, Point point, const Line& line)
 
 /// The authalic sphere, which has the same surface area as the ellipsoid. LatitudeOf() returns the
 /// latitude on the sphere below which lies the same fraction of the surface.
-struct EqualSphere {
-  explicit EqualSphere(const Ellipsoid& ellipsoid)
+struct AuthalicSphere {
+  explicit AuthalicSphere(const Ellipsoid& ellipsoid)
       : eccentricity(std::sqrt(ellipsoid.flattening() * (2 - ellipsoid.flattening()))),
         pole(Share(1)),
         radius_squared(ellipsoid.semi_major * ellipsoid.semi_major * pole / 2) {}
@@ -111,10 +111,10 @@ struct EqualSphere {
   double radius_squared;
 };
 
-double RingArea(const EqualSphere& sphere, const Line& ring) {
+double RingArea(const AuthalicSphere& sphere, const Line& ring) {
   double sum = 0;
   for (size_t i = 0; i + 1 < ring.size(); ++i) {
-    const double step = LongitudeStep(ring[i].x, ring[i + 1].x) * kDegree;
+    const double step = LongitudeDifference(ring[i].x, ring[i + 1].x) * kDegree;
     const double a = std::tan(sphere.LatitudeOf(ring[i].y * kDegree) / 2);
     const double b = std::tan(sphere.LatitudeOf(ring[i + 1].y * kDegree) / 2);
     sum += 2 * std::atan2(std::tan(step / 2) * (a + b), 1 + a * b);
@@ -124,8 +124,8 @@ double RingArea(const EqualSphere& sphere, const Line& ring) {
 
 /// Extends `box` to the northernmost and southernmost latitudes of an edge, if the edge reaches
 /// them between its end points.
-void AddBulge(Point a, Point b, Box* box) {
-  const double step = LongitudeStep(a.x, b.x) * kDegree;
+void AddExtremeLatitudes(Point a, Point b, Box* box) {
+  const double step = LongitudeDifference(a.x, b.x) * kDegree;
   if (step == 0) return;
   const double tan_a = std::tan(a.y * kDegree), tan_b = std::tan(b.y * kDegree);
   // tan(latitude) = A cos(longitude) + B sin(longitude) along a great circle.
@@ -138,7 +138,7 @@ void AddBulge(Point a, Point b, Box* box) {
   }
 }
 
-void AddGlobeBox(const Geometry& geometry, Box* box) {
+void AddGeographicBox(const Geometry& geometry, Box* box) {
   RequireStack();
   const std::vector<Point>& points = geometry.points;
   for (const Point& point : points) box->Add(point);
@@ -154,14 +154,14 @@ void AddGlobeBox(const Geometry& geometry, Box* box) {
         box->Add({0, -90});
       }
     }
-    AddBulge(points[i], points[i + 1], box);
+    AddExtremeLatitudes(points[i], points[i + 1], box);
   }
-  for (const Geometry& part : geometry.parts) AddGlobeBox(part, box);
+  for (const Geometry& part : geometry.parts) AddGeographicBox(part, box);
 }
 
 }  // namespace
 
-double GlobeDistance(const Ellipsoid& ellipsoid, Point a, Point b) {
+double GeodesicDistance(const Ellipsoid& ellipsoid, Point a, Point b) {
   if (a == b) return 0;
   const double sin_a = std::sin(a.y * kDegree), cos_a = std::cos(a.y * kDegree);
   const double sin_b = std::sin(b.y * kDegree), cos_b = std::cos(b.y * kDegree);
@@ -183,7 +183,7 @@ double SphereDistance(double radius, Point a, Point b) {
   return 2 * radius * std::asin(std::min(1.0, std::sqrt(haversine)));
 }
 
-double GlobeDistance(const Ellipsoid& ellipsoid, const Shapes& a, const Shapes& b) {
+double GeodesicDistance(const Ellipsoid& ellipsoid, const Shapes& a, const Shapes& b) {
   const std::vector<Line> a_lines = LinesOf(a), b_lines = LinesOf(b);
   double nearest = std::numeric_limits<double>::infinity();
   for (const Line& x : a_lines) {
@@ -195,15 +195,15 @@ double GlobeDistance(const Ellipsoid& ellipsoid, const Shapes& a, const Shapes& 
   return nearest;
 }
 
-double GlobeAreaOf(const Ellipsoid& ellipsoid, const Polygon& polygon) {
-  const EqualSphere sphere(ellipsoid);
+double GeodesicAreaOf(const Ellipsoid& ellipsoid, const Polygon& polygon) {
+  const AuthalicSphere sphere(ellipsoid);
   double area = 0;
   for (const Line& ring : polygon)
     area += &ring == &polygon.front() ? RingArea(sphere, ring) : -RingArea(sphere, ring);
   return area;
 }
 
-Point GlobeMove(const Ellipsoid& ellipsoid, Point from, double azimuth, double metres) {
+Point GeodesicDestination(const Ellipsoid& ellipsoid, Point from, double azimuth, double metres) {
   // Compute the point on a sphere, then scale the angle until the distance on the ellipsoid
   // matches.
   double angle = metres / ellipsoid.semi_major;
@@ -216,7 +216,7 @@ Point GlobeMove(const Ellipsoid& ellipsoid, Point from, double azimuth, double m
     const double step = std::atan2(std::sin(azimuth) * std::sin(angle) * std::cos(latitude),
                                    std::cos(angle) - std::sin(latitude) * sine);
     to = {from.x + step / kDegree, std::asin(std::clamp(sine, -1.0, 1.0)) / kDegree};
-    const double reached = GlobeDistance(ellipsoid, from, to);
+    const double reached = GeodesicDistance(ellipsoid, from, to);
     if (reached == 0) break;
     angle *= metres / reached;
   }
@@ -225,9 +225,9 @@ Point GlobeMove(const Ellipsoid& ellipsoid, Point from, double azimuth, double m
   return to;
 }
 
-Box GlobeBoxOf(const Geometry& geometry) {
+Box GeographicBoxOf(const Geometry& geometry) {
   Box box;
-  AddGlobeBox(geometry, &box);
+  AddGeographicBox(geometry, &box);
   return box;
 }
 
@@ -253,9 +253,9 @@ std::optional<TangentPlane> TangentPlane::Around(const Ellipsoid& ellipsoid, con
   const double length = std::sqrt(Dot(center, center));
   if (length == 0) return std::nullopt;
   center = {center.x / length, center.y / length, center.z / length};
-  constexpr double kLowest = 0.05;  // The cosine of the largest allowed angle from the centre.
+  constexpr double kMinCosine = 0.05;  // The cosine of the largest allowed angle from the centre.
   for (const Vector& v : directions) {
-    if (Dot(v, center) < kLowest * std::sqrt(Dot(v, v))) return std::nullopt;
+    if (Dot(v, center) < kMinCosine * std::sqrt(Dot(v, v))) return std::nullopt;
   }
   const double level = std::hypot(center.x, center.y);
   plane.east_ = level > 0 ? Vector{-center.y / level, center.x / level, 0} : Vector{1, 0, 0};
@@ -284,13 +284,13 @@ Point TangentPlane::UnprojectPoint(Point point) const {
 }
 
 Shapes TangentPlane::Project(const Shapes& shapes) {
-  Shapes result = Mapped(shapes, [this](Point point) { return ProjectPoint(point); });
+  Shapes result = MapPoints(shapes, [this](Point point) { return ProjectPoint(point); });
   Orient(&result);
   return result;
 }
 
 Shapes TangentPlane::Unproject(const Shapes& shapes) const {
-  return Mapped(shapes, [this](Point point) { return UnprojectPoint(point); });
+  return MapPoints(shapes, [this](Point point) { return UnprojectPoint(point); });
 }
 
 }  // namespace sixfold::geometry

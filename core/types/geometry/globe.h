@@ -17,22 +17,22 @@
 namespace sixfold::geometry {
 
 /// Returns the distance between two points on the ellipsoid, in metres.
-double GlobeDistance(const Ellipsoid& ellipsoid, Point a, Point b);
+double GeodesicDistance(const Ellipsoid& ellipsoid, Point a, Point b);
 /// Returns the distance between two points on a sphere, in the unit of `radius`. Uses the haversine
 /// formula.
 double SphereDistance(double radius, Point a, Point b);
 /// Returns the distance in metres between the nearest points of `a` and `b`, which must not
 /// intersect.
-double GlobeDistance(const Ellipsoid& ellipsoid, const Shapes& a, const Shapes& b);
+double GeodesicDistance(const Ellipsoid& ellipsoid, const Shapes& a, const Shapes& b);
 /// Returns the area of `polygon` without its holes, in square metres.
-double GlobeAreaOf(const Ellipsoid& ellipsoid, const Polygon& polygon);
+double GeodesicAreaOf(const Ellipsoid& ellipsoid, const Polygon& polygon);
 /// Returns the point reached by travelling `metres` from `from`. `azimuth` is the initial
 /// direction, in radians clockwise from north.
-Point GlobeMove(const Ellipsoid& ellipsoid, Point from, double azimuth, double metres);
+Point GeodesicDestination(const Ellipsoid& ellipsoid, Point from, double azimuth, double metres);
 
 /// Returns the longitude and latitude bounds of `geometry`, including the parts of edges that curve
 /// beyond their end points.
-Box GlobeBoxOf(const Geometry& geometry);
+Box GeographicBoxOf(const Geometry& geometry);
 
 /// A gnomonic projection onto the plane that is tangent to the ellipsoid at the centre of a set of
 /// shapes.

@@ -9,7 +9,7 @@
 namespace sixfold::geometry {
 namespace {
 
-constexpr double kFar = std::numeric_limits<double>::infinity();
+constexpr double kInfinity = std::numeric_limits<double>::infinity();
 
 double DistanceToSegment(Point point, Point a, Point b) {
   const double dx = b.x - a.x, dy = b.y - a.y;
@@ -30,7 +30,7 @@ std::vector<Line> AllLines(const Shapes& shapes) {
 }
 
 double DistanceFromPoints(const Line& points, const Line& line) {
-  double nearest = kFar;
+  double nearest = kInfinity;
   for (const Point& point : points) {
     for (size_t i = 0; i + 1 < line.size(); ++i)
       nearest = std::min(nearest, DistanceToSegment(point, line[i], line[i + 1]));
@@ -53,7 +53,7 @@ double PlaneDistance(Point a, Point b) {
 double PlaneDistance(const Shapes& a, const Shapes& b) {
   if (Intersect(a, b)) return 0;
   const std::vector<Line> a_lines = AllLines(a), b_lines = AllLines(b);
-  double nearest = kFar;
+  double nearest = kInfinity;
   for (const Line& x : a_lines) {
     for (const Line& y : b_lines)
       nearest = std::min({nearest, DistanceFromPoints(x, y), DistanceFromPoints(y, x)});
@@ -84,9 +84,9 @@ Geometry ConvexHullOf(std::vector<Point> points) {
 
 double FrechetDistance(const Line& a, const Line& b, const PointDistance& distance) {
   // leash[j] is the shortest leash with which a[i] and b[j] can be reached.
-  std::vector<double> leash(b.size(), kFar);
+  std::vector<double> leash(b.size(), kInfinity);
   for (size_t i = 0; i < a.size(); ++i) {
-    double diagonal = i == 0 ? 0 : kFar;
+    double diagonal = i == 0 ? 0 : kInfinity;
     for (size_t j = 0; j < b.size(); ++j) {
       const double before = leash[j];
       double reached = std::min(diagonal, before);
@@ -102,7 +102,7 @@ double HausdorffDistance(const std::vector<Point>& a, const std::vector<Point>& 
                          const PointDistance& distance) {
   double longest = 0;
   for (const Point& from : a) {
-    double nearest = kFar;
+    double nearest = kInfinity;
     for (const Point& to : b) nearest = std::min(nearest, distance(from, to));
     longest = std::max(longest, nearest);
   }

@@ -68,8 +68,8 @@ constexpr ProjectionMethod kMethods[] = {
 
 }  // namespace
 
-bool ProjectionMethod::Takes(uint32_t parameter) const {
-  return std::any_of(taken.begin(), taken.end(),
+bool ProjectionMethod::HasParameter(uint32_t parameter) const {
+  return std::any_of(required_parameters.begin(), required_parameters.end(),
                      [parameter](const Parameter& known) { return known.code == parameter; });
 }
 

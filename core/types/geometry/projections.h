@@ -24,11 +24,11 @@ struct ProjectionMethod {
   /// The EPSG code.
   uint32_t code;
   const char* proj;  // The PROJ name, or "" if ST_Transform does not support the method.
-  std::span<const ProjectionParameter> taken;
+  std::span<const ProjectionParameter> required_parameters;
 
-  std::span<const ProjectionParameter> parameters() const { return taken; }
+  std::span<const ProjectionParameter> parameters() const { return required_parameters; }
   /// Returns true if the method has a parameter with this EPSG code.
-  bool Takes(uint32_t parameter) const;
+  bool HasParameter(uint32_t parameter) const;
 };
 
 /// Returns the projection method with this EPSG code, or null if it is unknown.

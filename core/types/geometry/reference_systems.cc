@@ -64,7 +64,7 @@ std::string DefinitionOf(const Geographic& row) {
       Authority(row.datum_epsg), Authority(8901), Authority(9122), Authority(row.srid));
 }
 
-ReferenceSystem Defined(uint32_t srid, std::string name, std::string definition) {
+ReferenceSystem MakeEpsgSystem(uint32_t srid, std::string name, std::string definition) {
   ReferenceSystem system;
   system.srid = srid;
   system.name = std::move(name);
@@ -87,7 +87,7 @@ std::string ParameterText(std::string_view name, double value, uint32_t epsg) {
   return fmt::format("PARAMETER[\"{}\",{},{}],", name, value, Authority(epsg));
 }
 
-ReferenceSystem Projected(uint32_t srid, std::string name, const Mercator& mercator,
+ReferenceSystem MakeProjectedSystem(uint32_t srid, std::string name, const Mercator& mercator,
                           bool pseudo = false) {
   const Geographic& base =
       *std::find_if(std::begin(kGeographic), std::end(kGeographic),
@@ -103,12 +103,12 @@ ReferenceSystem Projected(uint32_t srid, std::string name, const Mercator& merca
   text += ParameterText("False northing", mercator.false_northing, 8807);
   text +=
       fmt::format("UNIT[\"metre\",1,{}],{},{}]", Authority(9001), mercator.axes, Authority(srid));
-  return Defined(srid, std::move(name), std::move(text));
+  return MakeEpsgSystem(srid, std::move(name), std::move(text));
 }
 
 /// Returns the system of a Universal Transverse Mercator zone. `zone` is between 1 and 60.
 ReferenceSystem UtmZone(uint32_t srid, uint32_t base, const char* prefix, int zone, bool south) {
-  return Projected(srid, fmt::format("{} / UTM zone {}{}", prefix, zone, south ? 'S' : 'N'),
+  return MakeProjectedSystem(srid, fmt::format("{} / UTM zone {}{}", prefix, zone, south ? 'S' : 'N'),
                    {.base = base,
                     .longitude_origin = zone * 6.0 - 183,
                     .scale = 0.9996,
@@ -119,8 +119,8 @@ ReferenceSystem UtmZone(uint32_t srid, uint32_t base, const char* prefix, int zo
 std::vector<ReferenceSystem> AllSystems() {
   std::vector<ReferenceSystem> all(1);  // The first element is SRID 0.
   for (const Geographic& row : kGeographic)
-    all.push_back(Defined(row.srid, row.name, DefinitionOf(row)));
-  all.push_back(Projected(3857, "WGS 84 / Pseudo-Mercator",
+    all.push_back(MakeEpsgSystem(row.srid, row.name, DefinitionOf(row)));
+  all.push_back(MakeProjectedSystem(3857, "WGS 84 / Pseudo-Mercator",
                           {.base = 4326, .axes = "AXIS[\"X\",EAST],AXIS[\"Y\",NORTH]"},
                           /*pseudo=*/true));
   for (int zone = 1; zone <= 60; ++zone) {
@@ -131,7 +131,7 @@ std::vector<ReferenceSystem> AllSystems() {
     all.push_back(UtmZone(25800 + zone, 4258, "ETRS89", zone, false));
   for (int zone = 1; zone <= 23; ++zone)
     all.push_back(UtmZone(26900 + zone, 4269, "NAD83", zone, false));
-  all.push_back(Projected(27700, "OSGB 1936 / British National Grid",
+  all.push_back(MakeProjectedSystem(27700, "OSGB 1936 / British National Grid",
                           {.base = 4277,
                            .latitude_origin = 49,
                            .longitude_origin = -2,
@@ -139,7 +139,7 @@ std::vector<ReferenceSystem> AllSystems() {
                            .false_easting = 400000,
                            .false_northing = -100000}));
   for (int zone = 2; zone <= 5; ++zone) {
-    all.push_back(Projected(31464 + zone, fmt::format("DHDN / 3-degree Gauss-Kruger zone {}", zone),
+    all.push_back(MakeProjectedSystem(31464 + zone, fmt::format("DHDN / 3-degree Gauss-Kruger zone {}", zone),
                             {.base = 4314,
                              .longitude_origin = zone * 3.0,
                              .false_easting = zone * 1000000.0 + 500000,

@@ -59,7 +59,7 @@ struct Edge {
   Point a, b;
   bool is_ring;
 
-  bool Misses(const Edge& other) const {
+  bool IsDisjoint(const Edge& other) const {
     return std::max(a.x, b.x) < std::min(other.a.x, other.b.x) ||
            std::max(other.a.x, other.b.x) < std::min(a.x, b.x) ||
            std::max(a.y, b.y) < std::min(other.a.y, other.b.y) ||
@@ -84,7 +84,7 @@ std::vector<Edge> EdgesOf(const Shapes& shapes) {
 
 /// Appends the positions along `edge` at which `other` meets it.
 void AddCuts(const Edge& edge, const Edge& other, std::vector<double>* cuts) {
-  if (edge.Misses(other)) return;
+  if (edge.IsDisjoint(other)) return;
   const double c = SideOf(edge.a, edge.b, other.a);
   const double d = SideOf(edge.a, edge.b, other.b);
   if (c == 0) cuts->push_back(PositionOf(edge.a, edge.b, other.a));
@@ -105,7 +105,7 @@ class Relation {
   Matrix Run() {
     const std::vector<Edge> a_edges = EdgesOf(a_.shapes());
     const std::vector<Edge> b_edges = EdgesOf(b_.shapes());
-    CompareAreasWithNone();
+    CompareAreaWithNonArea();
     Visit(a_, a_edges, b_, b_edges, false);
     Visit(b_, b_edges, a_, a_edges, true);
     return matrix_;
@@ -117,7 +117,7 @@ class Relation {
     matrix_.Raise(own, other, dimension);
   }
 
-  void CompareAreasWithNone() {
+  void CompareAreaWithNonArea() {
     const bool a_has_area = !a_.shapes().polygons.empty();
     const bool b_has_area = !b_.shapes().polygons.empty();
     if (a_has_area && !b_has_area) matrix_.Raise(kInterior, kExterior, 2);
@@ -166,10 +166,10 @@ class Relation {
       if (cut < 0 || cut > 1) continue;
       if (from >= 0 && cut - from > kShortest) {
         const Point middle = At(edge, from + (cut - from) / 2);
-        const Location there = other.Locate(middle);
-        Raise(LocateOwn(own, edge, middle), there, 1, is_swapped);
+        const Location other_location = other.Locate(middle);
+        Raise(LocateOwn(own, edge, middle), other_location, 1, is_swapped);
         if (edge.is_ring && !other.shapes().polygons.empty())
-          CompareAreas(edge, middle, there, other, other_edges, is_swapped);
+          CompareAreas(edge, middle, other_location, other, other_edges, is_swapped);
       }
       if (from < 0 || cut - from > kShortest) {
         const Point end = At(edge, cut);
@@ -180,9 +180,9 @@ class Relation {
   }
 
   /// Updates the matrix for the areas on both sides of the ring segment that contains `middle`.
-  void CompareAreas(const Edge& edge, Point middle, Location there, const Locator& other,
+  void CompareAreas(const Edge& edge, Point middle, Location other_location, const Locator& other,
                     const std::vector<Edge>& other_edges, bool is_swapped) {
-    if (there == kInterior && other.IsInArea(middle)) {
+    if (other_location == kInterior && other.IsInArea(middle)) {
       Raise(kInterior, kInterior, 2, is_swapped);
       Raise(kExterior, kInterior, 2, is_swapped);
       return;
@@ -209,7 +209,7 @@ class Relation {
 };
 
 /// Returns the matrix for two sets of shapes whose bounding boxes are disjoint.
-Matrix Apart(const Shapes& a, const Shapes& b, const Locator& in_a, const Locator& in_b) {
+Matrix RelateDisjoint(const Shapes& a, const Shapes& b, const Locator& in_a, const Locator& in_b) {
   Matrix matrix;
   const auto raise = [&](const Shapes& shapes, const Locator& locator, bool is_swapped) {
     const auto outside = [&](Location own, int dimension) {
@@ -302,7 +302,7 @@ Location Locator::Locate(Point point) const {
 
 Matrix Relate(const Shapes& a, const Shapes& b) {
   const Locator in_a(a), in_b(b);
-  if (!in_a.box().Intersects(in_b.box())) return Apart(a, b, in_a, in_b);
+  if (!in_a.box().Intersects(in_b.box())) return RelateDisjoint(a, b, in_a, in_b);
   return Relation(in_a, in_b).Run();
 }
 

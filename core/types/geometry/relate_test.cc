@@ -51,7 +51,7 @@ TEST(RelateTest, Points) {
   EXPECT_EQ(MatrixOf("POINT(1 1)", "POINT(1 1)"), "0FFFFFFF2");
 }
 
-TEST(RelateTest, CutsAtCoordinatesThatAreNotExact) {
+TEST(RelateTest, HandlesInexactCoordinates) {
   EXPECT_EQ(MatrixOf("LINESTRING(0 0,0.3 0.1)", "LINESTRING(0 0,0.1 0.03333333333333333)")[0], '1');
   EXPECT_EQ(MatrixOf("POLYGON((0 0,0.3 0,0.3 0.1,0 0))", "POINT(0.15 0.05)"), "FF20F1FF2");
 }

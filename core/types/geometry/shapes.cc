@@ -37,7 +37,7 @@ void AddShapes(const Geometry& geometry, Shapes* out) {
 }
 
 /// Returns the only element of `parts`, or a collection of kind `multi` if there are several.
-Geometry Together(std::vector<Geometry> parts, GeometryKind multi) {
+Geometry SingleOrMulti(std::vector<Geometry> parts, GeometryKind multi) {
   if (parts.size() == 1) return std::move(parts[0]);
   return {multi, {}, std::move(parts)};
 }
@@ -79,11 +79,11 @@ Geometry GeometryOf(const Shapes& shapes, PartOrder order) {
   for (const Line& line : shapes.lines) lines.push_back(Geometry::Line(line));
   for (const Polygon& polygon : shapes.polygons) polygons.push_back(PolygonOf(polygon));
   if (lines.empty() && polygons.empty() && !points.empty())
-    return Together(std::move(points), GeometryKind::kMultiPoint);
+    return SingleOrMulti(std::move(points), GeometryKind::kMultiPoint);
   if (points.empty() && polygons.empty() && !lines.empty())
-    return Together(std::move(lines), GeometryKind::kMultiLineString);
+    return SingleOrMulti(std::move(lines), GeometryKind::kMultiLineString);
   if (points.empty() && lines.empty() && !polygons.empty())
-    return Together(std::move(polygons), GeometryKind::kMultiPolygon);
+    return SingleOrMulti(std::move(polygons), GeometryKind::kMultiPolygon);
   Geometry all;
   std::vector<Geometry>* const by_dimension[] = {&points, &lines, &polygons};
   for (int i = 0; i < 3; ++i) {

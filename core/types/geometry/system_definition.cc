@@ -223,7 +223,7 @@ Projection ReadProjection(DefinitionReader& in, uint32_t srid) {
     const double number = in.NextNumber();
     const uint32_t code = in.Authority();
     in.Close();
-    if (method != nullptr && !method->Takes(code))
+    if (method != nullptr && !method->HasParameter(code))
       throw MakeError(ErrorCode::kSrsUnusedProjParameterPresent, srid, name);
     projection.parameters.emplace_back(code, number);
   }

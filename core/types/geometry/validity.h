@@ -16,6 +16,6 @@ bool IsSimple(const std::vector<Line>& lines);
 Point CentroidOf(const Shapes& shapes);
 /// Returns `shapes` simplified by the Ramer-Douglas-Peucker algorithm with tolerance `distance`.
 /// Rings that collapse are omitted, and so is a polygon whose outer ring collapses.
-Shapes Simplified(const Shapes& shapes, double distance);
+Shapes SimplifyShapes(const Shapes& shapes, double distance);
 
 }  // namespace sixfold::geometry

@@ -159,7 +159,7 @@ bool ParseValue(std::string_view bytes, uint32_t* srid, Geometry* out) {
   return ParseWkb(bytes.substr(kSridBytes), out);
 }
 
-std::string PrintValue(const Geometry& geometry, uint32_t srid) {
+std::string EncodeValue(const Geometry& geometry, uint32_t srid) {
   std::string bytes;
   PutFixed(&bytes, srid);
   AppendWkb(geometry, &bytes);

@@ -34,7 +34,7 @@ void AppendWkb(const Geometry& geometry, std::string* out);
 /// Parses a value in the internal format. Returns false if it is not well-formed.
 bool ParseValue(std::string_view bytes, uint32_t* srid, Geometry* out);
 /// Returns `geometry` and `srid` encoded in the internal format.
-std::string PrintValue(const Geometry& geometry, uint32_t srid);
+std::string EncodeValue(const Geometry& geometry, uint32_t srid);
 /// Returns the SRID of a value in the internal format without parsing the geometry, or 0 if the
 /// value is too short.
 uint32_t SridOfValue(std::string_view bytes);

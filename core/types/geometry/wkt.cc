@@ -39,23 +39,23 @@ class WktReader {
     return false;
   }
   bool AtEnd() {
-    SkipBlanks();
+    SkipWhitespace();
     return at_ == text_.size();
   }
 
  private:
-  void SkipBlanks() {
+  void SkipWhitespace() {
     while (at_ < text_.size() && (text_[at_] == ' ' || (text_[at_] >= '\t' && text_[at_] <= '\r')))
       ++at_;
   }
   bool Accept(char c) {
-    SkipBlanks();
+    SkipWhitespace();
     if (at_ >= text_.size() || text_[at_] != c) return false;
     ++at_;
     return true;
   }
   std::string ReadWord() {
-    SkipBlanks();
+    SkipWhitespace();
     std::string word;
     while (at_ < text_.size() && IsLetter(text_[at_]))
       word.push_back(static_cast<char>(text_[at_++] & ~0x20));
@@ -63,7 +63,7 @@ class WktReader {
   }
 
   bool ReadNumber(double* out) {
-    SkipBlanks();
+    SkipWhitespace();
     const char* begin = text_.data() + at_;
     const char* end = text_.data() + text_.size();
     const char* start = begin != end && *begin == '+' ? begin + 1 : begin;

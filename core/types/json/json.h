@@ -87,7 +87,7 @@ inline constexpr int kMaxJsonDepth = 100;
 bool ParseJson(std::string_view text, Json* out, std::string* error, size_t* error_at);
 /// Parses text produced by PrintJson(), which is how row format 1 stores JSON. A number becomes a
 /// DECIMAL if no DOUBLE would be printed that way. Returns JSON null if the text is invalid.
-Json JsonOfPrinted(std::string_view text);
+Json ParsePrintedJson(std::string_view text);
 
 /// Returns `json` in the binary format. Throws ER_JSON_DOCUMENT_TOO_DEEP (3157) if the nesting
 /// exceeds kMaxJsonDepth, ER_JSON_KEY_TOO_BIG (3151) if a key is 64 KiB or longer, and

@@ -15,12 +15,12 @@
 namespace sixfold::types {
 
 /// A JSON document that is being modified. Paths passed to its methods must not contain wildcards.
-class JsonDraft {
+class JsonEditor {
  public:
   /// Copies `document` into `arena` for modification in place.
-  JsonDraft(JsonView document, Arena* arena);
+  JsonEditor(JsonView document, Arena* arena);
   /// Takes a tree, which Finish() encodes from scratch.
-  JsonDraft(Json tree, Arena* arena) : arena_(arena), tree_(std::move(tree)) {}
+  JsonEditor(Json tree, Arena* arena) : arena_(arena), tree_(std::move(tree)) {}
 
   /// Returns true if the document has a value at `path`.
   bool Has(const JsonPath& path);
@@ -39,7 +39,7 @@ class JsonDraft {
 
  private:
   /// The position of a member or element in its container.
-  struct Place {
+  struct Slot {
     JsonView parent;
     size_t index;
   };
@@ -49,11 +49,11 @@ class JsonDraft {
   Json& Tree();
   /// Returns the position that `path` refers to, or nullopt if there is none or the document has
   /// been converted to a tree.
-  std::optional<Place> PlaceOf(const JsonPath& path) const;
+  std::optional<Slot> FindSlot(const JsonPath& path) const;
   char* Writable(JsonView container) const;
-  /// Overwrites the value at `place`. Returns false if the new value does not fit.
-  bool ReplaceInPlace(const Place& place, const Json& value);
-  void RemoveInPlace(const Place& place);
+  /// Overwrites the value at `slot`. Returns false if the new value does not fit.
+  bool ReplaceInPlace(const Slot& slot, const Json& value);
+  void RemoveInPlace(const Slot& slot);
 
   Arena* arena_;
   std::span<char> bytes_;  // The binary document. Used only while `tree_` is unset.

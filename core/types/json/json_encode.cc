@@ -50,7 +50,7 @@ class JsonEncoder {
       const size_t offset = out_.size() - start;
       const std::optional<JsonTag> written = Append(value, depth + 1, header.width == 2);
       if (!written) return false;
-      Enter(*written, header, start, i, offset);
+      WriteValueEntry(*written, header, start, i, offset);
       if (out_.size() - start > bytes_max) return false;
     }
     header.Store(&out_[start], header.count);
@@ -68,7 +68,7 @@ class JsonEncoder {
 
   /// Writes entry `i` for the value just appended at `offset`. Moves the value into the entry if it
   /// can be inlined.
-  void Enter(JsonTag tag, const JsonHeader& header, size_t start, size_t i, size_t offset) {
+  void WriteValueEntry(JsonTag tag, const JsonHeader& header, size_t start, size_t i, size_t offset) {
     char* entry = &out_[start + header.ValueEntry(i)];
     entry[0] = static_cast<char>(tag);
     if (!header.Inlines(tag)) return header.Store(entry + 1, offset);

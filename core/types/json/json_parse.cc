@@ -29,7 +29,7 @@ class JsonReader {
 
   bool ReadDocument(Json* out) {
     if (!ReadValue(out, 1)) return false;
-    SkipBlanks();
+    SkipWhitespace();
     return at_ == text_.size() || Fail("The document root must not be followed by other values.");
   }
   size_t at() const { return at_; }
@@ -40,20 +40,20 @@ class JsonReader {
     if (error_.empty()) error_ = message;
     return false;
   }
-  void SkipBlanks() {
+  void SkipWhitespace() {
     while (at_ < text_.size() &&
            (text_[at_] == ' ' || text_[at_] == '\t' || text_[at_] == '\n' || text_[at_] == '\r'))
       ++at_;
   }
   bool Accept(char c) {
-    SkipBlanks();
+    SkipWhitespace();
     if (at_ >= text_.size() || text_[at_] != c) return false;
     ++at_;
     return true;
   }
 
   bool ReadValue(Json* out, int depth) {
-    SkipBlanks();
+    SkipWhitespace();
     if (at_ >= text_.size()) return Fail(depth == 1 ? "The document is empty." : "Invalid value.");
     if (depth > kMaxJsonDepth && (text_[at_] == '{' || text_[at_] == '['))
       throw MakeError(ErrorCode::kJsonDocumentTooDeep);
@@ -90,7 +90,7 @@ class JsonReader {
     ++at_;
     if (Accept('}')) return true;
     for (;;) {
-      SkipBlanks();
+      SkipWhitespace();
       if (at_ >= text_.size() || text_[at_] != '"')
         return Fail("Missing a name for object member.");
       std::string key;
@@ -261,7 +261,7 @@ bool ParseJson(std::string_view text, Json* out, std::string* error, size_t* err
   return false;
 }
 
-Json JsonOfPrinted(std::string_view text) {
+Json ParsePrintedJson(std::string_view text) {
   Json json;
   // The text was valid when it was stored. If it is corrupt, return JSON null rather than crash the
   // server.

@@ -27,12 +27,12 @@ class PathReader {
   explicit PathReader(std::string_view text) : text_(text) {}
 
   bool Read(JsonPath* out) {
-    SkipBlanks();
+    SkipWhitespace();
     if (!Accept('$')) {
       at_ = std::min(at_ + 1, text_.size());  // The reported position is after the wrong character.
       return false;
     }
-    for (SkipBlanks(); at_ < text_.size(); SkipBlanks()) {
+    for (SkipWhitespace(); at_ < text_.size(); SkipWhitespace()) {
       if (!ReadLeg(out)) return false;
     }
     // A path must not end with "**".
@@ -41,7 +41,7 @@ class PathReader {
   size_t at() const { return at_; }
 
  private:
-  void SkipBlanks() {
+  void SkipWhitespace() {
     while (at_ < text_.size() && (text_[at_] == ' ' || (text_[at_] >= '\t' && text_[at_] <= '\r')))
       ++at_;
   }
@@ -67,7 +67,7 @@ class PathReader {
   }
 
   bool ReadMember(JsonPath* out) {
-    SkipBlanks();
+    SkipWhitespace();
     if (Accept('*')) {
       out->legs.push_back({.type = Leg::Type::kAnyMember});
       return true;
@@ -100,13 +100,13 @@ class PathReader {
   }
 
   bool ReadIndex(uint32_t* index, bool* from_end) {
-    SkipBlanks();
+    SkipWhitespace();
     *index = 0;
     *from_end = AcceptWord("last");
     if (*from_end) {
-      SkipBlanks();
+      SkipWhitespace();
       if (!Accept('-')) return true;
-      SkipBlanks();
+      SkipWhitespace();
     }
     const size_t start = at_;
     uint64_t value = 0;
@@ -119,18 +119,18 @@ class PathReader {
   }
 
   bool ReadCell(JsonPath* out) {
-    SkipBlanks();
+    SkipWhitespace();
     Leg leg{.type = Leg::Type::kAnyCell};
     if (!Accept('*')) {
       leg.type = Leg::Type::kCell;
       if (!ReadIndex(&leg.from, &leg.from_end)) return false;
-      SkipBlanks();
+      SkipWhitespace();
       if (AcceptWord("to")) {
         leg.type = Leg::Type::kRange;
         if (!ReadIndex(&leg.to, &leg.to_end)) return false;
       }
     }
-    SkipBlanks();
+    SkipWhitespace();
     if (!Accept(']')) return false;
     out->legs.push_back(std::move(leg));
     return true;

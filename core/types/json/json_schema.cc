@@ -15,7 +15,7 @@
 namespace sixfold::types {
 namespace {
 
-constexpr int kDeepestReference = 64;
+constexpr int kMaxReferenceDepth = 64;
 
 std::u16string Utf16Of(std::string_view text) {
   std::u16string units(text.size(), u'\0');  // UTF-16 needs at most one unit per UTF-8 byte.
@@ -43,7 +43,7 @@ bool MatchesPattern(std::string_view pattern, std::string_view text) {
   return found;
 }
 
-bool IsWhole(const Json& json) {
+bool IsIntegral(const Json& json) {
   if (json.type == Json::Type::kInt || json.type == Json::Type::kUint) return true;
   return json.IsNumber() && std::trunc(json.AsDouble()) == json.AsDouble();
 }
@@ -54,21 +54,21 @@ bool IsOfType(const Json& json, std::string_view type) {
   if (type == "string") return json.type == Json::Type::kString;
   if (type == "boolean") return json.type == Json::Type::kBool;
   if (type == "null") return json.type == Json::Type::kNull;
-  if (type == "integer") return IsWhole(json);
+  if (type == "integer") return IsIntegral(json);
   return type == "number" && json.IsNumber();
 }
 
 // A location in the document or schema, linked to its parent. The JSON pointer is built only when a
 // failure is reported.
-struct Place {
-  const Place* above = nullptr;
+struct Location {
+  const Location* parent = nullptr;
   std::string_view key;
   size_t index = 0;
   bool is_index = false;
 
   std::string Pointer() const {
-    if (above == nullptr) return "#";
-    return above->Pointer() + "/" + (is_index ? std::to_string(index) : std::string(key));
+    if (parent == nullptr) return "#";
+    return parent->Pointer() + "/" + (is_index ? std::to_string(index) : std::string(key));
   }
 };
 
@@ -76,32 +76,32 @@ class Validator {
  public:
   explicit Validator(const Json& root) : root_(root) {}
 
-  bool IsValid(const Json& schema, const Json& json, const Place& schema_at, const Place& at) {
+  bool IsValid(const Json& schema, const Json& json, const Location& schema_at, const Location& at) {
     RequireStack();
     if (schema.type != Json::Type::kObject) return true;
     if (const Json* reference = schema.Member("$ref");
         reference != nullptr && reference->type == Json::Type::kString)
       return FollowReference(reference->text, json, schema_at, at);
-    return HasType(schema, json, schema_at, at) && IsListed(schema, json, schema_at, at) &&
-           NumberFits(schema, json, schema_at, at) && StringFits(schema, json, schema_at, at) &&
-           ArrayFits(schema, json, schema_at, at) && ObjectFits(schema, json, schema_at, at) &&
-           Combines(schema, json, schema_at, at);
+    return CheckType(schema, json, schema_at, at) && CheckEnum(schema, json, schema_at, at) &&
+           CheckNumber(schema, json, schema_at, at) && CheckString(schema, json, schema_at, at) &&
+           CheckArray(schema, json, schema_at, at) && CheckObject(schema, json, schema_at, at) &&
+           CheckCombinators(schema, json, schema_at, at);
   }
   const std::optional<SchemaFailure>& failure() const { return failure_; }
 
  private:
-  bool Fail(std::string_view keyword, const Place& schema_at, const Place& at) {
+  bool Fail(std::string_view keyword, const Location& schema_at, const Location& at) {
     if (quiet_ == 0 && !failure_)
       failure_ = SchemaFailure{at.Pointer(), schema_at.Pointer(), std::string(keyword)};
     return false;
   }
 
-  bool FollowReference(std::string_view reference, const Json& json, const Place& schema_at,
-                       const Place& at) {
+  bool FollowReference(std::string_view reference, const Json& json, const Location& schema_at,
+                       const Location& at) {
     if (!reference.starts_with('#')) {
       throw MakeError(ErrorCode::kNotSupportedYet, "references to other schemas in JSON Schema");
     }
-    if (++references_ > kDeepestReference) throw MakeError(ErrorCode::kJsonDocumentTooDeep);
+    if (++references_ > kMaxReferenceDepth) throw MakeError(ErrorCode::kJsonDocumentTooDeep);
     const Json* target = &root_;
     reference.remove_prefix(1);
     while (!reference.empty() && target != nullptr) {
@@ -115,7 +115,7 @@ class Validator {
     return valid;
   }
 
-  bool HasType(const Json& schema, const Json& json, const Place& schema_at, const Place& at) {
+  bool CheckType(const Json& schema, const Json& json, const Location& schema_at, const Location& at) {
     const Json* type = schema.Member("type");
     if (type == nullptr) return true;
     if (type->type == Json::Type::kString)
@@ -125,14 +125,14 @@ class Validator {
     return any || Fail("type", schema_at, at);
   }
 
-  bool IsListed(const Json& schema, const Json& json, const Place& schema_at, const Place& at) {
+  bool CheckEnum(const Json& schema, const Json& json, const Location& schema_at, const Location& at) {
     const Json* list = schema.Member("enum");
     if (list == nullptr || list->type != Json::Type::kArray) return true;
     const bool any = HasEqualItem(JsonView(EncodeJson(*list)), JsonView(EncodeJson(json)));
     return any || Fail("enum", schema_at, at);
   }
 
-  bool NumberFits(const Json& schema, const Json& json, const Place& schema_at, const Place& at) {
+  bool CheckNumber(const Json& schema, const Json& json, const Location& schema_at, const Location& at) {
     if (!json.IsNumber()) return true;
     const double value = json.AsDouble();
     auto flag = [&](std::string_view name) {
@@ -155,7 +155,7 @@ class Validator {
     return std::abs(times - std::round(times)) < 1e-9 || Fail("multipleOf", schema_at, at);
   }
 
-  bool StringFits(const Json& schema, const Json& json, const Place& schema_at, const Place& at) {
+  bool CheckString(const Json& schema, const Json& json, const Location& schema_at, const Location& at) {
     if (json.type != Json::Type::kString) return true;
     const double length = static_cast<double>(CharLength(kUtf8mb4Charset, json.text));
     if (!InBounds(schema, length, "minLength", "maxLength", schema_at, at)) return false;
@@ -164,30 +164,30 @@ class Validator {
            MatchesPattern(pattern->text, json.text) || Fail("pattern", schema_at, at);
   }
 
-  bool ArrayFits(const Json& schema, const Json& json, const Place& schema_at, const Place& at) {
+  bool CheckArray(const Json& schema, const Json& json, const Location& schema_at, const Location& at) {
     if (json.type != Json::Type::kArray) return true;
     const double size = static_cast<double>(json.items.size());
     if (!InBounds(schema, size, "minItems", "maxItems", schema_at, at)) return false;
     const Json* unique = schema.Member("uniqueItems");
-    if (unique != nullptr && unique->integer != 0 && HasTwins(json))
+    if (unique != nullptr && unique->integer != 0 && HasDuplicates(json))
       return Fail("uniqueItems", schema_at, at);
     const Json* items = schema.Member("items");
     if (items == nullptr) return true;
-    const Place items_at{&schema_at, "items"};
+    const Location items_at{&schema_at, "items"};
     for (size_t i = 0; i < json.items.size(); ++i) {
-      const Place here{&at, "", i, true};
+      const Location here{&at, "", i, true};
       if (items->type == Json::Type::kObject) {
         if (!IsValid(*items, json.items[i], items_at, here)) return false;
       } else if (i < items->items.size()) {
         if (!IsValid(items->items[i], json.items[i], {&items_at, "", i, true}, here)) return false;
-      } else if (!AdditionalFits(schema, "additionalItems", json.items[i], schema_at, here)) {
+      } else if (!CheckAdditional(schema, "additionalItems", json.items[i], schema_at, here)) {
         return false;
       }
     }
     return true;
   }
 
-  bool ObjectFits(const Json& schema, const Json& json, const Place& schema_at, const Place& at) {
+  bool CheckObject(const Json& schema, const Json& json, const Location& schema_at, const Location& at) {
     if (json.type != Json::Type::kObject) return true;
     const double size = static_cast<double>(json.members.size());
     if (!InBounds(schema, size, "minProperties", "maxProperties", schema_at, at)) return false;
@@ -197,47 +197,47 @@ class Validator {
       }
     }
     for (const auto& [key, member] : json.members) {
-      if (!MemberFits(schema, key, member, schema_at, {&at, key})) return false;
+      if (!CheckMember(schema, key, member, schema_at, {&at, key})) return false;
     }
-    return DependenciesHold(schema, json, schema_at, at);
+    return CheckDependencies(schema, json, schema_at, at);
   }
 
-  bool MemberFits(const Json& schema, const std::string& key, const Json& member,
-                  const Place& schema_at, const Place& at) {
+  bool CheckMember(const Json& schema, const std::string& key, const Json& member,
+                  const Location& schema_at, const Location& at) {
     bool known = false;
     const Json* properties = schema.Member("properties");
     if (const Json* own = properties != nullptr ? properties->Member(key) : nullptr) {
       known = true;
-      const Place properties_at{&schema_at, "properties"};
+      const Location properties_at{&schema_at, "properties"};
       if (!IsValid(*own, member, {&properties_at, key}, at)) return false;
     }
     if (const Json* patterns = schema.Member("patternProperties")) {
-      const Place patterns_at{&schema_at, "patternProperties"};
+      const Location patterns_at{&schema_at, "patternProperties"};
       for (const auto& [pattern, own] : patterns->members) {
         if (!MatchesPattern(pattern, key)) continue;
         known = true;
         if (!IsValid(own, member, {&patterns_at, pattern}, at)) return false;
       }
     }
-    return known || AdditionalFits(schema, "additionalProperties", member, schema_at, at);
+    return known || CheckAdditional(schema, "additionalProperties", member, schema_at, at);
   }
 
   // Checks "additionalItems" or "additionalProperties". The value false forbids additional entries,
   // and a schema requires them to match it.
-  bool AdditionalFits(const Json& schema, std::string_view keyword, const Json& json,
-                      const Place& schema_at, const Place& at) {
+  bool CheckAdditional(const Json& schema, std::string_view keyword, const Json& json,
+                      const Location& schema_at, const Location& at) {
     const Json* additional = schema.Member(keyword);
     if (additional == nullptr) return true;
     if (additional->type == Json::Type::kBool)
-      return additional->integer != 0 || Fail(keyword, schema_at, *at.above);
+      return additional->integer != 0 || Fail(keyword, schema_at, *at.parent);
     return IsValid(*additional, json, {&schema_at, keyword}, at);
   }
 
-  bool DependenciesHold(const Json& schema, const Json& json, const Place& schema_at,
-                        const Place& at) {
+  bool CheckDependencies(const Json& schema, const Json& json, const Location& schema_at,
+                        const Location& at) {
     const Json* dependencies = schema.Member("dependencies");
     if (dependencies == nullptr) return true;
-    const Place dependencies_at{&schema_at, "dependencies"};
+    const Location dependencies_at{&schema_at, "dependencies"};
     for (const auto& [key, needed] : dependencies->members) {
       if (json.Member(key) == nullptr) continue;
       if (needed.type == Json::Type::kObject) {
@@ -251,7 +251,7 @@ class Validator {
     return true;
   }
 
-  bool Combines(const Json& schema, const Json& json, const Place& schema_at, const Place& at) {
+  bool CheckCombinators(const Json& schema, const Json& json, const Location& schema_at, const Location& at) {
     if (const Json* all = schema.Member("allOf");
         all != nullptr && CountValid(*all, json, schema_at, at) != all->items.size())
       return Fail("allOf", schema_at, at);
@@ -269,8 +269,8 @@ class Validator {
     return !holds || Fail("not", schema_at, at);
   }
 
-  size_t CountValid(const Json& schemas, const Json& json, const Place& schema_at,
-                    const Place& at) {
+  size_t CountValid(const Json& schemas, const Json& json, const Location& schema_at,
+                    const Location& at) {
     size_t count = 0;
     ++quiet_;
     for (const Json& schema : schemas.items) count += IsValid(schema, json, schema_at, at) ? 1 : 0;
@@ -279,7 +279,7 @@ class Validator {
   }
 
   bool InBounds(const Json& schema, double size, std::string_view low, std::string_view high,
-                const Place& schema_at, const Place& at) {
+                const Location& schema_at, const Location& at) {
     if (const Json* limit = NumberOf(schema, low); limit != nullptr && size < limit->AsDouble())
       return Fail(low, schema_at, at);
     if (const Json* limit = NumberOf(schema, high); limit != nullptr && size > limit->AsDouble())
@@ -292,7 +292,7 @@ class Validator {
     return member != nullptr && member->IsNumber() ? member : nullptr;
   }
 
-  static bool HasTwins(const Json& array) {
+  static bool HasDuplicates(const Json& array) {
     const std::string bytes = EncodeJson(array);
     const JsonView items(bytes);
     for (size_t i = 0; i < items.size(); ++i) {
@@ -314,7 +314,7 @@ class Validator {
 
 std::optional<SchemaFailure> ValidateJson(const Json& schema, const Json& document) {
   Validator validator(schema);
-  const Place top;
+  const Location top;
   if (validator.IsValid(schema, document, top, top)) return std::nullopt;
   return validator.failure();
 }

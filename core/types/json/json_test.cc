@@ -19,7 +19,7 @@ std::string Reprinted(std::string_view text) {
   return ParseJson(text, &json, &error, &at) ? PrintJson(json) : fmt::format("{} @{}", error, at);
 }
 
-std::string BinaryOf(std::string_view text) { return EncodeJson(JsonOfPrinted(text)); }
+std::string BinaryOf(std::string_view text) { return EncodeJson(ParsePrintedJson(text)); }
 
 int OrderOf(std::string_view a, std::string_view b) {
   return CompareJson(JsonView(BinaryOf(a)), JsonView(BinaryOf(b)));
@@ -73,7 +73,7 @@ class RandomJson {
       case 1:
         return Json::Int((int64_t{1} << Below(63)) * (Below(2) == 0 ? 1 : -1));
       case 2:
-        return JsonOfPrinted(Below(2) == 0 ? "1.5" : "-12345678901234567890.10");
+        return ParsePrintedJson(Below(2) == 0 ? "1.5" : "-12345678901234567890.10");
       default:
         return Json::String(std::string(Below(40) == 0 ? 66'000 : Below(20), 's'));
     }
@@ -103,7 +103,7 @@ TEST(Json, Compares) {
   EXPECT_EQ(HashJson(JsonView(BinaryOf("[1, 0]"))), HashJson(JsonView(BinaryOf("[1.00, -0.0]"))));
 }
 
-TEST(Json, HasTheBytesThatTheFormatSays) {
+TEST(Json, EncodingMatchesDocumentedFormat) {
   EXPECT_EQ(ToHex(BinaryOf(R"({"a": [7, "x"]})")),
             "00"
             "0100"
@@ -118,20 +118,20 @@ TEST(Json, HasTheBytesThatTheFormatSays) {
             "0178");
 }
 
-TEST(Json, AChangeInPlaceGivesWhatAChangeOfTheTreeGives) {
+TEST(Json, InPlaceUpdateMatchesTreeUpdate) {
   size_t in_place = 0;
   for (uint32_t seed = 0; seed < 300; ++seed) {
     Arena arena;
     RandomJson random(seed);
     JsonView document(JsonValue(random.Make(3), &arena).bytes());
     for (int step = 0; step < 8; ++step) {
-      JsonDraft bytes(document, &arena), tree(document.ToTree(), &arena);
+      JsonEditor bytes(document, &arena), tree(document.ToTree(), &arena);
       const JsonPath path = random.PathInto(document);
       const Json value = random.Make(1);
       ASSERT_EQ(bytes.Has(path), tree.Has(path)) << seed;
       const bool replaces = bytes.Has(path) && random.Below(3) != 0;
-      for (JsonDraft* draft : {&bytes, &tree})
-        replaces ? draft->Replace(path, value) : draft->Remove(path);
+      for (JsonEditor* editor : {&bytes, &tree})
+        replaces ? editor->Replace(path, value) : editor->Remove(path);
       document = JsonView(bytes.Finish().bytes());
       const JsonView wanted(tree.Finish().bytes());
       ASSERT_EQ(EncodeJson(document.ToTree()), EncodeJson(wanted.ToTree())) << seed;
@@ -143,8 +143,8 @@ TEST(Json, AChangeInPlaceGivesWhatAChangeOfTheTreeGives) {
   EXPECT_GT(in_place, 300u);
 }
 
-TEST(Json, DamagedBytesAreAnErrorOrAnotherDocument) {
-  const std::string sound = BinaryOf(R"({"a": [1, 70000, "text", 1.10, 2.5], "bb": {"c": null}})");
+TEST(Json, CorruptBytesThrowOrDecodeSafely) {
+  const std::string valid = BinaryOf(R"({"a": [1, 70000, "text", 1.10, 2.5], "bb": {"c": null}})");
   size_t refused = 0;
   const auto read = [&](const std::string& bytes) {
     try {
@@ -154,16 +154,16 @@ TEST(Json, DamagedBytesAreAnErrorOrAnotherDocument) {
       ++refused;
     }
   };
-  for (size_t length = 0; length < sound.size(); ++length) read(sound.substr(0, length));
-  EXPECT_EQ(refused, sound.size());
-  for (size_t at = 0; at < sound.size(); ++at) {
+  for (size_t length = 0; length < valid.size(); ++length) read(valid.substr(0, length));
+  EXPECT_EQ(refused, valid.size());
+  for (size_t at = 0; at < valid.size(); ++at) {
     for (const int byte : {0, 1, 2, 3, 11, 12, 15, 0x7F, 0x80, 246, 0xFF}) {
-      std::string damaged = sound;
-      damaged[at] = static_cast<char>(byte);
-      read(damaged);
+      std::string corrupt = valid;
+      corrupt[at] = static_cast<char>(byte);
+      read(corrupt);
     }
   }
-  EXPECT_GT(refused, 2 * sound.size());
+  EXPECT_GT(refused, 2 * valid.size());
 }
 
 }  // namespace

@@ -11,12 +11,12 @@
 namespace sixfold::types {
 namespace {
 
-void RequireSoundJson(bool holds) {
+void RequireValidBinaryJson(bool holds) {
   if (!holds) throw MakeError(ErrorCode::kInvalidJsonBinaryData);
 }
 
 JsonTag TagOfDocument(std::string_view document) {
-  RequireSoundJson(!document.empty());
+  RequireValidBinaryJson(!document.empty());
   return static_cast<JsonTag>(document[0]);
 }
 
@@ -24,7 +24,7 @@ JsonTag TagOfDocument(std::string_view document) {
 std::string_view CountedBytes(std::string_view from) {
   ByteReader in(from);
   const std::string_view bytes = in.LengthPrefixed();
-  RequireSoundJson(in.ok());
+  RequireValidBinaryJson(in.ok());
   return bytes;
 }
 
@@ -65,7 +65,7 @@ JsonView::JsonView(std::string_view document)
 
 JsonView::JsonView(JsonTag tag, std::string_view rest, int depth)
     : tag_(tag), depth_(static_cast<uint8_t>(depth)) {
-  RequireSoundJson(!rest.empty());
+  RequireValidBinaryJson(!rest.empty());
   size_t bytes = 0;
   if (tag <= JsonTag::kLargeArray) {
     bytes = ReadContainer(rest);
@@ -84,28 +84,28 @@ JsonView::JsonView(JsonTag tag, std::string_view rest, int depth)
     type_ = Type::kString;
     bytes = BytesThrough(CountedBytes(rest), rest);
   } else {
-    RequireSoundJson(tag == JsonTag::kOpaque);
+    RequireValidBinaryJson(tag == JsonTag::kOpaque);
     bytes = ReadOpaque(rest);
   }
-  RequireSoundJson(bytes <= rest.size());
+  RequireValidBinaryJson(bytes <= rest.size());
   bytes_ = rest.substr(0, bytes);
 }
 
 size_t JsonView::ReadContainer(std::string_view rest) {
   const JsonHeader empty(tag_, 0);
-  RequireSoundJson(depth_ < kMaxJsonDepth && rest.size() >= empty.bytes());
+  RequireValidBinaryJson(depth_ < kMaxJsonDepth && rest.size() >= empty.bytes());
   type_ = empty.is_object ? Type::kObject : Type::kArray;
   count_ = static_cast<uint32_t>(empty.Load(rest.data()));
   const size_t bytes = empty.Load(rest.data() + empty.width);
-  RequireSoundJson(header().bytes() <= bytes);
+  RequireValidBinaryJson(header().bytes() <= bytes);
   return bytes;
 }
 
 size_t JsonView::ReadOpaque(std::string_view rest) {
   const std::string_view payload = CountedBytes(rest.substr(1));
   type_ = TypeOfField(static_cast<JsonField>(rest[0]));
-  RequireSoundJson(!IsTemporal() || payload.size() == sizeof(int64_t));
-  RequireSoundJson(type_ != Type::kDecimal || IsEncodedDecimal(payload));
+  RequireValidBinaryJson(!IsTemporal() || payload.size() == sizeof(int64_t));
+  RequireValidBinaryJson(type_ != Type::kDecimal || IsEncodedDecimal(payload));
   return BytesThrough(payload, rest);
 }
 
@@ -123,7 +123,7 @@ JsonView JsonView::at(size_t i) const {
   const auto tag = static_cast<JsonTag>(bytes_[entry]);
   if (layout.Inlines(tag)) return {tag, bytes_.substr(entry + 1, layout.width), depth_ + 1};
   const size_t offset = layout.Load(bytes_.data() + entry + 1);
-  RequireSoundJson(offset >= layout.bytes() && offset <= bytes_.size());
+  RequireValidBinaryJson(offset >= layout.bytes() && offset <= bytes_.size());
   return {tag, bytes_.substr(offset), depth_ + 1};
 }
 
@@ -133,7 +133,7 @@ std::string_view JsonView::key(size_t i) const {
   const char* entry = bytes_.data() + layout.KeyEntry(i);
   const size_t offset = layout.Load(entry);
   const size_t length = LoadFixed<uint16_t>(entry + layout.width);
-  RequireSoundJson(offset >= layout.bytes() && offset + length <= bytes_.size());
+  RequireValidBinaryJson(offset >= layout.bytes() && offset + length <= bytes_.size());
   return bytes_.substr(offset, length);
 }
 
@@ -143,9 +143,9 @@ std::optional<size_t> JsonView::IndexOf(std::string_view wanted) const {
   size_t high = count_;
   while (low < high) {
     const size_t middle = low + (high - low) / 2;
-    const std::string_view there = key(middle);
-    if (there == wanted) return middle;
-    if (JsonKeyLess(there, wanted)) {
+    const std::string_view candidate = key(middle);
+    if (candidate == wanted) return middle;
+    if (JsonKeyLess(candidate, wanted)) {
       low = middle + 1;
     } else {
       high = middle;
@@ -216,7 +216,7 @@ size_t JsonView::FreeBytes() const {
     const JsonView value = at(i);
     if (!layout.Inlines(value.tag_)) used += value.bytes_.size() - value.FreeBytes();
   }
-  RequireSoundJson(used <= bytes_.size());
+  RequireValidBinaryJson(used <= bytes_.size());
   return bytes_.size() - used;
 }
 

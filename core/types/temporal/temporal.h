@@ -106,7 +106,7 @@ bool CheckDate(const DateTime& date, const DateRules& rules, TemporalWarnings* w
 // even if they return true.
 
 /// A delimiter between the fields of a date that is accepted but is not the standard one.
-struct OddDelimiter {
+struct DeprecatedDelimiter {
   int position = -1;  // The offset in the text, or -1 if there is no such delimiter.
   char standard = 0;  // The expected delimiter, or 0 if this one is superfluous.
 };
@@ -119,7 +119,7 @@ struct ParsedTemporal {
   bool has_offset = false;  // True if the text ends with an offset such as +02:00.
   int offset_seconds = 0;
   TemporalWarnings warnings;
-  OddDelimiter odd_delimiter;  // The first nonstandard delimiter.
+  DeprecatedDelimiter deprecated_delimiter;  // The first nonstandard delimiter.
 };
 
 /// Parses a date or a datetime in any format that MySQL accepts.

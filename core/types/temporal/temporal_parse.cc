@@ -53,10 +53,10 @@ class DatetimeReader {
     return false;
   }
   void SkipSpaces() {
-    for (; !AtEnd() && IsSpaceChar(Peek()); ++at_) NoteOdd(0);
+    for (; !AtEnd() && IsSpaceChar(Peek()); ++at_) RecordDeprecatedDelimiter(0);
   }
-  void NoteOdd(char standard) {
-    if (out_->odd_delimiter.position < 0) out_->odd_delimiter = {static_cast<int>(at_), standard};
+  void RecordDeprecatedDelimiter(char standard) {
+    if (out_->deprecated_delimiter.position < 0) out_->deprecated_delimiter = {static_cast<int>(at_), standard};
   }
 
   // Detects the compact form, whose fields have fixed widths. It has only digits and an optional
@@ -127,7 +127,7 @@ class DatetimeReader {
     for (; !AtEnd() && (IsPunctChar(Peek()) || IsSpaceChar(Peek())); ++at_) {
       if (IsSpaceChar(Peek()) && part != kDayPart) return false;
       if (at_ + 1 == text_.size() && IsSpaceChar(Peek())) standard = 0;
-      if (Peek() != standard) NoteOdd(standard);
+      if (Peek() != standard) RecordDeprecatedDelimiter(standard);
       standard = 0;
     }
     return true;
@@ -383,7 +383,7 @@ bool ParseTime(std::string_view text, ParsedTemporal* out) {
                               std::min(digits, trimmed.size()) >= kShortestDatetime;
     if (parsed && has_date_end) {
       *out = datetime;
-      if (out->odd_delimiter.position >= 0) out->odd_delimiter.position += static_cast<int>(start);
+      if (out->deprecated_delimiter.position >= 0) out->deprecated_delimiter.position += static_cast<int>(start);
       return true;
     }
   }

@@ -27,7 +27,7 @@ class FixedZone final : public TimeZone {
 
 class NamedZone final : public TimeZone {
  public:
-  NamedZone(absl::TimeZone zone, bool takes_later) : zone_(zone), takes_later_(takes_later) {}
+  NamedZone(absl::TimeZone zone, bool prefers_later) : zone_(zone), prefers_later_(prefers_later) {}
   int64_t OffsetAt(int64_t utc_seconds) const override {
     return zone_.At(absl::FromUnixSeconds(utc_seconds)).offset;
   }
@@ -35,12 +35,12 @@ class NamedZone final : public TimeZone {
     const absl::CivilSecond civil = absl::CivilSecond(1970) + local_seconds;
     const absl::TimeZone::TimeInfo info = zone_.At(civil);
     if (info.kind == absl::TimeZone::TimeInfo::SKIPPED) return absl::ToUnixSeconds(info.trans);
-    return absl::ToUnixSeconds(takes_later_ ? info.post : info.pre);
+    return absl::ToUnixSeconds(prefers_later_ ? info.post : info.pre);
   }
 
  private:
   absl::TimeZone zone_;
-  bool takes_later_;  // True if an ambiguous local time maps to the later UTC time.
+  bool prefers_later_;  // True if an ambiguous local time maps to the later UTC time.
 };
 
 // Parses '+HH:MM' or '+H:M' into seconds. Returns nullopt if the name is malformed or outside the
@@ -71,7 +71,7 @@ std::optional<int64_t> ParseOffset(std::string_view name) {
 
 /// Searches the system's tz database for `name`, ignoring case. Returns the name as it is spelled
 /// there, or an empty string if there is none.
-std::string AsInstalled(std::string_view name) {
+std::string FindInstalledZoneName(std::string_view name) {
   const char* const own = std::getenv("TZDIR");
   const std::filesystem::path root = own != nullptr ? own : "/usr/share/zoneinfo";
   std::filesystem::path found;
@@ -94,7 +94,7 @@ std::unique_ptr<TimeZone> MakeZone(const std::string& name) {
   absl::TimeZone zone;
   if (name.empty() || name[0] == '/' || name.find("..") != std::string::npos) return nullptr;
   if (!absl::LoadTimeZone(name, &zone)) {
-    const std::string installed = AsInstalled(name);
+    const std::string installed = FindInstalledZoneName(name);
     if (installed.empty() || !absl::LoadTimeZone(installed, &zone)) return nullptr;
   }
   return std::make_unique<NamedZone>(zone, false);

@@ -24,7 +24,7 @@ struct EightBitMap {
   std::map<uint32_t, uint8_t> from_unicode;
 };
 
-constexpr char16_t kHole = 0xFFFF;
+constexpr char16_t kUnassigned = 0xFFFF;
 
 std::unique_ptr<const EightBitMap> BuildEightBitMap(const Charset& charset) {
   auto map = std::make_unique<EightBitMap>();
@@ -32,7 +32,7 @@ std::unique_ptr<const EightBitMap> BuildEightBitMap(const Charset& charset) {
   CHECK(map->set != nullptr, "character set {} has no eight-bit table", charset.name);
   for (int byte = 255; byte >= 0; --byte) {
     const char16_t code_point = map->set->to_unicode[byte];
-    if (code_point != kHole) map->from_unicode[code_point] = static_cast<uint8_t>(byte);
+    if (code_point != kUnassigned) map->from_unicode[code_point] = static_cast<uint8_t>(byte);
   }
   return map;
 }
@@ -123,7 +123,7 @@ int CharBytes(const Charset& charset, const char* at, const char* end_at, uint32
       [[fallthrough]];
     case CharsetKind::kNationalSevenBit:
       *code_point = MapOf(charset).set->to_unicode[*p];
-      if (*code_point == kHole) *code_point = kInvalidBase + *p;
+      if (*code_point == kUnassigned) *code_point = kInvalidBase + *p;
       return 1;
     case CharsetKind::kMultiByte:
       return MultiByteMap::Of(charset).Decode(p, end, code_point);

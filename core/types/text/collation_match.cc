@@ -37,32 +37,32 @@ class PatternCursor {
 
 }  // namespace
 
-std::string LikeBeginning(const Charset& charset, std::string_view pattern, uint32_t escape) {
-  std::string beginning;
+std::string LikeLiteralPrefix(const Charset& charset, std::string_view pattern, uint32_t escape) {
+  std::string prefix;
   PatternCursor cursor(charset, pattern, escape);
   while (cursor.Next() == PatternCursor::Token::kChar) {
     const uint32_t character = cursor.character();
-    if (character >= kInvalidBase || !EncodeChar(charset, character, &beginning)) break;
+    if (character >= kInvalidBase || !EncodeChar(charset, character, &prefix)) break;
   }
-  return beginning;
+  return prefix;
 }
 
 // Every sort key format (weight_keys.h) starts with the primary weights and a terminator, so the
 // prefix is the part of the key before that terminator.
-void AppendSortKeyBeginning(const Collation& collation, std::string_view beginning,
+void AppendSortKeyPrefix(const Collation& collation, std::string_view prefix,
                             std::string* out) {
-  beginning = BeforeContractions(
-      collation, beginning.substr(0, WellFormedBytes(*collation.charset, beginning)));
+  prefix = PrefixBeforeContractions(
+      collation, prefix.substr(0, WellFormedBytes(*collation.charset, prefix)));
   if (!collation.pad_space && IsUca(collation.ops)) {
     const size_t start = out->size();
-    collation.AppendSortKey(beginning, out);
+    collation.AppendSortKey(prefix, out);
     size_t end = start;
     while ((*out)[end] != 0 || (*out)[end + 1] != 0) end += 2;
     return out->resize(end);
   }
   std::string empty_key;
   collation.AppendSortKey("", &empty_key);
-  collation.AppendSortKey(beginning, out);
+  collation.AppendSortKey(prefix, out);
   out->resize(out->size() - empty_key.size());
 }
 

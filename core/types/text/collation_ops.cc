@@ -113,23 +113,23 @@ class TableCursor {
 };
 
 // Yields weights from the collation's table in eight_bit_orders.cc.
-class ByteOrderCursor {
+class EightBitCursor {
  public:
   static constexpr int kBytes = 1;
-  ByteOrderCursor(const Collation& collation, std::string_view text)
-      : weights_(ByteOrderOf(collation.id)), at_(text.data()), end_(at_ + text.size()) {}
+  EightBitCursor(const Collation& collation, std::string_view text)
+      : weights_(EightBitWeightsOf(collation.id)), at_(text.data()), end_(at_ + text.size()) {}
   bool Next(uint32_t* weight) {
     if (at_ == end_) return false;
     *weight = weights_[static_cast<unsigned char>(*at_++)];
     return true;
   }
   static uint32_t Space(const Collation& collation) {
-    return ByteOrderOf(collation.id)[uint8_t{' '}];
+    return EightBitWeightsOf(collation.id)[uint8_t{' '}];
   }
   static bool SameChar(const Collation& collation, uint32_t a, uint32_t b) {
     if (a == b) return true;
     std::string x, y;
-    const unsigned char* weights = ByteOrderOf(collation.id);
+    const unsigned char* weights = EightBitWeightsOf(collation.id);
     return EncodeChar(*collation.charset, a, &x) && EncodeChar(*collation.charset, b, &y) &&
            weights[static_cast<unsigned char>(x[0])] == weights[static_cast<unsigned char>(y[0])];
   }
@@ -194,7 +194,7 @@ const UcaWeights& GeneralTable() {
 }
 
 const UcaWeights& GeneralByIcu() {
-  static const UcaWeights& weights = *new UcaWeights(OpenIcuCapitals());
+  static const UcaWeights& weights = *new UcaWeights(OpenIcuGeneralWeights());
   return weights;
 }
 
@@ -414,10 +414,10 @@ constexpr CollationOps kAsciiCiOps = CursorOps<TableCursor<kAsciiUpper>>::Table(
 constexpr CollationOps kLatin1SwedishOps = CursorOps<TableCursor<kLatin1Swedish>>::Table();
 constexpr CollationOps kLatin1GeneralCiOps = CursorOps<TableCursor<kLatin1GeneralCi>>::Table();
 constexpr CollationOps kLatin1GeneralCsOps = CursorOps<TableCursor<kLatin1GeneralCs>>::Table();
-constexpr CollationOps kByteOrderOps = CursorOps<ByteOrderCursor>::Table();
+constexpr CollationOps kEightBitOps = CursorOps<EightBitCursor>::Table();
 constexpr CollationOps kPhonebookOps = CursorOps<PhonebookCursor>::Table();
 constexpr CollationOps kGeneralOps = CursorOps<GeneralCursor<GeneralTable>>::Table();
-constexpr CollationOps kIcuCapitalsOps = CursorOps<GeneralCursor<GeneralByIcu>>::Table();
+constexpr CollationOps kIcuGeneralOps = CursorOps<GeneralCursor<GeneralByIcu>>::Table();
 constexpr CollationOps kMultiByteCiOps = MultiByteOps();
 
 }  // namespace sixfold::types

@@ -27,7 +27,7 @@ extern const CollationOps kLatin1SwedishOps;  // latin1_swedish_ci
 extern const CollationOps kLatin1GeneralCiOps;
 extern const CollationOps kLatin1GeneralCsOps;
 /// Uses a per-collation table with one weight for each byte (see EightBitWeightsOf()).
-extern const CollationOps kByteOrderOps;
+extern const CollationOps kEightBitOps;
 /// latin1_german2_ci
 extern const CollationOps kPhonebookOps;
 /// The Unicode _general_ci collations, which compare upper-case letters without accents.
@@ -39,7 +39,7 @@ extern const CollationOps kMultiByteCiOps;
 extern const CollationOps kUcaOps;
 
 // These families take their weights from ICU (core/types/weights/weight_source.h).
-extern const CollationOps kIcuCapitalsOps;
+extern const CollationOps kIcuGeneralOps;
 extern const CollationOps kIcuOps;
 extern const CollationOps kIcuContractingOps;  // Also applies contractions.
 
@@ -54,7 +54,7 @@ inline bool IsUca(const CollationOps* ops) {
 bool HasContractions(const Collation& collation);
 /// Returns the part of `prefix` before the first character that could be part of a contraction in
 /// any string that starts with `prefix`.
-std::string_view BeforeContractions(const Collation& collation, std::string_view beginning);
+std::string_view PrefixBeforeContractions(const Collation& collation, std::string_view prefix);
 
 inline constexpr uint16_t kLastCollationId = 323;
 

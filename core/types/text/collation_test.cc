@@ -85,7 +85,7 @@ TEST(CollationTest, ComparesAsMySqlDoes) {
   }
 }
 
-TEST(CollationTest, AllHaveTheirWeights) {
+TEST(CollationTest, AllCollationsLoadWeights) {
   size_t count;
   const Collation* all = AllCollations(&count);
   for (const Collation& collation : std::span(all, count)) {
@@ -108,16 +108,16 @@ TEST(CollationTest, KeysAndHashesAgreeWithCompare) {
     const Collation& collation = all[c];
     // A language uses the same weights in every character set, so test only utf8mb4.
     if (collation.locale[0] != '\0' && collation.charset != &kUtf8mb4Charset) continue;
-    std::vector<std::string> texts;
+    std::vector<std::string> strings;
     for (int i = 0; i < 60; ++i) {
       std::string text;
       for (int n = random() % 5; n > 0; --n) text += pieces[random() % std::size(pieces)];
       std::string converted;
       ConvertCharset(text, kUtf8mb4Charset, *collation.charset, &converted);
-      texts.push_back(converted);
+      strings.push_back(converted);
     }
-    for (const std::string& a : texts) {
-      for (const std::string& b : texts) {
+    for (const std::string& a : strings) {
+      for (const std::string& b : strings) {
         const int order = collation.Compare(a, b);
         const std::string key_a = Key(collation, a);
         const std::string key_b = Key(collation, b);
@@ -189,7 +189,7 @@ TEST(CharsetTest, ConvertsAndMeasures) {
   EXPECT_EQ(out.size(), 6u);
 }
 
-TEST(StoredCollations, KeepTheOrderTheirKeysHave) {
+TEST(StoredCollations, EarlierVersionsKeepTheirOrder) {
   const Collation& czech = *FindCollation("utf8mb4_czech_ci");
   const Collation& former = *CollationOfStoredId(czech.id);
   EXPECT_EQ(CollationOfStoredId(StoredCollationId(czech)), &czech);
@@ -200,7 +200,7 @@ TEST(StoredCollations, KeepTheOrderTheirKeysHave) {
   EXPECT_EQ(CollationOfStoredId(unchanged.id), &unchanged);
 }
 
-TEST(StoredCollations, HaveANumberForEachOfTheirForms) {
+TEST(StoredCollations, EachVersionHasItsOwnId) {
   size_t count;
   const Collation* all = AllCollations(&count);
   for (const Collation& current : std::span(all, count)) {
@@ -216,7 +216,7 @@ TEST(StoredCollations, HaveANumberForEachOfTheirForms) {
   EXPECT_EQ(StoredCollationId(Named("utf8mb4_czech_ci")), 234u + 2048);
 }
 
-TEST(CollationTest, KeysOfTextsThatMatchAPatternBeginAlike) {
+TEST(CollationTest, LikeMatchesShareSortKeyPrefix) {
   const char* const pieces[] = {" ", "a", "A", "\t", "é", "ß", "s", "c", "h", "😀", "\u0308", "_"};
   std::mt19937 random(11);
   size_t count;
@@ -228,18 +228,18 @@ TEST(CollationTest, KeysOfTextsThatMatchAPatternBeginAlike) {
       ConvertCharset(text, kUtf8mb4Charset, *collation.charset, &converted);
       return converted;
     };
-    const auto some_text = [&](int most) {
+    const auto some_text = [&](int max_pieces) {
       std::string text;
-      for (int n = random() % most; n >= 0; --n) text += pieces[random() % std::size(pieces)];
+      for (int n = random() % max_pieces; n >= 0; --n) text += pieces[random() % std::size(pieces)];
       return text;
     };
     for (int i = 0; i < 200; ++i) {
       const std::string pattern = some_text(2), text = some_text(4);
       if (!collation.Like(in_set(text), in_set(pattern + "%"))) continue;
-      std::string beginning;
-      AppendSortKeyBeginning(
-          collation, LikeBeginning(*collation.charset, in_set(pattern + "%"), '\\'), &beginning);
-      ASSERT_TRUE(Key(collation, in_set(text)).starts_with(beginning))
+      std::string prefix;
+      AppendSortKeyPrefix(
+          collation, LikeLiteralPrefix(*collation.charset, in_set(pattern + "%"), '\\'), &prefix);
+      ASSERT_TRUE(Key(collation, in_set(text)).starts_with(prefix))
           << collation.name << " '" << text << "' LIKE '" << pattern << "%'";
     }
   }

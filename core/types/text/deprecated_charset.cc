@@ -16,7 +16,7 @@ bool IsObsolete(std::string_view charset) {
 
 }  // namespace
 
-CharsetWarning WarningAboutCharset(std::string_view name) {
+CharsetWarning CharsetDeprecationWarning(std::string_view name) {
   if (name == "utf8") {
     return {ErrorCode::kDeprecatedUtf8Alias, FormatError(ErrorCode::kDeprecatedUtf8Alias)};
   }
@@ -25,7 +25,7 @@ CharsetWarning WarningAboutCharset(std::string_view name) {
           FormatError(ErrorCode::kWarnDeprecatedSyntax, name, "utf8mb4")};
 }
 
-CharsetWarning WarningAboutCollation(std::string_view name) {
+CharsetWarning CollationDeprecationWarning(std::string_view name) {
   const std::string_view charset = name.substr(0, name.find('_'));
   if (charset == "utf8" || charset == "utf8mb3") {
     const std::string full = "utf8mb3" + std::string(name.substr(charset.size()));

@@ -16,8 +16,8 @@ struct CharsetWarning {
 
 /// Returns the warning for a character set. `name` must be in lower case with aliases unresolved,
 /// because utf8 and utf8mb3 have different warnings.
-CharsetWarning WarningAboutCharset(std::string_view name);
+CharsetWarning CharsetDeprecationWarning(std::string_view name);
 /// Returns the warning for a collation. `name` must be in lower case.
-CharsetWarning WarningAboutCollation(std::string_view name);
+CharsetWarning CollationDeprecationWarning(std::string_view name);
 
 }  // namespace sixfold::types

@@ -13,7 +13,7 @@
 namespace sixfold::types {
 namespace {
 
-constexpr uint32_t kNextForm = 1024;
+constexpr uint32_t kVersionStride = 1024;
 
 /// The implementations that the eight-bit collations used before they had their own weight tables.
 constexpr struct {
@@ -21,51 +21,51 @@ constexpr struct {
   const CollationOps* ops;
   const char* locale = "";
   uint8_t levels = 1;
-} kEightBitForms[] = {
-    {"armscii8_general_ci", &kIcuCapitalsOps},
-    {"cp1250_general_ci", &kIcuCapitalsOps},
+} kEightBitVersions[] = {
+    {"armscii8_general_ci", &kIcuGeneralOps},
+    {"cp1250_general_ci", &kIcuGeneralOps},
     {"cp1250_croatian_ci", &kIcuOps, "hr"},
     {"cp1250_polish_ci", &kIcuOps, "pl"},
-    {"cp1251_general_ci", &kIcuCapitalsOps},
+    {"cp1251_general_ci", &kIcuGeneralOps},
     {"cp1251_bulgarian_ci", &kIcuOps, "bg"},
     {"cp1251_ukrainian_ci", &kIcuOps, "uk"},
     {"cp1251_general_cs", &kIcuOps, "ru", 3},
-    {"cp1256_general_ci", &kIcuCapitalsOps},
-    {"cp1257_general_ci", &kIcuCapitalsOps},
+    {"cp1256_general_ci", &kIcuGeneralOps},
+    {"cp1257_general_ci", &kIcuGeneralOps},
     {"cp1257_lithuanian_ci", &kIcuOps, "lt"},
-    {"cp850_general_ci", &kIcuCapitalsOps},
-    {"cp852_general_ci", &kIcuCapitalsOps},
-    {"cp866_general_ci", &kIcuCapitalsOps},
-    {"greek_general_ci", &kIcuCapitalsOps},
-    {"hebrew_general_ci", &kIcuCapitalsOps},
-    {"hp8_english_ci", &kIcuCapitalsOps},
-    {"koi8r_general_ci", &kIcuCapitalsOps},
-    {"koi8u_general_ci", &kIcuCapitalsOps},
-    {"latin1_german1_ci", &kIcuCapitalsOps},
+    {"cp850_general_ci", &kIcuGeneralOps},
+    {"cp852_general_ci", &kIcuGeneralOps},
+    {"cp866_general_ci", &kIcuGeneralOps},
+    {"greek_general_ci", &kIcuGeneralOps},
+    {"hebrew_general_ci", &kIcuGeneralOps},
+    {"hp8_english_ci", &kIcuGeneralOps},
+    {"koi8r_general_ci", &kIcuGeneralOps},
+    {"koi8u_general_ci", &kIcuGeneralOps},
+    {"latin1_german1_ci", &kIcuGeneralOps},
     {"latin1_danish_ci", &kLatin1SwedishOps},
-    {"latin1_german2_ci", &kIcuCapitalsOps},
+    {"latin1_german2_ci", &kIcuGeneralOps},
     {"latin1_general_ci", &kLatin1GeneralCiOps},
     {"latin1_general_cs", &kLatin1GeneralCsOps},
-    {"latin1_spanish_ci", &kIcuCapitalsOps},
-    {"latin2_general_ci", &kIcuCapitalsOps},
+    {"latin1_spanish_ci", &kIcuGeneralOps},
+    {"latin2_general_ci", &kIcuGeneralOps},
     {"latin2_hungarian_ci", &kIcuOps, "hu"},
     {"latin2_croatian_ci", &kIcuOps, "hr"},
-    {"latin5_turkish_ci", &kIcuCapitalsOps},
-    {"latin7_general_ci", &kIcuCapitalsOps},
+    {"latin5_turkish_ci", &kIcuGeneralOps},
+    {"latin7_general_ci", &kIcuGeneralOps},
     {"latin7_general_cs", &kByteOps},
     {"latin7_estonian_cs", &kIcuOps, "et", 3},
-    {"macce_general_ci", &kIcuCapitalsOps},
-    {"macroman_general_ci", &kIcuCapitalsOps},
-    {"tis620_thai_ci", &kIcuCapitalsOps},
+    {"macce_general_ci", &kIcuGeneralOps},
+    {"macroman_general_ci", &kIcuGeneralOps},
+    {"tis620_thai_ci", &kIcuGeneralOps},
 };
 
 constexpr bool kContracts = true;
 /// The ICU locales that the UCA collations used before they had weight tables.
-constexpr struct IcuForm {
+constexpr struct IcuVersion {
   std::string_view table;
   const char* locale;
   bool contracts = false;
-} kIcuForms[] = {
+} kIcuVersions[] = {
     {"unicode_520", "5:"},
     {"unicode", "4:"},
     {"icelandic", "4:is"},
@@ -124,41 +124,41 @@ constexpr struct IcuForm {
 /// Returns the locale of a still earlier ICU-based version, which ignored contractions, the extra
 /// letters of older UCA versions and script reordering. Returns null if it would have the same
 /// order as `version`.
-const char* FirstLocale(const IcuForm& form) {
-  const std::string_view locale = form.locale;
-  if (locale.starts_with("4:") || locale.starts_with("5:")) return form.locale + 2;
+const char* FirstLocale(const IcuVersion& version) {
+  const std::string_view locale = version.locale;
+  if (locale.starts_with("4:") || locale.starts_with("5:")) return version.locale + 2;
   if (locale == "ru") return "0:ru";
   if (locale == "bg") return "0:bg";
   if (locale == "mn") return "0:mn";
-  return form.contracts ? form.locale : nullptr;
+  return version.contracts ? version.locale : nullptr;
 }
 
-std::vector<Collation> MakeEarlierForms(const Collation& current) {
-  std::vector<Collation> forms;
+std::vector<Collation> MakeEarlierVersions(const Collation& current) {
+  std::vector<Collation> versions;
   const auto add = [&](const CollationOps* ops, const char* locale) -> Collation& {
-    Collation& form = forms.emplace_back(current);
-    form.ops = ops;
-    form.locale = locale;
-    return form;
+    Collation& version = versions.emplace_back(current);
+    version.ops = ops;
+    version.locale = locale;
+    return version;
   };
-  for (const auto& form : kEightBitForms) {
-    if (form.name == current.name) add(form.ops, form.locale).levels = form.levels;
+  for (const auto& version : kEightBitVersions) {
+    if (version.name == current.name) add(version.ops, version.locale).levels = version.levels;
   }
-  if (current.ops == &kGeneralOps) add(&kIcuCapitalsOps, "");
-  for (const IcuForm& form : kIcuForms) {
-    if (current.ops != &kUcaOps || form.table != current.locale) continue;
-    if (const char* first = FirstLocale(form)) add(&kIcuOps, first);
-    add(form.contracts ? &kIcuContractingOps : &kIcuOps, form.locale);
+  if (current.ops == &kGeneralOps) add(&kIcuGeneralOps, "");
+  for (const IcuVersion& version : kIcuVersions) {
+    if (current.ops != &kUcaOps || version.table != current.locale) continue;
+    if (const char* first = FirstLocale(version)) add(&kIcuOps, first);
+    add(version.contracts ? &kIcuContractingOps : &kIcuOps, version.locale);
   }
-  return forms;
+  return versions;
 }
 
 /// Returns the earlier versions of `collation`, oldest first.
-const std::vector<Collation>& EarlierForms(const Collation& collation) {
+const std::vector<Collation>& EarlierVersions(const Collation& collation) {
   static const auto& by_id = *[] {
     auto* all = new std::vector<std::vector<Collation>>(kLastCollationId + 1);
     for (uint16_t id = 0; id <= kLastCollationId; ++id) {
-      if (const Collation* current = FindCollation(id)) (*all)[id] = MakeEarlierForms(*current);
+      if (const Collation* current = FindCollation(id)) (*all)[id] = MakeEarlierVersions(*current);
     }
     return all;
   }();
@@ -168,19 +168,19 @@ const std::vector<Collation>& EarlierForms(const Collation& collation) {
 }  // namespace
 
 uint32_t StoredCollationId(const Collation& collation) {
-  const std::vector<Collation>& forms = EarlierForms(collation);
+  const std::vector<Collation>& versions = EarlierVersions(collation);
   const auto own =
-      std::ranges::find(forms, &collation, [](const Collation& form) { return &form; });
-  return collation.id + kNextForm * static_cast<uint32_t>(own - forms.begin());
+      std::ranges::find(versions, &collation, [](const Collation& version) { return &version; });
+  return collation.id + kVersionStride * static_cast<uint32_t>(own - versions.begin());
 }
 
 const Collation* CollationOfStoredId(uint32_t id) {
-  const Collation* current = FindCollation(static_cast<uint16_t>(id % kNextForm));
+  const Collation* current = FindCollation(static_cast<uint16_t>(id % kVersionStride));
   if (current == nullptr) return nullptr;
-  const std::vector<Collation>& forms = EarlierForms(*current);
-  const uint32_t form = id / kNextForm;
-  if (form < forms.size()) return &forms[form];
-  return form == forms.size() ? current : nullptr;
+  const std::vector<Collation>& versions = EarlierVersions(*current);
+  const uint32_t version = id / kVersionStride;
+  if (version < versions.size()) return &versions[version];
+  return version == versions.size() ? current : nullptr;
 }
 
 }  // namespace sixfold::types

@@ -20,6 +20,6 @@ const EightBitSet* FindEightBitSet(std::string_view charset);
 
 /// Returns the 256 byte weights of the collation with this ID, or null if it has no such table. The
 /// ID must not exceed 99.
-const unsigned char* ByteOrderOf(uint16_t collation);
+const unsigned char* EightBitWeightsOf(uint16_t collation);
 
 }  // namespace sixfold::types

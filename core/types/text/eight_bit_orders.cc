@@ -4,13 +4,13 @@
 namespace sixfold::types {
 namespace {
 
-struct ByteOrder {
+struct EightBitOrder {
   uint16_t collation;
   const char* weights;
 };
 
 // clang-format off
-constexpr ByteOrder kOrders[] = {
+constexpr EightBitOrder kOrders[] = {
     {32,  // armscii8_general_ci
      "\x00\x01\x02\x03\x04\x05\x06\x07\x08\x09\x0A\x0B\x0C\x0D\x0E\x0F\x10\x11\x12\x13\x14"
      "\x15\x16\x17\x18\x19\x1A\x1B\x1C\x1D\x1E\x1F\x20\x21\x22\x23\x24\x25\x26\x27\x28\x29"
@@ -550,14 +550,14 @@ constexpr uint16_t kHighestId = 99;
 
 constexpr std::array<const char*, kHighestId + 1> IndexOrders() {
   std::array<const char*, kHighestId + 1> index{};
-  for (const ByteOrder& order : kOrders) index[order.collation] = order.weights;
+  for (const EightBitOrder& order : kOrders) index[order.collation] = order.weights;
   return index;
 }
 constexpr auto kOrderById = IndexOrders();
 
 }  // namespace
 
-const unsigned char* ByteOrderOf(uint16_t collation) {
+const unsigned char* EightBitWeightsOf(uint16_t collation) {
   return reinterpret_cast<const unsigned char*>(kOrderById[collation]);
 }
 

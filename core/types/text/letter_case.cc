@@ -13,7 +13,7 @@ constexpr uint32_t kDottedI = 0x130;
 constexpr uint32_t kDotlessI = 0x131;
 
 // Returns the Unicode version of the collation, encoded as major * 16 + minor.
-int UnicodeOf(const Collation& collation) {
+int UnicodeVersionOf(const Collation& collation) {
   const std::string_view name = collation.name;
   if (name.find("_0900_") != std::string_view::npos) return 0x90;
   return name.find("_520_") != std::string_view::npos ? 0x52 : 0x30;
@@ -25,7 +25,7 @@ int AgeOf(uint32_t code_point) {
   return age[0] << 4 | age[1];
 }
 
-uint32_t MappedOf(uint32_t c, CaseMapping mapping, int unicode, bool is_turkish) {
+uint32_t MapCodePointCase(uint32_t c, CaseMapping mapping, int unicode, bool is_turkish) {
   const bool upper = mapping == CaseMapping::kUpper;
   if (is_turkish) {
     if (c == 'i' || c == kDotlessI) return upper ? (c == 'i' ? kDottedI : 'I') : c;
@@ -46,7 +46,7 @@ void MapCase(const Collation& collation, std::string_view text, CaseMapping mapp
   const bool is_turkish = collation.pad_space && (locale == "turkish" || locale == "tr");
   if (charset.kind < CharsetKind::kUtf8mb3 || (IsAscii(text) && charset.IsUtf8() && !is_turkish))
     return MapCase(charset, text, mapping, out);
-  const int unicode = UnicodeOf(collation);
+  const int unicode = UnicodeVersionOf(collation);
   // As in MySQL, the length of the result is limited: usually to that of the input for UTF-8, and
   // otherwise to twice that. The result is truncated at the first character that exceeds the limit.
   const size_t longest =
@@ -58,7 +58,7 @@ void MapCase(const Collation& collation, std::string_view text, CaseMapping mapp
     const size_t mapped = out->size();
     const uint32_t code_point = DecodeChar(charset, &at, end);
     if (code_point >= kInvalidBase ||
-        !EncodeChar(charset, MappedOf(code_point, mapping, unicode, is_turkish), out))
+        !EncodeChar(charset, MapCodePointCase(code_point, mapping, unicode, is_turkish), out))
       out->append(start, at);
     if (out->size() > longest) return out->resize(mapped);
   }

@@ -35,7 +35,7 @@ constexpr std::pair<uint32_t, uint32_t> kMicrosoftToJis[] = {{0xFF5E, 0x301C}, {
 
 /// Returns true if ICU encodes `code_point` as `bytes`. Some characters have several encodings in
 /// one character set.
-bool IsWrittenSo(UConverter* converter, UChar32 code_point, std::string_view bytes) {
+bool IsPreferredEncoding(UConverter* converter, UChar32 code_point, std::string_view bytes) {
   const auto unit = static_cast<UChar>(code_point);
   char written[8];
   UErrorCode status = U_ZERO_ERROR;
@@ -119,7 +119,7 @@ void MultiByteMap::Add(void* converter, std::initializer_list<unsigned char> byt
   // 0208. Otherwise, prefer the encoding that ICU produces.
   const bool replaces =
       !is_first && (bytes.size() == 3 ? known->second >> 8 >= kFirstVendorRow
-                                      : IsWrittenSo(static_cast<UConverter*>(converter), code_point,
+                                      : IsPreferredEncoding(static_cast<UConverter*>(converter), code_point,
                                                     {end - bytes.size(), bytes.size()}));
   if (replaces) known->second = packed;
   if (bytes.size() != 2 || (rule_.charset != "sjis" && rule_.charset != "ujis")) return;

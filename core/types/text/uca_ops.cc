@@ -104,14 +104,14 @@ class ContractingCursor {
   void TakeLetter() {
     const char* at = rest_.data();
     const char* const end = at + rest_.size();
-    char32_t letter[kLongestContraction];
-    const char* ends[kLongestContraction];
+    char32_t letter[kMaxContractionChars];
+    const char* ends[kMaxContractionChars];
     letter[0] = DecodeChar(*collation_.charset, &at, end);
     ends[0] = at;
     size_t characters = 1;
     if (weights_.BeginsContraction(letter[0])) {
       size_t read = 1;
-      for (; read < kLongestContraction && at != end; ++read) {
+      for (; read < kMaxContractionChars && at != end; ++read) {
         letter[read] = DecodeChar(*collation_.charset, &at, end);
         ends[read] = at;
       }
@@ -225,7 +225,7 @@ void AppendUcaWeights(const Collation& collation, const UcaWeights& weights, std
 bool SameUcaChar(const Collation& collation, uint32_t a, uint32_t b) {
   if (a == b) return true;
   if (a >= kInvalidBase || b >= kInvalidBase) return false;
-  return UcaWeightsOf(collation).AreAlike(a, b, collation.levels);
+  return UcaWeightsOf(collation).AreEquivalent(a, b, collation.levels);
 }
 
 /// Calls kPlain if the collation's weights are plain (see UcaWeights::is_plain()), and kAny
@@ -248,21 +248,21 @@ bool HasContractions(const Collation& collation) {
   return IsUca(collation.ops) && !UcaWeightsOf(collation).contractions().empty();
 }
 
-std::string_view BeforeContractions(const Collation& collation, std::string_view beginning) {
-  if (!HasContractions(collation)) return beginning;
-  const char* const end = beginning.data() + beginning.size();
-  const auto may_stand_at = [&](const char* at, const std::u32string& contraction) {
+std::string_view PrefixBeforeContractions(const Collation& collation, std::string_view prefix) {
+  if (!HasContractions(collation)) return prefix;
+  const char* const end = prefix.data() + prefix.size();
+  const auto may_match_at = [&](const char* at, const std::u32string& contraction) {
     return std::ranges::all_of(contraction, [&](char32_t character) {
       return at == end ||
              SameUcaChar(collation, character, DecodeChar(*collation.charset, &at, end));
     });
   };
-  for (const char* at = beginning.data(); at != end; DecodeChar(*collation.charset, &at, end)) {
+  for (const char* at = prefix.data(); at != end; DecodeChar(*collation.charset, &at, end)) {
     for (const auto& [contraction, weights] : UcaWeightsOf(collation).contractions()) {
-      if (may_stand_at(at, contraction)) return {beginning.data(), at};
+      if (may_match_at(at, contraction)) return {prefix.data(), at};
     }
   }
-  return beginning;
+  return prefix;
 }
 
 // The three tables are identical. UcaWeightsOf() uses their addresses to select the source of the

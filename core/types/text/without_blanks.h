@@ -6,11 +6,11 @@
 namespace sixfold::types {
 
 /// Returns `text` without leading and trailing ASCII whitespace.
-inline std::string_view WithoutBlanks(std::string_view text) {
-  constexpr std::string_view kBlanks = " \t\n\v\f\r";
-  const size_t begin = text.find_first_not_of(kBlanks);
+inline std::string_view TrimWhitespace(std::string_view text) {
+  constexpr std::string_view kWhitespace = " \t\n\v\f\r";
+  const size_t begin = text.find_first_not_of(kWhitespace);
   if (begin == std::string_view::npos) return text.substr(text.size());
-  return text.substr(begin, text.find_last_not_of(kBlanks) + 1 - begin);
+  return text.substr(begin, text.find_last_not_of(kWhitespace) + 1 - begin);
 }
 
 }  // namespace sixfold::types

@@ -21,7 +21,7 @@ bool IsWordCharacter(uint32_t c) {
 }
 
 /// Returns true if `text` equals the lower-case string `ascii`, ignoring the case of ASCII letters.
-bool Spells(const Charset& charset, std::string_view text, std::string_view ascii) {
+bool EqualsAsciiWord(const Charset& charset, std::string_view text, std::string_view ascii) {
   const char* at = text.data();
   const char* end = at + text.size();
   for (const char expected : ascii) {
@@ -34,12 +34,12 @@ bool Spells(const Charset& charset, std::string_view text, std::string_view asci
 }
 
 bool IsStopword(const WordRules& rules, const Word& word) {
-  if (rules.limits.own_stopwords != nullptr)
-    return std::ranges::binary_search(*rules.limits.own_stopwords, rules.KeyOf(word.text));
+  if (rules.limits.custom_stopwords != nullptr)
+    return std::ranges::binary_search(*rules.limits.custom_stopwords, rules.KeyOf(word.text));
   const Charset& charset = *rules.collation->charset;
-  constexpr uint32_t kLongest = 5;
-  return word.chars <= kLongest && std::ranges::any_of(kStopwords, [&](std::string_view stopword) {
-           return stopword.size() == word.chars && Spells(charset, word.text, stopword);
+  constexpr uint32_t kMaxStopwordChars = 5;
+  return word.chars <= kMaxStopwordChars && std::ranges::any_of(kStopwords, [&](std::string_view stopword) {
+           return stopword.size() == word.chars && EqualsAsciiWord(charset, word.text, stopword);
          });
 }
 
@@ -102,7 +102,7 @@ std::string WordRules::KeyOf(std::string_view text) const {
   return key;
 }
 
-bool WordRules::KeysShareBeginnings() const {
+bool WordRules::KeysPreservePrefixes() const {
   return collation->levels <= 1 && !HasContractions(*collation);
 }
 

@@ -31,7 +31,7 @@ struct WordLimits {
   bool ngrams = false;
   /// The sorted keys (see WordRules::KeyOf()) of the user-defined stopwords, or null to use
   /// InnoDB's default list.
-  std::shared_ptr<const std::vector<std::string>> own_stopwords = nullptr;
+  std::shared_ptr<const std::vector<std::string>> custom_stopwords = nullptr;
 };
 
 /// Decides which words a full-text index contains and how it compares them.
@@ -46,7 +46,7 @@ struct WordRules {
   /// collation compares bytes.
   std::string KeyOf(std::string_view text) const;
   /// Returns true if the key of a word always starts with the key of each of its prefixes.
-  bool KeysShareBeginnings() const;
+  bool KeysPreservePrefixes() const;
 };
 
 /// Splits a text into words or n-grams, including those that are not indexed.

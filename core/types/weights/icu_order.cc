@@ -69,7 +69,7 @@ UCollator* OpenCollator(std::string_view locale) {
   return collator;
 }
 
-class IcuCapitals final : public WeightSource {
+class IcuGeneralWeights final : public WeightSource {
  public:
   void AppendWeights(char32_t character, LevelWeights* out) const override {
     (*out)[0].push_back(character > 0xFFFF ? kWeightOfSupplementary : GeneralWeight(character));
@@ -81,7 +81,7 @@ class IcuWeights final : public WeightSource {
  public:
   explicit IcuWeights(const IcuOrder& order)
       : order_(order), collator_(OpenCollator(order.locale)) {
-    if (!order.locale.starts_with('0')) LoadOrderOfScripts();
+    if (!order.locale.starts_with('0')) LoadScriptReordering();
     ucol_setStrength(collator_, UCOL_TERTIARY);
   }
   ~IcuWeights() override { ucol_close(collator_); }
@@ -95,8 +95,8 @@ class IcuWeights final : public WeightSource {
 
  private:
   void AppendWeightsOfText(std::u32string_view text, LevelWeights* out) const;
-  void LoadOrderOfScripts();
-  uint16_t InOrderOfScripts(uint16_t weight) const;
+  void LoadScriptReordering();
+  uint16_t ApplyScriptReordering(uint16_t weight) const;
 
   const IcuOrder order_;
   UCollator* const collator_;
@@ -108,7 +108,7 @@ class IcuWeights final : public WeightSource {
 };
 
 void IcuWeights::AppendWeightsOfText(std::u32string_view text, LevelWeights* out) const {
-  UChar units[2 * kLongestContraction] = {};
+  UChar units[2 * kMaxContractionChars] = {};
   int32_t length = 0;
   UBool failed = false;
   for (const char32_t c : text)
@@ -122,7 +122,7 @@ void IcuWeights::AppendWeightsOfText(std::u32string_view text, LevelWeights* out
     const uint16_t secondary = order >> 8 & 0xFF;
     const uint16_t tertiary = order & 0xFF;
     const bool continuation = (tertiary & kContinuationBits) == kContinuationBits;
-    if (primary != 0) (*out)[0].push_back(continuation ? primary : InOrderOfScripts(primary));
+    if (primary != 0) (*out)[0].push_back(continuation ? primary : ApplyScriptReordering(primary));
     if (secondary != 0) (*out)[1].push_back(secondary);
     if (tertiary != 0 && !continuation) (*out)[2].push_back(tertiary);
   }
@@ -131,7 +131,7 @@ void IcuWeights::AppendWeightsOfText(std::u32string_view text, LevelWeights* out
 
 /// Determines the script reordering of the locale. ICU applies it only to whole sort keys, not to
 /// collation elements, so this class must apply it.
-void IcuWeights::LoadOrderOfScripts() {
+void IcuWeights::LoadScriptReordering() {
   UErrorCode status = U_ZERO_ERROR;
   int32_t codes[8];
   const int32_t count = ucol_getReorderCodes(collator_, codes, std::size(codes), &status);
@@ -147,7 +147,7 @@ void IcuWeights::LoadOrderOfScripts() {
   swapped_ = {latin, cyrillic, end};
 }
 
-uint16_t IcuWeights::InOrderOfScripts(uint16_t weight) const {
+uint16_t IcuWeights::ApplyScriptReordering(uint16_t weight) const {
   const uint8_t lead = weight >> 8;
   if (lead < swapped_.latin || lead >= swapped_.end) return weight;
   const int moved = lead < swapped_.cyrillic ? swapped_.end - swapped_.cyrillic
@@ -175,7 +175,7 @@ Contractions IcuWeights::ReadContractions() const {
   uset_removeAll(own, roots);
   for (int32_t i = 0; i < uset_getItemCount(own); ++i) {
     UChar32 first = 0, last = 0;
-    UChar units[2 * kLongestContraction];
+    UChar units[2 * kMaxContractionChars];
     const int32_t length = uset_getItem(own, i, &first, &last, units, std::size(units), &status);
     std::u32string text;
     for (int32_t at = 0; U_SUCCESS(status) && at < length;) {
@@ -185,7 +185,7 @@ Contractions IcuWeights::ReadContractions() const {
     }
     // Skip a string that overflows the buffer; no supported language has one that long.
     status = U_ZERO_ERROR;
-    if (text.size() < 2 || text.size() > kLongestContraction) continue;
+    if (text.size() < 2 || text.size() > kMaxContractionChars) continue;
     AppendWeightsOfText(text, &contractions[text]);
   }
   uset_close(roots);
@@ -200,6 +200,6 @@ std::unique_ptr<WeightSource> OpenIcuOrder(const IcuOrder& order) {
   return std::make_unique<IcuWeights>(order);
 }
 
-std::unique_ptr<WeightSource> OpenIcuCapitals() { return std::make_unique<IcuCapitals>(); }
+std::unique_ptr<WeightSource> OpenIcuGeneralWeights() { return std::make_unique<IcuGeneralWeights>(); }
 
 }  // namespace sixfold::types

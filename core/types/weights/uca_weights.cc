@@ -31,15 +31,15 @@ UcaWeights::UcaWeights(std::unique_ptr<WeightSource> source)
       is_plain_(contractions_.empty()),
       source_(std::move(source)) {
   for (const auto& [text, weights] : contractions_) {
-    if (begins_.size() <= text[0]) begins_.resize(text[0] + 1);
-    begins_[text[0]] = true;
+    if (starts_contraction_.size() <= text[0]) starts_contraction_.resize(text[0] + 1);
+    starts_contraction_[text[0]] = true;
   }
   for (uint32_t c = 0; c < kAscii; ++c) {
     const auto weights = Of(c, 0);
     is_plain_ = is_plain_ && weights.size() <= 1;
     ascii_[c] = weights.empty() ? 0 : weights[0];
     for (int levels = 1; levels <= 3; ++levels)
-      for (uint8_t& first = first_alike_[levels - 1][c]; !HaveSameWeights(first, c, levels);)
+      for (uint8_t& first = first_equivalent_[levels - 1][c]; !HaveSameWeights(first, c, levels);)
         ++first;
   }
 }

@@ -30,8 +30,8 @@ class UcaWeights {
   }
   /// Returns true if the code points `a` and `b` have the same weights on the first `levels`
   /// levels.
-  bool AreAlike(uint32_t a, uint32_t b, int levels) const {
-    if ((a | b) < kAscii) return first_alike_[levels - 1][a] == first_alike_[levels - 1][b];
+  bool AreEquivalent(uint32_t a, uint32_t b, int levels) const {
+    if ((a | b) < kAscii) return first_equivalent_[levels - 1][a] == first_equivalent_[levels - 1][b];
     return HaveSameWeights(a, b, levels);
   }
 
@@ -44,7 +44,7 @@ class UcaWeights {
 
   /// Returns true if some contraction starts with `code_point`.
   bool BeginsContraction(uint32_t code_point) const {
-    return code_point < begins_.size() && begins_[code_point];
+    return code_point < starts_contraction_.size() && starts_contraction_[code_point];
   }
   /// Returns the weights of the longest contraction at the start of `text` and sets `*characters`
   /// to its length. Returns null if there is none.
@@ -63,12 +63,12 @@ class UcaWeights {
   bool HaveSameWeights(uint32_t a, uint32_t b, int levels) const;
 
   const Contractions contractions_;
-  std::vector<bool> begins_;  // Indexed by code point; true if a contraction starts with it.
+  std::vector<bool> starts_contraction_;  // Indexed by code point; true if a contraction starts with it.
   bool is_plain_;
   std::array<uint16_t, kAscii> ascii_;
   /// For each number of levels, maps an ASCII character to the lowest character with the same
   /// weights.
-  uint8_t first_alike_[3][kAscii] = {};
+  uint8_t first_equivalent_[3][kAscii] = {};
 
   mutable Mutex mutex_;
   const std::unique_ptr<WeightSource> source_ ABSL_PT_GUARDED_BY(mutex_);

@@ -17,7 +17,7 @@ using LevelWeights = std::array<std::vector<uint16_t>, 3>;
 /// The weights of character sequences that sort as one letter, such as Czech "ch".
 using Contractions = std::map<std::u32string, LevelWeights, std::less<>>;
 /// The maximum length of a contraction, in characters.
-inline constexpr size_t kLongestContraction = 6;
+inline constexpr size_t kMaxContractionChars = 6;
 
 /// Supplies the weights of one collation. Implementations are not thread-safe.
 class WeightSource {
@@ -50,6 +50,6 @@ struct IcuOrder {
 std::unique_ptr<WeightSource> OpenIcuOrder(const IcuOrder& order);
 /// Returns a source that gives each character one weight: its upper-case form without accents,
 /// according to ICU's version of Unicode.
-std::unique_ptr<WeightSource> OpenIcuCapitals();
+std::unique_ptr<WeightSource> OpenIcuGeneralWeights();
 
 }  // namespace sixfold::types

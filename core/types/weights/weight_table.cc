@@ -92,7 +92,7 @@ class WeightTable final : public WeightSource {
     if (characters.find('+') != std::string_view::npos) {
       std::u32string text;
       AppendNumbers(characters, '+', &text);
-      CHECK_LE(text.size(), kLongestContraction);
+      CHECK_LE(text.size(), kMaxContractionChars);
       return AppendLevels(line, &contractions_[text]);
     }
     Run run{.weights = line};

@@ -26,7 +26,7 @@ struct XPathExpression {
     kRoot,
     kContext,  // The context node of a predicate.
     kStep,     // Moves from args[0] along `axis` to nodes named `text`; "*" matches any name.
-    kTexts,    // The text nodes of args[0].
+    kTextNodes,    // The text nodes of args[0].
     kFilter,   // The nodes of args[0] that match args[1], which is a condition or a position.
     kUnion,
     kNumber,
@@ -66,7 +66,7 @@ std::unique_ptr<XPathExpression> ParseXPath(std::string_view text,
                                             std::span<const std::string_view> variables = {});
 /// Returns the names that follow a `$` in `text`, except those of user variables. The result may
 /// include names inside string literals.
-std::vector<std::string_view> NamesOfXPathVariables(std::string_view text);
+std::vector<std::string_view> XPathVariableNames(std::string_view text);
 
 /// The document and the callbacks needed to evaluate an expression.
 struct XPathContext {

@@ -19,12 +19,12 @@ using Axis = Expression::Axis;
 
 // A member of a node set. `position` is its zero-based position among the nodes reached from the
 // same node. Inside a predicate, `size` is the size of the set that is being filtered.
-struct Selected {
+struct NodeSetEntry {
   uint32_t node = 0;
-  uint32_t place = 0;
+  uint32_t position = 0;
   uint32_t size = 0;
 };
-using NodeSet = std::vector<Selected>;
+using NodeSet = std::vector<NodeSetEntry>;
 
 std::string NumberText(double number) {
   constexpr double kExact = 1e15;
@@ -51,13 +51,13 @@ class XPathEvaluator {
     CountWork(nodes_.size() / 64 + 1);  // Most steps clear one bit per node.
     switch (e.kind) {
       case Kind::kRoot:
-        return {Selected{}};
+        return {NodeSetEntry{}};
       case Kind::kContext:
         return {current_};
       case Kind::kStep:
         return Walk(Nodes(*e.args[0]), e.axis, e.text);
-      case Kind::kTexts:
-        return TextsOf(Nodes(*e.args[0]));
+      case Kind::kTextNodes:
+        return TextNodesOf(Nodes(*e.args[0]));
       case Kind::kUnion:
         return Unite(Nodes(*e.args[0]), Nodes(*e.args[1]));
       default:
@@ -71,7 +71,7 @@ class XPathEvaluator {
     if (e.IsNodes()) return TextOf(Nodes(e));
     if (e.kind == Kind::kText) return e.text;
     if (e.kind == Kind::kVariable) return context_.variable(e.text);
-    if (IsCondition(e)) return Holds(e) ? "1" : "0";
+    if (IsCondition(e)) return EvaluateBoolean(e) ? "1" : "0";
     if (e.kind == Kind::kCall && e.text == "concat") {
       std::string text;
       for (const auto& arg : e.args) text += Text(*arg);
@@ -94,7 +94,7 @@ class XPathEvaluator {
 
   NodeSet WalkUp(const NodeSet& from, Axis axis, string_view name) const {
     std::vector<bool> found(nodes_.size());
-    for (const Selected& selected : from) {
+    for (const NodeSetEntry& selected : from) {
       uint32_t node = selected.node;
       if (axis == Axis::kAncestorOrSelf) found[node] = true;
       while (node != 0) {
@@ -119,13 +119,13 @@ class XPathEvaluator {
     const bool deep = axis == Axis::kDescendant || axis == Axis::kDescendantOrSelf;
     std::vector<bool> seen(nodes_.size());
     NodeSet result;
-    for (const Selected& selected : from) {
-      uint32_t place = 0;
+    for (const NodeSetEntry& selected : from) {
+      uint32_t position = 0;
       const auto add = [&](uint32_t node) {
         if (!IsNamed(node, name)) return;
-        if (!seen[node]) result.push_back({node, place, 0});
+        if (!seen[node]) result.push_back({node, position, 0});
         seen[node] = true;
-        place++;
+        position++;
       };
       if (self_too) add(selected.node);
       if (axis == Axis::kSelf) continue;
@@ -139,11 +139,11 @@ class XPathEvaluator {
     return result;
   }
 
-  NodeSet TextsOf(const NodeSet& from) const {
+  NodeSet TextNodesOf(const NodeSet& from) const {
     NodeSet result;
-    for (const Selected& selected : from) {
-      uint32_t place = 0;
-      ForEachText(selected.node, [&](uint32_t node) { result.push_back({node, place++, 0}); });
+    for (const NodeSetEntry& selected : from) {
+      uint32_t position = 0;
+      ForEachText(selected.node, [&](uint32_t node) { result.push_back({node, position++, 0}); });
     }
     return result;
   }
@@ -159,8 +159,8 @@ class XPathEvaluator {
 
   NodeSet Unite(const NodeSet& a, const NodeSet& b) const {
     std::vector<bool> found(nodes_.size());
-    for (const Selected& selected : a) found[selected.node] = true;
-    for (const Selected& selected : b) found[selected.node] = true;
+    for (const NodeSetEntry& selected : a) found[selected.node] = true;
+    for (const NodeSetEntry& selected : b) found[selected.node] = true;
     NodeSet result;
     for (uint32_t node = 0; node < found.size(); ++node) {
       if (found[node]) result.push_back({node, static_cast<uint32_t>(result.size()), 0});
@@ -169,13 +169,13 @@ class XPathEvaluator {
   }
 
   NodeSet Filter(const NodeSet& from, const Expression& predicate) {
-    const Selected outer = current_;
+    const NodeSetEntry outer = current_;
     const auto size = static_cast<uint32_t>(from.size());
     const bool by_number = !predicate.IsNodes() && !IsCondition(predicate);
     NodeSet result;
-    for (const Selected& selected : from) {
-      current_ = {selected.node, selected.place, size};
-      const bool taken = by_number ? Whole(predicate) == selected.place + 1.0 : Holds(predicate);
+    for (const NodeSetEntry& selected : from) {
+      current_ = {selected.node, selected.position, size};
+      const bool taken = by_number ? EvaluateInteger(predicate) == selected.position + 1.0 : EvaluateBoolean(predicate);
       if (taken) result.push_back({selected.node, static_cast<uint32_t>(result.size()), 0});
     }
     current_ = outer;
@@ -184,7 +184,7 @@ class XPathEvaluator {
 
   std::string TextOf(const NodeSet& set) const {
     std::vector<bool> found(nodes_.size());
-    for (const Selected& selected : set)
+    for (const NodeSetEntry& selected : set)
       ForEachText(selected.node, [&](uint32_t node) { found[node] = true; });
     std::string text;
     for (uint32_t node = 0; node < found.size(); ++node) {
@@ -200,17 +200,17 @@ class XPathEvaluator {
     return e.kind == Kind::kNumber || e.kind == Kind::kOperator;
   }
 
-  bool Holds(const Expression& e) {
+  bool EvaluateBoolean(const Expression& e) {
     RequireStack();
     if (e.IsNodes()) return !Nodes(e).empty();
     if (!IsCondition(e)) return Number(e) != 0;
     if (e.kind == Kind::kOperator) {
-      if (e.text == "or") return Holds(*e.args[0]) || Holds(*e.args[1]);
-      if (e.text == "and") return Holds(*e.args[0]) && Holds(*e.args[1]);
+      if (e.text == "or") return EvaluateBoolean(*e.args[0]) || EvaluateBoolean(*e.args[1]);
+      if (e.text == "and") return EvaluateBoolean(*e.args[0]) && EvaluateBoolean(*e.args[1]);
       return Compare(e);
     }
-    if (e.text == "boolean") return Holds(*e.args[0]);
-    if (e.text == "not") return !Holds(*e.args[0]);
+    if (e.text == "boolean") return EvaluateBoolean(*e.args[0]);
+    if (e.text == "not") return !EvaluateBoolean(*e.args[0]);
     if (e.text == "contains") return FindIn(Text(*e.args[0]), Text(*e.args[1]));
     return e.text == "true";
   }
@@ -235,12 +235,12 @@ class XPathEvaluator {
       const double number = as_numbers ? Number(other) : 0;
       const std::string text = as_numbers ? std::string() : Text(other);
       bool any = false;
-      for (const Selected& selected : Nodes(*e.args[side])) {
+      for (const NodeSetEntry& selected : Nodes(*e.args[side])) {
         ForEachText(selected.node, [&](uint32_t node) {
           const string_view own = nodes_[node].text;
           const int order = as_numbers ? OrderOf(context_.to_number(own, false), number)
                                        : context_.collation->Compare(own, text);
-          any = any || Agrees(side == 0 ? order : -order, e.text);
+          any = any || SatisfiesOperator(side == 0 ? order : -order, e.text);
         });
       }
       return any;
@@ -248,11 +248,11 @@ class XPathEvaluator {
     const bool as_numbers = IsNumber(*e.args[0]) || IsNumber(*e.args[1]);
     const int order = as_numbers ? OrderOf(Number(*e.args[0]), Number(*e.args[1]))
                                  : context_.collation->Compare(Text(*e.args[0]), Text(*e.args[1]));
-    return Agrees(order, e.text);
+    return SatisfiesOperator(order, e.text);
   }
 
   static int OrderOf(double a, double b) { return a < b ? -1 : a > b ? 1 : 0; }
-  static bool Agrees(int order, string_view sign) {
+  static bool SatisfiesOperator(int order, string_view sign) {
     if (sign == "=") return order == 0;
     if (sign == "!=") return order != 0;
     return sign[0] == '<' ? order < (sign.size() > 1 ? 1 : 0) : order > (sign.size() > 1 ? -1 : 0);
@@ -262,13 +262,13 @@ class XPathEvaluator {
     RequireStack();
     CountWork();
     if (e.kind == Kind::kNumber) return e.number;
-    if (IsCondition(e)) return Holds(e) ? 1 : 0;
+    if (IsCondition(e)) return EvaluateBoolean(e) ? 1 : 0;
     if (e.kind == Kind::kOperator) return Calculate(e);
     if (e.kind == Kind::kCall && IsNumber(e)) return Call(e);
     return context_.to_number(Text(e), false);
   }
 
-  double Whole(const Expression& e) {
+  double EvaluateInteger(const Expression& e) {
     const bool is_number = IsNumber(e) || IsCondition(e);
     return is_number ? std::round(Number(e)) : context_.to_number(Text(e), true);
   }
@@ -283,7 +283,7 @@ class XPathEvaluator {
   }
 
   double Call(const Expression& e) {
-    if (e.text == "position") return current_.place + 1.0;
+    if (e.text == "position") return current_.position + 1.0;
     if (e.text == "last") return current_.size;
     if (e.text == "count") return Count(Nodes(*e.args[0]));
     if (e.text == "sum") return Sum(Nodes(*e.args[0]));
@@ -307,7 +307,7 @@ class XPathEvaluator {
 
   double Sum(const NodeSet& set) const {
     double sum = 0;
-    for (const Selected& selected : set) {
+    for (const NodeSetEntry& selected : set) {
       ForEachText(selected.node,
                   [&](uint32_t node) { sum += context_.to_number(nodes_[node].text, false); });
     }
@@ -316,9 +316,9 @@ class XPathEvaluator {
 
   std::string Substring(const Expression& e) {
     const std::string text = Text(*e.args[0]);
-    const double begin = Whole(*e.args[1]);
+    const double begin = EvaluateInteger(*e.args[1]);
     const auto chars = static_cast<double>(CharLength(kUtf8mb4Charset, text));
-    const double count = e.args.size() > 2 ? Whole(*e.args[2]) : chars;
+    const double count = e.args.size() > 2 ? EvaluateInteger(*e.args[2]) : chars;
     // As in SUBSTRING, position 0 gives an empty result, and negative positions count from the end.
     const double first = begin > 0 ? begin - 1 : chars + begin;
     if (begin == 0 || first < 0 || first >= chars || count < 1) return {};
@@ -330,14 +330,14 @@ class XPathEvaluator {
 
   const std::vector<XmlNode>& nodes_;
   const XPathContext& context_;
-  Selected current_;
+  NodeSetEntry current_;
 };
 
 }  // namespace
 
 std::vector<uint32_t> FindXPath(const Expression& expression, const XPathContext& context) {
   std::vector<uint32_t> found;
-  for (const Selected& selected : XPathEvaluator(context).Nodes(expression))
+  for (const NodeSetEntry& selected : XPathEvaluator(context).Nodes(expression))
     found.push_back(selected.node);
   return found;
 }

@@ -89,11 +89,11 @@ class XPathParser {
 
  private:
   // The maximum number of bytes of the expression that an error message quotes.
-  static constexpr size_t kShown = 32;
+  static constexpr size_t kMaxQuotedBytes = 32;
 
   [[noreturn]] void Fail(string_view what, size_t at) const {
     throw SqlError(ErrorCode::kUnknownError, "HY000",
-                   fmt::format("{}: '{}'", what, text_.substr(at, kShown)));
+                   fmt::format("{}: '{}'", what, text_.substr(at, kMaxQuotedBytes)));
   }
   [[noreturn]] void FailHere() {
     SkipSpaces();
@@ -105,12 +105,12 @@ class XPathParser {
     SkipSpaces();
     return at_ == text_.size();
   }
-  bool Sees(string_view mark) {
+  bool LookingAt(string_view mark) {
     SkipSpaces();
     return text_.substr(at_).starts_with(mark);
   }
   bool Take(string_view mark) {
-    if (!Sees(mark)) return false;
+    if (!LookingAt(mark)) return false;
     if (IsNameByte(mark[0], true)) {
       const size_t end = at_ + mark.size();
       if (end < text_.size() && IsNameByte(text_[end], false)) return false;
@@ -173,7 +173,7 @@ class XPathParser {
 
   ExpressionPtr ParseUnion() {
     ExpressionPtr left = ParsePath();
-    while (Sees("|")) {
+    while (LookingAt("|")) {
       if (!left->IsNodes()) FailHere();
       Take("|");
       ExpressionPtr both = New(Kind::kUnion);
@@ -186,7 +186,7 @@ class XPathParser {
   }
 
   ExpressionPtr ParsePath() {
-    if (Sees("/")) return ParseAbsolute();
+    if (LookingAt("/")) return ParseAbsolute();
     ExpressionPtr primary = ParsePrimary();
     if (primary == nullptr) return ParseSteps(New(in_predicate_ ? Kind::kContext : Kind::kRoot));
     if (!primary->IsNodes()) return primary;
@@ -195,7 +195,7 @@ class XPathParser {
 
   ExpressionPtr ParseAbsolute() {
     ExpressionPtr root = New(Kind::kRoot);
-    if (Sees("//")) return ParseFurtherSteps(std::move(root));
+    if (LookingAt("//")) return ParseFurtherSteps(std::move(root));
     Take("/");
     return BeginsStep() ? ParseSteps(std::move(root)) : std::move(root);
   }
@@ -211,7 +211,7 @@ class XPathParser {
   }
 
   ExpressionPtr ParseFurtherSteps(ExpressionPtr from) {
-    while (Sees("/")) {
+    while (LookingAt("/")) {
       if (Take("//"))
         from = Step(std::move(from), Axis::kDescendantOrSelf, "*");
       else
@@ -229,7 +229,7 @@ class XPathParser {
     const size_t begin = at_;
     string_view name = TakeName();
     if (name.empty()) FailHere();
-    if (Sees("::")) {
+    if (LookingAt("::")) {
       if (!FindAxis(name, &axis)) Fail("XPATH syntax error", begin);
       Take("::");
       name = Take("*") ? "*" : TakeName();
@@ -238,9 +238,9 @@ class XPathParser {
     if ((name == "text" || name == "node") && Take("(")) {
       Expect(")");
       if (name == "node") return ParsePredicates(Step(std::move(from), axis, "*"));
-      ExpressionPtr texts = New(Kind::kTexts);
-      texts->args.push_back(std::move(from));
-      return ParsePredicates(std::move(texts));
+      ExpressionPtr text_nodes = New(Kind::kTextNodes);
+      text_nodes->args.push_back(std::move(from));
+      return ParsePredicates(std::move(text_nodes));
     }
     return ParsePredicates(Step(std::move(from), axis, std::string(name)));
   }
@@ -359,7 +359,7 @@ ExpressionPtr ParseXPath(string_view text, std::span<const string_view> variable
   return XPathParser(text, variables).Parse();
 }
 
-std::vector<string_view> NamesOfXPathVariables(string_view text) {
+std::vector<string_view> XPathVariableNames(string_view text) {
   std::vector<string_view> names;
   for (size_t at = 0; (at = text.find('$', at)) != string_view::npos;) {
     const size_t end = EndOfName(text, ++at);

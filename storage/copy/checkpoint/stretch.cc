@@ -15,9 +15,9 @@ namespace {
 /// that the writer frees, which is about one for each applied row. The iterator therefore renews
 /// its transaction every few hundred entries and releases it at the end. Every transaction sees all
 /// versions of the batch, because nothing above `from` is trimmed.
-class RecentKeys final : public StretchKeys {
+class RecentKeyIterator final : public CheckpointKeyIterator {
  public:
-  RecentKeys(const RecentEnv& env, std::unique_ptr<LmdbReadTxn> txn, Lsn from, Lsn to,
+  RecentKeyIterator(const RecentEnv& env, std::unique_ptr<LmdbReadTxn> txn, Lsn from, Lsn to,
              std::string_view end)
       : env_(env), txn_(std::move(txn)), entries_(env), from_(from), to_(to), end_(end) {}
 
@@ -27,12 +27,12 @@ class RecentKeys final : public StretchKeys {
     return Seek(first);
   }
 
-  StatusOr<bool> Next(std::string_view* key, std::vector<StretchVersion>* versions) override {
+  StatusOr<bool> Next(std::string_view* key, std::vector<CheckpointVersion>* versions) override {
     versions->clear();
     while (true) {
       if (NextOfBucket(key, versions)) return true;
-      if (steps_ >= kStepsATransaction) RETURN_IF_ERROR(Renew());
-      if (!there_ || (!end_.empty() && WithoutVersion(entries_.key()) >= end_)) return End();
+      if (steps_ >= kStepsPerTransaction) RETURN_IF_ERROR(Renew());
+      if (!valid_ || (!end_.empty() && WithoutVersion(entries_.key()) >= end_)) return End();
       std::string_view plain = WithoutVersion(entries_.key());
       if (plain.empty()) {
         RETURN_IF_ERROR(Step());
@@ -46,10 +46,10 @@ class RecentKeys final : public StretchKeys {
         RETURN_IF_ERROR(Step());
         continue;
       }
-      while (there_ && WithoutVersion(entries_.key()) == plain) {
+      while (valid_ && WithoutVersion(entries_.key()) == plain) {
         RecentVersion version;
         RETURN_IF_ERROR(env_.Decode(entries_.payload(), VersionOf(entries_.key()), &version));
-        Take(version, versions);
+        CollectVersion(version, versions);
         RETURN_IF_ERROR(Step());
       }
       if (versions->empty()) continue;
@@ -60,21 +60,21 @@ class RecentKeys final : public StretchKeys {
   }
 
  private:
-  static constexpr size_t kStepsATransaction = 256;
+  static constexpr size_t kStepsPerTransaction = 256;
 
-  void Take(const RecentVersion& version, std::vector<StretchVersion>* versions) {
+  void CollectVersion(const RecentVersion& version, std::vector<CheckpointVersion>* versions) {
     if (version.lsn <= from_ || version.lsn > to_) return;
     versions->push_back({version.lsn,
                          version.tombstone ? MutationKind::kDelete : MutationKind::kPut,
                          version.value});
   }
 
-  bool NextOfBucket(std::string_view* key, std::vector<StretchVersion>* versions) {
+  bool NextOfBucket(std::string_view* key, std::vector<CheckpointVersion>* versions) {
     while (bucket_at_ < bucket_.size()) {
       std::string_view suffix = bucket_[bucket_at_].suffix;
       while (bucket_at_ < bucket_.size() && bucket_[bucket_at_].suffix == suffix) {
         auto version = DecodeRecentBucketPayload(bucket_[bucket_at_++].payload);
-        if (version.ok()) Take(*version, versions);
+        if (version.ok()) CollectVersion(*version, versions);
       }
       if (versions->empty()) continue;
       std::reverse(versions->begin(), versions->end());
@@ -88,25 +88,25 @@ class RecentKeys final : public StretchKeys {
   /// Renews the read transaction. The cursor must be on the first entry of a key.
   Status Renew() {
     steps_ = 0;
-    if (!there_) return OkStatus();
+    if (!valid_) return OkStatus();
     KeyBuffer next;
     next.SetRawVersioned(WithoutVersion(entries_.key()), kMaxLsn);
     RETURN_IF_ERROR(txn_->Renew().status());
     return Seek(next);
   }
   bool End() {
-    there_ = false;
+    valid_ = false;
     txn_->Release();
     return false;
   }
   Status Seek(const KeyBuffer& stored) {
     RETURN_IF_ERROR(entries_.Attach(txn_->get()));
-    ASSIGN_OR_RETURN(there_, entries_.Seek(stored.view()));
+    ASSIGN_OR_RETURN(valid_, entries_.Seek(stored.view()));
     return OkStatus();
   }
   Status Step() {
     ++steps_;
-    ASSIGN_OR_RETURN(there_, entries_.Next());
+    ASSIGN_OR_RETURN(valid_, entries_.Next());
     return OkStatus();
   }
 
@@ -117,22 +117,22 @@ class RecentKeys final : public StretchKeys {
   Lsn to_;
   const std::string end_;
   size_t steps_ = 0;  // Steps since the transaction was renewed.
-  bool there_ = false;
+  bool valid_ = false;
   std::vector<BucketEntry> bucket_;
   size_t bucket_at_ = 0;
   std::string bucket_prefix_;
   std::string long_key_;
 };
 
-class RecentStretch final : public Stretch {
+class RecentCheckpointBatch final : public CheckpointBatch {
  public:
-  RecentStretch(std::shared_ptr<const RecentEnv> env, Lsn from, Lsn to)
+  RecentCheckpointBatch(std::shared_ptr<const RecentEnv> env, Lsn from, Lsn to)
       : env_(std::move(env)), from_(from), to_(to) {}
 
-  StatusOr<std::unique_ptr<StretchKeys>> Keys(std::string_view begin,
+  StatusOr<std::unique_ptr<CheckpointKeyIterator>> Keys(std::string_view begin,
                                               std::string_view end) override {
     ASSIGN_OR_RETURN(auto txn, LmdbReadTxn::Begin(env_->tree()));
-    auto keys = std::make_unique<RecentKeys>(*env_, std::move(txn), from_, to_, end);
+    auto keys = std::make_unique<RecentKeyIterator>(*env_, std::move(txn), from_, to_, end);
     RETURN_IF_ERROR(keys->BeginAt(begin));
     return keys;
   }
@@ -145,18 +145,18 @@ class RecentStretch final : public Stretch {
 
 }  // namespace
 
-StatusOr<std::unique_ptr<Stretch>> StretchFromRecent(RecentLayer& recent, Lsn from, Lsn to) {
+StatusOr<std::unique_ptr<CheckpointBatch>> CheckpointBatchFromRecent(RecentLayer& recent, Lsn from, Lsn to) {
   if (from < recent.covered_from()) {
     return FailedPrecondition("cannot checkpoint from LSN {}: the recent layer starts at LSN {}",
                               from, recent.covered_from());
   }
   CHECK_LE(to, recent.applied());
-  return VerifyStretch(std::make_unique<RecentStretch>(recent.ShareEnv(), from, to),
+  return VerifyCheckpointBatch(std::make_unique<RecentCheckpointBatch>(recent.ShareEnv(), from, to),
                        recent.digests().Sum(from, to),
                        [&recent](const Status& cause) { recent.MarkCorrupt(cause); });
 }
 
-Status RecordStretch::Add(const DurableRecord& record) {
+Status LogCheckpointBatch::Add(const DurableRecord& record) {
   MutationCursor mutations = record.mutations;
   Mutation mutation;
   while (mutations.Next(&mutation)) {
@@ -169,7 +169,7 @@ Status RecordStretch::Add(const DurableRecord& record) {
   return OkStatus();
 }
 
-Status RecordStretch::Add(Lsn lsn, const RecordView& record) {
+Status LogCheckpointBatch::Add(Lsn lsn, const RecordView& record) {
   RETURN_IF_ERROR(Add(DurableRecord{lsn, record.changes_catalog(), record.mutations()}));
   if (record.dropped_count() == 0) return OkStatus();
   ASSIGN_OR_RETURN(auto prefixes, record.DroppedPrefixes());
@@ -177,17 +177,17 @@ Status RecordStretch::Add(Lsn lsn, const RecordView& record) {
   return OkStatus();
 }
 
-class RecordStretch::SortedKeys final : public StretchKeys {
+class LogCheckpointBatch::SortedKeyIterator final : public CheckpointKeyIterator {
  public:
-  SortedKeys(const std::vector<Entry>& entries, size_t at, std::string_view end)
+  SortedKeyIterator(const std::vector<Entry>& entries, size_t at, std::string_view end)
       : entries_(entries), at_(at), end_(end) {}
 
-  StatusOr<bool> Next(std::string_view* key, std::vector<StretchVersion>* versions) override {
+  StatusOr<bool> Next(std::string_view* key, std::vector<CheckpointVersion>* versions) override {
     versions->clear();
     if (at_ == entries_.size() || (!end_.empty() && entries_[at_].key >= end_)) return false;
     *key = entries_[at_].key;
     while (at_ < entries_.size() && entries_[at_].key == *key) {
-      const StretchVersion& version = entries_[at_++].version;
+      const CheckpointVersion& version = entries_[at_++].version;
       // The parts of one transaction share its LSN. The mutation in the later part wins.
       if (!versions->empty() && versions->back().lsn == version.lsn) versions->pop_back();
       versions->push_back(version);
@@ -201,7 +201,7 @@ class RecordStretch::SortedKeys final : public StretchKeys {
   const std::string end_;
 };
 
-StatusOr<std::unique_ptr<StretchKeys>> RecordStretch::Keys(std::string_view begin,
+StatusOr<std::unique_ptr<CheckpointKeyIterator>> LogCheckpointBatch::Keys(std::string_view begin,
                                                            std::string_view end) {
   std::call_once(sorted_, [this] {
     std::stable_sort(entries_.begin(), entries_.end(), [](const Entry& a, const Entry& b) {
@@ -211,7 +211,7 @@ StatusOr<std::unique_ptr<StretchKeys>> RecordStretch::Keys(std::string_view begi
   });
   const auto first = std::partition_point(entries_.begin(), entries_.end(),
                                           [&](const Entry& entry) { return entry.key < begin; });
-  return std::make_unique<SortedKeys>(entries_, static_cast<size_t>(first - entries_.begin()), end);
+  return std::make_unique<SortedKeyIterator>(entries_, static_cast<size_t>(first - entries_.begin()), end);
 }
 
 }  // namespace sixfold::storage

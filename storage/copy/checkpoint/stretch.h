@@ -23,7 +23,7 @@ class RecentLayer;
 struct DurableRecord;
 
 /// One change to a row, with the LSN of its commit.
-struct StretchVersion {
+struct CheckpointVersion {
   Lsn lsn;
   MutationKind kind;
   std::string_view value;
@@ -36,22 +36,22 @@ struct DroppedPrefix {
 };
 
 /// Iterates once over the keys of a batch in one key range.
-class StretchKeys {
+class CheckpointKeyIterator {
  public:
-  virtual ~StretchKeys() = default;
+  virtual ~CheckpointKeyIterator() = default;
   /// Stores the next key in `*key` and its versions in `*versions`, by ascending LSN and one for
   /// each commit. Returns false at the end. The views are valid until the next call.
-  virtual StatusOr<bool> Next(std::string_view* key, std::vector<StretchVersion>* versions) = 0;
+  virtual StatusOr<bool> Next(std::string_view* key, std::vector<CheckpointVersion>* versions) = 0;
 };
 
 /// The row versions, dropped prefixes and group changes that one checkpoint applies.
-class Stretch {
+class CheckpointBatch {
  public:
-  virtual ~Stretch() = default;
+  virtual ~CheckpointBatch() = default;
   /// Returns an iterator over the keys in [begin, end). An empty `end` means no upper bound. The
   /// bounds must not fall inside a bucket (see version_key.h). The iterator must not outlive the
   /// batch. Any thread.
-  virtual StatusOr<std::unique_ptr<StretchKeys>> Keys(std::string_view begin,
+  virtual StatusOr<std::unique_ptr<CheckpointKeyIterator>> Keys(std::string_view begin,
                                                       std::string_view end) = 0;
   /// Returns the key prefixes that were dropped in the batch's range of the log.
   const std::vector<DroppedPrefix>& dropped() const { return dropped_; }
@@ -73,11 +73,11 @@ class Stretch {
 ///
 /// The versions are verified (see verified_checkpoint_batch.h). On a mismatch, reading fails and
 /// the layer is marked corrupt.
-StatusOr<std::unique_ptr<Stretch>> StretchFromRecent(RecentLayer& recent, Lsn from, Lsn to);
+StatusOr<std::unique_ptr<CheckpointBatch>> CheckpointBatchFromRecent(RecentLayer& recent, Lsn from, Lsn to);
 
 /// A batch that is built from log records, which are added by ascending LSN. The bytes of the
 /// records must outlive the batch.
-class RecordStretch final : public Stretch {
+class LogCheckpointBatch final : public CheckpointBatch {
  public:
   /// Adds the mutations of a record. Returns DataLoss if the record is malformed.
   Status Add(const DurableRecord& record);
@@ -86,15 +86,15 @@ class RecordStretch final : public Stretch {
   Status Add(Lsn lsn, const RecordView& record);
   size_t mutations() const { return entries_.size(); }
 
-  StatusOr<std::unique_ptr<StretchKeys>> Keys(std::string_view begin,
+  StatusOr<std::unique_ptr<CheckpointKeyIterator>> Keys(std::string_view begin,
                                               std::string_view end) override;
 
  private:
   struct Entry {
     std::string_view key;
-    StretchVersion version;
+    CheckpointVersion version;
   };
-  class SortedKeys;
+  class SortedKeyIterator;
   std::vector<Entry> entries_;
   /// The first call of Keys() sorts the entries. Nothing may be added after that.
   std::once_flag sorted_;

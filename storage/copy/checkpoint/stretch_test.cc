@@ -11,7 +11,7 @@
 namespace sixfold::storage {
 namespace {
 
-class RecentStretchTest : public testing::Test {
+class RecentCheckpointBatchTest : public testing::Test {
  protected:
   static constexpr size_t kKeys = 5'000;
 
@@ -44,11 +44,11 @@ class RecentStretchTest : public testing::Test {
     ASSERT_EQ(mdb_del(txn->get(), layer_->env().table(), &key, nullptr), MDB_SUCCESS);
     ASSERT_TRUE(txn->Commit().ok());
   }
-  static StatusOr<size_t> CountKeys(Stretch& stretch, std::string_view begin,
+  static StatusOr<size_t> CountKeys(CheckpointBatch& batch, std::string_view begin,
                                     std::string_view end) {
-    ASSIGN_OR_RETURN(const auto keys, stretch.Keys(begin, end));
+    ASSIGN_OR_RETURN(const auto keys, batch.Keys(begin, end));
     std::string_view key;
-    std::vector<StretchVersion> versions;
+    std::vector<CheckpointVersion> versions;
     for (size_t count = 0;; ++count) {
       ASSIGN_OR_RETURN(const bool more, keys->Next(&key, &versions));
       if (!more) return count;
@@ -60,13 +60,13 @@ class RecentStretchTest : public testing::Test {
       *RecentLayer::Open({.directory = directory_ / "recent", .map_bytes = size_t{1} << 30});
 };
 
-TEST_F(RecentStretchTest, GivesItsVersionsWhileTheLayerGoesOnAndKeepsNoPagesFromIt) {
+TEST_F(RecentCheckpointBatchTest, ReadsDuringWritesWithoutPinningPages) {
   for (size_t i = 0; i < 2 * kKeys; ++i) Put(i % kKeys);
   const size_t bytes_before = layer_->env().tree()->used_bytes();
-  const auto stretch = *StretchFromRecent(*layer_, Lsn(), layer_->applied());
-  const auto keys = *stretch->Keys("", "");
+  const auto batch = *CheckpointBatchFromRecent(*layer_, Lsn(), layer_->applied());
+  const auto keys = *batch->Keys("", "");
   std::string_view key;
-  std::vector<StretchVersion> versions;
+  std::vector<CheckpointVersion> versions;
   for (size_t number = 0; number < kKeys; ++number) {
     ASSERT_TRUE(*keys->Next(&key, &versions));
     Put(number * 7 % kKeys);
@@ -81,24 +81,24 @@ TEST_F(RecentStretchTest, GivesItsVersionsWhileTheLayerGoesOnAndKeepsNoPagesFrom
   EXPECT_LT(layer_->env().tree()->used_bytes(), bytes_before + (10 << 20));
 }
 
-TEST_F(RecentStretchTest, AMissingVersionIsNoticedBeforeACheckpoint) {
+TEST_F(RecentCheckpointBatchTest, AMissingVersionIsNoticedBeforeACheckpoint) {
   for (size_t i = 0; i < 100; ++i) Put(i);
   LoseVersion(50, Lsn(51));
-  EXPECT_TRUE(StretchFromRecent(*layer_, Lsn(), Lsn(50)).ok());
+  EXPECT_TRUE(CheckpointBatchFromRecent(*layer_, Lsn(), Lsn(50)).ok());
   EXPECT_FALSE(layer_->corrupt());
-  EXPECT_EQ(StretchFromRecent(*layer_, Lsn(), Lsn(51)).status().code(), StatusCode::kDataLoss);
+  EXPECT_EQ(CheckpointBatchFromRecent(*layer_, Lsn(), Lsn(51)).status().code(), StatusCode::kDataLoss);
   EXPECT_TRUE(layer_->corrupt());
 }
 
-TEST_F(RecentStretchTest, AVersionThatIsLostDuringACheckpointFailsItsRange) {
+TEST_F(RecentCheckpointBatchTest, AVersionThatIsLostDuringACheckpointFailsItsRange) {
   for (size_t i = 0; i < 2'000; ++i) Put(i);
-  const auto stretch = *StretchFromRecent(*layer_, Lsn(), layer_->applied());
-  EXPECT_EQ(*CountKeys(*stretch, KeyOf(610), KeyOf(1'710)), 1'100u);
-  EXPECT_EQ(*CountKeys(*stretch, KeyOf(610), KeyOf(610)), 0u);
+  const auto batch = *CheckpointBatchFromRecent(*layer_, Lsn(), layer_->applied());
+  EXPECT_EQ(*CountKeys(*batch, KeyOf(610), KeyOf(1'710)), 1'100u);
+  EXPECT_EQ(*CountKeys(*batch, KeyOf(610), KeyOf(610)), 0u);
   LoseVersion(1'650, Lsn(1'651));
-  EXPECT_EQ(*CountKeys(*stretch, "", KeyOf(610)), 610u);
+  EXPECT_EQ(*CountKeys(*batch, "", KeyOf(610)), 610u);
   EXPECT_FALSE(layer_->corrupt());
-  EXPECT_EQ(CountKeys(*stretch, KeyOf(610), "").status().code(), StatusCode::kDataLoss);
+  EXPECT_EQ(CountKeys(*batch, KeyOf(610), "").status().code(), StatusCode::kDataLoss);
   EXPECT_TRUE(layer_->corrupt());
 }
 

@@ -16,9 +16,9 @@ struct Landmark {
   uint64_t digest_before = 0;
 };
 
-uint64_t DigestOfKey(std::string_view key, const std::vector<StretchVersion>& versions) {
+uint64_t DigestOfKey(std::string_view key, const std::vector<CheckpointVersion>& versions) {
   uint64_t digest = 0;
-  for (const StretchVersion& version : versions)
+  for (const CheckpointVersion& version : versions)
     digest += VersionDigest(key, version.lsn, version.kind == MutationKind::kDelete, version.value);
   return digest;
 }
@@ -32,9 +32,9 @@ Status ReportFailure(const Status& error, const CorruptionHandler& on_corruption
 }
 
 /// Reads from one landmark to another, and yields the keys in [begin, end).
-class VerifiedKeys final : public StretchKeys {
+class VerifiedKeyIterator final : public CheckpointKeyIterator {
  public:
-  VerifiedKeys(std::unique_ptr<StretchKeys> source, std::string_view begin, std::string_view end,
+  VerifiedKeyIterator(std::unique_ptr<CheckpointKeyIterator> source, std::string_view begin, std::string_view end,
                uint64_t expected_digest, const CorruptionHandler& on_corruption)
       : source_(std::move(source)),
         begin_(begin),
@@ -42,7 +42,7 @@ class VerifiedKeys final : public StretchKeys {
         missing_digest_(expected_digest),
         on_corruption_(on_corruption) {}
 
-  StatusOr<bool> Next(std::string_view* key, std::vector<StretchVersion>* versions) override {
+  StatusOr<bool> Next(std::string_view* key, std::vector<CheckpointVersion>* versions) override {
     while (true) {
       const StatusOr<bool> more = source_->Next(key, versions);
       if (!more.ok()) return ReportFailure(more.status(), on_corruption_);
@@ -56,19 +56,19 @@ class VerifiedKeys final : public StretchKeys {
   }
 
  private:
-  void CopyToPrivateMemory(std::string_view* key, std::vector<StretchVersion>* versions) {
+  void CopyToPrivateMemory(std::string_view* key, std::vector<CheckpointVersion>* versions) {
     copy_.assign(*key);
-    for (const StretchVersion& version : *versions) copy_.append(version.value);
+    for (const CheckpointVersion& version : *versions) copy_.append(version.value);
     std::string_view rest = copy_;
     const auto take = [&rest](std::string_view* view) {
       *view = rest.substr(0, view->size());
       rest.remove_prefix(view->size());
     };
     take(key);
-    for (StretchVersion& version : *versions) take(&version.value);
+    for (CheckpointVersion& version : *versions) take(&version.value);
   }
 
-  const std::unique_ptr<StretchKeys> source_;
+  const std::unique_ptr<CheckpointKeyIterator> source_;
   const std::string begin_;
   const std::string end_;
   uint64_t missing_digest_;
@@ -76,18 +76,18 @@ class VerifiedKeys final : public StretchKeys {
   std::string copy_;
 };
 
-class VerifiedStretch final : public Stretch {
+class VerifiedCheckpointBatch final : public CheckpointBatch {
  public:
-  VerifiedStretch(std::unique_ptr<Stretch> source, CorruptionHandler on_corruption)
+  VerifiedCheckpointBatch(std::unique_ptr<CheckpointBatch> source, CorruptionHandler on_corruption)
       : source_(std::move(source)), on_corruption_(std::move(on_corruption)) {}
 
   Status Open(uint64_t expected_digest) {
-    Status status = NoteLandmarks();
+    Status status = RecordLandmarks();
     if (status.ok() && total_digest_ != expected_digest) status = DigestMismatch();
     return status.ok() ? status : ReportFailure(status, on_corruption_);
   }
 
-  StatusOr<std::unique_ptr<StretchKeys>> Keys(std::string_view begin,
+  StatusOr<std::unique_ptr<CheckpointKeyIterator>> Keys(std::string_view begin,
                                               std::string_view end) override {
     const auto key_of = [](const Landmark& landmark) { return std::string_view(landmark.key); };
     const Landmark& first = *std::prev(std::ranges::upper_bound(landmarks_, begin, {}, key_of));
@@ -97,15 +97,15 @@ class VerifiedStretch final : public Stretch {
     const Landmark last = after == landmarks_.end() ? Landmark{"", total_digest_} : *after;
     auto keys = source_->Keys(first.key, last.key);
     if (!keys.ok()) return ReportFailure(keys.status(), on_corruption_);
-    return std::make_unique<VerifiedKeys>(*std::move(keys), begin, end,
+    return std::make_unique<VerifiedKeyIterator>(*std::move(keys), begin, end,
                                           last.digest_before - first.digest_before, on_corruption_);
   }
 
  private:
-  Status NoteLandmarks() {
+  Status RecordLandmarks() {
     ASSIGN_OR_RETURN(const auto keys, source_->Keys("", ""));
     std::string_view key;
-    std::vector<StretchVersion> versions;
+    std::vector<CheckpointVersion> versions;
     for (size_t since_landmark = 0;; ++since_landmark) {
       ASSIGN_OR_RETURN(const bool more, keys->Next(&key, &versions));
       if (!more) return OkStatus();
@@ -118,7 +118,7 @@ class VerifiedStretch final : public Stretch {
     }
   }
 
-  const std::unique_ptr<Stretch> source_;
+  const std::unique_ptr<CheckpointBatch> source_;
   const CorruptionHandler on_corruption_;
   std::vector<Landmark> landmarks_ = {Landmark()};  // The first landmark precedes all keys.
   uint64_t total_digest_ = 0;
@@ -126,12 +126,12 @@ class VerifiedStretch final : public Stretch {
 
 }  // namespace
 
-StatusOr<std::unique_ptr<Stretch>> VerifyStretch(std::unique_ptr<Stretch> source,
+StatusOr<std::unique_ptr<CheckpointBatch>> VerifyCheckpointBatch(std::unique_ptr<CheckpointBatch> source,
                                                  uint64_t expected_digest,
                                                  CorruptionHandler on_corruption) {
-  auto stretch = std::make_unique<VerifiedStretch>(std::move(source), std::move(on_corruption));
-  RETURN_IF_ERROR(stretch->Open(expected_digest));
-  return stretch;
+  auto batch = std::make_unique<VerifiedCheckpointBatch>(std::move(source), std::move(on_corruption));
+  RETURN_IF_ERROR(batch->Open(expected_digest));
+  return batch;
 }
 
 }  // namespace sixfold::storage

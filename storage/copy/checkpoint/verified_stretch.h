@@ -21,7 +21,7 @@ using CorruptionHandler = std::function<void(const Status& cause)>;
 
 /// Wraps `source` in a batch that yields exactly the versions whose digests add up to
 /// `expected_digest`. Otherwise it fails with DataLoss and calls `on_corruption`.
-StatusOr<std::unique_ptr<Stretch>> VerifyStretch(std::unique_ptr<Stretch> source,
+StatusOr<std::unique_ptr<CheckpointBatch>> VerifyCheckpointBatch(std::unique_ptr<CheckpointBatch> source,
                                                  uint64_t expected_digest,
                                                  CorruptionHandler on_corruption);
 

@@ -28,11 +28,11 @@ constexpr std::string_view kDeadKey = "dead";
 constexpr size_t kReserveBytesMin = size_t{1} << 20;
 constexpr size_t kReserveBytesMax = size_t{16} << 20;
 constexpr size_t kLmdbPageBytes = 4096;
-constexpr size_t kSpareBytesMin = size_t{4} << 20;
-constexpr size_t kSpareBytesMinLowOnSpace = size_t{1} << 20;
+constexpr size_t kMinReclaimBytes = size_t{4} << 20;
+constexpr size_t kMinReclaimBytesLowOnSpace = size_t{1} << 20;
 constexpr uint64_t kPreallocatedShare = 16;  // At most 1/16 of the free space is preallocated.
 // Each is created in a transaction of its own, and then the state.
-constexpr unsigned kTablesOfAGroup = 4;
+constexpr unsigned kTablesPerGroup = 4;
 
 uint64_t StateChecksum(const GroupState& state) {
   return Checksum64({reinterpret_cast<const char*>(&state), offsetof(GroupState, checksum)});
@@ -93,14 +93,14 @@ StatusOr<std::unique_ptr<BaseGroup>> BaseGroup::Open(const std::string& director
   LmdbOptions options;
   options.writable = true;
   options.map_bytes = map_bytes;
-  options.max_tables = kTablesOfAGroup;
+  options.max_tables = kTablesPerGroup;
   options.sync_later = sync_later;
   ASSIGN_OR_RETURN(const auto env, LmdbEnv::Open(directory, options));
   options.sync_later = false;
   std::unique_ptr<BaseGroup> group(new BaseGroup(env, options));
   // In an environment that was initialized before, a missing table or state is corruption and must
   // not be created again.
-  const bool made_before = env->last_txn_id() > kTablesOfAGroup;
+  const bool made_before = env->last_txn_id() > kTablesPerGroup;
   auto tables = GroupTables::Open(*env);
   if (absl::IsNotFound(tables.status())) return Corrupt("{}: a table is missing", directory);
   ASSIGN_OR_RETURN(group->tables_, std::move(tables));
@@ -122,7 +122,7 @@ StatusOr<std::unique_ptr<BaseGroup>> BaseGroup::Open(const std::string& director
     return state.status();
   }
   ASSIGN_OR_RETURN(const auto read, group->BeginRead());
-  RETURN_IF_ERROR(group->NoteUntrimmed(read->get(), kMaxLsn));
+  RETURN_IF_ERROR(group->RecordUntrimmed(read->get(), kMaxLsn));
   ASSIGN_OR_RETURN(group->window_floor_,
                    ReadWindowFloor(read->get(), group->tables_, group->state_));
   group->applied_.store(group->state_.applied);
@@ -141,7 +141,7 @@ StatusOr<LmdbWriteTxn> BaseGroup::BeginWrite() {
 }
 
 /// LMDB writes to the file and not through the map, so a full disk only makes the commit fail.
-Status BaseGroup::MakeRoom() {
+Status BaseGroup::ReserveSpace() {
   ASSIGN_OR_RETURN(const auto env, Env());
   env->ClearDeadReaders();  // Readers of killed instances would prevent the reuse of freed pages.
   if (SIM_DISK_FULL(env->directory())) return ErrnoStatus(ENOSPC, "write " + env->directory());
@@ -164,7 +164,7 @@ Status BaseGroup::LimitMemory(size_t changed_entries) {
   return Env().status();  // Reopen it here, so that the home thread does not have to.
 }
 
-Status BaseGroup::NoteUntrimmed(MDB_txn* txn, Lsn history) {
+Status BaseGroup::RecordUntrimmed(MDB_txn* txn, Lsn history) {
   ASSIGN_OR_RETURN(const auto dead, ReadDeadPrefixes(txn, tables_));
   untrimmed_.store(std::min(history, dead.empty() ? kMaxLsn : dead.front().lsn).value());
   return OkStatus();
@@ -181,14 +181,14 @@ Status BaseGroup::StoreState(MDB_txn* txn, const GroupState& state) {
   return OkStatus();
 }
 
-StatusOr<std::unique_ptr<GroupDrain>> BaseGroup::BeginDrain(Lsn to, const DrainFloors& floors) {
+StatusOr<std::unique_ptr<GroupCheckpoint>> BaseGroup::BeginCheckpoint(Lsn to, const CheckpointFloors& floors) {
   CHECK_GE(to, applied());
-  RETURN_IF_ERROR(MakeRoom());
+  RETURN_IF_ERROR(ReserveSpace());
   ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
-  std::unique_ptr<GroupDrain> drain(
-      new GroupDrain(*this, std::move(txn), GroupDrain::Purpose::kDrain, to, floors));
-  RETURN_IF_ERROR(drain->OpenCursors());
-  return drain;
+  std::unique_ptr<GroupCheckpoint> checkpoint(
+      new GroupCheckpoint(*this, std::move(txn), GroupCheckpoint::Purpose::kCheckpoint, to, floors));
+  RETURN_IF_ERROR(checkpoint->OpenCursors());
+  return checkpoint;
 }
 
 StatusOr<bool> BaseGroup::GetNewest(std::string_view user_key, std::string* value) {
@@ -242,22 +242,22 @@ StatusOr<std::vector<DroppedPrefix>> ReadDeadPrefixes(MDB_txn* txn, const GroupT
 
 StatusOr<bool> VisitStored(std::string_view stored, std::string_view bytes,
                            const std::vector<DroppedPrefix>& dead, std::string_view begin,
-                           const RowVisitor& visit, const DamageVisitor& damaged) {
-  auto damage = [&](const Status& status) -> StatusOr<bool> {
-    if (damaged == nullptr) return status;
-    damaged(status);
+                           const RowVisitor& visit, const CorruptionVisitor& on_corruption) {
+  auto corruption = [&](const Status& status) -> StatusOr<bool> {
+    if (on_corruption == nullptr) return status;
+    on_corruption(status);
     return true;
   };
   auto one = [&](std::string_view user_key, std::string_view payload) -> StatusOr<bool> {
     if (user_key < begin || HasDeadPrefix(dead, user_key)) return true;
     const auto version = DecodeRowValue(user_key, payload);
-    if (!version.ok()) return damage(version.status());
+    if (!version.ok()) return corruption(version.status());
     if (version->tombstone) return true;
     return visit(user_key, version->value, version->lsn);
   };
   if (!IsBucketKey(stored)) return one(stored, bytes);
   std::vector<BucketEntry> entries;
-  if (!ParseBucket(bytes, &entries)) return damage(Corrupt("row bucket is corrupt"));
+  if (!ParseBucket(bytes, &entries)) return corruption(Corrupt("row bucket is corrupt"));
   std::string user_key;
   for (const BucketEntry& entry : entries) {
     user_key.assign(stored.substr(0, kMaxPlainKeyBytes)).append(entry.suffix);
@@ -268,7 +268,7 @@ StatusOr<bool> VisitStored(std::string_view stored, std::string_view bytes,
 }
 
 Status VisitRows(MDB_txn* txn, const GroupTables& tables, std::string_view begin,
-                 std::string_view end, const RowVisitor& visit, const DamageVisitor& damaged) {
+                 std::string_view end, const RowVisitor& visit, const CorruptionVisitor& on_corruption) {
   ASSIGN_OR_RETURN(auto dead, ReadDeadPrefixes(txn, tables));
   MDB_cursor* cursor = nullptr;
   if (int code = GuardedCursorOpen(txn, tables.rows, &cursor)) return LmdbStatus(code, "open rows");
@@ -285,7 +285,7 @@ Status VisitRows(MDB_txn* txn, const GroupTables& tables, std::string_view begin
     if (!failed.ok()) break;
     before = ViewOf(key);
     ahead.At(txn, "rows", ViewOf(key));
-    auto more = VisitStored(ViewOf(key), ViewOf(value), dead, begin, visit, damaged);
+    auto more = VisitStored(ViewOf(key), ViewOf(value), dead, begin, visit, on_corruption);
     if (!more.ok()) failed = more.status();
     if (!more.ok() || !*more) break;
     code = GuardedCursorGet(cursor, &key, &value, MDB_NEXT);
@@ -332,12 +332,12 @@ StatusOr<size_t> GroupBytes(MDB_txn* txn, const GroupTables& tables) {
   return bytes;
 }
 
-Status BaseGroup::BeginAsPartOf(const BaseGroup& from) {
+Status BaseGroup::BeginAsSplitTarget(const BaseGroup& from) {
   ASSIGN_OR_RETURN(const auto read, from.BeginRead());
   ASSIGN_OR_RETURN(const auto dead, ReadDeadPrefixes(read->get(), from.tables()));
   ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
   RETURN_IF_ERROR(PutDeadPrefixes(txn.get(), tables_, dead));
-  RETURN_IF_ERROR(NoteUntrimmed(txn.get(), kMaxLsn));
+  RETURN_IF_ERROR(RecordUntrimmed(txn.get(), kMaxLsn));
   GroupState state = state_;
   state.flags |= kGroupIncomplete;
   state.applied = from.state_.applied;
@@ -360,7 +360,7 @@ Status BaseGroup::RaiseWindowFloor(Lsn to) {
   return Commit(std::move(txn), state_, to);
 }
 
-Status BaseGroup::LookBeyondEnd() {
+Status BaseGroup::CheckForRowsBeyondEnd() {
   if (end_.empty()) return OkStatus();
   ASSIGN_OR_RETURN(const auto read, BeginRead());
   MDB_cursor* cursor = nullptr;
@@ -370,11 +370,11 @@ Status BaseGroup::LookBeyondEnd() {
   const int code = GuardedCursorGet(cursor, &key, &value, MDB_SET_RANGE);
   mdb_cursor_close(cursor);
   if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "read rows");
-  needs_cut_.store(code == MDB_SUCCESS);
+  has_rows_beyond_end_.store(code == MDB_SUCCESS);
   return OkStatus();
 }
 
-StatusOr<size_t> BaseGroup::CutBeyondEnd(size_t bytes) {
+StatusOr<size_t> BaseGroup::DeleteRowsBeyondEnd(size_t bytes) {
   ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
   MDB_cursor* cursor = nullptr;
   if (int code = GuardedCursorOpen(txn.get(), tables_.rows, &cursor))
@@ -394,18 +394,18 @@ StatusOr<size_t> BaseGroup::CutBeyondEnd(size_t bytes) {
   GroupState state = state_;
   state.map_changes = map_changes_;
   RETURN_IF_ERROR(Commit(std::move(txn), state));
-  needs_cut_.store(code == MDB_SUCCESS);
+  has_rows_beyond_end_.store(code == MDB_SUCCESS);
   RETURN_IF_ERROR(LimitMemory(entries));
   return cut;
 }
 
-Status BaseGroup::FinishAsPart() {
+Status BaseGroup::FinishAsSplitTarget() {
   ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
   GroupState state = state_;
   state.flags &= ~kGroupIncomplete;
   RETURN_IF_ERROR(Commit(std::move(txn), state));
   ASSIGN_OR_RETURN(const auto env, Env());
-  return env->SyncFromNowOn();
+  return env->EnableSync();
 }
 
 Status BaseGroup::Commit(LmdbWriteTxn txn, const GroupState& state) {
@@ -421,41 +421,41 @@ Status BaseGroup::Commit(LmdbWriteTxn txn, const GroupState& state, Lsn window_f
   window_floor_ = window_floor;
   applied_.store(state.applied, std::memory_order_release);
   floor_.store(state.floor, std::memory_order_release);
-  return WeighFile();
+  return CheckReclaimableSpace();
 }
 
-StatusOr<size_t> BaseGroup::SpareBytes() {
+StatusOr<size_t> BaseGroup::UnusedBytes() {
   ASSIGN_OR_RETURN(const auto env, Env());
   ASSIGN_OR_RETURN(const size_t used, Bytes());
   ASSIGN_OR_RETURN(const size_t allocated, AllocatedBytes(*env));
   return allocated > used ? allocated - used : 0;
 }
 
-Status BaseGroup::WeighFile() {
+Status BaseGroup::CheckReclaimableSpace() {
   ASSIGN_OR_RETURN(const auto env, Env());
-  ASSIGN_OR_RETURN(const size_t spare, SpareBytes());
+  ASSIGN_OR_RETURN(const size_t spare, UnusedBytes());
   ASSIGN_OR_RETURN(const size_t used, Bytes());
-  spare_kept_ = std::min(spare_kept_, spare);
+  unreclaimed_bytes_ = std::min(unreclaimed_bytes_, spare);
   const size_t worthwhile = low_on_space_.load(std::memory_order_relaxed)
-                                ? kSpareBytesMinLowOnSpace
-                                : std::max(kSpareBytesMin, used / 2);
-  if (!has_spare() && spare > spare_kept_ + worthwhile) spare_since_.store(env->last_txn_id());
+                                ? kMinReclaimBytesLowOnSpace
+                                : std::max(kMinReclaimBytes, used / 2);
+  if (!has_reclaimable_space() && spare > unreclaimed_bytes_ + worthwhile) reclaimable_since_txn_.store(env->last_txn_id());
   return OkStatus();
 }
 
-Status BaseGroup::GiveSpareBack() {
+Status BaseGroup::ReleaseFreeSpace() {
   ASSIGN_OR_RETURN(const auto env, Env());
-  const size_t last = spare_since_.load();
+  const size_t last = reclaimable_since_txn_.load();
   while (env->last_txn_id() < last + 2) {
     ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
     RETURN_IF_ERROR(Commit(std::move(txn), state_));
   }
   ASSIGN_OR_RETURN(const auto freed_later, PunchFreePages(env, last));
   if (!freed_later.has_value()) return OkStatus();
-  spare_since_.store(0);
-  ASSIGN_OR_RETURN(const size_t spare, SpareBytes());
-  spare_kept_ = spare - std::min(spare, *freed_later);
-  return WeighFile();
+  reclaimable_since_txn_.store(0);
+  ASSIGN_OR_RETURN(const size_t spare, UnusedBytes());
+  unreclaimed_bytes_ = spare - std::min(spare, *freed_later);
+  return CheckReclaimableSpace();
 }
 
 Status BaseGroup::CheckPages(std::string_view begin, std::string_view end) const {
@@ -482,18 +482,18 @@ Status BaseGroup::RemoveRows(MDB_txn* txn, std::string_view begin, std::string_v
 Status BaseGroup::ReplaceRows(std::string_view begin, std::string_view end,
                               const std::vector<ImportedRow>& rows) {
   RETURN_IF_ERROR(CheckPages(begin, end));
-  RETURN_IF_ERROR(MakeRoom());
+  RETURN_IF_ERROR(ReserveSpace());
   ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
   RETURN_IF_ERROR(RemoveRows(txn.get(), begin, end));
-  std::unique_ptr<GroupDrain> drain(
-      new GroupDrain(*this, std::move(txn), GroupDrain::Purpose::kMend, kMaxLsn, DrainFloors()));
-  RETURN_IF_ERROR(drain->OpenCursors());
-  std::vector<StretchVersion> versions;
+  std::unique_ptr<GroupCheckpoint> checkpoint(
+      new GroupCheckpoint(*this, std::move(txn), GroupCheckpoint::Purpose::kRepair, kMaxLsn, CheckpointFloors()));
+  RETURN_IF_ERROR(checkpoint->OpenCursors());
+  std::vector<CheckpointVersion> versions;
   for (const ImportedRow& row : rows) {
     versions.assign(1, {row.lsn, MutationKind::kPut, row.value});
-    RETURN_IF_ERROR(drain->Take(row.key, versions));
+    RETURN_IF_ERROR(checkpoint->Apply(row.key, versions));
   }
-  return drain->Finish().status();
+  return checkpoint->Finish().status();
 }
 
 }  // namespace sixfold::storage

@@ -55,19 +55,19 @@
 namespace sixfold::storage {
 
 /// The snapshots and restore points that must remain readable after a checkpoint.
-struct DrainFloors {
+struct CheckpointFloors {
   std::vector<Lsn> snapshots;  // The registered snapshots, ascending.
   /// The wall-clock start of the history window, or nullopt if there is no window.
   std::optional<int64_t> window_start_us;
   /// For BaseStore, the restore points to add to the window. For BaseGroup, all restore points in
   /// the window.
-  std::vector<Moment> moments;
+  std::vector<RestorePoint> restore_points;
 
   // These return the lowest LSN that must remain readable after a checkpoint up to `to`: for
   // snapshots, for restore points, and for both.
-  Lsn OfSnapshots(Lsn to) const { return snapshots.empty() ? to : std::min(snapshots.front(), to); }
-  Lsn OfWindow(Lsn to) const { return moments.empty() ? to : std::min(moments.front().lsn, to); }
-  Lsn Lowest(Lsn to) const { return std::min(OfSnapshots(to), OfWindow(to)); }
+  Lsn SnapshotFloor(Lsn to) const { return snapshots.empty() ? to : std::min(snapshots.front(), to); }
+  Lsn WindowFloor(Lsn to) const { return restore_points.empty() ? to : std::min(restore_points.front().lsn, to); }
+  Lsn Lowest(Lsn to) const { return std::min(SnapshotFloor(to), WindowFloor(to)); }
 };
 
 /// A flag in GroupState: the group is the target of a split that is still copying rows.
@@ -93,14 +93,14 @@ StatusOr<GroupState> ReadGroupState(MDB_txn* txn, const GroupTables& tables);
 StatusOr<Lsn> ReadWindowFloor(MDB_txn* txn, const GroupTables& tables, const GroupState& state);
 
 /// The statistics of one checkpoint.
-struct DrainResult {
+struct CheckpointResult {
   size_t rows_written = 0;
   size_t rows_lost = 0;  // Corrupt entries that were overwritten or discarded.
   size_t history_written = 0;
   size_t trimmed = 0;
 };
 
-class GroupDrain;
+class GroupCheckpoint;
 
 /// A protection group that is open for writing.
 class BaseGroup {
@@ -116,7 +116,7 @@ class BaseGroup {
   GroupId id() const { return GroupId(state_.group); }
   /// Sets the change count of the group map and the end of the group's key range. Must be called
   /// before the first checkpoint and whenever the map changes.
-  void SetPlace(uint64_t map_changes, std::string_view end) {
+  void SetMapPosition(uint64_t map_changes, std::string_view end) {
     map_changes_ = map_changes;
     end_ = end;
   }
@@ -143,19 +143,19 @@ class BaseGroup {
   Lsn history_floor() const { return std::min(floor(), window_floor_); }
   /// Returns true if the group contains rows beyond end(). They have moved to another group in a
   /// split, or were copied for a merge that was aborted. Any thread.
-  bool needs_cut() const { return needs_cut_.load(std::memory_order_relaxed); }
+  bool has_rows_beyond_end() const { return has_rows_beyond_end_.load(std::memory_order_relaxed); }
   /// Reads the table `rows` to update has_rows_beyond_end().
-  Status LookBeyondEnd();
-  void CutLater() { needs_cut_.store(true); }
+  Status CheckForRowsBeyondEnd();
+  void MarkRowsBeyondEnd() { has_rows_beyond_end_.store(true); }
   /// Returns true if the file is much larger than its tables. Any thread.
-  bool has_spare() const { return spare_since_.load(std::memory_order_relaxed) != 0; }
+  bool has_reclaimable_space() const { return reclaimable_since_txn_.load(std::memory_order_relaxed) != 0; }
   /// Returns free pages to the file system (see free_pages.h), unless a reader may still need them.
   /// Must not run concurrently with a checkpoint.
-  Status GiveSpareBack();
+  Status ReleaseFreeSpace();
   /// Deletes about `bytes` of the rows beyond end(), and returns the number of bytes deleted. From
   /// then on the group's state tells readers that the map has changed. Must not run concurrently
   /// with a checkpoint.
-  StatusOr<size_t> CutBeyondEnd(size_t bytes);
+  StatusOr<size_t> DeleteRowsBeyondEnd(size_t bytes);
 
   /// Returns the floor at which there will be more to trim than the last checkpoint removed, such
   /// as the rows of a dropped table or a large history. Returns kMaxLsn if there is no such
@@ -167,11 +167,11 @@ class BaseGroup {
   Lsn floor() const { return Lsn(floor_.load(std::memory_order_acquire)); }
   /// Initializes a new group as the target of a split, with the applied LSN, floors and dropped
   /// prefixes of `from`. The group must not be opened elsewhere before FinishAsSplitTarget().
-  Status BeginAsPartOf(const BaseGroup& from);
+  Status BeginAsSplitTarget(const BaseGroup& from);
   /// Marks the target of a split as complete and makes it durable.
-  Status FinishAsPart();
+  Status FinishAsSplitTarget();
   /// Preallocates disk space before a write transaction, in proportion to the size of the group.
-  Status MakeRoom();
+  Status ReserveSpace();
   /// Returns the LMDB environment, which callers should release promptly. This and the next two
   /// functions fail as GroupEnv::Use() does.
   StatusOr<std::shared_ptr<LmdbEnv>> Env() const { return env_.Use(); }
@@ -181,7 +181,7 @@ class BaseGroup {
 
   /// Begins a checkpoint up to `to`. The caller applies keys in ascending order and then calls
   /// Finish().
-  StatusOr<std::unique_ptr<GroupDrain>> BeginDrain(Lsn to, const DrainFloors& floors);
+  StatusOr<std::unique_ptr<GroupCheckpoint>> BeginCheckpoint(Lsn to, const CheckpointFloors& floors);
 
   /// Stores the newest value of a key in `*value`. Returns false if the row does not exist or was
   /// deleted. Any thread.
@@ -211,15 +211,15 @@ class BaseGroup {
                      const std::vector<ImportedRow>& rows);
 
  private:
-  friend class GroupDrain;
+  friend class GroupCheckpoint;
   BaseGroup(std::shared_ptr<LmdbEnv> env, const LmdbOptions& options)
       : env_(std::move(env), options) {}
 
   Status RemoveRows(MDB_txn* txn, std::string_view begin, std::string_view end) const;
   Status StoreState(MDB_txn* txn, const GroupState& state);
-  StatusOr<size_t> SpareBytes();
-  Status WeighFile();
-  Status NoteUntrimmed(MDB_txn* txn, Lsn history);
+  StatusOr<size_t> UnusedBytes();
+  Status CheckReclaimableSpace();
+  Status RecordUntrimmed(MDB_txn* txn, Lsn history);
   Status Commit(LmdbWriteTxn txn, const GroupState& state);
   Status Commit(LmdbWriteTxn txn, const GroupState& state, Lsn window_floor);
 
@@ -231,11 +231,11 @@ class BaseGroup {
   Lsn window_floor_;
   uint64_t map_changes_ = 0;
   std::string end_;
-  std::atomic<bool> needs_cut_ = false;
+  std::atomic<bool> has_rows_beyond_end_ = false;
   std::atomic<bool> low_on_space_ = false;
   /// The transaction after which the file had space worth releasing, or 0.
-  std::atomic<size_t> spare_since_ = 0;
-  size_t spare_kept_ = 0;  // Unused bytes that the last ReleaseFreeSpace() left in place.
+  std::atomic<size_t> reclaimable_since_txn_ = 0;
+  size_t unreclaimed_bytes_ = 0;  // Unused bytes that the last ReleaseFreeSpace() left in place.
   std::atomic<uint64_t> untrimmed_ = kMaxLsn.value();
   std::atomic<uint64_t> applied_ = 0;
   std::atomic<uint64_t> floor_ = 0;
@@ -245,18 +245,18 @@ class BaseGroup {
 using RowVisitor =
     std::function<StatusOr<bool>(std::string_view key, std::string_view value, Lsn lsn)>;
 /// Receives the error for a row that is corrupt.
-using DamageVisitor = std::function<void(const Status& damage)>;
+using CorruptionVisitor = std::function<void(const Status& corruption)>;
 /// Visits the live rows in [begin, end) in key order, and skips rows under dropped prefixes. An
 /// empty `end` means no upper bound. A corrupt row is reported to `on_corruption`; if that is null,
 /// the scan ends with the error.
 Status VisitRows(MDB_txn* txn, const GroupTables& tables, std::string_view begin,
                  std::string_view end, const RowVisitor& visit,
-                 const DamageVisitor& damaged = nullptr);
+                 const CorruptionVisitor& on_corruption = nullptr);
 /// Visits the live rows in one entry of the table `rows`, which is a single row or a bucket of long
 /// keys. Skips keys before `begin`. Returns false if `visit` has asked to stop.
 StatusOr<bool> VisitStored(std::string_view stored, std::string_view bytes,
                            const std::vector<DroppedPrefix>& dead, std::string_view begin,
-                           const RowVisitor& visit, const DamageVisitor& damaged);
+                           const RowVisitor& visit, const CorruptionVisitor& on_corruption);
 /// Returns the bytes that the pages of a group's tables occupy.
 StatusOr<size_t> GroupBytes(MDB_txn* txn, const GroupTables& tables);
 /// Returns true if `key` starts with one of the dropped prefixes.

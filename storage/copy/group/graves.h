@@ -20,26 +20,26 @@
 namespace sixfold::storage {
 
 /// A retained tombstone and the key of its row.
-struct Grave {
+struct RetainedTombstone {
   std::string user_key;
   StoredVersion tombstone;
 };
 
 /// Accesses the retained tombstones of a group in one LMDB transaction, which must outlive this
 /// object.
-class Graves {
+class RetainedTombstones {
  public:
-  Graves(MDB_txn* txn, const GroupTables& tables) : txn_(txn), table_(tables.meta) {}
+  RetainedTombstones(MDB_txn* txn, const GroupTables& tables) : txn_(txn), table_(tables.meta) {}
 
   /// Returns the first stored key in [begin, end) that has retained tombstones, or nullopt. An
   /// empty `end` means no upper bound.
   StatusOr<std::optional<std::string>> FirstIn(std::string_view begin, std::string_view end) const;
   /// Returns the tombstones at a stored key whose history is above `floor`. Returns DataLoss if one
   /// is corrupt.
-  StatusOr<std::vector<Grave>> At(std::string_view stored, Lsn floor) const;
+  StatusOr<std::vector<RetainedTombstone>> At(std::string_view stored, Lsn floor) const;
   /// Replaces the tombstones at a stored key with `retained`, which must be sorted by key. An empty
   /// list deletes the entry.
-  Status Replace(std::string_view stored, const std::vector<Grave>& graves);
+  Status Replace(std::string_view stored, const std::vector<RetainedTombstone>& retained);
 
  private:
   MDB_txn* txn_;

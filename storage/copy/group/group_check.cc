@@ -12,7 +12,7 @@ constexpr unsigned kFreePages = 0, kTables = 1;  // LMDB's internal tables.
 }  // namespace
 
 GroupCheck::GroupCheck(MDB_txn* txn, const GroupTables& tables, std::string_view end)
-    : txn_(txn), tables_(tables), end_(end), todo_{tables.rows,    tables.meta, tables.tombstones,
+    : txn_(txn), tables_(tables), end_(end), remaining_tables_{tables.rows,    tables.meta, tables.tombstones,
                                                    tables.history, kTables,     kFreePages} {}
 
 GroupCheck::~GroupCheck() {
@@ -20,14 +20,14 @@ GroupCheck::~GroupCheck() {
 }
 
 StatusOr<bool> GroupCheck::Step(size_t bytes) {
-  auto more = Go(bytes);
+  auto more = CheckEntries(bytes);
   if (!more.ok()) return WithContext(more.status(), LmdbEnv::Of(txn_).directory());
   return more;
 }
 
-StatusOr<bool> GroupCheck::Go(size_t bytes) {
+StatusOr<bool> GroupCheck::CheckEntries(size_t bytes) {
   for (size_t seen = 0; seen < bytes;) {
-    if (todo_.empty()) return false;
+    if (remaining_tables_.empty()) return false;
     if (cursor_ == nullptr) RETURN_IF_ERROR(BeginTable());
     MDB_val key, value;
     const int code = GuardedCursorGet(cursor_, &key, &value, entries_ == 0 ? MDB_FIRST : MDB_NEXT);
@@ -37,13 +37,13 @@ StatusOr<bool> GroupCheck::Go(size_t bytes) {
     }
     ++entries_;
     seen += key.mv_size + value.mv_size;
-    if (todo_.back() == tables_.rows) RETURN_IF_ERROR(LookAtRow(ViewOf(key), ViewOf(value)));
+    if (remaining_tables_.back() == tables_.rows) RETURN_IF_ERROR(CheckRow(ViewOf(key), ViewOf(value)));
   }
   return true;
 }
 
 Status GroupCheck::BeginTable() {
-  const unsigned table = todo_.back();
+  const unsigned table = remaining_tables_.back();
   if (table == tables_.rows) {
     ASSIGN_OR_RETURN(dead_, ReadDeadPrefixes(txn_, tables_));
   }
@@ -58,7 +58,7 @@ Status GroupCheck::BeginTable() {
 
 Status GroupCheck::EndTable(int code) {
   mdb_cursor_close(std::exchange(cursor_, nullptr));
-  todo_.pop_back();
+  remaining_tables_.pop_back();
   if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "walk table");
   if (code == MDB_SUCCESS || entries_ != expected_)
     return Corrupt("table does not have the {} entries that its metadata lists", expected_);
@@ -66,13 +66,13 @@ Status GroupCheck::EndTable(int code) {
 }
 
 /// Checks the order of keys too, because LMDB does not as it moves from page to page.
-Status GroupCheck::LookAtRow(std::string_view key, std::string_view value) {
+Status GroupCheck::CheckRow(std::string_view key, std::string_view value) {
   if (!end_.empty() && key >= end_) return OkStatus();
   if (key < before_) return Corrupt("rows are out of order");
   before_ = key;
   ahead_.At(txn_, "rows", key);
-  const auto go_on = [](std::string_view, std::string_view, Lsn) -> StatusOr<bool> { return true; };
-  return VisitStored(key, value, dead_, "", go_on, nullptr).status();
+  const auto accept_row = [](std::string_view, std::string_view, Lsn) -> StatusOr<bool> { return true; };
+  return VisitStored(key, value, dead_, "", accept_row, nullptr).status();
 }
 
 }  // namespace sixfold::storage

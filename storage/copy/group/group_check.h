@@ -28,15 +28,15 @@ class GroupCheck {
   StatusOr<bool> Step(size_t bytes);
 
  private:
-  StatusOr<bool> Go(size_t bytes);
+  StatusOr<bool> CheckEntries(size_t bytes);
   Status BeginTable();
   Status EndTable(int code);
-  Status LookAtRow(std::string_view key, std::string_view value);
+  Status CheckRow(std::string_view key, std::string_view value);
 
   MDB_txn* const txn_;
   const GroupTables tables_;
   const std::string end_;
-  std::vector<unsigned> todo_;  // The last one is being checked.
+  std::vector<unsigned> remaining_tables_;  // The last one is being checked.
   MDB_cursor* cursor_ = nullptr;
   size_t entries_ = 0;   // The entries seen so far in the current table.
   size_t expected_ = 0;  // The entries that the current table claims to have.

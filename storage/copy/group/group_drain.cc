@@ -26,18 +26,18 @@ Status PutAll(MDB_txn* txn, unsigned table, std::string_view key, std::string_vi
 
 }  // namespace
 
-GroupDrain::GroupDrain(BaseGroup& group, LmdbWriteTxn txn, Purpose purpose, Lsn to,
-                       const DrainFloors& floors)
+GroupCheckpoint::GroupCheckpoint(BaseGroup& group, LmdbWriteTxn txn, Purpose purpose, Lsn to,
+                       const CheckpointFloors& floors)
     : group_(group), txn_(std::move(txn)), purpose_(purpose), to_(to), floors_(floors) {
-  floor_ = std::max(group.floor(), floors.OfSnapshots(to));
-  window_floor_ = std::max(group.window_floor(), floors.OfWindow(to));
+  floor_ = std::max(group.floor(), floors.SnapshotFloor(to));
+  window_floor_ = std::max(group.window_floor(), floors.WindowFloor(to));
 }
 
-GroupDrain::~GroupDrain() {
+GroupCheckpoint::~GroupCheckpoint() {
   if (rows_ != nullptr) mdb_cursor_close(rows_);
 }
 
-Status GroupDrain::OpenCursors() {
+Status GroupCheckpoint::OpenCursors() {
   if (int code = GuardedCursorOpen(txn_.get(), group_.tables().rows, &rows_)) {
     return LmdbStatus(code, "open rows");
   }
@@ -49,16 +49,16 @@ Status GroupDrain::OpenCursors() {
   return OkStatus();
 }
 
-bool GroupDrain::Seen(Lsn from, Lsn until) const {
+bool GroupCheckpoint::IsVisibleToReaders(Lsn from, Lsn until) const {
   auto snapshot = std::lower_bound(floors_.snapshots.begin(), floors_.snapshots.end(), from);
   if (snapshot != floors_.snapshots.end() && *snapshot < until) return true;
-  const auto moment = std::ranges::lower_bound(floors_.moments, from, {}, &Moment::lsn);
-  return moment != floors_.moments.end() && moment->lsn < until;
+  const auto restore_point = std::ranges::lower_bound(floors_.restore_points, from, {}, &RestorePoint::lsn);
+  return restore_point != floors_.restore_points.end() && restore_point->lsn < until;
 }
 
-Status GroupDrain::Take(std::string_view user_key, std::vector<StretchVersion>& versions) {
-  if (purpose_ == Purpose::kDrain) {
-    std::erase_if(versions, [&](const StretchVersion& v) { return v.lsn <= group_.applied(); });
+Status GroupCheckpoint::Apply(std::string_view user_key, std::vector<CheckpointVersion>& versions) {
+  if (purpose_ == Purpose::kCheckpoint) {
+    std::erase_if(versions, [&](const CheckpointVersion& v) { return v.lsn <= group_.applied(); });
   }
   if (versions.empty()) return OkStatus();
   if (SIM_BROKEN(kRowLost) && Checksum64(user_key) % 8 == 0) return OkStatus();
@@ -66,24 +66,24 @@ Status GroupDrain::Take(std::string_view user_key, std::vector<StretchVersion>& 
   RETURN_IF_ERROR(EnterBucket(user_key));
 
   StoredVersion old;
-  Status damage;
-  ASSIGN_OR_RETURN(const bool exists, ReadOld(user_key, &old, &damage));
-  if (!damage.ok()) {
-    if (versions[0].kind == MutationKind::kMax) return damage;
-    RETURN_IF_ERROR(GiveUpHistory(user_key, damage));
+  Status corruption;
+  ASSIGN_OR_RETURN(const bool exists, ReadOld(user_key, &old, &corruption));
+  if (!corruption.ok()) {
+    if (versions[0].kind == MutationKind::kMax) return corruption;
+    RETURN_IF_ERROR(DiscardHistory(user_key, corruption));
   }
-  const bool has_old = exists && damage.ok();
+  const bool has_old = exists && corruption.ok();
   // No reader needs history at or below the floor, and it may have been trimmed already.
   Lsn older = has_old && old.previous > history_floor() ? old.previous : Lsn(0);
   std::string old_value;  // A copy is needed because puts may move the pages of this transaction.
   std::vector<StoredVersion> chain;
   if (has_old) {
-    bool needed = Seen(old.lsn, versions.front().lsn) || versions[0].kind == MutationKind::kMax;
+    bool needed = IsVisibleToReaders(old.lsn, versions.front().lsn) || versions[0].kind == MutationKind::kMax;
     if (needed) old_value = old.value;
     old.value = old_value;
     chain.push_back(old);
   }
-  for (const StretchVersion& version : versions) {
+  for (const CheckpointVersion& version : versions) {
     StoredVersion next{version.value, version.lsn, Lsn(0), version.kind == MutationKind::kDelete};
     bool keep_larger = version.kind == MutationKind::kMax && !chain.empty() &&
                        !chain.back().tombstone && chain.back().value > version.value;
@@ -91,26 +91,26 @@ Status GroupDrain::Take(std::string_view user_key, std::vector<StretchVersion>& 
     chain.push_back(next);
   }
 
-  std::vector<StoredVersion> kept;  // Newest first.
+  std::vector<StoredVersion> retained_versions;  // Newest first.
   for (size_t i = chain.size() - 1; i-- > 0;) {
-    if (!Seen(chain[i].lsn, chain[i + 1].lsn)) continue;
-    kept.push_back(chain[i]);
-    kept.back().previous = older;
+    if (!IsVisibleToReaders(chain[i].lsn, chain[i + 1].lsn)) continue;
+    retained_versions.push_back(chain[i]);
+    retained_versions.back().previous = older;
   }
-  if (SIM_BROKEN(kHistoryLost)) kept.clear();
-  if (!kept.empty()) RETURN_IF_ERROR(WriteHistory(user_key, kept));
+  if (SIM_BROKEN(kHistoryLost)) retained_versions.clear();
+  if (!retained_versions.empty()) RETURN_IF_ERROR(WriteHistory(user_key, retained_versions));
 
   StoredVersion& final = chain.back();
-  final.previous = kept.empty() ? older : to_;
+  final.previous = retained_versions.empty() ? older : to_;
   if (!final.tombstone) return WriteRow(user_key, final);
   // A tombstone is stored only if a reader may still need an older version.
   if (final.previous == Lsn(0)) return exists ? RemoveRow(user_key) : OkStatus();
   final.value = {};
-  RETURN_IF_ERROR(NoteTombstone(user_key));
+  RETURN_IF_ERROR(RecordTombstone(user_key));
   return WriteRow(user_key, final);
 }
 
-Status GroupDrain::EnterBucket(std::string_view user_key) {
+Status GroupCheckpoint::EnterBucket(std::string_view user_key) {
   if (!bucket_.prefix.empty() && (!IsLongKey(user_key) || !user_key.starts_with(bucket_.prefix))) {
     RETURN_IF_ERROR(FlushBucket());
   }
@@ -130,7 +130,7 @@ Status GroupDrain::EnterBucket(std::string_view user_key) {
   return OkStatus();
 }
 
-Status GroupDrain::FlushBucket() {
+Status GroupCheckpoint::FlushBucket() {
   RowBucket bucket = std::exchange(bucket_, RowBucket());
   if (bucket.prefix.empty() || !bucket.changed) return OkStatus();
   std::string first_key = bucket.prefix + '\0';  // Any key in the bucket yields the bucket's key.
@@ -172,22 +172,22 @@ Status GroupDrain::FlushBucket() {
   return OkStatus();
 }
 
-Status GroupDrain::GiveUpHistory(std::string_view user_key, const Status& damage) {
+Status GroupCheckpoint::DiscardHistory(std::string_view user_key, const Status& corruption) {
   // If the structure of the page is corrupt, and not only the row, the page must not be modified.
-  if (!group_.CheckPages(user_key, std::string(user_key) + '\0').ok()) return damage;
+  if (!group_.CheckPages(user_key, std::string(user_key) + '\0').ok()) return corruption;
   SIM_MARK("a corrupt row is replaced by a checkpoint");
   ++result_.rows_lost;
   floor_ = window_floor_ = to_;
   return OkStatus();
 }
 
-StatusOr<bool> GroupDrain::ReadOld(std::string_view user_key, StoredVersion* old, Status* damage) {
+StatusOr<bool> GroupCheckpoint::ReadOld(std::string_view user_key, StoredVersion* old, Status* corruption) {
   const auto decode = [&](std::string_view bytes) {
     auto version = DecodeRowValue(user_key, bytes);
     if (version.ok()) {
       *old = *version;
     } else {
-      *damage = version.status();
+      *corruption = version.status();
     }
   };
   row_found_ = false;
@@ -207,7 +207,7 @@ StatusOr<bool> GroupDrain::ReadOld(std::string_view user_key, StoredVersion* old
   return true;
 }
 
-Status GroupDrain::WriteRow(std::string_view user_key, const StoredVersion& version) {
+Status GroupCheckpoint::WriteRow(std::string_view user_key, const StoredVersion& version) {
   ++result_.rows_written;
   if (IsLongKey(user_key)) {
     bucket_.rows.insert_or_assign(std::string(SuffixOf(user_key)),
@@ -231,7 +231,7 @@ Status GroupDrain::WriteRow(std::string_view user_key, const StoredVersion& vers
   return OkStatus();
 }
 
-Status GroupDrain::RemoveRow(std::string_view user_key) {
+Status GroupCheckpoint::RemoveRow(std::string_view user_key) {
   ++result_.rows_written;
   if (IsLongKey(user_key)) {
     bucket_.rows.erase(bucket_.rows.find(SuffixOf(user_key)));
@@ -244,7 +244,7 @@ Status GroupDrain::RemoveRow(std::string_view user_key) {
   return OkStatus();
 }
 
-Status GroupDrain::WriteHistory(std::string_view user_key,
+Status GroupCheckpoint::WriteHistory(std::string_view user_key,
                                 const std::vector<StoredVersion>& newest_first) {
   result_.history_written += newest_first.size();
   for (const StoredVersion& version : newest_first) {
@@ -263,7 +263,7 @@ Status GroupDrain::WriteHistory(std::string_view user_key,
   return OkStatus();
 }
 
-Status GroupDrain::NoteTombstone(std::string_view user_key) {
+Status GroupCheckpoint::RecordTombstone(std::string_view user_key) {
   if (IsLongKey(user_key)) {
     bucket_.tombstones.emplace_back(SuffixOf(user_key));
     return OkStatus();
@@ -274,7 +274,7 @@ Status GroupDrain::NoteTombstone(std::string_view user_key) {
   return PutAll(txn_.get(), group_.tables().tombstones, key.view(), {}, MDB_APPEND);
 }
 
-Status GroupDrain::AddDead(const DroppedPrefix& dropped) {
+Status GroupCheckpoint::AddDeadPrefix(const DroppedPrefix& dropped) {
   if (dropped.lsn <= group_.applied()) return OkStatus();
   if (dropped.prefix.empty() || dropped.prefix.size() > 256) {
     return Corrupt("dropped prefix has an invalid size ({} bytes) at LSN {}", dropped.prefix.size(),
@@ -286,8 +286,8 @@ Status GroupDrain::AddDead(const DroppedPrefix& dropped) {
   return PutAll(txn_.get(), group_.tables().meta, key, {}, 0);
 }
 
-Status GroupDrain::TrimHistory() {
-  ASSIGN_OR_RETURN(const auto any_grave, Graves(txn_.get(), group_.tables()).FirstIn("", ""));
+Status GroupCheckpoint::TrimHistory() {
+  ASSIGN_OR_RETURN(const auto any_retained, RetainedTombstones(txn_.get(), group_.tables()).FirstIn("", ""));
   Status failed;
   MDB_cursor* cursor = nullptr;
   if (int code = GuardedCursorOpen(txn_.get(), group_.tables().history, &cursor)) {
@@ -297,8 +297,8 @@ Status GroupDrain::TrimHistory() {
   int code = GuardedCursorGet(cursor, &key, &value, MDB_FIRST);
   for (size_t i = 0; code == MDB_SUCCESS && i < kTrimEntries; ++i) {
     if (LoadBigEndian64(key.mv_data) > history_floor().value()) break;
-    if (any_grave.has_value() && key.mv_size > 2 * kVersionBytes)
-      failed = TendGraves(std::string(WithoutVersion(ViewOf(key)).substr(kVersionBytes)), nullptr);
+    if (any_retained.has_value() && key.mv_size > 2 * kVersionBytes)
+      failed = UpdateRetainedTombstones(std::string(WithoutVersion(ViewOf(key)).substr(kVersionBytes)), nullptr);
     if (!failed.ok()) break;
     code = GuardedCursorDel(cursor, 0);
     ++result_.trimmed;
@@ -310,7 +310,7 @@ Status GroupDrain::TrimHistory() {
   return failed;
 }
 
-Status GroupDrain::TrimTombstones() {
+Status GroupCheckpoint::TrimTombstones() {
   MDB_cursor* cursor = nullptr;
   if (int code = GuardedCursorOpen(txn_.get(), group_.tables().tombstones, &cursor)) {
     return LmdbStatus(code, "open tombstones");
@@ -333,7 +333,7 @@ Status GroupDrain::TrimTombstones() {
   return FlushBucket();
 }
 
-Status GroupDrain::RemoveTombstone(std::string_view stored, std::string_view payload) {
+Status GroupCheckpoint::RemoveTombstone(std::string_view stored, std::string_view payload) {
   std::vector<std::string> user_keys;
   if (IsBucketKey(stored)) {
     std::vector<BucketEntry> entries;
@@ -347,37 +347,37 @@ Status GroupDrain::RemoveTombstone(std::string_view stored, std::string_view pay
   for (const std::string& user_key : user_keys) {
     RETURN_IF_ERROR(EnterBucket(user_key));
     StoredVersion row;
-    Status damage;  // A corrupt row is left for a later write or scrub.
-    ASSIGN_OR_RETURN(bool found, ReadOld(user_key, &row, &damage));
-    if (!found || !damage.ok() || !row.tombstone || row.lsn > floor_) continue;
+    Status corruption;  // A corrupt row is left for a later write or scrub.
+    ASSIGN_OR_RETURN(bool found, ReadOld(user_key, &row, &corruption));
+    if (!found || !corruption.ok() || !row.tombstone || row.lsn > floor_) continue;
     RETURN_IF_ERROR(RemoveRow(user_key));
     if (row.lsn <= window_floor_ || row.previous <= history_floor()) continue;
     SIM_MARK("a tombstone is retained for the history window");
-    const Grave grave{user_key, row};
+    const RetainedTombstone deleted_row{user_key, row};
     KeyBuffer place;
     place.SetStored(user_key);
-    RETURN_IF_ERROR(TendGraves(place.view(), &grave));
+    RETURN_IF_ERROR(UpdateRetainedTombstones(place.view(), &deleted_row));
   }
   return OkStatus();
 }
 
 /// Removes the retained tombstones at a stored key whose history is gone, and adds `fresh` unless
 /// it is null. If they are corrupt, the history window is lost, but the copy stays usable.
-Status GroupDrain::TendGraves(std::string_view stored, const Grave* fresh) {
-  Graves graves(txn_.get(), group_.tables());
-  auto kept = graves.At(stored, history_floor());
-  if (absl::IsDataLoss(kept.status())) {
+Status GroupCheckpoint::UpdateRetainedTombstones(std::string_view stored, const RetainedTombstone* fresh) {
+  RetainedTombstones retained(txn_.get(), group_.tables());
+  auto retained_versions = retained.At(stored, history_floor());
+  if (absl::IsDataLoss(retained_versions.status())) {
     ++result_.rows_lost;
     window_floor_ = to_;
-    kept = std::vector<Grave>();
+    retained_versions = std::vector<RetainedTombstone>();
   }
-  RETURN_IF_ERROR(kept.status());
+  RETURN_IF_ERROR(retained_versions.status());
   if (fresh != nullptr)
-    kept->insert(std::ranges::upper_bound(*kept, fresh->user_key, {}, &Grave::user_key), *fresh);
-  return graves.Replace(stored, *kept);
+    retained_versions->insert(std::ranges::upper_bound(*retained_versions, fresh->user_key, {}, &RetainedTombstone::user_key), *fresh);
+  return retained.Replace(stored, *retained_versions);
 }
 
-Status GroupDrain::TrimDead() {
+Status GroupCheckpoint::TrimDeadPrefixes() {
   ASSIGN_OR_RETURN(auto dead, ReadDeadPrefixes(txn_.get(), group_.tables()));
   size_t removed = 0;
   for (const DroppedPrefix& dropped : dead) {
@@ -405,14 +405,14 @@ Status GroupDrain::TrimDead() {
   return OkStatus();
 }
 
-StatusOr<DrainResult> GroupDrain::Finish() {
+StatusOr<CheckpointResult> GroupCheckpoint::Finish() {
   RETURN_IF_ERROR(FlushBucket());
   GroupState state = group_.state_;
-  if (purpose_ == Purpose::kDrain) {
+  if (purpose_ == Purpose::kCheckpoint) {
     RETURN_IF_ERROR(TrimHistory());
     RETURN_IF_ERROR(TrimTombstones());
-    RETURN_IF_ERROR(TrimDead());
-    RETURN_IF_ERROR(group_.NoteUntrimmed(txn_.get(), untrimmed_));
+    RETURN_IF_ERROR(TrimDeadPrefixes());
+    RETURN_IF_ERROR(group_.RecordUntrimmed(txn_.get(), untrimmed_));
     state.applied = to_.value();
     state.floor = floor_.value();
     state.map_changes = group_.map_changes_;

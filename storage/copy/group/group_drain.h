@@ -18,31 +18,31 @@
 namespace sixfold::storage {
 
 /// A checkpoint in progress, as returned by BaseGroup::BeginCheckpoint().
-class GroupDrain {
+class GroupCheckpoint {
  public:
   /// These limit how many entries and dropped rows one checkpoint removes. The rest waits for the
   /// next checkpoint.
   static constexpr size_t kTrimEntries = 50'000;
   static constexpr size_t kDeadRows = 50'000;
 
-  ~GroupDrain();
-  GroupDrain(const GroupDrain&) = delete;
-  GroupDrain& operator=(const GroupDrain&) = delete;
+  ~GroupCheckpoint();
+  GroupCheckpoint(const GroupCheckpoint&) = delete;
+  GroupCheckpoint& operator=(const GroupCheckpoint&) = delete;
 
   /// Applies the versions of one key, which are ordered by ascending LSN. Keys must ascend from
   /// call to call. Versions that the group has already applied are removed from `versions`.
-  Status Take(std::string_view user_key, std::vector<StretchVersion>& versions);
+  Status Apply(std::string_view user_key, std::vector<CheckpointVersion>& versions);
   /// Records a dropped prefix. Its rows are removed once both floors have passed its LSN.
-  Status AddDead(const DroppedPrefix& dropped);
+  Status AddDeadPrefix(const DroppedPrefix& dropped);
   /// Trims obsolete entries, stores the state and commits. The checkpoint is durable when this
   /// returns OK.
-  StatusOr<DrainResult> Finish();
+  StatusOr<CheckpointResult> Finish();
 
  private:
   friend class BaseGroup;
-  enum class Purpose { kDrain, kMend };
-  GroupDrain(BaseGroup& group, LmdbWriteTxn txn, Purpose purpose, Lsn to,
-             const DrainFloors& floors);
+  enum class Purpose { kCheckpoint, kRepair };
+  GroupCheckpoint(BaseGroup& group, LmdbWriteTxn txn, Purpose purpose, Lsn to,
+             const CheckpointFloors& floors);
   Status OpenCursors();
 
   // The bucket of long keys that is being rewritten. It is stored when the checkpoint moves on to a
@@ -58,22 +58,22 @@ class GroupDrain {
 
   /// Reads the stored version of a key, and returns false if there is none. If the row is corrupt,
   /// it sets `*corruption` instead of `*old`.
-  StatusOr<bool> ReadOld(std::string_view user_key, StoredVersion* old, Status* damage);
-  Status GiveUpHistory(std::string_view user_key, const Status& damage);
+  StatusOr<bool> ReadOld(std::string_view user_key, StoredVersion* old, Status* corruption);
+  Status DiscardHistory(std::string_view user_key, const Status& corruption);
   Status WriteRow(std::string_view user_key, const StoredVersion& version);
   Status RemoveRow(std::string_view user_key);
   Status WriteHistory(std::string_view user_key, const std::vector<StoredVersion>& newest_first);
-  Status NoteTombstone(std::string_view user_key);
+  Status RecordTombstone(std::string_view user_key);
   Status EnterBucket(std::string_view user_key);
   Status FlushBucket();
   /// Returns true if a snapshot or restore point has an LSN in [from, until).
-  bool Seen(Lsn from, Lsn until) const;
+  bool IsVisibleToReaders(Lsn from, Lsn until) const;
 
   Status TrimHistory();
   Status TrimTombstones();
-  Status TrimDead();
+  Status TrimDeadPrefixes();
   Status RemoveTombstone(std::string_view stored, std::string_view payload);
-  Status TendGraves(std::string_view stored, const Grave* fresh);
+  Status UpdateRetainedTombstones(std::string_view stored, const RetainedTombstone* fresh);
   Lsn history_floor() const { return std::min(floor_, window_floor_); }
 
   BaseGroup& group_;
@@ -82,13 +82,13 @@ class GroupDrain {
   Lsn to_;
   Lsn floor_;
   Lsn window_floor_;
-  DrainFloors floors_;
+  CheckpointFloors floors_;
   MDB_cursor* rows_ = nullptr;
   bool row_found_ = false;    // True if `rows_` is positioned on the current key.
   std::string last_row_key_;  // The greatest key in `rows`. Greater keys are appended.
   bool rows_empty_ = false;
   RowBucket bucket_;
-  DrainResult result_;
+  CheckpointResult result_;
   Lsn untrimmed_ = kMaxLsn;  // Set to the floor if trimming stopped at kTrimEntries.
 };
 

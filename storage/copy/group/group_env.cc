@@ -21,21 +21,21 @@ StatusOr<std::shared_ptr<LmdbEnv>> GroupEnv::Use() {
   const size_t last_txn_id = last_txn_id_;
   lock.Unlock();
   // Concurrent callers get the same environment.
-  ASSIGN_OR_RETURN(auto env, OpenAgain(last_txn_id));
+  ASSIGN_OR_RETURN(auto env, Reopen(last_txn_id));
   lock.Lock();
-  open_ = kept_ = env;
+  open_ = pinned_ = env;
   return env;
 }
 
 void GroupEnv::CloseWhenUnused() {
   std::shared_ptr<LmdbEnv> closing;  // Destroyed after the mutex is released.
   MutexLock lock(mutex_);
-  closing = std::move(kept_);
+  closing = std::move(pinned_);
   if (closing != nullptr) last_txn_id_ = closing->last_txn_id();
 }
 
 /// Checks the file first, because LMDB would create an empty environment if it is missing or empty.
-StatusOr<std::shared_ptr<LmdbEnv>> GroupEnv::OpenAgain(size_t last_txn_id) const {
+StatusOr<std::shared_ptr<LmdbEnv>> GroupEnv::Reopen(size_t last_txn_id) const {
   struct stat info = {};
   if (::stat((directory_ + "/data.mdb").c_str(), &info) != 0 && errno != ENOENT)
     return ErrnoStatus(errno, "open " + directory_);

@@ -35,7 +35,7 @@ class GroupEnv {
  public:
   /// `options` are used to reopen the environment.
   GroupEnv(std::shared_ptr<LmdbEnv> env, const LmdbOptions& options)
-      : directory_(env->directory()), options_(options), kept_(std::move(env)), open_(kept_) {}
+      : directory_(env->directory()), options_(options), pinned_(std::move(env)), open_(pinned_) {}
 
   /// Returns the environment, and reopens it if it is closed. Returns DataLoss if its file has
   /// disappeared or is older than it was.
@@ -44,13 +44,13 @@ class GroupEnv {
   void CloseWhenUnused();
 
  private:
-  StatusOr<std::shared_ptr<LmdbEnv>> OpenAgain(size_t last_txn_id) const;
+  StatusOr<std::shared_ptr<LmdbEnv>> Reopen(size_t last_txn_id) const;
 
   const std::string directory_;
   const LmdbOptions options_;
   Mutex mutex_;
   /// Keeps the environment open. Null if it is closed or about to be.
-  std::shared_ptr<LmdbEnv> kept_ ABSL_GUARDED_BY(mutex_);
+  std::shared_ptr<LmdbEnv> pinned_ ABSL_GUARDED_BY(mutex_);
   std::weak_ptr<LmdbEnv> open_ ABSL_GUARDED_BY(mutex_);
   /// The last committed transaction when CloseWhenUnused() was called.
   size_t last_txn_id_ ABSL_GUARDED_BY(mutex_) = 0;

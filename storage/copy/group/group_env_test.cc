@@ -20,11 +20,11 @@ class GroupEnvTest : public BaseStoreTest {
     store_ = *BaseStore::Open(options);
   }
   /// Writes 2 MiB of pages to each group.
-  void DrainMuch() {
+  void CheckpointManyRows() {
     const std::string value(1900, 'v');
     for (int row = 0; row < 8'000; ++row)
       Log(Lsn(++lsn_), {{kPut, fmt::format("{:04}", row), value}});
-    MustDrain(Lsn(lsn_));
+    MustCheckpoint(Lsn(lsn_));
     log_.clear();
   }
   static size_t Allocated() { return mallinfo2().uordblks + mallinfo2().hblkhd; }
@@ -33,18 +33,18 @@ class GroupEnvTest : public BaseStoreTest {
   uint64_t lsn_ = 0;
 };
 
-TEST_F(GroupEnvTest, DrainsLeaveNoMoreMemoryThanTheBaseMayKeep) {
+TEST_F(GroupEnvTest, CheckpointsRespectTheMemoryLimit) {
   const size_t before = Allocated();
   if (before == 0) GTEST_SKIP() << "this build's malloc keeps no count";
-  DrainMuch();
+  CheckpointManyRows();
   EXPECT_LT(Allocated(), before + (2 << 20));
   EXPECT_EQ(Get(Lsn(lsn_), "7999").size(), 1900u);
 }
 
-TEST_F(GroupEnvTest, ItStaysOpenForWhoReadsAndIsClosedAfterThem) {
+TEST_F(GroupEnvTest, StaysOpenUntilTheLastReaderEnds) {
   auto read = *store_->group(0).BeginRead();
   const std::weak_ptr<LmdbEnv> env = *store_->group(0).Env();
-  DrainMuch();
+  CheckpointManyRows();
   EXPECT_EQ(ReadGroupState(read->get(), store_->group(0).tables())->applied, 0u);
   EXPECT_FALSE(env.expired());
   read.reset();
@@ -52,10 +52,10 @@ TEST_F(GroupEnvTest, ItStaysOpenForWhoReadsAndIsClosedAfterThem) {
   EXPECT_TRUE(store_->Verify().ok());
 }
 
-TEST_F(GroupEnvTest, AFileThatWentAwayOrBackMeanwhileIsDamage) {
+TEST_F(GroupEnvTest, ADeletedOrRolledBackFileIsDataLoss) {
   std::filesystem::copy(FileOfFirstGroup(), root_ / "old");
   auto read = *store_->group(0).BeginRead();
-  DrainMuch();
+  CheckpointManyRows();
   read.reset();
   std::filesystem::remove(FileOfFirstGroup());
   EXPECT_EQ(store_->Verify().code(), StatusCode::kDataLoss);

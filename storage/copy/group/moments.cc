@@ -8,57 +8,57 @@
 namespace sixfold::storage {
 namespace {
 
-constexpr SmallFileKind kMomentsFile{"restore point list", 0x57484653 /* "SFHW" */, 1};
+constexpr SmallFileKind kRestorePointsFile{"restore point list", 0x57484653 /* "SFHW" */, 1};
 // Bounds the list if the clock is set far back.
-constexpr ptrdiff_t kMomentsMax = 2 * kMomentsAWindow;
+constexpr ptrdiff_t kMaxRestorePoints = 2 * kRestorePointsPerWindow;
 
 }  // namespace
 
-std::vector<Moment> MoveWindow(std::vector<Moment> listed, const std::vector<Moment>& coming,
+std::vector<RestorePoint> MoveWindow(std::vector<RestorePoint> listed, const std::vector<RestorePoint>& added,
                                Lsn applied, int64_t start_us) {
-  for (const Moment& moment : coming) {
-    const Moment last = listed.empty() ? Moment() : listed.back();
-    if (moment.lsn >= applied && moment.lsn > last.lsn)
-      listed.push_back({std::max(moment.wall_us, last.wall_us), moment.lsn});
+  for (const RestorePoint& restore_point : added) {
+    const RestorePoint last = listed.empty() ? RestorePoint() : listed.back();
+    if (restore_point.lsn >= applied && restore_point.lsn > last.lsn)
+      listed.push_back({std::max(restore_point.wall_us, last.wall_us), restore_point.lsn});
   }
-  const auto inside = std::ranges::upper_bound(listed, start_us, {}, &Moment::wall_us);
-  const ptrdiff_t gone = std::max(inside - listed.begin() - 1, std::ssize(listed) - kMomentsMax);
+  const auto inside = std::ranges::upper_bound(listed, start_us, {}, &RestorePoint::wall_us);
+  const ptrdiff_t gone = std::max(inside - listed.begin() - 1, std::ssize(listed) - kMaxRestorePoints);
   if (gone > 0) listed.erase(listed.begin(), listed.begin() + gone);
   return listed;
 }
 
-std::string EncodeMoments(const std::vector<Moment>& moments) {
-  std::string bytes = BeginSmallFile(kMomentsFile);
-  for (const Moment& moment : moments) {
-    PutFixed(&bytes, static_cast<uint64_t>(moment.wall_us));
-    PutFixed(&bytes, moment.lsn.value());
+std::string EncodeRestorePoints(const std::vector<RestorePoint>& restore_points) {
+  std::string bytes = BeginSmallFile(kRestorePointsFile);
+  for (const RestorePoint& restore_point : restore_points) {
+    PutFixed(&bytes, static_cast<uint64_t>(restore_point.wall_us));
+    PutFixed(&bytes, restore_point.lsn.value());
   }
   EndSmallFile(&bytes);
   return bytes;
 }
 
-StatusOr<std::vector<Moment>> DecodeMoments(std::string_view bytes) {
-  ASSIGN_OR_RETURN(SmallFile file, OpenSmallFile(kMomentsFile, bytes));
-  std::vector<Moment> moments;
-  for (Moment last; !file.body.empty(); last = moments.back()) {
-    const Moment moment{static_cast<int64_t>(file.body.Fixed<uint64_t>()),
+StatusOr<std::vector<RestorePoint>> DecodeRestorePoints(std::string_view bytes) {
+  ASSIGN_OR_RETURN(SmallFile file, OpenSmallFile(kRestorePointsFile, bytes));
+  std::vector<RestorePoint> restore_points;
+  for (RestorePoint last; !file.body.empty(); last = restore_points.back()) {
+    const RestorePoint restore_point{static_cast<int64_t>(file.body.Fixed<uint64_t>()),
                         Lsn(file.body.Fixed<uint64_t>())};
-    if (!file.body.ok() || moment.lsn <= last.lsn || moment.wall_us < last.wall_us)
+    if (!file.body.ok() || restore_point.lsn <= last.lsn || restore_point.wall_us < last.wall_us)
       return Corrupt("restore point list is truncated or out of order");
-    moments.push_back(moment);
+    restore_points.push_back(restore_point);
   }
-  return moments;
+  return restore_points;
 }
 
-StatusOr<std::vector<Moment>> LoadMoments(const std::string& base_directory) {
+StatusOr<std::vector<RestorePoint>> LoadRestorePoints(const std::string& base_directory) {
   const auto bytes = ReadSmallFile(base_directory + "/moments");
-  if (absl::IsNotFound(bytes.status())) return std::vector<Moment>();
+  if (absl::IsNotFound(bytes.status())) return std::vector<RestorePoint>();
   RETURN_IF_ERROR(bytes.status());
-  return DecodeMoments(*bytes);
+  return DecodeRestorePoints(*bytes);
 }
 
-Status StoreMoments(const std::string& base_directory, const std::vector<Moment>& moments) {
-  return ReplaceFile(base_directory + "/moments", EncodeMoments(moments));
+Status StoreRestorePoints(const std::string& base_directory, const std::vector<RestorePoint>& restore_points) {
+  return ReplaceFile(base_directory + "/moments", EncodeRestorePoints(restore_points));
 }
 
 }  // namespace sixfold::storage

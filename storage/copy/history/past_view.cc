@@ -15,7 +15,7 @@ namespace sixfold::storage {
 class PastView::GroupWalk {
  public:
   GroupWalk(BaseView& view, BaseView::GroupView& group, std::string_view end)
-      : view_(view), group_(group), graves_(group.txn->get(), group.group.tables), end_(end) {}
+      : view_(view), group_(group), retained_(group.txn->get(), group.group.tables), end_(end) {}
   ~GroupWalk() {
     if (rows_ != nullptr) mdb_cursor_close(rows_);
   }
@@ -24,8 +24,8 @@ class PastView::GroupWalk {
   StatusOr<bool> Run(std::string_view begin, const RowVisitor& visit) {
     RETURN_IF_ERROR(CheckWindow());
     RETURN_IF_ERROR(Seek(begin));
-    while (row_.has_value() || grave_.has_value()) {
-      RETURN_IF_ERROR(TakeStoredKey());
+    while (row_.has_value() || retained_key_.has_value()) {
+      RETURN_IF_ERROR(ReadStoredKey());
       for (const auto& [key, version] : live_) {
         if (key < begin || HasDeadPrefix(dead_, key)) continue;
         ASSIGN_OR_RETURN(const bool more, visit(key, version.value, version.lsn));
@@ -52,7 +52,7 @@ class PastView::GroupWalk {
     std::erase_if(dead_, [&](const DroppedPrefix& dropped) { return dropped.lsn > lsn(); });
     KeyBuffer from;
     from.SetStored(begin);
-    ASSIGN_OR_RETURN(grave_, graves_.FirstIn(from.view(), end_));
+    ASSIGN_OR_RETURN(retained_key_, retained_.FirstIn(from.view(), end_));
     if (int code = GuardedCursorOpen(txn(), tables().rows, &rows_))
       return LmdbStatus(code, "open rows");
     return StepRows(begin.empty() ? MDB_FIRST : MDB_SET_RANGE, from.view());
@@ -68,14 +68,14 @@ class PastView::GroupWalk {
   }
 
   /// Fills `live_` from the lowest remaining stored key.
-  Status TakeStoredKey() {
+  Status ReadStoredKey() {
     live_.clear();
-    const int order = !grave_.has_value() ? -1 : !row_.has_value() ? 1 : row_->compare(*grave_);
-    if (order <= 0) RETURN_IF_ERROR(TakeRows());
-    return order >= 0 ? TakeGraves() : OkStatus();
+    const int order = !retained_key_.has_value() ? -1 : !row_.has_value() ? 1 : row_->compare(*retained_key_);
+    if (order <= 0) RETURN_IF_ERROR(ReadRows());
+    return order >= 0 ? ReadRetainedTombstones() : OkStatus();
   }
 
-  Status TakeRows() {
+  Status ReadRows() {
     std::vector<BucketEntry> entries;
     if (!IsBucketKey(*row_)) {
       entries.push_back({"", ViewOf(row_value_)});
@@ -91,38 +91,38 @@ class PastView::GroupWalk {
     return StepRows(MDB_NEXT, {});
   }
 
-  Status TakeGraves() {
-    ASSIGN_OR_RETURN(const auto graves, graves_.At(*grave_, lsn()));
-    for (const auto& [key, tombstone] : graves) {
+  Status ReadRetainedTombstones() {
+    ASSIGN_OR_RETURN(const auto retained, retained_.At(*retained_key_, lsn()));
+    for (const auto& [key, tombstone] : retained) {
       if (tombstone.lsn <= lsn()) continue;
       StoredVersion version;
       ASSIGN_OR_RETURN(const bool lived,
                        view_.FromHistory(group_, key, tombstone.previous, &version));
       if (lived) live_.emplace(key, version);
     }
-    ASSIGN_OR_RETURN(grave_, graves_.FirstIn(*grave_ + '\0', end_));
+    ASSIGN_OR_RETURN(retained_key_, retained_.FirstIn(*retained_key_ + '\0', end_));
     return OkStatus();
   }
 
   BaseView& view_;
   BaseView::GroupView& group_;
-  const Graves graves_;
+  const RetainedTombstones retained_;
   const std::string_view end_;
   // The prefixes that were dropped at or before the restore point.
   std::vector<DroppedPrefix> dead_;
   MDB_cursor* rows_ = nullptr;
   // The next stored key among the rows, and among the retained tombstones.
   std::optional<std::string_view> row_;
-  std::optional<std::string> grave_;
+  std::optional<std::string> retained_key_;
   MDB_val row_value_ = {};
   std::map<std::string, StoredVersion> live_;
 };
 
 StatusOr<std::unique_ptr<PastView>> PastView::Open(const std::string& base_directory,
                                                    int64_t wall_us) {
-  ASSIGN_OR_RETURN(const auto moments, LoadMoments(base_directory));
-  const auto later = std::ranges::upper_bound(moments, wall_us, {}, &Moment::wall_us);
-  if (later == moments.begin()) {
+  ASSIGN_OR_RETURN(const auto restore_points, LoadRestorePoints(base_directory));
+  const auto later = std::ranges::upper_bound(restore_points, wall_us, {}, &RestorePoint::wall_us);
+  if (later == restore_points.begin()) {
     return MakeStatus(
         StatusCode::kOutOfRange,
         "cannot read {}: the requested time is before its history window (history_seconds)",
@@ -133,7 +133,7 @@ StatusOr<std::unique_ptr<PastView>> PastView::Open(const std::string& base_direc
 }
 
 Status PastView::Visit(std::string_view begin, const RowVisitor& visit) {
-  view_.Renew(moment_.lsn, /*covered_from=*/moment_.lsn);
+  view_.Renew(restore_point_.lsn, /*covered_from=*/restore_point_.lsn);
   Status visited = VisitGroups(std::string(begin), visit);
   view_.Release();
   return visited;

@@ -21,7 +21,7 @@ class PastView {
   static StatusOr<std::unique_ptr<PastView>> Open(const std::string& base_directory,
                                                   int64_t wall_us);
 
-  const Moment& moment() const { return moment_; }
+  const RestorePoint& restore_point() const { return restore_point_; }
   /// Visits the rows that existed at the restore point, in key order from `begin`, until `visit`
   /// returns false. Returns OutOfRange if the restore point has expired, and Unavailable if the
   /// base store has not been checkpointed that far yet.
@@ -29,12 +29,12 @@ class PastView {
 
  private:
   class GroupWalk;
-  PastView(std::shared_ptr<BaseReader> reader, Moment moment)
-      : view_(std::move(reader), nullptr), moment_(moment) {}
+  PastView(std::shared_ptr<BaseReader> reader, RestorePoint restore_point)
+      : view_(std::move(reader), nullptr), restore_point_(restore_point) {}
   Status VisitGroups(std::string begin, const RowVisitor& visit);
 
   BaseView view_;
-  const Moment moment_;
+  const RestorePoint restore_point_;
 };
 
 }  // namespace sixfold::storage

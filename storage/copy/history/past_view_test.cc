@@ -11,19 +11,19 @@ namespace sixfold::storage {
 namespace {
 
 /// The clock of these tests advances by one for each restore point.
-class PastViewTest : public RegroupingTest {
+class PastViewTest : public GroupSplitTest {
  protected:
-  void NoteMoment() {
-    coming_.push_back({++now_, Lsn(++lsn_)});
+  void AddRestorePoint() {
+    new_points_.push_back({++now_, Lsn(++lsn_)});
     past_[now_] = rows_;
   }
-  void DrainKeeping(int64_t moments) {
-    DrainAll({.window_start_us = now_ - moments, .moments = std::exchange(coming_, {})});
-    past_.erase(past_.begin(), past_.lower_bound(now_ - moments));
+  void CheckpointWithWindow(int64_t restore_points) {
+    CheckpointAll({.window_start_us = now_ - restore_points, .restore_points = std::exchange(new_points_, {})});
+    past_.erase(past_.begin(), past_.lower_bound(now_ - restore_points));
   }
   void Change(MutationKind kind, const std::string& key, const std::string& value = "") {
     Log(Lsn(++lsn_), {{kind, key, value}});
-    NoteMoment();
+    AddRestorePoint();
   }
   static StatusOr<Rows> Read(PastView& view, std::string_view begin = "") {
     Rows rows;
@@ -38,7 +38,7 @@ class PastViewTest : public RegroupingTest {
     ASSIGN_OR_RETURN(const auto view, PastView::Open(store_->directory(), time));
     return Read(*view, begin);
   }
-  void ExpectAllMoments() {
+  void ExpectAllRestorePoints() {
     for (const auto& [time, rows] : past_) {
       const std::string begin = time % 2 == 0 ? "" : AnyKey(random_);
       const auto read = ReadAt(time, begin);
@@ -66,15 +66,15 @@ class PastViewTest : public RegroupingTest {
   }
 
   int64_t now_ = 0;
-  std::vector<Moment> coming_;
+  std::vector<RestorePoint> new_points_;
   std::map<int64_t, Rows> past_;
 };
 
-TEST_F(PastViewTest, EachLifeOfAKeyIsFoundThoughRowsHasNone) {
+TEST_F(PastViewTest, EachIncarnationOfADeletedKeyIsFound) {
   for (const char* value : {"first", "second"}) {
     Change(kPut, "k", value);
     Change(kDelete, "k");
-    DrainKeeping(10);
+    CheckpointWithWindow(10);
   }
   EXPECT_EQ(EntriesOf(&GroupTables::rows), 0u);
   EXPECT_EQ(ReadAt(0).status().code(), StatusCode::kOutOfRange);
@@ -84,70 +84,70 @@ TEST_F(PastViewTest, EachLifeOfAKeyIsFoundThoughRowsHasNone) {
   EXPECT_EQ(*ReadAt(4), Rows());
 }
 
-TEST_F(PastViewTest, AMomentThatLeftTheWindowIsRefusedThoughAnOlderSnapshotLives) {
+TEST_F(PastViewTest, AnExpiredRestorePointIsRefusedDespiteAnOlderSnapshot) {
   Change(kPut, "k", "held");
-  HoldNow();
+  HoldSnapshot();
   Change(kPut, "k", "then");
-  DrainKeeping(10);
+  CheckpointWithWindow(10);
   const auto view = *PastView::Open(store_->directory(), now_);
   EXPECT_EQ(*Read(*view), (Rows{{"k", "then"}}));
   Change(kPut, "k", "now");
-  DrainKeeping(0);
+  CheckpointWithWindow(0);
   EXPECT_EQ(Read(*view).status().code(), StatusCode::kOutOfRange);
 }
 
 TEST_F(PastViewTest, ADroppedTableStaysUntilTheWindowHasPassed) {
   Change(kPut, "t/1", "row");
-  DrainKeeping(10);
-  RecordStretch drop;
+  CheckpointWithWindow(10);
+  LogCheckpointBatch drop;
   drop.AddDropped("t/", Lsn(++lsn_));
-  NoteMoment();
-  ASSERT_TRUE(store_->Drain(drop, Lsn(lsn_), {.window_start_us = 0, .moments = coming_}).ok());
+  AddRestorePoint();
+  ASSERT_TRUE(store_->Checkpoint(drop, Lsn(lsn_), {.window_start_us = 0, .restore_points = new_points_}).ok());
   EXPECT_EQ(*ReadAt(1), (Rows{{"t/1", "row"}}));
   EXPECT_EQ(*ReadAt(2), Rows());
   EXPECT_FALSE(store_->HasUntrimmed({.window_start_us = 1}));
   EXPECT_TRUE(store_->HasUntrimmed({.window_start_us = 2}));
 }
 
-TEST_F(PastViewTest, AMomentThatComesAfterItsDrainIsNotListed) {
+TEST_F(PastViewTest, ARestorePointAddedAfterItsCheckpointIsNotListed) {
   Change(kPut, "k", "first");
   Change(kPut, "k", "second");
-  DrainAll();
+  CheckpointAll();
   Change(kPut, "k", "third");
-  DrainKeeping(10);
+  CheckpointWithWindow(10);
   EXPECT_EQ(ReadAt(1).status().code(), StatusCode::kOutOfRange);
   EXPECT_EQ(*ReadAt(2), (Rows{{"k", "second"}}));
 }
 
-TEST_F(PastViewTest, ADamagedListCostsTheWindowAlone) {
+TEST_F(PastViewTest, ACorruptListLosesOnlyTheHistoryWindow) {
   Change(kPut, "k", "first");
-  DrainKeeping(10);
+  CheckpointWithWindow(10);
   std::ofstream(store_->directory() + "/moments") << "noise, and more of it";
   EXPECT_EQ(ReadAt(1).status().code(), StatusCode::kDataLoss);
   Restart();
   Change(kPut, "l", "second");
-  DrainKeeping(10);
+  CheckpointWithWindow(10);
   EXPECT_EQ(ReadAt(2)->size(), 2u);
 }
 
-TEST_F(PastViewTest, EveryMomentIsThereAmidSplitsMergesSnapshotsAndRestarts) {
+TEST_F(PastViewTest, RestorePointsSurviveSplitsMergesSnapshotsAndRestarts) {
   for (int round = 1; round <= 150 && !HasFailure(); ++round) {
     ChangeSome(40);
-    NoteMoment();
-    if (!store_->regrouping()) SplitOrMergeAny();
+    AddRestorePoint();
+    if (!store_->has_pending_splits()) SplitOrMergeAny();
     ChangeSome(20);
     for (; seen_.size() > 2; seen_.erase(seen_.begin())) registry_.held.erase(seen_.begin()->first);
-    DrainKeeping(15);
+    CheckpointWithWindow(15);
     Step(random_.Uniform(2) == 0 ? 2'000 : 50'000);
     if (round % 17 == 0) Restart();
     if (round % 5 != 0) continue;
-    ExpectAllMoments();
+    ExpectAllRestorePoints();
     ExpectAll(*NewView());
   }
   EXPECT_GT(store_->map().changes(), 10u);
   registry_.held.clear();
   ++lsn_;
-  DrainAll();
+  CheckpointAll();
   EXPECT_EQ(EntriesOf(&GroupTables::history), 0u);
   // Only each group's state remains.
   EXPECT_EQ(EntriesOf(&GroupTables::meta), store_->map().size());

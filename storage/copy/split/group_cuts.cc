@@ -5,12 +5,12 @@
 
 namespace sixfold::storage {
 
-StatusOr<std::vector<std::string>> FindCuts(const BaseGroup& group, size_t parts) {
+StatusOr<std::vector<std::string>> FindSplitKeys(const BaseGroup& group, size_t parts) {
   // The ranges between sampled keys differ in size by up to a factor of two.
-  constexpr size_t kKeysAPart = 64;
+  constexpr size_t kKeysPerPart = 64;
   ASSIGN_OR_RETURN(const auto read, group.BeginRead());
   ASSIGN_OR_RETURN(const auto keys,
-                   KeysAcross(read->env(), read->get(), "rows", kKeysAPart * parts));
+                   SampleKeys(read->env(), read->get(), "rows", kKeysPerPart * parts));
   std::vector<std::string> cuts;
   for (size_t part = 1; part < parts; ++part) {
     const size_t before = part * (keys.size() + 1) / parts;

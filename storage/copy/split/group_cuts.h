@@ -12,6 +12,6 @@ namespace sixfold::storage {
 /// Returns ascending keys that divide the group's rows into `parts` parts of about equal size.
 /// Returns fewer keys if the group has too few rows. Reads only a few pages, however large the
 /// group is. Any thread.
-StatusOr<std::vector<std::string>> FindCuts(const BaseGroup& group, size_t parts);
+StatusOr<std::vector<std::string>> FindSplitKeys(const BaseGroup& group, size_t parts);
 
 }  // namespace sixfold::storage

@@ -19,7 +19,7 @@ namespace {
 class CopySlice {
  public:
   static StatusOr<CopySlice> Begin(const BaseGroup& from, BaseGroup& to) {
-    RETURN_IF_ERROR(to.MakeRoom());
+    RETURN_IF_ERROR(to.ReserveSpace());
     ASSIGN_OR_RETURN(auto read, from.BeginRead());
     ASSIGN_OR_RETURN(LmdbWriteTxn write, to.BeginWrite());
     CopySlice slice(from, to, std::move(read), std::move(write));
@@ -73,17 +73,17 @@ class CopySlice {
   }
   /// Copies about `bytes` of the retained tombstones in [begin, end), with their history. Returns
   /// the stored key at which to resume, or nullopt if none remain.
-  StatusOr<std::optional<std::string>> CopyGraves(std::string begin, std::string_view end,
+  StatusOr<std::optional<std::string>> CopyRetainedTombstones(std::string begin, std::string_view end,
                                                   size_t bytes) {
-    const Graves from(read_->get(), from_.tables());
+    const RetainedTombstones from(read_->get(), from_.tables());
     for (size_t copied = 0;;) {
       ASSIGN_OR_RETURN(auto stored, from.FirstIn(begin, end));
       if (!stored.has_value() || copied >= bytes) return stored;
-      ASSIGN_OR_RETURN(const auto graves, from.At(*stored, floor_));
-      RETURN_IF_ERROR(Graves(write_.get(), to_.tables()).Replace(*stored, graves));
+      ASSIGN_OR_RETURN(const auto retained, from.At(*stored, floor_));
+      RETURN_IF_ERROR(RetainedTombstones(write_.get(), to_.tables()).Replace(*stored, retained));
       const size_t before = put_bytes_;
-      for (const Grave& grave : graves)
-        RETURN_IF_ERROR(CopyHistory(*stored, grave.user_key, grave.tombstone.previous));
+      for (const RetainedTombstone& deleted_row : retained)
+        RETURN_IF_ERROR(CopyHistory(*stored, deleted_row.user_key, deleted_row.tombstone.previous));
       copied += stored->size() + put_bytes_ - before;
       begin = *stored + '\0';
     }
@@ -105,7 +105,7 @@ class CopySlice {
 
   Status CopyRow(std::string_view stored, std::string_view row) {
     RETURN_IF_ERROR(Put(to_.tables().rows, stored, row, MDB_APPEND));
-    return IsBucketKey(stored) ? CopyBehindBucket(stored, row) : CopyBehind(stored, stored, row);
+    return IsBucketKey(stored) ? CopyBucketHistory(stored, row) : CopyRowHistory(stored, stored, row);
   }
 
   Status Put(unsigned table, std::string_view key, std::string_view bytes, unsigned flags) {
@@ -119,12 +119,12 @@ class CopySlice {
 
   /// Copies the history of a row, and for a tombstone adds an entry to the table `tombstones`. The
   /// checkpoint that wrote the tombstone is no longer known, but a later LSN serves equally well.
-  Status CopyBehind(std::string_view stored, std::string_view user_key, std::string_view row) {
+  Status CopyRowHistory(std::string_view stored, std::string_view user_key, std::string_view row) {
     ASSIGN_OR_RETURN(const StoredVersion version, DecodeRowValue(user_key, row));
     if (version.tombstone) RETURN_IF_ERROR(PutTombstone(stored, {}));
     return CopyHistory(stored, user_key, version.previous);
   }
-  Status CopyBehindBucket(std::string_view stored, std::string_view bucket) {
+  Status CopyBucketHistory(std::string_view stored, std::string_view bucket) {
     std::vector<BucketEntry> entries;
     if (!ParseBucket(bucket, &entries)) return Corrupt("row bucket is corrupt");
     std::string tombstones, user_key;
@@ -138,15 +138,15 @@ class CopySlice {
   }
   /// Copies the history chain of a key, starting at the newest checkpoint that replaced a version
   /// of it.
-  Status CopyHistory(std::string_view stored, std::string_view user_key, Lsn drain) {
-    while (drain > floor_) {  // History at or below the floor may have been trimmed.
+  Status CopyHistory(std::string_view stored, std::string_view user_key, Lsn checkpoint) {
+    while (checkpoint > floor_) {  // History at or below the floor may have been trimmed.
       ASSIGN_OR_RETURN(const Lsn older, IsBucketKey(stored)
-                                            ? CopyVersionBucket(stored, user_key, drain)
-                                            : CopyVersions(stored, drain));
-      if (older >= drain)
+                                            ? CopyVersionBucket(stored, user_key, checkpoint)
+                                            : CopyVersions(stored, checkpoint));
+      if (older >= checkpoint)
         return Corrupt("history of row {} is corrupt: it does not lead to an older checkpoint",
                        ToHex(user_key));
-      drain = older;
+      checkpoint = older;
     }
     return OkStatus();
   }
@@ -159,14 +159,14 @@ class CopySlice {
 
   /// Copies the versions of a plain key that this checkpoint replaced. Returns the LSN of the next
   /// older checkpoint in the chain.
-  StatusOr<Lsn> CopyVersions(std::string_view stored, Lsn drain) {
+  StatusOr<Lsn> CopyVersions(std::string_view stored, Lsn checkpoint) {
     KeyBuffer first;
-    first.Append64(drain.value());
+    first.Append64(checkpoint.value());
     first.AppendStored(stored);
     first.AppendVersion(kMaxLsn);
     MDB_val key = ValOf(first.view()), value;
     int code = GuardedCursorGet(history_, &key, &value, MDB_SET_RANGE);
-    Lsn older = drain;
+    Lsn older = checkpoint;
     while (code == MDB_SUCCESS && key.mv_size == first.view().size() &&
            WithoutVersion(ViewOf(key)) == WithoutVersion(first.view())) {
       RETURN_IF_ERROR(Put(to_.tables().history, ViewOf(key), ViewOf(value), 0));
@@ -176,26 +176,26 @@ class CopySlice {
     }
     if (code != MDB_SUCCESS && code != MDB_NOTFOUND)
       return LmdbStatus(code, "split or merge: read history");
-    if (older == drain)
+    if (older == checkpoint)
       return Corrupt("history of row {} from the checkpoint at LSN {} is missing", ToHex(stored),
-                     drain);
+                     checkpoint);
     return older;
   }
-  StatusOr<Lsn> CopyVersionBucket(std::string_view stored, std::string_view user_key, Lsn drain) {
+  StatusOr<Lsn> CopyVersionBucket(std::string_view stored, std::string_view user_key, Lsn checkpoint) {
     KeyBuffer name;
-    name.Append64(drain.value());
+    name.Append64(checkpoint.value());
     name.AppendStored(user_key);
     name.AppendVersion(kMaxLsn);
     MDB_val key = ValOf(name.view()), value;
     int code = GuardedCursorGet(history_, &key, &value, MDB_SET_KEY);
     if (code == MDB_NOTFOUND)
       return Corrupt("history of row {} from the checkpoint at LSN {} is missing", ToHex(user_key),
-                     drain);
+                     checkpoint);
     if (code != MDB_SUCCESS) return LmdbStatus(code, "split or merge: read history");
     RETURN_IF_ERROR(Put(to_.tables().history, name.view(), ViewOf(value), 0));
     std::vector<BucketEntry> entries;
     if (!ParseBucket(ViewOf(value), &entries)) return Corrupt("history bucket is corrupt");
-    Lsn older = drain;
+    Lsn older = checkpoint;
     for (const BucketEntry& entry : entries) {
       if (entry.suffix != SuffixOf(user_key)) continue;
       ASSIGN_OR_RETURN(const StoredVersion version, DecodeRowValue(user_key, entry.payload));
@@ -218,60 +218,60 @@ class CopySlice {
 
 }  // namespace
 
-StatusOr<std::unique_ptr<Regrouping>> Regrouping::Split(BaseGroup& from, const GroupRange& range,
+StatusOr<std::unique_ptr<GroupSplit>> GroupSplit::Split(BaseGroup& from, const GroupRange& range,
                                                         const GroupChange& change,
                                                         const std::string& directory,
                                                         const Uuid& volume, size_t map_bytes) {
   RETURN_IF_ERROR(RemoveDirectoryTree(directory));
   ASSIGN_OR_RETURN(
       auto made, BaseGroup::Open(directory, change.made(), volume, map_bytes, /*sync_later=*/true));
-  RETURN_IF_ERROR(made->BeginAsPartOf(from));
-  std::unique_ptr<Regrouping> split(new Regrouping(from, *made, change.key, range.end, change));
-  split->made_ = std::move(made);
+  RETURN_IF_ERROR(made->BeginAsSplitTarget(from));
+  std::unique_ptr<GroupSplit> split(new GroupSplit(from, *made, change.key, range.end, change));
+  split->new_group_ = std::move(made);
   return split;
 }
 
-std::unique_ptr<Regrouping> Regrouping::Merge(BaseGroup& from, const GroupRange& range,
+std::unique_ptr<GroupSplit> GroupSplit::Merge(BaseGroup& from, const GroupRange& range,
                                               BaseGroup& into, const GroupChange& change) {
   CHECK(change.merges() && into.end() == range.begin);
-  return std::unique_ptr<Regrouping>(new Regrouping(from, into, range.begin, range.end, change));
+  return std::unique_ptr<GroupSplit>(new GroupSplit(from, into, range.begin, range.end, change));
 }
 
 /// LMDB keeps as much memory for each environment as its largest transaction needed. A transaction
 /// on a new group costs no sync, so a split uses many small transactions.
-StatusOr<size_t> Regrouping::Step(size_t bytes) {
-  constexpr size_t kBytesATransaction = 1 << 20;
-  if (made_ == nullptr) return CopySome(bytes);
+StatusOr<size_t> GroupSplit::Step(size_t bytes) {
+  constexpr size_t kBytesPerTransaction = 1 << 20;
+  if (new_group_ == nullptr) return CopySome(bytes);
   size_t copied = 0;
   while (!complete_ && copied < bytes) {
-    ASSIGN_OR_RETURN(const size_t more, CopySome(std::min(bytes - copied, kBytesATransaction)));
+    ASSIGN_OR_RETURN(const size_t more, CopySome(std::min(bytes - copied, kBytesPerTransaction)));
     copied += more;
   }
   return copied;
 }
 
-StatusOr<size_t> Regrouping::CopySome(size_t bytes) {
-  CHECK(!out_of_step());
+StatusOr<size_t> GroupSplit::CopySome(size_t bytes) {
+  CHECK(!out_of_sync());
   if (complete_) return 0;
   ASSIGN_OR_RETURN(CopySlice slice, CopySlice::Begin(from_, into_));
   std::string position = position_;
   bool complete = false;
   // Retained tombstones that are copied ahead of their rows are copied again with those rows.
-  ASSIGN_OR_RETURN(const auto next_grave, slice.CopyGraves(position, end_, bytes));
+  ASSIGN_OR_RETURN(const auto next_retained, slice.CopyRetainedTombstones(position, end_, bytes));
   ASSIGN_OR_RETURN(const size_t copied,
-                   slice.CopyRows(&position, next_grave.value_or(end_), bytes, &complete));
+                   slice.CopyRows(&position, next_retained.value_or(end_), bytes, &complete));
   RETURN_IF_ERROR(slice.Commit());
-  position_ = complete ? next_grave.value_or(position) : position;
-  complete_ = complete && !next_grave.has_value();
+  position_ = complete ? next_retained.value_or(position) : position;
+  complete_ = complete && !next_retained.has_value();
   return std::max(copied, slice.put_bytes());
 }
 
 /// Raises the floors of the target, because history that the source has discarded was not copied.
-Status Regrouping::Seal() {
-  CHECK(complete_ && !out_of_step());
+Status GroupSplit::Seal() {
+  CHECK(complete_ && !out_of_sync());
   RETURN_IF_ERROR(into_.RaiseFloor(from_.floor()));
   RETURN_IF_ERROR(into_.RaiseWindowFloor(from_.window_floor()));
-  return made_ == nullptr ? OkStatus() : made_->FinishAsPart();
+  return new_group_ == nullptr ? OkStatus() : new_group_->FinishAsSplitTarget();
 }
 
 }  // namespace sixfold::storage

@@ -21,17 +21,17 @@
 namespace sixfold::storage {
 
 /// A split or merge in progress. Its methods must not run concurrently with a checkpoint.
-class Regrouping {
+class GroupSplit {
  public:
   /// Starts to split `from`, whose key range is `range`. Creates the new group in `directory`,
   /// replacing anything that is there.
-  static StatusOr<std::unique_ptr<Regrouping>> Split(BaseGroup& from, const GroupRange& range,
+  static StatusOr<std::unique_ptr<GroupSplit>> Split(BaseGroup& from, const GroupRange& range,
                                                      const GroupChange& change,
                                                      const std::string& directory,
                                                      const Uuid& volume, size_t map_bytes);
   /// Starts to merge `from`, whose key range is `range`, into the preceding group `into`. That
   /// group must have no rows beyond its end.
-  static std::unique_ptr<Regrouping> Merge(BaseGroup& from, const GroupRange& range,
+  static std::unique_ptr<GroupSplit> Merge(BaseGroup& from, const GroupRange& range,
                                            BaseGroup& into, const GroupChange& change);
 
   const GroupChange& change() const { return change_; }
@@ -42,17 +42,17 @@ class Regrouping {
   bool complete() const { return complete_; }
   /// Checkpoints must write the keys in [begin(), copied_end()) to into() as well.
   std::string_view begin() const { return begin_; }
-  std::string_view held_end() const { return complete_ ? end_ : position_; }
+  std::string_view copied_end() const { return complete_ ? end_ : position_; }
   /// Returns true if a checkpoint has reached only one of the two groups.
-  bool out_of_step() const { return into_.applied() != from_.applied(); }
+  bool out_of_sync() const { return into_.applied() != from_.applied(); }
   /// Makes into() durable and readable under the new map. Requires complete(). It can be called
   /// again after a failure.
   Status Seal();
   /// Transfers ownership of the group that a split has created. Returns null for a merge.
-  std::unique_ptr<BaseGroup> TakeMade() { return std::move(made_); }
+  std::unique_ptr<BaseGroup> TakeNewGroup() { return std::move(new_group_); }
 
  private:
-  Regrouping(BaseGroup& from, BaseGroup& into, std::string begin, std::string end,
+  GroupSplit(BaseGroup& from, BaseGroup& into, std::string begin, std::string end,
              GroupChange change)
       : from_(from),
         into_(into),
@@ -64,7 +64,7 @@ class Regrouping {
 
   BaseGroup& from_;
   BaseGroup& into_;
-  std::unique_ptr<BaseGroup> made_;  // Owns `into_` in a split. Null in a merge.
+  std::unique_ptr<BaseGroup> new_group_;  // Owns `into_` in a split. Null in a merge.
   const std::string begin_;          // The start of the key range that is copied.
   const std::string end_;
   const GroupChange change_;

@@ -15,13 +15,13 @@
 namespace sixfold::storage {
 namespace {
 
-TEST_F(RegroupingTest, EverySnapshotIsThereWhileGroupsAreSplit) {
+TEST_F(GroupSplitTest, SnapshotsStayReadableDuringSplits) {
   for (int i = 0; i < 20; ++i) {
     ChangeSome(30);
-    DrainAll();
+    CheckpointAll();
   }
-  HoldNow();
-  DrainAll();
+  HoldSnapshot();
+  CheckpointAll();
   const auto old_view = NewView();  // This view uses the map with one group.
   ExpectAll(*old_view);
   const std::vector<std::string> cuts = {"100", std::string(245, 'k') + "050",
@@ -29,20 +29,20 @@ TEST_F(RegroupingTest, EverySnapshotIsThereWhileGroupsAreSplit) {
   for (const std::string& cut : cuts) {
     LogSplit(store_->map().group(store_->map().IndexOf(cut)).id, cut);
     ChangeSome(20);
-    DrainAll();
-    ASSERT_TRUE(store_->regrouping());
-    for (int i = 0; i < 10'000 && store_->regrouping(); ++i) {
+    CheckpointAll();
+    ASSERT_TRUE(store_->has_pending_splits());
+    for (int i = 0; i < 10'000 && store_->has_pending_splits(); ++i) {
       Step(400);
       if (i % 5 != 0) continue;
       ChangeSome(10);
-      DrainAll();
+      CheckpointAll();
       if (i % 50 == 0) ExpectAll(*NewView());
     }
-    ASSERT_FALSE(store_->regrouping());
+    ASSERT_FALSE(store_->has_pending_splits());
     ExpectAll(*old_view);
     ChangeSome(20);
-    HoldNow();
-    DrainAll();
+    HoldSnapshot();
+    CheckpointAll();
     ExpectAll(*old_view);
     ExpectAll(*NewView());
   }
@@ -50,65 +50,65 @@ TEST_F(RegroupingTest, EverySnapshotIsThereWhileGroupsAreSplit) {
   // The rows equal those of a base store that was never split.
   const auto never_split = Open("whole");
   ASSERT_TRUE(never_split->ReplaceRows("", "", *(*store_->Export())->ChunkOf("", "")).ok());
-  RecordStretch nothing;
-  ASSERT_TRUE(never_split->Drain(nothing, Lsn(lsn_), {}).ok());
+  LogCheckpointBatch nothing;
+  ASSERT_TRUE(never_split->Checkpoint(nothing, Lsn(lsn_), {}).ok());
   EXPECT_EQ(never_split->map().size(), 1u);
   EXPECT_EQ(*never_split->RangeHash(Lsn(lsn_)), *store_->RangeHash(Lsn(lsn_)));
 }
 
-TEST_F(RegroupingTest, ItBeginsAnewAfterACrashAndIsRememberedUntilDone) {
+TEST_F(GroupSplitTest, ASplitRestartsAfterACrash) {
   for (int i = 0; i < 5; ++i) ChangeSome(100);
-  HoldNow();
+  HoldSnapshot();
   LogSplit(GroupId(1), "100");
-  DrainAll();
+  CheckpointAll();
   for (int i = 0; i < 3; ++i) EXPECT_FALSE(Step(200));
   store_.reset();
   store_ = Open("a");
-  ASSERT_TRUE(store_->regrouping());
+  ASSERT_TRUE(store_->has_pending_splits());
   ChangeSome(50);
-  DrainAll();
-  FinishRegrouping();
+  CheckpointAll();
+  FinishSplit();
   store_.reset();
   store_ = Open("a");
-  EXPECT_FALSE(store_->regrouping());
+  EXPECT_FALSE(store_->has_pending_splits());
   EXPECT_EQ(store_->map().size(), 2u);
   ExpectAll(*NewView());
 }
 
-TEST_F(RegroupingTest, DyingBetweenTheMapAndItsInstallationIsNoHarm) {
+TEST_F(GroupSplitTest, ACrashBeforeInstallingTheMapIsHarmless) {
   ChangeSome(200);
-  HoldNow();
+  HoldSnapshot();
   LogSplit(GroupId(1), "100");
-  DrainAll();
-  while (!store_->has_new_map()) ASSERT_TRUE(store_->RegroupStep(500).ok());
+  CheckpointAll();
+  while (!store_->has_new_map()) ASSERT_TRUE(store_->SplitStep(500).ok());
   store_.reset();
   store_ = Open("a");
   EXPECT_EQ(store_->map().size(), 2u);
   EXPECT_TRUE(store_->group_changes().empty());
   ExpectAll(*NewView());
-  FinishRegrouping();  // The moved rows still have to be removed from the source group.
+  FinishSplit();  // The moved rows still have to be removed from the source group.
   ExpectAll(*NewView());
 }
 
-TEST_F(RegroupingTest, OneThatLiesOutsideItsGroupHasNoEffect) {
+TEST_F(GroupSplitTest, ASplitKeyOutsideItsGroupHasNoEffect) {
   ChangeSome(100);
-  HoldNow();
+  HoldSnapshot();
   LogSplit(GroupId(1), "100");
   LogSplit(GroupId(1), "150");  // By then this key belongs to the new group.
   LogSplit(GroupId(9), "050");  // This group does not exist.
-  DrainAll();
-  FinishRegrouping();
+  CheckpointAll();
+  FinishSplit();
   EXPECT_EQ(store_->map().size(), 2u);
   ExpectAll(*NewView());
 }
 
-TEST_F(RegroupingTest, WhatWentToTheOtherGroupIsRemoved) {
+TEST_F(GroupSplitTest, MovedRowsAreRemovedFromTheSourceGroup) {
   for (int i = 0; i < 300; ++i) {
     Log(Lsn(++lsn_), {{MutationKind::kPut, fmt::format("key-{:03}", i), "value"}});
   }
   LogSplit(GroupId(1), "key-100");
-  DrainAll();
-  FinishRegrouping();
+  CheckpointAll();
+  FinishSplit();
   auto env = *LmdbEnv::Open(GroupDirectory(store_->directory(), GroupId(1)), {});
   auto txn = *LmdbReadTxn::Begin(env);
   const GroupTables tables = *GroupTables::Open(*env);
@@ -120,14 +120,14 @@ TEST_F(RegroupingTest, WhatWentToTheOtherGroupIsRemoved) {
   EXPECT_EQ(rows, 100);
 }
 
-TEST_F(RegroupingTest, ARebuiltBaseHasTheGroupsAndGoesOnSplitting) {
+TEST_F(GroupSplitTest, ARebuiltBaseStoreKeepsItsGroupsAndPendingSplits) {
   for (int i = 0; i < 5; ++i) ChangeSome(100);
   LogSplit(GroupId(1), "100");
-  DrainAll();
-  FinishRegrouping();
+  CheckpointAll();
+  FinishSplit();
   LogSplit(GroupId(1), "050");
-  DrainAll();
-  HoldNow();
+  CheckpointAll();
+  HoldSnapshot();
   auto image = *BaseImage::Of(*store_);
   auto rebuilt = Rebuild("b", *image);
   ASSERT_TRUE(rebuilt.ok()) << rebuilt.status();
@@ -135,22 +135,22 @@ TEST_F(RegroupingTest, ARebuiltBaseHasTheGroupsAndGoesOnSplitting) {
   image.reset();
   store_ = std::move(*rebuilt);
   EXPECT_EQ(store_->map().size(), 2u);
-  ASSERT_TRUE(store_->regrouping());
-  FinishRegrouping();
+  ASSERT_TRUE(store_->has_pending_splits());
+  FinishSplit();
   EXPECT_EQ(store_->map().size(), 3u);
   EXPECT_EQ(*store_->RangeHash(Lsn(lsn_)), hash);
 }
 
-TEST_F(RegroupingTest, EverySnapshotIsThereWhileGroupsAreMerged) {
+TEST_F(GroupSplitTest, SnapshotsStayReadableDuringMerges) {
   const std::vector<std::string> cuts = {"050", "100", "150", std::string(245, 'k') + "050",
                                          std::string(490, 'k')};
   for (const std::string& cut : cuts) {
     ChangeSome(50);
     LogSplit(store_->map().group(store_->map().size() - 1).id, cut);
-    DrainAll();
-    FinishRegrouping();
+    CheckpointAll();
+    FinishSplit();
   }
-  HoldNow();
+  HoldSnapshot();
   const auto old_view = NewView();  // This view has opened six groups.
   ExpectAll(*old_view);
   const auto unused_view = NewView();  // This view has opened none of them.
@@ -159,15 +159,15 @@ TEST_F(RegroupingTest, EverySnapshotIsThereWhileGroupsAreMerged) {
     const GroupId merged = store_->map().group(index).id;
     LogMerge(merged);
     ChangeSome(20);
-    DrainAll();
-    for (int i = 0; i < 10'000 && store_->regrouping(); ++i) {
+    CheckpointAll();
+    for (int i = 0; i < 10'000 && store_->has_pending_splits(); ++i) {
       Step(400);
       if (i % 5 != 0) continue;
       ChangeSome(10);
-      DrainAll();
+      CheckpointAll();
       if (i % 20 == 0) ExpectAll(*NewView());
     }
-    ASSERT_FALSE(store_->regrouping());
+    ASSERT_FALSE(store_->has_pending_splits());
     EXPECT_FALSE(store_->map().Has(merged));
     EXPECT_FALSE(HasDirectory(merged));
     ExpectAll(*old_view);
@@ -182,22 +182,22 @@ TEST_F(RegroupingTest, EverySnapshotIsThereWhileGroupsAreMerged) {
 }
 
 /// A view's transaction on a merged group stays valid until the view is renewed.
-TEST_F(RegroupingTest, AViewMeetsAMergeAmidItsReads) {
+TEST_F(GroupSplitTest, AViewSurvivesAMergeDuringItsReads) {
   for (int i = 0; i < 200; ++i)
     Log(Lsn(++lsn_), {{MutationKind::kPut, fmt::format("{:03}", i), fmt::format("value {}", i)}});
   LogSplit(GroupId(1), "100");
-  DrainAll();
-  FinishRegrouping();
+  CheckpointAll();
+  FinishSplit();
   const auto view = NewView();
   view->Renew(store_->applied_lsn(), store_->applied_lsn());
   BaseCursor behind(*view);
   ASSERT_TRUE(behind.SeekForward("150").ok());
   registry_.held.insert(Lsn(lsn_));
   LogMerge(store_->map().group(1).id);
-  DrainAll();
-  FinishRegrouping();
+  CheckpointAll();
+  FinishSplit();
   Log(Lsn(++lsn_), {{MutationKind::kPut, "001", "new"}, {MutationKind::kPut, "151", "new"}});
-  DrainAll();
+  CheckpointAll();
   StoredVersion version;
   ASSERT_TRUE(*view->Get("001", &version));  // This group reports that the map has changed.
   EXPECT_EQ(version.value, "value 1");
@@ -210,84 +210,84 @@ TEST_F(RegroupingTest, AViewMeetsAMergeAmidItsReads) {
   EXPECT_EQ(behind.version().value, "new");
 }
 
-TEST_F(RegroupingTest, AMergeBeginsAnewAfterACrashOrWhenItIsGivenUp) {
+TEST_F(GroupSplitTest, AMergeRestartsAfterACrashOrAbort) {
   for (int i = 0; i < 5; ++i) ChangeSome(100);
-  HoldNow();
+  HoldSnapshot();
   LogSplit(GroupId(1), "100");
-  DrainAll();
-  FinishRegrouping();
+  CheckpointAll();
+  FinishSplit();
   const GroupId merged = store_->map().group(1).id;
   LogMerge(merged);
-  DrainAll();
+  CheckpointAll();
   for (int i = 0; i < 3; ++i) EXPECT_FALSE(Step(200));
   store_.reset();
   store_ = Open("a");
-  ASSERT_TRUE(store_->regrouping());
+  ASSERT_TRUE(store_->has_pending_splits());
   ExpectAll(*NewView());
   ChangeSome(50);
-  DrainAll();
+  CheckpointAll();
   for (int i = 0; i < 3; ++i) EXPECT_FALSE(Step(200));
   // A repair aborts the merge, because the rows copied so far may be wrong.
   const std::string chunk = *(*store_->Export())->ChunkOf("120", "140");
   ASSERT_TRUE(store_->ReplaceRows("120", "140", chunk).ok());
   const uint64_t hash = *store_->RangeHash(Lsn(lsn_));
   ASSERT_TRUE(HasDirectory(merged));
-  FinishRegrouping();
+  FinishSplit();
   EXPECT_EQ(store_->map().size(), 1u);
   EXPECT_FALSE(HasDirectory(merged));
   EXPECT_EQ(*store_->RangeHash(Lsn(lsn_)), hash);
 }
 
 /// The split must not be repeated after a restart, although it and the merge were pending together.
-TEST_F(RegroupingTest, AGroupThatWasMadeAndMergedStaysAway) {
+TEST_F(GroupSplitTest, AMergedGroupIsNotCreatedAgain) {
   ChangeSome(200);
-  HoldNow();
+  HoldSnapshot();
   LogSplit(GroupId(1), "100");
   const GroupId made(lsn_);
   LogMerge(made);
-  DrainAll();
+  CheckpointAll();
   while (!Step(500)) {
   }
   EXPECT_EQ(store_->map().size(), 2u);
-  while (!store_->has_new_map()) ASSERT_TRUE(store_->RegroupStep(500).ok());
+  while (!store_->has_new_map()) ASSERT_TRUE(store_->SplitStep(500).ok());
   store_.reset();  // The new map is on disk but has not been installed.
   store_ = Open("a");
   EXPECT_EQ(store_->map().size(), 1u);
   EXPECT_TRUE(store_->group_changes().empty());
-  FinishRegrouping();
+  FinishSplit();
   EXPECT_EQ(store_->map().size(), 1u);
   EXPECT_FALSE(HasDirectory(made));
   ExpectAll(*NewView());
 }
 
-TEST_F(RegroupingTest, TheFirstGroupIsNotMerged) {
+TEST_F(GroupSplitTest, TheFirstGroupIsNotMerged) {
   ChangeSome(100);
-  HoldNow();
+  HoldSnapshot();
   LogMerge(GroupId(1));
   LogMerge(GroupId(7));  // This group does not exist.
-  DrainAll();
-  FinishRegrouping();
+  CheckpointAll();
+  FinishSplit();
   EXPECT_EQ(store_->map().size(), 1u);
   ExpectAll(*NewView());
 }
 
 /// A new group forgets a dropped prefix as soon as it has removed the rows copied so far.
-TEST_F(RegroupingTest, RowsOfADroppedTableAreNotCopied) {
+TEST_F(GroupSplitTest, RowsOfADroppedTableAreNotCopied) {
   std::vector<Mutation> rows;
   std::vector<std::string> keys;
-  for (size_t i = 0; i < GroupDrain::kDeadRows * 5 / 4; ++i)
+  for (size_t i = 0; i < GroupCheckpoint::kDeadRows * 5 / 4; ++i)
     keys.push_back(fmt::format("dropped/{:06}", i));
   for (const std::string& key : keys) rows.push_back({MutationKind::kPut, key, "value"});
   rows.push_back({MutationKind::kPut, "kept", "value"});
   Log(Lsn(++lsn_), rows);
   LogSplit(GroupId(1), "dropped/");
-  DrainAll();
+  CheckpointAll();
   EXPECT_FALSE(Step(100'000));
-  RecordStretch drop;
+  LogCheckpointBatch drop;
   drop.AddDropped("dropped/", Lsn(++lsn_));
-  ASSERT_TRUE(store_->Drain(drop, Lsn(lsn_), {}).ok());
+  ASSERT_TRUE(store_->Checkpoint(drop, Lsn(lsn_), {}).ok());
   EXPECT_TRUE(store_->HasUntrimmed({}));
-  FinishRegrouping();
+  FinishSplit();
   ASSERT_EQ(store_->map().size(), 2u);
   const auto view = NewView();
   view->Renew(Lsn(lsn_), Lsn(lsn_));
@@ -295,15 +295,15 @@ TEST_F(RegroupingTest, RowsOfADroppedTableAreNotCopied) {
 }
 
 /// Covers both the pages of a dropped table and those of deleted rows.
-TEST_F(RegroupingTest, FreedPagesAreGivenBackAndUsedAgain) {
-  constexpr size_t kKeptAhead = 4 << 20;
+TEST_F(GroupSplitTest, FreedPagesAreReleasedAndReused) {
+  constexpr size_t kPreallocatedBytes = 4 << 20;
   const auto fill = [&](const std::string& table) {
     for (int i = 0; i < 4'000; ++i) {
       const std::string key = fmt::format("{}/{:04}", table, i);
       Log(Lsn(++lsn_), {{MutationKind::kPut, key, std::string(2'000, 'v')}});
     }
-    DrainAll();
-    Tidy();
+    CheckpointAll();
+    ReclaimSpace();
   };
   const auto allocated = [&] { return *AllocatedBytes(**store_->group(0).Env()); };
   fill("kept");
@@ -311,12 +311,12 @@ TEST_F(RegroupingTest, FreedPagesAreGivenBackAndUsedAgain) {
   fill("dropped");
   EXPECT_GT(allocated(), one_table * 3 / 2);
   const size_t file_bytes = (*store_->group(0).Env())->used_bytes();
-  RecordStretch drop;
+  LogCheckpointBatch drop;
   drop.AddDropped("dropped/", Lsn(++lsn_));
-  ASSERT_TRUE(store_->Drain(drop, Lsn(lsn_), {}).ok());
-  ASSERT_TRUE(store_->has_spare());
-  Tidy();
-  EXPECT_LT(allocated(), one_table + kKeptAhead);
+  ASSERT_TRUE(store_->Checkpoint(drop, Lsn(lsn_), {}).ok());
+  ASSERT_TRUE(store_->has_reclaimable_space());
+  ReclaimSpace();
+  EXPECT_LT(allocated(), one_table + kPreallocatedBytes);
   fill("other");
   EXPECT_LT((*store_->group(0).Env())->used_bytes(), file_bytes * 5 / 4);
   for (int i = 0; i < 4'000; ++i)
@@ -324,12 +324,12 @@ TEST_F(RegroupingTest, FreedPagesAreGivenBackAndUsedAgain) {
   {
     const auto reader = store_->group(0).BeginRead();
     ASSERT_TRUE(reader.ok());
-    DrainAll();
+    CheckpointAll();
     for (int i = 0; i < 5; ++i) EXPECT_FALSE(Step(1000));
-    EXPECT_TRUE(store_->has_spare());  // The reader still sees the deleted rows.
+    EXPECT_TRUE(store_->has_reclaimable_space());  // The reader still sees the deleted rows.
   }
-  Tidy();
-  EXPECT_LT(allocated(), one_table + kKeptAhead);
+  ReclaimSpace();
+  EXPECT_LT(allocated(), one_table + kPreallocatedBytes);
   const auto view = NewView();
   view->Renew(Lsn(lsn_), Lsn(lsn_));
   EXPECT_EQ(Scan(*view, true).size(), 4'000u);
@@ -337,57 +337,57 @@ TEST_F(RegroupingTest, FreedPagesAreGivenBackAndUsedAgain) {
 }
 
 /// Pages that are freed after the space first became worth releasing are released too.
-TEST_F(RegroupingTest, PagesFreedByManyDrainsAreAllGivenBack) {
-  constexpr int kRows = 8'000, kDrains = 8;
+TEST_F(GroupSplitTest, PagesFreedByManyCheckpointsAreAllReleased) {
+  constexpr int kRows = 8'000, kCheckpoints = 8;
   const auto key = [](int i) { return fmt::format("gone/{:04}", i); };
   for (int i = 0; i < kRows; ++i)
     Log(Lsn(++lsn_), {{MutationKind::kPut, key(i), std::string(2'000, 'v')}});
-  DrainAll();
-  for (int drain = 0; drain < kDrains; ++drain) {
-    for (int i = drain; i < kRows; i += kDrains)
+  CheckpointAll();
+  for (int checkpoint = 0; checkpoint < kCheckpoints; ++checkpoint) {
+    for (int i = checkpoint; i < kRows; i += kCheckpoints)
       Log(Lsn(++lsn_), {{MutationKind::kDelete, key(i), ""}});
-    DrainAll();
+    CheckpointAll();
   }
-  ASSERT_TRUE(store_->has_spare());
-  Tidy();
-  constexpr size_t kKeptAhead = 6 << 20;
-  EXPECT_LT(*AllocatedBytes(**store_->group(0).Env()), kKeptAhead);
+  ASSERT_TRUE(store_->has_reclaimable_space());
+  ReclaimSpace();
+  constexpr size_t kPreallocatedBytes = 6 << 20;
+  EXPECT_LT(*AllocatedBytes(**store_->group(0).Env()), kPreallocatedBytes);
   store_.reset();
   store_ = Open("a");
   Log(Lsn(++lsn_), {{MutationKind::kPut, key(0), "v"}});
-  DrainAll();
-  EXPECT_LT(*AllocatedBytes(**store_->group(0).Env()), kKeptAhead);  // The holes remain.
+  CheckpointAll();
+  EXPECT_LT(*AllocatedBytes(**store_->group(0).Env()), kPreallocatedBytes);  // The holes remain.
 }
 
-TEST_F(RegroupingTest, CutsHaveAsManyRowsBetweenThem) {
+TEST_F(GroupSplitTest, SplitKeysDivideRowsEvenly) {
   for (int i = 0; i < 1000; ++i) {
     Log(Lsn(++lsn_), {{MutationKind::kPut, fmt::format("key-{:03}", i), "value"}});
   }
-  DrainAll();
-  EXPECT_EQ(*FindCuts(store_->group(0), 2), std::vector<std::string>{"key-500"});
-  EXPECT_EQ(*FindCuts(store_->group(0), 4),
+  CheckpointAll();
+  EXPECT_EQ(*FindSplitKeys(store_->group(0), 2), std::vector<std::string>{"key-500"});
+  EXPECT_EQ(*FindSplitKeys(store_->group(0), 4),
             (std::vector<std::string>{"key-250", "key-500", "key-750"}));
 }
 
-TEST_F(RegroupingTest, CutsOfAGroupOfManyPagesAreFoundFromItsBranches) {
+TEST_F(GroupSplitTest, SplitKeysOfALargeGroupComeFromBranchPages) {
   constexpr uint64_t kRows = 60'000;
   // Insert out of order, so that pages are not equally full.
   for (uint64_t i = 0; i < kRows; ++i) {
     const std::string key = fmt::format("key-{:05}", i * 7919 % kRows);
     Log(Lsn(++lsn_), {{MutationKind::kPut, key, "of some bytes"}});
-    if (i % 20'000 == 0) DrainAll();
+    if (i % 20'000 == 0) CheckpointAll();
   }
-  DrainAll();
-  const std::vector<std::string> cuts = *FindCuts(store_->group(0), 3);
+  CheckpointAll();
+  const std::vector<std::string> cuts = *FindSplitKeys(store_->group(0), 3);
   ASSERT_EQ(cuts.size(), 2u);
   EXPECT_NEAR(std::stod(cuts[0].substr(4)), kRows / 3.0, kRows / 20.0);
   EXPECT_NEAR(std::stod(cuts[1].substr(4)), kRows * 2 / 3.0, kRows / 20.0);
 }
 
-TEST_F(RegroupingTest, AGroupOfOneKeyIsNotCut) {
+TEST_F(GroupSplitTest, AGroupOfOneKeyIsNotSplit) {
   Log(Lsn(++lsn_), {{MutationKind::kPut, "only", "value"}});
-  DrainAll();
-  EXPECT_TRUE(FindCuts(store_->group(0), 2)->empty());
+  CheckpointAll();
+  EXPECT_TRUE(FindSplitKeys(store_->group(0), 2)->empty());
 }
 
 }  // namespace

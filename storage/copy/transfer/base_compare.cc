@@ -38,9 +38,9 @@ Walk WalkRange(const BaseExport& copy, std::string_view begin, std::string_view 
     seen += key.size() + value.size();
     return true;
   };
-  const DamageVisitor damaged = [&](const Status& damage) { walk.digest.damage.Update(damage); };
-  const Status walked = copy.Visit(begin, end, visit, damaged);
-  walk.digest.damage.Update(walked);
+  const CorruptionVisitor on_corruption = [&](const Status& corruption) { walk.digest.corruption.Update(corruption); };
+  const Status walked = copy.Visit(begin, end, visit, on_corruption);
+  walk.digest.corruption.Update(walked);
   walk.whole = walked.ok();
   return walk;
 }
@@ -62,7 +62,7 @@ StatusOr<std::vector<RangeDigest>> DigestRange(std::span<const BaseExport* const
     if (walks.back().whole) common = LowerEnd(common, walks.back().digest.end);
   }
   if (std::none_of(walks.begin(), walks.end(), [](const Walk& walk) { return walk.whole; }))
-    return walks.empty() ? Unavailable("no copy to compare") : walks[0].digest.damage;
+    return walks.empty() ? Unavailable("no copy to compare") : walks[0].digest.corruption;
   std::vector<RangeDigest> digests;
   for (size_t i = 0; i < walks.size(); ++i) {
     if (walks[i].digest.end != common) walks[i] = WalkRange(*copies[i], begin, common, SIZE_MAX);

@@ -24,9 +24,9 @@ constexpr uint64_t kImagePageBytes = 4096;
 constexpr uint64_t kMetaPages = 2;
 // Shorter gaps of free pages are sent too, which is cheaper than starting another run.
 constexpr uint64_t kGapPages = 16;
-constexpr size_t kPiecesOnTheirWay = 16;
+constexpr size_t kMaxPiecesInFlight = 16;
 constexpr size_t kCopyingThreads = 2;
-constexpr size_t kCopiedAtOnceBytes = 2 << 20;
+constexpr size_t kCopyChunkBytes = 2 << 20;
 
 Status ReadPages(const LmdbEnv& env, uint64_t first, uint64_t pages, char* to) {
   const size_t bytes = pages * kImagePageBytes;
@@ -48,7 +48,7 @@ StatusOr<std::unique_ptr<BaseImage>> BaseImage::Of(const BaseStore& base) {
   ASSIGN_OR_RETURN(image->base_, base.Export());
   for (size_t i = 0; i < image->base_->map().size(); ++i) {
     const LmdbReadTxn& txn = image->base_->txn(i);
-    ASSIGN_OR_RETURN(std::string metas, LmdbMetasAsOf(txn.env(), txn.id()));
+    ASSIGN_OR_RETURN(std::string metas, ReadLmdbMetasAsOf(txn.env(), txn.id()));
     image->metas_.push_back(std::move(metas));
   }
   return image;
@@ -57,12 +57,12 @@ StatusOr<std::unique_ptr<BaseImage>> BaseImage::Of(const BaseStore& base) {
 /// The first piece holds the group map and the pending splits and merges.
 StatusOr<std::string_view> BaseImage::NextPiece(size_t bytes) {
   piece_.Clear();
-  if (!std::exchange(map_given_, true)) {
+  if (!std::exchange(map_sent_, true)) {
     std::string map;
     PutLengthPrefixed(&map, base_->map().Encode());
     PutLengthPrefixed(&map, EncodeGroupChanges(base_->group_changes()));
     piece_.Append(map);
-    return Sealed();
+    return SealPiece();
   }
   if (group_ == metas_.size()) return std::string_view();
   std::string id;
@@ -86,7 +86,7 @@ StatusOr<std::string_view> BaseImage::NextPiece(size_t bytes) {
                           static_cast<off_t>(page_ * kImagePageBytes), static_cast<off_t>(bytes),
                           POSIX_FADV_WILLNEED);
   }
-  return Sealed();
+  return SealPiece();
 }
 
 std::optional<GroupId> BaseImage::group() const {
@@ -108,7 +108,7 @@ StatusOr<uint64_t> BaseImage::NextPages(size_t bytes, AlignedBuffer* to) {
 }
 
 Status BaseImage::BeginGroup() {
-  pages_ = PagesByLmdbMetas(metas_[group_]);
+  pages_ = PageCountFromLmdbMetas(metas_[group_]);
   ASSIGN_OR_RETURN(free_, FreePagesOf(base_->txn(group_), pages_));
   return OkStatus();
 }
@@ -142,7 +142,7 @@ Status BaseImage::ReadRun(const Run& run, AlignedBuffer* to) {
   return ReadPages(base_->txn(group_).env(), run.first, run.pages, to->data() + before);
 }
 
-std::string_view BaseImage::Sealed() {
+std::string_view BaseImage::SealPiece() {
   std::string checksum;
   PutFixed(&checksum, Checksum64(piece_.view()));
   piece_.Append(checksum);
@@ -168,13 +168,13 @@ Status BaseImport::Add(std::string_view piece) {
   if (LoadFixed<uint64_t>(body.data() + body.size()) != Checksum64(body))
     return Corrupt("base store image: checksum mismatch in a piece");
   ByteReader reader(body);
-  if (map_.size() == 0) return TakeMap(reader);
+  if (map_.size() == 0) return SetMap(reader);
   RETURN_IF_ERROR(GoToGroup(GroupId(reader.Fixed<uint64_t>())));
   return WriteRuns(reader);
 }
 
 /// Copies pages on several threads, so that one can read while another waits for the disk.
-struct BaseImport::Copying {
+struct BaseImport::CopyJob {
   BaseImage& image;
   const int file;
   size_t bytes ABSL_GUARDED_BY(mutex);  // The bytes that remain to be copied.
@@ -188,7 +188,7 @@ struct BaseImport::Copying {
       {
         MutexLock lock(mutex);
         if (bytes == 0 || !status.ok()) return;
-        const auto next = image.NextPages(std::min(kCopiedAtOnceBytes, bytes), &pages);
+        const auto next = image.NextPages(std::min(kCopyChunkBytes, bytes), &pages);
         status = next.status();
         const bool group_ends = pages.size() == 0;
         bytes = group_ends ? 0 : bytes - std::min(bytes, pages.size());
@@ -203,13 +203,13 @@ struct BaseImport::Copying {
 };
 
 StatusOr<bool> BaseImport::Copy(BaseImage& image, size_t bytes, BackgroundWorker& worker) {
-  copies_ = true;
-  if (map_.size() == 0) RETURN_IF_ERROR(TakeMap(image.base().map(), image.base().group_changes()));
+  local_copy_ = true;
+  if (map_.size() == 0) RETURN_IF_ERROR(SetMap(image.base().map(), image.base().group_changes()));
   const auto group = image.group();
   if (!group.has_value()) return false;
   RETURN_IF_ERROR(GoToGroup(*group));
-  Copying copying{image, file_.get(), bytes};
-  const size_t threads = bytes > kCopiedAtOnceBytes ? kCopyingThreads : 1;
+  CopyJob copying{image, file_.get(), bytes};
+  const size_t threads = bytes > kCopyChunkBytes ? kCopyingThreads : 1;
   worker.RunParts(threads, [&](size_t) { copying.Run(); });
   MutexLock lock(copying.mutex);
   RETURN_IF_ERROR(WithContext(copying.status, directory_));
@@ -217,25 +217,25 @@ StatusOr<bool> BaseImport::Copy(BaseImage& image, size_t bytes, BackgroundWorker
 }
 
 Status BaseImport::GoToGroup(GroupId id) {
-  if (begun_ < map_.size() && id == map_.group(begun_).id) {
-    if (begun_ > 0) RETURN_IF_ERROR(FinishGroup());
+  if (groups_begun_ < map_.size() && id == map_.group(groups_begun_).id) {
+    if (groups_begun_ > 0) RETURN_IF_ERROR(FinishGroup());
     RETURN_IF_ERROR(BeginGroup(id));
   }
-  if (begun_ == 0 || id != map_.group(begun_ - 1).id)
+  if (groups_begun_ == 0 || id != map_.group(groups_begun_ - 1).id)
     return Corrupt("base store image: group {} is out of order", id);
   return OkStatus();
 }
 
-Status BaseImport::TakeMap(ByteReader& reader) {
+Status BaseImport::SetMap(ByteReader& reader) {
   const std::string_view map = reader.LengthPrefixed();
   const std::string_view changes = reader.LengthPrefixed();
   if (!reader.ok()) return Corrupt("base store image: the group map is corrupt");
   ASSIGN_OR_RETURN(const auto group_changes, DecodeGroupChanges(changes));
   ASSIGN_OR_RETURN(const GroupMap decoded, GroupMap::Decode(map));
-  return TakeMap(decoded, group_changes);
+  return SetMap(decoded, group_changes);
 }
 
-Status BaseImport::TakeMap(const GroupMap& map, const std::vector<GroupChange>& changes) {
+Status BaseImport::SetMap(const GroupMap& map, const std::vector<GroupChange>& changes) {
   map_ = map;
   return StoreGroupChanges(directory_, changes);
 }
@@ -244,12 +244,12 @@ Status BaseImport::BeginGroup(GroupId id) {
   const std::string directory = GroupDirectory(directory_, id), path = directory + "/data.mdb";
   if (::mkdir(directory.c_str(), 0700) != 0) return ErrnoStatus(errno, "create " + directory);
   constexpr int kFlags = O_CREAT | O_RDWR | O_CLOEXEC;
-  if (copies_) file_.Reset(::open(path.c_str(), kFlags | O_DIRECT, 0600));
+  if (local_copy_) file_.Reset(::open(path.c_str(), kFlags | O_DIRECT, 0600));
   // Not every file system supports O_DIRECT.
   if (!file_.valid()) file_.Reset(::open(path.c_str(), kFlags, 0600));
   if (!file_.valid()) return ErrnoStatus(errno, "create " + path);
-  on_their_way_.clear();
-  ++begun_;
+  in_flight_.clear();
+  ++groups_begun_;
   return OkStatus();
 }
 
@@ -267,13 +267,13 @@ Status BaseImport::WriteRuns(ByteReader& reader) {
     if (written.empty()) written.from = at;
     written.to = std::max(written.to, at + bytes.size());
   }
-  return SendToDisk(written);
+  return StartWriteback(written);
 }
 
 /// Starts to write a range back to disk. The number of pieces in flight is enough to keep the disk
 /// busy, but bounded, so that other writers do not wait in a long queue and the final sync is
 /// short.
-Status BaseImport::SendToDisk(const Range& written) {
+Status BaseImport::StartWriteback(const Range& written) {
   const auto sync = [&](const Range& range, unsigned how) {
     const auto from = static_cast<off_t>(range.from);
     const auto bytes = static_cast<off_t>(range.to - range.from);
@@ -281,24 +281,24 @@ Status BaseImport::SendToDisk(const Range& written) {
     return ErrnoStatus(errno, "write " + directory_);
   };
   RETURN_IF_ERROR(sync(written, SYNC_FILE_RANGE_WRITE));
-  on_their_way_.push_back(written);
-  if (on_their_way_.size() <= kPiecesOnTheirWay) return OkStatus();
-  const Range oldest = on_their_way_.front();
-  on_their_way_.pop_front();
+  in_flight_.push_back(written);
+  if (in_flight_.size() <= kMaxPiecesInFlight) return OkStatus();
+  const Range oldest = in_flight_.front();
+  in_flight_.pop_front();
   return sync(oldest, SYNC_FILE_RANGE_WAIT_BEFORE);
 }
 
 /// Verifies and syncs the group, so that corruption in the source does not spread to a second copy.
 /// Verification runs while the last pages are still being written back.
 Status BaseImport::FinishGroup() {
-  const GroupId id = map_.group(begun_ - 1).id;
+  const GroupId id = map_.group(groups_begun_ - 1).id;
   const std::string directory = GroupDirectory(directory_, id);
   ASSIGN_OR_RETURN(const auto group,
                    BaseGroup::Open(directory, id, options_.volume, options_.map_bytes));
   if (group->applied() != lsn_)
     return Corrupt("base store image: group {} is at LSN {}, expected LSN {}", id, group->applied(),
                    lsn_);
-  if (!copies_) RETURN_IF_ERROR(group->Verify());
+  if (!local_copy_) RETURN_IF_ERROR(group->Verify());
   if (::fdatasync(file_.get()) != 0) return ErrnoStatus(errno, "sync " + directory);
   file_.Reset();
   RETURN_IF_ERROR(SyncDirectory(directory));
@@ -306,8 +306,8 @@ Status BaseImport::FinishGroup() {
 }
 
 StatusOr<std::unique_ptr<BaseStore>> BaseImport::Finish() {
-  if (begun_ == 0 || begun_ < map_.size())
-    return Corrupt("base store image: incomplete, ends after {} of {} groups", begun_, map_.size());
+  if (groups_begun_ == 0 || groups_begun_ < map_.size())
+    return Corrupt("base store image: incomplete, ends after {} of {} groups", groups_begun_, map_.size());
   RETURN_IF_ERROR(FinishGroup());
   // This also makes the names of the group directories durable.
   RETURN_IF_ERROR(map_.Store(directory_));

@@ -55,11 +55,11 @@ class BaseImage {
   void EndGroup();
   Run NextRun(uint64_t pages_max);
   Status ReadRun(const Run& run, AlignedBuffer* to);
-  std::string_view Sealed();
+  std::string_view SealPiece();
 
   std::unique_ptr<BaseExport> base_;
   std::vector<std::string> metas_;  // The two LMDB meta pages of each group.
-  bool map_given_ = false;
+  bool map_sent_ = false;
   size_t group_ = 0;
   uint64_t page_ = 0;  // The next page of `group_`.
   uint64_t pages_ = 0;
@@ -91,23 +91,23 @@ class BaseImport {
     bool empty() const { return to == from; }
   };
 
-  Status TakeMap(ByteReader& reader);
-  Status TakeMap(const GroupMap& map, const std::vector<GroupChange>& changes);
-  struct Copying;
+  Status SetMap(ByteReader& reader);
+  Status SetMap(const GroupMap& map, const std::vector<GroupChange>& changes);
+  struct CopyJob;
   Status GoToGroup(GroupId id);
   Status BeginGroup(GroupId id);
   Status WriteRuns(ByteReader& reader);
-  Status SendToDisk(const Range& written);
+  Status StartWriteback(const Range& written);
   Status FinishGroup();
 
   BaseOptions options_;
   std::string directory_;  // The import directory, which is used until Finish().
   Lsn lsn_;
   GroupMap map_;
-  size_t begun_ = 0;     // The number of groups started. The last one is being written.
-  bool copies_ = false;  // True if the source is on this host.
+  size_t groups_begun_ = 0;     // The number of groups started. The last one is being written.
+  bool local_copy_ = false;  // True if the source is on this host.
   UniqueFd file_;
-  std::deque<Range> on_their_way_;  // The ranges that are being written back to disk.
+  std::deque<Range> in_flight_;  // The ranges that are being written back to disk.
 };
 
 }  // namespace sixfold::storage

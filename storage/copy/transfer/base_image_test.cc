@@ -18,7 +18,7 @@ class BaseImageTest : public BaseStoreTest {
  protected:
   /// Puts and deletes short and long rows, in many checkpoints that free pages.
   void ChangeMuch(BaseStore& store) {
-    for (int drain = 0; drain < 10; ++drain) {
+    for (int checkpoint = 0; checkpoint < 10; ++checkpoint) {
       for (int i = 0; i < 100; ++i) {
         const std::string key =
             std::string(random_.Uniform(3) * 245, 'k') + std::to_string(random_.Uniform(300));
@@ -26,8 +26,8 @@ class BaseImageTest : public BaseStoreTest {
         const bool remove = random_.Uniform(3) == 0;
         Log(Lsn(++lsn_), {{remove ? MutationKind::kDelete : MutationKind::kPut, key, value}});
       }
-      const auto drained = Drain(store, Lsn(lsn_), {Lsn(lsn_ - 50)});
-      ASSERT_TRUE(drained.ok()) << drained.status();
+      const auto checkpointed = Checkpoint(store, Lsn(lsn_), {Lsn(lsn_ - 50)});
+      ASSERT_TRUE(checkpointed.ok()) << checkpointed.status();
       log_.clear();
     }
   }
@@ -37,7 +37,7 @@ class BaseImageTest : public BaseStoreTest {
   uint64_t lsn_ = 0;
 };
 
-TEST_F(BaseImageTest, TheCopyHoldsTheSameRowsAndTakesTheSameDrains) {
+TEST_F(BaseImageTest, TheCopyHoldsTheSameRowsAndAcceptsCheckpoints) {
   ChangeMuch(*store_);
   const auto rebuilt = Rebuild("b", **BaseImage::Of(*store_), kPieceBytes);
   ASSERT_TRUE(rebuilt.ok()) << rebuilt.status();
@@ -49,8 +49,8 @@ TEST_F(BaseImageTest, TheCopyHoldsTheSameRowsAndTakesTheSameDrains) {
 
   for (int i = 0; i < 500; ++i)
     Log(Lsn(++lsn_), {{MutationKind::kPut, std::to_string(random_.Uniform(300)), "later"}});
-  MustDrain(Lsn(lsn_));
-  ASSERT_TRUE(Drain(copy, Lsn(lsn_)).ok());
+  MustCheckpoint(Lsn(lsn_));
+  ASSERT_TRUE(Checkpoint(copy, Lsn(lsn_)).ok());
   EXPECT_TRUE(copy.Verify().ok());
   EXPECT_EQ(*copy.RangeHash(Lsn(lsn_)), *store_->RangeHash(Lsn(lsn_)));
 }
@@ -64,7 +64,7 @@ class CallingThread final : public BackgroundWorker {
   }
 };
 
-TEST_F(BaseImageTest, WhatIsCopiedOnOneHostIsTheSameToo) {
+TEST_F(BaseImageTest, ALocalCopyHoldsTheSameRows) {
   store_ = *BaseStore::Open([&] {
     BaseOptions options = Options("cut");
     options.split_keys = {"1", "2", "k"};
@@ -90,7 +90,7 @@ TEST_F(BaseImageTest, WhatIsCopiedOnOneHostIsTheSameToo) {
   EXPECT_EQ(*(*copy)->RangeHash(then), hash);
 }
 
-TEST_F(BaseImageTest, DrainsMeanwhileAreNotInIt) {
+TEST_F(BaseImageTest, ExcludesConcurrentCheckpoints) {
   ChangeMuch(*store_);
   const Lsn then(lsn_);
   const uint64_t hash = *store_->RangeHash(then);
@@ -109,11 +109,11 @@ TEST_F(BaseImageTest, DrainsMeanwhileAreNotInIt) {
   EXPECT_EQ(*(*copy)->RangeHash(then), hash);
 }
 
-TEST_F(BaseImageTest, ADamagedRowDoesNotComeIntoTheCopy) {
+TEST_F(BaseImageTest, ACorruptRowIsNotImported) {
   InstallMapGuard();
   ChangeMuch(*store_);
   Log(Lsn(++lsn_), {{MutationKind::kPut, "row", "what can be found in the file"}});
-  MustDrain(Lsn(lsn_));
+  MustCheckpoint(Lsn(lsn_));
   const std::string path = store_->directory() + "/pg-1/data.mdb";
   std::ifstream in(path, std::ios::binary);
   const std::string all((std::istreambuf_iterator<char>(in)), {});
@@ -128,7 +128,7 @@ TEST_F(BaseImageTest, ADamagedRowDoesNotComeIntoTheCopy) {
   EXPECT_FALSE(Exists(Options("b").directory));
 }
 
-TEST_F(BaseImageTest, WhatIsIncompleteOrNotAsItWasSentIsRefused) {
+TEST_F(BaseImageTest, IncompleteOrCorruptImagesAreRefused) {
   ChangeMuch(*store_);
   const auto image = *BaseImage::Of(*store_);
   const auto import = *BaseImport::Begin(Options("b"), image->lsn());
@@ -141,7 +141,7 @@ TEST_F(BaseImageTest, WhatIsIncompleteOrNotAsItWasSentIsRefused) {
   EXPECT_EQ(import->Add("").code(), StatusCode::kDataLoss);
 }
 
-TEST_F(BaseImageTest, ACrashAmidstLeavesAnEmptyBaseAndNoRubbish) {
+TEST_F(BaseImageTest, ACrashDuringImportLeavesAnEmptyBaseStore) {
   ChangeMuch(*store_);
   const auto image = *BaseImage::Of(*store_);
   auto import = *BaseImport::Begin(Options("b"), image->lsn());
@@ -149,8 +149,8 @@ TEST_F(BaseImageTest, ACrashAmidstLeavesAnEmptyBaseAndNoRubbish) {
   import.reset();
   const auto copy = Open("b");
   EXPECT_EQ(copy->applied_lsn(), Lsn());
-  EXPECT_TRUE(copy->regrouping());
-  while (copy->regrouping()) ASSERT_TRUE(copy->RegroupStep(1000).ok());
+  EXPECT_TRUE(copy->has_pending_splits());
+  while (copy->has_pending_splits()) ASSERT_TRUE(copy->SplitStep(1000).ok());
   EXPECT_FALSE(Exists(BaseStore::ImportDirectory(copy->directory())));
 }
 

@@ -12,13 +12,13 @@ constexpr uint64_t kApplyErrorLogIntervalNs = 10'000'000'000;
 
 }  // namespace
 
-void ApplyMonitor::NoteWriter(Lsn vdl, uint64_t sent_ns) {
+void ApplyMonitor::RecordWriter(Lsn vdl, uint64_t sent_ns) {
   const uint64_t now_ns = clock_.MonotonicNanos();
   unmeasured_sent_ns_ = std::min(sent_ns, now_ns);
-  lag_.NoteDurable(vdl, sent_ns != 0 ? unmeasured_sent_ns_ : now_ns);
+  lag_.RecordDurable(vdl, sent_ns != 0 ? unmeasured_sent_ns_ : now_ns);
 }
 
-void ApplyMonitor::NoteAttempt(const StatusOr<bool>& more) {
+void ApplyMonitor::RecordAttempt(const StatusOr<bool>& more) {
   error_ = more.status();
   if (more.ok()) {
     if (*more) progress_ns_ = clock_.MonotonicNanos();
@@ -37,16 +37,16 @@ void ApplyMonitor::NoteAttempt(const StatusOr<bool>& more) {
       unlogged == 0 ? "" : fmt::format(" ({} more since the last message)", unlogged));
 }
 
-uint64_t ApplyMonitor::Update(Lsn applied, bool held_back) {
+uint64_t ApplyMonitor::Update(Lsn applied, bool backpressure) {
   const uint64_t now_ns = clock_.MonotonicNanos();
   if (applied > applied_) progress_ns_ = now_ns;
   applied_ = applied;
-  if (!held_back) {
-    held_back_since_ns_.reset();
-  } else if (!held_back_since_ns_.has_value()) {
-    held_back_since_ns_ = now_ns;
+  if (!backpressure) {
+    backpressure_since_ns_.reset();
+  } else if (!backpressure_since_ns_.has_value()) {
+    backpressure_since_ns_ = now_ns;
   }
-  lag_.NoteReached(applied, now_ns);
+  lag_.RecordReached(applied, now_ns);
   if (lag_.behind()) return lag_.LagNanos(now_ns) / 1000;
   if (unmeasured_sent_ns_ != 0) latency_ns_ = now_ns - std::exchange(unmeasured_sent_ns_, 0);
   return latency_ns_ / 1000;
@@ -58,7 +58,7 @@ ApplyStatus ApplyMonitor::status() const {
   const uint64_t lag_ns = lag_.LagNanos(now_ns);
   return {.lag_ms = lag_ns / kNanosPerMilli,
           .stalled_ms = std::min(lag_ns, now_ns - progress_ns_) / kNanosPerMilli,
-          .backpressure_ms = (now_ns - held_back_since_ns_.value_or(now_ns)) / kNanosPerMilli,
+          .backpressure_ms = (now_ns - backpressure_since_ns_.value_or(now_ns)) / kNanosPerMilli,
           .error = lag_.behind() ? std::string(MessageOf(error_)) : ""};
 }
 

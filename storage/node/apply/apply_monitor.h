@@ -30,12 +30,12 @@ class ApplyMonitor {
   explicit ApplyMonitor(const Clock& clock) : clock_(clock) {}
 
   /// Records a message of the writer that announced `vdl`. `sent_ns` is 0 if it is not known.
-  void NoteWriter(Lsn vdl, uint64_t sent_ns);
+  void RecordWriter(Lsn vdl, uint64_t sent_ns);
   /// Records the result of RecentFeeder::Advance. Logs an error at most once in ten seconds.
-  void NoteAttempt(const StatusOr<bool>& more);
+  void RecordAttempt(const StatusOr<bool>& more);
   /// Records the applied LSN of the recent layer, and whether the layer is applying backpressure.
   /// Returns the lag in microseconds.
-  uint64_t Update(Lsn applied, bool held_back);
+  uint64_t Update(Lsn applied, bool backpressure);
 
   ApplyStatus status() const;
 
@@ -47,7 +47,7 @@ class ApplyMonitor {
   /// The send time of the last message, or 0 once latency_ns_ has been measured.
   uint64_t unmeasured_sent_ns_ = 0;
   uint64_t latency_ns_ = 0;
-  std::optional<uint64_t> held_back_since_ns_;
+  std::optional<uint64_t> backpressure_since_ns_;
   Status error_;
   uint64_t next_log_ns_ = 0;
   uint64_t unlogged_errors_ = 0;

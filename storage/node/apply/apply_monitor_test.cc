@@ -18,7 +18,7 @@ class ApplyMonitorTest : public testing::Test {
   };
 
   void Sleep(uint64_t ms) { clock_.now_ns += ms * 1'000'000; }
-  void Hear(uint64_t vdl) { monitor_.NoteWriter(Lsn(vdl), clock_.now_ns); }
+  void Hear(uint64_t vdl) { monitor_.RecordWriter(Lsn(vdl), clock_.now_ns); }
   uint64_t LagMs(uint64_t applied) { return monitor_.Update(Lsn(applied), false) / 1000; }
 
   SteppedClock clock_;
@@ -54,12 +54,12 @@ TEST_F(ApplyMonitorTest, AnIdleVolumeDoesNotStall) {
 TEST_F(ApplyMonitorTest, SlicesOfALargeTransactionAreProgress) {
   Hear(10);
   Sleep(5000);
-  monitor_.NoteAttempt(true);
+  monitor_.RecordAttempt(true);
   EXPECT_EQ(LagMs(0), 5000u);
   EXPECT_EQ(monitor_.status().stalled_ms, 0u);
 }
 
-TEST_F(ApplyMonitorTest, MeasuresEachHoldBackSeparately) {
+TEST_F(ApplyMonitorTest, MeasuresEachBackpressurePeriodSeparately) {
   for (int round = 0; round < 2; ++round) {
     monitor_.Update(Lsn(), /*held_back=*/true);
     Sleep(700);
@@ -74,7 +74,7 @@ TEST_F(ApplyMonitorTest, ReportsErrorsAndLogsThemRarely) {
   log::KeepRecent(100);
   Hear(10);
   for (int attempt = 0; attempt < 300; ++attempt) {
-    monitor_.NoteAttempt(Unavailable("shared memory of this test is full"));
+    monitor_.RecordAttempt(Unavailable("shared memory of this test is full"));
     Sleep(50);
   }
   const auto is_ours = [](const log::Line& line) {
@@ -82,7 +82,7 @@ TEST_F(ApplyMonitorTest, ReportsErrorsAndLogsThemRarely) {
   };
   EXPECT_EQ(std::ranges::count_if(log::Recent(), is_ours), 2);
   EXPECT_EQ(monitor_.status().error, "shared memory of this test is full");
-  monitor_.NoteAttempt(false);
+  monitor_.RecordAttempt(false);
   EXPECT_EQ(monitor_.status().error, "");
 }
 

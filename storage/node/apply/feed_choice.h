@@ -29,7 +29,7 @@ std::optional<size_t> ChooseFeed(std::span<const FeedSource> sources, Lsn positi
 /// Returns the LSN at which a new recent layer starts, or nullopt if no copy is serving. It is the
 /// LSN of the lowest base store from which a log leads up to the highest one, so that as many
 /// copies as possible can be checkpointed from the layer.
-std::optional<Lsn> ChooseSeat(std::span<const FeedSource> sources);
+std::optional<Lsn> ChooseStart(std::span<const FeedSource> sources);
 
 /// Returns the LSN from which to replay the log into a layer that readers still use, and that
 /// covers (covered_from, applied]. It is the LSN of the lowest base store with which the layer can

@@ -28,30 +28,30 @@ TEST(FeedChoice, NeverOverAHole) {
   EXPECT_EQ(ChooseFeed(copies, Lsn(20'000)), 1u);
 }
 
-TEST(FeedChoice, ACopyThatIsOutNeitherFeedsNorSeats) {
+TEST(FeedChoice, AnOfflineCopyIsNeverChosen) {
   const std::vector<FeedSource> copies = {Out(), Copy(4096, 9'000, 5'000)};
   EXPECT_EQ(ChooseFeed(copies, Lsn(8'000)), 1u);
-  EXPECT_EQ(ChooseSeat(copies), Lsn(5'000));
-  EXPECT_EQ(ChooseSeat(std::vector<FeedSource>{Out(), Out()}), std::nullopt);
+  EXPECT_EQ(ChooseStart(copies), Lsn(5'000));
+  EXPECT_EQ(ChooseStart(std::vector<FeedSource>{Out(), Out()}), std::nullopt);
 }
 
 TEST(FeedChoice, AnEmptyVolumeIsFedFromItsFirstBatch) {
   const std::vector<FeedSource> copies = {Copy(kFirstLogLsn.value(), 9'000, 0)};
   EXPECT_EQ(ChooseFeed(copies, Lsn()), 0u);
-  EXPECT_EQ(ChooseSeat(copies), Lsn());
+  EXPECT_EQ(ChooseStart(copies), Lsn());
 }
 
 TEST(FeedChoice, AFreshLayerServesBothCopiesWhereALogLeadsUp) {
   const std::vector<FeedSource> copies = {Copy(4096, 30'000, 5'000), Copy(20'000, 30'000, 20'000)};
-  EXPECT_EQ(ChooseSeat(copies), Lsn(5'000));
+  EXPECT_EQ(ChooseStart(copies), Lsn(5'000));
 }
 
-TEST(FeedChoice, CopiesRebuiltAtDifferentLsnsSeatAtTheHigher) {
+TEST(FeedChoice, CopiesRebuiltAtDifferentLsnsStartAtTheHigher) {
   // No log leads from 20000 to 26000, so a layer that started at the lower LSN would stall.
   const std::vector<FeedSource> copies = {Copy(20'000, 20'000, 20'000),
                                           Copy(26'000, 31'000, 26'000)};
   EXPECT_EQ(ChooseFeed(copies, Lsn(8'000)), std::nullopt);
-  EXPECT_EQ(ChooseSeat(copies), Lsn(26'000));
+  EXPECT_EQ(ChooseStart(copies), Lsn(26'000));
   EXPECT_EQ(ChooseFeed(copies, Lsn(26'000)), 1u);
 }
 

@@ -25,33 +25,33 @@ char ProcessState(int pid) {
   const size_t got = ::fread(text, 1, sizeof(text) - 1, file);
   ::fclose(file);
   text[got] = '\0';
-  const char* const behind_name = std::strrchr(text, ')');
-  return behind_name != nullptr && behind_name[1] == ' ' ? behind_name[2] : 0;
+  const char* const after_name = std::strrchr(text, ')');
+  return after_name != nullptr && after_name[1] == ' ' ? after_name[2] : 0;
 }
 
 }  // namespace
 
-void ReadWatch::Look(const std::vector<std::shared_ptr<LmdbEnv>>& envs) {
+void ReadWatch::Check(const std::vector<std::shared_ptr<LmdbEnv>>& envs) {
   const uint64_t now_ms = clock_.MonotonicMillis();
-  still_.clear();
-  for (const auto& env : envs) LookAt(*env, now_ms);
-  since_ms_.swap(still_);
+  seen_ms_.clear();
+  for (const auto& env : envs) CheckReaders(*env, now_ms);
+  since_ms_.swap(seen_ms_);
 }
 
-void ReadWatch::LookAt(LmdbEnv& env, uint64_t now_ms) {
+void ReadWatch::CheckReaders(LmdbEnv& env, uint64_t now_ms) {
   for (const LmdbReader& reader : env.Readers()) {
     // The daemon's own reads, for a peer's rebuild or comparison, end with the peer's connection.
     if (reader.pid == ::getpid() || reader.txn_id >= env.last_txn_id()) continue;
     const Key key{env.directory(), reader};
     const auto known = since_ms_.find(key);
     const uint64_t since_ms = known != since_ms_.end() ? known->second : now_ms;
-    still_[key] = since_ms;
+    seen_ms_[key] = since_ms;
     std::string why;
-    if (TooLong(reader.pid, now_ms - since_ms, &why)) End(env, reader, why);
+    if (ExceedsLimit(reader.pid, now_ms - since_ms, &why)) KillReader(env, reader, why);
   }
 }
 
-bool ReadWatch::TooLong(int pid, uint64_t held_ms, std::string* why) const {
+bool ReadWatch::ExceedsLimit(int pid, uint64_t held_ms, std::string* why) const {
   if (held_ms < std::min(held_max_ms_, kStoppedMaxMs)) return false;
   const char state = ProcessState(pid);
   const bool stopped = state == 'T' || state == 't';
@@ -60,7 +60,7 @@ bool ReadWatch::TooLong(int pid, uint64_t held_ms, std::string* why) const {
   return true;
 }
 
-void ReadWatch::End(LmdbEnv& env, const LmdbReader& reader, const std::string& why) {
+void ReadWatch::KillReader(LmdbEnv& env, const LmdbReader& reader, const std::string& why) {
   const UniqueFd process(static_cast<int>(::syscall(SYS_pidfd_open, reader.pid, 0)));
   // The descriptor identifies the process from here on. The pid may have been reused just before.
   // In that case the slot belongs to a dead process, and is cleared now.

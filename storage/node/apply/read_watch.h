@@ -28,20 +28,20 @@ class ReadWatch {
 
   /// Checks the readers of `envs`, which are the environments that other processes read. Call it
   /// about once a second.
-  void Look(const std::vector<std::shared_ptr<LmdbEnv>>& envs);
+  void Check(const std::vector<std::shared_ptr<LmdbEnv>>& envs);
 
  private:
   /// The directory of an environment, and one of its readers.
   using Key = std::tuple<std::string, LmdbReader>;
-  void LookAt(LmdbEnv& env, uint64_t now_ms);
-  bool TooLong(int pid, uint64_t held_ms, std::string* why) const;
-  void End(LmdbEnv& env, const LmdbReader& reader, const std::string& why);
+  void CheckReaders(LmdbEnv& env, uint64_t now_ms);
+  bool ExceedsLimit(int pid, uint64_t held_ms, std::string* why) const;
+  void KillReader(LmdbEnv& env, const LmdbReader& reader, const std::string& why);
 
   const Clock& clock_;
   uint64_t held_max_ms_;
   /// The time at which each transaction was first seen to be old.
   std::map<Key, uint64_t> since_ms_;
-  std::map<Key, uint64_t> still_;  // The transactions that the current check has seen.
+  std::map<Key, uint64_t> seen_ms_;  // The transactions that the current check has seen.
 };
 
 }  // namespace sixfold::storage

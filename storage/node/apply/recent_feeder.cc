@@ -14,7 +14,7 @@ namespace {
 
 constexpr size_t kApplyRoundBytes = 1 << 20;
 constexpr size_t kReplayReadBytes = 4 << 20;
-constexpr size_t kFreshBytesLimit = 2 * kMaxAheadBytes;
+constexpr size_t kMaxCachedBytes = 2 * kMaxAheadBytes;
 
 }  // namespace
 
@@ -30,7 +30,7 @@ Status RecentFeeder::Reset(Lsn base_applied, std::string_view base_directory) {
   assembler_ = RecordAssembler();
   ready_.clear();
   next_ready_ = 0;
-  kept_.clear();
+  part_buffers_.clear();
   in_use_.clear();
   from_log_.clear();
   position_ = changes_from_ = base_applied;
@@ -42,23 +42,23 @@ Status RecentFeeder::Reset(Lsn base_applied, std::string_view base_directory) {
   return status;
 }
 
-void RecentFeeder::Remember(const SharedBatch& batch) {
+void RecentFeeder::CacheBatch(const SharedBatch& batch) {
   if (batch.header.first_lsn < position_) return;
-  if (!fresh_.empty() && batch.header.first_lsn <= fresh_.back().header.first_lsn) {
-    if (fresh_.back().header.checksum == batch.header.checksum) return;
+  if (!cached_.empty() && batch.header.first_lsn <= cached_.back().header.first_lsn) {
+    if (cached_.back().header.checksum == batch.header.checksum) return;
     SIM_MARK("a remembered batch is overtaken");
-    fresh_.clear();  // The batches were resent or truncated. The log is authoritative.
+    cached_.clear();  // The batches were resent or truncated. The log is authoritative.
   }
-  fresh_.push_back(batch);
-  if (batch.header.end_lsn - fresh_.front().header.first_lsn > kFreshBytesLimit) fresh_.pop_front();
+  cached_.push_back(batch);
+  if (batch.header.end_lsn - cached_.front().header.first_lsn > kMaxCachedBytes) cached_.pop_front();
 }
 
 StatusOr<bool> RecentFeeder::Advance(CopyHost* copy) {
-  CHECK(copy != nullptr || amid_round());
+  CHECK(copy != nullptr || in_round());
   if (MustWait()) return false;
   const Lsn limit = copy != nullptr ? copy->state().applicable() : Lsn();
   const Lsn before = position_;
-  if (!amid_round()) {
+  if (!in_round()) {
     open_before_round_ = assembler_.oldest_open_part();
     RETURN_IF_ERROR(Gather(*copy, limit));
   }
@@ -74,16 +74,16 @@ Status RecentFeeder::Gather(CopyHost& copy, Lsn limit) {
   if (entry != index.end()) CHECK_LE(entry->prev_end, std::max(position_, kFirstLogLsn));
   size_t bytes = 0;
   for (; entry != index.end() && entry->end <= limit && bytes < kApplyRoundBytes; ++entry) {
-    while (!fresh_.empty() && fresh_.front().header.first_lsn < entry->first) fresh_.pop_front();
+    while (!cached_.empty() && cached_.front().header.first_lsn < entry->first) cached_.pop_front();
     // The index is authoritative, because a new epoch may have truncated a cached batch.
-    if (fresh_.empty() || fresh_.front().header.checksum != entry->checksum) {
+    if (cached_.empty() || cached_.front().header.checksum != entry->checksum) {
       return in_use_.empty() ? GatherFromLog(copy, entry->first, limit) : OkStatus();
     }
-    in_use_.push_back(std::move(fresh_.front()));
-    fresh_.pop_front();
+    in_use_.push_back(std::move(cached_.front()));
+    cached_.pop_front();
     const BatchView batch =
         BatchView::Verified(in_use_.back().header, in_use_.back().padded->view());
-    RETURN_IF_ERROR(Take(batch, entry->end));
+    RETURN_IF_ERROR(AddBatch(batch, entry->end));
     bytes += batch.bytes().size();
   }
   return OkStatus();
@@ -95,14 +95,14 @@ Status RecentFeeder::GatherFromLog(CopyHost& copy, Lsn from, Lsn limit) {
   for (std::string_view rest = from_log_; !rest.empty();) {
     ASSIGN_OR_RETURN(const BatchView batch, BatchView::Parse(rest));
     rest.remove_prefix(batch.bytes().size());
-    RETURN_IF_ERROR(Take(batch, batch.header().end_lsn));
+    RETURN_IF_ERROR(AddBatch(batch, batch.header().end_lsn));
   }
   return OkStatus();
 }
 
-Status RecentFeeder::Take(const BatchView& batch, Lsn end) {
+Status RecentFeeder::AddBatch(const BatchView& batch, Lsn end) {
   const size_t before = ready_.size();
-  RETURN_IF_ERROR(assembler_.Add(batch, &ready_, &kept_));
+  RETURN_IF_ERROR(assembler_.Add(batch, &ready_, &part_buffers_));
   for (GroupChange& change : assembler_.TakeGroupChanges())
     group_changes_.push_back(std::move(change));
   for (size_t i = before; i < ready_.size(); ++i) {
@@ -143,7 +143,7 @@ Status RecentFeeder::ApplySlice() {
   if (!status.ok() || !last) return status;
   ready_.clear();
   next_ready_ = 0;
-  kept_.clear();
+  part_buffers_.clear();
   in_use_.clear();
   from_log_.clear();
   return OkStatus();
@@ -165,8 +165,8 @@ std::vector<GroupChange> RecentFeeder::GroupChanges(Lsn from, Lsn to) const {
   return changes;
 }
 
-void RecentFeeder::ForgetDrained(Lsn lsn) {
-  lsn = std::min(lsn, drainable());
+void RecentFeeder::ForgetCheckpointed(Lsn lsn) {
+  lsn = std::min(lsn, checkpoint_limit());
   changes_from_ = std::max(changes_from_, lsn);
   std::erase_if(dropped_, [&](const DroppedPrefix& d) { return d.lsn <= lsn; });
   std::erase_if(group_changes_, [&](const GroupChange& change) { return change.lsn <= lsn; });

@@ -32,7 +32,7 @@ class RecentFeeder {
       : recent_(std::move(recent)), position_(recent_->applied()) {}
 
   /// Caches a batch that a copy has accepted, so that it can be applied without reading the log.
-  void Remember(const SharedBatch& batch);
+  void CacheBatch(const SharedBatch& batch);
   /// Applies one bounded slice of the durable log of `copy`, so that the event loop is not held up.
   /// Returns true if there is more to do at once. After an error, the next call retries the slice.
   ///
@@ -40,7 +40,7 @@ class RecentFeeder {
   /// true.
   StatusOr<bool> Advance(CopyHost* copy);
   /// Returns true if a round has been gathered but not fully applied. Finishing it needs no copy.
-  bool amid_round() const { return !ready_.empty(); }
+  bool in_round() const { return !ready_.empty(); }
   /// Empties the layer and restarts it from the base store in `base_directory`, which is
   /// checkpointed up to `base_applied`. If that fails, the layer is marked as corrupt.
   Status Reset(Lsn base_applied, std::string_view base_directory);
@@ -51,16 +51,16 @@ class RecentFeeder {
   /// Returns the highest LSN to which base stores may be checkpointed. It never passes the start of
   /// a large transaction that is still open, or complete but not published, because a daemon that
   /// restarts or rebuilds from the base store needs all parts of the transaction.
-  Lsn drainable() const {
-    const Lsn open = amid_round() ? std::min(open_before_round_, assembler_.oldest_open_part())
+  Lsn checkpoint_limit() const {
+    const Lsn open = in_round() ? std::min(open_before_round_, assembler_.oldest_open_part())
                                   : assembler_.oldest_open_part();
     return std::min({position_, recent_->applied(), open});
   }
   /// Returns true if the layer is full and a checkpoint can make room. If there is nothing to
   /// checkpoint, a single transaction has filled the layer, and it must be applied to its end.
-  bool MustWait() const { return recent_->full() && drainable() > recent_->covered_from(); }
+  bool MustWait() const { return recent_->full() && checkpoint_limit() > recent_->covered_from(); }
   /// Returns the lowest LSN of the log that a restart needs, regardless of the base stores.
-  Lsn log_needed_from() const { return drainable(); }
+  Lsn log_needed_from() const { return checkpoint_limit(); }
   /// Returns the lowest LSN that a base store must have to be checkpointed from the recent layer.
   /// Above it the layer has every row, and Dropped() and GroupChanges() are complete. A base store
   /// that is further behind needs its own log.
@@ -70,12 +70,12 @@ class RecentFeeder {
   /// Returns the splits and merges of protection groups that were logged in (from, to].
   std::vector<GroupChange> GroupChanges(Lsn from, Lsn to) const;
   /// Forgets the drops, splits and merges up to `lsn`, which the base stores now contain.
-  void ForgetDrained(Lsn lsn);
+  void ForgetCheckpointed(Lsn lsn);
 
  private:
   Status Gather(CopyHost& copy, Lsn limit);
   Status GatherFromLog(CopyHost& copy, Lsn from, Lsn limit);
-  Status Take(const BatchView& batch, Lsn end);
+  Status AddBatch(const BatchView& batch, Lsn end);
   Status ApplySlice();
 
   std::unique_ptr<RecentLayer> recent_;
@@ -83,7 +83,7 @@ class RecentFeeder {
   Lsn position_;
   uint64_t fingerprint_ = 0;  // Identifies the batch that ends at position_.
   /// The batches that CacheBatch() has received.
-  std::deque<SharedBatch> fresh_;
+  std::deque<SharedBatch> cached_;
   Lsn changes_from_;  // The next two lists are complete above this LSN.
   std::vector<DroppedPrefix> dropped_;
   std::vector<GroupChange> group_changes_;
@@ -93,7 +93,7 @@ class RecentFeeder {
   /// The start of the oldest open transaction when the round began.
   Lsn open_before_round_ = kMaxLsn;
   // The views in ready_ point into these three buffers.
-  std::vector<std::string> kept_;
+  std::vector<std::string> part_buffers_;
   std::vector<SharedBatch> in_use_;
   std::string from_log_;
   std::vector<DurableRecord> records_;

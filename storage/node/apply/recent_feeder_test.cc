@@ -16,28 +16,28 @@ namespace {
 class RecentFeederTest : public FedLayerTest {};
 
 /// A restart from a base store needs all parts of every transaction that the base store lacks.
-TEST_F(RecentFeederTest, NothingIsDrainedPastTheBeginningOfWhatIsNotPublished) {
+TEST_F(RecentFeederTest, CheckpointsStopBeforeAnUnpublishedTransaction) {
   Append(1);
   const Lsn opened = Append(2, kPart, 0);
   Append(3);
   while (Advance()) {
   }
   ASSERT_EQ(feeder_->recent().applied(), end());
-  EXPECT_EQ(feeder_->drainable(), opened);
+  EXPECT_EQ(feeder_->checkpoint_limit(), opened);
 
   AppendParts(2, 1, 8);
   int slices = 0;
   while (Advance()) {
-    EXPECT_EQ(feeder_->drainable(), opened);
-    slices += feeder_->amid_round() ? 1 : 0;
+    EXPECT_EQ(feeder_->checkpoint_limit(), opened);
+    slices += feeder_->in_round() ? 1 : 0;
   }
   EXPECT_GT(slices, 1);
   EXPECT_EQ(feeder_->recent().applied(), end());
-  EXPECT_EQ(feeder_->drainable(), end());
+  EXPECT_EQ(feeder_->checkpoint_limit(), end());
 }
 
 /// A record must not be skipped while there is briefly no base store to read its counter from.
-TEST_F(RecentFeederTest, WhatCouldNotBeAppliedIsAppliedAgain) {
+TEST_F(RecentFeederTest, AFailedSliceIsRetried) {
   bool base_is_there = false;
   feeder_->recent().set_base_lookup([&](std::string_view, std::string* value) -> StatusOr<bool> {
     if (!base_is_there) return Unavailable("no base is served");
@@ -46,7 +46,7 @@ TEST_F(RecentFeederTest, WhatCouldNotBeAppliedIsAppliedAgain) {
   });
   Append(1, 0, 0, 1, MutationKind::kMax);
   for (int i = 0; i < 3; ++i) {
-    EXPECT_EQ(feeder_->Advance(feeder_->amid_round() ? nullptr : host_).status().code(),
+    EXPECT_EQ(feeder_->Advance(feeder_->in_round() ? nullptr : host_).status().code(),
               StatusCode::kUnavailable);
     EXPECT_LT(feeder_->recent().applied(), end());
   }
@@ -79,7 +79,7 @@ TEST_F(RecentFeederTest, ATransactionThatFillsTheLayerIsFedToItsEnd) {
   for (int i = 0; i < 100 && feeder_->recent().applied() < end(); ++i) {
     const bool waits = feeder_->MustWait();
     if (waits) {  // Trim the layer as a checkpoint would.
-      ASSERT_TRUE(feeder_->recent().Trim(feeder_->drainable()).ok());
+      ASSERT_TRUE(feeder_->recent().Trim(feeder_->checkpoint_limit()).ok());
     }
     Advance();
   }

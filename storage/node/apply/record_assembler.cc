@@ -5,7 +5,7 @@
 namespace sixfold::storage {
 
 Status RecordAssembler::Add(const BatchView& batch, std::vector<Ready>* out,
-                            std::vector<std::string>* kept) {
+                            std::vector<std::string>* buffers) {
   if (batch.header().opens_epoch() && !SIM_BROKEN(kAnnulmentLost)) {
     if (!parked_.empty()) SIM_MARK("an opening annuls open parts");
     parked_.clear();
@@ -14,11 +14,11 @@ Status RecordAssembler::Add(const BatchView& batch, std::vector<Ready>* out,
   Lsn begin = batch.header().first_lsn;
   return batch.ForEachRecord([&](const RecordView& record) -> Status {
     if (record.kind() == RecordKind::kGroupSplit) {
-      ASSIGN_OR_RETURN(GroupSplit split, GroupSplit::Decode(record.payload()));
+      ASSIGN_OR_RETURN(GroupSplitRecord split, GroupSplitRecord::Decode(record.payload()));
       group_changes_.push_back({record.lsn(), split.group, std::move(split.key)});
     }
     if (record.kind() == RecordKind::kGroupMerge) {
-      ASSIGN_OR_RETURN(const GroupMerge merge, GroupMerge::Decode(record.payload()));
+      ASSIGN_OR_RETURN(const GroupMergeRecord merge, GroupMergeRecord::Decode(record.payload()));
       group_changes_.push_back({record.lsn(), merge.group, ""});
     }
     if (record.kind() != RecordKind::kCommit) return OkStatus();
@@ -29,7 +29,7 @@ Status RecordAssembler::Add(const BatchView& batch, std::vector<Ready>* out,
     if (record.is_last_part()) {
       const auto parked = parked_.find(record.header().txn);
       if (parked != parked_.end()) begin = std::min(begin, parked->second.position);
-      return FinishLarge(record, out, kept);
+      return FinishLarge(record, out, buffers);
     }
     Parked& parked = parked_[record.header().txn];
     if (parked.parts.empty()) {
@@ -43,7 +43,7 @@ Status RecordAssembler::Add(const BatchView& batch, std::vector<Ready>* out,
 }
 
 Status RecordAssembler::FinishLarge(const RecordView& last, std::vector<Ready>* out,
-                                    std::vector<std::string>* kept) {
+                                    std::vector<std::string>* buffers) {
   auto node = parked_.extract(last.header().txn);
   if (node.empty() || node.mapped().parts.size() != last.header().part) {
     return Corrupt("large transaction {} at LSN {} is missing some of its parts", last.header().txn,
@@ -52,8 +52,8 @@ Status RecordAssembler::FinishLarge(const RecordView& last, std::vector<Ready>* 
   bool first = true;
   for (std::string& part : node.mapped().parts) {
     // Views into the moved string stay valid: parts are too long for the small-string buffer.
-    kept->push_back(std::move(part));
-    std::string_view bytes = kept->back();
+    buffers->push_back(std::move(part));
+    std::string_view bytes = buffers->back();
     ASSIGN_OR_RETURN(RecordView record, RecordView::Parse(&bytes, Lsn()));
     out->push_back({last.lsn(), record, first});
     first = false;

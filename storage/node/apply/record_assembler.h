@@ -26,7 +26,7 @@ class RecordAssembler {
   /// Adds the next batch, and appends the records that have become ready to *out. They point into
   /// the batch or, for parts, into strings that are appended to *buffers. Both must outlive them.
   /// Returns DataLoss if a record is malformed or a large transaction lacks parts.
-  Status Add(const BatchView& batch, std::vector<Ready>* out, std::vector<std::string>* kept);
+  Status Add(const BatchView& batch, std::vector<Ready>* out, std::vector<std::string>* buffers);
   /// Returns the splits and merges of protection groups that were added since the last call.
   std::vector<GroupChange> TakeGroupChanges() { return std::exchange(group_changes_, {}); }
   /// Returns the LSN from which the log must be read again to get all parts of the open
@@ -43,7 +43,7 @@ class RecordAssembler {
     std::vector<std::string> parts;
   };
   Status FinishLarge(const RecordView& last, std::vector<Ready>* out,
-                     std::vector<std::string>* kept);
+                     std::vector<std::string>* buffers);
 
   std::map<TxnId, Parked> parked_;
   std::vector<GroupChange> group_changes_;

@@ -49,8 +49,8 @@ std::string Part(uint64_t txn, uint32_t part, bool last) {
 struct Assembled {
   RecordAssembler assembler;
   std::vector<RecordAssembler::Ready> ready;
-  std::vector<std::string> kept;
-  Status Add(const BatchView& batch) { return assembler.Add(batch, &ready, &kept); }
+  std::vector<std::string> buffers;
+  Status Add(const BatchView& batch) { return assembler.Add(batch, &ready, &buffers); }
 };
 
 TEST(RecordAssembler, PartsComeOutWithTheLastOnesLsn) {
@@ -70,7 +70,7 @@ TEST(RecordAssembler, PartsComeOutWithTheLastOnesLsn) {
 
 /// A checkpoint at the start of the second transaction would lie inside the first one, and the log
 /// could not be replayed from there.
-TEST(RecordAssembler, OneThatBeginsWhereAnotherEndsIsOpenFromTheOthersBeginning) {
+TEST(RecordAssembler, TransactionsThatShareABatchAreOpenFromTheFirstStart) {
   Batches log;
   Assembled a;
   ASSERT_TRUE(a.Add(log.Add(Part(7, 0, false))).ok());
@@ -110,9 +110,9 @@ TEST(RecordAssembler, ALastPartWithoutTheOthersIsAnError) {
 
 TEST(RecordAssembler, SplitsAndMergesComeOutInTheOrderOfTheLog) {
   std::string split, merge;
-  EncodeControlRecord({.kind = RecordKind::kGroupSplit}, GroupSplit{GroupId(1), "key"}.Encode(),
+  EncodeControlRecord({.kind = RecordKind::kGroupSplit}, GroupSplitRecord{GroupId(1), "key"}.Encode(),
                       &split);
-  EncodeControlRecord({.kind = RecordKind::kGroupMerge}, GroupMerge{GroupId(7)}.Encode(), &merge);
+  EncodeControlRecord({.kind = RecordKind::kGroupMerge}, GroupMergeRecord{GroupId(7)}.Encode(), &merge);
   Batches log;
   Assembled a;
   ASSERT_TRUE(a.Add(log.Add({split, merge})).ok());

@@ -39,7 +39,7 @@ Lsn HighestBase(std::span<const FeedSource> sources) {
 
 /// Checks that the environment that the page names is one of this directory's, and exists.
 Status CheckEnvironment(const Progress& progress, const RecentOptions& options) {
-  ASSIGN_OR_RETURN(const Progress::Places places, progress.ReadPlaces());
+  ASSIGN_OR_RETURN(const Progress::ServedPaths places, progress.ReadPaths());
   const std::string parent = std::filesystem::path(places.recent_directory).parent_path().string();
   if (parent != options.directory && parent != options.space.disk_directory)
     return Corrupt("it is a copy of another directory");
@@ -60,7 +60,7 @@ SharedMemory::SharedMemory(SharedMemoryDirectories directories, const SharedMemo
                             SpaceAt(directories_.disk_parent()).free_bytes / options.local_azs);
   for (const std::string& directory : directories_.List()) {
     const auto previous = Progress::OpenAbandoned(directory);
-    if (previous.ok()) unfinished_checkpoints_ = previous->page().drains_unfinished.load();
+    if (previous.ok()) unfinished_checkpoints_ = previous->page().checkpoints_unfinished.load();
   }
 }
 
@@ -88,7 +88,7 @@ StatusOr<std::unique_ptr<RecentLayer>> SharedMemory::OpenLayer(const Slots& slot
     log::Info("discarding the shared memory in {}: {}", directory, MessageOf(layer.status()));
   }
   Discard();
-  const Lsn start = ChooseSeat(sources).value_or(Lsn());
+  const Lsn start = ChooseStart(sources).value_or(Lsn());
   const std::string name = directories_.NewName(random);
   auto layer = Create(fmt::format("{}/{}", SharedMemoryDirectories::kMemoryParent, name), start);
   if (layer.ok()) return layer;
@@ -118,7 +118,7 @@ StatusOr<std::unique_ptr<RecentLayer>> SharedMemory::Inherit(const std::string& 
   const RecentOptions options = LayerOptions(directory, *start);
   RETURN_IF_ERROR(CheckEnvironment(progress, options));
   // The page may be older than the last checkpoint, whose snapshots can no longer be registered.
-  page.drain_target.store(std::max(page.drain_target.load(), HighestBase(sources).value()));
+  page.checkpoint_target.store(std::max(page.checkpoint_target.load(), HighestBase(sources).value()));
   RETURN_IF_ERROR(directories_.Remove(NameOfDirectory(directory)));
   ASSIGN_OR_RETURN(auto layer, RecentLayer::Inherit(options, std::move(progress)));
   directory_ = directory;

@@ -4,12 +4,12 @@
 
 namespace sixfold::storage {
 
-std::string DrainTroubles::News(CopyId copy, std::string_view directory, const Status& status) {
+std::string CheckpointErrors::Update(CopyId copy, std::string_view directory, const Status& status) {
   if (status.ok()) {
-    if (troubles_.erase(copy) == 0) return {};
+    if (errors_.erase(copy) == 0) return {};
     return fmt::format("copy {}: checkpoints have resumed", copy);
   }
-  const auto [known, fresh] = troubles_.try_emplace(copy, status.code());
+  const auto [known, fresh] = errors_.try_emplace(copy, status.code());
   if (!fresh && known->second == status.code()) return {};
   known->second = status.code();
   std::string what = fmt::format("checkpoint of copy {} failed: {}", copy, ToString(status));

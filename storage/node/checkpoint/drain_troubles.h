@@ -11,15 +11,15 @@
 
 namespace sixfold::storage {
 
-class DrainTroubles {
+class CheckpointErrors {
  public:
   /// Records the result of a checkpoint of `copy`, which is stored in `directory`. Returns a
   /// message to log if an error is new, has changed its status code, or has ended. Otherwise
   /// returns "".
-  std::string News(CopyId copy, std::string_view directory, const Status& status);
+  std::string Update(CopyId copy, std::string_view directory, const Status& status);
 
  private:
-  std::map<CopyId, StatusCode> troubles_;
+  std::map<CopyId, StatusCode> errors_;
 };
 
 }  // namespace sixfold::storage

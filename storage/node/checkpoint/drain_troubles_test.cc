@@ -8,25 +8,25 @@ namespace {
 const CopyId kOne(1), kTwo(2);
 const Status kFull = ResourceExhausted("reserve space: No space left on device");
 
-TEST(DrainTroublesTest, AFullDiskIsNamedOnceWithTheWayOut) {
-  DrainTroubles troubles;
-  EXPECT_EQ(troubles.News(kOne, "/disk1", OkStatus()), "");
-  const std::string news = troubles.News(kOne, "/disk1", kFull);
-  EXPECT_NE(news.find("No space left"), std::string::npos) << news;
-  EXPECT_NE(news.find("Free some space on the disk of /disk1"), std::string::npos) << news;
-  EXPECT_EQ(troubles.News(kOne, "/disk1", kFull), "");
-  EXPECT_EQ(troubles.News(kOne, "/disk1", ResourceExhausted("in other words")), "");
+TEST(CheckpointErrorsTest, AFullDiskIsReportedOnceWithARemedy) {
+  CheckpointErrors errors;
+  EXPECT_EQ(errors.Update(kOne, "/disk1", OkStatus()), "");
+  const std::string text = errors.Update(kOne, "/disk1", kFull);
+  EXPECT_NE(text.find("No space left"), std::string::npos) << text;
+  EXPECT_NE(text.find("Free some space on the disk of /disk1"), std::string::npos) << text;
+  EXPECT_EQ(errors.Update(kOne, "/disk1", kFull), "");
+  EXPECT_EQ(errors.Update(kOne, "/disk1", ResourceExhausted("in other words")), "");
 }
 
-TEST(DrainTroublesTest, WhatChangesIsSaid) {
-  DrainTroubles troubles;
-  EXPECT_NE(troubles.News(kOne, "/disk1", kFull), "");
-  EXPECT_NE(troubles.News(kTwo, "/disk2", kFull), "");
-  EXPECT_NE(troubles.News(kOne, "/disk1", Corrupt("a batch is corrupt")), "");
-  EXPECT_EQ(troubles.News(kOne, "/disk1", OkStatus()), "copy 1: checkpoints have resumed");
-  EXPECT_EQ(troubles.News(kOne, "/disk1", OkStatus()), "");
-  EXPECT_NE(troubles.News(kOne, "/disk1", kFull), "");
-  EXPECT_EQ(troubles.News(kTwo, "/disk2", kFull), "");
+TEST(CheckpointErrorsTest, OnlyChangesAreReported) {
+  CheckpointErrors errors;
+  EXPECT_NE(errors.Update(kOne, "/disk1", kFull), "");
+  EXPECT_NE(errors.Update(kTwo, "/disk2", kFull), "");
+  EXPECT_NE(errors.Update(kOne, "/disk1", Corrupt("a batch is corrupt")), "");
+  EXPECT_EQ(errors.Update(kOne, "/disk1", OkStatus()), "copy 1: checkpoints have resumed");
+  EXPECT_EQ(errors.Update(kOne, "/disk1", OkStatus()), "");
+  EXPECT_NE(errors.Update(kOne, "/disk1", kFull), "");
+  EXPECT_EQ(errors.Update(kTwo, "/disk2", kFull), "");
 }
 
 }  // namespace

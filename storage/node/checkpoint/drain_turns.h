@@ -11,18 +11,18 @@
 
 namespace sixfold::storage {
 
-struct DrainTurns {
+struct CheckpointSchedule {
   uint64_t interval_ms;
   uint64_t phase_ms;
 
   /// Returns true if a new interval has begun since the checkpoint at `last_ms`, and at least half
   /// an interval has passed since then.
   bool IsDue(uint64_t now_ms, uint64_t last_ms) const {
-    return Number(now_ms) != Number(last_ms) && now_ms - last_ms >= interval_ms / 2;
+    return IntervalNumber(now_ms) != IntervalNumber(last_ms) && now_ms - last_ms >= interval_ms / 2;
   }
 
  private:
-  uint64_t Number(uint64_t at_ms) const { return (at_ms + phase_ms) / interval_ms; }
+  uint64_t IntervalNumber(uint64_t at_ms) const { return (at_ms + phase_ms) / interval_ms; }
 };
 
 }  // namespace sixfold::storage

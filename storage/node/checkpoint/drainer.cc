@@ -15,21 +15,21 @@ constexpr size_t kLogPieceBytes = 16 << 20;
 constexpr size_t kFullDiskPieceBytes = 2 << 20;  // The log in one checkpoint on a full disk.
 constexpr uint64_t kLowSpaceIntervalMs = 1'000;
 constexpr uint64_t kFullDiskRetryMs = 500;
-constexpr size_t kBytesATurn = 32 << 20;  // The bytes that one maintenance step copies or removes.
-constexpr size_t kMinBytesATurn = 1 << 20;  // The least that a step is charged to the budget.
+constexpr size_t kMaintenanceStepBytes = 32 << 20;  // The bytes that one maintenance step copies or removes.
+constexpr size_t kMinMaintenanceStepBytes = 1 << 20;  // The least that a step is charged to the budget.
 // The maintenance budget, as a multiple of the last checkpoint's size.
-constexpr uint64_t kCopiedAndRemoved = 2;
+constexpr uint64_t kMaintenanceBudgetFactor = 2;
 
 /// Returns true if nothing in these batches can be checkpointed yet, because they hold only the
 /// beginning of a large transaction.
-bool OpenPartsOnly(std::string_view batches) {
+bool HasOnlyOpenParts(std::string_view batches) {
   RecordAssembler assembler;
   std::vector<RecordAssembler::Ready> ready;
-  std::vector<std::string> kept;
+  std::vector<std::string> buffers;
   Lsn first;
   for (std::string_view rest = batches; !rest.empty();) {
     auto batch = BatchView::Parse(rest);
-    if (!batch.ok() || !assembler.Add(*batch, &ready, &kept).ok()) return false;
+    if (!batch.ok() || !assembler.Add(*batch, &ready, &buffers).ok()) return false;
     if (first == Lsn()) first = batch->header().first_lsn;
     rest.remove_prefix(batch->bytes().size());
   }
@@ -37,31 +37,31 @@ bool OpenPartsOnly(std::string_view batches) {
 }
 
 /// Runs one step of the splits and merges of a base store. Returns the bytes copied and removed.
-StatusOr<size_t> TakeRegroupTurn(BaseStore& base) {
+StatusOr<size_t> RunSplitStep(BaseStore& base) {
   size_t bytes = 0;
   do {
-    ASSIGN_OR_RETURN(const size_t more, base.RegroupStep(kBytesATurn - bytes));
+    ASSIGN_OR_RETURN(const size_t more, base.SplitStep(kMaintenanceStepBytes - bytes));
     bytes += more;
-  } while (bytes < kBytesATurn && !base.has_new_map() && base.may_regroup());
+  } while (bytes < kMaintenanceStepBytes && !base.has_new_map() && base.can_advance_split());
   return bytes;
 }
 
 }  // namespace
 
-Drainer::Drainer(TaskLoop& loop, const Clock& clock, std::unique_ptr<BackgroundWorker> worker,
+Checkpointer::Checkpointer(TaskLoop& loop, const Clock& clock, std::unique_ptr<BackgroundWorker> worker,
                  RecentFeeder& feeder, const std::vector<std::unique_ptr<CopySlot>>& slots,
-                 const DrainOptions& options)
+                 const CheckpointOptions& options)
     : loop_(loop),
       clock_(clock),
       feeder_(feeder),
       slots_(slots),
       options_(options),
-      last_drain_ms_(clock.MonotonicMillis()),
+      last_checkpoint_ms_(clock.MonotonicMillis()),
       worker_(std::move(worker)) {}
 
-Drainer::~Drainer() { *alive_ = false; }
+Checkpointer::~Checkpointer() { *alive_ = false; }
 
-void Drainer::RunAlone(std::function<void()> job, std::function<void()> done) {
+void Checkpointer::RunExclusive(std::function<void()> job, std::function<void()> done) {
   CHECK(!busy_);
   busy_ = true;
   RunInBackground(std::move(job), [this, done = std::move(done)] {
@@ -70,16 +70,16 @@ void Drainer::RunAlone(std::function<void()> job, std::function<void()> done) {
   });
 }
 
-void Drainer::RunAloneWhenIdle(std::function<void()> job, std::function<void()> done) {
+void Checkpointer::RunExclusiveWhenIdle(std::function<void()> job, std::function<void()> done) {
   when_idle_.push_back(
-      [this, job = std::move(job), done = std::move(done)] { RunAlone(job, done); });
+      [this, job = std::move(job), done = std::move(done)] { RunExclusive(job, done); });
 }
 
-void Drainer::RunInBackground(std::function<void()> job, std::function<void()> done) {
+void Checkpointer::RunInBackground(std::function<void()> job, std::function<void()> done) {
   worker_->Run(std::move(job), std::move(done));
 }
 
-Lsn Drainer::drained() const {
+Lsn Checkpointer::checkpointed() const {
   Lsn lowest = kMaxLsn;
   for (const auto& slot : slots_) {
     if (slot->serves()) lowest = std::min(lowest, slot->host->base_applied());
@@ -87,9 +87,9 @@ Lsn Drainer::drained() const {
   return lowest;
 }
 
-void Drainer::DrainSoon() {
+void Checkpointer::ForceCheckpoint() {
   const uint64_t now_ms = clock_.MonotonicMillis();
-  NoteApplied(now_ms);
+  RecordApplied(now_ms);
   // The first request keeps its time, so that a stream of requests cannot postpone it.
   if (forced_ms_.size() == 2) forced_ms_.pop_back();
   forced_ms_.push_back(now_ms + options_.age_min_ms);
@@ -98,17 +98,17 @@ void Drainer::DrainSoon() {
 /// Returns the LSN above which the recent layer must retain its versions. A base store that lags
 /// because of a full disk does not count, or it would stop its sibling too. The served base store
 /// never lags.
-Lsn Drainer::NeededInRecent() const {
+Lsn Checkpointer::NeededInRecent() const {
   Lsn lowest = kMaxLsn;
   for (const auto& slot : slots_) {
     if (slot->serves() && !slot->space.lagging)
       lowest = std::min(lowest, slot->host->base_applied());
   }
-  return lowest == kMaxLsn ? drained() : lowest;
+  return lowest == kMaxLsn ? checkpointed() : lowest;
 }
 
 /// Returns true if a copy needs a checkpoint to recycle its log, or to catch up with its sibling.
-bool Drainer::IsDueForSpace(uint64_t now_ms, Lsn target) const {
+bool Checkpointer::IsDueForSpace(uint64_t now_ms, Lsn target) const {
   return std::ranges::any_of(slots_, [&](const auto& slot) {
     const CopySpace& space = slot->space;
     if (!slot->serves() || (!space.low() && !space.lagging) || now_ms < space.retry_at_ms)
@@ -117,34 +117,34 @@ bool Drainer::IsDueForSpace(uint64_t now_ms, Lsn target) const {
     const Lsn to = std::min(target, slot->host->state().applicable());
     if (to <= from) return false;
     const bool hurry = (space.full() || space.lagging) && to - from >= kFullDiskPieceBytes;
-    return hurry || now_ms >= last_drain_ms_ + kLowSpaceIntervalMs;
+    return hurry || now_ms >= last_checkpoint_ms_ + kLowSpaceIntervalMs;
   });
 }
 
-void Drainer::DrainForPeer() {
+void Checkpointer::CheckpointForRebuild() {
   constexpr uint64_t kMinBetweenMs = 2'000;  // The peer repeats its request.
-  if (forced_ms_.empty() && clock_.MonotonicMillis() - last_drain_ms_ >= kMinBetweenMs) DrainSoon();
+  if (forced_ms_.empty() && clock_.MonotonicMillis() - last_checkpoint_ms_ >= kMinBetweenMs) ForceCheckpoint();
 }
 
-void Drainer::NoteApplied(uint64_t now_ms) {
-  const Lsn applied = feeder_.drainable();
+void Checkpointer::RecordApplied(uint64_t now_ms) {
+  const Lsn applied = feeder_.checkpoint_limit();
   if (samples_.empty() || samples_.back().applied < applied) samples_.push_back({now_ms, applied});
 }
 
 /// Removes the requests of ForceCheckpoint() that a checkpoint up to `target` satisfies, and
 /// returns true if there were any.
-bool Drainer::TakeForcedRequests(uint64_t now_ms, Lsn target) {
-  const bool covers_all = target >= feeder_.drainable();
+bool Checkpointer::TakeForcedRequests(uint64_t now_ms, Lsn target) {
+  const bool covers_all = target >= feeder_.checkpoint_limit();
   return std::erase_if(forced_ms_, [&](uint64_t at_ms) { return covers_all || at_ms <= now_ms; }) >
          0;
 }
 
-void Drainer::Tick(Lsn pin) {
+void Checkpointer::Tick(Lsn pin) {
   pin_ = pin;
   const uint64_t now_ms = clock_.MonotonicMillis();
-  NoteApplied(now_ms);
-  NoteMoment(now_ms, feeder_.drainable());
-  TrimSome();
+  RecordApplied(now_ms);
+  RecordRestorePoint(now_ms, feeder_.checkpoint_limit());
+  TrimRecentLayer();
   if (busy_) return;
   // Waiting jobs get every second turn, so that a stream of them cannot hold up checkpoints.
   ran_waiting_job_ = !when_idle_.empty() && !ran_waiting_job_;
@@ -153,47 +153,47 @@ void Drainer::Tick(Lsn pin) {
     return when_idle_.pop_front();
   }
   RecycleLogs();  // Retained log is released between checkpoints, too.
-  const Lsn target = OldEnough(now_ms);
-  if (Meets(target)) return;
-  const bool any = target != Lsn() && drained() != kMaxLsn && target > drained();
+  const Lsn target = OldEnoughLsn(now_ms);
+  if (IsHeldForComparison(target)) return;
+  const bool any = target != Lsn() && checkpointed() != kMaxLsn && target > checkpointed();
   const bool forced = !trim_posted_ && TakeForcedRequests(now_ms, target);
-  const bool due = any && !trim_posted_ && (forced || ShouldDrain(now_ms, target));
-  if (due && (forced || others_bytes_ == 0)) return Start(target);
-  if (!TakeOthersTurn(due)) others_bytes_ = 0;
+  const bool due = any && !trim_posted_ && (forced || ShouldCheckpoint(now_ms, target));
+  if (due && (forced || maintenance_bytes_ == 0)) return Start(target);
+  if (!StartMaintenanceStep(due)) maintenance_bytes_ = 0;
 }
 
 /// Starts one step of maintenance, alternating between its two kinds. Returns false if there is
 /// nothing to do.
-bool Drainer::TakeOthersTurn(bool drain_waits) {
+bool Checkpointer::StartMaintenanceStep(bool checkpoint_waits) {
   trimmed_last_ = !trimmed_last_;
-  return trimmed_last_ ? TrimBases() || RegroupSome(drain_waits)
-                       : RegroupSome(drain_waits) || TrimBases();
+  return trimmed_last_ ? TrimBaseStores() || StartSplitStep(checkpoint_waits)
+                       : StartSplitStep(checkpoint_waits) || TrimBaseStores();
 }
 
 /// Returns true if checkpoints are held for a comparison. Starts the checkpoint to the agreed LSN
 /// once `target` has reached it.
-bool Drainer::Meets(Lsn target) {
-  if (feeder_.recent().full()) meeting_ = Lsn();
-  if (meeting_ == Lsn()) return false;
-  if (target < meeting_ || drained() >= meeting_) return true;
-  Start(meeting_);
+bool Checkpointer::IsHeldForComparison(Lsn target) {
+  if (feeder_.recent().full()) hold_lsn_ = Lsn();
+  if (hold_lsn_ == Lsn()) return false;
+  if (target < hold_lsn_ || checkpointed() >= hold_lsn_) return true;
+  Start(hold_lsn_);
   return true;
 }
 
 /// Starts a step that removes rows of dropped tables and versions that no snapshot needs. Returns
 /// false if there is nothing to remove.
-bool Drainer::TrimBases() {
+bool Checkpointer::TrimBaseStores() {
   for (const auto& slot : slots_) {
     if (!slot->serves() || !slot->base->HasUntrimmed({})) continue;
     if (clock_.MonotonicMillis() < slot->space.retry_at_ms) continue;
-    const DrainFloors floors = Floors(slot->base->applied_lsn());
+    const CheckpointFloors floors = PrepareFloors(slot->base->applied_lsn());
     if (!slot->base->HasUntrimmed(floors)) continue;  // A snapshot still needs the rows.
     auto status = std::make_shared<Status>();
-    RunAlone([base = slot->base.get(), floors, status,
+    RunExclusive([base = slot->base.get(), floors, status,
               worker = worker_.get()] { *status = base->TrimMore(floors, *worker); },
              [this, slot = slot.get(), status] {
                if (slot->serves()) Report(*slot, *status);
-               others_bytes_ -= std::min<uint64_t>(others_bytes_, kBytesATurn);
+               maintenance_bytes_ -= std::min<uint64_t>(maintenance_bytes_, kMaintenanceStepBytes);
              });
     return true;
   }
@@ -201,72 +201,72 @@ bool Drainer::TrimBases() {
 }
 
 /// Starts a step of the pending splits and merges. Returns false if none can make progress.
-bool Drainer::RegroupSome(bool drain_waits) {
+bool Checkpointer::StartSplitStep(bool checkpoint_waits) {
   struct Turn {
     CopySlot* slot;
     StatusOr<size_t> bytes = 0;
   };
   auto turns = std::make_shared<std::vector<Turn>>();
-  bool regroups = false;
+  bool splitting = false;
   for (const auto& slot : slots_) {
     if (!slot->serves() || clock_.MonotonicMillis() < slot->space.retry_at_ms) continue;
-    regroups |= slot->base->may_regroup();
-    if (slot->base->may_regroup() || slot->base->has_spare()) turns->push_back({slot.get()});
+    splitting |= slot->base->can_advance_split();
+    if (slot->base->can_advance_split() || slot->base->has_reclaimable_space()) turns->push_back({slot.get()});
   }
-  if (!regroups) others_bytes_ = 0;  // Freeing space must not delay a checkpoint.
+  if (!splitting) maintenance_bytes_ = 0;  // Freeing space must not delay a checkpoint.
   if (turns->empty()) return false;
-  RunAlone(
-      [turns, drain_waits, worker = worker_.get()] {
-        const InTurnAtDisk in_turn(drain_waits);
+  RunExclusive(
+      [turns, checkpoint_waits, worker = worker_.get()] {
+        const NormalIoPriorityScope in_turn(checkpoint_waits);
         worker->RunParts(turns->size(), [&](size_t i) {
-          (*turns)[i].bytes = TakeRegroupTurn(*(*turns)[i].slot->base);
+          (*turns)[i].bytes = RunSplitStep(*(*turns)[i].slot->base);
         });
       },
       [this, turns] {
-        size_t most = kMinBytesATurn;
+        size_t max_bytes = kMinMaintenanceStepBytes;
         for (const Turn& turn : *turns) {
-          RegroupTurnDone(*turn.slot, turn.bytes);
-          most = std::max(most, turn.bytes.value_or(kBytesATurn));
+          FinishSplitStep(*turn.slot, turn.bytes);
+          max_bytes = std::max(max_bytes, turn.bytes.value_or(kMaintenanceStepBytes));
         }
-        others_bytes_ -= std::min<uint64_t>(others_bytes_, most);
+        maintenance_bytes_ -= std::min<uint64_t>(maintenance_bytes_, max_bytes);
       });
   return true;
 }
 
-void Drainer::RegroupTurnDone(CopySlot& slot, const StatusOr<size_t>& bytes) {
+void Checkpointer::FinishSplitStep(CopySlot& slot, const StatusOr<size_t>& bytes) {
   if (!slot.serves()) return;  // The copy went offline during the step.
   Report(slot, bytes.status());
   if (!slot.base->has_new_map()) return;
   Report(slot, slot.base->InstallMap());
   log::Info("copy {}: finished a split or merge; its base store now has {} protection groups",
             slot.id(), slot.base->map().size());
-  if (on_regrouped_) on_regrouped_(slot);
+  if (on_groups_changed_) on_groups_changed_(slot);
 }
 
-void Drainer::NoteMoment(uint64_t now_ms, Lsn applied) {
-  if (options_.history_seconds == 0 || now_ms < next_moment_ms_) return;
-  if (!moments_.empty() && moments_.back().lsn >= applied) return;
-  next_moment_ms_ = now_ms + 1'000 * (1 + options_.history_seconds / kMomentsAWindow);
-  std::erase_if(moments_, [lsn = drained()](const Moment& moment) { return moment.lsn < lsn; });
-  moments_.push_back({clock_.WallMicros(), applied});
+void Checkpointer::RecordRestorePoint(uint64_t now_ms, Lsn applied) {
+  if (options_.history_seconds == 0 || now_ms < next_restore_point_ms_) return;
+  if (!restore_points_.empty() && restore_points_.back().lsn >= applied) return;
+  next_restore_point_ms_ = now_ms + 1'000 * (1 + options_.history_seconds / kRestorePointsPerWindow);
+  std::erase_if(restore_points_, [lsn = checkpointed()](const RestorePoint& point) { return point.lsn < lsn; });
+  restore_points_.push_back({clock_.WallMicros(), applied});
 }
 
 /// Returns the highest LSN that was applied at least `age_min_ms` ago, or 0 if there is none.
-Lsn Drainer::OldEnough(uint64_t now_ms) {
+Lsn Checkpointer::OldEnoughLsn(uint64_t now_ms) {
   while (samples_.size() > 1 && samples_[1].at_ms + options_.age_min_ms <= now_ms)
     samples_.pop_front();
   if (samples_.empty() || samples_.front().at_ms + options_.age_min_ms > now_ms) return Lsn();
-  return std::min(samples_.front().applied, feeder_.drainable());
+  return std::min(samples_.front().applied, feeder_.checkpoint_limit());
 }
 
-bool Drainer::ShouldDrain(uint64_t now_ms, Lsn target) const {
-  const DrainTurns turns{.interval_ms = options_.interval_ms, .phase_ms = options_.phase_ms};
-  return turns.IsDue(now_ms, last_drain_ms_) || target >= NeededInRecent() + options_.bytes ||
+bool Checkpointer::ShouldCheckpoint(uint64_t now_ms, Lsn target) const {
+  const CheckpointSchedule turns{.interval_ms = options_.interval_ms, .phase_ms = options_.phase_ms};
+  return turns.IsDue(now_ms, last_checkpoint_ms_) || target >= NeededInRecent() + options_.bytes ||
          feeder_.recent().full() || IsDueForSpace(now_ms, target);
 }
 
 /// Holds one copy's share of a checkpoint.
-struct Drainer::Work {
+struct Checkpointer::Work {
   CopySlot* slot = nullptr;
   Lsn to;
   std::vector<DroppedPrefix> dropped;
@@ -277,47 +277,47 @@ struct Drainer::Work {
   bool disk_failed = false;  // The error was caused by this copy's disk or base store.
   size_t rows_lost = 0;
 
-  Status Run(RecentLayer& recent, const DrainFloors& floors, BackgroundWorker& worker);
-  StatusOr<std::unique_ptr<Stretch>> FromLog(std::vector<std::string>* kept);
+  Status Run(RecentLayer& recent, const CheckpointFloors& floors, BackgroundWorker& worker);
+  StatusOr<std::unique_ptr<CheckpointBatch>> FromLog(std::vector<std::string>* buffers);
 };
 
-StatusOr<std::unique_ptr<Stretch>> Drainer::Work::FromLog(std::vector<std::string>* kept) {
-  auto stretch = std::make_unique<RecordStretch>();
+StatusOr<std::unique_ptr<CheckpointBatch>> Checkpointer::Work::FromLog(std::vector<std::string>* buffers) {
+  auto changes = std::make_unique<LogCheckpointBatch>();
   RecordAssembler assembler;
   std::vector<RecordAssembler::Ready> ready;
   for (std::string_view rest = log; !rest.empty();) {
     ASSIGN_OR_RETURN(const BatchView batch, BatchView::Parse(rest));
     rest.remove_prefix(batch.bytes().size());
-    RETURN_IF_ERROR(assembler.Add(batch, &ready, kept));
+    RETURN_IF_ERROR(assembler.Add(batch, &ready, buffers));
     to = batch.header().end_lsn;
   }
   // A large transaction that does not end in these batches is left for the next checkpoint.
   to = std::min(to, assembler.oldest_open_part());
   for (const RecordAssembler::Ready& each : ready) {
-    if (each.lsn <= to) RETURN_IF_ERROR(stretch->Add(each.lsn, each.record));
+    if (each.lsn <= to) RETURN_IF_ERROR(changes->Add(each.lsn, each.record));
   }
-  for (const GroupChange& change : assembler.TakeGroupChanges()) stretch->AddGroupChange(change);
-  return std::unique_ptr<Stretch>(std::move(stretch));
+  for (const GroupChange& change : assembler.TakeGroupChanges()) changes->AddGroupChange(change);
+  return std::unique_ptr<CheckpointBatch>(std::move(changes));
 }
 
-Status Drainer::Work::Run(RecentLayer& recent, const DrainFloors& floors,
+Status Checkpointer::Work::Run(RecentLayer& recent, const CheckpointFloors& floors,
                           BackgroundWorker& worker) {
-  std::vector<std::string> kept;
-  auto stretch =
-      log.empty() ? StretchFromRecent(recent, slot->base->applied_lsn(), to) : FromLog(&kept);
-  if (!stretch.ok()) return stretch.status();
+  std::vector<std::string> buffers;
+  auto changes =
+      log.empty() ? CheckpointBatchFromRecent(recent, slot->base->applied_lsn(), to) : FromLog(&buffers);
+  if (!changes.ok()) return changes.status();
   if (to <= slot->base->applied_lsn()) return OkStatus();
-  for (const DroppedPrefix& d : dropped) (*stretch)->AddDropped(d.prefix, d.lsn);
-  for (const GroupChange& change : group_changes) (*stretch)->AddGroupChange(change);
-  const auto drained = slot->base->Drain(**stretch, to, floors, &worker);
-  if (drained.ok()) rows_lost = drained->rows_lost;
+  for (const DroppedPrefix& d : dropped) (*changes)->AddDropped(d.prefix, d.lsn);
+  for (const GroupChange& change : group_changes) (*changes)->AddGroupChange(change);
+  const auto checkpointed = slot->base->Checkpoint(**changes, to, floors, &worker);
+  if (checkpointed.ok()) rows_lost = checkpointed->rows_lost;
   // After a full disk the checkpoint is retried. Other errors take the copy offline.
-  disk_failed = !drained.ok() && drained.status().code() != StatusCode::kResourceExhausted &&
+  disk_failed = !checkpointed.ok() && checkpointed.status().code() != StatusCode::kResourceExhausted &&
                 !recent.corrupt();
-  return drained.status();
+  return checkpointed.status();
 }
 
-StatusOr<Drainer::Work> Drainer::Prepare(CopySlot& slot, Lsn target) {
+StatusOr<Checkpointer::Work> Checkpointer::Prepare(CopySlot& slot, Lsn target) {
   Work work;
   work.slot = &slot;
   work.to = target;
@@ -335,7 +335,7 @@ StatusOr<Drainer::Work> Drainer::Prepare(CopySlot& slot, Lsn target) {
   SIM_MARK("a base store is checkpointed from the log");
   const Lsn limit = std::min(target, slot.host->state().applicable());
   for (size_t bytes = in_steps ? kFullDiskPieceBytes : kLogPieceBytes;
-       work.log.empty() || OpenPartsOnly(work.log); bytes *= 2) {
+       work.log.empty() || HasOnlyOpenParts(work.log); bytes *= 2) {
     const size_t before = work.log.size();
     work.log.clear();
     RETURN_IF_ERROR(slot.host->log().Read(std::max(from, kFirstLogLsn), limit, bytes, &work.log));
@@ -348,7 +348,7 @@ StatusOr<Drainer::Work> Drainer::Prepare(CopySlot& slot, Lsn target) {
 /// Publishes `target`, and returns the snapshots and restore points whose versions must be
 /// retained. Snapshots beyond the age limit are left out, so their next read fails. Each is logged
 /// once.
-DrainFloors Drainer::Floors(Lsn target) {
+CheckpointFloors Checkpointer::PrepareFloors(Lsn target) {
   const uint64_t now_ns = clock_.MonotonicNanos();
   const uint64_t oldest_ns = options_.snapshot_age_max_ms * 1'000'000;
   for (const SnapshotTable::Live& live : feeder_.recent().snapshots().Collect()) {
@@ -360,25 +360,25 @@ DrainFloors Drainer::Floors(Lsn target) {
         "\"snapshot too old\"",
         live.owner, live.pid, live.lsn, (now_ns - live.since_ns) / 1'000'000'000);
   }
-  DrainFloors floors = PrepareDrain(feeder_.recent(), target, now_ns, oldest_ns);
+  CheckpointFloors floors = PrepareCheckpoint(feeder_.recent(), target, now_ns, oldest_ns);
   if (options_.history_seconds == 0) return floors;
   floors.window_start_us =
       clock_.WallMicros() - static_cast<int64_t>(options_.history_seconds * 1'000'000);
-  floors.moments = moments_;
+  floors.restore_points = restore_points_;
   return floors;
 }
 
-void Drainer::Start(Lsn target) {
+void Checkpointer::Start(Lsn target) {
   busy_ = true;
-  draining_ = true;
-  last_drain_ms_ = clock_.MonotonicMillis();
+  checkpointing_ = true;
+  last_checkpoint_ms_ = clock_.MonotonicMillis();
   RecentLayer& recent = feeder_.recent();
-  recent.progress().page().drains_unfinished.fetch_add(1);
-  const DrainFloors floors = Floors(target);
+  recent.progress().page().checkpoints_unfinished.fetch_add(1);
+  const CheckpointFloors floors = PrepareFloors(target);
   auto work = std::make_shared<std::vector<Work>>();
   for (const auto& slot : slots_) {
     if (!slot->serves() || slot->host->base_applied() >= target) continue;
-    if (last_drain_ms_ < slot->space.retry_at_ms) continue;
+    if (last_checkpoint_ms_ < slot->space.retry_at_ms) continue;
     auto prepared = Prepare(*slot, target);
     if (prepared.ok()) {
       work->push_back(std::move(*prepared));
@@ -399,7 +399,7 @@ void Drainer::Start(Lsn target) {
           const Lsn applied = w.slot->base->applied_lsn();
           bytes = std::max(bytes, applied - w.slot->host->base_applied());
           w.slot->host->set_base_applied(applied);
-          NoteLostRows(*w.slot, w.rows_lost);
+          RecordLostRows(*w.slot, w.rows_lost);
           if (w.disk_failed) {
             w.slot->base_suspect = true;
             w.slot->host->Fail(WithContext(w.status, "checkpoint failed"));
@@ -407,12 +407,12 @@ void Drainer::Start(Lsn target) {
             Report(*w.slot, w.status);
           }
         }
-        others_bytes_ = kCopiedAndRemoved * bytes;
-        Finished();
+        maintenance_bytes_ = kMaintenanceBudgetFactor * bytes;
+        FinishCheckpoint();
       });
 }
 
-void Drainer::NoteLostRows(CopySlot& slot, size_t rows) {
+void Checkpointer::RecordLostRows(CopySlot& slot, size_t rows) {
   if (rows == 0) return;
   slot.corruptions_found += rows;
   slot.corruptions_repaired += rows;
@@ -420,41 +420,41 @@ void Drainer::NoteLostRows(CopySlot& slot, size_t rows) {
                slot.id(), rows);
 }
 
-void Drainer::Report(CopySlot& slot, const Status& status) {
+void Checkpointer::Report(CopySlot& slot, const Status& status) {
   if (absl::IsResourceExhausted(status)) {
     slot.space.write_failed = true;
     slot.space.retry_at_ms = clock_.MonotonicMillis() + kFullDiskRetryMs;
   }
-  slot.waits_for = status.ok() ? "" : fmt::format("checkpoint failed: {}", MessageOf(status));
-  const std::string news = troubles_.News(slot.id(), slot.directory, status);
-  if (news.empty()) return;
-  log::Write(status.ok() ? log::Level::kInfo : log::Level::kError, news);
+  slot.blocked_reason = status.ok() ? "" : fmt::format("checkpoint failed: {}", MessageOf(status));
+  const std::string message = errors_.Update(slot.id(), slot.directory, status);
+  if (message.empty()) return;
+  log::Write(status.ok() ? log::Level::kInfo : log::Level::kError, message);
 }
 
-void Drainer::Finished() {
+void Checkpointer::FinishCheckpoint() {
   busy_ = false;
-  draining_ = false;
-  feeder_.recent().progress().page().drains_unfinished.store(0);
-  if (drained() != kMaxLsn) feeder_.ForgetDrained(drained());  // Otherwise no copy serves.
+  checkpointing_ = false;
+  feeder_.recent().progress().page().checkpoints_unfinished.store(0);
+  if (checkpointed() != kMaxLsn) feeder_.ForgetCheckpointed(checkpointed());  // Otherwise no copy serves.
   RecycleLogs();
-  TrimSome();
+  TrimRecentLayer();
 }
 
-void Drainer::RecycleLogs() {
+void Checkpointer::RecycleLogs() {
   for (const auto& slot : slots_) {
     if (!slot->serves()) continue;
     const Lsn unneeded = std::min({slot->host->base_applied(), feeder_.log_needed_from(), pin_});
     const Lsn end = std::min(slot->host->log().tail().end, slot->slowest_member);
-    const Lsn kept_for_peers =
+    const Lsn retained_for_peers =
         end.value() > options_.keep_log_bytes ? end - options_.keep_log_bytes : Lsn();
-    slot->host->RecycleBefore(slot->space.low() ? unneeded : std::min(unneeded, kept_for_peers));
+    slot->host->RecycleBefore(slot->space.low() ? unneeded : std::min(unneeded, retained_for_peers));
   }
 }
 
 /// Removes some checkpointed versions from the recent layer. This must not overlap a checkpoint,
 /// which reads the layer in many transactions and must find the same rows in each.
-void Drainer::TrimSome() {
-  if (draining_ || drained() == kMaxLsn) return;
+void Checkpointer::TrimRecentLayer() {
+  if (checkpointing_ || checkpointed() == kMaxLsn) return;
   const Lsn up_to =
       std::min(SIM_BROKEN(kTrimmedEarly) ? kMaxLsn : NeededInRecent(), feeder_.recent().applied());
   if (up_to <= trimmed_) return;
@@ -468,7 +468,7 @@ void Drainer::TrimSome() {
     loop_.Post([this, alive = alive_] {
       if (!*alive) return;
       trim_posted_ = false;
-      TrimSome();
+      TrimRecentLayer();
     });
   }
 }

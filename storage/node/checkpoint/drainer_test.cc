@@ -7,7 +7,7 @@
 namespace sixfold::storage {
 namespace {
 
-class AtOnceWorker final : public BackgroundWorker {
+class InlineWorker final : public BackgroundWorker {
  public:
   void Run(std::function<void()> job, std::function<void()> done) override {
     job();
@@ -40,21 +40,21 @@ class CheckpointClock final : public Clock {
   uint64_t now_ms_ = 1'000;
 };
 
-class DrainerTest : public FedLayerTest {};
+class CheckpointerTest : public FedLayerTest {};
 
 /// Checkpoints one copy under a clock that the test advances.
 class CheckpointTest : public FedLayerTest {
  protected:
   static constexpr std::string_view kFirstKey = "key 000 of 001";
 
-  void Start(const DrainOptions& options) {
+  void Start(const CheckpointOptions& options) {
     slot_ = slots_.emplace_back(std::make_unique<CopySlot>()).get();
     slot_->host = std::move(owned_host_);
     slot_->base =
         *BaseStore::Open({.directory = directory_ / "base", .map_bytes = size_t{1} << 30});
     auto worker = std::make_unique<DeferredWorker>();
     worker_ = worker.get();
-    drainer_.emplace(loop_, clock_, std::move(worker), *feeder_, slots_, options);
+    checkpointer_.emplace(loop_, clock_, std::move(worker), *feeder_, slots_, options);
   }
   void ApplyAll() {
     while (Advance()) {
@@ -74,7 +74,7 @@ class CheckpointTest : public FedLayerTest {
   void Pass(uint64_t ms) {
     for (uint64_t passed = 0; passed < ms; passed += 50) {
       clock_.AdvanceMillis(50);
-      drainer_->Tick(kMaxLsn);
+      checkpointer_->Tick(kMaxLsn);
       worker_->Finish();
     }
   }
@@ -87,21 +87,21 @@ class CheckpointTest : public FedLayerTest {
   std::vector<std::unique_ptr<CopySlot>> slots_;
   CopySlot* slot_ = nullptr;
   DeferredWorker* worker_ = nullptr;
-  std::optional<Drainer> drainer_;
+  std::optional<Checkpointer> checkpointer_;
   uint64_t txn_ = 0;
 };
 
 TEST_F(CheckpointTest, ADropSurvivesACheckpointThatEndsWhileNoCopyServes) {
   Start({.bytes = 1, .age_min_ms = 0});
   Commit();
-  drainer_->Tick(kMaxLsn);
+  checkpointer_->Tick(kMaxLsn);
   ASSERT_TRUE(BaseHasFirstKey());
   DropFirstKey();
-  slot_->out = true;
+  slot_->offline = true;
   worker_->Finish();
-  slot_->out = false;
+  slot_->offline = false;
   Pass(200);
-  ASSERT_EQ(drainer_->drained(), end());
+  ASSERT_EQ(checkpointer_->checkpointed(), end());
   EXPECT_FALSE(BaseHasFirstKey());
 }
 
@@ -111,9 +111,9 @@ TEST_F(CheckpointTest, ACopyThatReturnsTakesAForgottenDropFromItsLog) {
   Pass(50);
   ASSERT_TRUE(BaseHasFirstKey());
   DropFirstKey();
-  feeder_->ForgetDrained(end());  // The other copy of the AZ has checkpointed it.
+  feeder_->ForgetCheckpointed(end());  // The other copy of the AZ has checkpointed it.
   Pass(200);
-  ASSERT_EQ(drainer_->drained(), end());
+  ASSERT_EQ(checkpointer_->checkpointed(), end());
   EXPECT_FALSE(BaseHasFirstKey());
 }
 
@@ -123,12 +123,12 @@ TEST_F(CheckpointTest, AForcedCheckpointSparesYoungSnapshots) {
   Pass(2'000);
   const Lsn snapshot = end();
   Commit();
-  drainer_->DrainSoon();
+  checkpointer_->ForceCheckpoint();
   Pass(950);
-  EXPECT_LE(feeder_->recent().progress().page().drain_target.load(), snapshot.value());
-  EXPECT_LE(drainer_->drained(), snapshot);
+  EXPECT_LE(feeder_->recent().progress().page().checkpoint_target.load(), snapshot.value());
+  EXPECT_LE(checkpointer_->checkpointed(), snapshot);
   Pass(50);
-  EXPECT_EQ(drainer_->drained(), end());
+  EXPECT_EQ(checkpointer_->checkpointed(), end());
 }
 
 TEST_F(CheckpointTest, RepeatedRequestsDoNotPostponeAForcedCheckpoint) {
@@ -136,30 +136,30 @@ TEST_F(CheckpointTest, RepeatedRequestsDoNotPostponeAForcedCheckpoint) {
   Commit();
   const Lsn first = end();
   for (int i = 0; i < 10; ++i) {
-    drainer_->DrainSoon();
+    checkpointer_->ForceCheckpoint();
     Pass(100);
     Commit();
   }
-  EXPECT_EQ(drainer_->drained(), first);
+  EXPECT_EQ(checkpointer_->checkpointed(), first);
 }
 
 TEST_F(CheckpointTest, AForcedCheckpointOfOldCommitsStartsAtOnce) {
   Start({});
   Commit();
   Pass(2'000);
-  ASSERT_EQ(drainer_->drained(), Lsn());
-  drainer_->DrainSoon();
+  ASSERT_EQ(checkpointer_->checkpointed(), Lsn());
+  checkpointer_->ForceCheckpoint();
   Pass(50);
-  EXPECT_EQ(drainer_->drained(), end());
+  EXPECT_EQ(checkpointer_->checkpointed(), end());
 }
 
-TEST_F(DrainerTest, SplitsAGroupThoughADrainIsDueAtEveryTick) {
+TEST_F(CheckpointerTest, SplitsAGroupThoughACheckpointIsDueAtEveryTick) {
   std::vector<std::unique_ptr<CopySlot>> slots;
   CopySlot& slot = *slots.emplace_back(std::make_unique<CopySlot>());
   slot.host = std::move(owned_host_);
   slot.base = *BaseStore::Open({.directory = directory_ / "base", .map_bytes = size_t{1} << 30});
   const SystemClock clock;
-  Drainer drainer(loop_, clock, std::make_unique<AtOnceWorker>(), *feeder_, slots,
+  Checkpointer checkpointer(loop_, clock, std::make_unique<InlineWorker>(), *feeder_, slots,
                   {.bytes = 1, .age_min_ms = 0});
   uint64_t txn = 0;
   const auto write_and_tick = [&](int times) {
@@ -167,21 +167,21 @@ TEST_F(DrainerTest, SplitsAGroupThoughADrainIsDueAtEveryTick) {
       Append(++txn);
       while (Advance()) {
       }
-      drainer.Tick(kMaxLsn);
+      checkpointer.Tick(kMaxLsn);
     }
   };
   write_and_tick(4);
-  ASSERT_GT(drainer.drained(), Lsn());
+  ASSERT_GT(checkpointer.checkpointed(), Lsn());
 
   std::string split;
   EncodeControlRecord({.kind = RecordKind::kGroupSplit, .epoch = Epoch(1)},
-                      GroupSplit{slot.base->group(0).id(), "key 000 of 003"}.Encode(), &split);
+                      GroupSplitRecord{slot.base->group(0).id(), "key 000 of 003"}.Encode(), &split);
   AppendRecord(split);
   write_and_tick(10);
   EXPECT_EQ(slot.base->map().size(), 2u);
   const Lsn split_at = end();
   write_and_tick(3);
-  EXPECT_GT(drainer.drained(), split_at);
+  EXPECT_GT(checkpointer.checkpointed(), split_at);
 }
 
 }  // namespace

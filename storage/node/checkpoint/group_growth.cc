@@ -10,9 +10,9 @@ namespace sixfold::storage {
 
 namespace {
 
-constexpr uint64_t kLookAtGroupsMs = 1'000;
+constexpr uint64_t kGroupCheckIntervalMs = 1'000;
 constexpr uint64_t kEmptyBytes = 8192;  // The space that LMDB uses for a few entries.
-constexpr uint64_t kMaxParts = Regroup::kMaxChanges + 1;
+constexpr uint64_t kMaxParts = GroupChangeRequest::kMaxChanges + 1;
 
 }  // namespace
 
@@ -34,26 +34,26 @@ std::vector<size_t> GroupsToMerge(const std::vector<uint64_t>& bytes, uint64_t l
 }
 
 void GroupGrowth::Tick(const CopySlot* served, uint64_t now_ms) {
-  if (drainer_.busy() || served == nullptr || !served->serves()) return;
-  if (now_ms < looked_ms_ + kLookAtGroupsMs || served->base->regrouping()) return;
-  looked_ms_ = now_ms;
-  Look(*served->base);
+  if (checkpointer_.busy() || served == nullptr || !served->serves()) return;
+  if (now_ms < last_check_ms_ + kGroupCheckIntervalMs || served->base->has_pending_splits()) return;
+  last_check_ms_ = now_ms;
+  CheckGroups(*served->base);
 }
 
-void GroupGrowth::Look(const BaseStore& base) {
+void GroupGrowth::CheckGroups(const BaseStore& base) {
   const auto bytes = base.BytesOfGroups();
   if (!bytes.ok())
     return log::Warning("cannot measure the protection groups: {}; splits and merges are postponed",
                         ToString(bytes.status()));
   if (std::ranges::any_of(*bytes, [this](uint64_t each) { return each > limit_bytes_; }))
-    return FindCutsOf(base, *bytes);
-  std::vector<Regroup::Change> merges;
+    return PlanSplits(base, *bytes);
+  std::vector<GroupChangeRequest::Change> merges;
   for (const size_t i : GroupsToMerge(*bytes, limit_bytes_))
     merges.push_back({base.group(i).id(), ""});
-  AskFor(base.applied_lsn(), std::move(merges));
+  RequestChanges(base.applied_lsn(), std::move(merges));
 }
 
-void GroupGrowth::FindCutsOf(const BaseStore& base, const std::vector<uint64_t>& bytes) {
+void GroupGrowth::PlanSplits(const BaseStore& base, const std::vector<uint64_t>& bytes) {
   struct Outgrown {
     const BaseGroup& group;
     size_t parts;
@@ -63,11 +63,11 @@ void GroupGrowth::FindCutsOf(const BaseStore& base, const std::vector<uint64_t>&
     const uint64_t parts = std::clamp<uint64_t>(2 * bytes[i] / limit_bytes_, 2, kMaxParts);
     if (bytes[i] > limit_bytes_) outgrown.push_back({base.group(i), parts});
   }
-  auto changes = std::make_shared<std::vector<Regroup::Change>>();
-  drainer_.RunAlone(
+  auto changes = std::make_shared<std::vector<GroupChangeRequest::Change>>();
+  checkpointer_.RunExclusive(
       [outgrown = std::move(outgrown), changes] {
         for (const auto& [group, parts] : outgrown) {
-          const auto cuts = FindCuts(group, parts);
+          const auto cuts = FindSplitKeys(group, parts);
           if (!cuts.ok())
             log::Warning(
                 "cannot find the keys at which to split a protection group: {}; the split is "
@@ -79,14 +79,14 @@ void GroupGrowth::FindCutsOf(const BaseStore& base, const std::vector<uint64_t>&
             changes->push_back({group.id(), *cut});
         }
       },
-      [this, known = base.applied_lsn(), changes] { AskFor(known, std::move(*changes)); });
+      [this, known = base.applied_lsn(), changes] { RequestChanges(known, std::move(*changes)); });
 }
 
 /// Changes that do not fit into one request are found again by a later check.
-void GroupGrowth::AskFor(Lsn known, std::vector<Regroup::Change> changes) {
+void GroupGrowth::RequestChanges(Lsn known, std::vector<GroupChangeRequest::Change> changes) {
   if (changes.empty()) return;
-  if (changes.size() > Regroup::kMaxChanges) changes.resize(Regroup::kMaxChanges);
-  ask_({.known = known, .changes = std::move(changes)});
+  if (changes.size() > GroupChangeRequest::kMaxChanges) changes.resize(GroupChangeRequest::kMaxChanges);
+  request_({.known = known, .changes = std::move(changes)});
 }
 
 }  // namespace sixfold::storage

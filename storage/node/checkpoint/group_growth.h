@@ -22,25 +22,25 @@ std::vector<size_t> GroupsToMerge(const std::vector<uint64_t>& bytes, uint64_t l
 
 class GroupGrowth {
  public:
-  using Ask = std::function<void(const Regroup&)>;
+  using RequestCallback = std::function<void(const GroupChangeRequest&)>;
 
   /// `limit_bytes` is the size above which a group is split. `request` sends a request to the
   /// writer.
-  GroupGrowth(Drainer& drainer, uint64_t limit_bytes, Ask ask)
-      : drainer_(drainer), limit_bytes_(limit_bytes), ask_(std::move(ask)) {}
+  GroupGrowth(Checkpointer& checkpointer, uint64_t limit_bytes, RequestCallback request)
+      : checkpointer_(checkpointer), limit_bytes_(limit_bytes), request_(std::move(request)) {}
 
   /// Checks the groups of `served`, at most once a second. `served` is null if no copy is served.
   void Tick(const CopySlot* served, uint64_t now_ms);
 
  private:
-  void Look(const BaseStore& base);
-  void FindCutsOf(const BaseStore& base, const std::vector<uint64_t>& bytes);
-  void AskFor(Lsn known, std::vector<Regroup::Change> changes);
+  void CheckGroups(const BaseStore& base);
+  void PlanSplits(const BaseStore& base, const std::vector<uint64_t>& bytes);
+  void RequestChanges(Lsn known, std::vector<GroupChangeRequest::Change> changes);
 
-  Drainer& drainer_;
+  Checkpointer& checkpointer_;
   const uint64_t limit_bytes_;
-  Ask ask_;
-  uint64_t looked_ms_ = 0;
+  RequestCallback request_;
+  uint64_t last_check_ms_ = 0;
 };
 
 }  // namespace sixfold::storage

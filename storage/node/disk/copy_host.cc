@@ -33,13 +33,13 @@ Status ReadMemberships(const SharedBatch& batch, Membership* newest) {
 }  // namespace
 
 Status CopyHost::Format(Disk& disk, const std::string& directory, const Identity& identity,
-                        CopyId copy, CopyStanding standing, const Membership& membership) {
+                        CopyId copy, MembershipState membership_state, const Membership& membership) {
   RETURN_IF_ERROR(disk.MakeDirectories(directory));
   Superblock first;
   first.sequence = 1;
   first.volume = identity.volume;
   first.copy = copy;
-  first.standing = standing;
+  first.membership_state = membership_state;
   first.cluster_id = identity.cluster_id;
   first.az = identity.az;
   first.membership = membership.Encode();
@@ -65,9 +65,9 @@ StatusOr<std::unique_ptr<CopyHost>> CopyHost::Open(Disk& disk, const std::string
   ASSIGN_OR_RETURN(host->log_, SegmentLog::Open(disk, LogDirectory(directory), superblock.volume,
                                                 options, base_applied));
   host->base_applied_ = base_applied.value_or(Lsn());
-  CopyState::Found found;
+  CopyState::StartupState found;
   found.copy = superblock.copy;
-  found.standing = superblock.standing;
+  found.membership_state = superblock.membership_state;
   found.promised = superblock.promised;
   found.writer = superblock.writer;
   ASSIGN_OR_RETURN(found.membership, Membership::Decode(superblock.membership));
@@ -78,7 +78,7 @@ StatusOr<std::unique_ptr<CopyHost>> CopyHost::Open(Disk& disk, const std::string
   // The log extent was durable when it was recorded, and no later epoch reuses its LSNs.
   if (found.tail.end >= superblock.log_extent)
     found.vdl = std::max(found.vdl, superblock.log_extent);
-  found.damaged = host->log_->damaged_at_tail() && !SIM_BROKEN(kRotTakenForTorn);
+  found.corrupt_tail = host->log_->corrupt_at_tail() && !SIM_BROKEN(kCorruptionAsTornWrite);
   host->state_ = std::make_unique<CopyState>(found);
   return host;
 }
@@ -97,23 +97,23 @@ void CopyHost::OnPromise(Epoch epoch, const Uuid& writer, ReportDone done) {
     report.accepted = true;
     return done(std::move(report));
   }
-  asked_.push_back({epoch, writer, std::move(done)});
+  pending_promises_.push_back({epoch, writer, std::move(done)});
   PersistPromises();
 }
 
 /// Writes the pending promises, once no log write is in progress. Such writes belong to the older
 /// epoch, and the tail in the reply must include them.
 void CopyHost::PersistPromises() {
-  if (asked_.empty() || (state_->writes_under_way() && health_.ok())) return;
-  std::vector<AskedPromise> asked;
-  asked.swap(asked_);
-  for (AskedPromise& promise : asked) {
+  if (pending_promises_.empty() || (state_->writes_in_flight() && health_.ok())) return;
+  std::vector<PendingPromise> pending;
+  pending.swap(pending_promises_);
+  for (PendingPromise& promise : pending) {
     Superblock next = superblock_->newest();
     CHECK_GE(promise.epoch, next.promised);  // A promise on disk is never taken back.
     next.promised = promise.epoch;
     next.writer = promise.writer;
     next.membership = state_->membership().Encode();
-    next.standing = state_->standing();
+    next.membership_state = state_->membership_state();
     WriteSuperblock(std::move(next), [this, promise = std::move(promise)](const Status& status) {
       const bool accepted = status.ok() && promise.epoch >= state_->promised();
       if (accepted) state_->PromisePersisted(promise.epoch);
@@ -138,10 +138,10 @@ void CopyHost::WriteSuperblock(Superblock next, std::function<void(const Status&
 
 CopyState::AppendVerdict CopyHost::OnAppend(Epoch sender, const SharedBatch& batch) {
   if (!health_.ok()) return CopyState::AppendVerdict::kUnpromised;
-  if (IsChoked(sender)) return CopyState::AppendVerdict::kChoked;
+  if (HasWriteBacklog(sender)) return CopyState::AppendVerdict::kBackpressure;
   const auto verdict = state_->OnAppend(sender, batch.header);
   Write(batch, verdict);
-  if (verdict <= CopyState::AppendVerdict::kTruncateThenAppend) log_->Hurry();
+  if (verdict <= CopyState::AppendVerdict::kTruncateThenAppend) log_->Expedite();
   return verdict;
 }
 
@@ -155,7 +155,7 @@ CopyState::AppendVerdict CopyHost::OnPeerBatch(const SharedBatch& batch, Lsn vdl
 /// Returns true if too much log is waiting for the disk. A full or stalled disk must not exhaust
 /// the memory, so further batches are dropped and fetched from peers later. A writer of an older
 /// epoch is still told that it is fenced.
-bool CopyHost::IsChoked(Epoch sender) const {
+bool CopyHost::HasWriteBacklog(Epoch sender) const {
   return sender >= state_->promised() && log_->unwritten_bytes() >= kUnwrittenBytesMax;
 }
 
@@ -170,19 +170,19 @@ void CopyHost::Write(const SharedBatch& batch, CopyState::AppendVerdict verdict)
   }
   if (verdict > Verdict::kTruncateThenAppend || verdict == Verdict::kDuplicate) return;
   if (verdict == Verdict::kTruncateThenAppend) log_->TruncateTo(batch.header.prev_end);
-  TakeMembership(batch);
-  log_->ClearDamage();
+  AdoptMembership(batch);
+  log_->ClearTailCorruption();
   const Lsn first = batch.header.first_lsn;
   const Epoch epoch = batch.header.epoch;
   log_->Append(batch.padded, batch.header, [this, alive = alive_, first, epoch](Status status) {
     if (!*alive) return;
     if (!status.ok()) return Fail(status);
-    Written(first, epoch);
+    OnBatchWritten(first, epoch);
   });
   CHECK(log_->tail() == state_->tail());
 }
 
-void CopyHost::Written(Lsn first, Epoch epoch) {
+void CopyHost::OnBatchWritten(Lsn first, Epoch epoch) {
   if (membership_writes_ > 0) {
     held_back_.emplace_back(first, epoch);
     return;
@@ -192,7 +192,7 @@ void CopyHost::Written(Lsn first, Epoch epoch) {
   changed_();
 }
 
-void CopyHost::TakeMembership(const SharedBatch& batch) {
+void CopyHost::AdoptMembership(const SharedBatch& batch) {
   if (!(batch.header.flags & kBatchMembership)) return;
   Membership newest = state_->membership();
   if (const Status read = ReadMemberships(batch, &newest); !read.ok()) {
@@ -203,17 +203,17 @@ void CopyHost::TakeMembership(const SharedBatch& batch) {
   }
   if (!newest.NewerThan(state_->membership())) return;
   state_->set_membership(newest);
-  if (newest.Contains(state_->copy())) state_->set_standing(CopyStanding::kMember);
+  if (newest.Contains(state_->copy())) state_->set_membership_state(MembershipState::kMember);
   Superblock next = superblock_->newest();
   next.membership = newest.Encode();
-  next.standing = state_->standing();
+  next.membership_state = state_->membership_state();
   ++membership_writes_;
   WriteSuperblock(std::move(next), [this](const Status& status) {
     CHECK_GT(membership_writes_, 0u);
     if (!status.ok() || --membership_writes_ > 0) return;
     std::vector<std::pair<Lsn, Epoch>> held;
     held.swap(held_back_);
-    for (const auto& [first, epoch] : held) Written(first, epoch);
+    for (const auto& [first, epoch] : held) OnBatchWritten(first, epoch);
   });
 }
 
@@ -226,10 +226,10 @@ void CopyHost::StoreMembership(const Membership& membership, std::function<void(
   WriteSuperblock(std::move(next), std::move(done));
 }
 
-bool CopyHost::MendSuperblock(std::function<void()> mended) {
+bool CopyHost::RepairSuperblock(std::function<void()> repaired) {
   if (superblock_->IsOnDisk()) return false;
-  WriteSuperblock(superblock_->newest(), [mended = std::move(mended)](const Status& status) {
-    if (status.ok()) mended();
+  WriteSuperblock(superblock_->newest(), [repaired = std::move(repaired)](const Status& status) {
+    if (status.ok()) repaired();
   });
   return true;
 }

@@ -40,7 +40,7 @@ class CopyHost {
 
   /// Creates a new copy in `directory`, which must be empty or absent, by writing its superblock.
   static Status Format(Disk& disk, const std::string& directory, const Identity& identity,
-                       CopyId copy, CopyStanding standing, const Membership& membership);
+                       CopyId copy, MembershipState membership_state, const Membership& membership);
   /// Returns true if the directory has a superblock.
   static StatusOr<bool> Exists(Disk& disk, const std::string& directory);
   /// Reads the superblock in `directory` without changing any file.
@@ -71,7 +71,7 @@ class CopyHost {
   void RecycleBefore(Lsn lsn);
   /// Rewrites the superblock if the one on disk is corrupt, and calls `repaired` if the write
   /// succeeds. Returns false if the superblock on disk is intact.
-  bool MendSuperblock(std::function<void()> mended);
+  bool RepairSuperblock(std::function<void()> repaired);
   /// Adopts a membership record that does not come from the log, and calls `done` once it is in the
   /// superblock. The record must be newer than the copy's, and no superblock write may be under
   /// way.
@@ -102,8 +102,8 @@ class CopyHost {
   void Fail(const Status& status);
   /// Returns true if no write is in progress or still to be done, so that the files can be closed.
   bool idle() const {
-    return asked_.empty() && superblock_writes_ == 0 && log_->writes_under_way() == 0 &&
-           (!state_->writes_under_way() || !health_.ok());
+    return pending_promises_.empty() && superblock_writes_ == 0 && log_->writes_in_flight() == 0 &&
+           (!state_->writes_in_flight() || !health_.ok());
   }
   /// Returns OK, or the error with which the copy failed. A failed copy accepts no more writes.
   const Status& health() const { return health_; }
@@ -111,15 +111,15 @@ class CopyHost {
  private:
   CopyHost(std::string directory, std::function<void()> changed)
       : directory_(std::move(directory)), changed_(std::move(changed)) {}
-  bool IsChoked(Epoch sender) const;
+  bool HasWriteBacklog(Epoch sender) const;
   void Write(const SharedBatch& batch, CopyState::AppendVerdict verdict);
-  void TakeMembership(const SharedBatch& batch);
-  void Written(Lsn first, Epoch epoch);
+  void AdoptMembership(const SharedBatch& batch);
+  void OnBatchWritten(Lsn first, Epoch epoch);
   void PersistPromises();
   /// Queues a write of the superblock. If it fails, the copy fails before `done` is called.
   void WriteSuperblock(Superblock next, std::function<void(const Status&)> done);
 
-  struct AskedPromise {
+  struct PendingPromise {
     Epoch epoch;
     Uuid writer;
     ReportDone done;
@@ -129,7 +129,7 @@ class CopyHost {
   std::unique_ptr<SuperblockFile> superblock_;
   std::unique_ptr<SegmentLog> log_;
   std::unique_ptr<CopyState> state_;
-  std::vector<AskedPromise> asked_;  // Promises that wait for log writes to finish.
+  std::vector<PendingPromise> pending_promises_;  // Promises that wait for log writes to finish.
   size_t membership_writes_ = 0;     // Superblock writes in progress that change the membership.
   size_t superblock_writes_ = 0;     // Superblock writes in progress of any kind.
   /// Batches that are written, but are not acknowledged until the membership writes have finished.

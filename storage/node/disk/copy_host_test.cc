@@ -86,9 +86,9 @@ class CopyHostTest : public testing::Test {
   void SetUp() override {
     std::vector<CopyId> ids;
     for (uint64_t id = 1; id <= kCopies; ++id) ids.emplace_back(id);
-    six_ = Membership::Founding(ids);
+    six_ = Membership::Initial(ids);
     ASSERT_TRUE(CopyHost::Format(*disk_, directory_ / "copy", {kVolume, "c", "az-a"}, CopyId(1),
-                                 CopyStanding::kMember, six_)
+                                 MembershipState::kMember, six_)
                     .ok());
     auto host = CopyHost::Open(*disk_, directory_ / "copy", {.segment_bytes = 64 << 10}, Lsn(),
                                [this] { loop_.Stop(); });
@@ -116,13 +116,13 @@ class CopyHostTest : public testing::Test {
       loop_.Run();
     }
   }
-  void Ask(int epoch, const Uuid& writer, std::optional<CopyReport>* reply) {
+  void RequestPromise(int epoch, const Uuid& writer, std::optional<CopyReport>* reply) {
     host_->OnPromise(Epoch(epoch), writer, [reply](CopyReport report) { *reply = report; });
     disk_->Flush();
   }
   void Promise(int epoch) {
     std::optional<CopyReport> reply;
-    Ask(epoch, kWriter, &reply);
+    RequestPromise(epoch, kWriter, &reply);
     ASSERT_TRUE(Until([&] { return reply.has_value(); }));
     ASSERT_TRUE(reply->accepted);
   }
@@ -161,7 +161,7 @@ class CopyHostTest : public testing::Test {
 TEST_F(CopyHostTest, APromiseIsOnDiskBeforeItsReply) {
   disk_->held = "superblock";
   std::optional<CopyReport> reply;
-  Ask(1, kWriter, &reply);
+  RequestPromise(1, kWriter, &reply);
   EXPECT_EQ(disk_->waiting(), 1u);
   Settle();
   EXPECT_FALSE(reply.has_value());
@@ -176,8 +176,8 @@ TEST_F(CopyHostTest, APromiseIsOnDiskBeforeItsReply) {
 TEST_F(CopyHostTest, ARefusalNamesAPromiseThatIsStillBeingWritten) {
   disk_->held = "superblock";
   std::optional<CopyReport> first, second;
-  Ask(1, kRival, &first);
-  Ask(1, kWriter, &second);
+  RequestPromise(1, kRival, &first);
+  RequestPromise(1, kWriter, &second);
   ASSERT_TRUE(second.has_value());
   EXPECT_FALSE(second->accepted);
   EXPECT_EQ(second->promised, Epoch(1));
@@ -185,11 +185,11 @@ TEST_F(CopyHostTest, ARefusalNamesAPromiseThatIsStillBeingWritten) {
   ASSERT_TRUE(Until([&] { return first.has_value(); }));
 }
 
-TEST_F(CopyHostTest, APromiseThatDidNotReachTheDiskIsNone) {
+TEST_F(CopyHostTest, APromiseThatDidNotReachTheDiskIsRefused) {
   disk_->held = "superblock";
   disk_->fails = Unavailable("no disk");
   std::optional<CopyReport> reply;
-  Ask(1, kWriter, &reply);
+  RequestPromise(1, kWriter, &reply);
   disk_->Release();
   ASSERT_TRUE(Until([&] { return reply.has_value(); }));
   EXPECT_FALSE(reply->accepted);
@@ -203,7 +203,7 @@ TEST_F(CopyHostTest, APromiseWaitsForWritesUnderWay) {
   ASSERT_EQ(Append(1, Row()), CopyState::AppendVerdict::kAppend);
   ASSERT_TRUE(Until([&] { return disk_->waiting() > 0; }));
   std::optional<CopyReport> reply;
-  Ask(2, kRival, &reply);
+  RequestPromise(2, kRival, &reply);
   Settle();
   EXPECT_FALSE(reply.has_value());
   disk_->Release();
@@ -227,7 +227,7 @@ TEST_F(CopyHostTest, ABatchIsAcknowledgedOnceOnDisk) {
 TEST_F(CopyHostTest, AMembershipRecordIsInTheSuperblockBeforeItIsAcknowledged) {
   Promise(1);
   ASSERT_EQ(Append(1, Row()), CopyState::AppendVerdict::kAppend);
-  ASSERT_TRUE(Until([&] { return !host_->state().writes_under_way(); }));
+  ASSERT_TRUE(Until([&] { return !host_->state().writes_in_flight(); }));
   const Lsn before = host_->state().acknowledged();
   const Membership changed = *six_.Replacing(CopyId(6), CopyId(7));
   std::string record;
@@ -246,10 +246,10 @@ TEST_F(CopyHostTest, AMembershipRecordIsInTheSuperblockBeforeItIsAcknowledged) {
 TEST_F(CopyHostTest, AMembershipRecordFromAPeerDoesNotUndoAPromiseThatIsBeingWritten) {
   Promise(1);
   ASSERT_EQ(Append(1, Row()), CopyState::AppendVerdict::kAppend);
-  ASSERT_TRUE(Until([&] { return !host_->state().writes_under_way(); }));
+  ASSERT_TRUE(Until([&] { return !host_->state().writes_in_flight(); }));
   disk_->held = "superblock";
   std::optional<CopyReport> reply;
-  Ask(2, kRival, &reply);
+  RequestPromise(2, kRival, &reply);
 
   const Membership changed = *six_.Replacing(CopyId(6), CopyId(7));
   std::string record;
@@ -302,7 +302,7 @@ TEST_F(CopyHostTest, ACopyWithoutRoomWaitsForIt) {
 }
 
 /// A full disk must not exhaust the memory. Excess batches are fetched from peers later.
-TEST_F(CopyHostTest, WhatWaitsForRoomIsBounded) {
+TEST_F(CopyHostTest, TheBacklogOnAFullDiskIsBounded) {
   Promise(1);
   disk_->no_room = ResourceExhausted("no space left on device");
   std::string record;
@@ -312,7 +312,7 @@ TEST_F(CopyHostTest, WhatWaitsForRoomIsBounded) {
   auto verdict = CopyState::AppendVerdict::kAppend;
   for (int i = 0; i < 4'000 && verdict == CopyState::AppendVerdict::kAppend; ++i)
     verdict = Append(1, record);
-  EXPECT_EQ(verdict, CopyState::AppendVerdict::kChoked);
+  EXPECT_EQ(verdict, CopyState::AppendVerdict::kBackpressure);
   EXPECT_LT(host_->log().unwritten_bytes(), 2 * kMaxAheadBytes + (64 << 10));
   const auto stale = host_->OnAppend(Epoch(0), {});
   EXPECT_EQ(stale, CopyState::AppendVerdict::kFenced);
@@ -326,7 +326,7 @@ TEST_F(CopyHostTest, WhatWaitsForRoomIsBounded) {
 }
 
 /// Waiting does not help if a file cannot be created for a reason other than lack of space.
-TEST_F(CopyHostTest, ACopyThatCanMakeNoFileFails) {
+TEST_F(CopyHostTest, ACopyThatCannotCreateFilesFails) {
   Promise(1);
   disk_->no_room = Status(StatusCode::kPermissionDenied, "read-only file system");
   for (int i = 0; i < 60 && host_->health().ok(); ++i) {
@@ -338,7 +338,7 @@ TEST_F(CopyHostTest, ACopyThatCanMakeNoFileFails) {
   EXPECT_TRUE(host_->idle());
 }
 
-TEST_F(CopyHostTest, AFailedWriteTakesTheCopyOut) {
+TEST_F(CopyHostTest, AFailedWriteTakesTheCopyOffline) {
   Promise(1);
   disk_->held = "/log/";
   disk_->fails = Unavailable("no disk");

@@ -38,11 +38,11 @@ struct CopySlot {
   AckState answer = AckState::kFollowing;  // The answer to the last append.
   /// The base store is being replaced, or waits for that.
   bool rebuilding = false;
-  bool out = false;  // The copy is detached, failed or leaving (see CopySwitch).
-  CopyId out_id;     // The id of the copy while it is offline.
-  Status trouble;    // The reason why it is offline. OK means that an operator detached it.
+  bool offline = false;  // The copy is detached, failed or leaving (see CopySwitch).
+  CopyId offline_id;     // The id of the copy while it is offline.
+  Status failure;    // The reason why it is offline. OK means that an operator detached it.
   bool base_suspect = false;    // The base store failed, and is verified before its next use.
-  std::string waits_for;        // The reason why a checkpoint or rebuild is blocked, or empty.
+  std::string blocked_reason;        // The reason why a checkpoint or rebuild is blocked, or empty.
   Lsn log_suspect;              // A batch at or after this LSN was unreadable; 0 if none was.
   std::string deleted_segment;  // A segment of the open log that was deleted; empty if none was.
   // The position of the slowest member for which this copy retains log (LogRetention).
@@ -53,14 +53,14 @@ struct CopySlot {
   uint64_t corruptions_repaired = 0;
 
   /// Returns the id of the copy, or CopyId() if it is not known.
-  CopyId id() const { return out ? out_id : host != nullptr ? host->state().copy() : CopyId(); }
+  CopyId id() const { return offline ? offline_id : host != nullptr ? host->state().copy() : CopyId(); }
   /// Returns true if the copy is offline and its files are closed.
-  bool detached() const { return out && host == nullptr; }
+  bool detached() const { return offline && host == nullptr; }
   /// Returns true if the copy is open and receives batches and promise requests.
-  bool takes_part() const { return host != nullptr && !out; }
+  bool online() const { return host != nullptr && !offline; }
   /// Returns true if the copy is online and healthy, and has a usable base store.
   bool serves() const {
-    return !rebuilding && !out && host != nullptr && base != nullptr && host->health().ok();
+    return !rebuilding && !offline && host != nullptr && base != nullptr && host->health().ok();
   }
   /// Closes the copy's files and releases its directory.
   void Close() {

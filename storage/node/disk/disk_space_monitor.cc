@@ -57,7 +57,7 @@ bool DiskSpaceMonitor::Tick(uint64_t now_ms, const CopySlot* served) {
   for (const auto& slot : slots_) {
     Account& account = accounts_[slot->number];
     // A disk that fails or disappears is noticed by the log and by CopySwitch.
-    if (!slot->takes_part() || !Measure(*slot, account, now_ms).ok())
+    if (!slot->online() || !Measure(*slot, account, now_ms).ok())
       account = {.copies = account.copies};
     UpdateLagging(*slot, served);
   }

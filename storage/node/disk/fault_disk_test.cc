@@ -85,7 +85,7 @@ TEST_F(FaultDiskTest, CongestionDelaysEachWrite) {
   }
 }
 
-TEST_F(FaultDiskTest, ALaterOneTakesTheEarliersPlaceAndMayEndIt) {
+TEST_F(FaultDiskTest, ANewFaultReplacesOrEndsThePreviousOne) {
   Make();
   const std::string bad = directory_ / "bad";
   disk_.Inject({.directory = bad, .blocks = true, .until_us = NowUs() + 60'000'000});
@@ -97,7 +97,7 @@ TEST_F(FaultDiskTest, ALaterOneTakesTheEarliersPlaceAndMayEndIt) {
   EXPECT_TRUE(Until([&] { return done; }));
 }
 
-TEST_F(FaultDiskTest, AFileThatIsClosedTakesItsHeldWritesAlong) {
+TEST_F(FaultDiskTest, ClosingAFileDropsItsHeldWrites) {
   Make();
   disk_.Inject({.directory = directory_ / "bad", .blocks = true, .until_us = NowUs() + 10'000});
   bool done = false;

@@ -8,8 +8,8 @@ namespace sixfold::storage {
 namespace {
 
 constexpr size_t kArchiveFileBytesMax = 64 << 20;  // A file is assembled in memory.
-constexpr uint64_t kArchiveAgainMs = 1'000;        // The retry delay for each consecutive failure.
-constexpr uint64_t kArchiveAgainMsMax = 30'000;
+constexpr uint64_t kArchiveRetryMs = 1'000;        // The retry delay for each consecutive failure.
+constexpr uint64_t kMaxArchiveRetryMs = 30'000;
 
 }  // namespace
 
@@ -22,7 +22,7 @@ LogArchive::LogArchive(const ArchiveOptions& options, std::string_view name,
       worker_(std::move(worker)) {}
 
 void LogArchive::Tick(uint64_t now_ms) {
-  if (busy_ || now_ms < begun_ms_ + std::min(failures_ * kArchiveAgainMs, kArchiveAgainMsMax))
+  if (busy_ || now_ms < begun_ms_ + std::min(failures_ * kArchiveRetryMs, kMaxArchiveRetryMs))
     return;
   begun_ms_ = now_ms;
   if (!archived_.has_value()) return FindEnd();
@@ -36,16 +36,16 @@ Lsn LogArchive::LogPin(Lsn vdl) const {
 /// Returns the copy whose log leaves the smallest gap in the archive, or null if there is nothing
 /// to archive. If both are equal, they alternate after each failure.
 CopySlot* LogArchive::Source() const {
-  const auto goes_on_at = [this](const CopySlot& slot) {
+  const auto resumes_at = [this](const CopySlot& slot) {
     return std::max(slot.host->log().start(), archived());
   };
   CopySlot* best = nullptr;
   for (size_t i = 0; i < slots_.size(); ++i) {
     CopySlot& slot = *slots_[(i + failures_) % slots_.size()];
     if (!slot.serves() ||
-        slot.host->log().SealedUpTo(slot.host->state().applicable()) <= goes_on_at(slot))
+        slot.host->log().SealedUpTo(slot.host->state().applicable()) <= resumes_at(slot))
       continue;
-    if (best == nullptr || goes_on_at(slot) < goes_on_at(*best)) best = &slot;
+    if (best == nullptr || resumes_at(slot) < resumes_at(*best)) best = &slot;
   }
   return best;
 }

@@ -5,7 +5,7 @@ namespace sixfold::storage {
 namespace {
 
 constexpr uint64_t kPartBytes = 2 << 20;
-constexpr uint64_t kPartBesideCommitsBytes = 1 << 20;
+constexpr uint64_t kThrottledPartBytes = 1 << 20;
 constexpr size_t kPartsAhead = 3;
 constexpr uint64_t kPartTimeoutNs = 10'000'000'000;
 constexpr uint64_t kKeepLogNs = 1'000'000'000;
@@ -18,74 +18,74 @@ BaseFetch::BaseFetch(const Context& context, PeerLinks& links, CopySlot& slot, P
       links_(links),
       peer_(peer),
       tag_(links.NewTag()) {
-  Ask();
+  SendRequest();
 }
 
-void BaseFetch::Ask() {
-  asked_ns_ = seams_.clock.MonotonicNanos();
-  BeginPiece();
+void BaseFetch::SendRequest() {
+  requested_ns_ = seams_.clock.MonotonicNanos();
+  BeginStep();
   ++unanswered_;
   FetchBase fetch;
   fetch.tag = tag_;
   fetch.session = session_;
-  fetch.max_bytes = beside_commits_ ? kPartBesideCommitsBytes : kPartBytes;
-  PeerLinks::Ask(peer_, MessageType::kFetchBase, fetch);
+  fetch.max_bytes = commits_active_ ? kThrottledPartBytes : kPartBytes;
+  PeerLinks::SendRequest(peer_, MessageType::kFetchBase, fetch);
 }
 
-void BaseFetch::OnGone(const Peer& peer) { ended_ |= &peer == &peer_ && !all_came_; }
+void BaseFetch::OnDisconnect(const Peer& peer) { ended_ |= &peer == &peer_ && !all_received_; }
 
 bool BaseFetch::Tick() {
   const uint64_t now_ns = seams_.clock.MonotonicNanos();
-  if (unanswered_ > 0 && !all_came_ && now_ns - asked_ns_ > kPartTimeoutNs) ended_ = true;
-  if (writing_ && now_ns - asked_ns_ > kKeepLogNs) KeepLog(now_ns);
+  if (unanswered_ > 0 && !all_received_ && now_ns - requested_ns_ > kPartTimeoutNs) ended_ = true;
+  if (writing_ && now_ns - requested_ns_ > kKeepLogNs) RenewLogPin(now_ns);
   return BaseRebuild::Tick();
 }
 
 /// Sends an empty fetch, whose reply is ignored. Verifying a whole group takes a long time, and the
 /// peer retains the log after the image only while it receives requests.
-void BaseFetch::KeepLog(uint64_t now_ns) {
+void BaseFetch::RenewLogPin(uint64_t now_ns) {
   if (!peer_.greeted) return;
-  asked_ns_ = now_ns;
+  requested_ns_ = now_ns;
   Fetch fetch;
   fetch.tag = links_.NewTag();
   fetch.from = image_;
   fetch.max_bytes = 0;
-  PeerLinks::Ask(peer_, MessageType::kFetch, fetch);
+  PeerLinks::SendRequest(peer_, MessageType::kFetch, fetch);
 }
 
-bool BaseFetch::OnAnswer(const Peer& peer, uint64_t tag, std::string_view body) {
+bool BaseFetch::OnReply(const Peer& peer, uint64_t tag, std::string_view body) {
   if (&peer != &peer_ || tag != tag_) return false;
-  if (ended_ || all_came_) return true;
+  if (ended_ || all_received_) return true;
   --unanswered_;
   auto part = FetchBaseReply::Decode(body);
-  if (!part.ok() || !IsOfUse(*part)) {
+  if (!part.ok() || !IsUsable(*part)) {
     ended_ = true;
     return true;
   }
   session_ = part->session;
   image_ = part->applied;
-  all_came_ = part->last;
+  all_received_ = part->last;
   parts_.push_back(std::move(*part));
-  beside_commits_ = HeardCommits();
+  commits_active_ = SawNewCommits();
   WriteNext();
-  GoOn();
+  RequestMore();
   return true;
 }
 
-bool BaseFetch::IsOfUse(const FetchBaseReply& part) const {
+bool BaseFetch::IsUsable(const FetchBaseReply& part) const {
   if (part.result != FetchResult::kOk) return false;
-  return session_ != 0 ? part.session == session_ : BaseRebuild::IsOfUse(part.applied);
+  return session_ != 0 ? part.session == session_ : BaseRebuild::IsUsable(part.applied);
 }
 
-void BaseFetch::GoOn() {
-  if (ended_ || all_came_ || resting_) return;
-  if (!beside_commits_) {
-    while (unanswered_ + parts_.size() < kPartsAhead) Ask();
+void BaseFetch::RequestMore() {
+  if (ended_ || all_received_ || paused_) return;
+  if (!commits_active_) {
+    while (unanswered_ + parts_.size() < kPartsAhead) SendRequest();
   } else if (unanswered_ == 0 && parts_.empty() && !writing_) {
-    resting_ = true;
-    Rest([this] {
-      resting_ = false;
-      if (!ended_) Ask();
+    paused_ = true;
+    Pause([this] {
+      paused_ = false;
+      if (!ended_) SendRequest();
     });
   }
 }
@@ -96,7 +96,7 @@ void BaseFetch::WriteNext() {
   slot_.base.reset();
   auto part = std::make_shared<const FetchBaseReply>(std::move(parts_.front()));
   parts_.pop_front();
-  serving_.drainer().RunInBackground([this, part] { written_ = Write(*part); },
+  serving_.checkpointer().RunInBackground([this, part] { written_ = Write(*part); },
                                      [this, last = part->last, alive = alive_] {
                                        if (*alive) OnWritten(last);
                                      });
@@ -113,11 +113,11 @@ Status BaseFetch::Write(const FetchBaseReply& part) {
 
 void BaseFetch::OnWritten(bool last) {
   writing_ = false;
-  ended_ |= slot_.out;
+  ended_ |= slot_.offline;
   if (!written_.ok() || last || ended_) import_.reset();
   if (!written_.ok() || last) return End(written_);
   WriteNext();
-  GoOn();
+  RequestMore();
 }
 
 }  // namespace sixfold::storage

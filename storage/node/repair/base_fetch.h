@@ -19,30 +19,30 @@ class BaseFetch final : public BaseRebuild {
   BaseFetch(const Context& context, PeerLinks& links, CopySlot& slot, Peer& peer, Built built);
 
   const Peer* peer() const override { return &peer_; }
-  bool OnAnswer(const Peer& peer, uint64_t tag, std::string_view body) override;
-  void OnGone(const Peer& peer) override;
+  bool OnReply(const Peer& peer, uint64_t tag, std::string_view body) override;
+  void OnDisconnect(const Peer& peer) override;
   bool writing() const override { return writing_; }
   bool Tick() override;
 
  private:
-  void Ask();
-  void KeepLog(uint64_t now_ns);
-  void GoOn();
+  void SendRequest();
+  void RenewLogPin(uint64_t now_ns);
+  void RequestMore();
   void WriteNext();
   Status Write(const FetchBaseReply& part);
   void OnWritten(bool last);
-  bool IsOfUse(const FetchBaseReply& part) const;
+  bool IsUsable(const FetchBaseReply& part) const;
 
   PeerLinks& links_;
   Peer& peer_;
   const uint64_t tag_;
   uint64_t session_ = 0;
-  uint64_t asked_ns_ = 0;  // The time of the last request.
+  uint64_t requested_ns_ = 0;  // The time of the last request.
   size_t unanswered_ = 0;
   std::deque<FetchBaseReply> parts_;  // The parts that wait to be written.
-  bool all_came_ = false;
-  bool beside_commits_ = false;
-  bool resting_ = false;
+  bool all_received_ = false;
+  bool commits_active_ = false;
+  bool paused_ = false;
   bool writing_ = false;
   // While writing_ is true, the checkpoint thread owns these.
   std::unique_ptr<BaseImport> import_;

@@ -18,7 +18,7 @@ BaseRebuild::BaseRebuild(const Context& context, CopySlot& slot, std::string fro
       built_(std::move(built)),
       heard_vdl_(context.serving.heard_vdl()) {}
 
-bool BaseRebuild::IsOfUse(Lsn image) const {
+bool BaseRebuild::IsUsable(Lsn image) const {
   const Lsn acknowledged = std::max(slot_.host->state().durable(), slot_.host->base_applied());
   if (image >= acknowledged) return true;
   SIM_MARK("an image older than what was acknowledged");
@@ -28,49 +28,49 @@ bool BaseRebuild::IsOfUse(Lsn image) const {
 void BaseRebuild::End(const Status& status) {
   ended_ = true;
   if (status.ok()) {
-    if (!slot_.out) built_(image_);
+    if (!slot_.offline) built_(image_);
     return;
   }
   if (absl::IsResourceExhausted(status)) {
     constexpr uint64_t kRetryMs = 10'000;
     slot_.space.retry_at_ms = seams_.clock.MonotonicMillis() + kRetryMs;
-    slot_.waits_for = fmt::format("cannot rebuild the base store: {}", MessageOf(status));
+    slot_.blocked_reason = fmt::format("cannot rebuild the base store: {}", MessageOf(status));
   }
   // Corruption in the source is only a warning. The source repairs it, and another one is tried.
-  const bool damaged = status.code() == StatusCode::kDataLoss;
+  const bool corrupt = status.code() == StatusCode::kDataLoss;
   log::Write(
-      damaged ? log::Level::kWarning : log::Level::kError,
+      corrupt ? log::Level::kWarning : log::Level::kError,
       fmt::format("cannot rebuild the base store of {} from {}: {}; the rebuild will be retried",
                   slot_.directory, from_, ToString(status)));
 }
 
 std::unique_ptr<BackgroundWorker> BaseRebuild::MakeWorker() const {
   if (seams_.make_worker) return seams_.make_worker();
-  return std::make_unique<WorkerThread>(seams_.loop, WorkerThread::Priority::kLast);
+  return std::make_unique<WorkerThread>(seams_.loop, WorkerThread::Priority::kLowIoAndCpu);
 }
 
 uint64_t BaseRebuild::NowUs() const { return seams_.clock.MonotonicNanos() / 1000; }
 
-bool BaseRebuild::HeardCommits() {
+bool BaseRebuild::SawNewCommits() {
   const Lsn before = std::exchange(heard_vdl_, serving_.heard_vdl());
   return before != heard_vdl_;
 }
 
-void BaseRebuild::BeginPiece() {
-  piece_us_ = NowUs();
-  way_.OnBegin(piece_us_, serving_.heard_vdl());
+void BaseRebuild::BeginStep() {
+  step_start_us_ = NowUs();
+  throttle_.OnBegin(step_start_us_, serving_.heard_vdl());
 }
 
 /// A disk that has buffered the writes of a step delays commits until it has written them, which
 /// takes about as long again as the step.
-void BaseRebuild::Rest(std::function<void()> go_on) {
-  const uint64_t took_us = NowUs() - piece_us_;
-  settled_ = seams_.loop.After(
-      static_cast<uint64_t>((GiveWay::kHeldUp - 1) * static_cast<double>(took_us)),
-      [this] { way_.OnWorked(NowUs(), serving_.heard_vdl()); });
-  rest_ = seams_.loop.After(way_.RestUs(took_us), [this, go_on = std::move(go_on)] {
-    way_.OnRested(NowUs(), serving_.heard_vdl());
-    go_on();
+void BaseRebuild::Pause(std::function<void()> resume) {
+  const uint64_t took_us = NowUs() - step_start_us_;
+  settle_timer_ = seams_.loop.After(
+      static_cast<uint64_t>((RebuildThrottle::kInterferenceFactor - 1) * static_cast<double>(took_us)),
+      [this] { throttle_.OnStepEnd(NowUs(), serving_.heard_vdl()); });
+  pause_timer_ = seams_.loop.After(throttle_.PauseUs(took_us), [this, resume = std::move(resume)] {
+    throttle_.OnPauseEnd(NowUs(), serving_.heard_vdl());
+    resume();
   });
 }
 

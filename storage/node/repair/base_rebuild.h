@@ -44,28 +44,28 @@ class BaseRebuild {
   /// Returns the peer that supplies the image, or null if the other copy of the AZ does.
   virtual const Peer* peer() const { return nullptr; }
   /// Handles a peer's reply. Returns false if it does not belong to this rebuild.
-  virtual bool OnAnswer(const Peer&, uint64_t /*tag*/, std::string_view /*body*/) { return false; }
+  virtual bool OnReply(const Peer&, uint64_t /*tag*/, std::string_view /*body*/) { return false; }
   /// Handles the loss of the connection to a peer.
-  virtual void OnGone(const Peer&) {}
+  virtual void OnDisconnect(const Peer&) {}
 
  protected:
   /// `from` names the source in log messages.
   BaseRebuild(const Context& context, CopySlot& slot, std::string from, Built built);
   /// Returns true if an image of this LSN contains everything that the copy has acknowledged. That
   /// is required, because the copy's log is about to be discarded.
-  bool IsOfUse(Lsn image) const;
+  bool IsUsable(Lsn image) const;
   /// Ends the rebuild. If `status` is OK the slot has its new base store. Otherwise the error is
   /// logged.
   void End(const Status& status);
   /// Creates a background worker with the lowest priority.
   std::unique_ptr<BackgroundWorker> MakeWorker() const;
   /// Returns true if the VDL has advanced since the last call.
-  bool HeardCommits();
+  bool SawNewCommits();
   /// Records the start of a step of the rebuild.
-  void BeginPiece();
+  void BeginStep();
   /// Ends the step, leaves the disk to commits for a while (see RebuildThrottle), and then calls
   /// `resume`.
-  void Rest(std::function<void()> go_on);
+  void Pause(std::function<void()> resume);
 
   const NodeSeams& seams_;
   ServingState& serving_;
@@ -81,10 +81,10 @@ class BaseRebuild {
   uint64_t NowUs() const;
 
   Lsn heard_vdl_;
-  GiveWay way_;
-  uint64_t piece_us_ = 0;  // The time at which the current step began.
-  TaskLoop::Timer settled_;
-  TaskLoop::Timer rest_;
+  RebuildThrottle throttle_;
+  uint64_t step_start_us_ = 0;  // The time at which the current step began.
+  TaskLoop::Timer settle_timer_;
+  TaskLoop::Timer pause_timer_;
 };
 
 }  // namespace sixfold::storage

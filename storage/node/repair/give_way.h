@@ -14,57 +14,57 @@
 
 namespace sixfold::storage {
 
-class GiveWay {
+class RebuildThrottle {
  public:
-  static constexpr double kLossMost = 0.08;  // The share of commit throughput that may be lost.
-  static constexpr double kHeldUp = 2;  // A step affects commits for this multiple of its duration.
-  static constexpr double kRestsLeast = 5;  // This keeps a single commit from often meeting a step.
-  static constexpr double kRestsMost = 12;
+  static constexpr double kMaxThroughputLoss = 0.08;  // The share of commit throughput that may be lost.
+  static constexpr double kInterferenceFactor = 2;  // A step affects commits for this multiple of its duration.
+  static constexpr double kMinPauseFactor = 5;  // This keeps a single commit from often meeting a step.
+  static constexpr double kMaxPauseFactor = 12;
 
   /// Records that a step begins, and the LSN that is durable at that time.
   void OnBegin(uint64_t now_us, Lsn durable) { last_ = {now_us, durable}; }
   /// Records that kInterferenceFactor times the duration of the step has passed since it began.
-  void OnWorked(uint64_t now_us, Lsn durable) { Count(&beside_, now_us, durable); }
+  void OnStepEnd(uint64_t now_us, Lsn durable) { Count(&during_step_, now_us, durable); }
   /// Records the end of the pause after a step.
-  void OnRested(uint64_t now_us, Lsn durable) {
-    Count(&resting_, now_us, durable);
-    if (resting_.us < kRememberedUs) return;
-    for (Seen* seen : {&beside_, &resting_}) *seen = {seen->us / 2, seen->bytes / 2};
+  void OnPauseEnd(uint64_t now_us, Lsn durable) {
+    Count(&during_pause_, now_us, durable);
+    if (during_pause_.us < kDecayIntervalUs) return;
+    for (Throughput* total : {&during_step_, &during_pause_}) *total = {total->us / 2, total->bytes / 2};
   }
   /// Returns the pause after a step that took `took_us`.
-  uint64_t RestUs(uint64_t took_us) const {
-    return static_cast<uint64_t>(Rests() * static_cast<double>(took_us));
+  uint64_t PauseUs(uint64_t took_us) const {
+    return static_cast<uint64_t>(PauseFactor() * static_cast<double>(took_us));
   }
 
  private:
   /// The measurements are halved after this much pause time.
-  static constexpr uint64_t kRememberedUs = 4'000'000;
+  static constexpr uint64_t kDecayIntervalUs = 4'000'000;
 
   /// Accumulates elapsed time and the bytes of log that became durable in it.
-  struct Seen {
+  struct Throughput {
     uint64_t us = 0;
     uint64_t bytes = 0;
-    double pace() const { return static_cast<double>(bytes) / static_cast<double>(us); }
+    double rate() const { return static_cast<double>(bytes) / static_cast<double>(us); }
   };
-  struct Moment {
+  struct Sample {
     uint64_t us = 0;
     Lsn durable;
   };
 
-  void Count(Seen* seen, uint64_t now_us, Lsn durable) {
-    seen->us += now_us - last_.us;
-    seen->bytes += durable - last_.durable;
+  void Count(Throughput* total, uint64_t now_us, Lsn durable) {
+    total->us += now_us - last_.us;
+    total->bytes += durable - last_.durable;
     last_ = {now_us, durable};
   }
-  double Rests() const {
-    if (beside_.us == 0 || resting_.bytes == 0) return kRestsMost;
-    const double lost = 1 - beside_.pace() / resting_.pace();
-    return std::clamp(kHeldUp * lost / kLossMost - 1, kRestsLeast, kRestsMost);
+  double PauseFactor() const {
+    if (during_step_.us == 0 || during_pause_.bytes == 0) return kMaxPauseFactor;
+    const double lost = 1 - during_step_.rate() / during_pause_.rate();
+    return std::clamp(kInterferenceFactor * lost / kMaxThroughputLoss - 1, kMinPauseFactor, kMaxPauseFactor);
   }
 
-  Moment last_;
-  Seen beside_;
-  Seen resting_;
+  Sample last_;
+  Throughput during_step_;
+  Throughput during_pause_;
 };
 
 }  // namespace sixfold::storage

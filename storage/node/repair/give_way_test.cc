@@ -6,45 +6,45 @@ namespace sixfold::storage {
 namespace {
 
 /// Simulates steps of 10 ms, with given log rates in bytes per ms during the steps and the pauses.
-class GiveWayTest : public testing::Test {
+class RebuildThrottleTest : public testing::Test {
  protected:
-  double RestsAfter(int pieces, uint64_t beside, uint64_t resting) {
+  double PauseFactorAfter(int pieces, uint64_t step_rate, uint64_t pause_rate) {
     for (int i = 0; i < pieces; ++i) {
-      way_.OnBegin(now_us_, durable_);
-      Pass(20, beside);
-      way_.OnWorked(now_us_, durable_);
-      Pass(way_.RestUs(10'000) / 1000, resting);
-      way_.OnRested(now_us_, durable_);
+      throttle_.OnBegin(now_us_, durable_);
+      Pass(20, step_rate);
+      throttle_.OnStepEnd(now_us_, durable_);
+      Pass(throttle_.PauseUs(10'000) / 1000, pause_rate);
+      throttle_.OnPauseEnd(now_us_, durable_);
     }
-    return static_cast<double>(way_.RestUs(10'000)) / 10'000;
+    return static_cast<double>(throttle_.PauseUs(10'000)) / 10'000;
   }
   void Pass(uint64_t ms, uint64_t bytes) {
     now_us_ += ms * 1000;
     durable_ = durable_ + ms * bytes;
   }
 
-  GiveWay way_;
+  RebuildThrottle throttle_;
   uint64_t now_us_ = 1'000'000;
   Lsn durable_ = Lsn(4096);
 };
 
-TEST_F(GiveWayTest, RestsAsLongAsItCostsCommits) {
-  EXPECT_NEAR(RestsAfter(20, 600, 1000), 2 * 0.4 / GiveWay::kLossMost - 1, 0.1);
+TEST_F(RebuildThrottleTest, PausesInProportionToTheCostForCommits) {
+  EXPECT_NEAR(PauseFactorAfter(20, 600, 1000), 2 * 0.4 / RebuildThrottle::kMaxThroughputLoss - 1, 0.1);
 }
 
-TEST_F(GiveWayTest, RestsLeastWhereItCostsNothing) {
-  EXPECT_EQ(RestsAfter(20, 1000, 1000), GiveWay::kRestsLeast);
-  EXPECT_EQ(RestsAfter(20, 1200, 1000), GiveWay::kRestsLeast);
+TEST_F(RebuildThrottleTest, PausesLeastWhenItCostsNothing) {
+  EXPECT_EQ(PauseFactorAfter(20, 1000, 1000), RebuildThrottle::kMinPauseFactor);
+  EXPECT_EQ(PauseFactorAfter(20, 1200, 1000), RebuildThrottle::kMinPauseFactor);
 }
 
-TEST_F(GiveWayTest, GoesOnWhateverItCosts) {
-  EXPECT_NEAR(RestsAfter(20, 0, 1000), GiveWay::kRestsMost, 0.1);
-  EXPECT_NEAR(RestsAfter(200, 0, 0), GiveWay::kRestsMost, 0.1);
+TEST_F(RebuildThrottleTest, AlwaysMakesProgress) {
+  EXPECT_NEAR(PauseFactorAfter(20, 0, 1000), RebuildThrottle::kMaxPauseFactor, 0.1);
+  EXPECT_NEAR(PauseFactorAfter(200, 0, 0), RebuildThrottle::kMaxPauseFactor, 0.1);
 }
 
-TEST_F(GiveWayTest, ForgetsWhatWas) {
-  EXPECT_NEAR(RestsAfter(100, 0, 1000), GiveWay::kRestsMost, 0.1);
-  EXPECT_NEAR(RestsAfter(500, 900, 1000), GiveWay::kRestsLeast, 0.1);
+TEST_F(RebuildThrottleTest, OldMeasurementsDecay) {
+  EXPECT_NEAR(PauseFactorAfter(100, 0, 1000), RebuildThrottle::kMaxPauseFactor, 0.1);
+  EXPECT_NEAR(PauseFactorAfter(500, 900, 1000), RebuildThrottle::kMinPauseFactor, 0.1);
 }
 
 }  // namespace

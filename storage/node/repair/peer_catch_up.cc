@@ -13,26 +13,26 @@ namespace {
 
 constexpr uint64_t kAnswerTimeoutMs = 10'000;
 // After this long a base store is requested, even if some peer might still have the log.
-constexpr uint64_t kHopeForLogMs = 5'000;
-constexpr int kPatienceTicks = 2;  // The writer usually closes a gap by itself.
+constexpr uint64_t kLogSearchTimeoutMs = 5'000;
+constexpr int kStalledTicks = 2;  // The writer usually closes a gap by itself.
 // These limit the log that a copy takes from its sibling in one tick. Commits wait for a large
 // write, but a step must exceed the log that arrives in the meantime.
 constexpr size_t kStepBytes = 4 << 20;
-constexpr size_t kStepBesideCommitsBytes = 1 << 20;
+constexpr size_t kThrottledStepBytes = 1 << 20;
 constexpr size_t kStepsAhead = 3;
-constexpr uint64_t kLogBytesWorthADrain = 16 << 20;
+constexpr uint64_t kMinBacklogForCheckpointBytes = 16 << 20;
 constexpr uint64_t kCheckpointStartMs = 200;  // A checkpoint that is due starts within this time.
 
 }  // namespace
 
 /// Holds the catch-up state of one slot.
-struct PeerCatchUp::Need {
+struct PeerCatchUp::CatchUp {
   CopySlot* slot = nullptr;
   Lsn seen;  // The acknowledged LSN at the last tick.
   int ticks_stuck = 0;
   uint64_t tag = 0;  // The tag of the outstanding request, or 0.
-  Peer* asked = nullptr;
-  uint64_t asked_at_ms = 0;
+  Peer* requested_from = nullptr;
+  uint64_t requested_at_ms = 0;
   size_t next_peer = 0;
   size_t recycled = 0;  // The number of consecutive replies that the missing log was recycled.
   // The time of the first such reply since the copy last made progress.
@@ -52,109 +52,109 @@ PeerCatchUp::PeerCatchUp(const NodeSeams& seams, const NodeOptions& options, Cop
       serving_(serving),
       sessions_(sessions),
       links_(links) {
-  links_.AddUser(*this);
+  links_.AddClient(*this);
   for (const auto& slot : copies_.slots()) {
-    needs_.push_back(std::make_unique<Need>());
-    needs_.back()->slot = slot.get();
-    needs_.back()->wants_base = !slot->out && (slot->host == nullptr || slot->rebuilding);
+    catch_ups_.push_back(std::make_unique<CatchUp>());
+    catch_ups_.back()->slot = slot.get();
+    catch_ups_.back()->wants_base = !slot->offline && (slot->host == nullptr || slot->rebuilding);
   }
 }
 
 PeerCatchUp::~PeerCatchUp() = default;
 
-bool PeerCatchUp::Leave(CopySlot& slot) {
+bool PeerCatchUp::TakeOffline(CopySlot& slot) {
   // A rebuild of the other copy may be reading this copy's files.
-  Need &need = *needs_[slot.number], &other = *needs_[1 - slot.number];
+  CatchUp &catch_up = *catch_ups_[slot.number], &other = *catch_ups_[1 - slot.number];
   const bool is_read = other.base != nullptr && other.base->peer() == nullptr;
-  if (need.base != nullptr && need.base->writing()) return false;
+  if (catch_up.base != nullptr && catch_up.base->writing()) return false;
   if (is_read && other.base->writing()) return false;
   if (is_read) other.base.reset();
-  need.base.reset();
-  need.log_from = kMaxLsn;
-  need.tag = 0;
-  need.wants_base = false;
-  need.ticks_stuck = 0;
+  catch_up.base.reset();
+  catch_up.log_from = kMaxLsn;
+  catch_up.tag = 0;
+  catch_up.wants_base = false;
+  catch_up.ticks_stuck = 0;
   return true;
 }
 
-void PeerCatchUp::Enter(CopySlot& slot) {
-  needs_[slot.number]->wants_base = slot.host == nullptr || slot.rebuilding;
+void PeerCatchUp::OnCopyOnline(CopySlot& slot) {
+  catch_ups_[slot.number]->wants_base = slot.host == nullptr || slot.rebuilding;
 }
 
 bool PeerCatchUp::Rebuild(CopySlot& slot) {
-  return !std::exchange(needs_[slot.number]->wants_base, true);
+  return !std::exchange(catch_ups_[slot.number]->wants_base, true);
 }
 
 void PeerCatchUp::Tick() {
-  came_bytes_ = serving_.heard_vdl() - heard_vdl_;
+  new_log_bytes_ = serving_.heard_vdl() - heard_vdl_;
   heard_vdl_ = serving_.heard_vdl();
   bool wanted = false;
-  for (const auto& need : needs_) {
-    Look(*need->slot);
-    wanted |= need->wants_base || need->ticks_stuck >= kPatienceTicks;
+  for (const auto& catch_up : catch_ups_) {
+    CheckProgress(*catch_up->slot);
+    wanted |= catch_up->wants_base || catch_up->ticks_stuck >= kStalledTicks;
   }
   if (!wanted) return;
   links_.KeepConnected();
   const uint64_t now_ms = seams_.clock.MonotonicMillis();
-  for (const auto& need : needs_) {
-    if (need->tag != 0 && now_ms - need->asked_at_ms > kAnswerTimeoutMs) need->tag = 0;
-    if (need->base != nullptr) TendBase(*need);
-    if (need->tag != 0 || need->base != nullptr || need->slot->out) continue;
-    if (need->wants_base) {
-      if (now_ms >= need->slot->space.retry_at_ms) BeginBase(*need->slot, *need);
-    } else if (need->ticks_stuck >= kPatienceTicks && !TakeFromSibling(*need->slot)) {
-      AskForLog(*need->slot, *need);
+  for (const auto& catch_up : catch_ups_) {
+    if (catch_up->tag != 0 && now_ms - catch_up->requested_at_ms > kAnswerTimeoutMs) catch_up->tag = 0;
+    if (catch_up->base != nullptr) TickRebuild(*catch_up);
+    if (catch_up->tag != 0 || catch_up->base != nullptr || catch_up->slot->offline) continue;
+    if (catch_up->wants_base) {
+      if (now_ms >= catch_up->slot->space.retry_at_ms) BeginRebuild(*catch_up->slot, *catch_up);
+    } else if (catch_up->ticks_stuck >= kStalledTicks && !CopyLogFromSibling(*catch_up->slot)) {
+      RequestLog(*catch_up->slot, *catch_up);
     }
   }
 }
 
 /// Advances a running rebuild. Preallocates log segments for the log that arrives meanwhile, so
 /// that they are ready when the base store is.
-void PeerCatchUp::TendBase(Need& need) {
-  const Lsn image = need.base->image();
-  if (image != Lsn() && heard_vdl_ > image && !need.slot->out)
-    need.slot->host->log().MakeRoom(heard_vdl_ - image + options_.log.segment_bytes);
-  if (!need.base->Tick()) need.base.reset();
+void PeerCatchUp::TickRebuild(CatchUp& catch_up) {
+  const Lsn image = catch_up.base->image();
+  if (image != Lsn() && heard_vdl_ > image && !catch_up.slot->offline)
+    catch_up.slot->host->log().MakeRoom(heard_vdl_ - image + options_.log.segment_bytes);
+  if (!catch_up.base->Tick()) catch_up.base.reset();
 }
 
 size_t PeerCatchUp::StepBytes() const {
-  if (came_bytes_ == 0) return kStepBytes;
-  return std::clamp<size_t>(kStepsAhead * came_bytes_, kStepBesideCommitsBytes, kStepBytes);
+  if (new_log_bytes_ == 0) return kStepBytes;
+  return std::clamp<size_t>(kStepsAhead * new_log_bytes_, kThrottledStepBytes, kStepBytes);
 }
 
 /// Counts the ticks for which the copy has been missing log without making progress.
-void PeerCatchUp::Look(CopySlot& slot) {
-  Need& need = *needs_[slot.number];
-  if (!slot.takes_part() || need.wants_base || !slot.host->health().ok()) {
-    need.ticks_stuck = 0;
+void PeerCatchUp::CheckProgress(CopySlot& slot) {
+  CatchUp& catch_up = *catch_ups_[slot.number];
+  if (!slot.online() || catch_up.wants_base || !slot.host->health().ok()) {
+    catch_up.ticks_stuck = 0;
     return;
   }
   CopyState& state = slot.host->state();
   const bool lacks = state.acknowledged() < std::max(state.vdl_heard(), serving_.heard_vdl());
-  const bool moves = state.acknowledged() != need.seen || state.writes_under_way();
-  need.seen = state.acknowledged();
-  if (need.log_from != kMaxLsn) need.log_from = lacks ? state.applicable() : kMaxLsn;
+  const bool moves = state.acknowledged() != catch_up.seen || state.writes_in_flight();
+  catch_up.seen = state.acknowledged();
+  if (catch_up.log_from != kMaxLsn) catch_up.log_from = lacks ? state.applicable() : kMaxLsn;
   if (!lacks) {
-    need.ticks_stuck = 0;
-    need.recycled_since_ms = 0;
+    catch_up.ticks_stuck = 0;
+    catch_up.recycled_since_ms = 0;
   } else if (!moves) {
-    ++need.ticks_stuck;
+    ++catch_up.ticks_stuck;
   }
 }
 
-void PeerCatchUp::OnGone(Peer& peer) {
-  for (const auto& need : needs_) {
-    if (need->asked == &peer) need->tag = 0;
-    if (need->base != nullptr) need->base->OnGone(peer);
+void PeerCatchUp::OnDisconnect(Peer& peer) {
+  for (const auto& catch_up : catch_ups_) {
+    if (catch_up->requested_from == &peer) catch_up->tag = 0;
+    if (catch_up->base != nullptr) catch_up->base->OnDisconnect(peer);
   }
 }
 
-bool PeerCatchUp::OnAnswer(Peer& peer, MessageType type, uint64_t tag, std::string_view body) {
-  for (const auto& need : needs_) {
-    if (need->base != nullptr && need->base->OnAnswer(peer, tag, body)) return true;
-    if (need->tag != tag || need->asked != &peer) continue;
+bool PeerCatchUp::OnReply(Peer& peer, MessageType type, uint64_t tag, std::string_view body) {
+  for (const auto& catch_up : catch_ups_) {
+    if (catch_up->base != nullptr && catch_up->base->OnReply(peer, tag, body)) return true;
+    if (catch_up->tag != tag || catch_up->requested_from != &peer) continue;
     const auto reply = FetchReply::Decode(body);
-    if (reply.ok()) OnLog(*need->slot, *need, *reply);
+    if (reply.ok()) OnLog(*catch_up->slot, *catch_up, *reply);
     return true;
   }
   return false;
@@ -162,12 +162,12 @@ bool PeerCatchUp::OnAnswer(Peer& peer, MessageType type, uint64_t tag, std::stri
 
 /// Copies missing log from the other copy of this AZ, which is the nearest source. Returns false if
 /// that copy cannot supply it.
-bool PeerCatchUp::TakeFromSibling(CopySlot& slot) {
-  if (slot.host->state().writes_under_way()) return true;  // The last step is still being written.
+bool PeerCatchUp::CopyLogFromSibling(CopySlot& slot) {
+  if (slot.host->state().writes_in_flight()) return true;  // The last step is still being written.
   const Lsn from = slot.host->state().applicable();
   for (const auto& other : copies_.slots()) {
     if (other.get() == &slot || !other->serves()) continue;
-    const Lsn vdl = other->host->state().given_to_peers();
+    const Lsn vdl = other->host->state().peer_read_limit();
     if (vdl <= from || other->host->log().start() > from) continue;
     std::string batches;
     const Status status = other->host->log().Read(from, vdl, StepBytes(), &batches);
@@ -179,57 +179,57 @@ bool PeerCatchUp::TakeFromSibling(CopySlot& slot) {
     }
     if (batches.empty()) continue;
     SIM_MARK("log from the sibling");
-    TakeBatches(slot, batches, vdl);
+    AppendBatches(slot, batches, vdl);
     return true;
   }
   return false;
 }
 
-void PeerCatchUp::AskForLog(CopySlot& slot, Need& need) {
-  Peer* const peer = links_.Next(&need.next_peer);
+void PeerCatchUp::RequestLog(CopySlot& slot, CatchUp& catch_up) {
+  Peer* const peer = links_.Next(&catch_up.next_peer);
   if (peer == nullptr) return;
-  need.tag = links_.NewTag();
-  need.asked = peer;
-  need.asked_at_ms = seams_.clock.MonotonicMillis();
+  catch_up.tag = links_.NewTag();
+  catch_up.requested_from = peer;
+  catch_up.requested_at_ms = seams_.clock.MonotonicMillis();
   Fetch fetch;
-  fetch.tag = need.tag;
+  fetch.tag = catch_up.tag;
   fetch.from = slot.host->state().applicable();
-  PeerLinks::Ask(*peer, MessageType::kFetch, fetch);
+  PeerLinks::SendRequest(*peer, MessageType::kFetch, fetch);
 }
 
-void PeerCatchUp::OnLog(CopySlot& slot, Need& need, const FetchReply& reply) {
-  need.tag = 0;
+void PeerCatchUp::OnLog(CopySlot& slot, CatchUp& catch_up, const FetchReply& reply) {
+  catch_up.tag = 0;
   if (slot.host == nullptr) return;
   if (reply.result != FetchResult::kOk && reply.result != FetchResult::kRecycled) return;
   if (reply.batches.empty()) {
-    if (reply.result == FetchResult::kRecycled) return NoteRecycled(slot, need, reply.log_start);
-    need.recycled = 0;
+    if (reply.result == FetchResult::kRecycled) return OnLogRecycled(slot, catch_up, reply.log_start);
+    catch_up.recycled = 0;
     return;
   }
-  need.recycled = need.recycled_since_ms = 0;
+  catch_up.recycled = catch_up.recycled_since_ms = 0;
   const Lsn before = slot.host->state().tail().end;
-  TakeBatches(slot, reply.batches, reply.vdl);
+  AppendBatches(slot, reply.batches, reply.vdl);
   // Request the next piece at once, while this one is being written.
-  if (slot.host->state().tail().end > before) need.ticks_stuck = kPatienceTicks;
+  if (slot.host->state().tail().end > before) catch_up.ticks_stuck = kStalledTicks;
 }
 
 /// Handles a reply that the missing log was recycled. Another peer may still have it, such as the
 /// one that supplied the base store. The wait is limited, because the peers that have not recycled
 /// it may be as far behind as this copy, and then never give a definite answer.
-void PeerCatchUp::NoteRecycled(CopySlot& slot, Need& need, Lsn log_start) {
+void PeerCatchUp::OnLogRecycled(CopySlot& slot, CatchUp& catch_up, Lsn log_start) {
   const uint64_t now_ms = seams_.clock.MonotonicMillis();
-  if (need.recycled_since_ms == 0) need.recycled_since_ms = now_ms;
-  if (++need.recycled < links_.greeted() && now_ms < need.recycled_since_ms + kHopeForLogMs) return;
-  need.recycled = need.recycled_since_ms = 0;
+  if (catch_up.recycled_since_ms == 0) catch_up.recycled_since_ms = now_ms;
+  if (++catch_up.recycled < links_.greeted() && now_ms < catch_up.recycled_since_ms + kLogSearchTimeoutMs) return;
+  catch_up.recycled = catch_up.recycled_since_ms = 0;
   log::Info(
       "copy {}: its peers have recycled the log that it needs (their log starts at LSN {}, its "
       "own ends at LSN {}); rebuilding its base store from the other copies",
       slot.host->state().copy(), log_start, slot.host->state().applicable());
   SIM_MARK("peers recycled the log that is missing");
-  need.wants_base = true;
+  catch_up.wants_base = true;
 }
 
-void PeerCatchUp::TakeBatches(CopySlot& slot, std::string_view batches, Lsn vdl) {
+void PeerCatchUp::AppendBatches(CopySlot& slot, std::string_view batches, Lsn vdl) {
   while (!batches.empty()) {
     auto view = BatchView::Parse(batches);
     if (!view.ok())
@@ -248,7 +248,7 @@ void PeerCatchUp::TakeBatches(CopySlot& slot, std::string_view batches, Lsn vdl)
 
 /// Formats an empty directory as a copy with a new id. It counts toward no quorum until it has been
 /// rebuilt and admitted.
-void PeerCatchUp::Adopt(CopySlot& slot) {
+void PeerCatchUp::CreateCopy(CopySlot& slot) {
   for (const auto& peer : links_.peers()) {
     if (!peer->greeted || peer->hello.copies.empty()) continue;
     const Membership* newest = &peer->hello.copies[0].membership;
@@ -259,14 +259,14 @@ void PeerCatchUp::Adopt(CopySlot& slot) {
     const CopyId id(1000 + seams_.random.Next64() % (uint64_t{1} << 40));
     const Status formatted = CopyHost::Format(seams_.disk, slot.directory,
                                               {copies_.volume(), options_.cluster_id, options_.az},
-                                              id, CopyStanding::kRebuilding, *newest);
+                                              id, MembershipState::kRebuilding, *newest);
     if (const Status opened = formatted.ok() ? copies_.OpenCopy(slot) : formatted; !opened.ok()) {
       const std::string reason = fmt::format("cannot create a new copy: {}", MessageOf(opened));
-      if (std::exchange(slot.waits_for, reason) != reason)
+      if (std::exchange(slot.blocked_reason, reason) != reason)
         log::Error("{}: {}", slot.directory, reason);
       return;
     }
-    slot.waits_for.clear();
+    slot.blocked_reason.clear();
     slot.base.reset();
     slot.rebuilding = true;
     log::Warning("{} holds no copy; rebuilding it there as copy {}", slot.directory, id);
@@ -276,8 +276,8 @@ void PeerCatchUp::Adopt(CopySlot& slot) {
   }
 }
 
-void PeerCatchUp::BeginBase(CopySlot& slot, Need& need) {
-  if (slot.host == nullptr) Adopt(slot);
+void PeerCatchUp::BeginRebuild(CopySlot& slot, CatchUp& catch_up) {
+  if (slot.host == nullptr) CreateCopy(slot);
   if (slot.host == nullptr || !serving_.started()) {
     if (slot.host != nullptr) {
       const Status started = serving_.Start();
@@ -287,74 +287,74 @@ void PeerCatchUp::BeginBase(CopySlot& slot, Need& need) {
   }
   if (!slot.rebuilding) {
     // The base store is about to be discarded, so no reader or checkpoint may use it.
-    if (serving_.drainer().busy()) return;
+    if (serving_.checkpointer().busy()) return;
     slot.rebuilding = true;
     serving_.ChooseServedCopy();
   }
-  need.log_from = kMaxLsn;
+  catch_up.log_from = kMaxLsn;
   // Alternate between the sibling and the peers. The sibling's base store may be corrupt, or older
   // than what this copy has acknowledged.
   const CopySlot& sibling = copies_.sibling(slot);
-  if (need.bases_begun % 2 == 0 && sibling.serves()) {
-    if (serving_.drainer().busy() || DrainsFirst(sibling, need)) return;
-    ++need.bases_begun;
-    if (CopyFrom(sibling, slot, need)) return;
+  if (catch_up.bases_begun % 2 == 0 && sibling.serves()) {
+    if (serving_.checkpointer().busy() || WaitsForCheckpoint(sibling, catch_up)) return;
+    ++catch_up.bases_begun;
+    if (CopyFrom(sibling, slot, catch_up)) return;
   }
-  Peer* const peer = links_.Next(&need.next_peer);
+  Peer* const peer = links_.Next(&catch_up.next_peer);
   if (peer == nullptr) return;
-  ++need.bases_begun;
-  need.base = std::make_unique<BaseFetch>(
+  ++catch_up.bases_begun;
+  catch_up.base = std::make_unique<BaseFetch>(
       BaseRebuild::Context{seams_, copies_, serving_}, links_, slot, *peer,
-      [this, &slot, &need](Lsn image) { FinishBase(slot, need, image); });
+      [this, &slot, &catch_up](Lsn image) { FinishRebuild(slot, catch_up, image); });
 }
 
 /// Returns true while the rebuild should wait for a checkpoint of the sibling. Whatever the
 /// sibling's base store lacks would be written twice here, to the log and then to the base store.
-bool PeerCatchUp::DrainsFirst(const CopySlot& sibling, Need& need) {
+bool PeerCatchUp::WaitsForCheckpoint(const CopySlot& sibling, CatchUp& catch_up) {
   const CopyHost& host = *sibling.host;
-  const bool lacks_much = host.state().applicable() > host.base_applied() + kLogBytesWorthADrain;
+  const bool lacks_much = host.state().applicable() > host.base_applied() + kMinBacklogForCheckpointBytes;
   const uint64_t now_ms = seams_.clock.MonotonicMillis();
-  if (lacks_much && need.checkpoint_wait_until_ms == 0) {
-    serving_.drainer().DrainSoon();
-    need.checkpoint_wait_until_ms = now_ms + options_.drain.age_min_ms + kCheckpointStartMs;
+  if (lacks_much && catch_up.checkpoint_wait_until_ms == 0) {
+    serving_.checkpointer().ForceCheckpoint();
+    catch_up.checkpoint_wait_until_ms = now_ms + options_.checkpoint.age_min_ms + kCheckpointStartMs;
   }
-  if (lacks_much && now_ms < need.checkpoint_wait_until_ms) return true;
-  need.checkpoint_wait_until_ms = 0;
+  if (lacks_much && now_ms < catch_up.checkpoint_wait_until_ms) return true;
+  catch_up.checkpoint_wait_until_ms = 0;
   return false;
 }
 
-bool PeerCatchUp::CopyFrom(const CopySlot& sibling, CopySlot& slot, Need& need) {
-  serving_.drainer().DrainForPeer();
+bool PeerCatchUp::CopyFrom(const CopySlot& sibling, CopySlot& slot, CatchUp& catch_up) {
+  serving_.checkpointer().CheckpointForRebuild();
   auto rebuild =
       SiblingBase::Begin({seams_, copies_, serving_}, slot, sibling,
-                         [this, &slot, &need](Lsn image) { FinishBase(slot, need, image); });
+                         [this, &slot, &catch_up](Lsn image) { FinishRebuild(slot, catch_up, image); });
   if (rebuild == nullptr) return false;
-  need.log_from = rebuild->image();
-  need.base = std::move(rebuild);
+  catch_up.log_from = rebuild->image();
+  catch_up.base = std::move(rebuild);
   return true;
 }
 
 /// Without this pin, the next checkpoint would recycle the log.
 Lsn PeerCatchUp::LogPin() const {
   Lsn pin = kMaxLsn;
-  for (const auto& need : needs_) pin = std::min(pin, need->log_from);
+  for (const auto& catch_up : catch_ups_) pin = std::min(pin, catch_up->log_from);
   return pin;
 }
 
-void PeerCatchUp::FinishBase(CopySlot& slot, Need& need, Lsn image) {
+void PeerCatchUp::FinishRebuild(CopySlot& slot, CatchUp& catch_up, Lsn image) {
   log::Info("copy {}: base store rebuilt up to LSN {}; catching up from the log",
             slot.host->state().copy(), image);
   slot.host->OnRebuilt(image);
   slot.rebuilding = false;
-  slot.waits_for.clear();
+  slot.blocked_reason.clear();
   slot.answer = AckState::kGap;  // It has missed the batches that were sent during the rebuild.
-  need.wants_base = false;
-  need.ticks_stuck = kPatienceTicks;
-  need.recycled = 0;
-  need.bases_begun = 0;
+  catch_up.wants_base = false;
+  catch_up.ticks_stuck = kStalledTicks;
+  catch_up.recycled = 0;
+  catch_up.bases_begun = 0;
   // Ask the source first. It retains the log after its image, which others may have recycled.
   for (size_t i = 0; i < links_.peers().size(); ++i) {
-    if (links_.peers()[i].get() == need.base->peer()) need.next_peer = i;
+    if (links_.peers()[i].get() == catch_up.base->peer()) catch_up.next_peer = i;
   }
   SIM_MARK("a base is rebuilt");
   serving_.ResetRecentIfStranded();

@@ -21,7 +21,7 @@
 
 namespace sixfold::storage {
 
-class PeerCatchUp final : public PeerLinks::User {
+class PeerCatchUp final : public PeerLinks::Client {
  public:
   /// The references must outlive this object.
   PeerCatchUp(const NodeSeams& seams, const NodeOptions& options, CopySet& copies,
@@ -30,9 +30,9 @@ class PeerCatchUp final : public PeerLinks::User {
 
   /// Cancels the work for a copy that goes offline. Returns false if a rebuild is still using its
   /// files; call it again later in that case.
-  bool Leave(CopySlot& slot);
+  bool TakeOffline(CopySlot& slot);
   /// Registers a copy that has come online, or an empty directory in which one must be built.
-  void Enter(CopySlot& slot);
+  void OnCopyOnline(CopySlot& slot);
 
   /// Schedules the replacement of an unusable base store, while the copy stays online. Returns
   /// false if that is already scheduled or running.
@@ -44,27 +44,27 @@ class PeerCatchUp final : public PeerLinks::User {
   Lsn LogPin() const;
 
   // These implement PeerLinks::Client.
-  bool OnAnswer(PeerLinks::Peer& peer, MessageType type, uint64_t tag,
+  bool OnReply(PeerLinks::Peer& peer, MessageType type, uint64_t tag,
                 std::string_view body) override;
-  void OnGone(PeerLinks::Peer& peer) override;
+  void OnDisconnect(PeerLinks::Peer& peer) override;
 
  private:
   using Peer = PeerLinks::Peer;
-  struct Need;
+  struct CatchUp;
 
-  void Look(CopySlot& slot);
-  void TendBase(Need& need);
+  void CheckProgress(CopySlot& slot);
+  void TickRebuild(CatchUp& catch_up);
   size_t StepBytes() const;
-  void AskForLog(CopySlot& slot, Need& need);
-  void OnLog(CopySlot& slot, Need& need, const FetchReply& reply);
-  void NoteRecycled(CopySlot& slot, Need& need, Lsn log_start);
-  bool TakeFromSibling(CopySlot& slot);
-  void TakeBatches(CopySlot& slot, std::string_view batches, Lsn vdl);
-  void Adopt(CopySlot& slot);
-  void BeginBase(CopySlot& slot, Need& need);
-  bool DrainsFirst(const CopySlot& sibling, Need& need);
-  bool CopyFrom(const CopySlot& sibling, CopySlot& slot, Need& need);
-  void FinishBase(CopySlot& slot, Need& need, Lsn image);
+  void RequestLog(CopySlot& slot, CatchUp& catch_up);
+  void OnLog(CopySlot& slot, CatchUp& catch_up, const FetchReply& reply);
+  void OnLogRecycled(CopySlot& slot, CatchUp& catch_up, Lsn log_start);
+  bool CopyLogFromSibling(CopySlot& slot);
+  void AppendBatches(CopySlot& slot, std::string_view batches, Lsn vdl);
+  void CreateCopy(CopySlot& slot);
+  void BeginRebuild(CopySlot& slot, CatchUp& catch_up);
+  bool WaitsForCheckpoint(const CopySlot& sibling, CatchUp& catch_up);
+  bool CopyFrom(const CopySlot& sibling, CopySlot& slot, CatchUp& catch_up);
+  void FinishRebuild(CopySlot& slot, CatchUp& catch_up, Lsn image);
 
   const NodeSeams& seams_;
   const NodeOptions& options_;
@@ -72,9 +72,9 @@ class PeerCatchUp final : public PeerLinks::User {
   ServingState& serving_;
   SessionSet& sessions_;
   PeerLinks& links_;
-  std::vector<std::unique_ptr<Need>> needs_;  // Indexed by slot.
+  std::vector<std::unique_ptr<CatchUp>> catch_ups_;  // Indexed by slot.
   Lsn heard_vdl_;                             // The VDL at the last tick.
-  uint64_t came_bytes_ = 0;                   // The bytes of log between the last two ticks.
+  uint64_t new_log_bytes_ = 0;                   // The bytes of log between the last two ticks.
 };
 
 }  // namespace sixfold::storage

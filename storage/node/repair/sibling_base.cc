@@ -8,10 +8,10 @@ namespace sixfold::storage {
 namespace {
 
 constexpr size_t kCopiedBytes = 64 << 20;
-constexpr size_t kCopiedBesideCommitsBytes = 1 << 20;  // A pause follows each such step.
+constexpr size_t kThrottledCopyBytes = 1 << 20;  // A pause follows each such step.
 // These count the bytes of keys and values, which fill most but not all of each page.
 constexpr size_t kCheckedBytes = 64 << 20;
-constexpr size_t kCheckedBesideCommitsBytes = 3 << 18;
+constexpr size_t kThrottledCheckBytes = 3 << 18;
 
 }  // namespace
 
@@ -27,7 +27,7 @@ std::unique_ptr<SiblingBase> SiblingBase::Begin(const Context& context, CopySlot
   }
   std::unique_ptr<SiblingBase> rebuild(new SiblingBase(context, slot, sibling, std::move(built),
                                                        {std::move(*pages), std::move(*rows)}));
-  if (!rebuild->IsOfUse(rebuild->image_)) return nullptr;
+  if (!rebuild->IsUsable(rebuild->image_)) return nullptr;
   SIM_MARK("a base is copied from the sibling");
   slot.base.reset();
   rebuild->CopySome();
@@ -52,14 +52,14 @@ void SiblingBase::Run(BackgroundWorker& worker, std::function<StatusOr<bool>()> 
                if (!*alive) return;
                --jobs_;
                if (ended_) return;
-               if (!more->ok() || slot_.out) return End(more->status());
+               if (!more->ok() || slot_.offline) return End(more->status());
                then(**more);
              });
 }
 
 void SiblingBase::CopySome() {
-  BeginPiece();
-  const size_t bytes = beside_commits_ ? kCopiedBesideCommitsBytes : kCopiedBytes;
+  BeginStep();
+  const size_t bytes = commits_active_ ? kThrottledCopyBytes : kCopiedBytes;
   const auto copy = [this, bytes]() -> StatusOr<bool> {
     if (import_ == nullptr) {
       ASSIGN_OR_RETURN(import_, BaseImport::Begin(options_, image_));
@@ -68,11 +68,11 @@ void SiblingBase::CopySome() {
   };
   Run(*copier_, copy, [this](bool more) {
     copied_ = !more;
-    beside_commits_ = HeardCommits();
+    commits_active_ = SawNewCommits();
     CheckSome();
     if (copied_) return FinishOnceDone();
-    if (!beside_commits_) return CopySome();
-    Rest([this] {
+    if (!commits_active_) return CopySome();
+    Pause([this] {
       if (!ended_) CopySome();
     });
   });
@@ -82,18 +82,18 @@ void SiblingBase::CheckSome() {
   if (checking_ || checked_) return;
   checking_ = true;
   const bool alone = copied_;
-  if (alone) BeginPiece();
-  const size_t bytes = beside_commits_ ? kCheckedBesideCommitsBytes : kCheckedBytes;
+  if (alone) BeginStep();
+  const size_t bytes = commits_active_ ? kThrottledCheckBytes : kCheckedBytes;
   Run(
       *checker_, [this, bytes] { return CheckMore(bytes); },
       [this, alone](bool more) {
         checking_ = false;
         checked_ = !more;
         if (checked_) return FinishOnceDone();
-        if (alone) beside_commits_ = HeardCommits();
-        if (!beside_commits_) return CheckSome();
+        if (alone) commits_active_ = SawNewCommits();
+        if (!commits_active_) return CheckSome();
         if (!copied_) return;  // Verification continues after the next part has been copied.
-        Rest([this] {
+        Pause([this] {
           if (!ended_) CheckSome();
         });
       });

@@ -39,7 +39,7 @@ class SiblingBase final : public BaseRebuild {
   void FinishOnceDone();
 
   Source source_;
-  bool beside_commits_ = true;  // Commits are assumed until the first step has shown otherwise.
+  bool commits_active_ = true;  // Commits are assumed until the first step has shown otherwise.
   bool copied_ = false;
   bool checked_ = false;
   bool checking_ = false;

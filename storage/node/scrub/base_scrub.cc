@@ -34,17 +34,17 @@ BaseScrub::BaseScrub(TaskLoop& loop, const Clock& clock, const ScrubOptions& opt
       links_(links),
       catch_up_(catch_up),
       next_ms_(clock.MonotonicMillis() + options.FirstMs()) {
-  links_.AddUser(*this);
+  links_.AddClient(*this);
 }
 
 void BaseScrub::Tick() {
   if (!serving_.started() || options_.interval_ms == 0) return;
   const uint64_t now_ms = clock_.MonotonicMillis();
-  const bool works = stage_ == Stage::kReading || stage_ == Stage::kMending;
-  if (stage_ != Stage::kResting && !works && now_ms >= until_ms_) return End();
-  if (stage_ == Stage::kMeeting) return TryMeeting();
-  if (stage_ != Stage::kResting || now_ms < next_ms_) return;
-  session_ == 0 ? Begin() : Ask(CopyId());
+  const bool works = stage_ == Stage::kReading || stage_ == Stage::kRepairing;
+  if (stage_ != Stage::kIdle && !works && now_ms >= until_ms_) return End();
+  if (stage_ == Stage::kAligning) return TryAlign();
+  if (stage_ != Stage::kIdle || now_ms < next_ms_) return;
+  session_ == 0 ? Begin() : SendRequest(CopyId());
 }
 
 void BaseScrub::Begin() {
@@ -54,42 +54,42 @@ void BaseScrub::Begin() {
   peer_ = links_.Next(&turn_);
   if (peer_ == nullptr) return;
   begun_ms_ = clock_.MonotonicMillis();
-  Ask(CopyId());
+  SendRequest(CopyId());
 }
 
 /// Requests the hashes of the next range or, if `rows_of` names a copy, that copy's rows of the
 /// current range.
-void BaseScrub::Ask(CopyId rows_of) {
-  stage_ = rows_of == CopyId() ? Stage::kAsking : Stage::kFetching;
+void BaseScrub::SendRequest(CopyId rows_of) {
+  stage_ = rows_of == CopyId() ? Stage::kRequesting : Stage::kFetching;
   until_ms_ = clock_.MonotonicMillis() + kStageLimitMs;
   tag_ = links_.NewTag();
-  Compare question;
-  question.tag = tag_;
-  question.session = session_;
-  question.copy = rows_of;
-  question.begin = position_;
-  question.max_bytes = options_.range_bytes;
-  if (rows_of != CopyId()) question.end = theirs_.end;
-  PeerLinks::Ask(*peer_, MessageType::kCompare, question);
+  Compare request;
+  request.tag = tag_;
+  request.session = session_;
+  request.copy = rows_of;
+  request.begin = position_;
+  request.max_bytes = options_.range_bytes;
+  if (rows_of != CopyId()) request.end = peer_reply_.end;
+  PeerLinks::SendRequest(*peer_, MessageType::kCompare, request);
 }
 
-bool BaseScrub::OnAnswer(PeerLinks::Peer& peer, MessageType, uint64_t tag, std::string_view body) {
+bool BaseScrub::OnReply(PeerLinks::Peer& peer, MessageType, uint64_t tag, std::string_view body) {
   if (tag != tag_ || &peer != peer_) return false;
   tag_ = 0;
   auto reply = CompareReply::Decode(body);
   if (!reply.ok() || reply->result != FetchResult::kOk) {
     End();
-  } else if (stage_ == Stage::kAsking) {
+  } else if (stage_ == Stage::kRequesting) {
     OnHashes(std::move(*reply));
   } else if (stage_ == Stage::kFetching) {
-    Mend(std::move(reply->rows), right_);
+    Repair(std::move(reply->rows), correct_hash_);
   }
   return true;
 }
 
-void BaseScrub::OnGone(PeerLinks::Peer& peer) {
+void BaseScrub::OnDisconnect(PeerLinks::Peer& peer) {
   if (&peer != peer_) return;
-  if (stage_ == Stage::kReading || stage_ == Stage::kMending) {
+  if (stage_ == Stage::kReading || stage_ == Stage::kRepairing) {
     peer_ = nullptr;  // The running job ends the session when it finishes.
   } else {
     End();
@@ -97,27 +97,27 @@ void BaseScrub::OnGone(PeerLinks::Peer& peer) {
 }
 
 void BaseScrub::OnHashes(CompareReply reply) {
-  theirs_ = std::move(reply);
-  session_ = theirs_.session;
-  stage_ = Stage::kMeeting;
-  serving_.drainer().MeetAt(theirs_.at);
-  TryMeeting();
+  peer_reply_ = std::move(reply);
+  session_ = peer_reply_.session;
+  stage_ = Stage::kAligning;
+  serving_.checkpointer().HoldAt(peer_reply_.at);
+  TryAlign();
 }
 
 /// Starts reading once our base stores have been checkpointed to the peer's LSN. Those that are
 /// already beyond it are not compared.
-void BaseScrub::TryMeeting() {
+void BaseScrub::TryAlign() {
   own_.clear();
   for (const auto& slot : copies_.slots()) {
     if (!slot->serves()) continue;
     const Lsn applied = slot->base->applied_lsn();
-    if (applied < theirs_.at) return;
-    if (applied == theirs_.at) own_.push_back({slot.get(), {}});
+    if (applied < peer_reply_.at) return;
+    if (applied == peer_reply_.at) own_.push_back({slot.get(), {}});
   }
   if (own_.empty()) {
     End();
     next_ms_ += kAheadMs;
-  } else if (!serving_.drainer().busy()) {
+  } else if (!serving_.checkpointer().busy()) {
     Read();
   }
 }
@@ -125,11 +125,11 @@ void BaseScrub::TryMeeting() {
 void BaseScrub::Read() {
   stage_ = Stage::kReading;
   auto status = std::make_shared<Status>();
-  serving_.drainer().RunAlone(
+  serving_.checkpointer().RunExclusive(
       [this, status] {
         std::vector<std::unique_ptr<BaseExport>> bases;
         std::vector<const BaseExport*> compared;
-        for (const Own& own : own_) {
+        for (const LocalCopy& own : own_) {
           auto base = own.slot->base->Export();
           status->Update(base.status());
           if (!base.ok()) return;
@@ -137,73 +137,73 @@ void BaseScrub::Read() {
           bases.push_back(std::move(*base));
         }
         for (size_t i = 0; i < own_.size(); ++i) {
-          auto digests = DigestRange({&compared[i], 1}, position_, theirs_.end, SIZE_MAX);
+          auto digests = DigestRange({&compared[i], 1}, position_, peer_reply_.end, SIZE_MAX);
           own_[i].digest = digests.ok() ? std::move(digests->front())
-                                        : RangeDigest{theirs_.end, 0, digests.status()};
+                                        : RangeDigest{peer_reply_.end, 0, digests.status()};
         }
       },
       [this, status, alive = alive_] {
         if (!*alive) return;
         // The next step may need to run an exclusive job, and this one has not ended yet.
         loop_.Post([this, status, alive] {
-          if (*alive) status->ok() && peer_ != nullptr ? Judge() : End();
+          if (*alive) status->ok() && peer_ != nullptr ? CompareDigests() : End();
         });
       });
 }
 
-std::vector<BaseScrub::Own*> BaseScrub::Wrong(uint64_t right) {
-  std::vector<Own*> wrong;
-  for (Own& own : own_) {
+std::vector<BaseScrub::LocalCopy*> BaseScrub::WrongCopies(uint64_t correct_hash) {
+  std::vector<LocalCopy*> wrong;
+  for (LocalCopy& own : own_) {
     if (!own.slot->serves()) continue;
-    if (!own.digest.damage.ok() || own.digest.hash != right) wrong.push_back(&own);
+    if (!own.digest.corruption.ok() || own.digest.hash != correct_hash) wrong.push_back(&own);
   }
   return wrong;
 }
 
-void BaseScrub::Judge() {
+void BaseScrub::CompareDigests() {
   std::vector<CopyVote> votes;
-  for (const Own& own : own_) votes.push_back({own.digest.damage.ok(), own.digest.hash});
-  for (const ComparedCopy& copy : theirs_.copies) votes.push_back({copy.sound, copy.hash});
-  const std::optional<uint64_t> right = MostAgreed(votes);
-  if (right.has_value()) {
+  for (const LocalCopy& own : own_) votes.push_back({own.digest.corruption.ok(), own.digest.hash});
+  for (const ComparedCopy& copy : peer_reply_.copies) votes.push_back({copy.sound, copy.hash});
+  const std::optional<uint64_t> correct_hash = MajorityHash(votes);
+  if (correct_hash.has_value()) {
     undecided_ = 0;
-    return Wrong(*right).empty() ? GoOn() : Fetch(*right);
+    return WrongCopies(*correct_hash).empty() ? AdvanceRange() : Fetch(*correct_hash);
   }
   if (++undecided_ < links_.peers().size()) return End();  // Try another peer.
   log::Error(
       "scrub: {} differ between copies at LSN {}, and no majority shows which are correct; they "
       "were not repaired",
-      NameOfRange(position_), theirs_.at);
+      NameOfRange(position_), peer_reply_.at);
   undecided_ = 0;
-  GoOn();
+  AdvanceRange();
 }
 
 /// Gets the rows that have the given hash from the sibling or from the peer, and starts the repair.
-void BaseScrub::Fetch(uint64_t right) {
-  for (const Own& own : own_) {
-    if (own.slot->serves() && own.digest.damage.ok() && own.digest.hash == right)
-      return Mend("", right);
+void BaseScrub::Fetch(uint64_t correct_hash) {
+  for (const LocalCopy& own : own_) {
+    if (own.slot->serves() && own.digest.corruption.ok() && own.digest.hash == correct_hash)
+      return Repair("", correct_hash);
   }
-  for (const ComparedCopy& copy : theirs_.copies) {
-    if (!copy.sound || copy.hash != right) continue;
-    right_ = right;
-    return Ask(copy.copy);
+  for (const ComparedCopy& copy : peer_reply_.copies) {
+    if (!copy.sound || copy.hash != correct_hash) continue;
+    correct_hash_ = correct_hash;
+    return SendRequest(copy.copy);
   }
   End();
 }
 
 /// Holds the repair of one range, which runs on the checkpoint thread.
-struct BaseScrub::Mending {
+struct BaseScrub::RangeRepair {
   std::string begin, end;
-  uint64_t right;
+  uint64_t correct_hash;
   std::string rows;  // If this is empty, the rows are read from `from`.
   BaseStore* from = nullptr;
-  struct Patient {
+  struct Target {
     CopySlot* slot;
-    Status damage;  // The read error, or OK if the rows only differed.
-    Status mended;
+    Status corruption;  // The read error, or OK if the rows only differed.
+    Status repaired;
   };
-  std::vector<Patient> patients;
+  std::vector<Target> targets;
 
   void Run() {
     Status source;
@@ -214,77 +214,77 @@ struct BaseScrub::Mending {
       if (chunk.ok()) rows = std::move(*chunk);
     }
     const auto hash = HashOfChunk(rows);
-    if (source.ok() && (!hash.ok() || *hash != right))
+    if (source.ok() && (!hash.ok() || *hash != correct_hash))
       source = Unavailable("the replacement rows do not have the expected hash");
-    for (Patient& patient : patients)
-      patient.mended = source.ok() ? MendOne(*patient.slot->base) : source;
+    for (Target& target : targets)
+      target.repaired = source.ok() ? RepairBaseStore(*target.slot->base) : source;
   }
-  Status MendOne(BaseStore& base) const {
+  Status RepairBaseStore(BaseStore& base) const {
     RETURN_IF_ERROR(base.ReplaceRows(begin, end, rows));
     ASSIGN_OR_RETURN(const auto now, base.Export());
     const BaseExport* const copy = now.get();
     ASSIGN_OR_RETURN(const auto digests, DigestRange({&copy, 1}, begin, end, SIZE_MAX));
-    RETURN_IF_ERROR(digests[0].damage);
-    return digests[0].hash == right ? OkStatus()
+    RETURN_IF_ERROR(digests[0].corruption);
+    return digests[0].hash == correct_hash ? OkStatus()
                                     : Corrupt("the repaired rows read back with a different hash");
   }
 };
 
-void BaseScrub::Mend(std::string rows, uint64_t right) {
-  if (serving_.drainer().busy()) return End();  // A later session finds the range again.
-  auto mending = std::make_shared<Mending>();
-  mending->begin = position_;
-  mending->end = theirs_.end;
-  mending->right = right;
-  mending->rows = std::move(rows);
-  for (const Own* own : Wrong(right)) {
-    if (own->slot->base->applied_lsn() != theirs_.at) return End();
+void BaseScrub::Repair(std::string rows, uint64_t correct_hash) {
+  if (serving_.checkpointer().busy()) return End();  // A later session finds the range again.
+  auto repair = std::make_shared<RangeRepair>();
+  repair->begin = position_;
+  repair->end = peer_reply_.end;
+  repair->correct_hash = correct_hash;
+  repair->rows = std::move(rows);
+  for (const LocalCopy* own : WrongCopies(correct_hash)) {
+    if (own->slot->base->applied_lsn() != peer_reply_.at) return End();
     // The repair discards the old row versions that readers may need.
     serving_.MoveReadersOff(*own->slot);
-    mending->patients.push_back({own->slot, own->digest.damage, {}});
+    repair->targets.push_back({own->slot, own->digest.corruption, {}});
   }
-  for (const Own& own : own_) {
-    const bool is_right = own.digest.damage.ok() && own.digest.hash == right;
-    if (!mending->rows.empty() || !is_right || !own.slot->serves()) continue;
-    if (own.slot->base->applied_lsn() != theirs_.at) return End();
-    mending->from = own.slot->base.get();
+  for (const LocalCopy& own : own_) {
+    const bool is_correct = own.digest.corruption.ok() && own.digest.hash == correct_hash;
+    if (!repair->rows.empty() || !is_correct || !own.slot->serves()) continue;
+    if (own.slot->base->applied_lsn() != peer_reply_.at) return End();
+    repair->from = own.slot->base.get();
   }
-  stage_ = Stage::kMending;
-  serving_.drainer().RunAlone([mending] { mending->Run(); },
-                              [this, mending, alive = alive_] {
-                                if (*alive) OnMended(*mending);
+  stage_ = Stage::kRepairing;
+  serving_.checkpointer().RunExclusive([repair] { repair->Run(); },
+                              [this, repair, alive = alive_] {
+                                if (*alive) OnRepaired(*repair);
                               });
 }
 
-void BaseScrub::OnMended(const Mending& mending) {
-  for (const Mending::Patient& patient : mending.patients) {
-    CopySlot& slot = *patient.slot;
+void BaseScrub::OnRepaired(const RangeRepair& repair) {
+  for (const RangeRepair::Target& target : repair.targets) {
+    CopySlot& slot = *target.slot;
     const std::string what = fmt::format(
-        "copy {}: {} {}", slot.id(), NameOfRange(mending.begin),
-        patient.damage.ok() ? "differed from those of the other copies"
-                            : fmt::format("were corrupt ({})", MessageOf(patient.damage)));
-    if (patient.mended.ok()) {
+        "copy {}: {} {}", slot.id(), NameOfRange(repair.begin),
+        target.corruption.ok() ? "differed from those of the other copies"
+                            : fmt::format("were corrupt ({})", MessageOf(target.corruption)));
+    if (target.repaired.ok()) {
       SIM_MARK("corrupt rows are repaired");
       ++slot.corruptions_found;
       ++slot.corruptions_repaired;
       log::Warning("{}; they were repaired from another copy", what);
-    } else if (patient.mended.code() == StatusCode::kDataLoss) {
+    } else if (target.repaired.code() == StatusCode::kDataLoss) {
       ++slot.corruptions_found;
       log::Error("{}, and the repair failed: {}; rebuilding its base store from the other copies",
-                 what, ToString(patient.mended));
+                 what, ToString(target.repaired));
       catch_up_.Rebuild(slot);
     } else {
       log::Warning("{}, and the repair failed: {}; the next scrub pass tries again", what,
-                   ToString(patient.mended));
+                   ToString(target.repaired));
     }
   }
-  peer_ != nullptr ? GoOn() : End();
+  peer_ != nullptr ? AdvanceRange() : End();
 }
 
 /// Moves on to the next range, or ends the session or the pass.
-void BaseScrub::GoOn() {
+void BaseScrub::AdvanceRange() {
   const uint64_t now_ms = clock_.MonotonicMillis();
-  position_ = theirs_.end;
+  position_ = peer_reply_.end;
   if (position_.empty()) {
     ++passes_;
     End();
@@ -292,17 +292,17 @@ void BaseScrub::GoOn() {
     return;
   }
   if (now_ms >= begun_ms_ + options_.session_ms) return End();
-  stage_ = Stage::kResting;
+  stage_ = Stage::kIdle;
   next_ms_ = now_ms + options_.PauseMs(options_.range_bytes);
 }
 
 void BaseScrub::End() {
-  stage_ = Stage::kResting;
+  stage_ = Stage::kIdle;
   peer_ = nullptr;
   session_ = 0;
   tag_ = 0;
   own_.clear();
-  serving_.drainer().MeetAt(Lsn());
+  serving_.checkpointer().HoldAt(Lsn());
   next_ms_ = clock_.MonotonicMillis() + kBetweenSessionsMs;
 }
 

@@ -31,7 +31,7 @@
 
 namespace sixfold::storage {
 
-class BaseScrub final : public PeerLinks::User {
+class BaseScrub final : public PeerLinks::Client {
  public:
   /// The references must outlive this object.
   BaseScrub(TaskLoop& loop, const Clock& clock, const ScrubOptions& options, const CopySet& copies,
@@ -44,31 +44,31 @@ class BaseScrub final : public PeerLinks::User {
   uint64_t passes() const { return passes_; }
 
   // These implement PeerLinks::Client.
-  bool OnAnswer(PeerLinks::Peer& peer, MessageType type, uint64_t tag,
+  bool OnReply(PeerLinks::Peer& peer, MessageType type, uint64_t tag,
                 std::string_view body) override;
-  void OnGone(PeerLinks::Peer& peer) override;
+  void OnDisconnect(PeerLinks::Peer& peer) override;
 
  private:
-  enum class Stage { kResting, kAsking, kMeeting, kReading, kFetching, kMending };
+  enum class Stage { kIdle, kRequesting, kAligning, kReading, kFetching, kRepairing };
   /// Holds a copy of this AZ whose base store is at the peer's LSN, and its digest of the range.
-  struct Own {
+  struct LocalCopy {
     CopySlot* slot = nullptr;
     RangeDigest digest;
   };
-  struct Mending;
+  struct RangeRepair;
 
   void Begin();
-  void Ask(CopyId rows_of);
+  void SendRequest(CopyId rows_of);
   void OnHashes(CompareReply reply);
-  void TryMeeting();
+  void TryAlign();
   void Read();
-  void Judge();
-  void Fetch(uint64_t right);
-  void Mend(std::string rows, uint64_t right);
-  void OnMended(const Mending& mending);
-  void GoOn();
+  void CompareDigests();
+  void Fetch(uint64_t correct_hash);
+  void Repair(std::string rows, uint64_t correct_hash);
+  void OnRepaired(const RangeRepair& repair);
+  void AdvanceRange();
   void End();
-  std::vector<Own*> Wrong(uint64_t right);
+  std::vector<LocalCopy*> WrongCopies(uint64_t correct_hash);
 
   TaskLoop& loop_;
   const Clock& clock_;
@@ -77,7 +77,7 @@ class BaseScrub final : public PeerLinks::User {
   ServingState& serving_;
   PeerLinks& links_;
   PeerCatchUp& catch_up_;
-  Stage stage_ = Stage::kResting;
+  Stage stage_ = Stage::kIdle;
   uint64_t next_ms_;       // The end of the idle stage.
   uint64_t until_ms_ = 0;  // The deadline of the other stages.
   std::string position_;   // The rows before this key have been compared in this pass.
@@ -89,9 +89,9 @@ class BaseScrub final : public PeerLinks::User {
   uint64_t session_ = 0;
   uint64_t begun_ms_ = 0;
   uint64_t tag_ = 0;
-  uint64_t right_ = 0;  // The expected hash of the rows that are being fetched.
-  CompareReply theirs_;
-  std::vector<Own> own_;
+  uint64_t correct_hash_ = 0;  // The expected hash of the rows that are being fetched.
+  CompareReply peer_reply_;
+  std::vector<LocalCopy> own_;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 

@@ -15,7 +15,7 @@ struct CopyVote {
 
 /// Returns the hash that more readable copies have than any other. Returns nullopt if there is a
 /// tie or no copy is readable.
-inline std::optional<uint64_t> MostAgreed(std::span<const CopyVote> votes) {
+inline std::optional<uint64_t> MajorityHash(std::span<const CopyVote> votes) {
   std::map<uint64_t, size_t> counts;
   for (const CopyVote& vote : votes) counts[vote.hash] += vote.sound;
   std::optional<uint64_t> best;

@@ -22,7 +22,7 @@
 
 namespace sixfold::storage {
 
-class LogScrub final : public PeerLinks::User {
+class LogScrub final : public PeerLinks::Client {
  public:
   /// The references must outlive this object.
   LogScrub(const Clock& clock, const ScrubOptions& options, const CopySet& copies,
@@ -33,39 +33,39 @@ class LogScrub final : public PeerLinks::User {
   /// ms.
   void Tick();
   /// Returns the number of completed passes over both logs.
-  uint64_t passes() const { return std::min(places_[0].passes, places_[1].passes); }
+  uint64_t passes() const { return std::min(progress_[0].passes, progress_[1].passes); }
 
   // These implement PeerLinks::Client.
-  bool OnAnswer(PeerLinks::Peer& peer, MessageType type, uint64_t tag,
+  bool OnReply(PeerLinks::Peer& peer, MessageType type, uint64_t tag,
                 std::string_view body) override;
-  void OnGone(PeerLinks::Peer& peer) override;
+  void OnDisconnect(PeerLinks::Peer& peer) override;
 
  private:
   /// Holds the progress of the scrub in one slot's log.
-  struct Place {
-    bool passing = false;
+  struct ScrubProgress {
+    bool in_pass = false;
     bool reading = false;
     Lsn next;
     Lsn end;  // Log that was written after the pass began is left for the next pass.
     uint64_t next_ms = 0;
     uint64_t passes = 0;
     /// The batches that wait for repair.
-    std::deque<BatchEntry> damaged;
+    std::deque<BatchEntry> corrupt;
     // The request for the first of those batches.
     uint64_t tag = 0;  // The tag of the outstanding request, or 0.
-    PeerLinks::Peer* asked = nullptr;
-    uint64_t asked_ms = 0;
-    size_t peers_asked = 0;
+    PeerLinks::Peer* requested_from = nullptr;
+    uint64_t requested_at_ms = 0;
+    size_t peers_tried = 0;
   };
-  void Look(CopySlot& slot, Place& place, uint64_t now_ms);
-  bool Begin(CopySlot& slot, Place& place, uint64_t now_ms);
-  void ReadNext(CopySlot& slot, Place& place, uint64_t now_ms);
-  void OnRead(CopySlot& slot, Place& place, const LogPiece& piece, const LogDamage& damage);
+  void ScrubSlot(CopySlot& slot, ScrubProgress& progress, uint64_t now_ms);
+  bool Begin(CopySlot& slot, ScrubProgress& progress, uint64_t now_ms);
+  void ReadNext(CopySlot& slot, ScrubProgress& progress, uint64_t now_ms);
+  void OnRead(CopySlot& slot, ScrubProgress& progress, const LogPiece& piece, const LogCorruption& corruption);
   void CheckSuperblock(CopySlot& slot);
-  void MendNext(CopySlot& slot, Place& place, uint64_t now_ms);
-  bool MendFromSibling(CopySlot& slot, Place& place);
-  bool Mend(CopySlot& slot, Place& place, std::string_view batches, std::string_view from);
-  void GiveUp(CopySlot& slot, Place& place);
+  void RepairNext(CopySlot& slot, ScrubProgress& progress, uint64_t now_ms);
+  bool RepairFromSibling(CopySlot& slot, ScrubProgress& progress);
+  bool Repair(CopySlot& slot, ScrubProgress& progress, std::string_view batches, std::string_view from);
+  void AbandonRepair(CopySlot& slot, ScrubProgress& progress);
 
   const Clock& clock_;
   const ScrubOptions& options_;
@@ -73,7 +73,7 @@ class LogScrub final : public PeerLinks::User {
   ServingState& serving_;
   PeerLinks& links_;
   PeerCatchUp& catch_up_;
-  std::array<Place, 2> places_;  // Indexed by slot.
+  std::array<ScrubProgress, 2> progress_;  // Indexed by slot.
   size_t turn_ = 0;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

@@ -28,14 +28,14 @@ std::shared_ptr<ComparedBases> ComparedBases::Of(
   return compared->at_ == Lsn() ? nullptr : compared;
 }
 
-void ComparedBases::Answer(const Compare& question, CompareReply* reply) const {
+void ComparedBases::Answer(const Compare& request, CompareReply* reply) const {
   reply->result = FetchResult::kFailed;
   reply->at = at_;
-  reply->end = question.end;
-  if (question.copy != CopyId()) {
+  reply->end = request.end;
+  if (request.copy != CopyId()) {
     for (size_t i = 0; i < copies_.size(); ++i) {
-      if (copies_[i] != question.copy) continue;
-      auto rows = bases_[i]->ChunkOf(question.begin, question.end);
+      if (copies_[i] != request.copy) continue;
+      auto rows = bases_[i]->ChunkOf(request.begin, request.end);
       if (!rows.ok()) return;
       reply->rows = std::move(*rows);
       reply->result = FetchResult::kOk;
@@ -44,11 +44,11 @@ void ComparedBases::Answer(const Compare& question, CompareReply* reply) const {
   }
   std::vector<const BaseExport*> bases;
   for (const auto& base : bases_) bases.push_back(base.get());
-  const auto digests = DigestRange(bases, question.begin, question.end,
-                                   std::min(question.max_bytes, kMaxCompareBytes));
+  const auto digests = DigestRange(bases, request.begin, request.end,
+                                   std::min(request.max_bytes, kMaxCompareBytes));
   if (!digests.ok()) return;
   for (size_t i = 0; i < digests->size(); ++i)
-    reply->copies.push_back({copies_[i], (*digests)[i].damage.ok(), (*digests)[i].hash});
+    reply->copies.push_back({copies_[i], (*digests)[i].corruption.ok(), (*digests)[i].hash});
   reply->end = digests->front().end;
   reply->result = FetchResult::kOk;
 }

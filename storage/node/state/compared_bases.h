@@ -19,7 +19,7 @@ class ComparedBases {
   Lsn at() const { return at_; }
   /// Fills `reply` with each copy's hash of the requested range, or with the rows of the copy that
   /// the request names. Blocks on disk reads. Calls must not overlap.
-  void Answer(const Compare& question, CompareReply* reply) const;
+  void Answer(const Compare& request, CompareReply* reply) const;
 
  private:
   std::vector<CopyId> copies_;

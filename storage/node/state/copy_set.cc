@@ -18,20 +18,20 @@ Status CopySet::Open(const FoundMounts& found) {
     auto slot = std::make_unique<CopySlot>();
     slot->number = n;
     slot->directory = DirectoryOfCopy(disk_, options_, n);
-    slot->trouble = found.copies[n].trouble;
-    if (slot->trouble.ok()) slot->trouble = OpenOrFormat(*slot);
-    if (!slot->trouble.ok()) {
-      if (options_.create || IsMisconfigured(slot->trouble)) return slot->trouble;
+    slot->failure = found.copies[n].failure;
+    if (slot->failure.ok()) slot->failure = OpenOrFormat(*slot);
+    if (!slot->failure.ok()) {
+      if (options_.create || IsMisconfigured(slot->failure)) return slot->failure;
       log::Error("copy {} at {} was taken offline: {}", found.copies[n].id, slot->directory,
-                 ToString(slot->trouble));
+                 ToString(slot->failure));
       slot->Close();
-      slot->out = true;
-      slot->out_id = found.copies[n].id;
+      slot->offline = true;
+      slot->offline_id = found.copies[n].id;
     }
-    usable += slot->trouble.ok() || IsAbsentOrCorrupt(slot->trouble);
+    usable += slot->failure.ok() || IsAbsentOrCorrupt(slot->failure);
     slots_.push_back(std::move(slot));
   }
-  return usable > 0 ? OkStatus() : slots_[0]->trouble;
+  return usable > 0 ? OkStatus() : slots_[0]->failure;
 }
 
 Status CopySet::OpenOrFormat(CopySlot& slot) {
@@ -47,7 +47,7 @@ Status CopySet::OpenOrFormat(CopySlot& slot) {
     const CopyId id(2 * options_.az_index + slot.number + 1);
     RETURN_IF_ERROR(
         CopyHost::Format(disk_, slot.directory, {volume_, options_.cluster_id, options_.az}, id,
-                         CopyStanding::kMember, Membership::Founding(std::move(founding))));
+                         MembershipState::kMember, Membership::Initial(std::move(founding))));
     log::Info("formatted copy {} at {}", id, slot.directory);
   }
   return OpenCopy(slot);
@@ -65,10 +65,10 @@ Status CopySet::OpenCopy(CopySlot& slot) {
   slot.rebuilding = base.status().code() == StatusCode::kDataLoss;
   if (!base.ok() && !slot.rebuilding) return base.status();
   if (!base.ok()) {
-    slot.waits_for =
+    slot.blocked_reason =
         fmt::format("its base store is corrupt and is being rebuilt from the other copies: {}",
                     MessageOf(base.status()));
-    log::Warning("copy at {}: {}", slot.directory, slot.waits_for);
+    log::Warning("copy at {}: {}", slot.directory, slot.blocked_reason);
   }
   const Lsn applied = base.ok() ? (*base)->applied_lsn() : Lsn();
   std::optional<Lsn> needed_from;
@@ -80,7 +80,7 @@ Status CopySet::OpenCopy(CopySlot& slot) {
   if (slot.rebuilding) SIM_MARK("half a base is found");
   slot.host->set_place(static_cast<uint8_t>(2 * options_.az_index + slot.number));
   if (base.ok() && !slot.rebuilding) slot.base = std::move(*base);
-  if (slot.host->state().standing() == CopyStanding::kRebuilding && applied == Lsn())
+  if (slot.host->state().membership_state() == MembershipState::kRebuilding && applied == Lsn())
     slot.rebuilding = true;
   log::Info(
       "opened copy {} at {}: log from LSN {} to {}, known to be durable up to {}, base store at "
@@ -101,11 +101,11 @@ void CopySet::VerifyBaseStores() {
         "copy {} at {}: the daemon crashed during consecutive checkpoints; verifying the base "
         "store",
         slot->id(), slot->directory);
-    const Status sound = slot->base->Verify();
-    if (sound.ok()) continue;
+    const Status verified = slot->base->Verify();
+    if (verified.ok()) continue;
     log::Error(
         "copy {} at {}: verification failed: {}; rebuilding its base store from the other copies",
-        slot->id(), slot->directory, ToString(sound));
+        slot->id(), slot->directory, ToString(verified));
     slot->base.reset();
     slot->rebuilding = true;
   }
@@ -114,9 +114,9 @@ void CopySet::VerifyBaseStores() {
 void CopySet::MaintainLogs() {
   for (const auto& slot : slots_) {
     if (slot->host == nullptr) continue;
-    if (options_.records_log_extent && slot->takes_part()) slot->host->RecordLogExtent();
+    if (options_.records_log_extent && slot->online()) slot->host->RecordLogExtent();
     slot->host->log().Retry();
-    if (slot->answer == AckState::kFollowing) slot->host->log().Hurry();
+    if (slot->answer == AckState::kFollowing) slot->host->log().Expedite();
   }
   disk_.Flush();
 }
@@ -127,7 +127,7 @@ void CopySet::RecordDurableLsn(std::function<void()> done) {
     if (--*pending == 0) done();
   };
   for (const auto& slot : slots_)
-    slot->takes_part() ? slot->host->RecordDurableLsn(finish_one) : finish_one();
+    slot->online() ? slot->host->RecordDurableLsn(finish_one) : finish_one();
 }
 
 std::array<FeedSource, 2> CopySet::FeedSources() const {

@@ -87,16 +87,16 @@ Status CheckDiskIsMounted(Disk& disk, const NodeOptions& options, const std::str
 }
 
 bool HasEmptyMount(const CopySlot& slot) {
-  return slot.detached() && slot.id() == CopyId() && absl::IsUnavailable(slot.trouble);
+  return slot.detached() && slot.id() == CopyId() && absl::IsUnavailable(slot.failure);
 }
 
 Status AcceptEmptyDisk(Disk& disk, const std::string& directory) {
   return disk.MakeDirectories(ClusterDirectoryOf(directory));
 }
 
-bool IsAbsentOrCorrupt(const Status& trouble) {
-  return absl::IsNotFound(trouble) || absl::IsUnavailable(trouble) || absl::IsDataLoss(trouble) ||
-         absl::IsOutOfRange(trouble);  // The file is truncated.
+bool IsAbsentOrCorrupt(const Status& failure) {
+  return absl::IsNotFound(failure) || absl::IsUnavailable(failure) || absl::IsDataLoss(failure) ||
+         absl::IsOutOfRange(failure);  // The file is truncated.
 }
 
 bool IsMisconfigured(const Status& status) {
@@ -131,7 +131,7 @@ std::string DirectoryOfCopy(Disk& disk, const NodeOptions& options, size_t numbe
   const auto substitute = CopyHost::Peek(disk, other);
   if (!substitute.ok()) return own;
   const auto original = CopyHost::Peek(disk, own);
-  const bool replaced = substitute->standing == CopyStanding::kMember;
+  const bool replaced = substitute->membership_state == MembershipState::kMember;
   return replaced || !original.ok() ? other : own;
 }
 
@@ -145,10 +145,10 @@ StatusOr<FoundMounts> CheckMounts(Disk& disk, const NodeOptions& options) {
     const std::string directory = DirectoryOfCopy(disk, options, n);
     const auto superblock = FindCopy(disk, options, directory);
     if (IsMisconfigured(superblock.status())) return superblock.status();
-    copy.trouble = superblock.status();
+    copy.failure = superblock.status();
     if (superblock.ok() && !superblock->has_value() && !options.create)
-      copy.trouble = CheckDiskIsMounted(disk, options, directory);
-    usable += copy.trouble.ok() || IsAbsentOrCorrupt(copy.trouble);
+      copy.failure = CheckDiskIsMounted(disk, options, directory);
+    usable += copy.failure.ok() || IsAbsentOrCorrupt(copy.failure);
     if (!superblock.ok() || !superblock->has_value()) continue;
     copy.id = (*superblock)->copy;
     const Uuid& volume = (*superblock)->volume;
@@ -164,7 +164,7 @@ StatusOr<FoundMounts> CheckMounts(Disk& disk, const NodeOptions& options) {
     where = directory;
   }
   for (const FoundCopy& copy : found.copies) {
-    if (!copy.trouble.ok() && (options.create || usable == 0)) return copy.trouble;
+    if (!copy.failure.ok() && (options.create || usable == 0)) return copy.failure;
   }
   if (found.volume.IsNil() && options.create)
     return InvalidArgument("--create requires --volume-id");

@@ -22,7 +22,7 @@ namespace sixfold::storage {
 
 struct FoundCopy {
   CopyId id;       // CopyId() if the directory is empty or its superblock is unreadable.
-  Status trouble;  // The reason why the disk cannot be used, or OK.
+  Status failure;  // The reason why the disk cannot be used, or OK.
 };
 
 struct FoundMounts {
@@ -59,7 +59,7 @@ StatusOr<FoundMounts> CheckMounts(Disk& disk, const NodeOptions& options);
 
 /// Returns true if a mount or a file is absent or corrupt. A daemon whose copies are both in that
 /// state still starts, so that the other AZs can serve and its status can report the cause.
-bool IsAbsentOrCorrupt(const Status& trouble);
+bool IsAbsentOrCorrupt(const Status& failure);
 /// Returns true if `status` describes a configuration error rather than a disk fault.
 bool IsMisconfigured(const Status& status);
 

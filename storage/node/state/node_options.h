@@ -34,7 +34,7 @@ struct NodeOptions {
   bool allow_network_filesystem = false;
   bool records_log_extent = true;  // Only the simulator turns this off, for its older seeds.
   SegmentLogOptions log;
-  DrainOptions drain;
+  CheckpointOptions checkpoint;
   ScrubOptions scrub;
   ArchiveOptions archive;
   uint64_t retain_log_bytes = 4ull << 30;  // The limit of LogRetention; 0 disables it.

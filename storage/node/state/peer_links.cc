@@ -47,7 +47,7 @@ void PeerLinks::KeepConnected() {
 void PeerLinks::RefreshReports() {
   for (const auto& peer : peers_) {
     if (!peer->greeted || std::exchange(peer->awaits_hello, true)) continue;
-    Ask(*peer, MessageType::kHello, hello_);
+    SendRequest(*peer, MessageType::kHello, hello_);
   }
 }
 
@@ -64,9 +64,9 @@ void PeerLinks::Connect(Peer& peer) {
         [this, &peer](const Status&) {
           peer.connection.reset();
           peer.greeted = false;
-          for (User* user : users_) user->OnGone(peer);
+          for (Client* client : clients_) client->OnDisconnect(peer);
         });
-    Ask(peer, MessageType::kHello, hello_);
+    SendRequest(peer, MessageType::kHello, hello_);
   });
 }
 
@@ -79,8 +79,8 @@ void PeerLinks::OnMessage(Peer& peer, uint16_t type, std::string_view body) {
     return log::Warning("peer {} sent an unexpected message of type {}; ignoring it", peer.address,
                         type);
   const auto tag = LoadFixed<uint64_t>(body.data());
-  for (User* user : users_) {
-    if (user->OnAnswer(peer, kind, tag, body)) return;
+  for (Client* client : clients_) {
+    if (client->OnReply(peer, kind, tag, body)) return;
   }
 }
 

@@ -28,13 +28,13 @@ class PeerLinks {
     uint64_t retry_at_ms = 0;
   };
   /// Receives the replies to its requests.
-  class User {
+  class Client {
    public:
-    virtual ~User() = default;
+    virtual ~Client() = default;
     /// Handles a reply. `body` is the whole message. Returns false if the tag is not this client's.
-    virtual bool OnAnswer(Peer& peer, MessageType type, uint64_t tag, std::string_view body) = 0;
+    virtual bool OnReply(Peer& peer, MessageType type, uint64_t tag, std::string_view body) = 0;
     /// Handles the loss of the connection to `peer`. Outstanding requests get no reply.
-    virtual void OnGone(Peer& peer) = 0;
+    virtual void OnDisconnect(Peer& peer) = 0;
   };
 
   /// `volume` returns the volume that peers must hold, or nil if it is not known yet.
@@ -43,7 +43,7 @@ class PeerLinks {
   ~PeerLinks() { *alive_ = false; }
 
   /// Registers a client, which must stay alive as long as replies can arrive.
-  void AddUser(User& user) { users_.push_back(&user); }
+  void AddClient(Client& client) { clients_.push_back(&client); }
   /// Connects to the peers that are disconnected, at most twice a second. Call it repeatedly while
   /// connections are needed.
   void KeepConnected();
@@ -58,7 +58,7 @@ class PeerLinks {
   uint64_t NewTag() { return ++last_tag_; }
   /// Sends a request to `peer`, which must be connected.
   template <typename Message>
-  static void Ask(Peer& peer, MessageType type, const Message& message) {
+  static void SendRequest(Peer& peer, MessageType type, const Message& message) {
     peer.connection->Send(static_cast<uint16_t>(type), message.Encode());
   }
 
@@ -72,7 +72,7 @@ class PeerLinks {
   const Hello hello_;
   const std::function<Uuid()> volume_;
   std::vector<std::unique_ptr<Peer>> peers_;
-  std::vector<User*> users_;
+  std::vector<Client*> clients_;
   uint64_t last_tag_ = 0;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

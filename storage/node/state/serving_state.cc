@@ -42,23 +42,23 @@ Status ServingState::Start() {
   ASSIGN_OR_RETURN(auto recent, shared_memory_->OpenLayer(copies_.slots(), copies_.FeedSources(),
                                                           seams_.random));
   if (const auto warning = shared_memory_->SizeWarning()) log::Warning("{}", *warning);
-  recent->progress().page().drains_unfinished.store(unfinished);
+  recent->progress().page().checkpoints_unfinished.store(unfinished);
   recent->set_base_lookup([this](std::string_view key, std::string* value) {
     return ReadNewestFromBaseStore(key, value);
   });
   feeder_ = std::make_unique<RecentFeeder>(std::move(recent));
-  DrainOptions drain = options_.drain;
+  CheckpointOptions checkpoint = options_.checkpoint;
   const size_t azs = options_.peers.size() + 1;
-  drain.phase_ms = drain.interval_ms * options_.az_index / azs;
+  checkpoint.phase_ms = checkpoint.interval_ms * options_.az_index / azs;
   // Under steady load the byte threshold starts the checkpoints, and all AZs see the same bytes.
   // Stagger the thresholds too, by a sixth for three AZs.
-  drain.bytes -= drain.bytes * options_.az_index / (2 * azs);
-  drainer_ = std::make_unique<Drainer>(seams_.loop, seams_.clock, MakeWorker(), *feeder_,
-                                       copies_.slots(), drain);
-  drainer_->set_on_regrouped([this](const CopySlot& slot) {
+  checkpoint.bytes -= checkpoint.bytes * options_.az_index / (2 * azs);
+  checkpointer_ = std::make_unique<Checkpointer>(seams_.loop, seams_.clock, MakeWorker(), *feeder_,
+                                       copies_.slots(), checkpoint);
+  checkpointer_->set_on_groups_changed([this](const CopySlot& slot) {
     if (&slot == served_) PublishServedCopy();
   });
-  growth_ = std::make_unique<GroupGrowth>(*drainer_, options_.group_bytes,
+  growth_ = std::make_unique<GroupGrowth>(*checkpointer_, options_.group_bytes,
                                           callbacks_.request_group_changes);
   if (!options_.archive.directory.empty()) {
     archive_ = std::make_unique<LogArchive>(
@@ -77,13 +77,13 @@ Status ServingState::Start() {
 
 void ServingState::Stop() {
   *alive_ = false;
-  drainer_.reset();
+  checkpointer_.reset();
 }
 
 /// Returns a worker whose disk I/O yields to the writes of the log.
 std::unique_ptr<BackgroundWorker> ServingState::MakeWorker() const {
   if (seams_.make_worker) return seams_.make_worker();
-  return std::make_unique<WorkerThread>(seams_.loop, WorkerThread::Priority::kReadAndWriteLast);
+  return std::make_unique<WorkerThread>(seams_.loop, WorkerThread::Priority::kLowIo);
 }
 
 bool ServingState::VerifySharedMemory() {
@@ -115,19 +115,19 @@ StatusOr<bool> ServingState::ReadNewestFromBaseStore(std::string_view key, std::
     const Lsn applied = slot.base->AppliedLsnOf(key);
     return applied >= recent.covered_from() && applied <= recent.applied();
   };
-  const CopySlot* asked = served_;
+  const CopySlot* source = served_;
   for (const auto& slot : copies_.slots()) {
-    if (!fits(*asked) && fits(*slot)) asked = slot.get();
+    if (!fits(*source) && fits(*slot)) source = slot.get();
   }
-  auto found = asked->base->GetNewest(key, value);
+  auto found = source->base->GetNewest(key, value);
   if (found.status().code() != StatusCode::kDataLoss) return found;
   for (const auto& slot : copies_.slots()) {
-    if (slot.get() == asked || !fits(*slot)) continue;
+    if (slot.get() == source || !fits(*slot)) continue;
     auto other = slot->base->GetNewest(key, value);
     if (other.ok()) return other;
   }
   for (const auto& slot : copies_.slots()) {
-    if (slot.get() != asked || !callbacks_.rebuild_base_store(*slot)) continue;
+    if (slot.get() != source || !callbacks_.rebuild_base_store(*slot)) continue;
     log::Error(
         "copy {}: cannot read a counter: {}; rebuilding its base store from the other copies",
         slot->id(), ToString(found.status()));
@@ -177,7 +177,7 @@ void ServingState::MoveReadersOff(const CopySlot& slot) {
 bool ServingState::PrepareForSnapshots(CopySlot& slot) {
   std::atomic<uint64_t>& keeps = feeder_->recent().progress().page().keeps_snapshots[slot.number];
   if (keeps.load() == slot.id().value()) return true;
-  if (drainer_->busy()) return false;
+  if (checkpointer_->busy()) return false;
   const Status raised = slot.base->RaiseFloor();
   if (absl::IsResourceExhausted(raised)) {
     slot.space.write_failed = true;  // DiskSpaceMonitor reports it once.
@@ -193,26 +193,26 @@ bool ServingState::PrepareForSnapshots(CopySlot& slot) {
 }
 
 void ServingState::ResetRecentIfStranded() {
-  if (feeder_ == nullptr || drainer_->busy() || feeder_->amid_round()) return;
+  if (feeder_ == nullptr || checkpointer_->busy() || feeder_->in_round()) return;
   const auto sources = copies_.FeedSources();
   if (ChooseFeed(sources, feeder_->position()).has_value()) return;
-  const auto seat = ChooseSeat(sources);
-  if (!seat.has_value() || *seat <= feeder_->position()) return;
-  CopySlot* seated = nullptr;
+  const auto start = ChooseStart(sources);
+  if (!start.has_value() || *start <= feeder_->position()) return;
+  CopySlot* start_slot = nullptr;
   for (const auto& slot : copies_.slots()) {
-    if (slot->serves() && slot->base->applied_lsn() >= *seat) seated = slot.get();
+    if (slot->serves() && slot->base->applied_lsn() >= *start) start_slot = slot.get();
   }
-  CHECK(seated != nullptr);
+  CHECK(start_slot != nullptr);
   served_ = nullptr;
-  if (!PrepareForSnapshots(*seated)) return;
-  served_ = seated;
+  if (!PrepareForSnapshots(*start_slot)) return;
+  served_ = start_slot;
   SIM_MARK("the recent layer starts over from a rebuilt base");
   log::Info(
       "restarting the recent layer from the base store rebuilt up to LSN {}; the layer was at LSN "
       "{}",
-      *seat, feeder_->position());
+      *start, feeder_->position());
   PublishFloor();
-  const Status status = feeder_->Reset(*seat, "");
+  const Status status = feeder_->Reset(*start, "");
   if (!status.ok()) log::Error("cannot reset the recent layer: {}", ToString(status));
   PublishServedCopy();
 }
@@ -221,7 +221,7 @@ void ServingState::RecordWriterProgress(Epoch epoch, Lsn vdl, uint64_t sent_ns) 
   if (epoch < heard_epoch_) return;
   heard_epoch_ = epoch;
   heard_vdl_ = std::max(heard_vdl_, vdl);
-  apply_monitor_.NoteWriter(heard_vdl_, sent_ns);
+  apply_monitor_.RecordWriter(heard_vdl_, sent_ns);
   if (feeder_ == nullptr) return;
   ProgressPage& page = feeder_->recent().progress().page();
   page.epoch.store(epoch.value());
@@ -233,9 +233,9 @@ void ServingState::RecordWriterProgress(Epoch epoch, Lsn vdl, uint64_t sent_ns) 
 void ServingState::AdvanceRecent() {
   if (feeder_ == nullptr || feeder_->recent().corrupt()) return;
   const auto feed = ChooseFeed(copies_.FeedSources(), feeder_->position());
-  if (!feed.has_value() && !feeder_->amid_round()) return PublishLag();
+  if (!feed.has_value() && !feeder_->in_round()) return PublishLag();
   auto more = feeder_->Advance(feed.has_value() ? copies_.slots()[*feed]->host.get() : nullptr);
-  apply_monitor_.NoteAttempt(more);
+  apply_monitor_.RecordAttempt(more);
   PublishLag();
   if (!more.ok()) {
     if (feed.has_value() && more.status().code() == StatusCode::kDataLoss)
@@ -253,7 +253,7 @@ void ServingState::AdvanceRecent() {
 
 void ServingState::TickBackgroundWork(Lsn log_pin) {
   if (archive_ != nullptr) log_pin = std::min(log_pin, archive_->LogPin(heard_vdl_));
-  drainer_->Tick(log_pin);
+  checkpointer_->Tick(log_pin);
   growth_->Tick(served_, seams_.clock.MonotonicMillis());
   if (archive_ != nullptr) archive_->Tick(seams_.clock.MonotonicMillis());
 }
@@ -268,7 +268,7 @@ void ServingState::WatchReaders() {
     const auto groups = slot->base->Envs();
     envs.insert(envs.end(), groups.begin(), groups.end());
   }
-  read_watch_.Look(envs);
+  read_watch_.Check(envs);
 }
 
 /// Tells readers the directory of the served base store.

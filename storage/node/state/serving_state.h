@@ -43,7 +43,7 @@ class ServingState {
     /// Requests a new base store for a copy. Returns false if no new rebuild was requested.
     std::function<bool(CopySlot&)> rebuild_base_store;
     /// Asks the writer to log splits and merges of protection groups.
-    std::function<void(const Regroup&)> request_group_changes;
+    std::function<void(const GroupChangeRequest&)> request_group_changes;
   };
 
   /// The references must outlive this object.
@@ -94,9 +94,9 @@ class ServingState {
     CHECK(feeder_ != nullptr);
     return *feeder_;
   }
-  Drainer& drainer() const {
-    CHECK(drainer_ != nullptr);
-    return *drainer_;
+  Checkpointer& checkpointer() const {
+    CHECK(checkpointer_ != nullptr);
+    return *checkpointer_;
   }
 
   /// Returns the served copy, or null if no copy can serve.
@@ -126,7 +126,7 @@ class ServingState {
   // Start() creates these.
   std::unique_ptr<SharedMemory> shared_memory_;
   std::unique_ptr<RecentFeeder> feeder_;
-  std::unique_ptr<Drainer> drainer_;
+  std::unique_ptr<Checkpointer> checkpointer_;
   std::unique_ptr<GroupGrowth> growth_;
   std::unique_ptr<LogArchive> archive_;  // Null if no archive is configured.
 

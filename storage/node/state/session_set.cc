@@ -60,8 +60,8 @@ void SessionSet::SendAcks() {
     if (slot->host == nullptr || slot->rebuilding) continue;
     const CopyState& state = slot->host->state();
     if (state.promised() != writer_->epoch) continue;
-    const bool well = slot->takes_part() && slot->host->health().ok();
-    const AckState answer = well ? slot->answer : AckState::kFailed;
+    const bool healthy = slot->online() && slot->host->health().ok();
+    const AckState answer = healthy ? slot->answer : AckState::kFailed;
     ack.copies.push_back({state.copy(), answer, state.promised(), state.acknowledged()});
   }
   if (!ack.copies.empty())
@@ -78,9 +78,9 @@ void SessionSet::SendSpaceReport(const SpaceReport& report) {
     writer_->connection->Send(static_cast<uint16_t>(MessageType::kSpace), report.Encode());
 }
 
-void SessionSet::RequestGroupChanges(const Regroup& wanted) {
+void SessionSet::RequestGroupChanges(const GroupChangeRequest& wanted) {
   if (writer_ == nullptr) return;
-  writer_->connection->Send(static_cast<uint16_t>(MessageType::kRegroup), wanted.Encode());
+  writer_->connection->Send(static_cast<uint16_t>(MessageType::kGroupChangeRequest), wanted.Encode());
 }
 
 /// A peer fetches for its two copies, which may be at different positions. The lower one counts.

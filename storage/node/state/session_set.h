@@ -71,7 +71,7 @@ class SessionSet {
   /// Sends `report` to the writer if it has a limit, or if the previous report had one.
   void SendSpaceReport(const SpaceReport& report);
   /// Asks the writer, if there is one, to log splits and merges of protection groups.
-  void RequestGroupChanges(const Regroup& wanted);
+  void RequestGroupChanges(const GroupChangeRequest& wanted);
 
   /// Retains the log from `from` on for the peer of `session`, for the next 10 to 20 seconds.
   void PinLog(NodeSession& session, Lsn from);

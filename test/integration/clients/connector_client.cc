@@ -123,7 +123,7 @@ void MetadataNamesTheTable(sql::Connection& connection, const std::string& schem
   ExpectEqual(keys->getString("COLUMN_NAME").asStdString(), "id", "primary key");
 }
 
-void Play(const std::string& port, const std::string& user, const std::string& password) {
+void RunScenario(const std::string& port, const std::string& user, const std::string& password) {
   const std::string schema = "connector_cpp";
   Connection connection(get_driver_instance()->connect("tcp://127.0.0.1:" + port, user, password));
   Run(*connection, "DROP DATABASE IF EXISTS " + schema);
@@ -144,7 +144,7 @@ int main(int argc, char** argv) {
     return 2;
   }
   try {
-    Play(argv[1], argv[2], argv[3]);
+    RunScenario(argv[1], argv[2], argv[3]);
   } catch (const std::exception& error) {
     std::printf("failed: %s\n", error.what());
     return 1;

@@ -143,25 +143,25 @@ class StorageCluster {
     return reply.ok() ? nlohmann::json::parse(*reply) : nlohmann::json();
   }
   /// Asks the daemon to checkpoint. Does not wait for the checkpoint.
-  void Drain(char az) const {
+  void Checkpoint(char az) const {
     (void)topology::ControlCall(cluster_.StorageControlSocket(Az(az)), R"({"cmd":"checkpoint"})",
                                 2000);
   }
   /// Returns the hash of each base store as {"copies": [{id, base_lsn, hash}]}, or null if the
   /// daemon does not answer.
-  nlohmann::json Hash(char az, int patience_s = 20) const {
+  nlohmann::json Hash(char az, int timeout_s = 20) const {
     const auto reply = topology::ControlCall(cluster_.StorageControlSocket(Az(az)),
-                                             R"({"cmd":"hash"})", patience_s * 1000);
+                                             R"({"cmd":"hash"})", timeout_s * 1000);
     return reply.ok() ? nlohmann::json::parse(*reply) : nlohmann::json();
   }
   /// Requests checkpoints, and returns true if all six base stores have the same LSN and content.
   /// `timeout_s` limits the time that one AZ may take to read its two.
-  bool AllCopiesEqual(int patience_s = 20) const {
+  bool AllCopiesEqual(int timeout_s = 20) const {
     std::set<std::pair<uint64_t, std::string>> seen;
     size_t copies = 0;
     for (char az : kAzs) {
-      Drain(az);
-      const nlohmann::json hashes = Hash(az, patience_s);
+      Checkpoint(az);
+      const nlohmann::json hashes = Hash(az, timeout_s);
       if (hashes.is_null()) return false;
       for (const auto& copy : hashes["copies"]) {
         seen.emplace(copy["base_lsn"].get<uint64_t>(), copy.value("hash", "none"));
@@ -180,7 +180,7 @@ class StorageCluster {
     return options;
   }
   /// Returns options for a writer that times out quickly when there is no quorum.
-  VolumeOptions ImpatientOptions() const {
+  VolumeOptions ShortTimeoutOptions() const {
     VolumeOptions options = Options();
     options.quorum_loss_timeout_ms = 5000;
     options.commit_timeout_ms = 4000;

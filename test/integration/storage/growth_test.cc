@@ -22,11 +22,11 @@ std::string GrowthValue(uint64_t row) {
 
 /// Writes the rows [from, to) in a scattered order that does not favour splits. Returns the last
 /// LSN.
-Lsn WriteGrowth(VolumeWriter& writer, uint64_t from, uint64_t to, uint64_t rows_a_commit = 40) {
+Lsn WriteGrowth(VolumeWriter& writer, uint64_t from, uint64_t to, uint64_t rows_per_commit = 40) {
   Lsn last;
-  for (uint64_t row = from; row < to; row += rows_a_commit) {
+  for (uint64_t row = from; row < to; row += rows_per_commit) {
     std::vector<std::string> bytes;
-    for (uint64_t i = row; i < std::min(row + rows_a_commit, to); ++i) {
+    for (uint64_t i = row; i < std::min(row + rows_per_commit, to); ++i) {
       const uint64_t scattered = from + (i - from) * 7919 % (to - from);
       bytes.push_back(GrowthKey(scattered));
       bytes.push_back(GrowthValue(scattered));
@@ -46,7 +46,7 @@ Lsn WriteGrowth(VolumeWriter& writer, uint64_t from, uint64_t to, uint64_t rows_
 struct Groups {
   size_t least = SIZE_MAX;
   size_t most = 0;
-  bool regrouping = false;
+  bool splitting = false;
 };
 Groups GroupsOf(const StorageCluster& cluster) {
   Groups groups;
@@ -57,7 +57,7 @@ Groups GroupsOf(const StorageCluster& cluster) {
       const size_t count = copy.value("groups", size_t{0});
       groups.least = std::min(groups.least, count);
       groups.most = std::max(groups.most, count);
-      groups.regrouping |= copy.value("splitting", true);
+      groups.splitting |= copy.value("splitting", true);
     }
   }
   return groups;
@@ -67,7 +67,7 @@ Groups GroupsOf(const StorageCluster& cluster) {
 /// none is splitting or merging.
 bool SettledWith(const StorageCluster& cluster, size_t least, size_t most) {
   const Groups groups = GroupsOf(cluster);
-  return groups.least == groups.most && !groups.regrouping && groups.least >= least &&
+  return groups.least == groups.most && !groups.splitting && groups.least >= least &&
          groups.most <= most;
 }
 
@@ -145,7 +145,7 @@ TEST(Growth, groups_split_while_writers_write_and_readers_read) {
   EXPECT_TRUE(WaitFor([&] { return cluster.AllCopiesEqual(); }));
 }
 
-TEST(Growth, groups_split_though_a_drain_is_always_due) {
+TEST(Growth, groups_split_though_a_checkpoint_is_always_due) {
   StorageCluster cluster(fmt::format("{}, checkpoint_bytes: 4096", kSmallGroups));
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
@@ -162,7 +162,7 @@ TEST(Growth, groups_split_though_a_drain_is_always_due) {
   EXPECT_TRUE(WaitFor(write_on, 40)) << cluster.Status('a').dump(1);
 }
 
-TEST(Growth, a_copy_killed_amid_splits_and_a_rebuilt_one_have_the_same_groups) {
+TEST(Growth, a_copy_killed_during_splits_and_a_rebuilt_one_have_the_same_groups) {
   StorageCluster cluster(kSmallGroups);
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
@@ -172,7 +172,7 @@ TEST(Growth, a_copy_killed_amid_splits_and_a_rebuilt_one_have_the_same_groups) {
   for (char az : StorageCluster::kAzs) {
     EXPECT_TRUE(WaitFor([&] {
       const Groups groups = GroupsOf(cluster);
-      return groups.regrouping || groups.least >= 5;
+      return groups.splitting || groups.least >= 5;
     }));
     cluster.Kill(az);
     cluster.Start(az);
@@ -263,14 +263,14 @@ TEST(Growth, groups_that_emptied_are_merged_and_give_their_space_back) {
 
 /// Reads the first rows repeatedly at one snapshot, until it is destroyed. It starts with the
 /// original mappings, and later uses those of groups that were split and merged.
-class ReadingAlong {
+class BackgroundReader {
  public:
-  ReadingAlong(const StorageCluster& cluster, Lsn from, uint64_t rows)
+  BackgroundReader(const StorageCluster& cluster, Lsn from, uint64_t rows)
       : reader_(*OpenVolumeReader(cluster.Options('b'))) {
     EXPECT_TRUE(reader_->WaitApplied(from, 20'000'000));
     thread_ = std::thread([this, from, rows] { Read(from, rows); });
   }
-  ~ReadingAlong() {
+  ~BackgroundReader() {
     stop_ = true;
     thread_.join();
     EXPECT_GT(rounds_, 0u);
@@ -330,10 +330,10 @@ class SlowGrowth : public testing::Test {
     constexpr uint64_t kRowsAPage = 2;
     const uint64_t half_a_group = group_bytes_ / kPageBytes * kRowsAPage / 2;
     WriteRows(kKept);
-    const ReadingAlong reading(*cluster_, last_, kKept);
+    const BackgroundReader reading(*cluster_, last_, kKept);
     WriteRows(kGroups * half_a_group - rows_);
     while (!HasFailure()) {
-      ASSERT_TRUE(WaitFor([&] { return SettledWith(*cluster_, 2, 1'000); }, patience_s_))
+      ASSERT_TRUE(WaitFor([&] { return SettledWith(*cluster_, 2, 1'000); }, timeout_s_))
           << cluster_->Status('a').dump(1);
       const size_t groups = GroupsOf(*cluster_).least;
       if (groups >= kGroups) return;
@@ -341,16 +341,16 @@ class SlowGrowth : public testing::Test {
     }
   }
   void ExpectEqualCopies() {
-    const auto drained = [&](char az) {
+    const auto checkpointed = [&](char az) {
       const nlohmann::json status = cluster_->Status(az);
       return !status.is_null() && status["copies"][1]["base_lsn"] == writer_->durable().value();
     };
     EXPECT_TRUE(WaitFor(
         [&] {
-          return std::ranges::all_of(StorageCluster::kAzs, drained) &&
-                 cluster_->AllCopiesEqual(patience_s_);
+          return std::ranges::all_of(StorageCluster::kAzs, checkpointed) &&
+                 cluster_->AllCopiesEqual(timeout_s_);
         },
-        patience_s_));
+        timeout_s_));
   }
   Lsn DropAllButKept() {
     std::vector<std::string> prefixes;  // These cover "row/00010000" and all later keys.
@@ -367,7 +367,7 @@ class SlowGrowth : public testing::Test {
 
   const uint64_t group_bytes_ = GroupBytes();
   static constexpr uint64_t kLogBytes = 512 << 20;  // The most log that a copy holds.
-  const int patience_s_ = 400 + static_cast<int>(group_bytes_ >> 20) * 30;
+  const int timeout_s_ = 400 + static_cast<int>(group_bytes_ >> 20) * 30;
   std::unique_ptr<StorageCluster> cluster_;
   std::unique_ptr<VolumeWriter> writer_;
   uint64_t rows_ = 0;
@@ -417,11 +417,11 @@ TEST_F(SlowGrowth, a_volume_of_200_groups_is_written_read_opened_and_emptied) {
 
   // The remaining rows are read while all others are removed.
   const uint64_t bytes_before = DiskBytesOfGroups(*cluster_);
-  const ReadingAlong reading(*cluster_, DropAllButKept(), kKept);
+  const BackgroundReader reading(*cluster_, DropAllButKept(), kKept);
   const uint64_t most_groups = 2 * kKept * kPageBytes / (group_bytes_ / 4) + 1;
-  EXPECT_TRUE(WaitFor([&] { return SettledWith(*cluster_, 1, most_groups); }, patience_s_))
+  EXPECT_TRUE(WaitFor([&] { return SettledWith(*cluster_, 1, most_groups); }, timeout_s_))
       << cluster_->Status('a').dump(1);
-  EXPECT_TRUE(WaitFor([&] { return DiskBytesOfGroups(*cluster_) < bytes_before / 4; }, patience_s_))
+  EXPECT_TRUE(WaitFor([&] { return DiskBytesOfGroups(*cluster_) < bytes_before / 4; }, timeout_s_))
       << DiskBytesOfGroups(*cluster_) << " of " << bytes_before;
 }
 

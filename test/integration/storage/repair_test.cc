@@ -17,7 +17,7 @@ std::string StillValue(uint64_t row) { return fmt::format("<value of still row {
 
 /// Corrupts one byte of every occurrence of `bytes` in the files under `directory`. Returns the
 /// number of occurrences.
-size_t Damage(const std::string& directory, const std::string& bytes) {
+size_t CorruptBytes(const std::string& directory, const std::string& bytes) {
   size_t found = 0;
   for (const auto& entry : std::filesystem::recursive_directory_iterator(directory)) {
     if (!entry.is_regular_file()) continue;
@@ -32,23 +32,23 @@ size_t Damage(const std::string& directory, const std::string& bytes) {
   return found;
 }
 
-struct DamageCounts {
-  uint64_t found = 0, mended = 0;
-  bool all_well = true;
+struct CorruptionCounts {
+  uint64_t found = 0, repaired = 0;
+  bool all_healthy = true;
 };
-DamageCounts CountDamage(const StorageCluster& cluster, char az) {
+CorruptionCounts CountCorruptions(const StorageCluster& cluster, char az) {
   const nlohmann::json status = cluster.Status(az);
-  DamageCounts counts;
+  CorruptionCounts counts;
   if (status.is_null()) return {0, 0, false};
   for (const auto& copy : status["copies"]) {
     counts.found += copy["corruptions_found"].get<uint64_t>();
-    counts.mended += copy["corruptions_repaired"].get<uint64_t>();
-    counts.all_well &= copy["state"] == "ok" || copy["state"] == "behind";
+    counts.repaired += copy["corruptions_repaired"].get<uint64_t>();
+    counts.all_healthy &= copy["state"] == "ok" || copy["state"] == "behind";
   }
   return counts;
 }
 
-TEST(Healing, bytes_that_turn_in_bases_and_logs_under_load) {
+TEST(RepairTest, corrupt_base_stores_and_logs_are_repaired_under_load) {
   StorageCluster cluster(kOftenScrubbed);
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
@@ -75,28 +75,28 @@ TEST(Healing, bytes_that_turn_in_bases_and_logs_under_load) {
         ++commits;
     }
   });
-  const auto drained = [&](char az) {
+  const auto checkpointed = [&](char az) {
     const nlohmann::json status = cluster.Status(az);
     return !status.is_null() && status["copies"][0]["base_lsn"].get<uint64_t>() >= still.value() &&
            status["copies"][1]["base_lsn"].get<uint64_t>() >= still.value();
   };
-  for (char az : StorageCluster::kAzs) EXPECT_TRUE(WaitFor([&] { return drained(az); }));
+  for (char az : StorageCluster::kAzs) EXPECT_TRUE(WaitFor([&] { return checkpointed(az); }));
   // Corrupt a different row in one copy each of the AZs a and b, and the same row in both copies of
   // c. None shares a page with rows that change, because a checkpoint could move such a page.
   const std::string a = cluster.CopyDirectory('a', 0), b = cluster.CopyDirectory('b', 1);
-  EXPECT_GT(Damage(a + "/base", StillValue(500)), 0u);
+  EXPECT_GT(CorruptBytes(a + "/base", StillValue(500)), 0u);
   const std::string late = "<a row that is in the log yet>";
   (void)PutRow(**writer, 999'999, "late", late);
-  EXPECT_GT(Damage(a + "/log", late), 0u);
-  EXPECT_GT(Damage(b + "/base", StillValue(1'000)), 0u);
+  EXPECT_GT(CorruptBytes(a + "/log", late), 0u);
+  EXPECT_GT(CorruptBytes(b + "/base", StillValue(1'000)), 0u);
   for (uint32_t copy : {0, 1})
-    EXPECT_GT(Damage(cluster.CopyDirectory('c', copy) + "/base", StillValue(1'999)), 0u);
+    EXPECT_GT(CorruptBytes(cluster.CopyDirectory('c', copy) + "/base", StillValue(1'999)), 0u);
   const std::pair<char, uint64_t> expected[] = {{'a', 2}, {'b', 1}, {'c', 2}};
   for (const auto& [az, count] : expected) {
     EXPECT_TRUE(WaitFor([&, az = az, count = count] {
-      const DamageCounts counts = CountDamage(cluster, az);
-      EXPECT_TRUE(counts.all_well) << cluster.Status(az).dump(1);
-      return counts.mended >= count && counts.mended == counts.found;
+      const CorruptionCounts counts = CountCorruptions(cluster, az);
+      EXPECT_TRUE(counts.all_healthy) << cluster.Status(az).dump(1);
+      return counts.repaired >= count && counts.repaired == counts.found;
     })) << az
         << cluster.Status(az).dump(1);
   }
@@ -120,7 +120,7 @@ TEST(Healing, bytes_that_turn_in_bases_and_logs_under_load) {
   }
 }
 
-TEST(Healing, a_disk_that_stays_away_is_replaced_in_the_membership) {
+TEST(RepairTest, a_disk_that_stays_away_is_replaced_in_the_membership) {
   StorageCluster cluster("checkpoint_interval_ms: 200, replace_after_s: 2");
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());

@@ -7,7 +7,7 @@
 namespace sixfold::storage {
 namespace {
 
-class LongLife : public testing::Test {
+class RetentionTest : public testing::Test {
  protected:
   void Start(const std::string& settings) {
     cluster_.emplace(
@@ -22,12 +22,12 @@ class LongLife : public testing::Test {
           PutRow(*writer_, commits_.size() + 1, "row", std::to_string(commits_.size())).lsn);
     return commits_.back();
   }
-  Lsn OfCopy(const char* field) const {
+  Lsn CopyLsn(const char* field) const {
     const nlohmann::json status = cluster_->Status('a');
     return status.is_null() ? Lsn() : Lsn(status["copies"][0].value(field, uint64_t{0}));
   }
-  void WaitDrained(Lsn lsn) {
-    ASSERT_TRUE(WaitFor([&] { return OfCopy("base_lsn") >= lsn; }));
+  void WaitCheckpointed(Lsn lsn) {
+    ASSERT_TRUE(WaitFor([&] { return CopyLsn("base_lsn") >= lsn; }));
   }
 
   /// Returns the commits in the archive of AZ a, whose batches must chain from the start of the
@@ -76,13 +76,13 @@ class LongLife : public testing::Test {
     return found;
   }
   /// Commits until a restore point shows `value`, and returns the time of that restore point.
-  int64_t WaitForMomentWith(const std::string& value) {
+  int64_t WaitForRestorePointWith(const std::string& value) {
     int64_t wall_us = 0;
     EXPECT_TRUE(WaitFor([&] {
       Commit(1);
-      const auto moments = LoadMoments(cluster_->CopyDirectory('a', 0) + "/base");
-      return std::ranges::any_of(*moments, [&](const Moment& moment) {
-        wall_us = moment.wall_us;
+      const auto restore_points = LoadRestorePoints(cluster_->CopyDirectory('a', 0) + "/base");
+      return std::ranges::any_of(*restore_points, [&](const RestorePoint& restore_point) {
+        wall_us = restore_point.wall_us;
         return ValueAt(wall_us).value_or("") == value;
       });
     }));
@@ -96,7 +96,7 @@ class LongLife : public testing::Test {
   std::vector<Lsn> commits_;
 };
 
-TEST_F(LongLife, the_archive_has_each_commit_once_through_kills_and_epochs) {
+TEST_F(RetentionTest, the_archive_has_each_commit_once_through_kills_and_epochs) {
   std::filesystem::create_directory(archive_);
   Start("archive_dir: " + archive_);
   for (int round = 0; round < 3; ++round) {
@@ -110,36 +110,36 @@ TEST_F(LongLife, the_archive_has_each_commit_once_through_kills_and_epochs) {
   ExpectAllSealedArchived();
 }
 
-TEST_F(LongLife, log_is_recycled_only_when_the_archive_is_back) {
+TEST_F(RetentionTest, log_is_recycled_only_when_the_archive_is_back) {
   Start("archive_dir: " + archive_);
-  WaitDrained(Commit(600));
-  EXPECT_EQ(OfCopy("log_start_lsn"), kFirstLogLsn);
+  WaitCheckpointed(Commit(600));
+  EXPECT_EQ(CopyLsn("log_start_lsn"), kFirstLogLsn);
   EXPECT_TRUE(
       WaitFor([&] { return cluster_->Log('a').find("archive " + archive_) != std::string::npos; }));
   std::filesystem::create_directory(archive_);
   ExpectAllSealedArchived();
-  WaitDrained(Commit(1));
-  EXPECT_GT(OfCopy("log_start_lsn"), commits_.front());
+  WaitCheckpointed(Commit(1));
+  EXPECT_GT(CopyLsn("log_start_lsn"), commits_.front());
 }
 
-TEST_F(LongLife, a_deleted_row_is_read_as_it_was_after_a_reboot) {
+TEST_F(RetentionTest, a_deleted_row_is_read_as_it_was_after_a_reboot) {
   Start("history_seconds: 3600");
   PutRow(*writer_, 1'000'000, "kept", "then");
-  const int64_t then = WaitForMomentWith("then");
-  WaitDrained(
+  const int64_t then = WaitForRestorePointWith("then");
+  WaitCheckpointed(
       CommitLater(*writer_, TxnId(1'000'001), {{MutationKind::kDelete, "kept", ""}}).get().lsn);
   cluster_->Kill('a');
   ASSERT_TRUE(cluster_->SharedMemoryOf('a').Remove().ok());
   cluster_->Start('a');
   PutRow(*writer_, 1'000'002, "kept", "again");
-  WaitForMomentWith("again");
+  WaitForRestorePointWith("again");
   EXPECT_EQ(ValueAt(then).value_or("no answer"), "then");
 }
 
-TEST_F(LongLife, the_window_moves_on) {
+TEST_F(RetentionTest, the_window_moves_on) {
   Start("history_seconds: 3");
   PutRow(*writer_, 1'000'000, "kept", "then");
-  const int64_t then = WaitForMomentWith("then");
+  const int64_t then = WaitForRestorePointWith("then");
   EXPECT_TRUE(WaitFor([&] {
     Commit(1);
     return absl::IsOutOfRange(ValueAt(then).status());

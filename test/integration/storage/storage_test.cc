@@ -8,7 +8,7 @@ namespace sixfold::storage {
 namespace {
 
 /// Opens a view at the newest LSN, which is at least `lsn`. Older row versions may already be gone.
-std::unique_ptr<ReadView> ViewOfNow(VolumeReader& reader, Lsn lsn) {
+std::unique_ptr<ReadView> OpenCurrentView(VolumeReader& reader, Lsn lsn) {
   EXPECT_TRUE(reader.WaitApplied(lsn, 20'000'000));
   auto view = reader.OpenView(std::max(lsn, reader.Progress().applied));
   EXPECT_TRUE(view.ok()) << view.status();
@@ -20,7 +20,7 @@ void ExpectRows(const StorageCluster& cluster, char az, Lsn lsn, int count,
                 const std::string& value) {
   auto reader = OpenVolumeReader(cluster.Options(az));
   ASSERT_TRUE(reader.ok()) << reader.status();
-  const auto view = ViewOfNow(**reader, lsn);
+  const auto view = OpenCurrentView(**reader, lsn);
   ASSERT_NE(view, nullptr);
   for (int i = 0; i < count; ++i) {
     RowView row;
@@ -42,7 +42,7 @@ Lsn WriteRows(VolumeWriter& writer, int count, const std::string& value) {
   return last;
 }
 
-TEST(StorageStory, commits_are_durable_and_readable_in_every_az) {
+TEST(StorageTest, commits_are_durable_and_readable_in_every_az) {
   StorageCluster cluster;
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
@@ -55,7 +55,7 @@ TEST(StorageStory, commits_are_durable_and_readable_in_every_az) {
     EXPECT_TRUE(WaitFor([&] { return cluster.CaughtUp(az, last); }));
 }
 
-TEST(StorageStory, a_key_that_no_copy_could_apply_is_refused) {
+TEST(StorageTest, a_key_that_no_copy_could_apply_is_refused) {
   StorageCluster cluster;
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
@@ -68,7 +68,7 @@ TEST(StorageStory, a_key_that_no_copy_could_apply_is_refused) {
   for (char az : StorageCluster::kAzs) ExpectRows(cluster, az, last, 3, "v1");
 }
 
-TEST(StorageStory, an_az_dies_and_catches_up) {
+TEST(StorageTest, an_az_dies_and_catches_up) {
   StorageCluster cluster;
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
@@ -81,7 +81,7 @@ TEST(StorageStory, an_az_dies_and_catches_up) {
   ExpectRows(cluster, 'b', last, 60, "v2");
 }
 
-TEST(StorageStory, an_az_that_stands_still_holds_nobody) {
+TEST(StorageTest, a_hung_az_does_not_block_commits) {
   StorageCluster cluster;
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
@@ -98,7 +98,7 @@ TEST(StorageStory, an_az_that_stands_still_holds_nobody) {
 
 /// Two AZs hang. However much is committed, the log runs ahead of the VDL by no more than its
 /// bound. All of it becomes durable when the AZs resume.
-TEST(StorageStory, without_a_quorum_the_log_stays_within_its_bound) {
+TEST(StorageTest, without_a_quorum_the_log_stays_within_its_bound) {
   StorageCluster cluster("segment_bytes: 16777216, checkpoint_interval_ms: 300");
   cluster.StartAll();
   VolumeOptions options = cluster.Options();
@@ -136,16 +136,16 @@ TEST(StorageStory, without_a_quorum_the_log_stays_within_its_bound) {
   }
   auto reader = OpenVolumeReader(cluster.Options('b'));
   ASSERT_TRUE(reader.ok()) << reader.status();
-  const auto view = ViewOfNow(**reader, last);
+  const auto view = OpenCurrentView(**reader, last);
   ASSERT_NE(view, nullptr);
   RowView row;
   for (const std::string& key : keys) EXPECT_TRUE(*view->Get(key, &row) && row.value == value);
 }
 
-TEST(StorageStory, without_quorum_commits_wait_and_then_go_on) {
+TEST(StorageTest, without_quorum_commits_wait_and_then_resume) {
   StorageCluster cluster;
   cluster.StartAll();
-  auto writer = OpenVolumeWriter(cluster.ImpatientOptions());
+  auto writer = OpenVolumeWriter(cluster.ShortTimeoutOptions());
   ASSERT_TRUE(writer.ok()) << writer.status();
   WriteRows(**writer, 5, "v1");
   cluster.Kill('b');
@@ -159,17 +159,17 @@ TEST(StorageStory, without_quorum_commits_wait_and_then_go_on) {
   EXPECT_EQ(waits.get().outcome, CommitOutcome::kDurable);
   auto reader = OpenVolumeReader(cluster.Options('c'));
   ASSERT_TRUE(reader.ok());
-  const auto view = ViewOfNow(**reader, (*writer)->durable());
+  const auto view = OpenCurrentView(**reader, (*writer)->durable());
   ASSERT_NE(view, nullptr);
   RowView row;
   EXPECT_TRUE(*view->Get("waits", &row));
   EXPECT_FALSE(*view->Get("refused", &row));
 }
 
-TEST(StorageStory, a_commit_with_an_lsn_is_unknown_and_still_becomes_durable) {
+TEST(StorageTest, a_commit_with_an_lsn_is_unknown_and_still_becomes_durable) {
   StorageCluster cluster;
   cluster.StartAll();
-  auto writer = OpenVolumeWriter(cluster.ImpatientOptions());
+  auto writer = OpenVolumeWriter(cluster.ShortTimeoutOptions());
   ASSERT_TRUE(writer.ok()) << writer.status();
   WriteRows(**writer, 5, "v1");
   cluster.Signal('b', SIGSTOP);
@@ -186,7 +186,7 @@ TEST(StorageStory, a_commit_with_an_lsn_is_unknown_and_still_becomes_durable) {
   EXPECT_EQ(PutRow(**writer, 9, "goes on", "x").outcome, CommitOutcome::kDurable);
 }
 
-TEST(StorageStory, a_new_writer_fences_the_old_one_and_keeps_what_was_acknowledged) {
+TEST(StorageTest, a_new_writer_fences_the_old_one_and_keeps_what_was_acknowledged) {
   StorageCluster cluster;
   cluster.StartAll();
   auto old_writer = OpenVolumeWriter(cluster.Options('a'));
@@ -203,7 +203,7 @@ TEST(StorageStory, a_new_writer_fences_the_old_one_and_keeps_what_was_acknowledg
   for (char az : StorageCluster::kAzs) ExpectRows(cluster, az, last, 30, "v1");
 }
 
-TEST(StorageStory, everything_is_killed_and_nothing_acknowledged_is_lost) {
+TEST(StorageTest, everything_is_killed_and_nothing_acknowledged_is_lost) {
   StorageCluster cluster;
   cluster.StartAll();
   Lsn last;
@@ -228,7 +228,7 @@ uint64_t MembersVersion(const StorageCluster& cluster, char az) {
   return version;
 }
 
-TEST(StorageStory, an_empty_mount_is_rebuilt_and_only_then_counts) {
+TEST(StorageTest, an_empty_mount_is_rebuilt_and_only_then_counts) {
   StorageCluster cluster;
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
@@ -249,7 +249,7 @@ TEST(StorageStory, an_empty_mount_is_rebuilt_and_only_then_counts) {
   ExpectRows(cluster, 'b', more, 50, "v3");
 }
 
-TEST(StorageStory, an_az_that_lost_both_disks_is_rebuilt) {
+TEST(StorageTest, an_az_that_lost_both_disks_is_rebuilt) {
   StorageCluster cluster;
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
@@ -301,7 +301,7 @@ void OutrunLogs(const StorageCluster& cluster, VolumeWriter& writer) {
 
 /// The outage covers more log than the writer holds, and 20 times keep_log_bytes. With the default
 /// settings that is longer than ten minutes under load. Both peers restart during it.
-TEST(StorageStory, an_absent_az_catches_up_from_retained_log) {
+TEST(StorageTest, an_absent_az_catches_up_from_retained_log) {
   StorageCluster cluster(ShortLogs(256 << 20));
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
@@ -327,7 +327,7 @@ TEST(StorageStory, an_absent_az_catches_up_from_retained_log) {
   EXPECT_TRUE(WaitFor([&] { return cluster.AllCopiesEqual(); }));
 }
 
-TEST(StorageStory, a_copy_whose_peers_recycled_their_log_is_rebuilt_from_a_base) {
+TEST(StorageTest, a_copy_whose_peers_recycled_their_log_is_rebuilt_from_a_base) {
   StorageCluster cluster(ShortLogs(4 << 20));
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
@@ -355,7 +355,7 @@ size_t BasesRebuilt(std::string_view log) {
 
 /// The logs of the rebuilt copies start where their images end, and rows keep arriving meanwhile.
 /// The AZ's readers must see all of them.
-TEST(StorageStory, an_az_rebuilt_under_load_lacks_no_row) {
+TEST(StorageTest, an_az_rebuilt_under_load_lacks_no_row) {
   StorageCluster cluster(ShortLogs(4 << 20));
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
@@ -387,7 +387,7 @@ TEST(StorageStory, an_az_rebuilt_under_load_lacks_no_row) {
   own.storage_sockets = {};  // Read only from this AZ's own files.
   auto reader = OpenVolumeReader(own);
   ASSERT_TRUE(reader.ok()) << reader.status();
-  const auto view = ViewOfNow(**reader, last);
+  const auto view = OpenCurrentView(**reader, last);
   ASSERT_NE(view, nullptr);
   size_t missing = 0;
   for (const std::string& key : acknowledged) {
@@ -399,10 +399,10 @@ TEST(StorageStory, an_az_rebuilt_under_load_lacks_no_row) {
   EXPECT_EQ(missing, 0u) << "of " << acknowledged.size();
 }
 
-TEST(StorageStory, a_large_transaction_given_up_on_is_named_once_it_is_durable) {
+TEST(StorageTest, a_timed_out_large_transaction_is_reported_once_it_is_durable) {
   StorageCluster cluster;
   cluster.StartAll();
-  auto writer = OpenVolumeWriter(cluster.ImpatientOptions());
+  auto writer = OpenVolumeWriter(cluster.ShortTimeoutOptions());
   ASSERT_TRUE(writer.ok()) << writer.status();
   const Lsn before = WriteRows(**writer, 5, "v1");
   std::vector<std::string> keys;
@@ -428,7 +428,7 @@ TEST(StorageStory, a_large_transaction_given_up_on_is_named_once_it_is_durable) 
 }
 
 /// The base stores must not pass the start of the transaction, or its earlier parts would be lost.
-TEST(StorageStory, a_daemon_killed_amid_a_large_transaction_has_all_of_it) {
+TEST(StorageTest, a_daemon_killed_during_a_large_transaction_has_all_of_it) {
   StorageCluster cluster("segment_bytes: 1048576, checkpoint_interval_ms: 50");
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
@@ -450,7 +450,7 @@ TEST(StorageStory, a_daemon_killed_amid_a_large_transaction_has_all_of_it) {
   ASSERT_EQ(large.wait_for(std::chrono::seconds(0)), std::future_status::timeout);
   int rounds = 0;
   ASSERT_TRUE(WaitFor([&] {  // Wait until checkpoints have run.
-    cluster.Drain('b');
+    cluster.Checkpoint('b');
     if (++rounds < 30) return false;
     const nlohmann::json status = cluster.Status('b');
     return !status.is_null() && status["copies"][0]["base_lsn"].get<uint64_t>() >= before.value() &&
@@ -465,7 +465,7 @@ TEST(StorageStory, a_daemon_killed_amid_a_large_transaction_has_all_of_it) {
   ASSERT_TRUE(WaitFor([&] { return cluster.CaughtUp('b', done.lsn); }))
       << cluster.Status('b').dump(1);
   auto reader = OpenVolumeReader(cluster.Options('b'));
-  const auto view = ViewOfNow(**reader, done.lsn);
+  const auto view = OpenCurrentView(**reader, done.lsn);
   ASSERT_NE(view, nullptr);
   for (const std::string& key : keys) {
     RowView row;
@@ -473,7 +473,7 @@ TEST(StorageStory, a_daemon_killed_amid_a_large_transaction_has_all_of_it) {
   }
 }
 
-TEST(StorageStory, large_transactions_come_whole) {
+TEST(StorageTest, large_transactions_are_applied_atomically) {
   StorageCluster cluster;
   cluster.StartAll();
   Lsn last;
@@ -495,7 +495,7 @@ TEST(StorageStory, large_transactions_come_whole) {
   for (char az : StorageCluster::kAzs) {
     auto reader = OpenVolumeReader(cluster.Options(az));
     ASSERT_TRUE(reader.ok());
-    const auto view = ViewOfNow(**reader, last);
+    const auto view = OpenCurrentView(**reader, last);
     ASSERT_NE(view, nullptr);
     for (int i = 0; i < 4000; ++i) {
       RowView row;
@@ -507,7 +507,7 @@ TEST(StorageStory, large_transactions_come_whole) {
   }
 }
 
-TEST(StorageStory, copies_are_equal_after_kills_under_load) {
+TEST(StorageTest, copies_are_equal_after_kills_under_load) {
   StorageCluster cluster("segment_bytes: 1048576, checkpoint_interval_ms: 100");
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
@@ -540,7 +540,7 @@ TEST(StorageStory, copies_are_equal_after_kills_under_load) {
   std::set<std::string> hashes;
   for (char az : StorageCluster::kAzs) {
     ASSERT_TRUE(WaitFor([&] {
-      cluster.Drain(az);
+      cluster.Checkpoint(az);
       const auto hash = cluster.Hash(az);
       if (hash.is_null() || hash["copies"].size() != 2) return false;
       for (const auto& copy : hash["copies"]) {
@@ -553,7 +553,7 @@ TEST(StorageStory, copies_are_equal_after_kills_under_load) {
   EXPECT_EQ(hashes.size(), 1u);
 }
 
-TEST(StorageStory, a_snapshot_beyond_the_age_limit_fails_and_is_named) {
+TEST(StorageTest, a_snapshot_beyond_the_age_limit_fails_and_is_named) {
   StorageCluster cluster("checkpoint_interval_ms: 100, snapshot_age_max_s: 2");
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
@@ -621,7 +621,7 @@ void ExpectKilledForItsRead(StorageCluster& cluster, VolumeWriter& writer, int s
   close(ready[1]);
 }
 
-TEST(StorageStory, a_process_that_holds_a_read_too_long_is_killed_a_stopped_one_too) {
+TEST(StorageTest, a_process_that_holds_a_read_too_long_is_killed_a_stopped_one_too) {
   StorageCluster cluster("read_hold_max_s: 2");
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
@@ -632,7 +632,7 @@ TEST(StorageStory, a_process_that_holds_a_read_too_long_is_killed_a_stopped_one_
   ExpectKilledForItsRead(cluster, **writer, SIGSTOP);
 }
 
-TEST(StorageStory, a_wrong_mount_is_named_and_not_touched) {
+TEST(StorageTest, a_wrong_mount_is_named_and_not_touched) {
   StorageCluster cluster;
   const std::string stranger = cluster.Mount('b', '1') + "/sixfold-other/copy-0";
   std::filesystem::create_directories(stranger);

@@ -40,7 +40,7 @@ PrivilegeSet Only(Privilege privilege) {
 }
 
 /// The object named in the ON clause.
-struct Place {
+struct GrantTarget {
   enum class Kind { kGlobal, kSchema, kTable, kRoutine };
 
   Kind kind = Kind::kGlobal;
@@ -65,75 +65,75 @@ struct Place {
 };
 
 template <typename Statement>
-Place PlaceOf(const SessionContext& session, const Statement& tree) {
-  Place place;
+GrantTarget ResolveGrantTarget(const SessionContext& session, const Statement& tree) {
+  GrantTarget target;
   if (tree.level == GrantLevel::kGlobal) {
-    if (tree.object == GrantObject::kTable) return place;
+    if (tree.object == GrantObject::kTable) return target;
     throw MakeError(ErrorCode::kIllegalGrantForTable);
   }
-  place.schema =
+  target.schema =
       tree.name.schema.empty() ? std::string_view(session.current_schema()) : tree.name.schema;
-  if (place.schema.empty()) throw MakeError(ErrorCode::kNoDbError);
-  if (types::EqualsIgnoreAsciiCase(place.schema, "information_schema")) {
-    throw MakeError(ErrorCode::kDbaccessDeniedError, session.user(), session.host(), place.schema);
+  if (target.schema.empty()) throw MakeError(ErrorCode::kNoDbError);
+  if (types::EqualsIgnoreAsciiCase(target.schema, "information_schema")) {
+    throw MakeError(ErrorCode::kDbaccessDeniedError, session.user(), session.host(), target.schema);
   }
-  place.kind = Place::Kind::kSchema;
-  if (tree.level == GrantLevel::kDatabase) return place;
-  place.name = tree.name.table;
-  place.kind = tree.object == GrantObject::kTable ? Place::Kind::kTable : Place::Kind::kRoutine;
-  place.is_function = tree.object == GrantObject::kFunction;
-  return place;
+  target.kind = GrantTarget::Kind::kSchema;
+  if (tree.level == GrantLevel::kDatabase) return target;
+  target.name = tree.name.table;
+  target.kind = tree.object == GrantObject::kTable ? GrantTarget::Kind::kTable : GrantTarget::Kind::kRoutine;
+  target.is_function = tree.object == GrantObject::kFunction;
+  return target;
 }
 
 /// The privileges that a statement lists, grouped by where the account stores them.
-struct Wanted {
+struct RequestedPrivileges {
   PrivilegeSet whole;                                         // Privileges on the whole object.
   std::vector<std::pair<std::string, PrivilegeSet>> columns;  // Privileges on single columns.
   std::vector<std::string> dynamic;                           // Dynamic privileges, in upper case.
 };
 
-void AddStatic(const Place& place, Privilege privilege, const sql::PrivilegeItem& item,
-               Wanted* wanted) {
-  if (!place.allowed().Has(privilege) && privilege != Privilege::kGrantOption) {
-    throw place.kind == Place::Kind::kSchema
+void AddStatic(const GrantTarget& target, Privilege privilege, const sql::PrivilegeItem& item,
+               RequestedPrivileges* requested) {
+  if (!target.allowed().Has(privilege) && privilege != Privilege::kGrantOption) {
+    throw target.kind == GrantTarget::Kind::kSchema
         ? MakeError(ErrorCode::kWrongUsage, "DB GRANT", "GLOBAL PRIVILEGES")
         : MakeError(ErrorCode::kIllegalGrantForTable);
   }
-  if (item.columns.empty()) return wanted->whole.Add(privilege);
-  if (place.kind != Place::Kind::kTable || !catalog::kColumnPrivileges.Has(privilege)) {
+  if (item.columns.empty()) return requested->whole.Add(privilege);
+  if (target.kind != GrantTarget::Kind::kTable || !catalog::kColumnPrivileges.Has(privilege)) {
     throw MakeError(ErrorCode::kWrongUsage, "COLUMN GRANT", "NON-COLUMN PRIVILEGES");
   }
   for (const std::string_view column : item.columns)
-    wanted->columns.emplace_back(column, Only(privilege));
+    requested->columns.emplace_back(column, Only(privilege));
 }
 
 template <typename Statement>
-Wanted WantedBy(const Place& place, const Statement& tree) {
-  Wanted wanted;
+RequestedPrivileges CollectPrivileges(const GrantTarget& target, const Statement& tree) {
+  RequestedPrivileges requested;
   if (tree.all) {
-    wanted.whole = place.allowed();
-    if (place.kind == Place::Kind::kGlobal) {
+    requested.whole = target.allowed();
+    if (target.kind == GrantTarget::Kind::kGlobal) {
       const auto& all = catalog::DynamicPrivileges();
-      wanted.dynamic.assign(all.begin(), all.end());
+      requested.dynamic.assign(all.begin(), all.end());
     }
   }
   for (const sql::PrivilegeItem& item : tree.privileges) {
     if (item.name == "USAGE") continue;
     const std::string name = UpperCase(item.name);
     if (const auto privilege = catalog::FindPrivilege(name)) {
-      AddStatic(place, *privilege, item, &wanted);
+      AddStatic(target, *privilege, item, &requested);
       continue;
     }
     if (!catalog::DynamicPrivileges().contains(name)) throw MakeError(ErrorCode::kSyntaxError);
-    if (place.kind != Place::Kind::kGlobal)
+    if (target.kind != GrantTarget::Kind::kGlobal)
       throw MakeError(ErrorCode::kIllegalPrivilegeLevelFor, name);
-    wanted.dynamic.push_back(name);
+    requested.dynamic.push_back(name);
   }
-  return wanted;
+  return requested;
 }
 
 template <typename Statement>
-void WarnOfSuper(SessionContext& session, const Statement& tree) {
+void WarnIfSuperListed(SessionContext& session, const Statement& tree) {
   for (const sql::PrivilegeItem& item : tree.privileges) {
     if (UpperCase(item.name) != "SUPER") continue;
     session.diagnostics().Add(types::Severity::kWarning, ErrorCode::kWarnDeprecatedSyntax,
@@ -141,70 +141,70 @@ void WarnOfSuper(SessionContext& session, const Statement& tree) {
   }
 }
 
-void RequireOnRoutine(const Account& grantor, const Place& place, std::string_view name) {
+void RequireOnRoutine(const Account& grantor, const GrantTarget& target, std::string_view name) {
   const Privilege privilege = catalog::FindPrivilege(name).value_or(Privilege::kGrantOption);
-  if (catalog::AccountSet({}).HasOnRoutine(grantor, {}, privilege, place.routine())) return;
+  if (catalog::AccountSet({}).HasOnRoutine(grantor, {}, privilege, target.routine())) return;
   throw MakeError(ErrorCode::kProcaccessDeniedError,
                   privilege == Privilege::kGrantOption ? "grant" : LowerCase(name), grantor.user,
-                  grantor.host, place.schema + "." + place.name);
+                  grantor.host, target.schema + "." + target.name);
 }
 
 /// Throws unless the grantor has GRANT OPTION and every listed privilege on the target.
-void RequireMayGrant(SessionContext& session, const Account& grantor, const Place& place,
-                     const Wanted& wanted) {
-  const std::string table = place.kind == Place::Kind::kTable ? place.name : std::string();
+void RequireMayGrant(SessionContext& session, const Account& grantor, const GrantTarget& target,
+                     const RequestedPrivileges& requested) {
+  const std::string table = target.kind == GrantTarget::Kind::kTable ? target.name : std::string();
   const auto require = [&](std::string_view privilege) {
-    if (place.kind == Place::Kind::kSchema)
-      return session.RequireOnSchemas(privilege, place.schema);
-    if (place.kind == Place::Kind::kRoutine) return RequireOnRoutine(grantor, place, privilege);
-    session.RequirePrivilege(privilege, place.schema, table, "");
+    if (target.kind == GrantTarget::Kind::kSchema)
+      return session.RequireOnSchemas(privilege, target.schema);
+    if (target.kind == GrantTarget::Kind::kRoutine) return RequireOnRoutine(grantor, target, privilege);
+    session.RequirePrivilege(privilege, target.schema, table, "");
   };
   require("GRANT OPTION");
   for (int i = 0; i < catalog::kPrivilegeCount; ++i) {
     const auto privilege = static_cast<Privilege>(i);
-    if (wanted.whole.Has(privilege)) require(catalog::PrivilegeName(privilege));
+    if (requested.whole.Has(privilege)) require(catalog::PrivilegeName(privilege));
   }
-  for (const std::string& name : wanted.dynamic) session.RequirePrivilege(name, "", "", "");
-  for (const auto& [column, set] : wanted.columns) {
+  for (const std::string& name : requested.dynamic) session.RequirePrivilege(name, "", "", "");
+  for (const auto& [column, set] : requested.columns) {
     for (int i = 0; i < catalog::kPrivilegeCount; ++i) {
       const auto privilege = static_cast<Privilege>(i);
       if (set.Has(privilege))
-        session.RequirePrivilege(catalog::PrivilegeName(privilege), place.schema, table, column);
+        session.RequirePrivilege(catalog::PrivilegeName(privilege), target.schema, table, column);
     }
   }
 }
 
 /// Throws unless the routine, table or columns exist. A table may be missing if the statement
 /// grants CREATE on it.
-void RequireObject(SessionContext& session, const Place& place, const Wanted& wanted) {
+void RequireObject(SessionContext& session, const GrantTarget& target, const RequestedPrivileges& requested) {
   txn::CatalogView& catalog = session.transaction().catalog();
-  if (place.kind == Place::Kind::kRoutine) {
+  if (target.kind == GrantTarget::Kind::kRoutine) {
     const auto type =
-        place.is_function ? catalog::RoutineType::kFunction : catalog::RoutineType::kProcedure;
-    if (catalog.FindRoutine(place.schema, type, place.name) != nullptr) return;
-    throw MakeError(ErrorCode::kSpDoesNotExist, catalog::RoutineTypeName(type), place.name);
+        target.is_function ? catalog::RoutineType::kFunction : catalog::RoutineType::kProcedure;
+    if (catalog.FindRoutine(target.schema, type, target.name) != nullptr) return;
+    throw MakeError(ErrorCode::kSpDoesNotExist, catalog::RoutineTypeName(type), target.name);
   }
-  if (place.kind != Place::Kind::kTable) return;
-  const catalog::TablePtr table = catalog.FindTable(place.schema, place.name);
+  if (target.kind != GrantTarget::Kind::kTable) return;
+  const catalog::TablePtr table = catalog.FindTable(target.schema, target.name);
   if (table != nullptr) {
-    for (const auto& [column, set] : wanted.columns) {
+    for (const auto& [column, set] : requested.columns) {
       const std::string& name = column;
       const bool known = std::any_of(
           table->columns.begin(), table->columns.end(),
           [&name](const auto& c) { return types::EqualsIgnoreAsciiCase(c.name, name); });
-      if (!known) throw MakeError(ErrorCode::kBadFieldError, column, place.name);
+      if (!known) throw MakeError(ErrorCode::kBadFieldError, column, target.name);
     }
     return;
   }
-  const bool is_virtual = session.virtual_tables().Find(place.schema, place.name) != nullptr;
-  if (!wanted.whole.Has(Privilege::kCreate) && !is_virtual &&
-      catalog.FindView(place.schema, place.name) == nullptr) {
-    throw MakeError(ErrorCode::kNoSuchTable, place.schema, place.name);
+  const bool is_virtual = session.virtual_tables().Find(target.schema, target.name) != nullptr;
+  if (!requested.whole.Has(Privilege::kCreate) && !is_virtual &&
+      catalog.FindView(target.schema, target.name) == nullptr) {
+    throw MakeError(ErrorCode::kNoSuchTable, target.schema, target.name);
   }
 }
 
-void ChangeDynamic(const Wanted& wanted, bool grant, bool grant_option, Account* account) {
-  for (const std::string& name : wanted.dynamic) {
+void ChangeDynamic(const RequestedPrivileges& requested, bool grant, bool grant_option, Account* account) {
+  for (const std::string& name : requested.dynamic) {
     if (grant) {
       account->dynamic.insert(name);
       if (grant_option) account->dynamic_with_grant.insert(name);
@@ -223,7 +223,7 @@ PrivilegeSet RestrictedIn(const Account& account, const std::string& schema) {
 /// Updates the account's partial revokes; call it before `granted` is added globally. The account
 /// inherits the grantor's restrictions on privileges that it did not have yet. Its restrictions on
 /// `granted` are lifted in the schemas where the grantor is not restricted.
-void PassOnRestrictions(const Account& grantor, PrivilegeSet granted, Account* account) {
+void InheritRestrictions(const Account& grantor, PrivilegeSet granted, Account* account) {
   for (auto& [schema, restricted] : account->restrictions)
     restricted.RemoveAll(PrivilegeSet(granted.bits() & ~RestrictedIn(grantor, schema).bits()));
   for (const auto& [schema, restricted] : grantor.restrictions) {
@@ -244,87 +244,87 @@ void RequireAsRestricted(const Account& own, const Account& other, PrivilegeSet 
   }
 }
 
-void GrantAt(const Place& place, const Wanted& wanted, Account* account) {
-  switch (place.kind) {
-    case Place::Kind::kGlobal:
-      return account->global.AddAll(wanted.whole);
-    case Place::Kind::kSchema: {
+void GrantAt(const GrantTarget& target, const RequestedPrivileges& requested, Account* account) {
+  switch (target.kind) {
+    case GrantTarget::Kind::kGlobal:
+      return account->global.AddAll(requested.whole);
+    case GrantTarget::Kind::kSchema: {
       // For a partially revoked privilege, it is enough to lift the restriction.
-      PrivilegeSet rest = wanted.whole;
-      if (const auto held = account->restrictions.find(place.schema);
+      PrivilegeSet rest = requested.whole;
+      if (const auto held = account->restrictions.find(target.schema);
           held != account->restrictions.end()) {
-        const PrivilegeSet lifted(held->second.bits() & wanted.whole.bits());
+        const PrivilegeSet lifted(held->second.bits() & requested.whole.bits());
         rest.RemoveAll(lifted);
         held->second.RemoveAll(lifted);
         if (held->second.empty()) account->restrictions.erase(held);
       }
       if (rest.empty()) return;  // USAGE
-      return account->databases[place.schema].AddAll(rest);
+      return account->databases[target.schema].AddAll(rest);
     }
-    case Place::Kind::kTable: {
-      if (wanted.whole.empty() && wanted.columns.empty()) return;
-      catalog::TableGrant& on_table = account->tables[{place.schema, place.name}];
-      on_table.privileges.AddAll(wanted.whole);
-      for (const auto& [column, set] : wanted.columns) on_table.columns[column].AddAll(set);
+    case GrantTarget::Kind::kTable: {
+      if (requested.whole.empty() && requested.columns.empty()) return;
+      catalog::TableGrant& on_table = account->tables[{target.schema, target.name}];
+      on_table.privileges.AddAll(requested.whole);
+      for (const auto& [column, set] : requested.columns) on_table.columns[column].AddAll(set);
       return;
     }
-    case Place::Kind::kRoutine:
-      if (!wanted.whole.empty()) account->routines[place.routine()].AddAll(wanted.whole);
+    case GrantTarget::Kind::kRoutine:
+      if (!requested.whole.empty()) account->routines[target.routine()].AddAll(requested.whole);
       return;
   }
 }
 
 /// Records a partial revoke of global privileges in one schema. Returns false if the account has
 /// none of the privileges globally.
-bool RestrictTo(const Place& place, PrivilegeSet taken, Account* account) {
+bool AddPartialRevoke(const GrantTarget& target, PrivilegeSet taken, Account* account) {
   PrivilegeSet restricted(taken.bits() & account->global.bits());
   restricted.Remove(Privilege::kGrantOption);
   if (restricted.empty()) return false;
-  account->restrictions[place.schema].AddAll(restricted);
+  account->restrictions[target.schema].AddAll(restricted);
   return true;
 }
 
-void RevokeOnTable(const Place& place, const Wanted& wanted, bool all, Account* account) {
-  const auto held = account->tables.find({place.schema, place.name});
+void RevokeOnTable(const GrantTarget& target, const RequestedPrivileges& requested, bool all, Account* account) {
+  const auto held = account->tables.find({target.schema, target.name});
   if (held == account->tables.end()) {
-    throw MakeError(ErrorCode::kNonexistingTableGrant, account->user, account->host, place.name);
+    throw MakeError(ErrorCode::kNonexistingTableGrant, account->user, account->host, target.name);
   }
   catalog::TableGrant& on_table = held->second;
-  on_table.privileges.RemoveAll(wanted.whole);
-  for (auto& [column, set] : on_table.columns) set.RemoveAll(wanted.whole);
+  on_table.privileges.RemoveAll(requested.whole);
+  for (auto& [column, set] : on_table.columns) set.RemoveAll(requested.whole);
   if (all) on_table.columns.clear();
-  for (const auto& [column, set] : wanted.columns) on_table.columns[column].RemoveAll(set);
+  for (const auto& [column, set] : requested.columns) on_table.columns[column].RemoveAll(set);
   std::erase_if(on_table.columns, [](const auto& entry) { return entry.second.empty(); });
   if (on_table.privileges.empty() && on_table.columns.empty()) account->tables.erase(held);
 }
 
-void RevokeAt(const Place& place, const Wanted& wanted, bool all, bool partial, Account* account) {
-  switch (place.kind) {
-    case Place::Kind::kGlobal:
-      account->global.RemoveAll(wanted.whole);
+void RevokeAt(const GrantTarget& target, const RequestedPrivileges& requested, bool all, bool partial, Account* account) {
+  switch (target.kind) {
+    case GrantTarget::Kind::kGlobal:
+      account->global.RemoveAll(requested.whole);
       for (auto& [schema, set] : account->restrictions)
         set = PrivilegeSet(set.bits() & account->global.bits());
       std::erase_if(account->restrictions, [](const auto& entry) { return entry.second.empty(); });
       return;
-    case Place::Kind::kSchema: {
-      const auto held = account->databases.find(place.schema);
-      const bool restricted = partial && RestrictTo(place, wanted.whole, account);
+    case GrantTarget::Kind::kSchema: {
+      const auto held = account->databases.find(target.schema);
+      const bool restricted = partial && AddPartialRevoke(target, requested.whole, account);
       if (held == account->databases.end()) {
         if (restricted) return;
         throw MakeError(ErrorCode::kNonexistingGrant, account->user, account->host);
       }
-      held->second.RemoveAll(wanted.whole);
+      held->second.RemoveAll(requested.whole);
       if (held->second.empty()) account->databases.erase(held);
       return;
     }
-    case Place::Kind::kTable:
-      return RevokeOnTable(place, wanted, all, account);
-    case Place::Kind::kRoutine: {
-      const auto held = account->routines.find(place.routine());
+    case GrantTarget::Kind::kTable:
+      return RevokeOnTable(target, requested, all, account);
+    case GrantTarget::Kind::kRoutine: {
+      const auto held = account->routines.find(target.routine());
       if (held == account->routines.end()) {
-        throw MakeError(ErrorCode::kNonexistingProcGrant, account->user, account->host, place.name);
+        throw MakeError(ErrorCode::kNonexistingProcGrant, account->user, account->host, target.name);
       }
-      held->second.RemoveAll(wanted.whole);
+      held->second.RemoveAll(requested.whole);
       if (held->second.empty()) account->routines.erase(held);
     }
   }
@@ -342,14 +342,14 @@ void RevokeEverything(Account* account) {
 
 }  // namespace
 
-Account AccountWork::Grantor() const {
+Account AccountEditor::Grantor() const {
   sql::AccountName current;
   current.is_current = true;
   const Account* own = Find(current);
   return own == nullptr ? Account() : accounts_->WithRoles(*own, session_.active_roles());
 }
 
-Account AccountWork::GrantorNamed(const sql::GrantStatement& tree) const {
+Account AccountEditor::GrantorFromAsClause(const sql::GrantStatement& tree) const {
   if (const Account* named = Find(tree.as_user)) {
     if (const auto roles = ChosenRoles(*named, tree.as_choice, tree.as_roles))
       return accounts_->WithRoles(*named, *roles);
@@ -357,20 +357,20 @@ Account AccountWork::GrantorNamed(const sql::GrantStatement& tree) const {
   throw MakeError(ErrorCode::kUnknownAuthIdOrAccessDeniedForGrantAs);
 }
 
-void AccountWork::Grant(const sql::GrantStatement& tree) {
+void AccountEditor::Grant(const sql::GrantStatement& tree) {
   if (tree.proxy) throw MakeError(ErrorCode::kNotSupportedYet, "GRANT PROXY");
   if (tree.roles) return GrantRoles(tree);
-  WarnOfSuper(session_, tree);
-  const Place place = PlaceOf(session_, tree);
-  Wanted wanted = WantedBy(place, tree);
-  if (tree.with_grant_option) wanted.whole.Add(Privilege::kGrantOption);
-  const bool is_global = place.kind == Place::Kind::kGlobal;
+  WarnIfSuperListed(session_, tree);
+  const GrantTarget target = ResolveGrantTarget(session_, tree);
+  RequestedPrivileges requested = CollectPrivileges(target, tree);
+  if (tree.with_grant_option) requested.whole.Add(Privilege::kGrantOption);
+  const bool is_global = target.kind == GrantTarget::Kind::kGlobal;
   if (tree.has_as && !is_global) throw MakeError(ErrorCode::kUnsupportedUseOfGrantAs);
   const Account own = Grantor();
-  RequireMayGrant(session_, own, place, wanted);
-  RequireObject(session_, place, wanted);
-  const Account grantor = tree.has_as ? GrantorNamed(tree) : own;
-  RequireAsRestricted(own, grantor, wanted.whole);
+  RequireMayGrant(session_, own, target, requested);
+  RequireObject(session_, target, requested);
+  const Account grantor = tree.has_as ? GrantorFromAsClause(tree) : own;
+  RequireAsRestricted(own, grantor, requested.whole);
   auto auth = tree.grantee_auths.begin();
   for (const sql::AccountName& grantee : tree.grantees) {
     const sql::AuthOption* identified = auth == tree.grantee_auths.end() ? nullptr : *auth++;
@@ -387,31 +387,31 @@ void AccountWork::Grant(const sql::GrantStatement& tree) {
       account.host = grantee.host;
     }
     if (identified != nullptr) ApplyAuth(*identified, found == nullptr, &account);
-    if (is_global) PassOnRestrictions(grantor, wanted.whole, &account);
-    GrantAt(place, wanted, &account);
-    ChangeDynamic(wanted, true, tree.with_grant_option, &account);
+    if (is_global) InheritRestrictions(grantor, requested.whole, &account);
+    GrantAt(target, requested, &account);
+    ChangeDynamic(requested, true, tree.with_grant_option, &account);
     Put(account);
   }
 }
 
-void AccountWork::Revoke(const sql::RevokeStatement& tree) {
+void AccountEditor::Revoke(const sql::RevokeStatement& tree) {
   if (tree.proxy) throw MakeError(ErrorCode::kNotSupportedYet, "REVOKE PROXY");
   if (tree.roles) return RevokeRoles(tree);
-  WarnOfSuper(session_, tree);
-  Place place;
-  Wanted wanted;
+  WarnIfSuperListed(session_, tree);
+  GrantTarget target;
+  RequestedPrivileges requested;
   if (tree.all_and_grant_option) {
     session_.RequirePrivilege("CREATE USER", "", "", "");
   } else {
-    place = PlaceOf(session_, tree);
-    wanted = WantedBy(place, tree);
-    RequireMayGrant(session_, Grantor(), place, wanted);
+    target = ResolveGrantTarget(session_, tree);
+    requested = CollectPrivileges(target, tree);
+    RequireMayGrant(session_, Grantor(), target, requested);
   }
   const bool partial = session_.UnsignedVariable("partial_revokes") != 0;
   for (const sql::AccountName& grantee : tree.grantees) {
     const Account* found = Find(grantee);
     if (found == nullptr) {
-      const sql::AccountName name = Named(grantee);
+      const sql::AccountName name = ResolveName(grantee);
       if (tree.ignore_unknown_user) {
         session_.diagnostics().Warn(ErrorCode::kUserDoesNotExist,
                                     fmt::format("'{}'@'{}'", name.user, name.host));
@@ -426,7 +426,7 @@ void AccountWork::Revoke(const sql::RevokeStatement& tree) {
       RevokeEverything(&account);
     } else {
       try {
-        RevokeAt(place, wanted, tree.all, partial, &account);
+        RevokeAt(target, requested, tree.all, partial, &account);
       } catch (const SqlError& error) {
         const bool missing = error.code() == ErrorCode::kNonexistingGrant ||
                              error.code() == ErrorCode::kNonexistingTableGrant ||
@@ -435,7 +435,7 @@ void AccountWork::Revoke(const sql::RevokeStatement& tree) {
         session_.diagnostics().Add(types::Severity::kWarning, error.code(), error.message());
         continue;
       }
-      ChangeDynamic(wanted, false, false, &account);
+      ChangeDynamic(requested, false, false, &account);
     }
     Put(account);
   }

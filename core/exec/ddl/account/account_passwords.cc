@@ -43,11 +43,11 @@ ReuseRules RulesOf(SessionContext& session, const PasswordPolicy& policy) {
 
 }  // namespace
 
-bool AccountWork::MayChangeOthers() const { return HasPrivilege(session_, "CREATE USER"); }
+bool AccountEditor::MayChangeOthers() const { return HasPrivilege(session_, "CREATE USER"); }
 
 /// Verifies the REPLACE clause, in which users state their current password in order to change it.
 /// Throws if the clause is wrong, names another account, or is required but missing.
-void AccountWork::CheckCurrentPassword(const sql::AuthOption& auth, const Account& account) const {
+void AccountEditor::CheckCurrentPassword(const sql::AuthOption& auth, const Account& account) const {
   const bool own = session_.account() == account.user + "@" + account.host;
   if (auth.has_current_password) {
     if (!own) throw MakeError(ErrorCode::kCurrentPasswordNotRequired);
@@ -64,7 +64,7 @@ void AccountWork::CheckCurrentPassword(const sql::AuthOption& auth, const Accoun
   if (required) throw MakeError(ErrorCode::kMissingCurrentPassword);
 }
 
-void AccountWork::RetainCurrent(const sql::AuthOption& auth, bool plugin_changes,
+void AccountEditor::RetainCurrent(const sql::AuthOption& auth, bool plugin_changes,
                                 Account* account) const {
   if (!MayChangeOthers()) {
     session_.RequirePrivilege("APPLICATION_PASSWORD_ADMIN", "", "", "");
@@ -82,7 +82,7 @@ void AccountWork::RetainCurrent(const sql::AuthOption& auth, bool plugin_changes
   account->second_authentication_string = account->authentication_string;
 }
 
-void AccountWork::SetNewPassword(std::string_view password, Account* account) {
+void AccountEditor::SetNewPassword(std::string_view password, Account* account) {
   const ReuseRules rules = RulesOf(session_, account->policy);
   std::vector<OldPassword>& old = account->old_passwords;
   for (size_t i = 0; i < old.size() && !password.empty(); ++i) {
@@ -101,7 +101,7 @@ void AccountWork::SetNewPassword(std::string_view password, Account* account) {
   old.resize(keep);
 }
 
-std::string AccountWork::RandomPassword() {
+std::string AccountEditor::RandomPassword() {
   constexpr std::string_view kCharacters =
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789.,-+*;:_!%&/()=?><";
   std::string password(session_.UnsignedVariable("generated_random_password_length"), ' ');
@@ -109,7 +109,7 @@ std::string AccountWork::RandomPassword() {
   return password;
 }
 
-void AccountWork::ApplyAuth(const sql::AuthOption& auth, bool is_new, Account* account) {
+void AccountEditor::ApplyAuth(const sql::AuthOption& auth, bool is_new, Account* account) {
   if (auth.discard_old) {
     account->second_authentication_string.clear();
     return;
@@ -134,7 +134,7 @@ void AccountWork::ApplyAuth(const sql::AuthOption& auth, bool is_new, Account* a
   if (auth.has_password || may_have_none) RequireStrongPassword(session_, auth.password);
   if (auth.has_password) {
     if (account->plugin == protocol::kCachingSha2Plugin &&
-        auth.password.size() > protocol::kLongestSha2Password) {
+        auth.password.size() > protocol::kMaxSha2PasswordBytes) {
       throw MakeError(ErrorCode::kCannotUser, is_new ? "CREATE USER" : "ALTER USER",
                       fmt::format("'{}'@'{}'", account->user, account->host));
     }
@@ -155,7 +155,7 @@ void AccountWork::ApplyAuth(const sql::AuthOption& auth, bool is_new, Account* a
   account->password_changed_s = session_.statement_time_us() / 1'000'000;
 }
 
-void AccountWork::SetPassword(const sql::SetPasswordStatement& tree) {
+void AccountEditor::SetPassword(const sql::SetPasswordStatement& tree) {
   sql::AccountName name = tree.account;
   if (!tree.has_account) name.is_current = true;
   const Account* found = Find(name);

@@ -26,7 +26,7 @@ std::string Quoted(const AccountName& name) {
 
 /// Returns `text` without surrounding whitespace and quotes.
 std::string Unquoted(std::string_view text) {
-  text = types::WithoutBlanks(text);
+  text = types::TrimWhitespace(text);
   const bool quoted = text.size() >= 2 && text.front() == text.back() &&
                       (text.front() == '`' || text.front() == '\'' || text.front() == '"');
   return std::string(quoted ? text.substr(1, text.size() - 2) : text);
@@ -36,7 +36,7 @@ std::string Unquoted(std::string_view text) {
 
 std::vector<AccountName> ParseRoleNames(std::string_view text) {
   std::vector<AccountName> names;
-  while (!types::WithoutBlanks(text).empty()) {
+  while (!types::TrimWhitespace(text).empty()) {
     const size_t comma = text.find(',');
     const std::string_view item = text.substr(0, comma);
     const size_t at = item.rfind('@');
@@ -48,7 +48,7 @@ std::vector<AccountName> ParseRoleNames(std::string_view text) {
   return names;
 }
 
-bool AccountWork::IsMandatory(const AccountName& role) const {
+bool AccountEditor::IsMandatory(const AccountName& role) const {
   Arena arena;
   types::DataType type;
   const types::Value text =
@@ -58,7 +58,7 @@ bool AccountWork::IsMandatory(const AccountName& role) const {
   return std::find(names.begin(), names.end(), role) != names.end();
 }
 
-void AccountWork::CreateRoles(const sql::CreateRoleStatement& tree) {
+void AccountEditor::CreateRoles(const sql::CreateRoleStatement& tree) {
   CheckDefinerUses(session_, "CREATE ROLE", {tree.roles.begin(), tree.roles.size()});
   FailedAccounts failed;
   for (const sql::AccountName& name : tree.roles) {
@@ -76,7 +76,7 @@ void AccountWork::CreateRoles(const sql::CreateRoleStatement& tree) {
 }
 
 /// Throws unless the session has ROLE_ADMIN or holds the role WITH ADMIN OPTION.
-void AccountWork::RequireMayGrantRole(const AccountName& role) const {
+void AccountEditor::RequireMayGrantRole(const AccountName& role) const {
   if (HasPrivilege(session_, "ROLE_ADMIN")) return;
   sql::AccountName current;
   current.is_current = true;
@@ -87,9 +87,9 @@ void AccountWork::RequireMayGrantRole(const AccountName& role) const {
   throw MakeError(ErrorCode::kSpecificAccessDeniedError, "WITH ADMIN, ROLE_ADMIN, SUPER");
 }
 
-void AccountWork::GrantRoles(const sql::GrantStatement& tree) {
+void AccountEditor::GrantRoles(const sql::GrantStatement& tree) {
   for (const sql::PrivilegeItem& item : tree.privileges) {
-    RequireMayGrantRole(NameOf(Named(item.role)));
+    RequireMayGrantRole(NameOf(ResolveName(item.role)));
   }
   for (const sql::AccountName& grantee : tree.grantees) {
     const Account* found = Find(grantee);
@@ -111,9 +111,9 @@ void AccountWork::GrantRoles(const sql::GrantStatement& tree) {
   }
 }
 
-void AccountWork::RevokeRoles(const sql::RevokeStatement& tree) {
+void AccountEditor::RevokeRoles(const sql::RevokeStatement& tree) {
   for (const sql::PrivilegeItem& item : tree.privileges) {
-    const AccountName role = NameOf(Named(item.role));
+    const AccountName role = NameOf(ResolveName(item.role));
     RequireMayGrantRole(role);
     if (IsMandatory(role)) throw MakeError(ErrorCode::kMandatoryRole, role.first, role.second);
     if (Find(item.role) != nullptr) continue;
@@ -130,7 +130,7 @@ void AccountWork::RevokeRoles(const sql::RevokeStatement& tree) {
     }
     Account account = *found;
     for (const sql::PrivilegeItem& item : tree.privileges) {
-      const AccountName role = NameOf(Named(item.role));
+      const AccountName role = NameOf(ResolveName(item.role));
       account.roles.erase(role);
       std::erase(account.default_roles, role);
     }
@@ -139,9 +139,9 @@ void AccountWork::RevokeRoles(const sql::RevokeStatement& tree) {
 }
 
 /// Implements CREATE USER ... DEFAULT ROLE, which also grants the roles.
-void AccountWork::GrantDefaultRoles(const NameList& roles, Account* account) {
+void AccountEditor::GrantDefaultRoles(const NameList& roles, Account* account) {
   for (const sql::AccountName& written : roles) {
-    const AccountName role = NameOf(Named(written));
+    const AccountName role = NameOf(ResolveName(written));
     if (Find(written) == nullptr)
       throw MakeError(ErrorCode::kUnknownAuthid, role.first, role.second);
     RequireMayGrantRole(role);
@@ -150,14 +150,14 @@ void AccountWork::GrantDefaultRoles(const NameList& roles, Account* account) {
   }
 }
 
-std::optional<std::vector<AccountName>> AccountWork::ChosenRoles(const Account& account,
+std::optional<std::vector<AccountName>> AccountEditor::ChosenRoles(const Account& account,
                                                                  sql::RoleChoice choice,
                                                                  const NameList& listed) const {
   using sql::RoleChoice;
   if (choice == RoleChoice::kDefault && !account.all_roles_default) return account.default_roles;
   std::vector<AccountName> named, others;
   for (const sql::AccountName& role : listed) {
-    named.push_back(NameOf(Named(role)));
+    named.push_back(NameOf(ResolveName(role)));
     if (!account.roles.contains(named.back()) && !IsMandatory(named.back())) return std::nullopt;
   }
   if (choice == RoleChoice::kNone || choice == RoleChoice::kList) return named;
@@ -167,11 +167,11 @@ std::optional<std::vector<AccountName>> AccountWork::ChosenRoles(const Account& 
   return others;
 }
 
-void AccountWork::SetDefaultRoles(sql::RoleChoice choice, const NameList& roles, Account* account) {
+void AccountEditor::SetDefaultRoles(sql::RoleChoice choice, const NameList& roles, Account* account) {
   account->all_roles_default = choice == sql::RoleChoice::kAll;
   account->default_roles.clear();
   for (const sql::AccountName& written : roles) {
-    const AccountName role = NameOf(Named(written));
+    const AccountName role = NameOf(ResolveName(written));
     if (!account->roles.contains(role) && !IsMandatory(role)) {
       throw MakeError(ErrorCode::kRoleNotGranted, Quoted(role), account->Quoted());
     }
@@ -179,7 +179,7 @@ void AccountWork::SetDefaultRoles(sql::RoleChoice choice, const NameList& roles,
   }
 }
 
-void AccountWork::SetDefaultRoles(const sql::SetDefaultRoleStatement& tree) {
+void AccountEditor::SetDefaultRoles(const sql::SetDefaultRoleStatement& tree) {
   for (const sql::AccountName& name : tree.accounts) {
     const Account* found = Find(name);
     if (found == nullptr) throw MakeError(ErrorCode::kUnknownAuthid, name.user, name.host);

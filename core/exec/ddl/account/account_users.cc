@@ -111,13 +111,13 @@ void FailedAccounts::Report(SessionContext& session, const char* operation, bool
   for (const std::string& name : names_) session.diagnostics().Note(note, name);
 }
 
-AccountWork::AccountWork(SessionContext& session)
+AccountEditor::AccountEditor(SessionContext& session)
     : session_(session), writer_(session.transaction().catalog_writer()) {
   writer_.LockTable("mysql", "user");
   accounts_ = session.transaction().catalog().Accounts();
 }
 
-sql::AccountName AccountWork::Named(const sql::AccountName& name) const {
+sql::AccountName AccountEditor::ResolveName(const sql::AccountName& name) const {
   if (!name.is_current) return name;
   const std::string& account = session_.account();
   const size_t at = account.rfind('@');
@@ -127,28 +127,28 @@ sql::AccountName AccountWork::Named(const sql::AccountName& name) const {
   return current;
 }
 
-const Account* AccountWork::Find(const sql::AccountName& name) const {
-  const sql::AccountName named = Named(name);
+const Account* AccountEditor::Find(const sql::AccountName& name) const {
+  const sql::AccountName named = ResolveName(name);
   return accounts_->Find(named.user, named.host);
 }
 
-void AccountWork::Put(const Account& account) {
+void AccountEditor::Put(const Account& account) {
   writer_.PutAccount(account);
   accounts_ = session_.transaction().catalog().Accounts();
 }
 
-bool AccountWork::IsOwn(const Account& account) const {
+bool AccountEditor::IsOwn(const Account& account) const {
   return session_.account() == account.user + "@" + account.host;
 }
 
 /// Requires SYSTEM_USER to change another account that has SYSTEM_USER.
-void AccountWork::RequireMayChange(const Account& account) const {
+void AccountEditor::RequireMayChange(const Account& account) const {
   if (!IsOwn(account) && account.dynamic.contains("SYSTEM_USER")) {
     session_.RequirePrivilege("SYSTEM_USER", "", "", "");
   }
 }
 
-void AccountWork::ApplyOptions(const sql::UserOptions& options, Account* account) {
+void AccountEditor::ApplyOptions(const sql::UserOptions& options, Account* account) {
   ApplyTls(options, account);
   ApplyLimits(options, &account->limits);
   ApplyExpiry(options, account);
@@ -161,7 +161,7 @@ void AccountWork::ApplyOptions(const sql::UserOptions& options, Account* account
     throw MakeError(ErrorCode::kInvalidUserAttributeJson);
 }
 
-void AccountWork::CreateUsers(const sql::CreateUserStatement& tree) {
+void AccountEditor::CreateUsers(const sql::CreateUserStatement& tree) {
   std::vector<sql::AccountName> names;
   for (const sql::UserSpecification& user : tree.users) names.push_back(user.account);
   CheckDefinerUses(session_, "CREATE USER", names);
@@ -184,10 +184,10 @@ void AccountWork::CreateUsers(const sql::CreateUserStatement& tree) {
   failed.Report(session_, "CREATE USER", tree.if_not_exists, ErrorCode::kUserAlreadyExists);
 }
 
-void AccountWork::AlterUsers(const sql::AlterUserStatement& tree) {
+void AccountEditor::AlterUsers(const sql::AlterUserStatement& tree) {
   FailedAccounts failed;
   for (const sql::UserSpecification& user : tree.users) {
-    const sql::AccountName name = Named(user.account);
+    const sql::AccountName name = ResolveName(user.account);
     const Account* found = Find(name);
     if (found == nullptr) {
       failed.Add(name.user, name.host);
@@ -204,11 +204,11 @@ void AccountWork::AlterUsers(const sql::AlterUserStatement& tree) {
   failed.Report(session_, "ALTER USER", tree.if_exists, ErrorCode::kUserDoesNotExist);
 }
 
-void AccountWork::DropUsers(const NameList& names, bool if_exists, const char* operation) {
+void AccountEditor::DropUsers(const NameList& names, bool if_exists, const char* operation) {
   CheckDefinerUses(session_, operation, {names.begin(), names.size()});
   FailedAccounts failed;
   for (const sql::AccountName& written : names) {
-    const sql::AccountName name = Named(written);
+    const sql::AccountName name = ResolveName(written);
     const Account* found = Find(name);
     if (found == nullptr) {
       failed.Add(name.user, name.host);
@@ -230,7 +230,7 @@ void AccountWork::DropUsers(const NameList& names, bool if_exists, const char* o
   failed.Report(session_, operation, if_exists, ErrorCode::kUserDoesNotExist);
 }
 
-void AccountWork::RenameUsers(const sql::RenameUserStatement& tree) {
+void AccountEditor::RenameUsers(const sql::RenameUserStatement& tree) {
   std::vector<sql::AccountName> names;
   for (const sql::RenameUserItem& item : tree.items)
     names.insert(names.end(), {item.from, item.to});
@@ -240,7 +240,7 @@ void AccountWork::RenameUsers(const sql::RenameUserStatement& tree) {
     CheckAccountNameLength(item.to);
     const Account* found = Find(item.from);
     if (found == nullptr || Find(item.to) != nullptr) {
-      const sql::AccountName from = Named(item.from);
+      const sql::AccountName from = ResolveName(item.from);
       failed.Add(from.user, from.host);
       continue;
     }

@@ -40,11 +40,11 @@ struct GeneratedPassword {
 
 /// Executes one account management statement. The constructor locks mysql.user until the
 /// transaction ends, which serializes these statements. The methods throw SqlError on failure.
-class AccountWork {
+class AccountEditor {
  public:
   using NameList = sql::List<sql::AccountName>;
 
-  explicit AccountWork(SessionContext& session);
+  explicit AccountEditor(SessionContext& session);
 
   void CreateUsers(const sql::CreateUserStatement& tree);
   void AlterUsers(const sql::AlterUserStatement& tree);
@@ -63,7 +63,7 @@ class AccountWork {
 
  private:
   /// Returns `name` with CURRENT_USER replaced by the session's account.
-  sql::AccountName Named(const sql::AccountName& name) const;
+  sql::AccountName ResolveName(const sql::AccountName& name) const;
   /// Returns the account, or null if it does not exist. Put() invalidates the pointer.
   const catalog::Account* Find(const sql::AccountName& name) const;
   /// Writes the account to the catalog and reloads `accounts_`.
@@ -90,7 +90,7 @@ class AccountWork {
   /// Returns the account named by GRANT ... AS, merged with the privileges of the selected roles.
   /// Throws ER_UKNOWN_AUTH_ID_OR_ACCESS_DENIED_FOR_GRANT_AS (3836) if the account does not exist or
   /// lacks a listed role.
-  catalog::Account GrantorNamed(const sql::GrantStatement& tree) const;
+  catalog::Account GrantorFromAsClause(const sql::GrantStatement& tree) const;
 
   // Defined in account_roles.cc.
   /// Returns the roles that `choice` and `listed` select for the account. Returns nullopt if a
@@ -114,6 +114,6 @@ class AccountWork {
 /// Returns true if the session has the given global privilege, static or dynamic.
 bool HasPrivilege(SessionContext& session, std::string_view privilege);
 /// Returns true if `name` refers to the session's own account.
-bool NamesItself(const SessionContext& session, const sql::AccountName& name);
+bool IsSessionAccount(const SessionContext& session, const sql::AccountName& name);
 
 }  // namespace sixfold::exec

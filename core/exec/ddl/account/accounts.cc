@@ -37,7 +37,7 @@ bool NamesPlugin(const sql::Statement& tree) {
                              [](const auto& user) { return !user.auth.plugin.empty(); });
 }
 
-void RequireRights(SessionContext& session, const sql::Statement& tree) {
+void RequireStatementPrivileges(SessionContext& session, const sql::Statement& tree) {
   switch (tree.kind) {
     case Kind::kGrant:
     case Kind::kRevoke:
@@ -50,7 +50,7 @@ void RequireRights(SessionContext& session, const sql::Statement& tree) {
     case Kind::kSetDefaultRole: {
       const auto& accounts = sql::As<sql::SetDefaultRoleStatement>(tree).accounts;
       const bool own = std::all_of(accounts.begin(), accounts.end(),
-                                   [&](const auto& name) { return NamesItself(session, name); });
+                                   [&](const auto& name) { return IsSessionAccount(session, name); });
       if (own || HasPrivilege(session, "ROLE_ADMIN")) return;
       break;
     }
@@ -86,32 +86,32 @@ StatementResult ShowGenerated(const std::vector<GeneratedPassword>& generated, R
   return result;
 }
 
-void Run(const sql::Statement& tree, AccountWork* work) {
+void Run(const sql::Statement& tree, AccountEditor* editor) {
   switch (tree.kind) {
     case Kind::kGrant:
-      return work->Grant(sql::As<sql::GrantStatement>(tree));
+      return editor->Grant(sql::As<sql::GrantStatement>(tree));
     case Kind::kRevoke:
-      return work->Revoke(sql::As<sql::RevokeStatement>(tree));
+      return editor->Revoke(sql::As<sql::RevokeStatement>(tree));
     case Kind::kSetPassword:
-      return work->SetPassword(sql::As<sql::SetPasswordStatement>(tree));
+      return editor->SetPassword(sql::As<sql::SetPasswordStatement>(tree));
     case Kind::kCreateUser:
-      return work->CreateUsers(sql::As<sql::CreateUserStatement>(tree));
+      return editor->CreateUsers(sql::As<sql::CreateUserStatement>(tree));
     case Kind::kAlterUser:
-      return work->AlterUsers(sql::As<sql::AlterUserStatement>(tree));
+      return editor->AlterUsers(sql::As<sql::AlterUserStatement>(tree));
     case Kind::kDropUser: {
       const auto& statement = sql::As<sql::DropUserStatement>(tree);
-      return work->DropUsers(statement.accounts, statement.if_exists, "DROP USER");
+      return editor->DropUsers(statement.accounts, statement.if_exists, "DROP USER");
     }
     case Kind::kRenameUser:
-      return work->RenameUsers(sql::As<sql::RenameUserStatement>(tree));
+      return editor->RenameUsers(sql::As<sql::RenameUserStatement>(tree));
     case Kind::kCreateRole:
-      return work->CreateRoles(sql::As<sql::CreateRoleStatement>(tree));
+      return editor->CreateRoles(sql::As<sql::CreateRoleStatement>(tree));
     case Kind::kDropRole: {
       const auto& statement = sql::As<sql::DropRoleStatement>(tree);
-      return work->DropUsers(statement.roles, statement.if_exists, "DROP ROLE");
+      return editor->DropUsers(statement.roles, statement.if_exists, "DROP ROLE");
     }
     case Kind::kSetDefaultRole:
-      return work->SetDefaultRoles(sql::As<sql::SetDefaultRoleStatement>(tree));
+      return editor->SetDefaultRoles(sql::As<sql::SetDefaultRoleStatement>(tree));
     default:
       throw MakeError(ErrorCode::kNotSupportedYet, "this account statement");
   }
@@ -129,20 +129,20 @@ bool HasPrivilege(SessionContext& session, std::string_view privilege) {
   }
 }
 
-bool NamesItself(const SessionContext& session, const sql::AccountName& name) {
+bool IsSessionAccount(const SessionContext& session, const sql::AccountName& name) {
   return name.is_current || session.account() == fmt::format("{}@{}", name.user, name.host);
 }
 
 bool ChangesOwnPasswordOnly(SessionContext& session, const sql::Statement& tree) {
   if (tree.kind == Kind::kSetPassword) {
     const auto& set = sql::As<sql::SetPasswordStatement>(tree);
-    return !set.has_account || NamesItself(session, set.account);
+    return !set.has_account || IsSessionAccount(session, set.account);
   }
   if (tree.kind != Kind::kAlterUser) return false;
   const auto& alter = sql::As<sql::AlterUserStatement>(tree);
   return HasNoOptions(alter) &&
          std::all_of(alter.users.begin(), alter.users.end(), [&](const auto& user) {
-           return NamesItself(session, user.account) && user.has_auth;
+           return IsSessionAccount(session, user.account) && user.has_auth;
          });
 }
 
@@ -153,11 +153,11 @@ bool IsAccountStatement(const sql::Statement& tree) {
 
 StatementResult ExecuteAccountStatement(SessionContext& session, const sql::Statement& tree,
                                         ResultSink& sink) {
-  RequireRights(session, tree);
-  AccountWork work(session);
-  Run(tree, &work);
-  if (work.generated().empty()) return {};
-  return ShowGenerated(work.generated(), sink);
+  RequireStatementPrivileges(session, tree);
+  AccountEditor editor(session);
+  Run(tree, &editor);
+  if (editor.generated().empty()) return {};
+  return ShowGenerated(editor.generated(), sink);
 }
 
 }  // namespace sixfold::exec

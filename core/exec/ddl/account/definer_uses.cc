@@ -14,8 +14,8 @@ namespace sixfold::exec {
 namespace {
 
 // The kinds of objects that have a definer, in the order in which they are reported.
-enum DefinedThing : uint8_t { kEvent, kView, kRoutine, kTrigger, kThings };
-constexpr std::array<std::string_view, kThings> kThingNames = {"an event", "a view",
+enum DefinedObjectKind : uint8_t { kEvent, kView, kRoutine, kTrigger, kDefinedObjectKinds };
+constexpr std::array<std::string_view, kDefinedObjectKinds> kDefinedObjectNames = {"an event", "a view",
                                                                "a stored routine", "a trigger"};
 
 /// The definers (user@host) of all objects in the catalog, by kind of object.
@@ -32,14 +32,14 @@ class Definers {
       }
     }
   }
-  bool Has(DefinedThing thing, const std::string& account) const {
-    return names_[thing].contains(account);
+  bool Has(DefinedObjectKind kind, const std::string& account) const {
+    return names_[kind].contains(account);
   }
 
  private:
-  void Add(DefinedThing thing, const std::string& definer) { names_[thing].insert(definer); }
+  void Add(DefinedObjectKind kind, const std::string& definer) { names_[kind].insert(definer); }
 
-  std::array<std::set<std::string>, kThings> names_;
+  std::array<std::set<std::string>, kDefinedObjectKinds> names_;
 };
 
 }  // namespace
@@ -50,13 +50,13 @@ void CheckDefinerUses(SessionContext& session, std::string_view operation,
   for (const sql::AccountName& account : accounts) {
     const std::string name = fmt::format("{}@{}", account.user, account.host);
     const std::string quoted = fmt::format("'{}'@'{}'", account.user, account.host);
-    for (uint8_t thing = 0; thing < kThings; ++thing) {
-      if (!definers.Has(static_cast<DefinedThing>(thing), name)) continue;
+    for (uint8_t kind = 0; kind < kDefinedObjectKinds; ++kind) {
+      if (!definers.Has(static_cast<DefinedObjectKind>(kind), name)) continue;
       if (!HasPrivilege(session, "SET_USER_ID")) {
         throw MakeError(ErrorCode::kCannotUserReferencedAsDefiner, operation, quoted,
-                        kThingNames[thing]);
+                        kDefinedObjectNames[kind]);
       }
-      session.diagnostics().Warn(ErrorCode::kUserReferencedAsDefiner, quoted, kThingNames[thing]);
+      session.diagnostics().Warn(ErrorCode::kUserReferencedAsDefiner, quoted, kDefinedObjectNames[kind]);
     }
   }
 }

@@ -38,14 +38,14 @@ PasswordCounts CountsOf(std::string_view password) {
   return counts;
 }
 
-PasswordCounts WantedCounts(SessionContext& session) {
-  PasswordCounts wanted;
-  wanted.lower = wanted.upper = session.UnsignedVariable("validate_password.mixed_case_count");
-  wanted.digits = session.UnsignedVariable("validate_password.number_count");
-  wanted.special = session.UnsignedVariable("validate_password.special_char_count");
-  wanted.characters = std::max(session.UnsignedVariable("validate_password.length"),
-                               wanted.lower + wanted.upper + wanted.digits + wanted.special);
-  return wanted;
+PasswordCounts RequiredCounts(SessionContext& session) {
+  PasswordCounts required;
+  required.lower = required.upper = session.UnsignedVariable("validate_password.mixed_case_count");
+  required.digits = session.UnsignedVariable("validate_password.number_count");
+  required.special = session.UnsignedVariable("validate_password.special_char_count");
+  required.characters = std::max(session.UnsignedVariable("validate_password.length"),
+                               required.lower + required.upper + required.digits + required.special);
+  return required;
 }
 
 /// Returns true if validate_password.check_user_name is on and the password equals the current
@@ -56,28 +56,28 @@ bool IsUserName(SessionContext& session, std::string_view password) {
          (password == user || password == std::string(user.rbegin(), user.rend()));
 }
 
-bool JudgesPasswords(SessionContext& session) {
+bool IsPasswordValidationOn(SessionContext& session) {
   return session.UnsignedVariable("sixfold_validate_password") != 0;
 }
 
 int StrengthOf(SessionContext& session, std::string_view password) {
   if (IsUserName(session, password)) return kUseless;
-  const PasswordCounts has = CountsOf(password), wanted = WantedCounts(session);
-  if (has.characters < wanted.characters) return kTooShort;
-  const bool mixed = has.lower >= wanted.lower && has.upper >= wanted.upper &&
-                     has.digits >= wanted.digits && has.special >= wanted.special;
+  const PasswordCounts has = CountsOf(password), required = RequiredCounts(session);
+  if (has.characters < required.characters) return kTooShort;
+  const bool mixed = has.lower >= required.lower && has.upper >= required.upper &&
+                     has.digits >= required.digits && has.special >= required.special;
   return mixed ? kMixed : kLongEnough;
 }
 
 }  // namespace
 
 int PasswordStrength(SessionContext& session, std::string_view password) {
-  const bool judged = JudgesPasswords(session) && CountsOf(password).characters >= kMinCharacters;
-  return judged ? StrengthOf(session, password) : kUseless;
+  const bool validated = IsPasswordValidationOn(session) && CountsOf(password).characters >= kMinCharacters;
+  return validated ? StrengthOf(session, password) : kUseless;
 }
 
 void RequireStrongPassword(SessionContext& session, std::string_view password) {
-  if (!JudgesPasswords(session)) return;
+  if (!IsPasswordValidationOn(session)) return;
   const bool low = session.UnsignedVariable("validate_password.policy") == kLowPolicy;
   if (StrengthOf(session, password) < (low ? kLongEnough : kMixed))
     throw MakeError(ErrorCode::kNotValidPassword);

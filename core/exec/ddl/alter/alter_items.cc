@@ -19,10 +19,10 @@ using catalog::ColumnDef;
 using sql::AlterAction;
 using types::TypeId;
 
-class ItemWork {
+class AlterItemApplier {
  public:
-  ItemWork(SessionContext& session, const catalog::TablePtr& table)
-      : session_(session), table_(table), draft_(session, *table) {
+  AlterItemApplier(SessionContext& session, const catalog::TablePtr& table)
+      : session_(session), table_(table), builder_(session, *table) {
     change_.table = table;
     change_.new_name = {table->schema, table->name};
   }
@@ -36,38 +36,38 @@ class ItemWork {
   void RenameKeys(AlterItems items);
   void ConvertCharset(const sql::AlterItem& item);
   /// Replaces earlier versions of the table's and the columns' collations with the current ones.
-  void RenewCollations();
+  void UpgradeCollations();
   /// Records that the column is changed. Throws ER_BAD_FIELD_ERROR (1054) if the statement has
   /// already changed it.
-  void ChangeOnce(std::string_view column);
+  void RecordColumnChange(std::string_view column);
   /// Applies the item if it changes an existing column. Returns false for any other item.
   bool ChangeColumn(const sql::AlterItem& item);
 
   SessionContext& session_;
   const catalog::TablePtr table_;
-  TableDraft draft_;
+  TableBuilder builder_;
   Alteration change_;
   std::vector<std::string_view> added_;  // The names of the columns that the statement adds.
   std::vector<std::string_view> changed_;
 };
 
-int ItemWork::Position(const sql::AlterItem& item) const {
+int AlterItemApplier::Position(const sql::AlterItem& item) const {
   if (item.first) return 0;
   if (item.after.empty()) return -1;
-  const int after = draft_.FindColumn(item.after);
+  const int after = builder_.FindColumn(item.after);
   if (after < 0) throw MakeError(ErrorCode::kBadFieldError, item.after, table_->name);
   return after + 1;
 }
 
 /// Applies all RENAME KEY items. Keys are looked up by their old names, so two keys can swap names.
-void ItemWork::RenameKeys(AlterItems items) {
-  std::vector<std::pair<DraftKey*, std::string_view>> renamed;
+void AlterItemApplier::RenameKeys(AlterItems items) {
+  std::vector<std::pair<PendingKey*, std::string_view>> renamed;
   for (const sql::AlterItem* item : items) {
     if (item->action != AlterAction::kRenameKey) continue;
     if (SameName(item->old_name, "PRIMARY"))
       throw MakeError(ErrorCode::kWrongNameForIndex, item->old_name);
-    auto& keys = draft_.keys();
-    const auto key = std::find_if(keys.begin(), keys.end(), [item](const DraftKey& k) {
+    auto& keys = builder_.keys();
+    const auto key = std::find_if(keys.begin(), keys.end(), [item](const PendingKey& k) {
       return SameName(k.index.name, item->old_name);
     });
     const auto twice = [&](const auto& other) { return other.first == &*key; };
@@ -81,38 +81,38 @@ void ItemWork::RenameKeys(AlterItems items) {
   }
 }
 
-void ItemWork::ConvertCharset(const sql::AlterItem& item) {
+void AlterItemApplier::ConvertCharset(const sql::AlterItem& item) {
   const catalog::SchemaPtr schema = RequireSchema(session_, table_->schema);
   const types::Collation* collation =
       catalog::ResolveCollation(item.charset, item.collation, schema->collation);
   const bool names_collation = !item.collation.empty() || item.charset.empty();
-  draft_.SetCollation(collation->charset->name, names_collation ? collation->name : "");
-  for (ColumnDef& column : draft_.table().columns) {
+  builder_.SetCollation(collation->charset->name, names_collation ? collation->name : "");
+  for (ColumnDef& column : builder_.table().columns) {
     const TypeId id = column.type.id;
     const bool text = (id >= TypeId::kChar && id <= TypeId::kLongText) || id == TypeId::kEnum ||
                       id == TypeId::kSet;
     if (!text) continue;
-    std::vector<std::string> labels;
-    if (column.type.labels) labels = types::LabelTexts(column.type);
+    std::vector<std::string> members;
+    if (column.type.members) members = types::MemberNames(column.type);
     catalog::ConvertTextType(collation, &column.type);
-    if (column.type.labels) types::SetLabels(labels, &column.type);
+    if (column.type.members) types::AssignMembers(members, &column.type);
   }
 }
 
-void ItemWork::RenewCollations() {
+void AlterItemApplier::UpgradeCollations() {
   const auto renew = [](const types::Collation*& collation) {
     if (collation != nullptr) collation = types::FindCollation(collation->id);
   };
-  renew(draft_.table().collation);
-  for (ColumnDef& column : draft_.table().columns) renew(column.type.collation);
+  renew(builder_.table().collation);
+  for (ColumnDef& column : builder_.table().columns) renew(column.type.collation);
 }
 
-bool ItemWork::IsAdded(std::string_view column) const {
+bool AlterItemApplier::IsAdded(std::string_view column) const {
   return std::any_of(added_.begin(), added_.end(),
                      [&](std::string_view name) { return SameName(name, column); });
 }
 
-Alteration ItemWork::ApplyAll(AlterItems items) {
+Alteration AlterItemApplier::ApplyAll(AlterItems items) {
   const auto goes_first = [](const sql::AlterItem& item) {
     return item.action == AlterAction::kDropColumn || item.action == AlterAction::kDropPrimaryKey ||
            item.action == AlterAction::kDropCheck || item.action == AlterAction::kDropConstraint ||
@@ -138,86 +138,86 @@ Alteration ItemWork::ApplyAll(AlterItems items) {
     if (!goes_first(*item) && !drops_foreign_key(*item) && !ChangeColumn(*item))
       rest.push_back(item);
   }
-  draft_.FinishRenames();
+  builder_.FinishRenames();
   for (const sql::AlterItem* item : items) {
     if (item->action != AlterAction::kChangeColumn && item->action != AlterAction::kModifyColumn)
       continue;
-    draft_.MoveColumn(item->column->name, item->first, item->after);
+    builder_.MoveColumn(item->column->name, item->first, item->after);
   }
   for (const sql::AlterItem* item : rest) Apply(*item);
-  if (draft_.table().columns.empty()) throw MakeError(ErrorCode::kCantRemoveAllFields);
-  change_.next = draft_.Finish();
+  if (builder_.table().columns.empty()) throw MakeError(ErrorCode::kCantRemoveAllFields);
+  change_.next = builder_.Finish();
   return std::move(change_);
 }
 
-void ItemWork::ChangeOnce(std::string_view column) {
+void AlterItemApplier::RecordColumnChange(std::string_view column) {
   for (const std::string_view other : changed_) {
     if (SameName(other, column)) throw MakeError(ErrorCode::kBadFieldError, column, table_->name);
   }
   changed_.push_back(column);
 }
 
-bool ItemWork::ChangeColumn(const sql::AlterItem& item) {
+bool AlterItemApplier::ChangeColumn(const sql::AlterItem& item) {
   switch (item.action) {
     case AlterAction::kChangeColumn:
-      ChangeOnce(item.old_name);
-      draft_.ChangeColumn(item.old_name, *item.column);
+      RecordColumnChange(item.old_name);
+      builder_.ChangeColumn(item.old_name, *item.column);
       return true;
     case AlterAction::kModifyColumn:
-      ChangeOnce(item.column->name);
-      draft_.ChangeColumn(item.column->name, *item.column);
+      RecordColumnChange(item.column->name);
+      builder_.ChangeColumn(item.column->name, *item.column);
       return true;
     case AlterAction::kAlterColumnDefault:
-      ChangeOnce(item.old_name);
-      if (item.default_value != nullptr && draft_.Original(item.old_name).generated)
+      RecordColumnChange(item.old_name);
+      if (item.default_value != nullptr && builder_.OriginalColumn(item.old_name).generated)
         throw MakeError(ErrorCode::kWrongUsage, "DEFAULT", "generated column");
       SetColumnDefault(session_, item.default_value, item.default_is_expression,
-                       &draft_.Original(item.old_name));
+                       &builder_.OriginalColumn(item.old_name));
       return true;
     case AlterAction::kAlterColumnVisibility:
-      ChangeOnce(item.old_name);
-      draft_.Original(item.old_name).invisible = !item.flag;
+      RecordColumnChange(item.old_name);
+      builder_.OriginalColumn(item.old_name).invisible = !item.flag;
       return true;
     case AlterAction::kRenameColumn:
-      ChangeOnce(item.old_name);
+      RecordColumnChange(item.old_name);
       if (types::CharLength(types::kUtf8mb4Charset, item.new_name) > kMaxNameChars)
         throw MakeError(ErrorCode::kWrongColumnName, item.new_name);
-      draft_.RenameColumn(item.old_name, item.new_name);
+      builder_.RenameColumn(item.old_name, item.new_name);
       return true;
     default:
       return false;
   }
 }
 
-void ItemWork::Apply(const sql::AlterItem& item) {
+void AlterItemApplier::Apply(const sql::AlterItem& item) {
   switch (item.action) {
     case AlterAction::kAddColumn:
-      return draft_.AddColumn(*item.column, Position(item));
+      return builder_.AddColumn(*item.column, Position(item));
     case AlterAction::kAddColumns:
-      for (const auto* column : item.columns) draft_.AddColumn(*column, -1);
-      for (const auto* key : item.keys) draft_.AddKey(*key);
-      for (const auto* check : item.checks) draft_.AddCheck(*check);
+      for (const auto* column : item.columns) builder_.AddColumn(*column, -1);
+      for (const auto* key : item.keys) builder_.AddKey(*key);
+      for (const auto* check : item.checks) builder_.AddCheck(*check);
       return;
     case AlterAction::kDropColumn:
-      return draft_.DropColumn(item.old_name, IsAdded(item.old_name));
+      return builder_.DropColumn(item.old_name, IsAdded(item.old_name));
     case AlterAction::kAddKey:
-      return draft_.AddKey(*item.key);
+      return builder_.AddKey(*item.key);
     case AlterAction::kAddCheck:
-      return draft_.AddCheck(*item.check);
+      return builder_.AddCheck(*item.check);
     case AlterAction::kDropPrimaryKey:
-      return draft_.DropKey("PRIMARY");
+      return builder_.DropKey("PRIMARY");
     case AlterAction::kDropKey:
-      return draft_.DropKey(item.old_name);
+      return builder_.DropKey(item.old_name);
     case AlterAction::kDropForeignKey:
-      return draft_.DropForeignKey(item.old_name);
+      return builder_.DropForeignKey(item.old_name);
     case AlterAction::kDropCheck:
-      return draft_.DropCheck(item.old_name);
+      return builder_.DropCheck(item.old_name);
     case AlterAction::kDropConstraint:
-      return draft_.DropConstraint(item.old_name);
+      return builder_.DropConstraint(item.old_name);
     case AlterAction::kAlterCheck:
-      return draft_.EnforceCheck(item.old_name, item.flag);
+      return builder_.EnforceCheck(item.old_name, item.flag);
     case AlterAction::kAlterIndexVisibility:
-      for (DraftKey& key : draft_.keys()) {
+      for (PendingKey& key : builder_.keys()) {
         if (!SameName(key.index.name, item.old_name)) continue;
         if (key.index.kind == catalog::IndexKind::kPrimary && !item.flag)
           throw MakeError(ErrorCode::kIndexWrongPkVisibility);
@@ -231,13 +231,13 @@ void ItemWork::Apply(const sql::AlterItem& item) {
       change_.new_name = ResolveDdlName(session_, item.table);
       return;
     case AlterAction::kOption:
-      if (item.option.kind == sql::TableOptionKind::kAutoIncrement) change_.sets_counter = true;
-      return draft_.ApplyOption(item.option);
+      if (item.option.kind == sql::TableOptionKind::kAutoIncrement) change_.sets_auto_increment = true;
+      return builder_.ApplyOption(item.option);
     case AlterAction::kConvertCharset:
       return ConvertCharset(item);
     case AlterAction::kForce:
       change_.force = true;
-      return RenewCollations();
+      return UpgradeCollations();
     case AlterAction::kEnableKeys:
     case AlterAction::kDisableKeys:  // Indexes are always maintained.
       if (table_->engine == "InnoDB")
@@ -248,7 +248,7 @@ void ItemWork::Apply(const sql::AlterItem& item) {
       return;
     default:
       if (ChangesPartitions(item.action))
-        return AlterPartitions(session_, *table_, item, &draft_.partitions(), &change_.partitions);
+        return AlterPartitions(session_, *table_, item, &builder_.partitions(), &change_.partitions);
       throw MakeError(ErrorCode::kNotSupportedYet, "this form of ALTER TABLE");
   }
 }
@@ -257,7 +257,7 @@ void ItemWork::Apply(const sql::AlterItem& item) {
 
 Alteration ApplyAlterItems(SessionContext& session, const catalog::TablePtr& table,
                            AlterItems items) {
-  return ItemWork(session, table).ApplyAll(items);
+  return AlterItemApplier(session, table).ApplyAll(items);
 }
 
 }  // namespace sixfold::exec

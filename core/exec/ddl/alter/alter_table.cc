@@ -31,9 +31,9 @@ using catalog::TableDef;
 using catalog::TablePtr;
 using sql::AlterAction;
 
-class AlterWork {
+class AlterExecutor {
  public:
-  AlterWork(SessionContext& session, const Alteration& change, AlterPlan plan)
+  AlterExecutor(SessionContext& session, const Alteration& change, AlterPlan plan)
       : session_(session), change_(change), table_(change.table), plan_(std::move(plan)) {}
 
   StatementResult Run();
@@ -43,7 +43,7 @@ class AlterWork {
   /// Runs `work`, and calls `undo` if it fails on a temporary table. Rolling back the transaction
   /// undoes DDL only on permanent tables.
   template <typename Work, typename Undo>
-  void Guarded(const Work& work, const Undo& undo) {
+  void RunWithUndo(const Work& work, const Undo& undo) {
     try {
       work();
     } catch (const SqlError& error) {
@@ -56,14 +56,14 @@ class AlterWork {
   uint64_t Move(const TableDef& next);
   uint64_t Replace(const TableDef& next);
   /// Fills the new table and returns the number of rows written.
-  uint64_t Fill(const TablePtr& made);
+  uint64_t Fill(const TablePtr& created);
   uint64_t Copy(const TablePtr& to, const CopyOptions& options);
   /// Returns the name that a table has while it is being filled, which hides it from other
   /// statements.
   std::string HiddenName() const {
     return fmt::format("#sql-{}", session_.connection_id().value());
   }
-  void KeepHistograms(const TableDef& made);
+  void CopyHistograms(const TableDef& created);
   void Redefine(TableDef next);
 
   SessionContext& session_;
@@ -73,10 +73,10 @@ class AlterWork {
 };
 
 /// Sets the value that existing rows return for each column that is added without rewriting them.
-void AlterWork::SetInstantDefaults(TableDef* next) {
+void AlterExecutor::SetInstantDefaults(TableDef* next) {
   Arena arena;
   for (ColumnDef& column : next->columns) {
-    if (ColumnWithStorage(*table_, column.storage_id) != nullptr) continue;
+    if (FindColumnByStorageId(*table_, column.storage_id) != nullptr) continue;
     const types::Value value = ValueForExistingRows(session_, column, &arena);
     if (value.is_null()) continue;
     column.instant_default.emplace();
@@ -84,40 +84,40 @@ void AlterWork::SetInstantDefaults(TableDef* next) {
   }
 }
 
-uint64_t AlterWork::Copy(const TablePtr& to, const CopyOptions& options) {
+uint64_t AlterExecutor::Copy(const TablePtr& to, const CopyOptions& options) {
   txn::CatalogWriter& writer = session_.transaction().catalog_writer();
-  writer.LetOthersIn(*table_, plan_.beside.lock);
+  writer.DowngradeMetadataLock(*table_, plan_.build_options.lock);
   const uint64_t rows = CopyRows(session_, table_, to, options);
-  writer.ShutOthersOut(*table_);
+  writer.UpgradeMetadataLock(*table_);
   return rows;
 }
 
-uint64_t AlterWork::Fill(const TablePtr& made) {
+uint64_t AlterExecutor::Fill(const TablePtr& created) {
   txn::CatalogWriter& writer = session_.transaction().catalog_writer();
-  if (plan_.way == AlterWay::kRebuild) {
-    RowConverter converter(session_, table_, made, /*by_name=*/false);
-    return writer.Rebuild(table_, made, converter, plan_.beside);
+  if (plan_.strategy == AlterStrategy::kRebuild) {
+    RowConverter converter(session_, table_, created, /*by_name=*/false);
+    return writer.Rebuild(table_, created, converter, plan_.build_options);
   }
-  if (made->merge.active) return 0;  // A MERGE table stores no rows of its own.
+  if (created->merge.active) return 0;  // A MERGE table stores no rows of its own.
   uint64_t copied = 0;
-  Guarded([&] { copied = Copy(made, {}); }, [&] { writer.DropTable(*made); });
+  RunWithUndo([&] { copied = Copy(created, {}); }, [&] { writer.DropTable(*created); });
   return copied;
 }
 
 /// Copies to the new table the histograms of the columns whose values do not change.
-void AlterWork::KeepHistograms(const TableDef& made) {
+void AlterExecutor::CopyHistograms(const TableDef& created) {
   txn::Transaction& transaction = session_.transaction();
-  for (const ColumnDef& column : made.columns) {
-    const ColumnDef* old = ColumnWithStorage(*table_, column.storage_id);
+  for (const ColumnDef& column : created.columns) {
+    const ColumnDef* old = FindColumnByStorageId(*table_, column.storage_id);
     if (old == nullptr || !SameStoredValues(old->type, column.type) ||
         old->generated != column.generated)
       continue;
     if (const auto histogram = transaction.catalog().Histogram(*table_, *old))
-      transaction.catalog_writer().PutHistogram(made, column, catalog::EncodeHistogram(*histogram));
+      transaction.catalog_writer().PutHistogram(created, column, catalog::EncodeHistogram(*histogram));
   }
 }
 
-uint64_t AlterWork::Replace(const TableDef& next) {
+uint64_t AlterExecutor::Replace(const TableDef& next) {
   txn::CatalogWriter& writer = session_.transaction().catalog_writer();
   TableDef copy = next;
   ResetIds(&copy);
@@ -125,25 +125,25 @@ uint64_t AlterWork::Replace(const TableDef& next) {
   copy.name = HiddenName();
   for (ColumnDef& column : copy.columns) column.instant_default.reset();
   copy.foreign_keys = plan_.checked_keys;
-  const TablePtr made = writer.CreateTable(std::move(copy));
-  const uint64_t copied = Fill(made);
+  const TablePtr created = writer.CreateTable(std::move(copy));
+  const uint64_t copied = Fill(created);
   // Read this only now, because concurrent inserts may have advanced the counter.
   const uint64_t next_value = writer.PeekAutoIncrement(*table_);
-  KeepHistograms(*made);
+  CopyHistograms(*created);
   writer.DropTable(*table_);
-  TableDef named = *made;
+  TableDef named = *created;
   named.name = next.name;
   named.foreign_keys = next.foreign_keys;
-  const TablePtr final_table = writer.ReplaceTable(*made, std::move(named));
+  const TablePtr final_table = writer.ReplaceTable(*created, std::move(named));
   if (next_value > 1 && final_table->AutoIncrementColumn() >= 0) {
     const uint64_t wanted = next.initial_auto_increment;
     writer.SetAutoIncrement(*final_table,
-                            change_.sets_counter ? wanted : std::max(next_value, wanted));
+                            change_.sets_auto_increment ? wanted : std::max(next_value, wanted));
   }
-  return plan_.tells_rows ? copied : 0;
+  return plan_.reports_row_count ? copied : 0;
 }
 
-uint64_t AlterWork::Move(const TableDef& next) {
+uint64_t AlterExecutor::Move(const TableDef& next) {
   txn::CatalogWriter& writer = session_.transaction().catalog_writer();
   TableDef filled = next;
   filled.name = HiddenName();  // Writing under the table's own name would block its readers.
@@ -155,16 +155,16 @@ uint64_t AlterWork::Move(const TableDef& next) {
   return rows;
 }
 
-void AlterWork::Redefine(TableDef next) {
+void AlterExecutor::Redefine(TableDef next) {
   txn::CatalogWriter& writer = session_.transaction().catalog_writer();
   const std::vector<uint32_t> to_build = IndexesToBuild(next);
   SetInstantDefaults(&next);
   const TablePtr replaced = writer.ReplaceTable(*table_, std::move(next));
   if (!to_build.empty()) {
-    Guarded([&] { writer.BuildIndexes(replaced, to_build, plan_.beside); },
+    RunWithUndo([&] { writer.BuildIndexes(replaced, to_build, plan_.build_options); },
             [&] { writer.ReplaceTable(*replaced, *table_); });
   }
-  if (change_.sets_counter) writer.SetAutoIncrement(*replaced, change_.next.initial_auto_increment);
+  if (change_.sets_auto_increment) writer.SetAutoIncrement(*replaced, change_.next.initial_auto_increment);
 }
 
 bool Renames(const Alteration& change) {
@@ -180,7 +180,7 @@ void ReserveNewName(SessionContext& session, const Alteration& change) {
   if (change.table->temporary) {
     session.RequirePrivilege("CREATE TEMPORARY TABLES", name.schema, "", "");
   } else {
-    RequireToRename(session, {change.table->schema, change.table->name}, name);
+    RequireRenamePrivileges(session, {change.table->schema, change.table->name}, name);
   }
   CheckTableName(name.table);
   RequireSchema(session, name.schema);
@@ -189,11 +189,11 @@ void ReserveNewName(SessionContext& session, const Alteration& change) {
     throw MakeError(ErrorCode::kTableExistsError, name.table);
 }
 
-StatementResult AlterWork::Run() {
+StatementResult AlterExecutor::Run() {
   uint64_t rows = 0;
-  if (plan_.way == AlterWay::kRebuild || plan_.way == AlterWay::kCopy) {
+  if (plan_.strategy == AlterStrategy::kRebuild || plan_.strategy == AlterStrategy::kCopy) {
     rows = Replace(change_.next);
-  } else if (plan_.way == AlterWay::kMove) {
+  } else if (plan_.strategy == AlterStrategy::kMove) {
     rows = Move(change_.next);
   } else {
     Redefine(change_.next);
@@ -206,26 +206,26 @@ StatementResult AlterWork::Run() {
           .info = FormatError(ErrorCode::kInsertInfo, rows, 0, session_.diagnostics().total())};
 }
 
-StatementResult AlterBy(SessionContext& session, const TablePtr& table, AlterItems items,
+StatementResult ExecuteAlterItems(SessionContext& session, const TablePtr& table, AlterItems items,
                         sql::DdlAlgorithm algorithm, sql::DdlLock lock) {
   Alteration change = ApplyAlterItems(session, table, items);
   change.algorithm = algorithm;
   change.lock = lock;
-  RebuildKeysOfNullables(*table, &change.next);
+  InvalidateNewlyNullableIndexes(*table, &change.next);
   if (Renames(change)) ReserveNewName(session, change);
   RequireFreeCheckNames(session, table.get(), change.next);
-  RequireKeptForChildren(session, *table, change.next);
+  CheckReferencingKeys(session, *table, change.next);
   LinkForeignKeys(session, table.get(), change.next);
-  RequireKeptKeyValues(session, *table, change.next);
-  FollowRenamedColumns(session, *table, change.next);
+  RequireKeyValuesUnchanged(session, *table, change.next);
+  PropagateColumnRenames(session, *table, change.next);
   AlterPlan plan = PlanAlteration(session, change);
   RequireValuesForRows(session, change);
-  return AlterWork(session, change, std::move(plan)).Run();
+  return AlterExecutor(session, change, std::move(plan)).Run();
 }
 
 /// Checks the privileges that an item requires in addition to ALTER. Removing rows requires DROP.
 /// EXCHANGE PARTITION requires ALTER, INSERT, CREATE and DROP on both tables.
-void RequireForItem(SessionContext& session, const DdlName& name, const sql::AlterItem& item) {
+void RequireItemPrivileges(SessionContext& session, const DdlName& name, const sql::AlterItem& item) {
   if (item.action == AlterAction::kDropPartition || item.action == AlterAction::kTruncatePartition)
     RequireTablePrivilege(session, "DROP", name);
   if (item.action != AlterAction::kExchangePartition) return;
@@ -240,8 +240,8 @@ StatementResult AlterIndex(SessionContext& session, const sql::TableName& table,
                            sql::DdlLock lock) {
   const DdlName name = ResolveDdlName(session, table);
   RequireTablePrivilege(session, "INDEX", name);
-  LockToChange(session, name);
-  return AlterBy(session, RequireTable(session, name), AlterItems(&item, 1), algorithm, lock);
+  LockTableForDdl(session, name);
+  return ExecuteAlterItems(session, RequireTable(session, name), AlterItems(&item, 1), algorithm, lock);
 }
 
 }  // namespace
@@ -250,19 +250,19 @@ StatementResult AlterTable(SessionContext& session, const sql::AlterTableStateme
                            std::string_view, ResultSink& sink) {
   const DdlName name = ResolveDdlName(session, tree.name);
   RequireTablePrivilege(session, "ALTER", name);
-  for (const sql::AlterItem* item : tree.items) RequireForItem(session, name, *item);
-  LockToChange(session, name);
+  for (const sql::AlterItem* item : tree.items) RequireItemPrivileges(session, name, *item);
+  LockTableForDdl(session, name);
   const TablePtr table = RequireTable(session, name);
   for (const sql::AlterItem* item : tree.items) {
     if (item->action == AlterAction::kMaintainPartition)
       return MaintainPartitions(*table, *item, sink);
     if (item->action == AlterAction::kExchangePartition) {
-      RequireClausesOfExchange(tree.algorithm, tree.lock);
+      CheckExchangeClauses(tree.algorithm, tree.lock);
       return ExchangePartition(session, table, *item);
     }
   }
   const std::vector<const sql::AlterItem*> items(tree.items.begin(), tree.items.end());
-  return AlterBy(session, table, items, tree.algorithm, tree.lock);
+  return ExecuteAlterItems(session, table, items, tree.algorithm, tree.lock);
 }
 
 StatementResult CreateIndex(SessionContext& session, const sql::CreateIndexStatement& tree,

@@ -23,10 +23,10 @@ constexpr std::string_view kCopyLocks = "COPY algorithm requires a lock";
 
 /// Returns true if existing rows yield the correct value for `column` without being rewritten.
 bool IsReadAsStored(const TableDef& from, const ColumnDef& column) {
-  const ColumnDef* old = ColumnWithStorage(from, column.storage_id);
+  const ColumnDef* old = FindColumnByStorageId(from, column.storage_id);
   if (old == nullptr)
     return !HasComputedDefault(column) && !column.auto_increment && !column.generated;
-  return KeepsValues(*old, column) && old->generated == column.generated &&
+  return PreservesValues(*old, column) && old->generated == column.generated &&
          (column.type.nullable || !old->type.nullable);
 }
 
@@ -38,7 +38,7 @@ std::vector<catalog::ForeignKeyDef> KeysToCheck(SessionContext& session, const A
   const bool strict = (session.sql_mode() & types::kSqlModeStrict) != 0;
   const auto converted = [&](uint32_t ordinal) {
     const ColumnDef& column = change.next.columns[ordinal];
-    const ColumnDef* old = ColumnWithStorage(*change.table, column.storage_id);
+    const ColumnDef* old = FindColumnByStorageId(*change.table, column.storage_id);
     return old == nullptr || !SameStoredValues(old->type, column.type) ||
            (!strict && old->type.nullable && !column.type.nullable);
   };
@@ -48,7 +48,7 @@ std::vector<catalog::ForeignKeyDef> KeysToCheck(SessionContext& session, const A
   return any ? change.next.foreign_keys : NewForeignKeys(*change.table, change.next);
 }
 
-[[noreturn]] void RefuseClause(std::string_view clause, std::string_view reason,
+[[noreturn]] void RejectClause(std::string_view clause, std::string_view reason,
                                std::string_view instead) {
   if (reason.empty()) throw MakeError(ErrorCode::kAlterOperationNotSupported, clause, instead);
   throw MakeError(ErrorCode::kAlterOperationNotSupportedReason, clause, reason, instead);
@@ -60,19 +60,19 @@ void RequireNoLockIfInstant(DdlAlgorithm algorithm, DdlLock lock) {
     throw MakeError(ErrorCode::kWrongUsage, "ALGORITHM=INSTANT", "LOCK=NONE/SHARED/EXCLUSIVE");
 }
 
-class WayChoice {
+class AlterPlanner {
  public:
-  WayChoice(SessionContext& session, const Alteration& change)
+  AlterPlanner(SessionContext& session, const Alteration& change)
       : session_(session), change_(change), from_(*change.table), to_(change.next) {}
 
   AlterPlan Choose() {
-    rewrites_ = RewritesBesidesVirtual();
+    rewrites_ = NeedsRewriteIgnoringVirtual();
     if (rewrites_ || std::ranges::any_of(to_.columns, IsNewVirtual)) {
       ChooseRewrite();
     } else if (!change_.partitions.moved.empty()) {
-      plan_.way = AlterWay::kMove;
+      plan_.strategy = AlterStrategy::kMove;
     } else if (!IndexesToBuild(to_).empty()) {
-      plan_.way = AlterWay::kBuild;
+      plan_.strategy = AlterStrategy::kBuild;
     }
     RequireAlgorithm();
     if (!from_.temporary) ChooseLock();  // No other session can access a temporary table.
@@ -80,7 +80,7 @@ class WayChoice {
   }
 
  private:
-  bool RewritesBesidesVirtual() const {
+  bool NeedsRewriteIgnoringVirtual() const {
     // A copy would bring along the rows of partitions that the statement drops or empties.
     if (change_.algorithm == DdlAlgorithm::kCopy && !change_.partitions.drops_rows) return true;
     if (change_.force || change_.partitions.rebuild || from_.merge.active != to_.merge.active ||
@@ -94,65 +94,65 @@ class WayChoice {
   }
 
   void ChooseRewrite() {
-    reason_ = WhyCopy(session_, change_);
-    plan_.tells_rows = reason_ != CopyReason::kNone;
+    reason_ = FindCopyReason(session_, change_);
+    plan_.reports_row_count = reason_ != CopyReason::kNone;
     plan_.checked_keys = KeysToCheck(session_, change_);
     // Checked parent rows stay unchanged only under locks that are held until the commit.
-    const bool alone =
+    const bool needs_copy =
         from_.temporary || from_.merge.active || to_.merge.active || !plan_.checked_keys.empty();
-    plan_.way = alone ? AlterWay::kCopy : AlterWay::kRebuild;
+    plan_.strategy = needs_copy ? AlterStrategy::kCopy : AlterStrategy::kRebuild;
   }
 
   void RequireAlgorithm() const {
     const bool instant = change_.algorithm == DdlAlgorithm::kInstant;
     if (!instant && change_.algorithm != DdlAlgorithm::kInplace) return;
     if (from_.temporary)
-      RefuseClause(instant ? "ALGORITHM=INSTANT" : "ALGORITHM=INPLACE", "", "ALGORITHM=COPY");
-    if (instant && plan_.way != AlterWay::kInstant) RefuseInstant();
+      RejectClause(instant ? "ALGORITHM=INSTANT" : "ALGORITHM=INPLACE", "", "ALGORITHM=COPY");
+    if (instant && plan_.strategy != AlterStrategy::kInstant) RejectInstant();
     if (reason_ != CopyReason::kNone)
-      RefuseClause("ALGORITHM=INPLACE", ReasonText(reason_), "ALGORITHM=COPY");
+      RejectClause("ALGORITHM=INPLACE", CopyReasonText(reason_), "ALGORITHM=COPY");
   }
 
-  [[noreturn]] void RefuseInstant() const {
-    if (!rewrites_ && plan_.way == AlterWay::kRebuild && IndexesToBuild(to_).empty()) {
-      RefuseClause(
+  [[noreturn]] void RejectInstant() const {
+    if (!rewrites_ && plan_.strategy == AlterStrategy::kRebuild && IndexesToBuild(to_).empty()) {
+      RejectClause(
           "ALGORITHM=INSTANT", "A new VIRTUAL column is computed for all rows",
           reason_ == CopyReason::kNone ? "ALGORITHM=INPLACE, LOCK=NONE" : "ALGORITHM=COPY");
     }
-    std::string_view text = ReasonText(reason_);
+    std::string_view text = CopyReasonText(reason_);
     if (reason_ == CopyReason::kColumnType)
       text = "Need to rebuild the table to change column type";
-    if (reason_ == CopyReason::kNone) text = WhyLock(change_, rewrites_).value_or("");
-    RefuseClause("ALGORITHM=INSTANT", text,
+    if (reason_ == CopyReason::kNone) text = FindLockReason(change_, rewrites_).value_or("");
+    RejectClause("ALGORITHM=INSTANT", text,
                  reason_ == CopyReason::kWholeTable ? "ALGORITHM=COPY" : "ALGORITHM=COPY/INPLACE");
   }
 
   /// Returns the reason why concurrent writes are impossible, for RejectClause(), or nullopt if
   /// they are possible.
-  std::optional<std::string_view> WhyNoChanges() const {
+  std::optional<std::string_view> ReasonToBlockWrites() const {
     if (reason_ == CopyReason::kWholeTable || change_.algorithm == DdlAlgorithm::kCopy)
       return kCopyLocks;
-    if (reason_ != CopyReason::kNone) return ReasonText(reason_);
-    if (AddsNumbers(to_) || plan_.way == AlterWay::kMove) return WhyLock(change_, rewrites_);
-    if (plan_.way == AlterWay::kCopy) return kCopyLocks;
+    if (reason_ != CopyReason::kNone) return CopyReasonText(reason_);
+    if (AddsAutoIncrementColumn(to_) || plan_.strategy == AlterStrategy::kMove) return FindLockReason(change_, rewrites_);
+    if (plan_.strategy == AlterStrategy::kCopy) return kCopyLocks;
     return std::nullopt;
   }
 
   void ChooseLock() {
-    const std::optional<std::string_view> why = WhyNoChanges();
+    const std::optional<std::string_view> why = ReasonToBlockWrites();
     if (change_.lock == DdlLock::kNone) {
-      if (const auto refusal = why ? why : WhyLock(change_, rewrites_))
-        RefuseClause("LOCK=NONE", *refusal, "LOCK=SHARED");
+      if (const auto refusal = why ? why : FindLockReason(change_, rewrites_))
+        RejectClause("LOCK=NONE", *refusal, "LOCK=SHARED");
     }
     // This statement holds exclusive locks on the parents of new foreign keys. A session that was
     // allowed to read this table and then accessed a parent would deadlock instead of waiting.
     const bool has_parents = !plan_.checked_keys.empty() && change_.lock != DdlLock::kShared;
     if (change_.lock == DdlLock::kExclusive || has_parents) {
-      plan_.beside = {txn::LockMode::kExclusive};
+      plan_.build_options = {txn::LockMode::kExclusive};
     } else if (why || change_.lock == DdlLock::kShared) {
-      plan_.beside = {txn::LockMode::kShared};
+      plan_.build_options = {txn::LockMode::kShared};
     } else {
-      plan_.beside = {txn::LockMode::kIntendExclusive,
+      plan_.build_options = {txn::LockMode::kIntendExclusive,
                       session_.UnsignedVariable("innodb_online_alter_log_max_size")};
     }
   }
@@ -169,16 +169,16 @@ class WayChoice {
 
 AlterPlan PlanAlteration(SessionContext& session, const Alteration& change) {
   RequireNoLockIfInstant(change.algorithm, change.lock);
-  return WayChoice(session, change).Choose();
+  return AlterPlanner(session, change).Choose();
 }
 
-void RequireClausesOfExchange(DdlAlgorithm algorithm, DdlLock lock) {
+void CheckExchangeClauses(DdlAlgorithm algorithm, DdlLock lock) {
   constexpr std::string_view kReason = "EXCHANGE PARTITION copies the rows of both tables";
   RequireNoLockIfInstant(algorithm, lock);
   if (algorithm == DdlAlgorithm::kInstant)
-    RefuseClause("ALGORITHM=INSTANT", kReason, "ALGORITHM=COPY/INPLACE");
+    RejectClause("ALGORITHM=INSTANT", kReason, "ALGORITHM=COPY/INPLACE");
   if (lock == DdlLock::kNone || lock == DdlLock::kShared)
-    RefuseClause("LOCK=NONE/SHARED", kReason, "LOCK=EXCLUSIVE");
+    RejectClause("LOCK=NONE/SHARED", kReason, "LOCK=EXCLUSIVE");
 }
 
 }  // namespace sixfold::exec

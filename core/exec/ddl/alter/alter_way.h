@@ -15,7 +15,7 @@
 namespace sixfold::exec {
 
 /// The strategies for executing an ALTER TABLE.
-enum class AlterWay : uint8_t {
+enum class AlterStrategy : uint8_t {
   kInstant,  // Changes only the definition.
   kBuild,    // Builds new indexes from the stored rows.
   kMove,     // Moves the rows of some partitions to new ones, in the statement's transaction.
@@ -25,10 +25,10 @@ enum class AlterWay : uint8_t {
 
 /// The strategy and locking chosen for one ALTER TABLE.
 struct AlterPlan {
-  AlterWay way = AlterWay::kInstant;
+  AlterStrategy strategy = AlterStrategy::kInstant;
   /// The concurrent access that is allowed while rows are processed.
-  txn::BuildOptions beside;
-  bool tells_rows = false;  // True if MySQL would copy the rows and report their number.
+  txn::BuildOptions build_options;
+  bool reports_row_count = false;  // True if MySQL would copy the rows and report their number.
   /// The foreign keys that rows are checked against while they are copied.
   std::vector<catalog::ForeignKeyDef> checked_keys;
 };
@@ -40,6 +40,6 @@ struct AlterPlan {
 AlterPlan PlanAlteration(SessionContext& session, const Alteration& change);
 /// Checks the ALGORITHM and LOCK clauses of EXCHANGE PARTITION, which always copies rows under an
 /// exclusive lock. Throws ER_ALTER_OPERATION_NOT_SUPPORTED_REASON (1846) or ER_WRONG_USAGE (1221).
-void RequireClausesOfExchange(sql::DdlAlgorithm algorithm, sql::DdlLock lock);
+void CheckExchangeClauses(sql::DdlAlgorithm algorithm, sql::DdlLock lock);
 
 }  // namespace sixfold::exec

@@ -14,11 +14,11 @@ namespace sixfold::exec {
 using catalog::ColumnDef;
 using types::Value;
 
-struct RowCompletion::Work {
+struct RowCompletion::Evaluator {
   PlanMemory memory;
   RowProgram* program = nullptr;
   std::unique_ptr<Execution> execution;
-  std::unique_ptr<RowWork> row;
+  std::unique_ptr<RowBuilder> row;
 };
 
 bool HasComputedDefault(const ColumnDef& column) {
@@ -31,20 +31,20 @@ RowCompletion::RowCompletion(SessionContext& session, const catalog::TablePtr& t
               return column.generated.has_value() || HasComputedDefault(column);
             });
   if (!needed_) return;
-  work_ = std::make_unique<Work>();
-  Binder binder(session, BuiltinFunctions(), work_->memory, {}, {});
-  work_->program = NewRowProgram(binder, table, table->name);
-  AssignRowSlots(work_->program);
-  work_->execution =
+  evaluator_ = std::make_unique<Evaluator>();
+  Binder binder(session, BuiltinFunctions(), evaluator_->memory, {}, {});
+  evaluator_->program = NewRowProgram(binder, table, table->name);
+  AssignRowSlots(evaluator_->program);
+  evaluator_->execution =
       std::make_unique<Execution>(session, Subqueries(), std::span<const Parameter>(),
-                                  work_->memory.constant_count, work_->memory.state_count);
-  work_->row = std::make_unique<RowWork>(*work_->program, *work_->execution, false);
+                                  evaluator_->memory.constant_count, evaluator_->memory.state_count);
+  evaluator_->row = std::make_unique<RowBuilder>(*evaluator_->program, *evaluator_->execution, false);
 }
 
 RowCompletion::~RowCompletion() = default;
 
 void RowCompletion::Complete(std::span<Value> row, const std::vector<bool>& defaulted) {
-  RowWork& work = *work_->row;
+  RowBuilder& work = *evaluator_->row;
   work.NextRow(++rows_);
   for (uint32_t c = 0; c < row.size(); ++c) work.column(c) = row[c];
   for (uint32_t c = 0; c < row.size(); ++c) {

@@ -27,8 +27,8 @@ class RowCompletion {
   void Complete(std::span<types::Value> row, const std::vector<bool>& defaulted);
 
  private:
-  struct Work;
-  std::unique_ptr<Work> work_;
+  struct Evaluator;
+  std::unique_ptr<Evaluator> evaluator_;
   bool needed_ = false;
   uint64_t rows_ = 0;
 };

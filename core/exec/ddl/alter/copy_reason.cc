@@ -21,13 +21,13 @@ using types::DataType;
 using types::TypeId;
 
 /// Returns true for ENUM and SET, whose rows and keys store member numbers rather than text.
-bool IsLabelled(const DataType& type) {
+bool HasNamedMembers(const DataType& type) {
   return type.id == TypeId::kEnum || type.id == TypeId::kSet;
 }
 
 /// Returns true if `to` is the binary counterpart of the text type `from` and can hold all of its
 /// bytes.
-bool BecomesItsBytes(const DataType& from, const DataType& to) {
+bool IsBinaryCounterpart(const DataType& from, const DataType& to) {
   if (types::IsLargeObject(from) && types::IsLargeObject(to))
     return types::LargeObjectBytes(from.id) == types::LargeObjectBytes(to.id);
   const uint64_t bytes = uint64_t{from.length} * from.collation->charset->mbmaxlen;
@@ -41,9 +41,9 @@ bool WidensText(const DataType& from, DataType to) {
   if (from.collation == nullptr || to.collation == nullptr) return false;
   // A BLOB may not hold a valid geometry.
   if (from.id == TypeId::kGeometry || to.id == TypeId::kGeometry) {
-    return from.id == to.id && geometry::Takes(geometry::KindOf(to), geometry::KindOf(from));
+    return from.id == to.id && geometry::AcceptsKind(geometry::KindOf(to), geometry::KindOf(from));
   }
-  if (to.collation->IsBinary() && !IsLabelled(from)) return BecomesItsBytes(from, to);
+  if (to.collation->IsBinary() && !HasNamedMembers(from)) return IsBinaryCounterpart(from, to);
   const std::string_view old_set = from.collation->charset->name,
                          new_set = to.collation->charset->name;
   const bool contained = old_set == new_set || to.collation->IsBinary() ||
@@ -62,21 +62,21 @@ bool IsIndexed(const TableDef& table, const ColumnDef& column) {
   });
 }
 
-bool KeepsType(const TableDef& next, const ColumnDef& old, const ColumnDef& column) {
-  if (SameStoredValues(old.type, column.type)) return KeepsValues(old, column);
-  const bool reordered = old.type.collation != column.type.collation && !IsLabelled(old.type) &&
+bool IsInPlaceTypeChange(const TableDef& next, const ColumnDef& old, const ColumnDef& column) {
+  if (SameStoredValues(old.type, column.type)) return PreservesValues(old, column);
+  const bool reordered = old.type.collation != column.type.collation && !HasNamedMembers(old.type) &&
                          IsIndexed(next, column);
   return !reordered && WidensText(old.type, column.type);
 }
 
-CopyReason WhyCopyColumn(const Alteration& change, const ColumnDef& column, bool strict) {
-  const ColumnDef* old = ColumnWithStorage(*change.table, column.storage_id);
+CopyReason FindColumnCopyReason(const Alteration& change, const ColumnDef& column, bool strict) {
+  const ColumnDef* old = FindColumnByStorageId(*change.table, column.storage_id);
   if (old == nullptr) {
     const bool computed = column.generated_stored || HasComputedDefault(column);
     return computed ? CopyReason::kComputedValues : CopyReason::kNone;
   }
   if (old->generated != column.generated) return CopyReason::kComputedValues;
-  if (!KeepsType(change.next, *old, column))
+  if (!IsInPlaceTypeChange(change.next, *old, column))
     return column.generated ? CopyReason::kComputedValues : CopyReason::kColumnType;
   if (!old->type.nullable || column.type.nullable) return CopyReason::kNone;
   // A NULL becomes the next AUTO_INCREMENT value or, outside strict mode, the type's zero value.
@@ -92,12 +92,12 @@ bool CopiesWholeTable(const Alteration& change) {
 
 }  // namespace
 
-CopyReason WhyCopy(SessionContext& session, const Alteration& change) {
+CopyReason FindCopyReason(SessionContext& session, const Alteration& change) {
   const TableDef &from = *change.table, &to = change.next;
   if (CopiesWholeTable(change)) return CopyReason::kWholeTable;
   const bool strict = (session.sql_mode() & types::kSqlModeStrict) != 0;
   for (const ColumnDef& column : to.columns) {
-    const CopyReason reason = WhyCopyColumn(change, column, strict);
+    const CopyReason reason = FindColumnCopyReason(change, column, strict);
     if (reason != CopyReason::kNone) return reason;
   }
   if (to.implicit_row_id && !from.implicit_row_id) return CopyReason::kNoPrimaryKey;
@@ -106,9 +106,9 @@ CopyReason WhyCopy(SessionContext& session, const Alteration& change) {
   return CopyReason::kNone;
 }
 
-std::optional<std::string_view> WhyLock(const Alteration& change, bool rebuilds) {
+std::optional<std::string_view> FindLockReason(const Alteration& change, bool rebuilds) {
   const TableDef& table = change.next;
-  if (AddsNumbers(table)) return "Adding an auto-increment column requires a lock";
+  if (AddsAutoIncrementColumn(table)) return "Adding an auto-increment column requires a lock";
   if (change.partitions.rebuild || !change.partitions.moved.empty()) return "";
   for (const catalog::IndexDef& index : table.indexes) {
     const bool is_new = index.id == IndexId();
@@ -127,7 +127,7 @@ std::optional<std::string_view> WhyLock(const Alteration& change, bool rebuilds)
   return std::nullopt;
 }
 
-std::string_view ReasonText(CopyReason reason) {
+std::string_view CopyReasonText(CopyReason reason) {
   switch (reason) {
     case CopyReason::kColumnType:
       return "Cannot change column type INPLACE";

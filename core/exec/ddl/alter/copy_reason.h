@@ -32,14 +32,14 @@ enum class CopyReason : uint8_t {
 
 /// Returns the reason why MySQL would copy the table, or kNone if it would work in place. `change`
 /// must be one that rewrites rows.
-CopyReason WhyCopy(SessionContext& session, const Alteration& change);
+CopyReason FindCopyReason(SessionContext& session, const Alteration& change);
 /// Returns the reason as ER_ALTER_OPERATION_NOT_SUPPORTED_REASON (1846) words it, or an empty
 /// string if MySQL gives no reason.
-std::string_view ReasonText(CopyReason reason);
+std::string_view CopyReasonText(CopyReason reason);
 
 /// Returns the reason why MySQL would block writes during an in-place change, in the form of
 /// CopyReasonText(). Returns nullopt if MySQL would allow writes. `rebuilds` is true if all rows
 /// are rewritten for a reason other than a new VIRTUAL column.
-std::optional<std::string_view> WhyLock(const Alteration& change, bool rebuilds);
+std::optional<std::string_view> FindLockReason(const Alteration& change, bool rebuilds);
 
 }  // namespace sixfold::exec

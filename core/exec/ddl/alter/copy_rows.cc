@@ -33,7 +33,7 @@ uint64_t CopyRows(SessionContext& session, const catalog::TablePtr& from,
       for (const uint32_t c : columns) row[c] = batch.at(c, r);
       const txn::WriteResult written =
           writer->Insert(converter.Convert(row, batch.arena()), batch.arena());
-      if (!written.ok) converter.RefuseDuplicate(written.duplicate_index);
+      if (!written.ok) converter.ThrowDuplicate(written.duplicate_index);
     }
   }
   return copied;

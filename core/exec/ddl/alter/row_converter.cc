@@ -23,7 +23,7 @@ namespace {
 bool SameType(const types::DataType& a, const types::DataType& b) {
   return a.id == b.id && a.is_unsigned == b.is_unsigned && a.precision == b.precision &&
          a.scale == b.scale && a.length == b.length && a.collation == b.collation &&
-         a.labels == b.labels;
+         a.members == b.members;
 }
 
 }  // namespace
@@ -65,7 +65,7 @@ RowConverter::Source RowConverter::SourceOf(const ColumnDef& column, bool by_nam
 
 /// Returns true if the column needs a generated AUTO_INCREMENT value in this row. A column that
 /// becomes AUTO_INCREMENT replaces NULL and zero as INSERT would.
-bool RowConverter::TakesNumber(const Source& source, const ColumnDef& column,
+bool RowConverter::NeedsAutoIncrementValue(const Source& source, const ColumnDef& column,
                                const Value& value) const {
   if (!column.auto_increment) return false;
   if (source.old_ordinal < 0) return true;
@@ -77,13 +77,13 @@ bool RowConverter::TakesNumber(const Source& source, const ColumnDef& column,
   return zero && (session_.sql_mode() & types::kSqlModeNoAutoValueOnZero) == 0;
 }
 
-Value RowConverter::NextNumber(const ColumnDef& column) {
+Value RowConverter::NextAutoIncrementValue(const ColumnDef& column) {
   const types::DataType number_type{.id = types::TypeId::kBigInt, .is_unsigned = true};
   const uint64_t number = session_.transaction().ReserveAutoIncrement(*to_, 1, increment_, offset_);
   return types::StoreValue(Value::Uint(number), number_type, column.type, column.name, store_);
 }
 
-Value RowConverter::InsteadOfNull(const ColumnDef& column) {
+Value RowConverter::ReplaceNull(const ColumnDef& column) {
   if (column.type.nullable) return Value::Null();
   if ((session_.sql_mode() & types::kSqlModeStrict) != 0)
     throw MakeError(ErrorCode::kInvalidUseOfNull);
@@ -95,15 +95,15 @@ Value RowConverter::ValueOf(size_t ordinal, std::span<const Value> old_row) {
   const Source& source = sources_[ordinal];
   const ColumnDef& column = to_->columns[ordinal];
   Value value = source.old_ordinal < 0 ? source.constant : old_row[source.old_ordinal];
-  if (TakesNumber(source, column, value)) return NextNumber(column);
+  if (NeedsAutoIncrementValue(source, column, value)) return NextAutoIncrementValue(column);
   if (column.generated || computed_[ordinal]) return value;
-  if (value.is_null()) return InsteadOfNull(column);
+  if (value.is_null()) return ReplaceNull(column);
   if (source.old_ordinal >= 0 && !source.same_type) {
     value = types::StoreValue(value, from_->columns[source.old_ordinal].type, column.type,
                               column.name, store_);
   }
   if (column.auto_increment && !value.is_null())
-    session_.transaction().NoteAutoIncrement(*to_, types::ToCount(value));
+    session_.transaction().AdvanceAutoIncrement(*to_, types::ToCount(value));
   return value;
 }
 
@@ -115,7 +115,7 @@ std::span<const Value> RowConverter::Convert(std::span<const Value> old_row, Are
   return row_;
 }
 
-void RowConverter::RefuseDuplicate(int index) {
+void RowConverter::ThrowDuplicate(int index) {
   const catalog::IndexDef& key = to_->indexes[index];
   throw MakeError(ErrorCode::kDupEntry,
                   txn::DuplicateText(*to_, key, row_, types::TimeZone::Find(session_.time_zone())),

@@ -23,7 +23,7 @@ class RowConverter final : public txn::RowConversion {
   /// a CHECK constraint fails, and any conversion error.
   std::span<const types::Value> Convert(std::span<const types::Value> old_row,
                                         Arena* arena) override;
-  void RefuseDuplicate(int index) override;
+  void ThrowDuplicate(int index) override;
 
  private:
   /// The source of a target column's values.
@@ -35,10 +35,10 @@ class RowConverter final : public txn::RowConversion {
   };
 
   Source SourceOf(const catalog::ColumnDef& column, bool by_name);
-  bool TakesNumber(const Source& source, const catalog::ColumnDef& column,
+  bool NeedsAutoIncrementValue(const Source& source, const catalog::ColumnDef& column,
                    const types::Value& value) const;
-  types::Value NextNumber(const catalog::ColumnDef& column);
-  types::Value InsteadOfNull(const catalog::ColumnDef& column);
+  types::Value NextAutoIncrementValue(const catalog::ColumnDef& column);
+  types::Value ReplaceNull(const catalog::ColumnDef& column);
   types::Value ValueOf(size_t ordinal, std::span<const types::Value> old_row);
 
   SessionContext& session_;

@@ -45,8 +45,8 @@ bool SameStoredValues(const DataType& from, const DataType& to) {
     case TypeId::kEnum:
     case TypeId::kSet:
       // Members may be appended.
-      return from.labels->size() <= to.labels->size() &&
-             std::equal(from.labels->begin(), from.labels->end(), to.labels->begin());
+      return from.members->size() <= to.members->size() &&
+             std::equal(from.members->begin(), from.members->end(), to.members->begin());
     case TypeId::kGeometry:
       return from.length == to.length && from.precision == to.precision;
     default:
@@ -54,7 +54,7 @@ bool SameStoredValues(const DataType& from, const DataType& to) {
   }
 }
 
-bool KeepsValues(const ColumnDef& old, const ColumnDef& column) {
+bool PreservesValues(const ColumnDef& old, const ColumnDef& column) {
   return SameStoredValues(old.type, column.type) && (old.auto_increment || !column.auto_increment);
 }
 
@@ -62,13 +62,13 @@ bool IsNewVirtual(const ColumnDef& column) {
   return column.storage_id == 0 && column.generated && !column.generated_stored;
 }
 
-bool AddsNumbers(const TableDef& table) {
+bool AddsAutoIncrementColumn(const TableDef& table) {
   return std::ranges::any_of(table.columns, [](const ColumnDef& column) {
     return column.auto_increment && column.storage_id == 0;
   });
 }
 
-const ColumnDef* ColumnWithStorage(const TableDef& table, uint32_t storage_id) {
+const ColumnDef* FindColumnByStorageId(const TableDef& table, uint32_t storage_id) {
   for (const ColumnDef& column : table.columns) {
     if (storage_id != 0 && column.storage_id == storage_id) return &column;
   }
@@ -80,10 +80,10 @@ bool SameClusteredIndex(const TableDef& from, const TableDef& to) {
   return from.implicit_row_id || SameParts(from, from.indexes[0], to, to.indexes[0]);
 }
 
-void RebuildKeysOfNullables(const TableDef& from, TableDef* to) {
+void InvalidateNewlyNullableIndexes(const TableDef& from, TableDef* to) {
   const auto gets_marker = [&](const catalog::KeyPart& part) {
     const ColumnDef& column = to->columns[part.column];
-    const ColumnDef* old = ColumnWithStorage(from, column.storage_id);
+    const ColumnDef* old = FindColumnByStorageId(from, column.storage_id);
     return old != nullptr && column.type.nullable && !old->type.nullable;
   };
   for (IndexDef& index : to->indexes) {

@@ -8,23 +8,23 @@ namespace sixfold::exec {
 
 /// Returns the column with the given storage id, or null if there is none. Returns null for id 0,
 /// which new columns have.
-const catalog::ColumnDef* ColumnWithStorage(const catalog::TableDef& table, uint32_t storage_id);
+const catalog::ColumnDef* FindColumnByStorageId(const catalog::TableDef& table, uint32_t storage_id);
 /// Returns true if values stored as type `from` read the same as type `to`. Ignores nullability.
 bool SameStoredValues(const types::DataType& from, const types::DataType& to);
 /// Returns true if changing `old` to `column` leaves all stored values unchanged. Adding
 /// AUTO_INCREMENT counts as a change, because it replaces zeros.
-bool KeepsValues(const catalog::ColumnDef& old, const catalog::ColumnDef& column);
+bool PreservesValues(const catalog::ColumnDef& old, const catalog::ColumnDef& column);
 /// Returns true if `column` is a newly added VIRTUAL column. This includes the hidden column of a
 /// functional index.
 bool IsNewVirtual(const catalog::ColumnDef& column);
 /// Returns true if the new definition `table` has a newly added AUTO_INCREMENT column.
-bool AddsNumbers(const catalog::TableDef& table);
+bool AddsAutoIncrementColumn(const catalog::TableDef& table);
 /// Returns true if rows have the same clustered key under both definitions.
 bool SameClusteredIndex(const catalog::TableDef& from, const catalog::TableDef& to);
 /// Marks for rebuilding the indexes of `to` that include a column that becomes nullable, by
 /// clearing their ids. Index entries have a NULL marker before each nullable column, so they change
 /// although the rows do not.
-void RebuildKeysOfNullables(const catalog::TableDef& from, catalog::TableDef* to);
+void InvalidateNewlyNullableIndexes(const catalog::TableDef& from, catalog::TableDef* to);
 /// Returns the ordinals of the indexes whose entries have yet to be written.
 std::vector<uint32_t> IndexesToBuild(const catalog::TableDef& table);
 

@@ -137,7 +137,7 @@ StatementResult DropDatabase(SessionContext& session, const sql::DropDatabaseSta
   }
   for (const catalog::RoutinePtr& routine : transaction.catalog().ListRoutines(tree.name)) {
     transaction.catalog_writer().DropRoutine(*routine);
-    ForgetGrants(session, *routine);
+    RevokeRoutineGrants(session, *routine);
   }
   transaction.catalog_writer().DropSchema(*schema);
   return {.affected_rows = names.size() + views.size()};

@@ -53,18 +53,18 @@ class ScheduleReader {
 
   /// Evaluates a point in time and returns it in microseconds since the Unix epoch, truncated to
   /// whole seconds. Throws ER_WRONG_VALUE (1525), naming the clause `what`, if it is invalid.
-  int64_t Moment(const sql::Expression& written, std::string_view what) {
+  int64_t EvaluateTime(const sql::Expression& written, std::string_view what) {
     Expression* value = binder_.BindScalarIn(written, scope_, plan::Clause::kSelect);
     types::DataType type;
     type.id = types::TypeId::kDatetime;
     Execution execution(session_, Subqueries(), {}, memory_.constant_count, memory_.state_count);
     EvalContext context = execution.Context(execution.arena());
     const types::Value given = value->Eval(context);
-    const types::Value moment = binder_.CastTo(value, type)->Eval(context);
+    const types::Value datetime = binder_.CastTo(value, type)->Eval(context);
     const types::TimeZone* zone = types::TimeZone::Find(session_.time_zone());
     int64_t utc = 0;
-    if (moment.is_null() || zone == nullptr ||
-        !zone->LocalToTimestamp(moment.int_value(), &utc, types::TimeZone::kLastSecond) ||
+    if (datetime.is_null() || zone == nullptr ||
+        !zone->LocalToTimestamp(datetime.int_value(), &utc, types::TimeZone::kLastSecond) ||
         utc == 0) {
       throw MakeError(ErrorCode::kWrongValue, what, TextOf(execution, given, value->type()));
     }
@@ -74,7 +74,7 @@ class ScheduleReader {
 
   /// Evaluates the quantity of an EVERY clause and returns it as text in the format of `unit`.
   /// Throws ER_EVENT_INTERVAL_NOT_POSITIVE_OR_TOO_BIG (1542) if it is out of range.
-  std::string Amount(const sql::Expression& written, types::IntervalUnit unit) {
+  std::string EvaluateInterval(const sql::Expression& written, types::IntervalUnit unit) {
     if (types::UnitHasMicroseconds(unit)) {
       throw MakeError(ErrorCode::kNotSupportedYet, "MICROSECOND");
     }
@@ -113,22 +113,22 @@ void ReadSchedule(SessionContext& session, const sql::EventSchedule& written, st
   event->at_us = event->starts_us = event->ends_us = 0;
   event->every.clear();
   if (written.at != nullptr) {
-    event->at_us = reader.Moment(*written.at, "AT");
+    event->at_us = reader.EvaluateTime(*written.at, "AT");
     return;
   }
   event->unit = static_cast<types::IntervalUnit>(written.unit);
-  event->every = reader.Amount(*written.every, event->unit);
+  event->every = reader.EvaluateInterval(*written.every, event->unit);
   const int64_t now = session.statement_time_us();
-  event->starts_us = written.starts != nullptr ? reader.Moment(*written.starts, "STARTS")
+  event->starts_us = written.starts != nullptr ? reader.EvaluateTime(*written.starts, "STARTS")
                                                : now - now % types::kMicrosPerSecond;
   if (written.ends == nullptr) return;
-  event->ends_us = reader.Moment(*written.ends, "ENDS");
+  event->ends_us = reader.EvaluateTime(*written.ends, "ENDS");
   if (event->ends_us < event->starts_us) throw MakeError(ErrorCode::kEventEndsBeforeStarts);
 }
 
 /// Handles a schedule that has already ended: disables a preserved event, and otherwise rejects
 /// ALTER EVENT. Returns false if a new event should be discarded rather than stored.
-bool KeepPast(SessionContext& session, bool alter, EventDef* event) {
+bool HandleExpiredSchedule(SessionContext& session, bool alter, EventDef* event) {
   const int64_t last = event->at_us != 0 ? event->at_us : event->ends_us;
   const int64_t now = session.statement_time_us();
   if (last == 0 || last >= now - now % types::kMicrosPerSecond) return true;
@@ -167,7 +167,7 @@ StatementResult CreateEvent(SessionContext& session, const sql::EventStatement& 
   EventDef event;
   event.schema = name.schema;
   event.name = name.table;
-  event.definer = DefinerOf(session, tree.has_definer, tree.definer);
+  event.definer = ResolveDefiner(session, tree.has_definer, tree.definer);
   ReadSchedule(session, tree.schedule, text, &event);
   if (FindEvent(session, name) != nullptr) {
     if (!tree.if_not_exists) throw MakeError(ErrorCode::kEventAlreadyExists, name.table);
@@ -177,7 +177,7 @@ StatementResult CreateEvent(SessionContext& session, const sql::EventStatement& 
   ApplyOptions(tree, &event);
   SetBody(session, tree, &event);
   event.created_us = event.altered_us = session.statement_time_us();
-  if (!KeepPast(session, /*alter=*/false, &event)) return {};
+  if (!HandleExpiredSchedule(session, /*alter=*/false, &event)) return {};
   session.transaction().catalog_writer().PutEvent(std::move(event));
   return {};
 }
@@ -204,15 +204,15 @@ StatementResult AlterEvent(SessionContext& session, const sql::EventStatement& t
   session.RequirePrivilege("EVENT", name.schema, "", "");
   const EventPtr found = FindEvent(session, name);
   if (found == nullptr) throw MakeError(ErrorCode::kEventDoesNotExist, name.table);
-  RequireToActFor(session, found->definer);
+  RequireSystemUserForDefiner(session, found->definer);
   EventDef event = *found;
   if (tree.schedule.written) ReadSchedule(session, tree.schedule, text, &event);
   ApplyOptions(tree, &event);
   if (tree.program != nullptr) SetBody(session, tree, &event);
   // Without a DEFINER clause, the user who alters an event becomes its definer.
-  event.definer = DefinerOf(session, tree.has_definer, tree.definer);
+  event.definer = ResolveDefiner(session, tree.has_definer, tree.definer);
   event.altered_us = session.statement_time_us();
-  if (tree.schedule.written) KeepPast(session, /*alter=*/true, &event);
+  if (tree.schedule.written) HandleExpiredSchedule(session, /*alter=*/true, &event);
   txn::CatalogWriter& writer = session.transaction().catalog_writer();
   if (tree.rename) {
     Rename(session, tree, *found, &event);
@@ -257,7 +257,7 @@ StatementResult DropEvent(SessionContext& session, const sql::DropRoutineStateme
     session.diagnostics().Note(ErrorCode::kSpDoesNotExist, "Event", name.table);
     return {};
   }
-  RequireToActFor(session, event->definer);
+  RequireSystemUserForDefiner(session, event->definer);
   session.transaction().catalog_writer().DropEvent(*event);
   return {};
 }

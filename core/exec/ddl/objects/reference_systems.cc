@@ -99,7 +99,7 @@ void RequireChangeable(txn::CatalogView& catalog, uint32_t srid) {
   }
 }
 
-void WarnOfReserved(types::Diagnostics& diagnostics, uint32_t srid) {
+void WarnIfReservedSrid(types::Diagnostics& diagnostics, uint32_t srid) {
   constexpr std::pair<uint32_t, uint32_t> kReserved[] = {{0, 32767}, {60000000, 69999999}};
   for (const auto& [first, last] : kReserved) {
     if (srid >= first && srid <= last)
@@ -119,7 +119,7 @@ void Create(SessionContext& session, const sql::ReferenceSystemStatement& tree) 
   geometry::ReadDefinition(&system);
   RequireUnique(catalog, system);
   session.transaction().catalog_writer().PutReferenceSystem(system);
-  WarnOfReserved(session.diagnostics(), system.srid);
+  WarnIfReservedSrid(session.diagnostics(), system.srid);
 }
 
 void Drop(SessionContext& session, const sql::ReferenceSystemStatement& tree) {
@@ -131,7 +131,7 @@ void Drop(SessionContext& session, const sql::ReferenceSystemStatement& tree) {
   }
   RequireChangeable(catalog, srid);
   session.transaction().catalog_writer().DropReferenceSystem(srid);
-  WarnOfReserved(session.diagnostics(), srid);
+  WarnIfReservedSrid(session.diagnostics(), srid);
 }
 
 }  // namespace

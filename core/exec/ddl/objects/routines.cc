@@ -123,7 +123,7 @@ std::string ClientCharsetFor(SessionContext& session, std::string_view text) {
   return types::IsAscii(text) || client == "utf8mb3" ? client : "utf8mb4";
 }
 
-void ForgetGrants(SessionContext& session, const RoutineDef& routine) {
+void RevokeRoutineGrants(SessionContext& session, const RoutineDef& routine) {
   const catalog::AccountSetPtr accounts = session.transaction().catalog().Accounts();
   for (const catalog::Account& account : accounts->accounts()) {
     if (!account.routines.contains(GrantName(routine))) continue;
@@ -175,7 +175,7 @@ StatementResult CreateRoutine(SessionContext& session, const sql::CreateRoutineS
   routine.returns = CheckTypes(program, schema->collation);
   routine.body = program.body_text;
   Apply(program.characteristics, &routine);
-  routine.definer = DefinerOf(session, tree.has_definer, tree.definer);
+  routine.definer = ResolveDefiner(session, tree.has_definer, tree.definer);
   routine.sql_mode = session.sql_mode();
   routine.character_set_client = ClientCharsetFor(session, routine.body);
   routine.collation_connection = session.connection_collation()->name;
@@ -197,7 +197,7 @@ StatementResult AlterRoutine(SessionContext& session, const sql::AlterRoutineSta
     throw MakeError(ErrorCode::kSpDoesNotExist, catalog::RoutineTypeName(type),
                     name.schema + "." + name.table);
   }
-  RequireToActFor(session, found->definer);
+  RequireSystemUserForDefiner(session, found->definer);
   RoutineDef routine = *found;
   Apply(*tree.characteristics, &routine);
   routine.altered_s = session.clock().WallMicros() / 1'000'000;
@@ -219,9 +219,9 @@ StatementResult DropRoutine(SessionContext& session, const sql::DropRoutineState
     session.diagnostics().Note(ErrorCode::kSpDoesNotExist, word, full);
     return {};
   }
-  RequireToActFor(session, found->definer);
+  RequireSystemUserForDefiner(session, found->definer);
   transaction.catalog_writer().DropRoutine(*found);
-  ForgetGrants(session, *found);
+  RevokeRoutineGrants(session, *found);
   return {};
 }
 

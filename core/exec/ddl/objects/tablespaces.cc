@@ -27,9 +27,9 @@ constexpr std::string_view kSystem = "innodb_system", kTemporary = "innodb_tempo
   throw SqlError(code, LookUpError(code).sqlstate, std::move(text));
 }
 
-std::string_view HolderName(sql::FileHolder holder) {
+std::string_view ObjectKindName(sql::TablespaceKind object_kind) {
   constexpr std::string_view kNames[] = {"TABLESPACE", "UNDO TABLESPACE", "LOGFILE GROUP"};
-  return kNames[static_cast<size_t>(holder)];
+  return kNames[static_cast<size_t>(object_kind)];
 }
 
 /// Returns the name of the statement, for example "CREATE TABLESPACE".
@@ -37,7 +37,7 @@ std::string CommandOf(const sql::TablespaceStatement& tree) {
   const std::string_view verb = tree.action == TablespaceAction::kCreate ? "CREATE"
                                 : tree.action == TablespaceAction::kDrop ? "DROP"
                                                                          : "ALTER";
-  return fmt::format("{} {}", verb, HolderName(tree.holder));
+  return fmt::format("{} {}", verb, ObjectKindName(tree.object_kind));
 }
 
 void CheckEngine(const sql::TablespaceStatement& tree) {
@@ -79,7 +79,7 @@ std::string FileOf(txn::CatalogView& catalog, const sql::TablespaceStatement& tr
   if (!tree.file) return fmt::format("{}.ibd", tree.name);
   std::string_view file = *tree.file;
   if (file.starts_with("./")) file.remove_prefix(2);
-  const std::string_view ending = tree.holder == sql::FileHolder::kUndoTablespace ? ".ibu" : ".ibd";
+  const std::string_view ending = tree.object_kind == sql::TablespaceKind::kUndoTablespace ? ".ibu" : ".ibd";
   if (file.size() <= ending.size())
     Fail(ErrorCode::kWrongFileName, "The ADD DATAFILE filepath does not have a proper filename.");
   if (!file.ends_with(ending)) {
@@ -115,7 +115,7 @@ void ApplyOptions(const sql::TablespaceOptions& options, TablespaceDef* tablespa
   }
   if (options.encryption) RequireUnencrypted(*options.encryption);
   if (options.engine_attribute)
-    tablespace->engine_attribute = KeptAttribute(*options.engine_attribute);
+    tablespace->engine_attribute = NormalizeEngineAttribute(*options.engine_attribute);
 }
 
 std::vector<catalog::TablePtr> TablesIn(txn::CatalogView& catalog, std::string_view tablespace) {
@@ -133,7 +133,7 @@ void Create(SessionContext& session, const sql::TablespaceStatement& tree) {
   CheckNewName(catalog, tree.name);
   TablespaceDef tablespace;
   tablespace.name = tree.name;
-  tablespace.undo = tree.holder == sql::FileHolder::kUndoTablespace;
+  tablespace.undo = tree.object_kind == sql::TablespaceKind::kUndoTablespace;
   tablespace.file = FileOf(catalog, tree);
   ApplyOptions(tree.options, &tablespace);
   session.transaction().catalog_writer().PutTablespace(std::move(tablespace));
@@ -141,13 +141,13 @@ void Create(SessionContext& session, const sql::TablespaceStatement& tree) {
 
 /// Returns the tablespace that the statement names. Throws if it does not exist or is of the wrong
 /// kind (undo or general).
-TablespaceDef Require(txn::CatalogView& catalog, const sql::TablespaceStatement& tree) {
+TablespaceDef RequireTablespace(txn::CatalogView& catalog, const sql::TablespaceStatement& tree) {
   if (tree.name != kOwnFile) RefuseReserved(tree.name);
   const catalog::TablespacePtr found = catalog.FindTablespace(tree.name);
   if (found == nullptr) throw MakeError(ErrorCode::kTablespaceMissingWithName, tree.name);
-  if (found->undo != (tree.holder == sql::FileHolder::kUndoTablespace)) {
+  if (found->undo != (tree.object_kind == sql::TablespaceKind::kUndoTablespace)) {
     sql::TablespaceStatement other = tree;
-    other.holder = found->undo ? sql::FileHolder::kUndoTablespace : sql::FileHolder::kTablespace;
+    other.object_kind = found->undo ? sql::TablespaceKind::kUndoTablespace : sql::TablespaceKind::kTablespace;
     Fail(ErrorCode::kWrongTablespaceName,
          fmt::format("Cannot {} `{}` because it is {} tablespace.  Please use {}.", CommandOf(tree),
                      tree.name, found->undo ? "an undo" : "a general", CommandOf(other)));
@@ -204,19 +204,19 @@ void Alter(SessionContext& session, const sql::TablespaceStatement& tree,
   session.transaction().catalog_writer().PutTablespace(std::move(tablespace));
 }
 
-[[noreturn]] void Misplaced(std::string_view tablespace, std::string_view why) {
+[[noreturn]] void ThrowWrongTablespace(std::string_view tablespace, std::string_view why) {
   Fail(ErrorCode::kIllegalHaCreateOption,
        fmt::format("InnoDB: Tablespace `{}` {}", tablespace, why));
 }
 
 /// Validates the table's use of a built-in tablespace. Returns false if its tablespace is not built
 /// in.
-bool CheckStandingTablespace(SessionContext& session, const catalog::TableDef& table) {
+bool CheckBuiltinTablespace(SessionContext& session, const catalog::TableDef& table) {
   const std::string& name = table.tablespace;
   if (name == kOwnFile || name == kSystem) return true;
   if (name == kDictionary) throw MakeError(ErrorCode::kReservedTablespaceName, table.name, name);
   if (name != kTemporary) return false;
-  if (!table.temporary) Misplaced(name, "can only contain TEMPORARY tables.");
+  if (!table.temporary) ThrowWrongTablespace(name, "can only contain TEMPORARY tables.");
   session.diagnostics().Add(
       types::Severity::kWarning, ErrorCode::kIllegalHaCreateOption,
       "InnoDB: TABLESPACE=innodb_temporary option is ignored. All temporary tables are created in "
@@ -227,7 +227,7 @@ bool CheckStandingTablespace(SessionContext& session, const catalog::TableDef& t
 
 /// Returns the general tablespace `name`. Throws ER_TABLESPACE_MISSING_WITH_NAME (3510) if it does
 /// not exist, and also rejects reserved names and undo tablespaces.
-catalog::TablespacePtr RequireForTables(SessionContext& session, std::string_view name) {
+catalog::TablespacePtr RequireGeneralTablespace(SessionContext& session, std::string_view name) {
   RefuseReserved(name);
   // Prevent the tablespace from being dropped while the table is being created.
   session.transaction().catalog_writer().LockTablespaces();
@@ -239,12 +239,12 @@ catalog::TablespacePtr RequireForTables(SessionContext& session, std::string_vie
 }
 
 void CheckKindOfTable(const TablespaceDef& tablespace, const catalog::TableDef& table) {
-  if (table.temporary) Misplaced(tablespace.name, "cannot contain TEMPORARY tables.");
+  if (table.temporary) ThrowWrongTablespace(tablespace.name, "cannot contain TEMPORARY tables.");
   const bool whole_pages = tablespace.block_size == 0 || tablespace.block_size == kPageBytes;
   const bool compressed = table.row_format == "COMPRESSED";
-  if (compressed && whole_pages) Misplaced(tablespace.name, "cannot contain a COMPRESSED table");
+  if (compressed && whole_pages) ThrowWrongTablespace(tablespace.name, "cannot contain a COMPRESSED table");
   if (!compressed && !whole_pages) {
-    Misplaced(
+    ThrowWrongTablespace(
         tablespace.name,
         fmt::format("uses block size {} and cannot contain a table with physical page size {}",
                     tablespace.block_size, kPageBytes));
@@ -261,8 +261,8 @@ void CheckKindOfTable(const TablespaceDef& tablespace, const catalog::TableDef& 
 void CheckTablespace(SessionContext& session, const catalog::TableDef& table) {
   const std::string& name = table.tablespace;
   if (name.empty()) return;
-  if (!CheckStandingTablespace(session, table)) {
-    const catalog::TablespacePtr found = RequireForTables(session, name);
+  if (!CheckBuiltinTablespace(session, table)) {
+    const catalog::TablespacePtr found = RequireGeneralTablespace(session, name);
     if (table.engine != "InnoDB") return;
     CheckKindOfTable(*found, table);
   }
@@ -271,22 +271,22 @@ void CheckTablespace(SessionContext& session, const catalog::TableDef& table) {
 
 void CheckPartitionTablespace(SessionContext& session, std::string_view name) {
   if (name.empty() || name == kOwnFile) return;
-  if (name != kSystem) RequireForTables(session, name);
+  if (name != kSystem) RequireGeneralTablespace(session, name);
   RefusePartitions();
 }
 
 StatementResult ChangeTablespace(SessionContext& session, const sql::TablespaceStatement& tree) {
   session.RequirePrivilege("CREATE TABLESPACE", "", "", "");
-  if (tree.action == TablespaceAction::kCreate || tree.holder == sql::FileHolder::kLogfileGroup)
+  if (tree.action == TablespaceAction::kCreate || tree.object_kind == sql::TablespaceKind::kLogfileGroup)
     CheckEngine(tree);
-  if (tree.holder == sql::FileHolder::kLogfileGroup)
+  if (tree.object_kind == sql::TablespaceKind::kLogfileGroup)
     throw MakeError(ErrorCode::kFeatureUnsupported, "LOGFILE GROUP", "by InnoDB");
   session.transaction().catalog_writer().LockTablespaces();
   if (tree.action == TablespaceAction::kCreate) {
     Create(session, tree);
     return {};
   }
-  const TablespaceDef tablespace = Require(session.transaction().catalog(), tree);
+  const TablespaceDef tablespace = RequireTablespace(session.transaction().catalog(), tree);
   if (tree.options.engine) {
     session.diagnostics().Warn(ErrorCode::kWarnDeprecatedSyntaxNoReplacement,
                                "'ENGINE tablespace option'");

@@ -54,16 +54,16 @@ DdlName TableName(SessionContext& session, const sql::CreateTriggerStatement& tr
 
 /// Returns the position of a new trigger in the table's list: last, or next to the trigger named by
 /// FOLLOWS or PRECEDES.
-size_t PlaceOf(const sql::CreateTriggerStatement& tree, const TriggerDef& trigger,
+size_t TriggerPosition(const sql::CreateTriggerStatement& tree, const TriggerDef& trigger,
                const TableDef& table) {
-  if (tree.place == sql::TriggerPlace::kLast) return table.triggers.size();
+  if (tree.place == sql::TriggerOrder::kLast) return table.triggers.size();
   const auto other = FindTrigger(table, tree.other);
   if (other == table.triggers.end() || other->time != trigger.time ||
       other->event != trigger.event) {
     throw MakeError(ErrorCode::kReferencedTrgDoesNotExist, tree.other);
   }
   const auto at = static_cast<size_t>(other - table.triggers.begin());
-  return tree.place == sql::TriggerPlace::kFollows ? at + 1 : at;
+  return tree.place == sql::TriggerOrder::kFollows ? at + 1 : at;
 }
 
 TablePtr TriggerTable(SessionContext& session, const DdlName& name) {
@@ -90,7 +90,7 @@ void CheckTriggerColumns(const sql::CreateTriggerStatement& tree, const TableDef
 
 void CheckProgramName(std::string_view name) { CheckNameLength(name); }
 
-std::string DefinerOf(SessionContext& session, bool written, const sql::AccountName& account) {
+std::string ResolveDefiner(SessionContext& session, bool written, const sql::AccountName& account) {
   if (!written || account.is_current) return session.account();
   std::string definer = fmt::format("{}@{}", account.user, account.host);
   if (definer == session.account()) return definer;
@@ -105,7 +105,7 @@ std::string DefinerOf(SessionContext& session, bool written, const sql::AccountN
   return definer;
 }
 
-void RequireToActFor(SessionContext& session, std::string_view definer) {
+void RequireSystemUserForDefiner(SessionContext& session, std::string_view definer) {
   const size_t at = definer.rfind('@');
   if (at == definer.npos || definer == session.account()) return;
   const catalog::AccountSetPtr accounts = session.transaction().catalog().Accounts();
@@ -134,14 +134,14 @@ StatementResult CreateTrigger(SessionContext& session, const sql::CreateTriggerS
   trigger.time = static_cast<catalog::TriggerTime>(tree.time);
   trigger.event = static_cast<catalog::TriggerEvent>(tree.event);
   trigger.body = tree.body;
-  trigger.definer = DefinerOf(session, tree.has_definer, tree.definer);
+  trigger.definer = ResolveDefiner(session, tree.has_definer, tree.definer);
   trigger.sql_mode = session.sql_mode();
   trigger.character_set_client = ClientCharsetFor(session, tree.body);
   trigger.collation_connection = session.connection_collation()->name;
   trigger.created_us = session.clock().WallMicros();
   CheckTriggerColumns(tree, *table);
   TableDef changed = *table;
-  const size_t place = PlaceOf(tree, trigger, *table);
+  const size_t place = TriggerPosition(tree, trigger, *table);
   changed.triggers.insert(changed.triggers.begin() + static_cast<ptrdiff_t>(place),
                           std::move(trigger));
   transaction.catalog_writer().ReplaceTable(*table, std::move(changed));

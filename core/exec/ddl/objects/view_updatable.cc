@@ -10,7 +10,7 @@ namespace sixfold::exec {
 
 namespace {
 
-constexpr int kViewsInViewsMax = 32;
+constexpr int kMaxViewNestingDepth = 32;
 
 bool IsUpdatable(const catalog::ViewDef& view, txn::CatalogView& catalog, int depth);
 
@@ -31,7 +31,7 @@ bool FromTablesOnly(const sql::TableReference& from, const catalog::ViewDef& vie
 }
 
 bool IsUpdatable(const catalog::ViewDef& view, txn::CatalogView& catalog, int depth) {
-  if (view.algorithm == "TEMPTABLE" || depth > kViewsInViewsMax) return false;
+  if (view.algorithm == "TEMPTABLE" || depth > kMaxViewNestingDepth) return false;
   Arena arena;
   const sql::QueryExpression& query = *sql::ParseQuery(view.select_text, {}, &arena);
   const auto* select = sql::TryAs<sql::QuerySpecification>(query.body);

@@ -72,12 +72,12 @@ void BindBody(SessionContext& session, const sql::CreateViewStatement& tree, std
 /// requires being that account or having the privilege to name any definer.
 std::string ViewDefiner(SessionContext& session, const sql::CreateViewStatement& tree,
                         const catalog::ViewPtr& existing) {
-  if (!tree.alter || tree.has_definer) return DefinerOf(session, tree.has_definer, tree.definer);
+  if (!tree.alter || tree.has_definer) return ResolveDefiner(session, tree.has_definer, tree.definer);
   const size_t at = existing->definer.rfind('@');
-  sql::AccountName kept;
-  kept.user = std::string_view(existing->definer).substr(0, at);
-  kept.host = std::string_view(existing->definer).substr(at + 1);
-  return DefinerOf(session, /*written=*/true, kept);
+  sql::AccountName definer_name;
+  definer_name.user = std::string_view(existing->definer).substr(0, at);
+  definer_name.host = std::string_view(existing->definer).substr(at + 1);
+  return ResolveDefiner(session, /*written=*/true, definer_name);
 }
 
 }  // namespace
@@ -119,7 +119,7 @@ StatementResult CreateView(SessionContext& session, const sql::CreateViewStateme
     if (tree.security == sql::SqlSecurity::kNotWritten)
       view.security_invoker = existing->security_invoker;
   }
-  if (view.algorithm == "MERGE" && !plan::HasRowsOfItsTables(*tree.query)) {
+  if (view.algorithm == "MERGE" && !plan::HasMergeableForm(*tree.query)) {
     session.diagnostics().Warn(ErrorCode::kWarnViewMerge);
     view.algorithm = "UNDEFINED";
   }
@@ -155,7 +155,7 @@ StatementResult DropView(SessionContext& session, const sql::DropViewStatement& 
     }
     missing.push_back(fmt::format("{}.{}", name.schema, name.table));
   }
-  ReportMissing(session, missing, tree.if_exists);
+  ReportMissingTables(session, missing, tree.if_exists);
   for (const catalog::ViewPtr& view : present) transaction.catalog_writer().DropView(*view);
   return {};
 }

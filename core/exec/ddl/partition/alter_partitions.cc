@@ -22,7 +22,7 @@ using sql::AlterAction;
 
 namespace {
 
-bool IsCounted(const Partitioning& partitioning) {
+bool IsHashOrKey(const Partitioning& partitioning) {
   return partitioning.by.method == PartitionMethod::kHash ||
          partitioning.by.method == PartitionMethod::kKey;
 }
@@ -43,28 +43,28 @@ std::vector<uint32_t> FindPartitions(const Partitioning& partitioning, const sql
   return found;
 }
 
-void AddPartitions(SessionContext& session, const sql::AlterItem& item, PartitionDraft* draft,
+void AddPartitions(SessionContext& session, const sql::AlterItem& item, PartitionBuilder* builder,
                    PartitionChange* change) {
-  Partitioning& partitioning = draft->partitioning();
-  if (IsCounted(partitioning)) {
+  Partitioning& partitioning = builder->partitioning();
+  if (IsHashOrKey(partitioning)) {
     const uint64_t count =
         std::max<uint64_t>(item.partition_count, item.partition_definitions.size());
     if (count == 0) throw MakeError(ErrorCode::kAddPartitionNoNewPartition);
     change->rebuild = true;
-    if (item.partition_count != 0) return draft->AddCounted(count);
+    if (item.partition_count != 0) return builder->AddDefaultPartitions(count);
   } else if (item.partition_definitions.empty()) {
     throw MakeError(ErrorCode::kPartitionsMustBeDefinedError,
                     std::string(PartitionMethodName(partitioning.by.method)));
   }
-  for (PartitionDef& partition : draft->Build(session, item.partition_definitions)) {
-    if (partition.stores.size() != partitioning.stores_each())
+  for (PartitionDef& partition : builder->Build(session, item.partition_definitions)) {
+    if (partition.stores.size() != partitioning.stores_per_partition())
       throw MakeError(ErrorCode::kAddPartitionSubpartError);
     partitioning.partitions.push_back(std::move(partition));
   }
 }
 
 void DropPartitions(const sql::AlterItem& item, Partitioning* partitioning) {
-  if (IsCounted(*partitioning)) throw MakeError(ErrorCode::kOnlyOnRangeListPartition, "DROP");
+  if (IsHashOrKey(*partitioning)) throw MakeError(ErrorCode::kOnlyOnRangeListPartition, "DROP");
   const std::vector<uint32_t> dropped = FindPartitions(*partitioning, item, "DROP");
   if (dropped.size() == partitioning->partitions.size())
     throw MakeError(ErrorCode::kDropLastPartition);
@@ -79,14 +79,14 @@ void TruncatePartitions(const TableDef& table, const sql::AlterItem& item,
   if (!item.all_partitions) stores = plan::StoresOf(table, item.partitions);
   for (uint32_t i = 0; i < partitioning->store_count(); ++i) {
     if (!item.all_partitions && !std::binary_search(stores.begin(), stores.end(), i)) continue;
-    const uint32_t each = partitioning->stores_each();
+    const uint32_t each = partitioning->stores_per_partition();
     partitioning->partitions[i / each].stores[i % each].id = TableId();
   }
 }
 
 void CoalescePartitions(const sql::AlterItem& item, Partitioning* partitioning,
                         PartitionChange* change) {
-  if (!IsCounted(*partitioning)) throw MakeError(ErrorCode::kCoalesceOnlyOnHashPartition);
+  if (!IsHashOrKey(*partitioning)) throw MakeError(ErrorCode::kCoalesceOnlyOnHashPartition);
   if (item.partition_count == 0) throw MakeError(ErrorCode::kCoalescePartitionNoPartition);
   if (item.partition_count >= partitioning->partitions.size())
     throw MakeError(ErrorCode::kDropLastPartition);
@@ -95,36 +95,36 @@ void CoalescePartitions(const sql::AlterItem& item, Partitioning* partitioning,
 }
 
 void ReorganizePartitions(SessionContext& session, const TableDef& table,
-                          const sql::AlterItem& item, PartitionDraft* draft,
+                          const sql::AlterItem& item, PartitionBuilder* builder,
                           PartitionChange* change) {
-  Partitioning& partitioning = draft->partitioning();
+  Partitioning& partitioning = builder->partitioning();
   if (item.partitions.empty()) {
-    if (!IsCounted(partitioning)) throw MakeError(ErrorCode::kReorgNoParamError);
+    if (!IsHashOrKey(partitioning)) throw MakeError(ErrorCode::kReorgNoParamError);
     return;
   }
   if (item.partitions.size() > partitioning.partitions.size())
     throw MakeError(ErrorCode::kReorgPartitionNotExist);
   const std::vector<uint32_t> old = FindPartitions(partitioning, item, "REORGANIZE");
-  if (IsCounted(partitioning) && old.size() != item.partition_definitions.size())
+  if (IsHashOrKey(partitioning) && old.size() != item.partition_definitions.size())
     throw MakeError(ErrorCode::kReorgHashOnlyOnSameNo);
   const bool range = partitioning.by.method == PartitionMethod::kRange;
   if (range && old.back() - old.front() + 1 != old.size())
     throw MakeError(ErrorCode::kConsecutiveReorgPartitions);
-  std::vector<PartitionDef> made = draft->Build(session, item.partition_definitions);
+  std::vector<PartitionDef> created = builder->Build(session, item.partition_definitions);
   const bool last = old.back() + 1 == partitioning.partitions.size();
   const auto& old_bound = partitioning.partitions[old.back()].values;
-  if (range && last) draft->KeepEnd(old_bound[0]);
-  if (range && !last && made.back().values[0].texts != old_bound[0].texts) draft->MoveEnd();
+  if (range && last) builder->SetMinimumEnd(old_bound[0]);
+  if (range && !last && created.back().values[0].texts != old_bound[0].texts) builder->RecordRangeEndChanged();
   for (const uint32_t p : old) {
-    for (uint32_t i = 0; i < partitioning.stores_each(); ++i)
-      change->moved.push_back(p * table.partitioning.stores_each() + i);
+    for (uint32_t i = 0; i < partitioning.stores_per_partition(); ++i)
+      change->moved.push_back(p * table.partitioning.stores_per_partition() + i);
   }
   const auto at = old.front();
   for (auto p = old.rbegin(); p != old.rend(); ++p)
     partitioning.partitions.erase(partitioning.partitions.begin() + *p);
   partitioning.partitions.insert(partitioning.partitions.begin() + at,
-                                 std::make_move_iterator(made.begin()),
-                                 std::make_move_iterator(made.end()));
+                                 std::make_move_iterator(created.begin()),
+                                 std::make_move_iterator(created.end()));
 }
 
 void AddMessage(types::RowBatch* batch, std::initializer_list<std::string_view> cells) {
@@ -204,19 +204,19 @@ bool ChangesPartitions(AlterAction action) {
 }
 
 void AlterPartitions(SessionContext& session, const TableDef& table, const sql::AlterItem& item,
-                     PartitionDraft* draft, PartitionChange* change) {
+                     PartitionBuilder* builder, PartitionChange* change) {
   if (item.action == AlterAction::kPartitionBy) {
     change->rebuild = change->redefined = true;
-    return draft->Define(session, *item.partitioning);
+    return builder->Define(session, *item.partitioning);
   }
-  Partitioning& partitioning = draft->partitioning();
+  Partitioning& partitioning = builder->partitioning();
   if (!partitioning.active()) throw MakeError(ErrorCode::kPartitionMgmtOnNonpartitioned);
   switch (item.action) {
     case AlterAction::kRemovePartitioning:
       change->rebuild = change->redefined = true;
-      return draft->Remove();
+      return builder->Remove();
     case AlterAction::kAddPartition:
-      return AddPartitions(session, item, draft, change);
+      return AddPartitions(session, item, builder, change);
     case AlterAction::kDropPartition:
       change->drops_rows = true;
       return DropPartitions(item, &partitioning);
@@ -226,7 +226,7 @@ void AlterPartitions(SessionContext& session, const TableDef& table, const sql::
     case AlterAction::kCoalescePartition:
       return CoalescePartitions(item, &partitioning, change);
     default:
-      return ReorganizePartitions(session, table, item, draft, change);
+      return ReorganizePartitions(session, table, item, builder, change);
   }
 }
 
@@ -236,8 +236,8 @@ StatementResult MaintainPartitions(const TableDef& table, const sql::AlterItem& 
   std::string op(item.new_name);
   std::transform(op.begin(), op.end(), op.begin(),
                  [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  const bool answers = op == "analyze" || op == "check" || op == "optimize" || op == "repair";
-  if (!answers) {
+  const bool returns_rows = op == "analyze" || op == "check" || op == "optimize" || op == "repair";
+  if (!returns_rows) {
     if (!item.all_partitions) FindPartitions(table.partitioning, item, item.new_name);
     return {.info = FormatError(ErrorCode::kInsertInfo, 0, 0, 0)};
   }
@@ -290,7 +290,7 @@ StatementResult ExchangePartition(SessionContext& session, const catalog::TableP
 
   // Both sides get new stores. The old ones are dropped when the new definitions are written.
   TableDef changed = *table;
-  const uint32_t each = changed.partitioning.stores_each();
+  const uint32_t each = changed.partitioning.stores_per_partition();
   changed.partitioning.partitions[stores[0] / each].stores[stores[0] % each].id = TableId();
   const catalog::TablePtr partitioned = writer.PrepareStores(std::move(changed));
   if (item.flag) {
@@ -301,13 +301,13 @@ StatementResult ExchangePartition(SessionContext& session, const catalog::TableP
   TableDef swapped = *other;
   ResetIds(&swapped);
   swapped.name = fmt::format("#sql-{}", session.connection_id().value());
-  const catalog::TablePtr made = writer.CreateTable(std::move(swapped));
-  CopyRows(session, table, made, {.from_stores = stores, .by_name = true});
+  const catalog::TablePtr created = writer.CreateTable(std::move(swapped));
+  CopyRows(session, table, created, {.from_stores = stores, .by_name = true});
   writer.ReplaceTable(*table, *partitioned);
   writer.DropTable(*other);
-  TableDef named = *made;
+  TableDef named = *created;
   named.name = other->name;
-  writer.ReplaceTable(*made, std::move(named));
+  writer.ReplaceTable(*created, std::move(named));
   return {.info = FormatError(ErrorCode::kInsertInfo, 0, 0, 0)};
 }
 

@@ -25,7 +25,7 @@ bool ChangesPartitions(sql::AlterAction action);
 /// Applies one partition item to `builder`, and records its effect on the rows of `table` in
 /// `change`. Throws SqlError if the item is not valid for the table.
 void AlterPartitions(SessionContext& session, const catalog::TableDef& table,
-                     const sql::AlterItem& item, PartitionDraft* draft, PartitionChange* change);
+                     const sql::AlterItem& item, PartitionBuilder* builder, PartitionChange* change);
 
 /// Answers a partition maintenance statement. Only the partition names are validated; no rows are
 /// read or changed. ANALYZE, CHECK, OPTIMIZE and REPAIR PARTITION send status rows to `sink`. The

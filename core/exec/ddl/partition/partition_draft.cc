@@ -26,7 +26,7 @@ using catalog::PartitionDef;
 using catalog::PartitionFunction;
 using catalog::Partitioning;
 using catalog::PartitionMethod;
-using catalog::PartitionsGiven;
+using catalog::PartitionSyntax;
 using catalog::PartitionValue;
 using catalog::TableDef;
 using types::Value;
@@ -86,7 +86,7 @@ std::string ValueText(SessionContext& session, const sql::Expression& value, boo
   if (!by_columns) CheckPartitionFunction(value);
   Arena arena;
   types::DataType type;
-  const Value constant = ConstantIn(session, sql::PrintExpression(value), &arena, &type);
+  const Value constant = EvaluateConstantText(session, sql::PrintExpression(value), &arena, &type);
   if (constant.is_null()) return "NULL";
   if (constant.kind() == types::ValueKind::kInt) return fmt::format("{}", constant.int_value());
   if (constant.kind() == types::ValueKind::kUint) return fmt::format("{}", constant.uint_value());
@@ -96,7 +96,7 @@ std::string ValueText(SessionContext& session, const sql::Expression& value, boo
 
 }  // namespace
 
-PartitionDraft::PartitionDraft(const TableDef& existing) : partitioning_(existing.partitioning) {
+PartitionBuilder::PartitionBuilder(const TableDef& existing) : partitioning_(existing.partitioning) {
   if (!partitioning_.active()) return;
   by_ = {NamesOf(existing, partitioning_.by), HiddenOf(existing, partitioning_.by)};
   if (partitioning_.sub_by.method == PartitionMethod::kNone) return;
@@ -105,7 +105,7 @@ PartitionDraft::PartitionDraft(const TableDef& existing) : partitioning_(existin
 
 // ---- Building from syntax ----
 
-void PartitionDraft::DefineFunction(PartitionFunction* function, Names* names, bool sub,
+void PartitionBuilder::DefineFunction(PartitionFunction* function, Names* names, bool sub,
                                     const sql::Expression* expression,
                                     const sql::List<std::string_view>& columns) {
   for (const std::string_view name : columns) {
@@ -126,7 +126,7 @@ void PartitionDraft::DefineFunction(PartitionFunction* function, Names* names, b
     names->hidden = sub ? kHiddenSub : kHiddenColumn;
 }
 
-void PartitionDraft::Define(SessionContext& session, const sql::PartitionClause& clause) {
+void PartitionBuilder::Define(SessionContext& session, const sql::PartitionClause& clause) {
   Remove();
   PartitionFunction& by = partitioning_.by;
   by.method = MethodOf(clause.method);
@@ -135,9 +135,9 @@ void PartitionDraft::Define(SessionContext& session, const sql::PartitionClause&
                   clause.method == sql::PartitionMethod::kListColumns;
   by.key_algorithm = static_cast<uint8_t>(clause.key_algorithm);
   DefineFunction(&by, &by_, false, clause.expression, clause.columns);
-  const bool counted = by.method == PartitionMethod::kHash || by.method == PartitionMethod::kKey;
+  const bool hash_or_key = by.method == PartitionMethod::kHash || by.method == PartitionMethod::kKey;
   if (clause.has_subpartitions) {
-    if (counted) throw MakeError(ErrorCode::kSubpartitionError);
+    if (hash_or_key) throw MakeError(ErrorCode::kSubpartitionError);
     PartitionFunction& sub = partitioning_.sub_by;
     sub.method = clause.subpartition_by_key ? PartitionMethod::kKey : PartitionMethod::kHash;
     sub.linear = clause.subpartition_linear;
@@ -145,14 +145,14 @@ void PartitionDraft::Define(SessionContext& session, const sql::PartitionClause&
     DefineFunction(&sub, &sub_by_, true, clause.subpartition_expression,
                    clause.subpartition_columns);
   }
-  CheckPartitionCounts(clause, counted);
+  CheckPartitionCounts(clause, hash_or_key);
   if (!clause.definitions.empty()) {
-    partitioning_.given = PartitionsGiven::kOneByOne;
+    partitioning_.given = PartitionSyntax::kDefinitionList;
     partitioning_.partitions = Build(session, clause.definitions);
     partitioning_.sub_listed = !clause.definitions[0]->subpartitions.empty();
   } else {
-    AddCounted(std::max<uint64_t>(clause.partitions, 1));
-    if (clause.partitions == 0) partitioning_.given = PartitionsGiven::kNot;
+    AddDefaultPartitions(std::max<uint64_t>(clause.partitions, 1));
+    if (clause.partitions == 0) partitioning_.given = PartitionSyntax::kOmitted;
   }
   if (clause.has_subpartitions && !partitioning_.sub_listed) {
     const uint64_t count = std::max<uint64_t>(clause.subpartitions, 1);
@@ -164,7 +164,7 @@ void PartitionDraft::Define(SessionContext& session, const sql::PartitionClause&
   }
 }
 
-std::vector<PartitionDef> PartitionDraft::Build(
+std::vector<PartitionDef> PartitionBuilder::Build(
     SessionContext& session, const sql::List<sql::PartitionDefinition*>& syntax) const {
   const PartitionFunction& by = partitioning_.by;
   std::vector<PartitionDef> partitions;
@@ -197,7 +197,7 @@ std::vector<PartitionDef> PartitionDraft::Build(
                                   {sub->max_rows, sub->min_rows}});
     }
     if (!partition.stores.empty()) continue;
-    const size_t each = partitioning_.active() ? partitioning_.stores_each() : 1;
+    const size_t each = partitioning_.active() ? partitioning_.stores_per_partition() : 1;
     const bool sub = partitioning_.sub_by.method != PartitionMethod::kNone;
     for (size_t i = 0; i < each; ++i) {
       partition.stores.push_back(
@@ -207,12 +207,12 @@ std::vector<PartitionDef> PartitionDraft::Build(
   return partitions;
 }
 
-void PartitionDraft::AddCounted(uint64_t count) {
+void PartitionBuilder::AddDefaultPartitions(uint64_t count) {
   std::vector<PartitionDef>& partitions = partitioning_.partitions;
   if (count > kMaxStores - std::min(partitions.size(), kMaxStores))
     throw MakeError(ErrorCode::kTooManyPartitionsError);
-  if (partitioning_.given == PartitionsGiven::kNot)
-    partitioning_.given = PartitionsGiven::kAsNumber;
+  if (partitioning_.given == PartitionSyntax::kOmitted)
+    partitioning_.given = PartitionSyntax::kByCount;
   std::set<std::string> taken;
   for (const PartitionDef& partition : partitions) taken.insert(LowerPartitionName(partition.name));
   size_t number = partitions.size();
@@ -226,7 +226,7 @@ void PartitionDraft::AddCounted(uint64_t count) {
 
 // ---- Columns ----
 
-void PartitionDraft::RenameColumn(std::string_view from, std::string_view to) {
+void PartitionBuilder::RenameColumn(std::string_view from, std::string_view to) {
   for (Names* names : {&by_, &sub_by_}) {
     for (std::string& column : names->columns) {
       if (SameName(column, from)) column = to;
@@ -234,18 +234,18 @@ void PartitionDraft::RenameColumn(std::string_view from, std::string_view to) {
   }
 }
 
-bool PartitionDraft::ExpressionReads(std::string_view column) const {
+bool PartitionBuilder::ExpressionReads(std::string_view column) const {
   for (const PartitionFunction* function : {&partitioning_.by, &partitioning_.sub_by}) {
-    if (!function->expression.empty() && Reads(function->expression, column)) return true;
+    if (!function->expression.empty() && ReferencesColumn(function->expression, column)) return true;
   }
   return false;
 }
 
-bool PartitionDraft::UsesHidden(std::string_view column) const {
+bool PartitionBuilder::UsesHidden(std::string_view column) const {
   return column == by_.hidden || column == sub_by_.hidden;
 }
 
-void PartitionDraft::AddHiddenColumns(TableDef* table) {
+void PartitionBuilder::AddHiddenColumns(TableDef* table) {
   const auto add = [table](const PartitionFunction& function, const std::string& name) {
     if (name.empty()) return;
     const auto known = std::find_if(table->columns.begin(), table->columns.end(),
@@ -262,7 +262,7 @@ void PartitionDraft::AddHiddenColumns(TableDef* table) {
   add(partitioning_.sub_by, sub_by_.hidden);
 }
 
-void PartitionDraft::ResolveFunction(SessionContext& session, const TableDef& table,
+void PartitionBuilder::ResolveFunction(SessionContext& session, const TableDef& table,
                                      PartitionFunction* function, const Names& names) const {
   if (function->method == PartitionMethod::kNone) return;
   function->columns.clear();
@@ -298,7 +298,7 @@ void PartitionDraft::ResolveFunction(SessionContext& session, const TableDef& ta
 
 // ---- Final validation ----
 
-void PartitionDraft::CheckUniqueKeys(const TableDef& table) const {
+void PartitionBuilder::CheckUniqueKeys(const TableDef& table) const {
   std::vector<uint32_t> needed;
   const auto need = [&](const PartitionFunction& function, const Names& names) {
     if (names.hidden.empty()) {
@@ -337,7 +337,7 @@ bool IsAbove(const PartitionValue& bound, const PartitionValue& previous) {
 
 }  // namespace
 
-void PartitionDraft::CheckValues() const {
+void PartitionBuilder::CheckValues() const {
   std::set<std::string> names, keys;
   const PartitionValue* previous = nullptr;
   for (const PartitionDef& partition : partitioning_.partitions) {
@@ -364,8 +364,8 @@ void PartitionDraft::CheckValues() const {
       throw MakeError(ErrorCode::kRangeNotIncreasingError);
     previous = &bound;
   }
-  const bool ends_below = least_end_ && IsAbove(*least_end_, *previous);
-  if (moves_end_ || ends_below) throw MakeError(ErrorCode::kReorgOutsideRange);
+  const bool ends_below = min_end_ && IsAbove(*min_end_, *previous);
+  if (range_end_changed_ || ends_below) throw MakeError(ErrorCode::kReorgOutsideRange);
 }
 
 namespace {
@@ -393,7 +393,7 @@ class ValueKeys {
  private:
   Value ValueOf(const std::string& text, const catalog::ColumnDef& column, Arena* arena) {
     types::DataType type;
-    const Value constant = ConstantIn(session_, text, arena, &type);
+    const Value constant = EvaluateConstantText(session_, text, arena, &type);
     if (constant.is_null()) return constant;
     if (!function_.by_columns) {
       const bool negative = constant.kind() == types::ValueKind::kInt && constant.int_value() < 0;
@@ -411,7 +411,7 @@ class ValueKeys {
     store.conversion.sql_mode &= ~(types::kSqlModeNoZeroDate | types::kSqlModeNoZeroInDate);
     try {
       const Value stored = types::StoreValue(constant, type, column.type, column.name, store);
-      if (!warnings.HasFlaw(types::Severity::kNote)) return types::CopyValue(stored, arena);
+      if (!warnings.HasValueCondition(types::Severity::kNote)) return types::CopyValue(stored, arena);
     } catch (const SqlError& error) {
       if (!IsStatementError(error.code())) throw;
     }
@@ -425,14 +425,14 @@ class ValueKeys {
 
 }  // namespace
 
-void PartitionDraft::Resolve(SessionContext& session, TableDef* table) {
+void PartitionBuilder::Resolve(SessionContext& session, TableDef* table) {
   table->partitioning = {};
   if (!partitioning_.active()) return;
   if (table->temporary) throw MakeError(ErrorCode::kPartitionNoTemporary);
   if (!table->foreign_keys.empty() || !table->referenced_by.empty())
     throw MakeError(ErrorCode::kForeignKeyOnPartitioned);
   for (const PartitionDef& partition : partitioning_.partitions) {
-    if (partition.stores.size() != partitioning_.stores_each())
+    if (partition.stores.size() != partitioning_.stores_per_partition())
       throw MakeError(ErrorCode::kPartitionWrongNoSubpartError);
   }
   if (partitioning_.store_count() > kMaxStores) throw MakeError(ErrorCode::kTooManyPartitionsError);
@@ -444,7 +444,7 @@ void PartitionDraft::Resolve(SessionContext& session, TableDef* table) {
   for (PartitionDef& partition : partitioning_.partitions) {
     for (PartitionValue& value : partition.values) keys.Fill(&value);
   }
-  if (least_end_) keys.Fill(&*least_end_);
+  if (min_end_) keys.Fill(&*min_end_);
   CheckValues();
   table->partitioning = partitioning_;
   table->partition_text.clear();
@@ -456,7 +456,7 @@ void ResetIds(TableDef* table) {
   for (PartitionDef& partition : table->partitioning.partitions) {
     for (catalog::PartitionStore& store : partition.stores) store.id = TableId();
   }
-  SettleFulltextKeys(table);
+  ResolveFulltextIndexKinds(table);
 }
 
 }  // namespace sixfold::exec

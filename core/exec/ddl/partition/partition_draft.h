@@ -20,29 +20,29 @@ namespace sixfold::exec {
 class DefinitionScope;
 
 /// Builds a catalog::Partitioning. The methods throw SqlError if the definition is invalid.
-class PartitionDraft {
+class PartitionBuilder {
  public:
-  PartitionDraft() = default;
-  explicit PartitionDraft(const catalog::TableDef& existing);
+  PartitionBuilder() = default;
+  explicit PartitionBuilder(const catalog::TableDef& existing);
 
   catalog::Partitioning& partitioning() { return partitioning_; }
   const catalog::Partitioning& partitioning() const { return partitioning_; }
 
   /// Replaces the partitioning with that of a PARTITION BY clause.
   void Define(SessionContext& session, const sql::PartitionClause& clause);
-  void Remove() { *this = PartitionDraft(); }
+  void Remove() { *this = PartitionBuilder(); }
   /// Converts partition definitions from their syntax and returns them without adding them. Used
   /// for PARTITION BY, ADD PARTITION and REORGANIZE PARTITION.
   std::vector<catalog::PartitionDef> Build(
       SessionContext& session, const sql::List<sql::PartitionDefinition*>& syntax) const;
   /// Records that REORGANIZE PARTITION changed the upper bound of a range other than the last.
   /// Resolve() rejects this, but only after it has checked that the bounds increase.
-  void MoveEnd() { moves_end_ = true; }
+  void RecordRangeEndChanged() { range_end_changed_ = true; }
   /// Records that the last partition was reorganized. Resolve() then requires the new last
   /// partition to end at or above `bound`.
-  void KeepEnd(const catalog::PartitionValue& bound) { least_end_ = bound; }
+  void SetMinimumEnd(const catalog::PartitionValue& bound) { min_end_ = bound; }
   /// Appends `count` HASH or KEY partitions with MySQL's default names (p0, p1 and so on).
-  void AddCounted(uint64_t count);
+  void AddDefaultPartitions(uint64_t count);
 
   void RenameColumn(std::string_view from, std::string_view to);
   /// Returns true if the partitioning or subpartitioning expression references `column`.
@@ -75,8 +75,8 @@ class PartitionDraft {
 
   catalog::Partitioning partitioning_;
   Names by_, sub_by_;
-  bool moves_end_ = false;
-  std::optional<catalog::PartitionValue> least_end_;
+  bool range_end_changed_ = false;
+  std::optional<catalog::PartitionValue> min_end_;
 };
 
 /// Clears the ids of the table, its indexes and its partition stores, so that new ones are

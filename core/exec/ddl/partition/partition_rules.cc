@@ -72,13 +72,13 @@ void CheckPartitionFunction(const sql::Expression& expression) {
   plan::ForEachOperand(expression, CheckPartitionFunction);
 }
 
-void CheckPartitionCounts(const sql::PartitionClause& clause, bool counted) {
+void CheckPartitionCounts(const sql::PartitionClause& clause, bool hash_or_key) {
   const std::string method(
       PartitionMethodName(clause.method == sql::PartitionMethod::kRange ||
                                   clause.method == sql::PartitionMethod::kRangeColumns
                               ? PartitionMethod::kRange
                               : PartitionMethod::kList));
-  if (!counted && clause.definitions.empty())
+  if (!hash_or_key && clause.definitions.empty())
     throw MakeError(ErrorCode::kPartitionsMustBeDefinedError, method);
   const size_t defined = clause.definitions.size();
   if (clause.partitions != 0 && defined != 0 && clause.partitions != defined)

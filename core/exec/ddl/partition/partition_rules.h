@@ -15,7 +15,7 @@ namespace sixfold::exec {
 void CheckPartitionFunction(const sql::Expression& expression);
 /// Checks that PARTITIONS n and SUBPARTITIONS n agree with the listed definitions. `hash_or_key` is
 /// true for HASH and KEY partitioning, for which the definitions are optional.
-void CheckPartitionCounts(const sql::PartitionClause& clause, bool counted);
+void CheckPartitionCounts(const sql::PartitionClause& clause, bool hash_or_key);
 /// Checks that the VALUES clause of a partition suits the partitioning method. `columns` is the
 /// number of values in each tuple for COLUMNS partitioning.
 void CheckPartitionDefinition(const sql::PartitionDefinition& definition,

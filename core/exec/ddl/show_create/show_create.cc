@@ -26,7 +26,7 @@ sql::NameQuoting QuotingOf(ShowStyle style) {
 }
 
 /// Returns true in ANSI mode, which omits MySQL-specific options for portability.
-bool IsForOthers(ShowStyle style) { return (style.sql_mode & types::kSqlModeAnsi) != 0; }
+bool OmitsMysqlOptions(ShowStyle style) { return (style.sql_mode & types::kSqlModeAnsi) != 0; }
 
 class TableText {
  public:
@@ -47,7 +47,7 @@ class TableText {
     for (const auto& foreign_key : table_.foreign_keys) Item([&] { ForeignKey(foreign_key); });
     for (const auto& check : table_.checks) Item([&] { Check(check); });
     out_ += "\n)";
-    if (!IsForOthers(style_)) Options();
+    if (!OmitsMysqlOptions(style_)) Options();
     if (table_.partitioning.active()) {
       out_ += "\n" + PartitioningText(table_);
     } else if (!table_.partition_text.empty()) {
@@ -83,11 +83,11 @@ class TableText {
                       id == TypeId::kSet;
     if (!text || collation == nullptr) return;
     const bool differs = table_.collation == nullptr || collation->id != table_.collation->id;
-    if (differs || column.collation_written)
+    if (differs || column.collation_specified)
       out_ += fmt::format(" CHARACTER SET {}", collation->charset->name);
     // Always name a utf8mb4 collation, because older servers have a different default for it.
     const bool new_default = differs && std::string_view(collation->charset->name) == "utf8mb4";
-    if (!collation->is_default || new_default || column.collation_written)
+    if (!collation->is_default || new_default || column.collation_specified)
       out_ += fmt::format(" COLLATE {}", collation->name);
   }
 
@@ -186,7 +186,7 @@ class TableText {
       Name("ngram");
       out_ += " */ ";
     }
-    if (index.btree_written) out_ += " USING BTREE";
+    if (index.btree_specified) out_ += " USING BTREE";
     if (!index.comment.empty()) {
       out_ += " COMMENT ";
       Text(index.comment);
@@ -378,7 +378,7 @@ std::string ShowCreateView(const catalog::ViewDef& view, std::string_view curren
   const sql::NameQuoting quoting = QuotingOf(style);
   const bool here = current_schema == view.schema;
   std::string text = fmt::format(
-      "CREATE {}VIEW {}{}{} AS {}", IsForOthers(style) ? "" : ViewOptions(view, quoting),
+      "CREATE {}VIEW {}{}{} AS {}", OmitsMysqlOptions(style) ? "" : ViewOptions(view, quoting),
       here ? "" : sql::PrintIdentifier(view.schema, quoting) + ".",
       sql::PrintIdentifier(view.name, quoting), ViewColumnList(view, query, quoting),
       ViewBody(view, query, here, quoting));

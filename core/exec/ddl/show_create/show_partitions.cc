@@ -9,7 +9,7 @@ using catalog::PartitionDef;
 using catalog::PartitionFunction;
 using catalog::Partitioning;
 using catalog::PartitionMethod;
-using catalog::PartitionsGiven;
+using catalog::PartitionSyntax;
 using catalog::PartitionStore;
 using catalog::TableDef;
 
@@ -26,8 +26,8 @@ std::string PartitionName(std::string_view name) {
 std::string Options(const TableDef& table, std::string_view comment,
                     const catalog::RowLimits& rows) {
   std::string text;
-  if (rows.most != 0) text += fmt::format(" MAX_ROWS = {}", rows.most);
-  if (rows.least != 0) text += fmt::format(" MIN_ROWS = {}", rows.least);
+  if (rows.max_rows != 0) text += fmt::format(" MAX_ROWS = {}", rows.max_rows);
+  if (rows.min_rows != 0) text += fmt::format(" MIN_ROWS = {}", rows.min_rows);
   if (!comment.empty()) {
     text += " COMMENT = ";
     sql::AppendString(&text, comment);
@@ -115,10 +115,10 @@ std::string PartitioningText(const TableDef& table) {
   if (partitioning.sub_by.method != PartitionMethod::kNone) {
     text += "\nSUBPARTITION BY " + FunctionClause(table, partitioning.sub_by);
     if (!partitioning.sub_listed)
-      text += fmt::format("\nSUBPARTITIONS {}", partitioning.stores_each());
+      text += fmt::format("\nSUBPARTITIONS {}", partitioning.stores_per_partition());
   }
-  if (partitioning.given == PartitionsGiven::kNot) return text + " */";
-  if (partitioning.given == PartitionsGiven::kAsNumber)
+  if (partitioning.given == PartitionSyntax::kOmitted) return text + " */";
+  if (partitioning.given == PartitionSyntax::kByCount)
     return text + fmt::format("\nPARTITIONS {} */", partitioning.partitions.size());
   text += "\n(";
   for (const PartitionDef& partition : partitioning.partitions) {

@@ -11,7 +11,7 @@
 namespace sixfold::exec {
 namespace {
 
-bool HasCheckCalled(const catalog::TableDef& table, std::string_view name) {
+bool HasCheckNamed(const catalog::TableDef& table, std::string_view name) {
   return std::ranges::any_of(table.checks, [name](const catalog::CheckDef& check) {
     return catalog::SameName(check.name, name);
   });
@@ -25,13 +25,13 @@ void RequireFreeCheckNames(SessionContext& session, const catalog::TableDef* old
   const bool stays = old_table != nullptr && old_table->schema == new_table.schema;
   std::vector<std::string_view> added;
   for (const catalog::CheckDef& check : new_table.checks) {
-    if (!stays || !HasCheckCalled(*old_table, check.name)) added.emplace_back(check.name);
+    if (!stays || !HasCheckNamed(*old_table, check.name)) added.emplace_back(check.name);
   }
   if (added.empty()) return;
   for (const catalog::TablePtr& table :
        session.transaction().catalog().ListTables(new_table.schema)) {
     for (const std::string_view name : added) {
-      if (HasCheckCalled(*table, name)) throw MakeError(ErrorCode::kCheckConstraintDupName, name);
+      if (HasCheckNamed(*table, name)) throw MakeError(ErrorCode::kCheckConstraintDupName, name);
     }
   }
 }

@@ -78,7 +78,7 @@ void CheckAutoIncrementColumn(const ColumnDef& column, const sql::ColumnDefiniti
 }
 
 /// Rejects the attributes that would supply a value for a generated column.
-void RefuseBesideGenerated(const sql::ColumnDefinition& syntax) {
+void RejectValueAttributes(const sql::ColumnDefinition& syntax) {
   const auto refuse = [](std::string_view what) {
     throw MakeError(ErrorCode::kWrongUsage, what, "generated column");
   };
@@ -95,16 +95,16 @@ void CheckNameLength(std::string_view name) {
     throw MakeError(ErrorCode::kTooLongIdent, name);
 }
 
-std::string FittingComment(SessionContext& session, std::string_view comment, CommentOf of,
+std::string TruncateComment(SessionContext& session, std::string_view comment, CommentTarget of,
                            std::string_view name) {
   constexpr std::pair<ErrorCode, size_t> kLimits[] = {{ErrorCode::kTooLongTableComment, 2048},
                                                       {ErrorCode::kTooLongFieldComment, 1024},
                                                       {ErrorCode::kTooLongIndexComment, 1024}};
-  const auto& [code, most] = kLimits[static_cast<size_t>(of)];
-  if (types::CharLength(types::kUtf8mb4Charset, comment) <= most) return std::string(comment);
-  if ((session.sql_mode() & types::kSqlModeStrict) != 0) throw MakeError(code, name, most);
-  session.diagnostics().Warn(code, name, most);
-  return std::string(comment.substr(0, types::PrefixBytes(types::kUtf8mb4Charset, comment, most)));
+  const auto& [code, max_chars] = kLimits[static_cast<size_t>(of)];
+  if (types::CharLength(types::kUtf8mb4Charset, comment) <= max_chars) return std::string(comment);
+  if ((session.sql_mode() & types::kSqlModeStrict) != 0) throw MakeError(code, name, max_chars);
+  session.diagnostics().Warn(code, name, max_chars);
+  return std::string(comment.substr(0, types::PrefixBytes(types::kUtf8mb4Charset, comment, max_chars)));
 }
 
 void CheckColumnName(std::string_view name) {
@@ -160,12 +160,12 @@ ColumnDef BuildColumn(SessionContext& session, const sql::ColumnDefinition& synt
   const bool strict = (session.sql_mode() & types::kSqlModeStrict) != 0;
   column.type = catalog::BuildType(
       syntax.type, {syntax.name, table_collation, strict ? nullptr : &session.diagnostics()});
-  column.comment = FittingComment(session, syntax.comment, CommentOf::kColumn, syntax.name);
+  column.comment = TruncateComment(session, syntax.comment, CommentTarget::kColumn, syntax.name);
   column.invisible = syntax.invisible;
-  column.column_format = KeptChoice(syntax.column_format);
-  column.storage = KeptChoice(syntax.storage);
-  column.secondary_engine_attribute = KeptAttribute(syntax.secondary_engine_attribute);
-  column.collation_written = !syntax.type.charset.empty() || !syntax.type.collation.empty();
+  column.column_format = NormalizeOptionKeyword(syntax.column_format);
+  column.storage = NormalizeOptionKeyword(syntax.storage);
+  column.secondary_engine_attribute = NormalizeEngineAttribute(syntax.secondary_engine_attribute);
+  column.collation_specified = !syntax.type.charset.empty() || !syntax.type.collation.empty();
   if (syntax.has_srid) SetColumnSrid(session, syntax.srid, &column);
   const bool serial = syntax.type.keyword == sql::TypeKeyword::kSerial;
   const bool primary = syntax.key == sql::ColumnKey::kPrimary || syntax.key == sql::ColumnKey::kKey;
@@ -177,7 +177,7 @@ ColumnDef BuildColumn(SessionContext& session, const sql::ColumnDefinition& synt
   if (column.auto_increment && syntax.generated == sql::GeneratedKind::kNone)
     CheckAutoIncrementColumn(column, syntax);
   if (syntax.generated != sql::GeneratedKind::kNone) {
-    RefuseBesideGenerated(syntax);
+    RejectValueAttributes(syntax);
     column.generated = StoredText(session, *syntax.generated_as);
     column.generated_stored = syntax.generated == sql::GeneratedKind::kStored;
   }
@@ -189,12 +189,12 @@ ColumnDef BuildColumn(SessionContext& session, const sql::ColumnDefinition& synt
   return column;
 }
 
-bool AsksForNulls(const sql::ColumnDefinition& syntax) {
+bool IsDeclaredNullable(const sql::ColumnDefinition& syntax) {
   return syntax.nullable == sql::YesNo::kYes ||
          (!syntax.default_is_expression && IsNullLiteral(syntax.default_value));
 }
 
-void TableDraft::UseDefaultEngine() {
+void TableBuilder::UseDefaultEngine() {
   Arena arena;
   types::DataType type;
   const types::Value name = session_.SystemVariable(
@@ -203,7 +203,7 @@ void TableDraft::UseDefaultEngine() {
   if (name.is_string()) table_.engine = name.bytes();
 }
 
-void TableDraft::SetEngine(std::string_view written) {
+void TableBuilder::SetEngine(std::string_view written) {
   const catalog::StorageEngine* known = catalog::FindStorageEngine(written);
   if (known == nullptr) {
     if ((session_.sql_mode() & types::kSqlModeNoEngineSubstitution) != 0)
@@ -216,11 +216,11 @@ void TableDraft::SetEngine(std::string_view written) {
   table_.engine = known->in_table;
   table_.merge.active = table_.engine == "MRG_MyISAM";
   // Every table is stored in the volume, whichever engine it names.
-  if (!HasForeignKeys() && !table_.merge.active)
+  if (!SupportsForeignKeys() && !table_.merge.active)
     session_.diagnostics().Warn(ErrorCode::kWarnUsingOtherHandler, "InnoDB", table_.name);
 }
 
-void TableDraft::SetCollation(std::string_view charset, std::string_view collation) {
+void TableBuilder::SetCollation(std::string_view charset, std::string_view collation) {
   const types::Collation* named = catalog::ResolveCollation(charset, collation, table_.collation);
   if (!std::exchange(collation_set_, true)) {
     table_.collation = named;
@@ -235,7 +235,7 @@ void TableDraft::SetCollation(std::string_view charset, std::string_view collati
       catalog::ResolveCollation(collation.empty() ? "" : before.name, collation, table_.collation);
 }
 
-void TableDraft::ApplyOption(const sql::TableOption& option) {
+void TableBuilder::ApplyOption(const sql::TableOption& option) {
   using Kind = sql::TableOptionKind;
   switch (option.kind) {
     case Kind::kEngine:
@@ -244,7 +244,7 @@ void TableDraft::ApplyOption(const sql::TableOption& option) {
       table_.initial_auto_increment = std::max<uint64_t>(option.integer, 1);
       return;
     case Kind::kComment:
-      table_.comment = FittingComment(session_, option.text, CommentOf::kTable, table_.name);
+      table_.comment = TruncateComment(session_, option.text, CommentTarget::kTable, table_.name);
       return;
     case Kind::kRowFormat:
       table_.row_format = option.text;
@@ -265,17 +265,17 @@ void TableDraft::ApplyOption(const sql::TableOption& option) {
       for (const sql::TableName& name : option.tables)
         table_.merge.tables.emplace_back(name.schema.empty() ? table_.schema : name.schema,
                                          name.table);
-      return RequireToMerge(session_, table_);
+      return RequireMergePrivileges(session_, table_);
     case Kind::kInsertMethod:
       table_.merge.insert = SameName(option.text, "FIRST")  ? catalog::MergeInsert::kFirst
                             : SameName(option.text, "LAST") ? catalog::MergeInsert::kLast
                                                             : catalog::MergeInsert::kRefused;
       return;
     case Kind::kStorage:
-      table_.storage = KeptChoice(option.text);
+      table_.storage = NormalizeOptionKeyword(option.text);
       return;
     case Kind::kSecondaryEngineAttribute:
-      table_.secondary_engine_attribute = KeptAttribute(option.text);
+      table_.secondary_engine_attribute = NormalizeEngineAttribute(option.text);
       return;
     case Kind::kEncryption:
       return RequireUnencrypted(option.text);
@@ -284,7 +284,7 @@ void TableDraft::ApplyOption(const sql::TableOption& option) {
     case Kind::kStartTransaction:  // The table would survive a ROLLBACK.
       throw MakeError(ErrorCode::kNotSupportedYet, "CREATE TABLE ... START TRANSACTION");
     default:  // Options for file placement and CONNECTION are ignored.
-      return KeepOption(option, &table_.create_options);
+      return StoreTableOption(option, &table_.create_options);
   }
 }
 

@@ -60,10 +60,10 @@ catalog::ColumnDef ColumnOf(const ResultColumn& result, uint64_t sql_mode) {
 
 /// Copies the comment and default of a column that is selected directly from a table. Its collation
 /// is marked as explicit if it was so in the source or differs from `table_collation`.
-void KeepDefault(SessionContext& session, const ResultColumn& result,
-                 const types::Collation* tables, catalog::ColumnDef* column) {
+void InheritColumnAttributes(SessionContext& session, const ResultColumn& result,
+                 const types::Collation* table_collation, catalog::ColumnDef* column) {
   if (result.original_table.empty()) return;
-  column->collation_written = column->type.collation != tables;
+  column->collation_specified = column->type.collation != table_collation;
   const catalog::TablePtr table =
       session.transaction().catalog().FindTable(result.schema, result.original_table);
   const catalog::ColumnDef* original =
@@ -71,7 +71,7 @@ void KeepDefault(SessionContext& session, const ResultColumn& result,
   if (original == nullptr) return;
   column->comment = original->comment;
   column->secondary_engine_attribute = original->secondary_engine_attribute;
-  column->collation_written = column->collation_written || original->collation_written;
+  column->collation_specified = column->collation_specified || original->collation_specified;
   if (original->generated || original->type.id != column->type.id) return;
   if (types::IsLargeObject(column->type)) return;
   column->default_literal = original->auto_increment ? "0" : original->default_literal;
@@ -185,54 +185,54 @@ StatementResult CreateTableFromQuery(SessionContext& session, const sql::CreateT
   for (const Parameter& parameter : parameters) types.push_back(parameter.type);
   const auto prepared = Prepare(session, select, text, types);
 
-  TableDraft draft(session, name.schema, name.table);
-  draft.table().collation = RequireSchema(session, name.schema)->collation;
-  draft.table().temporary = tree.temporary;
-  draft.UseDefaultEngine();
-  draft.table().create_time_s = session.statement_time_us() / 1'000'000;
-  for (const sql::TableOption& option : tree.options) draft.ApplyOption(option);
-  draft.AddColumnsAndChecks(tree);
+  TableBuilder builder(session, name.schema, name.table);
+  builder.table().collation = RequireSchema(session, name.schema)->collation;
+  builder.table().temporary = tree.temporary;
+  builder.UseDefaultEngine();
+  builder.table().create_time_s = session.statement_time_us() / 1'000'000;
+  for (const sql::TableOption& option : tree.options) builder.ApplyOption(option);
+  builder.AddColumnsAndChecks(tree);
   std::vector<std::string> names;
   for (const ResultColumn& column : prepared->columns()) {
     for (const std::string& other : names) {
       if (SameName(other, column.name)) throw MakeError(ErrorCode::kDupFieldname, column.name);
     }
     names.push_back(column.name);
-    std::vector<catalog::ColumnDef>& columns = draft.table().columns;
-    const int written = draft.FindColumn(column.name);
+    std::vector<catalog::ColumnDef>& columns = builder.table().columns;
+    const int written = builder.FindColumn(column.name);
     if (written < 0) {
       columns.push_back(ColumnOf(column, session.sql_mode()));
-      KeepDefault(session, column, draft.table().collation, &columns.back());
+      InheritColumnAttributes(session, column, builder.table().collation, &columns.back());
     } else {  // Move the declared column to its position in the query.
       std::rotate(columns.begin() + written, columns.begin() + written + 1, columns.end());
     }
   }
-  for (const sql::KeyDefinition* key : tree.keys) draft.AddKey(*key);
-  draft.GeneratePrimaryKey();
-  if (tree.partitioning != nullptr) draft.partitions().Define(session, *tree.partitioning);
+  for (const sql::KeyDefinition* key : tree.keys) builder.AddKey(*key);
+  builder.GeneratePrimaryKey();
+  if (tree.partitioning != nullptr) builder.partitions().Define(session, *tree.partitioning);
 
-  catalog::TableDef table = draft.Finish();
+  catalog::TableDef table = builder.Finish();
   RequireFreeCheckNames(session, nullptr, table);
   LinkForeignKeys(session, nullptr, table);
-  const catalog::TablePtr made =
+  const catalog::TablePtr created =
       session.transaction().catalog_writer().CreateTable(std::move(table));
-  RequireFitForNewChildren(session, nullptr, *made);
-  if (made->temporary) prepared->LookPast(made->id);
+  CheckOrphanedForeignKeys(session, nullptr, *created);
+  if (created->temporary) prepared->IgnoreTemporaryTable(created->id);
   std::vector<int> targets;
-  for (const std::string& column : names) targets.push_back(made->ColumnOrdinal(column));
+  for (const std::string& column : names) targets.push_back(created->ColumnOrdinal(column));
   const bool strict = (session.sql_mode() & types::kSqlModeStrict) != 0 &&
                       tree.duplicates != sql::DuplicateHandling::kIgnore;
   const types::StrictScope scope(&session.diagnostics(), strict);
   uint64_t rows = 0;
   try {
-    FillSink sink(session, made, std::move(targets), tree.duplicates);
-    session.transaction().ReadForChanges();
+    FillSink sink(session, created, std::move(targets), tree.duplicates);
+    session.transaction().MarkReadsForChanges();
     prepared->Execute(session, parameters, sink);
     rows = sink.rows();
   } catch (const SqlError& error) {
     // Rollback removes a permanent table, but a temporary one must be dropped here.
-    if (made->temporary && error.code() != ErrorCode::kLockDeadlock)
-      session.transaction().catalog_writer().DropTable(*made);
+    if (created->temporary && error.code() != ErrorCode::kLockDeadlock)
+      session.transaction().catalog_writer().DropTable(*created);
     throw;
   }
   return {.affected_rows = rows, .info = FormatError(ErrorCode::kInsertInfo, rows, 0, 0)};

@@ -28,13 +28,13 @@ TableDef LikeTable(SessionContext& session, const sql::CreateTableStatement& tre
   table.name = name.table;
   table.temporary = tree.temporary;
   ResetIds(&table);
-  RequireToMerge(session, table);
+  RequireMergePrivileges(session, table);
   if (table.temporary && table.partitioning.active())
     throw MakeError(ErrorCode::kPartitionNoTemporary);
   table.foreign_keys.clear();
   table.referenced_by.clear();
   table.triggers.clear();
-  NameChecksAnew(&table);
+  RegenerateCheckNames(&table);
   table.initial_auto_increment = 1;
   for (catalog::ColumnDef& column : table.columns) column.instant_default.reset();
   CheckTablespace(session, table);
@@ -45,16 +45,16 @@ TableDef LikeTable(SessionContext& session, const sql::CreateTableStatement& tre
 
 TableDef BuildTable(SessionContext& session, const sql::CreateTableStatement& tree,
                     const DdlName& name, const catalog::SchemaDef& schema) {
-  TableDraft draft(session, name.schema, name.table);
-  draft.table().collation = schema.collation;
-  draft.table().temporary = tree.temporary;
-  draft.UseDefaultEngine();
-  for (const sql::TableOption& option : tree.options) draft.ApplyOption(option);
-  draft.AddColumnsAndChecks(tree);
-  for (const sql::KeyDefinition* key : tree.keys) draft.AddKey(*key);
-  draft.GeneratePrimaryKey();
-  if (tree.partitioning != nullptr) draft.partitions().Define(session, *tree.partitioning);
-  return draft.Finish();
+  TableBuilder builder(session, name.schema, name.table);
+  builder.table().collation = schema.collation;
+  builder.table().temporary = tree.temporary;
+  builder.UseDefaultEngine();
+  for (const sql::TableOption& option : tree.options) builder.ApplyOption(option);
+  builder.AddColumnsAndChecks(tree);
+  for (const sql::KeyDefinition* key : tree.keys) builder.AddKey(*key);
+  builder.GeneratePrimaryKey();
+  if (tree.partitioning != nullptr) builder.partitions().Define(session, *tree.partitioning);
+  return builder.Finish();
 }
 
 void WarnAboutUnusedKeys(SessionContext& session, const TableDef& table) {
@@ -68,11 +68,11 @@ void WarnAboutUnusedKeys(SessionContext& session, const TableDef& table) {
 
 /// Checks access to the source of CREATE TABLE ... LIKE. Under LOCK TABLES, throws
 /// ER_TABLE_NOT_LOCKED (1100) unless the source is one of the locked tables.
-void AskForSource(txn::Transaction& transaction, const DdlName& source) {
+void AcquireSourceTable(txn::Transaction& transaction, const DdlName& source) {
   const catalog::TablePtr table = transaction.catalog().FindTable(source.schema, source.table);
-  if (table == nullptr || table->temporary || !transaction.AsksForTables()) return;
+  if (table == nullptr || table->temporary || !transaction.TableLocksInUse()) return;
   const txn::Transaction::NamedTable used{source.schema, source.table, source.table};
-  transaction.AskForTables(std::span(&used, 1));
+  transaction.LockStatementTables(std::span(&used, 1));
 }
 
 }  // namespace
@@ -92,7 +92,7 @@ StatementResult CreateTable(SessionContext& session, const sql::CreateTableState
     if (source.schema == name.schema && source.table == name.table)
       throw MakeError(ErrorCode::kNonuniqTable, name.table);
     RequireTablePrivilege(session, "SELECT", source);
-    AskForSource(transaction, source);
+    AcquireSourceTable(transaction, source);
   }
   // Check before locking, so that CREATE TABLE IF NOT EXISTS does not wait for the users of an
   // existing table.
@@ -114,7 +114,7 @@ StatementResult CreateTable(SessionContext& session, const sql::CreateTableState
   WarnAboutUnusedKeys(session, table);
   RequireFreeCheckNames(session, nullptr, table);
   LinkForeignKeys(session, nullptr, table);
-  RequireFitForNewChildren(session, nullptr,
+  CheckOrphanedForeignKeys(session, nullptr,
                            *transaction.catalog_writer().CreateTable(std::move(table)));
   return {};
 }

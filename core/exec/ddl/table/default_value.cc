@@ -157,7 +157,7 @@ std::string CanonicalDefault(SessionContext& session, const sql::Expression& exp
     throw MakeError(ErrorCode::kInvalidDefault, column.name);
   }
   // Rounding a number is allowed. Any other loss makes the default invalid in every SQL mode.
-  if (warnings.HasFlaw(types::Severity::kWarning))
+  if (warnings.HasValueCondition(types::Severity::kWarning))
     throw MakeError(ErrorCode::kInvalidDefault, column.name);
   for (const types::Condition& condition : warnings.conditions()) {
     if (condition.severity == types::Severity::kWarning)

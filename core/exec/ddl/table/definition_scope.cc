@@ -85,7 +85,7 @@ const FunctionDef* BuiltinOf(const sql::FunctionCall& call) {
   return call.schema.empty() ? BuiltinFunctions().Find(call.name) : nullptr;
 }
 
-bool MayStand(const sql::FunctionCall& call, bool in_default) {
+bool IsAllowedInDefinition(const sql::FunctionCall& call, bool in_default) {
   const auto is_it = [&call](std::string_view name) { return call.name == name; };
   if (std::ranges::any_of(kNeverInDefinitions, is_it)) return false;
   const FunctionDef* def = BuiltinOf(call);
@@ -94,7 +94,7 @@ bool MayStand(const sql::FunctionCall& call, bool in_default) {
 }
 
 /// Returns the function's name as MySQL's error messages spell it.
-std::string CalledInMessages(const sql::FunctionCall& call) {
+std::string FunctionNameForError(const sql::FunctionCall& call) {
   if (BuiltinOf(call) == nullptr)
     return call.schema.empty() ? fmt::format("`{}`", call.written_name)
                                : fmt::format("`{}`.`{}`", call.schema, call.written_name);
@@ -136,8 +136,8 @@ Findings Examine(const sql::Expression& root, bool in_default = false) {
       case NodeKind::kFunctionCall: {
         const auto& call = sql::As<sql::FunctionCall>(node);
         if (call.name == "name_const") found.unnamed = true;
-        if (found.function.empty() && !MayStand(call, in_default))
-          found.function = CalledInMessages(call);
+        if (found.function.empty() && !IsAllowedInDefinition(call, in_default))
+          found.function = FunctionNameForError(call);
         return;
       }
       default:
@@ -148,7 +148,7 @@ Findings Examine(const sql::Expression& root, bool in_default = false) {
 }
 
 /// Returns true if the form of the expression shows that it is not Boolean, as a CHECK must be.
-bool IsNoCondition(const sql::Expression& root) {
+bool IsNonBoolean(const sql::Expression& root) {
   if (const auto* literal = sql::TryAs<sql::Literal>(&root)) {
     return literal->type != sql::LiteralType::kTrue && literal->type != sql::LiteralType::kFalse &&
            literal->type != sql::LiteralType::kNull;
@@ -165,8 +165,8 @@ bool IsNoCondition(const sql::Expression& root) {
 
 }  // namespace
 
-struct DefinitionScope::Work {
-  explicit Work(SessionContext& s) : session(s), binder(s, BuiltinFunctions(), memory, {}, {}) {}
+struct DefinitionScope::Binding {
+  explicit Binding(SessionContext& s) : session(s), binder(s, BuiltinFunctions(), memory, {}, {}) {}
 
   SessionContext& session;
   PlanMemory memory;
@@ -192,34 +192,34 @@ struct DefinitionScope::Work {
 };
 
 DefinitionScope::DefinitionScope(SessionContext& session, const TableDef& table)
-    : work_(std::make_unique<Work>(session)) {
-  work_->program = NewRowProgram(work_->binder, BareColumns(table), table.name);
+    : binding_(std::make_unique<Binding>(session)) {
+  binding_->program = NewRowProgram(binding_->binder, BareColumns(table), table.name);
 }
 
 DefinitionScope::~DefinitionScope() = default;
 
 types::DataType DefinitionScope::TypeOf(std::string_view expression, std::string_view what) {
-  return work_->Bind(work_->Parse(expression), what)->type();
+  return binding_->Bind(binding_->Parse(expression), what)->type();
 }
 
-std::optional<types::DataType> DefinitionScope::ElementsOf(std::string_view expression) {
-  const auto* cast = sql::TryAs<sql::Cast>(&work_->Parse(expression));
+std::optional<types::DataType> DefinitionScope::ArrayElementType(std::string_view expression) {
+  const auto* cast = sql::TryAs<sql::Cast>(&binding_->Parse(expression));
   if (cast == nullptr || !cast->type.array) return std::nullopt;
-  types::DataType type = plan::ElementType(cast->type, work_->session);
-  work_->Bind(*cast->operand, "functional index");
+  types::DataType type = plan::ElementType(cast->type, binding_->session);
+  binding_->Bind(*cast->operand, "functional index");
   return type;
 }
 
 void DefinitionScope::CheckKeyPart(std::string_view expression, std::string_view index) {
   const std::string_view called = index.empty() ? "functional_index" : index;
-  const Findings found = Examine(work_->Parse(expression));
+  const Findings found = Examine(binding_->Parse(expression));
   if (!found.function.empty() || found.unnamed)
     throw MakeError(ErrorCode::kFunctionalIndexFunctionIsNotAllowed, called);
   if (found.variable) throw MakeError(ErrorCode::kDefaultValGeneratedVariables, called);
 }
 
 void DefinitionScope::CheckGenerated(const TableDef& table, const ColumnDef& column) {
-  const sql::Expression& tree = work_->Parse(*column.generated);
+  const sql::Expression& tree = binding_->Parse(*column.generated);
   const Findings found = Examine(tree);
   if (!found.function.empty()) {
     throw MakeError(ErrorCode::kGeneratedColumnNamedFunctionIsNotAllowed, column.name,
@@ -229,7 +229,7 @@ void DefinitionScope::CheckGenerated(const TableDef& table, const ColumnDef& col
   if (found.variable) throw MakeError(ErrorCode::kDefaultValGeneratedVariables, column.name);
   if (found.row && tree.kind == NodeKind::kRow)
     throw MakeError(ErrorCode::kGeneratedColumnRowValue, column.name);
-  work_->Bind(tree, "generated column function");
+  binding_->Bind(tree, "generated column function");
   const auto self = static_cast<int>(&column - table.columns.data());
   for (const std::string& name : found.columns) {
     const int read = table.ColumnOrdinal(name);
@@ -242,7 +242,7 @@ void DefinitionScope::CheckGenerated(const TableDef& table, const ColumnDef& col
 }
 
 void DefinitionScope::CheckDefault(const TableDef& table, const ColumnDef& column) {
-  const sql::Expression& tree = work_->Parse(*column.default_expression);
+  const sql::Expression& tree = binding_->Parse(*column.default_expression);
   const Findings found = Examine(tree, /*in_default=*/true);
   if (!found.function.empty()) {
     throw MakeError(ErrorCode::kDefaultValGeneratedNamedFunctionIsNotAllowed, column.name,
@@ -253,7 +253,7 @@ void DefinitionScope::CheckDefault(const TableDef& table, const ColumnDef& colum
   if (found.variable) throw MakeError(ErrorCode::kDefaultValGeneratedVariables, column.name);
   if (tree.kind == NodeKind::kRow)
     throw MakeError(ErrorCode::kDefaultValGeneratedRowValue, column.name);
-  work_->Bind(tree, "default value expression");
+  binding_->Bind(tree, "default value expression");
   const auto self = static_cast<int>(&column - table.columns.data());
   for (const std::string& name : found.columns) {
     const int read = table.ColumnOrdinal(name);
@@ -267,7 +267,7 @@ void DefinitionScope::CheckDefault(const TableDef& table, const ColumnDef& colum
 }
 
 void DefinitionScope::CheckConstraint(const TableDef& table, const catalog::CheckDef& check) {
-  const sql::Expression& tree = work_->Parse(check.expression);
+  const sql::Expression& tree = binding_->Parse(check.expression);
   const Findings found = Examine(tree);
   if (found.variable) throw MakeError(ErrorCode::kCheckConstraintVariables, check.name);
   if (found.unnamed) throw MakeError(ErrorCode::kCheckConstraintFunctionIsNotAllowed, check.name);
@@ -286,8 +286,8 @@ void DefinitionScope::CheckConstraint(const TableDef& table, const catalog::Chec
     if (column->auto_increment)
       throw MakeError(ErrorCode::kCheckConstraintRefersAutoIncrementColumn, check.name);
   }
-  if (IsNoCondition(tree)) throw MakeError(ErrorCode::kCheckConstraintNotBooleanExpr, check.name);
-  work_->Bind(tree, "check constraint expression");
+  if (IsNonBoolean(tree)) throw MakeError(ErrorCode::kCheckConstraintNotBooleanExpr, check.name);
+  binding_->Bind(tree, "check constraint expression");
 }
 
 std::vector<std::string> ColumnsIn(std::string_view expression) {
@@ -303,13 +303,13 @@ std::vector<std::string> ColumnsIn(std::string_view expression) {
   return names;
 }
 
-bool Reads(std::string_view expression, std::string_view column) {
+bool ReferencesColumn(std::string_view expression, std::string_view column) {
   const std::vector<std::string> names = ColumnsIn(expression);
   return std::any_of(names.begin(), names.end(),
                      [column](const auto& name) { return catalog::SameName(name, column); });
 }
 
-types::Value ConstantIn(SessionContext& session, std::string_view expression, Arena* arena,
+types::Value EvaluateConstantText(SessionContext& session, std::string_view expression, Arena* arena,
                         types::DataType* type) {
   PlanMemory memory;
   Binder binder(session, BuiltinFunctions(), memory, {}, {});

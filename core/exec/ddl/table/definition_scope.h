@@ -32,7 +32,7 @@ class DefinitionScope {
   types::DataType TypeOf(std::string_view expression, std::string_view what);
 
   /// Returns the element type if the expression is CAST(... AS type ARRAY), and otherwise nullopt.
-  std::optional<types::DataType> ElementsOf(std::string_view expression);
+  std::optional<types::DataType> ArrayElementType(std::string_view expression);
 
   /// Throws MySQL's error if the expression is not allowed as a key part of the index named
   /// `index`.
@@ -47,18 +47,18 @@ class DefinitionScope {
   void CheckConstraint(const catalog::TableDef& table, const catalog::CheckDef& check);
 
  private:
-  struct Work;
-  std::unique_ptr<Work> work_;
+  struct Binding;
+  std::unique_ptr<Binding> binding_;
 };
 
 /// Returns the names of the columns that the expression references, as written, without duplicates.
 std::vector<std::string> ColumnsIn(std::string_view expression);
 /// Returns true if the expression references `column`.
-bool Reads(std::string_view expression, std::string_view column);
+bool ReferencesColumn(std::string_view expression, std::string_view column);
 
 /// Evaluates an expression that references no columns. Returns its value, allocated in `arena`, and
 /// stores its type in `type`.
-types::Value ConstantIn(SessionContext& session, std::string_view expression, Arena* arena,
+types::Value EvaluateConstantText(SessionContext& session, std::string_view expression, Arena* arena,
                         types::DataType* type);
 
 }  // namespace sixfold::exec

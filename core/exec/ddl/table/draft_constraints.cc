@@ -21,7 +21,7 @@ namespace {
 /// Returns the highest n among the names that consist of `stem` and a number n, or 0 if there is no
 /// such name.
 template <typename Constraints>
-uint64_t HighestNumberBehind(std::string_view stem, const Constraints& constraints) {
+uint64_t HighestNameSuffix(std::string_view stem, const Constraints& constraints) {
   uint64_t highest = 0;
   for (const auto& constraint : constraints) {
     const std::string& name = constraint.name;
@@ -50,7 +50,7 @@ CheckDef* FindCheck(std::vector<CheckDef>& checks, std::string_view name) {
 
 }  // namespace
 
-void NameChecksAnew(TableDef* table) {
+void RegenerateCheckNames(TableDef* table) {
   for (CheckDef& check : table->checks) check.name.clear();
   NumberChecks(CheckStem(*table), 0, &table->checks);
 }
@@ -63,7 +63,7 @@ bool HasNewChecks(const TableDef& from, const TableDef& to) {
   });
 }
 
-void TableDraft::AddCheck(const sql::CheckConstraint& syntax) {
+void TableBuilder::AddCheck(const sql::CheckConstraint& syntax) {
   catalog::CheckDef check;
   check.name = syntax.name;
   CheckNameLength(check.name);
@@ -72,7 +72,7 @@ void TableDraft::AddCheck(const sql::CheckConstraint& syntax) {
   table_.checks.push_back(std::move(check));
 }
 
-void TableDraft::AddColumnCheck(const sql::CheckConstraint& syntax, std::string_view column) {
+void TableBuilder::AddColumnCheck(const sql::CheckConstraint& syntax, std::string_view column) {
   AddCheck(syntax);
   const std::string& expression = table_.checks.back().expression;
   const auto is_own = [column](const std::string& name) { return SameName(name, column); };
@@ -80,7 +80,7 @@ void TableDraft::AddColumnCheck(const sql::CheckConstraint& syntax, std::string_
     misplaced_check_ = expression;
 }
 
-void TableDraft::AddColumnsAndChecks(const sql::CreateTableStatement& syntax) {
+void TableBuilder::AddColumnsAndChecks(const sql::CreateTableStatement& syntax) {
   auto check = syntax.checks.begin();
   for (const sql::ColumnDefinition* column : syntax.columns) {
     for (; check != syntax.checks.end() && (*check)->expression->span.begin < column->span.begin;
@@ -91,24 +91,24 @@ void TableDraft::AddColumnsAndChecks(const sql::CreateTableStatement& syntax) {
   for (; check != syntax.checks.end(); ++check) AddCheck(**check);
 }
 
-void TableDraft::DropCheck(std::string_view name) {
+void TableBuilder::DropCheck(std::string_view name) {
   const auto named = [name](const CheckDef& check) { return SameName(check.name, name); };
   if (std::erase_if(table_.checks, named) == 0)
     throw MakeError(ErrorCode::kCheckConstraintNotFound, name);
 }
 
-void TableDraft::EnforceCheck(std::string_view name, bool enforced) {
+void TableBuilder::EnforceCheck(std::string_view name, bool enforced) {
   CheckDef* check = FindCheck(table_.checks, name);
   if (check == nullptr) throw MakeError(ErrorCode::kCheckConstraintNotFound, name);
   check->enforced = enforced;
 }
 
-void TableDraft::DropConstraint(std::string_view name) {
+void TableBuilder::DropConstraint(std::string_view name) {
   const bool is_check = FindCheck(table_.checks, name) != nullptr;
-  const bool is_foreign = std::ranges::any_of(foreign_keys_, [name](const DraftForeignKey& key) {
+  const bool is_foreign = std::ranges::any_of(foreign_keys_, [name](const PendingForeignKey& key) {
     return SameName(key.definition.name, name);
   });
-  const bool is_key = std::ranges::any_of(keys_, [name](const DraftKey& key) {
+  const bool is_key = std::ranges::any_of(keys_, [name](const PendingKey& key) {
     return key.index.unique() && SameName(key.index.name, name);
   });
   const int found = int{is_check} + int{is_foreign} + int{is_key};
@@ -118,10 +118,10 @@ void TableDraft::DropConstraint(std::string_view name) {
   return is_foreign ? DropForeignKey(name) : DropKey(name);
 }
 
-void TableDraft::NameChecks() {
+void TableBuilder::NameChecks() {
   const std::string stem = CheckStem(table_);
   const bool is_new = table_.id == TableId();
-  NumberChecks(stem, is_new ? 0 : HighestNumberBehind(stem, table_.checks), &table_.checks);
+  NumberChecks(stem, is_new ? 0 : HighestNameSuffix(stem, table_.checks), &table_.checks);
   for (const CheckDef& check : table_.checks) {
     if (FindCheck(table_.checks, check.name) != &check)
       throw MakeError(ErrorCode::kCheckConstraintDupName, check.name);
@@ -132,10 +132,10 @@ void TableDraft::NameChecks() {
 
 /// Names the unnamed foreign keys. The number of a key that this statement drops is not reused,
 /// because NewForeignKeys() recognizes new keys by name.
-void TableDraft::NameForeignKeys() {
+void TableBuilder::NameForeignKeys() {
   const std::string stem = table_.name + "_ibfk_";
-  uint64_t number = HighestNumberBehind(stem, table_.foreign_keys);
-  for (DraftForeignKey& key : foreign_keys_) {
+  uint64_t number = HighestNameSuffix(stem, table_.foreign_keys);
+  for (PendingForeignKey& key : foreign_keys_) {
     while (key.definition.name.empty()) {
       const std::string name = fmt::format("{}{}", stem, ++number);
       const auto has_it = [&](const auto& other) { return SameName(other.definition.name, name); };

@@ -16,11 +16,11 @@ using catalog::ColumnDef;
 using types::TypeId;
 
 /// Removes the hidden columns that no key or partitioning function uses any longer.
-void TableDraft::DropUnusedHidden() {
+void TableBuilder::DropUnusedHidden() {
   std::erase_if(table_.columns, [this](const ColumnDef& column) {
     if (!column.hidden || partitions_.UsesHidden(column.name)) return false;
-    return std::none_of(keys_.begin(), keys_.end(), [&](const DraftKey& key) {
-      return std::any_of(key.parts.begin(), key.parts.end(), [&](const DraftKeyPart& part) {
+    return std::none_of(keys_.begin(), keys_.end(), [&](const PendingKey& key) {
+      return std::any_of(key.parts.begin(), key.parts.end(), [&](const PendingKeyPart& part) {
         return SameName(part.column, column.name);
       });
     });
@@ -29,16 +29,16 @@ void TableDraft::DropUnusedHidden() {
 
 /// Returns the name of the first key that includes the column, or an empty string if there is no
 /// such key or it has no name yet.
-std::string_view TableDraft::KeyWith(std::string_view column) const {
-  for (const DraftKey& key : keys_) {
-    for (const DraftKeyPart& part : key.parts)
+std::string_view TableBuilder::FindKeyNameForColumn(std::string_view column) const {
+  for (const PendingKey& key : keys_) {
+    for (const PendingKeyPart& part : key.parts)
       if (SameName(part.column, column)) return key.index.name;
   }
   return "";
 }
 
 /// Validates the expressions of the hidden columns and sets their types.
-void TableDraft::ResolveHidden() {
+void TableBuilder::ResolveHidden() {
   const auto hidden = [](const ColumnDef& column) { return column.hidden; };
   if (std::none_of(table_.columns.begin(), table_.columns.end(), hidden)) return;
   // Hidden columns go last, because statements and clients refer to the others by position.
@@ -47,11 +47,11 @@ void TableDraft::ResolveHidden() {
   for (ColumnDef& column : table_.columns) {
     if (!column.hidden) continue;
     const bool partitions = partitions_.UsesHidden(column.name);
-    if (!partitions) scope.CheckKeyPart(*column.generated, KeyWith(column.name));
+    if (!partitions) scope.CheckKeyPart(*column.generated, FindKeyNameForColumn(column.name));
     const int numbered = table_.AutoIncrementColumn();
-    if (!partitions && numbered >= 0 && Reads(*column.generated, table_.columns[numbered].name))
-      throw MakeError(ErrorCode::kFunctionalIndexRefAutoIncrement, KeyWith(column.name));
-    column.elements = partitions ? std::nullopt : scope.ElementsOf(*column.generated);
+    if (!partitions && numbered >= 0 && ReferencesColumn(*column.generated, table_.columns[numbered].name))
+      throw MakeError(ErrorCode::kFunctionalIndexRefAutoIncrement, FindKeyNameForColumn(column.name));
+    column.elements = partitions ? std::nullopt : scope.ArrayElementType(*column.generated);
     if (column.elements) {
       column.type = types::KeyArrayType();
       continue;
@@ -75,37 +75,37 @@ void TableDraft::ResolveHidden() {
 
 /// Throws if an expression references a dropped or renamed column. Expressions are stored as text
 /// and would keep the old name.
-void TableDraft::CheckGoneColumns() {
-  for (const GoneColumn& gone : gone_) {
+void TableBuilder::CheckRemovedColumns() {
+  for (const RemovedColumn& removed : removed_) {
     // A CHECK constraint that references only the dropped column is dropped with it.
-    std::erase_if(table_.checks, [&gone](const catalog::CheckDef& check) {
+    std::erase_if(table_.checks, [&removed](const catalog::CheckDef& check) {
       const std::vector<std::string> names = ColumnsIn(check.expression);
-      return gone.dropped && names.size() == 1 && SameName(names[0], gone.name);
+      return removed.dropped && names.size() == 1 && SameName(names[0], removed.name);
     });
     for (const catalog::CheckDef& check : table_.checks) {
-      if (Reads(check.expression, gone.name))
-        throw MakeError(ErrorCode::kDependentByCheckConstraint, check.name, gone.name);
+      if (ReferencesColumn(check.expression, removed.name))
+        throw MakeError(ErrorCode::kDependentByCheckConstraint, check.name, removed.name);
     }
     for (const ColumnDef& column : table_.columns) {
-      if (column.default_expression && Reads(*column.default_expression, gone.name))
-        throw MakeError(ErrorCode::kDependentByDefaultGeneratedValue, gone.name, table_.name);
-      if (!column.generated || !Reads(*column.generated, gone.name)) continue;
-      if (!column.hidden) throw MakeError(ErrorCode::kDependentByGeneratedColumn, gone.name);
+      if (column.default_expression && ReferencesColumn(*column.default_expression, removed.name))
+        throw MakeError(ErrorCode::kDependentByDefaultGeneratedValue, removed.name, table_.name);
+      if (!column.generated || !ReferencesColumn(*column.generated, removed.name)) continue;
+      if (!column.hidden) throw MakeError(ErrorCode::kDependentByGeneratedColumn, removed.name);
       if (!partitions_.UsesHidden(column.name))
-        throw MakeError(ErrorCode::kDependentByFunctionalIndex, gone.name);
+        throw MakeError(ErrorCode::kDependentByFunctionalIndex, removed.name);
     }
-    if (partitions_.ExpressionReads(gone.name))
-      throw MakeError(ErrorCode::kDependentByPartitionFunc, gone.name);
+    if (partitions_.ExpressionReads(removed.name))
+      throw MakeError(ErrorCode::kDependentByPartitionFunc, removed.name);
   }
 }
 
-void TableDraft::CheckConditions() {
+void TableBuilder::CheckConditions() {
   if (table_.checks.empty()) return;
   DefinitionScope scope(session_, table_);
   for (const catalog::CheckDef& check : table_.checks) scope.CheckConstraint(table_, check);
 }
 
-void TableDraft::CheckExpressions() {
+void TableBuilder::CheckExpressions() {
   const auto computed = [](const ColumnDef& column) {
     return column.generated.has_value() ||
            (column.default_expression && !column.default_expression->starts_with("CURRENT_TIME"));

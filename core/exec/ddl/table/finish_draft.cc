@@ -37,7 +37,7 @@ uint32_t KeyPartBytes(const types::DataType& type, uint32_t prefix_length) {
 }
 
 /// Returns the size limit for one key part in bytes. It is lower for InnoDB's older row formats.
-uint32_t MostPartBytes(const TableDef& table) {
+uint32_t MaxKeyPartBytes(const TableDef& table) {
   constexpr uint32_t kOldMaxPartBytes = 767;
   const bool old = table.row_format == "COMPACT" || table.row_format == "REDUNDANT";
   return old && table.engine == "InnoDB" ? kOldMaxPartBytes : kMaxKeyBytes;
@@ -45,17 +45,17 @@ uint32_t MostPartBytes(const TableDef& table) {
 
 /// Enforces the limit of `max_bytes` on a key part. Outside strict mode, an overlong part of a
 /// nonunique key is shortened with a warning. Otherwise it is an error.
-void FitPrefix(SessionContext& session, const types::DataType& type, bool unique, uint64_t most,
-               DraftKeyPart* part) {
-  if (types::IsLargeObject(type)) most = std::min(most, types::LargeObjectBytes(type.id));
-  if (KeyPartBytes(type, part->prefix_length) <= most) return;
+void FitPrefix(SessionContext& session, const types::DataType& type, bool unique, uint64_t max_bytes,
+               PendingKeyPart* part) {
+  if (types::IsLargeObject(type)) max_bytes = std::min(max_bytes, types::LargeObjectBytes(type.id));
+  if (KeyPartBytes(type, part->prefix_length) <= max_bytes) return;
   if (unique || (session.sql_mode() & types::kSqlModeStrict) != 0)
-    throw MakeError(ErrorCode::kTooLongKey, most);
-  session.diagnostics().Warn(ErrorCode::kTooLongKey, most);
-  part->prefix_length = static_cast<uint32_t>(most / BytesPerCharacter(type));
+    throw MakeError(ErrorCode::kTooLongKey, max_bytes);
+  session.diagnostics().Warn(ErrorCode::kTooLongKey, max_bytes);
+  part->prefix_length = static_cast<uint32_t>(max_bytes / BytesPerCharacter(type));
 }
 
-void CheckSpatialPart(const DraftKey& key, const ColumnDef& column) {
+void CheckSpatialPart(const PendingKey& key, const ColumnDef& column) {
   if (key.parts.size() > 1) throw MakeError(ErrorCode::kTooManyKeyParts, 1);
   if (column.type.id != TypeId::kGeometry) throw MakeError(ErrorCode::kSpatialMustHaveGeomCol);
   if (column.type.nullable) throw MakeError(ErrorCode::kSpatialCantHaveNull);
@@ -67,7 +67,7 @@ void CheckSpatialPart(const DraftKey& key, const ColumnDef& column) {
 
 }  // namespace
 
-void TableDraft::CheckArrayPart(const DraftKey& key, size_t ordinal) const {
+void TableBuilder::CheckArrayPart(const PendingKey& key, size_t ordinal) const {
   const ColumnDef& column = table_.columns[FindColumn(key.parts[ordinal].column)];
   if (table_.engine != "InnoDB")
     throw MakeError(ErrorCode::kCheckNotImplemented, "multi-valued indexes");
@@ -79,9 +79,9 @@ void TableDraft::CheckArrayPart(const DraftKey& key, size_t ordinal) const {
   }
 }
 
-void TableDraft::MakePrimary(ColumnDef* column) const {
+void TableBuilder::MakePrimary(ColumnDef* column) const {
   const auto is_it = [column](const std::string& name) { return SameName(name, column->name); };
-  if (std::ranges::any_of(asking_for_nulls_, is_it))
+  if (std::ranges::any_of(declared_nullable_, is_it))
     throw MakeError(ErrorCode::kPrimaryCantHaveNull);
   if (column->generated && !column->generated_stored && !column->hidden) {
     throw MakeError(ErrorCode::kUnsupportedActionOnGeneratedColumn,
@@ -90,11 +90,11 @@ void TableDraft::MakePrimary(ColumnDef* column) const {
   column->type.nullable = false;
 }
 
-void TableDraft::CheckKey(DraftKey& key) {
+void TableBuilder::CheckKey(PendingKey& key) {
   if (key.parts.size() > kMaxKeyParts) throw MakeError(ErrorCode::kTooManyKeyParts, kMaxKeyParts);
   uint32_t bytes = 0;
   for (size_t i = 0; i < key.parts.size(); ++i) {
-    DraftKeyPart& part = key.parts[i];
+    PendingKeyPart& part = key.parts[i];
     const int ordinal = FindColumn(part.column);
     if (ordinal < 0) throw MakeError(ErrorCode::kKeyColumnDoesNotExist, part.column);
     for (size_t j = 0; j < i; ++j) {
@@ -138,26 +138,26 @@ void TableDraft::CheckKey(DraftKey& key) {
     if (column.type.IsString() && !types::IsLargeObject(column.type) && column.type.length == 0)
       throw MakeError(ErrorCode::kWrongKeyColumn, part.column);
     if (column.type.IsString() && column.type.id != TypeId::kGeometry)
-      FitPrefix(session_, column.type, key.index.unique(), MostPartBytes(table_), &part);
+      FitPrefix(session_, column.type, key.index.unique(), MaxKeyPartBytes(table_), &part);
     bytes += KeyPartBytes(column.type, part.prefix_length);
   }
   if (bytes > kMaxKeyBytes) throw MakeError(ErrorCode::kTooLongKey, kMaxKeyBytes);
 }
 
-void TableDraft::NameKeys() {
-  const auto taken = [&](std::string_view name, const DraftKey* except) {
-    return std::any_of(keys_.begin(), keys_.end(), [&](const DraftKey& k) {
+void TableBuilder::NameKeys() {
+  const auto taken = [&](std::string_view name, const PendingKey* except) {
+    return std::any_of(keys_.begin(), keys_.end(), [&](const PendingKey& k) {
       return &k != except && SameName(k.index.name, name);
     });
   };
-  for (DraftKey& key : keys_) {
+  for (PendingKey& key : keys_) {
     if (key.index.kind == IndexKind::kPrimary) key.index.name = "PRIMARY";
-    constexpr std::string_view kInnodbsOwn = "GEN_CLUST_INDEX";
-    if (SameName(key.index.name, kInnodbsOwn)) {
+    constexpr std::string_view kReservedIndexName = "GEN_CLUST_INDEX";
+    if (SameName(key.index.name, kReservedIndexName)) {
       session_.diagnostics().Add(types::Severity::kWarning, ErrorCode::kWrongNameForIndex,
                                  "Cannot Create Index with name 'GEN_CLUST_INDEX'. The name is "
                                  "reserved for the system default primary index.");
-      throw MakeError(ErrorCode::kWrongNameForIndex, kInnodbsOwn);
+      throw MakeError(ErrorCode::kWrongNameForIndex, kReservedIndexName);
     }
     if (!key.index.name.empty()) {
       if (key.index.kind == IndexKind::kPrimary && taken("PRIMARY", &key))
@@ -174,11 +174,11 @@ void TableDraft::NameKeys() {
 }
 
 /// Warns about each new key that duplicates an earlier key.
-void TableDraft::WarnAboutRepeatedKeys() {
-  const auto same = [](const DraftKey& a, const DraftKey& b) {
+void TableBuilder::WarnAboutDuplicateKeys() {
+  const auto same = [](const PendingKey& a, const PendingKey& b) {
     return a.index.kind == b.index.kind && !a.index.for_foreign_key && !b.index.for_foreign_key &&
            std::equal(a.parts.begin(), a.parts.end(), b.parts.begin(), b.parts.end(),
-                      [](const DraftKeyPart& x, const DraftKeyPart& y) {
+                      [](const PendingKeyPart& x, const PendingKeyPart& y) {
                         return SameName(x.column, y.column) && x.prefix_length == y.prefix_length &&
                                x.descending == y.descending;
                       });
@@ -193,7 +193,7 @@ void TableDraft::WarnAboutRepeatedKeys() {
   }
 }
 
-void TableDraft::CheckAutoIncrement() {
+void TableBuilder::CheckAutoIncrement() {
   const ColumnDef* found = nullptr;
   for (const ColumnDef& column : table_.columns) {
     if (!column.auto_increment) continue;
@@ -202,7 +202,7 @@ void TableDraft::CheckAutoIncrement() {
   }
   if (found == nullptr) return;
   const bool in_groups = table_.engine == "MyISAM" || table_.engine == "MRG_MyISAM";
-  const bool counts = std::any_of(keys_.begin(), keys_.end(), [&](const DraftKey& k) {
+  const bool counts = std::any_of(keys_.begin(), keys_.end(), [&](const PendingKey& k) {
     const auto is_it = [&](const auto& part) { return SameName(part.column, found->name); };
     return k.index.stored() && (is_it(k.parts.front()) ||
                                 (in_groups && std::any_of(k.parts.begin(), k.parts.end(), is_it)));
@@ -212,10 +212,10 @@ void TableDraft::CheckAutoIncrement() {
 
 /// Sorts the keys in MySQL's order, with keys on virtual columns last within each rank. Sorts the
 /// constraints by name.
-void TableDraft::OrderKeys() {
-  const auto rank = [&](const DraftKey& key) {
+void TableBuilder::OrderKeys() {
+  const auto rank = [&](const PendingKey& key) {
     bool nullable = false, prefix = false, computed = false;
-    for (const DraftKeyPart& part : key.parts) {
+    for (const PendingKeyPart& part : key.parts) {
       const ColumnDef& column = table_.columns[FindColumn(part.column)];
       nullable |= column.type.nullable;
       prefix |= part.prefix_length != 0;
@@ -235,14 +235,14 @@ void TableDraft::OrderKeys() {
     return by_name(a.definition, b.definition);
   });
   std::stable_sort(keys_.begin(), keys_.end(),
-                   [&](const DraftKey& a, const DraftKey& b) { return rank(a) < rank(b); });
+                   [&](const PendingKey& a, const PendingKey& b) { return rank(a) < rank(b); });
 }
 
-void TableDraft::ChooseClusteredIndex() {
+void TableBuilder::ChooseClusteredIndex() {
   table_.implicit_row_id = true;
   if (!keys_.empty() && keys_.front().index.unique()) {
     const bool usable = std::all_of(
-        keys_.front().parts.begin(), keys_.front().parts.end(), [&](const DraftKeyPart& part) {
+        keys_.front().parts.begin(), keys_.front().parts.end(), [&](const PendingKeyPart& part) {
           return part.prefix_length == 0 && !table_.columns[FindColumn(part.column)].type.nullable;
         });
     table_.implicit_row_id = keys_.front().index.kind != IndexKind::kPrimary && !usable;
@@ -252,12 +252,12 @@ void TableDraft::ChooseClusteredIndex() {
     throw MakeError(ErrorCode::kIndexWrongPkVisibility);
 }
 
-bool TableDraft::HasPrimaryKey() const {
+bool TableBuilder::HasPrimaryKey() const {
   return std::ranges::any_of(
-      keys_, [](const DraftKey& key) { return key.index.kind == IndexKind::kPrimary; });
+      keys_, [](const PendingKey& key) { return key.index.kind == IndexKind::kPrimary; });
 }
 
-void TableDraft::GeneratePrimaryKey() {
+void TableBuilder::GeneratePrimaryKey() {
   if (HasPrimaryKey() || table_.engine != "InnoDB" ||
       session_.UnsignedVariable("sql_generate_invisible_primary_key") == 0)
     return;
@@ -274,33 +274,33 @@ void TableDraft::GeneratePrimaryKey() {
 
 /// Enforces MySQL's row size limit. A table that already exceeds it can still be altered as long as
 /// its rows do not grow.
-void TableDraft::CheckRowBytes() const {
+void TableBuilder::CheckRowBytes() const {
   constexpr uint64_t kMaxRowBytes = 65535;
   if (RowBytes(table_.columns) > std::max(kMaxRowBytes, old_row_bytes_))
     throw MakeError(ErrorCode::kTooBigRowsize, kMaxRowBytes);
 }
 
-TableDef TableDraft::Finish() {
+TableDef TableBuilder::Finish() {
   const auto is_visible = [](const ColumnDef& c) { return !c.invisible && !c.hidden; };
   if (std::ranges::none_of(table_.columns, is_visible))
     throw MakeError(ErrorCode::kTableMustHaveAVisibleColumn);
   FinishRenames();
   DropUnusedHidden();
-  CheckGoneColumns();
+  CheckRemovedColumns();
   partitions_.AddHiddenColumns(&table_);
   ResolveHidden();
   if (table_.columns.size() > kMaxColumns) throw MakeError(ErrorCode::kTooManyFields);
   CheckRowBytes();
   NameChecks();
   CheckConditions();
-  for (DraftKey& key : keys_) CheckKey(key);
+  for (PendingKey& key : keys_) CheckKey(key);
   AddForeignKeyIndexes();
   DropReplacedIndexes();
   NameForeignKeys();
   // As in MySQL, CREATE TABLE ignores foreign keys if the engine does not support them.
-  if (!HasForeignKeys() && table_.id == TableId()) foreign_keys_.clear();
+  if (!SupportsForeignKeys() && table_.id == TableId()) foreign_keys_.clear();
   NameKeys();
-  WarnAboutRepeatedKeys();
+  WarnAboutDuplicateKeys();
   CheckExpressions();
   CheckAutoIncrement();
   if (keys_.size() > kMaxKeys) throw MakeError(ErrorCode::kTooManyKeys, kMaxKeys);
@@ -321,20 +321,20 @@ TableDef TableDraft::Finish() {
     if (old_hidden != nullptr) hidden = *old_hidden;
     table.indexes.push_back(std::move(hidden));
   }
-  for (DraftKey& key : keys_) {
+  for (PendingKey& key : keys_) {
     catalog::IndexDef index = key.index;
     index.parts.clear();
-    for (const DraftKeyPart& part : key.parts) {
+    for (const PendingKeyPart& part : key.parts) {
       index.parts.push_back(
           {static_cast<uint32_t>(FindColumn(part.column)), part.prefix_length, part.descending});
     }
     table.indexes.push_back(std::move(index));
   }
   table.foreign_keys.clear();
-  for (const DraftForeignKey& draft : foreign_keys_) {
-    catalog::ForeignKeyDef foreign_key = draft.definition;
+  for (const PendingForeignKey& pending : foreign_keys_) {
+    catalog::ForeignKeyDef foreign_key = pending.definition;
     foreign_key.columns.clear();
-    for (const std::string& name : draft.columns)
+    for (const std::string& name : pending.columns)
       foreign_key.columns.push_back(static_cast<uint32_t>(FindColumn(name)));
     table.foreign_keys.push_back(std::move(foreign_key));
   }
@@ -342,7 +342,7 @@ TableDef TableDraft::Finish() {
   partitions_.Resolve(session_, &table);
   CheckTablespace(session_, table);
   CheckFulltextTable(table);
-  SettleFulltextKeys(&table);
+  ResolveFulltextIndexKinds(&table);
   ReadStopwords(session_, &table);
   return table;
 }

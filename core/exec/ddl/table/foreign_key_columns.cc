@@ -39,14 +39,14 @@ void CheckReadersOfKey(const catalog::TableDef& table, const ForeignKeyDef& key,
                        const ColumnDef& column) {
   const bool writes = !WritingClause(key).empty();
   for (const catalog::CheckDef& check : table.checks) {
-    if (writes && Reads(check.expression, column.name)) {
+    if (writes && ReferencesColumn(check.expression, column.name)) {
       throw MakeError(ErrorCode::kCheckConstraintClauseUsingFkReferActionColumn, column.name,
                       check.name, key.name);
     }
   }
   if (!writes && key.on_delete != ReferentialAction::kCascade) return;
   for (const ColumnDef& other : table.columns) {
-    if (other.generated && other.generated_stored && Reads(*other.generated, column.name))
+    if (other.generated && other.generated_stored && ReferencesColumn(*other.generated, column.name))
       throw MakeError(ErrorCode::kCannotAddForeign);
   }
 }

@@ -23,7 +23,7 @@ using catalog::TableDef;
 /// off they may differ, so that two tables can be converted one after the other.
 enum class Charsets : uint8_t { kEqual, kMayDiffer };
 
-Charsets CharsetsOfKeptKeys(SessionContext& session) {
+Charsets CharsetRuleForExistingKeys(SessionContext& session) {
   return session.UnsignedVariable("foreign_key_checks") != 0 ? Charsets::kEqual
                                                              : Charsets::kMayDiffer;
 }
@@ -50,7 +50,7 @@ void RequireCompatible(const ForeignKeyDef& key, const ColumnDef& child, const C
 
 /// Returns an index of `parent` that starts with exactly these columns, or null if there is none.
 /// Every secondary index implicitly ends with the columns of the clustered key.
-const catalog::IndexDef* IndexOver(const TableDef& parent,
+const catalog::IndexDef* FindIndexStartingWith(const TableDef& parent,
                                    const std::vector<std::string>& columns) {
   const auto found = std::ranges::find_if(parent.indexes, [&](const catalog::IndexDef& index) {
     if (!index.stored()) return false;
@@ -85,7 +85,7 @@ void CheckAgainstParent(const TableDef& child, const ForeignKeyDef& key, const T
       throw MakeError(ErrorCode::kFkCannotUseVirtualColumn, key.name, column->name);
     RequireCompatible(key, child.columns[key.columns[i]], *column, charsets);
   }
-  if (IndexOver(parent, key.parent_columns) == nullptr) {
+  if (FindIndexStartingWith(parent, key.parent_columns) == nullptr) {
     throw MakeError(ErrorCode::kFkNoIndexParent, key.name, key.parent_table);
   }
 }
@@ -113,7 +113,7 @@ void SetReference(SessionContext& session, const TableDef& child, std::string_vi
   transaction.catalog_writer().ReplaceTable(*parent, std::move(changed));
 }
 
-bool HasKeyCalledAs(const TableDef& table, const ForeignKeyDef& wanted) {
+bool HasForeignKeyWithSameName(const TableDef& table, const ForeignKeyDef& wanted) {
   return std::any_of(table.foreign_keys.begin(), table.foreign_keys.end(),
                      [&](const auto& key) { return SameName(key.name, wanted.name); });
 }
@@ -124,7 +124,7 @@ void RequireFreeNames(SessionContext& session, const TableDef* old_table,
   std::vector<const ForeignKeyDef*> added;
   for (const ForeignKeyDef& key : new_table.foreign_keys) {
     if (old_table == nullptr || old_table->schema != new_table.schema ||
-        !HasKeyCalledAs(*old_table, key))
+        !HasForeignKeyWithSameName(*old_table, key))
       added.push_back(&key);
   }
   if (added.empty()) return;
@@ -135,7 +135,7 @@ void RequireFreeNames(SessionContext& session, const TableDef* old_table,
       continue;
     }
     for (const ForeignKeyDef* key : added)
-      if (HasKeyCalledAs(*table, *key)) throw MakeError(ErrorCode::kFkDupName, key->name);
+      if (HasForeignKeyWithSameName(*table, *key)) throw MakeError(ErrorCode::kFkDupName, key->name);
   }
 }
 
@@ -154,52 +154,52 @@ void ForEachReferringKey(SessionContext& session, const TableDef& parent, const 
   }
 }
 
-void RequireKeptForKey(SessionContext& session, const TableDef& old_parent, const TableDef& parent,
+void CheckReferencingKey(SessionContext& session, const TableDef& old_parent, const TableDef& parent,
                        const TableDef& child, const ForeignKeyDef& key) {
   std::vector<std::string> names;
   for (size_t i = 0; i < key.parent_columns.size(); ++i) {
     const ColumnDef* old = old_parent.FindColumn(key.parent_columns[i]);
     if (old == nullptr) return;  // The key was already invalid.
-    const ColumnDef* column = ColumnWithStorage(parent, old->storage_id);
+    const ColumnDef* column = FindColumnByStorageId(parent, old->storage_id);
     if (column == nullptr)
       throw MakeError(ErrorCode::kFkColumnCannotDropChild, old->name, key.name, child.name);
     if (&child != &old_parent)
-      RequireCompatible(key, child.columns[key.columns[i]], *column, CharsetsOfKeptKeys(session));
+      RequireCompatible(key, child.columns[key.columns[i]], *column, CharsetRuleForExistingKeys(session));
     names.push_back(column->name);
   }
-  const catalog::IndexDef* had = IndexOver(old_parent, key.parent_columns);
-  if (had != nullptr && IndexOver(parent, names) == nullptr)
+  const catalog::IndexDef* had = FindIndexStartingWith(old_parent, key.parent_columns);
+  if (had != nullptr && FindIndexStartingWith(parent, names) == nullptr)
     throw MakeError(ErrorCode::kDropIndexFk, had->name);
 }
 
 }  // namespace
 
-void RequireKeptForChildren(SessionContext& session, const TableDef& old_table,
+void CheckReferencingKeys(SessionContext& session, const TableDef& old_table,
                             const TableDef& new_table) {
   const bool has_keys = !new_table.foreign_keys.empty() || !old_table.referenced_by.empty();
   if (has_keys && old_table.engine == "InnoDB" && new_table.engine != old_table.engine)
     throw MakeError(ErrorCode::kFkCannotChangeEngine);
   ForEachReferringKey(session, old_table, [&](const TableDef& child, const ForeignKeyDef& key) {
-    if (&child != &old_table || HasKeyCalledAs(new_table, key))
-      RequireKeptForKey(session, old_table, new_table, child, key);
+    if (&child != &old_table || HasForeignKeyWithSameName(new_table, key))
+      CheckReferencingKey(session, old_table, new_table, child, key);
   });
 }
 
-void RequireKeptKeyValues(SessionContext& session, const TableDef& old_table,
+void RequireKeyValuesUnchanged(SessionContext& session, const TableDef& old_table,
                           const TableDef& new_table) {
   if (session.UnsignedVariable("foreign_key_checks") == 0) return;
   const auto changes = [&](const ColumnDef* old) {
     const ColumnDef* column =
-        old == nullptr ? nullptr : ColumnWithStorage(new_table, old->storage_id);
+        old == nullptr ? nullptr : FindColumnByStorageId(new_table, old->storage_id);
     if (column == nullptr) return false;
     ColumnDef before = *old;  // A newer version of the same collation changes no values.
     if (before.type.collation != nullptr && column->type.collation != nullptr &&
         before.type.collation->id == column->type.collation->id)
       before.type.collation = column->type.collation;
-    return !KeepsValues(before, *column);
+    return !PreservesValues(before, *column);
   };
   ForEachReferringKey(session, old_table, [&](const TableDef& child, const ForeignKeyDef& key) {
-    if (&child == &old_table && !HasKeyCalledAs(new_table, key)) return;
+    if (&child == &old_table && !HasForeignKeyWithSameName(new_table, key)) return;
     for (const std::string& name : key.parent_columns) {
       if (changes(old_table.FindColumn(name)))
         throw MakeError(ErrorCode::kFkColumnCannotChangeChild, name, key.name,
@@ -208,13 +208,13 @@ void RequireKeptKeyValues(SessionContext& session, const TableDef& old_table,
   });
   for (const ForeignKeyDef& key : old_table.foreign_keys) {
     for (const uint32_t c : key.columns) {
-      if (HasKeyCalledAs(new_table, key) && changes(&old_table.columns[c]))
+      if (HasForeignKeyWithSameName(new_table, key) && changes(&old_table.columns[c]))
         throw MakeError(ErrorCode::kFkColumnCannotChange, old_table.columns[c].name, key.name);
     }
   }
 }
 
-void RequireFitForNewChildren(SessionContext& session, const TableDef* old_table,
+void CheckOrphanedForeignKeys(SessionContext& session, const TableDef* old_table,
                               const TableDef& table) {
   if (table.temporary || table.engine != "InnoDB") return;
   ForEachReferringKey(session, table, [&](const TableDef& child, const ForeignKeyDef& key) {
@@ -228,7 +228,7 @@ void RequireFitForNewChildren(SessionContext& session, const TableDef* old_table
 
 std::vector<ForeignKeyDef> NewForeignKeys(const TableDef& old_table, const TableDef& new_table) {
   std::vector<ForeignKeyDef> keys = new_table.foreign_keys;
-  std::erase_if(keys, [&](const ForeignKeyDef& key) { return HasKeyCalledAs(old_table, key); });
+  std::erase_if(keys, [&](const ForeignKeyDef& key) { return HasForeignKeyWithSameName(old_table, key); });
   return keys;
 }
 
@@ -248,10 +248,10 @@ void LinkForeignKeys(SessionContext& session, const TableDef* old_table,
     const catalog::TablePtr found =
         session.transaction().catalog().FindPermanentTable(key.parent_schema, key.parent_table);
     const TableDef* parent = to_itself ? &new_table : found.get();
-    const bool kept = renamed || (old_table != nullptr && HasKeyCalledAs(*old_table, key));
+    const bool existed = renamed || (old_table != nullptr && HasForeignKeyWithSameName(*old_table, key));
     if (parent == nullptr) {
       // A table can still be altered after its parent was dropped with foreign_key_checks off.
-      if (checks && !kept) throw MakeError(ErrorCode::kFkCannotOpenParent, key.parent_table);
+      if (checks && !existed) throw MakeError(ErrorCode::kFkCannotOpenParent, key.parent_table);
       continue;
     }
     const bool known =
@@ -259,11 +259,11 @@ void LinkForeignKeys(SessionContext& session, const TableDef* old_table,
     if (!known) session.RequirePrivilege("REFERENCES", key.parent_schema, key.parent_table, "");
     if (!renamed && (checks || parent->engine == "InnoDB"))
       CheckAgainstParent(new_table, key, *parent,
-                         kept ? CharsetsOfKeptKeys(session) : Charsets::kEqual);
+                         existed ? CharsetRuleForExistingKeys(session) : Charsets::kEqual);
     const std::pair child{new_table.schema, new_table.name};
     if (known && std::ranges::count(parent->referenced_by, child) > 0) {
       // The parent's definition does not change, so other sessions may still access its rows.
-      session.transaction().catalog_writer().KeepTable(key.parent_schema, key.parent_table);
+      session.transaction().catalog_writer().LockTableForUse(key.parent_schema, key.parent_table);
     } else {
       SetReference(session, new_table, key.parent_schema, key.parent_table, true);
     }
@@ -276,7 +276,7 @@ void LinkForeignKeys(SessionContext& session, const TableDef* old_table,
   }
 }
 
-void FollowRenamedColumns(SessionContext& session, const TableDef& old_table,
+void PropagateColumnRenames(SessionContext& session, const TableDef& old_table,
                           const TableDef& new_table) {
   txn::Transaction& transaction = session.transaction();
   const auto new_name = [&](const std::string& name) {

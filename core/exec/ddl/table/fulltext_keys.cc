@@ -12,7 +12,7 @@
 namespace sixfold::exec {
 namespace {
 
-bool HasWordsOf(const types::DataType& type, const types::Collation* collation) {
+bool IsFulltextIndexable(const types::DataType& type, const types::Collation* collation) {
   return type.IsString() && type.collation != nullptr && type.collation == collation &&
          !collation->IsBinary() && collation->charset->mbminlen == 1;
 }
@@ -20,7 +20,7 @@ bool HasWordsOf(const types::DataType& type, const types::Collation* collation) 
 }  // namespace
 
 void CheckFulltextPart(const catalog::ColumnDef& column, const catalog::ColumnDef& first) {
-  if (!HasWordsOf(column.type, first.type.collation))
+  if (!IsFulltextIndexable(column.type, first.type.collation))
     throw MakeError(ErrorCode::kBadFtColumn, column.name);
   if (column.generated && !column.generated_stored) {
     throw MakeError(ErrorCode::kUnsupportedActionOnGeneratedColumn,
@@ -63,7 +63,7 @@ void CheckFulltextTable(const catalog::TableDef& table) {
   }
 }
 
-void SettleFulltextKeys(catalog::TableDef* table) {
+void ResolveFulltextIndexKinds(catalog::TableDef* table) {
   using catalog::IndexKind;
   const bool plain = !table->temporary && !table->partitioning.active() && !table->merge.active;
   for (catalog::IndexDef& index : table->indexes) {
@@ -72,7 +72,7 @@ void SettleFulltextKeys(catalog::TableDef* table) {
     const types::Collation* collation = table->columns[index.parts[0].column].type.collation;
     const bool fits =
         std::all_of(index.parts.begin(), index.parts.end(), [&](const catalog::KeyPart& part) {
-          return HasWordsOf(table->columns[part.column].type, collation);
+          return IsFulltextIndexable(table->columns[part.column].type, collation);
         });
     index.kind = plain && fits ? IndexKind::kFulltext : IndexKind::kUnbuiltFulltext;
   }

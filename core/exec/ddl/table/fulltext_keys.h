@@ -33,6 +33,6 @@ void CheckFulltextTable(const catalog::TableDef& table);
 /// Decides for each FULLTEXT index that has no id yet whether it will store entries. It becomes
 /// IndexKind::kUnbuiltFulltext if the table is temporary, partitioned or a MERGE table, or if a
 /// column has an unsuitable type.
-void SettleFulltextKeys(catalog::TableDef* table);
+void ResolveFulltextIndexKinds(catalog::TableDef* table);
 
 }  // namespace sixfold::exec

@@ -63,7 +63,7 @@ class HistogramSink final : public ResultSink {
     Histogram histogram;
     histogram.type = type_.id;
     histogram.collation = type_.collation == nullptr ? 0 : type_.collation->id;
-    histogram.buckets_wanted = static_cast<uint32_t>(wanted);
+    histogram.requested_buckets = static_cast<uint32_t>(wanted);
     histogram.singleton = values_.size() <= wanted;
     const auto all = static_cast<double>(std::max<uint64_t>(1, rows_));
     histogram.nulls = static_cast<double>(nulls_) / all;
@@ -79,7 +79,7 @@ class HistogramSink final : public ResultSink {
       in_bucket += value.count;
       bucket.high = value.key;
       bucket.high_text = value.text;
-      bucket.until = static_cast<double>(seen) / all;
+      bucket.cumulative_frequency = static_cast<double>(seen) / all;
       bucket.distinct++;
     }
     return histogram;
@@ -112,11 +112,11 @@ Histogram MakeHistogram(SessionContext& session, const catalog::TableDef& table,
   HistogramSink sink(column.type);
   Prepare(session, *parsed.statement, query)->Execute(session, {}, sink);
   Histogram histogram = sink.Finish(wanted);
-  histogram.made_us = session.clock().WallMicros();
+  histogram.updated_us = session.clock().WallMicros();
   return histogram;
 }
 
-bool IsUniqueAlone(const catalog::TableDef& table, uint32_t column) {
+bool HasSingleColumnUniqueIndex(const catalog::TableDef& table, uint32_t column) {
   for (const catalog::IndexDef& index : table.indexes) {
     if (index.unique() && index.parts.size() == 1 && index.parts[0].column == column) return true;
   }
@@ -142,7 +142,7 @@ Outcome ChangeHistogram(SessionContext& session, const catalog::TableDef& table,
     transaction.catalog_writer().PutHistogram(table, column, "");
     return {"status", fmt::format("Histogram statistics removed for column '{}'.", column.name)};
   }
-  if (IsUniqueAlone(table, static_cast<uint32_t>(ordinal))) {
+  if (HasSingleColumnUniqueIndex(table, static_cast<uint32_t>(ordinal))) {
     return {"Error",
             fmt::format("The column '{}' is covered by a single-part unique index.", column.name)};
   }

@@ -16,13 +16,13 @@ namespace {
 
 using OptionKind = sql::TableOptionKind;
 
-struct KeptOption {
+struct StoredOption {
   OptionKind kind;
   std::string_view name;
   bool has_zero = false;  // True if zero differs from the default.
 };
 
-constexpr KeptOption kKeptOptions[] = {{OptionKind::kMinRows, "MIN_ROWS"},
+constexpr StoredOption kStoredOptions[] = {{OptionKind::kMinRows, "MIN_ROWS"},
                                        {OptionKind::kMaxRows, "MAX_ROWS"},
                                        {OptionKind::kAverageRowLength, "AVG_ROW_LENGTH"},
                                        {OptionKind::kPackKeys, "PACK_KEYS", true},
@@ -34,8 +34,8 @@ constexpr KeptOption kKeptOptions[] = {{OptionKind::kMinRows, "MIN_ROWS"},
                                        {OptionKind::kKeyBlockSize, "KEY_BLOCK_SIZE"}};
 
 /// Returns the NAME=number entry for `name` in `stored`, or an empty string if there is none.
-std::string WrittenBefore(const std::string& kept, std::string_view name) {
-  std::istringstream words(kept);
+std::string FindStoredOption(const std::string& stored, std::string_view name) {
+  std::istringstream words(stored);
   for (std::string word; words >> word;) {
     if (word.size() > name.size() && word.starts_with(name) && word[name.size()] == '=')
       return word;
@@ -45,20 +45,20 @@ std::string WrittenBefore(const std::string& kept, std::string_view name) {
 
 }  // namespace
 
-void KeepOption(const sql::TableOption& option, std::string* kept) {
+void StoreTableOption(const sql::TableOption& option, std::string* stored) {
   std::string options;
-  for (const KeptOption& known : kKeptOptions) {
-    std::string text = WrittenBefore(*kept, known.name);
+  for (const StoredOption& known : kStoredOptions) {
+    std::string text = FindStoredOption(*stored, known.name);
     if (known.kind == option.kind) {
       const uint64_t number = std::min<uint64_t>(option.integer, UINT32_MAX);
-      const bool says_something = !option.is_default && (number != 0 || known.has_zero);
-      text = says_something ? fmt::format("{}={}", known.name, number) : "";
+      const bool is_set = !option.is_default && (number != 0 || known.has_zero);
+      text = is_set ? fmt::format("{}={}", known.name, number) : "";
     }
     if (text.empty()) continue;
     if (!options.empty()) options += ' ';
     options += text;
   }
-  *kept = std::move(options);
+  *stored = std::move(options);
 }
 
 void RequireUnencrypted(std::string_view written) {
@@ -67,7 +67,7 @@ void RequireUnencrypted(std::string_view written) {
   throw MakeError(valid ? ErrorCode::kCannotFindKeyInKeyring : ErrorCode::kInvalidEncryptionOption);
 }
 
-std::string KeptAttribute(std::string_view written) {
+std::string NormalizeEngineAttribute(std::string_view written) {
   if (written.empty()) return {};
   types::Json json;
   std::string error;
@@ -77,7 +77,7 @@ std::string KeptAttribute(std::string_view written) {
   return types::PrintJson(json);
 }
 
-std::string KeptChoice(std::string_view written) {
+std::string NormalizeOptionKeyword(std::string_view written) {
   std::string word = absl::AsciiStrToUpper(std::string(written));
   if (word == "DEFAULT") word.clear();
   return word;

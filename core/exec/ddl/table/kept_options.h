@@ -12,15 +12,15 @@ namespace sixfold::exec {
 /// Merges a numeric table option into `stored`, a space-separated list of NAME=number entries in
 /// the order of SHOW CREATE TABLE. DEFAULT removes the option, as does zero if it means the
 /// default. Ignores options that are not stored.
-void KeepOption(const sql::TableOption& option, std::string* kept);
+void StoreTableOption(const sql::TableOption& option, std::string* stored);
 
 /// Returns the normalized JSON of an ENGINE_ATTRIBUTE or SECONDARY_ENGINE_ATTRIBUTE value, or an
 /// empty string if the value is empty. Throws ER_INVALID_JSON_ATTRIBUTE (3980) if it is not valid
 /// JSON.
-std::string KeptAttribute(std::string_view written);
+std::string NormalizeEngineAttribute(std::string_view written);
 /// Returns the keyword after COLUMN_FORMAT or STORAGE in upper case, or an empty string for
 /// DEFAULT.
-std::string KeptChoice(std::string_view written);
+std::string NormalizeOptionKeyword(std::string_view written);
 
 /// Accepts only 'N' as the value of the ENCRYPTION option. Throws ER_CANNOT_FIND_KEY_IN_KEYRING
 /// (3185) for 'Y', as MySQL does without a keyring, and ER_INVALID_ENCRYPTION_OPTION (3184) for any

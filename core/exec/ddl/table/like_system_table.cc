@@ -53,14 +53,14 @@ std::optional<TableDef> LikeSystemTable(SessionContext& session, const DdlName& 
   if (like.schema == "performance_schema") throw MakeError(ErrorCode::kWrongPerfschemaUsage);
   if (like.schema == "mysql" && !IsLogTable(like))
     throw MakeError(ErrorCode::kReservedTablespaceName, name.table, "mysql");
-  TableDraft draft(session, name.schema, name.table);
-  TableDef& table = draft.table();
+  TableBuilder builder(session, name.schema, name.table);
+  TableDef& table = builder.table();
   table.temporary = temporary;
   table.engine = EngineLike(like);
   table.collation = types::FindCollation("utf8mb3_general_ci");
   for (const ColumnDef& column : like.columns)
     table.columns.push_back(ColumnLike(column, table.collation, !IsLogTable(like)));
-  return draft.Finish();
+  return builder.Finish();
 }
 
 }  // namespace sixfold::exec

@@ -76,10 +76,10 @@ catalog::TablePtr FindStopwordTable(std::string_view name, const TableFinder& fi
 void ReadStopwords(SessionContext& session, catalog::TableDef* table) {
   for (catalog::IndexDef& index : table->indexes) {
     if (index.kind != catalog::IndexKind::kFulltext || index.id != IndexId()) continue;
-    index.words.own_stopwords = nullptr;
+    index.words.custom_stopwords = nullptr;
     const catalog::TablePtr source = ChosenStopwordTable(session);
     if (source == nullptr || !index.words.stopwords || table->engine != "InnoDB") continue;
-    index.words.own_stopwords = std::make_shared<const std::vector<std::string>>(
+    index.words.custom_stopwords = std::make_shared<const std::vector<std::string>>(
         StopwordKeys(session, source, txn::WordRulesOf(*table, index)));
   }
 }

@@ -25,7 +25,7 @@ bool SameName(std::string_view a, std::string_view b) { return types::EqualsIgno
 
 namespace {
 
-IndexKind DraftKind(sql::KeyType type) {
+IndexKind ToIndexKind(sql::KeyType type) {
   switch (type) {
     case sql::KeyType::kPrimary:
       return IndexKind::kPrimary;
@@ -47,13 +47,13 @@ bool IsArrayCast(const sql::Expression& expression) {
 
 }  // namespace
 
-TableDraft::TableDraft(SessionContext& session, std::string_view schema, std::string_view name)
+TableBuilder::TableBuilder(SessionContext& session, std::string_view schema, std::string_view name)
     : session_(session) {
   table_.schema = schema;
   table_.name = name;
 }
 
-TableDraft::TableDraft(SessionContext& session, const TableDef& existing)
+TableBuilder::TableBuilder(SessionContext& session, const TableDef& existing)
     : session_(session),
       table_(existing),
       old_row_bytes_(RowBytes(existing.columns)),
@@ -63,7 +63,7 @@ TableDraft::TableDraft(SessionContext& session, const TableDef& existing)
   }
   for (const catalog::IndexDef& index : existing.indexes) {
     if (existing.implicit_row_id && &index == &existing.indexes.front()) continue;
-    DraftKey key{index, {}};
+    PendingKey key{index, {}};
     key.index.parts.clear();
     for (const catalog::KeyPart& part : index.parts) {
       key.parts.push_back(
@@ -72,28 +72,28 @@ TableDraft::TableDraft(SessionContext& session, const TableDef& existing)
     keys_.push_back(std::move(key));
   }
   for (const catalog::ForeignKeyDef& foreign_key : existing.foreign_keys) {
-    DraftForeignKey draft;
-    draft.definition = foreign_key;
+    PendingForeignKey pending;
+    pending.definition = foreign_key;
     for (const uint32_t ordinal : foreign_key.columns)
-      draft.columns.push_back(existing.columns[ordinal].name);
-    foreign_keys_.push_back(std::move(draft));
+      pending.columns.push_back(existing.columns[ordinal].name);
+    foreign_keys_.push_back(std::move(pending));
   }
 }
 
-int TableDraft::FindColumn(std::string_view name) const {
+int TableBuilder::FindColumn(std::string_view name) const {
   for (size_t i = 0; i < table_.columns.size(); ++i) {
     if (SameName(table_.columns[i].name, name)) return static_cast<int>(i);
   }
   return -1;
 }
 
-ColumnDef& TableDraft::column(std::string_view name) {
+ColumnDef& TableBuilder::column(std::string_view name) {
   const int ordinal = FindColumn(name);
   if (ordinal < 0) throw MakeError(ErrorCode::kBadFieldError, name, table_.name);
   return table_.columns[ordinal];
 }
 
-ColumnDef& TableDraft::Original(std::string_view name) {
+ColumnDef& TableBuilder::OriginalColumn(std::string_view name) {
   for (const auto& [original, storage_id] : originals_) {
     if (!SameName(original, name)) continue;
     for (ColumnDef& column : table_.columns) {
@@ -103,7 +103,7 @@ ColumnDef& TableDraft::Original(std::string_view name) {
   throw MakeError(ErrorCode::kBadFieldError, name, table_.name);
 }
 
-void TableDraft::AddColumn(const sql::ColumnDefinition& syntax, int position) {
+void TableBuilder::AddColumn(const sql::ColumnDefinition& syntax, int position) {
   if (FindColumn(syntax.name) >= 0) throw MakeError(ErrorCode::kDupFieldname, syntax.name);
   ColumnDef column = BuildColumn(session_, syntax, table_.collation);
   const auto at = position < 0 ? table_.columns.end() : table_.columns.begin() + position;
@@ -111,12 +111,12 @@ void TableDraft::AddColumn(const sql::ColumnDefinition& syntax, int position) {
   AddColumnExtras(syntax, syntax.name);
 }
 
-void TableDraft::AddColumnExtras(const sql::ColumnDefinition& syntax, std::string_view name) {
+void TableBuilder::AddColumnExtras(const sql::ColumnDefinition& syntax, std::string_view name) {
   for (const sql::CheckConstraint* check : syntax.checks) AddColumnCheck(*check, syntax.name);
-  if (AsksForNulls(syntax)) asking_for_nulls_.emplace_back(syntax.name);
+  if (IsDeclaredNullable(syntax)) declared_nullable_.emplace_back(syntax.name);
   const bool serial = syntax.type.keyword == sql::TypeKeyword::kSerial;
   if (syntax.key == sql::ColumnKey::kNone && !serial) return;
-  DraftKey key;
+  PendingKey key;
   key.index.kind = syntax.key == sql::ColumnKey::kPrimary || syntax.key == sql::ColumnKey::kKey
                        ? IndexKind::kPrimary
                        : IndexKind::kUnique;
@@ -126,18 +126,18 @@ void TableDraft::AddColumnExtras(const sql::ColumnDefinition& syntax, std::strin
 
 /// Rejects changing the SRID of a column that has a SPATIAL index, because the index entries depend
 /// on the reference system.
-void TableDraft::CheckSpatialKeysOf(const ColumnDef& old, const ColumnDef& changed) const {
+void TableBuilder::CheckSpatialKeysOf(const ColumnDef& old, const ColumnDef& changed) const {
   if (old.type.id != types::TypeId::kGeometry || changed.type.id != types::TypeId::kGeometry ||
       geometry::SridOf(old.type) == geometry::SridOf(changed.type))
     return;
-  for (const DraftKey& key : keys_) {
+  for (const PendingKey& key : keys_) {
     if (key.index.is_spatial() && SameName(key.parts.front().column, changed.name))
       throw MakeError(ErrorCode::kCannotAlterSridDueToIndex, old.name);
   }
 }
 
-void TableDraft::ChangeColumn(std::string_view old_name, const sql::ColumnDefinition& syntax) {
-  ColumnDef& column = Original(old_name);
+void TableBuilder::ChangeColumn(std::string_view old_name, const sql::ColumnDefinition& syntax) {
+  ColumnDef& column = OriginalColumn(old_name);
   ColumnDef changed = BuildColumn(session_, syntax, table_.collation);
   const auto is_virtual = [](const ColumnDef& c) { return c.generated && !c.generated_stored; };
   if (is_virtual(column) != is_virtual(changed)) {
@@ -157,7 +157,7 @@ void TableDraft::ChangeColumn(std::string_view old_name, const sql::ColumnDefini
   AddColumnExtras(syntax, std::string(column.name));
 }
 
-void TableDraft::MoveColumn(std::string_view name, bool first, std::string_view after) {
+void TableBuilder::MoveColumn(std::string_view name, bool first, std::string_view after) {
   if (!first && after.empty()) return;
   const int ordinal = FindColumn(name);
   if (ordinal < 0) throw MakeError(ErrorCode::kBadFieldError, name, table_.name);
@@ -171,12 +171,12 @@ void TableDraft::MoveColumn(std::string_view name, bool first, std::string_view 
   table_.columns.insert(table_.columns.begin() + position, std::move(moved));
 }
 
-void TableDraft::DropColumn(std::string_view name, bool readded) {
+void TableBuilder::DropColumn(std::string_view name, bool readded) {
   const int ordinal = FindColumn(name);
   if (ordinal < 0 || table_.columns[ordinal].hidden)
     throw MakeError(ErrorCode::kCantDropFieldOrKey, name);
-  if (!readded) gone_.push_back({std::string(name), true});
-  for (const DraftForeignKey& foreign_key : foreign_keys_) {
+  if (!readded) removed_.push_back({std::string(name), true});
+  for (const PendingForeignKey& foreign_key : foreign_keys_) {
     for (const std::string& used : foreign_key.columns) {
       if (SameName(used, name))
         throw MakeError(ErrorCode::kFkColumnCannotDrop, name, foreign_key.definition.name);
@@ -185,32 +185,32 @@ void TableDraft::DropColumn(std::string_view name, bool readded) {
   table_.columns.erase(table_.columns.begin() + ordinal);
   // Each key on the column loses that part and must be rebuilt. A key with no parts left is
   // dropped.
-  for (DraftKey& key : keys_) {
-    const auto uses = [&](const DraftKeyPart& p) { return SameName(p.column, name); };
+  for (PendingKey& key : keys_) {
+    const auto uses = [&](const PendingKeyPart& p) { return SameName(p.column, name); };
     if (std::none_of(key.parts.begin(), key.parts.end(), uses)) continue;
     key.index.id = IndexId();
     if (!readded) std::erase_if(key.parts, uses);
   }
-  std::erase_if(keys_, [](const DraftKey& key) { return key.parts.empty(); });
+  std::erase_if(keys_, [](const PendingKey& key) { return key.parts.empty(); });
 }
 
-void TableDraft::RenameColumn(std::string_view old_name, std::string_view new_name) {
+void TableBuilder::RenameColumn(std::string_view old_name, std::string_view new_name) {
   CheckColumnName(new_name);
-  ColumnDef& renamed = Original(old_name);
+  ColumnDef& renamed = OriginalColumn(old_name);
   const std::string own = fmt::format("#renamed {}", renamed.storage_id);
-  if (!SameName(old_name, new_name)) gone_.push_back({std::string(old_name), false});
+  if (!SameName(old_name, new_name)) removed_.push_back({std::string(old_name), false});
   renames_.emplace_back(own, new_name);
   ReplaceName(std::string(renamed.name), own);
 }
 
-void TableDraft::ReplaceName(std::string_view from, std::string_view to) {
+void TableBuilder::ReplaceName(std::string_view from, std::string_view to) {
   table_.columns[FindColumn(from)].name = to;
-  for (DraftKey& key : keys_) {
-    for (DraftKeyPart& part : key.parts) {
+  for (PendingKey& key : keys_) {
+    for (PendingKeyPart& part : key.parts) {
       if (SameName(part.column, from)) part.column = to;
     }
   }
-  for (DraftForeignKey& foreign_key : foreign_keys_) {
+  for (PendingForeignKey& foreign_key : foreign_keys_) {
     for (std::string& used : foreign_key.columns) {
       if (SameName(used, from)) used = to;
     }
@@ -224,7 +224,7 @@ void TableDraft::ReplaceName(std::string_view from, std::string_view to) {
   partitions_.RenameColumn(from, to);
 }
 
-void TableDraft::FinishRenames() {
+void TableBuilder::FinishRenames() {
   for (const auto& [own, name] : renames_) {
     if (FindColumn(name) >= 0) throw MakeError(ErrorCode::kDupFieldname, name);
     ReplaceName(own, name);
@@ -232,21 +232,21 @@ void TableDraft::FinishRenames() {
   renames_.clear();
 }
 
-void TableDraft::AddKey(const sql::KeyDefinition& syntax) {
+void TableBuilder::AddKey(const sql::KeyDefinition& syntax) {
   if (syntax.type == sql::KeyType::kForeign) return AddForeignKey(syntax);
   if (syntax.engine_attribute.data() != nullptr)
     throw MakeError(ErrorCode::kEngineAttributeNotSupported);
-  DraftKey key;
-  key.index.kind = DraftKind(syntax.type);
+  PendingKey key;
+  key.index.kind = ToIndexKind(syntax.type);
   const bool is_named = syntax.name.data() != nullptr;
   if (is_named && syntax.name.empty()) throw MakeError(ErrorCode::kWrongNameForIndex, "");
   key.index.name = is_named ? syntax.name : syntax.constraint_name;
   CheckNameLength(key.index.name);
   key.index.visible = !syntax.invisible;
-  key.index.comment = FittingComment(session_, syntax.comment, CommentOf::kIndex, key.index.name);
-  key.index.secondary_engine_attribute = KeptAttribute(syntax.secondary_engine_attribute);
+  key.index.comment = TruncateComment(session_, syntax.comment, CommentTarget::kIndex, key.index.name);
+  key.index.secondary_engine_attribute = NormalizeEngineAttribute(syntax.secondary_engine_attribute);
   if (key.index.is_fulltext()) key.index.words = WordLimitsOf(session_, syntax.parser);
-  key.index.btree_written = syntax.algorithm == sql::KeyAlgorithm::kBtree && key.index.stored() &&
+  key.index.btree_specified = syntax.algorithm == sql::KeyAlgorithm::kBtree && key.index.stored() &&
                             !key.index.is_spatial();
   if (key.index.kind == IndexKind::kPrimary) {
     key.index.name = "PRIMARY";
@@ -269,15 +269,15 @@ void TableDraft::AddKey(const sql::KeyDefinition& syntax) {
   keys_.push_back(std::move(key));
 }
 
-std::string TableDraft::FreeKeyName(const std::string& wanted) const {
+std::string TableBuilder::FreeKeyName(const std::string& wanted) const {
   std::string name = wanted;
-  const auto taken = [&](const DraftKey& key) { return SameName(key.index.name, name); };
+  const auto taken = [&](const PendingKey& key) { return SameName(key.index.name, name); };
   for (int n = 2; std::any_of(keys_.begin(), keys_.end(), taken); ++n)
     name = fmt::format("{}_{}", wanted, n);
   return name;
 }
 
-std::string TableDraft::AddKeyExpression(const DraftKey& key, const sql::Expression& expression) {
+std::string TableBuilder::AddKeyExpression(const PendingKey& key, const sql::Expression& expression) {
   switch (key.index.kind) {
     case IndexKind::kPrimary:
       throw MakeError(ErrorCode::kFunctionalIndexPrimaryKey);
@@ -299,11 +299,11 @@ std::string TableDraft::AddKeyExpression(const DraftKey& key, const sql::Express
   return column.name;
 }
 
-void TableDraft::DropKey(std::string_view name) {
+void TableBuilder::DropKey(std::string_view name) {
   const auto found = std::find_if(keys_.begin(), keys_.end(),
-                                  [&](const DraftKey& k) { return SameName(k.index.name, name); });
+                                  [&](const PendingKey& k) { return SameName(k.index.name, name); });
   if (found == keys_.end()) throw MakeError(ErrorCode::kCantDropFieldOrKey, name);
-  for (DraftForeignKey& foreign_key : foreign_keys_) {
+  for (PendingForeignKey& foreign_key : foreign_keys_) {
     if (Covers(*found, foreign_key.columns)) foreign_key.dropped_key = name;
   }
   keys_.erase(found);

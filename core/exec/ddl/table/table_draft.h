@@ -31,20 +31,20 @@
 namespace sixfold::exec {
 
 /// A key part that refers to its column by name.
-struct DraftKeyPart {
+struct PendingKeyPart {
   std::string column;
   uint32_t prefix_length = 0;
   bool descending = false;
 };
 
 /// An index under construction.
-struct DraftKey {
+struct PendingKey {
   catalog::IndexDef index;  // Its `parts` member is unused until Finish().
-  std::vector<DraftKeyPart> parts;
+  std::vector<PendingKeyPart> parts;
 };
 
 /// A foreign key under construction.
-struct DraftForeignKey {
+struct PendingForeignKey {
   catalog::ForeignKeyDef definition;  // Its `columns` member is unused until Finish().
   std::vector<std::string> columns;
   /// The name for the implicit index, which may be empty. Set only if the statement adds this key.
@@ -53,21 +53,21 @@ struct DraftForeignKey {
 };
 
 /// Builds a catalog::TableDef, either from scratch or starting from an existing definition.
-class TableDraft {
+class TableBuilder {
  public:
-  TableDraft(SessionContext& session, std::string_view schema, std::string_view name);
-  TableDraft(SessionContext& session, const catalog::TableDef& existing);
+  TableBuilder(SessionContext& session, std::string_view schema, std::string_view name);
+  TableBuilder(SessionContext& session, const catalog::TableDef& existing);
 
   catalog::TableDef& table() { return table_; }
-  std::vector<DraftKey>& keys() { return keys_; }
-  std::vector<DraftForeignKey>& foreign_keys() { return foreign_keys_; }
-  PartitionDraft& partitions() { return partitions_; }
+  std::vector<PendingKey>& keys() { return keys_; }
+  std::vector<PendingForeignKey>& foreign_keys() { return foreign_keys_; }
+  PartitionBuilder& partitions() { return partitions_; }
 
   /// Returns the ordinal of the column, or -1 if there is none. Names are case-insensitive.
   int FindColumn(std::string_view name) const;
   /// Returns the column that had this name before the statement. Throws ER_BAD_FIELD_ERROR (1054)
   /// if there was none or it has been dropped.
-  catalog::ColumnDef& Original(std::string_view name);
+  catalog::ColumnDef& OriginalColumn(std::string_view name);
   /// Inserts a column at the ordinal `position`, or appends it if `position` is negative. Also adds
   /// the key and CHECK constraints that are declared with the column.
   void AddColumn(const sql::ColumnDefinition& syntax, int position);
@@ -117,7 +117,7 @@ class TableDraft {
 
  private:
   void SetEngine(std::string_view written);
-  bool HasForeignKeys() const { return table_.engine == "InnoDB"; }
+  bool SupportsForeignKeys() const { return table_.engine == "InnoDB"; }
   void AddForeignKey(const sql::KeyDefinition& syntax);
   /// Adds the key and CHECK constraints that are declared with a column. `name` is the column's
   /// current name in the builder.
@@ -126,22 +126,22 @@ class TableDraft {
   void ReplaceName(std::string_view from, std::string_view to);
   std::string FreeKeyName(const std::string& wanted) const;
   /// Adds the hidden column that holds the value of a functional key part, and returns its name.
-  std::string AddKeyExpression(const DraftKey& key, const sql::Expression& expression);
+  std::string AddKeyExpression(const PendingKey& key, const sql::Expression& expression);
   void DropUnusedHidden();
-  std::string_view KeyWith(std::string_view column) const;
+  std::string_view FindKeyNameForColumn(std::string_view column) const;
   void ResolveHidden();
-  void CheckGoneColumns();
+  void CheckRemovedColumns();
   void CheckConditions();
   void CheckExpressions();
   void NameKeys();
-  void WarnAboutRepeatedKeys();
+  void WarnAboutDuplicateKeys();
   void NameChecks();
   void NameForeignKeys();
   void CheckSpatialKeysOf(const catalog::ColumnDef& old, const catalog::ColumnDef& changed) const;
-  void CheckKey(DraftKey& key);
+  void CheckKey(PendingKey& key);
   void MakePrimary(catalog::ColumnDef* column) const;
   /// Checks that a multi-valued key part is allowed at position `ordinal` of the key.
-  void CheckArrayPart(const DraftKey& key, size_t ordinal) const;
+  void CheckArrayPart(const PendingKey& key, size_t ordinal) const;
   bool HasPrimaryKey() const;
   void CheckAutoIncrement();
   void CheckRowBytes() const;
@@ -151,26 +151,26 @@ class TableDraft {
   void ChooseClusteredIndex();
   catalog::ColumnDef& column(std::string_view name);
   /// Returns true if `key` starts with `columns` and can support a foreign key on them.
-  bool Covers(const DraftKey& key, const std::vector<std::string>& columns) const;
+  bool Covers(const PendingKey& key, const std::vector<std::string>& columns) const;
 
   SessionContext& session_;
   catalog::TableDef table_;  // Finish() builds the indexes and foreign keys from the members below.
   const uint64_t old_row_bytes_ = 0;  // The row size before the statement; 0 for a new table.
   bool collation_set_ = false;
-  std::vector<DraftKey> keys_;
-  std::vector<DraftForeignKey> foreign_keys_;
-  PartitionDraft partitions_;
+  std::vector<PendingKey> keys_;
+  std::vector<PendingForeignKey> foreign_keys_;
+  PartitionBuilder partitions_;
   /// The original name and the storage id of each existing column.
   std::vector<std::pair<std::string, uint32_t>> originals_;
   /// The placeholder name and the final name of each renamed column.
   std::vector<std::pair<std::string, std::string>> renames_;
   /// The final names of the columns declared NULL or DEFAULT NULL.
-  std::vector<std::string> asking_for_nulls_;
-  struct GoneColumn {
+  std::vector<std::string> declared_nullable_;
+  struct RemovedColumn {
     std::string name;
     bool dropped = false;  // False if the column was renamed.
   };
-  std::vector<GoneColumn> gone_;
+  std::vector<RemovedColumn> removed_;
   /// The expression of the first column-level CHECK that references another column. It is rejected
   /// only after the constraint has been named, because the error includes the name.
   std::string misplaced_check_;
@@ -178,7 +178,7 @@ class TableDraft {
 
 /// Replaces the names of all CHECK constraints in a copied definition with names generated from the
 /// new table's name.
-void NameChecksAnew(catalog::TableDef* table);
+void RegenerateCheckNames(catalog::TableDef* table);
 /// Returns true if `to` enforces a CHECK expression that `from` did not enforce.
 bool HasNewChecks(const catalog::TableDef& from, const catalog::TableDef& to);
 
@@ -189,7 +189,7 @@ catalog::ColumnDef BuildColumn(SessionContext& session, const sql::ColumnDefinit
                                const types::Collation* table_collation);
 /// Returns true if the column is declared NULL or DEFAULT NULL, which is not allowed in a primary
 /// key.
-bool AsksForNulls(const sql::ColumnDefinition& syntax);
+bool IsDeclaredNullable(const sql::ColumnDefinition& syntax);
 /// Returns the text of an expression as the catalog stores it. Plain string literals get the
 /// connection's character set as their introducer.
 std::string StoredText(SessionContext& session, const sql::Expression& expression);
@@ -207,11 +207,11 @@ void CheckTableName(std::string_view name);
 /// Throws ER_TOO_LONG_IDENT (1059) if `name` has more than kMaxNameChars characters.
 void CheckNameLength(std::string_view name);
 /// The kinds of objects that can have a COMMENT.
-enum class CommentOf : uint8_t { kTable, kColumn, kIndex };
+enum class CommentTarget : uint8_t { kTable, kColumn, kIndex };
 /// Returns `comment`, truncated with a warning if it is too long for the object `name`. In strict
 /// mode, throws ER_TOO_LONG_TABLE_COMMENT (1628), ER_TOO_LONG_FIELD_COMMENT (1629) or
 /// ER_TOO_LONG_INDEX_COMMENT (1688) instead.
-std::string FittingComment(SessionContext& session, std::string_view comment, CommentOf of,
+std::string TruncateComment(SessionContext& session, std::string_view comment, CommentTarget of,
                            std::string_view name);
 
 /// Returns true if the names are equal, ignoring ASCII case.

@@ -40,7 +40,7 @@ TablePtr RequireTable(SessionContext& session, const DdlName& name) {
   throw MakeError(ErrorCode::kNoSuchTable, name.schema, name.table);
 }
 
-void LockToChange(SessionContext& session, const DdlName& name) {
+void LockTableForDdl(SessionContext& session, const DdlName& name) {
   txn::Transaction& transaction = session.transaction();
   const TablePtr table = transaction.catalog().FindTable(name.schema, name.table);
   if (table == nullptr || !table->temporary)
@@ -126,7 +126,7 @@ void RenameDefinition(SessionContext& session, const TablePtr& table, const DdlN
   }
   RequireFreeCheckNames(session, table.get(), renamed);
   LinkForeignKeys(session, table.get(), renamed);
-  RequireFitForNewChildren(session, table.get(),
+  CheckOrphanedForeignKeys(session, table.get(),
                            *transaction.catalog_writer().ReplaceTable(*table, std::move(renamed)));
 }
 
@@ -148,21 +148,21 @@ void RequireTablePrivilege(SessionContext& session, std::string_view privilege,
   session.RequirePrivilege(privilege, name.schema, name.table, "");
 }
 
-void RequireToMerge(SessionContext& session, const TableDef& table) {
+void RequireMergePrivileges(SessionContext& session, const TableDef& table) {
   for (const auto& [schema, member] : table.merge.tables) {
     for (const std::string_view privilege : {"SELECT", "UPDATE", "DELETE"})
       session.RequirePrivilege(privilege, schema, member, "");
   }
 }
 
-void RequireToRename(SessionContext& session, const DdlName& from, const DdlName& to) {
+void RequireRenamePrivileges(SessionContext& session, const DdlName& from, const DdlName& to) {
   session.RequirePrivilege("ALTER", from.schema, from.table, "");
   session.RequirePrivilege("DROP", from.schema, from.table, "");
   session.RequirePrivilege("CREATE", to.schema, to.table, "");
   session.RequirePrivilege("INSERT", to.schema, to.table, "");
 }
 
-void ReportMissing(SessionContext& session, const std::vector<std::string>& missing,
+void ReportMissingTables(SessionContext& session, const std::vector<std::string>& missing,
                    bool if_exists) {
   if (missing.empty()) return;
   if (!if_exists)
@@ -180,7 +180,7 @@ StatementResult DropTable(SessionContext& session, const sql::DropTableStatement
     if (name.table.empty()) throw MakeError(ErrorCode::kWrongTableName, "");
     RequireNamedOnce(present, name);
     if (!tree.temporary) RequireTablePrivilege(session, "DROP", name);
-    if (!tree.temporary) LockToChange(session, name);
+    if (!tree.temporary) LockTableForDdl(session, name);
     const TablePtr table = transaction.catalog().FindTable(name.schema, name.table);
     if (table != nullptr && (!tree.temporary || table->temporary)) {
       present.push_back(name);
@@ -188,7 +188,7 @@ StatementResult DropTable(SessionContext& session, const sql::DropTableStatement
     }
     missing.push_back(fmt::format("{}.{}", name.schema, name.table));
   }
-  ReportMissing(session, missing, tree.if_exists);
+  ReportMissingTables(session, missing, tree.if_exists);
   for (const DdlName& name : present) {
     RequireUnreferenced(session, *transaction.catalog().FindTable(name.schema, name.table),
                         present);
@@ -200,7 +200,7 @@ StatementResult DropTable(SessionContext& session, const sql::DropTableStatement
 StatementResult TruncateTable(SessionContext& session, const sql::TruncateTableStatement& tree) {
   const DdlName name = ResolveDdlName(session, tree.table);
   RequireTablePrivilege(session, "DROP", name);
-  LockToChange(session, name);
+  LockTableForDdl(session, name);
   txn::Transaction& transaction = session.transaction();
   const TablePtr table = transaction.catalog().FindTable(name.schema, name.table);
   if (table == nullptr)  // A view is also reported as a missing table.
@@ -227,7 +227,7 @@ StatementResult TruncateTable(SessionContext& session, const sql::TruncateTableS
 StatementResult RenameTable(SessionContext& session, const sql::RenameTableStatement& tree) {
   for (const sql::RenameItem& item : tree.items) {
     const DdlName from = ResolveDdlName(session, item.from), to = ResolveDdlName(session, item.to);
-    RequireToRename(session, from, to);
+    RequireRenamePrivileges(session, from, to);
     RenameOneTable(session, from, to);
   }
   return {};

@@ -42,12 +42,12 @@ struct MatchedColumns : CallState {
 };
 
 /// The state of one MATCH during one execution of a statement.
-struct SearchRun : plan::RunState {
-  explicit SearchRun(SearchQuery q) : query(std::move(q)) {}
+struct FulltextSearchState : plan::RunState {
+  explicit FulltextSearchState(SearchQuery q) : query(std::move(q)) {}
   SearchQuery query;
   std::vector<double> idf;
   bool newest = false;            // True if the rows are read in order to be locked.
-  bool by_key = false;            // True if the index can look up the query's words.
+  bool uses_index = false;            // True if the index can look up the query's words.
   bool ranked = false;            // True if `rows` holds only matches, best first.
   std::vector<std::string> rows;  // The result of RowsToMatch(), if `uses_index`.
 };
@@ -133,7 +133,7 @@ void ForEachRow(const MatchedColumns& matched, EvalContext& context,
 }
 
 /// Computes the inverse document frequencies by scanning the whole table.
-void LookAtTable(const MatchedColumns& matched, EvalContext& context, SearchRun* run) {
+void ReadStatisticsFromTable(const MatchedColumns& matched, EvalContext& context, FulltextSearchState* run) {
   SearchStatistics statistics(run->query);
   ForEachRow(matched, context, nullptr, [&](const std::vector<std::string_view>& texts) {
     statistics.Count(SearchDocument(run->query, texts));
@@ -143,34 +143,34 @@ void LookAtTable(const MatchedColumns& matched, EvalContext& context, SearchRun*
 
 /// Computes the inverse document frequencies and the candidate rows from the index. Returns false
 /// if the query has a prefix term and the index cannot look up prefixes.
-bool LookAtKey(const MatchedColumns& matched, EvalContext& context, SearchRun* run) {
+bool ReadStatisticsFromIndex(const MatchedColumns& matched, EvalContext& context, FulltextSearchState* run) {
   const SearchQuery& query = run->query;
-  if (!query.prefixes().empty() && !query.rules().KeysShareBeginnings()) return false;
+  if (!query.prefixes().empty() && !query.rules().KeysPreservePrefixes()) return false;
   const auto index =
-      context.session->transaction().NewWordIndex(matched.table, *matched.index, run->newest);
+      context.session->transaction().NewFulltextIndex(matched.table, *matched.index, run->newest);
   std::vector<uint64_t> documents_with;
   for (const SearchWord& word : query.words())
     documents_with.push_back(index->Find(word.key, word.is_prefix, nullptr));
   const SearchStatistics statistics(index->CountRows(), std::move(documents_with));
   run->idf = statistics.InverseFrequencies(query);
   run->rows.clear();
-  for (const uint32_t id : query.DecidingWords(statistics.documents_with()))
+  for (const uint32_t id : query.CandidateWords(statistics.documents_with()))
     index->Find(query.words()[id].key, query.words()[id].is_prefix, &run->rows);
   std::sort(run->rows.begin(), run->rows.end());
   run->rows.erase(std::unique(run->rows.begin(), run->rows.end()), run->rows.end());
   return true;
 }
 
-void Look(const MatchedColumns& matched, EvalContext& context, SearchRun* run) {
-  run->by_key = matched.has_entries() && LookAtKey(matched, context, run);
-  if (!run->by_key) LookAtTable(matched, context, run);
+void ReadStatistics(const MatchedColumns& matched, EvalContext& context, FulltextSearchState* run) {
+  run->uses_index = matched.has_entries() && ReadStatisticsFromIndex(matched, context, run);
+  if (!run->uses_index) ReadStatisticsFromTable(matched, context, run);
 }
 
 /// Implements WITH QUERY EXPANSION: adds the words of all matching rows to the query.
-void Expand(const MatchedColumns& matched, EvalContext& context, SearchRun* run) {
+void Expand(const MatchedColumns& matched, EvalContext& context, FulltextSearchState* run) {
   const WordRules& rules = run->query.rules();
   SearchQuery wider = run->query;
-  ForEachRow(matched, context, run->by_key ? &run->rows : nullptr,
+  ForEachRow(matched, context, run->uses_index ? &run->rows : nullptr,
              [&](const std::vector<std::string_view>& texts) {
                if (RankOf(run->query, SearchDocument(run->query, texts), run->idf) == 0) return;
                for (const std::string_view text : texts) {
@@ -182,7 +182,7 @@ void Expand(const MatchedColumns& matched, EvalContext& context, SearchRun* run)
                }
              });
   run->query = std::move(wider);
-  Look(matched, context, run);
+  ReadStatistics(matched, context, run);
 }
 
 WordRules RulesOf(const MatchedColumns& matched, EvalContext& context) {
@@ -197,7 +197,7 @@ WordRules RulesOf(const MatchedColumns& matched, EvalContext& context) {
 }
 
 /// Removes the rows that do not match from run->rows, and sorts the rest by descending rank.
-void Rank(const MatchedColumns& matched, EvalContext& context, SearchRun* run) {
+void Rank(const MatchedColumns& matched, EvalContext& context, FulltextSearchState* run) {
   std::vector<uint32_t> found;
   std::vector<std::pair<float, uint32_t>> ranks;
   ForEachRow(
@@ -217,7 +217,7 @@ void Rank(const MatchedColumns& matched, EvalContext& context, SearchRun* run) {
   run->ranked = true;
 }
 
-std::unique_ptr<SearchRun> StartRun(const FunctionCall& call, EvalContext& context, bool newest) {
+std::unique_ptr<FulltextSearchState> StartSearch(const FunctionCall& call, EvalContext& context, bool newest) {
   const auto& matched = *static_cast<const MatchedColumns*>(call.state());
   std::string text;
   std::string_view given;
@@ -228,27 +228,27 @@ std::unique_ptr<SearchRun> StartRun(const FunctionCall& call, EvalContext& conte
   }
   const auto mode = static_cast<sql::MatchMode>(call.EvalArg(kMode, context).int_value());
   const WordRules rules = RulesOf(matched, context);
-  auto run = std::make_unique<SearchRun>(mode == sql::MatchMode::kBoolean
+  auto run = std::make_unique<FulltextSearchState>(mode == sql::MatchMode::kBoolean
                                              ? SearchQuery::Boolean(text, rules)
                                              : SearchQuery::Natural(text, rules));
   run->newest = newest;
-  run->by_key = matched.has_entries();
+  run->uses_index = matched.has_entries();
   if (run->query.words().empty()) return run;
-  Look(matched, context, run.get());
+  ReadStatistics(matched, context, run.get());
   if (mode == sql::MatchMode::kNaturalWithExpansion) Expand(matched, context, run.get());
   return run;
 }
 
-SearchRun& RunOf(const FunctionCall& call, EvalContext& context, bool newest) {
+FulltextSearchState& GetOrStartSearch(const FunctionCall& call, EvalContext& context, bool newest) {
   const auto id = static_cast<uint32_t>(call.EvalArg(kStateId, context).int_value());
   plan::Execution& execution = *context.execution;
-  if (execution.state<SearchRun>(id) == nullptr)
-    execution.set_state(id, StartRun(call, context, newest));
-  return *execution.state<SearchRun>(id);
+  if (execution.state<FulltextSearchState>(id) == nullptr)
+    execution.set_state(id, StartSearch(call, context, newest));
+  return *execution.state<FulltextSearchState>(id);
 }
 
 Value EvalMatch(const FunctionCall& call, EvalContext& context) {
-  const SearchRun& run = RunOf(call, context, /*newest=*/false);
+  const FulltextSearchState& run = GetOrStartSearch(call, context, /*newest=*/false);
   if (run.query.words().empty()) return Value::Double(0);
   const auto& matched = static_cast<const MatchedColumns&>(*call.state());
   std::vector<std::string_view> texts(matched.arguments.size());
@@ -263,8 +263,8 @@ constexpr FunctionDef kFunctions[] = {{"match", 4, -1, BindMatch, EvalMatch}};
 
 const std::vector<std::string>* RowsToMatch(const TableAccess& access, EvalContext& context) {
   const FunctionCall& match = *access.path.match;
-  SearchRun& run = RunOf(match, context, access.lock != txn::LockMode::kNone);
-  if (!run.by_key) return nullptr;
+  FulltextSearchState& run = GetOrStartSearch(match, context, access.lock != txn::LockMode::kNone);
+  if (!run.uses_index) return nullptr;
   if (access.path.ordered && !run.ranked)
     Rank(*static_cast<const MatchedColumns*>(match.state()), context, &run);
   return &run.rows;

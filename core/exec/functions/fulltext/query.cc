@@ -10,7 +10,7 @@
 namespace sixfold::exec {
 namespace {
 
-constexpr std::string_view kBlanks = " \t\r\n";
+constexpr std::string_view kWhitespace = " \t\r\n";
 constexpr std::string_view kSpecial = " \t\r\n+-<>~()*\"@";
 
 [[noreturn]] void RaiseSyntax(std::string_view unexpected) {
@@ -68,7 +68,7 @@ void SearchQuery::AddWord(const std::string& key, uint32_t chars) {
 
 namespace {
 
-void AddDecidingWords(const std::vector<SearchTerm>& terms,
+void AddCandidateWords(const std::vector<SearchTerm>& terms,
                       std::span<const uint64_t> documents_with, std::vector<uint32_t>* out) {
   const SearchTerm* rarest = nullptr;
   bool has_no_lists = true;  // Without nested lists, every + term must be present in a match.
@@ -82,7 +82,7 @@ void AddDecidingWords(const std::vector<SearchTerm>& terms,
   for (const SearchTerm& term : terms) {
     if (term.role == TermRole::kExcluded || term.role == TermRole::kDemoted) continue;
     if (term.kind == SearchTerm::Kind::kList) {
-      AddDecidingWords(term.terms, documents_with, out);
+      AddCandidateWords(term.terms, documents_with, out);
     } else if (!term.words.empty()) {
       out->push_back(term.words[0]);  // For a phrase, use the first word, which is always indexed.
     }
@@ -91,9 +91,9 @@ void AddDecidingWords(const std::vector<SearchTerm>& terms,
 
 }  // namespace
 
-std::vector<uint32_t> SearchQuery::DecidingWords(std::span<const uint64_t> documents_with) const {
+std::vector<uint32_t> SearchQuery::CandidateWords(std::span<const uint64_t> documents_with) const {
   std::vector<uint32_t> words;
-  AddDecidingWords(root_.terms, documents_with, &words);
+  AddCandidateWords(root_.terms, documents_with, &words);
   std::sort(words.begin(), words.end());
   words.erase(std::unique(words.begin(), words.end()), words.end());
   return words;
@@ -133,7 +133,7 @@ SearchTerm SearchQuery::Phrase(std::string_view text) {
 
 /// Returns the term for a word under the ngram parser, which is the phrase of its ngrams. A prefix
 /// search applies only if the word is shorter than one ngram.
-SearchTerm SearchQuery::Grams(std::string_view text, bool is_prefix) {
+SearchTerm SearchQuery::NgramTerm(std::string_view text, bool is_prefix) {
   const auto chars = static_cast<uint32_t>(types::CharLength(*rules_.collation->charset, text));
   if (!is_prefix || chars >= rules_.limits.chars_min) return Phrase(text);
   SearchTerm term;
@@ -177,8 +177,8 @@ class BooleanParser {
   }
 
  private:
-  void SkipBlanks() {
-    rest_.remove_prefix(std::min(rest_.find_first_not_of(kBlanks), rest_.size()));
+  void SkipWhitespace() {
+    rest_.remove_prefix(std::min(rest_.find_first_not_of(kWhitespace), rest_.size()));
   }
   bool Take(char c) {
     if (rest_.empty() || rest_[0] != c) return false;
@@ -188,11 +188,11 @@ class BooleanParser {
 
   void ParseList(std::vector<SearchTerm>* terms) {
     RequireStack();
-    for (SkipBlanks(); !rest_.empty() && rest_[0] != ')'; SkipBlanks()) {
+    for (SkipWhitespace(); !rest_.empty() && rest_[0] != ')'; SkipWhitespace()) {
       const TermRole role = RoleOf(rest_[0]);
       if (role != TermRole::kPlain) {
         rest_.remove_prefix(1);
-        SkipBlanks();
+        SkipWhitespace();
         if (rest_.empty()) RaiseSyntax("$end");
         if (RoleOf(rest_[0]) != TermRole::kPlain || rest_[0] == ')') {
           RaiseSyntax(fmt::format("'{}'", rest_[0]));
@@ -211,7 +211,7 @@ class BooleanParser {
     rest_.remove_prefix(text.size());
     const bool is_prefix = Take('*');
     if (!query_.rules_.limits.ngrams) return query_.AddWords(text, is_prefix, role, terms);
-    terms->push_back(query_.Grams(text, is_prefix));
+    terms->push_back(query_.NgramTerm(text, is_prefix));
     terms->back().role = role;
   }
 
@@ -237,7 +237,7 @@ class BooleanParser {
     SearchTerm phrase = query_.Phrase(rest_.substr(0, close));
     phrase.role = role;
     rest_.remove_prefix(close + 1);
-    SkipBlanks();
+    SkipWhitespace();
     if (Take('@')) {
       const char* end = rest_.data() + rest_.size();
       const auto [after, error] = std::from_chars(rest_.data(), end, phrase.distance_words);

@@ -85,7 +85,7 @@ class SearchQuery {
   /// Returns the sorted vocabulary indexes of a set of words such that every matching document
   /// contains at least one of them. `documents_with` gives the number of documents that contain
   /// each word.
-  std::vector<uint32_t> DecidingWords(std::span<const uint64_t> documents_with) const;
+  std::vector<uint32_t> CandidateWords(std::span<const uint64_t> documents_with) const;
 
  private:
   friend class BooleanParser;
@@ -97,7 +97,7 @@ class SearchQuery {
   void AddWords(std::string_view text, bool last_is_prefix, TermRole role,
                 std::vector<SearchTerm>* out);
   SearchTerm Phrase(std::string_view text);
-  SearchTerm Grams(std::string_view text, bool is_prefix);
+  SearchTerm NgramTerm(std::string_view text, bool is_prefix);
 
   WordRules rules_;
   SearchTerm root_;

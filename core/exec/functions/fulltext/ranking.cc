@@ -11,7 +11,7 @@ namespace {
 constexpr uint32_t kColumnEnd = UINT32_MAX - 1;
 
 /// The intermediate result of evaluating a list of terms against one document.
-struct Standing {
+struct MatchState {
   bool found = false;
   // True after the first + term. Later ones can only reject the document.
   bool any_required = false;
@@ -30,25 +30,25 @@ class Evaluation {
  public:
   explicit Evaluation(const SearchDocument& document) : document_(document) {}
 
-  void EvaluateList(const std::vector<SearchTerm>& terms, Standing* standing) const {
+  void EvaluateList(const std::vector<SearchTerm>& terms, MatchState* state) const {
     for (const SearchTerm& term : terms) {
       if (term.kind == SearchTerm::Kind::kList && !term.in_parentheses) {
-        EvaluateList(term.terms, standing);
+        EvaluateList(term.terms, state);
       } else if (term.role != TermRole::kRequired && term.role != TermRole::kExcluded) {
-        Apply(term, standing);
+        Apply(term, state);
       }
     }
     for (const TermRole role : {TermRole::kRequired, TermRole::kExcluded}) {
       for (const SearchTerm& term : terms) {
-        if (term.role == role) Apply(term, standing);
+        if (term.role == role) Apply(term, state);
       }
     }
   }
 
  private:
   /// Evaluates one term against the document, ignoring the term's operator.
-  Standing Match(const SearchTerm& term) const {
-    Standing own;
+  MatchState Match(const SearchTerm& term) const {
+    MatchState own;
     switch (term.kind) {
       case SearchTerm::Kind::kWord:
         own.found = document_.occurrences(term.words[0]) > 0;
@@ -64,25 +64,25 @@ class Evaluation {
     return own;
   }
 
-  void Apply(const SearchTerm& term, Standing* standing) const {
-    const Standing own = Match(term);
+  void Apply(const SearchTerm& term, MatchState* state) const {
+    const MatchState own = Match(term);
     if (term.role == TermRole::kRequired) {
-      standing->found = own.found && (standing->found || !standing->any_required);
-      standing->any_required = true;
-      if (standing->found) standing->AddWords(own.words);
+      state->found = own.found && (state->found || !state->any_required);
+      state->any_required = true;
+      if (state->found) state->AddWords(own.words);
       return;
     }
     if (!own.found) return;
     if (term.role == TermRole::kExcluded) {
-      *standing = {.any_required = standing->any_required};
+      *state = {.any_required = state->any_required};
       return;
     }
-    if (term.role == TermRole::kDemoted && !standing->found) return;
-    if (!standing->found) standing->rank = own.rank;
-    standing->found = true;
-    standing->AddWords(own.words);
-    if (term.role == TermRole::kRaised) standing->Adjust(1);
-    if (term.role == TermRole::kLowered || term.role == TermRole::kDemoted) standing->Adjust(-1);
+    if (term.role == TermRole::kDemoted && !state->found) return;
+    if (!state->found) state->rank = own.rank;
+    state->found = true;
+    state->AddWords(own.words);
+    if (term.role == TermRole::kRaised) state->Adjust(1);
+    if (term.role == TermRole::kLowered || term.role == TermRole::kDemoted) state->Adjust(-1);
   }
 
   const SearchDocument& document_;
@@ -174,11 +174,11 @@ std::vector<double> SearchStatistics::InverseFrequencies(const SearchQuery& quer
 
 float RankOf(const SearchQuery& query, const SearchDocument& document,
              std::span<const double> idf) {
-  Standing standing;
-  Evaluation(document).EvaluateList(query.root().terms, &standing);
-  if (!standing.found) return 0;
-  float rank = standing.rank;
-  for (const uint32_t word : standing.words) {
+  MatchState state;
+  Evaluation(document).EvaluateList(query.root().terms, &state);
+  if (!state.found) return 0;
+  float rank = state.rank;
+  for (const uint32_t word : state.words) {
     rank += static_cast<float>(document.occurrences(word) * idf[word] * idf[word]);
   }
   return rank;

@@ -13,7 +13,7 @@ using types::JsonView;
 using types::TypeId;
 using types::Value;
 
-void RequireCharacters(const types::DataType& type) {
+void RequireNonBinary(const types::DataType& type) {
   const bool is_bytes = type.collation != nullptr && type.collation->IsBinary();
   if (is_bytes || type.id == TypeId::kBit)
     throw MakeError(ErrorCode::kInvalidJsonCharset, "binary");
@@ -25,7 +25,7 @@ Json ParsedDocument(const Value& value, const types::DataType& type, size_t argu
                     std::string_view function, const types::ConversionContext& conversion) {
   if (!value.is_string() || type.id == TypeId::kEnum || type.id == TypeId::kSet)
     throw MakeError(ErrorCode::kInvalidTypeForJson, argument, function);
-  RequireCharacters(type);
+  RequireNonBinary(type);
   Json json;
   std::string error;
   size_t error_at;
@@ -78,17 +78,17 @@ bool PathArg(const FunctionCall& call, size_t i, EvalContext& context, JsonPath*
   return true;
 }
 
-bool PlainPathArg(const FunctionCall& call, size_t i, EvalContext& context, JsonPath* out) {
+bool WildcardFreePathArg(const FunctionCall& call, size_t i, EvalContext& context, JsonPath* out) {
   if (!PathArg(call, i, context, out)) return false;
   if (out->HasWildcard()) throw MakeError(ErrorCode::kInvalidJsonPathWildcard);
   return true;
 }
 
-std::optional<JsonView> PartArg(const FunctionCall& call, size_t i, EvalContext& context,
+std::optional<JsonView> SubdocumentArg(const FunctionCall& call, size_t i, EvalContext& context,
                                 JsonView document) {
   if (call.args().size() <= i) return document;
   JsonPath path;
-  if (!PlainPathArg(call, i, context, &path)) return std::nullopt;
+  if (!WildcardFreePathArg(call, i, context, &path)) return std::nullopt;
   return types::FindOneInJson(document, path, path.legs.size());
 }
 

@@ -13,7 +13,7 @@ namespace sixfold::exec {
 
 /// Throws ER_INVALID_JSON_CHARSET (3144) if `type` is a binary string or BIT, from which no JSON
 /// document can be created.
-void RequireCharacters(const types::DataType& type);
+void RequireNonBinary(const types::DataType& type);
 
 /// Returns a view of `value` as a JSON document, or nullopt if it is NULL. A string is parsed, and
 /// its binary form is allocated in the arena.
@@ -40,11 +40,11 @@ types::Json ValueArg(const FunctionCall& call, size_t i, EvalContext& context);
 bool PathArg(const FunctionCall& call, size_t i, EvalContext& context, types::JsonPath* out);
 /// Parses argument `i` like PathArg(), but also throws ER_INVALID_JSON_PATH_WILDCARD (3149) if the
 /// path contains a wildcard.
-bool PlainPathArg(const FunctionCall& call, size_t i, EvalContext& context, types::JsonPath* out);
+bool WildcardFreePathArg(const FunctionCall& call, size_t i, EvalContext& context, types::JsonPath* out);
 /// Returns the part of `document` selected by the path in argument `i`, which must not contain
 /// wildcards. Returns the whole document if the call has no argument `i`, and nullopt if the path
 /// is NULL or selects nothing.
-std::optional<types::JsonView> PartArg(const FunctionCall& call, size_t i, EvalContext& context,
+std::optional<types::JsonView> SubdocumentArg(const FunctionCall& call, size_t i, EvalContext& context,
                                        types::JsonView document);
 
 /// Sets the result type to JSON.

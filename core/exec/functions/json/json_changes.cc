@@ -10,7 +10,7 @@ namespace sixfold::exec {
 namespace {
 
 using types::Json;
-using types::JsonDraft;
+using types::JsonEditor;
 using types::JsonPath;
 using types::JsonPathLeg;
 using types::Value;
@@ -19,15 +19,15 @@ using types::Value;
 struct UpdatesInPlace final : CallState {};
 
 /// Returns an editor for the document in argument 0, or nullopt if it is NULL.
-std::optional<JsonDraft> DraftArg(const FunctionCall& call, EvalContext& context) {
+std::optional<JsonEditor> JsonEditorArg(const FunctionCall& call, EvalContext& context) {
   if (dynamic_cast<const UpdatesInPlace*>(call.state()) != nullptr) {
     const std::optional<types::JsonView> document = DocumentArg(call, 0, context);
     if (!document) return std::nullopt;
-    return JsonDraft(*document, context.arena);
+    return JsonEditor(*document, context.arena);
   }
   Json tree;
   if (!TreeArg(call, 0, context, &tree)) return std::nullopt;
-  return JsonDraft(std::move(tree), context.arena);
+  return JsonEditor(std::move(tree), context.arena);
 }
 
 void RequirePairs(const FunctionCall& call) {
@@ -39,16 +39,16 @@ void RequirePairs(const FunctionCall& call) {
 // replaced if `replaces` is true, and missing values are added if `adds` is true.
 Value ChangePairs(const FunctionCall& call, EvalContext& context, bool replaces, bool adds) {
   RequirePairs(call);
-  std::optional<JsonDraft> draft = DraftArg(call, context);
-  if (!draft) return Value::Null();
+  std::optional<JsonEditor> editor = JsonEditorArg(call, context);
+  if (!editor) return Value::Null();
   for (size_t i = 1; i + 1 < call.args().size(); i += 2) {
     JsonPath path;
-    if (!PlainPathArg(call, i, context, &path)) return Value::Null();
-    const bool is_there = draft->Has(path);
-    if (is_there && replaces) draft->Replace(path, ValueArg(call, i + 1, context));
-    if (!is_there && adds) draft->Add(path, ValueArg(call, i + 1, context));
+    if (!WildcardFreePathArg(call, i, context, &path)) return Value::Null();
+    const bool exists = editor->Has(path);
+    if (exists && replaces) editor->Replace(path, ValueArg(call, i + 1, context));
+    if (!exists && adds) editor->Add(path, ValueArg(call, i + 1, context));
   }
-  return draft->Finish();
+  return editor->Finish();
 }
 
 /// Returns `expression` as a call if its function can update a document in place, and null
@@ -113,15 +113,15 @@ Value EvalJsonReplace(const FunctionCall& call, EvalContext& context) {
 }
 
 Value EvalJsonRemove(const FunctionCall& call, EvalContext& context) {
-  std::optional<JsonDraft> draft = DraftArg(call, context);
-  if (!draft) return Value::Null();
+  std::optional<JsonEditor> editor = JsonEditorArg(call, context);
+  if (!editor) return Value::Null();
   for (size_t i = 1; i < call.args().size(); ++i) {
     JsonPath path;
-    if (!PlainPathArg(call, i, context, &path)) return Value::Null();
+    if (!WildcardFreePathArg(call, i, context, &path)) return Value::Null();
     if (path.legs.empty()) throw MakeError(ErrorCode::kJsonVacuousPath);
-    draft->Remove(path);
+    editor->Remove(path);
   }
-  return draft->Finish();
+  return editor->Finish();
 }
 
 Value EvalJsonArrayAppend(const FunctionCall& call, EvalContext& context) {
@@ -130,11 +130,11 @@ Value EvalJsonArrayAppend(const FunctionCall& call, EvalContext& context) {
   if (!TreeArg(call, 0, context, &document)) return Value::Null();
   for (size_t i = 1; i + 1 < call.args().size(); i += 2) {
     JsonPath path;
-    if (!PlainPathArg(call, i, context, &path)) return Value::Null();
-    Json* there = types::FindOneInJson(document, path, path.legs.size());
-    if (there == nullptr) continue;
-    there->WrapAsArray();
-    there->items.push_back(ValueArg(call, i + 1, context));
+    if (!WildcardFreePathArg(call, i, context, &path)) return Value::Null();
+    Json* existing = types::FindOneInJson(document, path, path.legs.size());
+    if (existing == nullptr) continue;
+    existing->WrapAsArray();
+    existing->items.push_back(ValueArg(call, i + 1, context));
   }
   return JsonResult(context, document);
 }
@@ -145,7 +145,7 @@ Value EvalJsonArrayInsert(const FunctionCall& call, EvalContext& context) {
   if (!TreeArg(call, 0, context, &document)) return Value::Null();
   for (size_t i = 1; i + 1 < call.args().size(); i += 2) {
     JsonPath path;
-    if (!PlainPathArg(call, i, context, &path)) return Value::Null();
+    if (!WildcardFreePathArg(call, i, context, &path)) return Value::Null();
     if (path.legs.empty() || path.legs.back().type != JsonPathLeg::Type::kCell)
       throw MakeError(ErrorCode::kInvalidJsonPathArrayCell);
     Json* parent = types::FindOneInJson(document, path, path.legs.size() - 1);

@@ -26,15 +26,15 @@ using types::TypeId;
 using types::Value;
 
 void SetJsonText(FunctionCall& call, uint64_t length) {
-  constexpr uint64_t kMaxOfVarchar = 65535 / 4, kMaxOfMedium = 16777215 / 4;
-  call.set_type({.id = length <= kMaxOfVarchar  ? TypeId::kVarchar
-                       : length <= kMaxOfMedium ? TypeId::kMediumText
+  constexpr uint64_t kMaxVarcharChars = 65535 / 4, kMaxMediumTextChars = 16777215 / 4;
+  call.set_type({.id = length <= kMaxVarcharChars  ? TypeId::kVarchar
+                       : length <= kMaxMediumTextChars ? TypeId::kMediumText
                                                 : TypeId::kLongText,
-                 .length = static_cast<uint32_t>(std::min(length, kLongestMadeText)),
+                 .length = static_cast<uint32_t>(std::min(length, kMaxComputedTextLength)),
                  .collation = types::FindCollation("utf8mb4_bin")});
   call.set_coercibility(2);
 }
-void BindJsonPretty(FunctionCall& call, BindContext&) { SetJsonText(call, kAnyTextLength); }
+void BindJsonPretty(FunctionCall& call, BindContext&) { SetJsonText(call, kUnboundedTextLength); }
 void BindJsonType(FunctionCall& call, BindContext&) { SetJsonText(call, 17); }
 // Escaping can turn each character into six, as in \u0001.
 void BindJsonQuote(FunctionCall& call, BindContext&) {
@@ -47,7 +47,7 @@ void BindJsonUnquote(FunctionCall& call, BindContext&) {
 void BindJsonNumber(FunctionCall& call, BindContext&) { BindNullableInt(call, 21); }
 void BindJsonBool(FunctionCall& call, BindContext&) { BindBool(call); }
 // Binds a predicate whose result MySQL describes as a nullable integer of full width.
-void BindJsonFinding(FunctionCall& call, BindContext&) {
+void BindJsonPredicate(FunctionCall& call, BindContext&) {
   BindBool(call);
   types::DataType type = call.type();
   type.nullable = true;
@@ -74,7 +74,7 @@ Value EvalJsonObject(const FunctionCall& call, EvalContext& context) {
   for (size_t i = 0; i < call.args().size(); i += 2) {
     const Value key = call.EvalArg(i, context);
     if (key.is_null()) throw MakeError(ErrorCode::kJsonDocumentNullKey);
-    RequireCharacters(call.arg(i).type());
+    RequireNonBinary(call.arg(i).type());
     const std::string_view text =
         types::ToTextIn(key, call.arg(i).type(), types::kUtf8mb4Charset, ConversionOf(context));
     object.SetMember(text, ValueArg(call, i + 1, context));
@@ -86,7 +86,7 @@ Value EvalJsonQuote(const FunctionCall& call, EvalContext& context) {
   const Value value = call.EvalArg(0, context);
   if (value.is_null()) return value;
   if (!value.is_string()) throw MakeError(ErrorCode::kIncorrectType, "1", "json_quote");
-  RequireCharacters(call.arg(0).type());
+  RequireNonBinary(call.arg(0).type());
   std::string quoted;
   types::AppendJsonString(
       types::ToTextIn(value, call.arg(0).type(), types::kUtf8mb4Charset, ConversionOf(context)),
@@ -121,7 +121,7 @@ Value EvalJsonExtract(const FunctionCall& call, EvalContext& context) {
   const std::optional<JsonView> document = ViewOfDocument(
       call.EvalArg(0, context), call.arg(0).type(), 1, "json_extract", ConversionOf(context));
   if (!document) return Value::Null();
-  Json several = Json::Array();
+  Json matches = Json::Array();
   for (size_t i = 1; i < call.args().size(); ++i) {
     JsonPath path;
     if (!PathArg(call, i, context, &path)) return Value::Null();
@@ -130,9 +130,9 @@ Value EvalJsonExtract(const FunctionCall& call, EvalContext& context) {
       return found ? found->ToValue(context.arena) : Value::Null();
     }
     for (const JsonView found : types::FindInJson(*document, path))
-      several.items.push_back(found.ToTree());
+      matches.items.push_back(found.ToTree());
   }
-  return several.items.empty() ? Value::Null() : JsonResult(context, several);
+  return matches.items.empty() ? Value::Null() : JsonResult(context, matches);
 }
 
 // Binds JSON_VALUE(document, path, ON EMPTY ..., ON ERROR ...). The result has the type that the
@@ -151,7 +151,7 @@ void BindJsonValue(FunctionCall& call, BindContext& context) {
 
 // Applies an ON EMPTY or ON ERROR clause: returns NULL or the default value, or throws `error`.
 // `clause` is the clause's argument position, which is 2 for ON EMPTY and 4 for ON ERROR.
-Value Instead(const FunctionCall& call, size_t clause, ErrorCode error, EvalContext& context) {
+Value ApplyFallback(const FunctionCall& call, size_t clause, ErrorCode error, EvalContext& context) {
   const auto kind = static_cast<sql::JsonFallbackKind>(call.EvalArg(clause, context).int_value());
   if (kind == sql::JsonFallbackKind::kError) {
     if (error != ErrorCode::kInvalidJsonValueForCast) throw MakeError(error, "json_value");
@@ -165,9 +165,9 @@ Value Instead(const FunctionCall& call, size_t clause, ErrorCode error, EvalCont
 
 // Returns the document argument of JSON_VALUE. Invalid JSON text is handled by the ON ERROR clause.
 // If this returns nullopt, the call's result is in `*fallback`.
-std::optional<JsonView> ValuesDocument(const FunctionCall& call, size_t on_error,
-                                       EvalContext& context, Value* instead) {
-  *instead = Value::Null();
+std::optional<JsonView> JsonValueDocumentArg(const FunctionCall& call, size_t on_error,
+                                       EvalContext& context, Value* fallback) {
+  *fallback = Value::Null();
   try {
     return DocumentArg(call, 0, context);
   } catch (const SqlError& error) {
@@ -176,21 +176,21 @@ std::optional<JsonView> ValuesDocument(const FunctionCall& call, size_t on_error
     if (error.code() != ErrorCode::kInvalidJsonTextInParam || kind == sql::JsonFallbackKind::kError)
       throw;
     context.diagnostics->Add(types::Severity::kWarning, error);
-    *instead = Instead(call, on_error, error.code(), context);
+    *fallback = ApplyFallback(call, on_error, error.code(), context);
     return std::nullopt;
   }
 }
 
 Value EvalJsonValue(const FunctionCall& call, EvalContext& context) {
   constexpr size_t kOnEmpty = 2, kOnError = 4;
-  Value instead;
+  Value fallback;
   JsonPath path;
-  const std::optional<JsonView> document = ValuesDocument(call, kOnError, context, &instead);
-  if (!document) return instead;
+  const std::optional<JsonView> document = JsonValueDocumentArg(call, kOnError, context, &fallback);
+  if (!document) return fallback;
   if (!PathArg(call, 1, context, &path)) return Value::Null();
   const types::JsonViews all = types::FindInJson(*document, path);
-  if (all.empty()) return Instead(call, kOnEmpty, ErrorCode::kMissingJsonValue, context);
-  if (all.size() > 1) return Instead(call, kOnError, ErrorCode::kMultipleJsonValues, context);
+  if (all.empty()) return ApplyFallback(call, kOnEmpty, ErrorCode::kMissingJsonValue, context);
+  if (all.size() > 1) return ApplyFallback(call, kOnError, ErrorCode::kMultipleJsonValues, context);
   const JsonView found = all[0];
   if (found.type() == Json::Type::kNull) return Value::Null();
   if (call.type().id == TypeId::kJson) return found.ToValue(context.arena);
@@ -206,8 +206,8 @@ Value EvalJsonValue(const FunctionCall& call, EvalContext& context) {
   const Value value = types::ConvertToType(Value::String(context.arena->Copy(text)), as_text,
                                            call.type(), conversion);
   const bool fits =
-      !conditions.HasFlaw(types::Severity::kNote) && (found.IsScalar() || call.type().IsString());
-  return fits ? value : Instead(call, kOnError, ErrorCode::kInvalidJsonValueForCast, context);
+      !conditions.HasValueCondition(types::Severity::kNote) && (found.IsScalar() || call.type().IsString());
+  return fits ? value : ApplyFallback(call, kOnError, ErrorCode::kInvalidJsonValueForCast, context);
 }
 
 Value EvalJsonLength(const FunctionCall& call, EvalContext& context) {
@@ -244,9 +244,9 @@ Value EvalJsonDescription(const FunctionCall& call, EvalContext& context) {
 
 Value EvalJsonValid(const FunctionCall& call, EvalContext& context) {
   const types::DataType& type = call.arg(0).type();
-  const bool may_be = type.id == TypeId::kJson || type.id == TypeId::kNull ||
+  const bool may_be_json = type.id == TypeId::kJson || type.id == TypeId::kNull ||
                       (type.IsString() && !type.collation->IsBinary());
-  if (!may_be) return Value::Bool(false);  // False even if the value is NULL.
+  if (!may_be_json) return Value::Bool(false);  // False even if the value is NULL.
   const Value value = call.EvalArg(0, context);
   if (value.is_null()) return value;
   if (value.kind() == types::ValueKind::kJson) return Value::Bool(true);
@@ -260,7 +260,7 @@ Value EvalJsonValid(const FunctionCall& call, EvalContext& context) {
 
 Value EvalJsonKeys(const FunctionCall& call, EvalContext& context) {
   std::optional<JsonView> part = DocumentArg(call, 0, context);
-  if (part) part = PartArg(call, 1, context, *part);
+  if (part) part = SubdocumentArg(call, 1, context, *part);
   if (!part || !part->IsObject()) return Value::Null();
   Json keys = Json::Array();
   for (size_t i = 0; i < part->size(); ++i) keys.items.push_back(Json::String(part->key(i)));
@@ -271,8 +271,8 @@ constexpr FunctionDef kJsonTable[] = {
     {"json_array", 0, -1, BindJson, EvalJsonArray},
     {"json_array_append", 3, -1, BindJson, EvalJsonArrayAppend},
     {"json_array_insert", 3, -1, BindJson, EvalJsonArrayInsert},
-    {"json_contains", 2, 3, BindJsonFinding, EvalJsonContains},
-    {"json_contains_path", 3, -1, BindJsonFinding, EvalJsonContainsPath},
+    {"json_contains", 2, 3, BindJsonPredicate, EvalJsonContains},
+    {"json_contains_path", 3, -1, BindJsonPredicate, EvalJsonContainsPath},
     {"json_depth", 1, 1, BindJsonNumber, EvalJsonMeasure<DepthOf>},
     {"json_extract", 2, -1, BindJson, EvalJsonExtract},
     {"json_insert", 3, -1, BindJson, EvalJsonInsert},
@@ -293,7 +293,7 @@ constexpr FunctionDef kJsonTable[] = {
     {"json_storage_size", 1, 1, BindJsonNumber, EvalJsonMeasure<StorageSizeOf>},
     {"json_type", 1, 1, BindJsonType, EvalJsonDescription<types::JsonTypeName>},
     {"json_unquote", 1, 1, BindJsonUnquote, EvalJsonUnquote},
-    {"json_valid", 1, 1, BindJsonFinding, EvalJsonValid},
+    {"json_valid", 1, 1, BindJsonPredicate, EvalJsonValid},
     {"json_value", 6, 6, BindJsonValue, EvalJsonValue},
     {"member of", 2, 2, BindJsonBool, EvalMemberOf},
 };

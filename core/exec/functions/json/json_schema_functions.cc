@@ -16,7 +16,7 @@ using types::Value;
 // only the standard JSON types. Returns false if the argument is NULL.
 bool PlainTreeArg(const FunctionCall& call, size_t i, EvalContext& context, Json* out) {
   const std::optional<types::JsonView> document = DocumentArg(call, i, context);
-  if (document) *out = types::JsonOfPrinted(types::PrintJson(*document));
+  if (document) *out = types::ParsePrintedJson(types::PrintJson(*document));
   return document.has_value();
 }
 

@@ -62,9 +62,9 @@ bool JsonOverlaps(JsonView a, JsonView b) {
   });
 }
 
-bool OneOrAll(const FunctionCall& call, size_t i, EvalContext& context, bool* one) {
+bool OneOrAllArg(const FunctionCall& call, size_t i, EvalContext& context, bool* one) {
   std::string_view text;
-  if (!AsciiArg(call, i, context, &text)) return false;
+  if (!Utf8Arg(call, i, context, &text)) return false;
   *one = types::EqualsIgnoreAsciiCase(text, "one");
   if (!*one && !types::EqualsIgnoreAsciiCase(text, "all"))
     throw MakeError(ErrorCode::kJsonBadOneOrAllArg, call.def().name);
@@ -73,7 +73,7 @@ bool OneOrAll(const FunctionCall& call, size_t i, EvalContext& context, bool* on
 
 uint32_t JsonEscapeArg(const FunctionCall& call, size_t i, EvalContext& context) {
   std::string_view text;
-  if (call.args().size() <= i || !AsciiArg(call, i, context, &text) || text.empty()) return '\\';
+  if (call.args().size() <= i || !Utf8Arg(call, i, context, &text) || text.empty()) return '\\';
   const char* at = text.data();
   const char* end = at + text.size();
   const uint32_t escape = types::DecodeChar(types::kUtf8mb4Charset, &at, end);
@@ -87,7 +87,7 @@ class StringSearch {
   StringSearch(std::string_view pattern, uint32_t escape, bool one)
       : pattern_(pattern), escape_(escape), one_(one) {}
 
-  void LookInto(JsonView document, const JsonPath& parts) {
+  void SearchWithin(JsonView document, const JsonPath& parts) {
     parts_.clear();
     for (const JsonView part : types::FindInJson(document, parts))
       parts_.insert(part.bytes().data());
@@ -133,14 +133,14 @@ Value EvalJsonContains(const FunctionCall& call, EvalContext& context) {
   if (!document) return Value::Null();
   const std::optional<JsonView> candidate = DocumentArg(call, 1, context);
   if (!candidate) return Value::Null();
-  const std::optional<JsonView> part = PartArg(call, 2, context, *document);
+  const std::optional<JsonView> part = SubdocumentArg(call, 2, context, *document);
   return part ? Value::Bool(JsonContains(*part, *candidate)) : Value::Null();
 }
 
 Value EvalJsonContainsPath(const FunctionCall& call, EvalContext& context) {
   const std::optional<JsonView> document = DocumentArg(call, 0, context);
   bool one;
-  if (!document || !OneOrAll(call, 1, context, &one)) return Value::Null();
+  if (!document || !OneOrAllArg(call, 1, context, &one)) return Value::Null();
   for (size_t i = 2; i < call.args().size(); ++i) {
     JsonPath path;
     if (!PathArg(call, i, context, &path)) return Value::Null();
@@ -171,14 +171,14 @@ Value EvalJsonSearch(const FunctionCall& call, EvalContext& context) {
   const std::optional<JsonView> document = DocumentArg(call, 0, context);
   bool one;
   std::string_view pattern;
-  if (!document || !OneOrAll(call, 1, context, &one) || !AsciiArg(call, 2, context, &pattern))
+  if (!document || !OneOrAllArg(call, 1, context, &one) || !Utf8Arg(call, 2, context, &pattern))
     return Value::Null();
   StringSearch search(pattern, JsonEscapeArg(call, 3, context), one);
-  if (call.args().size() <= kFirstPath) search.LookInto(*document, JsonPath());
+  if (call.args().size() <= kFirstPath) search.SearchWithin(*document, JsonPath());
   for (size_t i = kFirstPath; i < call.args().size(); ++i) {
     JsonPath path;
     if (!PathArg(call, i, context, &path)) return Value::Null();
-    search.LookInto(*document, path);
+    search.SearchWithin(*document, path);
   }
   const Json& paths = search.paths();
   if (paths.items.empty()) return Value::Null();

@@ -22,7 +22,7 @@
 namespace sixfold::exec {
 namespace {
 
-using types::ElementFit;
+using types::ElementStatus;
 using types::Json;
 using types::JsonView;
 using types::Value;
@@ -45,17 +45,17 @@ std::string_view LiteralText(const FunctionCall& call, size_t i) {
   return static_cast<const plan::LiteralExpr&>(call.arg(i)).value().bytes();
 }
 
-[[noreturn]] void ThrowUnfit(ElementFit fit, std::string_view index, uint64_t row) {
+[[noreturn]] void ThrowElementError(ElementStatus fit, std::string_view index, uint64_t row) {
   switch (fit) {
-    case ElementFit::kNested:
+    case ElementStatus::kNested:
       throw MakeError(ErrorCode::kWrongMviValue, index);
-    case ElementFit::kBeyond:
+    case ElementStatus::kExceeds64Bits:
       throw MakeError(ErrorCode::kJsonValueOutOfRangeForFuncIndex, index);
-    case ElementFit::kOutOfRange:
+    case ElementStatus::kOutOfRange:
       throw MakeError(ErrorCode::kWarnDataOutOfRangeFunctionalIndex, index, row);
-    case ElementFit::kNoTime:
+    case ElementStatus::kInvalidTemporal:
       throw MakeError(ErrorCode::kWarnDataTruncatedFunctionalIndex, index, row);
-    case ElementFit::kTooLong:
+    case ElementStatus::kTooLong:
       throw MakeError(ErrorCode::kFunctionalIndexDataIsTooLong, index);
     default:
       throw MakeError(ErrorCode::kInvalidJsonValueForFuncIndex, index);
@@ -84,15 +84,15 @@ Value EvalCastArray(const FunctionCall& call, EvalContext& context) {
   }
   std::vector<std::string> keys;
   for (const JsonView element : ElementsIn(*document)) {
-    const ElementFit fit =
+    const ElementStatus fit =
         types::AddElement(element, ElementsOf(call), ConversionOf(context), &keys);
-    if (fit != ElementFit::kFits) ThrowUnfit(fit, LiteralText(call, 1), context.diagnostics->row());
+    if (fit != ElementStatus::kOk) ThrowElementError(fit, LiteralText(call, 1), context.diagnostics->row());
   }
   return ArrayResult(context, std::move(keys));
 }
 
 /// Returns the elements that the non-NULL constant `value` searches for.
-types::JsonViews SearchedBy(const FunctionCall& call, const Value& value, EvalContext& context) {
+types::JsonViews SearchedElementsOf(const FunctionCall& call, const Value& value, EvalContext& context) {
   const std::string_view function = LiteralText(call, 1);
   const types::DataType& type = call.arg(0).type();
   if (function == "member of")
@@ -105,9 +105,9 @@ Value EvalSearchedElements(const FunctionCall& call, EvalContext& context) {
   const Value value = call.EvalArg(0, context);
   if (value.is_null()) return value;
   std::vector<std::string> keys;
-  for (const JsonView element : SearchedBy(call, value, context)) {
+  for (const JsonView element : SearchedElementsOf(call, value, context)) {
     if (types::AddElement(element, ElementsOf(call), ConversionOf(context), &keys) !=
-        ElementFit::kFits)
+        ElementStatus::kOk)
       keys.emplace_back();
   }
   return ArrayResult(context, std::move(keys));
@@ -124,11 +124,11 @@ Value EvalArrayHas(const FunctionCall& call, EvalContext& context) {
   if (array.is_null() || searched.is_null()) return Value::Null();
   const auto elements = types::UnpackKeyArray(array.bytes());
   const auto wanted = types::UnpackKeyArray(searched.bytes());
-  const auto is_there = [&](std::string_view element) {
+  const auto is_present = [&](std::string_view element) {
     return std::binary_search(elements.begin(), elements.end(), element);
   };
-  return Value::Bool(all ? std::all_of(wanted.begin(), wanted.end(), is_there)
-                         : std::any_of(wanted.begin(), wanted.end(), is_there));
+  return Value::Bool(all ? std::all_of(wanted.begin(), wanted.end(), is_present)
+                         : std::any_of(wanted.begin(), wanted.end(), is_present));
 }
 
 constexpr FunctionDef kKeyArrayTable[] = {

@@ -24,7 +24,7 @@ std::string_view NameOf(const Expression& arg) {
 
 }  // namespace
 
-types::ConversionContext DocumentConversionOf(const Value& value, const Expression& arg,
+types::ConversionContext NumericConversionFor(const Value& value, const Expression& arg,
                                               std::string_view wanted, EvalContext& context) {
   types::ConversionContext conversion = ConversionOf(context);
   if (value.kind() != types::ValueKind::kJson || context.diagnostics == nullptr) return conversion;
@@ -36,7 +36,7 @@ types::ConversionContext DocumentConversionOf(const Value& value, const Expressi
   return conversion;
 }
 
-bool RefusesDocument(const Value& value, const Expression& arg, EvalContext& context) {
+bool RejectNonTemporalJson(const Value& value, const Expression& arg, EvalContext& context) {
   if (value.kind() != types::ValueKind::kJson) return false;
   const types::JsonView json(value.bytes());
   const types::ConversionContext quiet{.arena = context.arena};

@@ -12,10 +12,10 @@ namespace sixfold::exec {
 /// `wanted`. For a JSON value that is not numeric, adds the warning ER_INVALID_JSON_VALUE_FOR_CAST
 /// (3156). The returned context suppresses further warnings for any JSON value, and equals
 /// ConversionOf(context) for other values.
-types::ConversionContext DocumentConversionOf(const types::Value& value, const Expression& arg,
+types::ConversionContext NumericConversionFor(const types::Value& value, const Expression& arg,
                                               std::string_view wanted, EvalContext& context);
 /// Returns true and adds the warning ER_INVALID_JSON_VALUE_FOR_CAST (3156) if `value` is a JSON
 /// value that is neither temporal nor a string that holds a date or time.
-bool RefusesDocument(const types::Value& value, const Expression& arg, EvalContext& context);
+bool RejectNonTemporalJson(const types::Value& value, const Expression& arg, EvalContext& context);
 
 }  // namespace sixfold::exec

@@ -300,11 +300,11 @@ Value EvalModulo(const FunctionCall& call, EvalContext& context) {
 // Returns true if negating the constant argument must produce a DECIMAL instead of a BIGINT. As in
 // MySQL, this applies to all negative constants and to those of 2^63 or more, except for the
 // literal 9223372036854775808 itself.
-bool NegatesBeyondBigInt(const FunctionCall& call) {
+bool NegationNeedsDecimal(const FunctionCall& call) {
   const Expression& arg = call.arg(0);
   const bool is_literal = dynamic_cast<const FunctionCall*>(&arg) == nullptr;
   Arena arena;
-  const Value value = KnownValue(arg, &arena);
+  const Value value = BindTimeValue(arg, &arena);
   if (value.is_null()) return false;
   const Integer number = types::ToInteger(value, arg.type(), {.arena = &arena});
   if (number.bits >= 0) return false;
@@ -313,9 +313,9 @@ bool NegatesBeyondBigInt(const FunctionCall& call) {
 
 void BindNegate(FunctionCall& call, BindContext&) {
   const DataType& a = call.arg(0).type();
-  switch (RoundedKindOf(a)) {
+  switch (RoundingKindOf(a)) {
     case NumberKind::kInteger:
-      if (NegatesBeyondBigInt(call))
+      if (NegationNeedsDecimal(call))
         return SetNumberType(call, DecimalType(types::IntegerDigitsOf(a), 0));
       return SetNumberType(call, IntegerOfDigits(types::IntegerDigitsOf(a), false));
     case NumberKind::kDecimal:

@@ -78,7 +78,7 @@ NumberKind NumberKindOf(const types::DataType& a, const types::DataType& b) {
   return std::max(NumberKindOf(a), NumberKindOf(b));
 }
 
-NumberKind RoundedKindOf(const types::DataType& type) {
+NumberKind RoundingKindOf(const types::DataType& type) {
   return type.IsTemporal() || type.IsHexLiteral() ? NumberKind::kReal : NumberKindOf(type);
 }
 
@@ -103,10 +103,10 @@ types::DataType DecimalType(int integer_digits, int scale) {
 }
 
 types::DataType RealType(int scale) {
-  constexpr uint32_t kRealDigits = 17, kLongestReal = 23;
+  constexpr uint32_t kRealDigits = 17, kMaxRealLength = 23;
   return {.id = TypeId::kDouble,
           .scale = static_cast<uint8_t>(scale),
-          .length = scale < 31 ? kRealDigits + static_cast<uint32_t>(scale) : kLongestReal};
+          .length = scale < 31 ? kRealDigits + static_cast<uint32_t>(scale) : kMaxRealLength};
 }
 
 void ThrowOutOfRange(const FunctionCall& call, EvalContext& context, std::string_view type_name) {

@@ -21,7 +21,7 @@ NumberKind NumberKindOf(const types::DataType& type);
 NumberKind NumberKindOf(const types::DataType& a, const types::DataType& b);
 /// Returns the kind of arithmetic that ABS, ROUND and similar functions use for `type`. Unlike
 /// NumberKindOf(), it treats temporal values and hexadecimal literals as floating-point numbers.
-NumberKind RoundedKindOf(const types::DataType& type);
+NumberKind RoundingKindOf(const types::DataType& type);
 /// Returns true if `type` is unsigned, BIT or YEAR.
 bool IsUnsignedNumber(const types::DataType& type);
 

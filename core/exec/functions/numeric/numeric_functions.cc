@@ -25,13 +25,13 @@ using types::DecimalRounding;
 using types::TypeId;
 using types::Value;
 
-void SetKeepingNull(FunctionCall& call, DataType type) {
+void SetNumericResultType(FunctionCall& call, DataType type) {
   type.nullable = AnyNullable(call);
   call.set_type(type);
   call.set_coercibility(5);
 }
 
-void BindReal(FunctionCall& call, BindContext&) { SetKeepingNull(call, RealType()); }
+void BindReal(FunctionCall& call, BindContext&) { SetNumericResultType(call, RealType()); }
 void BindNullableReal(FunctionCall& call, BindContext&) { BindDouble(call); }
 
 // A function of one floating-point argument.
@@ -117,15 +117,15 @@ Value EvalPi(const FunctionCall&, EvalContext&) { return Value::Double(std::numb
 
 void BindAbs(FunctionCall& call, BindContext&) {
   const DataType& a = call.arg(0).type();
-  switch (RoundedKindOf(a)) {
+  switch (RoundingKindOf(a)) {
     case NumberKind::kInteger: {
       const bool is_unsigned = IsUnsignedNumber(a);
-      return SetKeepingNull(call, IntegerOfDigits(types::IntegerDigitsOf(a), is_unsigned));
+      return SetNumericResultType(call, IntegerOfDigits(types::IntegerDigitsOf(a), is_unsigned));
     }
     case NumberKind::kDecimal:
-      return SetKeepingNull(call, DecimalType(types::IntegerDigitsOf(a), types::ScaleOf(a)));
+      return SetNumericResultType(call, DecimalType(types::IntegerDigitsOf(a), types::ScaleOf(a)));
     case NumberKind::kReal:
-      return SetKeepingNull(call, RealType(std::min(31, types::ScaleOf(a))));
+      return SetNumericResultType(call, RealType(std::min(31, types::ScaleOf(a))));
   }
 }
 
@@ -146,7 +146,7 @@ Value EvalAbs(const FunctionCall& call, EvalContext& context) {
   return Value::Int(x < 0 ? -x : x);
 }
 
-void BindSign(FunctionCall& call, BindContext&) { SetKeepingNull(call, IntegerType(false, 21)); }
+void BindSign(FunctionCall& call, BindContext&) { SetNumericResultType(call, IntegerType(false, 21)); }
 
 Value EvalSign(const FunctionCall& call, EvalContext& context) {
   double x;
@@ -156,23 +156,23 @@ Value EvalSign(const FunctionCall& call, EvalContext& context) {
 
 // CEILING and FLOOR.
 
-void BindWhole(FunctionCall& call, BindContext&) {
+void BindCeilOrFloor(FunctionCall& call, BindContext&) {
   const DataType& a = call.arg(0).type();
-  switch (RoundedKindOf(a)) {
+  switch (RoundingKindOf(a)) {
     case NumberKind::kInteger:
-      return SetKeepingNull(call, IntegerType(IsUnsignedNumber(a)));
+      return SetNumericResultType(call, IntegerType(IsUnsignedNumber(a)));
     case NumberKind::kReal:
-      return SetKeepingNull(call, RealType());
+      return SetNumericResultType(call, RealType());
     case NumberKind::kDecimal:
       break;
   }
   // The result is a BIGINT if the argument has fewer than 18 integer digits.
-  if (types::IntegerDigitsOf(a) < 18) return SetKeepingNull(call, IntegerType(false));
-  SetKeepingNull(call, DecimalType(types::IntegerDigitsOf(a) + 1, 0));
+  if (types::IntegerDigitsOf(a) < 18) return SetNumericResultType(call, IntegerType(false));
+  SetNumericResultType(call, DecimalType(types::IntegerDigitsOf(a) + 1, 0));
 }
 
 template <bool up>
-Value EvalWhole(const FunctionCall& call, EvalContext& context) {
+Value EvalCeilOrFloor(const FunctionCall& call, EvalContext& context) {
   if (call.type().id == TypeId::kDouble) {
     double x;
     if (!DoubleArg(call, 0, context, &x)) return Value::Null();
@@ -201,7 +201,7 @@ bool ConstantPlaces(const FunctionCall& call, int64_t* places) {
   *places = 0;
   if (call.args().size() == 1) return true;
   Arena arena;
-  const Value value = KnownValue(call.arg(1), &arena);
+  const Value value = BindTimeValue(call.arg(1), &arena);
   if (value.is_null()) return false;
   *places = types::ToInteger(value, call.arg(1).type(), {.arena = &arena}).bits;
   return true;
@@ -210,11 +210,11 @@ bool ConstantPlaces(const FunctionCall& call, int64_t* places) {
 template <bool truncate>
 void BindRound(FunctionCall& call, BindContext&) {
   const DataType& a = call.arg(0).type();
-  switch (RoundedKindOf(a)) {
+  switch (RoundingKindOf(a)) {
     case NumberKind::kInteger:
-      return SetKeepingNull(call, IntegerType(IsUnsignedNumber(a)));
+      return SetNumericResultType(call, IntegerType(IsUnsignedNumber(a)));
     case NumberKind::kReal:
-      return SetKeepingNull(call, RealType());
+      return SetNumericResultType(call, RealType());
     case NumberKind::kDecimal:
       break;
   }
@@ -225,7 +225,7 @@ void BindRound(FunctionCall& call, BindContext&) {
       (call.args().size() == 1 || call.arg(1).type().IsInteger()) && ConstantPlaces(call, &places);
   const int scale = known ? static_cast<int>(std::clamp<int64_t>(places, 0, own_scale)) : own_scale;
   const bool grows = !truncate && (scale < own_scale || call.args().size() == 1);
-  SetKeepingNull(call, DecimalType(types::IntegerDigitsOf(a) + (grows ? 1 : 0), scale));
+  SetNumericResultType(call, DecimalType(types::IntegerDigitsOf(a) + (grows ? 1 : 0), scale));
 }
 
 double RoundReal(double x, int64_t places, bool truncate) {
@@ -294,7 +294,7 @@ Value EvalRound(const FunctionCall& call, EvalContext& context) {
 
 constexpr uint32_t kRandModulus = 0x3FFFFFFF;
 
-struct RandRun final : plan::RunState {
+struct RandState final : plan::RunState {
   bool seeded = false;
   uint32_t seed1 = 0;
   uint32_t seed2 = 0;
@@ -323,8 +323,8 @@ Value EvalRand(const FunctionCall& call, EvalContext& context) {
     constexpr double kUnit = 1.0 / (uint64_t{1} << 53);
     return Value::Double(static_cast<double>(context.session->random().Next64() >> 11) * kUnit);
   }
-  RandRun alone;  // Used if the call is evaluated outside an execution.
-  RandRun& run = context.execution != nullptr ? context.execution->StateOf<RandRun>(&call) : alone;
+  RandState local_state;  // Used if the call is evaluated outside an execution.
+  RandState& run = context.execution != nullptr ? context.execution->StateOf<RandState>(&call) : local_state;
   if (!run.seeded || !call.arg(0).IsConstant()) {
     int64_t seed = 0;
     IntArg(call, 0, context, &seed);
@@ -347,7 +347,7 @@ const types::NumberStyle& StyleOf(std::string_view name, EvalContext& context) {
   return types::NumberStyleOf(locale != nullptr ? *locale : types::Locales()[0]);
 }
 
-std::string Grouped(std::string_view digits, const types::NumberStyle& style) {
+std::string GroupDigits(std::string_view digits, const types::NumberStyle& style) {
   std::string text;
   if (!digits.empty() && digits[0] == '-') {
     text = "-";
@@ -401,7 +401,7 @@ Value EvalFormat(const FunctionCall& call, EvalContext& context) {
                  .Rounded(static_cast<int>(places))
                  .ToString();
   }
-  return TextResult(context, Grouped(digits, *style));
+  return TextResult(context, GroupDigits(digits, *style));
 }
 
 constexpr FunctionDef kNumericTable[] = {
@@ -410,14 +410,14 @@ constexpr FunctionDef kNumericTable[] = {
     {"asin", 1, 1, BindNullableReal, EvalArcFunction<ArcSine>},
     {"atan", 1, 2, BindNullableReal, EvalAtan},
     {"atan2", 1, 2, BindNullableReal, EvalAtan},
-    {"ceil", 1, 1, BindWhole, EvalWhole<true>},
-    {"ceiling", 1, 1, BindWhole, EvalWhole<true>},
+    {"ceil", 1, 1, BindCeilOrFloor, EvalCeilOrFloor<true>},
+    {"ceiling", 1, 1, BindCeilOrFloor, EvalCeilOrFloor<true>},
     {"cos", 1, 1, BindNullableReal, EvalReal<Cosine>},
     {"cot", 1, 1, BindNullableReal, EvalReal<Cotangent>},
     {"degrees", 1, 1, BindReal, EvalReal<ToDegrees>},
     {"exp", 1, 1, BindNullableReal, EvalReal<Exponential>},
-    {"floor", 1, 1, BindWhole, EvalWhole<false>},
-    {"format", 2, 3, NullOfNull<BindFormat>, EvalFormat},
+    {"floor", 1, 1, BindCeilOrFloor, EvalCeilOrFloor<false>},
+    {"format", 2, 3, NullIfArgNull<BindFormat>, EvalFormat},
     {"ln", 1, 1, BindNullableReal, EvalLogarithm<NaturalLog>},
     {"log", 1, 2, BindNullableReal, EvalLog},
     {"log10", 1, 1, BindNullableReal, EvalLogarithm<DecimalLog>},

@@ -43,7 +43,7 @@ constexpr StrategyName kStrategies[] = {{"end_round", Strategy::kEndRound, true}
                                         {"point_square", Strategy::kPointSquare, false}};
 constexpr size_t kStrategyBytes = 12;
 
-[[noreturn]] void WrongArguments(const FunctionCall& call) {
+[[noreturn]] void ThrowWrongArguments(const FunctionCall& call) {
   throw MakeError(ErrorCode::kWrongArguments, call.def().name);
 }
 
@@ -57,7 +57,7 @@ Value EvalBufferStrategy(const FunctionCall& call, EvalContext& context) {
   for (const StrategyName& known : kStrategies) {
     if (!EqualNames(known.name, name)) continue;
     if (known.has_number != (call.args().size() > 1) || (known.has_number && !(number > 0)))
-      WrongArguments(call);
+      ThrowWrongArguments(call);
     const bool counts_points = known.has_number && known.strategy != Strategy::kJoinMiter;
     const uint64_t points_max = context.session->UnsignedVariable("max_points_in_geometry");
     if (counts_points && number > static_cast<double>(points_max)) {
@@ -69,11 +69,11 @@ Value EvalBufferStrategy(const FunctionCall& call, EvalContext& context) {
     PutFixed(&bytes, number);
     return TextResult(context, bytes);
   }
-  WrongArguments(call);
+  ThrowWrongArguments(call);
 }
 
 /// Returns the category of a strategy: 0 for ends, 1 for joins and 2 for points.
-int TopicOf(Strategy strategy) { return (static_cast<int>(strategy) - 1) / 2; }
+int CategoryOf(Strategy strategy) { return (static_cast<int>(strategy) - 1) / 2; }
 
 void Apply(Strategy strategy, double number, geometry::BufferStyle* style) {
   const auto points = static_cast<uint32_t>(number);
@@ -111,14 +111,14 @@ bool StyleArgs(const FunctionCall& call, EvalContext& context, const Shapes& sha
   for (size_t i = 2; i < call.args().size(); ++i) {
     const Value value = call.EvalArg(i, context);
     if (value.is_null()) return false;
-    if (!value.is_string() || value.bytes().size() != kStrategyBytes) WrongArguments(call);
+    if (!value.is_string() || value.bytes().size() != kStrategyBytes) ThrowWrongArguments(call);
     ByteReader in(value.bytes());
     const auto strategy = static_cast<Strategy>(in.Fixed<uint32_t>());
     const auto number = in.Fixed<double>();
-    if (strategy < Strategy::kEndRound || strategy > Strategy::kPointSquare) WrongArguments(call);
-    const int topic = TopicOf(strategy);
-    if (seen[topic] || !fits[topic]) WrongArguments(call);
-    seen[topic] = true;
+    if (strategy < Strategy::kEndRound || strategy > Strategy::kPointSquare) ThrowWrongArguments(call);
+    const int category = CategoryOf(strategy);
+    if (seen[category] || !fits[category]) ThrowWrongArguments(call);
+    seen[category] = true;
     Apply(strategy, number, style);
   }
   return true;
@@ -126,14 +126,14 @@ bool StyleArgs(const FunctionCall& call, EvalContext& context, const Shapes& sha
 
 /// Returns the buffer of a geographic point, which is a circle of `count` points. Other geographic
 /// geometries are not supported.
-Geometry GlobeCircle(const FunctionCall& call, const SpatialValue& value, double distance,
+Geometry GeographicCircle(const FunctionCall& call, const SpatialValue& value, double distance,
                      uint32_t count) {
-  if (value.geometry.kind != GeometryKind::kPoint) RequirePlane(call, value);
+  if (value.geometry.kind != GeometryKind::kPoint) RequireCartesian(call, value);
   geometry::Line ring;
   for (uint32_t i = 0; i < count; ++i) {
     const double azimuth = -2 * std::numbers::pi * i / count;
     ring.push_back(
-        geometry::GlobeMove(value.ellipsoid(), value.geometry.points[0], azimuth, distance));
+        geometry::GeodesicDestination(value.ellipsoid(), value.geometry.points[0], azimuth, distance));
   }
   ring.push_back(ring.front());
   return geometry::PolygonOf({ring});
@@ -148,9 +148,9 @@ Value EvalBuffer(const FunctionCall& call, EvalContext& context) {
   geometry::BufferStyle style;
   if (!StyleArgs(call, context, shapes, &style)) return Value::Null();
   if (shapes.empty() || distance == 0) return SpatialResult(context, value.geometry, value.srid);
-  if (!std::isfinite(distance) || (distance < 0 && shapes.polygons.empty())) WrongArguments(call);
+  if (!std::isfinite(distance) || (distance < 0 && shapes.polygons.empty())) ThrowWrongArguments(call);
   if (value.is_geographic()) {
-    return SpatialResult(context, GlobeCircle(call, value, distance, style.point_circle),
+    return SpatialResult(context, GeographicCircle(call, value, distance, style.point_circle),
                          value.srid);
   }
   try {

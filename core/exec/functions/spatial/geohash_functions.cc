@@ -63,7 +63,7 @@ bool Decode(std::string_view hash, Area* area) {
 }
 
 /// Returns the number within `span` that has the fewest decimal places.
-double Shortest(const Span& span) {
+double ShortestDecimalIn(const Span& span) {
   double scale = 1;
   constexpr int kDecimalsMax = 17;
   for (int i = 0; i < kDecimalsMax; ++i, scale *= 10) {
@@ -141,12 +141,12 @@ void BindPoint(FunctionCall& call, BindContext& context) {
 
 Value EvalLatFromGeohash(const FunctionCall& call, EvalContext& context) {
   Area area;
-  return AreaArg(call, context, &area) ? Value::Double(Shortest(area.latitude)) : Value::Null();
+  return AreaArg(call, context, &area) ? Value::Double(ShortestDecimalIn(area.latitude)) : Value::Null();
 }
 
 Value EvalLongFromGeohash(const FunctionCall& call, EvalContext& context) {
   Area area;
-  return AreaArg(call, context, &area) ? Value::Double(Shortest(area.longitude)) : Value::Null();
+  return AreaArg(call, context, &area) ? Value::Double(ShortestDecimalIn(area.longitude)) : Value::Null();
 }
 
 Value EvalPointFromGeohash(const FunctionCall& call, EvalContext& context) {
@@ -154,7 +154,7 @@ Value EvalPointFromGeohash(const FunctionCall& call, EvalContext& context) {
   uint32_t srid;
   if (!AreaArg(call, context, &area) || !SridArg(call, 1, context, &srid)) return Value::Null();
   RequireSystem(context, srid);
-  return SpatialResult(context, Geometry::Of({Shortest(area.longitude), Shortest(area.latitude)}),
+  return SpatialResult(context, Geometry::Of({ShortestDecimalIn(area.longitude), ShortestDecimalIn(area.latitude)}),
                        srid);
 }
 

@@ -85,9 +85,9 @@ template <Coordinate kCoordinate>
 Value EvalCoordinate(const FunctionCall& call, EvalContext& context) {
   SpatialValue value;
   if (!SpatialArg(call, 0, context, &value)) return Value::Null();
-  const bool needs_globe =
+  const bool needs_geographic =
       kCoordinate == Coordinate::kLatitude || kCoordinate == Coordinate::kLongitude;
-  if (needs_globe && !value.is_geographic())
+  if (needs_geographic && !value.is_geographic())
     throw MakeError(ErrorCode::kSrsNotGeographic, call.def().name, value.srid);
   RequireKind(call, value, GeometryKind::kPoint);
   double& coordinate = CoordinateOf(&value, kCoordinate);
@@ -110,7 +110,7 @@ bool HasKind(const SpatialValue& value, GeometryKind kind) { return value.geomet
 
 /// Returns the component selected by the 1-based index in argument 1, not counting the first
 /// `skipped` components. Returns NULL if the index is NULL or out of range.
-Value Nth(const FunctionCall& call, EvalContext& context, const SpatialValue& value,
+Value NthPart(const FunctionCall& call, EvalContext& context, const SpatialValue& value,
           const std::vector<Geometry>& parts, size_t skipped) {
   int64_t n;
   if (!IntArg(call, 1, context, &n)) return Value::Null();
@@ -158,7 +158,7 @@ Value EvalInteriorRingN(const FunctionCall& call, EvalContext& context) {
   SpatialValue value;
   if (!SpatialArg(call, 0, context, &value) || !HasKind(value, GeometryKind::kPolygon))
     return Value::Null();
-  return Nth(call, context, value, value.geometry.parts, 1);
+  return NthPart(call, context, value, value.geometry.parts, 1);
 }
 
 Value EvalNumInteriorRings(const FunctionCall& call, EvalContext& context) {
@@ -172,7 +172,7 @@ Value EvalGeometryN(const FunctionCall& call, EvalContext& context) {
   SpatialValue value;
   if (!SpatialArg(call, 0, context, &value) || !geometry::IsCollection(value.geometry.kind))
     return Value::Null();
-  return Nth(call, context, value, value.geometry.parts, 0);
+  return NthPart(call, context, value, value.geometry.parts, 0);
 }
 
 Value EvalNumGeometries(const FunctionCall& call, EvalContext& context) {

@@ -11,7 +11,7 @@ namespace sixfold::exec::spatial {
 
 using types::Value;
 
-void InvalidSpatialData(const FunctionCall& call) {
+void ThrowInvalidSpatialData(const FunctionCall& call) {
   throw MakeError(ErrorCode::kGisInvalidData, call.def().name);
 }
 
@@ -33,7 +33,7 @@ bool AnySpatialArg(const FunctionCall& call, size_t i, EvalContext& context, Spa
   const Value value = call.EvalArg(i, context);
   if (value.is_null()) return false;
   if (!value.is_string() || !geometry::ParseValue(value.bytes(), &out->srid, &out->geometry))
-    InvalidSpatialData(call);
+    ThrowInvalidSpatialData(call);
   out->system = FindSystem(context, out->srid);
   return true;
 }
@@ -45,7 +45,7 @@ bool SpatialArg(const FunctionCall& call, size_t i, EvalContext& context, Spatia
   return true;
 }
 
-bool SpatialPair(const FunctionCall& call, EvalContext& context, SpatialValue* a, SpatialValue* b) {
+bool SpatialPairArgs(const FunctionCall& call, EvalContext& context, SpatialValue* a, SpatialValue* b) {
   const bool has_a = SpatialArg(call, 0, context, a);
   const bool has_b = SpatialArg(call, 1, context, b);
   if (!has_a || !has_b) return false;
@@ -64,7 +64,7 @@ bool SridArg(const FunctionCall& call, size_t i, EvalContext& context, uint32_t*
   return true;
 }
 
-void RequirePlane(const FunctionCall& call, const SpatialValue& value) {
+void RequireCartesian(const FunctionCall& call, const SpatialValue& value) {
   if (!value.is_geographic()) return;
   throw MakeError(ErrorCode::kNotImplementedForGeographicSrs, call.def().name,
                   geometry::KindName(value.geometry.kind));
@@ -87,7 +87,7 @@ void CheckDegrees(const FunctionCall& call, Point point, bool in_geometry) {
   }
 }
 
-void RefuseWestEnd(const FunctionCall& call, Point point) {
+void RejectLongitudeMinus180(const FunctionCall& call, Point point) {
   if (point.x != -180) return;
   throw MakeError(ErrorCode::kLongitudeOutOfRange, "-180.000000", call.def().name, "-180.000000",
                   "180.000000");
@@ -106,7 +106,7 @@ void RequireKind(const FunctionCall& call, const SpatialValue& value, GeometryKi
 }
 
 Value SpatialResult(EvalContext& context, const Geometry& geometry, uint32_t srid) {
-  return TextResult(context, geometry::PrintValue(geometry, srid));
+  return TextResult(context, geometry::EncodeValue(geometry, srid));
 }
 
 types::DataType SpatialType(GeometryKind kind) {

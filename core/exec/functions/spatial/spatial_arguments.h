@@ -35,15 +35,15 @@ bool SpatialArg(const FunctionCall& call, size_t i, EvalContext& context, Spatia
 bool AnySpatialArg(const FunctionCall& call, size_t i, EvalContext& context, SpatialValue* out);
 /// Reads arguments 0 and 1 with SpatialArg(). Returns false if either is NULL. Throws
 /// ER_GIS_DIFFERENT_SRIDS (3033) if their SRIDs differ.
-bool SpatialPair(const FunctionCall& call, EvalContext& context, SpatialValue* a, SpatialValue* b);
+bool SpatialPairArgs(const FunctionCall& call, EvalContext& context, SpatialValue* a, SpatialValue* b);
 /// Reads argument `i` as an SRID. Returns false if it is NULL. Throws ER_DATA_OUT_OF_RANGE (1690)
 /// unless it is between 0 and UINT32_MAX.
 bool SridArg(const FunctionCall& call, size_t i, EvalContext& context, uint32_t* out);
 
 /// Throws ER_GIS_INVALID_DATA (3037).
-[[noreturn]] void InvalidSpatialData(const FunctionCall& call);
+[[noreturn]] void ThrowInvalidSpatialData(const FunctionCall& call);
 /// Throws ER_NOT_IMPLEMENTED_FOR_GEOGRAPHIC_SRS (3618) if `value` has a geographic SRS.
-void RequirePlane(const FunctionCall& call, const SpatialValue& value);
+void RequireCartesian(const FunctionCall& call, const SpatialValue& value);
 /// Returns the SRS with the given SRID. Throws ER_SRS_NOT_FOUND (3548) if there is none.
 geometry::ReferenceSystemPtr RequireSystem(EvalContext& context, uint32_t srid);
 /// Throws ER_LONGITUDE_OUT_OF_RANGE (3616) or ER_LATITUDE_OUT_OF_RANGE (3617) if `point` is not a
@@ -53,7 +53,7 @@ geometry::ReferenceSystemPtr RequireSystem(EvalContext& context, uint32_t srid);
 void CheckDegrees(const FunctionCall& call, geometry::Point point, bool in_geometry);
 /// Throws ER_LONGITUDE_OUT_OF_RANGE (3616) if the longitude is exactly -180. Some functions reject
 /// that value, whereas others treat it as 180.
-void RefuseWestEnd(const FunctionCall& call, geometry::Point point);
+void RejectLongitudeMinus180(const FunctionCall& call, geometry::Point point);
 /// Calls CheckDegrees() for each point of `geometry` if `system` is geographic.
 void CheckCoordinates(const FunctionCall& call, const geometry::ReferenceSystem& system,
                       Geometry* geometry, bool in_geometry);

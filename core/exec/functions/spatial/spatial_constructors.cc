@@ -30,7 +30,7 @@ void BindParts(FunctionCall& call, BindContext& context) {
         type.id == types::TypeId::kGeometry || type.id == types::TypeId::kNull || type.IsString();
     if (may_be_geometry) continue;
     Arena scratch;
-    const Value known = KnownValue(call.arg(i), &scratch);
+    const Value known = BindTimeValue(call.arg(i), &scratch);
     const std::string shown =
         known.kind() == types::ValueKind::kInt ? std::to_string(known.int_value()) : "";
     throw MakeError(ErrorCode::kIllegalValueForType, "non geometric", shown);
@@ -58,14 +58,14 @@ Value EvalParts(const FunctionCall& call, EvalContext& context) {
       throw MakeError(ErrorCode::kGisDifferentSrids, call.def().name, srid, part.srid);
     srid = part.srid;
     const GeometryKind wanted = PartKind(kKind);
-    if (wanted != kAny && part.geometry.kind != wanted) InvalidSpatialData(call);
+    if (wanted != kAny && part.geometry.kind != wanted) ThrowInvalidSpatialData(call);
     if (kKind == GeometryKind::kLineString) {
       whole.points.push_back(part.geometry.points[0]);
     } else {
       whole.parts.push_back(std::move(part.geometry));
     }
   }
-  if (!geometry::IsWellFormed(whole)) InvalidSpatialData(call);
+  if (!geometry::IsWellFormed(whole)) ThrowInvalidSpatialData(call);
   return SpatialResult(context, whole, srid);
 }
 
@@ -79,10 +79,10 @@ Geometry Rectangle(Point a, Point b) {
 
 Value EvalMakeEnvelope(const FunctionCall& call, EvalContext& context) {
   SpatialValue a, b;
-  if (!SpatialPair(call, context, &a, &b)) return Value::Null();
-  RequirePlane(call, a);
+  if (!SpatialPairArgs(call, context, &a, &b)) return Value::Null();
+  RequireCartesian(call, a);
   if (a.geometry.kind != GeometryKind::kPoint || b.geometry.kind != GeometryKind::kPoint)
-    InvalidSpatialData(call);
+    ThrowInvalidSpatialData(call);
   return SpatialResult(context, Rectangle(a.geometry.points[0], b.geometry.points[0]), a.srid);
 }
 

@@ -51,19 +51,19 @@ Value EvalAsGeoJson(const FunctionCall& call, EvalContext& context) {
 class JsonReader {
  public:
   JsonReader(const FunctionCall& call, int64_t dimensions_option)
-      : call_(call), strips_(dimensions_option != 1) {}
+      : call_(call), strips_extra_dimensions_(dimensions_option != 1) {}
 
   /// Reads a GeoJSON object into `*out`. Returns false for a Feature whose geometry is null.
   bool Read(const Json& object, Geometry* out) {
     RequireStack();
-    if (object.type != Json::Type::kObject) Invalid();
+    if (object.type != Json::Type::kObject) ThrowInvalid();
     const std::string& type = Member(object, "type", Json::Type::kString, "string").text;
     if (const Json* crs = object.Member("crs"); crs != nullptr) ReadReferenceSystem(*crs);
     if (type == "Feature") {
       const Json* geometry = object.Member("geometry");
-      if (geometry == nullptr) Missing("geometry");
+      if (geometry == nullptr) ThrowMissingMember("geometry");
       if (geometry->type == Json::Type::kNull) return false;
-      if (geometry->type != Json::Type::kObject) WrongType("geometry", "object");
+      if (geometry->type != Json::Type::kObject) ThrowWrongType("geometry", "object");
       return Read(*geometry, out);
     }
     if (type == "FeatureCollection" || type == "GeometryCollection") {
@@ -81,31 +81,31 @@ class JsonReader {
                       static_cast<GeometryKind>(kind), out);
       return true;
     }
-    Invalid();
+    ThrowInvalid();
   }
   std::optional<uint32_t> srid() const { return srid_; }
 
  private:
-  [[noreturn]] void Invalid() const {
+  [[noreturn]] void ThrowInvalid() const {
     throw MakeError(ErrorCode::kInvalidGeojsonUnspecified, call_.def().name);
   }
-  [[noreturn]] void Missing(std::string_view member) const {
+  [[noreturn]] void ThrowMissingMember(std::string_view member) const {
     throw MakeError(ErrorCode::kInvalidGeojsonMissingMember, call_.def().name, member);
   }
-  [[noreturn]] void WrongType(std::string_view member, std::string_view type) const {
+  [[noreturn]] void ThrowWrongType(std::string_view member, std::string_view type) const {
     throw MakeError(ErrorCode::kInvalidGeojsonWrongType, call_.def().name, member, type);
   }
   const Json& Member(const Json& object, std::string_view name, Json::Type type,
                      std::string_view type_name) const {
     const Json* member = object.Member(name);
-    if (member == nullptr) Missing(name);
-    if (member->type != type) WrongType(name, type_name);
+    if (member == nullptr) ThrowMissingMember(name);
+    if (member->type != type) ThrowWrongType(name, type_name);
     return *member;
   }
 
   void ReadReferenceSystem(const Json& crs) {
     if (crs.type == Json::Type::kNull) return;
-    if (crs.type != Json::Type::kObject) WrongType("crs", "object");
+    if (crs.type != Json::Type::kObject) ThrowWrongType("crs", "object");
     const Json& properties = Member(crs, "properties", Json::Type::kObject, "object");
     const std::string& name = Member(properties, "name", Json::Type::kString, "string").text;
     if (name == "urn:ogc:def:crs:OGC:1.3:CRS84") {
@@ -120,19 +120,19 @@ class JsonReader {
           types::ParseInteger(std::string_view(name).substr(prefix.size()), &consumed, &overflow);
       if (consumed + prefix.size() != name.size() || overflow || number.IsNegative() ||
           number.bits > UINT32_MAX)
-        Invalid();
+        ThrowInvalid();
       srid_ = static_cast<uint32_t>(number.bits);
       return;
     }
-    Invalid();
+    ThrowInvalid();
   }
 
   Point ReadPosition(const Json& array) const {
-    if (array.type != Json::Type::kArray || array.items.size() < 2) Invalid();
+    if (array.type != Json::Type::kArray || array.items.size() < 2) ThrowInvalid();
     for (const Json& number : array.items) {
-      if (!number.IsNumber()) WrongType("array coordinate", "number");
+      if (!number.IsNumber()) ThrowWrongType("array coordinate", "number");
     }
-    if (array.items.size() > 2 && !strips_)
+    if (array.items.size() > 2 && !strips_extra_dimensions_)
       throw MakeError(ErrorCode::kDimensionUnsupported, call_.def().name, array.items.size(), 2);
     return {array.items[0].AsDouble(), array.items[1].AsDouble()};
   }
@@ -143,7 +143,7 @@ class JsonReader {
       out->points.push_back(ReadPosition(array));
       return;
     }
-    if (array.type != Json::Type::kArray) Invalid();
+    if (array.type != Json::Type::kArray) ThrowInvalid();
     for (const Json& item : array.items) {
       if (kind == GeometryKind::kLineString) {
         out->points.push_back(ReadPosition(item));
@@ -159,7 +159,7 @@ class JsonReader {
   }
 
   const FunctionCall& call_;
-  bool strips_;
+  bool strips_extra_dimensions_;
   std::optional<uint32_t> srid_;
 };
 
@@ -184,7 +184,7 @@ Value EvalGeomFromGeoJson(const FunctionCall& call, EvalContext& context) {
   const geometry::ReferenceSystemPtr system = RequireSystem(context, srid);
   CheckCoordinates(call, *system, &geometry, false);
   if (system->is_geographic()) {
-    geometry::ForEachPoint(&geometry, [&](Point& point) { RefuseWestEnd(call, point); });
+    geometry::ForEachPoint(&geometry, [&](Point& point) { RejectLongitudeMinus180(call, point); });
   }
   return SpatialResult(context, geometry, srid);
 }

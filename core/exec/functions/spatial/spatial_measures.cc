@@ -23,7 +23,7 @@ void BindMeasure(FunctionCall& call, BindContext&) {
   call.set_type(type);
 }
 
-Value Measured(const FunctionCall& call, double value) {
+Value MeasureResult(const FunctionCall& call, double value) {
   if (!std::isfinite(value)) throw MakeError(ErrorCode::kDataOutOfRange, "DOUBLE", call.def().name);
   return Value::Double(value);
 }
@@ -45,7 +45,7 @@ bool ToUnit(const FunctionCall& call, size_t i, EvalContext& context, uint32_t s
 geometry::PointDistance DistanceIn(const SpatialValue& value) {
   if (!value.is_geographic()) return [](Point a, Point b) { return geometry::PlaneDistance(a, b); };
   return [&ellipsoid = value.ellipsoid()](Point a, Point b) {
-    return geometry::GlobeDistance(ellipsoid, a, b);
+    return geometry::GeodesicDistance(ellipsoid, a, b);
   };
 }
 
@@ -65,7 +65,7 @@ Value EvalSpatialLength(const FunctionCall& call, EvalContext& context) {
   double length = 0;
   for (const Line& line : geometry::ShapesOf(value.geometry).lines)
     length += LengthOf(line, distance);
-  return ToUnit(call, 1, context, value.srid, &length) ? Measured(call, length) : Value::Null();
+  return ToUnit(call, 1, context, value.srid, &length) ? MeasureResult(call, length) : Value::Null();
 }
 
 Value EvalArea(const FunctionCall& call, EvalContext& context) {
@@ -73,10 +73,10 @@ Value EvalArea(const FunctionCall& call, EvalContext& context) {
   if (!SpatialArg(call, 0, context, &value)) return Value::Null();
   double area = 0;
   for (const geometry::Polygon& polygon : geometry::ShapesOf(value.geometry).polygons) {
-    area += value.is_geographic() ? geometry::GlobeAreaOf(value.ellipsoid(), polygon)
+    area += value.is_geographic() ? geometry::GeodesicAreaOf(value.ellipsoid(), polygon)
                                   : geometry::AreaOf(polygon);
   }
-  return Measured(call, area);
+  return MeasureResult(call, area);
 }
 
 double GlobeDistanceBetween(const geometry::Ellipsoid& ellipsoid, const Shapes& a,
@@ -85,18 +85,18 @@ double GlobeDistanceBetween(const geometry::Ellipsoid& ellipsoid, const Shapes& 
     const Shapes near_a = plane->Project(a), near_b = plane->Project(b);
     if (geometry::Intersect(near_a, near_b)) return 0;
   }
-  return geometry::GlobeDistance(ellipsoid, a, b);
+  return geometry::GeodesicDistance(ellipsoid, a, b);
 }
 
 Value EvalDistance(const FunctionCall& call, EvalContext& context) {
   SpatialValue a, b;
-  if (!SpatialPair(call, context, &a, &b)) return Value::Null();
+  if (!SpatialPairArgs(call, context, &a, &b)) return Value::Null();
   const Shapes a_shapes = geometry::ShapesOf(a.geometry);
   const Shapes b_shapes = geometry::ShapesOf(b.geometry);
   if (a_shapes.empty() || b_shapes.empty()) return Value::Null();
   double distance = a.is_geographic() ? GlobeDistanceBetween(a.ellipsoid(), a_shapes, b_shapes)
                                       : geometry::PlaneDistance(a_shapes, b_shapes);
-  return ToUnit(call, 2, context, a.srid, &distance) ? Measured(call, distance) : Value::Null();
+  return ToUnit(call, 2, context, a.srid, &distance) ? MeasureResult(call, distance) : Value::Null();
 }
 
 // Returns the points of `which` for ST_Distance_Sphere, which supports only points and multipoints.
@@ -118,7 +118,7 @@ std::vector<Point> SpherePoints(const FunctionCall& call, const SpatialValue& a,
 Value EvalDistanceSphere(const FunctionCall& call, EvalContext& context) {
   constexpr double kEarthRadius = 6370986;
   SpatialValue a, b;
-  if (!SpatialPair(call, context, &a, &b)) return Value::Null();
+  if (!SpatialPairArgs(call, context, &a, &b)) return Value::Null();
   if (a.srid != 0 && !a.is_geographic()) {
     throw MakeError(ErrorCode::kNotImplementedForProjectedSrs, call.def().name,
                     fmt::format("{}, {}", geometry::KindName(a.geometry.kind),
@@ -136,12 +136,12 @@ Value EvalDistanceSphere(const FunctionCall& call, EvalContext& context) {
       for (const Point& point : {x, y}) {
         if (a.is_geographic()) continue;
         CheckDegrees(call, point, false);
-        RefuseWestEnd(call, point);
+        RejectLongitudeMinus180(call, point);
       }
       nearest = std::min(nearest, geometry::SphereDistance(radius, x, y));
     }
   }
-  return Measured(call, nearest);
+  return MeasureResult(call, nearest);
 }
 
 std::string KindsOf(const SpatialValue& a, const SpatialValue& b) {
@@ -149,7 +149,7 @@ std::string KindsOf(const SpatialValue& a, const SpatialValue& b) {
                      geometry::KindName(b.geometry.kind));
 }
 
-[[noreturn]] void RefuseKinds(const FunctionCall& call, const SpatialValue& a,
+[[noreturn]] void ThrowUnsupportedKinds(const FunctionCall& call, const SpatialValue& a,
                               const SpatialValue& b) {
   throw MakeError(a.is_geographic() ? ErrorCode::kNotImplementedForGeographicSrs
                                     : ErrorCode::kNotImplementedForCartesianSrs,
@@ -158,11 +158,11 @@ std::string KindsOf(const SpatialValue& a, const SpatialValue& b) {
 
 Value EvalFrechetDistance(const FunctionCall& call, EvalContext& context) {
   SpatialValue a, b;
-  if (!SpatialPair(call, context, &a, &b)) return Value::Null();
+  if (!SpatialPairArgs(call, context, &a, &b)) return Value::Null();
   if (a.geometry.kind != GeometryKind::kLineString || b.geometry.kind != GeometryKind::kLineString)
-    RefuseKinds(call, a, b);
+    ThrowUnsupportedKinds(call, a, b);
   double distance = geometry::FrechetDistance(a.geometry.points, b.geometry.points, DistanceIn(a));
-  return ToUnit(call, 2, context, a.srid, &distance) ? Measured(call, distance) : Value::Null();
+  return ToUnit(call, 2, context, a.srid, &distance) ? MeasureResult(call, distance) : Value::Null();
 }
 
 /// Returns all vertices of `shapes`. The Hausdorff distance is supported between points or
@@ -175,15 +175,15 @@ std::vector<Point> HausdorffPoints(const Shapes& shapes) {
 
 Value EvalHausdorffDistance(const FunctionCall& call, EvalContext& context) {
   SpatialValue a, b;
-  if (!SpatialPair(call, context, &a, &b)) return Value::Null();
+  if (!SpatialPairArgs(call, context, &a, &b)) return Value::Null();
   const Shapes a_shapes = geometry::ShapesOf(a.geometry);
   const Shapes b_shapes = geometry::ShapesOf(b.geometry);
   const bool comparable = !a_shapes.from_collection && !b_shapes.from_collection &&
                           a_shapes.dimension() == b_shapes.dimension() && a_shapes.dimension() < 2;
-  if (!comparable) RefuseKinds(call, a, b);
+  if (!comparable) ThrowUnsupportedKinds(call, a, b);
   double distance = geometry::HausdorffDistance(HausdorffPoints(a_shapes),
                                                 HausdorffPoints(b_shapes), DistanceIn(a));
-  return ToUnit(call, 2, context, a.srid, &distance) ? Measured(call, distance) : Value::Null();
+  return ToUnit(call, 2, context, a.srid, &distance) ? MeasureResult(call, distance) : Value::Null();
 }
 
 // Functions that find points along a line.
@@ -207,7 +207,7 @@ Point PointAlong(const SpatialValue& line, const geometry::PointDistance& distan
         std::atan2(std::sin(step) * std::cos(b.y * radian),
                    std::cos(a.y * radian) * std::sin(b.y * radian) -
                        std::sin(a.y * radian) * std::cos(b.y * radian) * std::cos(step));
-    return geometry::GlobeMove(line.ellipsoid(), a, azimuth, at);
+    return geometry::GeodesicDestination(line.ellipsoid(), a, azimuth, at);
   }
   return points.back();
 }
@@ -223,8 +223,8 @@ Value EvalAlong(const FunctionCall& call, EvalContext& context) {
   RequireKind(call, line, GeometryKind::kLineString);
   const geometry::PointDistance distance = DistanceIn(line);
   const double length = LengthOf(line.geometry.points, distance);
-  const double most = kAlong == Along::kDistance ? length : 1;
-  if (!(amount >= 0 && amount <= most)) {
+  const double max_amount = kAlong == Along::kDistance ? length : 1;
+  if (!(amount >= 0 && amount <= max_amount)) {
     throw MakeError(ErrorCode::kDataOutOfRange, "Distance", call.def().name);
   }
   if (kAlong != Along::kEveryFraction || amount == 0 || amount > 0.5) {

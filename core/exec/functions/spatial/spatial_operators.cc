@@ -31,7 +31,7 @@ Shapes CombineOnGlobe(SetOperation operation, const geometry::Ellipsoid& ellipso
 template <SetOperation kOperation>
 Value EvalSetOperation(const FunctionCall& call, EvalContext& context) {
   SpatialValue a, b;
-  if (!SpatialPair(call, context, &a, &b)) return Value::Null();
+  if (!SpatialPairArgs(call, context, &a, &b)) return Value::Null();
   const Shapes a_shapes = geometry::ShapesOf(a.geometry);
   const Shapes b_shapes = geometry::ShapesOf(b.geometry);
   try {
@@ -58,14 +58,14 @@ Geometry EnvelopeOf(const geometry::Box& box) {
 Value EvalEnvelope(const FunctionCall& call, EvalContext& context) {
   SpatialValue value;
   if (!SpatialArg(call, 0, context, &value)) return Value::Null();
-  RequirePlane(call, value);
+  RequireCartesian(call, value);
   return SpatialResult(context, EnvelopeOf(geometry::BoxOf(value.geometry)), value.srid);
 }
 
 Value EvalCentroid(const FunctionCall& call, EvalContext& context) {
   SpatialValue value;
   if (!SpatialArg(call, 0, context, &value)) return Value::Null();
-  RequirePlane(call, value);
+  RequireCartesian(call, value);
   const Shapes shapes = geometry::ShapesOf(value.geometry);
   if (shapes.empty()) return Value::Null();
   return SpatialResult(context, Geometry::Of(geometry::CentroidOf(shapes)), value.srid);
@@ -74,7 +74,7 @@ Value EvalCentroid(const FunctionCall& call, EvalContext& context) {
 Value EvalConvexHull(const FunctionCall& call, EvalContext& context) {
   SpatialValue value;
   if (!SpatialArg(call, 0, context, &value)) return Value::Null();
-  RequirePlane(call, value);
+  RequireCartesian(call, value);
   std::vector<Point> points;
   geometry::ForEachPoint(&value.geometry, [&](Point& point) { points.push_back(point); });
   if (points.empty()) return Value::Null();
@@ -90,7 +90,7 @@ bool Simplify(Geometry* geometry, double distance) {
     return !geometry->parts.empty();
   }
   if (geometry->kind == GeometryKind::kPoint) return true;
-  const Shapes simplified = geometry::Simplified(geometry::ShapesOf(*geometry), distance);
+  const Shapes simplified = geometry::SimplifyShapes(geometry::ShapesOf(*geometry), distance);
   if (simplified.empty()) return false;
   *geometry = geometry::GeometryOf(simplified, geometry::PartOrder::kPolygonsFirst);
   return true;
@@ -101,7 +101,7 @@ Value EvalSimplify(const FunctionCall& call, EvalContext& context) {
   double distance;
   if (!SpatialArg(call, 0, context, &value) || !DoubleArg(call, 1, context, &distance))
     return Value::Null();
-  RequirePlane(call, value);
+  RequireCartesian(call, value);
   if (!(distance > 0)) throw MakeError(ErrorCode::kWrongArguments, call.def().name);
   if (!Simplify(&value.geometry, distance)) return Value::Null();
   return SpatialResult(context, value.geometry, value.srid);
@@ -186,23 +186,23 @@ Value EvalTransform(const FunctionCall& call, EvalContext& context) {
   return SpatialResult(context, value.geometry, srid);
 }
 
-constexpr GeometryKind kSomeKind = GeometryKind::kGeometry;
+constexpr GeometryKind kGenericKind = GeometryKind::kGeometry;
 
 constexpr FunctionDef kOperatorTable[] = {
     {"st_centroid", 1, 1, BindSpatial<GeometryKind::kPoint>, EvalCentroid},
-    {"st_convexhull", 1, 1, BindSpatial<kSomeKind>, EvalConvexHull},
-    {"st_difference", 2, 2, BindSpatial<kSomeKind>, EvalSetOperation<SetOperation::kDifference>},
-    {"st_envelope", 1, 1, BindSpatial<kSomeKind>, EvalEnvelope},
-    {"st_intersection", 2, 2, BindSpatial<kSomeKind>,
+    {"st_convexhull", 1, 1, BindSpatial<kGenericKind>, EvalConvexHull},
+    {"st_difference", 2, 2, BindSpatial<kGenericKind>, EvalSetOperation<SetOperation::kDifference>},
+    {"st_envelope", 1, 1, BindSpatial<kGenericKind>, EvalEnvelope},
+    {"st_intersection", 2, 2, BindSpatial<kGenericKind>,
      EvalSetOperation<SetOperation::kIntersection>},
     {"st_issimple", 1, 1, BindValid, EvalIsSimple},
     {"st_isvalid", 1, 1, BindValid, EvalIsValid},
-    {"st_simplify", 2, 2, BindSpatial<kSomeKind>, EvalSimplify},
-    {"st_symdifference", 2, 2, BindSpatial<kSomeKind>,
+    {"st_simplify", 2, 2, BindSpatial<kGenericKind>, EvalSimplify},
+    {"st_symdifference", 2, 2, BindSpatial<kGenericKind>,
      EvalSetOperation<SetOperation::kSymDifference>},
-    {"st_transform", 2, 2, BindSpatial<kSomeKind>, EvalTransform},
-    {"st_union", 2, 2, BindSpatial<kSomeKind>, EvalSetOperation<SetOperation::kUnion>},
-    {"st_validate", 1, 1, BindSpatial<kSomeKind>, EvalValidate},
+    {"st_transform", 2, 2, BindSpatial<kGenericKind>, EvalTransform},
+    {"st_union", 2, 2, BindSpatial<kGenericKind>, EvalSetOperation<SetOperation::kUnion>},
+    {"st_validate", 1, 1, BindSpatial<kGenericKind>, EvalValidate},
 };
 
 }  // namespace

@@ -40,7 +40,7 @@ void BindRelation(FunctionCall& call, BindContext&) {
   call.set_type(type);
 }
 
-bool Meet(const Matrix& m) {
+bool HaveCommonPoint(const Matrix& m) {
   return m.any(kInterior, kInterior) || m.any(kInterior, kBoundary) ||
          m.any(kBoundary, kInterior) || m.any(kBoundary, kBoundary);
 }
@@ -71,23 +71,23 @@ bool Holds(Relation relation, const Matrix& m, int a, int b) {
     case Relation::kWithin:
       return m.any(kInterior, kInterior) && AIsInside(m);
     case Relation::kCovers:
-      return Meet(m) && BIsInside(m);
+      return HaveCommonPoint(m) && BIsInside(m);
     case Relation::kCoveredBy:
-      return Meet(m) && AIsInside(m);
+      return HaveCommonPoint(m) && AIsInside(m);
     case Relation::kEquals:
       return m.any(kInterior, kInterior) && AIsInside(m) && BIsInside(m);
     case Relation::kTouches:
-      return !m.any(kInterior, kInterior) && Meet(m);
+      return !m.any(kInterior, kInterior) && HaveCommonPoint(m);
     case Relation::kCrosses:
       return Cross(m, a, b);
     case Relation::kOverlaps:
       return a == b && Overlap(m, a);
     case Relation::kIntersects:
-      return Meet(m);
+      return HaveCommonPoint(m);
     case Relation::kDisjoint:
       break;
   }
-  return !Meet(m);
+  return !HaveCommonPoint(m);
 }
 
 /// Returns true if `relation` is defined for geometries of the dimensions `a` and `b`.
@@ -119,7 +119,7 @@ bool Compare(const FunctionCall& call, Relation relation, Shapes a, Shapes b) {
 template <Relation kRelation>
 Value EvalRelation(const FunctionCall& call, EvalContext& context) {
   SpatialValue a, b;
-  if (!SpatialPair(call, context, &a, &b)) return Value::Null();
+  if (!SpatialPairArgs(call, context, &a, &b)) return Value::Null();
   Shapes a_shapes = geometry::ShapesOf(a.geometry), b_shapes = geometry::ShapesOf(b.geometry);
   if (a_shapes.empty() || b_shapes.empty()) {
     if (kRelation != Relation::kEquals) return Value::Null();
@@ -152,9 +152,9 @@ Shapes ShapesOf(const Box& box) {
 template <Relation kRelation>
 Value EvalBoxRelation(const FunctionCall& call, EvalContext& context) {
   SpatialValue a, b;
-  if (!SpatialPair(call, context, &a, &b)) return Value::Null();
+  if (!SpatialPairArgs(call, context, &a, &b)) return Value::Null();
   const auto box_of = [](const SpatialValue& value) {
-    return value.is_geographic() ? geometry::GlobeBoxOf(value.geometry)
+    return value.is_geographic() ? geometry::GeographicBoxOf(value.geometry)
                                  : geometry::BoxOf(value.geometry);
   };
   const Box a_box = box_of(a), b_box = box_of(b);
@@ -174,24 +174,24 @@ Value EvalBoxRelation(const FunctionCall& call, EvalContext& context) {
 }
 
 template <Relation kRelation>
-constexpr FunctionDef Exact(std::string_view name) {
+constexpr FunctionDef ExactRelation(std::string_view name) {
   return {name, 2, 2, BindRelation, EvalRelation<kRelation>};
 }
 template <Relation kRelation>
-constexpr FunctionDef OfBoxes(std::string_view name) {
+constexpr FunctionDef MbrRelation(std::string_view name) {
   return {name, 2, 2, BindRelation, EvalBoxRelation<kRelation>};
 }
 
 constexpr FunctionDef kRelationTable[] = {
-    OfBoxes<Relation::kContains>("mbrcontains"), OfBoxes<Relation::kCoveredBy>("mbrcoveredby"),
-    OfBoxes<Relation::kCovers>("mbrcovers"),     OfBoxes<Relation::kDisjoint>("mbrdisjoint"),
-    OfBoxes<Relation::kEquals>("mbrequals"),     OfBoxes<Relation::kIntersects>("mbrintersects"),
-    OfBoxes<Relation::kOverlaps>("mbroverlaps"), OfBoxes<Relation::kTouches>("mbrtouches"),
-    OfBoxes<Relation::kWithin>("mbrwithin"),     Exact<Relation::kContains>("st_contains"),
-    Exact<Relation::kCrosses>("st_crosses"),     Exact<Relation::kDisjoint>("st_disjoint"),
-    Exact<Relation::kEquals>("st_equals"),       Exact<Relation::kIntersects>("st_intersects"),
-    Exact<Relation::kOverlaps>("st_overlaps"),   Exact<Relation::kTouches>("st_touches"),
-    Exact<Relation::kWithin>("st_within"),
+    MbrRelation<Relation::kContains>("mbrcontains"), MbrRelation<Relation::kCoveredBy>("mbrcoveredby"),
+    MbrRelation<Relation::kCovers>("mbrcovers"),     MbrRelation<Relation::kDisjoint>("mbrdisjoint"),
+    MbrRelation<Relation::kEquals>("mbrequals"),     MbrRelation<Relation::kIntersects>("mbrintersects"),
+    MbrRelation<Relation::kOverlaps>("mbroverlaps"), MbrRelation<Relation::kTouches>("mbrtouches"),
+    MbrRelation<Relation::kWithin>("mbrwithin"),     ExactRelation<Relation::kContains>("st_contains"),
+    ExactRelation<Relation::kCrosses>("st_crosses"),     ExactRelation<Relation::kDisjoint>("st_disjoint"),
+    ExactRelation<Relation::kEquals>("st_equals"),       ExactRelation<Relation::kIntersects>("st_intersects"),
+    ExactRelation<Relation::kOverlaps>("st_overlaps"),   ExactRelation<Relation::kTouches>("st_touches"),
+    ExactRelation<Relation::kWithin>("st_within"),
 };
 
 }  // namespace

@@ -22,13 +22,13 @@ using types::Value;
 enum class AxisOrder : uint8_t { kDefined, kLatLong, kLongLat };
 
 AxisOrder ParseOptions(const FunctionCall& call, std::string_view options) {
-  const std::string_view trimmed = types::WithoutBlanks(options);
+  const std::string_view trimmed = types::TrimWhitespace(options);
   if (trimmed.empty()) return AxisOrder::kDefined;
   const size_t equals = trimmed.find('=');
   if (equals == std::string_view::npos || trimmed.find(',') != std::string_view::npos)
     throw MakeError(ErrorCode::kInvalidOptionKeyValuePair, trimmed, '=', call.def().name);
-  const std::string key = LowerName(types::WithoutBlanks(trimmed.substr(0, equals)));
-  const std::string_view value = types::WithoutBlanks(trimmed.substr(equals + 1));
+  const std::string key = LowerName(types::TrimWhitespace(trimmed.substr(0, equals)));
+  const std::string_view value = types::TrimWhitespace(trimmed.substr(equals + 1));
   if (key != "axis-order") throw MakeError(ErrorCode::kInvalidOptionKey, key, call.def().name);
   if (types::EqualsIgnoreAsciiCase(value, "lat-long")) return AxisOrder::kLatLong;
   if (types::EqualsIgnoreAsciiCase(value, "long-lat")) return AxisOrder::kLongLat;
@@ -64,11 +64,11 @@ Value EvalImport(const FunctionCall& call, EvalContext& context) {
   uint32_t srid;
   AxisOrder order;
   if (source.is_null() || !ImportOptions(call, context, &srid, &order)) return Value::Null();
-  if (!source.is_string()) InvalidSpatialData(call);
+  if (!source.is_string()) ThrowInvalidSpatialData(call);
   Geometry geometry;
   if (!(kIsText ? geometry::ParseWkt(source.bytes(), &geometry)
                 : geometry::ParseWkb(source.bytes(), &geometry)))
-    InvalidSpatialData(call);
+    ThrowInvalidSpatialData(call);
   const bool fits = kKind == GeometryKind::kGeometryCollection
                         ? geometry::IsCollection(geometry.kind)
                         : kKind == GeometryKind::kGeometry || geometry.kind == kKind;

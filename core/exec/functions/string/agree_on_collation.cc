@@ -31,7 +31,7 @@ constexpr uint8_t kCoercible = 4;
 constexpr uint8_t kNumeric = 5;
 constexpr uint8_t kIgnorable = 6;
 
-constexpr std::array<const char*, 7> kStrengthNames = {
+constexpr std::array<const char*, 7> kCoercibilityNames = {
     "EXPLICIT", "NONE", "IMPLICIT", "SYSCONST", "COERCIBLE", "NUMERIC", "IGNORABLE"};
 
 struct Operand {
@@ -51,7 +51,7 @@ bool HoldsSupplementary(const Collation& collation) {
 
 // Returns true if `expression` is treated as pure ASCII at bind time. This covers ASCII literals,
 // numbers, parameters, columns in the ascii character set, and calls on such arguments.
-bool HoldsAscii(const Expression& expression) {
+bool IsAsciiOnly(const Expression& expression) {
   const types::DataType& type = expression.type();
   if (type.collation == nullptr) return type.id != TypeId::kJson;
   if (type.collation->charset->kind == types::CharsetKind::kAscii) return true;
@@ -64,19 +64,19 @@ bool HoldsAscii(const Expression& expression) {
     return types::IsAscii(text);
   }
   if (const auto* constant = dynamic_cast<const plan::ConstantExpr*>(&expression))
-    return HoldsAscii(*constant->inner());
+    return IsAsciiOnly(*constant->inner());
   if (dynamic_cast<const plan::ParameterExpr*>(&expression) != nullptr) return true;
   const auto* call = dynamic_cast<const FunctionCall*>(&expression);
   if (call == nullptr || call->def().name == "char") return false;
   return std::all_of(call->args().begin(), call->args().end(),
-                     [](const Expression* arg) { return HoldsAscii(*arg); });
+                     [](const Expression* arg) { return IsAsciiOnly(*arg); });
 }
 
 // Returns true if `expression` is a literal with characters that `charset` cannot represent.
 // Converting it would change its value.
-bool IsLiteralBeyond(const Expression& expression, const types::Charset& charset) {
+bool IsUnrepresentableLiteral(const Expression& expression, const types::Charset& charset) {
   if (const auto* constant = dynamic_cast<const plan::ConstantExpr*>(&expression))
-    return IsLiteralBeyond(*constant->inner(), charset);
+    return IsUnrepresentableLiteral(*constant->inner(), charset);
   const auto* literal = dynamic_cast<const LiteralExpr*>(&expression);
   if (literal == nullptr || !literal->value().is_string()) return false;
   const Collation* own = literal->type().collation;
@@ -100,7 +100,7 @@ Operand OperandOf(const Expression& expression, BindContext& context) {
   if (type.collation == nullptr) return {ConnectionCollation(context), kNumeric, true};
   // Look the collation up by ID, because a column may use an older version of it.
   return {types::FindCollation(type.collation->id), std::min(expression.coercibility(), kIgnorable),
-          HoldsAscii(expression)};
+          IsAsciiOnly(expression)};
 }
 
 // Returns true if `a` takes precedence over `b` and its character set can represent all of `b`.
@@ -117,7 +117,7 @@ bool Covers(const Operand& a, const Operand& b) {
 
 // Merges `next` into `*all` when their character sets differ. Returns false if neither can be
 // converted to the other.
-bool JoinSets(const Operand& next, Operand* all) {
+bool JoinCharsets(const Operand& next, Operand* all) {
   if (all->collation->IsBinary()) {
     if (next.strength < all->strength) *all = next;
   } else if (next.collation->IsBinary()) {
@@ -159,7 +159,7 @@ bool JoinCollations(const Operand& next, Operand* all) {
 bool Join(const Operand& next, Operand* all) {
   const bool ascii = all->ascii && next.ascii;
   const bool agree = all->collation->charset == next.collation->charset ? JoinCollations(next, all)
-                                                                        : JoinSets(next, all);
+                                                                        : JoinCharsets(next, all);
   all->ascii = ascii;
   return agree;
 }
@@ -170,7 +170,7 @@ SqlError IllegalMix(const std::vector<Operand>& operands, std::string_view name)
     const Collation* own = operands[i].collation;
     return own != nullptr ? own->name : types::kBinaryCollation.name;
   };
-  auto strength = [&](size_t i) { return kStrengthNames[operands[i].strength]; };
+  auto strength = [&](size_t i) { return kCoercibilityNames[operands[i].strength]; };
   if (operands.size() == 2) {
     return MakeError(ErrorCode::kCantAggregate2collations, collation(0), strength(0), collation(1),
                      strength(1), name);
@@ -190,12 +190,12 @@ const Collation* ConnectionCollation(BindContext& context) {
   return collation != nullptr ? collation : &types::kUtf8mb4Collation;
 }
 
-const Collation* AgreeOnCollation(const FunctionCall& call, size_t from, size_t to,
+const Collation* AggregateCollations(const FunctionCall& call, size_t from, size_t to,
                                   BindContext& context, uint8_t* coercibility, CollationUse use) {
   Operand all;
   std::vector<Operand> operands;
   bool agree = true;
-  bool sets_clash = false;  // A later explicit collation can still resolve the conflict.
+  bool charsets_conflict = false;  // A later explicit collation can still resolve the conflict.
   for (size_t i = from; i < std::min(to, call.args().size()); ++i) {
     const Operand next = OperandOf(call.arg(i), context);
     operands.push_back(next);
@@ -204,17 +204,17 @@ const Collation* AgreeOnCollation(const FunctionCall& call, size_t from, size_t 
       all = next;
     } else if (!Join(next, &all)) {
       agree = agree && all.collation->charset != next.collation->charset;
-      sets_clash = true;
+      charsets_conflict = true;
       all.collation = &types::kBinaryCollation;
       all.strength = kNone;
     }
   }
-  agree = agree && (!sets_clash || all.strength == kExplicit);
+  agree = agree && (!charsets_conflict || all.strength == kExplicit);
   if (agree && all.collation != nullptr && !all.collation->IsBinary()) {
     const types::Charset& charset = *all.collation->charset;
     for (size_t i = 0; i < operands.size(); ++i) {
       const Expression& arg = call.arg(from + i);
-      agree = agree && (operands[i].ascii || !IsLiteralBeyond(arg, charset));
+      agree = agree && (operands[i].ascii || !IsUnrepresentableLiteral(arg, charset));
       const auto* parameter = ParameterIn(arg);
       const bool other = parameter != nullptr && operands[i].collation != nullptr &&
                          operands[i].collation->charset != &charset;

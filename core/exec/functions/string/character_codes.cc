@@ -62,12 +62,12 @@ Value EvalChar(const FunctionCall& call, EvalContext& context) {
     if (IntArg(call, i, context, &code)) AppendCode(static_cast<uint32_t>(code), charset, &bytes);
   }
   string_view text = bytes;
-  return CutToWellFormed(charset, context, &text) ? TextResult(context, text) : Value::Null();
+  return TruncateToWellFormed(charset, context, &text) ? TextResult(context, text) : Value::Null();
 }
 
 constexpr FunctionDef kCharacterCodeTable[] = {
     {"ascii", 1, 1, BindByteNumber, EvalAscii},
-    {"char", 1, -1, NullOfNull<BindChar>, EvalChar},
+    {"char", 1, -1, NullIfArgNull<BindChar>, EvalChar},
     {"ord", 1, 1, BindCharNumber, EvalOrd},
 };
 

@@ -63,7 +63,7 @@ void BindUnhex(FunctionCall& call, BindContext&) { BindBinary(call, (ArgBytes(ca
 
 Value EvalUnhex(const FunctionCall& call, EvalContext& context) {
   string_view hex;
-  if (!AsciiArg(call, 0, context, &hex)) return Value::Null();
+  if (!Utf8Arg(call, 0, context, &hex)) return Value::Null();
   std::string bytes;
   size_t i = 0;
   const auto bad = [&] {
@@ -108,7 +108,7 @@ uint64_t ParseBase(string_view text, unsigned base, bool* negative, bool* found)
 // Reads argument 0 as the string of digits to convert. A BIT value yields its decimal digits.
 // Returns false if the argument is NULL.
 bool DigitsArg(const FunctionCall& call, EvalContext& context, string_view* text) {
-  if (call.arg(0).type().id != types::TypeId::kBit) return AsciiArg(call, 0, context, text);
+  if (call.arg(0).type().id != types::TypeId::kBit) return Utf8Arg(call, 0, context, text);
   int64_t bits;
   if (!IntArg(call, 0, context, &bits)) return false;
   *text = context.arena->Copy(std::to_string(static_cast<uint64_t>(bits)));
@@ -186,7 +186,7 @@ const EVP_MD* Sha2Of(int64_t bits) {
 // is sized like SHA-256.
 void BindSha2(FunctionCall& call, BindContext& context) {
   Arena arena;
-  const Value bits = KnownValue(call.arg(1), &arena);
+  const Value bits = BindTimeValue(call.arg(1), &arena);
   const EVP_MD* algorithm = EVP_sha512();
   if (bits.kind() == types::ValueKind::kInt) algorithm = Sha2Of(bits.int_value());
   const int bytes = EVP_MD_get_size(algorithm != nullptr ? algorithm : EVP_sha256());
@@ -242,7 +242,7 @@ void BindFromBase64(FunctionCall& call, BindContext&) {
 
 Value EvalFromBase64(const FunctionCall& call, EvalContext& context) {
   string_view text;
-  if (!AsciiArg(call, 0, context, &text)) return Value::Null();
+  if (!Utf8Arg(call, 0, context, &text)) return Value::Null();
   std::string packed;
   for (const char c : text) {
     if (c != ' ' && c != '\n' && c != '\r' && c != '\t') packed += c;
@@ -344,7 +344,7 @@ bool ParseAddress(string_view text, uint32_t* address) {
 Value EvalInetAton(const FunctionCall& call, EvalContext& context) {
   string_view text;
   uint32_t address;
-  if (!AsciiArg(call, 0, context, &text)) return Value::Null();
+  if (!Utf8Arg(call, 0, context, &text)) return Value::Null();
   if (!ParseAddress(text, &address)) {
     WarnWrongArgument(call, context);
     return Value::Null();
@@ -367,29 +367,29 @@ Value EvalIsIpv4(const FunctionCall& call, EvalContext& context) {
   string_view text;
   uint32_t address;
   if (IsNumber(call, 0)) return Value::Bool(false);
-  if (!AsciiArg(call, 0, context, &text)) return Value::Null();
+  if (!Utf8Arg(call, 0, context, &text)) return Value::Null();
   return Value::Bool(std::count(text.begin(), text.end(), '.') == 3 &&
                      ParseAddress(text, &address));
 }
 
 constexpr FunctionDef kEncodingTable[] = {
     {"bin", 1, 1, BindFixedText<65>, EvalBase<2>},
-    {"compress", 1, 1, NullOfNull<BindCompress>, EvalCompress},
+    {"compress", 1, 1, NullIfArgNull<BindCompress>, EvalCompress},
     {"conv", 3, 3, BindFixedText<65>, EvalConv},
     {"crc32", 1, 1, BindCrc32, EvalCrc32},
     {"from_base64", 1, 1, BindFromBase64, EvalFromBase64},
-    {"hex", 1, 1, NullOfNull<BindHex>, EvalHex},
+    {"hex", 1, 1, NullIfArgNull<BindHex>, EvalHex},
     {"inet_aton", 1, 1, [](FunctionCall& call, BindContext&) { BindNullableInt(call, 21, true); },
      EvalInetAton},
     {"inet_ntoa", 1, 1, BindFixedText<31>, EvalInetNtoa},
     {"is_ipv4", 1, 1, [](FunctionCall& call, BindContext&) { BindBool(call); }, EvalIsIpv4},
-    {"md5", 1, 1, NullOfNull<BindFixedText<32>>, EvalMd5},
+    {"md5", 1, 1, NullIfArgNull<BindFixedText<32>>, EvalMd5},
     {"oct", 1, 1, BindFixedText<65>, EvalBase<8>},
-    {"sha", 1, 1, NullOfNull<BindFixedText<40>>, EvalSha1},
-    {"sha1", 1, 1, NullOfNull<BindFixedText<40>>, EvalSha1},
+    {"sha", 1, 1, NullIfArgNull<BindFixedText<40>>, EvalSha1},
+    {"sha1", 1, 1, NullIfArgNull<BindFixedText<40>>, EvalSha1},
     {"sha2", 2, 2, BindSha2, EvalSha2},
-    {"to_base64", 1, 1, NullOfNull<BindToBase64>, EvalToBase64},
-    {"uncompress", 1, 1, [](FunctionCall& call, BindContext&) { BindBinary(call, kAnyTextLength); },
+    {"to_base64", 1, 1, NullIfArgNull<BindToBase64>, EvalToBase64},
+    {"uncompress", 1, 1, [](FunctionCall& call, BindContext&) { BindBinary(call, kUnboundedTextLength); },
      EvalUncompress},
     {"uncompressed_length", 1, 1, [](FunctionCall& call, BindContext&) { BindInt(call, 10); },
      EvalUncompressedLength},

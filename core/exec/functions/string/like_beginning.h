@@ -10,6 +10,6 @@ namespace sixfold::exec {
 
 /// Returns the prefix shared by all strings that match the pattern of the call `like`, in the
 /// character set of the comparison. Returns nullopt if the pattern is NULL.
-std::optional<std::string> BeginningOfLike(const FunctionCall& like, EvalContext& context);
+std::optional<std::string> EvalLikePrefix(const FunctionCall& like, EvalContext& context);
 
 }  // namespace sixfold::exec

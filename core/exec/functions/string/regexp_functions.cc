@@ -32,7 +32,7 @@ void BindPattern(FunctionCall& call, BindContext& context) {
   uint8_t coercibility;
   auto state = std::make_unique<RegexpState>();
   state->collation =
-      AgreeOnCollation(call, 0, 2, context, &coercibility, CollationUse::kComparison);
+      AggregateCollations(call, 0, 2, context, &coercibility, CollationUse::kComparison);
   const string_view name = state->collation->name;
   state->ignore_case = name.ends_with("_ci");
   call.set_state(std::move(state));
@@ -158,18 +158,18 @@ struct Subject {
 
 /// Reads the text, the pattern and the match type (argument `type_at`) into `*subject`. Returns
 /// false if one of them is NULL.
-bool Prepare(const FunctionCall& call, EvalContext& context, size_t type_at, Subject* subject) {
+bool ReadSubjectArgs(const FunctionCall& call, EvalContext& context, size_t type_at, Subject* subject) {
   string_view text, match_type;
-  if (!AsciiArg(call, 0, context, &text) || !AsciiArg(call, 1, context, &subject->pattern))
+  if (!Utf8Arg(call, 0, context, &text) || !Utf8Arg(call, 1, context, &subject->pattern))
     return false;
-  if (call.args().size() > type_at && !AsciiArg(call, type_at, context, &match_type)) return false;
+  if (call.args().size() > type_at && !Utf8Arg(call, type_at, context, &match_type)) return false;
   const auto& state = *static_cast<const RegexpState*>(call.state());
   subject->flags = ParseFlags(match_type, state.ignore_case);
   subject->unicode = ToUnicode(text);
   return true;
 }
 
-bool Position(const FunctionCall& call, EvalContext& context, size_t at, Subject* subject) {
+bool ReadPositionArg(const FunctionCall& call, EvalContext& context, size_t at, Subject* subject) {
   if (call.args().size() > at && !IntArg(call, at, context, &subject->position)) return false;
   const int32_t length = subject->unicode.countChar32();
   if (subject->position < 1 || subject->position > length + 1)
@@ -191,7 +191,7 @@ bool FindMatch(Subject* subject) {
 
 Value EvalRegexpLike(const FunctionCall& call, EvalContext& context) {
   Subject subject;
-  if (!Prepare(call, context, 2, &subject)) return Value::Null();
+  if (!ReadSubjectArgs(call, context, 2, &subject)) return Value::Null();
   subject.Start();
   UErrorCode status = U_ZERO_ERROR;
   const bool found = subject.matcher->find(0, status);
@@ -202,7 +202,7 @@ Value EvalRegexpLike(const FunctionCall& call, EvalContext& context) {
 Value EvalRegexpInstr(const FunctionCall& call, EvalContext& context) {
   Subject subject;
   int64_t return_end = 0;
-  if (!Prepare(call, context, 5, &subject) || !Position(call, context, 2, &subject))
+  if (!ReadSubjectArgs(call, context, 5, &subject) || !ReadPositionArg(call, context, 2, &subject))
     return Value::Null();
   if (call.args().size() > 3 && !IntArg(call, 3, context, &subject.occurrence))
     return Value::Null();
@@ -221,7 +221,7 @@ Value ResultOfUtf8(const FunctionCall& call, string_view text, EvalContext& cont
 
 Value EvalRegexpSubstr(const FunctionCall& call, EvalContext& context) {
   Subject subject;
-  if (!Prepare(call, context, 4, &subject) || !Position(call, context, 2, &subject))
+  if (!ReadSubjectArgs(call, context, 4, &subject) || !ReadPositionArg(call, context, 2, &subject))
     return Value::Null();
   if (call.args().size() > 3 && !IntArg(call, 3, context, &subject.occurrence))
     return Value::Null();
@@ -236,8 +236,8 @@ Value EvalRegexpReplace(const FunctionCall& call, EvalContext& context) {
   Subject subject;
   string_view with;
   int64_t only = 0;
-  if (!Prepare(call, context, 5, &subject) || !AsciiArg(call, 2, context, &with) ||
-      !Position(call, context, 3, &subject)) {
+  if (!ReadSubjectArgs(call, context, 5, &subject) || !Utf8Arg(call, 2, context, &with) ||
+      !ReadPositionArg(call, context, 3, &subject)) {
     return Value::Null();
   }
   if (call.args().size() > 4 && !IntArg(call, 4, context, &only)) return Value::Null();
@@ -287,7 +287,7 @@ void BindRegexpText(FunctionCall& call, BindContext& context) {
   if (replaces) {
     BindTextLike(call, context, 0, UINT32_MAX);
   } else {
-    BindPartOf(call, context, 0, ArgLength(call, 0));
+    BindSubstringType(call, context, 0, ArgLength(call, 0));
   }
   SetNullable(call);
 }

@@ -24,7 +24,7 @@ void BindSearch(FunctionCall& call, BindContext& context) {
   uint8_t coercibility;
   auto state = std::make_unique<SearchState>();
   state->collation =
-      AgreeOnCollation(call, 0, 2, context, &coercibility, CollationUse::kComparison);
+      AggregateCollations(call, 0, 2, context, &coercibility, CollationUse::kComparison);
   call.set_state(std::move(state));
   BindInt(call, 11);
 }
@@ -89,7 +89,7 @@ Value EvalFindInSet(const FunctionCall& call, EvalContext& context) {
     return Value::Null();
   const types::Collation& collation = SearchCollation(call);
   const Charset& charset = *collation.charset;
-  const string_view separator = AsciiIn(charset, ",", context);
+  const string_view separator = EncodeAscii(charset, ",", context);
   if (list.empty() || FindText(charset, needle, separator, 0) != string_view::npos)
     return Value::Int(0);
   for (int64_t index = 1;; ++index) {
@@ -124,12 +124,12 @@ Value EvalReplace(const FunctionCall& call, EvalContext& context) {
     replaced += to;
   }
   replaced += text.substr(at);
-  if (TooLong(call, context, replaced.size())) return Value::Null();
+  if (ExceedsMaxPacket(call, context, replaced.size())) return Value::Null();
   return TextResult(context, replaced);
 }
 
 void BindSubstringIndex(FunctionCall& call, BindContext& context) {
-  BindPartOf(call, context, 0, ArgLength(call, 0));
+  BindSubstringType(call, context, 0, ArgLength(call, 0));
 }
 
 Value EvalSubstringIndex(const FunctionCall& call, EvalContext& context) {

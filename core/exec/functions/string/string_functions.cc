@@ -22,8 +22,8 @@ uint64_t SumOfLengths(const FunctionCall& call, ArgMeasure length_of, size_t fro
   return sum;
 }
 
-void BindSame(FunctionCall& call, BindContext& context) {
-  BindPartOf(call, context, 0, ArgLength(call, 0));
+void BindSameLength(FunctionCall& call, BindContext& context) {
+  BindSubstringType(call, context, 0, ArgLength(call, 0));
 }
 void BindConcat(FunctionCall& call, BindContext& context) {
   BindText(call, context, [](const FunctionCall& texts, ArgMeasure length_of) {
@@ -46,7 +46,7 @@ Value EvalConcat(const FunctionCall& call, EvalContext& context) {
     if (!TextArg(call, i, context, &part)) return Value::Null();
     joined += part;
   }
-  if (TooLong(call, context, joined.size())) return Value::Null();
+  if (ExceedsMaxPacket(call, context, joined.size())) return Value::Null();
   return TextResult(context, joined);
 }
 
@@ -62,7 +62,7 @@ Value EvalConcatWs(const FunctionCall& call, EvalContext& context) {
     first = false;
     joined += part;
   }
-  if (TooLong(call, context, joined.size())) return Value::Null();
+  if (ExceedsMaxPacket(call, context, joined.size())) return Value::Null();
   return TextResult(context, joined);
 }
 
@@ -118,7 +118,7 @@ Value EvalRepeat(const FunctionCall& call, EvalContext& context) {
     return Value::Null();
   if ((count <= 0 && !is_unsigned) || text.empty()) return Value::String("");
   const auto times = static_cast<uint64_t>(count);
-  if (times > UINT32_MAX || TooLong(call, context, text.size() * times)) return Value::Null();
+  if (times > UINT32_MAX || ExceedsMaxPacket(call, context, text.size() * times)) return Value::Null();
   std::string repeated;
   repeated.reserve(text.size() * times);
   for (uint64_t i = 0; i < times; ++i) repeated += text;
@@ -129,7 +129,7 @@ Value EvalSpace(const FunctionCall& call, EvalContext& context) {
   int64_t count;
   if (!IntArg(call, 0, context, &count)) return Value::Null();
   if (count <= 0) return Value::String("");
-  if (TooLong(call, context, static_cast<uint64_t>(count))) return Value::Null();
+  if (ExceedsMaxPacket(call, context, static_cast<uint64_t>(count))) return Value::Null();
   return TextResult(context, std::string(static_cast<size_t>(count), ' '));
 }
 
@@ -189,17 +189,17 @@ Value EvalTrimSpaces(const FunctionCall& call, EvalContext& context) {
   if (!TextArg(call, 0, context, &text)) return Value::Null();
   const Charset& charset = CharsetOf(call);
   return TextResult(context,
-                    TrimText(charset, text, AsciiIn(charset, " ", context), leading, trailing));
+                    TrimText(charset, text, EncodeAscii(charset, " ", context), leading, trailing));
 }
 
 void BindTrim(FunctionCall& call, BindContext& context) {
-  BindPartOf(call, context, 1, ArgLength(call, 1));
+  BindSubstringType(call, context, 1, ArgLength(call, 1));
 }
 
 Value EvalTrim(const FunctionCall& call, EvalContext& context) {
   int64_t side;
   const Charset& charset = CharsetOf(call);
-  string_view text, remove = AsciiIn(charset, " ", context);
+  string_view text, remove = EncodeAscii(charset, " ", context);
   if (!IntArg(call, 0, context, &side) || !TextArg(call, 1, context, &text)) return Value::Null();
   if (call.args().size() > 2 && !TextArg(call, 2, context, &remove)) return Value::Null();
   return TextResult(context, TrimText(charset, text, remove, side != 2, side != 1));
@@ -219,7 +219,7 @@ Value EvalPad(const FunctionCall& call, EvalContext& context) {
   if (length <= have) return TextResult(context, Substring(charset, text, 1, length));
   const auto pad_chars = static_cast<int64_t>(types::CharLength(charset, pad));
   if (pad_chars == 0) return Value::String("");
-  if (TooLong(call, context, static_cast<uint64_t>(length) * charset.mbminlen))
+  if (ExceedsMaxPacket(call, context, static_cast<uint64_t>(length) * charset.mbminlen))
     return Value::Null();
   std::string fill;
   for (int64_t missing = length - have; missing > 0; missing -= pad_chars) {
@@ -239,10 +239,10 @@ Value EvalFullLength(const FunctionCall& call, EvalContext& context) {
   const Value value = call.EvalArg(0, context);
   if (value.is_null()) return value;
   const Charset& charset = CharsetOf(call);
-  const string_view blank = AsciiIn(charset, " ", context);
+  const string_view space = EncodeAscii(charset, " ", context);
   std::string text(value.bytes());
   for (size_t chars = types::CharLength(charset, text); chars < call.type().length; chars++)
-    text += blank;
+    text += space;
   return TextResult(context, text);
 }
 
@@ -262,7 +262,7 @@ Value EvalInsert(const FunctionCall& call, EvalContext& context) {
   std::string result(text.substr(0, from));
   result += with;
   result += text.substr(to);
-  if (TooLong(call, context, result.size())) return Value::Null();
+  if (ExceedsMaxPacket(call, context, result.size())) return Value::Null();
   return TextResult(context, result);
 }
 
@@ -283,9 +283,9 @@ void BindQuote(FunctionCall& call, BindContext& context) {
 Value EvalQuote(const FunctionCall& call, EvalContext& context) {
   string_view text;
   const Charset& charset = CharsetOf(call);
-  if (!TextArg(call, 0, context, &text)) return Value::String(AsciiIn(charset, "NULL", context));
-  const string_view quote = AsciiIn(charset, "'", context);
-  const string_view backslash = AsciiIn(charset, "\\", context);
+  if (!TextArg(call, 0, context, &text)) return Value::String(EncodeAscii(charset, "NULL", context));
+  const string_view quote = EncodeAscii(charset, "'", context);
+  const string_view backslash = EncodeAscii(charset, "\\", context);
   std::string quoted(quote);
   const char* at = text.data();
   const char* end = at + text.size();
@@ -294,7 +294,7 @@ Value EvalQuote(const FunctionCall& call, EvalContext& context) {
     const uint32_t c = types::DecodeChar(charset, &at, end);
     if (c == '\'' || c == '\\' || c == 0 || c == 0x1A) quoted += backslash;
     if (c == 0 || c == 0x1A) {
-      quoted += AsciiIn(charset, c == 0 ? "0" : "Z", context);
+      quoted += EncodeAscii(charset, c == 0 ? "0" : "Z", context);
     } else {
       quoted.append(start, at);
     }
@@ -310,7 +310,7 @@ void BindSoundex(FunctionCall& call, BindContext& context) {
 /// characters, and the first letter may be from any alphabet.
 Value EvalSoundex(const FunctionCall& call, EvalContext& context) {
   string_view text;
-  if (!AsciiArg(call, 0, context, &text)) return Value::Null();
+  if (!Utf8Arg(call, 0, context, &text)) return Value::Null();
   static constexpr char kCodes[] = "01230120022455012623010202";
   constexpr size_t kMinChars = 4;
   std::string code;
@@ -346,7 +346,7 @@ Value EvalMakeSet(const FunctionCall& call, EvalContext& context) {
   if (!IntArg(call, 0, context, &bits)) return Value::Null();
   std::string joined;
   bool first = true;
-  const string_view comma = AsciiIn(CharsetOf(call), ",", context);
+  const string_view comma = EncodeAscii(CharsetOf(call), ",", context);
   for (size_t i = 1; i < call.args().size() && i <= 64; ++i) {
     string_view part;
     if ((static_cast<uint64_t>(bits) >> (i - 1) & 1) == 0 || !TextArg(call, i, context, &part))
@@ -360,7 +360,7 @@ Value EvalMakeSet(const FunctionCall& call, EvalContext& context) {
 
 Value EvalExportSet(const FunctionCall& call, EvalContext& context) {
   int64_t bits, count = 64;
-  string_view on, off, separator = AsciiIn(CharsetOf(call), ",", context);
+  string_view on, off, separator = EncodeAscii(CharsetOf(call), ",", context);
   if (!IntArg(call, 0, context, &bits) || !TextArg(call, 1, context, &on) ||
       !TextArg(call, 2, context, &off))
     return Value::Null();
@@ -377,7 +377,7 @@ Value EvalExportSet(const FunctionCall& call, EvalContext& context) {
 
 void BindCharsetName(FunctionCall& call, BindContext& context) {
   BindSystemText(call, 64);
-  SetNeverNull(call, context);
+  SetNotNullUnlessStrict(call, context);
 }
 
 Value EvalCharset(const FunctionCall& call, EvalContext& context) {
@@ -390,7 +390,7 @@ Value EvalCollation(const FunctionCall& call, EvalContext& context) {
   return TextResult(context, collation != nullptr ? collation->name : "binary");
 }
 
-void BindCoercibility(FunctionCall& call, BindContext&) { BindNeverNull(call, 10); }
+void BindCoercibility(FunctionCall& call, BindContext&) { BindNotNullInt(call, 10); }
 Value EvalCoercibility(const FunctionCall& call, EvalContext&) {
   return Value::Int(call.arg(0).coercibility());
 }
@@ -406,32 +406,32 @@ constexpr FunctionDef kStringTable[] = {
     {"collation", 1, 1, BindCharsetName, EvalCollation},
     {"concat", 1, -1, BindConcat, EvalConcat},
     {"concat_ws", 2, -1, BindConcatWs, EvalConcatWs},
-    {"elt", 2, -1, NullOfAny<BindElt>, EvalElt},
+    {"elt", 2, -1, AlwaysNullable<BindElt>, EvalElt},
     {"export_set", 3, 5, BindExportSet, EvalExportSet},
     {"insert", 4, 4, BindInsertText, EvalInsert},
-    {"lcase", 1, 1, BindSame, EvalCase<types::CaseMapping::kLower>},
-    {"left", 2, 2, BindLeading, EvalLeft},
+    {"lcase", 1, 1, BindSameLength, EvalCase<types::CaseMapping::kLower>},
+    {"left", 2, 2, BindLeftOrRight, EvalLeft},
     {"length", 1, 1, BindLength, EvalLength},
-    {"lower", 1, 1, BindSame, EvalCase<types::CaseMapping::kLower>},
+    {"lower", 1, 1, BindSameLength, EvalCase<types::CaseMapping::kLower>},
     {"lpad", 3, 3, BindPad, EvalPad<true>},
-    {"ltrim", 1, 1, BindSame, EvalTrimSpaces<true, false>},
+    {"ltrim", 1, 1, BindSameLength, EvalTrimSpaces<true, false>},
     {"make_set", 2, -1, BindMakeSet, EvalMakeSet},
     {"mid", 2, 3, BindSubstring, EvalSubstr},
     {"octet_length", 1, 1, BindLength, EvalLength},
     {"quote", 1, 1, BindQuote, EvalQuote},
     {"repeat", 2, 2, BindRepeat, EvalRepeat},
-    {"reverse", 1, 1, BindSame, EvalReverse},
-    {"right", 2, 2, BindLeading, EvalRight},
+    {"reverse", 1, 1, BindSameLength, EvalReverse},
+    {"right", 2, 2, BindLeftOrRight, EvalRight},
     {"full length", 1, 1, BindFullLength, EvalFullLength},
     {"rpad", 3, 3, BindPad, EvalPad<false>},
-    {"rtrim", 1, 1, BindSame, EvalTrimSpaces<false, true>},
+    {"rtrim", 1, 1, BindSameLength, EvalTrimSpaces<false, true>},
     {"soundex", 1, 1, BindSoundex, EvalSoundex},
     {"space", 1, 1, BindSpace, EvalSpace},
     {"substr", 2, 3, BindSubstring, EvalSubstr},
     {"substring", 2, 3, BindSubstring, EvalSubstr},
     {"trim", 2, 3, BindTrim, EvalTrim},
-    {"ucase", 1, 1, BindSame, EvalCase<types::CaseMapping::kUpper>},
-    {"upper", 1, 1, BindSame, EvalCase<types::CaseMapping::kUpper>},
+    {"ucase", 1, 1, BindSameLength, EvalCase<types::CaseMapping::kUpper>},
+    {"upper", 1, 1, BindSameLength, EvalCase<types::CaseMapping::kUpper>},
 };
 
 }  // namespace

@@ -9,13 +9,13 @@
 
 namespace sixfold::exec {
 
-bool CutToWellFormed(const types::Charset& charset, EvalContext& context, std::string_view* text) {
-  constexpr size_t kToldBytes = 3;
+bool TruncateToWellFormed(const types::Charset& charset, EvalContext& context, std::string_view* text) {
+  constexpr size_t kReportedBytes = 3;
   if (charset.IsSingleByte()) return true;
   const size_t good = types::WellFormedBytes(charset, *text);
   if (good == text->size()) return true;
   context.diagnostics->Warn(ErrorCode::kInvalidCharacterString, charset.name,
-                            ToUpperHex(text->substr(good, kToldBytes)));
+                            ToUpperHex(text->substr(good, kReportedBytes)));
   *text = text->substr(0, good);
   return (ConversionOf(context).sql_mode & types::kSqlModeStrict) == 0;
 }

@@ -13,6 +13,6 @@ namespace sixfold::exec {
 /// ER_INVALID_CHARACTER_STRING (1300) if that removes anything. Returns false if the caller must
 /// return NULL, which is the case after a truncation in strict SQL mode. Any bytes are valid in a
 /// single-byte character set.
-bool CutToWellFormed(const types::Charset& charset, EvalContext& context, std::string_view* text);
+bool TruncateToWellFormed(const types::Charset& charset, EvalContext& context, std::string_view* text);
 
 }  // namespace sixfold::exec

@@ -12,7 +12,7 @@ namespace {
 std::optional<int64_t> KnownInteger(const FunctionCall& call, size_t i) {
   if (i >= call.args().size()) return std::nullopt;
   Arena arena;
-  const types::Value value = KnownValue(call.arg(i), &arena);
+  const types::Value value = BindTimeValue(call.arg(i), &arena);
   if (value.is_null()) return std::nullopt;
   return types::ToInteger(value, call.arg(i).type(), {.arena = &arena}).bits;
 }
@@ -27,10 +27,10 @@ uint64_t LongestOf(const FunctionCall& call, ArgMeasure length_of, size_t from, 
 
 }  // namespace
 
-void BindLeading(FunctionCall& call, BindContext& context) {
+void BindLeftOrRight(FunctionCall& call, BindContext& context) {
   uint64_t length = ArgLength(call, 0);
   if (const auto count = KnownInteger(call, 1)) length = std::min(length, AtLeastZero(*count));
-  BindPartOf(call, context, 0, length);
+  BindSubstringType(call, context, 0, length);
 }
 
 void BindSubstring(FunctionCall& call, BindContext& context) {
@@ -42,27 +42,27 @@ void BindSubstring(FunctionCall& call, BindContext& context) {
       length = std::min(length, static_cast<uint64_t>(-*start));
   }
   if (const auto count = KnownInteger(call, 2)) length = std::min(length, AtLeastZero(*count));
-  BindPartOf(call, context, 0, length);
+  BindSubstringType(call, context, 0, length);
 }
 
 void BindRepeat(FunctionCall& call, BindContext& context) {
   const auto count = KnownInteger(call, 1);
   const uint64_t length =
-      count ? ArgLength(call, 0) * std::min(AtLeastZero(*count), kAnyTextLength) : kAnyTextLength;
+      count ? ArgLength(call, 0) * std::min(AtLeastZero(*count), kUnboundedTextLength) : kUnboundedTextLength;
   BindTextLike(call, context, 0, length);
 }
 
 void BindSpace(FunctionCall& call, BindContext& context) {
   const auto count = KnownInteger(call, 0);
   BindPlainText(call, context,
-                count ? std::min(AtLeastZero(*count), kAnyTextLength) : kAnyTextLength);
-  SetTextNulls(call, context);
+                count ? std::min(AtLeastZero(*count), kUnboundedTextLength) : kUnboundedTextLength);
+  SetTextNullability(call, context);
 }
 
 void BindPad(FunctionCall& call, BindContext& context) {
   const auto length = KnownInteger(call, 1);
   const uint64_t known = length && *length >= 0 ? AtLeastZero(*length) : UINT32_MAX;
-  BindTextLike(call, context, 0, length ? known : kAnyTextLength);
+  BindTextLike(call, context, 0, length ? known : kUnboundedTextLength);
 }
 
 void BindInsertText(FunctionCall& call, BindContext& context) {

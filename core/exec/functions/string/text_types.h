@@ -10,7 +10,7 @@
 namespace sixfold::exec {
 
 /// Binds LEFT(text, count) and RIGHT(text, count).
-void BindLeading(FunctionCall& call, BindContext& context);
+void BindLeftOrRight(FunctionCall& call, BindContext& context);
 /// Binds SUBSTRING(text, start [, count]).
 void BindSubstring(FunctionCall& call, BindContext& context);
 /// Binds REPEAT(text, count).

@@ -28,7 +28,7 @@ struct Variables {
   explicit Variables(const FunctionCall& call, size_t begin) {
     Arena arena;
     for (size_t i = begin; i + 1 < call.args().size(); i += 2) {
-      texts.emplace_back(KnownValue(call.arg(i), &arena).bytes());
+      texts.emplace_back(BindTimeValue(call.arg(i), &arena).bytes());
       values.push_back(i + 1);
     }
     names.assign(texts.begin(), texts.end());
@@ -46,15 +46,15 @@ constexpr size_t kUpdateArgs = 3;
 template <size_t args>
 void BindXml(FunctionCall& call, BindContext& context) {
   BindText(
-      call, context, [](const FunctionCall&, ArgMeasure) { return kAnyTextLength; }, 0, args);
+      call, context, [](const FunctionCall&, ArgMeasure) { return kUnboundedTextLength; }, 0, args);
   SetNullable(call);
   Arena arena;
-  const Value path = KnownValue(call.arg(1), &arena);
+  const Value path = BindTimeValue(call.arg(1), &arena);
   if (path.is_string() && types::IsAscii(path.bytes()))
     types::ParseXPath(path.bytes(), Variables(call, args).names);
 }
 
-const types::Collation& ComparedIn(const FunctionCall& call) {
+const types::Collation& ComparisonCollation(const FunctionCall& call) {
   const types::Collation& own = *call.type().collation;
   if (own.ComparesBytes()) return types::kUtf8mb4Bin;
   return own.charset->kind == types::CharsetKind::kUtf8mb4 ? own : types::kUtf8mb4Collation;
@@ -82,19 +82,19 @@ types::XPathContext ContextOf(const FunctionCall& call, const std::vector<types:
     return whole ? types::ToInteger(value, TextType(), ConversionOf(context)).ToDouble()
                  : types::ToDouble(value, TextType(), ConversionOf(context));
   };
-  return {&nodes, &ComparedIn(call), variable, to_number};
+  return {&nodes, &ComparisonCollation(call), variable, to_number};
 }
 
 bool XmlArg(const FunctionCall& call, EvalContext& context, std::string_view* xml,
             std::vector<types::XmlNode>* nodes) {
-  if (!AsciiArg(call, 0, context, xml)) return false;
+  if (!Utf8Arg(call, 0, context, xml)) return false;
   std::string error;
   if (types::ParseXml(*xml, nodes, &error)) return true;
   context.diagnostics->Warn(ErrorCode::kWrongValue, "XML", error);
   return false;
 }
 
-Value InOwnCharset(const FunctionCall& call, EvalContext& context, std::string_view text) {
+Value ToResultCharset(const FunctionCall& call, EvalContext& context, std::string_view text) {
   return Value::String(types::ToTextIn(Value::String(context.arena->Copy(text)), TextType(),
                                        CharsetOf(call), ConversionOf(context)));
 }
@@ -102,31 +102,31 @@ Value InOwnCharset(const FunctionCall& call, EvalContext& context, std::string_v
 Value EvalExtractValue(const FunctionCall& call, EvalContext& context) {
   std::string_view xml, path;
   std::vector<types::XmlNode> nodes;
-  if (!AsciiArg(call, 1, context, &path)) return Value::Null();
+  if (!Utf8Arg(call, 1, context, &path)) return Value::Null();
   const Variables variables(call, kExtractArgs);
   const auto expression = types::ParseXPath(path, variables.names);
   if (!XmlArg(call, context, &xml, &nodes)) return Value::Null();
-  return InOwnCharset(call, context,
+  return ToResultCharset(call, context,
                       XPathText(*expression, ContextOf(call, nodes, variables, context)));
 }
 
 Value EvalUpdateXml(const FunctionCall& call, EvalContext& context) {
   std::string_view xml, path, replacement;
   std::vector<types::XmlNode> nodes;
-  if (!AsciiArg(call, 1, context, &path)) return Value::Null();
+  if (!Utf8Arg(call, 1, context, &path)) return Value::Null();
   const Variables variables(call, kUpdateArgs);
   const auto expression = types::ParseXPath(path, variables.names);
-  if (!XmlArg(call, context, &xml, &nodes) || !AsciiArg(call, 2, context, &replacement) ||
+  if (!XmlArg(call, context, &xml, &nodes) || !Utf8Arg(call, 2, context, &replacement) ||
       !expression->IsNodes())
     return Value::Null();
   const std::vector<uint32_t> found =
       FindXPath(*expression, ContextOf(call, nodes, variables, context));
-  if (found.size() != 1) return InOwnCharset(call, context, xml);
-  if (found[0] == 0) return InOwnCharset(call, context, replacement);
+  if (found.size() != 1) return ToResultCharset(call, context, xml);
+  if (found[0] == 0) return ToResultCharset(call, context, replacement);
   std::string text(xml.substr(0, nodes[found[0]].begin));
   text += replacement;
   text += xml.substr(nodes[found[0]].end);
-  return InOwnCharset(call, context, text);
+  return ToResultCharset(call, context, text);
 }
 
 constexpr FunctionDef kXmlTable[] = {

@@ -26,32 +26,32 @@ using types::Value;
 int FspArgument(const FunctionCall& call, BindContext& context) {
   if (call.args().empty()) return 0;
   Arena arena;
-  const Value known = KnownValue(call.arg(0), &arena);
+  const Value known = BindTimeValue(call.arg(0), &arena);
   const int64_t fsp = known.kind() == types::ValueKind::kInt ? known.int_value() : -1;
   if (fsp < 0) throw MakeError(ErrorCode::kWrongArguments, call.def().name);
   if (fsp > 6) throw MakeError(ErrorCode::kTooBigPrecision, fsp, call.def().name, 6);
   return static_cast<int>(fsp);
 }
 
-void NeverNull(FunctionCall& call) {
+void MarkNotNull(FunctionCall& call) {
   types::DataType type = call.type();
   type.nullable = false;
   call.set_type(type);
 }
 void BindNow(FunctionCall& call, BindContext& context) {
   BindDatetime(call, FspArgument(call, context));
-  NeverNull(call);
+  MarkNotNull(call);
 }
 void BindTimeNow(FunctionCall& call, BindContext& context) {
   BindTimeOfDay(call, FspArgument(call, context));
-  NeverNull(call);
+  MarkNotNull(call);
 }
 void BindToday(FunctionCall& call, BindContext&) {
   BindDate(call);
-  NeverNull(call);
+  MarkNotNull(call);
 }
 
-int64_t CutMicros(int64_t micros, int fsp) {
+int64_t TruncateMicros(int64_t micros, int fsp) {
   static constexpr int64_t kUnits[] = {1'000'000, 100'000, 10'000, 1'000, 100, 10, 1};
   return micros - micros % kUnits[fsp];
 }
@@ -62,7 +62,7 @@ Value EvalNow(const FunctionCall& call, EvalContext& context) {
 
 Value EvalSysdate(const FunctionCall& call, EvalContext& context) {
   const int64_t utc = types::DatetimeFromUnixMicros(
-      CutMicros(context.session->clock().WallMicros(), call.type().scale));
+      TruncateMicros(context.session->clock().WallMicros(), call.type().scale));
   return Value::Datetime(SessionZone(context).TimestampToLocal(utc));
 }
 
@@ -75,7 +75,7 @@ Value EvalCurtime(const FunctionCall& call, EvalContext& context) {
 
 DateTime UtcNow(const FunctionCall& call, EvalContext& context) {
   return types::UnpackDatetime(types::DatetimeFromUnixMicros(
-      CutMicros(context.session->statement_time_us(), call.type().scale)));
+      TruncateMicros(context.session->statement_time_us(), call.type().scale)));
 }
 Value EvalUtcTimestamp(const FunctionCall& call, EvalContext& context) {
   return DatetimeResult(UtcNow(call, context));
@@ -93,7 +93,7 @@ bool IntervalArg(const FunctionCall& call, size_t i, IntervalUnit unit, EvalCont
                  types::Interval* interval) {
   if (types::IsCompositeUnit(unit)) {
     std::string_view text;
-    if (!AsciiArg(call, i, context, &text)) return false;
+    if (!Utf8Arg(call, i, context, &text)) return false;
     return types::ParseInterval(text, unit, interval);
   }
   if (unit == IntervalUnit::kSecond && !call.arg(i).type().IsInteger()) {
@@ -159,7 +159,7 @@ Value EvalDateAdd(const FunctionCall& call, EvalContext& context) {
   const bool is_time = call.type().id == TypeId::kTime;
   DateTime t;
   int64_t micros;
-  if (is_time ? !TimeArg(call, 0, context, &micros) : !RealDateArg(call, 0, context, &t))
+  if (is_time ? !TimeArg(call, 0, context, &micros) : !CompleteDateArg(call, 0, context, &t))
     return Value::Null();
   types::Interval interval;
   if (!IntervalArg(call, 1, unit, context, &interval)) return Value::Null();
@@ -181,7 +181,7 @@ void BindDateText(FunctionCall& call, BindContext&) { BindDouble(call); }
 /// same way as a DATETIME: '2024-02-29 10:00:00' becomes 20240229100000.
 Value EvalDateText(const FunctionCall& call, EvalContext& context) {
   std::string_view text;
-  if (!AsciiArg(call, 0, context, &text)) return Value::Null();
+  if (!Utf8Arg(call, 0, context, &text)) return Value::Null();
   std::string digits;
   for (const char c : text)
     if (c == '.' || (c >= '0' && c <= '9')) digits += c;
@@ -198,7 +198,7 @@ bool ReadsAsTime(const FunctionCall& call, size_t i, EvalContext& context) {
   if (call.arg(i).type().IsTemporal()) return IsTimeType(call, i);
   std::string_view text;
   types::ParsedTemporal parsed;
-  if (!AsciiArg(call, i, context, &text)) return true;
+  if (!Utf8Arg(call, i, context, &text)) return true;
   return !types::ParseTime(text, &parsed) || parsed.value.kind == types::TemporalKind::kTime;
 }
 
@@ -231,7 +231,7 @@ Value EvalAddTime(const FunctionCall& call, EvalContext& context) {
   bool has_date = type == TypeId::kDatetime;
   if (is_text) {  // The string may or may not include a date.
     std::string_view text;
-    if (!AsciiArg(call, 0, context, &text)) return Value::Null();
+    if (!Utf8Arg(call, 0, context, &text)) return Value::Null();
     types::ParsedTemporal parsed;
     has_date =
         types::ParseTime(text, &parsed) && parsed.value.kind == types::TemporalKind::kDatetime;
@@ -243,7 +243,7 @@ Value EvalAddTime(const FunctionCall& call, EvalContext& context) {
   if (!ReadsAsTime(call, 1, context) || !TimeArg(call, 1, context, &add)) return Value::Null();
   if (subtract) add = -add;
   if (has_date) {
-    if (!AddTimeOf(add, context, &t)) return Value::Null();
+    if (!AddMicrosOrWarn(add, context, &t)) return Value::Null();
     return is_text ? TextResult(context, DateText(t)) : DatetimeResult(t);
   }
   micros = ClampedTime(micros + add, context);
@@ -287,8 +287,8 @@ void BindTimestampDiff(FunctionCall& call, BindContext&) { BindNullableInt(call,
 Value EvalTimestampDiff(const FunctionCall& call, EvalContext& context) {
   int64_t unit;
   DateTime from, to;
-  if (!IntArg(call, 0, context, &unit) || !RealDateArg(call, 1, context, &from) ||
-      !RealDateArg(call, 2, context, &to))
+  if (!IntArg(call, 0, context, &unit) || !CompleteDateArg(call, 1, context, &from) ||
+      !CompleteDateArg(call, 2, context, &to))
     return Value::Null();
   return Value::Int(types::DifferenceIn(static_cast<IntervalUnit>(unit), from, to));
 }
@@ -332,7 +332,7 @@ Value EvalUnixTimestamp(const FunctionCall& call, EvalContext& context) {
   const Value value = call.EvalArg(0, context);
   if (value.is_null()) return value;
   const bool has_date = ReadDatetime(value, call.arg(0).type(), context, &t);
-  if (!has_date || !HasRealDate(t) || !ToUnixMicros(t, context, &micros)) micros = 0;
+  if (!has_date || !HasCompleteDate(t) || !ToUnixMicros(t, context, &micros)) micros = 0;
   if (call.type().id != TypeId::kDecimal) return Value::Int(micros / 1'000'000);
   return DecimalResult(context, micros, 6, call.type().scale);
 }
@@ -364,8 +364,8 @@ void BindConvertTz(FunctionCall& call, BindContext&) { BindDatetime(call, FspOf(
 Value EvalConvertTz(const FunctionCall& call, EvalContext& context) {
   DateTime t;
   std::string_view from, to;
-  if (!RealDateArg(call, 0, context, &t) || !AsciiArg(call, 1, context, &from) ||
-      !AsciiArg(call, 2, context, &to))
+  if (!CompleteDateArg(call, 0, context, &t) || !Utf8Arg(call, 1, context, &from) ||
+      !Utf8Arg(call, 2, context, &to))
     return Value::Null();
   const types::TimeZone *from_zone = types::TimeZone::Find(from),
                         *to_zone = types::TimeZone::Find(to);

@@ -42,14 +42,14 @@ int Week(const DateTime& t, int mode, int* year) { return types::WeekOfYear(t, m
 
 /// Appends the output of one format specifier. Returns false if the date lacks a part that the
 /// specifier needs, in which case the result is NULL.
-bool FormatOne(const DateTime& t, char what, const DateNames& names, std::string* out) {
+bool FormatSpecifier(const DateTime& t, char specifier, const DateNames& names, std::string* out) {
   using types::LocaleWords;
   const auto put = [&](int value, int width) { out->append(fmt::format("{:0{}}", value, width)); };
   const int hour12 = t.hour % 24 % 12 == 0 ? 12 : t.hour % 24 % 12;
   const auto weekday = [&] { return types::Weekday(types::DayNumber(t.year, t.month, t.day)); };
   const bool real = t.month != 0 && t.day != 0;
   int year = 0;
-  switch (what) {
+  switch (specifier) {
     case 'a':
       if (!real) return false;
       names.Append(&LocaleWords::short_days, weekday(), out);
@@ -152,14 +152,14 @@ bool FormatOne(const DateTime& t, char what, const DateNames& names, std::string
       put(t.year % 100, 2);
       return true;
     default:
-      out->push_back(what);
+      out->push_back(specifier);
       return true;
   }
 }
 
 // Returns the maximum number of characters that `specifier` produces, allowing for names in any
 // locale and for the large hour values of TIME.
-uint64_t LongestPart(char specifier) {
+uint64_t MaxSpecifierLength(char specifier) {
   switch (specifier) {
     case 'M':
     case 'W':
@@ -219,27 +219,27 @@ class FormatReader {
   FormatReader(string_view text, string_view format) : text_(text), format_(format) {}
 
   bool Read(DateTime* out);
-  bool leftover() const { return !SkipBlanks(text_).empty(); }
+  bool leftover() const { return !SkipWhitespace(text_).empty(); }
   /// Returns the input from the start of a %T or %r field that could not be parsed, or an empty
   /// string if there was none.
   string_view time() const { return time_; }
 
  private:
-  static string_view SkipBlanks(string_view s) {
+  static string_view SkipWhitespace(string_view s) {
     while (!s.empty() && (s.front() == ' ' || s.front() == '\t')) s.remove_prefix(1);
     return s;
   }
-  bool Number(size_t digits_max, int* out);
-  bool Name(const string_view* names, int count, size_t length, int* out);
-  bool One(char what, DateTime* t);
+  bool ConsumeNumber(size_t digits_max, int* out);
+  bool ConsumeName(const string_view* names, int count, size_t length, int* out);
+  bool ReadSpecifier(char specifier, DateTime* t);
 
   string_view text_, format_, time_;
   int year_day_ = 0, hour12_ = -1, week_ = -1, week_year_ = -1, weekday_ = -1;
-  bool pm_ = false, twelve_ = false, monday_first_ = false, iso_ = false;
+  bool pm_ = false, twelve_hour_clock_ = false, monday_first_ = false, iso_ = false;
   bool week_year_monday_first_ = false;
 };
 
-bool FormatReader::Number(size_t digits_max, int* out) {
+bool FormatReader::ConsumeNumber(size_t digits_max, int* out) {
   size_t digits = 0;
   int value = 0;
   while (digits < digits_max && digits < text_.size() && text_[digits] >= '0' &&
@@ -254,7 +254,7 @@ bool FormatReader::Number(size_t digits_max, int* out) {
 
 // Consumes a word that equals one of `names`, truncated to `length`, or is an unambiguous prefix of
 // one. Stores the index of the name in `*out`. Returns false if there is no such word.
-bool FormatReader::Name(const string_view* names, int count, size_t length, int* out) {
+bool FormatReader::ConsumeName(const string_view* names, int count, size_t length, int* out) {
   size_t word = 0;
   while (word < text_.size() && ((text_[word] | 0x20) >= 'a' && (text_[word] | 0x20) <= 'z'))
     ++word;
@@ -276,92 +276,92 @@ bool FormatReader::Name(const string_view* names, int count, size_t length, int*
   return true;
 }
 
-bool FormatReader::One(char what, DateTime* t) {
+bool FormatReader::ReadSpecifier(char specifier, DateTime* t) {
   int index = 0;
-  switch (what) {
+  switch (specifier) {
     case 'Y': {
       const size_t before = text_.size();
-      if (!Number(4, &t->year)) return false;
+      if (!ConsumeNumber(4, &t->year)) return false;
       if (before - text_.size() <= 2) t->year += t->year < 70 ? 2000 : 1900;
       return true;
     }
     case 'y':
-      if (!Number(2, &t->year)) return false;
+      if (!ConsumeNumber(2, &t->year)) return false;
       t->year += t->year < 70 ? 2000 : 1900;
       return true;
     case 'm':
     case 'c':
-      return Number(2, &t->month);
+      return ConsumeNumber(2, &t->month);
     case 'M':
-      if (!Name(kFormatMonths, 12, string_view::npos, &index)) return false;
+      if (!ConsumeName(kFormatMonths, 12, string_view::npos, &index)) return false;
       t->month = index + 1;
       return true;
     case 'b':
-      if (!Name(kFormatMonths, 12, 3, &index)) return false;
+      if (!ConsumeName(kFormatMonths, 12, 3, &index)) return false;
       t->month = index + 1;
       return true;
     case 'd':
     case 'e':
-      return Number(2, &t->day);
+      return ConsumeNumber(2, &t->day);
     case 'D':
-      if (!Number(2, &t->day)) return false;
+      if (!ConsumeNumber(2, &t->day)) return false;
       text_.remove_prefix(std::min<size_t>(2, text_.size()));
       return true;
     case 'H':
     case 'k':
-      return Number(2, &t->hour);
+      return ConsumeNumber(2, &t->hour);
     case 'h':
     case 'I':
     case 'l':
-      twelve_ = true;
-      if (!Number(2, &hour12_) || hour12_ < 1 || hour12_ > 12) return false;
+      twelve_hour_clock_ = true;
+      if (!ConsumeNumber(2, &hour12_) || hour12_ < 1 || hour12_ > 12) return false;
       t->hour = hour12_ % 12;
       return true;
     case 'i':
-      return Number(2, &t->minute);
+      return ConsumeNumber(2, &t->minute);
     case 's':
     case 'S':
-      return Number(2, &t->second);
+      return ConsumeNumber(2, &t->second);
     case 'f': {
       const size_t before = text_.size();
-      if (!Number(6, &t->microsecond)) return false;
+      if (!ConsumeNumber(6, &t->microsecond)) return false;
       for (size_t digits = before - text_.size(); digits < 6; ++digits) t->microsecond *= 10;
       return true;
     }
     case 'p':  // Valid only after an hour on the 12-hour clock.
-      if (!twelve_ || text_.size() < 2 || (text_[1] | 0x20) != 'm') return false;
+      if (!twelve_hour_clock_ || text_.size() < 2 || (text_[1] | 0x20) != 'm') return false;
       pm_ = (text_[0] | 0x20) == 'p';
       if (!pm_ && (text_[0] | 0x20) != 'a') return false;
       text_.remove_prefix(2);
       return true;
     case 'j':
-      return Number(3, &year_day_);
+      return ConsumeNumber(3, &year_day_);
     case 'W':
-      if (!Name(kFormatDays, 7, string_view::npos, &index)) return false;
+      if (!ConsumeName(kFormatDays, 7, string_view::npos, &index)) return false;
       weekday_ = index;
       return true;
     case 'a':
-      if (!Name(kFormatDays, 7, 3, &index)) return false;
+      if (!ConsumeName(kFormatDays, 7, 3, &index)) return false;
       weekday_ = index;
       return true;
     case 'w':
-      if (!Number(1, &index) || index > 6) return false;
+      if (!ConsumeNumber(1, &index) || index > 6) return false;
       weekday_ = (index + 6) % 7;
       return true;
     case 'T':
     case 'r': {
       const string_view rest = format_;
       time_ = text_;
-      format_ = what == 'T' ? "%H:%i:%S" : "%h:%i:%S %p";
+      format_ = specifier == 'T' ? "%H:%i:%S" : "%h:%i:%S %p";
       while (!format_.empty()) {
         const char c = format_.front();
         format_.remove_prefix(1);
         if (c == '%') {
           const char inner = format_.front();
           format_.remove_prefix(1);
-          if (!One(inner, t)) return false;
+          if (!ReadSpecifier(inner, t)) return false;
         } else if (c == ' ') {
-          text_ = SkipBlanks(text_);
+          text_ = SkipWhitespace(text_);
         } else if (text_.empty() || text_.front() != c) {
           return false;
         } else {
@@ -376,13 +376,13 @@ bool FormatReader::One(char what, DateTime* t) {
     case 'u':
     case 'V':
     case 'v':
-      monday_first_ = what == 'u' || what == 'v';
-      iso_ = what == 'V' || what == 'v';
-      return Number(2, &week_);
+      monday_first_ = specifier == 'u' || specifier == 'v';
+      iso_ = specifier == 'V' || specifier == 'v';
+      return ConsumeNumber(2, &week_);
     case 'X':
     case 'x':
-      week_year_monday_first_ = what == 'x';
-      return Number(4, &week_year_);
+      week_year_monday_first_ = specifier == 'x';
+      return ConsumeNumber(4, &week_year_);
     case '%':
       if (text_.empty() || text_.front() != '%') return false;
       text_.remove_prefix(1);
@@ -408,19 +408,19 @@ bool FormatReader::Read(DateTime* t) {
   while (!format_.empty()) {
     const char c = format_.front();
     format_.remove_prefix(1);
-    text_ = SkipBlanks(text_);
+    text_ = SkipWhitespace(text_);
     if (c == ' ') continue;
     if (text_.empty()) break;
     if (c == '%' && !format_.empty()) {
-      const char what = format_.front();
+      const char specifier = format_.front();
       format_.remove_prefix(1);
-      if (!One(what, t)) return false;
+      if (!ReadSpecifier(specifier, t)) return false;
     } else {
       if (text_.front() != c) return false;
       text_.remove_prefix(1);
     }
   }
-  if (twelve_ && pm_) t->hour += 12;
+  if (twelve_hour_clock_ && pm_) t->hour += 12;
   if (year_day_ > 0) types::DateFromDayNumber(types::DayNumber(t->year, 1, 1) + year_day_ - 1, t);
   if (week_ >= 0 && weekday_ >= 0) {
     // %V requires %X, %v requires %x, and %U and %u use %Y.
@@ -467,7 +467,7 @@ FormatKind KindOfFormat(string_view format) {
 void BindStrToDate(FunctionCall& call, BindContext& context) {
   // A constant format determines the result type. Otherwise the type is DATETIME(6).
   Arena arena;
-  const Value format = KnownValue(call.arg(1), &arena);
+  const Value format = BindTimeValue(call.arg(1), &arena);
   if (!format.is_string()) return BindDatetime(call, 6);
   const FormatKind kind = KindOfFormat(
       types::ToTextIn(format, call.arg(1).type(), types::kUtf8mb4Charset, {.arena = &arena}));
@@ -478,7 +478,7 @@ void BindStrToDate(FunctionCall& call, BindContext& context) {
 
 Value EvalStrToDate(const FunctionCall& call, EvalContext& context) {
   string_view text, format;
-  if (!AsciiArg(call, 0, context, &text) || !AsciiArg(call, 1, context, &format))
+  if (!Utf8Arg(call, 0, context, &text) || !Utf8Arg(call, 1, context, &format))
     return Value::Null();
   DateTime t;
   FormatReader reader(text, format);
@@ -517,7 +517,7 @@ Value EvalStrToDate(const FunctionCall& call, EvalContext& context) {
 
 Value EvalGetFormat(const FunctionCall& call, EvalContext& context) {
   string_view kind, region;
-  if (!AsciiArg(call, 0, context, &kind) || !AsciiArg(call, 1, context, &region))
+  if (!Utf8Arg(call, 0, context, &kind) || !Utf8Arg(call, 1, context, &region))
     return Value::Null();
   struct Row {
     string_view region, date, time, datetime;
@@ -550,15 +550,15 @@ constexpr FunctionDef kDateFormatTable[] = {
 }  // namespace
 
 void BindFormatted(FunctionCall& call, BindContext& context) {
-  constexpr uint64_t kLongestOfUnknown = 10;
+  constexpr uint64_t kMaxExpansionFactor = 10;
   Arena arena;
-  const Value format = KnownValue(call.arg(1), &arena);
+  const Value format = BindTimeValue(call.arg(1), &arena);
   if (!format.is_string())
-    return BindPlainText(call, context, ArgLength(call, 1) * kLongestOfUnknown);
+    return BindPlainText(call, context, ArgLength(call, 1) * kMaxExpansionFactor);
   const string_view text = format.bytes();
   uint64_t length = 0;
   for (size_t i = 0; i < text.size(); ++i)
-    length += text[i] == '%' && i + 1 < text.size() ? LongestPart(text[++i]) : 1;
+    length += text[i] == '%' && i + 1 < text.size() ? MaxSpecifierLength(text[++i]) : 1;
   BindPlainText(call, context, length);
 }
 
@@ -578,7 +578,7 @@ bool FormatDateTime(const DateTime& t, string_view format, const DateNames& name
   for (size_t i = 0; i < format.size(); ++i) {
     if (format[i] != '%' || i + 1 == format.size()) {
       out->push_back(format[i]);
-    } else if (!FormatOne(t, format[++i], names, out)) {
+    } else if (!FormatSpecifier(t, format[++i], names, out)) {
       return false;
     }
   }

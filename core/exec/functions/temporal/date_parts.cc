@@ -24,7 +24,7 @@ template <int64_t (*part)(const DateTime&), bool needs_real_date>
 Value EvalPart(const FunctionCall& call, EvalContext& context) {
   DateTime t;
   const bool has_date =
-      needs_real_date ? RealDateArg(call, 0, context, &t) : DatetimeArg(call, 0, context, &t);
+      needs_real_date ? CompleteDateArg(call, 0, context, &t) : DatetimeArg(call, 0, context, &t);
   return has_date ? Value::Int(part(t)) : Value::Null();
 }
 
@@ -62,7 +62,7 @@ Value EvalWeek(const FunctionCall& call, EvalContext& context) {
   int64_t mode =
       with_year ? 0
                 : static_cast<int64_t>(context.session->UnsignedVariable("default_week_format"));
-  if (!RealDateArg(call, 0, context, &t)) return Value::Null();
+  if (!CompleteDateArg(call, 0, context, &t)) return Value::Null();
   if (call.args().size() > 1 && !IntArg(call, 1, context, &mode)) mode = 0;
   int year;
   // YEARWEEK always numbers weeks from 1, so week 0 belongs to the previous year.
@@ -72,7 +72,7 @@ Value EvalWeek(const FunctionCall& call, EvalContext& context) {
 
 Value EvalDayName(const FunctionCall& call, EvalContext& context) {
   DateTime t;
-  if (!RealDateArg(call, 0, context, &t)) return Value::Null();
+  if (!CompleteDateArg(call, 0, context, &t)) return Value::Null();
   std::string name;
   DateNames(call, context).Append(&types::LocaleWords::days, static_cast<int>(WeekdayOf(t)), &name);
   return TextResult(context, name);
@@ -159,7 +159,7 @@ Value EvalTimeToSec(const FunctionCall& call, EvalContext& context) {
 
 Value EvalDateDiff(const FunctionCall& call, EvalContext& context) {
   DateTime a, b;
-  if (!RealDateArg(call, 0, context, &a) || !RealDateArg(call, 1, context, &b))
+  if (!CompleteDateArg(call, 0, context, &a) || !CompleteDateArg(call, 1, context, &b))
     return Value::Null();
   return Value::Int(DayOf(a) - DayOf(b));
 }
@@ -227,7 +227,7 @@ bool HasNoDate(const FunctionCall& call, size_t i, EvalContext& context) {
     return !DoubleArg(call, i, context, &number) || number < kFirstDatetime;
   std::string_view text;
   types::ParsedTemporal parsed;
-  return !AsciiArg(call, i, context, &text) || !types::ParseDatetime(text, {}, &parsed);
+  return !Utf8Arg(call, i, context, &text) || !types::ParseDatetime(text, {}, &parsed);
 }
 
 int64_t Extract(IntervalUnit unit, const DateTime& t) {
@@ -290,13 +290,13 @@ Value EvalExtract(const FunctionCall& call, EvalContext& context) {
     return Value::Int(micros < 0 ? -value : value);
   }
   if (!DatetimeArg(call, 1, context, &t)) return Value::Null();
-  if (unit == IntervalUnit::kWeek && !HasRealDate(t)) return Value::Null();
+  if (unit == IntervalUnit::kWeek && !HasCompleteDate(t)) return Value::Null();
   return Value::Int(Extract(unit, t));
 }
 
 Value EvalDate(const FunctionCall& call, EvalContext& context) {
   DateTime t;
-  return WholeDateArg(call, 0, context, &t) ? DateResult(t) : Value::Null();
+  return StrictDateArg(call, 0, context, &t) ? DateResult(t) : Value::Null();
 }
 
 Value EvalTime(const FunctionCall& call, EvalContext& context) {
@@ -306,14 +306,14 @@ Value EvalTime(const FunctionCall& call, EvalContext& context) {
 
 Value EvalTimestamp(const FunctionCall& call, EvalContext& context) {
   DateTime t;
-  if (!WholeDateArg(call, 0, context, &t)) return Value::Null();
+  if (!StrictDateArg(call, 0, context, &t)) return Value::Null();
   if (call.args().size() > 1) {
     int64_t micros;
     // A constant datetime contributes its time of day. A non-constant one makes the result NULL.
     const types::DataType& type = call.arg(1).type();
     const bool is_datetime = type.IsTemporal() && type.id != types::TypeId::kTime;
     if (is_datetime && !call.arg(1).IsConstant()) return Value::Null();
-    if (!TimeArg(call, 1, context, &micros) || !AddTimeOf(micros, context, &t))
+    if (!TimeArg(call, 1, context, &micros) || !AddMicrosOrWarn(micros, context, &t))
       return Value::Null();
   }
   return DatetimeResult(t);
@@ -332,7 +332,7 @@ void BindExtract(FunctionCall& call, BindContext&) {
   static constexpr uint8_t kLengths[] = {7,  3, 3,  4, 3, 3,  3,  2,  5, 9,
                                          11, 5, 14, 8, 6, 20, 13, 11, 9, 7};
   Arena arena;
-  const auto unit = static_cast<size_t>(KnownValue(call.arg(0), &arena).int_value());
+  const auto unit = static_cast<size_t>(BindTimeValue(call.arg(0), &arena).int_value());
   BindNullableInt(call, kLengths[unit]);
 }
 void BindDateOnly(FunctionCall& call, BindContext&) { BindDate(call); }

@@ -19,7 +19,7 @@ using types::Value;
 
 bool DatetimeArg(const FunctionCall& call, size_t i, EvalContext& context, types::DateTime* out) {
   const Value value = call.EvalArg(i, context);
-  return !value.is_null() && !RefusesDocument(value, call.arg(i), context) &&
+  return !value.is_null() && !RejectNonTemporalJson(value, call.arg(i), context) &&
          ReadDatetime(value, call.arg(i).type(), context, out);
 }
 
@@ -33,7 +33,7 @@ bool ReadDatetime(const Value& value, const DataType& type, EvalContext& context
   return types::ToDatetime(value, type, rules, ConversionOf(context), out);
 }
 
-bool WholeDateArg(const FunctionCall& call, size_t i, EvalContext& context, types::DateTime* out) {
+bool StrictDateArg(const FunctionCall& call, size_t i, EvalContext& context, types::DateTime* out) {
   if (!DatetimeArg(call, i, context, out)) return false;
   const types::DataType& type = call.arg(i).type();
   const bool is_zero = out->year == 0 && out->month == 0 && out->day == 0;
@@ -46,16 +46,16 @@ bool WholeDateArg(const FunctionCall& call, size_t i, EvalContext& context, type
   return false;
 }
 
-bool RealDateArg(const FunctionCall& call, size_t i, EvalContext& context, types::DateTime* out) {
+bool CompleteDateArg(const FunctionCall& call, size_t i, EvalContext& context, types::DateTime* out) {
   const Value value = call.EvalArg(i, context);
-  if (value.is_null() || RefusesDocument(value, call.arg(i), context)) return false;
+  if (value.is_null() || RejectNonTemporalJson(value, call.arg(i), context)) return false;
   const types::DataType& type = call.arg(i).type();
   types::DateRules rules;
   rules.allow_zero_date = rules.allow_zero_in_date = type.IsTemporal();
-  return types::ToDatetime(value, type, rules, ConversionOf(context), out) && HasRealDate(*out);
+  return types::ToDatetime(value, type, rules, ConversionOf(context), out) && HasCompleteDate(*out);
 }
 
-bool IsNumberBeyondTime(const Value& value, const DataType& type,
+bool IsNumberOutOfTimeRange(const Value& value, const DataType& type,
                         const types::ConversionContext& conversion) {
   if (!type.IsNumeric()) return false;
   const double number = std::abs(types::ToDouble(value, type, conversion));
@@ -63,7 +63,7 @@ bool IsNumberBeyondTime(const Value& value, const DataType& type,
   return number > kLastTime && (number < kFirstDatetime || number > kLastDatetime);
 }
 
-bool AddTimeOf(int64_t micros, EvalContext& context, types::DateTime* t) {
+bool AddMicrosOrWarn(int64_t micros, EvalContext& context, types::DateTime* t) {
   const bool is_date = !t->IsZeroDate();
   if (AddMicros(micros, t)) return true;
   if (is_date) context.diagnostics->Warn(ErrorCode::kDatetimeFunctionOverflow, "add_time");
@@ -73,10 +73,10 @@ bool AddTimeOf(int64_t micros, EvalContext& context, types::DateTime* t) {
 bool TimeArg(const FunctionCall& call, size_t i, EvalContext& context, int64_t* micros) {
   const Value value = call.EvalArg(i, context);
   const types::DataType& type = call.arg(i).type();
-  if (value.is_null() || RefusesDocument(value, call.arg(i), context) ||
+  if (value.is_null() || RejectNonTemporalJson(value, call.arg(i), context) ||
       !types::ToTime(value, type, ConversionOf(context), micros))
     return false;
-  return !IsNumberBeyondTime(value, type, ConversionOf(context));
+  return !IsNumberOutOfTimeRange(value, type, ConversionOf(context));
 }
 
 types::DateTime LocalNow(EvalContext& context, int fsp) {
@@ -104,8 +104,8 @@ void BindDatetime(FunctionCall& call, int fsp) { SetTemporal(call, TypeId::kDate
 void BindTime(FunctionCall& call, int fsp) { SetTemporal(call, TypeId::kTime, 10, fsp); }
 void BindTimeOfDay(FunctionCall& call, int fsp) { SetTemporal(call, TypeId::kTime, 8, fsp); }
 void BindTemporalText(FunctionCall& call, BindContext& context) {
-  constexpr uint32_t kLongestDate = 29;
-  BindPlainText(call, context, kLongestDate);
+  constexpr uint32_t kMaxTemporalLength = 29;
+  BindPlainText(call, context, kMaxTemporalLength);
   DataType type = call.type();
   type.id = TypeId::kChar;
   call.set_type(std::move(type));
@@ -119,7 +119,7 @@ int FspOf(const FunctionCall& call, size_t i) {
   if (!type.IsString() || !call.arg(i).IsConstant()) return std::min(types::ScaleOf(type), kMax);
   // For a literal, count the digits after the decimal point.
   Arena arena;
-  const Value value = KnownValue(call.arg(i), &arena);
+  const Value value = BindTimeValue(call.arg(i), &arena);
   const types::ConversionContext quiet{.arena = &arena};
   types::DateTime t;
   int64_t micros;

@@ -26,16 +26,16 @@ bool ReadDatetime(const types::Value& value, const types::DataType& type, EvalCo
                   types::DateTime* out);
 /// Reads argument `i` like DatetimeArg(), for functions that return the date itself. Under
 /// NO_ZERO_DATE, it also rejects a number that denotes the zero date, with a warning.
-bool WholeDateArg(const FunctionCall& call, size_t i, EvalContext& context, types::DateTime* out);
+bool StrictDateArg(const FunctionCall& call, size_t i, EvalContext& context, types::DateTime* out);
 /// Returns true if `value` is a number that exceeds 838:59:59 and is not in the range of datetime
 /// numbers (from 10^10). Such a number is not a valid TIME, whereas an equally large string is
 /// clamped to the maximum.
-bool IsNumberBeyondTime(const types::Value& value, const types::DataType& type,
+bool IsNumberOutOfTimeRange(const types::Value& value, const types::DataType& type,
                         const types::ConversionContext& conversion);
 /// Reads argument `i` as a datetime with a nonzero month and day. Returns false if it is NULL, is
 /// invalid or has a zero month or day. A zero month or day causes a warning unless the argument has
 /// a temporal type.
-bool RealDateArg(const FunctionCall& call, size_t i, EvalContext& context, types::DateTime* out);
+bool CompleteDateArg(const FunctionCall& call, size_t i, EvalContext& context, types::DateTime* out);
 /// Reads argument `i` as a TIME in microseconds. A datetime yields its time of day. Returns false
 /// if the argument is NULL or not a valid time.
 bool TimeArg(const FunctionCall& call, size_t i, EvalContext& context, int64_t* micros);
@@ -48,10 +48,10 @@ inline bool AddMicros(int64_t micros, types::DateTime* t) {
 
 /// Adds `micros` to `*t` like AddMicros(), for ADDTIME and similar functions. On overflow, it also
 /// adds the warning ER_DATETIME_FUNCTION_OVERFLOW (1441), unless `*t` was the zero date.
-bool AddTimeOf(int64_t micros, EvalContext& context, types::DateTime* t);
+bool AddMicrosOrWarn(int64_t micros, EvalContext& context, types::DateTime* t);
 
 /// Returns true if neither the month nor the day of `t` is zero.
-inline bool HasRealDate(const types::DateTime& t) { return t.month != 0 && t.day != 0; }
+inline bool HasCompleteDate(const types::DateTime& t) { return t.month != 0 && t.day != 0; }
 
 /// Returns the statement's start time in the session's time zone, truncated to `fsp` fractional
 /// digits.

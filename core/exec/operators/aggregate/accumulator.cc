@@ -156,9 +156,9 @@ class SumAccumulator final : public Accumulator {
   double double_ = 0;
 };
 
-class ExtremeAccumulator final : public Accumulator {
+class MinMaxAccumulator final : public Accumulator {
  public:
-  ExtremeAccumulator(const types::DataType& type, bool maximum) : type_(type), maximum_(maximum) {
+  MinMaxAccumulator(const types::DataType& type, bool maximum) : type_(type), maximum_(maximum) {
     // MIN and MAX compare ENUM and SET values as strings, not by their index.
     if (type_.id == types::TypeId::kEnum || type_.id == types::TypeId::kSet)
       type_.id = types::TypeId::kVarchar;
@@ -187,7 +187,7 @@ class ExtremeAccumulator final : public Accumulator {
     best_ =
         v.kind() == ValueKind::kJson ? Value::Json(text_) : Value::String(text_, v.enum_index());
   }
-  Value Result(Arena* arena) override { return Keep(best_, arena); }
+  Value Result(Arena* arena) override { return RetainValue(best_, arena); }
 
  private:
   types::DataType type_;
@@ -205,9 +205,9 @@ class FirstAccumulator final : public Accumulator {
     if (known_) return;
     known_ = true;
     arena_.Reset();
-    value_ = Keep(args[0], &arena_);
+    value_ = RetainValue(args[0], &arena_);
   }
-  Value Result(Arena* arena) override { return known_ ? Keep(value_, arena) : Value::Null(); }
+  Value Result(Arena* arena) override { return known_ ? RetainValue(value_, arena) : Value::Null(); }
 
  private:
   bool known_ = false;
@@ -518,9 +518,9 @@ Accumulator* NewPlain(const Aggregate& aggregate, Execution& execution, Arena* a
     case plan::AggregateKind::kAvg:
       return arena->New<SumAccumulator>(aggregate.type, true);
     case plan::AggregateKind::kMin:
-      return arena->New<ExtremeAccumulator>(aggregate.args[0]->type(), false);
+      return arena->New<MinMaxAccumulator>(aggregate.args[0]->type(), false);
     case plan::AggregateKind::kMax:
-      return arena->New<ExtremeAccumulator>(aggregate.args[0]->type(), true);
+      return arena->New<MinMaxAccumulator>(aggregate.args[0]->type(), true);
     case plan::AggregateKind::kBitAnd:
     case plan::AggregateKind::kBitOr:
     case plan::AggregateKind::kBitXor:

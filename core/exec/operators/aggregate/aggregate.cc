@@ -42,7 +42,7 @@ class HashAggregateCursor final : public Cursor {
     spilled_ = nullptr;
     pending_.clear();
     merger_.Clear();
-    Forget();
+    ClearHashTable();
     child_->Open(outer);
   }
 
@@ -68,7 +68,7 @@ class HashAggregateCursor final : public Cursor {
     Value* first_values;
   };
 
-  void Forget() {
+  void ClearHashTable() {
     next_ = 0;
     keys_.Clear();
     index_.Clear();
@@ -130,7 +130,7 @@ class HashAggregateCursor final : public Cursor {
       run_order_.push_back({k, block_.group_descending[k], block_.group_by[k]->type()});
     }
     for (WriteRun(); !pending_.empty(); WriteRun()) LoadPart();
-    Forget();
+    ClearHashTable();
     merger_.Start();
   }
 
@@ -162,9 +162,9 @@ class HashAggregateCursor final : public Cursor {
   void LoadPart() {
     const PendingPart source = pending_.back();
     pending_.pop_back();
-    Forget();
-    depth_ = source.of->depth() + 1;
-    SpillFile& part = source.of->part(source.part);
+    ClearHashTable();
+    depth_ = source.partitions->depth() + 1;
+    SpillFile& part = source.partitions->part(source.part);
     part.Rewind();
     std::vector<Value> row(row_.size());
     scratch_.Reset();
@@ -263,7 +263,7 @@ class HashAggregateCursor final : public Cursor {
       const Value first = context != nullptr  ? block_.first_values[i]->Eval(*context)
                           : firsts != nullptr ? firsts[i]
                                               : Value::Null();
-      group.first_values[i] = Keep(first, arena_.get());
+      group.first_values[i] = RetainValue(first, arena_.get());
     }
     groups_.push_back(group);
     return static_cast<uint32_t>(groups_.size() - 1);

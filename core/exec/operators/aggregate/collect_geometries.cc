@@ -37,7 +37,7 @@ types::Value CollectAccumulator::Result(Arena* arena) {
   constexpr int kFromSingleToMulti = 3;
   if (alike && !geometry::IsCollection(first))
     all.kind = static_cast<GeometryKind>(static_cast<int>(first) + kFromSingleToMulti);
-  return types::Value::String(arena->Copy(geometry::PrintValue(all, *srid_)));
+  return types::Value::String(arena->Copy(geometry::EncodeValue(all, *srid_)));
 }
 
 }  // namespace sixfold::exec

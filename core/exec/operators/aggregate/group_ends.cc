@@ -12,14 +12,14 @@ bool AccessReader::AppendOne(const txn::KeyBound& lower, const txn::KeyBound& up
   if (!reader_->Next(one_row_.get())) return false;
   const uint32_t row = batch->AddRow();
   for (uint32_t c = 0; c < one_row_->column_count(); ++c)
-    batch->at(c, row) = Keep(one_row_->at(c, 0), batch->arena());
+    batch->at(c, row) = RetainValue(one_row_->at(c, 0), batch->arena());
   return true;
 }
 
 bool AccessReader::AppendGroup(const KeyRange& range, RowBatch* batch) {
   const plan::GroupEnds& ends = *access_.path.group_ends;
-  const txn::KeyBound behind_last{group_, false};
-  if (!AppendOne(range_open_ ? behind_last : range.Lower(), range.Upper(), false, batch))
+  const txn::KeyBound after_last{group_, false};
+  if (!AppendOne(range_open_ ? after_last : range.Lower(), range.Upper(), false, batch))
     return false;
   range_open_ = true;
   const auto read = [&](uint32_t column) {
@@ -28,11 +28,11 @@ bool AccessReader::AppendGroup(const KeyRange& range, RowBatch* batch) {
   };
   group_arena_.Reset();
   group_.clear();
-  for (const uint32_t column : ends.columns) group_.push_back(Keep(read(column), &group_arena_));
+  for (const uint32_t column : ends.columns) group_.push_back(RetainValue(read(column), &group_arena_));
   if (ends.least && read(ends.next_column).is_null()) {
-    std::vector<Value> behind_null = group_;
-    behind_null.push_back(Value::Null());
-    AppendOne({behind_null, false}, {group_}, false, batch);
+    std::vector<Value> after_null = group_;
+    after_null.push_back(Value::Null());
+    AppendOne({after_null, false}, {group_}, false, batch);
   }
   if (ends.greatest) AppendOne({group_}, {group_}, true, batch);
   return !group_.empty();

@@ -81,9 +81,9 @@ class OrderedAggregateCursor final : public Cursor {
     in_group_ = true;
     group_arena_.Reset();
     for (size_t k = 0; k < key_.size(); ++k)
-      key_[k] = Keep(block_.group_by[k]->Eval(context), &group_arena_);
+      key_[k] = RetainValue(block_.group_by[k]->Eval(context), &group_arena_);
     for (size_t i = 0; i < first_values_.size(); ++i)
-      first_values_[i] = Keep(block_.first_values[i]->Eval(context), &group_arena_);
+      first_values_[i] = RetainValue(block_.first_values[i]->Eval(context), &group_arena_);
     for (Accumulator* accumulator : accumulators_) accumulator->Reset();
   }
 
@@ -92,7 +92,7 @@ class OrderedAggregateCursor final : public Cursor {
     const uint32_t row = batch_.AddRow();
     uint32_t slot = 0;
     const auto put = [&](const Value& value) {
-      batch_.at(slot++, row) = Keep(value, batch_.arena());
+      batch_.at(slot++, row) = RetainValue(value, batch_.arena());
     };
     for (const Value& value : key_) put(value);
     for (Accumulator* accumulator : accumulators_) put(accumulator->Result(&scratch_));

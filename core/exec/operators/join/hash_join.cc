@@ -35,26 +35,26 @@ class HashJoinCursor final : public JoinCursor {
 
   void Open(const EvalContext* outer) override {
     JoinCursor::Open(outer);
-    way_ = Way::kUndecided;
+    strategy_ = Strategy::kUndecided;
     left_store_.Clear();
     left_index_.Clear();
     right_store_.Clear();
     right_index_.Clear();
     left_parts_.reset();
     right_parts_.reset();
-    left_whole_ = false;
+    left_fully_buffered_ = false;
     built_ = false;
     replay_next_ = 0;
   }
 
   RowBatch* Next() override {
-    if (way_ == Way::kUndecided) Decide();
-    return way_ == Way::kShortLeft ? NextByRight() : JoinCursor::Next();
+    if (strategy_ == Strategy::kUndecided) ChooseStrategy();
+    return strategy_ == Strategy::kBuildLeft ? NextByRight() : JoinCursor::Next();
   }
 
  private:
-  enum class Way : uint8_t { kUndecided, kShortLeft, kRightKept, kParted };
-  static constexpr double kShortLeftRows = 4096;
+  enum class Strategy : uint8_t { kUndecided, kBuildLeft, kBuildRight, kPartitioned };
+  static constexpr double kSmallInputRows = 4096;
 
   uint32_t KeyCount() const { return static_cast<uint32_t>(op_.keys.size()); }
   uint32_t LeftWidth() const { return op_.layout.left_end - op_.layout.left_begin; }
@@ -88,12 +88,12 @@ class HashJoinCursor final : public JoinCursor {
 
   // ---- Choosing the strategy.
 
-  void Decide() {
-    way_ = Way::kRightKept;
-    if (op_.keeps_left_order || !KeepLeft()) return;
-    left_whole_ = GivesLeftOrder();
-    if (left_whole_) return;
-    way_ = Way::kShortLeft;
+  void ChooseStrategy() {
+    strategy_ = Strategy::kBuildRight;
+    if (op_.keeps_left_order || !BufferLeftInput()) return;
+    left_fully_buffered_ = ShouldPreserveLeftOrder();
+    if (left_fully_buffered_) return;
+    strategy_ = Strategy::kBuildLeft;
     hits_.assign(left_store_.size(), false);
     right_batch_ = nullptr;
     right_done_ = false;
@@ -103,16 +103,16 @@ class HashJoinCursor final : public JoinCursor {
 
   /// Returns true if the output should follow the order of the left input. Applications rely on
   /// that order for outer joins even without ORDER BY.
-  bool GivesLeftOrder() const {
+  bool ShouldPreserveLeftOrder() const {
     return kind_ == plan::JoinKind::kLeft &&
-           (KeyCount() > 0 || op_.right->estimated_rows <= kShortLeftRows);
+           (KeyCount() > 0 || op_.right->estimated_rows <= kSmallInputRows);
   }
 
   /// Stores and hashes the left rows, as long as they are few or fewer than the estimated right
   /// rows and fit in memory. Returns false if it stopped early. A row whose keys cannot match is
   /// stored with NULL keys.
-  bool KeepLeft() {
-    const double most = std::max(kShortLeftRows, op_.right->estimated_rows);
+  bool BufferLeftInput() {
+    const double max_rows = std::max(kSmallInputRows, op_.right->estimated_rows);
     while (RowBatch* batch = left_->Next()) {
       scratch_.Reset();
       EvalContext context = execution_.Context(&scratch_, outer_);
@@ -125,7 +125,7 @@ class HashJoinCursor final : public JoinCursor {
         left_store_.Append(row_.data());
         if (KeyCount() > 0) left_index_.Add(row_.data(), left_index_.Hash(row_.data()));
       }
-      const bool too_many = static_cast<double>(left_store_.size()) > most;
+      const bool too_many = static_cast<double>(left_store_.size()) > max_rows;
       if (too_many || left_store_.bytes() > execution_.SpillBytes()) return false;
     }
     return true;
@@ -149,7 +149,7 @@ class HashJoinCursor final : public JoinCursor {
       PairRightRow();
       if (output_.full()) return &output_.batch();
     }
-    AddLeftAlone();
+    AddLeftOnlyRows();
     return output_.empty() ? nullptr : &output_.batch();
   }
 
@@ -187,7 +187,7 @@ class HashJoinCursor final : public JoinCursor {
 
   /// After all right rows have been read, emits the unmatched left rows or, for a semi-join, the
   /// matched ones.
-  void AddLeftAlone() {
+  void AddLeftOnlyRows() {
     if (kind_ == plan::JoinKind::kInner) return;
     const bool wanted = kind_ == plan::JoinKind::kSemi;
     for (; next_unpaired_ < left_store_.size() && !output_.full(); next_unpaired_++) {
@@ -204,23 +204,23 @@ class HashJoinCursor final : public JoinCursor {
 
   /// Returns the left rows that were buffered while choosing the strategy, followed by the rest.
   RowBatch* NextLeftBatch() override {
-    if (way_ == Way::kParted) return NextOfParts();
+    if (strategy_ == Strategy::kPartitioned) return NextOfParts();
     RowBatch* batch = ReplayLeft();
     if (batch == nullptr || built_) return batch;
     built_ = true;
     if (Build()) return batch;
-    way_ = Way::kParted;
-    PartLeft(batch);
+    strategy_ = Strategy::kPartitioned;
+    PartitionLeftInput(batch);
     return NextOfParts();
   }
 
   RowBatch* ReplayLeft() {
-    if (left_store_.empty()) return left_whole_ ? nullptr : left_->Next();
+    if (left_store_.empty()) return left_fully_buffered_ ? nullptr : left_->Next();
     if (replay_next_ >= left_store_.size()) {
       left_store_.Clear();
       left_index_.Clear();
       replay_next_ = 0;
-      return left_whole_ ? nullptr : left_->Next();
+      return left_fully_buffered_ ? nullptr : left_->Next();
     }
     EmptyStoredBatch();
     uint32_t rows = 0;
@@ -261,7 +261,7 @@ class HashJoinCursor final : public JoinCursor {
       }
       if (right_parts_ == nullptr && KeyCount() > 0 && !op_.keeps_left_order &&
           right_store_.bytes() > execution_.SpillBytes()) {
-        PartRight();
+        PartitionRightInput();
       }
     }
     return right_parts_ == nullptr;
@@ -269,7 +269,7 @@ class HashJoinCursor final : public JoinCursor {
 
   /// Returns true if the right row whose keys are in `row_` is known to match no left row.
   bool MatchesNoLeft() const {
-    return left_whole_ && KeyCount() > 0 &&
+    return left_fully_buffered_ && KeyCount() > 0 &&
            left_index_.Find(row_.data(), left_index_.Hash(row_.data())) == HashIndex::kNone;
   }
 
@@ -278,7 +278,7 @@ class HashJoinCursor final : public JoinCursor {
     if (KeyCount() > 0) right_index_.Add(row_.data(), right_index_.Hash(row_.data()));
   }
 
-  void PartRight() {
+  void PartitionRightInput() {
     right_parts_ = std::make_unique<SpillPartitions>(execution_, right_store_.width(), 0);
     for (const Value* row : right_store_.rows()) right_parts_->Append(right_index_.Hash(row), row);
     right_store_.Clear();
@@ -287,7 +287,7 @@ class HashJoinCursor final : public JoinCursor {
 
   /// Partitions the left input. Rows whose keys cannot match go to the first partition if the join
   /// has to return unmatched rows.
-  void PartLeft(RowBatch* batch) {
+  void PartitionLeftInput(RowBatch* batch) {
     left_parts_ = std::make_unique<SpillPartitions>(execution_, LeftWidth(), 0);
     for (; batch != nullptr; batch = ReplayLeft()) {
       execution_.session().CheckInterrupted();
@@ -370,7 +370,7 @@ class HashJoinCursor final : public JoinCursor {
 
   const plan::HashJoin& op_;
   std::unique_ptr<Cursor> right_;
-  Way way_ = Way::kUndecided;
+  Strategy strategy_ = Strategy::kUndecided;
   RowStore left_store_;
   HashIndex left_index_;
   RowStore right_store_;
@@ -388,7 +388,7 @@ class HashJoinCursor final : public JoinCursor {
 
   // State of the other two strategies.
   RowBatch stored_batch_;
-  bool left_whole_ = false;  // True if the whole left input was read into `left_store_`.
+  bool left_fully_buffered_ = false;  // True if the whole left input was read into `left_store_`.
   bool built_ = false;
   size_t replay_next_ = 0;
   std::unique_ptr<SpillPartitions> left_parts_, right_parts_;

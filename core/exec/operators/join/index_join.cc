@@ -33,7 +33,7 @@ class IndexJoinCursor final : public JoinCursor {
       const uint32_t at = output_.Begin(left_batch(), left_row());
       RowBatch& batch = output_.batch();
       for (uint32_t c = 0; c < right_.column_count(); c++) {
-        batch.at(layout_.right_begin + c, at) = Keep(right_.at(c, right_row_), batch.arena());
+        batch.at(layout_.right_begin + c, at) = RetainValue(right_.at(c, right_row_), batch.arena());
       }
       right_row_++;
       if (AcceptPair()) return NextLeft();
@@ -115,7 +115,7 @@ class LateralJoinCursor final : public JoinCursor {
       const uint32_t at = output_.Begin(left_batch(), left_row());
       RowBatch& batch = output_.batch();
       for (uint32_t s = layout_.right_begin; s < layout_.right_end; s++) {
-        batch.at(s, at) = Keep(right_batch_->at(s, right_row_), batch.arena());
+        batch.at(s, at) = RetainValue(right_batch_->at(s, right_row_), batch.arena());
       }
       right_row_++;
       if (AcceptPair()) return NextLeft();

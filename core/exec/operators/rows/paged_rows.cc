@@ -12,7 +12,7 @@ namespace {
 constexpr uint64_t kRowPageBytes = uint64_t{60} << 10;
 /// The minimum cache size, however small tmp_table_size is. Rereading a page for every row would be
 /// far too slow.
-constexpr uint64_t kKeptPageBytesMin = uint64_t{4} << 20;
+constexpr uint64_t kMinPageCacheBytes = uint64_t{4} << 20;
 }  // namespace
 
 PagedRows::PagedRows(Execution& execution, uint32_t width)
@@ -28,21 +28,21 @@ void PagedRows::Append(const types::Value* row) {
 const types::Value* PagedRows::row(size_t i) {
   const bool is_here = current_ != nullptr && i >= current_->first_row &&
                        i < current_->first_row + current_->rows->size();
-  if (!is_here) TurnTo(i);
+  if (!is_here) SwitchToPageOf(i);
   return current_->rows->row(i - current_->first_row);
 }
 
-void PagedRows::TurnTo(size_t row) {
+void PagedRows::SwitchToPageOf(size_t row) {
   CHECK(row < size(), "row {} of {}", row, size());
   const auto page = std::ranges::upper_bound(pages_, row, {}, &Page::first_row) - 1;
   if (page->rows == nullptr) Read(static_cast<size_t>(page - pages_.begin()));
-  page->used_at = ++turns_;
+  page->used_at = ++access_counter_;
   current_ = &*page;
 }
 
 void PagedRows::Read(size_t number) {
   execution_.session().CheckInterrupted();
-  MakeRoom();
+  EvictPages();
   Page& page = pages_[number];
   const size_t end = number + 1 < pages_.size() ? pages_[number + 1].first_row : size();
   auto rows = std::make_unique<RowStore>(width_);
@@ -54,18 +54,18 @@ void PagedRows::Read(size_t number) {
     CHECK(is_there, "row {} of {}", i, size());
     rows->Append(values.data());
   }
-  kept_bytes_ += rows->bytes();
+  cached_bytes_ += rows->bytes();
   page.rows = std::move(rows);
-  kept_.push_back(&page);
+  cached_pages_.push_back(&page);
 }
 
-void PagedRows::MakeRoom() {
-  const uint64_t bytes_max = std::max(kKeptPageBytesMin, execution_.SpillBytes() / 4);
-  while (kept_.size() >= kPagesKeptMin && kept_bytes_ > bytes_max) {
-    const auto oldest = std::ranges::min_element(kept_, {}, &Page::used_at);
-    kept_bytes_ -= (*oldest)->rows->bytes();
+void PagedRows::EvictPages() {
+  const uint64_t bytes_max = std::max(kMinPageCacheBytes, execution_.SpillBytes() / 4);
+  while (cached_pages_.size() >= kMinCachedPages && cached_bytes_ > bytes_max) {
+    const auto oldest = std::ranges::min_element(cached_pages_, {}, &Page::used_at);
+    cached_bytes_ -= (*oldest)->rows->bytes();
     (*oldest)->rows.reset();
-    kept_.erase(oldest);
+    cached_pages_.erase(oldest);
   }
 }
 

@@ -17,7 +17,7 @@ namespace sixfold::exec {
 class PagedRows {
  public:
   /// The minimum number of cached pages, and thus of rows that can be in use at the same time.
-  static constexpr size_t kPagesKeptMin = 4;
+  static constexpr size_t kMinCachedPages = 4;
 
   PagedRows(Execution& execution, uint32_t width);
 
@@ -35,18 +35,18 @@ class PagedRows {
     std::unique_ptr<RowStore> rows;  // Null if the page is not cached.
   };
 
-  void TurnTo(size_t row);
+  void SwitchToPageOf(size_t row);
   void Read(size_t number);
-  void MakeRoom();
+  void EvictPages();
 
   Execution& execution_;
   const uint32_t width_;
   SpillFile file_;
   std::vector<Page> pages_;
-  std::vector<Page*> kept_;
-  uint64_t kept_bytes_ = 0;
+  std::vector<Page*> cached_pages_;
+  uint64_t cached_bytes_ = 0;
   Page* current_ = nullptr;
-  uint64_t turns_ = 0;
+  uint64_t access_counter_ = 0;
 };
 
 }  // namespace sixfold::exec

@@ -32,14 +32,14 @@ class RowStore {
   /// Appends a copy of columns [begin, begin + width()) of a batch row, and returns the copy.
   types::Value* Append(const types::RowBatch& batch, uint32_t row, uint32_t begin = 0) {
     types::Value* values = NewRow();
-    for (uint32_t c = 0; c < width_; c++) values[c] = KeepCharged(batch.at(begin + c, row));
+    for (uint32_t c = 0; c < width_; c++) values[c] = CopyAndCharge(batch.at(begin + c, row));
     rows_.push_back(values);
     return values;
   }
   /// Appends a copy of the width() values at `from`, and returns the copy.
   types::Value* Append(const types::Value* from) {
     types::Value* values = NewRow();
-    for (uint32_t c = 0; c < width_; c++) values[c] = KeepCharged(from[c]);
+    for (uint32_t c = 0; c < width_; c++) values[c] = CopyAndCharge(from[c]);
     rows_.push_back(values);
     return values;
   }
@@ -63,7 +63,7 @@ class RowStore {
     return static_cast<types::Value*>(
         arena_.Allocate(bytes == 0 ? 1 : bytes, alignof(types::Value)));
   }
-  types::Value KeepCharged(const types::Value& value) {
+  types::Value CopyAndCharge(const types::Value& value) {
     if (!HasBytes(value)) return value;
     Charge(value.kind() == types::ValueKind::kDecimal ? 56 : value.bytes().size());
     return types::CopyValue(value, &arena_);

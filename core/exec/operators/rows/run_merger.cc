@@ -38,7 +38,7 @@ bool RunMerger::Next(RowBatch* batch, uint32_t row, uint32_t values) {
   std::pop_heap(heap_.begin(), heap_.end(), Later{this});
   const uint32_t run = heap_.back();
   for (uint32_t c = 0; c < values; c++)
-    batch->at(c, row) = Keep(runs_[run]->row[c], batch->arena());
+    batch->at(c, row) = RetainValue(runs_[run]->row[c], batch->arena());
   if (Advance(run)) {
     std::push_heap(heap_.begin(), heap_.end(), Later{this});
   } else {

@@ -117,7 +117,7 @@ class SpillPartitions {
 
 /// A spilled partition that has not been processed yet.
 struct PendingPart {
-  std::shared_ptr<SpillPartitions> of;
+  std::shared_ptr<SpillPartitions> partitions;
   uint32_t part = 0;
 };
 /// Pushes the nonempty partitions onto the stack `pending`, so that they are popped in order.

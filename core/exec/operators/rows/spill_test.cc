@@ -43,7 +43,7 @@ TEST_F(SpillTest, DropsDuplicatesInParts) {
   ExpectSame("SELECT DISTINCT t FROM n ORDER BY t");
 }
 
-TEST_F(SpillTest, TotalsStandBehindTheirGroups) {
+TEST_F(SpillTest, RollupTotalsFollowTheirGroups) {
   ExpectSame("SELECT t, k, COUNT(*), SUM(id), GROUPING(k) FROM n GROUP BY t, k WITH ROLLUP");
   ExpectSame("SELECT NULLIF(k, 7) x, MAX(t) FROM n GROUP BY x WITH ROLLUP");
 }
@@ -75,14 +75,14 @@ TEST_F(SpillTest, WindowsOfOnePartitionWorkOnDisk) {
       "MAX(t) OVER (ORDER BY k / 4 RANGE 1.5 PRECEDING), MIN(t) OVER () FROM n");
 }
 
-TEST_F(SpillTest, WindowsReadPagesAgainThatTheyHaveLetGo) {
+TEST_F(SpillTest, WindowsRereadEvictedPages) {
   ExpectSame(
       "SELECT id, CRC32(LAG(REPEAT(t, 200), 2500) OVER w), CRC32(FIRST_VALUE(REPEAT(t, 200)) OVER "
       "w), SUM(k) OVER (w ROWS BETWEEN CURRENT ROW AND UNBOUNDED FOLLOWING) FROM n "
       "WINDOW w AS (ORDER BY k)");
 }
 
-TEST_F(SpillTest, KeptTablesAreReadInSeveralPlaces) {
+TEST_F(SpillTest, MaterializedTablesAreReadInSeveralPlaces) {
   ExpectSame(
       "WITH x AS (SELECT DISTINCT id, k, t FROM n) "
       "SELECT a.id, b.t FROM x a JOIN x b ON a.k = b.id ORDER BY a.id");

@@ -22,7 +22,7 @@ void AccessReader::Open(EvalContext& context) {
   arena_.Reset();
   range_open_ = false;
   next_range_ = 0;
-  given_.clear();
+  returned_rows_.clear();
   EvalContext own = context;
   own.arena = &arena_;
   if (access_.path.unique_point) {
@@ -52,14 +52,14 @@ void AccessReader::OpenRange(const txn::KeyBound& lower, const txn::KeyBound& up
                              bool backward) {
   txn::ScanRequest request;
   request.rows = rows_;
-  if (access_.path.repeats_rows) request.given = &given_;
+  if (access_.path.repeats_rows) request.returned_keys = &returned_rows_;
   request.index = access_.path.index;
   request.backward = backward;
   request.ordered = access_.path.ordered;
   request.columns = access_.columns;
   request.lock = access_.lock;
   request.wait = access_.wait;
-  if (worth_waiting_) request.worth_waiting = &worth_waiting_;
+  if (worth_waiting_) request.semi_consistent_filter = &worth_waiting_;
   request.lower = lower;
   request.upper = upper;
   reader_->Open(request);

@@ -52,7 +52,7 @@ class AccessReader {
   /// The full-text matches to read instead of a range.
   const std::vector<std::string>* rows_ = nullptr;
   /// The rows already returned, if the index can have several entries for one row.
-  std::unordered_set<std::string> given_;
+  std::unordered_set<std::string> returned_rows_;
   std::vector<Value> key_;
   size_t next_range_ = 0;
   bool range_open_ = false;

@@ -21,7 +21,7 @@ class DerivedRows final : public RunState {
     explicit Reader(DerivedRows& rows);
     /// Returns true if some rows have been read and more may remain, so a larger batch is
     /// worthwhile.
-    bool is_amid() const { return next_ > 0 && (next_ < in_memory_->size() || on_disk_); }
+    bool is_partly_read() const { return next_ > 0 && (next_ < in_memory_->size() || on_disk_); }
     /// Returns the next row, or null at the end. The row is valid until the next call. String data
     /// read from disk is allocated in `arena`.
     const types::Value* Next(Arena* arena) {

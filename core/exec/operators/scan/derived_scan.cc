@@ -12,8 +12,8 @@ namespace sixfold::exec {
 namespace {
 
 /// Fills the empty batch with the scan's columns of the next rows. Returns false at the end.
-bool ReadKeptRows(DerivedRows::Reader* reader, const plan::ScanOutput& output, RowBatch* batch) {
-  if (reader->is_amid()) GrowBatch(batch);
+bool ReadMaterializedRows(DerivedRows::Reader* reader, const plan::ScanOutput& output, RowBatch* batch) {
+  if (reader->is_partly_read()) GrowBatch(batch);
   uint32_t rows = 0;
   for (; rows < batch->capacity(); rows++) {
     const Value* values = reader->Next(batch->arena());
@@ -36,13 +36,13 @@ class DerivedScanCursor final : public ScanCursor {
     outer_ = outer;
     if (op_.state_id == UINT32_MAX) return plan_->Open(outer);
     auto* rows = execution_.state<DerivedRows>(op_.state_id);
-    kept_.emplace(rows != nullptr ? *rows : Fill());
+    materialized_.emplace(rows != nullptr ? *rows : Fill());
   }
 
   RowBatch* Next() override {
     while (true) {
       batch_.Reset();
-      if (!(kept_ ? ReadKeptRows(&*kept_, output_, &batch_) : FromPlan())) return nullptr;
+      if (!(materialized_ ? ReadMaterializedRows(&*materialized_, output_, &batch_) : FromPlan())) return nullptr;
       RoundDecimals();
       if (FilterRows()) return &batch_;
     }
@@ -88,7 +88,7 @@ class DerivedScanCursor final : public ScanCursor {
 
   const plan::DerivedScan& op_;
   std::unique_ptr<Cursor> plan_;
-  std::optional<DerivedRows::Reader> kept_;
+  std::optional<DerivedRows::Reader> materialized_;
 };
 
 std::unique_ptr<Cursor> MakeCursor(const plan::DerivedScan& node, Execution& execution) {
@@ -110,7 +110,7 @@ class WorkingScanCursor final : public ScanCursor {
   RowBatch* Next() override {
     while (reader_) {
       batch_.Reset();
-      if (!ReadKeptRows(&*reader_, output_, &batch_)) break;
+      if (!ReadMaterializedRows(&*reader_, output_, &batch_)) break;
       if (FilterRows()) return &batch_;
     }
     return nullptr;

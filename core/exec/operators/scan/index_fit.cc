@@ -223,19 +223,19 @@ IndexFit StringFit(const Value& value, const DataType& from, const DataType& col
 
 /// Converts a string to the ENUM member that equals it. This works only for equality, because the
 /// index is ordered by member number.
-IndexFit LabelFit(const Value& value, const DataType& from, const DataType& column,
+IndexFit EnumFit(const Value& value, const DataType& from, const DataType& column,
                   const types::ConversionContext& context, Value* out) {
   Value text;
   if (column.collation == nullptr ||
       StringFit(value, from, column, context, &text) != IndexFit::kExact)
     return IndexFit::kUnusable;
   IndexFit fit = IndexFit::kNone;
-  for (size_t number = 0; number <= column.labels->size(); ++number) {
-    const Value label = types::EnumValue(column, static_cast<uint16_t>(number));
-    if (!column.collation->Equal(label.bytes(), text.bytes())) continue;
+  for (size_t number = 0; number <= column.members->size(); ++number) {
+    const Value member = types::EnumValue(column, static_cast<uint16_t>(number));
+    if (!column.collation->Equal(member.bytes(), text.bytes())) continue;
     if (fit == IndexFit::kExact) return IndexFit::kUnusable;
     fit = IndexFit::kExact;
-    *out = label;
+    *out = member;
   }
   return fit;
 }
@@ -252,7 +252,7 @@ IndexFit ConvertForIndex(const Value& value, const DataType& from, const DataTyp
     case TypeId::kDecimal:
       return DecimalFit(value, from, column, context, converted);
     case TypeId::kEnum:
-      return LabelFit(value, from, column, context, converted);
+      return EnumFit(value, from, column, context, converted);
     case TypeId::kDouble:
       if (!from.IsNumeric() && !from.IsString()) return IndexFit::kUnusable;
       *converted = Value::Double(types::ToDouble(value, from, context));

@@ -71,7 +71,7 @@ class IndexMergeCursor final : public Cursor {
 
   void TakeNewRows() {
     batch_.Reset();
-    uint32_t kept = 0;
+    uint32_t output_rows = 0;
     for (uint32_t row = 0; row < read_.rows(); row++) {
       for (size_t k = 0; k < key_.size(); k++) key_[k] = read_.at(op_.key_columns[k], row);
       const uint64_t hash = index_.Hash(key_.data());
@@ -79,10 +79,10 @@ class IndexMergeCursor final : public Cursor {
       seen_.Append(key_.data());
       index_.Add(key_.data(), hash);
       for (uint32_t c = 0; c < read_.column_count(); c++)
-        batch_.at(first_.slot_begin + c, kept) = read_.at(c, row);
-      kept++;
+        batch_.at(first_.slot_begin + c, output_rows) = read_.at(c, row);
+      output_rows++;
     }
-    batch_.set_rows(kept);
+    batch_.set_rows(output_rows);
   }
 
   const plan::IndexMerge& op_;

@@ -12,7 +12,7 @@ namespace {
 /// A position between two values: immediately before or after the value of a bound.
 struct Cut {
   const Interval::Bound& bound;
-  bool behind;
+  bool after;
   int infinity;  // -1 or 1 if the bound is absent, otherwise 0.
 };
 
@@ -23,22 +23,22 @@ Cut UpperCut(const Interval& i) { return {i.upper, i.upper.inclusive, i.upper.pr
 /// all strings with a given prefix.
 std::string KeyAtCut(const Cut& cut, const types::DataType& type) {
   std::string key(1, '\0');  // The leading byte ensures that every key has an upper bound.
-  if (cut.bound.begins_texts) {
-    types::AppendKeyPartBeginning(cut.bound.value.bytes(), type, {}, &key);
+  if (cut.bound.is_string_prefix) {
+    types::AppendKeyPartPrefix(cut.bound.value.bytes(), type, {}, &key);
   } else {
     types::AppendKeyPart(cut.bound.value, type, {}, &key);
   }
-  if (cut.behind) txn::MakePrefixEnd(&key);
+  if (cut.after) txn::MakePrefixEnd(&key);
   return key;
 }
 
 int CompareCuts(const Cut& a, const Cut& b, const types::DataType& type) {
   if (a.infinity != 0 || b.infinity != 0) return a.infinity - b.infinity;
   const bool has_null = a.bound.value.is_null() || b.bound.value.is_null();
-  if (!has_null && (a.bound.begins_texts || b.bound.begins_texts))
+  if (!has_null && (a.bound.is_string_prefix || b.bound.is_string_prefix))
     return KeyAtCut(a, type).compare(KeyAtCut(b, type));
   const int order = CompareValues(a.bound.value, b.bound.value, type);
-  return order != 0 ? order : int{a.behind} - int{b.behind};
+  return order != 0 ? order : int{a.after} - int{b.after};
 }
 
 bool IsEmpty(const Interval& i, const types::DataType& type) {
@@ -48,7 +48,7 @@ bool IsEmpty(const Interval& i, const types::DataType& type) {
 }  // namespace
 
 bool Interval::IsPoint(const types::DataType& type) const {
-  const auto is_value = [](const Bound& b) { return b.present && b.inclusive && !b.begins_texts; };
+  const auto is_value = [](const Bound& b) { return b.present && b.inclusive && !b.is_string_prefix; };
   return is_value(lower) && is_value(upper) && CompareValues(lower.value, upper.value, type) == 0;
 }
 
@@ -81,7 +81,7 @@ Intervals Intersect(const Intervals& a, const Intervals& b, const types::DataTyp
   return result;
 }
 
-Intervals AllBut(const Intervals& points) {
+Intervals ComplementOfPoints(const Intervals& points) {
   Intervals result{Interval::NotNull()};
   for (const Interval& point : points) {
     const Interval::Bound open{.present = true, .inclusive = false, .value = point.lower.value};

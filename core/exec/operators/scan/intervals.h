@@ -15,7 +15,7 @@ struct Interval {
     bool present = false;
     bool inclusive = true;
     /// True if the bound stands for all strings that start with `value`. It is then inclusive.
-    bool begins_texts = false;
+    bool is_string_prefix = false;
     types::Value value;
   };
   Bound lower, upper;
@@ -38,6 +38,6 @@ void Normalize(Intervals* list, const types::DataType& type);
 /// Returns the intersection of two normalized lists. The result is normalized.
 Intervals Intersect(const Intervals& a, const Intervals& b, const types::DataType& type);
 /// Returns the intervals that cover all values except NULL and `points`, which must be normalized.
-Intervals AllBut(const Intervals& points);
+Intervals ComplementOfPoints(const Intervals& points);
 
 }  // namespace sixfold::exec

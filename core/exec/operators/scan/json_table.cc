@@ -75,12 +75,12 @@ class JsonTableCursor final : public Cursor {
       for (const JsonTablePath& nested : path.nested) any |= Walk(nested, json);
       if (!any) rows_.Append(row_.data());
     }
-    Forget(path);
+    ClearColumns(path);
     return !found.empty();
   }
 
   // Sets the path's columns to NULL, as they must be in the rows of its sibling paths.
-  void Forget(const JsonTablePath& path) {
+  void ClearColumns(const JsonTablePath& path) {
     for (const JsonTableColumn& column : path.columns) row_[column.output] = Value::Null();
   }
 
@@ -89,29 +89,29 @@ class JsonTableCursor final : public Cursor {
       return Value::Uint(static_cast<uint64_t>(ordinal));
     const types::JsonViews found = types::FindInJson(json, column.path);
     if (column.kind == JsonTableColumn::Kind::kExists)
-      return Stored(column, ViewOf(Json::Int(found.empty() ? 0 : 1)), nullptr);
-    if (found.empty()) return Instead(column, column.on_empty, ErrorCode::kMissingJsonTableValue);
-    if (found.size() == 1) return Stored(column, found[0], &column.on_error);
+      return ConvertToColumn(column, ViewOf(Json::Int(found.empty() ? 0 : 1)), nullptr);
+    if (found.empty()) return ApplyFallback(column, column.on_empty, ErrorCode::kMissingJsonTableValue);
+    if (found.size() == 1) return ConvertToColumn(column, found[0], &column.on_error);
     if (column.type.id != TypeId::kJson)
-      return Instead(column, column.on_error, ErrorCode::kWrongJsonTableValue);
+      return ApplyFallback(column, column.on_error, ErrorCode::kWrongJsonTableValue);
     Json all = Json::Array();
     for (const JsonView item : found) all.items.push_back(item.ToTree());
-    return Stored(column, ViewOf(all), &column.on_error);
+    return ConvertToColumn(column, ViewOf(all), &column.on_error);
   }
 
   JsonView ViewOf(const Json& tree) { return JsonView(types::JsonValue(tree, &scratch_).bytes()); }
 
-  Value Instead(const JsonTableColumn& column, const JsonTableColumn::Fallback& fallback,
+  Value ApplyFallback(const JsonTableColumn& column, const JsonTableColumn::Fallback& fallback,
                 ErrorCode error) {
     using Kind = JsonTableColumn::Fallback::Kind;
     if (fallback.kind == Kind::kError) throw MakeError(error, column.name);
     return fallback.kind == Kind::kNull ? Value::Null()
-                                        : Stored(column, ViewOf(fallback.value), nullptr);
+                                        : ConvertToColumn(column, ViewOf(fallback.value), nullptr);
   }
 
   // Converts `json` to the column's type. If it does not fit, applies the ON ERROR clause
   // `on_error`, or returns NULL if that is null.
-  Value Stored(const JsonTableColumn& column, JsonView json,
+  Value ConvertToColumn(const JsonTableColumn& column, JsonView json,
                const JsonTableColumn::Fallback* on_error) {
     if (column.type.id == TypeId::kJson) return json.ToValue(&scratch_);
     if (json.type() == Json::Type::kNull) return Value::Null();
@@ -123,10 +123,10 @@ class JsonTableCursor final : public Cursor {
       DataType type;
       const Value value = SqlValueOf(json, column.type.IsNumeric(), &scratch_, &type);
       const Value stored = types::StoreValue(value, type, column.type, column.name, store);
-      if (!conditions.HasFlaw(types::Severity::kWarning)) return stored;
+      if (!conditions.HasValueCondition(types::Severity::kWarning)) return stored;
       error = ErrorCode::kJtValueOutOfRange;
     }
-    return on_error != nullptr ? Instead(column, *on_error, error) : Value::Null();
+    return on_error != nullptr ? ApplyFallback(column, *on_error, error) : Value::Null();
   }
 
   const plan::JsonTableRows& op_;

@@ -49,7 +49,7 @@ void AddSubqueryPoints(const SubqueryExpr& subquery, const types::DataType& type
   }
 }
 
-void AddAllBut(const IntervalSpec& spec, const types::DataType& type, EvalContext& context,
+void AddComplement(const IntervalSpec& spec, const types::DataType& type, EvalContext& context,
                Arena* arena, Intervals* out) {
   Intervals points;
   for (const Expression* excluded : spec.excluded) {
@@ -58,15 +58,15 @@ void AddAllBut(const IntervalSpec& spec, const types::DataType& type, EvalContex
     AddEqual(value, excluded->type(), type, context, arena, &points);
   }
   Normalize(&points, type);
-  const Intervals others = AllBut(points);
+  const Intervals others = ComplementOfPoints(points);
   out->insert(out->end(), others.begin(), others.end());
 }
 
-void AddBeginning(const IntervalSpec& spec, EvalContext& context, Arena* arena, Intervals* out) {
-  const std::optional<std::string> beginning = BeginningOfLike(*spec.like, context);
+void AddLikePrefix(const IntervalSpec& spec, EvalContext& context, Arena* arena, Intervals* out) {
+  const std::optional<std::string> beginning = EvalLikePrefix(*spec.like, context);
   if (!beginning) return;
   const Interval::Bound bound{
-      .present = true, .begins_texts = true, .value = Value::String(arena->Copy(*beginning))};
+      .present = true, .is_string_prefix = true, .value = Value::String(arena->Copy(*beginning))};
   out->push_back({bound, bound});
 }
 
@@ -107,7 +107,7 @@ bool SetBound(const Expression* expression, bool inclusive, IndexFit inward,
   if (fit == IndexFit::kUnusable) return true;
   *bound = {.present = true,
             .inclusive = fit == inward || (fit == IndexFit::kExact && inclusive),
-            .value = Keep(converted, arena)};
+            .value = RetainValue(converted, arena)};
   return true;
 }
 
@@ -126,7 +126,7 @@ void AddRange(const IntervalSpec& spec, const types::DataType& type, EvalContext
 /// error.
 void AddCells(const IntervalSpec& spec, const types::DataType& type, EvalContext& context,
               Arena* arena, Intervals* out) {
-  const Value value = spec.meets->Eval(context);
+  const Value value = spec.intersects->Eval(context);
   if (value.is_null()) return;
   uint32_t srid = 0;
   geometry::Geometry geometry;
@@ -141,7 +141,7 @@ void AddCells(const IntervalSpec& spec, const types::DataType& type, EvalContext
     return Value::String(arena->Copy(bytes));
   };
   for (const geometry::CellRange& range :
-       geometry::CellsMeeting(geometry::IndexBoxOf(geometry, srid))) {
+       geometry::CellsIntersecting(geometry::IndexBoxOf(geometry, srid))) {
     out->push_back({{.present = true, .value = bound(range.first)},
                     {.present = true, .value = bound(range.last)}});
   }
@@ -164,15 +164,15 @@ void CutToPrefix(const KeyPartAccess& part, Interval* i) {
 
 void AddIntervals(const IntervalSpec& spec, const types::DataType& type, EvalContext& context,
                   Arena* arena, Intervals* out) {
-  if (spec.meets != nullptr) return AddCells(spec, type, context, arena, out);
+  if (spec.intersects != nullptr) return AddCells(spec, type, context, arena, out);
   if (spec.elements != nullptr) return AddElements(spec, type, context, arena, out);
   if (spec.in_subquery != nullptr)
     return AddSubqueryPoints(*spec.in_subquery, type, context, arena, out);
   if (spec.is_null) return out->push_back(Interval::Point(Value::Null()));
   if (spec.not_null) return out->push_back(Interval::NotNull());
-  if (spec.like != nullptr) return AddBeginning(spec, context, arena, out);
+  if (spec.like != nullptr) return AddLikePrefix(spec, context, arena, out);
   if (spec.all_if != nullptr) return AddAllIf(spec, context, arena, out);
-  if (!spec.excluded.empty()) return AddAllBut(spec, type, context, arena, out);
+  if (!spec.excluded.empty()) return AddComplement(spec, type, context, arena, out);
   if (spec.equality()) return AddPoint(spec, type, context, arena, out);
   AddRange(spec, type, context, arena, out);
 }
@@ -209,14 +209,14 @@ Intervals EvaluatePart(const KeyPartAccess& part, EvalContext& context, Arena* a
 
 KeyRange Extended(KeyRange range, const Interval& i, Arena* arena) {
   if (i.lower.present) {
-    range.lower.push_back(Keep(i.lower.value, arena));
+    range.lower.push_back(RetainValue(i.lower.value, arena));
     range.lower_inclusive = i.lower.inclusive;
-    range.lower_begins_texts = i.lower.begins_texts;
+    range.lower_is_prefix = i.lower.is_string_prefix;
   }
   if (i.upper.present) {
-    range.upper.push_back(Keep(i.upper.value, arena));
+    range.upper.push_back(RetainValue(i.upper.value, arena));
     range.upper_inclusive = i.upper.inclusive;
-    range.upper_begins_texts = i.upper.begins_texts;
+    range.upper_is_prefix = i.upper.is_string_prefix;
   }
   return range;
 }

@@ -15,10 +15,10 @@ namespace sixfold::exec {
 struct KeyRange {
   std::vector<types::Value> lower, upper;
   bool lower_inclusive = true, upper_inclusive = true;
-  bool lower_begins_texts = false, upper_begins_texts = false;
+  bool lower_is_prefix = false, upper_is_prefix = false;
 
-  txn::KeyBound Lower() const { return {lower, lower_inclusive, lower_begins_texts}; }
-  txn::KeyBound Upper() const { return {upper, upper_inclusive, upper_begins_texts}; }
+  txn::KeyBound Lower() const { return {lower, lower_inclusive, lower_is_prefix}; }
+  txn::KeyBound Upper() const { return {upper, upper_inclusive, upper_is_prefix}; }
 };
 
 /// Replaces `*ranges` with the ranges of `path`, which are disjoint and in key order. Their values

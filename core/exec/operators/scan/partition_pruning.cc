@@ -12,10 +12,10 @@ using catalog::PartitionMethod;
 using catalog::TableDef;
 using types::Value;
 
-class Pruning {
+class PartitionPruner {
  public:
-  explicit Pruning(const TableDef& table)
-      : table_(table), kept_(table.partitioning.partitions.size()) {}
+  explicit PartitionPruner(const TableDef& table)
+      : table_(table), selected_(table.partitioning.partitions.size()) {}
 
   void Add(const KeyRange& range) {
     const catalog::PartitionFunction& by = table_.partitioning.by;
@@ -23,7 +23,7 @@ class Pruning {
     if (by.method == PartitionMethod::kList) return AddOfList(range);
     AddHashed(range);
   }
-  bool kept(uint32_t partition) const { return kept_[partition]; }
+  bool IsSelected(uint32_t partition) const { return selected_[partition]; }
 
  private:
   std::string KeyOf(const std::vector<Value>& values) const {
@@ -34,7 +34,7 @@ class Pruning {
   /// partitioning columns covers all keys that start with those values.
   void AddOfRange(const KeyRange& range) {
     const catalog::Partitioning& partitioning = table_.partitioning;
-    const auto count = static_cast<uint32_t>(kept_.size());
+    const auto count = static_cast<uint32_t>(selected_.size());
     uint32_t first = 0, last = count - 1;
     if (!range.lower.empty()) first = catalog::RangePartitionOf(partitioning, KeyOf(range.lower));
     if (!range.upper.empty()) {
@@ -45,17 +45,17 @@ class Pruning {
       last = catalog::RangePartitionOf(partitioning, whole ? key : key + '\xFF');
       if (below && last > 0 && partitioning.partitions[last - 1].values[0].key == key) last--;
     }
-    for (uint32_t p = first; p <= last && p < count; ++p) kept_[p] = true;
+    for (uint32_t p = first; p <= last && p < count; ++p) selected_[p] = true;
   }
 
   void AddOfList(const KeyRange& range) {
     const std::string lower = range.lower.empty() ? "" : KeyOf(range.lower);
     const std::string upper = range.upper.empty() ? "" : KeyOf(range.upper);
-    for (size_t p = 0; p < kept_.size(); ++p) {
+    for (size_t p = 0; p < selected_.size(); ++p) {
       for (const catalog::PartitionValue& value : table_.partitioning.partitions[p].values) {
         if (value.key < lower) continue;
         if (!range.upper.empty() && value.key.substr(0, upper.size()) > upper) continue;
-        kept_[p] = true;
+        selected_[p] = true;
       }
     }
   }
@@ -66,13 +66,13 @@ class Pruning {
                        range.upper_inclusive && range.upper.size() == columns.size() &&
                        KeyIsSame(range);
     if (!point) {
-      std::fill(kept_.begin(), kept_.end(), true);
+      std::fill(selected_.begin(), selected_.end(), true);
       return;
     }
     std::vector<Value> row(table_.columns.size());
     for (size_t i = 0; i < columns.size(); ++i) row[columns[i]] = range.lower[i];
     const auto store = static_cast<uint32_t>(catalog::StoreOf(table_, row));
-    kept_[store / table_.partitioning.stores_each()] = true;
+    selected_[store / table_.partitioning.stores_per_partition()] = true;
   }
   bool KeyIsSame(const KeyRange& range) const {
     catalog::PartitionFunction function = table_.partitioning.by;
@@ -82,7 +82,7 @@ class Pruning {
   }
 
   const TableDef& table_;
-  std::vector<bool> kept_;
+  std::vector<bool> selected_;
 };
 
 }  // namespace
@@ -94,13 +94,13 @@ std::vector<uint32_t> StoresToRead(const plan::TableAccess& access, plan::EvalCo
   conditions.parts = access.path.partition_parts;
   std::vector<KeyRange> ranges;
   EvaluateRanges(conditions, context, arena, &ranges);
-  Pruning pruning(table);
+  PartitionPruner pruning(table);
   for (const KeyRange& range : ranges) pruning.Add(range);
   std::vector<uint32_t> stores;
   for (uint32_t i = 0; i < table.partitioning.store_count(); ++i) {
     const bool selected =
         access.stores.empty() || std::binary_search(access.stores.begin(), access.stores.end(), i);
-    if (selected && pruning.kept(i / table.partitioning.stores_each())) stores.push_back(i);
+    if (selected && pruning.IsSelected(i / table.partitioning.stores_per_partition())) stores.push_back(i);
   }
   return stores;
 }

@@ -55,7 +55,7 @@ class PassCalls {
   void Compute(size_t row, const Take& take) {
     if (row % types::kMaxBatchRows == 0) execution_.session().CheckInterrupted();
     if (row == partition_.end) {
-      partition_ = rows_.FirstEqual({row, rows_.size()}, pass_.partition);
+      partition_ = rows_.LeadingEqualRows({row, rows_.size()}, pass_.partition);
       for (WindowFunction& function : functions_) function.Begin(partition_);
     }
     auto slots = pass_.calls.begin();
@@ -91,7 +91,7 @@ class WindowCursor final : public Cursor {
 
   RowBatch* Next() override {
     if (!loaded_) Load();
-    if (unsent_.empty() && !ComputeNextPart()) return nullptr;
+    if (unsent_.empty() && !ComputeNextChunk()) return nullptr;
     batch_.Reset();
     if (unsent_.begin > 0) GrowBatch(&batch_);
     while (!batch_.full() && !unsent_.empty()) Send(unsent_.begin++);
@@ -115,12 +115,12 @@ class WindowCursor final : public Cursor {
     const uint32_t at = batch_.AddRow();
     const Value* values = on_disk_ == nullptr ? input_.rows().row(row) : on_disk_->row(row);
     for (uint32_t c = 0; c < batch_.column_count(); c++)
-      batch_.at(c, at) = on_disk_ == nullptr ? values[c] : Keep(values[c], batch_.arena());
+      batch_.at(c, at) = on_disk_ == nullptr ? values[c] : RetainValue(values[c], batch_.arena());
   }
 
-  bool ComputeNextPart() {
+  bool ComputeNextChunk() {
     on_disk_ = nullptr;
-    if (!input_.NextPart()) return false;
+    if (!input_.NextChunk()) return false;
     on_disk_ = input_.TakeRowsOnDisk();
     for (const WindowPass& pass : input_.passes())
       on_disk_ == nullptr ? ComputeInMemory(pass) : ComputeOnDisk(pass);
@@ -145,9 +145,9 @@ class WindowCursor final : public Cursor {
     Arena arena;  // Holds a copy of the row, because the calls may evict its page.
     for (size_t i = 0; i < rows->size(); i++, arena.Reset()) {
       const Value* values = rows->row(i);
-      for (uint32_t c = 0; c < row.size(); c++) row[c] = Keep(values[c], &arena);
+      for (uint32_t c = 0; c < row.size(); c++) row[c] = RetainValue(values[c], &arena);
       calls.Compute(i,
-                    [&](uint32_t slot, const Value& result) { row[slot] = Keep(result, &arena); });
+                    [&](uint32_t slot, const Value& result) { row[slot] = RetainValue(result, &arena); });
       on_disk_->Append(row.data());
     }
   }

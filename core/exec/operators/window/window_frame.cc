@@ -55,11 +55,11 @@ WindowFrame::Edge WindowFrame::FirstEdge(Expression* offset) {
 }
 
 RowRange WindowFrame::PeersOf(size_t row) {
-  while (row >= peers_.end) peers_ = rows_.FirstEqual({peers_.end, partition_.end}, pass_.order);
+  while (row >= peers_.end) peers_ = rows_.LeadingEqualRows({peers_.end, partition_.end}, pass_.order);
   return peers_;
 }
 
-RowRange WindowFrame::Of(size_t row) {
+RowRange WindowFrame::FrameOf(size_t row) {
   const sql::WindowSpecification* frame = call_.frame_source;
   if (frame == nullptr) return {partition_.begin, PeersOf(row).end};
   return {Bound(row, frame->frame_start, Side::kStart), Bound(row, frame->frame_end, Side::kEnd)};
@@ -87,7 +87,7 @@ size_t WindowFrame::RangeBound(size_t row, Side side) {
   if (rows_[row][key.column].is_null()) return PeerBound(row, side);
   scratch_.Reset();
   // Copy the key, because its page may be evicted.
-  pair_.at(0, 0) = Keep(rows_[row][key.column], &scratch_);
+  pair_.at(0, 0) = RetainValue(rows_[row][key.column], &scratch_);
   pair_.at(1, 0) = (start ? call_.range_start : call_.range_end)->Eval(context_);
   Expression* before = start ? call_.range_start_less : call_.range_end_less;
   Expression* after = start ? call_.range_start_greater : call_.range_end_greater;

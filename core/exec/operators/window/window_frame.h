@@ -24,7 +24,7 @@ class WindowFrame {
   /// Returns the rows that have the same ORDER BY values as `row`, including `row` itself.
   RowRange PeersOf(size_t row);
   /// Returns the frame of `row`, which may be empty.
-  RowRange Of(size_t row);
+  RowRange FrameOf(size_t row);
 
  private:
   enum class Side : uint8_t { kStart, kEnd };

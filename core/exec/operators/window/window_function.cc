@@ -42,7 +42,7 @@ Value WindowFunction::At(size_t row) {
       return Tile(row);
     case F::kLead:
     case F::kLag:
-      return Shifted(row);
+      return LeadOrLag(row);
     default:
       return FromFrame(row);
   }
@@ -82,7 +82,7 @@ Value WindowFunction::Tile(size_t row) const {
   return Value::Int(static_cast<int64_t>(tile + 1));
 }
 
-Value WindowFunction::Shifted(size_t row) {
+Value WindowFunction::LeadOrLag(size_t row) {
   const Value offset = call_.args.size() > 1 ? Arguments(row)[1] : Value::Int(1);
   const bool leads = call_.function == sql::AggregateFunction::kLead;
   if (offset.is_null() || IsBelowZero(offset))
@@ -99,7 +99,7 @@ Value WindowFunction::Shifted(size_t row) {
 
 Value WindowFunction::FromFrame(size_t row) {
   using F = sql::AggregateFunction;
-  const RowRange frame = frame_.Of(row);
+  const RowRange frame = frame_.FrameOf(row);
   if (frame.empty()) return Value::Null();
   if (call_.function == F::kFirstValue) return Arguments(frame.begin)[0];
   if (call_.function == F::kLastValue) return Arguments(frame.end - 1)[0];
@@ -111,7 +111,7 @@ Value WindowFunction::FromFrame(size_t row) {
 }
 
 Value WindowFunction::Aggregated(size_t row) {
-  const RowRange frame = frame_.Of(row);
+  const RowRange frame = frame_.FrameOf(row);
   if (frame.empty() || frame != accumulated_) {
     Accumulate(frame);
     result_ = accumulator_->Result(ResultArena());
@@ -122,11 +122,11 @@ Value WindowFunction::Aggregated(size_t row) {
 void WindowFunction::Accumulate(RowRange frame) {
   constexpr size_t kRowsBetweenChecks = 4096;
   RowRange& have = accumulated_;
-  bool goes_on = !frame.empty() && have.begin <= frame.begin && frame.begin < have.end &&
+  bool incremental = !frame.empty() && have.begin <= frame.begin && frame.begin < have.end &&
                  have.end <= frame.end;
-  while (goes_on && have.begin < frame.begin)
-    goes_on = accumulator_->Remove(Arguments(have.begin++));
-  if (!goes_on) {
+  while (incremental && have.begin < frame.begin)
+    incremental = accumulator_->Remove(Arguments(have.begin++));
+  if (!incremental) {
     accumulator_->Reset();
     have = {frame.begin, frame.begin};
   }

@@ -30,7 +30,7 @@ class WindowFunction {
   Arena* ResultArena();
   Value Ranking(size_t row);
   Value Tile(size_t row) const;
-  Value Shifted(size_t row);
+  Value LeadOrLag(size_t row);
   Value FromFrame(size_t row);
   Value Aggregated(size_t row);
   void Accumulate(RowRange frame);

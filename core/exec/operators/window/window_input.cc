@@ -13,7 +13,7 @@ namespace sixfold::exec {
 namespace {
 /// The maximum depth of recursive splitting. A chunk that is still too large at this depth consists
 /// of a few large window partitions.
-constexpr uint32_t kWindowPartingsMax = 3;
+constexpr uint32_t kMaxWindowSplitDepth = 3;
 /// Sorting on disk for every pass is much slower than splitting by hash, so a chunk moves to disk
 /// only at this multiple of the spill threshold. That is at most half of a statement's memory.
 constexpr uint64_t kWindowSpillFactor = 4;
@@ -98,7 +98,7 @@ void WindowInput::Take(const types::Value* row) {
   if (on_disk_ != nullptr) return on_disk_->Append(row);
   rows_.Append(row);
   if (rows_.bytes() <= execution_.SpillBytes()) return;
-  if (hasher_ != nullptr && depth_ < kWindowPartingsMax) return BeginSpill();
+  if (hasher_ != nullptr && depth_ < kMaxWindowSplitDepth) return BeginSpill();
   if (rows_.bytes() > kWindowSpillFactor * execution_.SpillBytes()) MoveToDisk();
 }
 
@@ -121,7 +121,7 @@ void WindowInput::MoveToDisk() {
   rows_.Clear();
 }
 
-bool WindowInput::NextPart() {
+bool WindowInput::NextChunk() {
   if (std::exchange(is_new_, false) && spilled_ == nullptr)
     return !rows_.empty() || on_disk_ != nullptr;
   do {
@@ -130,8 +130,8 @@ bool WindowInput::NextPart() {
     const PendingPart source = std::move(pending_.back());
     pending_.pop_back();
     rows_.Clear();
-    depth_ = source.of->depth() + 1;
-    SpillFile::Reader reader(source.of->part(source.part));
+    depth_ = source.partitions->depth() + 1;
+    SpillFile::Reader reader(source.partitions->part(source.part));
     for (Arena arena; reader.Next(row_.data(), &arena); arena.Reset()) Take(row_.data());
     execution_.session().CheckInterrupted();
   } while (spilled_ != nullptr);

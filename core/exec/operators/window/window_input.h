@@ -33,7 +33,7 @@ class WindowInput {
   void Add(EvalContext& context);
   /// Advances to the first or next chunk. Call this after the last row has been added. Returns
   /// false if no chunks remain.
-  bool NextPart();
+  bool NextChunk();
 
  private:
   /// Sets `passes_` and `inputs_`, and returns the width of a stored row.

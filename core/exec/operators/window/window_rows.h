@@ -51,7 +51,7 @@ class WindowRows {
   Arena* arena() const { return in_memory_ != nullptr ? in_memory_->arena() : nullptr; }
 
   /// Returns the rows at the start of `within` that equal its first row in all of `columns`.
-  RowRange FirstEqual(RowRange within, const std::vector<plan::SortColumn>& columns) const {
+  RowRange LeadingEqualRows(RowRange within, const std::vector<plan::SortColumn>& columns) const {
     if (columns.empty()) return within;
     RowRange equal{within.begin, within.begin + 1};
     while (equal.end < within.end &&

@@ -158,10 +158,10 @@ SlotExpr* Binder::AddAggregate(Aggregate aggregate, QueryBlock* block) {
   while (index < block->aggregates.size() && !SameAggregate(block->aggregates[index], aggregate))
     index++;
   if (index == block->aggregates.size()) block->aggregates.push_back(std::move(aggregate));
-  Aggregate& kept = block->aggregates[index];
-  auto* slot = arena()->New<SlotExpr>(index, level_ - block->level, kept.type);
-  slot->set_coercibility(kept.type.collation != nullptr ? 2 : 5);
-  kept.references.push_back(slot);
+  Aggregate& stored = block->aggregates[index];
+  auto* slot = arena()->New<SlotExpr>(index, level_ - block->level, stored.type);
+  slot->set_coercibility(stored.type.collation != nullptr ? 2 : 5);
+  stored.references.push_back(slot);
   return slot;
 }
 
@@ -200,9 +200,9 @@ Expression* Binder::BindAggregate(const sql::AggregateCall& call) {
 Expression* Binder::BindAnyValue(const sql::AggregateCall& call) {
   if (call.arguments.size() != 1)
     throw MakeError(ErrorCode::kWrongParamcountToNativeFct, "ANY_VALUE");
-  const bool trusted = std::exchange(trusted_, true);
+  const bool in_any_value = std::exchange(inside_any_value_, true);
   Expression* value = BindScalar(*call.arguments[0]);
-  trusted_ = trusted;
+  inside_any_value_ = in_any_value;
   if (scope_ != nullptr && scope_->block != nullptr) scope_->block->any_values.push_back(value);
   return value;
 }

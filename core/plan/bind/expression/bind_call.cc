@@ -55,7 +55,7 @@ Expression* Binder::BindFunction(const sql::FunctionCall& call) {
     throw MakeError(ErrorCode::kSpDoesNotExist, "FUNCTION",
                     std::string(session_function_schema()) + "." + std::string(call.written_name));
   }
-  if (call.names_arguments)
+  if (call.has_named_arguments)
     throw MakeError(ErrorCode::kWrongParametersToNativeFct, std::string(call.name));
   CheckArgumentCount(*def, call.arguments.size(), call.written_name);
   std::vector<Expression*> args;
@@ -84,7 +84,7 @@ Expression* Binder::BindStoredFunction(const sql::FunctionCall& call) {
                  [&] { function = programs->FindFunction(schema, call.written_name); });
   if (function == nullptr) return nullptr;
   function->called_by = view;
-  if (call.names_arguments) {
+  if (call.has_named_arguments) {
     throw MakeError(ErrorCode::kWrongParametersToStoredFct,
                     function->schema + "." + function->name);
   }

@@ -35,7 +35,7 @@ Expression* Binder::Bind(const sql::Expression& e) {
       if (type.IsNumeric()) parameter->set_coercibility(5);
       if (syntax.literal != nullptr)
         parameter->set_example(dynamic_cast<LiteralExpr*>(BindLiteral(*syntax.literal)));
-      return syntax.variable.empty() ? parameter : PadIfAsked(parameter);
+      return syntax.variable.empty() ? parameter : PadCharIfEnabled(parameter);
     }
     case Kind::kColumnReference:
       return BindColumn(sql::As<sql::ColumnReference>(e));
@@ -184,7 +184,7 @@ void Binder::BindConjuncts(const sql::Expression& expression, Scope* scope, Clau
   within_and_ = !alone;
   if (auto* subquery = dynamic_cast<SubqueryExpr*>(bound)) subquery->set_filters();
   if (out == &scope->block->conditions) AddImplied(expression, bound, scope);
-  if (BecomesJoin(expression, bound, scope)) return;
+  if (TryConvertToSemiJoin(expression, bound, scope)) return;
   std::vector<Expression*> pending{bound};
   while (!pending.empty()) {  // Split the AND calls that row comparisons were expanded to.
     Expression* next = pending.back();

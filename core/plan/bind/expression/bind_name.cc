@@ -164,7 +164,7 @@ bool Binder::IsGroupColumn(const Scope& scope, const sql::ColumnReference& name)
 
 /// Returns true if `column` is in the select list or in GROUP BY. Any other name in HAVING is
 /// looked up in the enclosing queries.
-bool Binder::HavingSees(const Scope& scope, const FromColumn& column) {
+bool Binder::IsVisibleInHaving(const Scope& scope, const FromColumn& column) {
   if (scope.aliases == nullptr) return true;
   for (const SelectAlias& alias : *scope.aliases) {
     FromColumn storage;
@@ -214,7 +214,7 @@ Expression* Binder::GroupKeyOf(const Scope& scope, const SelectAlias& alias) {
 
 /// Records the column that an unaliased select item refers to, so that the stored definition of a
 /// view has the qualified column name in ORDER BY and HAVING.
-void Binder::NoteItemColumn(const Scope& scope, const sql::ColumnReference& name,
+void Binder::RecordItemColumn(const Scope& scope, const sql::ColumnReference& name,
                             const SelectAlias& alias) {
   if (resolved == nullptr || InView() || alias.is_explicit) return;
   FromColumn storage;
@@ -242,7 +242,7 @@ Expression* Binder::BindColumn(const sql::ColumnReference& name) {
     if (alias_first) {
       const SelectAlias* alias = FindAlias(*scope, name.column);
       if (alias != nullptr && !(clause_ == Clause::kHaving && IsGroupColumn(*scope, name))) {
-        NoteItemColumn(*scope, name, *alias);
+        RecordItemColumn(*scope, name, *alias);
         if (Expression* key = GroupKeyOf(*scope, *alias)) return key;
         return BindAlias(*scope, *alias);
       }
@@ -255,8 +255,8 @@ Expression* Binder::BindColumn(const sql::ColumnReference& name) {
     }
     const FromColumn* column = FindColumn(*scope, name, &storage);
     const bool groups_only = here && clause_ == Clause::kHaving && !inside_aggregate_ &&
-                             !trusted_ && binding_alias_ == 0;
-    if (column != nullptr && (!groups_only || HavingSees(*scope, *column))) {
+                             !inside_any_value_ && binding_alias_ == 0;
+    if (column != nullptr && (!groups_only || IsVisibleInHaving(*scope, *column))) {
       if (resolved != nullptr && !InView()) resolved->AddColumn(name, *column);
       return BindFromColumn(*column);
     }
@@ -269,7 +269,7 @@ Expression* Binder::BindColumn(const sql::ColumnReference& name) {
         if (clause_ != Clause::kHaving && alias->expression != nullptr &&
             ContainsAggregate(*alias->expression))
           throw MakeError(ErrorCode::kIllegalReference, alias->name, "reference to group function");
-        const Deeper within(&named_items_);
+        const ScopedIncrement within(&named_items_);
         Scope* saved = scope_;
         scope_ = scope;
         outer_results_++;
@@ -314,12 +314,12 @@ Expression* Binder::BindFromColumn(const FromColumn& column) {
   ReadColumn(column, false);
   if (table.merged == nullptr) {
     Expression* bound = NewColumn(table.ref, column.ordinal);
-    return table.ref->kind == TableKind::kBase ? PadIfAsked(bound) : bound;
+    return table.ref->kind == TableKind::kBase ? PadCharIfEnabled(bound) : bound;
   }
   const MergedView::Item& item = table.merged->items[column.ordinal];
-  const BehindView rights(this, table.merged->view);
+  const ScopedViewContext view_context(this, table.merged->view);
   if (item.expression == nullptr) return BindFromColumn(item.column);
-  const Deeper within(&named_items_);
+  const ScopedIncrement within(&named_items_);
   Scope* saved_scope = scope_;
   const bool saved_aliases = aliases_visible_;
   const Clause saved_clause = clause_;
@@ -343,7 +343,7 @@ Expression* Unpadded(Expression* expression) {
 }
 
 // Rows and keys are stored without trailing spaces in every SQL mode, so reads add the padding.
-Expression* Binder::PadIfAsked(Expression* stored) {
+Expression* Binder::PadCharIfEnabled(Expression* stored) {
   const bool pads = stored->type().id == types::TypeId::kChar && definition_depth_ == 0 &&
                     (session_.sql_mode() & types::kSqlModePadCharToFullLength) != 0;
   return pads ? Call("full length", {stored}) : stored;
@@ -368,7 +368,7 @@ Expression* Binder::NewColumn(TableRef* table, uint32_t ordinal) {
   for (auto open = open_queries_.rbegin();
        open != open_queries_.rend() && open->level > table_level; ++open) {
     open->query->outer_references.push_back(
-        {column, nullptr, table_level, trusted_ || named_items_ > 0});
+        {column, nullptr, table_level, inside_any_value_ || named_items_ > 0});
   }
   return column;
 }

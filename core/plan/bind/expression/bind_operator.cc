@@ -186,7 +186,7 @@ Expression* Binder::BindIsTest(const sql::IsTest& test) {
   if (filters && where_test_alone_ && IsAutoIncrement(*operand) &&
       session_.UnsignedVariable("sql_auto_is_null") != 0) {
     memory_.volatile_plan = true;
-    if (const uint64_t id = session_.IdForNull(); id != 0) {
+    if (const uint64_t id = session_.AutoIsNullId(); id != 0) {
       types::DataType type;
       type.id = types::TypeId::kBigInt;
       type.is_unsigned = true;

@@ -10,12 +10,12 @@
 namespace sixfold::plan {
 
 /// A view must have the same meaning in every session.
-void Binder::RefuseInView() const {
+void Binder::RejectVariableInView() const {
   if (resolved != nullptr) throw MakeError(ErrorCode::kViewSelectVariable);
 }
 
 Expression* Binder::BindUserVariable(const sql::UserVariable& variable) {
-  RefuseInView();
+  RejectVariableInView();
   types::DataType type;
   session_.UserVariable(variable.name, &type);
   if (type.id == types::TypeId::kNull) type.collation = session_.connection_collation();
@@ -27,7 +27,7 @@ Expression* Binder::BindUserVariable(const sql::UserVariable& variable) {
 }
 
 Expression* Binder::BindAssignment(const sql::UserVariableAssignment& assignment) {
-  RefuseInView();
+  RejectVariableInView();
   for (OpenQuery& open : open_queries_) open.query->volatile_result = true;
   memory_.volatile_plan = true;
   Expression* value = BindScalar(*assignment.value);
@@ -39,7 +39,7 @@ Expression* Binder::BindAssignment(const sql::UserVariableAssignment& assignment
 }
 
 Expression* Binder::BindSystemVariable(const sql::SystemVariable& variable) {
-  RefuseInView();
+  RejectVariableInView();
   VariableScope scope = VariableScope::kDefault;
   if (variable.scope == sql::VariableScope::kGlobal) scope = VariableScope::kGlobal;
   if (variable.scope == sql::VariableScope::kSession) scope = VariableScope::kSession;

@@ -136,8 +136,8 @@ Expression* Binder::NumberLiteral(const sql::Literal& literal, bool negative) {
       Decimal value;
       size_t consumed = 0;
       Decimal::FromString(literal.text, &value, &consumed);
-      auto* kept = arena()->New<Decimal>(negative ? value.Negated() : value);
-      made = arena()->New<LiteralExpr>(Value::DecimalRef(kept), LiteralDecimal(*kept));
+      auto* stored = arena()->New<Decimal>(negative ? value.Negated() : value);
+      made = arena()->New<LiteralExpr>(Value::DecimalRef(stored), LiteralDecimal(*stored));
       break;
     }
     case sql::LiteralType::kFloat: {
@@ -191,7 +191,7 @@ Expression* Binder::BindLiteral(const sql::Literal& literal) {
 namespace {
 
 /// Returns true if the call is IF or CASE and `argument` is one of its possible results.
-bool PassesOn(const FunctionCall& call, size_t argument) {
+bool ReturnsArgument(const FunctionCall& call, size_t argument) {
   const std::string_view name = call.def().name;
   if (name == "if") return argument > 0;
   return name == "case" && (argument % 2 == 1 || argument + 1 == call.args().size());
@@ -204,7 +204,7 @@ Expression* Binder::HexToNumber(Expression* expression) {
     if (!call->type().IsString()) return expression;
     std::vector<Expression*> args(call->args().begin(), call->args().end());
     for (size_t i = 0; i < args.size(); ++i) {
-      if (PassesOn(*call, i)) args[i] = HexToNumber(args[i]);
+      if (ReturnsArgument(*call, i)) args[i] = HexToNumber(args[i]);
     }
     return std::ranges::equal(args, call->args()) ? expression : CallDef(&call->def(), args);
   }
@@ -240,8 +240,8 @@ Expression* Binder::TextLiteral(const sql::Literal& literal) {
   std::string_view text = arena()->Copy(literal.text);
   if (!literal.introducer.empty() && literal.type == sql::LiteralType::kString) {
     // Expressions in the catalog are in UTF-8, regardless of the client's character set.
-    const bool kept = InView() || definition_depth_ > 0;
-    text = TextAsSent(text, kept ? nullptr : session_.client_collation(), arena());
+    const bool stored = InView() || definition_depth_ > 0;
+    text = TextAsSent(text, stored ? nullptr : session_.client_collation(), arena());
   }
   if (!literal.introducer.empty()) text = IntroducedText(text, *collation->charset, arena());
   if (literal.type == sql::LiteralType::kString && literal.introducer.empty() &&
@@ -284,7 +284,7 @@ Expression* Binder::TemporalLiteral(const sql::Literal& literal) {
     if (!ok)
       throw MakeError(ErrorCode::kWrongValue, date ? "DATE" : "DATETIME",
                       std::string(literal.text));
-    types::WarnOfDelimiter(parsed, literal.text, &session_.diagnostics());
+    types::WarnDeprecatedDelimiter(parsed, literal.text, &session_.diagnostics());
     type.id = date ? TypeId::kDate : TypeId::kDatetime;
     type.scale = date ? uint8_t{0} : static_cast<uint8_t>(FractionDigits(parsed));
     if (parsed.has_offset) {  // Convert to the session's time zone.

@@ -21,7 +21,7 @@ bool IsComparison(std::string_view function) {
 }
 
 /// Returns true if MySQL evaluates a constant operand of `function` once rather than for each row.
-bool ReadsOnce(std::string_view function) {
+bool EvaluatesConstantsOnce(std::string_view function) {
   for (const std::string_view name : {"in", "and", "or", "xor", "not", "nullif", "is true",
                                       "is not true", "is false", "is not false"}) {
     if (function == name) return true;
@@ -76,15 +76,15 @@ Expression* Binder::CallDef(const FunctionDef* def, std::vector<Expression*> arg
   bool constant = def->deterministic;
   for (Expression* arg : args) constant = constant && arg->IsConstant();
   if (!constant) {
-    ReadNumbersOnce(*def, &args);
-    const Warns warns = ReadsOnce(def->name) ? Warns::kOnce : Warns::kEachRow;
+    ConvertNumericStringsOnce(*def, &args);
+    const Warns warns = EvaluatesConstantsOnce(def->name) ? Warns::kOnce : Warns::kEachRow;
     for (Expression*& arg : args) arg = CacheConstant(arg, warns);
   }
   auto* call = arena()->New<FunctionCall>(def, std::move(args));
   if (type != nullptr) call->set_type(*type);
   BindContext context{&session_, &session_.diagnostics()};
   context.memory = &memory_;
-  context.kept = definition_depth_ > 0;
+  context.in_table_definition = definition_depth_ > 0;
   def->bind(*call, context);
   if (!def->deterministic) {
     for (OpenQuery& open : open_queries_) open.query->volatile_result = true;
@@ -114,9 +114,9 @@ Expression* Binder::CacheConstant(Expression* expression, Warns warns) {
 
 /// Converts constant strings that are used as numbers in advance, so that an invalid string raises
 /// one warning rather than one for each row.
-void Binder::ReadNumbersOnce(const FunctionDef& def, std::vector<Expression*>* args) {
+void Binder::ConvertNumericStringsOnce(const FunctionDef& def, std::vector<Expression*>* args) {
   if (!IsComparison(def.name) && def.name != "in") {
-    if (!ReadsOnce(def.name) || def.name == "nullif") return;
+    if (!EvaluatesConstantsOnce(def.name) || def.name == "nullif") return;
     for (Expression*& operand : *args) {
       if (dynamic_cast<const LiteralExpr*>(operand) != nullptr && operand->type().IsString() &&
           !operand->type().IsHexLiteral())
@@ -128,15 +128,15 @@ void Binder::ReadNumbersOnce(const FunctionDef& def, std::vector<Expression*>* a
     return item->type().IsNumeric();
   });
   for (size_t i = all_numbers ? 0 : 1; i < args->size(); ++i) {
-    const Expression& beside = *(*args)[i == 0 ? 1 : 0];
-    const types::DataType& other = beside.type();
+    const Expression& other_operand = *(*args)[i == 0 ? 1 : 0];
+    const types::DataType& other = other_operand.type();
     const Expression* text = (*args)[i];
     const bool is_written = dynamic_cast<const LiteralExpr*>(text) != nullptr ||
                             dynamic_cast<const ParameterExpr*>(text) != nullptr;
     if (is_written && text->type().IsString() && !text->type().IsHexLiteral() &&
         other.IsNumeric() && other.id != types::TypeId::kYear)
       (*args)[i] =
-          Call(other.id == types::TypeId::kDecimal && !beside.IsConstant() && def.name != "in"
+          Call(other.id == types::TypeId::kDecimal && !other_operand.IsConstant() && def.name != "in"
                    ? "decimal text"
                    : "number text",
                {(*args)[i]});

@@ -38,13 +38,13 @@ void Binder::AddBatch(const sql::QueryExpression& query, SubqueryExpr* node) {
 /// Returns false if there are no such equalities, or if other outer references remain.
 bool Binder::GroupByOuterKeys(QueryBlock* block, BoundQuery* query) {
   std::vector<ColumnExpr*> moved;
-  std::vector<Expression*> kept;
+  std::vector<Expression*> retained;
   SubqueryBatch batch;
   for (Expression* condition : block->conditions) {
     Expression* inner = nullptr;
     Expression* outer = nullptr;
-    if (!TakeKey(condition, &inner, &outer)) {
-      kept.push_back(condition);
+    if (!MatchCorrelationKey(condition, &inner, &outer)) {
+      retained.push_back(condition);
       continue;
     }
     WalkExpression(outer, [&](Expression* e) {
@@ -61,7 +61,7 @@ bool Binder::GroupByOuterKeys(QueryBlock* block, BoundQuery* query) {
   // The outer sides are now evaluated in the outer query rather than in the subquery.
   for (ColumnExpr* column : moved) column->set_depth(column->depth() - 1);
   query->outer_references.clear();
-  block->conditions = std::move(kept);
+  block->conditions = std::move(retained);
   block->order_by.clear();
   block->distinct = false;
   block->output.resize(1);

@@ -59,7 +59,7 @@ std::shared_ptr<BoundQuery> Binder::BindNested(const sql::QueryExpression& query
   const txn::LockMode saved_lock = forced_lock;
   forced_lock = txn::LockMode::kNone;
   inside_aggregate_ = false;
-  const Deeper within(&subquery_depth_);
+  const ScopedIncrement within(&subquery_depth_);
   auto bound = BindQuery(query, scope_, level_ + 1, scope_ != nullptr ? scope_->ctes : nullptr);
   inside_aggregate_ = saved_aggregate;
   forced_lock = saved_lock;
@@ -89,7 +89,7 @@ Expression* Binder::BindScalarSubquery(const sql::Subquery& subquery) {
   const bool is_nullable = type.nullable;
   type.nullable = true;
   auto* node = arena()->New<SubqueryExpr>(SubqueryKind::kScalar, query.get(), type, NewState());
-  type.nullable = is_nullable || !node->GivesItem();
+  type.nullable = is_nullable || !node->IsSingleExpression();
   node->set_type(std::move(type));
   node->set_coercibility(query->columns[0].coercibility);
   AddBatch(*subquery.query, node);

@@ -32,7 +32,7 @@ bool HasPlainSelect(const sql::QueryExpression& query) {
          select->windows.empty() && !select->sql_calc_found_rows;
 }
 
-bool TakeKey(Expression* condition, Expression** inner, Expression** outer) {
+bool MatchCorrelationKey(Expression* condition, Expression** inner, Expression** outer) {
   if (!IsCallOf(condition, "=")) return false;
   const auto args = static_cast<FunctionCall*>(condition)->args();
   *inner = args[0];

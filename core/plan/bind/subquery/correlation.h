@@ -13,6 +13,6 @@ bool HasPlainSelect(const sql::QueryExpression& query);
 /// Returns true if `condition` has the form inner = outer, in either order, and stores the two
 /// sides. The inner side must read only the subquery's own rows, the outer side must read only
 /// those of enclosing queries, and both must be comparable through a hash table.
-bool TakeKey(Expression* condition, Expression** inner, Expression** outer);
+bool MatchCorrelationKey(Expression* condition, Expression** inner, Expression** outer);
 
 }  // namespace sixfold::plan

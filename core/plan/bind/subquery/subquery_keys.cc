@@ -21,7 +21,7 @@ namespace sixfold::plan {
 namespace {
 
 /// Returns the subquery of an EXISTS, IN, ANY or ALL condition, and otherwise null.
-const sql::QueryExpression* QueryThatMustMatch(const sql::Expression& condition) {
+const sql::QueryExpression* PredicateSubquery(const sql::Expression& condition) {
   if (const auto* exists = sql::TryAs<sql::Exists>(&condition)) return exists->query;
   if (const auto* in = sql::TryAs<sql::InSubquery>(&condition)) return in->query;
   const auto* quantified = sql::TryAs<sql::Quantified>(&condition);
@@ -44,13 +44,13 @@ std::vector<Expression*> OuterSides(const SubqueryExpr& subquery) {
   for (Expression* condition : subquery.query().blocks.front().conditions) {
     Expression* inner = nullptr;
     Expression* outer = nullptr;
-    if (TakeKey(condition, &inner, &outer)) sides.push_back(outer);
+    if (MatchCorrelationKey(condition, &inner, &outer)) sides.push_back(outer);
   }
   return sides;
 }
 
 /// Returns true if removing a condition from the query can only add rows to its result.
-bool GrowsWithoutConditions(const sql::QueryExpression& syntax, const BoundQuery& query) {
+bool CanDropConditions(const sql::QueryExpression& syntax, const BoundQuery& query) {
   if (!HasPlainSelect(syntax) || query.blocks.size() != 1) return false;
   return !query.blocks.front().grouped && query.blocks.front().windows.empty();
 }
@@ -59,7 +59,7 @@ bool GrowsWithoutConditions(const sql::QueryExpression& syntax, const BoundQuery
 
 void Binder::AddImplied(const sql::Expression& condition, Expression* bound, Scope* scope) {
   const auto* subquery = dynamic_cast<const SubqueryExpr*>(bound);
-  const sql::QueryExpression* syntax = QueryThatMustMatch(condition);
+  const sql::QueryExpression* syntax = PredicateSubquery(condition);
   if (subquery == nullptr || syntax == nullptr || subquery->kind() == SubqueryKind::kQuantified ||
       subquery->query().volatile_result) {
     return;
@@ -72,7 +72,7 @@ void Binder::AddImplied(const sql::Expression& condition, Expression* bound, Sco
   if (keys->outer_references.empty()) {
     if (sides.size() < 2) return;  // It already has the form column IN (subquery).
   } else {
-    if (rebinds_ >= kRebindsMax || !GrowsWithoutConditions(*syntax, *keys)) return;
+    if (rebinds_ >= kRebindsMax || !CanDropConditions(*syntax, *keys)) return;
     sides = OuterSides(*subquery);
     if (std::ranges::none_of(sides, is_indexed)) return;
     const Rebinding again(this);
@@ -111,7 +111,7 @@ bool Binder::SelectOuterKeys(QueryBlock* block, BoundQuery* query) {
   const size_t items = UseOf(keys_query_) == SubqueryUse::kExistence ? 0 : block->visible;
   block->output.resize(items);
   query->columns.resize(items);
-  std::vector<Expression*> kept;
+  std::vector<Expression*> retained;
   for (Expression* condition : block->conditions) {
     size_t references = 0;
     WalkExpression(condition, [&](Expression* e) {
@@ -119,14 +119,14 @@ bool Binder::SelectOuterKeys(QueryBlock* block, BoundQuery* query) {
         return reference.column == e;
       });
     });
-    if (references == 0) kept.push_back(condition);
+    if (references == 0) retained.push_back(condition);
     Expression* inner = nullptr;
     Expression* outer = nullptr;
-    if (!TakeKey(condition, &inner, &outer)) continue;
+    if (!MatchCorrelationKey(condition, &inner, &outer)) continue;
     block->output.push_back(inner);
     query->columns.push_back({.type = inner->type(), .coercibility = inner->coercibility()});
   }
-  block->conditions = std::move(kept);
+  block->conditions = std::move(retained);
   block->order_by.clear();
   block->distinct = false;
   block->visible = static_cast<uint32_t>(block->output.size());

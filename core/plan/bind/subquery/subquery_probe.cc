@@ -22,14 +22,14 @@ namespace {
 /// The cost of starting a plan, in rows read.
 constexpr double kProbeStartCost = 10;
 /// A probe is used only if the whole subquery costs at least as much as this many probes.
-constexpr double kFewestProbes = 8;
+constexpr double kMinProbes = 8;
 
 }  // namespace
 
 void Binder::AddProbe(const sql::QueryExpression& query, SubqueryExpr* node) {
   BoundQuery& whole = node->query();
-  const double most_cost = whole.root->estimated_cost / kFewestProbes;
-  if (!node->hashable() || whole.volatile_result || most_cost <= kProbeStartCost ||
+  const double max_cost = whole.root->estimated_cost / kMinProbes;
+  if (!node->hashable() || whole.volatile_result || max_cost <= kProbeStartCost ||
       !query.locking.empty() || rebinds_ >= kRebindsMax) {
     return;
   }
@@ -45,9 +45,9 @@ void Binder::AddProbe(const sql::QueryExpression& query, SubqueryExpr* node) {
     operand->set_coercibility(node->left()[c]->coercibility());
     equalities.push_back(Call("<=>", {column, operand}));
   }
-  const PlanNode* root = Narrowed(*this, bound->root, equalities);
+  const PlanNode* root = PushConditionsInto(*this, bound->root, equalities);
   const double cost = kProbeStartCost + root->estimated_cost;
-  if (cost <= most_cost) node->set_probe({root, cost});
+  if (cost <= max_cost) node->set_probe({root, cost});
 }
 
 }  // namespace sixfold::plan

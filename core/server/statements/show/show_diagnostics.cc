@@ -11,13 +11,13 @@ exec::StatementResult ShowWarnings(StatementContext& context, const sql::ShowSta
   ResultRows rows(context.sink, {{"Level", 7}, {"Code", 5, ResultType::kInt}, {"Message", 512}});
   const bool errors_only = show.show == sql::ShowKind::kErrors;
   uint64_t skip = 0;
-  uint64_t most = UINT64_MAX;
+  uint64_t remaining = UINT64_MAX;
   if (show.has_limit) {
     if (show.limit.offset != nullptr) {
       skip = EvaluateConstant(context.runner, *show.limit.offset, context.text).AsUint();
     }
     if (show.limit.count != nullptr) {
-      most = EvaluateConstant(context.runner, *show.limit.count, context.text).AsUint();
+      remaining = EvaluateConstant(context.runner, *show.limit.count, context.text).AsUint();
     }
   }
   const auto conditions = context.session.diagnostics().conditions();
@@ -27,7 +27,7 @@ exec::StatementResult ShowWarnings(StatementContext& context, const sql::ShowSta
       --skip;
       continue;
     }
-    if (most-- == 0) break;
+    if (remaining-- == 0) break;
     const char* level = condition.severity == types::Severity::kNote      ? "Note"
                         : condition.severity == types::Severity::kWarning ? "Warning"
                                                                           : "Error";
@@ -39,7 +39,7 @@ exec::StatementResult ShowWarnings(StatementContext& context, const sql::ShowSta
 exec::StatementResult ShowCount(StatementContext& context, const sql::ShowStatement& show) {
   const bool errors = show.show == sql::ShowKind::kCountErrors;
   ResultRows rows(context.sink, {{errors ? "@@session.error_count" : "@@session.warning_count", 21,
-                                  ResultType::kBigInt, Nulls::kMayBe}});
+                                  ResultType::kBigInt, Nulls::kNullable}});
   const types::Diagnostics& diagnostics = context.session.diagnostics();
   rows.Add({static_cast<uint64_t>(errors ? diagnostics.errors() : diagnostics.total())});
   return rows.Finish();

@@ -54,12 +54,12 @@ exec::StatementResult ShowProfiles(StatementContext& context) {
 exec::StatementResult ShowProfile(StatementContext& context, const sql::ShowStatement& show) {
   StatementProfiles& profiles = context.session.profiles();
   profiles.Cancel();
-  const auto asked = [&show](std::string_view type) {
+  const auto requested = [&show](std::string_view type) {
     return std::ranges::count(show.profile_types, type) > 0;
   };
   std::string columns = "STATE AS Status, CAST(DURATION AS DECIMAL(9, 6)) AS Duration";
   for (const auto& [type, more] : kProfileColumns) {
-    if (asked(type) || asked("all")) columns.append(", ").append(more);
+    if (requested(type) || requested("all")) columns.append(", ").append(more);
   }
   const uint64_t last_id = profiles.all().empty() ? 0 : profiles.all().back().id;
   return context.runner.RunInternal(

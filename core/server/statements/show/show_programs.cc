@@ -51,16 +51,16 @@ exec::StatementResult ShowCreateRoutine(StatementContext& context, const sql::Sh
                                         ? catalog::RoutineType::kFunction
                                         : catalog::RoutineType::kProcedure;
   Session& session = context.session;
-  const std::string schema = ShownSchema(context, show.name.schema);
+  const std::string schema = ResolveShowSchema(context, show.name.schema);
   catalog::RoutinePtr routine;
   if (!IsVirtualSchema(schema)) {
     routine = WithCatalog(session, [&](txn::CatalogView& catalog) {
       return catalog.FindRoutine(schema, type, show.name.table);
     });
   }
-  if (routine == nullptr) routine = BuiltinRoutine(schema, type, show.name.table);
+  if (routine == nullptr) routine = FindBuiltinRoutine(schema, type, show.name.table);
   const std::string_view word = catalog::RoutineTypeName(type);
-  if (routine == nullptr || !context.server.accounts().SeesRoutine(session, *routine)) {
+  if (routine == nullptr || !context.server.accounts().CanSeeRoutine(session, *routine)) {
     throw MakeError(ErrorCode::kSpDoesNotExist, word, show.name.table);
   }
   const bool function = type == catalog::RoutineType::kFunction;
@@ -69,18 +69,18 @@ exec::StatementResult ShowCreateRoutine(StatementContext& context, const sql::Sh
   ResultRows rows(context.sink, {{function ? "Function" : "Procedure", 64},
                                  {"sql_mode", modes.size()},
                                  DefinitionColumn(function ? "Create Function" : "Create Procedure",
-                                                  text, Nulls::kMayBe),
+                                                  text, Nulls::kNullable),
                                  {"character_set_client", 32},
                                  {"collation_connection", 32},
                                  {"Database Collation", 32}});
-  rows.Add({routine->name, modes, MaySeeBody(session, *routine) ? ResultCell(text) : nullptr,
+  rows.Add({routine->name, modes, CanSeeRoutineBody(session, *routine) ? ResultCell(text) : nullptr,
             routine->character_set_client, routine->collation_connection,
             routine->database_collation});
   return rows.Finish();
 }
 
 exec::StatementResult ShowTriggers(StatementContext& context, const sql::ShowStatement& show) {
-  const std::string schema = ShownSchema(context, show.schema);
+  const std::string schema = ResolveShowSchema(context, show.schema);
   RequireVisibleSchema(context, schema);
   return ShowQuery(context, show)
       .Run(fmt::format("SELECT TRIGGER_NAME AS `Trigger`, EVENT_MANIPULATION AS `Event`, "
@@ -90,12 +90,12 @@ exec::StatementResult ShowTriggers(StatementContext& context, const sql::ShowSta
                        "COLLATION_CONNECTION AS `collation_connection`, DATABASE_COLLATION AS "
                        "`Database Collation` FROM information_schema.TRIGGERS WHERE "
                        "TRIGGER_SCHEMA = {}",
-                       QuotedText(schema)),
+                       HexLiteral(schema)),
            "Table");
 }
 
 exec::StatementResult ShowCreateTrigger(StatementContext& context, const sql::ShowStatement& show) {
-  const std::string schema = ShownSchema(context, show.name.schema);
+  const std::string schema = ResolveShowSchema(context, show.name.schema);
   const std::string_view name = show.name.table;
   return WithCatalog(context.session, [&](txn::CatalogView& catalog) {
     if (!IsVirtualSchema(schema) && catalog.FindSchema(schema) == nullptr)
@@ -112,7 +112,7 @@ exec::StatementResult ShowCreateTrigger(StatementContext& context, const sql::Sh
         ResultRows rows(context.sink,
                         {{"Trigger", 192},
                          {"sql_mode", modes.size()},
-                         DefinitionColumn("SQL Original Statement", text, Nulls::kMayBe),
+                         DefinitionColumn("SQL Original Statement", text, Nulls::kNullable),
                          {"character_set_client", 32},
                          {"collation_connection", 32},
                          {"Database Collation", 32},
@@ -128,7 +128,7 @@ exec::StatementResult ShowCreateTrigger(StatementContext& context, const sql::Sh
 }
 
 exec::StatementResult ShowEvents(StatementContext& context, const sql::ShowStatement& show) {
-  const std::string schema = ShownSchema(context, show.schema);
+  const std::string schema = ResolveShowSchema(context, show.schema);
   if (!IsVirtualSchema(schema)) context.session.RequirePrivilege("EVENT", schema, "", "");
   RequireVisibleSchema(context, schema);
   return ShowQuery(context, show)
@@ -140,12 +140,12 @@ exec::StatementResult ShowEvents(StatementContext& context, const sql::ShowState
                       "`Originator`, CHARACTER_SET_CLIENT AS `character_set_client`, "
                       "COLLATION_CONNECTION AS `collation_connection`, DATABASE_COLLATION AS "
                       "`Database Collation` FROM information_schema.EVENTS WHERE EVENT_SCHEMA = {}",
-                      QuotedText(schema)),
+                      HexLiteral(schema)),
           "Name");
 }
 
 exec::StatementResult ShowCreateEvent(StatementContext& context, const sql::ShowStatement& show) {
-  const std::string schema = ShownSchema(context, show.name.schema);
+  const std::string schema = ResolveShowSchema(context, show.name.schema);
   const std::string_view name = show.name.table;
   return WithCatalog(context.session, [&](txn::CatalogView& catalog) {
     context.session.RequirePrivilege("EVENT", schema, "", "");

@@ -21,15 +21,15 @@ exec::StatementResult ShowQuery::Run(const std::string& body, std::string_view l
   if (show_.like != nullptr) {
     const ConstantValue pattern = EvaluateConstant(context_.runner, *show_.like, context_.text);
     sql += fmt::format(" WHERE {} LIKE {}", sql::PrintIdentifier(like_column),
-                       QuotedText(pattern.AsText()));
+                       HexLiteral(pattern.AsText()));
   }
   if (!order.empty()) sql += fmt::format(" ORDER BY {}", order);
   return context_.runner.RunInternal(sql, context_.sink, show_.where);
 }
 
-std::string QuotedText(std::string_view text) { return "_utf8mb4 x'" + ToHex(text) + "'"; }
+std::string HexLiteral(std::string_view text) { return "_utf8mb4 x'" + ToHex(text) + "'"; }
 
-std::string ShownSchema(StatementContext& context, std::string_view written) {
+std::string ResolveShowSchema(StatementContext& context, std::string_view written) {
   std::string schema(written.empty() ? std::string_view(context.session.current_schema())
                                      : written);
   if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
@@ -42,7 +42,7 @@ void RequireVisibleSchema(StatementContext& context, std::string_view schema) {
   const bool exists = WithCatalog(
       session, [&](txn::CatalogView& catalog) { return catalog.FindSchema(schema) != nullptr; });
   if (!exists) throw MakeError(ErrorCode::kBadDbError, schema);
-  context.server.accounts().RequireVisible(session, schema);
+  context.server.accounts().RequireSchemaVisible(session, schema);
 }
 
 exec::ShowStyle ShowStyleOf(Session& session) {

@@ -30,11 +30,11 @@ class ShowQuery {
 
 /// Returns `text` as a hexadecimal utf8mb4 literal. This form is used because names may contain
 /// characters that the client's character set lacks.
-std::string QuotedText(std::string_view text);
+std::string HexLiteral(std::string_view text);
 
 /// Returns the schema name `written`, or the current schema if it is empty. Throws ER_NO_DB_ERROR
 /// (1046) if there is no current schema either.
-std::string ShownSchema(StatementContext& context, std::string_view written);
+std::string ResolveShowSchema(StatementContext& context, std::string_view written);
 
 /// Throws ER_BAD_DB_ERROR (1049) if the schema does not exist, or ER_DBACCESS_DENIED_ERROR (1044)
 /// if it is not visible to the session.

@@ -30,7 +30,7 @@ std::string HeadingWithPattern(StatementContext& context, const sql::ShowStateme
 }
 
 /// Returns the only name that a LIKE pattern matches, or nullopt if the pattern has a wildcard.
-std::optional<std::string> OnlyNameLike(std::string_view pattern) {
+std::optional<std::string> ExactNameOfPattern(std::string_view pattern) {
   std::string name;
   for (size_t i = 0; i < pattern.size(); ++i) {
     if (pattern[i] == '%' || pattern[i] == '_') return std::nullopt;
@@ -62,7 +62,7 @@ exec::StatementResult ShowCreateDatabase(StatementContext& context,
   const catalog::SchemaPtr schema = WithCatalog(
       context.session, [&](txn::CatalogView& catalog) { return catalog.FindSchema(name); });
   Session& session = context.session;
-  if (!context.server.accounts().SeesSchema(session, name))
+  if (!context.server.accounts().CanSeeSchema(session, name))
     throw MakeError(ErrorCode::kDbaccessDeniedError, session.user(), session.host(), name);
   if (schema == nullptr) throw MakeError(ErrorCode::kBadDbError, name);
   rows.Add({name, exec::ShowCreateSchema(*schema, show.if_not_exists, ShowStyleOf(session))});
@@ -70,25 +70,25 @@ exec::StatementResult ShowCreateDatabase(StatementContext& context,
 }
 
 exec::StatementResult ShowTables(StatementContext& context, const sql::ShowStatement& show) {
-  const std::string schema = ShownSchema(context, show.schema);
+  const std::string schema = ResolveShowSchema(context, show.schema);
   RequireVisibleSchema(context, schema);
   const std::string column = HeadingWithPattern(context, show, "Tables_in_" + schema);
   std::string type = show.full ? ", TABLE_TYPE AS `Table_type`" : "";
   return ShowQuery(context, show)
       .Run(fmt::format("SELECT TABLE_NAME AS {}{} FROM information_schema.TABLES WHERE "
                        "TABLE_SCHEMA = {}",
-                       sql::PrintIdentifier(column), type, QuotedText(schema)),
+                       sql::PrintIdentifier(column), type, HexLiteral(schema)),
            column, sql::PrintIdentifier(column));
 }
 
 exec::StatementResult ShowTableStatus(StatementContext& context, const sql::ShowStatement& show) {
-  const std::string schema = ShownSchema(context, show.schema);
+  const std::string schema = ResolveShowSchema(context, show.schema);
   RequireVisibleSchema(context, schema);
   // Dump programs request one table at a time. Filter by name early, because computing the comment
   // of each view requires planning it.
   std::optional<std::string> only;
   if (show.like != nullptr && !IsVirtualSchema(schema))
-    only = OnlyNameLike(EvaluateConstant(context.runner, *show.like, context.text).AsText());
+    only = ExactNameOfPattern(EvaluateConstant(context.runner, *show.like, context.text).AsText());
   return ShowQuery(context, show)
       .Run(fmt::format(
                "SELECT TABLE_NAME AS `Name`, ENGINE AS `Engine`, VERSION AS `Version`, ROW_FORMAT "
@@ -99,7 +99,7 @@ exec::StatementResult ShowTableStatus(StatementContext& context, const sql::Show
                "`Check_time`, TABLE_COLLATION AS `Collation`, CHECKSUM AS `Checksum`, "
                "CREATE_OPTIONS AS `Create_options`, TABLE_COMMENT AS `Comment` FROM "
                "information_schema.TABLES WHERE TABLE_SCHEMA = {}{}",
-               QuotedText(schema), only ? " AND TABLE_NAME = " + QuotedText(*only) : ""),
+               HexLiteral(schema), only ? " AND TABLE_NAME = " + HexLiteral(*only) : ""),
            "Name", "`Name`");
 }
 
@@ -107,21 +107,21 @@ exec::StatementResult ShowTableStatus(StatementContext& context, const sql::Show
 /// TABLES statements that hold a metadata lock on the table.
 exec::StatementResult ShowOpenTables(StatementContext& context, const sql::ShowStatement& show) {
   std::map<FullName, uint64_t> users;
-  for (const txn::ShownLock& shown : context.server.instance().transactions()->locks().All()) {
+  for (const txn::LockInfo& shown : context.server.instance().transactions()->locks().All()) {
     const std::optional<txn::LockedName> name = txn::NameOfLock(shown.lock.low);
     if (name && name->type == "TABLE" && !shown.waiting) ++users[{name->schema, name->name}];
   }
   std::string cases = "WHEN FALSE THEN 0";
   for (const auto& [name, count] : users) {
     cases += fmt::format(" WHEN TABLE_SCHEMA = {} AND TABLE_NAME = {} THEN {}",
-                         QuotedText(name.first), QuotedText(name.second), count);
+                         HexLiteral(name.first), HexLiteral(name.second), count);
   }
   return ShowQuery(context, show)
       .Run(fmt::format(
                "SELECT TABLE_SCHEMA AS `Database`, TABLE_NAME AS `Table`, CASE {} ELSE 0 END "
                "AS `In_use`, 0 AS `Name_locked` FROM information_schema.TABLES WHERE "
                "TABLE_TYPE = 'BASE TABLE'{}",
-               cases, show.schema.empty() ? "" : " AND TABLE_SCHEMA = " + QuotedText(show.schema)),
+               cases, show.schema.empty() ? "" : " AND TABLE_SCHEMA = " + HexLiteral(show.schema)),
            "Table");
 }
 

@@ -16,7 +16,7 @@
 
 namespace sixfold::server {
 
-exec::StatementResult ShowNamesAndValues(StatementContext& context,
+exec::StatementResult ShowVariablesOrStatus(StatementContext& context,
                                          const sql::ShowStatement& show) {
   const std::string_view what = show.show == sql::ShowKind::kStatus ? "status" : "variables";
   const bool global = show.scope == sql::VariableScope::kGlobal;
@@ -97,11 +97,11 @@ exec::StatementResult ShowVolumeStatus(StatementContext& context) {
   // The counters cover the copies that this instance reads. If those are on another host, the rows
   // are omitted, and the counters are available in the status of their storage daemon.
   const Instance& instance = context.server.instance();
-  const auto damage =
-      storage::ReadVolumeDamage(instance.cluster().id, instance.cluster().data_dir, instance.az());
-  if (damage.ok()) {
-    rows.Add({"Corruptions_found", std::to_string(damage->found)});
-    rows.Add({"Corruptions_repaired", std::to_string(damage->mended)});
+  const auto corruptions =
+      storage::ReadVolumeCorruption(instance.cluster().id, instance.cluster().data_dir, instance.az());
+  if (corruptions.ok()) {
+    rows.Add({"Corruptions_found", std::to_string(corruptions->found)});
+    rows.Add({"Corruptions_repaired", std::to_string(corruptions->repaired)});
   }
   return rows.Finish();
 }

@@ -57,7 +57,7 @@ exec::StatementResult Show(StatementContext& context, const sql::ShowStatement& 
       return ShowProfile(context, show);
     case ShowKind::kVariables:
     case ShowKind::kStatus:
-      return ShowNamesAndValues(context, show);
+      return ShowVariablesOrStatus(context, show);
     case ShowKind::kCharset:
       return ShowCharsets(context, show);
     case ShowKind::kCollation:

@@ -44,10 +44,10 @@ std::pair<catalog::TablePtr, catalog::ViewPtr> FindTableAndView(StatementContext
 /// Returns the canonical name of a table or view; information_schema names may be written in any
 /// case. As in MySQL, ER_NO_SUCH_TABLE (1146) takes precedence over ER_TABLEACCESS_DENIED_ERROR
 /// (1142).
-std::string ExistingTable(StatementContext& context, std::string_view schema,
+std::string ResolveTableName(StatementContext& context, std::string_view schema,
                           std::string_view name) {
   const auto [table, view] = FindTableAndView(context, schema, name);
-  if (table == nullptr || !table->temporary) context.session.RequireSight("SELECT", schema, name);
+  if (table == nullptr || !table->temporary) context.session.RequireTableVisible("SELECT", schema, name);
   return table != nullptr ? table->name : view->name;
 }
 
@@ -60,12 +60,12 @@ std::string ColumnsQuery(std::string_view schema, std::string_view table, bool f
       "SELECT COLUMN_NAME AS `Field`, COLUMN_TYPE AS `Type`{}, IS_NULLABLE AS `Null`, COLUMN_KEY "
       "AS `Key`, COLUMN_DEFAULT AS `Default`, EXTRA AS `Extra`{} FROM information_schema.COLUMNS "
       "WHERE TABLE_SCHEMA = {} AND TABLE_NAME = {}{} ORDER BY ORDINAL_POSITION",
-      collation, extra_columns, QuotedText(schema), QuotedText(table), more);
+      collation, extra_columns, HexLiteral(schema), HexLiteral(table), more);
 }
 
 /// Returns true if the object is a view that refers to a missing object. In that case, the warning
 /// ER_VIEW_INVALID (1356) has been raised.
-bool WarnIfBrokenView(StatementContext& context, std::string_view schema, std::string_view name) {
+bool WarnIfInvalidView(StatementContext& context, std::string_view schema, std::string_view name) {
   Session& session = context.session;
   const bool is_view =
       !IsVirtualSchema(schema) && WithCatalog(session, [&](txn::CatalogView& catalog) {
@@ -80,10 +80,10 @@ bool WarnIfBrokenView(StatementContext& context, std::string_view schema, std::s
 
 /// Returns the canonical name like ResolveTableName(), but throws ER_VIEW_INVALID (1356) for an
 /// invalid view.
-std::string DescribedTable(StatementContext& context, std::string_view schema,
+std::string ResolveDescribableTable(StatementContext& context, std::string_view schema,
                            std::string_view name) {
-  std::string table = ExistingTable(context, schema, name);
-  if (WarnIfBrokenView(context, schema, table))
+  std::string table = ResolveTableName(context, schema, name);
+  if (WarnIfInvalidView(context, schema, table))
     throw MakeError(ErrorCode::kViewInvalid, schema, table);
   return table;
 }
@@ -101,7 +101,7 @@ exec::StatementResult SendCreateTable(StatementContext& context, const catalog::
 
 exec::StatementResult SendCreateView(StatementContext& context, const catalog::ViewDef& view) {
   Session& session = context.session;
-  WarnIfBrokenView(context, view.schema, view.name);
+  WarnIfInvalidView(context, view.schema, view.name);
   const std::string text =
       exec::ShowCreateView(view, session.current_schema(), ShowStyleOf(session));
   ResultRows rows(context.sink, {{"View", 64},
@@ -116,25 +116,25 @@ exec::StatementResult SendCreateView(StatementContext& context, const catalog::V
 
 exec::StatementResult ShowColumns(StatementContext& context, const sql::ShowStatement& show) {
   const std::string schema =
-      ShownSchema(context, show.name.schema.empty() ? show.schema : show.name.schema);
-  const std::string table = DescribedTable(context, schema, show.name.table);
+      ResolveShowSchema(context, show.name.schema.empty() ? show.schema : show.name.schema);
+  const std::string table = ResolveDescribableTable(context, schema, show.name.table);
   return ShowQuery(context, show).Run(ColumnsQuery(schema, table, show.full, ""), "Field");
 }
 
 exec::StatementResult Describe(StatementContext& context, const sql::DescribeStatement& statement) {
-  const std::string schema = ShownSchema(context, statement.table.schema);
-  const std::string table = DescribedTable(context, schema, statement.table.table);
+  const std::string schema = ResolveShowSchema(context, statement.table.schema);
+  const std::string table = ResolveDescribableTable(context, schema, statement.table.table);
   const std::string more = statement.column.empty() ? std::string()
                                                     : fmt::format(" AND COLUMN_NAME LIKE {}",
-                                                                  QuotedText(statement.column));
+                                                                  HexLiteral(statement.column));
   return context.runner.RunInternal(ColumnsQuery(schema, table, /*full=*/false, more),
                                     context.sink);
 }
 
 exec::StatementResult ShowIndex(StatementContext& context, const sql::ShowStatement& show) {
   const std::string schema =
-      ShownSchema(context, show.name.schema.empty() ? show.schema : show.name.schema);
-  const std::string table = ExistingTable(context, schema, show.name.table);
+      ResolveShowSchema(context, show.name.schema.empty() ? show.schema : show.name.schema);
+  const std::string table = ResolveTableName(context, schema, show.name.table);
   return ShowQuery(context, show)
       .Run(fmt::format(
                "SELECT TABLE_NAME AS `Table`, NON_UNIQUE AS `Non_unique`, INDEX_NAME AS "
@@ -144,14 +144,14 @@ exec::StatementResult ShowIndex(StatementContext& context, const sql::ShowStatem
                "`Comment`, INDEX_COMMENT AS `Index_comment`, IS_VISIBLE AS `Visible`, EXPRESSION "
                "AS `Expression` FROM information_schema.STATISTICS WHERE TABLE_SCHEMA = {} AND "
                "TABLE_NAME = {}",
-               QuotedText(schema), QuotedText(table)),
+               HexLiteral(schema), HexLiteral(table)),
            "Key_name");
 }
 
 exec::StatementResult ShowCreateTableOrView(StatementContext& context,
                                             const sql::ShowStatement& show) {
   Session& session = context.session;
-  const std::string schema = ShownSchema(context, show.name.schema);
+  const std::string schema = ResolveShowSchema(context, show.name.schema);
   const std::string_view name = show.name.table;
   const bool wants_view = show.show == sql::ShowKind::kCreateView;
   // Check privileges first, so that an unauthorized user cannot learn whether the object exists.

@@ -86,7 +86,7 @@ constexpr Column kColumnsExtensions[] = {Name("TABLE_CATALOG"),
 void FillColumnsExtensions(Session& session, const VirtualHints& hints, VirtualRow& row) {
   const std::string_view schema = hints.Get("TABLE_SCHEMA"), name = hints.Get("TABLE_NAME");
   const auto add = [&](const auto& owner, std::string_view column, std::string_view attribute) {
-    if (!session.server().accounts().SeesColumn(session, owner.schema, owner.name, column)) return;
+    if (!session.server().accounts().CanSeeColumn(session, owner.schema, owner.name, column)) return;
     row.Text("def").Text(owner.schema).Text(owner.name).Text(column);
     row.Null().TextOrNull(attribute).Send();
   };
@@ -158,28 +158,28 @@ UsedNames FunctionsNamedBy(const catalog::ViewDef& view, const exec::PreparedSta
   return names;
 }
 
-bool SeesUsedTable(Session& session, std::string_view schema, std::string_view name) {
-  return session.server().accounts().SeesTable(session, schema, name);
+bool CanSeeUsedTable(Session& session, std::string_view schema, std::string_view name) {
+  return session.server().accounts().CanSeeTable(session, schema, name);
 }
 
-bool SeesUsedFunction(Session& session, std::string_view schema, std::string_view name) {
+bool CanSeeUsedFunction(Session& session, std::string_view schema, std::string_view name) {
   constexpr auto kFunction = catalog::RoutineType::kFunction;
   catalog::RoutinePtr function = CatalogOf(session).FindRoutine(schema, kFunction, name);
-  if (function == nullptr) function = BuiltinRoutine(schema, kFunction, name);
-  return function != nullptr && session.server().accounts().SeesRoutine(session, *function);
+  if (function == nullptr) function = FindBuiltinRoutine(schema, kFunction, name);
+  return function != nullptr && session.server().accounts().CanSeeRoutine(session, *function);
 }
 
 /// Sends a row for each visible object that a view uses. An invalid view produces no rows.
 template <UsedNames (*kNamedBy)(const catalog::ViewDef&, const exec::PreparedStatement&),
-          bool (*kSees)(Session&, std::string_view, std::string_view)>
+          bool (*kCanSee)(Session&, std::string_view, std::string_view)>
 void FillUsage(Session& session, std::string_view schema, std::string_view name, VirtualRow& row) {
   ForEachView(session, schema, name, [&](const catalog::ViewDef& view) {
-    if (!session.server().accounts().SeesBodyOf(session, view)) return;
+    if (!session.server().accounts().CanSeeViewDefinition(session, view)) return;
     UsedNames names;
     try {
       std::string database = view.schema;
       session.settings().SwapSchema(&database);
-      const absl::Cleanup back = [&] { session.settings().SwapSchema(&database); };
+      const absl::Cleanup restore_schema = [&] { session.settings().SwapSchema(&database); };
       // Plan with the view's privileges, because the current user may not be allowed to see all the
       // underlying objects.
       session.RunAs(
@@ -192,7 +192,7 @@ void FillUsage(Session& session, std::string_view schema, std::string_view name,
       return;
     }
     for (const auto& used : names) {
-      if (!kSees(session, used.first, used.second)) continue;
+      if (!kCanSee(session, used.first, used.second)) continue;
       row.Text("def").Text(view.schema).Text(view.name);
       row.Text("def").Text(used.first).Text(used.second).Send();
     }
@@ -200,12 +200,12 @@ void FillUsage(Session& session, std::string_view schema, std::string_view name,
 }
 
 void FillViewTableUsage(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  FillUsage<TablesNamedBy, SeesUsedTable>(session, hints.Get("VIEW_SCHEMA"), hints.Get("VIEW_NAME"),
+  FillUsage<TablesNamedBy, CanSeeUsedTable>(session, hints.Get("VIEW_SCHEMA"), hints.Get("VIEW_NAME"),
                                           row);
 }
 
 void FillViewRoutineUsage(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  FillUsage<FunctionsNamedBy, SeesUsedFunction>(session, hints.Get("TABLE_SCHEMA"),
+  FillUsage<FunctionsNamedBy, CanSeeUsedFunction>(session, hints.Get("TABLE_SCHEMA"),
                                                 hints.Get("TABLE_NAME"), row);
 }
 
@@ -443,9 +443,9 @@ constexpr Column kResourceGroups[] = {Name("RESOURCE_GROUP_NAME"),
 /// Sends MySQL's two default resource groups, which have all CPUs and priority 0. No other groups
 /// can be created.
 void FillResourceGroups(Session&, const VirtualHints&, VirtualRow& row) {
-  const std::string processors = fmt::format("0-{}", ::sysconf(_SC_NPROCESSORS_ONLN) - 1);
-  row.Text("USR_default").Text("USER").Int(1).Text(processors).Int(0).Send();
-  row.Text("SYS_default").Text("SYSTEM").Int(1).Text(processors).Int(0).Send();
+  const std::string cpus = fmt::format("0-{}", ::sysconf(_SC_NPROCESSORS_ONLN) - 1);
+  row.Text("USR_default").Text("USER").Int(1).Text(cpus).Int(0).Send();
+  row.Text("SYS_default").Text("SYSTEM").Int(1).Text(cpus).Int(0).Send();
 }
 
 constexpr VirtualTableSpec kDictionaryTables[] = {

@@ -89,7 +89,7 @@ void FillKeyColumnsOf(Session& session, const TableDef& table, VirtualRow& row) 
   const auto begin = [&](std::string_view constraint, uint32_t ordinal, size_t position) {
     const catalog::ColumnDef& column = table.columns[ordinal];
     if (column.hidden ||
-        !session.server().accounts().SeesColumn(session, table.schema, table.name, column.name))
+        !session.server().accounts().CanSeeColumn(session, table.schema, table.name, column.name))
       return false;
     row.Text("def").Text(table.schema).Text(constraint).Text("def");
     row.Text(table.schema).Text(table.name).Text(column.name).Uint(position);

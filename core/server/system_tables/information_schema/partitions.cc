@@ -29,7 +29,7 @@ void FillPartitionsOf(Session& session, const TableDef& table, VirtualRow& row) 
     return SendRows(session, table, "", row);
   }
   const bool sub = partitioning.sub_by.method != PartitionMethod::kNone;
-  const uint32_t each = partitioning.stores_each();
+  const uint32_t each = partitioning.stores_per_partition();
   for (uint32_t i = 0; i < partitioning.store_count(); ++i) {
     const catalog::PartitionDef& partition = partitioning.partitions[i / each];
     const catalog::PartitionStore& store = partitioning.store(i);

@@ -13,7 +13,7 @@ void FillProfiling(Session& session, const VirtualHints&, VirtualRow& row) {
     int64_t sequence = 1;  // In MySQL, SEQ starts at 2.
     for (const StatementProfiles::Stage& stage : profile.stages) {
       row.Int(static_cast<int64_t>(profile.id)).Int(++sequence).Text(stage.state);
-      seconds((stage.took_ns + 500) / 1000);
+      seconds((stage.duration_ns + 500) / 1000);
       seconds(stage.usage.user_us);
       seconds(stage.usage.system_us);
       for (const int64_t count : stage.usage.counts) row.Int(count);

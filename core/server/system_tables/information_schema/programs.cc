@@ -71,7 +71,7 @@ template <typename Visit>
 void ForEachSchema(Session& session, std::string_view wanted, Visit visit) {
   txn::CatalogView& catalog = session.transaction().catalog();
   const auto consider = [&](const catalog::SchemaPtr& schema) {
-    if (schema != nullptr && session.server().accounts().SeesSchema(session, schema->name)) {
+    if (schema != nullptr && session.server().accounts().CanSeeSchema(session, schema->name)) {
       visit(*schema, catalog);
     }
   };
@@ -79,7 +79,7 @@ void ForEachSchema(Session& session, std::string_view wanted, Visit visit) {
   for (const catalog::SchemaPtr& schema : catalog.ListSchemas()) consider(schema);
 }
 
-bool MayChange(Session& session, catalog::Privilege privilege, std::string_view schema,
+bool HasPrivilege(Session& session, catalog::Privilege privilege, std::string_view schema,
                std::string_view table) {
   const BoundAccount& bound = session.server().accounts().Bound(session);
   return bound.set->Has(bound.account, bound.active_roles, privilege, schema, table, "");
@@ -117,7 +117,7 @@ void FillTriggers(Session& session, const VirtualHints& hints, VirtualRow& row) 
                   for (const catalog::TablePtr& table : catalog.ListTables(schema.name)) {
                     if (table->triggers.empty() || (!wanted.empty() && table->name != wanted))
                       continue;
-                    if (!MayChange(session, catalog::Privilege::kTrigger, schema.name, table->name))
+                    if (!HasPrivilege(session, catalog::Privilege::kTrigger, schema.name, table->name))
                       continue;
                     for (const catalog::TriggerDef& trigger : table->triggers) {
                       FillTrigger(session, schema, *table, trigger, row);
@@ -172,7 +172,7 @@ void FillEvent(Session& session, const catalog::SchemaDef& schema, const catalog
 void FillEvents(Session& session, const VirtualHints& hints, VirtualRow& row) {
   ForEachSchema(session, hints.Get("EVENT_SCHEMA"),
                 [&](const catalog::SchemaDef& schema, txn::CatalogView& catalog) {
-                  if (!MayChange(session, catalog::Privilege::kEvent, schema.name, "")) return;
+                  if (!HasPrivilege(session, catalog::Privilege::kEvent, schema.name, "")) return;
                   for (const catalog::EventPtr& event : catalog.ListEvents(schema.name)) {
                     FillEvent(session, schema, *event, row);
                   }

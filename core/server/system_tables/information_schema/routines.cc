@@ -80,11 +80,11 @@ void ForEachRoutine(Session& session, std::string_view wanted_schema, Visit visi
   txn::CatalogView& catalog = session.transaction().catalog();
   for (const catalog::SchemaPtr& schema : catalog.ListSchemas()) {
     if (!wanted_schema.empty() && schema->name != wanted_schema) continue;
-    if (!session.server().accounts().SeesSchema(session, schema->name)) continue;
+    if (!session.server().accounts().CanSeeSchema(session, schema->name)) continue;
     for (const catalog::RoutinePtr& routine : catalog.ListRoutines(schema->name)) {
-      if (session.server().accounts().SeesRoutine(session, *routine)) visit(routine);
+      if (session.server().accounts().CanSeeRoutine(session, *routine)) visit(routine);
     }
-    for (const catalog::RoutinePtr& routine : ListedBuiltinRoutines(schema->name)) {
+    for (const catalog::RoutinePtr& routine : ListBuiltinRoutines(schema->name)) {
       if (catalog.FindRoutine(schema->name, routine->type, routine->name) == nullptr)
         visit(routine);
     }
@@ -115,7 +115,7 @@ void FillRoutine(Session& session, const catalog::RoutinePtr& pointer, VirtualRo
     row.Text("").Nulls(8);
   }
   row.Text("SQL");
-  if (MaySeeBody(session, routine)) {
+  if (CanSeeRoutineBody(session, routine)) {
     row.Text(routine.body);
   } else {
     row.Null();
@@ -171,7 +171,7 @@ constexpr VirtualTableSpec kRoutineTables[] = {
 
 }  // namespace
 
-bool MaySeeBody(Session& session, const RoutineDef& routine) {
+bool CanSeeRoutineBody(Session& session, const RoutineDef& routine) {
   Accounts& accounts = session.server().accounts();
   return routine.definer == session.account() ||
          accounts.HasGlobal(session, catalog::Privilege::kSelect) ||

@@ -115,7 +115,7 @@ void FillBaseTable(Session& session, const TableDef& table, VirtualRow& row) {
 /// is also added as a warning. The view is not validated while table locks are in use on this
 /// instance, because that could wait for them.
 std::string ViewComment(Session& session, const catalog::ViewDef& view) {
-  if (view.version == 0 || session.transaction().AsksForTables()) return "VIEW";
+  if (view.version == 0 || session.transaction().TableLocksInUse()) return "VIEW";
   try {
     WithPlan(session, QueryOver(view.schema, view.name), [](const exec::PreparedStatement&) {});
   } catch (const SqlError& error) {
@@ -160,7 +160,7 @@ void FillViews(Session& session, const VirtualHints& hints, VirtualRow& row) {
       session, hints.Get("TABLE_SCHEMA"), hints.Get("TABLE_NAME"),
       [&](const catalog::ViewDef& view) {
         row.Text("def").Text(view.schema).Text(view.name);
-        row.Text(session.server().accounts().SeesBodyOf(session, view) ? view.select_text : "");
+        row.Text(session.server().accounts().CanSeeViewDefinition(session, view) ? view.select_text : "");
         row.Text(view.check_option.empty() ? "NONE" : view.check_option);
         row.Text(exec::IsUpdatableView(view, CatalogOf(session)) ? "YES" : "NO");
         row.Text(view.definer).Text(view.security_invoker ? "INVOKER" : "DEFINER");

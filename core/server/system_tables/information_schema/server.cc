@@ -33,15 +33,15 @@ constexpr std::string_view kMaster = "MASTER_SESSION_ID";
 constexpr Column kVariableColumns[] = {{"VARIABLE_NAME", Type::kText, 64, false},
                                        {"VARIABLE_VALUE", Type::kText, 1024}};
 
-std::string InCapitals(std::string_view name) {
-  std::string capitals(name);
-  for (char& c : capitals) c = static_cast<char>(c >= 'a' && c <= 'z' ? c - 'a' + 'A' : c);
-  return capitals;
+std::string ToUpperCase(std::string_view name) {
+  std::string upper_case(name);
+  for (char& c : upper_case) c = static_cast<char>(c >= 'a' && c <= 'z' ? c - 'a' + 'A' : c);
+  return upper_case;
 }
 
 /// Sends the global or session variables. With `upper_case`, the names are in upper case, as in the
 /// information_schema tables of MySQL 5.
-void FillVariablesOf(Session& session, bool global, bool capitals, const VirtualHints& hints,
+void FillVariablesOf(Session& session, bool global, bool upper_case, const VirtualHints& hints,
                      VirtualRow& row) {
   const auto all = AllVariables();
   const std::string_view wanted = hints.Get("VARIABLE_NAME");
@@ -55,25 +55,25 @@ void FillVariablesOf(Session& session, bool global, bool capitals, const Virtual
         session.UnsignedVariable("sixfold_validate_password") == 0)
       continue;
     const VariableValue value = session.settings().CurrentValue(index, global);
-    row.Text(capitals ? InCapitals(def.name) : std::string(def.name));
+    row.Text(upper_case ? ToUpperCase(def.name) : std::string(def.name));
     row.Text(value.null ? std::string() : VariableText(def, value)).Send();
   }
 }
 
 void FillSessionVariables(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  FillVariablesOf(session, /*global=*/false, /*capitals=*/false, hints, row);
+  FillVariablesOf(session, /*global=*/false, /*upper_case=*/false, hints, row);
 }
 
 void FillGlobalVariables(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  FillVariablesOf(session, /*global=*/true, /*capitals=*/false, hints, row);
+  FillVariablesOf(session, /*global=*/true, /*upper_case=*/false, hints, row);
 }
 
 void FillOldSessionVariables(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  FillVariablesOf(session, /*global=*/false, /*capitals=*/true, hints, row);
+  FillVariablesOf(session, /*global=*/false, /*upper_case=*/true, hints, row);
 }
 
 void FillOldGlobalVariables(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  FillVariablesOf(session, /*global=*/true, /*capitals=*/true, hints, row);
+  FillVariablesOf(session, /*global=*/true, /*upper_case=*/true, hints, row);
 }
 
 constexpr VirtualColumn kPersistedColumns[] = {
@@ -265,10 +265,10 @@ constexpr Column kConnectAttributes[] = {{"PROCESSLIST_ID", Type::kUint, 0, fals
 /// the current user are included, regardless of privileges.
 template <bool kOwnOnly>
 void FillConnectAttributes(Session& session, const VirtualHints&, VirtualRow& row) {
-  const auto of = [](Session& other) {
+  const auto extract = [](Session& other) {
     return std::pair(other.activity().Describe().user, other.activity().connect_attributes());
   };
-  for (const auto& [id, other] : OfVisibleSessions(session, of)) {
+  for (const auto& [id, other] : MapVisibleSessions(session, extract)) {
     if (kOwnOnly && other.first != session.user()) continue;
     int64_t position = 0;
     for (const auto& [name, value] : other.second)

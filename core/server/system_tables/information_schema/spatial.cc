@@ -43,7 +43,7 @@ void FillGeometryColumns(Session& session, const VirtualHints& hints, VirtualRow
   for (const catalog::SchemaPtr& schema : catalog.ListSchemas()) {
     if (!wanted.empty() && wanted != schema->name) continue;
     for (const catalog::TablePtr& table : catalog.ListTables(schema->name)) {
-      if (!session.server().accounts().SeesTable(session, schema->name, table->name)) continue;
+      if (!session.server().accounts().CanSeeTable(session, schema->name, table->name)) continue;
       for (const catalog::ColumnDef& column : table->columns) {
         if (column.type.id == types::TypeId::kGeometry)
           FillGeometryColumn(catalog, *table, column, row);

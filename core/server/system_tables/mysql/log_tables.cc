@@ -57,16 +57,16 @@ void FillSlowLog(Session& session, const VirtualHints&, VirtualRow& row) {
   }
 }
 
-void ForgetGeneralLog(Session& session) {
-  session.server().monitoring().query_log().ForgetCommands();
+void TruncateGeneralLog(Session& session) {
+  session.server().monitoring().query_log().TruncateGeneralLogTable();
 }
-void ForgetSlowLog(Session& session) {
-  session.server().monitoring().query_log().ForgetSlowStatements();
+void TruncateSlowLog(Session& session) {
+  session.server().monitoring().query_log().TruncateSlowLogTable();
 }
 
 constexpr VirtualTableSpec kLogTables[] = {
-    {kSchemaOfLogs, "general_log", kGeneralLog, FillGeneralLog, ForgetGeneralLog},
-    {kSchemaOfLogs, "slow_log", kSlowLog, FillSlowLog, ForgetSlowLog},
+    {kSchemaOfLogs, "general_log", kGeneralLog, FillGeneralLog, TruncateGeneralLog},
+    {kSchemaOfLogs, "slow_log", kSlowLog, FillSlowLog, TruncateSlowLog},
 };
 
 }  // namespace

@@ -83,7 +83,7 @@ struct ZoneHistory {
   std::vector<std::pair<int64_t, size_t>> changes;
 
   // Returns the index of the setting in `settings`, and adds it if it is new.
-  size_t Note(const absl::TimeZone::CivilInfo& info) {
+  size_t AddSetting(const absl::TimeZone::CivilInfo& info) {
     const Setting setting{info.offset, info.is_dst, info.zone_abbr};
     const auto at = static_cast<size_t>(std::ranges::find(settings, setting) - settings.begin());
     if (at == settings.size()) settings.push_back(setting);
@@ -98,12 +98,12 @@ ZoneHistory HistoryOfZone(const std::string& name) {
   absl::TimeZone zone;
   if (!absl::LoadTimeZone(name, &zone)) return history;
   absl::Time at = absl::FromUnixSeconds(kBeforeAllZonesS);
-  history.Note(zone.At(at));
+  history.AddSetting(zone.At(at));
   for (absl::TimeZone::CivilTransition change; zone.NextTransition(at, &change);) {
     const absl::Time next = zone.At(change.to).trans;
     if (next <= at || absl::ToUnixSeconds(next) > INT32_MAX) break;
     at = next;
-    history.changes.emplace_back(absl::ToUnixSeconds(at), history.Note(zone.At(at)));
+    history.changes.emplace_back(absl::ToUnixSeconds(at), history.AddSetting(zone.At(at)));
   }
   return history;
 }

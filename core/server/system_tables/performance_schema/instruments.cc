@@ -23,7 +23,7 @@ void FillConsumers(Session& session, const VirtualHints&, VirtualRow& row) {
       {"events_statements_cpu", false},
       {"events_statements_current", true},
       {"events_statements_history", true},
-      {"events_statements_history_long", session.server().monitoring().past_statements().lists()},
+      {"events_statements_history_long", session.server().monitoring().past_statements().long_history_enabled()},
       {"events_transactions_current", true},
       {"events_transactions_history", false},
       {"events_transactions_history_long", false},

@@ -24,7 +24,7 @@ namespace {
 using Column = VirtualColumn;
 using Type = VirtualColumn::Type;
 using txn::LockMode;
-using txn::ShownLock;
+using txn::LockInfo;
 
 constexpr std::string_view kLockSchema = "performance_schema";
 
@@ -58,10 +58,10 @@ constexpr Column kDataLockWaits[] = {{"ENGINE", Type::kText, 32, false},
 
 /// Returns the row and gap locks on user tables. This excludes metadata locks, which use table id
 /// 0. Throws ER_SPECIFIC_ACCESS_DENIED_ERROR (1227) without the PROCESS privilege.
-std::vector<ShownLock> RowLocks(Session& session) {
+std::vector<LockInfo> RowLocks(Session& session) {
   session.server().accounts().RequireGlobal(session, catalog::Privilege::kProcess);
-  std::vector<ShownLock> locks = session.server().instance().transactions()->locks().All();
-  std::erase_if(locks, [](const ShownLock& shown) {
+  std::vector<LockInfo> locks = session.server().instance().transactions()->locks().All();
+  std::erase_if(locks, [](const LockInfo& shown) {
     std::string_view prefix = shown.lock.index;
     uint64_t table = 0;
     return !txn::TakeOrderedVarint(&prefix, &table) || table < txn::kFirstUserTable.value();
@@ -71,13 +71,13 @@ std::vector<ShownLock> RowLocks(Session& session) {
 
 /// Returns the ENGINE_LOCK_ID. It is derived from the lock's contents, so that it is the same in
 /// every query.
-std::string LockId(const ShownLock& shown) {
+std::string LockId(const LockInfo& shown) {
   const std::string text = shown.lock.low + '\0' + shown.lock.high +
                            (shown.lock.range ? 'r' : 'k') + (shown.waiting ? 'w' : 'h');
   return fmt::format("{}:{:x}", shown.owner.value(), Checksum64(shown.lock.index + text));
 }
 
-std::string ModeText(const ShownLock& shown) {
+std::string ModeText(const LockInfo& shown) {
   std::string text = shown.lock.mode == LockMode::kShared ? "S" : "X";
   if (shown.inserts) return text + ",INSERT_INTENTION";
   if (!shown.lock.range) return text + ",REC_NOT_GAP";
@@ -108,9 +108,9 @@ std::map<std::string, LockedIndex> LockedIndexes(Session& session) {
 }
 
 void FillDataLocks(Session& session, const VirtualHints&, VirtualRow& row) {
-  const std::vector<ShownLock> locks = RowLocks(session);
+  const std::vector<LockInfo> locks = RowLocks(session);
   const std::map<std::string, LockedIndex> names = LockedIndexes(session);
-  for (const ShownLock& shown : locks) {
+  for (const LockInfo& shown : locks) {
     const auto name = names.find(shown.lock.index);
     if (name == names.end()) continue;
     row.Text("INNODB").Text(LockId(shown)).Uint(shown.connection.value());
@@ -124,7 +124,7 @@ void FillDataLocks(Session& session, const VirtualHints&, VirtualRow& row) {
 }
 
 /// Returns true if the two locks cover overlapping keys of the same index.
-bool Meets(const txn::HeldLock& a, const txn::HeldLock& b) {
+bool Overlaps(const txn::HeldLock& a, const txn::HeldLock& b) {
   if (a.index != b.index) return false;
   if (!a.range && !b.range) return a.low == b.low;
   const auto ends_before = [](const txn::HeldLock& x, const txn::HeldLock& y) {
@@ -135,11 +135,11 @@ bool Meets(const txn::HeldLock& a, const txn::HeldLock& b) {
 }
 
 void FillDataLockWaits(Session& session, const VirtualHints&, VirtualRow& row) {
-  const std::vector<ShownLock> locks = RowLocks(session);
-  for (const ShownLock& waiting : locks) {
+  const std::vector<LockInfo> locks = RowLocks(session);
+  for (const LockInfo& waiting : locks) {
     for (const TxnId blocker : waiting.blocked_by) {
-      for (const ShownLock& other : locks) {
-        if (other.owner != blocker || !Meets(other.lock, waiting.lock)) continue;
+      for (const LockInfo& other : locks) {
+        if (other.owner != blocker || !Overlaps(other.lock, waiting.lock)) continue;
         row.Text("INNODB").Text(LockId(waiting)).Uint(waiting.connection.value());
         row.Uint(waiting.connection.value()).Null().Uint(0);
         row.Text(LockId(other)).Uint(other.connection.value());
@@ -191,7 +191,7 @@ void FillTransactions(Session& session, const VirtualHints&, VirtualRow& row) {
     TransactionTraits traits;
   };
   std::map<uint64_t, TransactionLocks> locks;
-  for (const ShownLock& shown : RowLocks(session)) {
+  for (const LockInfo& shown : RowLocks(session)) {
     TransactionLocks& own = locks[shown.connection.value()];
     if (shown.waiting) {
       own.requested = LockId(shown);
@@ -205,7 +205,7 @@ void FillTransactions(Session& session, const VirtualHints&, VirtualRow& row) {
   session.server().connections().ForEachSession([&](Session& other, bool /*logged_in*/) {
     const int64_t since_us = other.activity().transaction_since_us();
     if (since_us == 0) return;
-    const auto waited_us = static_cast<int64_t>(other.activity().waits().last().took_ns / 1000);
+    const auto waited_us = static_cast<int64_t>(other.activity().waits().last().duration_ns / 1000);
     all.push_back({other.activity().Describe(), since_us,
                    other.activity().waiting() ? now_us - waited_us : 0,
                    other.activity().transaction_rows(), other.activity().transaction_traits()});
@@ -256,7 +256,7 @@ std::string_view MetadataLockType(LockMode mode, bool of_table) {
 
 void FillMetadataLocks(Session& session, const VirtualHints&, VirtualRow& row) {
   session.server().accounts().RequireGlobal(session, catalog::Privilege::kProcess);
-  for (const ShownLock& shown : session.server().instance().transactions()->locks().All()) {
+  for (const LockInfo& shown : session.server().instance().transactions()->locks().All()) {
     const std::optional<txn::LockedName> name = txn::NameOfLock(shown.lock.low);
     if (!name) continue;
     const bool of_table = name->type == "TABLE";

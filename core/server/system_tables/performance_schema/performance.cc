@@ -19,7 +19,7 @@ namespace {
 using Column = VirtualColumn;
 using Type = VirtualColumn::Type;
 
-constexpr std::string_view kPerformanceSums = "performance_schema";
+constexpr std::string_view kTableIoSchema = "performance_schema";
 
 template <size_t A, size_t B>
 constexpr std::array<Column, A + B> Join(const Column (&first)[A], const Column (&second)[B]) {
@@ -30,7 +30,7 @@ constexpr std::array<Column, A + B> Join(const Column (&first)[A], const Column 
 
 constexpr Column kTable[] = {{"OBJECT_TYPE"}, {"OBJECT_SCHEMA"}, {"OBJECT_NAME"}};
 constexpr Column kIndex[] = {{"OBJECT_TYPE"}, {"OBJECT_SCHEMA"}, {"OBJECT_NAME"}, {"INDEX_NAME"}};
-constexpr Column kIoSums[] = {
+constexpr Column kIoSummaryColumns[] = {
     {"COUNT_STAR", Type::kUint, 0, false},       {"SUM_TIMER_WAIT", Type::kUint, 0, false},
     {"MIN_TIMER_WAIT", Type::kUint, 0, false},   {"AVG_TIMER_WAIT", Type::kUint, 0, false},
     {"MAX_TIMER_WAIT", Type::kUint, 0, false},   {"COUNT_READ", Type::kUint, 0, false},
@@ -49,8 +49,8 @@ constexpr Column kIoSums[] = {
     {"COUNT_DELETE", Type::kUint, 0, false},     {"SUM_TIMER_DELETE", Type::kUint, 0, false},
     {"MIN_TIMER_DELETE", Type::kUint, 0, false}, {"AVG_TIMER_DELETE", Type::kUint, 0, false},
     {"MAX_TIMER_DELETE", Type::kUint, 0, false}};
-constexpr auto kTableWaits = Join(kTable, kIoSums);
-constexpr auto kIndexWaits = Join(kIndex, kIoSums);
+constexpr auto kTableWaits = Join(kTable, kIoSummaryColumns);
+constexpr auto kIndexWaits = Join(kIndex, kIoSummaryColumns);
 constexpr Column kLockWaits[] = {{"OBJECT_TYPE"},
                                  {"OBJECT_SCHEMA"},
                                  {"OBJECT_NAME"},
@@ -202,16 +202,16 @@ void FillIndexUse(Session& session, const VirtualHints&, VirtualRow& row) {
   });
 }
 
-void ForgetUse(Session& session) {
+void TruncateTableIo(Session& session) {
   session.server().instance().transactions()->table_uses().Forget();
 }
 
 constexpr VirtualTableSpec kPerformanceTables[] = {
-    {kPerformanceSums, "table_io_waits_summary_by_table", kTableWaits, FillTableUse, ForgetUse},
-    {kPerformanceSums, "table_io_waits_summary_by_index_usage", kIndexWaits, FillIndexUse,
-     ForgetUse},
-    {kPerformanceSums, "table_lock_waits_summary_by_table", kLockWaits, nullptr},
-    {kPerformanceSums, "file_summary_by_event_name", kFileEvents, nullptr},
+    {kTableIoSchema, "table_io_waits_summary_by_table", kTableWaits, FillTableUse, TruncateTableIo},
+    {kTableIoSchema, "table_io_waits_summary_by_index_usage", kIndexWaits, FillIndexUse,
+     TruncateTableIo},
+    {kTableIoSchema, "table_lock_waits_summary_by_table", kLockWaits, nullptr},
+    {kTableIoSchema, "file_summary_by_event_name", kFileEvents, nullptr},
 };
 
 }  // namespace

@@ -49,8 +49,8 @@ constexpr Column kThreads[] = {{"THREAD_ID", Type::kUint, 0, false},
 /// the thread id.
 void FillThreads(Session& session, const VirtualHints&, VirtualRow& row) {
   const uint64_t now_ms = session.server().clock().MonotonicMillis();
-  const auto of = [](Session& other) { return other.activity().Describe(); };
-  for (const auto& [thread, info] : OfVisibleSessions(session, of)) {
+  const auto extract = [](Session& other) { return other.activity().Describe(); };
+  for (const auto& [thread, info] : MapVisibleSessions(session, extract)) {
     row.Uint(info.id).Text("thread/sql/one_connection").Text("FOREGROUND").Uint(info.id);
     row.Text(info.user).Text(HostPart(info.host)).TextOrNull(info.schema).Text(info.command);
     row.Int(static_cast<int64_t>((now_ms - std::min(now_ms, info.since_ms)) / 1000));

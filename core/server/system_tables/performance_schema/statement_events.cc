@@ -28,8 +28,8 @@ class EventTimer {
   /// Appends the columns TIMER_START, TIMER_END and TIMER_WAIT.
   void Put(int64_t began_us, uint64_t elapsed_us, VirtualRow& row) const {
     const auto start_us = static_cast<uint64_t>(std::max<int64_t>(up_us_ - now_us_ + began_us, 0));
-    row.Uint(start_us * kPicosAMicro).Uint((start_us + elapsed_us) * kPicosAMicro);
-    row.Uint(elapsed_us * kPicosAMicro);
+    row.Uint(start_us * kPicosPerMicro).Uint((start_us + elapsed_us) * kPicosPerMicro);
+    row.Uint(elapsed_us * kPicosPerMicro);
   }
 
  private:
@@ -50,12 +50,12 @@ class StatementRows {
     runs ? row_.Null() : row_.Uint(statement.event_id);
     row_.Text(EventName(statement.event)).Null();
     timer_.Put(run.began_us, run.elapsed_us, row_);
-    row_.Uint(run.work.lock_wait_us * kPicosAMicro).Text(statement.text);
+    row_.Uint(run.work.lock_wait_us * kPicosPerMicro).Text(statement.text);
     const std::string digest = sql::DigestText(statement.text, sql_mode_);
     row_.Text(sql::DigestOf(digest)).Text(digest).TextOrNull(statement.schema).Nulls(4);
     row_.Int(statement.error);
     run.failed ? row_.Text(statement.sqlstate).Text(statement.message) : row_.Nulls(2);
-    StatementSums one;
+    StatementStats one;
     one.Add(run);
     PutCounts(one, row_);
     row_.Nulls(2).Int(0).Null().Uint(0).Uint(0).Uint(0).Text("PRIMARY").Send();
@@ -82,7 +82,7 @@ CurrentStatement CurrentStatementOf(Session& session, int64_t now_us) {
   return {
       {.event_id = last.event_id + 1,
        .event = session.activity().running_event(),
-       .text = std::string(BeginningOf(process.info, StatementHistory::kMaxTextBytes)),
+       .text = std::string(TruncateUtf8(process.info, StatementHistory::kMaxTextBytes)),
        .schema = process.schema,
        .run = {.began_us = now_us - static_cast<int64_t>(elapsed_us), .elapsed_us = elapsed_us}},
       true};
@@ -90,27 +90,27 @@ CurrentStatement CurrentStatementOf(Session& session, int64_t now_us) {
 
 void FillCurrentStatements(Session& session, const VirtualHints&, VirtualRow& row) {
   StatementRows rows(session, row);
-  const auto of = [&](Session& other) { return CurrentStatementOf(other, rows.timer().now_us()); };
-  for (const auto& [thread, current] : OfVisibleSessions(session, of)) {
+  const auto extract = [&](Session& other) { return CurrentStatementOf(other, rows.timer().now_us()); };
+  for (const auto& [thread, current] : MapVisibleSessions(session, extract)) {
     if (current.statement.event_id != 0) rows.Send(thread, current.statement, current.runs);
   }
 }
 
 void FillStatementHistory(Session& session, const VirtualHints&, VirtualRow& row) {
-  const auto of = [](Session& other) {
+  const auto extract = [](Session& other) {
     std::vector<FinishedStatement> recent;
     other.activity().WithHistory([&](StatementHistory& history) { recent = history.Recent(); });
     return recent;
   };
   StatementRows rows(session, row);
-  for (const auto& [thread, recent] : OfVisibleSessions(session, of)) {
+  for (const auto& [thread, recent] : MapVisibleSessions(session, extract)) {
     for (const FinishedStatement& statement : recent) rows.Send(thread, statement);
   }
 }
 
-void ForgetStatementHistory(Session& session) {
+void TruncateStatementHistory(Session& session) {
   ForEachVisibleSession(session, [](Session& other) {
-    other.activity().WithHistory([](StatementHistory& history) { history.ForgetRecent(); });
+    other.activity().WithHistory([](StatementHistory& history) { history.ClearRecent(); });
   });
 }
 
@@ -119,24 +119,24 @@ void ForgetStatementHistory(Session& session) {
 void FillLongHistory(Session& session, const VirtualHints&, VirtualRow& row) {
   const bool all = session.server().accounts().HasGlobal(session, catalog::Privilege::kProcess);
   StatementRows rows(session, row);
-  for (const auto& [thread, statement] : session.server().monitoring().past_statements().listed()) {
+  for (const auto& [thread, statement] : session.server().monitoring().past_statements().long_history()) {
     if (all || thread == session.connection_id().value()) rows.Send(thread, statement);
   }
 }
 
-void ForgetLongHistory(Session& session) {
-  session.server().monitoring().past_statements().ForgetListed();
+void TruncateLongHistory(Session& session) {
+  session.server().monitoring().past_statements().ClearLongHistory();
 }
 
 /// Sends a row for each open transaction. The start time serves as the EVENT_ID, because it is
 /// unique within a session.
 void FillCurrentTransactions(Session& session, const VirtualHints&, VirtualRow& row) {
-  const auto of = [](Session& other) {
+  const auto extract = [](Session& other) {
     return std::pair(other.activity().transaction_since_us(),
                      other.activity().transaction_traits());
   };
   const EventTimer timer(session.server());
-  for (const auto& [thread, transaction] : OfVisibleSessions(session, of)) {
+  for (const auto& [thread, transaction] : MapVisibleSessions(session, extract)) {
     const auto& [since_us, traits] = transaction;
     if (since_us == 0) continue;
     row.Uint(thread).Uint(static_cast<uint64_t>(since_us)).Null().Text("transaction");
@@ -167,8 +167,8 @@ constexpr std::string_view kTransactionColumns =
 
 constexpr TableText kEventTables[] = {
     {"events_statements_current", kStatementColumns, FillCurrentStatements},
-    {"events_statements_history", kStatementColumns, FillStatementHistory, ForgetStatementHistory},
-    {"events_statements_history_long", kStatementColumns, FillLongHistory, ForgetLongHistory},
+    {"events_statements_history", kStatementColumns, FillStatementHistory, TruncateStatementHistory},
+    {"events_statements_history_long", kStatementColumns, FillLongHistory, TruncateLongHistory},
     {"events_transactions_current", kTransactionColumns, FillCurrentTransactions},
     {"events_transactions_history", kTransactionColumns},
     {"events_transactions_history_long", kTransactionColumns},

@@ -9,11 +9,11 @@ namespace sixfold::server {
 
 class VirtualRow;
 
-inline constexpr uint64_t kPicosAMicro = 1'000'000;
+inline constexpr uint64_t kPicosPerMicro = 1'000'000;
 
 /// Appends the columns ERRORS through NO_GOOD_INDEX_USED.
-void PutCounts(const StatementSums& sums, VirtualRow& row);
+void PutCounts(const StatementStats& stats, VirtualRow& row);
 /// Appends the columns COUNT_STAR through COUNT_SECONDARY. Times are in picoseconds.
-void PutSums(const StatementSums& sums, VirtualRow& row);
+void PutStats(const StatementStats& stats, VirtualRow& row);
 
 }  // namespace sixfold::server

@@ -17,13 +17,13 @@ namespace sixfold::server {
 namespace {
 
 template <Grouping kBy>
-void FillStatementSums(Session& session, const VirtualHints&, VirtualRow& row) {
+void FillStatementSummary(Session& session, const VirtualHints&, VirtualRow& row) {
   for (const auto& [group, totals] : TotalsBy(kBy, session)) {
-    std::map<std::string, StatementSums> by_name;  // Several event types can share a name.
-    for (const auto& [event, sums] : totals.sums) by_name[EventName(event)].Add(sums);
-    for (const auto& [name, sums] : by_name) {
+    std::map<std::string, StatementStats> by_name;  // Several event types can share a name.
+    for (const auto& [event, stats] : totals.stats) by_name[EventName(event)].Add(stats);
+    for (const auto& [name, stats] : by_name) {
       PutGroup(kBy, group, row);
-      PutSums(sums, row.Text(name));
+      PutStats(stats, row.Text(name));
       row.Send();
     }
   }
@@ -31,25 +31,25 @@ void FillStatementSums(Session& session, const VirtualHints&, VirtualRow& row) {
 
 /// Truncates the global summary. As in MySQL, this also resets the summaries by thread, account,
 /// user and host.
-void ForgetStatementSums(Session& session) {
-  session.server().monitoring().past_statements().ForgetSums();
+void TruncateStatementSummaries(Session& session) {
+  session.server().monitoring().past_statements().ResetStats();
   session.server().connections().ForEachConnection([](Connection& connection) {
     connection.session().activity().WithHistory(
-        [](StatementHistory& history) { history.sums().clear(); });
+        [](StatementHistory& history) { history.stats().clear(); });
   });
 }
 
 void FillPreparedStatements(Session& session, const VirtualHints&, VirtualRow& row) {
-  const auto of = [](Session& other) {
-    std::map<uint64_t, PreparedFigures> prepared;
+  const auto extract = [](Session& other) {
+    std::map<uint64_t, PreparedStatementInfo> prepared;
     other.activity().WithHistory([&](StatementHistory& history) { prepared = history.prepared(); });
     return prepared;
   };
-  for (const auto& [thread, prepared] : OfVisibleSessions(session, of)) {
-    for (const auto& [instance, figures] : prepared) {
-      row.Uint(thread << 32 | instance).Uint(figures.id != 0 ? figures.id : instance);
-      row.TextOrNull(figures.name).Text(figures.text).Uint(thread).Uint(0).Nulls(3);
-      PutSums(figures.sums, row.Text("PRIMARY").Uint(0).Uint(0));
+  for (const auto& [thread, prepared] : MapVisibleSessions(session, extract)) {
+    for (const auto& [instance, info] : prepared) {
+      row.Uint(thread << 32 | instance).Uint(info.id != 0 ? info.id : instance);
+      row.TextOrNull(info.name).Text(info.text).Uint(thread).Uint(0).Nulls(3);
+      PutStats(info.stats, row.Text("PRIMARY").Uint(0).Uint(0));
       row.Send();
     }
   }
@@ -58,13 +58,13 @@ void FillPreparedStatements(Session& session, const VirtualHints&, VirtualRow& r
 template <Grouping kBy>
 void FillStatusBy(Session& session, const VirtualHints&, VirtualRow& row) {
   for (const auto& [group, totals] : TotalsBy(kBy, session)) {
-    StatementSums all;
-    for (const auto& [event, sums] : totals.sums) all.Add(sums);
+    StatementStats all;
+    for (const auto& [event, stats] : totals.stats) all.Add(stats);
     const std::pair<std::string_view, uint64_t> counts[] = {
         {"Created_tmp_disk_tables", all.work.internal_tables_on_disk},
         {"Created_tmp_tables", all.work.internal_tables},
         {"Questions", all.runs},
-        {"Select_scan", all.whole_scans},
+        {"Select_scan", all.full_scans},
         {"Sort_merge_passes", all.work.sorts_on_disk},
         {"Sort_rows", all.work.sorted_rows},
         {"Sort_scan", all.work.sorts}};
@@ -77,8 +77,8 @@ void FillStatusBy(Session& session, const VirtualHints&, VirtualRow& row) {
 
 void FillThreadStatus(Session& session, const VirtualHints& hints, VirtualRow& row) {
   FillStatusBy<Grouping::kThread>(session, hints, row);
-  const auto of = [](Session& other) { return other.activity().Describe(); };
-  for (const auto& [thread, process] : OfVisibleSessions(session, of)) {
+  const auto extract = [](Session& other) { return other.activity().Describe(); };
+  for (const auto& [thread, process] : MapVisibleSessions(session, extract)) {
     row.Uint(thread).Text("Ssl_cipher").Text(process.tls_cipher).Send();
     row.Uint(thread).Text("Ssl_version").Text(process.tls_version).Send();
   }
@@ -97,15 +97,15 @@ void FillThreadStatus(Session& session, const VirtualHints& hints, VirtualRow& r
 
 constexpr TableText kSummaryTables[] = {
     {"events_statements_summary_global_by_event_name", EVENT_COLUMNS,
-     FillStatementSums<Grouping::kAll>, ForgetStatementSums},
+     FillStatementSummary<Grouping::kAll>, TruncateStatementSummaries},
     {"events_statements_summary_by_thread_by_event_name", "THREAD_ID:U " EVENT_COLUMNS,
-     FillStatementSums<Grouping::kThread>},
+     FillStatementSummary<Grouping::kThread>},
     {"events_statements_summary_by_account_by_event_name", "USER:t HOST:t " EVENT_COLUMNS,
-     FillStatementSums<Grouping::kAccount>},
+     FillStatementSummary<Grouping::kAccount>},
     {"events_statements_summary_by_user_by_event_name", "USER:t " EVENT_COLUMNS,
-     FillStatementSums<Grouping::kUser>},
+     FillStatementSummary<Grouping::kUser>},
     {"events_statements_summary_by_host_by_event_name", "HOST:t " EVENT_COLUMNS,
-     FillStatementSums<Grouping::kHost>},
+     FillStatementSummary<Grouping::kHost>},
     {"prepared_statements_instances",
      "OBJECT_INSTANCE_BEGIN:U STATEMENT_ID:U STATEMENT_NAME:t SQL_TEXT:L OWNER_THREAD_ID:U "
      "OWNER_EVENT_ID:U OWNER_OBJECT_TYPE:t OWNER_OBJECT_SCHEMA:t OWNER_OBJECT_NAME:t "

@@ -55,28 +55,28 @@ constexpr Column kDigests[] = {{"SCHEMA_NAME"},
 
 void FillDigests(Session& session, const VirtualHints&, VirtualRow& row) {
   session.server().monitoring().statement_digests().ForEach([&](const StatementDigest& digest) {
-    const StatementDigest::Sums sums = digest.sums();
-    if (sums.runs == 0) return;
-    const auto picos = [&row](uint64_t us) { row.Uint(us * kPicosAMicro); };
+    const StatementDigest::Stats stats = digest.stats();
+    if (stats.runs == 0) return;
+    const auto picos = [&row](uint64_t us) { row.Uint(us * kPicosPerMicro); };
     const auto time = [&](int64_t us) { row.Datetime(LocalDatetimeOfMicros(session, us)); };
     row.TextOrNull(digest.schema());
     digest.text().empty() ? row.Nulls(2)
                           : row.Text(sql::DigestOf(digest.text())).Text(digest.text());
-    PutSums(sums, row);
-    time(sums.first_us);
-    time(sums.last_us);
-    for (const double share : {0.95, 0.99, 0.999}) picos(sums.Quantile(share));
+    PutStats(stats, row);
+    time(stats.first_us);
+    time(stats.last_us);
+    for (const double share : {0.95, 0.99, 0.999}) picos(stats.Quantile(share));
     row.TextOrNull(digest.sample());
-    time(sums.first_us);
+    time(stats.first_us);
     row.Uint(0).Send();
   });
 }
 
-void ForgetDigests(Session& session) { session.server().monitoring().statement_digests().Forget(); }
+void TruncateDigests(Session& session) { session.server().monitoring().statement_digests().Reset(); }
 
 constexpr VirtualTableSpec kStatementTables[] = {
     {"performance_schema", "events_statements_summary_by_digest", kDigests, FillDigests,
-     ForgetDigests},
+     TruncateDigests},
 };
 
 }  // namespace

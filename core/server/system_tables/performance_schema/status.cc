@@ -24,7 +24,7 @@
 namespace sixfold::server {
 namespace {
 
-constexpr uint64_t kNanosAMilli = 1'000'000;
+constexpr uint64_t kNanosPerMilli = 1'000'000;
 
 constexpr VirtualColumn kStatusColumns[] = {
     {"VARIABLE_NAME", VirtualColumn::Type::kText, 64, false},
@@ -33,7 +33,7 @@ constexpr VirtualColumn kStatusColumns[] = {
 using NamedCounter = std::pair<std::string_view, const StatusCounters::Counter StatusCounters::*>;
 using NamedCount = std::pair<std::string_view, Counted>;
 
-constexpr NamedCounter kOfInstance[] = {
+constexpr NamedCounter kInstanceCounters[] = {
     {"Aborted_clients", &StatusCounters::aborted_clients},
     {"Aborted_connects", &StatusCounters::aborted_connects},
     {"Connection_errors_accept", &StatusCounters::accept_errors},
@@ -48,7 +48,7 @@ constexpr NamedCounter kOfInstance[] = {
     {"Sixfold_plans_adopted", &StatusCounters::adopted_plans},
 };
 
-constexpr NamedCount kOfAllSessions[] = {
+constexpr NamedCount kGlobalOnlyCounters[] = {
     {"Created_tmp_files", Counted::kTemporaryFiles},
     {"Innodb_rows_deleted", Counted::kRowsDeleted},
     {"Innodb_rows_inserted", Counted::kRowsInserted},
@@ -57,7 +57,7 @@ constexpr NamedCount kOfAllSessions[] = {
     {"Table_locks_immediate", Counted::kImmediateTableLocks},
 };
 
-constexpr NamedCount kOfEitherScope[] = {
+constexpr NamedCount kSessionAndGlobalCounters[] = {
     {"Bytes_received", Counted::kBytesReceived},
     {"Bytes_sent", Counted::kBytesSent},
     {"Com_begin", Counted::kBegins},
@@ -101,7 +101,7 @@ constexpr NamedCount kOfEitherScope[] = {
     {"Select_full_join", Counted::kFullJoins},
     {"Select_full_range_join", Counted::kRangeJoins},
     {"Select_range", Counted::kRangeScans},
-    {"Select_scan", Counted::kWholeScans},
+    {"Select_scan", Counted::kFullScans},
     {"Slow_queries", Counted::kSlowQueries},
     {"Sort_merge_passes", Counted::kSortsOnDisk},
     {"Sort_rows", Counted::kSortedRows},
@@ -279,7 +279,7 @@ void AddCounts(const auto& counters, StatusLines* lines) {
   const auto add = [&](std::string name, Counted what) {
     lines->emplace_back(std::move(name), fmt::format("{}", counters.Get(what)));
   };
-  for (const auto& [name, what] : kOfEitherScope) add(std::string(name), what);
+  for (const auto& [name, what] : kSessionAndGlobalCounters) add(std::string(name), what);
   for (const auto& [name, kind] : OtherStatementNames())
     add(fmt::format("Com_{}", name), CountedOtherStatement(kind));
   for (const auto& [name, kind] : ShowNames()) add(fmt::format("Com_{}", name), CountedShow(kind));
@@ -309,9 +309,9 @@ void AddTlsStatus(Session& session, StatusLines* lines) {
 /// name.
 void SendStatus(Session& session, StatusLines lines, VirtualRow& row) {
   Server& server = session.server();
-  for (const auto& [name, counter] : kOfInstance)
+  for (const auto& [name, counter] : kInstanceCounters)
     lines.emplace_back(name, fmt::format("{}", (server.monitoring().counters().*counter).load()));
-  for (const auto& [name, what] : kOfAllSessions)
+  for (const auto& [name, what] : kGlobalOnlyCounters)
     lines.emplace_back(name, fmt::format("{}", server.monitoring().counters().Get(what)));
   uint64_t running = 0, waiting = 0;
   server.connections().ForEachConnection([&](Connection& connection) {
@@ -319,15 +319,15 @@ void SendStatus(Session& session, StatusLines lines, VirtualRow& row) {
     if (connection.session().activity().waits_for() == txn::WaitFor::kRow) ++waiting;
   });
   const WaitsByKind all_waits = AllWaits(server.monitoring().past_waits(), server.connections());
-  const WaitSums& table_waits = all_waits[static_cast<size_t>(txn::WaitFor::kTableMetadata)];
+  const WaitStats& table_waits = all_waits[static_cast<size_t>(txn::WaitFor::kTableMetadata)];
   lines.emplace_back("Table_locks_waited", std::to_string(table_waits.count));
-  const WaitSums& waits = all_waits[static_cast<size_t>(txn::WaitFor::kRow)];
+  const WaitStats& waits = all_waits[static_cast<size_t>(txn::WaitFor::kRow)];
   const uint64_t average_ns = waits.count == 0 ? 0 : waits.total_ns / waits.count;
   lines.emplace_back("Innodb_row_lock_current_waits", fmt::format("{}", waiting));
   lines.emplace_back("Innodb_row_lock_waits", fmt::format("{}", waits.count));
-  lines.emplace_back("Innodb_row_lock_time", fmt::format("{}", waits.total_ns / kNanosAMilli));
-  lines.emplace_back("Innodb_row_lock_time_avg", fmt::format("{}", average_ns / kNanosAMilli));
-  lines.emplace_back("Innodb_row_lock_time_max", fmt::format("{}", waits.max_ns / kNanosAMilli));
+  lines.emplace_back("Innodb_row_lock_time", fmt::format("{}", waits.total_ns / kNanosPerMilli));
+  lines.emplace_back("Innodb_row_lock_time_avg", fmt::format("{}", average_ns / kNanosPerMilli));
+  lines.emplace_back("Innodb_row_lock_time_max", fmt::format("{}", waits.max_ns / kNanosPerMilli));
   const storage::VolumeProgress progress = server.instance().Progress();
   lines.emplace_back("Sixfold_plans_shared", fmt::format("{}", server.shared_plans().size()));
   lines.emplace_back("Threads_connected",

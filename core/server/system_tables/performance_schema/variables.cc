@@ -12,8 +12,8 @@ namespace sixfold::server {
 namespace {
 
 void FillUserVariables(Session& session, const VirtualHints&, VirtualRow& row) {
-  const auto of = [](Session& other) { return other.user_variables().Texts(); };
-  for (const auto& [thread, variables] : OfVisibleSessions(session, of)) {
+  const auto extract = [](Session& other) { return other.user_variables().CopyAsStrings(); };
+  for (const auto& [thread, variables] : MapVisibleSessions(session, extract)) {
     for (const auto& [name, text] : variables) {
       row.Uint(thread).Text(name);
       text ? row.Text(*text) : row.Null();
@@ -25,12 +25,12 @@ void FillUserVariables(Session& session, const VirtualHints&, VirtualRow& row) {
 void FillThreadVariables(Session& session, const VirtualHints& hints, VirtualRow& row) {
   const std::string_view wanted = hints.Get("VARIABLE_NAME");
   const VariableIndex only = wanted.empty() ? kNoVariable : FindVariable(wanted);
-  const auto of = [](Session& other) { return other.settings().variables().Copy(); };
-  for (const auto& [thread, variables] : OfVisibleSessions(session, of)) {
+  const auto extract = [](Session& other) { return other.settings().variables().Copy(); };
+  for (const auto& [thread, variables] : MapVisibleSessions(session, extract)) {
     for (VariableIndex index = 0; index < AllVariables().size(); ++index) {
       const VariableDef& def = AllVariables()[index];
       if (!def.has_session() || (!wanted.empty() && index != only)) continue;
-      const VariableValue& value = variables->Get(NewestName(index));
+      const VariableValue& value = variables->Get(CanonicalVariable(index));
       row.Uint(thread).Text(def.name).Text(value.null ? "" : VariableText(def, value)).Send();
     }
   }
@@ -55,12 +55,12 @@ void FillVariablesInfo(Session& session, const VirtualHints&, VirtualRow& row) {
   }
   for (VariableIndex index = 0; index < AllVariables().size(); ++index) {
     const VariableDef& def = AllVariables()[index];
-    const VariableIndex newest = NewestName(index);
+    const VariableIndex newest = CanonicalVariable(index);
     const bool has_range = def.type == VariableType::kInt || def.type == VariableType::kUint ||
                            def.type == VariableType::kDouble;
     row.Text(def.name).Text(SourceOf(session, newest, persisted.contains(newest))).Text("");
-    row.Text(std::to_string(has_range ? def.least : 0));
-    row.Text(std::to_string(has_range ? def.most : 0)).Nulls(3).Send();
+    row.Text(std::to_string(has_range ? def.min_value : 0));
+    row.Text(std::to_string(has_range ? def.max_value : 0)).Nulls(3).Send();
   }
 }
 

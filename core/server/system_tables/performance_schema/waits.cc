@@ -25,15 +25,15 @@ using Type = VirtualColumn::Type;
 
 constexpr std::string_view kWaitSchema = "performance_schema";
 
-constexpr Column kWaitSums[] = {
+constexpr Column kWaitSummaryColumns[] = {
     {"EVENT_NAME", Type::kText, 128, false},   {"COUNT_STAR", Type::kUint, 0, false},
     {"SUM_TIMER_WAIT", Type::kUint, 0, false}, {"MIN_TIMER_WAIT", Type::kUint, 0, false},
     {"AVG_TIMER_WAIT", Type::kUint, 0, false}, {"MAX_TIMER_WAIT", Type::kUint, 0, false}};
 
 template <size_t N>
-constexpr auto BeforeSums(const Column (&columns)[N]) {
-  std::array<Column, N + std::size(kWaitSums)> all{};
-  std::copy(std::begin(kWaitSums), std::end(kWaitSums), std::copy_n(columns, N, all.begin()));
+constexpr auto WithSummaryColumns(const Column (&columns)[N]) {
+  std::array<Column, N + std::size(kWaitSummaryColumns)> all{};
+  std::copy(std::begin(kWaitSummaryColumns), std::end(kWaitSummaryColumns), std::copy_n(columns, N, all.begin()));
   return all;
 }
 
@@ -41,10 +41,10 @@ constexpr Column kWaitingThread[] = {{"THREAD_ID", Type::kUint, 0, false}};
 constexpr Column kWaitingAccount[] = {{"USER", Type::kText, 32}, {"HOST", Type::kText, 255}};
 constexpr Column kWaitingUser[] = {{"USER", Type::kText, 32}};
 constexpr Column kWaitingHost[] = {{"HOST", Type::kText, 255}};
-constexpr auto kThreadWaits = BeforeSums(kWaitingThread);
-constexpr auto kAccountWaits = BeforeSums(kWaitingAccount);
-constexpr auto kUserWaits = BeforeSums(kWaitingUser);
-constexpr auto kHostWaits = BeforeSums(kWaitingHost);
+constexpr auto kThreadWaits = WithSummaryColumns(kWaitingThread);
+constexpr auto kAccountWaits = WithSummaryColumns(kWaitingAccount);
+constexpr auto kUserWaits = WithSummaryColumns(kWaitingUser);
+constexpr auto kHostWaits = WithSummaryColumns(kWaitingHost);
 constexpr Column kLatencies[] = {
     {"thd_id", Type::kUint, 0, false},   {"lock_latency", Type::kUint, 0, false},
     {"statement_latency", Type::kUint},  {"trx_latency", Type::kUint},
@@ -61,15 +61,15 @@ uint64_t PicosOf(uint64_t ns) { return std::min(ns, UINT64_MAX / 1000) * 1000; }
 /// precede EVENT_NAME.
 template <typename Prefix>
 void SendWaits(const WaitsByKind& waits, VirtualRow& row, Prefix prefix) {
-  std::map<std::string_view, WaitSums> events;
+  std::map<std::string_view, WaitStats> events;
   for (size_t kind = 1; kind < waits.size(); ++kind)
     events[WaitEvent(static_cast<txn::WaitFor>(kind))].Add(waits[kind]);
-  for (const auto& [name, sums] : events) {
+  for (const auto& [name, stats] : events) {
     prefix();
-    row.Text(name).Uint(sums.count).Uint(PicosOf(sums.total_ns));
-    row.Uint(sums.count == 0 ? 0 : PicosOf(sums.min_ns));
-    row.Uint(sums.count == 0 ? 0 : PicosOf(sums.total_ns / sums.count));
-    row.Uint(PicosOf(sums.max_ns)).Send();
+    row.Text(name).Uint(stats.count).Uint(PicosOf(stats.total_ns));
+    row.Uint(stats.count == 0 ? 0 : PicosOf(stats.min_ns));
+    row.Uint(stats.count == 0 ? 0 : PicosOf(stats.total_ns / stats.count));
+    row.Uint(PicosOf(stats.max_ns)).Send();
   }
 }
 
@@ -81,7 +81,7 @@ void FillAllWaits(Session& session, const VirtualHints&, VirtualRow& row) {
 void FillThreadWaits(Session& session, const VirtualHints&, VirtualRow& row) {
   std::map<uint64_t, WaitsByKind> threads;
   ForEachVisibleSession(session, [&](const Session& other) {
-    threads[other.connection_id().value()] = other.activity().waits().sums();
+    threads[other.connection_id().value()] = other.activity().waits().stats();
   });
   for (const auto& [id, waits] : threads) SendWaits(waits, row, [&, id = id] { row.Uint(id); });
 }
@@ -97,7 +97,7 @@ void FillWaitsBy(bool by_user, bool by_host, Session& session, VirtualRow& row) 
         if (all || account.first == session.user()) add(account.first, account.second, waits);
       });
   ForEachVisibleSession(session, [&](const Session& other) {
-    add(other.activity().Describe().user, other.host(), other.activity().waits().sums());
+    add(other.activity().Describe().user, other.host(), other.activity().waits().stats());
   });
   for (const auto& [account, waits] : accounts) {
     SendWaits(waits, row, [&, &account = account] {
@@ -130,28 +130,28 @@ void FillLatencies(Session& session, const VirtualHints&, VirtualRow& row) {
   const uint64_t now_ms = session.server().clock().MonotonicMillis();
   const int64_t now_us = session.server().clock().WallMicros();
   ForEachVisibleSession(session, [&](const Session& other) {
-    Latencies& of = all[other.connection_id().value()];
-    of.lock_ns = other.activity().waits().statement_lock_ns();
+    Latencies& latencies = all[other.connection_id().value()];
+    latencies.lock_ns = other.activity().waits().statement_lock_ns();
     const ProcessInfo process = other.activity().DescribeActive();
     if (process.has_info)
-      of.statement_ns = (now_ms - std::min(now_ms, process.since_ms)) * 1'000'000;
+      latencies.statement_ns = (now_ms - std::min(now_ms, process.since_ms)) * 1'000'000;
     else
-      of.last = other.activity().DescribeLast();
+      latencies.last = other.activity().DescribeLast();
     if (const int64_t since_us = other.activity().transaction_since_us(); since_us != 0)
-      of.transaction_ns = static_cast<uint64_t>(std::max<int64_t>(now_us - since_us, 0)) * 1000;
+      latencies.transaction_ns = static_cast<uint64_t>(std::max<int64_t>(now_us - since_us, 0)) * 1000;
   });
   const auto latency = [&row](const std::optional<uint64_t>& ns) {
     ns ? row.Uint(PicosOf(*ns)) : row.Null();
   };
-  for (const auto& [id, of] : all) {
-    row.Uint(id).Uint(PicosOf(of.lock_ns));
-    latency(of.statement_ns);
-    latency(of.transaction_ns);
-    if (of.last.text.empty()) {
+  for (const auto& [id, latencies] : all) {
+    row.Uint(id).Uint(PicosOf(latencies.lock_ns));
+    latency(latencies.statement_ns);
+    latency(latencies.transaction_ns);
+    if (latencies.last.text.empty()) {
       row.Nulls(8);
     } else {
-      const StatementRun& run = of.last.run;
-      row.Text(of.last.text).Uint(PicosOf(run.elapsed_us * 1000));
+      const StatementRun& run = latencies.last.run;
+      row.Text(latencies.last.text).Uint(PicosOf(run.elapsed_us * 1000));
       row.Uint(run.work.rows_examined).Uint(run.rows_sent).Uint(run.rows_affected);
       row.Uint(run.work.internal_tables).Uint(run.work.internal_tables_on_disk);
       row.Text(run.work.scanned_whole_index ? "YES" : "NO");
@@ -162,15 +162,15 @@ void FillLatencies(Session& session, const VirtualHints&, VirtualRow& row) {
 
 /// Truncates the global summary. As in MySQL, this also resets the summaries by thread, account,
 /// user and host.
-void ForgetWaits(Session& session) {
-  session.server().monitoring().past_waits().Forget();
+void TruncateWaitSummaries(Session& session) {
+  session.server().monitoring().past_waits().Reset();
   session.server().connections().ForEachConnection(
-      [](Connection& connection) { connection.session().activity().waits().Forget(); });
+      [](Connection& connection) { connection.session().activity().waits().Reset(); });
 }
 
 constexpr VirtualTableSpec kWaitTables[] = {
-    {kWaitSchema, "events_waits_summary_global_by_event_name", kWaitSums, FillAllWaits,
-     ForgetWaits},
+    {kWaitSchema, "events_waits_summary_global_by_event_name", kWaitSummaryColumns, FillAllWaits,
+     TruncateWaitSummaries},
     {kWaitSchema, "events_waits_summary_by_thread_by_event_name", kThreadWaits, FillThreadWaits},
     {kWaitSchema, "events_waits_summary_by_account_by_event_name", kAccountWaits, FillAccountWaits},
     {kWaitSchema, "events_waits_summary_by_user_by_event_name", kUserWaits, FillUserWaits},
@@ -194,9 +194,9 @@ void FillCurrentWaits(Session& session, const VirtualHints&, VirtualRow& row) {
     const std::string_view event = WaitEvent(wait.what);
     // The start time serves as the EVENT_ID, because it is unique within a session.
     row.Uint(id).Uint(began_ns);
-    wait.goes_on ? row.Null() : row.Uint(began_ns);
-    row.Text(event).Null().Uint(PicosOf(began_ns)).Uint(PicosOf(began_ns + wait.took_ns));
-    row.Uint(PicosOf(wait.took_ns)).Nulls(5).Uint(0).Nulls(2);
+    wait.in_progress ? row.Null() : row.Uint(began_ns);
+    row.Text(event).Null().Uint(PicosOf(began_ns)).Uint(PicosOf(began_ns + wait.duration_ns));
+    row.Uint(PicosOf(wait.duration_ns)).Nulls(5).Uint(0).Nulls(2);
     row.Text(event.starts_with("wait/lock") ? "metadata lock"
              : event.starts_with("wait/io") ? "sync"
                                             : "timed_wait");

@@ -15,7 +15,7 @@ namespace {
 // In these queries, {who} is "user" or "host", and {other} is the other of the two. {time} and
 // {bytes} are the functions that format a value, and are empty in the x$ variants.
 
-constexpr std::string_view kStatementFigures =
+constexpr std::string_view kStatementStatsColumns =
     "SUM(`COUNT_STAR`) AS `total`, {time}(SUM(`SUM_TIMER_WAIT`)) AS `total_latency`, "
     "{time}(MAX(`MAX_TIMER_WAIT`)) AS `max_latency`, {time}(SUM(`SUM_LOCK_TIME`)) AS "
     "`lock_latency`, {time}(SUM(`SUM_CPU_TIME`)) AS `cpu_latency`, SUM(`SUM_ROWS_SENT`) AS "
@@ -59,20 +59,20 @@ class SummaryViews {
  public:
   SummaryViews() {
     const std::string select = "SELECT IFNULL(`s`.`{who}`, 'background') AS `{who}`, ";
-    const std::string figures(kStatementFigures);
+    const std::string columns(kStatementStatsColumns);
     for (const std::string_view who : {"user", "host"}) {
-      AddTwins("{who}_summary", std::string(kSessionsSummary), who);
-      AddTwins("{who}_summary_by_statement_latency",
-               select + figures + " GROUP BY `s`.`{who}` ORDER BY SUM(`SUM_TIMER_WAIT`) DESC", who);
-      AddTwins("{who}_summary_by_statement_type",
-               select + "SUBSTRING_INDEX(`EVENT_NAME`, '/', -1) AS `statement`, " + figures +
+      AddWithRawVariant("{who}_summary", std::string(kSessionsSummary), who);
+      AddWithRawVariant("{who}_summary_by_statement_latency",
+               select + columns + " GROUP BY `s`.`{who}` ORDER BY SUM(`SUM_TIMER_WAIT`) DESC", who);
+      AddWithRawVariant("{who}_summary_by_statement_type",
+               select + "SUBSTRING_INDEX(`EVENT_NAME`, '/', -1) AS `statement`, " + columns +
                    " GROUP BY `s`.`{who}`, `EVENT_NAME` ORDER BY `s`.`{who}`, "
                    "SUM(`SUM_TIMER_WAIT`) DESC",
                who);
     }
     const std::string classes(kWaitClasses);
-    AddTwins("wait_classes_global_by_latency", classes + " DESC");
-    AddTwins("wait_classes_global_by_avg_latency", classes + " / SUM(`COUNT_STAR`) DESC");
+    AddWithRawVariant("wait_classes_global_by_latency", classes + " DESC");
+    AddWithRawVariant("wait_classes_global_by_avg_latency", classes + " / SUM(`COUNT_STAR`) DESC");
     specs_.push_back({"session_ssl_status", kSslStatus});
     specs_.push_back({"ps_check_lost_instrumentation", kLostInstrumentation});
   }
@@ -81,19 +81,19 @@ class SummaryViews {
 
  private:
   // Adds the view `name` and its x$ variant.
-  void AddTwins(const std::string& name, const std::string& query, std::string_view who = {}) {
+  void AddWithRawVariant(const std::string& name, const std::string& query, std::string_view who = {}) {
     for (const bool raw : {false, true}) {
-      const auto keep = [&](const std::string& text) -> std::string_view {
-        return texts_.emplace_back(fmt::format(fmt::runtime(text), fmt::arg("who", who),
+      const auto expand = [&](const std::string& text) -> std::string_view {
+        return strings_.emplace_back(fmt::format(fmt::runtime(text), fmt::arg("who", who),
                                                fmt::arg("other", who == "user" ? "host" : "user"),
                                                fmt::arg("time", raw ? "" : "FORMAT_PICO_TIME"),
                                                fmt::arg("bytes", raw ? "" : "FORMAT_BYTES")));
       };
-      specs_.push_back({keep(raw ? "x$" + name : name), keep(query)});
+      specs_.push_back({expand(raw ? "x$" + name : name), expand(query)});
     }
   }
 
-  std::deque<std::string> texts_;
+  std::deque<std::string> strings_;
   std::vector<VirtualViewSpec> specs_;  // These point into `strings_`.
 };
 
