@@ -241,7 +241,7 @@ void Dispatcher::OnWaitingReadable(std::list<Waiting>::iterator waiting) {
   // instance to read.
   char byte;
   const bool has_input = waiting->client.session.valid() &&
-                      ::recv(waiting->client.fd.get(), &byte, 1, MSG_PEEK | MSG_DONTWAIT) > 0;
+                         ::recv(waiting->client.fd.get(), &byte, 1, MSG_PEEK | MSG_DONTWAIT) > 0;
   if (has_input) return waiting->hangup.Cancel();
   waiting_.erase(waiting);
 }
@@ -254,7 +254,8 @@ void Dispatcher::RetryWaiting() {
   while (!again.empty()) {
     const Endpoint* endpoint = again.front().client.endpoint;
     const bool expired = now_ms >= again.front().client.deadline_ms;
-    if (!no_target.contains(endpoint)) no_target[endpoint] = view_.Targets(endpoint->config).empty();
+    if (!no_target.contains(endpoint))
+      no_target[endpoint] = view_.Targets(endpoint->config).empty();
     if (no_target[endpoint] && !expired) {
       waiting_.splice(waiting_.end(), again, again.begin());
       continue;

@@ -16,7 +16,8 @@ constexpr uint64_t kReconnectUs = 1'000'000;
 }  // namespace
 
 HandoffChannel::HandoffChannel(EventLoop& loop, const Clock& clock, std::string path,
-                               uint64_t confirm_timeout_ms, FindEndpoint find_endpoint, TakeBack take_back)
+                               uint64_t confirm_timeout_ms, FindEndpoint find_endpoint,
+                               TakeBack take_back)
     : loop_(loop),
       clock_(clock),
       path_(std::move(path)),

@@ -24,7 +24,8 @@ std::vector<InstanceView::Target> InstanceView::Targets(const EndpointConfig& en
     TrackedInstance& tracked = tracked_[member.id];
     sessions[i] = static_cast<uint64_t>(std::max<int64_t>(tracked.in_flight, 0));
     if (!tracked.page)
-      tracked.page = std::make_unique<topology::InstanceStatusReader>(config_.StatusPage(member.id));
+      tracked.page =
+          std::make_unique<topology::InstanceStatusReader>(config_.StatusPage(member.id));
     const auto status = tracked.page->Read();
     // sixfoldd maintains the page of an instance on another host. While that page is missing or
     // stale, only the topology record counts.

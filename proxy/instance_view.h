@@ -32,7 +32,9 @@ class InstanceView {
 
   /// Adjusts the number of clients that were sent to an instance but may not be in its session
   /// count yet.
-  void AddInFlight(const std::string& instance, int delta) { tracked_[instance].in_flight += delta; }
+  void AddInFlight(const std::string& instance, int delta) {
+    tracked_[instance].in_flight += delta;
+  }
   /// Excludes an instance from Targets() for 100 ms, after it has failed to accept a client.
   void BackOff(const std::string& instance);
 

@@ -197,7 +197,9 @@ class ProxyTest : public testing::Test {
     const ssize_t count = ::read(fd, buffer, sizeof(buffer));
     return std::string(buffer, static_cast<size_t>(std::max<ssize_t>(count, 0)));
   }
-  std::string ReadGreeting(const std::string& endpoint) { return ReadSome(Connect(endpoint).get()); }
+  std::string ReadGreeting(const std::string& endpoint) {
+    return ReadSome(Connect(endpoint).get());
+  }
 
   const TemporaryDirectory directory_{"proxy"};
   ClusterConfig config_;

@@ -72,7 +72,8 @@ StatusOr<std::unique_ptr<Relay>> Relay::Start(EventLoop& loop, Client* client,
   // An unreachable host sends no error, so time out and let the client try another instance.
   if (!address.starts_with("unix:"))
     relay->greeting_timeout_ = loop.After(kGreetingTimeoutUs, [raw = relay.get()] {
-      raw->Finish(DeadlineExceeded("relay: no greeting within {} s", kGreetingTimeoutUs / 1'000'000));
+      raw->Finish(
+          DeadlineExceeded("relay: no greeting within {} s", kGreetingTimeoutUs / 1'000'000));
     });
   return relay;
 }

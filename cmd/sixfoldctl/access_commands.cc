@@ -49,7 +49,8 @@ StatusOr<Json> FetchSessions(const ClusterConfig& cluster, std::string instance)
   for (bool more = true; more;) {
     const uint64_t after = sessions.empty() ? 0 : sessions.back().at("id").get<uint64_t>();
     const std::string path = fmt::format("/v1/sessions?instance={}&after={}", instance, after);
-    ASSIGN_OR_RETURN(const std::string response, SendApiRequest(cluster, "GET", path, "", kAccessTimeoutMs));
+    ASSIGN_OR_RETURN(const std::string response,
+                     SendApiRequest(cluster, "GET", path, "", kAccessTimeoutMs));
     const Json page = Json::parse(response);
     instance = page.at("instance").get<std::string>();
     for (const Json& session : page.at("sessions")) sessions.push_back(session);
@@ -85,13 +86,15 @@ int ResetPassword(const ClusterConfig& cluster, bool as_json) {
   } catch (const Json::type_error&) {
     return ReportFailure("the password is not valid UTF-8");
   }
-  const auto response = SendApiRequest(cluster, "PUT", "/v1/master_password", body, kAccessTimeoutMs);
+  const auto response =
+      SendApiRequest(cluster, "PUT", "/v1/master_password", body, kAccessTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
   const Json json = Json::parse(*response);
   std::string text = fmt::format("The password of {} was reset.\n", json.value("account", ""));
   for (const Json& note : json.at("notes")) text += note.get<std::string>() + "\n";
-  return ReportSuccess(as_json, json,
-              text + "The configuration and the password file still hold the initial password.");
+  return ReportSuccess(
+      as_json, json,
+      text + "The configuration and the password file still hold the initial password.");
 }
 
 int ListTokens(const ClusterConfig& cluster, bool as_json) {
@@ -143,22 +146,26 @@ int AccessCommands::Run(const ClusterConfig& cluster, bool as_json) const {
 
 int AccessCommands::Kill(const ClusterConfig& cluster, bool as_json) const {
   const Json body{{"instance", instance_}, {"query_only", query_only_}};
-  const auto response = SendApiRequest(cluster, "POST", fmt::format("/v1/sessions/{}/kill", session_),
-                             body.dump(), kAccessTimeoutMs);
+  const auto response =
+      SendApiRequest(cluster, "POST", fmt::format("/v1/sessions/{}/kill", session_), body.dump(),
+                     kAccessTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
   const Json json = Json::parse(*response);
-  return ReportSuccess(as_json, json,
-              fmt::format("Killed {}session {} on {}.", query_only_ ? "the statement of " : "",
-                          session_, json.value("instance", "")));
+  return ReportSuccess(
+      as_json, json,
+      fmt::format("Killed {}session {} on {}.", query_only_ ? "the statement of " : "", session_,
+                  json.value("instance", "")));
 }
 
 int AccessCommands::RevokeTokens(const ClusterConfig& cluster, bool as_json) const {
-  if (!all_tokens_ && token_id_.empty()) return ReportFailure("token revoke: specify a token id or --all");
+  if (!all_tokens_ && token_id_.empty())
+    return ReportFailure("token revoke: specify a token id or --all");
   const std::string path = all_tokens_ ? "/v1/tokens" : "/v1/tokens/" + token_id_;
   const auto response = SendApiRequest(cluster, "DELETE", path, "", kAccessTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  return ReportSuccess(as_json, Json::parse(*response),
-              all_tokens_ ? "Revoked all tokens." : fmt::format("Revoked token {}.", token_id_));
+  return ReportSuccess(
+      as_json, Json::parse(*response),
+      all_tokens_ ? "Revoked all tokens." : fmt::format("Revoked token {}.", token_id_));
 }
 
 }  // namespace sixfold::control

@@ -33,8 +33,8 @@ std::string SerializeJson(const Json& json) {
 }  // namespace
 
 StatusOr<std::string> SendApiRequest(const ClusterConfig& cluster, const std::string& method,
-                             const std::string& path, const std::string& body, uint64_t timeout_ms,
-                             const std::function<void()>& on_wait) {
+                                     const std::string& path, const std::string& body,
+                                     uint64_t timeout_ms, const std::function<void()>& on_wait) {
   const auto response = CallApi(cluster.ApiSocket(), {method, path, body}, timeout_ms, on_wait);
   if (!response.ok() && ::access(cluster.ApiSocket().c_str(), W_OK) != 0 && errno == EACCES)
     return FailedPrecondition(
@@ -62,7 +62,8 @@ int ApplyConfig(const ClusterConfig& cluster, const std::string& config_path,
                 const ApplyOptions& options) {
   const auto response = SendApiRequest(
       cluster, "POST", "/v1/apply",
-      SerializeJson({{"config", config_path}, {"check", options.check_only}, {"force", options.force}}),
+      SerializeJson(
+          {{"config", config_path}, {"check", options.check_only}, {"force", options.force}}),
       kApplyTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
   const Json changes = Json::parse(*response);
@@ -78,7 +79,8 @@ int ReplaceAndApply(const ClusterConfig& cluster, const Config& before, const st
                     const ApplyOptions& options) {
   const auto dry_run = SendApiRequest(
       cluster, "POST", "/v1/apply",
-      SerializeJson({{"config", before.path}, {"check", true}, {"force", options.force}, {"yaml", text}}),
+      SerializeJson(
+          {{"config", before.path}, {"check", true}, {"force", options.force}, {"yaml", text}}),
       kApplyTimeoutMs);
   if (!dry_run.ok()) return ReportFailure(MessageOf(dry_run.status()));
   if (options.check_only) {
@@ -113,7 +115,8 @@ int ApplyFile(const ClusterConfig& cluster, const std::string& config_path, cons
   const auto replacement = LoadConfig(file, MissingPassword::kIgnore);
   for (const auto* const config : {&before, &replacement})
     if (!config->ok()) return ReportFailure(MessageOf(config->status()));
-  if (!options.check_only && replacement->text != before->text && !cluster.settings.api_writes_config)
+  if (!options.check_only && replacement->text != before->text &&
+      !cluster.settings.api_writes_config)
     return ReportFailure(ManuallyManagedMessage(*before));
   return ReplaceAndApply(cluster, *before, replacement->text, options);
 }

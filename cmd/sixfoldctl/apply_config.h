@@ -15,8 +15,9 @@ namespace sixfold::control {
 /// Returns Unavailable if sixfoldd does not respond, FailedPrecondition if it rejects the request
 /// or its socket is not accessible, and Internal if the response is malformed.
 StatusOr<std::string> SendApiRequest(const ClusterConfig& cluster, const std::string& method,
-                             const std::string& path, const std::string& body, uint64_t timeout_ms,
-                             const std::function<void()>& on_wait = {});
+                                     const std::string& path, const std::string& body,
+                                     uint64_t timeout_ms,
+                                     const std::function<void()>& on_wait = {});
 
 /// Converts a command-line argument to a value for ConfigEdit. Numbers are unchanged, and anything
 /// else is quoted.

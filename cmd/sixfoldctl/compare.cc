@@ -15,7 +15,8 @@ constexpr uint64_t kHashTimeoutMs = 60'000;
 constexpr uint64_t kStorageRequestTimeoutMs = 5'000;
 constexpr unsigned kRetryDelayUs = 200'000;
 
-void CollectDigests(const ClusterConfig& cluster, const AzConfig& az, std::vector<CopyDigest>* digests) {
+void CollectDigests(const ClusterConfig& cluster, const AzConfig& az,
+                    std::vector<CopyDigest>* digests) {
   const auto reply = StorageCall(cluster, az, R"({"cmd":"hash"})", kHashTimeoutMs);
   const auto json =
       nlohmann::json::parse(reply.ok() ? *reply : "", nullptr, /*allow_exceptions=*/false);
@@ -47,7 +48,8 @@ uint64_t HighestAppliedLsn(const ClusterConfig& cluster) {
 Comparison CompareDigests(const std::vector<CopyDigest>& digests, size_t expected_copies) {
   if (digests.size() != expected_copies) return Comparison::kInconclusive;
   for (const CopyDigest& digest : digests)
-    if (digest.hash.empty() || digest.base_lsn != digests[0].base_lsn) return Comparison::kInconclusive;
+    if (digest.hash.empty() || digest.base_lsn != digests[0].base_lsn)
+      return Comparison::kInconclusive;
   for (const CopyDigest& digest : digests)
     if (digest.hash != digests[0].hash) return Comparison::kDifferent;
   return Comparison::kEqual;

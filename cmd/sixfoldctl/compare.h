@@ -18,9 +18,9 @@ struct CopyDigest {
 };
 
 enum class Comparison {
-  kEqual,      // All copies are at one LSN and have the same hash.
-  kDifferent,  // All copies are at one LSN, but their hashes differ.
-  kInconclusive,     // Copies are missing or at different LSNs. A retry may succeed.
+  kEqual,         // All copies are at one LSN and have the same hash.
+  kDifferent,     // All copies are at one LSN, but their hashes differ.
+  kInconclusive,  // Copies are missing or at different LSNs. A retry may succeed.
 };
 /// Compares the digests. The result is inconclusive unless there are `expected_copies` hashes, all
 /// at the same LSN.

@@ -52,8 +52,9 @@ StatusOr<DeclarationReplies> SendDeclaration(const ClusterConfig& cluster,
   const std::string body = nlohmann::json{{"copies", copies}, {"confirm", confirm}}.dump();
   DeclarationReplies replies;
   for (const AzConfig& az : azs) {
-    const auto text = SendApiRequest(cluster, "POST", fmt::format("/v1/storage/{}/declare-lost", az.name),
-                             body, kDeclarationTimeoutMs);
+    const auto text =
+        SendApiRequest(cluster, "POST", fmt::format("/v1/storage/{}/declare-lost", az.name), body,
+                       kDeclarationTimeoutMs);
     if (!text.ok() && replies.stored) {
       // The declaration is in force. The volume may even have all six members again by now.
       replies.problems.push_back(fmt::format("{}: {}", az.name, MessageOf(text.status())));
@@ -197,7 +198,8 @@ int DeclareLostCommand::Run(const ClusterConfig& cluster, bool as_json) const {
   if (!plan.ok()) return ReportFailure(MessageOf(plan.status()));
   PrintDeclarationPlan(*plan);
   if (!confirmed_)
-    return ReportFailure("nothing was changed. A declaration cannot be undone; add --confirm to make it");
+    return ReportFailure(
+        "nothing was changed. A declaration cannot be undone; add --confirm to make it");
 
   const auto declared = SendDeclaration(cluster, azs, copies_, /*confirm=*/true);
   if (!declared.ok()) return ReportFailure(MessageOf(declared.status()));

@@ -4,18 +4,18 @@
 
 #include "cmd/sixfoldctl/access_commands.h"
 #include "cmd/sixfoldctl/apply_config.h"
-#include "cmd/sixfoldctl/change_cluster.h"
+#include "cmd/sixfoldctl/change_commands.h"
 #include "cmd/sixfoldctl/compare.h"
 #include "cmd/sixfoldctl/declare_lost.h"
 #include "cmd/sixfoldctl/health_report.h"
+#include "cmd/sixfoldctl/load_command.h"
+#include "cmd/sixfoldctl/log_commands.h"
 #include "cmd/sixfoldctl/maintenance_commands.h"
 #include "cmd/sixfoldctl/os_metrics.h"
 #include "cmd/sixfoldctl/outcome.h"
-#include "cmd/sixfoldctl/parameters.h"
+#include "cmd/sixfoldctl/parameter_commands.h"
 #include "cmd/sixfoldctl/progress.h"
-#include "cmd/sixfoldctl/read_logs.h"
 #include "cmd/sixfoldctl/scaling_commands.h"
-#include "cmd/sixfoldctl/show_load.h"
 #include "cmd/sixfoldctl/switch_copy.h"
 #include "cmd/sixfoldctl/table.h"
 #include "cmd/sixfoldctl/usage.h"
@@ -102,11 +102,13 @@ int ShowStatus(const ClusterConfig& cluster, bool as_json) {
   return 0;
 }
 
-int Failover(const ClusterConfig& cluster, const std::string& to, uint64_t drain_timeout_s, bool as_json) {
+int Failover(const ClusterConfig& cluster, const std::string& to, uint64_t drain_timeout_s,
+             bool as_json) {
   Json body{{"drain_timeout_s", drain_timeout_s}};
   if (!to.empty()) body["to"] = to;
-  const auto response = SendApiRequest(cluster, "POST", "/v1/failover", body.dump(),
-                             drain_timeout_s * 1000 + kFailoverTimeoutMs, Progress(cluster));
+  const auto response =
+      SendApiRequest(cluster, "POST", "/v1/failover", body.dump(),
+                     drain_timeout_s * 1000 + kFailoverTimeoutMs, Progress(cluster));
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
   const Json json = Json::parse(*response);
   return ReportSuccess(
@@ -149,8 +151,8 @@ int Console(const ClusterConfig& cluster, const std::string& role, uint64_t hour
     return ReportFailure(
         "the console is not enabled for this cluster. Set `console: \"127.0.0.1:8306\"` in the "
         "configuration file and restart sixfoldd");
-  const auto response = SendApiRequest(cluster, "POST", "/v1/tokens",
-                             Json{{"role", role}, {"hours", hours}}.dump(), kCallTimeoutMs);
+  const auto response = SendApiRequest(
+      cluster, "POST", "/v1/tokens", Json{{"role", role}, {"hours", hours}}.dump(), kCallTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
   Json token = Json::parse(*response);
   token["link"] = fmt::format("{}/#{}", address, token.value("token", ""));
@@ -162,16 +164,17 @@ int Switch(const ClusterConfig& cluster, uint64_t copy, bool attach, bool force,
   if (!status.ok()) return ReportFailure(MessageOf(status));
   const char* const state = attach ? "attached" : "detached";
   return ReportSuccess(as_json, Json{{"ok", true}, {"copy", copy}, {"state", state}},
-              fmt::format("copy {} is {}", copy, state));
+                       fmt::format("copy {} is {}", copy, state));
 }
 
 int Replace(const ClusterConfig& cluster, const std::string& az, const std::string& mount,
             bool as_json) {
   const Status status = ReplaceDisk(cluster, az, mount);
   if (!status.ok()) return ReportFailure(MessageOf(status));
-  return ReportSuccess(as_json, Json{{"ok", true}, {"az", az}, {"mount", mount}},
-              fmt::format("a new copy is being built on {}; `sixfoldctl status` shows its progress",
-                          mount));
+  return ReportSuccess(
+      as_json, Json{{"ok", true}, {"az", az}, {"mount", mount}},
+      fmt::format("a new copy is being built on {}; `sixfoldctl status` shows its progress",
+                  mount));
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ int ShowMaintenanceWindow(const ClusterConfig& cluster, bool as_json) {
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
   const std::string text = MaintenanceWindowText(*response);
   return ReportSuccess(as_json, Json::parse(*response).value("maintenance_window", Json()),
-              text.empty() ? "no maintenance window" : text);
+                       text.empty() ? "no maintenance window" : text);
 }
 
 }  // namespace

@@ -43,22 +43,22 @@ void PrintOsSummary(const Json& document) {
   fmt::print("memory: {} KiB, {} free, {} cached\n\n", memory.at("total").dump(),
              memory.at("free").dump(), memory.at("cached").dump());
   PrintOsTable(document.at("processList"), {{"PROCESS", "name"},
-                                         {"PID", "id"},
-                                         {"CPU %", "cpuUsedPc"},
-                                         {"RESIDENT KIB", "rss"},
-                                         {"VIRTUAL KIB", "vss"}});
+                                            {"PID", "id"},
+                                            {"CPU %", "cpuUsedPc"},
+                                            {"RESIDENT KIB", "rss"},
+                                            {"VIRTUAL KIB", "vss"}});
   PrintOsTable(document.at("diskIO"), {{"DISK", "device"},
-                                    {"BUSY %", "util"},
-                                    {"READS/S", "readIOsPS"},
-                                    {"KIB/S", "readKbPS"},
-                                    {"WRITES/S", "writeIOsPS"},
-                                    {"KIB/S", "writeKbPS"},
-                                    {"AWAIT MS", "await"}});
+                                       {"BUSY %", "util"},
+                                       {"READS/S", "readIOsPS"},
+                                       {"KIB/S", "readKbPS"},
+                                       {"WRITES/S", "writeIOsPS"},
+                                       {"KIB/S", "writeKbPS"},
+                                       {"AWAIT MS", "await"}});
   PrintOsTable(
       document.at("fileSys"),
       {{"DIRECTORY", "name"}, {"USED %", "usedPercent"}, {"KIB", "total"}, {"PATH", "mountPoint"}});
   PrintOsTable(document.at("network"),
-            {{"INTERFACE", "interface"}, {"RECEIVED B/S", "rx"}, {"SENT B/S", "tx"}});
+               {{"INTERFACE", "interface"}, {"RECEIVED B/S", "rx"}, {"SENT B/S", "tx"}});
 }
 
 }  // namespace
@@ -71,8 +71,8 @@ int ShowOsMetrics(const ClusterConfig& cluster, bool as_json) {
   if (interval_s == 0)
     return ReportFailure("OS metrics are disabled because settings.os_metrics_interval_s is 0");
   if (json.at("metrics").empty())
-    return ReportFailure(fmt::format("no OS metrics yet: the first are available {} s after sixfoldd starts",
-                            interval_s));
+    return ReportFailure(fmt::format(
+        "no OS metrics yet: the first are available {} s after sixfoldd starts", interval_s));
   const Json& newest = json.at("metrics").back();
   if (as_json) return ReportSuccess(as_json, newest, "");
   PrintOsSummary(newest);

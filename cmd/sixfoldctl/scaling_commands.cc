@@ -35,7 +35,7 @@ int ShowScaling(const ClusterConfig& cluster, bool as_json) {
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
   const std::string text = ScalingText(*response);
   return ReportSuccess(as_json, Json::parse(*response).value("auto_scaling", Json()),
-              text.empty() ? "auto scaling is disabled" : text);
+                       text.empty() ? "auto scaling is disabled" : text);
 }
 
 }  // namespace
@@ -66,7 +66,8 @@ int ScalingCommands::Run(const ClusterConfig& cluster, const std::string& config
     edit.mapping = "auto_scaling";
     for (const auto& [key, text] : values_)
       if (!text.empty()) edit.values.emplace_back(key, text == "none" ? "" : ToYamlScalar(text));
-    if (edit.values.empty()) return ReportFailure("scaling set: specify an option, for example --max 5");
+    if (edit.values.empty())
+      return ReportFailure("scaling set: specify an option, for example --max 5");
   } else {
     edit.values.emplace_back("auto_scaling", "");
   }

@@ -58,7 +58,9 @@ Status SwitchCopy(const ClusterConfig& cluster, uint64_t copy, bool attach, bool
   }
   return NotFound(
       "no copy {} in cluster {}{}", copy, cluster.id,
-      unreachable_azs.empty() ? "" : "; it may be in an AZ whose storage daemon is unreachable:" + unreachable_azs);
+      unreachable_azs.empty()
+          ? ""
+          : "; it may be in an AZ whose storage daemon is unreachable:" + unreachable_azs);
 }
 
 Status ReplaceDisk(const ClusterConfig& cluster, const std::string& az, const std::string& mount) {

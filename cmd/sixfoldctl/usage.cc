@@ -8,7 +8,8 @@ namespace sixfold::control {
 namespace {
 
 /// Returns the message for a command whose required subcommand is missing or unknown.
-std::string MissingCommandMessage(const CLI::App& command, const std::vector<std::string>& unknown) {
+std::string MissingCommandMessage(const CLI::App& command,
+                                  const std::vector<std::string>& unknown) {
   if (!unknown.empty()) return fmt::format("unknown command {}", unknown.front());
   std::vector<std::string> names;
   for (const CLI::App* each : command.get_subcommands([](const CLI::App*) { return true; }))

@@ -25,23 +25,23 @@ inline constexpr bool kSimulated = true;
 /// Names the deliberate bugs that the simulator can enable.
 enum class Canary {
   kNone,
-  kSmallWriteQuorum,    // A write counts as durable on three of six copies.
-  kFencingSkipped,      // A copy accepts appends of an epoch older than it promised.
-  kAckBeforeDisk,       // A copy acknowledges data that is not on its disk yet.
-  kEpochPromisedTwice,         // A copy promises the same epoch to two writers.
-  kShortestTailKept,    // Recovery keeps the shortest log tail instead of the newest.
-  kOpenedEarly,         // An epoch opens before a write quorum holds the recovered tail.
-  kPositionsUsedTwice,  // An epoch starts at the end of the recovered tail, reusing LSNs.
-  kAnnulmentLost,       // Parts of a large transaction outlive the epoch that began it.
-  kAppliedAhead,        // A copy applies records that it does not know to be durable.
-  kHistoryLost,         // A checkpoint drops row versions that registered snapshots need.
-  kRowLost,             // A checkpoint omits a row.
-  kTrimmedEarly,        // The recent layer drops data that one of two base stores lacks.
-  kAnnouncedEarly,      // An epoch is in use before its opening reaches a write quorum.
-  kNonDurableServed,        // A copy serves its peers records that may not be durable.
-  kOldMembership,       // A candidate writer uses the oldest membership that it learns of.
-  kCorruptionAsTornWrite,     // A copy treats a corrupt last batch as a torn write.
-  kVacanciesCount,      // The slot of a copy declared lost counts toward a write quorum.
+  kSmallWriteQuorum,       // A write counts as durable on three of six copies.
+  kFencingSkipped,         // A copy accepts appends of an epoch older than it promised.
+  kAckBeforeDisk,          // A copy acknowledges data that is not on its disk yet.
+  kEpochPromisedTwice,     // A copy promises the same epoch to two writers.
+  kShortestTailKept,       // Recovery keeps the shortest log tail instead of the newest.
+  kOpenedEarly,            // An epoch opens before a write quorum holds the recovered tail.
+  kPositionsUsedTwice,     // An epoch starts at the end of the recovered tail, reusing LSNs.
+  kAnnulmentLost,          // Parts of a large transaction outlive the epoch that began it.
+  kAppliedAhead,           // A copy applies records that it does not know to be durable.
+  kHistoryLost,            // A checkpoint drops row versions that registered snapshots need.
+  kRowLost,                // A checkpoint omits a row.
+  kTrimmedEarly,           // The recent layer drops data that one of two base stores lacks.
+  kAnnouncedEarly,         // An epoch is in use before its opening reaches a write quorum.
+  kNonDurableServed,       // A copy serves its peers records that may not be durable.
+  kOldMembership,          // A candidate writer uses the oldest membership that it learns of.
+  kCorruptionAsTornWrite,  // A copy treats a corrupt last batch as a torn write.
+  kVacanciesCount,         // The slot of a copy declared lost counts toward a write quorum.
   kCount,
 };
 

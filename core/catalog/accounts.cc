@@ -333,7 +333,7 @@ bool AccountSet::HasOnRoutine(const Account& account, const std::vector<AccountN
 }
 
 bool AccountSet::CanSeeSchema(const Account& account, const std::vector<AccountName>& roles,
-                            std::string_view schema) const {
+                              std::string_view schema) const {
   return AnyOf(account, roles, [&](const Account& a) {
     PrivilegeSet global = GlobalPrivilegesInSchema(a, schema);
     global.Remove(Privilege::kGrantOption);
@@ -354,7 +354,7 @@ bool AccountSet::CanSeeSchema(const Account& account, const std::vector<AccountN
 }
 
 bool AccountSet::CanSeeTable(const Account& account, const std::vector<AccountName>& roles,
-                           std::string_view schema, std::string_view table) const {
+                             std::string_view schema, std::string_view table) const {
   return AnyOf(account, roles, [&](const Account& a) {
     if ((GlobalPrivilegesInSchema(a, schema).bits() & kTablePrivileges.bits()) != 0) return true;
     for (const auto& [pattern, set] : a.databases) {

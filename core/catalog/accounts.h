@@ -227,10 +227,10 @@ class AccountSet {
   /// Returns true if the account may USE the schema and see it listed. This requires SHOW
   /// DATABASES, or any privilege on the schema or on an object in it.
   bool CanSeeSchema(const Account& account, const std::vector<AccountName>& roles,
-                  std::string_view schema) const;
+                    std::string_view schema) const;
   /// Returns true if the account has any privilege on the table or on one of its columns.
   bool CanSeeTable(const Account& account, const std::vector<AccountName>& roles,
-                 std::string_view schema, std::string_view table) const;
+                   std::string_view schema, std::string_view table) const;
 
   /// Returns a copy of the account into which the privileges of the roles have been merged.
   Account WithRoles(const Account& account, const std::vector<AccountName>& roles) const;

@@ -219,7 +219,9 @@ struct Partitioning {
 
   /// Returns true if the table is partitioned.
   bool active() const { return !partitions.empty(); }
-  uint32_t stores_per_partition() const { return static_cast<uint32_t>(partitions[0].stores.size()); }
+  uint32_t stores_per_partition() const {
+    return static_cast<uint32_t>(partitions[0].stores.size());
+  }
   uint32_t store_count() const {
     return active() ? static_cast<uint32_t>(partitions.size()) * stores_per_partition() : 0;
   }
@@ -269,7 +271,8 @@ struct TableDef {
   /// For each partition store, the definition used to read and write its rows. These are derived
   /// when the definition is loaded (core/catalog/partitioning.h) and are not persisted.
   std::vector<std::shared_ptr<const TableDef>> stores;
-  TableId partitioned_table_id;  // In the definition of a partition store, the ID of the partitioned table.
+  TableId partitioned_table_id;  // In the definition of a partition store, the ID of the
+                                 // partitioned table.
   MergeDef merge;
   bool temporary = false;
   int64_t create_time_s = 0;

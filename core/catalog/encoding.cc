@@ -2,10 +2,10 @@
 
 #include "core/base/bytes.h"
 #include "core/catalog/partitioning.h"
+#include "core/types/enum_members.h"
 #include "core/types/error/error_classes.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/geometry/system_definition.h"
-#include "core/types/labels.h"
 #include "core/types/text/collation.h"
 
 namespace sixfold::catalog {

@@ -82,7 +82,8 @@ double Histogram::Equal(std::string_view key) const {
   for (const HistogramBucket& bucket : buckets) {
     if (key < bucket.low) return 0;
     if (key <= bucket.high)
-      return (bucket.cumulative_frequency - before) / static_cast<double>(std::max<uint64_t>(1, bucket.distinct));
+      return (bucket.cumulative_frequency - before) /
+             static_cast<double>(std::max<uint64_t>(1, bucket.distinct));
     before = bucket.cumulative_frequency;
   }
   return 0;

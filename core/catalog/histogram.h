@@ -20,7 +20,8 @@ namespace sixfold::catalog {
 struct HistogramBucket {
   std::string low, high;            // The keys of the smallest and the largest value.
   std::string low_text, high_text;  // Those two values as JSON text.
-  double cumulative_frequency = 0;  // The fraction of all rows whose value is not NULL and is at most `high`.
+  double cumulative_frequency =
+      0;  // The fraction of all rows whose value is not NULL and is at most `high`.
   uint64_t distinct = 0;
 };
 

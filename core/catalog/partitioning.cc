@@ -80,7 +80,7 @@ uint32_t LinearHashPartition(uint64_t hash, uint32_t count) {
 
 /// Returns which of `count` HASH or KEY partitions the row belongs to.
 uint32_t HashPartitionOf(const TableDef& table, const PartitionFunction& function,
-                    std::span<const Value> row, uint32_t count) {
+                         std::span<const Value> row, uint32_t count) {
   if (function.method == PartitionMethod::kHash) {
     const Value& value = row[function.columns[0]];
     const int64_t number = value.is_null() ? 0 : value.int_value();

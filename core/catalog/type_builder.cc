@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "core/types/enum_members.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
-#include "core/types/labels.h"
 #include "core/types/text/collation.h"
 
 namespace sixfold::catalog {

@@ -33,12 +33,13 @@ StatusOr<std::string> ParseSizeClass(const YamlReader& yaml, const YamlReader::L
 StatusOr<AutoScalingConfig> ParseAutoScaling(const YamlReader& yaml,
                                              const YamlReader::Location& location) {
   RETURN_IF_ERROR(yaml.CheckMap(location, {"min", "max", "metric", "target", "scale_out_cooldown_s",
-                                        "scale_in_cooldown_s", "class"}));
+                                           "scale_in_cooldown_s", "class"}));
   AutoScalingConfig scaling;
   ASSIGN_OR_RETURN(scaling.metric, ParseMetric(yaml, location));
   ASSIGN_OR_RETURN(scaling.size_class, ParseSizeClass(yaml, location));
   for (const char* const key : {"max", "target"})
-    if (!yaml.Key(location, key).node.IsDefined()) return yaml.Missing(location, key, "a whole number");
+    if (!yaml.Key(location, key).node.IsDefined())
+      return yaml.Missing(location, key, "a whole number");
   struct Number {
     const char* key;
     uint64_t AutoScalingConfig::*member;
@@ -59,8 +60,9 @@ StatusOr<AutoScalingConfig> ParseAutoScaling(const YamlReader& yaml,
     ASSIGN_OR_RETURN(scaling.*number.member, yaml.Number(at, number.min_value, number.max_value));
   }
   if (scaling.max < scaling.min)
-    return yaml.Error(yaml.Key(location, "max"), "expected at least the value of min ({}), found {}",
-                      scaling.min, scaling.max);
+    return yaml.Error(yaml.Key(location, "max"),
+                      "expected at least the value of min ({}), found {}", scaling.min,
+                      scaling.max);
   return scaling;
 }
 

@@ -48,7 +48,8 @@ class ConfigParser : private YamlReader {
   Status Tls(const Location& location, ClusterConfig* cluster);
   Status Etcd(const Location& location, ClusterConfig* cluster);
   Status Ports(const Location& location, const ClusterConfig& cluster);
-  StatusOr<uint16_t> Port(const Location& location, const ClusterConfig& cluster, size_t default_port);
+  StatusOr<uint16_t> Port(const Location& location, const ClusterConfig& cluster,
+                          size_t default_port);
   Status Azs(const Location& location, ClusterConfig* cluster);
   StatusOr<AzConfig> Az(const Location& location, const ClusterConfig& cluster);
   StatusOr<TextMap> StringMap(const Location& parent, const char* key, size_t max_bytes);
@@ -60,8 +61,10 @@ class ConfigParser : private YamlReader {
   StatusOr<EndpointType> Type(const Location& parent);
   StatusOr<EndpointRole> Role(const Location& location);
   StatusOr<ListenAddress> Listen(const Location& parent, const char* key = "listen");
-  Status InstanceSelection(const Location& location, const ClusterConfig& cluster, EndpointConfig* endpoint);
-  Status BalancingRule(const Location& location, const ClusterConfig& cluster, EndpointConfig* endpoint);
+  Status InstanceSelection(const Location& location, const ClusterConfig& cluster,
+                           EndpointConfig* endpoint);
+  Status BalancingRule(const Location& location, const ClusterConfig& cluster,
+                       EndpointConfig* endpoint);
   Status ScalingAndMaintenance(const Location& location, ClusterConfig* cluster);
   Status SocketPaths(const Location& location, const ClusterConfig& cluster);
 
@@ -70,7 +73,8 @@ class ConfigParser : private YamlReader {
   std::vector<std::string> warnings_;
 };
 
-StatusOr<std::vector<std::string>> ConfigParser::InstanceIds(const Location& parent, const char* key,
+StatusOr<std::vector<std::string>> ConfigParser::InstanceIds(const Location& parent,
+                                                             const char* key,
                                                              const ClusterConfig& cluster) {
   ASSIGN_OR_RETURN(const auto entries, List(parent, key, "a list of instance ids"));
   std::vector<std::string> ids;
@@ -105,11 +109,11 @@ StatusOr<Config> ConfigParser::Parse(const YAML::Node& root) {
 
 StatusOr<ClusterConfig> ConfigParser::Cluster(const Location& location) {
   RETURN_IF_ERROR(CheckMap(
-      location, {"id", "master_user", "master_password", "master_password_file", "master_auth_plugin",
-              "data_dir", "log_dir", "metrics", "console", "hosts", "tls", "etcd", "azs",
-              "instances", "endpoints", "parameters", "tags", "settings",
-              // Changes that sixfoldd makes automatically.
-              "auto_scaling", "maintenance_window"}));
+      location, {"id", "master_user", "master_password", "master_password_file",
+                 "master_auth_plugin", "data_dir", "log_dir", "metrics", "console", "hosts", "tls",
+                 "etcd", "azs", "instances", "endpoints", "parameters", "tags", "settings",
+                 // Changes that sixfoldd makes automatically.
+                 "auto_scaling", "maintenance_window"}));
   ClusterConfig cluster;
   ASSIGN_OR_RETURN(cluster.id, Id(location, "id", "the cluster's id"));
   ASSIGN_OR_RETURN(cluster.master_user, Text(location, "master_user", "the master user's name"));
@@ -268,9 +272,9 @@ Status ConfigParser::Ports(const Location& location, const ClusterConfig& cluste
                         const std::string& owner) -> Status {
     const auto [entry, fresh] = taken.try_emplace({host, port}, owner);
     if (fresh) return OkStatus();
-    return Error(Location{location.node[list][at], fmt::format("{}.{}[{}]", location.path, list, at)},
-                 "port {} is already used by {} on host {}; choose another port", port,
-                 entry->second, host);
+    return Error(
+        Location{location.node[list][at], fmt::format("{}.{}[{}]", location.path, list, at)},
+        "port {} is already used by {} on host {}; choose another port", port, entry->second, host);
   };
   if (!cluster.is_multi_host()) return OkStatus();
   for (size_t i = 0; i < cluster.hosts.size(); ++i)
@@ -288,7 +292,8 @@ Status ConfigParser::Ports(const Location& location, const ClusterConfig& cluste
 StatusOr<uint16_t> ConfigParser::Port(const Location& location, const ClusterConfig& cluster,
                                       size_t default_port) {
   const Location port = Key(location, "port");
-  if (!port.node.IsDefined()) return static_cast<uint16_t>(cluster.is_multi_host() ? default_port : 0);
+  if (!port.node.IsDefined())
+    return static_cast<uint16_t>(cluster.is_multi_host() ? default_port : 0);
   if (!cluster.is_multi_host())
     return Error(port, "allowed only in a multi-host cluster; remove it, or add a hosts list");
   ASSIGN_OR_RETURN(const uint64_t value, Number(port, 1, 65'535));
@@ -316,7 +321,8 @@ StatusOr<AzConfig> ConfigParser::Az(const Location& location, const ClusterConfi
   RETURN_IF_ERROR(CheckMap(location, {"name", "mounts", "host", "port"}));
   AzConfig az;
   ASSIGN_OR_RETURN(az.name, Id(location, "name", "the AZ's name"));
-  if (cluster.FindAz(az.name) != nullptr) return Expected(Key(location, "name"), "a unique AZ name");
+  if (cluster.FindAz(az.name) != nullptr)
+    return Expected(Key(location, "name"), "a unique AZ name");
   if (cluster.is_multi_host()) {
     ASSIGN_OR_RETURN(az.host, Text(location, "host", "the name of a host listed under hosts"));
     if (cluster.FindHost(az.host) == nullptr)
@@ -325,9 +331,11 @@ StatusOr<AzConfig> ConfigParser::Az(const Location& location, const ClusterConfi
     return Error(host, "allowed only in a multi-host cluster; remove it, or add a hosts list");
   }
   ASSIGN_OR_RETURN(az.port, Port(location, cluster, kFirstStoragePort + cluster.azs.size()));
-  ASSIGN_OR_RETURN(const auto entries, List(location, "mounts", "a list of one or two directories"));
+  ASSIGN_OR_RETURN(const auto entries,
+                   List(location, "mounts", "a list of one or two directories"));
   if (entries.empty() || entries.size() > 2)
-    return Error(Key(location, "mounts"), "expected one or two directories, found {}", entries.size());
+    return Error(Key(location, "mounts"), "expected one or two directories, found {}",
+                 entries.size());
   for (const Location& entry : entries) {
     if (!entry.node.IsScalar() || entry.node.Scalar().empty())
       return Expected(entry, "a directory");
@@ -343,7 +351,8 @@ StatusOr<AzConfig> ConfigParser::Az(const Location& location, const ClusterConfi
 }
 
 /// Parses an optional mapping of names to scalar values, each at most `max_bytes` long.
-StatusOr<TextMap> ConfigParser::StringMap(const Location& parent, const char* key, size_t max_bytes) {
+StatusOr<TextMap> ConfigParser::StringMap(const Location& parent, const char* key,
+                                          size_t max_bytes) {
   TextMap values;
   const Location map = Key(parent, key);
   if (!map.node.IsDefined() || map.node.IsNull()) return values;
@@ -391,7 +400,8 @@ Status ConfigParser::Instances(const Location& location, ClusterConfig* cluster)
   return OkStatus();
 }
 
-StatusOr<InstanceConfig> ConfigParser::Instance(const Location& location, const ClusterConfig& cluster) {
+StatusOr<InstanceConfig> ConfigParser::Instance(const Location& location,
+                                                const ClusterConfig& cluster) {
   RETURN_IF_ERROR(CheckMap(location, {"id", "az", "tier", "port", "class", "parameters", "tags"}));
   InstanceConfig instance;
   ASSIGN_OR_RETURN(instance.id, Id(location, "id", "the instance's id"));
@@ -404,7 +414,8 @@ StatusOr<InstanceConfig> ConfigParser::Instance(const Location& location, const 
     ASSIGN_OR_RETURN(const uint64_t value, Number(tier, 0, 15));
     instance.tier = static_cast<uint32_t>(value);
   }
-  ASSIGN_OR_RETURN(instance.port, Port(location, cluster, kFirstRelayPort + cluster.instances.size()));
+  ASSIGN_OR_RETURN(instance.port,
+                   Port(location, cluster, kFirstRelayPort + cluster.instances.size()));
   ASSIGN_OR_RETURN(instance.size_class, ParseSizeClass(*this, location));
   ASSIGN_OR_RETURN(instance.parameters, Parameters(location));
   ASSIGN_OR_RETURN(instance.tags, StringMap(location, "tags", kMaxTagBytes));
@@ -414,8 +425,8 @@ StatusOr<InstanceConfig> ConfigParser::Instance(const Location& location, const 
 Status ConfigParser::Endpoints(const Location& location, ClusterConfig* cluster) {
   ASSIGN_OR_RETURN(const auto entries, List(location, "endpoints", "a list of endpoints"));
   if (entries.size() > kMaxEndpoints)
-    return Error(Key(location, "endpoints"), "expected at most {} endpoints, found {}", kMaxEndpoints,
-                 entries.size());
+    return Error(Key(location, "endpoints"), "expected at most {} endpoints, found {}",
+                 kMaxEndpoints, entries.size());
   for (const Location& entry : entries) {
     ASSIGN_OR_RETURN(EndpointConfig endpoint, Endpoint(entry, *cluster));
     for (const EndpointConfig& other : cluster->endpoints) {
@@ -432,10 +443,11 @@ Status ConfigParser::Endpoints(const Location& location, ClusterConfig* cluster)
   return OkStatus();
 }
 
-StatusOr<EndpointConfig> ConfigParser::Endpoint(const Location& location, const ClusterConfig& cluster) {
+StatusOr<EndpointConfig> ConfigParser::Endpoint(const Location& location,
+                                                const ClusterConfig& cluster) {
   RETURN_IF_ERROR(
       CheckMap(location, {"name", "type", "listen", "members", "exclude", "role", "instance",
-                       "balancing", "weights", "max_lag_ms", "handoff", "tags"}));
+                          "balancing", "weights", "max_lag_ms", "handoff", "tags"}));
   EndpointConfig endpoint;
   ASSIGN_OR_RETURN(endpoint.name, Id(location, "name", "the endpoint's name"));
   ASSIGN_OR_RETURN(endpoint.type, Type(location));
@@ -493,9 +505,9 @@ StatusOr<ListenAddress> ConfigParser::Listen(const Location& parent, const char*
 /// Parses the keys that select an endpoint's instances: `members`, `exclude`, `role` and
 /// `instance`.
 Status ConfigParser::InstanceSelection(const Location& location, const ClusterConfig& cluster,
-                          EndpointConfig* endpoint) {
+                                       EndpointConfig* endpoint) {
   const Location members = Key(location, "members"), exclude = Key(location, "exclude"),
-              role = Key(location, "role"), instance = Key(location, "instance");
+                 role = Key(location, "role"), instance = Key(location, "instance");
   const bool custom = endpoint->type == EndpointType::kCustom;
   for (const Location& key : {members, exclude, role})
     if (key.node.IsDefined() && !custom)
@@ -550,7 +562,8 @@ Status ConfigParser::BalancingRule(const Location& location, const ClusterConfig
 
 /// Parses `auto_scaling` and `maintenance_window`.
 Status ConfigParser::ScalingAndMaintenance(const Location& location, ClusterConfig* cluster) {
-  const Location scaling = Key(location, "auto_scaling"), window = Key(location, "maintenance_window");
+  const Location scaling = Key(location, "auto_scaling"),
+                 window = Key(location, "maintenance_window");
   if (scaling.node.IsDefined()) {
     ASSIGN_OR_RETURN(cluster->auto_scaling, ParseAutoScaling(*this, scaling));
   }

@@ -81,7 +81,8 @@ std::vector<std::string_view> SettingNames() {
   return names;
 }
 
-Status ParseLogLevel(const YamlReader& yaml, const YamlReader::Location& location, std::string* level) {
+Status ParseLogLevel(const YamlReader& yaml, const YamlReader::Location& location,
+                     std::string* level) {
   for (const char* known : {"debug", "info", "warning", "error"}) {
     if (!location.node.IsScalar() || location.node.Scalar() != known) continue;
     *level = known;
@@ -104,7 +105,8 @@ Status ParseSettings(const YamlReader& yaml, const YamlReader::Location& locatio
   for (const NumberSetting& setting : kNumberSettings) {
     const auto at = yaml.Key(location, setting.name);
     if (!at.node.IsDefined()) continue;
-    ASSIGN_OR_RETURN(settings->*setting.member, yaml.Number(at, setting.min_value, setting.max_value));
+    ASSIGN_OR_RETURN(settings->*setting.member,
+                     yaml.Number(at, setting.min_value, setting.max_value));
   }
   for (const BoolSetting& setting : kBoolSettings) {
     const auto at = yaml.Key(location, setting.name);

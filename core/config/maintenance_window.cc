@@ -40,7 +40,8 @@ std::string FormatMinuteOfWeek(uint32_t minute) {
 }  // namespace
 
 std::string MaintenanceWindow::ToString() const {
-  return fmt::format("{}-{}", FormatMinuteOfWeek(begin), FormatMinuteOfWeek((begin + minutes) % kWeekMinutes));
+  return fmt::format("{}-{}", FormatMinuteOfWeek(begin),
+                     FormatMinuteOfWeek((begin + minutes) % kWeekMinutes));
 }
 
 std::optional<int64_t> MaintenanceWindow::BeganAt(int64_t now_s) const {

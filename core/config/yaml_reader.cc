@@ -20,7 +20,8 @@ std::string YamlReader::Found(const YAML::Node& node) {
   return fmt::format("\"{}\"", node.Scalar());
 }
 
-Status YamlReader::CheckMap(const Location& location, std::span<const std::string_view> known) const {
+Status YamlReader::CheckMap(const Location& location,
+                            std::span<const std::string_view> known) const {
   if (!location.node.IsMap()) return Expected(location, "a mapping");
   std::set<std::string> seen;
   for (const auto& entry : location.node) {
@@ -52,7 +53,8 @@ StatusOr<std::string> YamlReader::Id(const Location& parent, const char* key,
                                                 what, kMaxIdLength));
 }
 
-StatusOr<uint64_t> YamlReader::Number(const Location& location, uint64_t min_value, uint64_t max_value) const {
+StatusOr<uint64_t> YamlReader::Number(const Location& location, uint64_t min_value,
+                                      uint64_t max_value) const {
   const std::string what = max_value == UINT64_MAX
                                ? fmt::format("a whole number of at least {}", min_value)
                                : fmt::format("a whole number from {} to {}", min_value, max_value);
@@ -60,7 +62,8 @@ StatusOr<uint64_t> YamlReader::Number(const Location& location, uint64_t min_val
   const std::string text = location.node.Scalar();
   uint64_t value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size() || value < min_value || value > max_value)
+  if (error != std::errc() || end != text.data() + text.size() || value < min_value ||
+      value > max_value)
     return Expected(location, what);
   return value;
 }
@@ -72,8 +75,9 @@ StatusOr<bool> YamlReader::Bool(const Location& location) const {
   return value;
 }
 
-StatusOr<std::vector<YamlReader::Location>> YamlReader::List(const Location& parent, const char* key,
-                                                          std::string_view what) const {
+StatusOr<std::vector<YamlReader::Location>> YamlReader::List(const Location& parent,
+                                                             const char* key,
+                                                             std::string_view what) const {
   const Location location = Key(parent, key);
   if (!location.node.IsDefined()) return Missing(parent, key, what);
   if (!location.node.IsSequence()) return Expected(location, what);

@@ -66,7 +66,7 @@ class YamlReader {
   StatusOr<bool> Bool(const Location& location) const;
   /// Returns the elements of a required key, whose value must be a list.
   StatusOr<std::vector<Location>> List(const Location& parent, const char* key,
-                                    std::string_view what) const;
+                                       std::string_view what) const;
 
  private:
   static std::string Found(const YAML::Node& node);

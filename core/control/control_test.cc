@@ -11,7 +11,7 @@
 #include "core/base/disk/temporary_directory.h"
 #include "core/base/version.h"
 #include "core/control/api/api_server.h"
-#include "core/control/failover/successor.h"
+#include "core/control/failover/failover_target.h"
 #include "core/control/state/control_state.h"
 #include "core/control/state/log_files.h"
 #include "core/control/state/preflight.h"
@@ -260,7 +260,8 @@ TEST(FailoverTargetTest, RanksByProximityThenTierThenLag) {
   EXPECT_EQ(ChooseFailoverTarget({{"a", 1, 0, 5, 0}, {"b", 1, 0, 5, 0}}), "a");
   EXPECT_EQ(ChooseFailoverTarget({{"a", 0, 1 << 30, 5, 0}, {"b", 1, 4096, 5, 0}}), "b");
   EXPECT_EQ(ChooseFailoverTarget({{"a", 0, 0, 5, 1}, {"b", 1, 0, 5, 0}}), "b");
-  EXPECT_EQ(ChooseFailoverTarget({{"a", 0, 0, 5, 0, /*cannot_read=*/true}, {"b", 1, 0, 5, 1}}), "b");
+  EXPECT_EQ(ChooseFailoverTarget({{"a", 0, 0, 5, 0, /*cannot_read=*/true}, {"b", 1, 0, 5, 1}}),
+            "b");
 }
 
 TEST(StorageStatus, ParsesValidInputAndRejectsMalformedInput) {

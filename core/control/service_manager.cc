@@ -61,7 +61,7 @@ bool ServiceManager::Notify(std::string_view lines, uint64_t timeout_ms) const {
                                              (socket_[0] != '@'));
   const UniqueFd fd(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
   const timeval timeout{static_cast<time_t>(timeout_ms / 1'000),
-                         static_cast<suseconds_t>(timeout_ms % 1'000 * 1'000)};
+                        static_cast<suseconds_t>(timeout_ms % 1'000 * 1'000)};
   if (fd.valid()) ::setsockopt(fd.get(), SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof(timeout));
   const int flags = MSG_NOSIGNAL | (timeout_ms == 0 ? MSG_DONTWAIT : 0);
   if (fd.valid() && ::sendto(fd.get(), lines.data(), lines.size(), flags,

@@ -252,7 +252,8 @@ class HandlerRead {
 
 /// Returns the result columns of SELECT * on the table. Throws if the session lacks the privileges
 /// for that query.
-std::vector<ResultColumn> SelectStarColumns(SessionContext& session, const catalog::TableDef& table) {
+std::vector<ResultColumn> SelectStarColumns(SessionContext& session,
+                                            const catalog::TableDef& table) {
   std::string text = "SELECT * FROM ";
   sql::AppendIdentifier(&text, table.schema);
   text += '.';

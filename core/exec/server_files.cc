@@ -81,7 +81,8 @@ std::string ServerFileReader::Next() {
   return piece;
 }
 
-ServerFileWriter::ServerFileWriter(std::string path, std::string_view written) : path_(std::move(path)) {
+ServerFileWriter::ServerFileWriter(std::string path, std::string_view written)
+    : path_(std::move(path)) {
   file_ = ::open(path_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
   if (file_ >= 0) return;
   if (errno == EEXIST) throw MakeError(ErrorCode::kFileExistsError, written);

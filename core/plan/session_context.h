@@ -123,7 +123,7 @@ class SessionContext {
   /// Throws ER_TABLEACCESS_DENIED_ERROR (1142) unless the account has some privilege on the table
   /// or on one of its columns. `command` is the operation that the message reports as denied.
   virtual void RequireTableVisible(std::string_view /*command*/, std::string_view /*schema*/,
-                            std::string_view /*table*/) {}
+                                   std::string_view /*table*/) {}
   /// Throws ER_TABLEACCESS_DENIED_ERROR (1142) unless the account has the UPDATE, DELETE or LOCK
   /// TABLES privilege for the table.
   virtual void RequireToLockRows(std::string_view /*schema*/, std::string_view /*table*/) {}

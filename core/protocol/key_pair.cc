@@ -124,7 +124,7 @@ Status CreateFiles(const std::string& directory) {
   const UniqueKey key(EVP_RSA_gen(kKeyBits));
   if (key == nullptr) return OpenSslError("generate an RSA key");
   const std::vector<Extension> server_extensions = {{NID_subject_key_identifier, "hash"},
-                                            {NID_subject_alt_name, SubjectAltNames()}};
+                                                    {NID_subject_alt_name, SubjectAltNames()}};
   UniqueCertificate certificate;
   if (access((directory + kCaFile).c_str(), F_OK) == 0 &&
       access((directory + kCaKeyFile).c_str(), F_OK) != 0) {

@@ -19,7 +19,7 @@
 #include "core/base/random.h"
 #include "core/base/status.h"
 #include "core/config/cluster_config.h"
-#include "core/server/admin/standing_reader.h"
+#include "core/server/admin/frozen_reader.h"
 #include "storage/client/volume.h"
 
 namespace sixfold {

@@ -17,7 +17,7 @@
 #include "core/server/admin/control_requests.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/connection_registry.h"
-#include "core/server/handoff/departure.h"
+#include "core/server/handoff/graceful_shutdown.h"
 #include "core/server/handoff/handoff_port.h"
 #include "core/server/instance.h"
 #include "core/server/monitor/monitoring.h"
@@ -158,7 +158,7 @@ Status Server::OpenClientSockets() {
   HandoffPort& handoffs = main_->handoffs.emplace(acceptor, main_->loop, state_->status_page());
   RETURN_IF_ERROR(handoffs.Listen(cluster_.HandoffSocket(self_.id)));
   main_->graceful_shutdown.emplace(clock_, *instance_, *state_, *connections_, *pool_, main_->loop,
-                           handoffs);
+                                   handoffs);
   if (cluster_.is_multi_host()) RETURN_IF_ERROR(acceptor.ListenForRelays(self_.port));
   return OkStatus();
 }
@@ -219,7 +219,8 @@ void Server::GlobalsChanged() {
 
 bool Server::refuses_changes(Session& session) {
   const ReadOnlyScope read_only = variables_->read_only_scope();
-  if (read_only != ReadOnlyScope::kOrdinaryAccounts) return read_only == ReadOnlyScope::kAllAccounts;
+  if (read_only != ReadOnlyScope::kOrdinaryAccounts)
+    return read_only == ReadOnlyScope::kAllAccounts;
   return session.security().bound_account() != nullptr && !accounts_->IsAdministrator(session);
 }
 

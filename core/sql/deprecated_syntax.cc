@@ -12,7 +12,8 @@
 namespace sixfold::sql {
 namespace {
 
-constexpr std::string_view kDeprecatedSuffix = " is deprecated and will be removed in a future release.";
+constexpr std::string_view kDeprecatedSuffix =
+    " is deprecated and will be removed in a future release.";
 /// The deprecated system variables, each with its replacement (empty if it has none). Variables
 /// with "slave" or "master" in their names are deprecated too; see ReplacementVariableName().
 constexpr std::pair<std::string_view, std::string_view> kDeprecatedVariables[] = {
@@ -114,7 +115,8 @@ void Parser::WarnIfDeprecatedNumeric(const TypeSyntax& type, bool is_unsigned) {
       }
       [[fallthrough]];
     case TypeKeyword::kDecimal:
-      if (is_unsigned) warn_support_deprecated("UNSIGNED for decimal and floating point data types");
+      if (is_unsigned)
+        warn_support_deprecated("UNSIGNED for decimal and floating point data types");
       return;
     default:
       if (type.length >= 0) WarnDeprecated(kCode, "Integer display width");
@@ -122,15 +124,16 @@ void Parser::WarnIfDeprecatedNumeric(const TypeSyntax& type, bool is_unsigned) {
 }
 
 void Parser::WarnDeprecatedZerofill() {
-  WarnDeprecated(ErrorCode::kWarnDeprecatedSyntaxNoReplacement, "The ZEROFILL attribute",
-           "Use the LPAD function to zero-pad numbers, or store the formatted numbers in a CHAR "
-           "column.");
+  WarnDeprecated(
+      ErrorCode::kWarnDeprecatedSyntaxNoReplacement, "The ZEROFILL attribute",
+      "Use the LPAD function to zero-pad numbers, or store the formatted numbers in a CHAR "
+      "column.");
 }
 
 void Parser::WarnIfLeadingDollar() {
   if (!Is(T::kIdentifier) || !lexer_.TextOf(token_).starts_with('$')) return;
   WarnDeprecated(ErrorCode::kWarnDeprecatedSyntaxNoReplacement,
-           "'$ as the first character of an unquoted identifier'");
+                 "'$ as the first character of an unquoted identifier'");
 }
 
 void Parser::WarnDeprecatedInnerInto() {
@@ -149,7 +152,7 @@ void Parser::WarnIfDeprecatedVariable(std::string_view name) {
     if (replacement.empty()) return;
   }
   WarnDeprecated(ErrorCode::kWarnDeprecatedSyntax, "'@@" + std::string(lower) + "'",
-           replacement.empty() ? replacement : "Please use " + replacement + " instead.");
+                 replacement.empty() ? replacement : "Please use " + replacement + " instead.");
 }
 
 }  // namespace sixfold::sql

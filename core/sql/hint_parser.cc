@@ -145,8 +145,8 @@ class HintParser {
     constexpr size_t kNearBytes = 80;
     const std::string_view near = token_.empty() ? "*/" : text_.substr(begin_);
     const auto line = 1 + std::ranges::count(text_.substr(0, begin_), '\n');
-    const std::string message =
-        FormatError(ErrorCode::kParseError, FormatError(what), TruncateUtf8(near, kNearBytes), line);
+    const std::string message = FormatError(ErrorCode::kParseError, FormatError(what),
+                                            TruncateUtf8(near, kNearBytes), line);
     warnings_->Add(arena_, {ErrorCode::kParseError, arena_->Copy(message)});
   }
 

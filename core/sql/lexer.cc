@@ -401,7 +401,8 @@ Token Lexer::Operator() {
   }
 }
 
-std::string_view Lexer::UnescapeDoubledQuotes(std::string_view body, char quote, Arena* arena) const {
+std::string_view Lexer::UnescapeDoubledQuotes(std::string_view body, char quote,
+                                              Arena* arena) const {
   char* out = static_cast<char*>(arena->Allocate(body.size(), 1));
   size_t size = 0;
   for (size_t i = 0; i < body.size(); ++i) {
@@ -465,7 +466,8 @@ std::string_view Lexer::Value(const Token& token, Arena* arena) const {
       const char quote = body.front();
       body = body.substr(1, body.size() - 2);
       if (token.plain) return body;
-      return backslash_escapes_ ? Unescape(body, quote, arena) : UnescapeDoubledQuotes(body, quote, arena);
+      return backslash_escapes_ ? Unescape(body, quote, arena)
+                                : UnescapeDoubledQuotes(body, quote, arena);
     }
     case TokenType::kQuotedIdentifier: {
       const char quote = body.front();

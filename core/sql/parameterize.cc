@@ -184,8 +184,8 @@ bool LiteralScanner::OpenLevel() {
   const bool row = in_values_ && depth_ == 0 &&
                    (previous_.type == T::kComma || previous_.keyword == K::kValues ||
                     previous_.keyword == K::kValue);
-  const bool in_list =
-      previous_.keyword == K::kIn && (IsOperand(second_previous_) || second_previous_.keyword == K::kNot);
+  const bool in_list = previous_.keyword == K::kIn &&
+                       (IsOperand(second_previous_) || second_previous_.keyword == K::kNot);
   const bool query = next_.keyword == K::kSelect || next_.type == T::kLeftParen;
   const bool call = IsOperand(previous_) && previous_.type != T::kRightParen;
   inner.value_list = row || (in_list && !query);

@@ -228,7 +228,8 @@ class Transaction {
   /// Returns a reader for `index`, which must be a FULLTEXT index of `table` that has entries. See
   /// FulltextIndex for the meaning of `newest`.
   virtual std::unique_ptr<FulltextIndex> NewFulltextIndex(const catalog::TablePtr& table,
-                                                  const catalog::IndexDef& index, bool newest) = 0;
+                                                          const catalog::IndexDef& index,
+                                                          bool newest) = 0;
 
   /// Reserves `count` consecutive AUTO_INCREMENT values of the form offset + n * increment, and
   /// returns the first.
@@ -242,8 +243,8 @@ class Transaction {
   /// table/grouped_auto_increment.h). Other transactions cannot get one for this table until this
   /// transaction ends.
   virtual uint64_t NextAutoIncrementInGroup(const catalog::TablePtr& table,
-                                     std::span<const types::Value> row, uint64_t increment,
-                                     uint64_t offset) = 0;
+                                            std::span<const types::Value> row, uint64_t increment,
+                                            uint64_t offset) = 0;
   /// Advances the AUTO_INCREMENT counter past a value that was inserted explicitly.
   virtual void AdvanceAutoIncrement(const catalog::TableDef& table, uint64_t value) = 0;
   /// Describes a table or view that a statement uses. `alias` is its name in the statement, or
@@ -265,7 +266,7 @@ class Transaction {
   /// Prevents changes to the routine, if it exists, until the transaction ends or rolls back to an
   /// earlier savepoint. Throws if the lock wait fails.
   virtual void LockRoutineForUse(std::string_view schema, catalog::RoutineType type,
-                           std::string_view name) = 0;
+                                 std::string_view name) = 0;
   /// Returns a metadata lock that prevents changes to the table's definition for as long as the
   /// returned object exists. Returns null for a temporary table and on a reader instance. Throws if
   /// the lock wait fails.

@@ -132,7 +132,8 @@ uint64_t TransactionManager::TakeNumbers(SequenceKind kind, uint64_t id, uint64_
   return first;
 }
 
-uint64_t TakeAutoIncrementValues(uint64_t* taken, uint64_t count, uint64_t increment, uint64_t offset) {
+uint64_t TakeAutoIncrementValues(uint64_t* taken, uint64_t count, uint64_t increment,
+                                 uint64_t offset) {
   CHECK(count > 0 && increment > 0);
   if (offset > increment) offset = 0;  // MySQL ignores such an offset
   const uint64_t base = offset == 0 ? increment : offset;
@@ -268,7 +269,8 @@ void TransactionManager::ResolveUndecidedCommits() {
   const Lsn durable = writer->durable();
   // A large commit that timed out before its last part got an LSN is reported by transaction id.
   std::map<TxnId, Lsn> decided_lsns;
-  for (const storage::DecidedCommit& commit : writer->TakeDecided()) decided_lsns[commit.txn] = commit.lsn;
+  for (const storage::DecidedCommit& commit : writer->TakeDecided())
+    decided_lsns[commit.txn] = commit.lsn;
   std::vector<Undecided> decided;
   {
     MutexLock lock(undecided_mutex_);

@@ -49,7 +49,8 @@ struct TransactionLimits {
 
 /// Takes `count` AUTO_INCREMENT values of the form offset + n * increment that are greater than
 /// `*taken`, and returns the first. Sets `*taken` to the last. Saturates at UINT64_MAX.
-uint64_t TakeAutoIncrementValues(uint64_t* taken, uint64_t count, uint64_t increment, uint64_t offset);
+uint64_t TakeAutoIncrementValues(uint64_t* taken, uint64_t count, uint64_t increment,
+                                 uint64_t offset);
 
 class TransactionManager {
  public:

@@ -178,7 +178,7 @@ catalog::TablePtr VolumeCatalogWriter::ReplaceTable(const catalog::TableDef& old
   AssignIds(&new_table);
   for (const catalog::TablePtr& store : old_table.stores) {
     const bool retained = std::any_of(new_table.stores.begin(), new_table.stores.end(),
-                                  [&store](const auto& s) { return s->id == store->id; });
+                                      [&store](const auto& s) { return s->id == store->id; });
     if (retained) {
       DropRemovedIndexes(*store, new_table);
     } else {
@@ -193,10 +193,10 @@ catalog::TablePtr VolumeCatalogWriter::ReplaceTable(const catalog::TableDef& old
 }
 
 void VolumeCatalogWriter::DropRemovedIndexes(const catalog::TableDef& rows,
-                                          const catalog::TableDef& new_table) {
+                                             const catalog::TableDef& new_table) {
   for (const catalog::IndexDef& index : rows.indexes) {
     const bool retained = std::any_of(new_table.indexes.begin(), new_table.indexes.end(),
-                                  [&index](const auto& i) { return i.id == index.id; });
+                                      [&index](const auto& i) { return i.id == index.id; });
     if (!retained) transaction_.changes.DropPrefix(IndexPrefix(rows.id, index.id));
   }
 }

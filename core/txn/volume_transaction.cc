@@ -7,13 +7,13 @@
 #include "core/txn/catalog/catalog_store.h"
 #include "core/txn/lock/definition_hold.h"
 #include "core/txn/online_ddl/unfinished_keys.h"
+#include "core/txn/table/fulltext_index.h"
 #include "core/txn/table/grouped_auto_increment.h"
 #include "core/txn/table/merge_table.h"
 #include "core/txn/table/partitioned_table.h"
 #include "core/txn/table/temporary_tables.h"
 #include "core/txn/table/volume_table_reader.h"
 #include "core/txn/table/volume_table_writer.h"
-#include "core/txn/table/word_index.h"
 #include "core/txn/transaction_manager.h"
 
 namespace sixfold::txn {
@@ -222,8 +222,8 @@ std::unique_ptr<TableWriter> VolumeTransaction::NewWriter(const catalog::TablePt
 }
 
 std::unique_ptr<FulltextIndex> VolumeTransaction::NewFulltextIndex(const catalog::TablePtr& table,
-                                                           const catalog::IndexDef& index,
-                                                           bool newest) {
+                                                                   const catalog::IndexDef& index,
+                                                                   bool newest) {
   context_.CheckOpen();
   return std::make_unique<FulltextIndex>(parts_, table, index, newest);
 }
@@ -253,8 +253,8 @@ void VolumeTransaction::AdvanceAutoIncrement(const catalog::TableDef& table, uin
 }
 
 uint64_t VolumeTransaction::NextAutoIncrementInGroup(const catalog::TablePtr& table,
-                                              std::span<const types::Value> row, uint64_t increment,
-                                              uint64_t offset) {
+                                                     std::span<const types::Value> row,
+                                                     uint64_t increment, uint64_t offset) {
   if (const catalog::TablePtr into = MergeInsertTable(catalog_view_, *table); into != nullptr)
     return NextAutoIncrementInGroup(into, row, increment, offset);
   return NextGroupedAutoIncrement(parts_, table, row, increment, offset);

@@ -80,14 +80,16 @@ class VolumeTransaction final : public Transaction {
   std::unique_ptr<TableReader> NewReader(const catalog::TablePtr& table) override;
   std::unique_ptr<TableWriter> NewWriter(const catalog::TablePtr& table) override;
   std::unique_ptr<FulltextIndex> NewFulltextIndex(const catalog::TablePtr& table,
-                                          const catalog::IndexDef& index, bool newest) override;
+                                                  const catalog::IndexDef& index,
+                                                  bool newest) override;
 
   uint64_t ReserveAutoIncrement(const catalog::TableDef& table, uint64_t count, uint64_t increment,
                                 uint64_t offset) override;
   void ReturnAutoIncrement(const catalog::TableDef& table, uint64_t from,
                            uint64_t reserved_to) override;
-  uint64_t NextAutoIncrementInGroup(const catalog::TablePtr& table, std::span<const types::Value> row,
-                             uint64_t increment, uint64_t offset) override;
+  uint64_t NextAutoIncrementInGroup(const catalog::TablePtr& table,
+                                    std::span<const types::Value> row, uint64_t increment,
+                                    uint64_t offset) override;
   void AdvanceAutoIncrement(const catalog::TableDef& table, uint64_t value) override;
 
   void LockChangeIntention() override { metadata_locks_.LockChangeIntention(); }
@@ -98,7 +100,7 @@ class VolumeTransaction final : public Transaction {
     metadata_locks_.LockStatementTables(tables);
   }
   void LockRoutineForUse(std::string_view schema, catalog::RoutineType type,
-                   std::string_view name) override {
+                         std::string_view name) override {
     metadata_locks_.LockRoutineForUse(schema, type, name);
   }
   std::unique_ptr<DefinitionHold> HoldTable(std::string_view schema,

@@ -4,7 +4,7 @@
 
 #include "core/base/arena.h"
 #include "core/types/compare.h"
-#include "core/types/labels.h"
+#include "core/types/enum_members.h"
 #include "core/types/metadata.h"
 #include "core/types/numeric/decimal.h"
 #include "core/types/result_type.h"

@@ -8,11 +8,11 @@
 #include "core/base/arena.h"
 #include "core/base/bytes.h"
 #include "core/base/check.h"
+#include "core/types/enum_members.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/format.h"
 #include "core/types/json/json_print.h"
-#include "core/types/labels.h"
 #include "core/types/metadata.h"
 #include "core/types/numeric/decimal.h"
 #include "core/types/sql_mode.h"
@@ -318,7 +318,7 @@ DateRules DateRulesOf(uint64_t sql_mode) {
 bool OnlySpaces(std::string_view text) { return SkipSpaceBytes(text) == text.size(); }
 
 void WarnDeprecatedDelimiter(const ParsedTemporal& parsed, std::string_view text,
-                     Diagnostics* diagnostics) {
+                             Diagnostics* diagnostics) {
   const auto [position, standard] = parsed.deprecated_delimiter;
   if (position < 0 || diagnostics == nullptr || parsed.warnings.any()) return;
   const std::string_view odd = text.substr(static_cast<size_t>(position), 1);

@@ -34,7 +34,8 @@ DateRules DateRulesOf(uint64_t sql_mode);
 /// Adds the warning ER_WARN_DEPRECATED_DATETIME_DELIMITER (4095) or
 /// ER_WARN_DEPRECATED_SUPERFLUOUS_DELIMITER (4096) if the text has a nonstandard delimiter and is
 /// otherwise valid. `diagnostics` may be null.
-void WarnDeprecatedDelimiter(const ParsedTemporal& parsed, std::string_view text, Diagnostics* diagnostics);
+void WarnDeprecatedDelimiter(const ParsedTemporal& parsed, std::string_view text,
+                             Diagnostics* diagnostics);
 
 /// A signed or unsigned 64-bit integer.
 struct Integer {

@@ -135,13 +135,13 @@ TEST_F(ConvertTest, Compares) {
   EXPECT_EQ(compare(Value::String("10"), kText, Value::Int(9), kInt), 1);
   EXPECT_EQ(compare(Value::String("10"), kText, Value::String("9"), kText), -1);
   EXPECT_EQ(compare(Value::String("1e1"), kText, Value::Int(10), kInt), 0);
-  EXPECT_EQ(compare(Value::Date(PackDate(2024, 2, 29)), kDateType, Value::String("2024-2-29"), kText),
-            0);
+  EXPECT_EQ(
+      compare(Value::Date(PackDate(2024, 2, 29)), kDateType, Value::String("2024-2-29"), kText), 0);
   EXPECT_EQ(compare(Value::Date(PackDate(2024, 2, 29)), kDateType, Value::Int(20240301), kInt), -1);
   EXPECT_EQ(compare(Value::Time(3600000000), kTimeType, Value::String("01:00:00"), kText), 0);
   EXPECT_EQ(compare(Value::Double(0.5), kReal, Value::Int(0), kInt), 1);
-  EXPECT_THROW(CompareAs(CompareKind::kDatetime, Value::Date(0), kDateType, Value::String("abc"), kText,
-                         nullptr, Context(), true),
+  EXPECT_THROW(CompareAs(CompareKind::kDatetime, Value::Date(0), kDateType, Value::String("abc"),
+                         kText, nullptr, Context(), true),
                SqlError);
 }
 

@@ -64,7 +64,7 @@ Value ScalarOf(JsonView element, const DataType& to, Arena* arena, DataType* typ
 DataType KeyArrayType() { return {.id = TypeId::kLongBlob, .collation = &kBinaryCollation}; }
 
 ElementStatus AddElement(JsonView element, const DataType& type, const ConversionContext& context,
-                      std::vector<std::string>* keys) {
+                         std::vector<std::string>* keys) {
   if (!element.IsScalar()) return ElementStatus::kNested;
   if (element.type() == Json::Type::kNull) return ElementStatus::kInvalid;
   if (type.IsInteger() && element.type() == Json::Type::kString && !IsIntegerText(element.text()))

@@ -23,10 +23,10 @@ class JsonView;
 /// failure.
 enum class ElementStatus : uint8_t {
   kOk,
-  kInvalid,     // JSON null, or a string that is not a number.
-  kExceeds64Bits,      // A number that does not fit in 64 bits.
-  kOutOfRange,  // Outside the range of the element type.
-  kInvalidTemporal,      // Not a valid date or time.
+  kInvalid,          // JSON null, or a string that is not a number.
+  kExceeds64Bits,    // A number that does not fit in 64 bits.
+  kOutOfRange,       // Outside the range of the element type.
+  kInvalidTemporal,  // Not a valid date or time.
   kTooLong,
   kNested,  // An array or an object.
 };
@@ -37,7 +37,7 @@ DataType KeyArrayType();
 /// Converts `element` to `type` and appends its key part to `keys`. The value is rounded as if it
 /// were stored into a column. Appends nothing unless the result is kOk.
 ElementStatus AddElement(JsonView element, const DataType& type, const ConversionContext& context,
-                      std::vector<std::string>* keys);
+                         std::vector<std::string>* keys);
 
 /// Returns the key array for the given key parts, sorted and without duplicates.
 std::string PackKeyArray(std::vector<std::string> keys);

@@ -19,7 +19,8 @@ std::string ArrayOf(std::string_view json, const DataType& type) {
 
 ElementStatus StatusOf(std::string_view element, const DataType& type) {
   std::vector<std::string> keys;
-  const ElementStatus fit = AddElement(JsonView(EncodeJson(ParsePrintedJson(element))), type, {}, &keys);
+  const ElementStatus fit =
+      AddElement(JsonView(EncodeJson(ParsePrintedJson(element))), type, {}, &keys);
   EXPECT_EQ(keys.size(), fit == ElementStatus::kOk ? 1u : 0u) << element;
   return fit;
 }

@@ -6,12 +6,12 @@
 
 #include "core/base/arena.h"
 #include "core/base/check.h"
+#include "core/types/enum_members.h"
 #include "core/types/geometry/cells.h"
-#include "core/types/labels.h"
 #include "core/types/numeric/decimal.h"
 #include "core/types/text/collation.h"
 #include "core/types/text/collation_ops.h"
-#include "core/types/text/text_beginning.h"
+#include "core/types/text/sort_key_prefix.h"
 
 namespace sixfold::types {
 namespace {
@@ -374,7 +374,7 @@ void AppendOtherKeyPart(const Value& value, const DataType& type, KeyPartFormat 
 }  // namespace internal
 
 void AppendKeyPartPrefix(std::string_view text, const DataType& type, KeyPartFormat format,
-                            std::string* out) {
+                         std::string* out) {
   const size_t start = out->size();
   const Collation& collation = KeyCollation(type);
   if (format.prefix_length > 0)

@@ -71,7 +71,7 @@ inline void AppendKeyPart(const Value& value, const DataType& type, KeyPartForma
 /// Appends the bytes that are a common prefix of the key parts of all strings that start with
 /// `text`. `type` must be a string type.
 void AppendKeyPartPrefix(std::string_view text, const DataType& type, KeyPartFormat format,
-                            std::string* out);
+                         std::string* out);
 
 /// Returns true if the value can be recovered from its key part. It cannot if the part holds only
 /// collation weights, a prefix or a geometry cell, or if it drops trailing spaces.

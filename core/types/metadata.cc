@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
+#include "core/types/enum_members.h"
 #include "core/types/geometry/column_type.h"
-#include "core/types/labels.h"
 #include "core/types/names.h"
 #include "core/types/text/collation.h"
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "core/base/arena.h"
+#include "core/types/enum_members.h"
 #include "core/types/geometry/column_type.h"
 #include "core/types/json/json.h"
-#include "core/types/labels.h"
 #include "core/types/metadata.h"
 #include "core/types/numeric/decimal.h"
 #include "core/types/temporal/time_zone.h"

@@ -8,13 +8,13 @@
 
 #include "core/base/arena.h"
 #include "core/base/check.h"
+#include "core/types/enum_members.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/format.h"
 #include "core/types/geometry/column_type.h"
 #include "core/types/geometry/wkb.h"
 #include "core/types/json/json_view.h"
-#include "core/types/labels.h"
 #include "core/types/metadata.h"
 #include "core/types/numeric/decimal.h"
 #include "core/types/numeric/integer_range.h"
@@ -81,7 +81,8 @@ struct StoreOperation {
                                   Text().substr(0, kShownValueBytes), column, diagnostics().row()));
   }
   void ReportTooLong() const {
-    if (context.ignore || (!context.IsStrict() && !context.adjusts_invalid_values)) return ReportTruncated();
+    if (context.ignore || (!context.IsStrict() && !context.adjusts_invalid_values))
+      return ReportTruncated();
     Report(ErrorCode::kDataTooLong,
            FormatError(ErrorCode::kDataTooLong, column, diagnostics().row()));
   }
@@ -128,8 +129,9 @@ Integer IntegerOfText(const StoreOperation& s, std::string_view text) {
   size_t consumed;
   bool overflow;
   Integer result = ParseInteger(text, &consumed, &overflow);
-  const bool has_fraction_or_exponent = consumed < text.size() &&
-                       (text[consumed] == '.' || text[consumed] == 'e' || text[consumed] == 'E');
+  const bool has_fraction_or_exponent =
+      consumed < text.size() &&
+      (text[consumed] == '.' || text[consumed] == 'e' || text[consumed] == 'E');
   if (consumed == 0 || has_fraction_or_exponent) {
     size_t start = 0;
     while (start < text.size() && text[start] == ' ') ++start;
@@ -353,7 +355,8 @@ bool ReadDatetime(const StoreOperation& s, std::string_view kind, DateTime* out)
 Value StoreDate(const StoreOperation& s) {
   DateTime t;
   if (!ReadDatetime(s, "date", &t)) return Value::Date(0);
-  if (t.hour != 0 || t.minute != 0 || t.second != 0 || t.microsecond != 0) s.AddPartialValueNote("date");
+  if (t.hour != 0 || t.minute != 0 || t.second != 0 || t.microsecond != 0)
+    s.AddPartialValueNote("date");
   return Value::Date(PackDate(t));
 }
 
@@ -489,7 +492,8 @@ std::string_view TextForColumn(const StoreOperation& s, const Charset& target) {
   return s.arena()->Copy(converted);
 }
 
-std::string_view TruncateToLength(const StoreOperation& s, const Charset& charset, std::string_view text) {
+std::string_view TruncateToLength(const StoreOperation& s, const Charset& charset,
+                                  std::string_view text) {
   size_t fits;
   if (IsLargeObject(s.to.id)) {
     fits = std::min<uint64_t>(text.size(), LargeObjectBytes(s.to.id));

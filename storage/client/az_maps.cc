@@ -84,7 +84,8 @@ void AzMaps::ReleaseStaleEnvironments() {
   envs_.reset();
 }
 
-StatusOr<std::shared_ptr<ReadEnvironments>> AzMaps::OpenEnvironments(const Progress::ServedPaths& paths) const {
+StatusOr<std::shared_ptr<ReadEnvironments>> AzMaps::OpenEnvironments(
+    const Progress::ServedPaths& paths) const {
   if (paths.base_directory.empty())
     return Unavailable("the storage daemon of this AZ does not serve a copy yet");
   // Once the AZ's directory has been removed, any user can create another one of the same name.
@@ -135,8 +136,7 @@ StatusOr<std::unique_ptr<ReadState>> AzMaps::TakeState() {
   state->az = this;
   state->envs = std::move(envs);
   ASSIGN_OR_RETURN(state->recent, LmdbReadTxn::Begin(state->envs->recent->tree()));
-  ASSIGN_OR_RETURN(state->recent_cursor,
-                   RecentCursor::Open(*state->envs->recent, *state->recent));
+  ASSIGN_OR_RETURN(state->recent_cursor, RecentCursor::Open(*state->envs->recent, *state->recent));
   state->base = std::make_unique<BaseView>(state->envs->base, *this);
   return state;
 }
@@ -189,7 +189,8 @@ bool AzMaps::Holds(Lsn lsn) const {
   {
     MutexLock lock(mutex_);
     const auto held = held_.find(lsn);
-    if (held == held_.end() || !snapshots_.IsRegistered(held->second.slot, lsn, held->second.since_ns))
+    if (held == held_.end() ||
+        !snapshots_.IsRegistered(held->second.slot, lsn, held->second.since_ns))
       return false;
   }
   return !Abandoned();

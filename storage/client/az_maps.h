@@ -115,8 +115,10 @@ class AzMaps final : public SnapshotRegistry {
       : progress_(std::move(progress)),
         snapshots_(std::move(snapshots)),
         snapshots_file_(std::move(snapshots_file)) {}
-  StatusOr<std::shared_ptr<ReadEnvironments>> OpenEnvironments(const Progress::ServedPaths& paths) const;
-  StatusOr<std::shared_ptr<const ReadEnvironments>> CurrentEnvironments() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  StatusOr<std::shared_ptr<ReadEnvironments>> OpenEnvironments(
+      const Progress::ServedPaths& paths) const;
+  StatusOr<std::shared_ptr<const ReadEnvironments>> CurrentEnvironments()
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   Progress progress_;
   SnapshotTable snapshots_;

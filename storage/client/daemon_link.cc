@@ -40,7 +40,8 @@ void DaemonLink::OnConnected(std::unique_ptr<Connection> connection) {
   connection_->Send(static_cast<uint16_t>(MessageType::kHello), hello.Encode());
   greeting_timer_ = loop_.After(kGreetingTimeoutUs, [this] {
     if (state_ == State::kGreeting || state_ == State::kPromising)
-      Disconnect(DeadlineExceeded("the storage daemon did not reply within {} ms", kGreetingTimeoutUs / 1000));
+      Disconnect(DeadlineExceeded("the storage daemon did not reply within {} ms",
+                                  kGreetingTimeoutUs / 1000));
   });
 }
 

@@ -15,7 +15,8 @@ constexpr uint64_t kNewcomerDistanceBytes = 4 << 20;
 
 bool SeeksAdmission(const Membership& membership, const CopyReport& report) {
   return !membership.Contains(report.copy) &&
-         (report.membership_state == MembershipState::kRebuilding || membership.IsVacant(report.place));
+         (report.membership_state == MembershipState::kRebuilding ||
+          membership.IsVacant(report.place));
 }
 
 std::optional<Membership> MembershipChanger::NextRecord(const Membership& current, Lsn vdl) const {

@@ -22,7 +22,7 @@ namespace sixfold::storage {
 namespace {
 
 constexpr size_t kRecordBytesMax = kMaxAheadBytes - (2 << 20);  // A record must fit into one batch.
-constexpr size_t kMaxRetainedBytes = 32 << 20;       // Durable batches, for daemons that reconnect.
+constexpr size_t kMaxRetainedBytes = 32 << 20;   // Durable batches, for daemons that reconnect.
 constexpr size_t kLinkQueueBytesMax = 32 << 20;  // Above this, sending to a slow daemon pauses.
 constexpr uint64_t kStalledMs = 1'000;
 constexpr uint64_t kTickUs = 50'000;
@@ -541,7 +541,8 @@ void QuorumWriter::ExpireCommits(uint64_t now_ms) {
   while (!waiting_.empty() && !waiting_.front().handed_over() &&
          waited(waiting_.front().since_ms, options_.quorum_loss_timeout_ms)) {
     SIM_MARK("a commit is refused");
-    RefuseFirst(space_.FindFullDisk(kBlockBytes, tracker_->membership(), FollowingCopies()).value_or(""));
+    RefuseFirst(
+        space_.FindFullDisk(kBlockBytes, tracker_->membership(), FollowingCopies()).value_or(""));
   }
   // If some parts of a large transaction have an LSN, the remaining parts must still be sent, but
   // the client need not wait for them.
@@ -677,10 +678,10 @@ void QuorumWriter::OnGroupChangeRequest(const GroupChangeRequest& wanted) {
     RecordHeader header{.epoch = epoch_, .wall_us = clock_.WallMicros()};
     header.kind = merge ? RecordKind::kGroupMerge : RecordKind::kGroupSplit;
     std::string record;
-    EncodeControlRecord(
-        header,
-        merge ? GroupMergeRecord{change.group}.Encode() : GroupSplitRecord{change.group, change.key}.Encode(),
-        &record);
+    EncodeControlRecord(header,
+                        merge ? GroupMergeRecord{change.group}.Encode()
+                              : GroupSplitRecord{change.group, change.key}.Encode(),
+                        &record);
     last_group_change_ = builder.Append(record);
     log::Info("protection group {} {}", change.group,
               merge ? "has shrunk; merging it into the preceding group"

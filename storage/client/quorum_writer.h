@@ -148,7 +148,7 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   Uuid volume_;
   Epoch epoch_;
   std::optional<AppendTracker> tracker_;
-  LogTail tail_;                // The end of the log that was sent.
+  LogTail tail_;                    // The end of the log that was sent.
   std::deque<SentBatch> retained_;  // The most recent batches, without gaps, up to tail_.
   size_t retained_bytes_ = 0;
   std::deque<PendingCommit> waiting_;
@@ -156,9 +156,10 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   /// The time at which the VDL last advanced, or the first of the open batches was sent.
   uint64_t progress_ms_ = 0;
   std::deque<OpenBatch> open_batches_;  // The batches above the VDL.
-  uint64_t contested_since_ms_ = 0;  // The last time at which NeedsCopiesPromisedToRival() was false.
-  Lsn announced_;                 // The highest VDL that was sent or scheduled for all daemons.
-  Lsn last_group_change_;              // The LSN of the last group split or merge that was sent.
+  uint64_t contested_since_ms_ =
+      0;                   // The last time at which NeedsCopiesPromisedToRival() was false.
+  Lsn announced_;          // The highest VDL that was sent or scheduled for all daemons.
+  Lsn last_group_change_;  // The LSN of the last group split or merge that was sent.
   CommitInbox inbox_;
   BatchPace pace_;
   SpaceBudget space_;

@@ -45,7 +45,8 @@ bool HasCaughtUpWith(const ProgressPage& to, const ProgressPage& from) {
 /// true, and readers wait until the AZ has caught up again.
 Lsn AdvanceReported(std::atomic<uint64_t>& reported, uint64_t now) {
   uint64_t highest = reported.load(std::memory_order_relaxed);
-  while (now > highest && !reported.compare_exchange_weak(highest, now, std::memory_order_relaxed)) {
+  while (now > highest &&
+         !reported.compare_exchange_weak(highest, now, std::memory_order_relaxed)) {
   }
   return Lsn(std::max(now, highest));
 }
@@ -153,7 +154,8 @@ void MappedVolumeReader::ReselectAz() const {
         HasCaughtUpWith(home->page(), here)) {
       if (!current_.compare_exchange_strong(at, 0)) return;
       SIM_MARK("reads go home");
-      if (ShouldLog(&next_home_log_ns_)) log::Info("switching reads back to this instance's own AZ");
+      if (ShouldLog(&next_home_log_ns_))
+        log::Info("switching reads back to this instance's own AZ");
       return;
     }
   }
@@ -169,9 +171,10 @@ void MappedVolumeReader::ReselectAz() const {
     if (!current_.compare_exchange_strong(at, i)) return;
     SIM_MARK("reads leave a stalled AZ");
     if (ShouldLog(&next_away_log_ns_)) {
-      log::Warning("{} {}; switching reads to {}", azs_[at]->name,
-                   no_heartbeat ? "receives no heartbeats from the writer" : "lags in applying the log",
-                   azs_[i]->name);
+      log::Warning(
+          "{} {}; switching reads to {}", azs_[at]->name,
+          no_heartbeat ? "receives no heartbeats from the writer" : "lags in applying the log",
+          azs_[i]->name);
     }
     return;
   }
@@ -204,8 +207,10 @@ VolumeProgress MappedVolumeReader::Progress() const {
   progress.epoch = Epoch(page.epoch.load(std::memory_order_acquire));
   // The values are loaded in this order so that, within one AZ, catalog <= applied <= durable.
   const uint64_t catalog = here.catalog().value();
-  progress.applied = AdvanceReported(reported_applied_, page.applied.load(std::memory_order_acquire));
-  progress.durable = AdvanceReported(reported_durable_, page.durable.load(std::memory_order_acquire));
+  progress.applied =
+      AdvanceReported(reported_applied_, page.applied.load(std::memory_order_acquire));
+  progress.durable =
+      AdvanceReported(reported_durable_, page.durable.load(std::memory_order_acquire));
   // A snapshot at the durable LSN may be read in another AZ, whose catalog LSN then counts.
   if (page.applied.load(std::memory_order_relaxed) < progress.durable.value())
     AzFor(progress.durable);

@@ -98,7 +98,9 @@ TEST_F(TwoAzTest, AViewOfCheckpointedRowsDoesNotPinTheRecentLayer) {
   Put(0, Lsn(10), "1");
   const CheckpointFloors floors = PrepareCheckpoint(recent, Lsn(10));
   ASSERT_TRUE(
-      azs_[0].base->Checkpoint(**CheckpointBatchFromRecent(recent, Lsn(), Lsn(10)), Lsn(10), floors).ok());
+      azs_[0]
+          .base->Checkpoint(**CheckpointBatchFromRecent(recent, Lsn(), Lsn(10)), Lsn(10), floors)
+          .ok());
   ASSERT_TRUE(recent.Trim(Lsn(10)).ok());
   Put(0, Lsn(20), "2");
   OpenReader();
@@ -402,7 +404,9 @@ TEST_F(TwoAzTest, ATruncatedBaseStoreFileFailsOnlyTheCurrentRead) {
   auto batch = CheckpointBatchFromRecent(*azs_[0].recent, Lsn(0), Lsn(1000));
   ASSERT_TRUE(batch.ok());
   ASSERT_TRUE(
-      azs_[0].base->Checkpoint(**batch, Lsn(1000), PrepareCheckpoint(*azs_[0].recent, Lsn(1000))).ok());
+      azs_[0]
+          .base->Checkpoint(**batch, Lsn(1000), PrepareCheckpoint(*azs_[0].recent, Lsn(1000)))
+          .ok());
   ASSERT_TRUE(azs_[0].recent->Trim(Lsn(1000)).ok());
   OpenReader();
   auto view = reader_->OpenView(Lsn(1000));
@@ -425,7 +429,8 @@ struct TruncatedFile {
   const char* name;
   size_t value_bytes;  // The size of a value that is stored in this file.
 };
-class TruncatedRecentLayerTest : public TwoAzTest, public testing::WithParamInterface<TruncatedFile> {};
+class TruncatedRecentLayerTest : public TwoAzTest,
+                                 public testing::WithParamInterface<TruncatedFile> {};
 
 /// When a file of the recent layer is truncated, rows that were already returned turn into zeros.
 /// The statement that read them must not succeed.

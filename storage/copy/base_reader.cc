@@ -99,7 +99,7 @@ Status BaseView::Check(const GroupState& state) const {
   if (snapshots_ == nullptr) [[unlikely]]
     return OkStatus();
   bool readable = snapshot_.value() >= state.floor &&
-              (snapshot_.value() >= state.applied || snapshots_->Holds(snapshot_));
+                  (snapshot_.value() >= state.applied || snapshots_->Holds(snapshot_));
   if (readable) [[likely]]
     return OkStatus();
   return MakeStatus(StatusCode::kOutOfRange,
@@ -222,9 +222,10 @@ StatusOr<bool> BaseView::FromHistory(GroupView& group, std::string_view user_key
   }
   while (checkpoint != Lsn(0)) {
     Lsn older;
-    ASSIGN_OR_RETURN(bool found, IsLongKey(user_key)
-                                     ? HistoryBucketStep(group, user_key, checkpoint, &older, version)
-                                     : HistoryStep(group, user_key, checkpoint, &older, version));
+    ASSIGN_OR_RETURN(bool found,
+                     IsLongKey(user_key)
+                         ? HistoryBucketStep(group, user_key, checkpoint, &older, version)
+                         : HistoryStep(group, user_key, checkpoint, &older, version));
     if (found) return !version->tombstone;
     if (older >= checkpoint)
       return Corrupt("history of row {} is corrupt: it does not lead to an older checkpoint",
@@ -262,8 +263,8 @@ StatusOr<bool> BaseView::HistoryStep(GroupView& group, std::string_view user_key
   return false;
 }
 
-StatusOr<bool> BaseView::HistoryBucketStep(GroupView& group, std::string_view user_key, Lsn checkpoint,
-                                           Lsn* older, StoredVersion* version) {
+StatusOr<bool> BaseView::HistoryBucketStep(GroupView& group, std::string_view user_key,
+                                           Lsn checkpoint, Lsn* older, StoredVersion* version) {
   KeyBuffer wanted;
   wanted.Append64(checkpoint.value());
   wanted.AppendStored(user_key);

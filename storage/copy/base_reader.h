@@ -134,8 +134,8 @@ class BaseView {
                              StoredVersion* version);
   /// Searches the history that one checkpoint wrote. Returns true if it has a version at or below
   /// the snapshot. Otherwise sets `*older` to the LSN of the next checkpoint to search.
-  StatusOr<bool> HistoryStep(GroupView& group, std::string_view user_key, Lsn checkpoint, Lsn* older,
-                             StoredVersion* version);
+  StatusOr<bool> HistoryStep(GroupView& group, std::string_view user_key, Lsn checkpoint,
+                             Lsn* older, StoredVersion* version);
   StatusOr<bool> HistoryBucketStep(GroupView& group, std::string_view user_key, Lsn checkpoint,
                                    Lsn* older, StoredVersion* version);
 

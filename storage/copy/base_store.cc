@@ -13,7 +13,7 @@
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "storage/copy/base_files.h"
-#include "storage/copy/group/group_drain.h"
+#include "storage/copy/group/group_checkpoint.h"
 #include "storage/copy/split/group_changes.h"
 #include "storage/lmdb/version_key.h"
 #include "storage/recent/recent_layer.h"
@@ -32,7 +32,8 @@ StatusOr<std::vector<RestorePoint>> LoadRestorePointsOrNone(const std::string& d
 
 }  // namespace
 
-CheckpointFloors PrepareCheckpoint(RecentLayer& recent, Lsn to, uint64_t now_ns, uint64_t oldest_ns) {
+CheckpointFloors PrepareCheckpoint(RecentLayer& recent, Lsn to, uint64_t now_ns,
+                                   uint64_t oldest_ns) {
   ProgressPage& page = recent.progress().page();
   if (page.checkpoint_target.load() < to.value()) page.checkpoint_target.store(to.value());
   std::atomic_thread_fence(std::memory_order_seq_cst);
@@ -124,13 +125,15 @@ struct BaseStore::GroupTask {
   std::string_view end;
   StatusOr<CheckpointResult> result = CheckpointResult();
 
-  StatusOr<CheckpointResult> Apply(CheckpointBatch& batch, Lsn to, const CheckpointFloors& floors) const;
+  StatusOr<CheckpointResult> Apply(CheckpointBatch& batch, Lsn to,
+                                   const CheckpointFloors& floors) const;
 };
 
 StatusOr<CheckpointResult> BaseStore::GroupTask::Apply(CheckpointBatch& batch, Lsn to,
-                                             const CheckpointFloors& floors) const {
+                                                       const CheckpointFloors& floors) const {
   ASSIGN_OR_RETURN(const auto checkpoint, group->BeginCheckpoint(to, floors));
-  for (const DroppedPrefix& dropped : batch.dropped()) RETURN_IF_ERROR(checkpoint->AddDeadPrefix(dropped));
+  for (const DroppedPrefix& dropped : batch.dropped())
+    RETURN_IF_ERROR(checkpoint->AddDeadPrefix(dropped));
   ASSIGN_OR_RETURN(const auto keys, batch.Keys(begin, end));
   std::string_view key;
   std::vector<CheckpointVersion> versions;
@@ -165,7 +168,8 @@ CheckpointFloors BaseStore::WithWindow(CheckpointFloors floors) const {
   if (!floors.window_start_us.has_value()) return {.snapshots = std::move(floors.snapshots)};
   Lsn furthest;
   for (const auto& group : groups_) furthest = std::max(furthest, group->applied());
-  floors.restore_points = MoveWindow(restore_points_, floors.restore_points, furthest, *floors.window_start_us);
+  floors.restore_points =
+      MoveWindow(restore_points_, floors.restore_points, furthest, *floors.window_start_us);
   return floors;
 }
 
@@ -177,8 +181,9 @@ StatusOr<CheckpointFloors> BaseStore::StoreWindow(const CheckpointFloors& floors
   return moved;
 }
 
-StatusOr<CheckpointResult> BaseStore::Checkpoint(CheckpointBatch& batch, Lsn to, const CheckpointFloors& floors,
-                                       BackgroundWorker* worker) {
+StatusOr<CheckpointResult> BaseStore::Checkpoint(CheckpointBatch& batch, Lsn to,
+                                                 const CheckpointFloors& floors,
+                                                 BackgroundWorker* worker) {
   DCHECK(std::is_sorted(floors.snapshots.begin(), floors.snapshots.end()));
   CHECK(!next_map_.has_value(), "InstallMap() must be called first");
   RETURN_IF_ERROR(RecordGroupChanges(batch.group_changes(), to));

@@ -21,10 +21,10 @@
 #include "core/base/runtime/background_worker.h"
 #include "core/base/status.h"
 #include "core/base/uuid.h"
-#include "storage/copy/checkpoint/stretch.h"
+#include "storage/copy/checkpoint/checkpoint_batch.h"
 #include "storage/copy/group/base_group.h"
 #include "storage/copy/group/group_map.h"
-#include "storage/copy/split/regrouping.h"
+#include "storage/copy/split/group_split.h"
 
 namespace sixfold::storage {
 
@@ -32,7 +32,8 @@ namespace sixfold::storage {
 /// reads the snapshot table, so that a reader that registers too late is refused (see
 /// snapshot_table.h). Snapshots older than `oldest_ns` nanoseconds are not preserved; 0 means no
 /// limit.
-CheckpointFloors PrepareCheckpoint(RecentLayer& recent, Lsn to, uint64_t now_ns = 0, uint64_t oldest_ns = 0);
+CheckpointFloors PrepareCheckpoint(RecentLayer& recent, Lsn to, uint64_t now_ns = 0,
+                                   uint64_t oldest_ns = 0);
 
 /// The options for opening a base store.
 struct BaseOptions {
@@ -74,8 +75,9 @@ class BaseStore {
   /// Writes a batch that covers (applied_lsn(), to] to the base store, and records the splits and
   /// merges in it. Versions that a group has already applied are skipped. If `worker` is not null,
   /// the call must run as one of its jobs, and the groups are written in parallel.
-  StatusOr<CheckpointResult> Checkpoint(CheckpointBatch& batch, Lsn to, const CheckpointFloors& floors,
-                              BackgroundWorker* worker = nullptr);
+  StatusOr<CheckpointResult> Checkpoint(CheckpointBatch& batch, Lsn to,
+                                        const CheckpointFloors& floors,
+                                        BackgroundWorker* worker = nullptr);
 
   /// Returns true if, given these floors, a backlog of obsolete history or dropped rows remains.
   /// Each checkpoint trims only a limited amount.

@@ -213,8 +213,9 @@ Status CheckLmdbTree(const LmdbEnv& env, MDB_txn* txn, std::string_view table,
   return WithContext(TreeWalk(env, begin, end).Check(root.page, root.levels), env.directory());
 }
 
-StatusOr<std::vector<uint64_t>> FindLeafPages(const LmdbEnv& env, MDB_txn* txn, std::string_view table,
-                                           std::string_view key, size_t max_leaves) {
+StatusOr<std::vector<uint64_t>> FindLeafPages(const LmdbEnv& env, MDB_txn* txn,
+                                              std::string_view table, std::string_view key,
+                                              size_t max_leaves) {
   ASSIGN_OR_RETURN(const TreeRoot root, RootOf(env, txn, table));
   std::vector<uint64_t> leaves;
   if (root.levels != 0)

@@ -41,8 +41,9 @@ Status CheckLmdbTree(const LmdbEnv& env, MDB_txn* txn, std::string_view table,
 
 /// Returns the numbers of up to `max_leaves` leaf pages that a forward scan from `key` will visit,
 /// in scan order. The list may start with a few preceding leaves. Reads only branch pages.
-StatusOr<std::vector<uint64_t>> FindLeafPages(const LmdbEnv& env, MDB_txn* txn, std::string_view table,
-                                           std::string_view key, size_t max_leaves);
+StatusOr<std::vector<uint64_t>> FindLeafPages(const LmdbEnv& env, MDB_txn* txn,
+                                              std::string_view table, std::string_view key,
+                                              size_t max_leaves);
 
 /// Returns ascending keys that divide a table into ranges with about equal numbers of pages.
 /// Returns at least `min_keys` keys if the table has enough entries. Unless the table is small, it

@@ -36,8 +36,8 @@ void ScanAhead::Prefetch(MDB_txn* txn, std::string_view table, std::string_view 
   char* const map = static_cast<char*>(const_cast<void*>(env.map()));
   bool all_resident = true;
   for (size_t i = 0; i < kSamples && !leaves->empty(); ++i)
-    all_resident &= IsInMemory(map + (*leaves)[i * (leaves->size() - 1) / (kSamples - 1)] * kPageBytes,
-                            kPageBytes);
+    all_resident &= IsInMemory(
+        map + (*leaves)[i * (leaves->size() - 1) / (kSamples - 1)] * kPageBytes, kPageBytes);
   interval_ = all_resident ? std::min(2 * interval_, kMaxCheckInterval) : kWindowLeaves / 2;
   next_ = leaves_ + interval_;
   if (all_resident) return;

@@ -92,7 +92,8 @@ LogCorruption FindCorruption(const LogPiece& piece) {
   WindowReader reader(*piece.file);
   for (const BatchEntry& entry : piece.batches) {
     const auto batch = BatchAt(reader, kBlockBytes + (entry.first - piece.segment_start));
-    if (!batch.ok() || batch->header().checksum != entry.checksum) corruption.batches.push_back(entry);
+    if (!batch.ok() || batch->header().checksum != entry.checksum)
+      corruption.batches.push_back(entry);
   }
   return corruption;
 }

@@ -160,7 +160,8 @@ class SegmentLog::Scanner {
       if (header.ok() && header->first_lsn == at) return true;
       // The next batch would have started here. A reused file may hold a valid header of an old
       // batch here, but a corrupt header is suspicious.
-      if (!header.ok() && at == log_.tail_.end && BatchHeader::LooksLikeCorruptHeader(bytes, log_.volume_))
+      if (!header.ok() && at == log_.tail_.end &&
+          BatchHeader::LooksLikeCorruptHeader(bytes, log_.volume_))
         return true;
     }
     return false;
@@ -508,12 +509,12 @@ bool SegmentLog::Holds(const BatchEntry& wanted) const {
 }
 
 void SegmentLog::RepairBatch(std::shared_ptr<const AlignedBuffer> padded, const BatchEntry& entry,
-                           Done done) {
+                             Done done) {
   CHECK(Holds(entry));
   CHECK_EQ(padded->size(), entry.end - entry.first);
   const Segment& segment = *SegmentOf(entry.first);
   Rewrite(segment.file, kBlockBytes + (entry.first - segment.start), std::move(padded),
-             std::move(done));
+          std::move(done));
 }
 
 void SegmentLog::RepairHeader(Lsn segment_start, Done done) {
@@ -525,7 +526,7 @@ void SegmentLog::RepairHeader(Lsn segment_start, Done done) {
 }
 
 void SegmentLog::Rewrite(const std::shared_ptr<File>& file, uint64_t offset,
-                            std::shared_ptr<const AlignedBuffer> padded, Done done) {
+                         std::shared_ptr<const AlignedBuffer> padded, Done done) {
   repairing_.push_back(file);
   unwritten_bytes_ += padded->size();
   const std::string_view bytes = padded->view();

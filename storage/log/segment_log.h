@@ -199,7 +199,7 @@ class SegmentLog {
   /// Counts a write as in flight, and returns a callback that uncounts it and then calls `done`.
   Done TrackWrite(size_t bytes, Done done);
   void Rewrite(const std::shared_ptr<File>& file, uint64_t offset,
-                  std::shared_ptr<const AlignedBuffer> padded, Done done);
+               std::shared_ptr<const AlignedBuffer> padded, Done done);
   void DropSegmentsFrom(Lsn lsn);
   Segment* SegmentOf(Lsn lsn);
   /// Returns the LSN up to which the batches of the index have a place in a segment file.

@@ -13,9 +13,9 @@ namespace sixfold::storage {
 namespace {
 
 constexpr uint64_t kDiskCheckIntervalMs = 500;
-constexpr uint64_t kMinProbeDelayMs = 1'000;   // The first delay before a failed copy is probed.
-constexpr uint64_t kMaxProbeDelayMs = 30'000;  // The delay doubles up to this limit.
-constexpr uint64_t kProbeDelayResetMs = 60'000;       // This much time online resets the delay.
+constexpr uint64_t kMinProbeDelayMs = 1'000;     // The first delay before a failed copy is probed.
+constexpr uint64_t kMaxProbeDelayMs = 30'000;    // The delay doubles up to this limit.
+constexpr uint64_t kProbeDelayResetMs = 60'000;  // This much time online resets the delay.
 
 }  // namespace
 
@@ -164,7 +164,8 @@ void CopySwitch::TakeOfflineIfFailed(CopySlot& slot) {
   Transition& transition = transitions_[slot.number];
   const uint64_t now_ms = clock_.MonotonicMillis();
   if (now_ms >= transition.returned_ms + kProbeDelayResetMs) transition.probe_delay_ms = 0;
-  transition.probe_delay_ms = std::clamp(2 * transition.probe_delay_ms, kMinProbeDelayMs, kMaxProbeDelayMs);
+  transition.probe_delay_ms =
+      std::clamp(2 * transition.probe_delay_ms, kMinProbeDelayMs, kMaxProbeDelayMs);
   transition.next_probe_ms = now_ms + transition.probe_delay_ms;
   transition.failed_ms = now_ms;
   TakeOffline(slot);
@@ -205,7 +206,8 @@ void CopySwitch::ProbeFailedCopy(CopySlot& slot, uint64_t now_ms) {
     return KeepOffline(slot, present);
   }
   if (!CopyHost::Exists(disk_, slot.directory).value_or(true)) return BringOnline(slot, true);
-  if (const Status locked = copies_.LockDirectory(slot); !locked.ok()) return KeepOffline(slot, locked);
+  if (const Status locked = copies_.LockDirectory(slot); !locked.ok())
+    return KeepOffline(slot, locked);
   transition.probing = true;
   const std::string probe = slot.directory + "/probe";
   disk_.CreateZeroedInBackground(
@@ -239,7 +241,8 @@ void CopySwitch::Replace(CopySlot& slot, uint64_t now_ms) {
   slot.Close();
   slot.directory = directory;
   slot.offline_id = CopyId();
-  if (const Status opened = Open(slot, /*base_intact=*/true); !opened.ok()) KeepOffline(slot, opened);
+  if (const Status opened = Open(slot, /*base_intact=*/true); !opened.ok())
+    KeepOffline(slot, opened);
 }
 
 void CopySwitch::OnDiskProbed(CopySlot& slot, const Status& status) {
@@ -281,7 +284,8 @@ void CopySwitch::BringOnline(CopySlot& slot, bool base_intact) {
 
 void CopySwitch::KeepOffline(CopySlot& slot, const Status& why) {
   Transition& transition = transitions_[slot.number];
-  transition.probe_delay_ms = std::clamp(2 * transition.probe_delay_ms, kMinProbeDelayMs, kMaxProbeDelayMs);
+  transition.probe_delay_ms =
+      std::clamp(2 * transition.probe_delay_ms, kMinProbeDelayMs, kMaxProbeDelayMs);
   if (HasEmptyMount(slot)) transition.probe_delay_ms = kMinProbeDelayMs;  // This probe is cheap.
   transition.next_probe_ms = clock_.MonotonicMillis() + transition.probe_delay_ms;
   slot.Close();
@@ -304,7 +308,7 @@ void CopySwitch::CloseFiles(CopySlot& slot) {
   }
   // Close it on the checkpoint thread, after any comparison that is still reading it there.
   serving_.checkpointer().RunInBackground([&slot] { slot.base.reset(); },
-                                     [this, &slot] { OnFilesClosed(slot); });
+                                          [this, &slot] { OnFilesClosed(slot); });
 }
 
 void CopySwitch::OnFilesClosed(CopySlot& slot) {

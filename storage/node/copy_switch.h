@@ -70,11 +70,11 @@ class CopySwitch {
     bool closing = false;
     std::vector<Done> waiting;
     // These apply to a failed copy. Times are on the monotonic clock.
-    bool probing = false;      // A background job is checking its disk or base store.
+    bool probing = false;         // A background job is checking its disk or base store.
     uint64_t next_probe_ms = 0;   // The time of the next probe.
-    uint64_t probe_delay_ms = 0;     // The current delay between probes.
-    uint64_t returned_ms = 0;  // The time at which it last came online.
-    uint64_t failed_ms = 0;    // The time at which it failed.
+    uint64_t probe_delay_ms = 0;  // The current delay between probes.
+    uint64_t returned_ms = 0;     // The time at which it last came online.
+    uint64_t failed_ms = 0;       // The time at which it failed.
   };
   CopySlot* Find(CopyId copy);
   void TakeOffline(CopySlot& slot);

@@ -36,7 +36,9 @@ StorageNode::StorageNode(const Seams& seams, const NodeOptions& options)
           {.rebuild_base_store =
                [this](CopySlot& slot) { return catch_up_ != nullptr && catch_up_->Rebuild(slot); },
            .request_group_changes =
-               [this](const GroupChangeRequest& wanted) { sessions_.RequestGroupChanges(wanted); }}),
+               [this](const GroupChangeRequest& wanted) {
+                 sessions_.RequestGroupChanges(wanted);
+               }}),
       sessions_(seams_.clock, copies_, serving_),
       requests_(seams_, options_, fault_disk_, copies_, serving_, sessions_) {}
 

@@ -131,7 +131,7 @@ class StorageNodeTest : public testing::Test {
   }
   /// Checkpoints a single row into the copy's base store. The daemon must not be running.
   void CheckpointRow(size_t copy, const std::string& key, const std::string& value,
-                Lsn lsn = Lsn(8192)) {
+                     Lsn lsn = Lsn(8192)) {
     std::string bytes;
     EncodeRecord({}, std::vector<Mutation>{{MutationKind::kPut, key, value}}, {}, &bytes);
     std::string_view input = bytes;

@@ -102,7 +102,7 @@ CopyState::AppendVerdict CopyState::Place(const BatchHeader& header, Lsn truncat
     // The batch's predecessor is missing here. A different batch is in its place, and will be
     // truncated when the predecessor arrives.
     return cut.end == header.prev_end && cut.end <= truncation_floor ? AppendVerdict::kDiverged
-                                                         : AppendVerdict::kGap;
+                                                                     : AppendVerdict::kGap;
   }
   if (!header.opens_epoch() && cut.last_lsn != Lsn() && cut.epoch != header.epoch)
     return AppendVerdict::kDiverged;

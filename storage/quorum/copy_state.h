@@ -71,7 +71,7 @@ class CopyState {
     kFenced,              // Refused: the sender's epoch is outdated.
     kUnpromised,          // Refused: the sender's epoch has not been promised here yet.
     kDiverged,            // Refused: it contradicts the known log, which means a bug or corruption.
-    kBackpressure,              // Refused by CopyHost: too much data already waits for the disk.
+    kBackpressure,        // Refused by CopyHost: too much data already waits for the disk.
   };
   /// Handles a batch from the writer or candidate of the epoch `sender`.
   AppendVerdict OnAppend(Epoch sender, const BatchHeader& header);
@@ -89,7 +89,9 @@ class CopyState {
   /// from there.
   void OnRebuilt(const LogTail& tail);
   void set_membership(const Membership& membership) { membership_ = membership; }
-  void set_membership_state(MembershipState membership_state) { membership_state_ = membership_state; }
+  void set_membership_state(MembershipState membership_state) {
+    membership_state_ = membership_state;
+  }
   void set_log_start(Lsn start) { log_start_ = start; }
 
   CopyId copy() const { return copy_; }

@@ -22,7 +22,8 @@ LossDeclaration SurveyCopies(std::span<const CopyReport> reports) {
   }
   for (const CopyReport& report : reports) {
     // RecoverySession applies the same test to promises.
-    if (report.membership_state != MembershipState::kMember || !found.membership.Contains(report.copy))
+    if (report.membership_state != MembershipState::kMember ||
+        !found.membership.Contains(report.copy))
       continue;
     found.survivors.insert(report.copy);
     if (report.uncertain) found.uncertain.insert(report.copy);

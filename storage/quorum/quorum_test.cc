@@ -517,7 +517,8 @@ TEST(Recovery, RestartsAboveANewerEpoch) {
 }
 
 TEST(Messages, GroupChangeRequestRoundTrips) {
-  const GroupChangeRequest request{.known = Lsn(4096), .changes = {{GroupId(1), "key"}, {GroupId(9), ""}}};
+  const GroupChangeRequest request{.known = Lsn(4096),
+                                   .changes = {{GroupId(1), "key"}, {GroupId(9), ""}}};
   const std::string bytes = request.Encode();
   const auto back = GroupChangeRequest::Decode(bytes);
   ASSERT_TRUE(back.ok()) << back.status();
@@ -527,8 +528,9 @@ TEST(Messages, GroupChangeRequestRoundTrips) {
   EXPECT_EQ(back->changes[1].group, GroupId(9));
   for (size_t cut = 0; cut < bytes.size(); ++cut)
     EXPECT_FALSE(GroupChangeRequest::Decode(bytes.substr(0, cut)).ok()) << cut;
-  EXPECT_FALSE(
-      GroupChangeRequest::Decode(GroupChangeRequest{.changes = {{GroupId(1), std::string(491, 'k')}}}.Encode()).ok());
+  EXPECT_FALSE(GroupChangeRequest::Decode(
+                   GroupChangeRequest{.changes = {{GroupId(1), std::string(491, 'k')}}}.Encode())
+                   .ok());
 }
 
 TEST(Messages, RoundTripAndTruncation) {

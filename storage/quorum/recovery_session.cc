@@ -37,7 +37,8 @@ void RecoverySession::OnPromise(const CopyReport& report) {
     }
     return;
   }
-  if (!membership_.Contains(report.copy) || report.membership_state != MembershipState::kMember) return;
+  if (!membership_.Contains(report.copy) || report.membership_state != MembershipState::kMember)
+    return;
   if (report.promised != epoch_) return;  // This answers an earlier request.
   promised_.emplace(report.copy, report);
 }

@@ -111,7 +111,7 @@ bool HasCurrentFormat(const ProgressPage& page) {
 }
 
 uint64_t PathsChecksum(uint64_t generation, std::string_view recent_directory,
-                        std::string_view base_directory) {
+                       std::string_view base_directory) {
   return Checksum64(base_directory, Checksum64(recent_directory, generation));
 }
 

@@ -165,7 +165,8 @@ Status RecentWriter::PutPlainKey(std::string_view stored_key, const RecentVersio
   ASSIGN_OR_RETURN(const uint64_t offset, heap_.Allocate(value.size(), version.lsn));
   txn_->OrderAfterReaders();
   std::memcpy(env_->values().data() + offset, value.data(), value.size());
-  const ValueLocation place{offset, static_cast<uint32_t>(value.size()), env_->ValueChecksum(value)};
+  const ValueLocation place{offset, static_cast<uint32_t>(value.size()),
+                            env_->ValueChecksum(value)};
   flags |= kRecentValueExternal;
   return PutEntry(stored_key, {&flags, 1}, {reinterpret_cast<const char*>(&place), sizeof(place)},
                   put_flags);

@@ -234,7 +234,8 @@ void CheckpointGroups(benchmark::State& state) {
     LogCheckpointBatch batch;
     std::string_view bytes = record;
     (void)batch.Add(Lsn(++lsn), *RecordView::Parse(&bytes, Lsn()));
-    const auto result = base->Checkpoint(batch, Lsn(lsn), {}, state.range(0) == 1 ? &worker : nullptr);
+    const auto result =
+        base->Checkpoint(batch, Lsn(lsn), {}, state.range(0) == 1 ? &worker : nullptr);
     if (!result.ok()) return state.SkipWithError(ToString(result.status()).c_str());
   }
   state.SetItemsProcessed(kGroups * state.iterations());

@@ -11,7 +11,7 @@
 
 #include "core/base/net/network.h"
 #include "core/base/runtime/event_loop.h"
-#include "test/bench/pace.h"
+#include "test/bench/measurement.h"
 
 namespace sixfold::storage {
 

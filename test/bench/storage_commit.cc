@@ -87,7 +87,9 @@ void Run(int clients, int seconds, int rows, int bytes) {
 }  // namespace sixfold::storage
 
 int main(int argc, char** argv) {
-  const auto word = [&](int i, int default_value) { return argc > i ? std::atoi(argv[i]) : default_value; };
+  const auto word = [&](int i, int default_value) {
+    return argc > i ? std::atoi(argv[i]) : default_value;
+  };
   sixfold::storage::Run(word(1, 1), word(2, 5), word(3, 1), word(4, 200));
   return 0;
 }

@@ -123,7 +123,8 @@ std::deque<Client> MakeClients(VolumeWriter& writer, size_t count, const ClientW
 
 /// Lets the clients commit for as long as `meanwhile` runs. If it is null, they commit until their
 /// work is done.
-void CommitDuring(std::deque<Client>& clients, const std::function<void()>& meanwhile, Measurement* measurement) {
+void CommitDuring(std::deque<Client>& clients, const std::function<void()>& meanwhile,
+                  Measurement* measurement) {
   Client::stop = false;
   const auto begun = SteadyClock::now();
   for (Client& client : clients) client.Commit();
@@ -137,7 +138,8 @@ void CommitDuring(std::deque<Client>& clients, const std::function<void()>& mean
 
 void CommitFor(std::deque<Client>& clients, double seconds, Measurement* measurement) {
   CommitDuring(
-      clients, [=] { std::this_thread::sleep_for(std::chrono::duration<double>(seconds)); }, measurement);
+      clients, [=] { std::this_thread::sleep_for(std::chrono::duration<double>(seconds)); },
+      measurement);
 }
 
 /// Measures commits on a volume in steady state, whose log reuses old files as the raw benchmarks
@@ -273,7 +275,8 @@ void AzOutage(int seconds) {
     Measurement measurement;
     CommitFor(clients, seconds, &measurement);
     fmt::print("{{\"az\": \"{}\", \"per_s\": {:.0f}, \"p50_ms\": {:.3f}, \"p99_ms\": {:.3f}}}\n",
-               state, measurement.per_s(), measurement.PercentileMs(50), measurement.PercentileMs(99));
+               state, measurement.per_s(), measurement.PercentileMs(50),
+               measurement.PercentileMs(99));
   };
   measure("up");
   cluster.Signal('c', SIGSTOP);
@@ -317,8 +320,8 @@ void Updates(uint64_t millions) {
     fmt::print(
         "{{\"millions\": {}, \"per_s\": {:.0f}, \"p50_ms\": {:.2f}, \"p99_ms\": {:.2f}, "
         "\"recent_mib\": {}, \"recent_free_mib\": {}, \"base_mib\": {}, \"base_free_mib\": {}}}\n",
-        million, measurement.per_s(), measurement.PercentileMs(50), measurement.PercentileMs(99), recent >> 8,
-        recent_free >> 8, base >> 8, base_free >> 8);
+        million, measurement.per_s(), measurement.PercentileMs(50), measurement.PercentileMs(99),
+        recent >> 8, recent_free >> 8, base >> 8, base_free >> 8);
     std::fflush(stdout);
   }
 }

@@ -49,7 +49,8 @@ class Copy {
         break;
       case 4: {
         const SharedBatch batch = MakeBatch(input);
-        (void)host_->OnPeerBatch(batch, action / 8 % 2 == 0 ? batch.header.end_lsn : Position(input));
+        (void)host_->OnPeerBatch(batch,
+                                 action / 8 % 2 == 0 ? batch.header.end_lsn : Position(input));
         break;
       }
       case 5:

@@ -7,7 +7,7 @@
 #include "core/topology/topology.h"
 #include "storage/copy/format/row_value.h"
 #include "storage/copy/group/group_map.h"
-#include "storage/copy/group/moments.h"
+#include "storage/copy/group/restore_points.h"
 #include "storage/copy/split/group_changes.h"
 #include "storage/lmdb/version_key.h"
 #include "storage/log/batch.h"

@@ -13,7 +13,8 @@ namespace {
 
 using namespace sixfold;  // NOLINT
 
-constexpr int kMaxIterations = 1'000;  // The server notices a closed connection within a few iterations.
+constexpr int kMaxIterations =
+    1'000;  // The server notices a closed connection within a few iterations.
 
 struct Service {
   const TemporaryDirectory directory{"http-fuzz"};

@@ -25,7 +25,7 @@ void AwaitCommits(Harness& harness) {
 
 void RunFor(Harness& harness, uint64_t ns) {
   harness.world().RunUntil(harness.world().now_ns() + ns,
-                         [&harness] { return harness.cluster().oracle().failed(); });
+                           [&harness] { return harness.cluster().oracle().failed(); });
 }
 
 // ---- All hosts lose power during one batch, so every copy holds only its beginning ----
@@ -87,12 +87,13 @@ void CommitRarelyCheckpointOften(ClusterOptions& options) {
 
 void CorruptCounterBeforeIncrement(Harness& harness) {
   SimCluster& cluster = harness.cluster();
-  harness.WaitUntil(kWaitTimeoutNs, "the copies did not checkpoint all commits", [&harness, &cluster] {
-    SimInstance* const writer = cluster.Writer();
-    return writer != nullptr && writer->workload() != nullptr &&
-           writer->workload()->durable() > 0 && writer->workload()->idle() &&
-           harness.AllCopiesAt(writer->writer().durable());
-  });
+  harness.WaitUntil(kWaitTimeoutNs, "the copies did not checkpoint all commits",
+                    [&harness, &cluster] {
+                      SimInstance* const writer = cluster.Writer();
+                      return writer != nullptr && writer->workload() != nullptr &&
+                             writer->workload()->durable() > 0 && writer->workload()->idle() &&
+                             harness.AllCopiesAt(writer->writer().durable());
+                    });
   for (size_t copy = 0; copy < 2; ++copy) cluster.CorruptLastRow(0, copy);
   RunFor(harness, 5 * kSecond);
 }
@@ -117,10 +118,11 @@ Azs Quiesce(Harness& harness) {
   harness.DisableAutoPromotion();
   SimCluster& cluster = harness.cluster();
   SimInstance* const writer = cluster.Writer();
-  const bool quiet = harness.WaitUntil(kWaitTimeoutNs, "the copies did not catch up with the writer", [&] {
-    return writer != nullptr && writer->workload()->idle() &&
-           harness.MinDurableLsn({0, 1, 2}) == writer->writer().durable();
-  });
+  const bool quiet =
+      harness.WaitUntil(kWaitTimeoutNs, "the copies did not catch up with the writer", [&] {
+        return writer != nullptr && writer->workload()->idle() &&
+               harness.MinDurableLsn({0, 1, 2}) == writer->writer().durable();
+      });
   if (!quiet) return {};
   const size_t a = writer->host();
   return {writer, a, (a + 1) % kHosts, (a + 2) % kHosts};
@@ -139,7 +141,7 @@ void AllowRestart(Harness& harness, size_t host) { harness.KeepNodeDown(host, 0)
 
 bool AwaitOpen(Harness& harness, const SimInstance& candidate) {
   return harness.WaitUntil(kWaitTimeoutNs, "the candidate did not open the volume",
-                     [&] { return candidate.is_writer(); });
+                           [&] { return candidate.is_writer(); });
 }
 
 /// Isolates the writer with its own AZ, and waits until the copies there hold a tail that is not
@@ -149,8 +151,9 @@ bool CreateNonDurableTail(Harness& harness, const Azs& az) {
     Cut(harness, az.a, other);
     Cut(harness, other, az.a);
   }
-  return harness.WaitUntil(kWaitTimeoutNs, "no batch reached only the writer's AZ",
-                     [&] { return harness.MinDurableLsn({az.a}) > az.first->writer().durable(); });
+  return harness.WaitUntil(kWaitTimeoutNs, "no batch reached only the writer's AZ", [&] {
+    return harness.MinDurableLsn({az.a}) > az.first->writer().durable();
+  });
 }
 
 void UseLongTimeouts(ClusterOptions& options) {
@@ -194,7 +197,7 @@ void OpenWithLaggingCopies(Harness& harness) {
   StopNode(harness, az.c);
   const uint64_t before = az.first->workload()->durable();
   if (!harness.WaitUntil(kWaitTimeoutNs, "no commits with two AZs",
-                   [&] { return az.first->workload()->durable() > before + 3; }))
+                         [&] { return az.first->workload()->durable() > before + 3; }))
     return;
   harness.cluster().KillInstance(*az.first);
   StopNode(harness, az.b);
@@ -217,11 +220,11 @@ void ReplicateTailWithoutOpening(Harness& harness) {
   // The opening of the second writer reaches only one AZ.
   SimInstance& second = harness.Promote(az.b);
   if (!harness.WaitUntil(kWaitTimeoutNs, "no newer epoch was promised",
-                   [&] { return harness.MinPromisedEpoch(az.c) > epoch; }))
+                         [&] { return harness.MinPromisedEpoch(az.c) > epoch; }))
     return;
   Cut(harness, az.b, az.c);
   if (!harness.WaitUntil(kWaitTimeoutNs, "no opening was written",
-                   [&] { return harness.MinDurableLsn({az.b}) > common; }))
+                         [&] { return harness.MinDurableLsn({az.b}) > common; }))
     return;
   cluster.KillInstance(second);
   StopNode(harness, az.b);
@@ -232,7 +235,7 @@ void ReplicateTailWithoutOpening(Harness& harness) {
   AllowRestart(harness, az.c);
   SimInstance& third = harness.Promote(az.a);
   if (!harness.WaitUntil(kWaitTimeoutNs, "the tail was not replicated",
-                   [&] { return harness.MinDurableLsn({az.c}) > common; }))
+                         [&] { return harness.MinDurableLsn({az.c}) > common; }))
     return;
   Cut(harness, az.a, az.c);
   RunFor(harness, kSecond);
@@ -252,10 +255,12 @@ void OpenAfterAReplacement(Harness& harness) {
   SimCluster& cluster = harness.cluster();
   SimDrives::Mount& failed_mount = cluster.host(az.c).drives->mounts()[1];
   failed_mount.fails_writes = true;
-  if (!harness.WaitUntil(kWaitTimeoutNs, "no copy failed", [&] { return !cluster.IsHealthy(az.c); })) return;
+  if (!harness.WaitUntil(kWaitTimeoutNs, "no copy failed",
+                         [&] { return !cluster.IsHealthy(az.c); }))
+    return;
   cluster.WipeDisk(az.b, 1);
   if (!harness.WaitUntil(2 * kWaitTimeoutNs, "no copy was replaced",
-                   [&] { return harness.MinMembershipVersion(az.b) >= 3; }))
+                         [&] { return harness.MinMembershipVersion(az.b) >= 3; }))
     return;
   cluster.KillInstance(*az.first);
   StopNode(harness, az.a);
@@ -302,7 +307,7 @@ void PromoteTwoAtOnce(Harness& harness) {
   const SimInstance& one = harness.Promote(az.b);
   const SimInstance& other = harness.Promote(az.c);
   harness.WaitUntil(3 * kSecond, "neither candidate opened the volume",
-              [&] { return one.is_writer() || other.is_writer(); });
+                    [&] { return one.is_writer() || other.is_writer(); });
 }
 
 /// A candidate that has lost its epoch to the writer reaches a new copy first. That copy can join
@@ -330,10 +335,11 @@ void PromiseANewCopyToALoser(Harness& harness) {
                      storage::Promise{epoch, Uuid::Generate(loser.random())}.Encode());
   });
   harness.WaitUntil(kWaitTimeoutNs, "the new copy did not promise the epoch",
-              [&] { return harness.MinPromisedEpoch(az.b) == epoch; });
+                    [&] { return harness.MinPromisedEpoch(az.b) == epoch; });
   cluster.wires().HealAll();
-  harness.WaitUntil(kWaitTimeoutNs, "the writer did not end the epoch that the new copy cannot join",
-              [&] { return az.first->finished(); });
+  harness.WaitUntil(kWaitTimeoutNs,
+                    "the writer did not end the epoch that the new copy cannot join",
+                    [&] { return az.first->finished(); });
 }
 
 /// Leaves only three copies to accept commits, and then only the other three to open the volume.
@@ -370,7 +376,7 @@ void LosePowerWithSlowDisks(Harness& harness) {
   for (const size_t host : {az.a, az.b}) disk(host, 1).slow_factor = 1000;
   const uint64_t before = cluster.oracle().durable();
   harness.WaitUntil(kWaitTimeoutNs, "no commits on slow disks",
-              [&] { return cluster.oracle().durable() >= before + 5; });
+                    [&] { return cluster.oracle().durable() >= before + 5; });
   for (const size_t host : {az.a, az.b}) {
     harness.PowerOff(host);
     disk(host, 0).fails_reads = true;
@@ -414,7 +420,8 @@ void CrashDuringLargeTransaction(Harness& harness) {
   const auto partly_durable = [&] {
     return az.first->writer().durable() > common && az.first->workload()->durable() == commits;
   };
-  if (!harness.WaitUntil(kWaitTimeoutNs, "no transaction was partly durable", partly_durable)) return;
+  if (!harness.WaitUntil(kWaitTimeoutNs, "no transaction was partly durable", partly_durable))
+    return;
   harness.cluster().KillInstance(*az.first);
   AwaitOpen(harness, harness.Promote(az.b));
 }
@@ -428,7 +435,9 @@ void CatchUpWithAnnulledSiblingTail(Harness& harness) {
   SimDrives::Mount& failed_mount = cluster.host(az.a).drives->mounts()[1];
   failed_mount.fails_writes = true;
   for (const size_t other : {az.b, az.c}) Cut(harness, az.a, other);
-  if (!harness.WaitUntil(kWaitTimeoutNs, "no write failed", [&] { return !cluster.IsHealthy(az.a); })) return;
+  if (!harness.WaitUntil(kWaitTimeoutNs, "no write failed",
+                         [&] { return !cluster.IsHealthy(az.a); }))
+    return;
   RunFor(harness, 100 * kMs);
   cluster.KillInstance(*az.first);
   StopNode(harness, az.a);
@@ -458,7 +467,7 @@ bool AwaitDeclaration(Harness& harness, Disaster& disaster, size_t host) {
     RunFor(harness, kSecond);
   }
   return harness.WaitUntil(kWaitTimeoutNs, "the copies were not declared lost",
-                     [&] { return disaster.declared(); });
+                           [&] { return disaster.declared(); });
 }
 
 bool AwaitMoreCommits(Harness& harness, SimInstance& writer) {
@@ -528,7 +537,8 @@ void InterruptADeclaration(Harness& harness) {
     return node == nullptr || node->process().id() != process;
   });
   if (!crashed || !AwaitDeclaration(harness, disaster, az.b)) return;
-  if (!harness.WaitUntil(kWaitTimeoutNs, "the old writer was not fenced", [&] { return az.first->finished(); }))
+  if (!harness.WaitUntil(kWaitTimeoutNs, "the old writer was not fenced",
+                         [&] { return az.first->finished(); }))
     return;
   AwaitMoreCommits(harness, harness.Promote(az.a));
 }
@@ -546,7 +556,8 @@ void SplitAndCheckpointOften(ClusterOptions& options) {
 
 bool AwaitHealthy(Harness& harness) {
   return harness.WaitUntil(kWaitTimeoutNs, "the copies did not recover", [&harness] {
-    return harness.cluster().IsHealthy(0) && harness.cluster().IsHealthy(1) && harness.cluster().IsHealthy(2);
+    return harness.cluster().IsHealthy(0) && harness.cluster().IsHealthy(1) &&
+           harness.cluster().IsHealthy(2);
   });
 }
 
@@ -563,7 +574,9 @@ void LoseEachKindOfFile(Harness& harness) {
       }
       return !path.empty();
     };
-    if (!AwaitHealthy(harness) || !harness.WaitUntil(kWaitTimeoutNs, "the file did not appear", find)) return;
+    if (!AwaitHealthy(harness) ||
+        !harness.WaitUntil(kWaitTimeoutNs, "the file did not appear", find))
+      return;
     harness.PowerOff(1);
     cluster.LoseFile(1, path);
   }
@@ -582,7 +595,7 @@ void LoseTheLogOfTheLastCommits(Harness& harness) {
   StopNode(harness, az.c);
   const uint64_t before = az.first->workload()->durable();
   if (!harness.WaitUntil(kWaitTimeoutNs, "no commits with two AZs",
-                   [&] { return az.first->workload()->durable() > before + 3; }))
+                         [&] { return az.first->workload()->durable() > before + 3; }))
     return;
   StopNode(harness, az.a);
   cluster.PowerOff(az.a);
@@ -617,7 +630,7 @@ void FillOneDiskInTwoAzs(Harness& harness) {
   for (const size_t host : {0, 1}) cluster.host(host).drives->mounts()[0].full = true;
   const uint64_t before = cluster.oracle().durable();
   harness.WaitUntil(kWaitTimeoutNs, "too few commits with a full disk in two AZs",
-              [&] { return cluster.oracle().durable() >= before + kCommits; });
+                    [&] { return cluster.oracle().durable() >= before + kCommits; });
 }
 
 constexpr std::array kCases = {
@@ -628,14 +641,17 @@ constexpr std::array kCases = {
     Case{"older-epoch-tail", UseLongTimeouts, RecoverWithOlderEpochTail, Canary::kShortestTailKept},
     Case{"lsn-reuse", UseLargeBatches, RecoverWithOlderEpochTail, Canary::kPositionsUsedTwice},
     Case{"lagging-copies", UseLongTimeouts, OpenWithLaggingCopies, Canary::kOpenedEarly},
-    Case{"tail-without-opening", UseLongTimeouts, ReplicateTailWithoutOpening, Canary::kAnnouncedEarly},
+    Case{"tail-without-opening", UseLongTimeouts, ReplicateTailWithoutOpening,
+         Canary::kAnnouncedEarly},
     Case{"outdated-membership", UseLongTimeouts, OpenAfterAReplacement, Canary::kOldMembership},
     Case{"corrupt-last-commit", CheckpointRarelyWithLongTimeouts, CorruptLastCommit,
          Canary::kCorruptionAsTornWrite},
     Case{"disjoint-copy-sets", UseLongTimeouts, OpenWithDisjointCopies, Canary::kSmallWriteQuorum},
     Case{"slow-disks-lose-power", UseLongTimeouts, LosePowerWithSlowDisks, Canary::kAckBeforeDisk},
-    Case{"partial-transaction", WriteInManyParts, CrashDuringLargeTransaction, Canary::kAnnulmentLost},
-    Case{"annulled-sibling-tail", UseLongTimeouts, CatchUpWithAnnulledSiblingTail, Canary::kNonDurableServed},
+    Case{"partial-transaction", WriteInManyParts, CrashDuringLargeTransaction,
+         Canary::kAnnulmentLost},
+    Case{"annulled-sibling-tail", UseLongTimeouts, CatchUpWithAnnulledSiblingTail,
+         Canary::kNonDurableServed},
     Case{"two-candidates", UseLongTimeouts, PromoteTwoAtOnce, Canary::kEpochPromisedTwice},
     Case{"new-copy-promised-to-loser", UseLongTimeouts, PromiseANewCopyToALoser},
     Case{"three-survivors", UseLongTimeouts, RecoverFromThreeSurvivors, Canary::kVacanciesCount},

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "core/base/sim_hooks.h"
-#include "test/sim/stage.h"
+#include "test/sim/harness.h"
 
 namespace sixfold::sim {
 

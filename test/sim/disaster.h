@@ -5,7 +5,7 @@
 #include <set>
 
 #include "core/base/random.h"
-#include "test/sim/stage.h"
+#include "test/sim/harness.h"
 
 namespace sixfold::sim {
 

@@ -38,7 +38,7 @@ struct Arguments {
 
 constexpr size_t kLinesShown = 60;
 
-std::string replay_command;            // The command that replays the current history.
+std::string replay_command;   // The command that replays the current history.
 SimWorld* current = nullptr;  // The world of the current history.
 
 void PrintTraceTail() {
@@ -92,7 +92,8 @@ class Histories {
     replay_command = fmt::format("make sim CASE={}", each.name);
     Harness harness(1, print_, each.adjust);
     current = &harness.world();
-    return Count(fmt::format("case {}", each.name), harness.RunHistory([&] { each.script(harness); }));
+    return Count(fmt::format("case {}", each.name),
+                 harness.RunHistory([&] { each.script(harness); }));
   }
 
   void PrintTotals() const {
@@ -153,7 +154,8 @@ int Run(const Arguments& arguments) {
     for (const Canary each : AllCanaries()) std::printf("%s\n", std::string(NameOf(each)).c_str());
     return 64;
   }
-  if (!arguments.case_name.empty() && arguments.case_name != "all" && FindCase(arguments.case_name) == nullptr) {
+  if (!arguments.case_name.empty() && arguments.case_name != "all" &&
+      FindCase(arguments.case_name) == nullptr) {
     for (const Case& each : AllCases()) std::printf("%s\n", std::string(each.name).c_str());
     return 64;
   }

@@ -8,7 +8,7 @@
 
 #include <cstdint>
 
-#include "test/sim/stage.h"
+#include "test/sim/harness.h"
 
 namespace sixfold::sim {
 

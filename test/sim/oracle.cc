@@ -153,8 +153,8 @@ const LaneStep* Oracle::StepOf(const std::string& reader, size_t lane, const Vie
   if (txn.state == SimTxn::State::kRefused)
     Fail(fmt::format("{}: transaction {} was refused but is visible", reader, id));
   if (txn.state == SimTxn::State::kDurable && txn.lsn != lsn)
-    Fail(fmt::format("{}: transaction {} was committed at LSN {}, but its row has LSN {}", reader, id,
-                     txn.lsn, lsn));
+    Fail(fmt::format("{}: transaction {} was committed at LSN {}, but its row has LSN {}", reader,
+                     id, txn.lsn, lsn));
   for (const LaneStep& step : txn.steps) {
     if (step.lane == lane) return &step;
   }
@@ -189,8 +189,9 @@ std::vector<const LaneStep*> Oracle::CheckView(const std::string& reader, Lsn at
     // '0' sorts right after '/'.
     const auto end = view.rows.lower_bound(fmt::format("L{}0", lane));
     if (!std::equal(begin, end, step->rows.begin(), step->rows.end())) {
-      Fail(fmt::format("{}: at LSN {}, lane {} differs from the result of transaction {}: {}", reader,
-                       at, lane, step->txn->id, FirstDifference(Rows(begin, end), step->rows)));
+      Fail(fmt::format("{}: at LSN {}, lane {} differs from the result of transaction {}: {}",
+                       reader, at, lane, step->txn->id,
+                       FirstDifference(Rows(begin, end), step->rows)));
     }
     CheckHoldsAcked(reader, *step, at);
     highest = std::max(highest, step->txn->highest_id);
@@ -199,8 +200,8 @@ std::vector<const LaneStep*> Oracle::CheckView(const std::string& reader, Lsn at
   for (const LaneStep* head : heads) {
     for (const LaneStep& step : head->txn->steps) {
       if (head->number == 0 || Ancestor(heads[step.lane], step.number) == &step) continue;
-      Fail(fmt::format("{}: at LSN {}, lane {} contains transaction {} but lane {} does not", reader,
-                       at, head->lane, head->txn->id, step.lane));
+      Fail(fmt::format("{}: at LSN {}, lane {} contains transaction {} but lane {} does not",
+                       reader, at, head->lane, head->txn->id, step.lane));
     }
   }
   const auto stored = view.rows.find(std::string(kHighestKey));
@@ -208,11 +209,12 @@ std::vector<const LaneStep*> Oracle::CheckView(const std::string& reader, Lsn at
                             ? 0
                             : LoadBigEndian64(stored->second.data());
   if (seen != highest)
-    Fail(fmt::format("{}: at LSN {}, the highest transaction id is {} instead of {}", reader, at, seen,
-                     highest));
+    Fail(fmt::format("{}: at LSN {}, the highest transaction id is {} instead of {}", reader, at,
+                     seen, highest));
   const uint64_t hash = HashOf(view);
   if (views_at_.emplace(at, hash).first->second != hash)
-    Fail(fmt::format("{}: the view at LSN {} differs from an earlier view at that LSN", reader, at));
+    Fail(
+        fmt::format("{}: the view at LSN {} differs from an earlier view at that LSN", reader, at));
   if (failed()) return {};
   return heads;
 }

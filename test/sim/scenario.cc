@@ -114,7 +114,8 @@ void Scenario::LoseAzPlusOne(size_t n, size_t copy) {
     world().Trace("a failing disk in " + cluster().host(n).machine.name);
     failing.fails_writes = true;
     slow.slow_factor = 1;
-    harness_.RunAfter(world().Between(500, 2000) * kMs, [&failing] { failing.fails_writes = false; });
+    harness_.RunAfter(world().Between(500, 2000) * kMs,
+                      [&failing] { failing.fails_writes = false; });
     harness_.PowerOff(powered_off);
     if (!world().Chance(2)) return;
     // Also kill the processes that still have the data in memory: the daemon holds the pending
@@ -134,7 +135,8 @@ void Scenario::PowerOffAllDuringWrites(size_t waits) {
   for (size_t n = 0; n < kHosts; ++n)
     all_writing = all_writing && cluster().host(n).drives->writes_in_flight() > 0;
   if (!all_writing && waits > 0)
-    return harness_.RunAfter(kWaitForWritesNs, [this, waits] { PowerOffAllDuringWrites(waits - 1); });
+    return harness_.RunAfter(kWaitForWritesNs,
+                             [this, waits] { PowerOffAllDuringWrites(waits - 1); });
   for (size_t n = 0; n < kHosts; ++n) harness_.PowerOff(n);
 }
 
@@ -170,7 +172,8 @@ void Scenario::Inject(Fault fault) {
     case Fault::kSlowDisk:
       mount.slow_factor = world().Between(2, 200);
       world().Trace("a slow disk in " + host.machine.name);
-      return harness_.RunAfter(world().Between(100, 2000) * kMs, [&mount] { mount.slow_factor = 1; });
+      return harness_.RunAfter(world().Between(100, 2000) * kMs,
+                               [&mount] { mount.slow_factor = 1; });
     case Fault::kWrongClock:
       host.machine.wall_jump_us =
           static_cast<int64_t>(world().Between(0, 200'000'000)) - 100'000'000;
@@ -192,16 +195,18 @@ void Scenario::Inject(Fault fault) {
       mount.fails_reads = world().Chance(2);
       world().Trace("a failing disk in " + host.machine.name);
       return harness_.RunAfter(world().Between(10, 1000) * kMs,
-                          [&mount] { mount.fails_writes = mount.fails_reads = false; });
+                               [&mount] { mount.fails_writes = mount.fails_reads = false; });
     case Fault::kAzPlusOne:
       return LoseAzPlusOne(n, world().random().Uniform(2));
     case Fault::kPowerOffDuringCommit:
       return cluster().CutPowerDuringCommit(n, [this, n] { harness_.PowerOff(n); });
     case Fault::kCorruptLog:
-      if (cluster().options().scrub.interval_ms != 0) cluster().CorruptLog(victim_host_, victim_copy_);
+      if (cluster().options().scrub.interval_ms != 0)
+        cluster().CorruptLog(victim_host_, victim_copy_);
       return;
     case Fault::kCorruptRow:
-      if (cluster().options().scrub.interval_ms != 0) cluster().CorruptRow(victim_host_, victim_copy_);
+      if (cluster().options().scrub.interval_ms != 0)
+        cluster().CorruptRow(victim_host_, victim_copy_);
       return;
     case Fault::kWipedDisk:
       for (size_t each = 0; each < kHosts; ++each) {

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "test/sim/disaster.h"
+#include "test/sim/harness.h"
 #include "test/sim/missing_files.h"
 #include "test/sim/shared_memory_faults.h"
-#include "test/sim/stage.h"
 
 namespace sixfold::sim {
 

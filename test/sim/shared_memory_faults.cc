@@ -39,7 +39,8 @@ SharedMemoryFaults::SharedMemoryFaults(Harness& harness, uint64_t seed)
     : harness_(harness), random_(seed ^ kSharedMemoryStream) {}
 
 void SharedMemoryFaults::Start() {
-  if (random_.Uniform(2) == 0) harness_.RunAfter(random_.Uniform(kSecond), [this] { InjectRandomFault(); });
+  if (random_.Uniform(2) == 0)
+    harness_.RunAfter(random_.Uniform(kSecond), [this] { InjectRandomFault(); });
 }
 
 void SharedMemoryFaults::InjectRandomFault() {
@@ -131,11 +132,14 @@ void SharedMemoryFaults::CorruptVersion(const std::string& directory) {
 
 void SharedMemoryFaults::CorruptProgressPage(const std::string& directory) {
   using storage::ProgressPage;
-  constexpr std::array kNumbers = {
-      offsetof(ProgressPage, epoch),        offsetof(ProgressPage, durable),
-      offsetof(ProgressPage, applied),      offsetof(ProgressPage, catalog),
-      offsetof(ProgressPage, checkpoint_target), offsetof(ProgressPage, floor),
-      offsetof(ProgressPage, covered_from), offsetof(ProgressPage, recent_txn)};
+  constexpr std::array kNumbers = {offsetof(ProgressPage, epoch),
+                                   offsetof(ProgressPage, durable),
+                                   offsetof(ProgressPage, applied),
+                                   offsetof(ProgressPage, catalog),
+                                   offsetof(ProgressPage, checkpoint_target),
+                                   offsetof(ProgressPage, floor),
+                                   offsetof(ProgressPage, covered_from),
+                                   offsetof(ProgressPage, recent_txn)};
   // The mirrored word cannot reveal identical corruption of both words, so avoid a second flip.
   const auto progress = storage::Progress::OpenAbandoned(directory);
   if (!progress.ok() || !progress->NumbersAreIntact()) return;

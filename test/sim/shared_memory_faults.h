@@ -8,7 +8,7 @@
 #include <string>
 
 #include "core/base/random.h"
-#include "test/sim/stage.h"
+#include "test/sim/harness.h"
 
 namespace sixfold::sim {
 

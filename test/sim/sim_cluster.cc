@@ -210,7 +210,8 @@ void SimCluster::CancelPowerCut() {
 
 void SimCluster::CorruptLog(size_t n, size_t copy) {
   corruption_injected_ = true;
-  if (host(n).drives->CorruptBlock(CopyDirectoryOf(n, copy) + (world_.Chance(4) ? "/superblock" : "/log/")))
+  if (host(n).drives->CorruptBlock(CopyDirectoryOf(n, copy) +
+                                   (world_.Chance(4) ? "/superblock" : "/log/")))
     world_.Trace("a log or superblock is corrupted in " + host(n).machine.name);
 }
 

@@ -11,7 +11,7 @@
 #include "storage/client/quorum_writer.h"
 #include "storage/client/volume_reader.h"
 #include "storage/node/storage_node.h"
-#include "test/sim/base_rot.h"
+#include "test/sim/base_store_faults.h"
 #include "test/sim/oracle.h"
 #include "test/sim/sim_disk.h"
 #include "test/sim/sim_network.h"

@@ -117,8 +117,9 @@ void SimDrives::ApplyTorn(const Write& write) {
   for (size_t at = 0; at < write.bytes.size(); at += kBlockBytes) {
     const uint64_t fate = world_.random().Uniform(4);
     if (fate == 0) continue;
-    const size_t written =
-        fate == 1 ? kSectorBytes * world_.random().Uniform(kBlockBytes / kSectorBytes) : kBlockBytes;
+    const size_t written = fate == 1
+                               ? kSectorBytes * world_.random().Uniform(kBlockBytes / kSectorBytes)
+                               : kBlockBytes;
     if (written == 0) continue;
     auto& block = write.file->blocks[(write.offset + at) / kBlockBytes];
     std::memcpy(block.data(), write.bytes.data() + at, written);

@@ -118,7 +118,8 @@ void SimInstance::ExpectReadable(const Status& refused) {
     // After losing its shared memory, an AZ must hear from a writer that its last batch is durable.
     if (!cluster_.IsHealthy(n) || cluster_.KnownDurable(n) < seen_applied_) return;
   }
-  if (cluster_.corruption_injected() && refused.code() == StatusCode::kDataLoss) return;  // Not repaired yet.
+  if (cluster_.corruption_injected() && refused.code() == StatusCode::kDataLoss)
+    return;  // Not repaired yet.
   const bool names_shared_memory = absl::StrContains(refused.message(), "recent layer in") ||
                                    absl::StrContains(refused.message(), "shared memory");
   if (names_shared_memory && cluster_.AttributeToCorruptVersion()) return;

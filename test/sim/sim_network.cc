@@ -32,8 +32,8 @@ struct SimPipe : std::enable_shared_from_this<SimPipe> {
     Connection::OnMessage on_message;
     Connection::OnClose on_close;
     std::deque<Message> in_transit;  // Messages on their way to this end.
-    std::deque<Message> inbox;   // Messages that have arrived but are not delivered yet.
-    size_t bytes = 0;            // The total size of both queues.
+    std::deque<Message> inbox;       // Messages that have arrived but are not delivered yet.
+    size_t bytes = 0;                // The total size of both queues.
     uint64_t last_arrival_ns = 0;
   };
 
@@ -256,7 +256,8 @@ void SimWires::HealAll() {
         break;
       }
       // Schedule one arrival for each message, whether it was delayed by the cut or is still due.
-      for (size_t i = 0; i < pipe->ends[to].in_transit.size(); ++i) pipe->ArriveIn(to, Latency() + i);
+      for (size_t i = 0; i < pipe->ends[to].in_transit.size(); ++i)
+        pipe->ArriveIn(to, Latency() + i);
     }
   }
 }

@@ -30,7 +30,9 @@ TEST(Simulator, SameSeedGivesSameHistory) {
   }
 }
 
-TEST(Simulator, DifferentSeedsGiveDifferentHistories) { EXPECT_NE(RunSeed(1).hash, RunSeed(2).hash); }
+TEST(Simulator, DifferentSeedsGiveDifferentHistories) {
+  EXPECT_NE(RunSeed(1).hash, RunSeed(2).hash);
+}
 
 Outcome RunCase(const Case& each) {
   Harness harness(1, false, each.adjust);
@@ -76,7 +78,9 @@ TEST(Simulator, SlowSeedsDetectRemainingCanaries) {
     EXPECT_TRUE(HasScriptedCase(each) || IsDetected(each, some_seed_fails)) << NameOf(each);
 }
 
-TEST(Simulator, MarksAreRegistered) { EXPECT_GT(MarksNotReached().size() + MarksReached().size(), 0u); }
+TEST(Simulator, MarksAreRegistered) {
+  EXPECT_GT(MarksNotReached().size() + MarksReached().size(), 0u);
+}
 
 }  // namespace
 }  // namespace sixfold::sim

@@ -30,7 +30,8 @@ class SimWorker final : public BackgroundWorker {
     SimWorld& world = process_.world();
     next_ = process_.loop().After(world.Between(1'000, 30'000), [this] {
       jobs_.front().run();
-      notify_timer_ = process_.loop().After(process_.world().Between(1, 5'000), [this] { NotifyDone(); });
+      notify_timer_ =
+          process_.loop().After(process_.world().Between(1, 5'000), [this] { NotifyDone(); });
     });
   }
   void NotifyDone() {

@@ -26,7 +26,8 @@ constexpr size_t kZeroChunkBytes = 1 << 20;
 constexpr size_t kThrottledChunkBytes = 128 << 10;
 // Zero filling stays this many times ahead of foreground writes.
 constexpr uint64_t kZeroFillLeadFactor = 3;
-constexpr uint64_t kZeroFillPauseFactor = 3;  // A pause lasts this many times as long as the preceding write.
+constexpr uint64_t kZeroFillPauseFactor =
+    3;  // A pause lasts this many times as long as the preceding write.
 
 struct NetworkFileSystem {
   unsigned long magic;
@@ -60,18 +61,20 @@ Status WriteZeros(int fd, uint64_t bytes, const PosixDisk::ForegroundActivity* f
   for (uint64_t at = 0; at < bytes; at += part) {
     const uint64_t begin_ns = clock.MonotonicNanos();
     const bool throttled = foreground != nullptr && !foreground->expedited &&
-                       at >= kZeroFillLeadFactor * (foreground->written_bytes - before);
+                           at >= kZeroFillLeadFactor * (foreground->written_bytes - before);
     part = std::min<uint64_t>(throttled ? kThrottledChunkBytes : zeros.capacity(), bytes - at);
     RETURN_IF_ERROR(WriteFully(fd, at, {zeros.data(), part}));
     if (throttled)
-      ::usleep(static_cast<useconds_t>(kZeroFillPauseFactor * (clock.MonotonicNanos() - begin_ns) / 1000));
+      ::usleep(static_cast<useconds_t>(kZeroFillPauseFactor * (clock.MonotonicNanos() - begin_ns) /
+                                       1000));
   }
   return OkStatus();
 }
 
 /// Creates the file under a temporary name and renames it, so that a crash cannot leave a partly
 /// zeroed file at `path`.
-Status WriteZeroFile(const std::string& path, uint64_t bytes, const PosixDisk::ForegroundActivity* foreground) {
+Status WriteZeroFile(const std::string& path, uint64_t bytes,
+                     const PosixDisk::ForegroundActivity* foreground) {
   const std::string partial = path + ".partial";
   {
     UniqueFd fd(open(partial.c_str(), O_CREAT | O_TRUNC | O_WRONLY | O_CLOEXEC | O_DIRECT, 0600));

@@ -120,7 +120,8 @@ void WriteRing::ProcessCompletions() {
   finished.swap(finished_);
   io_uring_cqe* cqe = nullptr;
   while (has_ring_ && io_uring_peek_cqe(&ring_, &cqe) == 0) {
-    const std::unique_ptr<CoalescedWrite> coalesced(static_cast<CoalescedWrite*>(io_uring_cqe_get_data(cqe)));
+    const std::unique_ptr<CoalescedWrite> coalesced(
+        static_cast<CoalescedWrite*>(io_uring_cqe_get_data(cqe)));
     const int result = cqe->res;
     io_uring_cqe_seen(&ring_, cqe);
     --in_flight_;
@@ -133,7 +134,8 @@ void WriteRing::ProcessCompletions() {
   Flush();
 }
 
-void WriteRing::OnCompletion(CoalescedWrite& coalesced, int result, std::vector<Finished>* finished) {
+void WriteRing::OnCompletion(CoalescedWrite& coalesced, int result,
+                             std::vector<Finished>* finished) {
   const bool refused = result == -EINVAL || result == -EOPNOTSUPP;
   if (refused) coalesced.writes.front()->target->synchronous = true;
   // A short write is repeated in full, which is safe because it writes the same bytes at the same

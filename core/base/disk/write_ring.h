@@ -33,8 +33,8 @@ class WriteRing {
   struct Target {
     std::string path;
     UniqueFd fd;
-    bool synchronous = false;  // True if writes use pwrite() and fdatasync().
-    bool callbacks_enabled = true;        // If false, the callbacks of its writes are skipped.
+    bool synchronous = false;       // True if writes use pwrite() and fdatasync().
+    bool callbacks_enabled = true;  // If false, the callbacks of its writes are skipped.
   };
 
   /// Creates the ring. If `use_io_uring` is false, all writes use the fallback.

@@ -204,7 +204,7 @@ class PosixConnection final : public Connection {
   EventLoop& loop_;
   UniqueFd fd_;
   const std::unique_ptr<TlsStream> tls_;  // Null if the connection is not encrypted.
-  std::vector<char> ciphertext_;              // The receive buffer for ciphertext.
+  std::vector<char> ciphertext_;          // The receive buffer for ciphertext.
   bool has_decrypted_ = false;  // True once data left over from the handshake has been decrypted.
   OnMessage on_message_;
   OnClose on_close_;

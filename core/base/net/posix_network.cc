@@ -228,9 +228,9 @@ class PosixNetwork::Attempt {
     getsockopt(fd_.get(), SOL_SOCKET, SO_ERROR, &error, &length);
     if (error != 0) return Finish(ErrnoStatus(error, fmt::format("connect to {}", text_)));
     if (!tls_) return Finish(MakePosixConnection(network_.loop_, std::move(fd_), nullptr));
-    handshake_ = std::make_unique<TlsHandshake>(network_.loop_, std::move(fd_),
-                                                TlsStream::Connect(*network_.tls_, peer_),
-                                                [this](const Status& status) { OnHandshakeDone(status); });
+    handshake_ = std::make_unique<TlsHandshake>(
+        network_.loop_, std::move(fd_), TlsStream::Connect(*network_.tls_, peer_),
+        [this](const Status& status) { OnHandshakeDone(status); });
   }
 
   void OnHandshakeDone(const Status& status) {
@@ -285,12 +285,13 @@ StatusOr<std::unique_ptr<Listener>> PosixNetwork::Listen(const std::string& text
 
 void PosixNetwork::Connect(const std::string& text, OnConnect on_connect) {
   const uint64_t id = next_attempt_++;
-  attempts_[id] = std::make_unique<Attempt>(
-      *this, text,
-      [this, id, on_connect = std::move(on_connect)](StatusOr<std::unique_ptr<Connection>> connected) {
-        const auto attempt = std::move(attempts_.extract(id).mapped());
-        on_connect(std::move(connected));
-      });
+  attempts_[id] = std::make_unique<Attempt>(*this, text,
+                                            [this, id, on_connect = std::move(on_connect)](
+                                                StatusOr<std::unique_ptr<Connection>> connected) {
+                                              const auto attempt =
+                                                  std::move(attempts_.extract(id).mapped());
+                                              on_connect(std::move(connected));
+                                            });
 }
 
 }  // namespace sixfold

@@ -17,7 +17,8 @@ TlsHandshake::TlsHandshake(EventLoop& loop, UniqueFd fd, std::unique_ptr<TlsStre
                            Done done)
     : loop_(loop), fd_(std::move(fd)), stream_(std::move(stream)), done_(std::move(done)) {
   timeout_ = loop_.After(kHandshakeTimeoutUs, [this] {
-    Finish(DeadlineExceeded("TLS handshake: timed out after {} s", kHandshakeTimeoutUs / 1'000'000));
+    Finish(
+        DeadlineExceeded("TLS handshake: timed out after {} s", kHandshakeTimeoutUs / 1'000'000));
   });
   // The connecting side sends first. The accepting side finds nothing to read and waits.
   watch_ = loop_.After(0, [this] { OnReady(); });

@@ -78,9 +78,9 @@ Status CheckCertificate(SSL_CTX* context, const std::string& file, const std::st
 TlsIdentity::TlsIdentity(TlsFiles files, std::vector<std::string> peers)
     : files_(std::move(files)),
       peers_(std::move(peers)),
-      renewal_(std::make_unique<TlsRenewal>(
-          std::vector<std::string>{files_.ca, files_.cert, files_.key}, files_.cert, "other hosts",
-          [this] { return Reload(); })) {}
+      renewal_(
+          std::make_unique<TlsRenewal>(std::vector<std::string>{files_.ca, files_.cert, files_.key},
+                                       files_.cert, "other hosts", [this] { return Reload(); })) {}
 
 TlsIdentity::~TlsIdentity() = default;
 

@@ -48,13 +48,16 @@ class TlsNetworkTest : public testing::Test {
     std::vector<std::unique_ptr<Connection>> accepted;
     std::unique_ptr<Connection> connection;
     bool echoed = false;
-    const auto listener = server.Listen("tls:127.0.0.1:0", [&](std::unique_ptr<Connection> connected) {
-      ++accepted_;
-      accepted.push_back(std::move(connected));
-      accepted.back()->Start([&, raw = accepted.back().get()](
-                                 uint16_t type, std::string_view body) { raw->Send(type, body); },
-                             [](const Status&) {});
-    });
+    const auto listener =
+        server.Listen("tls:127.0.0.1:0", [&](std::unique_ptr<Connection> connected) {
+          ++accepted_;
+          accepted.push_back(std::move(connected));
+          accepted.back()->Start(
+              [&, raw = accepted.back().get()](uint16_t type, std::string_view body) {
+                raw->Send(type, body);
+              },
+              [](const Status&) {});
+        });
     EXPECT_TRUE(listener.ok()) << ToString(listener.status());
     const std::string address = (*listener)->address();
     EXPECT_TRUE(address.starts_with("tls:127.0.0.1:"));
@@ -76,7 +79,8 @@ class TlsNetworkTest : public testing::Test {
                    });
     loop_.Run();
     // Give the other side time to log its refusal.
-    for (int i = 0; !echoed && i < 100 && log_.find("refused") == std::string::npos; ++i) RunLoopBriefly();
+    for (int i = 0; !echoed && i < 100 && log_.find("refused") == std::string::npos; ++i)
+      RunLoopBriefly();
     return echoed;
   }
   /// Replaces each file atomically, as certificate renewal tools do.
@@ -111,11 +115,12 @@ TEST_F(TlsNetworkTest, LargeMessagesAndManySmallOnesPass) {
   std::unique_ptr<Connection> server, client;
   const std::string big(9 << 20, 'b');
   size_t answers = 0, bytes = 0;
-  const auto listener = network.Listen("tls:127.0.0.1:0", [&](std::unique_ptr<Connection> connected) {
-    server = std::move(connected);
-    server->Start([&](uint16_t type, std::string_view body) { server->Send(type + 1, body); },
-                  [&](const Status&) {});
-  });
+  const auto listener =
+      network.Listen("tls:127.0.0.1:0", [&](std::unique_ptr<Connection> connected) {
+        server = std::move(connected);
+        server->Start([&](uint16_t type, std::string_view body) { server->Send(type + 1, body); },
+                      [&](const Status&) {});
+      });
   ASSERT_TRUE(listener.ok());
   network.Connect("tls:host-a@" + (*listener)->address().substr(4),
                   [&](StatusOr<std::unique_ptr<Connection>> connected) {
@@ -269,8 +274,9 @@ TEST_F(TlsNetworkTest, FilesAreCheckedAtTheStart) {
   EXPECT_TRUE(Load(good)->CheckOwnCertificate("host-a").ok());
   EXPECT_THAT(std::string(MessageOf(Load(good)->CheckOwnCertificate("host-b"))),
               HasSubstr("does not name host host-b"));
-  EXPECT_THAT(std::string(MessageOf(Load(ours_.Issue("host-a", -60))->CheckOwnCertificate("host-a"))),
-              HasSubstr("certificate has expired"));
+  EXPECT_THAT(
+      std::string(MessageOf(Load(ours_.Issue("host-a", -60))->CheckOwnCertificate("host-a"))),
+      HasSubstr("certificate has expired"));
   TlsFiles files = theirs_.Issue("host-a");
   files.ca = good.ca;
   EXPECT_THAT(std::string(MessageOf(Load(files)->CheckOwnCertificate("host-a"))),

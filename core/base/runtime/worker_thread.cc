@@ -112,7 +112,8 @@ void WorkerThread::RunParts(size_t count, const std::function<void(size_t)>& par
 }
 
 NormalIoPriorityScope::NormalIoPriorityScope(bool enabled)
-    : previous_(enabled ? static_cast<int>(syscall(SYS_ioprio_get, kWhoProcess, kThisThread)) : -1) {
+    : previous_(enabled ? static_cast<int>(syscall(SYS_ioprio_get, kWhoProcess, kThisThread))
+                        : -1) {
   constexpr int kDefaultPriority = 0;
   if (previous_ != -1) SetDiskPriority(kDefaultPriority);
 }

@@ -14,8 +14,8 @@ class WorkerThread final : public BackgroundWorker {
  public:
   enum class Priority {
     kNormal,
-    kLowIo,  // Idle I/O priority, for work that can be delayed by seconds.
-    kLowIoAndCpu,              // Idle I/O priority and reduced CPU priority.
+    kLowIo,        // Idle I/O priority, for work that can be delayed by seconds.
+    kLowIoAndCpu,  // Idle I/O priority and reduced CPU priority.
   };
 
   /// Starts the thread. Completion callbacks are posted to `home`.

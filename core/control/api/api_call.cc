@@ -13,7 +13,7 @@
 namespace sixfold::control {
 
 StatusOr<ApiResponse> CallApi(const std::string& socket, const ApiRequest& request,
-                            uint64_t timeout_ms, const std::function<void()>& on_wait) {
+                              uint64_t timeout_ms, const std::function<void()>& on_wait) {
   ASSIGN_OR_RETURN(const UniqueFd fd, topology::ConnectUnix(socket, SOCK_STREAM));
   // With HTTP/1.0 the response ends when the connection closes, so only the status line needs
   // parsing.

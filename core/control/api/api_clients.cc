@@ -93,7 +93,8 @@ ApiClients::Deadlines::iterator ApiClients::EarliestDeadline() {
 
 void ApiClients::ResumeAccepting() {
   RemoveClosed();
-  if (deadlines_ms_.size() < kMaxClients || EarliestDeadline() != deadlines_ms_.end()) evconnlistener_enable(listener_);
+  if (deadlines_ms_.size() < kMaxClients || EarliestDeadline() != deadlines_ms_.end())
+    evconnlistener_enable(listener_);
 }
 
 void ApiClients::CloseExpired() {

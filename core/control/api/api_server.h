@@ -74,6 +74,6 @@ struct ApiResponse {
 /// is complete. `on_wait` runs once a second while no data arrives. Returns DeadlineExceeded after
 /// `timeout_ms`. An HTTP error status is a normal result.
 StatusOr<ApiResponse> CallApi(const std::string& socket, const ApiRequest& request,
-                            uint64_t timeout_ms, const std::function<void()>& on_wait = {});
+                              uint64_t timeout_ms, const std::function<void()>& on_wait = {});
 
 }  // namespace sixfold::control

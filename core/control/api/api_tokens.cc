@@ -136,7 +136,8 @@ ApiRole ApiTokens::Check(std::string_view token, int64_t now_s) const {
   const std::string_view id = rest.substr(0, rest.find('-'));
   if (!id.empty() && std::ranges::find(entries_, id, &Entry::id) == entries_.end())
     return ApiRole::kUnauthenticated;
-  return until_s > now_s ? ParseApiRole(role).value_or(ApiRole::kUnauthenticated) : ApiRole::kUnauthenticated;
+  return until_s > now_s ? ParseApiRole(role).value_or(ApiRole::kUnauthenticated)
+                         : ApiRole::kUnauthenticated;
 }
 
 bool InvalidTokenLimiter::Exceeded(const std::string& address, uint64_t now_ms) {

@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/log.h"
-#include "core/control/failover/successor.h"
+#include "core/control/failover/failover_target.h"
 #include "core/control/health/storage_health.h"
 #include "core/topology/control_socket.h"
 
@@ -84,7 +84,7 @@ void Election::BecomeLeader() {
   Instance* const writer = Find(topology_.writer);
   // A writer on another host may not have been reported yet. Keep it until that host times out.
   const bool unreported = config_.is_multi_host() && writer != nullptr && !writer->page() &&
-                       (writer->running() || (writer->unknown() && ReadersSeeWriter()));
+                          (writer->running() || (writer->unknown() && ReadersSeeWriter()));
   if (unreported || (writer != nullptr && writer->ready() && writer->writer())) {
     phase_ = Phase::kSteady;
     lost_ms_ = 0;
@@ -277,7 +277,7 @@ void Election::Promote(const std::string& id) {
   candidate_ = id;
   phase_ = Phase::kPromoting;
   call_ = Find(id)->SendRequest(R"({"cmd":"promote"})", config_.settings.promote_timeout_ms,
-                        [this, id](StatusOr<std::string> reply) { OnPromoted(id, reply); });
+                                [this, id](StatusOr<std::string> reply) { OnPromoted(id, reply); });
 }
 
 void Election::OnPromoted(const std::string& id, const StatusOr<std::string>& reply) {
@@ -298,7 +298,8 @@ void Election::OnPromoted(const std::string& id, const StatusOr<std::string>& re
 void Election::RetryPromotionLater(const std::string& id, const Status& why) {
   log::Warning("the promotion of {} has not finished yet, still waiting: {}", id, MessageOf(why));
   if (planned_reply_)
-    FinishPlannedFailover(Unavailable("the promotion of {} has not finished yet: {}", id, MessageOf(why)));
+    FinishPlannedFailover(
+        Unavailable("the promotion of {} has not finished yet: {}", id, MessageOf(why)));
   promotion_retried_ = true;
   retry_timer_ = loop_.After(kResendPromoteMs * 1000, [this, id] {
     if (phase_ == Phase::kPromoting && candidate_ == id) Promote(id);
@@ -313,7 +314,8 @@ void Election::PromotionFailed(const std::string& id, const Status& why) {
   phase_ = Phase::kNone;
   lost_ms_ = clock_.MonotonicMillis();
   not_before_ms_ = lost_ms_ + kRetryPromotionMs;
-  if (planned_reply_ && id == planned_target_) FinishPlannedFailover(WithContext(why, "cannot promote " + id));
+  if (planned_reply_ && id == planned_target_)
+    FinishPlannedFailover(WithContext(why, "cannot promote " + id));
 }
 
 void Election::SetWriter(const std::string& id, Epoch epoch) {
@@ -369,7 +371,8 @@ void Election::Failover(const std::string& to, uint64_t drain_timeout_ms, Reply 
 void Election::Demote(const std::string& old_writer) {
   const std::string target = planned_target_;
   if (Instance* const next = Find(target); next == nullptr || !next->ready())
-    return FinishPlannedFailover(FailedPrecondition("failover canceled: instance {} is no longer ready", target));
+    return FinishPlannedFailover(
+        FailedPrecondition("failover canceled: instance {} is no longer ready", target));
   topology_.writer.clear();
   lost_ms_ = clock_.MonotonicMillis();
   phase_ = Phase::kDemoting;
@@ -377,9 +380,9 @@ void Election::Demote(const std::string& old_writer) {
   Publish();
   call_ = Find(old_writer)
               ->SendRequest(R"({"cmd":"demote"})", kDemoteTimeoutMs,
-                    [this, old_writer, target](StatusOr<std::string> answer) {
-                      OnDemoted(old_writer, target, answer);
-                    });
+                            [this, old_writer, target](StatusOr<std::string> answer) {
+                              OnDemoted(old_writer, target, answer);
+                            });
 }
 
 void Election::OnDemoted(const std::string& old_writer, const std::string& target,

@@ -121,7 +121,7 @@ class Election {
   bool allowed_ = false;
   bool stopped_ = false;
   std::string candidate_;                     // The instance that is being promoted.
-  bool promotion_retried_ = false;                  // The `promote` request had to be sent again.
+  bool promotion_retried_ = false;            // The `promote` request had to be sent again.
   std::map<std::string, uint32_t> failures_;  // Failed promotions since the last success.
   std::string last_failure_;                  // A description of the most recent failure.
   uint64_t lost_ms_ = 0;          // When the writer was lost or a promotion last failed.

@@ -36,11 +36,12 @@ void Reboots::Begin(Reboot& reboot, uint64_t now_ms) {
     reboot.until_ms = now_ms + reboot.drain_timeout_ms + kStartTimeoutMs;
     reboot.failing_over = true;
     // If the failover is refused, the callback runs immediately and destroys `reboot`.
-    return failover_(reboot.drain_timeout_ms, [this, &instance](const StatusOr<std::string>& answer) {
-      if (queue_.empty() || queue_.front().instance != &instance) return;
-      queue_.front().failing_over = false;
-      if (!answer.ok()) Finish(answer.status());
-    });
+    return failover_(reboot.drain_timeout_ms,
+                     [this, &instance](const StatusOr<std::string>& answer) {
+                       if (queue_.empty() || queue_.front().instance != &instance) return;
+                       queue_.front().failing_over = false;
+                       if (!answer.ok()) Finish(answer.status());
+                     });
   }
   reboot.phase = Phase::kDraining;
   reboot.drain = instance.Drain(reboot.drain_timeout_ms, [](const auto&) {});

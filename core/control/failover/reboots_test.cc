@@ -35,7 +35,8 @@ class FakeInstance final : public Instance {
   uint64_t start_time() const override { return 1; }
   uint64_t restarts() const override { return 0; }
   uint64_t seen_ms() const override { return 1; }
-  Call SendRequest(std::string_view /*request*/, uint64_t /*timeout_ms*/, Call::Done /*done*/) override {
+  Call SendRequest(std::string_view /*request*/, uint64_t /*timeout_ms*/,
+                   Call::Done /*done*/) override {
     return {};  // The fake has nothing to drain, so it returns a call that is already inactive.
   }
   void Kill() override { Start(InstanceRole::kReader); }

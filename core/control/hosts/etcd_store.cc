@@ -84,7 +84,8 @@ void EtcdStore::LoseLease(std::string_view why) {
 }
 
 void EtcdStore::RecordError(const std::string& last_error) {
-  if (last_error_.empty() && !last_error.empty()) log::Warning("cluster {}: {}", config_.id, last_error);
+  if (last_error_.empty() && !last_error.empty())
+    log::Warning("cluster {}: {}", config_.id, last_error);
   if (!last_error_.empty() && last_error.empty())
     log::Info("cluster {}: etcd is reachable again", config_.id);
   last_error_ = last_error;
@@ -222,7 +223,7 @@ void EtcdStore::OnRead(const std::string& json, uint64_t) {
   known_ = true;
   // Leadership is updated last, because a leader must know the current record.
   SetLeader(!lease_.empty() && leader == LeaderValue(),
-           leader.empty() ? "" : "the leader key in etcd belongs to " + leader_);
+            leader.empty() ? "" : "the leader key in etcd belongs to " + leader_);
 }
 
 void EtcdStore::CreateKey(const std::string& name, const std::string& value,

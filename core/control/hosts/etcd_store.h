@@ -35,7 +35,8 @@ namespace sixfold::control {
 
 class EtcdStore final : public ClusterStore {
  public:
-  EtcdStore(EventLoop& loop, const Clock& clock, const ClusterConfig& config, RecordCallback on_record);
+  EtcdStore(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
+            RecordCallback on_record);
   ~EtcdStore() override;
 
   bool is_leader() const override;
@@ -101,10 +102,10 @@ class EtcdStore final : public ClusterStore {
   std::string last_error_;
   bool resigned_ = false;
 
-  std::string lease_;            // Empty if there is no lease.
-  uint64_t lease_until_ms_ = 0;  // By this host's monotonic clock.
-  uint64_t renewed_ms_ = 0;   // When the last successful renewal was sent.
-  bool holds_leader_key_ = false;      // According to the last read of the keys.
+  std::string lease_;              // Empty if there is no lease.
+  uint64_t lease_until_ms_ = 0;    // By this host's monotonic clock.
+  uint64_t renewed_ms_ = 0;        // When the last successful renewal was sent.
+  bool holds_leader_key_ = false;  // According to the last read of the keys.
   std::string leader_;
 
   bool known_ = false;

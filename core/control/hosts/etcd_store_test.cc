@@ -55,7 +55,8 @@ class FakeEtcd {
     const std::string path = evhttp_request_get_uri(request);
     if (behavior == Behavior::kFails) return evhttp_send_error(request, 503, "no leader");
     const Json answer = Result(path, Json::parse(body));
-    const std::string text = behavior == Behavior::kSendsMalformedJson ? "{\"result\": 7" : answer.dump();
+    const std::string text =
+        behavior == Behavior::kSendsMalformedJson ? "{\"result\": 7" : answer.dump();
     evbuffer* const out = evbuffer_new();
     evbuffer_add(out, text.data(), text.size());
     evhttp_send_reply(request, 200, "OK", out);

@@ -82,7 +82,8 @@ void HostLinks::OnConnected(Peer& peer, StatusOr<std::unique_ptr<Connection>> ma
   peer.connecting = false;
   if (!made.ok()) return Drop(peer, made.status());
   peer.connection = std::move(*made);
-  if (std::exchange(peer.logged_down, false)) log::Info("host {} is reachable again", peer.host.name);
+  if (std::exchange(peer.logged_down, false))
+    log::Info("host {} is reachable again", peer.host.name);
   peer.connection->Start(
       [this, &peer](uint16_t type, std::string_view body) {
         if (type == kReply) OnReply(peer, body);
@@ -102,8 +103,8 @@ void HostLinks::Drop(Peer& peer, const Status& why) {
       state->Finish(Unavailable("host {}: {}", peer.host.name, MessageOf(why)));
 }
 
-Call HostLinks::SendRequest(const std::string& host, const std::string& to, std::string_view request,
-                    uint64_t timeout_ms, Call::Done done) {
+Call HostLinks::SendRequest(const std::string& host, const std::string& to,
+                            std::string_view request, uint64_t timeout_ms, Call::Done done) {
   auto state = std::make_shared<Call::State>();
   state->done = std::move(done);
   const std::weak_ptr<Call::State> weak = state;

@@ -38,7 +38,7 @@ class HostLinks {
   /// if there is no connection or the other host reports an error, or DeadlineExceeded. It never
   /// runs before this function returns.
   Call SendRequest(const std::string& host, const std::string& to, std::string_view request,
-           uint64_t timeout_ms, Call::Done done);
+                   uint64_t timeout_ms, Call::Done done);
 
  private:
   struct Peer;

@@ -95,8 +95,8 @@ StatusOr<HostReport> ParseHostReport(std::string_view text) {
       }
       if (entry.contains("processor_time")) {
         const Json& time = entry.at("processor_time");
-        instance.cpu_time = CpuTime{time.at("used_ms").get<uint64_t>(),
-                                                time.at("processors").get<uint64_t>()};
+        instance.cpu_time =
+            CpuTime{time.at("used_ms").get<uint64_t>(), time.at("processors").get<uint64_t>()};
       }
       report.instances[id] = std::move(instance);
     }

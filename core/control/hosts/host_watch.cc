@@ -24,7 +24,8 @@ void HostWatch::Poll() {
 
 void HostWatch::SendRequest(const std::string& name, Host& host) {
   const uint64_t sent_ms = host.sent_ms = clock_.MonotonicMillis();
-  host.call = links_.SendRequest(name, "sixfoldd", R"({"cmd":"report"})", config_.settings.host_timeout_ms,
+  host.call =
+      links_.SendRequest(name, "sixfoldd", R"({"cmd":"report"})", config_.settings.host_timeout_ms,
                          [this, &name, &host, sent_ms](StatusOr<std::string> reply) {
                            if (!reply.ok()) return;
                            auto report = ParseHostReport(*reply);

@@ -52,7 +52,7 @@ class HostsTest : public testing::Test {
   }
   /// Repeats a request until it succeeds, because the connection may not be established yet.
   std::string SendUntilAnswered(HostLinks& links, const std::string& host, const std::string& to,
-                               const std::string& request) {
+                                const std::string& request) {
     std::string answer;
     Call call;
     EXPECT_TRUE(Until([&] {
@@ -107,10 +107,11 @@ TEST_F(HostsTest, RequestToAnUnreachableHostFailsImmediately) {
   const auto a = Open("host-a", [](const auto&, const auto&, const auto&) { FAIL(); });
   Status status;
   bool answered = false;
-  const Call call = a->SendRequest("host-b", "sixfoldd", "?", 10'000, [&](StatusOr<std::string> reply) {
-    answered = true;
-    status = reply.status();
-  });
+  const Call call =
+      a->SendRequest("host-b", "sixfoldd", "?", 10'000, [&](StatusOr<std::string> reply) {
+        answered = true;
+        status = reply.status();
+      });
   EXPECT_FALSE(answered);
   ASSERT_TRUE(Until([&] { return answered; }));
   EXPECT_THAT(std::string(MessageOf(status)), HasSubstr("host host-b"));

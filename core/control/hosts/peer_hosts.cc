@@ -27,7 +27,8 @@ void PeerHosts::CallHost(const std::string& host, std::string_view request, uint
                          Call::Done done) {
   calls_.Keep(
       [&](Call::Done answered) {
-        return links_->SendRequest(host, kSixfolddRecipient, request, timeout_ms, std::move(answered));
+        return links_->SendRequest(host, kSixfolddRecipient, request, timeout_ms,
+                                   std::move(answered));
       },
       std::move(done));
 }
@@ -37,8 +38,8 @@ Call PeerHosts::CallStorage(const AzConfig& az, const std::string& request, uint
   if (config_.IsLocal(az))
     return Call::OnSocket(loop_, config_.StorageControlSocket(az.name), request, timeout_ms,
                           std::move(done));
-  return links_->SendRequest(az.host, std::string(kStorageRecipientPrefix) + az.name, request, timeout_ms,
-                     std::move(done));
+  return links_->SendRequest(az.host, std::string(kStorageRecipientPrefix) + az.name, request,
+                             timeout_ms, std::move(done));
 }
 
 void PeerHosts::AnnounceTopologyChange() {

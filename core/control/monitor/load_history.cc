@@ -66,7 +66,8 @@ StatusOr<int64_t> LoadHistory::Add(const std::string& instance, std::string_view
       minute.number = number;
       for (const auto& entry : second.at("load")) {
         DimensionHashes dimensions;
-        for (size_t i = 0; i < dimensions.size(); ++i) dimensions[i] = hashes.at(entry.at(i).get<size_t>());
+        for (size_t i = 0; i < dimensions.size(); ++i)
+          dimensions[i] = hashes.at(entry.at(i).get<size_t>());
         minute.seconds[dimensions] += entry.at(dimensions.size()).get<uint32_t>();
       }
     }
@@ -87,7 +88,8 @@ Status LoadHistory::FlushMinute(const std::string& instance, Minute& minute) {
     for (const uint64_t hash : dimensions) {
       const auto text = strings_.find(hash);
       if (text == strings_.end()) continue;  // Another row has already written it.
-      changes.emplace_back(TextKey(hash), BigEndian(minute.number / kHistoryMinutesPerDay) + text->second);
+      changes.emplace_back(TextKey(hash),
+                           BigEndian(minute.number / kHistoryMinutesPerDay) + text->second);
       strings_.erase(text);
     }
   }
@@ -105,8 +107,9 @@ void LoadHistory::DropExpired(uint32_t minute, KeyStore::Changes* changes) {
   const uint32_t first_day = day > kRetentionDays ? day - kRetentionDays : 0;
   (void)store_->Scan("m", [&](std::string_view key, std::string_view value) {
     const bool of_minute = key.front() == 'm';
-    const uint32_t then = of_minute ? FromBigEndian(key.substr(key.size() - 4)) / kHistoryMinutesPerDay
-                                    : FromBigEndian(value.substr(0, 4));
+    const uint32_t then = of_minute
+                              ? FromBigEndian(key.substr(key.size() - 4)) / kHistoryMinutesPerDay
+                              : FromBigEndian(value.substr(0, 4));
     if (then < first_day) changes->emplace_back(std::string(key), std::nullopt);
     return true;
   });

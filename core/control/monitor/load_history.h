@@ -58,7 +58,8 @@ class LoadHistory {
   StatusOr<std::vector<LoadSeries>> Query(const LoadQuery& query) const;
 
  private:
-  using DimensionHashes = std::array<uint64_t, kLoadDimensions>;  // The hashes of one string per dimension.
+  using DimensionHashes =
+      std::array<uint64_t, kLoadDimensions>;  // The hashes of one string per dimension.
   struct Minute {
     uint32_t number = 0;
     std::map<DimensionHashes, uint32_t> seconds;  // Active session-seconds.

@@ -15,7 +15,7 @@ constexpr int64_t kStart = 29'000'000ll * 60;  // A whole minute.
 
 /// Returns an instance's reply for one second in which `sessions` sessions ran `statement`.
 std::string LoadReply(int64_t at_s, const std::string& user, const std::string& statement,
-                   int sessions) {
+                      int sessions) {
   return fmt::format(R"({{"ok":true,"now":{},"texts":["CPU","{}","{}","host","shop"],)"
                      R"("seconds":[{{"at":{},"load":[[0,1,2,3,4,{}]]}}]}})",
                      at_s + 1, statement, user, at_s, sessions);

@@ -24,7 +24,8 @@ void MetricsText::Begin(std::string_view name, std::string_view help) {
 
 void MetricsText::Add(Labels labels, double value) {
   text_ += fmt::format("{}{{cluster={}", name_, Quoted(cluster_));
-  for (const auto& [label, label_value] : labels) text_ += fmt::format(",{}={}", label, Quoted(label_value));
+  for (const auto& [label, label_value] : labels)
+    text_ += fmt::format(",{}={}", label, Quoted(label_value));
   text_ += fmt::format("}} {}\n", value);
 }
 

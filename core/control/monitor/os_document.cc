@@ -118,9 +118,11 @@ bool IsSameDisk(const DiskCounters& before, const DiskCounters& now) {
 
 OrderedJson DiskJson(const std::string& name, const DiskCounters& before, const DiskCounters& now,
                      double seconds) {
-  const double reads = CounterIncrease(before.reads, now.reads), writes = CounterIncrease(before.writes, now.writes);
+  const double reads = CounterIncrease(before.reads, now.reads),
+               writes = CounterIncrease(before.writes, now.writes);
   const double requests = reads + writes;
-  const double read_kb = CounterIncrease(before.sectors_read, now.sectors_read) * kSectorBytes / 1024;
+  const double read_kb =
+      CounterIncrease(before.sectors_read, now.sectors_read) * kSectorBytes / 1024;
   const double written_kb =
       CounterIncrease(before.sectors_written, now.sectors_written) * kSectorBytes / 1024;
   const double served_ms =
@@ -166,10 +168,10 @@ OrderedJson NetworkJson(const OsSample& before, const OsSample& now, double seco
       continue;
     const auto& [received, sent] = then->second;
     if (counters.bytes_received < received || counters.bytes_sent < sent) continue;
-    interfaces.push_back(
-        OrderedJson{{"interface", name},
-                    {"rx", Hundredths(CounterIncrease(received, counters.bytes_received) / seconds)},
-                    {"tx", Hundredths(CounterIncrease(sent, counters.bytes_sent) / seconds)}});
+    interfaces.push_back(OrderedJson{
+        {"interface", name},
+        {"rx", Hundredths(CounterIncrease(received, counters.bytes_received) / seconds)},
+        {"tx", Hundredths(CounterIncrease(sent, counters.bytes_sent) / seconds)}});
   }
   return interfaces;
 }
@@ -177,17 +179,17 @@ OrderedJson NetworkJson(const OsSample& before, const OsSample& now, double seco
 OrderedJson FileSystemsJson(const OsSample& sample) {
   OrderedJson file_systems = OrderedJson::array();
   for (const FileSystemUsage& file_system : sample.file_systems)
-    file_systems.push_back(OrderedJson{
-        {"maxFiles", file_system.files_max},
-        {"mountPoint", file_system.path},
-        {"name", file_system.name},
-        {"total", file_system.total_bytes / 1024},
-        {"used", file_system.used_bytes / 1024},
-        {"usedFilePercent",
-         Percent(static_cast<double>(file_system.files_used), static_cast<double>(file_system.files_max))},
-        {"usedFiles", file_system.files_used},
-        {"usedPercent",
-         Percent(static_cast<double>(file_system.used_bytes), static_cast<double>(file_system.total_bytes))}});
+    file_systems.push_back(
+        OrderedJson{{"maxFiles", file_system.files_max},
+                    {"mountPoint", file_system.path},
+                    {"name", file_system.name},
+                    {"total", file_system.total_bytes / 1024},
+                    {"used", file_system.used_bytes / 1024},
+                    {"usedFilePercent", Percent(static_cast<double>(file_system.files_used),
+                                                static_cast<double>(file_system.files_max))},
+                    {"usedFiles", file_system.files_used},
+                    {"usedPercent", Percent(static_cast<double>(file_system.used_bytes),
+                                            static_cast<double>(file_system.total_bytes))}});
   return file_systems;
 }
 
@@ -234,7 +236,8 @@ double UsedCpuPercent(const CpuTicks& before, const CpuTicks& now) {
 }
 
 std::string OsDocument(const OsDocumentOwner& owner, const OsSample& before, const OsSample& now) {
-  const double seconds = std::max(1.0, CounterIncrease(before.monotonic_ms, now.monotonic_ms)) / 1000;
+  const double seconds =
+      std::max(1.0, CounterIncrease(before.monotonic_ms, now.monotonic_ms)) / 1000;
   const auto& [one, five, fifteen] = now.load;
   return OrderedJson{{"engine", "Sixfold"},
                      {"instanceID", owner.host},

@@ -167,14 +167,16 @@ OsSample ReadOsSample(const OsTargets& targets, const Clock& clock) {
     if (const auto usage = UsageOf(pid)) sample.processes.push_back({name, pid, *usage});
   for (const auto& [name, path] : targets.directories) {
     struct statvfs file_system {};
-    if (::statvfs(path.c_str(), &file_system) != 0) continue;  // sixfold-storage reports such errors.
-    sample.file_systems.push_back({.name = name,
-                                   .path = path,
-                                   .total_bytes = file_system.f_blocks * file_system.f_frsize,
-                                   .used_bytes = (file_system.f_blocks - file_system.f_bfree) * file_system.f_frsize,
-                                   .free_bytes = file_system.f_bavail * file_system.f_frsize,
-                                   .files_max = file_system.f_files,
-                                   .files_used = file_system.f_files - file_system.f_ffree});
+    if (::statvfs(path.c_str(), &file_system) != 0)
+      continue;  // sixfold-storage reports such errors.
+    sample.file_systems.push_back(
+        {.name = name,
+         .path = path,
+         .total_bytes = file_system.f_blocks * file_system.f_frsize,
+         .used_bytes = (file_system.f_blocks - file_system.f_bfree) * file_system.f_frsize,
+         .free_bytes = file_system.f_bavail * file_system.f_frsize,
+         .files_max = file_system.f_files,
+         .files_used = file_system.f_files - file_system.f_ffree});
   }
   return sample;
 }

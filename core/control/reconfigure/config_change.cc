@@ -45,7 +45,7 @@ void CompareInstance(const InstanceConfig& running, const InstanceConfig& wanted
   if (running.tags != wanted.tags) describe(&change->applied, "tags changed");
   if (running.size_class != wanted.size_class)
     describe(&change->pending, fmt::format("class {}, effective at its next restart",
-                                       wanted.size_class.empty() ? "none" : wanted.size_class));
+                                           wanted.size_class.empty() ? "none" : wanted.size_class));
   if (running.az != wanted.az)
     describe(&change->pending, fmt::format("az {}, effective at its next restart", wanted.az));
   CompareParameters(wanted.id, running.parameters, wanted.parameters, change);
@@ -108,7 +108,7 @@ void CompareSettings(const ClusterConfig& running, const ClusterConfig& wanted,
 }
 
 void CompareScalingAndMaintenance(const ClusterConfig& running, const ClusterConfig& wanted,
-                   ConfigChange* change) {
+                                  ConfigChange* change) {
   if (running.auto_scaling != wanted.auto_scaling) {
     const auto& scaling = wanted.auto_scaling;
     change->applied.push_back(
@@ -139,8 +139,9 @@ void ConfigChange::DescribeParameters(const ParameterFindings& findings) {
         parameter.instance.empty() ? "" : fmt::format("instance {}: ", parameter.instance);
     const std::string what = parameter.value ? *parameter.value : "unset";
     (needs_restart ? pending : applied)
-        .push_back(fmt::format("{}parameter {}: {}{}", whose, parameter.name, what,
-                               needs_restart ? ", effective in each instance at its next restart" : ""));
+        .push_back(
+            fmt::format("{}parameter {}: {}{}", whose, parameter.name, what,
+                        needs_restart ? ", effective in each instance at its next restart" : ""));
   }
 }
 

@@ -371,10 +371,10 @@ StatusOr<std::string> WithName(const std::string& text, const ConfigEdit& edit,
   if (has && !value.empty() && FlowText(mapping[name]) == FlowText(YAML::Load(value))) return text;
   const bool last = value.empty() && mapping.size() == 1;
   const ConfigEdit rewrite_entry{ConfigEdit::Action::kChange,
-                        edit.cluster,
-                        edit.list,
-                        edit.name,
-                        {{edit.mapping, last ? "" : FlowWith(mapping, name, value)}}};
+                                 edit.cluster,
+                                 edit.list,
+                                 edit.name,
+                                 {{edit.mapping, last ? "" : FlowWith(mapping, name, value)}}};
   const bool one_line = owner.Style() == YAML::EmitterStyle::Flow && !edit.list.empty();
   if (one_line && (last || !exists)) return EditedList(text, rewrite_entry);
   Lines lines = SplitLines(text);

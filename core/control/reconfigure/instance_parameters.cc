@@ -12,7 +12,7 @@ constexpr uint64_t kDeliveryIntervalMs = 1'000;
 
 /// Tries the instances in `ids` from last to first, until one replies.
 void InstanceParameters::SendToAny(std::vector<std::string> ids, const std::string& request,
-                                  const Call::Done& answer) const {
+                                   const Call::Done& answer) const {
   if (ids.empty())
     return answer(
         Unavailable("cannot validate the parameters because no instance is responding; try again "
@@ -36,16 +36,16 @@ void InstanceParameters::Check(const std::vector<ParameterChange>& changes,
         if (instance->ready() == ready && instance->writer() == writer)
           ids.push_back(instance->id());
   SendToAny(std::move(ids), CheckParametersRequest(changes),
-           [changes, done](const StatusOr<std::string>& reply) {
-             if (reply.ok()) return done(ParseParameterFindings(*reply));
-             // Parameters can be unset without validation. That takes effect at the next restart.
-             std::vector<std::string> names;
-             for (const ParameterChange& change : changes) {
-               if (change.value) return done(reply.status());
-               names.push_back(change.name);
-             }
-             done(ParameterFindings{.static_names = std::move(names)});
-           });
+            [changes, done](const StatusOr<std::string>& reply) {
+              if (reply.ok()) return done(ParseParameterFindings(*reply));
+              // Parameters can be unset without validation. That takes effect at the next restart.
+              std::vector<std::string> names;
+              for (const ParameterChange& change : changes) {
+                if (change.value) return done(reply.status());
+                names.push_back(change.name);
+              }
+              done(ParameterFindings{.static_names = std::move(names)});
+            });
 }
 
 void InstanceParameters::Deliver(std::function<void()> done) {
@@ -67,21 +67,21 @@ void InstanceParameters::Configure(const LocalInstance& instance, const std::str
                                    std::function<void()> done) {
   const std::string& id = instance.id();
   ++pending_deliveries_;
-  instances_.SendRequest(id, configuration,
-                 [this, id, pid = instance.pid(), configuration,
-                  done = std::move(done)](const StatusOr<std::string>& reply) {
-                   --pending_deliveries_;
-                   auto pending = reply.ok() ? PendingParameters(*reply) : reply.status();
-                   if (!pending.ok())
-                     log::Warning("cannot apply parameters to {}: {}", id,
-                                  MessageOf(pending.status()));
-                   // An instance that refused the parameters is not retried until they change.
-                   for (LocalInstance* const each : instances_.local())
-                     if (reply.ok() && each->id() == id)
-                       each->RecordConfigured(pid, configuration,
-                                            pending.ok() ? *pending : std::vector<std::string>());
-                   done();
-                 });
+  instances_.SendRequest(
+      id, configuration,
+      [this, id, pid = instance.pid(), configuration,
+       done = std::move(done)](const StatusOr<std::string>& reply) {
+        --pending_deliveries_;
+        auto pending = reply.ok() ? PendingParameters(*reply) : reply.status();
+        if (!pending.ok())
+          log::Warning("cannot apply parameters to {}: {}", id, MessageOf(pending.status()));
+        // An instance that refused the parameters is not retried until they change.
+        for (LocalInstance* const each : instances_.local())
+          if (reply.ok() && each->id() == id)
+            each->RecordConfigured(pid, configuration,
+                                   pending.ok() ? *pending : std::vector<std::string>());
+        done();
+      });
 }
 
 void InstanceParameters::Poll(uint64_t now_ms) {

@@ -33,7 +33,7 @@ class InstanceParameters {
 
  private:
   void SendToAny(std::vector<std::string> ids, const std::string& request,
-                const Call::Done& answer) const;
+                 const Call::Done& answer) const;
   void Configure(const LocalInstance& instance, const std::string& configuration,
                  std::function<void()> done);
 

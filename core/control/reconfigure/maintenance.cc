@@ -41,7 +41,8 @@ void Maintenance::RecordOutdatedSettings() {
 std::vector<std::string> Maintenance::PendingChanges(const Instance& instance) const {
   std::vector<std::string> waiting = instance.pending_reboot();
   const auto recorded = state_.Get(OldSettingsKey(instance.id()));
-  if (recorded.ok() && *recorded == std::to_string(instance.start_time())) waiting.push_back("settings");
+  if (recorded.ok() && *recorded == std::to_string(instance.start_time()))
+    waiting.push_back("settings");
   return waiting;
 }
 

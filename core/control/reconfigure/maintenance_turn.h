@@ -13,8 +13,8 @@ struct MaintainedInstance {
   std::string id;
   bool writer = false;
   bool ready = false;
-  bool needs_restart = false;     // It has changes that take effect at its next restart.
-  bool had_turn = false;  // It has already been restarted in this window.
+  bool needs_restart = false;  // It has changes that take effect at its next restart.
+  bool had_turn = false;       // It has already been restarted in this window.
 };
 
 /// Returns the id of the next instance to restart, or nullopt if there is none. Readers come first

@@ -20,7 +20,7 @@ double UsableCpus(const ClusterConfig& cluster, const std::string& id, uint64_t 
 }  // namespace
 
 int AutoScaling::Evaluate(const ClusterConfig& cluster, const std::vector<Instance*>& instances,
-                      const std::string& writer, uint64_t now_ms) {
+                          const std::string& writer, uint64_t now_ms) {
   if (now_ms < next_ms_) return 0;
   next_ms_ = now_ms + kEvaluationIntervalMs;
   ScalingPolicy::Observation observed;

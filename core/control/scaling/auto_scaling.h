@@ -20,7 +20,7 @@ class AutoScaling {
   /// Returns the number of readers to add, or a negative number of readers to remove. Evaluates the
   /// load once a second and returns 0 in between. `cluster.auto_scaling` must be set.
   int Evaluate(const ClusterConfig& cluster, const std::vector<Instance*>& instances,
-           const std::string& writer, uint64_t now_ms);
+               const std::string& writer, uint64_t now_ms);
   /// Makes Evaluate() return 0 until the monotonic time `ms`.
   void WaitUntil(uint64_t ms) { next_ms_ = ms; }
   /// Returns the average load of a ready reader, in the unit of the target.

@@ -41,7 +41,8 @@ void ReaderScaling::Poll(uint64_t now_ms, bool is_leader) {
 void ReaderScaling::FinishChange(const Status& status) {
   if (!status.ok())
     log::Warning("auto scaling: cannot change the number of readers: {}", MessageOf(status));
-  scaling_.WaitUntil(clock_.MonotonicMillis() + (status.ok() ? kDelayAfterChangeMs : kDelayAfterErrorMs));
+  scaling_.WaitUntil(clock_.MonotonicMillis() +
+                     (status.ok() ? kDelayAfterChangeMs : kDelayAfterErrorMs));
 }
 
 void ReaderScaling::Add(int count) {

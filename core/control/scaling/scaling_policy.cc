@@ -10,7 +10,8 @@ constexpr double kScaleInThreshold = 0.8;
 
 /// Returns for how long `condition` has been continuously true, or nullopt if it is false. Updates
 /// `since_ms`, the time at which it became true.
-std::optional<uint64_t> LastedMs(bool condition, uint64_t now_ms, std::optional<uint64_t>* since_ms) {
+std::optional<uint64_t> LastedMs(bool condition, uint64_t now_ms,
+                                 std::optional<uint64_t>* since_ms) {
   if (!condition) since_ms->reset();
   if (condition && !*since_ms) *since_ms = now_ms;
   return condition ? std::optional(now_ms - **since_ms) : std::nullopt;
@@ -18,15 +19,17 @@ std::optional<uint64_t> LastedMs(bool condition, uint64_t now_ms, std::optional<
 
 }  // namespace
 
-uint64_t ScalingPolicy::DesiredReaders(const AutoScalingConfig& config, const Observation& observed) {
+uint64_t ScalingPolicy::DesiredReaders(const AutoScalingConfig& config,
+                                       const Observation& observed) {
   const uint64_t own = observed.readers - observed.removable;
   const uint64_t allowed = std::clamp(observed.readers, config.min, std::max(config.max, own));
   const auto target = static_cast<double>(config.target);
   const auto needed = static_cast<uint64_t>(std::ceil(observed.load / target));
   const bool above = needed > observed.readers && observed.readers < config.max;
-  const bool below = observed.ready == observed.readers && observed.removable > 0 &&
-                     observed.readers > config.min &&
-                     observed.load <= kScaleInThreshold * target * static_cast<double>(observed.readers - 1);
+  const bool below =
+      observed.ready == observed.readers && observed.removable > 0 &&
+      observed.readers > config.min &&
+      observed.load <= kScaleInThreshold * target * static_cast<double>(observed.readers - 1);
   const auto above_ms = LastedMs(above, observed.now_ms, &above_since_ms_);
   const auto below_ms = LastedMs(below, observed.now_ms, &below_since_ms_);
   if (allowed != observed.readers) return allowed;

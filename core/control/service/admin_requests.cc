@@ -61,8 +61,9 @@ void AdminRequests::Send(const std::string& id, const std::string& request, uint
     return answer(Unavailable("the cluster currently has no writer; see `sixfoldctl status`"));
   Instance* const instance = instances_.Find(id);
   if (instance == nullptr) return answer(NotFound("there is no instance {}", id));
-  calls_.Keep([&](Call::Done done) { return instance->SendRequest(request, timeout_ms, std::move(done)); },
-              [id, answer](StatusOr<std::string> reply) { answer(DecodeAdminReply(id, reply)); });
+  calls_.Keep(
+      [&](Call::Done done) { return instance->SendRequest(request, timeout_ms, std::move(done)); },
+      [id, answer](StatusOr<std::string> reply) { answer(DecodeAdminReply(id, reply)); });
 }
 
 }  // namespace sixfold::control

@@ -20,7 +20,8 @@ constexpr int64_t kMinutesPerDay = 1440;
 StatusOr<uint64_t> DrainTimeoutMs(std::optional<uint64_t> requested_s) {
   const uint64_t seconds = requested_s.value_or(kDefaultDrainTimeoutSeconds);
   if (seconds > kMaxDrainTimeoutSeconds)
-    return InvalidArgument("\"drain_timeout_s\" must be an integer from 0 to {}", kMaxDrainTimeoutSeconds);
+    return InvalidArgument("\"drain_timeout_s\" must be an integer from 0 to {}",
+                           kMaxDrainTimeoutSeconds);
   return seconds * 1000;
 }
 

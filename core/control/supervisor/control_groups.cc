@@ -153,13 +153,13 @@ void ControlGroups::EnableControllers() {
   std::vector<std::string> wanted, missing;
   for (const char* controller : {"memory", "cpu"})
     available.contains(controller) ? wanted.push_back(fmt::format("+{}", controller))
-                               : missing.push_back(controller);
+                                   : missing.push_back(controller);
   if (!missing.empty())
     last_error_ =
         fmt::format("{} has no controller for {}", directory_, fmt::join(missing, " and for "));
   if (wanted.empty()) return;
   const Status enabled_status = WriteRequest(directory_ + "/cgroup.subtree_control",
-                                    fmt::format("{}", fmt::join(wanted, " ")));
+                                             fmt::format("{}", fmt::join(wanted, " ")));
   if (!enabled_status.ok()) {
     last_error_ = MessageOf(enabled_status);
     return;

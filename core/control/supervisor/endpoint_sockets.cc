@@ -35,7 +35,7 @@ Status EndpointSockets::Open(bool proxy_runs) {
 /// Opens an endpoint's socket. For port 0, it tries the port that was assigned last time, so that
 /// clients find the cluster at the same address after a restart or crash.
 StatusOr<UniqueFd> EndpointSockets::OpenWithPreviousPort(const EndpointConfig& endpoint,
-                                                 const std::vector<int>& leaving) const {
+                                                         const std::vector<int>& leaving) const {
   if (!endpoint.listen.unix_path.empty() || endpoint.listen.port != 0)
     return topology::OpenListener(endpoint, leaving);
   const std::string key = "port/" + endpoint.name;

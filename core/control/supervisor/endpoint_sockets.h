@@ -38,7 +38,7 @@ class EndpointSockets {
 
  private:
   StatusOr<UniqueFd> OpenWithPreviousPort(const EndpointConfig& endpoint,
-                                  const std::vector<int>& leaving = {}) const;
+                                          const std::vector<int>& leaving = {}) const;
 
   EventLoop& loop_;
   const ClusterConfig& config_;

@@ -18,8 +18,8 @@ namespace sixfold::control {
 
 /// Holds a sample of a process's CPU usage.
 struct CpuTime {
-  uint64_t used_ms = 0;     // The CPU time used since the process started.
-  uint64_t cpus = 0;  // The number of CPUs on its host.
+  uint64_t used_ms = 0;  // The CPU time used since the process started.
+  uint64_t cpus = 0;     // The number of CPUs on its host.
 };
 
 class Instance {
@@ -46,7 +46,7 @@ class Instance {
   Call Drain(uint64_t drain_timeout_ms, Call::Done done) {
     constexpr uint64_t kReplyMarginMs = 1'000;
     return SendRequest(fmt::format(R"({{"cmd":"drain","drain_timeout_ms":{}}})", drain_timeout_ms),
-               drain_timeout_ms + kReplyMarginMs, std::move(done));
+                       drain_timeout_ms + kReplyMarginMs, std::move(done));
   }
   /// Sends SIGKILL to the process, which is then restarted. Does nothing for a remote instance.
   virtual void Kill() = 0;

@@ -29,7 +29,8 @@ LocalInstance* InstanceList::AddLocal(std::unique_ptr<LocalInstance> instance) {
   return local_.back();
 }
 
-void InstanceList::Remove(const std::string& id, const std::function<void(const Instance&)>& on_removed) {
+void InstanceList::Remove(const std::string& id,
+                          const std::function<void(const Instance&)>& on_removed) {
   const auto found = std::find_if(all_.begin(), all_.end(),
                                   [&](const auto& instance) { return instance->id() == id; });
   CHECK(found != all_.end(), "{}", id);
@@ -64,11 +65,13 @@ std::vector<Supervised*> InstanceList::Processes() const {
 }
 
 void InstanceList::SendRequest(const std::string& id, const std::string& request,
-                       const Call::Done& answer) const {
+                               const Call::Done& answer) const {
   Instance* const instance = Find(id);
   if (instance == nullptr) return answer(NotFound("there is no instance {}", id));
   calls_.Keep(
-      [&](Call::Done done) { return instance->SendRequest(request, kRequestTimeoutMs, std::move(done)); },
+      [&](Call::Done done) {
+        return instance->SendRequest(request, kRequestTimeoutMs, std::move(done));
+      },
       answer);
 }
 

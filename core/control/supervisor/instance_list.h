@@ -38,7 +38,8 @@ class InstanceList {
 
   /// Sends a request to an instance's control socket, with a timeout of five seconds. `answer`
   /// receives NotFound if there is no such instance.
-  void SendRequest(const std::string& id, const std::string& request, const Call::Done& answer) const;
+  void SendRequest(const std::string& id, const std::string& request,
+                   const Call::Done& answer) const;
   /// Tells an instance to stop draining connections and to accept new clients again.
   void StopDraining(const std::string& id) const {
     SendRequest(id, R"({"cmd":"undrain"})", [](const auto&) {});

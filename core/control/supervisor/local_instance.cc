@@ -45,7 +45,7 @@ Call LocalInstance::SendRequest(std::string_view request, uint64_t timeout_ms, C
 }
 
 void LocalInstance::RecordConfigured(uint64_t pid, std::string configuration,
-                                   std::vector<std::string> pending) {
+                                     std::vector<std::string> pending) {
   if (pid != this->pid()) return;  // That process has exited since.
   configuration_ = std::move(configuration);
   pending_reboot_ = std::move(pending);
@@ -88,7 +88,7 @@ std::optional<CpuTime> LocalInstance::cpu_time() const {
   const auto usage = UsageOf(process_.identity().pid);
   if (!usage) return std::nullopt;
   return CpuTime{usage->cpu_ms,
-                       static_cast<uint64_t>(std::max(1L, ::sysconf(_SC_NPROCESSORS_ONLN)))};
+                 static_cast<uint64_t>(std::max(1L, ::sysconf(_SC_NPROCESSORS_ONLN)))};
 }
 
 uint64_t LocalInstance::CpuMillis() const {

@@ -98,15 +98,15 @@ void StorageMonitor::RequestStatus(size_t az_index) {
   Az& az = azs_[az_index];
   az.sent_ms = clock_.MonotonicMillis();
   az.call = sender_(config_.azs[az_index], R"({"cmd":"status"})", kStatusTimeoutMs,
-                 [this, az_index](StatusOr<std::string> reply) {
-                   Az& answered = azs_[az_index];
-                   auto status = reply.ok() ? ParseStorageStatus(*reply)
-                                            : StatusOr<StorageStatus>(reply.status());
-                   answered.answers = status.ok();
-                   observer_(az_index, status);
-                   if (status.ok()) answered.last = std::move(*status);
-                   SettleRefresh();
-                 });
+                    [this, az_index](StatusOr<std::string> reply) {
+                      Az& answered = azs_[az_index];
+                      auto status = reply.ok() ? ParseStorageStatus(*reply)
+                                               : StatusOr<StorageStatus>(reply.status());
+                      answered.answers = status.ok();
+                      observer_(az_index, status);
+                      if (status.ok()) answered.last = std::move(*status);
+                      SettleRefresh();
+                    });
 }
 
 void StorageMonitor::Refresh(std::function<void()> done) {

@@ -64,7 +64,7 @@ class StorageMonitor {
  public:
   /// Sends a request to the storage daemon of an AZ, on any host.
   using Sender = std::function<Call(const AzConfig& az, const std::string& request,
-                                   uint64_t timeout_ms, Call::Done done)>;
+                                    uint64_t timeout_ms, Call::Done done)>;
   /// Receives the result of every status request.
   using Observer = std::function<void(size_t az_index, const StatusOr<StorageStatus>& answer)>;
 

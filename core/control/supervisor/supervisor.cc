@@ -18,7 +18,8 @@ namespace {
 constexpr uint64_t kStorageGraceMs = 3'000;
 constexpr uint64_t kReloadTimeoutMs = 5'000;
 constexpr uint64_t kProbeProxyMs = 1'000;
-constexpr uint64_t kProxyHangFactor = 3;   // The proxy's probe timeout, as a multiple of hang_after_ms.
+constexpr uint64_t kProxyHangFactor =
+    3;                                // The proxy's probe timeout, as a multiple of hang_after_ms.
 constexpr int kCannotWorkStatus = 2;  // A child's exit status for invalid configuration or data.
 
 std::optional<ProcessIdentity> RecordedOf(const RecordedProcesses& recorded,

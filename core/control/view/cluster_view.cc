@@ -60,13 +60,14 @@ Health ClusterView::CheckHealth() const {
     if (TargetsOf(endpoint).empty() &&
         !topology::WaitsForReader(endpoint, sources_.election.topology()))
       without_target.push_back(endpoint.name);
-  return EvaluateHealth({.config = sources_.config,
-                         .storage = sources_.storage.health(),
-                         .election = sources_.election,
-                         .instances = sources_.supervisor.instances().Pointers(),
-                         .endpoints_without_target = std::move(without_target),
-                         .proxy_running = sources_.supervisor.proxy().running(),
-                         .has_leader = sources_.store.is_leader() || !sources_.store.leader().empty()});
+  return EvaluateHealth(
+      {.config = sources_.config,
+       .storage = sources_.storage.health(),
+       .election = sources_.election,
+       .instances = sources_.supervisor.instances().Pointers(),
+       .endpoints_without_target = std::move(without_target),
+       .proxy_running = sources_.supervisor.proxy().running(),
+       .has_leader = sources_.store.is_leader() || !sources_.store.leader().empty()});
 }
 
 ClusterDescription ClusterView::Describe() const {

@@ -97,7 +97,8 @@ void MetricsExporter::Collect(const std::function<void(const std::string& text)>
   for (const auto& instance : instances_) {
     calls_.Keep(
         [&](Call::Done answered) {
-          return instance->SendRequest(R"({"cmd":"counters"})", kMetricsRequestTimeoutMs, std::move(answered));
+          return instance->SendRequest(R"({"cmd":"counters"})", kMetricsRequestTimeoutMs,
+                                       std::move(answered));
         },
         [replies, settle, parsed, id = instance->id()](const StatusOr<std::string>& answer) {
           replies->instances[id] = parsed(answer);

@@ -41,7 +41,7 @@ catalog::TablePtr RequireTable(SessionContext& session, const DdlName& name);
 /// Throws one ER_BAD_TABLE_ERROR (1051) for all of them, or adds a note for each if `if_exists` is
 /// set. Does nothing if `missing` is empty.
 void ReportMissingTables(SessionContext& session, const std::vector<std::string>& missing,
-                   bool if_exists);
+                         bool if_exists);
 
 /// Takes an exclusive metadata lock on the table until the transaction ends. Temporary tables are
 /// not locked, because no other session can access them.
@@ -128,12 +128,12 @@ void LinkForeignKeys(SessionContext& session, const catalog::TableDef* old_table
 /// - ER_DROP_INDEX_FK (1553) if no index covers the referenced columns any longer;
 /// - ER_FK_CANNOT_CHANGE_ENGINE (3776) if a parent or child table is moved out of InnoDB.
 void CheckReferencingKeys(SessionContext& session, const catalog::TableDef& old_table,
-                            const catalog::TableDef& new_table);
+                          const catalog::TableDef& new_table);
 /// Throws ER_FK_COLUMN_CANNOT_CHANGE (1832) or ER_FK_COLUMN_CANNOT_CHANGE_CHILD (1833) if ALTER
 /// TABLE would convert the values of a column on either side of a foreign key. Does nothing if
 /// foreign_key_checks is off.
 void RequireKeyValuesUnchanged(SessionContext& session, const catalog::TableDef& old_table,
-                          const catalog::TableDef& new_table);
+                               const catalog::TableDef& new_table);
 /// Validates a newly created or renamed table against the foreign keys that already referenced its
 /// name while no such table existed. `old_table` is the definition before the rename, or null for a
 /// new table. Throws ER_FK_NO_INDEX_PARENT (1822), ER_FK_NO_COLUMN_PARENT (3734) or
@@ -146,7 +146,7 @@ std::vector<catalog::ForeignKeyDef> NewForeignKeys(const catalog::TableDef& old_
                                                    const catalog::TableDef& new_table);
 /// Updates the foreign keys of other tables that reference a column that ALTER TABLE renames.
 void PropagateColumnRenames(SessionContext& session, const catalog::TableDef& old_table,
-                          const catalog::TableDef& new_table);
+                            const catalog::TableDef& new_table);
 /// Throws ER_FK_CANNOT_DROP_PARENT (3730) if a table that is not in `also_dropped` has a foreign
 /// key that references `table`. Does nothing if foreign_key_checks is off.
 void RequireUnreferenced(SessionContext& session, const catalog::TableDef& table,

@@ -95,8 +95,8 @@ class InsertPlan final : public Plan {
                                  query_->columns[i].type, true);
         }
         for (uint32_t i = 0; i < target_.program->extra_values; i++) {
-          run.work().column(target_.program->extra_begin() + i) =
-              RetainValue(batch->at(static_cast<uint32_t>(columns_.size()) + i, r), run.work().arena());
+          run.work().column(target_.program->extra_begin() + i) = RetainValue(
+              batch->at(static_cast<uint32_t>(columns_.size()) + i, r), run.work().arena());
         }
         run.WriteRow();
       }
@@ -167,7 +167,7 @@ class InsertBinder {
                                  : insert_.table.schema);
     if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
     binder_.RequireTableVisible(insert_.replace ? "INSERT, DELETE" : "INSERT", schema,
-                         insert_.table.table);
+                                insert_.table.table);
     catalog::TablePtr table =
         binder_.FindTable(schema, insert_.table.table, insert_.table.table, /*writes=*/true);
     if (table == nullptr) {
@@ -275,7 +275,8 @@ class InsertBinder {
   /// Rejects an explicit value for a generated column in strict mode. Otherwise the value is
   /// ignored with a warning, because mariadb-dump writes such values and disables strict mode for
   /// the restore.
-  void RejectGeneratedColumnValue(const catalog::ColumnDef& column, const catalog::TableDef& table) {
+  void RejectGeneratedColumnValue(const catalog::ColumnDef& column,
+                                  const catalog::TableDef& table) {
     if ((session_.sql_mode() & types::kSqlModeStrict) != 0)
       throw MakeError(ErrorCode::kNonDefaultValueForGeneratedColumn, column.name, table.name);
     std::vector<std::string>& known = plan_->ignored_generated_columns_;

@@ -106,7 +106,7 @@ void InsertRun::ReserveAutoIncrementValues() {
 uint64_t InsertRun::NextAutoIncrement() {
   if (grouped_auto_increment_)
     return session_.transaction().NextAutoIncrementInGroup(target_.table, work_.Row(), increment_,
-                                                    offset_);
+                                                           offset_);
   if (reserved_left_ == 0) ReserveAutoIncrementValues();
   const uint64_t value = reserved_next_;
   if (forced_) session_.transaction().AdvanceAutoIncrement(*target_.table, value);

@@ -90,7 +90,7 @@ class InsertRun {
   uint64_t generated_ = 0;
   /// The explicit AUTO_INCREMENT value of this row, or 0 if it has none or it is negative.
   uint64_t supplied_value_ = 0;
-  bool forced_ = false;   // True if the generated values start at the session's insert_id.
+  bool forced_ = false;  // True if the generated values start at the session's insert_id.
   const bool grouped_auto_increment_;  // True if the table uses grouped AUTO_INCREMENT.
   uint64_t last_insert_id_before_ = 0;
   uint64_t increment_ = 1, offset_ = 1;

@@ -19,10 +19,10 @@
 #include "core/sql/ast/ast.h"
 #include "core/txn/catalog/catalog_view.h"
 #include "core/txn/catalog/missing_table.h"
+#include "core/types/enum_members.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
-#include "core/types/labels.h"
 #include "core/types/names.h"
 #include "core/types/sql_mode.h"
 #include "core/types/store.h"
@@ -151,8 +151,8 @@ class LoadDataPlan final : public Plan {
       }
     }
     for (const uint32_t c : not_null)
-      ReportDataError(session,
-             MakeError(ErrorCode::kWarnNullToNotnull, target_.table->columns[c].name, record));
+      ReportDataError(session, MakeError(ErrorCode::kWarnNullToNotnull,
+                                         target_.table->columns[c].name, record));
     if (fields.size() > fields_.size())
       ReportDataError(session, MakeError(ErrorCode::kWarnTooManyRecords, record));
   }

@@ -111,7 +111,8 @@ void LoadDataReader::ReadFixedRecord(std::vector<LoadField>* fields) {
     while (text.size() < width && line_continues()) ReadCharacter(&text);
   }
   if (format_.lines_terminated.empty()) return;
-  if (line_continues()) fields->emplace_back();  // Add a field so that the caller reports the extra data.
+  if (line_continues())
+    fields->emplace_back();  // Add a field so that the caller reports the extra data.
   SkipRecord();
 }
 

@@ -6,10 +6,10 @@
 #include "core/plan/session_context.h"
 #include "core/txn/encoding/duplicate_text.h"
 #include "core/types/compare_values.h"
+#include "core/types/enum_members.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
-#include "core/types/labels.h"
 #include "core/types/numeric/decimal.h"
 #include "core/types/sql_mode.h"
 #include "core/types/temporal/temporal.h"
@@ -192,8 +192,9 @@ Value RowBuilder::DefaultValue(uint32_t c) {
   if (def.constant && default_known_[c]) return default_values_[c];
   const Value value = def.expression->Eval(context_);
   if (value.is_null()) {
-    return auto_increment_assigned_ && column.auto_increment ? types::ImplicitDefault(column.type, &arena_)
-                                              : NullFor(c, true);
+    return auto_increment_assigned_ && column.auto_increment
+               ? types::ImplicitDefault(column.type, &arena_)
+               : NullFor(c, true);
   }
   types::StoreContext store = store_;
   if (def.constant) store.conversion.arena = &default_arena_;
@@ -241,7 +242,8 @@ Value RowBuilder::NullFor(uint32_t c, bool several_rows) {
   if (def.type.id == types::TypeId::kTimestamp &&
       execution_.session().UnsignedVariable("explicit_defaults_for_timestamp") == 0)
     return StatementTimestamp(execution_.session(), def.type);
-  const bool strict = (store_.conversion.sql_mode & types::kSqlModeStrict) != 0 && !store_.adjusts_invalid_values;
+  const bool strict =
+      (store_.conversion.sql_mode & types::kSqlModeStrict) != 0 && !store_.adjusts_invalid_values;
   if (!ignore_ && (strict || !several_rows)) throw MakeError(ErrorCode::kBadNullError, def.name);
   if (HasNoEmptyValue(def.type)) throw MakeError(ErrorCode::kBadNullErrorNotIgnored, def.name);
   if (null_warned_.empty() || !null_warned_[c])
@@ -268,7 +270,7 @@ void RowBuilder::CheckNulls(bool several_rows) {
 }
 
 void RowBuilder::AssignValue(uint32_t c, const Value& value, const types::DataType& from,
-                          bool several_rows) {
+                             bool several_rows) {
   const catalog::ColumnDef& def = program_.table->columns[c];
   column(c) = value.is_null() ? NullFor(c, several_rows)
                               : types::StoreValue(value, from, def.type, def.name, store_);

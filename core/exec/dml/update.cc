@@ -257,13 +257,14 @@ class UpdatePlan final : public Plan {
 
   /// Advances the AUTO_INCREMENT counter past an explicitly assigned value.
   static void AdvanceAutoIncrement(const UpdateTarget& target, RowBuilder& work,
-                                std::span<const Value> row, std::span<const Value> old_row) {
+                                   std::span<const Value> row, std::span<const Value> old_row) {
     const int ordinal = target.program->auto_increment;
     if (ordinal < 0) return;
     const Value& value = row[ordinal];
     const bool negative = value.kind() == types::ValueKind::kInt && value.int_value() < 0;
     if (negative || SameRow({&value, 1}, {&old_row[ordinal], 1})) return;
-    work.context().session->transaction().AdvanceAutoIncrement(*target.change.table, ToCount(value));
+    work.context().session->transaction().AdvanceAutoIncrement(*target.change.table,
+                                                               ToCount(value));
   }
 
   static void ApplyOnUpdateValues(const UpdateTarget& target, RowBuilder& work) {

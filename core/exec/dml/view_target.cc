@@ -251,7 +251,8 @@ namespace {
 
 bool ContainsTable(const Scope& scope, const TableRef& table) {
   return std::any_of(scope.tables.begin(), scope.tables.end(), [&](const FromTable& named) {
-    return named.merged == nullptr ? named.ref == &table : ContainsTable(*named.merged->scope, table);
+    return named.merged == nullptr ? named.ref == &table
+                                   : ContainsTable(*named.merged->scope, table);
   });
 }
 
@@ -370,8 +371,8 @@ void AddUpdateChecks(Binder& binder, const Scope& scope, QueryBlock* block, cons
 
 void ExposeViewColumns(Binder& binder, const ViewTarget& resolved, RowProgram* program) {
   const catalog::ViewPtr& view = resolved.levels.front().view;
-  program->scope = ScopeOfLevels(binder, *program,
-                                 {view->schema, view->name, false, resolved.columns}, resolved.levels);
+  program->scope = ScopeOfLevels(
+      binder, *program, {view->schema, view->name, false, resolved.columns}, resolved.levels);
 }
 
 void AddViewChecks(Binder& binder, const catalog::ViewDef& view, const ViewTarget& resolved,

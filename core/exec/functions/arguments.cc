@@ -2,7 +2,7 @@
 
 #include <cmath>
 
-#include "core/exec/functions/json/plain_documents.h"
+#include "core/exec/functions/json/json_conversion.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
 #include "core/types/convert.h"
@@ -82,7 +82,8 @@ bool TextArg(const FunctionCall& call, size_t i, EvalContext& context, std::stri
     *out = value.bytes();
     return true;
   }
-  if (value.is_string() && type.collation->IsBinary()) RequireWellFormed(value.bytes(), *wanted->charset);
+  if (value.is_string() && type.collation->IsBinary())
+    RequireWellFormed(value.bytes(), *wanted->charset);
   const types::ConversionContext conversion = ConversionOf(context);
   *out = wanted != nullptr ? types::ToTextIn(value, type, *wanted->charset, conversion)
                            : types::ToText(value, type, conversion);
@@ -105,7 +106,7 @@ bool Utf8Arg(const FunctionCall& call, size_t i, EvalContext& context, std::stri
 }
 
 std::string_view EncodeAscii(const types::Charset& charset, std::string_view ascii,
-                         EvalContext& context) {
+                             EvalContext& context) {
   if (charset.IsAsciiBased()) return ascii;
   std::string text;
   types::ConvertCharset(ascii, types::kUtf8mb4Charset, charset, &text);
@@ -113,16 +114,16 @@ std::string_view EncodeAscii(const types::Charset& charset, std::string_view asc
 }
 
 void WarnIfIntegerOverflow(const Value& value, const DataType& type, const types::Integer& integer,
-                       const types::ConversionContext& conversion) {
+                           const types::ConversionContext& conversion) {
   constexpr double kSignedLimit = 9223372036854775808.0;
   if (value.kind() == types::ValueKind::kDouble) {
     if (std::abs(value.double_value()) >= kSignedLimit)
       types::WarnTruncated(conversion, "INTEGER", types::ToText(value, type, conversion));
     return;
   }
-  const types::Decimal converted = integer.is_unsigned
-                                  ? types::Decimal::FromUint(static_cast<uint64_t>(integer.bits))
-                                  : types::Decimal::FromInt(integer.bits);
+  const types::Decimal converted =
+      integer.is_unsigned ? types::Decimal::FromUint(static_cast<uint64_t>(integer.bits))
+                          : types::Decimal::FromInt(integer.bits);
   if (value.decimal().Rounded(0) != converted)
     types::WarnTruncated(conversion, "DECIMAL", types::ToText(value, type, conversion));
 }

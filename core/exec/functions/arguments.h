@@ -38,11 +38,12 @@ bool Utf8Arg(const FunctionCall& call, size_t i, EvalContext& context, std::stri
 /// Returns the ASCII string `ascii` encoded in `charset`. The result is `ascii` itself if the
 /// character set is ASCII-based, and is otherwise allocated in the arena.
 std::string_view EncodeAscii(const types::Charset& charset, std::string_view ascii,
-                         EvalContext& context);
+                             EvalContext& context);
 /// Adds a truncation warning if the DOUBLE or DECIMAL `value` was out of range when it was
 /// converted to `integer`. A DOUBLE is checked against the signed 64-bit range.
 void WarnIfIntegerOverflow(const types::Value& value, const types::DataType& type,
-                       const types::Integer& integer, const types::ConversionContext& conversion);
+                           const types::Integer& integer,
+                           const types::ConversionContext& conversion);
 /// Reads argument `i`, rounded to an integer. Returns false if it is NULL. An unsigned value above
 /// INT64_MAX keeps its bit pattern; `*is_unsigned` reports how to interpret the result.
 /// `is_unsigned` may be null.
@@ -89,8 +90,8 @@ enum class CollationUse : uint8_t { kResult, kComparison };
 /// Throws ER_CANT_AGGREGATE_2COLLATIONS (1267), ER_CANT_AGGREGATE_3COLLATIONS (1270) or
 /// ER_CANT_AGGREGATE_NCOLLATIONS (1271) if the collations conflict.
 const types::Collation* AggregateCollations(const FunctionCall& call, size_t from, size_t to,
-                                         BindContext& context, uint8_t* coercibility,
-                                         CollationUse use = CollationUse::kResult);
+                                            BindContext& context, uint8_t* coercibility,
+                                            CollationUse use = CollationUse::kResult);
 /// The declared length of a string result whose length has no known bound.
 inline constexpr uint64_t kUnboundedTextLength = 16777216;
 /// The maximum declared length of a string computed by a function. It is one less than the length

@@ -2,10 +2,10 @@
 // call's type before it calls the bind function.
 #include <cmath>
 
-#include "core/exec/functions/json/plain_documents.h"
+#include "core/exec/functions/json/json_conversion.h"
 #include "core/exec/functions/numeric/number.h"
 #include "core/exec/functions/spatial/spatial_cast.h"
-#include "core/exec/functions/string/text_of_bytes.h"
+#include "core/exec/functions/string/well_formed_text.h"
 #include "core/exec/functions/tables.h"
 #include "core/exec/functions/temporal/temporal_arguments.h"
 #include "core/types/convert.h"
@@ -45,7 +45,8 @@ void BindTextCast(FunctionCall& call, BindContext& context, DataType type) {
     // A cast to BINARY measures the length in bytes rather than characters.
     const types::Collation* from = call.arg(0).type().collation;
     const uint64_t width = is_binary && from != nullptr ? from->charset->mbmaxlen : 1;
-    type.length = static_cast<uint32_t>(std::min(ArgLength(call, 0) * width, kMaxComputedTextLength));
+    type.length =
+        static_cast<uint32_t>(std::min(ArgLength(call, 0) * width, kMaxComputedTextLength));
   }
   const uint64_t bytes = uint64_t{type.length} * type.collation->charset->mbmaxlen;
   if (bytes > 16777215) {
@@ -76,7 +77,8 @@ void BindCast(FunctionCall& call, BindContext& context) {
   call.set_coercibility(5);
 }
 
-std::string_view TruncateOrPad(const FunctionCall& call, std::string_view text, EvalContext& context) {
+std::string_view TruncateOrPad(const FunctionCall& call, std::string_view text,
+                               EvalContext& context) {
   const auto& state = static_cast<const CastState&>(*call.state());
   const types::Charset& charset = CharsetOf(call);
   const size_t fits =

@@ -72,7 +72,7 @@ const types::Collation* Comparison::SharedCollation(const FunctionCall& call, Bi
   if (*all != nullptr) return *all;
   uint8_t coercibility;
   return *all = AggregateCollations(call, 0, call.args().size(), context, &coercibility,
-                                 CollationUse::kComparison);
+                                    CollationUse::kComparison);
 }
 
 Comparison::Comparison(const FunctionCall& call, size_t a, size_t b, BindContext& context,

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/exec/functions/comparison.h"
-#include "core/exec/functions/string/like_beginning.h"
+#include "core/exec/functions/string/like_prefix.h"
 #include "core/exec/functions/tables.h"
 #include "core/exec/functions/temporal/temporal_arguments.h"
 #include "core/plan/session_context.h"
@@ -17,7 +17,7 @@
 #include "core/types/result_type.h"
 #include "core/types/sql_mode.h"
 #include "core/types/text/collation.h"
-#include "core/types/text/text_beginning.h"
+#include "core/types/text/sort_key_prefix.h"
 
 namespace sixfold::exec {
 namespace {

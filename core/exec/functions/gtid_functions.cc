@@ -9,7 +9,7 @@
 #include "core/exec/functions/tables.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
-#include "core/types/text/without_blanks.h"
+#include "core/types/text/trim_whitespace.h"
 
 namespace sixfold::exec {
 namespace {

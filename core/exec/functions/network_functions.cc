@@ -173,7 +173,7 @@ void BindQuantity(FunctionCall& call, BindContext&) { BindSystemText(call, 11); 
 std::string QuantityText(double value, const char* unit) {
   constexpr double kScientificThreshold = 100'000;
   return std::abs(value) >= kScientificThreshold ? fmt::format("{:.2e} {}", value, unit)
-                                  : fmt::format("{:.2f} {}", value, unit);
+                                                 : fmt::format("{:.2f} {}", value, unit);
 }
 
 Value EvalFormatBytes(const FunctionCall& call, EvalContext& context) {

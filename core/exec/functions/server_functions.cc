@@ -3,7 +3,7 @@
 // replication functions behave as they do in MySQL when it is configured that way.
 #include <map>
 
-#include "core/exec/ddl/account/account_work.h"
+#include "core/exec/ddl/account/account_editor.h"
 #include "core/exec/ddl/account/password_strength.h"
 #include "core/exec/functions/arguments.h"
 #include "core/exec/functions/tables.h"

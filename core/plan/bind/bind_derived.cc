@@ -128,7 +128,7 @@ void Binder::BindDerived(const sql::DerivedTable& derived, Scope* scope, JoinNes
 }
 
 void Binder::BindTargetTables(const sql::TableReference& from, const sql::OptimizerHints* hints,
-                               std::string_view command, Scope* scope, JoinNest* nest) {
+                              std::string_view command, Scope* scope, JoinNest* nest) {
   // With several tables, it is not yet known which of them are modified and which are only read.
   target_command_ = from.kind == sql::TableReference::Kind::kBase ? command : "SELECT";
   const ScopedIncrement within(&target_depth_);
@@ -137,8 +137,7 @@ void Binder::BindTargetTables(const sql::TableReference& from, const sql::Optimi
 
 bool Binder::MergesEagerly(const catalog::ViewDef& view, const sql::QueryExpression& query) {
   const bool is_changed = target_depth_ > 0 && subquery_depth_ == 0 && derived_depth_ == 0;
-  if (!(is_changed || locked_views_.contains(query.body)) || !HasMergeableForm(query))
-    return false;
+  if (!(is_changed || locked_views_.contains(query.body)) || !HasMergeableForm(query)) return false;
   const auto plain = [this](const sql::SelectItem& item) {
     return IsMergeable(*item.expression, functions_, /*eagerly=*/false);
   };

@@ -250,7 +250,8 @@ void Binder::BindSetOperation(const sql::SetOperation& operation, Scope* parent,
   std::vector<types::DataType> types;
   for (size_t c = 0; c < query->columns.size(); c++) {
     OutputColumn& column = query->columns[c];
-    column.has_unknown_size = sides[0].columns[c].has_unknown_size || sides[1].columns[c].has_unknown_size;
+    column.has_unknown_size =
+        sides[0].columns[c].has_unknown_size || sides[1].columns[c].has_unknown_size;
     types.push_back(SetColumnType(sides[0].columns[c], sides[1].columns[c], &column.coercibility));
     ResultColumn info;
     info.name = info.original_name = column.info.name;

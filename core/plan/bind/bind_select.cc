@@ -45,10 +45,16 @@ SubqueryUse Binder::UseOf(const sql::QueryExpression* query) const {
 
 void Binder::BindSelect(const sql::QuerySpecification& select, const sql::QueryExpression* owner,
                         Scope* parent, uint32_t level, const CteEntry* ctes, BoundQuery* query) {
-  SavedState saved{
-      scope_,           level_,         clause_,           inside_aggregate_,
-      aliases_visible_, binding_alias_, outer_join_depth_, std::move(pending_inner_conditions_),
-      inside_any_value_,         semi_joins_};
+  SavedState saved{scope_,
+                   level_,
+                   clause_,
+                   inside_aggregate_,
+                   aliases_visible_,
+                   binding_alias_,
+                   outer_join_depth_,
+                   std::move(pending_inner_conditions_),
+                   inside_any_value_,
+                   semi_joins_};
   pending_inner_conditions_.clear();
   QueryBlock* block = &query->blocks.emplace_back();
   block->level = level;
@@ -217,8 +223,9 @@ void Binder::BindOutput(const sql::QuerySpecification& select, const sql::QueryE
   block->visible = static_cast<uint32_t>(block->output.size());
 }
 
-bool Binder::FinishGrouping(const sql::QuerySpecification& select, const sql::QueryExpression* owner,
-                   QueryBlock* block, BoundQuery* query) {
+bool Binder::FinishGrouping(const sql::QuerySpecification& select,
+                            const sql::QueryExpression* owner, QueryBlock* block,
+                            BoundQuery* query) {
   block->grouped = !select.group_by.empty() || !block->aggregates.empty();
   block->single_group = block->grouped && select.group_by.empty();
   if (batch_ != nullptr && owner == batch_query_) {

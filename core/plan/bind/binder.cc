@@ -36,10 +36,12 @@ Expression* Binder::Utf8StringLiteral(std::string_view text) {
 }
 
 Expression* Binder::BindText(std::string_view text, Scope* scope, Clause clause) {
-  return BindDefinitionExpression(*sql::ParseExpression(arena()->Copy(text), {}, arena()), scope, clause);
+  return BindDefinitionExpression(*sql::ParseExpression(arena()->Copy(text), {}, arena()), scope,
+                                  clause);
 }
 
-Expression* Binder::BindDefinitionExpression(const sql::Expression& tree, Scope* scope, Clause clause) {
+Expression* Binder::BindDefinitionExpression(const sql::Expression& tree, Scope* scope,
+                                             Clause clause) {
   definition_depth_++;
   Expression* bound = Scalar(BindIn(tree, scope, clause));
   definition_depth_--;

@@ -157,7 +157,7 @@ class Binder final : public OptimizerContext {
   /// `command` is the operation that is reported as denied if the session has no privilege on a
   /// table.
   void BindTargetTables(const sql::TableReference& from, const sql::OptimizerHints* hints,
-                         std::string_view command, Scope* scope, JoinNest* nest);
+                        std::string_view command, Scope* scope, JoinNest* nest);
   Expression* NewColumn(TableRef* table, uint32_t ordinal) override;
   /// Returns a new expression that reads `column`, and records the SELECT privilege that it needs.
   /// The column of a merged view is replaced by the expression that defines it.
@@ -173,7 +173,8 @@ class Binder final : public OptimizerContext {
   /// Throws ER_TABLEACCESS_DENIED_ERROR (1142) immediately if the session has no privilege at all
   /// on the table. This prevents other errors from revealing whether the table or its columns
   /// exist.
-  void RequireTableVisible(std::string_view command, std::string_view schema, std::string_view table);
+  void RequireTableVisible(std::string_view command, std::string_view schema,
+                           std::string_view table);
   /// Records that the statement needs `privilege` on the whole table. Recorded privileges are
   /// checked on every execution.
   void RequirePrivilege(std::string_view privilege, std::string_view schema,
@@ -354,7 +355,7 @@ class Binder final : public OptimizerContext {
   bool IsGroupColumn(const Scope& scope, const sql::ColumnReference& name);
   bool IsVisibleInHaving(const Scope& scope, const FromColumn& column);
   void RecordItemColumn(const Scope& scope, const sql::ColumnReference& name,
-                      const SelectAlias& alias);
+                        const SelectAlias& alias);
   Expression* GroupKeyOf(const Scope& scope, const SelectAlias& alias);
   const SelectAlias* FindAlias(const Scope& scope, std::string_view name);
 
@@ -436,7 +437,7 @@ class Binder final : public OptimizerContext {
   /// Records the locking clause, if any, that covers the view `alias`, so that its underlying
   /// tables are locked. Must be called before the view is bound.
   void RecordViewLockingClause(const Scope& scope, std::string_view schema, std::string_view alias,
-                      const sql::QueryExpression& query);
+                               const sql::QueryExpression& query);
   void ApplyLocksOf(const sql::QueryExpression* owner, const Scope& scope);
   void ApplyLock(const sql::LockingClause& clause, const FromTable& table);
 
@@ -457,7 +458,7 @@ class Binder final : public OptimizerContext {
   /// Returns false if the block is being bound as a batch or for its keys, and that is not
   /// possible.
   bool FinishGrouping(const sql::QuerySpecification& select, const sql::QueryExpression* owner,
-             QueryBlock* block, BoundQuery* query);
+                      QueryBlock* block, BoundQuery* query);
   SubqueryUse UseOf(const sql::QueryExpression* query) const;
   void BindLimit(const sql::Limit& limit, Scope* scope, QueryBlock* block);
   void BindBody(const sql::QueryBody& body, const sql::QueryExpression* owner, Scope* parent,
@@ -532,7 +533,7 @@ class Binder final : public OptimizerContext {
   uint32_t subquery_depth_ = 0;
   uint32_t derived_depth_ = 0;
   std::string_view target_command_;
-  uint32_t target_depth_ = 0;       // Nonzero within BindTargetTables().
+  uint32_t target_depth_ = 0;        // Nonzero within BindTargetTables().
   bool has_dependent_item_ = false;  // True if the outermost select list has a correlated subquery.
   std::vector<SubqueryTableRead> read_by_subqueries_;
   uint32_t definition_depth_ = 0;  // Nonzero within an expression of a table definition.

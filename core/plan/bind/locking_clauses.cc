@@ -33,7 +33,8 @@ std::string QuotedLockName(const sql::TableName& name) {
   return name.schema.empty() ? table : sql::PrintIdentifier(name.schema) + "." + table;
 }
 
-bool MatchesLockTarget(const sql::TableName& name, std::string_view schema, std::string_view alias) {
+bool MatchesLockTarget(const sql::TableName& name, std::string_view schema,
+                       std::string_view alias) {
   return alias == name.table && (name.schema.empty() || schema == name.schema);
 }
 
@@ -54,8 +55,8 @@ const sql::QueryBody* LastPartOf(const sql::QueryBody& body) {
 }
 
 /// Returns the locking clause of `query` that covers the table, or null. `query` may be null.
-const sql::LockingClause* FindLockingClause(const sql::QueryExpression* query, std::string_view schema,
-                                      std::string_view alias) {
+const sql::LockingClause* FindLockingClause(const sql::QueryExpression* query,
+                                            std::string_view schema, std::string_view alias) {
   if (query == nullptr) return nullptr;
   const auto names_it = [&](const sql::TableName& name) {
     return MatchesLockTarget(name, schema, alias);
@@ -94,8 +95,8 @@ void Binder::RecordTrailingLockingClauses(const sql::QueryExpression& query) {
 }
 
 // A materialized view is planned before ApplyLocks() runs, so it must know its clause in advance.
-void Binder::RecordViewLockingClause(const Scope& scope, std::string_view schema, std::string_view alias,
-                            const sql::QueryExpression& query) {
+void Binder::RecordViewLockingClause(const Scope& scope, std::string_view schema,
+                                     std::string_view alias, const sql::QueryExpression& query) {
   if (!HasMergeableForm(query)) return;
   const sql::LockingClause* clause = FindLockingClause(scope.owner, schema, alias);
   if (const auto outer = last_selects_.find(scope.specification);

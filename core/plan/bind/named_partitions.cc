@@ -16,7 +16,8 @@ std::vector<uint32_t> StoresOf(const catalog::TableDef& table,
   for (const std::string_view name : names) {
     bool known = false;
     for (uint32_t i = 0; i < partitioning.store_count(); ++i) {
-      const catalog::PartitionDef& of = partitioning.partitions[i / partitioning.stores_per_partition()];
+      const catalog::PartitionDef& of =
+          partitioning.partitions[i / partitioning.stores_per_partition()];
       if (!catalog::SameName(of.name, name) &&
           !catalog::SameName(partitioning.store(i).name, name)) {
         continue;

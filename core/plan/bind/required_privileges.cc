@@ -30,8 +30,9 @@ bool Binder::NeedsPrivileges(std::string_view schema, std::string_view table) co
 }
 
 void Binder::RequireTableVisible(std::string_view command, std::string_view schema,
-                          std::string_view table) {
-  if (!InView() && NeedsPrivileges(schema, table)) session_.RequireTableVisible(command, schema, table);
+                                 std::string_view table) {
+  if (!InView() && NeedsPrivileges(schema, table))
+    session_.RequireTableVisible(command, schema, table);
 }
 
 void Binder::RequirePrivilege(std::string_view privilege, std::string_view schema,

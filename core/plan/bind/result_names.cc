@@ -50,12 +50,13 @@ namespace {
 /// MySQL reports a collation for such a temporal result, as it does for a string.
 bool SelectsOneInput(const Expression& expression) {
   constexpr std::string_view kSelectingFunctions[] = {"any_value", "case",   "coalesce", "greatest",
-                                          "if",        "ifnull", "least"};
+                                                      "if",        "ifnull", "least"};
   if (dynamic_cast<const SlotExpr*>(&expression) != nullptr ||
       dynamic_cast<const SubqueryExpr*>(&expression) != nullptr)
     return true;
   const auto* call = dynamic_cast<const FunctionCall*>(&expression);
-  return call != nullptr && std::ranges::find(kSelectingFunctions, call->def().name) != std::end(kSelectingFunctions);
+  return call != nullptr &&
+         std::ranges::find(kSelectingFunctions, call->def().name) != std::end(kSelectingFunctions);
 }
 
 /// Returns the type of the internal temporary table column that holds values of `type`.

@@ -58,7 +58,8 @@ types::Value UserVariableExpr::Eval(EvalContext& context) const {
           types::ToTextIn(value, current, charset, context.execution->Conversion(context.arena)));
     }
   }
-  return RetainValue(value, context.arena);  // An assignment in the same row may overwrite the variable.
+  return RetainValue(value,
+                     context.arena);  // An assignment in the same row may overwrite the variable.
 }
 
 types::Value AssignVariableExpr::Eval(EvalContext& context) const {

@@ -106,7 +106,8 @@ class PathBuilder {
   bool IsUsable(const Sarg& sarg, uint32_t column) const {
     return sarg.table == request_.table && sarg.column == column &&
            (sarg.depends & ~request_.available) == 0 && (sarg.depends == 0 || dependent_) &&
-           (sarg.intervals[0].intersects != nullptr) == (index_.kind == catalog::IndexKind::kSpatial);
+           (sarg.intervals[0].intersects != nullptr) ==
+               (index_.kind == catalog::IndexKind::kSpatial);
   }
 
   /// Adds `part` to the path if it has usable sargs. Returns false if no further part can be used.

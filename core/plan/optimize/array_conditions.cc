@@ -46,7 +46,7 @@ bool HasAllowedKey(const TableRef& table, uint32_t ordinal) {
 class ArrayConditionRewriter {
  public:
   ArrayConditionRewriter(OptimizerContext& context, TableRef* table, uint32_t ordinal,
-              const Expression* document)
+                         const Expression* document)
       : context_(context),
         table_(table),
         ordinal_(ordinal),
@@ -64,15 +64,17 @@ class ArrayConditionRewriter {
     } else if (name == "json_contains" && call->args().size() == 2) {
       TryRewrite(*call, 0, "array has all", &condition);
     } else if (name == "json_overlaps") {
-      if (!TryRewrite(*call, 0, "array has any", &condition)) TryRewrite(*call, 1, "array has any", &condition);
+      if (!TryRewrite(*call, 0, "array has any", &condition))
+        TryRewrite(*call, 1, "array has any", &condition);
     }
   }
 
  private:
   bool TryRewrite(const FunctionCall& call, size_t document, std::string_view function_name,
-           Expression** condition) {
+                  Expression** condition) {
     Expression* value = call.args()[1 - document];
-    if (!SameExpression(call.args()[document], document_) || !IsFixedForExecution(value)) return false;
+    if (!SameExpression(call.args()[document], document_) || !IsFixedForExecution(value))
+      return false;
     Expression* searched =
         context_.CallDef(context_.functions().Find("searched elements"),
                          {value, context_.Utf8StringLiteral(call.def().name),
@@ -91,8 +93,8 @@ class ArrayConditionRewriter {
 
 }  // namespace
 
-void RewriteArrayConditions(OptimizerContext& context, QueryBlock* block, TableRef* table, uint32_t ordinal,
-                    const Expression* document) {
+void RewriteArrayConditions(OptimizerContext& context, QueryBlock* block, TableRef* table,
+                            uint32_t ordinal, const Expression* document) {
   if (!HasAllowedKey(*table, ordinal)) return;
   ArrayConditionRewriter column(context, table, ordinal, document);
   for (Expression*& condition : block->conditions) column.RewriteCondition(condition);

@@ -21,7 +21,7 @@ struct TableRef;
 
 /// Rewrites the conditions of `block` that search `document` to read column `ordinal` of `table`
 /// instead. `document` is the JSON expression from which that column's arrays are computed.
-void RewriteArrayConditions(OptimizerContext& context, QueryBlock* block, TableRef* table, uint32_t ordinal,
-                    const Expression* document);
+void RewriteArrayConditions(OptimizerContext& context, QueryBlock* block, TableRef* table,
+                            uint32_t ordinal, const Expression* document);
 
 }  // namespace sixfold::plan

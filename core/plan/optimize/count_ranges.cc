@@ -31,7 +31,7 @@ bool HasParameters(const AccessPath& path) {
 }  // namespace
 
 AccessRequest JoinPlanner::MakeAccessRequest(const TableRef& table, std::span<const Sarg> sargs,
-                                       TableMask available) {
+                                             TableMask available) {
   const auto [entry, is_new] = facts_.try_emplace(&table);
   TableFacts& facts = entry->second;
   if (is_new) {
@@ -40,7 +40,7 @@ AccessRequest JoinPlanner::MakeAccessRequest(const TableRef& table, std::span<co
     }
   }
   AccessRequest request{&table,           sargs, available, TableRows(table), facts.used_columns,
-                          Statistics(table)};
+                        Statistics(table)};
   if (is_new && table.kind == TableKind::kBase) facts.counted_rows = CountRanges(request);
   request.counted_rows = facts.counted_rows;
   return request;

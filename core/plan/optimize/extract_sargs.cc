@@ -119,7 +119,8 @@ void MergeOrBranch(std::vector<Sarg>* merged_sargs, const std::vector<Sarg>& bra
     CountWork(branch.size());
     const auto next = std::ranges::find_if(branch, [&](const Sarg& other) {
       return other.table == sarg.table && other.column == sarg.column &&
-             (other.intervals[0].intersects == nullptr) == (sarg.intervals[0].intersects == nullptr);
+             (other.intervals[0].intersects == nullptr) ==
+                 (sarg.intervals[0].intersects == nullptr);
     });
     if (next == branch.end()) return sarg.intervals.clear();
     sarg.intervals.insert(sarg.intervals.end(), next->intervals.begin(), next->intervals.end());

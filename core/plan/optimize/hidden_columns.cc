@@ -12,7 +12,8 @@
 namespace sixfold::plan {
 namespace {
 
-constexpr std::string_view kIndexablePredicates[] = {"=", "<=>", "<", "<=", ">", ">=", "between", "in"};
+constexpr std::string_view kIndexablePredicates[] = {
+    "=", "<=>", "<", "<=", ">", ">=", "between", "in"};
 constexpr std::string_view kMonotonicFunctions[] = {"year", "to_days", "to_seconds"};
 
 template <size_t count>
@@ -40,7 +41,7 @@ class HiddenColumn {
     const Expression* written = Unwrap(context_.GeneratedColumnPattern(block_, table_, ordinal_));
     if (table_->table->columns[ordinal_].elements) {
       return RewriteArrayConditions(context_, block_, table_, ordinal_,
-                            static_cast<const FunctionCall*>(written)->args()[0]);
+                                    static_cast<const FunctionCall*>(written)->args()[0]);
     }
     if (SameKind(written->type(), table_->columns[ordinal_].type)) Replace(written);
     FollowColumn(written);

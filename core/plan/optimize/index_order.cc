@@ -78,7 +78,8 @@ double CountOf(const Expression* count) {
   constexpr double kParameterEstimate = 20;
   if (count == nullptr) return 0;
   const auto* literal = dynamic_cast<const LiteralExpr*>(count);
-  return literal == nullptr ? kParameterEstimate : static_cast<double>(literal->value().uint_value());
+  return literal == nullptr ? kParameterEstimate
+                            : static_cast<double>(literal->value().uint_value());
 }
 
 bool IsPlainAccess(const AccessChoice& access) {
@@ -117,9 +118,11 @@ double JoinPlanner::FractionUntilLimit(const WantedOrder& wanted, const Nest& ne
   return std::min(1.0, kUnevenness * rows / nest.rows);
 }
 
-double JoinPlanner::OrderAfterFirstTable(Nest* nest, TableRef* table, AccessChoice access, double part) {
+double JoinPlanner::OrderAfterFirstTable(Nest* nest, TableRef* table, AccessChoice access,
+                                         double part) {
   Step first{.table = table, .access = std::move(access), .mask = table->mask()};
-  const double selectivity = LocalSelectivity(nest->sargs, nest->conjuncts, *table, first.access, 0, {});
+  const double selectivity =
+      LocalSelectivity(nest->sargs, nest->conjuncts, *table, first.access, 0, {});
   first.access.rows *= part;
   first.access.cost *= part;
   first.joined_rows = std::max(1.0, first.access.rows * selectivity);
@@ -195,7 +198,8 @@ void JoinPlanner::UseIndexOrder(Nest* nest) {
     path.ordered = true;
   }
   if (is_provided || wanted->table == nullptr) {
-    if (part < 1 && nest->steps.size() > 1) OrderAfterFirstTable(nest, first.table, first.access, part);
+    if (part < 1 && nest->steps.size() > 1)
+      OrderAfterFirstTable(nest, first.table, first.access, part);
     if (!is_provided) return;
   } else if (!ReadInOrder(nest, *wanted, part)) {
     return;

@@ -56,8 +56,8 @@ void JoinPlanner::Explain(const Nest* nest, const Step& step, bool filtered) {
   const TableRef& table = *step.table;
   ExplainStep explain_row;
   explain_row.table = table.kind == TableKind::kDerived
-                   ? fmt::format("<derived{}>", table.derived->select_number)
-                   : table.alias;
+                          ? fmt::format("<derived{}>", table.derived->select_number)
+                          : table.alias;
   explain_row.rows = std::max(1.0, step.access.rows);
   explain_row.access = "ALL";
   if (table.kind == TableKind::kBase) ExplainAccess(*table.table, step.access, nest, &explain_row);

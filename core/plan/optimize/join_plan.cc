@@ -280,9 +280,11 @@ double JoinPlanner::DistinctValues(Expression* side) const {
   return most;
 }
 
-JoinPlanner::Step JoinPlanner::EstimateStep(Nest* nest, TableRef* table, std::span<const Sarg> sargs,
-                                        const std::vector<Conjunct>& conjuncts, TableMask available,
-                                        double rows, bool outer, double* cost, double* fanout) {
+JoinPlanner::Step JoinPlanner::EstimateStep(Nest* nest, TableRef* table,
+                                            std::span<const Sarg> sargs,
+                                            const std::vector<Conjunct>& conjuncts,
+                                            TableMask available, double rows, bool outer,
+                                            double* cost, double* fanout) {
   Step step;
   step.table = table;
   step.outer = outer;
@@ -340,7 +342,8 @@ bool JoinPlanner::IsCrossProduct(const Nest& nest, TableMask available, const Ta
 
 /// Returns true if hints require another table of the nest to be read first. Hints are ignored if
 /// the block has lateral tables, because they could conflict with the order that those require.
-bool JoinPlanner::IsDeferredByHint(const Nest& nest, TableMask available, const TableRef& table) const {
+bool JoinPlanner::IsDeferredByHint(const Nest& nest, TableMask available,
+                                   const TableRef& table) const {
   const TableMask awaited = table.after & ~available;
   if (awaited == 0) return false;
   const auto is_lateral = [](const TableRef& other) { return LateralTables(other) != 0; };
@@ -361,8 +364,8 @@ double JoinPlanner::ChooseNext(Nest* nest, TableMask available, const TableRef* 
     if ((LateralTables(*table) & ~available) != 0 || IsDeferredByHint(*nest, available, *table))
       continue;
     double cost = 0, fanout = 1;
-    Step step = EstimateStep(nest, table, nest->sargs, nest->conjuncts, available, *rows, false, &cost,
-                         &fanout);
+    Step step = EstimateStep(nest, table, nest->sargs, nest->conjuncts, available, *rows, false,
+                             &cost, &fanout);
     const double weight = cost + *rows * fanout;
     const bool pairs = IsCrossProduct(*nest, available, *table);
     if (!found || (pairs == best_pairs ? weight < best_cost : best_pairs)) {
@@ -386,7 +389,7 @@ double JoinPlanner::ChooseNext(Nest* nest, TableMask available, const TableRef* 
     Step step;
     if (join.inner->tables.size() == 1 && join.inner->outer_joins.empty()) {
       step = EstimateStep(nest, join.inner->tables[0], join.sargs, join.on, available, *rows, true,
-                      &cost, &fanout);
+                          &cost, &fanout);
     } else {
       step = EstimateInnerSide(join, *rows, &cost, &fanout);
     }

@@ -115,8 +115,8 @@ class JoinPlanner {
   /// Returns the best step for joining `table` to `rows` rows. Sets `*cost`, and sets `*fanout` to
   /// the number of output rows for each input row.
   Step EstimateStep(Nest* nest, TableRef* table, std::span<const Sarg> sargs,
-                const std::vector<Conjunct>& conjuncts, TableMask available, double rows,
-                bool outer, double* cost, double* fanout);
+                    const std::vector<Conjunct>& conjuncts, TableMask available, double rows,
+                    bool outer, double* cost, double* fanout);
 
   // Outer joins whose inner side has several tables (nest_lookup.cc).
 
@@ -140,7 +140,7 @@ class JoinPlanner {
   /// Returns the inputs for choosing an access path to `table`. `sargs` must be the same in every
   /// call for that table, because the row counts are cached.
   AccessRequest MakeAccessRequest(const TableRef& table, std::span<const Sarg> sargs,
-                            TableMask available);
+                                  TableMask available);
   std::vector<std::optional<double>> CountRanges(const AccessRequest& request);
 
   // Use of the index order (index_order.cc).

@@ -49,7 +49,8 @@ bool IsMovable(Expression* condition) {
 
 bool DistinguishesEqualValues(Expression* movable) {
   bool distinguishes = false;
-  WalkExpression(movable, [&](Expression* e) { distinguishes = distinguishes || IsCallOf(e, "like"); });
+  WalkExpression(movable,
+                 [&](Expression* e) { distinguishes = distinguishes || IsCallOf(e, "like"); });
   return distinguishes;
 }
 
@@ -67,7 +68,7 @@ bool HoldSameValues(const types::DataType& a, const types::DataType& b) {
 }
 
 Expression* SubstituteColumns(OptimizerContext& context, Expression* movable,
-                  const ColumnSubstitute& substitute) {
+                              const ColumnSubstitute& substitute) {
   if (const auto* column = dynamic_cast<const ColumnExpr*>(movable)) {
     Expression* other = substitute(*column);
     if (other == nullptr || !HoldSameValues(column->type(), other->type())) return nullptr;

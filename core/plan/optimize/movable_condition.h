@@ -30,6 +30,6 @@ using ColumnSubstitute = std::function<Expression*(const ColumnExpr&)>;
 /// constants of the original. Returns null if a column has no substitute that holds the same
 /// values.
 Expression* SubstituteColumns(OptimizerContext& context, Expression* movable,
-                  const ColumnSubstitute& substitute);
+                              const ColumnSubstitute& substitute);
 
 }  // namespace sixfold::plan

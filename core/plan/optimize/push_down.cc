@@ -80,7 +80,8 @@ const PlanNode* PushIntoSetOperation(OptimizerContext& context, const SetOperati
     std::vector<Expression*> passed;
     for (Expression* condition : conditions) {
       if (unites_equals && DistinguishesEqualValues(condition)) continue;
-      if (Expression* moved = SubstituteColumns(context, condition, source)) passed.push_back(moved);
+      if (Expression* moved = SubstituteColumns(context, condition, source))
+        passed.push_back(moved);
     }
     return PushConditionsInto(context, side, passed);
   };
@@ -110,7 +111,7 @@ const ColumnExpr* EqualColumnOf(const TableRef& table, const ColumnExpr& column,
 }  // namespace
 
 const PlanNode* PushConditionsInto(OptimizerContext& context, const PlanNode* root,
-                         std::span<Expression* const> conditions) {
+                                   std::span<Expression* const> conditions) {
   RequireStack();
   if (conditions.empty()) return root;
   if (root->kind == NodeKind::kSetOperation)
@@ -131,7 +132,8 @@ void PushIntoDerived(OptimizerContext& context, const TableRef& table,
     Expression* condition = conjunct.expression;
     if (conjunct.tables == 0 || !IsMovable(condition)) return;
     const bool is_about_others = conjunct.tables != table.mask();
-    if (is_about_others && ((conjunct.tables & table.mask()) != 0 || DistinguishesEqualValues(condition)))
+    if (is_about_others &&
+        ((conjunct.tables & table.mask()) != 0 || DistinguishesEqualValues(condition)))
       return;
     condition = SubstituteColumns(context, condition, [&](const ColumnExpr& column) -> Expression* {
       const ColumnExpr* source = is_about_others ? EqualColumnOf(table, column, own) : &column;

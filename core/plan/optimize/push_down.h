@@ -38,6 +38,6 @@ void PushHavingIntoWhere(OptimizerContext& context, QueryBlock* block);
 /// (movable_condition.h), and the ordinals of their columns refer to the result columns of the
 /// plan.
 const PlanNode* PushConditionsInto(OptimizerContext& context, const PlanNode* root,
-                         std::span<Expression* const> conditions);
+                                   std::span<Expression* const> conditions);
 
 }  // namespace sixfold::plan

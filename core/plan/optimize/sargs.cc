@@ -94,7 +94,8 @@ bool RejectsNulls(Expression* expression, const QueryBlock* block, TableMask tab
   }
   if (name == "=" || name == "<" || name == "<=" || name == ">" || name == ">=" || name == "<>" ||
       name == "like") {
-    return PropagatesNull(call->args()[0], block, tables) || PropagatesNull(call->args()[1], block, tables);
+    return PropagatesNull(call->args()[0], block, tables) ||
+           PropagatesNull(call->args()[1], block, tables);
   }
   if (name == "between" || name == "in" || name == "is not null")
     return PropagatesNull(call->args()[0], block, tables);

@@ -8,7 +8,8 @@ namespace {
 
 void ForEachBoundOf(const IntervalSpec& spec, const std::function<void(Expression*)>& visit) {
   Expression* const subquery = spec.in_subquery;
-  for (Expression* e : {spec.lower, spec.upper, subquery, spec.elements, spec.intersects, spec.all_if}) {
+  for (Expression* e :
+       {spec.lower, spec.upper, subquery, spec.elements, spec.intersects, spec.all_if}) {
     if (e != nullptr) visit(e);
   }
   for (Expression* e : spec.excluded) visit(e);

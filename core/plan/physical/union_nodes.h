@@ -65,8 +65,8 @@ struct RecursiveUnion final : PlanNode {
   std::vector<std::vector<types::DataType>> part_types;
   std::vector<types::DataType> types;  // The column types of the seed.
   struct Column {
-    std::string name;  // Used in error messages.
-    bool has_unknown_size;     // See OutputColumn::has_unknown_size.
+    std::string name;       // Used in error messages.
+    bool has_unknown_size;  // See OutputColumn::has_unknown_size.
   };
   std::vector<Column> columns;
   bool distinct;

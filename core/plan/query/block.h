@@ -104,7 +104,7 @@ struct TableRef {
   std::shared_ptr<BoundQuery> derived;  // Set for derived tables, CTEs and unmerged views.
   uint32_t temporary_id = UINT32_MAX;   // The state ID of the materialized rows.
   bool lateral = false;
-  bool allows_pushdown = true;       // True if hints and optimizer_switch allow pushdown.
+  bool allows_pushdown = true;        // True if hints and optimizer_switch allow pushdown.
   std::vector<OutputColumn> columns;  // All columns, by ordinal.
   bool inner_of_outer_join = false;   // True if its rows may be NULL-complemented.
   bool shared = false;                // True for a CTE, whose plan other references may share.

@@ -57,7 +57,8 @@ void PlanMemory::RequirePrivileges(SessionContext& session) const {
       continue;
     }
     RunAsDefinerOf(view, session, [&] {
-      while (next != privileges.end() && next->definer_view.get() == view) RequireOnePrivilege(session, *next++);
+      while (next != privileges.end() && next->definer_view.get() == view)
+        RequireOnePrivilege(session, *next++);
     });
   }
   for (const UsedFunction& used : used_functions) {

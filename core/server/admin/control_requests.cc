@@ -9,7 +9,7 @@
 #include "core/server/admin/admin_commands.h"
 #include "core/server/bootstrap.h"
 #include "core/server/connection_registry.h"
-#include "core/server/handoff/departure.h"
+#include "core/server/handoff/graceful_shutdown.h"
 #include "core/server/instance.h"
 #include "core/server/monitor/load_samples.h"
 #include "core/server/monitor/monitoring.h"
@@ -133,10 +133,10 @@ void ControlRequests::Serve(const std::string& request, Reply reply) {
     });
   if (command == "drain") {
     const json timeout = parsed.value("drain_timeout_ms", json(0));
-    return server_.graceful_shutdown().DrainConnections(timeout.is_number_unsigned() ? timeout.get<uint64_t>() : 0,
-                                       [reply = std::move(reply)] {
-                                         reply(json{{"ok", true}}.dump());
-                                       });
+    return server_.graceful_shutdown().DrainConnections(
+        timeout.is_number_unsigned() ? timeout.get<uint64_t>() : 0, [reply = std::move(reply)] {
+          reply(json{{"ok", true}}.dump());
+        });
   }
   if (command == "undrain") {
     server_.graceful_shutdown().CancelConnectionDraining();
@@ -193,14 +193,14 @@ std::string ControlRequests::Counters() const {
   counted["active_transactions"] = open;
   counted["blocked_transactions"] = blocked;
   const WaitStats rows = AllWaits(server_.monitoring().past_waits(),
-                                 server_.connections())[static_cast<size_t>(txn::WaitFor::kRow)];
+                                  server_.connections())[static_cast<size_t>(txn::WaitFor::kRow)];
   counted["row_lock_ms"] = rows.total_ns / 1'000'000;
-  constexpr const char* kWorkCount[StatusCounters::kWorkCount] = {"select", "insert", "update", "delete",
-                                                          "ddl",    "commit", "other"};
+  constexpr const char* kWorkCount[StatusCounters::kWorkCount] = {
+      "select", "insert", "update", "delete", "ddl", "commit", "other"};
   for (size_t i = 0; i < StatusCounters::kWorkCount; ++i) {
     const double seconds = static_cast<double>(counters.work_us[i].load()) / 1e6;
     counted["statements"][kWorkCount[i]] = {{"count", counters.work_count[i].load()},
-                                        {"seconds", seconds}};
+                                            {"seconds", seconds}};
   }
   return counted.dump();
 }

@@ -15,7 +15,8 @@ constexpr int64_t kHourSeconds = 3600;
 constexpr int64_t kDayMicros = 86'400'000'000;
 
 /// Increments `*used`, or throws ER_USER_LIMIT_REACHED (1226) if it has reached a nonzero limit.
-void CountAgainstLimit(uint64_t* used, uint64_t limit, const Account& account, const char* resource) {
+void CountAgainstLimit(uint64_t* used, uint64_t limit, const Account& account,
+                       const char* resource) {
   if (limit != 0 && *used >= limit) {
     throw MakeError(ErrorCode::kUserLimitReached, account.user, resource, limit);
   }
@@ -57,8 +58,8 @@ void AccountUsage::CountLogin(const Account& account, std::string_view host, boo
                   unbounded ? "unlimited" : std::to_string(left), policy.failed_logins);
 }
 
-AccountUsage::ConnectionSlot AccountUsage::Connect(const Account& account, uint64_t max_user_connections,
-                                         int64_t now_s) {
+AccountUsage::ConnectionSlot AccountUsage::Connect(const Account& account,
+                                                   uint64_t max_user_connections, int64_t now_s) {
   MutexLock lock(mutex_);
   Usage& usage = UsageOf(account, now_s);
   const uint64_t own = account.limits.user_connections;
@@ -68,7 +69,8 @@ AccountUsage::ConnectionSlot AccountUsage::Connect(const Account& account, uint6
   if (own != 0 && usage.open >= own) {
     throw MakeError(ErrorCode::kUserLimitReached, account.user, "max_user_connections", own);
   }
-  CountAgainstLimit(&usage.connections, account.limits.connections, account, "max_connections_per_hour");
+  CountAgainstLimit(&usage.connections, account.limits.connections, account,
+                    "max_connections_per_hour");
   ++usage.open;
   const AccountName name{account.user, account.host};
   return ConnectionSlot(static_cast<void*>(this), [this, name](void*) {
@@ -83,7 +85,8 @@ void AccountUsage::CountStatement(const Account& account, bool changes_rows, int
   MutexLock lock(mutex_);
   Usage& usage = UsageOf(account, now_s);
   CountAgainstLimit(&usage.questions, account.limits.questions, account, "max_questions");
-  if (changes_rows) CountAgainstLimit(&usage.updates, account.limits.updates, account, "max_updates");
+  if (changes_rows)
+    CountAgainstLimit(&usage.updates, account.limits.updates, account, "max_updates");
 }
 
 void AccountUsage::ResetHourlyCounters() {

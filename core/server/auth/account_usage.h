@@ -28,7 +28,8 @@ class AccountUsage {
   /// for none. It applies if the account has no limit of its own. Throws
   /// ER_TOO_MANY_USER_CONNECTIONS (1203) at the global limit, and ER_USER_LIMIT_REACHED (1226) at a
   /// limit of the account.
-  ConnectionSlot Connect(const catalog::Account& account, uint64_t max_user_connections, int64_t now_s);
+  ConnectionSlot Connect(const catalog::Account& account, uint64_t max_user_connections,
+                         int64_t now_s);
   /// Counts a statement against the account's hourly limits. Throws ER_USER_LIMIT_REACHED (1226) if
   /// one has been reached. Callers skip this for accounts without limits.
   void CountStatement(const catalog::Account& account, bool changes_rows, int64_t now_s);
@@ -49,7 +50,8 @@ class AccountUsage {
   };
 
   /// Returns the account's counters. Resets the hourly ones first if their hour has passed.
-  Usage& UsageOf(const catalog::Account& account, int64_t now_s) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  Usage& UsageOf(const catalog::Account& account, int64_t now_s)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   Mutex mutex_;
   std::map<catalog::AccountName, Usage> usage_by_account_ ABSL_GUARDED_BY(mutex_);

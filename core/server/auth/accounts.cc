@@ -145,7 +145,8 @@ void Accounts::Admit(Session& session) {
     throw MakeError(ErrorCode::kMustChangePasswordLogin);
   }
   const auto max_user_connections = globals_.Get(FindVariable("max_user_connections")).integer;
-  bound.connection_slot = usage_.Connect(bound.account, static_cast<uint64_t>(max_user_connections), NowSeconds());
+  bound.connection_slot =
+      usage_.Connect(bound.account, static_cast<uint64_t>(max_user_connections), NowSeconds());
   bound.active_roles = RolesAtLogin(bound.account);
   session.SetAccount(PlainName(bound.account));
 }
@@ -161,7 +162,8 @@ void Accounts::Readmit(Session& session, const AccountName& name, std::vector<Ac
   bound->account = *found;
   bound->exists = true;
   const auto max_user_connections = globals_.Get(FindVariable("max_user_connections")).integer;
-  bound->connection_slot = usage_.Connect(bound->account, static_cast<uint64_t>(max_user_connections), NowSeconds());
+  bound->connection_slot =
+      usage_.Connect(bound->account, static_cast<uint64_t>(max_user_connections), NowSeconds());
   const auto granted = GrantedRoles(bound->account);
   std::erase_if(roles, [&](const AccountName& role) { return !granted.contains(role); });
   bound->active_roles = std::move(roles);
@@ -301,8 +303,8 @@ void Accounts::DenyOnTable(Session& session, std::string_view command, std::stri
                   session.host(), table);
 }
 
-void Accounts::RequireTableVisible(Session& session, std::string_view command, std::string_view schema,
-                            std::string_view table) {
+void Accounts::RequireTableVisible(Session& session, std::string_view command,
+                                   std::string_view schema, std::string_view table) {
   if (!CanSeeTable(session, schema, table)) DenyOnTable(session, command, table);
 }
 
@@ -335,7 +337,7 @@ void Accounts::RequireOnTable(Session& session, std::string_view command, std::s
 }
 
 bool Accounts::CanSeeColumn(Session& session, std::string_view schema, std::string_view table,
-                          std::string_view column) {
+                            std::string_view column) {
   using enum Privilege;
   return IsVirtualSchema(schema) ||
          HasAny(session, {kSelect, kInsert, kUpdate, kReferences}, schema, table, column);
@@ -360,7 +362,8 @@ bool Accounts::CanSeeViewDefinition(Session& session, const catalog::ViewDef& vi
           HasAny(session, {Privilege::kSelect}, view.schema, view.name, ""));
 }
 
-void Accounts::RequireVirtualTableReadable(Session& session, std::string_view schema, std::string_view table) {
+void Accounts::RequireVirtualTableReadable(Session& session, std::string_view schema,
+                                           std::string_view table) {
   if (types::EqualsIgnoreAsciiCase(schema, "information_schema")) {
     if (table.starts_with("INNODB_") || table == "FILES")
       RequireGlobal(session, Privilege::kProcess);
@@ -369,13 +372,13 @@ void Accounts::RequireVirtualTableReadable(Session& session, std::string_view sc
   // Any account may read these tables. They reveal no more about other sessions than the account's
   // PROCESS privilege allows.
   constexpr std::string_view kPublicTables[] = {"global_status",
-                                          "global_variables",
-                                          "persisted_variables",
-                                          "processlist",
-                                          "session_account_connect_attrs",
-                                          "session_status",
-                                          "session_variables",
-                                          "variables_info"};
+                                                "global_variables",
+                                                "persisted_variables",
+                                                "processlist",
+                                                "session_account_connect_attrs",
+                                                "session_status",
+                                                "session_variables",
+                                                "variables_info"};
   if (std::ranges::count(kPublicTables, table) > 0 ||
       HasAny(session, {Privilege::kSelect}, schema, table, ""))
     return;
@@ -404,7 +407,8 @@ void Accounts::Require(Session& session, std::string_view name, std::string_view
   const BoundAccount& bound = RefreshAccount(session);
   const Account& account = bound.account;
   if (IsVirtualSchema(schema)) {
-    if (*privilege == Privilege::kSelect) return RequireVirtualTableReadable(session, schema, table);
+    if (*privilege == Privilege::kSelect)
+      return RequireVirtualTableReadable(session, schema, table);
     if (table.empty() || types::EqualsIgnoreAsciiCase(schema, "information_schema"))
       throw MakeError(ErrorCode::kDbaccessDeniedError, account.user, account.host, schema);
     DenyOnTable(session, catalog::PrivilegeName(*privilege), table);

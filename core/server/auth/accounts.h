@@ -112,7 +112,7 @@ class Accounts {
   bool CanSeeTable(Session& session, std::string_view schema, std::string_view table);
   /// Throws ER_TABLEACCESS_DENIED_ERROR (1142), naming `command`, unless CanSeeTable() is true.
   void RequireTableVisible(Session& session, std::string_view command, std::string_view schema,
-                    std::string_view table);
+                           std::string_view table);
   /// Checks for UPDATE, DELETE or LOCK TABLES, one of which SELECT ... FOR UPDATE needs in addition
   /// to SELECT. Throws ER_TABLEACCESS_DENIED_ERROR (1142).
   void RequireToLockRows(Session& session, std::string_view schema, std::string_view table);
@@ -123,7 +123,7 @@ class Accounts {
   /// Returns true if the session has SELECT, INSERT, UPDATE or REFERENCES on the column, or if the
   /// table is virtual.
   bool CanSeeColumn(Session& session, std::string_view schema, std::string_view table,
-                  std::string_view column);
+                    std::string_view column);
   /// Returns true if the session's account is the routine's definer, has the global SELECT or
   /// SHOW_ROUTINE privilege, or has EXECUTE, ALTER ROUTINE or CREATE ROUTINE for the routine.
   bool CanSeeRoutine(Session& session, const catalog::RoutineDef& routine);
@@ -161,7 +161,8 @@ class Accounts {
   bool HasAny(Session& session, std::initializer_list<catalog::Privilege> privileges,
               std::string_view schema, std::string_view table, std::string_view column);
   /// Throws unless the session may read this table of information_schema or performance_schema.
-  void RequireVirtualTableReadable(Session& session, std::string_view schema, std::string_view table);
+  void RequireVirtualTableReadable(Session& session, std::string_view schema,
+                                   std::string_view table);
   void RequireTransport(Session& session, const catalog::Account& account) const;
   int64_t NowSeconds() const;
   bool PasswordHasExpired(const catalog::Account& account) const;

@@ -34,9 +34,10 @@ void WarnAboutSyntax(Session& session, const sql::Statement& tree) {
 }
 
 void WarnAboutDeprecatedValue(Session& session, const VariableDef& def, const ConstantValue& given,
-                 const VariableValue& value) {
+                              const VariableValue& value) {
   types::Diagnostics& diagnostics = session.diagnostics();
-  if (def.name == "sql_mode") return WarnAboutSqlMode(diagnostics, static_cast<uint64_t>(value.integer));
+  if (def.name == "sql_mode")
+    return WarnAboutSqlMode(diagnostics, static_cast<uint64_t>(value.integer));
   if (def.name == "explicit_defaults_for_timestamp" && value.integer == 0) {
     return diagnostics.Add(
         types::Severity::kWarning, ErrorCode::kWarnDeprecatedSyntax,
@@ -46,8 +47,8 @@ void WarnAboutDeprecatedValue(Session& session, const VariableDef& def, const Co
   if (def.name.starts_with("character_set_")) {
     // The name as written distinguishes utf8 from utf8mb3.
     const bool named = given.value.is_string();
-    warning =
-        types::CharsetDeprecationWarning(named ? absl::AsciiStrToLower(given.AsText()) : value.text);
+    warning = types::CharsetDeprecationWarning(named ? absl::AsciiStrToLower(given.AsText())
+                                                     : value.text);
   } else if (def.name.starts_with("collation_")) {
     warning = types::CollationDeprecationWarning(value.text);
   }

@@ -19,6 +19,6 @@ void WarnAboutSyntax(Session& session, const sql::Statement& tree);
 /// Adds a warning if SET assigns a deprecated value to the variable `def`. `given` is the value as
 /// written, and `value` is the result of converting it.
 void WarnAboutDeprecatedValue(Session& session, const VariableDef& def, const ConstantValue& given,
-                 const VariableValue& value);
+                              const VariableValue& value);
 
 }  // namespace sixfold::server

@@ -137,7 +137,8 @@ exec::StatementResult ExecuteServerStatement(StatementContext& context, const St
 
 }  // namespace
 
-Dispatcher::Dispatcher(StatementRunner& runner, PlanRunner& plans, StatementMonitor& statement_monitor)
+Dispatcher::Dispatcher(StatementRunner& runner, PlanRunner& plans,
+                       StatementMonitor& statement_monitor)
     : runner_(runner),
       server_(runner.server()),
       session_(runner.session()),

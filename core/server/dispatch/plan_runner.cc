@@ -5,7 +5,7 @@
 #include "core/exec/statement.h"
 #include "core/server/dispatch/transaction_bracket.h"
 #include "core/server/monitor/optimizer_traces.h"
-#include "core/server/monitor/statement_measures.h"
+#include "core/server/monitor/statement_monitor.h"
 #include "core/server/monitor/statement_profiles.h"
 #include "core/server/monitor/status_counters.h"
 #include "core/server/programs/session_programs.h"

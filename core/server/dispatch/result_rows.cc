@@ -17,7 +17,8 @@ types::DataType TypeOf(const ResultColumnSpec& spec) {
   type.nullable = spec.nulls == Nulls::kNullable;
   type.length = static_cast<uint32_t>(spec.length);
   if (spec.type == ResultType::kText) {
-    type.id = spec.length > kMaxVarcharLength ? types::TypeId::kMediumText : types::TypeId::kVarchar;
+    type.id =
+        spec.length > kMaxVarcharLength ? types::TypeId::kMediumText : types::TypeId::kVarchar;
     type.collation = &types::kUtf8mb4Collation;
   } else if (spec.type == ResultType::kSeconds) {
     type.id = types::TypeId::kDouble;

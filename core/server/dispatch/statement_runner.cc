@@ -216,7 +216,7 @@ StatementRunner::Outcome StatementRunner::ReplyToCommit(txn::CommitResult result
 StatementRunner::Outcome StatementRunner::ReplySuccess() {
   const exec::StatementResult& result = pending_.statement.result;
   monitor_.Finish({.rows_affected = pending_.has_rows ? 0 : result.affected_rows,
-                    .rows_sent = pending_.rows_sent});
+                   .rows_sent = pending_.rows_sent});
   uint64_t affected = result.affected_rows;
   if (session_.settings().capabilities() & protocol::capability::kFoundRows) {
     affected = std::max(affected, result.matched_rows);

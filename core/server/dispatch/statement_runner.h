@@ -25,7 +25,7 @@
 #include "core/server/dispatch/reply_writer.h"
 #include "core/server/dispatch/statement_request.h"
 #include "core/server/dispatch/transaction_bracket.h"
-#include "core/server/monitor/statement_measures.h"
+#include "core/server/monitor/statement_monitor.h"
 
 namespace sixfold::sql {
 struct Expression;

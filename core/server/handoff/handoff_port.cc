@@ -146,7 +146,8 @@ void HandoffPort::FinishIncomingHandoff(PendingAnswer answer, bool sent) {
   const bool ours = sent && answer.reply.verdict == HandoffVerdict::kAccepted;
   if (ours) status_.page().confirmed_handoffs.fetch_add(1);
   if (answer.restored != nullptr)
-    return PostToConnection(*answer.restored, ours ? &Connection::TakeOwnership : &Connection::CompleteHandoff);
+    return PostToConnection(*answer.restored,
+                            ours ? &Connection::TakeOwnership : &Connection::CompleteHandoff);
   if (!answer.client.valid()) return;
   if (!ours) return status_.EndSession(answer.origin.endpoint_index);
   acceptor_.Adopt(std::move(answer.client), std::move(answer.origin));
@@ -198,8 +199,9 @@ void HandoffPort::OnReply(Proxy& proxy, const topology::HandoffReply& reply) {
   const auto offered = proxy.offered.extract(reply.id);
   if (offered.empty())
     return log::Warning("ignoring the proxy's reply to an unknown handoff (ID {})", reply.id);
-  PostToConnection(*offered.mapped(),
-            reply.verdict == HandoffVerdict::kAccepted ? &Connection::CompleteHandoff : &Connection::CancelHandoff);
+  PostToConnection(*offered.mapped(), reply.verdict == HandoffVerdict::kAccepted
+                                          ? &Connection::CompleteHandoff
+                                          : &Connection::CancelHandoff);
 }
 
 void HandoffPort::Close(uint64_t id) {
@@ -215,8 +217,10 @@ void HandoffPort::Close(uint64_t id) {
     if (!event.ok() || !more) continue;
     if (const auto* reply = std::get_if<topology::HandoffReply>(&**event)) OnReply(proxy, *reply);
   }
-  for (PendingAnswer& answer : proxy.answers) FinishIncomingHandoff(std::move(answer), /*sent=*/false);
-  for (const auto& [handoff, connection] : proxy.offered) PostToConnection(*connection, &Connection::CancelHandoff);
+  for (PendingAnswer& answer : proxy.answers)
+    FinishIncomingHandoff(std::move(answer), /*sent=*/false);
+  for (const auto& [handoff, connection] : proxy.offered)
+    PostToConnection(*connection, &Connection::CancelHandoff);
 }
 
 void HandoffPort::CancelPendingHandoffs() {

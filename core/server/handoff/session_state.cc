@@ -69,7 +69,8 @@ struct StateReader {
   void List(std::vector<Entry>* list, const Read& read) {
     const uint64_t count = in.Varint();
     Require(count <= kMaxEntries, "a list");
-    for (uint64_t i = 0; i < count && in.ok() && invalid_field.empty(); ++i) list->push_back(read());
+    for (uint64_t i = 0; i < count && in.ok() && invalid_field.empty(); ++i)
+      list->push_back(read());
   }
 
   SessionState::UserVariable UserVariable() {

@@ -79,13 +79,14 @@ bool AuditLog::IsAudited(std::string_view user) const {
   return included_.empty() ? !has(excluded_) : has(included_);
 }
 
-void AuditLog::RecordConnection(const Session& session, std::string_view operation, uint16_t error) {
+void AuditLog::RecordConnection(const Session& session, std::string_view operation,
+                                uint16_t error) {
   MutexLock lock(mutex_);
   Write(session, 0, operation, session.current_schema(), "", error);
 }
 
 void AuditLog::RecordQuery(const Session& session, uint64_t query, std::string_view text,
-                         uint16_t error) {
+                           uint16_t error) {
   const std::string quoted = Quoted(text);
   MutexLock lock(mutex_);
   if (IsAudited(session.user()))
@@ -93,7 +94,7 @@ void AuditLog::RecordQuery(const Session& session, uint64_t query, std::string_v
 }
 
 void AuditLog::RecordTableEvent(const Session& session, uint64_t query, std::string_view operation,
-                         std::string_view schema, std::string_view object) {
+                                std::string_view schema, std::string_view object) {
   MutexLock lock(mutex_);
   if (IsAudited(session.user())) Write(session, query, operation, schema, object, 0);
 }

@@ -68,7 +68,7 @@ class AuditLog {
   /// Records a table event if server_audit_incl_users and server_audit_excl_users select the
   /// session's user. `operation` is READ, WRITE, CREATE, ALTER, RENAME or DROP.
   void RecordTableEvent(const Session& session, uint64_t query, std::string_view operation,
-                 std::string_view schema, std::string_view object);
+                        std::string_view schema, std::string_view object);
   /// Reopens the log file, for FLUSH LOGS after the file has been renamed.
   void Reopen();
 

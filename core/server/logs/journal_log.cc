@@ -13,14 +13,15 @@ namespace sixfold::server {
 namespace {
 
 constexpr uint32_t kJournalTimeoutMs = 2'000;  // Long enough for journald to restart.
-constexpr size_t kMaxMessageBytes = 64 << 10;   // A datagram holds about 200 KiB.
+constexpr size_t kMaxMessageBytes = 64 << 10;  // A datagram holds about 200 KiB.
 
 }  // namespace
 
 JournalLog::JournalLog(std::string instance)
     : instance_(std::move(instance)),
       journal_(kJournalTimeoutMs),
-      queue_([this](std::string_view entries, uint64_t dropped) { WriteEntries(entries, dropped); }) {}
+      queue_(
+          [this](std::string_view entries, uint64_t dropped) { WriteEntries(entries, dropped); }) {}
 
 void JournalLog::Append(std::string_view log, std::initializer_list<Field> fields,
                         std::string_view message) {

@@ -9,7 +9,8 @@ constexpr size_t kMaxBufferedBytes = 16 << 20;
 
 }  // namespace
 
-LogQueue::LogQueue(Consumer consumer) : consumer_(std::move(consumer)), thread_([this] { Loop(); }) {}
+LogQueue::LogQueue(Consumer consumer)
+    : consumer_(std::move(consumer)), thread_([this] { Loop(); }) {}
 
 LogQueue::~LogQueue() {
   {

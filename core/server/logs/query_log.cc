@@ -87,10 +87,10 @@ void QueryLog::Configure(const GlobalVariables& globals) {
     to_files_ = (output & kToFiles) != 0;
     to_tables_ = (output & kToTables) != 0;
     in_utc_ = globals.Get(vars::LogTimestamps()).integer == kUtc;
-    old_command_file = SwitchFile(&command_file_,
-                             commands && to_files_ ? globals.Get(vars::GeneralLogFile()).text : "");
-    old_slow_file =
-        SwitchFile(&slow_file_, slow && to_files_ ? globals.Get(vars::SlowQueryLogFile()).text : "");
+    old_command_file = SwitchFile(
+        &command_file_, commands && to_files_ ? globals.Get(vars::GeneralLogFile()).text : "");
+    old_slow_file = SwitchFile(&slow_file_,
+                               slow && to_files_ ? globals.Get(vars::SlowQueryLogFile()).text : "");
     const bool to_journal = (output & kToJournal) != 0 && (commands || slow);
     if (!to_journal) old_journal = std::move(journal_);
     if (to_journal && journal_ == nullptr) journal_ = std::make_unique<JournalLog>(instance_);
@@ -101,7 +101,8 @@ void QueryLog::Configure(const GlobalVariables& globals) {
 
 /// Points `*file` to the log file `name`, or sets it to null if `name` is empty or not allowed.
 /// Returns the file that was replaced, or null if there is none.
-std::unique_ptr<LogFile> QueryLog::SwitchFile(std::unique_ptr<LogFile>* file, std::string_view name) {
+std::unique_ptr<LogFile> QueryLog::SwitchFile(std::unique_ptr<LogFile>* file,
+                                              std::string_view name) {
   if (!name.empty() && !IsAllowedFile(name)) {  // An earlier version may have persisted it.
     log::Warning(
         "query log file {} will not be written: its name is reserved or it is outside the log "
@@ -120,7 +121,7 @@ std::unique_ptr<LogFile> QueryLog::SwitchFile(std::unique_ptr<LogFile>* file, st
 }
 
 void QueryLog::RecordCommand(const Session& session, std::string_view command,
-                           std::string_view argument) {
+                             std::string_view argument) {
   if (session.settings().Variable(vars::SqlLogOff()).integer != 0) return;
   LoggedCommand row;
   row.time_us = clock_.WallMicros();
@@ -142,7 +143,8 @@ void QueryLog::RecordCommand(const Session& session, std::string_view command,
   AppendBounded(&command_rows_, std::move(row));
 }
 
-void QueryLog::RecordSlowStatement(const Session& session, const StatementRun& run, std::string text) {
+void QueryLog::RecordSlowStatement(const Session& session, const StatementRun& run,
+                                   std::string text) {
   LoggedStatement row;
   row.run = run;
   row.account = AccountOf(session);

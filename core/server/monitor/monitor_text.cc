@@ -50,7 +50,8 @@ std::string IndexText(Instance& instance, std::string_view prefix, uint64_t* tab
   uint64_t index_id = 0;
   txn::TakeOrderedVarint(&prefix, table_id);
   txn::TakeOrderedVarint(&prefix, &index_id);
-  const catalog::TablePtr table = instance.transactions()->catalog().FindCachedTable(TableId(*table_id));
+  const catalog::TablePtr table =
+      instance.transactions()->catalog().FindCachedTable(TableId(*table_id));
   if (table == nullptr) return fmt::format("index {} of table `?`.`?`", index_id);
   const auto index = std::find_if(table->indexes.begin(), table->indexes.end(),
                                   [&](const auto& one) { return one.id == IndexId(index_id); });

@@ -30,7 +30,8 @@ void OptimizerTraces::Add(Trace trace, uint64_t max_bytes) {
     traces_.erase(traces_.begin());
   }
   uint64_t remaining = std::min(max_bytes, kMaxTraceBytes);
-  for (const Trace& stored : traces_) remaining -= std::min(remaining, stored.query.size() + stored.json.size());
+  for (const Trace& stored : traces_)
+    remaining -= std::min(remaining, stored.query.size() + stored.json.size());
   for (std::string* text : {&trace.query, &trace.json}) {
     std::string beginning(TruncateUtf8(*text, remaining));
     trace.missing_bytes += text->size() - beginning.size();

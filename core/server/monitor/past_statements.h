@@ -39,8 +39,12 @@ class PastStatements {
   /// Resets the statement statistics of all accounts. The connection counts are preserved.
   void ResetStats();
 
-  bool long_history_enabled() const { return long_history_enabled_.load(std::memory_order_relaxed); }
-  void set_long_history_enabled(bool long_history_enabled) { long_history_enabled_.store(long_history_enabled, std::memory_order_relaxed); }
+  bool long_history_enabled() const {
+    return long_history_enabled_.load(std::memory_order_relaxed);
+  }
+  void set_long_history_enabled(bool long_history_enabled) {
+    long_history_enabled_.store(long_history_enabled, std::memory_order_relaxed);
+  }
   /// Appends a statement to the long history, evicting the oldest one if the history is full.
   void AddToLongHistory(HistoryEntry statement);
   /// Returns the long history, oldest first.

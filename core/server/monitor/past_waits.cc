@@ -9,7 +9,8 @@
 namespace sixfold::server {
 
 void PastWaits::Add(Account account, const WaitsByKind& waits) {
-  if (std::all_of(waits.begin(), waits.end(), [](const WaitStats& stats) { return stats.count == 0; }))
+  if (std::all_of(waits.begin(), waits.end(),
+                  [](const WaitStats& stats) { return stats.count == 0; }))
     return;
   MutexLock lock(mutex_);
   if (accounts_.size() >= kMaxPastAccounts && !accounts_.contains(account)) account = {};

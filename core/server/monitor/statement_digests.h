@@ -18,7 +18,7 @@
 
 #include "core/base/ids.h"
 #include "core/base/mutex.h"
-#include "core/server/monitor/statement_sums.h"
+#include "core/server/monitor/statement_stats.h"
 
 namespace sixfold::server {
 

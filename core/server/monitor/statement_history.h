@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "core/server/monitor/statement_event.h"
-#include "core/server/monitor/statement_sums.h"
+#include "core/server/monitor/statement_stats.h"
 
 namespace sixfold::server {
 

@@ -68,7 +68,8 @@ void WaitMeter::EndBlocking() {
 WaitMeter::Wait WaitMeter::last() const {
   const bool in_progress = in_progress_.load(std::memory_order_acquire);
   const uint64_t began_ns = began_ns_.load(kRelaxed);
-  const uint64_t duration_ns = in_progress ? clock_.MonotonicNanos() - began_ns : duration_ns_.load(kRelaxed);
+  const uint64_t duration_ns =
+      in_progress ? clock_.MonotonicNanos() - began_ns : duration_ns_.load(kRelaxed);
   return {last_.load(kRelaxed), began_ns, duration_ns, in_progress};
 }
 
@@ -77,7 +78,7 @@ WaitsByKind WaitMeter::stats() const {
   for (size_t i = 0; i < stats.size(); ++i) {
     const Kind& kind = kinds_[i];
     stats[i] = {kind.count.load(kRelaxed), kind.total_ns.load(kRelaxed), kind.min_ns.load(kRelaxed),
-               kind.max_ns.load(kRelaxed)};
+                kind.max_ns.load(kRelaxed)};
   }
   return stats;
 }

@@ -249,7 +249,7 @@ void CommandRunner::LogCommand(Command command, std::string_view body) {
     case Command::kInitDb:
     case Command::kFieldList:
       return server_.monitoring().query_log().RecordCommand(session_, CommandName(command),
-                                                          body.substr(0, body.find('\0')));
+                                                            body.substr(0, body.find('\0')));
     case Command::kQuit:
     case Command::kStatistics:
     case Command::kStmtClose:

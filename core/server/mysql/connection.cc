@@ -392,13 +392,15 @@ HandoffBlocker Connection::FindHandoffBlocker() const {
       session_->transaction_state().current() != nullptr)
     return HandoffBlocker::kTransaction;
   const bool pinned = handoff_failed_ || origin_.endpoint.empty() || IsPinnedToProcess(*session_) ||
-                     commands_->prepared().HasCursorOrLongData();
+                      commands_->prepared().HasCursorOrLongData();
   return pinned ? HandoffBlocker::kPinned : HandoffBlocker::kNothing;
 }
 
 void Connection::CheckHandoff() {
   handoff_blocker_ = FindHandoffBlocker();
-  if (handoff_blocker_ == HandoffBlocker::kNothing && server_.state().shutting_down() && !in_transit_) ReturnToProxy();
+  if (handoff_blocker_ == HandoffBlocker::kNothing && server_.state().shutting_down() &&
+      !in_transit_)
+    ReturnToProxy();
 }
 
 void Connection::ReturnToProxy() {
@@ -456,13 +458,13 @@ void Connection::ChangeUser(std::string_view body) {
   session_->SetSchema("", nullptr);
   commands_->Reset();
   session_->activity().set_connect_attributes(request->attributes);
-  BeginAuthentication(request->auth_plugin, request->auth_response, request->user, request->database,
-                request->collation);
+  BeginAuthentication(request->auth_plugin, request->auth_response, request->user,
+                      request->database, request->collation);
 }
 
 void Connection::BeginAuthentication(std::string_view plugin, std::string_view response,
-                               std::string_view user, std::string_view database,
-                               uint16_t collation) {
+                                     std::string_view user, std::string_view database,
+                                     uint16_t collation) {
   session_->security().set_user(std::string(user));
   pending_database_ = database;
   phase_ = Phase::kAuthentication;
@@ -506,8 +508,8 @@ void Connection::LogConnect(std::string_view refusal, uint16_t error) {
   std::string text(refusal);
   if (text.empty()) {
     const char* transport = session_->security().tls() != nullptr      ? "SSL/TLS"
-                      : session_->security().client().ip.empty() ? "Socket"
-                                                                 : "TCP/IP";
+                            : session_->security().client().ip.empty() ? "Socket"
+                                                                       : "TCP/IP";
     text = fmt::format("{}@{} on {} using {}", session_->user(), session_->host(),
                        session_->current_schema(), transport);
   }

@@ -64,7 +64,7 @@ enum class HandoffBlocker : uint8_t {
   kNothing,      // The client can be handed off, or is in transit.
   kBusy,         // A statement, commit, login or network transfer is in progress.
   kTransaction,  // A transaction is open.
-  kPinned,        // The session has process-local state, or no proxy can take the client.
+  kPinned,       // The session has process-local state, or no proxy can take the client.
 };
 
 /// Serves one MySQL client, as described at the top of this file.
@@ -85,7 +85,8 @@ class Connection final : public Task, public CommitListener {
   void CommitDone() override;
 
   /// Receives the result of Resume() on the event loop.
-  using RestoreCallback = std::function<void(Connection& connection, topology::HandoffVerdict verdict)>;
+  using RestoreCallback =
+      std::function<void(Connection& connection, topology::HandoffVerdict verdict)>;
   /// Restores a migrated session on a worker and reports the result to `done`. Call it instead of
   /// Start(). The client is not served until TakeOwnership() is called.
   void Resume(std::unique_ptr<SessionState> state, RestoreCallback done);
@@ -100,7 +101,9 @@ class Connection final : public Task, public CommitListener {
   /// offers the client to the proxy.
   void CheckHandoff();
   /// Returns the result of the last CheckHandoff(). Thread-safe.
-  HandoffBlocker handoff_blocker() const { return handoff_blocker_.load(std::memory_order_relaxed); }
+  HandoffBlocker handoff_blocker() const {
+    return handoff_blocker_.load(std::memory_order_relaxed);
+  }
 
   /// Closes the connection if it has exceeded its idle or login timeout. Also kills it if its
   /// statement is still waiting some seconds after the client disconnected. Call it periodically.
@@ -148,8 +151,8 @@ class Connection final : public Task, public CommitListener {
   void Restore();
 
   void HandleHandshakeResponse(std::string_view payload);
-  void BeginAuthentication(std::string_view plugin, std::string_view response, std::string_view user,
-                     std::string_view database, uint16_t collation);
+  void BeginAuthentication(std::string_view plugin, std::string_view response,
+                           std::string_view user, std::string_view database, uint16_t collation);
   void ContinueAuthentication(std::string_view payload);
   void FinishAuthentication(bool allowed);
   void InitializeSession();

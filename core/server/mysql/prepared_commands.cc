@@ -55,7 +55,7 @@ void PreparedCommands::Prepare(std::string_view text) {
   Prepared& prepared = statements_.Add(PrepareText(session_, text));
   if (server_.monitoring().query_log().wants_commands())
     server_.monitoring().query_log().RecordCommand(session_, "Prepare",
-                                                 LoggedText(text, {}, session_.sql_mode()));
+                                                   LoggedText(text, {}, session_.sql_mode()));
   std::span<const plan::ResultColumn> columns;
   if (prepared.plan != nullptr) columns = prepared.plan->columns();
   auto& out = channel_.out();

@@ -52,7 +52,7 @@ struct WireColumn {
   /// The source character set, or null if no conversion is needed.
   const types::Charset* from = nullptr;
   const types::Charset* to = nullptr;
-  bool ascii_compatible = false;               // True if ASCII text needs no conversion.
+  bool ascii_compatible = false;          // True if ASCII text needs no conversion.
   const types::TimeZone* zone = nullptr;  // The session's time zone, for TIMESTAMP columns.
 };
 

@@ -52,7 +52,7 @@ std::span<const catalog::RoutinePtr> ListBuiltinRoutines(std::string_view schema
 }
 
 catalog::RoutinePtr FindBuiltinRoutine(std::string_view schema, catalog::RoutineType type,
-                                   std::string_view name) {
+                                       std::string_view name) {
   static const std::vector<catalog::RoutinePtr> kRds =
       MakeRoutines("mysql", "rdsadmin@localhost", kRdsProcedures, kFirstRdsVersion);
   for (const catalog::RoutinePtr& routine :

@@ -13,7 +13,7 @@ namespace sixfold::server {
 
 /// Returns the built-in routine with the given schema, type and name, or null if there is none.
 catalog::RoutinePtr FindBuiltinRoutine(std::string_view schema, catalog::RoutineType type,
-                                   std::string_view name);
+                                       std::string_view name);
 /// Returns true if `routine` is built in rather than stored in the catalog.
 bool IsBuiltin(const catalog::RoutineDef& routine);
 /// Returns the built-in routines of `schema` that information_schema and SHOW list. The RDS

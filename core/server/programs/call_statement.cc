@@ -38,7 +38,8 @@ std::string SchemaOf(const StatementContext& context, const sql::TableName& name
 /// until the transaction ends and null is returned. Otherwise it lasts as long as the returned
 /// object.
 std::unique_ptr<txn::DefinitionHold> LockProcedureDefinition(Session& session, bool in_function,
-                                                   std::string_view schema, std::string_view name) {
+                                                             std::string_view schema,
+                                                             std::string_view name) {
   constexpr auto kProcedure = catalog::RoutineType::kProcedure;
   if (in_function || session.transaction_state().in_transaction()) {
     session.transaction().LockRoutineForUse(schema, kProcedure, name);
@@ -158,8 +159,8 @@ exec::StatementResult Call(StatementContext& context, const sql::CallStatement& 
   SessionPrograms& programs = context.runner.programs();
   const std::string schema = SchemaOf(context, call.procedure);
   const SessionPrograms::ProcedureHold hold(
-      programs, LockProcedureDefinition(context.session, context.runner.bracket().in_function(), schema,
-                              call.procedure.table));
+      programs, LockProcedureDefinition(context.session, context.runner.bracket().in_function(),
+                                        schema, call.procedure.table));
   const std::shared_ptr<const ProgramCode> code = FindProcedure(context, schema, call.procedure);
   CheckCall(context, call, *code);
   std::unique_ptr<Activation> activation = programs.AcquireActivation(code);

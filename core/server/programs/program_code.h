@@ -18,21 +18,21 @@ namespace sixfold::server {
 /// `slot`.
 struct Instruction {
   enum class Op : uint8_t {
-    kStatement,      // Executes `statement`.
-    kAssign,         // Sets the range of variables to `statement`, or to NULL if it is null.
-    kOperand,        // Stores the operand of CASE in `slot`, without conversion.
-    kJump,           // Jumps to `to`.
-    kJumpUnless,     // Jumps to `to` unless `statement` evaluates to true.
+    kStatement,     // Executes `statement`.
+    kAssign,        // Sets the range of variables to `statement`, or to NULL if it is null.
+    kOperand,       // Stores the operand of CASE in `slot`, without conversion.
+    kJump,          // Jumps to `to`.
+    kJumpUnless,    // Jumps to `to` unless `statement` evaluates to true.
     kResetCursors,  // Closes the range of cursors on entry to their block.
-    kOpen,           // Opens a cursor.
-    kFetch,          // Fetches a row from a cursor.
-    kClose,          // Closes a cursor.
-    kAddHandlers,    // Pushes the range of ProgramCode::handlers as one group.
-    kDropHandlers,   // Pops the `count` innermost handler groups.
-    kEndHandler,     // Returns from a handler.
-    kReturn,         // Returns the value of `statement`.
-    kNoCase,         // Throws ER_SP_CASE_NOT_FOUND (1339).
-    kEnd,            // Ends the program.
+    kOpen,          // Opens a cursor.
+    kFetch,         // Fetches a row from a cursor.
+    kClose,         // Closes a cursor.
+    kAddHandlers,   // Pushes the range of ProgramCode::handlers as one group.
+    kDropHandlers,  // Pops the `count` innermost handler groups.
+    kEndHandler,    // Returns from a handler.
+    kReturn,        // Returns the value of `statement`.
+    kNoCase,        // Throws ER_SP_CASE_NOT_FOUND (1339).
+    kEnd,           // Ends the program.
   };
   Op op = Op::kEnd;
   uint32_t slot = 0;

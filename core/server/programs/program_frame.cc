@@ -41,7 +41,7 @@ void ProgramFrame::Put(uint32_t slot, const types::Value& value) {
       const std::string_view bytes = value.bytes();
       storage.bytes.assign(bytes.data(), bytes.size());  // The source may be this same buffer.
       stored = value.is_string() ? types::Value::String(storage.bytes, value.enum_index())
-                               : types::Value::Json(storage.bytes);
+                                 : types::Value::Json(storage.bytes);
       return;
     }
     case types::ValueKind::kDecimal:

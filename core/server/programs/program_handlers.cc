@@ -14,7 +14,7 @@ using types::Severity;
 /// Returns how specifically `value` matches a condition: 3 by error number, 2 by SQLSTATE, 1 by
 /// class, and 0 if it does not match.
 int MatchSpecificity(const ConditionValue& value, std::string_view sqlstate, uint32_t number,
-              Severity severity) {
+                     Severity severity) {
   const std::string_view state_class = sqlstate.substr(0, 2);
   switch (value.type) {
     case ConditionValue::Type::kNumber:
@@ -91,7 +91,8 @@ void ProgramRun::HandleWarnings(size_t first, uint32_t resume) {
   }
 }
 
-void ProgramRun::EnterHandler(const Match& match, SqlError error, Severity severity, uint32_t resume) {
+void ProgramRun::EnterHandler(const Match& match, SqlError error, Severity severity,
+                              uint32_t resume) {
   running_.push_back(std::make_unique<RunningHandler>(
       RunningHandler{match.handler,
                      match.group,

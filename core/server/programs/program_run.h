@@ -58,7 +58,7 @@ struct Activation {
   const std::shared_ptr<const ProgramCode> code;
   ProgramFrame frame;
   std::vector<std::unique_ptr<exec::PreparedStatement>> plans;  // Indexed by instruction.
-  std::vector<std::unique_ptr<CursorState>> cursors;             // Null for a closed cursor.
+  std::vector<std::unique_ptr<CursorState>> cursors;            // Null for a closed cursor.
   std::unique_ptr<BoundAccount> definer;  // The definer's account; null until first needed.
 };
 
@@ -106,9 +106,9 @@ class ProgramRun {
   };
   struct RunningHandler {
     const HandlerCode* handler;
-    uint32_t group;    // The group of the handler's block.
-    size_t groups;     // The number of groups on entry to the handler.
-    uint32_t resume;   // The instruction at which a CONTINUE handler resumes.
+    uint32_t group;        // The group of the handler's block.
+    size_t groups;         // The number of groups on entry to the handler.
+    uint32_t resume;       // The instruction at which a CONTINUE handler resumes.
     uint64_t clear_count;  // The value of clear_count_ on entry to the handler.
     HandledCondition handled;
   };

@@ -29,7 +29,7 @@ struct FunctionWithCode final : plan::StoredFunction {
 
 /// Checks the EXECUTE privilege. It is granted by name, so the routine need not exist.
 void RequireExecutePrivilege(StatementRunner& runner, RoutineType type, std::string_view schema,
-                      std::string_view name) {
+                             std::string_view name) {
   catalog::RoutineDef named;
   named.type = type;
   named.schema = schema;
@@ -60,7 +60,8 @@ std::shared_ptr<const ProgramCode> SessionPrograms::FindToExecute(RoutineType ty
   return code;
 }
 
-std::unique_ptr<Activation> SessionPrograms::AcquireActivation(const std::shared_ptr<const ProgramCode>& code) {
+std::unique_ptr<Activation> SessionPrograms::AcquireActivation(
+    const std::shared_ptr<const ProgramCode>& code) {
   const auto found = idle_.find(code->routine->version);
   if (found == idle_.end() || found->second.empty()) return std::make_unique<Activation>(code);
   std::unique_ptr<Activation> activation = std::move(found->second.back());

@@ -20,14 +20,16 @@ TableTriggers::TableTriggers(StatementRunner& runner, const catalog::TableDef& t
 }
 
 TableTriggers::~TableTriggers() {
-  for (Trigger& trigger : triggers_) runner_.programs().ReleaseActivation(std::move(trigger.activation));
+  for (Trigger& trigger : triggers_)
+    runner_.programs().ReleaseActivation(std::move(trigger.activation));
 }
 
 TableTriggers::Trigger TableTriggers::Prepare(size_t index) const {
   const catalog::TriggerDef& definition = table_.triggers[index];
   const std::shared_ptr<const ProgramCode> code =
       runner_.server().program_cache().FindTrigger(table_, index);
-  Trigger trigger{definition.time, definition.event, {}, runner_.programs().AcquireActivation(code)};
+  Trigger trigger{
+      definition.time, definition.event, {}, runner_.programs().AcquireActivation(code)};
   for (uint32_t slot = 0; slot < code->program->variables.size(); ++slot) {
     const sql::ProgramVariable& variable = code->program->variables[slot];
     const bool is_new = variable.kind == sql::VariableKind::kNewColumn;

@@ -122,7 +122,8 @@ void BindText(Session& session, std::string_view bytes, protocol::FieldType fiel
   } else {
     out->type.id = TypeId::kVarchar;
     out->type.collation = connection;
-    const bool ascii_compatible = client->charset->IsAsciiBased() && connection->charset->IsAsciiBased();
+    const bool ascii_compatible =
+        client->charset->IsAsciiBased() && connection->charset->IsAsciiBased();
     if (client->charset != connection->charset && !(ascii_compatible && types::IsAscii(bytes))) {
       std::string converted;
       types::ConvertCharset(bytes, *client->charset, *connection->charset, &converted);
@@ -260,7 +261,8 @@ void CompletePrepared(Session& session, Prepared* prepared) {
   struct EnvironmentScope {
     Session& session;
     SessionSettings::Environment environment;
-    EnvironmentScope(Session& s, const Prepared& p) : session(s), environment{p.schema, p.sql_mode} {
+    EnvironmentScope(Session& s, const Prepared& p)
+        : session(s), environment{p.schema, p.sql_mode} {
       session.settings().SwapEnvironment(&environment);
     }
     ~EnvironmentScope() { session.settings().SwapEnvironment(&environment); }
@@ -280,7 +282,7 @@ RunningStatement::RunningStatement(Session& session, Prepared& prepared)
     : session_(session),
       prepared_(prepared),
       switches_schema_(prepared.schema != session.current_schema() &&
-                 prepared.tree->kind != sql::Statement::Kind::kDropDatabase) {
+                       prepared.tree->kind != sql::Statement::Kind::kDropDatabase) {
   prepared_.running = true;
   if (!switches_schema_) return;
   schema_ = prepared.schema;
@@ -317,8 +319,9 @@ void PreparedStatements::RecordOpened(std::string_view name, Prepared* prepared)
   std::string_view text = prepared->text;
   if (prepared->plan == nullptr)  // Statements that have a plan contain no passwords.
     text = without_passwords = LoggedText(text, {}, prepared->sql_mode);
-  PreparedStatementInfo statistics{prepared->id, std::string(name),
-                          std::string(TruncateUtf8(text, StatementHistory::kMaxTextBytes))};
+  PreparedStatementInfo statistics{
+      prepared->id, std::string(name),
+      std::string(TruncateUtf8(text, StatementHistory::kMaxTextBytes))};
   session_.activity().WithHistory([&](StatementHistory& history) {
     history.prepared().emplace(prepared->instance, std::move(statistics));
   });

@@ -10,7 +10,7 @@
 #include "core/base/check.h"
 #include "core/base/clock.h"
 #include "core/base/random.h"
-#include "core/exec/ddl/alter/complete_row.h"
+#include "core/exec/ddl/alter/row_completion.h"
 #include "core/exec/functions/tables.h"
 #include "core/protocol/constants.h"
 #include "core/server/auth/accounts.h"
@@ -223,7 +223,7 @@ void Session::RequirePrivilege(std::string_view privilege, std::string_view sche
 }
 
 void Session::RequireTableVisible(std::string_view command, std::string_view schema,
-                           std::string_view table) {
+                                  std::string_view table) {
   server_.accounts().RequireTableVisible(*this, command, schema, table);
 }
 
@@ -250,7 +250,8 @@ txn::Transaction& Session::transaction() {
 
 void Session::CheckInterrupted() {
   ReportLongWork();
-  if (txn::Transaction* open = transaction_state_.current(); open != nullptr) open->ReleaseExpiredViews();
+  if (txn::Transaction* open = transaction_state_.current(); open != nullptr)
+    open->ReleaseExpiredViews();
   CheckKilledOrTimedOut();
   CountWork();  // This checks the memory limit if the session has grown.
 }

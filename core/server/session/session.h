@@ -171,7 +171,7 @@ class Session final : public plan::SessionContext {
   void RequireColumns(std::string_view privilege, std::string_view schema, std::string_view table,
                       const std::set<std::string, std::less<>>& columns, bool wildcard) override;
   void RequireTableVisible(std::string_view command, std::string_view schema,
-                    std::string_view table) override;
+                           std::string_view table) override;
   void RequireToLockRows(std::string_view schema, std::string_view table) override;
   void RequireOnSchemas(std::string_view privilege, std::string_view pattern) override;
   plan::StoredPrograms* stored_programs() override { return programs_; }

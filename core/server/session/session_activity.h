@@ -113,7 +113,9 @@ class SessionActivity {
 
   /// Discards a pending KILL QUERY. A pending KILL CONNECTION remains.
   void ClearQueryKill();
-  void set_waits_for(txn::WaitFor what) { waits_.wait_reason()->store(what, std::memory_order_relaxed); }
+  void set_waits_for(txn::WaitFor what) {
+    waits_.wait_reason()->store(what, std::memory_order_relaxed);
+  }
 
   /// Shows the client's user name, address and TLS parameters in the process list.
   void SetClient(const SecurityContext& security);

@@ -28,7 +28,9 @@ namespace {
 
 using sql::Statement;
 
-bool EqualsIgnoringCase(std::string_view a, std::string_view b) { return types::EqualsIgnoreAsciiCase(a, b); }
+bool EqualsIgnoringCase(std::string_view a, std::string_view b) {
+  return types::EqualsIgnoreAsciiCase(a, b);
+}
 
 std::string_view MaintenanceName(sql::MaintainKind kind) {
   switch (kind) {
@@ -62,12 +64,12 @@ bool IsInvalidView(Session& session, const catalog::ViewDef& view) {
 struct MaintenanceTarget {
   bool exists = false;
   bool is_view = false;
-  bool is_myisam = false;  // Declared as MyISAM, for which MySQL gives different results.
+  bool is_myisam = false;        // Declared as MyISAM, for which MySQL gives different results.
   bool is_invalid_view = false;  // A view whose definition is no longer valid.
 };
 
-MaintenanceTarget FindMaintenanceTarget(Session& session, txn::CatalogView& catalog, const std::string& schema,
-                          std::string_view name) {
+MaintenanceTarget FindMaintenanceTarget(Session& session, txn::CatalogView& catalog,
+                                        const std::string& schema, std::string_view name) {
   if (const catalog::TablePtr table = catalog.FindTable(schema, name); table != nullptr)
     return {.exists = true, .is_myisam = table->engine == "MyISAM"};
   if (const catalog::ViewPtr view = catalog.FindView(schema, name); view != nullptr)
@@ -76,7 +78,7 @@ MaintenanceTarget FindMaintenanceTarget(Session& session, txn::CatalogView& cata
 }
 
 void RequireMaintenancePrivileges(Session& session, sql::MaintainKind kind, std::string_view schema,
-                       std::string_view table) {
+                                  std::string_view table) {
   if (session.resources().HasTemporaryTable(schema, table)) return;
   if (kind == sql::MaintainKind::kCheck)
     return session.server().accounts().RequireOnTable(session, "SELECT", schema, table);
@@ -185,10 +187,11 @@ exec::StatementResult MaintainTables(StatementContext& context,
   Session& session = context.session;
   if (statement.maintain == sql::MaintainKind::kChecksum) return ChecksumTables(context, statement);
   constexpr uint64_t kMaxMessageLength = 98304;
-  ResultRows rows(context.sink, {{"Table", 128, ResultType::kText, Nulls::kNullable},
-                                 {"Op", 10, ResultType::kText, Nulls::kNullable},
-                                 {"Msg_type", 10, ResultType::kText, Nulls::kNullable},
-                                 {"Msg_text", kMaxMessageLength, ResultType::kText, Nulls::kNullable}});
+  ResultRows rows(context.sink,
+                  {{"Table", 128, ResultType::kText, Nulls::kNullable},
+                   {"Op", 10, ResultType::kText, Nulls::kNullable},
+                   {"Msg_type", 10, ResultType::kText, Nulls::kNullable},
+                   {"Msg_text", kMaxMessageLength, ResultType::kText, Nulls::kNullable}});
   for (const sql::TableName& name : statement.tables) {
     const std::string schema(name.schema.empty() ? session.current_schema() : name.schema);
     if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
@@ -203,7 +206,8 @@ exec::StatementResult MaintainTables(StatementContext& context,
       rows.Add({full, op, "status", "Operation failed"});
       continue;
     }
-    if (const std::string lock_error = TableLockError(session, schema, name.table, statement.maintain);
+    if (const std::string lock_error =
+            TableLockError(session, schema, name.table, statement.maintain);
         !lock_error.empty()) {
       rows.Add({full, op, "Error", lock_error});
       rows.Add({full, op, "status", "Operation failed"});

@@ -109,7 +109,8 @@ constexpr size_t kMaxItemCharacters = 64;
 /// Returns `text` limited to the item's maximum length. A longer text is an error in strict mode,
 /// and is otherwise truncated with a warning.
 std::string ItemText(Session& session, std::string_view name, std::string text) {
-  const size_t max_characters = NameIs(name, "MESSAGE_TEXT") ? kMaxMessageCharacters : kMaxItemCharacters;
+  const size_t max_characters =
+      NameIs(name, "MESSAGE_TEXT") ? kMaxMessageCharacters : kMaxItemCharacters;
   if (types::CharLength(types::kUtf8mb4Charset, text) <= max_characters) return text;
   if ((session.sql_mode() & types::kSqlModeStrict) != 0) {
     throw MakeError(ErrorCode::kCondItemTooLong, name);

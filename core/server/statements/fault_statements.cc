@@ -1,6 +1,6 @@
 // Executes ALTER SYSTEM, Aurora's fault injection queries. A crash is real. All other faults are
 // a while: by the storage daemons, which the writer orders to (storage/node/disk/fault_disk.h), and
-// by the readers (standing_reader.h).
+// by the readers (frozen_reader.h).
 //
 // A DISK is a logical block of the volume (a protection group). A NODE is a copy, numbered by
 // position: 0 and 1 are in the first AZ, 2 and 3 in the second, and 4 and 5 in the third. Each copy
@@ -115,8 +115,8 @@ VolumeFault FaultOf(StatementContext& context, const AlterSystemStatement& state
   }
   const auto size = context.server.instance().transactions()->reader().Size();
   const uint64_t disks = size.ok() ? std::max<uint64_t>(size->groups, 1) : 1;
-  fault.copies =
-      ChooseSegments(TargetedSegments(statement, disks), statement.percent, context.server.random());
+  fault.copies = ChooseSegments(TargetedSegments(statement, disks), statement.percent,
+                                context.server.random());
   if (statement.fault == SystemFault::kDiskFailure) return fault;
   constexpr double kCongestionMsMax = 3'600'000;
   if (statement.minimum_ms > statement.maximum_ms || statement.maximum_ms > kCongestionMsMax)

@@ -34,7 +34,7 @@ void LockEverything(Session& session) {
 /// Adds a table of FLUSH TABLES t ... to the locks to take. The name refers to the permanent table
 /// even if a temporary table hides it. A view is accepted only with FOR EXPORT.
 void AddFlushLockRequest(Session& session, const FullName& name, bool for_export,
-                std::vector<TableLocks::LockSpec>* wanted) {
+                         std::vector<TableLocks::LockSpec>* wanted) {
   session.RequirePrivilege("LOCK TABLES", name.first, "", "");
   session.RequirePrivilege("SELECT", name.first, name.second, "");
   txn::CatalogView& catalog = session.transaction().catalog();
@@ -76,10 +76,12 @@ std::string_view DynamicFlushPrivilege(sql::FlushKind kind) {
 void RequireFlushPrivilege(Session& session, sql::FlushKind kind) {
   Accounts& accounts = session.server().accounts();
   const std::string_view dynamic_privilege = DynamicFlushPrivilege(kind);
-  if (dynamic_privilege.empty()) return accounts.RequireGlobal(session, catalog::Privilege::kReload);
+  if (dynamic_privilege.empty())
+    return accounts.RequireGlobal(session, catalog::Privilege::kReload);
   if (!accounts.HasGlobal(session, catalog::Privilege::kReload) &&
       !accounts.HasDynamic(session, dynamic_privilege))
-    throw MakeError(ErrorCode::kSpecificAccessDeniedError, fmt::format("RELOAD or {}", dynamic_privilege));
+    throw MakeError(ErrorCode::kSpecificAccessDeniedError,
+                    fmt::format("RELOAD or {}", dynamic_privilege));
 }
 
 }  // namespace
@@ -88,7 +90,8 @@ exec::StatementResult Flush(StatementContext& context, const sql::FlushStatement
   Session& session = context.session;
   for (const sql::FlushKind kind : statement.kinds) RequireFlushPrivilege(session, kind);
   for (const sql::FlushKind kind : statement.kinds) {
-    if (kind == sql::FlushKind::kUserResources) context.server.accounts().usage().ResetHourlyCounters();
+    if (kind == sql::FlushKind::kUserResources)
+      context.server.accounts().usage().ResetHourlyCounters();
     if (kind == sql::FlushKind::kStatus) FlushStatus(session);
     if (kind == sql::FlushKind::kTables)
       StatusCounters::Add(context.server.monitoring().counters().flushes);

@@ -58,7 +58,8 @@ exec::StatementResult Help(StatementContext& context, const sql::HelpStatement& 
   }
   if (found.empty()) {
     for (const HelpTopic& topic : HelpTopics()) {
-      if (IsLike(UpperCased(topic.category), topic_pattern)) return ShowCategory(context, topic.category);
+      if (IsLike(UpperCased(topic.category), topic_pattern))
+        return ShowCategory(context, topic.category);
     }
   }
   ResultRows rows(context.sink, {{"name", 64}, {"is_it_category", 1}});

@@ -73,7 +73,7 @@ VariableValue FromText(Session& session, const VariableDef& def, VariableIndex i
 /// Returns `value`. If it was `changed` to fit the variable's limits, raises an error under
 /// STRICT_ALL_TABLES and a warning otherwise.
 VariableValue ReportIfClamped(Session& session, const VariableDef& def, const ConstantValue& given,
-                     bool changed, VariableValue value) {
+                              bool changed, VariableValue value) {
   if (changed) {
     if (session.sql_mode() & types::kSqlModeStrictAllTables) ThrowWrongValue(def, given);
     session.diagnostics().Warn(ErrorCode::kTruncatedWrongValue, def.name, given.AsText());
@@ -92,7 +92,8 @@ VariableValue RealFromNumber(Session& session, const VariableDef& def, const Con
   VariableValue value;
   ParseVariable(def, given.AsText(), &value);
   const double wanted = value.real;
-  value.real = std::clamp(wanted, static_cast<double>(def.min_value), static_cast<double>(def.max_value));
+  value.real =
+      std::clamp(wanted, static_cast<double>(def.min_value), static_cast<double>(def.max_value));
   ConstantValue real;
   real.value = types::Value::Double(wanted);
   if (def.name == "timestamp" && wanted > 0 && (wanted < 1 || wanted > INT32_MAX))

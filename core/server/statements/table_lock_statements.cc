@@ -31,7 +31,7 @@ using txn::TableLocks;
 /// Appends the lock requests for one item of LOCK TABLES. A temporary table is private to the
 /// session and needs no lock.
 void AddLockRequest(Session& session, const FullName& name, std::string_view alias, bool write,
-               std::vector<TableLocks::LockSpec>* wanted) {
+                    std::vector<TableLocks::LockSpec>* wanted) {
   session.RequirePrivilege("LOCK TABLES", name.first, "", "");
   session.RequirePrivilege("SELECT", name.first, name.second, "");
   txn::CatalogView& catalog = session.transaction().catalog();
@@ -173,7 +173,7 @@ exec::StatementResult LockTables(StatementContext& context,
     std::vector<TableLocks::LockSpec> named;
     for (const sql::LockTableItem& item : statement.items) {
       AddLockRequest(session, ResolvedName(session, item.table), item.alias,
-                item.lock == sql::TableLock::kWrite, &named);
+                     item.lock == sql::TableLock::kWrite, &named);
     }
     AddMergeChildTables(session, &named);
     if (session.transaction_state().read_only() &&
@@ -262,7 +262,8 @@ std::vector<FullName> TableOfTriggers(Session& session, const Statement& tree) {
 
 }  // namespace
 
-LockedTablesDdlGuard::LockedTablesDdlGuard(Session& session, const Statement& tree) : session_(session) {
+LockedTablesDdlGuard::LockedTablesDdlGuard(Session& session, const Statement& tree)
+    : session_(session) {
   using Kind = Statement::Kind;
   if (!session.resources().HasLockedTables()) return;
   RequireAllowedUnderLockTables(tree);

@@ -118,10 +118,12 @@ exec::StatementResult SetTransaction(StatementContext& context,
       return {};
     case sql::VariableScope::kSession:
       if (isolation >= 0) {
-        session.settings().ApplyVariable(vars::TransactionIsolation(), IntegerVariableValue(isolation));
+        session.settings().ApplyVariable(vars::TransactionIsolation(),
+                                         IntegerVariableValue(isolation));
       }
       if (read_only >= 0) {
-        session.settings().ApplyVariable(vars::TransactionReadOnly(), IntegerVariableValue(read_only));
+        session.settings().ApplyVariable(vars::TransactionReadOnly(),
+                                         IntegerVariableValue(read_only));
       }
       return {};
     case sql::VariableScope::kGlobal:

@@ -115,7 +115,8 @@ catalog::TablePtr MakeDefinition(const VirtualTableSpec& spec, uint64_t id) {
     catalog::ColumnDef& added = table->columns.emplace_back();
     added.name = column.name;
     added.type = TypeOf(column);
-    if (IsCaseSensitive(spec, column.name)) added.type.collation = types::FindCollation("utf8mb3_bin");
+    if (IsCaseSensitive(spec, column.name))
+      added.type.collation = types::FindCollation("utf8mb3_bin");
     added.storage_id = storage_id++;
   }
   table->next_storage_id = storage_id;
@@ -283,7 +284,8 @@ bool CanTruncateVirtualTable(Session& session, std::string_view schema, std::str
 
 void TruncateVirtualTable(Session& session, std::string_view schema, std::string_view table) {
   session.server().accounts().RequireGlobal(session, catalog::Privilege::kDrop);
-  static_cast<const SpecTable*>(session.virtual_tables().Find(schema, table))->on_truncate()(session);
+  static_cast<const SpecTable*>(session.virtual_tables().Find(schema, table))
+      ->on_truncate()(session);
 }
 
 }  // namespace sixfold::server

@@ -109,7 +109,7 @@ struct VirtualTableSpec {
   std::string_view schema;
   std::string_view name;
   std::span<const VirtualColumn> columns;
-  VirtualFill fill;                // Null if the table is always empty.
+  VirtualFill fill;                       // Null if the table is always empty.
   VirtualTruncate on_truncate = nullptr;  // Null if the table cannot be truncated.
 };
 

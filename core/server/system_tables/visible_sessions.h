@@ -22,8 +22,8 @@ void ForEachVisibleSession(Session& session, const std::function<void(Session&)>
 template <typename Extract>
 auto MapVisibleSessions(Session& session, Extract extract) {
   std::map<uint64_t, decltype(extract(session))> all;
-  ForEachVisibleSession(session,
-                        [&](Session& other) { all[other.connection_id().value()] = extract(other); });
+  ForEachVisibleSession(
+      session, [&](Session& other) { all[other.connection_id().value()] = extract(other); });
   return all;
 }
 

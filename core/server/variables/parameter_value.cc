@@ -159,8 +159,9 @@ std::string AllowedValues(const VariableDef& def) {
                  ? fmt::format("a whole number of at least {}", def.min_value)
                  : fmt::format("a whole number from {} to {}", def.min_value, def.max_value);
     case VariableType::kDouble:
-      return def.max_value == UINT64_MAX ? fmt::format("a number of at least {}", def.min_value)
-                                    : fmt::format("a number from {} to {}", def.min_value, def.max_value);
+      return def.max_value == UINT64_MAX
+                 ? fmt::format("a number of at least {}", def.min_value)
+                 : fmt::format("a number from {} to {}", def.min_value, def.max_value);
     case VariableType::kEnum:
       return "one of " + AllowedNames(def);
     case VariableType::kSet:
@@ -180,7 +181,8 @@ StatusOr<ParameterValue> ParseParameter(std::string_view name, std::string_view 
   if (parameter.index == kNoVariable)
     return InvalidArgument("parameter {}: there is no system variable of that name", name);
   const VariableDef& def = AllVariables()[parameter.index];
-  if (const VariableIndex canonical = CanonicalVariable(parameter.index); canonical != parameter.index)
+  if (const VariableIndex canonical = CanonicalVariable(parameter.index);
+      canonical != parameter.index)
     return InvalidArgument("parameter {}: the variable has been renamed; use {} instead", name,
                            AllVariables()[canonical].name);
   if (const std::string_view reason = NotSettableReason(def); !reason.empty())

@@ -30,7 +30,8 @@ Status Parameters::Check(const Configuration& configuration) {
 StatusOr<Parameters::Settings> Parameters::Resolve(const Configuration& configuration) {
   Settings settings;
   for (const bool instance_level : {false, true}) {
-    for (const auto& [name, text] : instance_level ? configuration.instance : configuration.cluster) {
+    for (const auto& [name, text] :
+         instance_level ? configuration.instance : configuration.cluster) {
       ASSIGN_OR_RETURN(ParameterValue parameter, ParseParameter(name, text));
       settings[parameter.index] = {std::move(parameter.value), instance_level};
     }
@@ -78,7 +79,8 @@ Status Parameters::Change(const Configuration& configuration) {
   // Setting a character set resets its collation, so a configured collation is applied again
   // afterward.
   for (const VariableIndex index : std::set(changed))
-    if (const VariableIndex pair = PairedVariable(all[index]); pair > index && settings_.contains(pair))
+    if (const VariableIndex pair = PairedVariable(all[index]);
+        pair > index && settings_.contains(pair))
       changed.insert(pair);
   for (const VariableIndex index : changed)
     if (!all[index].read_only && !persisted_(all[index].name))
@@ -106,7 +108,9 @@ std::string_view Parameters::SourceOf(VariableIndex index, const VariableValue& 
   const VariableDef& def = AllVariables()[index];
   const auto persisted = persisted_(def.name);
   if (persisted && *persisted == VariableText(def, value)) return "persisted";
-  const auto layer = [](const Setting& setting) { return setting.instance_level ? "instance" : "cluster"; };
+  const auto layer = [](const Setting& setting) {
+    return setting.instance_level ? "instance" : "cluster";
+  };
   const Settings& settings = def.read_only ? at_start_ : settings_;
   const auto set = settings.find(index);
   if (set != settings.end() && set->second.value == value) return layer(set->second);

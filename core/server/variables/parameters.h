@@ -78,7 +78,8 @@ class Parameters {
 
   static StatusOr<Settings> Resolve(const Configuration& configuration);
   /// Returns the configured value of the variable, or its default if it is not configured.
-  const VariableValue& ConfiguredValue(VariableIndex index) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  const VariableValue& ConfiguredValue(VariableIndex index) const
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   bool IsPending(VariableIndex index) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   std::string_view SourceOf(VariableIndex index, const VariableValue& value) const
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);

@@ -83,11 +83,12 @@ class ParametersTest : public testing::Test {
 
 TEST_F(ParametersTest, InstanceOverridesClusterAndDefault) {
   globals_.SetText("max_connections", "2000");
-  ASSERT_TRUE(parameters_
-                  .Initialize({"",
-                          {{"long_query_time", "3"}, {"wait_timeout", "60"}, {"back_log", "70"}},
-                          {{"long_query_time", "4"}}})
-                  .ok());
+  ASSERT_TRUE(
+      parameters_
+          .Initialize({"",
+                       {{"long_query_time", "3"}, {"wait_timeout", "60"}, {"back_log", "70"}},
+                       {{"long_query_time", "4"}}})
+          .ok());
   EXPECT_EQ(EffectiveValue("long_query_time"), "4.000000");
   EXPECT_EQ(EffectiveValue("wait_timeout"), "60");
   EXPECT_EQ(EffectiveValue("back_log"), "70");

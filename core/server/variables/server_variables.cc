@@ -10,8 +10,9 @@
 namespace sixfold::server {
 
 ServerVariables::ServerVariables(const Clock& clock, Instance& instance)
-    : persisted_(clock, instance, globals_),
-      parameters_(globals_, [this](std::string_view name) { return persisted_.PersistedValue(name); }) {}
+    : persisted_(clock, instance, globals_), parameters_(globals_, [this](std::string_view name) {
+        return persisted_.PersistedValue(name);
+      }) {}
 
 void ServerVariables::SetStartupValues(const ClusterConfig& cluster,
                                        const std::string& instance_id) {
@@ -42,9 +43,9 @@ uint64_t ServerVariables::connect_timeout_ms() const {
 void ServerVariables::UpdateReadOnlyScope() {
   const bool all_accounts = globals_.Get(vars::SuperReadOnly()).integer != 0;
   const bool ordinary = globals_.Get(vars::ReadOnly()).integer != 0;
-  read_only_.store(all_accounts  ? ReadOnlyScope::kAllAccounts
-                   : ordinary ? ReadOnlyScope::kOrdinaryAccounts
-                              : ReadOnlyScope::kNoAccounts);
+  read_only_.store(all_accounts ? ReadOnlyScope::kAllAccounts
+                   : ordinary   ? ReadOnlyScope::kOrdinaryAccounts
+                                : ReadOnlyScope::kNoAccounts);
 }
 
 }  // namespace sixfold::server

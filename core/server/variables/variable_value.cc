@@ -218,13 +218,16 @@ bool VariableFromInteger(const VariableDef& def, bool is_unsigned, int64_t integ
       return bits <= 1;
     case VariableType::kInt: {
       const auto max_value = static_cast<int64_t>(std::min<uint64_t>(def.max_value, INT64_MAX));
-      value->integer = is_unsigned && integer < 0 ? max_value : ClampAndRound(def, integer, def.min_value, max_value);
+      value->integer = is_unsigned && integer < 0
+                           ? max_value
+                           : ClampAndRound(def, integer, def.min_value, max_value);
       *clamped = value->integer != integer;
       return true;
     }
     case VariableType::kUint: {
       const uint64_t wanted = negative ? 0 : bits;
-      const uint64_t number = ClampAndRound(def, wanted, static_cast<uint64_t>(def.min_value), def.max_value);
+      const uint64_t number =
+          ClampAndRound(def, wanted, static_cast<uint64_t>(def.min_value), def.max_value);
       value->integer = static_cast<int64_t>(number);
       *clamped = negative || number != wanted;
       return true;

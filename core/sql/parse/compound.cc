@@ -70,8 +70,8 @@ Expression* Parser::ParseVariableTarget() {
   if (Is(T::kAtAt)) SyntaxErrorAt(begin + 1);
   ColumnReference* name = Column();
   if (program_ != nullptr) {
-    Parameter* variable =
-        name->table.empty() ? ResolveLocalVariable(name->column, begin) : ResolveTriggerColumn(*name);
+    Parameter* variable = name->table.empty() ? ResolveLocalVariable(name->column, begin)
+                                              : ResolveTriggerColumn(*name);
     if (variable != nullptr) {
       program_->program()->variables[variable->ordinal].assigned = true;
       return variable;

@@ -314,7 +314,8 @@ Statement* Parser::ParseCall() {
   }
   for (const Expression* argument : call->arguments) {
     const auto* variable = TryAs<Parameter>(argument);
-    if (variable != nullptr && !variable->variable.empty()) program_->MarkCallArgument(variable->ordinal);
+    if (variable != nullptr && !variable->variable.empty())
+      program_->MarkCallArgument(variable->ordinal);
   }
   return Finish(call);
 }

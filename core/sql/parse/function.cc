@@ -111,7 +111,8 @@ Expression* Parser::ParseNameOrCall() {
     ColumnReference* column = New<ColumnReference>();
     column->column = Identifier();
     if (!Is(T::kDot)) {
-      Parameter* variable = program_ == nullptr ? nullptr : ResolveLocalVariable(column->column, begin);
+      Parameter* variable =
+          program_ == nullptr ? nullptr : ResolveLocalVariable(column->column, begin);
       return variable != nullptr ? variable : static_cast<Expression*>(Finish(column));
     }
     Advance();
@@ -167,7 +168,8 @@ Expression* Parser::ParseGenericCall(std::string_view schema, std::string_view n
   Expect(T::kRightParen);
   if (program_ != nullptr) AddXPathVariables(call);
   if (schema.empty() && call->name == "found_rows") {
-    WarnDeprecated(ErrorCode::kWarnDeprecatedSyntax, "FOUND_ROWS()", "Consider using COUNT(*) instead.");
+    WarnDeprecated(ErrorCode::kWarnDeprecatedSyntax, "FOUND_ROWS()",
+                   "Consider using COUNT(*) instead.");
   } else if (schema.empty() && call->name == "json_merge") {
     WarnReplaced("JSON_MERGE", "JSON_MERGE_PRESERVE/JSON_MERGE_PATCH");
   } else if (schema.empty() && call->name == "master_pos_wait") {

@@ -195,9 +195,10 @@ Expression* Parser::ParseVariableAssignmentOrUse() {
     node->span.begin = begin;
     node->name = name;
     node->value = ParseExpr();
-    WarnDeprecated(ErrorCode::kWarnDeprecatedSyntax, "Setting user variables within expressions",
-             "Consider alternatives: 'SET variable=expression, ...', or 'SELECT expression(s) INTO "
-             "variables(s)'.");
+    WarnDeprecated(
+        ErrorCode::kWarnDeprecatedSyntax, "Setting user variables within expressions",
+        "Consider alternatives: 'SET variable=expression, ...', or 'SELECT expression(s) INTO "
+        "variables(s)'.");
     return Finish(node);
   }
   UserVariable* node = arena_->New<UserVariable>();

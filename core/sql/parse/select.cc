@@ -126,11 +126,13 @@ void Parser::HoistIntoFromLastOperand(QueryExpression* query) {
   }
   const auto* last = TryAs<QuerySpecification>(operation->right);
   const bool before_from = last != nullptr && (last->from != nullptr || last->from_dual);
-  if (query->into.after_select_list && (before_from || !query->locking.empty())) WarnDeprecatedInnerInto();
+  if (query->into.after_select_list && (before_from || !query->locking.empty()))
+    WarnDeprecatedInnerInto();
 }
 
 // Throws if an INTO clause precedes a set operator. `left` is the operator's left operand.
-void Parser::RejectIntoBeforeSetOperator(const QueryExpression& query, const QueryBody& left) const {
+void Parser::RejectIntoBeforeSetOperator(const QueryExpression& query,
+                                         const QueryBody& left) const {
   RejectInto(query);
   if (const auto* part = TryAs<ParenthesizedQuery>(&left)) RejectInto(*part->query);
 }
@@ -259,7 +261,7 @@ void Parser::ParseSelectOptions(QuerySpecification* select) {
       case K::kSqlCalcFoundRows:
         select->sql_calc_found_rows = true;
         WarnDeprecated(ErrorCode::kWarnDeprecatedSyntax, "SQL_CALC_FOUND_ROWS",
-                 "Consider using two separate queries instead.");
+                       "Consider using two separate queries instead.");
         break;
       default:
         return;

@@ -113,8 +113,8 @@ void Parser::ParseSetVariableName(SetItem* item) {
   item->base = name.table;
   item->name = name.column;
   if (program_ == nullptr || item->is_atat || item->scope != VariableScope::kDefault) return;
-  const Parameter* variable =
-      name.table.empty() ? ResolveLocalVariable(name.column, token_.begin) : ResolveTriggerColumn(name);
+  const Parameter* variable = name.table.empty() ? ResolveLocalVariable(name.column, token_.begin)
+                                                 : ResolveTriggerColumn(name);
   if (variable == nullptr) return;
   if (program_->program()->variables[variable->ordinal].kind == VariableKind::kOldColumn) {
     throw MakeError(ErrorCode::kTrgCantChangeRow, "OLD", "");

@@ -34,7 +34,8 @@ Statement* Parser::ParseShow() {
   const bool lists_tables_or_columns = Is(K::kTables) || Is(K::kColumns) || Is(K::kFields);
   const bool lists_indexes = Is(K::kIndex) || Is(K::kIndexes) || Is(K::kKeys);
   if (show->extended && !lists_tables_or_columns && !lists_indexes) SyntaxError();
-  if (show->full && !lists_tables_or_columns && !Is(K::kProcesslist) && !Is(K::kTriggers)) SyntaxError();
+  if (show->full && !lists_tables_or_columns && !Is(K::kProcesslist) && !Is(K::kTriggers))
+    SyntaxError();
   if (Is(K::kGlobal) || Is(K::kSession) || Is(K::kLocal)) {
     show->scope = Is(K::kGlobal) ? VariableScope::kGlobal : VariableScope::kSession;
     Advance();

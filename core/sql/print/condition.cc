@@ -128,8 +128,8 @@ bool Printer::PrintUnparenthesized(const Expression& expression) {
     case Expression::Kind::kIsTest: {
       const auto& test = As<IsTest>(expression);
       const bool tests_subquery = test.operand->kind == Expression::Kind::kExists ||
-                            test.operand->kind == Expression::Kind::kInSubquery ||
-                            test.operand->kind == Expression::Kind::kQuantified;
+                                  test.operand->kind == Expression::Kind::kInSubquery ||
+                                  test.operand->kind == Expression::Kind::kQuantified;
       if (!tests_subquery || !IsTruthTest(test)) return false;
       PrintUnparenthesized(*test.operand);
       PrintTest(test);

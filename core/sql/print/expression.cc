@@ -84,7 +84,9 @@ std::string LowerUnit(IntervalUnit unit) {
 
 }  // namespace
 
-std::string_view OperatorText(BinaryOperator op) { return kBinaryOperatorText[static_cast<size_t>(op)]; }
+std::string_view OperatorText(BinaryOperator op) {
+  return kBinaryOperatorText[static_cast<size_t>(op)];
+}
 
 std::string_view AggregateName(AggregateFunction function) {
   return kAggregateNames[static_cast<size_t>(function)];

@@ -101,8 +101,8 @@ bool Printer::PrintOrderedItem(const QueryExpression& query, std::string_view na
     }
     const auto* column = TryAs<ColumnReference>(item.expression);
     const std::string_view item_name = item.has_alias      ? item.alias
-                                    : column != nullptr ? column->column
-                                                        : item.name;
+                                       : column != nullptr ? column->column
+                                                           : item.name;
     if (!EqualNames(item_name, name)) continue;
     if (item.has_alias && !expands_aliases) return false;
     Print(*item.expression);

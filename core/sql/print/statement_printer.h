@@ -165,7 +165,8 @@ class Printer {
   /// True inside a subquery that is used as an expression, where select items are printed without
   /// their generated aliases.
   bool in_expression_ = false;
-  const QueryBody* exists_body_ = nullptr;  // The body of the EXISTS subquery being printed, or null.
+  const QueryBody* exists_body_ =
+      nullptr;  // The body of the EXISTS subquery being printed, or null.
 };
 
 }  // namespace sixfold::sql

@@ -139,7 +139,7 @@ uint64_t PieceOfPreparedKey(std::string_view key) {
 }
 
 std::string MissingParentKey(std::string_view parent_schema, std::string_view parent,
-                       std::string_view child_schema, std::string_view child) {
+                             std::string_view child_schema, std::string_view child) {
   return NameKey(NameKey(CatalogPrefix(CatalogTable::kMissingParents), parent_schema, parent),
                  child_schema, child);
 }
@@ -369,8 +369,8 @@ std::vector<PersistedVariable> CatalogReader::PersistedVariables() {
   return out;
 }
 
-std::vector<std::pair<std::string, std::string>> CatalogReader::ChildrenOfMissingParent(std::string_view schema,
-                                                                         std::string_view parent) {
+std::vector<std::pair<std::string, std::string>> CatalogReader::ChildrenOfMissingParent(
+    std::string_view schema, std::string_view parent) {
   std::vector<std::pair<std::string, std::string>> out;
   const std::string prefix = NameKey(CatalogPrefix(CatalogTable::kMissingParents), schema, parent);
   ScanPrefix(view_, changes_, prefix, [&](std::string_view key, std::string_view) {

@@ -61,7 +61,7 @@ std::string UnfinishedKey(std::string_view prefix);
 /// Returns the key of the marker which records that `child` has a foreign key to a table `parent`
 /// that does not exist.
 std::string MissingParentKey(std::string_view parent_schema, std::string_view parent,
-                       std::string_view child_schema, std::string_view child);
+                             std::string_view child_schema, std::string_view child);
 
 /// Returns the LockTable key of the metadata lock on a schema.
 std::string SchemaLockKey(std::string_view schema);
@@ -126,7 +126,7 @@ class CatalogReader {
   /// Returns the schema and name of each table that has a MissingParentKey() marker for this
   /// parent.
   std::vector<std::pair<std::string, std::string>> ChildrenOfMissingParent(std::string_view schema,
-                                                            std::string_view parent);
+                                                                           std::string_view parent);
 
  private:
   bool Get(std::string_view key, std::string_view* value, Lsn* written);

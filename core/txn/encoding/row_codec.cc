@@ -4,10 +4,10 @@
 #include "core/base/bytes.h"
 #include "core/base/check.h"
 #include "core/catalog/definitions.h"
+#include "core/types/enum_members.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/json/json_view.h"
-#include "core/types/labels.h"
 #include "core/types/numeric/decimal.h"
 
 namespace sixfold::txn {

@@ -200,7 +200,8 @@ LockOutcome LockTable::Wait(Request& request, const LockWaitOptions& wait_option
   LockOutcome outcome = LockOutcome::kWaited;
   while (request.state == Request::State::kWaiting) {
     const uint64_t now_ms = clock_.MonotonicMillis();
-    if (wait_options.killed != nullptr && wait_options.killed->load(std::memory_order_relaxed) != 0) {
+    if (wait_options.killed != nullptr &&
+        wait_options.killed->load(std::memory_order_relaxed) != 0) {
       outcome = LockOutcome::kKilled;
       break;
     }
@@ -216,7 +217,8 @@ LockOutcome LockTable::Wait(Request& request, const LockWaitOptions& wait_option
   if (wait_options.waited_us != nullptr)
     *wait_options.waited_us += (clock_.MonotonicNanos() - began_ns) / 1'000;
   request.owner->waiting_ = nullptr;
-  if (request.owner->table_locks_ != nullptr) request.owner->table_locks_->waiting_transaction_ = nullptr;
+  if (request.owner->table_locks_ != nullptr)
+    request.owner->table_locks_->waiting_transaction_ = nullptr;
   if (request.state == Request::State::kGranted) return LockOutcome::kWaited;
   if (request.state == Request::State::kVictim) outcome = LockOutcome::kDeadlock;
   request.index->waiters.remove(&request);
@@ -434,7 +436,8 @@ Deadlock LockTable::Describe(const std::vector<LockOwner*>& cycle, const LockOwn
   Deadlock deadlock;
   const LockOwner* before = cycle.back();
   for (const LockOwner* member : cycle) {
-    deadlock.members.push_back({DescribeRequest(*member->waiting_), FindBlockingLock(*before->waiting_, *member),
+    deadlock.members.push_back({DescribeRequest(*member->waiting_),
+                                FindBlockingLock(*before->waiting_, *member),
                                 member->record_count_ + member->ranges_.size(), member == victim});
     before = member;
   }
@@ -581,12 +584,12 @@ std::vector<LockInfo> LockTable::All() const {
 LockInfo LockTable::DescribeRequest(const Request& request) const {
   const bool range = request.IsRange();
   LockInfo shown{{range, request.kind == Request::Kind::kNextKey, request.mode,
-                   std::string(request.prefix), std::string(range ? request.low : request.key),
-                   std::string(range ? request.key : std::string_view())},
-                  request.owner->id_,
-                  request.owner->connection_,
-                  true,
-                  request.kind == Request::Kind::kInsert};
+                  std::string(request.prefix), std::string(range ? request.low : request.key),
+                  std::string(range ? request.key : std::string_view())},
+                 request.owner->id_,
+                 request.owner->connection_,
+                 true,
+                 request.kind == Request::Kind::kInsert};
   AnyBlocker(request, [&](const LockOwner* blocker) {
     const auto& known = shown.blocked_by;
     if (std::find(known.begin(), known.end(), blocker->id_) == known.end())

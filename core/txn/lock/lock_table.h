@@ -144,11 +144,13 @@ class LockTable {
                          const LockWaitOptions& wait_options);
   /// Locks a key that is about to be inserted in exclusive mode, after waiting for the gap locks
   /// that cover it. Returns kAlreadyHeld if the owner already had the record lock and did not wait.
-  LockOutcome LockInsert(LockOwner& owner, std::string_view key, const LockWaitOptions& wait_options);
+  LockOutcome LockInsert(LockOwner& owner, std::string_view key,
+                         const LockWaitOptions& wait_options);
   /// Locks the interval (low, high], including the record `high`, in the index with the key prefix
   /// `index_prefix`. An empty `low` means the start of the index.
   LockOutcome LockNextKey(LockOwner& owner, std::string_view index_prefix, std::string_view low,
-                          std::string_view high, LockMode mode, const LockWaitOptions& wait_options);
+                          std::string_view high, LockMode mode,
+                          const LockWaitOptions& wait_options);
   /// Locks the interval (low, high) against inserts, after waiting for conflicting record locks
   /// inside it. An empty `high` means the end of the index. With mode kNone, it never waits.
   LockOutcome LockGap(LockOwner& owner, std::string_view index_prefix, std::string_view low,

@@ -67,13 +67,14 @@ TEST_F(LockTableTest, IntentionModesFollowTheCompatibilityMatrix) {
   constexpr LockMode kModes[] = {LockMode::kIntendShared, LockMode::kIntendExclusive,
                                  LockMode::kShared, LockMode::kExclusive};
   constexpr bool kCompatible[4][4] = {{true, true, true, false},
-                                 {true, true, false, false},
-                                 {true, false, true, false},
-                                 {false, false, false, false}};
+                                      {true, true, false, false},
+                                      {true, false, true, false},
+                                      {false, false, false, false}};
   for (int held = 0; held < 4; ++held) {
     for (int requested = 0; requested < 4; ++requested) {
       EXPECT_EQ(Record(a_, "t", kModes[held]), kGranted);
-      EXPECT_EQ(Record(b_, "t", kModes[requested]), kCompatible[held][requested] ? kGranted : kUnavailable);
+      EXPECT_EQ(Record(b_, "t", kModes[requested]),
+                kCompatible[held][requested] ? kGranted : kUnavailable);
       locks_.ReleaseAll(a_);
       locks_.ReleaseAll(b_);
     }

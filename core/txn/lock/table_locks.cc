@@ -95,9 +95,10 @@ bool TableLocks::HasView(std::string_view schema, std::string_view view) const {
   });
 }
 
-std::vector<TableLocks::LockSpec> TableLocks::Renamed(std::string_view schema, std::string_view table,
-                                                    std::string_view new_schema,
-                                                    std::string_view new_table) const {
+std::vector<TableLocks::LockSpec> TableLocks::Renamed(std::string_view schema,
+                                                      std::string_view table,
+                                                      std::string_view new_schema,
+                                                      std::string_view new_table) const {
   std::vector<LockSpec> renamed{
       {std::string(new_schema), std::string(new_table), std::string(new_table), true}};
   for (const LockSpec& entry : tables_) {

@@ -76,7 +76,7 @@ class TableLocks {
   /// Returns the locks to take for a table that replaces `schema`.`table` under a new name: a WRITE
   /// lock for the new name, and one lock for each alias of the old table.
   std::vector<LockSpec> Renamed(std::string_view schema, std::string_view table,
-                              std::string_view new_schema, std::string_view new_table) const;
+                                std::string_view new_schema, std::string_view new_table) const;
   /// Releases the lock on a table that was dropped or renamed.
   void Forget(std::string_view schema, std::string_view table);
 

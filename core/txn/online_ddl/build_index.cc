@@ -18,8 +18,8 @@
 #include "core/txn/online_ddl/build_log.h"
 #include "core/txn/online_ddl/unfinished_keys.h"
 #include "core/txn/state/transaction_parts.h"
-#include "core/txn/table/new_entries.h"
-#include "core/txn/table/several_entries.h"
+#include "core/txn/table/index_entry_builder.h"
+#include "core/txn/table/multi_entry_index.h"
 #include "core/txn/table/table_store.h"
 #include "core/txn/transaction_manager.h"
 #include "core/types/error/error_codes.h"
@@ -269,7 +269,7 @@ class StoreBuild {
 
   /// Throws ER_DUP_ENTRY (1062) for the row, unless one of its values in the index is NULL.
   void ThrowDuplicate(const catalog::IndexDef& index, const IndexWalk& walk,
-                       std::string_view clustered_key) const {
+                      std::string_view clustered_key) const {
     log_->RequireNoOverflow();
     std::string_view stored;
     CHECK(MergedGet(walk.view(), &walk.changes(), kSeeAllStatements, clustered_key, &stored));

@@ -11,8 +11,9 @@
 
 namespace sixfold::txn {
 
-bool BuildLog::ShouldLogUpdate(const catalog::TableDef& earlier, std::span<const types::Value> old_row,
-                           std::span<const types::Value> new_row) const {
+bool BuildLog::ShouldLogUpdate(const catalog::TableDef& earlier,
+                               std::span<const types::Value> old_row,
+                               std::span<const types::Value> new_row) const {
   for (size_t c = 0; c < old_row.size(); ++c) {
     if (entries_.Reads(earlier.columns[c].storage_id) && !IdenticalValues(old_row[c], new_row[c]))
       return true;

@@ -15,7 +15,7 @@
 
 #include "core/base/mutex.h"
 #include "core/txn/table/change_log.h"
-#include "core/txn/table/new_entries.h"
+#include "core/txn/table/index_entry_builder.h"
 
 namespace sixfold::txn {
 
@@ -29,7 +29,7 @@ class BuildLog final : public ChangeLog {
 
   const IndexEntryBuilder& entries() const { return entries_; }
   bool ShouldLogUpdate(const catalog::TableDef& earlier, std::span<const types::Value> old_row,
-                   std::span<const types::Value> new_row) const override;
+                       std::span<const types::Value> new_row) const override;
   void BeforeChange(const TransactionParts& changer, std::string_view clustered_key) override;
   /// Returns true if the row is in the log.
   bool Has(std::string_view clustered_key) const;

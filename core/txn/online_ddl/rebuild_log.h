@@ -23,7 +23,7 @@ class RebuildLog final : public ChangeLog {
   explicit RebuildLog(uint64_t bytes_max) : bytes_max_(bytes_max) {}
 
   bool ShouldLogUpdate(const catalog::TableDef&, std::span<const types::Value>,
-                   std::span<const types::Value>) const override {
+                       std::span<const types::Value>) const override {
     return true;
   }
   void BeforeChange(const TransactionParts& changer, std::string_view clustered_key) override;

@@ -189,8 +189,8 @@ std::unique_ptr<DefinitionHold> MetadataLocks::HoldRoutine(std::string_view sche
 
 std::unique_ptr<DefinitionHold> MetadataLocks::Hold(std::string_view lock_key, LockMode mode) {
   const LockWaitOptions wait_options = WaitOptions(WaitFor::kTableMetadata);
-  auto hold =
-      std::make_unique<DefinitionHold>(manager_, &context_.lock_owner(), lock_key, mode, wait_options);
+  auto hold = std::make_unique<DefinitionHold>(manager_, &context_.lock_owner(), lock_key, mode,
+                                               wait_options);
   if (hold->waited()) views_.ForgetResolvedTables();
   return hold;
 }
@@ -236,7 +236,7 @@ bool MetadataLocks::HasExclusiveAccess(const catalog::TableDef& table) const {
 void MetadataLocks::Downgrade(const catalog::TableDef& table, LockMode mode) {
   CHECK(!table.temporary);
   manager_.locks().DowngradeRecord(context_.lock_owner(), TableLockKey(table.schema, table.name),
-                                mode);
+                                   mode);
 }
 
 void MetadataLocks::UpgradeToExclusive(const catalog::TableDef& table) {

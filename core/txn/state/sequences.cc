@@ -52,7 +52,8 @@ void Sequences::AdvanceAutoIncrement(const catalog::TableDef& table, uint64_t va
 uint64_t Sequences::NewRowId(const catalog::TableDef& table) {
   if (table.temporary) return context_.temporary_tables()->NewRowId();
   uint64_t last = 0;
-  const uint64_t counter = (table.partitioned_table_id != TableId() ? table.partitioned_table_id : table.id).value();
+  const uint64_t counter =
+      (table.partitioned_table_id != TableId() ? table.partitioned_table_id : table.id).value();
   const uint64_t id = manager_.TakeNumbers(SequenceKind::kRowId, counter, 1, &last);
   RecordHighest(SequenceKind::kRowId, counter, last);
   return id;

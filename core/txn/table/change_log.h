@@ -33,8 +33,9 @@ class ChangeLog {
   virtual ~ChangeLog() = default;
   /// Returns true if an update that keeps the clustered key must be logged. The rows have the
   /// table's old definition, `earlier`.
-  virtual bool ShouldLogUpdate(const catalog::TableDef& earlier, std::span<const types::Value> old_row,
-                           std::span<const types::Value> new_row) const = 0;
+  virtual bool ShouldLogUpdate(const catalog::TableDef& earlier,
+                               std::span<const types::Value> old_row,
+                               std::span<const types::Value> new_row) const = 0;
   /// Records that `changer` is about to insert, update or delete the row.
   virtual void BeforeChange(const TransactionParts& changer, std::string_view clustered_key) = 0;
 };

@@ -17,7 +17,7 @@ constexpr uint64_t kDocumentIdStepMax = 65'535;
 }  // namespace
 
 std::unique_ptr<DocumentIds> DocumentIds::Create(const TransactionParts& transaction,
-                                             const catalog::TableDef& table) {
+                                                 const catalog::TableDef& table) {
   if (std::ranges::none_of(table.indexes, &catalog::IndexDef::is_fulltext)) return nullptr;
   const int column = table.ColumnOrdinal("FTS_DOC_ID");
   if (column < 0 || table.engine != "InnoDB" || table.temporary) return nullptr;
@@ -40,7 +40,8 @@ bool DocumentIds::ChangesText(std::span<const types::Value> row,
   });
 }
 
-void DocumentIds::CheckAndRecord(std::span<const types::Value> row, std::span<const types::Value> old_row) {
+void DocumentIds::CheckAndRecord(std::span<const types::Value> row,
+                                 std::span<const types::Value> old_row) {
   const uint64_t id = row[column_].uint_value();
   if (!old_row.empty() && id == old_row[column_].uint_value()) {
     if (ChangesText(row, old_row)) throw MakeError(ErrorCode::kInvalidFtsDocId);

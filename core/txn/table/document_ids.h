@@ -23,7 +23,7 @@ class DocumentIds {
   /// Returns a validator for `table`. Returns null unless it is a permanent InnoDB table with a
   /// FULLTEXT index and an FTS_DOC_ID column.
   static std::unique_ptr<DocumentIds> Create(const TransactionParts& transaction,
-                                         const catalog::TableDef& table);
+                                             const catalog::TableDef& table);
   DocumentIds(const TransactionParts& transaction, const catalog::TableDef& table, uint32_t column);
 
   /// Validates and records the value in `row` before the row is written. `old_row` is empty for an

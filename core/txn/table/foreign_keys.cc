@@ -29,7 +29,7 @@ catalog::ReferentialAction ActionOf(const CascadeStep& parent, const catalog::Fo
 
 /// Returns true if the change of `parent` must fail when it has child rows under `key`.
 bool IsRestricted(const CascadeStep& parent, const catalog::TableDef& child,
-             const catalog::ForeignKeyDef& key) {
+                  const catalog::ForeignKeyDef& key) {
   using Action = catalog::ReferentialAction;
   const Action action = ActionOf(parent, key);
   if (action != Action::kCascade && action != Action::kSetNull) return true;
@@ -41,7 +41,7 @@ bool IsRestricted(const CascadeStep& parent, const catalog::TableDef& child,
 
 /// Returns true if the row is one of those whose changes triggered this cascade.
 bool IsInCascade(const CascadeStep& parent, const catalog::TableDef& table,
-                std::span<const types::Value> row, types::Value row_id) {
+                 std::span<const types::Value> row, types::Value row_id) {
   std::string key;
   AppendClusteredKey(&key, table, row, table.implicit_row_id ? row_id.uint_value() : 0);
   for (const CascadeStep* step = &parent; step != nullptr; step = step->cause) {
@@ -202,8 +202,8 @@ bool ForeignKeys::ParentExists(const catalog::TablePtr& parent, const catalog::F
 /// the rest row by row. This is needed because a foreign key may also refer to the clustered key
 /// columns that implicitly follow a secondary index's own columns.
 bool ForeignKeys::ParentExistsByPartialIndex(const catalog::TablePtr& parent,
-                                     std::span<const uint32_t> columns,
-                                     std::span<const types::Value> values) {
+                                             std::span<const uint32_t> columns,
+                                             std::span<const types::Value> values) {
   const PartialIndex found = FindPartialIndex(*parent, columns);
   if (found.parts == 0) return false;
   std::vector<types::Value> range;

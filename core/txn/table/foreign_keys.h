@@ -55,8 +55,9 @@ class ForeignKeys {
   void ActOnChildren(const CascadeStep& parent, Arena* arena);
 
  private:
-  bool ParentExistsByPartialIndex(const catalog::TablePtr& parent, std::span<const uint32_t> columns,
-                          std::span<const types::Value> values);
+  bool ParentExistsByPartialIndex(const catalog::TablePtr& parent,
+                                  std::span<const uint32_t> columns,
+                                  std::span<const types::Value> values);
   bool ParentExists(const catalog::TablePtr& parent, const catalog::ForeignKeyDef& key,
                     std::span<const types::Value> row);
   void ActByKey(const CascadeStep& parent, const catalog::TablePtr& child,

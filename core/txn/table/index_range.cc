@@ -19,7 +19,7 @@ bool AppendBound(const catalog::TableDef& table, const catalog::IndexDef& index,
     if (bound.values[i].is_null() && !type.nullable) return false;
     if (bound.is_string_prefix && i + 1 == bound.values.size()) {
       types::AppendKeyPartPrefix(bound.values[i].bytes(), type,
-                                    {part.prefix_length, part.descending}, out);
+                                 {part.prefix_length, part.descending}, out);
     } else {
       AppendKeyPart(out, table, part, bound.values[i]);
     }

@@ -81,7 +81,8 @@ bool MergeReader::OpenNext() {
   if (next_ >= underlying_.size()) return false;
   const TablePtr& underlying = underlying_[next_++];
   read_ = columns_;
-  if (!underlying->implicit_row_id) std::erase(read_, static_cast<uint32_t>(table_->columns.size()));
+  if (!underlying->implicit_row_id)
+    std::erase(read_, static_cast<uint32_t>(table_->columns.size()));
   ScanRequest request = request_;
   request.columns = read_;
   open_ = transaction_.NewReader(underlying);

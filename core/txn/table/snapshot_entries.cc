@@ -7,7 +7,7 @@
 #include "core/txn/freshness.h"
 #include "core/txn/merged_cursor.h"
 #include "core/txn/state/transaction_parts.h"
-#include "core/txn/table/new_entries.h"
+#include "core/txn/table/index_entry_builder.h"
 #include "core/txn/transaction_manager.h"
 
 namespace sixfold::txn {

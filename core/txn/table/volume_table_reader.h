@@ -91,7 +91,9 @@ class VolumeTableReader final : public TableReader {
                        std::string_view* stored);
   void RequireMayLock() const;
   /// Returns true unless the scan has already returned the current row, and records it as returned.
-  bool IsNew() { return returned_keys_ == nullptr || returned_keys_->insert(clustered_key_).second; }
+  bool IsNew() {
+    return returned_keys_ == nullptr || returned_keys_->insert(clustered_key_).second;
+  }
   bool FindUnique(storage::ReadView& view, std::string_view prefix, std::string* key,
                   std::string_view* entry);
   types::Value DecodeExternal(std::string_view cell, const types::DataType& type,

@@ -14,7 +14,7 @@
 #include "core/txn/table/document_ids.h"
 #include "core/txn/table/external_value_writes.h"
 #include "core/txn/table/foreign_keys.h"
-#include "core/txn/table/several_entries.h"
+#include "core/txn/table/multi_entry_index.h"
 #include "core/txn/table/snapshot_entries.h"
 #include "core/txn/transaction_manager.h"
 #include "core/types/error/error_codes.h"
@@ -261,7 +261,7 @@ void VolumeTableWriter::DeleteEntry(const catalog::IndexDef& index,
 /// Updates the FULLTEXT and multi-valued indexes. `old_row` is empty for an insert, and `new_row`
 /// is empty for a delete.
 void VolumeTableWriter::UpdateMultiEntryIndexes(std::span<const types::Value> old_row,
-                                      std::span<const types::Value> new_row) {
+                                                std::span<const types::Value> new_row) {
   const bool stays = !old_row.empty() && !new_row.empty() && old_key_ == key_;
   for (const catalog::IndexDef& index : table_->indexes) {
     if (!index.has_entries() || HasOneEntry(index)) continue;
@@ -389,7 +389,8 @@ WriteResult VolumeTableWriter::Update(std::span<const types::Value> old_row,
 
   AlignSnapshotEntries(transaction_, table_, old_key_);
   if (moved) AlignSnapshotEntries(transaction_, table_, key_);
-  if (change_log_ != nullptr && (moved || change_log_->ShouldLogUpdate(*table_, old_row, new_row))) {
+  if (change_log_ != nullptr &&
+      (moved || change_log_->ShouldLogUpdate(*table_, old_row, new_row))) {
     RecordInChangeLog(old_key_);
     if (moved) RecordInChangeLog(key_);
   }

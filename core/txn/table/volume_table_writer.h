@@ -73,7 +73,8 @@ class VolumeTableWriter final : public TableWriter {
                 std::string_view clustered_key);
   void DeleteEntry(const catalog::IndexDef& index, std::span<const types::Value> row,
                    std::string_view clustered_key);
-  void UpdateMultiEntryIndexes(std::span<const types::Value> old_row, std::span<const types::Value> new_row);
+  void UpdateMultiEntryIndexes(std::span<const types::Value> old_row,
+                               std::span<const types::Value> new_row);
   /// Returns true if `index` has one entry per row, which PutEntry() writes.
   /// UpdateMultiEntryIndexes() maintains the other indexes.
   bool HasOneEntry(const catalog::IndexDef& index) const {

@@ -5,7 +5,7 @@
 #include <cmath>
 
 #include "core/base/bytes.h"
-#include "core/types/geometry/globe.h"
+#include "core/types/geometry/geodesic.h"
 #include "core/types/geometry/reference_systems.h"
 #include "core/types/geometry/wkb.h"
 
@@ -70,9 +70,9 @@ class Cover {
     const int bits = std::max(kCoordinateBits - level, 0);
     std::vector<Block> blocks{{0, 0, bits}};
     while (blocks.size() < kBlocksMax) {
-      const auto largest =
-          std::max_element(blocks.begin(), blocks.end(),
-                           [this](const Block& a, const Block& b) { return SplitPriority(a) < SplitPriority(b); });
+      const auto largest = std::max_element(
+          blocks.begin(), blocks.end(),
+          [this](const Block& a, const Block& b) { return SplitPriority(a) < SplitPriority(b); });
       if (SplitPriority(*largest) == 0) break;
       const Block block = *largest;
       blocks.erase(largest);

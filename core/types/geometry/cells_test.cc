@@ -49,7 +49,7 @@ TEST(CellsTest, RangesAreSortedAndBounded) {
   for (int i = 0; i < 1'000; ++i) {
     const std::vector<CellRange> ranges =
         CellsIntersecting(BoxAround({RandomCoordinate(random), RandomCoordinate(random)},
-                               {RandomCoordinate(random), RandomCoordinate(random)}));
+                                    {RandomCoordinate(random), RandomCoordinate(random)}));
     EXPECT_LE(ranges.size(), 12u * 15u);
     for (size_t k = 0; k < ranges.size(); ++k) {
       EXPECT_LE(ranges[k].first, ranges[k].last);
@@ -77,7 +77,8 @@ TEST(CellsTest, HandlesExtremeCoordinates) {
   const double huge = std::numeric_limits<double>::max();
   const Box everything = BoxAround({-huge, -huge}, {huge, huge});
   EXPECT_TRUE(RangesContain(CellsIntersecting(BoxAround({0, 0}, {0, 0})), CellOf(everything)));
-  EXPECT_TRUE(RangesContain(CellsIntersecting(everything), CellOf(BoxAround({-0.0, 0.0}, {huge, huge}))));
+  EXPECT_TRUE(
+      RangesContain(CellsIntersecting(everything), CellOf(BoxAround({-0.0, 0.0}, {huge, huge}))));
   EXPECT_TRUE(CellsIntersecting(Box()).empty());
 }
 

@@ -88,7 +88,7 @@ std::string ParameterText(std::string_view name, double value, uint32_t epsg) {
 }
 
 ReferenceSystem MakeProjectedSystem(uint32_t srid, std::string name, const Mercator& mercator,
-                          bool pseudo = false) {
+                                    bool pseudo = false) {
   const Geographic& base =
       *std::find_if(std::begin(kGeographic), std::end(kGeographic),
                     [&](const Geographic& geographic) { return geographic.srid == mercator.base; });
@@ -108,12 +108,13 @@ ReferenceSystem MakeProjectedSystem(uint32_t srid, std::string name, const Merca
 
 /// Returns the system of a Universal Transverse Mercator zone. `zone` is between 1 and 60.
 ReferenceSystem UtmZone(uint32_t srid, uint32_t base, const char* prefix, int zone, bool south) {
-  return MakeProjectedSystem(srid, fmt::format("{} / UTM zone {}{}", prefix, zone, south ? 'S' : 'N'),
-                   {.base = base,
-                    .longitude_origin = zone * 6.0 - 183,
-                    .scale = 0.9996,
-                    .false_easting = 500000,
-                    .false_northing = south ? 10000000.0 : 0});
+  return MakeProjectedSystem(srid,
+                             fmt::format("{} / UTM zone {}{}", prefix, zone, south ? 'S' : 'N'),
+                             {.base = base,
+                              .longitude_origin = zone * 6.0 - 183,
+                              .scale = 0.9996,
+                              .false_easting = 500000,
+                              .false_northing = south ? 10000000.0 : 0});
 }
 
 std::vector<ReferenceSystem> AllSystems() {
@@ -121,8 +122,8 @@ std::vector<ReferenceSystem> AllSystems() {
   for (const Geographic& row : kGeographic)
     all.push_back(MakeEpsgSystem(row.srid, row.name, DefinitionOf(row)));
   all.push_back(MakeProjectedSystem(3857, "WGS 84 / Pseudo-Mercator",
-                          {.base = 4326, .axes = "AXIS[\"X\",EAST],AXIS[\"Y\",NORTH]"},
-                          /*pseudo=*/true));
+                                    {.base = 4326, .axes = "AXIS[\"X\",EAST],AXIS[\"Y\",NORTH]"},
+                                    /*pseudo=*/true));
   for (int zone = 1; zone <= 60; ++zone) {
     all.push_back(UtmZone(32600 + zone, 4326, "WGS 84", zone, false));
     all.push_back(UtmZone(32700 + zone, 4326, "WGS 84", zone, true));
@@ -132,18 +133,19 @@ std::vector<ReferenceSystem> AllSystems() {
   for (int zone = 1; zone <= 23; ++zone)
     all.push_back(UtmZone(26900 + zone, 4269, "NAD83", zone, false));
   all.push_back(MakeProjectedSystem(27700, "OSGB 1936 / British National Grid",
-                          {.base = 4277,
-                           .latitude_origin = 49,
-                           .longitude_origin = -2,
-                           .scale = 0.9996012717,
-                           .false_easting = 400000,
-                           .false_northing = -100000}));
+                                    {.base = 4277,
+                                     .latitude_origin = 49,
+                                     .longitude_origin = -2,
+                                     .scale = 0.9996012717,
+                                     .false_easting = 400000,
+                                     .false_northing = -100000}));
   for (int zone = 2; zone <= 5; ++zone) {
-    all.push_back(MakeProjectedSystem(31464 + zone, fmt::format("DHDN / 3-degree Gauss-Kruger zone {}", zone),
-                            {.base = 4314,
-                             .longitude_origin = zone * 3.0,
-                             .false_easting = zone * 1000000.0 + 500000,
-                             .axes = "AXIS[\"X\",NORTH],AXIS[\"Y\",EAST]"}));
+    all.push_back(MakeProjectedSystem(31464 + zone,
+                                      fmt::format("DHDN / 3-degree Gauss-Kruger zone {}", zone),
+                                      {.base = 4314,
+                                       .longitude_origin = zone * 3.0,
+                                       .false_easting = zone * 1000000.0 + 500000,
+                                       .axes = "AXIS[\"X\",NORTH],AXIS[\"Y\",EAST]"}));
   }
   std::sort(all.begin(), all.end(),
             [](const ReferenceSystem& a, const ReferenceSystem& b) { return a.srid < b.srid; });

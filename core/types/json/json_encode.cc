@@ -68,7 +68,8 @@ class JsonEncoder {
 
   /// Writes entry `i` for the value just appended at `offset`. Moves the value into the entry if it
   /// can be inlined.
-  void WriteValueEntry(JsonTag tag, const JsonHeader& header, size_t start, size_t i, size_t offset) {
+  void WriteValueEntry(JsonTag tag, const JsonHeader& header, size_t start, size_t i,
+                       size_t offset) {
     char* entry = &out_[start + header.ValueEntry(i)];
     entry[0] = static_cast<char>(tag);
     if (!header.Inlines(tag)) return header.Store(entry + 1, offset);

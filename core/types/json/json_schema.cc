@@ -76,7 +76,8 @@ class Validator {
  public:
   explicit Validator(const Json& root) : root_(root) {}
 
-  bool IsValid(const Json& schema, const Json& json, const Location& schema_at, const Location& at) {
+  bool IsValid(const Json& schema, const Json& json, const Location& schema_at,
+               const Location& at) {
     RequireStack();
     if (schema.type != Json::Type::kObject) return true;
     if (const Json* reference = schema.Member("$ref");
@@ -115,7 +116,8 @@ class Validator {
     return valid;
   }
 
-  bool CheckType(const Json& schema, const Json& json, const Location& schema_at, const Location& at) {
+  bool CheckType(const Json& schema, const Json& json, const Location& schema_at,
+                 const Location& at) {
     const Json* type = schema.Member("type");
     if (type == nullptr) return true;
     if (type->type == Json::Type::kString)
@@ -125,14 +127,16 @@ class Validator {
     return any || Fail("type", schema_at, at);
   }
 
-  bool CheckEnum(const Json& schema, const Json& json, const Location& schema_at, const Location& at) {
+  bool CheckEnum(const Json& schema, const Json& json, const Location& schema_at,
+                 const Location& at) {
     const Json* list = schema.Member("enum");
     if (list == nullptr || list->type != Json::Type::kArray) return true;
     const bool any = HasEqualItem(JsonView(EncodeJson(*list)), JsonView(EncodeJson(json)));
     return any || Fail("enum", schema_at, at);
   }
 
-  bool CheckNumber(const Json& schema, const Json& json, const Location& schema_at, const Location& at) {
+  bool CheckNumber(const Json& schema, const Json& json, const Location& schema_at,
+                   const Location& at) {
     if (!json.IsNumber()) return true;
     const double value = json.AsDouble();
     auto flag = [&](std::string_view name) {
@@ -155,7 +159,8 @@ class Validator {
     return std::abs(times - std::round(times)) < 1e-9 || Fail("multipleOf", schema_at, at);
   }
 
-  bool CheckString(const Json& schema, const Json& json, const Location& schema_at, const Location& at) {
+  bool CheckString(const Json& schema, const Json& json, const Location& schema_at,
+                   const Location& at) {
     if (json.type != Json::Type::kString) return true;
     const double length = static_cast<double>(CharLength(kUtf8mb4Charset, json.text));
     if (!InBounds(schema, length, "minLength", "maxLength", schema_at, at)) return false;
@@ -164,7 +169,8 @@ class Validator {
            MatchesPattern(pattern->text, json.text) || Fail("pattern", schema_at, at);
   }
 
-  bool CheckArray(const Json& schema, const Json& json, const Location& schema_at, const Location& at) {
+  bool CheckArray(const Json& schema, const Json& json, const Location& schema_at,
+                  const Location& at) {
     if (json.type != Json::Type::kArray) return true;
     const double size = static_cast<double>(json.items.size());
     if (!InBounds(schema, size, "minItems", "maxItems", schema_at, at)) return false;
@@ -187,7 +193,8 @@ class Validator {
     return true;
   }
 
-  bool CheckObject(const Json& schema, const Json& json, const Location& schema_at, const Location& at) {
+  bool CheckObject(const Json& schema, const Json& json, const Location& schema_at,
+                   const Location& at) {
     if (json.type != Json::Type::kObject) return true;
     const double size = static_cast<double>(json.members.size());
     if (!InBounds(schema, size, "minProperties", "maxProperties", schema_at, at)) return false;
@@ -203,7 +210,7 @@ class Validator {
   }
 
   bool CheckMember(const Json& schema, const std::string& key, const Json& member,
-                  const Location& schema_at, const Location& at) {
+                   const Location& schema_at, const Location& at) {
     bool known = false;
     const Json* properties = schema.Member("properties");
     if (const Json* own = properties != nullptr ? properties->Member(key) : nullptr) {
@@ -225,7 +232,7 @@ class Validator {
   // Checks "additionalItems" or "additionalProperties". The value false forbids additional entries,
   // and a schema requires them to match it.
   bool CheckAdditional(const Json& schema, std::string_view keyword, const Json& json,
-                      const Location& schema_at, const Location& at) {
+                       const Location& schema_at, const Location& at) {
     const Json* additional = schema.Member(keyword);
     if (additional == nullptr) return true;
     if (additional->type == Json::Type::kBool)
@@ -234,7 +241,7 @@ class Validator {
   }
 
   bool CheckDependencies(const Json& schema, const Json& json, const Location& schema_at,
-                        const Location& at) {
+                         const Location& at) {
     const Json* dependencies = schema.Member("dependencies");
     if (dependencies == nullptr) return true;
     const Location dependencies_at{&schema_at, "dependencies"};
@@ -251,7 +258,8 @@ class Validator {
     return true;
   }
 
-  bool CheckCombinators(const Json& schema, const Json& json, const Location& schema_at, const Location& at) {
+  bool CheckCombinators(const Json& schema, const Json& json, const Location& schema_at,
+                        const Location& at) {
     if (const Json* all = schema.Member("allOf");
         all != nullptr && CountValid(*all, json, schema_at, at) != all->items.size())
       return Fail("allOf", schema_at, at);

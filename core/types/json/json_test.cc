@@ -6,7 +6,7 @@
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/json/json_compare.h"
-#include "core/types/json/json_draft.h"
+#include "core/types/json/json_editor.h"
 #include "core/types/json/json_print.h"
 
 namespace sixfold::types {

@@ -56,7 +56,8 @@ class DatetimeReader {
     for (; !AtEnd() && IsSpaceChar(Peek()); ++at_) RecordDeprecatedDelimiter(0);
   }
   void RecordDeprecatedDelimiter(char standard) {
-    if (out_->deprecated_delimiter.position < 0) out_->deprecated_delimiter = {static_cast<int>(at_), standard};
+    if (out_->deprecated_delimiter.position < 0)
+      out_->deprecated_delimiter = {static_cast<int>(at_), standard};
   }
 
   // Detects the compact form, whose fields have fixed widths. It has only digits and an optional
@@ -383,7 +384,8 @@ bool ParseTime(std::string_view text, ParsedTemporal* out) {
                               std::min(digits, trimmed.size()) >= kShortestDatetime;
     if (parsed && has_date_end) {
       *out = datetime;
-      if (out->deprecated_delimiter.position >= 0) out->deprecated_delimiter.position += static_cast<int>(start);
+      if (out->deprecated_delimiter.position >= 0)
+        out->deprecated_delimiter.position += static_cast<int>(start);
       return true;
     }
   }

@@ -3,7 +3,7 @@
 #include "core/base/work_monitor.h"
 #include "core/types/text/collation.h"
 #include "core/types/text/collation_ops.h"
-#include "core/types/text/text_beginning.h"
+#include "core/types/text/sort_key_prefix.h"
 
 namespace sixfold::types {
 namespace {
@@ -49,10 +49,9 @@ std::string LikeLiteralPrefix(const Charset& charset, std::string_view pattern, 
 
 // Every sort key format (weight_keys.h) starts with the primary weights and a terminator, so the
 // prefix is the part of the key before that terminator.
-void AppendSortKeyPrefix(const Collation& collation, std::string_view prefix,
-                            std::string* out) {
-  prefix = PrefixBeforeContractions(
-      collation, prefix.substr(0, WellFormedBytes(*collation.charset, prefix)));
+void AppendSortKeyPrefix(const Collation& collation, std::string_view prefix, std::string* out) {
+  prefix = PrefixBeforeContractions(collation,
+                                    prefix.substr(0, WellFormedBytes(*collation.charset, prefix)));
   if (!collation.pad_space && IsUca(collation.ops)) {
     const size_t start = out->size();
     collation.AppendSortKey(prefix, out);

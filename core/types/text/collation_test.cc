@@ -5,7 +5,7 @@
 #include <random>
 #include <span>
 
-#include "core/types/text/text_beginning.h"
+#include "core/types/text/sort_key_prefix.h"
 
 namespace sixfold::types {
 namespace {

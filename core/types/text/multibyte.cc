@@ -118,9 +118,10 @@ void MultiByteMap::Add(void* converter, std::initializer_list<unsigned char> byt
   // If a character has several encodings, prefer JIS X 0212 to the vendor rows at the end of JIS X
   // 0208. Otherwise, prefer the encoding that ICU produces.
   const bool replaces =
-      !is_first && (bytes.size() == 3 ? known->second >> 8 >= kFirstVendorRow
-                                      : IsPreferredEncoding(static_cast<UConverter*>(converter), code_point,
-                                                    {end - bytes.size(), bytes.size()}));
+      !is_first &&
+      (bytes.size() == 3 ? known->second >> 8 >= kFirstVendorRow
+                         : IsPreferredEncoding(static_cast<UConverter*>(converter), code_point,
+                                               {end - bytes.size(), bytes.size()}));
   if (replaces) known->second = packed;
   if (bytes.size() != 2 || (rule_.charset != "sjis" && rule_.charset != "ujis")) return;
   for (const auto& [microsoft, jis] : kMicrosoftToJis) {

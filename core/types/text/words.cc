@@ -38,7 +38,8 @@ bool IsStopword(const WordRules& rules, const Word& word) {
     return std::ranges::binary_search(*rules.limits.custom_stopwords, rules.KeyOf(word.text));
   const Charset& charset = *rules.collation->charset;
   constexpr uint32_t kMaxStopwordChars = 5;
-  return word.chars <= kMaxStopwordChars && std::ranges::any_of(kStopwords, [&](std::string_view stopword) {
+  return word.chars <= kMaxStopwordChars &&
+         std::ranges::any_of(kStopwords, [&](std::string_view stopword) {
            return stopword.size() == word.chars && EqualsAsciiWord(charset, word.text, stopword);
          });
 }

@@ -200,6 +200,8 @@ std::unique_ptr<WeightSource> OpenIcuOrder(const IcuOrder& order) {
   return std::make_unique<IcuWeights>(order);
 }
 
-std::unique_ptr<WeightSource> OpenIcuGeneralWeights() { return std::make_unique<IcuGeneralWeights>(); }
+std::unique_ptr<WeightSource> OpenIcuGeneralWeights() {
+  return std::make_unique<IcuGeneralWeights>();
+}
 
 }  // namespace sixfold::types

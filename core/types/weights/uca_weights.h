@@ -31,7 +31,8 @@ class UcaWeights {
   /// Returns true if the code points `a` and `b` have the same weights on the first `levels`
   /// levels.
   bool AreEquivalent(uint32_t a, uint32_t b, int levels) const {
-    if ((a | b) < kAscii) return first_equivalent_[levels - 1][a] == first_equivalent_[levels - 1][b];
+    if ((a | b) < kAscii)
+      return first_equivalent_[levels - 1][a] == first_equivalent_[levels - 1][b];
     return HaveSameWeights(a, b, levels);
   }
 
@@ -63,7 +64,8 @@ class UcaWeights {
   bool HaveSameWeights(uint32_t a, uint32_t b, int levels) const;
 
   const Contractions contractions_;
-  std::vector<bool> starts_contraction_;  // Indexed by code point; true if a contraction starts with it.
+  std::vector<bool>
+      starts_contraction_;  // Indexed by code point; true if a contraction starts with it.
   bool is_plain_;
   std::array<uint16_t, kAscii> ascii_;
   /// For each number of levels, maps an ASCII character to the lowest character with the same

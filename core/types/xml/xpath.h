@@ -24,10 +24,10 @@ struct Collation;
 struct XPathExpression {
   enum class Kind : uint8_t {
     kRoot,
-    kContext,  // The context node of a predicate.
-    kStep,     // Moves from args[0] along `axis` to nodes named `text`; "*" matches any name.
-    kTextNodes,    // The text nodes of args[0].
-    kFilter,   // The nodes of args[0] that match args[1], which is a condition or a position.
+    kContext,    // The context node of a predicate.
+    kStep,       // Moves from args[0] along `axis` to nodes named `text`; "*" matches any name.
+    kTextNodes,  // The text nodes of args[0].
+    kFilter,     // The nodes of args[0] that match args[1], which is a condition or a position.
     kUnion,
     kNumber,
     kText,

@@ -175,7 +175,8 @@ class XPathEvaluator {
     NodeSet result;
     for (const NodeSetEntry& selected : from) {
       current_ = {selected.node, selected.position, size};
-      const bool taken = by_number ? EvaluateInteger(predicate) == selected.position + 1.0 : EvaluateBoolean(predicate);
+      const bool taken = by_number ? EvaluateInteger(predicate) == selected.position + 1.0
+                                   : EvaluateBoolean(predicate);
       if (taken) result.push_back({selected.node, static_cast<uint32_t>(result.size()), 0});
     }
     current_ = outer;

@@ -13,7 +13,7 @@
 #include "storage/copy/format/row_value.h"
 #include "storage/copy/group/free_pages.h"
 #include "storage/copy/group/group_check.h"
-#include "storage/copy/group/group_drain.h"
+#include "storage/copy/group/group_checkpoint.h"
 #include "storage/lmdb/lmdb_tree.h"
 #include "storage/lmdb/lmdb_val.h"
 #include "storage/lmdb/scan_ahead.h"
@@ -181,12 +181,13 @@ Status BaseGroup::StoreState(MDB_txn* txn, const GroupState& state) {
   return OkStatus();
 }
 
-StatusOr<std::unique_ptr<GroupCheckpoint>> BaseGroup::BeginCheckpoint(Lsn to, const CheckpointFloors& floors) {
+StatusOr<std::unique_ptr<GroupCheckpoint>> BaseGroup::BeginCheckpoint(
+    Lsn to, const CheckpointFloors& floors) {
   CHECK_GE(to, applied());
   RETURN_IF_ERROR(ReserveSpace());
   ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
-  std::unique_ptr<GroupCheckpoint> checkpoint(
-      new GroupCheckpoint(*this, std::move(txn), GroupCheckpoint::Purpose::kCheckpoint, to, floors));
+  std::unique_ptr<GroupCheckpoint> checkpoint(new GroupCheckpoint(
+      *this, std::move(txn), GroupCheckpoint::Purpose::kCheckpoint, to, floors));
   RETURN_IF_ERROR(checkpoint->OpenCursors());
   return checkpoint;
 }
@@ -268,7 +269,8 @@ StatusOr<bool> VisitStored(std::string_view stored, std::string_view bytes,
 }
 
 Status VisitRows(MDB_txn* txn, const GroupTables& tables, std::string_view begin,
-                 std::string_view end, const RowVisitor& visit, const CorruptionVisitor& on_corruption) {
+                 std::string_view end, const RowVisitor& visit,
+                 const CorruptionVisitor& on_corruption) {
   ASSIGN_OR_RETURN(auto dead, ReadDeadPrefixes(txn, tables));
   MDB_cursor* cursor = nullptr;
   if (int code = GuardedCursorOpen(txn, tables.rows, &cursor)) return LmdbStatus(code, "open rows");
@@ -439,7 +441,8 @@ Status BaseGroup::CheckReclaimableSpace() {
   const size_t worthwhile = low_on_space_.load(std::memory_order_relaxed)
                                 ? kMinReclaimBytesLowOnSpace
                                 : std::max(kMinReclaimBytes, used / 2);
-  if (!has_reclaimable_space() && spare > unreclaimed_bytes_ + worthwhile) reclaimable_since_txn_.store(env->last_txn_id());
+  if (!has_reclaimable_space() && spare > unreclaimed_bytes_ + worthwhile)
+    reclaimable_since_txn_.store(env->last_txn_id());
   return OkStatus();
 }
 
@@ -485,8 +488,8 @@ Status BaseGroup::ReplaceRows(std::string_view begin, std::string_view end,
   RETURN_IF_ERROR(ReserveSpace());
   ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
   RETURN_IF_ERROR(RemoveRows(txn.get(), begin, end));
-  std::unique_ptr<GroupCheckpoint> checkpoint(
-      new GroupCheckpoint(*this, std::move(txn), GroupCheckpoint::Purpose::kRepair, kMaxLsn, CheckpointFloors()));
+  std::unique_ptr<GroupCheckpoint> checkpoint(new GroupCheckpoint(
+      *this, std::move(txn), GroupCheckpoint::Purpose::kRepair, kMaxLsn, CheckpointFloors()));
   RETURN_IF_ERROR(checkpoint->OpenCursors());
   std::vector<CheckpointVersion> versions;
   for (const ImportedRow& row : rows) {

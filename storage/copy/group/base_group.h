@@ -48,9 +48,9 @@
 #include "core/base/ids.h"
 #include "core/base/status.h"
 #include "core/base/uuid.h"
-#include "storage/copy/checkpoint/stretch.h"
+#include "storage/copy/checkpoint/checkpoint_batch.h"
 #include "storage/copy/group/group_env.h"
-#include "storage/copy/group/moments.h"
+#include "storage/copy/group/restore_points.h"
 
 namespace sixfold::storage {
 
@@ -65,8 +65,12 @@ struct CheckpointFloors {
 
   // These return the lowest LSN that must remain readable after a checkpoint up to `to`: for
   // snapshots, for restore points, and for both.
-  Lsn SnapshotFloor(Lsn to) const { return snapshots.empty() ? to : std::min(snapshots.front(), to); }
-  Lsn WindowFloor(Lsn to) const { return restore_points.empty() ? to : std::min(restore_points.front().lsn, to); }
+  Lsn SnapshotFloor(Lsn to) const {
+    return snapshots.empty() ? to : std::min(snapshots.front(), to);
+  }
+  Lsn WindowFloor(Lsn to) const {
+    return restore_points.empty() ? to : std::min(restore_points.front().lsn, to);
+  }
   Lsn Lowest(Lsn to) const { return std::min(SnapshotFloor(to), WindowFloor(to)); }
 };
 
@@ -148,7 +152,9 @@ class BaseGroup {
   Status CheckForRowsBeyondEnd();
   void MarkRowsBeyondEnd() { has_rows_beyond_end_.store(true); }
   /// Returns true if the file is much larger than its tables. Any thread.
-  bool has_reclaimable_space() const { return reclaimable_since_txn_.load(std::memory_order_relaxed) != 0; }
+  bool has_reclaimable_space() const {
+    return reclaimable_since_txn_.load(std::memory_order_relaxed) != 0;
+  }
   /// Returns free pages to the file system (see free_pages.h), unless a reader may still need them.
   /// Must not run concurrently with a checkpoint.
   Status ReleaseFreeSpace();
@@ -181,7 +187,8 @@ class BaseGroup {
 
   /// Begins a checkpoint up to `to`. The caller applies keys in ascending order and then calls
   /// Finish().
-  StatusOr<std::unique_ptr<GroupCheckpoint>> BeginCheckpoint(Lsn to, const CheckpointFloors& floors);
+  StatusOr<std::unique_ptr<GroupCheckpoint>> BeginCheckpoint(Lsn to,
+                                                             const CheckpointFloors& floors);
 
   /// Stores the newest value of a key in `*value`. Returns false if the row does not exist or was
   /// deleted. Any thread.

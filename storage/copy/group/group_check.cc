@@ -12,8 +12,9 @@ constexpr unsigned kFreePages = 0, kTables = 1;  // LMDB's internal tables.
 }  // namespace
 
 GroupCheck::GroupCheck(MDB_txn* txn, const GroupTables& tables, std::string_view end)
-    : txn_(txn), tables_(tables), end_(end), remaining_tables_{tables.rows,    tables.meta, tables.tombstones,
-                                                   tables.history, kTables,     kFreePages} {}
+    : txn_(txn), tables_(tables), end_(end), remaining_tables_{tables.rows,       tables.meta,
+                                                               tables.tombstones, tables.history,
+                                                               kTables,           kFreePages} {}
 
 GroupCheck::~GroupCheck() {
   if (cursor_ != nullptr) mdb_cursor_close(cursor_);
@@ -37,7 +38,8 @@ StatusOr<bool> GroupCheck::CheckEntries(size_t bytes) {
     }
     ++entries_;
     seen += key.mv_size + value.mv_size;
-    if (remaining_tables_.back() == tables_.rows) RETURN_IF_ERROR(CheckRow(ViewOf(key), ViewOf(value)));
+    if (remaining_tables_.back() == tables_.rows)
+      RETURN_IF_ERROR(CheckRow(ViewOf(key), ViewOf(value)));
   }
   return true;
 }
@@ -71,7 +73,9 @@ Status GroupCheck::CheckRow(std::string_view key, std::string_view value) {
   if (key < before_) return Corrupt("rows are out of order");
   before_ = key;
   ahead_.At(txn_, "rows", key);
-  const auto accept_row = [](std::string_view, std::string_view, Lsn) -> StatusOr<bool> { return true; };
+  const auto accept_row = [](std::string_view, std::string_view, Lsn) -> StatusOr<bool> {
+    return true;
+  };
   return VisitStored(key, value, dead_, "", accept_row, nullptr).status();
 }
 

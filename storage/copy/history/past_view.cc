@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <map>
 
-#include "storage/copy/group/graves.h"
+#include "storage/copy/group/retained_tombstones.h"
 #include "storage/lmdb/lmdb_val.h"
 
 namespace sixfold::storage {
@@ -70,7 +70,9 @@ class PastView::GroupWalk {
   /// Fills `live_` from the lowest remaining stored key.
   Status ReadStoredKey() {
     live_.clear();
-    const int order = !retained_key_.has_value() ? -1 : !row_.has_value() ? 1 : row_->compare(*retained_key_);
+    const int order = !retained_key_.has_value() ? -1
+                      : !row_.has_value()        ? 1
+                                                 : row_->compare(*retained_key_);
     if (order <= 0) RETURN_IF_ERROR(ReadRows());
     return order >= 0 ? ReadRetainedTombstones() : OkStatus();
   }

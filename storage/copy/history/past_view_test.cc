@@ -5,7 +5,7 @@
 
 #include <fstream>
 
-#include "test/lib/regrouping_fixture.h"
+#include "test/lib/group_split_fixture.h"
 
 namespace sixfold::storage {
 namespace {
@@ -18,7 +18,8 @@ class PastViewTest : public GroupSplitTest {
     past_[now_] = rows_;
   }
   void CheckpointWithWindow(int64_t restore_points) {
-    CheckpointAll({.window_start_us = now_ - restore_points, .restore_points = std::exchange(new_points_, {})});
+    CheckpointAll({.window_start_us = now_ - restore_points,
+                   .restore_points = std::exchange(new_points_, {})});
     past_.erase(past_.begin(), past_.lower_bound(now_ - restore_points));
   }
   void Change(MutationKind kind, const std::string& key, const std::string& value = "") {
@@ -102,7 +103,9 @@ TEST_F(PastViewTest, ADroppedTableStaysUntilTheWindowHasPassed) {
   LogCheckpointBatch drop;
   drop.AddDropped("t/", Lsn(++lsn_));
   AddRestorePoint();
-  ASSERT_TRUE(store_->Checkpoint(drop, Lsn(lsn_), {.window_start_us = 0, .restore_points = new_points_}).ok());
+  ASSERT_TRUE(
+      store_->Checkpoint(drop, Lsn(lsn_), {.window_start_us = 0, .restore_points = new_points_})
+          .ok());
   EXPECT_EQ(*ReadAt(1), (Rows{{"t/1", "row"}}));
   EXPECT_EQ(*ReadAt(2), Rows());
   EXPECT_FALSE(store_->HasUntrimmed({.window_start_us = 1}));

@@ -38,7 +38,9 @@ Walk WalkRange(const BaseExport& copy, std::string_view begin, std::string_view 
     seen += key.size() + value.size();
     return true;
   };
-  const CorruptionVisitor on_corruption = [&](const Status& corruption) { walk.digest.corruption.Update(corruption); };
+  const CorruptionVisitor on_corruption = [&](const Status& corruption) {
+    walk.digest.corruption.Update(corruption);
+  };
   const Status walked = copy.Visit(begin, end, visit, on_corruption);
   walk.digest.corruption.Update(walked);
   walk.whole = walked.ok();

@@ -24,7 +24,7 @@ std::string RangeEnd(std::string_view key);
 struct RangeDigest {
   std::string end;
   uint64_t hash = 0;  // XXH3 over the key, LSN and value of each live row.
-  Status corruption;      // The first read error, if any. The hash is then meaningless.
+  Status corruption;  // The first read error, if any. The hash is then meaningless.
 };
 
 /// Returns one digest for each copy, all for the same range. The range starts at `begin`, and ends

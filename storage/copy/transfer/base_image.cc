@@ -307,7 +307,8 @@ Status BaseImport::FinishGroup() {
 
 StatusOr<std::unique_ptr<BaseStore>> BaseImport::Finish() {
   if (groups_begun_ == 0 || groups_begun_ < map_.size())
-    return Corrupt("base store image: incomplete, ends after {} of {} groups", groups_begun_, map_.size());
+    return Corrupt("base store image: incomplete, ends after {} of {} groups", groups_begun_,
+                   map_.size());
   RETURN_IF_ERROR(FinishGroup());
   // This also makes the names of the group directories durable.
   RETURN_IF_ERROR(map_.Store(directory_));

@@ -104,7 +104,7 @@ class BaseImport {
   std::string directory_;  // The import directory, which is used until Finish().
   Lsn lsn_;
   GroupMap map_;
-  size_t groups_begun_ = 0;     // The number of groups started. The last one is being written.
+  size_t groups_begun_ = 0;  // The number of groups started. The last one is being written.
   bool local_copy_ = false;  // True if the source is on this host.
   UniqueFd file_;
   std::deque<Range> in_flight_;  // The ranges that are being written back to disk.

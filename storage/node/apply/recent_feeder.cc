@@ -50,7 +50,8 @@ void RecentFeeder::CacheBatch(const SharedBatch& batch) {
     cached_.clear();  // The batches were resent or truncated. The log is authoritative.
   }
   cached_.push_back(batch);
-  if (batch.header.end_lsn - cached_.front().header.first_lsn > kMaxCachedBytes) cached_.pop_front();
+  if (batch.header.end_lsn - cached_.front().header.first_lsn > kMaxCachedBytes)
+    cached_.pop_front();
 }
 
 StatusOr<bool> RecentFeeder::Advance(CopyHost* copy) {

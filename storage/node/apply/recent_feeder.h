@@ -13,7 +13,7 @@
 #include <deque>
 #include <span>
 
-#include "storage/copy/checkpoint/stretch.h"
+#include "storage/copy/checkpoint/checkpoint_batch.h"
 #include "storage/node/apply/feed_choice.h"
 #include "storage/node/apply/record_assembler.h"
 #include "storage/node/disk/copy_host.h"
@@ -53,7 +53,7 @@ class RecentFeeder {
   /// restarts or rebuilds from the base store needs all parts of the transaction.
   Lsn checkpoint_limit() const {
     const Lsn open = in_round() ? std::min(open_before_round_, assembler_.oldest_open_part())
-                                  : assembler_.oldest_open_part();
+                                : assembler_.oldest_open_part();
     return std::min({position_, recent_->applied(), open});
   }
   /// Returns true if the layer is full and a checkpoint can make room. If there is nothing to

@@ -110,9 +110,10 @@ TEST(RecordAssembler, ALastPartWithoutTheOthersIsAnError) {
 
 TEST(RecordAssembler, SplitsAndMergesComeOutInTheOrderOfTheLog) {
   std::string split, merge;
-  EncodeControlRecord({.kind = RecordKind::kGroupSplit}, GroupSplitRecord{GroupId(1), "key"}.Encode(),
-                      &split);
-  EncodeControlRecord({.kind = RecordKind::kGroupMerge}, GroupMergeRecord{GroupId(7)}.Encode(), &merge);
+  EncodeControlRecord({.kind = RecordKind::kGroupSplit},
+                      GroupSplitRecord{GroupId(1), "key"}.Encode(), &split);
+  EncodeControlRecord({.kind = RecordKind::kGroupMerge}, GroupMergeRecord{GroupId(7)}.Encode(),
+                      &merge);
   Batches log;
   Assembled a;
   ASSERT_TRUE(a.Add(log.Add({split, merge})).ok());

@@ -118,7 +118,8 @@ StatusOr<std::unique_ptr<RecentLayer>> SharedMemory::Inherit(const std::string& 
   const RecentOptions options = LayerOptions(directory, *start);
   RETURN_IF_ERROR(CheckEnvironment(progress, options));
   // The page may be older than the last checkpoint, whose snapshots can no longer be registered.
-  page.checkpoint_target.store(std::max(page.checkpoint_target.load(), HighestBase(sources).value()));
+  page.checkpoint_target.store(
+      std::max(page.checkpoint_target.load(), HighestBase(sources).value()));
   RETURN_IF_ERROR(directories_.Remove(NameOfDirectory(directory)));
   ASSIGN_OR_RETURN(auto layer, RecentLayer::Inherit(options, std::move(progress)));
   directory_ = directory;

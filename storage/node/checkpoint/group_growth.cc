@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "core/base/log.h"
-#include "storage/copy/split/group_cuts.h"
+#include "storage/copy/split/split_keys.h"
 
 namespace sixfold::storage {
 
@@ -85,7 +85,8 @@ void GroupGrowth::PlanSplits(const BaseStore& base, const std::vector<uint64_t>&
 /// Changes that do not fit into one request are found again by a later check.
 void GroupGrowth::RequestChanges(Lsn known, std::vector<GroupChangeRequest::Change> changes) {
   if (changes.empty()) return;
-  if (changes.size() > GroupChangeRequest::kMaxChanges) changes.resize(GroupChangeRequest::kMaxChanges);
+  if (changes.size() > GroupChangeRequest::kMaxChanges)
+    changes.resize(GroupChangeRequest::kMaxChanges);
   request_({.known = known, .changes = std::move(changes)});
 }
 

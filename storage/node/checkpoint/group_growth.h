@@ -11,7 +11,7 @@
 #include <functional>
 #include <vector>
 
-#include "storage/node/checkpoint/drainer.h"
+#include "storage/node/checkpoint/checkpointer.h"
 #include "storage/quorum/messages.h"
 
 namespace sixfold::storage {

@@ -33,7 +33,8 @@ Status ReadMemberships(const SharedBatch& batch, Membership* newest) {
 }  // namespace
 
 Status CopyHost::Format(Disk& disk, const std::string& directory, const Identity& identity,
-                        CopyId copy, MembershipState membership_state, const Membership& membership) {
+                        CopyId copy, MembershipState membership_state,
+                        const Membership& membership) {
   RETURN_IF_ERROR(disk.MakeDirectories(directory));
   Superblock first;
   first.sequence = 1;

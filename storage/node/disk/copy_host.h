@@ -130,8 +130,8 @@ class CopyHost {
   std::unique_ptr<SegmentLog> log_;
   std::unique_ptr<CopyState> state_;
   std::vector<PendingPromise> pending_promises_;  // Promises that wait for log writes to finish.
-  size_t membership_writes_ = 0;     // Superblock writes in progress that change the membership.
-  size_t superblock_writes_ = 0;     // Superblock writes in progress of any kind.
+  size_t membership_writes_ = 0;  // Superblock writes in progress that change the membership.
+  size_t superblock_writes_ = 0;  // Superblock writes in progress of any kind.
   /// Batches that are written, but are not acknowledged until the membership writes have finished.
   std::vector<std::pair<Lsn, Epoch>> held_back_;
   Lsn base_applied_;

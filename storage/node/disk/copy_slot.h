@@ -40,9 +40,9 @@ struct CopySlot {
   bool rebuilding = false;
   bool offline = false;  // The copy is detached, failed or leaving (see CopySwitch).
   CopyId offline_id;     // The id of the copy while it is offline.
-  Status failure;    // The reason why it is offline. OK means that an operator detached it.
+  Status failure;        // The reason why it is offline. OK means that an operator detached it.
   bool base_suspect = false;    // The base store failed, and is verified before its next use.
-  std::string blocked_reason;        // The reason why a checkpoint or rebuild is blocked, or empty.
+  std::string blocked_reason;   // The reason why a checkpoint or rebuild is blocked, or empty.
   Lsn log_suspect;              // A batch at or after this LSN was unreadable; 0 if none was.
   std::string deleted_segment;  // A segment of the open log that was deleted; empty if none was.
   // The position of the slowest member for which this copy retains log (LogRetention).
@@ -53,7 +53,9 @@ struct CopySlot {
   uint64_t corruptions_repaired = 0;
 
   /// Returns the id of the copy, or CopyId() if it is not known.
-  CopyId id() const { return offline ? offline_id : host != nullptr ? host->state().copy() : CopyId(); }
+  CopyId id() const {
+    return offline ? offline_id : host != nullptr ? host->state().copy() : CopyId();
+  }
   /// Returns true if the copy is offline and its files are closed.
   bool detached() const { return offline && host == nullptr; }
   /// Returns true if the copy is open and receives batches and promise requests.

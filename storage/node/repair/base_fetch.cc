@@ -97,9 +97,9 @@ void BaseFetch::WriteNext() {
   auto part = std::make_shared<const FetchBaseReply>(std::move(parts_.front()));
   parts_.pop_front();
   serving_.checkpointer().RunInBackground([this, part] { written_ = Write(*part); },
-                                     [this, last = part->last, alive = alive_] {
-                                       if (*alive) OnWritten(last);
-                                     });
+                                          [this, last = part->last, alive = alive_] {
+                                            if (*alive) OnWritten(last);
+                                          });
 }
 
 Status BaseFetch::Write(const FetchBaseReply& part) {

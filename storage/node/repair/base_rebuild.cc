@@ -65,9 +65,10 @@ void BaseRebuild::BeginStep() {
 /// takes about as long again as the step.
 void BaseRebuild::Pause(std::function<void()> resume) {
   const uint64_t took_us = NowUs() - step_start_us_;
-  settle_timer_ = seams_.loop.After(
-      static_cast<uint64_t>((RebuildThrottle::kInterferenceFactor - 1) * static_cast<double>(took_us)),
-      [this] { throttle_.OnStepEnd(NowUs(), serving_.heard_vdl()); });
+  settle_timer_ =
+      seams_.loop.After(static_cast<uint64_t>((RebuildThrottle::kInterferenceFactor - 1) *
+                                              static_cast<double>(took_us)),
+                        [this] { throttle_.OnStepEnd(NowUs(), serving_.heard_vdl()); });
   pause_timer_ = seams_.loop.After(throttle_.PauseUs(took_us), [this, resume = std::move(resume)] {
     throttle_.OnPauseEnd(NowUs(), serving_.heard_vdl());
     resume();

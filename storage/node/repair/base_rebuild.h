@@ -10,7 +10,7 @@
 #include "core/base/runtime/task_loop.h"
 #include "storage/copy/transfer/base_image.h"
 #include "storage/node/disk/copy_slot.h"
-#include "storage/node/repair/give_way.h"
+#include "storage/node/repair/rebuild_throttle.h"
 #include "storage/node/state/copy_set.h"
 #include "storage/node/state/node_seams.h"
 #include "storage/node/state/peer_links.h"

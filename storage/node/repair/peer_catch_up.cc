@@ -97,7 +97,8 @@ void PeerCatchUp::Tick() {
   links_.KeepConnected();
   const uint64_t now_ms = seams_.clock.MonotonicMillis();
   for (const auto& catch_up : catch_ups_) {
-    if (catch_up->tag != 0 && now_ms - catch_up->requested_at_ms > kAnswerTimeoutMs) catch_up->tag = 0;
+    if (catch_up->tag != 0 && now_ms - catch_up->requested_at_ms > kAnswerTimeoutMs)
+      catch_up->tag = 0;
     if (catch_up->base != nullptr) TickRebuild(*catch_up);
     if (catch_up->tag != 0 || catch_up->base != nullptr || catch_up->slot->offline) continue;
     if (catch_up->wants_base) {
@@ -202,7 +203,8 @@ void PeerCatchUp::OnLog(CopySlot& slot, CatchUp& catch_up, const FetchReply& rep
   if (slot.host == nullptr) return;
   if (reply.result != FetchResult::kOk && reply.result != FetchResult::kRecycled) return;
   if (reply.batches.empty()) {
-    if (reply.result == FetchResult::kRecycled) return OnLogRecycled(slot, catch_up, reply.log_start);
+    if (reply.result == FetchResult::kRecycled)
+      return OnLogRecycled(slot, catch_up, reply.log_start);
     catch_up.recycled = 0;
     return;
   }
@@ -219,7 +221,9 @@ void PeerCatchUp::OnLog(CopySlot& slot, CatchUp& catch_up, const FetchReply& rep
 void PeerCatchUp::OnLogRecycled(CopySlot& slot, CatchUp& catch_up, Lsn log_start) {
   const uint64_t now_ms = seams_.clock.MonotonicMillis();
   if (catch_up.recycled_since_ms == 0) catch_up.recycled_since_ms = now_ms;
-  if (++catch_up.recycled < links_.greeted() && now_ms < catch_up.recycled_since_ms + kLogSearchTimeoutMs) return;
+  if (++catch_up.recycled < links_.greeted() &&
+      now_ms < catch_up.recycled_since_ms + kLogSearchTimeoutMs)
+    return;
   catch_up.recycled = catch_up.recycled_since_ms = 0;
   log::Info(
       "copy {}: its peers have recycled the log that it needs (their log starts at LSN {}, its "
@@ -312,11 +316,13 @@ void PeerCatchUp::BeginRebuild(CopySlot& slot, CatchUp& catch_up) {
 /// sibling's base store lacks would be written twice here, to the log and then to the base store.
 bool PeerCatchUp::WaitsForCheckpoint(const CopySlot& sibling, CatchUp& catch_up) {
   const CopyHost& host = *sibling.host;
-  const bool lacks_much = host.state().applicable() > host.base_applied() + kMinBacklogForCheckpointBytes;
+  const bool lacks_much =
+      host.state().applicable() > host.base_applied() + kMinBacklogForCheckpointBytes;
   const uint64_t now_ms = seams_.clock.MonotonicMillis();
   if (lacks_much && catch_up.checkpoint_wait_until_ms == 0) {
     serving_.checkpointer().ForceCheckpoint();
-    catch_up.checkpoint_wait_until_ms = now_ms + options_.checkpoint.age_min_ms + kCheckpointStartMs;
+    catch_up.checkpoint_wait_until_ms =
+        now_ms + options_.checkpoint.age_min_ms + kCheckpointStartMs;
   }
   if (lacks_much && now_ms < catch_up.checkpoint_wait_until_ms) return true;
   catch_up.checkpoint_wait_until_ms = 0;
@@ -325,9 +331,9 @@ bool PeerCatchUp::WaitsForCheckpoint(const CopySlot& sibling, CatchUp& catch_up)
 
 bool PeerCatchUp::CopyFrom(const CopySlot& sibling, CopySlot& slot, CatchUp& catch_up) {
   serving_.checkpointer().CheckpointForRebuild();
-  auto rebuild =
-      SiblingBase::Begin({seams_, copies_, serving_}, slot, sibling,
-                         [this, &slot, &catch_up](Lsn image) { FinishRebuild(slot, catch_up, image); });
+  auto rebuild = SiblingBase::Begin(
+      {seams_, copies_, serving_}, slot, sibling,
+      [this, &slot, &catch_up](Lsn image) { FinishRebuild(slot, catch_up, image); });
   if (rebuild == nullptr) return false;
   catch_up.log_from = rebuild->image();
   catch_up.base = std::move(rebuild);

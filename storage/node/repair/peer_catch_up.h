@@ -45,7 +45,7 @@ class PeerCatchUp final : public PeerLinks::Client {
 
   // These implement PeerLinks::Client.
   bool OnReply(PeerLinks::Peer& peer, MessageType type, uint64_t tag,
-                std::string_view body) override;
+               std::string_view body) override;
   void OnDisconnect(PeerLinks::Peer& peer) override;
 
  private:
@@ -73,8 +73,8 @@ class PeerCatchUp final : public PeerLinks::Client {
   SessionSet& sessions_;
   PeerLinks& links_;
   std::vector<std::unique_ptr<CatchUp>> catch_ups_;  // Indexed by slot.
-  Lsn heard_vdl_;                             // The VDL at the last tick.
-  uint64_t new_log_bytes_ = 0;                   // The bytes of log between the last two ticks.
+  Lsn heard_vdl_;                                    // The VDL at the last tick.
+  uint64_t new_log_bytes_ = 0;                       // The bytes of log between the last two ticks.
 };
 
 }  // namespace sixfold::storage

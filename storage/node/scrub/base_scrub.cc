@@ -225,8 +225,9 @@ struct BaseScrub::RangeRepair {
     const BaseExport* const copy = now.get();
     ASSIGN_OR_RETURN(const auto digests, DigestRange({&copy, 1}, begin, end, SIZE_MAX));
     RETURN_IF_ERROR(digests[0].corruption);
-    return digests[0].hash == correct_hash ? OkStatus()
-                                    : Corrupt("the repaired rows read back with a different hash");
+    return digests[0].hash == correct_hash
+               ? OkStatus()
+               : Corrupt("the repaired rows read back with a different hash");
   }
 };
 
@@ -251,9 +252,9 @@ void BaseScrub::Repair(std::string rows, uint64_t correct_hash) {
   }
   stage_ = Stage::kRepairing;
   serving_.checkpointer().RunExclusive([repair] { repair->Run(); },
-                              [this, repair, alive = alive_] {
-                                if (*alive) OnRepaired(*repair);
-                              });
+                                       [this, repair, alive = alive_] {
+                                         if (*alive) OnRepaired(*repair);
+                                       });
 }
 
 void BaseScrub::OnRepaired(const RangeRepair& repair) {
@@ -262,7 +263,7 @@ void BaseScrub::OnRepaired(const RangeRepair& repair) {
     const std::string what = fmt::format(
         "copy {}: {} {}", slot.id(), NameOfRange(repair.begin),
         target.corruption.ok() ? "differed from those of the other copies"
-                            : fmt::format("were corrupt ({})", MessageOf(target.corruption)));
+                               : fmt::format("were corrupt ({})", MessageOf(target.corruption)));
     if (target.repaired.ok()) {
       SIM_MARK("corrupt rows are repaired");
       ++slot.corruptions_found;

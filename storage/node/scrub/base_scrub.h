@@ -45,7 +45,7 @@ class BaseScrub final : public PeerLinks::Client {
 
   // These implement PeerLinks::Client.
   bool OnReply(PeerLinks::Peer& peer, MessageType type, uint64_t tag,
-                std::string_view body) override;
+               std::string_view body) override;
   void OnDisconnect(PeerLinks::Peer& peer) override;
 
  private:

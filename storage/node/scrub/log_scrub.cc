@@ -68,8 +68,8 @@ void LogScrub::CheckSuperblock(CopySlot& slot) {
 }
 
 void LogScrub::ReadNext(CopySlot& slot, ScrubProgress& progress, uint64_t now_ms) {
-  auto piece =
-      std::make_shared<LogPiece>(slot.host->log().PieceAt(progress.next, progress.end, kPieceBytes));
+  auto piece = std::make_shared<LogPiece>(
+      slot.host->log().PieceAt(progress.next, progress.end, kPieceBytes));
   if (piece->batches.empty()) {
     progress.in_pass = false;
     ++progress.passes;
@@ -81,12 +81,13 @@ void LogScrub::ReadNext(CopySlot& slot, ScrubProgress& progress, uint64_t now_ms
   progress.reading = true;
   auto corruption = std::make_shared<LogCorruption>();
   // The piece refers to a file of the home thread, so it must be released on that thread.
-  serving_.checkpointer().RunInBackground([raw = piece.get(), corruption] { *corruption = FindCorruption(*raw); },
-                                     [this, &slot, &progress, piece, corruption, alive = alive_] {
-                                       if (!*alive) return;
-                                       progress.reading = false;
-                                       if (slot.serves()) OnRead(slot, progress, *piece, *corruption);
-                                     });
+  serving_.checkpointer().RunInBackground(
+      [raw = piece.get(), corruption] { *corruption = FindCorruption(*raw); },
+      [this, &slot, &progress, piece, corruption, alive = alive_] {
+        if (!*alive) return;
+        progress.reading = false;
+        if (slot.serves()) OnRead(slot, progress, *piece, *corruption);
+      });
 }
 
 void LogScrub::OnRead(CopySlot& slot, ScrubProgress& progress, const LogPiece& piece,
@@ -103,10 +104,11 @@ void LogScrub::OnRead(CopySlot& slot, ScrubProgress& progress, const LogPiece& p
   log::Warning(
       "copy {}: the header of the log segment at LSN {} is corrupt; rewriting it from memory",
       slot.id(), piece.segment_start);
-  slot.host->log().RepairHeader(piece.segment_start, [&slot, host = slot.host.get()](Status written) {
-    if (!written.ok()) return host->Fail(written);
-    ++slot.corruptions_repaired;
-  });
+  slot.host->log().RepairHeader(piece.segment_start,
+                                [&slot, host = slot.host.get()](Status written) {
+                                  if (!written.ok()) return host->Fail(written);
+                                  ++slot.corruptions_repaired;
+                                });
 }
 
 void LogScrub::RepairNext(CopySlot& slot, ScrubProgress& progress, uint64_t now_ms) {
@@ -133,8 +135,9 @@ void LogScrub::RepairNext(CopySlot& slot, ScrubProgress& progress, uint64_t now_
 void LogScrub::AbandonRepair(CopySlot& slot, ScrubProgress& progress) {
   const BatchEntry entry = progress.corrupt.front();
   const Lsn checkpointed = slot.host->base_applied();
-  const bool needed = serving_.feeder().position() < entry.end ||
-                      (checkpointed < entry.end && checkpointed < serving_.feeder().complete_from());
+  const bool needed =
+      serving_.feeder().position() < entry.end ||
+      (checkpointed < entry.end && checkpointed < serving_.feeder().complete_from());
   log::Warning("copy {}: log batch at LSN {} is corrupt and no reachable peer has a copy; {}",
                slot.id(), entry.first,
                needed ? "rebuilding its base store from the other copies"
@@ -157,7 +160,8 @@ bool LogScrub::RepairFromSibling(CopySlot& slot, ScrubProgress& progress) {
 
 /// Rewrites the first corrupt batch from `batches`. Returns false if they do not begin with that
 /// batch. `from` names their source in the log message.
-bool LogScrub::Repair(CopySlot& slot, ScrubProgress& progress, std::string_view batches, std::string_view from) {
+bool LogScrub::Repair(CopySlot& slot, ScrubProgress& progress, std::string_view batches,
+                      std::string_view from) {
   const BatchEntry entry = progress.corrupt.front();
   const auto view = BatchView::Parse(batches);
   if (!view.ok() || view->header().first_lsn != entry.first ||
@@ -172,10 +176,10 @@ bool LogScrub::Repair(CopySlot& slot, ScrubProgress& progress, std::string_view 
   progress.corrupt.pop_front();
   progress.peers_tried = 0;
   slot.host->log().RepairBatch(std::move(padded), entry,
-                             [&slot, host = slot.host.get()](Status written) {
-                               if (!written.ok()) return host->Fail(written);
-                               ++slot.corruptions_repaired;
-                             });
+                               [&slot, host = slot.host.get()](Status written) {
+                                 if (!written.ok()) return host->Fail(written);
+                                 ++slot.corruptions_repaired;
+                               });
   return true;
 }
 

@@ -37,7 +37,7 @@ class LogScrub final : public PeerLinks::Client {
 
   // These implement PeerLinks::Client.
   bool OnReply(PeerLinks::Peer& peer, MessageType type, uint64_t tag,
-                std::string_view body) override;
+               std::string_view body) override;
   void OnDisconnect(PeerLinks::Peer& peer) override;
 
  private:
@@ -60,11 +60,13 @@ class LogScrub final : public PeerLinks::Client {
   void ScrubSlot(CopySlot& slot, ScrubProgress& progress, uint64_t now_ms);
   bool Begin(CopySlot& slot, ScrubProgress& progress, uint64_t now_ms);
   void ReadNext(CopySlot& slot, ScrubProgress& progress, uint64_t now_ms);
-  void OnRead(CopySlot& slot, ScrubProgress& progress, const LogPiece& piece, const LogCorruption& corruption);
+  void OnRead(CopySlot& slot, ScrubProgress& progress, const LogPiece& piece,
+              const LogCorruption& corruption);
   void CheckSuperblock(CopySlot& slot);
   void RepairNext(CopySlot& slot, ScrubProgress& progress, uint64_t now_ms);
   bool RepairFromSibling(CopySlot& slot, ScrubProgress& progress);
-  bool Repair(CopySlot& slot, ScrubProgress& progress, std::string_view batches, std::string_view from);
+  bool Repair(CopySlot& slot, ScrubProgress& progress, std::string_view batches,
+              std::string_view from);
   void AbandonRepair(CopySlot& slot, ScrubProgress& progress);
 
   const Clock& clock_;

@@ -44,8 +44,8 @@ void ComparedBases::Answer(const Compare& request, CompareReply* reply) const {
   }
   std::vector<const BaseExport*> bases;
   for (const auto& base : bases_) bases.push_back(base.get());
-  const auto digests = DigestRange(bases, request.begin, request.end,
-                                   std::min(request.max_bytes, kMaxCompareBytes));
+  const auto digests =
+      DigestRange(bases, request.begin, request.end, std::min(request.max_bytes, kMaxCompareBytes));
   if (!digests.ok()) return;
   for (size_t i = 0; i < digests->size(); ++i)
     reply->copies.push_back({copies_[i], (*digests)[i].corruption.ok(), (*digests)[i].hash});

@@ -9,7 +9,7 @@
 #include "core/base/uuid.h"
 #include "storage/log/segment_log.h"
 #include "storage/node/apply/shared_memory.h"
-#include "storage/node/checkpoint/drainer.h"
+#include "storage/node/checkpoint/checkpointer.h"
 #include "storage/node/disk/log_archive.h"
 #include "storage/node/state/scrub_options.h"
 

@@ -54,7 +54,7 @@ Status ServingState::Start() {
   // Stagger the thresholds too, by a sixth for three AZs.
   checkpoint.bytes -= checkpoint.bytes * options_.az_index / (2 * azs);
   checkpointer_ = std::make_unique<Checkpointer>(seams_.loop, seams_.clock, MakeWorker(), *feeder_,
-                                       copies_.slots(), checkpoint);
+                                                 copies_.slots(), checkpoint);
   checkpointer_->set_on_groups_changed([this](const CopySlot& slot) {
     if (&slot == served_) PublishServedCopy();
   });

@@ -27,7 +27,7 @@
 #include "storage/node/apply/read_watch.h"
 #include "storage/node/apply/recent_feeder.h"
 #include "storage/node/apply/shared_memory.h"
-#include "storage/node/checkpoint/drainer.h"
+#include "storage/node/checkpoint/checkpointer.h"
 #include "storage/node/checkpoint/group_growth.h"
 #include "storage/node/disk/log_archive.h"
 #include "storage/node/state/copy_set.h"

@@ -80,7 +80,8 @@ void SessionSet::SendSpaceReport(const SpaceReport& report) {
 
 void SessionSet::RequestGroupChanges(const GroupChangeRequest& wanted) {
   if (writer_ == nullptr) return;
-  writer_->connection->Send(static_cast<uint16_t>(MessageType::kGroupChangeRequest), wanted.Encode());
+  writer_->connection->Send(static_cast<uint16_t>(MessageType::kGroupChangeRequest),
+                            wanted.Encode());
 }
 
 /// A peer fetches for its two copies, which may be at different positions. The lower one counts.

@@ -1,4 +1,4 @@
-"""What clients are told of a result's columns: drivers name values by it, and find the rows to update."""
+"""Tests the column metadata of result sets, which drivers use to name values and to find the rows to update."""
 import contextlib
 
 from lib.test_case import IntegrationTest, check
@@ -6,19 +6,19 @@ from lib.test_case import IntegrationTest, check
 ON_UPDATE_NOW = 8192
 
 
-def described(cursor, sql):
+def result_fields(cursor, sql):
     cursor.execute(sql)
     return cursor._result.fields
 
 
 def origins(cursor, sql):
-    """For each column the table as the query calls it, the original table, the original name."""
-    return [(field.table_name, field.org_table, field.org_name) for field in described(cursor, sql)]
+    """Returns the table alias, the original table name and the original column name of each result column."""
+    return [(field.table_name, field.org_table, field.org_name) for field in result_fields(cursor, sql)]
 
 
 class ResultColumns(IntegrationTest):
     @check
-    def test_columns_tell_where_they_come_from(self):
+    def test_columns_report_their_original_table_and_name(self):
         with self.cluster() as cluster, contextlib.closing(cluster.connect()) as connection, connection.cursor() as cursor:
             for sql in ("CREATE DATABASE shop", "USE shop",
                         "CREATE TABLE item (price INT, made TIMESTAMP DEFAULT NOW(), changed TIMESTAMP NULL ON UPDATE NOW())",
@@ -31,5 +31,5 @@ class ResultColumns(IntegrationTest):
             self.assertEqual(origins(cursor, "SELECT * FROM computed c"), [("c", "item", "net"), ("c", "computed", "gross")])
             self.assertEqual(origins(cursor, "SELECT net, one FROM (SELECT price AS net, price + 1 AS one FROM item) d"),
                              [("d", "item", "net"), ("d", "", "one")])
-            self.assertEqual([field.flags & ON_UPDATE_NOW for field in described(cursor, "SELECT made, changed FROM item")],
+            self.assertEqual([field.flags & ON_UPDATE_NOW for field in result_fields(cursor, "SELECT made, changed FROM item")],
                              [0, ON_UPDATE_NOW])

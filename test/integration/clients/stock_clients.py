@@ -1,5 +1,6 @@
-"""Stock clients against a cluster: mysql, mysqldump, mysqlshow, sysbench, and the questions that
-Aurora-aware drivers ask."""
+"""Tests a cluster with unmodified clients: mysql, mysqldump, mysqlshow, sysbench, monitoring tools, and the queries
+that Aurora-aware drivers send.
+"""
 import contextlib
 import os
 import re
@@ -38,7 +39,7 @@ CREATE VIEW rich AS SELECT id, name FROM customer WHERE balance > 0;
 """
 
 
-class Clients(IntegrationTest):
+class StockClients(IntegrationTest):
     def run_client(self, cluster, *arguments, endpoint="main", stdin=None, check=True):
         program, rest = arguments[0], arguments[1:]
         done = subprocess.run([program, "-h127.0.0.1", f"-P{cluster.port(endpoint)}", "-uadmin", "-psecret", *rest],
@@ -48,7 +49,7 @@ class Clients(IntegrationTest):
             self.assertEqual(done.returncode, 0, f"{' '.join(arguments)}: {done.stderr}")
         return done
 
-    def test_metrics_tell_what_happened(self):
+    def test_metrics_reflect_activity(self):
         with self.cluster(change=lambda c: c.update(metrics="127.0.0.1:0")) as cluster:
             address = cluster.status()["metrics"]
             for _ in range(5):
@@ -61,7 +62,7 @@ class Clients(IntegrationTest):
                 return dict(line.rsplit(" ", 1) for line in lines if line and not line.startswith("#"))
 
             def value(name, **labels):
-                wanted = ",".join(f'{label}="{of}"' for label, of in {"cluster": cluster.id, **labels}.items())
+                wanted = ",".join(f'{label}="{text}"' for label, text in {"cluster": cluster.id, **labels}.items())
                 return float(metrics()[f"{name}{{{wanted}}}"])
 
             self.assertEqual(value("sixfold_writable"), 1)
@@ -71,7 +72,7 @@ class Clients(IntegrationTest):
             for name in ("sixfold_NetworkSent_bytes_total", "sixfold_NetworkReceived_bytes_total"):
                 self.assertGreater(value(name, instance="db-1"), 5 * len("SELECT 1"))
             aborted = value("sixfold_AbortedClients_total", instance="db-1")
-            cluster.connect()._force_close()  # without COM_QUIT
+            cluster.connect()._force_close()  # Disconnect without sending COM_QUIT.
             eventually(lambda: value("sixfold_AbortedClients_total", instance="db-1") > aborted, what="an aborted client")
             self.assertGreaterEqual(value("sixfold_endpoint_accepted_total", endpoint="main"), 5)
             self.assertGreater(value("sixfold_process_resident_bytes", process="storage-az-a"), 1 << 20)
@@ -87,7 +88,7 @@ class Clients(IntegrationTest):
             self.skipTest("prometheus-mysqld-exporter is not installed")
         with socket.create_server(("127.0.0.1", 0)) as free:
             address = "127.0.0.1:%d" % free.getsockname()[1]
-        more = ("info_schema.processlist", "info_schema.innodb_metrics", "info_schema.tables", "auto_increment.columns",
+        collectors = ("info_schema.processlist", "info_schema.innodb_metrics", "info_schema.tables", "auto_increment.columns",
                 "engine_innodb_status", "perf_schema.eventsstatements", "perf_schema.eventswaits", "perf_schema.tableiowaits",
                 "perf_schema.indexiowaits")
         with self.cluster() as cluster:
@@ -96,27 +97,27 @@ class Clients(IntegrationTest):
                 cursor.execute("CREATE TABLE t (id INT PRIMARY KEY)")
                 cursor.execute("INSERT INTO t VALUES (1), (2)")
             source = f"admin:secret@(127.0.0.1:{cluster.port()})/"
-            running = subprocess.Popen([exporter, f"--web.listen-address={address}", *(f"--collect.{name}" for name in more)],
+            running = subprocess.Popen([exporter, f"--web.listen-address={address}", *(f"--collect.{name}" for name in collectors)],
                                        env={**os.environ, "DATA_SOURCE_NAME": source}, stderr=subprocess.PIPE, text=True)
             try:
                 def scrape():
                     with urllib.request.urlopen(f"http://{address}/metrics", timeout=20) as answer:
                         lines = answer.read().decode().split("\n")
                     return dict(line.rsplit(" ", 1) for line in lines if line and not line.startswith("#"))
-                figures = eventually(scrape, 20 * cluster.slow, "mysqld_exporter")
+                samples = eventually(scrape, 20 * cluster.slow, "mysqld_exporter")
             finally:
                 running.terminate()
-                told = running.communicate(timeout=20)[1]
-            self.assertEqual(figures["mysql_up"], "1", told)
-            self.assertEqual(figures["mysql_exporter_last_scrape_error"], "0", told)
-            self.assertNotIn("Error from scraper", told)
-            self.assertGreater(float(figures["mysql_global_status_queries"]), 0)
-            self.assertTrue(any(name.startswith("mysql_perf_schema_events_statements_total") for name in figures))
-            self.assertIn('mysql_perf_schema_events_waits_total{event_name="wait/io/aurora_redo_log_flush"}', figures)
-            self.assertEqual(figures['mysql_perf_schema_table_io_waits_total{name="t",operation="insert",schema="seen"}'], "2")
-            self.assertIn("mysql_engine_innodb_queries_inside_innodb", figures)
+                exporter_log = running.communicate(timeout=20)[1]
+            self.assertEqual(samples["mysql_up"], "1", exporter_log)
+            self.assertEqual(samples["mysql_exporter_last_scrape_error"], "0", exporter_log)
+            self.assertNotIn("Error from scraper", exporter_log)
+            self.assertGreater(float(samples["mysql_global_status_queries"]), 0)
+            self.assertTrue(any(name.startswith("mysql_perf_schema_events_statements_total") for name in samples))
+            self.assertIn('mysql_perf_schema_events_waits_total{event_name="wait/io/aurora_redo_log_flush"}', samples)
+            self.assertEqual(samples['mysql_perf_schema_table_io_waits_total{name="t",operation="insert",schema="seen"}'], "2")
+            self.assertIn("mysql_engine_innodb_queries_inside_innodb", samples)
 
-    def test_the_process_list_tells_what_is_waited_for(self):
+    def test_the_process_list_shows_metadata_lock_waits(self):
         with self.cluster() as cluster, contextlib.closing(cluster.connect()) as writer, writer.cursor() as writes, \
                 contextlib.closing(cluster.connect()) as changer, ThreadPoolExecutor(1) as background:
             writes.execute("CREATE DATABASE s")
@@ -128,11 +129,11 @@ class Clients(IntegrationTest):
             def state():
                 return cluster.query("SELECT state FROM information_schema.processlist WHERE info LIKE 'ALTER%'")
 
-            eventually(lambda: state() == (("Waiting for table metadata lock",),), what="the state of who waits")
+            eventually(lambda: state() == (("Waiting for table metadata lock",),), what="ALTER TABLE to wait for the metadata lock")
             writes.execute("COMMIT")
             change.result(20)
 
-    def test_prepared_statements_end_with_their_client(self):
+    def test_prepared_statements_are_deallocated_on_disconnect(self):
         with self.cluster() as cluster:
             def prepared():
                 return int(cluster.query("SHOW GLOBAL STATUS LIKE 'Prepared_stmt_count'")[0][1])
@@ -147,9 +148,9 @@ class Clients(IntegrationTest):
                     cursor.execute("PREPARE three FROM 'SELECT 3'")
                 self.assertEqual(refused.exception.args[0], 1461)
             client.close()
-            eventually(lambda: prepared() == 0, what="the end of the statements")
+            eventually(lambda: prepared() == 0, what="the prepared statements to be deallocated")
 
-    def test_an_administrator_gets_in_when_all_places_are_taken(self):
+    def test_an_administrator_can_connect_at_max_connections(self):
         with self.cluster() as cluster, contextlib.closing(cluster.connect()) as connection, connection.cursor() as admin:
             admin.execute("CREATE USER plain@'%' IDENTIFIED BY 'x'")
             admin.execute("SET GLOBAL max_connections = 2")
@@ -157,13 +158,13 @@ class Clients(IntegrationTest):
                 with self.assertRaises(pymysql.err.OperationalError) as refused:
                     cluster.connect(user="plain", password="x")
                 self.assertEqual(refused.exception.args[0], 1040)
-                last = eventually(cluster.connect, what="the last place")
+                last = eventually(cluster.connect, what="the connection reserved for administrators")
                 with contextlib.closing(last), self.assertRaises(pymysql.err.OperationalError) as refused:
                     cluster.connect()
                 self.assertEqual(refused.exception.args[0], 1040)
 
     def test_read_only_stops_changes_on_the_writer(self):
-        """Those of ordinary accounts; super_read_only those of all."""
+        """read_only blocks changes by ordinary accounts, and super_read_only blocks changes by all accounts."""
         with self.cluster() as cluster, contextlib.closing(cluster.connect()) as connection, connection.cursor() as admin:
             admin.execute("CREATE DATABASE s")
             admin.execute("CREATE TABLE s.t (a INT PRIMARY KEY)")
@@ -208,7 +209,7 @@ class Clients(IntegrationTest):
                 plain.execute("SELECT a, @@super_read_only FROM t")
                 self.assertEqual(plain.fetchall(), ((3, 0), (6, 0)))
 
-    def test_query_logs_are_mysqls(self):
+    def test_query_logs_use_the_mysql_format(self):
         with self.cluster() as cluster, contextlib.closing(cluster.connect()) as connection, connection.cursor() as cursor:
             logs = cluster.directory / "var/log"
             cursor.execute("SET GLOBAL general_log = ON, GLOBAL slow_query_log = ON, SESSION long_query_time = 0")
@@ -228,19 +229,19 @@ class Clients(IntegrationTest):
             eventually(lambda: "SELECT 'seen', 2;" in lines("db-1-slow.log"), what="the slow log")
             digest = subprocess.run(["pt-query-digest", "--limit", "100", logs / "db-1-slow.log"], capture_output=True, text=True)
             self.assertRegex(digest.stdout, r"(?s)# Count +\d+ +3\n(?:#[^\n]*\n)*SELECT 'seen', \d\\G")
-            # Debian's mysqldumpslow is MariaDB's, which knows the time in its own form only.
-            timeless = cluster.directory / "timeless.log"
-            timeless.write_text(re.sub(r"# Time: .*\n", "", (logs / "db-1-slow.log").read_text()))
-            summary = subprocess.run(["mysqldumpslow", timeless], capture_output=True, text=True)
+            # Debian's mysqldumpslow comes from MariaDB and cannot parse MySQL's "# Time:" lines.
+            without_times = cluster.directory / "timeless.log"
+            without_times.write_text(re.sub(r"# Time: .*\n", "", (logs / "db-1-slow.log").read_text()))
+            summary = subprocess.run(["mysqldumpslow", without_times], capture_output=True, text=True)
             self.assertRegex(summary.stdout, r"Count: 3 [^\n]*\n +SELECT 'S', N\n")
-            # After a rotation by renaming, FLUSH LOGS begins anew.
+            # After the log is rotated by renaming it, FLUSH LOGS opens a new file.
             (logs / "db-1-slow.log").rename(logs / "db-1-slow.log.1")
             cursor.execute("FLUSH SLOW LOGS")
             cursor.execute("SELECT 'rotated'")
             eventually(lambda: "SELECT 'rotated';" in lines("db-1-slow.log"), what="a new slow log")
             cursor.execute("SET GLOBAL general_log = OFF, GLOBAL slow_query_log = OFF")
 
-    def test_audit_log_is_auroras(self):
+    def test_the_audit_log_uses_the_aurora_format(self):
         with self.cluster() as cluster, contextlib.closing(cluster.connect()) as connection, connection.cursor() as cursor:
             log = cluster.directory / "var/log/db-1-audit.log"
             statements = ["CREATE DATABASE audited", "CREATE TABLE audited.t (a INT)", "INSERT INTO audited.t VALUES (1)",
@@ -258,25 +259,25 @@ class Clients(IntegrationTest):
                 cursor.execute(statement)
             with self.assertRaises(pymysql.err.MySQLError):
                 cursor.execute("DROP TABLE audited.none")
-            with contextlib.closing(cluster.connect(user="quiet", password="hush")) as quiet, quiet.cursor() as whisper:
-                whisper.execute("DROP TABLE audited.u")
+            with contextlib.closing(cluster.connect(user="quiet", password="hush")) as quiet, quiet.cursor() as quiet_cursor:
+                quiet_cursor.execute("DROP TABLE audited.u")
             with self.assertRaises(pymysql.err.MySQLError):
                 cluster.connect(user="quiet", password="wrong")
             with self.assertRaises(pymysql.err.MySQLError):
                 cluster.connect(user="x\n0,host,admin", password="wrong")
-            eventually(lambda: seen("FAILED_CONNECT", ",,1045"), what="the refused client")
-            eventually(lambda: seen("DISCONNECT", ",,0"), what="the client that left")
+            eventually(lambda: seen("FAILED_CONNECT", ",,1045"), what="the FAILED_CONNECT event")
+            eventually(lambda: seen("DISCONNECT", ",,0"), what="the DISCONNECT event")
             for operation, rest in (("QUERY", ",'CREATE TABLE audited.t (a INT)',0"), ("CREATE", "audited,t,0"),
                                     ("WRITE", "audited,t,0"), ("RENAME", "audited,t|audited.u,0"),
                                     ("QUERY", ",'CREATE USER quiet IDENTIFIED BY <secret>',0"),
                                     ("QUERY", ",'DROP TABLE audited.none',1051")):
                 self.assertTrue(seen(operation, rest), f"{operation} {rest}: {log.read_text()}")
             text = log.read_text()
-            self.assertNotIn("INSERT INTO", text)  # data changes were not asked for
+            self.assertNotIn("INSERT INTO", text)  # QUERY_DML events are not enabled.
             self.assertNotIn("DROP TABLE audited.u", text)
             self.assertNotIn("hush", text)
             create = [each for each in events() if "audited,t,0" in ",".join(each) or "CREATE TABLE" in ",".join(each)][:2]
-            self.assertEqual(create[0][5], create[1][5], "one statement, one number")
+            self.assertEqual(create[0][5], create[1][5], "the events of one statement must have the same query ID")
             for line in text.splitlines():
                 self.assertRegex(line, r"^\d{16},[^,]+,")
             cursor.execute("SET GLOBAL server_audit_logging = OFF")
@@ -285,7 +286,7 @@ class Clients(IntegrationTest):
                     cursor.execute(f"SET GLOBAL server_audit_{wrong}")
                 self.assertEqual(refused.exception.args[0], 1231)
 
-    def test_several_statements_at_once_can_be_switched_on(self):
+    def test_com_set_option_enables_multiple_statements(self):
         with self.cluster() as cluster, contextlib.closing(cluster.connect()) as connection, connection.cursor() as cursor:
             with self.assertRaises(pymysql.err.ProgrammingError):
                 cursor.execute("SELECT 1; SELECT 2")
@@ -296,13 +297,13 @@ class Clients(IntegrationTest):
             self.assertTrue(cursor.nextset())
             self.assertEqual(cursor.fetchall(), ((2,),))
 
-    def test_privileges_are_listed_with_where_they_hold(self):
+    def test_show_privileges_lists_contexts(self):
         with self.cluster() as cluster:
             contexts = {name: context for name, context, _ in cluster.query("SHOW PRIVILEGES")}
             self.assertEqual([contexts[name] for name in ("Select", "Execute", "BACKUP_ADMIN")],
                              ["Tables", "Functions,Procedures", "Server Admin"])
 
-    def test_a_profile_has_the_time_a_statement_took(self):
+    def test_show_profile_reports_statement_durations(self):
         with self.cluster() as cluster, contextlib.closing(cluster.connect()) as connection, connection.cursor() as cursor:
             cursor.execute("SET profiling = 1")
             cursor.execute("DO SLEEP(0.02)")
@@ -315,7 +316,7 @@ class Clients(IntegrationTest):
             self.assertEqual(list(stages), ["starting", "preparing", "executing"])
             self.assertAlmostEqual(float(sum(stages.values())), seconds, places=4)
 
-    def test_sessions_are_watched_while_they_change(self):
+    def test_performance_schema_can_be_read_while_sessions_change(self):
         def work():
             for _ in range(10):
                 with contextlib.closing(cluster.connect()) as connection, connection.cursor() as cursor:
@@ -333,7 +334,7 @@ class Clients(IntegrationTest):
             for worker in workers:
                 worker.result()
             done = "SELECT total FROM sys.x$user_summary_by_statement_type WHERE user = 'admin' AND statement = 'do'"
-            eventually(lambda: cluster.query(done) == ((600,),), what="the sums of sessions that have gone")
+            eventually(lambda: cluster.query(done) == ((600,),), what="the summary to include closed sessions")
 
     @check
     def test_mysql_client(self):
@@ -361,7 +362,7 @@ class Clients(IntegrationTest):
             self.assertEqual(found, {**plugins, "plain": "caching_sha2_password", "admin": "mysql_native_password"})
             for user in (*plugins, "plain"):
                 for tls in ({}, {"ssl": {"verify_mode": "none", "check_hostname": False}}):
-                    for _ in range(2):  # in full, then from the cache
+                    for _ in range(2):  # The first login uses full authentication, the second uses the cache.
                         with contextlib.closing(pymysql.connect(host="127.0.0.1", port=cluster.port(), user=user,
                                                                 password=f"pass-{user}", **tls)) as connection:
                             with connection.cursor() as cursor:
@@ -374,14 +375,14 @@ class Clients(IntegrationTest):
                     self.assertEqual(refused.exception.args[0], 1045)
 
     @check
-    def test_clients_can_check_the_server_and_must_use_tls_where_it_says_so(self):
+    def test_certificate_verification_and_require_secure_transport(self):
         with self.cluster() as cluster:
-            port, authority = cluster.port(), str(cluster.directory / "var/control-tls/ca.pem")
+            port, ca_file = cluster.port(), str(cluster.directory / "var/control-tls/ca.pem")
             cluster.query("SET GLOBAL require_secure_transport = ON")
             with self.assertRaises(pymysql.err.OperationalError) as refused:
                 cluster.connect(port=port)
             self.assertEqual(refused.exception.args[0], 3159)
-            cluster.connect(port=port, ssl={"ca": authority}).close()  # checks name and certificate
+            cluster.connect(port=port, ssl={"ca": ca_file}).close()  # Verifies the certificate and the host name.
 
     @check
     def test_connector_cpp(self):
@@ -391,15 +392,15 @@ class Clients(IntegrationTest):
                                   timeout=60 * cluster.slow)
             self.assertEqual((done.returncode, done.stdout), (0, "ok\n"), done.stderr)
 
-    def test_all_databases_are_dumped_with_locks_and_without(self):
+    def test_all_databases_are_dumped_with_and_without_locks(self):
         with self.cluster() as cluster:
             for schema in ("one", "two"):
                 cluster.query(f"CREATE DATABASE {schema}")
                 cluster.query(f"CREATE TABLE {schema}.t SELECT 'row of {schema}' AS a")
-            for way in ("--lock-tables", "--lock-all-tables", "--single-transaction"):
-                dump = self.run_client(cluster, "mysqldump", "--all-databases", way).stdout
+            for lock_option in ("--lock-tables", "--lock-all-tables", "--single-transaction"):
+                dump = self.run_client(cluster, "mysqldump", "--all-databases", lock_option).stdout
                 for part in ("USE `mysql`", "CREATE TABLE `user`", "('row of one')", "('row of two')", "-- Dump completed"):
-                    self.assertIn(part, dump, way)
+                    self.assertIn(part, dump, lock_option)
 
     def test_dump_restores_to_equal_checksums(self):
         with self.cluster() as cluster:
@@ -414,9 +415,9 @@ class Clients(IntegrationTest):
                 return [line for line in text.split("\n") if line and not line.startswith(("--", "/*!"))]
             self.assertEqual(statements(again), [line.replace("`shop`", "`copy_of_shop`") for line in statements(dump)])
             for table in ("customer", "purchase"):
-                sums = [cluster.query(f"CHECKSUM TABLE {schema}.{table}")[0][1] for schema in ("shop", "copy_of_shop")]
-                self.assertIsNotNone(sums[0])
-                self.assertEqual(sums[0], sums[1])
+                checksums = [cluster.query(f"CHECKSUM TABLE {schema}.{table}")[0][1] for schema in ("shop", "copy_of_shop")]
+                self.assertIsNotNone(checksums[0])
+                self.assertEqual(checksums[0], checksums[1])
 
     def test_every_sysbench_script(self):
         with self.cluster() as cluster:
@@ -432,7 +433,7 @@ class Clients(IntegrationTest):
                         self.assertNotIn("FATAL", done.stdout + done.stderr)
 
     @check
-    def test_aurora_aware_drivers_find_their_way(self):
+    def test_aurora_aware_drivers_can_discover_the_topology(self):
         with self.cluster() as cluster:
             [(_, version)] = cluster.query("SHOW VARIABLES LIKE 'aurora_version'")
             self.assertEqual(cluster.query("SELECT AURORA_VERSION()"), ((version,),))
@@ -468,13 +469,13 @@ class Clients(IntegrationTest):
                         committed = time.monotonic()
                         deadline = committed + 5
                         while not read.execute("SELECT 1 FROM t WHERE id = %s", (number,)):
-                            self.assertLess(time.monotonic(), deadline, "a commit stayed unseen for 5 s")
+                            self.assertLess(time.monotonic(), deadline, "a commit was not visible on the reader within 5 s")
                         delays.append(time.monotonic() - committed)
                 delays.sort()
                 self.report(f"commit to visible on a reader of another AZ: p50 {delays[100] * 1000:.2f} ms, p99 {delays[197] * 1000:.2f} ms")
 
     @check
-    def test_sessions_share_plans_but_not_rights(self):
+    def test_sessions_share_plans_but_not_privileges(self):
         with self.cluster() as cluster:
             for sql in ("CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY, s VARCHAR(9))", "INSERT INTO d.t VALUES (1, 'x')",
                         "CREATE USER little IDENTIFIED BY 'pw'", "GRANT SELECT ON d.t TO little"):
@@ -509,7 +510,8 @@ class Clients(IntegrationTest):
             for sql in ("CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY)", "CREATE TABLE d.u (id INT PRIMARY KEY)"):
                 cluster.query(sql)
 
-            def waits(sql, release):
+            def run_blocked(sql, release):
+                """Checks that `sql` blocks until `release(connection)` is called. Returns its exception, or None."""
                 with contextlib.closing(cluster.connect(database="d")) as other, ThreadPoolExecutor() as pool, other.cursor() as cursor:
                     answer = pool.submit(cursor.execute, sql)
                     eventually(lambda: cluster.query(
@@ -520,10 +522,10 @@ class Clients(IntegrationTest):
 
             holder = cluster.connect(database="d")
             holder.cursor().execute("LOCK TABLES t WRITE")
-            killed = waits("SELECT * FROM t", lambda other: cluster.query(f"KILL QUERY {other.thread_id()}"))
+            killed = run_blocked("SELECT * FROM t", lambda other: cluster.query(f"KILL QUERY {other.thread_id()}"))
             self.assertEqual(killed.args[0], 1317)
-            self.assertIsNone(waits("SELECT * FROM t", lambda _: holder.close()))
-            # The lock on everything keeps changes and definitions out, not reads.
+            self.assertIsNone(run_blocked("SELECT * FROM t", lambda _: holder.close()))
+            # The global read lock blocks DML and DDL, but not reads.
             with contextlib.closing(cluster.connect(database="d")) as holder, holder.cursor() as cursor:
                 cursor.execute("FLUSH TABLES WITH READ LOCK")
                 self.assertEqual(cluster.query("SELECT COUNT(*) FROM d.u"), ((0,),))
@@ -531,13 +533,13 @@ class Clients(IntegrationTest):
                     cursor.execute("INSERT INTO t VALUES (2)")
                 self.assertEqual(refused.exception.args[0], 1223)
                 cursor.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT")
-                self.assertIsNone(waits("INSERT INTO u VALUES (1)", lambda _: cursor.execute("UNLOCK TABLES")))
+                self.assertIsNone(run_blocked("INSERT INTO u VALUES (1)", lambda _: cursor.execute("UNLOCK TABLES")))
                 cursor.execute("SELECT COUNT(*) FROM u")
                 self.assertEqual(cursor.fetchone(), (0,))
                 cursor.execute("INSERT INTO t VALUES (2)")
                 cursor.execute("FLUSH TABLES WITH READ LOCK")
-                self.assertIsNone(waits("CREATE TABLE w (id INT)", lambda _: cursor.execute("UNLOCK TABLES")))
-            # A reader instance locks for its own sessions, and never for writing.
+                self.assertIsNone(run_blocked("CREATE TABLE w (id INT)", lambda _: cursor.execute("UNLOCK TABLES")))
+            # On a reader, table locks apply only to its own sessions, and write locks are refused.
             with contextlib.closing(cluster.connect("db-2", database="d")) as reader, reader.cursor() as cursor:
                 cursor.execute("LOCK TABLES t READ")
                 cursor.execute("UNLOCK TABLES")
@@ -547,12 +549,13 @@ class Clients(IntegrationTest):
 
     @check
     def test_the_global_read_lock_waits_for_statements_not_for_transactions(self):
-        with self.cluster() as cluster, contextlib.ExitStack() as open_ones, ThreadPoolExecutor() as pool:
+        with self.cluster() as cluster, contextlib.ExitStack() as stack, ThreadPoolExecutor() as pool:
             for sql in ("CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY)"):
                 cluster.query(sql)
-            lock, idle, busy = (open_ones.enter_context(contextlib.closing(cluster.connect(database="d"))).cursor() for _ in range(3))
+            lock, idle, busy = (stack.enter_context(contextlib.closing(cluster.connect(database="d"))).cursor() for _ in range(3))
 
-            def sent(cursor, sql, state):
+            def start_and_wait_for_state(cursor, sql, state):
+                """Starts `sql` in the background and waits until its session is in `state`. Returns its future."""
                 answer = pool.submit(cursor.execute, sql)
                 eventually(lambda: cluster.query("SELECT state FROM information_schema.processlist "
                                                  f"WHERE id = {cursor.connection.thread_id()}") == ((state,),), 10, f"{sql}: {state}")
@@ -562,8 +565,8 @@ class Clients(IntegrationTest):
             idle.execute("INSERT INTO t VALUES (1)")
             lock.execute("FLUSH TABLES WITH READ LOCK")
             self.assertEqual(idle.execute("SELECT * FROM t"), 1)
-            waiting = [sent(idle, "COMMIT", "Waiting for commit lock"),
-                       sent(busy, "INSERT INTO t VALUES (2)", "Waiting for global read lock")]
+            waiting = [start_and_wait_for_state(idle, "COMMIT", "Waiting for commit lock"),
+                       start_and_wait_for_state(busy, "INSERT INTO t VALUES (2)", "Waiting for global read lock")]
             self.assertEqual(lock.execute("SELECT * FROM t"), 0)
             lock.execute("UNLOCK TABLES")
             self.assertEqual([answer.result(10) for answer in waiting], [0, 1])
@@ -572,13 +575,13 @@ class Clients(IntegrationTest):
             idle.execute("DELETE FROM t WHERE id = 1")
             lock.execute("FLUSH TABLES WITH READ LOCK")
             idle.execute("ROLLBACK")
-            waiting = [sent(idle, "CREATE DATABASE e", "Waiting for global read lock"),
-                       sent(busy, "CREATE USER somebody", "Waiting for global read lock")]
+            waiting = [start_and_wait_for_state(idle, "CREATE DATABASE e", "Waiting for global read lock"),
+                       start_and_wait_for_state(busy, "CREATE USER somebody", "Waiting for global read lock")]
             lock.execute("UNLOCK TABLES")
             for answer in waiting:
                 answer.result(10)
 
-            # LOCK TABLES does not end it, and other sessions' branches are prepared after it.
+            # LOCK TABLES does not release the global read lock, and XA PREPARE in another session waits for that lock.
             idle.execute("XA START 'other'")
             idle.execute("INSERT INTO t VALUES (3)")
             idle.execute("XA END 'other'")
@@ -590,27 +593,28 @@ class Clients(IntegrationTest):
             for sql in ("XA START 'own'", "XA END 'own'", "XA PREPARE 'own'", "XA ROLLBACK 'own'",
                         "SET GLOBAL read_only = ON", "SET GLOBAL read_only = OFF"):
                 lock.execute(sql)
-            waiting = sent(idle, "XA PREPARE 'other'", "Waiting for commit lock")
+            waiting = start_and_wait_for_state(idle, "XA PREPARE 'other'", "Waiting for commit lock")
             lock.execute("UNLOCK TABLES")
             waiting.result(10)
-            lock.execute("FLUSH TABLES WITH READ LOCK")  # does not wait for what is prepared either
-            waiting = sent(idle, "XA ROLLBACK 'other'", "Waiting for commit lock")
+            lock.execute("FLUSH TABLES WITH READ LOCK")  # This does not wait for prepared transactions either.
+            waiting = start_and_wait_for_state(idle, "XA ROLLBACK 'other'", "Waiting for commit lock")
             lock.execute("UNLOCK TABLES")
             waiting.result(10)
 
-            # A statement that runs is waited for; the commit it waits for itself is let through.
+            # The global read lock waits for a running statement, but allows the commit that this statement is waiting
+            # for.
             idle.execute("BEGIN")
             idle.execute("DELETE FROM t WHERE id = 1")
             running = pool.submit(busy.execute, "DELETE FROM t")
-            eventually(lambda: cluster.query("SELECT 1 FROM information_schema.innodb_trx WHERE trx_state = 'LOCK WAIT'"), 10, "a wait for a row")
-            flushed = sent(lock, "FLUSH TABLES WITH READ LOCK", "Waiting for global read lock")
+            eventually(lambda: cluster.query("SELECT 1 FROM information_schema.innodb_trx WHERE trx_state = 'LOCK WAIT'"), 10, "a row lock wait")
+            flushed = start_and_wait_for_state(lock, "FLUSH TABLES WITH READ LOCK", "Waiting for global read lock")
             idle.execute("COMMIT")
             self.assertEqual(running.result(10), 1)
             flushed.result(10)
             self.assertEqual(lock.execute("SELECT * FROM t"), 0)
 
     @check
-    def test_a_wait_ends_when_its_client_leaves(self):
+    def test_a_wait_ends_when_its_client_disconnects(self):
         with self.cluster() as cluster:
             for sql in ("CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY)", "INSERT INTO d.t VALUES (1)"):
                 cluster.query(sql)
@@ -620,24 +624,24 @@ class Clients(IntegrationTest):
                 cursor.execute("DELETE FROM t")
                 for sql in ("SELECT SLEEP(1000)", "SELECT GET_LOCK('mine', 1000)", "SELECT * FROM t FOR UPDATE", "LOCK TABLES t WRITE"):
                     for endpoint in ("main", "relay"):
-                        leaver = cluster.connect(endpoint, database="d")
-                        leaver._execute_command(pymysql.constants.COMMAND.COM_QUERY, sql)
-                        there = lambda: cluster.query(
-                            f"SELECT state FROM information_schema.processlist WHERE id = {leaver.thread_id()} AND command = 'Query'")
-                        eventually(there, 10)
-                        leaver._force_close()
+                        client = cluster.connect(endpoint, database="d")
+                        client._execute_command(pymysql.constants.COMMAND.COM_QUERY, sql)
+                        is_running = lambda: cluster.query(
+                            f"SELECT state FROM information_schema.processlist WHERE id = {client.thread_id()} AND command = 'Query'")
+                        eventually(is_running, 10)
+                        client._force_close()
                         left = time.monotonic()
-                        eventually(lambda: not there(), 20, f"{sql} ends")
-                        self.report(f"{sql} through {endpoint}: ended {time.monotonic() - left:.2f} s after its client")
-            eventually(lambda: cluster.query("SELECT GET_LOCK('mine', 0)") == ((1,),), 10, "the lock of who has left")
+                        eventually(lambda: not is_running(), 20, f"{sql} to end")
+                        self.report(f"{sql} through {endpoint}: ended {time.monotonic() - left:.2f} s after its client disconnected")
+            eventually(lambda: cluster.query("SELECT GET_LOCK('mine', 0)") == ((1,),), 10, "the lock of the closed session to be released")
 
-    def test_persisted_variables_outlive_restarts_and_writers(self):
+    def test_persisted_variables_survive_restarts_and_failovers(self):
         with self.cluster() as cluster:
             cluster.query("SET PERSIST max_allowed_packet = 4194304, PERSIST collation_server = 'latin1_swedish_ci'")
             cluster.query("SET PERSIST_ONLY net_retry_count = 33")
             cluster.query("SET GLOBAL wait_timeout = 4711")
-            asked = "SELECT @@GLOBAL.max_allowed_packet, @@GLOBAL.character_set_server, @@GLOBAL.net_retry_count, @@GLOBAL.wait_timeout"
-            self.assertEqual(cluster.query(asked), ((4194304, "latin1", 10, 4711),))
+            select_variables = "SELECT @@GLOBAL.max_allowed_packet, @@GLOBAL.character_set_server, @@GLOBAL.net_retry_count, @@GLOBAL.wait_timeout"
+            self.assertEqual(cluster.query(select_variables), ((4194304, "latin1", 10, 4711),))
             for instance in ("db-1", "db-2", "db-3"):
                 if instance == cluster.writer():
                     continue
@@ -647,14 +651,14 @@ class Clients(IntegrationTest):
             before = cluster.writer()
             cluster.ctl("failover")
             eventually(lambda: cluster.writer() not in (None, before), 30)
-            self.assertEqual(cluster.query(asked), ((4194304, "latin1", 33, 28800),))
+            self.assertEqual(cluster.query(select_variables), ((4194304, "latin1", 33, 28800),))
             cluster.query("RESET PERSIST collation_server")
             cluster.stop()
             cluster.start()
             for instance in ("db-1", "db-2", "db-3"):
-                self.assertEqual(cluster.query(asked, instance), ((4194304, "utf8mb4", 33, 28800),))
+                self.assertEqual(cluster.query(select_variables, instance), ((4194304, "utf8mb4", 33, 28800),))
 
-    def test_an_installed_component_outlives_restarts_and_writers(self):
+    def test_an_installed_component_survives_restarts_and_failovers(self):
         component, weak = "COMPONENT 'file://component_validate_password'", "CREATE USER weak IDENTIFIED BY 'abc'"
         with self.cluster() as cluster:
             def fail_over():
@@ -684,28 +688,28 @@ class Clients(IntegrationTest):
                 return pymysql.connect(host="127.0.0.1", port=cluster.port(), user="old", password=password, client_flag=flag,
                                        autocommit=None)
 
-            def number(call, *arguments):
+            def error_number(call, *arguments):
                 with self.assertRaises(pymysql.MySQLError) as refused:
                     call(*arguments)
                 return refused.exception.args[0]
 
-            copes = pymysql.constants.CLIENT.HANDLE_EXPIRED_PASSWORDS
+            handles_expired = pymysql.constants.CLIENT.HANDLE_EXPIRED_PASSWORDS
             cluster.query("CREATE USER old IDENTIFIED WITH mysql_native_password BY 'one' PASSWORD EXPIRE")
             self.assertIn("PASSWORD EXPIRE ACCOUNT", cluster.query("SHOW CREATE USER old")[0][0])
-            self.assertEqual(number(login, "wrong"), 1045)
-            self.assertEqual(number(login, "one"), 1862)
-            # Nothing but a new password of one's own.
-            with contextlib.closing(login("one", copes)) as session, session.cursor() as cursor:
+            self.assertEqual(error_number(login, "wrong"), 1045)
+            self.assertEqual(error_number(login, "one"), 1862)
+            # The session may do nothing except change its own password.
+            with contextlib.closing(login("one", handles_expired)) as session, session.cursor() as cursor:
                 session.ping(reconnect=False)
                 for sql in ("SELECT 1", "SET @a = 1", "USE mysql", "ALTER USER admin IDENTIFIED BY 'x'", "ALTER USER old PASSWORD EXPIRE NEVER",
                             "PREPARE s FROM 'SELECT 1'", "SELECT 1"):
-                    self.assertEqual(number(cursor.execute, sql), 1820, sql)
-                self.assertEqual(number(session.select_db, "mysql"), 1820)
+                    self.assertEqual(error_number(cursor.execute, sql), 1820, sql)
+                self.assertEqual(error_number(session.select_db, "mysql"), 1820)
                 cursor.execute("ALTER USER USER() IDENTIFIED BY 'two'")
                 self.assertEqual(cursor.execute("SELECT 1"), 1)
             with contextlib.closing(login("two")) as session, session.cursor() as cursor:
-                self.assertEqual(number(cursor.execute, "ALTER USER old PASSWORD EXPIRE NEVER"), 1227)
-            # By age: the account's own, else the default.
+                self.assertEqual(error_number(cursor.execute, "ALTER USER old PASSWORD EXPIRE NEVER"), 1227)
+            # A password expires after the account's own lifetime, or else after default_password_lifetime.
             with contextlib.closing(cluster.connect()) as admin, admin.cursor() as cursor:
                 cursor.execute("SET timestamp = UNIX_TIMESTAMP(NOW() - INTERVAL 10 DAY)")
                 cursor.execute("ALTER USER old IDENTIFIED BY 'three'")
@@ -716,21 +720,21 @@ class Clients(IntegrationTest):
                     cursor.execute("SHOW CREATE USER old")
                     self.assertIn(f"PASSWORD EXPIRE {expire} ACCOUNT", cursor.fetchone()[0])
                     if expired:
-                        self.assertEqual(number(login, "three"), 1862, expire)
+                        self.assertEqual(error_number(login, "three"), 1862, expire)
                     else:
                         login("three").close()
-                self.assertEqual(number(cursor.execute, "ALTER USER old PASSWORD EXPIRE INTERVAL 0 DAY"), 1525)
+                self.assertEqual(error_number(cursor.execute, "ALTER USER old PASSWORD EXPIRE INTERVAL 0 DAY"), 1525)
                 cursor.execute("ALTER USER old PASSWORD EXPIRE")
-                with contextlib.closing(login("three", copes)) as session, session.cursor() as mine:
-                    self.assertEqual(number(mine.execute, "SELECT 1"), 1820)
+                with contextlib.closing(login("three", handles_expired)) as session, session.cursor() as mine:
+                    self.assertEqual(error_number(mine.execute, "SELECT 1"), 1820)
                     mine.execute("SET PASSWORD = 'four'")
                     self.assertEqual(mine.execute("SELECT 1"), 1)
                 cursor.execute("ALTER USER old ACCOUNT LOCK")
-                self.assertEqual(number(login, "four"), 3118)
+                self.assertEqual(error_number(login, "four"), 3118)
 
     @check
-    def test_packets_as_large_as_allowed(self):
-        # The largest is more than the recent layer shall hold: it goes through it all the same.
+    def test_packets_are_accepted_up_to_max_allowed_packet(self):
+        # The largest accepted row exceeds recent_bytes, but must still pass through the recent layer.
         with self.cluster(settings={"recent_bytes": 16 << 20}) as cluster:
             cluster.query("CREATE DATABASE d")
             cluster.query("CREATE TABLE d.t (id INT PRIMARY KEY, v LONGBLOB)")
@@ -749,14 +753,14 @@ class Clients(IntegrationTest):
             cluster.stop()
             cluster.start()
             self.assertEqual(cluster.query("SELECT LENGTH(v) FROM d.t"), ((33554432 - 1000,),))
-            # The stock client says the same.
+            # The mysql client reports the same error.
             cluster.query("SET GLOBAL max_allowed_packet = 33554432")
             mysql = subprocess.run(["mysql", "-h127.0.0.1", f"-P{cluster.port()}", "-uadmin", "-psecret", "--max-allowed-packet=1G", "d"],
                                    input="REPLACE INTO t VALUES (1, '" + "x" * (40 << 20) + "')", capture_output=True, text=True)
             self.assertIn("1153", mysql.stderr)
 
     @check
-    def test_relay_names_the_client(self):
+    def test_a_relayed_connection_reports_the_client_address(self):
         with self.cluster() as cluster:
             with contextlib.closing(cluster.connect("relay")) as connection, connection.cursor() as cursor:
                 cursor.execute("SELECT host FROM information_schema.processlist WHERE id = CONNECTION_ID()")

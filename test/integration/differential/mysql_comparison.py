@@ -1,5 +1,9 @@
-"""A cluster beside a real MySQL 8.0: the same definitions give the same dump, rows move both ways, MySQL's own
-programs work, and random changes have the same effects. Skipped where there is no MySQL (test/sql/mysql_server.py says how to get one)."""
+"""Compares a cluster with a real MySQL 8.0 server.
+
+The same definitions must produce the same dump, dumps must restore on both servers, MySQL's client programs must work,
+and random changes must have the same effects. The tests are skipped if MySQL is not available; test/sql/mysql_server.py
+explains how to install it.
+"""
 import contextlib
 import os
 import pathlib
@@ -8,21 +12,22 @@ import subprocess
 import sys
 
 import pymysql
-from differential.random_foreign_keys import Families
-from differential.random_interleavings import Turns
+from differential.random_foreign_keys import ForeignKeyScript
+from differential.random_interleavings import InterleavingScript
 from lib.test_case import IntegrationTest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "sql"))
 from mysql_server import Missing, MySqlServer, programs
 
 EVERYTHING = pathlib.Path(__file__).parents[1] / "clients/apps/everything.sql"
-TRANSFER = ["--single-transaction", "--routines", "--triggers", "--events", "--hex-blob", "--skip-dump-date"]
+DUMP_OPTIONS = ["--single-transaction", "--routines", "--triggers", "--events", "--hex-blob", "--skip-dump-date"]
 SEEDS = range(int(os.environ.get("SIXFOLD_FIRST_SEED", 1)), int(os.environ.get("SIXFOLD_LAST_SEED", 25)) + 1)
-BROKEN_CONSTRAINT = {1062, 1451, 1452, 1761, 1762, 3819}  # a row may break several; which is named is not promised
+# A row may violate several constraints, and it is unspecified which one the error names.
+CONSTRAINT_ERRORS = {1062, 1451, 1452, 1761, 1762, 3819}
 
 
-def answers(port, schema, script):
-    """Runs pairs of a session's name and a statement in a new database; yields each statement and its answer."""
+def run_script(port, schema, script):
+    """Runs a script of (session name, statement) pairs in a new database. Yields each statement and its result."""
     with contextlib.ExitStack() as stack:
         def connect(**options):
             connection = pymysql.connect(host="127.0.0.1", port=port, user="admin", password="secret", autocommit=True, **options)
@@ -36,10 +41,10 @@ def answers(port, schema, script):
             try:
                 yield sql, (sessions[name].execute(sql), sorted(map(repr, sessions[name].fetchall())))
             except pymysql.MySQLError as error:
-                yield sql, "constraint" if error.args[0] in BROKEN_CONSTRAINT else error.args[0]
+                yield sql, "constraint" if error.args[0] in CONSTRAINT_ERRORS else error.args[0]
 
 
-class BesideMySql(IntegrationTest):
+class MySqlComparison(IntegrationTest):
     @classmethod
     def setUpClass(cls):
         try:
@@ -50,44 +55,48 @@ class BesideMySql(IntegrationTest):
         cls.mysql.start()
         cls.mysql.query("CREATE USER admin IDENTIFIED BY 'secret'; GRANT ALL ON *.* TO admin").check_returncode()
 
-    def program(self, name, port, *arguments, stdin=None):
+    def run_program(self, name, port, *arguments, stdin=None):
+        """Runs one of MySQL's client programs against the port, and returns its output."""
         done = subprocess.run([self.mysql.programs / name, "--no-defaults", "-h127.0.0.1", f"-P{port}", "-uadmin", "-psecret",
                                *arguments], input=stdin, capture_output=True, text=True, errors="replace", timeout=120)
         self.assertEqual(done.returncode, 0, f"{name} {arguments}: {done.stdout[-500:]}{done.stderr[-2000:]}")
         return done.stdout
 
     def load(self, port, schema, text):
-        self.program("mysql", port, "-e", f"CREATE DATABASE {schema}")
-        self.program("mysql", port, "--default-character-set=utf8mb4", schema, stdin=text)
+        self.run_program("mysql", port, "-e", f"CREATE DATABASE {schema}")
+        self.run_program("mysql", port, "--default-character-set=utf8mb4", schema, stdin=text)
 
     def dump(self, port, schema):
-        text = self.program("mysqldump", port, *TRANSFER, schema)
+        text = self.run_program("mysqldump", port, *DUMP_OPTIONS, schema)
         return re.sub(r"^-- (Server version|Host:).*\n", "", text, flags=re.M)
 
     def compare_scripts(self, name, ours, theirs):
-        """`ours` and `theirs` make a script of a seed."""
+        """Runs a script for each seed on both servers and compares the results.
+
+        `ours` and `theirs` are functions that return the script of a seed for Sixfold and for MySQL.
+        """
         with self.cluster() as cluster:
             for seed in SEEDS:
                 schema = f"{name}{seed}"
-                both = zip(answers(cluster.port(), schema, ours(seed)), answers(self.mysql.port, schema, theirs(seed)), strict=True)
-                for (sql, given), (_, wanted) in both:
-                    self.assertEqual(given, wanted, f"seed {seed}: {sql}")
+                both = zip(run_script(cluster.port(), schema, ours(seed)), run_script(self.mysql.port, schema, theirs(seed)), strict=True)
+                for (sql, actual), (_, expected) in both:
+                    self.assertEqual(actual, expected, f"seed {seed}: {sql}")
 
     def test_transactions_change_rows_that_are_newer_than_their_snapshots(self):
-        # MySQL gets no key that it can do without: its multi-valued ones have faults of their own.
-        self.compare_scripts("turns", lambda seed: Turns(seed, with_keys=True).script(15),
-                             lambda seed: Turns(seed, with_keys=False).script(15))
+        # MySQL runs without the optional indexes, because its multi-valued indexes have bugs.
+        self.compare_scripts("turns", lambda seed: InterleavingScript(seed, with_keys=True).script(15),
+                             lambda seed: InterleavingScript(seed, with_keys=False).script(15))
 
-    def test_actions_of_foreign_keys_have_the_same_effects(self):
+    def test_foreign_key_actions_have_the_same_effects(self):
         def script(seed):
-            return Families(seed).script(80)
+            return ForeignKeyScript(seed).script(80)
 
         self.compare_scripts("families", script, script)
 
     def test_definitions_give_the_same_dump_and_restore_on_either(self):
         with self.cluster() as cluster:
             text = EVERYTHING.read_text()
-            # What MySQL dumps after it took its own dump is not quite the same: each round is compared.
+            # MySQL's dump changes slightly after a dump and restore, so both rounds are compared.
             for schema in ("everything", "restored"):
                 dumps = []
                 for port in (cluster.port(), self.mysql.port):
@@ -96,23 +105,23 @@ class BesideMySql(IntegrationTest):
                 self.assertEqual(*dumps)
                 text = dumps[1]
 
-    def test_programs_of_mysql_work(self):
+    def test_mysql_client_programs_work(self):
         with self.cluster() as cluster:
             port = cluster.port()
             self.load(port, "everything", EVERYTHING.read_text())
-            self.assertIn("Uptime:", self.program("mysqladmin", port, "status"))
-            self.program("mysqladmin", port, "flush-tables", "flush-logs", "flush-privileges")
-            self.assertIn("customer", self.program("mysqlshow", port, "--status", "everything"))
+            self.assertIn("Uptime:", self.run_program("mysqladmin", port, "status"))
+            self.run_program("mysqladmin", port, "flush-tables", "flush-logs", "flush-privileges")
+            self.assertIn("customer", self.run_program("mysqlshow", port, "--status", "everything"))
             for action in ("--check", "--analyze", "--optimize"):
-                self.assertNotRegex(self.program("mysqlcheck", port, action, "everything"), "(?i)error")
-            self.assertIn("CREATE TABLE `everything`.`customer`", self.program("mysqlpump", port, "everything"))
-            out = self.program("mysqlslap", port, "--auto-generate-sql", "--concurrency=4", "--number-of-queries=100")
+                self.assertNotRegex(self.run_program("mysqlcheck", port, action, "everything"), "(?i)error")
+            self.assertIn("CREATE TABLE `everything`.`customer`", self.run_program("mysqlpump", port, "everything"))
+            out = self.run_program("mysqlslap", port, "--auto-generate-sql", "--concurrency=4", "--number-of-queries=100")
             self.assertIn("Average number of seconds", out)
 
-    def test_both_compressions(self):
+    def test_zlib_and_zstd_compression(self):
         with self.cluster() as cluster:
             for algorithm in ("zlib", "zstd"):
                 for tls in ("DISABLED", "REQUIRED"):
-                    text = self.program("mysql", cluster.port(), f"--compression-algorithms={algorithm}", f"--ssl-mode={tls}",
+                    text = self.run_program("mysql", cluster.port(), f"--compression-algorithms={algorithm}", f"--ssl-mode={tls}",
                                         "-Ne", "SHOW STATUS LIKE 'Compression_algorithm'; SELECT REPEAT('x', 3000000)")
                     self.assertEqual(text, f"Compression_algorithm\t{algorithm}\n{'x' * 3000000}\n")

@@ -1,4 +1,4 @@
-"""Keys make statements faster and change nothing else: random ones find the same rows in tables without any."""
+"""Tests that indexes do not change results: random statements return the same rows on tables with and without them."""
 import contextlib
 import json
 import os
@@ -11,20 +11,22 @@ SEEDS = range(int(os.environ.get("SIXFOLD_FIRST_SEED", 1)), int(os.environ.get("
 STATEMENTS = 120
 
 
-def answer(cursor, sql, ordered):
+def fetch_rows(cursor, sql, ordered):
+    """Returns the rows of a query as strings. They are sorted unless the query defines their order."""
     cursor.execute(sql)
     rows = [json.dumps([str(value) for value in row]) for row in cursor.fetchall()]
     return rows if ordered else sorted(rows)
 
 
-class SameAnswers(IntegrationTest):
+class PlanEquivalence(IntegrationTest):
     def compare(self, cursor, sql, ordered=False):
-        with_keys = answer(cursor, sql.format(t="t", u="u"), ordered)
+        """Checks that the query gives the same result without indexes and without derived condition pushdown."""
+        with_keys = fetch_rows(cursor, sql.format(t="t", u="u"), ordered)
         cursor.execute("SET optimizer_switch = 'derived_condition_pushdown=off'")
-        self.assertEqual(with_keys, answer(cursor, sql.format(t="t_bare", u="u_bare"), ordered), sql)
+        self.assertEqual(with_keys, fetch_rows(cursor, sql.format(t="t_bare", u="u_bare"), ordered), sql)
         cursor.execute("SET optimizer_switch = 'default'")
 
-    def test_with_keys_and_without(self):
+    def test_queries_with_and_without_indexes(self):
         self.run_seeds(Queries)
 
     def test_derived_tables_and_subqueries(self):
@@ -41,9 +43,9 @@ class SameAnswers(IntegrationTest):
         cursor.execute(f"CREATE DATABASE same{seed}")
         cursor.execute(f"USE same{seed}")
         for name in "tu":
-            for called, with_keys in ((name, True), (name + "_bare", False)):
-                cursor.execute(schema.create(name, called, with_keys))
-                cursor.execute(schema.insert(name, called))
+            for table_name, with_keys in ((name, True), (name + "_bare", False)):
+                cursor.execute(schema.create(name, table_name, with_keys))
+                cursor.execute(schema.insert(name, table_name))
         for number in range(STATEMENTS):
             if number % 10 == 9:
                 change = queries.change()

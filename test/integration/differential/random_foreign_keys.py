@@ -1,20 +1,22 @@
-"""Random tables that refer to each other and to themselves, with triggers, and random changes of them: a script whose
-answers depend on no plan. Each statement that meets several rows says in which order."""
+"""Generates random scripts of changes to tables that have triggers and foreign keys, including self-references.
+
+The results do not depend on the query plan, because each statement that affects several rows specifies their order.
+"""
 import random
 
 TABLES = "abc"
 ACTIONS = ["CASCADE", "CASCADE", "SET NULL", "RESTRICT"]
 
 
-class Families:
+class ForeignKeyScript:
     def __init__(self, seed):
-        self.chance = random.Random(seed)
+        self.rng = random.Random(seed)
 
     def one_of(self, *choices):
-        return self.chance.choice(choices)
+        return self.rng.choice(choices)
 
     def number(self):
-        return self.chance.randrange(1, 7)
+        return self.rng.randrange(1, 7)
 
     def reference(self):
         return self.one_of("NULL", self.number(), self.number())
@@ -24,7 +26,7 @@ class Families:
             yield f"CREATE TABLE {table} (id INT PRIMARY KEY, p INT, q INT, u INT UNIQUE, n INT NOT NULL CHECK (n < 9), KEY (p), KEY (q))"
         yield "CREATE TABLE log (what CHAR(9), id INT, p INT, n INT)"
         for table in TABLES:
-            for column, key in self.chance.sample([("p", "id"), ("q", "u")], self.one_of(1, 1, 2)):
+            for column, key in self.rng.sample([("p", "id"), ("q", "u")], self.one_of(1, 1, 2)):
                 yield (f"ALTER TABLE {table} ADD FOREIGN KEY ({column}) REFERENCES {self.one_of(*TABLES)} ({key}) "
                        f"ON DELETE {self.one_of(*ACTIONS)} ON UPDATE {self.one_of(*ACTIONS)}")
             event, row = self.one_of(("INSERT", "NEW"), ("UPDATE", "NEW"), ("UPDATE", "OLD"), ("DELETE", "OLD"))
@@ -37,16 +39,16 @@ class Families:
     def change(self):
         table, ignore = self.one_of(*TABLES), self.one_of("", "IGNORE ")
         rows = ", ".join(self.row() for _ in range(self.one_of(1, 4)))
-        some = f"WHERE id {self.one_of('=', '>', '<')} {self.number()} ORDER BY id {self.one_of('ASC', 'DESC')}"
+        where = f"WHERE id {self.one_of('=', '>', '<')} {self.number()} ORDER BY id {self.one_of('ASC', 'DESC')}"
         assignment = self.one_of(f"p = {self.reference()}", f"q = {self.reference()}", f"u = {self.reference()}", "u = id", "p = id",
                                  "n = n + 2", f"id = {self.number()}", "id = id + 1", "n = COALESCE(p, 0), p = q")
         return self.one_of(f"INSERT IGNORE INTO {table} VALUES {rows}", f"INSERT IGNORE INTO {table} VALUES {rows}",
                            f"INSERT INTO {table} VALUES {self.row()} ON DUPLICATE KEY UPDATE {assignment}",
-                           f"REPLACE INTO {table} VALUES {self.row()}", f"UPDATE {ignore}{table} SET {assignment} {some}",
-                           f"UPDATE {ignore}{table} SET {assignment} {some}", f"DELETE {ignore}FROM {table} {some}")
+                           f"REPLACE INTO {table} VALUES {self.row()}", f"UPDATE {ignore}{table} SET {assignment} {where}",
+                           f"UPDATE {ignore}{table} SET {assignment} {where}", f"DELETE {ignore}FROM {table} {where}")
 
     def script(self, changes):
-        """Pairs of a session's name and a statement."""
+        """Yields (session name, statement) pairs."""
         for definition in self.definitions():
             yield "own", definition
         for _ in range(changes):

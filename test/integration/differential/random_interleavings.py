@@ -1,8 +1,8 @@
-"""Random tables, and what three sessions do to them in turn: a script whose answers depend on no plan and no timing.
+"""Generates random scripts in which three sessions take turns. The results depend on neither query plans nor timing.
 
-`other` changes rows, each statement by itself. `own` runs transactions that begin with a snapshot, let `other` go on, and
-then change rows themselves, so their changes lie over rows that are newer than what they have seen. `old` only reads,
-from a snapshot that it seldom renews. Nobody waits for a lock: `other` pauses once `own` holds any.
+The session `other` changes rows in autocommit mode. The session `own` runs transactions that take a snapshot, let
+`other` continue, and then change rows that are newer than the snapshot. The session `old` only reads, from a snapshot
+that it rarely renews. No session waits for a lock, because `other` pauses while `own` holds any.
 """
 import random
 
@@ -14,24 +14,24 @@ ACTIONS = ["CASCADE", "SET NULL", "RESTRICT"]
 ROW = "id, a, b, u, s, g, MD5(l), j"
 
 
-class Turns:
+class InterleavingScript:
     def __init__(self, seed, with_keys):
-        """`with_keys`: those that change no answer. All else is the same with or without."""
-        self.chance = random.Random(seed)
+        """If `with_keys` is true, adds secondary indexes that affect no result. The script is otherwise the same."""
+        self.rng = random.Random(seed)
         self.with_keys = with_keys
 
     def one_of(self, *choices):
-        return self.chance.choice(choices)
+        return self.rng.choice(choices)
 
     def number(self):
-        return self.chance.randrange(12)
+        return self.rng.randrange(12)
 
-    def small(self):
+    def small_value(self):
         return self.one_of("NULL", *range(5))
 
     def definitions(self):
         partitions = self.one_of("", "", *PARTITIONS)
-        optional = self.chance.sample(KEYS, 4)
+        optional = self.rng.sample(KEYS, 4)
         keys = ["KEY ku (u)" if partitions else "UNIQUE ku (u)", *(optional if self.with_keys else [])]
         yield (f"CREATE TABLE t (id INT PRIMARY KEY, a INT, b INT, u INT, s VARCHAR(9), l LONGTEXT, j JSON, "
                f"g INT AS (a + b) {self.one_of('VIRTUAL', 'STORED')}, {', '.join(keys)}) {partitions}")
@@ -43,13 +43,13 @@ class Turns:
             yield "CREATE TRIGGER logged AFTER UPDATE ON t FOR EACH ROW INSERT INTO log VALUES (OLD.id, NEW.a)"
 
     def values(self):
-        return {"id": self.number(), "a": self.small(), "b": self.small(), "u": self.one_of("NULL", self.number(), self.number()),
+        return {"id": self.number(), "a": self.small_value(), "b": self.small_value(), "u": self.one_of("NULL", self.number(), self.number()),
                 "s": self.one_of("NULL", "'ab'", "'abc'", "'AB'", "'b'"),
                 "l": f"REPEAT('{self.one_of(*'xyz')}', {self.one_of(1, 5, 20000, 70000, 140000)})",
                 "j": f"JSON_OBJECT('n', 'name', 'tags', JSON_ARRAY({self.number()}, {self.number()}))"}
 
     def condition(self):
-        n = self.chance.randrange(5)
+        n = self.rng.randrange(5)
         return self.one_of(f"id = {self.number()}", f"id = {self.number()}", f"id > {self.number()}", f"a = {n}", f"a >= {n}",
                            "a IS NULL", f"u = {self.number()}", f"u < {self.number()}", f"g = {n}", f"a * b = {n}", "s = 'ab'",
                            "s LIKE 'a%'", "l LIKE 'x%'", f"{self.number()} MEMBER OF (j->'$.tags')", f"(a = {n} OR u = {n})")
@@ -71,8 +71,8 @@ class Turns:
             f"UPDATE IGNORE t SET {self.assignment()}, {self.assignment()} WHERE {self.condition()} ORDER BY id LIMIT 3",
             f"DELETE FROM t WHERE {self.condition()} ORDER BY id LIMIT 2",
             f"INSERT IGNORE INTO child VALUES ({self.number()}, {self.number()}, 0), ({self.number()}, {self.number()}, 1)",
-            f"UPDATE child, t SET n = n + 1 WHERE t.id = t_id AND t.a = {self.small()}",
-            f"UPDATE log SET a = {self.small()} WHERE id = {self.number()}")
+            f"UPDATE child, t SET n = n + 1 WHERE t.id = t_id AND t.a = {self.small_value()}",
+            f"UPDATE log SET a = {self.small_value()} WHERE id = {self.number()}")
 
     def query(self):
         return self.one_of(
@@ -80,16 +80,16 @@ class Turns:
             f"SELECT id, a FROM t WHERE {self.condition()} ORDER BY a DESC, id DESC LIMIT 3",
             "SELECT COUNT(*), COUNT(u) FROM t", "SELECT MIN(a), MAX(a) FROM t", "SELECT a, COUNT(*) FROM t GROUP BY a",
             "SELECT t.id, child.id, n FROM t LEFT JOIN child ON t_id = t.id", f"SELECT id FROM child WHERE t_id = {self.number()}",
-            "SELECT id FROM t WHERE a IN (SELECT a FROM log)", f"SELECT * FROM log WHERE a > {self.small()}")
+            "SELECT id FROM t WHERE a IN (SELECT a FROM log)", f"SELECT * FROM log WHERE a > {self.small_value()}")
 
     def transaction(self):
         yield "own", f"SET TRANSACTION ISOLATION LEVEL {self.one_of('READ COMMITTED', *['REPEATABLE READ'] * 3)}"
         yield "own", "BEGIN"
         yield "own", "SELECT COUNT(*) FROM t"
-        for _ in range(self.chance.randrange(8)):
+        for _ in range(self.rng.randrange(8)):
             yield "other", self.change()
         yield "own", "SAVEPOINT p"
-        for _ in range(self.chance.randrange(16)):
+        for _ in range(self.rng.randrange(16)):
             yield self.one_of(*[("own", self.change())] * 4, *[("own", self.query())] * 5, ("old", self.query()),
                               ("own", f"SELECT {ROW} FROM t WHERE {self.condition()} FOR UPDATE"),
                               ("own", self.one_of("SAVEPOINT p", "ROLLBACK TO p")))
@@ -97,7 +97,7 @@ class Turns:
         yield "other", f"SELECT {ROW} FROM t"
 
     def script(self, transactions):
-        """Pairs of a session's name and a statement."""
+        """Yields (session name, statement) pairs."""
         for definition in self.definitions():
             yield "other", definition
         for number in range(transactions):

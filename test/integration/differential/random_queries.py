@@ -1,7 +1,7 @@
-"""Random tables with random keys, and random statements on them. A seed decides everything.
+"""Generates random tables with random indexes, and random statements on them. The seed determines all output.
 
-Statements are texts with {t} and {u} for the names of the tables, so that the same one can be run on tables with
-keys and on tables without. Every SELECT with a LIMIT has an ORDER BY that leaves no row's place open.
+Statements contain the placeholders {t} and {u} for the table names, so that the same statement can run on tables with
+and without indexes. Every SELECT with a LIMIT has an ORDER BY that defines a total order.
 """
 import random
 
@@ -17,13 +17,15 @@ COLUMNS = {  # name: (types, values)
           [f"'{word}'" for word in WORDS]),
     "e": (["ENUM('z', 'a', 'm')"], ["'a'", "'M'", "'z'"]),
 }
-EXPRESSIONS = {  # that keys and partitions are made of: values to compare them with
+# Maps the expressions used in functional indexes and partitioning to values to compare them with.
+EXPRESSIONS = {
     "t.b + t.id": ["0", "3", "7", "30"],
     "LOWER(t.s)": ["'a'", "'ab'", "'b'"],
     "YEAR(t.d)": ["2019", "2020", "2021"],
     "TO_DAYS(t.d)": ["TO_DAYS('2019-02-11')", "TO_DAYS('2020-01-12')"],
 }
-PARTITIONS = [  # the columns that a primary key must have, and the clause
+# Each entry has the columns that the primary key must include, and the PARTITION BY clause.
+PARTITIONS = [
     ("d", "RANGE (YEAR(d)) (PARTITION p0 VALUES LESS THAN (2020), PARTITION p1 VALUES LESS THAN MAXVALUE)"),
     ("d", "RANGE (TO_DAYS(d)) (PARTITION p0 VALUES LESS THAN (TO_DAYS('2019-02-11')), "
           "PARTITION p1 VALUES LESS THAN (TO_DAYS('2020-01-11')), PARTITION p2 VALUES LESS THAN MAXVALUE)"),
@@ -37,16 +39,16 @@ COMPARISONS = ["=", "=", "<", "<=", ">", ">=", "<>", "<=>"]
 
 
 class Schema:
-    """Two tables: how they are made with keys and without, and what is in them."""
+    """The definitions and rows of two random tables, which can be created with or without indexes."""
 
     def __init__(self, seed):
         self.random = random.Random(seed)
-        self.kinds = {name: self.random.choice(types) for name, (types, _) in COLUMNS.items()}
+        self.column_types = {name: self.random.choice(types) for name, (types, _) in COLUMNS.items()}
         self.tables = {name: self.table() for name in "tu"}
         self.rows = {name: [self.row(name, number) for number in range(self.random.choice([5, 40, 120, 400]))] for name in "tu"}
 
     def table(self):
-        """Which columns may be NULL, the keys, and what parts the rows."""
+        """Returns the nullable columns, the index definitions and the partitioning clause of a random table."""
         nullable = {name for name in COLUMNS if self.random.random() < 0.6}
         keys = []
         for number in range(self.random.randrange(1, 4)):
@@ -56,21 +58,21 @@ class Schema:
             keys.append(f"KEY k{number} ({', '.join(written)})")
         if self.random.random() < 0.4:
             keys.append(f"KEY computed (({self.random.choice(list(EXPRESSIONS)).replace('t.', '')}))")
-        plain = [name for name in COLUMNS if name not in nullable]
+        not_null = [name for name in COLUMNS if name not in nullable]
         if self.random.random() < 0.3:
             columns, clause = self.random.choice(PARTITIONS)
             keys.append(f"PRIMARY KEY ({', '.join(columns)}, id)")
             return nullable - set(columns), keys, f" PARTITION BY {clause}"
-        if plain and self.random.random() < 0.5:
-            keys.append(f"PRIMARY KEY ({', '.join(self.random.sample(plain, self.random.randrange(len(plain)) + 1))}, id)")
+        if not_null and self.random.random() < 0.5:
+            keys.append(f"PRIMARY KEY ({', '.join(self.random.sample(not_null, self.random.randrange(len(not_null)) + 1))}, id)")
         else:
             keys.append("PRIMARY KEY (id)")
         return nullable, keys, ""
 
-    def create(self, name, called, with_keys):
+    def create(self, name, table_name, with_keys):
         nullable, keys, partitions = self.tables[name]
-        columns = [f"{column} {kind}{'' if column in nullable else ' NOT NULL'}" for column, kind in self.kinds.items()]
-        definition = f"CREATE TABLE {called} (id INT NOT NULL, {', '.join(columns + (keys if with_keys else []))})"
+        columns = [f"{column} {kind}{'' if column in nullable else ' NOT NULL'}" for column, kind in self.column_types.items()]
+        definition = f"CREATE TABLE {table_name} (id INT NOT NULL, {', '.join(columns + (keys if with_keys else []))})"
         return definition + (partitions if with_keys else "")
 
     def row(self, name, number):
@@ -79,8 +81,8 @@ class Schema:
                   for column, (_, choices) in COLUMNS.items()]
         return f"({number}, {', '.join(values)})"
 
-    def insert(self, name, called):
-        return f"INSERT INTO {called} VALUES {', '.join(self.rows[name])}"
+    def insert(self, name, table_name):
+        return f"INSERT INTO {table_name} VALUES {', '.join(self.rows[name])}"
 
 
 class Queries:
@@ -131,25 +133,25 @@ class Queries:
         columns = self.random.sample(list(COLUMNS), self.random.randrange(1, 3))
         return ", ".join([f"{table}.{column}{self.random.choice(['', ' DESC'])}" for column in columns] + [f"{table}.id"])
 
-    def summary(self):
-        """What a few entries of an index may answer, or its order."""
+    def aggregate_query(self):
+        """Returns an aggregate or DISTINCT query that may be answered from a few index entries or in index order."""
         where = f" WHERE {self.condition('t', 0)}" if self.random.random() < 0.5 else ""
         keys = ", ".join(f"t.{name}" for name in self.random.sample("abcde", self.random.randrange(1, 3)))
         column = f"t.{self.random.choice(['a', 'b', 'c', 'd', 'e', 'id'])}"
-        sums = self.random.choice([f"MIN({column})", f"MAX({column})", f"MIN({column}), MAX({column})", f"COUNT(DISTINCT {column})",
-                                   f"COUNT(*), SUM({column})"])
+        aggregates = self.random.choice([f"MIN({column})", f"MAX({column})", f"MIN({column}), MAX({column})", f"COUNT(DISTINCT {column})",
+                                         f"COUNT(*), SUM({column})"])
         order = f" ORDER BY {keys.replace(',', ' DESC,')} DESC" if self.random.random() < 0.3 else f" ORDER BY {keys}"
         rest = order + self.random.choice(["", " LIMIT 2"])
-        return self.random.choice([f"SELECT {sums} FROM {{t}} t{where}", f"SELECT DISTINCT {keys} FROM {{t}} t{where}{rest}",
-                                   f"SELECT {keys}, {sums} FROM {{t}} t{where} GROUP BY {keys}{rest}",
-                                   f"SELECT {keys}, {sums} FROM {{t}} t LEFT JOIN {{u}} u ON u.id = t.b{where} GROUP BY {keys}{rest}"])
+        return self.random.choice([f"SELECT {aggregates} FROM {{t}} t{where}", f"SELECT DISTINCT {keys} FROM {{t}} t{where}{rest}",
+                                   f"SELECT {keys}, {aggregates} FROM {{t}} t{where} GROUP BY {keys}{rest}",
+                                   f"SELECT {keys}, {aggregates} FROM {{t}} t LEFT JOIN {{u}} u ON u.id = t.b{where} GROUP BY {keys}{rest}"])
 
     def select(self):
-        """The text, and whether the order of its rows is fixed."""
+        """Returns a random query, and True if the order of its rows is defined."""
         where = self.condition("t")
         pick = self.random.randrange(17)
         if pick >= 14:
-            return self.summary(), True
+            return self.aggregate_query(), True
         if pick < 3:
             return f"SELECT t.* FROM {{t}} t WHERE {where}", False
         if pick < 5:
@@ -174,8 +176,8 @@ class Queries:
             return (f"SELECT t.id FROM {{t}} t WHERE {where} AND t.{column} {negated}IN "
                     f"(SELECT u.{column} FROM {{u}} u WHERE {self.condition('u', 1)})"), False
         kind = self.random.choice(["JOIN", "LEFT JOIN", "RIGHT JOIN"])
-        also = f" AND {self.condition('u', 1)}" if self.random.random() < 0.5 else ""
-        join = f"SELECT t.id, u.id FROM {{t}} t {kind} {{u}} u ON {self.join_condition()}{also} WHERE {where}"
+        extra_condition = f" AND {self.condition('u', 1)}" if self.random.random() < 0.5 else ""
+        join = f"SELECT t.id, u.id FROM {{t}} t {kind} {{u}} u ON {self.join_condition()}{extra_condition} WHERE {where}"
         if pick < 12:
             return join, False
         return f"{join} ORDER BY {self.order('t')}, u.id LIMIT {self.random.randrange(1, 9)}", True

@@ -1,12 +1,16 @@
-"""Random statements with derived tables and subqueries, over the tables of random_queries.py."""
+"""Generates random statements with derived tables and subqueries, for the tables of random_queries.py."""
 from differential.random_queries import COLUMNS, COMPARISONS, Queries
 
 NAMES = ["id", *COLUMNS]
 
 
 class Subqueries(Queries):
-    def about(self, table, columns):
-        """A condition on some of these columns. Which of equal texts stands for a group is open, so it takes them alike."""
+    def condition_on(self, table, columns):
+        """Returns a condition that uses only the given columns.
+
+        It avoids LIKE and BINARY, which can distinguish strings that the collation considers equal. It is unspecified
+        which of those strings represents a group.
+        """
         while True:
             condition = self.condition(table, self.random.randrange(2))
             others = (f"{table}.{name}" for name in NAMES if name not in columns)
@@ -16,14 +20,14 @@ class Subqueries(Queries):
     def maybe_where(self, table):
         return f" WHERE {self.condition(table, 1)}" if self.random.random() < 0.5 else ""
 
-    def derived(self, keys, depth=1):
-        """A query that is not merged, with these columns and n."""
+    def derived_table(self, keys, depth=1):
+        """Returns a query that cannot be merged into the outer query. Its columns are `keys` and n."""
         name = self.random.choice("tu")
         source = f"{{{name}}} {name}{self.maybe_where(name)}"
         listed = ", ".join(keys)
         pick = self.random.randrange(8 if depth else 5)
         if pick == 0:
-            having = f" HAVING {self.about(name, keys)}" if self.random.random() < 0.5 else ""
+            having = f" HAVING {self.condition_on(name, keys)}" if self.random.random() < 0.5 else ""
             return f"SELECT {listed}, COUNT(*) n FROM {source} GROUP BY {listed}{having}"
         if pick == 1:
             return f"SELECT DISTINCT {listed}, 1 n FROM {source}"
@@ -35,25 +39,25 @@ class Subqueries(Queries):
             listed = ", ".join(f"u.{key}" for key in keys)
             return f"SELECT {listed}, COUNT(*) n FROM {{t}} t LEFT JOIN {{u}} u ON u.id = t.b GROUP BY {listed}"
         if pick == 5:
-            return f"SELECT {listed}, SUM(n) n FROM ({self.derived(keys, 0)}) y GROUP BY {listed}"
+            return f"SELECT {listed}, SUM(n) n FROM ({self.derived_table(keys, 0)}) y GROUP BY {listed}"
         operation = self.random.choice(["UNION", "UNION ALL", "UNION ALL", "EXCEPT", "INTERSECT"])
-        return f"{self.derived(keys, 0)} {operation} {self.derived(keys, 0)}"
+        return f"{self.derived_table(keys, 0)} {operation} {self.derived_table(keys, 0)}"
 
-    def over_derived(self):
+    def select_from_derived_table(self):
         keys = self.random.sample(list(COLUMNS), self.random.randrange(1, 3))
-        query, key, where = self.derived(keys), keys[0], self.about("x", keys)
-        shown = ", ".join([f"x.{name}" for name in keys if name != "s"] + ["x.n"])
+        query, key, where = self.derived_table(keys), keys[0], self.condition_on("x", keys)
+        select_list = ", ".join([f"x.{name}" for name in keys if name != "s"] + ["x.n"])
         kind = self.random.choice(["JOIN", "LEFT JOIN", "RIGHT JOIN"])
-        join = f"SELECT t.id, {shown} FROM {{t}} t {kind} ({query}) x ON x.{key} = t.{key} AND t.id < 9"
+        join = f"SELECT t.id, {select_list} FROM {{t}} t {kind} ({query}) x ON x.{key} = t.{key} AND t.id < 9"
         return self.random.choice([
-            f"SELECT {shown} FROM ({query}) x WHERE {where}",
+            f"SELECT {select_list} FROM ({query}) x WHERE {where}",
             f"{join} WHERE {where}", f"{join} AND {where}",
-            f"{join} WHERE {self.about('t', [key])}", f"{join} AND {self.about('t', [key])}",
-            f"WITH x AS ({query}) SELECT {shown} FROM x WHERE {where} UNION ALL SELECT {shown} FROM x WHERE {self.about('x', keys)}",
+            f"{join} WHERE {self.condition_on('t', [key])}", f"{join} AND {self.condition_on('t', [key])}",
+            f"WITH x AS ({query}) SELECT {select_list} FROM x WHERE {where} UNION ALL SELECT {select_list} FROM x WHERE {self.condition_on('x', keys)}",
         ])
 
-    def test_of_subquery(self):
-        """A condition on t."""
+    def subquery_condition(self):
+        """Returns an EXISTS or IN condition on the table t."""
         pairs = [self.random.choice([("id", "id"), ("id", "b"), ("b", "id"), ("a", "id"), *((name, name) for name in COLUMNS)])
                  for _ in range(self.random.choice([1, 1, 2]))]
         tables = self.random.choice(["{u} u", "{u} u", "{u} u JOIN {u} v ON v.id = u.b", "{u} v LEFT JOIN {u} u ON u.id = v.b"])
@@ -84,13 +88,13 @@ class Subqueries(Queries):
         if self.random.random() < 0.15:
             return self.nested_join(), False
         if self.random.random() < 0.5:
-            return self.over_derived(), False
-        where, test = self.random.choice(["TRUE", "t.id < 9", self.condition("t", 1)]), self.test_of_subquery()
+            return self.select_from_derived_table(), False
+        where, predicate = self.random.choice(["TRUE", "t.id < 9", self.condition("t", 1)]), self.subquery_condition()
         return self.random.choice([
-            f"SELECT t.id FROM {{t}} t WHERE {where} AND {test}",
-            f"SELECT t.id, {test} FROM {{t}} t WHERE {where}",
-            f"SELECT w.id, t.id FROM {{u}} w LEFT JOIN {{t}} t ON t.id = w.b WHERE w.id < 9 AND {test}",
+            f"SELECT t.id FROM {{t}} t WHERE {where} AND {predicate}",
+            f"SELECT t.id, {predicate} FROM {{t}} t WHERE {where}",
+            f"SELECT w.id, t.id FROM {{u}} w LEFT JOIN {{t}} t ON t.id = w.b WHERE w.id < 9 AND {predicate}",
         ]), False
 
     def change(self):
-        return f"UPDATE {{t}} t SET t.b = {self.constant('b')} WHERE {self.test_of_subquery()}"
+        return f"UPDATE {{t}} t SET t.b = {self.constant('b')} WHERE {self.subquery_condition()}"

@@ -1,4 +1,7 @@
-"""TPC-H's 22 queries over a small generated data set: the answers MariaDB gave, and no plan that pairs all rows."""
+"""Runs the 22 TPC-H queries on a small generated data set.
+
+The results must match those recorded from MariaDB, and no plan may contain a large cross join.
+"""
 import contextlib
 import decimal
 import hashlib
@@ -10,7 +13,7 @@ from lib.test_case import IntegrationTest
 from differential.tpch_queries import QUERIES
 
 SCALE = 4
-ANSWERS = {  # how many rows, and their digest
+EXPECTED_RESULTS = {  # Maps each query number to the row count and the digest of its result.
     1: (4, "02b6845d8cba"), 2: (2, "f6474856f8da"), 3: (10, "c4f9b1663a34"), 4: (5, "595a7b11ecd6"), 5: (4, "242b2f855724"),
     6: (1, "8f48e934468c"), 7: (4, "92ac68109b14"), 8: (2, "fed411005861"), 9: (160, "68b801bbf748"), 10: (20, "2aca4c9a8e1b"),
     11: (190, "edb1a359ac80"), 12: (2, "0d1f177ef237"), 13: (32, "20119ab9147d"), 14: (1, "723ee197e53a"), 15: (1, "22246f78075f"),
@@ -19,12 +22,12 @@ ANSWERS = {  # how many rows, and their digest
 }
 
 
-def shown(value):
+def format_value(value):
     return f"{float(value):.3f}" if isinstance(value, (int, float, decimal.Decimal)) else str(value)
 
 
 def digest(rows):
-    return hashlib.sha256(json.dumps([[shown(value) for value in row] for row in rows]).encode()).hexdigest()[:12]
+    return hashlib.sha256(json.dumps([[format_value(value) for value in row] for row in rows]).encode()).hexdigest()[:12]
 
 
 class Tpch(IntegrationTest):
@@ -38,7 +41,8 @@ class Tpch(IntegrationTest):
                         with self.subTest(query=number):
                             cursor.execute(sql)
                             rows = cursor.fetchall()
-                            self.assertEqual((len(rows), digest(rows)), ANSWERS[number])
+                            self.assertEqual((len(rows), digest(rows)), EXPECTED_RESULTS[number])
                             cursor.execute("EXPLAIN FORMAT=TREE " + sql)
-                            pairs = re.findall(r"\(no condition\).* rows=(\d+)", cursor.fetchone()[0])
-                            self.assertLess(max(map(int, pairs), default=0), 10_000)  # nations may be paired, orders not
+                            cross_join_rows = re.findall(r"\(no condition\).* rows=(\d+)", cursor.fetchone()[0])
+                            # A cross join is acceptable for a small table such as nation, but not for orders.
+                            self.assertLess(max(map(int, cross_join_rows), default=0), 10_000)

@@ -1,5 +1,7 @@
-"""Tables of TPC-H's public schema with rows made from a seed: the shapes and value ranges the queries look for, at a
-small scale. Not dbgen's data: results compare between servers, not with published answers."""
+"""Generates small TPC-H tables from a seed, with the distributions and value ranges that the queries expect.
+
+The data differs from dbgen's, so results can be compared between servers but not with the published answers.
+"""
 import datetime
 import random
 
@@ -40,64 +42,64 @@ TODAY = datetime.date(1995, 6, 17)
 
 
 def rows(scale=1.0, seed=1):
-    """{table: [row, …]}; scale 1: 1,500 orders with some 6,000 lines."""
-    pick = random.Random(seed)
+    """Returns a dictionary of the rows of each table. Scale 1 has 1,500 orders with about 6,000 line items."""
+    rng = random.Random(seed)
     suppliers, parts, customers, orders = (max(4, int(n * scale)) for n in (20, 200, 150, 1500))
 
     def comment():
-        return " ".join(pick.choice(WORDS) for _ in range(4))[:40]
+        return " ".join(rng.choice(WORDS) for _ in range(4))[:40]
 
     def phone(nation):
-        return f"{nation + 10}-{pick.randrange(100, 1000)}-{pick.randrange(100, 1000)}-{pick.randrange(1000, 10000)}"
+        return f"{nation + 10}-{rng.randrange(100, 1000)}-{rng.randrange(100, 1000)}-{rng.randrange(1000, 10000)}"
 
     def money(low, high):
-        return f"{pick.randrange(low * 100, high * 100) / 100:.2f}"
+        return f"{rng.randrange(low * 100, high * 100) / 100:.2f}"
 
     data = {"region": [(i, name, comment()) for i, name in enumerate(REGIONS)],
             "nation": [(i, text.rsplit(" ", 1)[0], int(text[-1]), comment()) for i, text in enumerate(NATIONS)]}
-    data["supplier"] = [(i, f"Supplier#{i:09}", comment(), n := pick.randrange(25), phone(n), money(-999, 9999), comment())
+    data["supplier"] = [(i, f"Supplier#{i:09}", comment(), n := rng.randrange(25), phone(n), money(-999, 9999), comment())
                         for i in range(1, suppliers + 1)]
-    data["part"] = [(i, " ".join(pick.sample(COLORS, 5)), f"Manufacturer#{(m := pick.randrange(1, 6))}", f"Brand#{m}{pick.randrange(1, 6)}",
-                     pick.choice(TYPES), pick.randrange(1, 51), pick.choice(CONTAINERS), f"{900 + i % 1000:.2f}", "x")
+    data["part"] = [(i, " ".join(rng.sample(COLORS, 5)), f"Manufacturer#{(m := rng.randrange(1, 6))}", f"Brand#{m}{rng.randrange(1, 6)}",
+                     rng.choice(TYPES), rng.randrange(1, 51), rng.choice(CONTAINERS), f"{900 + i % 1000:.2f}", "x")
                     for i in range(1, parts + 1)]
-    data["partsupp"] = [(part, (part + k * (suppliers // 4)) % suppliers + 1, pick.randrange(1, 10000), money(1, 1000), comment())
+    data["partsupp"] = [(part, (part + k * (suppliers // 4)) % suppliers + 1, rng.randrange(1, 10000), money(1, 1000), comment())
                         for part in range(1, parts + 1) for k in range(4)]
-    data["customer"] = [(i, f"Customer#{i:09}", comment(), n := pick.randrange(25), phone(n), money(-999, 9999), pick.choice(SEGMENTS),
+    data["customer"] = [(i, f"Customer#{i:09}", comment(), n := rng.randrange(25), phone(n), money(-999, 9999), rng.choice(SEGMENTS),
                          comment()) for i in range(1, customers + 1)]
     data["orders"], data["lineitem"] = [], []
     for number in range(1, orders + 1):
-        add_order(number * 4, pick, parts, suppliers, customers, data, comment)
+        add_order(number * 4, rng, parts, suppliers, customers, data, comment)
     return data
 
 
-def add_order(key, pick, parts, suppliers, customers, data, comment):
-    date = FIRST_DAY + datetime.timedelta(pick.randrange(2406 - 151))
+def add_order(key, rng, parts, suppliers, customers, data, comment):
+    date = FIRST_DAY + datetime.timedelta(rng.randrange(2406 - 151))
     states, total = set(), 0
-    for line in range(1, pick.randrange(1, 8) + 1):
-        part, quantity = pick.randrange(1, parts + 1), pick.randrange(1, 51)
-        supplier = (part + pick.randrange(4) * (suppliers // 4)) % suppliers + 1
+    for line in range(1, rng.randrange(1, 8) + 1):
+        part, quantity = rng.randrange(1, parts + 1), rng.randrange(1, 51)
+        supplier = (part + rng.randrange(4) * (suppliers // 4)) % suppliers + 1
         price = quantity * (900 + part % 1000)
-        ship, commit = date + datetime.timedelta(pick.randrange(1, 122)), date + datetime.timedelta(pick.randrange(30, 91))
-        receipt = ship + datetime.timedelta(pick.randrange(1, 31))
-        flag = pick.choice("RA") if receipt <= TODAY else "N"
+        ship, commit = date + datetime.timedelta(rng.randrange(1, 122)), date + datetime.timedelta(rng.randrange(30, 91))
+        receipt = ship + datetime.timedelta(rng.randrange(1, 31))
+        flag = rng.choice("RA") if receipt <= TODAY else "N"
         state = "O" if ship > TODAY else "F"
         states.add(state)
         total += price
-        data["lineitem"].append((key, part, supplier, line, quantity, price, f"0.{pick.randrange(11):02}", f"0.{pick.randrange(9):02}", flag,
-                                 state, ship, commit, receipt, pick.choice(INSTRUCTIONS), pick.choice(MODES), comment()))
-    customer = pick.randrange(1, customers + 1)
-    customer -= customer % 3 == 0  # a third of them never orders
-    data["orders"].append((key, max(1, customer), states.pop() if len(states) == 1 else "P", total, date, pick.choice(PRIORITIES),
-                           f"Clerk#{pick.randrange(1, 1000):09}", 0, comment()))
+        data["lineitem"].append((key, part, supplier, line, quantity, price, f"0.{rng.randrange(11):02}", f"0.{rng.randrange(9):02}", flag,
+                                 state, ship, commit, receipt, rng.choice(INSTRUCTIONS), rng.choice(MODES), comment()))
+    customer = rng.randrange(1, customers + 1)
+    customer -= customer % 3 == 0  # A third of the customers have no orders.
+    data["orders"].append((key, max(1, customer), states.pop() if len(states) == 1 else "P", total, date, rng.choice(PRIORITIES),
+                           f"Clerk#{rng.randrange(1, 1000):09}", 0, comment()))
 
 
 def load(connection, scale=1.0):
-    """Makes the tables in the connection's database."""
+    """Creates and fills the tables in the connection's current database."""
     data = rows(scale)
     with connection.cursor() as cursor:
         for table, columns in TABLES.items():
             cursor.execute(f"CREATE TABLE {table} ({columns})")
-            marks = ",".join(["%s"] * len(data[table][0]))
+            placeholders = ",".join(["%s"] * len(data[table][0]))
             for begin in range(0, len(data[table]), 1000):
-                cursor.executemany(f"INSERT INTO {table} VALUES ({marks})", data[table][begin:begin + 1000])
+                cursor.executemany(f"INSERT INTO {table} VALUES ({placeholders})", data[table][begin:begin + 1000])
     connection.commit()

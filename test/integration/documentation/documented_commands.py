@@ -1,38 +1,87 @@
-"""What the README and docs/operations.md tell people to type does what it says, in the order it stands there."""
+"""Runs the `sixfoldctl` commands of the README and the how-to guides, in the order in which they appear.
+
+Each document gets a freshly started cluster. A command is a line of a fenced or indented code block that starts with
+`sixfoldctl` or `$ sixfoldctl`. Lines with a placeholder, such as FILE or [--all], cannot be typed and are skipped.
+"""
+import itertools
 import re
 import shlex
+import subprocess
 
 import yaml
 
 from lib.cluster import ROOT, eventually
 from lib.test_case import IntegrationTest
 
+# The guides, and the minimum number of commands that must be found in each.
+GUIDES = {
+    "install.md": 4,
+    "change-configuration.md": 6,
+    "instances-and-endpoints.md": 10,
+    "failover-and-reboot.md": 5,
+    "parameters.md": 7,
+    "scaling-and-maintenance.md": 9,
+    "monitor.md": 11,
+    "logs.md": 6,
+    "tls-and-access.md": 5,
+    "administrator-access.md": 4,
+}
+PLACEHOLDER = re.compile(r"[A-Z][A-Z_]+|\[.*")
+SHELL_OPERATORS = ("&&", "||", "|", ">")
+
+
+def code_lines(document):
+    """Yields the lines of the document's fenced and indented code blocks, without their indentation."""
+    fenced = False
+    for line in (ROOT / document).read_text().replace("\\\n", " ").splitlines():
+        if line.lstrip().startswith(("```", "~~~")):
+            fenced = not fenced
+        elif fenced or line.startswith("    "):
+            yield line.strip()
+
 
 def commands(document):
-    """The words behind `sixfoldctl` of each line that can be typed as it stands."""
-    for line in re.findall(r"^    sixfoldctl (.*)$", (ROOT / document).read_text(), re.M):
-        if not re.search(r"--config|&&|\[", line):
-            yield shlex.split(re.sub(r":33\d\d\b", ":0", line), comments=True)
+    """Yields the arguments of each command, adapted to the test cluster: free ports and no --config."""
+    for line in code_lines(document):
+        match = re.fullmatch(r"(?:\$ +)?sixfoldctl +(.*)", line)
+        if not match:
+            continue
+        arguments = re.sub(r"--config[ =]\S+", "", re.sub(r":33\d\d\b", ":0", match[1]))
+        words = list(itertools.takewhile(lambda word: word not in SHELL_OPERATORS, shlex.split(arguments, comments=True)))
+        if not any(PLACEHOLDER.fullmatch(word) for word in words):
+            yield words
+
+
+def enable_console(config):
+    config.update(console="127.0.0.1:0")
+
+
+def endpoint_names(cluster):
+    return [entry["name"] for entry in cluster.status()["endpoints"]]
 
 
 class DocumentedCommands(IntegrationTest):
-    def type_all(self, cluster, document, least):
-        typed = list(commands(document))
-        self.assertGreaterEqual(len(typed), least)
-        for words in typed:
-            with self.subTest(command=" ".join(words)):
-                cluster.ctl(*words)
+    def run_commands(self, cluster, document, minimum):
+        found = list(commands(document))
+        self.assertGreaterEqual(len(found), minimum, document)
+        for words in found:
+            with self.subTest(document=document, command=" ".join(words)):
+                # `reset-password` reads the new password from standard input.
+                done = subprocess.run([cluster.programs / "sixfoldctl", "--config", cluster.config_path, *words],
+                                      input="secret\n", capture_output=True, text=True, timeout=90)
+                self.assertEqual(done.returncode, 0, done.stderr)
 
     def test_the_readme(self):
-        parameters = re.search(r"^    (parameters: .*?)( +#|$)", (ROOT / "README.md").read_text(), re.M)[1]
-        with self.cluster(change=lambda c: c.update(console="127.0.0.1:0")) as cluster:
+        parameters = next(line for line in code_lines("README.md") if line.startswith("parameters: "))
+        with self.cluster(change=enable_console) as cluster:
             cluster.rewrite(lambda c: c.update(yaml.safe_load(parameters)))
-            self.type_all(cluster, "README.md", 9)
+            self.run_commands(cluster, "README.md", 9)
             self.assertEqual(cluster.query("SELECT @@slow_query_log, @@long_query_time, @@max_execution_time"), ((1, 0.5, 60000),))
 
-    def test_the_manual_of_operations(self):
-        with self.cluster(settings={"os_metrics_interval_s": 1}, change=lambda c: c.update(console="127.0.0.1:0")) as cluster:
-            before = cluster.status()["endpoints"]
-            eventually(lambda: cluster.ctl("os-metrics", check=False).returncode == 0, 20, "the first figures of the host")
-            self.type_all(cluster, "docs/operations.md", 15)
-            self.assertEqual([entry["name"] for entry in cluster.status()["endpoints"]], [entry["name"] for entry in before])
+    def test_the_how_to_guides(self):
+        for guide, minimum in GUIDES.items():
+            with self.subTest(guide=guide), self.cluster(settings={"os_metrics_interval_s": 1}, change=enable_console) as cluster:
+                before = endpoint_names(cluster)
+                eventually(lambda: cluster.ctl("os-metrics", check=False).returncode == 0, 20, "the first OS metrics")
+                self.run_commands(cluster, f"docs/how-to/{guide}", minimum)
+                self.assertEqual(endpoint_names(cluster), before)

@@ -1,4 +1,7 @@
-"""Each isolation level rules out what InnoDB's does, in random transactions on the writer and the readers at once."""
+"""Tests that each isolation level prevents the same anomalies as in InnoDB.
+
+Random transactions run concurrently on the writer and the readers.
+"""
 import concurrent.futures
 import contextlib
 import itertools
@@ -10,20 +13,21 @@ from lib.anomaly_checker import Transaction
 from lib.test_case import IntegrationTest, check
 
 KEYS = range(8)
-TRANSACTIONS = 150  # of each client
-# InnoDB's REPEATABLE READ changes the newest rows, not those of its snapshot: only who just reads sees one moment.
+TRANSACTIONS = 150  # The number of transactions per client.
+# The anomalies that each level allows. Under REPEATABLE READ, InnoDB modifies the newest rows rather than those in the
+# snapshot, so only a read-only transaction sees a single point in time.
 ALLOWED = {"READ COMMITTED": {"G-single of a reader", "G-single", "G2"}, "REPEATABLE READ": {"G-single", "G2"}, "SERIALIZABLE": set()}
 
 
 class Isolation(IntegrationTest):
-    def client(self, cluster, endpoint, level, seed, elements):
+    def run_client(self, cluster, endpoint, level, seed, elements):
         with contextlib.closing(cluster.connect(endpoint, database="d", timeout_s=60)) as connection:
             connection.cursor().execute(f"SET SESSION TRANSACTION ISOLATION LEVEL {level}")
-            chance = random.Random(seed)
-            return [anomaly_checker.run_transaction(connection, chance, KEYS, elements) for _ in range(TRANSACTIONS)]
+            rng = random.Random(seed)
+            return [anomaly_checker.run_transaction(connection, rng, KEYS, elements) for _ in range(TRANSACTIONS)]
 
-    def record(self, cluster, level):
-        """The history and the final lists."""
+    def record_history(self, cluster, level):
+        """Runs the clients, and returns their transactions and the final list of each key."""
         for sql in ("DROP DATABASE IF EXISTS d", "CREATE DATABASE d"):
             cluster.query(sql)
         with contextlib.closing(cluster.connect(database="d")) as connection, connection.cursor() as cursor:
@@ -34,14 +38,14 @@ class Isolation(IntegrationTest):
             elements = itertools.count()
             clients = [("main", elements)] * 4 + [("main", None), ("db-2", None), ("db-3", None)]
             with concurrent.futures.ThreadPoolExecutor(len(clients)) as pool:
-                runs = [pool.submit(self.client, cluster, endpoint, level, seed, appended)
+                runs = [pool.submit(self.run_client, cluster, endpoint, level, seed, appended)
                         for seed, (endpoint, appended) in enumerate(clients)]
             return [one for run in runs for one in run.result()], {key: anomaly_checker.read(cursor, key) for key in KEYS}
 
-    def test_histories_have_only_what_their_level_allows(self):
+    def test_histories_contain_only_the_anomalies_that_their_level_allows(self):
         with self.cluster() as cluster:
             for level, allowed in ALLOWED.items():
-                transactions, final = self.record(cluster, level)
+                transactions, final = self.record_history(cluster, level)
                 found = anomaly_checker.anomalies(transactions, final)
                 self.report(f"{level}: {sum(one.committed for one in transactions)} committed, anomalies: {sorted(found) or 'none'}")
                 self.assertLessEqual(found, allowed, level)

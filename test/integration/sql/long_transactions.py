@@ -1,4 +1,4 @@
-"""Transactions that stay open: what they see is kept for so long, then the log says whose it was."""
+"""Tests that a snapshot expires after snapshot_age_max_s, and that the log names the connection that held it."""
 import pymysql
 
 from lib.cluster import eventually
@@ -7,28 +7,28 @@ from lib.workload import prepare_load
 
 
 class LongTransactions(IntegrationTest):
-    def test_a_snapshot_held_too_long_is_given_up_and_its_connection_named(self):
+    def test_an_old_snapshot_expires_and_its_connection_is_logged(self):
         with self.cluster(settings={"snapshot_age_max_s": 2, "checkpoint_interval_ms": 200}) as cluster:
             load = prepare_load(cluster)
             with load:
                 load.wait_for_progress(50)
-                held = cluster.connect("db-2", database="load_test", autocommit=False)
+                holder = cluster.connect("db-2", database="load_test", autocommit=False)
 
-                def ask(sql):
-                    with held.cursor() as cursor:
+                def query_value(sql):
+                    with holder.cursor() as cursor:
                         cursor.execute(sql)
                         return cursor.fetchone()[0]
 
-                connection, rows = ask("SELECT CONNECTION_ID()"), ask("SELECT COUNT(*) FROM pairs")
+                connection, rows = query_value("SELECT CONNECTION_ID()"), query_value("SELECT COUNT(*) FROM pairs")
 
-                def refusal():
+                def read_error():
                     try:
-                        self.assertEqual(ask("SELECT COUNT(*) FROM pairs"), rows)
+                        self.assertEqual(query_value("SELECT COUNT(*) FROM pairs"), rows)
                     except pymysql.MySQLError as error:
                         return str(error)
-                self.assertIn("snapshot too old", eventually(refusal, 30, "the end of the snapshot"))
+                self.assertIn("snapshot too old", eventually(read_error, 30, "the snapshot to expire"))
                 log = (cluster.directory / "var/log/storage-az-b.log").read_text()
                 self.assertIn(f"connection {connection} of process {cluster.pids()['db-2']} holds a snapshot", log)
-                held.rollback()
-                self.assertGreater(ask("SELECT COUNT(*) FROM pairs"), rows)
-                held.close()
+                holder.rollback()
+                self.assertGreater(query_value("SELECT COUNT(*) FROM pairs"), rows)
+                holder.close()

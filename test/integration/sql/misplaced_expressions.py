@@ -1,12 +1,13 @@
-"""Each kind of expression in each place that takes one: most pairs are mistakes, and none ends the instance."""
+"""Tries each kind of expression in each clause that accepts one. Many pairs are invalid, but none may crash the server.
+"""
 import contextlib
 
 import pymysql
 
 from lib.test_case import IntegrationTest, sanitize
 
-LOST = (2006, 2013)
-PREPARATIONS = [
+CONNECTION_LOST = (2006, 2013)
+SETUP_STATEMENTS = [
     "DROP DATABASE IF EXISTS d", "CREATE DATABASE d", "USE d",
     "CREATE TABLE t (a INT PRIMARY KEY, b INT DEFAULT 1, s TEXT, FULLTEXT (s))", "INSERT INTO t VALUES (1, 1, 'word'), (2, NULL, '')",
     "CREATE TABLE u (c INT)", "INSERT INTO u VALUES (1), (2)", "CREATE VIEW v AS SELECT a, b + 1 AS b, s FROM t",
@@ -21,8 +22,8 @@ SUM(a) OVER (ORDER BY b); RANK() OVER w; (SELECT a); (SELECT x); (SELECT MAX(a))
 (1, 2); (SELECT 1, 2); (a, b) = (SELECT 1, 2); VALUES(a); (SELECT VALUES(a)); DEFAULT; DEFAULT(b); (SELECT DEFAULT(b)); MATCH (s) AGAINST ('word');
 (SELECT MATCH (s) AGAINST ('word')); MATCH (s) AGAINST (s); @n := a; f(a); f(1); CAST(a AS SIGNED ARRAY); INTERVAL 1 DAY;
 NEW.a""".replace("\n", " ").split("; ")
-# Statements that follow each other are parted by a bar.
-PLACES = """SELECT {}
+# Each line is a template for one or more statements, separated by " | ".
+TEMPLATES = """SELECT {}
 SELECT a AS x, {} FROM t
 SELECT a AS x, {} FROM v
 SELECT COUNT(*) AS x, {} FROM t
@@ -73,16 +74,16 @@ CREATE EVENT n ON SCHEDULE EVERY ({}) YEAR DISABLE DO DO 1 | DROP EVENT n""".spl
 
 class MisplacedExpressions(IntegrationTest):
     @sanitize
-    def test_no_expression_in_no_place_ends_the_instance(self):
-        answered = 0
+    def test_no_misplaced_expression_crashes_the_server(self):
+        succeeded = 0
         with self.cluster() as cluster, contextlib.closing(cluster.connect(timeout_s=60)) as connection:
             cursor = connection.cursor()
-            for sql in PREPARATIONS:
+            for sql in SETUP_STATEMENTS:
                 cursor.execute(sql)
-            for sql in (s for place in PLACES for expression in EXPRESSIONS for s in place.format(expression).split(" | ")):
+            for sql in (s for template in TEMPLATES for expression in EXPRESSIONS for s in template.format(expression).split(" | ")):
                 try:
                     cursor.execute(sql)
-                    answered += 1
+                    succeeded += 1
                 except pymysql.MySQLError as error:
-                    self.assertNotIn(error.args[0], LOST, sql)
-        self.assertGreater(answered, len(PLACES) * len(EXPRESSIONS) // 2, "the statements reach too little")
+                    self.assertNotIn(error.args[0], CONNECTION_LOST, sql)
+        self.assertGreater(succeeded, len(TEMPLATES) * len(EXPRESSIONS) // 2, "too few statements succeeded for the test to be meaningful")

@@ -1,4 +1,4 @@
-"""Tables are rebuilt while others read and change their rows, and have exactly those rows afterwards."""
+"""Tests that a table rebuilt during concurrent reads and writes contains exactly the committed rows afterwards."""
 import concurrent.futures
 import contextlib
 import random
@@ -12,25 +12,28 @@ from lib.test_case import IntegrationTest
 
 ROWS, WRITERS = 1 << 13, 3
 COLUMNS = "id INT NOT NULL, k INT, u INT, body TEXT, tags JSON, KEY by_k (k), KEY by_id (id)"
-ONLINE = ", ALGORITHM = INPLACE"  # LOCK = NONE is refused for functional keys, as in MySQL
+ONLINE = ", ALGORITHM = INPLACE"  # As in MySQL, LOCK = NONE is refused for functional indexes.
 DUPLICATE, NULL_IN_ROWS, DEADLOCK, INTERRUPTED, LOG_TOO_BIG = 1062, 1138, 1213, 1317, 1799
 
 
 class Writer:
-    """Changes the rows whose id leaves its number, and knows what they are: {id: (k, u, length of body)}."""
+    """A client that changes the rows whose id modulo WRITERS equals its number.
+
+    `rows` holds the expected state of those rows as {id: (k, u, length of body)}.
+    """
 
     def __init__(self, number):
-        self.chance = random.Random(number)
+        self.rng = random.Random(number)
         self.rows = {row: (row % 100, row, 4) for row in range(number, ROWS, WRITERS)}
         self.next_id = ROWS * WRITERS + number
         self.ended = 0
 
     def change(self, rows):
-        """Statements of one change, which is made in `rows`."""
-        row, other = self.chance.sample(list(rows), 2)
-        (k, u, length), kind = rows[row], self.chance.randrange(5)
+        """Applies a random change to the model `rows`, and returns the statements that make the same change."""
+        row, other = self.rng.sample(list(rows), 2)
+        (k, u, length), kind = rows[row], self.rng.randrange(5)
         self.next_id += WRITERS
-        new, new_length = self.next_id, self.chance.choice([4, 4, 20000])
+        new, new_length = self.next_id, self.rng.choice([4, 4, 20000])
         if kind == 0:
             rows[row] = (k + 1, u, new_length)
             return [f"UPDATE t SET k = k + 1, tags = JSON_ARRAY(k), body = REPEAT('x', {new_length}) WHERE id = {row}"]
@@ -58,7 +61,7 @@ class Writer:
                 except pymysql.OperationalError as error:
                     assert error.args[0] == DEADLOCK, error
                     continue
-                if self.chance.random() < 0.8:
+                if self.rng.random() < 0.8:
                     connection.commit()
                     self.rows = rows
                 else:
@@ -73,8 +76,8 @@ class OnlineRebuilds(IntegrationTest):
         rows = ",".join(f"({row}, {row % 100}, {row}, 'word', '[{row % 100}]')" for row in range(ROWS))
         cluster.query(f"INSERT INTO d.t VALUES {rows}", timeout_s=60)
 
-    def beside(self, cluster, writers, sql):
-        """How many transactions of the writers ended while it ran."""
+    def run_with_writers(self, cluster, writers, sql):
+        """Runs `sql` while the writers run freely. Returns how many of their transactions ended meanwhile."""
         stopping = threading.Event()
 
         def ended():
@@ -84,7 +87,7 @@ class OnlineRebuilds(IntegrationTest):
             earlier = ended()
             running = [pool.submit(writer.run, cluster, stopping) for writer in writers]
             try:
-                eventually(lambda: ended() > earlier, what="a change")
+                eventually(lambda: ended() > earlier, what="the first transaction")
                 before = ended()
                 cluster.query(sql, timeout_s=120)
                 during = ended() - before
@@ -95,7 +98,10 @@ class OnlineRebuilds(IntegrationTest):
         return during
 
     def expect_rows(self, cluster, writers, indexes):
-        """`indexes`: a condition that all rows meet, by the index that answers it."""
+        """Checks the table and its indexes against the writers' models.
+
+        `indexes` maps the name of an index to a condition that can use the index and is true for all rows.
+        """
         model = sorted((row, *values) for writer in writers for row, values in writer.rows.items())
         self.assertEqual(sorted(cluster.query("SELECT id, k, u, LENGTH(body) FROM d.t", timeout_s=60)), model)
         for index, condition in indexes.items():
@@ -103,8 +109,8 @@ class OnlineRebuilds(IntegrationTest):
             self.assertEqual(cluster.query("EXPLAIN " + query)[0][6], index)
             self.assertEqual(sorted(cluster.query(query, timeout_s=60)), [row[:1] for row in model], index)
 
-    def amid(self, cluster, writers, sql):
-        """As beside(), with one change of each that is sure to be committed while it runs."""
+    def run_with_pause(self, cluster, writers, sql):
+        """Pauses `sql` and commits one change per writer before it finishes. Returns the number of changes."""
         statements = [one for writer in writers for one in writer.change(writer.rows)]
         with paused_ddl(cluster, sql, *statements) as (altering, other):
             self.assertFalse(altering.done(), sql)
@@ -112,21 +118,25 @@ class OnlineRebuilds(IntegrationTest):
             altering.result()
         return len(writers)
 
-    def alter_beside_writers(self, options, steps):
-        """How many get their turn beside() a change is up to the machine: amid() shows that they are let in."""
+    def check_online_alters(self, options, steps):
+        """Runs each ALTER TABLE of `steps` with concurrent changes, and checks the rows after each.
+
+        With run_with_writers(), the number of concurrent commits depends on timing and may be zero. run_with_pause()
+        proves that writes are allowed during the statement.
+        """
         with self.cluster() as cluster:
-            for meet in (self.amid, self.beside):
+            for run_alter in (self.run_with_pause, self.run_with_writers):
                 writers, indexes = [Writer(number) for number in range(WRITERS)], {"by_k": "k >= 0"}
                 self.fill(cluster, options)
                 for change, new_indexes in steps:
-                    during = meet(cluster, writers, f"ALTER TABLE d.t {change}{ONLINE}")
-                    self.report(f"{during} changes ended {meet.__name__} {change}")
+                    during = run_alter(cluster, writers, f"ALTER TABLE d.t {change}{ONLINE}")
+                    self.report(f"{run_alter.__name__}: {during} changes ended during {change}")
                     indexes |= new_indexes
                     self.expect_rows(cluster, writers, indexes)
 
-    def test_rows_are_those_that_were_committed(self):
+    def test_a_rebuilt_table_has_exactly_the_committed_rows(self):
         tags = list(range(200))
-        self.alter_beside_writers("", [
+        self.check_online_alters("", [
             ("FORCE", {}),
             ("ADD PRIMARY KEY (id)", {}),
             ("MODIFY k INT NOT NULL, ADD UNIQUE by_u (u)", {"by_u": "u >= 0"}),
@@ -135,9 +145,9 @@ class OnlineRebuilds(IntegrationTest):
             ("DROP PRIMARY KEY, ADD PRIMARY KEY (id DESC, u)", {})])
 
     def test_partitions_are_rebuilt_too(self):
-        self.alter_beside_writers("PARTITION BY HASH (id) PARTITIONS 3", [("FORCE", {}), ("ADD PRIMARY KEY (id)", {})])
+        self.check_online_alters("PARTITION BY HASH (id) PARTITIONS 3", [("FORCE", {}), ("ADD PRIMARY KEY (id)", {})])
 
-    def test_what_others_commit_meanwhile_fails_the_rebuild_alone(self):
+    def test_a_conflicting_concurrent_commit_fails_only_the_rebuild(self):
         with self.cluster() as cluster:
             self.fill(cluster)
             key, not_null = f"ALTER TABLE d.t ADD PRIMARY KEY (u){ONLINE}", f"ALTER TABLE d.t MODIFY k INT NOT NULL{ONLINE}"
@@ -151,7 +161,7 @@ class OnlineRebuilds(IntegrationTest):
             self.assertEqual(commit_during_ddl(cluster, "ALTER TABLE d.t FORCE", "UPDATE d.t SET u = u + 100000"), LOG_TOO_BIG)
             self.assertEqual(cluster.query("SELECT COUNT(*) FROM d.t WHERE u >= 100000"), ((ROWS,),))
 
-    def test_numbers_taken_meanwhile_are_not_given_again(self):
+    def test_auto_increment_values_used_during_a_rebuild_are_not_reused(self):
         with self.cluster() as cluster:
             cluster.query("CREATE DATABASE d")
             cluster.query("CREATE TABLE d.t (id INT AUTO_INCREMENT PRIMARY KEY)")
@@ -159,7 +169,7 @@ class OnlineRebuilds(IntegrationTest):
             cluster.query("INSERT INTO d.t VALUES ()")
             self.assertEqual(cluster.query("SELECT id FROM d.t"), ((1,), (3,)))
 
-    def test_a_copy_lets_others_read(self):
+    def test_a_copying_alter_allows_concurrent_reads(self):
         lower, upper = "PARTITION p VALUES LESS THAN (100)", "PARTITION q VALUES LESS THAN MAXVALUE"
         with self.cluster() as cluster:
             for options, change in (("", "MODIFY k BIGINT"),
@@ -172,7 +182,7 @@ class OnlineRebuilds(IntegrationTest):
                     self.assertIsNone(altering.exception(), change)
                 self.assertEqual(cluster.query("SELECT COUNT(*) FROM d.t"), ((ROWS,),), change)
 
-    def test_kill_leaves_the_table_as_it_is(self):
+    def test_kill_leaves_the_table_unchanged(self):
         with self.cluster() as cluster:
             self.fill(cluster)
             before = cluster.query("SHOW CREATE TABLE d.t")
@@ -184,10 +194,10 @@ class OnlineRebuilds(IntegrationTest):
             self.assertEqual(cluster.query("SHOW CREATE TABLE d.t"), before)
             self.assertEqual(cluster.query("SELECT COUNT(*) FROM d.t"), ((ROWS - 1,),))
 
-    def test_what_a_dead_writer_had_built_is_never_seen(self):
+    def test_a_build_interrupted_by_a_writer_crash_is_never_visible(self):
         with self.cluster() as cluster:
             self.fill(cluster)
-            for left, change in ((20, "ADD KEY by_u (u)"), (10, "ADD PRIMARY KEY (id)")):
+            for remaining, change in ((20, "ADD KEY by_u (u)"), (10, "ADD PRIMARY KEY (id)")):
                 before, writer = cluster.query("SHOW CREATE TABLE d.t"), cluster.writer()
                 with paused_ddl(cluster, f"ALTER TABLE d.t {change}", "DELETE FROM d.t WHERE id = 1") as (altering, _):
                     cluster.allow_error(f"{writer}.*(signal|killed|ended)")
@@ -196,6 +206,6 @@ class OnlineRebuilds(IntegrationTest):
                 eventually(lambda: cluster.writer() not in (None, writer), 30, "another writer")
                 cluster.wait()
                 self.assertEqual(cluster.query("SHOW CREATE TABLE d.t"), before)
-                cluster.query(f"DELETE FROM d.t WHERE id >= {left}", timeout_s=60)
+                cluster.query(f"DELETE FROM d.t WHERE id >= {remaining}", timeout_s=60)
                 cluster.query(f"ALTER TABLE d.t {change}", timeout_s=60)
-                self.assertEqual(cluster.query("SELECT COUNT(*) FROM d.t FORCE INDEX (by_u) WHERE u >= 0"), ((left,),))
+                self.assertEqual(cluster.query("SELECT COUNT(*) FROM d.t FORCE INDEX (by_u) WHERE u >= 0"), ((remaining,),))

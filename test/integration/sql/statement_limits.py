@@ -1,5 +1,7 @@
-"""No statement crashes or exhausts an instance: depth, planning time, memory, temporary files and crash reports
-(docs/reference/limits.md)."""
+"""Tests that no statement can crash an instance or exhaust its resources (docs/limits.md).
+
+The tests cover nesting depth, planning time, memory, temporary files and crash reports.
+"""
 import concurrent.futures
 import contextlib
 import ctypes
@@ -19,8 +21,9 @@ from lib.test_case import IntegrationTest, check, sanitize
 
 MIB = 1 << 20
 OUT_OF_RESOURCES, RECORD_FILE_FULL, INTERRUPTED, STACK_OVERRUN, TIMEOUT = 1041, 1114, 1317, 1436, 3024
-SMALL = {"memory_bytes": 64 * MIB}  # 16 MiB for a session, 48 MiB for all
-NO_WATCHDOG = {"hang_after_ms": 60000}  # on a busy machine it would kill a process that is writing its report
+SMALL_MEMORY = {"memory_bytes": 64 * MIB}  # This allows 16 MiB per session and 48 MiB for all sessions together.
+# On a busy machine, the watchdog could kill a process that is still writing its crash report.
+NO_WATCHDOG = {"hang_after_ms": 60000}
 JSON_DOCUMENT_TOO_DEEP = 3157
 NUMBERS = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 1000) "
 # Each of these would take hours.
@@ -37,10 +40,13 @@ LONG_STATEMENTS = {
 
 
 def joined(separator, pattern, count):
+    """Joins `count` copies of `pattern`, replacing {n} with the index of the copy and {next} with the index plus one.
+    """
     return separator.join(pattern.format(n=n, next=n + 1) for n in range(count))
 
 
 def common_tables(count, query):
+    """Returns a WITH clause with a chain of `count` common table expressions after c0, each defined by `query`."""
     return "WITH c0 AS (SELECT 1 x), " + joined(", ", "c{next} AS (" + query + ")", count)
 
 
@@ -65,7 +71,8 @@ class LimitsTest(IntegrationTest):
         self.addCleanup(lambda: connection.open and connection.close())
         return connection
 
-    def with_table(self, cluster):
+    def connect_with_table(self, cluster):
+        """Creates the table d.t, and returns a connection that uses the database d."""
         connection = self.connect(cluster)
         for statement in ("CREATE DATABASE d", "USE d", "CREATE TABLE t (a INT PRIMARY KEY, b LONGTEXT)"):
             run(connection, statement)
@@ -73,7 +80,7 @@ class LimitsTest(IntegrationTest):
 
     def wait_until_running(self, observer, connection):
         query = f"SELECT 1 FROM information_schema.PROCESSLIST WHERE ID = {connection.thread_id()} AND INFO IS NOT NULL"
-        eventually(lambda: run(observer, query), 60, "the statement's start")
+        eventually(lambda: run(observer, query), 60, "the statement to start")
 
 
 class Depth(LimitsTest):
@@ -102,7 +109,7 @@ class Depth(LimitsTest):
             "stored program": "CREATE PROCEDURE p() " + "BEGIN " * n + "END; " * (n - 1) + "END",
         }
         with self.cluster() as cluster:
-            connection = self.with_table(cluster)
+            connection = self.connect_with_table(cluster)
             for name, statement in statements.items():
                 with self.subTest(name):
                     self.assertEqual(error_of(connection, statement), STACK_OVERRUN)
@@ -133,7 +140,7 @@ class Depth(LimitsTest):
             "windows": ("SELECT COUNT(*) OVER w9 WINDOW w0 AS (), " + joined(", ", "w{next} AS (w{n})", n), 1),
         }
         with self.cluster() as cluster:
-            connection = self.with_table(cluster)
+            connection = self.connect_with_table(cluster)
             run(connection, "INSERT INTO t (a) VALUES " + joined(",", "({n})", n))
             for name, (statement, expected) in statements.items():
                 with self.subTest(name):
@@ -164,9 +171,9 @@ class Interruption(LimitsTest):
 
 
 class Memory(LimitsTest):
-    def fill(self, connection, pattern, most):
+    def fill(self, connection, pattern, max_attempts):
         """Repeats a statement until the memory limit refuses it. Returns how often it succeeded."""
-        for n in range(most):
+        for n in range(max_attempts):
             error = error_of(connection, pattern.format(n=n))
             if error is not None:
                 self.assertEqual(error, OUT_OF_RESOURCES)
@@ -184,8 +191,8 @@ class Memory(LimitsTest):
             "a library's function": "DO REGEXP_REPLACE(REPEAT('a', 1000), 'a', REPEAT('b', 500000))",
             "many values": "SELECT " + joined(",", "REPEAT('a', 500000)", 1000),
         }
-        with self.cluster(settings=SMALL) as cluster:
-            connection = self.with_table(cluster)
+        with self.cluster(settings=SMALL_MEMORY) as cluster:
+            connection = self.connect_with_table(cluster)
             run(connection, "BEGIN")
             run(connection, "INSERT INTO t VALUES (1, 'kept')")
             for name, statement in statements.items():
@@ -196,16 +203,16 @@ class Memory(LimitsTest):
             self.assertEqual(run(connection, f"SELECT LENGTH(REPEAT('a', {3 * MIB}))"), ((3 * MIB,),))
 
     @sanitize
-    def test_what_a_session_retains_is_bounded_and_released(self):
+    def test_session_state_is_bounded_and_released(self):
         row = "({n}, REPEAT('x', 100000))"
-        ways = {
+        cases = {
             "prepared statements": ("DO 0", "PREPARE p{n} FROM 'DO 1 IN (1" + ",1" * 1000 + ")'", None),
             "transaction": ("BEGIN", "INSERT INTO t VALUES " + row, "ROLLBACK"),
             "temporary table": ("CREATE TEMPORARY TABLE m LIKE t", "INSERT INTO m VALUES " + row, "DROP TABLE m"),
         }
-        with self.cluster(settings=SMALL) as cluster:
-            self.with_table(cluster)
-            for name, (begin, grow, release) in ways.items():
+        with self.cluster(settings=SMALL_MEMORY) as cluster:
+            self.connect_with_table(cluster)
+            for name, (begin, grow, release) in cases.items():
                 with self.subTest(name), contextlib.closing(self.connect(cluster)) as connection:
                     run(connection, "USE d")
                     counts = []
@@ -218,22 +225,22 @@ class Memory(LimitsTest):
                     self.assertGreater(counts[1], counts[0] * 0.8)
 
     def test_locks_are_bounded(self):
-        with self.cluster(settings=SMALL) as cluster:
-            connection = self.with_table(cluster)
+        with self.cluster(settings=SMALL_MEMORY) as cluster:
+            connection = self.connect_with_table(cluster)
             run(connection, "CREATE TABLE k (a VARBINARY(3000) PRIMARY KEY)")
             for n in range(8):
                 run(connection, f"INSERT INTO k {NUMBERS} SELECT RPAD('{n}', 2990, CONCAT(i, '-')) FROM n WHERE i % 2")
                 run(connection, f"INSERT INTO k {NUMBERS} SELECT RPAD('{n}', 2990, CONCAT(i, '+')) FROM n WHERE i % 2")
-            run(connection, "SET transaction_isolation = 'READ-COMMITTED'")  # locks rows, not ranges
+            run(connection, "SET transaction_isolation = 'READ-COMMITTED'")  # This level locks rows, not ranges.
             self.assertEqual(run(connection, "SELECT COUNT(*) FROM k"), ((8000,),))
             self.assertEqual(error_of(connection, "SELECT COUNT(*) FROM k FOR UPDATE"), OUT_OF_RESOURCES)
 
     def test_long_data_is_bounded(self):
-        with self.cluster(settings=SMALL) as cluster:
+        with self.cluster(settings=SMALL_MEMORY) as cluster:
             connection = self.connect(cluster)
             connection._execute_command(COMMAND.COM_STMT_PREPARE, "DO ?")
             statement_id = connection._read_packet().get_all_data()[1:5]
-            connection._read_packet(), connection._read_packet()  # the parameter, and EOF
+            connection._read_packet(), connection._read_packet()  # Skip the parameter definition and EOF.
 
             def execute_with(mebibytes):
                 for _ in range(mebibytes):
@@ -246,26 +253,26 @@ class Memory(LimitsTest):
             self.assertTrue(execute_with(2).is_ok_packet())
 
     def test_sessions_share_a_limit_and_small_ones_keep_working(self):
-        with self.cluster(settings=SMALL) as cluster:
-            self.with_table(cluster)
+        with self.cluster(settings=SMALL_MEMORY) as cluster:
+            self.connect_with_table(cluster)
             sessions = [self.connect(cluster) for _ in range(5)]
             taken = [self.fill(session, "SET @v{n} = REPEAT('x', 200000)", 200) for session in sessions]
             self.assertLess(taken[-1], taken[0] / 2)
             cluster.query("INSERT INTO d.t VALUES (1, 'small')")
             for session in sessions[:-1]:
                 session.close()
-            eventually(lambda: error_of(sessions[-1], f"DO REPEAT('x', {3 * MIB})") is None, 20, "the release")
+            eventually(lambda: error_of(sessions[-1], f"DO REPEAT('x', {3 * MIB})") is None, 20, "the memory to be released")
 
     def test_cached_plans_do_not_fill_the_limit(self):
-        with self.cluster(settings=SMALL) as cluster:
-            connection = self.with_table(cluster)
+        with self.cluster(settings=SMALL_MEMORY) as cluster:
+            connection = self.connect_with_table(cluster)
             for n in range(40):
-                for _ in range(2):  # a statement is cached when it is seen again
+                for _ in range(2):  # A statement is cached the second time it runs.
                     run(connection, f"SELECT a c{n} FROM t WHERE a IN (b{',b' * 3000})")
 
 
 class TemporaryFiles(LimitsTest):
-    def test_they_have_a_limit(self):
+    def test_temporary_files_are_bounded(self):
         sort = NUMBERS + "SELECT COUNT(*) FROM (SELECT DISTINCT CONCAT(i, REPEAT('x', {})) s FROM n) x"
         with self.cluster() as cluster:
             connection = self.connect(cluster)
@@ -274,7 +281,7 @@ class TemporaryFiles(LimitsTest):
             run(connection, f"SET GLOBAL sixfold_max_temporary_bytes = {4 * MIB}")
             with self.assertRaisesRegex(pymysql.MySQLError, f"{RECORD_FILE_FULL}.*sixfold_max_temporary_bytes"):
                 run(connection, sort.format(10000))
-            for _ in range(5):  # failed and finished statements give their space back
+            for _ in range(5):  # Failed and finished statements release their space.
                 self.assertEqual(run(connection, sort.format(1000)), ((1000,),))
 
 
@@ -288,8 +295,8 @@ def busy_thread(pid):
 
 
 class CrashReports(LimitsTest):
-    def report(self, cluster, program, signal_name, function):
-        """Waits for a crash report whose stack has the function, and returns it."""
+    def wait_for_crash_report(self, cluster, program, signal_name, function):
+        """Waits for a crash report whose stack trace contains `function`, and returns it."""
         pattern = rf"fatal error \[{program}\] crashed with {signal_name}.*\n(  .*\n)*  #\d+ .*{function}.*\n"
         return eventually(lambda: re.search(pattern, "".join(log.read_text(errors="replace") for log in cluster.logs())),
                           60, f"the crash report of {program}").group(0)
@@ -312,7 +319,7 @@ class CrashReports(LimitsTest):
             eventually(lambda: busy_thread(pid), 60, "the statement's thread")
             self.assertEqual(tgkill(pid, busy_thread(pid), signal.SIGABRT), 0)
             self.assertEqual(result.result(), 2013)
-            report = self.report(cluster, f"compute {writer}", "SIGABRT", "Collation::Like")
+            report = self.wait_for_crash_report(cluster, f"compute {writer}", "SIGABRT", "Collation::Like")
             self.assertIn(f"statement digest {digest}: SELECT REPEAT (...) LIKE", report)
             self.assertNotIn("hidden", report)
 
@@ -321,9 +328,9 @@ class CrashReports(LimitsTest):
             cluster.allow_error("crashed with|SIGSEGV|signal 11")
             for name, program in (("db-3", "compute db-3"), ("az-c", "storage az-c"), ("proxy", "proxy")):
                 cluster.kill(name, signal.SIGSEGV)
-                self.assertRegex(self.report(cluster, program, "SIGSEGV", "event_base_loop"), "stack: 0x[1-9a-f]")
+                self.assertRegex(self.wait_for_crash_report(cluster, program, "SIGSEGV", "event_base_loop"), "stack: 0x[1-9a-f]")
             cluster.wait()
             cluster.daemon.send_signal(signal.SIGSEGV)
             self.assertEqual(cluster.daemon.wait(30), -signal.SIGSEGV)
-            self.report(cluster, "sixfoldd", "SIGSEGV", "event_base_loop")
+            self.wait_for_crash_report(cluster, "sixfoldd", "SIGSEGV", "event_base_loop")
             cluster.start()

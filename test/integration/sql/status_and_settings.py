@@ -1,4 +1,4 @@
-"""Status variables count what happens, settings without an effect say so, init_connect runs, and errors are not swallowed."""
+"""Tests status counters, warnings for settings that have no effect, init_connect, and the propagation of errors."""
 import contextlib
 import fnmatch
 import pathlib
@@ -27,7 +27,7 @@ def global_status(connection):
 
 
 def documented(page, heading, names):
-    """Returns those of `names` that the first column of the table under the heading lists."""
+    """Returns the `names` that appear in the first column of the table under `heading` in a documentation page."""
     section = (ROOT / "docs" / page).read_text().split(f"# {heading}\n")[1].split("\n#")[0]
     found = set()
     for cell in re.findall(r"^\| (`.*?) \|", section, re.M):
@@ -64,6 +64,7 @@ class StatusAndSettings(IntegrationTest):
 
     @contextlib.contextmanager
     def increases(self, *names):
+        """Checks that the block increases each of the named global status variables."""
         before = global_status(self.admin)
         yield
         eventually(lambda: all(int(global_status(self.admin)[name]) > int(before[name]) for name in names), what=f"an increase of {names}")

@@ -1,6 +1,8 @@
-"""The directories of copies: each has one owner, and a missing file or an unmounted disk is never taken for an empty one.
+"""Tests that each copy directory has one owner, and that a missing file or an unmounted disk is never treated as an
+empty copy.
 
-A disk that is not mounted is an empty directory in the place of its mount, so these tests need no privileges."""
+An unmounted disk is simulated by an empty directory at its mount point, so these tests need no privileges.
+"""
 import copy
 import os
 import pathlib
@@ -28,25 +30,27 @@ def count_rows(cluster, endpoint="main"):
 
 
 def mounts_of(cluster, *azs):
+    """Returns the mount points of the named AZs, or of all AZs if none is named."""
     return [pathlib.Path(mount) for az in cluster.config["clusters"][0]["azs"] if not azs or az["name"] in azs
             for mount in az["mounts"]]
 
 
 def unmount(mount):
+    """Simulates an unmounted disk by moving its contents aside and leaving an empty mount point."""
     mount.rename(f"{mount}.disk")
     mount.mkdir()
 
 
-def mount_again(mount):
+def remount(mount):
     os.rename(f"{mount}.disk", mount)  # Fails if anything was written to the mount point.
 
 
 def wait_for_states(cluster, states):
-    eventually(lambda: [each["state"] for each in cluster.status()["copies"]] == states, 60, f"copies that are {states}")
+    eventually(lambda: [each["state"] for each in cluster.status()["copies"]] == states, 60, f"the copy states {states}")
 
 
 class CopyDirectories(IntegrationTest):
-    def refused_start(self, cluster, config_path):
+    def start_expecting_refusal(self, cluster, config_path):
         """Runs a sixfoldd that must refuse to start, and returns its message."""
         done = subprocess.run([cluster.programs / "sixfoldd", "--config", config_path], cwd=cluster.directory,
                               capture_output=True, text=True, timeout=60 * cluster.slow)
@@ -56,13 +60,13 @@ class CopyDirectories(IntegrationTest):
     def test_a_second_cluster_on_the_same_mounts_is_refused(self):
         with self.cluster(settings={"hang_after_ms": 60_000}) as cluster:
             fill(cluster)
-            self.assertIn("its own data_dir, mounts and ports", self.refused_start(cluster, cluster.config_path))
+            self.assertIn("its own data_dir, mounts and ports", self.start_expecting_refusal(cluster, cluster.config_path))
             second = copy.deepcopy(cluster.config)
             second["clusters"][0]["data_dir"] = str(cluster.directory / "second")
             second_path = cluster.directory / "second.yaml"
             second_path.write_text(yaml.safe_dump(second))
             refusal = f"is in use by the running cluster with data_dir {cluster.directory}/var"
-            self.assertIn(refusal, self.refused_start(cluster, second_path))
+            self.assertIn(refusal, self.start_expecting_refusal(cluster, second_path))
 
             # No storage daemon holds a lock now, and the stopped sixfoldd cannot restart them yet.
             storage = [pid for name, pid in cluster.pids().items() if name.startswith("az-")]
@@ -70,8 +74,8 @@ class CopyDirectories(IntegrationTest):
             try:
                 for pid in storage:
                     os.kill(pid, signal.SIGKILL)
-                eventually(lambda: not any(alive(pid) for pid in storage), 20, "the end of the storage daemons")
-                self.assertIn(refusal, self.refused_start(cluster, second_path))
+                eventually(lambda: not any(alive(pid) for pid in storage), 20, "the storage daemons to exit")
+                self.assertIn(refusal, self.start_expecting_refusal(cluster, second_path))
             finally:
                 cluster.daemon.send_signal(signal.SIGCONT)
             cluster.wait()
@@ -91,13 +95,14 @@ class CopyDirectories(IntegrationTest):
 
     def test_copies_with_missing_files_are_repaired(self):
         with self.cluster(settings={"group_bytes": 1 << 20, "checkpoint_interval_ms": 100}) as cluster:
-            cluster.allow_error("promotion failed: UNAVAILABLE")  # It is retried while three copies are being repaired.
+            # Promotion is retried while three copies are being repaired.
+            cluster.allow_error("promotion failed: UNAVAILABLE")
             fill(cluster)
             for step in range(4):
                 cluster.query(f"INSERT INTO d.t SELECT id + {ROWS << step}, text FROM d.t", timeout_s=60)
             paths = [pathlib.Path(each["path"]) for each in cluster.status()["copies"]]
             eventually(lambda: all_copies_equal(cluster) and cluster.status()["volume"]["groups"] > 1 and
-                       all(len(list(path.glob("base/pg-*"))) > 1 for path in paths), 60, "bases of several groups")
+                       all(len(list(path.glob("base/pg-*"))) > 1 for path in paths), 60, "several protection groups in each base store")
             cluster.stop()
             (paths[0] / "base/groups").unlink()
             max(paths[2].glob("base/pg-*/data.mdb")).unlink()
@@ -111,7 +116,7 @@ class CopyDirectories(IntegrationTest):
             self.assertIn("base/groups is missing", logs)
             self.assertIn("data.mdb is missing", logs)
 
-    def test_log_segments_that_are_deleted_while_it_runs_are_reported_and_cost_no_commit(self):
+    def test_log_segments_deleted_at_runtime_are_reported_and_no_commit_is_lost(self):
         with self.cluster() as cluster:
             cluster.allow_error("cannot create a segment file: (?!.*the disk is full)")
             fill(cluster)
@@ -120,7 +125,7 @@ class CopyDirectories(IntegrationTest):
                 for segment in pathlib.Path(each["path"]).glob("log/*"):
                     segment.unlink(missing_ok=True)
             cluster.query("INSERT INTO d.t VALUES (-1, 'after the deletion')")
-            eventually(lambda: all("was deleted" in each["reason"] for each in cluster.status()["copies"]), 30, "the reports")
+            eventually(lambda: all("was deleted" in each["reason"] for each in cluster.status()["copies"]), 30, "every copy to report the deletion")
             self.assertEqual(cluster.api("GET", "/v1/health")[1]["state"], "degraded")
             for each in copies:
                 cluster.ctl("copy", "detach", str(each["id"]))
@@ -133,7 +138,8 @@ class CopyDirectories(IntegrationTest):
 
     def test_a_restore_of_only_some_copies_does_not_fork_the_volume(self):
         with self.cluster() as cluster:
-            cluster.allow_error("promotion failed: UNAVAILABLE")  # It is retried while the restored copies catch up.
+            # Promotion is retried while the restored copies catch up.
+            cluster.allow_error("promotion failed: UNAVAILABLE")
             fill(cluster)
             for row, restored in enumerate((4, 5), 1):
                 cluster.stop()
@@ -157,18 +163,18 @@ class CopyDirectories(IntegrationTest):
             cluster.allow_error("mount .* is empty")
             fill(cluster)
             cluster.stop()
-            returns, replaced = mounts_of(cluster, "az-b")
-            unmount(returns)
+            remounted, replaced = mounts_of(cluster, "az-b")
+            unmount(remounted)
             unmount(replaced)
             cluster.start_daemon()
             wait_for_states(cluster, ["ok", "ok", "empty", "empty", "ok", "ok"])
             eventually(lambda: cluster.query("REPLACE INTO d.t VALUES (-1, '')") == (), 60, "a commit on four copies")
             self.assertIn(f"sixfoldctl copy replace az-b {replaced}", cluster.ctl("status", check=False).stdout)
 
-            mount_again(returns)
+            remount(remounted)
             wait_for_states(cluster, ["ok", "ok", "ok", "empty", "ok", "ok"])
             self.assertEqual(list(replaced.iterdir()), [])
-            self.assertIn("nothing was changed", cluster.ctl("copy", "replace", "az-b", str(returns), check=False).stderr)
+            self.assertIn("nothing was changed", cluster.ctl("copy", "replace", "az-b", str(remounted), check=False).stderr)
             cluster.ctl("copy", "replace", "az-b", str(replaced))
             wait_for_states(cluster, ["ok"] * 6)
             cluster.wait()
@@ -190,18 +196,19 @@ class CopyDirectories(IntegrationTest):
 
     def test_a_lost_control_directory_never_leads_to_a_new_volume(self):
         with self.cluster() as cluster:
-            cluster.allow_error("promotion failed: .*fewer than 4 copies are reachable")  # It is retried until the mounts return.
+            # Promotion is retried until the mounts return.
+            cluster.allow_error("promotion failed: .*fewer than 4 copies are reachable")
             cluster.allow_error("mount .* is empty")
             fill(cluster)
             cluster.stop()
             shutil.rmtree(cluster.directory / "var/control")
             for mount in mounts_of(cluster):
                 unmount(mount)
-            self.assertIn("all of its mounts are empty", self.refused_start(cluster, cluster.config_path))
+            self.assertIn("all of its mounts are empty", self.start_expecting_refusal(cluster, cluster.config_path))
             for mount in mounts_of(cluster):
-                mount_again(mount)
+                remount(mount)
 
-            # A new data_dir takes the copies over, and remembers that when the disks are missing later.
+            # A new data_dir adopts the existing copies, and still knows about them when the disks go missing later.
             shutil.rmtree(cluster.directory / "var")
             cluster.start()
             cluster.stop()
@@ -210,6 +217,6 @@ class CopyDirectories(IntegrationTest):
             cluster.start_daemon()
             wait_for_states(cluster, ["empty"] * 6)
             for mount in mounts_of(cluster):
-                mount_again(mount)
+                remount(mount)
             cluster.wait(60)
             self.assertEqual(count_rows(cluster), ROWS)

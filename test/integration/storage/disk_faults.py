@@ -1,9 +1,12 @@
-"""A bad day at the disk: under a write load the disk of one copy is full, fails, turns read-only, is taken away,
-or what lies on it is cut or overwritten with noise. Nothing acknowledged is lost, writes go on, the copy says
-why it is out, and it comes back by itself once its disk can be used.
+"""Tests disk faults and file corruption on one copy under a write load.
 
-Disks are ext4 on loop devices or tmpfs, mounted in a mount namespace of this story's own: nothing of them
-outlives it. Where that is not allowed the case is skipped. Noise is seeded (SIXFOLD_SEED)."""
+The copy's disk fills up, fails, becomes read-only or is unmounted, or its files are truncated or overwritten with
+random bytes. No acknowledged commit may be lost and writes must continue. The copy must report why it is offline, and
+must recover automatically once its disk is usable again.
+
+The disks are ext4 file systems on loop devices, or tmpfs. They are mounted in a private mount namespace, so no mount
+outlives the test process. The tests are skipped where that is not permitted. SIXFOLD_SEED seeds the random bytes.
+"""
 import contextlib
 import fcntl
 import os
@@ -33,7 +36,7 @@ def run(*command):
 
 
 class LoopDisk:
-    """ext4 of its own on a loop device, mounted where a copy lives."""
+    """An ext4 file system on a loop device, mounted at the mount point of a copy."""
 
     def __init__(self, directory, mount, megabytes=128):
         self.image, self.mount = directory / f"{mount.parent.name}-{mount.name}.img", mount
@@ -50,35 +53,35 @@ class LoopDisk:
         return run("findmnt", "-n", "-o", "SOURCE", self.mount)
 
     def shut_down(self):
-        """Every further request to its files ends with EIO."""
+        """Shuts the file system down, so that all further I/O on its files fails with EIO."""
         directory = os.open(self.mount, os.O_RDONLY)
         try:
             fcntl.ioctl(directory, EXT4_IOC_SHUTDOWN, NO_LOG_FLUSH)
         finally:
             os.close(directory)
 
-    def renew(self):
-        """The disk is well again: its files were closed, so it can be unmounted, checked and mounted."""
-        eventually(lambda: run("umount", self.mount) == "", 20, "nobody to use the failed disk")
+    def recover(self):
+        """Unmounts the file system once its files are closed, checks it, and mounts it again."""
+        eventually(lambda: run("umount", self.mount) == "", 20, "the failed disk to be released")
         subprocess.run(["e2fsck", "-fp", self.image], capture_output=True)
         self.attach()
 
 
-class DiskTroubles(IntegrationTest):
+class DiskFaults(IntegrationTest):
     @classmethod
     def setUpClass(cls):
         enter_mount_namespace()
 
-    # -- what every case does
+    # -- Shared steps
 
-    def started(self):
-        """A cluster, not started yet."""
+    def new_cluster(self):
+        """Returns a cluster that is not started yet and whose logs may contain disk errors."""
         cluster = self.cluster(settings=SETTINGS)
         cluster.allow_error("was taken offline|cannot create a segment file|checkpoint of copy|rebuilding its base store")
         return cluster
 
     def victim(self, cluster):
-        """The copy of az-b that is not read from: nothing but its daemon uses its files."""
+        """Returns the copy in az-b that does not serve reads. Only its storage daemon has its files open."""
         return [copy for copy in cluster.status()["copies"] if copy["az"] == "az-b"][1]
 
     def copy_at(self, cluster, path):
@@ -87,37 +90,39 @@ class DiskTroubles(IntegrationTest):
     def log_of(self, cluster, az):
         return (cluster.directory / f"var/log/storage-{az}.log").read_text(errors="replace")
 
-    def out(self, cluster, path, reason):
-        """Waits until the copy is out; its log and the status must say why."""
-        copy = eventually(lambda: (found := self.copy_at(cluster, path))["state"] == "failed" and found, 30, "the copy out")
+    def wait_until_offline(self, cluster, path, reason):
+        """Waits until the copy is offline, and checks that both the log and the status give the reason."""
+        copy = eventually(lambda: (found := self.copy_at(cluster, path))["state"] == "failed" and found, 30, "the copy to go offline")
         self.assertRegex(copy["reason"], reason)
         self.assertRegex(self.log_of(cluster, copy["az"]), f"was taken offline: .*({reason})")
         shown = cluster.ctl("status").stdout
         self.assertRegex(shown, f"copy .* at {path}: .*({reason})")
 
-    def well(self, cluster, path):
-        eventually(lambda: self.copy_at(cluster, path)["state"] == "ok", 60, "the copy back")
+    def wait_until_healthy(self, cluster, path):
+        eventually(lambda: self.copy_at(cluster, path)["state"] == "ok", 60, "the copy to recover")
         self.assertEqual(self.copy_at(cluster, path)["reason"], "")
 
     def verify(self, cluster, load):
+        """Checks that no acknowledged commit was lost and that all six copies become equal."""
         with contextlib.closing(cluster.connect(database="load_test", timeout_s=60)) as connection:
             self.assertEqual(load.check(connection)[:10], [], load.summary())
         self.assertGreater(len(load.acknowledged), 0)
         eventually(lambda: all_copies_equal(cluster), 60, "six equal copies")
 
-    def fails_and_returns(self, cluster, hurt, reason, heal):
+    def check_failure_and_recovery(self, cluster, inject, reason, heal):
+        """Checks that `inject(path)` takes one copy offline, and that `heal()` brings it back without a restart."""
         with cluster:
             load = prepare_load(cluster, threads=2)
             path = self.victim(cluster)["path"]
             with load:
                 load.wait_for_progress(30)
                 pids = cluster.pids()
-                hurt(pathlib.Path(path))
-                self.out(cluster, path, reason)
+                inject(pathlib.Path(path))
+                self.wait_until_offline(cluster, path, reason)
                 load.wait_for_progress(30)
                 self.assertEqual([copy["state"] for copy in cluster.status()["copies"]].count("failed"), 1)
                 heal()
-                self.well(cluster, path)
+                self.wait_until_healthy(cluster, path)
                 load.wait_for_progress(30)
                 self.assertEqual(cluster.pids(), pids)
             self.verify(cluster, load)
@@ -127,15 +132,15 @@ class DiskTroubles(IntegrationTest):
             disk = LoopDisk(cluster.directory, mount)
         except (OSError, RuntimeError) as error:
             cluster.clean_up()
-            self.skipTest(f"no file system of its own: {error}")
+            self.skipTest(f"cannot create a loop file system: {error}")
         self.addCleanup(shutil.rmtree, cluster.directory, ignore_errors=True)
         self.addCleanup(subprocess.run, ["umount", "-l", mount], capture_output=True)
         return disk
 
-    # -- the disk
+    # -- Disk faults
 
-    def test_a_full_disk_waits_for_room(self):
-        cluster = self.started()
+    def test_a_copy_on_a_full_disk_waits_for_free_space(self):
+        cluster = self.new_cluster()
         mount = cluster.directory / "az-b/disk2"
         mount.mkdir(parents=True)
         try:
@@ -153,51 +158,51 @@ class DiskTroubles(IntegrationTest):
                 with open(filler, "wb", buffering=0) as file, contextlib.suppress(OSError):
                     while True:
                         file.write(bytes(1 << 16))
-                eventually(lambda: "No space left" in self.copy_at(cluster, path)["reason"], 60, "the copy without room")
+                eventually(lambda: "No space left" in self.copy_at(cluster, path)["reason"], 60, "the copy to report a full disk")
                 self.assertRegex(self.log_of(cluster, "az-b"), "No space left")
                 load.wait_for_progress(200)
                 self.assertNotIn("failed", [copy["state"] for copy in cluster.status()["copies"]])
                 filler.unlink()
-                eventually(lambda: self.copy_at(cluster, path)["reason"] == "", 60, "room again")
-                self.well(cluster, path)
+                eventually(lambda: self.copy_at(cluster, path)["reason"] == "", 60, "the copy to stop reporting a full disk")
+                self.wait_until_healthy(cluster, path)
                 load.wait_for_progress(30)
             self.verify(cluster, load)
 
     def test_a_disk_that_fails(self):
-        cluster = self.started()
+        cluster = self.new_cluster()
         disk = self.loop_disk(cluster, cluster.directory / "az-b/disk2")
-        self.fails_and_returns(cluster, lambda _: disk.shut_down(), "Input/output error", disk.renew)
+        self.check_failure_and_recovery(cluster, lambda _: disk.shut_down(), "Input/output error", disk.recover)
 
-    def test_a_disk_that_turns_read_only(self):
-        cluster = self.started()
+    def test_a_disk_that_becomes_read_only(self):
+        cluster = self.new_cluster()
         disk = self.loop_disk(cluster, cluster.directory / "az-b/disk2")
         trigger = pathlib.Path("/sys/fs/ext4") / pathlib.Path(disk.device()).name / "trigger_fs_error"
         if not trigger.exists():
             cluster.clean_up()
             self.skipTest(f"no {trigger}")
-        self.fails_and_returns(cluster, lambda _: trigger.write_text("1"), "Read-only file system|Input/output error",
-                               disk.renew)
+        self.check_failure_and_recovery(cluster, lambda _: trigger.write_text("1"), "Read-only file system|Input/output error",
+                                        disk.recover)
 
     def test_a_disk_that_is_unmounted(self):
-        cluster = self.started()
+        cluster = self.new_cluster()
         disk = self.loop_disk(cluster, cluster.directory / "az-b/disk2")
 
-        def closed_and_mounted():
-            # The old file system lives until the daemon has closed its files.
-            eventually(lambda: self.log_of(cluster, "az-b").count("its files are closed") > 0, 20, "closed files")
+        def remount_when_closed():
+            # After a lazy unmount, the old file system exists until the daemon has closed its files.
+            eventually(lambda: self.log_of(cluster, "az-b").count("its files are closed") > 0, 20, "the daemon to close the files")
             disk.attach()
-        self.fails_and_returns(cluster, lambda _: run("umount", "-l", disk.mount), "has disappeared", closed_and_mounted)
+        self.check_failure_and_recovery(cluster, lambda _: run("umount", "-l", disk.mount), "has disappeared", remount_when_closed)
 
-    def test_files_that_may_not_be_written(self):
-        cluster = self.started()
+    def test_files_without_write_permission(self):
+        cluster = self.new_cluster()
         disk = self.loop_disk(cluster, cluster.directory / "az-b/disk2")
-        # Root may write whatever its mode says: the attribute stands for lost permissions.
-        self.fails_and_returns(cluster, lambda path: run("chattr", "-R", "+i", path), "Operation not permitted",
-                               lambda: run("chattr", "-R", "-i", disk.mount))
+        # Root ignores file modes, so the immutable attribute simulates the loss of write permission.
+        self.check_failure_and_recovery(cluster, lambda path: run("chattr", "-R", "+i", path), "Operation not permitted",
+                                        lambda: run("chattr", "-R", "-i", disk.mount))
 
-    def test_a_mount_that_is_missing_at_the_start(self):
-        """Of a cluster that was there before: one disk less is no reason not to start."""
-        cluster = self.started()
+    def test_a_mount_that_is_missing_at_startup(self):
+        """In an existing cluster, a storage daemon starts even if one of its disks is missing."""
+        cluster = self.new_cluster()
         disk = self.loop_disk(cluster, cluster.directory / "az-b/disk2")
         with cluster:
             load = prepare_load(cluster, threads=2)
@@ -208,29 +213,32 @@ class DiskTroubles(IntegrationTest):
                 run("umount", "-l", disk.mount)
                 disk.mount.rmdir()
                 os.kill(pid, signal.SIGKILL)
-                self.out(cluster, path, "No such file or directory")
+                self.wait_until_offline(cluster, path, "No such file or directory")
                 load.wait_for_progress(30)
                 disk.mount.mkdir()
                 disk.attach()
-                self.well(cluster, path)
+                self.wait_until_healthy(cluster, path)
             self.verify(cluster, load)
 
-    # -- what lies on it
+    # -- File corruption
 
-    def overwrite(self, source, file, whole=False):
-        """Noise at a random place."""
+    def overwrite(self, rng, file, whole=False):
+        """Writes random bytes at a random offset in the file, or over all of it if `whole` is true."""
         size = file.stat().st_size
-        bytes_ = size if whole else min(size, source.randint(1, 1 << 14))
-        at = source.randrange(size - bytes_ + 1)
+        bytes_ = size if whole else min(size, rng.randint(1, 1 << 14))
+        at = rng.randrange(size - bytes_ + 1)
         with open(file, "r+b", buffering=0) as out:
             out.seek(at)
-            out.write(source.randbytes(bytes_))
-        print(f"noise: {bytes_} bytes at {at} of {size} in {file}", flush=True)
+            out.write(rng.randbytes(bytes_))
+        print(f"overwrote {bytes_} bytes at offset {at} of {size} in {file}", flush=True)
 
-    def files_hurt(self, hurt, stopped):
-        """Hurts files of a copy, its daemon stopped (or running, killed a while later): it must end with six
-        equal copies, whatever the daemon made of it in between."""
-        with self.started() as cluster:
+    def check_corruption_recovery(self, inject, stopped):
+        """Corrupts the files of one copy with `inject(directory)`, and checks that all six copies end up equal.
+
+        If `stopped` is true, the storage daemon is suspended during the corruption. Otherwise it keeps running for a
+        while. In both cases it is then killed. The test does not depend on how the daemon recovers.
+        """
+        with self.new_cluster() as cluster:
             cluster.allow_error("az-b|cannot apply durable log: |cut|damage|corrupt")
             load = prepare_load(cluster, threads=2)
             victim = self.victim(cluster)
@@ -239,7 +247,7 @@ class DiskTroubles(IntegrationTest):
                 load.wait_for_progress(300)
                 if stopped:
                     pid = cluster.kill("az-b", signal.SIGSTOP)
-                hurt(directory)
+                inject(directory)
                 if not stopped:
                     load.wait_for_progress(300)
                     pid = cluster.pids()["az-b"]
@@ -250,8 +258,8 @@ class DiskTroubles(IntegrationTest):
             self.verify(cluster, load)
             self.assertNotIn("CHECK failed", self.log_of(cluster, "az-b"))
 
-    def test_bytes_that_turn_while_running(self):
-        """Rows and batches that are not what was written are mended, the copy stays."""
+    def test_the_scrub_repairs_corrupt_bytes(self):
+        """Corrupt rows and log batches are repaired while the copy stays online."""
         settings = SETTINGS | {"scrub_interval_ms": 300, "scrub_bytes_per_s": 64 << 20}
         with self.cluster(settings=settings) as cluster:
             load = prepare_load(cluster, threads=2)
@@ -259,8 +267,8 @@ class DiskTroubles(IntegrationTest):
             cluster.query("INSERT INTO load_test.still VALUES " + ", ".join(f"({i}, 'still row number {i:06}')" for i in range(1000)))
             directory = pathlib.Path(self.victim(cluster)["path"])
 
-            def turned(part, text):
-                """Bytes that were changed: in every place where the text is."""
+            def corrupt(part, text):
+                """Corrupts one byte in each occurrence of `text` in the subdirectory, and returns their number."""
                 count = 0
                 for file in filter(pathlib.Path.is_file, (directory / part).rglob("*")):
                     bytes_ = file.read_bytes()
@@ -276,58 +284,59 @@ class DiskTroubles(IntegrationTest):
 
             with load:
                 load.wait_for_progress(30)
-                eventually(lambda: turned("base", b"still row number 000123") > 0, 30, "the row in the base")
-                self.assertGreater(turned("log", b"still row number 000456"), 0)
+                eventually(lambda: corrupt("base", b"still row number 000123") > 0, 30, "the row to reach the base store")
+                self.assertGreater(corrupt("log", b"still row number 000456"), 0)
 
-                def mended():
+                def is_repaired():
                     copy = self.copy_at(cluster, str(directory))
                     self.assertIn(copy["state"], ("ok", "behind"))
                     return copy["corruptions_repaired"] >= 2 and copy["corruptions_repaired"] == copy["corruptions_found"]
-                eventually(mended, 60, "the damage mended")
+                eventually(is_repaired, 60, "the corruption to be repaired")
                 load.wait_for_progress(30)
             self.verify(cluster, load)
             count = cluster.query("SELECT COUNT(*) FROM load_test.still WHERE t LIKE 'still row number %'")[0][0]
             self.assertEqual(count, 1000)
 
     def segments(self, directory):
+        """Returns the log segments of a copy, least recently modified first."""
         return sorted((directory / "log").glob("segment-*[0-9]"), key=lambda file: file.stat().st_mtime_ns)
 
-    def test_noise_in_the_log_while_stopped(self):
-        source = random.Random(SEED)
-        self.files_hurt(lambda directory: [self.overwrite(source, file) for file in self.segments(directory)[-2:]], True)
+    def test_log_corruption_while_stopped(self):
+        rng = random.Random(SEED)
+        self.check_corruption_recovery(lambda directory: [self.overwrite(rng, file) for file in self.segments(directory)[-2:]], True)
 
-    def test_noise_in_the_log_while_running(self):
-        source = random.Random(SEED + 1)
-        self.files_hurt(lambda directory: [self.overwrite(source, file) for file in self.segments(directory)[-2:]], False)
+    def test_log_corruption_while_running(self):
+        rng = random.Random(SEED + 1)
+        self.check_corruption_recovery(lambda directory: [self.overwrite(rng, file) for file in self.segments(directory)[-2:]], False)
 
-    def test_segments_cut(self):
-        source = random.Random(SEED + 2)
+    def test_truncated_log_segments(self):
+        rng = random.Random(SEED + 2)
 
-        def cut(directory):
+        def truncate_segments(directory):
             for file in self.segments(directory)[-2:]:
-                os.truncate(file, source.randrange(file.stat().st_size))
-        self.files_hurt(cut, True)
+                os.truncate(file, rng.randrange(file.stat().st_size))
+        self.check_corruption_recovery(truncate_segments, True)
 
-    def test_noise_in_the_base_while_stopped(self):
-        source = random.Random(SEED + 3)
-        self.files_hurt(lambda directory: self.overwrite(source, directory / "base/pg-1/data.mdb"), True)
+    def test_base_store_corruption_while_stopped(self):
+        rng = random.Random(SEED + 3)
+        self.check_corruption_recovery(lambda directory: self.overwrite(rng, directory / "base/pg-1/data.mdb"), True)
 
-    def test_noise_in_the_base_while_running(self):
-        source = random.Random(SEED + 4)
-        self.files_hurt(lambda directory: self.overwrite(source, directory / "base/pg-1/data.mdb"), False)
+    def test_base_store_corruption_while_running(self):
+        rng = random.Random(SEED + 4)
+        self.check_corruption_recovery(lambda directory: self.overwrite(rng, directory / "base/pg-1/data.mdb"), False)
 
-    def test_noise_in_one_slot_of_the_superblock(self):
-        source = random.Random(SEED + 5)
+    def test_corruption_of_one_superblock_slot(self):
+        rng = random.Random(SEED + 5)
 
-        def one_slot(directory):
+        def corrupt_one_slot(directory):
             with open(directory / "superblock", "r+b", buffering=0) as file:
-                file.seek(4096 * source.randrange(2) + source.randrange(2048))
-                file.write(source.randbytes(1024))
-        self.files_hurt(one_slot, True)
+                file.seek(4096 * rng.randrange(2) + rng.randrange(2048))
+                file.write(rng.randbytes(1024))
+        self.check_corruption_recovery(corrupt_one_slot, True)
 
-    def test_a_superblock_of_noise(self):
-        """Nobody knows any more which copy that was: a new one is built once it is moved away."""
-        with self.started() as cluster:
+    def test_corruption_of_the_whole_superblock(self):
+        """The copy can no longer be identified. A new copy is built once its directory is moved away."""
+        with self.new_cluster() as cluster:
             load = prepare_load(cluster, threads=2)
             victim = self.victim(cluster)
             directory = pathlib.Path(victim["path"])
@@ -336,10 +345,10 @@ class DiskTroubles(IntegrationTest):
                 pid = cluster.kill("az-b", signal.SIGSTOP)
                 self.overwrite(random.Random(SEED + 6), directory / "superblock", whole=True)
                 os.kill(pid, signal.SIGKILL)
-                self.out(cluster, victim["path"], "no valid slot")
+                self.wait_until_offline(cluster, victim["path"], "no valid slot")
                 load.wait_for_progress(30)
                 directory.rename(directory.with_name("moved-away"))
-                self.well(cluster, victim["path"])
+                self.wait_until_healthy(cluster, victim["path"])
                 self.assertNotEqual(self.copy_at(cluster, victim["path"])["id"], victim["id"])
                 load.wait_for_progress(30)
             self.verify(cluster, load)

@@ -1,5 +1,7 @@
-"""What is acknowledged stays: writers, zones, copies and disks are killed, stopped and wiped under a
-write load, and every row is accounted for."""
+"""Tests that acknowledged commits are durable.
+
+Writers, AZs, copies and disks are killed, stopped or wiped under a write load, and every row is checked afterwards.
+"""
 import contextlib
 import ctypes
 import fcntl
@@ -19,8 +21,8 @@ from lib.test_case import IntegrationTest, check
 from lib.workload import prepare_load
 
 
-def refused_with(cluster):
-    """The error number of an INSERT; 0: it was acknowledged."""
+def insert_error(cluster):
+    """Runs an INSERT and returns its error number, or 0 if it was acknowledged."""
     try:
         with contextlib.closing(cluster.connect(database="load_test", timeout_s=30)) as connection:
             with connection.cursor() as cursor:
@@ -30,8 +32,11 @@ def refused_with(cluster):
         return error.args[0]
 
 
-def in_a_newer_format(superblock):
-    """Its slots as a later release might write them (docs/internals/formats/superblock.md)."""
+def with_newer_format(superblock):
+    """Returns the superblock with a higher format version and a valid checksum in each slot.
+
+    The layout is described in docs/formats/superblock.md.
+    """
     checksum = ctypes.CDLL("libxxhash.so.0").XXH3_64bits
     checksum.restype, checksum.argtypes = ctypes.c_uint64, [ctypes.c_char_p, ctypes.c_size_t]
     slots = []
@@ -45,8 +50,8 @@ def in_a_newer_format(superblock):
 
 
 @contextlib.contextmanager
-def held_lock(path, kill):
-    """The daemon that holds this lock is killed and none can start in its place meanwhile."""
+def prevent_restart(path, kill):
+    """Kills a daemon with `kill()` and holds its lock file, so that it cannot restart until the block ends."""
     with open(path) as lock:
         kill()
         eventually(lambda: fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB) is None, 10, f"{path} to be free")
@@ -55,9 +60,10 @@ def held_lock(path, kill):
 
 class Durability(IntegrationTest):
     def verify(self, cluster, load):
+        """Checks that the rows in the database agree with the outcomes that the load recorded."""
         with contextlib.closing(cluster.connect(database="load_test", timeout_s=60)) as connection:
-            wrong = load.check(connection)
-        self.assertEqual(wrong[:10], [], load.summary())
+            violations = load.check(connection)
+        self.assertEqual(violations[:10], [], load.summary())
         self.assertGreater(len(load.acknowledged), 0)
 
     def test_writer_killed_twenty_times(self):
@@ -90,7 +96,7 @@ class Durability(IntegrationTest):
                 load.wait_for_progress(20)
             self.verify(cluster, load)
 
-    def test_each_zone_killed_in_turn(self):
+    def test_each_az_killed_in_turn(self):
         with self.cluster() as cluster:
             load = prepare_load(cluster)
             with load:
@@ -103,20 +109,23 @@ class Durability(IntegrationTest):
             self.verify(cluster, load)
             eventually(lambda: all_copies_equal(cluster), 60, "six equal copies")
 
-    def test_three_copies_left(self):
-        """An AZ is killed and one copy of another leaves: writes wait, reads go on; both back: all catches up."""
+    def test_three_copies_serve_reads_but_not_writes(self):
+        """With one AZ killed and one more copy detached, writes are refused and reads continue.
+
+        All copies catch up when the AZ and the copy return.
+        """
         with self.cluster(settings={"quorum_loss_timeout_ms": 2000, "restart_delay_ms_max": 300}) as cluster:
             cluster.allow_error("az-b.*(another sixfold-storage|ended|exit)")
             load = prepare_load(cluster)
             victim = next(copy for copy in cluster.status()["copies"] if copy["az"] == "az-c")
             with load:
                 load.wait_for_progress(30)
-                with held_lock(cluster.run / "storage-az-b.lock", lambda: cluster.kill("az-b")):
+                with prevent_restart(cluster.run / "storage-az-b.lock", lambda: cluster.kill("az-b")):
                     load.wait_for_progress(30)
                     cluster.ctl("copy", "detach", "--force", str(victim["id"]))
-                    eventually(lambda: refused_with(cluster) == 1836, 60, "a commit refused for want of a quorum")
+                    eventually(lambda: insert_error(cluster) == 1836, 60, "a commit to be refused for lack of a quorum")
                     before = len(load.acknowledged)
-                    self.assertEqual(refused_with(cluster), 1836)
+                    self.assertEqual(insert_error(cluster), 1836)
                     self.assertEqual(len(load.acknowledged), before)
                     for reader in ("db-1", "db-2", "db-3"):
                         rows = cluster.query("SELECT COUNT(*) FROM load_test.pairs", endpoint=reader)[0][0]
@@ -128,8 +137,8 @@ class Durability(IntegrationTest):
             self.verify(cluster, load)
             eventually(lambda: all_copies_equal(cluster), 60, "six equal copies")
 
-    def test_a_disk_that_vanishes_takes_out_one_copy(self):
-        """The other copy of its AZ goes on; the disk is back, empty: a new copy is built there."""
+    def test_a_lost_disk_takes_only_one_copy_offline(self):
+        """The other copy in the AZ keeps working, and a new copy is built on the empty replacement disk."""
         with self.cluster() as cluster:
             cluster.allow_error("copy .* was taken offline|cannot create a segment file: (?!.*the disk is full)")
             load = prepare_load(cluster)
@@ -139,9 +148,9 @@ class Durability(IntegrationTest):
                 pids = cluster.pids()
                 mount = pathlib.Path(victim["path"]).parents[1]
                 mount.rename(mount.with_name("lost"))
-                eventually(lambda: copy_state(cluster, victim["path"]) == "failed", 30, "the copy without a disk out")
+                eventually(lambda: copy_state(cluster, victim["path"]) == "failed", 30, "the copy without a disk to go offline")
                 load.wait_for_progress(30)
-                eventually(lambda: copy_state(cluster, sibling["path"]) == "ok", 30, "the other copy at the writer's heels")
+                eventually(lambda: copy_state(cluster, sibling["path"]) == "ok", 30, "the other copy to keep up with the writer")
                 rows = cluster.query("SELECT COUNT(*) FROM load_test.pairs", endpoint="db-2")[0][0]
                 self.assertGreater(rows, 0)
                 mount.mkdir()
@@ -153,8 +162,8 @@ class Durability(IntegrationTest):
             self.verify(cluster, load)
             eventually(lambda: all_copies_equal(cluster), 60, "six equal copies")
 
-    def test_a_base_file_cut_under_readers(self):
-        """A statement may fail for it; the server and the daemon live, and reads go on elsewhere."""
+    def test_base_store_files_truncated_while_in_use(self):
+        """Statements may fail, but the server and the storage daemon survive and reads move to another copy."""
         with self.cluster(settings={"checkpoint_interval_ms": 100}) as cluster:
             cluster.allow_error("copy .* was taken offline|checkpoint")
             load = prepare_load(cluster)
@@ -180,28 +189,28 @@ class Durability(IntegrationTest):
                     self.assertIn("storage", error.args[1])
             seen = [count_or_storage_error() for _ in range(20)]
             self.assertTrue(set(seen) <= {None, rows}, seen)
-            self.assertEqual(eventually(count, 30, "rows read elsewhere"), rows)
-            again = prepare_load(cluster)
-            with again:
-                again.wait_for_progress(30)  # Checkpoints hit the corruption.
+            self.assertEqual(eventually(count, 30, "a read from another copy"), rows)
+            second_load = prepare_load(cluster)
+            with second_load:
+                second_load.wait_for_progress(30)  # Checkpoints hit the corruption.
             self.assertEqual(cluster.pids(), pids)
-            self.verify(cluster, again)
+            self.verify(cluster, second_load)
 
     def test_a_stopped_writer_is_fenced_by_epoch_alone(self):
         with self.cluster(settings={"kill_old_writer": False, "hang_after_ms": 500}) as cluster:
             load = prepare_load(cluster)
             old = cluster.writer()
-            held = cluster.connect(old, database="load_test")
+            old_connection = cluster.connect(old, database="load_test")
             with load:
                 load.wait_for_progress(20)
                 pid = cluster.kill(old, signal.SIGSTOP)
                 eventually(lambda: cluster.writer() not in (None, old), 30, "another writer")
                 load.wait_for_progress(20)
                 os.kill(pid, signal.SIGCONT)
-                # The old writer's clients are cut: nothing it was asked to write may be acknowledged.
+                # The old writer is fenced, so none of the writes sent to it may be acknowledged.
                 with self.assertRaises((pymysql.MySQLError, OSError)):
                     for number in range(100):
-                        with held.cursor() as cursor:
+                        with old_connection.cursor() as cursor:
                             cursor.execute("INSERT INTO pairs VALUES (%s, 0), (%s, 1)", (f"stale-{number}",) * 2)
                 load.wait_for_progress(20)
             self.verify(cluster, load)
@@ -216,13 +225,13 @@ class Durability(IntegrationTest):
             with load:
                 load.wait_for_progress(20)
                 old = cluster.writer()
-                held = cluster.connect(old)
+                old_connection = cluster.connect(old)
                 stopped = time.monotonic()
                 pid = cluster.kill(old, signal.SIGSTOP)
                 load.wait_for_acknowledgement(stopped + 0.2)
-                eventually(lambda: not alive(pid), 10, "the end of the stopped writer")
+                eventually(lambda: not alive(pid), 10, "the stopped writer to exit")
                 with self.assertRaises((pymysql.MySQLError, OSError)):
-                    held.ping(reconnect=False)
+                    old_connection.ping(reconnect=False)
             self.verify(cluster, load)
 
     def test_control_and_proxy_killed_under_load(self):
@@ -239,7 +248,7 @@ class Durability(IntegrationTest):
                 cluster.kill("proxy")
                 load.wait_for_progress(20)
                 eventually(lambda: cluster.pids().get("proxy") not in (None, pids["proxy"]), 20, "another proxy")
-                with session.cursor() as cursor:  # handed over before: nothing happened to it
+                with session.cursor() as cursor:  # This connection was already handed off, so it is unaffected.
                     cursor.execute("SELECT 1")
                     self.assertEqual(cursor.fetchone()[0], 1)
                 self.assertEqual(load.refused | load.unknown, set())
@@ -270,7 +279,7 @@ class Durability(IntegrationTest):
             self.verify(cluster, load)
             eventually(lambda: all_copies_equal(cluster), 60, "six equal copies")
 
-    def test_everything_is_there_after_a_restart(self):
+    def test_all_commits_survive_a_restart(self):
         with self.cluster() as cluster:
             load = prepare_load(cluster)
             with load:
@@ -279,13 +288,13 @@ class Durability(IntegrationTest):
             cluster.start()
             self.verify(cluster, load)
 
-    def test_a_copy_in_a_newer_format_is_refused_and_left_alone(self):
+    def test_a_copy_in_a_newer_format_is_refused_and_not_modified(self):
         with self.cluster() as cluster:
             cluster.query("CREATE DATABASE kept")
             path = next(copy["path"] for copy in cluster.status()["copies"] if copy["az"] == "az-b")
             cluster.stop()
             superblock = pathlib.Path(path) / "superblock"
-            ours, newer = superblock.read_bytes(), in_a_newer_format(superblock.read_bytes())
+            ours, newer = superblock.read_bytes(), with_newer_format(superblock.read_bytes())
             superblock.write_bytes(newer)
             done = subprocess.run([cluster.programs / "sixfoldd", "--config", cluster.config_path], cwd=cluster.directory,
                                   capture_output=True, text=True, timeout=60 * cluster.slow)
@@ -296,7 +305,7 @@ class Durability(IntegrationTest):
             cluster.start()
             self.assertEqual(len(cluster.query("SHOW DATABASES LIKE 'kept'")), 1)
 
-    def test_a_new_volume_where_an_old_ones_shared_memory_is_left(self):
+    def test_a_new_volume_ignores_the_shared_memory_of_an_old_one(self):
         with self.cluster() as cluster:
             load = prepare_load(cluster)
             with load:
@@ -306,12 +315,12 @@ class Durability(IntegrationTest):
                 shutil.rmtree(cluster.directory / directory)
             cluster.start()
             self.assertEqual(cluster.query("SHOW DATABASES LIKE 'load_test'"), ())
-            again = prepare_load(cluster)
-            with again:
-                again.wait_for_progress(50)
-            self.verify(cluster, again)
+            second_load = prepare_load(cluster)
+            with second_load:
+                second_load.wait_for_progress(50)
+            self.verify(cluster, second_load)
 
-    def test_everything_killed_at_once(self):
+    def test_all_processes_killed_at_once(self):
         with self.cluster() as cluster:
             load = prepare_load(cluster)
             load.start()
@@ -320,7 +329,7 @@ class Durability(IntegrationTest):
             cluster.kill_daemon()
             for pid in pids.values():
                 os.kill(pid, signal.SIGKILL)
-            eventually(lambda: not any(alive(pid) for pid in pids.values()), 10, "the end of all")
+            eventually(lambda: not any(alive(pid) for pid in pids.values()), 10, "all processes to exit")
             cluster.start()
             load.wait_for_progress(20)
             load.stop()

@@ -1,4 +1,4 @@
-"""Aurora's fault injection queries against real processes: who may order them, and that they do what they say."""
+"""Tests Aurora's fault injection queries against real processes: the privileges they need and their effects."""
 import contextlib
 import time
 
@@ -9,14 +9,14 @@ from lib.copies import all_copies_equal
 from lib.test_case import IntegrationTest
 from lib.workload import prepare_load
 
-EVERY_KIND = ("ALTER SYSTEM CRASH", "ALTER SYSTEM CRASH DISPATCHER", "ALTER SYSTEM CRASH NODE",
+FAULT_QUERIES = ("ALTER SYSTEM CRASH", "ALTER SYSTEM CRASH DISPATCHER", "ALTER SYSTEM CRASH NODE",
               "ALTER SYSTEM SIMULATE 1 PERCENT READ REPLICA FAILURE TO ALL FOR INTERVAL 1 SECOND",
               "ALTER SYSTEM SIMULATE 1 PERCENT DISK FAILURE FOR INTERVAL 1 SECOND",
               "ALTER SYSTEM SIMULATE 1 PERCENT DISK CONGESTION BETWEEN 1 AND 2 MILLISECONDS FOR INTERVAL 1 SECOND")
 
 
 def error_of(cluster, sql, endpoint="main", **options):
-    """The number of the error a statement ends with; 0: none."""
+    """Runs a statement and returns its error number, or 0 if it succeeds."""
     try:
         with contextlib.closing(cluster.connect(endpoint, **options)) as connection, connection.cursor() as cursor:
             cursor.execute(sql)
@@ -25,26 +25,28 @@ def error_of(cluster, sql, endpoint="main", **options):
         return error.args[0]
 
 
-class FaultSql(IntegrationTest):
+class FaultInjection(IntegrationTest):
     def verify(self, cluster, load):
+        """Checks that the rows in the database agree with the outcomes that the load recorded."""
         with contextlib.closing(cluster.connect(database="load_test", timeout_s=60)) as connection:
             self.assertEqual(load.check(connection)[:10], [], load.summary())
         self.assertGreater(len(load.acknowledged), 0)
 
-    def test_who_may_and_where(self):
+    def test_fault_queries_need_privileges_and_a_suitable_instance(self):
         with self.cluster() as cluster:
             cluster.query("CREATE USER mortal@'%' IDENTIFIED BY 'x'")
             cluster.query("GRANT ALL ON mysql.* TO mortal@'%'")
             pids, port = cluster.pids(), cluster.port("main")
             with contextlib.closing(pymysql.connect(host="127.0.0.1", port=port, user="mortal", password="x")) as connection:
-                for sql in EVERY_KIND:
+                for sql in FAULT_QUERIES:
                     with self.subTest(sql), self.assertRaises(pymysql.MySQLError) as refused, connection.cursor() as cursor:
                         cursor.execute(sql)
                     self.assertEqual(refused.exception.args[0], 1227)
-            for sql in EVERY_KIND[3:]:  # only the writer tells the storage
+            for sql in FAULT_QUERIES[3:]:  # Only the writer can inject faults into storage.
                 self.assertEqual(error_of(cluster, sql, "db-2"), 1210)
-            self.assertEqual(error_of(cluster, EVERY_KIND[1], "db-2"), 0)  # has no dispatcher to lose
-            self.assertEqual(error_of(cluster, EVERY_KIND[3].replace("ALL", '"db-1"')), 1210)  # the writer itself
+            self.assertEqual(error_of(cluster, FAULT_QUERIES[1], "db-2"), 0)  # A reader has no dispatcher to crash.
+            # db-1 is the writer, not a replica.
+            self.assertEqual(error_of(cluster, FAULT_QUERIES[3].replace("ALL", '"db-1"')), 1210)
             self.assertEqual(cluster.pids(), pids)
 
     def test_crashes(self):
@@ -57,27 +59,27 @@ class FaultSql(IntegrationTest):
                     name = endpoint if endpoint != "main" else cluster.writer()
                     pid, crashed = cluster.pids()[name], time.monotonic()
                     self.assertIn(error_of(cluster, sql, endpoint), (2013, 2006))
-                    eventually(lambda: not alive(pid), 10, f"the end of {name}")
+                    eventually(lambda: not alive(pid), 10, f"{name} to exit")
                     if endpoint == "main":
                         load.wait_for_acknowledgement(crashed)
-                    eventually(lambda: cluster.pids().get(name) not in (None, pid), 30, f"another {name}")
+                    eventually(lambda: cluster.pids().get(name) not in (None, pid), 30, f"{name} to restart")
                     cluster.wait()
             self.verify(cluster, load)
 
     def test_a_crash_of_the_dispatcher(self):
-        """The writer's connections to storage are gone and made anew; no client notices."""
+        """The writer's storage connections are dropped and reopened without any client seeing an error."""
         with self.cluster() as cluster:
             load = prepare_load(cluster)
             with load:
                 load.wait_for_progress(20)
                 pids = cluster.pids()
 
-                def partings():
+                def disconnect_counts():
                     logs = [(cluster.directory / f"var/log/storage-az-{az}.log").read_text() for az in "abc"]
                     return [log.count(" disconnected: ") for log in logs]
-                before = partings()
+                before = disconnect_counts()
                 cluster.query("ALTER SYSTEM CRASH DISPATCHER")
-                eventually(lambda: all(now > then for now, then in zip(partings(), before)), 20, "three broken connections")
+                eventually(lambda: all(now > then for now, then in zip(disconnect_counts(), before)), 20, "a disconnect in each AZ")
                 load.wait_for_progress(50)
                 self.assertEqual(cluster.pids(), pids)
             self.assertEqual(load.refused | load.unknown, set())
@@ -91,28 +93,28 @@ class FaultSql(IntegrationTest):
                 load.wait_for_progress(20)
                 cluster.query("ALTER SYSTEM SIMULATE 100 PERCENT DISK FAILURE IN NODE 3 FOR INTERVAL 1 HOUR")
 
-                def stopped():
+                def failing_copy():
                     return cluster.status()["copies"][3]
-                eventually(lambda: stopped()["state"] == "behind", 20, "the copy behind")
-                at = stopped()["durable_lsn"]
+                eventually(lambda: failing_copy()["state"] == "behind", 20, "the copy to fall behind")
+                stalled_lsn = failing_copy()["durable_lsn"]
                 load.wait_for_progress(100)
-                self.assertEqual(stopped()["durable_lsn"], at)
+                self.assertEqual(failing_copy()["durable_lsn"], stalled_lsn)
                 others = [copy["durable_lsn"] for n, copy in enumerate(cluster.status()["copies"]) if n != 3]
-                self.assertGreater(min(others), at)
+                self.assertGreater(min(others), stalled_lsn)
                 cluster.query("ALTER SYSTEM SIMULATE 100 PERCENT DISK FAILURE IN NODE 3 FOR INTERVAL 0 SECOND")
-                eventually(lambda: stopped()["durable_lsn"] > at and stopped()["state"] == "ok", 30, "the copy back")
+                eventually(lambda: failing_copy()["durable_lsn"] > stalled_lsn and failing_copy()["state"] == "ok", 30, "the copy to catch up")
             self.verify(cluster, load)
             eventually(lambda: all_copies_equal(cluster), 60, "six equal copies")
 
-    def test_every_disk_fails_for_a_while(self):
-        """Nothing is durable meanwhile, and nothing is lost."""
+    def test_a_temporary_failure_of_all_disks(self):
+        """A commit waits until the failure ends, and is not lost."""
         with self.cluster() as cluster:
             cluster.query("CREATE DATABASE d")
             cluster.query("CREATE TABLE d.t (id INT PRIMARY KEY)")
-            began = time.monotonic()
+            started = time.monotonic()
             cluster.query("ALTER SYSTEM SIMULATE 100 PERCENT DISK FAILURE IN DISK 0 FOR INTERVAL 2 SECOND")
             cluster.query("INSERT INTO d.t VALUES (1)", timeout_s=30)
-            self.assertGreaterEqual(time.monotonic() - began, 2)
+            self.assertGreaterEqual(time.monotonic() - started, 2)
             self.assertEqual(cluster.query("SELECT * FROM d.t"), ((1,),))
 
     def test_disk_congestion(self):
@@ -121,16 +123,16 @@ class FaultSql(IntegrationTest):
             cluster.query("CREATE TABLE d.t (id INT PRIMARY KEY)")
             cluster.query("ALTER SYSTEM SIMULATE 100 PERCENT DISK CONGESTION BETWEEN 250 AND 300 MILLISECONDS FOR INTERVAL 1 HOUR")
             for number in range(3):
-                began = time.monotonic()
+                started = time.monotonic()
                 cluster.query(f"INSERT INTO d.t VALUES ({number})")
-                self.assertGreaterEqual(time.monotonic() - began, 0.25)
+                self.assertGreaterEqual(time.monotonic() - started, 0.25)
             cluster.query("ALTER SYSTEM SIMULATE 100 PERCENT DISK CONGESTION BETWEEN 0 AND 0 MILLISECONDS FOR INTERVAL 0 SECOND")
 
-            def quick():
-                began = time.monotonic()
-                cluster.query(f"INSERT INTO d.t VALUES ({began * 1000 % 2000000000:.0f})")
-                return time.monotonic() - began < 0.25
-            eventually(quick, 20, "a commit without congestion")
+            def commit_is_fast():
+                started = time.monotonic()
+                cluster.query(f"INSERT INTO d.t VALUES ({started * 1000 % 2000000000:.0f})")
+                return time.monotonic() - started < 0.25
+            eventually(commit_is_fast, 20, "a commit without congestion")
 
     def test_a_read_replica_failure(self):
         with self.cluster(settings={"max_replica_lag_ms": 60000}) as cluster:
@@ -139,15 +141,15 @@ class FaultSql(IntegrationTest):
 
             def count(endpoint):
                 return cluster.query("SELECT COUNT(*) FROM d.t", endpoint=endpoint)[0][0]
-            eventually(lambda: count("db-2") == 0 and count("db-3") == 0, 20, "the table at the readers")
+            eventually(lambda: count("db-2") == 0 and count("db-3") == 0, 20, "the table to reach the readers")
             cluster.query('ALTER SYSTEM SIMULATE 100 PERCENT READ REPLICA FAILURE TO "db-2" FOR INTERVAL 1 HOUR')
             eventually(lambda: "its view of the volume is frozen" in (cluster.directory / "var/log/compute-db-2.log").read_text() or count("db-2") < 0,
-                       20, "db-2 standing still")
+                       20, "db-2 to freeze its view")
             for number in range(5):
                 cluster.query(f"INSERT INTO d.t VALUES ({number})")
-                eventually(lambda: count("db-3") == number + 1, 20, "the row at db-3")
+                eventually(lambda: count("db-3") == number + 1, 20, "the row to reach db-3")
                 self.assertEqual(count("db-2"), 0)
-            eventually(lambda: cluster.instance("db-2")["replica_lag_ms"] > 1000, 20, "a lag that grows")
+            eventually(lambda: cluster.instance("db-2")["replica_lag_ms"] > 1000, 20, "the replica lag to grow")
             self.assertLess(cluster.instance("db-3")["replica_lag_ms"], 1000)
             cluster.query("ALTER SYSTEM SIMULATE 0 PERCENT READ REPLICA FAILURE TO ALL FOR INTERVAL 0 SECOND")
-            eventually(lambda: count("db-2") == 5, 20, "db-2 caught up")
+            eventually(lambda: count("db-2") == 5, 20, "db-2 to catch up")

@@ -1,6 +1,7 @@
-"""Disks that fill up: clients learn the cause, the other copies go on, and dropping a table gives the space back.
+"""Tests full disks: clients are told the cause, the other copies keep working, and truncating a table frees space.
 
-The disks are small tmpfs file systems in a mount namespace of this process. The tests are skipped where that is not allowed."""
+The disks are small tmpfs file systems in a private mount namespace. The tests are skipped where that is not permitted.
+"""
 import contextlib
 import shutil
 import subprocess
@@ -27,7 +28,7 @@ class FullDisks(IntegrationTest):
     def setUpClass(cls):
         enter_mount_namespace()
 
-    def small_disk(self, cluster, mount, megabytes):
+    def mount_small_disk(self, cluster, mount, megabytes):
         mount.mkdir(parents=True)
         done = subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={megabytes}m,mode=700", "tmpfs", mount], capture_output=True, text=True)
         if done.returncode != 0:
@@ -49,7 +50,8 @@ class FullDisks(IntegrationTest):
         self.assertEqual(refused.exception.args[0], ER_DISK_FULL, refused.exception)
         self.assertRegex(refused.exception.args[1], "copy-[01].*No space left on device")
 
-    def assert_quiet_and_intact(self, cluster):
+    def assert_logs_are_clean(self, cluster):
+        """Checks that no log reports data loss or an offline copy, or is flooded with disk-full errors."""
         for log in cluster.logs():
             text = log.read_text(errors="replace")
             self.assertNotRegex(text, "DATA_LOSS|was taken offline", log.name)
@@ -62,14 +64,14 @@ class FullDisks(IntegrationTest):
                 az["mounts"] = [f"{root}/{az['name']}"]
         cluster = self.cluster(settings=SETTINGS, change=on_one_disk)
         disk = cluster.directory / "var"
-        self.small_disk(cluster, disk, 220)
+        self.mount_small_disk(cluster, disk, 220)
         with cluster:
             self.create_tables(cluster)
             cluster.query("INSERT INTO d.kept (b) VALUES ('kept')")
             self.insert_until_refused(cluster)
             rows = cluster.query("SELECT COUNT(*) FROM d.big")
 
-            # Another program takes what is left, and the cluster restarts.
+            # Another program uses up the remaining space, and then the cluster restarts.
             fill_up(disk / "filler")
             eventually(lambda: {copy["state"] for copy in cluster.status()["copies"]} == {"full"}, 30, "six full copies")
             cluster.stop()
@@ -79,17 +81,17 @@ class FullDisks(IntegrationTest):
             self.insert_until_refused(cluster)
 
             cluster.query("TRUNCATE TABLE d.big", timeout_s=60)
-            eventually(lambda: cluster.query("INSERT INTO d.kept (b) VALUES ('new')") == (), 60, "space from the table")
+            eventually(lambda: cluster.query("INSERT INTO d.kept (b) VALUES ('new')") == (), 60, "TRUNCATE to free space")
             self.assertEqual(cluster.query("SELECT b FROM d.kept"), ((b"kept",), (b"new",)))
             eventually(lambda: all_copies_equal(cluster), 60, "six equal copies")
-            self.assert_quiet_and_intact(cluster)
+            self.assert_logs_are_clean(cluster)
 
     def test_a_full_disk_leaves_the_other_copy_of_its_az_working(self):
-        """The served copies of two AZs are full, so every commit needs both of their siblings."""
+        """In two AZs the copy that serves reads is full, so every commit needs the other copy in both of them."""
         cluster = self.cluster(settings={**SETTINGS, "recent_bytes": 4 << 20, "checkpoint_interval_ms": 200})
         disks = [cluster.directory / f"az-{az}/disk1" for az in "ab"]
         for disk in disks:
-            self.small_disk(cluster, disk, 128)
+            self.mount_small_disk(cluster, disk, 128)
         with cluster:
             self.create_tables(cluster)
             for disk in disks:
@@ -105,4 +107,4 @@ class FullDisks(IntegrationTest):
                 (disk / "filler").unlink()
             eventually(lambda: {copy["state"] for copy in cluster.status()["copies"]} == {"ok"}, 60, "six healthy copies")
             eventually(lambda: all_copies_equal(cluster), 60, "six equal copies")
-            self.assert_quiet_and_intact(cluster)
+            self.assert_logs_are_clean(cluster)

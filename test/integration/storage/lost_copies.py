@@ -1,5 +1,8 @@
-"""`sixfoldctl copy declare-lost`: after the loss of an AZ and one more copy, the three survivors write again and rebuild
-the others, and every acknowledged commit is still there (docs/how-to/disaster-recovery.md)."""
+"""Tests `sixfoldctl copy declare-lost` (docs/disaster-recovery.md).
+
+After the loss of an AZ and one more copy, the three surviving copies accept writes again and the others are rebuilt
+from them. No acknowledged commit is lost.
+"""
 import contextlib
 import json
 import os
@@ -22,8 +25,8 @@ def declare_lost(node, *arguments):
     return node.ctl("copy", "declare-lost", *map(str, arguments), check=False, timeout_s=300)
 
 
-def tell_storage(cluster, az, request):
-    """Sends a request to a storage daemon directly, past the safety checks of sixfoldd."""
+def storage_request(cluster, az, request):
+    """Sends a request directly to a storage daemon, bypassing the safety checks of sixfoldd. Returns the reply."""
     with socket.socket(socket.AF_UNIX) as connection:
         connection.settimeout(60)
         connection.connect(str(cluster.run / f"storage-{az}.control.sock"))
@@ -32,20 +35,20 @@ def tell_storage(cluster, az, request):
             return json.loads(replies.readline())
 
 
-def replace_by_empty_disk(copy_path):
+def replace_with_empty_disk(copy_path):
     mount = pathlib.Path(copy_path).parents[1]
     mount.rename(mount.with_name(mount.name + "-lost"))
     mount.mkdir()
 
 
-def cut_power(cluster):
+def simulate_power_failure(cluster):
     """Kills every process at once and discards the shared memory."""
     pids = [cluster.daemon.pid, *cluster.pids().values()]
     for number in (signal.SIGSTOP, signal.SIGKILL):
         for pid in pids:
             os.kill(pid, number)
     cluster.daemon.wait()
-    eventually(lambda: not any(alive(pid) for pid in pids), 30, "the end of all processes")
+    eventually(lambda: not any(alive(pid) for pid in pids), 30, "all processes to exit")
     for shared in pathlib.Path("/dev/shm").glob(f"sixfold-{cluster.id}-*"):
         shutil.rmtree(shared)
 
@@ -68,19 +71,19 @@ class LostCopies(IntegrationTest):
             paths = {copy["id"]: copy["path"] for copy in cluster.status()["copies"]}
             load = prepare_load(cluster)
             for copy in (5, 6):
-                self.assertTrue(tell_storage(cluster, "az-c", {"cmd": "detach", "copy": copy})["ok"])
+                self.assertTrue(storage_request(cluster, "az-c", {"cmd": "detach", "copy": copy})["ok"])
             with load:
                 load.wait_for_progress(30)
             cluster.query("INSERT INTO load_test.probe VALUES (42)")
-            cut_power(cluster)
+            simulate_power_failure(cluster)
             for copy in (1, 2, 4):
-                replace_by_empty_disk(paths[copy])
+                replace_with_empty_disk(paths[copy])
             cluster.start_daemon()
 
             eventually(lambda: "run: sixfoldctl copy declare-lost 1 2 4" in declare_lost(cluster).stderr, 60, "the missing copies")
             self.assert_refused(declare_lost(cluster, 1, 2, "--confirm"), "exactly these must be named")
             self.assert_refused(declare_lost(cluster, 1, 2, 4), "nothing was changed")
-            self.assertEqual(tell_storage(cluster, "az-b", {"cmd": "status"})["membership"]["members"], [1, 2, 3, 4, 5, 6])
+            self.assertEqual(storage_request(cluster, "az-b", {"cmd": "status"})["membership"]["members"], [1, 2, 3, 4, 5, 6])
             self.assertIsNone(cluster.writer())
 
             done = declare_lost(cluster, 1, 2, 4, "--confirm", "--timeout", 240, "--json")
@@ -98,7 +101,7 @@ class LostCopies(IntegrationTest):
         with self.cluster(settings={"quorum_loss_timeout_ms": 3000}, change=lambda c: c.update(console="127.0.0.1:0")) as cluster:
             def switch(command, *copies):
                 for copy in copies:
-                    self.assertTrue(tell_storage(cluster, "az-" + "abc"[(copy - 1) // 2], {"cmd": command, "copy": copy})["ok"])
+                    self.assertTrue(storage_request(cluster, "az-" + "abc"[(copy - 1) // 2], {"cmd": command, "copy": copy})["ok"])
 
             cluster.allow_error("promotion failed")
             cluster.query("CREATE DATABASE d")
@@ -119,7 +122,7 @@ class LostCopies(IntegrationTest):
             status, _, text = http_request(address, "/v1/storage/az-a", operator, "POST", smuggled)
             self.assertEqual((status, json.loads(text).get("az")), (200, "az-a"))
 
-            # An interrupted command has reached only one daemon.
+            # Simulate an interrupted command, which has reached only one daemon.
             status, reply = cluster.api("POST", "/v1/storage/az-b/declare-lost", request)
             self.assertEqual((status, reply["stored"], reply["survivors"]), (200, True, [1, 3, 5]))
             done = declare_lost(cluster, 2, 4, 6, "--confirm", "--timeout", 240)
@@ -128,7 +131,7 @@ class LostCopies(IntegrationTest):
             eventually(lambda: cluster.query("CREATE TABLE IF NOT EXISTS d.t (id INT PRIMARY KEY)") == (), 60, "a commit")
 
             switch("attach", 2, 4, 6)
-            eventually(lambda: tell_storage(cluster, "az-a", {"cmd": "status"})["membership"]["members"] == [1, 2, 3, 4, 5, 6], 60,
+            eventually(lambda: storage_request(cluster, "az-a", {"cmd": "status"})["membership"]["members"] == [1, 2, 3, 4, 5, 6], 60,
                        "the admission of the copies that returned")
             eventually(lambda: all_copies_equal(cluster), 60, "six equal copies")
 
@@ -146,7 +149,7 @@ class LostCopies(IntegrationTest):
                 ids = [copy["id"] for copy in copies if copy["az"][-1] == lost.name[-1]]
                 victim = next(copy for copy in copies if copy["az"][-1] == damaged.name[-1])
                 lost.cut_off()
-                replace_by_empty_disk(victim["path"])
+                replace_with_empty_disk(victim["path"])
                 eventually(lambda: copy_state(intact, victim["path"]) == "failed", 60, "the failure of the third copy")
 
                 done = declare_lost(intact, *ids, victim["id"], "--confirm", "--timeout", 240)

@@ -1,4 +1,7 @@
-"""Shared memory is an untrusted, disposable cache: stale, planted, deleted, corrupt or too small, it costs no data."""
+"""Tests that shared memory is treated as an untrusted, disposable cache.
+
+No data is lost if it is stale, planted by another user, deleted, corrupt or too small.
+"""
 import contextlib
 import json
 import os
@@ -16,13 +19,14 @@ from lib.cluster import alive, eventually
 from lib.test_case import IntegrationTest, check, enter_mount_namespace, slow
 
 SHM = pathlib.Path("/dev/shm")
-NOBODY = 65534
+UNPRIVILEGED_ID = 65534
 ENDPOINTS = ("db-1", "db-2", "db-3")
 REBUILD_ERRORS = r"shared memory|recent layer|ended|exit|restart|started again"
 MARKER = b"row-marker-"
 
 
 def directories(cluster, az="*"):
+    """Returns the cluster's shared memory directories."""
     return sorted(SHM.glob(f"sixfold-{cluster.id}-*-{az}"))
 
 
@@ -30,8 +34,8 @@ def files(cluster, name="*", az="*"):
     return [path for directory in directories(cluster, az) for path in directory.rglob(name) if path.is_file()]
 
 
-def used_part(path):
-    """Returns a sparse file up to the end of its data."""
+def read_sparse_file(path):
+    """Returns the contents of a sparse file, without the hole at its end."""
     with open(path, "rb") as file:
         end = 0
         with contextlib.suppress(OSError):
@@ -41,7 +45,7 @@ def used_part(path):
 
 
 def overwrite(path, offset, data):
-    """The file may have been discarded meanwhile."""
+    """Writes `data` at `offset`. Does nothing if the file has been deleted in the meantime."""
     with contextlib.suppress(FileNotFoundError), open(path, "r+b") as file:
         os.pwrite(file.fileno(), data, offset)
 
@@ -57,7 +61,7 @@ def kill_everything(cluster):
 
 
 def value_of(row):
-    """Every third value is too large for the tree, and is stored in the value file."""
+    """Returns the value for a row. Every third value is too large for the tree and is stored in the value file."""
     return f"{MARKER.decode()}{row}" + "." * (400 if row % 3 == 0 else 0)
 
 
@@ -72,7 +76,11 @@ def create_table(cluster):
 
 class SharedMemoryCase(IntegrationTest):
     def expect_rows(self, cluster, rows, before_last_commit=None):
-        """A read may fail for a while, and a reader may lag by the last commit. Any other answer must be right."""
+        """Checks that every instance returns exactly `rows`.
+
+        Reads may fail for a while, and a reader may temporarily return `before_last_commit`. Any other result fails the
+        test.
+        """
         def as_result(numbers):
             return tuple((row, value_of(row)) for row in numbers)
 
@@ -89,7 +97,7 @@ class SharedMemoryCase(IntegrationTest):
             self.assertEqual(found, as_result(rows), endpoint)
 
     def expect_rows_on_disk(self, cluster, rows):
-        """Checkpoints all copies, and reads them without any of the shared memory of before."""
+        """Checkpoints all copies, restarts the cluster with new shared memory, and checks the rows."""
         cluster.wait(60)
         vdl = cluster.status()["volume"]["vdl"]
         compared = json.loads(cluster.ctl("compare", "--json").stdout)
@@ -102,7 +110,7 @@ class SharedMemoryCase(IntegrationTest):
 
 class StaleSharedMemory(SharedMemoryCase):
     @check
-    def test_it_is_private_and_an_orderly_stop_removes_it(self):
+    def test_shared_memory_is_private_and_removed_by_a_clean_shutdown(self):
         cluster = self.cluster()
         cluster.launcher = ["sh", "-c", 'umask 0; exec "$@"', "sh"]
         with cluster:
@@ -142,22 +150,22 @@ class StaleSharedMemory(SharedMemoryCase):
 
     def test_directories_that_another_user_has_planted_are_ignored(self):
         if os.geteuid() != 0:
-            self.skipTest("giving files to another user needs root")
+            self.skipTest("changing the owner of files requires root")
         with self.cluster() as cluster:
             create_table(cluster)
             insert(cluster, range(10))
             kill_everything(cluster)
-            # The best forgery: the names, contents and modes that the daemons would inherit.
+            # The forged files have exactly the names, contents and modes that the daemons would reuse.
             planted = directories(cluster)
             for directory in planted:
                 for path in (directory, *directory.rglob("*")):
-                    os.chown(path, NOBODY, NOBODY)
-            before = {path: used_part(path) for path in files(cluster)}
+                    os.chown(path, UNPRIVILEGED_ID, UNPRIVILEGED_ID)
+            before = {path: read_sparse_file(path) for path in files(cluster)}
             cluster.start()
             insert(cluster, range(10, 20))
             self.expect_rows(cluster, range(20), range(10))
             self.assertEqual(len(directories(cluster)), 6)
-            self.assertTrue(all(used_part(path) == data for path, data in before.items()), "a planted file was written")
+            self.assertTrue(all(read_sparse_file(path) == data for path, data in before.items()), "a planted file was written")
             for pid in cluster.pids().values():
                 maps = pathlib.Path(f"/proc/{pid}/maps").read_text()
                 self.assertFalse(any(str(directory) in maps for directory in planted), "a planted file is mapped")
@@ -183,10 +191,10 @@ class StaleSharedMemory(SharedMemoryCase):
 
 
 class TamperedSharedMemory(SharedMemoryCase):
-    def survives(self, *faults):
-        """Applies each fault to all three AZs of a running cluster, whose rows are in shared memory only."""
+    def assert_survives(self, *faults):
+        """Applies each fault to all three AZs while the newest rows are not checkpointed, and checks the rows."""
         with self.cluster() as cluster:
-            cluster.allow_error(".")  # processes may crash and restart
+            cluster.allow_error(".")  # Processes may crash and restart.
             create_table(cluster)
             rows = 0
             for fault in faults:
@@ -196,7 +204,7 @@ class TamperedSharedMemory(SharedMemoryCase):
                 before = set(directories(cluster))
                 fault(cluster)
                 self.expect_rows(cluster, range(rows), range(rows - 300))
-                # A checkpoint notices what no statement has read.
+                # A checkpoint detects corruption in data that no statement has read.
                 eventually(lambda: cluster.ctl("compare", "--timeout", "5") and not before & set(directories(cluster)),
                            60, f"the rebuild after {fault.__name__}")
                 cluster.wait(60)
@@ -206,11 +214,11 @@ class TamperedSharedMemory(SharedMemoryCase):
         def change_rows_in(name):
             def change_rows(cluster):
                 for path in files(cluster, name):
-                    data, at = used_part(path), -1
+                    data, at = read_sparse_file(path), -1
                     while (at := data.find(MARKER, at + 1)) >= 0:
                         overwrite(path, at, b"R")
             return change_rows
-        self.survives(change_rows_in("data.mdb"), change_rows_in("values"))
+        self.assert_survives(change_rows_in("data.mdb"), change_rows_in("values"))
 
     def test_deleted_truncated_and_overwritten_files_are_rebuilt(self):
         def delete(cluster):
@@ -226,7 +234,7 @@ class TamperedSharedMemory(SharedMemoryCase):
             noise = random.Random(1)
             for path in files(cluster):
                 overwrite(path, 0, noise.randbytes(4096 if path.name == "progress" else 65536))
-        self.survives(delete, truncate, fill_with_noise)
+        self.assert_survives(delete, truncate, fill_with_noise)
 
     def test_old_meta_pages_and_a_corrupt_lock_file_lose_no_update(self):
         increment = "UPDATE d.counter SET n = n + 1"
@@ -234,7 +242,7 @@ class TamperedSharedMemory(SharedMemoryCase):
             cluster.allow_error(".")
             create_table(cluster)
             cluster.query("CREATE TABLE d.counter AS SELECT 0 AS n")
-            old = {path: used_part(path)[:8192] for path in files(cluster, "data.mdb")}
+            old = {path: read_sparse_file(path)[:8192] for path in files(cluster, "data.mdb")}
             acknowledged = 0
             for fault in (lambda: None,
                           lambda: [overwrite(path, 0, data) for path, data in old.items()],
@@ -249,9 +257,9 @@ class TamperedSharedMemory(SharedMemoryCase):
                 acknowledged += 1
                 cluster.ctl("wait", "--healthy")
             count, = eventually(lambda: cluster.query("SELECT n FROM d.counter")[0], 60)
-            self.assertGreaterEqual(count, acknowledged)  # a statement that failed may have committed
+            self.assertGreaterEqual(count, acknowledged)  # A statement that failed may have committed.
 
-    def test_it_is_rebuilt_when_the_last_batch_opened_an_epoch(self):
+    def test_shared_memory_is_rebuilt_when_the_last_batch_opened_an_epoch(self):
         with self.cluster() as cluster:
             cluster.allow_error(".")
             create_table(cluster)
@@ -265,7 +273,7 @@ class TamperedSharedMemory(SharedMemoryCase):
             eventually(lambda: all(copy["state"] == "ok" for copy in cluster.status()["copies"]), 60, "six current copies")
             self.expect_rows(cluster, range(10))
 
-    def test_no_commit_is_lost_when_it_is_deleted_under_load(self):
+    def test_no_commit_is_lost_when_shared_memory_is_deleted_under_load(self):
         with self.cluster() as cluster:
             cluster.allow_error(".")
             create_table(cluster)
@@ -299,15 +307,18 @@ class TamperedSharedMemory(SharedMemoryCase):
 
 
 class SmallSharedMemory(IntegrationTest):
-    def with_shm(self, size, settings):
-        """Returns a cluster with default settings but for `settings`, and a /dev/shm of its own."""
+    def cluster_with_shm(self, size, settings):
+        """Mounts a private /dev/shm of the given size. Returns a cluster with the default settings plus `settings`."""
         enter_mount_namespace()
         subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={size}", "tmpfs", SHM], check=True)
         self.addCleanup(subprocess.run, ["umount", "-l", SHM], check=True)
         return self.cluster(change=lambda config: config.update(settings={"hang_after_ms": 20_000, **settings}))
 
-    def load(self, cluster, megabytes, transaction_megabytes):
-        """Commits the first in transactions of 1 MB, then the second in one, and counts the rows after a restart."""
+    def load_and_verify(self, cluster, megabytes, transaction_megabytes):
+        """Inserts rows, and counts them before and after a restart.
+
+        It commits `megabytes` in transactions of 1 MB each, and then `transaction_megabytes` in a single transaction.
+        """
         insert_megabyte = "INSERT INTO d.big (b) SELECT RANDOM_BYTES(1000) FROM d.t"
         create_table(cluster)
         insert(cluster, range(1000))
@@ -323,21 +334,21 @@ class SmallSharedMemory(IntegrationTest):
         cluster.start(300)
         self.assertEqual(cluster.query(count, timeout_s=300), ((rows, rows),))
 
-    def test_a_transaction_that_is_larger_than_shared_memory_moves_the_layer_to_disk(self):
-        with self.with_shm("96m", {"recent_bytes": 4 << 20}) as cluster:
-            self.load(cluster, 2, 36)
+    def test_a_transaction_larger_than_shared_memory_moves_the_recent_layer_to_disk(self):
+        with self.cluster_with_shm("96m", {"recent_bytes": 4 << 20}) as cluster:
+            self.load_and_verify(cluster, 2, 36)
             self.assertIn("has moved to the data directory", (cluster.directory / "var/log/storage-az-a.log").read_text())
 
     def test_a_full_dev_shm_does_not_keep_the_cluster_from_starting(self):
-        with self.with_shm("64k", {}) as cluster:
-            self.load(cluster, 1, 1)
+        with self.cluster_with_shm("64k", {}) as cluster:
+            self.load_and_verify(cluster, 1, 1)
 
-    def test_a_containers_default_is_reported(self):
-        with self.with_shm("64m", {}) as cluster:
+    def test_the_default_size_in_containers_is_reported_as_too_small(self):
+        with self.cluster_with_shm("64m", {}) as cluster:
             self.assertIn("/dev/shm is too small", cluster.ctl("status").stdout)
-            self.load(cluster, 1, 1)
+            self.load_and_verify(cluster, 1, 1)
 
     @slow
-    def test_a_containers_default_takes_a_gigabyte_and_a_transaction_of_200_mb(self):
-        with self.with_shm("64m", {}) as cluster:
-            self.load(cluster, 1000, 200)
+    def test_the_default_size_in_containers_handles_1_gb_and_a_200_mb_transaction(self):
+        with self.cluster_with_shm("64m", {}) as cluster:
+            self.load_and_verify(cluster, 1000, 200)

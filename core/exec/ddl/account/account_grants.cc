@@ -2,7 +2,7 @@
 // columns) and routine.
 #include <algorithm>
 
-#include "core/exec/ddl/account/account_work.h"
+#include "core/exec/ddl/account/account_editor.h"
 #include "core/plan/session_context.h"
 #include "core/plan/virtual_table.h"
 #include "core/txn/catalog/catalog_view.h"
@@ -80,7 +80,8 @@ GrantTarget ResolveGrantTarget(const SessionContext& session, const Statement& t
   target.kind = GrantTarget::Kind::kSchema;
   if (tree.level == GrantLevel::kDatabase) return target;
   target.name = tree.name.table;
-  target.kind = tree.object == GrantObject::kTable ? GrantTarget::Kind::kTable : GrantTarget::Kind::kRoutine;
+  target.kind =
+      tree.object == GrantObject::kTable ? GrantTarget::Kind::kTable : GrantTarget::Kind::kRoutine;
   target.is_function = tree.object == GrantObject::kFunction;
   return target;
 }
@@ -156,7 +157,8 @@ void RequireMayGrant(SessionContext& session, const Account& grantor, const Gran
   const auto require = [&](std::string_view privilege) {
     if (target.kind == GrantTarget::Kind::kSchema)
       return session.RequireOnSchemas(privilege, target.schema);
-    if (target.kind == GrantTarget::Kind::kRoutine) return RequireOnRoutine(grantor, target, privilege);
+    if (target.kind == GrantTarget::Kind::kRoutine)
+      return RequireOnRoutine(grantor, target, privilege);
     session.RequirePrivilege(privilege, target.schema, table, "");
   };
   require("GRANT OPTION");
@@ -176,7 +178,8 @@ void RequireMayGrant(SessionContext& session, const Account& grantor, const Gran
 
 /// Throws unless the routine, table or columns exist. A table may be missing if the statement
 /// grants CREATE on it.
-void RequireObject(SessionContext& session, const GrantTarget& target, const RequestedPrivileges& requested) {
+void RequireObject(SessionContext& session, const GrantTarget& target,
+                   const RequestedPrivileges& requested) {
   txn::CatalogView& catalog = session.transaction().catalog();
   if (target.kind == GrantTarget::Kind::kRoutine) {
     const auto type =
@@ -203,7 +206,8 @@ void RequireObject(SessionContext& session, const GrantTarget& target, const Req
   }
 }
 
-void ChangeDynamic(const RequestedPrivileges& requested, bool grant, bool grant_option, Account* account) {
+void ChangeDynamic(const RequestedPrivileges& requested, bool grant, bool grant_option,
+                   Account* account) {
   for (const std::string& name : requested.dynamic) {
     if (grant) {
       account->dynamic.insert(name);
@@ -284,7 +288,8 @@ bool AddPartialRevoke(const GrantTarget& target, PrivilegeSet taken, Account* ac
   return true;
 }
 
-void RevokeOnTable(const GrantTarget& target, const RequestedPrivileges& requested, bool all, Account* account) {
+void RevokeOnTable(const GrantTarget& target, const RequestedPrivileges& requested, bool all,
+                   Account* account) {
   const auto held = account->tables.find({target.schema, target.name});
   if (held == account->tables.end()) {
     throw MakeError(ErrorCode::kNonexistingTableGrant, account->user, account->host, target.name);
@@ -298,7 +303,8 @@ void RevokeOnTable(const GrantTarget& target, const RequestedPrivileges& request
   if (on_table.privileges.empty() && on_table.columns.empty()) account->tables.erase(held);
 }
 
-void RevokeAt(const GrantTarget& target, const RequestedPrivileges& requested, bool all, bool partial, Account* account) {
+void RevokeAt(const GrantTarget& target, const RequestedPrivileges& requested, bool all,
+              bool partial, Account* account) {
   switch (target.kind) {
     case GrantTarget::Kind::kGlobal:
       account->global.RemoveAll(requested.whole);
@@ -322,7 +328,8 @@ void RevokeAt(const GrantTarget& target, const RequestedPrivileges& requested, b
     case GrantTarget::Kind::kRoutine: {
       const auto held = account->routines.find(target.routine());
       if (held == account->routines.end()) {
-        throw MakeError(ErrorCode::kNonexistingProcGrant, account->user, account->host, target.name);
+        throw MakeError(ErrorCode::kNonexistingProcGrant, account->user, account->host,
+                        target.name);
       }
       held->second.RemoveAll(requested.whole);
       if (held->second.empty()) account->routines.erase(held);

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/base/random.h"
-#include "core/exec/ddl/account/account_work.h"
+#include "core/exec/ddl/account/account_editor.h"
 #include "core/exec/ddl/account/password_strength.h"
 #include "core/plan/session_context.h"
 #include "core/protocol/password.h"
@@ -47,7 +47,8 @@ bool AccountEditor::MayChangeOthers() const { return HasPrivilege(session_, "CRE
 
 /// Verifies the REPLACE clause, in which users state their current password in order to change it.
 /// Throws if the clause is wrong, names another account, or is required but missing.
-void AccountEditor::CheckCurrentPassword(const sql::AuthOption& auth, const Account& account) const {
+void AccountEditor::CheckCurrentPassword(const sql::AuthOption& auth,
+                                         const Account& account) const {
   const bool own = session_.account() == account.user + "@" + account.host;
   if (auth.has_current_password) {
     if (!own) throw MakeError(ErrorCode::kCurrentPasswordNotRequired);
@@ -65,7 +66,7 @@ void AccountEditor::CheckCurrentPassword(const sql::AuthOption& auth, const Acco
 }
 
 void AccountEditor::RetainCurrent(const sql::AuthOption& auth, bool plugin_changes,
-                                Account* account) const {
+                                  Account* account) const {
   if (!MayChangeOthers()) {
     session_.RequirePrivilege("APPLICATION_PASSWORD_ADMIN", "", "", "");
   }

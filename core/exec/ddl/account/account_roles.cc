@@ -3,12 +3,12 @@
 
 #include "core/base/arena.h"
 #include "core/exec/ddl.h"
-#include "core/exec/ddl/account/account_work.h"
+#include "core/exec/ddl/account/account_editor.h"
 #include "core/exec/ddl/account/definer_uses.h"
 #include "core/plan/session_context.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/sql_error.h"
-#include "core/types/text/without_blanks.h"
+#include "core/types/text/trim_whitespace.h"
 
 namespace sixfold::exec {
 namespace {
@@ -151,8 +151,8 @@ void AccountEditor::GrantDefaultRoles(const NameList& roles, Account* account) {
 }
 
 std::optional<std::vector<AccountName>> AccountEditor::ChosenRoles(const Account& account,
-                                                                 sql::RoleChoice choice,
-                                                                 const NameList& listed) const {
+                                                                   sql::RoleChoice choice,
+                                                                   const NameList& listed) const {
   using sql::RoleChoice;
   if (choice == RoleChoice::kDefault && !account.all_roles_default) return account.default_roles;
   std::vector<AccountName> named, others;
@@ -167,7 +167,8 @@ std::optional<std::vector<AccountName>> AccountEditor::ChosenRoles(const Account
   return others;
 }
 
-void AccountEditor::SetDefaultRoles(sql::RoleChoice choice, const NameList& roles, Account* account) {
+void AccountEditor::SetDefaultRoles(sql::RoleChoice choice, const NameList& roles,
+                                    Account* account) {
   account->all_roles_default = choice == sql::RoleChoice::kAll;
   account->default_roles.clear();
   for (const sql::AccountName& written : roles) {

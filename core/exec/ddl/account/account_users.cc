@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "core/base/clock.h"
-#include "core/exec/ddl/account/account_work.h"
+#include "core/exec/ddl/account/account_editor.h"
 #include "core/exec/ddl/account/definer_uses.h"
 #include "core/plan/session_context.h"
 #include "core/txn/catalog/catalog_view.h"

@@ -5,7 +5,7 @@
 #include <array>
 
 #include "core/exec/ddl.h"
-#include "core/exec/ddl/account/account_work.h"
+#include "core/exec/ddl/account/account_editor.h"
 #include "core/exec/ddl/ddl_internal.h"
 #include "core/plan/session_context.h"
 #include "core/types/error/error_classes.h"
@@ -49,8 +49,9 @@ void RequireStatementPrivileges(SessionContext& session, const sql::Statement& t
                                       "", "", "");
     case Kind::kSetDefaultRole: {
       const auto& accounts = sql::As<sql::SetDefaultRoleStatement>(tree).accounts;
-      const bool own = std::all_of(accounts.begin(), accounts.end(),
-                                   [&](const auto& name) { return IsSessionAccount(session, name); });
+      const bool own = std::all_of(accounts.begin(), accounts.end(), [&](const auto& name) {
+        return IsSessionAccount(session, name);
+      });
       if (own || HasPrivilege(session, "ROLE_ADMIN")) return;
       break;
     }

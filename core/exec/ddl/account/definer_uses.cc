@@ -3,7 +3,7 @@
 #include <array>
 #include <set>
 
-#include "core/exec/ddl/account/account_work.h"
+#include "core/exec/ddl/account/account_editor.h"
 #include "core/plan/session_context.h"
 #include "core/txn/catalog/catalog_view.h"
 #include "core/txn/transaction.h"
@@ -15,8 +15,8 @@ namespace {
 
 // The kinds of objects that have a definer, in the order in which they are reported.
 enum DefinedObjectKind : uint8_t { kEvent, kView, kRoutine, kTrigger, kDefinedObjectKinds };
-constexpr std::array<std::string_view, kDefinedObjectKinds> kDefinedObjectNames = {"an event", "a view",
-                                                               "a stored routine", "a trigger"};
+constexpr std::array<std::string_view, kDefinedObjectKinds> kDefinedObjectNames = {
+    "an event", "a view", "a stored routine", "a trigger"};
 
 /// The definers (user@host) of all objects in the catalog, by kind of object.
 class Definers {
@@ -56,7 +56,8 @@ void CheckDefinerUses(SessionContext& session, std::string_view operation,
         throw MakeError(ErrorCode::kCannotUserReferencedAsDefiner, operation, quoted,
                         kDefinedObjectNames[kind]);
       }
-      session.diagnostics().Warn(ErrorCode::kUserReferencedAsDefiner, quoted, kDefinedObjectNames[kind]);
+      session.diagnostics().Warn(ErrorCode::kUserReferencedAsDefiner, quoted,
+                                 kDefinedObjectNames[kind]);
     }
   }
 }

@@ -43,8 +43,9 @@ PasswordCounts RequiredCounts(SessionContext& session) {
   required.lower = required.upper = session.UnsignedVariable("validate_password.mixed_case_count");
   required.digits = session.UnsignedVariable("validate_password.number_count");
   required.special = session.UnsignedVariable("validate_password.special_char_count");
-  required.characters = std::max(session.UnsignedVariable("validate_password.length"),
-                               required.lower + required.upper + required.digits + required.special);
+  required.characters =
+      std::max(session.UnsignedVariable("validate_password.length"),
+               required.lower + required.upper + required.digits + required.special);
   return required;
 }
 
@@ -72,7 +73,8 @@ int StrengthOf(SessionContext& session, std::string_view password) {
 }  // namespace
 
 int PasswordStrength(SessionContext& session, std::string_view password) {
-  const bool validated = IsPasswordValidationOn(session) && CountsOf(password).characters >= kMinCharacters;
+  const bool validated =
+      IsPasswordValidationOn(session) && CountsOf(password).characters >= kMinCharacters;
   return validated ? StrengthOf(session, password) : kUseless;
 }
 

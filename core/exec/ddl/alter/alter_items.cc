@@ -3,12 +3,12 @@
 #include <algorithm>
 
 #include "core/catalog/type_builder.h"
-#include "core/exec/ddl/table/table_draft.h"
+#include "core/exec/ddl/table/table_builder.h"
 #include "core/plan/session_context.h"
+#include "core/types/enum_members.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
-#include "core/types/labels.h"
 #include "core/types/text/charset.h"
 #include "core/types/text/collation.h"
 
@@ -231,7 +231,8 @@ void AlterItemApplier::Apply(const sql::AlterItem& item) {
       change_.new_name = ResolveDdlName(session_, item.table);
       return;
     case AlterAction::kOption:
-      if (item.option.kind == sql::TableOptionKind::kAutoIncrement) change_.sets_auto_increment = true;
+      if (item.option.kind == sql::TableOptionKind::kAutoIncrement)
+        change_.sets_auto_increment = true;
       return builder_.ApplyOption(item.option);
     case AlterAction::kConvertCharset:
       return ConvertCharset(item);
@@ -248,7 +249,8 @@ void AlterItemApplier::Apply(const sql::AlterItem& item) {
       return;
     default:
       if (ChangesPartitions(item.action))
-        return AlterPartitions(session_, *table_, item, &builder_.partitions(), &change_.partitions);
+        return AlterPartitions(session_, *table_, item, &builder_.partitions(),
+                               &change_.partitions);
       throw MakeError(ErrorCode::kNotSupportedYet, "this form of ALTER TABLE");
   }
 }

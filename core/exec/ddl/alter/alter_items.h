@@ -17,7 +17,8 @@ struct Alteration {
   /// The name after the statement. It equals the old name unless the table is renamed.
   DdlName new_name;
   bool force = false;
-  bool sets_auto_increment = false;  // True for AUTO_INCREMENT = n, which may also lower the counter.
+  bool sets_auto_increment =
+      false;  // True for AUTO_INCREMENT = n, which may also lower the counter.
   PartitionChange partitions;
   sql::DdlAlgorithm algorithm = sql::DdlAlgorithm::kNotWritten;
   sql::DdlLock lock = sql::DdlLock::kNotWritten;

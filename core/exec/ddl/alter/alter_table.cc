@@ -6,14 +6,14 @@
 #include "core/catalog/histogram.h"
 #include "core/exec/ddl/alter/added_columns.h"
 #include "core/exec/ddl/alter/alter_items.h"
-#include "core/exec/ddl/alter/alter_way.h"
+#include "core/exec/ddl/alter/alter_plan.h"
 #include "core/exec/ddl/alter/row_converter.h"
 #include "core/exec/ddl/alter/table_changes.h"
 #include "core/exec/ddl/ddl_internal.h"
 #include "core/exec/ddl/table/check_names.h"
 #include "core/exec/ddl/table/default_value.h"
 #include "core/exec/ddl/table/stopword_tables.h"
-#include "core/exec/ddl/table/table_draft.h"
+#include "core/exec/ddl/table/table_builder.h"
 #include "core/plan/session_context.h"
 #include "core/txn/catalog/catalog_view.h"
 #include "core/txn/catalog/catalog_writer.h"
@@ -113,7 +113,8 @@ void AlterExecutor::CopyHistograms(const TableDef& created) {
         old->generated != column.generated)
       continue;
     if (const auto histogram = transaction.catalog().Histogram(*table_, *old))
-      transaction.catalog_writer().PutHistogram(created, column, catalog::EncodeHistogram(*histogram));
+      transaction.catalog_writer().PutHistogram(created, column,
+                                                catalog::EncodeHistogram(*histogram));
   }
 }
 
@@ -162,9 +163,10 @@ void AlterExecutor::Redefine(TableDef next) {
   const TablePtr replaced = writer.ReplaceTable(*table_, std::move(next));
   if (!to_build.empty()) {
     RunWithUndo([&] { writer.BuildIndexes(replaced, to_build, plan_.build_options); },
-            [&] { writer.ReplaceTable(*replaced, *table_); });
+                [&] { writer.ReplaceTable(*replaced, *table_); });
   }
-  if (change_.sets_auto_increment) writer.SetAutoIncrement(*replaced, change_.next.initial_auto_increment);
+  if (change_.sets_auto_increment)
+    writer.SetAutoIncrement(*replaced, change_.next.initial_auto_increment);
 }
 
 bool Renames(const Alteration& change) {
@@ -207,7 +209,7 @@ StatementResult AlterExecutor::Run() {
 }
 
 StatementResult ExecuteAlterItems(SessionContext& session, const TablePtr& table, AlterItems items,
-                        sql::DdlAlgorithm algorithm, sql::DdlLock lock) {
+                                  sql::DdlAlgorithm algorithm, sql::DdlLock lock) {
   Alteration change = ApplyAlterItems(session, table, items);
   change.algorithm = algorithm;
   change.lock = lock;
@@ -225,7 +227,8 @@ StatementResult ExecuteAlterItems(SessionContext& session, const TablePtr& table
 
 /// Checks the privileges that an item requires in addition to ALTER. Removing rows requires DROP.
 /// EXCHANGE PARTITION requires ALTER, INSERT, CREATE and DROP on both tables.
-void RequireItemPrivileges(SessionContext& session, const DdlName& name, const sql::AlterItem& item) {
+void RequireItemPrivileges(SessionContext& session, const DdlName& name,
+                           const sql::AlterItem& item) {
   if (item.action == AlterAction::kDropPartition || item.action == AlterAction::kTruncatePartition)
     RequireTablePrivilege(session, "DROP", name);
   if (item.action != AlterAction::kExchangePartition) return;
@@ -241,7 +244,8 @@ StatementResult AlterIndex(SessionContext& session, const sql::TableName& table,
   const DdlName name = ResolveDdlName(session, table);
   RequireTablePrivilege(session, "INDEX", name);
   LockTableForDdl(session, name);
-  return ExecuteAlterItems(session, RequireTable(session, name), AlterItems(&item, 1), algorithm, lock);
+  return ExecuteAlterItems(session, RequireTable(session, name), AlterItems(&item, 1), algorithm,
+                           lock);
 }
 
 }  // namespace

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "core/exec/ddl/alter/complete_row.h"
+#include "core/exec/ddl/alter/row_completion.h"
 #include "core/exec/ddl/alter/table_changes.h"
-#include "core/exec/ddl/table/table_draft.h"
+#include "core/exec/ddl/table/table_builder.h"
 #include "core/plan/session_context.h"
 #include "core/types/geometry/column_type.h"
 #include "core/types/metadata.h"
@@ -64,8 +64,8 @@ bool IsIndexed(const TableDef& table, const ColumnDef& column) {
 
 bool IsInPlaceTypeChange(const TableDef& next, const ColumnDef& old, const ColumnDef& column) {
   if (SameStoredValues(old.type, column.type)) return PreservesValues(old, column);
-  const bool reordered = old.type.collation != column.type.collation && !HasNamedMembers(old.type) &&
-                         IsIndexed(next, column);
+  const bool reordered = old.type.collation != column.type.collation &&
+                         !HasNamedMembers(old.type) && IsIndexed(next, column);
   return !reordered && WidensText(old.type, column.type);
 }
 

@@ -66,7 +66,7 @@ RowConverter::Source RowConverter::SourceOf(const ColumnDef& column, bool by_nam
 /// Returns true if the column needs a generated AUTO_INCREMENT value in this row. A column that
 /// becomes AUTO_INCREMENT replaces NULL and zero as INSERT would.
 bool RowConverter::NeedsAutoIncrementValue(const Source& source, const ColumnDef& column,
-                               const Value& value) const {
+                                           const Value& value) const {
   if (!column.auto_increment) return false;
   if (source.old_ordinal < 0) return true;
   if (value.is_null()) return !column.type.nullable;

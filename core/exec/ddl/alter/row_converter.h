@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "core/base/arena.h"
-#include "core/exec/ddl/alter/complete_row.h"
+#include "core/exec/ddl/alter/row_completion.h"
 #include "core/txn/online_ddl/row_conversion.h"
 #include "core/types/store.h"
 
@@ -36,7 +36,7 @@ class RowConverter final : public txn::RowConversion {
 
   Source SourceOf(const catalog::ColumnDef& column, bool by_name);
   bool NeedsAutoIncrementValue(const Source& source, const catalog::ColumnDef& column,
-                   const types::Value& value) const;
+                               const types::Value& value) const;
   types::Value NextAutoIncrementValue(const catalog::ColumnDef& column);
   types::Value ReplaceNull(const catalog::ColumnDef& column);
   types::Value ValueOf(size_t ordinal, std::span<const types::Value> old_row);

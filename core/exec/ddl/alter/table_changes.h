@@ -8,7 +8,8 @@ namespace sixfold::exec {
 
 /// Returns the column with the given storage id, or null if there is none. Returns null for id 0,
 /// which new columns have.
-const catalog::ColumnDef* FindColumnByStorageId(const catalog::TableDef& table, uint32_t storage_id);
+const catalog::ColumnDef* FindColumnByStorageId(const catalog::TableDef& table,
+                                                uint32_t storage_id);
 /// Returns true if values stored as type `from` read the same as type `to`. Ignores nullability.
 bool SameStoredValues(const types::DataType& from, const types::DataType& to);
 /// Returns true if changing `old` to `column` leaves all stored values unchanged. Adding

@@ -2,7 +2,7 @@
 #include "core/base/arena.h"
 #include "core/catalog/type_builder.h"
 #include "core/exec/ddl/ddl_internal.h"
-#include "core/exec/ddl/table/table_draft.h"
+#include "core/exec/ddl/table/table_builder.h"
 #include "core/plan/session_context.h"
 #include "core/txn/catalog/catalog_view.h"
 #include "core/txn/catalog/catalog_writer.h"

@@ -3,7 +3,7 @@
 // (core/types/geometry/cells.h).
 #include <algorithm>
 
-#include "core/exec/ddl/account/account_work.h"
+#include "core/exec/ddl/account/account_editor.h"
 #include "core/exec/ddl/ddl_internal.h"
 #include "core/plan/session_context.h"
 #include "core/sql/ast/reference_system.h"

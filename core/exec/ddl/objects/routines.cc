@@ -4,7 +4,7 @@
 #include "core/base/clock.h"
 #include "core/catalog/type_builder.h"
 #include "core/exec/ddl/ddl_internal.h"
-#include "core/exec/ddl/table/table_draft.h"
+#include "core/exec/ddl/table/table_builder.h"
 #include "core/exec/functions/registry.h"
 #include "core/plan/session_context.h"
 #include "core/plan/stored_programs.h"

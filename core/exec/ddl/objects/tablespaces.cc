@@ -3,7 +3,7 @@
 
 #include "core/catalog/storage_engines.h"
 #include "core/exec/ddl/ddl_internal.h"
-#include "core/exec/ddl/table/kept_options.h"
+#include "core/exec/ddl/table/stored_options.h"
 #include "core/plan/session_context.h"
 #include "core/sql/ast/tablespace.h"
 #include "core/txn/catalog/catalog_view.h"
@@ -79,7 +79,8 @@ std::string FileOf(txn::CatalogView& catalog, const sql::TablespaceStatement& tr
   if (!tree.file) return fmt::format("{}.ibd", tree.name);
   std::string_view file = *tree.file;
   if (file.starts_with("./")) file.remove_prefix(2);
-  const std::string_view ending = tree.object_kind == sql::TablespaceKind::kUndoTablespace ? ".ibu" : ".ibd";
+  const std::string_view ending =
+      tree.object_kind == sql::TablespaceKind::kUndoTablespace ? ".ibu" : ".ibd";
   if (file.size() <= ending.size())
     Fail(ErrorCode::kWrongFileName, "The ADD DATAFILE filepath does not have a proper filename.");
   if (!file.ends_with(ending)) {
@@ -147,7 +148,8 @@ TablespaceDef RequireTablespace(txn::CatalogView& catalog, const sql::Tablespace
   if (found == nullptr) throw MakeError(ErrorCode::kTablespaceMissingWithName, tree.name);
   if (found->undo != (tree.object_kind == sql::TablespaceKind::kUndoTablespace)) {
     sql::TablespaceStatement other = tree;
-    other.object_kind = found->undo ? sql::TablespaceKind::kUndoTablespace : sql::TablespaceKind::kTablespace;
+    other.object_kind =
+        found->undo ? sql::TablespaceKind::kUndoTablespace : sql::TablespaceKind::kTablespace;
     Fail(ErrorCode::kWrongTablespaceName,
          fmt::format("Cannot {} `{}` because it is {} tablespace.  Please use {}.", CommandOf(tree),
                      tree.name, found->undo ? "an undo" : "a general", CommandOf(other)));
@@ -242,7 +244,8 @@ void CheckKindOfTable(const TablespaceDef& tablespace, const catalog::TableDef& 
   if (table.temporary) ThrowWrongTablespace(tablespace.name, "cannot contain TEMPORARY tables.");
   const bool whole_pages = tablespace.block_size == 0 || tablespace.block_size == kPageBytes;
   const bool compressed = table.row_format == "COMPRESSED";
-  if (compressed && whole_pages) ThrowWrongTablespace(tablespace.name, "cannot contain a COMPRESSED table");
+  if (compressed && whole_pages)
+    ThrowWrongTablespace(tablespace.name, "cannot contain a COMPRESSED table");
   if (!compressed && !whole_pages) {
     ThrowWrongTablespace(
         tablespace.name,
@@ -277,7 +280,8 @@ void CheckPartitionTablespace(SessionContext& session, std::string_view name) {
 
 StatementResult ChangeTablespace(SessionContext& session, const sql::TablespaceStatement& tree) {
   session.RequirePrivilege("CREATE TABLESPACE", "", "", "");
-  if (tree.action == TablespaceAction::kCreate || tree.object_kind == sql::TablespaceKind::kLogfileGroup)
+  if (tree.action == TablespaceAction::kCreate ||
+      tree.object_kind == sql::TablespaceKind::kLogfileGroup)
     CheckEngine(tree);
   if (tree.object_kind == sql::TablespaceKind::kLogfileGroup)
     throw MakeError(ErrorCode::kFeatureUnsupported, "LOGFILE GROUP", "by InnoDB");

@@ -6,7 +6,7 @@
 #include "core/base/clock.h"
 #include "core/exec/ddl.h"
 #include "core/exec/ddl/ddl_internal.h"
-#include "core/exec/ddl/table/table_draft.h"
+#include "core/exec/ddl/table/table_builder.h"
 #include "core/plan/session_context.h"
 #include "core/sql/ast/trigger.h"
 #include "core/sql/printer.h"
@@ -55,7 +55,7 @@ DdlName TableName(SessionContext& session, const sql::CreateTriggerStatement& tr
 /// Returns the position of a new trigger in the table's list: last, or next to the trigger named by
 /// FOLLOWS or PRECEDES.
 size_t TriggerPosition(const sql::CreateTriggerStatement& tree, const TriggerDef& trigger,
-               const TableDef& table) {
+                       const TableDef& table) {
   if (tree.place == sql::TriggerOrder::kLast) return table.triggers.size();
   const auto other = FindTrigger(table, tree.other);
   if (other == table.triggers.end() || other->time != trigger.time ||

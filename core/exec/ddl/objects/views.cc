@@ -5,7 +5,7 @@
 #include "core/exec/ddl.h"
 #include "core/exec/ddl/ddl_internal.h"
 #include "core/exec/ddl/objects/view_columns.h"
-#include "core/exec/ddl/table/table_draft.h"
+#include "core/exec/ddl/table/table_builder.h"
 #include "core/exec/functions/registry.h"
 #include "core/exec/statement.h"
 #include "core/plan/bind/binder.h"
@@ -72,7 +72,8 @@ void BindBody(SessionContext& session, const sql::CreateViewStatement& tree, std
 /// requires being that account or having the privilege to name any definer.
 std::string ViewDefiner(SessionContext& session, const sql::CreateViewStatement& tree,
                         const catalog::ViewPtr& existing) {
-  if (!tree.alter || tree.has_definer) return ResolveDefiner(session, tree.has_definer, tree.definer);
+  if (!tree.alter || tree.has_definer)
+    return ResolveDefiner(session, tree.has_definer, tree.definer);
   const size_t at = existing->definer.rfind('@');
   sql::AccountName definer_name;
   definer_name.user = std::string_view(existing->definer).substr(0, at);

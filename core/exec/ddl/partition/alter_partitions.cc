@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/exec/ddl/partition/partition_rules.h"
-#include "core/exec/ddl/table/table_draft.h"
+#include "core/exec/ddl/table/table_builder.h"
 #include "core/plan/bind/named_partitions.h"
 #include "core/plan/session_context.h"
 #include "core/txn/catalog/catalog_writer.h"
@@ -114,7 +114,8 @@ void ReorganizePartitions(SessionContext& session, const TableDef& table,
   const bool last = old.back() + 1 == partitioning.partitions.size();
   const auto& old_bound = partitioning.partitions[old.back()].values;
   if (range && last) builder->SetMinimumEnd(old_bound[0]);
-  if (range && !last && created.back().values[0].texts != old_bound[0].texts) builder->RecordRangeEndChanged();
+  if (range && !last && created.back().values[0].texts != old_bound[0].texts)
+    builder->RecordRangeEndChanged();
   for (const uint32_t p : old) {
     for (uint32_t i = 0; i < partitioning.stores_per_partition(); ++i)
       change->moved.push_back(p * table.partitioning.stores_per_partition() + i);

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "core/exec/ddl/ddl_internal.h"
-#include "core/exec/ddl/partition/partition_draft.h"
+#include "core/exec/ddl/partition/partition_builder.h"
 #include "core/exec/result_sink.h"
 
 namespace sixfold::exec {
@@ -25,7 +25,8 @@ bool ChangesPartitions(sql::AlterAction action);
 /// Applies one partition item to `builder`, and records its effect on the rows of `table` in
 /// `change`. Throws SqlError if the item is not valid for the table.
 void AlterPartitions(SessionContext& session, const catalog::TableDef& table,
-                     const sql::AlterItem& item, PartitionBuilder* builder, PartitionChange* change);
+                     const sql::AlterItem& item, PartitionBuilder* builder,
+                     PartitionChange* change);
 
 /// Answers a partition maintenance statement. Only the partition names are validated; no rows are
 /// read or changed. ANALYZE, CHECK, OPTIMIZE and REPAIR PARTITION send status rows to `sink`. The

@@ -9,8 +9,8 @@ using catalog::PartitionDef;
 using catalog::PartitionFunction;
 using catalog::Partitioning;
 using catalog::PartitionMethod;
-using catalog::PartitionSyntax;
 using catalog::PartitionStore;
+using catalog::PartitionSyntax;
 using catalog::TableDef;
 
 namespace {

@@ -7,8 +7,8 @@
 #include "core/catalog/type_builder.h"
 #include "core/exec/ddl/ddl_internal.h"
 #include "core/exec/ddl/table/default_value.h"
-#include "core/exec/ddl/table/kept_options.h"
-#include "core/exec/ddl/table/table_draft.h"
+#include "core/exec/ddl/table/stored_options.h"
+#include "core/exec/ddl/table/table_builder.h"
 #include "core/exec/ddl/table/timestamp_defaults.h"
 #include "core/plan/session_context.h"
 #include "core/sql/printer.h"
@@ -96,7 +96,7 @@ void CheckNameLength(std::string_view name) {
 }
 
 std::string TruncateComment(SessionContext& session, std::string_view comment, CommentTarget of,
-                           std::string_view name) {
+                            std::string_view name) {
   constexpr std::pair<ErrorCode, size_t> kLimits[] = {{ErrorCode::kTooLongTableComment, 2048},
                                                       {ErrorCode::kTooLongFieldComment, 1024},
                                                       {ErrorCode::kTooLongIndexComment, 1024}};
@@ -104,7 +104,8 @@ std::string TruncateComment(SessionContext& session, std::string_view comment, C
   if (types::CharLength(types::kUtf8mb4Charset, comment) <= max_chars) return std::string(comment);
   if ((session.sql_mode() & types::kSqlModeStrict) != 0) throw MakeError(code, name, max_chars);
   session.diagnostics().Warn(code, name, max_chars);
-  return std::string(comment.substr(0, types::PrefixBytes(types::kUtf8mb4Charset, comment, max_chars)));
+  return std::string(
+      comment.substr(0, types::PrefixBytes(types::kUtf8mb4Charset, comment, max_chars)));
 }
 
 void CheckColumnName(std::string_view name) {

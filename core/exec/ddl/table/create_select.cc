@@ -1,11 +1,11 @@
 // Implements CREATE TABLE ... SELECT. Each column of the query is matched by name with a declared
 // column, or else appended to the table. The query's rows are then inserted in the same
 // transaction.
-#include "core/exec/ddl/alter/complete_row.h"
+#include "core/exec/ddl/alter/row_completion.h"
 #include "core/exec/ddl/ddl_internal.h"
 #include "core/exec/ddl/table/check_names.h"
 #include "core/exec/ddl/table/default_value.h"
-#include "core/exec/ddl/table/table_draft.h"
+#include "core/exec/ddl/table/table_builder.h"
 #include "core/exec/statement.h"
 #include "core/plan/session_context.h"
 #include "core/txn/catalog/catalog_view.h"
@@ -61,7 +61,7 @@ catalog::ColumnDef ColumnOf(const ResultColumn& result, uint64_t sql_mode) {
 /// Copies the comment and default of a column that is selected directly from a table. Its collation
 /// is marked as explicit if it was so in the source or differs from `table_collation`.
 void InheritColumnAttributes(SessionContext& session, const ResultColumn& result,
-                 const types::Collation* table_collation, catalog::ColumnDef* column) {
+                             const types::Collation* table_collation, catalog::ColumnDef* column) {
   if (result.original_table.empty()) return;
   column->collation_specified = column->type.collation != table_collation;
   const catalog::TablePtr table =

@@ -4,7 +4,7 @@
 #include "core/exec/ddl/table/fulltext_keys.h"
 #include "core/exec/ddl/table/like_system_table.h"
 #include "core/exec/ddl/table/stopword_tables.h"
-#include "core/exec/ddl/table/table_draft.h"
+#include "core/exec/ddl/table/table_builder.h"
 #include "core/plan/session_context.h"
 #include "core/txn/catalog/catalog_view.h"
 #include "core/txn/catalog/catalog_writer.h"

@@ -309,8 +309,8 @@ bool ReferencesColumn(std::string_view expression, std::string_view column) {
                      [column](const auto& name) { return catalog::SameName(name, column); });
 }
 
-types::Value EvaluateConstantText(SessionContext& session, std::string_view expression, Arena* arena,
-                        types::DataType* type) {
+types::Value EvaluateConstantText(SessionContext& session, std::string_view expression,
+                                  Arena* arena, types::DataType* type) {
   PlanMemory memory;
   Binder binder(session, BuiltinFunctions(), memory, {}, {});
   auto* scope = memory.arena.New<Scope>();

@@ -58,7 +58,7 @@ bool ReferencesColumn(std::string_view expression, std::string_view column);
 
 /// Evaluates an expression that references no columns. Returns its value, allocated in `arena`, and
 /// stores its type in `type`.
-types::Value EvaluateConstantText(SessionContext& session, std::string_view expression, Arena* arena,
-                        types::DataType* type);
+types::Value EvaluateConstantText(SessionContext& session, std::string_view expression,
+                                  Arena* arena, types::DataType* type);
 
 }  // namespace sixfold::exec

@@ -46,7 +46,8 @@ void CheckReadersOfKey(const catalog::TableDef& table, const ForeignKeyDef& key,
   }
   if (!writes && key.on_delete != ReferentialAction::kCascade) return;
   for (const ColumnDef& other : table.columns) {
-    if (other.generated && other.generated_stored && ReferencesColumn(*other.generated, column.name))
+    if (other.generated && other.generated_stored &&
+        ReferencesColumn(*other.generated, column.name))
       throw MakeError(ErrorCode::kCannotAddForeign);
   }
 }

@@ -3,7 +3,7 @@
 
 #include "core/exec/ddl/alter/table_changes.h"
 #include "core/exec/ddl/ddl_internal.h"
-#include "core/exec/ddl/table/table_draft.h"
+#include "core/exec/ddl/table/table_builder.h"
 #include "core/plan/session_context.h"
 #include "core/txn/catalog/catalog_view.h"
 #include "core/txn/catalog/catalog_writer.h"
@@ -51,7 +51,7 @@ void RequireCompatible(const ForeignKeyDef& key, const ColumnDef& child, const C
 /// Returns an index of `parent` that starts with exactly these columns, or null if there is none.
 /// Every secondary index implicitly ends with the columns of the clustered key.
 const catalog::IndexDef* FindIndexStartingWith(const TableDef& parent,
-                                   const std::vector<std::string>& columns) {
+                                               const std::vector<std::string>& columns) {
   const auto found = std::ranges::find_if(parent.indexes, [&](const catalog::IndexDef& index) {
     if (!index.stored()) return false;
     std::vector<catalog::KeyPart> parts = index.parts;
@@ -135,7 +135,8 @@ void RequireFreeNames(SessionContext& session, const TableDef* old_table,
       continue;
     }
     for (const ForeignKeyDef* key : added)
-      if (HasForeignKeyWithSameName(*table, *key)) throw MakeError(ErrorCode::kFkDupName, key->name);
+      if (HasForeignKeyWithSameName(*table, *key))
+        throw MakeError(ErrorCode::kFkDupName, key->name);
   }
 }
 
@@ -154,8 +155,8 @@ void ForEachReferringKey(SessionContext& session, const TableDef& parent, const 
   }
 }
 
-void CheckReferencingKey(SessionContext& session, const TableDef& old_parent, const TableDef& parent,
-                       const TableDef& child, const ForeignKeyDef& key) {
+void CheckReferencingKey(SessionContext& session, const TableDef& old_parent,
+                         const TableDef& parent, const TableDef& child, const ForeignKeyDef& key) {
   std::vector<std::string> names;
   for (size_t i = 0; i < key.parent_columns.size(); ++i) {
     const ColumnDef* old = old_parent.FindColumn(key.parent_columns[i]);
@@ -164,7 +165,8 @@ void CheckReferencingKey(SessionContext& session, const TableDef& old_parent, co
     if (column == nullptr)
       throw MakeError(ErrorCode::kFkColumnCannotDropChild, old->name, key.name, child.name);
     if (&child != &old_parent)
-      RequireCompatible(key, child.columns[key.columns[i]], *column, CharsetRuleForExistingKeys(session));
+      RequireCompatible(key, child.columns[key.columns[i]], *column,
+                        CharsetRuleForExistingKeys(session));
     names.push_back(column->name);
   }
   const catalog::IndexDef* had = FindIndexStartingWith(old_parent, key.parent_columns);
@@ -175,7 +177,7 @@ void CheckReferencingKey(SessionContext& session, const TableDef& old_parent, co
 }  // namespace
 
 void CheckReferencingKeys(SessionContext& session, const TableDef& old_table,
-                            const TableDef& new_table) {
+                          const TableDef& new_table) {
   const bool has_keys = !new_table.foreign_keys.empty() || !old_table.referenced_by.empty();
   if (has_keys && old_table.engine == "InnoDB" && new_table.engine != old_table.engine)
     throw MakeError(ErrorCode::kFkCannotChangeEngine);
@@ -186,7 +188,7 @@ void CheckReferencingKeys(SessionContext& session, const TableDef& old_table,
 }
 
 void RequireKeyValuesUnchanged(SessionContext& session, const TableDef& old_table,
-                          const TableDef& new_table) {
+                               const TableDef& new_table) {
   if (session.UnsignedVariable("foreign_key_checks") == 0) return;
   const auto changes = [&](const ColumnDef* old) {
     const ColumnDef* column =
@@ -228,7 +230,8 @@ void CheckOrphanedForeignKeys(SessionContext& session, const TableDef* old_table
 
 std::vector<ForeignKeyDef> NewForeignKeys(const TableDef& old_table, const TableDef& new_table) {
   std::vector<ForeignKeyDef> keys = new_table.foreign_keys;
-  std::erase_if(keys, [&](const ForeignKeyDef& key) { return HasForeignKeyWithSameName(old_table, key); });
+  std::erase_if(
+      keys, [&](const ForeignKeyDef& key) { return HasForeignKeyWithSameName(old_table, key); });
   return keys;
 }
 
@@ -248,7 +251,8 @@ void LinkForeignKeys(SessionContext& session, const TableDef* old_table,
     const catalog::TablePtr found =
         session.transaction().catalog().FindPermanentTable(key.parent_schema, key.parent_table);
     const TableDef* parent = to_itself ? &new_table : found.get();
-    const bool existed = renamed || (old_table != nullptr && HasForeignKeyWithSameName(*old_table, key));
+    const bool existed =
+        renamed || (old_table != nullptr && HasForeignKeyWithSameName(*old_table, key));
     if (parent == nullptr) {
       // A table can still be altered after its parent was dropped with foreign_key_checks off.
       if (checks && !existed) throw MakeError(ErrorCode::kFkCannotOpenParent, key.parent_table);
@@ -277,7 +281,7 @@ void LinkForeignKeys(SessionContext& session, const TableDef* old_table,
 }
 
 void PropagateColumnRenames(SessionContext& session, const TableDef& old_table,
-                          const TableDef& new_table) {
+                            const TableDef& new_table) {
   txn::Transaction& transaction = session.transaction();
   const auto new_name = [&](const std::string& name) {
     const catalog::ColumnDef* old_column = old_table.FindColumn(name);

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/exec/ddl/table/table_draft.h"
+#include "core/exec/ddl/table/table_builder.h"
 #include "core/plan/session_context.h"
 #include "core/plan/virtual_table.h"
 #include "core/types/error/error_codes.h"

@@ -1,7 +1,7 @@
 // Implements DROP, TRUNCATE and RENAME TABLE, and the lookups that all DDL statements share.
 #include "core/exec/ddl/ddl_internal.h"
 #include "core/exec/ddl/table/check_names.h"
-#include "core/exec/ddl/table/table_draft.h"
+#include "core/exec/ddl/table/table_builder.h"
 #include "core/plan/session_context.h"
 #include "core/plan/virtual_table.h"
 #include "core/txn/catalog/catalog_view.h"
@@ -163,7 +163,7 @@ void RequireRenamePrivileges(SessionContext& session, const DdlName& from, const
 }
 
 void ReportMissingTables(SessionContext& session, const std::vector<std::string>& missing,
-                   bool if_exists) {
+                         bool if_exists) {
   if (missing.empty()) return;
   if (!if_exists)
     throw MakeError(ErrorCode::kBadTableError, fmt::to_string(fmt::join(missing, ",")));

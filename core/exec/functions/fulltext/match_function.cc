@@ -16,8 +16,8 @@
 #include "core/plan/query/block.h"
 #include "core/plan/session_context.h"
 #include "core/sql/ast/expression.h"
+#include "core/txn/table/fulltext_index.h"
 #include "core/txn/table/table_reader.h"
-#include "core/txn/table/word_index.h"
 #include "core/txn/transaction.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
@@ -47,7 +47,7 @@ struct FulltextSearchState : plan::RunState {
   SearchQuery query;
   std::vector<double> idf;
   bool newest = false;            // True if the rows are read in order to be locked.
-  bool uses_index = false;            // True if the index can look up the query's words.
+  bool uses_index = false;        // True if the index can look up the query's words.
   bool ranked = false;            // True if `rows` holds only matches, best first.
   std::vector<std::string> rows;  // The result of RowsToMatch(), if `uses_index`.
 };
@@ -133,7 +133,8 @@ void ForEachRow(const MatchedColumns& matched, EvalContext& context,
 }
 
 /// Computes the inverse document frequencies by scanning the whole table.
-void ReadStatisticsFromTable(const MatchedColumns& matched, EvalContext& context, FulltextSearchState* run) {
+void ReadStatisticsFromTable(const MatchedColumns& matched, EvalContext& context,
+                             FulltextSearchState* run) {
   SearchStatistics statistics(run->query);
   ForEachRow(matched, context, nullptr, [&](const std::vector<std::string_view>& texts) {
     statistics.Count(SearchDocument(run->query, texts));
@@ -143,7 +144,8 @@ void ReadStatisticsFromTable(const MatchedColumns& matched, EvalContext& context
 
 /// Computes the inverse document frequencies and the candidate rows from the index. Returns false
 /// if the query has a prefix term and the index cannot look up prefixes.
-bool ReadStatisticsFromIndex(const MatchedColumns& matched, EvalContext& context, FulltextSearchState* run) {
+bool ReadStatisticsFromIndex(const MatchedColumns& matched, EvalContext& context,
+                             FulltextSearchState* run) {
   const SearchQuery& query = run->query;
   if (!query.prefixes().empty() && !query.rules().KeysPreservePrefixes()) return false;
   const auto index =
@@ -217,7 +219,8 @@ void Rank(const MatchedColumns& matched, EvalContext& context, FulltextSearchSta
   run->ranked = true;
 }
 
-std::unique_ptr<FulltextSearchState> StartSearch(const FunctionCall& call, EvalContext& context, bool newest) {
+std::unique_ptr<FulltextSearchState> StartSearch(const FunctionCall& call, EvalContext& context,
+                                                 bool newest) {
   const auto& matched = *static_cast<const MatchedColumns*>(call.state());
   std::string text;
   std::string_view given;
@@ -229,8 +232,8 @@ std::unique_ptr<FulltextSearchState> StartSearch(const FunctionCall& call, EvalC
   const auto mode = static_cast<sql::MatchMode>(call.EvalArg(kMode, context).int_value());
   const WordRules rules = RulesOf(matched, context);
   auto run = std::make_unique<FulltextSearchState>(mode == sql::MatchMode::kBoolean
-                                             ? SearchQuery::Boolean(text, rules)
-                                             : SearchQuery::Natural(text, rules));
+                                                       ? SearchQuery::Boolean(text, rules)
+                                                       : SearchQuery::Natural(text, rules));
   run->newest = newest;
   run->uses_index = matched.has_entries();
   if (run->query.words().empty()) return run;

@@ -69,7 +69,7 @@ void SearchQuery::AddWord(const std::string& key, uint32_t chars) {
 namespace {
 
 void AddCandidateWords(const std::vector<SearchTerm>& terms,
-                      std::span<const uint64_t> documents_with, std::vector<uint32_t>* out) {
+                       std::span<const uint64_t> documents_with, std::vector<uint32_t>* out) {
   const SearchTerm* rarest = nullptr;
   bool has_no_lists = true;  // Without nested lists, every + term must be present in a match.
   for (const SearchTerm& term : terms) {

@@ -85,7 +85,7 @@ bool WildcardFreePathArg(const FunctionCall& call, size_t i, EvalContext& contex
 }
 
 std::optional<JsonView> SubdocumentArg(const FunctionCall& call, size_t i, EvalContext& context,
-                                JsonView document) {
+                                       JsonView document) {
   if (call.args().size() <= i) return document;
   JsonPath path;
   if (!WildcardFreePathArg(call, i, context, &path)) return std::nullopt;

@@ -40,12 +40,13 @@ types::Json ValueArg(const FunctionCall& call, size_t i, EvalContext& context);
 bool PathArg(const FunctionCall& call, size_t i, EvalContext& context, types::JsonPath* out);
 /// Parses argument `i` like PathArg(), but also throws ER_INVALID_JSON_PATH_WILDCARD (3149) if the
 /// path contains a wildcard.
-bool WildcardFreePathArg(const FunctionCall& call, size_t i, EvalContext& context, types::JsonPath* out);
+bool WildcardFreePathArg(const FunctionCall& call, size_t i, EvalContext& context,
+                         types::JsonPath* out);
 /// Returns the part of `document` selected by the path in argument `i`, which must not contain
 /// wildcards. Returns the whole document if the call has no argument `i`, and nullopt if the path
 /// is NULL or selects nothing.
-std::optional<types::JsonView> SubdocumentArg(const FunctionCall& call, size_t i, EvalContext& context,
-                                       types::JsonView document);
+std::optional<types::JsonView> SubdocumentArg(const FunctionCall& call, size_t i,
+                                              EvalContext& context, types::JsonView document);
 
 /// Sets the result type to JSON.
 void BindJson(FunctionCall& call, BindContext& context);

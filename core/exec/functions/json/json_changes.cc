@@ -4,7 +4,7 @@
 #include "core/plan/expression/nodes.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
-#include "core/types/json/json_draft.h"
+#include "core/types/json/json_editor.h"
 
 namespace sixfold::exec {
 namespace {

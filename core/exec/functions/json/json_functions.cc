@@ -27,9 +27,9 @@ using types::Value;
 
 void SetJsonText(FunctionCall& call, uint64_t length) {
   constexpr uint64_t kMaxVarcharChars = 65535 / 4, kMaxMediumTextChars = 16777215 / 4;
-  call.set_type({.id = length <= kMaxVarcharChars  ? TypeId::kVarchar
+  call.set_type({.id = length <= kMaxVarcharChars      ? TypeId::kVarchar
                        : length <= kMaxMediumTextChars ? TypeId::kMediumText
-                                                : TypeId::kLongText,
+                                                       : TypeId::kLongText,
                  .length = static_cast<uint32_t>(std::min(length, kMaxComputedTextLength)),
                  .collation = types::FindCollation("utf8mb4_bin")});
   call.set_coercibility(2);
@@ -151,7 +151,8 @@ void BindJsonValue(FunctionCall& call, BindContext& context) {
 
 // Applies an ON EMPTY or ON ERROR clause: returns NULL or the default value, or throws `error`.
 // `clause` is the clause's argument position, which is 2 for ON EMPTY and 4 for ON ERROR.
-Value ApplyFallback(const FunctionCall& call, size_t clause, ErrorCode error, EvalContext& context) {
+Value ApplyFallback(const FunctionCall& call, size_t clause, ErrorCode error,
+                    EvalContext& context) {
   const auto kind = static_cast<sql::JsonFallbackKind>(call.EvalArg(clause, context).int_value());
   if (kind == sql::JsonFallbackKind::kError) {
     if (error != ErrorCode::kInvalidJsonValueForCast) throw MakeError(error, "json_value");
@@ -166,7 +167,7 @@ Value ApplyFallback(const FunctionCall& call, size_t clause, ErrorCode error, Ev
 // Returns the document argument of JSON_VALUE. Invalid JSON text is handled by the ON ERROR clause.
 // If this returns nullopt, the call's result is in `*fallback`.
 std::optional<JsonView> JsonValueDocumentArg(const FunctionCall& call, size_t on_error,
-                                       EvalContext& context, Value* fallback) {
+                                             EvalContext& context, Value* fallback) {
   *fallback = Value::Null();
   try {
     return DocumentArg(call, 0, context);
@@ -205,8 +206,8 @@ Value EvalJsonValue(const FunctionCall& call, EvalContext& context) {
   const types::DataType as_text{.id = TypeId::kVarchar, .collation = &types::kUtf8mb4Collation};
   const Value value = types::ConvertToType(Value::String(context.arena->Copy(text)), as_text,
                                            call.type(), conversion);
-  const bool fits =
-      !conditions.HasValueCondition(types::Severity::kNote) && (found.IsScalar() || call.type().IsString());
+  const bool fits = !conditions.HasValueCondition(types::Severity::kNote) &&
+                    (found.IsScalar() || call.type().IsString());
   return fits ? value : ApplyFallback(call, kOnError, ErrorCode::kInvalidJsonValueForCast, context);
 }
 
@@ -245,7 +246,7 @@ Value EvalJsonDescription(const FunctionCall& call, EvalContext& context) {
 Value EvalJsonValid(const FunctionCall& call, EvalContext& context) {
   const types::DataType& type = call.arg(0).type();
   const bool may_be_json = type.id == TypeId::kJson || type.id == TypeId::kNull ||
-                      (type.IsString() && !type.collation->IsBinary());
+                           (type.IsString() && !type.collation->IsBinary());
   if (!may_be_json) return Value::Bool(false);  // False even if the value is NULL.
   const Value value = call.EvalArg(0, context);
   if (value.is_null()) return value;

@@ -86,13 +86,15 @@ Value EvalCastArray(const FunctionCall& call, EvalContext& context) {
   for (const JsonView element : ElementsIn(*document)) {
     const ElementStatus fit =
         types::AddElement(element, ElementsOf(call), ConversionOf(context), &keys);
-    if (fit != ElementStatus::kOk) ThrowElementError(fit, LiteralText(call, 1), context.diagnostics->row());
+    if (fit != ElementStatus::kOk)
+      ThrowElementError(fit, LiteralText(call, 1), context.diagnostics->row());
   }
   return ArrayResult(context, std::move(keys));
 }
 
 /// Returns the elements that the non-NULL constant `value` searches for.
-types::JsonViews SearchedElementsOf(const FunctionCall& call, const Value& value, EvalContext& context) {
+types::JsonViews SearchedElementsOf(const FunctionCall& call, const Value& value,
+                                    EvalContext& context) {
   const std::string_view function = LiteralText(call, 1);
   const types::DataType& type = call.arg(0).type();
   if (function == "member of")

@@ -146,7 +146,9 @@ Value EvalAbs(const FunctionCall& call, EvalContext& context) {
   return Value::Int(x < 0 ? -x : x);
 }
 
-void BindSign(FunctionCall& call, BindContext&) { SetNumericResultType(call, IntegerType(false, 21)); }
+void BindSign(FunctionCall& call, BindContext&) {
+  SetNumericResultType(call, IntegerType(false, 21));
+}
 
 Value EvalSign(const FunctionCall& call, EvalContext& context) {
   double x;
@@ -324,7 +326,8 @@ Value EvalRand(const FunctionCall& call, EvalContext& context) {
     return Value::Double(static_cast<double>(context.session->random().Next64() >> 11) * kUnit);
   }
   RandState local_state;  // Used if the call is evaluated outside an execution.
-  RandState& run = context.execution != nullptr ? context.execution->StateOf<RandState>(&call) : local_state;
+  RandState& run =
+      context.execution != nullptr ? context.execution->StateOf<RandState>(&call) : local_state;
   if (!run.seeded || !call.arg(0).IsConstant()) {
     int64_t seed = 0;
     IntArg(call, 0, context, &seed);

@@ -10,7 +10,7 @@
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/geometry/buffer.h"
-#include "core/types/geometry/globe.h"
+#include "core/types/geometry/geodesic.h"
 #include "core/types/geometry/overlay.h"
 #include "core/types/geometry/set_operations.h"
 #include "core/types/names.h"
@@ -115,7 +115,8 @@ bool StyleArgs(const FunctionCall& call, EvalContext& context, const Shapes& sha
     ByteReader in(value.bytes());
     const auto strategy = static_cast<Strategy>(in.Fixed<uint32_t>());
     const auto number = in.Fixed<double>();
-    if (strategy < Strategy::kEndRound || strategy > Strategy::kPointSquare) ThrowWrongArguments(call);
+    if (strategy < Strategy::kEndRound || strategy > Strategy::kPointSquare)
+      ThrowWrongArguments(call);
     const int category = CategoryOf(strategy);
     if (seen[category] || !fits[category]) ThrowWrongArguments(call);
     seen[category] = true;
@@ -127,13 +128,13 @@ bool StyleArgs(const FunctionCall& call, EvalContext& context, const Shapes& sha
 /// Returns the buffer of a geographic point, which is a circle of `count` points. Other geographic
 /// geometries are not supported.
 Geometry GeographicCircle(const FunctionCall& call, const SpatialValue& value, double distance,
-                     uint32_t count) {
+                          uint32_t count) {
   if (value.geometry.kind != GeometryKind::kPoint) RequireCartesian(call, value);
   geometry::Line ring;
   for (uint32_t i = 0; i < count; ++i) {
     const double azimuth = -2 * std::numbers::pi * i / count;
-    ring.push_back(
-        geometry::GeodesicDestination(value.ellipsoid(), value.geometry.points[0], azimuth, distance));
+    ring.push_back(geometry::GeodesicDestination(value.ellipsoid(), value.geometry.points[0],
+                                                 azimuth, distance));
   }
   ring.push_back(ring.front());
   return geometry::PolygonOf({ring});
@@ -148,7 +149,8 @@ Value EvalBuffer(const FunctionCall& call, EvalContext& context) {
   geometry::BufferStyle style;
   if (!StyleArgs(call, context, shapes, &style)) return Value::Null();
   if (shapes.empty() || distance == 0) return SpatialResult(context, value.geometry, value.srid);
-  if (!std::isfinite(distance) || (distance < 0 && shapes.polygons.empty())) ThrowWrongArguments(call);
+  if (!std::isfinite(distance) || (distance < 0 && shapes.polygons.empty()))
+    ThrowWrongArguments(call);
   if (value.is_geographic()) {
     return SpatialResult(context, GeographicCircle(call, value, distance, style.point_circle),
                          value.srid);

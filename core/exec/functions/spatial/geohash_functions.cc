@@ -141,12 +141,14 @@ void BindPoint(FunctionCall& call, BindContext& context) {
 
 Value EvalLatFromGeohash(const FunctionCall& call, EvalContext& context) {
   Area area;
-  return AreaArg(call, context, &area) ? Value::Double(ShortestDecimalIn(area.latitude)) : Value::Null();
+  return AreaArg(call, context, &area) ? Value::Double(ShortestDecimalIn(area.latitude))
+                                       : Value::Null();
 }
 
 Value EvalLongFromGeohash(const FunctionCall& call, EvalContext& context) {
   Area area;
-  return AreaArg(call, context, &area) ? Value::Double(ShortestDecimalIn(area.longitude)) : Value::Null();
+  return AreaArg(call, context, &area) ? Value::Double(ShortestDecimalIn(area.longitude))
+                                       : Value::Null();
 }
 
 Value EvalPointFromGeohash(const FunctionCall& call, EvalContext& context) {
@@ -154,8 +156,9 @@ Value EvalPointFromGeohash(const FunctionCall& call, EvalContext& context) {
   uint32_t srid;
   if (!AreaArg(call, context, &area) || !SridArg(call, 1, context, &srid)) return Value::Null();
   RequireSystem(context, srid);
-  return SpatialResult(context, Geometry::Of({ShortestDecimalIn(area.longitude), ShortestDecimalIn(area.latitude)}),
-                       srid);
+  return SpatialResult(
+      context, Geometry::Of({ShortestDecimalIn(area.longitude), ShortestDecimalIn(area.latitude)}),
+      srid);
 }
 
 constexpr FunctionDef kGeohashTable[] = {

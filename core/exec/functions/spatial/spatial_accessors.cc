@@ -111,7 +111,7 @@ bool HasKind(const SpatialValue& value, GeometryKind kind) { return value.geomet
 /// Returns the component selected by the 1-based index in argument 1, not counting the first
 /// `skipped` components. Returns NULL if the index is NULL or out of range.
 Value NthPart(const FunctionCall& call, EvalContext& context, const SpatialValue& value,
-          const std::vector<Geometry>& parts, size_t skipped) {
+              const std::vector<Geometry>& parts, size_t skipped) {
   int64_t n;
   if (!IntArg(call, 1, context, &n)) return Value::Null();
   const auto count = static_cast<int64_t>(parts.size() - skipped);

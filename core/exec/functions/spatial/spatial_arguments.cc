@@ -45,7 +45,8 @@ bool SpatialArg(const FunctionCall& call, size_t i, EvalContext& context, Spatia
   return true;
 }
 
-bool SpatialPairArgs(const FunctionCall& call, EvalContext& context, SpatialValue* a, SpatialValue* b) {
+bool SpatialPairArgs(const FunctionCall& call, EvalContext& context, SpatialValue* a,
+                     SpatialValue* b) {
   const bool has_a = SpatialArg(call, 0, context, a);
   const bool has_b = SpatialArg(call, 1, context, b);
   if (!has_a || !has_b) return false;

@@ -35,7 +35,8 @@ bool SpatialArg(const FunctionCall& call, size_t i, EvalContext& context, Spatia
 bool AnySpatialArg(const FunctionCall& call, size_t i, EvalContext& context, SpatialValue* out);
 /// Reads arguments 0 and 1 with SpatialArg(). Returns false if either is NULL. Throws
 /// ER_GIS_DIFFERENT_SRIDS (3033) if their SRIDs differ.
-bool SpatialPairArgs(const FunctionCall& call, EvalContext& context, SpatialValue* a, SpatialValue* b);
+bool SpatialPairArgs(const FunctionCall& call, EvalContext& context, SpatialValue* a,
+                     SpatialValue* b);
 /// Reads argument `i` as an SRID. Returns false if it is NULL. Throws ER_DATA_OUT_OF_RANGE (1690)
 /// unless it is between 0 and UINT32_MAX.
 bool SridArg(const FunctionCall& call, size_t i, EvalContext& context, uint32_t* out);

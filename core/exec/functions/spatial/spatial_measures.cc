@@ -6,7 +6,7 @@
 #include "core/exec/functions/spatial/spatial_tables.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
-#include "core/types/geometry/globe.h"
+#include "core/types/geometry/geodesic.h"
 #include "core/types/geometry/plane_measures.h"
 #include "core/types/geometry/relate.h"
 
@@ -65,7 +65,8 @@ Value EvalSpatialLength(const FunctionCall& call, EvalContext& context) {
   double length = 0;
   for (const Line& line : geometry::ShapesOf(value.geometry).lines)
     length += LengthOf(line, distance);
-  return ToUnit(call, 1, context, value.srid, &length) ? MeasureResult(call, length) : Value::Null();
+  return ToUnit(call, 1, context, value.srid, &length) ? MeasureResult(call, length)
+                                                       : Value::Null();
 }
 
 Value EvalArea(const FunctionCall& call, EvalContext& context) {
@@ -96,7 +97,8 @@ Value EvalDistance(const FunctionCall& call, EvalContext& context) {
   if (a_shapes.empty() || b_shapes.empty()) return Value::Null();
   double distance = a.is_geographic() ? GlobeDistanceBetween(a.ellipsoid(), a_shapes, b_shapes)
                                       : geometry::PlaneDistance(a_shapes, b_shapes);
-  return ToUnit(call, 2, context, a.srid, &distance) ? MeasureResult(call, distance) : Value::Null();
+  return ToUnit(call, 2, context, a.srid, &distance) ? MeasureResult(call, distance)
+                                                     : Value::Null();
 }
 
 // Returns the points of `which` for ST_Distance_Sphere, which supports only points and multipoints.
@@ -150,7 +152,7 @@ std::string KindsOf(const SpatialValue& a, const SpatialValue& b) {
 }
 
 [[noreturn]] void ThrowUnsupportedKinds(const FunctionCall& call, const SpatialValue& a,
-                              const SpatialValue& b) {
+                                        const SpatialValue& b) {
   throw MakeError(a.is_geographic() ? ErrorCode::kNotImplementedForGeographicSrs
                                     : ErrorCode::kNotImplementedForCartesianSrs,
                   call.def().name, KindsOf(a, b));
@@ -162,7 +164,8 @@ Value EvalFrechetDistance(const FunctionCall& call, EvalContext& context) {
   if (a.geometry.kind != GeometryKind::kLineString || b.geometry.kind != GeometryKind::kLineString)
     ThrowUnsupportedKinds(call, a, b);
   double distance = geometry::FrechetDistance(a.geometry.points, b.geometry.points, DistanceIn(a));
-  return ToUnit(call, 2, context, a.srid, &distance) ? MeasureResult(call, distance) : Value::Null();
+  return ToUnit(call, 2, context, a.srid, &distance) ? MeasureResult(call, distance)
+                                                     : Value::Null();
 }
 
 /// Returns all vertices of `shapes`. The Hausdorff distance is supported between points or
@@ -183,7 +186,8 @@ Value EvalHausdorffDistance(const FunctionCall& call, EvalContext& context) {
   if (!comparable) ThrowUnsupportedKinds(call, a, b);
   double distance = geometry::HausdorffDistance(HausdorffPoints(a_shapes),
                                                 HausdorffPoints(b_shapes), DistanceIn(a));
-  return ToUnit(call, 2, context, a.srid, &distance) ? MeasureResult(call, distance) : Value::Null();
+  return ToUnit(call, 2, context, a.srid, &distance) ? MeasureResult(call, distance)
+                                                     : Value::Null();
 }
 
 // Functions that find points along a line.

@@ -7,7 +7,7 @@
 #include "core/types/error/error_codes.h"
 #include "core/types/error/require_stack.h"
 #include "core/types/error/sql_error.h"
-#include "core/types/geometry/globe.h"
+#include "core/types/geometry/geodesic.h"
 #include "core/types/geometry/overlay.h"
 #include "core/types/geometry/plane_measures.h"
 #include "core/types/geometry/set_operations.h"

@@ -5,7 +5,7 @@
 #include "core/exec/functions/spatial/spatial_tables.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
-#include "core/types/geometry/globe.h"
+#include "core/types/geometry/geodesic.h"
 #include "core/types/geometry/overlay.h"
 #include "core/types/geometry/relate.h"
 #include "core/types/geometry/set_operations.h"
@@ -183,14 +183,22 @@ constexpr FunctionDef MbrRelation(std::string_view name) {
 }
 
 constexpr FunctionDef kRelationTable[] = {
-    MbrRelation<Relation::kContains>("mbrcontains"), MbrRelation<Relation::kCoveredBy>("mbrcoveredby"),
-    MbrRelation<Relation::kCovers>("mbrcovers"),     MbrRelation<Relation::kDisjoint>("mbrdisjoint"),
-    MbrRelation<Relation::kEquals>("mbrequals"),     MbrRelation<Relation::kIntersects>("mbrintersects"),
-    MbrRelation<Relation::kOverlaps>("mbroverlaps"), MbrRelation<Relation::kTouches>("mbrtouches"),
-    MbrRelation<Relation::kWithin>("mbrwithin"),     ExactRelation<Relation::kContains>("st_contains"),
-    ExactRelation<Relation::kCrosses>("st_crosses"),     ExactRelation<Relation::kDisjoint>("st_disjoint"),
-    ExactRelation<Relation::kEquals>("st_equals"),       ExactRelation<Relation::kIntersects>("st_intersects"),
-    ExactRelation<Relation::kOverlaps>("st_overlaps"),   ExactRelation<Relation::kTouches>("st_touches"),
+    MbrRelation<Relation::kContains>("mbrcontains"),
+    MbrRelation<Relation::kCoveredBy>("mbrcoveredby"),
+    MbrRelation<Relation::kCovers>("mbrcovers"),
+    MbrRelation<Relation::kDisjoint>("mbrdisjoint"),
+    MbrRelation<Relation::kEquals>("mbrequals"),
+    MbrRelation<Relation::kIntersects>("mbrintersects"),
+    MbrRelation<Relation::kOverlaps>("mbroverlaps"),
+    MbrRelation<Relation::kTouches>("mbrtouches"),
+    MbrRelation<Relation::kWithin>("mbrwithin"),
+    ExactRelation<Relation::kContains>("st_contains"),
+    ExactRelation<Relation::kCrosses>("st_crosses"),
+    ExactRelation<Relation::kDisjoint>("st_disjoint"),
+    ExactRelation<Relation::kEquals>("st_equals"),
+    ExactRelation<Relation::kIntersects>("st_intersects"),
+    ExactRelation<Relation::kOverlaps>("st_overlaps"),
+    ExactRelation<Relation::kTouches>("st_touches"),
     ExactRelation<Relation::kWithin>("st_within"),
 };
 

@@ -12,7 +12,7 @@
 #include "core/types/geometry/wkt.h"
 #include "core/types/names.h"
 #include "core/types/text/charset.h"
-#include "core/types/text/without_blanks.h"
+#include "core/types/text/trim_whitespace.h"
 
 namespace sixfold::exec::spatial {
 namespace {

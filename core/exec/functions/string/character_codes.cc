@@ -1,6 +1,6 @@
 // Implements ASCII, ORD and CHAR, which convert between characters and their numeric codes.
 #include "core/exec/functions/arguments.h"
-#include "core/exec/functions/string/text_of_bytes.h"
+#include "core/exec/functions/string/well_formed_text.h"
 #include "core/exec/functions/tables.h"
 #include "core/types/text/charset.h"
 

@@ -158,7 +158,8 @@ struct Subject {
 
 /// Reads the text, the pattern and the match type (argument `type_at`) into `*subject`. Returns
 /// false if one of them is NULL.
-bool ReadSubjectArgs(const FunctionCall& call, EvalContext& context, size_t type_at, Subject* subject) {
+bool ReadSubjectArgs(const FunctionCall& call, EvalContext& context, size_t type_at,
+                     Subject* subject) {
   string_view text, match_type;
   if (!Utf8Arg(call, 0, context, &text) || !Utf8Arg(call, 1, context, &subject->pattern))
     return false;

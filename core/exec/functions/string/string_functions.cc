@@ -118,7 +118,8 @@ Value EvalRepeat(const FunctionCall& call, EvalContext& context) {
     return Value::Null();
   if ((count <= 0 && !is_unsigned) || text.empty()) return Value::String("");
   const auto times = static_cast<uint64_t>(count);
-  if (times > UINT32_MAX || ExceedsMaxPacket(call, context, text.size() * times)) return Value::Null();
+  if (times > UINT32_MAX || ExceedsMaxPacket(call, context, text.size() * times))
+    return Value::Null();
   std::string repeated;
   repeated.reserve(text.size() * times);
   for (uint64_t i = 0; i < times; ++i) repeated += text;
@@ -283,7 +284,8 @@ void BindQuote(FunctionCall& call, BindContext& context) {
 Value EvalQuote(const FunctionCall& call, EvalContext& context) {
   string_view text;
   const Charset& charset = CharsetOf(call);
-  if (!TextArg(call, 0, context, &text)) return Value::String(EncodeAscii(charset, "NULL", context));
+  if (!TextArg(call, 0, context, &text))
+    return Value::String(EncodeAscii(charset, "NULL", context));
   const string_view quote = EncodeAscii(charset, "'", context);
   const string_view backslash = EncodeAscii(charset, "\\", context);
   std::string quoted(quote);

@@ -48,7 +48,8 @@ void BindSubstring(FunctionCall& call, BindContext& context) {
 void BindRepeat(FunctionCall& call, BindContext& context) {
   const auto count = KnownInteger(call, 1);
   const uint64_t length =
-      count ? ArgLength(call, 0) * std::min(AtLeastZero(*count), kUnboundedTextLength) : kUnboundedTextLength;
+      count ? ArgLength(call, 0) * std::min(AtLeastZero(*count), kUnboundedTextLength)
+            : kUnboundedTextLength;
   BindTextLike(call, context, 0, length);
 }
 

@@ -107,7 +107,7 @@ Value EvalExtractValue(const FunctionCall& call, EvalContext& context) {
   const auto expression = types::ParseXPath(path, variables.names);
   if (!XmlArg(call, context, &xml, &nodes)) return Value::Null();
   return ToResultCharset(call, context,
-                      XPathText(*expression, ContextOf(call, nodes, variables, context)));
+                         XPathText(*expression, ContextOf(call, nodes, variables, context)));
 }
 
 Value EvalUpdateXml(const FunctionCall& call, EvalContext& context) {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "core/exec/functions/json/plain_documents.h"
+#include "core/exec/functions/json/json_conversion.h"
 #include "core/plan/session_context.h"
 #include "core/types/convert.h"
 #include "core/types/error/diagnostics.h"
@@ -46,7 +46,8 @@ bool StrictDateArg(const FunctionCall& call, size_t i, EvalContext& context, typ
   return false;
 }
 
-bool CompleteDateArg(const FunctionCall& call, size_t i, EvalContext& context, types::DateTime* out) {
+bool CompleteDateArg(const FunctionCall& call, size_t i, EvalContext& context,
+                     types::DateTime* out) {
   const Value value = call.EvalArg(i, context);
   if (value.is_null() || RejectNonTemporalJson(value, call.arg(i), context)) return false;
   const types::DataType& type = call.arg(i).type();
@@ -56,7 +57,7 @@ bool CompleteDateArg(const FunctionCall& call, size_t i, EvalContext& context, t
 }
 
 bool IsNumberOutOfTimeRange(const Value& value, const DataType& type,
-                        const types::ConversionContext& conversion) {
+                            const types::ConversionContext& conversion) {
   if (!type.IsNumeric()) return false;
   const double number = std::abs(types::ToDouble(value, type, conversion));
   constexpr double kLastTime = 8'385'959, kFirstDatetime = 1e10, kLastDatetime = 99'991'231'235'959;

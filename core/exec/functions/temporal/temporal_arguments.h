@@ -31,11 +31,12 @@ bool StrictDateArg(const FunctionCall& call, size_t i, EvalContext& context, typ
 /// numbers (from 10^10). Such a number is not a valid TIME, whereas an equally large string is
 /// clamped to the maximum.
 bool IsNumberOutOfTimeRange(const types::Value& value, const types::DataType& type,
-                        const types::ConversionContext& conversion);
+                            const types::ConversionContext& conversion);
 /// Reads argument `i` as a datetime with a nonzero month and day. Returns false if it is NULL, is
 /// invalid or has a zero month or day. A zero month or day causes a warning unless the argument has
 /// a temporal type.
-bool CompleteDateArg(const FunctionCall& call, size_t i, EvalContext& context, types::DateTime* out);
+bool CompleteDateArg(const FunctionCall& call, size_t i, EvalContext& context,
+                     types::DateTime* out);
 /// Reads argument `i` as a TIME in microseconds. A datetime yields its time of day. Returns false
 /// if the argument is NULL or not a valid time.
 bool TimeArg(const FunctionCall& call, size_t i, EvalContext& context, int64_t* micros);

@@ -207,7 +207,9 @@ class FirstAccumulator final : public Accumulator {
     arena_.Reset();
     value_ = RetainValue(args[0], &arena_);
   }
-  Value Result(Arena* arena) override { return known_ ? RetainValue(value_, arena) : Value::Null(); }
+  Value Result(Arena* arena) override {
+    return known_ ? RetainValue(value_, arena) : Value::Null();
+  }
 
  private:
   bool known_ = false;

@@ -33,7 +33,8 @@ class IndexJoinCursor final : public JoinCursor {
       const uint32_t at = output_.Begin(left_batch(), left_row());
       RowBatch& batch = output_.batch();
       for (uint32_t c = 0; c < right_.column_count(); c++) {
-        batch.at(layout_.right_begin + c, at) = RetainValue(right_.at(c, right_row_), batch.arena());
+        batch.at(layout_.right_begin + c, at) =
+            RetainValue(right_.at(c, right_row_), batch.arena());
       }
       right_row_++;
       if (AcceptPair()) return NextLeft();

@@ -12,7 +12,8 @@ namespace sixfold::exec {
 namespace {
 
 /// Fills the empty batch with the scan's columns of the next rows. Returns false at the end.
-bool ReadMaterializedRows(DerivedRows::Reader* reader, const plan::ScanOutput& output, RowBatch* batch) {
+bool ReadMaterializedRows(DerivedRows::Reader* reader, const plan::ScanOutput& output,
+                          RowBatch* batch) {
   if (reader->is_partly_read()) GrowBatch(batch);
   uint32_t rows = 0;
   for (; rows < batch->capacity(); rows++) {
@@ -42,7 +43,8 @@ class DerivedScanCursor final : public ScanCursor {
   RowBatch* Next() override {
     while (true) {
       batch_.Reset();
-      if (!(materialized_ ? ReadMaterializedRows(&*materialized_, output_, &batch_) : FromPlan())) return nullptr;
+      if (!(materialized_ ? ReadMaterializedRows(&*materialized_, output_, &batch_) : FromPlan()))
+        return nullptr;
       RoundDecimals();
       if (FilterRows()) return &batch_;
     }

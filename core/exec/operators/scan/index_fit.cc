@@ -7,8 +7,8 @@
 #include "core/exec/operators/scan/key_ranges.h"
 #include "core/types/compare.h"
 #include "core/types/compare_values.h"
+#include "core/types/enum_members.h"
 #include "core/types/format.h"
-#include "core/types/labels.h"
 #include "core/types/numeric/decimal.h"
 #include "core/types/numeric/integer_range.h"
 #include "core/types/temporal/time_zone.h"
@@ -224,7 +224,7 @@ IndexFit StringFit(const Value& value, const DataType& from, const DataType& col
 /// Converts a string to the ENUM member that equals it. This works only for equality, because the
 /// index is ordered by member number.
 IndexFit EnumFit(const Value& value, const DataType& from, const DataType& column,
-                  const types::ConversionContext& context, Value* out) {
+                 const types::ConversionContext& context, Value* out) {
   Value text;
   if (column.collation == nullptr ||
       StringFit(value, from, column, context, &text) != IndexFit::kExact)

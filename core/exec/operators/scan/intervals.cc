@@ -48,7 +48,9 @@ bool IsEmpty(const Interval& i, const types::DataType& type) {
 }  // namespace
 
 bool Interval::IsPoint(const types::DataType& type) const {
-  const auto is_value = [](const Bound& b) { return b.present && b.inclusive && !b.is_string_prefix; };
+  const auto is_value = [](const Bound& b) {
+    return b.present && b.inclusive && !b.is_string_prefix;
+  };
   return is_value(lower) && is_value(upper) && CompareValues(lower.value, upper.value, type) == 0;
 }
 

@@ -90,7 +90,8 @@ class JsonTableCursor final : public Cursor {
     const types::JsonViews found = types::FindInJson(json, column.path);
     if (column.kind == JsonTableColumn::Kind::kExists)
       return ConvertToColumn(column, ViewOf(Json::Int(found.empty() ? 0 : 1)), nullptr);
-    if (found.empty()) return ApplyFallback(column, column.on_empty, ErrorCode::kMissingJsonTableValue);
+    if (found.empty())
+      return ApplyFallback(column, column.on_empty, ErrorCode::kMissingJsonTableValue);
     if (found.size() == 1) return ConvertToColumn(column, found[0], &column.on_error);
     if (column.type.id != TypeId::kJson)
       return ApplyFallback(column, column.on_error, ErrorCode::kWrongJsonTableValue);
@@ -102,7 +103,7 @@ class JsonTableCursor final : public Cursor {
   JsonView ViewOf(const Json& tree) { return JsonView(types::JsonValue(tree, &scratch_).bytes()); }
 
   Value ApplyFallback(const JsonTableColumn& column, const JsonTableColumn::Fallback& fallback,
-                ErrorCode error) {
+                      ErrorCode error) {
     using Kind = JsonTableColumn::Fallback::Kind;
     if (fallback.kind == Kind::kError) throw MakeError(error, column.name);
     return fallback.kind == Kind::kNull ? Value::Null()
@@ -112,7 +113,7 @@ class JsonTableCursor final : public Cursor {
   // Converts `json` to the column's type. If it does not fit, applies the ON ERROR clause
   // `on_error`, or returns NULL if that is null.
   Value ConvertToColumn(const JsonTableColumn& column, JsonView json,
-               const JsonTableColumn::Fallback* on_error) {
+                        const JsonTableColumn::Fallback* on_error) {
     if (column.type.id == TypeId::kJson) return json.ToValue(&scratch_);
     if (json.type() == Json::Type::kNull) return Value::Null();
     ErrorCode error = ErrorCode::kWrongJsonTableValue;

@@ -1,7 +1,7 @@
 #include "core/exec/operators/scan/key_ranges.h"
 
 #include "core/base/work_monitor.h"
-#include "core/exec/functions/string/like_beginning.h"
+#include "core/exec/functions/string/like_prefix.h"
 #include "core/exec/operators/scan/intervals.h"
 #include "core/exec/subquery_run.h"
 #include "core/plan/expression/subquery.h"
@@ -50,7 +50,7 @@ void AddSubqueryPoints(const SubqueryExpr& subquery, const types::DataType& type
 }
 
 void AddComplement(const IntervalSpec& spec, const types::DataType& type, EvalContext& context,
-               Arena* arena, Intervals* out) {
+                   Arena* arena, Intervals* out) {
   Intervals points;
   for (const Expression* excluded : spec.excluded) {
     const Value value = excluded->Eval(context);

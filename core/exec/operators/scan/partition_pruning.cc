@@ -100,7 +100,8 @@ std::vector<uint32_t> StoresToRead(const plan::TableAccess& access, plan::EvalCo
   for (uint32_t i = 0; i < table.partitioning.store_count(); ++i) {
     const bool selected =
         access.stores.empty() || std::binary_search(access.stores.begin(), access.stores.end(), i);
-    if (selected && pruning.IsSelected(i / table.partitioning.stores_per_partition())) stores.push_back(i);
+    if (selected && pruning.IsSelected(i / table.partitioning.stores_per_partition()))
+      stores.push_back(i);
   }
   return stores;
 }

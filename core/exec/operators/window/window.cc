@@ -146,8 +146,8 @@ class WindowCursor final : public Cursor {
     for (size_t i = 0; i < rows->size(); i++, arena.Reset()) {
       const Value* values = rows->row(i);
       for (uint32_t c = 0; c < row.size(); c++) row[c] = RetainValue(values[c], &arena);
-      calls.Compute(i,
-                    [&](uint32_t slot, const Value& result) { row[slot] = RetainValue(result, &arena); });
+      calls.Compute(
+          i, [&](uint32_t slot, const Value& result) { row[slot] = RetainValue(result, &arena); });
       on_disk_->Append(row.data());
     }
   }

@@ -55,7 +55,8 @@ WindowFrame::Edge WindowFrame::FirstEdge(Expression* offset) {
 }
 
 RowRange WindowFrame::PeersOf(size_t row) {
-  while (row >= peers_.end) peers_ = rows_.LeadingEqualRows({peers_.end, partition_.end}, pass_.order);
+  while (row >= peers_.end)
+    peers_ = rows_.LeadingEqualRows({peers_.end, partition_.end}, pass_.order);
   return peers_;
 }
 

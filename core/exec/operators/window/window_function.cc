@@ -123,7 +123,7 @@ void WindowFunction::Accumulate(RowRange frame) {
   constexpr size_t kRowsBetweenChecks = 4096;
   RowRange& have = accumulated_;
   bool incremental = !frame.empty() && have.begin <= frame.begin && frame.begin < have.end &&
-                 have.end <= frame.end;
+                     have.end <= frame.end;
   while (incremental && have.begin < frame.begin)
     incremental = accumulator_->Remove(Arguments(have.begin++));
   if (!incremental) {

@@ -215,7 +215,7 @@ Expression* Binder::GroupKeyOf(const Scope& scope, const SelectAlias& alias) {
 /// Records the column that an unaliased select item refers to, so that the stored definition of a
 /// view has the qualified column name in ORDER BY and HAVING.
 void Binder::RecordItemColumn(const Scope& scope, const sql::ColumnReference& name,
-                            const SelectAlias& alias) {
+                              const SelectAlias& alias) {
   if (resolved == nullptr || InView() || alias.is_explicit) return;
   FromColumn storage;
   const FromColumn* column = &alias.column;

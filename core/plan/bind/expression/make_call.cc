@@ -135,11 +135,11 @@ void Binder::ConvertNumericStringsOnce(const FunctionDef& def, std::vector<Expre
                             dynamic_cast<const ParameterExpr*>(text) != nullptr;
     if (is_written && text->type().IsString() && !text->type().IsHexLiteral() &&
         other.IsNumeric() && other.id != types::TypeId::kYear)
-      (*args)[i] =
-          Call(other.id == types::TypeId::kDecimal && !other_operand.IsConstant() && def.name != "in"
-                   ? "decimal text"
-                   : "number text",
-               {(*args)[i]});
+      (*args)[i] = Call(
+          other.id == types::TypeId::kDecimal && !other_operand.IsConstant() && def.name != "in"
+              ? "decimal text"
+              : "number text",
+          {(*args)[i]});
   }
 }
 

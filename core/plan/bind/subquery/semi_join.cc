@@ -71,7 +71,8 @@ const sql::QueryExpression* JoinCandidate(const sql::Expression& condition) {
   return syntax.query != nullptr && IsSimple(*syntax.query) ? syntax.query : nullptr;
 }
 
-bool Binder::TryConvertToSemiJoin(const sql::Expression& condition, Expression* bound, Scope* scope) {
+bool Binder::TryConvertToSemiJoin(const sql::Expression& condition, Expression* bound,
+                                  Scope* scope) {
   if (semi_joins_ == nullptr || rebinds_ >= kRebindsMax) return false;
   const SemiJoinSyntax syntax = Recognize(condition);
   if (syntax.query == nullptr || !IsSimple(*syntax.query)) return false;

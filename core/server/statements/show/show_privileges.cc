@@ -45,7 +45,8 @@ constexpr ShownPrivilege kShownPrivileges[] = {
     {"Show databases", kServerAdminContext, "To see all databases"},
     {"Show view", "Tables", "To see view definitions"},
     {"Shutdown", kServerAdminContext, "To stop the server"},
-    {"Super", kServerAdminContext, "To administer the server, for example with KILL and SET GLOBAL"},
+    {"Super", kServerAdminContext,
+     "To administer the server, for example with KILL and SET GLOBAL"},
     {"Trigger", "Tables", "To create, drop and execute triggers"},
     {"Create tablespace", kServerAdminContext, "To create, alter and drop tablespaces"},
     {"Update", "Tables", "To update rows"},
@@ -59,7 +60,8 @@ static_assert(std::size(kShownPrivileges) == catalog::kPrivilegeCount + 1,
 exec::StatementResult ShowPrivileges(StatementContext& context) {
   ResultRows rows(context.sink, {{"Privilege", 10}, {"Context", 15}, {"Comment", 64}});
   for (const auto& [name, where, comment] : kShownPrivileges) rows.Add({name, where, comment});
-  for (const std::string& name : catalog::DynamicPrivileges()) rows.Add({name, kServerAdminContext, ""});
+  for (const std::string& name : catalog::DynamicPrivileges())
+    rows.Add({name, kServerAdminContext, ""});
   return rows.Finish();
 }
 

@@ -45,7 +45,7 @@ exec::StatementResult ShowProfiles(StatementContext& context) {
       {{"Query_ID", 11, ResultType::kInt}, {"Duration", 9, ResultType::kSeconds}, {"Query", 300}});
   for (const StatementProfiles::Profile& profile : context.session.profiles().all()) {
     uint64_t took_ns = 0;
-    for (const StatementProfiles::Stage& stage : profile.stages) took_ns += stage.took_ns;
+    for (const StatementProfiles::Stage& stage : profile.stages) took_ns += stage.duration_ns;
     rows.Add({profile.id, took_ns, profile.text});
   }
   return rows.Finish();

@@ -11,13 +11,13 @@
 #include "core/txn/transaction_manager.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
-#include "storage/client/volume_damage.h"
+#include "storage/client/volume_corruption.h"
 #include "storage/client/volume_fault.h"
 
 namespace sixfold::server {
 
 exec::StatementResult ShowVariablesOrStatus(StatementContext& context,
-                                         const sql::ShowStatement& show) {
+                                            const sql::ShowStatement& show) {
   const std::string_view what = show.show == sql::ShowKind::kStatus ? "status" : "variables";
   const bool global = show.scope == sql::VariableScope::kGlobal;
   return ShowQuery(context, show)
@@ -97,8 +97,8 @@ exec::StatementResult ShowVolumeStatus(StatementContext& context) {
   // The counters cover the copies that this instance reads. If those are on another host, the rows
   // are omitted, and the counters are available in the status of their storage daemon.
   const Instance& instance = context.server.instance();
-  const auto corruptions =
-      storage::ReadVolumeCorruption(instance.cluster().id, instance.cluster().data_dir, instance.az());
+  const auto corruptions = storage::ReadVolumeCorruption(
+      instance.cluster().id, instance.cluster().data_dir, instance.az());
   if (corruptions.ok()) {
     rows.Add({"Corruptions_found", std::to_string(corruptions->found)});
     rows.Add({"Corruptions_repaired", std::to_string(corruptions->repaired)});

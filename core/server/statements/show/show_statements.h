@@ -43,7 +43,8 @@ exec::StatementResult ShowProfiles(StatementContext& context);
 exec::StatementResult ShowProfile(StatementContext& context, const sql::ShowStatement& show);
 
 // show_server.cc
-exec::StatementResult ShowVariablesOrStatus(StatementContext& context, const sql::ShowStatement& show);
+exec::StatementResult ShowVariablesOrStatus(StatementContext& context,
+                                            const sql::ShowStatement& show);
 exec::StatementResult ShowCharsets(StatementContext& context, const sql::ShowStatement& show);
 exec::StatementResult ShowCollations(StatementContext& context, const sql::ShowStatement& show);
 exec::StatementResult ShowEngines(StatementContext& context, const sql::ShowStatement& show);

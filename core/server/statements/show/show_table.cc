@@ -45,9 +45,10 @@ std::pair<catalog::TablePtr, catalog::ViewPtr> FindTableAndView(StatementContext
 /// case. As in MySQL, ER_NO_SUCH_TABLE (1146) takes precedence over ER_TABLEACCESS_DENIED_ERROR
 /// (1142).
 std::string ResolveTableName(StatementContext& context, std::string_view schema,
-                          std::string_view name) {
+                             std::string_view name) {
   const auto [table, view] = FindTableAndView(context, schema, name);
-  if (table == nullptr || !table->temporary) context.session.RequireTableVisible("SELECT", schema, name);
+  if (table == nullptr || !table->temporary)
+    context.session.RequireTableVisible("SELECT", schema, name);
   return table != nullptr ? table->name : view->name;
 }
 
@@ -81,7 +82,7 @@ bool WarnIfInvalidView(StatementContext& context, std::string_view schema, std::
 /// Returns the canonical name like ResolveTableName(), but throws ER_VIEW_INVALID (1356) for an
 /// invalid view.
 std::string ResolveDescribableTable(StatementContext& context, std::string_view schema,
-                           std::string_view name) {
+                                    std::string_view name) {
   std::string table = ResolveTableName(context, schema, name);
   if (WarnIfInvalidView(context, schema, table))
     throw MakeError(ErrorCode::kViewInvalid, schema, table);

@@ -86,7 +86,8 @@ constexpr Column kColumnsExtensions[] = {Name("TABLE_CATALOG"),
 void FillColumnsExtensions(Session& session, const VirtualHints& hints, VirtualRow& row) {
   const std::string_view schema = hints.Get("TABLE_SCHEMA"), name = hints.Get("TABLE_NAME");
   const auto add = [&](const auto& owner, std::string_view column, std::string_view attribute) {
-    if (!session.server().accounts().CanSeeColumn(session, owner.schema, owner.name, column)) return;
+    if (!session.server().accounts().CanSeeColumn(session, owner.schema, owner.name, column))
+      return;
     row.Text("def").Text(owner.schema).Text(owner.name).Text(column);
     row.Null().TextOrNull(attribute).Send();
   };
@@ -200,13 +201,13 @@ void FillUsage(Session& session, std::string_view schema, std::string_view name,
 }
 
 void FillViewTableUsage(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  FillUsage<TablesNamedBy, CanSeeUsedTable>(session, hints.Get("VIEW_SCHEMA"), hints.Get("VIEW_NAME"),
-                                          row);
+  FillUsage<TablesNamedBy, CanSeeUsedTable>(session, hints.Get("VIEW_SCHEMA"),
+                                            hints.Get("VIEW_NAME"), row);
 }
 
 void FillViewRoutineUsage(Session& session, const VirtualHints& hints, VirtualRow& row) {
   FillUsage<FunctionsNamedBy, CanSeeUsedFunction>(session, hints.Get("TABLE_SCHEMA"),
-                                                hints.Get("TABLE_NAME"), row);
+                                                  hints.Get("TABLE_NAME"), row);
 }
 
 // ---- InnoDB dictionary tables ----

@@ -80,7 +80,7 @@ void ForEachSchema(Session& session, std::string_view wanted, Visit visit) {
 }
 
 bool HasPrivilege(Session& session, catalog::Privilege privilege, std::string_view schema,
-               std::string_view table) {
+                  std::string_view table) {
   const BoundAccount& bound = session.server().accounts().Bound(session);
   return bound.set->Has(bound.account, bound.active_roles, privilege, schema, table, "");
 }
@@ -112,18 +112,18 @@ void FillTrigger(Session& session, const catalog::SchemaDef& schema, const catal
 
 void FillTriggers(Session& session, const VirtualHints& hints, VirtualRow& row) {
   const std::string_view wanted = hints.Get("EVENT_OBJECT_TABLE");
-  ForEachSchema(session, hints.Get("TRIGGER_SCHEMA"),
-                [&](const catalog::SchemaDef& schema, txn::CatalogView& catalog) {
-                  for (const catalog::TablePtr& table : catalog.ListTables(schema.name)) {
-                    if (table->triggers.empty() || (!wanted.empty() && table->name != wanted))
-                      continue;
-                    if (!HasPrivilege(session, catalog::Privilege::kTrigger, schema.name, table->name))
-                      continue;
-                    for (const catalog::TriggerDef& trigger : table->triggers) {
-                      FillTrigger(session, schema, *table, trigger, row);
-                    }
-                  }
-                });
+  ForEachSchema(
+      session, hints.Get("TRIGGER_SCHEMA"),
+      [&](const catalog::SchemaDef& schema, txn::CatalogView& catalog) {
+        for (const catalog::TablePtr& table : catalog.ListTables(schema.name)) {
+          if (table->triggers.empty() || (!wanted.empty() && table->name != wanted)) continue;
+          if (!HasPrivilege(session, catalog::Privilege::kTrigger, schema.name, table->name))
+            continue;
+          for (const catalog::TriggerDef& trigger : table->triggers) {
+            FillTrigger(session, schema, *table, trigger, row);
+          }
+        }
+      });
 }
 
 void DatetimeOrNull(Session& session, int64_t us, VirtualRow& row) {

@@ -156,16 +156,17 @@ constexpr Column kViews[] = {{"TABLE_CATALOG", Type::kText, 64, false},
                              {"COLLATION_CONNECTION", Type::kText, 64, false}};
 
 void FillViews(Session& session, const VirtualHints& hints, VirtualRow& row) {
-  ForEachView(
-      session, hints.Get("TABLE_SCHEMA"), hints.Get("TABLE_NAME"),
-      [&](const catalog::ViewDef& view) {
-        row.Text("def").Text(view.schema).Text(view.name);
-        row.Text(session.server().accounts().CanSeeViewDefinition(session, view) ? view.select_text : "");
-        row.Text(view.check_option.empty() ? "NONE" : view.check_option);
-        row.Text(exec::IsUpdatableView(view, CatalogOf(session)) ? "YES" : "NO");
-        row.Text(view.definer).Text(view.security_invoker ? "INVOKER" : "DEFINER");
-        row.Text(view.character_set_client).Text(view.collation_connection).Send();
-      });
+  ForEachView(session, hints.Get("TABLE_SCHEMA"), hints.Get("TABLE_NAME"),
+              [&](const catalog::ViewDef& view) {
+                row.Text("def").Text(view.schema).Text(view.name);
+                row.Text(session.server().accounts().CanSeeViewDefinition(session, view)
+                             ? view.select_text
+                             : "");
+                row.Text(view.check_option.empty() ? "NONE" : view.check_option);
+                row.Text(exec::IsUpdatableView(view, CatalogOf(session)) ? "YES" : "NO");
+                row.Text(view.definer).Text(view.security_invoker ? "INVOKER" : "DEFINER");
+                row.Text(view.character_set_client).Text(view.collation_connection).Send();
+              });
 }
 
 constexpr VirtualTableSpec kSchemaTables[] = {

@@ -24,7 +24,8 @@ void ForEachStore(Session& session, Visit visit) {
     if (!partitioning.active()) return visit(table, table, table.name);
     const bool sub = partitioning.sub_by.method != catalog::PartitionMethod::kNone;
     for (uint32_t i = 0; i < partitioning.store_count(); ++i) {
-      const std::string& partition = partitioning.partitions[i / partitioning.stores_per_partition()].name;
+      const std::string& partition =
+          partitioning.partitions[i / partitioning.stores_per_partition()].name;
       std::string name = table.name + "#p#" + LowerName(partition);
       if (sub) name += "#sp#" + LowerName(partitioning.store(i).name);
       visit(table, *table.stores[i], name);

@@ -23,8 +23,8 @@ namespace {
 
 using Column = VirtualColumn;
 using Type = VirtualColumn::Type;
-using txn::LockMode;
 using txn::LockInfo;
+using txn::LockMode;
 
 constexpr std::string_view kLockSchema = "performance_schema";
 

@@ -8,7 +8,7 @@
 #include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/past_statements.h"
 #include "core/server/server.h"
-#include "core/server/system_tables/performance_schema/statement_figures.h"
+#include "core/server/system_tables/performance_schema/statement_stats_columns.h"
 #include "core/server/system_tables/table_text.h"
 #include "core/server/system_tables/visible_sessions.h"
 #include "core/sql/digest_text.h"
@@ -90,7 +90,9 @@ CurrentStatement CurrentStatementOf(Session& session, int64_t now_us) {
 
 void FillCurrentStatements(Session& session, const VirtualHints&, VirtualRow& row) {
   StatementRows rows(session, row);
-  const auto extract = [&](Session& other) { return CurrentStatementOf(other, rows.timer().now_us()); };
+  const auto extract = [&](Session& other) {
+    return CurrentStatementOf(other, rows.timer().now_us());
+  };
   for (const auto& [thread, current] : MapVisibleSessions(session, extract)) {
     if (current.statement.event_id != 0) rows.Send(thread, current.statement, current.runs);
   }
@@ -119,7 +121,8 @@ void TruncateStatementHistory(Session& session) {
 void FillLongHistory(Session& session, const VirtualHints&, VirtualRow& row) {
   const bool all = session.server().accounts().HasGlobal(session, catalog::Privilege::kProcess);
   StatementRows rows(session, row);
-  for (const auto& [thread, statement] : session.server().monitoring().past_statements().long_history()) {
+  for (const auto& [thread, statement] :
+       session.server().monitoring().past_statements().long_history()) {
     if (all || thread == session.connection_id().value()) rows.Send(thread, statement);
   }
 }
@@ -167,7 +170,8 @@ constexpr std::string_view kTransactionColumns =
 
 constexpr TableText kEventTables[] = {
     {"events_statements_current", kStatementColumns, FillCurrentStatements},
-    {"events_statements_history", kStatementColumns, FillStatementHistory, TruncateStatementHistory},
+    {"events_statements_history", kStatementColumns, FillStatementHistory,
+     TruncateStatementHistory},
     {"events_statements_history_long", kStatementColumns, FillLongHistory, TruncateLongHistory},
     {"events_transactions_current", kTransactionColumns, FillCurrentTransactions},
     {"events_transactions_history", kTransactionColumns},

@@ -9,7 +9,7 @@
 #include "core/server/monitor/past_statements.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/server.h"
-#include "core/server/system_tables/performance_schema/statement_figures.h"
+#include "core/server/system_tables/performance_schema/statement_stats_columns.h"
 #include "core/server/system_tables/table_text.h"
 #include "core/server/system_tables/visible_sessions.h"
 

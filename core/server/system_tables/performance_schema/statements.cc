@@ -3,7 +3,7 @@
 #include "core/server/monitor/statement_digests.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
-#include "core/server/system_tables/performance_schema/statement_figures.h"
+#include "core/server/system_tables/performance_schema/statement_stats_columns.h"
 #include "core/server/system_tables/virtual_table_registry.h"
 #include "core/sql/digest_text.h"
 
@@ -72,7 +72,9 @@ void FillDigests(Session& session, const VirtualHints&, VirtualRow& row) {
   });
 }
 
-void TruncateDigests(Session& session) { session.server().monitoring().statement_digests().Reset(); }
+void TruncateDigests(Session& session) {
+  session.server().monitoring().statement_digests().Reset();
+}
 
 constexpr VirtualTableSpec kStatementTables[] = {
     {"performance_schema", "events_statements_summary_by_digest", kDigests, FillDigests,

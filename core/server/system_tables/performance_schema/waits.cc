@@ -33,7 +33,8 @@ constexpr Column kWaitSummaryColumns[] = {
 template <size_t N>
 constexpr auto WithSummaryColumns(const Column (&columns)[N]) {
   std::array<Column, N + std::size(kWaitSummaryColumns)> all{};
-  std::copy(std::begin(kWaitSummaryColumns), std::end(kWaitSummaryColumns), std::copy_n(columns, N, all.begin()));
+  std::copy(std::begin(kWaitSummaryColumns), std::end(kWaitSummaryColumns),
+            std::copy_n(columns, N, all.begin()));
   return all;
 }
 
@@ -138,7 +139,8 @@ void FillLatencies(Session& session, const VirtualHints&, VirtualRow& row) {
     else
       latencies.last = other.activity().DescribeLast();
     if (const int64_t since_us = other.activity().transaction_since_us(); since_us != 0)
-      latencies.transaction_ns = static_cast<uint64_t>(std::max<int64_t>(now_us - since_us, 0)) * 1000;
+      latencies.transaction_ns =
+          static_cast<uint64_t>(std::max<int64_t>(now_us - since_us, 0)) * 1000;
   });
   const auto latency = [&row](const std::optional<uint64_t>& ns) {
     ns ? row.Uint(PicosOf(*ns)) : row.Null();

@@ -62,13 +62,15 @@ class SummaryViews {
     const std::string columns(kStatementStatsColumns);
     for (const std::string_view who : {"user", "host"}) {
       AddWithRawVariant("{who}_summary", std::string(kSessionsSummary), who);
-      AddWithRawVariant("{who}_summary_by_statement_latency",
-               select + columns + " GROUP BY `s`.`{who}` ORDER BY SUM(`SUM_TIMER_WAIT`) DESC", who);
+      AddWithRawVariant(
+          "{who}_summary_by_statement_latency",
+          select + columns + " GROUP BY `s`.`{who}` ORDER BY SUM(`SUM_TIMER_WAIT`) DESC", who);
       AddWithRawVariant("{who}_summary_by_statement_type",
-               select + "SUBSTRING_INDEX(`EVENT_NAME`, '/', -1) AS `statement`, " + columns +
-                   " GROUP BY `s`.`{who}`, `EVENT_NAME` ORDER BY `s`.`{who}`, "
-                   "SUM(`SUM_TIMER_WAIT`) DESC",
-               who);
+                        select + "SUBSTRING_INDEX(`EVENT_NAME`, '/', -1) AS `statement`, " +
+                            columns +
+                            " GROUP BY `s`.`{who}`, `EVENT_NAME` ORDER BY `s`.`{who}`, "
+                            "SUM(`SUM_TIMER_WAIT`) DESC",
+                        who);
     }
     const std::string classes(kWaitClasses);
     AddWithRawVariant("wait_classes_global_by_latency", classes + " DESC");
@@ -81,13 +83,14 @@ class SummaryViews {
 
  private:
   // Adds the view `name` and its x$ variant.
-  void AddWithRawVariant(const std::string& name, const std::string& query, std::string_view who = {}) {
+  void AddWithRawVariant(const std::string& name, const std::string& query,
+                         std::string_view who = {}) {
     for (const bool raw : {false, true}) {
       const auto expand = [&](const std::string& text) -> std::string_view {
         return strings_.emplace_back(fmt::format(fmt::runtime(text), fmt::arg("who", who),
-                                               fmt::arg("other", who == "user" ? "host" : "user"),
-                                               fmt::arg("time", raw ? "" : "FORMAT_PICO_TIME"),
-                                               fmt::arg("bytes", raw ? "" : "FORMAT_BYTES")));
+                                                 fmt::arg("other", who == "user" ? "host" : "user"),
+                                                 fmt::arg("time", raw ? "" : "FORMAT_PICO_TIME"),
+                                                 fmt::arg("bytes", raw ? "" : "FORMAT_BYTES")));
       };
       specs_.push_back({expand(raw ? "x$" + name : name), expand(query)});
     }

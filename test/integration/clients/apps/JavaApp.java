@@ -6,10 +6,10 @@ import java.sql.ResultSet;
 import java.sql.SQLIntegrityConstraintViolationException;
 import java.sql.Statement;
 
-/** A lending library on MariaDB's Connector/J: HOST PORT USER PASSWORD. */
+/** A sample lending library application that uses MariaDB Connector/J. Arguments: HOST PORT USER PASSWORD. */
 public class JavaApp {
-  static void check(boolean right, String what) {
-    if (!right) throw new IllegalStateException(what);
+  static void check(boolean condition, String message) {
+    if (!condition) throw new IllegalStateException(message);
   }
 
   public static void main(String[] args) throws Exception {
@@ -28,23 +28,23 @@ public class JavaApp {
           insert.setBigDecimal(2, new BigDecimal("1.25"));
           insert.addBatch();
         }
-        check(insert.executeBatch().length == 20, "a batch");
+        check(insert.executeBatch().length == 20, "wrong number of batch results");
         db.setAutoCommit(false);
         statement.executeUpdate("DELETE FROM loan WHERE id > 10");
         db.rollback();
         ResultSet sum = statement.executeQuery("SELECT SUM(fee), MAX(reader) FROM loan");
-        check(sum.next() && sum.getBigDecimal(1).equals(new BigDecimal("25.00")), "the sum");
-        check(sum.getString(2).equals("Ann 📚 9"), "the last name");
+        check(sum.next() && sum.getBigDecimal(1).equals(new BigDecimal("25.00")), "wrong sum of fees");
+        check(sum.getString(2).equals("Ann 📚 9"), "wrong maximum reader name");
         try {
           statement.execute("INSERT INTO loan (reader) VALUES ('Ann 📚 1')");
-          check(false, "a reader twice");
+          check(false, "a duplicate reader was accepted");
         } catch (SQLIntegrityConstraintViolationException error) {
-          check(error.getErrorCode() == 1062, "the error of a reader twice");
+          check(error.getErrorCode() == 1062, "wrong error number for a duplicate reader");
         }
         ResultSet columns = db.getMetaData().getColumns("app_java", null, "loan", "%");
         int count = 0;
         while (columns.next()) count++;
-        check(count == 3, "columns");
+        check(count == 3, "wrong number of columns");
         statement.execute("DROP DATABASE app_java");
       }
     }

@@ -1,4 +1,4 @@
-// Uses the console as a person does, in headless Chromium: node console_app.js LINK DIRECTORY_FOR_PICTURES
+// Tests the web console in headless Chromium. Usage: node console_app.js LINK SCREENSHOT_DIRECTORY
 const { chromium } = require("playwright-core");
 const assert = require("assert");
 
@@ -6,17 +6,17 @@ const assert = require("assert");
   const [, , link, directory] = process.argv;
   const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args: ["--no-sandbox"] });
   const page = await browser.newPage({ viewport: { width: 1280, height: 1500 } });
-  const troubles = [];
-  page.on("pageerror", (error) => troubles.push(error.message));
-  page.on("console", (line) => line.type() === "error" && troubles.push(line.text()));
+  const browserErrors = [];
+  page.on("pageerror", (error) => browserErrors.push(error.message));
+  page.on("console", (line) => line.type() === "error" && browserErrors.push(line.text()));
 
-  // Without a token nothing is shown; a wrong one is refused in words.
+  // Nothing is shown without a token, and an invalid token produces an error message.
   await page.goto(link.split("#")[0]);
   await page.getByLabel("Token").fill("sixfold-admin-1-nonsense");
   await page.getByRole("button", { name: "Log in" }).click();
   await page.getByText("expected a valid token").waitFor();
   assert(!(await page.getByRole("heading", { name: "Cluster" }).isVisible()));
-  troubles.length = 0; // the browser reports the 401 itself
+  browserErrors.length = 0; // Discard the browser's own report of the 401 response.
 
   await page.goto("about:blank");
   await page.goto(link);
@@ -27,7 +27,7 @@ const assert = require("assert");
 
   await page.locator("#host-processes").getByText("storage-az-a").waitFor();
 
-  // A reader is added by keyboard alone, from the button to the confirmation.
+  // Add a reader using only the keyboard.
   await page.getByRole("button", { name: "Add a reader…" }).focus();
   await page.keyboard.press("Enter");
   await page.keyboard.type("db-4");
@@ -35,7 +35,7 @@ const assert = require("assert");
   await page.getByText("db-4", { exact: true }).first().waitFor();
   await page.getByText("instance db-4 added").first().waitFor();
 
-  // What is refused is said where it was asked, and nothing changed.
+  // A refused request shows its error in the dialog.
   await page.getByRole("button", { name: "Add an endpoint…" }).click();
   await page.getByLabel("Name").fill("main");
   await page.getByLabel("Address").fill("127.0.0.1:0");
@@ -52,7 +52,7 @@ const assert = require("assert");
   await page.getByRole("button", { name: "Add", exact: true }).click();
   await page.getByText("custom (readers)").waitFor();
 
-  // What it leads to can be changed; the form has what there is.
+  // The instances of an endpoint can be changed. The form starts with the current values.
   await page.getByRole("row", { name: "reports" }).getByRole("button", { name: "Change…" }).click();
   assert.strictEqual(await page.getByLabel("Instances").inputValue(), "db-2, db-3");
   await page.getByLabel("Instances").fill("db-1");
@@ -65,7 +65,7 @@ const assert = require("assert");
   await page.keyboard.press("ArrowRight");
   await page.locator("#load-top").getByText("admin").waitFor();
 
-  // What made the load leads to the load it made.
+  // Clicking a top contributor filters the database load by that contributor.
   await page.locator("#load-top").getByRole("button", { name: "admin" }).click();
   await page.getByText("Filtered by admin").waitFor();
   await page.getByRole("tab", { name: "Waits" }).click();
@@ -75,7 +75,7 @@ const assert = require("assert");
   await page.getByRole("tab", { name: "Statements" }).click();
   await page.getByRole("img", { name: "Statements per second, by instance" }).locator("canvas").waitFor();
 
-  // The last cluster endpoint goes only by force, and the cluster is degraded without it.
+  // Removing the last cluster endpoint requires the Force option and leaves the cluster degraded.
   const remove = (name) => page.getByRole("row", { name }).getByRole("button", { name: "Remove…" }).click();
   const confirm = () => page.getByRole("button", { name: "Remove", exact: true }).click();
   await remove(/^relay cluster/);
@@ -89,7 +89,7 @@ const assert = require("assert");
   await page.getByText("Degraded", { exact: true }).waitFor();
   await page.locator("#health-reasons").getByText("there is no cluster endpoint").waitFor();
 
-  // It fits a telephone, and goes by the colours that the system has.
+  // The page follows the system's color scheme and fits a phone screen.
   const background = () => page.evaluate(() => getComputedStyle(document.body).backgroundColor);
   const light = await background();
   await page.screenshot({ path: `${directory}/console.png`, fullPage: true });
@@ -99,8 +99,8 @@ const assert = require("assert");
   assert.strictEqual(await page.evaluate(() => document.documentElement.scrollWidth), 390);
   await page.screenshot({ path: `${directory}/console-small.png`, fullPage: true });
   await browser.close();
-  // The browser also reports what was refused (409), and a health that lacks the new reader while it starts (503).
-  assert.deepStrictEqual(troubles.filter((text) => !/ (409|503) /.test(text)), []);
+  // The browser also logs refused requests (409), and failed health checks while the new reader starts (503).
+  assert.deepStrictEqual(browserErrors.filter((text) => !/ (409|503) /.test(text)), []);
   console.log("ok");
 })().catch((error) => {
   console.error(error);

@@ -1,4 +1,4 @@
-"""Django's own migrations and a model with a migration of its own: HOST PORT USER PASSWORD."""
+"""Runs Django's built-in migrations and schema changes on a custom model. Arguments: HOST PORT USER PASSWORD."""
 import sys
 
 import django
@@ -6,7 +6,7 @@ import pymysql
 from django.conf import settings
 
 host, port, user, password = sys.argv[1:]
-pymysql.version_info = (1, 4, 3, "final", 0)  # Django asks for a recent mysqlclient
+pymysql.version_info = (1, 4, 3, "final", 0)  # Django requires a recent version of mysqlclient.
 pymysql.install_as_MySQLdb()
 connection = pymysql.connect(host=host, port=int(port), user=user, password=password)
 connection.cursor().execute("DROP DATABASE IF EXISTS app_django")
@@ -30,7 +30,7 @@ assert User.objects.filter(groups__name__startswith="readers").get() == ann and 
 try:
     with transaction.atomic():
         User.objects.create_user("ann")
-    raise AssertionError("a user twice")
+    raise AssertionError("a duplicate user was accepted")
 except IntegrityError:
     pass
 

@@ -1,4 +1,4 @@
--- One of each kind of thing that a dump holds.
+-- Defines one object of each kind that a dump can contain.
 CREATE TABLE country (
   code CHAR(2) CHARACTER SET ascii COLLATE ascii_bin NOT NULL PRIMARY KEY,
   name VARCHAR(60) NOT NULL COMMENT 'as its people''s neighbours say it',

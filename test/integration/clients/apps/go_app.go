@@ -1,4 +1,4 @@
-// A lending library on go-sql-driver: HOST PORT USER PASSWORD.
+// A sample lending library application that uses go-sql-driver. Arguments: HOST PORT USER PASSWORD.
 package main
 
 import (
@@ -32,7 +32,7 @@ func main() {
 	result, err := insert.Exec("Ann 📚", "2024-02-29 12:00:00.125")
 	must(err)
 	if id, _ := result.LastInsertId(); id != 1 {
-		panic("the first id")
+		panic("wrong first insert ID")
 	}
 	tx, err := db.Begin()
 	must(err)
@@ -43,11 +43,11 @@ func main() {
 	var due sql.NullTime
 	must(db.QueryRow("SELECT reader, due FROM loan WHERE id = ?", 1).Scan(&reader, &due))
 	if reader != "Ann 📚" || due.Time.Nanosecond() != 125000000 {
-		panic("the row")
+		panic("wrong row")
 	}
 	_, err = insert.Exec("Ann 📚", nil)
-	if twice, ok := err.(*mysql.MySQLError); !ok || twice.Number != 1062 {
-		panic("a reader twice")
+	if duplicate, ok := err.(*mysql.MySQLError); !ok || duplicate.Number != 1062 {
+		panic("a duplicate reader did not fail with ER_DUP_ENTRY (1062)")
 	}
 	_, err = admin.Exec("DROP DATABASE app_go")
 	must(err)

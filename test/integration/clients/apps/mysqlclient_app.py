@@ -1,4 +1,4 @@
-"""A lending library on mysqlclient (MySQLdb): HOST PORT USER PASSWORD."""
+"""A sample lending library application that uses mysqlclient (MySQLdb). Arguments: HOST PORT USER PASSWORD."""
 import datetime
 import decimal
 import sys
@@ -21,7 +21,7 @@ cursor.execute("DELETE FROM loan")
 db.rollback()
 try:
     cursor.execute("INSERT INTO loan (reader) VALUES ('Bo')")
-    raise AssertionError("a reader twice")
+    raise AssertionError("a duplicate reader was accepted")
 except MySQLdb.IntegrityError as error:
     assert error.args[0] == 1062
 cursor.execute("SELECT COUNT(*) FROM loan")

@@ -1,4 +1,5 @@
-// A lending library on mysql2, Sequelize, Knex or TypeORM: LIBRARY HOST PORT USER PASSWORD.
+// A sample lending library application that uses mysql2, Sequelize, Knex or TypeORM.
+// Arguments: LIBRARY HOST PORT USER PASSWORD.
 const assert = require("assert");
 const [library, host, port, user, password] = process.argv.slice(2);
 const server = { host, port: Number(port), user, password };
@@ -6,8 +7,8 @@ const database = `app_${library}`;
 
 async function mysql2Library(admin) {
   await admin.query("CREATE TABLE loan (id INT AUTO_INCREMENT PRIMARY KEY, reader VARCHAR(30) UNIQUE, extra JSON)");
-  const [made] = await admin.execute("INSERT INTO loan (reader, extra) VALUES (?, ?)", ["Ann 📚", '{"n": 1}']);
-  assert.equal(made.insertId, 1);
+  const [inserted] = await admin.execute("INSERT INTO loan (reader, extra) VALUES (?, ?)", ["Ann 📚", '{"n": 1}']);
+  assert.equal(inserted.insertId, 1);
   const [rows] = await admin.execute("SELECT reader, extra FROM loan WHERE id = ?", [1]);
   assert.deepEqual(rows[0], { reader: "Ann 📚", extra: { n: 1 } });
   await assert.rejects(admin.execute("INSERT INTO loan (reader) VALUES (?)", ["Ann 📚"]), { errno: 1062 });
@@ -55,7 +56,7 @@ async function typeormLibrary() {
   });
   const db = new DataSource({ type: "mysql", ...server, username: user, database, entities: [Loan], synchronize: true });
   await db.initialize();
-  await db.synchronize(); // finds nothing to change
+  await db.synchronize(); // The second synchronization finds nothing to change.
   const loans = db.getRepository("Loan");
   await loans.save({ reader: "Ann 📚", due: new Date("2024-02-29T12:00:00.125Z") });
   assert.equal((await loans.findOneByOrFail({ reader: "Ann 📚" })).due.toISOString(), "2024-02-29T12:00:00.125Z");

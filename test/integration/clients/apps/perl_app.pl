@@ -1,4 +1,4 @@
-# A lending library on DBD::mysql: HOST PORT USER PASSWORD.
+# A sample lending library application that uses DBD::mysql. Arguments: HOST PORT USER PASSWORD.
 use strict;
 use warnings;
 use utf8;
@@ -15,14 +15,14 @@ for my $prepare (0, 1) {
     my $insert = $db->prepare('INSERT INTO loan (reader, fee) VALUES (?, ?)');
     $insert->execute('Ann 📚', 1.25);
     $insert->execute('Bo', undef);
-    die 'the last id' unless $db->{mysql_insertid} == 2;
+    die 'wrong last insert ID' unless $db->{mysql_insertid} == 2;
     $db->begin_work;
     $db->do('DELETE FROM loan');
     $db->rollback;
     my $rows = $db->selectall_arrayref('SELECT reader, fee FROM loan ORDER BY id');
-    die 'the rows' unless @$rows == 2 && $rows->[0][0] eq 'Ann 📚' && $rows->[0][1] eq '1.25' && !defined $rows->[1][1];
+    die 'wrong rows' unless @$rows == 2 && $rows->[0][0] eq 'Ann 📚' && $rows->[0][1] eq '1.25' && !defined $rows->[1][1];
     eval { $insert->execute('Bo', 1) };
-    die 'a reader twice' unless $db->err == 1062;
+    die 'a duplicate reader did not fail with ER_DUP_ENTRY (1062)' unless $db->err == 1062;
     $db->do('DROP DATABASE app_perl');
     $db->disconnect;
 }

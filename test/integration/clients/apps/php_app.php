@@ -1,9 +1,9 @@
 <?php
-// A lending library on mysqli and PDO: HOST PORT USER PASSWORD.
+// A sample lending library application that uses mysqli and PDO. Arguments: HOST PORT USER PASSWORD.
 [, $host, $port, $user, $password] = $argv;
-function check(bool $right, string $what): void {
-    if (!$right) {
-        fwrite(STDERR, "wrong: $what\n");
+function check(bool $condition, string $message): void {
+    if (!$condition) {
+        fwrite(STDERR, "check failed: $message\n");
         exit(1);
     }
 }
@@ -19,30 +19,30 @@ $reader = 'Ann 📚';
 $fee = '1.25';
 $insert->bind_param('ss', $reader, $fee);
 $insert->execute();
-check($insert->insert_id === 1, 'the first id');
+check($insert->insert_id === 1, 'wrong first insert ID');
 try {
     $insert->execute();
-    check(false, 'a reader twice');
+    check(false, 'a duplicate reader was accepted');
 } catch (mysqli_sql_exception $error) {
-    check($error->getCode() === 1062, 'the error of a reader twice');
+    check($error->getCode() === 1062, 'wrong error number for a duplicate reader');
 }
 $db->multi_query('SELECT 1; SELECT fee FROM loan');
 $sets = [];
 do {
     $sets[] = $db->store_result()->fetch_row()[0];
 } while ($db->more_results() && $db->next_result());
-check($sets === ['1', '1.25'], 'two results');
+check($sets === ['1', '1.25'], 'wrong results of a multi-statement query');
 
 foreach ([true, false] as $emulate) {
     $pdo = new PDO("mysql:host=$host;port=$port;dbname=app_php;charset=utf8mb4", $user, $password,
                    [PDO::ATTR_ERRMODE => PDO::ERRMODE_EXCEPTION, PDO::ATTR_EMULATE_PREPARES => $emulate]);
     $pdo->beginTransaction();
     $pdo->prepare('INSERT INTO loan (reader) VALUES (:reader)')->execute(['reader' => 'Bo']);
-    check($pdo->lastInsertId() > 1, 'an id of PDO');
+    check($pdo->lastInsertId() > 1, 'wrong insert ID from PDO');
     $pdo->rollBack();
     $found = $pdo->prepare('SELECT reader FROM loan WHERE fee > ? LIMIT 5');
     $found->execute([1]);
-    check($found->fetchAll(PDO::FETCH_COLUMN) === ['Ann 📚'], 'what PDO finds');
+    check($found->fetchAll(PDO::FETCH_COLUMN) === ['Ann 📚'], 'wrong rows from PDO');
 }
 $db->query('DROP DATABASE app_php');
 echo "ok\n";

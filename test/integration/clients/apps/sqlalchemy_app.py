@@ -1,4 +1,4 @@
-"""A lending library on SQLAlchemy's ORM: HOST PORT USER PASSWORD."""
+"""A sample lending library application that uses SQLAlchemy's ORM. Arguments: HOST PORT USER PASSWORD."""
 import sys
 
 import sqlalchemy as sa
@@ -40,7 +40,7 @@ with orm.Session(engine) as session:
     session.add(Reader(name="Ann 📚"))
     try:
         session.commit()
-        raise AssertionError("a reader twice")
+        raise AssertionError("a duplicate reader was accepted")
     except sa.exc.IntegrityError:
         session.rollback()
     session.delete(session.query(Reader).one())

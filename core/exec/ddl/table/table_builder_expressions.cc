@@ -1,0 +1,127 @@
+// The steps of TableBuilder::Finish() that validate expressions (generated columns, defaults, CHECK
+// constraints, functional key parts and partitioning functions), their types and their column
+// dependencies.
+#include <algorithm>
+
+#include "core/exec/ddl/table/definition_scope.h"
+#include "core/exec/ddl/table/table_builder.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/key_array.h"
+#include "core/types/metadata.h"
+
+namespace sixfold::exec {
+
+using catalog::ColumnDef;
+using types::TypeId;
+
+/// Removes the hidden columns that no key or partitioning function uses any longer.
+void TableBuilder::DropUnusedHidden() {
+  std::erase_if(table_.columns, [this](const ColumnDef& column) {
+    if (!column.hidden || partitions_.UsesHidden(column.name)) return false;
+    return std::none_of(keys_.begin(), keys_.end(), [&](const PendingKey& key) {
+      return std::any_of(key.parts.begin(), key.parts.end(), [&](const PendingKeyPart& part) {
+        return SameName(part.column, column.name);
+      });
+    });
+  });
+}
+
+/// Returns the name of the first key that includes the column, or an empty string if there is no
+/// such key or it has no name yet.
+std::string_view TableBuilder::FindKeyNameForColumn(std::string_view column) const {
+  for (const PendingKey& key : keys_) {
+    for (const PendingKeyPart& part : key.parts)
+      if (SameName(part.column, column)) return key.index.name;
+  }
+  return "";
+}
+
+/// Validates the expressions of the hidden columns and sets their types.
+void TableBuilder::ResolveHidden() {
+  const auto hidden = [](const ColumnDef& column) { return column.hidden; };
+  if (std::none_of(table_.columns.begin(), table_.columns.end(), hidden)) return;
+  // Hidden columns go last, because statements and clients refer to the others by position.
+  std::stable_partition(table_.columns.begin(), table_.columns.end(), std::not_fn(hidden));
+  DefinitionScope scope(session_, table_);
+  for (ColumnDef& column : table_.columns) {
+    if (!column.hidden) continue;
+    const bool partitions = partitions_.UsesHidden(column.name);
+    if (!partitions) scope.CheckKeyPart(*column.generated, FindKeyNameForColumn(column.name));
+    const int numbered = table_.AutoIncrementColumn();
+    if (!partitions && numbered >= 0 &&
+        ReferencesColumn(*column.generated, table_.columns[numbered].name))
+      throw MakeError(ErrorCode::kFunctionalIndexRefAutoIncrement,
+                      FindKeyNameForColumn(column.name));
+    column.elements = partitions ? std::nullopt : scope.ArrayElementType(*column.generated);
+    if (column.elements) {
+      column.type = types::KeyArrayType();
+      continue;
+    }
+    types::DataType type =
+        scope.TypeOf(*column.generated, partitions ? "partition function" : "functional index");
+    type.nullable = true;
+    if (partitions) {
+      if (!type.IsInteger() && type.id != TypeId::kYear)
+        throw MakeError(ErrorCode::kPartitionFuncNotAllowedError, "PARTITION");
+      type.id = TypeId::kBigInt;
+      type.length = 20;
+    } else if (type.id == TypeId::kJson || type.id == TypeId::kGeometry) {
+      throw MakeError(ErrorCode::kFunctionalIndexOnJsonOrGeometryFunction);
+    } else if (types::IsLargeObject(type)) {
+      throw MakeError(ErrorCode::kFunctionalIndexOnLob);
+    }
+    column.type = type;
+  }
+}
+
+/// Throws if an expression references a dropped or renamed column. Expressions are stored as text
+/// and would keep the old name.
+void TableBuilder::CheckRemovedColumns() {
+  for (const RemovedColumn& removed : removed_) {
+    // A CHECK constraint that references only the dropped column is dropped with it.
+    std::erase_if(table_.checks, [&removed](const catalog::CheckDef& check) {
+      const std::vector<std::string> names = ColumnsIn(check.expression);
+      return removed.dropped && names.size() == 1 && SameName(names[0], removed.name);
+    });
+    for (const catalog::CheckDef& check : table_.checks) {
+      if (ReferencesColumn(check.expression, removed.name))
+        throw MakeError(ErrorCode::kDependentByCheckConstraint, check.name, removed.name);
+    }
+    for (const ColumnDef& column : table_.columns) {
+      if (column.default_expression && ReferencesColumn(*column.default_expression, removed.name))
+        throw MakeError(ErrorCode::kDependentByDefaultGeneratedValue, removed.name, table_.name);
+      if (!column.generated || !ReferencesColumn(*column.generated, removed.name)) continue;
+      if (!column.hidden) throw MakeError(ErrorCode::kDependentByGeneratedColumn, removed.name);
+      if (!partitions_.UsesHidden(column.name))
+        throw MakeError(ErrorCode::kDependentByFunctionalIndex, removed.name);
+    }
+    if (partitions_.ExpressionReads(removed.name))
+      throw MakeError(ErrorCode::kDependentByPartitionFunc, removed.name);
+  }
+}
+
+void TableBuilder::CheckConditions() {
+  if (table_.checks.empty()) return;
+  DefinitionScope scope(session_, table_);
+  for (const catalog::CheckDef& check : table_.checks) scope.CheckConstraint(table_, check);
+}
+
+void TableBuilder::CheckExpressions() {
+  const auto computed = [](const ColumnDef& column) {
+    return column.generated.has_value() ||
+           (column.default_expression && !column.default_expression->starts_with("CURRENT_TIME"));
+  };
+  if (std::none_of(table_.columns.begin(), table_.columns.end(), computed)) return;
+  DefinitionScope scope(session_, table_);
+  for (const ColumnDef& column : table_.columns) {
+    if (column.hidden || !computed(column)) continue;
+    if (column.generated) {
+      scope.CheckGenerated(table_, column);
+    } else {
+      scope.CheckDefault(table_, column);
+    }
+  }
+}
+
+}  // namespace sixfold::exec

@@ -1,0 +1,55 @@
+#include "core/txn/table/index_entry_builder.h"
+
+#include <algorithm>
+
+#include "core/base/arena.h"
+#include "core/base/check.h"
+#include "core/txn/encoding/keyspace.h"
+#include "core/txn/encoding/row_values.h"
+#include "core/txn/table/multi_entry_index.h"
+
+namespace sixfold::txn {
+
+IndexEntryBuilder::IndexEntryBuilder(catalog::TablePtr table, std::vector<uint32_t> indexes)
+    : table_(std::move(table)), indexes_(std::move(indexes)) {
+  CHECK(!indexes_.empty());
+  for (const uint32_t i : indexes_) {
+    CHECK(i > 0 && table_->indexes.at(i).has_entries());
+    for (const catalog::KeyPart& part : table_->indexes[i].parts) columns_.push_back(part.column);
+  }
+}
+
+bool IndexEntryBuilder::Reads(uint32_t storage_id) const {
+  return std::ranges::any_of(
+      columns_, [&](uint32_t c) { return table_->columns[c].storage_id == storage_id; });
+}
+
+std::vector<types::Value> IndexEntryBuilder::Decode(storage::ReadView& view,
+                                                    const WriteSet& changes,
+                                                    std::string_view stored, Arena* arena) const {
+  std::vector<types::Value> row(table_->columns.size());
+  const RowDecoder decoder(stored);
+  for (const uint32_t c : columns_)
+    row[c] = DecodeColumn(view, changes, *table_, table_->columns[c], decoder, arena);
+  return row;
+}
+
+std::vector<std::string> IndexEntryBuilder::KeysOf(storage::ReadView& view, const WriteSet& changes,
+                                                   std::string_view clustered_key,
+                                                   std::string_view stored) const {
+  Arena arena;
+  const std::vector<types::Value> row = Decode(view, changes, stored, &arena);
+  std::vector<std::string> keys;
+  for (const uint32_t i : indexes_) {
+    const catalog::IndexDef& index = table_->indexes[i];
+    if (IsMultiEntryIndex(*table_, index)) {
+      for (std::string& entry : EntriesOf(*table_, index, row)) keys.push_back(std::move(entry));
+    } else {
+      AppendIndexColumns(&keys.emplace_back(), *table_, index, row);
+    }
+  }
+  for (std::string& key : keys) key.append(ClusteredSuffix(clustered_key));
+  return keys;
+}
+
+}  // namespace sixfold::txn

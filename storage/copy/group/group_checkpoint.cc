@@ -1,0 +1,438 @@
+#include "storage/copy/group/group_checkpoint.h"
+
+#include <lmdb.h>
+
+#include <algorithm>
+
+#include "core/base/bytes.h"
+#include "core/base/check.h"
+#include "core/base/checksum.h"
+#include "core/base/sim_hooks.h"
+#include "storage/lmdb/lmdb_val.h"
+#include "storage/lmdb/version_key.h"
+
+namespace sixfold::storage {
+namespace {
+
+constexpr std::string_view kDeadMark = "dead";
+
+Status PutAll(MDB_txn* txn, unsigned table, std::string_view key, std::string_view bytes,
+              unsigned flags) {
+  MDB_val stored = ValOf(key), value = ValOf(bytes);
+  if (int code = GuardedPut(txn, table, &stored, &value, flags))
+    return LmdbStatus(code, "checkpoint: put");
+  return OkStatus();
+}
+
+}  // namespace
+
+GroupCheckpoint::GroupCheckpoint(BaseGroup& group, LmdbWriteTxn txn, Purpose purpose, Lsn to,
+                                 const CheckpointFloors& floors)
+    : group_(group), txn_(std::move(txn)), purpose_(purpose), to_(to), floors_(floors) {
+  floor_ = std::max(group.floor(), floors.SnapshotFloor(to));
+  window_floor_ = std::max(group.window_floor(), floors.WindowFloor(to));
+}
+
+GroupCheckpoint::~GroupCheckpoint() {
+  if (rows_ != nullptr) mdb_cursor_close(rows_);
+}
+
+Status GroupCheckpoint::OpenCursors() {
+  if (int code = GuardedCursorOpen(txn_.get(), group_.tables().rows, &rows_)) {
+    return LmdbStatus(code, "open rows");
+  }
+  MDB_val key, value;
+  int code = GuardedCursorGet(rows_, &key, &value, MDB_LAST);
+  if (code == MDB_SUCCESS) last_row_key_ = ViewOf(key);
+  if (code == MDB_NOTFOUND) rows_empty_ = true;
+  if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "read rows");
+  return OkStatus();
+}
+
+bool GroupCheckpoint::IsVisibleToReaders(Lsn from, Lsn until) const {
+  auto snapshot = std::lower_bound(floors_.snapshots.begin(), floors_.snapshots.end(), from);
+  if (snapshot != floors_.snapshots.end() && *snapshot < until) return true;
+  const auto restore_point =
+      std::ranges::lower_bound(floors_.restore_points, from, {}, &RestorePoint::lsn);
+  return restore_point != floors_.restore_points.end() && restore_point->lsn < until;
+}
+
+Status GroupCheckpoint::Apply(std::string_view user_key, std::vector<CheckpointVersion>& versions) {
+  if (purpose_ == Purpose::kCheckpoint) {
+    std::erase_if(versions, [&](const CheckpointVersion& v) { return v.lsn <= group_.applied(); });
+  }
+  if (versions.empty()) return OkStatus();
+  if (SIM_BROKEN(kRowLost) && Checksum64(user_key) % 8 == 0) return OkStatus();
+  CHECK_LE(versions.back().lsn, to_);
+  RETURN_IF_ERROR(EnterBucket(user_key));
+
+  StoredVersion old;
+  Status corruption;
+  ASSIGN_OR_RETURN(const bool exists, ReadOld(user_key, &old, &corruption));
+  if (!corruption.ok()) {
+    if (versions[0].kind == MutationKind::kMax) return corruption;
+    RETURN_IF_ERROR(DiscardHistory(user_key, corruption));
+  }
+  const bool has_old = exists && corruption.ok();
+  // No reader needs history at or below the floor, and it may have been trimmed already.
+  Lsn older = has_old && old.previous > history_floor() ? old.previous : Lsn(0);
+  std::string old_value;  // A copy is needed because puts may move the pages of this transaction.
+  std::vector<StoredVersion> chain;
+  if (has_old) {
+    bool needed =
+        IsVisibleToReaders(old.lsn, versions.front().lsn) || versions[0].kind == MutationKind::kMax;
+    if (needed) old_value = old.value;
+    old.value = old_value;
+    chain.push_back(old);
+  }
+  for (const CheckpointVersion& version : versions) {
+    StoredVersion next{version.value, version.lsn, Lsn(0), version.kind == MutationKind::kDelete};
+    bool keep_larger = version.kind == MutationKind::kMax && !chain.empty() &&
+                       !chain.back().tombstone && chain.back().value > version.value;
+    if (keep_larger) next.value = chain.back().value;
+    chain.push_back(next);
+  }
+
+  std::vector<StoredVersion> retained_versions;  // Newest first.
+  for (size_t i = chain.size() - 1; i-- > 0;) {
+    if (!IsVisibleToReaders(chain[i].lsn, chain[i + 1].lsn)) continue;
+    retained_versions.push_back(chain[i]);
+    retained_versions.back().previous = older;
+  }
+  if (SIM_BROKEN(kHistoryLost)) retained_versions.clear();
+  if (!retained_versions.empty()) RETURN_IF_ERROR(WriteHistory(user_key, retained_versions));
+
+  StoredVersion& final = chain.back();
+  final.previous = retained_versions.empty() ? older : to_;
+  if (!final.tombstone) return WriteRow(user_key, final);
+  // A tombstone is stored only if a reader may still need an older version.
+  if (final.previous == Lsn(0)) return exists ? RemoveRow(user_key) : OkStatus();
+  final.value = {};
+  RETURN_IF_ERROR(RecordTombstone(user_key));
+  return WriteRow(user_key, final);
+}
+
+Status GroupCheckpoint::EnterBucket(std::string_view user_key) {
+  if (!bucket_.prefix.empty() && (!IsLongKey(user_key) || !user_key.starts_with(bucket_.prefix))) {
+    RETURN_IF_ERROR(FlushBucket());
+  }
+  if (!IsLongKey(user_key) || !bucket_.prefix.empty()) return OkStatus();
+  bucket_.prefix = user_key.substr(0, kMaxPlainKeyBytes);
+  KeyBuffer stored;
+  stored.SetStored(user_key);
+  MDB_val key = ValOf(stored.view()), value;
+  int code = GuardedGet(txn_.get(), group_.tables().rows, &key, &value);
+  if (code == MDB_NOTFOUND) return OkStatus();
+  if (code != MDB_SUCCESS) return LmdbStatus(code, "checkpoint: read bucket");
+  std::vector<BucketEntry> entries;
+  if (!ParseBucket(ViewOf(value), &entries)) return Corrupt("row bucket is corrupt");
+  for (const BucketEntry& entry : entries) {
+    bucket_.rows.emplace(entry.suffix, entry.payload);
+  }
+  return OkStatus();
+}
+
+Status GroupCheckpoint::FlushBucket() {
+  RowBucket bucket = std::exchange(bucket_, RowBucket());
+  if (bucket.prefix.empty() || !bucket.changed) return OkStatus();
+  std::string first_key = bucket.prefix + '\0';  // Any key in the bucket yields the bucket's key.
+  KeyBuffer key;
+  key.SetStored(first_key);
+  if (!bucket.history.empty()) {
+    std::string value;
+    for (const auto& [suffix, versions] : bucket.history) {
+      for (const std::string& version : versions) AppendBucketEntry(&value, suffix, version);
+    }
+    KeyBuffer history;
+    history.Append64(to_.value());
+    history.AppendStored(first_key);
+    history.AppendVersion(kMaxLsn);
+    RETURN_IF_ERROR(PutAll(txn_.get(), group_.tables().history, history.view(), value, 0));
+  }
+  if (!bucket.tombstones.empty()) {
+    std::string value;
+    for (const std::string& suffix : bucket.tombstones) AppendBucketEntry(&value, suffix, "");
+    KeyBuffer tombstones;
+    tombstones.Append64(to_.value());
+    tombstones.AppendStored(first_key);
+    RETURN_IF_ERROR(PutAll(txn_.get(), group_.tables().tombstones, tombstones.view(), value, 0));
+  }
+  if (bucket.rows.empty()) {
+    MDB_val stored = ValOf(key.view());
+    int code = GuardedDel(txn_.get(), group_.tables().rows, &stored, nullptr);
+    return code == MDB_SUCCESS || code == MDB_NOTFOUND
+               ? OkStatus()
+               : LmdbStatus(code, "checkpoint: delete bucket");
+  }
+  std::string value;
+  for (const auto& [suffix, row] : bucket.rows) AppendBucketEntry(&value, suffix, row);
+  RETURN_IF_ERROR(PutAll(txn_.get(), group_.tables().rows, key.view(), value, 0));
+  if (rows_empty_ || key.view() > last_row_key_) {
+    rows_empty_ = false;
+    last_row_key_ = key.view();
+  }
+  return OkStatus();
+}
+
+Status GroupCheckpoint::DiscardHistory(std::string_view user_key, const Status& corruption) {
+  // If the structure of the page is corrupt, and not only the row, the page must not be modified.
+  if (!group_.CheckPages(user_key, std::string(user_key) + '\0').ok()) return corruption;
+  SIM_MARK("a corrupt row is replaced by a checkpoint");
+  ++result_.rows_lost;
+  floor_ = window_floor_ = to_;
+  return OkStatus();
+}
+
+StatusOr<bool> GroupCheckpoint::ReadOld(std::string_view user_key, StoredVersion* old,
+                                        Status* corruption) {
+  const auto decode = [&](std::string_view bytes) {
+    auto version = DecodeRowValue(user_key, bytes);
+    if (version.ok()) {
+      *old = *version;
+    } else {
+      *corruption = version.status();
+    }
+  };
+  row_found_ = false;
+  if (IsLongKey(user_key)) {
+    auto row = bucket_.rows.find(SuffixOf(user_key));
+    if (row == bucket_.rows.end()) return false;
+    decode(row->second);
+    return true;
+  }
+  if (rows_empty_ || user_key > last_row_key_) return false;
+  MDB_val key = ValOf(user_key), value;
+  int code = GuardedCursorGet(rows_, &key, &value, MDB_SET_KEY);
+  if (code == MDB_NOTFOUND) return false;
+  if (code != MDB_SUCCESS) return LmdbStatus(code, "checkpoint: read row");
+  decode(ViewOf(value));
+  row_found_ = true;
+  return true;
+}
+
+Status GroupCheckpoint::WriteRow(std::string_view user_key, const StoredVersion& version) {
+  ++result_.rows_written;
+  if (IsLongKey(user_key)) {
+    bucket_.rows.insert_or_assign(std::string(SuffixOf(user_key)),
+                                  EncodeRowValue(user_key, version));
+    bucket_.changed = true;
+    return OkStatus();
+  }
+  bool append = rows_empty_ || user_key > last_row_key_;
+  MDB_val key = ValOf(user_key);
+  MDB_val room{RowValueBytes(version), nullptr};
+  // Appending leaves pages full, which halves the file size after a bulk load in key order.
+  unsigned flags = MDB_RESERVE | (append ? MDB_APPEND : 0);
+  if (int code = GuardedCursorPut(rows_, &key, &room, flags)) {
+    return LmdbStatus(code, "checkpoint: put row");
+  }
+  EncodeRowValue(user_key, version, static_cast<char*>(room.mv_data));
+  if (append) {
+    rows_empty_ = false;
+    last_row_key_ = user_key;
+  }
+  return OkStatus();
+}
+
+Status GroupCheckpoint::RemoveRow(std::string_view user_key) {
+  ++result_.rows_written;
+  if (IsLongKey(user_key)) {
+    bucket_.rows.erase(bucket_.rows.find(SuffixOf(user_key)));
+    bucket_.changed = true;
+    return OkStatus();
+  }
+  CHECK(row_found_);
+  if (int code = GuardedCursorDel(rows_, 0)) return LmdbStatus(code, "checkpoint: delete row");
+  row_found_ = false;
+  return OkStatus();
+}
+
+Status GroupCheckpoint::WriteHistory(std::string_view user_key,
+                                     const std::vector<StoredVersion>& newest_first) {
+  result_.history_written += newest_first.size();
+  for (const StoredVersion& version : newest_first) {
+    std::string bytes = EncodeRowValue(user_key, version);
+    if (IsLongKey(user_key)) {
+      bucket_.history[std::string(SuffixOf(user_key))].push_back(std::move(bytes));
+      bucket_.changed = true;
+      continue;
+    }
+    KeyBuffer key;
+    key.Append64(to_.value());
+    key.AppendStored(user_key);
+    key.AppendVersion(version.lsn);
+    RETURN_IF_ERROR(PutAll(txn_.get(), group_.tables().history, key.view(), bytes, MDB_APPEND));
+  }
+  return OkStatus();
+}
+
+Status GroupCheckpoint::RecordTombstone(std::string_view user_key) {
+  if (IsLongKey(user_key)) {
+    bucket_.tombstones.emplace_back(SuffixOf(user_key));
+    return OkStatus();
+  }
+  KeyBuffer key;
+  key.Append64(to_.value());
+  key.AppendStored(user_key);
+  return PutAll(txn_.get(), group_.tables().tombstones, key.view(), {}, MDB_APPEND);
+}
+
+Status GroupCheckpoint::AddDeadPrefix(const DroppedPrefix& dropped) {
+  if (dropped.lsn <= group_.applied()) return OkStatus();
+  if (dropped.prefix.empty() || dropped.prefix.size() > 256) {
+    return Corrupt("dropped prefix has an invalid size ({} bytes) at LSN {}", dropped.prefix.size(),
+                   dropped.lsn);
+  }
+  std::string key(kDeadMark);
+  PutBigEndian64(&key, dropped.lsn.value());
+  key += dropped.prefix;
+  return PutAll(txn_.get(), group_.tables().meta, key, {}, 0);
+}
+
+Status GroupCheckpoint::TrimHistory() {
+  ASSIGN_OR_RETURN(const auto any_retained,
+                   RetainedTombstones(txn_.get(), group_.tables()).FirstIn("", ""));
+  Status failed;
+  MDB_cursor* cursor = nullptr;
+  if (int code = GuardedCursorOpen(txn_.get(), group_.tables().history, &cursor)) {
+    return LmdbStatus(code, "open history");
+  }
+  MDB_val key, value;
+  int code = GuardedCursorGet(cursor, &key, &value, MDB_FIRST);
+  for (size_t i = 0; code == MDB_SUCCESS && i < kTrimEntries; ++i) {
+    if (LoadBigEndian64(key.mv_data) > history_floor().value()) break;
+    if (any_retained.has_value() && key.mv_size > 2 * kVersionBytes)
+      failed = UpdateRetainedTombstones(
+          std::string(WithoutVersion(ViewOf(key)).substr(kVersionBytes)), nullptr);
+    if (!failed.ok()) break;
+    code = GuardedCursorDel(cursor, 0);
+    ++result_.trimmed;
+    if (code == MDB_SUCCESS) code = GuardedCursorGet(cursor, &key, &value, MDB_FIRST);
+    if (i + 1 == kTrimEntries) untrimmed_ = history_floor();
+  }
+  mdb_cursor_close(cursor);
+  if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "trim history");
+  return failed;
+}
+
+Status GroupCheckpoint::TrimTombstones() {
+  MDB_cursor* cursor = nullptr;
+  if (int code = GuardedCursorOpen(txn_.get(), group_.tables().tombstones, &cursor)) {
+    return LmdbStatus(code, "open tombstones");
+  }
+  MDB_val key, value;
+  int code = GuardedCursorGet(cursor, &key, &value, MDB_FIRST);
+  Status failed;
+  for (size_t i = 0; code == MDB_SUCCESS && i < kTrimEntries; ++i) {
+    if (LoadBigEndian64(key.mv_data) > floor_.value()) break;
+    failed = RemoveTombstone(ViewOf(key).substr(8), ViewOf(value));
+    if (!failed.ok()) break;
+    code = GuardedCursorDel(cursor, 0);
+    ++result_.trimmed;
+    if (code == MDB_SUCCESS) code = GuardedCursorGet(cursor, &key, &value, MDB_FIRST);
+    if (i + 1 == kTrimEntries) untrimmed_ = history_floor();
+  }
+  mdb_cursor_close(cursor);
+  RETURN_IF_ERROR(failed);
+  if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "trim tombstones");
+  return FlushBucket();
+}
+
+Status GroupCheckpoint::RemoveTombstone(std::string_view stored, std::string_view payload) {
+  std::vector<std::string> user_keys;
+  if (IsBucketKey(stored)) {
+    std::vector<BucketEntry> entries;
+    if (!ParseBucket(payload, &entries)) return Corrupt("tombstone bucket is corrupt");
+    for (const BucketEntry& entry : entries) {
+      user_keys.push_back(std::string(stored.substr(0, kMaxPlainKeyBytes)).append(entry.suffix));
+    }
+  } else {
+    user_keys.emplace_back(stored);
+  }
+  for (const std::string& user_key : user_keys) {
+    RETURN_IF_ERROR(EnterBucket(user_key));
+    StoredVersion row;
+    Status corruption;  // A corrupt row is left for a later write or scrub.
+    ASSIGN_OR_RETURN(bool found, ReadOld(user_key, &row, &corruption));
+    if (!found || !corruption.ok() || !row.tombstone || row.lsn > floor_) continue;
+    RETURN_IF_ERROR(RemoveRow(user_key));
+    if (row.lsn <= window_floor_ || row.previous <= history_floor()) continue;
+    SIM_MARK("a tombstone is retained for the history window");
+    const RetainedTombstone deleted_row{user_key, row};
+    KeyBuffer place;
+    place.SetStored(user_key);
+    RETURN_IF_ERROR(UpdateRetainedTombstones(place.view(), &deleted_row));
+  }
+  return OkStatus();
+}
+
+/// Removes the retained tombstones at a stored key whose history is gone, and adds `fresh` unless
+/// it is null. If they are corrupt, the history window is lost, but the copy stays usable.
+Status GroupCheckpoint::UpdateRetainedTombstones(std::string_view stored,
+                                                 const RetainedTombstone* fresh) {
+  RetainedTombstones retained(txn_.get(), group_.tables());
+  auto retained_versions = retained.At(stored, history_floor());
+  if (absl::IsDataLoss(retained_versions.status())) {
+    ++result_.rows_lost;
+    window_floor_ = to_;
+    retained_versions = std::vector<RetainedTombstone>();
+  }
+  RETURN_IF_ERROR(retained_versions.status());
+  if (fresh != nullptr)
+    retained_versions->insert(std::ranges::upper_bound(*retained_versions, fresh->user_key, {},
+                                                       &RetainedTombstone::user_key),
+                              *fresh);
+  return retained.Replace(stored, *retained_versions);
+}
+
+Status GroupCheckpoint::TrimDeadPrefixes() {
+  ASSIGN_OR_RETURN(auto dead, ReadDeadPrefixes(txn_.get(), group_.tables()));
+  size_t removed = 0;
+  for (const DroppedPrefix& dropped : dead) {
+    if (dropped.lsn > history_floor()) break;
+    MDB_val key = ValOf(dropped.prefix), value;
+    int code = GuardedCursorGet(rows_, &key, &value, MDB_SET_RANGE);
+    while (code == MDB_SUCCESS && ViewOf(key).starts_with(dropped.prefix)) {
+      if (removed == kDeadRows) return OkStatus();
+      code = GuardedCursorDel(rows_, 0);
+      ++removed;
+      ++result_.trimmed;
+      key = ValOf(dropped.prefix);
+      if (code == MDB_SUCCESS) code = GuardedCursorGet(rows_, &key, &value, MDB_SET_RANGE);
+    }
+    if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "drop rows");
+    if (removed > 0) SIM_MARK("the rows of a dropped table are removed");
+    std::string mark(kDeadMark);
+    PutBigEndian64(&mark, dropped.lsn.value());
+    mark += dropped.prefix;
+    MDB_val name = ValOf(mark);
+    if (int gone = GuardedDel(txn_.get(), group_.tables().meta, &name, nullptr)) {
+      return LmdbStatus(gone, "forget dead prefix");
+    }
+  }
+  return OkStatus();
+}
+
+StatusOr<CheckpointResult> GroupCheckpoint::Finish() {
+  RETURN_IF_ERROR(FlushBucket());
+  GroupState state = group_.state_;
+  if (purpose_ == Purpose::kCheckpoint) {
+    RETURN_IF_ERROR(TrimHistory());
+    RETURN_IF_ERROR(TrimTombstones());
+    RETURN_IF_ERROR(TrimDeadPrefixes());
+    RETURN_IF_ERROR(group_.RecordUntrimmed(txn_.get(), untrimmed_));
+    state.applied = to_.value();
+    state.floor = floor_.value();
+    state.map_changes = group_.map_changes_;
+  } else {
+    state.floor = state.applied;
+    window_floor_ = Lsn(state.applied);
+  }
+  mdb_cursor_close(std::exchange(rows_, nullptr));
+  RETURN_IF_ERROR(group_.Commit(std::move(txn_), state, window_floor_));
+  RETURN_IF_ERROR(
+      group_.LimitMemory(result_.rows_written + result_.history_written + result_.trimmed));
+  return result_;
+}
+
+}  // namespace sixfold::storage

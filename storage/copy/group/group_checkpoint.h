@@ -1,0 +1,95 @@
+// One checkpoint of one protection group: an LMDB write transaction that applies a batch key by
+// key. If it is destroyed before Finish(), it has no effect.
+//
+// A corrupt row that is about to be replaced does not stop the checkpoint, because the new version
+// removes the corruption. The floors are raised, so that snapshots that needed the old version or
+// its history are refused.
+#pragma once
+
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "storage/copy/format/row_value.h"
+#include "storage/copy/group/base_group.h"
+#include "storage/copy/group/retained_tombstones.h"
+
+namespace sixfold::storage {
+
+/// A checkpoint in progress, as returned by BaseGroup::BeginCheckpoint().
+class GroupCheckpoint {
+ public:
+  /// These limit how many entries and dropped rows one checkpoint removes. The rest waits for the
+  /// next checkpoint.
+  static constexpr size_t kTrimEntries = 50'000;
+  static constexpr size_t kDeadRows = 50'000;
+
+  ~GroupCheckpoint();
+  GroupCheckpoint(const GroupCheckpoint&) = delete;
+  GroupCheckpoint& operator=(const GroupCheckpoint&) = delete;
+
+  /// Applies the versions of one key, which are ordered by ascending LSN. Keys must ascend from
+  /// call to call. Versions that the group has already applied are removed from `versions`.
+  Status Apply(std::string_view user_key, std::vector<CheckpointVersion>& versions);
+  /// Records a dropped prefix. Its rows are removed once both floors have passed its LSN.
+  Status AddDeadPrefix(const DroppedPrefix& dropped);
+  /// Trims obsolete entries, stores the state and commits. The checkpoint is durable when this
+  /// returns OK.
+  StatusOr<CheckpointResult> Finish();
+
+ private:
+  friend class BaseGroup;
+  enum class Purpose { kCheckpoint, kRepair };
+  GroupCheckpoint(BaseGroup& group, LmdbWriteTxn txn, Purpose purpose, Lsn to,
+                  const CheckpointFloors& floors);
+  Status OpenCursors();
+
+  // The bucket of long keys that is being rewritten. It is stored when the checkpoint moves on to a
+  // key outside it.
+  struct RowBucket {
+    std::string prefix;  // Empty if no bucket is open.
+    std::map<std::string, std::string, std::less<>> rows;
+    /// Maps a suffix to its replaced versions, newest first.
+    std::map<std::string, std::vector<std::string>, std::less<>> history;
+    std::vector<std::string> tombstones;
+    bool changed = false;
+  };
+
+  /// Reads the stored version of a key, and returns false if there is none. If the row is corrupt,
+  /// it sets `*corruption` instead of `*old`.
+  StatusOr<bool> ReadOld(std::string_view user_key, StoredVersion* old, Status* corruption);
+  Status DiscardHistory(std::string_view user_key, const Status& corruption);
+  Status WriteRow(std::string_view user_key, const StoredVersion& version);
+  Status RemoveRow(std::string_view user_key);
+  Status WriteHistory(std::string_view user_key, const std::vector<StoredVersion>& newest_first);
+  Status RecordTombstone(std::string_view user_key);
+  Status EnterBucket(std::string_view user_key);
+  Status FlushBucket();
+  /// Returns true if a snapshot or restore point has an LSN in [from, until).
+  bool IsVisibleToReaders(Lsn from, Lsn until) const;
+
+  Status TrimHistory();
+  Status TrimTombstones();
+  Status TrimDeadPrefixes();
+  Status RemoveTombstone(std::string_view stored, std::string_view payload);
+  Status UpdateRetainedTombstones(std::string_view stored, const RetainedTombstone* fresh);
+  Lsn history_floor() const { return std::min(floor_, window_floor_); }
+
+  BaseGroup& group_;
+  LmdbWriteTxn txn_;
+  Purpose purpose_;
+  Lsn to_;
+  Lsn floor_;
+  Lsn window_floor_;
+  CheckpointFloors floors_;
+  MDB_cursor* rows_ = nullptr;
+  bool row_found_ = false;    // True if `rows_` is positioned on the current key.
+  std::string last_row_key_;  // The greatest key in `rows`. Greater keys are appended.
+  bool rows_empty_ = false;
+  RowBucket bucket_;
+  CheckpointResult result_;
+  Lsn untrimmed_ = kMaxLsn;  // Set to the floor if trimming stopped at kTrimEntries.
+};
+
+}  // namespace sixfold::storage

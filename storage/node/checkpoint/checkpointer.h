@@ -1,0 +1,150 @@
+// Runs the checkpoints of an AZ. A checkpoint moves durable changes from the recent layer into the
+// base stores of the AZ's copies, in bulk and on a background thread (the checkpoint thread).
+// Afterwards the recent layer is trimmed and the log is recycled.
+//
+// A checkpoint starts every `interval_ms` or after `bytes` of log, whichever comes first. It
+// includes only changes that are at least `age_min_ms` old, so that shorter statements need not
+// register a snapshot. Before it starts, its target LSN is published and the registered snapshots
+// are read (snapshot_table.h). Both base stores, and several protection groups of each, are written
+// in parallel, because they spend most of their time waiting for syncs.
+//
+// Maintenance runs between checkpoints: splitting and merging groups, and removing the rows of
+// dropped tables. Its budget is twice the size of the last checkpoint, which is enough to copy and
+// then remove as much data as continuous writing adds. A checkpoint that is due waits until the
+// budget is spent. Once the recent layer is full, the writer waits too.
+//
+// The home thread owns everything except the LMDB write transactions of the base stores.
+#pragma once
+
+#include <atomic>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <set>
+#include <tuple>
+#include <vector>
+
+#include "core/base/clock.h"
+#include "core/base/runtime/background_worker.h"
+#include "core/base/runtime/task_loop.h"
+#include "storage/node/apply/recent_feeder.h"
+#include "storage/node/checkpoint/checkpoint_errors.h"
+#include "storage/node/disk/copy_slot.h"
+
+namespace sixfold::storage {
+
+struct CheckpointOptions {
+  uint64_t interval_ms = 300'000;  // With a longer interval, more changes share a page write.
+  uint64_t phase_ms = 0;           // The offset of this daemon's CheckpointSchedule.
+  uint64_t bytes = 512 << 20;      // This much log starts a checkpoint early.
+  /// Younger changes are left for a later checkpoint.
+  uint64_t age_min_ms = 1'000;
+  /// The length of the history window of restore points; 0 disables it.
+  uint64_t history_seconds = 0;
+  /// Older snapshots are no longer retained.
+  uint64_t snapshot_age_max_ms = 86'400'000;
+  /// Log retained before the slowest member's position (log_retention.h).
+  uint64_t keep_log_bytes = 256 << 20;
+};
+
+class Checkpointer {
+ public:
+  /// The references must outlive this object. `worker` provides the checkpoint thread.
+  Checkpointer(TaskLoop& loop, const Clock& clock, std::unique_ptr<BackgroundWorker> worker,
+               RecentFeeder& feeder, const std::vector<std::unique_ptr<CopySlot>>& slots,
+               const CheckpointOptions& options);
+  ~Checkpointer();
+
+  /// Starts a checkpoint or maintenance if any is due. The log from `pin` on is not recycled,
+  /// because peers or the archive still need it. Call it at least every 100 ms.
+  void Tick(Lsn pin);
+  /// Queues `job` on the checkpoint thread, and then calls `done` on the home thread.
+  void RunInBackground(std::function<void()> job, std::function<void()> done);
+  /// Runs a job as RunInBackground() does, but starts no checkpoint or maintenance until `done` has
+  /// returned. Requires that busy() is false.
+  void RunExclusive(std::function<void()> job, std::function<void()> done);
+  /// Calls RunExclusive() at a later tick, when nothing else is running.
+  void RunExclusiveWhenIdle(std::function<void()> job, std::function<void()> done);
+  /// Sets a callback for when groups of a base store have been split or merged. Readers of that
+  /// base store must then reopen it.
+  void set_on_groups_changed(std::function<void(const CopySlot&)> on_groups_changed) {
+    on_groups_changed_ = std::move(on_groups_changed);
+  }
+  /// Returns true while a checkpoint, maintenance or an exclusive job is running.
+  bool busy() const { return busy_; }
+  /// Forces a checkpoint of everything that is applied now. It starts when that is `age_min_ms`
+  /// old, because younger transactions have not registered their snapshots yet.
+  void ForceCheckpoint();
+  /// Forces a checkpoint because a base store is about to be copied, unless one is pending or began
+  /// in the last two seconds. The receiving copy may be unable to use an old image, and would
+  /// otherwise wait for the next scheduled checkpoint.
+  void CheckpointForRebuild();
+  /// Checkpoints to exactly `lsn` as soon as possible, and then suspends checkpoints, so that the
+  /// base stores of two AZs can be compared at the same LSN. Normal operation resumes when this is
+  /// called with LSN 0, or when the recent layer is full.
+  void HoldAt(Lsn lsn) { hold_lsn_ = lsn; }
+  /// Returns the lowest applied LSN of the serving base stores, or kMaxLsn if no copy is serving.
+  Lsn checkpointed() const;
+
+ private:
+  /// Records how far the log could be checkpointed at some time.
+  struct Sample {
+    uint64_t at_ms;
+    Lsn applied;
+  };
+  void RecordApplied(uint64_t now_ms);
+  bool TakeForcedRequests(uint64_t now_ms, Lsn target);
+  void RecordRestorePoint(uint64_t now_ms, Lsn applied);
+  Lsn OldEnoughLsn(uint64_t now_ms);
+  bool ShouldCheckpoint(uint64_t now_ms, Lsn target) const;
+  Lsn NeededInRecent() const;
+  bool IsDueForSpace(uint64_t now_ms, Lsn target) const;
+  void Start(Lsn target);
+  bool IsHeldForComparison(Lsn target);
+  struct Work;
+  StatusOr<Work> Prepare(CopySlot& slot, Lsn target);
+  CheckpointFloors PrepareFloors(Lsn target);
+  void Report(CopySlot& slot, const Status& status);
+  void RecordLostRows(CopySlot& slot, size_t rows);
+  void FinishCheckpoint();
+  void RecycleLogs();
+  void TrimRecentLayer();
+  bool StartMaintenanceStep(bool checkpoint_waits);
+  bool TrimBaseStores();
+  bool StartSplitStep(bool checkpoint_waits);
+  void FinishSplitStep(CopySlot& slot, const StatusOr<size_t>& bytes);
+
+  TaskLoop& loop_;
+  const Clock& clock_;
+  RecentFeeder& feeder_;
+  const std::vector<std::unique_ptr<CopySlot>>& slots_;
+  CheckpointOptions options_;
+  std::deque<Sample> samples_;
+  std::vector<RestorePoint>
+      restore_points_;  // Restore points that a base store may not have stored yet.
+  uint64_t next_restore_point_ms_ = 0;
+  uint64_t last_checkpoint_ms_ = 0;
+  bool busy_ = false;
+  std::deque<std::function<void()>> when_idle_;  // The waiting calls of RunExclusiveWhenIdle().
+  bool ran_waiting_job_ = false;                 // The last idle tick ran one of them.
+  /// When the first and the last request of ForceCheckpoint() are due.
+  std::vector<uint64_t> forced_ms_;
+  /// The bytes that maintenance may copy or remove before the next checkpoint.
+  uint64_t maintenance_bytes_ = 0;
+  /// Alternates the two kinds of maintenance.
+  bool trimmed_last_ = false;
+  bool checkpointing_ = false;  // The running job is a checkpoint.
+  /// The LSN that HoldAt() has set, or 0.
+  Lsn hold_lsn_;
+  /// The expired snapshots that have been logged, as (process, connection, LSN).
+  std::set<std::tuple<int, uint64_t, Lsn>> too_old_;
+  CheckpointErrors errors_;
+  Lsn trimmed_;
+  bool trim_posted_ = false;
+  std::function<void(const CopySlot&)> on_groups_changed_;
+  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lsn pin_ = kMaxLsn;
+  std::unique_ptr<BackgroundWorker> worker_;
+};
+
+}  // namespace sixfold::storage
