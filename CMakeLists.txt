@@ -185,7 +185,7 @@ set_source_files_properties(core/types/geometry/boost_geometry.cc core/types/geo
   COMPILE_DEFINITIONS BOOST_ALLOW_DEPRECATED_HEADERS
   COMPILE_OPTIONS "-g0;$<IF:$<CONFIG:Release>,-O1,-O0>;$<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>")
 sixfold_module(core/sql DEPS core_types)
-sixfold_module(core/catalog DEPS core_sql core_config nlohmann_json::nlohmann_json)
+sixfold_module(core/catalog DEPS core_sql nlohmann_json::nlohmann_json)
 sixfold_module(storage/log DEPS core_base PkgConfig::URING)
 sixfold_module(storage/quorum DEPS storage_log)
 sixfold_module(storage/lmdb DEPS storage_log PkgConfig::LMDB)

@@ -37,7 +37,7 @@ constexpr Option kOptions[] = {
      "Set the role of a custom endpoint: reader (excludes the current writer) or any"},
     {"endpoints", "--instance", "instance", "Route an instance endpoint to this instance"},
     {"endpoints", "--balancing", "balancing",
-     "Set the load balancing policy: least_connections or round_robin"},
+     "Set the load balancing policy: least_connections, round_robin or weighted"},
     {"endpoints", "--max-lag-ms", "max_lag_ms",
      "Skip readers whose replica lag exceeds this many milliseconds"},
 };

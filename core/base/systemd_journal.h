@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/base/disk/unique_fd.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold {
 

@@ -7,7 +7,7 @@
 #include <fstream>
 #include <string_view>
 
-#include "core/base/disk/unique_fd.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold {
 namespace {

@@ -11,8 +11,8 @@
 #include <cstdlib>
 #include <cstring>
 
-#include "core/base/disk/unique_fd.h"
 #include "core/base/log.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold::control {
 namespace {

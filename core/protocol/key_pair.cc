@@ -15,8 +15,8 @@
 #include <cstdio>
 
 #include "core/base/disk/replace_file.h"
-#include "core/base/disk/unique_fd.h"
 #include "core/base/net/tls_renewal.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold::protocol {
 namespace {

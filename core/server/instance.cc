@@ -102,7 +102,7 @@ uint64_t Instance::LagMicros() const {
   if (progress.epoch.value() == 0) return 0;  // The volume has never had a writer.
   const uint64_t now_ns = clock_.MonotonicNanos();
   const uint64_t since_heartbeat_us =
-      now_ns > progress.heard_ns ? (now_ns - progress.heard_ns) / 1000 : 0;
+      now_ns > progress.heartbeat_ns ? (now_ns - progress.heartbeat_ns) / 1000 : 0;
   // The time since the writer's last message counts as lag once its heartbeat is overdue.
   return since_heartbeat_us > kHeartbeatSlackUs ? std::max(progress.lag_us, since_heartbeat_us)
                                                 : progress.lag_us;

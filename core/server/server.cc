@@ -20,7 +20,7 @@
 #include "core/server/handoff/graceful_shutdown.h"
 #include "core/server/handoff/handoff_port.h"
 #include "core/server/instance.h"
-#include "core/server/monitor/monitoring.h"
+#include "core/server/monitoring.h"
 #include "core/server/mysql/client_acceptor.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/programs/event_scheduler.h"

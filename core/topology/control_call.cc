@@ -5,8 +5,8 @@
 #include <cerrno>
 
 #include "core/base/clock.h"
-#include "core/base/disk/unique_fd.h"
 #include "core/base/runtime/event_loop.h"
+#include "core/base/unique_fd.h"
 #include "core/topology/control_socket.h"
 #include "core/topology/unix_socket.h"
 

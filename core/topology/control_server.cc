@@ -6,9 +6,9 @@
 #include <memory>
 
 #include "core/base/check.h"
-#include "core/base/disk/unique_fd.h"
 #include "core/base/log.h"
 #include "core/base/runtime/event_loop.h"
+#include "core/base/unique_fd.h"
 #include "core/topology/control_socket.h"
 #include "core/topology/unix_socket.h"
 

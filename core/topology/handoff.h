@@ -26,8 +26,8 @@
 #include <string_view>
 #include <variant>
 
-#include "core/base/disk/unique_fd.h"
 #include "core/base/status.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold::topology {
 

@@ -9,7 +9,7 @@
 #include <cstring>
 
 #include "core/base/check.h"
-#include "core/base/disk/unique_fd.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold::topology {
 namespace {

@@ -13,9 +13,9 @@
 #include <string>
 #include <vector>
 
-#include "core/base/disk/unique_fd.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/base/status.h"
+#include "core/base/unique_fd.h"
 #include "core/config/cluster_config.h"
 
 namespace sixfold::topology {

@@ -20,10 +20,10 @@
 #include <string_view>
 #include <vector>
 
-#include "core/base/disk/unique_fd.h"
 #include "core/base/ids.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/base/status.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold::topology {
 

@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "core/base/disk/unique_fd.h"
 #include "core/base/status.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold::topology {
 

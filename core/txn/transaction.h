@@ -48,7 +48,7 @@ class TableWriter;    // core/txn/table/table_writer.h
 class LockTable;
 class DefinitionHold;  // core/txn/lock/definition_hold.h
 class TableLocks;
-class TemporaryTables;  // core/txn/table/temporary_tables.h
+class TemporaryTables;  // core/txn/state/temporary_tables.h
 class FulltextIndex;
 
 enum class Isolation : uint8_t { kReadUncommitted, kReadCommitted, kRepeatableRead, kSerializable };

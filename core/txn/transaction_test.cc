@@ -1,6 +1,6 @@
 #include "core/txn/encoding/row_codec.h"
 #include "core/txn/lock/table_locks.h"
-#include "core/txn/table/temporary_tables.h"
+#include "core/txn/state/temporary_tables.h"
 #include "core/txn/volume_transaction.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"

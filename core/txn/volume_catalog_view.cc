@@ -5,9 +5,9 @@
 #include "core/txn/catalog/catalog_store.h"
 #include "core/txn/state/pending_changes.h"
 #include "core/txn/state/read_views.h"
+#include "core/txn/state/temporary_tables.h"
 #include "core/txn/state/transaction_context.h"
 #include "core/txn/table/index_range.h"
-#include "core/txn/table/temporary_tables.h"
 #include "core/txn/transaction_manager.h"
 #include "core/types/text/collation.h"
 

@@ -11,8 +11,8 @@
 #include "core/txn/encoding/keyspace.h"
 #include "core/txn/online_ddl/build_index.h"
 #include "core/txn/online_ddl/rebuild_table.h"
+#include "core/txn/state/temporary_tables.h"
 #include "core/txn/state/transaction_parts.h"
-#include "core/txn/table/temporary_tables.h"
 #include "core/txn/table/volume_table_reader.h"
 #include "core/txn/transaction_manager.h"
 #include "core/types/error/error_codes.h"
@@ -110,14 +110,14 @@ void VolumeCatalogWriter::LinkForeignKeys(catalog::TableDef* table) {
   for (const auto& child : reader.ChildrenOfMissingParent(table->schema, table->name)) {
     Delete(MissingParentKey(table->schema, table->name, child.first, child.second));
     const catalog::TablePtr def = reader.Table(child.first, child.second);
-    const bool names_it =
+    const bool names_target =
         def != nullptr && std::any_of(def->foreign_keys.begin(), def->foreign_keys.end(),
                                       [table](const catalog::ForeignKeyDef& key) {
                                         return key.parent_schema == table->schema &&
                                                key.parent_table == table->name;
                                       });
     auto& known = table->referenced_by;
-    if (names_it && std::find(known.begin(), known.end(), child) == known.end()) {
+    if (names_target && std::find(known.begin(), known.end(), child) == known.end()) {
       known.push_back(child);
     }
   }

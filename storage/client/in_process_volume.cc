@@ -87,7 +87,7 @@ void InProcessVolume::State::Decide(QueuedCommit commit, CommitOutcome decided) 
   recent->progress().page().durable.store(end.value());
   Status applied = recent->Apply(std::span(&durable, 1), end);
   CHECK(applied.ok(), "{}", ToString(applied));
-  recent->progress().page().heard_ns.store(clock.MonotonicNanos());
+  recent->progress().page().heartbeat_ns.store(clock.MonotonicNanos());
   if (record->dropped_count() > 0) {
     auto prefixes = record->DroppedPrefixes();
     CHECK(prefixes.ok(), "{}", ToString(prefixes.status()));
@@ -144,7 +144,7 @@ StatusOr<std::unique_ptr<InProcessVolume>> InProcessVolume::Create(
   ProgressPage& page = state->recent->progress().page();
   page.epoch.store(1);
   page.durable.store(kFirstLsn);
-  page.heard_ns.store(state->clock.MonotonicNanos());
+  page.heartbeat_ns.store(state->clock.MonotonicNanos());
   ASSIGN_OR_RETURN(state->reader, MappedVolumeReader::Open({options.directory}, state->clock));
   state->thread = std::thread([raw] { raw->Run(); });
   return std::unique_ptr<InProcessVolume>(new InProcessVolume(std::move(state)));

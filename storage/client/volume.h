@@ -89,12 +89,13 @@ class SnapshotHold {
 
 /// The progress of the volume, as seen in the AZ that an instance reads.
 struct VolumeProgress {
-  Epoch epoch;            // The epoch of the writer that this AZ follows.
-  Lsn durable;            // The VDL that is known in this AZ.
-  Lsn applied;            // Every durable record up to this LSN is readable in this AZ.
-  Lsn catalog;            // The LSN of the last catalog change that is known to be durable.
-  uint64_t heard_ns = 0;  // The time of the writer's last heartbeat in this AZ (CLOCK_MONOTONIC).
-  uint64_t lag_us = 0;    // The measured time from a heartbeat until its LSN is readable here.
+  Epoch epoch;  // The epoch of the writer that this AZ follows.
+  Lsn durable;  // The VDL that is known in this AZ.
+  Lsn applied;  // Every durable record up to this LSN is readable in this AZ.
+  Lsn catalog;  // The LSN of the last catalog change that is known to be durable.
+  uint64_t heartbeat_ns =
+      0;                // The time of the writer's last heartbeat in this AZ (CLOCK_MONOTONIC).
+  uint64_t lag_us = 0;  // The measured time from a heartbeat until its LSN is readable here.
   // A simulated replica failure (ALTER SYSTEM SIMULATE). Until `fault_until_ns` (CLOCK_MONOTONIC; 0
   // if there is no fault), the affected readers miss the given share of updates, in thousandths of
   // a percent.

@@ -144,13 +144,14 @@ void MappedVolumeReader::ReselectAz() const {
   RefreshMaps();
   size_t at = current_.load(std::memory_order_acquire);
   const ProgressPage& here = azs_[at]->maps.load()->page();
-  uint64_t heard = here.heard_ns.load(std::memory_order_relaxed);
+  uint64_t last_heartbeat_ns = here.heartbeat_ns.load(std::memory_order_relaxed);
   const uint64_t lag_us = here.lag_us.load(std::memory_order_relaxed);
-  if (at == 0 && lag_us < kLaggingUs && clock_.RecentNanos() < heard + kQuietNs) [[likely]]
+  if (at == 0 && lag_us < kLaggingUs && clock_.RecentNanos() < last_heartbeat_ns + kQuietNs)
+      [[likely]]
     return;
   if (AzMaps* home = azs_[0]->maps.load(); at != 0 && home != nullptr) {
     bool avoided = clock_.MonotonicNanos() < azs_[0]->avoid_until_ns.load();
-    if (!avoided && home->page().heard_ns.load() + kHomeSlackNs >= heard &&
+    if (!avoided && home->page().heartbeat_ns.load() + kHomeSlackNs >= last_heartbeat_ns &&
         HasCaughtUpWith(home->page(), here)) {
       if (!current_.compare_exchange_strong(at, 0)) return;
       SIM_MARK("reads go home");
@@ -163,7 +164,7 @@ void MappedVolumeReader::ReselectAz() const {
     const AzMaps* other = azs_[i]->maps.load();
     if (i == at || other == nullptr) continue;
     const ProgressPage& there = other->page();
-    const bool no_heartbeat = there.heard_ns.load() >= heard + kHeartbeatGapNs;
+    const bool no_heartbeat = there.heartbeat_ns.load() >= last_heartbeat_ns + kHeartbeatGapNs;
     const bool lags = lag_us >= there.lag_us.load() + kLaggingUs &&
                       there.applied.load() > here.applied.load() &&
                       clock_.MonotonicNanos() >= azs_[i]->avoid_until_ns.load();
@@ -215,7 +216,7 @@ VolumeProgress MappedVolumeReader::Progress() const {
   if (page.applied.load(std::memory_order_relaxed) < progress.durable.value())
     AzFor(progress.durable);
   progress.catalog = AdvanceReported(reported_catalog_, catalog);
-  progress.heard_ns = page.heard_ns.load(std::memory_order_relaxed);
+  progress.heartbeat_ns = page.heartbeat_ns.load(std::memory_order_relaxed);
   progress.lag_us = page.lag_us.load(std::memory_order_relaxed);
   progress.fault_until_ns = page.fault_until_ns.load(std::memory_order_acquire);
   if (progress.fault_until_ns != 0) [[unlikely]] {

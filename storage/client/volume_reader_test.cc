@@ -66,7 +66,9 @@ class TwoAzTest : public testing::Test {
     ASSERT_TRUE(reader.ok()) << reader.status();
     reader_ = std::move(*reader);
   }
-  void ReceiveHeartbeat(int i) { azs_[i].recent->progress().page().heard_ns.store(clock_.now_ns); }
+  void ReceiveHeartbeat(int i) {
+    azs_[i].recent->progress().page().heartbeat_ns.store(clock_.now_ns);
+  }
   void Put(int i, Lsn lsn, std::string_view value, bool changes_catalog = false) {
     std::string bytes;
     Mutation mutation{MutationKind::kPut, "k", value};
@@ -151,7 +153,7 @@ TEST_F(TwoAzTest, LogsSwitchesOnceAMinute) {
     for (const int i : {1, 0}) {
       clock_.now_ns += 300'000'000;
       ReceiveHeartbeat(i);
-      EXPECT_EQ(reader_->Progress().heard_ns, clock_.now_ns);
+      EXPECT_EQ(reader_->Progress().heartbeat_ns, clock_.now_ns);
     }
   };
   for (int i = 0; i < 5; ++i) move_and_return();

@@ -12,9 +12,9 @@
 #include <map>
 
 #include "core/base/check.h"
-#include "core/base/disk/unique_fd.h"
 #include "core/base/mutex.h"
 #include "core/base/sim_hooks.h"
+#include "core/base/unique_fd.h"
 #include "storage/lmdb/lmdb_metas.h"
 
 #if defined(__SANITIZE_THREAD__)

@@ -7,7 +7,7 @@
 #include <thread>
 
 #include "core/base/disk/temporary_directory.h"
-#include "core/base/disk/unique_fd.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold::storage {
 namespace {

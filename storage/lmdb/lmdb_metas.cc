@@ -7,7 +7,7 @@
 #include <cstring>
 
 #include "core/base/bytes.h"
-#include "core/base/disk/unique_fd.h"
+#include "core/base/unique_fd.h"
 #include "storage/lmdb/lmdb_env.h"
 
 namespace sixfold::storage {

@@ -144,7 +144,7 @@ Status RequestHandler::OnPromise(NodeSession& session, std::string_view body) {
     for (const CopyReport& report : gathered->reply.copies) {
       if (!report.accepted) continue;
       raw->epoch = gathered->reply.epoch;
-      serving_.RecordWriterProgress(raw->epoch, serving_.heard_vdl(), 0);
+      serving_.RecordWriterProgress(raw->epoch, serving_.writer_vdl(), 0);
       sessions_.OfferWriter(*raw);
       for (const auto& slot : copies_.slots()) {
         if (slot->id() == report.copy) slot->answer = AckState::kFollowing;
@@ -351,7 +351,7 @@ Status RequestHandler::OnCompare(NodeSession& session, std::string_view body) {
 
 Status RequestHandler::OnFault(NodeSession& session, std::string_view body) {
   ASSIGN_OR_RETURN(const FaultRequest order, FaultRequest::Decode(body));
-  if (order.epoch != session.epoch || order.epoch != serving_.heard_epoch()) return OkStatus();
+  if (order.epoch != session.epoch || order.epoch != serving_.writer_epoch()) return OkStatus();
   const uint64_t now_ns = seams_.clock.MonotonicNanos();
   const uint64_t until_us = now_ns / 1000 + std::min(order.for_us, kFaultUsMax);
   if (order.kind == FaultRequest::Kind::kReplicaFailure) {

@@ -148,8 +148,8 @@ std::string StorageNode::StatusJson() const {
   NodeStatus status;
   status.az = options_.az;
   status.volume = copies_.volume();
-  status.epoch = serving_.heard_epoch();
-  status.vdl = serving_.heard_vdl();
+  status.epoch = serving_.writer_epoch();
+  status.vdl = serving_.writer_vdl();
   status.apply = serving_.apply_status();
   status.readable = serving_.served() != nullptr && !serving_.feeder().recent().corrupt();
   if (serving_.started()) {

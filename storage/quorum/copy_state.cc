@@ -25,7 +25,7 @@ CopyState::CopyState(const StartupState& found)
       durable_(found.tail.end),
       verified_(std::min(found.vdl, found.tail.end)),
       vdl_(verified_),
-      vdl_heard_(found.vdl),
+      known_vdl_(found.vdl),
       log_start_(found.log_start),
       corrupt_tail_(found.corrupt_tail) {
   for (const BatchEntry& entry : found.index) tracked_.push_back({entry, true});
@@ -62,7 +62,7 @@ CopyState::AppendVerdict CopyState::OnAppend(Epoch sender, const BatchHeader& he
   if (verdict <= AppendVerdict::kDuplicate) {
     verified_ = std::max(verified_, header.end_lsn);
     LearnVdl(header.vdl);
-    LearnVdl(vdl_heard_);
+    LearnVdl(known_vdl_);
   }
   return verdict;
 }
@@ -147,19 +147,19 @@ void CopyState::AdvanceDurable() {
     if (!tracked.written) break;
     durable_ = tracked.entry.end;
   }
-  LearnVdl(vdl_heard_);
+  LearnVdl(known_vdl_);
 }
 
 void CopyState::OnVdl(Epoch epoch, Lsn vdl) {
   if (epoch != promised_) return;
-  vdl_heard_ = std::max(vdl_heard_, vdl);
-  LearnVdl(vdl_heard_);
+  known_vdl_ = std::max(known_vdl_, vdl);
+  LearnVdl(known_vdl_);
 }
 
 /// Advances the VDL. `vdl` refers to the log of the current epoch, so it applies to this copy only
 /// as far as its log is verified.
 void CopyState::LearnVdl(Lsn vdl) {
-  vdl_heard_ = std::max(vdl_heard_, vdl);
+  known_vdl_ = std::max(known_vdl_, vdl);
   vdl_ = std::max(vdl_, std::min(vdl, verified_));
   while (!tracked_.empty() && tracked_.front().written &&
          tracked_.front().entry.end <= std::min(vdl_, durable_)) {
@@ -173,7 +173,7 @@ void CopyState::OnRebuilt(const LogTail& tail) {
   tracked_.clear();
   anchor_ = tail_ = tail;
   durable_ = verified_ = vdl_ = log_start_ = tail.end;
-  vdl_heard_ = std::max(vdl_heard_, vdl_);
+  known_vdl_ = std::max(known_vdl_, vdl_);
   corrupt_tail_ = false;
   CheckInvariants();
 }
@@ -181,7 +181,7 @@ void CopyState::OnRebuilt(const LogTail& tail) {
 void CopyState::CheckInvariants() const {
   CHECK_LE(promised_, requested_);
   CHECK_LE(vdl_, verified_);
-  CHECK_LE(vdl_, vdl_heard_);
+  CHECK_LE(vdl_, known_vdl_);
   CHECK_LE(durable_, tail_.end);
 }
 

@@ -105,7 +105,7 @@ class CopyState {
   Lsn vdl() const { return vdl_; }
   /// Returns the highest VDL that was reported to this copy, which may be beyond the end of its
   /// log.
-  Lsn vdl_heard() const { return vdl_heard_; }
+  Lsn known_vdl() const { return known_vdl_; }
   Lsn acknowledged() const {
     return SIM_BROKEN(kAckBeforeDisk) ? verified_ : std::min(verified_, durable_);
   }
@@ -149,7 +149,7 @@ class CopyState {
   Lsn durable_;
   Lsn verified_;
   Lsn vdl_;  // Never above verified_.
-  Lsn vdl_heard_;
+  Lsn known_vdl_;
   Lsn log_start_;
   bool corrupt_tail_;
 };

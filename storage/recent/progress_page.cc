@@ -16,7 +16,7 @@
 
 #include "core/base/check.h"
 #include "core/base/checksum.h"
-#include "core/base/disk/unique_fd.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold::storage {
 namespace {
@@ -88,7 +88,7 @@ namespace {
 
 template <typename Visit>
 void ForEachMirroredNumber(ProgressPage& page, Visit visit) {
-  for (auto* number : {&page.epoch, &page.durable, &page.applied, &page.heard_ns,
+  for (auto* number : {&page.epoch, &page.durable, &page.applied, &page.heartbeat_ns,
                        &page.fault_until_ns, &page.recent_txn}) {
     visit(*number);
   }

@@ -40,7 +40,8 @@ struct ProgressPage {
   MirroredNumber<Safer::kLower> durable;   // The VDL known in this AZ.
   MirroredNumber<Safer::kLower> applied;   // All durable records up to this LSN are readable.
   MirroredNumber<Safer::kHigher> catalog;  // The last catalog change at or below `applied`.
-  MirroredNumber<Safer::kLower> heard_ns;  // When the writer was last heard from (CLOCK_MONOTONIC).
+  MirroredNumber<Safer::kLower>
+      heartbeat_ns;              // When the writer was last heard from (CLOCK_MONOTONIC).
   std::atomic<uint64_t> lag_us;  // The delay from sending a heartbeat until its LSN is readable.
   /// No checkpoint has included versions above this LSN.
   MirroredNumber<Safer::kHigher> checkpoint_target;

@@ -15,8 +15,8 @@
 #include <string>
 #include <string_view>
 
-#include "core/base/disk/unique_fd.h"
 #include "core/base/status.h"
+#include "core/base/unique_fd.h"
 #include "storage/lmdb/map_guard.h"
 
 namespace sixfold::storage {

@@ -13,10 +13,10 @@
 #include "core/base/disk/file_system.h"
 #include "core/base/disk/private_files.h"
 #include "core/base/disk/replace_file.h"
-#include "core/base/disk/unique_fd.h"
 #include "core/base/disk/write_ring.h"
 #include "core/base/log.h"
 #include "core/base/runtime/worker_thread.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold {
 

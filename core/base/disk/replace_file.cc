@@ -9,7 +9,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "core/base/disk/unique_fd.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold {
 namespace {

@@ -12,8 +12,8 @@
 #include <string_view>
 #include <vector>
 
-#include "core/base/disk/unique_fd.h"
 #include "core/base/status.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold {
 

@@ -4,10 +4,10 @@
 
 #include <memory>
 
-#include "core/base/disk/unique_fd.h"
 #include "core/base/net/network.h"
 #include "core/base/net/tls_identity.h"
 #include "core/base/runtime/event_loop.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold {
 

@@ -8,12 +8,12 @@
 
 #include "core/base/check.h"
 #include "core/base/disk/private_files.h"
-#include "core/base/disk/unique_fd.h"
 #include "core/base/log.h"
 #include "core/base/net/posix_connection.h"
 #include "core/base/net/tcp_options.h"
 #include "core/base/net/tls_handshake.h"
 #include "core/base/net/tls_identity.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold {
 

@@ -5,9 +5,9 @@
 #include <memory>
 #include <string>
 
-#include "core/base/disk/unique_fd.h"
 #include "core/base/net/tls_identity.h"
 #include "core/base/runtime/event_loop.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold {
 

@@ -9,9 +9,9 @@
 #include <filesystem>
 
 #include "core/base/disk/temporary_directory.h"
-#include "core/base/disk/unique_fd.h"
 #include "core/base/log.h"
 #include "core/base/net/posix_network.h"
+#include "core/base/unique_fd.h"
 #include "test/lib/test_certificates.h"
 
 namespace sixfold {

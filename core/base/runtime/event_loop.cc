@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "core/base/check.h"
-#include "core/base/disk/unique_fd.h"
 #include "core/base/mutex.h"
 #include "core/base/runtime/precise_timer.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold {
 

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <functional>
 
-#include "core/base/disk/unique_fd.h"
 #include "core/base/runtime/event_loop.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold {
 

@@ -6,7 +6,7 @@
 #include <cstring>
 
 #include "core/base/clock.h"
-#include "core/base/disk/unique_fd.h"
+#include "core/base/unique_fd.h"
 #include "core/control/api/api_server.h"
 #include "core/topology/unix_socket.h"
 

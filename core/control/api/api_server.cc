@@ -10,7 +10,7 @@
 
 #include <set>
 
-#include "core/base/disk/unique_fd.h"
+#include "core/base/unique_fd.h"
 #include "core/control/api/api_clients.h"
 #include "core/topology/unix_socket.h"
 

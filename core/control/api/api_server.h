@@ -11,9 +11,9 @@
 #include <memory>
 #include <string>
 
-#include "core/base/disk/unique_fd.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/base/status.h"
+#include "core/base/unique_fd.h"
 #include "core/control/api/api_tokens.h"
 
 struct ssl_ctx_st;

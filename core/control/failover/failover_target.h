@@ -13,7 +13,7 @@ namespace sixfold::control {
 struct Candidate {
   std::string id;
   uint32_t tier = 0;
-  uint64_t behind_bytes = 0;  // Durable log that its AZ has not made readable yet.
+  uint64_t lag_bytes = 0;  // Durable log that its AZ has not made readable yet.
   uint64_t lag_us = 0;
   uint32_t failures = 0;     // Its failed promotions since the last successful one.
   bool cannot_read = false;  // No AZ on its host applies the log.

@@ -8,7 +8,7 @@
 #include <charconv>
 
 #include "core/base/clock.h"
-#include "core/base/disk/unique_fd.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold::control {
 namespace {

@@ -135,12 +135,12 @@ void ConfigChange::DescribeParameters(const ParameterFindings& findings) {
   for (const ParameterChange& parameter : parameters) {
     const bool needs_restart =
         std::find(static_names.begin(), static_names.end(), parameter.name) != static_names.end();
-    const std::string whose =
+    const std::string owner_label =
         parameter.instance.empty() ? "" : fmt::format("instance {}: ", parameter.instance);
     const std::string what = parameter.value ? *parameter.value : "unset";
     (needs_restart ? pending : applied)
         .push_back(
-            fmt::format("{}parameter {}: {}{}", whose, parameter.name, what,
+            fmt::format("{}parameter {}: {}{}", owner_label, parameter.name, what,
                         needs_restart ? ", effective in each instance at its next restart" : ""));
   }
 }

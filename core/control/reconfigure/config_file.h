@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
-#include "core/base/disk/unique_fd.h"
 #include "core/base/status.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold {
 struct Config;

@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <memory>
 
-#include "core/base/disk/unique_fd.h"
 #include "core/base/status.h"
+#include "core/base/unique_fd.h"
 #include "core/config/cluster_config.h"
 #include "core/control/state/control_state.h"
 #include "core/control/state/data_dir_reserve.h"

@@ -7,7 +7,7 @@
 #include <cerrno>
 #include <filesystem>
 
-#include "core/base/disk/unique_fd.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold::control {
 

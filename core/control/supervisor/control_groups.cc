@@ -13,8 +13,8 @@
 #include <sstream>
 #include <vector>
 
-#include "core/base/disk/unique_fd.h"
 #include "core/base/log.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold::control {
 namespace {

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "core/base/disk/unique_fd.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/base/status.h"
+#include "core/base/unique_fd.h"
 #include "core/control/state/control_state.h"
 
 namespace sixfold::control {

@@ -97,10 +97,10 @@ class GroupRewriter {
 void RequireGroupKeys(const QueryBlock& block, const Aggregate& aggregate) {
   if (aggregate.kind != AggregateKind::kGrouping) return;
   for (size_t i = 0; i < aggregate.args.size(); i++) {
-    const auto is_it = [&](const Expression* key) {
+    const auto is_match = [&](const Expression* key) {
       return SameExpression(key, aggregate.args[i]);
     };
-    if (std::ranges::none_of(block.group_by, is_it))
+    if (std::ranges::none_of(block.group_by, is_match))
       throw MakeError(ErrorCode::kInvalidUseOfGrouping, i + 1);
   }
 }

@@ -58,11 +58,11 @@ const sql::QueryBody* LastPartOf(const sql::QueryBody& body) {
 const sql::LockingClause* FindLockingClause(const sql::QueryExpression* query,
                                             std::string_view schema, std::string_view alias) {
   if (query == nullptr) return nullptr;
-  const auto names_it = [&](const sql::TableName& name) {
+  const auto names_target = [&](const sql::TableName& name) {
     return MatchesLockTarget(name, schema, alias);
   };
   for (const sql::LockingClause& clause : query->locking) {
-    if (clause.of.empty() || std::ranges::any_of(clause.of, names_it)) return &clause;
+    if (clause.of.empty() || std::ranges::any_of(clause.of, names_target)) return &clause;
   }
   return nullptr;
 }

@@ -110,7 +110,7 @@ bool JoinPlanner::UseIndexForMinMax(Nest* nest) {
     choice.path.ordered = true;
     choice.rows = 1;
     step.access = std::move(choice);
-    first_row_decides_ = true;
+    first_row_suffices_ = true;
     return true;
   }
   return false;

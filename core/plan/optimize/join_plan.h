@@ -45,7 +45,7 @@ class JoinPlanner {
   /// Returns the estimated number of joined rows.
   double rows() const { return rows_; }
   /// Returns true if the block's only aggregate is a MIN or MAX that the first row determines.
-  bool first_row_decides() const { return first_row_decides_; }
+  bool first_row_suffices() const { return first_row_suffices_; }
 
  private:
   struct Nest;
@@ -195,7 +195,7 @@ class JoinPlanner {
   std::map<const TableRef*, TableFacts> facts_;
   bool ordered_ = false;
   bool groups_in_order_ = false;
-  bool first_row_decides_ = false;
+  bool first_row_suffices_ = false;
   double rows_ = 1;
 };
 

@@ -126,7 +126,7 @@ const PlanNode* PlanNodes(OptimizerContext& context, QueryBlock* block) {
       !rest.empty() || block->grouped || !block->having.empty() || !block->windows.empty();
   if (root == nullptr && needs_input) root = arena->New<SingleRow>();
   if (!rest.empty()) root = Stack<Filter>(arena, root, 1, rest, 0, width);
-  if (planner.first_row_decides()) {
+  if (planner.first_row_suffices()) {
     root = Stack<Limit>(arena, root, 0, context.IntLiteral(1), static_cast<Expression*>(nullptr),
                         false);
   }

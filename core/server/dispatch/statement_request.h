@@ -2,15 +2,12 @@
 #pragma once
 
 #include <cstdint>
-#include <memory>
 #include <span>
 #include <string_view>
 
 #include "core/exec/result_sink.h"
+#include "core/server/session/plan_slot.h"
 
-namespace sixfold::exec {
-class PreparedStatement;
-}
 namespace sixfold::plan {
 struct Parameter;
 }
@@ -22,19 +19,6 @@ struct Statement;
 namespace sixfold::server {
 
 class StatementDigest;
-
-/// Says where the plan of a statement is stored between executions.
-struct PlanSlot {
-  enum class Owner {
-    kNone,               // The statement is planned for this execution only.
-    kPreparedStatement,  // The plan exists already.
-    kPlanCache,          // The first execution stores the plan.
-    kStoredProgram,      // The first execution stores a plan for the types of the parameters.
-  };
-
-  Owner owner = Owner::kNone;
-  std::unique_ptr<exec::PreparedStatement>* plan = nullptr;
-};
 
 /// Describes a statement to execute. It owns nothing that it points to.
 struct StatementRequest {

@@ -14,9 +14,9 @@
 #include <map>
 #include <string>
 
-#include "core/base/disk/unique_fd.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/base/status.h"
+#include "core/base/unique_fd.h"
 #include "core/server/mysql/connection.h"
 #include "core/topology/handoff.h"
 

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <utility>
 
-#include "core/base/disk/unique_fd.h"
+#include "core/base/unique_fd.h"
 #include "core/server/logs/log_queue.h"
 
 namespace sixfold::server {

@@ -11,8 +11,8 @@
 #include <string_view>
 #include <utility>
 
-#include "core/base/disk/unique_fd.h"
 #include "core/base/status.h"
+#include "core/base/unique_fd.h"
 #include "core/protocol/output_buffer.h"
 #include "core/protocol/packet_stream.h"
 

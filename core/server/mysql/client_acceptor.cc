@@ -13,7 +13,7 @@
 #include "core/server/connection_registry.h"
 #include "core/server/handoff/session_state.h"
 #include "core/server/instance.h"
-#include "core/server/monitor/monitoring.h"
+#include "core/server/monitoring.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/server.h"
 #include "core/server/server_state.h"

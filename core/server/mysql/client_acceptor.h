@@ -10,9 +10,9 @@
 #include <optional>
 #include <string>
 
-#include "core/base/disk/unique_fd.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/base/status.h"
+#include "core/base/unique_fd.h"
 #include "core/server/mysql/relay_peers.h"
 
 namespace sixfold::topology {

@@ -5,8 +5,8 @@
 
 #include "core/base/bytes.h"
 #include "core/base/check.h"
-#include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/status_counters.h"
+#include "core/server/monitoring.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/sql/ast/ast.h"

@@ -16,7 +16,7 @@
 #include "core/base/arena.h"
 #include "core/exec/statement.h"
 #include "core/protocol/execute_request.h"
-#include "core/server/dispatch/statement_request.h"
+#include "core/server/session/plan_slot.h"
 
 namespace sixfold::sql {
 struct ExecuteStatement;

@@ -9,7 +9,7 @@
 #include <string>
 #include <utility>
 
-#include "core/server/mysql/client_address.h"
+#include "core/server/session/client_address.h"
 
 namespace sixfold::protocol {
 class TlsSession;

@@ -3,7 +3,7 @@
 #include "core/exec/handler.h"
 #include "core/txn/lock/instance_lock.h"
 #include "core/txn/lock/table_locks.h"
-#include "core/txn/table/temporary_tables.h"
+#include "core/txn/state/temporary_tables.h"
 
 namespace sixfold::server {
 

@@ -11,7 +11,7 @@
 #include "core/server/dispatch/statements.h"
 #include "core/server/instance.h"
 #include "core/server/logs/query_log.h"
-#include "core/server/monitor/monitoring.h"
+#include "core/server/monitoring.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/session/xa_branch.h"

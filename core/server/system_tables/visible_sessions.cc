@@ -2,8 +2,8 @@
 
 #include "core/server/auth/accounts.h"
 #include "core/server/connection_registry.h"
-#include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/past_statements.h"
+#include "core/server/monitoring.h"
 #include "core/server/server.h"
 #include "core/server/system_tables/virtual_table_registry.h"
 

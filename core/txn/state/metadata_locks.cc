@@ -7,7 +7,7 @@
 #include "core/txn/catalog/catalog_store.h"
 #include "core/txn/lock/definition_hold.h"
 #include "core/txn/lock/table_locks.h"
-#include "core/txn/table/temporary_tables.h"
+#include "core/txn/state/temporary_tables.h"
 #include "core/txn/transaction_manager.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"

@@ -5,7 +5,7 @@
 
 #include "core/base/check.h"
 #include "core/txn/merged_cursor.h"
-#include "core/txn/table/temporary_tables.h"
+#include "core/txn/state/temporary_tables.h"
 #include "core/txn/transaction_manager.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"

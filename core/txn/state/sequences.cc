@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/base/check.h"
-#include "core/txn/table/temporary_tables.h"
+#include "core/txn/state/temporary_tables.h"
 #include "core/txn/transaction_manager.h"
 
 namespace sixfold::txn {

@@ -35,7 +35,7 @@ uint64_t NextGroupedAutoIncrement(const TransactionParts& transaction,
   request.backward = !index.parts[groups->parts].descending;
   request.columns = std::span(&column, 1);
   uint64_t taken = 0;
-  const auto look_in = [&](const catalog::TablePtr& store) {
+  const auto search_store = [&](const catalog::TablePtr& store) {
     VolumeTableReader reader(transaction, store);
     reader.set_latest();
     reader.set_see_all();
@@ -43,8 +43,8 @@ uint64_t NextGroupedAutoIncrement(const TransactionParts& transaction,
     types::RowBatch batch(1, 1);
     if (reader.Next(&batch)) taken = std::max(taken, types::ToCount(batch.at(0, 0)));
   };
-  if (table->stores.empty()) look_in(table);
-  for (const catalog::TablePtr& store : table->stores) look_in(store);
+  if (table->stores.empty()) search_store(table);
+  for (const catalog::TablePtr& store : table->stores) search_store(store);
   return TakeAutoIncrementValues(&taken, 1, increment, offset);
 }
 

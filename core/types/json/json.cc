@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "core/types/geometry/geojson.h"
 #include "core/types/geometry/wkb.h"
+#include "core/types/json/geojson.h"
 #include "core/types/json/json_view.h"
 #include "core/types/metadata.h"
 #include "core/types/temporal/temporal.h"

@@ -6,7 +6,7 @@
 #include <cerrno>
 
 #include "core/base/checksum.h"
-#include "core/base/disk/unique_fd.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold::storage {
 

@@ -14,9 +14,9 @@
 #include <vector>
 
 #include "core/base/aligned_buffer.h"
-#include "core/base/disk/unique_fd.h"
 #include "core/base/runtime/background_worker.h"
 #include "core/base/status.h"
+#include "core/base/unique_fd.h"
 #include "storage/copy/base_store.h"
 
 namespace sixfold {

@@ -8,8 +8,8 @@
 #include <cstdio>
 #include <cstring>
 
-#include "core/base/disk/unique_fd.h"
 #include "core/base/log.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold::storage {
 

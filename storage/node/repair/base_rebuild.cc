@@ -16,7 +16,7 @@ BaseRebuild::BaseRebuild(const Context& context, CopySlot& slot, std::string fro
       options_{.directory = slot.base_directory(), .volume = context.copies.volume()},
       from_(std::move(from)),
       built_(std::move(built)),
-      heard_vdl_(context.serving.heard_vdl()) {}
+      writer_vdl_(context.serving.writer_vdl()) {}
 
 bool BaseRebuild::IsUsable(Lsn image) const {
   const Lsn acknowledged = std::max(slot_.host->state().durable(), slot_.host->base_applied());
@@ -52,13 +52,13 @@ std::unique_ptr<BackgroundWorker> BaseRebuild::MakeWorker() const {
 uint64_t BaseRebuild::NowUs() const { return seams_.clock.MonotonicNanos() / 1000; }
 
 bool BaseRebuild::SawNewCommits() {
-  const Lsn before = std::exchange(heard_vdl_, serving_.heard_vdl());
-  return before != heard_vdl_;
+  const Lsn before = std::exchange(writer_vdl_, serving_.writer_vdl());
+  return before != writer_vdl_;
 }
 
 void BaseRebuild::BeginStep() {
   step_start_us_ = NowUs();
-  throttle_.OnBegin(step_start_us_, serving_.heard_vdl());
+  throttle_.OnBegin(step_start_us_, serving_.writer_vdl());
 }
 
 /// A disk that has buffered the writes of a step delays commits until it has written them, which
@@ -68,9 +68,9 @@ void BaseRebuild::Pause(std::function<void()> resume) {
   settle_timer_ =
       seams_.loop.After(static_cast<uint64_t>((RebuildThrottle::kInterferenceFactor - 1) *
                                               static_cast<double>(took_us)),
-                        [this] { throttle_.OnStepEnd(NowUs(), serving_.heard_vdl()); });
+                        [this] { throttle_.OnStepEnd(NowUs(), serving_.writer_vdl()); });
   pause_timer_ = seams_.loop.After(throttle_.PauseUs(took_us), [this, resume = std::move(resume)] {
-    throttle_.OnPauseEnd(NowUs(), serving_.heard_vdl());
+    throttle_.OnPauseEnd(NowUs(), serving_.writer_vdl());
     resume();
   });
 }

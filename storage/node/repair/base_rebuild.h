@@ -80,7 +80,7 @@ class BaseRebuild {
   const Built built_;
   uint64_t NowUs() const;
 
-  Lsn heard_vdl_;
+  Lsn writer_vdl_;
   RebuildThrottle throttle_;
   uint64_t step_start_us_ = 0;  // The time at which the current step began.
   TaskLoop::Timer settle_timer_;

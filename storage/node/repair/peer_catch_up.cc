@@ -86,8 +86,8 @@ bool PeerCatchUp::Rebuild(CopySlot& slot) {
 }
 
 void PeerCatchUp::Tick() {
-  new_log_bytes_ = serving_.heard_vdl() - heard_vdl_;
-  heard_vdl_ = serving_.heard_vdl();
+  new_log_bytes_ = serving_.writer_vdl() - writer_vdl_;
+  writer_vdl_ = serving_.writer_vdl();
   bool wanted = false;
   for (const auto& catch_up : catch_ups_) {
     CheckProgress(*catch_up->slot);
@@ -113,8 +113,8 @@ void PeerCatchUp::Tick() {
 /// that they are ready when the base store is.
 void PeerCatchUp::TickRebuild(CatchUp& catch_up) {
   const Lsn image = catch_up.base->image();
-  if (image != Lsn() && heard_vdl_ > image && !catch_up.slot->offline)
-    catch_up.slot->host->log().MakeRoom(heard_vdl_ - image + options_.log.segment_bytes);
+  if (image != Lsn() && writer_vdl_ > image && !catch_up.slot->offline)
+    catch_up.slot->host->log().MakeRoom(writer_vdl_ - image + options_.log.segment_bytes);
   if (!catch_up.base->Tick()) catch_up.base.reset();
 }
 
@@ -131,7 +131,7 @@ void PeerCatchUp::CheckProgress(CopySlot& slot) {
     return;
   }
   CopyState& state = slot.host->state();
-  const bool lacks = state.acknowledged() < std::max(state.vdl_heard(), serving_.heard_vdl());
+  const bool lacks = state.acknowledged() < std::max(state.known_vdl(), serving_.writer_vdl());
   const bool moves = state.acknowledged() != catch_up.seen || state.writes_in_flight();
   catch_up.seen = state.acknowledged();
   if (catch_up.log_from != kMaxLsn) catch_up.log_from = lacks ? state.applicable() : kMaxLsn;

@@ -73,7 +73,7 @@ class PeerCatchUp final : public PeerLinks::Client {
   SessionSet& sessions_;
   PeerLinks& links_;
   std::vector<std::unique_ptr<CatchUp>> catch_ups_;  // Indexed by slot.
-  Lsn heard_vdl_;                                    // The VDL at the last tick.
+  Lsn writer_vdl_;                                   // The VDL at the last tick.
   uint64_t new_log_bytes_ = 0;                       // The bytes of log between the last two ticks.
 };
 

@@ -69,7 +69,7 @@ Status ServingState::Start() {
     if (slot->host != nullptr)
       RecordWriterProgress(slot->host->state().promised(), slot->host->state().applicable(), 0);
   }
-  feeder_->recent().progress().page().heard_ns.store(0);  // No writer has been heard from yet.
+  feeder_->recent().progress().page().heartbeat_ns.store(0);  // No writer has been heard from yet.
   ChooseServedCopy();
   AdvanceRecent();
   return OkStatus();
@@ -218,16 +218,16 @@ void ServingState::ResetRecentIfStranded() {
 }
 
 void ServingState::RecordWriterProgress(Epoch epoch, Lsn vdl, uint64_t sent_ns) {
-  if (epoch < heard_epoch_) return;
-  heard_epoch_ = epoch;
-  heard_vdl_ = std::max(heard_vdl_, vdl);
-  apply_monitor_.RecordWriter(heard_vdl_, sent_ns);
+  if (epoch < writer_epoch_) return;
+  writer_epoch_ = epoch;
+  writer_vdl_ = std::max(writer_vdl_, vdl);
+  apply_monitor_.RecordWriter(writer_vdl_, sent_ns);
   if (feeder_ == nullptr) return;
   ProgressPage& page = feeder_->recent().progress().page();
   page.epoch.store(epoch.value());
   // It never decreases, even across a restart.
-  page.durable.store(std::max(page.durable.load(), heard_vdl_.value()));
-  page.heard_ns.store(seams_.clock.MonotonicNanos());
+  page.durable.store(std::max(page.durable.load(), writer_vdl_.value()));
+  page.heartbeat_ns.store(seams_.clock.MonotonicNanos());
 }
 
 void ServingState::AdvanceRecent() {
@@ -252,7 +252,7 @@ void ServingState::AdvanceRecent() {
 }
 
 void ServingState::TickBackgroundWork(Lsn log_pin) {
-  if (archive_ != nullptr) log_pin = std::min(log_pin, archive_->LogPin(heard_vdl_));
+  if (archive_ != nullptr) log_pin = std::min(log_pin, archive_->LogPin(writer_vdl_));
   checkpointer_->Tick(log_pin);
   growth_->Tick(served_, seams_.clock.MonotonicMillis());
   if (archive_ != nullptr) archive_->Tick(seams_.clock.MonotonicMillis());

@@ -11,7 +11,7 @@
 //  1. A copy becomes the served copy only if its base store reaches the start of the recent layer
 //     and retains row versions for the snapshots that are registered in this AZ.
 //  2. The floor of a base store is published before readers are sent to it.
-//  3. heard_epoch() and heard_vdl() never decrease.
+//  3. writer_epoch() and writer_vdl() never decrease.
 //
 // Home thread only.
 #pragma once
@@ -102,9 +102,9 @@ class ServingState {
   /// Returns the served copy, or null if no copy can serve.
   const CopySlot* served() const { return served_; }
   /// Returns the newest epoch of any writer that has contacted this daemon.
-  Epoch heard_epoch() const { return heard_epoch_; }
+  Epoch writer_epoch() const { return writer_epoch_; }
   /// Returns the highest VDL that a writer has announced.
-  Lsn heard_vdl() const { return heard_vdl_; }
+  Lsn writer_vdl() const { return writer_vdl_; }
   ApplyStatus apply_status() const { return apply_monitor_.status(); }
   /// Returns the LSN up to which the log is archived, or 0 if nothing is.
   Lsn archived() const { return archive_ != nullptr ? archive_->archived() : Lsn(); }
@@ -131,8 +131,8 @@ class ServingState {
   std::unique_ptr<LogArchive> archive_;  // Null if no archive is configured.
 
   const CopySlot* served_ = nullptr;
-  Epoch heard_epoch_;
-  Lsn heard_vdl_;
+  Epoch writer_epoch_;
+  Lsn writer_vdl_;
   ApplyMonitor apply_monitor_;
   ReadWatch read_watch_;
   uint64_t watched_ms_ = 0;  // The time at which read_watch_ last ran.

@@ -113,7 +113,7 @@ bool AlterItemApplier::IsAdded(std::string_view column) const {
 }
 
 Alteration AlterItemApplier::ApplyAll(AlterItems items) {
-  const auto goes_first = [](const sql::AlterItem& item) {
+  const auto is_applied_first = [](const sql::AlterItem& item) {
     return item.action == AlterAction::kDropColumn || item.action == AlterAction::kDropPrimaryKey ||
            item.action == AlterAction::kDropCheck || item.action == AlterAction::kDropConstraint ||
            item.action == AlterAction::kDropKey || item.action == AlterAction::kOption;
@@ -130,12 +130,12 @@ Alteration AlterItemApplier::ApplyAll(AlterItems items) {
     if (drops_foreign_key(*item)) Apply(*item);
   }
   for (const sql::AlterItem* item : items) {
-    if (goes_first(*item)) Apply(*item);
+    if (is_applied_first(*item)) Apply(*item);
   }
   RenameKeys(items);
   std::vector<const sql::AlterItem*> rest;
   for (const sql::AlterItem* item : items) {
-    if (!goes_first(*item) && !drops_foreign_key(*item) && !ChangeColumn(*item))
+    if (!is_applied_first(*item) && !drops_foreign_key(*item) && !ChangeColumn(*item))
       rest.push_back(item);
   }
   builder_.FinishRenames();

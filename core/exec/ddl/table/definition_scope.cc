@@ -86,11 +86,11 @@ const FunctionDef* BuiltinOf(const sql::FunctionCall& call) {
 }
 
 bool IsAllowedInDefinition(const sql::FunctionCall& call, bool in_default) {
-  const auto is_it = [&call](std::string_view name) { return call.name == name; };
-  if (std::ranges::any_of(kNeverInDefinitions, is_it)) return false;
+  const auto is_match = [&call](std::string_view name) { return call.name == name; };
+  if (std::ranges::any_of(kNeverInDefinitions, is_match)) return false;
   const FunctionDef* def = BuiltinOf(call);
   if (def == nullptr) return false;  // A stored function could be changed or dropped later.
-  return in_default || (std::ranges::none_of(kOnlyInDefaults, is_it) && def->deterministic);
+  return in_default || (std::ranges::none_of(kOnlyInDefaults, is_match) && def->deterministic);
 }
 
 /// Returns the function's name as MySQL's error messages spell it.

@@ -138,8 +138,10 @@ void TableBuilder::NameForeignKeys() {
   for (PendingForeignKey& key : foreign_keys_) {
     while (key.definition.name.empty()) {
       const std::string name = fmt::format("{}{}", stem, ++number);
-      const auto has_it = [&](const auto& other) { return SameName(other.definition.name, name); };
-      if (std::ranges::none_of(foreign_keys_, has_it)) key.definition.name = name;
+      const auto has_same_name = [&](const auto& other) {
+        return SameName(other.definition.name, name);
+      };
+      if (std::ranges::none_of(foreign_keys_, has_same_name)) key.definition.name = name;
     }
   }
 }

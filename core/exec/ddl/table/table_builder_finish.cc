@@ -80,8 +80,8 @@ void TableBuilder::CheckArrayPart(const PendingKey& key, size_t ordinal) const {
 }
 
 void TableBuilder::MakePrimary(ColumnDef* column) const {
-  const auto is_it = [column](const std::string& name) { return SameName(name, column->name); };
-  if (std::ranges::any_of(declared_nullable_, is_it))
+  const auto is_match = [column](const std::string& name) { return SameName(name, column->name); };
+  if (std::ranges::any_of(declared_nullable_, is_match))
     throw MakeError(ErrorCode::kPrimaryCantHaveNull);
   if (column->generated && !column->generated_stored && !column->hidden) {
     throw MakeError(ErrorCode::kUnsupportedActionOnGeneratedColumn,
@@ -203,9 +203,10 @@ void TableBuilder::CheckAutoIncrement() {
   if (found == nullptr) return;
   const bool in_groups = table_.engine == "MyISAM" || table_.engine == "MRG_MyISAM";
   const bool counts = std::any_of(keys_.begin(), keys_.end(), [&](const PendingKey& k) {
-    const auto is_it = [&](const auto& part) { return SameName(part.column, found->name); };
-    return k.index.stored() && (is_it(k.parts.front()) ||
-                                (in_groups && std::any_of(k.parts.begin(), k.parts.end(), is_it)));
+    const auto is_match = [&](const auto& part) { return SameName(part.column, found->name); };
+    return k.index.stored() &&
+           (is_match(k.parts.front()) ||
+            (in_groups && std::any_of(k.parts.begin(), k.parts.end(), is_match)));
   });
   if (!counts) throw MakeError(ErrorCode::kWrongAutoKey);
 }

@@ -10,8 +10,8 @@
 #include "core/types/error/error_codes.h"
 #include "core/types/error/require_stack.h"
 #include "core/types/error/sql_error.h"
-#include "core/types/geometry/geojson.h"
 #include "core/types/geometry/wkb.h"
+#include "core/types/json/geojson.h"
 #include "core/types/json/json.h"
 #include "core/types/text/charset.h"
 

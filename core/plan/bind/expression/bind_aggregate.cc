@@ -118,10 +118,10 @@ Aggregate Binder::BindArgumentsOf(const sql::AggregateCall& call) {
 Scope* Binder::EnclosingOwnerOf(const Aggregate& aggregate, bool may_stay) {
   const std::optional<uint32_t> read = InnermostLevelRead(aggregate);
   if (!read) {  // COUNT(*) in WHERE belongs to the nearest query that allows aggregates.
-    const auto can_have_it = [this](const QueryBlock& block) {
+    const auto can_own_aggregate = [this](const QueryBlock& block) {
       return block.level < level_ && block.aggregates_allowed;
     };
-    return may_stay ? nullptr : EnclosingScope(*scope_, can_have_it);
+    return may_stay ? nullptr : EnclosingScope(*scope_, can_own_aggregate);
   }
   if (*read == level_) return nullptr;
   Scope* owner =

@@ -134,8 +134,8 @@ Expression* Binder::BindAlias(const Scope& scope, const SelectAlias& alias) {
   if (binding_alias_ > 16)
     throw MakeError(ErrorCode::kIllegalReference, alias.name, "forward reference in item list");
   // Window functions are computed last, so only the ORDER BY of the same query can refer to them.
-  const bool sorts_by_it = clause_ == Clause::kOrderBy && scope.block->level == level_;
-  if (!sorts_by_it && ContainsWindowCall(*alias.expression))
+  const bool is_order_by_item = clause_ == Clause::kOrderBy && scope.block->level == level_;
+  if (!is_order_by_item && ContainsWindowCall(*alias.expression))
     throw MakeError(ErrorCode::kWindowInvalidWindowFuncAliasUse, alias.name);
   binding_alias_++;
   const bool aliases_before = aliases_visible_;

@@ -1,6 +1,6 @@
 // mysql.general_log and mysql.slow_log.
 #include "core/server/logs/query_log.h"
-#include "core/server/monitor/monitoring.h"
+#include "core/server/monitoring.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/system_tables/virtual_table_registry.h"

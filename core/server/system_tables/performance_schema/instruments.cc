@@ -5,8 +5,8 @@
 #include <string>
 #include <utility>
 
-#include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/past_statements.h"
+#include "core/server/monitoring.h"
 #include "core/server/server.h"
 #include "core/server/session/session.h"
 #include "core/server/system_tables/table_text.h"

@@ -5,8 +5,8 @@
 
 #include "core/base/text.h"
 #include "core/server/auth/accounts.h"
-#include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/past_statements.h"
+#include "core/server/monitoring.h"
 #include "core/server/server.h"
 #include "core/server/system_tables/performance_schema/statement_stats_columns.h"
 #include "core/server/system_tables/table_text.h"

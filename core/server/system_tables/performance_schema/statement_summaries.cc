@@ -5,8 +5,8 @@
 // - Statistics for each prepared statement.
 // - The status_by_* tables, which are derived from the statistics by event type.
 #include "core/server/connection_registry.h"
-#include "core/server/monitor/monitoring.h"
 #include "core/server/monitor/past_statements.h"
+#include "core/server/monitoring.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/server.h"
 #include "core/server/system_tables/performance_schema/statement_stats_columns.h"

@@ -1,4 +1,4 @@
-#include "core/txn/table/memory_volume.h"
+#include "core/txn/state/memory_volume.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "core/server/monitor/monitoring.h"
+#include "core/server/monitoring.h"
 
 #include <fmt/format.h>
 

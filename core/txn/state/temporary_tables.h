@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "core/catalog/definitions.h"
-#include "core/txn/table/memory_volume.h"
+#include "core/txn/state/memory_volume.h"
 
 namespace sixfold::txn {
 

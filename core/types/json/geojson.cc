@@ -1,4 +1,4 @@
-#include "core/types/geometry/geojson.h"
+#include "core/types/json/geojson.h"
 
 #include <cmath>
 

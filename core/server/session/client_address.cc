@@ -1,4 +1,4 @@
-#include "core/server/mysql/client_address.h"
+#include "core/server/session/client_address.h"
 
 #include <utility>
 

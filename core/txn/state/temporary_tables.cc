@@ -1,4 +1,4 @@
-#include "core/txn/table/temporary_tables.h"
+#include "core/txn/state/temporary_tables.h"
 
 #include "core/txn/encoding/keyspace.h"
 
