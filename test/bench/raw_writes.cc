@@ -31,8 +31,9 @@ void RunRounds(const Load& load, double seconds, EventLoop& loop,
   const auto begun = SteadyClock::now();
   uint64_t round = written[0];
   const auto wait_for = [&](size_t files) {
-    const auto has_it = [&round](uint64_t rounds) { return rounds == round; };
-    while (static_cast<size_t>(std::ranges::count_if(written, has_it)) < files) loop.RunOnce();
+    const auto has_same_name = [&round](uint64_t rounds) { return rounds == round; };
+    while (static_cast<size_t>(std::ranges::count_if(written, has_same_name)) < files)
+      loop.RunOnce();
   };
   while (MillisSince(begun) < seconds * 1000.0) {
     const auto start = SteadyClock::now();

@@ -24,7 +24,7 @@
 #include "core/sql/ast/statement.h"
 #include "core/sql/parser.h"
 #include "core/txn/catalog/bootstrap.h"
-#include "core/txn/table/memory_volume.h"
+#include "core/txn/state/memory_volume.h"
 #include "core/txn/transaction_manager.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/format.h"

@@ -13,7 +13,7 @@
 
 #include <string>
 
-#include "core/base/disk/unique_fd.h"
+#include "core/base/unique_fd.h"
 
 namespace sixfold {
 

@@ -17,7 +17,7 @@
 #include "core/txn/catalog/catalog_view.h"
 #include "core/txn/catalog/catalog_writer.h"
 #include "core/txn/commit_and_wait.h"
-#include "core/txn/table/memory_volume.h"
+#include "core/txn/state/memory_volume.h"
 #include "core/txn/table/table_reader.h"
 #include "core/txn/table/table_writer.h"
 #include "core/txn/transaction_manager.h"

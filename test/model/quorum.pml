@@ -31,8 +31,8 @@
 #ifndef DATA
 #define DATA 2 /* the maximum number of data batches in total */
 #endif
-#ifndef ROTS
-#define ROTS 0 /* the maximum number of last batches that are found corrupt */
+#ifndef CORRUPTIONS
+#define CORRUPTIONS 0 /* the maximum number of last batches that are found corrupt */
 #endif
 #define AHEAD D /* L: how far an LSN may run ahead of the durable one */
 #define W (D + 1)
@@ -69,7 +69,7 @@ bool chosen[K], open[K];
 short kept[K];
 byte data[K], vdl[K]; /* the number of data batches, and the last durable one once open */
 byte opens_at[K];     /* the LSN of the opening */
-byte made, rots;
+byte made, corruptions;
 short durable; /* all batches that any writer has reported as durable */
 
 hidden byte c, n, e, news;
@@ -257,15 +257,15 @@ inline acknowledge(Copy_, Candidate) {
     copy[i].applied = copy[i].verified & given_by(d) }
 
 /* A restart that finds the last batch corrupt (SegmentLog::Scanner). */
-#if ROTS
-#define ROT(i) \
-  :: d_step { rots < ROTS && copy[i].held != copy[i].applied -> printf("copy %d finds its last batch damaged\n", i); \
-    rots++; \
+#if CORRUPTIONS
+#define CORRUPT(i) \
+  :: d_step { corruptions < CORRUPTIONS && copy[i].held != copy[i].applied -> printf("copy %d finds its last batch corrupt\n", i); \
+    corruptions++; \
     x = copy[i].held; \
     do :: (x & (x - 1)) == 0 -> break :: else -> x = x & (x - 1) od; \
     copy[i].held = copy[i].held & ~x; copy[i].verified = copy[i].applied; copy[i].uncertain = true }
 #else
-#define ROT(i)
+#define CORRUPT(i)
 #endif
 
 /* ---- invariants ---- */
@@ -368,11 +368,11 @@ inline sort() {
 #if N == 4
 #define EACH_COPY(Action, k) Action(0, k) Action(1, k) Action(2, k) Action(3, k)
 #define EACH_PAIR EACH_COPY(PEER, 0) EACH_COPY(PEER, 1) EACH_COPY(PEER, 2) EACH_COPY(PEER, 3)
-#define EACH_ROT ROT(0) ROT(1) ROT(2) ROT(3)
+#define EACH_CORRUPT CORRUPT(0) CORRUPT(1) CORRUPT(2) CORRUPT(3)
 #elif N == 5
 #define EACH_COPY(Action, k) Action(0, k) Action(1, k) Action(2, k) Action(3, k) Action(4, k)
 #define EACH_PAIR EACH_COPY(PEER, 0) EACH_COPY(PEER, 1) EACH_COPY(PEER, 2) EACH_COPY(PEER, 3) EACH_COPY(PEER, 4)
-#define EACH_ROT ROT(0) ROT(1) ROT(2) ROT(3) ROT(4)
+#define EACH_CORRUPT CORRUPT(0) CORRUPT(1) CORRUPT(2) CORRUPT(3) CORRUPT(4)
 #endif
 #define WRITER(k) EACH_COPY(APPEND, k) EACH_COPY(COMMIT, k) EACH_COPY(TELL, k)
 #define CANDIDATE(k) EACH_COPY(PROMISE, k) CHOOSE(k) WRITER(k)
@@ -402,7 +402,7 @@ init {
     CANDIDATE(4)
 #endif
     EACH_PAIR
-    EACH_ROT
+    EACH_CORRUPT
     fi;
     d_step {
       if :: news != 0 -> check_candidates() :: else fi;

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/base/check.h"
-#include "core/base/disk/unique_fd.h"
+#include "core/base/unique_fd.h"
 #include "storage/copy/base_reader.h"
 
 namespace sixfold::sim {

@@ -40,7 +40,6 @@ Lines that begin with '#' are comments. The following comments are directives:
     # sixfold only: REASON         The file is not applicable to a stock MySQL or MariaDB and is not
                                    counted there. This must be the first line.
     # alone                        The file would disturb other files, so it runs by itself after them.
-    # database: NAME               The file runs in this database instead of `t_<area>_<file>`.
 
 --record replaces the expected results with the actual ones. Review the diff before committing it.
 
@@ -62,7 +61,6 @@ from pymysql.constants import CLIENT, FIELD_TYPE
 
 ROOT = pathlib.Path(__file__).resolve().parent
 STEP = re.compile(r"^@(\w+)\s+(.*)$", re.S)
-DATABASE_DIRECTIVE = re.compile(r"^# database: (\w+)$", re.M)
 
 
 class Step:
@@ -196,10 +194,7 @@ def matches(expected, actual):
 
 
 def database_name(path):
-    """Returns the database for a test file: the name in its `# database:` line, or else t_<area>_<file>."""
-    explicit = DATABASE_DIRECTIVE.search(path.read_text())
-    if explicit:
-        return explicit.group(1)
+    """Returns the database for a test file, t_<area>_<file>."""
     area = path.relative_to(ROOT).parts[0] if path.parent.parent.is_relative_to(ROOT) else path.parent.name
     return re.sub(r"\W", "_", f"t_{area}_{path.stem}")
 
