@@ -1,10 +1,12 @@
-# One machine, three AZs. `make run` starts it; every key is explained in docs/operations.md.
+# A cluster with three availability zones (AZs) on one host. `make run` starts it.
+# docs/reference/configuration.md describes every key.
+# Relative paths are resolved against the directory in which sixfoldd is started.
 clusters:
   - id: demo
     master_user: admin
-    master_password: sixfold          # or master_password_file
-    data_dir: ./var                   # sockets, temporary files, control state. Relative paths count from the directory in which sixfoldd is started
-    console: "127.0.0.1:8306"         # a page for people: `sixfoldctl --config conf/sixfold.yaml console` prints the link
+    master_password: sixfold          # Alternatively, set master_password_file.
+    data_dir: ./var                   # Holds sockets, temporary files and control state.
+    console: "127.0.0.1:8306"         # `sixfoldctl --config conf/sixfold.yaml console` prints a login link.
     azs:
       - {name: az-a, mounts: [./var/az-a/disk1, ./var/az-a/disk2]}
       - {name: az-b, mounts: [./var/az-b/disk1, ./var/az-b/disk2]}
@@ -16,7 +18,7 @@ clusters:
     endpoints:
       - {name: demo,      type: cluster,  listen: "127.0.0.1:3306"}
       - {name: demo-ro,   type: reader,   listen: "127.0.0.1:3307"}
-      - {name: analytics, type: custom,   listen: "127.0.0.1:3308", members: [db-3]}    # or exclude: [...]
+      - {name: analytics, type: custom,   listen: "127.0.0.1:3308", members: [db-3]}    # Or use `exclude`.
       - {name: db-1,      type: instance, listen: "127.0.0.1:3311", instance: db-1}
       - {name: db-2,      type: instance, listen: "127.0.0.1:3312", instance: db-2}
       - {name: db-3,      type: instance, listen: "127.0.0.1:3313", instance: db-3}

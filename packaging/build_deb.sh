@@ -1,5 +1,7 @@
 #!/bin/sh
-# Makes the Debian packages of the programs that are built: build_deb.sh BUILD OUT.
+# Usage: build_deb.sh BUILD OUT
+#
+# Builds the Debian packages from the programs in the directory BUILD, and writes them to the directory OUT.
 set -eu
 build="$(realpath "$1")"
 out="$(mkdir -p "$2" && realpath "$2")"

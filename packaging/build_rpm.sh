@@ -1,6 +1,9 @@
 #!/bin/sh
-# Makes the rpm packages for RHEL 9 and its like of the programs that are built, with
-# SIXFOLD_STATIC_DEPENDENCIES: build_rpm.sh BUILD OUT. Fails where such a system lacks something they need.
+# Usage: build_rpm.sh BUILD OUT
+#
+# Builds the RPM packages for RHEL 9 and compatible systems, and writes them to the directory OUT. The programs in the
+# directory BUILD must have been built with SIXFOLD_STATIC_DEPENDENCIES. Fails if the packages require anything that
+# RHEL 9 does not provide.
 set -eu
 build="$(realpath "$1")"
 out="$(mkdir -p "$2" && realpath "$2")"
@@ -18,16 +21,16 @@ rpmbuild -bb --quiet --define "_topdir $out/work" --define "_rpmdir $out" --defi
 }
 ls -l "$out"/*.rpm
 
-# Of each other they need the client alone; the rest is the system's.
+# The only dependency among the packages is on the client. The system must provide everything else.
 required="$(rpm --dbpath "$out/work/db" -qp --requires "$out"/*.rpm)"
 rm -rf "$out/work"
 lacking="$(echo "$required" | sed 's/ [<>=].*//' | sort -u | grep -vxF -f packaging/rpm/rhel-9.txt |
   grep -vxE 'sixfold-client|config\(sixfold-server\)' || true)"
 if [ -n "$lacking" ]; then
-  echo "RHEL 9 and its like refuse these packages, for they have not:" >&2
+  echo "The packages cannot be installed on RHEL 9, which does not provide:" >&2
   echo "$lacking" | sed 's/^/  /' >&2
-  echo "Where it is a function of a newer library, packaging/portable/older_systems.cc can bring it along." >&2
+  echo "If a function from a newer library is the cause, define it in packaging/portable/older_systems.cc." >&2
   exit 1
 fi
-echo "RHEL 9 and its like have all that these packages need."
+echo "RHEL 9 provides everything that the packages require."
 rpmlint --config packaging/rpm/rpmlint.toml --strict "$out"/*.rpm

@@ -1,6 +1,8 @@
 #!/bin/sh
-# Installs what packaging/debian-packages.txt lists for the given uses (build, run, test) and is not
-# there yet. Says what it installs; needs root or sudo only when something is missing.
+# Usage: install_packages.sh GROUP...
+#
+# Installs the missing packages of the given groups (such as build, run or test) in packaging/debian-packages.txt, and
+# prints their names. Needs root or sudo only if a package is missing.
 set -eu
 list="$(dirname "$0")/debian-packages.txt"
 missing=""
@@ -11,7 +13,7 @@ for use in "$@"; do
 done
 [ -n "$missing" ] || exit 0
 if ! command -v apt-get >/dev/null; then
-  echo "These Debian packages are missing and apt-get is not here to install them:$missing" >&2
+  echo "These Debian packages are missing, and apt-get is not available to install them:$missing" >&2
   exit 1
 fi
 as_root=""
@@ -25,7 +27,7 @@ if [ "$(id -u)" -ne 0 ]; then
 fi
 echo "Installing Debian packages:$missing"
 $as_root apt-get update -qq
-# No services are started: mariadb-server is only the yardstick of `make bench`, which runs its own.
+# Prevent the packages from starting services. For example, `make bench` starts its own MariaDB server for comparison.
 policy=/usr/sbin/policy-rc.d
 placed=""
 if [ ! -e "$policy" ]; then

@@ -1,11 +1,15 @@
 #!/bin/sh
-# Certificates for a cluster on several hosts: make_certificates.sh DIRECTORY HOST[=IP ADDRESS]…
-# In DIRECTORY: an authority (ca.pem, ca.key; made where there is none) and for each HOST its HOST.pem and
-# HOST.key. The names are those under `hosts:` in the YAML; with an IP address the members of etcd can use
-# the certificate too. Each host gets ca.pem and its own two files; ca.key stays where nobody else reads
-# it. DAYS says how long the hosts' certificates are valid (825).
+# Usage: make_certificates.sh DIRECTORY HOST[=IP_ADDRESS]...
+#
+# Creates the TLS certificates of a multi-host cluster in DIRECTORY: a CA (ca.pem and ca.key) unless one exists, and
+# HOST.pem and HOST.key for each HOST. Use the names listed under `hosts:` in the configuration file. If you add a
+# host's IP address, its etcd member can use the certificate too.
+#
+# Copy ca.pem and the host's own two files to each host. Keep ca.key secret.
+#
+# The environment variable DAYS sets the validity of the host certificates (default: 825).
 set -eu
-[ "$#" -ge 2 ] || { echo "usage: $0 DIRECTORY HOST[=IP ADDRESS]…" >&2; exit 2; }
+[ "$#" -ge 2 ] || { echo "usage: $0 DIRECTORY HOST[=IP_ADDRESS]..." >&2; exit 2; }
 directory=$1
 shift
 umask 077

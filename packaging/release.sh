@@ -1,5 +1,5 @@
-# For the scripts that make packages, which read it at the top of the checkout: what the release is called, and
-# the one date that is in the packages, that of the last commit. Two builds of a commit give the same bytes.
+# Sets the version, the data format and the build date for the packaging scripts, which source this file from the root
+# of the checkout. The date is that of the last commit, so that two builds of one commit are identical.
 # shellcheck shell=sh disable=SC2034
 version="$(sed -n 's/.*kVersion\[\] = "\(.*\)".*/\1/p' core/base/version.h)"
 data_format="$(sed -n 's/.*kDataFormat = \(.*\);/\1/p' core/base/version.h)"
@@ -7,7 +7,8 @@ data_format="$(sed -n 's/.*kDataFormat = \(.*\);/\1/p' core/base/version.h)"
 export SOURCE_DATE_EPOCH TZ=UTC0 LC_ALL=C.UTF-8
 umask 022
 
-# Fills in the templates: what stands between @, and the check that both kinds of package make.
+# Usage: fill_in TEMPLATE
+# Prints TEMPLATE with its @NAME@ placeholders replaced. @CHECK_DATA_FORMAT@ becomes the text of check_data_format.sh.
 fill_in() {
   sed -e "/^@CHECK_DATA_FORMAT@$/{r packaging/check_data_format.sh
     d}" "$1" | sed -e "s/@VERSION@/$version/g; s/@DATA_FORMAT@/$data_format/g; s|@DIRECTORY@|$PWD|g" \

@@ -1,16 +1,18 @@
-# The cluster that sixfold.service runs. Every key is explained in sixfold.yaml(5); a mistake is
-# reported with its line by `sixfoldd`, in `journalctl -u sixfold`.
+# The configuration of the cluster that sixfold.service runs. sixfold.yaml(5) describes every key.
+# sixfoldd reports errors in this file with their line numbers; see `journalctl -u sixfold`.
 #
-# As installed: a writer and two readers on this machine, reachable from this machine only. To let
-# others in, replace 127.0.0.1 by 0.0.0.0. To survive the loss of a disk, mount one disk for each AZ
-# and name its directory below before the first start.
+# As installed, the cluster has a writer and two readers, and accepts connections only from this host.
+# To accept connections from other hosts, replace 127.0.0.1 with 0.0.0.0.
+#
+# To survive the loss of a disk, mount a separate disk for each availability zone (AZ), and list its
+# directories under `mounts` before the first start.
 clusters:
   - id: main
     master_user: admin
-    master_password_file: /var/lib/sixfold/master_password     # made up at the first start
+    master_password_file: /var/lib/sixfold/master_password     # Generated at the first start.
     data_dir: /var/lib/sixfold
     log_dir: /var/log/sixfold
-    console: "127.0.0.1:8306"     # a page for people: `sixfoldctl console` prints the link
+    console: "127.0.0.1:8306"     # The web console. `sixfoldctl console` prints a login link.
     azs:
       - {name: az-a, mounts: [/var/lib/sixfold/az-a/disk1, /var/lib/sixfold/az-a/disk2]}
       - {name: az-b, mounts: [/var/lib/sixfold/az-b/disk1, /var/lib/sixfold/az-b/disk2]}
@@ -20,5 +22,5 @@ clusters:
       - {id: db-2, az: az-b, tier: 1}
       - {id: db-3, az: az-c, tier: 1}
     endpoints:
-      - {name: main,    type: cluster, listen: "127.0.0.1:3306"}    # the writer
-      - {name: main-ro, type: reader,  listen: "127.0.0.1:3307"}    # the readers, balanced
+      - {name: main,    type: cluster, listen: "127.0.0.1:3306"}    # Routes to the writer.
+      - {name: main-ro, type: reader,  listen: "127.0.0.1:3307"}    # Balances across the readers.

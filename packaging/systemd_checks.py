@@ -1,5 +1,7 @@
-"""Looks at sixfold.service from inside a machine that systemd runs and whose kernel deals out memory and processors.
-test_systemd.sh boots it. The checks go in the order they stand in, each with what the one before left."""
+"""Tests sixfold.service inside the virtual machine that test_systemd.sh boots.
+
+The checks run in the order of CHECKS, and each one depends on the state that the previous ones leave.
+"""
 import contextlib
 import json
 import os
@@ -12,28 +14,28 @@ import traceback
 
 import pymysql
 
-PATIENCE_S = 300
+TIMEOUT_S = 300
 CONFIG = pathlib.Path("/etc/sixfold/sixfold.yaml")
 GROUP = pathlib.Path("/sys/fs/cgroup/system.slice/sixfold.service")
-DB_2_PORT = 312  # one that only root or a capability may have
+DB_2_PORT = 312  # A privileged port, which requires CAP_NET_BIND_SERVICE.
 
 
 def run(*command):
-    done = subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE_S)
+    done = subprocess.run(command, capture_output=True, text=True, timeout=TIMEOUT_S)
     assert done.returncode == 0, f"{' '.join(command)}: {done.stdout}{done.stderr}"
     return done.stdout.strip()
 
 
 def eventually(condition, what):
-    """The first true value of condition(); exceptions count as false until the time is over."""
-    deadline, last = time.monotonic() + PATIENCE_S, None
+    """Polls condition() and returns its first true result. Ignores exceptions. Raises AssertionError on timeout."""
+    deadline, last = time.monotonic() + TIMEOUT_S, None
     while time.monotonic() < deadline:
         with contextlib.suppress(Exception):
             last = condition()
             if last:
                 return last
         time.sleep(0.5)
-    raise AssertionError(f"{what}: not within {PATIENCE_S} s (last: {last!r})")
+    raise AssertionError(f"{what}: not within {TIMEOUT_S} s (last: {last!r})")
 
 
 def unit(name):
@@ -45,7 +47,7 @@ def status():
 
 
 def children():
-    """The pid of each, by name."""
+    """Returns the process ids of the instances, the storage daemons and the proxy, by name."""
     now = status()
     pids = {entry.get("id") or entry["az"]: entry["pid"] for entry in now["instances"] + now["storage"]}
     return {**pids, "proxy": now["proxy"]["pid"]}
@@ -57,7 +59,7 @@ def password():
 
 def connect(port=3306):
     return pymysql.connect(host="127.0.0.1", port=port, user="admin", password=password(), autocommit=True,
-                           connect_timeout=PATIENCE_S, read_timeout=PATIENCE_S)
+                           connect_timeout=TIMEOUT_S, read_timeout=TIMEOUT_S)
 
 
 def query(connection, *statements):
@@ -67,7 +69,7 @@ def query(connection, *statements):
         return cursor.fetchall()
 
 
-def ask(*statements, port=3306):
+def execute(*statements, port=3306):
     with contextlib.closing(connect(port)) as connection:
         return query(connection, *statements)
 
@@ -82,27 +84,27 @@ def limits(instance):
 
 
 def ready():
-    return unit("ActiveState") == "active" and run("sixfoldctl", "wait", "--timeout", str(PATIENCE_S)) is not None
+    return unit("ActiveState") == "active" and run("sixfoldctl", "wait", "--timeout", str(TIMEOUT_S)) is not None
 
 
 def the_service_is_ready():
     assert unit("ActiveState") == "active", run("systemctl", "status", "--no-pager", "sixfold")
-    assert unit("StatusText") == "every endpoint leads somewhere"
+    assert unit("StatusText") == "all endpoints are available"
     print(re.search("Overall exposure.*", run("systemd-analyze", "--no-pager", "security", "sixfold"))[0])
 
 
-def the_first_account_can_log_in():
-    ask("CREATE DATABASE kept", "CREATE TABLE kept.t (id INT PRIMARY KEY)", "INSERT INTO kept.t VALUES (42)")
+def the_master_user_can_log_in():
+    execute("CREATE DATABASE kept", "CREATE TABLE kept.t (id INT PRIMARY KEY)", "INSERT INTO kept.t VALUES (42)")
 
 
-def a_reload_applies_the_yaml():
+def a_reload_applies_the_configuration():
     endpoint = f'- {{name: db-2, type: instance, instance: db-2, listen: "127.0.0.1:{DB_2_PORT}"}}'
     CONFIG.write_text(CONFIG.read_text().replace("    endpoints:\n", f"    endpoints:\n      {endpoint}\n"))
     run("systemctl", "reload", "sixfold")
-    assert eventually(lambda: ask("SELECT @@aurora_server_id", port=DB_2_PORT), "the new endpoint") == (("db-2",),)
+    assert eventually(lambda: execute("SELECT @@aurora_server_id", port=DB_2_PORT), "the new endpoint") == (("db-2",),)
 
 
-def the_kernel_holds_instances_to_their_size_class():
+def size_class_limits_are_enforced():
     assert status()["class_limits"] == {"memory": True, "cpu": True, "reason": ""}, status()["class_limits"]
     for size_class, gib in ("db.t.medium", 4), ("db.t.small", 2):
         run("sixfoldctl", "instance", "change", "db-2", "--class", size_class)
@@ -112,13 +114,13 @@ def the_kernel_holds_instances_to_their_size_class():
     assert not (GROUP / "db-1@main").exists()
 
 
-def its_successor_takes_over(end_sixfoldd):
-    """Whoever is connected notices nothing, and the limits are there again."""
+def check_sixfoldd_restart(end_sixfoldd):
+    """Checks that a new sixfoldd adopts the processes, leaves sessions connected and restores the limits."""
     before, main_pid, restarts = children(), unit("MainPID"), int(unit("NRestarts"))
     with contextlib.closing(connect()) as session:
         query(session, "SET @n = 41")
         end_sixfoldd(int(main_pid))
-        eventually(lambda: int(unit("NRestarts")) == restarts + 1 and ready(), "another sixfoldd")
+        eventually(lambda: int(unit("NRestarts")) == restarts + 1 and ready(), "the restart of sixfoldd")
         assert unit("MainPID") != main_pid
         assert children() == before
         assert query(session, "SELECT @n + 1") == ((42,),)
@@ -126,32 +128,32 @@ def its_successor_takes_over(end_sixfoldd):
     assert limits("db-2")["memory.max"] == str(3 << 30)
 
 
-def a_killed_sixfoldd_has_a_successor():
-    its_successor_takes_over(lambda pid: os.kill(pid, signal.SIGKILL))
+def a_killed_sixfoldd_is_restarted():
+    check_sixfoldd_restart(lambda pid: os.kill(pid, signal.SIGKILL))
 
 
-def a_hung_sixfoldd_has_a_successor():
-    its_successor_takes_over(lambda pid: os.kill(pid, signal.SIGSTOP))
+def a_hung_sixfoldd_is_restarted():
+    check_sixfoldd_restart(lambda pid: os.kill(pid, signal.SIGSTOP))
     assert any("Watchdog timeout" in entry["MESSAGE"] for entry in journal("--unit=sixfold"))
 
 
-def an_instance_beyond_its_memory_ends_alone():
+def an_oom_kill_affects_only_one_instance():
     before, group = children(), GROUP / "db-2@main"
-    limit = int((group / "memory.current").read_text()) + (60 << 20)  # what its class allows takes long to fill
+    limit = int((group / "memory.current").read_text()) + (60 << 20)  # Reaching the class's limit would take too long.
     (group / "memory.max").write_text(str(limit))
     with contextlib.closing(connect(DB_2_PORT)) as session, contextlib.suppress(pymysql.err.OperationalError):
-        query(session, "CREATE TEMPORARY TABLE kept.aside (v LONGTEXT)")  # their rows are in memory, and not counted
+        query(session, "CREATE TEMPORARY TABLE kept.aside (v LONGTEXT)")  # Its rows are in memory and are not accounted for.
         for _ in range(40):
             query(session, "INSERT INTO kept.aside VALUES (REPEAT(REPEAT('x', 10000), 1000))")
-        raise AssertionError(f"400 MB more fit into {limit}: {(group / 'memory.current').read_text()}")
-    eventually(lambda: ask("SELECT 1", port=DB_2_PORT) and children()["db-2"] != before["db-2"], "db-2 again")
+        raise AssertionError(f"400 MB of rows did not exceed memory.max ({limit}); memory.current is {(group / 'memory.current').read_text()}")
+    eventually(lambda: execute("SELECT 1", port=DB_2_PORT) and children()["db-2"] != before["db-2"], "the restart of db-2")
     after = children()
     assert {name for name in before if before[name] != after[name]} == {"db-2"}, (before, after)
     assert any("more memory than its size class allows" in entry["MESSAGE"] for entry in journal("--unit=sixfold"))
 
 
-def the_journal_knows_who_said_what():
-    ask("ALTER SYSTEM SIMULATE 1 PERCENT READ REPLICA FAILURE FOR INTERVAL 1 SECOND", "SET GLOBAL log_output = 'JOURNAL'",
+def journal_entries_name_their_source():
+    execute("ALTER SYSTEM SIMULATE 1 PERCENT READ REPLICA FAILURE FOR INTERVAL 1 SECOND", "SET GLOBAL log_output = 'JOURNAL'",
         "SET GLOBAL slow_query_log = ON", "SET SESSION long_query_time = 0", "SELECT 'a slow one'")
     warning = eventually(lambda: journal("SIXFOLD_PROCESS=compute db-1"), "the writer's warning")[-1]
     assert (warning["_SYSTEMD_UNIT"], warning["PRIORITY"]) == ("sixfold.service", "4"), warning
@@ -159,31 +161,31 @@ def the_journal_knows_who_said_what():
     assert slow[0]["SIXFOLD_USER"] == "admin", slow
 
 
-def logs_are_for_their_owner():
+def log_files_are_private():
     for log in ("compute-db-1", "storage-az-a", "proxy"):
         assert f"{log}.log" in run("sixfoldctl", "logs")
         assert run("stat", "--format=%a %U", f"/var/log/sixfold/{log}.log") == "600 sixfold"
 
 
-def it_stops_in_order():
+def the_service_stops_cleanly():
     run("systemctl", "stop", "sixfold")
     assert (unit("ActiveState"), unit("Result")) == ("inactive", "success")
     assert not GROUP.exists()
 
 
-def it_finds_its_data_again():
+def data_survives_a_restart():
     run("systemctl", "start", "sixfold")
-    assert ask("SELECT id FROM kept.t") == ((42,),)
+    assert execute("SELECT id FROM kept.t") == ((42,),)
 
 
-def an_upgrade_starts_it_anew():
+def an_upgrade_restarts_the_service():
     before = unit("MainPID")
     run("dpkg", "--install", *map(str, pathlib.Path("/packages").glob("*.deb")))
     assert unit("MainPID") != before and ready()
-    assert ask("SELECT id FROM kept.t") == ((42,),)
+    assert execute("SELECT id FROM kept.t") == ((42,),)
 
 
-def nothing_went_wrong_unseen():
+def the_journal_has_no_errors_or_passwords():
     assert not any(password() in entry["MESSAGE"] for entry in journal("--unit=sixfold"))
     errors = [entry["MESSAGE"] for entry in journal("_SYSTEMD_UNIT=sixfold.service", "--priority=err")]
     assert errors == [], errors
@@ -191,10 +193,20 @@ def nothing_went_wrong_unseen():
 
 
 CHECKS = (
-    the_service_is_ready, the_first_account_can_log_in, a_reload_applies_the_yaml,
-    the_kernel_holds_instances_to_their_size_class, a_killed_sixfoldd_has_a_successor, a_hung_sixfoldd_has_a_successor,
-    an_instance_beyond_its_memory_ends_alone, the_journal_knows_who_said_what, logs_are_for_their_owner, it_stops_in_order,
-    it_finds_its_data_again, an_upgrade_starts_it_anew, nothing_went_wrong_unseen)
+    the_service_is_ready,
+    the_master_user_can_log_in,
+    a_reload_applies_the_configuration,
+    size_class_limits_are_enforced,
+    a_killed_sixfoldd_is_restarted,
+    a_hung_sixfoldd_is_restarted,
+    an_oom_kill_affects_only_one_instance,
+    journal_entries_name_their_source,
+    log_files_are_private,
+    the_service_stops_cleanly,
+    data_survives_a_restart,
+    an_upgrade_restarts_the_service,
+    the_journal_has_no_errors_or_passwords,
+)
 
 
 def main():
@@ -207,7 +219,7 @@ def main():
             print(subprocess.run(["journalctl", "--no-pager", "--lines=60"], capture_output=True, text=True).stdout)
             return
         print(f"{check.__name__.replace('_', ' ')}: {time.monotonic() - begun:.0f} s")
-    print("all fine")
+    print("all checks passed")
 
 
 main()

@@ -1,7 +1,9 @@
 #!/bin/sh
-# Are packages the same to the byte wherever they are built? test_reproducible.sh DEB RPM: the directories with those that
-# were built here. They are built again of the same sources in another directory, which has compiled nothing yet, and
-# in other surroundings. What differs is named.
+# Usage: test_reproducible.sh DEB RPM
+#
+# Checks that the packages are reproducible. DEB and RPM are the directories of the packages built from this checkout.
+# Builds the packages again in another directory, with an empty compiler cache and a different umask, time zone and
+# locale. Lists the files that differ.
 set -eu
 deb="$(realpath "$1")"
 rpm="$(realpath "$2")"
@@ -18,7 +20,7 @@ git ls-files -co --exclude-standard -z | tar -c --null --files-from - | tar -x -
   make -C "$copy" deb rpm >"$work/log" 2>&1
 ) || { tail -40 "$work/log"; exit 1; }
 
-# unpack PACKAGE DIRECTORY
+# Usage: unpack PACKAGE DIRECTORY
 unpack() {
   mkdir -p "$2"
   case "$1" in
@@ -40,4 +42,4 @@ for here in "$deb"/*.deb "$rpm"/*.rpm; do
   diff -rq --no-dereference "$work/here-$different" "$work/there-$different" | sed "s|$work/||g; s/^/  /"
 done
 [ "$different" = 0 ] || exit 1
-echo "$compared packages, built twice: the same bytes"
+echo "$compared packages are identical in both builds"

@@ -1,5 +1,5 @@
-# For test_deb.sh and test_rpm.sh: a fresh Debian in a directory, and the cluster of the packages installed there.
-# Needs root, debootstrap and a Debian mirror (that of this machine).
+# Functions for the package tests. They create a fresh Debian system in a temporary directory and run the packaged
+# cluster in it. They need root, debootstrap and the Debian mirror that this host is configured to use.
 # shellcheck shell=sh
 root="$(mktemp -d)"
 chmod 755 "$root"
@@ -27,7 +27,7 @@ inside() {
 new_debian() {
   mirror="$(apt-get indextargets --format '$(SITE) $(CODENAME) $(COMPONENT)' 'Created-By: Packages' |
     awk '$2 == "bookworm" && $3 == "main" { print $1; exit }')"
-  [ -n "$mirror" ] || fail "no mirror of Debian 12 in this machine's apt configuration"
+  [ -n "$mirror" ] || fail "this host's apt configuration has no Debian 12 mirror"
   debootstrap --variant=minbase bookworm "$root" "$mirror" >"$root.log" 2>&1 || { tail "$root.log"; fail "debootstrap"; }
   rm -f "$root.log"
   mount -t proc proc "$root/proc"
@@ -37,7 +37,7 @@ new_debian() {
   echo 'Dpkg::Use-Pty "0";' >"$root/etc/apt/apt.conf.d/no-terminal"
 }
 
-# apt_install PACKAGE…
+# Usage: apt_install PACKAGE...
 apt_install() {
   inside apt-get install -y -qq --no-install-recommends "$@" >"$root/tmp/apt.log" 2>&1 ||
     { tail -20 "$root/tmp/apt.log"; fail "apt-get install"; }
@@ -46,12 +46,12 @@ apt_install() {
 start() {
   (exec chroot --userspec=sixfold:sixfold "$root" /usr/sbin/sixfoldd) >"$root/tmp/sixfoldd.log" 2>&1 &
   started="$!"
-  inside sixfoldctl wait --timeout 60 || { cat "$root/tmp/sixfoldd.log"; fail "the cluster does not come up"; }
+  inside sixfoldctl wait --timeout 60 || { cat "$root/tmp/sixfoldd.log"; fail "the cluster did not start"; }
 }
 
 stop() {
   kill "$started"
-  wait "$started" || fail "sixfoldd did not stop in order"
+  wait "$started" || fail "sixfoldd did not shut down cleanly"
   started=""
 }
 
@@ -59,11 +59,12 @@ query() {
   inside mysql -h 127.0.0.1 -u admin -p"$(cat "$root/var/lib/sixfold/master_password")" -N -e "$1"
 }
 
-# refuses_newer_data COMMAND…: installs the package, which must not replace a release that wrote what it cannot read.
+# Usage: refuses_newer_data COMMAND...
+# Checks that COMMAND, which installs the server package, fails if the existing data has a newer format.
 refuses_newer_data() {
   mv "$root/var/lib/sixfold/format" "$root/tmp/format"
   echo "999 9.9.9" >"$root/var/lib/sixfold/format"
-  if "$@" >"$root/tmp/refused.log" 2>&1; then fail "an older release took the place of a newer one"; fi
-  grep -q "Install 9.9.9 or a newer one" "$root/tmp/refused.log" || { cat "$root/tmp/refused.log"; fail "no reason given"; }
+  if "$@" >"$root/tmp/refused.log" 2>&1; then fail "the package was installed over data in a newer format"; fi
+  grep -q "Install 9.9.9 or later" "$root/tmp/refused.log" || { cat "$root/tmp/refused.log"; fail "the error does not name the required release"; }
   mv "$root/tmp/format" "$root/var/lib/sixfold/format"
 }

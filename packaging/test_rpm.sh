@@ -1,7 +1,9 @@
 #!/bin/sh
-# Installs the rpm packages of a directory, runs the cluster they bring, installs them again and removes them:
-# test_rpm.sh DIRECTORY. The system is a fresh Debian with an rpm database; what the packages require is looked for
-# in a package that provides what RHEL 9 does (rpm/rhel-9.txt), so nothing is forced.
+# Usage: test_rpm.sh DIRECTORY
+#
+# Tests the RPM packages in DIRECTORY. Installs them and runs the packaged cluster, then reinstalls and removes them.
+# The test system is a fresh Debian with an RPM database. A stub package provides the capabilities of RHEL 9
+# (rpm/rhel-9.txt), so rpm checks the dependencies as usual.
 set -eu
 packages="$(realpath "$1")"
 here="$(dirname "$(realpath "$0")")"
@@ -22,22 +24,22 @@ rpmbuild -bb --quiet --define "_topdir $root/packages" "$root/packages/rhel-9.sp
 on_rpm -i "$root"/packages/RPMS/noarch/rhel-9-*.rpm
 
 on_rpm -i "$packages"/sixfold-server-*.rpm "$packages"/sixfold-client-*.rpm || fail "installing"
-[ "$(inside stat -c '%a %U:%G' /var/lib/sixfold)" = "700 sixfold:sixfold" ] || fail "the directory of the data is another's"
+[ "$(inside stat -c '%a %U:%G' /var/lib/sixfold)" = "700 sixfold:sixfold" ] || fail "the data directory must have mode 700 and owner sixfold:sixfold"
 echo "# changed here" >>"$root/etc/sixfold/sixfold.yaml"
 start
 query "CREATE DATABASE kept; CREATE TABLE kept.t (id INT PRIMARY KEY); INSERT INTO kept.t VALUES (42)"
-[ "$(inside stat -c '%a %U' /var/lib/sixfold/master_password)" = "600 sixfold" ] || fail "others can read the password"
+[ "$(inside stat -c '%a %U' /var/lib/sixfold/master_password)" = "600 sixfold" ] || fail "the password file must have mode 600 and owner sixfold"
 stop
 
 refuses_newer_data on_rpm -U --replacepkgs "$packages"/sixfold-server-*.rpm
-on_rpm -U --replacepkgs "$packages"/sixfold-server-*.rpm "$packages"/sixfold-client-*.rpm || fail "installing again"
+on_rpm -U --replacepkgs "$packages"/sixfold-server-*.rpm "$packages"/sixfold-client-*.rpm || fail "reinstalling"
 grep -q "changed here" "$root/etc/sixfold/sixfold.yaml" || fail "an upgrade replaced the configuration"
 start
-[ "$(query 'SELECT id FROM kept.t')" = 42 ] || fail "the rows are gone after an upgrade"
+[ "$(query 'SELECT id FROM kept.t')" = 42 ] || fail "rows are missing after an upgrade"
 stop
 
 on_rpm -e sixfold-server sixfold-client || fail "removing"
 [ ! -e "$root/usr/sbin/sixfoldd" ] || fail "removing the packages left the programs"
 [ -d "$root/var/lib/sixfold/az-a" ] || fail "removing the packages removed the data"
 [ -e "$root/etc/sixfold/sixfold.yaml.rpmsave" ] || fail "removing the packages removed the changed configuration"
-echo "installed, upgraded and removed: fine"
+echo "installed, upgraded and removed: OK"

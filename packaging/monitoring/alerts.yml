@@ -1,4 +1,5 @@
-# Alert rules for Prometheus. Load them by `rule_files` in prometheus.yml; docs/metrics.md has the metrics.
+# Alert rules for Prometheus. To load them, add this file to `rule_files` in prometheus.yml.
+# docs/reference/metrics.md describes the metrics.
 groups:
   - name: sixfold
     rules:
@@ -7,8 +8,8 @@ groups:
         for: 10s
         labels: {severity: critical}
         annotations:
-          summary: "cluster {{ $labels.cluster }}: commits fail"
-          description: "`sixfoldctl status` shows the reasons."
+          summary: "cluster {{ $labels.cluster }} is not writable"
+          description: "Run `sixfoldctl status` to see the reasons."
 
       - alert: SixfoldDegraded
         expr: sixfold_degraded == 1
@@ -16,83 +17,83 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "cluster {{ $labels.cluster }} is degraded ({{ $labels.reason }})"
-          description: "`sixfoldctl status` shows the reasons."
+          description: "Run `sixfoldctl status` to see the reasons."
 
       - alert: SixfoldApplyLag
         expr: sixfold_apply_lag_seconds > 10
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "cluster {{ $labels.cluster }}: {{ $labels.az }} applies the log {{ $value }} s late"
-          description: "See Apply lag in docs/health.md."
+          summary: "cluster {{ $labels.cluster }}: the apply lag of {{ $labels.az }} is {{ $value }} s"
+          description: "The AZ is behind in applying the log. See docs/concepts/health.md."
 
       - alert: SixfoldWritesAtRisk
         expr: sum by (cluster) (sixfold_copy_healthy) <= 4
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "cluster {{ $labels.cluster }}: {{ $value }} of six copies are well, and writes need four"
-          description: "One more lost copy stops writes. `sixfoldctl status` says which are gone, and why."
+          summary: "cluster {{ $labels.cluster }}: {{ $value }} of 6 copies are healthy, and writes require 4"
+          description: "Writes stop when fewer than 4 copies are healthy. Run `sixfoldctl status` to see which copies are affected and why."
 
-      - alert: SixfoldCopyNotWell
+      - alert: SixfoldCopyUnhealthy
         expr: sixfold_copy_healthy == 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "cluster {{ $labels.cluster }}: copy {{ $labels.copy }} in {{ $labels.az }} takes no part"
-          description: "Its disk may have failed: see Disks in docs/operations.md."
+          summary: "cluster {{ $labels.cluster }}: copy {{ $labels.copy }} in {{ $labels.az }} cannot acknowledge commits"
+          description: "Its disk may have failed or be full. See docs/how-to/manage-disks.md."
 
-      - alert: SixfoldDiskLosesData
+      - alert: SixfoldCorruptionDetected
         expr: increase(sixfold_copy_corruptions_found_total[1d]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "cluster {{ $labels.cluster }}: the disk of copy {{ $labels.copy }} in {{ $labels.az }} lost what it took"
-          description: "It was mended from the other copies. A disk that goes on losing things wants to be changed."
+          summary: "cluster {{ $labels.cluster }}: corruption was found in copy {{ $labels.copy }} in {{ $labels.az }}"
+          description: "Sixfold repairs corrupt data from the other copies. Replace the disk if corruption recurs."
 
-      - alert: SixfoldDiskFills
+      - alert: SixfoldDiskSpaceLow
         expr: >-
           sixfold_AuroraVolumeBytesLeftTotal < 10 * 2 ^ 30
           or predict_linear(sixfold_AuroraVolumeBytesLeftTotal[6h], 2 * 86400) < 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "cluster {{ $labels.cluster }}: a disk with copies is nearly full, or will be within two days"
-          description: "Without room commits wait. `sixfoldctl os-metrics` shows how full each disk is."
+          summary: "cluster {{ $labels.cluster }}: a disk that holds a copy is nearly full or will be full within two days"
+          description: "Commits fail if fewer than 4 copies have free space. Run `sixfoldctl os-metrics` to see the usage of each disk."
 
       - alert: SixfoldTransactionsBlocked
         expr: sixfold_BlockedTransactions > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "cluster {{ $labels.cluster }}: {{ $value }} transactions of {{ $labels.instance }} wait for rows"
-          description: "For five minutes, there was always one. `SELECT * FROM sys.innodb_lock_waits` names who is in the way."
+          summary: "cluster {{ $labels.cluster }}: {{ $value }} transactions on {{ $labels.instance }} are waiting for row locks"
+          description: "Transactions have been blocked for five minutes. Run `SELECT * FROM sys.innodb_lock_waits` to find the blocking sessions."
 
       - alert: SixfoldReplicaLag
         expr: sixfold_AuroraReplicaLag > 1000
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "cluster {{ $labels.cluster }}: reader {{ $labels.instance }} is {{ $value | humanize }} ms behind"
-          description: "Beyond max_replica_lag_ms it leaves the reader endpoints."
+          summary: "cluster {{ $labels.cluster }}: reader {{ $labels.instance }} is {{ $value | humanize }} ms behind the writer"
+          description: "Reader endpoints skip a reader whose lag exceeds max_replica_lag_ms."
 
-      - alert: SixfoldClientsFindNoInstance
+      - alert: SixfoldEndpointConnectionFailures
         expr: rate(sixfold_endpoint_failed_total[5m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "cluster {{ $labels.cluster }}: clients of endpoint {{ $labels.endpoint }} are sent away"
-          description: "No instance was there for them within wait_for_writer_ms, or all of them are full."
+          summary: "cluster {{ $labels.cluster }}: endpoint {{ $labels.endpoint }} is refusing connections"
+          description: "No instance became available within wait_for_writer_ms, or a connection limit was reached."
 
       - alert: SixfoldInstanceRestarts
         expr: resets(sixfold_EngineUptime[15m]) > 2
         labels: {severity: warning}
         annotations:
-          summary: "cluster {{ $labels.cluster }}: instance {{ $labels.instance }} ended {{ $value }} times in 15 minutes"
-          description: "Its log says why: compute-{{ $labels.instance }}.log."
+          summary: "cluster {{ $labels.cluster }}: instance {{ $labels.instance }} restarted {{ $value }} times in 15 minutes"
+          description: "Look for the cause in compute-{{ $labels.instance }}.log and in `sixfoldctl events`."
 
-      - alert: SixfoldSilent
+      - alert: SixfoldUnreachable
         expr: up{job="sixfold"} == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "sixfoldd at {{ $labels.instance }} does not answer"
-          description: "What it started may well run on: nobody sees to failover there."
+          summary: "sixfoldd at {{ $labels.instance }} is unreachable"
+          description: "The cluster's processes may still be running, but without sixfoldd that host performs no restarts or failovers."

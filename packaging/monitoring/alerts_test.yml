@@ -1,8 +1,8 @@
-# promtool test rules alerts_test.yml
+# Unit tests for alerts.yml. Run them with: promtool test rules alerts_test.yml
 rule_files: [alerts.yml]
 evaluation_interval: 10s
 tests:
-  - name: a cluster that is well
+  - name: a healthy cluster
     interval: 10s
     input_series:
       - {series: 'sixfold_writable{cluster="demo"}', values: '1x60'}
@@ -29,8 +29,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, cluster: demo}
             exp_annotations:
-              summary: "cluster demo: commits fail"
-              description: "`sixfoldctl status` shows the reasons."
+              summary: "cluster demo is not writable"
+              description: "Run `sixfoldctl status` to see the reasons."
       - {eval_time: 80s, alertname: SixfoldNotWritable, exp_alerts: []}
 
   - name: an AZ cannot apply the log
@@ -47,16 +47,16 @@ tests:
           - exp_labels: {severity: warning, cluster: demo, reason: apply}
             exp_annotations:
               summary: "cluster demo is degraded (apply)"
-              description: "`sixfoldctl status` shows the reasons."
+              description: "Run `sixfoldctl status` to see the reasons."
       - eval_time: 2m
         alertname: SixfoldApplyLag
         exp_alerts:
           - exp_labels: {severity: warning, cluster: demo, az: az-b}
             exp_annotations:
-              summary: "cluster demo: az-b applies the log 120 s late"
-              description: "See Apply lag in docs/health.md."
+              summary: "cluster demo: the apply lag of az-b is 120 s"
+              description: "The AZ is behind in applying the log. See docs/concepts/health.md."
 
-  - name: an AZ is gone
+  - name: an AZ is down
     interval: 10s
     input_series:
       - {series: 'sixfold_copy_healthy{cluster="demo", az="az-a", copy="1"}', values: '1x200'}
@@ -71,20 +71,20 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, cluster: demo}
             exp_annotations:
-              summary: "cluster demo: 4 of six copies are well, and writes need four"
-              description: "One more lost copy stops writes. `sixfoldctl status` says which are gone, and why."
-      - {eval_time: 10m, alertname: SixfoldCopyNotWell, exp_alerts: []}
+              summary: "cluster demo: 4 of 6 copies are healthy, and writes require 4"
+              description: "Writes stop when fewer than 4 copies are healthy. Run `sixfoldctl status` to see which copies are affected and why."
+      - {eval_time: 10m, alertname: SixfoldCopyUnhealthy, exp_alerts: []}
       - eval_time: 20m
-        alertname: SixfoldCopyNotWell
+        alertname: SixfoldCopyUnhealthy
         exp_alerts:
           - exp_labels: {severity: warning, cluster: demo, az: az-c, copy: "5"}
             exp_annotations:
-              summary: "cluster demo: copy 5 in az-c takes no part"
-              description: "Its disk may have failed: see Disks in docs/operations.md."
+              summary: "cluster demo: copy 5 in az-c cannot acknowledge commits"
+              description: "Its disk may have failed or be full. See docs/how-to/manage-disks.md."
           - exp_labels: {severity: warning, cluster: demo, az: az-c, copy: "6"}
             exp_annotations:
-              summary: "cluster demo: copy 6 in az-c takes no part"
-              description: "Its disk may have failed: see Disks in docs/operations.md."
+              summary: "cluster demo: copy 6 in az-c cannot acknowledge commits"
+              description: "Its disk may have failed or be full. See docs/how-to/manage-disks.md."
 
   - name: a disk that will be full tomorrow
     interval: 10m
@@ -93,14 +93,14 @@ tests:
       - {series: 'sixfold_AuroraVolumeBytesLeftTotal{cluster="roomy"}', values: '400000000000-200000000x60'}
     alert_rule_test:
       - eval_time: 6h
-        alertname: SixfoldDiskFills
+        alertname: SixfoldDiskSpaceLow
         exp_alerts:
           - exp_labels: {severity: warning, cluster: demo}
             exp_annotations:
-              summary: "cluster demo: a disk with copies is nearly full, or will be within two days"
-              description: "Without room commits wait. `sixfoldctl os-metrics` shows how full each disk is."
+              summary: "cluster demo: a disk that holds a copy is nearly full or will be full within two days"
+              description: "Commits fail if fewer than 4 copies have free space. Run `sixfoldctl os-metrics` to see the usage of each disk."
 
-  - name: a transaction that nobody ends
+  - name: transactions that stay blocked
     interval: 10s
     input_series:
       - {series: 'sixfold_BlockedTransactions{cluster="demo", instance="db-1"}', values: '0x5 3x60'}
@@ -111,5 +111,5 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster: demo, instance: db-1}
             exp_annotations:
-              summary: "cluster demo: 3 transactions of db-1 wait for rows"
-              description: "For five minutes, there was always one. `SELECT * FROM sys.innodb_lock_waits` names who is in the way."
+              summary: "cluster demo: 3 transactions on db-1 are waiting for row locks"
+              description: "Transactions have been blocked for five minutes. Run `SELECT * FROM sys.innodb_lock_waits` to find the blocking sessions."

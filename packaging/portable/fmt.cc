@@ -1,10 +1,10 @@
-// libfmt as a part of the programs: Debian has it as a shared library only, its headers have the
-// source.
+// Compiles libfmt into the programs. Debian ships it only as a shared library, but its headers
+// contain the implementation.
 #include <fmt/format-inl.h>
 
 namespace fmt::detail {
 
-// What the headers declare as instantiated elsewhere, or only declare.
+// The headers declare these templates without instantiating them.
 template auto locale_ref::get<std::locale>() const -> std::locale;
 template auto thousands_sep_impl<char>(locale_ref) -> thousands_sep_result<char>;
 template auto decimal_point_impl<char>(locale_ref) -> char;

@@ -1,8 +1,8 @@
-# Where SIXFOLD_STATIC_DEPENDENCIES is on: the programs hold all their libraries but those of the
-# system (glibc, libgcc_s, libstdc++, OpenSSL). Only linking differs, so what ccache has compiled for
-# other builds is used. Included once all libraries are found; CMakeLists.txt has it look for archives.
+# Links all libraries statically except those of the system (glibc, libgcc_s, libstdc++ and OpenSSL). Only linking
+# differs from other builds, so their ccache entries are reused. If SIXFOLD_STATIC_DEPENDENCIES is on, CMakeLists.txt
+# searches for static archives and includes this file once all libraries are found.
 
-# CMake's files of these packages name the shared libraries. The archives lie beside them.
+# Abseil's CMake package names the shared libraries. The static archives are in the same directory.
 get_property(imported DIRECTORY PROPERTY IMPORTED_TARGETS)
 foreach(target IN LISTS imported)
   get_target_property(type ${target} TYPE)
@@ -10,7 +10,7 @@ foreach(target IN LISTS imported)
     get_target_property(shared ${target} IMPORTED_LOCATION_NONE)
     string(REGEX REPLACE "\\.so.*" ".a" archive "${shared}")
     if(NOT EXISTS "${archive}")
-      message(FATAL_ERROR "${target}: there is no ${archive}")
+      message(FATAL_ERROR "${target}: the static library ${archive} does not exist")
     endif()
     set_target_properties(${target} PROPERTIES IMPORTED_LOCATION_NONE ${archive})
   endif()
@@ -20,9 +20,9 @@ add_library(portable_fmt STATIC packaging/portable/fmt.cc)
 set_target_properties(portable_fmt PROPERTIES ARCHIVE_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 set_target_properties(fmt::fmt PROPERTIES IMPORTED_LOCATION_NONE ${CMAKE_BINARY_DIR}/libportable_fmt.a)
 add_dependencies(fmt::fmt portable_fmt)
-set(CMAKE_SKIP_RPATH ON)  # CMake takes it for a shared library still
+set(CMAKE_SKIP_RPATH ON)  # CMake still treats fmt::fmt as a shared library.
 
-# Archives do not say what they need themselves.
+# Static archives do not record their own dependencies.
 set_property(TARGET ICU::uc APPEND PROPERTY INTERFACE_LINK_LIBRARIES ICU::data)
 set_property(TARGET ICU::i18n APPEND PROPERTY INTERFACE_LINK_LIBRARIES ICU::uc)
 

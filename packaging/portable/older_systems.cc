@@ -1,6 +1,6 @@
-// What Debian 12's libraries have and those of RHEL 9 (glibc 2.34, libstdc++ of GCC 11) have not. A
-// program that brings a function itself does not ask the system for it. `make rpm` compares what
-// the programs still ask for with packaging/rpm/rhel-9.txt.
+// Defines functions that Debian 12's libraries provide but RHEL 9's (glibc 2.34 and the libstdc++
+// of GCC 11) do not. A program that defines a function itself does not import it from the system.
+// `make rpm` checks the remaining imports against packaging/rpm/rhel-9.txt.
 #include <pthread.h>
 #include <signal.h>
 #include <sys/random.h>
@@ -14,7 +14,7 @@
 
 extern "C" {
 
-// glibc 2.36.
+// The following four functions were added in glibc 2.36.
 
 int pidfd_open(pid_t pid, unsigned flags) noexcept {
   return static_cast<int>(syscall(SYS_pidfd_open, pid, flags));
@@ -25,10 +25,10 @@ int pidfd_send_signal(int pidfd, int number, siginfo_t* info, unsigned flags) no
 }
 
 void arc4random_buf(void* buffer, size_t bytes) noexcept {
-  constexpr size_t kAtOnce = 256;  // getentropy(3)
+  constexpr size_t kAtOnce = 256;  // The limit of getentropy(3).
   for (auto* next = static_cast<uint8_t*>(buffer); bytes > 0;) {
     const size_t part = bytes < kAtOnce ? bytes : kAtOnce;
-    if (getentropy(next, part) != 0) std::abort();  // there is no kernel without it
+    if (getentropy(next, part) != 0) std::abort();  // Every supported kernel provides it.
     next += part;
     bytes -= part;
   }
@@ -40,11 +40,11 @@ uint32_t arc4random() noexcept {
   return number;
 }
 
-// glibc 2.35 has a new version of it, which differs in errno alone.
+// glibc 2.35 added a new symbol version of hypot(), which differs only in how it sets errno.
 double hypot(double x, double y) noexcept { return static_cast<double>(hypotl(x, y)); }
 }
 
-/// A new version in GCC 12.
+// GCC 12 added a new symbol version of this function.
 void std::condition_variable::wait(std::unique_lock<std::mutex>& lock) {
   pthread_cond_wait(native_handle(), lock.mutex()->native_handle());
 }
