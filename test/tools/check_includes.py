@@ -1,88 +1,113 @@
 #!/usr/bin/python3
-"""Checks the direction of includes (design: who may include whom) and where heavy headers may stand.
+"""Checks that includes point downward, between modules and between the sub-directories of a module.
 
-Each directory is listed with the directories it may include beside itself. Printed: one line per offence.
+It also keeps headers that are slow to compile out of other headers. It prints one line per violation.
 """
 import pathlib
 import re
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-BASE = ["core/base"]
+
+# A query passes through these modules. Each may include those before it.
 PIPELINE = ["core/base", "core/protocol", "core/types", "core/sql", "core/catalog", "core/txn", "core/plan",
             "core/exec", "core/server"]
-STORAGE = ["storage/log", "storage/quorum", "storage/lmdb", "storage/recent", "storage/copy", "storage/node", "storage/client"]
+STORAGE_LIBRARIES = ["core/base", "storage/log", "storage/quorum", "storage/lmdb", "storage/recent", "storage/copy"]
+CLUSTER = ["core/base", "core/config", "core/topology"]
 
-ALLOWED = {directory: PIPELINE[:PIPELINE.index(directory)] for directory in PIPELINE}
-ALLOWED["core/txn"] += ["storage/client"]
-ALLOWED["core/server"] += ["storage/client", "core/topology"]
-ALLOWED["core/config"] = BASE
-ALLOWED["core/topology"] = BASE + ["core/config"]
-ALLOWED["core/server"] += ["core/config"]
-ALLOWED["core/control"] = BASE + ["core/config", "core/protocol", "core/topology"]
-ALLOWED["proxy"] = BASE + ["core/config", "core/protocol", "core/topology"]
-ALLOWED.update({directory: BASE + ["core/topology"] + [other for other in STORAGE if other != directory]
-                for directory in STORAGE})
-for lower in ("storage/log", "storage/quorum", "storage/lmdb", "storage/recent", "storage/copy"):
-    ALLOWED[lower] = [directory for directory in ALLOWED[lower] if directory not in ("storage/node", "storage/client")]
-# The sub-directories of core/plan, lowest first. Each may include those before it.
-PLAN = ["core/plan", "core/plan/query", "core/plan/expression", "core/plan/physical", "core/plan/optimize",
-        "core/plan/bind", "core/plan/bind/expression", "core/plan/bind/subquery"]
-# The quorum's state machines are pure: no clock, disk, socket or loop.
-QUORUM_BANNED = ("core/base/clock.h", "core/base/disk/disk.h", "core/base/net/network.h", "core/base/runtime/event_loop.h",
-                 "core/base/runtime/task_loop.h")
+# Maps each module to the other modules that it may include.
+MODULES = {module: order[:order.index(module)] for order in (PIPELINE, STORAGE_LIBRARIES, CLUSTER) for module in order}
+MODULES["core/txn"] += ["storage/client"]
+MODULES["core/server"] += ["storage/client", "core/config", "core/topology"]
+MODULES["core/control"] = MODULES["proxy"] = CLUSTER + ["core/protocol"]
+MODULES["storage/node"] = MODULES["storage/client"] = STORAGE_LIBRARIES + ["core/topology"]
 
-HEADER_BANNED = re.compile(r"<(iostream|sstream|regex|future|filesystem|thread|chrono|lmdb\.h|yaml-cpp/.*|event2/.*|"
-                           r"nlohmann/.*)>")
-# Headers for the sources of their own directory only, which may show what the library looks like.
-INNER_HEADERS = ("core/config/yaml_reader.h", "core/config/cluster_settings_parse.h")
+# Lists the sub-directories of a module, lowest first. Each may include those before it. "." stands for the files at the
+# top of the module. Where it is not listed, those files are exempt: they hold the module's interfaces as well as the
+# classes that combine its parts.
+LAYERS = {
+    "core/base": "os runtime disk net",
+    "core/types": "error numeric weights text temporal geometry json xml",
+    "core/sql": "ast print parse",
+    "core/txn": "encoding stats catalog lock state table online_ddl xa",
+    "core/plan": ". query expression physical optimize bind bind/expression bind/subquery",
+    "core/exec": "functions operators dml ddl",
+    "core/server": "limits variables monitor logs admin session auth dispatch programs mysql handoff system_tables statements",
+    "core/control": "state supervisor access health hosts failover reconfigure scaling monitor view service console api .",
+    "storage/copy": "format checkpoint group split . history transfer",
+    "storage/node": "disk apply checkpoint state repair scrub .",
+}
+# In core/server the order applies to headers only, because most of its source files use the Session.
+ORDERED_BY_HEADERS_ONLY = ("core/server",)
+# Includes that point upward and are accepted, as (directory, header).
+EXCEPTIONS = {
+    ("core/exec/functions", "core/exec/ddl/account/account_editor.h"),
+    ("core/exec/functions", "core/exec/ddl/account/password_strength.h"),
+}
+
+# The state machines of the quorum use no clock, disk, socket or event loop.
+BANNED_IN_QUORUM = ("core/base/clock.h", "core/base/disk/", "core/base/net/", "core/base/runtime/")
+BANNED_IN_HEADERS = re.compile(r"<(iostream|sstream|regex|future|filesystem|thread|chrono|lmdb\.h|yaml-cpp/.*|event2/.*|"
+                               r"nlohmann/.*)>")
+# Only the source files of the same module include these headers, so they may expose a library.
+PRIVATE_HEADERS = ("core/config/yaml_reader.h", "core/config/cluster_settings_parse.h")
 INCLUDE = re.compile(r'^\s*#\s*include\s+(["<][^">]+[">])', re.M)
 
 
-def directory_of(path):
-    for directory in sorted(ALLOWED, key=len, reverse=True):
-        if path.startswith(directory + "/"):
-            return directory
-    return None
+def module_of(path):
+    return next((module for module in MODULES if path.startswith(module + "/")), None)
 
 
-def plan_layer(path):
-    """Returns the position in PLAN of the innermost directory that contains the path, or -1 outside core/plan."""
-    return max((i for i, directory in enumerate(PLAN) if path.startswith(directory + "/")), default=-1)
+def layer_of(path, module):
+    """Returns the innermost listed sub-directory that contains the path, or else its top-level sub-directory."""
+    directory = pathlib.PurePosixPath(path).parent.relative_to(module)
+    return str(directory) if str(directory) in LAYERS[module].split() or not directory.parts else directory.parts[0]
 
 
-def offences():
+def check_layers(name, target, module):
+    if module not in LAYERS or name.endswith("_test.cc") or (module in ORDERED_BY_HEADERS_ONLY and name.endswith(".cc")):
+        return
+    order, source_layer, target_layer = LAYERS[module].split(), layer_of(name, module), layer_of(target, module)
+    if source_layer not in order + ["."]:
+        yield f"{module}/{source_layer} is missing from LAYERS in test/tools/check_includes.py"
+    elif source_layer in order and target_layer in order and order.index(source_layer) < order.index(target_layer):
+        if (name.rsplit("/", 1)[0], target) not in EXCEPTIONS:
+            yield f"includes {target}, but the order within {module} is: {' < '.join(order)}"
+
+
+def check_project_include(name, target):
+    module, target_module = module_of(name), module_of(target)
+    if target in PRIVATE_HEADERS and not (module == target_module and (name.endswith(".cc") or name in PRIVATE_HEADERS)):
+        yield f"includes {target}, which is private to the source files of its module"
+    if target.startswith("cmd/") and target.rsplit("/", 1)[0] != name.rsplit("/", 1)[0]:
+        yield f"includes {target}, which belongs to another program"
+    if target.startswith("test/") and not name.endswith("_test.cc"):
+        yield f"includes {target}, which is for tests only"
+    if module == "storage/quorum" and not name.endswith("_test.cc") and target.startswith(BANNED_IN_QUORUM):
+        yield f"includes {target}, but the state machines of the quorum must not use clocks or I/O"
+    if module is None or target_module is None:
+        return
+    if target_module == module:
+        yield from check_layers(name, target, module)
+    elif target_module not in MODULES[module]:
+        yield f"includes {target}, but {module} may include only: {', '.join(MODULES[module]) or 'itself'}"
+
+
+def violations():
     files = [path for top in ("core", "storage", "proxy", "cmd") for path in (ROOT / top).rglob("*")
              if path.suffix in (".cc", ".h")]
     for file in sorted(files):
         name = str(file.relative_to(ROOT))
-        directory = directory_of(name)
         for include in INCLUDE.findall(file.read_text(errors="replace")):
-            if include.startswith("<"):
-                if name.endswith(".h") and name not in INNER_HEADERS and HEADER_BANNED.match(include):
-                    yield f"{name}: {include} is kept out of headers"
-                continue
-            target = include.strip('"')
-            inner = directory_of(name) == directory_of(target) and (name.endswith(".cc") or name in INNER_HEADERS)
-            if target in INNER_HEADERS and not inner:
-                yield f"{name}: {target} is for the sources of its directory"
-            if target.startswith("cmd/") and not target.startswith(name.rsplit("/", 1)[0] + "/"):
-                yield f"{name}: includes {target}; nothing may take cmd"
-                continue
-            if directory is None:
-                continue
-            if directory == "storage/quorum" and not name.endswith("_test.cc") and target in QUORUM_BANNED:
-                yield f"{name}: includes {target}; the quorum's state machines are pure"
-            if 0 <= plan_layer(name) < plan_layer(target):
-                yield f"{name}: includes {target}; the order within core/plan is {', '.join(PLAN)}"
-            other = directory_of(target)
-            if other is not None and other != directory and other not in ALLOWED[directory]:
-                yield f"{name}: includes {target}; {directory} may include {', '.join(ALLOWED[directory]) or 'nothing'}"
+            if not include.startswith("<"):
+                yield from (f"{name}: {problem}" for problem in check_project_include(name, include.strip('"')))
+            elif name.endswith(".h") and name not in PRIVATE_HEADERS and BANNED_IN_HEADERS.match(include):
+                yield f"{name}: {include} is slow to compile; include it in a source file instead"
 
 
 def main():
-    found = list(offences())
-    print("\n".join(found) if found else "includes: fine")
+    found = list(violations())
+    print("\n".join(found) if found else "includes: OK")
     return 1 if found else 0
 
 
