@@ -70,19 +70,30 @@ std::optional<CommitResult> Committer::Commit(bool chain, CommitListener* listen
     EndTransaction(CommitResult::kOk, chain);
     return CommitResult::kOk;
   }
-  pending_ = std::make_shared<PendingCommit>(listener);
-  session_.activity().set_waits_for(txn::WaitFor::kCommit);
-  transaction.Commit([pending = pending_](CommitResult result) { pending->Complete(result); });
+  Submit(transaction, listener);
   if (pending_->done()) return FinishPendingCommit(chain);
   if (listener == nullptr) {
     pending_->Wait();
     return FinishPendingCommit(chain);
   }
-  session_.activity()
-      .waits()
-      .BeginBlocking();  // The wait is measured although it occupies no thread.
+  // The wait is measured although it occupies no thread.
+  session_.activity().waits().BeginBlocking();
   if (pending_->Park()) return std::nullopt;
   return FinishParkedCommit(chain);
+}
+
+/// Sends the commit to the volume. If a storage error prevents that, it rolls back: the client is
+/// told that the statement failed, so a later statement must not commit its changes.
+void Committer::Submit(txn::Transaction& transaction, CommitListener* listener) {
+  auto pending = std::make_shared<PendingCommit>(listener);
+  try {
+    transaction.Commit([pending](CommitResult result) { pending->Complete(result); });
+  } catch (const SqlError&) {
+    session_.transaction_state().Rollback();
+    throw;
+  }
+  pending_ = std::move(pending);
+  session_.activity().set_waits_for(txn::WaitFor::kCommit);
 }
 
 CommitResult Committer::FinishParkedCommit(bool chain) {

@@ -71,6 +71,7 @@ class Committer {
   class PendingCommit;
 
   void RequireCommitAllowed();
+  void Submit(txn::Transaction& transaction, CommitListener* listener);
   txn::CommitResult FinishPendingCommit(bool chain);
   void EndTransaction(txn::CommitResult result, bool chain);
 
