@@ -205,6 +205,7 @@ void ClusterControl::ReloadConfig() {
 }
 
 void ClusterControl::Stop(std::function<void()> done) {
+  supervisor_->BeginStop();
   poll_.Cancel();
   failover_->election().Stop();
   topology_->store().Resign();

@@ -254,7 +254,7 @@ std::vector<std::pair<std::string, uint64_t>> Supervisor::LocalProcesses() const
 }
 
 void Supervisor::Stop(std::function<void()> done) {
-  stopping_ = true;
+  BeginStop();
   log::Info("cluster {}: stopping", config_.id);
   StopEach({proxy_.get()}, [this, done = std::move(done)] { StopInstances(done); });
 }

@@ -76,6 +76,8 @@ class Supervisor {
   /// restarted, which closes the connections that it relays.
   void ReloadProxy(std::function<void()> done);
 
+  /// Makes stopping() true, so that no new work is accepted while the cluster prepares to stop.
+  void BeginStop() { stopping_ = true; }
   /// Stops all processes and removes the shared memory, then runs `done`.
   void Stop(std::function<void()> done);
   /// Sends SIGKILL to the processes that are still running, to speed up Stop().
