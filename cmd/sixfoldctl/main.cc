@@ -222,8 +222,8 @@ int main(int argc, char** argv) {
       "detach", "Take a copy offline so that its disk can be unmounted or replaced");
   bool force = false;
   detach->add_flag("--force", force, "Detach the copy even if that breaks the write quorum");
-  auto* const attach = copy->add_subcommand(
-      "attach", "Bring a copy back online; it catches up, or is rebuilt if its directory is empty");
+  auto* const attach =
+      copy->add_subcommand("attach", "Bring a detached copy back online and let it catch up");
   for (auto* const each : {detach, attach})
     each->add_option("id", copy_id, "Copy id, as shown by `status`")->required();
   std::string replaced_az, replaced_mount;

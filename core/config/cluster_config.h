@@ -176,7 +176,7 @@ struct ClusterSettings {
   uint64_t max_custom_endpoints = 5;     // The default is Aurora's limit.
   // Control.
   bool api_writes_config = true;  // If false, only manual edits change the configuration file.
-  bool supervise = true;          // If false, sixfoldd never fails over automatically.
+  bool supervise = true;          // If false, only a writer that exits is replaced.
   bool kill_old_writer = true;    // If false, only the epoch fences an old writer (for tests).
   /// An instance that is busy without progress for this long is considered hung.
   uint64_t hang_after_ms = 1'000;
