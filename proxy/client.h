@@ -20,9 +20,10 @@ struct Client {
   UniqueFd fd;
   UniqueFd session;  // The file with the session's state; invalid for a new client.
   Endpoint* endpoint = nullptr;
-  std::string address;             // "127.0.0.1:54321", or "localhost" for a Unix socket.
-  uint64_t deadline_ms = 0;        // The monotonic time until which it waits for an instance.
-  std::vector<std::string> tried;  // The instances that did not accept it in this round.
+  std::string address;       // "127.0.0.1:54321", or "localhost" for a Unix socket.
+  uint64_t deadline_ms = 0;  // The monotonic time until which it waits for an instance.
+  /// The instances that did not accept it in the current pass over the eligible instances.
+  std::vector<std::string> tried;
   bool met_full_instance = false;  // True if a connection or open-file limit prevented delivery.
   bool stranded = false;           // True if waiting cannot help to resume its session.
 };

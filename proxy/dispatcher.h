@@ -60,7 +60,8 @@ class Dispatcher {
     Endpoint* endpoint = nullptr;
     std::string instance;
     bool to_writer = false;
-    bool counted = false;  // True while it counts as in flight, until the instance's greeting.
+    /// True while the instance's session count may lack this client, which is until its greeting.
+    bool counted = false;
   };
 
   /// Offers the client to the eligible instances. Returns true if a handoff or relay has started,
@@ -74,6 +75,7 @@ class Dispatcher {
   void ClearInFlight(OpenRelay* relay);
   void Refuse(const Client& client, std::string_view text);
   void Enqueue(Client client);
+  /// Removes a waiting client from the queue if it has disconnected.
   void OnWaitingReadable(std::list<Waiting>::iterator waiting);
   void RetryWaiting();
   HandoffChannel& Channel(const std::string& instance);
@@ -86,6 +88,7 @@ class Dispatcher {
   std::map<std::string, std::unique_ptr<HandoffChannel>> channels_;
   std::map<uint64_t, OpenRelay> relays_;
   std::vector<std::unique_ptr<Relay>> ended_relays_;  // Freed outside their own callbacks.
+  /// The timer that frees `ended_relays_`.
   EventLoop::Watch reaping_;
   uint64_t next_relay_ = 1;
   std::list<Waiting> waiting_;  // In order of arrival.

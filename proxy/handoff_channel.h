@@ -53,7 +53,9 @@ class HandoffChannel {
   void OnReadable();
   /// Holds the messages that were read in one pass.
   struct Received {
+    /// The handoffs that the instance has answered.
     std::vector<std::pair<Pending, topology::HandoffVerdict>> settled;
+    /// The clients that the instance has handed back.
     std::vector<topology::Handoff> returned;
   };
   /// Reads all waiting messages. An error means that the connection is no longer usable.

@@ -47,7 +47,9 @@ class Relay {
     UniqueFd pipe_write;
     int from = -1;
     int to = -1;
+    /// The number of bytes in the pipe.
     size_t waiting = 0;
+    /// The number of bytes written to `to` so far.
     uint64_t passed = 0;
     bool ended = false;  // True once `from` has reached end of stream.
     bool shut = false;   // True once `to` has been shut down for writing.
@@ -57,8 +59,10 @@ class Relay {
   Status OpenPipe(Direction* direction, int from, int to);
   void OnReady();
   Status SendHeader();
+  /// Moves bytes in one direction until a socket would block or the stream ends.
   Status Pump(Direction* direction);
   void Watch();
+  /// Watches `fd` for `interest`, unless `*watched`, the current interest, is the same.
   void WatchOne(int fd, unsigned interest, unsigned* watched, EventLoop::Watch* watch);
   void Finish(const Status& status);
 

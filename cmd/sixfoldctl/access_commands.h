@@ -1,5 +1,7 @@
-// The commands that keep an administrator in control when a MySQL login is impossible, and those
-// that manage API tokens: `sessions`, `kill`, `reset-password` and `token`.
+// Implements four sixfoldctl commands. `sessions`, `kill` and `reset-password` list sessions, end a
+// session and set the master account's password. They go through sixfoldd and need no MySQL login,
+// so they work even if all connections are in use or the password is lost. `token` manages the
+// access tokens of sixfoldd's HTTP API.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -30,6 +32,7 @@ class AccessCommands {
   CLI::App* const revoke_;
   std::string instance_;
   uint64_t session_ = 0;
+  /// Ends only the running statement, not the session.
   bool query_only_ = false;
   std::string token_id_;
   bool all_tokens_ = false;

@@ -19,8 +19,8 @@ StatusOr<std::string> SendApiRequest(const ClusterConfig& cluster, const std::st
                                      uint64_t timeout_ms,
                                      const std::function<void()>& on_wait = {});
 
-/// Converts a command-line argument to a value for ConfigEdit. Numbers are unchanged, and anything
-/// else is quoted.
+/// Converts a command-line argument to a YAML scalar for ConfigEdit. Numbers are unchanged, and
+/// anything else is quoted.
 std::string ToYamlScalar(const std::string& text);
 
 struct ApplyOptions {

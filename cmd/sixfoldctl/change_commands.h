@@ -23,8 +23,8 @@ class ChangeCommands {
   int Run(const ClusterConfig& cluster, const std::string& config_path, bool as_json);
 
  private:
-  /// Adds `command`, whose subcommands add, change and remove entries of the configuration's
-  /// `list`.
+  /// Adds `command`, whose subcommands add, change and remove entries of a list in the
+  /// configuration file. `list` is the key of that list: "instances" or "endpoints".
   void AddListCommand(CLI::App& app, const std::string& command, const std::string& list);
   int Edit(const ClusterConfig& cluster, const std::string& config_path, bool as_json);
   int Reboot(const ClusterConfig& cluster, bool as_json);
@@ -37,8 +37,11 @@ class ChangeCommands {
   /// List option values by configuration key.
   std::map<std::string, std::vector<std::string>> list_values_;
   std::string file_;
+  /// Shows the changes without making them.
   bool check_ = false;
+  /// Allows the removal of the last cluster endpoint.
   bool force_ = false;
+  /// Reboots all instances.
   bool all_ = false;
   uint64_t drain_timeout_s_ = 5;
 };

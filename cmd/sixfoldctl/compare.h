@@ -1,4 +1,5 @@
-// `sixfoldctl compare`: checks that all six copies have the same contents at one LSN.
+// `sixfoldctl compare`: checks that all six copies of the volume have the same contents at one log
+// sequence number (LSN).
 #pragma once
 
 #include <string>
@@ -8,7 +9,8 @@
 
 namespace sixfold::control {
 
-/// The hash of one copy's base store at `base_lsn`.
+/// The hash of one copy's base store, which holds the rows as of the last checkpoint. `base_lsn` is
+/// the LSN of that checkpoint.
 struct CopyDigest {
   std::string az;
   uint64_t id = 0;

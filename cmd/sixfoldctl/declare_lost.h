@@ -1,4 +1,5 @@
-// `sixfoldctl copy declare-lost`: lets three surviving copies accept writes again, and reports the
+// `sixfoldctl copy declare-lost`: declares copies of the volume permanently lost, so that three
+// surviving copies can accept writes although a commit normally needs four. The command reports the
 // progress of the recovery (docs/how-to/disaster-recovery.md).
 #pragma once
 

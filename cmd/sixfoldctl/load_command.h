@@ -18,8 +18,10 @@ class LoadCommand {
 
  private:
   CLI::App* load_;
+  /// `by_` is the dimension by which the load is grouped, such as the statement or the user.
   std::string by_ = "statement", instance_;
   std::array<std::string, 5> filters_;  // One per dimension; empty matches everything.
+  /// The length of the period, the minutes since it ended, and the maximum number of rows.
   uint64_t minutes_ = 60, ago_ = 0, limit_ = 10;
 };
 

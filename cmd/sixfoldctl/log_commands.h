@@ -24,7 +24,9 @@ class LogCommands {
   CLI::App* logs_;
   CLI::App* events_;
   std::string name_;
+  /// The number of bytes to print from the end of the log.
   uint64_t bytes_ = 16 << 10;
+  /// Prints the whole log.
   bool all_ = false;
 };
 

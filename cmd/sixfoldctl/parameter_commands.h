@@ -29,6 +29,7 @@ class ParameterCommands {
   CLI::App* set_tags_;
   std::string instance_;                // Empty for all instances.
   std::vector<std::string> arguments_;  // NAME=VALUE for `set`, NAME for `unset`.
+  /// Also lists the parameters that have their default values.
   bool all_ = false;
 };
 

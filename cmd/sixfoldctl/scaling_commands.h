@@ -1,4 +1,4 @@
-// `sixfoldctl scaling`: shows, configures and disables the auto scaling of readers.
+// `sixfoldctl scaling`: shows, configures and disables the auto scaling of reader instances.
 #pragma once
 
 #include <CLI/CLI.hpp>

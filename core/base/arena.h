@@ -61,6 +61,7 @@ class Arena {
   };
   static constexpr size_t kBlockBytes = 16 * 1024;
 
+  /// Adds a block to the arena and returns `size` bytes from it.
   void* AllocateBlock(size_t size);
   void RunDestructors();
 

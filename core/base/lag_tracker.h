@@ -1,8 +1,9 @@
-// Measures the lag of a follower of the log as the age of the oldest durable LSN that it lacks.
+// Measures how far a follower, such as a copy of the volume, is behind the log. The lag is the age
+// of the oldest durable log position (LSN) that the follower lacks.
 //
 // LSNs that become durable at nearly the same time share one entry. The lag is therefore
-// overestimated by at most 1 ms or 1/64 of the lag, and memory grows only with its logarithm.
-// Not thread-safe.
+// overestimated by at most 1 ms or 1/64 of the lag, and memory grows only with the logarithm of the
+// lag. Not thread-safe.
 #pragma once
 
 #include <algorithm>
@@ -47,6 +48,7 @@ class LagTracker {
     uint64_t since_ns;
   };
 
+  /// Returns the period within which new LSNs share the newest entry.
   uint64_t ResolutionNanos() const {
     return std::max<uint64_t>(1'000'000, LagNanos(pending_.back().since_ns) / 64);
   }

@@ -1,8 +1,8 @@
 // Defines accounts, roles and privileges.
 //
-// An Account is one row of the catalog. An AccountSet holds all accounts as of one LSN; it is
-// immutable and shared between sessions. It implements MySQL's rules for matching a client to an
-// account and for checking a privilege.
+// An Account is one row of the catalog. An AccountSet holds all accounts as of one log sequence
+// number (LSN); it is immutable and shared between sessions. It implements MySQL's rules for
+// matching a client to an account and for checking a privilege.
 #pragma once
 
 #include <compare>
@@ -127,6 +127,7 @@ struct PasswordPolicy {
 
 /// An entry of an account's password history.
 struct OldPassword {
+  /// The time at which the password was set, in seconds since the Unix epoch.
   int64_t set_s = 0;
   std::string authentication_string;
 };
@@ -254,7 +255,7 @@ std::string ShowCreateUser(const Account& account, bool hex, char quote);
 
 using AccountSetPtr = std::shared_ptr<const AccountSet>;
 
-/// Returns the initial account of a new volume, which has all privileges.
+/// Returns the initial account of a new volume (the storage of a cluster). It has all privileges.
 Account MasterAccount(std::string_view user, std::string_view plugin,
                       std::string_view authentication_string);
 

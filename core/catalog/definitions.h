@@ -46,8 +46,8 @@ struct ColumnDef {
   /// True for an internal generated column that statements cannot refer to. It holds the value of a
   /// functional key part or of a partitioning expression.
   bool hidden = false;
-  /// The element type, if the column is the array part of a multi-valued index. The column then
-  /// holds arrays (core/types/key_array.h), and the index has one entry per element.
+  /// The element type, if this is the hidden column of a multi-valued index. The column then holds
+  /// arrays (core/types/key_array.h), and the index has one entry per element.
   std::optional<types::DataType> elements;
   /// The encoded value of the column in rows that were written before it was added, and so lack its
   /// `storage_id`. Absent if that value is NULL.
@@ -65,7 +65,7 @@ struct ColumnDef {
   const types::DataType& key_type() const { return elements ? *elements : type; }
 };
 
-/// One column of an index.
+/// One column of an index, which MySQL calls a key part.
 struct KeyPart {
   uint32_t column = 0;  // The ordinal in TableDef::columns.
   /// The prefix length in characters (text) or bytes (binary), or 0 for the whole column.
@@ -109,8 +109,8 @@ struct IndexDef {
   bool is_fulltext() const {
     return kind == IndexKind::kFulltext || kind == IndexKind::kUnbuiltFulltext;
   }
-  /// Returns true if the index has entries for rows, ordered by its key parts. This excludes
-  /// FULLTEXT and unbuilt indexes.
+  /// Returns true if the index has entries that are ordered by its key parts. FULLTEXT indexes,
+  /// whose entries are words, and unbuilt indexes do not.
   bool stored() const { return kind <= IndexKind::kSecondary || kind == IndexKind::kSpatial; }
   /// Returns true unless the index is of an unbuilt kind.
   bool has_entries() const { return stored() || kind == IndexKind::kFulltext; }
@@ -175,7 +175,8 @@ struct PartitionFunction {
 struct PartitionValue {
   std::vector<std::string> texts;  // One literal or MAXVALUE for each column.
   std::string key;                 // The comparison key. See core/catalog/partitioning.h.
-  /// True if the bound contains MAXVALUE, and so is above every row whose key starts with `key`.
+  /// True if the bound contains MAXVALUE, and so is above every row whose partition key starts with
+  /// `key`.
   bool open = false;
 };
 
@@ -186,8 +187,8 @@ struct RowLimits {
   uint64_t min_rows = 0;
 };
 
-/// The physical storage of one partition or subpartition. Its rows are stored under a table ID of
-/// its own, with the index IDs of the partitioned table.
+/// A partition store: the physical storage of one partition or subpartition. Its rows are stored
+/// under a table ID of its own, with the index IDs of the partitioned table.
 struct PartitionStore {
   std::string name;
   TableId id;
@@ -212,6 +213,7 @@ enum class PartitionSyntax : uint8_t { kByCount, kDefinitionList, kOmitted };
 /// The partitioning of a table. Stores are numbered consecutively across partitions: with two
 /// subpartitions per partition, partition 1 has the stores 2 and 3.
 struct Partitioning {
+  /// The PARTITION BY and SUBPARTITION BY clauses.
   PartitionFunction by, sub_by;
   PartitionSyntax given = PartitionSyntax::kByCount;
   bool sub_listed = false;  // True if the subpartitions were defined individually.
@@ -257,12 +259,13 @@ struct TableDef {
   /// The schema and name of each table that has a foreign key referring to this one.
   std::vector<std::pair<std::string, std::string>> referenced_by;
   std::vector<CheckDef> checks;
-  /// The engine named in CREATE TABLE. It does not affect storage: all rows are stored in the
-  /// volume, in the same way as for InnoDB.
+  /// The engine named in CREATE TABLE. It does not affect storage: the rows of every engine are
+  /// stored in the same way as those of InnoDB.
   std::string engine = "InnoDB";
   const types::Collation* collation = nullptr;
   std::string row_format;
   std::string comment;
+  /// Numeric options that have no field of their own, as NAME=value pairs separated by spaces.
   std::string create_options;
   /// The PARTITION BY clause of a table created before partitioning was implemented. It is only
   /// displayed.
@@ -271,11 +274,12 @@ struct TableDef {
   /// For each partition store, the definition used to read and write its rows. These are derived
   /// when the definition is loaded (core/catalog/partitioning.h) and are not persisted.
   std::vector<std::shared_ptr<const TableDef>> stores;
-  TableId partitioned_table_id;  // In the definition of a partition store, the ID of the
-                                 // partitioned table.
+  /// The ID of the partitioned table, if this is the definition of one of its partition stores.
+  TableId partitioned_table_id;
   MergeDef merge;
   bool temporary = false;
   int64_t create_time_s = 0;
+  /// The ColumnDef::storage_id of the next column to be added.
   uint32_t next_storage_id = 1;
   uint64_t initial_auto_increment = 1;
   /// Triggers with the same action time and event run in this order.
@@ -291,7 +295,8 @@ struct TableDef {
   int ColumnOrdinal(std::string_view column) const;
   /// Returns the index with the given name, ignoring case, or null if there is none.
   const IndexDef* FindIndex(std::string_view index) const;
-  /// Returns the array part of a multi-valued index, or null if the index is not multi-valued.
+  /// Returns the key part of a multi-valued index whose column holds arrays, or null if the index
+  /// is not multi-valued.
   const KeyPart* ArrayPart(const IndexDef& index) const;
   /// Returns the FULLTEXT index on exactly these columns, in any order, or null if there is none.
   /// An index that has entries is preferred.
@@ -301,6 +306,7 @@ struct TableDef {
   /// Describes a grouped AUTO_INCREMENT column, as in MyISAM. The column is not the first part of
   /// any index, and each distinct value of the key parts before it has its own sequence.
   struct AutoIncrementGrouping {
+    /// The position in `indexes` of the index that contains the column.
     uint32_t index = 0;
     uint32_t parts = 0;  // The number of key parts before the column.
   };
@@ -341,6 +347,7 @@ struct EventDef {
   types::IntervalUnit unit = types::IntervalUnit::kDay;
   int64_t starts_us = 0;
   int64_t ends_us = 0;  // 0 if the event has no end.
+  /// True for ON COMPLETION PRESERVE: the event is not dropped after its last run.
   bool preserve = false;
   EventStatus status = EventStatus::kEnabled;
   std::string comment;
@@ -363,7 +370,7 @@ struct RoutineDef {
   std::string returns;     // The full return type of a function.
   std::string body;
   bool deterministic = false;
-  /// Or "NO SQL", "READS SQL DATA" or "MODIFIES SQL DATA".
+  /// "CONTAINS SQL", "NO SQL", "READS SQL DATA" or "MODIFIES SQL DATA".
   std::string data_access = "CONTAINS SQL";
   bool security_invoker = false;
   std::string comment;

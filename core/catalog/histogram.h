@@ -1,9 +1,9 @@
 // Defines Histogram, the distribution of a column's values as computed by ANALYZE TABLE ... UPDATE
 // HISTOGRAM. It is plain data and is stored as a catalog row (docs/internals/formats/catalog.md).
 //
-// Buckets are disjoint and sorted by key. Keys are memcomparable key parts (core/types/key_codec.h)
-// of the type that the column had when it was analyzed, so the histogram is meaningless after the
-// type changes.
+// Buckets are disjoint and sorted by key. A key is a column value in the order-preserving encoding
+// of core/types/key_codec.h. The encoding depends on the type that the column had when it was
+// analyzed, so the histogram is meaningless after the type changes.
 #pragma once
 
 #include <cstdint>
@@ -22,6 +22,7 @@ struct HistogramBucket {
   std::string low_text, high_text;  // Those two values as JSON text.
   double cumulative_frequency =
       0;  // The fraction of all rows whose value is not NULL and is at most `high`.
+  /// The number of distinct values in the bucket.
   uint64_t distinct = 0;
 };
 

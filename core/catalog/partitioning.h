@@ -1,15 +1,17 @@
 // Maps the rows of a partitioned table to its partitions.
 //
-// Each partition or subpartition is a store. A store has its own table ID in the keyspace, and its
-// keys are built like those of any table. Keys are therefore ordered within a store, and dropping a
-// store removes one key prefix. Unique indexes contain all partitioning columns, so a uniqueness
-// check never has to read another store.
+// Each partition or subpartition keeps its rows in a store (see PartitionStore). A store has its
+// own table ID, which prefixes its index keys as for any table. Rows are therefore ordered within a
+// store, and dropping a store removes one key prefix. Unique indexes contain all partitioning
+// columns, so a uniqueness check never has to read another store.
 //
-// PartitionValue::key and the partition key of a row are compared bytewise. Their format is:
+// The partition key of a row encodes the values by which the table is partitioned. It is compared
+// bytewise with the bounds and listed values of the partitions (PartitionValue::key). Both have
+// this format:
 //
 //   by expression  Empty for NULL, otherwise 8 bytes big-endian, with the sign bit inverted
 //                  for signed types.
-//   by columns     Each column as a nullable key part (core/types/key_codec.h).
+//   by columns     Each value as core/types/key_codec.h encodes it for a nullable column.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Lists the storage engine names that statements may use. Every table is stored in the volume,
+// Lists the storage engine names that statements may use. Every table is stored in the same way,
 // whichever engine it names. The names are accepted so that existing statements and dumps run
 // unchanged.
 #pragma once

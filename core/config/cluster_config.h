@@ -53,8 +53,9 @@ struct AzConfig {
 struct InstanceConfig {
   std::string id;
   std::string az;
-  uint32_t tier = 1;       // The failover priority: 0 is promoted first, 15 last.
-  uint16_t port = 0;       // The port for relays from other hosts; 0 in a single-host cluster.
+  uint32_t tier = 1;  // The failover priority: 0 is promoted first, 15 last.
+  /// The port to which the proxies of other hosts relay clients; 0 in a single-host cluster.
+  uint16_t port = 0;
   std::string size_class;  // A name from size_class.h, or empty to use the cluster's settings.
   TextMap parameters;      // System variables, which override those of the cluster.
   TextMap tags;
@@ -126,7 +127,9 @@ struct EndpointConfig {
   std::vector<std::pair<std::string, uint32_t>>
       weights;  // Instance IDs and their weights, for weighted balancing. The default weight is 1.
   uint64_t max_lag_ms = 0;  // Readers that lag more are skipped. 0 means max_replica_lag_ms.
-  bool handoff = true;      // If false, connections are relayed even to local instances.
+  /// If true, an instance on this host receives the client's socket. If false, the proxy relays the
+  /// bytes, as it does for instances on other hosts.
+  bool handoff = true;
   TextMap tags;
 
   bool operator==(const EndpointConfig&) const = default;
@@ -138,18 +141,24 @@ inline constexpr size_t kMaxEndpoints = 128;
 struct ClusterSettings {
   // Storage.
   uint64_t segment_bytes = 64ull << 20;  // The size of one log segment file.
-  uint64_t recent_bytes = 1ull << 30;    // The size limit of an AZ's recent layer.
-  uint64_t group_bytes = 10ull << 30;    // The size at which a protection group is split.
+  /// The size limit of an AZ's recent layer, the shared memory that holds the row versions
+  /// committed since the last checkpoint.
+  uint64_t recent_bytes = 1ull << 30;
+  /// The size at which a protection group (a key range of the volume) is split.
+  uint64_t group_bytes = 10ull << 30;
   uint64_t checkpoint_interval_ms = 300'000;
   uint64_t checkpoint_bytes = 512ull << 20;  // The log size that triggers an early checkpoint.
-  uint64_t keep_log_bytes = 256ull << 20;    // Checkpointed log that is always retained.
-  uint64_t retain_log_bytes = 4ull << 30;    // The limit of log retained for absent copies.
-  uint64_t history_seconds = 0;              // How far back in time rows can be read.
+  /// The amount of already checkpointed log that is always retained.
+  uint64_t keep_log_bytes = 256ull << 20;
+  /// The maximum amount of log that is retained for absent copies.
+  uint64_t retain_log_bytes = 4ull << 30;
+  uint64_t history_seconds = 0;  // How far back in time rows can be read.
   /// The longest time for which old row versions are retained for a snapshot.
   uint64_t snapshot_age_max_s = 86'400;
   /// A process that holds an LMDB read transaction for longer is killed.
   uint64_t read_hold_max_s = 3'600;
-  uint64_t scrub_interval_ms = 86'400'000;  // The time between scrubs; 0 disables them.
+  /// The time between scrubs, which check the copies for corruption; 0 disables them.
+  uint64_t scrub_interval_ms = 86'400'000;
   /// A copy that is offline for this long is rebuilt; 0 disables replacement.
   uint64_t replace_after_s = 3'600;
   uint64_t scrub_bytes_per_s = 16 << 20;
@@ -177,7 +186,9 @@ struct ClusterSettings {
   // Control.
   bool api_writes_config = true;  // If false, only manual edits change the configuration file.
   bool supervise = true;          // If false, only a writer that exits is replaced.
-  bool kill_old_writer = true;    // If false, only the epoch fences an old writer (for tests).
+  /// If false, a replaced writer is not killed, and only the copies' rejection of its outdated
+  /// epoch stops its writes (for tests).
+  bool kill_old_writer = true;
   /// An instance that is busy without progress for this long is considered hung.
   uint64_t hang_after_ms = 1'000;
   /// A host that does not respond for this long is considered unreachable.
@@ -195,8 +206,8 @@ struct ClusterSettings {
 /// Describes a setting whose value has changed, and when the change takes effect.
 struct SettingChange {
   std::string name;
-  /// True if sixfoldd and the proxy, its only users, apply it without a restart. Otherwise each
-  /// process reads it at its next start.
+  /// True if only sixfoldd and the proxy use the setting and they apply it without a restart. If
+  /// false, each process reads it at its next start.
   bool dynamic = false;
   bool instances = false;  // True if instances must restart to apply it.
 };

@@ -3,10 +3,10 @@
 //
 // Each HANDLER ... READ runs in the transaction of its own statement and resumes after the key that
 // was read last. Between reads, a handler holds only a metadata lock on its table. Another session
-// that wants to change the table definition waits until the owner closes the handler or uses other
-// tables. In the second case the handler releases the lock, and the next READ reopens the table
-// with no position. If the owning session changes the table definition itself, the handler is
-// closed permanently, as in MySQL.
+// that wants to change the table definition waits until the handler's session closes the handler or
+// uses other tables. In the second case the handler releases the lock, and the next READ reopens
+// the table with no position. If the handler's own session changes the table definition, the
+// handler is closed permanently, as in MySQL.
 //
 // Only the session's thread uses these classes.
 #pragma once
@@ -49,6 +49,7 @@ struct OpenHandler {
   /// The names of the columns that READ can access, including invisible columns.
   std::set<std::string, std::less<>> readable;
   HandlerPosition position;
+  /// The metadata lock on the table.
   std::unique_ptr<txn::DefinitionHold> hold;
   /// True if the metadata lock was released for another session since the last READ.
   bool lock_yielded = false;

@@ -1,4 +1,5 @@
-// Index dives, which estimate the number of rows in an access path for the planner.
+// Implements index dives, which estimate for the planner how many rows the key ranges of an index
+// contain by probing the index.
 #pragma once
 
 #include "core/exec/plan_names.h"

@@ -18,8 +18,8 @@ class ResultSink {
   virtual ~ResultSink() = default;
   /// Starts a result set with the given columns.
   virtual void BeginRows(std::span<const ResultColumn> columns) = 0;
-  /// Adds the rows of `batch`. Only the first `columns.size()` columns belong to the result. The
-  /// values are valid only during the call.
+  /// Adds the rows of `batch`. If the batch has more columns than were passed to BeginRows(), the
+  /// extra ones at the end are not part of the result. The values are valid only during the call.
   virtual void AddRows(const types::RowBatch& batch) = 0;
   /// Ends the result set.
   virtual void EndRows() = 0;
@@ -27,8 +27,10 @@ class ResultSink {
 
 /// The outcome of a statement. A statement without a result set reports it in the OK packet.
 struct StatementResult {
+  /// True if the statement produced a result set, even an empty one.
   bool has_rows = false;
-  /// Clients that set CLIENT_FOUND_ROWS receive `matched_rows` instead for UPDATE.
+  /// The number of rows changed, or, for SELECT, returned. For UPDATE, clients that set
+  /// CLIENT_FOUND_ROWS receive `matched_rows` instead.
   uint64_t affected_rows = 0;
   uint64_t matched_rows = 0;
   uint64_t insert_id = 0;

@@ -19,7 +19,7 @@
 
 namespace sixfold::exec {
 
-/// Resolves the file name `written` in a statement to the path to open. Throws
+/// Returns the path to open for `written`, the file name as it appears in the statement. Throws
 /// ER_OPTION_PREVENTS_STATEMENT (1290) if secure_file_priv does not allow it, and an access denied
 /// error if the account lacks the FILE privilege.
 std::string ServerFilePath(SessionContext& session, std::string_view written);
@@ -46,8 +46,9 @@ class ServerFileReader {
 /// has closed it.
 class ServerFileWriter {
  public:
-  /// Creates the file. Throws ER_FILE_EXISTS_ERROR (1086), naming the file as `written` in the
-  /// statement, if it already exists. Throws ER_CANT_CREATE_FILE (1004) on other failures.
+  /// Creates the file. Throws ER_FILE_EXISTS_ERROR (1086) if it already exists; the message uses
+  /// `written`, the file name as it appears in the statement. Throws ER_CANT_CREATE_FILE (1004) on
+  /// other failures.
   ServerFileWriter(std::string path, std::string_view written);
   ~ServerFileWriter();
   ServerFileWriter(const ServerFileWriter&) = delete;

@@ -1,5 +1,5 @@
-// Evaluates IN (subquery) by index lookup: runs the subquery's probe (plan::SubqueryProbe) with the
-// operand values of one outer row.
+// Evaluates IN (subquery) by index lookup. For each outer row, it runs the subquery's probe
+// (plan::SubqueryProbe), a plan that searches only for that row's operand values.
 //
 // With a single operand, the result is true if a row of the subquery equals the operand. Otherwise
 // it is NULL if the subquery contains a NULL, or if the operand is NULL and the subquery is not
@@ -18,7 +18,7 @@
 
 namespace sixfold::exec {
 
-/// Evaluates `compare`, a comparison that is bound to slots 0 and 1, on `left` and `right`.
+/// Evaluates `compare`, a comparison of the two values of a row, on the row (`left`, `right`).
 Value ComparePair(Expression* compare, const Value& left, const Value& right, EvalContext& context);
 
 /// The lookup state of one IN subquery during one execution.
@@ -43,8 +43,10 @@ class SubqueryLookups {
   const SubqueryExpr& node_;
   Execution& execution_;
   const bool is_correlated_;
+  /// The cursors for the probe and for the whole subquery.
   std::unique_ptr<Cursor> probe_, whole_;
   std::vector<Value>& operands_;  // The values that the probe searches for.
+  /// The estimated cost of the lookups so far.
   double cost_ = 0;
   std::optional<bool> has_null_, has_rows_;
 };

@@ -21,8 +21,9 @@ class RangeCounter {
  public:
   virtual ~RangeCounter() = default;
   /// Returns the approximate number of rows that `path` reads with the current parameter values.
-  /// The bounds of `path` must be constants. Returns nullopt if the bounds or the table allow no
-  /// estimate.
+  /// The bounds of `path` must be constants. `constant_count` is the plan's
+  /// PlanMemory::constant_count, which is needed to evaluate them. Returns nullopt if the bounds or
+  /// the table allow no estimate.
   virtual std::optional<double> Rows(const catalog::TableDef& table, const AccessPath& path,
                                      uint32_t constant_count) const = 0;
 };

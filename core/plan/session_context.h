@@ -89,7 +89,8 @@ class SessionContext {
   virtual uint64_t UnsignedVariable(std::string_view name) = 0;
   /// Returns how much memory the session may hold. Operators spill to disk well before that.
   virtual uint64_t memory_limit_bytes() const { return 4ull << 30; }
-  /// Returns the account of the instance's temporary files, or null if they have no limit.
+  /// Returns the object that tracks the size of the instance's temporary files, or null if their
+  /// size is not limited.
   virtual TemporarySpace* temporary_space() { return nullptr; }
   /// Returns the value of a user variable, or NULL if it is not set. Stores its type in `*type`.
   virtual types::Value UserVariable(std::string_view name, types::DataType* type) = 0;

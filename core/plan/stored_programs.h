@@ -38,8 +38,8 @@ struct StoredFunction {
   std::vector<types::DataType> parameters;
   bool deterministic = false;
   std::string called_as;  // The source text of the call, for messages about its result.
-  /// The view that contains the call. Its definer is the invoker of the function. If null, the
-  /// session's account is the invoker.
+  /// The view that contains the call. The function is invoked on behalf of that view's definer, or
+  /// of the session's account if this is null.
   catalog::ViewPtr called_by;
 };
 

@@ -78,6 +78,7 @@ class ServerAuth {
 
   Step CheckScramble(std::string_view response, OutputBuffer* out);
   Step CheckCachedDigests(std::string_view response, OutputBuffer* out);
+  /// Returns the cache key for the account's secondary password.
   std::string SecondName() const { return account_.name + " second"; }
   Step CheckClearPassword(std::string_view password);
   Step Finish(bool allowed);

@@ -73,7 +73,7 @@ class ConnectionRegistry {
   /// Calls `visit` for the session of each client and of each running event, under the same rules
   /// as ForEachConnection(). An event always counts as logged in.
   void ForEachSession(const SessionVisitor& visit) const;
-  /// Returns the client connections of one event loop. Call it only on that loop.
+  /// Returns the client connections of the event loop `slot`. Call it only on that loop.
   std::vector<Connection*> ConnectionsOf(const LoopSlot& slot) const;
   /// Makes each event loop of `pool` call `method` on its client connections. Does not wait.
   void PostToEachConnection(WorkerPool& pool, void (Connection::*method)());
@@ -82,10 +82,12 @@ class ConnectionRegistry {
   bool Kill(ConnectionId id, KillKind kind);
   /// Does the same as KILL CONNECTION for every client. Does not wait for them to close.
   void KillAllClients();
-  /// Makes room for one more handshake if all login slots are taken.
+  /// Closes the oldest connection that has not logged in, if too many connections are still in
+  /// their handshake. admin/connection_limit.h gives the rules.
   void EvictOldestLogin();
 
  private:
+  /// Returns `wanted` if this process has never assigned that id, and a new id otherwise.
   ConnectionId AssignId(uint64_t wanted) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   ConnectionLimit limit_;

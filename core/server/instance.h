@@ -85,6 +85,7 @@ class Instance {
   std::unique_ptr<TlsIdentity> tls_;  // Null unless the cluster has several hosts.
   Mutex promoting_;                   // Serializes calls of Promote().
   SystemRandom random_;
+  /// The read path to the volume. Its wrapper lets a simulated replica failure freeze it.
   std::unique_ptr<FrozenReader> reader_;
   std::unique_ptr<storage::VolumeWriter> writer_;
   std::unique_ptr<txn::TransactionManager> transactions_;

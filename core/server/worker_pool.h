@@ -73,6 +73,7 @@ class WorkerPool {
   /// Stops the loops and joins all threads. Waits for the tasks that are running.
   void Stop();
 
+  /// Returns the number of event loops. Each is held by one LoopSlot, which slot() returns.
   size_t loop_count() const { return slots_.size(); }
   LoopSlot& slot(size_t index) { return *slots_[index]; }
   /// Returns the loop with the fewest sessions.
@@ -87,10 +88,14 @@ class WorkerPool {
   struct Worker;
   struct Shared;
 
+  /// Runs a worker thread: waits for an orphaned loop, drives it, and repeats until the pool stops.
   void DriveLoops(Worker& worker);
+  /// Drives one loop until it is taken away or the pool stops.
   void Drive(Worker& worker, LoopSlot& slot);
   void RunTask(Worker& worker, LoopSlot& slot, Task* task);
   void FinishCompletedTasks(LoopSlot& slot);
+  /// Takes the loop from its driver. Returns false unless the task identified by `ticket` is still
+  /// running (invariant 1).
   bool TakeAway(LoopSlot& slot, uint64_t ticket);
   void AddOrphan(LoopSlot& slot);
   void DetectStalls();
@@ -116,6 +121,7 @@ class LoopSlot {
 
   std::unique_ptr<EventLoop> events_;
   std::unique_ptr<Queue> queue_;
+  /// A counter that is odd while the driver runs a task and even otherwise (invariant 1).
   std::atomic<uint64_t> ticket_{0};
   uint64_t last_seen_ticket_ = 0;  // The ticket at the previous check for stalled tasks.
 };

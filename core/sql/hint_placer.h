@@ -46,6 +46,7 @@ class HintPlacer {
   /// A query block that may have hints.
   struct Block {
     uint32_t begin = 0;  // The offset of the block's first keyword.
+    /// The member of the syntax tree that receives the block's hints.
     OptimizerHints** hints = nullptr;
     const TableReference* from = nullptr;
     std::string_view target;  // The target table of an INSERT.
@@ -54,15 +55,26 @@ class HintPlacer {
     List<OptimizerHint> written;
   };
 
+  /// Adds the top-level query block of an INSERT, REPLACE, UPDATE or DELETE statement.
   void AddDmlBlock();
+  /// Fills `numbered_` and parses the hint comment of each block.
   void NumberBlocks();
   Block* FindBlock(std::string_view name) const;
   std::string_view NameOf(const Block& block) const;
+  /// Stores a hint that was written in the block `where` in the block or statement that it applies
+  /// to.
   void PlaceHint(const OptimizerHint& hint, Block* where);
+  /// Stores a hint in the block that it names with @block, or in `where` if it names none.
   void PlaceInBlock(OptimizerHint hint, Block* where);
+  /// Applies a QB_NAME hint.
   void NameBlock(const OptimizerHint& hint, Block* block);
+  /// Appends `hint` to `*hints`, or warns if it conflicts with an earlier hint or there are too
+  /// many.
   void AddHint(const OptimizerHint& hint, OptimizerHints** hints);
+  /// Removes the hints of `block` that name an unknown table.
   void DropUnresolved(const Block& block);
+  /// Returns true if all tables that `hint` names exist in their query blocks. Warns if one does
+  /// not.
   bool Resolves(const OptimizerHint& hint, const Block& block);
   bool ResolvesJoinOrder(const OptimizerHint& hint, const Block& block);
   void Warn(ErrorCode code, std::string_view message);

@@ -90,6 +90,7 @@ class Lexer {
     uint32_t position = 0;
     bool in_version_comment = false;
     uint32_t nested_comments = 0;
+    /// True if the next token is a word that directly follows a '.'.
     bool word_follows_dot = false;
   };
 
@@ -121,17 +122,26 @@ class Lexer {
 
  private:
   char At(uint32_t position) const { return position < size_ ? text_[position] : '\0'; }
+  /// Skips whitespace and comments. Returns false if a comment is unterminated.
   bool SkipWhitespace();
+  /// Skips a /* comment, or only the opening marker of a version comment whose content is
+  /// tokenized. Returns false if the comment is unterminated.
   bool SkipBlockComment();
   void SkipLine();
+  /// Returns the offset just past the word that starts at `position`.
   uint32_t SkipWord(uint32_t position) const;
   Token Word();
   Token Number();
+  /// Scans a quoted token that starts at offset `begin` and has its opening quote at offset
+  /// `quote`.
   Token Quoted(TokenType type, uint32_t begin, uint32_t quote);
+  /// Scans x'...' or b'...'.
   Token QuotedDigits(TokenType type, uint32_t begin);
   Token AtSign();
+  /// Scans a '.' or a number that starts with one.
   Token Point();
   Token Operator();
+  /// Returns a token for the given bytes and moves the position past them.
   Token Make(TokenType type, uint32_t begin, uint32_t length);
   std::string_view Unescape(std::string_view body, char quote, Arena* arena) const;
   std::string_view UnescapeDoubledQuotes(std::string_view body, char quote, Arena* arena) const;

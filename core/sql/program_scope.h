@@ -1,9 +1,11 @@
 // ProgramScope tracks the names that are visible while the body of a stored program is parsed.
 //
-// Blocks nest. An inner declaration hides an outer one, and declaring a name twice in one block is
-// an error. Labels outside a handler are not visible inside it, so the handler cannot jump to them.
+// BEGIN ... END blocks can be nested. An inner declaration hides an outer one, and declaring a name
+// twice in one block is an error. Labels outside a condition handler (DECLARE ... HANDLER) are not
+// visible inside it, so the handler cannot jump to them.
 //
-// Each variable gets the next slot in the Program when it is declared. Slots are never reused.
+// Each variable gets the next slot, which is its position in Program::variables, when it is
+// declared. Slots are never reused.
 #pragma once
 
 #include <optional>
@@ -68,6 +70,7 @@ class ProgramScope {
   void CloseHandler() { handlers_.pop_back(); }
 
  private:
+  /// A variable with its slot, or a cursor with its position in Program::cursors.
   struct Named {
     std::string_view name;
     uint32_t index;
@@ -83,6 +86,7 @@ class ProgramScope {
   /// An open block. The counts are the numbers of names that were in scope when it was opened.
   struct Block {
     size_t variables, conditions, cursors;
+    /// The conditions for which the block has a handler.
     std::vector<ConditionValue> handled;
   };
 

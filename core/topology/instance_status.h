@@ -5,14 +5,14 @@
 // needs no cooperation from the instance, so it works even if the instance is stopped or hung.
 //
 // The layout is InstanceStatusPage, which is little-endian and of fixed size (see
-// docs/internals/formats/instance-status.md). Each changing field is a separate atomic, so a reader
-// may see values from slightly different times. A new process replaces the file by renaming, and
-// readers detect that from the inode.
+// docs/internals/formats/instance-status.md). Each changing field is a separate atomic, so another
+// process may see values from slightly different times. A new process of the instance replaces the
+// file by renaming, and InstanceStatusReader detects that from the inode.
 //
 // An instance is hung if `busy` is nonzero and `worker_progress` has not changed for longer than
-// the limit. An instance therefore increments `worker_progress` for every statement and whenever a
-// statement yields. It sets `busy` to the number of sessions that hold or wait for a worker,
-// excluding known waits such as lock waits.
+// the setting `hang_after_ms`. An instance therefore increments `worker_progress` for every
+// statement and whenever a statement yields. It sets `busy` to the number of sessions that hold or
+// wait for a worker, excluding known waits such as lock waits.
 #pragma once
 
 #include <atomic>
@@ -61,7 +61,8 @@ struct InstanceStatusPage {
   std::atomic<uint64_t> start_time;  // Field 22 of /proc/<pid>/stat, to detect PID reuse.
   std::atomic<uint32_t> role;
   std::atomic<uint32_t> state;
-  std::atomic<uint64_t> epoch;  // The latest volume epoch that it knows; a writer's own.
+  /// The latest volume epoch that the instance knows. For a writer, this is its own epoch.
+  std::atomic<uint64_t> epoch;
   std::atomic<uint32_t> sessions;
   std::atomic<uint32_t> busy;
   std::atomic<uint64_t> worker_progress;

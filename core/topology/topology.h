@@ -40,6 +40,7 @@ std::string_view ToString(MemberState state);
 struct Member {
   std::string id;
   std::string az;
+  /// The failover priority; the lowest number is promoted first.
   uint32_t tier = 0;
   MemberState state = MemberState::kDown;
   bool local = true;          // True if it is on this host, so that handoff is possible.
@@ -53,7 +54,7 @@ struct Member {
 /// Holds one version of the topology record.
 struct Topology {
   std::string cluster;
-  Epoch epoch;            // The volume epoch of the most recently named writer.
+  Epoch epoch;  // The epoch of the most recently named writer. Each new writer has a higher one.
   uint64_t revision = 0;  // The number of changes within the epoch.
   std::string writer;     // The writer's ID, or empty while there is none.
   std::vector<Member> members;

@@ -14,8 +14,8 @@ struct CommitDecision {
   Lsn lsn;
 };
 
-/// Commits `transaction` and waits for the result inside a BlockingScope. Applies the changes to
-/// temporary tables if the result is kOk.
+/// Commits `transaction` and waits for the result inside a BlockingScope (see
+/// core/base/blocking.h). Applies the changes to temporary tables if the result is kOk.
 CommitResult CommitAndWaitFor(Transaction& transaction);
 
 /// Submits `request` to `writer` and waits for the outcome inside a BlockingScope. The caller is

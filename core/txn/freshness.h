@@ -1,7 +1,8 @@
-// Freshness tracks the LSN that a view needs in order to show the last commit to a key. It is a
-// hash table of LSNs. A committing transaction updates the slots of its keys before it releases its
-// locks, and another transaction reads a key's slot after it has acquired the lock. A view at or
-// above the slot's LSN shows the row that the previous lock holder committed.
+// Freshness tracks the LSN that a storage::ReadView needs in order to show the last commit to a
+// key. It is a fixed array of LSNs, called slots, and each key hashes to one slot. A committing
+// transaction updates the slots of its keys before it releases its locks, and another transaction
+// reads a key's slot after it has acquired the lock. A view at or above the slot's LSN shows the
+// row that the previous lock holder committed.
 //
 // Different keys may share a slot. A collision only causes an unnecessary renewal of the view.
 //
@@ -54,6 +55,7 @@ class Freshness {
 
   std::unique_ptr<std::array<std::atomic<uint64_t>, kSlots>> slots_ =
       std::make_unique<std::array<std::atomic<uint64_t>, kSlots>>();
+  /// The highest LSN passed to RecordAll(). It applies to every slot.
   std::atomic<uint64_t> floor_{0};
 };
 

@@ -40,9 +40,12 @@ class MergedCursor {
   bool from_changes() const { return from_changes_; }
 
  private:
+  /// SettleForward() and SettleBackward() make the nearer of `base_` and `entry_` the current row,
+  /// and pass over the rows that the transaction has deleted.
   void SettleForward();
   void SettleBackward();
   bool InRange(const WriteSet::Entry* entry) const;
+  /// SkipForward() and SkipBackward() move `entry_` past the entries that have no visible version.
   void SkipForward();
   void SkipBackward();
   void Use(const WriteSet::Version* version);
@@ -51,8 +54,9 @@ class MergedCursor {
   const WriteSet* changes_;  // may be null
   uint32_t statement_limit_;
   std::string begin_, end_;
+  /// The cursor over the committed rows of the view.
   std::unique_ptr<storage::RowCursor> base_;
-  const WriteSet::Entry* entry_ = nullptr;  // next candidate of the write set
+  const WriteSet::Entry* entry_ = nullptr;  // The next candidate in the write set, or null.
   bool valid_ = false;
   bool from_changes_ = false;
   std::string_view value_;

@@ -1,14 +1,16 @@
-// Defines the Transaction interface, through which a session reads and changes the volume.
+// Defines the Transaction interface, through which a session reads and changes the volume (the
+// cluster's shared storage).
 //
 // A session has at most one Transaction at a time, and only one thread at a time may use it. The
 // transaction collects its mutations in a write set, takes locks as it goes, and commits everything
-// as one log record. State that transactions share is in the TransactionManager, of which each
-// compute process has one.
+// as one log record. It reads committed rows through read views (see state/read_views.h). State
+// that transactions share is in the TransactionManager, of which each compute process has one.
 //
 // Each statement runs between BeginStatement() and either EndStatement(), which keeps its changes,
 // or RollbackStatement(), which undoes them but keeps its locks. Every change carries the number of
-// its statement. A scan sees only the changes of earlier statements, which avoids the Halloween
-// problem. Unique and foreign key checks see all changes.
+// its statement. A scan sees only the changes of earlier statements, so that a statement never
+// reads the rows that it has just written (the Halloween problem). Unique and foreign key checks
+// see all changes.
 //
 // Errors are thrown as SqlError:
 //
@@ -52,8 +54,8 @@ class TemporaryTables;  // core/txn/state/temporary_tables.h
 class FulltextIndex;
 
 enum class Isolation : uint8_t { kReadUncommitted, kReadCommitted, kRepeatableRead, kSerializable };
-/// The mode of a lock. An intention mode on a table declares that the owner locks individual rows
-/// of that table in shared or exclusive mode.
+/// The mode of a lock. An intention mode on a table declares that the transaction locks individual
+/// rows of that table in shared or exclusive mode.
 enum class LockMode : uint8_t {
   kNone,
   kIntendShared,
@@ -113,8 +115,8 @@ struct TransactionOptions {
   bool autocommit = false;
   uint64_t lock_wait_timeout_ms = 50'000;
   uint64_t metadata_wait_timeout_ms = 50'000;
-  /// A flag that KILL and shutdown set. It is checked during every wait and between batches. May be
-  /// null.
+  /// A flag that KILL and shutdown set. It is checked during every wait and between batches of
+  /// rows. May be null.
   const std::atomic<int>* killed = nullptr;
   /// Receives the kind of lock being waited for, so that the server can watch for a client that
   /// disconnects during the wait. May be null.
@@ -167,8 +169,8 @@ class Transaction {
   /// READ COMMITTED, and of the transaction under REPEATABLE READ. That read waits until this
   /// instance has applied the snapshot's LSN.
   virtual void BeginStatement() = 0;
-  /// Ends the statement and keeps its changes. Because the client may now be idle, it also releases
-  /// the LMDB read transactions and registers the snapshot, except in autocommit mode.
+  /// Ends the statement and keeps its changes. Except in autocommit mode, it also releases the read
+  /// views, because the client may now be idle (see ReleaseViews()).
   virtual void EndStatement() = 0;
   /// Undoes the changes of the statement. Its row locks remain held.
   virtual void RollbackStatement() = 0;
@@ -220,13 +222,13 @@ class Transaction {
   virtual CatalogView& catalog() = 0;
   /// Returns the interface through which DDL changes definitions.
   virtual CatalogWriter& catalog_writer() = 0;
-  /// Returns a reader for `table`. It must not outlive the transaction.
+  /// Returns a TableReader for `table`. It must not outlive the transaction.
   virtual std::unique_ptr<TableReader> NewReader(const catalog::TablePtr& table) = 0;
   /// Takes the intention lock on `table` and returns a writer for it, which must not outlive the
   /// transaction. Throws SqlError if the transaction may not write.
   virtual std::unique_ptr<TableWriter> NewWriter(const catalog::TablePtr& table) = 0;
-  /// Returns a reader for `index`, which must be a FULLTEXT index of `table` that has entries. See
-  /// FulltextIndex for the meaning of `newest`.
+  /// Returns an object that searches `index`, which must be a FULLTEXT index of `table` that has
+  /// entries. If `newest` is true, it searches the latest rows instead of the snapshot.
   virtual std::unique_ptr<FulltextIndex> NewFulltextIndex(const catalog::TablePtr& table,
                                                           const catalog::IndexDef& index,
                                                           bool newest) = 0;
@@ -257,8 +259,9 @@ class Transaction {
   /// Returns true if any session of this instance holds or waits for table locks. Statements must
   /// then call LockStatementTables() before they read the first row.
   virtual bool TableLocksInUse() const = 0;
-  /// Returns true for a multi-statement transaction on the writer. The definitions of the tables it
-  /// uses must not change until it ends, so its statements also call LockStatementTables().
+  /// Returns true for a multi-statement transaction on the writer instance. The definitions of the
+  /// tables it uses must not change until it ends, so its statements also call
+  /// LockStatementTables().
   virtual bool RetainsMetadataLocks() const = 0;
   /// Takes metadata locks on the tables of a statement. Throws if a lock wait fails. Under LOCK
   /// TABLES, also throws ER_TABLE_NOT_LOCKED (1100) or ER_TABLE_NOT_LOCKED_FOR_WRITE (1099).
@@ -284,12 +287,12 @@ class Transaction {
   /// SERIALIZABLE, its plain reads then see the latest rows and take shared locks.
   virtual void MarkReadsForChanges() = 0;
 
-  /// Releases the LMDB read transactions before a wait. The snapshot is registered first, so the
-  /// statement can continue afterwards; its next read renews the views. Must not be called from
-  /// inside a TableReader or TableWriter call.
+  /// Ends the LMDB read transactions of the read views before a wait. The snapshot is first
+  /// registered with storage, which then retains its row versions. The statement can therefore
+  /// continue afterwards, and its next read reopens the views. Must not be called from inside a
+  /// TableReader or TableWriter call.
   virtual void ReleaseViews() = 0;
-  /// Releases the LMDB read transactions that have been open for too long. Call this between
-  /// batches.
+  /// Releases the read views that have been open for too long. Call this between batches of rows.
   virtual void ReleaseExpiredViews() = 0;
 };
 

@@ -1,5 +1,6 @@
-// TransactionIds generates the ids of transactions and of out-of-row values. An id has the writer's
-// epoch in its upper 24 bits and a counter in its lower 40 bits, so ids are unique on the volume
+// TransactionIds generates the ids of transactions and of out-of-row values (large values stored
+// apart from their rows). An id has the writer's epoch in its upper 24 bits and a counter in its
+// lower 40 bits. Each new writer instance has a higher epoch, so ids are unique on the volume
 // without being logged.
 //
 // The counter lasts for a year at 30,000 transactions per second. A writer that exhausts it crashes

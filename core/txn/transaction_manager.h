@@ -131,7 +131,8 @@ class TransactionManager {
   /// Adds `delta` to the cached row count of `table`, if there is one.
   void AddRows(TableId table, int64_t delta);
   /// Returns true if a commit that adds `delta` rows should also store the table's row count,
-  /// because it differs enough from the stored one. Then sets `*rows` to the count to store.
+  /// because the count has moved far enough from the stored one. In that case, sets `*rows` to the
+  /// count to store.
   bool RowsToPersist(TableId table, int64_t delta, uint64_t* rows);
 
  private:
@@ -140,7 +141,9 @@ class TransactionManager {
   void ReleaseUndecidedCommits();
   struct RowCount {
     int64_t rows = 0;
+    /// The count that is stored in the catalog.
     int64_t persisted = 0;
+    /// The monotonic time at which the stored count was read.
     uint64_t read_ms = 0;
   };
 

@@ -47,8 +47,11 @@ class VolumeCatalogView final : public CatalogView {
                                                       const catalog::ColumnDef& column) override;
 
  private:
+  /// Looks up one definition. Calls `cached` with the CatalogCache, and calls `load` with a
+  /// CatalogReader if the transaction must see something other than the cached definition.
   template <typename Ptr, typename Cached, typename Load>
   Ptr Find(Cached cached, Load load);
+  /// Calls `list` with a CatalogReader over the definitions that the transaction sees.
   template <typename List>
   auto ListWith(List list);
 

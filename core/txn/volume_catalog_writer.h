@@ -1,8 +1,8 @@
 // VolumeCatalogWriter implements CatalogWriter by writing catalog rows in one transaction.
 //
-// Index builds and table rebuilds commit their keys in separate chunks, before the definition that
-// publishes them. This is safe because no statement reads under an id that no definition refers to,
-// and ids are never reused.
+// Index builds and table rebuilds commit their keys in several separate commits, before the
+// definition that refers to them is committed. This is safe because the keys start with a new table
+// or index id: no statement reads them until a definition has that id, and ids are never reused.
 #pragma once
 
 #include <string>
@@ -61,8 +61,8 @@ class VolumeCatalogWriter final : public CatalogWriter {
   catalog::TablePtr CreateTemporary(catalog::TableDef table);
   catalog::TablePtr PutTemporary(catalog::TableDef table);
   void AssignIds(catalog::TableDef* table);
-  /// Drops the entries of the indexes of `rows` that `new_table` no longer has. `rows` is a table
-  /// or one store of a partitioned table.
+  /// Drops the entries of each index that `rows` has and `new_table` lacks. `rows` is the old
+  /// definition of a table, or of one partition or subpartition.
   void DropRemovedIndexes(const catalog::TableDef& rows, const catalog::TableDef& new_table);
   void DropRows(const catalog::TableDef& rows);
   /// Records the foreign key parents of `table` that do not exist yet, and adds to `referenced_by`

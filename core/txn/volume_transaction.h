@@ -38,8 +38,9 @@ class VolumeTransaction final : public Transaction {
   VolumeTransaction(TransactionManager& manager, const TransactionOptions& options);
   ~VolumeTransaction() override;
 
-  /// Begins a REPEATABLE READ transaction, with an open statement, that works for the running
-  /// statement of `owner`. It shares the owner's KILL flag and progress counter.
+  /// Begins a separate REPEATABLE READ transaction that does work for the running statement of the
+  /// transaction `owner`, and begins a statement in it. It shares the KILL flag and progress
+  /// counter of `owner`.
   static std::unique_ptr<VolumeTransaction> BeginHelper(const TransactionContext& owner);
 
   // The Transaction interface; see transaction.h.
@@ -124,7 +125,8 @@ class VolumeTransaction final : public Transaction {
  private:
   void CollectRowCounts(storage::CommitRequest* request, std::vector<std::string>* bytes);
   void Close();
-  /// Ends a transaction that commits nothing: drops its precommitted keys and releases its locks.
+  /// Ends a transaction that commits nothing. Drops the keys that online DDL has committed for it
+  /// (see online_ddl/unfinished_keys.h), and releases its locks.
   void FinishWithoutCommit();
 
   // Each part refers only to parts declared before it, and to this object for Rollback().

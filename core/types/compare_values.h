@@ -25,8 +25,8 @@ DataType HashType(const DataType& a, const DataType& b);
 DataType UnionType(const DataType& a, const DataType& b);
 
 /// Returns the value as a key for DISTINCT, GROUP BY and set operations. A decimal is rounded to
-/// the scale of its type, because the extra digits that a quotient carries must not distinguish
-/// rows.
+/// the scale of its type, because a division leaves digits beyond that scale, and two values that
+/// print the same must belong to the same group.
 Value AsKey(const Value& value, const DataType& type, Arena* arena);
 
 /// Returns true if the value counts as true in a condition. NULL does not. Adds no warnings.

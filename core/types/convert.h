@@ -80,7 +80,8 @@ bool ToDatetime(const Value& value, const DataType& type, const DateRules& rules
 /// not a valid time, adds a warning and returns false.
 bool ToTime(const Value& value, const DataType& type, const ConversionContext& context,
             int64_t* micros);
-/// Returns the packed form of a datetime value. A TIMESTAMP is converted to the session time zone.
+/// Returns a datetime value packed into an integer (see core/types/temporal/temporal.h). A
+/// TIMESTAMP is converted to the session time zone.
 int64_t LocalDatetime(const Value& value, const DataType& type, const ConversionContext& context);
 /// Returns the statement's start time in the session time zone.
 DateTime LocalNow(const ConversionContext& context);

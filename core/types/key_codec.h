@@ -1,21 +1,24 @@
-// Encodes column values as memcomparable key parts, whose byte order is the column's SQL order. No
-// part is a prefix of another, so a key is simply the concatenation of its parts.
+// Encodes column values for index keys. The encoded value of one column is called a key part. Key
+// parts are memcomparable: comparing their bytes gives the column's SQL order. No part is a prefix
+// of another, so a key is simply the concatenation of its parts.
 //
 // The part of a nullable column starts with the byte 01, or consists of the single byte 00 for
-// NULL. The value follows in the format below. In a descending part, all bits are then inverted.
+// NULL. The value follows in the format below, where fsp is the number of fractional digits of the
+// seconds. In a descending part, all bits are then inverted.
 //
 //   integers       1, 2, 3, 4 or 8 bytes big-endian, with the sign bit inverted if signed
 //   YEAR           1 byte: 0, or the year minus 1900
 //   BIT(n)         as many bytes as n bits need, big-endian
 //   FLOAT, DOUBLE  4 or 8 bytes of IEEE 754, with the sign bit inverted, or all bits if negative
 //   DECIMAL(p,s)   see Decimal::AppendEncoded()
-//   DATE           3 bytes: the packed date
+//   DATE           3 bytes: the packed date (core/types/temporal/temporal.h)
 //   DATETIME,      5 bytes of packed date and seconds, then 3 bytes of microseconds if fsp > 0
 //   TIMESTAMP
 //   TIME           3 bytes of seconds + 2^22, then 3 bytes of microseconds if fsp > 0
 //   ENUM           2 bytes: the member's index
 //   SET            8 bytes: the bit mask
-//   GEOMETRY       9 bytes: its cell (core/types/geometry/cells.h); a string if it has a prefix
+//   GEOMETRY       9 bytes: its grid cell (core/types/geometry/cells.h); encoded as a string if
+//                  prefix_length is not 0
 //   strings        see Collation::AppendSortKey(); if prefix_length is not 0, only that many
 //                  characters (bytes for binary strings) are encoded
 //
@@ -68,8 +71,8 @@ inline void AppendKeyPart(const Value& value, const DataType& type, KeyPartForma
   internal::AppendOtherKeyPart(value, type, format, out);
 }
 
-/// Appends the bytes that are a common prefix of the key parts of all strings that start with
-/// `text`. `type` must be a string type.
+/// Appends bytes with which the key part of every string that begins with `text` starts. `type`
+/// must be a string type.
 void AppendKeyPartPrefix(std::string_view text, const DataType& type, KeyPartFormat format,
                          std::string* out);
 

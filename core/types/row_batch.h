@@ -1,11 +1,12 @@
-// Defines RowBatch, which holds up to `capacity` rows in column-major order. Operators pull batches
-// from their inputs. The first batch of a scan is small and later ones grow, so a point read has no
-// extra cost.
+// Defines RowBatch, which holds up to `capacity` rows in column-major order. The operators of a
+// query plan pull batches from their inputs. The first batch of a scan is small and later ones
+// grow, so that reading a single row costs no more than necessary.
 //
-// The values in a batch point into the batch's arena or into memory owned by its producer. They are
-// valid until the next Reset() of the batch or the next call to its producer, whichever comes
-// first. Use CopyValue() to retain a value for longer. Values never point into memory-mapped
-// storage, because the read transaction may end at any time between two calls to a reader.
+// The values in a batch point into the batch's arena or into memory owned by the code that filled
+// it (its producer). They are valid until the next Reset() of the batch or the next call to its
+// producer, whichever comes first. Use CopyValue() to retain a value for longer. Values never point
+// into memory-mapped storage, because the storage read transaction that keeps such memory valid may
+// end between two calls to the producer.
 #pragma once
 
 #include <cstdint>

@@ -121,6 +121,7 @@ class Value {
 
   ValueKind kind_ = ValueKind::kNull;
   uint8_t reserved_ = 0;
+  /// The index of the ENUM member, or 0.
   uint16_t aux_ = 0;
   uint32_t length_ = 0;
   union {

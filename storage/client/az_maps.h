@@ -1,6 +1,8 @@
-// Gives one process read access to the data of one AZ: the AZ's progress page, its snapshot table,
-// and the LMDB environments (recent layer and base store) that its storage daemon publishes on that
-// page. Also pools the read transactions on those environments. AzMaps is thread-safe.
+// Gives one process read access to the data of one AZ: the AZ's progress page (progress_page.h),
+// its snapshot table (snapshot_table.h), and the LMDB environments that its storage daemon
+// publishes on that page. These are the recent layer, which holds the newest row versions in shared
+// memory, and the base store, which holds the checkpointed rows on disk. Also pools the read
+// transactions on those environments. AzMaps is thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -32,8 +34,8 @@ struct ReadEnvironments {
 
 class AzMaps;
 
-/// The LMDB read transactions of one view. They are pooled, because opening one takes a lock and a
-/// reader slot.
+/// The LMDB read transactions of one ReadView. They are pooled, because opening one takes a lock
+/// and an entry in LMDB's reader table.
 ///
 /// The transaction on the recent layer is renewed first, and the one on the base store when it is
 /// first used. Rows that a checkpoint removes from the recent layer in between are then already in
@@ -97,9 +99,9 @@ class AzMaps final : public SnapshotRegistry {
     return state.envs->generation == page().generation.load(std::memory_order_acquire);
   }
 
-  /// Registers a snapshot at `lsn`, so that checkpoints retain its row versions. Each LSN takes one
-  /// slot and must not be registered twice. Fails with OutOfRange if a checkpoint has already
-  /// passed `lsn`.
+  /// Registers a snapshot at `lsn` for the connection `owner`, so that checkpoints retain its row
+  /// versions. Each LSN takes one slot of the snapshot table and must not be registered twice.
+  /// Fails with OutOfRange if a checkpoint has already passed `lsn`.
   Status Register(Lsn lsn, ConnectionId owner, uint64_t now_ns);
   /// Removes the registration of `lsn`, if there is one.
   void Unregister(Lsn lsn);

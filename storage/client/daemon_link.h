@@ -1,6 +1,6 @@
-// The writer's connection to one storage daemon. The link connects, sends a Hello, requests the
-// promise of the writer's epoch, and reconnects whenever the connection breaks. It passes incoming
-// messages to its owner.
+// The writer's connection to one storage daemon. The link connects, sends a Hello, requests a
+// promise, and reconnects whenever the connection breaks. With the promise, the daemon's copies
+// commit to refusing epochs older than the writer's. It passes incoming messages to its owner.
 //
 //   kDown -> kGreeting (Hello sent) -> kGreeted -> kPromising -> kReady
 //
@@ -40,9 +40,11 @@ class DaemonLink {
   /// The writer's view of one of the daemon's copies.
   struct Copy {
     CopyReport report;  // The copy's state at the time of its promise.
+    /// The state in its last acknowledgement.
     AckState state = AckState::kFollowing;
     Lsn end;         // The end of the log that the copy has acknowledged.
     Lsn rewound_to;  // The start of the last gap for which batches were resent.
+    /// The time at which they were resent.
     uint64_t rewound_ms = 0;
     /// True if the copy was following the log when the newest membership record was sent.
     bool was_sent_membership = false;

@@ -1,7 +1,7 @@
 // A whole volume inside one process and one temporary directory, for tests of the layers above
-// storage. It has a real recent layer and base store, which are read through the real read path. A
-// background thread applies each commit immediately. There is no log, no storage daemon and no
-// quorum, so nothing is durable.
+// storage. It has a real recent layer (recent_layer.h) and base store (base_store.h), which are
+// read through the real read path. A background thread applies each commit immediately. There is no
+// log, no storage daemon and no quorum, so nothing is durable.
 #pragma once
 
 #include <memory>

@@ -14,7 +14,8 @@
 // are sent together (batch_pace.h). Sent batches are retained until they are durable, and up to a
 // size limit after that, for daemons that reconnect. Daemons fetch older batches from each other.
 //
-// LSNs are assigned at most kMaxAheadBytes ahead of the VDL. Beyond that, commits wait.
+// LSNs are assigned at most kMaxAheadBytes ahead of the volume durable LSN (VDL). Beyond that,
+// commits wait.
 #pragma once
 
 #include <atomic>
@@ -77,6 +78,7 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   void BreakConnections() override;
 
  private:
+  /// The thread, event loop and network of a writer that was created by Open().
   struct Home;
 
   /// A commit that has an LSN and is not durable yet.
@@ -106,20 +108,27 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   void OnSpaceReport(const SpaceReport& report) override;
 
   void TakeQueued();
+  /// Builds and sends as many batches as may be sent now.
   void CloseBatches();
+  /// Refuses commits for which there is no disk space, and returns true if a batch may be sent now.
   bool MayCloseBatch();
   std::optional<std::string> FullDiskFor(const PendingCommit& commit, uint64_t bytes_ahead) const;
   void RefuseCommitsWithoutSpace();
+  /// Refuses the first waiting commit. `full_disk` is the directory that lacks space, or empty.
   void RefuseFirst(std::string full_disk);
   size_t WakeThreshold();
   bool IsBatchFull() const;
+  /// Builds one batch from the waiting commits, which gives them their LSNs, and sends it.
   void CloseOne();
   void SendBatch(BatchBuilder& builder, uint16_t flags, size_t commits);
   void SendMembership(Membership membership);
   void SendPendingBatches(DaemonLink& link);
+  /// Starts sending batches to a daemon that has replied to the promise request.
   void JoinStream(DaemonLink& link);
+  /// Makes the link resend the batches after `from`. Returns false if they are no longer retained.
   bool Rewind(DaemonLink& link, Lsn from);
   void OnDurable();
+  /// Reports the commits at or below the VDL as durable.
   void DecideInFlight();
   void TrimRetainedBatches();
   void SendVdl(DaemonLink& link);
@@ -165,6 +174,7 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   SpaceBudget space_;
   MembershipChanger membership_changer_{links_};
   std::unique_ptr<TaskLoop::OneShot> group_commit_timer_;
+  /// True if the other AZs have not been sent the newest VDL yet.
   bool vdl_due_ = false;
   std::unique_ptr<TaskLoop::OneShot> vdl_timer_;
   TaskLoop::Timer tick_;

@@ -1,6 +1,7 @@
 // Implements ReadView and RowCursor on the memory maps of an AZ. At snapshot S, the visible version
-// of a key is its newest version with an LSN <= S. That version is in the recent layer if the
-// recent layer has one, and otherwise in the base store.
+// of a key is its newest version with an LSN <= S. It is looked up first in the recent layer, which
+// holds the newest row versions in shared memory, and then in the base store, which holds the
+// checkpointed rows on disk.
 //
 // A view reads from the same AZ from one Renew() to the next. Get() does not allocate memory.
 #pragma once

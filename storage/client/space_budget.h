@@ -29,8 +29,9 @@ class SpaceBudget {
   /// Returns true if every copy has room for `bytes`.
   bool FitsEverywhere(uint64_t bytes) const;
 
-  /// Returns the directory of a copy that lacks room for `bytes`, if the `following` copies would
-  /// form a write quorum but for such copies. Otherwise returns nothing.
+  /// Returns the directory of a copy that lacks room for `bytes`, if a lack of room is the only
+  /// reason why `following` is not a write quorum. Returns nothing in all other cases. `following`
+  /// are the connected copies that accept the writer's batches.
   std::optional<std::string> FindFullDisk(uint64_t bytes, const Membership& membership,
                                           std::set<CopyId> following) const;
 

@@ -80,7 +80,8 @@ class ReadView {
   virtual void Release() = 0;
 };
 
-/// A registered snapshot. Checkpoints retain the row versions of its LSN until it is destroyed.
+/// A registered MVCC read snapshot. Checkpoints retain the row versions of its LSN until it is
+/// destroyed.
 class SnapshotHold {
  public:
   virtual ~SnapshotHold() = default;
@@ -97,8 +98,8 @@ struct VolumeProgress {
       0;                // The time of the writer's last heartbeat in this AZ (CLOCK_MONOTONIC).
   uint64_t lag_us = 0;  // The measured time from a heartbeat until its LSN is readable here.
   // A simulated replica failure (ALTER SYSTEM SIMULATE). Until `fault_until_ns` (CLOCK_MONOTONIC; 0
-  // if there is no fault), the affected readers miss the given share of updates, in thousandths of
-  // a percent.
+  // if there is no fault), the affected reader instances miss the given share of updates, in
+  // thousandths of a percent.
   uint64_t fault_until_ns = 0;
   uint64_t fault_percent_millis = 0;
   uint64_t fault_reader = 0;  // The InstanceHash() of the affected reader; 0 for all readers.
@@ -173,7 +174,7 @@ class VolumeWriter {
   /// call. Commits that are still unknown when this writer is fenced or closed are decided by the
   /// recovery that opens the next epoch.
   virtual std::vector<DecidedCommit> TakeDecided() { return {}; }
-  /// Returns the VDL: the LSN up to which the log is known to be durable.
+  /// Returns the volume durable LSN (VDL): the LSN up to which the log is known to be durable.
   virtual Lsn durable() const = 0;
   virtual Epoch epoch() const = 0;
   /// Returns true once this writer's epoch has ended, for example because a copy reported a newer

@@ -23,8 +23,9 @@ struct SentBatch {
   std::string_view unpadded() const { return padded.view().substr(0, header.unpadded_bytes()); }
 };
 
-/// Runs recovery on behalf of a candidate writer. The owner of the links forwards their events to
-/// it. If another candidate interferes, recovery restarts with a higher epoch.
+/// Runs recovery on behalf of a candidate: an instance that is trying to become the writer. The
+/// owner of the links forwards their events to it. If another candidate interferes, recovery
+/// restarts with a higher epoch.
 class VolumeOpener {
  public:
   /// The result of a successful recovery.
@@ -53,12 +54,15 @@ class VolumeOpener {
   void StartWhenGreeted();
   void StartSession(Epoch epoch);
   void StartOver();
+  /// Lets the session choose, from the copies that have promised, the log to recover.
   void ChooseLog();
   void Advance();
   bool AllAnswered() const;
+  /// Starts sending the chosen log to the copies that lack part of it.
   void BeginShipping();
   void FetchNextBatches();
   DaemonLink* LinkOf(CopyId copy);
+  /// Sends the batch that opens the new epoch.
   void SendOpening();
   void SendTo(DaemonLink& link, std::string_view unpadded);
   void Finish(Status status);
@@ -75,6 +79,7 @@ class VolumeOpener {
   /// The links whose promise replies the session has received.
   std::set<const DaemonLink*> counted_;
   bool shipping_ = false;
+  /// The LSN from which the chosen log is fetched and sent next.
   Lsn ship_position_;
   std::optional<SentBatch> opening_;
   bool finished_ = false;

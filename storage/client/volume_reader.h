@@ -1,5 +1,6 @@
-// Implements VolumeReader on the shared memory of the AZs on this host. The reader prefers the
-// instance's own AZ, called its home, and uses another one while the home AZ is stalled.
+// Implements VolumeReader on the shared memory of the AZs on this host. In this file, "the reader"
+// is that object and not a read-only instance. It prefers the instance's own AZ, called its home,
+// and uses another one while the home AZ is stalled.
 //
 // The reader switches to another AZ if that AZ's last heartbeat from the writer is at least 0.2
 // seconds newer, or if its lag is at least 0.2 seconds lower. It never switches to an AZ that is
@@ -70,10 +71,14 @@ class MappedVolumeReader final : public VolumeReader {
     std::string name;
     std::function<std::vector<std::string>()> list_directories;
     std::atomic<AzMaps*> maps = nullptr;  // Null until the AZ has been opened.
+    /// The AZ is avoided until then, after a failed read.
     std::atomic<uint64_t> avoid_until_ns = 0;
   };
+  /// A registered snapshot.
   struct Held {
+    /// The connection that first requested it.
     ConnectionId owner;
+    /// The number of its SnapshotHolds.
     size_t holders;
   };
 
@@ -84,6 +89,7 @@ class MappedVolumeReader final : public VolumeReader {
   void ReselectAz() const;
   /// Opens the AZs that are not open yet or have new shared memory, and releases stale maps.
   void RefreshMaps() const;
+  /// Maps the current shared memory of `az`, and registers this process's snapshots in it.
   Status Attach(Az& az, uint64_t now_ns) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   Status AttachAll();
   /// Returns true at most once per minute for each `next_log_ns`. This limits logging on a host

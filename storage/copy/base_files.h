@@ -1,5 +1,5 @@
-// Creates the directory of a base store, and distinguishes a new base store from one that has lost
-// files.
+// Creates the directory of a base store (base_store.h), and distinguishes a new base store from one
+// that has lost files.
 //
 // The directory is built under another name and then renamed, so it always appears complete. A
 // directory that has some of the files but lacks others is therefore corrupt. It is never taken

@@ -1,13 +1,16 @@
-// Reads a base store at a snapshot LSN, from any process on the host. A row that is newer than the
-// snapshot is followed back through the history table (see base_group.h).
+// Reads a base store (base_store.h) at the LSN of an MVCC read snapshot, from any process on the
+// host. A row that is newer than the snapshot is followed back through the history table (see
+// base_group.h).
 //
 // - BaseReader holds the LMDB environments of one copy under one group map.
 // - BaseView holds the read transactions of one snapshot.
 // - BaseCursor iterates over the live rows of a view in key order.
 //
-// A view fails with OutOfRange ("snapshot too old") if the snapshot is below the copy's floor, or
-// if it is below the copy's applied LSN and not registered. It fails with Unavailable if the copy
-// is being rebuilt or has not been checkpointed up to the start of the recent layer.
+// A view fails with OutOfRange ("snapshot too old") if the snapshot is below the copy's floor,
+// which is the oldest LSN that it can still read. It fails in the same way if the snapshot is older
+// than the copy's last checkpoint and is not registered (snapshot_table.h). It fails with
+// Unavailable if the copy is being rebuilt or has not been checkpointed up to the start of the
+// recent layer (recent_layer.h), which holds the newer row versions.
 #pragma once
 
 #include <memory>
@@ -91,7 +94,7 @@ class BaseView {
   friend class BaseCursor;
   friend class PastView;
 
-  /// PastView passes a null registry, because it checks the window floor instead.
+  /// PastView passes a null registry, because it checks the floor of the restore points instead.
   BaseView(std::shared_ptr<BaseReader> reader, const SnapshotRegistry* snapshots);
 
   struct GroupView {
@@ -99,7 +102,9 @@ class BaseView {
     BaseReader::Group group;
     std::unique_ptr<LmdbReadTxn> txn;
     MDB_cursor* history = nullptr;
+    /// The value of renewals_ when `txn` was last renewed.
     uint64_t renewal = 0;
+    /// The value of renewals_ when `history` was last renewed.
     uint64_t history_renewal = 0;
     size_t state_of_txn = 0;  // The id of the transaction in which `state` was read.
     GroupState state;
@@ -125,6 +130,7 @@ class BaseView {
   /// Returns an error if there is no newer map or a new map would not help.
   Status FollowMap(size_t index, const Status& touched);
   const GroupMap& map() const { return reader_->map(); }
+  /// Returns an error if a group with this state cannot be read at the view's snapshot.
   Status Check(const GroupState& state) const;
   /// Decodes a stored row and finds the version that the snapshot sees. Returns false if the row
   /// does not exist at the snapshot.
@@ -198,7 +204,9 @@ class BaseCursor {
   uint64_t renewal_ = 0;
   ScanAhead ahead_;
 
+  /// The key of the entry under the LMDB cursor.
   std::string_view stored_;
+  /// The value of that entry.
   std::string_view payload_;
   bool valid_ = false;
   std::string_view key_;

@@ -1,5 +1,6 @@
 // The base store is the durable, ordered row store of one copy. It consists of a group map and one
-// LMDB environment for each protection group.
+// LMDB environment for each protection group. A protection group is a key range, and the group map
+// lists these ranges. Checkpoints write committed changes into the base store in bulk.
 //
 // Threads: the storage daemon of the AZ writes it from one thread at a time, which is a background
 // thread because a checkpoint syncs to disk. The LSN accessors and GetNewest() may be called from
@@ -28,8 +29,8 @@
 
 namespace sixfold::storage {
 
-/// Returns the snapshots that a checkpoint up to `to` must preserve. It publishes `to` before it
-/// reads the snapshot table, so that a reader that registers too late is refused (see
+/// Returns the MVCC read snapshots that a checkpoint up to `to` must preserve. It publishes `to`
+/// before it reads the snapshot table, so that a reader that registers too late is refused (see
 /// snapshot_table.h). Snapshots older than `oldest_ns` nanoseconds are not preserved; 0 means no
 /// limit.
 CheckpointFloors PrepareCheckpoint(RecentLayer& recent, Lsn to, uint64_t now_ns = 0,
@@ -68,7 +69,8 @@ class BaseStore {
   /// Returns the applied LSN of the group that holds `key`. It is above applied_lsn() if a
   /// checkpoint was interrupted after it had committed that group.
   Lsn AppliedLsnOf(std::string_view key) const;
-  /// Returns the highest floor of all groups. Snapshots below it cannot be read.
+  /// Returns the highest floor of all groups. A floor is the lowest LSN at which a snapshot can
+  /// still be read.
   Lsn floor() const;
   const GroupMap& map() const { return map_; }
 
@@ -148,7 +150,9 @@ class BaseStore {
 
   struct GroupTask;
   std::vector<GroupTask> PlanGroupTasks(Lsn to);
+  /// Returns `floors` with all restore points that the history window has after it has advanced.
   CheckpointFloors WithWindow(CheckpointFloors floors) const;
+  /// Calls WithWindow(), and writes the resulting restore points to disk if they have changed.
   StatusOr<CheckpointFloors> StoreWindow(const CheckpointFloors& floors);
   Status RecordGroupChanges(const std::vector<GroupChange>& logged, Lsn to);
   Status ReplaceGroupChanges(std::vector<GroupChange> changes);

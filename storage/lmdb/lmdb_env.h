@@ -175,7 +175,7 @@ class LmdbReadTxn {
   /// Moves to the newest committed state, unless the transaction is already there. Returns true if
   /// it has moved or had been released, in which case earlier views into the map are invalid.
   StatusOr<bool> Renew();
-  /// Releases the snapshot but keeps the reader slot.
+  /// Ends the transaction until the next Renew(), but keeps its slot in LMDB's reader table.
   void Release();
   bool active() const { return active_; }
   MDB_txn* get() const { return txn_; }

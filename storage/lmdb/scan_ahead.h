@@ -36,7 +36,9 @@ class ScanAhead {
 
   uintptr_t page_ = 0;
   uint32_t leaves_ = 0;  // The number of leaves seen so far.
+  /// The value of leaves_ at which Prefetch() runs next.
   uint32_t next_ = kFirstLeaves;
+  /// The number of leaves between two calls of Prefetch().
   uint32_t interval_ = 512;
   uint64_t last_prefetched_ = 0;  // The last page of the previous prefetch window.
 };

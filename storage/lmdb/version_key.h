@@ -7,9 +7,10 @@
 // A bucket sorts immediately after the plain key of its 490 bytes and before every greater plain
 // key, so the byte order of user keys is preserved.
 //
-// The recent layer and the table `history` use versioned keys, which have 8 more bytes and are
-// compared with KeyOrder::kVersioned. For a plain key these bytes are the big-endian ~LSN, so the
-// newest version comes first. For a bucket they are zeros, and the versions are inside the bucket.
+// The recent layer (recent_layer.h) and the table `history` (base_group.h) use versioned keys,
+// which have 8 more bytes and are compared with KeyOrder::kVersioned. For a plain key these bytes
+// are the big-endian ~LSN, so the newest version comes first. For a bucket they are zeros, and the
+// versions are inside the bucket.
 //
 // The value of a bucket is a list of entries, ordered by suffix and then newest first:
 //

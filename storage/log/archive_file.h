@@ -1,7 +1,8 @@
 // Writes and lists the files of the log archive.
 //
-// An archive file holds the batches of one sealed segment, concatenated without their padding. Each
-// batch has its own checksum and identifies its predecessor, so the file needs no header.
+// An archive file holds the batches (batch.h) of one sealed segment, which is a log file that
+// receives no more batches. They are concatenated without their padding. Each batch has its own
+// checksum and identifies its predecessor, so the file needs no header.
 //
 // A file is named "<from>-<to>.log", where `from` is the end of the preceding log and `to` is the
 // end of the file's last batch. Both are decimal LSNs of 20 digits.

@@ -1,5 +1,6 @@
 // A batch is the unit in which the writer sends records to the storage daemons, and in which they
-// write records to the log.
+// write records to the log. The VDL (volume durable LSN) is the LSN up to which a write quorum is
+// known to have stored the log.
 //
 // A batch starts at a log position that is a multiple of 4 KiB, and is padded to whole 4 KiB
 // blocks. Integers are little-endian.

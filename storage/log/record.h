@@ -85,7 +85,9 @@ void EncodeControlRecord(const RecordHeader& header, std::string_view payload, s
 /// The payload of a kEpochOpening record. It annuls the LSNs in (recovered_end, new_start], and the
 /// parts of all unfinished large transactions.
 struct EpochOpening {
+  /// The end of the log that recovery chose.
   Lsn recovered_end;
+  /// The position of the epoch-opening batch.
   Lsn new_start;
   std::string writer;  // The writer's UUID, as 16 bytes.
 

@@ -1,5 +1,5 @@
-// The log of one copy. It stores the batches from start() to tail().end in segment files, which are
-// filled with zeros in advance.
+// The log of one copy. It stores the batches of records (batch.h) from start() to tail().end in
+// segment files, which are filled with zeros in advance.
 //
 // A segment file is named "segment-<n>" and does not change its size. It begins with a 4 KiB header
 // (magic, version, volume, start LSN, checksum), which is followed by batches. The batch at LSN p
@@ -18,8 +18,8 @@
 //    epoch that follows it. Until then a restart may find the old tail again, which must then be
 //    truncated again.
 //
-// The log must be used only on the disk's home thread. A batch is durable when the callback of
-// Append() reports success.
+// The log must be used only on the disk's home thread (the thread of its event loop). A batch is
+// durable when the callback of Append() reports success.
 #pragma once
 
 #include <deque>
@@ -194,6 +194,7 @@ class SegmentLog {
   uint64_t NextSegmentBytes() const;
   /// Stores the result of creating a file, and logs each change between success and failure.
   void RecordCreationResult(const Status& result);
+  /// Submits the waiting batches in order, until one finds no segment file.
   void RunWaiting();
   void FailWaiting();
   /// Counts a write as in flight, and returns a callback that uncounts it and then calls `done`.

@@ -1,5 +1,5 @@
-// The superblock holds the durable state of a copy other than its log: its identity, its promise
-// and the membership.
+// The superblock holds the durable state of a copy other than its log: its identity, the
+// membership, and its promise to refuse writers of epochs older than a given one.
 //
 // The file "superblock" has 8 KiB and consists of two 4 KiB slots. They are written alternately
 // (slot = sequence % 2) with O_DIRECT | O_DSYNC. The valid slot with the higher sequence number is
@@ -58,7 +58,8 @@ struct Superblock {
   static StatusOr<Superblock> Decode(std::string_view slot);
 };
 
-/// The superblock file of one copy. It must be used only on the disk's home thread.
+/// The superblock file of one copy. It must be used only on the disk's home thread (the thread of
+/// its event loop).
 class SuperblockFile {
  public:
   using Done = std::function<void(Status)>;

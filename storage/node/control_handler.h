@@ -1,7 +1,8 @@
 // Answers the commands of a storage daemon's control socket
 // (docs/internals/formats/control-api.md).
 //
-// Home thread only. The `hash` command reads the base stores on the checkpoint thread.
+// Must be used only on the home thread, which runs the daemon's event loop. The `hash` command
+// reads the base stores on the checkpoint thread.
 #pragma once
 
 #include <functional>

@@ -20,7 +20,8 @@
 // membership.
 //
 // A daemon that restarts attaches the copies that it finds, and waits for empty mounts (see
-// mounts.h). The directory of a copy is locked while its files are open. Home thread only.
+// mounts.h). The directory of a copy is locked while its files are open. Must be used only on the
+// home thread, which runs the daemon's event loop.
 #pragma once
 
 #include <array>
@@ -48,8 +49,8 @@ class CopySwitch {
 
   /// Receives the result of Detach() or Attach() once the operation has finished.
   using Done = std::function<void(Status)>;
-  /// Builds a new copy for a slot whose copy was declared lost. The slot must be detached and its
-  /// directory empty. The declaration confirms that the disk is a replacement.
+  /// Builds a new copy for a slot (copy_slot.h) whose copy was declared lost. The slot must be
+  /// detached and its directory empty. The declaration confirms that the disk is a replacement.
   Status ReplaceLostCopy(CopySlot& slot);
   /// Takes a copy offline, and calls `done` once its files are closed. Reports NotFound if this AZ
   /// has no such copy.
@@ -80,11 +81,13 @@ class CopySwitch {
   void TakeOffline(CopySlot& slot);
   void CloseFiles(CopySlot& slot);
   void OnFilesClosed(CopySlot& slot);
+  /// Opens a detached copy. If `base_intact` is false, its base store is not used.
   Status Open(CopySlot& slot, bool base_intact);
   void StartVolumeOnceFound();
   void CheckDirectoryExists(CopySlot& slot);
   void CheckLogFiles(CopySlot& slot);
   void TakeOfflineIfFailed(CopySlot& slot);
+  /// Returns true if the copy is detached because it failed, and not by an operator.
   bool MayReturn(const CopySlot& slot) const;
   Status CheckSameCopyIsPresent(const CopySlot& slot) const;
   void ProbeFailedCopy(CopySlot& slot, uint64_t now_ms);

@@ -1,5 +1,5 @@
-// Retains log for members that are absent or behind, so that they can catch up from the log and do
-// not need a new base store.
+// Retains log for members (copies of the volume) that are absent or behind, so that they can catch
+// up from the log and do not need a new base store.
 //
 // Once a second the daemon asks its peers for the positions of their copies. A member that does not
 // answer keeps its last known position. After a restart of this daemon, a member that has not
@@ -12,8 +12,8 @@
 // 2. Nothing is retained for a member whose position lies before the start of the log, because it
 //    needs a new base store anyway.
 //
-// Retention is an optimization: durability never depends on it. Nothing here is persistent. Home
-// thread only.
+// Retention is an optimization: durability never depends on it. Nothing here is persistent. Must be
+// used only on the home thread, which runs the daemon's event loop.
 #pragma once
 
 #include <array>
@@ -45,6 +45,7 @@ class LogRetention {
   void Poll();
   void UpdatePositions();
   Lsn SlowestRetainedMember(const CopySlot& slot);
+  /// Logs a warning that the log which `member` needs is no longer retained.
   void ReportReleased(const CopySlot& slot, CopyId member) const;
 
   const uint64_t limit_bytes_;

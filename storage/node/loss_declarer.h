@@ -1,4 +1,5 @@
-// Carries out `sixfoldctl copy declare-lost` in one AZ.
+// Carries out `sixfoldctl copy declare-lost` in one AZ. The survivors are the copies that are still
+// reachable.
 //
 //   survey   asks the other daemons for their copies' reports, over new connections
 //   plan     storage/quorum/loss_declaration.h decides; a request without confirmation ends here
@@ -7,8 +8,9 @@
 //            new copies in the empty directories of this AZ's lost copies
 //
 // The declaration is durable when the reply is sent. One superblock that holds it is sufficient, so
-// a crash leaves it either in force or absent, and the request can be repeated in both cases.
-// Home thread only; one request at a time.
+// a crash leaves it either in force or absent, and the request can be repeated in both cases. It
+// handles one request at a time, and must be used only on the home thread, which runs the daemon's
+// event loop.
 #pragma once
 
 #include <functional>

@@ -4,7 +4,8 @@
 // class decodes requests, passes them to the copies and sends the replies. A malformed message
 // closes its connection.
 //
-// Home thread only. The rows for a comparison are read on the checkpoint thread.
+// Must be used only on the home thread, which runs the daemon's event loop. The rows for a
+// comparison are read on the checkpoint thread.
 #pragma once
 
 #include <cstdint>

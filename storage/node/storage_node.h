@@ -11,11 +11,14 @@
 //   LogScrub        finds and repairs corruption in the logs
 //   BaseScrub       finds and repairs corruption in the base stores
 //
-// The writer sends each batch once. It is appended to both logs and acknowledged, applied to the
-// recent layer when it is durable, and later checkpointed into the base stores. While the recent
-// layer is full, acknowledgements are delayed, which applies backpressure to the writer.
+// The recent layer holds the newest row versions in shared memory, and a base store holds a copy's
+// checkpointed rows on disk. The writer sends each batch of commits once. It is appended to both
+// logs and acknowledged, applied to the recent layer when it is durable, and later checkpointed
+// into the base stores. While the recent layer is full, acknowledgements are delayed, which applies
+// backpressure to the writer.
 //
-// Everything runs on one home thread, except for background jobs such as checkpoints.
+// Everything runs on one home thread (the thread of the event loop), except for background jobs
+// such as checkpoints.
 #pragma once
 
 #include <functional>
@@ -59,8 +62,9 @@ class StorageNode {
                                                      const NodeOptions& options);
   ~StorageNode();
 
-  /// Prepares an orderly stop, and then calls `done`. A batch names only the VDL before it, so
-  /// without this the next daemon could not serve the last commit until a writer confirms it.
+  /// Prepares an orderly stop by recording the VDL in the superblocks, and then calls `done`. The
+  /// log itself has only the VDL from before its last batch. Without this call, the next daemon
+  /// could not serve the last commit until a writer confirms it.
   void RecordDurableLsn(std::function<void()> done);
 
   /// Returns the reply to the `status` command of the control socket.

@@ -1,5 +1,6 @@
-// Computes the VDL on the writer from the cumulative acknowledgements of the copies. This is a pure
-// state machine without I/O.
+// Computes the volume durable LSN (VDL), up to which a write quorum has stored the log. The writer
+// derives it from the cumulative acknowledgements of the copies. This is a pure state machine
+// without I/O.
 //
 // Invariants
 // 1. The acknowledged LSN of a copy never decreases.
@@ -38,6 +39,7 @@ class AppendTracker {
   const Membership& membership() const { return membership_; }
 
  private:
+  /// Recomputes the VDL from the acknowledgements. Returns true if it advanced.
   bool Recount();
 
   Membership membership_;

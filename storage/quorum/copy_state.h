@@ -1,7 +1,8 @@
 // One copy's side of the quorum protocol: which epochs it promises, which batches it appends, and
 // how far it may acknowledge and apply the log. This is a pure state machine without I/O, clocks or
 // threads. The storage daemon or the simulator reports incoming messages and completed writes, and
-// acts on the returned verdicts.
+// acts on the returned verdicts. To promise an epoch is to commit to refusing all older ones. The
+// VDL (volume durable LSN) is the LSN up to which a write quorum has stored the log.
 //
 // Log positions
 //   tail          The end of the batches accepted so far, on disk or in flight.
@@ -129,11 +130,14 @@ class CopyState {
     BatchEntry entry;
     bool written = false;
   };
+  /// Decides where a batch fits into the log, and updates the state. Never truncates the log below
+  /// `truncation_floor`.
   AppendVerdict Place(const BatchHeader& header, Lsn truncation_floor);
   void Push(const BatchHeader& header);
   void LearnVdl(Lsn vdl);
   void AdvanceDurable();
   void CheckInvariants() const;
+  /// Returns true if exactly this batch is in `tracked_`.
   bool MatchesHeld(const BatchHeader& header) const;
 
   CopyId copy_;

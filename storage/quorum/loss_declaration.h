@@ -1,8 +1,8 @@
 // The rules for declaring copies lost (docs/internals/quorum.md, "Declaring copies lost"). These
 // functions perform no I/O.
 //
-// A declaration is the newest membership record, with the places of the lost copies vacant. The
-// write quorum of the three survivors is then all three of them.
+// A declaration is the newest membership record (membership.h), with the places of the lost copies
+// vacant. The write quorum of the three survivors is then all three of them.
 //
 // Invariants
 // 1. The survivors are a read quorum of each set of the record, so they intersect every write
@@ -11,8 +11,8 @@
 //    declaration that only some copies stored never overrides a later change.
 //
 // Because of these invariants, a declaration is safe whichever copies store it, and whether or not
-// the lost copies return. It does not fence any writer or change any log. The next candidate does
-// both, as in any recovery.
+// the lost copies return. It does not fence any writer or change any log. The next instance that
+// opens the volume for writing does both, as in any recovery.
 #pragma once
 
 #include <set>

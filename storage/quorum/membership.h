@@ -5,9 +5,9 @@
 // only once a write quorum of each set has it. The second names only the new set. Between the two,
 // every quorum must be a quorum of both sets. Each record increments the version.
 //
-// Records are ordered by epoch first and by version second. An annulled record stays in the
-// superblocks that stored it, and its version may be as high as that of a later writer's record, or
-// higher.
+// Records are ordered by epoch first and by version second. The version alone is not enough: a
+// record that recovery has discarded stays in the superblocks that stored it, and its version may
+// equal or exceed that of a later writer's record.
 //
 // A place is vacant after its copy has been declared lost (loss_declaration.h). A set with three
 // vacant places has a write quorum of three: all of its members.

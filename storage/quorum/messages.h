@@ -22,8 +22,9 @@ namespace sixfold::storage {
 
 inline constexpr uint16_t kStorageProtocolVersion = 1;
 
-/// The maximum distance by which the newest LSN may be ahead of the VDL. A new epoch opens at least
-/// this far above the end of the recovered log, so this value is part of the on-disk format.
+/// The maximum distance by which the newest LSN may be ahead of the volume durable LSN (VDL). A new
+/// epoch opens at least this far above the end of the recovered log, so this value is part of the
+/// on-disk format.
 inline constexpr uint64_t kMaxAheadBytes = 64 << 20;
 
 /// The type of a message. The values are sent on the wire.

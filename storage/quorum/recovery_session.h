@@ -1,5 +1,6 @@
 // The recovery protocol of a candidate writer, from collecting promises until its epoch-opening
-// record is durable. This is a pure state machine without I/O.
+// record is durable. With a promise, a copy commits to refusing all older epochs. This is a pure
+// state machine without I/O.
 //
 // Steps
 //   kCollect  The candidate collects promises of its epoch until it has a write quorum.
@@ -99,6 +100,7 @@ class RecoverySession {
   /// The copies that hold the whole chosen log.
   std::set<CopyId> caught_up_;
   Lsn opening_end_;
+  /// The copies that hold the epoch-opening batch.
   std::set<CopyId> at_opening_;
 };
 

@@ -15,7 +15,7 @@
 namespace sixfold::storage {
 
 /// The direction in which an error is harmless. For example, an applied LSN that is too low only
-/// delays a reader, and a floor that is too high only refuses a snapshot.
+/// delays a reader, and a floor (the oldest readable LSN) that is too high only makes a read fail.
 enum class Safer { kLower, kHigher };
 
 template <Safer kSafer>

@@ -1,15 +1,17 @@
 // The progress page is a page of shared memory in which the storage daemon of an AZ publishes its
 // progress to all database instances on the host. It is the 4096-byte file `progress` in the
-// directory of the recent layer; docs/internals/formats/progress.md has the layout. Only the daemon
-// writes it, except for `waiters` and `corrupt`. Numbers are accessed atomically.
+// directory of the recent layer (recent_layer.h); docs/internals/formats/progress.md has the
+// layout. Only the daemon writes it, except for `waiters` and `corrupt`. Numbers are accessed
+// atomically.
 //
 // Ordering: data is readable before the number that announces it is stored. `generation` is odd
-// while the daemon switches the recent layer's environment or the copy that it serves. Readers
-// reopen both when the generation has changed. The file is never replaced while its directory
-// exists.
+// while the daemon switches to another LMDB environment of the recent layer, or to another served
+// copy (the copy whose base store the instances read). Instances reopen both when the generation
+// has changed. The file is never replaced while its directory exists.
 //
-// The page is not trusted. The numbers that determine what a reader returns are mirrored, and the
-// paths have a checksum. The daemon verifies the page periodically (see RecentLayer::Verify).
+// The page is not trusted. The numbers that determine what a reader returns are stored twice
+// (mirrored_number.h), and the paths have a checksum. The daemon verifies the page periodically
+// (see RecentLayer::Verify).
 #pragma once
 
 #include <atomic>
@@ -58,12 +60,13 @@ struct ProgressPage {
   // Fault injection: until `fault_until_ns`, readers miss a share of the new commits.
   MirroredNumber<Safer::kLower> fault_until_ns;  // CLOCK_MONOTONIC, or 0 if no fault is injected.
   std::atomic<uint64_t> fault_percent_millis;    // The share missed; 100'000 means all.
-  std::atomic<uint64_t> fault_reader;  // An InstanceHash (quorum/messages.h), or 0 for all readers.
+  /// An InstanceHash() (client/volume_fault.h), or 0 for all readers.
+  std::atomic<uint64_t> fault_reader;
   std::atomic<uint64_t> corruptions_found;  // In this AZ's copies, since the daemon started.
   std::atomic<uint64_t> corruptions_repaired;
-  // For each disk, the id of the copy whose base store retains the history that this AZ's
-  // registered snapshots need. A copy does not retain it if it was offline when they were
-  // registered and had already been checkpointed beyond them.
+  // For each of the AZ's two copies, its id once its base store is safe for the snapshots that are
+  // registered in this AZ. A base store that was offline may have been checkpointed without regard
+  // to them, so its floor must be raised first.
   std::atomic<uint64_t> keeps_snapshots[2];
   // The last LMDB transaction committed in the environment. An older state of it is stale.
   MirroredNumber<Safer::kLower> recent_txn;

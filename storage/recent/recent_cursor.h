@@ -1,5 +1,6 @@
-// Reads the recent layer at a snapshot LSN. For each user key it yields the newest version at or
-// below the snapshot, which may be a tombstone. Keys that have only newer versions are skipped.
+// Reads the recent layer (the AZ's newest row versions, in shared memory) at the LSN of an MVCC
+// read snapshot. For each user key it yields the newest version at or below the snapshot, which may
+// be a tombstone. Keys that have only newer versions are skipped.
 //
 // Not thread-safe. The returned views point into the map, or into the cursor for a long key, and
 // are valid until the read transaction is renewed.
@@ -48,10 +49,14 @@ class RecentCursor {
  private:
   RecentCursor(const RecentEnv& env, LmdbReadTxn& txn) : env_(env), txn_(txn), entries_(env) {}
 
+  /// These move from the entry under the LMDB cursor to the nearest key that has a visible version.
+  /// `found` is false if the LMDB cursor is not on an entry.
   Status SettleForward(bool found);
   Status SettleBackward(bool found);
   Status LoadBucket();
+  /// Makes the entry under the LMDB cursor, which is not a bucket, the current row.
   Status EmitPlain();
+  /// Makes `bucket_[index]` the current row.
   void EmitBucket(size_t index);
   bool in_bucket() const { return !bucket_.empty(); }
 
@@ -65,8 +70,8 @@ class RecentCursor {
   std::string_view key_;
   RecentVersion version_;
 
-  // The bucket under the cursor. `parsed_` has all its entries, and `bucket_` has the visible ones.
-  // `bucket_` is empty when the cursor is on a plain key.
+  // The bucket of long keys (version_key.h) under the cursor. `parsed_` has all its entries, and
+  // `bucket_` has the visible ones. `bucket_` is empty when the cursor is on a plain key.
   std::vector<BucketEntry> parsed_;
   std::vector<BucketEntry> bucket_;
   size_t bucket_index_ = 0;

@@ -1,5 +1,5 @@
-// A cursor over the LMDB entries of a recent environment that trusts nothing it reads. Every read
-// of the environment's tree goes through it.
+// A cursor over the LMDB entries of a RecentEnv. They are in shared memory, so it trusts nothing
+// that it reads. Every read of the environment's tree goes through it.
 //
 //  1. An entry is returned only if its checksum, which covers key and payload, matches.
 //  2. A seek also verifies the entry before its result. A corrupt key or branch page misleads the
@@ -44,6 +44,7 @@ class RecentEntries {
  private:
   StatusOr<bool> Move(int operation, std::string_view target = {});
   Status VerifyPredecessor(int operation, std::string_view target);
+  /// Moves the LMDB cursor back to key() if a seek has left it on the preceding entry.
   Status ReturnToEntry();
 
   const RecentEnv& env_;

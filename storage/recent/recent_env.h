@@ -1,4 +1,5 @@
-// One environment of the recent layer, as its writer or a reader has it open. The directory
+// The recent layer holds an AZ's newest row versions (recent_layer.h). An environment is one set of
+// its files, which the storage daemon writes and database instances read. The directory
 // `recent-<n>` holds an LMDB tree of row versions, and a file with the values that are too large
 // for the tree (docs/internals/formats/recent.md). Every entry has a checksum that is valid only in
 // this environment, and that also protects its value. Thread-safe.
@@ -24,8 +25,8 @@ struct RecentVersion {
   bool tombstone = false;
 };
 
-/// The flags of a version. A version is stored as a u8 of flags followed by its bytes. In a bucket,
-/// a u64 LSN precedes it.
+/// The flags of a version. A version is stored as a u8 of flags followed by its bytes. In a bucket
+/// of long keys (version_key.h), a u64 LSN precedes it.
 inline constexpr uint8_t kRecentTombstone = 1;
 /// The bytes are a ValueLocation. This flag is never used in a bucket.
 inline constexpr uint8_t kRecentValueExternal = 2;
@@ -40,7 +41,8 @@ StatusOr<RecentVersion> DecodeRecentBucketPayload(std::string_view payload);
 /// The tree and the value file of one environment.
 class RecentEnv {
  public:
-  /// Creates an environment that holds only its state entry. Replaces whatever is at `directory`.
+  /// Creates an environment that holds only its state entry, a fixed entry whose checksum
+  /// identifies the environment. Replaces whatever is at `directory`.
   static StatusOr<std::unique_ptr<RecentEnv>> Create(const std::string& directory,
                                                      size_t map_bytes);
   /// Opens an environment for reading. Returns DataLoss if the state entry is corrupt or belongs to

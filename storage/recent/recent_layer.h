@@ -1,10 +1,10 @@
 // The recent layer is the shared memtable of one AZ: it holds the row versions that have not yet
-// been checkpointed to the base store.
+// been checkpointed to the base store, the durable row store on disk.
 //
 // Its directory in shared memory (core/base/disk/shared_memory_directories.h) contains `progress`
-// (progress_page.h), `snapshots` (snapshot_table.h) and one environment `recent-<n>`
-// (recent_env.h). The environment moves to a directory on disk while it does not fit
-// (recent_space.h). Only the storage daemon of the AZ writes it, from one thread. Database
+// (progress_page.h), `snapshots` (snapshot_table.h) and one environment `recent-<n>`, which holds
+// the row versions (recent_env.h). The environment moves to a directory on disk while it does not
+// fit (recent_space.h). Only the storage daemon of the AZ writes it, from one thread. Database
 // instances read it through RecentCursor.
 //
 // Invariants:
@@ -15,10 +15,11 @@
 // 3. Applying a record again changes nothing.
 // 4. Shared memory is an untrusted cache. A daemon builds its environment from the log, never from
 //    what it finds, and keeps digests of the expected contents in private memory (digests()).
-// 5. Once corrupt() is true, nothing more is applied or read. The owner discards the layer.
+// 5. Once corrupt() is true, nothing more is applied or read. The daemon discards the layer.
 //
-// Readers can outlive a daemon. If the next daemon can prove that the previous environment matches
-// its log, it leaves that environment to the readers until its own has caught up (see Inherit).
+// Readers (the database instances that map the layer) can outlive a daemon. If the next daemon can
+// prove that the previous environment matches its log, it leaves that environment to the readers
+// until its own has caught up (see Inherit).
 #pragma once
 
 #include <atomic>
@@ -99,8 +100,8 @@ class RecentLayer {
   Status Trim(Lsn up_to);
 
   /// Checks that the files still exist, that the progress page is intact, and that no process has
-  /// reported corruption. Otherwise marks the layer corrupt and returns DataLoss with the cause. It
-  /// does not read the versions.
+  /// reported corruption. If a check fails, marks the layer corrupt and returns DataLoss with the
+  /// cause. It does not read the versions.
   Status Verify();
 
   /// Publishes the base store that readers use with this layer. They reopen it even if the path is
@@ -128,23 +129,29 @@ class RecentLayer {
 
  private:
   RecentLayer(RecentOptions options, Progress progress, SnapshotTable snapshots);
+  /// Builds the layer around `progress`. This is the common part of Open() and Inherit().
   static StatusOr<std::unique_ptr<RecentLayer>> Assemble(const RecentOptions& options,
                                                          Progress progress);
   Status VerifyFiles() const;
+  /// Returns the error with which a corrupt layer refuses changes.
   Status Corruption() const;
+  /// Ends a change of the environment, and aborts it if `status` is an error.
   Status AfterWrite(const Status& status);
 
   Status WriteRecords(std::span<const DurableRecord> records, size_t bytes);
   Status WriteMutation(Lsn lsn, const Mutation& mutation);
+  /// Returns the value that results from a MutationKind::kMax mutation.
   StatusOr<std::string> ResolveMax(Lsn lsn, const Mutation& mutation);
   Status WriteTrimStep(Lsn up_to, size_t entries, bool* done);
 
   bool HasRoom(Medium medium, uint64_t held_bytes, uint64_t more_bytes) const;
+  /// Moves the layer between shared memory and disk if it cannot grow where it is.
   void MakeRoom(uint64_t more_bytes);
   void ReleaseSpace();
   void MoveTo(Medium medium);
   StatusOr<std::unique_ptr<RecentWriter>> NewEnvironment(Medium medium);
   void Install(std::unique_ptr<RecentWriter> writer, Medium medium);
+  /// Makes readers use the newest environment, and removes the one that they have used.
   void SwitchReaders();
 
   const RecentOptions options_;

@@ -1,6 +1,6 @@
-// Determines how much space a recent layer may use, and in which of its two locations it lives. One
-// is shared memory. The other is a directory on disk, which is mapped in the same way and is
-// therefore served from the page cache.
+// Determines how much space a recent layer (an AZ's newest row versions) may use, and in which of
+// its two locations it lives. One is shared memory. The other is a directory on disk, which is
+// mapped in the same way and is therefore served from the page cache.
 #pragma once
 
 #include <cstdint>

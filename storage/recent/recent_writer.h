@@ -1,10 +1,10 @@
-// Writes one environment of the recent layer: it puts and trims versions, and copies them to
-// another environment. It implements the encoding (docs/internals/formats/recent.md) and knows
-// nothing about readers.
+// Writes one environment (recent_env.h) of the recent layer: it adds and removes row versions, and
+// copies them to another environment. It implements the encoding (docs/internals/formats/recent.md)
+// and knows nothing about readers.
 //
 // Changes happen between Begin() and Commit(), in one LMDB transaction. After an error the caller
 // calls Abort(). An error other than ResourceExhausted marks the environment as corrupt. Only the
-// storage daemon's home thread may use it.
+// storage daemon's home thread (the thread of the event loop) may use it.
 #pragma once
 
 #include <map>
@@ -67,6 +67,7 @@ class RecentWriter {
   Status VerifyHeaders() const;
   Status PutLongKey(std::string_view key, const RecentVersion& version);
   Status PutPlainKey(std::string_view stored_key, const RecentVersion& version, unsigned put_flags);
+  /// Stores an entry whose value is `head`, followed by `rest` and a checksum.
   Status PutEntry(std::string_view stored_key, std::string_view head, std::string_view rest,
                   unsigned put_flags);
   Status AppendEntry(const RecentEnv& source, const RecentEntries& entry, size_t* bytes);

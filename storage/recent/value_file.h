@@ -1,4 +1,4 @@
-// The file `values` of a recent environment holds large row values outside the LMDB tree.
+// The file `values` of a RecentEnv (recent_env.h) holds large row values outside the LMDB tree.
 //
 // There are two reasons. LMDB copies a page for each entry that it adds, so it is faster when many
 // entries share a page. Also, for a value that spans several pages, LMDB searches its free list for

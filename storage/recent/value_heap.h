@@ -1,5 +1,5 @@
-// Allocates the space of a ValueFile. Versions arrive and are trimmed in LSN order, so values are
-// appended to extents of 1 MiB, and each extent is freed as a whole.
+// Allocates the space of a ValueFile. Row versions arrive and are removed in LSN order, so values
+// are appended to extents of 1 MiB, and each extent is freed as a whole.
 //
 //   free --Allocate()--> filled --Retire()--> retired --older readers have ended--> free
 //
@@ -8,7 +8,7 @@
 // 2. An extent is reused only after every read transaction that could see an entry pointing into it
 //    has ended. LMDB reuses its own pages by the same rule.
 //
-// All bookkeeping is in private memory. Only the writer's thread may use it.
+// All bookkeeping is in private memory. Only the thread of its RecentWriter may use it.
 #pragma once
 
 #include <cstddef>
@@ -46,6 +46,7 @@ class ValueHeap {
  private:
   struct Filled {
     uint64_t extent;
+    /// The highest LSN of the values in the extent.
     Lsn newest;
     size_t value_bytes = 0;
   };

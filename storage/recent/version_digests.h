@@ -1,7 +1,7 @@
-// Records what the recent layer must contain, in the daemon's private memory: for each commit, the
-// sum of the hashes of its row versions. A checkpoint compares the sum with what it reads from
-// shared memory (storage/copy/checkpoint/verified_checkpoint_batch.h), which also reveals missing
-// versions.
+// Records what the recent layer (the AZ's newest row versions, in shared memory) must contain, in
+// the daemon's private memory: for each commit, the sum of the hashes of its row versions. A
+// checkpoint compares the sum with what it reads from shared memory
+// (storage/copy/checkpoint/verified_checkpoint_batch.h), which also reveals missing versions.
 //
 // The hash covers a version's meaning and not its encoding, and a sum does not depend on order. The
 // check therefore does not depend on the layer's data structure. Thread-safe.

@@ -6,7 +6,8 @@
 namespace sixfold {
 
 /// Raises the soft limit to the hard limit, ignoring failure. Services start with a soft limit of
-/// 1024, and each protection group of a base store needs three descriptors.
+/// 1024, which is too low because storage needs three descriptors for each protection group (key
+/// range) of each copy.
 void RaiseOpenFileLimit();
 
 /// Returns the number of descriptors that this process may have open now.

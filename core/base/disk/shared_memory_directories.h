@@ -51,7 +51,10 @@ class SharedMemoryDirectories {
   static StatusOr<UniqueFd> Lock(const std::string& path);
 
  private:
+  /// Returns true if `name` has the form that NewName() produces for this AZ.
   bool IsOwnName(std::string_view name) const;
+  /// Returns true if Remove() may delete a directory called `name`. `on_disk` is true if it is in
+  /// disk_parent() rather than in /dev/shm.
   bool IsRemovableName(std::string_view name, bool on_disk) const;
 
   std::string cluster_prefix_;  // "sixfold-<cluster>-"

@@ -77,8 +77,11 @@ class WriteRing {
     Status status;
   };
 
+  /// Initializes `ring`. Returns false if io_uring is unavailable.
   static bool Start(io_uring* ring);
   WritePtr TakeQueued();
+  /// Moves the first queued write, and the adjacent ones after it, into one io_uring submission.
+  /// Returns false if the ring is full.
   bool PrepareSubmission();
   void ProcessCompletions();
   void OnCompletion(CoalescedWrite& coalesced, int result, std::vector<Finished>* finished);

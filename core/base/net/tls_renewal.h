@@ -33,6 +33,7 @@ class TlsRenewal {
   Context Newest();
 
  private:
+  /// Returns a string of the files' inodes, sizes and modification times, to detect changes.
   std::string Fingerprint() const;
 
   const std::vector<std::string> files_;

@@ -27,7 +27,9 @@ namespace sixfold::control {
 
 class ApiClients {
  public:
-  /// `settings` must outlive the object and may change. The destructor does not use `listener`.
+  /// Limits the clients of `listener`. `settings` must outlive the object; it is read for each new
+  /// connection, so a changed timeout takes effect without a restart. The destructor does not use
+  /// `listener`.
   ApiClients(EventLoop& loop, evconnlistener* listener, const ClusterSettings& settings);
   ~ApiClients();
 

@@ -1,8 +1,9 @@
 // ApiServer serves HTTP/1.1 with JSON bodies (docs/internals/formats/control-api.md) on a Unix
-// socket or a TCP socket. The request's path determines the content type: the console's files,
+// socket or a TCP socket. The request's path determines the content type: the web console's files,
 // Prometheus metrics, logs and the OpenAPI description are not JSON.
 //
-// No client can hold a connection for long or lock others out (api_clients.h). The server runs on
+// The server limits the number of connections and closes those that miss a deadline for sending a
+// request or reading a response, so slow clients cannot lock others out (api_clients.h). It runs on
 // the event loop's thread.
 #pragma once
 
@@ -24,6 +25,7 @@ struct ClusterSettings;
 
 namespace sixfold::control {
 
+/// Holds one HTTP request.
 struct ApiRequest {
   std::string method;  // "GET", "POST", "PUT", "DELETE" or "OTHER".
   std::string path;    // The path without the query string.
@@ -31,6 +33,9 @@ struct ApiRequest {
   std::map<std::string, std::string> query = {};
   std::string token = {};    // The bearer token from the Authorization header.
   std::string address = {};  // The client's address, without the port.
+  /// The caller's role. ApiServer does not authenticate and leaves it at kAdmin, which is right for
+  /// the Unix socket because file permissions protect it. A handler that serves the API over TCP
+  /// must derive the role from `token`, as HttpServers does.
   ApiRole role = ApiRole::kAdmin;
 };
 // Paths whose successful responses are not JSON.
@@ -42,14 +47,17 @@ inline constexpr char kLogPath[] = "/v1/logs/";  // The name of the log file fol
 /// cause, 503 if a retry may succeed, and 500 for failures of the server itself.
 int HttpStatusOf(const Status& status);
 
-/// Sends the response. It must run on the loop's thread. It does nothing if it has run before or if
-/// the client has disconnected.
+/// Sends the response to one request. Call it on the event loop's thread. It does nothing if it was
+/// already called or the client has disconnected.
 using ApiReply = std::function<void(int http_status, const std::string& body)>;
+/// Handles one request. It may store the ApiReply and call it later.
 using ApiHandler = std::function<void(const ApiRequest&, ApiReply)>;
 
 class ApiServer {
  public:
-  /// Listens on the Unix socket `path`. `settings` must outlive the server and may change.
+  /// Listens on the Unix socket `path`. `settings` must outlive the server. Its
+  /// `http_request_timeout_ms` is read for each new connection, so the caller may change that value
+  /// while the server runs.
   static StatusOr<std::unique_ptr<ApiServer>> Open(EventLoop& loop, const ClusterSettings& settings,
                                                    const std::string& path, ApiHandler handler);
   /// Serves a socket that is already listening, with TLS unless `tls` is null. `settings` and `tls`

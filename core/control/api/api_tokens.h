@@ -37,6 +37,7 @@ class ApiTokens {
   struct Entry {
     std::string id;
     ApiRole role = ApiRole::kUnauthenticated;
+    /// The expiry, in Unix seconds.
     int64_t until_s = 0;
   };
   struct Issued {

@@ -1,11 +1,14 @@
 // Election chooses the writer instance, fails over when the writer is lost, and maintains the
-// topology record. Only the sixfoldd that is the leader makes these decisions.
+// topology record (core/topology/topology.h), which names the writer and its epoch. Each new writer
+// has a higher epoch than the previous one. Of a cluster's sixfoldd processes, only the leader
+// (hosts/cluster_store.h) makes these decisions.
 //
 //   none -> promoting -> steady -> none         (the writer exits, hangs or loses its role)
 //   steady -> demoting -> promoting -> steady   (planned failover)
 //
-// A planned failover first drains the writer's connections; the phase remains steady meanwhile. If
-// no AZ on the writer's host applies the log, the election starts a planned failover itself.
+// A planned failover first drains the writer's connections; the phase remains steady meanwhile. The
+// election starts a planned failover itself if the writer is "cut off": no AZ on its host applies
+// the log, that is, makes new commits readable.
 //
 // Invariants
 // 1. While no writer is chosen, the published record names none. The old writer is removed from the
@@ -13,7 +16,8 @@
 // 2. The record names a writer only after that instance has replied to `promote` with an epoch
 //    higher than the record's, or has been found to be the writer of such an epoch.
 // 3. Data safety does not depend on this class. If two instances both act as the writer, the copies
-//    fence the one with the older epoch. The election only has to be fast and to converge.
+//    of the volume fence the one with the older epoch: they reject its writes. The election only
+//    has to be fast and to converge.
 //
 // All methods run on the event loop's thread.
 #pragma once
@@ -83,7 +87,10 @@ class Election {
   void StepDown();
   void CheckWriter();
   void FailOverIfCutOff(const Instance& writer);
+  /// Returns true if a ready reader is in the writer's epoch and lags by less than `hang_after_ms`,
+  /// which shows that the writer is still working.
   bool ReadersSeeWriter() const;
+  /// Checks on the instance that is being promoted, and kills it if it is hung.
   void CheckCandidate();
   void LoseWriter(std::string_view why);
   /// Looks for a ready instance that has opened the volume for writing with a higher epoch than the
@@ -92,6 +99,8 @@ class Election {
   void AdoptOrPromote();
   /// Returns the best ready reader other than `except`, or nullopt if there is none.
   std::optional<std::string> Choose(const std::string& except);
+  /// Returns false during the delay after a failed promotion, and at startup while the instances
+  /// are given time to become ready.
   bool MayChooseNow();
   void Promote(const std::string& id);
   void OnPromoted(const std::string& id, const StatusOr<std::string>& reply);
@@ -103,6 +112,7 @@ class Election {
                  const StatusOr<std::string>& reply);
   /// Restarts fenced and hung instances, except for the writer and the promotion candidate.
   void RestartBroken();
+  /// Rebuilds the record's list of instances from their current states, and publishes the record.
   void RefreshMembers();
   void Publish();
   void FinishPlannedFailover(const Status& status);
@@ -116,8 +126,10 @@ class Election {
   bool is_leader_ = false;
   topology::Topology topology_;
   topology::Topology published_;
+  /// When the record was last passed to the store.
   uint64_t put_ms_ = 0;
   Phase phase_ = Phase::kNone;
+  /// True once AllowPromotion() has been called.
   bool allowed_ = false;
   bool stopped_ = false;
   std::string candidate_;                     // The instance that is being promoted.
@@ -128,6 +140,7 @@ class Election {
   uint64_t writer_since_ms_ = 0;  // When the writer was chosen. Older status pages are ignored.
   /// The last time that the writer was not known to be cut off from the log.
   uint64_t writer_could_read_ms_ = 0;
+  /// When the first instance became ready at startup.
   uint64_t first_ready_ms_ = 0;
   uint64_t not_before_ms_ = 0;  // The earliest time for the next promotion after a failed one.
   Call call_;

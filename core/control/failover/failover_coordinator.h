@@ -40,8 +40,9 @@ class FailoverCoordinator {
   void FailoverLocally(const std::string& target, uint64_t drain_timeout_ms,
                        const ResultCallback<FailoverResult>& done);
   /// Restarts an instance. `done` runs when the new process is ready, or receives NotFound if there
-  /// is no such instance. If `maintenance_turn` is set and the instance is on another host, that
-  /// host skips the reboot if the instance already had its turn in this maintenance window.
+  /// is no such instance. For a restart in a maintenance window, `maintenance_turn` identifies the
+  /// window. If the instance is on another host, that host skips the restart if it has already
+  /// restarted the instance in that window.
   void Reboot(const std::string& id, uint64_t drain_timeout_ms, const StatusCallback& done,
               const std::string& maintenance_turn = "");
 

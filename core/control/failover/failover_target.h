@@ -12,11 +12,13 @@ namespace sixfold::control {
 /// Describes a reader that could be promoted.
 struct Candidate {
   std::string id;
+  /// The promotion priority; the lowest number is preferred.
   uint32_t tier = 0;
-  uint64_t lag_bytes = 0;  // Durable log that its AZ has not made readable yet.
+  uint64_t lag_bytes = 0;  // The bytes of durable log that its AZ has not made readable yet.
   uint64_t lag_us = 0;
-  uint32_t failures = 0;     // Its failed promotions since the last successful one.
-  bool cannot_read = false;  // No AZ on its host applies the log.
+  uint32_t failures = 0;  // Its failed promotions since the last successful one.
+  /// True if no AZ on its host applies the log (makes new commits readable).
+  bool cannot_read = false;
 };
 
 /// Returns the id of the best candidate, or nullopt if there is none. The criteria are, in order:

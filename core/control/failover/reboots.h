@@ -51,6 +51,7 @@ class Reboots {
     Phase phase = Phase::kWaiting;
     uint64_t old_pid = 0;
     bool failing_over = false;  // A failover is in progress.
+    /// The monotonic time by which the new process must be ready.
     uint64_t until_ms = 0;
     Call drain;
   };

@@ -16,8 +16,10 @@ inline constexpr std::string_view kReasonKindNames[] = {
 /// Describes one problem that makes the cluster degraded.
 struct HealthReason {
   ReasonKind kind;
-  std::string subject;     // For example "copy 3 in az-b". Unique within the kind.
-  std::string text;        // A full statement. It may contain durations, which change.
+  std::string subject;  // For example "copy 3 in az-b". Unique within the kind.
+  /// A full statement of the problem. It may contain durations, so it can differ from one check to
+  /// the next.
+  std::string text;
   std::string state = {};  // The state of the subject. Each change is logged as an event.
 };
 

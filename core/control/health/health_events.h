@@ -1,8 +1,10 @@
-// Turns changes of a cluster's health into events, that is, into lines of sixfoldd's log.
+// Writes a line to sixfoldd's log whenever the cluster's health changes. `sixfoldctl events` shows
+// these lines. A "reason" is one problem that makes the cluster degraded (HealthReason).
 //
-// A problem of a copy is logged at once. Any other reason is logged when it has lasted for two
-// seconds, so that a reboot or a failover does not fill the list of events. Nothing is logged
-// while the cluster starts.
+// A reason that concerns one of the volume's six copies (ReasonKind::kCopy) is logged at once.
+// Reasons of all other kinds are logged only after they have lasted for two seconds, so that a
+// reboot or a failover does not fill the log. Nothing is logged at startup until all processes and
+// endpoints are up or ten seconds have passed.
 #pragma once
 
 #include <cstdint>
@@ -26,15 +28,20 @@ class HealthEvents {
 
  private:
   static constexpr uint64_t kIntervalMs = 250;
+  /// Identifies a reason across health checks by its kind and its subject.
   using Key = std::pair<ReasonKind, std::string>;
+  /// Tracks a reason from the check that first reports it until it is resolved.
   struct Known {
+    /// When the reason first appeared.
     uint64_t since_ms = 0;
     bool logged = false;
+    /// The HealthReason::state that was last logged.
     std::string state;
   };
 
   void LogNewReasons(const Health& health, uint64_t now_ms);
   void LogResolvedReasons(const Health& health);
+  /// Logs the overall state of the cluster, such as "ok" or "degraded", if it has changed.
   void LogState(const Health& health);
 
   const std::string cluster_;

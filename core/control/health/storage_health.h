@@ -1,5 +1,6 @@
-// Judges the storage from the status of its daemons: which copies can acknowledge a commit, and
-// which AZs apply the log (docs/concepts/health.md).
+// Judges the storage from the status of its daemons: which copies of the volume can acknowledge a
+// commit, and which AZs apply the log, that is, make new commits readable for the instances
+// (docs/concepts/health.md).
 //
 // A definite fault, such as a detached copy, counts at once. A delay counts only when it has
 // reached `quorum_loss_timeout_ms`, because a shorter one makes commits slower but does not fail
@@ -28,7 +29,8 @@ class StorageHealth {
   /// Records the result of one status request to the daemon of an AZ.
   void Observe(size_t az_index, const StatusOr<StorageStatus>& answer, uint64_t now_ms);
 
-  /// Returns true if copy `slot` in the AZ's latest status can acknowledge commits.
+  /// Returns true if a copy can acknowledge commits. `slot` is the copy's position (0 or 1) in the
+  /// AZ's latest status.
   bool CanAcknowledge(size_t az_index, size_t slot) const {
     return CopyProblem(azs_[az_index], slot).empty();
   }
@@ -43,8 +45,8 @@ class StorageHealth {
   void Report(Health* health) const;
 
   /// Checks that a copy can be detached. Returns FailedPrecondition if fewer than a write quorum
-  /// could acknowledge commits without it. Otherwise later calls do not count the copy until
-  /// EndDetach().
+  /// could acknowledge commits without it. On success, later calls of this function treat the copy
+  /// as detached until EndDetach().
   Status BeginDetach(size_t az_index, uint64_t copy_id);
   void EndDetach(size_t az_index, uint64_t copy_id) { detaching_.erase({az_index, copy_id}); }
 
@@ -65,7 +67,8 @@ class StorageHealth {
   std::string CopyProblem(const Az& az, size_t slot) const;
   /// Returns why the AZ does not apply the log; empty if it does.
   std::string ApplyProblem(const Az& az) const;
-  /// Returns the number of copies that a commit needs under the newest known membership.
+  /// Returns the number of copies that a commit needs, according to the newest known record of
+  /// which copies belong to the volume.
   size_t WriteQuorum() const;
   size_t CountAcknowledging(const std::set<CopyKey>& except = {}) const;
   std::vector<const Az*> AzsReadBy(const InstanceConfig& instance) const;

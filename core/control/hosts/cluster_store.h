@@ -1,6 +1,7 @@
-// ClusterStore is the interface through which the sixfoldd processes of a cluster agree on a leader
-// and on the current topology record. A single host needs no agreement and uses LocalStore. Several
-// hosts use EtcdStore.
+// ClusterStore is the interface through which the sixfoldd processes of a cluster agree on the
+// current topology record (core/topology/topology.h) and on a leader, the one among them that
+// chooses the writer. A single host needs no agreement and uses LocalStore. Several hosts use
+// EtcdStore.
 //
 // Invariants
 // 1. At most one sixfoldd is the leader at any time. A leader stops acting, by its own clock,

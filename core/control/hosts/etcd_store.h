@@ -77,7 +77,9 @@ class EtcdStore final : public ClusterStore {
   void OnGranted(const std::string& json, uint64_t sent_ms);
   void OnLeaseRenewed(const std::string& json, uint64_t sent_ms);
   void OnRead(const std::string& json, uint64_t sent_ms);
+  /// Handles the reply to a write whose result is learned by reading the keys again.
   void OnWritten(const std::string& json, uint64_t sent_ms);
+  /// Handles the reply to StoreRecord(), and gives up leadership if its conditions failed.
   void OnStored(const std::string& json, uint64_t sent_ms);
   void GrantLease();
   void KeepAlive();
@@ -114,10 +116,12 @@ class EtcdStore final : public ClusterStore {
   topology::Topology record_;
   std::string record_revision_ = "0";  // The record key's etcd revision; "0" if it is absent.
   std::optional<topology::Topology> pending_record_;
+  /// The record whose write is in flight.
   std::optional<topology::Topology> storing_;
   std::string volume_id_;
   bool created_ = false;
   std::string proposed_volume_;
+  /// True once RecordCreated() has been called.
   bool record_created_ = false;
   std::string readers_;
   std::optional<std::string> pending_readers_;

@@ -26,6 +26,7 @@ struct ProcessReport {
 struct InstanceReport {
   ProcessReport process;
   bool hung = false;
+  /// The contents of the instance's status page.
   std::optional<topology::InstanceStatus> page;
   std::vector<std::string> pending_reboot;
   std::optional<CpuTime> cpu_time;  // Set only if auto scaling uses the CPU metric.

@@ -1,10 +1,10 @@
 // RemoteInstance represents an instance on another host, based on the reports of that host's
-// sixfoldd. It copies each report to a status page on this host, with pid 0, where the local proxy
-// and instances read it.
+// sixfoldd. It copies each report to a status page (core/topology/instance_status.h) on this host,
+// with pid 0, where the local proxy and instances read it.
 //
-// While the other host is unreachable, the instance counts as not running. Election nevertheless
-// keeps such a writer as long as the readers see it writing. If a replaced writer keeps running,
-// the new writer's epoch fences it.
+// While the other host is unreachable, the instance counts as not running. If it is the writer,
+// Election nevertheless keeps it as long as the readers see it writing. If a replaced writer keeps
+// running, storage rejects its writes, because the new writer has a higher epoch.
 #pragma once
 
 #include <string>
@@ -38,6 +38,7 @@ class RemoteInstance final : public Instance {
   void Terminate() override {}
 
  private:
+  /// Copies the latest report to the status page on this host.
   void Mirror();
 
   const Clock& clock_;

@@ -1,8 +1,9 @@
-// VolumeCreation decides whether a starting cluster has to create its volume, chooses the volume's
-// id, and records when the creation is complete. Several hosts agree on both through etcd.
+// VolumeCreation decides whether a starting cluster has to create its volume (its data, stored in
+// six copies), chooses the volume's id, and records when the creation is complete. Several hosts
+// agree on the id and on the completion through etcd.
 //
 // Invariants
-// 1. The id is durable in the control state before any copy is formatted.
+// 1. The id is durable in the control state (state/control_state.h) before any copy is formatted.
 // 2. Once the control state says that the volume was created, no copy is formatted again.
 //
 // All methods run on the event loop's thread.

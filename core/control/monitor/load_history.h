@@ -74,6 +74,7 @@ class LoadHistory {
   std::unique_ptr<KeyStore> store_;
   std::map<std::string, Minute> current_minutes_;
   std::map<uint64_t, std::string> strings_;  // Strings used in the current minutes, by hash.
+  /// The day on which expired entries were last deleted.
   uint32_t dropped_day_ = 0;
 };
 

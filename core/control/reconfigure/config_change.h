@@ -48,7 +48,8 @@ struct ConfigChange {
 /// configuration file uses.
 std::string_view UnitOf(std::string_view metric);
 
-/// Returns FailedPrecondition if `running` has a cluster endpoint and `wanted` has none.
+/// Returns FailedPrecondition if `running` has a cluster endpoint (one that routes to the writer)
+/// and `wanted` has none.
 Status CheckClusterEndpointRemains(const ClusterConfig& running, const ClusterConfig& wanted);
 
 /// Returns the differences between two configurations. Returns FailedPrecondition, with a remedy,

@@ -32,6 +32,7 @@ class InstanceParameters {
   void Poll(uint64_t now_ms);
 
  private:
+  /// Sends `request` to the instances in `ids`, last one first, until one replies.
   void SendToAny(std::vector<std::string> ids, const std::string& request,
                  const Call::Done& answer) const;
   void Configure(const LocalInstance& instance, const std::string& configuration,

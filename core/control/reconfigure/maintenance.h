@@ -28,9 +28,10 @@ class Maintenance {
   /// Starts the next restart if the window is open and none is in progress. Call it only on the
   /// leader.
   void Poll(uint64_t now_ms);
-  /// Records durably that the instance is being restarted in the window `turn`. Returns false if it
-  /// has already been restarted in that window or the control state cannot be updated. Each host
-  /// also records this for its own instances, in case the leader changes.
+  /// Records durably that the instance is being restarted in the maintenance window `turn`, which
+  /// is the window's start in Unix seconds. Returns false if it has already been restarted in that
+  /// window or the control state cannot be updated. Each host also records this for its own
+  /// instances, in case the leader changes.
   bool TakeTurn(const std::string& id, const std::string& turn);
   /// Records that the running local instances were started with settings that have since changed.
   void RecordOutdatedSettings();

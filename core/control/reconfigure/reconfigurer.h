@@ -87,7 +87,8 @@ class Reconfigurer {
 
   void StartNextEdit();
   void Execute(ChangeRequest request);
-  /// Validates a change. `own` is the configuration file, which lists no scaled readers.
+  /// Validates a change. `own` is the configuration file that the operator edits, which does not
+  /// list the readers created by auto scaling ("scaled readers").
   StatusOr<PreparedChange> PrepareChange(const StatusOr<Config>& own, bool force) const;
   StatusOr<PreparedChange> PrepareChange(ClusterConfig wanted, const std::string& text) const;
   /// Adds the scaled readers to the configuration, as far as the limit on instances allows.
@@ -99,6 +100,8 @@ class Reconfigurer {
   void RemoveInstance(const std::string& id);
   /// Replaces the scaled readers on this host and leaves the rest as it was last applied.
   void ApplyScaledReaders(const std::vector<InstanceConfig>& readers, const StatusCallback& done);
+  /// Returns the scaled readers that etcd lists or, if there is no etcd or it has not been read
+  /// yet, those of the running configuration.
   StatusOr<std::vector<InstanceConfig>> AgreedReaders() const;
 
   const Clock& clock_;

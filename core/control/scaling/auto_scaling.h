@@ -23,7 +23,8 @@ class AutoScaling {
                const std::string& writer, uint64_t now_ms);
   /// Makes Evaluate() return 0 until the monotonic time `ms`.
   void WaitUntil(uint64_t ms) { next_ms_ = ms; }
-  /// Returns the average load of a ready reader, in the unit of the target.
+  /// Returns the average load of a ready reader, as a CPU percentage or a number of connections,
+  /// depending on the configured metric.
   double average() const { return average_; }
 
  private:
@@ -33,7 +34,7 @@ class AutoScaling {
     uint64_t cpu_ms;
   };
 
-  /// Returns the instance's load in the unit of the target, or nullopt if it is not known yet.
+  /// Returns the instance's load in the unit of average(), or nullopt if it is not known yet.
   std::optional<double> LoadOf(const ClusterConfig& cluster, const Instance& instance);
   std::optional<double> CpuPercent(const ClusterConfig& cluster, const Instance& instance);
 

@@ -19,7 +19,8 @@ class Election;
 
 class ReaderScaling {
  public:
-  /// Replaces the set of scaled readers on all hosts. Other instances are not affected.
+  /// Replaces the set of readers that auto scaling has created, on all hosts. Other instances are
+  /// not affected.
   using SetReaders =
       std::function<void(const std::vector<InstanceConfig>& readers, const Call::Done& answer)>;
 
@@ -34,7 +35,8 @@ class ReaderScaling {
   /// Evaluates the load and, if `is_leader` is true, adds or removes readers. Does nothing while
   /// the cluster has no writer.
   void Poll(uint64_t now_ms, bool is_leader);
-  /// Returns the average load of a ready reader, in the unit of the target.
+  /// Returns the average load of a ready reader, as a CPU percentage or a number of connections,
+  /// depending on the configured metric.
   double average() const { return scaling_.average(); }
 
  private:

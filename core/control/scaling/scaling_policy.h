@@ -29,7 +29,7 @@ class ScalingPolicy {
     uint64_t readers = 0;
     uint64_t removable = 0;  // The readers that auto scaling created.
     uint64_t ready = 0;      // The readers whose load is known.
-    double load = 0;         // Their total load, in the unit of the target.
+    double load = 0;         // Their total load, in the unit of AutoScalingConfig::target.
   };
   /// Returns the number of readers that the cluster should have. The cooldown periods start on the
   /// assumption that the caller acts on the result.

@@ -11,9 +11,9 @@ class DataDirReserve {
  public:
   explicit DataDirReserve(std::string data_dir) : data_dir_(std::move(data_dir)) {}
 
-  /// Releases a part of the file `reserve` if the disk is full, and restores the file once there is
-  /// ample space. Looks at the disk at most once a second. Failures are ignored: the writes that
-  /// need the space report them.
+  /// Releases a part of the file <data_dir>/reserve if the disk is full, and restores the file once
+  /// there is ample space. Looks at the disk at most once a second. Failures are ignored: the
+  /// writes that need the space report them.
   void Poll(uint64_t now_ms);
 
  private:

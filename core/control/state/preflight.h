@@ -37,8 +37,9 @@ StatusOr<bool> AnyCopyExists(const ClusterConfig& config);
 /// Returns an error if a copy on this host is in use by another cluster or by a stray storage
 /// daemon. Call it only while none of this cluster's processes runs.
 Status CheckCopiesAreFree(const ClusterConfig& config);
-/// Decides whether a cluster whose control state names no volume is to create one. Returns false if
-/// its mounts hold copies, and an error if they do not although data_dir has been used before.
+/// Returns true if the cluster must create a new volume. Call it only if the control state names no
+/// volume. Returns false if the mounts already hold copies. Returns an error if they hold none
+/// although data_dir has been used before.
 StatusOr<bool> IsFirstStart(const ClusterConfig& config);
 
 }  // namespace sixfold::control

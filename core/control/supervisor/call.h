@@ -26,7 +26,9 @@ class Call {
       if (done) std::exchange(done, nullptr)(std::move(reply));
     }
     Done done;  // Empty once the call has finished or been canceled.
+    /// The timeout of a request to another host.
     EventLoop::Watch limit;
+    /// The request to a control socket on this host.
     topology::PendingCall local;
   };
 

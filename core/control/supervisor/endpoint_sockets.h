@@ -37,6 +37,8 @@ class EndpointSockets {
   void PassTo(ProcessSpec* proxy) const;
 
  private:
+  /// Opens the endpoint's socket. For port 0, prefers the port that was assigned at the previous
+  /// start. `leaving` lists sockets that are about to be closed, whose port the new one may share.
   StatusOr<UniqueFd> OpenWithPreviousPort(const EndpointConfig& endpoint,
                                           const std::vector<int>& leaving = {}) const;
 

@@ -1,6 +1,6 @@
 // Instance is sixfoldd's view of one DB instance: whether its process is running, what its status
-// page says, and whether it is hung. LocalInstance observes a process on this host directly.
-// RemoteInstance relies on the reports of another host's sixfoldd.
+// page (core/topology/instance_status.h) says, and whether it is hung. LocalInstance observes a
+// process on this host directly. RemoteInstance relies on the reports of another host's sixfoldd.
 #pragma once
 
 #include <fmt/format.h>
@@ -62,6 +62,7 @@ class Instance {
   const std::optional<topology::InstanceStatus>& page() const { return page_; }
   bool ready() const { return page_ && page_->state == topology::InstanceState::kReady && !hung_; }
   bool writer() const { return page_ && page_->role == topology::InstanceRole::kWriter; }
+  /// Returns true if the instance was the writer and storage now rejects its writes.
   bool fenced() const { return page_ && page_->state == topology::InstanceState::kFenced; }
   bool hung() const { return hung_; }
   /// Returns for how long this writer has reported that it lacks a write quorum; 0 if it has one.

@@ -51,6 +51,8 @@ class LocalInstance final : public Instance {
   const Supervised& process() const { return process_; }
 
  private:
+  /// Updates hung() from the status page. `asleep_ms` is the time for which sixfoldd itself was not
+  /// running.
   void CheckProgress(uint64_t now_ms, uint64_t asleep_ms);
   void Probe(uint64_t now_ms);
   void RecordQuorum(bool without_quorum);
@@ -58,6 +60,8 @@ class LocalInstance final : public Instance {
   /// overloaded host.
   bool Runnable() const;
   uint64_t CpuMillis() const;  // Returns the process's total user and system time.
+  /// Returns true if the process has used enough CPU time in the last `elapsed_ms` to count as
+  /// working. `since_cpu_ms` is the value of CpuMillis() at the start of that period.
   bool UsedCpu(uint64_t since_cpu_ms, uint64_t elapsed_ms) const;
 
   EventLoop& loop_;

@@ -23,7 +23,7 @@ struct CopyStatus {
   std::string path;
   std::string state;
   std::string reason;     // Explains an unhealthy state.
-  bool member = true;     // It belongs to the volume's membership.
+  bool member = true;     // True if it is one of the copies that count toward a quorum.
   bool log_full = false;  // Writes are waiting for space in its log.
   uint64_t durable_lsn = 0;
   uint64_t applied_lsn = 0;
@@ -36,17 +36,25 @@ struct StorageStatus {
   std::string az;
   std::string volume_id;
   uint64_t epoch = 0;
+  /// The volume durable LSN, up to which a write quorum has stored the log.
   uint64_t vdl = 0;
+  /// The size of the volume.
   uint64_t bytes = 0;
+  /// The number of protection groups (key ranges) of the volume.
   uint64_t groups = 0;
   uint64_t group_changes = 0;  // The number of protection group splits and merges so far.
-  bool readable = true;        // The daemon serves a base store to the instances.
-  /// For this and the next three fields, see storage/node/apply/apply_monitor.h.
+  /// True if the instances can read the checkpointed rows of one of its copies.
+  bool readable = true;
+  /// The age of the oldest durable log that is not yet readable in this AZ.
   uint64_t apply_lag_ms = 0;
+  /// The part of that lag that has passed without any progress.
   uint64_t apply_stalled_ms = 0;
+  /// The time for which a lack of shared memory has been delaying commits.
   uint64_t backpressure_ms = 0;
+  /// The error of the last attempt to apply the log, or empty.
   std::string apply_error;
-  uint64_t membership_epoch = 0;  // From the newest membership record that the AZ knows.
+  /// With the next field, identifies the AZ's newest record of which copies belong to the volume.
+  uint64_t membership_epoch = 0;
   uint64_t membership_version = 0;
   uint64_t write_quorum = 4;  // Under that record; 3 if all other copies were declared lost.
   std::vector<std::string> warnings;
@@ -90,7 +98,9 @@ class StorageMonitor {
 
  private:
   void RequestStatus(size_t az_index);
+  /// Calls EndRefresh() if no status request is pending.
   void SettleRefresh();
+  /// Runs the callbacks that were passed to Refresh().
   void EndRefresh();
 
   struct Az {

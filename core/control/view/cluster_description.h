@@ -57,6 +57,7 @@ struct StorageDescription {
 struct VolumeDescription {
   std::string id;
   uint64_t epoch = 0;
+  /// The volume durable LSN, up to which a write quorum has stored the log.
   uint64_t vdl = 0;
   uint64_t bytes = 0;   // The size of one copy.
   uint64_t groups = 0;  // The number of protection groups.

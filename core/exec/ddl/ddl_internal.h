@@ -97,9 +97,10 @@ StatementResult ChangeReferenceSystem(SessionContext& session,
 StatementResult ChangeTablespace(SessionContext& session, const sql::TablespaceStatement& tree);
 /// Throws ER_TOO_LONG_IDENT (1059) if the name of a trigger or event is too long.
 void CheckProgramName(std::string_view name);
-/// Returns the definer of a view or stored program as user@host. This is `account` if a DEFINER
-/// clause was `written`, and otherwise the session's account. Naming another account requires SUPER
-/// or SET_USER_ID, and also SYSTEM_USER if that account has it.
+/// Returns the definer of a view or stored program as user@host. This is `account` if `written` is
+/// true, meaning that the statement has a DEFINER clause, and otherwise the session's account.
+/// Naming another account requires SUPER or SET_USER_ID, and also SYSTEM_USER if that account has
+/// it.
 std::string ResolveDefiner(SessionContext& session, bool written, const sql::AccountName& account);
 /// Throws ER_SPECIFIC_ACCESS_DENIED_ERROR if `definer` (user@host) has SYSTEM_USER and the session
 /// does not. Such a session may not alter or drop that account's routines and events.
@@ -158,9 +159,10 @@ void RenameDefinition(SessionContext& session, const catalog::TablePtr& table, c
 
 /// Options for CopyRows().
 struct CopyOptions {
-  /// The partition stores to read from, and those that may receive rows. An empty list means all.
+  /// The ordinals of the stores (partitions or subpartitions) to read from, and of those that may
+  /// receive rows. An empty list means all.
   std::span<const uint32_t> from_stores, to_stores;
-  /// True to match columns by name rather than by storage id, for two unrelated tables.
+  /// True to match columns by name rather than by ColumnDef::storage_id, for two unrelated tables.
   bool by_name = false;
 };
 /// Copies rows from `from` to `to` in the statement's transaction, converting them with

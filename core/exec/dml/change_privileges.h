@@ -34,8 +34,9 @@ class TargetPrivileges {
                         bool wildcard);
 
  private:
-  /// Calls `require(schema, name, level)` for each view and then for the base table, for which
-  /// `level` is null. Each call runs in the security context that needs privileges at that level.
+  /// Calls `require(schema, name, level)` for each view, starting at level `from`, and then for the
+  /// base table, for which `level` is null. Each call runs in the security context that needs
+  /// privileges at that level.
   template <typename Require>
   void ForEachStep(const Require& require, size_t from = 0);
 

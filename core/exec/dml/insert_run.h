@@ -28,7 +28,8 @@ struct InsertTarget {
   bool shows_auto_increment = true;
   uint32_t values_functions = 0;  // The number of VALUES(column) calls in ON DUPLICATE KEY UPDATE.
   std::vector<bool> assigned;     // For each column, true if the statement supplies a value.
-  /// The store ordinals selected by a PARTITION clause. Empty means all.
+  /// The ordinals of the stores (partitions or subpartitions) that a PARTITION clause selects.
+  /// Empty means all.
   std::vector<uint32_t> stores;
   struct Update {
     uint32_t column = 0;
@@ -38,7 +39,7 @@ struct InsertTarget {
 };
 
 /// One execution of an inserting statement. For each row, call BeginRow(), assign the column values
-/// through work(), and call WriteRow(). Call Finish() after the last row.
+/// through row_builder(), and call WriteRow(). Call Finish() after the last row.
 class InsertRun {
  public:
   InsertRun(const InsertTarget& target, Execution& execution);
@@ -64,12 +65,16 @@ class InsertRun {
   void AssignAutoIncrement();
   uint64_t NextAutoIncrement();
   void ReserveAutoIncrementValues();
+  /// Lets the next row use the AUTO_INCREMENT value that was generated for the current row.
   void ReleaseGeneratedValue();
+  /// Gives the unused reserved AUTO_INCREMENT values back to the table, in the cases where MySQL
+  /// does.
   void ReturnUnusedValues();
   void SkipReservedValuesThrough(uint64_t value);
   void CountInserted();
   void Replace(const txn::WriteResult& conflict);
   void UpdateExisting(const txn::WriteResult& conflict);
+  /// Skips the current row with a warning that it is a duplicate in the index with ordinal `index`.
   void Skip(int index);
 
   const InsertTarget& target_;
@@ -79,19 +84,24 @@ class InsertRun {
   TriggerCalls triggers_;
   /// The omitted columns that have no default but are set by a BEFORE INSERT trigger.
   std::vector<uint32_t> set_by_triggers_;
-  /// For each column, true if the statement or such a trigger supplies a value.
+  /// For each column, true if the statement or a BEFORE INSERT trigger supplies a value.
   std::vector<bool> has_value_;
   uint64_t rows_ = 0, inserted_ = 0, replaced_ = 0, updated_ = 0, unchanged_ = 0;
   uint64_t expected_rows_ = 1;
+  /// The next reserved AUTO_INCREMENT value, the number of reserved values left, and the minimum
+  /// size of the next reservation.
   uint64_t reserved_next_ = 0, reserved_left_ = 0, reserve_size_ = 1;
   uint64_t first_reserving_row_ = 0;
+  /// The candidates for the insert id that the client receives: the first generated AUTO_INCREMENT
+  /// value, the last explicit one, and that of the last row updated by ON DUPLICATE KEY UPDATE.
   uint64_t first_generated_ = 0, explicit_value_ = 0, updated_value_ = 0;
   /// The AUTO_INCREMENT value generated for this row, or 0 if there is none.
   uint64_t generated_ = 0;
   /// The explicit AUTO_INCREMENT value of this row, or 0 if it has none or it is negative.
   uint64_t supplied_value_ = 0;
   bool forced_ = false;  // True if the generated values start at the session's insert_id.
-  const bool grouped_auto_increment_;  // True if the table uses grouped AUTO_INCREMENT.
+  /// True if the table numbers rows per group (see core/txn/table/grouped_auto_increment.h).
+  const bool grouped_auto_increment_;
   uint64_t last_insert_id_before_ = 0;
   uint64_t increment_ = 1, offset_ = 1;
 };

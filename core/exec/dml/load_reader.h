@@ -39,6 +39,7 @@ class LoadReader {
   bool AtEnd() { return !EnsureBuffered(1); }
 
   std::string text_;
+  /// The offset of the first unread byte in `text_`.
   size_t at_ = 0;
 
  private:
@@ -58,9 +59,12 @@ class LoadDataReader final : public LoadReader {
   void SkipRecord() override;
 
  private:
+  /// Skips past the next LINES STARTING BY prefix, if the format has one. Returns false at the end
+  /// of the input.
   bool FindLineStart();
   /// Reads one field. Returns true if it is the last field of the record.
   bool ReadField(LoadField* field);
+  /// Reads the rest of a quoted field. Returns true if it is the last field of the record.
   bool ReadEnclosed(LoadField* field);
   void ReadFixedRecord(std::vector<LoadField>* fields);
   /// Reads one character or escape sequence and appends its value to `to`. Returns true if it was

@@ -40,6 +40,7 @@ class LoadXmlReader final : public LoadReader {
   bool FindRecord();
   /// Reads a start or end tag, beginning at its '<'. Returns true if the tag ends a record.
   bool ReadTag();
+  /// Reads an end tag. Returns true if it ends a record.
   bool CloseTag();
   void ReadAttributes(std::string* element);
   void ReadElementText(std::string name);

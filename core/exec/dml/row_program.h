@@ -2,8 +2,9 @@
 // the column types, generated columns, CHECK constraints and ON UPDATE values.
 //
 // RowProgram is the immutable part, which belongs to a plan. RowBuilder is its state during one
-// execution. It holds a batch of one row, and the expressions of assignments, generated columns and
-// constraints are bound to the slots of that row. For a table with n columns, the slots are:
+// execution, and holds a RowBatch with a single row. The expressions of assignments, generated
+// columns and constraints read their inputs from numbered positions in that row, called slots. For
+// a table with n columns, the slots are:
 //
 //   0 to n-1     The columns of the row being built.
 //   n+1 to 2n    During ON DUPLICATE KEY UPDATE, the row that was to be inserted. VALUES() and
@@ -136,16 +137,20 @@ class RowBuilder {
   bool Check();
 
  private:
+  /// Returns the value to store when NULL is assigned to column `c`, under the rules of Assign().
   types::Value NullFor(uint32_t c, bool several_rows);
   /// Returns the value for a column that the statement omits. A missing default is reported once
   /// per statement rather than once per row.
   types::Value OmittedValue(uint32_t c);
+  /// Reports that column `c` has no default, as DefaultValue() describes. If that is only a
+  /// warning, returns a substitute value.
   types::Value MissingDefault(uint32_t c);
 
   const RowProgram& program_;
   Execution& execution_;
   bool ignore_;
   bool nulls_allowed_ = false;
+  /// The columns passed to ExpectFromTriggers().
   std::vector<uint32_t> expected_;
   bool auto_increment_assigned_ = false;
   types::RowBatch batch_;

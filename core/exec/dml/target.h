@@ -35,7 +35,7 @@ struct ChangeTarget {
 /// Marks `ref` as a target, so that all its columns are read and its rows are locked exclusively.
 /// Adds the row ID pseudo-column if the table has one.
 void MakeTarget(Binder& binder, TableRef* ref);
-/// Appends the target's columns to the block's output and sets `target->begin`.
+/// Appends the target's columns to the output of the query block, and sets `target->begin`.
 void OutputTarget(Binder& binder, QueryBlock* block, ChangeTarget* target);
 /// Returns true if `row` is the all-NULL row that an outer join produces when there is no match.
 bool IsNullComplemented(const ChangeTarget& target, const types::Value* row);

@@ -28,7 +28,8 @@ class TriggerCalls {
   }
 
   /// Runs the BEFORE INSERT or BEFORE UPDATE triggers, which may modify the row in `work`. Then
-  /// applies the deferred NOT NULL checks and recomputes the generated columns.
+  /// applies the deferred NOT NULL checks and recomputes the generated columns. See
+  /// RowBuilder::Assign() for `several_rows`.
   void Before(catalog::TriggerEvent event, std::span<const types::Value> old_row, RowBuilder& work,
               bool several_rows);
   /// Runs the BEFORE DELETE triggers for `row`.

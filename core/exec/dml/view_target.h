@@ -14,7 +14,8 @@ namespace sixfold::exec {
 struct ViewTarget {
   catalog::TablePtr table;  // Null if the view is not insertable.
   std::string alias;        // The alias of the base table in the view definition.
-  /// The store ordinals selected by a PARTITION clause in the view definition. Empty means all.
+  /// The ordinals of the stores (partitions or subpartitions) that a PARTITION clause in the view
+  /// definition selects. Empty means all.
   std::vector<uint32_t> stores;
   /// A column name, and the ordinal of the base table column that it refers to.
   struct Column {
@@ -57,8 +58,8 @@ struct ViewTarget {
 
 struct RowProgram;
 
-/// Replaces a column of a merged view with the column one level below it. Returns false if the view
-/// column is an expression.
+/// Replaces a column of a merged view (ALGORITHM=MERGE) with the column that it refers to in the
+/// view's source. Returns false if the view column is an expression.
 bool FollowOneLevel(Binder& binder, FromColumn* column);
 /// Replaces a view column with the base table column that it refers to, through any number of
 /// views. Returns false if it is an expression at any level.
@@ -83,9 +84,9 @@ ViewTarget FindViewTarget(Binder& binder, const catalog::ViewPtr& view, bool out
 ViewTarget FindJoinViewTarget(Binder& binder, const catalog::ViewPtr& view,
                               const std::vector<std::string_view>& wanted, int depth);
 /// Binds the WITH CHECK OPTION conditions for an UPDATE of `target` through the views in `scope`.
-/// The conditions read the updated row from the program, and may also read columns of joined
-/// tables. Each such column is added to the block's output and gets an extra value slot in the
-/// program, and its output position is appended to `read`.
+/// The conditions read the updated row from `program`, and may also read columns of joined tables.
+/// Each such column is added to the output of the query block and to RowProgram::extra_values, and
+/// its output position is appended to `read`.
 void AddUpdateChecks(Binder& binder, const Scope& scope, QueryBlock* block, const TableRef& target,
                      RowProgram* program, std::vector<uint32_t>* read);
 /// Returns true if `written` is a view that exposes neither a NOT NULL unique key of `table` nor

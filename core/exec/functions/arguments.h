@@ -108,8 +108,8 @@ using TextMeasure = uint64_t (*)(const FunctionCall& call, ArgMeasure length);
 /// SetTextNullability().
 void BindText(FunctionCall& call, BindContext& context, TextMeasure length, size_t from = 0,
               size_t to = SIZE_MAX);
-/// Sets the result type to a string of `length` characters in the collation of argument `text`.
-/// Otherwise behaves like BindText().
+/// Works like BindText(), but the result has `length` characters and the collation of the argument
+/// at position `text`.
 void BindTextLike(FunctionCall& call, BindContext& context, size_t text, uint64_t length);
 /// Sets the result type of a function that returns all or part of argument `text`. Unlike
 /// BindTextLike(), it does not cap `length` at kUnboundedTextLength bytes.

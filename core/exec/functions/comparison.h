@@ -73,6 +73,8 @@ class Comparison {
   bool same_charset_ = false;
   /// True if a literal that is not a valid date under sql_mode is an error.
   bool strict_dates_ = false;
+  /// True if a string is compared with an integer. A string that holds an integer is then compared
+  /// exactly rather than as a double.
   bool text_with_integer_ = false;
   /// True if conversion warnings are suppressed, as they are when a TEXT or BLOB column is compared
   /// as a number.

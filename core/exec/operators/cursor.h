@@ -1,6 +1,7 @@
 // The iterator interface of the query operators, and functions for working with row batches.
 //
-// Each cursor pulls batches of rows from the cursors of its plan node's children. A cursor tree is
+// Each cursor pulls batches of rows from the cursors of its plan node's children. A slot is one
+// column position in the rows of a batch (see core/plan/physical/plan_node.h). A cursor tree is
 // used by one thread.
 #pragma once
 

@@ -42,6 +42,7 @@ class ProfiledCursor final : public Cursor {
   std::unique_ptr<Cursor> cursor_;
   Clock& clock_;
   plan::NodeProfile& profile_;  // References into an unordered_map remain valid on insertion.
+  /// True until the first Next() after Open() has returned.
   bool first_ = true;
 };
 

@@ -1,6 +1,17 @@
-// Defines Binder, which resolves the names and types of one statement and has the optimizer plan
-// each query block. A Binder exists only while the statement is being planned, and one thread uses
-// it. Everything that it creates is owned by a PlanMemory. Errors are thrown as SqlError.
+// Defines Binder, which resolves the names and types of one statement ("binds" it) and has the
+// optimizer plan each query block. A Binder exists only while the statement is being planned, and
+// one thread uses it. Everything that it creates is owned by a PlanMemory. Errors are thrown as
+// SqlError.
+//
+// This file uses the following terms:
+//
+// - A query block, or block, is one SELECT. Its level is 0 in the top-level query and increases
+//   with each nested subquery (core/plan/query/block.h).
+// - A scope holds the names that the expressions of a block can refer to (scope.h).
+// - A nest is a set of inner-joined tables, together with the outer joins attached to them.
+// - A conjunct is one of the conditions that AND combines.
+// - A view or derived table is merged if its tables and conditions become part of the enclosing
+//   block. Otherwise it is materialized: it is planned as a query of its own.
 //
 // The implementation is divided by the part of the statement:
 //
@@ -87,7 +98,8 @@ class Binder final : public OptimizerContext {
 
   // Expressions.
 
-  /// Binds an expression in the current scope and clause. The result may be a row.
+  /// Binds an expression in the current scope and clause. The result may be a row value, such as
+  /// (a, b).
   Expression* Bind(const sql::Expression& expression);
   /// Binds an expression in `scope` and `clause`. Throws ER_OPERAND_COLUMNS (1241) if it is a row.
   Expression* BindScalarIn(const sql::Expression& expression, Scope* scope, Clause clause) {
@@ -127,7 +139,7 @@ class Binder final : public OptimizerContext {
   /// column or a CHECK constraint. The plan owns the syntax tree.
   Expression* BindText(std::string_view text, Scope* scope, Clause clause);
   /// Returns the expression that computes a generated column of `table`. For the column of a
-  /// multi-valued index, this is a call of "cast array", which occurs nowhere else.
+  /// multi-valued index, this is a call of the internal function "cast array".
   Expression* BindGenerated(const catalog::TableDef& table, const catalog::ColumnDef& column,
                             Scope* scope, Clause clause);
   Expression* GeneratedColumnPattern(QueryBlock* block, TableRef* table, uint32_t ordinal) override;
@@ -152,10 +164,9 @@ class Binder final : public OptimizerContext {
   /// Binds a FROM clause and adds its tables to `scope` and `nest`. `hints` may be null.
   void BindTables(const sql::TableReference& from, const sql::OptimizerHints* hints, Scope* scope,
                   JoinNest* nest);
-  /// Binds the tables of UPDATE or DELETE, like BindTables(). As in MySQL, a view is merged so that
-  /// it can be modified even if its select list has subqueries, unless they depend on its rows.
-  /// `command` is the operation that is reported as denied if the session has no privilege on a
-  /// table.
+  /// Binds the tables of UPDATE or DELETE, like BindTables(). A view must be merged to be modified,
+  /// so, as in MySQL, it is merged even if its select list has uncorrelated subqueries. `command`
+  /// is the operation that is reported as denied if the session has no privilege on a table.
   void BindTargetTables(const sql::TableReference& from, const sql::OptimizerHints* hints,
                         std::string_view command, Scope* scope, JoinNest* nest);
   Expression* NewColumn(TableRef* table, uint32_t ordinal) override;
@@ -182,7 +193,7 @@ class Binder final : public OptimizerContext {
   /// Records that the statement needs `privilege` on the columns that are passed to UseColumn().
   void RequireColumns(std::string_view privilege, std::string_view schema, std::string_view table);
   /// Adds `column` to the requirement that RequireColumns() recorded. Does nothing if there is no
-  /// such requirement.
+  /// such requirement. `wildcard` is true if the statement selects the column through `*`.
   void UseColumn(std::string_view privilege, std::string_view schema, std::string_view table,
                  std::string_view column, bool wildcard = false);
   /// Waives the recorded SELECT requirement on a table that is modified, provided that the
@@ -263,8 +274,9 @@ class Binder final : public OptimizerContext {
     uint32_t* depth_;
   };
 
-  /// Marks a subquery as being bound a second time. The destructor discards the blocks and tables
-  /// that were recorded meanwhile, so that EXPLAIN and the plan's table list do not repeat them.
+  /// Marks a subquery as being bound a second time, in order to plan another strategy for it. The
+  /// destructor discards the blocks and tables that were recorded meanwhile, so that EXPLAIN and
+  /// the plan's table list do not repeat them.
   class Rebinding {
    public:
     explicit Rebinding(Binder* binder);
@@ -291,6 +303,7 @@ class Binder final : public OptimizerContext {
   Expression* BindInList(const sql::InList& in);
   Expression* BindLike(const sql::Like& like);
   Expression* BindCase(const sql::Case& node);
+  /// Returns the equality that tests one WHEN value of CASE against its operand.
   Expression* CompareCase(Expression* operand, Expression* when);
   Expression* BindCollate(const sql::Collate& collate);
   /// Throws ER_VIEW_SELECT_VARIABLE (1351) if the definition of a new view is being bound.
@@ -306,10 +319,13 @@ class Binder final : public OptimizerContext {
   /// Returns `operand`. Throws ER_OPERAND_COLUMNS (1241) if it is a row.
   Expression* Scalar(Expression* operand);
   Expression* BindScalar(const sql::Expression& expression) { return Scalar(Bind(expression)); }
+  /// Specifies how often a constant in a select list raises its warnings.
   enum class Warns : uint8_t { kOnce, kEachRow };
   /// Wraps a constant call or system variable so that it is evaluated once per execution. Returns
   /// other expressions unchanged.
   Expression* CacheConstant(Expression* expression, Warns warns = Warns::kEachRow);
+  /// Wraps constant strings that `def` uses as numbers in a conversion, so that an invalid string
+  /// raises one warning rather than one for each row.
   void ConvertNumericStringsOnce(const FunctionDef& def, std::vector<Expression*>* args);
 
   // Function calls (expression/bind_call.cc).
@@ -330,14 +346,18 @@ class Binder final : public OptimizerContext {
 
   // Aggregates (expression/bind_aggregate.cc).
   Expression* BindAggregate(const sql::AggregateCall& call);
+  /// Returns an aggregate with the bound arguments of `call`, without adding it to a block.
   Aggregate BindArgumentsOf(const sql::AggregateCall& call);
+  /// Converts the arguments to the types that the aggregate computes with.
   void PrepareArguments(Aggregate* aggregate);
   /// Returns the scope of the enclosing query to which the aggregate belongs, or null if it belongs
   /// to the current query. `may_stay` is true if the current clause allows aggregates.
   Scope* EnclosingOwnerOf(const Aggregate& aggregate, bool may_stay);
+  /// Binds `call` as an aggregate of the enclosing query `owner`, and returns a reference to its
+  /// result.
   SlotExpr* BindEnclosingAggregate(const sql::AggregateCall& call, Scope* owner);
-  /// Adds the aggregate to `block` unless it has an equal one, and returns a reference to its
-  /// result for the current query.
+  /// Adds the aggregate to `block` unless the block already has an equal one. Returns an expression
+  /// through which the current query reads the result.
   SlotExpr* AddAggregate(Aggregate aggregate, QueryBlock* block);
   Expression* BindAnyValue(const sql::AggregateCall& call);
 
@@ -354,8 +374,12 @@ class Binder final : public OptimizerContext {
   Expression* BindAlias(const Scope& scope, const SelectAlias& alias);
   bool IsGroupColumn(const Scope& scope, const sql::ColumnReference& name);
   bool IsVisibleInHaving(const Scope& scope, const FromColumn& column);
+  /// If `name` refers to a select item that is a column without an explicit alias, records that
+  /// column in `resolved`.
   void RecordItemColumn(const Scope& scope, const sql::ColumnReference& name,
                         const SelectAlias& alias);
+  /// Returns a reference to the group key that GROUP BY named through `alias`. Returns null if
+  /// there is none, or if the item can be bound as a plain column.
   Expression* GroupKeyOf(const Scope& scope, const SelectAlias& alias);
   const SelectAlias* FindAlias(const Scope& scope, std::string_view name);
 
@@ -363,13 +387,20 @@ class Binder final : public OptimizerContext {
   Expression* BindExists(const sql::Exists& exists);
   Expression* BindScalarSubquery(const sql::Subquery& subquery);
   Expression* BindInSubquery(const sql::InSubquery& in);
+  /// Returns the expression `left` IN (`query`).
   SubqueryExpr* NewIn(std::vector<Expression*> left, BoundQuery* query);
   Expression* BindQuantified(const sql::Quantified& quantified);
+  /// Binds and plans a subquery one level below the current scope.
   std::shared_ptr<BoundQuery> BindNested(const sql::QueryExpression& query,
                                          SubqueryUse use = SubqueryUse::kRows);
 
   // Decorrelated subqueries (subquery/batch_subquery.cc).
+
+  /// Gives the correlated subquery `node` a second plan, if possible, that computes its results for
+  /// all outer rows at once (see SubqueryBatch).
   void AddBatch(const sql::QueryExpression& query, SubqueryExpr* node);
+  /// Replaces the conditions of the form inner = outer with a GROUP BY on their inner operands.
+  /// Returns false if there are none, or if the subquery has other references to outer rows.
   bool GroupByOuterKeys(QueryBlock* block, BoundQuery* query);
 
   // Conditions that subqueries imply (subquery/subquery_keys.cc).
@@ -377,11 +408,17 @@ class Binder final : public OptimizerContext {
   /// Adds the conditions that follow from the WHERE conjunct `condition` to QueryBlock::implied.
   /// `bound` is the bound form of `condition`.
   void AddImplied(const sql::Expression& condition, Expression* bound, Scope* scope);
+  /// Adds the implied condition `operand` IN (SELECT `column` FROM `query`) to `block`.
   void AddImpliedIn(const Expression& operand, const BoundQuery& query, uint32_t column,
                     QueryBlock* block);
+  /// Removes the correlated conditions, and selects the inner operand of each that has the form
+  /// inner = outer. Returns false if the subquery still refers to outer rows.
   bool SelectOuterKeys(QueryBlock* block, BoundQuery* query);
 
   // Index lookups for IN (subquery/subquery_probe.cc).
+
+  /// Gives the IN subquery `node` a second plan that looks up one set of operands (see
+  /// SubqueryProbe), if that is much cheaper than reading the whole subquery.
   void AddProbe(const sql::QueryExpression& query, SubqueryExpr* node);
 
   // Semijoins and antijoins (subquery/semi_join.cc).
@@ -397,10 +434,14 @@ class Binder final : public OptimizerContext {
   void BindBaseTable(const sql::BaseTable& base, Scope* scope, JoinNest* nest);
   void BindDerived(const sql::DerivedTable& derived, Scope* scope, JoinNest* nest);
   void BindJsonTable(const sql::JsonTable& json, Scope* scope, JoinNest* nest);
+  /// Makes the columns of all tables bound so far visible, as a LATERAL table requires. Returns the
+  /// previous column list, which the caller restores.
   std::vector<FromColumn> ExposeAllColumns(Scope* scope);
   bool NeedsPrivileges(std::string_view schema, std::string_view table) const;
+  /// Returns the matching privilege requirement, or null if none has been recorded.
   PlanMemory::Privilege* FindRequired(std::string_view privilege, std::string_view schema,
                                       std::string_view table, bool by_column);
+  /// Records that the statement needs the SELECT privilege on `column`.
   void ReadColumn(const FromColumn& column, bool wildcard);
   void BindJoin(const sql::JoinTable& join, Scope* scope, JoinNest* nest);
   void BindUsing(const sql::JoinTable& join, Scope* scope, std::vector<FromColumn> left,
@@ -409,15 +450,20 @@ class Binder final : public OptimizerContext {
   /// used, so they need no privilege.
   std::vector<FromColumn> ExpandWildcard(const sql::Wildcard& wildcard, const Scope& scope,
                                          bool read = true);
+  /// Binds a select item of a merged view. Throws ER_VIEW_INVALID (1356) if the item refers to a
+  /// column or function that no longer exists.
   Expression* BindViewItem(const MergedView& merged, const sql::Expression& item);
   std::vector<FromColumn> ColumnsOfTable(const sql::Wildcard& wildcard, const Scope& scope);
   void BindView(const catalog::ViewPtr& view, std::string_view alias, Scope* scope, JoinNest* nest);
   void BindCte(CteEntry* entry, std::string_view alias, Scope* scope, JoinNest* nest);
+  /// Adds the materialized `query` to `scope` and `nest` as a derived table. `names` overrides its
+  /// column names unless it is empty. `temporary_id` identifies the execution state for its rows.
   void AddDerived(std::shared_ptr<BoundQuery> query, std::string_view schema,
                   std::string_view alias, const std::vector<std::string>& names, Scope* scope,
                   JoinNest* nest, bool lateral, uint32_t temporary_id);
   /// Merges a view, derived table or common table expression into the block of `scope`. Returns
-  /// false, without changing anything, if the query must be materialized instead.
+  /// false, without changing anything, if the query must be materialized instead. `inner_parent` is
+  /// the scope in which the query resolves outer references. For `eagerly`, see MergesEagerly().
   bool TryMerge(const sql::QueryExpression& query, std::string_view schema, std::string_view alias,
                 const std::vector<std::string>& names, Scope* scope, Scope* inner_parent,
                 const CteEntry* ctes, JoinNest* nest, bool eagerly = false);
@@ -438,6 +484,7 @@ class Binder final : public OptimizerContext {
   /// tables are locked. Must be called before the view is bound.
   void RecordViewLockingClause(const Scope& scope, std::string_view schema, std::string_view alias,
                                const sql::QueryExpression& query);
+  /// Applies the locking clauses of `owner`, which may be null, to the tables of `scope`.
   void ApplyLocksOf(const sql::QueryExpression* owner, const Scope& scope);
   void ApplyLock(const sql::LockingClause& clause, const FromTable& table);
 
@@ -452,11 +499,12 @@ class Binder final : public OptimizerContext {
   /// Adopts the ORDER BY of a merged view or derived table if that is the only table of a SELECT
   /// without grouping, DISTINCT or window functions.
   void InheritOrder(Scope* scope, QueryBlock* block);
+  /// Binds the select list and fills in the result columns of `query`.
   void BindOutput(const sql::QuerySpecification& select, const sql::QueryExpression* owner,
                   Scope* scope, BoundQuery* query);
-  /// Decides how the rows are grouped, and rewrites later expressions to read the grouped layout.
-  /// Returns false if the block is being bound as a batch or for its keys, and that is not
-  /// possible.
+  /// Decides how the rows are grouped, and rewrites the expressions that are evaluated after
+  /// grouping to read the grouped rows. Returns false if a subquery is being bound a second time
+  /// and GroupByOuterKeys() or SelectOuterKeys() fails.
   bool FinishGrouping(const sql::QuerySpecification& select, const sql::QueryExpression* owner,
                       QueryBlock* block, BoundQuery* query);
   SubqueryUse UseOf(const sql::QueryExpression* query) const;
@@ -509,10 +557,10 @@ class Binder final : public OptimizerContext {
   JoinNest* semi_joins_ = nullptr;
   /// The subquery that will be converted to a join if possible.
   const sql::QueryExpression* join_candidate_ = nullptr;
-  /// The batch that is being built, while a subquery is bound for all outer rows at once.
+  /// The decorrelated plan that AddBatch() is building, or null, and the subquery that it is for.
   SubqueryBatch* batch_ = nullptr;
   const sql::QueryExpression* batch_query_ = nullptr;
-  /// The subquery that is being bound again to return only its correlation keys.
+  /// The subquery that is being bound again for SelectOuterKeys().
   const sql::QueryExpression* keys_query_ = nullptr;
   /// The maximum number of times that subqueries are bound again to try another strategy. Without a
   /// limit, the work would grow exponentially with their nesting depth.
@@ -520,9 +568,13 @@ class Binder final : public OptimizerContext {
   uint32_t rebinds_ = 0;
   /// The condition that is being bound, if it is an IS test and a top-level conjunct of WHERE.
   const sql::IsTest* where_test_ = nullptr;
+  /// True if `where_test_` is the whole WHERE clause.
   bool where_test_alone_ = false;
+  /// True while BindConjuncts() is splitting an AND.
   bool within_and_ = false;
+  /// True if names may refer to aliases of the select list.
   bool aliases_visible_ = false;
+  /// The number of nested alias references being resolved.
   uint32_t binding_alias_ = 0;
   /// The number of select items of enclosing queries and merged views that are being bound.
   uint32_t named_items_ = 0;
@@ -530,8 +582,12 @@ class Binder final : public OptimizerContext {
   std::vector<std::pair<std::string, std::string>> open_views_;
   const catalog::ViewDef* named_view_ = nullptr;  // The outermost open view.
   std::string_view named_view_alias_;
+  /// The number of subqueries that enclose the current position.
   uint32_t subquery_depth_ = 0;
+  /// The number of enclosing derived tables, including materialized views and common table
+  /// expressions.
   uint32_t derived_depth_ = 0;
+  /// The operation to report as denied in BindTargetTables().
   std::string_view target_command_;
   uint32_t target_depth_ = 0;        // Nonzero within BindTargetTables().
   bool has_dependent_item_ = false;  // True if the outermost select list has a correlated subquery.

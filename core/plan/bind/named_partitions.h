@@ -1,4 +1,5 @@
-// Resolves a PARTITION (p0, p1) clause to the stores of a partitioned table.
+// Resolves a PARTITION (p0, p1) clause to the stores of a partitioned table. A store holds the rows
+// of one partition, or of one subpartition if the table has subpartitions.
 #pragma once
 
 #include <cstdint>

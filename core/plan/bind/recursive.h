@@ -10,7 +10,9 @@
 namespace sixfold::plan {
 
 struct RecursiveTable {
+  /// The columns of the common table expression.
   std::vector<OutputColumn> columns;
+  /// The ID of the execution state that holds the rows.
   uint32_t state_id = 0;
 };
 

@@ -1,8 +1,9 @@
-// Defines Scope, the set of names that an expression can refer to. Each SELECT has its own scope.
-// The chain of parent scopes holds the outer names that a subquery can refer to.
+// Defines Scope, the set of names that an expression can refer to. Each SELECT (query block) has
+// its own scope. The chain of parent scopes holds the outer names that a subquery can refer to.
 //
-// A merged view or derived table has no TableRef of its own. Its columns are expressions over the
-// tables of its inner scope, and they are bound again at each use.
+// A view or derived table is merged if its tables become part of the enclosing query block. It then
+// has no TableRef of its own. Its columns are expressions over the tables of its inner scope, and
+// they are bound again at each use.
 #pragma once
 
 #include <deque>
@@ -27,6 +28,7 @@ struct FromColumn {
 
 /// A view, derived table or common table expression that is merged into the enclosing block.
 struct MergedView {
+  /// The scope of the view's own SELECT.
   Scope* scope = nullptr;
   struct Item {
     const sql::Expression* expression = nullptr;  // If null, the item is `column`.
@@ -64,8 +66,9 @@ struct CteEntry {
   const CteEntry* outer = nullptr;  // The entries that this one may refer to.
   Scope* scope = nullptr;           // The scope that encloses its definition.
   bool recursive = false;
-  // `working` is set while the recursive part is being bound. `bound` and `temporary_id` are set
-  // after the first reference has been bound.
+  // `working` holds the rows of the previous iteration, and is set while the recursive part is
+  // being bound. `bound` is the planned query, and `temporary_id` is the ID of the execution state
+  // for its rows. Both are set after the first reference has been bound.
   struct RecursiveTable* working = nullptr;
   std::shared_ptr<BoundQuery> bound;
   uint32_t temporary_id = UINT32_MAX;

@@ -43,6 +43,7 @@ struct PlanNode;
 
 /// The statistics of a plan node for one execution. The times include those of its children.
 struct NodeProfile {
+  /// The number of times that it was opened, and the rows returned.
   uint64_t loops = 0, rows = 0;
   uint64_t first_ns = 0;  // The time until the first rows, summed over all loops.
   uint64_t total_ns = 0;

@@ -45,9 +45,10 @@ class ParameterExpr final : public Expression {
   const LiteralExpr* example_ = nullptr;
 };
 
-/// A column of a table in this block (depth 0) or in an enclosing block. Its slot is assigned when
-/// the block that owns the table is planned. Before that, grouping may redirect it to a slot of the
-/// grouped layout.
+/// A column of a table in this query block (depth 0) or in the block `depth` levels further out. It
+/// reads a slot, which is a position in the current row. The slot is assigned when the block that
+/// owns the table is planned. If the column is evaluated after grouping, it is instead redirected
+/// to a slot of the grouped row (see core/plan/query/block.h).
 class ColumnExpr final : public Expression {
  public:
   ColumnExpr(TableRef* table, uint32_t ordinal, uint32_t depth, types::DataType type)
@@ -79,8 +80,8 @@ class ColumnExpr final : public Expression {
   uint32_t slot_ = UINT32_MAX;
 };
 
-/// A slot of the current row layout, such as the result of an aggregate or window function, or a
-/// column of a set operation.
+/// A value that is read from a given slot (position) of the current row, such as the result of an
+/// aggregate or window function, or a column of a set operation. `depth` is as for ColumnExpr.
 class SlotExpr final : public Expression {
  public:
   SlotExpr(uint32_t slot, uint32_t depth, types::DataType type)

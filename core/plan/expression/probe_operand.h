@@ -1,5 +1,5 @@
-// Defines how the probe plan of an IN subquery reads the left operands of IN (see
-// bind/subquery/subquery_probe.cc).
+// Defines how the probe plan of an IN subquery reads the left operands of IN. A probe plan looks up
+// one set of operands instead of reading the whole subquery (see bind/subquery/subquery_probe.cc).
 #pragma once
 
 #include <vector>

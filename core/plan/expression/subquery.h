@@ -59,16 +59,19 @@ class SubqueryExpr final : public Expression {
 
   /// Sets the left operands of IN, ANY or ALL, which are evaluated on the outer row.
   void set_left(std::vector<Expression*> left) { left_ = std::move(left); }
-  /// Sets one comparison for each left operand. Each reads the operand from slot 0 and the
-  /// subquery's value from slot 1.
+  /// Sets one comparison for each left operand. Each is evaluated on a row of two values: the
+  /// operand in slot 0 and the subquery's value in slot 1.
   void set_compares(std::vector<Expression*> compares) { compares_ = std::move(compares); }
+  /// Records whether the operands can be compared with the subquery's values through a hash table.
   void set_hashable(bool hashable) { hashable_ = hashable; }
+  /// Selects ALL rather than ANY for a quantified comparison.
   void set_all(bool all) { all_ = all; }
   void set_batch(SubqueryBatch batch) { batch_ = std::move(batch); }
   const SubqueryBatch& batch() const { return batch_; }
   void set_probe(SubqueryProbe probe) { probe_ = probe; }
   const SubqueryProbe& probe() const { return probe_; }
-  /// Marks the subquery as a whole condition, for which NULL and false are equivalent.
+  /// Records that the subquery is an entire conjunct of a condition such as WHERE, where a result
+  /// of NULL has the same effect as false.
   void set_filters() { filters_ = true; }
   bool filters() const { return filters_; }
   /// Selects one column of a row subquery. A comparison such as (a, b) = (SELECT ...) is decomposed

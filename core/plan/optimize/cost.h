@@ -11,7 +11,7 @@ namespace sixfold::plan {
 /// Returns the estimated number of rows for an equality on the first `parts` columns of an index.
 double EqualRows(double table_rows, uint32_t parts, bool unique_key);
 /// Returns the estimated fraction of rows that lie in `intervals` intervals of one column. `points`
-/// is true if every interval is a single value.
+/// is true if every interval is a single value, and `both_bounds` if they are bounded at both ends.
 double IntervalSelectivity(size_t intervals, bool points, bool both_bounds, double table_rows);
 /// Returns the cost of reading `rows` rows in `ranges` ranges. An index that is neither clustered
 /// nor covering costs an additional lookup for each row.

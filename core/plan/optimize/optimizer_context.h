@@ -1,5 +1,5 @@
-// Defines what the optimizer needs besides the bound query block that it plans: the session, the
-// memory of the plan, and a way to create expressions when it rewrites conditions.
+// Defines what the optimizer needs besides the bound query block (one SELECT) that it plans: the
+// session, the memory of the plan, and a way to create expressions when it rewrites conditions.
 //
 // The binder implements this interface, so the new expressions get their types by the same rules as
 // those that the statement contains. A context lives while one statement is being planned, and one

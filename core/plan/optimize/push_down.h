@@ -22,10 +22,11 @@ namespace sixfold::plan {
 
 class OptimizerContext;
 
-/// Pushes conditions into `table` if it is a derived table. `own` holds the conditions of its join.
-/// Those that use only this table are pushed, as are conditions on other tables that the equalities
-/// in `own` transfer to it. `later` holds the conditions that are evaluated after its outer join,
-/// which are pushed only through such equalities.
+/// Pushes conditions into `table` if it is a derived table. `own` holds the conditions of the join
+/// that adds the table. A condition in `own` is pushed if it uses only this table, or if an
+/// equality in `own` transfers it from another table: a.x = 1 AND a.x = d.y yields d.y = 1. `later`
+/// holds the conditions that are evaluated after the table's outer join. These are pushed only by
+/// such a transfer.
 void PushIntoDerived(OptimizerContext& context, const TableRef& table,
                      std::span<const Conjunct> own, std::span<const Conjunct> later);
 

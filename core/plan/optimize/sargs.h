@@ -11,10 +11,10 @@
 
 namespace sixfold::plan {
 
-/// A conjunct of WHERE or ON.
+/// A conjunct, which is one of the conditions that AND combines in WHERE or ON.
 struct Conjunct {
   Expression* expression = nullptr;
-  TableMask tables = 0;  // The tables of this block that it reads.
+  TableMask tables = 0;  // The tables of the current query block that it reads.
   /// True if it is nondeterministic or assigns a variable.
   bool is_volatile = false;
   /// True once the plan enforces it.
@@ -30,7 +30,7 @@ struct Sarg {
   uint32_t column = 0;
   std::vector<IntervalSpec> intervals;
   TableMask depends = 0;  // The other tables of the block that the bounds read.
-  /// The index of the conjunct that it was derived from.
+  /// The position of the conjunct that it was derived from in the list of conjuncts.
   size_t conjunct = 0;
   bool single_equality = false;
   double points = 0;   // For IN (subquery), the estimated number of values.
@@ -44,7 +44,8 @@ struct Sarg {
 /// Returns the tables of `block` that the expression reads, including those read in its subqueries.
 TableMask TablesOf(Expression* expression, const QueryBlock* block);
 Conjunct MakeConjunct(Expression* expression, const QueryBlock* block);
-/// Appends the sargs that `conjunct` provides for each table. `ordinal` is the conjunct's index.
+/// Appends the sargs that `conjunct` provides for each table. `ordinal` is the position of the
+/// conjunct, and is stored in Sarg::conjunct.
 void ExtractSargs(const Conjunct& conjunct, size_t ordinal, const QueryBlock* block,
                   std::vector<Sarg>* out);
 /// Returns true if the condition cannot be true for a row in which all of `tables` are NULL.

@@ -1,5 +1,6 @@
 // Defines the plan nodes for joins. Each joins the rows produced so far (the left side) with one
-// more table or nest of tables (the right side).
+// more table or group of joined tables (the right side). A slot is a position in a row, and holds
+// the value of one column (see plan_node.h).
 #pragma once
 
 #include <string>
@@ -43,7 +44,8 @@ struct IndexJoin final : PlanNode {
   std::vector<Expression*> conditions;
 };
 
-/// Returns the single left row for which a LateralJoin has opened the plan that contains this node.
+/// The leaf of the right plan of a LateralJoin. It returns one row, the join's current left row, so
+/// that the nodes above it can look up the matching rows of other tables.
 struct LeftRow final : PlanNode {
   explicit LeftRow(JoinLayout slots) : PlanNode(NodeKind::kLeftRow), layout(slots) {}
   std::string Describe() const override { return "Current row of the outer join"; }
@@ -51,10 +53,10 @@ struct LeftRow final : PlanNode {
   JoinLayout layout;  // The layout of that join.
 };
 
-/// A nested-loop join that runs the plan `right` for each left row. If `start` is null, the left
-/// row is the outer row of that plan. Otherwise the plan is a nest of the same block, and receives
-/// the left row from `start`. The columns of the plan are stored in the slots from
-/// `layout.right_begin`.
+/// A nested-loop join that runs the plan `right` for each left row. If `start` is null, `right`
+/// reads a LATERAL derived table, which sees the left row as the row of its enclosing query.
+/// Otherwise `right` joins several tables of the same query block, and receives the left row from
+/// its leaf `start`. The columns of `right` are stored in the slots from `layout.right_begin`.
 struct LateralJoin final : PlanNode {
   LateralJoin(const PlanNode* rows, const PlanNode* plan, JoinKind join_kind, JoinLayout slots,
               std::vector<Expression*> on)

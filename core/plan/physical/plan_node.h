@@ -2,9 +2,10 @@
 // execution state. For each execution, core/exec opens a cursor on each node, so any number of
 // executions can share the tree.
 //
-// All joined rows of a query block have the same width. The used columns of each table occupy a
-// range of slots [begin, end), in join order, and a node fills only the slots of the tables below
-// it. Grouping, windows and projection start new layouts (see query/block.h).
+// A row is an array of slots, each of which holds one value. All joined rows of a query block (one
+// SELECT) have the same number of slots. The used columns of each table occupy a range of slots
+// [begin, end), in join order, and a node fills only the slots of the tables below it. Grouping,
+// windows and projection arrange the slots differently (see query/block.h).
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,6 @@
-// Defines the plan nodes that process the rows of a block after its joins: filtering, grouping,
-// window functions, projection, DISTINCT, sorting and LIMIT.
+// Defines the plan nodes that process the rows of a query block (one SELECT) after its joins:
+// filtering, grouping, window functions, projection, DISTINCT, sorting and LIMIT. A slot is a
+// position in a row, and holds one value (see plan_node.h).
 #pragma once
 
 #include <string>
@@ -34,8 +35,8 @@ struct Filter final : PlanNode {
 /// Groups are returned in the order of their first rows, unless QueryBlock::sorted_groups is set.
 /// WITH ROLLUP, groups are sorted and are followed by their super-aggregate rows.
 struct Aggregation final : PlanNode {
-  /// `of` holds the expressions. `whole` is true if there is no GROUP BY, in which case the node
-  /// returns one row even for empty input.
+  /// `of` is the query block that defines the keys and aggregates. `whole` is true if there is no
+  /// GROUP BY, in which case the node returns one row even for empty input.
   Aggregation(const PlanNode* rows, const QueryBlock* of, bool whole, bool sorted_input)
       : PlanNode(NodeKind::kAggregate),
         child(rows),

@@ -1,7 +1,8 @@
 // Defines the plan nodes that produce rows: scans of base, virtual and derived tables, and VALUES.
 //
-// A node that reads a table produces rows of `width` slots, and stores the used columns in the
-// slots from `slot_begin`. It returns only the rows that satisfy all of its filters.
+// A node that reads a table produces rows of `width` slots (value positions; see plan_node.h), and
+// stores the used columns in the slots from `slot_begin`. It returns only the rows that satisfy all
+// of its filters. A state ID identifies data that the Execution holds for one run of the plan.
 #pragma once
 
 #include <string>
@@ -52,6 +53,7 @@ struct ScanOutput {
 
 /// Reads a virtual table, such as one of information_schema.
 struct VirtualScan final : PlanNode {
+  /// A condition `column` = `value`, which the table may use to generate fewer rows.
   struct Hint {
     uint32_t column;
     Expression* value;

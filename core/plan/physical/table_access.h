@@ -1,12 +1,14 @@
 // Defines how a plan reads a base table.
 //
 // A TableAccess specifies the columns to read, the index and the locks. A TableScan has one, and so
-// does an IndexJoin, which opens it for each row of its left side.
+// does an IndexJoin, which opens it for each row of its left side. The columns are stored in slots,
+// which are the positions of a joined row (see plan_node.h).
 //
-// An AccessPath specifies how the index finds the rows. Each used key part has predicates, all of
-// which must hold. A predicate is a list of intervals, one of which must contain the value, as in
-// `col IN (...)` or `col < 3 OR col > 7`. Once the constants and the left row of a join are known,
-// the predicates become disjoint key ranges in key order (core/exec/operators/scan/key_ranges.h).
+// An AccessPath specifies how the index finds the rows. Each key part (column of the index) that it
+// uses has predicates, all of which must hold. A predicate is a list of intervals, one of which
+// must contain the value, as in `col IN (...)` or `col < 3 OR col > 7`. Once the constants and the
+// left row of a join are known, the predicates become disjoint key ranges in key order
+// (core/exec/operators/scan/key_ranges.h).
 #pragma once
 
 #include <cstdint>
@@ -83,6 +85,7 @@ struct GroupEnds {
 
 /// Specifies the index, the key ranges and the direction in which a table is read.
 struct AccessPath {
+  /// The position in TableDef::indexes.
   uint32_t index = 0;
   bool backward = false;
   bool ordered = false;              // True if the plan relies on the order of the rows.
@@ -91,12 +94,14 @@ struct AccessPath {
   std::vector<KeyPartAccess> partition_parts;
   /// True if every part of a unique index has one value, so that at most one row matches.
   bool unique_point = false;
+  /// True if the index contains every column that is read.
   bool covering = false;
   bool repeats_rows = false;  // True if the index may return a row more than once.
   /// If set, the rows come from a search of the FULLTEXT index `match_index` instead of from key
   /// ranges. If `ordered` is also set, the most relevant rows come first.
   const FunctionCall* match = nullptr;
   uint32_t match_index = 0;
+  /// Set for a loose index scan.
   std::optional<GroupEnds> group_ends;
 
   /// Returns true if the path reads intervals or several values of a key, rather than one value or

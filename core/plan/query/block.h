@@ -1,9 +1,12 @@
-// Defines the bound form of a query, which the binder creates and the optimizer completes.
+// Defines the bound form of a query, in which all names and types are resolved. The binder creates
+// it and the optimizer completes it.
 //
 // - A BoundQuery is a query expression, with its result columns and its plan.
-// - A QueryBlock is one SELECT, with its tables, join tree, conditions and output expressions.
+// - A QueryBlock, or block, is one SELECT, with its tables, join tree, conditions and output
+//   expressions.
 //
-// The rows of a block pass through the following layouts, in this order:
+// A row is an array of slots, each of which holds one value. A layout specifies what the slots
+// contain. The rows of a block pass through the following layouts, in this order:
 //
 //   joined    one slot for each used column, with the tables in join order
 //   grouped   group keys, aggregates, first values of other columns  (grouped blocks only)
@@ -91,7 +94,8 @@ struct IndexHints {
   bool has_use = false;
 };
 
-/// A table in a block's FROM clause that produces rows. A merged view has no TableRef of its own.
+/// A table in a block's FROM clause that produces rows. A view whose tables are merged into the
+/// block has no TableRef of its own.
 struct TableRef {
   TableKind kind = TableKind::kBase;
   uint32_t ordinal = 0;  // The index in QueryBlock::tables, and the bit in a TableMask.
@@ -102,11 +106,12 @@ struct TableRef {
   catalog::TablePtr table;  // Set for base and virtual tables.
   const VirtualTable* virtual_table = nullptr;
   std::shared_ptr<BoundQuery> derived;  // Set for derived tables, CTEs and unmerged views.
-  uint32_t temporary_id = UINT32_MAX;   // The state ID of the materialized rows.
+  /// The ID of the execution state that holds its materialized rows.
+  uint32_t temporary_id = UINT32_MAX;
   bool lateral = false;
   bool allows_pushdown = true;        // True if hints and optimizer_switch allow pushdown.
   std::vector<OutputColumn> columns;  // All columns, by ordinal.
-  bool inner_of_outer_join = false;   // True if its rows may be NULL-complemented.
+  bool inner_of_outer_join = false;   // True if an outer join may fill its columns with NULL.
   bool shared = false;                // True for a CTE, whose plan other references may share.
   bool read_all = false;              // True if UPDATE or DELETE needs all columns and the row ID.
   txn::LockMode lock = txn::LockMode::kNone;
@@ -129,9 +134,11 @@ struct TableRef {
 };
 
 /// A join tree: inner-joined tables, which may be reordered, and the outer joins that follow them.
-/// EXISTS in WHERE can also be such a join, with kind kSemi, or kAnti for NOT EXISTS.
+/// An EXISTS condition in WHERE can also become an entry of `outer_joins`, with kind kSemi, or
+/// kAnti for NOT EXISTS.
 struct JoinNest {
   struct Outer {
+    /// The right operand of the join.
     std::unique_ptr<JoinNest> inner;
     std::vector<Expression*> on;  // The conjuncts of the join condition.
     JoinKind kind = JoinKind::kLeft;
@@ -159,6 +166,7 @@ enum class AggregateKind : uint8_t {
   kJsonArrayAgg,
   kJsonObjectAgg,
   kCollect,  // ST_COLLECT
+  /// ANY_VALUE
   kFirst,
   kGrouping,
 };
@@ -176,7 +184,8 @@ struct Aggregate {
   std::vector<SortKey> order_by;  // Used by GROUP_CONCAT only.
   std::string separator;
   types::DataType type;
-  std::vector<SlotExpr*> references;  // The readers of the result, which get its final slot.
+  /// The expressions that read the result. Each is given the result's slot once that is known.
+  std::vector<SlotExpr*> references;
 };
 
 /// A bound call of a window function, with its window.
@@ -188,6 +197,7 @@ struct WindowCall {
   std::vector<Expression*> args;
   std::vector<Expression*> partition_by;
   std::vector<SortKey> order_by;
+  /// The specification with the frame clause, if any.
   const sql::WindowSpecification* frame_source = nullptr;
   Expression* frame_start_offset = nullptr;
   Expression* frame_end_offset = nullptr;
@@ -217,6 +227,7 @@ struct ExplainStep {
 /// One bound SELECT.
 struct QueryBlock {
   std::string role = "SIMPLE";  // The select_type in EXPLAIN.
+  /// The rows of the EXPLAIN output, in join order.
   std::vector<ExplainStep> steps;
   /// The nesting level. The depth of a column reference is the level at which it is used minus the
   /// level of its table.
@@ -265,6 +276,7 @@ struct QueryBlock {
   bool calc_found_rows = false;
 
   const PlanNode* root = nullptr;  // The root of its plan, or null before planning.
+  /// The number of slots in the joined layout.
   uint32_t joined_width = 0;
   bool single_group = false;  // True if there are aggregates but no GROUP BY.
 };

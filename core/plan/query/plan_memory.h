@@ -32,7 +32,9 @@ void RunAsDefinerOf(const catalog::ViewDef* view, SessionContext& session,
 /// Owns the memory of one plan and records its dependencies.
 struct PlanMemory {
   Arena arena;
+  /// The number of constant subexpressions that an Execution caches.
   uint32_t constant_count = 0;
+  /// The number of states, such as subquery results, in an Execution.
   uint32_t state_count = 0;
   uint32_t parameter_count = 0;
 

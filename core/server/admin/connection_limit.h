@@ -20,6 +20,7 @@ class GlobalVariables;
 
 class ConnectionLimit {
  public:
+  /// The number of sockets beyond max_connections that may be in the handshake (rule 2).
   static constexpr uint64_t kLoginSlots = 32;
 
   /// `globals` must outlive this object. `open_files` is the process's RLIMIT_NOFILE.

@@ -44,6 +44,7 @@ class FrozenReader final : public storage::VolumeReader {
   storage::VolumeProgress FrozenProgress(const storage::VolumeProgress& now) const;
 
   std::unique_ptr<storage::VolumeReader> reader_;
+  /// The hash of this instance's ID, by which a simulated failure names its target.
   const uint64_t instance_;
   const Clock& clock_;
   Random& random_;

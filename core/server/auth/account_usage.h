@@ -16,7 +16,8 @@ namespace sixfold::server {
 
 class AccountUsage {
  public:
-  /// Represents one open connection of an account. Destroying the last copy releases the slot.
+  /// Represents one open connection of an account. The connection counts against the limits until
+  /// the last copy is destroyed.
   using ConnectionSlot = std::shared_ptr<void>;
 
   /// Records a login attempt for FAILED_LOGIN_ATTEMPTS. `allowed` is true if the password was

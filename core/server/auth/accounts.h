@@ -31,12 +31,14 @@ class Instance;
 class Session;
 class StatusCounters;
 
-/// Holds a session's account and active roles, as of one version of the accounts.
+/// Holds a session's account and active roles. They are refreshed when the catalog changes.
 struct BoundAccount {
+  /// All accounts, at the time that `account` was copied from them.
   catalog::AccountSetPtr set;
   Lsn catalog;  // The catalog LSN at which `set` was last known to be current.
   catalog::Account account;
   std::vector<catalog::AccountName> active_roles;
+  /// False if no account matched the user name and host at login.
   bool exists = false;
   AccountUsage::ConnectionSlot connection_slot;  // Held while the session is logged in.
 };
@@ -85,7 +87,8 @@ class Accounts {
                std::string_view table, std::string_view column);
   /// Checks that the session has the privilege on all of `columns` or, if that is empty, on at
   /// least one column of the table. Throws ER_TABLEACCESS_DENIED_ERROR (1142) or
-  /// ER_COLUMNACCESS_DENIED_ERROR (1143). If `wildcard` is true, the error does not name a column.
+  /// ER_COLUMNACCESS_DENIED_ERROR (1143). `wildcard` is true if the statement does not name the
+  /// columns, as in SELECT *; the error then names none either.
   void RequireColumns(Session& session, std::string_view privilege, std::string_view schema,
                       std::string_view table, const std::set<std::string, std::less<>>& columns,
                       bool wildcard);
@@ -98,8 +101,8 @@ class Accounts {
   bool HasGlobal(Session& session, catalog::Privilege privilege);
   /// Returns true if the session has SUPER or CONNECTION_ADMIN.
   bool IsAdministrator(Session& session);
-  /// Returns true if the privilege on the table has been granted. Unlike Require(), this also
-  /// applies to changes in performance_schema.
+  /// Returns true if the privilege on the table has been granted. Only the grants count here,
+  /// whereas Require() refuses every change to performance_schema regardless of them.
   bool WasGranted(Session& session, catalog::Privilege privilege, std::string_view schema,
                   std::string_view table);
   /// Returns true if the session has any privilege in the database. information_schema and
@@ -163,6 +166,8 @@ class Accounts {
   /// Throws unless the session may read this table of information_schema or performance_schema.
   void RequireVirtualTableReadable(Session& session, std::string_view schema,
                                    std::string_view table);
+  /// Throws unless the connection satisfies require_secure_transport and the account's REQUIRE
+  /// clause.
   void RequireTransport(Session& session, const catalog::Account& account) const;
   int64_t NowSeconds() const;
   bool PasswordHasExpired(const catalog::Account& account) const;

@@ -42,7 +42,7 @@ class Committer {
 
   /// Commits the open transaction, ends it, and returns the outcome. If `chain` is true, the next
   /// transaction begins at once. With a `listener`, parks the session instead of waiting and
-  /// returns nothing. Throws ER_OPTION_PREVENTS_STATEMENT (1290) and rolls back if read_only was
+  /// returns nullopt. Throws ER_OPTION_PREVENTS_STATEMENT (1290) and rolls back if read_only was
   /// set after the transaction made its changes.
   std::optional<txn::CommitResult> Commit(bool chain, CommitListener* listener);
 

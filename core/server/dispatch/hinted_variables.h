@@ -40,6 +40,7 @@ class HintedVariables {
 
   Session& session_;
   uint32_t time_limit_ms_ = 0;
+  /// The previous values, which the destructor restores.
   std::vector<std::pair<VariableIndex, VariableValue>> before_;
 };
 

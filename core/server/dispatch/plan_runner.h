@@ -22,8 +22,9 @@ class PlanRunner {
              StatementMonitor& statement_monitor)
       : session_(session), bracket_(bracket), programs_(programs), monitor_(statement_monitor) {}
 
-  /// Plans the statement unless its slot has a plan, and executes it. The caller must be inside
-  /// TransactionBracket::Run(). Throws SqlError.
+  /// Executes the statement and sends its rows to `sink`. Builds a plan first unless `request.slot`
+  /// holds one from an earlier execution. The caller must be inside TransactionBracket::Run().
+  /// Throws SqlError.
   exec::StatementResult Run(const StatementRequest& request, exec::ResultSink& sink);
 
   /// Records the start of a stage for SHOW PROFILE. Does nothing inside a stored program.
@@ -34,6 +35,7 @@ class PlanRunner {
   exec::PreparedStatement& FindOrBuildPlan(const StatementRequest& request);
   exec::StatementResult Execute(exec::PreparedStatement& plan, const StatementRequest& request,
                                 exec::ResultSink& sink);
+  /// Throws if a function or trigger would change a table that an enclosing statement uses.
   void RequireUnusedTargets(const exec::PreparedStatement& plan) const;
   bool IsTopLevel() const;
 

@@ -45,7 +45,8 @@ struct ResultCell {
   bool is_null = false;
 };
 
-/// Writes a result set to a sink, row by row. The constructor sends the column definitions.
+/// Writes a result set row by row to `sink`, the receiver of a statement's rows. The constructor
+/// sends the column definitions.
 class ResultRows {
  public:
   ResultRows(exec::ResultSink& sink, std::initializer_list<ResultColumnSpec> columns);

@@ -31,6 +31,7 @@ struct StatementRequest {
   bool last = true;
   /// True if the client sent COM_STMT_EXECUTE. Logs and statistics show this as "Execute".
   bool is_execute_command = false;
+  /// The place that caches the statement's plan between executions.
   PlanSlot slot;
   /// The values of the `?` markers, or of the variables of a stored program.
   std::span<const plan::Parameter> parameters;
@@ -38,7 +39,7 @@ struct StatementRequest {
   const sql::ExecuteStatement* execute = nullptr;
   /// The place that caches the statement's digest between executions, or null.
   StatementDigest** digest = nullptr;
-  /// The Prepared::instance of a prepared statement, or 0.
+  /// The serial number of a prepared statement within its session (Prepared::instance), or 0.
   uint64_t instance = 0;
   /// Receives the rows instead of the ReplyWriter, as for a cursor. May be null.
   exec::ResultSink* sink = nullptr;

@@ -65,12 +65,14 @@ class StatementRunner {
   /// Completes and reports the statement for which Run() returned kParked.
   Outcome FinishCommit();
 
-  /// Runs a statement of a stored program and waits for its commit, if it has one. Unless the
-  /// request has a sink, rows go to the ReplyWriter as a result set of their own. Throws SqlError.
+  /// Runs a statement of a stored program and waits for its commit, if it has one. Its rows go to
+  /// `request.sink` or, if that is null, to the ReplyWriter as a result set of their own. Throws
+  /// SqlError.
   exec::StatementResult RunInProgram(const StatementRequest& request);
 
-  /// Evaluates the expressions of a DoStatement into the request's sink. The request must have a
-  /// plan slot. In autocommit mode, commits the changes of stored functions. Throws SqlError.
+  /// Evaluates the expressions of a DoStatement and sends their values to `request.sink`.
+  /// `request.slot` must provide a place for the plan. In autocommit mode, commits the changes of
+  /// stored functions. Throws SqlError.
   exec::StatementResult EvaluateExpressions(const StatementRequest& request);
 
   /// Parses and runs a query that the server itself has composed, as SHOW does. `where`, if given,
@@ -117,7 +119,10 @@ class StatementRunner {
     uint64_t rows_sent = 0;
   };
 
+  /// Performs step 1. Returns false if a newer writer has fenced this instance, which must then not
+  /// reply at all.
   bool Admit(const StatementRequest& request);
+  /// Performs step 2, and repeats it if a table definition changed while the statement ran.
   void ExecuteWithRetries(const StatementRequest& request);
   Outcome CommitAndReply(bool may_park);
   Outcome ReplyToCommit(txn::CommitResult result);

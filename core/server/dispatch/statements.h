@@ -29,6 +29,7 @@ struct StatementContext {
   Server& server;
   Session& session;
   std::string_view text;  // The text from which the statement was parsed.
+  /// Receives the rows of the result set.
   exec::ResultSink& sink;
   bool release = false;  // Set it to close the connection after the reply.
 };
@@ -51,10 +52,10 @@ exec::StatementResult StartTransaction(StatementContext& context,
 exec::StatementResult Rollback(StatementContext& context, const sql::RollbackStatement& statement);
 exec::StatementResult SetTransaction(StatementContext& context,
                                      const sql::SetTransactionStatement& statement);
-/// Returns true if COMMIT or ROLLBACK starts a new transaction. `written` is its AND CHAIN clause;
+/// Returns true if COMMIT or ROLLBACK starts a new transaction. `clause` is its AND CHAIN clause;
 /// without one, completion_type decides.
 bool ChainsTransaction(Session& session, sql::YesNo written);
-/// Returns true if COMMIT or ROLLBACK closes the connection. `written` is its RELEASE clause;
+/// Returns true if COMMIT or ROLLBACK closes the connection. `clause` is its RELEASE clause;
 /// without one, completion_type decides.
 bool ReleasesConnection(Session& session, sql::YesNo written);
 /// Destroys the session's transaction after its commit or rollback. If `chain` is true, begins a

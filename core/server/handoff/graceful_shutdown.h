@@ -42,8 +42,9 @@ class GracefulShutdown {
         loop_(loop),
         handoffs_(handoffs) {}
 
-  /// Starts draining connections. Calls `done` when the transactions that are open now have ended
-  /// and, on a reader, no client is pinned to this process, or else after `timeout_ms`.
+  /// Starts draining connections. Calls `done` once the transactions that are open now have ended,
+  /// or after `timeout_ms` at the latest. A reader instance also waits for the clients that cannot
+  /// be handed off (HandoffBlocker::kPinned) to leave.
   void DrainConnections(uint64_t timeout_ms, Done done);
   /// Stops waiting for connections to drain and calls the pending callback. Does nothing once
   /// StopGracefully() has been called.

@@ -66,6 +66,7 @@ class HandoffPort {
     UniqueFd session;
   };
 
+  // In the following methods, `id` is the key of a proxy in `proxies_`.
   void Accept();
   void Watch(uint64_t id);
   void Read(uint64_t id);

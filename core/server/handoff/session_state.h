@@ -62,6 +62,7 @@ struct SessionState {
   std::vector<Name> roles;
   bool must_change_password = false;
   uint32_t capabilities = 0;
+  /// The connection attributes that the client sent in its handshake.
   std::vector<std::pair<std::string, std::string>> attributes;
 
   std::string schema;
@@ -69,11 +70,14 @@ struct SessionState {
   uint16_t results_collation = 0;  // 0 means that results are not converted.
   std::vector<Variable> variables;
   int64_t fixed_time_us = 0;  // The time given by SET timestamp, or 0.
+  /// These three hold TransactionState::NextTransaction: the settings for the next transaction
+  /// only. -1 means that the session's variable decides.
   int8_t next_isolation = -1, next_read_only = -1;
   bool next_starts_read_only = false;
 
   uint64_t last_insert_id = 0, found_rows = 0;
   int64_t row_count = -1;
+  /// True if, under sql_auto_is_null, `column IS NULL` finds the row that was last inserted.
   bool null_is_last_id = false;
   std::vector<UserVariable> user_variables;
   uint32_t next_statement_id = 1;

@@ -29,7 +29,7 @@ namespace sixfold::server {
 
 class Session;
 
-/// Divides the memory of an instance.
+/// Holds the memory limits of an instance's sessions and caches.
 struct MemoryLimits {
   /// Derives the limits from the `memory_bytes` setting. 0 means physical RAM, capped at 16 GiB.
   static MemoryLimits ForInstance(uint64_t memory_bytes);
@@ -38,6 +38,7 @@ struct MemoryLimits {
   int64_t session_bytes = 0;
   int64_t total_bytes = 0;  // The limit for all sessions together.
   size_t cache_bytes = 0;   // The limit for each cache of plans or stored programs.
+  /// Counts the memory that all sessions hold together.
   std::shared_ptr<MemoryPool> pool;
 };
 
@@ -45,6 +46,7 @@ class SessionLimits final : public WorkMonitor {
  public:
   SessionLimits(Session& session, const MemoryLimits& limits);
 
+  /// Returns the counter of the memory that this session holds.
   MemoryAccount& account() { return *account_; }
   /// Returns true if the session would be within its limit with `bytes` more.
   bool HasRoom(size_t bytes = 0) const;

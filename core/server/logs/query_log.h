@@ -85,6 +85,8 @@ class QueryLog {
   void TruncateSlowLogTable();
 
  private:
+  /// Points `*file` to the log file `name`, or to null if `name` is empty or not allowed. Returns
+  /// the file that was replaced, or null.
   std::unique_ptr<LogFile> SwitchFile(std::unique_ptr<LogFile>* file, std::string_view name)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void SendToJournal(std::string_view user, const LoggedStatement& statement) const

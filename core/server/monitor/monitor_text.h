@@ -25,6 +25,7 @@ struct MonitoredTransaction {
   int64_t since_us = 0;
   uint64_t rows = 0;   // The number of rows changed.
   uint64_t locks = 0;  // The number of row and gap locks held.
+  /// True if the transaction is waiting for a lock.
   bool waits = false;
   std::string user, host, statement;
 

@@ -21,8 +21,9 @@ namespace sixfold::server {
 struct FinishedStatement {
   uint64_t event_id = 0;  // Counts from 1 in each session. 0 marks an unused entry.
   StatementEvent event = StatementEvent::kQuery;
-  uint64_t prepared = 0;  // The Prepared::instance, or 0 if the statement was not prepared.
-  std::string text;       // The truncated statement text, without passwords.
+  /// The serial number of the prepared statement (Prepared::instance), or 0 if it was not prepared.
+  uint64_t prepared = 0;
+  std::string text;  // The truncated statement text, without passwords.
   std::string schema;
   StatementRun run;
   uint16_t error = 0;

@@ -65,6 +65,8 @@ class StatementMonitor {
  private:
   StatementDigest* DigestOf(const StatementRequest& request) const;
   void RecordInHistory(std::string_view text, const StatementRun& run) const;
+  /// Writes the statement to the slow query log if it qualifies. `slow` is true if it took longer
+  /// than long_query_time, not counting lock waits.
   void LogSlow(const StatementRun& run, bool slow) const;
 
   Server& server_;

@@ -69,6 +69,7 @@ class StatementProfiles {
   std::vector<Profile> profiles_;
   uint64_t last_id_ = 0;
   std::vector<Stage> stages_;  // The stages of the running statement.
+  /// The monotonic time, the thread and its resource usage at the start of the current stage.
   uint64_t lap_ns_ = 0;
   int lap_thread_ = 0;
   Usage lap_usage_;

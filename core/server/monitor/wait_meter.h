@@ -1,9 +1,10 @@
 // WaitMeter tracks what a session is waiting for and accumulates the duration of its waits.
 //
-// Code that is about to wait first stores the reason in wait_reason(). The BlockingScope around the
-// wait, or the commit that parks the session, then calls BeginBlocking() and EndBlocking(). A wait
-// therefore costs two clock reads, and a statement that does not wait costs none. Blocking without
-// a stored reason, such as writing to a slow client, does not count as a wait.
+// Code that is about to wait first stores the reason in wait_reason(). BeginBlocking() and
+// EndBlocking() are then called by the BlockingScope (core/base/blocking.h) around the wait, or by
+// the Committer if the session waits for a commit without a thread. A wait therefore costs two
+// clock reads, and a statement that does not wait costs none. Blocking without a stored reason,
+// such as writing to a slow client, does not count as a wait.
 //
 // The session's thread records waits. Any thread may read or reset the statistics.
 #pragma once

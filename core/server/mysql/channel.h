@@ -74,9 +74,14 @@ class Channel {
   void Shutdown();
 
  private:
+  /// Implements Read() when TLS or compression is in use.
   ReadResult ReadLayered();
+  /// Decrypts and decompresses `received` into `in_`.
   Status Unwrap(std::string_view received);
+  /// Compresses and encrypts `out_` into `wire_out_`.
   void Wrap();
+  /// Sends `bytes` from offset `*written` on, and advances that offset. Returns false if the socket
+  /// is full.
   bool WriteSome(std::string_view bytes, size_t* written);
   bool WaitFor(short events, uint64_t timeout_ms);
 

@@ -36,8 +36,9 @@ class ClientAcceptor {
 
   /// Listens on the Unix socket at `path`. Returns an error if it cannot be bound.
   Status ListenLocal(const std::string& path);
-  /// Listens on a TCP port of this host's address, and accepts only the hosts of the cluster there.
-  /// Returns an error if the port cannot be bound.
+  /// Listens on a TCP port of this host's address for clients that the proxies of other hosts
+  /// relay. Accepts connections only from the hosts of the cluster. Returns an error if the port
+  /// cannot be bound.
   Status ListenForRelays(uint16_t port);
 
   /// Returns kAccepted if the client that the proxy offers may connect, or else the reason for

@@ -3,8 +3,8 @@
 // PreparedCommands.
 //
 // The statements of a multi-statement query run in order. All but the last wait for their commits
-// on the worker thread. The last one parks the connection instead, and FinishCommit() writes its
-// reply.
+// on the worker thread. The last one parks the connection instead: it frees the worker while the
+// commit is in flight, and FinishCommit() writes the reply later.
 #pragma once
 
 #include <memory>
@@ -75,6 +75,8 @@ class CommandRunner {
   Outcome SetOption(std::string_view body);
   Outcome Statistics();
   Outcome KillProcess(std::string_view body);
+  /// Returns the next piece of the client's file for LOAD DATA LOCAL. If `first` is true, requests
+  /// the file first.
   std::string ReadLocalFile(std::string_view name, bool first);
   void EndCommand();
   void ReplyOk();

@@ -111,8 +111,8 @@ class Connection final : public Task, public CommitListener {
   /// Closes the connection as soon as it is neither running nor parked.
   void CloseSoon();
 
-  /// Marks a connection that has to give up its login slot (admin/connection_limit.h). These three
-  /// methods are thread-safe.
+  /// Marks a connection that has not logged in and must close to make room for a new client
+  /// (admin/connection_limit.h). This method, evicted() and has_responded() are thread-safe.
   void set_evicted() { evicted_ = true; }
   bool evicted() const { return evicted_; }
   /// Returns true once the client has sent a complete packet.
@@ -139,12 +139,16 @@ class Connection final : public Task, public CommitListener {
   void ScheduleIfPacketReady();
   void PauseReading();
   void ResumeReading();
+  /// Consumes the PROXY header that may precede the first packet. Returns false if it is
+  /// incomplete.
   bool TakeProxyHeader();
   void CountTraffic();
+  /// Calls End() now or, if the connection is running or parked, marks it to be closed afterward.
   void Close();
   /// Closes an idle connection. A client that is logged in gets ER_CLIENT_INTERACTION_TIMEOUT
   /// (4031).
   void CloseIdle();
+  /// Stops all I/O, updates the counters and schedules the destruction of the connection.
   void End();
   HandoffBlocker FindHandoffBlocker() const;
   void ReturnToProxy();
@@ -175,8 +179,10 @@ class Connection final : public Task, public CommitListener {
   std::unique_ptr<CommandRunner> commands_;
 
   Phase phase_ = Phase::kHandshakeResponse;
+  /// The random scramble that was sent in the greeting.
   std::string challenge_;
   std::unique_ptr<protocol::ServerAuth> auth_;
+  /// The database to select once authentication has succeeded.
   std::string pending_database_;
   bool proxy_header_possible_ = false;
   std::atomic<bool> logged_in_{false};
@@ -200,6 +206,7 @@ class Connection final : public Task, public CommitListener {
   bool reading_ = false;
   bool queued_ = false;  // True from WorkerPool::Ready() until Finished().
   bool parked_ = false;  // True while a commit is in flight.
+  /// True if the commit for which the session is parked has an outcome.
   bool commit_arrived_ = false;
   bool closing_ = false;
   bool received_quit_ = false;  // True if the client has sent COM_QUIT.

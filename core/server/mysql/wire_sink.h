@@ -48,6 +48,7 @@ struct WireColumn {
   bool is_unsigned = false;
   uint8_t scale = 31;     // The number of fractional digits. 31 means as many as needed.
   uint32_t zerofill = 0;  // The width to pad to with zeros, or 0.
+  /// The length of a BIT value in bytes.
   uint8_t bit_bytes = 0;
   /// The source character set, or null if no conversion is needed.
   const types::Charset* from = nullptr;

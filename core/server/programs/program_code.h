@@ -14,8 +14,9 @@
 
 namespace sixfold::server {
 
-/// One step of a compiled program. Below, "the range" means the `count` indexes that start at
-/// `slot`.
+/// One step of a compiled program. Variables, cursors and handlers are each numbered from 0, and
+/// the number of a variable is called its slot. Below, "the range" means the `count` consecutive
+/// numbers that start at `slot`.
 struct Instruction {
   enum class Op : uint8_t {
     kStatement,     // Executes `statement`.

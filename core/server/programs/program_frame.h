@@ -1,6 +1,6 @@
-// ProgramFrame holds the variables of one running stored program, indexed by slot. The program's
-// statements read the variables as parameters: their plans bind to values(). Each slot owns the
-// bytes of its value.
+// ProgramFrame holds the variables of one running stored program, indexed by slot: the number that
+// the parser gave the variable. The program's statements read the variables as parameters: their
+// plans bind to values(). Each slot owns the bytes of its value.
 #pragma once
 
 #include <memory>

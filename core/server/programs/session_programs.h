@@ -78,9 +78,10 @@ class SessionPrograms final : public plan::StoredPrograms {
   friend class CallScope;
 
   StatementRunner& runner_;
-  /// The Activations that are not in use, keyed by definition version.
+  /// The Activations that are not in use, keyed by the version number of the program's definition.
   std::unordered_map<uint64_t, std::vector<std::unique_ptr<Activation>>> idle_;
   std::vector<ProgramRun*> runs_;
+  /// The routines that are running, outermost first, for the recursion checks.
   std::vector<const catalog::RoutineDef*> called_;
   std::vector<std::unique_ptr<txn::DefinitionHold>> holds_;
 };
@@ -105,6 +106,7 @@ class CallScope {
   Activation& activation_;
   SessionSettings::Environment environment_;
   bool switched_account_ = false;
+  /// The caller's account name, while the definer's privileges apply.
   std::string account_;
 };
 

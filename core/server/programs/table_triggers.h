@@ -31,8 +31,10 @@ class TableTriggers final : public plan::RowTriggers {
   /// A program variable that represents a column of OLD or NEW.
   struct Column {
     uint32_t slot;
+    /// The position of the column in the table.
     uint32_t ordinal;
     bool is_new;
+    /// True if the trigger's body assigns to it.
     bool assigned;
     bool is_call_argument;  // Passed to a procedure, which may assign to it.
   };

@@ -34,7 +34,9 @@ struct CachedPlan {
   std::shared_ptr<const StatementSource> source;
   /// Built by the first execution, unless a shared plan was found.
   std::unique_ptr<exec::PreparedStatement> plan;
-  uint32_t shared_plans = 0;  // The value of plan->plans_made() when the plan was last shared.
+  /// The value of plan->plans_made() when the plan was last exchanged with SharedPlans. A different
+  /// value means that the plan has been rebuilt since.
+  uint32_t shared_plans = 0;
   StatementDigest* digest = nullptr;  // Set by the first execution.
   size_t bytes = 0;                   // The size of the entry after its last execution.
 };
@@ -59,7 +61,9 @@ class PlanCache {
 
   CachedPlan* Insert(std::unique_ptr<CachedPlan> entry);
   void Erase(Entries::iterator entry);
+  /// Publishes the entry's plan to SharedPlans if it is new or has been rebuilt.
   void Share(CachedPlan* entry);
+  /// Creates an entry from a plan that was found in SharedPlans.
   std::unique_ptr<CachedPlan> Adopt(const SharedPlan& shared);
   std::unique_ptr<CachedPlan> Parse(Session& session, std::string_view text);
   void BindLiterals(Session& session, std::vector<plan::Parameter>* parameters);

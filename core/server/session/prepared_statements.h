@@ -37,7 +37,8 @@ struct Prepared {
   ~Prepared();
 
   uint32_t id = 0;
-  uint64_t instance = 0;  // Numbers all prepared statements of the session, starting at 1.
+  /// The serial number among all prepared statements of the session, starting at 1.
+  uint64_t instance = 0;
   std::string text;
   std::string schema;     // The current database when it was prepared.
   uint64_t sql_mode = 0;  // The SQL mode when it was prepared.
@@ -58,7 +59,7 @@ struct Prepared {
   /// Discards all long data and frees its memory.
   void ClearLongData();
 
-  /// Returns the slot of `plan`, or an empty slot if the statement has no plan.
+  /// Returns a PlanSlot that refers to `plan`, or an empty one if the statement has no plan.
   PlanSlot slot() {
     return plan == nullptr ? PlanSlot() : PlanSlot{PlanSlot::Owner::kPreparedStatement, &plan};
   }

@@ -45,7 +45,8 @@ class StatementProfiles;
 
 class Session final : public plan::SessionContext {
  public:
-  /// Returns the next piece of a file on the client, or an empty string at its end.
+  /// Returns the next piece of a file on the client, or an empty string at its end. `first` is true
+  /// for the first call for a file.
   using LocalInfileReader = std::function<std::string(std::string_view name, bool first)>;
 
   Session(Server& server, ConnectionId id, ClientAddress client);
@@ -107,11 +108,12 @@ class Session final : public plan::SessionContext {
   txn::Transaction& OpenTransaction(bool explicitly);
   /// Returns the timeout and kill flag for a metadata lock that is taken outside a transaction.
   txn::LockWaitOptions MetadataLockWaitOptions();
-  /// Throws ER_QUERY_INTERRUPTED (1317) or ER_QUERY_TIMEOUT (3024). Unlike CheckInterrupted(), it
-  /// may be called in the middle of a batch of rows.
+  /// Throws ER_QUERY_INTERRUPTED (1317) if the statement has been killed, or ER_QUERY_TIMEOUT
+  /// (3024) if its time limit has passed. Unlike CheckInterrupted(), it does not release the
+  /// transaction's read views, so it may be called while rows that point into them are in use.
   void CheckKilledOrTimedOut();
-  /// Records a finished statement for performance_schema. `prepared` is Prepared::instance, or 0
-  /// for a statement that was not prepared.
+  /// Records a finished statement for performance_schema. `prepared` is the serial number of the
+  /// prepared statement (Prepared::instance), or 0 if it was not prepared.
   void RecordFinishedStatement(std::string_view text, uint64_t prepared, const StatementRun& run);
 
   /// Returns the protocol::server_status flags that describe the session.

@@ -82,8 +82,8 @@ class SessionActivity {
 
   /// Returns the session's row of the process list.
   ProcessInfo Describe() const;
-  /// Returns the row without its state if a statement is running. Otherwise copies nothing, and
-  /// returns a row in which `has_info` is false.
+  /// Returns the process list row, without the State column, if a statement is running. For an idle
+  /// session it copies nothing and returns an empty row, in which `has_info` is false.
   ProcessInfo DescribeActive() const;
   /// Returns the last statement in the history. Its text is empty if there is none.
   FinishedStatement DescribeLast() const;

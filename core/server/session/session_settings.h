@@ -34,8 +34,9 @@ class SessionSettings {
     const types::Collation* connection_collation = nullptr;  // Null keeps the session's collation.
   };
 
-  /// Starts from the current global values. Some variables, such as timestamp, profiling and
-  /// optimizer_trace, control the last three arguments. All arguments must outlive this object.
+  /// Starts from the current global values. `statement`, `profiles` and `traces` are updated when
+  /// variables such as timestamp, profiling and optimizer_trace are set. All arguments must outlive
+  /// this object.
   SessionSettings(ConnectionId id, const GlobalVariables& globals, const Instance& instance,
                   StatementState& statement, StatementProfiles& profiles, OptimizerTraces& traces);
 

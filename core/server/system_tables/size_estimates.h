@@ -7,7 +7,9 @@ namespace sixfold::server {
 
 class Session;
 
+/// The row size that is assumed when a row count is converted to a size in bytes.
 inline constexpr uint64_t kAssumedRowBytes = 100;
+/// InnoDB's page size, in which the system tables report sizes for compatibility.
 inline constexpr uint64_t kPageBytes = 16384;
 
 /// Returns the estimated number of distinct values in the first `parts` columns of `index`, in a

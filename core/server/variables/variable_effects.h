@@ -1,5 +1,5 @@
-// Which global system variables change the server's behaviour. The others are validated, stored and
-// shown for compatibility with MySQL, and setting one produces a warning.
+// Tells which global system variables change the server's behaviour. The other variables are
+// validated, stored and shown for compatibility with MySQL, and setting one produces a warning.
 //
 // A variable is assumed to have no effect until it is listed in variable_effects.cc and in
 // docs/reference/variables.md. A test compares the two lists.

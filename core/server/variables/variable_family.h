@@ -27,8 +27,10 @@ inline constexpr VariableScopes G = VariableScopes::kGlobal;
 inline constexpr VariableScopes L = VariableScopes::kSession;
 inline constexpr VariableScopes A = VariableScopes::kBoth;
 
+/// Values of VariableDef::read_only. A static variable cannot be changed while the server runs.
 inline constexpr bool kStatic = true;
 inline constexpr bool kDynamic = false;
+/// The VariableDef::default_text of a variable whose default is NULL.
 inline constexpr std::string_view kNullText("\0", 1);
 inline constexpr uint64_t kU32 = UINT32_MAX;
 inline constexpr uint64_t kU64 = UINT64_MAX;

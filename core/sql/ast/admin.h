@@ -24,6 +24,7 @@ struct SetItem {
   std::string_view name;
   std::string_view charset;
   std::string_view collation;
+  /// The variable's position in Program::variables (see program.h).
   uint32_t slot = 0;
   /// The value to assign, or null for DEFAULT. An unquoted word such as OFF or utf8mb4 is parsed as
   /// a ColumnReference without a table. The keywords ON, ALL, BINARY, ROW and SYSTEM are parsed as
@@ -270,7 +271,8 @@ struct UserOptions {
   bool password_reuse_written = false;
   int64_t password_reuse_days = -1;  // -1 for DEFAULT.
   bool require_current_written = false;
-  std::string_view require_current;  // "DEFAULT", "OPTIONAL" or empty.
+  /// The word after PASSWORD REQUIRE CURRENT: "DEFAULT", "OPTIONAL" or empty.
+  std::string_view require_current;
   int64_t failed_login_attempts = -1;
   bool lock_time_written = false;
   int64_t lock_time_days = -1;        // -1 for UNBOUNDED.

@@ -104,13 +104,13 @@ struct Literal : Expression {
 /// A value that is supplied at execution time. It is one of the following:
 /// - a `?` placeholder, or a literal that the plan cache has parameterized (see parameterize.h),
 ///   where `ordinal` counts from 0 in the order of the text;
-/// - a variable of a stored program, where `ordinal` is the variable's slot.
+/// - a variable of a stored program, where `ordinal` is its position in Program::variables.
 struct Parameter : Expression {
   static constexpr Kind kKind = Kind::kParameter;
   Parameter() : Expression(kKind) {}
 
   uint32_t ordinal = 0;
-  /// The parameterized literal, which determines the parameter's type. Null otherwise.
+  /// The literal that this parameter replaces and takes its type from, or null if it replaces none.
   Literal* literal = nullptr;
   std::string_view variable;  // The name of a stored program variable; otherwise empty.
 };
@@ -328,9 +328,9 @@ struct FunctionCall : Expression {
   FunctionCall() : Expression(kKind) {}
 
   std::string_view schema;  // The database of a stored function that is called as db.name().
-  /// The canonical name in lowercase (see the top of this file). MySQL treats `count`(a) and count
-  /// (a) as calls of a stored function. For such calls the name includes backticks, so that it
-  /// matches no built-in function.
+  /// The canonical name in lowercase (see the top of this file). If a name such as COUNT is quoted
+  /// or is followed by a space, MySQL looks for a stored function of that name. For such calls
+  /// `name` includes backticks, so that it matches no built-in function.
   std::string_view name;
   std::string_view written_name;  // The name as written, for use in messages.
   List<Expression*> arguments;

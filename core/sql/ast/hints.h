@@ -1,9 +1,9 @@
 // Syntax tree nodes for optimizer hints, such as /*+ NO_INDEX(t k) JOIN_ORDER(a, b) */, which
 // follow the keyword SELECT, INSERT, REPLACE, UPDATE or DELETE (MySQL manual, section 8.9.3).
 //
-// A hint is stored in the query block that it applies to, regardless of where it was written. Hints
-// that apply to the whole statement are stored in the statement. Hints that caused a warning during
-// parsing are not stored.
+// A hint is stored in the query block (a single SELECT) that it applies to, regardless of where it
+// was written. Hints that apply to the whole statement are stored in the statement. Hints that
+// caused a warning during parsing are not stored.
 #pragma once
 
 #include <cstdint>
@@ -78,10 +78,10 @@ struct HintedTable {
 /// One hint with its arguments.
 struct OptimizerHint {
   const HintType* type = nullptr;
-  /// The query block named by @block. In a finished tree, this is the name of the block that holds
-  /// the hint.
+  /// The query block named by @block. After parsing, this is the name of the block that holds the
+  /// hint.
   std::string_view block;
-  /// The tables. In a finished tree, only kTableOrder hints have more than one.
+  /// The tables. After parsing, only kTableOrder hints have more than one.
   List<HintedTable> tables;
   /// The indexes or strategies, or the name of a query block, resource group or variable.
   List<std::string_view> names;

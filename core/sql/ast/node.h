@@ -8,6 +8,9 @@
 //
 // Each node family (Expression, QueryBody, TableReference, Statement) has an enum class Kind, and
 // each struct in the family has a static kKind. As<T>() and TryAs<T>() use these to check casts.
+//
+// A member whose name ends in `_written` is true if the statement specifies that option explicitly.
+// The enumerator kNotWritten means that the statement omits the option.
 #pragma once
 
 #include <cstdint>

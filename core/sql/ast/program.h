@@ -1,14 +1,15 @@
 // Syntax tree nodes for stored programs: the bodies of procedures, functions, triggers and events.
 //
-// Every variable of a program has a slot. The parameters come first. Local variables, columns of
-// OLD and NEW, and the operands of CASE statements follow in the order in which they appear. A
-// reference to a variable is a Parameter that has `variable` set and the slot as its ordinal, so a
-// statement binds variables in the same way as `?` placeholders. Labels, cursors and conditions are
-// resolved during parsing: a label to the statement that it names, and a cursor or condition to its
-// declaration.
+// Every variable of a program has a slot, which is its position in Program::variables. The
+// parameters come first. Local variables, columns of OLD and NEW, and the operands of CASE
+// statements follow in the order in which they appear. A reference to a variable is a Parameter
+// that has `variable` set and the slot as its ordinal, so a statement binds variables in the same
+// way as `?` placeholders. Labels, cursors and conditions are resolved during parsing: a label to
+// the statement that it names, and a cursor or condition to its declaration.
 //
-// A standalone expression, such as a condition, a default value or the value that SET assigns, is
-// wrapped in a DoStatement with `returns_values` set, and is executed like any other statement.
+// A standalone expression, such as the test of an IF, a default value or the value that SET
+// assigns, is wrapped in a DoStatement with `returns_values` set, and is executed like any other
+// statement.
 #pragma once
 
 #include "core/sql/ast/ddl.h"
@@ -86,7 +87,7 @@ struct Program {
 };
 
 /// Checks that `program` may run as a function or trigger, or be called from one. `where` is
-/// "function" or "trigger" and appears in the message. Throws one of these errors otherwise:
+/// "function" or "trigger" and appears in the error message. Throws:
 /// - ER_STMT_NOT_ALLOWED_IN_SF_OR_TRG (1336) for dynamic SQL, RESET or FLUSH;
 /// - ER_SP_NO_RETSET (1415) for a statement that returns a result set;
 /// - ER_SP_CANT_SET_AUTOCOMMIT (1445) for a statement that sets autocommit;

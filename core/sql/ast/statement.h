@@ -134,6 +134,7 @@ struct InsertStatement : Statement {
   /// The rows of the VALUES clause, in which an item may be a Default node. Empty if `query` is
   /// set.
   List<RowExpression*> rows;
+  /// True for INSERT ... SET.
   bool set_form = false;
   QueryExpression* query = nullptr;
   std::string_view row_alias;  // The alias in VALUES ... AS alias(a, b).

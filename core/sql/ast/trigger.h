@@ -31,6 +31,7 @@ enum class EventStatus : uint8_t { kNotWritten, kEnabled, kDisabled, kDisabledOn
 
 /// The ON SCHEDULE clause of an event.
 struct EventSchedule {
+  /// False if the statement has no ON SCHEDULE clause.
   bool written = false;
   Expression* at = nullptr;  // The time given with AT, or null for an EVERY schedule.
   Expression* every = nullptr;
@@ -50,6 +51,7 @@ struct EventStatement : Statement {
   AccountName definer;
   TableName name;  // The schema and name of the event.
   EventSchedule schedule;
+  /// The ON COMPLETION [NOT] PRESERVE clause.
   YesNo preserve = YesNo::kNotWritten;
   bool rename = false;
   TableName new_name;

@@ -72,7 +72,8 @@ class Parser {
   [[noreturn]] void SyntaxErrorAt(uint32_t begin, std::string_view what = {}) const;
   /// Enters one level of recursion. Throws ER_STACK_OVERRUN_NEED_MORE (1436) if it is too deep.
   [[nodiscard]] TreeDepth::Scope Descend() { return {&depth_, 1, pending_ != nullptr}; }
-  /// Starts a left-deep chain of operators, each of which calls `depth_.AddParents()`.
+  /// Tracks the tree depth of a chain of operators such as a + b + c. The caller calls
+  /// `depth_.AddParents()` for each operator.
   [[nodiscard]] TreeDepth::Scope BeginChain() { return {&depth_, 0, pending_ != nullptr}; }
   bool AtEnd() const { return Is(T::kEnd) || Is(T::kSemicolon); }
   std::string_view TextBetween(uint32_t begin, uint32_t end) const;
@@ -118,16 +119,19 @@ class Parser {
   bool IsIdentifierOrString() const { return IsIdentifier() || Is(T::kString); }
   std::string_view Identifier();
   std::string_view IdentifierOrString();
+  /// Parses an identifier or any keyword, including a reserved one.
   std::string_view AnyWord();
   std::string_view String();
   std::string_view OptionalAlias();
   uint64_t UnsignedInteger();
+  /// Parses a number and drops its fraction.
   uint64_t TruncatedNumber();
   std::string_view Lower(std::string_view text);
   std::string_view Upper(std::string_view text);
   std::string_view CharsetName();
   std::string_view CollationName();
   TableName QualifiedName();
+  /// Parses a table name that may be followed by `.*`, as in a multiple-table DELETE.
   TableName QualifiedNameWithStar();
   List<std::string_view> NameList();
   AccountName Account();
@@ -141,6 +145,7 @@ class Parser {
 
   // --- expressions (expression.cc, primary.cc)
   Expression* ParseExpr();
+  /// Parses the rest of an expression whose first operand, `primary`, has already been parsed.
   Expression* ParseExprFrom(Expression* primary);
   Expression* ParseXor();
   Expression* ParseAnd();
@@ -150,6 +155,7 @@ class Parser {
   Expression* ParsePredicate();
   Expression* ParseNegatablePredicate(Expression* operand, bool negated);
   Expression* ParseInTail(Expression* operand, bool negated);
+  /// Parses bitwise and arithmetic operators whose precedence is at least `lowest`.
   Expression* ParseBitExpr(int lowest);
   Expression* ParseSimpleExpr();
   Expression* ParseUnary();
@@ -166,15 +172,20 @@ class Parser {
   FunctionCall* MakeCall(std::string_view name, std::initializer_list<Expression*> arguments,
                          uint32_t begin);
   Expression* ParseCase();
+  /// Throws ER_VIEW_SELECT_VARIABLE (1351) inside a view definition.
   void RequireVariablesAllowed() const;
   std::string_view UserVariableName();
+  /// Throws ER_ILLEGAL_USER_VAR (3061) if the name is empty.
   static void RequireAssignable(std::string_view user_variable);
   Expression* ParseVariableAssignmentOrUse();
   Expression* ParseSystemVariable();
   Expression* ParseOdbcEscape();
   Expression* ParseIntervalPrimary();
+  /// Parses `INTERVAL amount unit` into `*interval` and returns true, or parses the function
+  /// INTERVAL(n, ...) into `*call` and returns false.
   bool ParseIntervalOrCall(Interval* interval, Expression** call);
   IntervalUnit ParseIntervalUnit();
+  /// Parses an interval unit that is not composite, such as DAY but not DAY_HOUR.
   IntervalUnit ParseSimpleUnit();
   bool IsIntervalUnit() const;
   List<Expression*> ParseExpressionList();
@@ -183,6 +194,7 @@ class Parser {
   // --- literals (literal.cc)
   Literal* ParseStringLiteral();
   Literal* ParseNumber();
+  /// Returns a Parameter if ParseOptions::parameterized lists `literal`, or else `literal` itself.
   Expression* MaybeParameterize(Literal* literal);
   Literal* ParseLiteralWithIntroducer();
   Literal* ParseHexOrBit();
@@ -194,7 +206,9 @@ class Parser {
   Expression* ParseFunctionKeyword(K keyword);
   Expression* ParseNameOrCall();
   Expression* ParseGenericCall(std::string_view schema, std::string_view name, uint32_t begin);
+  /// Parses keyword(arguments) as a call of the function named `canonical`.
   Expression* ParseSimpleCall(std::string_view canonical);
+  /// Parses a function such as NOW() or CURRENT_TIMESTAMP, whose parentheses may be optional.
   Expression* ParseNowLike(std::string_view canonical, bool parentheses_required);
   Expression* ParseCast();
   Expression* ParseConvert();
@@ -203,6 +217,8 @@ class Parser {
   Expression* ParseSubstring();
   Expression* ParsePosition();
   Expression* ParseCharCall();
+  /// If `days_by_default` is true, accepts a number of days instead of an INTERVAL, as in
+  /// ADDDATE(d, n).
   Expression* ParseDateAdd(bool subtract, bool days_by_default);
   Expression* ParseTimestampAdd();
   Expression* ParseTimestampDiff();
@@ -217,6 +233,7 @@ class Parser {
   Expression* ParseGroupConcat();
   Expression* ParseWindowFunction(AggregateFunction function);
   void ParseWindowArguments(AggregateCall* call);
+  /// Parses an integer that is the same for all rows: a literal, a parameter or a variable.
   Expression* ParseStableInteger();
   void ParseOver(AggregateCall* call);
   WindowSpecification* ParseWindowSpecification();
@@ -226,8 +243,10 @@ class Parser {
 
   // --- queries (select.cc, table.cc)
   bool StartsQuery();
+  /// Returns true if the current token can follow a parenthesized query within a larger query.
   bool ContinuesQuery() const;
   QueryExpression* ParseQuery();
+  /// Parses the rest of a query whose first operand, `first`, has already been parsed.
   QueryExpression* ParseQueryFrom(QueryBody* first);
   void ParseQueryTail(QueryExpression* query, QueryBody* first);
   void ParseWith(bool* recursive, List<CommonTableExpression*>* with);
@@ -247,6 +266,7 @@ class Parser {
   void ParseInto(SelectInto* into);
   void RejectInto(const QueryExpression& subquery) const;
   void RejectIntoBeforeSetOperator(const QueryExpression& query, const QueryBody& left) const;
+  /// Moves an INTO clause from the last operand of a set operation to the whole query.
   void HoistIntoFromLastOperand(QueryExpression* query);
   void ParseFileFormat(FileFormat* format);
   RowExpression* ParseValueRow();
@@ -330,6 +350,9 @@ class Parser {
   DatabaseOptions ParseDatabaseOptions();
   Statement* ParseCreateIndex(KeyType type);
   bool ParseAlgorithmOrLock(DdlAlgorithm* algorithm, DdlLock* lock);
+  /// Parses CREATE or ALTER of a view, routine, trigger or event, starting at the prefix clauses OR
+  /// REPLACE, ALGORITHM, DEFINER and SQL SECURITY. It collects these clauses in a
+  /// CreateViewStatement, which other methods receive as `prefix`.
   Statement* ParseCreateWithPrefix(bool alter = false);
   Statement* ParseCreateView(CreateViewStatement* view);
   Statement* ParseCreateRoutine(RoutineKind kind, CreateViewStatement* prefix, uint32_t begin);
@@ -342,9 +365,12 @@ class Parser {
   bool ParseDataAccess(RoutineCharacteristics* out);
   void ParseProgramBody(Program* program);
   std::string_view TextWithoutVersionMarkers(uint32_t begin, uint32_t end) const;
+  /// Parses an ordinary SQL statement in the body of a stored program.
   Statement* ParsePlainStatement();
   void RequireNoRoutineDefinition();
   Parameter* ResolveLocalVariable(std::string_view name, uint32_t begin);
+  /// Appends the local variables that the XPath of ExtractValue() or UpdateXML() names to the
+  /// call's arguments.
   void AddXPathVariables(FunctionCall* call);
   Parameter* ResolveTriggerColumn(const ColumnReference& name);
   Expression* ParseVariableTarget();
@@ -482,6 +508,7 @@ class Parser {
   /// A primary expression that was parsed before it was known to start a larger expression. The
   /// next call of ParsePrimary() returns it.
   Expression* pending_ = nullptr;
+  /// False inside a view definition.
   bool allows_variables_ = true;
   /// The scope of the stored program being parsed, or null outside one.
   ProgramScope* program_ = nullptr;

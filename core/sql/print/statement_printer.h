@@ -50,6 +50,7 @@ class Printer {
   void Name(const TableName& name);
   void Name(const PrintedColumn& column);
   void Account(const AccountName& account);
+  /// Prints the name of a character set, collation or engine, quoting it only if necessary.
   void Word(std::string_view name);
   void Names(const List<std::string_view>& names);
   void NamesInParentheses(const List<std::string_view>& names);
@@ -79,6 +80,7 @@ class Printer {
   void PrintCastType(const TypeSyntax& type);
   void PrintTrim(const Trim& trim);
   void PrintMatch(const MatchAgainst& match);
+  /// Prints an ON EMPTY or ON ERROR clause. `event` is the word after ON.
   void PrintJsonFallback(const JsonFallback& fallback, std::string_view event);
   void PrintJsonValue(const JsonValue& value);
   void PrintSystemVariable(const SystemVariable& variable);
@@ -95,6 +97,7 @@ class Printer {
   void PrintOperands(const Logical& logical, bool is_and, bool is_filter, bool negated);
   void PrintXor(const Binary& binary, bool negated);
   void PrintIsTest(const IsTest& test);
+  /// Prints only the IS [NOT] ... part of the test, without its operand.
   void PrintTest(const IsTest& test);
   /// Prints a predicate such as EXISTS or IN (SELECT ...) without enclosing parentheses, as MySQL
   /// does where no other operator can bind to it. Returns false, having printed nothing, for any
@@ -103,12 +106,15 @@ class Printer {
 
   void PrintWith(bool recursive, const List<CommonTableExpression*>& with);
   void Print(const QueryBody& body);
+  /// Prints the left or right operand of a set operation.
   void PrintOperand(const QueryBody& body, bool right);
   void PrintSelect(const QuerySpecification& select);
   void PrintSelectOptions(const QuerySpecification& select);
   void PrintItem(const QuerySpecification& select, const SelectItem& item);
   void PrintOrder(const List<OrderItem>& order);
   void PrintQueryOrder(const QueryExpression& query);
+  /// Prints the select item called `name` as an ORDER BY expression. Returns false, having printed
+  /// nothing, if there is no such item or its alias must be printed instead.
   bool PrintOrderedItem(const QueryExpression& query, std::string_view name);
   void PrintLimit(const Limit& limit);
   void PrintLocking(const LockingClause& clause);
@@ -120,6 +126,7 @@ class Printer {
   void PrintDerived(const DerivedTable& derived);
   void PrintJsonTable(const JsonTable& table);
   void PrintJsonColumns(const List<JsonTableColumn*>& columns);
+  /// Prints `open`, the row's items and a closing parenthesis.
   void PrintRow(const RowExpression& row, std::string_view open);
 
   void PrintInsert(const InsertStatement& insert);
@@ -127,6 +134,7 @@ class Printer {
   void PrintDelete(const DeleteStatement& remove);
   void PrintLoad(const LoadDataStatement& load);
   void PrintAssignments(const List<Assignment>& assignments);
+  /// Prints a transaction statement. Returns false for any other kind of statement.
   bool PrintTransaction(const Statement& statement);
   bool PrintPrepared(const Statement& statement);
   void PrintXa(const XaStatement& xa);
@@ -136,6 +144,7 @@ class Printer {
   void PrintSchedule(const EventSchedule& schedule);
   void PrintEvent(const EventStatement& event);
   void PrintChain(YesNo chain, YesNo release);
+  /// Prints a DDL statement. Returns false for any other kind of statement.
   bool PrintDefinition(const Statement& statement);
   void PrintCreateTable(const CreateTableStatement& create);
   void PrintDatabaseOptions(const DatabaseOptions& options);

@@ -59,7 +59,7 @@ class CatalogCache {
  private:
   template <typename T>
   using Definitions = std::unordered_map<std::string, CachedDefinition<T>, StringHash, StringEq>;
-  /// Holds the definitions that were loaded at one catalog LSN.
+  /// Holds the definitions that were loaded while CatalogLsn() was `catalog`.
   struct Generation {
     Lsn catalog;
     Mutex mutex;
@@ -71,11 +71,13 @@ class CatalogCache {
     catalog::AccountSetPtr accounts ABSL_GUARDED_BY(mutex);
   };
 
+  /// Returns the generation for CatalogLsn(), which is a new, empty one after a catalog change.
   std::shared_ptr<Generation> Current();
   template <typename T, typename Load>
   CachedDefinition<T> Find(Definitions<T> Generation::*map, std::string_view key, Load load);
 
   storage::VolumeReader& reader_;
+  /// The highest LSN passed to RecordChange().
   std::atomic<uint64_t> own_change_{0};
   Mutex mutex_;
   std::shared_ptr<Generation> current_ ABSL_GUARDED_BY(mutex_);

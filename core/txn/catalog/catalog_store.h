@@ -51,12 +51,14 @@ std::string PropertyKey(std::string_view name);
 std::string PersistedKey(std::string_view name);
 /// Returns the common prefix of the keys of all prepared XA branches.
 std::string PreparedPrefix();
-/// Returns the key of one piece of a prepared XA branch. Pieces are numbered from 0.
+/// Returns the key of one piece of a prepared XA branch, whose record is split over several catalog
+/// rows. Pieces are numbered from 0.
 std::string PreparedKey(TxnId transaction, uint64_t piece);
 /// Returns the piece number in a key made by PreparedKey().
 uint64_t PieceOfPreparedKey(std::string_view key);
-/// Returns the key of the marker which records that no definition refers to the keys that start
-/// with `prefix` yet (see online_ddl/unfinished_keys.h).
+/// Returns the key of a marker row for the keys that start with `prefix`. The marker means that DDL
+/// has committed these keys, but no definition refers to them yet (see
+/// online_ddl/unfinished_keys.h).
 std::string UnfinishedKey(std::string_view prefix);
 /// Returns the key of the marker which records that `child` has a foreign key to a table `parent`
 /// that does not exist.
@@ -81,15 +83,15 @@ struct LockedName {
 /// Decodes the key of a metadata lock. Returns nullopt for the key of a row lock.
 std::optional<LockedName> NameOfLock(std::string_view key);
 
-/// Reads catalog rows from a view, with a transaction's changes (which may be null) applied on top.
-/// Throws ER_UNKNOWN_ERROR (1105) if a row cannot be decoded, which means that it is corrupt or was
-/// written by a newer version.
+/// Reads catalog rows from a ReadView, with a transaction's changes (which may be null) applied on
+/// top. Throws ER_UNKNOWN_ERROR (1105) if a row cannot be decoded, which means that it is corrupt
+/// or was written by a newer version of Sixfold.
 class CatalogReader {
  public:
   CatalogReader(storage::ReadView& view, const WriteSet* changes)
       : view_(view), changes_(changes) {}
 
-  /// Each lookup returns null if the object does not exist. `written`, if not null, receives the
+  /// Each lookup returns null if the object does not exist. `row_lsn`, if not null, receives the
   /// LSN of the catalog row, or zero if the row is uncommitted or missing.
   catalog::SchemaPtr Schema(std::string_view schema, Lsn* written = nullptr);
   catalog::TablePtr Table(std::string_view schema, std::string_view table, Lsn* written = nullptr);

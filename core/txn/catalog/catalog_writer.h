@@ -54,16 +54,16 @@ class CatalogWriter {
   /// Drops a schema. The caller must have dropped its tables and views.
   virtual void DropSchema(const catalog::SchemaDef& schema) = 0;
 
-  /// Creates a table. Assigns its id and version, and the index ids and column storage ids that are
-  /// 0. Throws ER_TABLE_EXISTS_ERROR (1050) if the name is in use.
+  /// Creates a table. Assigns its id and definition version, and an id to each index and column
+  /// whose id is still 0. Throws ER_TABLE_EXISTS_ERROR (1050) if the name is in use.
   virtual catalog::TablePtr CreateTable(catalog::TableDef table) = 0;
   /// Replaces a table's definition, keeping its id, without rewriting any row. New columns and
   /// indexes (those with id 0) get ids. The entries of removed indexes and the rows of removed
   /// partitions are dropped. A different schema or name renames the table.
   virtual catalog::TablePtr ReplaceTable(const catalog::TableDef& old_table,
                                          catalog::TableDef new_table) = 0;
-  /// Assigns ids to the new stores (those with id 0) of a partitioned table before ReplaceTable(),
-  /// so that rows can be written to them first.
+  /// Assigns ids to the new stores (partitions or subpartitions with id 0) of a table before
+  /// ReplaceTable(), so that rows can be written to them first.
   virtual catalog::TablePtr PrepareStores(catalog::TableDef table) = 0;
   /// Builds the indexes with the given ordinals from the rows of `table`. Throws ER_DUP_ENTRY
   /// (1062) if a unique index would have duplicates. The transaction holds the table's metadata

@@ -1,9 +1,9 @@
-// Reads out-of-row values. Such a value is stored as chunks of kBlobChunkBytes under index id 0 of
-// its table.
+// Reads out-of-row values, which are values too long to be stored inside their row (see
+// row_codec.h). Such a value is stored as chunks of kBlobChunkBytes under index id 0 of its table.
 //
 // Chunks are ordinary rows with their own versions. A value keeps its id when it changes, and only
-// the chunks that differ are rewritten. The chunks must therefore be read with the same view and
-// statement limit as the row that refers to them.
+// the chunks that differ are rewritten. The chunks must therefore be read with the same `view` and
+// `statement_limit` as the row that refers to them.
 #pragma once
 
 #include <string_view>

@@ -22,6 +22,9 @@
 // chunks under index id 0.
 //
 // Stored bytes are untrusted input. A row that cannot be parsed raises ER_NOT_KEYFILE (1034).
+//
+// A cell is the stored value of one column. A storage id (ColumnDef::storage_id) is a number that
+// identifies a column and is never reused within its table.
 #pragma once
 
 #include <cstdint>
@@ -43,8 +46,8 @@ struct DataType;
 namespace sixfold::txn {
 
 inline constexpr uint8_t kRowFormatVersion = 1;
-/// The version of rows that contain a JSON value. A release that would misread binary JSON as text
-/// rejects these rows.
+/// The format version of rows that contain a JSON value. Older releases, which would misread binary
+/// JSON as text, reject this version.
 inline constexpr uint8_t kRowFormatWithBinaryJson = 2;
 /// The maximum size of a string or JSON value inside a row. Longer values are stored out of row.
 inline constexpr size_t kMaxInlineBytes = 16 * 1024;

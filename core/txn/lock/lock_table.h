@@ -37,6 +37,9 @@
 // session's transaction. For deadlock detection, waiting for that owner counts as waiting for the
 // transaction.
 //
+// An owner (LockOwner) is the holder of a set of locks, usually one transaction. Its weight is the
+// number of its changes plus the number of its locks.
+//
 // Threads: all members are thread-safe. One mutex guards everything, and is typically held for well
 // under a microsecond. An owner requests one lock at a time.
 #pragma once
@@ -92,8 +95,10 @@ struct LockWaitOptions {
   uint64_t timeout_ms = 50'000;
   const std::atomic<int>* killed = nullptr;  // Ends the wait when it becomes nonzero.
   std::atomic<WaitFor>* waiting = nullptr;   // Set to `what` during the wait.
+  /// Notified before the request starts to wait.
   LockWaiter* waiter = nullptr;
   uint64_t* waited_us = nullptr;  // Incremented by the duration of the wait.
+  /// The reason for the wait that the process list shows.
   WaitFor what = WaitFor::kTableMetadata;
 };
 
@@ -161,8 +166,8 @@ class LockTable {
   void DowngradeRecord(LockOwner& owner, std::string_view key, LockMode mode);
   /// Releases the owner's record lock on `key`, if there is one.
   void UnlockRecord(LockOwner& owner, std::string_view key);
-  /// Undoes the last grant on the record, for a row that did not match under READ COMMITTED. A
-  /// shared lock that the owner held before that grant remains.
+  /// Undoes the last grant on the record, for a row that did not match the WHERE condition under
+  /// READ COMMITTED. A shared lock that the owner held before that grant remains.
   void UndoLastGrant(LockOwner& owner, std::string_view key);
   /// Releases all locks of `owner`, which must not be waiting.
   void ReleaseAll(LockOwner& owner);
@@ -208,6 +213,8 @@ class LockTable {
   LockOutcome Wait(Request& request, const LockWaitOptions& wait_options)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   bool HeldAlready(const Request& request) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  /// Calls `visit` with each owner that blocks `request`. Stops and returns true as soon as `visit`
+  /// returns true.
   template <typename Visit>
   bool AnyBlocker(const Request& request, Visit visit) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   bool Blocked(const Request& request) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
@@ -217,6 +224,7 @@ class LockTable {
   /// lock.
   template <typename ModeOf>
   void LowerRecord(LockOwner& owner, std::string_view key, ModeOf mode_of);
+  /// Adds or strengthens the owner's lock on the record. Returns false if that changed nothing.
   bool AddRecord(LockOwner& owner, IndexLocks& index, std::string_view key, LockMode mode)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void AddRange(LockOwner& owner, IndexLocks& index, std::string_view low, std::string_view high,
@@ -262,8 +270,8 @@ class LockOwner {
     CHECK(!touched_);
     connection_ = connection;
   }
-  /// Sets the number of changes made. The deadlock victim is the owner with the lowest sum of
-  /// changes and locks.
+  /// Sets the number of changes that the transaction has made. The deadlock victim is the owner
+  /// with the lowest sum of changes and locks.
   void set_weight(uint64_t weight) { weight_.store(weight, std::memory_order_relaxed); }
   /// Returns true if the owner has requested no lock since it was created or last released its
   /// locks.

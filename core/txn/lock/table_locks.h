@@ -66,8 +66,8 @@ class TableLocks {
   /// Acquires the global read lock. The scope must be kEverything. Throws the errors of
   /// RequireHeld().
   void LockEverything(const LockWaitOptions& wait_options);
-  /// Returns true if these locks include the intention to change data, so that the session's
-  /// transactions do not need to take it.
+  /// Returns true if these locks include the intention lock that the global read lock waits for
+  /// (see Transaction::LockChangeIntention()). The session's transactions then need not take it.
   bool has_change_intention() const { return has_change_intention_; }
   /// Returns true if no locked table remains. Views do not count.
   bool empty() const {

@@ -2,8 +2,8 @@
 // build_index.h). For each row, it holds the entries that the row's earlier versions have in the
 // new indexes.
 //
-// A row version is recorded before it is replaced. Whichever version the build has read, its
-// entries are therefore either the row's current entries or in the log.
+// A row version is recorded before it is replaced. Therefore, whichever version of a row the build
+// has read, each entry that it wrote is either still correct or listed in the log.
 //
 // Threads: all members are thread-safe.
 #pragma once

@@ -1,6 +1,7 @@
-// ShadowTable writes the rows and index entries of a table whose definition is not published yet.
-// It commits them in separate transactions of a few megabytes each. No other session can access the
-// table, so it takes no row locks. It does not check foreign keys.
+// ShadowTable writes the rows and index entries of a new table whose definition is not committed
+// yet, such as the target of a rebuild. It commits them in separate transactions of a few megabytes
+// each. No other session can access the table, so it takes no row locks. It does not check foreign
+// keys.
 #pragma once
 
 #include <memory>
@@ -17,7 +18,7 @@ struct TransactionParts;
 
 class ShadowTable {
  public:
-  /// `owner` is the transaction that will publish the table.
+  /// `owner` is the DDL transaction that will commit the table's definition.
   ShadowTable(const TransactionParts& owner, catalog::TablePtr table);
   ~ShadowTable();
   ShadowTable(const ShadowTable&) = delete;
@@ -42,8 +43,10 @@ class ShadowTable {
 
   const TransactionParts& owner_;
   const catalog::TablePtr table_;
-  std::unique_ptr<VolumeTransaction> part_;  // Null if nothing was written since Commit().
-  std::vector<std::unique_ptr<VolumeTableWriter>> writers_;  // The writers of `part_`, by store.
+  /// The transaction of the uncommitted rows. Null if nothing was written since Commit().
+  std::unique_ptr<VolumeTransaction> part_;
+  /// The writers of that transaction, one for each partition or subpartition.
+  std::vector<std::unique_ptr<VolumeTableWriter>> writers_;
   uint64_t row_id_max_ = 0;
 };
 

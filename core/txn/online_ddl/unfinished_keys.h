@@ -27,8 +27,8 @@ struct TransactionParts;
 class UnfinishedKeys {
  public:
   /// Commits a marker for each of `prefixes`, and waits for the commit. The prefixes belong to
-  /// `table`, its stores or its indexes, which `transaction` will publish. Throws the error of
-  /// CommitRefusedError() if the commit fails.
+  /// `table`, its partitions or its indexes, whose definition `transaction` will commit. Throws the
+  /// error of CommitRefusedError() if the commit fails.
   UnfinishedKeys(const TransactionParts& transaction, const catalog::TableDef& table,
                  std::vector<std::string> prefixes);
   /// Drops the keys, unless Finish() was called.
@@ -50,8 +50,8 @@ class UnfinishedKeys {
 void AbandonUnfinished(TransactionManager& manager, std::vector<std::string> prefixes);
 
 /// Commits a transaction that wrote unfinished keys, and waits. Throws the error of
-/// CommitRefusedError() unless the commit is durable. An unknown outcome is harmless here, so the
-/// statement can be retried.
+/// CommitRefusedError() unless the commit is durable. An unknown outcome counts as a refusal: no
+/// definition refers to the keys, so the statement can safely be retried.
 void CommitUnfinished(VolumeTransaction& part);
 
 /// Drops the unfinished keys that earlier writers left. A new writer calls this before it runs any

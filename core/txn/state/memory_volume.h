@@ -59,6 +59,7 @@ class MemoryVolume final : public storage::VolumeReader, public storage::VolumeW
   friend class MemoryCursor;
   struct Version {
     Lsn lsn;
+    /// False if this version deletes the row.
     bool live;
     std::string value;
   };

@@ -83,7 +83,8 @@ class MetadataLocks {
 
   /// Returns true if no other session can use `table`, so that its rows need no locks.
   bool HasExclusiveAccess(const catalog::TableDef& table) const;
-  /// Declares that the transaction writes only to a table that no other session can name.
+  /// Declares that the transaction writes only to a table that no other session can name, such as
+  /// the ShadowTable of a rebuild.
   void set_writes_hidden_table() { writes_hidden_table_ = true; }
   /// Reduces the exclusive lock on a permanent table to `mode` for the long phase of online DDL.
   /// Has no effect on a lock taken by LOCK TABLES.

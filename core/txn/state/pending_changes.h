@@ -1,6 +1,7 @@
 // PendingChanges holds the uncommitted changes of one transaction: one write set for the volume and
-// one for the session's temporary tables. It records in the TransactionCore which Freshness slots
-// the commit must advance.
+// one for the session's temporary tables. It also records in the TransactionCore which Freshness
+// slots the commit must advance, so that the next holder of a key's lock sees the change (see
+// core/txn/freshness.h).
 //
 // Threads: one thread at a time.
 #pragma once

@@ -17,6 +17,9 @@
 // A function that waits for this instance to apply the log throws ER_QUERY_INTERRUPTED (1317) if
 // the statement is killed. Any function that opens a view throws SqlError if storage fails.
 //
+// A view is a storage::ReadView, held in a ViewSlot that can release and reopen it. Registering a
+// snapshot makes storage retain its row versions while its view is released.
+//
 // Threads: one thread at a time.
 #pragma once
 
@@ -37,7 +40,8 @@ class ReadViews final : public LockWaiter {
 
   /// Resets the per-statement state. Under READ COMMITTED and below, also drops the snapshot.
   void BeginStatement();
-  /// Throws SqlError if data that the statement has read may be wrong.
+  /// Throws SqlError if a storage page could not be read, in which case the rows that the statement
+  /// has read may be wrong.
   void Verify();
   /// Releases the views while the client is idle. Registers the snapshot if the isolation level
   /// keeps it, and throws SqlError if that fails.
@@ -54,7 +58,7 @@ class ReadViews final : public LockWaiter {
   void BeforeWait() override { Pause(); }
 
   bool has_snapshot() const { return snapshot_.has_lsn(); }
-  /// Returns the snapshot's slot, and takes the snapshot if there is none yet.
+  /// Returns the ViewSlot that holds the snapshot, and takes the snapshot if there is none yet.
   ViewSlot& Snapshot();
   /// Takes the snapshot now, and registers it if the isolation level keeps it.
   void TakeSnapshot();
@@ -67,16 +71,17 @@ class ReadViews final : public LockWaiter {
   storage::ReadView& FreshCatalogView();
   /// Returns the latest view after advancing it to the last acknowledged commit.
   storage::ReadView& NewestView();
-  /// Advances the latest view to the last commit recorded in a Freshness slot. Returns true if the
-  /// view moved.
+  /// Advances the latest view to the last commit recorded in a Freshness slot (see
+  /// core/txn/freshness.h). Returns true if the view moved.
   bool RefreshLatest(uint32_t freshness_slot);
-  /// Prepares the latest view for a locking scan. With gap locks, each lock refreshes the view.
-  /// Without them, the first scan of a statement must start from all acknowledged commits, above
-  /// all those of its own session.
+  /// Prepares the latest view for a locking scan. Does nothing if the isolation level takes gap
+  /// locks, because each of those refreshes the view. At lower levels, advances the view to the
+  /// last acknowledged commit before the statement's first scan, so that the scan misses no
+  /// committed row, in particular none of its own session.
   void RefreshForLockingScan();
 
-  /// Returns the slot that shows the committed rows of temporary tables. The session must have a
-  /// TemporaryTables object.
+  /// Returns the ViewSlot that shows the committed rows of temporary tables. The session must have
+  /// a TemporaryTables object.
   ViewSlot& TemporarySlot();
 
   /// Records that the statement uses this definition, so that Snapshot() can check invariant 4.
@@ -89,7 +94,8 @@ class ReadViews final : public LockWaiter {
 
  private:
   void RegisterSnapshot();
-  /// Returns false if it is too late to register the snapshot. Its view must then stay open.
+  /// Returns false if registration fails, as it does once a checkpoint has passed the snapshot's
+  /// LSN. The snapshot's view must then stay open.
   bool TryRegisterSnapshot();
   void VerifyResolvedTables();
   void AdvanceLatest(Lsn lsn);
@@ -107,8 +113,8 @@ class ReadViews final : public LockWaiter {
   bool too_late_to_hold_ = false;
 
   // The state of the running statement.
-  bool fresh_for_scans_ = false;
-  Lsn statement_catalog_;  // the catalog LSN before the first lookup of a definition
+  bool fresh_for_scans_ = false;  // true once RefreshForLockingScan() has advanced the view
+  Lsn statement_catalog_;         // the catalog LSN before the first lookup of a definition
   std::vector<catalog::TablePtr> resolved_;  // definitions looked up before the snapshot was taken
 };
 

@@ -20,7 +20,8 @@ namespace sixfold::txn {
 
 class RowLocks {
  public:
-  /// `transaction` is rolled back if it loses a deadlock. The size of `changes` is its weight.
+  /// `transaction` is rolled back if it loses a deadlock. The number of changes in `changes`
+  /// influences the choice of the victim.
   RowLocks(Transaction& transaction, const TransactionContext& context,
            const StatementStack& statements, const StatementCounters& counters,
            const WriteSet& changes, ReadViews& views);

@@ -58,8 +58,8 @@ class TransactionContext {
   void RequireWriter() const;
   /// Throws ER_OPTION_PREVENTS_STATEMENT (1290) if `read_only` applies to the session.
   void RequireChangesAllowed() const;
-  /// Makes both checks above, and throws ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION (1792) if the
-  /// transaction is READ ONLY.
+  /// Calls RequireWriter() and RequireChangesAllowed(), and throws
+  /// ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION (1792) if the transaction is READ ONLY.
   void RequireWritable() const;
 
  private:

@@ -35,7 +35,8 @@ class ViewSlot {
     return *view_;
   }
 
-  /// Throws SqlError if data read since ClearFault() may be wrong (see ReadView::Verify()).
+  /// Throws SqlError if a fault has occurred since ClearFault(). A fault means that a storage page
+  /// could not be read, so the rows that the view returned may be wrong.
   void Verify();
   void ClearFault() { fault_ = OkStatus(); }
 

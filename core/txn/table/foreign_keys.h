@@ -60,11 +60,14 @@ class ForeignKeys {
                                   std::span<const types::Value> values);
   bool ParentExists(const catalog::TablePtr& parent, const catalog::ForeignKeyDef& key,
                     std::span<const types::Value> row);
+  /// Runs the referential action of the foreign key `key` on all rows of `child` that refer to the
+  /// parent row.
   void ActByKey(const CascadeStep& parent, const catalog::TablePtr& child,
                 const catalog::ForeignKeyDef& key, Arena* arena);
   void ActOnChild(const CascadeStep& parent, const catalog::TablePtr& child,
                   const catalog::ForeignKeyDef& key, std::span<const types::Value> row,
                   types::Value row_id, Arena* arena);
+  /// Calls visit(child, key) for each foreign key that refers to this table, including its own.
   template <typename Visit>
   void ForEachChild(Visit visit);
 

@@ -26,7 +26,7 @@ class WriteSet;
 class IndexEntryBuilder {
  public:
   /// `indexes` holds ordinals of indexes in `table`. For a partitioned table, `table` is the
-  /// definition of one store.
+  /// definition of one partition or subpartition.
   IndexEntryBuilder(catalog::TablePtr table, std::vector<uint32_t> indexes);
 
   const catalog::TableDef& table() const { return *table_; }

@@ -1,5 +1,6 @@
-// Reads and writes partitioned tables. Each store (see core/catalog/partitioning.h) has its own
-// reader or writer, which is created on first use.
+// Reads and writes partitioned tables. Each partition or subpartition is called a store (see
+// core/catalog/partitioning.h), and has its own TableReader or TableWriter, which is created on
+// first use.
 //
 // A scan reads the stores one after another or, if order matters, merges their rows by key. A
 // unique check needs only one store, because every unique key contains all partitioning columns.
@@ -84,7 +85,8 @@ class PartitionedWriter final : public TableWriter {
 
   const TransactionParts& transaction_;
   const catalog::TablePtr table_;
-  std::vector<bool> refused_;  // Indexed by store. Empty if all stores are selected.
+  /// By store ordinal, true if the store is not selected. Empty if all stores are selected.
+  std::vector<bool> refused_;
   std::vector<std::unique_ptr<VolumeTableWriter>> writers_;
 };
 

@@ -3,9 +3,9 @@
 //
 // A change starts from the latest version of the row and writes only the index entries that it
 // alters. Consistent reads apply the transaction's changes on top of its snapshot, in which the row
-// may be older or absent. They would find the row under its old values and miss it under its
+// may be older or absent. Such reads would find the row under its old values and miss it under its
 // current ones. Before its first change to such a row, the transaction therefore also writes the
-// difference between the entries of the two versions.
+// difference between the index entries of the snapshot's version and those of the latest version.
 //
 // These extra writes do not alter the volume. The entries that they put already exist, those that
 // they delete do not, and the row's lock keeps this true until the commit.

@@ -64,7 +64,8 @@ struct ScanRequest {
 class TableReader {
  public:
   virtual ~TableReader() = default;
-  /// Restricts later reads of a partitioned table to the stores with these ordinals.
+  /// Restricts later reads of a partitioned table to the stores (partitions or subpartitions) with
+  /// these ordinals.
   virtual void SelectStores(std::span<const uint32_t> stores) {}
   /// Starts or restarts a scan. The spans in `request` are copied.
   virtual void Open(const ScanRequest& request) = 0;

@@ -1,6 +1,6 @@
-// TableStore gives table readers and writers access to the views and the write set for one table.
-// These belong to the volume for a permanent table, and to the session's in-memory volume for a
-// temporary table.
+// TableStore gives a TableReader or TableWriter access to the read views and the write set for one
+// table. These belong to the volume for a permanent table, and to the session's in-memory volume
+// for a temporary table. The class is unrelated to the "stores" of a partitioned table.
 #pragma once
 
 #include <string_view>
@@ -26,18 +26,18 @@ class TableStore {
 
   bool temporary() const { return temporary_; }
   WriteSet& changes() const { return *changes_; }
-  /// Returns the slot for consistent reads, and takes the snapshot if there is none yet. Temporary
-  /// tables use the same slot for all reads.
+  /// Returns the holder of the view for consistent reads, and takes the snapshot if there is none
+  /// yet. Temporary tables use the same view for all reads.
   ViewSlot& Snapshot() const;
-  /// Returns the slot for locking reads and constraint checks.
+  /// Returns the holder of the view for locking reads and constraint checks.
   ViewSlot& Latest() const;
-  /// Returns the view of the Latest() slot, opening it if necessary.
+  /// Returns the view that Latest() holds, opening it if necessary.
   storage::ReadView& LatestView() const;
 
   void Put(std::string_view key, std::string_view value) const;
   void Delete(std::string_view key) const;
-  /// Makes the commit advance the Freshness slot of an additional key that other transactions lock,
-  /// such as a unique value. Does nothing for a temporary table.
+  /// Makes the commit record a change to an additional key that other transactions lock, such as a
+  /// unique value (see core/txn/freshness.h). Does nothing for a temporary table.
   void RecordChangedKey(std::string_view key) const;
 
  private:

@@ -47,8 +47,8 @@ class TableWriter {
   virtual bool Reread(std::span<types::Value> row, types::Value row_id, Arena* arena) {
     return true;
   }
-  /// Restricts a partitioned table to the stores with these ordinals. Writing a new row to another
-  /// store throws ER_ROW_DOES_NOT_MATCH_GIVEN_PARTITION_SET (1748).
+  /// Restricts a partitioned table to the stores (partitions or subpartitions) with these ordinals.
+  /// Writing a new row to another store throws ER_ROW_DOES_NOT_MATCH_GIVEN_PARTITION_SET (1748).
   virtual void SelectStores(std::span<const uint32_t> stores) {}
   virtual void set_foreign_key_checks(bool on) = 0;
   /// Declares that the caller changes the conflicting row after a duplicate key, as REPLACE and ON

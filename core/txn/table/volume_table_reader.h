@@ -9,6 +9,8 @@
 // Gap locks end at the bounds of the range where possible, so that they do not block changes
 // outside it. A search by all columns of a unique index locks only the record or, if there is none,
 // the gap.
+//
+// core/txn/state/read_views.h describes the snapshot view and the latest view.
 #pragma once
 
 #include <memory>
@@ -46,11 +48,15 @@ class VolumeTableReader final : public TableReader {
   void set_row_keys(std::vector<std::string>* keys) { row_keys_ = keys; }
 
  private:
-  /// The result of LockCandidate(). kGapOnly means that the record is not locked yet, and kStale
-  /// that everything is locked but the view is out of date. In both cases the caller must search
-  /// again.
+  /// The result of LockCandidate():
+  /// - kReady: the row is locked and can be returned.
+  /// - kSkip: another transaction has locked the row, and the scan passes over it.
+  /// - kGapOnly: the record is not locked yet. The caller must search again.
+  /// - kStale: everything is locked, but the view is out of date. The caller must search again.
   enum class Locked : uint8_t { kReady, kSkip, kGapOnly, kStale };
 
+  /// Returns the lock mode to use, given the isolation level, the kind of table and the role of the
+  /// instance.
   LockMode EffectiveLock(LockMode requested) const;
   /// Counts the start of a range scan and chooses row_counter_, as MySQL's Handler_read_* do.
   void CountSeek(const ScanRequest& request);
@@ -58,6 +64,7 @@ class VolumeTableReader final : public TableReader {
   void PlanCovering();
   void DecodeCovering(std::string_view key, types::Value* row, Arena* arena);
   ViewSlot& Slot();
+  /// Returns the statement number below which the transaction's own changes are visible.
   uint32_t StatementLimit() const;
   const catalog::IndexDef& index() const { return table_->indexes[index_]; }
 
@@ -66,7 +73,9 @@ class VolumeTableReader final : public TableReader {
   void Advance();
   bool InRange(std::string_view key) const;
   bool NextConsistent(types::RowBatch* batch);
+  /// Reads, with a lock, a range that consists of one complete unique key.
   bool NextPoint(types::RowBatch* batch);
+  /// Reads the rows that ScanRequest::rows lists.
   bool NextByPosition(types::RowBatch* batch);
   bool NextLocking(types::RowBatch* batch);
   void SeekLocking();
@@ -74,16 +83,23 @@ class VolumeTableReader final : public TableReader {
   /// locked, satisfies the semi-consistent read predicate.
   bool CommittedVersionMatches();
   Locked LockCandidate(std::string_view key);
+  /// GapBegin() and GapEnd() return the outer ends of the gaps before the range's first record and
+  /// after its last. An empty string means the start or the end of the index.
   std::string GapBegin();
   std::string GapEnd() const;
+  /// Locks the gap next to `key` and, if possible in the same request, its record. Returns false if
+  /// the caller must lock the record separately.
   bool LockAdjacentGap(std::string_view key, LockOutcome* outcome);
+  /// Locks the gap between the last row and the end of the range.
   void LockEnd();
+  /// Returns the last key of the index below `key`, or an empty string if there is none.
   std::string NeighbourBelow(std::string_view key);
 
   bool GetConsistent(std::string_view key, bool clustered, std::span<const uint32_t> columns,
                      types::Value* row, Arena* arena);
   bool GetLocking(std::string_view key, bool clustered, std::span<const uint32_t> columns,
                   types::Value* row, Arena* arena);
+  /// Locks the gap in which the missing `key` would lie.
   void LockMissingGap(std::string_view key);
   /// Looks up the stored row that a secondary index entry refers to. Returns false if it does not
   /// exist.
@@ -94,6 +110,7 @@ class VolumeTableReader final : public TableReader {
   bool IsNew() {
     return returned_keys_ == nullptr || returned_keys_->insert(clustered_key_).second;
   }
+  /// Finds the first index entry that starts with `prefix`. Returns false if there is none.
   bool FindUnique(storage::ReadView& view, std::string_view prefix, std::string* key,
                   std::string_view* entry);
   types::Value DecodeExternal(std::string_view cell, const types::DataType& type,
@@ -131,6 +148,7 @@ class VolumeTableReader final : public TableReader {
   bool bounds_rows_ = false;   // A bound extends into the clustered key suffix.
   bool is_covering_ = false;
   std::vector<CoveringPart> covering_;  // The key parts up to the last requested one.
+  /// The positions in `row_` that receive the implicit row id.
   std::vector<uint32_t> row_id_targets_;
   const std::vector<std::string>* rows_ = nullptr;  // ScanRequest::rows.
   std::vector<uint32_t>* rows_found_ = nullptr;
@@ -143,6 +161,7 @@ class VolumeTableReader final : public TableReader {
   std::string begin_, end_;  // The key range [begin_, end_).
   uint32_t statement_limit_ = 0;
   std::unique_ptr<MergedCursor> cursor_;
+  /// The ViewSlot::generation() at which the cursor was positioned.
   uint64_t generation_ = 0;
   std::string last_key_;       // The key of the row returned last.
   std::string candidate_;      // The key being locked.

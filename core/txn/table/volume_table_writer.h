@@ -49,14 +49,17 @@ class VolumeTableWriter final : public TableWriter {
   /// sets `found_key_` and `*stored`, and returns true.
   bool FindUniqueOwner(std::string_view unique_key, std::string_view own_clustered_key,
                        std::string_view* stored);
-  /// Calls FindUniqueOwner() for each value that `row` has in a unique index, until one is a
+  /// Calls FindRowWithUniqueValue() for each value that `row` has in a unique index, until one is a
   /// duplicate.
   bool FindOwner(const catalog::IndexDef& index, std::span<const types::Value> row,
                  std::string_view own_clustered_key, std::string_view* stored);
+  /// Implements the search of FindRowWithUniqueValue() and locks the row that it finds.
   bool LockUniqueOwner(std::string_view unique_key, std::string_view own_clustered_key,
                        std::string_view* stored);
   /// Decodes all columns of a stored row. The values are allocated in `arena`.
   void DecodeRow(std::string_view stored, std::span<types::Value> row, Arena* arena);
+  /// Returns the result for a duplicate in the index with ordinal `index`. `stored` is the
+  /// conflicting row.
   WriteResult Duplicate(int index, std::string_view stored, Arena* arena);
   /// Returns true, and fills `*result`, if another row has one of the row's new unique values.
   bool HasDuplicate(std::span<const types::Value> row, std::span<const types::Value> old_row,
@@ -80,6 +83,7 @@ class VolumeTableWriter final : public TableWriter {
   bool HasOneEntry(const catalog::IndexDef& index) const {
     return index.stored() && (!has_arrays_ || table_->ArrayPart(index) == nullptr);
   }
+  /// Returns true if the rows have identical values in the columns of `index`.
   bool SameParts(const catalog::IndexDef& index, std::span<const types::Value> a,
                  std::span<const types::Value> b) const;
   std::string EntryKey(const catalog::IndexDef& index, std::span<const types::Value> row,
@@ -87,7 +91,10 @@ class VolumeTableWriter final : public TableWriter {
   /// Returns true if a foreign key action has changed or deleted the row since it was read as
   /// `row`.
   bool IsOutOfDate(std::string_view clustered_key, std::span<const types::Value> row, Arena* arena);
+  /// Sets `*stored` to the latest encoded version of the row. Returns false if there is none.
   bool StoredRow(std::string_view clustered_key, std::string_view* stored);
+  /// Writes and deletes out-of-row values to turn the stored row into `new_row`. Returns one cell
+  /// per column, or no cells if the new row has no out-of-row values.
   std::vector<ExternalCell> ChangeExternal(std::string_view old_stored,
                                            std::span<const types::Value> old_row,
                                            std::span<const types::Value> new_row);
@@ -97,6 +104,7 @@ class VolumeTableWriter final : public TableWriter {
   const TableStore store_;
   const CascadeStep* const cause_;
   bool foreign_key_checks_ = true;
+  /// True if a column can hold values that are stored out of row.
   bool may_be_external_ = false;
   bool has_arrays_ = false;  // The table has multi-valued indexes.
   const bool row_locks_;     // False if no other transaction can access the table.

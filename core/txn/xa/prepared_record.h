@@ -18,8 +18,8 @@ class WriteSet;
 /// and locks.
 std::string EncodePrepared(const Xid& xid, const WriteSet& changes, const TransactionCore& core,
                            const LockTable& locks);
-/// Decodes only the XID, for which the first piece of the record is enough. Throws ER_UNKNOWN_ERROR
-/// (1105) if the record is corrupt.
+/// Decodes only the XID. A record is split over several catalog rows, and the first of them is
+/// enough for this. Throws ER_UNKNOWN_ERROR (1105) if the record is corrupt.
 Xid DecodePreparedXid(std::string_view text);
 /// Restores the changes, row counts and locks of a record into a new transaction. Throws
 /// ER_UNKNOWN_ERROR (1105) if the record is corrupt.

@@ -83,6 +83,7 @@ class PreparedTransactions {
 
   bool IsOnVolume(const Branch& branch);
   void StoreBranch(const Xid& xid, Branch branch);
+  /// Releases the branch's locks and memory in this process. Its catalog rows remain.
   void Forget(Branch* branch);
 
   TransactionManager& manager_;

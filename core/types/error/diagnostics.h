@@ -1,7 +1,8 @@
-// Defines Diagnostics, the conditions of the most recent statement as SHOW WARNINGS lists them.
+// Defines Diagnostics, the conditions (notes, warnings and errors) of the most recent statement as
+// SHOW WARNINGS lists them.
 //
-// Every warning raised during execution is added here. The dispatcher clears the conditions at the
-// start of each statement, except for diagnostic statements that read them. Conditions beyond
+// Every warning raised during execution is added here. The conditions are cleared at the start of
+// each statement, except for diagnostic statements that read them. Conditions beyond
 // max_error_count are counted but not stored. The class is not thread-safe.
 #pragma once
 
@@ -87,7 +88,7 @@ class Diagnostics {
   uint32_t total() const { return total_; }
   uint32_t errors() const { return errors_; }
   /// Returns true if a stored condition has at least the given severity, ignoring warnings about
-  /// deprecated delimiters. After a conversion, this means that the value was not accepted
+  /// deprecated delimiters in dates. After a conversion, true means that the value was not accepted
   /// unchanged.
   bool HasValueCondition(Severity min_severity) const;
 

@@ -1,8 +1,9 @@
-// Classes of SqlError codes, for code that catches an error and continues.
+// Classifies SqlError codes, for code that catches an error and continues.
 //
-// A handler names the codes or the class that it expects and rethrows the rest, so that a KILL, a
-// lock wait timeout or a storage failure never turns into a successful but incomplete result.
-// `make lint` checks that every handler either rethrows or states why it takes any error.
+// A catch block names the codes or the class of codes that it expects and rethrows the rest, so
+// that a KILL, a lock wait timeout or a storage failure never turns into a successful but
+// incomplete result. `make lint` checks that every catch block either rethrows or states why it
+// accepts any error.
 #pragma once
 
 #include "core/types/error/sql_error.h"

@@ -1,6 +1,6 @@
-// Defines SqlError, the exception with which a statement fails in the compute layer. It may be
-// thrown anywhere, and the dispatcher reports it to the client. Other code that catches it follows
-// the rules in error_classes.h.
+// Defines SqlError, the exception with which an SQL statement fails. It may be thrown anywhere
+// during parsing or execution, and is then reported to the client. Code that catches it for any
+// other purpose follows the rules in error_classes.h.
 //
 // The table in sql_error.cc holds the symbol, number, SQLSTATE and message text of each error, as
 // MySQL 8.0 defines them. Placeholders in the texts use fmt's {} syntax.

@@ -52,6 +52,7 @@ class TangentPlane {
   struct Vector {
     double x = 0, y = 0, z = 0;
   };
+  /// Returns a vector that points from the centre of the ellipsoid to `point`.
   static Vector DirectionOf(double flattening, Point point);
   static double Dot(const Vector& a, const Vector& b) { return a.x * b.x + a.y * b.y + a.z * b.z; }
   Point ProjectPoint(Point point);

@@ -46,7 +46,7 @@ struct ReferenceSystem {
   std::string definition;  // The definition in OGC well-known text.
   std::string description;
 
-  // ReadDefinition() derives the remaining fields from `definition`.
+  // ParseSystemDefinition() derives the remaining fields from `definition`.
   bool geographic = false;
   Ellipsoid ellipsoid;
   /// The axis order of input and output. Stored values always have the longitude as X.

@@ -19,9 +19,10 @@ enum Location : uint8_t { kInterior, kBoundary, kExterior };
 /// A DE-9IM intersection matrix.
 class Matrix {
  public:
-  /// Returns the dimension of the intersection of the two parts, or -1 if it is empty.
+  /// Returns the dimension of the intersection of part `a` of the first set with part `b` of the
+  /// second, or -1 if it is empty.
   int at(Location a, Location b) const { return cells_[a][b]; }
-  /// Returns true if the two parts intersect.
+  /// Returns true if part `a` of the first set intersects part `b` of the second.
   bool any(Location a, Location b) const { return cells_[a][b] >= 0; }
   /// Increases an entry to `dimension` if it is lower.
   void Raise(Location a, Location b, int dimension) {

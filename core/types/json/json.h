@@ -85,8 +85,9 @@ inline constexpr int kMaxJsonDepth = 100;
 /// sets `*error_at` to the byte offset of the error. Throws ER_JSON_DOCUMENT_TOO_DEEP (3157) if the
 /// nesting exceeds kMaxJsonDepth.
 bool ParseJson(std::string_view text, Json* out, std::string* error, size_t* error_at);
-/// Parses text produced by PrintJson(), which is how row format 1 stores JSON. A number becomes a
-/// DECIMAL if no DOUBLE would be printed that way. Returns JSON null if the text is invalid.
+/// Parses text produced by PrintJson(), which is how rows in the older row format (version 1) store
+/// JSON. A number becomes a DECIMAL if no DOUBLE would be printed that way. Returns JSON null if
+/// the text is invalid.
 Json ParsePrintedJson(std::string_view text);
 
 /// Returns `json` in the binary format. Throws ER_JSON_DOCUMENT_TOO_DEEP (3157) if the nesting

@@ -26,10 +26,10 @@ class JsonEditor {
   bool Has(const JsonPath& path);
   /// Replaces the value at `path`, which must exist.
   void Replace(const JsonPath& path, Json value);
-  /// Adds a value at `path`, which must not exist yet. If the last leg is an array index, the value
-  /// is appended, or prepended if the index counts from the end; a non-array parent is first
-  /// wrapped in an array. Does nothing if the parent is missing, or if the last leg is a key and
-  /// the parent is not an object.
+  /// Adds a value at `path`, which must not exist yet. If the last leg (step) of the path is an
+  /// array index, the value is appended, or prepended if the index counts from the end; a non-array
+  /// parent is first wrapped in an array. Does nothing if the parent is missing, or if the last leg
+  /// is a key and the parent is not an object.
   void Add(const JsonPath& path, Json value);
   /// Removes the member or element at `path`, if it exists. The path must have at least one leg.
   void Remove(const JsonPath& path);
@@ -50,6 +50,7 @@ class JsonEditor {
   /// Returns the position that `path` refers to, or nullopt if there is none or the document has
   /// been converted to a tree.
   std::optional<Slot> FindSlot(const JsonPath& path) const;
+  /// Returns a mutable pointer to the first byte of `container` within `bytes_`.
   char* Writable(JsonView container) const;
   /// Overwrites the value at `slot`. Returns false if the new value does not fit.
   bool ReplaceInPlace(const Slot& slot, const Json& value);

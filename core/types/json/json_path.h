@@ -1,4 +1,5 @@
-// Parses and evaluates JSON path expressions. This example has every kind of leg:
+// Parses and evaluates JSON path expressions. A path is a sequence of steps, which MySQL calls
+// legs. This example has every kind of leg:
 //
 //   $.a."b c"[2][last-1][1 to 3].*[*]**.x
 #pragma once

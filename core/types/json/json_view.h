@@ -71,7 +71,10 @@ class JsonView {
  private:
   /// Creates a view of the value at the start of `rest`, which may extend beyond the value.
   JsonView(JsonTag tag, std::string_view rest, int depth);
+  /// Validates the header of an array or object, sets `type_` and `count_`, and returns the value's
+  /// size in bytes.
   size_t ReadContainer(std::string_view rest);
+  /// Validates an opaque value, sets `type_`, and returns the value's size in bytes.
   size_t ReadOpaque(std::string_view rest);
   JsonHeader header() const { return {tag_, count_}; }
 

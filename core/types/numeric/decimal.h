@@ -30,6 +30,7 @@ class Decimal {
   static constexpr int kMaxPrecision = 65;
   static constexpr int kMaxScale = 30;
   static constexpr int kWords = 12;
+  /// The index of the first word before the decimal point.
   static constexpr int kPointWord = 4;
   static constexpr uint32_t kBase = 1000000000;
 
@@ -109,12 +110,17 @@ class Decimal {
 
  private:
   static int CompareMagnitude(const Decimal& a, const Decimal& b);
+  /// Adds the absolute values. Returns false if the sum overflows.
   static bool AddMagnitude(const Decimal& a, const Decimal& b, Decimal* out);
   static void SubtractMagnitude(const Decimal& larger, const Decimal& smaller, Decimal* out);
+  /// Stores the absolute value, rounded to an integer, in `*out`. Returns kOverflow if it does not
+  /// fit.
   DecimalStatus ToMagnitude(uint64_t* out) const;
   /// Returns the digit at 10^power, where `power` is between -36 and 71.
   int DigitAt(int power) const;
+  /// Adds `digit` times 10^power, without carrying.
   void AddDigit(int power, int digit);
+  /// Turns a negative zero into zero.
   void Normalize();
 
   std::array<uint32_t, kWords> words_{};

@@ -9,7 +9,7 @@
 
 namespace sixfold::types {
 
-/// The units of an interval. The order must match that of the parser's units.
+/// The units of an interval. The order must match that of sql::IntervalUnit.
 enum class IntervalUnit : uint8_t {
   kMicrosecond,
   kSecond,

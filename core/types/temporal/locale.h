@@ -21,7 +21,8 @@ struct Locale {
 /// The decimal point and the digit grouping of a locale.
 struct NumberStyle {
   std::string_view point, separator;
-  bool pairs = false;  // True if only the last group has three digits, as in 12,34,567.
+  /// True if the last group has three digits and the others two, as in 12,34,567.
+  bool pairs = false;
 };
 
 /// Returns all locales, in the order of their MySQL locale numbers.

@@ -69,7 +69,8 @@ const Collation* FindCollation(std::string_view name);
 /// Returns the collation with this MySQL ID, or null if there is none.
 const Collation* FindCollation(uint16_t id);
 /// Returns the ID that the catalog stores for `collation`. It encodes both the MySQL ID and the
-/// version of the sort order (see collation_versions.cc).
+/// version of the sort order, because a column keeps the order that it was created with when a
+/// later release changes the collation (see collation_versions.cc).
 uint32_t StoredCollationId(const Collation& collation);
 /// Returns the collation version for an ID from StoredCollationId(), or null if the ID is unknown.
 const Collation* CollationOfStoredId(uint32_t id);

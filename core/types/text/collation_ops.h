@@ -1,4 +1,5 @@
-// The implementations of collations. Each family of collations shares one table of functions.
+// The implementations of collations. Each family of collations shares one table of functions. See
+// collation.h for weights and sort keys.
 #pragma once
 
 #include <cstdint>
@@ -52,8 +53,8 @@ inline bool IsUca(const CollationOps* ops) {
 /// such as Czech "ch". With contractions, the weights of a string do not always start with the
 /// weights of its prefix.
 bool HasContractions(const Collation& collation);
-/// Returns the part of `prefix` before the first character that could be part of a contraction in
-/// any string that starts with `prefix`.
+/// Returns `prefix` up to the first character that could be part of a contraction, either within
+/// `prefix` or together with characters that follow it.
 std::string_view PrefixBeforeContractions(const Collation& collation, std::string_view prefix);
 
 inline constexpr uint16_t kLastCollationId = 323;

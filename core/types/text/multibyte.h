@@ -30,14 +30,18 @@ class MultiByteMap {
   bool Encode(uint32_t code_point, std::string* out) const;
 
  private:
+  /// The byte ranges of the well-formed characters of one character set.
   struct Rule;
   static const Rule& RuleOf(const Charset& charset);
 
   explicit MultiByteMap(const Charset& charset);
+  /// Decodes `bytes` with the ICU converter. If they are one non-ASCII character, stores its code
+  /// point in `*slot` and records the reverse mapping.
   void Add(void* converter, std::initializer_list<unsigned char> bytes, uint32_t* slot);
   void FillPairs(void* converter);
   void FillTriples(void* converter);
   void FillQuads(void* converter);
+  /// Returns the position of the four-byte character at `p` in `quads_`.
   static uint32_t QuadIndex(const unsigned char* p);
 
   const Rule& rule_;

@@ -13,8 +13,9 @@ namespace sixfold::types {
 /// `escape` is the code point of the escape character, or 0 for none.
 std::string LikeLiteralPrefix(const Charset& charset, std::string_view pattern, uint32_t escape);
 
-/// Appends a common prefix of the sort keys of all strings that start with `prefix`, as compared by
-/// Collation::SameChar(). The keys of other strings may also start with these bytes.
+/// Appends bytes with which the sort key of every string that begins with `prefix` starts.
+/// Characters of `prefix` are matched as by Collation::SameChar(). The keys of other strings may
+/// also start with these bytes.
 void AppendSortKeyPrefix(const Collation& collation, std::string_view prefix, std::string* out);
 
 }  // namespace sixfold::types

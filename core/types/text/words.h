@@ -61,7 +61,9 @@ class WordReader {
   bool Next(Word* word) { return gram_chars_ == 0 ? NextRun(word) : NextGram(word); }
 
  private:
+  /// Reads the next whole word.
   bool NextRun(Word* word);
+  /// Reads the next n-gram.
   bool NextGram(Word* word);
 
   const Charset& charset_;

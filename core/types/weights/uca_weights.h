@@ -12,14 +12,16 @@
 
 namespace sixfold::types {
 
-/// Caches the weights and contractions of a WeightSource. This class is thread-safe.
+/// Caches the weights and contractions (character sequences that sort as one letter) of a
+/// WeightSource. This class is thread-safe.
 class UcaWeights {
  public:
   explicit UcaWeights(std::unique_ptr<WeightSource> source);
   ~UcaWeights();
 
-  /// Returns the weights of `code_point` on `level` (0 to 2). The span is empty if the character is
-  /// ignored on that level. `code_point` must not exceed 0x10FFFF.
+  /// Returns the weights of `code_point` on `level`: 0 for base letters (the primary weights), 1
+  /// for accents and 2 for case. The span is empty if the character is ignored on that level.
+  /// `code_point` must not exceed 0x10FFFF.
   std::span<const uint16_t> Of(uint32_t code_point, int level) const {
     const Page* page = pages_[code_point >> 8].load(std::memory_order_acquire);
     if (page == nullptr) [[unlikely]]
@@ -54,6 +56,7 @@ class UcaWeights {
 
  private:
   struct Page {
+    /// For each level, the position in `weights` at which each character's weights start.
     std::array<std::array<uint16_t, 257>, 3> offsets;
     LevelWeights weights;
   };

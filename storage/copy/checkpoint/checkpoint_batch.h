@@ -1,9 +1,9 @@
 // A CheckpointBatch is the input of one checkpoint: the row versions of a range of the durable log,
 // grouped by key and in key order.
 //
-// A batch normally comes from the recent layer, which is already sorted, but it can also be built
-// from log records. Groups are checkpointed in parallel, each with an iterator over its own key
-// range.
+// A batch normally comes from the recent layer (recent_layer.h), which is already sorted, but it
+// can also be built from log records. Groups are checkpointed in parallel, each with an iterator
+// over its own key range.
 #pragma once
 
 #include <memory>

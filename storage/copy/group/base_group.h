@@ -1,4 +1,5 @@
-// One protection group of one copy, stored in a fully durable LMDB environment.
+// One protection group (a key range of the volume) of one copy, stored in a fully durable LMDB
+// environment.
 //
 // Tables (docs/internals/formats/base.md). Keys are stored keys (storage/lmdb/version_key.h), and
 // row values are encoded as in row_value.h.
@@ -20,8 +21,8 @@
 // older versions, and each of those names the next older checkpoint. A reader follows the chain to
 // the first version at or below its snapshot. If the chain ends first, the row did not exist.
 //
-// The floor is the lowest LSN at which a snapshot can be read. The window floor is the lowest LSN
-// at which a restore point can be read.
+// The floor is the lowest LSN at which an MVCC snapshot can be read. The window floor is the lowest
+// LSN at which a restore point can be read.
 //
 // Invariants:
 // 1. A checkpoint, with its rows, history, trimming and state, is one LMDB transaction. After a
@@ -163,9 +164,9 @@ class BaseGroup {
   /// with a checkpoint.
   StatusOr<size_t> DeleteRowsBeyondEnd(size_t bytes);
 
-  /// Returns the floor at which there will be more to trim than the last checkpoint removed, such
-  /// as the rows of a dropped table or a large history. Returns kMaxLsn if there is no such
-  /// backlog. Any thread.
+  /// Returns the LSN that the floor must reach before the backlog can be trimmed. The backlog is
+  /// what the last checkpoint could not remove, such as the rows of a dropped table or a large
+  /// history. Returns kMaxLsn if there is no such backlog. Any thread.
   Lsn untrimmed() const { return Lsn(untrimmed_.load(std::memory_order_relaxed)); }
 
   // These two may be called from any thread.
@@ -226,6 +227,7 @@ class BaseGroup {
   Status StoreState(MDB_txn* txn, const GroupState& state);
   StatusOr<size_t> UnusedBytes();
   Status CheckReclaimableSpace();
+  /// Updates untrimmed(). `history` is the floor at which more history can be trimmed, or kMaxLsn.
   Status RecordUntrimmed(MDB_txn* txn, Lsn history);
   Status Commit(LmdbWriteTxn txn, const GroupState& state);
   Status Commit(LmdbWriteTxn txn, const GroupState& state, Lsn window_floor);

@@ -1,4 +1,5 @@
-// Finds the free pages of a group's file and returns their disk space to the file system.
+// Finds the free pages of a protection group's LMDB file and returns their disk space to the file
+// system.
 //
 // LMDB keeps freed pages in its file for later reuse, so a group that has lost most of its rows
 // would never shrink. Instead, holes are punched in the file where there are runs of free pages.
@@ -16,8 +17,8 @@ namespace sixfold::storage {
 class LmdbEnv;
 class LmdbReadTxn;
 
-/// Returns one flag for each of the first `pages` pages, which is true if the page is free in the
-/// snapshot of `read`.
+/// Returns one flag for each of the first `pages` pages, which is true if the page is free as the
+/// LMDB transaction `read` sees the file.
 StatusOr<std::vector<bool>> FreePagesOf(LmdbReadTxn& read, size_t pages);
 
 /// Punches holes for the pages that transactions up to `last` have freed. Returns the bytes that

@@ -1,6 +1,6 @@
-// Checks a group for corruption by reading all of it. Every table must have the number of entries
-// that it claims, and the rows must be in order and have valid checksums. The check runs in steps,
-// so that the caller can pause between them and leave the disk to other work.
+// Checks a protection group for corruption by reading all of it. Every table must have the number
+// of entries that it claims, and the rows must be in order and have valid checksums. The check runs
+// in steps, so that the caller can pause between them and leave the disk to other work.
 #pragma once
 
 #include <string>
@@ -42,6 +42,7 @@ class GroupCheck {
   size_t expected_ = 0;  // The entries that the current table claims to have.
   // These are used for the table `rows` only.
   std::vector<DroppedPrefix> dead_;
+  /// The key of the previous row.
   std::string_view before_;
   ScanAhead ahead_;
 };

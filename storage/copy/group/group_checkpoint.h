@@ -1,9 +1,9 @@
-// One checkpoint of one protection group: an LMDB write transaction that applies a batch key by
-// key. If it is destroyed before Finish(), it has no effect.
+// One checkpoint of one protection group: an LMDB write transaction that applies a CheckpointBatch
+// key by key. If it is destroyed before Finish(), it has no effect.
 //
 // A corrupt row that is about to be replaced does not stop the checkpoint, because the new version
-// removes the corruption. The floors are raised, so that snapshots that needed the old version or
-// its history are refused.
+// removes the corruption. The floors (the lowest readable LSNs; see base_group.h) are raised, so
+// that snapshots that needed the old version or its history are refused.
 #pragma once
 
 #include <map>
@@ -59,6 +59,7 @@ class GroupCheckpoint {
   /// Reads the stored version of a key, and returns false if there is none. If the row is corrupt,
   /// it sets `*corruption` instead of `*old`.
   StatusOr<bool> ReadOld(std::string_view user_key, StoredVersion* old, Status* corruption);
+  /// Gives up the older versions of a corrupt row, by raising both floors to the checkpoint's LSN.
   Status DiscardHistory(std::string_view user_key, const Status& corruption);
   Status WriteRow(std::string_view user_key, const StoredVersion& version);
   Status RemoveRow(std::string_view user_key);
@@ -73,6 +74,7 @@ class GroupCheckpoint {
   Status TrimTombstones();
   Status TrimDeadPrefixes();
   Status RemoveTombstone(std::string_view stored, std::string_view payload);
+  /// Removes the obsolete retained tombstones at a stored key, and adds `fresh` unless it is null.
   Status UpdateRetainedTombstones(std::string_view stored, const RetainedTombstone* fresh);
   Lsn history_floor() const { return std::min(floor_, window_floor_); }
 

@@ -1,6 +1,6 @@
-// Retained tombstones are tombstones that no snapshot needs any more, but the history window does.
-// They are stored outside the table `rows`, so that scans of current data do not have to skip days
-// of deleted rows.
+// Retained tombstones are tombstones (markers of deleted rows) that no MVCC snapshot needs any
+// more, but a restore point (restore_points.h) still does. They are stored outside the table
+// `rows`, so that scans of current data do not have to skip days of deleted rows.
 //
 //   table `meta`:  `grave`, stored key -> bucket (version_key.h) of tombstones, as row values
 //

@@ -1,6 +1,6 @@
 // Reads and writes the file `splits` of a base store (docs/internals/formats/base.md). It lists, in
-// log order, the splits and merges that have been logged but not yet carried out in this base
-// store.
+// log order, the splits and merges of protection groups that have been logged but not yet carried
+// out in this base store.
 #pragma once
 
 #include <string>

@@ -46,6 +46,7 @@ class BaseImage {
   StatusOr<uint64_t> NextPages(size_t bytes, AlignedBuffer* to);
 
  private:
+  /// A range of adjacent pages in a group's file.
   struct Run {
     uint64_t first = 0;
     uint64_t pages = 0;
@@ -55,6 +56,7 @@ class BaseImage {
   void EndGroup();
   Run NextRun(uint64_t pages_max);
   Status ReadRun(const Run& run, AlignedBuffer* to);
+  /// Appends the checksum to `piece_`, and returns the complete piece.
   std::string_view SealPiece();
 
   std::unique_ptr<BaseExport> base_;
@@ -62,7 +64,9 @@ class BaseImage {
   bool map_sent_ = false;
   size_t group_ = 0;
   uint64_t page_ = 0;  // The next page of `group_`.
+  /// The number of pages of `group_`.
   uint64_t pages_ = 0;
+  /// For each page of `group_`, true if it is free.
   std::vector<bool> free_;
   AlignedBuffer piece_;
 };

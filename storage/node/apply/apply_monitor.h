@@ -1,9 +1,10 @@
-// Tracks how well an AZ applies durable batches to its recent layer (docs/concepts/health.md).
+// Tracks how well an AZ applies durable batches of log records to its recent layer, the shared
+// memory that holds the newest row versions (docs/concepts/health.md).
 //
 // The lag is the age of the oldest durable batch that is not applied yet. If there is none, it is
-// the time that the writer's last message took to become readable. A stall is lag without
-// progress: a large transaction that is applied in slices lags, but does not stall.
-// Home thread only.
+// the time that the writer's last message took to become readable. A stall is lag without progress:
+// a large transaction that is applied in slices lags, but does not stall. Must be used only on the
+// home thread, which runs the daemon's event loop.
 #pragma once
 
 #include <cstdint>
@@ -43,6 +44,7 @@ class ApplyMonitor {
   const Clock& clock_;
   LagTracker lag_;
   Lsn applied_;
+  /// The time at which applying last made progress.
   uint64_t progress_ns_ = 0;
   /// The send time of the last message, or 0 once latency_ns_ has been measured.
   uint64_t unmeasured_sent_ns_ = 0;

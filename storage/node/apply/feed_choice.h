@@ -1,5 +1,7 @@
 // Chooses which copy of an AZ feeds the recent layer, and from which base store the layer restarts
-// when no copy can feed it. These functions are pure.
+// when no copy can feed it. The recent layer holds the newest row versions in shared memory, and
+// feeding it means applying a copy's log to it. A base store holds a copy's checkpointed rows.
+// These functions are pure.
 //
 // The recent layer must cover every change above the applied LSN of the base store with which it is
 // read. It is therefore fed only from a log that starts at or below the layer's position. If no log

@@ -1,12 +1,13 @@
 // Kills processes that hold an LMDB read transaction of this AZ for too long. Such a transaction
-// prevents the reuse of all pages that were freed after it began, so the recent layer would grow in
-// memory without limit.
+// prevents the reuse of all pages that were freed after it began, so the recent layer
+// (recent_layer.h) would grow in memory without limit.
 //
 // The age of a transaction counts from the moment at which it is no longer the newest. The limit is
 // `held_max_ms`, and at most kStoppedMaxMs for a process that is stopped (by SIGSTOP or a
 // debugger). The process is killed through its pidfd, after a second check that it still holds the
-// transaction. Its reader slots are freed only once it is dead, because a live process could read
-// the pages at any time. Home thread only.
+// transaction. Its slots in LMDB's reader table are freed only once it is dead, because a live
+// process could read the pages at any time. Must be used only on the home thread, which runs the
+// daemon's event loop.
 #pragma once
 
 #include <cstdint>

@@ -1,13 +1,13 @@
-// Feeds an AZ's recent layer with durable batches in log order, from whichever copy of the AZ has
-// them. Batches that have just arrived come from memory. Older ones, as after a restart, are read
-// from the log.
+// Feeds an AZ's recent layer (the AZ's newest row versions, in shared memory) with durable batches
+// in log order, from whichever copy of the AZ has them. Batches that have just arrived come from
+// memory. Older ones, as after a restart, are read from the log.
 //
 // The work is done in rounds. A round gathers some batches, applies their records in bounded
 // slices, and publishes the new LSN with the last slice.
 //
 // The feeder also records what a checkpoint needs but the recent layer cannot hold: dropped
 // prefixes, splits and merges of protection groups, and the start of the oldest open large
-// transaction. Home thread only.
+// transaction. Must be used only on the home thread, which runs the daemon's event loop.
 #pragma once
 
 #include <deque>
@@ -73,6 +73,7 @@ class RecentFeeder {
   void ForgetCheckpointed(Lsn lsn);
 
  private:
+  /// Starts a round by collecting batches from position() up to at most `limit`.
   Status Gather(CopyHost& copy, Lsn limit);
   Status GatherFromLog(CopyHost& copy, Lsn from, Lsn limit);
   Status AddBatch(const BatchView& batch, Lsn end);

@@ -36,6 +36,7 @@ class RecordAssembler {
   bool has_open_parts() const { return !parked_.empty(); }
 
  private:
+  /// An open large transaction, whose parts are held until the last one arrives.
   struct Parked {
     // The LSN of the batch with the first part. If another large transaction ended earlier in that
     // batch, this is that transaction's position instead.

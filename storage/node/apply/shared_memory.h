@@ -1,14 +1,15 @@
 // Manages a storage daemon's ownership of its AZ's shared memory. It finds what the previous daemon
 // left, decides whether that may be used, and otherwise starts in a new directory.
 //
-// Row versions are always rebuilt from the log. The progress page and the snapshot table can be
-// inherited, so that a restart does not interrupt readers. That requires all of the following:
+// Row versions are always rebuilt from the log. The progress page (progress_page.h) and the
+// snapshot table (snapshot_table.h) can be inherited, so that a restart does not interrupt the
+// reads of database instances. That requires all of the following:
 // 1. The directory is private, and no other daemon has locked it.
 // 2. The page is intact and names this volume, and no process has reported corruption.
 // 3. A copy's log has the exact batch that the page names, with the same epoch, LSN and checksum.
 // 4. A base store is within the range that the page covers, and none is beyond it.
 //
-// Home thread only.
+// Must be used only on the home thread, which runs the daemon's event loop.
 #pragma once
 
 #include <memory>

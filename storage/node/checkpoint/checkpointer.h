@@ -1,19 +1,20 @@
-// Runs the checkpoints of an AZ. A checkpoint moves durable changes from the recent layer into the
-// base stores of the AZ's copies, in bulk and on a background thread (the checkpoint thread).
-// Afterwards the recent layer is trimmed and the log is recycled.
+// Runs the checkpoints of an AZ. A checkpoint moves durable changes from the recent layer (in
+// shared memory) into the base stores of the AZ's copies (on disk), in bulk and on a background
+// thread (the checkpoint thread). Afterwards the recent layer is trimmed and the log is recycled.
 //
 // A checkpoint starts every `interval_ms` or after `bytes` of log, whichever comes first. It
 // includes only changes that are at least `age_min_ms` old, so that shorter statements need not
-// register a snapshot. Before it starts, its target LSN is published and the registered snapshots
-// are read (snapshot_table.h). Both base stores, and several protection groups of each, are written
-// in parallel, because they spend most of their time waiting for syncs.
+// register their MVCC read snapshots. Before it starts, its target LSN is published and the
+// registered snapshots are read (snapshot_table.h). Both base stores, and several protection groups
+// of each, are written in parallel, because they spend most of their time waiting for syncs.
 //
 // Maintenance runs between checkpoints: splitting and merging groups, and removing the rows of
 // dropped tables. Its budget is twice the size of the last checkpoint, which is enough to copy and
 // then remove as much data as continuous writing adds. A checkpoint that is due waits until the
 // budget is spent. Once the recent layer is full, the writer waits too.
 //
-// The home thread owns everything except the LMDB write transactions of the base stores.
+// The home thread (the thread of the event loop) owns everything except the LMDB write transactions
+// of the base stores.
 #pragma once
 
 #include <atomic>
@@ -95,15 +96,20 @@ class Checkpointer {
   void RecordApplied(uint64_t now_ms);
   bool TakeForcedRequests(uint64_t now_ms, Lsn target);
   void RecordRestorePoint(uint64_t now_ms, Lsn applied);
+  /// Returns the highest LSN that was applied at least `age_min_ms` ago, or 0 if there is none.
   Lsn OldEnoughLsn(uint64_t now_ms);
   bool ShouldCheckpoint(uint64_t now_ms, Lsn target) const;
+  /// Returns the LSN above which the recent layer must retain its row versions.
   Lsn NeededInRecent() const;
+  /// Returns true if a copy needs a checkpoint to recycle its log or to catch up with the other
+  /// copy.
   bool IsDueForSpace(uint64_t now_ms, Lsn target) const;
   void Start(Lsn target);
   bool IsHeldForComparison(Lsn target);
   struct Work;
   StatusOr<Work> Prepare(CopySlot& slot, Lsn target);
   CheckpointFloors PrepareFloors(Lsn target);
+  /// Records and logs the result of a checkpoint or maintenance step of one copy.
   void Report(CopySlot& slot, const Status& status);
   void RecordLostRows(CopySlot& slot, size_t rows);
   void FinishCheckpoint();
@@ -139,10 +145,12 @@ class Checkpointer {
   /// The expired snapshots that have been logged, as (process, connection, LSN).
   std::set<std::tuple<int, uint64_t, Lsn>> too_old_;
   CheckpointErrors errors_;
+  /// The recent layer has been trimmed up to this LSN.
   Lsn trimmed_;
   bool trim_posted_ = false;
   std::function<void(const CopySlot&)> on_groups_changed_;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  /// The `pin` of the last Tick().
   Lsn pin_ = kMaxLsn;
   std::unique_ptr<BackgroundWorker> worker_;
 };

@@ -1,6 +1,6 @@
-// Watches the sizes of the protection groups in the base store that this AZ serves. A group that
-// has outgrown the limit is split into parts of half the limit. A group that is almost empty is
-// merged into its predecessor, so that its files can be removed.
+// Watches the sizes of the protection groups (key ranges) in the base store that this AZ's
+// instances read. A group that has outgrown the limit is split into parts of half the limit. A
+// group that is almost empty is merged into its predecessor, so that its files can be removed.
 //
 // The daemon only asks the writer to log these changes. Every copy carries them out when its
 // checkpoint reaches the log record. If a second daemon requests the same change, the writer

@@ -1,10 +1,10 @@
 // Manages one copy of the volume on its disk, by connecting CopyState to the superblock and the
 // log.
 //
-// CopyState makes the decisions, and this class carries them out. A promise is written to the
-// superblock before it is answered. A membership record is written to the superblock before the
-// batch that contains it is acknowledged. Completed writes are reported back to CopyState. Home
-// thread only.
+// CopyState makes the decisions, and this class carries them out. A promise to refuse older epochs
+// is written to the superblock before it is answered. A membership record is written to the
+// superblock before the batch that contains it is acknowledged. Completed writes are reported back
+// to CopyState. Must be used only on the home thread, which runs the daemon's event loop.
 //
 // The directory of a copy contains `superblock`, `log/` and `base/` (see storage/copy).
 #pragma once
@@ -95,6 +95,7 @@ class CopyHost {
   const std::string& directory() const { return directory_; }
   /// Returns the positions and membership that the copy reports to writers and peers.
   CopyReport Report() const;
+  /// Sets the copy's position (0 to 5) in Membership::members.
   void set_place(uint8_t place) { place_ = place; }
   void set_base_applied(Lsn applied) { base_applied_ = applied; }
   Lsn base_applied() const { return base_applied_; }

@@ -1,5 +1,6 @@
 // Defines CopySlot, one of the two places in an AZ that hold a copy. A slot has a directory and,
-// while a copy is open there, the copy's log and base store. Home thread only.
+// while a copy is open there, the copy's log and base store (its checkpointed rows). Must be used
+// only on the home thread, which runs the daemon's event loop.
 #pragma once
 
 #include <memory>

@@ -10,7 +10,8 @@
 // for lack of space. That provides the space for opening an epoch, for a DROP TABLE, and for the
 // checkpoints that free the table's space. The copy has no room until the reserve is restored.
 //
-// The result is stored in CopySlot::space. Home thread only.
+// The result is stored in CopySlot::space. Must be used only on the home thread, which runs the
+// daemon's event loop.
 #pragma once
 
 #include <array>
@@ -32,7 +33,8 @@ class DiskSpaceMonitor {
   /// Measures the disks if that is due, and returns true if it did. `served` is the copy whose base
   /// store the readers use, or null.
   bool Tick(uint64_t now_ms, const CopySlot* served);
-  /// Returns true if the disk of `served` is full and its sibling is the better copy to read.
+  /// Returns true if the disk of `served` is full and the AZ's other copy is the better copy to
+  /// read.
   bool ShouldServeSibling(const CopySlot& served) const;
   /// Returns the room of the copies as last measured. An offline copy has no limit.
   SpaceReport Report() const;

@@ -1,7 +1,8 @@
 // Wraps a Disk to simulate temporary faults, for ALTER SYSTEM SIMULATE DISK FAILURE and DISK
 // CONGESTION. Writes to files in a faulty directory are delayed, either until the fault ends or for
 // a random time, and are then passed on unchanged. Reads and file creation are not affected.
-// Without a fault, a write costs one extra call. Home thread only.
+// Without a fault, a write costs one extra call. Must be used only on the home thread, which runs
+// the daemon's event loop.
 #pragma once
 
 #include <cstdint>

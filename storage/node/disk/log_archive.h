@@ -1,5 +1,5 @@
-// Copies the sealed segments of an AZ's log to an archive directory (log/archive_file.h) before
-// they are recycled.
+// Copies the sealed segments (log files that receive no more writes) of an AZ's log to an archive
+// directory (log/archive_file.h) before they are recycled.
 //
 // Invariants:
 // 1. Only log that is known to be durable is archived, in order, and each batch once. After a
@@ -8,8 +8,8 @@
 //    failing archive must not fill the disks of the copies. Log that this AZ has lost in that way,
 //    or never had, shows as a gap between the names of two files, and a warning is logged.
 //
-// Commits never wait for the archive. The class runs on the home thread, and has its own worker
-// that reads and writes the files.
+// Commits never wait for the archive. The class runs on the home thread (the thread of the event
+// loop), and has its own worker that reads and writes the files.
 #pragma once
 
 #include <memory>
@@ -44,10 +44,13 @@ class LogArchive {
   Lsn archived() const { return archived_.value_or(Lsn()); }
 
  private:
+  /// Returns the copy from which to archive next, or null if there is nothing to archive.
   CopySlot* Source() const;
+  /// Lists the archive directory in the background to initialize `archived_`.
   void FindEnd();
   void ArchiveNext(CopySlot& slot);
   void OnArchived(const LogPiece& piece);
+  /// Records and logs the result of a background job.
   void Finished(const Status& status);
 
   const std::string directory_;

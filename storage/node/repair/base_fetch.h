@@ -1,10 +1,10 @@
-// Rebuilds the missing or unusable base store of a copy from a peer's image
-// (docs/internals/formats/base.md, "Image").
+// Rebuilds the missing or unusable base store of a copy from a peer's image, which consists of the
+// raw pages of the peer's base store (docs/internals/formats/base.md, "Image").
 //
 // While there are no commits, several parts are requested ahead of the one being written, so that
 // the peer, the network and the disk work in parallel. While there are commits, one small part is
-// fetched at a time, with a pause after each. The class runs on the home thread, and writes the
-// parts on the checkpoint thread.
+// fetched at a time, with a pause after each. The class runs on the home thread (the thread of the
+// event loop), and writes the parts on the checkpoint thread.
 #pragma once
 
 #include <deque>
@@ -46,6 +46,7 @@ class BaseFetch final : public BaseRebuild {
   bool writing_ = false;
   // While writing_ is true, the checkpoint thread owns these.
   std::unique_ptr<BaseImport> import_;
+  /// The result of the last write.
   Status written_;
 };
 

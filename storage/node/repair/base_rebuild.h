@@ -1,5 +1,6 @@
-// Defines the base class of the rebuilds that replace a missing or unusable base store. BaseFetch
-// copies it from a peer, and SiblingBase from the other copy of the AZ. Home thread only.
+// Defines the base class of the rebuilds that replace a missing or unusable base store (a copy's
+// checkpointed rows on disk). BaseFetch copies it from a peer, and SiblingBase from the other copy
+// of the AZ. Must be used only on the home thread, which runs the daemon's event loop.
 #pragma once
 
 #include <functional>

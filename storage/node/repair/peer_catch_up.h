@@ -2,9 +2,10 @@
 // other AZs. That is usually durable log. It is a whole base store if the copy has an empty disk,
 // or if no other copy still has the log that it needs.
 //
-// A copy is missing log if it knows of a VDL above its own position and the writer is not sending
-// the difference. Each copy has at most one request for log outstanding. Base stores are copied by
-// BaseFetch and SiblingBase. Home thread only.
+// A copy is missing log if it knows of a volume durable LSN (VDL) above its own position and the
+// writer is not sending the difference. Each copy has at most one request for log outstanding. Base
+// stores are copied by BaseFetch and SiblingBase. Must be used only on the home thread, which runs
+// the daemon's event loop.
 #pragma once
 
 #include <memory>
@@ -40,7 +41,8 @@ class PeerCatchUp final : public PeerLinks::Client {
 
   /// Checks what the copies are missing, and requests it. Call it about every 50 ms.
   void Tick();
-  /// Returns the lowest LSN of the log that a copy built from its sibling still needs, or kMaxLsn.
+  /// Returns the lowest LSN of the log that a copy built from its sibling (the AZ's other copy)
+  /// still needs, or kMaxLsn.
   Lsn LogPin() const;
 
   // These implement PeerLinks::Client.
@@ -54,6 +56,7 @@ class PeerCatchUp final : public PeerLinks::Client {
 
   void CheckProgress(CopySlot& slot);
   void TickRebuild(CatchUp& catch_up);
+  /// Returns the amount of log to fetch at a time, which depends on the rate of commits.
   size_t StepBytes() const;
   void RequestLog(CopySlot& slot, CatchUp& catch_up);
   void OnLog(CopySlot& slot, CatchUp& catch_up, const FetchReply& reply);
@@ -63,6 +66,7 @@ class PeerCatchUp final : public PeerLinks::Client {
   void CreateCopy(CopySlot& slot);
   void BeginRebuild(CopySlot& slot, CatchUp& catch_up);
   bool WaitsForCheckpoint(const CopySlot& sibling, CatchUp& catch_up);
+  /// Starts to rebuild `slot` from `sibling`. Returns false if its base store cannot be used.
   bool CopyFrom(const CopySlot& sibling, CopySlot& slot, CatchUp& catch_up);
   void FinishRebuild(CopySlot& slot, CatchUp& catch_up, Lsn image);
 

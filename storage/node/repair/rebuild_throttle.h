@@ -1,4 +1,5 @@
-// Decides how long a rebuild pauses after each step, so that commits keep most of their throughput.
+// Decides how long the rebuild of a copy pauses after each step, so that commits keep most of their
+// throughput.
 //
 // The throttle compares the log throughput during a step with the throughput during the pause after
 // it, and sets the pause so that commits lose about 8%. The time right after a step counts as part

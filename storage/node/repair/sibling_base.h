@@ -1,5 +1,5 @@
-// Rebuilds the missing or unusable base store of a copy from the other copy of the AZ. This uses no
-// network and puts no load on other AZs.
+// Rebuilds the missing or unusable base store of a copy from its sibling, the other copy of the AZ.
+// This uses no network and puts no load on other AZs.
 //
 // One thread copies the pages, while a second one verifies the rows that they hold. While there are
 // commits, both take small steps with pauses between them. The verifying thread then follows the
@@ -32,8 +32,8 @@ class SiblingBase final : public BaseRebuild {
   void CopySome();
   void CheckSome();
   StatusOr<bool> CheckMore(size_t bytes);
-  /// Runs `job` on `worker`, and passes its result to `then` on the home thread. The result is true
-  /// if there is more to do. An error ends the rebuild instead.
+  /// Runs `job` on `worker`, and passes its result to `then` on the home thread (the thread of the
+  /// event loop). The result is true if there is more to do. An error ends the rebuild instead.
   void Run(BackgroundWorker& worker, std::function<StatusOr<bool>()> job,
            std::function<void(bool more)> then);
   void FinishOnceDone();

@@ -1,18 +1,19 @@
-// Scrubs the base stores of this AZ, by comparing their rows with those of another AZ, range by
-// range. If a copy cannot read a range or disagrees with the majority, its rows are replaced by
-// those of the majority.
+// Scrubs the base stores (the checkpointed rows) of this AZ's copies, by comparing their rows with
+// those of another AZ, range by range. If a copy cannot read a range or disagrees with the
+// majority, its rows are replaced by those of the majority.
 //
 //   idle --request to a peer--> requesting --hashes at the peer's LSN--> aligning
 //   aligning --own base stores checkpointed to that LSN--> reading --all equal--> idle
 //   reading --an own copy is wrong--> (fetching the peer's rows) --> repairing --> idle
 //
-// A session covers several ranges. During a session the peer holds snapshots of its base stores,
-// and checkpoints in this AZ wait. A session is therefore short, and it ends if the recent layer
-// fills up. Each daemon repairs only its own copies.
+// A session covers several ranges. During a session the peer holds LMDB read transactions on its
+// base stores, and checkpoints in this AZ wait. A session is therefore short, and it ends if the
+// recent layer fills up. Each daemon repairs only its own copies.
 //
 // If there is no majority, nothing is changed and another peer is asked. If no peer resolves the
 // tie, an error is logged. A base store with corruption beyond its rows is rebuilt. The class runs
-// on the home thread, and reads and repairs rows on the checkpoint thread.
+// on the home thread (the thread of the event loop), and reads and repairs rows on the checkpoint
+// thread.
 #pragma once
 
 #include <memory>
@@ -60,6 +61,7 @@ class BaseScrub final : public PeerLinks::Client {
   void Begin();
   void SendRequest(CopyId rows_of);
   void OnHashes(CompareReply reply);
+  /// Starts reading once this AZ's base stores have been checkpointed to the peer's LSN.
   void TryAlign();
   void Read();
   void CompareDigests();
@@ -83,6 +85,7 @@ class BaseScrub final : public PeerLinks::Client {
   std::string position_;   // The rows before this key have been compared in this pass.
   size_t undecided_ = 0;   // The number of peers that have not resolved a tie in this range.
   uint64_t passes_ = 0;
+  /// The position in the round-robin order of peers.
   size_t turn_ = 0;
   // The state of the current session.
   PeerLinks::Peer* peer_ = nullptr;

@@ -1,11 +1,11 @@
 // Scrubs the logs of this AZ's copies. It rereads the durable log piece by piece, and repairs what
-// the disks have corrupted. A batch is rewritten from the sibling or a peer. A segment header or
-// superblock is rewritten from this process's memory.
+// the disks have corrupted. A batch is rewritten from the AZ's other copy (the sibling) or from a
+// peer in another AZ. A segment header or superblock is rewritten from this process's memory.
 //
 // Scrubbing finds corruption while other copies still have the data, rather than when a restart
 // needs it. A batch that no copy has any more is needed only by a copy that is behind, whose base
 // store is then rebuilt. The log is read on the checkpoint thread. Everything else runs on the home
-// thread.
+// thread (the thread of the event loop).
 #pragma once
 
 #include <array>
@@ -76,6 +76,7 @@ class LogScrub final : public PeerLinks::Client {
   PeerLinks& links_;
   PeerCatchUp& catch_up_;
   std::array<ScrubProgress, 2> progress_;  // Indexed by slot.
+  /// The position in the round-robin order of peers.
   size_t turn_ = 0;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

@@ -1,11 +1,11 @@
-// Owns the two copies of an AZ, and opens or formats them.
+// Owns the two copies of an AZ, and opens or formats them. Each copy occupies a slot (copy_slot.h).
 //
 // Invariants:
 //  1. After Open() has succeeded there are exactly two slots, and slots()[n]->number is n. A slot
 //     keeps its address for the life of the set, even while it holds no copy.
 //  2. The volume id never changes once it is known.
 //
-// Home thread only.
+// Must be used only on the home thread, which runs the daemon's event loop.
 #pragma once
 
 #include <array>

@@ -4,8 +4,10 @@
 //
 //   durable batches --> recent layer --checkpoint--> base stores
 //
-// Nothing is served before Start(), which needs the id of the volume. A daemon that has lost both
-// of its disks learns the id from a peer. Functions that need Start() say so.
+// The recent layer holds the newest row versions, and a base store holds a copy's checkpointed
+// rows. Readers are all database instances that read this AZ, including the writer. Nothing is
+// served before Start(), which needs the id of the volume. A daemon that has lost both of its disks
+// learns the id from a peer. Functions that need Start() say so.
 //
 // Invariants:
 //  1. A copy becomes the served copy only if its base store reaches the start of the recent layer
@@ -13,7 +15,7 @@
 //  2. The floor of a base store is published before readers are sent to it.
 //  3. writer_epoch() and writer_vdl() never decrease.
 //
-// Home thread only.
+// Must be used only on the home thread, which runs the daemon's event loop.
 #pragma once
 
 #include <functional>
@@ -38,7 +40,7 @@ namespace sixfold::storage {
 
 class ServingState {
  public:
-  /// Holds the requests that the layers above carry out.
+  /// Holds the functions through which this class asks other parts of the daemon for work.
   struct Callbacks {
     /// Requests a new base store for a copy. Returns false if no new rebuild was requested.
     std::function<bool(CopySlot&)> rebuild_base_store;
@@ -114,6 +116,8 @@ class ServingState {
  private:
   std::unique_ptr<BackgroundWorker> MakeWorker() const;
   StatusOr<bool> ReadNewestFromBaseStore(std::string_view key, std::string* value);
+  /// Raises the floor of a base store that may lack row versions for this AZ's snapshots. Returns
+  /// true once it is safe to read.
   bool PrepareForSnapshots(CopySlot& slot);
   void PublishServedCopy();
   void PublishLag();

@@ -1,10 +1,11 @@
-// Owns the connections that writers, candidates and peers have opened to a storage daemon, and
-// sends the messages that the daemon originates: acknowledgements, space reports and requests to
-// split or merge protection groups. All three go to the current writer.
+// Owns the connections that writers, candidates for writer and the daemons of other AZs (peers)
+// have opened to a storage daemon, and sends the messages that the daemon originates:
+// acknowledgements, space reports and requests to split or merge protection groups. All three go to
+// the current writer.
 //
 // Invariant: the current writer is one of the open sessions, or there is none.
 //
-// Home thread only.
+// Must be used only on the home thread, which runs the daemon's event loop.
 #pragma once
 
 #include <cstdint>
@@ -41,7 +42,7 @@ struct NodeSession {
   std::unique_ptr<BaseImage> image;
   uint64_t image_id = 0;
 
-  // The snapshots of the base stores that a peer is comparing with its own.
+  // Read transactions on the base stores that a peer is comparing with its own.
   std::shared_ptr<ComparedBases> compared;
   uint64_t compared_id = 0;
   uint64_t compared_ms = 0;  // The time of the peer's last request.
@@ -78,9 +79,9 @@ class SessionSet {
   /// Returns the lowest LSN that is retained for a peer, or kMaxLsn if there is none.
   Lsn LogPin() const;
 
-  /// Releases the snapshots of all comparisons. Peers must then begin new ones.
+  /// Ends the read transactions of all comparisons. Peers must then begin new ones.
   void ReleaseComparisons();
-  /// Releases the snapshots of the comparisons that have been idle for five seconds.
+  /// Ends the read transactions of the comparisons that have been idle for five seconds.
   void ReleaseIdleComparisons();
 
  private:

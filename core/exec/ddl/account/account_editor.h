@@ -68,13 +68,16 @@ class AccountEditor {
   const catalog::Account* Find(const sql::AccountName& name) const;
   /// Writes the account to the catalog and reloads `accounts_`.
   void Put(const catalog::Account& account);
+  /// Returns true if the session has the CREATE USER privilege.
   bool MayChangeOthers() const;
   bool IsOwn(const catalog::Account& account) const;
+  /// Throws if `account` is another account that has SYSTEM_USER, and the session lacks it.
   void RequireMayChange(const catalog::Account& account) const;
 
   // Defined in account_passwords.cc.
   void ApplyAuth(const sql::AuthOption& auth, bool is_new, catalog::Account* account);
   void CheckCurrentPassword(const sql::AuthOption& auth, const catalog::Account& account) const;
+  /// Implements RETAIN CURRENT PASSWORD, which makes the current password the secondary one.
   void RetainCurrent(const sql::AuthOption& auth, bool plugin_changes,
                      catalog::Account* account) const;
   void SetNewPassword(std::string_view password, catalog::Account* account);

@@ -16,6 +16,7 @@ struct Alteration {
   catalog::TableDef next;
   /// The name after the statement. It equals the old name unless the table is renamed.
   DdlName new_name;
+  /// True for ALTER TABLE ... FORCE.
   bool force = false;
   bool sets_auto_increment =
       false;  // True for AUTO_INCREMENT = n, which may also lower the counter.

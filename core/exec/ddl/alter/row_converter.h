@@ -14,8 +14,8 @@ namespace sixfold::exec {
 /// table get their default, an AUTO_INCREMENT value or their generated value.
 class RowConverter final : public txn::RowConversion {
  public:
-  /// Matches columns by storage id, or by name if `by_name` is set because the tables are
-  /// unrelated.
+  /// Matches columns by ColumnDef::storage_id, or by name if `by_name` is set because the tables
+  /// are unrelated.
   RowConverter(SessionContext& session, catalog::TablePtr from, catalog::TablePtr to, bool by_name);
 
   /// Returns the converted row, which is valid until the next call. Throws ER_INVALID_USE_OF_NULL

@@ -1,5 +1,6 @@
 // Compares two definitions of a table for differences that affect stored rows and index entries.
-// Columns are matched by storage id.
+// Columns are matched by storage id, which identifies a column's value in stored rows and does not
+// change when the column is renamed or moved.
 #pragma once
 
 #include "core/catalog/definitions.h"

@@ -16,7 +16,8 @@ struct PartitionChange {
   bool rebuild = false;     // True if all rows must be redistributed.
   bool redefined = false;   // True for PARTITION BY and REMOVE PARTITIONING.
   bool drops_rows = false;  // True for DROP PARTITION and TRUNCATE PARTITION.
-  /// The ordinals, in the old definition, of the stores whose rows move to new partitions.
+  /// The stores (partitions or subpartitions) whose rows move to new partitions, as ordinals in the
+  /// old definition.
   std::vector<uint32_t> moved;
 };
 

@@ -64,6 +64,8 @@ class PartitionBuilder {
     /// The hidden column that holds the expression's value, or empty if there is none.
     std::string hidden;
   };
+  /// Fills in the partitioning function or, if `sub` is true, the subpartitioning function.
+  /// `expression` is null if the function has a column list instead.
   void DefineFunction(catalog::PartitionFunction* function, Names* names, bool sub,
                       const sql::Expression* expression,
                       const sql::List<std::string_view>& columns);
@@ -71,16 +73,18 @@ class PartitionBuilder {
                        catalog::PartitionFunction* function, const Names& names) const;
   void CheckCounts() const;
   void CheckUniqueKeys(const catalog::TableDef& table) const;
+  /// Checks that partition names and LIST values are unique, and that RANGE bounds increase.
   void CheckValues() const;
 
   catalog::Partitioning partitioning_;
+  /// The columns of PARTITION BY and of SUBPARTITION BY.
   Names by_, sub_by_;
   bool range_end_changed_ = false;
   std::optional<catalog::PartitionValue> min_end_;
 };
 
-/// Clears the ids of the table, its indexes and its partition stores, so that new ones are
-/// assigned. Use this for a table that copies a definition but does not share its rows.
+/// Clears the ids of the table, its indexes, and its partitions or subpartitions, so that new ones
+/// are assigned. Use this for a table that copies a definition but does not share its rows.
 void ResetIds(catalog::TableDef* table);
 
 }  // namespace sixfold::exec

@@ -30,9 +30,9 @@ types::WordLimits WordLimitsOf(SessionContext& session, std::string_view parser)
 /// throws ER_WRONG_COLUMN_NAME (1166).
 void CheckFulltextTable(const catalog::TableDef& table);
 
-/// Decides for each FULLTEXT index that has no id yet whether it will store entries. It becomes
-/// IndexKind::kUnbuiltFulltext if the table is temporary, partitioned or a MERGE table, or if a
-/// column has an unsuitable type.
+/// Decides for each new FULLTEXT index (one without an id) whether it will store entries. It stores
+/// none, and becomes IndexKind::kUnbuiltFulltext, if the table is temporary, partitioned or a MERGE
+/// table, or if a column has an unsuitable type.
 void ResolveFulltextIndexKinds(catalog::TableDef* table);
 
 }  // namespace sixfold::exec

@@ -123,22 +123,28 @@ class TableBuilder {
   /// current name in the builder.
   void AddColumnExtras(const sql::ColumnDefinition& syntax, std::string_view name);
   void AddColumnCheck(const sql::CheckConstraint& syntax, std::string_view column);
+  /// Renames a column, and updates the keys, foreign keys and partitioning that refer to it.
   void ReplaceName(std::string_view from, std::string_view to);
+  /// Returns `wanted`, with a suffix such as "_2" if a key already has that name.
   std::string FreeKeyName(const std::string& wanted) const;
   /// Adds the hidden column that holds the value of a functional key part, and returns its name.
   std::string AddKeyExpression(const PendingKey& key, const sql::Expression& expression);
   void DropUnusedHidden();
   std::string_view FindKeyNameForColumn(std::string_view column) const;
   void ResolveHidden();
+  /// Throws if an expression references a column that was dropped or renamed.
   void CheckRemovedColumns();
   void CheckConditions();
+  /// Validates the expressions of generated columns and defaults.
   void CheckExpressions();
   void NameKeys();
   void WarnAboutDuplicateKeys();
   void NameChecks();
   void NameForeignKeys();
+  /// Throws if the SRID of a column that has a SPATIAL index changes.
   void CheckSpatialKeysOf(const catalog::ColumnDef& old, const catalog::ColumnDef& changed) const;
   void CheckKey(PendingKey& key);
+  /// Makes a primary key column NOT NULL. Throws if it was declared NULL or is VIRTUAL.
   void MakePrimary(catalog::ColumnDef* column) const;
   /// Checks that a multi-valued key part is allowed at position `ordinal` of the key.
   void CheckArrayPart(const PendingKey& key, size_t ordinal) const;
@@ -146,6 +152,7 @@ class TableBuilder {
   void CheckAutoIncrement();
   void CheckRowBytes() const;
   void AddForeignKeyIndexes();
+  /// Drops the implicit indexes of foreign keys that another index makes redundant.
   void DropReplacedIndexes();
   void OrderKeys();
   void ChooseClusteredIndex();

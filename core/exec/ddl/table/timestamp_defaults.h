@@ -13,8 +13,9 @@ namespace sixfold::exec {
 /// column is NOT NULL unless it is declared NULL.
 bool HasImplicitAttributes(SessionContext& session, const catalog::ColumnDef& column);
 
-/// Gives an implicit default to such a column if it is NOT NULL, not generated and has no default.
-/// `column` must be a newly defined element of `table.columns`.
+/// Gives an implicit default to a column for which HasImplicitAttributes() is true, if it is NOT
+/// NULL, not generated and has no default. `column` must be a newly defined element of
+/// `table.columns`.
 ///
 /// The table's first TIMESTAMP column gets DEFAULT CURRENT_TIMESTAMP ON UPDATE CURRENT_TIMESTAMP,
 /// unless it has its own ON UPDATE clause. Any other gets the zero date. Throws ER_INVALID_DEFAULT

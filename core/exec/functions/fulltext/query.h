@@ -1,5 +1,5 @@
-// Parses the search string of MATCH ... AGAINST into a tree of terms. Terms refer to words by their
-// index in the query's vocabulary.
+// Parses the search string of MATCH ... AGAINST into a tree of terms. The words of a query are kept
+// in a list, its vocabulary, and terms refer to them by their index in that list.
 //
 // A boolean-mode query is evaluated in the same order as in InnoDB. The terms before a
 // parenthesized group form a list of their own, which is evaluated before the group. Each list is
@@ -53,7 +53,7 @@ struct SearchTerm {
 
 /// An entry in the vocabulary of a query.
 struct SearchWord {
-  /// The word's key, from WordRules::KeyOf().
+  /// The word's collation weights, by which it is compared (see WordRules::KeyOf()).
   std::string key;
   /// The word's length in characters.
   uint32_t chars = 0;
@@ -75,6 +75,7 @@ class SearchQuery {
   const SearchTerm& root() const { return root_; }
   const std::vector<SearchWord>& words() const { return words_; }
   bool has_phrases() const { return has_phrases_; }
+  /// Returns the vocabulary indexes of the prefix terms (word*).
   const std::vector<uint32_t>& prefixes() const { return prefixes_; }
   /// Returns the vocabulary index of the word with this key, or UINT32_MAX if there is none. Prefix
   /// terms are not considered.
@@ -93,6 +94,7 @@ class SearchQuery {
   explicit SearchQuery(const WordRules& rules) : rules_(rules) {
     root_.kind = SearchTerm::Kind::kList;
   }
+  /// Returns the vocabulary index of a word, adding the word if it is new or a prefix term.
   uint32_t Intern(std::string key, uint32_t chars, bool is_prefix);
   void AddWords(std::string_view text, bool last_is_prefix, TermRole role,
                 std::vector<SearchTerm>* out);

@@ -21,8 +21,8 @@
 
 namespace sixfold::exec {
 
-/// The occurrences of a query's words in the text of one row. Words are identified by their index
-/// in the query's vocabulary.
+/// The occurrences of a query's words in the text of one row. Words are identified by their
+/// position in SearchQuery::words(), the query's vocabulary.
 class SearchDocument {
  public:
   /// Tokenizes `texts`, which holds one string per column in the character set of the query's
@@ -48,6 +48,7 @@ class SearchDocument {
 
   void AddText(const SearchQuery& query, std::string_view text);
   static void CountWord(const std::string& key, Count* count);
+  /// Returns true if the document satisfies the proximity search `phrase`.
   bool IsNear(const SearchTerm& phrase) const;
 
   std::vector<Count> counts_;  // Indexed by query word.

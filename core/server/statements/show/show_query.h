@@ -1,6 +1,6 @@
-// Code shared by the SHOW statements. If information_schema or performance_schema has the data, a
-// SHOW statement runs as a query on that table, so that LIKE, WHERE and privileges behave the same
-// in both.
+// Code shared by the SHOW statements. Many of them report data that is also in a table of
+// information_schema or performance_schema. Such a statement runs as a SELECT from that table, so
+// that SHOW and SELECT apply LIKE, WHERE and privileges in the same way.
 #pragma once
 
 #include <string>
@@ -18,8 +18,9 @@ class ShowQuery {
       : context_(context), show_(show) {}
 
   /// Runs the SELECT statement in `body`, filtered by the LIKE or WHERE clause of the SHOW
-  /// statement, and sends its rows to the sink. LIKE is matched against `like_column`; WHERE may
-  /// refer to any column. `order` is an optional ORDER BY list.
+  /// statement. The rows go to `context.sink`, which receives the statement's result set. LIKE is
+  /// matched against `like_column`; WHERE may refer to any column. `order` is an optional ORDER BY
+  /// list.
   exec::StatementResult Run(const std::string& body, std::string_view like_column,
                             std::string_view order = {});
 
@@ -32,8 +33,9 @@ class ShowQuery {
 /// characters that the client's character set lacks.
 std::string HexLiteral(std::string_view text);
 
-/// Returns the schema name `written`, or the current schema if it is empty. Throws ER_NO_DB_ERROR
-/// (1046) if there is no current schema either.
+/// Returns the schema that a SHOW statement refers to: `schema_name` as given in the statement, or
+/// the current schema if that is empty. Throws ER_NO_DB_ERROR (1046) if there is no current schema
+/// either.
 std::string ResolveShowSchema(StatementContext& context, std::string_view written);
 
 /// Throws ER_BAD_DB_ERROR (1049) if the schema does not exist, or ER_DBACCESS_DENIED_ERROR (1044)
