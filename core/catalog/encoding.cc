@@ -490,7 +490,7 @@ std::shared_ptr<geometry::ReferenceSystem> DecodeReferenceSystem(std::string_vie
       bytes, [](auto& f, auto& o) { VisitReferenceSystem(f, o); });
   if (system == nullptr) return nullptr;
   try {
-    geometry::ReadDefinition(system.get());
+    geometry::ParseSystemDefinition(system.get());
   } catch (const SqlError& error) {
     if (!IsStatementError(error.code())) throw;
     return nullptr;

@@ -53,7 +53,7 @@ int64_t NextByMonths(int64_t start, int64_t after, int64_t step) {
 
 }  // namespace
 
-bool ReadEventInterval(std::string_view amount, types::IntervalUnit unit, types::Interval* out) {
+bool ParseEventInterval(std::string_view amount, types::IntervalUnit unit, types::Interval* out) {
   if (types::IsCompositeUnit(unit)) {
     if (!types::ParseInterval(amount, unit, out)) return false;
   } else {
@@ -66,11 +66,11 @@ bool ReadEventInterval(std::string_view amount, types::IntervalUnit unit, types:
          (out->year | out->month | out->day | out->hour | out->minute | out->second) != 0;
 }
 
-int64_t NextRun(const EventDef& event, int64_t after_us) {
+int64_t NextScheduledTime(const EventDef& event, int64_t after_us) {
   if (event.at_us != 0) return event.at_us > after_us ? event.at_us : 0;
   if (event.starts_us > after_us) return event.starts_us;
   Interval interval;
-  if (!ReadEventInterval(event.every, event.unit, &interval)) return 0;
+  if (!ParseEventInterval(event.every, event.unit, &interval)) return 0;
   const types::TimeZone* found = types::TimeZone::Find(event.time_zone);
   const types::TimeZone& zone = found != nullptr ? *found : types::TimeZone::Utc();
   const int64_t start = ToLocal(zone, event.starts_us);
@@ -88,15 +88,16 @@ int64_t NextRun(const EventDef& event, int64_t after_us) {
   return event.ends_us != 0 && next_us > event.ends_us ? 0 : next_us;
 }
 
-int64_t DueTime(const EventDef& event, int64_t last_run_us, int64_t now_us) {
+int64_t ResumeTime(const EventDef& event, int64_t last_run_us, int64_t now_us) {
   constexpr int64_t kCatchUpWindowUs = 60'000'000;
   if (event.status != EventStatus::kEnabled) return 0;
   if (event.at_us != 0) return last_run_us >= event.at_us ? 0 : event.at_us;
   if (last_run_us > now_us + kClockToleranceUs) {
-    const int64_t next_us = NextRun(event, now_us);
+    const int64_t next_us = NextScheduledTime(event, now_us);
     if (next_us != 0 && next_us < last_run_us) return next_us;
   }
-  return NextRun(event, std::max({last_run_us, event.starts_us - 1, now_us - kCatchUpWindowUs}));
+  return NextScheduledTime(event,
+                           std::max({last_run_us, event.starts_us - 1, now_us - kCatchUpWindowUs}));
 }
 
 }  // namespace sixfold::catalog

@@ -15,11 +15,11 @@ namespace sixfold::catalog {
 /// Parses the interval of a recurring event into `*out`. For example, the clause EVERY 5 MINUTE has
 /// the amount "5" and the unit kMinute, and EVERY '1:30' HOUR_MINUTE has the amount "1:30" and the
 /// unit kHourMinute. Returns false if the amount is malformed or not positive.
-bool ReadEventInterval(std::string_view amount, types::IntervalUnit unit, types::Interval* out);
+bool ParseEventInterval(std::string_view amount, types::IntervalUnit unit, types::Interval* out);
 
 /// Returns the first time in the event's schedule that is later than `after_us`, or 0 if there is
 /// none. Ignores whether the event is enabled.
-int64_t NextRun(const EventDef& event, int64_t after_us);
+int64_t NextScheduledTime(const EventDef& event, int64_t after_us);
 
 /// If the system clock is set back by no more than this, events are not rescheduled.
 inline constexpr int64_t kClockToleranceUs = 60'000'000;
@@ -33,6 +33,6 @@ inline constexpr int64_t kClockToleranceUs = 60'000'000;
 /// - If a scheduled time lies between `now_us` and the last run, the event resumes at the first
 ///   such time, so that it does not pause until the clock catches up.
 /// - If none does, the event resumes after its last run, so that this run is not repeated.
-int64_t DueTime(const EventDef& event, int64_t last_run_us, int64_t now_us);
+int64_t ResumeTime(const EventDef& event, int64_t last_run_us, int64_t now_us);
 
 }  // namespace sixfold::catalog

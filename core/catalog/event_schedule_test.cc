@@ -28,46 +28,46 @@ EventDef Every(std::string amount, types::IntervalUnit unit, int64_t starts) {
 
 TEST(EventSchedule, ResumesAfterTheClockWasSetBack) {
   const EventDef event = Every("1", types::IntervalUnit::kMinute, At(2030, 1, 1));
-  EXPECT_EQ(DueTime(event, At(2031, 6, 1), At(2030, 5, 1, 12)), At(2030, 5, 1, 12, 1));
+  EXPECT_EQ(ResumeTime(event, At(2031, 6, 1), At(2030, 5, 1, 12)), At(2030, 5, 1, 12, 1));
 }
 
 TEST(EventSchedule, DoesNotRepeatADailyRunAfterTheClockWasSetBackAnHour) {
   const EventDef event = Every("1", types::IntervalUnit::kDay, At(2030, 1, 1, 12));
-  EXPECT_EQ(DueTime(event, At(2030, 5, 1, 12), At(2030, 5, 1, 11, 10)), At(2030, 5, 2, 12));
+  EXPECT_EQ(ResumeTime(event, At(2030, 5, 1, 12), At(2030, 5, 1, 11, 10)), At(2030, 5, 2, 12));
 }
 
 TEST(EventSchedule, OneTimeEventRunsOnce) {
   EventDef event;
   event.at_us = At(2030, 1, 1);
-  EXPECT_EQ(NextRun(event, At(2029, 12, 31)), At(2030, 1, 1));
-  EXPECT_EQ(NextRun(event, At(2030, 1, 1)), 0);
+  EXPECT_EQ(NextScheduledTime(event, At(2029, 12, 31)), At(2030, 1, 1));
+  EXPECT_EQ(NextScheduledTime(event, At(2030, 1, 1)), 0);
 }
 
 TEST(EventSchedule, CountsFromItsStart) {
   const EventDef event = Every("90", types::IntervalUnit::kMinute, At(2030, 1, 1));
-  EXPECT_EQ(NextRun(event, At(2029, 1, 1)), At(2030, 1, 1));
-  EXPECT_EQ(NextRun(event, At(2030, 1, 1)), At(2030, 1, 1, 1, 30));
-  EXPECT_EQ(NextRun(event, At(2030, 1, 1, 4)), At(2030, 1, 1, 4, 30));
+  EXPECT_EQ(NextScheduledTime(event, At(2029, 1, 1)), At(2030, 1, 1));
+  EXPECT_EQ(NextScheduledTime(event, At(2030, 1, 1)), At(2030, 1, 1, 1, 30));
+  EXPECT_EQ(NextScheduledTime(event, At(2030, 1, 1, 4)), At(2030, 1, 1, 4, 30));
 }
 
 TEST(EventSchedule, StopsAtItsEnd) {
   EventDef event = Every("1:30", types::IntervalUnit::kHourMinute, At(2030, 1, 1));
   event.ends_us = At(2030, 1, 1, 2);
-  EXPECT_EQ(NextRun(event, At(2030, 1, 1)), At(2030, 1, 1, 1, 30));
-  EXPECT_EQ(NextRun(event, At(2030, 1, 1, 1, 30)), 0);
+  EXPECT_EQ(NextScheduledTime(event, At(2030, 1, 1)), At(2030, 1, 1, 1, 30));
+  EXPECT_EQ(NextScheduledTime(event, At(2030, 1, 1, 1, 30)), 0);
 }
 
 TEST(EventSchedule, MonthsKeepTheirDay) {
   const EventDef event = Every("1", types::IntervalUnit::kMonth, At(2030, 1, 31));
-  EXPECT_EQ(NextRun(event, At(2030, 1, 31)), At(2030, 2, 28));
-  EXPECT_EQ(NextRun(event, At(2030, 2, 28)), At(2030, 3, 31));
-  EXPECT_EQ(NextRun(event, At(2031, 5, 1)), At(2031, 5, 31));
+  EXPECT_EQ(NextScheduledTime(event, At(2030, 1, 31)), At(2030, 2, 28));
+  EXPECT_EQ(NextScheduledTime(event, At(2030, 2, 28)), At(2030, 3, 31));
+  EXPECT_EQ(NextScheduledTime(event, At(2031, 5, 1)), At(2031, 5, 31));
 }
 
 TEST(EventSchedule, DaysKeepTheirHourWhenClocksChange) {
   EventDef event = Every("1", types::IntervalUnit::kDay, At(2030, 3, 30, 2));  // 3:00 in Berlin
   event.time_zone = "Europe/Berlin";
-  EXPECT_EQ(NextRun(event, At(2030, 3, 30, 2)), At(2030, 3, 31, 1));
+  EXPECT_EQ(NextScheduledTime(event, At(2030, 3, 30, 2)), At(2030, 3, 31, 1));
 }
 
 }  // namespace

@@ -108,7 +108,7 @@ void HintPlacer::Place(Statement* statement, Use use) {
   AddDmlBlock();
   NumberBlocks();
   for (Block& block : blocks_) {
-    for (const OptimizerHint& hint : block.written) PlaceHint(hint, &block);
+    for (const OptimizerHint& hint : block.written_hints) PlaceHint(hint, &block);
   }
   for (const Block* block : numbered_) DropUnresolved(*block);
 }
@@ -127,7 +127,7 @@ void HintPlacer::AddDmlBlock() {
         std::ranges::find(blocks_, HintsOfFirstSelect(insert->query), &Block::hints);
     if (select != blocks_.end()) {
       select->target = own.target;
-      select->written = ParseHints(text_, dml_keyword_, sql_mode_, arena_, warnings_);
+      select->written_hints = ParseHints(text_, dml_keyword_, sql_mode_, arena_, warnings_);
       return;
     }
   } else {
@@ -142,7 +142,7 @@ void HintPlacer::NumberBlocks() {
   std::ranges::sort(numbered_, {}, &Block::begin);
   for (Block* block : numbered_) {
     for (const OptimizerHint& hint : ParseHints(text_, block->begin, sql_mode_, arena_, warnings_))
-      block->written.Add(arena_, hint);
+      block->written_hints.Add(arena_, hint);
   }
   // Blocks in a WITH clause precede the top-level block in the text, so move it to the front.
   const auto* select = TryAs<SelectStatement>(statement_);

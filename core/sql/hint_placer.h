@@ -52,7 +52,7 @@ class HintPlacer {
     std::string_view target;  // The target table of an INSERT.
     std::string_view name;    // The name assigned by QB_NAME.
     /// The hints written in this block's comment.
-    List<OptimizerHint> written;
+    List<OptimizerHint> written_hints;
   };
 
   /// Adds the top-level query block of an INSERT, REPLACE, UPDATE or DELETE statement.

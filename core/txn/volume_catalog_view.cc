@@ -25,7 +25,7 @@ Ptr VolumeCatalogView::Find(Cached cached, Load load) {
   if (!views_.has_snapshot()) return entry.definition;
   const Lsn snapshot = views_.Snapshot().lsn();
   if (context_.manager().CatalogLsn() <= snapshot) return entry.definition;
-  if (entry.definition != nullptr && entry.written <= snapshot) return entry.definition;
+  if (entry.definition != nullptr && entry.row_lsn <= snapshot) return entry.definition;
   CatalogReader reader(views_.Snapshot().Use(), nullptr);
   return load(reader);
 }

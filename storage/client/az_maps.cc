@@ -161,7 +161,7 @@ Status AzMaps::Register(Lsn lsn, ConnectionId owner, uint64_t now_ns) {
   }
   // The slot is published, so every checkpoint that starts from now on sees it (snapshot_table.h).
   if (page().checkpoint_target.load() > lsn.value()) {
-    SnapshotTable::Empty(slot);
+    SnapshotTable::ClearSnapshot(slot);
     spare_slots_.push_back(slot);
     return MakeStatus(StatusCode::kOutOfRange,
                       "snapshot too old: a checkpoint has already passed LSN {}", lsn);
@@ -175,7 +175,7 @@ void AzMaps::Unregister(Lsn lsn) {
   auto held = held_.find(lsn);
   if (held == held_.end()) return;
   if (spare_slots_.size() < kSpareSlots) {
-    SnapshotTable::Empty(held->second.slot);
+    SnapshotTable::ClearSnapshot(held->second.slot);
     spare_slots_.push_back(held->second.slot);
   } else {
     SnapshotTable::Withdraw(held->second.slot);

@@ -213,7 +213,7 @@ void QuorumWriter::BreakConnections() {
 void QuorumWriter::TakeQueued() {
   inbox_.TakeInto(&waiting_);
   if (fenced()) return ExpireCommits(UINT64_MAX);
-  CloseBatches();
+  SendReadyBatches();
 }
 
 /// Returns the directory of a full disk if full disks leave no write quorum for `commit`.
@@ -256,7 +256,7 @@ void QuorumWriter::OnSpaceReport(const SpaceReport& report) {
   for (const SpaceReport::Copy& copy : report.copies) space_.OnReport(copy, pending_bytes);
 }
 
-bool QuorumWriter::MayCloseBatch() {
+bool QuorumWriter::MaySendBatch() {
   RefuseCommitsWithoutSpace();
   if (waiting_.empty() || fenced()) return false;
   // Without a write quorum, only the remaining parts of a partly sent transaction get an LSN.
@@ -277,8 +277,8 @@ bool QuorumWriter::IsBatchFull() const {
   return false;
 }
 
-void QuorumWriter::CloseBatches() {
-  while (MayCloseBatch()) CloseOne();
+void QuorumWriter::SendReadyBatches() {
+  while (MaySendBatch()) BuildAndSendBatch();
   if (inbox_.WakeAt(WakeThreshold())) loop_.Post([this] { TakeQueued(); });
 }
 
@@ -294,7 +294,7 @@ size_t QuorumWriter::WakeThreshold() {
 }
 
 /// Builds one batch from the waiting commits, which gives them their LSNs, and sends it.
-void QuorumWriter::CloseOne() {
+void QuorumWriter::BuildAndSendBatch() {
   BatchBuilder builder(tail_.end);
   uint16_t flags = 0;
   size_t commits = 0;
@@ -403,7 +403,7 @@ void QuorumWriter::OnLinkChanged(DaemonLink& link) {
   if (fenced()) return;
   if (link.state() == DaemonLink::State::kReady) JoinStream(link);
   UpdateWritable();
-  CloseBatches();
+  SendReadyBatches();
 }
 
 void QuorumWriter::OnAck(DaemonLink& link, const Ack& ack) {
@@ -454,7 +454,7 @@ void QuorumWriter::OnDurable() {
   pace_.OnDurable(decided, waiting_.size(), NowUs());
   progress_ms_ = clock_.MonotonicMillis();
   if (!writable()) UpdateWritable();
-  CloseBatches();  // The next batch carries the VDL and is sent before the callbacks run.
+  SendReadyBatches();  // The next batch carries the VDL and is sent before the callbacks run.
   if (announced_ < vdl) SendVdlSoon();
   DecideInFlight();
   TrimRetainedBatches();
@@ -527,7 +527,7 @@ void QuorumWriter::Tick() {
   AdvanceMembership();
   ExpireCommits(clock_.MonotonicMillis());
   EndContestedEpoch(clock_.MonotonicMillis());
-  CloseBatches();
+  SendReadyBatches();
 }
 
 /// Refuses the waiting commits that have timed out, and reports timed-out commits that have an LSN

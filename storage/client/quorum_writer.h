@@ -109,9 +109,9 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
 
   void TakeQueued();
   /// Builds and sends as many batches as may be sent now.
-  void CloseBatches();
+  void SendReadyBatches();
   /// Refuses commits for which there is no disk space, and returns true if a batch may be sent now.
-  bool MayCloseBatch();
+  bool MaySendBatch();
   std::optional<std::string> FullDiskFor(const PendingCommit& commit, uint64_t bytes_ahead) const;
   void RefuseCommitsWithoutSpace();
   /// Refuses the first waiting commit. `full_disk` is the directory that lacks space, or empty.
@@ -119,7 +119,7 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   size_t WakeThreshold();
   bool IsBatchFull() const;
   /// Builds one batch from the waiting commits, which gives them their LSNs, and sends it.
-  void CloseOne();
+  void BuildAndSendBatch();
   void SendBatch(BatchBuilder& builder, uint16_t flags, size_t commits);
   void SendMembership(Membership membership);
   void SendPendingBatches(DaemonLink& link);

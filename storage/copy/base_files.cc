@@ -16,7 +16,7 @@ Status CreateEmptyBase(const BaseOptions& options) {
   const std::string partial = options.directory + ".new";
   RETURN_IF_ERROR(BaseStore::Wipe(partial));
   if (::mkdir(partial.c_str(), 0700) != 0) return ErrnoStatus(errno, "create " + partial);
-  const GroupMap map = GroupMap::Cut(options.split_keys);
+  const GroupMap map = GroupMap::FromSplitKeys(options.split_keys);
   for (size_t i = 0; i < map.size(); ++i) {
     const GroupId id = map.group(i).id;
     const std::string directory = GroupDirectory(partial, id);

@@ -38,7 +38,7 @@ CheckpointFloors PrepareCheckpoint(RecentLayer& recent, Lsn to, uint64_t now_ns,
   if (page.checkpoint_target.load() < to.value()) page.checkpoint_target.store(to.value());
   std::atomic_thread_fence(std::memory_order_seq_cst);
   CheckpointFloors floors;
-  for (const SnapshotTable::Live& live : recent.snapshots().Collect()) {
+  for (const SnapshotTable::LiveSnapshot& live : recent.snapshots().Collect()) {
     bool too_old = oldest_ns != 0 && now_ns > live.since_ns && now_ns - live.since_ns > oldest_ns;
     if (!too_old) floors.snapshots.push_back(live.lsn);
   }

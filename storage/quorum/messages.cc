@@ -404,7 +404,7 @@ std::string CompareReply::Encode() const {
   PutVarint(&out, copies.size());
   for (const ComparedCopy& each : copies) {
     Put(&out, each.copy);
-    PutFixed(&out, static_cast<uint8_t>(each.sound));
+    PutFixed(&out, static_cast<uint8_t>(each.readable));
     PutFixed(&out, each.hash);
   }
   out.append(rows);
@@ -424,7 +424,7 @@ StatusOr<CompareReply> CompareReply::Decode(std::string_view body) {
   for (uint64_t i = 0; i < count && in.ok(); ++i) {
     ComparedCopy each;
     each.copy = Take<CopyId>(in);
-    each.sound = in.Fixed<uint8_t>() != 0;
+    each.readable = in.Fixed<uint8_t>() != 0;
     each.hash = in.Fixed<uint64_t>();
     m.copies.push_back(each);
   }

@@ -261,7 +261,7 @@ struct Compare {
 /// The hash of a range of rows in one copy.
 struct ComparedCopy {
   CopyId copy;
-  bool sound = false;  // True if all rows of the range could be read.
+  bool readable = false;  // True if all rows of the range could be read.
   uint64_t hash = 0;
 };
 /// The reply to Compare.

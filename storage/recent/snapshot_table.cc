@@ -58,9 +58,9 @@ bool SnapshotTable::IsRegistered(const SnapshotSlot* slot, Lsn lsn, uint64_t sin
          slot->lsn.load() == lsn.value() && slot->since_ns.load() == since_ns;
 }
 
-std::vector<SnapshotTable::Live> SnapshotTable::Collect() {
+std::vector<SnapshotTable::LiveSnapshot> SnapshotTable::Collect() {
   std::atomic_thread_fence(std::memory_order_seq_cst);
-  std::vector<Live> live;
+  std::vector<LiveSnapshot> live;
   std::map<uint64_t, uint64_t> starts;  // The start time of each process seen so far.
   size_t used = std::min<size_t>(header().used.load(), kSlots);
   for (size_t i = 0; i < used; ++i) {
@@ -80,7 +80,8 @@ std::vector<SnapshotTable::Live> SnapshotTable::Collect() {
     live.push_back(
         {Lsn(lsn), static_cast<int>(pid), ConnectionId(slot.owner.load()), slot.since_ns.load()});
   }
-  std::sort(live.begin(), live.end(), [](const Live& a, const Live& b) { return a.lsn < b.lsn; });
+  std::sort(live.begin(), live.end(),
+            [](const LiveSnapshot& a, const LiveSnapshot& b) { return a.lsn < b.lsn; });
   return live;
 }
 

@@ -59,7 +59,7 @@ class SnapshotTable {
   /// Removes the snapshot and frees the slot.
   static void Withdraw(SnapshotSlot* slot);
   /// Removes the snapshot but keeps the slot for Republish().
-  static void Empty(SnapshotSlot* slot) { slot->lsn.store(0); }
+  static void ClearSnapshot(SnapshotSlot* slot) { slot->lsn.store(0); }
   /// Registers a snapshot in a slot that this process has already claimed. The caller must then
   /// check the checkpoint target, as after Publish().
   static void Republish(SnapshotSlot* slot, Lsn lsn, ConnectionId owner, uint64_t now_ns);
@@ -74,14 +74,14 @@ class SnapshotTable {
   void Detach() { mapping_.Detach(); }
 
   /// A registered snapshot of a live process.
-  struct Live {
+  struct LiveSnapshot {
     Lsn lsn;
     int pid;
     ConnectionId owner;
     uint64_t since_ns;
   };
   /// Returns all registered snapshots by ascending LSN. It also frees the slots of dead processes.
-  std::vector<Live> Collect();
+  std::vector<LiveSnapshot> Collect();
 
  private:
   struct Header {

@@ -20,7 +20,7 @@ Status AddWithChecksum(BaseImport& import, std::string piece) {
 /// because LMDB itself is not under test.
 std::string MapPiece() {
   std::string piece;
-  PutLengthPrefixed(&piece, GroupMap::Cut({}).Encode());
+  PutLengthPrefixed(&piece, GroupMap::FromSplitKeys({}).Encode());
   PutLengthPrefixed(&piece, EncodeGroupChanges({}));
   return piece;
 }

@@ -132,7 +132,7 @@ void AddSmallFiles(Inputs& inputs) {
   const auto add = [&](const char* name, std::string_view bytes) {
     inputs.Add("small_files_fuzz", name, bytes.substr(0, bytes.size() - sizeof(uint64_t)));
   };
-  add("groups", GroupMap::Cut({"m"}).Encode());
+  add("groups", GroupMap::FromSplitKeys({"m"}).Encode());
   add("splits", EncodeGroupChanges({{Lsn(9), GroupId(1), "c"}, {Lsn(10), GroupId(2), ""}}));
   add("moments", EncodeRestorePoints({{1, Lsn(2)}, {3, Lsn(4)}}));
 }

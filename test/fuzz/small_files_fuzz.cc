@@ -13,7 +13,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (const auto map = GroupMap::Decode(bytes); map.ok())
     CHECK_LT(map->IndexOf(bytes), map->size());
   if (const auto changes = DecodeGroupChanges(bytes); changes.ok()) {
-    GroupMap map = GroupMap::Cut({"m"});
+    GroupMap map = GroupMap::FromSplitKeys({"m"});
     for (const GroupChange& change : *changes) {
       if (map.Allows(change)) map = map.After(change);
     }

@@ -27,36 +27,37 @@ void HealthEvents::Record(const Health& health, uint64_t now_ms) {
 
 void HealthEvents::LogNewReasons(const Health& health, uint64_t now_ms) {
   for (const HealthReason& reason : health.reasons) {
-    Known& known =
-        known_.try_emplace({reason.kind, reason.subject}, Known{now_ms, false, {}}).first->second;
-    const bool due = reason.kind == ReasonKind::kCopy || now_ms >= known.since_ms + kEventDelayMs;
-    if (!due || (known.logged && known.state == reason.state)) continue;
-    known.logged = true;
-    known.state = reason.state;
+    TrackedReason& tracked =
+        tracked_.try_emplace({reason.kind, reason.subject}, TrackedReason{now_ms, false, {}})
+            .first->second;
+    const bool due = reason.kind == ReasonKind::kCopy || now_ms >= tracked.since_ms + kEventDelayMs;
+    if (!due || (tracked.logged && tracked.state == reason.state)) continue;
+    tracked.logged = true;
+    tracked.state = reason.state;
     log::Warning("{}", reason.text);
   }
 }
 
 void HealthEvents::LogResolvedReasons(const Health& health) {
-  for (auto known = known_.begin(); known != known_.end();) {
-    const Key& key = known->first;
+  for (auto tracked = tracked_.begin(); tracked != tracked_.end();) {
+    const ReasonKey& key = tracked->first;
     const auto same = [&key](const HealthReason& reason) {
       return reason.kind == key.first && reason.subject == key.second;
     };
     if (std::ranges::any_of(health.reasons, same)) {
-      ++known;
+      ++tracked;
       continue;
     }
-    if (known->second.logged) log::Info("{} is healthy again", key.second);
-    known = known_.erase(known);
+    if (tracked->second.logged) log::Info("{} is healthy again", key.second);
+    tracked = tracked_.erase(tracked);
   }
 }
 
 void HealthEvents::LogState(const Health& health) {
   bool degraded = false, writes_prevented = false;
-  for (const auto& [key, known] : known_) {
-    degraded |= known.logged;
-    writes_prevented |= known.logged && PreventsWrites(key.first);
+  for (const auto& [key, tracked] : tracked_) {
+    degraded |= tracked.logged;
+    writes_prevented |= tracked.logged && PreventsWrites(key.first);
   }
   if (!degraded && health.degraded()) return;
   const std::string_view state = writes_prevented ? "degraded and not writable"

@@ -29,9 +29,9 @@ class HealthEvents {
  private:
   static constexpr uint64_t kIntervalMs = 250;
   /// Identifies a reason across health checks by its kind and its subject.
-  using Key = std::pair<ReasonKind, std::string>;
+  using ReasonKey = std::pair<ReasonKind, std::string>;
   /// Tracks a reason from the check that first reports it until it is resolved.
-  struct Known {
+  struct TrackedReason {
     /// When the reason first appeared.
     uint64_t since_ms = 0;
     bool logged = false;
@@ -48,7 +48,7 @@ class HealthEvents {
   const uint64_t started_ms_;
   uint64_t recorded_ms_ = 0;
   bool starting_ = true;
-  std::map<Key, Known> known_;
+  std::map<ReasonKey, TrackedReason> tracked_;
   std::string_view logged_state_ = "ok";
 };
 

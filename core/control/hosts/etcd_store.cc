@@ -243,7 +243,7 @@ void EtcdStore::StoreRecord() {
   Post("/v3/kv/txn",
        PutWhere(Json::array({Holds(Key("leader"), LeaderValue()), as_read}), Key("topology"),
                 topology::EncodeTopology(*storing_)),
-       &EtcdStore::OnStored);
+       &EtcdStore::OnRecordStored);
 }
 
 void EtcdStore::StoreReaders() {
@@ -253,7 +253,7 @@ void EtcdStore::StoreReaders() {
        &EtcdStore::OnWritten);
 }
 
-void EtcdStore::OnStored(const std::string& json, uint64_t) {
+void EtcdStore::OnRecordStored(const std::string& json, uint64_t) {
   const Json answer = Json::parse(json);
   if (!answer.value("succeeded", false)) {
     storing_.reset();

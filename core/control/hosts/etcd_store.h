@@ -80,7 +80,7 @@ class EtcdStore final : public ClusterStore {
   /// Handles the reply to a write whose result is learned by reading the keys again.
   void OnWritten(const std::string& json, uint64_t sent_ms);
   /// Handles the reply to StoreRecord(), and gives up leadership if its conditions failed.
-  void OnStored(const std::string& json, uint64_t sent_ms);
+  void OnRecordStored(const std::string& json, uint64_t sent_ms);
   void GrantLease();
   void KeepAlive();
   void ReadKeys();

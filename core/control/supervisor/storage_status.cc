@@ -105,34 +105,34 @@ void StorageMonitor::RequestStatus(size_t az_index) {
                       answered.answers = status.ok();
                       observer_(az_index, status);
                       if (status.ok()) answered.last = std::move(*status);
-                      SettleRefresh();
+                      EndRefreshIfComplete();
                     });
 }
 
 void StorageMonitor::Refresh(std::function<void()> done) {
-  refreshed_.push_back(std::move(done));
+  refresh_callbacks_.push_back(std::move(done));
   for (size_t i = 0; i < azs_.size(); ++i)
     if (!azs_[i].call.active()) RequestStatus(i);
-  if (!refresh_limit_.active())
-    refresh_limit_ = loop_.After(kRefreshTimeoutMs * 1000, [this] { EndRefresh(); });
+  if (!refresh_timeout_.active())
+    refresh_timeout_ = loop_.After(kRefreshTimeoutMs * 1000, [this] { EndRefresh(); });
 }
 
-void StorageMonitor::SettleRefresh() {
+void StorageMonitor::EndRefreshIfComplete() {
   for (const Az& az : azs_)
     if (az.call.active()) return;
   EndRefresh();
 }
 
 void StorageMonitor::EndRefresh() {
-  refresh_limit_.Cancel();
-  for (const auto& done : std::exchange(refreshed_, {})) done();
+  refresh_timeout_.Cancel();
+  for (const auto& done : std::exchange(refresh_callbacks_, {})) done();
 }
 
 void StorageMonitor::Forget(size_t az_index) {
   azs_[az_index].call = {};
   azs_[az_index].answers = false;
   observer_(az_index, Unavailable("its process exited"));
-  SettleRefresh();
+  EndRefreshIfComplete();
 }
 
 const StorageStatus* StorageMonitor::Newest() const {

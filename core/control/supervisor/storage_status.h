@@ -99,7 +99,7 @@ class StorageMonitor {
  private:
   void RequestStatus(size_t az_index);
   /// Calls EndRefresh() if no status request is pending.
-  void SettleRefresh();
+  void EndRefreshIfComplete();
   /// Runs the callbacks that were passed to Refresh().
   void EndRefresh();
 
@@ -116,8 +116,8 @@ class StorageMonitor {
   const Sender sender_;
   const Observer observer_;
   std::vector<Az> azs_;
-  std::vector<std::function<void()>> refreshed_;
-  EventLoop::Watch refresh_limit_;
+  std::vector<std::function<void()>> refresh_callbacks_;
+  EventLoop::Watch refresh_timeout_;
 };
 
 }  // namespace sixfold::control

@@ -40,23 +40,23 @@ void RequireDeleteFrom(Binder& binder, const FromTable& table) {
 }
 
 template <typename Require>
-void TargetPrivileges::ForEachStep(const Require& require, size_t from) {
+void TargetPrivileges::ForEachLevel(const Require& require, size_t from) {
   if (from == through_.levels.size()) return require(table_.schema, table_.name, nullptr);
   const ViewTarget::Level& level = through_.levels[from];
   require(level.view->schema, level.view->name, &level);
   const Binder::ScopedViewContext view_context(&binder_, level.view);
-  ForEachStep(require, from + 1);
+  ForEachLevel(require, from + 1);
 }
 
 void TargetPrivileges::RequireOnTable(std::string_view privilege) {
-  ForEachStep([&](std::string_view schema, std::string_view name, const ViewTarget::Level*) {
+  ForEachLevel([&](std::string_view schema, std::string_view name, const ViewTarget::Level*) {
     binder_.RequirePrivilege(privilege, schema, name);
   });
 }
 
 void TargetPrivileges::RequireOnColumns(std::string_view privilege,
                                         std::span<const uint32_t> ordinals, bool wildcard) {
-  ForEachStep([&](std::string_view schema, std::string_view name, const ViewTarget::Level* level) {
+  ForEachLevel([&](std::string_view schema, std::string_view name, const ViewTarget::Level* level) {
     binder_.RequireColumns(privilege, schema, name);
     if (level == nullptr) {
       for (const uint32_t c : ordinals)

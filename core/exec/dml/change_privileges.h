@@ -38,7 +38,7 @@ class TargetPrivileges {
   /// base table, for which `level` is null. Each call runs in the security context that needs
   /// privileges at that level.
   template <typename Require>
-  void ForEachStep(const Require& require, size_t from = 0);
+  void ForEachLevel(const Require& require, size_t from = 0);
 
   Binder& binder_;
   const catalog::TableDef& table_;

@@ -73,9 +73,9 @@ class InsertPlan final : public Plan {
       run.BeginRow();
       for (size_t i = 0; i < columns_.size(); i++) {
         if (row[i] == nullptr) {
-          run.work().column(columns_[i]) = run.work().DefaultValue(columns_[i]);
+          run.row_builder().column(columns_[i]) = run.row_builder().DefaultValue(columns_[i]);
         } else {
-          run.work().Assign(columns_[i], row[i], several);
+          run.row_builder().Assign(columns_[i], row[i], several);
         }
       }
       run.WriteRow();
@@ -91,12 +91,12 @@ class InsertPlan final : public Plan {
       for (uint32_t r = 0; r < batch->rows(); r++) {
         run.BeginRow();
         for (size_t i = 0; i < columns_.size(); i++) {
-          run.work().AssignValue(columns_[i], batch->at(static_cast<uint32_t>(i), r),
-                                 query_->columns[i].type, true);
+          run.row_builder().AssignValue(columns_[i], batch->at(static_cast<uint32_t>(i), r),
+                                        query_->columns[i].type, true);
         }
         for (uint32_t i = 0; i < target_.program->extra_values; i++) {
-          run.work().column(target_.program->extra_begin() + i) = RetainValue(
-              batch->at(static_cast<uint32_t>(columns_.size()) + i, r), run.work().arena());
+          run.row_builder().column(target_.program->extra_begin() + i) = RetainValue(
+              batch->at(static_cast<uint32_t>(columns_.size()) + i, r), run.row_builder().arena());
         }
         run.WriteRow();
       }

@@ -18,7 +18,7 @@ using types::Value;
 InsertRun::InsertRun(const InsertTarget& target, Execution& execution)
     : target_(target),
       session_(execution.session()),
-      work_(*target.program, execution, target.ignore),
+      row_builder_(*target.program, execution, target.ignore),
       writer_(session_.transaction().NewWriter(target.table)),
       triggers_(session_, *target.table),
       grouped_auto_increment_(target.table->GroupedAutoIncrement().has_value()),
@@ -33,7 +33,7 @@ InsertRun::InsertRun(const InsertTarget& target, Execution& execution)
         "DUPLICATE KEY UPDATE clause with alias.col");
   }
   if (triggers_.any()) PrepareTriggers();
-  work_.WarnOfNullsOnce();
+  row_builder_.WarnOfNullsOnce();
   if (target.program->auto_increment >= 0) {
     increment_ = std::max<uint64_t>(1, session_.UnsignedVariable("auto_increment_increment"));
     offset_ = std::max<uint64_t>(1, session_.UnsignedVariable("auto_increment_offset"));
@@ -50,8 +50,8 @@ void InsertRun::PrepareTriggers() {
     has_value_[c] = true;
     set_by_triggers_.push_back(c);
   }
-  work_.ExpectFromTriggers(set_by_triggers_);
-  if (triggers_.HasBefore(catalog::TriggerEvent::kInsert)) work_.AllowNulls();
+  row_builder_.ExpectFromTriggers(set_by_triggers_);
+  if (triggers_.HasBefore(catalog::TriggerEvent::kInsert)) row_builder_.AllowNulls();
 }
 
 void InsertRun::BeginRow() {
@@ -60,26 +60,29 @@ void InsertRun::BeginRow() {
   // nontransactional table, because it cannot roll back the rows it has written.
   if (rows_ == 2 && target_.table->engine != "InnoDB" &&
       (session_.sql_mode() & types::kSqlModeStrictAllTables) == 0) {
-    work_.DisableStrictMode();
+    row_builder_.DisableStrictMode();
   }
-  work_.NextRow(rows_);
-  work_.SetDefaults(triggers_.any() ? has_value_ : target_.assigned, target_.values_read_columns);
-  for (const uint32_t c : set_by_triggers_) work_.column(c) = Value::Null();
+  row_builder_.NextRow(rows_);
+  row_builder_.SetDefaults(triggers_.any() ? has_value_ : target_.assigned,
+                           target_.values_read_columns);
+  for (const uint32_t c : set_by_triggers_) row_builder_.column(c) = Value::Null();
 }
 
 /// Runs the BEFORE INSERT triggers. They see 0 in an AUTO_INCREMENT column whose value has not been
 /// generated yet.
 void InsertRun::RunBeforeInsert() {
   const int ordinal = target_.program->auto_increment;
-  const bool generates = ordinal >= 0 && work_.column(static_cast<uint32_t>(ordinal)).is_null();
+  const bool generates =
+      ordinal >= 0 && row_builder_.column(static_cast<uint32_t>(ordinal)).is_null();
   if (generates) {
     const auto column = static_cast<uint32_t>(ordinal);
-    work_.AssignValue(column, Value::Int(0), target_.table->columns[column].type, false);
+    row_builder_.AssignValue(column, Value::Int(0), target_.table->columns[column].type, false);
   }
-  work_.ComputeGenerated();
-  triggers_.Before(catalog::TriggerEvent::kInsert, {}, work_, rows_ > 1 || expected_rows_ != 1);
+  row_builder_.ComputeGenerated();
+  triggers_.Before(catalog::TriggerEvent::kInsert, {}, row_builder_,
+                   rows_ > 1 || expected_rows_ != 1);
   if (!generates) return;
-  Value& number = work_.column(static_cast<uint32_t>(ordinal));
+  Value& number = row_builder_.column(static_cast<uint32_t>(ordinal));
   if (!IsTrue(number)) number = Value::Null();
 }
 
@@ -105,8 +108,8 @@ void InsertRun::ReserveAutoIncrementValues() {
 
 uint64_t InsertRun::NextAutoIncrement() {
   if (grouped_auto_increment_)
-    return session_.transaction().NextAutoIncrementInGroup(target_.table, work_.Row(), increment_,
-                                                           offset_);
+    return session_.transaction().NextAutoIncrementInGroup(target_.table, row_builder_.Row(),
+                                                           increment_, offset_);
   if (reserved_left_ == 0) ReserveAutoIncrementValues();
   const uint64_t value = reserved_next_;
   if (forced_) session_.transaction().AdvanceAutoIncrement(*target_.table, value);
@@ -149,7 +152,7 @@ void InsertRun::AssignAutoIncrement() {
   if (ordinal < 0) return;
   const auto column = static_cast<uint32_t>(ordinal);
   const types::DataType& type = target_.table->columns[column].type;
-  Value& value = work_.column(column);
+  Value& value = row_builder_.column(column);
   const bool zero_generates = (session_.sql_mode() & types::kSqlModeNoAutoValueOnZero) == 0;
   const bool assigned = target_.assigned[column];
   const bool generate = value.is_null() || (!IsTrue(value) && (zero_generates || !assigned));
@@ -165,7 +168,7 @@ void InsertRun::AssignAutoIncrement() {
     if (value.is_null() && type.nullable) {
       // The column remains NULL, but a value is still consumed.
     } else if (type.IsInteger()) {
-      work_.AssignValue(
+      row_builder_.AssignValue(
           column, type.is_unsigned ? Value::Uint(next) : Value::Int(static_cast<int64_t>(next)),
           type, false);
     } else {
@@ -190,19 +193,20 @@ void InsertRun::CountInserted() {
 }
 
 void InsertRun::WriteRow() {
-  work_.SetDependentDefaults(target_.assigned);
+  row_builder_.SetDependentDefaults(target_.assigned);
   if (triggers_.HasBefore(catalog::TriggerEvent::kInsert)) RunBeforeInsert();
   AssignAutoIncrement();
-  work_.ComputeGenerated();
-  if (!work_.Check()) return;
+  row_builder_.ComputeGenerated();
+  if (!row_builder_.Check()) return;
   while (true) {
-    const std::span<const Value> row = work_.Row();
+    const std::span<const Value> row = row_builder_.Row();
     txn::WriteResult result;
-    if (!TryChange(target_.ignore, session_, [&] { result = writer_->Insert(row, work_.arena()); }))
+    if (!TryChange(target_.ignore, session_,
+                   [&] { result = writer_->Insert(row, row_builder_.arena()); }))
       return ReleaseGeneratedValue();
     if (result.ok) {
       CountInserted();
-      triggers_.After(catalog::TriggerEvent::kInsert, {}, row, work_.arena());
+      triggers_.After(catalog::TriggerEvent::kInsert, {}, row, row_builder_.arena());
       return;
     }
     if (!target_.updates.empty()) return UpdateExisting(result);
@@ -220,72 +224,73 @@ void InsertRun::WriteRow() {
 void InsertRun::Skip(int index) {
   ReleaseGeneratedValue();
   session_.diagnostics().Add(types::Severity::kWarning, ErrorCode::kDupEntry,
-                             DuplicateMessage(session_, *target_.table, index, work_.Row()));
+                             DuplicateMessage(session_, *target_.table, index, row_builder_.Row()));
 }
 
 void InsertRun::Replace(const txn::WriteResult& conflict) {
-  triggers_.BeforeDelete(conflict.existing, work_.arena());
-  writer_->Delete(conflict.existing, conflict.existing_row_id, work_.arena());
-  triggers_.After(catalog::TriggerEvent::kDelete, conflict.existing, {}, work_.arena());
+  triggers_.BeforeDelete(conflict.existing, row_builder_.arena());
+  writer_->Delete(conflict.existing, conflict.existing_row_id, row_builder_.arena());
+  triggers_.After(catalog::TriggerEvent::kDelete, conflict.existing, {}, row_builder_.arena());
   replaced_++;
 }
 
 void InsertRun::UpdateExisting(const txn::WriteResult& conflict) {
   const std::span<const Value> existing = conflict.existing;
   const RowProgram& program = *target_.program;
-  const std::vector<Value> inserted(work_.Row().begin(), work_.Row().end());
+  const std::vector<Value> inserted(row_builder_.Row().begin(), row_builder_.Row().end());
   for (uint32_t c = 0; c < program.width(); c++) {
-    work_.column(c) = existing[c];
-    work_.column(program.inserted_begin() + c) = inserted[c];
+    row_builder_.column(c) = existing[c];
+    row_builder_.column(program.inserted_begin() + c) = inserted[c];
   }
   std::vector<bool> explicitly(program.width());
   for (const InsertTarget::Update& update : target_.updates) {
     explicitly[update.column] = true;
     if (update.value == nullptr) {
-      work_.column(update.column) = work_.DefaultValue(update.column);
+      row_builder_.column(update.column) = row_builder_.DefaultValue(update.column);
     } else {
-      work_.Assign(update.column, update.value, expected_rows_ > 1);
+      row_builder_.Assign(update.column, update.value, expected_rows_ > 1);
     }
   }
   const int ai = program.auto_increment;
   const auto zero_for_null = [&] {
-    if (ai < 0 || !work_.column(static_cast<uint32_t>(ai)).is_null()) return;
-    work_.column(static_cast<uint32_t>(ai)) =
+    if (ai < 0 || !row_builder_.column(static_cast<uint32_t>(ai)).is_null()) return;
+    row_builder_.column(static_cast<uint32_t>(ai)) =
         types::ImplicitDefault(program.table->columns[ai].type, nullptr);
   };
   zero_for_null();
-  work_.ComputeGenerated();
+  row_builder_.ComputeGenerated();
   if (ai >= 0) {
-    updated_value_ = ToCount(work_.column(static_cast<uint32_t>(ai)));
+    updated_value_ = ToCount(row_builder_.column(static_cast<uint32_t>(ai)));
     if (updated_value_ != generated_) ReleaseGeneratedValue();
   }
-  bool changed = !SameRow(work_.Row(), existing);
+  bool changed = !SameRow(row_builder_.Row(), existing);
   for (const RowProgram::Computed& on_update : program.on_update) {
     if (!changed || explicitly[on_update.column]) continue;
-    work_.Assign(on_update.column, on_update.expression, false);
+    row_builder_.Assign(on_update.column, on_update.expression, false);
   }
   if (triggers_.any()) {
-    triggers_.Before(catalog::TriggerEvent::kUpdate, existing, work_, false);
-    work_.CheckNulls(false);  // NULLs may have been allowed for a BEFORE INSERT trigger.
+    triggers_.Before(catalog::TriggerEvent::kUpdate, existing, row_builder_, false);
+    row_builder_.CheckNulls(false);  // NULLs may have been allowed for a BEFORE INSERT trigger.
     zero_for_null();
-    changed = !SameRow(work_.Row(), existing);
+    changed = !SameRow(row_builder_.Row(), existing);
   }
   if (!changed) {
     unchanged_++;
-    triggers_.After(catalog::TriggerEvent::kUpdate, existing, work_.Row(), work_.arena());
+    triggers_.After(catalog::TriggerEvent::kUpdate, existing, row_builder_.Row(),
+                    row_builder_.arena());
     return;
   }
-  if (!work_.Check()) return;
-  const std::span<const Value> row = work_.Row();
+  if (!row_builder_.Check()) return;
+  const std::span<const Value> row = row_builder_.Row();
   const txn::WriteResult result =
-      writer_->Update(existing, row, conflict.existing_row_id, work_.arena());
+      writer_->Update(existing, row, conflict.existing_row_id, row_builder_.arena());
   if (!result.ok) {
     if (!target_.ignore) RaiseDuplicate(session_, *target_.table, result.duplicate_index, row);
     return Skip(result.duplicate_index);
   }
   if (ai >= 0) session_.transaction().AdvanceAutoIncrement(*target_.table, updated_value_);
   updated_++;
-  triggers_.After(catalog::TriggerEvent::kUpdate, existing, row, work_.arena());
+  triggers_.After(catalog::TriggerEvent::kUpdate, existing, row, row_builder_.arena());
 }
 
 StatementResult InsertRun::Finish(bool with_info) {

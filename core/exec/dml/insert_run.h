@@ -45,7 +45,7 @@ class InsertRun {
   InsertRun(const InsertTarget& target, Execution& execution);
   ~InsertRun();
 
-  RowBuilder& work() { return work_; }
+  RowBuilder& row_builder() { return row_builder_; }
   /// Sets the number of rows that the statement will insert, or 0 if it is unknown. This determines
   /// how many AUTO_INCREMENT values are reserved at a time.
   void ExpectRows(uint64_t rows) { expected_rows_ = rows; }
@@ -79,7 +79,7 @@ class InsertRun {
 
   const InsertTarget& target_;
   SessionContext& session_;
-  RowBuilder work_;
+  RowBuilder row_builder_;
   std::unique_ptr<txn::TableWriter> writer_;
   TriggerCalls triggers_;
   /// The omitted columns that have no default but are set by a BEFORE INSERT trigger.

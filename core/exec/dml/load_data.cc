@@ -87,9 +87,9 @@ class LoadDataPlan final : public Plan {
       SetFields(run, session, fields, records);
       for (const auto& [column, value] : assignments_) {
         if (value == nullptr) {
-          run.work().column(column) = run.work().DefaultValue(column);
+          run.row_builder().column(column) = run.row_builder().DefaultValue(column);
         } else {
-          run.work().Assign(column, value, true);
+          run.row_builder().Assign(column, value, true);
         }
       }
       run.WriteRow();
@@ -138,15 +138,15 @@ class LoadDataPlan final : public Plan {
       const bool is_null = missing || fields[i].is_null;
       const types::Value value =
           is_null ? types::Value::Null()
-                  : types::Value::String(run.work().arena()->Copy(fields[i].text));
+                  : types::Value::String(run.row_builder().arena()->Copy(fields[i].text));
       if (fields_[i].column == UINT32_MAX) {
         session.SetUserVariable(fields_[i].variable, value, text_type_);
         continue;
       }
       if (missing) ReportDataError(session, MakeError(ErrorCode::kWarnTooFewRecords, record));
-      if (!is_null || run.work().nulls_allowed()) {
-        run.work().AssignValue(fields_[i].column, value, text_type_, true);
-      } else if (!SetEmpty(run.work(), fields_[i], missing)) {
+      if (!is_null || run.row_builder().nulls_allowed()) {
+        run.row_builder().AssignValue(fields_[i].column, value, text_type_, true);
+      } else if (!SetEmpty(run.row_builder(), fields_[i], missing)) {
         not_null.push_back(fields_[i].column);
       }
     }
@@ -160,18 +160,18 @@ class LoadDataPlan final : public Plan {
   /// Assigns the column of a field that is NULL or is missing at the end of a line. For a missing
   /// field, a column that has a default gets its empty or zero value rather than NULL or the
   /// default. Returns false if the column is NOT NULL and the caller must report that.
-  bool SetEmpty(RowBuilder& work, const Field& field, bool missing) const {
+  bool SetEmpty(RowBuilder& row_builder, const Field& field, bool missing) const {
     const catalog::ColumnDef& def = target_.table->columns[field.column];
     if (field.now != nullptr) {
-      work.Assign(field.column, field.now, true);
+      row_builder.Assign(field.column, field.now, true);
       return true;
     }
     const bool has_default = def.default_literal || def.default_expression;
     if (def.auto_increment || (def.type.nullable && !(missing && has_default))) {
-      work.column(field.column) = types::Value::Null();
+      row_builder.column(field.column) = types::Value::Null();
       return true;
     }
-    work.column(field.column) = work.EmptyValue(field.column);
+    row_builder.column(field.column) = row_builder.EmptyValue(field.column);
     return def.type.nullable;
   }
 

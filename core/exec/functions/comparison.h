@@ -43,7 +43,7 @@ class Comparison {
     return Compare(x, y, context) == 0;
   }
   /// Forces the values to be compared as datetimes, regardless of their types.
-  void CompareDates() {
+  void ForceDatetimeComparison() {
     kind_ = types::CompareKind::kDatetime;
     tolerance_ = 0;
     same_charset_ = false;
@@ -52,7 +52,7 @@ class Comparison {
   /// string sorts before all dates.
   void AllowInvalidDates() { strict_dates_ = false; }
   /// Forces the values to be compared as doubles, regardless of their types.
-  void CompareNumbers() {
+  void ForceDoubleComparison() {
     kind_ = types::CompareKind::kDouble;
     tolerance_ = 0;
     same_charset_ = false;

@@ -124,9 +124,9 @@ void BindBetween(FunctionCall& call, BindContext& context) {
   auto state = CompareWithList(call, context);
   for (Comparison& comparison : state->comparisons) {
     if (as_dates) {
-      comparison.CompareDates();
+      comparison.ForceDatetimeComparison();
     } else if (as_numbers && comparison.kind() == types::CompareKind::kString) {
-      comparison.CompareNumbers();
+      comparison.ForceDoubleComparison();
     }
   }
   call.set_state(std::move(state));

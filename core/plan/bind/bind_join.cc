@@ -14,7 +14,7 @@ std::vector<FromColumn> Binder::ExpandWildcard(const sql::Wildcard& wildcard, co
       wildcard.table.empty() ? scope.columns : ColumnsOfTable(wildcard, scope);
   if (resolved != nullptr && !InView()) resolved->AddWildcard(wildcard, columns);
   if (!read) return columns;
-  for (const FromColumn& column : columns) ReadColumn(column, true);
+  for (const FromColumn& column : columns) RecordColumnRead(column, true);
   return columns;
 }
 

@@ -442,7 +442,7 @@ class Binder final : public OptimizerContext {
   PlanMemory::Privilege* FindRequired(std::string_view privilege, std::string_view schema,
                                       std::string_view table, bool by_column);
   /// Records that the statement needs the SELECT privilege on `column`.
-  void ReadColumn(const FromColumn& column, bool wildcard);
+  void RecordColumnRead(const FromColumn& column, bool wildcard);
   void BindJoin(const sql::JoinTable& join, Scope* scope, JoinNest* nest);
   void BindUsing(const sql::JoinTable& join, Scope* scope, std::vector<FromColumn> left,
                  std::vector<FromColumn> right, std::vector<Expression*>* on);

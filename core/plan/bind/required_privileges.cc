@@ -90,7 +90,7 @@ void Binder::RequireSelectIfRead(std::string_view schema, std::string_view table
   MakeSelectOptional(schema, table);
 }
 
-void Binder::ReadColumn(const FromColumn& column, bool wildcard) {
+void Binder::RecordColumnRead(const FromColumn& column, bool wildcard) {
   const FromTable& table = *column.table;
   const std::string_view name = table.column_names[column.ordinal];
   if (table.merged != nullptr && table.merged->view != nullptr) {

@@ -39,8 +39,8 @@ AccessRequest JoinPlanner::MakeAccessRequest(const TableRef& table, std::span<co
       if (reference->table() == &table) facts.used_columns.push_back(reference->ordinal());
     }
   }
-  AccessRequest request{&table,           sargs, available, TableRows(table), facts.used_columns,
-                        Statistics(table)};
+  AccessRequest request{
+      &table, sargs, available, TableRows(table), facts.used_columns, StatisticsCatalog(table)};
   if (is_new && table.kind == TableKind::kBase) facts.counted_rows = CountRanges(request);
   request.counted_rows = facts.counted_rows;
   return request;

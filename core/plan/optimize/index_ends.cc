@@ -116,7 +116,7 @@ bool JoinPlanner::UseIndexForMinMax(Nest* nest) {
   return false;
 }
 
-void JoinPlanner::UseGroupEnds(Nest* nest) {
+void JoinPlanner::UseLooseIndexScan(Nest* nest) {
   Step& step = nest->steps[0];
   const catalog::TableDef& table = *step.table->table;
   const std::optional<DecidingColumns> deciding = DecidingColumns::Of(block_);
@@ -141,10 +141,10 @@ void JoinPlanner::UseGroupEnds(Nest* nest) {
   }
 }
 
-void JoinPlanner::UseIndexEnds(Nest* nest) {
+void JoinPlanner::UseMinMaxOrLooseScan(Nest* nest) {
   if (nest->steps.size() != 1 || nest->steps[0].table->kind != TableKind::kBase) return;
   if (!block_->grouped && !block_->distinct) return;
-  if (!UseIndexForMinMax(nest)) UseGroupEnds(nest);
+  if (!UseIndexForMinMax(nest)) UseLooseIndexScan(nest);
 }
 
 }  // namespace sixfold::plan

@@ -128,7 +128,7 @@ double JoinPlanner::OrderAfterFirstTable(Nest* nest, TableRef* table, AccessChoi
   first.joined_rows = std::max(1.0, first.access.rows * selectivity);
   const double rows = first.joined_rows, cost = first.access.cost + rows;
   nest->steps = {std::move(first)};
-  nest->outer_of_step = {SIZE_MAX};
+  nest->outer_join_of_step = {SIZE_MAX};
   return OrderRest(nest, table->mask(), nullptr, rows, cost);
 }
 

@@ -13,8 +13,8 @@
 
 namespace sixfold::plan {
 
-bool HashSides(Expression* conjunct, const QueryBlock* block, TableMask left, TableMask right,
-               HashJoin::Key* key) {
+bool MatchHashKey(Expression* conjunct, const QueryBlock* block, TableMask left, TableMask right,
+                  HashJoin::Key* key) {
   auto* call = dynamic_cast<FunctionCall*>(conjunct);
   if (call == nullptr || (call->def().name != "=" && call->def().name != "<=>")) return false;
   Expression* a = call->args()[0];
@@ -39,8 +39,9 @@ uint32_t TableRef::SlotOf(uint32_t column_ordinal) const {
   return slot_begin + static_cast<uint32_t>(at - used.begin());
 }
 
-std::vector<Expression*> JoinPlanner::TakeLocal(std::vector<Conjunct>* conjuncts, TableMask mask,
-                                                const std::set<size_t>& exact) {
+std::vector<Expression*> JoinPlanner::TakeLocalConditions(std::vector<Conjunct>* conjuncts,
+                                                          TableMask mask,
+                                                          const std::set<size_t>& exact) {
   std::vector<Expression*> taken;
   for (size_t i = 0; i < conjuncts->size(); i++) {
     Conjunct& conjunct = (*conjuncts)[i];
@@ -99,8 +100,8 @@ TableAccess JoinPlanner::AccessOf(const Step& step) const {
   return access;
 }
 
-DerivedScan* JoinPlanner::ScanOfDerived(const TableRef& table, std::vector<Expression*> filters,
-                                        uint32_t state_id) {
+DerivedScan* JoinPlanner::BuildDerivedScan(const TableRef& table, std::vector<Expression*> filters,
+                                           uint32_t state_id) {
   auto* scan = context_.arena()->New<DerivedScan>(table.derived->root,
                                                   static_cast<uint32_t>(table.columns.size()),
                                                   OutputOf(table, std::move(filters)), state_id);
@@ -112,11 +113,11 @@ DerivedScan* JoinPlanner::ScanOfDerived(const TableRef& table, std::vector<Expre
   return scan;
 }
 
-const PlanNode* JoinPlanner::LateralScan(const TableRef& table) {
-  return ScanOfDerived(table, {}, UINT32_MAX);
+const PlanNode* JoinPlanner::BuildLateralScan(const TableRef& table) {
+  return BuildDerivedScan(table, {}, UINT32_MAX);
 }
 
-const PlanNode* JoinPlanner::MergedScan(const Step& step, std::vector<Expression*> filters) {
+const PlanNode* JoinPlanner::BuildIndexMerge(const Step& step, std::vector<Expression*> filters) {
   const TableRef& table = *step.table;
   std::vector<TableAccess> parts;
   for (const AccessPath& path : step.access.merged) {
@@ -146,7 +147,7 @@ const PlanNode* JoinPlanner::BuildLeaf(const Step& step, std::vector<Expression*
   Arena* arena = context_.arena();
   switch (table.kind) {
     case TableKind::kBase: {
-      if (!step.access.merged.empty()) return MergedScan(step, std::move(filters));
+      if (!step.access.merged.empty()) return BuildIndexMerge(step, std::move(filters));
       TableAccess access = AccessOf(step);
       access.one_at_a_time = table.lock != txn::LockMode::kNone && block_->limit != nullptr;
       auto* scan = arena->New<TableScan>(std::move(access), std::move(filters));
@@ -173,7 +174,7 @@ const PlanNode* JoinPlanner::BuildLeaf(const Step& step, std::vector<Expression*
       const bool again = block_->level > 0 && !table.derived->volatile_result;
       const bool keep = table.derived->outer_references.empty() && (again || table.shared);
       DerivedScan* scan =
-          ScanOfDerived(table, std::move(filters), keep ? table.temporary_id : UINT32_MAX);
+          BuildDerivedScan(table, std::move(filters), keep ? table.temporary_id : UINT32_MAX);
       scan->estimated_rows = TableRows(table);
       scan->estimated_cost = std::max(scan->estimated_rows, table.derived->root->estimated_cost);
       return scan;
@@ -189,10 +190,11 @@ const PlanNode* JoinPlanner::BuildStep(Nest* nest, size_t ordinal, const PlanNod
   Step& step = nest->steps[ordinal];
   Arena* arena = context_.arena();
   const bool outer = step.outer;
-  auto& conjuncts = outer ? nest->outer_joins[nest->outer_of_step[ordinal]].on : nest->conjuncts;
+  auto& conjuncts =
+      outer ? nest->outer_joins[nest->outer_join_of_step[ordinal]].on : nest->conjuncts;
   const std::set<size_t> exact;
   const JoinKind kind =
-      outer ? nest->outer_joins[nest->outer_of_step[ordinal]].kind : JoinKind::kInner;
+      outer ? nest->outer_joins[nest->outer_join_of_step[ordinal]].kind : JoinKind::kInner;
 
   JoinLayout layout;
   layout.width = block_->joined_width;
@@ -209,10 +211,11 @@ const PlanNode* JoinPlanner::BuildStep(Nest* nest, size_t ordinal, const PlanNod
     start = arena->New<LeftRow>(layout);
     right = BuildLookup(step.nest, start, before);
   } else if (lateral) {
-    right = LateralScan(*step.table);
+    right = BuildLateralScan(*step.table);
   } else if (!indexed) {
-    right = step.table != nullptr ? BuildLeaf(step, TakeLocal(&conjuncts, step.mask, exact))
-                                  : Build(step.nest);
+    right = step.table != nullptr
+                ? BuildLeaf(step, TakeLocalConditions(&conjuncts, step.mask, exact))
+                : Build(step.nest);
   }
   std::vector<HashJoin::Key> keys;
   if (step.hash && !lateral) {
@@ -220,7 +223,7 @@ const PlanNode* JoinPlanner::BuildStep(Nest* nest, size_t ordinal, const PlanNod
       HashJoin::Key key;
       if (conjunct.applied || conjunct.is_volatile) continue;
       if ((conjunct.tables & ~(before | step.mask)) != 0) continue;
-      if (!HashSides(conjunct.expression, block_, before, step.mask, &key)) continue;
+      if (!MatchHashKey(conjunct.expression, block_, before, step.mask, &key)) continue;
       conjunct.applied = true;
       keys.push_back(key);
     }
@@ -272,16 +275,16 @@ const PlanNode* JoinPlanner::Build(Nest* nest) {
   Explain(nest, first, conditions_before > 0);
   if (first.table->lateral) {
     // A lateral plan expects a row of this block as its outer row, even if that row is empty.
-    const PlanNode* scan = LateralScan(*first.table);
+    const PlanNode* scan = BuildLateralScan(*first.table);
     JoinLayout layout;
     layout.width = block_->joined_width;
     layout.left_begin = layout.left_end = layout.right_begin = first.table->slot_begin;
     layout.right_end = first.table->slot_end;
-    root = context_.arena()->New<LateralJoin>(context_.arena()->New<SingleRow>(), scan,
-                                              JoinKind::kInner, layout,
-                                              TakeLocal(&nest->conjuncts, first.mask, {}));
+    root = context_.arena()->New<LateralJoin>(
+        context_.arena()->New<SingleRow>(), scan, JoinKind::kInner, layout,
+        TakeLocalConditions(&nest->conjuncts, first.mask, {}));
   } else {
-    root = BuildLeaf(first, TakeLocal(&nest->conjuncts, first.mask, {}));
+    root = BuildLeaf(first, TakeLocalConditions(&nest->conjuncts, first.mask, {}));
   }
   TableMask before = first.mask;
   for (size_t s = 1; s < nest->steps.size(); s++) {

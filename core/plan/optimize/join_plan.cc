@@ -63,7 +63,7 @@ double JoinPlanner::TableRows(const TableRef& table) const {
   return 100;
 }
 
-txn::CatalogView* JoinPlanner::Statistics(const TableRef& table) const {
+txn::CatalogView* JoinPlanner::StatisticsCatalog(const TableRef& table) const {
   if (table.kind != TableKind::kBase) return nullptr;
   return &context_.session().transaction().catalog();
 }
@@ -106,7 +106,7 @@ std::unique_ptr<JoinPlanner::Nest> JoinPlanner::Simplify(JoinNest& from,
 }
 
 /// Propagates constants through equalities: a = 5 AND a = b implies b = 5.
-void JoinPlanner::AddConstantsThroughEquality(Nest* nest) {
+void JoinPlanner::PropagateConstants(Nest* nest) {
   for (int round = 0; round < 3; round++) {
     const size_t count = nest->conjuncts.size();
     bool added = false;
@@ -175,7 +175,7 @@ const PlanNode* JoinPlanner::Plan(std::vector<Expression*>* rest) {
   root_ = Simplify(block_->joins, &conjuncts);
   root_->conjuncts = std::move(conjuncts);
   Order(root_.get(), 0);
-  if (std::ranges::all_of(*rest, &Expression::IsConstant)) UseIndexEnds(root_.get());
+  if (std::ranges::all_of(*rest, &Expression::IsConstant)) UseMinMaxOrLooseScan(root_.get());
   UseIndexOrder(root_.get());
   AdoptLookups(root_.get());
   CollectUnneededReferences(root_.get());
@@ -191,7 +191,7 @@ const PlanNode* JoinPlanner::Plan(std::vector<Expression*>* rest) {
 }
 
 void JoinPlanner::Order(Nest* nest, TableMask outside) {
-  AddConstantsThroughEquality(nest);
+  PropagateConstants(nest);
   for (size_t i = 0; i < nest->conjuncts.size(); i++)
     ExtractSargs(nest->conjuncts[i], i, block_, &nest->sargs);
   WeighSubquerySargs(nest);
@@ -225,13 +225,13 @@ void JoinPlanner::Order(Nest* nest, TableMask outside) {
 
 double JoinPlanner::OrderFrom(Nest* nest, TableMask outside, const TableRef* start) {
   nest->steps.clear();
-  nest->outer_of_step.clear();
+  nest->outer_join_of_step.clear();
   return OrderRest(nest, outside, start, 1, 0);
 }
 
 double JoinPlanner::OrderRest(Nest* nest, TableMask available, const TableRef* start, double rows,
                               double cost) {
-  for (Nest::OuterJoin& join : nest->outer_joins) join.done = false;
+  for (Nest::OuterJoin& join : nest->outer_joins) join.is_placed = false;
   const size_t step_count = nest->tables.size() + nest->outer_joins.size();
   while (nest->steps.size() < step_count) {
     cost += ChooseNext(nest, available, nest->steps.empty() ? start : nullptr, &rows);
@@ -274,7 +274,7 @@ double JoinPlanner::DistinctValues(Expression* side) const {
     if (!index.stored() || index.parts.empty() || index.parts[0].column != column->ordinal())
       continue;
     if (index.unique() && index.parts.size() == 1) return rows;
-    const double rows_per_key = Statistics(table)->RowsPerKey(*table.table, index, 1);
+    const double rows_per_key = StatisticsCatalog(table)->RowsPerKey(*table.table, index, 1);
     if (rows_per_key > 0) most = std::max(most, rows / rows_per_key);
   }
   return most;
@@ -307,7 +307,7 @@ JoinPlanner::Step JoinPlanner::EstimateStep(Nest* nest, TableRef* table,
     double matches = 1;  // The fraction of row pairs that satisfy the equalities.
     for (size_t i = 0; i < conjuncts.size(); ++i) {
       HashJoin::Key key;
-      if (!HashSides(conjuncts[i].expression, block_, available, table->mask(), &key)) continue;
+      if (!MatchHashKey(conjuncts[i].expression, block_, available, table->mask(), &key)) continue;
       equalities.insert(i);
       matches /= std::max(DistinctValues(key.left), DistinctValues(key.right));
     }
@@ -379,7 +379,7 @@ double JoinPlanner::ChooseNext(Nest* nest, TableMask available, const TableRef* 
   }
   for (size_t i = 0; i < nest->outer_joins.size(); i++) {
     Nest::OuterJoin& join = nest->outer_joins[i];
-    if (join.done || available == 0 || (nest->straight && found)) continue;
+    if (join.is_placed || available == 0 || (nest->straight && found)) continue;
     TableMask needed = 0;
     for (const Conjunct& conjunct : join.on) needed |= conjunct.tables;
     for (const TableRef* table : join.inner->tables) needed |= LateralTables(*table);
@@ -414,8 +414,8 @@ double JoinPlanner::ChooseNext(Nest* nest, TableMask available, const TableRef* 
     }
     throw MakeError(ErrorCode::kBadFieldError, "on", "on clause");
   }
-  if (best_outer != SIZE_MAX) nest->outer_joins[best_outer].done = true;
-  nest->outer_of_step.push_back(best_outer);
+  if (best_outer != SIZE_MAX) nest->outer_joins[best_outer].is_placed = true;
+  nest->outer_join_of_step.push_back(best_outer);
   *rows = best.joined_rows = std::max(1.0, *rows * best_fanout);
   nest->steps.push_back(std::move(best));
   return best_cost;
@@ -425,7 +425,8 @@ void JoinPlanner::CollectUnneededReferences(Nest* nest) {
   for (size_t s = 0; s < nest->steps.size(); s++) {
     const Step& step = nest->steps[s];
     if (step.table == nullptr) continue;
-    auto& conjuncts = step.outer ? nest->outer_joins[nest->outer_of_step[s]].on : nest->conjuncts;
+    auto& conjuncts =
+        step.outer ? nest->outer_joins[nest->outer_join_of_step[s]].on : nest->conjuncts;
     for (size_t c : step.access.exact_conjuncts) {
       if (conjuncts[c].applied) continue;
       conjuncts[c].applied = true;

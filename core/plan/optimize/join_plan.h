@@ -40,8 +40,8 @@ struct ScanOutput;
 /// Returns true if `conjunct` can be the key of a hash join, and then stores the key in `*key`. The
 /// conjunct must be an equality in which one operand reads only tables in `left` and the other
 /// reads only tables in `right`. The types of the operands must be comparable by hashing.
-bool HashSides(Expression* conjunct, const QueryBlock* block, TableMask left, TableMask right,
-               HashJoin::Key* key);
+bool MatchHashKey(Expression* conjunct, const QueryBlock* block, TableMask left, TableMask right,
+                  HashJoin::Key* key);
 
 /// Plans the joins of one query block. An instance is used for a single call of Plan().
 class JoinPlanner {
@@ -81,9 +81,9 @@ class JoinPlanner {
   /// An alternative join order for the inner side of an outer join. It starts with an index lookup
   /// and runs once for each row of the preceding tables. The members have the same meaning as those
   /// of Nest, but the estimates are for one such run.
-  struct Lookup {
+  struct LookupOrder {
     std::vector<Step> steps;
-    std::vector<size_t> outer_of_step;
+    std::vector<size_t> outer_join_of_step;
     double rows = 1, cost = 0;
   };
   /// A set of inner-joined tables with their outer joins, conditions and chosen order.
@@ -96,9 +96,9 @@ class JoinPlanner {
       std::vector<Sarg> sargs;
       JoinKind kind = JoinKind::kLeft;
       // Set if the inner side has several tables and ON allows an index lookup into it.
-      std::optional<Lookup> lookup;
+      std::optional<LookupOrder> lookup;
       /// True once the order that is being built includes this join.
-      bool done = false;
+      bool is_placed = false;
     };
     std::vector<OuterJoin> outer_joins;
     /// True if `tables` must be joined in the given order (STRAIGHT_JOIN).
@@ -109,7 +109,7 @@ class JoinPlanner {
     /// The join order.
     std::vector<Step> steps;
     /// For each step, the position of its join in `outer_joins`, or SIZE_MAX for an inner join.
-    std::vector<size_t> outer_of_step;
+    std::vector<size_t> outer_join_of_step;
     /// The slots that the columns of the nest occupy.
     uint32_t slot_begin = 0, slot_end = 0;
     /// The estimated result size and cost of `steps`.
@@ -130,7 +130,7 @@ class JoinPlanner {
   /// `conjuncts`.
   std::unique_ptr<Nest> Simplify(JoinNest& nest, std::vector<Conjunct>* conjuncts);
   /// Adds the conjuncts that follow from equalities. For example, a = 5 AND a = b implies b = 5.
-  void AddConstantsThroughEquality(Nest* nest);
+  void PropagateConstants(Nest* nest);
   /// Extracts the sargs of `nest` and chooses its join order. `outside` holds the tables that are
   /// joined before the nest and do not belong to it. They are available from its first step on.
   void Order(Nest* nest, TableMask outside);
@@ -212,13 +212,13 @@ class JoinPlanner {
   // MIN, MAX and loose index scans (index_ends.cc).
 
   /// Tries the next two optimizations if the query has grouping or DISTINCT and reads one table.
-  void UseIndexEnds(Nest* nest);
+  void UseMinMaxOrLooseScan(Nest* nest);
   /// Reads only the first or last row of an index range if the only aggregate is a MIN or MAX that
   /// this row determines. Returns true if it changed the access path.
   bool UseIndexForMinMax(Nest* nest);
   /// Switches to a loose index scan if that is possible and cheaper. Such a scan reads only the
   /// first or last rows of each group and skips the others.
-  void UseGroupEnds(Nest* nest);
+  void UseLooseIndexScan(Nest* nest);
 
   /// Marks the conjuncts that index ranges fully enforce as applied, and collects their column
   /// references, which do not have to be read.
@@ -234,13 +234,13 @@ class JoinPlanner {
                      ExplainStep* explain_row) const;
   TableAccess AccessOf(const Step& step) const;
   /// Builds a scan that combines the rows from several indexes of one table.
-  const PlanNode* MergedScan(const Step& step, std::vector<Expression*> filters);
+  const PlanNode* BuildIndexMerge(const Step& step, std::vector<Expression*> filters);
   /// Builds the scan of a LATERAL derived table, whose rows are never cached.
-  const PlanNode* LateralScan(const TableRef& table);
+  const PlanNode* BuildLateralScan(const TableRef& table);
   /// Builds the scan of a derived table. Its rows are cached in the execution state `state_id`,
   /// unless that is UINT32_MAX.
-  DerivedScan* ScanOfDerived(const TableRef& table, std::vector<Expression*> filters,
-                             uint32_t state_id);
+  DerivedScan* BuildDerivedScan(const TableRef& table, std::vector<Expression*> filters,
+                                uint32_t state_id);
   ScanOutput OutputOf(const TableRef& table, std::vector<Expression*> filters) const;
   /// Builds the node that reads the table of `step` and applies `filters`.
   const PlanNode* BuildLeaf(const Step& step, std::vector<Expression*> filters);
@@ -250,13 +250,13 @@ class JoinPlanner {
   /// Returns the unapplied, deterministic conjuncts that use only the tables in `mask`, and marks
   /// them as applied. `exact` lists the positions of conjuncts that need no filter because the key
   /// ranges enforce them. Those are marked but not returned.
-  std::vector<Expression*> TakeLocal(std::vector<Conjunct>* conjuncts, TableMask mask,
-                                     const std::set<size_t>& exact);
+  std::vector<Expression*> TakeLocalConditions(std::vector<Conjunct>* conjuncts, TableMask mask,
+                                               const std::set<size_t>& exact);
   /// Returns the estimated number of rows in `table` before any condition is applied.
   double TableRows(const TableRef& table) const;
   /// Returns the catalog, which supplies the index statistics of `table`. Returns null if it is not
   /// a base table, because only base tables have statistics.
-  txn::CatalogView* Statistics(const TableRef& table) const;
+  txn::CatalogView* StatisticsCatalog(const TableRef& table) const;
   /// Returns the estimated fraction of the rows from `access` that pass the remaining conjuncts on
   /// `table`. `used` lists the positions of conjuncts that the caller has already accounted for.
   double LocalSelectivity(std::span<const Sarg> sargs, const std::vector<Conjunct>& conjuncts,

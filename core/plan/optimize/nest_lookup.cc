@@ -55,7 +55,7 @@ void JoinPlanner::OrderInnerSide(Nest::OuterJoin* join) {
   const TableRef* first = inner->steps[0].table;
   OrderFrom(inner, in_front, nullptr);
   if (inner->steps[0].access.depends_on_tables)
-    join->lookup = Lookup{inner->steps, inner->outer_of_step, inner->rows, inner->cost};
+    join->lookup = LookupOrder{inner->steps, inner->outer_join_of_step, inner->rows, inner->cost};
   OrderFrom(inner, 0, first);
 }
 
@@ -78,9 +78,9 @@ void JoinPlanner::AdoptLookups(Nest* nest) {
     const Step& step = nest->steps[s];
     if (step.table != nullptr) continue;
     if (!step.hash) {
-      Lookup& lookup = *nest->outer_joins[nest->outer_of_step[s]].lookup;
+      LookupOrder& lookup = *nest->outer_joins[nest->outer_join_of_step[s]].lookup;
       step.nest->steps = std::move(lookup.steps);
-      step.nest->outer_of_step = std::move(lookup.outer_of_step);
+      step.nest->outer_join_of_step = std::move(lookup.outer_join_of_step);
     }
     AdoptLookups(step.nest);
   }

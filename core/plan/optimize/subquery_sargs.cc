@@ -38,7 +38,8 @@ void JoinPlanner::WeighSubquerySargs(Nest* nest) {
   });
   for (Sarg& sarg : optional) {
     const TableRef& table = *sarg.table;
-    const AccessRequest without{&table, nest->sargs, 0, TableRows(table), {}, Statistics(table)};
+    const AccessRequest without{&table,           nest->sargs, 0,
+                                TableRows(table), {},          StatisticsCatalog(table)};
     if (ChooseAccess(without, false).rows * *CostOfTesting(sarg) < WholeCost(sarg)) continue;
     if (sarg.conjunct == kNoConjunct) sarg.cost = WholeCost(sarg);
     nest->sargs.push_back(std::move(sarg));

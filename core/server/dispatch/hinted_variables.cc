@@ -96,7 +96,7 @@ HintedVariables::HintedVariables(StatementRunner& runner, Session& session,
 
 HintedVariables::~HintedVariables() {
   // Restore in reverse order, because setting one variable may change another.
-  for (auto at = before_.rbegin(); at != before_.rend(); ++at) {
+  for (auto at = previous_values_.rbegin(); at != previous_values_.rend(); ++at) {
     session_.settings().ApplyVariable(at->first, std::move(at->second));
   }
 }
@@ -120,7 +120,7 @@ void HintedVariables::Set(StatementRunner& runner, std::string_view name, std::s
         session_, index, EvaluateConstant(runner, *expression, value), /*global=*/false);
     VariableValue before = session_.settings().Variable(index);
     session_.settings().ApplyVariable(index, std::move(wanted));
-    before_.emplace_back(index, std::move(before));
+    previous_values_.emplace_back(index, std::move(before));
   } catch (const SqlError& error) {
     if (!IsStatementError(error.code())) throw;
     session_.diagnostics().Add(types::Severity::kWarning, error);

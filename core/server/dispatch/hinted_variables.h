@@ -41,7 +41,7 @@ class HintedVariables {
   Session& session_;
   uint32_t time_limit_ms_ = 0;
   /// The previous values, which the destructor restores.
-  std::vector<std::pair<VariableIndex, VariableValue>> before_;
+  std::vector<std::pair<VariableIndex, VariableValue>> previous_values_;
 };
 
 }  // namespace sixfold::server

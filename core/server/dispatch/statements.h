@@ -54,10 +54,10 @@ exec::StatementResult SetTransaction(StatementContext& context,
                                      const sql::SetTransactionStatement& statement);
 /// Returns true if COMMIT or ROLLBACK starts a new transaction. `clause` is its AND CHAIN clause;
 /// without one, completion_type decides.
-bool ChainsTransaction(Session& session, sql::YesNo written);
+bool ChainsTransaction(Session& session, sql::YesNo clause);
 /// Returns true if COMMIT or ROLLBACK closes the connection. `clause` is its RELEASE clause;
 /// without one, completion_type decides.
-bool ReleasesConnection(Session& session, sql::YesNo written);
+bool ReleasesConnection(Session& session, sql::YesNo clause);
 /// Destroys the session's transaction after its commit or rollback. If `chain` is true, begins a
 /// new one with the same isolation level and access mode.
 void EndTransactionScope(Session& session, bool chain);

@@ -117,7 +117,7 @@ void EventScheduler::Refresh() {
     txn::CatalogView& catalog = transaction.catalog();
     for (const catalog::SchemaPtr& schema : catalog.ListSchemas()) {
       for (const catalog::EventPtr& event : catalog.ListEvents(schema->name)) {
-        const int64_t due_us = catalog::DueTime(*event, catalog.EventRun(*event), now_us);
+        const int64_t due_us = catalog::ResumeTime(*event, catalog.EventRun(*event), now_us);
         entries.emplace(KeyOf(*event), Entry{event, due_us});
       }
     }
@@ -140,7 +140,7 @@ void EventScheduler::StartDue() {
     if (entry.due_us == 0 || entry.due_us > now_us) continue;
     if (runs_.size() >= kMaxRuns) return;
     const int64_t due_us = entry.due_us;
-    entry.due_us = catalog::NextRun(*entry.event, std::max(due_us, now_us));
+    entry.due_us = catalog::NextScheduledTime(*entry.event, std::max(due_us, now_us));
     Run* run = &runs_.emplace_back();
     run->thread = BackgroundThread([this, run, event = entry.event, due_us] {
       RunOne(*event, due_us, run);
@@ -155,7 +155,8 @@ void EventScheduler::RunOne(const catalog::EventDef& event, int64_t due_us, Run*
   try {
     if (!CommitExecutionTime(event, due_us)) return;
     Execute(event, run);
-    if (catalog::NextRun(event, std::max(due_us, server_.clock().WallMicros())) == 0) Retire(event);
+    if (catalog::NextScheduledTime(event, std::max(due_us, server_.clock().WallMicros())) == 0)
+      Retire(event);
   } catch (const SqlError& error) {
     // Any error ends this run and is logged: an event has no client.
     LogFailure(event, error);

@@ -42,13 +42,13 @@ int IsolationIndex(sql::IsolationLevel level) {
 
 }  // namespace
 
-bool ChainsTransaction(Session& session, sql::YesNo written) {
-  if (written != sql::YesNo::kNotWritten) return written == sql::YesNo::kYes;
+bool ChainsTransaction(Session& session, sql::YesNo clause) {
+  if (clause != sql::YesNo::kNotWritten) return clause == sql::YesNo::kYes;
   return session.settings().Variable(vars::CompletionType()).integer == kCompletionChain;
 }
 
-bool ReleasesConnection(Session& session, sql::YesNo written) {
-  if (written != sql::YesNo::kNotWritten) return written == sql::YesNo::kYes;
+bool ReleasesConnection(Session& session, sql::YesNo clause) {
+  if (clause != sql::YesNo::kNotWritten) return clause == sql::YesNo::kYes;
   return session.settings().Variable(vars::CompletionType()).integer == kCompletionRelease;
 }
 

@@ -39,7 +39,7 @@ struct VariableDef {
   uint64_t max_value = UINT64_MAX;
   std::string_view values = {};  // For kEnum, kSet and kFlags: the names, as in "OFF,ON,AUTO".
   /// The step of an integer variable: values are rounded down to a multiple of it.
-  uint32_t block = 1;
+  uint32_t block_size = 1;
 
   bool has_global() const { return scopes != VariableScopes::kSession; }
   bool has_session() const { return scopes != VariableScopes::kGlobal; }

@@ -96,7 +96,7 @@ std::string FlagsText(const VariableDef& def, uint64_t bits) {
 template <typename T>
 T ClampAndRound(const VariableDef& def, T wanted, T min_value, T max_value) {
   const T number = std::min(wanted, max_value);
-  return std::max(static_cast<T>(number - number % static_cast<T>(def.block)), min_value);
+  return std::max(static_cast<T>(number - number % static_cast<T>(def.block_size)), min_value);
 }
 
 }  // namespace

@@ -67,7 +67,7 @@ CachedDefinition<T> CatalogCache::Find(Definitions<T> Generation::*map, std::str
   const std::unique_ptr<storage::ReadView> view = OpenFreshView();
   CatalogReader reader(*view, nullptr);
   CachedDefinition<T> loaded;
-  loaded.definition = load(reader, &loaded.written);
+  loaded.definition = load(reader, &loaded.row_lsn);
   // If the catalog has changed during the load, return the definition but do not cache it.
   if (CatalogLsn() == generation->catalog) {
     MutexLock lock(generation->mutex);
@@ -85,7 +85,7 @@ CachedDefinition<T> CatalogCache::Find(Definitions<T> Generation::*map, std::str
 CachedDefinition<catalog::SchemaPtr> CatalogCache::Schema(std::string_view schema) {
   return Find<catalog::SchemaPtr>(
       &Generation::schemas, schema,
-      [&](CatalogReader& reader, Lsn* written) { return reader.Schema(schema, written); });
+      [&](CatalogReader& reader, Lsn* row_lsn) { return reader.Schema(schema, row_lsn); });
 }
 
 namespace {
@@ -103,7 +103,7 @@ CachedDefinition<catalog::TablePtr> CatalogCache::Table(std::string_view schema,
                                                         std::string_view table) {
   return Find<catalog::TablePtr>(
       &Generation::tables, JoinNames(schema, table),
-      [&](CatalogReader& reader, Lsn* written) { return reader.Table(schema, table, written); });
+      [&](CatalogReader& reader, Lsn* row_lsn) { return reader.Table(schema, table, row_lsn); });
 }
 
 catalog::TablePtr CatalogCache::FindCachedTable(TableId id) {
@@ -123,22 +123,22 @@ CachedDefinition<catalog::ViewPtr> CatalogCache::View(std::string_view schema,
                                                       std::string_view view) {
   return Find<catalog::ViewPtr>(
       &Generation::views, JoinNames(schema, view),
-      [&](CatalogReader& reader, Lsn* written) { return reader.View(schema, view, written); });
+      [&](CatalogReader& reader, Lsn* row_lsn) { return reader.View(schema, view, row_lsn); });
 }
 
 CachedDefinition<catalog::RoutinePtr> CatalogCache::Routine(std::string_view schema,
                                                             catalog::RoutineType type,
                                                             std::string_view name) {
   return Find<catalog::RoutinePtr>(&Generation::routines, RoutineKey(schema, type, name),
-                                   [&](CatalogReader& reader, Lsn* written) {
-                                     return reader.Routine(schema, type, name, written);
+                                   [&](CatalogReader& reader, Lsn* row_lsn) {
+                                     return reader.Routine(schema, type, name, row_lsn);
                                    });
 }
 
 CachedDefinition<geometry::ReferenceSystemPtr> CatalogCache::ReferenceSystem(uint32_t srid) {
   return Find<geometry::ReferenceSystemPtr>(
       &Generation::reference_systems, ReferenceSystemKey(srid),
-      [&](CatalogReader& reader, Lsn* written) { return reader.ReferenceSystem(srid, written); });
+      [&](CatalogReader& reader, Lsn* row_lsn) { return reader.ReferenceSystem(srid, row_lsn); });
 }
 
 catalog::AccountSetPtr CatalogCache::Accounts() {

@@ -26,7 +26,7 @@ namespace sixfold::txn {
 template <typename T>
 struct CachedDefinition {
   T definition;  // Null if the object does not exist.
-  Lsn written;   // The LSN of the catalog row, or zero if there is none.
+  Lsn row_lsn;   // The LSN of the catalog row, or zero if there is none.
 };
 
 class CatalogCache {

@@ -195,8 +195,8 @@ std::string EncodeTableRows(uint64_t rows) {
   return out;
 }
 
-bool CatalogReader::Get(std::string_view key, std::string_view* value, Lsn* written) {
-  if (written != nullptr) *written = Lsn(0);
+bool CatalogReader::Get(std::string_view key, std::string_view* value, Lsn* row_lsn) {
+  if (row_lsn != nullptr) *row_lsn = Lsn(0);
   if (changes_ != nullptr && !changes_->empty()) {
     if (const auto* entry = changes_->Find(key); entry != nullptr && entry->newest != nullptr) {
       if (entry->newest->kind == storage::MutationKind::kDelete) return false;
@@ -209,44 +209,44 @@ bool CatalogReader::Get(std::string_view key, std::string_view* value, Lsn* writ
   if (!found.ok()) ThrowStorageError(found.status());
   if (!*found) return false;
   *value = row.value;
-  if (written != nullptr) *written = row.lsn;
+  if (row_lsn != nullptr) *row_lsn = row.lsn;
   return true;
 }
 
-catalog::SchemaPtr CatalogReader::Schema(std::string_view schema, Lsn* written) {
+catalog::SchemaPtr CatalogReader::Schema(std::string_view schema, Lsn* row_lsn) {
   const std::string key = SchemaKey(schema);
   std::string_view value;
-  if (!Get(key, &value, written)) return nullptr;
+  if (!Get(key, &value, row_lsn)) return nullptr;
   return Decoded(catalog::DecodeSchema(value), key);
 }
 
 catalog::TablePtr CatalogReader::Table(std::string_view schema, std::string_view table,
-                                       Lsn* written) {
+                                       Lsn* row_lsn) {
   const std::string key = TableKey(schema, table);
   std::string_view value;
-  if (!Get(key, &value, written)) return nullptr;
+  if (!Get(key, &value, row_lsn)) return nullptr;
   return Decoded(catalog::DecodeTable(value), key);
 }
 
-catalog::ViewPtr CatalogReader::View(std::string_view schema, std::string_view view, Lsn* written) {
+catalog::ViewPtr CatalogReader::View(std::string_view schema, std::string_view view, Lsn* row_lsn) {
   const std::string key = ViewKey(schema, view);
   std::string_view value;
-  if (!Get(key, &value, written)) return nullptr;
+  if (!Get(key, &value, row_lsn)) return nullptr;
   return Decoded(catalog::DecodeView(value), key);
 }
 
 catalog::RoutinePtr CatalogReader::Routine(std::string_view schema, catalog::RoutineType type,
-                                           std::string_view name, Lsn* written) {
+                                           std::string_view name, Lsn* row_lsn) {
   const std::string key = RoutineKey(schema, type, name);
   std::string_view value;
-  if (!Get(key, &value, written)) return nullptr;
+  if (!Get(key, &value, row_lsn)) return nullptr;
   return Decoded(catalog::DecodeRoutine(value), key);
 }
 
-geometry::ReferenceSystemPtr CatalogReader::ReferenceSystem(uint32_t srid, Lsn* written) {
+geometry::ReferenceSystemPtr CatalogReader::ReferenceSystem(uint32_t srid, Lsn* row_lsn) {
   const std::string key = ReferenceSystemKey(srid);
   std::string_view value;
-  if (!Get(key, &value, written)) return nullptr;
+  if (!Get(key, &value, row_lsn)) return nullptr;
   return Decoded(catalog::DecodeReferenceSystem(value), key);
 }
 

@@ -93,12 +93,12 @@ class CatalogReader {
 
   /// Each lookup returns null if the object does not exist. `row_lsn`, if not null, receives the
   /// LSN of the catalog row, or zero if the row is uncommitted or missing.
-  catalog::SchemaPtr Schema(std::string_view schema, Lsn* written = nullptr);
-  catalog::TablePtr Table(std::string_view schema, std::string_view table, Lsn* written = nullptr);
-  catalog::ViewPtr View(std::string_view schema, std::string_view view, Lsn* written = nullptr);
+  catalog::SchemaPtr Schema(std::string_view schema, Lsn* row_lsn = nullptr);
+  catalog::TablePtr Table(std::string_view schema, std::string_view table, Lsn* row_lsn = nullptr);
+  catalog::ViewPtr View(std::string_view schema, std::string_view view, Lsn* row_lsn = nullptr);
   catalog::RoutinePtr Routine(std::string_view schema, catalog::RoutineType type,
-                              std::string_view name, Lsn* written = nullptr);
-  geometry::ReferenceSystemPtr ReferenceSystem(uint32_t srid, Lsn* written = nullptr);
+                              std::string_view name, Lsn* row_lsn = nullptr);
+  geometry::ReferenceSystemPtr ReferenceSystem(uint32_t srid, Lsn* row_lsn = nullptr);
   catalog::TablespacePtr Tablespace(std::string_view name);
   std::vector<catalog::SchemaPtr> Schemas();
   std::vector<catalog::TablePtr> Tables(std::string_view schema);
@@ -131,7 +131,7 @@ class CatalogReader {
                                                                            std::string_view parent);
 
  private:
-  bool Get(std::string_view key, std::string_view* value, Lsn* written);
+  bool Get(std::string_view key, std::string_view* value, Lsn* row_lsn);
 
   storage::ReadView& view_;
   const WriteSet* changes_;

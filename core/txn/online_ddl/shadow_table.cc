@@ -22,18 +22,18 @@ ShadowTable::ShadowTable(const TransactionParts& owner, catalog::TablePtr table)
 ShadowTable::~ShadowTable() = default;
 
 VolumeTableWriter& ShadowTable::WriterFor(std::span<const types::Value> row) {
-  if (part_ == nullptr) {
-    part_ = VolumeTransaction::BeginHelper(owner_.context);
-    part_->parts().metadata_locks.set_writes_hidden_table();
-    part_->parts().views.NewestView();  // Includes the parts committed earlier.
+  if (transaction_ == nullptr) {
+    transaction_ = VolumeTransaction::BeginHelper(owner_.context);
+    transaction_->parts().metadata_locks.set_writes_hidden_table();
+    transaction_->parts().views.NewestView();  // Includes the parts committed earlier.
     writers_.resize(std::max<size_t>(1, table_->stores.size()));
   }
   const bool whole = table_->stores.empty();
   const uint32_t store = whole ? 0 : RequireStoreOf(*table_, row);
   std::unique_ptr<VolumeTableWriter>& writer = writers_[store];
   if (writer == nullptr) {
-    writer =
-        std::make_unique<VolumeTableWriter>(part_->parts(), whole ? table_ : table_->stores[store]);
+    writer = std::make_unique<VolumeTableWriter>(transaction_->parts(),
+                                                 whole ? table_ : table_->stores[store]);
     writer->set_foreign_key_checks(false);
   }
   return *writer;
@@ -49,21 +49,22 @@ void ShadowTable::Delete(std::span<const types::Value> row, uint64_t row_id, Are
 }
 
 bool ShadowTable::IsFull() const {
-  return part_ != nullptr && part_->parts().changes.permanent().bytes() >= kShadowPartBytes;
+  return transaction_ != nullptr &&
+         transaction_->parts().changes.permanent().bytes() >= kShadowPartBytes;
 }
 
 void ShadowTable::Commit() {
-  if (part_ == nullptr) return;
+  if (transaction_ == nullptr) return;
   writers_.clear();
-  CommitUnfinished(*part_);
-  part_.reset();
+  CommitUnfinished(*transaction_);
+  transaction_.reset();
   if (!table_->implicit_row_id) return;
   owner_.context.manager().RaiseSequence(SequenceKind::kRowId, table_->id.value(), row_id_max_);
   owner_.sequences.RecordHighest(SequenceKind::kRowId, table_->id.value(), row_id_max_);
 }
 
 void ShadowTable::ReleaseExpiredViews() {
-  if (part_ != nullptr) part_->ReleaseExpiredViews();
+  if (transaction_ != nullptr) transaction_->ReleaseExpiredViews();
 }
 
 }  // namespace sixfold::txn

@@ -44,7 +44,7 @@ class ShadowTable {
   const TransactionParts& owner_;
   const catalog::TablePtr table_;
   /// The transaction of the uncommitted rows. Null if nothing was written since Commit().
-  std::unique_ptr<VolumeTransaction> part_;
+  std::unique_ptr<VolumeTransaction> transaction_;
   /// The writers of that transaction, one for each partition or subpartition.
   std::vector<std::unique_ptr<VolumeTableWriter>> writers_;
   uint64_t row_id_max_ = 0;

@@ -100,33 +100,35 @@ bool VolumeTableWriter::LockAndFindClustered(std::string_view key, std::string_v
       [&] { return StoredRow(key, stored); });
 }
 
-bool VolumeTableWriter::FindUniqueOwner(std::string_view unique_key,
-                                        std::string_view own_clustered_key,
-                                        std::string_view* stored) {
+bool VolumeTableWriter::FindRowWithUniqueValue(std::string_view unique_key,
+                                               std::string_view own_clustered_key,
+                                               std::string_view* stored) {
   RowLocks& locks = transaction_.row_locks;
   return LockAndFind(
       unique_key,
       [&](LockWait wait) { return locks.LockRecord(unique_key, LockMode::kExclusive, wait); },
-      [&] { return LockUniqueOwner(unique_key, own_clustered_key, stored); });
+      [&] { return LockRowWithUniqueValue(unique_key, own_clustered_key, stored); });
 }
 
-bool VolumeTableWriter::FindOwner(const catalog::IndexDef& index, std::span<const types::Value> row,
-                                  std::string_view own_clustered_key, std::string_view* stored) {
+bool VolumeTableWriter::FindDuplicateInIndex(const catalog::IndexDef& index,
+                                             std::span<const types::Value> row,
+                                             std::string_view own_clustered_key,
+                                             std::string_view* stored) {
   if (HasOneEntry(index)) {
     unique_key_.clear();
     if (AppendIndexColumns(&unique_key_, *table_, index, row)) return false;  // NULLs never collide
-    return FindUniqueOwner(unique_key_, own_clustered_key, stored);
+    return FindRowWithUniqueValue(unique_key_, own_clustered_key, stored);
   }
   if (HasNullIn(*table_, index, row)) return false;
   for (const std::string& entry : EntriesOf(*table_, index, row)) {
-    if (FindUniqueOwner(entry, own_clustered_key, stored)) return true;
+    if (FindRowWithUniqueValue(entry, own_clustered_key, stored)) return true;
   }
   return false;
 }
 
-bool VolumeTableWriter::LockUniqueOwner(std::string_view unique_key,
-                                        std::string_view own_clustered_key,
-                                        std::string_view* stored) {
+bool VolumeTableWriter::LockRowWithUniqueValue(std::string_view unique_key,
+                                               std::string_view own_clustered_key,
+                                               std::string_view* stored) {
   const std::string end = PrefixEnd(unique_key);
   const LockMode mode = changes_duplicates_ ? LockMode::kExclusive : LockMode::kShared;
   for (;;) {
@@ -184,7 +186,7 @@ bool VolumeTableWriter::HasDuplicate(std::span<const types::Value> row,
     if (!index.unique()) continue;
     if (!old_row.empty() && SameParts(index, row, old_row)) continue;
     std::string_view stored;
-    if (FindOwner(index, row, clustered_key, &stored)) {
+    if (FindDuplicateInIndex(index, row, clustered_key, &stored)) {
       *result = Duplicate(static_cast<int>(i), stored, arena);
       return true;
     }

@@ -47,15 +47,15 @@ class VolumeTableWriter final : public TableWriter {
   bool LockAndFindClustered(std::string_view key, std::string_view* stored);
   /// Locks a unique value. If a row other than `own_clustered_key` has it, also locks that row,
   /// sets `found_key_` and `*stored`, and returns true.
-  bool FindUniqueOwner(std::string_view unique_key, std::string_view own_clustered_key,
-                       std::string_view* stored);
+  bool FindRowWithUniqueValue(std::string_view unique_key, std::string_view own_clustered_key,
+                              std::string_view* stored);
   /// Calls FindRowWithUniqueValue() for each value that `row` has in a unique index, until one is a
   /// duplicate.
-  bool FindOwner(const catalog::IndexDef& index, std::span<const types::Value> row,
-                 std::string_view own_clustered_key, std::string_view* stored);
+  bool FindDuplicateInIndex(const catalog::IndexDef& index, std::span<const types::Value> row,
+                            std::string_view own_clustered_key, std::string_view* stored);
   /// Implements the search of FindRowWithUniqueValue() and locks the row that it finds.
-  bool LockUniqueOwner(std::string_view unique_key, std::string_view own_clustered_key,
-                       std::string_view* stored);
+  bool LockRowWithUniqueValue(std::string_view unique_key, std::string_view own_clustered_key,
+                              std::string_view* stored);
   /// Decodes all columns of a stored row. The values are allocated in `arena`.
   void DecodeRow(std::string_view stored, std::span<types::Value> row, Arena* arena);
   /// Returns the result for a duplicate in the index with ordinal `index`. `stored` is the

@@ -44,7 +44,7 @@ void Orient(Shapes* shapes) {
   for (Polygon& polygon : shapes->polygons) {
     for (Line& ring : polygon) {
       const bool is_outer = &ring == &polygon.front();
-      if ((DoubleAreaOf(ring) < 0) == is_outer) std::reverse(ring.begin(), ring.end());
+      if ((TwiceSignedAreaOf(ring) < 0) == is_outer) std::reverse(ring.begin(), ring.end());
     }
   }
 }

@@ -71,7 +71,7 @@ ReferenceSystem MakeEpsgSystem(uint32_t srid, std::string name, std::string defi
   system.organization = "EPSG";
   system.organization_srid = srid;
   system.definition = std::move(definition);
-  ReadDefinition(&system);
+  ParseSystemDefinition(&system);
   return system;
 }
 

@@ -12,7 +12,7 @@ Polygon OrientedRings(const Geometry& polygon) {
   Polygon rings;
   for (const Geometry& ring : polygon.parts) {
     rings.push_back(ring.points);
-    const double area = DoubleAreaOf(rings.back());
+    const double area = TwiceSignedAreaOf(rings.back());
     const bool is_outer = rings.size() == 1;
     if (is_outer ? area < 0 : area > 0) std::reverse(rings.back().begin(), rings.back().end());
   }
@@ -44,7 +44,7 @@ Geometry SingleOrMulti(std::vector<Geometry> parts, GeometryKind multi) {
 
 }  // namespace
 
-double DoubleAreaOf(const Line& ring) {
+double TwiceSignedAreaOf(const Line& ring) {
   double sum = 0;
   for (size_t i = 0; i + 1 < ring.size(); ++i) {
     const Point a{ring[i].x - ring[0].x, ring[i].y - ring[0].y};
@@ -56,7 +56,7 @@ double DoubleAreaOf(const Line& ring) {
 
 double AreaOf(const Polygon& polygon) {
   double sum = 0;
-  for (const Line& ring : polygon) sum += DoubleAreaOf(ring);
+  for (const Line& ring : polygon) sum += TwiceSignedAreaOf(ring);
   return sum / 2;
 }
 

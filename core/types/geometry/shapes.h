@@ -38,7 +38,7 @@ Geometry GeometryOf(const Shapes& shapes, PartOrder order);
 Geometry PolygonOf(const Polygon& rings);
 
 /// Returns twice the signed area of `ring`, which is positive if the ring runs counterclockwise.
-double DoubleAreaOf(const Line& ring);
+double TwiceSignedAreaOf(const Line& ring);
 /// Returns the area of `polygon` without its holes. Its rings must be oriented as in Shapes.
 double AreaOf(const Polygon& polygon);
 

@@ -238,7 +238,7 @@ Projection ReadProjection(DefinitionReader& in, uint32_t srid) {
 
 }  // namespace
 
-void ReadDefinition(ReferenceSystem* system) {
+void ParseSystemDefinition(ReferenceSystem* system) {
   DefinitionReader in(system->definition, system->srid);
   system->geographic = in.Accept("GEOGCS");
   if (!system->geographic) {

@@ -26,6 +26,6 @@ namespace sixfold::geometry {
 /// Throws ER_SRS_PARSE_ERROR (3517) for a syntax error, and MySQL's other ER_SRS errors for invalid
 /// values. Throws ER_NOT_SUPPORTED_YET (1235) unless the geographic coordinates are in degrees
 /// north and east, with Greenwich as the prime meridian.
-void ReadDefinition(ReferenceSystem* system);
+void ParseSystemDefinition(ReferenceSystem* system);
 
 }  // namespace sixfold::geometry

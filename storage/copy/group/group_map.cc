@@ -15,7 +15,7 @@ constexpr uint32_t kMaxGroups = 1 << 20;
 
 }  // namespace
 
-GroupMap GroupMap::Cut(const std::vector<std::string>& split_keys) {
+GroupMap GroupMap::FromSplitKeys(const std::vector<std::string>& split_keys) {
   GroupMap map;
   map.groups_.push_back({GroupId(1), "", ""});
   for (const std::string& key : split_keys) {

@@ -34,7 +34,7 @@ class GroupMap {
   GroupMap() = default;
   /// Returns a new map whose group boundaries are `split_keys`, which must be ascending and not
   /// empty strings.
-  static GroupMap Cut(const std::vector<std::string>& split_keys);
+  static GroupMap FromSplitKeys(const std::vector<std::string>& split_keys);
   /// Reads the file `groups`. Returns NotFound if it is missing, and DataLoss if it is corrupt.
   static StatusOr<GroupMap> Load(const std::string& base_directory);
   /// Replaces the file `groups` atomically and durably.

@@ -361,7 +361,7 @@ StatusOr<Checkpointer::Work> Checkpointer::Prepare(CopySlot& slot, Lsn target) {
 CheckpointFloors Checkpointer::PrepareFloors(Lsn target) {
   const uint64_t now_ns = clock_.MonotonicNanos();
   const uint64_t oldest_ns = options_.snapshot_age_max_ms * 1'000'000;
-  for (const SnapshotTable::Live& live : feeder_.recent().snapshots().Collect()) {
+  for (const SnapshotTable::LiveSnapshot& live : feeder_.recent().snapshots().Collect()) {
     if (now_ns < live.since_ns + oldest_ns) continue;
     if (!too_old_.emplace(live.pid, live.owner.value(), live.lsn).second) continue;
     log::Warning(

@@ -163,7 +163,7 @@ std::vector<BaseScrub::LocalCopy*> BaseScrub::WrongCopies(uint64_t correct_hash)
 void BaseScrub::CompareDigests() {
   std::vector<CopyVote> votes;
   for (const LocalCopy& own : own_) votes.push_back({own.digest.corruption.ok(), own.digest.hash});
-  for (const ComparedCopy& copy : peer_reply_.copies) votes.push_back({copy.sound, copy.hash});
+  for (const ComparedCopy& copy : peer_reply_.copies) votes.push_back({copy.readable, copy.hash});
   const std::optional<uint64_t> correct_hash = MajorityHash(votes);
   if (correct_hash.has_value()) {
     undecided_ = 0;
@@ -185,7 +185,7 @@ void BaseScrub::Fetch(uint64_t correct_hash) {
       return Repair("", correct_hash);
   }
   for (const ComparedCopy& copy : peer_reply_.copies) {
-    if (!copy.sound || copy.hash != correct_hash) continue;
+    if (!copy.readable || copy.hash != correct_hash) continue;
     correct_hash_ = correct_hash;
     return SendRequest(copy.copy);
   }

@@ -9,7 +9,7 @@
 namespace sixfold::storage {
 
 struct CopyVote {
-  bool sound = false;  // True if the copy could read all rows of the range.
+  bool readable = false;  // True if the copy could read all rows of the range.
   uint64_t hash = 0;
 };
 
@@ -17,7 +17,7 @@ struct CopyVote {
 /// tie or no copy is readable.
 inline std::optional<uint64_t> MajorityHash(std::span<const CopyVote> votes) {
   std::map<uint64_t, size_t> counts;
-  for (const CopyVote& vote : votes) counts[vote.hash] += vote.sound;
+  for (const CopyVote& vote : votes) counts[vote.hash] += vote.readable;
   std::optional<uint64_t> best;
   size_t most = 0;
   for (const auto& [hash, count] : counts) {

@@ -122,7 +122,7 @@ uint64_t AlterExecutor::Replace(const TableDef& next) {
   txn::CatalogWriter& writer = session_.transaction().catalog_writer();
   TableDef copy = next;
   ResetIds(&copy);
-  ReadStopwords(session_, &copy);
+  LoadStopwords(session_, &copy);
   copy.name = HiddenName();
   for (ColumnDef& column : copy.columns) column.instant_default.reset();
   copy.foreign_keys = plan_.checked_keys;

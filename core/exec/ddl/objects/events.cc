@@ -83,7 +83,7 @@ class ScheduleReader {
     EvalContext context = execution.Context(execution.arena());
     const std::string text = TextOf(execution, value->Eval(context), value->type());
     types::Interval interval;
-    if (!catalog::ReadEventInterval(text, unit, &interval)) {
+    if (!catalog::ParseEventInterval(text, unit, &interval)) {
       throw MakeError(ErrorCode::kEventIntervalNotPositiveOrTooBig);
     }
     for (const uint64_t part : {interval.year, interval.month, interval.day, interval.hour,

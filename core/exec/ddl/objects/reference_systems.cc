@@ -116,7 +116,7 @@ void Create(SessionContext& session, const sql::ReferenceSystemStatement& tree) 
     if (!tree.or_replace) throw MakeError(ErrorCode::kSrsIdAlreadyExists, system.srid);
     RequireChangeable(catalog, system.srid);
   }
-  geometry::ReadDefinition(&system);
+  geometry::ParseSystemDefinition(&system);
   RequireUnique(catalog, system);
   session.transaction().catalog_writer().PutReferenceSystem(system);
   WarnIfReservedSrid(session.diagnostics(), system.srid);

@@ -409,7 +409,7 @@ class ValueKeys {
       throw MakeError(ErrorCode::kWrongTypeColumnValueError);
     }
     types::Diagnostics warnings;
-    types::StoreContext store = StoreForDefinition(session_, &warnings, arena);
+    types::StoreContext store = StoreContextForDefinition(session_, &warnings, arena);
     // A bound may be a zero date even if the SQL mode forbids one in rows.
     store.conversion.sql_mode &= ~(types::kSqlModeNoZeroDate | types::kSqlModeNoZeroInDate);
     try {

@@ -39,7 +39,7 @@ TableDef LikeTable(SessionContext& session, const sql::CreateTableStatement& tre
   for (catalog::ColumnDef& column : table.columns) column.instant_default.reset();
   CheckTablespace(session, table);
   CheckFulltextTable(table);
-  ReadStopwords(session, &table);
+  LoadStopwords(session, &table);
   return table;
 }
 

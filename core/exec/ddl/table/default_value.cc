@@ -110,8 +110,8 @@ TypedValue LiteralValue(const sql::Literal& literal, bool negative, const Column
 
 }  // namespace
 
-types::StoreContext StoreForDefinition(SessionContext& session, types::Diagnostics* diagnostics,
-                                       Arena* arena) {
+types::StoreContext StoreContextForDefinition(SessionContext& session,
+                                              types::Diagnostics* diagnostics, Arena* arena) {
   types::StoreContext store;
   store.conversion.sql_mode = session.sql_mode();
   store.conversion.time_zone = types::TimeZone::Find(session.time_zone());
@@ -148,7 +148,7 @@ std::string CanonicalDefault(SessionContext& session, const sql::Expression& exp
   const TypedValue typed = literal->introducer.empty()
                                ? LiteralValue(*literal, negative, column, &arena)
                                : IntroducedText(session, *literal, &arena);
-  const types::StoreContext store = StoreForDefinition(session, &warnings, &arena);
+  const types::StoreContext store = StoreContextForDefinition(session, &warnings, &arena);
   Value stored;
   try {
     stored = types::StoreValue(typed.value, typed.type, column.type, column.name, store);
@@ -175,7 +175,7 @@ std::string CurrentTimestampText(uint64_t digits) {
 
 Value ValueForExistingRows(SessionContext& session, const ColumnDef& column, Arena* arena) {
   types::Diagnostics ignored;
-  types::StoreContext store = StoreForDefinition(session, &ignored, arena);
+  types::StoreContext store = StoreContextForDefinition(session, &ignored, arena);
   store.ignore = true;
   if (column.default_literal) {
     const std::string_view text = arena->Copy(*column.default_literal);

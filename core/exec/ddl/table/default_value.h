@@ -17,8 +17,8 @@ namespace sixfold::exec {
 
 /// Returns the context for converting the constants in a definition, with the session's SQL mode
 /// and time zone. Warnings go to `diagnostics`, and values are allocated in `arena`.
-types::StoreContext StoreForDefinition(SessionContext& session, types::Diagnostics* diagnostics,
-                                       Arena* arena);
+types::StoreContext StoreContextForDefinition(SessionContext& session,
+                                              types::Diagnostics* diagnostics, Arena* arena);
 
 /// Converts the DEFAULT literal to the column's type and returns its text as the catalog stores it.
 /// Throws ER_INVALID_DEFAULT (1067) if the literal is not valid for the column.

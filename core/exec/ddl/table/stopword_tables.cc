@@ -73,7 +73,7 @@ catalog::TablePtr FindStopwordTable(std::string_view name, const TableFinder& fi
   return first.name == "value" && first.type.id == types::TypeId::kVarchar ? table : nullptr;
 }
 
-void ReadStopwords(SessionContext& session, catalog::TableDef* table) {
+void LoadStopwords(SessionContext& session, catalog::TableDef* table) {
   for (catalog::IndexDef& index : table->indexes) {
     if (index.kind != catalog::IndexKind::kFulltext || index.id != IndexId()) continue;
     index.words.custom_stopwords = nullptr;

@@ -22,6 +22,6 @@ catalog::TablePtr FindStopwordTable(std::string_view name, const TableFinder& fi
 
 /// Loads the configured stopwords into each FULLTEXT index of `table` that has not been built yet.
 /// Reading the table named by innodb_ft_user_stopword_table requires the SELECT privilege.
-void ReadStopwords(SessionContext& session, catalog::TableDef* table);
+void LoadStopwords(SessionContext& session, catalog::TableDef* table);
 
 }  // namespace sixfold::exec

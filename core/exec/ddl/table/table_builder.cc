@@ -265,13 +265,13 @@ void TableBuilder::AddKey(const sql::KeyDefinition& syntax) {
     }
     if (part.order_written && IsArrayCast(*part.expression))
       throw MakeError(ErrorCode::kWrongUsage, "multi-valued index", "explicit index order");
-    if (key.index.name.empty()) key.index.name = FreeKeyName("functional_index");
+    if (key.index.name.empty()) key.index.name = UnusedKeyName("functional_index");
     key.parts.push_back({AddKeyExpression(key, *part.expression), 0, part.descending});
   }
   keys_.push_back(std::move(key));
 }
 
-std::string TableBuilder::FreeKeyName(const std::string& wanted) const {
+std::string TableBuilder::UnusedKeyName(const std::string& wanted) const {
   std::string name = wanted;
   const auto taken = [&](const PendingKey& key) { return SameName(key.index.name, name); };
   for (int n = 2; std::any_of(keys_.begin(), keys_.end(), taken); ++n)

@@ -126,15 +126,15 @@ class TableBuilder {
   /// Renames a column, and updates the keys, foreign keys and partitioning that refer to it.
   void ReplaceName(std::string_view from, std::string_view to);
   /// Returns `wanted`, with a suffix such as "_2" if a key already has that name.
-  std::string FreeKeyName(const std::string& wanted) const;
+  std::string UnusedKeyName(const std::string& wanted) const;
   /// Adds the hidden column that holds the value of a functional key part, and returns its name.
   std::string AddKeyExpression(const PendingKey& key, const sql::Expression& expression);
-  void DropUnusedHidden();
+  void DropUnusedHiddenColumns();
   std::string_view FindKeyNameForColumn(std::string_view column) const;
-  void ResolveHidden();
+  void ResolveHiddenColumns();
   /// Throws if an expression references a column that was dropped or renamed.
   void CheckRemovedColumns();
-  void CheckConditions();
+  void ValidateCheckConstraints();
   /// Validates the expressions of generated columns and defaults.
   void CheckExpressions();
   void NameKeys();

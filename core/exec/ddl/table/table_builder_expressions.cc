@@ -16,7 +16,7 @@ using catalog::ColumnDef;
 using types::TypeId;
 
 /// Removes the hidden columns that no key or partitioning function uses any longer.
-void TableBuilder::DropUnusedHidden() {
+void TableBuilder::DropUnusedHiddenColumns() {
   std::erase_if(table_.columns, [this](const ColumnDef& column) {
     if (!column.hidden || partitions_.UsesHidden(column.name)) return false;
     return std::none_of(keys_.begin(), keys_.end(), [&](const PendingKey& key) {
@@ -38,7 +38,7 @@ std::string_view TableBuilder::FindKeyNameForColumn(std::string_view column) con
 }
 
 /// Validates the expressions of the hidden columns and sets their types.
-void TableBuilder::ResolveHidden() {
+void TableBuilder::ResolveHiddenColumns() {
   const auto hidden = [](const ColumnDef& column) { return column.hidden; };
   if (std::none_of(table_.columns.begin(), table_.columns.end(), hidden)) return;
   // Hidden columns go last, because statements and clients refer to the others by position.
@@ -101,7 +101,7 @@ void TableBuilder::CheckRemovedColumns() {
   }
 }
 
-void TableBuilder::CheckConditions() {
+void TableBuilder::ValidateCheckConstraints() {
   if (table_.checks.empty()) return;
   DefinitionScope scope(session_, table_);
   for (const catalog::CheckDef& check : table_.checks) scope.CheckConstraint(table_, check);

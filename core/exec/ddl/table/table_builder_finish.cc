@@ -286,14 +286,14 @@ TableDef TableBuilder::Finish() {
   if (std::ranges::none_of(table_.columns, is_visible))
     throw MakeError(ErrorCode::kTableMustHaveAVisibleColumn);
   FinishRenames();
-  DropUnusedHidden();
+  DropUnusedHiddenColumns();
   CheckRemovedColumns();
   partitions_.AddHiddenColumns(&table_);
-  ResolveHidden();
+  ResolveHiddenColumns();
   if (table_.columns.size() > kMaxColumns) throw MakeError(ErrorCode::kTooManyFields);
   CheckRowBytes();
   NameChecks();
-  CheckConditions();
+  ValidateCheckConstraints();
   for (PendingKey& key : keys_) CheckKey(key);
   AddForeignKeyIndexes();
   DropReplacedIndexes();
@@ -344,7 +344,7 @@ TableDef TableBuilder::Finish() {
   CheckTablespace(session_, table);
   CheckFulltextTable(table);
   ResolveFulltextIndexKinds(&table);
-  ReadStopwords(session_, &table);
+  LoadStopwords(session_, &table);
   return table;
 }
 

@@ -46,7 +46,7 @@ Outcome RingsToPolygon(const std::vector<Geometry>& lines, Geometry* out) {
     return Outcome::kImpossible;
   for (const Geometry& line : lines) {
     const bool is_outer = &line == &lines.front();
-    if ((geometry::DoubleAreaOf(line.points) > 0) != is_outer) return Outcome::kWrongDirection;
+    if ((geometry::TwiceSignedAreaOf(line.points) > 0) != is_outer) return Outcome::kWrongDirection;
   }
   *out = {GeometryKind::kPolygon, {}, lines};
   return Outcome::kDone;

@@ -311,7 +311,7 @@ Expression* Binder::BindViewItem(const MergedView& merged, const sql::Expression
 Expression* Binder::BindFromColumn(const FromColumn& column) {
   CountWork();
   const FromTable& table = *column.table;
-  ReadColumn(column, false);
+  RecordColumnRead(column, false);
   if (table.merged == nullptr) {
     Expression* bound = NewColumn(table.ref, column.ordinal);
     return table.ref->kind == TableKind::kBase ? PadCharIfEnabled(bound) : bound;

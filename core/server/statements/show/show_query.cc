@@ -29,9 +29,9 @@ exec::StatementResult ShowQuery::Run(const std::string& body, std::string_view l
 
 std::string HexLiteral(std::string_view text) { return "_utf8mb4 x'" + ToHex(text) + "'"; }
 
-std::string ResolveShowSchema(StatementContext& context, std::string_view written) {
-  std::string schema(written.empty() ? std::string_view(context.session.current_schema())
-                                     : written);
+std::string ResolveShowSchema(StatementContext& context, std::string_view schema_name) {
+  std::string schema(schema_name.empty() ? std::string_view(context.session.current_schema())
+                                         : schema_name);
   if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
   return IsVirtualSchema(schema) ? LowerName(schema) : schema;
 }

@@ -36,7 +36,7 @@ std::string HexLiteral(std::string_view text);
 /// Returns the schema that a SHOW statement refers to: `schema_name` as given in the statement, or
 /// the current schema if that is empty. Throws ER_NO_DB_ERROR (1046) if there is no current schema
 /// either.
-std::string ResolveShowSchema(StatementContext& context, std::string_view written);
+std::string ResolveShowSchema(StatementContext& context, std::string_view schema_name);
 
 /// Throws ER_BAD_DB_ERROR (1049) if the schema does not exist, or ER_DBACCESS_DENIED_ERROR (1044)
 /// if it is not visible to the session.
