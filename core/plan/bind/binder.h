@@ -238,7 +238,6 @@ class Binder final : public OptimizerContext {
   std::function<Expression*(const sql::ColumnReference&)> values_column;
   /// Resolves the names that no scope contains, such as source columns in ON DUPLICATE KEY UPDATE.
   std::function<Expression*(const sql::ColumnReference&)> fallback_column;
-  bool locking_possible = true;
   /// If not null, receives the resolution of every name outside of view definitions.
   ResolvedNames* resolved = nullptr;
   /// The lock mode with which UPDATE and DELETE read the tables of their FROM clause.
@@ -256,8 +255,6 @@ class Binder final : public OptimizerContext {
   /// such as PAD_CHAR_TO_FULL_LENGTH.
   Expression* BindDefinitionExpression(const sql::Expression& tree, Scope* scope, Clause clause);
 
-  friend class SelectBinder;
-  friend class QueryBinder;
   /// A query whose binding has begun but not finished.
   struct OpenQuery {
     uint32_t level;  // The nesting level of its blocks.

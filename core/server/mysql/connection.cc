@@ -272,11 +272,6 @@ void Connection::Kill(KillKind kind) {
   if (kind == KillKind::kConnection && !in_transit_) channel_.Shutdown();
 }
 
-void Connection::CloseSoon() {
-  closing_ = true;
-  if (!queued_ && !parked_) Close();
-}
-
 void Connection::CheckIdle(uint64_t now_ms) {
   // As in MySQL, a statement that is computing continues after its client has gone. Only long waits
   // are interrupted.

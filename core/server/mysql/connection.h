@@ -108,8 +108,6 @@ class Connection final : public Task, public CommitListener {
   /// Closes the connection if it has exceeded its idle or login timeout. Also kills it if its
   /// statement is still waiting some seconds after the client disconnected. Call it periodically.
   void CheckIdle(uint64_t now_ms);
-  /// Closes the connection as soon as it is neither running nor parked.
-  void CloseSoon();
 
   /// Marks a connection that has not logged in and must close to make room for a new client
   /// (admin/connection_limit.h). This method, evicted() and has_responded() are thread-safe.
