@@ -387,6 +387,7 @@ void AccountEditor::Grant(const sql::GrantStatement& tree) {
       throw MakeError(ErrorCode::kCantCreateUserWithGrant);
     Account account;
     if (found != nullptr) {
+      RequireMayChange(*found);
       account = *found;
     } else {
       session_.RequirePrivilege("CREATE USER", "", "", "");

@@ -75,8 +75,10 @@ void AccountEditor::CreateRoles(const sql::CreateRoleStatement& tree) {
   failed.Report(session_, "CREATE ROLE", tree.if_not_exists, ErrorCode::kUserAlreadyExists);
 }
 
-/// Throws unless the session has ROLE_ADMIN or holds the role WITH ADMIN OPTION.
+/// Throws unless the session has ROLE_ADMIN or holds the role WITH ADMIN OPTION. Granting or
+/// revoking a role that has SYSTEM_USER also requires SYSTEM_USER.
 void AccountEditor::RequireMayGrantRole(const AccountName& role) const {
+  if (const Account* found = accounts_->Find(role.first, role.second)) RequireMayChange(*found);
   if (HasPrivilege(session_, "ROLE_ADMIN")) return;
   sql::AccountName current;
   current.is_current = true;
@@ -95,6 +97,7 @@ void AccountEditor::GrantRoles(const sql::GrantStatement& tree) {
     const Account* found = Find(grantee);
     if (found == nullptr) throw MakeError(ErrorCode::kUnknownAuthid, grantee.user, grantee.host);
     if (found->user.empty()) throw MakeError(ErrorCode::kCannotGrantRolesToAnonymousUser);
+    RequireMayChange(*found);
     Account account = *found;
     const AccountName name{account.user, account.host};
     for (const sql::PrivilegeItem& item : tree.privileges) {
@@ -128,6 +131,7 @@ void AccountEditor::RevokeRoles(const sql::RevokeStatement& tree) {
       session_.diagnostics().Warn(ErrorCode::kUnknownAuthid, grantee.user, grantee.host);
       continue;
     }
+    RequireMayChange(*found);
     Account account = *found;
     for (const sql::PrivilegeItem& item : tree.privileges) {
       const AccountName role = NameOf(ResolveName(item.role));
@@ -184,6 +188,7 @@ void AccountEditor::SetDefaultRoles(const sql::SetDefaultRoleStatement& tree) {
   for (const sql::AccountName& name : tree.accounts) {
     const Account* found = Find(name);
     if (found == nullptr) throw MakeError(ErrorCode::kUnknownAuthid, name.user, name.host);
+    RequireMayChange(*found);
     Account account = *found;
     SetDefaultRoles(tree.choice, tree.roles, &account);
     Put(account);
