@@ -75,6 +75,9 @@ class AccountEditor {
   void RequireMayChange(const catalog::Account& account) const;
 
   // Defined in account_passwords.cc.
+  /// Throws unless the session could apply `auth` to the existing `account` with ALTER USER. That
+  /// requires CREATE USER, except to change one's own password without naming a plugin.
+  void RequireMayChangeAuth(const sql::AuthOption& auth, const catalog::Account& account) const;
   void ApplyAuth(const sql::AuthOption& auth, bool is_new, catalog::Account* account);
   void CheckCurrentPassword(const sql::AuthOption& auth, const catalog::Account& account) const;
   /// Implements RETAIN CURRENT PASSWORD, which makes the current password the secondary one.

@@ -388,6 +388,7 @@ void AccountEditor::Grant(const sql::GrantStatement& tree) {
     Account account;
     if (found != nullptr) {
       RequireMayChange(*found);
+      if (identified != nullptr) RequireMayChangeAuth(*identified, *found);
       account = *found;
     } else {
       session_.RequirePrivilege("CREATE USER", "", "", "");

@@ -45,6 +45,12 @@ ReuseRules RulesOf(SessionContext& session, const PasswordPolicy& policy) {
 
 bool AccountEditor::MayChangeOthers() const { return HasPrivilege(session_, "CREATE USER"); }
 
+void AccountEditor::RequireMayChangeAuth(const sql::AuthOption& auth,
+                                         const Account& account) const {
+  if (IsOwn(account) && auth.plugin.empty()) return;
+  session_.RequirePrivilege("CREATE USER", "", "", "");
+}
+
 /// Verifies the REPLACE clause, in which users state their current password in order to change it.
 /// Throws if the clause is wrong, names another account, or is required but missing.
 void AccountEditor::CheckCurrentPassword(const sql::AuthOption& auth,
