@@ -120,9 +120,14 @@ std::string LoggedText(std::string_view text, std::span<const plan::Parameter> p
   Token previous;
   size_t parameter = 0;
   bool prepares = false;
-  for (Token token = lexer.Next();
-       token.type != TokenType::kEnd && token.type != TokenType::kInvalid;
+  for (Token token = lexer.Next(); token.type != TokenType::kEnd;
        previous = token, token = lexer.Next()) {
+    if (token.type == TokenType::kInvalid) {
+      // Passwords cannot be recognized from here on, and the token itself may be part of one.
+      copy_to(token.begin);
+      if (token.begin < text.size()) out += "...";
+      return out;
+    }
     if (token.begin == 0) prepares = token.keyword == Keyword::kPrepare;
     const bool secret = passwords.IsPassword(token);
     if (prepares && previous.keyword == Keyword::kFrom && token.type == TokenType::kString) {

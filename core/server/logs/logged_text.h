@@ -12,7 +12,8 @@ namespace sixfold::server {
 /// Returns `text` with each password replaced by <secret> and each parameter marker replaced by its
 /// value from `parameters`. Markers without a value are left unchanged. Leading and trailing
 /// whitespace and semicolons are removed. The string in PREPARE ... FROM 'text' may contain
-/// passwords and is replaced by "...", as in MySQL.
+/// passwords and is replaced by "...", as in MySQL. A malformed token, such as an unterminated
+/// string, and all text after it are also replaced by "...".
 std::string LoggedText(std::string_view text, std::span<const plan::Parameter> parameters,
                        uint64_t sql_mode);
 

@@ -32,6 +32,13 @@ TEST(LoggedText, RedactsPasswordsInAllClauses) {
   }
 }
 
+TEST(LoggedText, OmitsTextFromFirstInvalidToken) {
+  EXPECT_EQ(Logged("CREATE USER a IDENTIFIED BY 'hush"), "CREATE USER a IDENTIFIED BY ...");
+  EXPECT_EQ(Logged("DO ?a; SET PASSWORD = 'hush'"), "DO ...");
+  EXPECT_EQ(Logged("SET PASSWORD = 'hush' REPLACE 'hush"), "SET PASSWORD = <secret> REPLACE ...");
+  EXPECT_EQ(Logged("/*!50000 DO 1"), "/*!50000 DO 1");
+}
+
 TEST(LoggedText, PreservesOtherLiterals) {
   for (const std::string_view text : {
            "UPDATE account SET password = 'column' WHERE password = 'other'",
