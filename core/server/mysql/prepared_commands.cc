@@ -18,6 +18,22 @@
 #include "core/types/text/collation.h"
 
 namespace sixfold::server {
+namespace {
+
+SqlError LongDataTooLongError() {
+  return SqlError(ErrorCode::kUnknownError, "HY000",
+                  "Parameter of prepared statement which is set through mysql_send_long_data() is "
+                  "longer than 'max_allowed_packet' bytes");
+}
+
+/// Discards the statement's long data and saves `error` for its next execution, because
+/// COM_STMT_SEND_LONG_DATA has no reply.
+void RejectLongData(Prepared* prepared, SqlError error) {
+  prepared->ClearLongData();
+  prepared->long_data_error = std::move(error);
+}
+
+}  // namespace
 
 PreparedCommands::PreparedCommands(StatementRunner& runner, Channel& channel,
                                    PacketReplyWriter& reply)
@@ -90,9 +106,10 @@ StatementRunner::Outcome PreparedCommands::Execute(std::string_view body) {
   Prepared& prepared = Find(body, "mysqld_stmt_execute");
   Complete(&prepared);
   prepared.cursor.reset();
-  if (prepared.long_data_refused) {
+  if (prepared.long_data_error) {
+    const SqlError error = *prepared.long_data_error;
     prepared.ClearLongData();
-    throw session_.limits().OutOfMemoryError();
+    throw error;
   }
   const Status status =
       protocol::ParseExecute(body, prepared.parameter_count, session_.settings().capabilities(),
@@ -186,17 +203,19 @@ void PreparedCommands::AddLongData(std::string_view body) {
   session_.counters().Add(Counted::kLongData);
   if (body.size() < 6) return;
   Prepared* const prepared = statements_.Find(protocol::StatementIdOf(body));
-  if (prepared == nullptr || prepared->long_data_refused) return;
+  if (prepared == nullptr || prepared->long_data_error) return;
   const size_t parameter = static_cast<uint8_t>(body[4]) | static_cast<uint8_t>(body[5]) << 8;
-  if (parameter >= prepared->parameter_count) return;
+  if (parameter >= prepared->parameter_count) {
+    return RejectLongData(prepared,
+                          MakeError(ErrorCode::kWrongArguments, "mysqld_stmt_send_long_data"));
+  }
   std::string& data = prepared->long_data[parameter];
-  if (data.size() + body.size() - 6 > session_.settings().max_allowed_packet()) return;
+  if (data.size() + body.size() - 6 > session_.settings().max_allowed_packet()) {
+    return RejectLongData(prepared, LongDataTooLongError());
+  }
   prepared->has_long_data[parameter] = true;
   data.append(body.substr(6));
-  if (session_.limits().HasRoom()) return;
-  prepared->ClearLongData();
-  // This command has no reply, so the next execution reports it.
-  prepared->long_data_refused = true;
+  if (!session_.limits().HasRoom()) RejectLongData(prepared, session_.limits().OutOfMemoryError());
 }
 
 }  // namespace sixfold::server

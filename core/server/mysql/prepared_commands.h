@@ -42,8 +42,9 @@ class PreparedCommands {
   void Reset(std::string_view body);
   /// Executes COM_STMT_CLOSE, which has no reply. Ignores an unknown statement ID.
   void Close(std::string_view body);
-  /// Executes COM_STMT_SEND_LONG_DATA, which has no reply. Ignores an invalid request and data
-  /// beyond max_allowed_packet. If the memory limit is exceeded, the next execution fails.
+  /// Executes COM_STMT_SEND_LONG_DATA, which has no reply. Ignores a truncated request and an
+  /// unknown statement ID. The next execution fails if the parameter does not exist, or if the data
+  /// exceeds max_allowed_packet or the memory limit.
   void AddLongData(std::string_view body);
 
  private:

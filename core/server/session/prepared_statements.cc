@@ -230,7 +230,7 @@ void Prepared::ClearLongData() {
   has_long_data.assign(parameter_count, false);
   long_data.clear();  // Assigning empty strings would keep their capacity.
   long_data.resize(parameter_count);
-  long_data_refused = false;
+  long_data_error.reset();
 }
 
 std::string_view TrimStatement(std::string_view text) {
@@ -402,7 +402,7 @@ void PreparedStatements::Clear() {
 bool PreparedStatements::HasCursorOrLongData() const {
   return std::any_of(by_id_.begin(), by_id_.end(), [](const auto& entry) {
     const Prepared& prepared = *entry.second;
-    return prepared.cursor != nullptr ||
+    return prepared.cursor != nullptr || prepared.long_data_error.has_value() ||
            std::find(prepared.has_long_data.begin(), prepared.has_long_data.end(), true) !=
                prepared.has_long_data.end();
   });

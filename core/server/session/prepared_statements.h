@@ -9,6 +9,7 @@
 #include <atomic>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,6 +18,7 @@
 #include "core/exec/statement.h"
 #include "core/protocol/execute_request.h"
 #include "core/server/session/plan_slot.h"
+#include "core/types/error/sql_error.h"
 
 namespace sixfold::sql {
 struct ExecuteStatement;
@@ -49,8 +51,8 @@ struct Prepared {
   std::vector<protocol::ParameterType> parameter_types;
   std::vector<bool> has_long_data;
   std::vector<std::string> long_data;
-  /// True if long data exceeded the memory limit. The next execution reports this.
-  bool long_data_refused = false;
+  /// The reason why long data was rejected, if it was. The next execution reports this error.
+  std::optional<SqlError> long_data_error;
   std::unique_ptr<CursorSink> cursor;
   size_t cursor_row = 0;
   StatementDigest* digest = nullptr;  // Set by the first execution.
