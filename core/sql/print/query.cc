@@ -179,10 +179,11 @@ void Printer::Print(const QueryBody& body) {
     case QueryBody::Kind::kSetOperation: {
       const auto& operation = As<SetOperation>(body);
       constexpr std::string_view kWords[] = {" union ", " intersect ", " except "};
-      PrintOperand(*operation.left, false);
+      // INTERSECT has a higher precedence than UNION and EXCEPT.
+      PrintOperand(*operation.left, /*group=*/operation.op == SetOperator::kIntersect);
       Text(kWords[static_cast<size_t>(operation.op)]);
       if (operation.all) Text("all ");
-      return PrintOperand(*operation.right, true);
+      return PrintOperand(*operation.right, /*group=*/true);
     }
     case QueryBody::Kind::kParenthesized:
       Text("(");
@@ -198,11 +199,11 @@ void Printer::Print(const QueryBody& body) {
   }
 }
 
-// Prints an operand of a set operation. A nested set operation is parenthesized if it is the right
-// operand or an INTERSECT.
-void Printer::PrintOperand(const QueryBody& body, bool right) {
+// Prints an operand of a set operation. A nested set operation is parenthesized if `group` is set
+// or it is an INTERSECT.
+void Printer::PrintOperand(const QueryBody& body, bool group) {
   const bool parentheses = body.kind == QueryBody::Kind::kSetOperation &&
-                           (right || As<SetOperation>(body).op == SetOperator::kIntersect);
+                           (group || As<SetOperation>(body).op == SetOperator::kIntersect);
   if (parentheses) Text("(");
   Print(body);
   if (parentheses) Text(")");

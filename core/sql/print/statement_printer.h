@@ -106,8 +106,9 @@ class Printer {
 
   void PrintWith(bool recursive, const List<CommonTableExpression*>& with);
   void Print(const QueryBody& body);
-  /// Prints the left or right operand of a set operation.
-  void PrintOperand(const QueryBody& body, bool right);
+  /// Prints an operand of a set operation. If `group` is true, a nested set operation is
+  /// parenthesized.
+  void PrintOperand(const QueryBody& body, bool group);
   void PrintSelect(const QuerySpecification& select);
   void PrintSelectOptions(const QuerySpecification& select);
   void PrintItem(const QuerySpecification& select, const SelectItem& item);
