@@ -16,9 +16,11 @@ namespace sixfold::sql {
 namespace {
 
 constexpr std::string_view kBinaryOperatorText[] = {
-    " = ", " <=> ", " <> ",  " < ", " <= ", " > ", " >= ", " + ",  " - ",
-    " * ", " / ",   " DIV ", " % ", " | ",  " & ", " ^ ",  " << ", " >> ",
+    " = ", " <=> ", " <> ", " < ",  " <= ",  " > ",           " >= ",
+    " + ", " - ",   " * ",  " / ",  " DIV ", " % ",           " | ",
+    " & ", " ^ ",   " << ", " >> ", " xor ", " sounds like ", " member of ",
 };
+static_assert(std::size(kBinaryOperatorText) == static_cast<size_t>(BinaryOperator::kMemberOf) + 1);
 
 constexpr std::string_view kAggregateNames[] = {
     "count",      "sum",         "avg",          "min",           "max",
@@ -28,6 +30,7 @@ constexpr std::string_view kAggregateNames[] = {
     "dense_rank", "cume_dist",   "percent_rank", "ntile",         "lead",
     "lag",        "first_value", "last_value",   "nth_value",
 };
+static_assert(std::size(kAggregateNames) == static_cast<size_t>(AggregateFunction::kNthValue) + 1);
 
 constexpr std::string_view kUnitNames[] = {
     "MICROSECOND",
@@ -51,6 +54,7 @@ constexpr std::string_view kUnitNames[] = {
     "DAY_HOUR",
     "YEAR_MONTH",
 };
+static_assert(std::size(kUnitNames) == static_cast<size_t>(IntervalUnit::kYearMonth) + 1);
 
 // Returns true if `word` consists of ASCII letters, digits and underscores and does not start with
 // a digit. Keywords are not taken into account.
@@ -268,8 +272,8 @@ void Printer::PrintBinary(const Binary& binary) {
     return Text("))");
   }
   Text("(");
-  PrintBinaryOperands(binary, OperatorText(binary.op));
-  Text(binary.op == BinaryOperator::kMemberOf ? "))" : ")");
+  if (!PrintUnparenthesized(binary)) PrintBinaryOperands(binary, OperatorText(binary.op));
+  Text(")");
 }
 
 void Printer::PrintCase(const Case& node) {
