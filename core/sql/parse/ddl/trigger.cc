@@ -45,6 +45,7 @@ void CheckRowColumns(const CreateTriggerStatement& trigger) {
 
 // Parses CREATE TRIGGER, starting at the keyword TRIGGER.
 Statement* Parser::ParseCreateTrigger(const CreateViewStatement& prefix) {
+  if (program_ != nullptr) throw MakeError(ErrorCode::kSpNoRecursiveCreate, "TRIGGER");
   auto* trigger = New<CreateTriggerStatement>();
   trigger->has_definer = prefix.has_definer;
   trigger->definer = prefix.definer;
