@@ -220,8 +220,9 @@ Value EvalPad(const FunctionCall& call, EvalContext& context) {
   if (length <= have) return TextResult(context, Substring(charset, text, 1, length));
   const auto pad_chars = static_cast<int64_t>(types::CharLength(charset, pad));
   if (pad_chars == 0) return Value::String("");
-  if (ExceedsMaxPacket(call, context, static_cast<uint64_t>(length) * charset.mbminlen))
-    return Value::Null();
+  // The cap is above every max_allowed_packet, and keeps the product from overflowing.
+  const uint64_t min_bytes = std::min<uint64_t>(length, UINT32_MAX) * charset.mbminlen;
+  if (ExceedsMaxPacket(call, context, min_bytes)) return Value::Null();
   std::string fill;
   for (int64_t missing = length - have; missing > 0; missing -= pad_chars) {
     fill += missing >= pad_chars ? pad : Substring(charset, pad, 1, missing);
