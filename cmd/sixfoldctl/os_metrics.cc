@@ -56,7 +56,7 @@ void PrintOsSummary(const Json& document) {
                                        {"AWAIT MS", "await"}});
   PrintOsTable(
       document.at("fileSys"),
-      {{"DIRECTORY", "name"}, {"USED %", "usedPercent"}, {"KIB", "total"}, {"PATH", "mountPoint"}});
+      {{"USED BY", "name"}, {"USED %", "usedPercent"}, {"KIB", "total"}, {"PATH", "mountPoint"}});
   PrintOsTable(document.at("network"),
                {{"INTERFACE", "interface"}, {"RECEIVED B/S", "rx"}, {"SENT B/S", "tx"}});
 }

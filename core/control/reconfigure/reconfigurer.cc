@@ -138,7 +138,7 @@ StatusOr<Reconfigurer::PreparedChange> Reconfigurer::PrepareChange(ClusterConfig
         "instance {} cannot be removed: {}", id,
         failover_.election().steady()
             ? "it is the writer. Run `sixfoldctl failover` first"
-            : "the cluster has no writer at the moment. Try again when a writer has been promoted");
+            : "a failover is in progress or the cluster has no writer. Try again afterwards");
   }
   const std::set<std::string> leaving = supervisor_.instances().RemovingIds();
   for (const InstanceConfig& instance : prepared.change.new_instances)
