@@ -11,7 +11,7 @@ class FailoverSql(IntegrationTest):
     def replace_writer(self, cluster):
         """Kills the writer and waits until another instance has taken over."""
         old = cluster.writer()
-        cluster.allow_error(f"{old}.*(signal|killed|ended)")
+        cluster.allow_error(f"{old}.*(signal|killed)")
         cluster.kill(old)
         eventually(lambda: cluster.writer() not in (None, old), 30, "another writer")
         cluster.wait()

@@ -200,7 +200,7 @@ class OnlineRebuilds(IntegrationTest):
             for remaining, change in ((20, "ADD KEY by_u (u)"), (10, "ADD PRIMARY KEY (id)")):
                 before, writer = cluster.query("SHOW CREATE TABLE d.t"), cluster.writer()
                 with paused_ddl(cluster, f"ALTER TABLE d.t {change}", "DELETE FROM d.t WHERE id = 1") as (altering, _):
-                    cluster.allow_error(f"{writer}.*(signal|killed|ended)")
+                    cluster.allow_error(f"{writer}.*(signal|killed)")
                     cluster.kill(writer)
                     self.assertIsNotNone(altering.exception())
                 eventually(lambda: cluster.writer() not in (None, writer), 30, "another writer")

@@ -241,7 +241,7 @@ class DiskFaults(IntegrationTest):
         while. In both cases it is then killed. The test does not depend on how the daemon recovers.
         """
         with self.new_cluster() as cluster:
-            cluster.allow_error("az-b|cannot apply durable log: |cut|corrupt")
+            cluster.allow_error("az-b|cannot apply durable log: |truncated|corrupt")
             load = prepare_load(cluster, threads=2)
             victim = self.victim(cluster)
             directory = pathlib.Path(victim["path"])

@@ -115,7 +115,7 @@ class Durability(IntegrationTest):
         All copies catch up when the AZ and the copy return.
         """
         with self.cluster(settings={"quorum_loss_timeout_ms": 2000, "restart_delay_ms_max": 300}) as cluster:
-            cluster.allow_error("az-b.*(another sixfold-storage|ended|exit)")
+            cluster.allow_error("az-b.*(another sixfold-storage|exit)")
             load = prepare_load(cluster)
             victim = next(copy for copy in cluster.status()["copies"] if copy["az"] == "az-c")
             with load:

@@ -51,7 +51,7 @@ class FaultInjection(IntegrationTest):
 
     def test_crashes(self):
         with self.cluster() as cluster:
-            cluster.allow_error("db-[12].*(signal|killed|ended)")
+            cluster.allow_error("db-[12].*(signal|killed)")
             load = prepare_load(cluster)
             with load:
                 load.wait_for_progress(20)

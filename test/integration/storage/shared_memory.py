@@ -21,7 +21,7 @@ from lib.test_case import IntegrationTest, check, enter_mount_namespace, slow
 SHM = pathlib.Path("/dev/shm")
 UNPRIVILEGED_ID = 65534
 ENDPOINTS = ("db-1", "db-2", "db-3")
-REBUILD_ERRORS = r"shared memory|recent layer|ended|exit|restart|started again"
+REBUILD_ERRORS = r"shared memory|recent layer|exit|restart|started again"
 MARKER = b"row-marker-"
 
 
