@@ -779,12 +779,11 @@ paths:
                 mount: {type: string, description: "For replace: the mount whose disk was replaced by an empty one."}
       responses:
         "200":
-          description: The daemon's reply.
+          description: The daemon's reply. If it contains `error`, the command failed, although the status is 200.
           content:
             application/json:
               schema:
                 type: object
-                required: [ok]
                 properties:
                   ok: {type: boolean}
                   error: {type: string}

@@ -124,7 +124,7 @@ AccessCommands::AccessCommands(CLI::App& app)
         ->check(CheckIdentifier);
   kill_->add_option("id", session_, "Session id, as shown by `sessions`")
       ->required()
-      ->check(CLI::PositiveNumber);
+      ->check(CLI::Range(uint64_t{1}, uint64_t{UINT32_MAX}));
   kill_->add_flag("--query", query_only_, "End only the current statement, like KILL QUERY");
   token_->require_subcommand(1);
   token_->add_subcommand("list", "List the valid tokens");

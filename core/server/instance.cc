@@ -56,7 +56,7 @@ Status Instance::OpenReader(uint64_t timeout_ms) {
       break;
     }
     if (clock_.MonotonicMillis() > end_ms) {
-      return WithContext(reader.status(), "open the volume for reading");
+      return WithContext(reader.status(), "cannot open the volume for reading");
     }
     ::usleep(10'000);
   }
@@ -68,7 +68,7 @@ Status Instance::Promote() {
   MutexLock lock(promoting_);
   if (is_writer()) return OkStatus();
   auto writer = storage::OpenVolumeWriter(Options());
-  if (!writer.ok()) return WithContext(writer.status(), "open the volume for writing");
+  if (!writer.ok()) return WithContext(writer.status(), "cannot open the volume for writing");
   writer_ = std::move(*writer);
   reader_->BecomeWriter();
   try {

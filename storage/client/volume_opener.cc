@@ -241,6 +241,19 @@ void VolumeOpener::SendOpening() {
   for (const auto& link : links_) SendTo(*link, opening_->unpadded());
 }
 
+static std::string_view DescribeRecoveryStep(RecoverySession::Step step) {
+  switch (step) {
+    case RecoverySession::Step::kCollect:
+      return "waiting for enough usable copies";
+    case RecoverySession::Step::kShip:
+      return "sending the end of the log to copies that lack it";
+    case RecoverySession::Step::kOpen:
+      return "waiting for its first write to become durable";
+    default:
+      return "in progress";
+  }
+}
+
 Status VolumeOpener::TimeoutStatus() const {
   std::string text;
   for (const auto& link : links_) {
@@ -250,9 +263,9 @@ Status VolumeOpener::TimeoutStatus() const {
   if (!session_.has_value())
     return Unavailable("fewer than {} copies are reachable{}", WriteQuorumOf(membership_.members),
                        text);
-  return Unavailable("recovery of epoch {} has not finished: {} copies promised, at step {}{}",
-                     session_->epoch(), session_->promises(), static_cast<int>(session_->step()),
-                     text);
+  return Unavailable("recovery for epoch {} is still {}; {} copies have accepted the new writer{}",
+                     session_->epoch(), DescribeRecoveryStep(session_->step()),
+                     session_->promises(), text);
 }
 
 void VolumeOpener::Finish(Status status) {

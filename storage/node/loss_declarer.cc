@@ -92,7 +92,7 @@ void LossDeclarer::Declare(Request request, Done done) {
   // The daemon's own links keep the reports from the time when they connected.
   operation_->peers = std::make_unique<PeerLinks>(
       seams_.network, seams_.clock,
-      Hello{options_.cluster_id, fmt::format("survey of {}", options_.az)},
+      Hello{options_.cluster_id, fmt::format("declare-lost on {}", options_.az)},
       [this] { return copies_.volume(); }, options_.peers);
   operation_->peers->KeepConnected();
 }

@@ -98,10 +98,10 @@ Status WriteZeroFile(const std::string& path, uint64_t bytes,
 Status CheckLocalWritableDirectory(const std::string& directory) {
   struct stat info;
   if (stat(directory.c_str(), &info) != 0) {
-    return ErrnoStatus(errno,
-                       fmt::format("cannot access mount {} (create the directory or correct the "
-                                   "path in the configuration file)",
-                                   directory));
+    return ErrnoStatus(
+        errno, fmt::format("cannot access mount {} (check that its disk is mounted, or correct the "
+                           "path in the configuration file)",
+                           directory));
   }
   if (!S_ISDIR(info.st_mode))
     return FailedPrecondition(

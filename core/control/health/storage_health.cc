@@ -162,7 +162,8 @@ Status StorageHealth::BeginDetach(size_t az_index, uint64_t copy_id) {
   if (const size_t left = CountAcknowledging(without); acknowledges && left < WriteQuorum())
     return FailedPrecondition(
         "copy {} was not detached: only {} of 6 copies could acknowledge commits without it, and "
-        "writes need {}. Restore another copy first, or use --force (\"force\": true in the API) "
+        "writes need {}. Bring another copy back first, or use --force (\"force\": true in the "
+        "API) "
         "to stop all writes",
         copy_id, left, WriteQuorum());
   detaching_ = std::move(without);

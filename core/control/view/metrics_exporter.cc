@@ -1,6 +1,7 @@
 #include "core/control/view/metrics_exporter.h"
 
 #include <algorithm>
+#include <array>
 #include <nlohmann/json.hpp>
 
 #include "core/control/hosts/storage_daemons.h"
@@ -194,12 +195,12 @@ void MetricsExporter::AddInstanceMetrics(const Replies& replies, MetricsText* te
       if (answer.is_object() && answer.contains(metric.counter))
         text->Add({{"instance", id}}, answer.value(metric.counter, 0.0));
   }
-  const std::pair<const char*, const char*> statement_metrics[] = {
-      {"sixfold_statements_total", "count"}, {"sixfold_statement_seconds_total", "seconds"}};
-  for (const auto& [name, key] : statement_metrics) {
-    text->Begin(name,
-                "Statement count or execution time by kind: select, insert, update, delete, ddl, "
-                "commit or other.");
+  const std::array<const char*, 3> statement_metrics[] = {
+      {"sixfold_statements_total", "count",
+       "Statements executed, by kind: select, insert, update, delete, ddl, commit or other."},
+      {"sixfold_statement_seconds_total", "seconds", "Time spent executing statements, by kind."}};
+  for (const auto& [name, key, help] : statement_metrics) {
+    text->Begin(name, help);
     for (const auto& [id, answer] : replies.instances) {
       if (!answer.is_object() || !answer.contains("statements")) continue;
       for (const auto& [kind, statistics] : answer["statements"].items())

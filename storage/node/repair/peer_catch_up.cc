@@ -273,7 +273,7 @@ void PeerCatchUp::CreateCopy(CopySlot& slot) {
     slot.blocked_reason.clear();
     slot.base.reset();
     slot.rebuilding = true;
-    log::Warning("{} holds no copy; rebuilding it there as copy {}", slot.directory, id);
+    log::Warning("{} holds no copy; rebuilding a copy there, with ID {}", slot.directory, id);
     // Make the writer reconnect, so that it requests a promise from the new copy.
     sessions_.CloseWriters(Unavailable("a copy came online, so the writer must reconnect"));
     return;
