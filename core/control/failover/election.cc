@@ -312,8 +312,9 @@ void Election::PromotionFailed(const std::string& id, const Status& why) {
   ++failures_[id];
   candidate_.clear();
   phase_ = Phase::kNone;
-  lost_ms_ = clock_.MonotonicMillis();
-  not_before_ms_ = lost_ms_ + kRetryPromotionMs;
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  if (lost_ms_ == 0) lost_ms_ = now_ms;
+  not_before_ms_ = now_ms + kRetryPromotionMs;
   if (planned_reply_ && id == planned_target_)
     FinishPlannedFailover(WithContext(why, "cannot promote " + id));
 }
