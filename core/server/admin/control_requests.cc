@@ -25,6 +25,7 @@
 #include "core/server/variables/server_variables.h"
 #include "core/server/variables/session_variables.h"
 #include "core/server/variables/variable_effects.h"
+#include "core/topology/control_socket.h"
 #include "core/txn/lock/lock_table.h"
 #include "core/txn/transaction_manager.h"
 
