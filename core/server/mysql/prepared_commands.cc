@@ -107,9 +107,9 @@ StatementRunner::Outcome PreparedCommands::Execute(std::string_view body) {
   Complete(&prepared);
   prepared.cursor.reset();
   if (prepared.long_data_error) {
-    const SqlError error = *prepared.long_data_error;
+    SqlError error = std::move(*prepared.long_data_error);
     prepared.ClearLongData();
-    throw error;
+    throw SqlError(std::move(error));
   }
   const Status status =
       protocol::ParseExecute(body, prepared.parameter_count, session_.settings().capabilities(),
