@@ -1,17 +1,24 @@
-// The progress page is a page of shared memory in which the storage daemon of an AZ publishes its
-// progress to all database instances on the host. It is the 4096-byte file `progress` in the
-// directory of the recent layer (recent_layer.h); docs/internals/formats/progress.md has the
-// layout. Only the daemon writes it, except for `waiters` and `corrupt`. Numbers are accessed
-// atomically.
+// Defines the progress page, through which the storage daemon of an AZ tells the database instances
+// on its host how far they can read. An instance normally reads from its own AZ, and uses the page
+// of another AZ on the same host if its own falls behind.
 //
-// Ordering: data is readable before the number that announces it is stored. `generation` is odd
-// while the daemon switches to another LMDB environment of the recent layer, or to another served
-// copy (the copy whose base store the instances read). Instances reopen both when the generation
-// has changed. The file is never replaced while its directory exists.
+// An instance reads rows from two places. The recent layer (recent_layer.h) holds the latest
+// changes in shared memory. The base store of one copy, called the served copy, holds the
+// checkpointed rows on disk. Positions in both are log sequence numbers (LSNs).
 //
-// The page is not trusted. The numbers that determine what a reader returns are stored twice
-// (mirrored_number.h), and the paths have a checksum. The daemon verifies the page periodically
-// (see RecentLayer::Verify).
+// The page is the 4096-byte file `progress` in the directory of the recent layer, and
+// docs/internals/formats/progress.md has its layout. Only the daemon writes it, except for
+// `waiters` and `corrupt`. Numbers are accessed atomically.
+//
+// Ordering: the daemon makes data readable before it publishes the LSN of that data. `generation`
+// is odd while the daemon switches to another LMDB environment of the recent layer or to another
+// served copy. Instances reopen both when the generation has changed. The file is never replaced
+// while its directory exists.
+//
+// The page is not trusted. The numbers that determine the result of a read are stored twice. If the
+// two words differ, the lower or the higher one is used, as the Safer argument says
+// (mirrored_number.h). The paths have a checksum. The daemon verifies the page periodically (see
+// RecentLayer::Verify).
 #pragma once
 
 #include <atomic>
@@ -39,7 +46,7 @@ struct ProgressPage {
   uint8_t volume[16];
   std::atomic<uint64_t> generation;        // Changes with the environment or the served copy.
   MirroredNumber<Safer::kLower> epoch;     // The epoch of the writer that this AZ follows.
-  MirroredNumber<Safer::kLower> durable;   // The VDL known in this AZ.
+  MirroredNumber<Safer::kLower> durable;   // The volume durable LSN (VDL) known in this AZ.
   MirroredNumber<Safer::kLower> applied;   // All durable records up to this LSN are readable.
   MirroredNumber<Safer::kHigher> catalog;  // The last catalog change at or below `applied`.
   MirroredNumber<Safer::kLower>
@@ -53,22 +60,23 @@ struct ProgressPage {
   /// A futex word. It changes when `applied` advances while there are waiters.
   std::atomic<uint32_t> wake;
   std::atomic<uint32_t> waiters;
-  /// Versions at or below this LSN are only in the base store, which must have applied it.
+  /// Versions at or below this LSN are only in the base store, which must have reached this LSN.
   MirroredNumber<Safer::kHigher> covered_from;
   /// The checkpoints begun since the last one that finished.
   std::atomic<uint64_t> checkpoints_unfinished;
-  // Fault injection: until `fault_until_ns`, readers miss a share of the new commits.
+  // Fault injection: until `fault_until_ns`, reader instances miss a share of the new commits.
   MirroredNumber<Safer::kLower> fault_until_ns;  // CLOCK_MONOTONIC, or 0 if no fault is injected.
-  std::atomic<uint64_t> fault_percent_millis;    // The share missed; 100'000 means all.
+  std::atomic<uint64_t> fault_percent_millis;    // In thousandths of a percent.
   /// An InstanceHash() (client/volume_fault.h), or 0 for all readers.
   std::atomic<uint64_t> fault_reader;
   std::atomic<uint64_t> corruptions_found;  // In this AZ's copies, since the daemon started.
   std::atomic<uint64_t> corruptions_repaired;
-  // For each of the AZ's two copies, its id once its base store is safe for the snapshots that are
-  // registered in this AZ. A base store that was offline may have been checkpointed without regard
-  // to them, so its floor must be raised first.
+  // One entry for each of the AZ's two copies. It holds the copy's id once its base store retains
+  // the versions that this AZ's read snapshots need. A base store that was offline may have
+  // discarded such versions, so its floor must be raised first.
   std::atomic<uint64_t> keeps_snapshots[2];
-  // The last LMDB transaction committed in the environment. An older state of it is stale.
+  // The id of the last LMDB transaction of the recent layer. An environment with a lower id is
+  // stale.
   MirroredNumber<Safer::kLower> recent_txn;
   // The LogFingerprint of the log batch that ends at `applied`, and the previous one. Both are
   // needed because the daemon may crash between storing a fingerprint and storing the LSN.
@@ -119,7 +127,7 @@ class Progress {
   Status Verify(const Uuid& volume) const;
   /// Returns true if both words of every mirrored number agree.
   bool NumbersAreIntact() const;
-  /// Opens the page for a reader. Returns Unavailable if no daemon has created it, or if that
+  /// Opens the page for an instance. Returns Unavailable if no daemon has created it, or if that
   /// daemon is dead, because the page may then be stale or belong to another volume. Returns
   /// FailedPrecondition if it has another format.
   static StatusOr<Progress> Open(const std::string& directory);

@@ -3,12 +3,12 @@
 // has a deadline for reading the response as well.
 //
 // At the connection limit, a new client evicts the one with the earliest deadline. A client whose
-// request is being processed is never evicted. If that applies to all of them, new clients wait in
-// the listen queue.
+// request is being processed is never evicted. If all clients have such a request, new clients wait
+// in the listen queue.
 //
-// evhttp owns the connections and does not report when they close. This class therefore holds a
-// reference to each one and checks them ten times a second. All methods run on the event loop's
-// thread.
+// libevent's HTTP server owns the connections and does not report when they close. This class
+// therefore holds a reference to each one and checks them ten times a second. All methods run on
+// the event loop's thread.
 #pragma once
 
 #include <map>

@@ -1,15 +1,16 @@
 // ScalingPolicy computes how many readers a cluster needs to keep their average load at a target,
 // like Aurora's target tracking. It performs no I/O and reads no clock.
 //
-// 1. The number of readers stays between `min` and `max`. Readers below `min` are added at once.
+// 1. The number of readers stays between `min` and `max`. If there are fewer than `min`, more are
+//    added at once.
 // 2. The policy scales out to the number that the load requires once the load has been above the
 //    target for kAboveMs, or for `scale_out_cooldown_s` if that is shorter. At least
 //    `scale_out_cooldown_s` must have passed since the previous scale-out.
 // 3. It removes one reader once the others could have carried the load at 80% of the target
 //    throughout `scale_in_cooldown_s`. The same load therefore cannot cause a scale-out again.
 // 4. It removes only readers that auto scaling created.
-// 5. A reader that is not ready counts as one that soon will be. No reader is removed for low load
-//    meanwhile.
+// 5. A reader that is still starting counts toward the capacity. Until it is ready, no reader is
+//    removed for low load.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Checks on setting a system variable that go beyond its type and range. For example, a character
+// Validates the value of a system variable beyond its type and range. For example, a character
 // set, time zone, locale or storage engine must exist.
 #pragma once
 

@@ -27,7 +27,8 @@ struct PersistedVariable {
 std::vector<PersistedVariable> ReadPersistedVariables(TransactionManager& manager);
 /// Stores a variable. The change is durable when the call returns. Throws
 /// ER_OPTION_PREVENTS_STATEMENT (1290) on a reader instance, the error of CommitRefusedError() if
-/// the commit is refused, and ER_ERROR_DURING_COMMIT (1180) if its outcome is unknown.
+/// the volume has no write quorum or no space, and ER_ERROR_DURING_COMMIT (1180) if its outcome is
+/// unknown.
 void WritePersistedVariable(TransactionManager& manager, const PersistedVariable& variable);
 /// Removes the variables in one transaction. Durability and errors are as for
 /// WritePersistedVariable().

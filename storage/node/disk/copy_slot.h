@@ -23,7 +23,7 @@ struct CopySpace {
   bool write_failed = false;
   /// Checkpoints and rebuilds are not tried again before this time of the monotonic clock.
   uint64_t retry_at_ms = 0;
-  /// The recent layer is trimmed without regard to this base store, which catches up from the log.
+  /// Trimming of the recent layer does not wait for this base store, which catches up from the log.
   bool lagging = false;
 
   bool low() const { return level != Level::kAmple; }
@@ -34,10 +34,12 @@ struct CopySlot {
   uint32_t number = 0;  // The index in its AZ, 0 or 1.
   std::string directory;
   std::unique_ptr<DirectoryLock> lock;  // Held while any file of the copy is open.
-  std::unique_ptr<CopyHost> host;       // Null if the copy is closed or has not been created yet.
-  std::unique_ptr<BaseStore> base;      // During a rebuild, the checkpoint thread owns this.
+  /// The object that writes the copy's log and superblock. It is null if the copy is closed or has
+  /// not been created yet.
+  std::unique_ptr<CopyHost> host;
+  std::unique_ptr<BaseStore> base;         // During a rebuild, the checkpoint thread owns this.
   AckState answer = AckState::kFollowing;  // The answer to the last append.
-  /// The base store is being replaced, or waits for that.
+  /// The base store is being replaced or is awaiting replacement.
   bool rebuilding = false;
   bool offline = false;  // The copy is detached, failed or leaving (see CopySwitch).
   CopyId offline_id;     // The id of the copy while it is offline.
@@ -46,10 +48,10 @@ struct CopySlot {
   std::string blocked_reason;   // The reason why a checkpoint or rebuild is blocked, or empty.
   Lsn log_suspect;              // A batch at or after this LSN was unreadable; 0 if none was.
   std::string deleted_segment;  // A segment of the open log that was deleted; empty if none was.
-  // The position of the slowest member for which this copy retains log (LogRetention).
+  // The LSN of the slowest other copy for which this copy retains log (LogRetention).
   Lsn slowest_member = kMaxLsn;
   CopySpace space;
-  // These count batches, headers, ranges of rows and single rows since the daemon started.
+  // The corrupt items (log batches, headers, row ranges and rows) since the daemon started.
   uint64_t corruptions_found = 0;
   uint64_t corruptions_repaired = 0;
 
@@ -57,9 +59,10 @@ struct CopySlot {
   CopyId id() const {
     return offline ? offline_id : host != nullptr ? host->state().copy() : CopyId();
   }
-  /// Returns true if the copy is offline and its files are closed.
+  /// Returns true if the copy is offline and its files are closed, whether it failed or an operator
+  /// detached it.
   bool detached() const { return offline && host == nullptr; }
-  /// Returns true if the copy is open and receives batches and promise requests.
+  /// Returns true if the copy is open and receives log batches and a new writer's requests.
   bool online() const { return host != nullptr && !offline; }
   /// Returns true if the copy is online and healthy, and has a usable base store.
   bool serves() const {

@@ -1,6 +1,7 @@
-// Defines the base class of the rebuilds that replace a missing or unusable base store (a copy's
-// checkpointed rows on disk). BaseFetch copies it from a peer, and SiblingBase from the other copy
-// of the AZ. Must be used only on the home thread, which runs the daemon's event loop.
+// Defines the common superclass of the rebuilds that replace a missing or unusable base store (a
+// copy's checkpointed rows on disk). A rebuild copies an image, that is, the contents of a healthy
+// base store as of one LSN. BaseFetch takes the image from another AZ, and SiblingBase from the
+// other copy of this AZ. Use it only on the thread that runs the daemon's event loop.
 #pragma once
 
 #include <functional>
@@ -37,8 +38,8 @@ class BaseRebuild {
 
   /// Returns true while a background job of the rebuild is running.
   virtual bool writing() const = 0;
-  /// Returns false once the rebuild has succeeded or failed, and should be destroyed. Call it about
-  /// every 50 ms.
+  /// Returns false once the rebuild has succeeded or failed. The caller should then destroy it.
+  /// Call it about every 50 ms.
   virtual bool Tick() { return writing() || !ended_; }
   /// Returns the LSN of the image that is being copied, or 0 if it is not known yet.
   Lsn image() const { return image_; }
@@ -64,7 +65,7 @@ class BaseRebuild {
   bool SawNewCommits();
   /// Records the start of a step of the rebuild.
   void BeginStep();
-  /// Ends the step, leaves the disk to commits for a while (see RebuildThrottle), and then calls
+  /// Ends the step, pauses so that commits can use the disk (see RebuildThrottle), and then calls
   /// `resume`.
   void Pause(std::function<void()> resume);
 

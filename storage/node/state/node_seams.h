@@ -1,5 +1,6 @@
-// Defines the interfaces through which a storage daemon reaches time, randomness, disks, the
-// network and threads. The simulator replaces all of them.
+// Defines the interfaces through which a storage daemon accesses the clock, random numbers, disks,
+// the network and threads. They are called seams because the deterministic simulator (test/sim)
+// substitutes its own implementations there.
 #pragma once
 
 #include <functional>
@@ -19,6 +20,7 @@ class EventLoop;
 
 namespace sixfold::storage {
 
+/// Holds the dependencies of a storage daemon (StorageNode) on its environment.
 struct NodeSeams {
   TaskLoop& loop;
   Disk& disk;
