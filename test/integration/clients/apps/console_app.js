@@ -40,7 +40,7 @@ const assert = require("assert");
   await page.getByLabel("Name").fill("main");
   await page.getByLabel("Address").fill("127.0.0.1:0");
   await page.getByRole("button", { name: "Add", exact: true }).click();
-  await page.getByText("there is main in endpoints already").waitFor();
+  await page.getByText("main already exists in endpoints").waitFor();
   await page.getByRole("button", { name: "Cancel" }).click();
 
   await page.getByRole("button", { name: "Add an endpoint…" }).click();
