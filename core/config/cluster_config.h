@@ -21,6 +21,7 @@
 
 #include "core/base/net/tls_identity.h"
 #include "core/base/status.h"
+#include "core/config/backup_config.h"
 #include "core/config/maintenance_window.h"
 
 namespace sixfold {
@@ -42,7 +43,7 @@ std::string HostAddress(const HostConfig& host);
 /// Describes one availability zone (AZ), which holds two copies of the volume.
 struct AzConfig {
   std::string name;
-  std::vector<std::string> mounts;  // One or two directories. Copy n is on mounts[n % size].
+  std::vector<std::string> mounts;  // The directories of the AZ's disks.
   std::string host;                 // The AZ's host; empty in a single-host cluster.
   uint16_t port = 0;                // The storage daemon's port; 0 in a single-host cluster.
 
@@ -153,6 +154,10 @@ struct ClusterSettings {
   /// The maximum amount of log that is retained for absent copies.
   uint64_t retain_log_bytes = 4ull << 30;
   uint64_t history_seconds = 0;  // How far back in time rows can be read.
+  /// The number of protection groups that a process keeps open for each copy.
+  uint64_t open_groups_max = 512;
+  /// The rate at which a storage daemon moves protection groups between disks.
+  uint64_t move_bytes_per_s = 64 << 20;
   /// The longest time for which old row versions are retained for a snapshot.
   uint64_t snapshot_age_max_s = 86'400;
   /// A process that holds an LMDB read transaction for longer is killed.
@@ -166,6 +171,15 @@ struct ClusterSettings {
   std::string archive_dir;
   /// If false, the log is written with pwrite() and fdatasync(), not io_uring.
   bool direct_io = true;
+  // Backup and backtrack.
+  uint64_t backup_interval_ms = 2'000;  // The longest time between uploads of the log.
+  /// The longest time between exports of the rows. Heavy writing causes earlier exports.
+  uint64_t backup_export_interval_s = 21'600;
+  /// How far back a cluster can be backtracked or read with AS OF; 0 disables both.
+  uint64_t backtrack_window_s = 0;
+  /// The window is shortened when its row versions take more space in a copy.
+  uint64_t backtrack_bytes_max = 8ull << 30;
+
   // Commits.
   /// A commit is refused after waiting this long for a write quorum to become available.
   uint64_t quorum_loss_timeout_ms = 10'000;
@@ -238,6 +252,10 @@ struct ClusterConfig {
   TextMap tags;
   std::optional<AutoScalingConfig> auto_scaling;
   std::optional<MaintenanceWindow> maintenance_window;
+  BackupConfig backup;
+  AwsConfig aws;
+  RuntimeClustersConfig runtime_clusters;
+  bool deletion_protection = false;  // If true, `sixfoldctl cluster delete` is refused.
   ClusterSettings settings;
 
   /// The Find functions return null if there is no entry with that name.
@@ -283,6 +301,7 @@ struct ClusterConfig {
   std::string StatusPage(std::string_view instance) const;      // run/<id>.status
   std::string ProxyControlSocket() const { return RunDir() + "/proxy.control.sock"; }
   std::string ApiSocket() const { return RunDir() + "/api.sock"; }
+  std::string BackupStatusFile() const { return RunDir() + "/backup.status"; }
   std::string TopologyFile() const { return RunDir() + "/topology"; }
   /// Returns <LogDir()>/<program>-<name>.log, or <LogDir()>/<program>.log if `name` is empty.
   std::string LogFile(std::string_view program, std::string_view name) const;

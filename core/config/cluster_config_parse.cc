@@ -112,6 +112,7 @@ StatusOr<ClusterConfig> ConfigParser::Cluster(const Location& location) {
       location, {"id", "master_user", "master_password", "master_password_file",
                  "master_auth_plugin", "data_dir", "log_dir", "metrics", "console", "hosts", "tls",
                  "etcd", "azs", "instances", "endpoints", "parameters", "tags", "settings",
+                 "backup", "aws", "runtime_clusters", "deletion_protection",
                  // Changes that sixfoldd makes automatically.
                  "auto_scaling", "maintenance_window"}));
   ClusterConfig cluster;
@@ -142,6 +143,7 @@ StatusOr<ClusterConfig> ConfigParser::Cluster(const Location& location) {
   ASSIGN_OR_RETURN(cluster.parameters, Parameters(location));
   ASSIGN_OR_RETURN(cluster.tags, StringMap(location, "tags", kMaxTagBytes));
   RETURN_IF_ERROR(ScalingAndMaintenance(location, &cluster));
+  RETURN_IF_ERROR(ParseBackupSections(*this, location, &cluster));
   if (const Location settings = Key(location, "settings"); settings.node.IsDefined())
     RETURN_IF_ERROR(ParseSettings(*this, settings, &cluster.settings));
   RETURN_IF_ERROR(CheckCustomEndpoints(*this, location, cluster));

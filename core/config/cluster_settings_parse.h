@@ -26,4 +26,9 @@ StatusOr<std::string> ParseSizeClass(const YamlReader& yaml, const YamlReader::L
 StatusOr<AutoScalingConfig> ParseAutoScaling(const YamlReader& yaml,
                                              const YamlReader::Location& location);
 
+/// Parses `backup`, `aws`, `runtime_clusters` and `deletion_protection` of the cluster at
+/// `location`, whose `data_dir` and `hosts` must have been parsed.
+Status ParseBackupSections(const YamlReader& yaml, const YamlReader::Location& location,
+                           ClusterConfig* cluster);
+
 }  // namespace sixfold

@@ -111,6 +111,8 @@ struct VolumeSize {
   uint64_t bytes = 0;
 };
 
+class VolumeHistory;  // Defined in volume_history.h.
+
 /// Provides read access to the volume. It must outlive its views and snapshots. Thread-safe.
 class VolumeReader {
  public:
@@ -127,6 +129,9 @@ class VolumeReader {
   /// Registers a snapshot at `lsn` for the connection `owner`. Fails with OutOfRange ("snapshot too
   /// old") if a checkpoint has already passed `lsn`.
   virtual StatusOr<std::unique_ptr<SnapshotHold>> Hold(Lsn lsn, ConnectionId owner) = 0;
+
+  /// Returns the interface to the backtrack window, or null if this reader has none.
+  virtual VolumeHistory* history() { return nullptr; }
 };
 
 struct VolumeFault;  // Defined in volume_fault.h.
@@ -206,6 +211,9 @@ struct VolumeOptions {
   uint64_t quorum_loss_timeout_ms = 10'000;
   /// A commit that has an LSN and stays undecided this long is reported as unknown.
   uint64_t commit_timeout_ms = 30'000;
+  /// If true, the writer adds the time of each batch to the commit time index (system_keys.h).
+  bool indexes_commit_times = false;
+  size_t open_groups_max = 512;  // The number of protection groups that stay open for each copy.
   size_t part_bytes = 1 << 20;   // A transaction that is larger than this is sent in parts.
   size_t batch_bytes = 1 << 20;  // The size limit of a batch, unless a single record is larger.
 };

@@ -17,10 +17,13 @@ CLUSTER = ["core/base", "core/config", "core/topology"]
 
 # Maps each module to the other modules that it may include.
 MODULES = {module: order[:order.index(module)] for order in (PIPELINE, STORAGE_LIBRARIES, CLUSTER) for module in order}
-MODULES["core/txn"] += ["storage/client"]
-MODULES["core/server"] += ["storage/client", "core/config", "core/topology"]
+MODULES["core/cloud"] = ["core/base", "core/config"]
+MODULES["core/txn"] += ["storage/client", "storage/backtrack"]
+MODULES["core/server"] += ["storage/client", "storage/backtrack", "core/config", "core/topology"]
 MODULES["core/control"] = MODULES["proxy"] = CLUSTER + ["core/protocol"]
 MODULES["storage/node"] = MODULES["storage/client"] = STORAGE_LIBRARIES + ["core/topology"]
+MODULES["storage/backtrack"] = STORAGE_LIBRARIES + ["storage/client"]
+MODULES["storage/backup"] = STORAGE_LIBRARIES + ["storage/node", "core/cloud"]
 
 # Lists the sub-directories of a module, lowest first. Each may include those before it. "." stands for the files at the
 # top of the module. Where it is not listed, those files are exempt: they hold the module's interfaces as well as the

@@ -1,0 +1,20 @@
+// Records where a restored or cloned volume comes from.
+//
+// Such a volume has its own ID, but continues above its parent's LSN and epoch. Rows carry LSNs and
+// blob IDs contain the epoch, so starting again from the beginning would overwrite inherited data.
+#pragma once
+
+#include "core/base/ids.h"
+#include "core/base/uuid.h"
+
+namespace sixfold::storage {
+
+struct Lineage {
+  Uuid parent;       // Nil for a volume that was created empty.
+  Lsn fork_lsn;      // The new volume inherits the parent's commits up to this LSN.
+  Epoch fork_epoch;  // At least the epoch in which the parent wrote `fork_lsn`.
+
+  bool operator==(const Lineage&) const = default;
+};
+
+}  // namespace sixfold::storage

@@ -1,0 +1,30 @@
+// Defines the keys that the volume reserves for itself. They start with a zero byte, which is the
+// table ID that holds no SQL rows (docs/internals/formats/keyspace.md). System rows are written by
+// ordinary commits, so they are replicated, scrubbed and rebuilt like all other rows.
+//
+// clang-format off
+//   key                 contents                              in backups  rewound by a backtrack
+//   00 00 01            the window floor                      no          no
+//   00 00 02 <time>     the commit time index                 no          no
+//   00 01               the backtrack in progress, if any     yes         no
+//   00 02 <prefix>      a dropped prefix awaiting its purge   yes         yes
+// clang-format on
+#pragma once
+
+#include <string_view>
+
+namespace sixfold::storage {
+
+/// Keys below this one are local: they describe this volume's own history, and have no meaning in a
+/// volume that is restored from it.
+inline constexpr std::string_view kLocalKeysEnd{"\0\1", 2};
+
+inline constexpr std::string_view kWindowFloorKey{"\0\0\1", 3};
+inline constexpr std::string_view kCommitTimePrefix{"\0\0\2", 3};
+inline constexpr std::string_view kBacktrackMarkerKey{"\0\1", 2};
+inline constexpr std::string_view kDeferredDropPrefix{"\0\2", 2};
+
+/// Returns true if `key` is neither backed up nor rewound.
+inline bool IsLocalKey(std::string_view key) { return key < kLocalKeysEnd; }
+
+}  // namespace sixfold::storage
