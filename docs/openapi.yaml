@@ -483,6 +483,50 @@ paths:
                   epoch: {type: integer, format: int64}
         default: {$ref: "#/components/responses/Error"}
 
+  /v1/operations:
+    get:
+      tags: [monitoring]
+      operationId: listOperations
+      summary: List the running and recently finished long operations that this host accepted
+      x-role: viewer
+      responses:
+        "200":
+          description: The operations, oldest first. The last 100 finished ones are kept for seven days.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, operations]
+                properties:
+                  ok: {type: boolean}
+                  operations: {type: array, items: {$ref: "#/components/schemas/Operation"}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/operations/{id}:
+    parameters:
+      - {name: id, in: path, required: true, description: The operation's ID., schema: {type: string}}
+    get:
+      tags: [monitoring]
+      operationId: showOperation
+      summary: Show the state and progress of a long operation
+      x-role: viewer
+      responses:
+        "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/operations/{id}/cancel:
+    parameters:
+      - {name: id, in: path, required: true, description: The operation's ID., schema: {type: string}}
+    post:
+      tags: [operations]
+      operationId: cancelOperation
+      summary: Cancel a long operation
+      description: The state is `cancelling` until the work is undone. The request fails with status 409 if it is too late.
+      x-role: admin
+      responses:
+        "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
   /v1/apply:
     post:
       tags: [configuration]
@@ -872,6 +916,16 @@ components:
           example: {long_query_time: 0.5, slow_query_log: "ON", sql_mode: null}
 
   responses:
+    Operation:
+      description: The long operation. `GET /v1/operations/{id}` shows its progress and outcome.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [ok, operation]
+            properties:
+              ok: {type: boolean}
+              operation: {$ref: "#/components/schemas/Operation"}
     Changed:
       description: The change is in the configuration file and has been applied. With `check`, nothing was changed.
       content:
@@ -924,6 +978,30 @@ components:
               error: {type: string, description: "The cause of the error and, if there is one, the remedy."}
 
   schemas:
+    Operation:
+      type: object
+      required: [id, kind, cluster, parameters, state, progress, started_us]
+      properties:
+        id: {type: string}
+        kind: {type: string}
+        cluster: {type: string, description: The cluster that the operation creates or changes.}
+        parameters: {type: object, additionalProperties: true}
+        state: {type: string, enum: [running, cancelling, succeeded, failed, cancelled]}
+        progress:
+          type: object
+          properties:
+            phase: {type: string}
+            done: {type: integer}
+            total: {type: integer, description: 0 if the amount of work is unknown.}
+        started_us: {type: integer, description: Unix time in microseconds.}
+        finished_us: {type: integer, description: Unix time in microseconds.}
+        result: {type: object, additionalProperties: true, description: Present if the operation has succeeded.}
+        error:
+          type: object
+          description: Present if the operation has failed or was cancelled.
+          properties:
+            code: {type: integer, description: The gRPC status code.}
+            message: {type: string}
     DrainTimeoutSeconds:
       type: integer
       minimum: 0

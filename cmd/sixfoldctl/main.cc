@@ -15,6 +15,7 @@
 #include "cmd/sixfoldctl/outcome.h"
 #include "cmd/sixfoldctl/parameter_commands.h"
 #include "cmd/sixfoldctl/progress.h"
+#include "cmd/sixfoldctl/recovery/operation_commands.h"
 #include "cmd/sixfoldctl/scaling_commands.h"
 #include "cmd/sixfoldctl/switch_copy.h"
 #include "cmd/sixfoldctl/table.h"
@@ -249,6 +250,7 @@ int main(int argc, char** argv) {
   control::ScalingCommands scaling(app);
   control::MaintenanceCommands maintenance(app);
   control::AccessCommands access(app);
+  control::OperationCommands operations(app);
   app.failure_message(control::UsageError);
   try {
     app.parse(argc, argv);
@@ -265,6 +267,7 @@ int main(int argc, char** argv) {
   if (scaling.parsed()) return scaling.Run(*cluster, config->path, as_json);
   if (maintenance.parsed()) return maintenance.Run(*cluster, config->path, as_json);
   if (access.parsed()) return access.Run(*cluster, as_json);
+  if (operations.parsed()) return operations.Run(*cluster, as_json);
   if (logs.parsed()) return logs.Run(*cluster, as_json);
   if (load.parsed()) return load.Run(*cluster, as_json);
   if (wait->parsed()) return control::WaitForCluster(*cluster, timeout_s, healthy, as_json);

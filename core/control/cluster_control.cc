@@ -15,6 +15,7 @@
 #include "core/control/hosts/topology_publisher.h"
 #include "core/control/hosts/volume_creation.h"
 #include "core/control/monitor/monitoring.h"
+#include "core/control/operations/backup_jobs.h"
 #include "core/control/reconfigure/reconfigurer.h"
 #include "core/control/reconfigure/scaled_readers.h"
 #include "core/control/scaling/reader_scaling.h"
@@ -34,7 +35,10 @@ constexpr uint64_t kPollUs = 20'000;
 
 ClusterControl::ClusterControl(EventLoop& loop, const Clock& clock, const ClusterConfig& config)
     : loop_(loop), clock_(clock), config_(config) {}
-ClusterControl::~ClusterControl() = default;
+
+ClusterControl::~ClusterControl() {
+  if (operations_ != nullptr) operations_->Suspend();
+}
 
 StatusOr<std::unique_ptr<ClusterControl>> ClusterControl::Start(EventLoop& loop, const Clock& clock,
                                                                 const ClusterConfig& config,
@@ -56,6 +60,8 @@ Status ClusterControl::Open(const ControlOptions& options) {
   RETURN_IF_ERROR(CheckStorageDirectories(recorded));
   RETURN_IF_ERROR(OpenSockets(recorded));
   RETURN_IF_ERROR(JoinCluster());
+  backup_jobs_ = std::make_unique<BackupJobs>(loop_, config_, options.program_dir);
+  ASSIGN_OR_RETURN(operations_, Operations::Open(loop_, clock_, data_dir_->state()));
 
   // The event loop does not run again in this function, so no request arrives before api_ is set.
   ASSIGN_OR_RETURN(http_,
@@ -172,6 +178,8 @@ void ClusterControl::CreateServices(const ControlOptions& options) {
       ClusterService::Dependencies{loop_, clock_, config_, *supervisor_, *storage_, *failover_,
                                    *reconfigurer_, *monitoring_, *view_, calls_});
   api_ = std::make_unique<NativeApi>(clock_, *service_, http_->tokens());
+  api_->features().operations = operations_.get();
+  api_->features().backup_jobs = backup_jobs_.get();
 }
 
 void ClusterControl::Poll() {
@@ -207,6 +215,7 @@ void ClusterControl::ReloadConfig() {
 void ClusterControl::Stop(std::function<void()> done) {
   supervisor_->BeginStop();
   poll_.Cancel();
+  operations_->Suspend();
   failover_->election().Stop();
   topology_->store().Resign();
   supervisor_->Stop(std::move(done));

@@ -4,6 +4,7 @@
 // clang-format off
 //   state/        DataDirectory: the lock, the durable control state, checks before the start
 //   supervisor/   Supervisor: this host's processes and the list of instances
+//   operations/   Operations, the durable long operations, and the jobs that they run
 //   access/       file permissions and the ownership of adopted processes
 //   health/       the health model and the health of the storage
 //   hosts/        PeerHosts, TopologyPublisher, VolumeCreation, StorageDaemons
@@ -38,6 +39,7 @@
 
 namespace sixfold::control {
 
+class BackupJobs;
 class ClusterService;
 class ClusterView;
 class ControlGroups;
@@ -48,6 +50,7 @@ class HealthEvents;
 class HttpServers;
 class Monitoring;
 class NativeApi;
+class Operations;
 class PeerHosts;
 class PeerRequestHandler;
 class ReaderScaling;
@@ -108,6 +111,8 @@ class ClusterControl {
   std::unique_ptr<TopologyPublisher> topology_;
   std::unique_ptr<VolumeCreation> volume_;
   OpenCalls calls_;
+  std::unique_ptr<BackupJobs> backup_jobs_;
+  std::unique_ptr<Operations> operations_;  // Its tasks are destroyed before any other part.
   std::unique_ptr<StorageDaemons> storage_;
   std::unique_ptr<Supervisor> supervisor_;
   std::unique_ptr<Monitoring> monitoring_;

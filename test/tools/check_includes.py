@@ -36,7 +36,7 @@ LAYERS = {
     "core/plan": ". query expression physical optimize bind bind/expression bind/subquery",
     "core/exec": "functions operators dml ddl",
     "core/server": "limits variables monitor logs admin session auth dispatch programs mysql handoff system_tables statements",
-    "core/control": "state supervisor access health hosts failover reconfigure scaling monitor view service console api .",
+    "core/control": "state supervisor operations access health hosts failover reconfigure scaling monitor view service console api .",
     "storage/copy": "format checkpoint group split . history transfer",
     "storage/node": "disk apply checkpoint state repair scrub .",
 }
@@ -53,7 +53,7 @@ BANNED_IN_QUORUM = ("core/base/clock.h", "core/base/disk/", "core/base/net/", "c
 BANNED_IN_HEADERS = re.compile(r"<(iostream|sstream|regex|future|filesystem|thread|chrono|lmdb\.h|yaml-cpp/.*|event2/.*|"
                                r"nlohmann/.*)>")
 # Only the source files of the same module include these headers, so they may expose a library.
-PRIVATE_HEADERS = ("core/config/yaml_reader.h", "core/config/cluster_settings_parse.h")
+PRIVATE_HEADERS = ("core/config/yaml_reader.h", "core/config/cluster_settings_parse.h", "core/control/api/api_exchange.h")
 INCLUDE = re.compile(r'^\s*#\s*include\s+(["<][^">]+[">])', re.M)
 
 
@@ -82,7 +82,7 @@ def check_project_include(name, target):
     module, target_module = module_of(name), module_of(target)
     if target in PRIVATE_HEADERS and not (module == target_module and (name.endswith(".cc") or name in PRIVATE_HEADERS)):
         yield f"includes {target}, which is private to the source files of its module"
-    if target.startswith("cmd/") and target.rsplit("/", 1)[0] != name.rsplit("/", 1)[0]:
+    if target.startswith("cmd/") and target.split("/")[:2] != name.split("/")[:2]:
         yield f"includes {target}, which belongs to another program"
     if target.startswith("test/") and not name.endswith("_test.cc"):
         yield f"includes {target}, which is for tests only"

@@ -8,13 +8,12 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/log.h"
+#include "core/control/api/api_exchange.h"
 #include "core/control/api/openapi_text.h"
 #include "core/control/api/status_json.h"
 #include "core/control/service/cluster_service.h"
 
 namespace sixfold::control {
-
-using OrderedJson = nlohmann::ordered_json;
 
 namespace {
 
@@ -35,38 +34,7 @@ OrderedJson ParseBody(const std::string& body) {
   return too_deep ? OrderedJson(OrderedJson::value_t::discarded) : json;
 }
 
-/// Serializes JSON. Invalid UTF-8, which the configuration file or a client can supply, is
-/// replaced.
-std::string Serialize(const OrderedJson& json) {
-  return json.dump(-1, ' ', false, OrderedJson::error_handler_t::replace);
-}
-
-void SendError(const ApiReply& reply, int http_status, std::string_view text) {
-  reply(http_status, Serialize({{"ok", false}, {"error", text}}));
-}
-
-void SendError(const ApiReply& reply, const Status& status) {
-  SendError(reply, HttpStatusOf(status), MessageOf(status));
-}
-
-/// One request, and the objects that its handler works with.
-struct Exchange {
-  ClusterService& service;
-  ApiTokens& tokens;
-  const Clock& clock;
-  const ApiRequest& request;
-  const ApiReply& reply;
-  std::string name;  // The path segment that matched the route's "*".
-  OrderedJson body;
-};
-
 // Parsing of arguments.
-
-std::optional<std::string> QueryText(const Exchange& call, std::string_view key) {
-  const auto found = call.request.query.find(std::string(key));
-  if (found == call.request.query.end()) return std::nullopt;
-  return found->second;
-}
 
 /// Returns a query parameter as a number. Text that does not start with a number counts as 0.
 std::optional<int64_t> QueryNumber(const Exchange& call, std::string_view key) {
@@ -114,13 +82,6 @@ StatusOr<ConfigValues> ScalarValues(const Exchange& call) {
 }
 
 // Rendering of results.
-
-ResultCallback<JsonDocument> DocumentReply(const Exchange& call) {
-  return [reply = call.reply](const StatusOr<JsonDocument>& document) {
-    if (!document.ok()) return SendError(reply, document.status());
-    reply(200, *document);
-  };
-}
 
 ChangeCallback ChangeReply(const Exchange& call) {
   return [reply = call.reply](const StatusOr<ChangeSummary>& summary) {
@@ -413,10 +374,6 @@ void DeclareLost(Exchange& call) {
 
 // Routing.
 
-struct RouteHandler : ApiRoute {
-  void (*handle)(Exchange& call);
-};
-
 constexpr RouteHandler kRoutes[] = {
     {{ApiRole::kViewer, "GET", "/v1/status"}, ShowStatus},
     {{ApiRole::kViewer, "GET", "/v1/health"}, ShowHealth},
@@ -456,6 +413,16 @@ constexpr RouteHandler kRoutes[] = {
     {{ApiRole::kAdmin, "POST", "/v1/storage/*/declare-lost"}, DeclareLost},
 };
 
+std::vector<RouteHandler> AllRoutes() {
+  const std::span<const RouteHandler> tables[] = {
+      kRoutes,
+      OperationRoutes(),
+  };
+  std::vector<RouteHandler> routes;
+  for (const auto table : tables) routes.insert(routes.end(), table.begin(), table.end());
+  return routes;
+}
+
 /// Returns the segment of `path` that matches the pattern's "*", an empty string if the pattern has
 /// none, or nothing if the path does not match.
 std::optional<std::string> MatchPath(std::string_view pattern, std::string_view path) {
@@ -473,13 +440,16 @@ std::optional<std::string> MatchPath(std::string_view pattern, std::string_view 
 
 }  // namespace
 
-std::vector<ApiRoute> NativeApi::Routes() { return {std::begin(kRoutes), std::end(kRoutes)}; }
+std::vector<ApiRoute> NativeApi::Routes() {
+  const std::vector<RouteHandler> routes = AllRoutes();
+  return {routes.begin(), routes.end()};
+}
 
 void NativeApi::Handle(const ApiRequest& request, const ApiReply& reply) {
   if (const Status available = service_.CheckAvailable(); !available.ok())
     return SendError(reply, available);
   std::string known_routes;
-  for (const RouteHandler& route : kRoutes) {
+  for (const RouteHandler& route : AllRoutes()) {
     known_routes +=
         fmt::format("{}{} {}", known_routes.empty() ? "" : ", ", route.method, route.path);
     const auto name = MatchPath(route.path, request.path);
@@ -489,7 +459,8 @@ void NativeApi::Handle(const ApiRequest& request, const ApiReply& reply) {
           reply, 403,
           fmt::format("permission denied: the token has role {}, this operation requires {}",
                       NameOf(request.role), NameOf(route.required_role)));
-    Exchange call{service_, tokens_, clock_, request, reply, *name, ParseBody(request.body)};
+    Exchange call{service_, features_, tokens_, clock_,
+                  request,  reply,     *name,   ParseBody(request.body)};
     if (!call.body.is_object())
       return SendError(
           reply, 400,

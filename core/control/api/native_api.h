@@ -15,7 +15,15 @@
 
 namespace sixfold::control {
 
+class BackupJobs;
 class ClusterService;
+class Operations;
+
+/// Points to the services of the features that have routes of their own (api_exchange.h).
+struct ApiFeatures {
+  Operations* operations = nullptr;
+  BackupJobs* backup_jobs = nullptr;
+};
 
 struct ApiRoute {
   ApiRole required_role;
@@ -29,6 +37,9 @@ class NativeApi {
   NativeApi(const Clock& clock, ClusterService& service, ApiTokens& tokens)
       : clock_(clock), service_(service), tokens_(tokens) {}
 
+  /// Returns the features, which the owner sets before the first request.
+  ApiFeatures& features() { return features_; }
+
   /// Handles a request whose role is already established. `reply` runs once, possibly later.
   void Handle(const ApiRequest& request, const ApiReply& reply);
 
@@ -39,6 +50,7 @@ class NativeApi {
   const Clock& clock_;
   ClusterService& service_;
   ApiTokens& tokens_;
+  ApiFeatures features_;
 };
 
 }  // namespace sixfold::control

@@ -31,6 +31,16 @@ Status ControlState::Delete(std::string_view key) {
   return store_->Write({{std::string(key), std::nullopt}});
 }
 
+StatusOr<std::map<std::string, std::string>> ControlState::List(std::string_view prefix) const {
+  std::map<std::string, std::string> values;
+  RETURN_IF_ERROR(store_->Scan(prefix, [&](std::string_view key, std::string_view value) {
+    if (!key.starts_with(prefix)) return false;
+    values.emplace(key.substr(prefix.size()), value);
+    return true;
+  }));
+  return values;
+}
+
 Status ControlState::RecordProcess(std::string_view name, const ProcessIdentity& identity) {
   return Put(std::string(kProcessPrefix) + std::string(name),
              fmt::format("{} {} {}", BootId(), identity.pid, identity.start_time));

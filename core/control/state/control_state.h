@@ -12,6 +12,7 @@
 //   settings/<instance>     start time of its process, if that runs with outdated settings
 //   maintenance/<instance>  start (Unix time) of the last maintenance window that restarted it
 //   class/<instance>        the size class with which the instance was started
+//   operation/<id>          the record of a long operation (operations/operation_record.h)
 //
 // Every write is durable when the call returns.
 #pragma once
@@ -45,6 +46,8 @@ class ControlState {
   Status Put(std::string_view key, std::string_view value);
   /// Deletes a key durably. A missing key is not an error.
   Status Delete(std::string_view key);
+  /// Returns the values whose keys start with `prefix`, by the rest of their keys.
+  StatusOr<std::map<std::string, std::string>> List(std::string_view prefix) const;
 
   /// Records a child process durably, so that the next sixfoldd can adopt it.
   Status RecordProcess(std::string_view name, const ProcessIdentity& identity);

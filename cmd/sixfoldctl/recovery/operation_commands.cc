@@ -1,0 +1,68 @@
+#include "cmd/sixfoldctl/recovery/operation_commands.h"
+
+#include <nlohmann/json.hpp>
+
+#include "cmd/sixfoldctl/apply_config.h"
+#include "cmd/sixfoldctl/outcome.h"
+#include "cmd/sixfoldctl/recovery/follow_operation.h"
+#include "cmd/sixfoldctl/table.h"
+#include "core/base/utc_time.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kListOperationsTimeoutMs = 10'000;
+
+int PrintOperations(const ClusterConfig& cluster, bool as_json) {
+  const auto response =
+      SendApiRequest(cluster, "GET", "/v1/operations", "", kListOperationsTimeoutMs);
+  if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+  const auto json = nlohmann::ordered_json::parse(*response);
+  if (as_json) return ReportSuccess(as_json, json, "");
+  std::vector<std::vector<std::string>> rows{
+      {"OPERATION", "KIND", "CLUSTER", "STATE", "STARTED", "DETAIL"}};
+  for (const auto& entry : json.at("operations")) {
+    const auto record = ParseOperation(entry.dump());
+    if (!record.ok()) return ReportFailure(MessageOf(record.status()));
+    rows.push_back({record->id, record->kind, record->cluster, std::string(ToString(record->state)),
+                    FormatUtcTime(record->started_us - record->started_us % 1'000'000),
+                    record->finished() ? std::string(MessageOf(record->error))
+                                       : ProgressText(record->progress)});
+  }
+  PrintTable(rows);
+  return 0;
+}
+
+int CancelAndFollow(const ClusterConfig& cluster, const std::string& id,
+                    const FollowOptions& options) {
+  auto record = RequestOperation(cluster, {"POST", "/v1/operations/" + id + "/cancel"});
+  if (record.ok() && !options.no_wait) record = FollowOperation(cluster, *record);
+  if (!record.ok()) return ReportFailure(MessageOf(record.status()));
+  if (record->finished() && record->state != OperationState::kCancelled)
+    return ReportFailure(
+        fmt::format("operation {} {} before it could be cancelled", id, ToString(record->state)));
+  return ReportSuccess(options.as_json, nlohmann::ordered_json::parse(EncodeOperation(*record)),
+                       fmt::format("operation {} is {}", id, ToString(record->state)));
+}
+
+}  // namespace
+
+OperationCommands::OperationCommands(CLI::App& app)
+    : operation_(app.add_subcommand("operation", "List, wait for or cancel long operations")),
+      list_(operation_->add_subcommand("list", "List the running and recent operations")),
+      wait_(operation_->add_subcommand("wait", "Show an operation's progress until it ends")),
+      cancel_(operation_->add_subcommand("cancel", "Cancel an operation")) {
+  operation_->require_subcommand(1);
+  for (CLI::App* const command : {wait_, cancel_})
+    command->add_option("id", id_, "Operation ID, as shown by `operation list`")->required();
+  AddNoWaitFlag(*cancel_, no_wait_);
+}
+
+int OperationCommands::Run(const ClusterConfig& cluster, bool as_json) const {
+  if (list_->parsed()) return PrintOperations(cluster, as_json);
+  if (cancel_->parsed()) return CancelAndFollow(cluster, id_, {as_json, no_wait_});
+  return RunOperation(cluster, {"GET", "/v1/operations/" + id_}, {as_json},
+                      [this](const std::string&) { return "operation " + id_ + " succeeded"; });
+}
+
+}  // namespace sixfold::control

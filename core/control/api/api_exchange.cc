@@ -1,0 +1,35 @@
+#include "core/control/api/api_exchange.h"
+
+namespace sixfold::control {
+
+std::string Serialize(const OrderedJson& json) {
+  return json.dump(-1, ' ', false, OrderedJson::error_handler_t::replace);
+}
+
+void SendError(const ApiReply& reply, int http_status, std::string_view text) {
+  reply(http_status, Serialize({{"ok", false}, {"error", text}}));
+}
+
+void SendError(const ApiReply& reply, const Status& status) {
+  SendError(reply, HttpStatusOf(status), MessageOf(status));
+}
+
+void SendOperation(const ApiReply& reply, const StatusOr<OperationRecord>& operation) {
+  if (!operation.ok()) return SendError(reply, operation.status());
+  reply(200, fmt::format(R"({{"ok":true,"operation":{}}})", EncodeOperation(*operation)));
+}
+
+ResultCallback<std::string> DocumentReply(const Exchange& call) {
+  return [reply = call.reply](const StatusOr<std::string>& document) {
+    if (!document.ok()) return SendError(reply, document.status());
+    reply(200, *document);
+  };
+}
+
+std::optional<std::string> QueryText(const Exchange& call, std::string_view key) {
+  const auto found = call.request.query.find(std::string(key));
+  if (found == call.request.query.end()) return std::nullopt;
+  return found->second;
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,53 @@
+// Declares what the files that implement NativeApi's routes share. A feature puts its handlers and
+// its table of routes into a file of its own, declares the table here, and lists it in
+// native_api.cc. Only the source files of this directory include this header.
+//
+// A handler may let nlohmann::json throw for a member of the wrong type, which NativeApi reports as
+// status 400. A callback that runs later must not throw, and must copy `reply`.
+#pragma once
+
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "core/control/api/native_api.h"
+#include "core/control/operations/operation_record.h"
+#include "core/control/supervisor/callbacks.h"
+
+namespace sixfold::control {
+
+using OrderedJson = nlohmann::ordered_json;
+
+/// One request, and the objects that its handler works with.
+struct Exchange {
+  ClusterService& service;
+  const ApiFeatures& features;
+  ApiTokens& tokens;
+  const Clock& clock;
+  const ApiRequest& request;
+  const ApiReply& reply;
+  std::string name;  // The path segment that matched the route's "*".
+  OrderedJson body;
+};
+
+struct RouteHandler : ApiRoute {
+  void (*handle)(Exchange& call);
+};
+
+/// Serializes JSON. Invalid UTF-8, which the configuration file or a client can supply, is
+/// replaced.
+std::string Serialize(const OrderedJson& json);
+void SendError(const ApiReply& reply, int http_status, std::string_view text);
+void SendError(const ApiReply& reply, const Status& status);
+/// Sends {"ok": true, "operation": ...}, the response to a request that starts an operation.
+void SendOperation(const ApiReply& reply, const StatusOr<OperationRecord>& operation);
+/// Returns a callback that sends a JSON document or an error.
+ResultCallback<std::string> DocumentReply(const Exchange& call);
+/// Returns a query parameter.
+std::optional<std::string> QueryText(const Exchange& call, std::string_view key);
+
+std::span<const RouteHandler> OperationRoutes();
+
+}  // namespace sixfold::control

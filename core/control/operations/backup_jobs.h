@@ -1,0 +1,44 @@
+// BackupJobs runs `sixfold-backup --job` for one cluster, as the task of an operation or as a short
+// job without a record. Requests and results are JSON objects, which
+// docs/internals/formats/backup-jobs.md specifies. All methods run on the event loop's thread.
+#pragma once
+
+#include <list>
+#include <memory>
+#include <string>
+
+#include "core/config/cluster_config.h"
+#include "core/control/operations/job.h"
+#include "core/control/operations/operations.h"
+
+namespace sixfold::control {
+
+/// Describes a job for `cluster`, as defined in `config_file`. Attempts with the same `name` never
+/// overlap, unless the name is empty. The cluster's run and log directories must exist.
+JobSpec BackupJobSpec(const std::string& program_dir, const ClusterConfig& cluster,
+                      const std::string& config_file, const std::string& request,
+                      const std::string& name);
+
+class BackupJobs {
+ public:
+  /// `loop` and `config` must outlive the object. Jobs read the applied configuration file.
+  BackupJobs(EventLoop& loop, const ClusterConfig& config, std::string program_dir)
+      : loop_(loop), config_(config), program_dir_(std::move(program_dir)) {}
+
+  /// Starts a job that the caller owns. Attempts with the same `name` never overlap.
+  std::unique_ptr<Job> Start(const std::string& request, const std::string& name,
+                             Job::OnProgress on_progress, ResultCallback<std::string> done) const;
+  /// Returns a task that runs one job and ends the operation with its outcome.
+  std::unique_ptr<OperationTask> MakeTask(OperationContext& context, std::string request) const;
+  /// Runs a job that needs no record, such as `list`. `done` receives DeadlineExceeded after
+  /// `timeout_ms`, and ResourceExhausted if too many such jobs are running.
+  void RunShort(const std::string& request, uint64_t timeout_ms, ResultCallback<std::string> done);
+
+ private:
+  EventLoop& loop_;
+  const ClusterConfig& config_;
+  const std::string program_dir_;
+  std::list<std::unique_ptr<Job>> short_jobs_;
+};
+
+}  // namespace sixfold::control

@@ -1,0 +1,50 @@
+// OperationRecord describes one long operation, such as a restore. It is stored in the control
+// state and shown by the API, in both cases as the JSON object that docs/openapi.yaml describes.
+//
+// clang-format off
+//   running ---> succeeded | failed
+//      '-------> cancelling ---> cancelled | succeeded | failed
+// clang-format on
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "core/base/status.h"
+
+namespace sixfold::control {
+
+enum class OperationState { kRunning, kCancelling, kSucceeded, kFailed, kCancelled };
+std::string_view ToString(OperationState state);
+
+struct OperationProgress {
+  std::string phase;  // For example "loading rows".
+  uint64_t done = 0;
+  uint64_t total = 0;  // In the same unit as `done`; 0 if the amount of work is unknown.
+};
+
+struct OperationRecord {
+  std::string id;
+  std::string kind;               // For example "restore".
+  std::string cluster;            // The cluster that the operation creates or changes.
+  std::string parameters = "{}";  // A JSON object. Viewers can read it, so it holds no secrets.
+  std::string checkpoint;         // The task's own note of how far it got. The API omits it.
+  OperationState state = OperationState::kRunning;
+  OperationProgress progress;
+  std::string result = "{}";  // A JSON object, if the operation has succeeded.
+  Status error;               // Set if the operation has failed or was cancelled.
+  int64_t started_us = 0;     // Unix time.
+  int64_t finished_us = 0;    // Unix time, or 0.
+
+  bool finished() const {
+    return state != OperationState::kRunning && state != OperationState::kCancelling;
+  }
+};
+
+/// Returns the record as a JSON object. The API leaves out the checkpoint.
+std::string EncodeOperation(const OperationRecord& record, bool with_checkpoint = false);
+/// Parses the result of EncodeOperation(). Returns DataLoss if it is malformed.
+StatusOr<OperationRecord> ParseOperation(std::string_view text);
+
+}  // namespace sixfold::control
