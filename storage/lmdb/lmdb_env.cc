@@ -15,6 +15,7 @@
 #include "core/base/mutex.h"
 #include "core/base/sim_hooks.h"
 #include "core/base/unique_fd.h"
+#include "storage/lmdb/free_list.h"
 #include "storage/lmdb/lmdb_metas.h"
 
 #if defined(__SANITIZE_THREAD__)
@@ -107,19 +108,31 @@ int GuardedWrite(const Call& call) {
 }
 
 /// LMDB maps its reader table as a sparse file, and touching a hole on a full disk raises SIGBUS.
-/// The environment must not be open in this process: closing the file would release its locks.
-Status AllocateReaderTable(const std::string& directory, unsigned max_readers) {
+Status AllocateReaderTable(int file, const std::string& directory, unsigned readers) {
   constexpr off_t kReaderBytes = 64, kHeaderBytes = 128;
-  const off_t bytes = kHeaderBytes + kReaderBytes * max_readers;
+  const off_t bytes = kHeaderBytes + kReaderBytes * readers;
   const std::string path = directory + "/lock.mdb";
-  const UniqueFd file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   struct stat info;
-  if (!file.valid() || ::fstat(file.get(), &info) != 0) return ErrnoStatus(errno, "open " + path);
+  if (::fstat(file, &info) != 0) return ErrnoStatus(errno, "stat " + path);
   if (info.st_blocks * 512 >= bytes) return OkStatus();
-  const bool failed = ::fallocate(file.get(), FALLOC_FL_KEEP_SIZE, 0, bytes) != 0;
+  const bool failed = ::fallocate(file, FALLOC_FL_KEEP_SIZE, 0, bytes) != 0;
   // A table that an earlier release has used already has the pages that a few readers need.
   if (failed && errno == ENOSPC && info.st_blocks == 0) return ErrnoStatus(errno, "create " + path);
   return OkStatus();
+}
+
+/// Preallocates the reader table. A new branch (frozen_layers.h) should cost next to no space, so
+/// it gets only the start of the table, and the file is returned for allocating the rest later.
+/// The environment must not be open in this process: closing the file would release its locks.
+StatusOr<UniqueFd> CreateReaderTable(const std::string& directory, unsigned max_readers) {
+  constexpr unsigned kReadersOfNewBranch = 1022;
+  const std::string path = directory + "/lock.mdb";
+  UniqueFd file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+  if (!file.valid()) return ErrnoStatus(errno, "open " + path);
+  const bool new_branch = !HasPrivatePages(directory).value_or(true);
+  const unsigned readers = new_branch ? std::min(max_readers, kReadersOfNewBranch) : max_readers;
+  RETURN_IF_ERROR(AllocateReaderTable(file.get(), directory, readers));
+  return new_branch ? std::move(file) : UniqueFd();
 }
 
 /// Makes a guarded call return EIO. Outside a guarded call this returns, and LMDB aborts the
@@ -187,8 +200,9 @@ StatusOr<std::shared_ptr<LmdbEnv>> LmdbEnv::Open(const std::string& directory,
   mdb_env_set_userctx(env->env_, env.get());
   if (options.writable && !options.memory_only)
     RETURN_IF_ERROR(CheckLmdbMetas(directory + "/data.mdb", options.map_bytes));
-  if (options.writable && !options.memory_only && !sim::kSimulated)
-    RETURN_IF_ERROR(AllocateReaderTable(directory, options.max_readers));
+  if (options.writable && !options.memory_only && !sim::kSimulated) {
+    ASSIGN_OR_RETURN(env->partial_reader_table_, CreateReaderTable(directory, options.max_readers));
+  }
   unsigned flags = MDB_NOTLS;
   if (!options.writable) flags |= MDB_RDONLY;
   if (options.memory_only) {
@@ -202,13 +216,20 @@ StatusOr<std::shared_ptr<LmdbEnv>> LmdbEnv::Open(const std::string& directory,
   CHECK_EQ(mdb_env_get_maxkeysize(env->env_), 511);
   // Reserve only space beyond the used part of the file, so that holes in that part remain.
   if (!options.memory_only) env->reserved_bytes_ = env->used_bytes();
-  ASSIGN_OR_RETURN(env->registry_key_, FileIdentity(directory));
   // A writable map is not guarded, because writes must not go to a substituted page of zeros.
   const std::span<char> map = MapOf(directory + "/data.mdb");
   env->map_ = map.data();
+  if (!options.memory_only) RETURN_IF_ERROR(env->MapLayers(map));
+  ASSIGN_OR_RETURN(env->registry_key_, FileIdentity(directory));
   if ((flags & MDB_WRITEMAP) == 0 && !map.empty()) env->range_.Set(map.data(), map.size());
   registry.open[env->registry_key_] = env;
   return env;
+}
+
+Status LmdbEnv::MapLayers(std::span<char> map) {
+  ASSIGN_OR_RETURN(layers_, FrozenLayers::Open(directory_, file()));
+  RETURN_IF_ERROR(layers_.MapOver(map));
+  return layers_.CheckTopFile();
 }
 
 const LmdbEnv& LmdbEnv::Of(MDB_txn* txn) {
@@ -221,6 +242,7 @@ LmdbEnv::~LmdbEnv() {
   const auto close_env = [&] {
     range_.Clear();
     mdb_env_close(env_);
+    partial_reader_table_.Reset();
     registry.closed.NotifyAll();
   };
   if (registry_key_.empty()) {  // Open() has failed, and still holds the registry's mutex.
@@ -275,13 +297,34 @@ size_t LmdbEnv::used_bytes() const {
   return (info.me_last_pgno + 1) * 4096;
 }
 
+size_t LmdbEnv::top_bytes() const { return used_bytes() - layers_.end_page() * 4096; }
+
 int LmdbEnv::file() const {
   mdb_filehandle_t file;
   mdb_env_get_fd(env_, &file);
   return file;
 }
 
+Status LmdbEnv::ReadPages(uint64_t first, uint64_t pages, char* to) const {
+  const uint64_t end = (first + pages) * 4096;
+  for (uint64_t at = first * 4096; at < end;) {
+    const FrozenLayers::Location from = layers_.Locate(at / 4096, file());
+    const size_t wanted = std::min(first + pages, from.end_page) * 4096 - at;
+    const ssize_t got = ::pread(from.file, to, wanted, static_cast<off_t>(at));
+    if (got < 0 && errno == EINTR) continue;
+    if (got < 0) return ErrnoStatus(errno, "read " + directory_);
+    if (got == 0) std::memset(to, 0, wanted);
+    const size_t bytes = got == 0 ? wanted : static_cast<size_t>(got);
+    at += bytes;
+    to += bytes;
+  }
+  return OkStatus();
+}
+
 Status LmdbEnv::Reserve(size_t bytes) {
+  if (partial_reader_table_.valid())
+    RETURN_IF_ERROR(
+        AllocateReaderTable(partial_reader_table_.get(), directory_, options_.max_readers));
   size_t wanted = used_bytes() + bytes;
   if (wanted <= reserved_bytes_) return OkStatus();
   size_t target = (wanted / kReserveStepBytes + 1) * kReserveStepBytes;
@@ -394,7 +437,11 @@ StatusOr<LmdbWriteTxn> LmdbWriteTxn::Begin(std::shared_ptr<LmdbEnv> env) {
   if (int code = mdb_txn_begin(env->get(), nullptr, 0, &txn))
     return LmdbStatus(code, "begin write");
   OrderAfter(env->get());
-  return LmdbWriteTxn(txn, std::move(env));
+  LmdbWriteTxn write(txn, env);
+  if (env->layers().empty()) return write;
+  ASSIGN_OR_RETURN(const auto read, LmdbReadTxn::Begin(std::move(env)));
+  RETURN_IF_ERROR(RemoveFrozenPagesFromFreeList(*read));
+  return write;
 }
 
 LmdbWriteTxn::~LmdbWriteTxn() {
@@ -426,7 +473,8 @@ Status LmdbWriteTxn::Commit() {
   if (sim::commit_watch != nullptr && !sim::commit_watch->After(env->directory()))
     return Unavailable("simulated power failure");
 #endif
-  return code == MDB_SUCCESS ? OkStatus() : LmdbStatus(code, "commit to " + env->directory());
+  if (code != MDB_SUCCESS) return LmdbStatus(code, "commit to " + env->directory());
+  return env->layers().CheckTopFile();
 }
 
 StatusOr<std::unique_ptr<LmdbReadTxn>> LmdbReadTxn::Begin(std::shared_ptr<LmdbEnv> env) {

@@ -8,6 +8,8 @@
 // 3. A map is given a very large size once and is never resized. This costs only address space.
 // 4. An environment is never used after fork().
 // 5. An environment stays open as long as any of its transactions exists.
+// 6. Frozen layers (frozen_layers.h) are mapped when an environment is opened, and their pages are
+//    never reused.
 //
 // LMDB errors become Status values. MDB_MAP_FULL, MDB_READERS_FULL and ENOSPC become
 // ResourceExhausted. MDB_CORRUPTED, MDB_PAGE_NOTFOUND and similar errors become DataLoss.
@@ -24,6 +26,7 @@
 
 #include "core/base/mutex.h"
 #include "core/base/status.h"
+#include "storage/lmdb/frozen_layers.h"
 #include "storage/lmdb/map_guard.h"
 
 struct MDB_env;
@@ -102,6 +105,8 @@ class LmdbEnv {
   size_t last_txn_id() const;
   /// Returns the high-water mark of the data file, in bytes.
   size_t used_bytes() const;
+  /// Returns the part of used_bytes() that lies beyond the frozen layers.
+  size_t top_bytes() const;
   /// Preallocates at least `bytes` beyond used_bytes(). A full disk then causes ResourceExhausted
   /// here, instead of a signal (with `memory_only`) or a failed commit.
   Status Reserve(size_t bytes);
@@ -110,8 +115,11 @@ class LmdbEnv {
   /// Returns true if a mapped page could not be read and was replaced by zeros. Nothing read from
   /// the environment can be trusted after that.
   bool faulted() const { return range_.faulted(); }
-  /// Returns the file descriptor of the data file.
+  /// Returns the file descriptor of the data file, which does not hold the frozen pages.
   int file() const;
+  const FrozenLayers& layers() const { return layers_; }
+  /// Reads pages from the files that hold them. Pages that LMDB has not written are zeros.
+  Status ReadPages(uint64_t first, uint64_t pages, char* to) const;
   /// Returns the address at which the data file is mapped, or null if it is not known.
   const void* map() const { return map_; }
   /// Touches the meta pages, with which every write transaction starts. Returns an error if they
@@ -123,6 +131,7 @@ class LmdbEnv {
   std::vector<LmdbReader> Readers() const;
 
  private:
+  Status MapLayers(std::span<char> map);
   int OpenTableIn(unsigned txn_flags, const char* name, KeyOrder order, unsigned* table);
   LmdbEnv(std::string directory, LmdbOptions options)
       : directory_(std::move(directory)), options_(options) {}
@@ -130,6 +139,9 @@ class LmdbEnv {
   std::string directory_;
   LmdbOptions options_;
   MDB_env* env_ = nullptr;
+  FrozenLayers layers_;
+  /// The lock file, while only the start of its reader table is preallocated.
+  UniqueFd partial_reader_table_;
   GuardedRange range_;
   char* map_ = nullptr;
   size_t reserved_bytes_ = 0;

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 
@@ -41,6 +42,15 @@ bool IsMeta(std::string_view page, uint64_t number, size_t map_bytes) {
          IsTree(at + 88, last_page);
 }
 
+/// Makes the other meta page a copy of the one that transaction `txn` wrote.
+void DuplicateMeta(uint64_t txn, std::string* pages) {
+  const uint64_t number = txn % 2, other = 1 - number;
+  char* const copy = pages->data() + other * kMetaPageBytes;
+  std::memcpy(copy, pages->data() + number * kMetaPageBytes, kMetaPageBytes);
+  StoreFixed(copy, other);
+  StoreFixed<uint64_t>(copy + kTxnAt, txn == 0 ? 0 : txn - 1);
+}
+
 }  // namespace
 
 Status CheckLmdbMetas(const std::string& path, size_t map_bytes) {
@@ -62,7 +72,7 @@ Status CheckLmdbMetas(const std::string& path, size_t map_bytes) {
 
 StatusOr<std::string> ReadLmdbMetasAsOf(const LmdbEnv& env, size_t txn) {
   std::string pages(2 * kMetaPageBytes, '\0');
-  const uint64_t number = txn % 2, other = 1 - number;
+  const uint64_t number = txn % 2;
   char* const meta = pages.data() + number * kMetaPageBytes;
   const auto at = static_cast<off_t>(number * kMetaPageBytes);
   const ssize_t got = ::pread(env.file(), meta, kMetaPageBytes, at);
@@ -73,10 +83,19 @@ StatusOr<std::string> ReadLmdbMetasAsOf(const LmdbEnv& env, size_t txn) {
   if (env.last_txn_id() != txn || LoadFixed<uint64_t>(meta + kTxnAt) != txn)
     return Unavailable("cannot copy the meta pages of {}: a newer transaction has committed",
                        env.directory());
-  char* const copy = pages.data() + other * kMetaPageBytes;
-  std::memcpy(copy, meta, kMetaPageBytes);
-  StoreFixed(copy, other);
-  StoreFixed<uint64_t>(copy + kTxnAt, txn - 1);
+  DuplicateMeta(txn, &pages);
+  ClearLayerList(&pages);
+  return pages;
+}
+
+std::string BranchLmdbMetas(std::string_view metas) {
+  std::string pages(metas);
+  const auto txn = std::max(LoadFixed<uint64_t>(pages.data() + kTxnAt),
+                            LoadFixed<uint64_t>(pages.data() + kMetaPageBytes + kTxnAt));
+  char* const free_list = pages.data() + txn % 2 * kMetaPageBytes + 40;
+  std::memset(free_list + 6, 0, 34);  // The depth, the page counts and the entry count.
+  StoreFixed(free_list + 40, kNoPage);
+  DuplicateMeta(txn, &pages);
   return pages;
 }
 

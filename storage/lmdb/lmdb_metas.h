@@ -36,7 +36,11 @@ Status CheckLmdbMetas(const std::string& path, size_t map_bytes);
 
 /// Returns two meta pages that both describe the state after the transaction `txn`. Returns
 /// Unavailable if a later transaction has committed, since the page may have been overwritten.
+/// The pages list no frozen layers.
 StatusOr<std::string> ReadLmdbMetasAsOf(const LmdbEnv& env, size_t txn);
+/// Returns two meta pages that both describe the newer state in `metas`, but with an empty free
+/// list.
+std::string BranchLmdbMetas(std::string_view metas);
 /// Returns the number of pages of a file that has these meta pages.
 uint64_t PageCountFromLmdbMetas(std::string_view metas);
 

@@ -146,7 +146,7 @@ Status BaseGroup::ReserveSpace() {
   env->ClearDeadReaders();  // Readers of killed instances would prevent the reuse of freed pages.
   if (SIM_DISK_FULL(env->directory())) return ErrnoStatus(ENOSPC, "write " + env->directory());
   // The last free bytes are not preallocated: this transaction may need few of them, or none.
-  const size_t bytes = std::clamp(env->used_bytes() / 8, kReserveBytesMin, kReserveBytesMax);
+  const size_t bytes = std::clamp(env->top_bytes() / 8, kReserveBytesMin, kReserveBytesMax);
   const uint64_t available = AvailableBytesAt(env->directory()).value_or(UINT64_MAX);
   return available / kPreallocatedShare < bytes ? OkStatus() : env->Reserve(bytes);
 }
@@ -426,6 +426,7 @@ Status BaseGroup::Commit(LmdbWriteTxn txn, const GroupState& state, Lsn window_f
   return CheckReclaimableSpace();
 }
 
+/// With frozen layers the result is a lower bound, because the tables are only partly in the file.
 StatusOr<size_t> BaseGroup::UnusedBytes() {
   ASSIGN_OR_RETURN(const auto env, Env());
   ASSIGN_OR_RETURN(const size_t used, Bytes());

@@ -6,18 +6,15 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <functional>
-#include <string_view>
 
-#include "core/base/bytes.h"
+#include "storage/lmdb/free_list.h"
 #include "storage/lmdb/lmdb_env.h"
 
 namespace sixfold::storage {
 namespace {
 
 constexpr size_t kPageBytes = 4096;
-constexpr size_t kRunPages = 16;    // Punching shorter runs would fragment the file.
-constexpr unsigned kFreeTable = 0;  // LMDB's free list: transaction id -> count, page numbers.
+constexpr size_t kRunPages = 16;  // Punching shorter runs would fragment the file.
 using PageNumber = size_t;
 
 struct FreePages {
@@ -25,40 +22,19 @@ struct FreePages {
   size_t later = 0;             // The number of pages freed after it.
 };
 
-/// Receives the pages that one transaction has freed, as a packed array of page numbers.
-using FreedVisitor = std::function<void(size_t txn, std::string_view numbers)>;
-
-PageNumber NumberAt(std::string_view numbers, size_t at) {
-  return LoadFixed<PageNumber>(numbers.data() + at * sizeof(PageNumber));
-}
-
-Status VisitFreedPages(LmdbReadTxn& read, const FreedVisitor& visit) {
-  MDB_cursor* cursor = nullptr;
-  if (int code = GuardedCursorOpen(read.get(), kFreeTable, &cursor))
-    return LmdbStatus(code, "open free pages");
-  MDB_val key, value;
-  int code = GuardedCursorGet(cursor, &key, &value, MDB_FIRST);
-  for (; code == MDB_SUCCESS; code = GuardedCursorGet(cursor, &key, &value, MDB_NEXT)) {
-    if (key.mv_size != sizeof(size_t) || value.mv_size < sizeof(size_t)) break;
-    const std::string_view list(static_cast<const char*>(value.mv_data), value.mv_size);
-    const auto count = LoadFixed<size_t>(list.data());
-    if (count >= list.size() / sizeof(PageNumber)) break;
-    visit(LoadFixed<size_t>(key.mv_data), list.substr(sizeof(count), count * sizeof(PageNumber)));
-  }
-  mdb_cursor_close(cursor);
-  if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "read free pages");
-  return OkStatus();
-}
-
+/// Omits frozen pages, which are not in the data file.
 StatusOr<FreePages> FindFreePages(LmdbReadTxn& read, size_t last) {
   FreePages pages;
-  RETURN_IF_ERROR(VisitFreedPages(read, [&](size_t txn, std::string_view numbers) {
-    const size_t count = numbers.size() / sizeof(PageNumber);
-    if (txn > last) {
-      pages.later += count;
-      return;
+  const uint64_t first = read.env().layers().end_page();
+  RETURN_IF_ERROR(VisitFreeList(read, [&](const FreeListRecord& record) {
+    for (size_t i = 0; i < record.size() && record.page(i) >= first; ++i) {
+      if (record.txn > last) {
+        ++pages.later;
+      } else {
+        pages.old.push_back(record.page(i));
+      }
     }
-    for (size_t i = 0; i < count; ++i) pages.old.push_back(NumberAt(numbers, i));
+    return OkStatus();
   }));
   std::sort(pages.old.begin(), pages.old.end());
   return pages;
@@ -68,11 +44,11 @@ StatusOr<FreePages> FindFreePages(LmdbReadTxn& read, size_t last) {
 
 StatusOr<std::vector<bool>> FreePagesOf(LmdbReadTxn& read, size_t pages) {
   std::vector<bool> free(pages);
-  RETURN_IF_ERROR(VisitFreedPages(read, [&](size_t, std::string_view numbers) {
-    for (size_t i = 0; i < numbers.size() / sizeof(PageNumber); ++i) {
-      const PageNumber page = NumberAt(numbers, i);
-      if (page < pages) free[page] = true;
+  RETURN_IF_ERROR(VisitFreeList(read, [&](const FreeListRecord& record) {
+    for (size_t i = 0; i < record.size(); ++i) {
+      if (record.page(i) < pages) free[record.page(i)] = true;
     }
+    return OkStatus();
   }));
   return free;
 }

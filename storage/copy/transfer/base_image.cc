@@ -28,19 +28,6 @@ constexpr size_t kMaxPiecesInFlight = 16;
 constexpr size_t kCopyingThreads = 2;
 constexpr size_t kCopyChunkBytes = 2 << 20;
 
-Status ReadPages(const LmdbEnv& env, uint64_t first, uint64_t pages, char* to) {
-  const size_t bytes = pages * kImagePageBytes;
-  for (size_t at = 0; at < bytes;) {
-    const auto from = static_cast<off_t>(first * kImagePageBytes + at);
-    const ssize_t got = ::pread(env.file(), to + at, bytes - at, from);
-    if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return ErrnoStatus(errno, "read " + env.directory());
-    if (got == 0) std::memset(to + at, 0, bytes - at);  // LMDB has not written its last pages yet.
-    at = got == 0 ? bytes : at + static_cast<size_t>(got);
-  }
-  return OkStatus();
-}
-
 }  // namespace
 
 StatusOr<std::unique_ptr<BaseImage>> BaseImage::Of(const BaseStore& base) {
@@ -82,7 +69,8 @@ StatusOr<std::string_view> BaseImage::NextPiece(size_t bytes) {
     EndGroup();
   } else {
     // Prefetch the next piece, so that the next request does not wait for the disk.
-    (void)::posix_fadvise(base_->txn(group_).env().file(),
+    const LmdbEnv& env = base_->txn(group_).env();
+    (void)::posix_fadvise(env.layers().Locate(page_, env.file()).file,
                           static_cast<off_t>(page_ * kImagePageBytes), static_cast<off_t>(bytes),
                           POSIX_FADV_WILLNEED);
   }
@@ -139,7 +127,7 @@ Status BaseImage::ReadRun(const Run& run, AlignedBuffer* to) {
   }
   const size_t before = to->size();
   to->Resize(before + run.pages * kImagePageBytes);
-  return ReadPages(base_->txn(group_).env(), run.first, run.pages, to->data() + before);
+  return base_->txn(group_).env().ReadPages(run.first, run.pages, to->data() + before);
 }
 
 std::string_view BaseImage::SealPiece() {
