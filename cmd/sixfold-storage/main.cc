@@ -96,6 +96,7 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   options.checkpoint.bytes = settings.checkpoint_bytes;
   options.checkpoint.keep_log_bytes = settings.keep_log_bytes;
   options.retain_log_bytes = settings.retain_log_bytes;
+  options.has_backup = cluster.backup.enabled();
   options.checkpoint.history_seconds = settings.history_seconds;
   options.checkpoint.snapshot_age_max_ms = settings.snapshot_age_max_s * 1000;
   options.read_hold_max_ms = settings.read_hold_max_s * 1000;

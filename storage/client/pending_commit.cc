@@ -18,8 +18,7 @@ size_t PendingCommit::bytes() const {
   return bytes;
 }
 
-PendingCommit EncodeCommit(const CommitRequest& request, Epoch epoch, int64_t wall_us,
-                           size_t part_bytes) {
+PendingCommit EncodeCommit(const CommitRequest& request, Epoch epoch, size_t part_bytes) {
   std::vector<Mutation> sorted = request.mutations;
   const auto by_key = [](const Mutation& a, const Mutation& b) { return a.key < b.key; };
   // Usually the rows are already sorted, and only a few keys at the end are out of order.
@@ -31,7 +30,7 @@ PendingCommit EncodeCommit(const CommitRequest& request, Epoch epoch, int64_t wa
 
   PendingCommit commit;
   commit.txn = request.txn;
-  RecordHeader header{.txn = request.txn, .epoch = epoch, .wall_us = wall_us};
+  RecordHeader header{.txn = request.txn, .epoch = epoch};
   if (request.changes_catalog) header.flags |= kChangesCatalog;
   if (!request.dropped_prefixes.empty()) commit.batch_flags |= kBatchDrops;
   if (bytes <= part_bytes) {

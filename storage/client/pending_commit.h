@@ -31,7 +31,6 @@ struct PendingCommit {
 
 /// Encodes `request` with its mutations sorted by key. A request that is larger than `part_bytes`
 /// is split into records of about that size. The caller sets `done` and `since_ms`.
-PendingCommit EncodeCommit(const CommitRequest& request, Epoch epoch, int64_t wall_us,
-                           size_t part_bytes);
+PendingCommit EncodeCommit(const CommitRequest& request, Epoch epoch, size_t part_bytes);
 
 }  // namespace sixfold::storage

@@ -142,6 +142,7 @@ void QuorumWriter::OnOpened(StatusOr<VolumeOpener::Opened> opened, const OpenedC
   epoch_ = opened->epoch;
   const BatchHeader header = opened->opening.header;
   tail_ = {header.end_lsn, header.epoch, header.first_lsn, header.checksum};
+  sequence_.ContinueFrom(header.stamp());
   tracker_.emplace(opened->membership, header.end_lsn);
   durable_.store(header.end_lsn.value());
   retained_bytes_ = opened->opening.padded.size();
@@ -167,7 +168,7 @@ void QuorumWriter::OnOpened(StatusOr<VolumeOpener::Opened> opened, const OpenedC
 
 void QuorumWriter::Commit(const CommitRequest& request, CommitCallback done) {
   const SharedWorkScope for_instance;
-  PendingCommit commit = EncodeCommit(request, epoch_, clock_.WallMicros(), options_.part_bytes);
+  PendingCommit commit = EncodeCommit(request, epoch_, options_.part_bytes);
   commit.done = std::move(done);
   commit.since_ms = clock_.MonotonicMillis();
   // Every durable record must be applied, so a record that cannot be applied would stop all copies.
@@ -324,6 +325,7 @@ void QuorumWriter::SendBatch(BatchBuilder& builder, uint16_t flags, size_t commi
   tail_.Chain(&batch.header);
   batch.header.vdl = tracker_->vdl();
   batch.header.sent_ns = clock_.MonotonicNanos();
+  sequence_.Stamp(commits, &batch.header);
   batch.padded = builder.Finish(&batch.header);
   tail_ = {batch.header.end_lsn, epoch_, batch.header.first_lsn, batch.header.checksum};
   CHECK_EQ(batch.header.prev_end, retained_.back().header.end_lsn);  // retained_ has no gaps.
@@ -399,6 +401,7 @@ void QuorumWriter::OnLinkChanged(DaemonLink& link) {
     for (const auto& [id, copy] : each->copies()) connected.insert(id);
   }
   space_.RetainOnly(connected);
+  features_.OnHello(link.hello());
   if (!tracker_.has_value()) return opener_->OnLinkChanged(link);
   if (fenced()) return;
   if (link.state() == DaemonLink::State::kReady) JoinStream(link);
@@ -648,9 +651,8 @@ void QuorumWriter::SendMembership(Membership membership) {
   membership.epoch = epoch_;
   BatchBuilder builder(tail_.end);
   std::string record;
-  EncodeControlRecord(
-      {.kind = RecordKind::kMembership, .epoch = epoch_, .wall_us = clock_.WallMicros()},
-      membership.Encode(), &record);
+  EncodeControlRecord({.kind = RecordKind::kMembership, .epoch = epoch_}, membership.Encode(),
+                      &record);
   builder.Append(record);
   // The new membership applies from this record on. During a change, the record is therefore
   // durable only once a write quorum of each set has it.
@@ -675,7 +677,7 @@ void QuorumWriter::OnGroupChangeRequest(const GroupChangeRequest& wanted) {
   BatchBuilder builder(tail_.end);
   for (const GroupChangeRequest::Change& change : wanted.changes) {
     const bool merge = change.key.empty();
-    RecordHeader header{.epoch = epoch_, .wall_us = clock_.WallMicros()};
+    RecordHeader header{.epoch = epoch_};
     header.kind = merge ? RecordKind::kGroupMerge : RecordKind::kGroupSplit;
     std::string record;
     EncodeControlRecord(header,

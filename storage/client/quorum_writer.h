@@ -29,7 +29,9 @@
 #include "core/base/runtime/task_loop.h"
 #include "storage/client/batch_pace.h"
 #include "storage/client/commit_inbox.h"
+#include "storage/client/commit_sequence.h"
 #include "storage/client/daemon_link.h"
+#include "storage/client/member_features.h"
 #include "storage/client/membership_changer.h"
 #include "storage/client/pending_commit.h"
 #include "storage/client/space_budget.h"
@@ -76,6 +78,9 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   std::string RefusingFullDisk() override;
   void Simulate(const VolumeFault& fault) override;
   void BreakConnections() override;
+  /// Returns the highest feature level that the log may use. Must be called on the writer's thread,
+  /// after the volume has been opened.
+  FeatureLevel feature_level() const { return features_.CommonLevel(tracker_->membership()); }
 
  private:
   /// The thread, event loop and network of a writer that was created by Open().
@@ -172,6 +177,8 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   CommitInbox inbox_;
   BatchPace pace_;
   SpaceBudget space_;
+  CommitSequence sequence_{clock_};
+  MemberFeatures features_;
   MembershipChanger membership_changer_{links_};
   std::unique_ptr<TaskLoop::OneShot> group_commit_timer_;
   /// True if the other AZs have not been sent the newest VDL yet.

@@ -3,6 +3,7 @@
 #include "core/base/check.h"
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
+#include "storage/client/commit_sequence.h"
 
 namespace sixfold::storage {
 
@@ -223,9 +224,7 @@ void VolumeOpener::SendOpening() {
   BatchBuilder builder(start);
   std::string record;
   const EpochOpening content{chosen.end, start, std::string(writer_.view())};
-  EncodeControlRecord({.kind = RecordKind::kEpochOpening,
-                       .epoch = session_->epoch(),
-                       .wall_us = clock_.WallMicros()},
+  EncodeControlRecord({.kind = RecordKind::kEpochOpening, .epoch = session_->epoch()},
                       content.Encode(), &record);
   builder.Append(record);
   BatchHeader header;
@@ -234,6 +233,9 @@ void VolumeOpener::SendOpening() {
   header.epoch = session_->epoch();
   chosen.Chain(&header);
   header.sent_ns = clock_.MonotonicNanos();
+  CommitSequence sequence(clock_);
+  sequence.ContinueFrom(session_->chosen_stamp());
+  sequence.Stamp(0, &header);
   opening_.emplace();
   opening_->padded = builder.Finish(&header);
   opening_->header = header;

@@ -36,12 +36,15 @@ StatusOr<BatchHeader> BatchHeader::Decode(std::string_view bytes) {
   h.prev_checksum = in.Fixed<uint64_t>();
   h.prev_end = Lsn(in.Fixed<uint64_t>());
   h.vdl = Lsn(in.Fixed<uint64_t>());
-  h.payload_bytes = in.Fixed<uint64_t>();
+  h.payload_bytes = in.Fixed<uint32_t>();
+  h.codec = in.Fixed<uint16_t>();
+  h.key_id = in.Fixed<uint16_t>();
   h.sent_ns = in.Fixed<uint64_t>();
-  in.Bytes(16);
+  h.commit_time_us = in.Fixed<int64_t>();
+  h.commit_number = in.Fixed<uint64_t>();
   h.checksum = in.Fixed<uint64_t>();
   CHECK(in.ok());
-  const bool sizes_agree = h.payload_bytes <= UINT32_MAX && h.end_lsn >= h.first_lsn &&
+  const bool sizes_agree = h.end_lsn >= h.first_lsn &&
                            h.end_lsn - h.first_lsn == h.padded_bytes() &&
                            h.first_lsn.value() % kBlockBytes == 0;
   const bool chain_sane = h.opens_epoch() ? h.prev_end <= h.first_lsn : h.prev_end == h.first_lsn;
@@ -70,8 +73,13 @@ void BatchHeader::EncodeTo(char* out) const {
   StoreFixed(out + 64, prev_checksum);
   StoreFixed(out + 72, prev_end.value());
   StoreFixed(out + 80, vdl.value());
-  StoreFixed(out + 88, payload_bytes);
+  CHECK_LE(payload_bytes, uint64_t{UINT32_MAX});
+  StoreFixed(out + 88, static_cast<uint32_t>(payload_bytes));
+  StoreFixed(out + 92, codec);
+  StoreFixed(out + 94, key_id);
   StoreFixed(out + 96, sent_ns);
+  StoreFixed(out + 104, commit_time_us);
+  StoreFixed(out + 112, commit_number);
 }
 
 StatusOr<BatchView> BatchView::Parse(std::string_view bytes) {
@@ -89,7 +97,17 @@ StatusOr<BatchView> BatchView::Parse(std::string_view bytes) {
         "use a newer release",
         h.first_lsn, h.version, kLogFormatVersion);
   }
+  if (h.codec != 0 || h.key_id != 0) {
+    return FailedPrecondition(
+        "the log batch at LSN {} has codec {} and key ID {}, but this program supports neither "
+        "compression nor encryption of the log; use a newer release",
+        h.first_lsn, h.codec, h.key_id);
+  }
   return view;
+}
+
+Status BatchView::CheckRecords() const {
+  return ForEachRecord([](const RecordView&) { return OkStatus(); });
 }
 
 BatchView BatchView::Verified(const BatchHeader& header, std::string_view bytes) {
@@ -121,6 +139,10 @@ AlignedBuffer BatchBuilder::Finish(BatchHeader* header) {
   header->payload_bytes = buffer_.size() - kBatchHeaderBytes;
   header->end_lsn = first_lsn_ + header->padded_bytes();
   CHECK(header->opens_epoch() || header->prev_end == first_lsn_);
+  if (header->commit_time_us != 0) {
+    SetRecordTimes({buffer_.data() + kBatchHeaderBytes, header->payload_bytes},
+                   header->commit_time_us);
+  }
   header->EncodeTo(buffer_.data());
   header->checksum = BatchChecksum(buffer_.view());
   StoreFixed(buffer_.data() + kBatchChecksumOffset, header->checksum);

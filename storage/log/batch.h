@@ -18,9 +18,12 @@
 //       64     8  prev_checksum  checksum of the previous batch
 //       72     8  prev_end       end_lsn of the previous batch
 //       80     8  vdl            VDL known to the writer when it built the batch
-//       88     8  payload_bytes  size of the records, without header and padding
+//       88     4  payload_bytes  size of the records, without header and padding
+//       92     2  codec          compression of the payload; reserved, must be zero
+//       94     2  key_id         key that encrypts the payload; reserved, must be zero
 //       96     8  sent_ns        writer's CLOCK_MONOTONIC; used only to measure lag
-//      104    16  reserved       zero
+//      104     8  commit_time_us commit time of all records, in microseconds since 1970 UTC
+//      112     8  commit_number  number of transactions committed up to the end of this batch
 //      120     8  checksum       XXH3 of the payload, seeded with the XXH3 of bytes 0 to 119
 //      128        payload        records (record.h), followed by zeros up to end_lsn
 //
@@ -30,6 +33,8 @@
 //    the positions in between are annulled: they are never used.
 // 3. A batch is valid only if first_lsn is the position at which it was found, and if its volume
 //    and its chain fields (prev_lsn, prev_checksum, prev_end) match the preceding log.
+// 4. commit_time_us strictly increases from batch to batch, also across epochs, and equals the
+//    wall_us of each record. Releases before data format 3 left it and commit_number zero.
 #pragma once
 
 #include <cstdint>
@@ -55,6 +60,14 @@ enum BatchFlags : uint16_t {
 /// The LSN at which the log of a new volume starts. LSN 0 is reserved to mean "none".
 inline constexpr Lsn kFirstLogLsn{kBlockBytes};
 
+/// The commit time and the commit number of a batch.
+struct CommitStamp {
+  int64_t time_us = 0;
+  uint64_t number = 0;
+
+  bool operator==(const CommitStamp&) const = default;
+};
+
 /// The decoded header of a batch. The table at the top of this file describes its fields.
 struct BatchHeader {
   uint16_t version = kLogFormatVersion;
@@ -69,9 +82,14 @@ struct BatchHeader {
   Lsn prev_end;
   Lsn vdl;
   uint64_t payload_bytes = 0;
+  uint16_t codec = 0;
+  uint16_t key_id = 0;
   uint64_t sent_ns = 0;
+  int64_t commit_time_us = 0;
+  uint64_t commit_number = 0;
   uint64_t checksum = 0;
 
+  CommitStamp stamp() const { return {commit_time_us, commit_number}; }
   bool opens_epoch() const { return flags & kBatchOpensEpoch; }
   uint64_t unpadded_bytes() const { return kBatchHeaderBytes + payload_bytes; }
   uint64_t padded_bytes() const { return RoundUpToBlock(unpadded_bytes()); }
@@ -91,7 +109,7 @@ class BatchView {
  public:
   /// Parses the batch at the start of `bytes`, which may extend beyond it. Fails with DataLoss if
   /// the batch is truncated or corrupt, and with FailedPrecondition if it is intact but has a newer
-  /// format than this program supports.
+  /// format than this program supports, a codec or a key ID.
   static StatusOr<BatchView> Parse(std::string_view bytes);
   /// Returns a view of a batch whose checksum the caller has already verified.
   static BatchView Verified(const BatchHeader& header, std::string_view bytes);
@@ -101,6 +119,9 @@ class BatchView {
   std::string_view bytes() const { return bytes_; }
   std::string_view payload() const { return bytes_.substr(kBatchHeaderBytes); }
 
+  /// Fails like RecordView::Parse() unless this program can apply every record. A copy must not
+  /// acknowledge a batch that fails this check.
+  Status CheckRecords() const;
   /// Calls `visit`, which takes a const RecordView& and returns a Status, for each record in order.
   /// Stops at the first error and returns it.
   template <typename Visit>
@@ -133,7 +154,8 @@ class BatchBuilder {
   bool empty() const { return record_count_ == 0; }
   uint64_t unpadded_bytes() const { return buffer_.size(); }
   /// Returns the complete, padded batch. The caller sets the volume, epoch, flags, chain fields,
-  /// VDL and send time in `*header`. This function fills in the positions, sizes and checksum.
+  /// VDL, send time, commit time and commit number in `*header`. This function fills in the
+  /// positions, sizes and checksum, and copies the commit time, unless it is 0, into every record.
   AlignedBuffer Finish(BatchHeader* header);
 
  private:

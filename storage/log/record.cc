@@ -6,8 +6,10 @@ namespace sixfold::storage {
 
 namespace {
 
+constexpr size_t kRecordTimeOffset = 24;
+
 void PutRecordHeader(const RecordHeader& header, uint32_t mutation_count, uint32_t dropped_count,
-                     std::string* out) {
+                     uint32_t section_count, std::string* out) {
   PutFixed<uint32_t>(out, 0);  // The length is filled in at the end.
   PutFixed(out, static_cast<uint8_t>(header.kind));
   PutFixed(out, kRecordVersion);
@@ -18,7 +20,7 @@ void PutRecordHeader(const RecordHeader& header, uint32_t mutation_count, uint32
   PutFixed(out, header.part);
   PutFixed(out, mutation_count);
   PutFixed(out, dropped_count);
-  PutFixed<uint32_t>(out, 0);
+  PutFixed(out, section_count);
 }
 
 void StoreRecordLength(std::string* out, size_t start) {
@@ -27,17 +29,34 @@ void StoreRecordLength(std::string* out, size_t start) {
   StoreFixed(out->data() + start, static_cast<uint32_t>(length));
 }
 
+Status CheckRecordIsSupported(uint8_t kind, uint8_t version, Lsn start) {
+  if (version > kRecordVersion) {
+    return FailedPrecondition(
+        "the log record that starts at LSN {} has format version {}, but this program supports "
+        "only up to {}; use a newer release",
+        start, version, kRecordVersion);
+  }
+  if (kind == 0 || kind > static_cast<uint8_t>(kLastRecordKind)) {
+    return FailedPrecondition(
+        "the log record that starts at LSN {} has the unknown kind {}; use a newer release", start,
+        kind);
+  }
+  return OkStatus();
+}
+
 }  // namespace
 
 void EncodeRecord(const RecordHeader& header, std::span<const Mutation> mutations,
-                  std::span<const std::string> dropped_prefixes, std::string* out) {
+                  std::span<const std::string> dropped_prefixes, std::string* out,
+                  std::span<const RecordSection> sections) {
   CHECK(header.kind == RecordKind::kCommit);
   const size_t start = out->size();
   size_t bytes = kRecordHeaderBytes;
   for (const Mutation& m : mutations) bytes += 11 + m.key.size() + m.value.size();
   out->reserve(start + bytes);
   PutRecordHeader(header, static_cast<uint32_t>(mutations.size()),
-                  static_cast<uint32_t>(dropped_prefixes.size()), out);
+                  static_cast<uint32_t>(dropped_prefixes.size()),
+                  static_cast<uint32_t>(sections.size()), out);
   for (size_t i = 0; i < mutations.size(); ++i) {
     const Mutation& m = mutations[i];
     DCHECK(i == 0 || mutations[i - 1].key < m.key,
@@ -49,15 +68,28 @@ void EncodeRecord(const RecordHeader& header, std::span<const Mutation> mutation
     out->append(m.value);
   }
   for (const std::string& prefix : dropped_prefixes) PutLengthPrefixed(out, prefix);
+  for (const RecordSection& section : sections) {
+    PutVarint(out, section.type);
+    PutLengthPrefixed(out, section.contents);
+  }
   StoreRecordLength(out, start);
 }
 
 void EncodeControlRecord(const RecordHeader& header, std::string_view payload, std::string* out) {
   CHECK(header.kind != RecordKind::kCommit);
   const size_t start = out->size();
-  PutRecordHeader(header, 0, 0, out);
+  PutRecordHeader(header, 0, 0, 0, out);
   out->append(payload);
   StoreRecordLength(out, start);
+}
+
+void SetRecordTimes(std::span<char> records, int64_t wall_us) {
+  while (!records.empty()) {
+    const auto length = LoadFixed<uint32_t>(records.data());
+    CHECK(length >= kRecordHeaderBytes && length <= records.size());
+    StoreFixed(records.data() + kRecordTimeOffset, wall_us);
+    records = records.subspan(length);
+  }
 }
 
 std::string EpochOpening::Encode() const {
@@ -134,12 +166,7 @@ StatusOr<RecordView> RecordView::Parse(std::string_view* input, Lsn start) {
   RecordView view;
   const auto kind = in.Fixed<uint8_t>();
   const auto version = in.Fixed<uint8_t>();
-  if (version > kRecordVersion) {
-    return FailedPrecondition(
-        "the log record that starts at LSN {} has format version {}, but this program supports "
-        "only up to {}; use a newer release",
-        start, version, kRecordVersion);
-  }
+  RETURN_IF_ERROR(CheckRecordIsSupported(kind, version, start));
   view.header_.kind = static_cast<RecordKind>(kind);
   view.header_.flags = in.Fixed<uint16_t>();
   view.header_.txn = TxnId(in.Fixed<uint64_t>());
@@ -148,6 +175,7 @@ StatusOr<RecordView> RecordView::Parse(std::string_view* input, Lsn start) {
   view.header_.part = in.Fixed<uint32_t>();
   view.mutation_count_ = in.Fixed<uint32_t>();
   view.dropped_count_ = in.Fixed<uint32_t>();
+  view.section_count_ = in.Fixed<uint32_t>();
   view.lsn_ = start + length;
   view.bytes_ = input->substr(0, length);
   view.body_ = view.bytes_.substr(kRecordHeaderBytes);
@@ -166,6 +194,22 @@ StatusOr<std::vector<std::string_view>> RecordView::DroppedPrefixes() const {
   if (!cursor.ok() || !in.ok())
     return Corrupt("the log record that ends at LSN {} is corrupt", lsn_);
   return prefixes;
+}
+
+StatusOr<std::vector<RecordSection>> RecordView::Sections() const {
+  std::vector<RecordSection> sections;
+  if (section_count_ == 0) return sections;
+  MutationCursor cursor = mutations();
+  Mutation mutation;
+  while (cursor.Next(&mutation)) {
+  }
+  ByteReader in(cursor.rest());
+  for (uint32_t i = 0; i < dropped_count_ && in.ok(); ++i) in.LengthPrefixed();
+  for (uint32_t i = 0; i < section_count_ && in.ok(); ++i)
+    sections.push_back({in.Varint(), in.LengthPrefixed()});
+  if (!cursor.ok() || !in.ok())
+    return Corrupt("the log record that ends at LSN {} is corrupt", lsn_);
+  return sections;
 }
 
 }  // namespace sixfold::storage

@@ -10,20 +10,23 @@
 //        6     2  flags           RecordFlags
 //        8     8  txn             transaction id
 //       16     8  epoch           epoch of the writer that created the record
-//       24     8  wall_us         time of submission in microseconds since 1970 UTC (signed)
+//       24     8  wall_us         commit time in microseconds since 1970 UTC (signed)
 //       32     4  part            part number in a large transaction, from 0; otherwise 0
 //       36     4  mutation_count  number of mutations
 //       40     4  dropped_count   number of dropped key prefixes
-//       44     4  reserved        zero
+//       44     4  section_count   number of sections
 //       48        body
 //
 // The body of a kCommit record holds its mutations, sorted by key and with at most one per key,
-// followed by its dropped key prefixes:
+// followed by its dropped key prefixes and its sections:
 //
 //   mutation:        u8 kind, varint key length, varint value length, key, value
 //   dropped prefix:  varint length, prefix
+//   section:         varint type, varint length, contents
 //
-// In records of other kinds, both counts are zero and the body is the payload of that kind.
+// A section carries data for consumers of the log. It has no effect on rows, and copies skip it.
+//
+// In records of other kinds, all three counts are zero and the body is the payload of that kind.
 //
 // The LSN of a record is the log position just past its last byte. The log up to S therefore
 // consists of the records whose LSN is <= S, and the end of a batch covers all its records. The LSN
@@ -55,6 +58,7 @@ enum class RecordKind : uint8_t {
   kGroupSplit = 4,
   kGroupMerge = 5
 };
+inline constexpr RecordKind kLastRecordKind = RecordKind::kGroupMerge;
 
 enum RecordFlags : uint16_t {
   kChangesCatalog = 1,  // The commit advances the catalog LSN.
@@ -71,16 +75,27 @@ struct RecordHeader {
   uint16_t flags = 0;
   TxnId txn;
   Epoch epoch;
-  int64_t wall_us = 0;
+  int64_t wall_us = 0;  // BatchBuilder replaces it with the commit time of the batch.
   uint32_t part = 0;
+};
+
+/// A section of a commit record. It does not own its contents. No types are assigned yet.
+struct RecordSection {
+  uint64_t type = 0;
+  std::string_view contents;
+
+  bool operator==(const RecordSection&) const = default;
 };
 
 /// Appends an encoded kCommit record to `*out`. The mutations must be sorted by key, with at most
 /// one per key.
 void EncodeRecord(const RecordHeader& header, std::span<const Mutation> mutations,
-                  std::span<const std::string> dropped_prefixes, std::string* out);
+                  std::span<const std::string> dropped_prefixes, std::string* out,
+                  std::span<const RecordSection> sections = {});
 /// Appends an encoded record of any kind other than kCommit to `*out`.
 void EncodeControlRecord(const RecordHeader& header, std::string_view payload, std::string* out);
+/// Sets `wall_us` in each of the consecutive encoded records in `records`.
+void SetRecordTimes(std::span<char> records, int64_t wall_us);
 
 /// The payload of a kEpochOpening record. It annuls the LSNs in (recovered_end, new_start], and the
 /// parts of all unfinished large transactions.
@@ -153,7 +168,7 @@ class RecordView {
  public:
   /// Parses the record at the front of `*input` and removes it from there. `start` is the log
   /// position of its first byte. Fails with DataLoss if its length is invalid, and with
-  /// FailedPrecondition if it has a newer format than this program supports.
+  /// FailedPrecondition if this program does not support its kind or version.
   static StatusOr<RecordView> Parse(std::string_view* input, Lsn start);
 
   const RecordHeader& header() const { return header_; }
@@ -169,6 +184,8 @@ class RecordView {
   /// Returns the dropped key prefixes, or DataLoss if the record is corrupt. This has to skip over
   /// all mutations, so call it only if dropped_count() > 0.
   StatusOr<std::vector<std::string_view>> DroppedPrefixes() const;
+  /// Returns the sections of a commit record, or DataLoss if the record is corrupt.
+  StatusOr<std::vector<RecordSection>> Sections() const;
   /// Returns the payload of a record of any kind other than kCommit.
   std::string_view payload() const { return body_; }
   /// Returns the whole encoded record.
@@ -179,6 +196,7 @@ class RecordView {
   Lsn lsn_;
   uint32_t mutation_count_ = 0;
   uint32_t dropped_count_ = 0;
+  uint32_t section_count_ = 0;
   std::string_view body_;
   std::string_view bytes_;
 };

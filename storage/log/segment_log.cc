@@ -16,6 +16,10 @@ constexpr uint64_t kSegmentGrowth = 2;
 constexpr uint64_t kSmallSegmentBytes = 512 << 10;
 constexpr uint64_t kFreeSpaceShare = 32;  // A new segment takes at most 1/32 of the free space.
 
+std::string SegmentPath(const std::string& directory, uint64_t number) {
+  return fmt::format("{}/{}{:08}", directory, kSegmentPrefix, number);
+}
+
 bool Chains(const BatchHeader& header, const BatchHeader& previous) {
   return header.prev_lsn == previous.first_lsn && header.prev_checksum == previous.checksum &&
          header.prev_end == previous.end_lsn;
@@ -138,6 +142,7 @@ class SegmentLog::Scanner {
         const BatchHeader& h = runs_[chain[at]].batches[i];
         log_.index_.push_back({h.prev_end, h.first_lsn, h.end_lsn, h.epoch, h.checksum});
         log_.vdl_seen_ = std::max(log_.vdl_seen_, h.vdl);
+        log_.tail_stamp_ = h.stamp();
       }
     }
     if (log_.index_.empty()) return;
@@ -186,6 +191,18 @@ class SegmentLog::Scanner {
       by_position_;  // Maps a position and checksum to a run and a batch in it.
 };
 
+Status SegmentLog::Create(Disk& disk, const std::string& directory, const BatchHeader& header,
+                          std::string_view padded) {
+  CHECK_EQ(padded.size(), header.padded_bytes());
+  RETURN_IF_ERROR(disk.MakeDirectories(directory));
+  const std::string path = SegmentPath(directory, 1);
+  ASSIGN_OR_RETURN(const bool exists, disk.Exists(path));
+  if (exists) RETURN_IF_ERROR(disk.Remove(path));  // An earlier attempt was interrupted.
+  const std::string contents = EncodeSegmentHeader(header.volume, header.first_lsn).append(padded);
+  ASSIGN_OR_RETURN(const std::unique_ptr<File> file, disk.CreateZeroed(path, contents.size()));
+  return file->WriteNow(0, contents);
+}
+
 StatusOr<std::unique_ptr<SegmentLog>> SegmentLog::Open(Disk& disk, const std::string& directory,
                                                        const Uuid& volume,
                                                        const SegmentLogOptions& options,
@@ -228,9 +245,7 @@ StatusOr<std::unique_ptr<SegmentLog>> SegmentLog::Open(Disk& disk, const std::st
   return log;
 }
 
-std::string SegmentLog::NewPath() {
-  return fmt::format("{}/{}{:08}", directory_, kSegmentPrefix, next_number_++);
-}
+std::string SegmentLog::NewPath() { return SegmentPath(directory_, next_number_++); }
 
 void SegmentLog::Append(std::shared_ptr<const AlignedBuffer> padded, const BatchHeader& header,
                         Done done) {
@@ -240,6 +255,7 @@ void SegmentLog::Append(std::shared_ptr<const AlignedBuffer> padded, const Batch
   index_.push_back(
       {header.prev_end, header.first_lsn, header.end_lsn, header.epoch, header.checksum});
   tail_ = {header.end_lsn, header.epoch, header.first_lsn, header.checksum};
+  tail_stamp_ = header.stamp();
   vdl_seen_ = std::max(vdl_seen_, header.vdl);
   unwritten_bytes_ += padded->size();
   waiting_.push_back({std::move(padded), header.first_lsn, header.opens_epoch(), std::move(done)});
@@ -424,6 +440,7 @@ void SegmentLog::TruncateTo(Lsn end) {
     return true;
   });
   DropSegmentsFrom(end + 1);
+  if (end != tail_.end) tail_stamp_ = {};
   if (index_.empty()) {
     tail_ = LogTail{.end = end};
     return;
@@ -446,6 +463,7 @@ void SegmentLog::RestartAt(const LogTail& tail) {
   index_.clear();
   DropSegmentsFrom(Lsn());
   tail_ = tail;
+  tail_stamp_ = {};
   corrupt_at_tail_ = false;
 }
 

@@ -71,6 +71,10 @@ class SegmentLog {
 
   ~SegmentLog() { *alive_ = false; }
 
+  /// Creates a log in `directory` whose only batch is `padded`, and blocks until it is durable. The
+  /// directory must not hold any other log.
+  static Status Create(Disk& disk, const std::string& directory, const BatchHeader& header,
+                       std::string_view padded);
   /// Opens or creates the log in `directory` and scans its segments. The log below `needed_from`
   /// may be missing, because the base store already contains it. Pass nothing if the base store has
   /// to be rebuilt; the acknowledged log is then retained wherever it starts. Fails with
@@ -91,6 +95,9 @@ class SegmentLog {
   }
   /// Returns the end of the batches appended so far, whether or not they are durable yet.
   const LogTail& tail() const { return tail_; }
+  /// Returns the commit time and number of the last batch. They are zero if the log is empty, and
+  /// between a truncation and the append that follows it.
+  const CommitStamp& tail_stamp() const { return tail_stamp_; }
   const std::deque<BatchEntry>& index() const { return index_; }
   /// Returns true if Open() found data after the tail that may be the remains of an acknowledged
   /// batch.
@@ -216,6 +223,7 @@ class SegmentLog {
   std::deque<BatchEntry> index_;
   std::deque<Waiting> waiting_;  // The batches that wait for a segment file.
   LogTail tail_;
+  CommitStamp tail_stamp_;
   Lsn vdl_seen_;
   bool corrupt_at_tail_ = false;
   bool spare_requested_ = false;

@@ -458,7 +458,7 @@ TEST(SuperblockSlot, AnOverlongFieldIsRefused) {
 }
 
 /// A change to any of these formats must also increment kDataFormat, and then update these numbers.
-static_assert(kDataFormat == 2 && kSuperblockVersion == 1 && kLogFormatVersion == 1 &&
+static_assert(kDataFormat == 3 && kSuperblockVersion == 1 && kLogFormatVersion == 1 &&
               kRecordVersion == 1);
 
 TEST(SuperblockSlot, ANewerFormatIsRefused) {

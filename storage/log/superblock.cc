@@ -11,12 +11,23 @@ namespace {
 constexpr std::string_view kSuperblockMagic = "SXFSUPER";
 constexpr size_t kSuperblockChecksumOffset = kBlockBytes - sizeof(uint64_t);
 
+Status CheckCopyIsSupported(const Superblock& superblock) {
+  if (superblock.role != CopyRole::kFull) {
+    return FailedPrecondition("the copy has role {}, but this program supports only full copies",
+                              static_cast<int>(superblock.role));
+  }
+  if (!superblock.wrapped_key.empty())
+    return FailedPrecondition("the copy is encrypted, which this program does not support");
+  return OkStatus();
+}
+
 }  // namespace
 
 std::string Superblock::Encode() const {
   CHECK_LE(cluster_id.size(), kSuperblockNameBytesMax);
   CHECK_LE(az.size(), kSuperblockNameBytesMax);
   CHECK_LE(membership.size(), kSuperblockMembershipBytesMax);
+  CHECK_LE(wrapped_key.size(), kSuperblockWrappedKeyBytesMax);
   std::string out(kSuperblockMagic);
   PutFixed(&out, kSuperblockVersion);
   PutFixed<uint16_t>(&out, 0);  // flags
@@ -31,6 +42,10 @@ std::string Superblock::Encode() const {
   PutLengthPrefixed(&out, az);
   PutLengthPrefixed(&out, membership);
   PutFixed(&out, log_extent.value());
+  lineage.EncodeTo(&out);
+  PutFixed(&out, static_cast<uint8_t>(role));
+  PutFixed(&out, clean_stop.value());
+  PutLengthPrefixed(&out, wrapped_key);
   out.resize(kSuperblockChecksumOffset, '\0');
   PutFixed(&out, Checksum64(out));
   CHECK_EQ(out.size(), kBlockBytes);
@@ -63,11 +78,17 @@ StatusOr<Superblock> Superblock::Decode(std::string_view slot) {
   s.cluster_id = in.LengthPrefixed();
   s.az = in.LengthPrefixed();
   s.membership = in.LengthPrefixed();
-  s.log_extent = Lsn(in.Fixed<uint64_t>());  // Earlier releases left zeros here.
+  // Earlier releases left zeros in place of the remaining fields.
+  s.log_extent = Lsn(in.Fixed<uint64_t>());
+  s.lineage = Lineage::Decode(in);
+  s.role = static_cast<CopyRole>(in.Fixed<uint8_t>());
+  s.clean_stop = Lsn(in.Fixed<uint64_t>());
+  s.wrapped_key = in.LengthPrefixed();
   const bool fits = s.cluster_id.size() <= kSuperblockNameBytesMax &&
                     s.az.size() <= kSuperblockNameBytesMax &&
                     s.membership.size() <= kSuperblockMembershipBytesMax;
   if (!in.ok() || !fits) return Corrupt("the superblock has invalid field lengths");
+  RETURN_IF_ERROR(CheckCopyIsSupported(s));
   return s;
 }
 
@@ -128,6 +149,7 @@ void SuperblockFile::StartNext() {
   Superblock& next = queue_.front().superblock;
   CHECK(next.copy == current_.copy && next.volume == current_.volume);
   next.sequence = current_.sequence + 1;
+  next.clean_stop = Lsn();
   buffer_.Clear();
   buffer_.Append(next.Encode());
   file_->SubmitWrite((next.sequence % 2) * kBlockBytes, buffer_.view(), [this](Status status) {

@@ -20,12 +20,20 @@
 #include "core/base/ids.h"
 #include "core/base/status.h"
 #include "core/base/uuid.h"
+#include "storage/log/lineage.h"
 
 namespace sixfold::storage {
 
 inline constexpr uint16_t kSuperblockVersion = 1;
 inline constexpr size_t kSuperblockNameBytesMax = 255;
 inline constexpr size_t kSuperblockMembershipBytesMax = 2048;
+inline constexpr size_t kSuperblockWrappedKeyBytesMax = 1024;
+
+/// Says which parts of the volume a copy stores. The values are stored on disk.
+enum class CopyRole : uint8_t {
+  kFull = 0,     // The log and a base store.
+  kLogOnly = 1,  // Reserved. This release refuses such a copy.
+};
 
 /// Says whether a copy counts towards quorums. The values are stored on disk.
 enum class MembershipState : uint8_t {
@@ -50,11 +58,18 @@ struct Superblock {
   /// The LSN up to which the log has held all durable batches; 0 if unknown. It advances once per
   /// segment and checkpoint, so that a log that has lost files is not treated as merely shorter.
   Lsn log_extent;
+  /// The origin of a restored or cloned volume. It never changes.
+  Lineage lineage;
+  CopyRole role = CopyRole::kFull;
+  /// Reserved for the end of the log at a clean stop. This release clears it with every write.
+  Lsn clean_stop;
+  /// Reserved for the data key of an encrypted volume. This release refuses a copy that has one.
+  std::string wrapped_key;
 
   /// Returns the encoded slot, which has 4 KiB.
   std::string Encode() const;
   /// Decodes a slot. Fails with DataLoss if it is corrupt, and with FailedPrecondition if it has a
-  /// newer format than this program supports.
+  /// newer format than this program supports, or needs a feature that this program lacks.
   static StatusOr<Superblock> Decode(std::string_view slot);
 };
 

@@ -1,6 +1,7 @@
 #include "storage/node/log_retention.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
@@ -26,8 +27,15 @@ void LogRetention::Tick(uint64_t now_ms) {
   }
   UpdatePositions();
   for (const auto& slot : slots_) {
-    if (slot->serves()) slot->slowest_member = SlowestRetainedMember(*slot);
+    if (slot->serves())
+      slot->slowest_member = std::min(SlowestRetainedMember(*slot), RetainedForBackup(*slot));
   }
+}
+
+void LogRetention::OnBackupPosition(Lsn from) {
+  has_backup_ = true;
+  // A backup of a new volume may start at LSN 0, which lies before every log.
+  for (BackupPin& pin : backup_pins_) pin.position = std::max(from, kFirstLogLsn);
 }
 
 /// A disk that does not report its space keeps its last budget, so that a copy which returns does
@@ -70,6 +78,25 @@ Lsn LogRetention::SlowestRetainedMember(const CopySlot& slot) {
     }
   }
   return slowest;
+}
+
+Lsn LogRetention::RetainedForBackup(const CopySlot& slot) {
+  if (!has_backup_) return kMaxLsn;
+  const SegmentLog& log = slot.host->log();
+  BackupPin& pin = backup_pins_[slot.number];
+  if (!pin.position.has_value()) pin.position = log.start();
+  if (*pin.position >= log.start()) {
+    pin.over_budget = log.SealedBytesFrom(*pin.position) > budget_bytes_[slot.number];
+    return pin.over_budget ? kMaxLsn : *pin.position;
+  }
+  if (std::exchange(pin.over_budget, false)) {
+    log::Warning(
+        "copy {} no longer retains log for the backup, which is more than {} MiB behind and may "
+        "get a gap; check the backup location. retain_log_bytes and the free disk space limit the "
+        "retained log",
+        slot.id(), budget_bytes_[slot.number] >> 20);
+  }
+  return kMaxLsn;
 }
 
 void LogRetention::ReportReleased(const CopySlot& slot, CopyId member) const {

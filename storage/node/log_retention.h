@@ -5,6 +5,9 @@
 // answer keeps its last known position. After a restart of this daemon, a member that has not
 // answered yet is assumed to need all the log that is still here.
 //
+// The backup is treated like a member. It reports its position with PinLog messages. If its log is
+// released, its next fetch fails with kRecycled, and it starts a new export.
+//
 // Invariants:
 // 1. A copy retains log for a member only while that log is no larger than the configured limit,
 //    than a quarter of the copy's disk, and than the space that is still free there. A disk that
@@ -19,6 +22,7 @@
 #include <array>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <vector>
 
@@ -38,6 +42,10 @@ class LogRetention {
                const std::vector<std::unique_ptr<CopySlot>>& slots)
       : limit_bytes_(limit_bytes), disk_(disk), links_(links), slots_(slots) {}
 
+  /// Retains log for the backup even before it has reported a position.
+  void ExpectBackup() { has_backup_ = true; }
+  /// Records that the backup needs the log from `from` on.
+  void OnBackupPosition(Lsn from);
   /// Updates CopySlot::slowest_member of each serving copy. Call it before logs are recycled.
   void Tick(uint64_t now_ms);
 
@@ -45,6 +53,8 @@ class LogRetention {
   void Poll();
   void UpdatePositions();
   Lsn SlowestRetainedMember(const CopySlot& slot);
+  /// Returns the position of the backup if `slot` retains log for it, and otherwise kMaxLsn.
+  Lsn RetainedForBackup(const CopySlot& slot);
   /// Logs a warning that the log which `member` needs is no longer retained.
   void ReportReleased(const CopySlot& slot, CopyId member) const;
 
@@ -56,6 +66,13 @@ class LogRetention {
   std::map<CopyId, Lsn> positions_;              // Each member has the log up to this LSN.
   std::array<uint64_t, 2> budget_bytes_{};       // Indexed by slot.
   std::array<std::set<CopyId>, 2> over_budget_;  // Members whose log is about to be recycled.
+
+  struct BackupPin {
+    std::optional<Lsn> position;  // Empty until it is reported or assumed.
+    bool over_budget = false;
+  };
+  bool has_backup_ = false;
+  std::array<BackupPin, 2> backup_pins_;  // Indexed by slot.
 };
 
 }  // namespace sixfold::storage

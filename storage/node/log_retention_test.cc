@@ -85,5 +85,26 @@ TEST_F(LogRetentionTest, RetainsNothingForAMemberThatNeedsARebuild) {
   EXPECT_EQ(Slowest(), end());
 }
 
+TEST_F(LogRetentionTest, RetainsAllLogUntilAnExpectedBackupReports) {
+  Report(end(), end());
+  EXPECT_EQ(Slowest(), end());
+  retention_.ExpectBackup();
+  EXPECT_EQ(Slowest(), host_->log().start());
+  retention_.OnBackupPosition(batches_[3]);
+  EXPECT_EQ(Slowest(), batches_[3]);
+  EXPECT_EQ(Slowest(), batches_[3]);  // The position does not expire.
+}
+
+TEST_F(LogRetentionTest, ReleasesTheLogOfABackupThatExceedsTheBudget) {
+  Report(end(), end());
+  retention_.OnBackupPosition(batches_[1]);
+  sized_disk_.space.available_bytes = host_->log().SealedBytesFrom(batches_[5]);
+  EXPECT_EQ(Slowest(), end());
+  host_->RecycleBefore(batches_[5]);
+  EXPECT_EQ(Slowest(), end());
+  retention_.OnBackupPosition(batches_[9]);  // The backup has started over.
+  EXPECT_EQ(Slowest(), batches_[9]);
+}
+
 }  // namespace
 }  // namespace sixfold::storage

@@ -55,13 +55,14 @@ SharedBatch TakeBatch(const BatchView& view) {
 
 RequestHandler::RequestHandler(const NodeSeams& seams, const NodeOptions& options,
                                FaultDisk& fault_disk, CopySet& copies, ServingState& serving,
-                               SessionSet& sessions)
+                               SessionSet& sessions, std::function<void(Lsn)> on_backup_position)
     : seams_(seams),
       options_(options),
       fault_disk_(fault_disk),
       copies_(copies),
       serving_(serving),
-      sessions_(sessions) {}
+      sessions_(sessions),
+      on_backup_position_(std::move(on_backup_position)) {}
 
 void RequestHandler::OnAccept(std::unique_ptr<Connection> connection, bool remote) {
   NodeSession* const session = &sessions_.Add(std::move(connection), remote);
@@ -96,6 +97,8 @@ Status RequestHandler::Dispatch(NodeSession& session, uint16_t type, std::string
       return OnVdl(session, body);
     case MessageType::kFetch:
       return OnFetch(session, body);
+    case MessageType::kPinLog:
+      return OnPinLog(session, body);
     case MessageType::kFetchBase:
       return OnFetchBase(session, body);
     case MessageType::kCompare:
@@ -112,6 +115,8 @@ Status RequestHandler::OnHello(NodeSession& session, std::string_view body) {
   HelloReply reply;
   reply.volume = copies_.volume();
   reply.az = options_.az;
+  reply.feature_level = kFeatureLevel;
+  reply.lineage = copies_.lineage();
   if (hello.cluster_id != options_.cluster_id) {
     reply.error = fmt::format("this storage daemon belongs to cluster {}, not to cluster {}",
                               options_.cluster_id, hello.cluster_id);
@@ -165,6 +170,7 @@ Status RequestHandler::OnPromise(NodeSession& session, std::string_view body) {
 Status RequestHandler::OnAppend(NodeSession& session, std::string_view body) {
   ASSIGN_OR_RETURN(const AppendView append, AppendView::Decode(body));
   ASSIGN_OR_RETURN(const BatchView view, BatchView::Parse(append.batch));
+  RETURN_IF_ERROR(view.CheckRecords());
   if (copies_.volume().IsNil()) return OkStatus();  // Neither disk is mounted.
   if (view.header().volume != copies_.volume())
     return InvalidArgument("the batch belongs to another volume");
@@ -266,8 +272,16 @@ Status RequestHandler::OnFetch(NodeSession& session, std::string_view body) {
                                                               : FetchResult::kFailed;
     if (reply.result == FetchResult::kFailed) HandleUnreadableLog(*from, fetch, status);
   }
-  if (reply.result == FetchResult::kOk) sessions_.PinLog(session, fetch.from);
+  // This pin has no size limit, so a backup that falls behind must not get one.
+  if (reply.result == FetchResult::kOk && !session.backs_up) sessions_.PinLog(session, fetch.from);
   session.connection->Send(Code(MessageType::kFetchReply), reply.Encode());
+  return OkStatus();
+}
+
+Status RequestHandler::OnPinLog(NodeSession& session, std::string_view body) {
+  ASSIGN_OR_RETURN(const PinLog pin, PinLog::Decode(body));
+  session.backs_up = true;
+  on_backup_position_(pin.from);
   return OkStatus();
 }
 
@@ -329,6 +343,7 @@ Status RequestHandler::OnCompare(NodeSession& session, std::string_view body) {
   if (request.session == 0 && serving_.started()) {
     session.compared = ComparedBases::Of(copies_.slots());
     session.compared_id = seams_.random.Next64() | 1;
+    session.compared_since_ms = seams_.clock.MonotonicMillis();
   }
   session.compared_ms = seams_.clock.MonotonicMillis();
   auto reply = std::make_shared<CompareReply>();

@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string_view>
 
@@ -25,8 +26,10 @@ namespace sixfold::storage {
 class RequestHandler {
  public:
   /// The references must outlive the handler. `fault_disk` receives the simulated disk faults.
+  /// `on_backup_position` receives the LSN from which the backup still needs the log.
   RequestHandler(const NodeSeams& seams, const NodeOptions& options, FaultDisk& fault_disk,
-                 CopySet& copies, ServingState& serving, SessionSet& sessions);
+                 CopySet& copies, ServingState& serving, SessionSet& sessions,
+                 std::function<void(Lsn)> on_backup_position);
   ~RequestHandler() { *alive_ = false; }
 
   /// Opens a session for a new connection and starts reading from it. `remote` is true if the
@@ -43,6 +46,7 @@ class RequestHandler {
   Status OnAppend(NodeSession& session, std::string_view body);
   Status OnVdl(NodeSession& session, std::string_view body);
   Status OnFetch(NodeSession& session, std::string_view body);
+  Status OnPinLog(NodeSession& session, std::string_view body);
   Status OnFetchBase(NodeSession& session, std::string_view body);
   Status OnCompare(NodeSession& session, std::string_view body);
   Status OnFault(NodeSession& session, std::string_view body);
@@ -58,6 +62,7 @@ class RequestHandler {
   CopySet& copies_;
   ServingState& serving_;
   SessionSet& sessions_;
+  const std::function<void(Lsn)> on_backup_position_;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 

@@ -60,6 +60,15 @@ nlohmann::json NewestMembershipJson(const NodeStatus& status) {
           {"write_quorum", WriteQuorumOf(newest.members)}};
 }
 
+/// Describes the origin of a restored or cloned volume. Returns null for any other volume.
+nlohmann::json LineageJson(const Lineage& lineage) {
+  if (lineage == Lineage()) return nullptr;
+  return {{"parent_volume_id", lineage.parent.ToString()},
+          {"fork_lsn", lineage.fork_lsn.value()},
+          {"fork_epoch", lineage.fork_epoch.value()},
+          {"fork_time_us", lineage.fork_time_us}};
+}
+
 }  // namespace
 
 std::string EncodeNodeStatus(const NodeStatus& status) {
@@ -105,6 +114,8 @@ std::string EncodeNodeStatus(const NodeStatus& status) {
   }
   const nlohmann::json json = {{"az", status.az},
                                {"volume_id", status.volume.ToString()},
+                               {"lineage", LineageJson(status.lineage)},
+                               {"feature_level", static_cast<uint16_t>(kFeatureLevel)},
                                {"epoch", status.epoch.value()},
                                {"vdl", status.vdl.value()},
                                {"applied_lsn", status.recent_applied.value()},

@@ -16,6 +16,7 @@ namespace sixfold::storage {
 struct NodeStatus {
   std::string az;
   Uuid volume;
+  Lineage lineage;
   Epoch epoch;
   Lsn vdl;
   ApplyStatus apply;

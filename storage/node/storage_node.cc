@@ -40,7 +40,8 @@ StorageNode::StorageNode(const Seams& seams, const NodeOptions& options)
                  sessions_.RequestGroupChanges(wanted);
                }}),
       sessions_(seams_.clock, copies_, serving_),
-      requests_(seams_, options_, fault_disk_, copies_, serving_, sessions_) {}
+      requests_(seams_, options_, fault_disk_, copies_, serving_, sessions_,
+                [this](Lsn from) { retention_->OnBackupPosition(from); }) {}
 
 StorageNode::~StorageNode() {
   seams_.disk.SetAfterCompletions(nullptr);
@@ -73,6 +74,7 @@ void StorageNode::CreateMaintenanceParts() {
       std::make_unique<PeerCatchUp>(seams_, options_, copies_, serving_, sessions_, *links_);
   retention_ = std::make_unique<LogRetention>(options_.retain_log_bytes, seams_.disk, *links_,
                                               copies_.slots());
+  if (options_.has_backup) retention_->ExpectBackup();
   log_scrub_ = std::make_unique<LogScrub>(seams_.clock, options_.scrub, copies_, serving_, *links_,
                                           *catch_up_);
   base_scrub_ = std::make_unique<BaseScrub>(seams_.loop, seams_.clock, options_.scrub, copies_,
@@ -125,7 +127,7 @@ void StorageNode::Tick() {
   serving_.TickBackgroundWork(std::min(catch_up_->LogPin(), sessions_.LogPin()));
   log_scrub_->Tick();
   base_scrub_->Tick();
-  sessions_.ReleaseIdleComparisons();
+  sessions_.ReleaseExpiredComparisons(options_.read_hold_max_ms);
   serving_.PublishCorruptionCounts();
   serving_.WatchReaders();
   sessions_.SendAcks();
@@ -148,6 +150,7 @@ std::string StorageNode::StatusJson() const {
   NodeStatus status;
   status.az = options_.az;
   status.volume = copies_.volume();
+  status.lineage = copies_.lineage();
   status.epoch = serving_.writer_epoch();
   status.vdl = serving_.writer_vdl();
   status.apply = serving_.apply_status();

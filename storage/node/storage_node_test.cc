@@ -27,6 +27,7 @@ struct TestWriter {
   Epoch epoch;
   bool greeted = false;
   bool promised = false;
+  bool closed = false;
   std::vector<Ack> acks;
   std::vector<FetchReply> fetched;
   std::map<CopyId, CopyReport> reports;  // From the last promise reply.
@@ -61,9 +62,12 @@ struct TestWriter {
   }
   /// Appends a batch at `tail`, and advances `tail`.
   void Append(bool opens, const Mutation& mutation = {MutationKind::kPut, "k", "v"}) {
-    BatchBuilder builder(tail.end + (opens ? 64 * kBlockBytes * epoch.value() : 0));
     std::string record;
     EncodeRecord({.txn = TxnId(1), .epoch = epoch}, std::vector<Mutation>{mutation}, {}, &record);
+    AppendRecord(opens, record);
+  }
+  void AppendRecord(bool opens, std::string_view record) {
+    BatchBuilder builder(tail.end + (opens ? 64 * kBlockBytes * epoch.value() : 0));
     builder.Append(record);
     BatchHeader header;
     header.flags = opens ? kBatchOpensEpoch : 0;
@@ -185,7 +189,7 @@ class StorageNodeTest : public testing::Test {
       writer.connection = std::move(*made);
       writer.connection->Start(
           [&](uint16_t type, std::string_view body) { writer.OnMessage(type, body); },
-          [](const Status&) {});
+          [&](const Status&) { writer.closed = true; });
       writer.Send(MessageType::kHello, Hello{cluster_, "test"}.Encode());
     });
     EXPECT_TRUE(Until([&] { return writer.greeted; }));
@@ -277,6 +281,43 @@ TEST_F(StorageNodeTest, OnlyItsCandidateReadsALogBeyondWhatIsDurable) {
   ASSERT_TRUE(Until([&] { return candidate.fetched.size() == 2 && old.fetched.size() == 1; }));
   EXPECT_EQ(old.fetched[0].result, FetchResult::kRefused);
   EXPECT_TRUE(candidate.fetched[1].batches.empty());
+}
+
+TEST_F(StorageNodeTest, ABatchWithAnUnknownRecordKindIsNotAcknowledged) {
+  TestWriter& writer = Connect();
+  Promise(writer, 1);
+  writer.Append(true);
+  ASSERT_TRUE(Until([&] { return writer.Acknowledged(); }));
+  const LogTail before = writer.tail;
+  std::string record;
+  EncodeControlRecord({.kind = static_cast<RecordKind>(200)}, "payload", &record);
+  writer.AppendRecord(false, record);
+  ASSERT_TRUE(Until([&] { return writer.closed; }));
+  TestWriter& next = Connect();
+  Promise(next, 2);
+  EXPECT_EQ(next.reports[CopyId(1)].tail, before);
+  EXPECT_EQ(next.reports[CopyId(2)].tail, before);
+}
+
+/// The pin of a peer's fetch has no size limit. A backup that repeats a fetch must not renew one.
+TEST_F(StorageNodeTest, TheFetchesOfABackupDoNotRetainLogBeyondTheLimit) {
+  options_.checkpoint.interval_ms = options_.checkpoint.age_min_ms = 100;
+  options_.checkpoint.keep_log_bytes = 0;
+  options_.retain_log_bytes = 1;
+  Restart();
+  TestWriter &writer = Connect(), &backup = Connect();
+  Promise(writer, 1);
+  writer.Append(true);
+  backup.Send(MessageType::kPinLog, PinLog{kFirstLogLsn}.Encode());
+  FetchResult result = FetchResult::kOk;
+  for (int i = 0; i < 200 && result == FetchResult::kOk; ++i) {
+    writer.vdl = writer.tail.end;
+    writer.Append(false);
+    ASSERT_TRUE(Until([&] { return writer.Acknowledged(); }));
+    result = Fetch(backup, 0, kFirstLogLsn).result;
+    if (i > 40) PassTicks(1);
+  }
+  EXPECT_EQ(result, FetchResult::kRecycled);
 }
 
 TEST_F(StorageNodeTest, ACorruptSuperblockLeavesTheOtherCopyServing) {

@@ -48,6 +48,12 @@ Membership Membership::Initial(std::vector<CopyId> members) {
   return {.version = 1, .members = std::move(members)};
 }
 
+Membership Membership::Founding() {
+  std::vector<CopyId> members;
+  for (uint64_t id = 1; id <= kCopies; ++id) members.emplace_back(id);
+  return Initial(std::move(members));
+}
+
 StatusOr<Membership> Membership::Replacing(CopyId lost, CopyId fresh) const {
   const auto place = std::find(members.begin(), members.end(), lost);
   if (place == members.end()) return NotFound("copy {} is not a member", lost);

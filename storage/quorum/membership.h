@@ -47,6 +47,8 @@ struct Membership {
 
   /// Returns the membership of a new volume. `members` must have six copies.
   static Membership Initial(std::vector<CopyId> members);
+  /// Returns the initial membership with the copies 1 to 6, which every new volume has.
+  static Membership Founding();
   /// Returns the record that starts replacing `lost` with `fresh`. Fails with NotFound if `lost` is
   /// not a member, and otherwise like Admitting().
   StatusOr<Membership> Replacing(CopyId lost, CopyId fresh) const;

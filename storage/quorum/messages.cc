@@ -114,6 +114,8 @@ std::string HelloReply::Encode() const {
   PutUuid(&out, volume);
   PutLengthPrefixed(&out, az);
   PutReports(&out, copies);
+  PutFixed(&out, static_cast<uint16_t>(feature_level));
+  lineage.EncodeTo(&out);
   return out;
 }
 StatusOr<HelloReply> HelloReply::Decode(std::string_view body) {
@@ -129,6 +131,10 @@ StatusOr<HelloReply> HelloReply::Decode(std::string_view body) {
   m.volume = TakeUuid(in);
   m.az = in.LengthPrefixed();
   RETURN_IF_ERROR(TakeReports(in, &m.copies));
+  if (!in.empty()) {  // The reply of an earlier release ends here.
+    m.feature_level = static_cast<FeatureLevel>(in.Fixed<uint16_t>());
+    m.lineage = Lineage::Decode(in);
+  }
   return Finished(in, std::move(m));
 }
 
@@ -150,6 +156,10 @@ std::string PromiseReply::Encode() const {
   std::string out;
   Put(&out, epoch);
   PutReports(&out, copies);
+  for (const CopyReport& report : copies) {
+    PutFixed(&out, report.tail_stamp.time_us);
+    PutFixed(&out, report.tail_stamp.number);
+  }
   return out;
 }
 StatusOr<PromiseReply> PromiseReply::Decode(std::string_view body) {
@@ -157,6 +167,10 @@ StatusOr<PromiseReply> PromiseReply::Decode(std::string_view body) {
   PromiseReply m;
   m.epoch = Take<Epoch>(in);
   RETURN_IF_ERROR(TakeReports(in, &m.copies));
+  if (!in.empty()) {  // The reply of an earlier release ends here.
+    for (CopyReport& report : m.copies)
+      report.tail_stamp = {in.Fixed<int64_t>(), in.Fixed<uint64_t>()};
+  }
   return Finished(in, std::move(m));
 }
 
@@ -332,6 +346,17 @@ StatusOr<FetchReply> FetchReply::Decode(std::string_view body) {
   m.vdl = Take<Lsn>(in);
   m.log_start = Take<Lsn>(in);
   m.batches = in.rest();
+  return Finished(in, std::move(m));
+}
+
+std::string PinLog::Encode() const {
+  std::string out;
+  Put(&out, from);
+  return out;
+}
+StatusOr<PinLog> PinLog::Decode(std::string_view body) {
+  ByteReader in(body);
+  PinLog m{Take<Lsn>(in)};
   return Finished(in, std::move(m));
 }
 

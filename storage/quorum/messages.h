@@ -22,6 +22,15 @@ namespace sixfold::storage {
 
 inline constexpr uint16_t kStorageProtocolVersion = 1;
 
+/// Says which additions to the protocol and the log a storage daemon supports. Each level includes
+/// the lower ones. The values are sent on the wire.
+enum class FeatureLevel : uint16_t {
+  kInitial = 0,  // Releases before data format 3, which announce no level.
+  /// The daemon accepts PinLog, reports commit times, and refuses records that it cannot apply.
+  kBackup = 1,
+};
+inline constexpr FeatureLevel kFeatureLevel = FeatureLevel::kBackup;
+
 /// The maximum distance by which the newest LSN may be ahead of the volume durable LSN (VDL). A new
 /// epoch opens at least this far above the end of the recovered log, so this value is part of the
 /// on-disk format.
@@ -46,6 +55,7 @@ enum class MessageType : uint16_t {
   kCompare = 15,
   kCompareReply = 16,
   kSpace = 17,
+  kPinLog = 18,
 };
 
 /// The first message on every connection. Decoding it, or its reply, fails with FailedPrecondition
@@ -72,6 +82,9 @@ struct CopyReport {
   Lsn vdl;      // The highest LSN of this copy's log that is known to be durable in the volume.
   Lsn applied;  // The LSN up to which the base store contains the log.
   Membership membership;
+  /// The commit time and number of the last batch, or zeros if they are not known. Only a reply to
+  /// a promise request has them.
+  CommitStamp tail_stamp;
 };
 
 /// A storage daemon's reply to Hello, which describes its copies.
@@ -80,6 +93,8 @@ struct HelloReply {
   Uuid volume;
   std::string az;
   std::vector<CopyReport> copies;
+  FeatureLevel feature_level = FeatureLevel::kInitial;
+  Lineage lineage;
   std::string Encode() const;
   static StatusOr<HelloReply> Decode(std::string_view body);
 };
@@ -221,6 +236,14 @@ struct FetchReply {
   std::string batches;
   std::string Encode() const;
   static StatusOr<FetchReply> Decode(std::string_view body);
+};
+
+/// Asks a daemon to retain the log from `from` on for the backup, within the limits of log
+/// retention. There is no reply. It requires FeatureLevel::kBackup.
+struct PinLog {
+  Lsn from;
+  std::string Encode() const;
+  static StatusOr<PinLog> Decode(std::string_view body);
 };
 
 /// Requests the next part of an image of the base store. This rebuilds a copy when its peers have

@@ -541,8 +541,9 @@ TEST(Messages, RoundTripAndTruncation) {
   ASSERT_TRUE(back.ok());
   EXPECT_EQ(back->copies[1].tail, reply.copies[1].tail);
   EXPECT_EQ(back->copies[0].membership, Six());
+  const size_t older_format_bytes = bytes.size() - reply.copies.size() * sizeof(CommitStamp);
   for (size_t cut = 0; cut < bytes.size(); ++cut)
-    EXPECT_FALSE(PromiseReply::Decode(bytes.substr(0, cut)).ok());
+    EXPECT_EQ(PromiseReply::Decode(bytes.substr(0, cut)).ok(), cut == older_format_bytes);
   const Ack ack{Epoch(2), {{CopyId(1), AckState::kGap, Epoch(2), Lsn(4096)}}};
   const std::string ack_bytes = ack.Encode();
   EXPECT_EQ(Ack::Decode(ack_bytes)->copies[0].end, Lsn(4096));

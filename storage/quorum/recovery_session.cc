@@ -78,7 +78,10 @@ void RecoverySession::Choose(bool all_answered) {
   // lagging copies.
   source_ = best->copy;
   for (const auto& [copy, report] : promised_) {
+    // The times of other logs count too, in case only an earlier release holds the chosen one.
+    chosen_stamp_.time_us = std::max(chosen_stamp_.time_us, report.tail_stamp.time_us);
     if (report.tail != chosen_) continue;
+    chosen_stamp_.number = std::max(chosen_stamp_.number, report.tail_stamp.number);
     caught_up_.insert(copy);
     if (report.log_start < promised_.at(source_).log_start) source_ = copy;
   }

@@ -61,6 +61,8 @@ class RecoverySession {
 
   // Returns the tail of the chosen log. This and the following functions are valid from kShip on.
   const LogTail& chosen() const { return chosen_; }
+  /// Returns the commit time and number from which the new epoch continues.
+  const CommitStamp& chosen_stamp() const { return chosen_stamp_; }
   /// Returns the LSN up to which the chosen log is known to be durable.
   Lsn vdl() const { return vdl_; }
   /// Returns a copy that holds the chosen log up to its end.
@@ -80,7 +82,8 @@ class RecoverySession {
   /// used twice. An opening batch takes one block.
   Lsn opening_lsn() const {
     if (SIM_BROKEN(kPositionsUsedTwice)) return chosen_.end;
-    return chosen_.end + kMaxAheadBytes + epoch_.value() * kBlockBytes;
+    // The empty log of a restored or cloned volume may end within a block.
+    return Lsn(RoundUpToBlock(chosen_.end.value())) + kMaxAheadBytes + epoch_.value() * kBlockBytes;
   }
 
  private:
@@ -95,6 +98,7 @@ class RecoverySession {
   std::map<CopyId, CopyReport> promised_;
   Lsn greeted_vdl_;  // The highest VDL that any member reported in its greeting.
   LogTail chosen_;
+  CommitStamp chosen_stamp_;
   Lsn vdl_;
   CopyId source_;
   /// The copies that hold the whole chosen log.

@@ -9,7 +9,6 @@ namespace sixfold::storage {
 namespace {
 
 std::string SuperblockPath(const std::string& directory) { return directory + "/superblock"; }
-std::string LogDirectory(const std::string& directory) { return directory + "/log"; }
 
 /// The most log that may wait for a copy's disk. It is twice what the writer sends ahead of the
 /// VDL.
@@ -32,10 +31,9 @@ Status ReadMemberships(const SharedBatch& batch, Membership* newest) {
 
 }  // namespace
 
-Status CopyHost::Format(Disk& disk, const std::string& directory, const Identity& identity,
-                        CopyId copy, MembershipState membership_state,
-                        const Membership& membership) {
-  RETURN_IF_ERROR(disk.MakeDirectories(directory));
+Superblock CopyHost::FirstSuperblock(const Identity& identity, CopyId copy,
+                                     MembershipState membership_state,
+                                     const Membership& membership) {
   Superblock first;
   first.sequence = 1;
   first.volume = identity.volume;
@@ -44,7 +42,18 @@ Status CopyHost::Format(Disk& disk, const std::string& directory, const Identity
   first.cluster_id = identity.cluster_id;
   first.az = identity.az;
   first.membership = membership.Encode();
+  return first;
+}
+
+Status CopyHost::Format(Disk& disk, const std::string& directory, const Superblock& first) {
+  RETURN_IF_ERROR(disk.MakeDirectories(directory));
   return SuperblockFile::Create(disk, SuperblockPath(directory), first).status();
+}
+
+Status CopyHost::Format(Disk& disk, const std::string& directory, const Identity& identity,
+                        CopyId copy, MembershipState membership_state,
+                        const Membership& membership) {
+  return Format(disk, directory, FirstSuperblock(identity, copy, membership_state, membership));
 }
 
 StatusOr<bool> CopyHost::Exists(Disk& disk, const std::string& directory) {
@@ -270,6 +279,7 @@ CopyReport CopyHost::Report() const {
   report.log_start = log_->start();
   report.applied = base_applied_;
   report.place = place_;
+  report.tail_stamp = log_->tail_stamp();
   if (log_is_incomplete()) {
     report.uncertain = true;
     report.vdl = std::max(report.vdl, superblock().log_extent);

@@ -38,6 +38,13 @@ class CopyHost {
     std::string az;
   };
 
+  /// Returns the first superblock of a new copy.
+  static Superblock FirstSuperblock(const Identity& identity, CopyId copy,
+                                    MembershipState membership_state, const Membership& membership);
+  /// Creates a copy in `directory` by writing `first` as its superblock.
+  static Status Format(Disk& disk, const std::string& directory, const Superblock& first);
+  /// Returns the directory of the log of the copy in `directory`.
+  static std::string LogDirectory(const std::string& directory) { return directory + "/log"; }
   /// Creates a new copy in `directory`, which must be empty or absent, by writing its superblock.
   static Status Format(Disk& disk, const std::string& directory, const Identity& identity,
                        CopyId copy, MembershipState membership_state, const Membership& membership);

@@ -48,7 +48,8 @@ struct CopySlot {
   std::string blocked_reason;   // The reason why a checkpoint or rebuild is blocked, or empty.
   Lsn log_suspect;              // A batch at or after this LSN was unreadable; 0 if none was.
   std::string deleted_segment;  // A segment of the open log that was deleted; empty if none was.
-  // The LSN of the slowest other copy for which this copy retains log (LogRetention).
+  // The LSN of the slowest other copy, or of the backup, for which this copy retains log
+  // (LogRetention).
   Lsn slowest_member = kMaxLsn;
   CopySpace space;
   // The corrupt items (log batches, headers, row ranges and rows) since the daemon started.

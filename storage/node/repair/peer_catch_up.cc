@@ -236,9 +236,9 @@ void PeerCatchUp::OnLogRecycled(CopySlot& slot, CatchUp& catch_up, Lsn log_start
 void PeerCatchUp::AppendBatches(CopySlot& slot, std::string_view batches, Lsn vdl) {
   while (!batches.empty()) {
     auto view = BatchView::Parse(batches);
-    if (!view.ok())
+    if (const Status valid = view.ok() ? view->CheckRecords() : view.status(); !valid.ok())
       return log::Warning("copy {}: discarded invalid log from another copy: {}", slot.id(),
-                          ToString(view.status()));
+                          ToString(valid));
     batches.remove_prefix(view->bytes().size());
     auto padded = std::make_shared<AlignedBuffer>(view->header().padded_bytes());
     padded->Append(view->bytes());
@@ -261,9 +261,11 @@ void PeerCatchUp::CreateCopy(CopySlot& slot) {
     }
     copies_.SetVolumeIfUnknown(peer->hello.volume);
     const CopyId id(1000 + seams_.random.Next64() % (uint64_t{1} << 40));
-    const Status formatted = CopyHost::Format(seams_.disk, slot.directory,
-                                              {copies_.volume(), options_.cluster_id, options_.az},
-                                              id, MembershipState::kRebuilding, *newest);
+    Superblock first =
+        CopyHost::FirstSuperblock({copies_.volume(), options_.cluster_id, options_.az}, id,
+                                  MembershipState::kRebuilding, *newest);
+    first.lineage = peer->hello.lineage;
+    const Status formatted = CopyHost::Format(seams_.disk, slot.directory, first);
     if (const Status opened = formatted.ok() ? copies_.OpenCopy(slot) : formatted; !opened.ok()) {
       const std::string reason = fmt::format("cannot create a new copy: {}", MessageOf(opened));
       if (std::exchange(slot.blocked_reason, reason) != reason)

@@ -42,12 +42,10 @@ Status CopySet::OpenOrFormat(CopySlot& slot) {
   ASSIGN_OR_RETURN(const bool exists, CopyHost::Exists(disk_, slot.directory));
   if (!exists && !options_.create) return OkStatus();
   if (!exists) {
-    std::vector<CopyId> founding;
-    for (uint64_t id = 1; id <= kCopies; ++id) founding.emplace_back(id);
     const CopyId id(2 * options_.az_index + slot.number + 1);
-    RETURN_IF_ERROR(
-        CopyHost::Format(disk_, slot.directory, {volume_, options_.cluster_id, options_.az}, id,
-                         MembershipState::kMember, Membership::Initial(std::move(founding))));
+    RETURN_IF_ERROR(CopyHost::Format(disk_, slot.directory,
+                                     {volume_, options_.cluster_id, options_.az}, id,
+                                     MembershipState::kMember, Membership::Founding()));
     log::Info("formatted copy {} at {}", id, slot.directory);
   }
   return OpenCopy(slot);
@@ -128,6 +126,14 @@ void CopySet::RecordDurableLsn(std::function<void()> done) {
   };
   for (const auto& slot : slots_)
     slot->online() ? slot->host->RecordDurableLsn(finish_one) : finish_one();
+}
+
+Lineage CopySet::lineage() const {
+  for (const auto& slot : slots_) {
+    if (slot->host != nullptr && slot->host->superblock().lineage != Lineage())
+      return slot->host->superblock().lineage;
+  }
+  return {};
 }
 
 std::array<FeedSource, 2> CopySet::FeedSources() const {

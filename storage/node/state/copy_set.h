@@ -57,6 +57,8 @@ class CopySet {
 
   /// Returns the id of the volume. It is nil until a copy or a peer has supplied it.
   const Uuid& volume() const { return volume_; }
+  /// Returns the origin of a restored or cloned volume, as the open copies record it.
+  Lineage lineage() const;
   /// Sets the id of the volume if it is not known yet.
   void SetVolumeIfUnknown(const Uuid& volume) {
     if (volume_.IsNil()) volume_ = volume;

@@ -38,6 +38,7 @@ struct NodeOptions {
   ScrubOptions scrub;
   ArchiveOptions archive;
   uint64_t retain_log_bytes = 4ull << 30;  // The limit of LogRetention; 0 disables it.
+  bool has_backup = false;  // LogRetention also retains the log that is not backed up yet.
   SharedMemoryOptions shared_memory;
   uint64_t group_bytes = 10ull << 30;  // A larger protection group is split.
   /// A process that holds a read transaction longer is killed.

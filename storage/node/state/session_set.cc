@@ -13,6 +13,7 @@ namespace {
 
 constexpr uint64_t kPinMs = 10'000;
 constexpr uint64_t kComparedIdleMs = 5'000;
+constexpr uint64_t kComparedOnLowDiskMs = 30'000;
 
 }  // namespace
 
@@ -110,10 +111,13 @@ void SessionSet::ReleaseComparisons() {
   for (const auto& session : sessions_) session->compared.reset();
 }
 
-void SessionSet::ReleaseIdleComparisons() {
+void SessionSet::ReleaseExpiredComparisons(uint64_t held_max_ms) {
+  if (std::ranges::any_of(copies_.slots(), [](const auto& slot) { return slot->space.low(); }))
+    held_max_ms = std::min(held_max_ms, kComparedOnLowDiskMs);
   const uint64_t now_ms = clock_.MonotonicMillis();
   for (const auto& session : sessions_) {
-    if (now_ms >= session->compared_ms + kComparedIdleMs) session->compared.reset();
+    const bool idle = now_ms >= session->compared_ms + kComparedIdleMs;
+    if (idle || now_ms - session->compared_since_ms >= held_max_ms) session->compared.reset();
   }
 }
 

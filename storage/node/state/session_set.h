@@ -26,10 +26,11 @@ namespace sixfold::storage {
 /// Holds the state of one connection to the storage daemon.
 struct NodeSession {
   std::unique_ptr<Connection> connection;
-  std::string sender;          // The name of the client. It is empty until its hello.
-  bool remote = false;         // The client is on another host, with a different monotonic clock.
-  bool writes = false;         // The client has requested a promise.
-  Epoch epoch;                 // The epoch that a copy of this AZ has promised to the client.
+  std::string sender;     // The name of the client. It is empty until its hello.
+  bool remote = false;    // The client is on another host, with a different monotonic clock.
+  bool writes = false;    // The client has requested a promise.
+  bool backs_up = false;  // The client has sent PinLog, so LogRetention retains the log for it.
+  Epoch epoch;            // The epoch that a copy of this AZ has promised to the client.
   bool space_limited = false;  // The last space report that the client got had a limit.
 
   // The lowest LSNs that a peer has fetched in the current and in the previous interval. The log is
@@ -45,7 +46,8 @@ struct NodeSession {
   // Read transactions on the base stores that a peer is comparing with its own.
   std::shared_ptr<ComparedBases> compared;
   uint64_t compared_id = 0;
-  uint64_t compared_ms = 0;  // The time of the peer's last request.
+  uint64_t compared_since_ms = 0;  // The time at which the comparison began.
+  uint64_t compared_ms = 0;        // The time of the peer's last request.
 };
 
 class SessionSet {
@@ -81,8 +83,10 @@ class SessionSet {
 
   /// Ends the read transactions of all comparisons. Peers must then begin new ones.
   void ReleaseComparisons();
-  /// Ends the read transactions of the comparisons that have been idle for five seconds.
-  void ReleaseIdleComparisons();
+  /// Ends the read transactions of the comparisons that have been idle for five seconds or open for
+  /// `held_max_ms`. They keep checkpoints from reusing pages, so the limit is lower on a disk that
+  /// is low on space.
+  void ReleaseExpiredComparisons(uint64_t held_max_ms);
 
  private:
   const Clock& clock_;
