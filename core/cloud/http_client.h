@@ -1,0 +1,91 @@
+// Sends HTTP requests with libcurl. All of Sixfold's calls to external services use this client.
+//
+// 1. Every attempt is bounded: it ends when the connection cannot be established in time, when the
+//    transfer stalls, or at a deadline.
+// 2. Retries are bounded in number and in time, and are spread out by random delays.
+// 3. Redirects are not followed, so a signed request reaches only the host that it names.
+// 4. An error message contains no header and no body, because they may hold credentials.
+//
+// The client is thread-safe. Each call blocks its thread, and reuses an idle connection if there is
+// one. TLS certificates are verified, and the proxy variables of the environment apply.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/mutex.h"
+#include "core/base/status.h"
+
+namespace sixfold::cloud {
+
+struct HttpRequest {
+  std::string method;
+  std::string origin;  // The scheme, host and port, such as "https://example.com:8443".
+  std::string path;    // It starts with "/" and is percent-encoded.
+  std::string query;   // It is percent-encoded, and has no leading "?".
+  std::map<std::string, std::string> headers;  // The names are in lower case.
+  std::string_view body;                       // It is sent with PUT and POST.
+};
+
+struct HttpResponse {
+  int code = 0;
+  std::string body;
+  bool retried = false;  // True if an earlier attempt may also have reached the server.
+};
+
+struct HttpOptions {
+  int64_t connect_timeout_ms = 5'000;
+  int64_t stall_timeout_s = 10;          // An attempt ends after this long below 1 KiB/s.
+  int64_t attempt_timeout_ms = 600'000;  // An attempt that makes progress ends after this long.
+  int max_attempts = 6;
+  int64_t retry_period_ms = 15'000;  // No attempt starts later than this after the first.
+  int64_t first_delay_ms = 100;      // The limit of the random delay doubles with each attempt.
+  size_t max_response_bytes = size_t{1} << 30;
+  std::string ca_file;  // Empty means the system's certificate authorities.
+};
+
+class HttpClient {
+ public:
+  /// Builds the request for one attempt, so that each attempt can have a fresh signature.
+  using RequestBuilder = std::function<StatusOr<HttpRequest>()>;
+  /// Returns true if a response reports a temporary failure.
+  using RetryCondition = std::function<bool(const HttpResponse&)>;
+
+  explicit HttpClient(HttpOptions options);
+  ~HttpClient();
+
+  /// Sends a request once and returns the response, whatever its code. Fails with Unavailable if no
+  /// complete response arrives, in which case the request may have taken effect.
+  StatusOr<HttpResponse> Send(const HttpRequest& request);
+
+  /// Sends an idempotent request until a response does not satisfy `is_temporary` or the retries
+  /// are exhausted. Returns the outcome of the last attempt.
+  StatusOr<HttpResponse> SendWithRetries(const RequestBuilder& build,
+                                         const RetryCondition& is_temporary);
+
+  /// Makes current and future calls fail with Cancelled within about 50 ms.
+  void Cancel() { cancelled_ = true; }
+
+ private:
+  class Connection;
+
+  std::unique_ptr<Connection> TakeConnection();
+  void ReturnConnection(std::unique_ptr<Connection> connection);
+  void SleepUnlessCancelled(uint64_t delay_ms) const;
+
+  const HttpOptions options_;
+  std::atomic<bool> cancelled_ = false;
+  Mutex mutex_;
+  std::vector<std::unique_ptr<Connection>> idle_ ABSL_GUARDED_BY(mutex_);
+};
+
+/// Percent-encodes every byte that RFC 3986 reserves, except "/" if `keep_slashes` is true.
+std::string PercentEncode(std::string_view text, bool keep_slashes);
+
+}  // namespace sixfold::cloud
