@@ -24,8 +24,10 @@ help: ## List the targets
 deps: ## Install the Debian packages needed to build and run (needs root or sudo)
 	@packaging/install_packages.sh build run
 
+# If MinIO cannot be installed, the integration tests that need it are reported as skipped.
 deps-test: deps
 	@packaging/install_packages.sh test
+	-@$(PYTHON) test/integration/lib/minio.py
 
 deps-clang: deps-test
 	@packaging/install_packages.sh clang
