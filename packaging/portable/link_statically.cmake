@@ -1,6 +1,6 @@
-# Links all libraries statically except those of the system (glibc, libgcc_s, libstdc++ and OpenSSL). Only linking
-# differs from other builds, so their ccache entries are reused. If SIXFOLD_STATIC_DEPENDENCIES is on, CMakeLists.txt
-# searches for static archives and includes this file once all libraries are found.
+# Links all libraries statically except those of the system (glibc, libgcc_s, libstdc++, OpenSSL and libcurl). Only
+# linking differs from other builds, so their ccache entries are reused. If SIXFOLD_STATIC_DEPENDENCIES is on,
+# CMakeLists.txt searches for static archives and includes this file once all libraries are found.
 
 # Abseil's CMake package names the shared libraries. The static archives are in the same directory.
 get_property(imported DIRECTORY PROPERTY IMPORTED_TARGETS)
@@ -21,6 +21,12 @@ set_target_properties(portable_fmt PROPERTIES ARCHIVE_OUTPUT_DIRECTORY ${CMAKE_B
 set_target_properties(fmt::fmt PROPERTIES IMPORTED_LOCATION_NONE ${CMAKE_BINARY_DIR}/libportable_fmt.a)
 add_dependencies(fmt::fmt portable_fmt)
 set(CMAKE_SKIP_RPATH ON)  # CMake still treats fmt::fmt as a shared library.
+
+add_library(portable_curl SHARED packaging/portable/curl_stub.cc)
+set_target_properties(portable_curl PROPERTIES
+  OUTPUT_NAME curl SOVERSION 4 LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/curl_stub)
+set_target_properties(CURL::libcurl PROPERTIES IMPORTED_LOCATION ${CMAKE_BINARY_DIR}/curl_stub/libcurl.so.4)
+add_dependencies(CURL::libcurl portable_curl)
 
 # Static archives do not record their own dependencies.
 set_property(TARGET ICU::uc APPEND PROPERTY INTERFACE_LINK_LIBRARIES ICU::data)
