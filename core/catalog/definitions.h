@@ -278,6 +278,9 @@ struct TableDef {
   TableId partitioned_table_id;
   MergeDef merge;
   bool temporary = false;
+  /// Set in a definition that was read from the backtrack window, for AS OF TIMESTAMP. The rows are
+  /// then read at this LSN too, without locks and without the transaction's changes. Not persisted.
+  std::optional<Lsn> as_of;
   int64_t create_time_s = 0;
   /// The ColumnDef::storage_id of the next column to be added.
   uint32_t next_storage_id = 1;

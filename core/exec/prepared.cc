@@ -1,6 +1,8 @@
 // Implements PreparedStatement. The plan is cached, and is rebuilt when a definition that it
 // depends on changes or when the parameter types differ from those it was built for.
+#include "core/base/check.h"
 #include "core/base/memory_account.h"
+#include "core/exec/as_of_times.h"
 #include "core/exec/explain_json.h"
 #include "core/exec/index_dives.h"
 #include "core/exec/plan.h"
@@ -37,12 +39,34 @@ bool ChangesRows(const sql::Statement& tree) {
          tree.kind == Kind::kLoadData;
 }
 
+/// Stands in for the plan of a statement with AS OF TIMESTAMP until the statement is executed.
+class DeferredPlan final : public Plan {
+ public:
+  StatementResult Run(Execution&, ResultSink&) const override {
+    CHECK(false, "a statement with AS OF TIMESTAMP must be planned before it runs");
+    return {};
+  }
+};
+
+/// Abandons planning at the first AS OF TIMESTAMP clause, whose time is not known yet.
+class DeferringResolver final : public plan::AsOfResolver {
+ public:
+  struct Deferred {};
+  plan::AsOfPoint Resolve(const sql::Expression&) override { throw Deferred(); }
+};
+
 class PreparedPlan final : public PreparedStatement {
  public:
   PreparedPlan(SessionContext& session, const sql::Statement& tree, std::string_view text,
                std::span<const types::DataType> types)
       : tree_(tree), text_(text), types_(types.begin(), types.end()) {
-    plan_ = NewPlan(session, types, {});
+    try {
+      DeferringResolver resolver;
+      plan_ = NewPlan(session, types, {}, &resolver);
+    } catch (const DeferringResolver::Deferred&) {
+      plan_ = std::make_shared<DeferredPlan>();
+      reads_past_ = true;
+    }
     plans_made_ = 1;
     parameter_count_ = plan_->memory.parameter_count;
     columns_ = plan_->columns;
@@ -52,8 +76,18 @@ class PreparedPlan final : public PreparedStatement {
   uint32_t parameter_count() const override { return parameter_count_; }
   std::span<const ResultColumn> columns() const override { return columns_; }
 
+  bool reads_past() const override { return reads_past_; }
+
+  void ResolveAsOf(SessionContext& session, std::span<const Parameter> parameters) override {
+    if (!reads_past_) return;
+    as_of_resolved_ = false;
+    Replan(session, parameters);
+    as_of_resolved_ = true;
+  }
+
   StatementResult Execute(SessionContext& session, std::span<const Parameter> parameters,
                           ResultSink& sink) override {
+    if (reads_past_) return ExecuteAsOf(session, parameters, sink);
     AcquireDefinitionLocks(session);
     const bool outdated = !IsCurrent(session);
     if (outdated || !types_known_ || plan_->memory.volatile_plan || !TypesMatch(parameters)) {
@@ -61,16 +95,7 @@ class PreparedPlan final : public PreparedStatement {
       if (outdated) ++outdated_plans_;
       AcquireDefinitionLocks(session);
     }
-    RequirePrivileges(session);
-    RequireConvertibleParameters(parameters);
-    for (const std::string& text : plan_->memory.unresolved_hints)
-      session.diagnostics().Add(types::Severity::kWarning, ErrorCode::kUnresolvedHintName, text);
-    if (ChangesRows(tree_)) session.transaction().MarkReadsForChanges();
-    Execution execution(session, Subqueries(), parameters, plan_->memory.constant_count,
-                        plan_->memory.state_count);
-    const bool strict = plan_->strict && (session.sql_mode() & types::kSqlModeStrict) != 0;
-    const types::StrictScope scope(&session.diagnostics(), strict);
-    return plan_->Run(execution, sink);
+    return RunPlan(session, parameters, sink);
   }
 
   void RequirePrivileges(SessionContext& session) const override {
@@ -83,13 +108,14 @@ class PreparedPlan final : public PreparedStatement {
 
   std::unique_ptr<PreparedStatement> Share() const override {
     const PlanMemory& memory = plan_->memory;
-    if (!types_known_ || memory.volatile_plan || memory.session_only) return nullptr;
+    if (reads_past_ || !types_known_ || memory.volatile_plan || memory.session_only) return nullptr;
     return std::unique_ptr<PreparedStatement>(new PreparedPlan(*this));
   }
 
   bool needs_transaction() const override {
     const PlanMemory& memory = plan_->memory;
-    return !memory.blocks.empty() || !memory.used_tables.empty() || !memory.used_functions.empty();
+    return reads_past_ || !memory.blocks.empty() || !memory.used_tables.empty() ||
+           !memory.used_functions.empty();
   }
 
   bool IsCurrent(SessionContext& session) const override {
@@ -101,6 +127,7 @@ class PreparedPlan final : public PreparedStatement {
       if ((function == nullptr ? 0 : function->version) != used.version) return false;
     }
     for (const PlanMemory::UsedTable& used : plan_->memory.used_tables) {
+      if (used.is_past) continue;
       if (used.is_view) {
         const catalog::ViewPtr view = catalog.FindView(used.schema, used.name);
         if (view == nullptr || view->version != used.version) return false;
@@ -131,14 +158,48 @@ class PreparedPlan final : public PreparedStatement {
  private:
   PreparedPlan(const PreparedPlan&) = default;
 
+  StatementResult RunPlan(SessionContext& session, std::span<const Parameter> parameters,
+                          ResultSink& sink) const {
+    RequirePrivileges(session);
+    RequireConvertibleParameters(parameters);
+    for (const std::string& text : plan_->memory.unresolved_hints)
+      session.diagnostics().Add(types::Severity::kWarning, ErrorCode::kUnresolvedHintName, text);
+    if (ChangesRows(tree_)) session.transaction().MarkReadsForChanges();
+    Execution execution(session, Subqueries(), parameters, plan_->memory.constant_count,
+                        plan_->memory.state_count);
+    const bool strict = plan_->strict && (session.sql_mode() & types::kSqlModeStrict) != 0;
+    const types::StrictScope scope(&session.diagnostics(), strict);
+    return plan_->Run(execution, sink);
+  }
+
+  StatementResult ExecuteAsOf(SessionContext& session, std::span<const Parameter> parameters,
+                              ResultSink& sink) {
+    if (!std::exchange(as_of_resolved_, false)) Replan(session, parameters);
+    AcquireDefinitionLocks(session);
+    if (!IsCurrent(session)) {
+      Replan(session, parameters);
+      AcquireDefinitionLocks(session);
+    }
+    try {
+      return RunPlan(session, parameters, sink);
+    } catch (const SqlError& error) {
+      // Storage reports a window that has passed during the statement in terms of LSNs.
+      if (error.code() == ErrorCode::kUnknownError && earliest_as_of_us_)
+        RequireNotBeforeWindow(session, *earliest_as_of_us_);
+      throw;
+    }
+  }
+
   std::shared_ptr<const Plan> NewPlan(SessionContext& session,
                                       std::span<const types::DataType> types,
-                                      std::span<const Parameter> values) const {
+                                      std::span<const Parameter> values,
+                                      plan::AsOfResolver* as_of) const {
     const IndexDives dives(session, values);
     const MemoryGrowth growth;
-    std::unique_ptr<Plan> plan = MakePlan(session, tree_, text_, {types, &dives});
+    std::unique_ptr<Plan> plan = MakePlan(session, tree_, text_, {types, &dives, as_of});
     for (const PlanMemory::UsedTable& used : plan->memory.used_tables)
-      plan->tables.push_back({used.schema, used.name, used.alias, used.writes, used.is_view});
+      plan->tables.push_back(
+          {used.schema, used.name, used.alias, used.writes, used.is_view, used.is_past});
     plan->bytes = growth.bytes();
     return plan;
   }
@@ -183,7 +244,10 @@ class PreparedPlan final : public PreparedStatement {
                         types_[i].id != types::TypeId::kNull;
       types.push_back(keep ? types_[i] : parameters[i].type);
     }
-    plan_ = NewPlan(session, types, parameters);
+    AsOfTimes times(session, text_, parameters);
+    plan_ = NewPlan(session, types, parameters, &times);
+    earliest_as_of_us_ = times.earliest_us();
+    reads_past_ |= earliest_as_of_us_.has_value();
     ++plans_made_;
     types_ = std::move(types);
     types_known_ = true;
@@ -200,6 +264,9 @@ class PreparedPlan final : public PreparedStatement {
   uint32_t parameter_count_ = 0;
   bool types_known_ = false;
   TableId ignored_temporary_table_;
+  bool reads_past_ = false;
+  bool as_of_resolved_ = false;  // True if ResolveAsOf() has built the plan for the next execution.
+  std::optional<int64_t> earliest_as_of_us_;  // The earliest time that the current plan reads.
 };
 
 }  // namespace

@@ -4,6 +4,9 @@
 // statement, or an EXPLAIN of one. Every execution checks the versions of the definitions that the
 // plan depends on, and rebuilds a stale plan automatically.
 //
+// A statement with AS OF TIMESTAMP is the exception. It is planned for each execution, and has no
+// columns, tables or parameter count before that.
+//
 // DDL and account statements are in core/exec/ddl.h. SET, SHOW, USE, KILL and transaction control
 // statements are in core/server.
 #pragma once
@@ -36,6 +39,12 @@ class PreparedStatement {
   virtual uint32_t parameter_count() const = 0;
   /// Returns the result columns, or an empty span if the statement has no result set.
   virtual std::span<const ResultColumn> columns() const = 0;
+  /// Returns true if the statement has an AS OF TIMESTAMP clause.
+  virtual bool reads_past() const = 0;
+  /// Plans a statement with AS OF TIMESTAMP for the next Execute(), which must get the same
+  /// parameters. Call it before inspecting the columns or tables; otherwise Execute() calls it.
+  /// Does nothing for other statements. Throws SqlError on failure.
+  virtual void ResolveAsOf(SessionContext& session, std::span<const Parameter> parameters) = 0;
   /// Executes the statement in the session's transaction and sends its rows to `sink`. The
   /// dispatcher calls this between BeginStatement() and EndStatement(). Throws SqlError on failure.
   virtual StatementResult Execute(SessionContext& session, std::span<const Parameter> parameters,

@@ -1,14 +1,21 @@
 // Defines the information about a statement's parameters that is available to the planner: their
-// types, and a way to estimate how many rows their current values select.
+// types, and a way to estimate how many rows their current values select. It also
+// defines how the planner learns the times of AS OF TIMESTAMP clauses.
 #pragma once
 
 #include <optional>
 #include <span>
+#include <string>
 
+#include "core/base/ids.h"
 #include "core/types/data_type.h"
 
 namespace sixfold::catalog {
 struct TableDef;
+}
+
+namespace sixfold::sql {
+struct Expression;
 }
 
 namespace sixfold::plan {
@@ -28,10 +35,25 @@ class RangeCounter {
                                      uint32_t constant_count) const = 0;
 };
 
+/// The point in the backtrack window that an AS OF TIMESTAMP clause refers to.
+struct AsOfPoint {
+  Lsn lsn;
+  std::string text;  // The time in the session's time zone, for messages.
+};
+
+/// Evaluates AS OF TIMESTAMP clauses. A plan that uses a result is valid for one execution only.
+class AsOfResolver {
+ public:
+  virtual ~AsOfResolver() = default;
+  /// Returns the point that `time` refers to. Throws SqlError if that point cannot be read.
+  virtual AsOfPoint Resolve(const sql::Expression& time) = 0;
+};
+
 /// The parameter information that is passed to the binder.
 struct KnownParameters {
   std::span<const types::DataType> types;  // The types of the first parameters.
   const RangeCounter* counter = nullptr;   // If null, row counts come from the cost model.
+  AsOfResolver* as_of = nullptr;           // If null, AS OF TIMESTAMP is refused.
 };
 
 }  // namespace sixfold::plan

@@ -1,8 +1,10 @@
 // Defines ResultColumn, the metadata that a client receives for a column of a result set.
 #pragma once
 
+#include <optional>
 #include <string>
 
+#include "core/base/ids.h"
 #include "core/types/data_type.h"
 
 namespace sixfold::plan {
@@ -27,6 +29,7 @@ struct ResultColumn {
   // If the column is read through a view or derived table, these are sent to the client in place of
   // `original_table` and `original_name`.
   std::string view, name_in_from;
+  std::optional<Lsn> as_of;  // The LSN of `original_table`, if it is read AS OF TIMESTAMP.
   types::DataType type;
   ColumnSource source = ColumnSource::kFunction;
   /// True if the values pass through an internal temporary table, whose column then describes them.

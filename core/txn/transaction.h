@@ -26,6 +26,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -222,6 +223,13 @@ class Transaction {
   virtual CatalogView& catalog() = 0;
   /// Returns the interface through which DDL changes definitions.
   virtual CatalogWriter& catalog_writer() = 0;
+  /// Returns the LSN that was current at `time_us` (microseconds since 1970), for use with
+  /// CatalogView::FindTableAt(). Returns nullopt if the time precedes the backtrack window or there
+  /// is no window. The result does not depend on the transaction's snapshot.
+  virtual std::optional<Lsn> LsnAt(int64_t time_us) = 0;
+  /// Returns the earliest time that LsnAt() accepts, or nullopt if there is no backtrack window or
+  /// it cannot be read. Does not wait.
+  virtual std::optional<int64_t> EarliestTime() = 0;
   /// Returns a TableReader for `table`. It must not outlive the transaction.
   virtual std::unique_ptr<TableReader> NewReader(const catalog::TablePtr& table) = 0;
   /// Takes the intention lock on `table` and returns a writer for it, which must not outlive the
@@ -255,6 +263,7 @@ class Transaction {
     std::string_view schema, table, alias;
     bool writes = false;
     bool is_view = false;
+    bool is_past = false;  // True for a table that is read AS OF TIMESTAMP. It is never locked.
   };
   /// Returns true if any session of this instance holds or waits for table locks. Statements must
   /// then call LockStatementTables() before they read the first row.

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "core/catalog/partitioning.h"
 #include "core/txn/catalog/catalog_store.h"
+#include "core/txn/state/past_views.h"
 #include "core/txn/state/pending_changes.h"
 #include "core/txn/state/read_views.h"
 #include "core/txn/state/temporary_tables.h"
@@ -54,6 +56,25 @@ catalog::TablePtr VolumeCatalogView::FindPermanentTable(std::string_view schema,
 catalog::ViewPtr VolumeCatalogView::FindView(std::string_view schema, std::string_view view) {
   return Find<catalog::ViewPtr>([&](CatalogCache& cache) { return cache.View(schema, view); },
                                 [&](CatalogReader& reader) { return reader.View(schema, view); });
+}
+
+CatalogReader VolumeCatalogView::ReaderAt(Lsn lsn) {
+  return {views_.Past().At(lsn)->slot().Use(), nullptr};
+}
+
+catalog::TablePtr VolumeCatalogView::FindTableAt(std::string_view schema, std::string_view table,
+                                                 Lsn lsn) {
+  const catalog::TablePtr stored = ReaderAt(lsn).Table(schema, table);
+  if (stored == nullptr) return nullptr;
+  auto past = std::make_shared<catalog::TableDef>(*stored);
+  past->as_of = lsn;
+  catalog::MakeStores(past.get());
+  return past;
+}
+
+catalog::ViewPtr VolumeCatalogView::FindViewAt(std::string_view schema, std::string_view view,
+                                               Lsn lsn) {
+  return ReaderAt(lsn).View(schema, view);
 }
 
 catalog::RoutinePtr VolumeCatalogView::FindRoutine(std::string_view schema,
@@ -131,19 +152,27 @@ catalog::AccountSetPtr VolumeCatalogView::Accounts() {
   return std::make_shared<const catalog::AccountSet>(reader.Accounts());
 }
 
+IndexStatistics& VolumeCatalogView::StatisticsOf(const catalog::TableDef& table) {
+  if (table.as_of) return views_.Past().At(*table.as_of)->statistics();
+  return context_.manager().index_statistics();
+}
+
+uint64_t VolumeCatalogView::RowsOfStore(const catalog::TableDef& store) {
+  if (store.as_of) return ReaderAt(*store.as_of).TableRows(store.id);
+  return context_.manager().EstimatedRows(store);
+}
+
 double VolumeCatalogView::RowsPerKey(const catalog::TableDef& table, const catalog::IndexDef& index,
                                      size_t parts) {
   if (table.temporary || table.merge.active || parts == 0) return 0;
-  TransactionManager& manager = context_.manager();
   if (!table.stores.empty()) {  // Use the largest partition as a sample of all.
     const auto largest = std::max_element(
-        table.stores.begin(), table.stores.end(), [&](const auto& a, const auto& b) {
-          return manager.EstimatedRows(*a) < manager.EstimatedRows(*b);
-        });
+        table.stores.begin(), table.stores.end(),
+        [&](const auto& a, const auto& b) { return RowsOfStore(*a) < RowsOfStore(*b); });
     return RowsPerKey(**largest, index, parts);
   }
-  const auto rows = static_cast<double>(manager.EstimatedRows(table));
-  return manager.index_statistics().RowsPerKey(table, index, parts, rows);
+  const auto rows = static_cast<double>(RowsOfStore(table));
+  return StatisticsOf(table).RowsPerKey(table, index, parts, rows);
 }
 
 std::optional<double> VolumeCatalogView::RowsInRange(const catalog::TableDef& table, uint32_t index,
@@ -155,7 +184,7 @@ std::optional<double> VolumeCatalogView::RowsInRange(const catalog::TableDef& ta
     std::string begin, end;
     if (EncodeRange(store, store.indexes[index], lower, upper, &begin, &end) == RangeShape::kEmpty)
       return 0.0;
-    return context_.manager().index_statistics().KeysBetween(begin, end);
+    return StatisticsOf(table).KeysBetween(begin, end);
   };
   if (table.stores.empty()) return count(table);
   double rows = 0;
@@ -166,8 +195,8 @@ std::optional<double> VolumeCatalogView::RowsInRange(const catalog::TableDef& ta
 std::shared_ptr<const catalog::Histogram> VolumeCatalogView::Histogram(
     const catalog::TableDef& table, const catalog::ColumnDef& column) {
   if (table.temporary) return nullptr;
-  const std::string bytes = ListWith(
-      [&](CatalogReader& reader) { return reader.Histogram(table.id, column.storage_id); });
+  const auto read = [&](auto&& reader) { return reader.Histogram(table.id, column.storage_id); };
+  const std::string bytes = table.as_of ? read(ReaderAt(*table.as_of)) : ListWith(read);
   std::optional<catalog::Histogram> histogram = catalog::DecodeHistogram(bytes);
   const uint16_t collation = column.type.collation == nullptr ? 0 : column.type.collation->id;
   if (!histogram || histogram->type != column.type.id || histogram->collation != collation)
@@ -185,10 +214,8 @@ uint64_t VolumeCatalogView::EstimatedRows(const catalog::TableDef& table) {
     }
     return rows;
   }
-  if (table.stores.empty()) return context_.manager().EstimatedRows(table);
-  for (const catalog::TablePtr& store : table.stores) {
-    rows += context_.manager().EstimatedRows(*store);
-  }
+  if (table.stores.empty()) return RowsOfStore(table);
+  for (const catalog::TablePtr& store : table.stores) rows += RowsOfStore(*store);
   return rows;
 }
 

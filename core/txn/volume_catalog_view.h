@@ -11,6 +11,8 @@ class ReadView;
 
 namespace sixfold::txn {
 
+class CatalogReader;
+class IndexStatistics;
 class PendingChanges;
 class ReadViews;
 class TransactionContext;
@@ -25,6 +27,8 @@ class VolumeCatalogView final : public CatalogView {
   catalog::TablePtr FindTable(std::string_view schema, std::string_view table) override;
   catalog::TablePtr FindPermanentTable(std::string_view schema, std::string_view table) override;
   catalog::ViewPtr FindView(std::string_view schema, std::string_view view) override;
+  catalog::TablePtr FindTableAt(std::string_view schema, std::string_view table, Lsn lsn) override;
+  catalog::ViewPtr FindViewAt(std::string_view schema, std::string_view view, Lsn lsn) override;
   catalog::RoutinePtr FindRoutine(std::string_view schema, catalog::RoutineType type,
                                   std::string_view name) override;
   std::vector<catalog::SchemaPtr> ListSchemas() override;
@@ -54,6 +58,12 @@ class VolumeCatalogView final : public CatalogView {
   /// Calls `list` with a CatalogReader over the definitions that the transaction sees.
   template <typename List>
   auto ListWith(List list);
+  /// Returns a reader over the definitions at `lsn` in the backtrack window, for immediate use.
+  CatalogReader ReaderAt(Lsn lsn);
+  /// Returns the statistics that describe the current or the past `table`, for immediate use.
+  IndexStatistics& StatisticsOf(const catalog::TableDef& table);
+  /// Returns the estimated number of rows in an unpartitioned table or in one partition.
+  uint64_t RowsOfStore(const catalog::TableDef& store);
 
   const TransactionContext& context_;
   const PendingChanges& changes_;

@@ -7,6 +7,7 @@
 #include "core/txn/catalog/catalog_store.h"
 #include "core/txn/lock/definition_hold.h"
 #include "core/txn/online_ddl/unfinished_keys.h"
+#include "core/txn/state/past_views.h"
 #include "core/txn/state/temporary_tables.h"
 #include "core/txn/table/fulltext_index.h"
 #include "core/txn/table/grouped_auto_increment.h"
@@ -206,6 +207,14 @@ CatalogWriter& VolumeTransaction::catalog_writer() {
   return catalog_writer_;
 }
 
+std::optional<Lsn> VolumeTransaction::LsnAt(int64_t time_us) {
+  return views_.Past().LsnAt(time_us);
+}
+
+std::optional<int64_t> VolumeTransaction::EarliestTime() {
+  return EarliestTimeInWindow(context_.manager().reader());
+}
+
 std::unique_ptr<TableReader> VolumeTransaction::NewReader(const catalog::TablePtr& table) {
   context_.CheckOpen();
   if (table->partitioning.active()) return std::make_unique<PartitionedReader>(parts_, table);
@@ -214,6 +223,7 @@ std::unique_ptr<TableReader> VolumeTransaction::NewReader(const catalog::TablePt
 }
 
 std::unique_ptr<TableWriter> VolumeTransaction::NewWriter(const catalog::TablePtr& table) {
+  CHECK(!table->as_of);
   if (!table->temporary) context_.RequireWritable();
   metadata_locks_.LockForRowAccess(table, LockMode::kIntendExclusive);
   if (table->partitioning.active()) return std::make_unique<PartitionedWriter>(parts_, table);

@@ -78,6 +78,8 @@ class VolumeTransaction final : public Transaction {
 
   CatalogView& catalog() override { return catalog_view_; }
   CatalogWriter& catalog_writer() override;
+  std::optional<Lsn> LsnAt(int64_t time_us) override;
+  std::optional<int64_t> EarliestTime() override;
   std::unique_ptr<TableReader> NewReader(const catalog::TablePtr& table) override;
   std::unique_ptr<TableWriter> NewWriter(const catalog::TablePtr& table) override;
   std::unique_ptr<FulltextIndex> NewFulltextIndex(const catalog::TablePtr& table,

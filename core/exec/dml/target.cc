@@ -4,6 +4,7 @@
 
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
+#include "core/sql/as_of_target.h"
 #include "core/txn/table/table_writer.h"
 #include "core/types/compare_values.h"
 #include "core/types/error/diagnostics.h"
@@ -14,8 +15,9 @@
 namespace sixfold::exec {
 
 void MakeTarget(Binder& binder, TableRef* ref) {
+  if (ref->table->as_of) throw sql::AsOfTargetError(ref->alias);
   for (PlanMemory::UsedTable& used : binder.memory().used_tables) {
-    const bool named = used.alias.empty() || used.alias == ref->alias;
+    const bool named = !used.is_past && (used.alias.empty() || used.alias == ref->alias);
     if (named && used.schema == ref->schema && used.name == ref->name) used.writes = true;
   }
   ref->lock = txn::LockMode::kExclusive;

@@ -22,6 +22,7 @@ OutputColumn ColumnOf(const catalog::TableDef& table, const TableRef& ref, uint3
   column.type = def.type;
   column.info.schema = table.schema;
   column.info.original_table = table.name;
+  column.info.as_of = table.as_of;
   column.info.table = ref.alias;
   column.info.name = column.info.original_name = def.name;
   column.info.type = def.type;
@@ -127,14 +128,20 @@ TableRef* Binder::AddBaseTable(QueryBlock* block, Scope* scope, const sql::Table
                                      arena()->Copy(alias.empty() ? name.table : alias), named_view_,
                                      named_view_alias_});
   }
+  return NewBaseTableRef(scope, schema, alias.empty() ? name.table : alias, table, virtual_table);
+}
+
+TableRef* Binder::NewBaseTableRef(Scope* scope, std::string_view schema, std::string_view alias,
+                                  const catalog::TablePtr& table,
+                                  const VirtualTable* virtual_table) {
   TableRef* ref =
       NewTableRef(scope, virtual_table != nullptr ? TableKind::kVirtual : TableKind::kBase);
   ref->schema = schema;
   ref->name = table->name;
-  ref->alias = alias.empty() ? std::string(name.table) : std::string(alias);
+  ref->alias = alias;
   ref->table = table;
   ref->virtual_table = virtual_table;
-  ref->lock = virtual_table == nullptr ? forced_lock : txn::LockMode::kNone;
+  ref->lock = virtual_table == nullptr && !table->as_of ? forced_lock : txn::LockMode::kNone;
   for (uint32_t c = 0; c < table->columns.size(); c++)
     ref->columns.push_back(ColumnOf(*table, *ref, c));
   return ref;
@@ -168,6 +175,8 @@ void Binder::BindBaseTable(const sql::BaseTable& base, Scope* scope, JoinNest* n
     for (const CteEntry* entry = scope->ctes; entry != nullptr; entry = entry->outer) {
       CountWork();
       if (entry->cte != nullptr && EqualNames(entry->cte->name, base.name.table)) {
+        if (base.as_of != nullptr)
+          throw MakeError(ErrorCode::kWrongUsage, "AS OF TIMESTAMP", "a common table expression");
         return BindCte(const_cast<CteEntry*>(entry),
                        base.alias.empty() ? base.name.table : base.alias, scope, nest);
       }
@@ -177,6 +186,8 @@ void Binder::BindBaseTable(const sql::BaseTable& base, Scope* scope, JoinNest* n
                                                     : base.name.schema);
   if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
   RequireTableVisible(target_depth_ > 0 ? target_command_ : "SELECT", schema, base.name.table);
+  if (base.as_of != nullptr)
+    return FinishBaseTable(base, AddPastTable(base, schema, scope), scope, nest);
   if (resolved != nullptr && !InView()) resolved->AddTable(base, arena()->Copy(schema));
   txn::CatalogView& catalog = session_.transaction().catalog();
   const catalog::TablePtr known = InView() ? catalog.FindPermanentTable(schema, base.name.table)
@@ -195,7 +206,11 @@ void Binder::BindBaseTable(const sql::BaseTable& base, Scope* scope, JoinNest* n
       return;
     }
   }
-  TableRef* ref = AddBaseTable(scope->block, scope, base.name, base.alias);
+  FinishBaseTable(base, AddBaseTable(scope->block, scope, base.name, base.alias), scope, nest);
+}
+
+void Binder::FinishBaseTable(const sql::BaseTable& base, TableRef* ref, Scope* scope,
+                             JoinNest* nest) {
   RequireColumns("SELECT", ref->schema, ref->name);
   for (const sql::IndexHint& hint : base.hints) {
     std::vector<std::string>* list = hint.kind == sql::IndexHintKind::kUse     ? &ref->hints.use

@@ -18,6 +18,7 @@ Binder::Binder(SessionContext& session, const FunctionLibrary& functions, PlanMe
       memory_(memory),
       parameter_types_(parameters.types.begin(), parameters.types.end()),
       range_counter_(parameters.counter),
+      as_of_resolver_(parameters.as_of),
       text_(text) {}
 
 std::string_view Binder::session_function_schema() const { return session_.current_schema(); }

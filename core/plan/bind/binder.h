@@ -18,6 +18,7 @@
 //   bind_query.cc           set operations, VALUES and common table expressions
 //   bind_select.cc          the clauses of one SELECT
 //   bind_from.cc            table names; see also bind_join, bind_derived and bind_json_table
+//   bind_as_of.cc           tables that are read AS OF TIMESTAMP
 //   expression/             literals, names, operators, calls, aggregates and window functions
 //   subquery/               subqueries, semijoins and other subquery strategies
 //   locking_clauses.cc      FOR UPDATE and FOR SHARE
@@ -429,6 +430,14 @@ class Binder final : public OptimizerContext {
   // The FROM clause (bind_from.cc, bind_join.cc, bind_derived.cc, bind_json_table.cc).
   void BindFrom(const sql::TableReference& from, Scope* scope, JoinNest* nest);
   void BindBaseTable(const sql::BaseTable& base, Scope* scope, JoinNest* nest);
+  /// Resolves `base` at the time of its AS OF TIMESTAMP clause, and adds it to the block of
+  /// `scope`. Throws if the time cannot be read or the name did not refer to a base table then.
+  TableRef* AddPastTable(const sql::BaseTable& base, const std::string& schema, Scope* scope);
+  /// Adds a base table to the block of `scope`, or a virtual table if `virtual_table` is not null.
+  TableRef* NewBaseTableRef(Scope* scope, std::string_view schema, std::string_view alias,
+                            const catalog::TablePtr& table, const VirtualTable* virtual_table);
+  /// Applies the index hints and partitions of `base` to `ref`, and adds it to `scope` and `nest`.
+  void FinishBaseTable(const sql::BaseTable& base, TableRef* ref, Scope* scope, JoinNest* nest);
   void BindDerived(const sql::DerivedTable& derived, Scope* scope, JoinNest* nest);
   void BindJsonTable(const sql::JsonTable& json, Scope* scope, JoinNest* nest);
   /// Makes the columns of all tables bound so far visible, as a LATERAL table requires. Returns the
@@ -531,6 +540,7 @@ class Binder final : public OptimizerContext {
   PlanMemory& memory_;
   std::vector<types::DataType> parameter_types_;
   const RangeCounter* range_counter_;
+  AsOfResolver* as_of_resolver_;
   std::string_view text_;
 
   /// A query counts as this many levels, because its plan is a stack of several nodes.

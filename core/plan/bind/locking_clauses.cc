@@ -71,6 +71,12 @@ void LockUnderlyingTables(const sql::LockingClause& clause, const FromTable& tab
   if (ViewOf(table) != nullptr) {
     for (const FromTable& inner : table.merged->scope->tables) LockUnderlyingTables(clause, inner);
   } else if (table.ref != nullptr && table.ref->kind == TableKind::kBase) {
+    if (table.ref->table->as_of) {
+      throw SqlError(ErrorCode::kWrongUsage, "HY000",
+                     fmt::format("Cannot lock the rows of '{}' because it is read AS OF TIMESTAMP; "
+                                 "name the other tables in FOR UPDATE OF or FOR SHARE OF",
+                                 table.alias));
+    }
     table.ref->lock = std::max(table.ref->lock, LockOf(clause.strength));
     table.ref->wait = WaitOf(clause.wait);
   }

@@ -45,13 +45,14 @@ struct PlanMemory {
     bool is_view = false;
     std::string alias;  // The name or alias in the statement. It is empty inside a view.
     bool writes = false;
+    bool is_past = false;  // True if it is read AS OF TIMESTAMP. `version` is then of that time.
   };
   std::vector<UsedTable> used_tables;
-  /// Records that the plan depends on the current version of `table`.
+  /// Records that the plan depends on this version of `table`.
   void UseTable(std::string_view schema, std::string_view name, const catalog::TableDef& table,
                 std::string_view alias, bool writes = false) {
-    used_tables.push_back(
-        {std::string(schema), std::string(name), table.version, false, std::string(alias), writes});
+    used_tables.push_back({std::string(schema), std::string(name), table.version, false,
+                           std::string(alias), writes, table.as_of.has_value()});
     session_only |= table.temporary;
   }
 

@@ -49,6 +49,7 @@ exec::PreparedStatement& PlanRunner::FindOrBuildPlan(const StatementRequest& req
 
 exec::StatementResult PlanRunner::Execute(exec::PreparedStatement& plan,
                                           const StatementRequest& request, exec::ResultSink& sink) {
+  plan.ResolveAsOf(session_, request.parameters);
   if (session_.transaction_state().xa() != nullptr) RequireTablesAllowedInXa(session_, plan);
   if (bracket_.in_function()) RequireUnusedTargets(plan);
   monitor_.AuditTableAccess(plan.tables());
@@ -71,7 +72,7 @@ void PlanRunner::RequireUnusedTargets(const exec::PreparedStatement& plan) const
     if (!target.writes) continue;
     for (const exec::PreparedStatement* outer : running_) {
       for (const txn::Transaction::NamedTable& used : outer->tables()) {
-        if (used.table != target.table || used.schema != target.schema) continue;
+        if (used.is_past || used.table != target.table || used.schema != target.schema) continue;
         throw MakeError(ErrorCode::kCantUpdateUsedTableInSfOrTrg, target.table);
       }
     }

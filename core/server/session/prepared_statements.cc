@@ -217,7 +217,8 @@ void ParseAndPlan(Session& session, Prepared* prepared) {
   TablesChangedBy(session, *prepared->tree);
   if (IsPlannedByExecutor(*prepared->tree)) {
     prepared->plan = Plan(session, *prepared);
-    prepared->parameter_count = prepared->plan->parameter_count();
+    if (!prepared->plan->reads_past())
+      prepared->parameter_count = prepared->plan->parameter_count();
   }
 }
 

@@ -83,6 +83,7 @@ struct BaseTable : TableReference {
   TableName name;
   std::string_view alias;
   List<std::string_view> partitions;
+  Expression* as_of = nullptr;  // The time in AS OF TIMESTAMP, or null.
   List<IndexHint> hints;
 };
 

@@ -1,6 +1,7 @@
 // Parses INSERT, REPLACE, UPDATE, DELETE, LOAD DATA, CALL, DO, HANDLER and top-level SELECT.
 #include <optional>
 
+#include "core/sql/as_of_target.h"
 #include "core/sql/hint_placer.h"
 #include "core/sql/parse/grammar.h"
 #include "core/sql/program_scope.h"
@@ -168,6 +169,8 @@ Statement* Parser::ParseUpdate() {
   update->low_priority = Accept(K::kLowPriority);
   update->ignore = Accept(K::kIgnore);
   update->tables = ParseTableList();
+  if (const auto* base = TryAs<BaseTable>(update->tables); base && base->as_of != nullptr)
+    throw AsOfTargetError(base->alias.empty() ? base->name.table : base->alias);
   Expect(K::kSet);
   update->assignments = ParseAssignments();
   if (Accept(K::kWhere)) update->where = ParseExpr();
@@ -219,12 +222,13 @@ Statement* Parser::ParseDelete() {
     if (Accept(K::kWhere)) remove->where = ParseExpr();
     return Finish(remove);
   }
-  if (!Is(K::kPartition)) table->alias = OptionalAlias();
+  if (!Is(K::kPartition) && !StartsAsOf()) table->alias = OptionalAlias();
   if (Accept(K::kPartition)) {
     Expect(T::kLeftParen);
     table->partitions = NameList();
     Expect(T::kRightParen);
   }
+  if (ParseOptionalAsOf() != nullptr) throw AsOfTargetError(table->name.table);
   remove->tables = Finish(table);
   if (Accept(K::kWhere)) remove->where = ParseExpr();
   if (Is(K::kOrder)) {

@@ -280,6 +280,9 @@ class Parser {
   TableOrQuery ParseTableOrQuery();
   TableReference* ParseDerived(QueryExpression* query, bool lateral, uint32_t begin);
   BaseTable* ParseBaseTable();
+  bool StartsAsOf() { return Is(K::kAs) && PeekIs(1, K::kOf); }
+  /// Parses AS OF TIMESTAMP and returns its expression, or returns null if the clause is absent.
+  Expression* ParseOptionalAsOf();
   void ParseIndexHints(BaseTable* table);
   TableReference* ParseJsonTable();
   List<JsonTableColumn*> ParseJsonColumns();

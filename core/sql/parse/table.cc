@@ -202,13 +202,23 @@ BaseTable* Parser::ParseBaseTable() {
     table->partitions = NameList();
     Expect(T::kRightParen);
   }
+  table->as_of = ParseOptionalAsOf();
   if (Accept(T::kEqual)) {
     table->alias = Identifier();
   } else {
     table->alias = OptionalAlias();
   }
+  if (table->as_of == nullptr) table->as_of = ParseOptionalAsOf();
   ParseIndexHints(table);
   return Finish(table);
+}
+
+// OF is a reserved word, so AS OF never begins an alias.
+Expression* Parser::ParseOptionalAsOf() {
+  if (!StartsAsOf()) return nullptr;
+  Expect(K::kAs, K::kOf);
+  Expect(K::kTimestamp);
+  return ParseExpr();
 }
 
 void Parser::ParseIndexHints(BaseTable* table) {

@@ -313,6 +313,10 @@ void Printer::PrintBase(const BaseTable& table) {
     Text(" ");
     Name(table.alias);
   }
+  if (table.as_of != nullptr) {
+    Text(" AS OF TIMESTAMP ");
+    Print(*table.as_of);
+  }
   for (const IndexHint& hint : table.hints) {
     constexpr std::string_view kKinds[] = {" USE INDEX ", " FORCE INDEX ", " IGNORE INDEX "};
     constexpr std::string_view kScopes[] = {"", "FOR JOIN ", "FOR ORDER BY ", "FOR GROUP BY "};

@@ -31,6 +31,12 @@ class CatalogView {
     return FindTable(schema, table);
   }
   virtual catalog::ViewPtr FindView(std::string_view schema, std::string_view view) = 0;
+  /// Finds the permanent table that had this name at `lsn`, a result of Transaction::LsnAt(). The
+  /// definition has TableDef::as_of set, so its rows and estimates are those of that LSN.
+  virtual catalog::TablePtr FindTableAt(std::string_view schema, std::string_view table,
+                                        Lsn lsn) = 0;
+  /// Finds the view that had this name at `lsn`.
+  virtual catalog::ViewPtr FindViewAt(std::string_view schema, std::string_view view, Lsn lsn) = 0;
   virtual catalog::RoutinePtr FindRoutine(std::string_view schema, catalog::RoutineType type,
                                           std::string_view name) = 0;
   virtual std::vector<catalog::SchemaPtr> ListSchemas() = 0;

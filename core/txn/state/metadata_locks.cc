@@ -102,6 +102,7 @@ void MetadataLocks::LockStatementTables(std::span<const NamedTable> tables) {
   if (no_table_locks && std::all_of(tables.begin(), tables.end(), is_locked)) return;
   std::vector<NamedTable> shared;
   for (const NamedTable& named : tables) {
+    if (named.is_past) continue;
     const TemporaryTables* own = context_.options().temporary;
     if (own == nullptr || own->Find(named.schema, named.table) == nullptr) shared.push_back(named);
   }

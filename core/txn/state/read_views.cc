@@ -5,6 +5,7 @@
 
 #include "core/base/check.h"
 #include "core/txn/merged_cursor.h"
+#include "core/txn/state/past_views.h"
 #include "core/txn/state/temporary_tables.h"
 #include "core/txn/transaction_manager.h"
 #include "core/types/error/error_codes.h"
@@ -26,7 +27,10 @@ ReadViews::ReadViews(const TransactionContext& context)
       snapshot_(manager_.reader(), manager_.clock()),
       latest_(manager_.reader(), manager_.clock()) {}
 
+ReadViews::~ReadViews() = default;
+
 void ReadViews::BeginStatement() {
+  DropPastViews();
   ForgetResolvedTables();
   fresh_for_scans_ = false;
   snapshot_.ClearFault();
@@ -41,9 +45,11 @@ void ReadViews::BeginStatement() {
 void ReadViews::Verify() {
   snapshot_.Verify();
   latest_.Verify();
+  if (past_ != nullptr) past_->Verify();
 }
 
 void ReadViews::ReleaseBetweenStatements() {
+  DropPastViews();
   if (snapshot_.has_lsn() && context_.options().isolation >= Isolation::kRepeatableRead)
     RegisterSnapshot();
   snapshot_.Release();
@@ -52,6 +58,7 @@ void ReadViews::ReleaseBetweenStatements() {
 
 void ReadViews::Close() {
   CHECK(context_.closed());
+  DropPastViews();
   snapshot_.Release();
   latest_.Release();
   if (temporary_slot_ != nullptr) temporary_slot_->Release();
@@ -61,6 +68,7 @@ void ReadViews::Close() {
 void ReadViews::Pause() {
   if (context_.closed()) return;
   latest_.Pause();
+  if (past_ != nullptr) past_->Pause();
   if (!snapshot_.has_lsn() || TryRegisterSnapshot()) snapshot_.Pause();
 }
 
@@ -70,6 +78,7 @@ void ReadViews::PauseExpired() {
   if (now_ns < kReadMaxNs) return;
   const uint64_t old_ns = now_ns - kReadMaxNs;
   if (latest_.OpenedBefore(old_ns)) latest_.Pause();
+  if (past_ != nullptr) past_->PauseOpenedBefore(old_ns);
   if (!snapshot_.has_lsn() || snapshot_taken_ns_ >= old_ns) return;
   if (TryRegisterSnapshot() && snapshot_.OpenedBefore(old_ns)) snapshot_.Pause();
 }
@@ -164,6 +173,18 @@ ViewSlot& ReadViews::TemporarySlot() {
     temporary_slot_->MoveTo(context_.options().temporary->volume().durable());
   }
   return *temporary_slot_;
+}
+
+PastViews& ReadViews::Past() {
+  context_.CheckOpen();
+  if (past_ == nullptr) past_ = std::make_unique<PastViews>(context_);
+  return *past_;
+}
+
+void ReadViews::DropPastViews() {
+  if (past_ == nullptr) return;
+  past_->Pause();  // A table reader may keep a snapshot for longer, but must not keep it open.
+  past_.reset();
 }
 
 void ReadViews::RecordResolvedTable(const catalog::TablePtr& table) {

@@ -4,6 +4,7 @@
 //               COMMITTED and below, of each statement
 //   latest      for locking reads and for unique and foreign key checks
 //   temporary   for the committed rows of the session's temporary tables
+//   past        for tables that the statement reads AS OF TIMESTAMP (see past_views.h)
 //
 // Invariants:
 //  1. The LSN of the latest view never decreases.
@@ -34,9 +35,12 @@
 
 namespace sixfold::txn {
 
+class PastViews;
+
 class ReadViews final : public LockWaiter {
  public:
   explicit ReadViews(const TransactionContext& context);
+  ~ReadViews();
 
   /// Resets the per-statement state. Under READ COMMITTED and below, also drops the snapshot.
   void BeginStatement();
@@ -83,6 +87,8 @@ class ReadViews final : public LockWaiter {
   /// Returns the ViewSlot that shows the committed rows of temporary tables. The session must have
   /// a TemporaryTables object.
   ViewSlot& TemporarySlot();
+  /// Returns the views of the backtrack window, which last until the statement ends.
+  PastViews& Past();
 
   /// Records that the statement uses this definition, so that Snapshot() can check invariant 4.
   void RecordResolvedTable(const catalog::TablePtr& table);
@@ -98,6 +104,7 @@ class ReadViews final : public LockWaiter {
   /// LSN. The snapshot's view must then stay open.
   bool TryRegisterSnapshot();
   void VerifyResolvedTables();
+  void DropPastViews();
   void AdvanceLatest(Lsn lsn);
   /// Returns the newest LSN that is readable after a wait for `waited`. Progress() alone is not
   /// enough, because it may describe one AZ while another AZ ended the wait.
@@ -113,8 +120,9 @@ class ReadViews final : public LockWaiter {
   bool too_late_to_hold_ = false;
 
   // The state of the running statement.
-  bool fresh_for_scans_ = false;  // true once RefreshForLockingScan() has advanced the view
-  Lsn statement_catalog_;         // the catalog LSN before the first lookup of a definition
+  std::unique_ptr<PastViews> past_;  // null unless the statement reads the backtrack window
+  bool fresh_for_scans_ = false;     // true once RefreshForLockingScan() has advanced the view
+  Lsn statement_catalog_;            // the catalog LSN before the first lookup of a definition
   std::vector<catalog::TablePtr> resolved_;  // definitions looked up before the snapshot was taken
 };
 

@@ -55,7 +55,7 @@ FulltextIndex::FulltextIndex(const TransactionParts& transaction, catalog::Table
       table_(std::move(table)),
       index_(index),
       store_(transaction, *table_),
-      newest_((newest || transaction.row_locks.LocksPlainReads()) &&
+      newest_((newest || transaction.row_locks.LocksPlainReads()) && !table_->as_of &&
               transaction.context.manager().is_writer()) {
   CHECK(index_.kind == catalog::IndexKind::kFulltext);
   if (newest_) transaction_.views.NewestView();
@@ -84,7 +84,8 @@ void FulltextIndex::Walk(std::string_view prefix, Visit visit) {
 }
 
 uint64_t FulltextIndex::CountRows() {
-  const uint64_t estimated = transaction_.context.manager().EstimatedRows(*table_);
+  const uint64_t estimated = table_->as_of ? transaction_.catalog.EstimatedRows(*table_)
+                                           : transaction_.context.manager().EstimatedRows(*table_);
   if (estimated > kRowsCounted) return estimated;
   uint64_t rows = 0;
   Walk(IndexPrefix(table_->id, table_->indexes[0].id),

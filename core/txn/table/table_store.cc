@@ -1,6 +1,7 @@
 #include "core/txn/table/table_store.h"
 
 #include "core/catalog/definitions.h"
+#include "core/txn/state/past_views.h"
 #include "core/txn/state/transaction_parts.h"
 
 namespace sixfold::txn {
@@ -10,17 +11,24 @@ TableStore::TableStore(const TransactionParts& transaction, const catalog::Table
       pending_(transaction.changes),
       views_(transaction.views),
       temporary_(table.temporary),
-      changes_(temporary_ ? &transaction.changes.temporary() : &transaction.changes.permanent()) {}
+      changes_(temporary_ ? &transaction.changes.temporary() : &transaction.changes.permanent()) {
+  if (!table.as_of) return;
+  past_ = views_.Past().At(*table.as_of);
+  changes_ = &past_->no_changes();
+}
 
 ViewSlot& TableStore::Snapshot() const {
+  if (past_ != nullptr) return past_->slot();
   return temporary_ ? views_.TemporarySlot() : views_.Snapshot();
 }
 
 ViewSlot& TableStore::Latest() const {
+  if (past_ != nullptr) return past_->slot();
   return temporary_ ? views_.TemporarySlot() : views_.latest();
 }
 
 storage::ReadView& TableStore::LatestView() const {
+  if (past_ != nullptr) return past_->slot().Use();
   return temporary_ ? views_.TemporarySlot().Use() : views_.LatestView();
 }
 

@@ -1,8 +1,10 @@
 // TableStore gives a TableReader or TableWriter access to the read views and the write set for one
 // table. These belong to the volume for a permanent table, and to the session's in-memory volume
-// for a temporary table. The class is unrelated to the "stores" of a partitioned table.
+// for a temporary table. A table that is read AS OF TIMESTAMP has a single view in the backtrack
+// window and an empty write set. The class is unrelated to the "stores" of a partitioned table.
 #pragma once
 
+#include <memory>
 #include <string_view>
 
 #include "core/txn/write_set.h"
@@ -14,6 +16,7 @@ struct TableDef;
 
 namespace sixfold::txn {
 
+class PastSnapshot;
 class PendingChanges;
 class ReadViews;
 class StatementStack;
@@ -27,7 +30,7 @@ class TableStore {
   bool temporary() const { return temporary_; }
   WriteSet& changes() const { return *changes_; }
   /// Returns the holder of the view for consistent reads, and takes the snapshot if there is none
-  /// yet. Temporary tables use the same view for all reads.
+  /// yet. Temporary and past tables use the same view for all reads.
   ViewSlot& Snapshot() const;
   /// Returns the holder of the view for locking reads and constraint checks.
   ViewSlot& Latest() const;
@@ -45,6 +48,7 @@ class TableStore {
   PendingChanges& pending_;
   ReadViews& views_;
   bool temporary_;
+  std::shared_ptr<PastSnapshot> past_;  // Null for a current table.
   WriteSet* changes_;
 };
 

@@ -31,7 +31,7 @@ VolumeTableReader::VolumeTableReader(const TransactionParts& transaction, catalo
 VolumeTableReader::~VolumeTableReader() = default;
 
 LockMode VolumeTableReader::EffectiveLock(LockMode requested) const {
-  if (store_.temporary()) return LockMode::kNone;
+  if (store_.temporary() || table_->as_of) return LockMode::kNone;
   if (requested == LockMode::kNone && !latest_ && transaction_.row_locks.LocksPlainReads() &&
       transaction_.context.manager().is_writer()) {
     return LockMode::kShared;

@@ -64,8 +64,10 @@ void InheritColumnAttributes(SessionContext& session, const ResultColumn& result
                              const types::Collation* table_collation, catalog::ColumnDef* column) {
   if (result.original_table.empty()) return;
   column->collation_specified = column->type.collation != table_collation;
+  txn::CatalogView& catalog = session.transaction().catalog();
   const catalog::TablePtr table =
-      session.transaction().catalog().FindTable(result.schema, result.original_table);
+      result.as_of ? catalog.FindTableAt(result.schema, result.original_table, *result.as_of)
+                   : catalog.FindTable(result.schema, result.original_table);
   const catalog::ColumnDef* original =
       table == nullptr ? nullptr : table->FindColumn(result.original_name);
   if (original == nullptr) return;
@@ -184,6 +186,7 @@ StatementResult CreateTableFromQuery(SessionContext& session, const sql::CreateT
   std::vector<DataType> types;
   for (const Parameter& parameter : parameters) types.push_back(parameter.type);
   const auto prepared = Prepare(session, select, text, types);
+  prepared->ResolveAsOf(session, parameters);
 
   TableBuilder builder(session, name.schema, name.table);
   builder.table().collation = RequireSchema(session, name.schema)->collation;

@@ -20,6 +20,8 @@
 #include "core/server/session/shared_plans.h"
 #include "core/server/system_tables/virtual_table_registry.h"
 #include "core/server/worker_pool.h"
+#include "core/types/temporal/temporal.h"
+#include "core/types/temporal/time_zone.h"
 
 namespace sixfold::server {
 namespace {
@@ -305,6 +307,18 @@ void AddTlsStatus(Session& session, StatusLines* lines) {
   lines->emplace_back("Ssl_used_session_cache_entries", std::to_string(all.cache_entries));
 }
 
+/// Returns the earliest time that AS OF TIMESTAMP accepts, in the session's time zone, or an empty
+/// string if there is no backtrack window.
+std::string EarliestAsOfTime(Session& session) {
+  const std::optional<int64_t> time_us = session.transaction().EarliestTime();
+  const types::TimeZone* zone = types::TimeZone::Find(session.time_zone());
+  std::string text;
+  if (time_us && zone != nullptr)
+    types::AppendDatetime(zone->TimestampToLocal(types::DatetimeFromUnixMicros(*time_us)), 6,
+                          &text);
+  return text;
+}
+
 /// Adds the variables that are the same in both scopes to `lines`, and sends all lines sorted by
 /// name.
 void SendStatus(Session& session, StatusLines lines, VirtualRow& row) {
@@ -339,6 +353,7 @@ void SendStatus(Session& session, StatusLines lines, VirtualRow& row) {
   const uint64_t now_ms = server.clock().MonotonicMillis();
   lines.emplace_back("Uptime", fmt::format("{}", (now_ms - server.started_ms()) / 1000));
   lines.emplace_back("Uptime_since_flush_status", fmt::format("{}", (now_ms - flushed_ms) / 1000));
+  lines.emplace_back("Sixfold_earliest_as_of_time", EarliestAsOfTime(session));
   lines.emplace_back("Sixfold_epoch", fmt::format("{}", progress.epoch));
   lines.emplace_back("Sixfold_durable_lsn", fmt::format("{}", progress.durable));
   lines.emplace_back("Sixfold_applied_lsn", fmt::format("{}", progress.applied));
