@@ -3,12 +3,24 @@
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "storage/log/system_keys.h"
 
 namespace sixfold::storage {
 
 namespace {
 
 size_t EncodedBytes(const Mutation& m) { return 11 + m.key.size() + m.value.size(); }
+
+/// Returns true if the mutations, sorted by key, move the window floor or defer a drop. The commits
+/// of a backtrack do not count, because they also write rows.
+bool LeadsToPurge(std::span<const Mutation> sorted) {
+  for (const Mutation& mutation : sorted) {
+    if (mutation.key == kWindowFloorKey || mutation.key.starts_with(kDeferredDropPrefix))
+      return true;
+    if (!IsLocalKey(mutation.key)) break;
+  }
+  return false;
+}
 
 }  // namespace
 
@@ -33,6 +45,7 @@ PendingCommit EncodeCommit(const CommitRequest& request, Epoch epoch, size_t par
   RecordHeader header{.txn = request.txn, .epoch = epoch};
   if (request.changes_catalog) header.flags |= kChangesCatalog;
   if (!request.dropped_prefixes.empty()) commit.batch_flags |= kBatchDrops;
+  commit.drops_rows = !request.dropped_prefixes.empty() || LeadsToPurge(sorted);
   if (bytes <= part_bytes) {
     commit.records.emplace_back();
     EncodeRecord(header, sorted, request.dropped_prefixes, &commit.records.back());

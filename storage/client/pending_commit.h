@@ -17,6 +17,7 @@ struct PendingCommit {
   std::vector<std::string> records;  // One record, or the parts of a large transaction.
   size_t next = 0;                   // The index of the first record that is not in a batch yet.
   uint16_t batch_flags = 0;          // The BatchFlags that its batches must have.
+  bool drops_rows = false;           // It drops a prefix, or is a step toward purging one.
   uint64_t since_ms = 0;  // The time at which the commit was submitted, on the monotonic clock.
   CommitCallback done;
 
@@ -24,9 +25,9 @@ struct PendingCommit {
   bool handed_over() const { return next > 0; }
   /// Returns the total size of the records that are not in a batch yet.
   size_t bytes() const;
-  /// Returns true for a small commit that drops a table or an index. Such a commit may use the
-  /// reserve of a full disk.
-  bool frees_space() const { return (batch_flags & kBatchDrops) != 0 && records.size() == 1; }
+  /// Returns true for a small commit that drops a table or an index, or shortens the backtrack
+  /// window. Such a commit may use the reserve of a full disk.
+  bool frees_space() const { return drops_rows && records.size() == 1; }
 };
 
 /// Encodes `request` with its mutations sorted by key. A request that is larger than `part_bytes`

@@ -519,6 +519,8 @@ void QuorumWriter::SendDueVdl() {
 // ---- Timeouts ----
 
 void QuorumWriter::Tick() {
+  constexpr uint64_t kLowRoomBytes = 128 << 20;
+  low_on_space_.store(!space_.FitsEverywhere(kLowRoomBytes), std::memory_order_relaxed);
   if (fenced()) return;
   inbox_.TakeInto(&waiting_);
   for (const auto& link : links_) {

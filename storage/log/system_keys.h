@@ -6,6 +6,8 @@
 //   key                 contents                              in backups  rewound by a backtrack
 //   00 00 01            the window floor                      no          no
 //   00 00 02 <time>     the commit time index                 no          no
+//   00 00 03            the history of backtracks             no          no
+//   00 00 04            set while the window is shortened     no          no
 //   00 01               the backtrack in progress, if any     yes         no
 //   00 02 <prefix>      a dropped prefix awaiting its purge   yes         yes
 // clang-format on
@@ -21,6 +23,8 @@ inline constexpr std::string_view kLocalKeysEnd{"\0\1", 2};
 
 inline constexpr std::string_view kWindowFloorKey{"\0\0\1", 3};
 inline constexpr std::string_view kCommitTimePrefix{"\0\0\2", 3};
+inline constexpr std::string_view kBacktrackHistoryKey{"\0\0\3", 3};
+inline constexpr std::string_view kWindowShortenedKey{"\0\0\4", 3};
 inline constexpr std::string_view kBacktrackMarkerKey{"\0\1", 2};
 inline constexpr std::string_view kDeferredDropPrefix{"\0\2", 2};
 

@@ -1,0 +1,150 @@
+#include "storage/backtrack/window_keeper.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/log.h"
+#include "core/base/sim_hooks.h"
+#include "core/base/utc_time.h"
+#include "storage/backtrack/deferring_writer.h"
+#include "storage/log/window_rows.h"
+
+namespace sixfold::storage {
+namespace {
+
+constexpr uint64_t kStepsPerWindow = 60;
+constexpr uint64_t kMinWindowStepUs = 500'000;
+constexpr uint64_t kMaxWindowCheckUs = 5'000'000;
+constexpr size_t kMaxPurgesPerCommit = 1'000;
+/// A shortened window is meant to take this share of its limit, which leaves room for growth.
+constexpr double kShortenedShareOfLimit = 0.8;
+constexpr double kShareReleasedOnLowDisk = 0.75;
+
+StatusOr<std::optional<WindowFloor>> ReadStoredFloor(ReadView& view) {
+  RowView row;
+  ASSIGN_OR_RETURN(const bool found, view.Get(kWindowFloorKey, &row));
+  if (!found) return std::nullopt;
+  return DecodeWindowFloor(row.value, row.lsn);
+}
+
+/// Returns the newest time in the commit time index, or 0 if the index is empty.
+StatusOr<int64_t> NewestIndexedTime(ReadView& view) {
+  const std::string end = KeyAfterPrefix(kCommitTimePrefix);
+  const auto cursor = view.NewCursor(kCommitTimePrefix, end);
+  RETURN_IF_ERROR(cursor->SeekBackward(""));
+  return cursor->Valid() ? DecodeCommitTimeKey(cursor->row().key) : int64_t{0};
+}
+
+void DropExpiredTimes(int64_t old_us, int64_t new_us, SystemCommit& commit) {
+  for (std::string& prefix : ExpiredCommitTimePrefixes(old_us, new_us))
+    commit.DropPrefix(std::move(prefix));
+}
+
+/// Purges the prefixes that were dropped at or below `floor`.
+Status PurgeDeferredDrops(ReadView& view, Lsn floor, SystemCommit& commit) {
+  ASSIGN_OR_RETURN(std::vector<DeferredDrop> drops, ReadDeferredDrops(view));
+  size_t purged = 0;
+  for (DeferredDrop& drop : drops) {
+    if (drop.lsn > floor && !SIM_BROKEN(kPurgedEarly)) continue;
+    commit.Delete(DeferredDropKey(drop.prefix));
+    commit.DropPrefix(std::move(drop.prefix));
+    if (++purged == kMaxPurgesPerCommit) break;
+  }
+  return OkStatus();
+}
+
+}  // namespace
+
+StatusOr<bool> WasWindowShortened(ReadView& view) {
+  RowView row;
+  return view.Get(kWindowShortenedKey, &row);
+}
+
+WindowKeeper::WindowKeeper(const Clock& clock, VolumeHistory* history, WindowOptions options)
+    : clock_(clock), history_(history), options_(std::move(options)) {}
+
+uint64_t WindowKeeper::step_us() const {
+  return std::max(options_.window_us / kStepsPerWindow, kMinWindowStepUs);
+}
+
+uint64_t WindowKeeper::check_interval_us() const { return std::min(step_us(), kMaxWindowCheckUs); }
+
+StatusOr<SystemCommit> WindowKeeper::NextCommit(ReadView& view) {
+  ASSIGN_OR_RETURN(const std::optional<WindowFloor> stored, ReadStoredFloor(view));
+  SystemCommit commit;
+  Lsn floor = kMaxLsn;
+  if (has_window() && stored.has_value()) {
+    ASSIGN_OR_RETURN(floor, AdvanceFloor(view, stored->time_us, commit));
+  } else if (has_window()) {
+    log::Info("starting a backtrack window of {} s", options_.window_us / 1'000'000);
+    commit.Put(kWindowFloorKey, EncodeWindowStart(clock_.WallMicros()));
+  } else if (stored.has_value()) {
+    log::Info("ending the backtrack window, because backtrack_window_s is 0");
+    commit.Delete(kWindowFloorKey);
+    commit.Delete(kWindowShortenedKey);
+    DropExpiredTimes(stored->time_us, clock_.WallMicros(), commit);
+  }
+  RETURN_IF_ERROR(PurgeDeferredDrops(view, floor, commit));
+  RETURN_IF_ERROR(view.Verify());
+  return commit;
+}
+
+StatusOr<Lsn> WindowKeeper::AdvanceFloor(ReadView& view, int64_t floor_us, SystemCommit& commit) {
+  ASSIGN_OR_RETURN(const CommitPoint earliest, history_->Earliest(view.lsn()));
+  ASSIGN_OR_RETURN(const double share, ShareToRelease());
+  const int64_t now_us = clock_.WallMicros();
+  const int64_t expired_us = now_us - static_cast<int64_t>(options_.window_us);
+  const int64_t released_us =
+      earliest.time_us +
+      static_cast<int64_t>(share * static_cast<double>(now_us - earliest.time_us));
+  const bool shortens = share > 0 && released_us > expired_us;
+  if (share == 0 && expired_us < earliest.time_us + static_cast<int64_t>(step_us()))
+    return earliest.lsn;
+  // Commits that this host has not applied yet may have any time after the newest indexed one.
+  ASSIGN_OR_RETURN(const int64_t newest_us, NewestIndexedTime(view));
+  const int64_t cutoff_us = std::min(shortens ? released_us : expired_us, newest_us);
+  if (cutoff_us <= earliest.time_us) return earliest.lsn;
+  ASSIGN_OR_RETURN(const Lsn floor, history_->LsnAt(cutoff_us, view.lsn()));
+  // A shortened window advances even through an idle period, so that the next step gets further.
+  if (floor <= earliest.lsn && !shortens) return earliest.lsn;
+  ASSIGN_OR_RETURN(const bool changed, HaveRowsChanged(earliest.lsn, view.lsn()));
+  if (!changed) return earliest.lsn;
+
+  commit.Put(kWindowFloorKey, EncodeWindowFloor(floor, cutoff_us));
+  DropExpiredTimes(floor_us, cutoff_us, commit);
+  ASSIGN_OR_RETURN(const bool was_shortened, WasWindowShortened(view));
+  if (was_shortened && !shortens) commit.Delete(kWindowShortenedKey);
+  if (!was_shortened && shortens) {
+    commit.Put(kWindowShortenedKey, {});
+    log::Warning("shortening the backtrack window to begin at {}, because {}",
+                 FormatUtcTime(cutoff_us),
+                 measured_bytes_ > options_.bytes_max ? "it exceeds backtrack_bytes_max"
+                                                      : "a disk is low on space");
+  }
+  return floor;
+}
+
+StatusOr<double> WindowKeeper::ShareToRelease() {
+  const uint64_t now_ns = clock_.MonotonicNanos();
+  if (now_ns < next_space_check_ns_) return 0.0;
+  next_space_check_ns_ = now_ns + check_interval_us() * 1000 / 2;
+  if (options_.low_on_space && options_.low_on_space()) return kShareReleasedOnLowDisk;
+  ASSIGN_OR_RETURN(const uint64_t bytes, history_->Bytes());
+  const uint64_t previous = std::exchange(measured_bytes_, bytes);
+  // Only checkpoints remove versions, so wait until the last shortening has had its full effect.
+  if (bytes <= options_.bytes_max || bytes == shortened_at_bytes_ || bytes < previous) return 0.0;
+  shortened_at_bytes_ = bytes;
+  return 1 - kShortenedShareOfLimit * static_cast<double>(options_.bytes_max) /
+                 static_cast<double>(bytes);
+}
+
+StatusOr<bool> WindowKeeper::HaveRowsChanged(Lsn since, Lsn now) {
+  bool changed = false;
+  RETURN_IF_ERROR(history_->VisitChangedKeys(since, now, kLocalKeysEnd, "", [&](std::string_view) {
+    changed = true;
+    return false;
+  }));
+  return changed;
+}
+
+}  // namespace sixfold::storage

@@ -1,0 +1,65 @@
+// WindowKeeper computes the commits that maintain the backtrack window (storage/log/window_rows.h):
+//
+// - It starts the window if one is configured, and ends it if not.
+// - It advances the floor as time passes, in steps of a sixtieth of the window, and drops the
+//   expired part of the commit time index. It does so only if rows have changed above the floor,
+//   so an idle volume stays idle.
+// - It shortens the window when its row versions exceed their limit or a disk runs low.
+// - It purges deferred drops (deferring_writer.h) by logging their prefixes as dropped.
+//
+// Invariant: a prefix is purged only if the floor has reached the LSN of its deferred drop, or if
+// there is no window. No state in the window uses its rows then.
+//
+// Not thread-safe. Nothing here blocks.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+
+#include "core/base/clock.h"
+#include "storage/backtrack/system_commit.h"
+#include "storage/client/volume_history.h"
+
+namespace sixfold::storage {
+
+struct WindowOptions {
+  uint64_t window_us = 0;           // The length of the window; 0 for none.
+  uint64_t bytes_max = UINT64_MAX;  // The limit for VolumeHistory::Bytes().
+  /// Returns true while the disk of a copy has little free space. May be empty.
+  std::function<bool()> low_on_space;
+};
+
+/// Returns true if the floor was last advanced for lack of space, and not by the passage of time.
+StatusOr<bool> WasWindowShortened(ReadView& view);
+
+class WindowKeeper {
+ public:
+  /// `history` may be null, in which case the volume gets no window.
+  WindowKeeper(const Clock& clock, VolumeHistory* history, WindowOptions options);
+
+  /// Returns the commit that is due, which is usually empty. `view` must include all commits that
+  /// this function has returned before, unless they were refused.
+  StatusOr<SystemCommit> NextCommit(ReadView& view);
+
+  bool has_window() const { return history_ != nullptr && options_.window_us > 0; }
+  /// Returns the time after which NextCommit() should be called again.
+  uint64_t check_interval_us() const;
+
+ private:
+  /// Adds the advance of the floor to `commit` if one is due, and returns the resulting floor.
+  StatusOr<Lsn> AdvanceFloor(ReadView& view, int64_t floor_us, SystemCommit& commit);
+  /// Returns the share of the window, from 0 to 1, that must be given up now for lack of space.
+  StatusOr<double> ShareToRelease();
+  StatusOr<bool> HaveRowsChanged(Lsn since, Lsn now);
+  uint64_t step_us() const;
+
+  const Clock& clock_;
+  VolumeHistory* const history_;
+  const WindowOptions options_;
+  uint64_t next_space_check_ns_ = 0;
+  uint64_t measured_bytes_ = 0;      // The size of the window at the last check.
+  uint64_t shortened_at_bytes_ = 0;  // Its size when it was last shortened.
+};
+
+}  // namespace sixfold::storage
