@@ -1,8 +1,8 @@
 // The entry point of sixfold-compute, the process of one DB instance. sixfoldd starts it as a
 // reader and may later promote it to the writer through its control socket.
 //
-// The exit status is 0 after a shutdown, 1 if the server cannot start, and 2 if the configuration
-// is invalid.
+// The exit status is 0 after a shutdown, 1 if the server cannot start, 2 if the configuration is
+// invalid, and 75 if the process asks to be restarted because of a backtrack.
 #include <CLI/CLI.hpp>
 #include <csignal>
 #include <cstdio>
@@ -70,7 +70,7 @@ int Run(const std::string& config_path, const std::string& cluster_id, const std
     return 1;
   }
   server.RunUntilStopped();
-  return 0;
+  return server.exit_status();
 }
 
 }  // namespace

@@ -5,10 +5,13 @@
 #include "core/base/check.h"
 #include "core/base/clock.h"
 #include "core/base/log.h"
+#include "core/server/backtrack/backtrack_thread.h"
 #include "core/topology/topology.h"
 #include "core/txn/transaction_manager.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
+#include "storage/backtrack/backtrack_guard.h"
+#include "storage/client/quorum_writer.h"
 
 namespace sixfold::server {
 namespace {
@@ -33,6 +36,7 @@ storage::VolumeOptions Instance::Options() const {
   options.tls = tls_.get();
   options.quorum_loss_timeout_ms = cluster_.settings.quorum_loss_timeout_ms;
   options.commit_timeout_ms = cluster_.settings.commit_timeout_ms;
+  options.indexes_commit_times = cluster_.settings.backtrack_window_s > 0;
   return options;
 }
 
@@ -52,7 +56,9 @@ Status Instance::OpenReader(uint64_t timeout_ms) {
   for (;;) {
     auto reader = storage::OpenVolumeReader(Options());
     if (reader.ok()) {
-      reader_ = std::make_unique<FrozenReader>(std::move(*reader), self_.id, clock_, random_);
+      auto guard = std::make_unique<storage::BacktrackGuard>(std::move(*reader));
+      guard_ = guard.get();
+      reader_ = std::make_unique<FrozenReader>(std::move(guard), self_.id, clock_, random_);
       break;
     }
     if (clock_.MonotonicMillis() > end_ms) {
@@ -67,20 +73,44 @@ Status Instance::OpenReader(uint64_t timeout_ms) {
 Status Instance::Promote() {
   MutexLock lock(promoting_);
   if (is_writer()) return OkStatus();
-  auto writer = storage::OpenVolumeWriter(Options());
+  auto writer = storage::QuorumWriter::Open(Options());
   if (!writer.ok()) return WithContext(writer.status(), "cannot open the volume for writing");
   writer_ = std::move(*writer);
+  transaction_writer_ = std::make_unique<storage::DeferringWriter>(*writer_);
   reader_->BecomeWriter();
-  try {
-    transactions_->SetWriter(writer_.get());
-  } catch (const SqlError& error) {
-    if (error.code() != ErrorCode::kUnknownError) throw;  // See ThrowStorageError().
-    return Unavailable("cannot read the volume after opening it for writing: {}", error.what());
-  }
+  RETURN_IF_ERROR(
+      WithContext(EnableTransactions(), "cannot read the volume after opening it for writing"));
   writing_.store(true, std::memory_order_release);
   log::Info("promoted to the writer of epoch {}", writer_->epoch());
   return OkStatus();
 }
+
+Status Instance::EnableTransactions() {
+  try {
+    const Lsn durable = writer_->durable();
+    transactions_->WaitApplied(durable, nullptr);
+    ASSIGN_OR_RETURN(const auto seen, guard_->Examine(std::max(durable, Progress().applied)));
+    if (!seen.in_progress) transactions_->SetWriter(transaction_writer_.get());
+  } catch (const SqlError& error) {
+    if (error.code() != ErrorCode::kUnknownError) throw;  // See ThrowStorageError().
+    return Unavailable("{}", error.what());
+  }
+  return OkStatus();
+}
+
+void Instance::StartBacktrackThread() {
+  MutexLock lock(promoting_);
+  CHECK(writer_ != nullptr);
+  if (backtrack_thread_ != nullptr) return;
+  storage::WindowOptions window{.window_us = cluster_.settings.backtrack_window_s * 1'000'000,
+                                .bytes_max = cluster_.settings.backtrack_bytes_max,
+                                .low_on_space = [this] { return writer_->low_on_space(); }};
+  backtrack_thread_ = std::make_unique<BacktrackThread>(clock_, guard_->unguarded(), *writer_,
+                                                        *transaction_writer_, std::move(window));
+  started_backtrack_thread_.store(backtrack_thread_.get());
+}
+
+bool Instance::backtracking() const { return guard_->observation().refuses_views(); }
 
 void Instance::Simulate(const storage::VolumeFault& fault) {
   if (is_writer()) writer_->Simulate(fault);

@@ -7,6 +7,10 @@
 // writer that learns of a newer epoch is fenced permanently: the server closes its clients, and the
 // supervisor restarts the process as a reader.
 //
+// A process cannot read across a backtrack (storage/backtrack/backtrack_guard.h). It accepts no
+// clients while one is in progress, and restarts when one begins or ends. Only the writer keeps
+// running until the end, because it does the rewinding.
+//
 // OpenReader() must succeed before the volume is used. After that, the class is thread-safe.
 #pragma once
 
@@ -25,6 +29,11 @@
 namespace sixfold {
 class Clock;
 }
+namespace sixfold::storage {
+class BacktrackGuard;
+class DeferringWriter;
+class QuorumWriter;
+}  // namespace sixfold::storage
 namespace sixfold::txn {
 class Transaction;
 class TransactionManager;
@@ -32,6 +41,8 @@ struct TransactionOptions;
 }  // namespace sixfold::txn
 
 namespace sixfold::server {
+
+class BacktrackThread;
 
 class Instance {
  public:
@@ -45,6 +56,9 @@ class Instance {
   /// if it is the writer already. Concurrent calls are serialized. Returns an error if the volume
   /// cannot be opened, for example because there is no write quorum.
   Status Promote();
+  /// Starts the writer's thread for the backtrack window and for backtracks, unless it is running.
+  /// Call it after Promote(), once the catalog exists.
+  void StartBacktrackThread();
   /// Makes is_writer() return false. Commits in flight are not affected.
   void Close();
 
@@ -52,6 +66,12 @@ class Instance {
   /// Returns true if this instance is the writer and a newer epoch exists. The server must then
   /// close its clients.
   bool fenced() const;
+
+  /// Returns true if a backtrack keeps this process from running SQL.
+  bool backtracking() const;
+  storage::BacktrackGuard& backtrack_guard() { return *guard_; }
+  /// Returns null until StartBacktrackThread() has returned.
+  BacktrackThread* backtrack_thread() { return started_backtrack_thread_.load(); }
 
   const std::string& id() const { return self_.id; }
   const std::string& az() const { return self_.az; }
@@ -78,6 +98,8 @@ class Instance {
 
  private:
   storage::VolumeOptions Options() const;
+  /// Lets transactions commit through the new writer, unless a backtrack is in progress.
+  Status EnableTransactions();
 
   const ClusterConfig cluster_;
   const InstanceConfig self_;
@@ -87,9 +109,13 @@ class Instance {
   SystemRandom random_;
   /// The read path to the volume. Its wrapper lets a simulated replica failure freeze it.
   std::unique_ptr<FrozenReader> reader_;
-  std::unique_ptr<storage::VolumeWriter> writer_;
+  storage::BacktrackGuard* guard_ = nullptr;  // Owned by reader_.
+  std::unique_ptr<storage::QuorumWriter> writer_;
+  std::unique_ptr<storage::DeferringWriter> transaction_writer_;  // Wraps writer_.
   std::unique_ptr<txn::TransactionManager> transactions_;
   std::atomic<bool> writing_{false};
+  std::unique_ptr<BacktrackThread> backtrack_thread_ ABSL_GUARDED_BY(promoting_);
+  std::atomic<BacktrackThread*> started_backtrack_thread_{nullptr};
 };
 
 }  // namespace sixfold::server

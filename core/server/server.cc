@@ -34,6 +34,7 @@
 #include "core/topology/control_socket.h"
 #include "core/topology/instance_status.h"
 #include "core/txn/transaction_manager.h"
+#include "storage/backtrack/backtrack_guard.h"
 
 namespace sixfold::server {
 namespace {
@@ -100,7 +101,7 @@ Status Server::Start() {
   ASSIGN_OR_RETURN(keys_, protocol::KeyPair::LoadOrCreate(cluster_.ControlDir() + "-tls"));
   RETURN_IF_ERROR(OpenControlSocket());
   RETURN_IF_ERROR(OpenVolume());
-  variables_->persisted().Load();
+  if (!instance_->backtrack_guard().Poll().in_progress) variables_->persisted().Load();
   GlobalsChanged();
   StartWorkers();
   RETURN_IF_ERROR(OpenClientSockets());
@@ -188,8 +189,10 @@ void Server::RunUntilStopped() {
   // handles this like a crash.
   log::Warning("{} sessions did not end in time; exiting without waiting for them",
                connections_->connection_count());
-  std::_Exit(0);
+  std::_Exit(exit_status());
 }
+
+int Server::exit_status() const { return restart_requested_ ? topology::kRestartExitStatus : 0; }
 
 void Server::RequestStop() { StopGracefully({}); }
 
@@ -205,10 +208,23 @@ void Server::StopGracefully(std::function<void()> then) {
 
 void Server::Tick() {
   state_->Publish(*instance_);
+  WatchBacktracks();
   if (instance_->is_writer()) instance_->transactions()->ResolveUndecidedCommits();
   if (state_->fenced() || !instance_->fenced()) return;
   state_->SetFenced(instance_->Progress().epoch);
   connections_->KillAllClients();
+}
+
+/// Closes the clients when a backtrack begins, and ends the process once it has no part in the
+/// backtrack any more. The next process starts with empty caches.
+void Server::WatchBacktracks() {
+  const auto seen = instance_->backtrack_guard().Poll();
+  if (!seen.refuses_views() || restart_requested_) return;
+  connections_->KillAllClients();
+  if (!seen.changed || (seen.in_progress && instance_->is_writer())) return;
+  log::Info("restarting, because a backtrack has {}", seen.in_progress ? "begun" : "ended");
+  restart_requested_ = true;
+  main_->loop.Stop();
 }
 
 void Server::GlobalsChanged() {

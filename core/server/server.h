@@ -59,8 +59,11 @@ class Server {
   /// Opens the volume for reading, starts the workers and opens the sockets. Returns once clients
   /// can connect, or with the error of the step that failed.
   Status Start();
-  /// Runs the main loop until SIGTERM, SIGINT or a shutdown command, then closes all clients.
+  /// Runs the main loop until SIGTERM, SIGINT, a shutdown command or a backtrack, then closes all
+  /// clients.
   void RunUntilStopped();
+  /// Returns the status with which the process should exit after RunUntilStopped().
+  int exit_status() const;
   /// Hands the clients back to the proxy, then ends the main loop. Does not wait. Thread-safe.
   void RequestStop();
   /// Works like RequestStop(), and calls `then` on the main loop once the clients have gone.
@@ -106,6 +109,7 @@ class Server {
   Status OpenClientSockets();
   void WatchTimersAndSignals();
   void Tick();
+  void WatchBacktracks();
 
   SystemClock clock_;
   SystemRandom random_;
@@ -114,6 +118,7 @@ class Server {
   const MemoryLimits memory_limits_;
   plan::TemporarySpace temporary_space_;
   uint64_t started_ms_ = 0;
+  bool restart_requested_ = false;
 
   // A part may use those declared before it.
   std::unique_ptr<ServerState> state_;

@@ -22,6 +22,9 @@ class EventLoop;
 
 namespace sixfold::topology {
 
+/// The exit status with which a child process asks sixfoldd to restart it without a delay.
+inline constexpr int kRestartExitStatus = 75;
+
 inline constexpr size_t kMaxControlLine = 1 << 20;
 
 /// The error with which an instance answers `promote` while an earlier request is still running.

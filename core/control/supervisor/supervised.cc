@@ -5,6 +5,7 @@
 
 #include "core/base/check.h"
 #include "core/base/log.h"
+#include "core/topology/control_socket.h"
 
 namespace sixfold::control {
 namespace {
@@ -68,6 +69,11 @@ void Supervised::OnEnd(const ProcessEnd& end) {
     events_.ended(end);
     if (stopped_) std::exchange(stopped_, nullptr)();
     return;
+  }
+  if (end.exit_status == topology::kRestartExitStatus) {
+    log::Info("{}: process {} has asked to be restarted", name_, pid);
+    timer_ = loop_.After(0, [this] { Spawn(); });
+    return events_.ended(end);
   }
   if (clock_.MonotonicMillis() - started_ms_ >= kHealthyAfterMs)
     delay_ms_ = settings_.restart_delay_ms_min;

@@ -1,7 +1,7 @@
 // Supervised keeps one child process running. It adopts the recorded process if that is still
 // alive, and otherwise starts a new one. When the process exits, it is restarted after a delay. The
 // delay doubles up to `restart_delay_ms_max`, and returns to `restart_delay_ms_min` once a process
-// has run for a second.
+// has run for a second. A process that exits with kRestartExitStatus is restarted at once.
 //
 //   idle -> running <-> waiting (backoff)
 //           running -> stopping -> stopped

@@ -7,6 +7,7 @@
 #include "core/base/log.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/server/admin/admin_commands.h"
+#include "core/server/backtrack/backtrack_requests.h"
 #include "core/server/bootstrap.h"
 #include "core/server/connection_registry.h"
 #include "core/server/handoff/graceful_shutdown.h"
@@ -85,6 +86,33 @@ std::string AnswerOrFailure(Answer answer) {
   }
 }
 
+/// Serves the commands "backtrack" and "cancel_backtrack".
+void ChangeBacktrack(Instance& instance, const json& request, ControlRequests::Reply reply) {
+  const auto answer = [reply](const StatusOr<std::string>& result) {
+    reply(ReplyOrFailure(result));
+  };
+  try {
+    const auto id = request.at("id").get<std::string>();
+    if (request.at("cmd") == "cancel_backtrack") return CancelBacktrack(instance, id, answer);
+    StartBacktrack(instance, id, request.at("target_us").get<int64_t>(), answer);
+  } catch (const json::exception& error) {
+    reply(Failure(error.what()));
+  }
+}
+
+/// Makes the instance the writer. During a backtrack, it only continues the rewinding.
+Status TakeWriterRole(Server& server) {
+  Instance& instance = server.instance();
+  RETURN_IF_ERROR(instance.Promote());
+  if (!instance.backtracking()) {
+    RETURN_IF_ERROR(BootstrapCatalog(instance, server.accounts()));
+    server.variables().persisted().Load();
+    server.GlobalsChanged();
+  }
+  instance.StartBacktrackThread();
+  return OkStatus();
+}
+
 }  // namespace
 
 ControlRequests::~ControlRequests() { promotion_.Join(); }
@@ -131,6 +159,12 @@ void ControlRequests::Serve(const std::string& request, Reply reply) {
         return ReplyOrFailure(
             ResetMasterPassword(server_, parsed.at("password").get<std::string>()));
       }));
+    });
+  if (command == "backtrack" || command == "cancel_backtrack")
+    return ChangeBacktrack(server_.instance(), parsed, std::move(reply));
+  if (command == "backtracks")
+    return RunInBackground([this, reply = std::move(reply)] {
+      reply(ReplyOrFailure(DescribeBacktracks(server_.instance(), server_.clock())));
     });
   if (command == "drain") {
     const json timeout = parsed.value("drain_timeout_ms", json(0));
@@ -247,12 +281,7 @@ void ControlRequests::Promote(Reply reply) {
   promotion_.Join();
   promoting_ = true;
   promotion_ = BackgroundThread([this, reply = std::move(reply)] {
-    sixfold::Status status = server_.instance().Promote();
-    if (status.ok()) status = BootstrapCatalog(server_.instance(), server_.accounts());
-    if (status.ok()) {
-      server_.variables().persisted().Load();
-      server_.GlobalsChanged();
-    }
+    const sixfold::Status status = TakeWriterRole(server_);
     std::string answer;
     if (status.ok()) {
       answer = json{{"ok", true}, {"epoch", server_.instance().WriterEpoch().value()}}.dump();

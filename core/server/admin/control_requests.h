@@ -12,6 +12,8 @@
 //   parameters        Returns the name, value and source of each parameter.
 //   sessions, kill, reset_password
 //                     See admin_commands.h.
+//   backtrack, cancel_backtrack, backtracks
+//                     See backtrack/backtrack_requests.h.
 //   promote           Opens the volume for writing, then returns the new "epoch".
 //   demote, shutdown  Hands off the clients, replies, and ends the process. After "demote", the
 //                     supervisor restarts it as a reader.

@@ -28,10 +28,9 @@
 namespace sixfold::server {
 namespace {
 
-/// Sends ER_CON_COUNT_ERROR in place of the greeting. The empty socket buffer has room for it.
-void RefuseClient(UniqueFd socket) {
+/// Sends an error in place of the greeting. The empty socket buffer has room for it.
+void RefuseClient(UniqueFd socket, const SqlError& error) {
   Channel channel(std::move(socket), /*max_payload=*/0);
-  const SqlError error = MakeError(ErrorCode::kConCountError);
   protocol::WriteError(&channel.out(), error.number(), error.sqlstate(), error.message());
   channel.Flush();
 }
@@ -99,7 +98,7 @@ void ClientAcceptor::AcceptRelays() {
 }
 
 topology::HandoffVerdict ClientAcceptor::CheckAdmission(const topology::Handoff& handoff) const {
-  if (!server_.state().accepts_clients() ||
+  if (!server_.state().accepts_clients() || server_.instance().backtracking() ||
       (handoff.expects_writer && !server_.instance().is_writer()))
     return topology::HandoffVerdict::kNotReady;
   if (!handoff.client.valid()) return topology::HandoffVerdict::kBadMessage;
@@ -113,10 +112,16 @@ topology::HandoffVerdict ClientAcceptor::CheckAdmission(const topology::Handoff&
 void ClientAcceptor::Adopt(UniqueFd socket, ClientOrigin origin) {
   if (origin.endpoint.empty())
     origin.endpoint_index = server_.state().status_page().BeginSession("");
+  if (server_.instance().backtracking()) {
+    server_.state().status_page().EndSession(origin.endpoint_index);
+    return RefuseClient(std::move(socket),
+                        SqlError(ErrorCode::kServerShutdown, "08S01",
+                                 "The cluster is being backtracked; connect again later"));
+  }
   if (!connections_.limit().AcceptsClient(connections_.connection_count())) {
     StatusCounters::Add(counters_.max_connections_errors);
     server_.state().status_page().EndSession(origin.endpoint_index);
-    return RefuseClient(std::move(socket));
+    return RefuseClient(std::move(socket), MakeError(ErrorCode::kConCountError));
   }
   connections_.EvictOldestLogin();
   Connection& connection = AddConnection(std::move(socket), std::move(origin), 0);

@@ -72,6 +72,7 @@ void EventScheduler::Loop() {
   while (!stopping_) {
     lock.Unlock();
     const bool runs = server_.instance().is_writer() && !server_.instance().fenced() &&
+                      !server_.instance().backtracking() &&
                       server_.globals().Get(vars::EventScheduler()).integer == kSchedulerOn;
     if (runs) {
       try {

@@ -1,8 +1,11 @@
 #include "core/txn/state/past_views.h"
 
+#include <algorithm>
+
 #include "core/base/check.h"
 #include "core/txn/merged_cursor.h"
 #include "core/txn/transaction_manager.h"
+#include "storage/backtrack/backtrack_record.h"
 #include "storage/client/volume_history.h"
 
 namespace sixfold::txn {
@@ -62,7 +65,10 @@ std::optional<Lsn> PastViews::LsnAt(int64_t time_us) {
     manager.WaitApplied(newest_, context_.options().killed);
     newest_time_us_ = now_us;
   }
-  const StatusOr<Lsn> lsn = history->LsnAt(time_us, newest_);
+  storage::VolumeReader& reader = manager.reader();
+  const auto current = reader.OpenView(std::max(newest_, reader.Progress().applied));
+  if (!current.ok()) ThrowStorageError(current.status());
+  const StatusOr<Lsn> lsn = storage::LsnServedAt(*history, **current, time_us, newest_);
   if (lsn.ok()) return *lsn;
   if (absl::IsOutOfRange(lsn.status()) || absl::IsFailedPrecondition(lsn.status()))
     return std::nullopt;

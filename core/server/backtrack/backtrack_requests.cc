@@ -1,0 +1,87 @@
+#include "core/server/backtrack/backtrack_requests.h"
+
+#include <nlohmann/json.hpp>
+
+#include "core/server/backtrack/backtrack_thread.h"
+#include "core/server/instance.h"
+#include "storage/backtrack/backtrack_guard.h"
+
+namespace sixfold::server {
+namespace {
+
+constexpr size_t kMaxBacktrackIdBytes = 64;
+
+StatusOr<BacktrackThread*> ThreadForRequest(Instance& instance, const std::string& id) {
+  if (id.empty() || id.size() > kMaxBacktrackIdBytes)
+    return InvalidArgument("the id of a backtrack must have 1 to {} bytes", kMaxBacktrackIdBytes);
+  BacktrackThread* const thread = instance.backtrack_thread();
+  if (thread == nullptr) return Unavailable("instance {} is not the writer", instance.id());
+  return thread;
+}
+
+BacktrackThread::Done ReplyWithoutResult(BacktrackReply reply) {
+  return [reply = std::move(reply)](const Status& status) {
+    if (!status.ok()) return reply(status);
+    reply(std::string(R"({"ok":true})"));
+  };
+}
+
+nlohmann::json BacktrackJson(const storage::BacktrackRecord& record) {
+  return {{"id", record.id},
+          {"target_us", record.target_us},
+          {"started_us", record.started_us},
+          {"finished_us", record.finished_us},
+          {"keys", record.keys},
+          {"canceled", record.canceled}};
+}
+
+/// Returns null if the volume has no window.
+StatusOr<nlohmann::json> BacktrackWindowJson(storage::VolumeHistory* history,
+                                             storage::ReadView& view, int64_t expired_us) {
+  if (history == nullptr) return nlohmann::json();
+  const StatusOr<storage::CommitPoint> earliest = history->Earliest(view.lsn());
+  if (absl::IsFailedPrecondition(earliest.status())) return nlohmann::json();
+  RETURN_IF_ERROR(earliest.status());
+  ASSIGN_OR_RETURN(const uint64_t bytes, history->Bytes());
+  ASSIGN_OR_RETURN(const bool shortened, storage::WasWindowShortened(view));
+  return nlohmann::json{{"earliest_us", earliest->time_us},
+                        {"bytes", bytes},
+                        {"shortened", shortened && earliest->time_us > expired_us}};
+}
+
+}  // namespace
+
+void StartBacktrack(Instance& instance, std::string id, int64_t target_us, BacktrackReply reply) {
+  const StatusOr<BacktrackThread*> thread = ThreadForRequest(instance, id);
+  if (!thread.ok()) return reply(thread.status());
+  (*thread)->Start(std::move(id), target_us, ReplyWithoutResult(std::move(reply)));
+}
+
+void CancelBacktrack(Instance& instance, std::string id, BacktrackReply reply) {
+  const StatusOr<BacktrackThread*> thread = ThreadForRequest(instance, id);
+  if (!thread.ok()) return reply(thread.status());
+  (*thread)->Cancel(std::move(id), ReplyWithoutResult(std::move(reply)));
+}
+
+StatusOr<std::string> DescribeBacktracks(Instance& instance, const Clock& clock) {
+  storage::BacktrackGuard& guard = instance.backtrack_guard();
+  storage::VolumeReader& reader = guard.unguarded();
+  ASSIGN_OR_RETURN(const auto view, reader.OpenView(reader.Progress().applied));
+  ASSIGN_OR_RETURN(const auto marker, storage::ReadBacktrackMarker(*view));
+  ASSIGN_OR_RETURN(const auto history, storage::ReadBacktrackHistory(*view));
+  const auto window_us =
+      static_cast<int64_t>(instance.cluster().settings.backtrack_window_s) * 1'000'000;
+  nlohmann::json reply{{"ok", true},
+                       {"serving", !guard.Poll().refuses_views()},
+                       {"running", marker.has_value() ? BacktrackJson(*marker) : nullptr},
+                       {"history", nlohmann::json::array()}};
+  ASSIGN_OR_RETURN(reply["window"],
+                   BacktrackWindowJson(reader.history(), *view, clock.WallMicros() - window_us));
+  for (const storage::BacktrackRecord& record : history.records)
+    reply["history"].push_back(BacktrackJson(record));
+  if (const BacktrackThread* const thread = instance.backtrack_thread())
+    reply["error"] = MessageOf(thread->error());
+  return reply.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+}  // namespace sixfold::server
