@@ -97,7 +97,6 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   options.checkpoint.keep_log_bytes = settings.keep_log_bytes;
   options.retain_log_bytes = settings.retain_log_bytes;
   options.has_backup = cluster.backup.enabled();
-  options.checkpoint.history_seconds = settings.history_seconds;
   options.checkpoint.snapshot_age_max_ms = settings.snapshot_age_max_s * 1000;
   options.read_hold_max_ms = settings.read_hold_max_s * 1000;
   options.replace_after_ms = settings.replace_after_s * 1'000;

@@ -144,8 +144,12 @@ StatusOr<ClusterConfig> ConfigParser::Cluster(const Location& location) {
   ASSIGN_OR_RETURN(cluster.tags, StringMap(location, "tags", kMaxTagBytes));
   RETURN_IF_ERROR(ScalingAndMaintenance(location, &cluster));
   RETURN_IF_ERROR(ParseBackupSections(*this, location, &cluster));
-  if (const Location settings = Key(location, "settings"); settings.node.IsDefined())
+  if (const Location settings = Key(location, "settings"); settings.node.IsDefined()) {
     RETURN_IF_ERROR(ParseSettings(*this, settings, &cluster.settings));
+    if (const Location old = Key(settings, "history_seconds"); old.node.IsDefined())
+      warnings_.push_back(fmt::format("{}:{}: {} is deprecated; use backtrack_window_s instead",
+                                      file(), old.node.Mark().line + 1, old.path));
+  }
   RETURN_IF_ERROR(CheckCustomEndpoints(*this, location, cluster));
   RETURN_IF_ERROR(SocketPaths(location, cluster));
   return cluster;

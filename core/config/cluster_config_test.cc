@@ -226,6 +226,15 @@ TEST(ClusterConfig, RejectsInvalidAutoScalingAndMaintenanceWindow) {
   EXPECT_THAT(error("maintenance_window: [sun]"), HasSubstr("found a list"));
 }
 
+TEST(ClusterConfig, HistorySecondsIsADeprecatedNameOfTheBacktrackWindow) {
+  const auto config =
+      ParseConfig(With("kill_old_writer: false", "history_seconds: 60"), "c.yaml", "/base");
+  ASSERT_TRUE(config.ok());
+  EXPECT_EQ(config->clusters[0].settings.backtrack_window_s, 60u);
+  ASSERT_THAT(config->warnings, SizeIs(1));
+  EXPECT_THAT(config->warnings[0], HasSubstr("history_seconds is deprecated"));
+}
+
 TEST(ClusterConfig, WarnsOfOneMountAndRequiresThreeAzs) {
   const auto config = ParseConfig(
       With("[./var/az-b/disk1, ./var/az-b/disk2]", "[./var/az-b/disk1]"), "c.yaml", "/base");

@@ -23,7 +23,6 @@ constexpr NumberSetting kNumberSettings[] = {
     {"checkpoint_bytes", &ClusterSettings::checkpoint_bytes, 4096},
     {"keep_log_bytes", &ClusterSettings::keep_log_bytes, 1 << 20},
     {"retain_log_bytes", &ClusterSettings::retain_log_bytes, 0},
-    {"history_seconds", &ClusterSettings::history_seconds, 0, 259'200},
     {"open_groups_max", &ClusterSettings::open_groups_max, 4, 900, false, true},
     {"move_bytes_per_s", &ClusterSettings::move_bytes_per_s, 1 << 10},
     {"backup_interval_ms", &ClusterSettings::backup_interval_ms, 50, 300'000},
@@ -84,6 +83,7 @@ std::vector<std::string_view> SettingNames() {
   for (const auto& setting : kNumberSettings) names.push_back(setting.name);
   for (const auto& setting : kBoolSettings) names.push_back(setting.name);
   names.push_back("log_level");
+  names.push_back("history_seconds");
   for (const auto& setting : kDirectorySettings) names.push_back(setting.name);
   return names;
 }
@@ -104,11 +104,21 @@ bool IsOsMetricsInterval(uint64_t seconds) {
   return std::find(std::begin(kIntervals), std::end(kIntervals), seconds) != std::end(kIntervals);
 }
 
+/// Parses the deprecated name of `backtrack_window_s`. The current name takes precedence.
+Status ParseHistorySeconds(const YamlReader& yaml, const YamlReader::Location& location,
+                           ClusterSettings* settings) {
+  const auto at = yaml.Key(location, "history_seconds");
+  if (!at.node.IsDefined()) return OkStatus();
+  ASSIGN_OR_RETURN(settings->backtrack_window_s, yaml.Number(at, 0, 259'200));
+  return OkStatus();
+}
+
 }  // namespace
 
 Status ParseSettings(const YamlReader& yaml, const YamlReader::Location& location,
                      ClusterSettings* settings) {
   RETURN_IF_ERROR(yaml.CheckMap(location, SettingNames()));
+  RETURN_IF_ERROR(ParseHistorySeconds(yaml, location, settings));
   for (const NumberSetting& setting : kNumberSettings) {
     const auto at = yaml.Key(location, setting.name);
     if (!at.node.IsDefined()) continue;

@@ -12,9 +12,11 @@
 #include "core/base/clock.h"
 #include "core/base/disk/temporary_directory.h"
 #include "core/base/mutex.h"
+#include "storage/client/commit_time_index.h"
 #include "storage/client/volume_reader.h"
 #include "storage/copy/base_store.h"
 #include "storage/log/record.h"
+#include "storage/log/system_keys.h"
 #include "storage/recent/recent_layer.h"
 
 namespace sixfold::storage {
@@ -50,8 +52,14 @@ struct InProcessVolume::State {
   uint64_t checkpoint_every ABSL_GUARDED_BY(store_mutex) = 0;
   uint64_t commits_since_checkpoint ABSL_GUARDED_BY(store_mutex) = 0;
   std::vector<DroppedPrefix> dropped ABSL_GUARDED_BY(store_mutex);  // Since the last checkpoint.
+  bool has_window ABSL_GUARDED_BY(store_mutex) = false;
+  int64_t commit_time_us ABSL_GUARDED_BY(store_mutex) = 0;
 
   void Run();
+  /// Appends an encoded record to the simulated log, and returns a view of it.
+  RecordView Append(std::string_view record) ABSL_EXCLUSIVE_LOCKS_REQUIRED(store_mutex);
+  /// Applies a commit and its row in the commit time index. Returns the LSN of the commit.
+  Lsn Apply(std::string_view record) ABSL_EXCLUSIVE_LOCKS_REQUIRED(store_mutex);
   void CheckpointAll() ABSL_EXCLUSIVE_LOCKS_REQUIRED(store_mutex);
   void Decide(QueuedCommit commit, CommitOutcome decided);
 };
@@ -73,31 +81,47 @@ void InProcessVolume::State::Run() {
   for (QueuedCommit& commit : rest) commit.done(CommitOutcome::kRefused, Lsn(0));
 }
 
+RecordView InProcessVolume::State::Append(std::string_view record) {
+  auto parsed = RecordView::Parse(&record, end);
+  CHECK(parsed.ok(), "{}", ToString(parsed.status()));
+  end = parsed->lsn();
+  return *parsed;
+}
+
+Lsn InProcessVolume::State::Apply(std::string_view bytes) {
+  const RecordView record = Append(bytes);
+  std::vector<DurableRecord> records = {{record.lsn(), record.changes_catalog(), record.mutations()}};
+  MutationCursor mutations = record.mutations();
+  for (Mutation mutation; mutations.Next(&mutation) && IsLocalKey(mutation.key);) {
+    if (mutation.key == kWindowFloorKey) has_window = mutation.kind != MutationKind::kDelete;
+  }
+  commit_time_us = std::max(commit_time_us, clock.WallMicros());
+  const std::string time_record = EncodeCommitTimeRecord(Epoch(1), commit_time_us);
+  if (has_window) {
+    const RecordView time = Append(time_record);
+    records.push_back({time.lsn(), false, time.mutations()});
+  }
+  recent->progress().page().durable.store(end.value());
+  Status applied = recent->Apply(records, end);
+  CHECK(applied.ok(), "{}", ToString(applied));
+  recent->progress().page().heartbeat_ns.store(clock.MonotonicNanos());
+  if (record.dropped_count() > 0) {
+    auto prefixes = record.DroppedPrefixes();
+    CHECK(prefixes.ok(), "{}", ToString(prefixes.status()));
+    for (std::string_view prefix : *prefixes) dropped.push_back({std::string(prefix), record.lsn()});
+  }
+  return record.lsn();
+}
+
 void InProcessVolume::State::Decide(QueuedCommit commit, CommitOutcome decided) {
   if (decided != CommitOutcome::kDurable) {
     commit.done(decided, Lsn(0));
     return;
   }
   MutexLock store_lock(store_mutex);
-  std::string_view input = commit.record;
-  auto record = RecordView::Parse(&input, end);
-  CHECK(record.ok(), "{}", ToString(record.status()));
-  end = record->lsn();
-  DurableRecord durable{record->lsn(), record->changes_catalog(), record->mutations()};
-  recent->progress().page().durable.store(end.value());
-  Status applied = recent->Apply(std::span(&durable, 1), end);
-  CHECK(applied.ok(), "{}", ToString(applied));
-  recent->progress().page().heartbeat_ns.store(clock.MonotonicNanos());
-  if (record->dropped_count() > 0) {
-    auto prefixes = record->DroppedPrefixes();
-    CHECK(prefixes.ok(), "{}", ToString(prefixes.status()));
-    for (std::string_view prefix : *prefixes) {
-      dropped.push_back({std::string(prefix), end});
-    }
-  }
+  const Lsn lsn = Apply(commit.record);
   ++commits_since_checkpoint;
   if (checkpoint_every != 0 && commits_since_checkpoint >= checkpoint_every) CheckpointAll();
-  Lsn lsn = end;
   store_lock.Unlock();
   commit.done(CommitOutcome::kDurable, lsn);
 }
@@ -177,6 +201,8 @@ StatusOr<VolumeSize> InProcessVolume::Size() { return state_->reader->Size(); }
 StatusOr<std::unique_ptr<SnapshotHold>> InProcessVolume::Hold(Lsn lsn, ConnectionId owner) {
   return state_->reader->Hold(lsn, owner);
 }
+
+VolumeHistory* InProcessVolume::history() { return state_->reader->history(); }
 
 void InProcessVolume::Commit(const CommitRequest& request, CommitCallback done) {
   std::vector<Mutation> mutations = request.mutations;

@@ -25,6 +25,8 @@ class InProcessVolume final : public VolumeReader, public VolumeWriter {
   StatusOr<std::unique_ptr<ReadView>> OpenView(Lsn lsn) override;
   StatusOr<VolumeSize> Size() override;
   StatusOr<std::unique_ptr<SnapshotHold>> Hold(Lsn lsn, ConnectionId owner) override;
+  /// Returns the backtrack window. Commit times are indexed while the row kWindowFloorKey exists.
+  VolumeHistory* history() override;
 
   void Commit(const CommitRequest& request, CommitCallback done) override;
   Lsn durable() const override;

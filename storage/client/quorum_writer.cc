@@ -13,6 +13,7 @@
 #include "core/base/runtime/background_thread.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/base/sim_hooks.h"
+#include "storage/client/commit_time_index.h"
 #include "storage/client/volume_fault.h"
 #include "storage/lmdb/version_key.h"
 #include "storage/quorum/loss_declaration.h"
@@ -264,7 +265,8 @@ bool QuorumWriter::MaySendBatch() {
   if (!writable() && !waiting_.front().handed_over()) return false;
   if (!pace_.MaySend(open_batches_.size(), waiting_.size(), IsBatchFull(), NowUs())) return false;
   const PendingCommit& next = waiting_.front();
-  const uint64_t bytes = RoundUpToBlock(kBatchHeaderBytes + next.records[next.next].size());
+  const uint64_t bytes = RoundUpToBlock(kBatchHeaderBytes + next.records[next.next].size() +
+                                        kCommitTimeRecordBytesMax);
   return std::max<uint64_t>(bytes, options_.batch_bytes) <= tracker_->room();
 }
 
@@ -303,7 +305,8 @@ void QuorumWriter::BuildAndSendBatch() {
   while (!waiting_.empty()) {
     PendingCommit& commit = waiting_.front();
     std::string& record = commit.records[commit.next];
-    if (!builder.empty() && builder.unpadded_bytes() + record.size() > options_.batch_bytes) break;
+    const size_t bytes = builder.unpadded_bytes() + record.size() + kCommitTimeRecordBytesMax;
+    if (!builder.empty() && bytes > options_.batch_bytes) break;
     if (!builder.empty() && FullDiskFor(commit, builder.unpadded_bytes()).has_value()) break;
     const Lsn lsn = builder.Append(record);
     flags |= commit.batch_flags;
@@ -326,6 +329,8 @@ void QuorumWriter::SendBatch(BatchBuilder& builder, uint16_t flags, size_t commi
   batch.header.vdl = tracker_->vdl();
   batch.header.sent_ns = clock_.MonotonicNanos();
   sequence_.Stamp(commits, &batch.header);
+  if (options_.indexes_commit_times && commits > 0)
+    builder.Append(EncodeCommitTimeRecord(epoch_, batch.header.commit_time_us));
   batch.padded = builder.Finish(&batch.header);
   tail_ = {batch.header.end_lsn, epoch_, batch.header.first_lsn, batch.header.checksum};
   CHECK_EQ(batch.header.prev_end, retained_.back().header.end_lsn);  // retained_ has no gaps.

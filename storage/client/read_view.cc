@@ -4,6 +4,7 @@
 
 #include "core/base/bytes.h"
 #include "core/base/check.h"
+#include "storage/copy/history/past_view.h"
 #include "storage/lmdb/lmdb_env.h"
 #include "storage/lmdb/version_key.h"
 
@@ -22,20 +23,25 @@ void MappedReadView::ReturnStateToPool() {
 }
 
 Status MappedReadView::Renew(Lsn lsn) {
+  if (AzMaps* az = reader_.AzFor(lsn); az != nullptr) [[likely]]
+    return RenewIn(*az, lsn);
+  Release();
+  return FailedPrecondition("cannot read at LSN {}: no AZ on this host has applied it yet", lsn);
+}
+
+Status MappedReadView::RenewIn(AzMaps& az, Lsn lsn) {
   ++renewals_;
   active_ = false;
-  AzMaps* az = reader_.AzFor(lsn);
-  if (az == nullptr)
-    return FailedPrecondition("cannot read at LSN {}: no AZ on this host has applied it yet", lsn);
-  if (state_ == nullptr || state_->az != az || !az->IsCurrent(*state_)) {
-    for (MergedCursor* cursor : cursors_) cursor->Detach();
+  if (state_ == nullptr || state_->az != &az || !az.IsCurrent(*state_)) {
+    for (DetachableCursor* cursor : cursors_) cursor->Detach();
     ReturnStateToPool();
-    auto state = az->TakeState();
-    if (!state.ok()) reader_.RecordFailure(*az, state.status());
+    auto state = az.TakeState();
+    if (!state.ok()) reader_.RecordFailure(az, state.status());
     ASSIGN_OR_RETURN(state_, std::move(state));
   }
   lsn_ = lsn;
   RETURN_IF_ERROR(Reported(state_->Renew(lsn)));
+  state_->base->set_reads_window(mode_ == Mode::kWindow);
   active_ = true;
   return OkStatus();
 }
@@ -74,40 +80,50 @@ StatusOr<bool> MappedReadView::Get(std::string_view key, RowView* row) {
     }
   }
   StoredVersion stored;
-  auto found = state_->base->Get(key, &stored);
+  auto found = mode_ == Mode::kWindow ? PastView(*state_->base).Get(key, &stored) : state_->base->Get(key, &stored);
   if (!found.ok()) return Reported(found.status());
   if (*found) *row = {key, stored.value, stored.lsn};
   return found;
 }
 
 std::unique_ptr<RowCursor> MappedReadView::NewCursor(std::string_view begin, std::string_view end) {
-  return std::make_unique<MergedCursor>(*this, begin, end);
+  if (mode_ == Mode::kWindow) return std::make_unique<MergedCursor<PastCursor>>(*this, begin, end);
+  return std::make_unique<MergedCursor<BaseCursor>>(*this, begin, end);
 }
 
-MergedCursor::MergedCursor(MappedReadView& view, std::string_view begin, std::string_view end)
+template <typename Base>
+MergedCursor<Base>::MergedCursor(MappedReadView& view, std::string_view begin, std::string_view end)
     : view_(view), begin_(begin), end_(end) {
   view_.cursors_.push_back(this);
 }
 
-MergedCursor::~MergedCursor() { std::erase(view_.cursors_, this); }
+template <typename Base>
+MergedCursor<Base>::~MergedCursor() { std::erase(view_.cursors_, this); }
 
-void MergedCursor::Detach() {
+template <typename Base>
+void MergedCursor<Base>::Detach() {
   recent_.reset();
   base_.reset();
   valid_ = false;
 }
 
-Status MergedCursor::Prepare() {
+template <typename Base>
+Status MergedCursor<Base>::Prepare() {
   CHECK(view_.active_, "a cursor is used after its view was released");
   valid_ = false;
   if (base_ != nullptr && renewals_ == view_.renewals_) return OkStatus();
   ReadState& state = *view_.state_;
-  if (base_ == nullptr) base_ = std::make_unique<BaseCursor>(*state.base);
+  if constexpr (std::is_same_v<Base, PastCursor>) {
+    if (base_ == nullptr) base_ = std::make_unique<PastCursor>(*state.base, begin_, end_);
+  } else {
+    if (base_ == nullptr) base_ = std::make_unique<BaseCursor>(*state.base);
+  }
   if (!state.reads_recent()) {
     recent_.reset();
   } else {
     if (recent_ == nullptr) {
       ASSIGN_OR_RETURN(recent_, RecentCursor::Open(*state.envs->recent, *state.recent));
+      recent_->set_range(begin_, end_);
     }
     RETURN_IF_ERROR(recent_->Renew(view_.lsn_));
   }
@@ -115,34 +131,39 @@ Status MergedCursor::Prepare() {
   return OkStatus();
 }
 
-Status MergedCursor::Position(bool forward, std::string_view target) {
+template <typename Base>
+Status MergedCursor<Base>::Position(bool forward, std::string_view target) {
   forward_ = forward;
   if (recent_ != nullptr)
     RETURN_IF_ERROR(forward ? recent_->SeekForward(target) : recent_->SeekBackward(target));
   return forward ? base_->SeekForward(target) : base_->SeekBackward(target);
 }
 
-Status MergedCursor::SeekForward(std::string_view target) {
+template <typename Base>
+Status MergedCursor<Base>::SeekForward(std::string_view target) {
   RETURN_IF_ERROR(view_.Reported(Prepare()));
   RETURN_IF_ERROR(view_.Reported(Position(true, std::max<std::string_view>(target, begin_))));
   return view_.Reported(FindLiveRow());
 }
 
-Status MergedCursor::SeekBackward(std::string_view target) {
+template <typename Base>
+Status MergedCursor<Base>::SeekBackward(std::string_view target) {
   RETURN_IF_ERROR(view_.Reported(Prepare()));
   bool to_end = target.empty() || (!end_.empty() && target > end_);
   RETURN_IF_ERROR(view_.Reported(Position(false, to_end ? std::string_view(end_) : target)));
   return view_.Reported(FindLiveRow());
 }
 
-Status MergedCursor::Next() {
+template <typename Base>
+Status MergedCursor<Base>::Next() {
   DCHECK(valid_ && renewals_ == view_.renewals_);
   if (!forward_) RETURN_IF_ERROR(view_.Reported(ReverseDirection(true)));
   RETURN_IF_ERROR(view_.Reported(Advance()));
   return view_.Reported(FindLiveRow());
 }
 
-Status MergedCursor::Prev() {
+template <typename Base>
+Status MergedCursor<Base>::Prev() {
   DCHECK(valid_ && renewals_ == view_.renewals_);
   if (forward_) RETURN_IF_ERROR(view_.Reported(ReverseDirection(false)));
   RETURN_IF_ERROR(view_.Reported(Advance()));
@@ -151,7 +172,8 @@ Status MergedCursor::Prev() {
 
 // Reverses the scan direction. Afterwards each underlying cursor is on the current key, or past it
 // in the new direction.
-Status MergedCursor::ReverseDirection(bool forward) {
+template <typename Base>
+Status MergedCursor<Base>::ReverseDirection(bool forward) {
   std::string key(row_.key);
   if (!forward) key += '\0';  // A backward seek from the next possible key finds the key itself.
   RETURN_IF_ERROR(Position(forward, key));
@@ -164,7 +186,8 @@ Status MergedCursor::ReverseDirection(bool forward) {
   return OkStatus();
 }
 
-Status MergedCursor::Advance() {
+template <typename Base>
+Status MergedCursor<Base>::Advance() {
   if (source_ != Source::kBase) {
     RETURN_IF_ERROR(forward_ ? recent_->Next() : recent_->Prev());
   }
@@ -174,7 +197,8 @@ Status MergedCursor::Advance() {
   return OkStatus();
 }
 
-Status MergedCursor::FindLiveRow() {
+template <typename Base>
+Status MergedCursor<Base>::FindLiveRow() {
   valid_ = false;
   while (true) {
     bool in_recent = RecentValid() && InRange(recent_->key());

@@ -18,13 +18,24 @@
 
 namespace sixfold::storage {
 
-class MergedCursor;
+/// A cursor that its view can detach from the read transactions.
+class DetachableCursor : public RowCursor {
+ public:
+  /// Closes the underlying LMDB cursors. The next seek reopens them.
+  virtual void Detach() = 0;
+};
 
 /// A ReadView that reads from whichever AZ its MappedVolumeReader chooses. The reader must outlive
 /// it.
 class MappedReadView final : public ReadView {
  public:
-  explicit MappedReadView(MappedVolumeReader& reader) : reader_(reader) {}
+  enum class Mode {
+    kSnapshot,  // The LSN is recent or registered as a snapshot.
+    kWindow,    // The LSN is in the backtrack window (past_read_view.h).
+  };
+
+  explicit MappedReadView(MappedVolumeReader& reader, Mode mode = Mode::kSnapshot)
+      : reader_(reader), mode_(mode) {}
   ~MappedReadView() override;
 
   Lsn lsn() const override { return lsn_; }
@@ -34,9 +45,11 @@ class MappedReadView final : public ReadView {
   Status Verify() const override;
   void Release() override;
 
- private:
-  friend class MergedCursor;
-  void ReturnStateToPool();
+  /// Works like Renew(), but reads in `az`. At kMaxLsn, the view shows the newest version of each
+  /// row that the AZ has, and may then include only a part of a transaction.
+  Status RenewIn(AzMaps& az, Lsn lsn);
+  /// Returns the read transactions. Requires a successful renewal.
+  ReadState& state() const { return *state_; }
   /// Returns `status` unchanged. Reports a failure to the reader, which may then switch to another
   /// AZ.
   Status Reported(Status status) const {
@@ -44,20 +57,27 @@ class MappedReadView final : public ReadView {
       RecordFailure(status);
     return status;
   }
+
+ private:
+  template <typename Base>
+  friend class MergedCursor;
+  void ReturnStateToPool();
   void RecordFailure(const Status& status) const;
 
   MappedVolumeReader& reader_;
+  const Mode mode_;
   std::unique_ptr<ReadState> state_;
   Lsn lsn_;
   bool active_ = false;
   uint64_t renewals_ = 0;  // Cursors compare this count to detect that they must renew.
   /// The open cursors. They are detached when `state_` is replaced.
-  std::vector<MergedCursor*> cursors_;
+  std::vector<DetachableCursor*> cursors_;
 };
 
 /// Merges the recent layer and the base store in key order. A version in the recent layer hides the
-/// version of the same key in the base store.
-class MergedCursor final : public RowCursor {
+/// version of the same key in the base store. `Base` is BaseCursor or PastCursor.
+template <typename Base>
+class MergedCursor final : public DetachableCursor {
  public:
   MergedCursor(MappedReadView& view, std::string_view begin, std::string_view end);
   ~MergedCursor() override;
@@ -68,9 +88,7 @@ class MergedCursor final : public RowCursor {
   Status Prev() override;
   bool Valid() const override { return valid_; }
   const RowView& row() const override { return row_; }
-
-  /// Closes the underlying LMDB cursors. The next seek reopens them.
-  void Detach();
+  void Detach() override;
 
  private:
   /// The underlying cursors that are positioned on the current key.
@@ -94,7 +112,7 @@ class MergedCursor final : public RowCursor {
   std::string begin_;
   std::string end_;
   std::unique_ptr<RecentCursor> recent_;  // Null if the view does not read the recent layer.
-  std::unique_ptr<BaseCursor> base_;
+  std::unique_ptr<Base> base_;
   uint64_t renewals_ = 0;
   bool forward_ = true;
   bool valid_ = false;

@@ -241,6 +241,15 @@ AzMaps* MappedVolumeReader::AzFor(Lsn lsn) const {
   return reached;  // No AZ retains the LSN any more. A read there reports the error.
 }
 
+std::vector<AzMaps*> MappedVolumeReader::Azs() const {
+  std::vector<AzMaps*> open = {&current()};
+  for (const auto& az : azs_) {
+    AzMaps* const maps = az->maps.load();
+    if (maps != nullptr && maps != open.front()) open.push_back(maps);
+  }
+  return open;
+}
+
 bool MappedVolumeReader::WaitApplied(Lsn lsn, uint64_t timeout_us) {
   while (true) {
     uint64_t slice_us = std::min(timeout_us, kWaitSliceUs);

@@ -28,6 +28,7 @@
 #include "core/base/disk/shared_memory_directories.h"
 #include "core/base/mutex.h"
 #include "storage/client/az_maps.h"
+#include "storage/client/mapped_volume_history.h"
 #include "storage/client/volume.h"
 
 namespace sixfold::storage {
@@ -50,6 +51,7 @@ class MappedVolumeReader final : public VolumeReader {
   StatusOr<std::unique_ptr<ReadView>> OpenView(Lsn lsn) override;
   StatusOr<VolumeSize> Size() override;
   StatusOr<std::unique_ptr<SnapshotHold>> Hold(Lsn lsn, ConnectionId owner) override;
+  VolumeHistory* history() override { return &history_; }
 
   // The following functions are for ReadViews and SnapshotHolds.
 
@@ -57,6 +59,8 @@ class MappedVolumeReader final : public VolumeReader {
   /// that has applied `lsn`, preferably one that still retains its row versions. Returns null if no
   /// AZ has applied it.
   AzMaps* AzFor(Lsn lsn) const;
+  /// Returns the open AZs, starting with the current one.
+  std::vector<AzMaps*> Azs() const;
   /// Releases one hold on the snapshot at `lsn`. The last release unregisters the snapshot.
   void Drop(Lsn lsn);
   /// Records that a read in `az` failed with `status`. If the data was corrupt or unavailable,
@@ -97,6 +101,7 @@ class MappedVolumeReader final : public VolumeReader {
   bool ShouldLog(std::atomic<uint64_t>* next_log_ns) const;
 
   const Clock& clock_;
+  MappedVolumeHistory history_{*this};
   std::vector<std::unique_ptr<Az>> azs_;
   mutable std::atomic<size_t> current_ = 0;
   /// The highest value that Progress() has returned.

@@ -96,7 +96,7 @@ Status BaseView::Check(const GroupState& state) const {
     return Unavailable("the base store is at LSN {}, but the recent layer starts at LSN {}",
                        state.applied, covered_from_);
   }
-  if (snapshots_ == nullptr) [[unlikely]]
+  if (reads_window_) [[unlikely]]
     return OkStatus();
   bool readable = snapshot_.value() >= state.floor &&
                   (snapshot_.value() >= state.applied || snapshots_->Holds(snapshot_));

@@ -83,6 +83,9 @@ class BaseView {
   /// `covered_from` is the LSN at which the recent layer starts: reads return Unavailable if the
   /// base store has not applied it.
   void Renew(Lsn snapshot, Lsn covered_from);
+  /// Sets whether the view is read through PastView, which checks the window floor. The snapshot
+  /// then need not be registered. Must be called directly after Renew().
+  void set_reads_window(bool reads_window) { reads_window_ = reads_window; }
   /// Ends all read transactions, which invalidates the keys and values returned so far.
   void Release();
 
@@ -154,6 +157,7 @@ class BaseView {
   std::vector<BucketEntry> bucket_;
   Lsn snapshot_;
   Lsn covered_from_;
+  bool reads_window_ = false;
   uint64_t renewals_ = 0;
 };
 

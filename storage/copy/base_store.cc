@@ -1,6 +1,7 @@
 #include "storage/copy/base_store.h"
 
 #include <lmdb.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -10,27 +11,16 @@
 #include "core/base/check.h"
 #include "core/base/checksum.h"
 #include "core/base/disk/file_system.h"
-#include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "storage/copy/base_files.h"
 #include "storage/copy/group/group_checkpoint.h"
+#include "storage/copy/group/logged_window_floor.h"
 #include "storage/copy/split/group_changes.h"
 #include "storage/lmdb/version_key.h"
+#include "storage/log/system_keys.h"
 #include "storage/recent/recent_layer.h"
 
 namespace sixfold::storage {
-namespace {
-
-/// Loads the restore points, and treats a corrupt file as empty: current rows do not depend on it.
-StatusOr<std::vector<RestorePoint>> LoadRestorePointsOrNone(const std::string& directory) {
-  auto restore_points = LoadRestorePoints(directory);
-  if (!absl::IsDataLoss(restore_points.status())) return restore_points;
-  log::Warning("{}: the list of restore points is corrupt, so the history window starts over: {}",
-               directory, ToString(restore_points.status()));
-  return std::vector<RestorePoint>();
-}
-
-}  // namespace
 
 CheckpointFloors PrepareCheckpoint(RecentLayer& recent, Lsn to, uint64_t now_ns,
                                    uint64_t oldest_ns) {
@@ -57,7 +47,7 @@ StatusOr<std::unique_ptr<BaseStore>> BaseStore::Open(const BaseOptions& options)
     MutexLock lock(store->changes_mutex_);
     store->group_changes_ = std::move(changes);
   }
-  ASSIGN_OR_RETURN(store->restore_points_, LoadRestorePointsOrNone(options.directory));
+  (void)::unlink((options.directory + "/moments").c_str());  // Earlier releases wrote this file.
   RETURN_IF_ERROR(store->FindObsoleteDirectories());
   for (size_t i = 0; i < store->map_.size(); ++i) {
     GroupId id = store->map_.group(i).id;
@@ -162,23 +152,13 @@ std::vector<BaseStore::GroupTask> BaseStore::PlanGroupTasks(Lsn to) {
   return tasks;
 }
 
-/// Returns the floors to pass to the groups. They list all restore points that the history window
-/// has after it has moved.
-CheckpointFloors BaseStore::WithWindow(CheckpointFloors floors) const {
-  if (!floors.window_start_us.has_value()) return {.snapshots = std::move(floors.snapshots)};
-  Lsn furthest;
-  for (const auto& group : groups_) furthest = std::max(furthest, group->applied());
-  floors.restore_points =
-      MoveWindow(restore_points_, floors.restore_points, furthest, *floors.window_start_us);
-  return floors;
-}
+BaseGroup& BaseStore::window_group() const { return *groups_[map_.IndexOf(kWindowFloorKey)]; }
 
-StatusOr<CheckpointFloors> BaseStore::StoreWindow(const CheckpointFloors& floors) {
-  CheckpointFloors moved = WithWindow(floors);
-  if (moved.restore_points == restore_points_) return moved;
-  RETURN_IF_ERROR(StoreRestorePoints(options_.directory, moved.restore_points));
-  restore_points_ = moved.restore_points;
-  return moved;
+/// After an interrupted checkpoint, other groups may hold a window that starts above the applied
+/// LSN of the window group.
+CheckpointFloors BaseStore::WithWindow(CheckpointFloors floors) const {
+  floors.window = std::min(window_group().logged_window_floor(), window_group().applied());
+  return floors;
 }
 
 StatusOr<CheckpointResult> BaseStore::Checkpoint(CheckpointBatch& batch, Lsn to,
@@ -188,7 +168,9 @@ StatusOr<CheckpointResult> BaseStore::Checkpoint(CheckpointBatch& batch, Lsn to,
   CHECK(!next_map_.has_value(), "InstallMap() must be called first");
   RETURN_IF_ERROR(RecordGroupChanges(batch.group_changes(), to));
   if (split_ != nullptr && split_->out_of_sync()) AbortSplit();
-  ASSIGN_OR_RETURN(const CheckpointFloors window_floors, StoreWindow(floors));
+  CheckpointFloors window_floors = floors;
+  ASSIGN_OR_RETURN(window_floors.window,
+ LoggedWindowFloorAfter(batch, to, window_group().logged_window_floor()));
   std::vector<GroupTask> tasks = PlanGroupTasks(to);
   const auto take = [&](size_t i) { tasks[i].result = tasks[i].Apply(batch, to, window_floors); };
   if (worker != nullptr) {
@@ -204,6 +186,7 @@ StatusOr<CheckpointResult> BaseStore::Checkpoint(CheckpointBatch& batch, Lsn to,
     total.history_written += task.result->history_written;
     total.trimmed += task.result->trimmed;
   }
+  if (total.rows_lost > 0) RETURN_IF_ERROR(MarkWindowLost());
   return total;
 }
 
@@ -216,7 +199,7 @@ bool BaseStore::HasUntrimmed(const CheckpointFloors& floors) const {
 
 /// Trims by running empty checkpoints.
 Status BaseStore::TrimMore(const CheckpointFloors& floors, BackgroundWorker& worker) {
-  ASSIGN_OR_RETURN(const CheckpointFloors window_floors, StoreWindow(floors));
+  const CheckpointFloors window_floors = WithWindow(floors);
   std::vector<BaseGroup*> groups;
   for (const auto& group : groups_) {
     if (group->untrimmed() <= window_floors.Lowest(group->applied())) groups.push_back(group.get());
@@ -287,6 +270,7 @@ Status BaseStore::ReplaceRows(std::string_view begin, std::string_view end,
   CHECK(!next_map_.has_value(), "InstallMap() must be called first");
   AbortSplit();  // It may have copied the rows that are replaced here, so it must restart.
   ASSIGN_OR_RETURN(const auto rows, RowsOfChunk(chunk));
+  RETURN_IF_ERROR(MarkWindowLost());
   auto next = rows.begin();
   for (size_t i = map_.IndexOf(begin); i < map_.size(); ++i) {
     const GroupRange& group = map_.group(i);

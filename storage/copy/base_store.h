@@ -93,6 +93,13 @@ class BaseStore {
   /// checkpoint.
   Status RaiseFloor();
 
+  /// Returns the lowest LSN at which this copy can read the backtrack window. Must not run
+  /// concurrently with a checkpoint.
+  Lsn window_floor() const { return window_group().window_floor(); }
+  /// Tells readers that this copy lacks history before its applied LSN. Must not run concurrently
+  /// with a checkpoint.
+  Status MarkWindowLost() { return window_group().RaiseWindowFloor(window_group().applied()); }
+
   // A split or merge is carried out after the checkpoint that contains its log record (see
   // group_split.h). Once none is pending, the group map is determined by the log alone.
 
@@ -150,10 +157,10 @@ class BaseStore {
 
   struct GroupTask;
   std::vector<GroupTask> PlanGroupTasks(Lsn to);
-  /// Returns `floors` with all restore points that the history window has after it has advanced.
+  /// Returns the group that holds the logged window floor. Its own window floor is that of the copy.
+  BaseGroup& window_group() const;
+  /// Returns `floors` with the window floor that trimming between checkpoints may use.
   CheckpointFloors WithWindow(CheckpointFloors floors) const;
-  /// Calls WithWindow(), and writes the resulting restore points to disk if they have changed.
-  StatusOr<CheckpointFloors> StoreWindow(const CheckpointFloors& floors);
   Status RecordGroupChanges(const std::vector<GroupChange>& logged, Lsn to);
   Status ReplaceGroupChanges(std::vector<GroupChange> changes);
   Status BeginSplit(const GroupChange& change);
@@ -168,7 +175,6 @@ class BaseStore {
   BaseOptions options_;
   GroupMap map_;
   std::vector<std::unique_ptr<BaseGroup>> groups_;
-  std::vector<RestorePoint> restore_points_;  // The contents of the file `moments`.
   std::unique_ptr<GroupSplit> split_;
   std::optional<GroupMap> next_map_;  // Set by SplitStep() for InstallMap().
 

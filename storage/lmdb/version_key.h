@@ -38,6 +38,13 @@ inline constexpr size_t kVersionBytes = 8;
 inline bool IsLongKey(std::string_view user_key) { return user_key.size() > kMaxPlainKeyBytes; }
 inline bool IsBucketKey(std::string_view stored) { return stored.size() == kBucketKeyBytes; }
 
+/// Returns the plain key or, for a long key, the key of its bucket.
+inline std::string StoredKeyOf(std::string_view user_key) {
+  std::string stored(user_key.substr(0, kMaxPlainKeyBytes));
+  if (IsLongKey(user_key)) stored += '\0';
+  return stored;
+}
+
 /// Builds stored keys without allocating.
 class KeyBuffer {
  public:

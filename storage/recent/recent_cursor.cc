@@ -115,6 +115,7 @@ Status RecentCursor::SettleForward(bool found) {
     } else if (VersionOf(entries_.key()) <= snapshot_) {
       return EmitPlain();
     } else {
+      if (!end_.empty() && key >= end_) return OkStatus();
       // This version is too new. Seek to the key's newest visible version, or to the next key.
       buffer_.SetRawVersioned(key, snapshot_);
       ASSIGN_OR_RETURN(found, entries_.Seek(buffer_.view()));
@@ -187,6 +188,7 @@ Status RecentCursor::SettleBackward(bool found) {
         return env_.Failed(Corrupt("entries are out of order"));
       return EmitPlain();
     } else {
+      if (key < begin_) return OkStatus();
       buffer_.SetRawVersioned(key, kMaxLsn);
       ASSIGN_OR_RETURN(bool there, entries_.Seek(buffer_.view()));
       if (!there) return env_.Failed(Corrupt("entries are out of order"));

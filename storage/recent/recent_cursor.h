@@ -32,6 +32,14 @@ class RecentCursor {
   /// been renewed.
   Status Renew(Lsn snapshot);
 
+  /// Lets the cursor become invalid as soon as it leaves [begin, end), instead of searching all
+  /// remaining keys for one that the snapshot sees. It may still return keys outside the range. An
+  /// empty `end` means no upper bound. The bounds must outlive the cursor.
+  void set_range(std::string_view begin, std::string_view end) {
+    begin_ = begin;
+    end_ = end;
+  }
+
   /// Stores the version of a key that the snapshot sees in `*version`. Returns false if the recent
   /// layer has none, in which case the caller consults the base store. Invalidates the position.
   StatusOr<bool> Get(std::string_view user_key, RecentVersion* version);
@@ -64,6 +72,8 @@ class RecentCursor {
   LmdbReadTxn& txn_;
   RecentEntries entries_;
   Lsn snapshot_;
+  std::string_view begin_;
+  std::string_view end_;
   KeyBuffer buffer_;
 
   bool valid_ = false;

@@ -7,7 +7,6 @@
 #include "core/topology/topology.h"
 #include "storage/copy/format/row_value.h"
 #include "storage/copy/group/group_map.h"
-#include "storage/copy/group/restore_points.h"
 #include "storage/copy/split/group_changes.h"
 #include "storage/lmdb/version_key.h"
 #include "storage/log/batch.h"
@@ -134,7 +133,6 @@ void AddSmallFiles(Inputs& inputs) {
   };
   add("groups", GroupMap::FromSplitKeys({"m"}).Encode());
   add("splits", EncodeGroupChanges({{Lsn(9), GroupId(1), "c"}, {Lsn(10), GroupId(2), ""}}));
-  add("moments", EncodeRestorePoints({{1, Lsn(2)}, {3, Lsn(4)}}));
 }
 
 void AddTextInputs(Inputs& inputs) {

@@ -1,9 +1,8 @@
-// Fuzzes the metadata files of a base store: `groups`, `splits` and `restore_points`. The input is
+// Fuzzes the metadata files of a base store: `groups` and `splits`. The input is
 // the contents of one file without its checksum.
 #include "core/base/check.h"
 #include "storage/copy/format/small_file.h"
 #include "storage/copy/group/group_map.h"
-#include "storage/copy/group/restore_points.h"
 #include "storage/copy/split/group_changes.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
@@ -18,7 +17,5 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
       if (map.Allows(change)) map = map.After(change);
     }
   }
-  if (const auto restore_points = DecodeRestorePoints(bytes); restore_points.ok())
-    CHECK(EncodeRestorePoints(*restore_points) == bytes);
   return 0;
 }

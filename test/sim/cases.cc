@@ -550,7 +550,6 @@ void SplitAndCheckpointOften(ClusterOptions& options) {
   options.group_bytes = 32 << 10;
   options.workload.think_ns = 100 * kMs;
   options.checkpoint.interval_ms = 200;
-  options.checkpoint.history_seconds = 3;
   options.scrub.interval_ms = 0;  // A scrub would repair what opening the copy has overlooked.
 }
 
@@ -566,7 +565,7 @@ void LoseEachKindOfFile(Harness& harness) {
   AwaitCommits(harness);
   SimCluster& cluster = harness.cluster();
   for (const std::string_view kind :
-       {"/groups", "/splits", "/moments", "/data.mdb", "/pg-1", "/base", "/superblock"}) {
+       {"/groups", "/splits", "/data.mdb", "/pg-1", "/base", "/superblock"}) {
     std::string path;
     const auto find = [&] {
       for (const std::string& each : cluster.FilesOfCopy(1, 0)) {

@@ -11,7 +11,6 @@
 #include "core/base/sim_hooks.h"
 #include "storage/copy/base_store.h"
 #include "storage/copy/format/small_file.h"
-#include "storage/copy/history/past_view.h"
 #include "storage/log/archive_file.h"
 
 namespace sixfold::sim {
@@ -78,7 +77,6 @@ Harness::Harness(uint64_t seed, bool print, const std::function<void(ClusterOpti
   // These options derive from the seed without a random draw, so other seeds keep their histories.
   options.workload.tables = seed % 3 == 0;
   options.one_machine = seed % 5 == 0;
-  if (seed % 4 == 2) options.checkpoint.history_seconds = 2 + seed % 7;
   options.archives = seed % 7 == 3;
   if (seed % 11 >= 6) options.retain_log_bytes = uint64_t{4 << 10} << seed % 11;
   // The recent layer starts in shared memory, and moves to disk and back as it grows and shrinks.
@@ -360,7 +358,6 @@ void Harness::CompareBaseStores(Lsn lsn) {
     world_.Trace(fmt::format("copy {}: {:016x}", i, *hash));
     if (i == 0) first = *hash;
     if (*hash != first) cluster_->oracle().Fail(fmt::format("copies 0 and {} differ", i));
-    CheckHistoryWindow(directory);
   }
 }
 
@@ -386,26 +383,6 @@ void Harness::CompareArchives() {
           oracle.Fail(fmt::format("archives differ after LSN {}", header.prev_end));
       }
     }
-  }
-}
-
-/// Checks that each restore point in a base store's history window shows the volume as it was at
-/// that time.
-void Harness::CheckHistoryWindow(const std::string& base_directory) {
-  Oracle& oracle = cluster_->oracle();
-  const auto points = storage::LoadRestorePoints(base_directory);
-  if (!points.ok()) return oracle.Fail(ToString(points.status()));
-  for (const storage::RestorePoint& point : *points) {
-    const auto past = storage::PastView::Open(base_directory, point.wall_us);
-    if (!past.ok()) return oracle.Fail(ToString(past.status()));
-    ViewRows view;
-    const Status read = (*past)->Visit("", [&](std::string_view key, std::string_view value,
-                                               Lsn lsn) { return view.Add(key, value, lsn); });
-    // Repaired rows lose their history.
-    if (cluster_->corruption_injected() && (absl::IsOutOfRange(read) || absl::IsDataLoss(read)))
-      continue;
-    if (!read.ok()) return oracle.Fail(ToString(read));
-    oracle.CheckView("the history window", (*past)->restore_point().lsn, std::move(view));
   }
 }
 

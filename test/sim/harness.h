@@ -90,7 +90,6 @@ class Harness {
   bool ScrubsCompleted();
   void CompareBaseStores(Lsn lsn);
   void CompareArchives();
-  void CheckHistoryWindow(const std::string& base_directory);
 
   SimWorld world_;
   std::unique_ptr<SimCluster> cluster_;

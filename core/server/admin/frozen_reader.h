@@ -36,6 +36,7 @@ class FrozenReader final : public storage::VolumeReader {
   StatusOr<std::unique_ptr<storage::SnapshotHold>> Hold(Lsn lsn, ConnectionId owner) override {
     return reader_->Hold(lsn, owner);
   }
+  storage::VolumeHistory* history() override { return reader_->history(); }
   /// Records that this instance has been promoted, after which simulated failures do not apply.
   void BecomeWriter() { is_writer_.store(true); }
 

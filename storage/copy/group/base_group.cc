@@ -11,13 +11,16 @@
 #include "core/base/disk/file_system.h"
 #include "core/base/sim_hooks.h"
 #include "storage/copy/format/row_value.h"
+#include "storage/copy/group/change_index.h"
 #include "storage/copy/group/free_pages.h"
 #include "storage/copy/group/group_check.h"
 #include "storage/copy/group/group_checkpoint.h"
+#include "storage/copy/group/logged_window_floor.h"
 #include "storage/lmdb/lmdb_tree.h"
 #include "storage/lmdb/lmdb_val.h"
 #include "storage/lmdb/scan_ahead.h"
 #include "storage/lmdb/version_key.h"
+#include "storage/log/system_keys.h"
 
 namespace sixfold::storage {
 namespace {
@@ -52,12 +55,32 @@ Status PutDeadPrefixes(MDB_txn* txn, const GroupTables& tables,
 }
 
 Status PutWindowFloor(MDB_txn* txn, const GroupTables& tables, const GroupState& state, Lsn floor) {
-  const std::string bytes = EncodeRowValue(kWindowKey, {.lsn = floor});
+  const std::string bytes =
+      EncodeRowValue(kWindowKey, {.lsn = floor, .previous = Lsn(state.applied)});
   MDB_val key = ValOf(kWindowKey), value = ValOf(bytes);
   const int code = floor < Lsn(state.applied) ? GuardedPut(txn, tables.meta, &key, &value, 0)
                                               : GuardedDel(txn, tables.meta, &key, nullptr);
   if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "put window floor");
   return OkStatus();
+}
+
+/// Returns the checkpoint LSN with which the first key under `prefix` continues, or kMaxLsn.
+StatusOr<Lsn> OldestCheckpointIn(MDB_txn* txn, unsigned table, std::string_view prefix) {
+  PrefixCursor cursor(txn, table, prefix);
+  RETURN_IF_ERROR(cursor.SeekForward(""));
+  if (!cursor.valid() || cursor.key().size() < sizeof(uint64_t)) return kMaxLsn;
+  return Lsn(LoadBigEndian64(cursor.key().data()));
+}
+
+StatusOr<size_t> BytesOfTables(MDB_txn* txn, std::initializer_list<unsigned> tables) {
+  size_t bytes = 0;
+  for (const unsigned table : tables) {
+    MDB_stat stat;
+    if (int code = GuardedMapCall([&] { return mdb_stat(txn, table, &stat); }))
+      return LmdbStatus(code, "stat table");
+    bytes += (stat.ms_branch_pages + stat.ms_leaf_pages + stat.ms_overflow_pages) * stat.ms_psize;
+  }
+  return bytes;
 }
 
 }  // namespace
@@ -84,7 +107,8 @@ StatusOr<Lsn> ReadWindowFloor(MDB_txn* txn, const GroupTables& tables, const Gro
   if (code == MDB_NOTFOUND) return Lsn(state.applied);
   if (code != MDB_SUCCESS) return LmdbStatus(code, "read window floor");
   ASSIGN_OR_RETURN(const StoredVersion floor, DecodeRowValue(kWindowKey, ViewOf(value)));
-  return floor.lsn;
+  // Earlier releases did not store the applied LSN here, and retained only some of the versions.
+  return floor.previous == Lsn(state.applied) ? floor.lsn : Lsn(state.applied);
 }
 
 StatusOr<std::unique_ptr<BaseGroup>> BaseGroup::Open(const std::string& directory, GroupId id,
@@ -122,7 +146,8 @@ StatusOr<std::unique_ptr<BaseGroup>> BaseGroup::Open(const std::string& director
     return state.status();
   }
   ASSIGN_OR_RETURN(const auto read, group->BeginRead());
-  RETURN_IF_ERROR(group->RecordUntrimmed(read->get(), kMaxLsn));
+  RETURN_IF_ERROR(group->RecordUntrimmed(read->get()));
+  group->logged_window_floor_ = ReadLoggedWindowFloor(read->get(), group->tables_);
   ASSIGN_OR_RETURN(group->window_floor_,
                    ReadWindowFloor(read->get(), group->tables_, group->state_));
   group->applied_.store(group->state_.applied);
@@ -164,9 +189,14 @@ Status BaseGroup::LimitMemory(size_t changed_entries) {
   return Env().status();  // Reopen it here, so that the home thread does not have to.
 }
 
-Status BaseGroup::RecordUntrimmed(MDB_txn* txn, Lsn history) {
+Status BaseGroup::RecordUntrimmed(MDB_txn* txn) {
+  ASSIGN_OR_RETURN(const Lsn history, OldestCheckpointIn(txn, tables_.history, ""));
+  ASSIGN_OR_RETURN(const Lsn tombstones, OldestCheckpointIn(txn, tables_.tombstones, ""));
+  ASSIGN_OR_RETURN(const Lsn changes, OldestCheckpointIn(txn, tables_.meta, kChangeIndexPrefix));
   ASSIGN_OR_RETURN(const auto dead, ReadDeadPrefixes(txn, tables_));
-  untrimmed_.store(std::min(history, dead.empty() ? kMaxLsn : dead.front().lsn).value());
+  Lsn lowest = std::min({history, tombstones, changes});
+  for (const DroppedPrefix& dropped : dead) lowest = std::min(lowest, RemovableFrom(dropped));
+  untrimmed_.store(lowest.value());
   return OkStatus();
 }
 
@@ -214,6 +244,10 @@ StatusOr<bool> BaseGroup::GetNewest(std::string_view user_key, std::string* valu
   if (version.tombstone) return false;
   value->assign(version.value);
   return true;
+}
+
+Lsn RemovableFrom(const DroppedPrefix& dropped) {
+  return dropped.prefix.starts_with(kCommitTimePrefix) ? Lsn(0) : dropped.lsn;
 }
 
 bool HasDeadPrefix(const std::vector<DroppedPrefix>& dead, std::string_view key) {
@@ -324,14 +358,13 @@ StatusOr<size_t> BaseGroup::Bytes() {
 }
 
 StatusOr<size_t> GroupBytes(MDB_txn* txn, const GroupTables& tables) {
-  size_t bytes = 0;
-  for (unsigned table : {tables.rows, tables.history, tables.tombstones, tables.meta}) {
-    MDB_stat stat;
-    if (int code = GuardedMapCall([&] { return mdb_stat(txn, table, &stat); }))
-      return LmdbStatus(code, "stat table");
-    bytes += (stat.ms_branch_pages + stat.ms_leaf_pages + stat.ms_overflow_pages) * stat.ms_psize;
-  }
-  return bytes;
+  return BytesOfTables(txn, {tables.rows, tables.history, tables.tombstones, tables.meta});
+}
+
+StatusOr<size_t> GroupHistoryBytes(MDB_txn* txn, const GroupTables& tables) {
+  ASSIGN_OR_RETURN(const size_t bytes,
+                   BytesOfTables(txn, {tables.history, tables.tombstones, tables.meta}));
+  return bytes - std::min(bytes, kLmdbPageBytes);  // One page of `meta` holds the state.
 }
 
 Status BaseGroup::BeginAsSplitTarget(const BaseGroup& from) {
@@ -339,7 +372,6 @@ Status BaseGroup::BeginAsSplitTarget(const BaseGroup& from) {
   ASSIGN_OR_RETURN(const auto dead, ReadDeadPrefixes(read->get(), from.tables()));
   ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
   RETURN_IF_ERROR(PutDeadPrefixes(txn.get(), tables_, dead));
-  RETURN_IF_ERROR(RecordUntrimmed(txn.get(), kMaxLsn));
   GroupState state = state_;
   state.flags |= kGroupIncomplete;
   state.applied = from.state_.applied;
@@ -418,8 +450,11 @@ Status BaseGroup::Commit(LmdbWriteTxn txn, const GroupState& state) {
 Status BaseGroup::Commit(LmdbWriteTxn txn, const GroupState& state, Lsn window_floor) {
   RETURN_IF_ERROR(PutWindowFloor(txn.get(), tables_, state, window_floor));
   RETURN_IF_ERROR(StoreState(txn.get(), state));
+  RETURN_IF_ERROR(RecordUntrimmed(txn.get()));
+  const Lsn logged_window_floor = ReadLoggedWindowFloor(txn.get(), tables_);
   RETURN_IF_ERROR(txn.Commit());
   state_ = state;
+  logged_window_floor_ = logged_window_floor;
   window_floor_ = window_floor;
   applied_.store(state.applied, std::memory_order_release);
   floor_.store(state.floor, std::memory_order_release);

@@ -7,13 +7,14 @@
 //   `rows`        key -> the newest version of the row. It is a tombstone if the row was deleted
 //                 but a live snapshot still sees an older version.
 //   `history`     checkpoint LSN, key, ~LSN -> a version that this checkpoint replaced and that a
-//                 registered snapshot or a restore point (restore_points.h) still sees.
+//                 registered snapshot still sees, or that was replaced above the window floor.
 //   `tombstones`  checkpoint LSN, key -> a reminder to remove the tombstone from `rows` when the
 //                 floor passes that checkpoint.
 //   `meta`        `state` -> GroupState.
 //                 `dead`, LSN, prefix -> empty: a dropped prefix whose rows are to be removed.
 //                 `window` -> the window floor, if it is below the applied LSN.
 //                 `grave`, key -> retained tombstones (retained_tombstones.h).
+//                 `keys`, checkpoint LSN, ... -> the changed keys (change_index.h).
 //
 // In each table, the entry of a long key is in the bucket of the key's first 490 bytes.
 //
@@ -22,7 +23,8 @@
 // the first version at or below its snapshot. If the chain ends first, the row did not exist.
 //
 // The floor is the lowest LSN at which an MVCC snapshot can be read. The window floor is the lowest
-// LSN at which a restore point can be read.
+// LSN at which the backtrack window can be read. It follows the floor that the writer has logged
+// (logged_window_floor.h), and equals the applied LSN if there is no window.
 //
 // Invariants:
 // 1. A checkpoint, with its rows, history, trimming and state, is one LMDB transaction. After a
@@ -30,8 +32,8 @@
 // 2. A version at or below the applied LSN is never applied again.
 // 3. A snapshot at or above the floor is read correctly if it is at or above the applied LSN, or
 //    was registered before the checkpoints that passed it. Readers refuse all other snapshots.
-// 4. A listed restore point at or above the window floor is read correctly, provided that the
-//    retained tombstones are taken into account.
+// 4. Every LSN at or above both the window floor and the logged floor is read correctly, provided
+//    that the retained tombstones are taken into account. Local keys (system_keys.h) are exempt.
 // 5. No reader needs history whose checkpoint LSN is at or below both floors.
 //
 // Threads: the owning BaseStore calls from one thread at a time. Readers use their own read
@@ -51,27 +53,20 @@
 #include "core/base/uuid.h"
 #include "storage/copy/checkpoint/checkpoint_batch.h"
 #include "storage/copy/group/group_env.h"
-#include "storage/copy/group/restore_points.h"
 
 namespace sixfold::storage {
 
-/// The snapshots and restore points that must remain readable after a checkpoint.
+/// The snapshots and the backtrack window that must remain readable after a checkpoint.
 struct CheckpointFloors {
   std::vector<Lsn> snapshots;  // The registered snapshots, ascending.
-  /// The wall-clock start of the history window, or nullopt if there is no window.
-  std::optional<int64_t> window_start_us;
-  /// For BaseStore, the restore points to add to the window. For BaseGroup, all restore points in
-  /// the window.
-  std::vector<RestorePoint> restore_points;
+  Lsn window = kMaxLsn;        // The logged window floor. BaseStore sets it.
 
   // These return the lowest LSN that must remain readable after a checkpoint up to `to`: for
-  // snapshots, for restore points, and for both.
+  // snapshots, for the window, and for both.
   Lsn SnapshotFloor(Lsn to) const {
     return snapshots.empty() ? to : std::min(snapshots.front(), to);
   }
-  Lsn WindowFloor(Lsn to) const {
-    return restore_points.empty() ? to : std::min(restore_points.front().lsn, to);
-  }
+  Lsn WindowFloor(Lsn to) const { return std::min(window, to); }
   Lsn Lowest(Lsn to) const { return std::min(SnapshotFloor(to), WindowFloor(to)); }
 };
 
@@ -94,7 +89,7 @@ static_assert(sizeof(GroupState) == 64);
 /// Reads the state of a group. Returns NotFound in a new environment, DataLoss if the state is
 /// corrupt, and FailedPrecondition if its format is unknown.
 StatusOr<GroupState> ReadGroupState(MDB_txn* txn, const GroupTables& tables);
-/// Returns the window floor. Restore points below it cannot be read.
+/// Returns the window floor, below which the backtrack window cannot be read.
 StatusOr<Lsn> ReadWindowFloor(MDB_txn* txn, const GroupTables& tables, const GroupState& state);
 
 /// The statistics of one checkpoint.
@@ -139,10 +134,14 @@ class BaseGroup {
   /// Refuses snapshots below `to` from now on. `to` must not be above applied(). Must not run
   /// concurrently with a checkpoint.
   Status RaiseFloor(Lsn to);
-  /// Refuses restore points below `to` from now on. Must not run concurrently with a checkpoint.
+  /// Refuses reads of the backtrack window below `to` from now on. Must not run concurrently with a
+  /// checkpoint.
   Status RaiseWindowFloor(Lsn to);
   /// Returns the window floor. Must not run concurrently with a checkpoint.
   Lsn window_floor() const { return window_floor_; }
+  /// Returns the result of ReadLoggedWindowFloor() as of applied(). Must not run concurrently with
+  /// a checkpoint.
+  Lsn logged_window_floor() const { return logged_window_floor_; }
   /// Returns the LSN at or below which history may have been trimmed. Must not run concurrently
   /// with a checkpoint.
   Lsn history_floor() const { return std::min(floor(), window_floor_); }
@@ -164,9 +163,8 @@ class BaseGroup {
   /// with a checkpoint.
   StatusOr<size_t> DeleteRowsBeyondEnd(size_t bytes);
 
-  /// Returns the LSN that the floor must reach before the backlog can be trimmed. The backlog is
-  /// what the last checkpoint could not remove, such as the rows of a dropped table or a large
-  /// history. Returns kMaxLsn if there is no such backlog. Any thread.
+  /// Returns the LSN that both floors must reach before anything more can be trimmed, such as the
+  /// rows of a dropped table or history. Returns kMaxLsn if there is nothing to trim. Any thread.
   Lsn untrimmed() const { return Lsn(untrimmed_.load(std::memory_order_relaxed)); }
 
   // These two may be called from any thread.
@@ -227,8 +225,8 @@ class BaseGroup {
   Status StoreState(MDB_txn* txn, const GroupState& state);
   StatusOr<size_t> UnusedBytes();
   Status CheckReclaimableSpace();
-  /// Updates untrimmed(). `history` is the floor at which more history can be trimmed, or kMaxLsn.
-  Status RecordUntrimmed(MDB_txn* txn, Lsn history);
+  /// Updates untrimmed().
+  Status RecordUntrimmed(MDB_txn* txn);
   Status Commit(LmdbWriteTxn txn, const GroupState& state);
   Status Commit(LmdbWriteTxn txn, const GroupState& state, Lsn window_floor);
 
@@ -238,6 +236,7 @@ class BaseGroup {
   GroupTables tables_;
   GroupState state_;
   Lsn window_floor_;
+  Lsn logged_window_floor_ = kMaxLsn;
   uint64_t map_changes_ = 0;
   std::string end_;
   std::atomic<bool> has_rows_beyond_end_ = false;
@@ -268,6 +267,11 @@ StatusOr<bool> VisitStored(std::string_view stored, std::string_view bytes,
                            const RowVisitor& visit, const CorruptionVisitor& on_corruption);
 /// Returns the bytes that the pages of a group's tables occupy.
 StatusOr<size_t> GroupBytes(MDB_txn* txn, const GroupTables& tables);
+/// Returns the part of those bytes that holds history, tombstones and the change index.
+StatusOr<size_t> GroupHistoryBytes(MDB_txn* txn, const GroupTables& tables);
+/// Returns the LSN that both floors must reach before the rows under a prefix may be removed. The
+/// commit time index is read only at its newest state, so its rows may be removed at once.
+Lsn RemovableFrom(const DroppedPrefix& dropped);
 /// Returns true if `key` starts with one of the dropped prefixes.
 bool HasDeadPrefix(const std::vector<DroppedPrefix>& dead, std::string_view key);
 /// Returns the dropped prefixes whose rows have not all been removed yet, by ascending LSN.

@@ -10,6 +10,7 @@
 #include "core/base/sim_hooks.h"
 #include "storage/lmdb/lmdb_val.h"
 #include "storage/lmdb/version_key.h"
+#include "storage/log/system_keys.h"
 
 namespace sixfold::storage {
 namespace {
@@ -28,7 +29,7 @@ Status PutAll(MDB_txn* txn, unsigned table, std::string_view key, std::string_vi
 
 GroupCheckpoint::GroupCheckpoint(BaseGroup& group, LmdbWriteTxn txn, Purpose purpose, Lsn to,
                                  const CheckpointFloors& floors)
-    : group_(group), txn_(std::move(txn)), purpose_(purpose), to_(to), floors_(floors) {
+    : group_(group), txn_(std::move(txn)), purpose_(purpose), to_(to), floors_(floors), changes_(txn_.get(), group.tables(), to) {
   floor_ = std::max(group.floor(), floors.SnapshotFloor(to));
   window_floor_ = std::max(group.window_floor(), floors.WindowFloor(to));
 }
@@ -49,12 +50,14 @@ Status GroupCheckpoint::OpenCursors() {
   return OkStatus();
 }
 
-bool GroupCheckpoint::IsVisibleToReaders(Lsn from, Lsn until) const {
+bool GroupCheckpoint::IsInWindow(std::string_view user_key, Lsn lsn) const {
+  return lsn > window_floor_ && !IsLocalKey(user_key);
+}
+
+bool GroupCheckpoint::IsVisibleToReaders(std::string_view user_key, Lsn from, Lsn until) const {
+  if (IsInWindow(user_key, until)) return true;
   auto snapshot = std::lower_bound(floors_.snapshots.begin(), floors_.snapshots.end(), from);
-  if (snapshot != floors_.snapshots.end() && *snapshot < until) return true;
-  const auto restore_point =
-      std::ranges::lower_bound(floors_.restore_points, from, {}, &RestorePoint::lsn);
-  return restore_point != floors_.restore_points.end() && restore_point->lsn < until;
+  return snapshot != floors_.snapshots.end() && *snapshot < until;
 }
 
 Status GroupCheckpoint::Apply(std::string_view user_key, std::vector<CheckpointVersion>& versions) {
@@ -80,7 +83,7 @@ Status GroupCheckpoint::Apply(std::string_view user_key, std::vector<CheckpointV
   std::vector<StoredVersion> chain;
   if (has_old) {
     bool needed =
-        IsVisibleToReaders(old.lsn, versions.front().lsn) || versions[0].kind == MutationKind::kMax;
+        IsVisibleToReaders(user_key, old.lsn, versions.front().lsn) || versions[0].kind == MutationKind::kMax;
     if (needed) old_value = old.value;
     old.value = old_value;
     chain.push_back(old);
@@ -95,7 +98,7 @@ Status GroupCheckpoint::Apply(std::string_view user_key, std::vector<CheckpointV
 
   std::vector<StoredVersion> retained_versions;  // Newest first.
   for (size_t i = chain.size() - 1; i-- > 0;) {
-    if (!IsVisibleToReaders(chain[i].lsn, chain[i + 1].lsn)) continue;
+    if (!IsVisibleToReaders(user_key, chain[i].lsn, chain[i + 1].lsn)) continue;
     retained_versions.push_back(chain[i]);
     retained_versions.back().previous = older;
   }
@@ -104,12 +107,38 @@ Status GroupCheckpoint::Apply(std::string_view user_key, std::vector<CheckpointV
 
   StoredVersion& final = chain.back();
   final.previous = retained_versions.empty() ? older : to_;
+  RETURN_IF_ERROR(IndexChange(user_key, final.lsn, exists));
   if (!final.tombstone) return WriteRow(user_key, final);
-  // A tombstone is stored only if a reader may still need an older version.
-  if (final.previous == Lsn(0)) return exists ? RemoveRow(user_key) : OkStatus();
   final.value = {};
-  RETURN_IF_ERROR(RecordTombstone(user_key));
-  return WriteRow(user_key, final);
+  return WriteDeletion(user_key, final, exists);
+}
+
+/// A tombstone is stored only if a reader may still need an older version. It stays in `rows` only
+/// if that reader may be a snapshot, so that scans of current data need not skip it.
+Status GroupCheckpoint::WriteDeletion(std::string_view user_key, const StoredVersion& tombstone,
+                                      bool exists) {
+  const bool has_history = tombstone.previous != Lsn(0);
+  const bool for_window_only = IsInWindow(user_key, tombstone.lsn) && tombstone.lsn <= floor_;
+  if (has_history && !for_window_only) {
+    RETURN_IF_ERROR(RecordTombstone(user_key));
+    return WriteRow(user_key, tombstone);
+  }
+  if (exists) RETURN_IF_ERROR(RemoveRow(user_key));
+  return has_history ? RetainTombstone(user_key, tombstone) : OkStatus();
+}
+
+Status GroupCheckpoint::IndexChange(std::string_view user_key, Lsn lsn, bool exists) {
+  const bool adjacent = gap_end_.has_value() && (gap_end_->empty() || user_key <= *gap_end_);
+  const bool indexed = IsInWindow(user_key, lsn);
+  if (indexed && !exists && !IsLongKey(user_key)) {
+    gap_end_ = next_row_key_;
+  } else {
+    gap_end_.reset();
+  }
+  if (!indexed) return OkStatus();
+  KeyBuffer stored;
+  stored.SetStored(user_key);
+  return changes_.Add(stored.view(), lsn, adjacent);
 }
 
 Status GroupCheckpoint::EnterBucket(std::string_view user_key) {
@@ -200,11 +229,16 @@ StatusOr<bool> GroupCheckpoint::ReadOld(std::string_view user_key, StoredVersion
     decode(row->second);
     return true;
   }
+  next_row_key_.clear();
   if (rows_empty_ || user_key > last_row_key_) return false;
   MDB_val key = ValOf(user_key), value;
-  int code = GuardedCursorGet(rows_, &key, &value, MDB_SET_KEY);
+  int code = GuardedCursorGet(rows_, &key, &value, MDB_SET_RANGE);
   if (code == MDB_NOTFOUND) return false;
   if (code != MDB_SUCCESS) return LmdbStatus(code, "checkpoint: read row");
+  if (ViewOf(key) != user_key) {
+    next_row_key_ = ViewOf(key);
+    return false;
+  }
   decode(ViewOf(value));
   row_found_ = true;
   return true;
@@ -251,9 +285,8 @@ Status GroupCheckpoint::WriteHistory(std::string_view user_key,
                                      const std::vector<StoredVersion>& newest_first) {
   result_.history_written += newest_first.size();
   for (const StoredVersion& version : newest_first) {
-    std::string bytes = EncodeRowValue(user_key, version);
     if (IsLongKey(user_key)) {
-      bucket_.history[std::string(SuffixOf(user_key))].push_back(std::move(bytes));
+      bucket_.history[std::string(SuffixOf(user_key))].push_back(EncodeRowValue(user_key, version));
       bucket_.changed = true;
       continue;
     }
@@ -261,7 +294,10 @@ Status GroupCheckpoint::WriteHistory(std::string_view user_key,
     key.Append64(to_.value());
     key.AppendStored(user_key);
     key.AppendVersion(version.lsn);
-    RETURN_IF_ERROR(PutAll(txn_.get(), group_.tables().history, key.view(), bytes, MDB_APPEND));
+    MDB_val name = ValOf(key.view()), room{RowValueBytes(version), nullptr};
+    if (int code = GuardedPut(txn_.get(), group_.tables().history, &name, &room, MDB_APPEND | MDB_RESERVE))
+      return LmdbStatus(code, "checkpoint: put history");
+    EncodeRowValue(user_key, version, static_cast<char*>(room.mv_data));
   }
   return OkStatus();
 }
@@ -292,6 +328,7 @@ Status GroupCheckpoint::AddDeadPrefix(const DroppedPrefix& dropped) {
 Status GroupCheckpoint::TrimHistory() {
   ASSIGN_OR_RETURN(const auto any_retained,
                    RetainedTombstones(txn_.get(), group_.tables()).FirstIn("", ""));
+  std::string updated;  // The last stored key whose retained tombstones were updated.
   Status failed;
   MDB_cursor* cursor = nullptr;
   if (int code = GuardedCursorOpen(txn_.get(), group_.tables().history, &cursor)) {
@@ -299,20 +336,32 @@ Status GroupCheckpoint::TrimHistory() {
   }
   MDB_val key, value;
   int code = GuardedCursorGet(cursor, &key, &value, MDB_FIRST);
-  for (size_t i = 0; code == MDB_SUCCESS && i < kTrimEntries; ++i) {
+  for (size_t i = 0; code == MDB_SUCCESS && i < trim_entries_max(); ++i) {
     if (LoadBigEndian64(key.mv_data) > history_floor().value()) break;
-    if (any_retained.has_value() && key.mv_size > 2 * kVersionBytes)
-      failed = UpdateRetainedTombstones(
-          std::string(WithoutVersion(ViewOf(key)).substr(kVersionBytes)), nullptr);
+    if (any_retained.has_value() && key.mv_size > 2 * kVersionBytes) {
+      const std::string_view stored = WithoutVersion(ViewOf(key)).substr(kVersionBytes);
+      if (stored != updated) failed = UpdateRetainedTombstones(updated = stored, nullptr);
+    }
     if (!failed.ok()) break;
     code = GuardedCursorDel(cursor, 0);
     ++result_.trimmed;
     if (code == MDB_SUCCESS) code = GuardedCursorGet(cursor, &key, &value, MDB_FIRST);
-    if (i + 1 == kTrimEntries) untrimmed_ = history_floor();
   }
   mdb_cursor_close(cursor);
   if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "trim history");
   return failed;
+}
+
+Status GroupCheckpoint::TrimChangeIndex() {
+  PrefixCursor blocks(txn_.get(), group_.tables().meta, kChangeIndexPrefix);
+  RETURN_IF_ERROR(blocks.SeekForward(""));
+  for (size_t i = 0; blocks.valid() && i < kTrimEntries; ++i) {
+    const bool well_formed = blocks.key().size() >= sizeof(uint64_t);
+    if (well_formed && LoadBigEndian64(blocks.key().data()) > window_floor_.value()) break;
+    RETURN_IF_ERROR(blocks.DeleteAndRewind());
+    ++result_.trimmed;
+  }
+  return OkStatus();
 }
 
 Status GroupCheckpoint::TrimTombstones() {
@@ -323,14 +372,13 @@ Status GroupCheckpoint::TrimTombstones() {
   MDB_val key, value;
   int code = GuardedCursorGet(cursor, &key, &value, MDB_FIRST);
   Status failed;
-  for (size_t i = 0; code == MDB_SUCCESS && i < kTrimEntries; ++i) {
+  for (size_t i = 0; code == MDB_SUCCESS && i < trim_entries_max(); ++i) {
     if (LoadBigEndian64(key.mv_data) > floor_.value()) break;
     failed = RemoveTombstone(ViewOf(key).substr(8), ViewOf(value));
     if (!failed.ok()) break;
     code = GuardedCursorDel(cursor, 0);
     ++result_.trimmed;
     if (code == MDB_SUCCESS) code = GuardedCursorGet(cursor, &key, &value, MDB_FIRST);
-    if (i + 1 == kTrimEntries) untrimmed_ = history_floor();
   }
   mdb_cursor_close(cursor);
   RETURN_IF_ERROR(failed);
@@ -356,28 +404,33 @@ Status GroupCheckpoint::RemoveTombstone(std::string_view stored, std::string_vie
     ASSIGN_OR_RETURN(bool found, ReadOld(user_key, &row, &corruption));
     if (!found || !corruption.ok() || !row.tombstone || row.lsn > floor_) continue;
     RETURN_IF_ERROR(RemoveRow(user_key));
-    if (row.lsn <= window_floor_ || row.previous <= history_floor()) continue;
-    SIM_MARK("a tombstone is retained for the history window");
-    const RetainedTombstone deleted_row{user_key, row};
-    KeyBuffer place;
-    place.SetStored(user_key);
-    RETURN_IF_ERROR(UpdateRetainedTombstones(place.view(), &deleted_row));
+    if (IsInWindow(user_key, row.lsn) && row.previous > history_floor())
+      RETURN_IF_ERROR(RetainTombstone(user_key, row));
   }
   return OkStatus();
 }
 
+Status GroupCheckpoint::RetainTombstone(std::string_view user_key, const StoredVersion& tombstone) {
+  SIM_MARK("a tombstone is retained for the backtrack window");
+  const RetainedTombstone deleted_row{std::string(user_key), tombstone};
+  return UpdateRetainedTombstones(StoredKeyOf(user_key), &deleted_row);
+}
+
 /// Removes the retained tombstones at a stored key whose history is gone, and adds `fresh` unless
-/// it is null. If they are corrupt, the history window is lost, but the copy stays usable.
+/// it is null. If they are corrupt, the backtrack window is lost, but the copy stays usable.
 Status GroupCheckpoint::UpdateRetainedTombstones(std::string_view stored,
                                                  const RetainedTombstone* fresh) {
   RetainedTombstones retained(txn_.get(), group_.tables());
-  auto retained_versions = retained.At(stored, history_floor());
+  bool obsolete = false;
+  auto retained_versions = retained.At(stored, history_floor(), &obsolete);
   if (absl::IsDataLoss(retained_versions.status())) {
     ++result_.rows_lost;
     window_floor_ = to_;
+    obsolete = true;
     retained_versions = std::vector<RetainedTombstone>();
   }
   RETURN_IF_ERROR(retained_versions.status());
+  if (fresh == nullptr && !obsolete) return OkStatus();
   if (fresh != nullptr)
     retained_versions->insert(std::ranges::upper_bound(*retained_versions, fresh->user_key, {},
                                                        &RetainedTombstone::user_key),
@@ -389,7 +442,7 @@ Status GroupCheckpoint::TrimDeadPrefixes() {
   ASSIGN_OR_RETURN(auto dead, ReadDeadPrefixes(txn_.get(), group_.tables()));
   size_t removed = 0;
   for (const DroppedPrefix& dropped : dead) {
-    if (dropped.lsn > history_floor()) break;
+    if (RemovableFrom(dropped) > history_floor()) continue;
     MDB_val key = ValOf(dropped.prefix), value;
     int code = GuardedCursorGet(rows_, &key, &value, MDB_SET_RANGE);
     while (code == MDB_SUCCESS && ViewOf(key).starts_with(dropped.prefix)) {
@@ -417,10 +470,11 @@ StatusOr<CheckpointResult> GroupCheckpoint::Finish() {
   RETURN_IF_ERROR(FlushBucket());
   GroupState state = group_.state_;
   if (purpose_ == Purpose::kCheckpoint) {
+    RETURN_IF_ERROR(changes_.Flush());
     RETURN_IF_ERROR(TrimHistory());
+    RETURN_IF_ERROR(TrimChangeIndex());
     RETURN_IF_ERROR(TrimTombstones());
     RETURN_IF_ERROR(TrimDeadPrefixes());
-    RETURN_IF_ERROR(group_.RecordUntrimmed(txn_.get(), untrimmed_));
     state.applied = to_.value();
     state.floor = floor_.value();
     state.map_changes = group_.map_changes_;

@@ -7,12 +7,14 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "storage/copy/format/row_value.h"
 #include "storage/copy/group/base_group.h"
+#include "storage/copy/group/change_index.h"
 #include "storage/copy/group/retained_tombstones.h"
 
 namespace sixfold::storage {
@@ -21,7 +23,8 @@ namespace sixfold::storage {
 class GroupCheckpoint {
  public:
   /// These limit how many entries and dropped rows one checkpoint removes. The rest waits for the
-  /// next checkpoint.
+  /// next checkpoint. So that trimming keeps up, twice the number of versions that the checkpoint
+  /// has added to the history is allowed on top of kTrimEntries.
   static constexpr size_t kTrimEntries = 50'000;
   static constexpr size_t kDeadRows = 50'000;
 
@@ -67,16 +70,25 @@ class GroupCheckpoint {
   Status RecordTombstone(std::string_view user_key);
   Status EnterBucket(std::string_view user_key);
   Status FlushBucket();
-  /// Returns true if a snapshot or restore point has an LSN in [from, until).
-  bool IsVisibleToReaders(Lsn from, Lsn until) const;
+  /// Returns true if a change of the key at `lsn` can be undone by the backtrack window.
+  bool IsInWindow(std::string_view user_key, Lsn lsn) const;
+  /// Returns true if a snapshot or the window can read the key at an LSN in [from, until).
+  bool IsVisibleToReaders(std::string_view user_key, Lsn from, Lsn until) const;
+  /// Stores the result of a deletion. `exists` is true if the key is in the table `rows`.
+  Status WriteDeletion(std::string_view user_key, const StoredVersion& tombstone, bool exists);
+  /// Adds a key whose newest change is at `lsn` to the change index, if the window needs it.
+  Status IndexChange(std::string_view user_key, Lsn lsn, bool exists);
 
   Status TrimHistory();
+  Status TrimChangeIndex();
   Status TrimTombstones();
   Status TrimDeadPrefixes();
   Status RemoveTombstone(std::string_view stored, std::string_view payload);
+  Status RetainTombstone(std::string_view user_key, const StoredVersion& tombstone);
   /// Removes the obsolete retained tombstones at a stored key, and adds `fresh` unless it is null.
   Status UpdateRetainedTombstones(std::string_view stored, const RetainedTombstone* fresh);
   Lsn history_floor() const { return std::min(floor_, window_floor_); }
+  size_t trim_entries_max() const { return kTrimEntries + 2 * result_.history_written; }
 
   BaseGroup& group_;
   LmdbWriteTxn txn_;
@@ -89,9 +101,13 @@ class GroupCheckpoint {
   bool row_found_ = false;    // True if `rows_` is positioned on the current key.
   std::string last_row_key_;  // The greatest key in `rows`. Greater keys are appended.
   bool rows_empty_ = false;
+  /// The key in `rows` after the last plain key that ReadOld() has not found; empty if none.
+  std::string next_row_key_;
+  /// The value of `next_row_key_` for the previous key, if that was inserted and indexed.
+  std::optional<std::string> gap_end_;
   RowBucket bucket_;
+  ChangeIndexWriter changes_;
   CheckpointResult result_;
-  Lsn untrimmed_ = kMaxLsn;  // Set to the floor if trimming stopped at kTrimEntries.
 };
 
 }  // namespace sixfold::storage

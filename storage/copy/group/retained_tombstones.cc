@@ -8,8 +8,6 @@
 namespace sixfold::storage {
 namespace {
 
-constexpr std::string_view kRetainedTombstonePrefix = "grave";
-
 std::string RetainedTombstoneKey(std::string_view stored) {
   return std::string(kRetainedTombstonePrefix).append(stored);
 }
@@ -37,7 +35,7 @@ StatusOr<std::optional<std::string>> RetainedTombstones::FirstIn(std::string_vie
 }
 
 StatusOr<std::vector<RetainedTombstone>> RetainedTombstones::At(std::string_view stored,
-                                                                Lsn floor) const {
+                                                                Lsn floor, bool* omitted) const {
   const std::string name = RetainedTombstoneKey(stored);
   MDB_val key = ValOf(name), value;
   std::vector<RetainedTombstone> retained;
@@ -53,6 +51,7 @@ StatusOr<std::vector<RetainedTombstone>> RetainedTombstones::At(std::string_view
     ASSIGN_OR_RETURN(deleted_row.tombstone, DecodeRowValue(deleted_row.user_key, entry.payload));
     if (deleted_row.tombstone.previous > floor) retained.push_back(std::move(deleted_row));
   }
+  if (omitted != nullptr) *omitted = retained.size() < entries.size();
   return retained;
 }
 

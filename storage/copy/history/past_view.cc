@@ -1,154 +1,148 @@
 #include "storage/copy/history/past_view.h"
 
-#include <lmdb.h>
-
 #include <algorithm>
-#include <map>
 
-#include "storage/copy/group/retained_tombstones.h"
-#include "storage/lmdb/lmdb_val.h"
+#include "core/base/check.h"
+#include "core/base/sim_hooks.h"
+#include "storage/log/system_keys.h"
 
 namespace sixfold::storage {
 
-/// Merges the rows and the retained tombstones of one group. Both are read in one transaction, so a
-/// tombstone that is being moved from one table to the other is seen exactly once.
-class PastView::GroupWalk {
- public:
-  GroupWalk(BaseView& view, BaseView::GroupView& group, std::string_view end)
-      : view_(view), group_(group), retained_(group.txn->get(), group.group.tables), end_(end) {}
-  ~GroupWalk() {
-    if (rows_ != nullptr) mdb_cursor_close(rows_);
-  }
-
-  /// Visits the rows of the group from `begin`. Returns false if `visit` has asked to stop.
-  StatusOr<bool> Run(std::string_view begin, const RowVisitor& visit) {
-    RETURN_IF_ERROR(CheckWindow());
-    RETURN_IF_ERROR(Seek(begin));
-    while (row_.has_value() || retained_key_.has_value()) {
-      RETURN_IF_ERROR(ReadStoredKey());
-      for (const auto& [key, version] : live_) {
-        if (key < begin || HasDeadPrefix(dead_, key)) continue;
-        ASSIGN_OR_RETURN(const bool more, visit(key, version.value, version.lsn));
-        if (!more) return false;
-      }
-    }
-    return true;
-  }
-
- private:
-  MDB_txn* txn() const { return group_.txn->get(); }
-  const GroupTables& tables() const { return group_.group.tables; }
-  Lsn lsn() const { return view_.snapshot_; }
-
-  Status CheckWindow() const {
-    ASSIGN_OR_RETURN(const Lsn floor, ReadWindowFloor(txn(), tables(), group_.state));
-    if (lsn() >= floor) return OkStatus();
-    return MakeStatus(StatusCode::kOutOfRange,
-                      "cannot read at LSN {}: the history window begins at LSN {}", lsn(), floor);
-  }
-
-  Status Seek(std::string_view begin) {
-    ASSIGN_OR_RETURN(dead_, ReadDeadPrefixes(txn(), tables()));
-    std::erase_if(dead_, [&](const DroppedPrefix& dropped) { return dropped.lsn > lsn(); });
-    KeyBuffer from;
-    from.SetStored(begin);
-    ASSIGN_OR_RETURN(retained_key_, retained_.FirstIn(from.view(), end_));
-    if (int code = GuardedCursorOpen(txn(), tables().rows, &rows_))
-      return LmdbStatus(code, "open rows");
-    return StepRows(begin.empty() ? MDB_FIRST : MDB_SET_RANGE, from.view());
-  }
-
-  Status StepRows(int operation, std::string_view from) {
-    MDB_val key = ValOf(from);
-    const int code = GuardedCursorGet(rows_, &key, &row_value_, operation);
-    if (code != MDB_SUCCESS && code != MDB_NOTFOUND) return LmdbStatus(code, "read rows");
-    row_.reset();
-    if (code == MDB_SUCCESS && (end_.empty() || ViewOf(key) < end_)) row_ = ViewOf(key);
-    return OkStatus();
-  }
-
-  /// Fills `live_` from the lowest remaining stored key.
-  Status ReadStoredKey() {
-    live_.clear();
-    const int order = !retained_key_.has_value() ? -1
-                      : !row_.has_value()        ? 1
-                                                 : row_->compare(*retained_key_);
-    if (order <= 0) RETURN_IF_ERROR(ReadRows());
-    return order >= 0 ? ReadRetainedTombstones() : OkStatus();
-  }
-
-  Status ReadRows() {
-    std::vector<BucketEntry> entries;
-    if (!IsBucketKey(*row_)) {
-      entries.push_back({"", ViewOf(row_value_)});
-    } else if (!ParseBucket(ViewOf(row_value_), &entries)) {
-      return Corrupt("row bucket is corrupt");
-    }
-    for (const BucketEntry& entry : entries) {
-      std::string key = std::string(row_->substr(0, kMaxPlainKeyBytes)).append(entry.suffix);
-      StoredVersion version;
-      ASSIGN_OR_RETURN(const bool lived, view_.Resolve(group_, key, entry.payload, &version));
-      if (lived) live_.emplace(std::move(key), version);
-    }
-    return StepRows(MDB_NEXT, {});
-  }
-
-  Status ReadRetainedTombstones() {
-    ASSIGN_OR_RETURN(const auto retained, retained_.At(*retained_key_, lsn()));
-    for (const auto& [key, tombstone] : retained) {
-      if (tombstone.lsn <= lsn()) continue;
-      StoredVersion version;
-      ASSIGN_OR_RETURN(const bool lived,
-                       view_.FromHistory(group_, key, tombstone.previous, &version));
-      if (lived) live_.emplace(key, version);
-    }
-    ASSIGN_OR_RETURN(retained_key_, retained_.FirstIn(*retained_key_ + '\0', end_));
-    return OkStatus();
-  }
-
-  BaseView& view_;
-  BaseView::GroupView& group_;
-  const RetainedTombstones retained_;
-  const std::string_view end_;
-  // The prefixes that were dropped at or before the restore point.
-  std::vector<DroppedPrefix> dead_;
-  MDB_cursor* rows_ = nullptr;
-  // The next stored key among the rows, and among the retained tombstones.
-  std::optional<std::string_view> row_;
-  std::optional<std::string> retained_key_;
-  MDB_val row_value_ = {};
-  std::map<std::string, StoredVersion> live_;
-};
-
-StatusOr<std::unique_ptr<PastView>> PastView::Open(const std::string& base_directory,
-                                                   int64_t wall_us) {
-  ASSIGN_OR_RETURN(const auto restore_points, LoadRestorePoints(base_directory));
-  const auto later = std::ranges::upper_bound(restore_points, wall_us, {}, &RestorePoint::wall_us);
-  if (later == restore_points.begin()) {
-    return MakeStatus(
-        StatusCode::kOutOfRange,
-        "cannot read {}: the requested time is before its history window (history_seconds)",
-        base_directory);
-  }
-  ASSIGN_OR_RETURN(auto reader, BaseReader::Open(base_directory));
-  return std::unique_ptr<PastView>(new PastView(std::move(reader), *std::prev(later)));
+StatusOr<PastView::Group> PastView::Check(const StatusOr<BaseView::Place>& place, Lsn lsn) {
+  RETURN_IF_ERROR(place.status());
+  CHECK(place->group != nullptr);
+  BaseView::GroupView& view = *place->group;
+  const GroupRange& range = view_.map().group(place->index);
+  const Group group{&view, view.txn->get(), view.group.tables, range.begin, range.end};
+  if (lsn.value() >= view.state.applied) return group;
+  ASSIGN_OR_RETURN(const Lsn floor, ReadWindowFloor(group.txn, group.tables, view.state));
+  if (lsn >= floor) return group;
+  return MakeStatus(StatusCode::kOutOfRange,
+                    "cannot read at LSN {}: the backtrack window of this copy begins at LSN {}",
+                    lsn, floor);
 }
 
-Status PastView::Visit(std::string_view begin, const RowVisitor& visit) {
-  view_.Renew(restore_point_.lsn, /*covered_from=*/restore_point_.lsn);
-  Status visited = VisitGroups(std::string(begin), visit);
-  view_.Release();
-  return visited;
+StatusOr<PastView::Group> PastView::Enter(std::string_view key, Lsn lsn) {
+  return Check(view_.Enter(key), lsn);
 }
 
-Status PastView::VisitGroups(std::string begin, const RowVisitor& visit) {
+StatusOr<Lsn> PastView::ReadableFrom() {
+  ASSIGN_OR_RETURN(const Group group, Enter(kWindowFloorKey, kMaxLsn));
+  return ReadWindowFloor(group.txn, group.tables, group.view->state);
+}
+
+StatusOr<uint64_t> PastView::Bytes() {
+  uint64_t bytes = 0;
+  std::string begin;
+  do {
+    ASSIGN_OR_RETURN(const Group group, Enter(begin, kMaxLsn));
+    ASSIGN_OR_RETURN(const size_t more, GroupHistoryBytes(group.txn, group.tables));
+    bytes += more;
+    begin = group.end;
+    view_.Release();
+  } while (!begin.empty());
+  return bytes;
+}
+
+StatusOr<bool> PastView::Get(std::string_view key, StoredVersion* version) {
+  ASSIGN_OR_RETURN(const Group group, Enter(key, lsn()));
+  ASSIGN_OR_RETURN(const bool found, view_.Get(key, version));
+  if (found) return true;
+  ASSIGN_OR_RETURN(const auto retained,
+                   RetainedTombstones(group.txn, group.tables).At(StoredKeyOf(key), lsn()));
+  return ResolveDeleted(group, key, retained, version);
+}
+
+/// The tombstones of a key are ordered by LSN. Only the first one above the view's LSN can end an
+/// incarnation that existed then.
+StatusOr<bool> PastView::ResolveDeleted(const Group& group, std::string_view key,
+                                        const std::vector<RetainedTombstone>& retained,
+                                        StoredVersion* version) {
+  for (const auto& [user_key, tombstone] : retained) {
+    if (user_key != key || tombstone.lsn <= lsn()) continue;
+    return view_.FromHistory(*group.view, key, tombstone.previous, version);
+  }
+  return false;
+}
+
+Status PastCursor::Seek(bool forward, std::string_view target) {
+  forward_ = forward;
+  target_ = target;
+  rows_.clear();
+  RETURN_IF_ERROR(EnterGroup(target_));
+  return Settle();
+}
+
+Status PastCursor::EnterGroup(const std::string& target) {
+  keys_.reset();
+  ASSIGN_OR_RETURN(group_, forward_ ? view_.Enter(target, view_.lsn()) : view_.EnterBefore(target));
+  keys_.emplace(group_.txn, group_.tables);
+  std::string stored = StoredKeyOf(target);
+  // The bucket of a long target may also hold keys before the target.
+  if (!forward_ && IsLongKey(target)) stored += '\0';
+  group_edge_ = forward_ ? group_.end : group_.begin;
+  return forward_ ? keys_->SeekForward(stored) : keys_->SeekBackward(stored);
+}
+
+bool PastCursor::IsPastBounds(std::string_view stored) const {
+  if (forward_) return !end_.empty() && stored >= end_;
+  return stored < begin_.substr(0, kMaxPlainKeyBytes);
+}
+
+Status PastCursor::Advance() {
+  rows_.pop_back();
+  if (!rows_.empty()) return OkStatus();
+  RETURN_IF_ERROR(keys_->Advance());
+  return Settle();
+}
+
+Status PastCursor::Settle() {
   while (true) {
-    ASSIGN_OR_RETURN(const BaseView::Place place, view_.Enter(begin));
-    const std::string& end = view_.map().group(place.index).end;
-    ASSIGN_OR_RETURN(const bool more, GroupWalk(view_, *place.group, end).Run(begin, visit));
-    if (!more || end.empty()) return OkStatus();
-    begin = end;
+    // For some time after a split, a group still contains the rows that moved to the new group.
+    while (keys_->valid() && (!forward_ || group_edge_.empty() || keys_->key() < group_edge_)) {
+      if (IsPastBounds(keys_->key())) return OkStatus();
+      RETURN_IF_ERROR(LoadRows());
+      if (valid()) return OkStatus();
+      RETURN_IF_ERROR(keys_->Advance());
+    }
+    if (group_edge_.empty() || IsPastBounds(group_edge_)) return OkStatus();
+    RETURN_IF_ERROR(EnterGroup(std::string(group_edge_)));
   }
+}
+
+Status PastCursor::LoadRows() {
+  RETURN_IF_ERROR(
+      keys_->VisitRowValues([this](std::string_view key, std::string_view bytes) -> Status {
+        if (IsLocalKey(key)) return OkStatus();
+        StoredVersion version;
+        ASSIGN_OR_RETURN(const bool existed, view_.Resolve(group_, key, bytes, &version));
+        if (existed) rows_.push_back({std::string(key), version});
+        return OkStatus();
+      }));
+  if (keys_->has_retained_tombstones()) RETURN_IF_ERROR(LoadDeletedRows());
+  if (!IsBucketKey(keys_->key())) return OkStatus();
+  std::erase_if(rows_, [this](const Row& row) {
+    return forward_ ? row.key < target_ : !target_.empty() && row.key >= target_;
+  });
+  std::ranges::sort(rows_, {}, &Row::key);
+  if (forward_) std::ranges::reverse(rows_);
+  return OkStatus();
+}
+
+Status PastCursor::LoadDeletedRows() {
+  ASSIGN_OR_RETURN(const auto retained,
+                   RetainedTombstones(group_.txn, group_.tables).At(keys_->key(), view_.lsn()));
+  for (size_t i = 0; i < retained.size(); ++i) {
+    const std::string& key = retained[i].user_key;
+    if (i > 0 && key == retained[i - 1].user_key) continue;
+    if (std::ranges::find(rows_, key, &Row::key) != rows_.end()) continue;
+    StoredVersion version;
+    ASSIGN_OR_RETURN(const bool existed, view_.ResolveDeleted(group_, key, retained, &version));
+    if (!existed) continue;
+    SIM_MARK("a past view reads a deleted row");
+    rows_.push_back({key, version});
+  }
+  return OkStatus();
 }
 
 }  // namespace sixfold::storage

@@ -3,48 +3,90 @@
 #include <gtest/gtest.h>
 #include <lmdb.h>
 
-#include <fstream>
-
+#include "storage/copy/history/changed_keys.h"
+#include "storage/log/window_rows.h"
 #include "test/lib/group_split_fixture.h"
 
 namespace sixfold::storage {
 namespace {
 
-/// The clock of these tests advances by one for each restore point.
+using Keys = std::set<std::string>;
+
 class PastViewTest : public GroupSplitTest {
  protected:
-  void AddRestorePoint() {
-    new_points_.push_back({++now_, Lsn(++lsn_)});
-    past_[now_] = rows_;
+  Lsn Remember() {
+    past_[Lsn(lsn_)] = rows_;
+    return Lsn(lsn_);
   }
-  void CheckpointWithWindow(int64_t restore_points) {
-    CheckpointAll({.window_start_us = now_ - restore_points,
-                   .restore_points = std::exchange(new_points_, {})});
-    past_.erase(past_.begin(), past_.lower_bound(now_ - restore_points));
-  }
-  void Change(MutationKind kind, const std::string& key, const std::string& value = "") {
+  Lsn Change(MutationKind kind, const std::string& key, const std::string& value = "") {
     Log(Lsn(++lsn_), {{kind, key, value}});
-    AddRestorePoint();
+    kind == kPut ? void(rows_[key] = value) : void(rows_.erase(key));
+    return Remember();
   }
-  static StatusOr<Rows> Read(PastView& view, std::string_view begin = "") {
+  Lsn StartWindow() {
+    Log(Lsn(++lsn_), {{kPut, kWindowFloorKey, EncodeWindowStart(0)}});
+    return Remember();
+  }
+  void AdvanceFloor(Lsn to) {
+    Log(Lsn(++lsn_), {{kPut, kWindowFloorKey, EncodeWindowFloor(to, 0)}});
+    past_.erase(past_.begin(), past_.lower_bound(to));
+  }
+  void EndWindow() { Log(Lsn(++lsn_), {{kDelete, kWindowFloorKey, ""}}); }
+
+  std::unique_ptr<BaseView> ViewAt(Lsn lsn) {
+    auto view = NewView();
+    view->Renew(lsn, Lsn());
+    view->set_reads_window(true);
+    return view;
+  }
+  /// Reads the rows from `target` on, or those before it.
+  StatusOr<Rows> ReadAt(Lsn lsn, bool forward = true, const std::string& target = "") {
+    const auto view = ViewAt(lsn);
+    PastCursor cursor(*view, "", "");
+    RETURN_IF_ERROR(forward ? cursor.SeekForward(target) : cursor.SeekBackward(target));
     Rows rows;
-    const auto take = [&](std::string_view key, std::string_view value, Lsn) -> StatusOr<bool> {
-      EXPECT_TRUE(rows.empty() || rows.rbegin()->first < key);
-      return rows.emplace(key, value).second;
-    };
-    RETURN_IF_ERROR(view.Visit(begin, take));
+    while (cursor.valid()) {
+      const auto [row, added] = rows.emplace(cursor.key(), cursor.version().value);
+      EXPECT_TRUE(added && row == (forward ? std::prev(rows.end()) : rows.begin()));
+      RETURN_IF_ERROR(forward ? cursor.Next() : cursor.Prev());
+    }
     return rows;
   }
-  StatusOr<Rows> ReadAt(int64_t time, std::string_view begin = "") {
-    ASSIGN_OR_RETURN(const auto view, PastView::Open(store_->directory(), time));
-    return Read(*view, begin);
+  Keys ChangedSince(Lsn since, size_t keys_max = 7) {
+    const auto view = ViewAt(Lsn(lsn_));
+    Keys keys;
+    for (std::optional<std::string> begin(kLocalKeysEnd); begin.has_value();) {
+      auto slice = ReadChangedKeys(*view, since, *begin, "", keys_max);
+      EXPECT_TRUE(slice.ok()) << slice.status();
+      if (!slice.ok()) break;
+      keys.insert(slice->keys.begin(), slice->keys.end());
+      begin = slice->resume;
+    }
+    return keys;
   }
-  void ExpectAllRestorePoints() {
-    for (const auto& [time, rows] : past_) {
-      const std::string begin = time % 2 == 0 ? "" : AnyKey(random_);
-      const auto read = ReadAt(time, begin);
-      ASSERT_TRUE(read.ok()) << time << ": " << read.status();
-      ASSERT_EQ(*read, Rows(rows.lower_bound(begin), rows.end())) << time;
+
+  void ExpectPast(Lsn lsn, const Rows& rows) {
+    const std::string key = AnyKey(random_);
+    const auto forward = ReadAt(lsn, true, key), backward = ReadAt(lsn, false, key);
+    ASSERT_TRUE(forward.ok() && backward.ok()) << forward.status() << backward.status();
+    EXPECT_TRUE(*forward == Rows(rows.lower_bound(key), rows.end()));
+    EXPECT_TRUE(*backward == Rows(rows.begin(), rows.lower_bound(key)));
+    const auto view = ViewAt(lsn);
+    for (int i = 0; i < 20; ++i) {
+      const std::string wanted = AnyKey(random_);
+      StoredVersion version;
+      ASSERT_EQ(PastView(*view).Get(wanted, &version).value(), rows.contains(wanted));
+      EXPECT_TRUE(!rows.contains(wanted) || version.value == rows.at(wanted));
+    }
+    const Keys changed = ChangedSince(lsn, 50);
+    std::vector<std::pair<std::string, std::string>> differing;
+    std::ranges::set_symmetric_difference(rows, rows_, std::back_inserter(differing));
+    for (const auto& row : differing) ASSERT_TRUE(changed.contains(row.first)) << row.second;
+  }
+  void ExpectWholeWindow() {
+    for (const auto& [lsn, rows] : past_) {
+      SCOPED_TRACE(lsn.value());
+      ExpectPast(lsn, rows);
     }
   }
   void SplitOrMergeAny() {
@@ -53,10 +95,12 @@ class PastViewTest : public GroupSplitTest {
              random_.Uniform(2) == 0 ? "" : cut);
   }
   size_t EntriesOf(unsigned GroupTables::*table) {
+    const auto view = ViewAt(kMaxLsn);
     size_t entries = 0;
     for (size_t i = 0; i < store_->map().size(); ++i) {
+      const auto group = PastView(*view).Enter(store_->map().group(i).begin, kMaxLsn).value();
       MDB_stat stat;
-      mdb_stat((*store_->group(i).BeginRead())->get(), store_->group(i).tables().*table, &stat);
+      mdb_stat(group.txn, group.tables.*table, &stat);
       entries += stat.ms_entries;
     }
     return entries;
@@ -66,94 +110,130 @@ class PastViewTest : public GroupSplitTest {
     store_ = Open("a");
   }
 
-  int64_t now_ = 0;
-  std::vector<RestorePoint> new_points_;
-  std::map<int64_t, Rows> past_;
+  std::map<Lsn, Rows> past_;
 };
 
 TEST_F(PastViewTest, EachIncarnationOfADeletedKeyIsFound) {
+  Change(kPut, "j", "old");
+  past_.clear();
+  const Lsn start = StartWindow();
   for (const char* value : {"first", "second"}) {
     Change(kPut, "k", value);
     Change(kDelete, "k");
-    CheckpointWithWindow(10);
+    CheckpointAll();
   }
-  EXPECT_EQ(EntriesOf(&GroupTables::rows), 0u);
-  EXPECT_EQ(ReadAt(0).status().code(), StatusCode::kOutOfRange);
-  EXPECT_EQ(*ReadAt(1), (Rows{{"k", "first"}}));
-  EXPECT_EQ(*ReadAt(2), Rows());
-  EXPECT_EQ(*ReadAt(3), (Rows{{"k", "second"}}));
-  EXPECT_EQ(*ReadAt(4), Rows());
+  EXPECT_EQ(EntriesOf(&GroupTables::rows), 2u);  // The floor and "j"; scans skip no tombstone.
+  EXPECT_TRUE(absl::IsOutOfRange(ReadAt(start - 1).status()));
+  for (const auto& [lsn, rows] : past_) EXPECT_EQ(ReadAt(lsn).value(), rows);
+  EXPECT_EQ(ChangedSince(start), Keys{"k"});
+  EXPECT_EQ(ChangedSince(Lsn(lsn_)), Keys());
 }
 
-TEST_F(PastViewTest, AnExpiredRestorePointIsRefusedDespiteAnOlderSnapshot) {
+TEST_F(PastViewTest, AnExpiredLsnIsRefusedDespiteAnOlderSnapshot) {
+  StartWindow();
   Change(kPut, "k", "held");
   HoldSnapshot();
-  Change(kPut, "k", "then");
-  CheckpointWithWindow(10);
-  const auto view = *PastView::Open(store_->directory(), now_);
-  EXPECT_EQ(*Read(*view), (Rows{{"k", "then"}}));
-  Change(kPut, "k", "now");
-  CheckpointWithWindow(0);
-  EXPECT_EQ(Read(*view).status().code(), StatusCode::kOutOfRange);
+  const Lsn then = Change(kPut, "k", "then");
+  CheckpointAll();
+  AdvanceFloor(Change(kPut, "k", "now"));
+  EXPECT_EQ(ReadAt(then).value(), (Rows{{"k", "then"}}));
+  CheckpointAll();
+  EXPECT_TRUE(absl::IsOutOfRange(ReadAt(then).status()));
+}
+
+TEST_F(PastViewTest, OneCheckpointEndsAWindowAndStartsAnother) {
+  StartWindow();
+  const Lsn first = Change(kPut, "k", "first");
+  CheckpointAll();
+  EndWindow();
+  Change(kPut, "k", "between");
+  const Lsn start = StartWindow();
+  Change(kPut, "k", "last");
+  CheckpointAll();
+  EXPECT_TRUE(absl::IsOutOfRange(ReadAt(first).status()));
+  EXPECT_EQ(ReadAt(start).value(), (Rows{{"k", "between"}}));
 }
 
 TEST_F(PastViewTest, ADroppedTableStaysUntilTheWindowHasPassed) {
-  Change(kPut, "t/1", "row");
-  CheckpointWithWindow(10);
+  StartWindow();
+  const Lsn before = Change(kPut, "t/1", "row");
+  Log(Lsn(++lsn_), {{kPut, CommitTimeKey(1), ""}});
+  CheckpointAll();
   LogCheckpointBatch drop;
   drop.AddDropped("t/", Lsn(++lsn_));
-  AddRestorePoint();
-  ASSERT_TRUE(
-      store_->Checkpoint(drop, Lsn(lsn_), {.window_start_us = 0, .restore_points = new_points_})
-          .ok());
-  EXPECT_EQ(*ReadAt(1), (Rows{{"t/1", "row"}}));
-  EXPECT_EQ(*ReadAt(2), Rows());
-  EXPECT_FALSE(store_->HasUntrimmed({.window_start_us = 1}));
-  EXPECT_TRUE(store_->HasUntrimmed({.window_start_us = 2}));
-}
-
-TEST_F(PastViewTest, ARestorePointAddedAfterItsCheckpointIsNotListed) {
-  Change(kPut, "k", "first");
-  Change(kPut, "k", "second");
+  drop.AddDropped(ExpiredCommitTimePrefixes(0, 1 << 24).at(0), Lsn(lsn_));
+  ASSERT_TRUE(store_->Checkpoint(drop, Lsn(lsn_), {}).ok());
+  EXPECT_EQ(ReadAt(before).value(), (Rows{{"t/1", "row"}}));
+  EXPECT_EQ(EntriesOf(&GroupTables::rows), 2u);  // The index row is gone already.
+  EXPECT_FALSE(store_->HasUntrimmed({}));
+  AdvanceFloor(Lsn(lsn_));
   CheckpointAll();
-  Change(kPut, "k", "third");
-  CheckpointWithWindow(10);
-  EXPECT_EQ(ReadAt(1).status().code(), StatusCode::kOutOfRange);
-  EXPECT_EQ(*ReadAt(2), (Rows{{"k", "second"}}));
+  EXPECT_EQ(EntriesOf(&GroupTables::rows), 1u);
 }
 
-TEST_F(PastViewTest, ACorruptListLosesOnlyTheHistoryWindow) {
-  Change(kPut, "k", "first");
-  CheckpointWithWindow(10);
-  std::ofstream(store_->directory() + "/moments") << "noise, and more of it";
-  EXPECT_EQ(ReadAt(1).status().code(), StatusCode::kDataLoss);
-  Restart();
-  Change(kPut, "l", "second");
-  CheckpointWithWindow(10);
-  EXPECT_EQ(ReadAt(2)->size(), 2u);
+TEST_F(PastViewTest, ABulkLoadAddsAlmostNothingToTheHistory) {
+  const Lsn start = StartWindow();
+  for (int i = 0; i < 10'000; ++i) Log(Lsn(++lsn_), {{kPut, fmt::format("t/{:05}", i), "row"}});
+  CheckpointAll();
+  const Lsn loaded(lsn_);
+  Change(kPut, "t/00042", "changed");
+  CheckpointAll();
+  EXPECT_LE(PastView(*ViewAt(loaded)).Bytes().value(), 4096u);
+  EXPECT_EQ(ChangedSince(start, 3'000).size(), 10'000u);
+  // One slice is enough, so the loaded rows were not read.
+  const auto slice = ReadChangedKeys(*ViewAt(Lsn(lsn_)), loaded, "t", "", 1).value();
+  EXPECT_EQ(slice.keys, std::vector<std::string>{"t/00042"});
+  EXPECT_FALSE(slice.resume.has_value());
 }
 
-TEST_F(PastViewTest, RestorePointsSurviveSplitsMergesSnapshotsAndRestarts) {
-  for (int round = 1; round <= 150 && !HasFailure(); ++round) {
+TEST_F(PastViewTest, ARepairInAnyGroupIsVisibleToReaders) {
+  const Lsn start = StartWindow();
+  LogSplit(store_->map().group(0).id, "m");
+  Change(kPut, "x", "first");
+  Change(kPut, "x", "second");
+  CheckpointAll();
+  FinishSplit();
+  EXPECT_EQ(PastView(*ViewAt(start)).ReadableFrom().value(), start);
+  const std::string chunk = store_->Export().value()->ChunkOf("x", "").value();
+  ASSERT_TRUE(store_->ReplaceRows("x", "", chunk).ok());
+  EXPECT_EQ(PastView(*ViewAt(start)).ReadableFrom().value(), Lsn(lsn_));
+  EXPECT_TRUE(absl::IsOutOfRange(ReadAt(start, true, "x").status()));
+}
+
+TEST_F(PastViewTest, ARebuiltCopyHasTheWholeWindow) {
+  StartWindow();
+  for (int round = 0; round < 3; ++round) {
+    ChangeSome(50);
+    Remember();
+    CheckpointAll();
+  }
+  auto rebuilt = Rebuild("b", *BaseImage::Of(*store_).value());
+  store_ = std::move(rebuilt).value();
+  ExpectWholeWindow();
+}
+
+TEST_F(PastViewTest, TheWindowSurvivesSplitsMergesSnapshotsAndRestarts) {
+  StartWindow();
+  for (int round = 1; round <= 100 && !HasFailure(); ++round) {
     ChangeSome(40);
-    AddRestorePoint();
+    Remember();
     if (!store_->has_pending_splits()) SplitOrMergeAny();
     ChangeSome(20);
+    if (past_.size() > 12) AdvanceFloor(std::next(past_.begin())->first);
     for (; seen_.size() > 2; seen_.erase(seen_.begin())) registry_.held.erase(seen_.begin()->first);
-    CheckpointWithWindow(15);
-    Step(random_.Uniform(2) == 0 ? 2'000 : 50'000);
+    if (round % 20 >= 14) seen_.clear(), registry_.held.clear();
+    CheckpointAll();
+    Step(random_.Uniform(2) == 0 ? 20'000 : 500'000);
     if (round % 17 == 0) Restart();
-    if (round % 5 != 0) continue;
-    ExpectAllRestorePoints();
-    ExpectAll(*NewView());
+    if (round % 7 == 0) ExpectWholeWindow();
   }
   EXPECT_GT(store_->map().changes(), 10u);
   registry_.held.clear();
-  ++lsn_;
+  FinishSplit();
+  EndWindow();
   CheckpointAll();
   EXPECT_EQ(EntriesOf(&GroupTables::history), 0u);
-  // Only each group's state remains.
-  EXPECT_EQ(EntriesOf(&GroupTables::meta), store_->map().size());
+  EXPECT_EQ(PastView(*ViewAt(kMaxLsn)).Bytes().value(), 0u);
 }
 
 }  // namespace

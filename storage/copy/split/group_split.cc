@@ -6,10 +6,13 @@
 
 #include "core/base/check.h"
 #include "storage/copy/format/row_value.h"
+#include "storage/copy/group/change_index.h"
 #include "storage/copy/group/retained_tombstones.h"
+#include "storage/copy/group/stored_key_cursor.h"
 #include "storage/lmdb/lmdb_val.h"
 #include "storage/lmdb/scan_ahead.h"
 #include "storage/lmdb/version_key.h"
+#include "storage/log/system_keys.h"
 
 namespace sixfold::storage {
 namespace {
@@ -29,7 +32,7 @@ class CopySlice {
       return LmdbStatus(code, "split or merge: open history");
     ASSIGN_OR_RETURN(slice.dead_, ReadDeadPrefixes(slice.read_->get(), from.tables()));
     std::erase_if(slice.dead_,
-                  [&](const DroppedPrefix& dropped) { return dropped.lsn > slice.floor_; });
+                  [&](const DroppedPrefix& dropped) { return RemovableFrom(dropped) > slice.floor_; });
     return slice;
   }
   CopySlice(CopySlice&& other) noexcept
@@ -61,9 +64,10 @@ class CopySlice {
       }
       ahead.At(read_->get(), "rows", ViewOf(key));
       const std::string_view stored = ViewOf(key), row = ViewOf(value);
-      copied += stored.size() + row.size();
+      const size_t before = put_bytes_;
       // Skip dropped rows, because the target group may already have forgotten their prefix.
       if (!HasDeadPrefix(dead_, stored)) RETURN_IF_ERROR(CopyRow(stored, row));
+      copied += std::max(stored.size() + row.size(), put_bytes_ - before);
       code = GuardedCursorGet(rows_, &key, &value, MDB_NEXT);
     }
     if (code != MDB_SUCCESS && code != MDB_NOTFOUND)
@@ -87,6 +91,24 @@ class CopySlice {
       copied += stored->size() + put_bytes_ - before;
       begin = *stored + '\0';
     }
+  }
+  /// Adds the keys in [begin, end) that have changed within the window to the target's change
+  /// index. They are filed under the applied LSN, which only delays their removal.
+  Status IndexChanges(std::string_view begin, std::string_view end) {
+    const Lsn since = from_.window_floor();
+    if (since >= from_.applied()) return OkStatus();
+    ChangeIndexWriter index(write_.get(), to_.tables(), to_.applied());
+    StoredKeyCursor keys(read_->get(), from_.tables());
+    RETURN_IF_ERROR(keys.SeekForward(std::max(begin, kLocalKeysEnd)));
+    for (bool adjacent = false; keys.valid() && (end.empty() || keys.key() < end);) {
+      Lsn newest;
+      const auto note = [&](std::string_view, Lsn lsn) { newest = std::max(newest, lsn); };
+      if (!HasDeadPrefix(dead_, keys.key())) RETURN_IF_ERROR(keys.VisitChanges(since, note));
+      if (newest > since) RETURN_IF_ERROR(index.Add(keys.key(), newest, adjacent));
+      adjacent = newest > since;
+      RETURN_IF_ERROR(keys.Advance());
+    }
+    return index.Flush();
   }
   size_t put_bytes() const { return put_bytes_; }
   Status Commit() {
@@ -262,9 +284,12 @@ StatusOr<size_t> GroupSplit::CopySome(size_t bytes) {
   ASSIGN_OR_RETURN(const auto next_retained, slice.CopyRetainedTombstones(position, end_, bytes));
   ASSIGN_OR_RETURN(const size_t copied,
                    slice.CopyRows(&position, next_retained.value_or(end_), bytes, &complete));
+  if (complete && next_retained.has_value()) position = *next_retained;
+  complete = complete && !next_retained.has_value();
+  RETURN_IF_ERROR(slice.IndexChanges(position_, complete ? end_ : position));
   RETURN_IF_ERROR(slice.Commit());
-  position_ = complete ? next_retained.value_or(position) : position;
-  complete_ = complete && !next_retained.has_value();
+  position_ = position;
+  complete_ = complete;
   return std::max(copied, slice.put_bytes());
 }
 

@@ -147,7 +147,6 @@ void Checkpointer::Tick(Lsn pin) {
   pin_ = pin;
   const uint64_t now_ms = clock_.MonotonicMillis();
   RecordApplied(now_ms);
-  RecordRestorePoint(now_ms, feeder_.checkpoint_limit());
   TrimRecentLayer();
   if (busy_) return;
   // Waiting jobs get every second turn, so that a stream of them cannot hold up checkpoints.
@@ -249,16 +248,6 @@ void Checkpointer::FinishSplitStep(CopySlot& slot, const StatusOr<size_t>& bytes
   if (on_groups_changed_) on_groups_changed_(slot);
 }
 
-void Checkpointer::RecordRestorePoint(uint64_t now_ms, Lsn applied) {
-  if (options_.history_seconds == 0 || now_ms < next_restore_point_ms_) return;
-  if (!restore_points_.empty() && restore_points_.back().lsn >= applied) return;
-  next_restore_point_ms_ =
-      now_ms + 1'000 * (1 + options_.history_seconds / kRestorePointsPerWindow);
-  std::erase_if(restore_points_,
-                [lsn = checkpointed()](const RestorePoint& point) { return point.lsn < lsn; });
-  restore_points_.push_back({clock_.WallMicros(), applied});
-}
-
 /// Returns the highest LSN that was applied at least `age_min_ms` ago, or 0 if there is none.
 Lsn Checkpointer::OldEnoughLsn(uint64_t now_ms) {
   while (samples_.size() > 1 && samples_[1].at_ms + options_.age_min_ms <= now_ms)
@@ -355,7 +344,7 @@ StatusOr<Checkpointer::Work> Checkpointer::Prepare(CopySlot& slot, Lsn target) {
   return work;
 }
 
-/// Publishes `target`, and returns the snapshots and restore points whose versions must be
+/// Publishes `target`, and returns the snapshots whose versions must be
 /// retained. Snapshots beyond the age limit are left out, so their next read fails. Each is logged
 /// once.
 CheckpointFloors Checkpointer::PrepareFloors(Lsn target) {
@@ -370,12 +359,7 @@ CheckpointFloors Checkpointer::PrepareFloors(Lsn target) {
         "\"snapshot too old\"",
         live.owner, live.pid, live.lsn, (now_ns - live.since_ns) / 1'000'000'000);
   }
-  CheckpointFloors floors = PrepareCheckpoint(feeder_.recent(), target, now_ns, oldest_ns);
-  if (options_.history_seconds == 0) return floors;
-  floors.window_start_us =
-      clock_.WallMicros() - static_cast<int64_t>(options_.history_seconds * 1'000'000);
-  floors.restore_points = restore_points_;
-  return floors;
+  return PrepareCheckpoint(feeder_.recent(), target, now_ns, oldest_ns);
 }
 
 void Checkpointer::Start(Lsn target) {

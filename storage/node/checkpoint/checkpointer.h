@@ -40,8 +40,6 @@ struct CheckpointOptions {
   uint64_t bytes = 512 << 20;      // This much log starts a checkpoint early.
   /// Younger changes are left for a later checkpoint.
   uint64_t age_min_ms = 1'000;
-  /// The length of the history window of restore points; 0 disables it.
-  uint64_t history_seconds = 0;
   /// Older snapshots are no longer retained.
   uint64_t snapshot_age_max_ms = 86'400'000;
   /// Log retained before the slowest member's position (log_retention.h).
@@ -95,7 +93,6 @@ class Checkpointer {
   };
   void RecordApplied(uint64_t now_ms);
   bool TakeForcedRequests(uint64_t now_ms, Lsn target);
-  void RecordRestorePoint(uint64_t now_ms, Lsn applied);
   /// Returns the highest LSN that was applied at least `age_min_ms` ago, or 0 if there is none.
   Lsn OldEnoughLsn(uint64_t now_ms);
   bool ShouldCheckpoint(uint64_t now_ms, Lsn target) const;
@@ -126,9 +123,6 @@ class Checkpointer {
   const std::vector<std::unique_ptr<CopySlot>>& slots_;
   CheckpointOptions options_;
   std::deque<Sample> samples_;
-  std::vector<RestorePoint>
-      restore_points_;  // Restore points that a base store may not have stored yet.
-  uint64_t next_restore_point_ms_ = 0;
   uint64_t last_checkpoint_ms_ = 0;
   bool busy_ = false;
   std::deque<std::function<void()>> when_idle_;  // The waiting calls of RunExclusiveWhenIdle().

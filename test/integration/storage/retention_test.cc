@@ -1,6 +1,5 @@
-// Tests the log archive and the history window, on three real storage daemons.
+// Tests the log archive, on three real storage daemons.
 #include "storage/copy/format/small_file.h"
-#include "storage/copy/history/past_view.h"
 #include "storage/log/archive_file.h"
 #include "test/integration/lib/storage_cluster.h"
 
@@ -64,31 +63,6 @@ class RetentionTest : public testing::Test {
     EXPECT_TRUE(std::equal(archived.begin(), archived.end(), commits_.begin()));
   }
 
-  /// Returns the value of the test row at `wall_us`, or "none" if it did not exist.
-  StatusOr<std::string> ValueAt(int64_t wall_us) const {
-    ASSIGN_OR_RETURN(const auto past,
-                     PastView::Open(cluster_->CopyDirectory('a', 0) + "/base", wall_us));
-    std::string found = "none";
-    RETURN_IF_ERROR(past->Visit("", [&](std::string_view key, std::string_view value, Lsn) {
-      if (key == "kept") found = value;
-      return true;
-    }));
-    return found;
-  }
-  /// Commits until a restore point shows `value`, and returns the time of that restore point.
-  int64_t WaitForRestorePointWith(const std::string& value) {
-    int64_t wall_us = 0;
-    EXPECT_TRUE(WaitFor([&] {
-      Commit(1);
-      const auto restore_points = LoadRestorePoints(cluster_->CopyDirectory('a', 0) + "/base");
-      return std::ranges::any_of(*restore_points, [&](const RestorePoint& restore_point) {
-        wall_us = restore_point.wall_us;
-        return ValueAt(wall_us).value_or("") == value;
-      });
-    }));
-    return wall_us;
-  }
-
   const TemporaryDirectory directory_{"archive"};
   const std::string archive_ = directory_ / "mount";
   std::optional<StorageCluster> cluster_;
@@ -120,30 +94,6 @@ TEST_F(RetentionTest, log_is_recycled_only_when_the_archive_is_back) {
   ExpectAllSealedArchived();
   WaitCheckpointed(Commit(1));
   EXPECT_GT(CopyLsn("log_start_lsn"), commits_.front());
-}
-
-TEST_F(RetentionTest, a_deleted_row_is_read_as_it_was_after_a_reboot) {
-  Start("history_seconds: 3600");
-  PutRow(*writer_, 1'000'000, "kept", "then");
-  const int64_t then = WaitForRestorePointWith("then");
-  WaitCheckpointed(
-      CommitLater(*writer_, TxnId(1'000'001), {{MutationKind::kDelete, "kept", ""}}).get().lsn);
-  cluster_->Kill('a');
-  ASSERT_TRUE(cluster_->SharedMemoryOf('a').Remove().ok());
-  cluster_->Start('a');
-  PutRow(*writer_, 1'000'002, "kept", "again");
-  WaitForRestorePointWith("again");
-  EXPECT_EQ(ValueAt(then).value_or("no answer"), "then");
-}
-
-TEST_F(RetentionTest, the_window_moves_on) {
-  Start("history_seconds: 3");
-  PutRow(*writer_, 1'000'000, "kept", "then");
-  const int64_t then = WaitForRestorePointWith("then");
-  EXPECT_TRUE(WaitFor([&] {
-    Commit(1);
-    return absl::IsOutOfRange(ValueAt(then).status());
-  }));
 }
 
 }  // namespace

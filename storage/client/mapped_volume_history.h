@@ -1,0 +1,28 @@
+// Implements VolumeHistory on the AZs of this host. It keeps no state of its own.
+#pragma once
+
+#include <memory>
+
+#include "storage/client/volume_history.h"
+
+namespace sixfold::storage {
+
+class MappedVolumeReader;
+
+/// The reader must outlive this object. Thread-safe.
+class MappedVolumeHistory final : public VolumeHistory {
+ public:
+  explicit MappedVolumeHistory(MappedVolumeReader& reader) : reader_(reader) {}
+
+  StatusOr<CommitPoint> Earliest(Lsn now) override;
+  StatusOr<Lsn> LsnAt(int64_t time_us, Lsn now) override;
+  StatusOr<std::unique_ptr<ReadView>> OpenPastView(Lsn lsn) override;
+  Status VisitChangedKeys(Lsn since, Lsn now, std::string_view begin, std::string_view end,
+                          const KeyVisitor& visit) override;
+  StatusOr<uint64_t> Bytes() override;
+
+ private:
+  MappedVolumeReader& reader_;
+};
+
+}  // namespace sixfold::storage

@@ -1,0 +1,68 @@
+#include "storage/copy/group/stored_key_cursor.h"
+
+#include "storage/lmdb/version_key.h"
+
+namespace sixfold::storage {
+
+Status StoredKeyCursor::SeekForward(std::string_view stored) {
+  forward_ = true;
+  ahead_.Reset();
+  RETURN_IF_ERROR(rows_.SeekForward(stored));
+  RETURN_IF_ERROR(retained_.SeekForward(stored));
+  ChooseNearest();
+  return OkStatus();
+}
+
+Status StoredKeyCursor::SeekBackward(std::string_view stored) {
+  forward_ = false;
+  RETURN_IF_ERROR(rows_.SeekBackward(stored));
+  RETURN_IF_ERROR(retained_.SeekBackward(stored));
+  ChooseNearest();
+  return OkStatus();
+}
+
+Status StoredKeyCursor::Advance() {
+  if (on_row_) RETURN_IF_ERROR(rows_.Step(forward_));
+  if (on_row_ && forward_ && rows_.valid()) ahead_.At(txn_, "rows", rows_.key());
+  if (on_retained_) RETURN_IF_ERROR(retained_.Step(forward_));
+  ChooseNearest();
+  return OkStatus();
+}
+
+void StoredKeyCursor::ChooseNearest() {
+  on_row_ = rows_.valid();
+  on_retained_ = retained_.valid();
+  if (!on_row_ || !on_retained_) return;
+  const int order = rows_.key().compare(retained_.key());
+  on_row_ = forward_ ? order <= 0 : order >= 0;
+  on_retained_ = order == 0 || !on_row_;
+}
+
+Status StoredKeyCursor::VisitRowValues(const RowValueVisitor& visit) const {
+  if (!on_row_) return OkStatus();
+  if (!IsBucketKey(key())) return visit(key(), rows_.value());
+  std::vector<BucketEntry> entries;
+  if (!ParseBucket(rows_.value(), &entries)) return Corrupt("row bucket is corrupt");
+  std::string user_key;
+  for (const BucketEntry& entry : entries) {
+    user_key.assign(key().substr(0, kMaxPlainKeyBytes)).append(entry.suffix);
+    RETURN_IF_ERROR(visit(user_key, entry.payload));
+  }
+  return OkStatus();
+}
+
+Status StoredKeyCursor::VisitChanges(Lsn since, const ChangeVisitor& visit) const {
+  RETURN_IF_ERROR(VisitRowValues([&](std::string_view user_key, std::string_view bytes) -> Status {
+    ASSIGN_OR_RETURN(const StoredVersion version, DecodeRowValue(user_key, bytes));
+    if (version.lsn > since) visit(user_key, version.lsn);
+    return OkStatus();
+  }));
+  if (!on_retained_) return OkStatus();
+  ASSIGN_OR_RETURN(const auto retained, RetainedTombstones(txn_, tables_).At(key(), since));
+  for (const auto& [user_key, tombstone] : retained) {
+    if (tombstone.lsn > since) visit(user_key, tombstone.lsn);
+  }
+  return OkStatus();
+}
+
+}  // namespace sixfold::storage
