@@ -38,6 +38,7 @@ LAYERS = {
     "core/server": "limits variables monitor logs backtrack admin session auth dispatch programs mysql handoff system_tables statements",
     "core/control": "state supervisor operations access health hosts failover reconfigure scaling monitor view service console api .",
     "storage/copy": "format checkpoint group split . history transfer",
+    "storage/backup": "format catalog source upload restore",
     "storage/node": "disk apply checkpoint state repair scrub .",
 }
 # In core/server the order applies to headers only, because most of its source files use the Session.

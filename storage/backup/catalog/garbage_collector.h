@@ -1,0 +1,44 @@
+// Deletes the objects of a backup that nothing needs any more.
+//
+// Invariants:
+// 1. An object is kept while a head's restorable period, a snapshot or an unexpired hold needs it.
+//    The period is shortened in the stored head first, so no advertised time ever loses an object.
+// 2. An object is deleted only if it has been unneeded in every pass for the grace period. This
+//    covers snapshots and manifests that are being written or are not listed yet.
+// 3. If a snapshot cannot be read, nothing is deleted, because its objects are unknown.
+//
+// The functions block. One thread at a time.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "storage/backup/catalog/timeline_index.h"
+
+namespace sixfold::storage::backup {
+
+struct CollectionResult {
+  uint64_t stored_bytes = 0;   // The size of the objects that remain.
+  uint64_t pending_bytes = 0;  // The part of them that only waits for the grace period.
+};
+
+class GarbageCollector {
+ public:
+  /// Collects the timelines whose paths start with `path`, which must end with "/". `store` must
+  /// outlive the collector.
+  GarbageCollector(ObjectStore& store, std::string path) : store_(store), path_(std::move(path)) {}
+
+  /// Runs one pass. With a grace period of zero, it deletes all unneeded objects at once, which is
+  /// safe only for timelines that are no longer being written.
+  StatusOr<CollectionResult> Collect(int64_t now_us, int64_t grace_us);
+
+ private:
+  /// Returns the snapshots and the unexpired holds, and deletes the expired holds.
+  StatusOr<std::vector<Snapshot>> LoadRoots(int64_t now_us);
+
+  ObjectStore& store_;
+  const std::string path_;
+  std::map<std::string, int64_t> unneeded_since_us_;
+};
+
+}  // namespace sixfold::storage::backup

@@ -1,0 +1,40 @@
+// Finds the timelines in a backup location, and turns a time or an LSN into a recovery point.
+//
+// These functions only read. They block, and are thread-safe.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "storage/backup/catalog/timeline_index.h"
+
+namespace sixfold::storage::backup {
+
+/// Returns the head of a timeline, or nullopt if it has none. A damaged head is logged, and replaced
+/// by one that is derived from the timeline's other objects.
+StatusOr<std::optional<Head>> LoadHead(ObjectStore& store, const TimelineId& timeline);
+
+/// Returns the heads of the timelines whose paths start with `path`, which is empty or ends with
+/// "/". The timelines of a volume are adjacent, oldest first.
+StatusOr<std::vector<Head>> LoadHeads(ObjectStore& store, const std::string& path = "");
+
+/// Returns the restorable periods for a message, such as "<time> to <time>", or "none".
+std::string DescribePeriods(const std::vector<Head>& heads);
+
+/// Returns the point that contains exactly the commits with a commit time of at most `time_us`.
+/// Fails with OutOfRange if none of the timelines can restore that time, and with DataLoss if an
+/// object that it needs is missing.
+StatusOr<RecoveryPoint> PointAtTime(ObjectStore& store, const std::vector<Head>& heads,
+                                    int64_t time_us);
+
+/// Returns the point at the end of a restorable timeline.
+StatusOr<RecoveryPoint> LatestPoint(ObjectStore& store, const Head& head);
+
+/// Returns the point at `lsn`, which must not be above the end of the timeline's log. Its time is
+/// an upper bound. Fails with OutOfRange if all exports of the timeline are newer.
+StatusOr<RecoveryPoint> PointAtLsn(ObjectStore& store, const Head& head, Lsn lsn);
+
+/// Returns the manifests that the timeline's restorable period needs, oldest first.
+std::vector<ManifestName> RetainedManifests(const TimelineIndex& index, const Head& head);
+
+}  // namespace sixfold::storage::backup

@@ -1,0 +1,67 @@
+// Lists the objects of one timeline, and finds those that a recovery point needs.
+//
+// A listing is only a hint. It may omit objects that were written recently, and it may contain
+// overlapping log objects from two uploaders or from an upload that was repeated. Each log object
+// names its predecessor, which tells a late listing from a missing object.
+//
+// The functions block. One thread at a time.
+#pragma once
+
+#include <map>
+#include <set>
+#include <vector>
+
+#include "storage/backup/format/backup_objects.h"
+#include "storage/backup/format/object_codec.h"
+
+namespace sixfold::storage::backup {
+
+/// Receives the progress of a long task in the units of its phase. An error cancels the task.
+using ProgressCallback =
+    std::function<Status(std::string_view phase, uint64_t done, uint64_t total)>;
+
+class TimelineIndex {
+ public:
+  /// Lists the timeline. `store` must outlive the index.
+  static StatusOr<TimelineIndex> Load(ObjectStore& store, const TimelineId& timeline);
+  /// Returns the index of `objects`, all of which must belong to the timeline.
+  static TimelineIndex FromListing(ObjectStore& store, const TimelineId& timeline,
+                                   const std::vector<cloud::ObjectInfo>& objects);
+
+  // These map the listed objects to their stored sizes.
+  const std::map<LogName, uint64_t>& log() const { return log_; }
+  const std::map<ManifestName, uint64_t>& manifests() const { return manifests_; }
+  const std::map<ChunkName, uint64_t>& chunks() const { return chunks_; }
+
+  /// Returns log objects, in order, that cover the log from `from` to the end of `last` without a
+  /// gap. The result includes `last`. Fails with DataLoss, naming an object, if one is missing.
+  StatusOr<std::vector<LogName>> LogChain(Lsn from, const LogName& last);
+
+  /// Returns the full names of all objects that a restore from `manifest` to the end of `last_log`
+  /// reads. Fails with DataLoss, naming an object, if one is missing.
+  StatusOr<std::vector<std::string>> ObjectsOf(const ManifestName& manifest,
+                                               const LogName& last_log);
+
+  StatusOr<LogObject> LoadLog(const LogName& name) const;
+  StatusOr<ExportManifest> LoadManifest(const ManifestName& name) const;
+  /// Returns the rows of a chunk in the row transfer format, after verifying their hash.
+  StatusOr<std::string> LoadChunk(const ExportManifest::Chunk& chunk) const;
+
+ private:
+  TimelineIndex(ObjectStore& store, const TimelineId& timeline)
+      : store_(&store), prefix_(timeline.prefix()) {}
+
+  /// Adds an object to `listed` if the store has it, and fails with DataLoss otherwise.
+  template <typename Name>
+  Status Require(const Name& name, std::map<Name, uint64_t>* listed);
+  /// Returns the object that holds the log immediately before `name`.
+  StatusOr<LogName> Predecessor(const LogName& name);
+
+  ObjectStore* store_;
+  std::string prefix_;
+  std::map<LogName, uint64_t> log_;
+  std::map<ManifestName, uint64_t> manifests_;
+  std::map<ChunkName, uint64_t> chunks_;
+};
+
+}  // namespace sixfold::storage::backup

@@ -1,0 +1,219 @@
+#include "storage/backup/format/backup_objects.h"
+
+#include <algorithm>
+
+#include "core/base/bytes.h"
+#include "storage/log/system_keys.h"
+
+namespace sixfold::storage::backup {
+
+namespace {
+
+void PutLsn(std::string* out, Lsn lsn) { PutFixed(out, lsn.value()); }
+Lsn ReadLsn(ByteReader& reader) { return Lsn(reader.Fixed<uint64_t>()); }
+
+void PutLogName(std::string* out, const LogName& name) {
+  PutLsn(out, name.from);
+  PutLsn(out, name.to);
+  PutFixed(out, name.last_commit_us);
+}
+
+LogName ReadLogName(ByteReader& reader) {
+  return {ReadLsn(reader), ReadLsn(reader), reader.Fixed<int64_t>()};
+}
+
+void PutManifestName(std::string* out, const ManifestName& name) {
+  PutFixed(out, name.time_us);
+  PutLsn(out, name.log_from);
+  PutLsn(out, name.lsn);
+}
+
+ManifestName ReadManifestName(ByteReader& reader) {
+  return {reader.Fixed<int64_t>(), ReadLsn(reader), ReadLsn(reader)};
+}
+
+StatusOr<TimelineId> ReadTimeline(ByteReader& reader) {
+  const auto timeline = TimelineId::Parse(reader.LengthPrefixed());
+  if (!timeline) return Corrupt("its timeline is malformed");
+  return *timeline;
+}
+
+Status CheckFullyRead(const ByteReader& reader) {
+  return reader.ok() && reader.empty() ? OkStatus() : Corrupt("its body is malformed");
+}
+
+/// Returns true if the ranges ascend and the last one, and only that, has no upper bound.
+bool CoversAllKeys(const ExportManifest& manifest) {
+  if (manifest.chunks.empty() || !manifest.chunks.back().end.empty()) return false;
+  for (size_t i = 0; i + 1 < manifest.chunks.size(); ++i) {
+    if (manifest.chunks[i].end <= manifest.BeginOf(i)) return false;
+  }
+  return true;
+}
+
+}  // namespace
+
+std::string LogObject::Encode() const {
+  std::string body;
+  PutLogName(&body, previous);
+  PutLsn(&body, replay_from);
+  PutVarint(&body, open_transactions.size());
+  for (const auto& [txn, position] : open_transactions) {
+    PutFixed(&body, txn.value());
+    PutLsn(&body, position);
+  }
+  PutLengthPrefixed(&body, batches);
+  return body;
+}
+
+StatusOr<LogObject> LogObject::Decode(std::string_view body) {
+  ByteReader reader(body);
+  LogObject object;
+  object.previous = ReadLogName(reader);
+  object.replay_from = ReadLsn(reader);
+  for (uint64_t left = reader.Varint(); left > 0 && reader.ok(); --left) {
+    const TxnId txn(reader.Fixed<uint64_t>());
+    object.open_transactions[txn] = ReadLsn(reader);
+  }
+  object.batches = reader.LengthPrefixed();
+  RETURN_IF_ERROR(CheckFullyRead(reader));
+  if (object.batches.empty()) return Corrupt("it contains no log");
+  return object;
+}
+
+StatusOr<std::vector<BatchView>> ParseBatches(std::string_view bytes) {
+  std::vector<BatchView> batches;
+  while (!bytes.empty()) {
+    ASSIGN_OR_RETURN(const BatchView batch, BatchView::Parse(bytes));
+    bytes.remove_prefix(batch.bytes().size());
+    batches.push_back(batch);
+  }
+  return batches;
+}
+
+StatusOr<int64_t> CommitTimeOf(const BatchView& batch) {
+  int64_t time_us = 0;
+  RETURN_IF_ERROR(batch.ForEachRecord([&](const RecordView& record) {
+    if (record.kind() == RecordKind::kCommit) time_us = std::max(time_us, record.header().wall_us);
+    return OkStatus();
+  }));
+  return time_us;
+}
+
+std::string_view ExportManifest::BeginOf(size_t chunk) const {
+  return chunk == 0 ? kLocalKeysEnd : chunks[chunk - 1].end;
+}
+
+size_t ExportManifest::IndexOf(std::string_view key) const {
+  const auto ends_before = [&](const Chunk& chunk) { return chunk.end <= key; };
+  return std::partition_point(chunks.begin(), chunks.end() - 1, ends_before) - chunks.begin();
+}
+
+Lsn ExportManifest::LowestLsn() const {
+  Lsn lowest = kMaxLsn;
+  for (const Chunk& chunk : chunks) lowest = std::min(lowest, chunk.lsn);
+  return lowest;
+}
+
+Lsn ExportManifest::HighestLsn() const {
+  Lsn highest;
+  for (const Chunk& chunk : chunks) highest = std::max(highest, chunk.lsn);
+  return highest;
+}
+
+uint64_t ExportManifest::Bytes() const {
+  uint64_t bytes = 0;
+  for (const Chunk& chunk : chunks) bytes += chunk.bytes;
+  return bytes;
+}
+
+std::string ExportManifest::Encode() const {
+  std::string body;
+  PutVarint(&body, chunks.size());
+  for (const Chunk& chunk : chunks) {
+    PutLengthPrefixed(&body, chunk.end);
+    PutLsn(&body, chunk.lsn);
+    PutFixed(&body, chunk.hash);
+    PutFixed(&body, chunk.bytes);
+    PutFixed(&body, chunk.object.time_us);
+    PutFixed(&body, chunk.object.nonce);
+  }
+  return body;
+}
+
+StatusOr<ExportManifest> ExportManifest::Decode(std::string_view body) {
+  ByteReader reader(body);
+  ExportManifest manifest;
+  for (uint64_t left = reader.Varint(); left > 0 && reader.ok(); --left) {
+    Chunk& chunk = manifest.chunks.emplace_back();
+    chunk.end = reader.LengthPrefixed();
+    chunk.lsn = ReadLsn(reader);
+    chunk.hash = reader.Fixed<uint64_t>();
+    chunk.bytes = reader.Fixed<uint64_t>();
+    chunk.object = {reader.Fixed<int64_t>(), reader.Fixed<uint64_t>()};
+  }
+  RETURN_IF_ERROR(CheckFullyRead(reader));
+  if (!CoversAllKeys(manifest)) return Corrupt("its chunks do not cover all keys");
+  return manifest;
+}
+
+std::string Head::Encode() const {
+  std::string body;
+  PutLengthPrefixed(&body, timeline.path());
+  PutLsn(&body, complete_from);
+  PutFixed(&body, gap_us);
+  PutLogName(&body, last_log);
+  PutManifestName(&body, last_manifest);
+  PutFixed(&body, earliest_us);
+  PutFixed(&body, latest_us);
+  return body;
+}
+
+StatusOr<Head> Head::Decode(std::string_view body) {
+  ByteReader reader(body);
+  Head head;
+  ASSIGN_OR_RETURN(head.timeline, ReadTimeline(reader));
+  head.complete_from = ReadLsn(reader);
+  head.gap_us = reader.Fixed<int64_t>();
+  head.last_log = ReadLogName(reader);
+  head.last_manifest = ReadManifestName(reader);
+  head.earliest_us = reader.Fixed<int64_t>();
+  head.latest_us = reader.Fixed<int64_t>();
+  RETURN_IF_ERROR(CheckFullyRead(reader));
+  return head;
+}
+
+std::string Snapshot::Encode() const {
+  std::string body;
+  PutLengthPrefixed(&body, name);
+  PutLengthPrefixed(&body, token);
+  PutFixed(&body, expires_us);
+  PutLengthPrefixed(&body, point.timeline.path());
+  PutManifestName(&body, point.manifest);
+  PutLogName(&body, point.last_log);
+  PutLsn(&body, point.lsn);
+  PutFixed(&body, point.epoch.value());
+  PutFixed(&body, point.time_us);
+  PutFixed(&body, point.bytes);
+  return body;
+}
+
+StatusOr<Snapshot> Snapshot::Decode(std::string_view body) {
+  ByteReader reader(body);
+  Snapshot snapshot;
+  snapshot.name = reader.LengthPrefixed();
+  snapshot.token = reader.LengthPrefixed();
+  snapshot.expires_us = reader.Fixed<int64_t>();
+  RecoveryPoint& point = snapshot.point;
+  ASSIGN_OR_RETURN(point.timeline, ReadTimeline(reader));
+  point.manifest = ReadManifestName(reader);
+  point.last_log = ReadLogName(reader);
+  point.lsn = ReadLsn(reader);
+  point.epoch = Epoch(reader.Fixed<uint64_t>());
+  point.time_us = reader.Fixed<int64_t>();
+  point.bytes = reader.Fixed<uint64_t>();
+  RETURN_IF_ERROR(CheckFullyRead(reader));
+  return snapshot;
+}
+
+}  // namespace sixfold::storage::backup

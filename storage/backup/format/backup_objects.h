@@ -1,0 +1,109 @@
+// Defines the bodies of the objects in a backup location. docs/internals/formats/backup.md gives
+// their layouts. Decode() treats its input as untrusted, and fails with DataLoss if it is
+// malformed.
+//
+// A backup has two ingredients. An export stores the rows as chunks, each of which covers a key
+// range at its own LSN. The log holds every later commit. A restore loads the chunks, and applies
+// to each of them the commits above its LSN.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "core/base/status.h"
+#include "storage/backup/format/object_names.h"
+#include "storage/log/batch.h"
+
+namespace sixfold::storage::backup {
+
+/// A range of the durable log.
+struct LogObject {
+  LogName previous;  // The object that this one continues. Empty at the start of a timeline.
+  /// Reading from here yields all parts of the large transactions that end in this object.
+  Lsn replay_from;
+  /// The large transactions that are unfinished at the end of this object, each with the start of
+  /// the object that holds its first part.
+  std::map<TxnId, Lsn> open_transactions;
+  std::string batches;  // Whole batches without their padding.
+
+  std::string Encode() const;
+  static StatusOr<LogObject> Decode(std::string_view body);
+};
+
+/// Parses concatenated batches. The views point into `bytes`. Fails with DataLoss if one is
+/// corrupt.
+StatusOr<std::vector<BatchView>> ParseBatches(std::string_view bytes);
+
+/// Returns the highest commit time of a batch's records.
+StatusOr<int64_t> CommitTimeOf(const BatchView& batch);
+
+/// One export: a list of chunks whose key ranges cover all keys except the local ones.
+struct ExportManifest {
+  struct Chunk {
+    /// The exclusive end of the key range, which begins where the previous chunk ends. It is empty
+    /// for the last chunk.
+    std::string end;
+    Lsn lsn;             // The chunk holds the rows as of this LSN.
+    uint64_t hash = 0;   // The hash of the rows, as the scrub computes it.
+    uint64_t bytes = 0;  // The uncompressed size.
+    ChunkName object;    // Empty if the range has no rows.
+  };
+
+  std::vector<Chunk> chunks;
+
+  /// Returns the first key of a chunk's range.
+  std::string_view BeginOf(size_t chunk) const;
+  /// Returns the index of the chunk whose range contains `key`, which must not be a local key.
+  size_t IndexOf(std::string_view key) const;
+  Lsn LowestLsn() const;
+  Lsn HighestLsn() const;
+  uint64_t Bytes() const;
+
+  std::string Encode() const;
+  static StatusOr<ExportManifest> Decode(std::string_view body);
+};
+
+/// The extent of a timeline. It is the only object that is ever replaced, and it is written after
+/// the objects that it names.
+struct Head {
+  TimelineId timeline;
+  /// The timeline's log is complete for rows that are exported at this LSN or later. Zero means
+  /// that the log goes back to the creation of the volume.
+  Lsn complete_from;
+  int64_t gap_us = 0;  // The time at which the previous timeline broke off, or 0.
+  LogName last_log;
+  ManifestName last_manifest;  // Empty until the first export has finished.
+  int64_t earliest_us = 0;     // Objects that only earlier times need may be deleted.
+  /// The log holds every commit that was acknowledged before this time.
+  int64_t latest_us = 0;
+
+  bool restorable() const { return !last_manifest.empty() && earliest_us <= latest_us; }
+
+  std::string Encode() const;
+  static StatusOr<Head> Decode(std::string_view body);
+};
+
+/// Identifies a state of a volume, and the objects from which it can be restored.
+struct RecoveryPoint {
+  TimelineId timeline;
+  ManifestName manifest;
+  LogName last_log;  // The object that contains `lsn`.
+  Lsn lsn;
+  Epoch epoch;  // At least the epoch of the commit at `lsn`.
+  int64_t time_us = 0;
+  uint64_t bytes = 0;  // An estimate of the disk space that one restored copy needs.
+};
+
+/// A recovery point whose objects are exempt from retention.
+struct Snapshot {
+  std::string name;
+  std::string token;       // Identifies the request that created it, so that it can be repeated.
+  int64_t expires_us = 0;  // Zero for a manual snapshot, which never expires.
+  RecoveryPoint point;
+
+  std::string Encode() const;
+  static StatusOr<Snapshot> Decode(std::string_view body);
+};
+
+}  // namespace sixfold::storage::backup

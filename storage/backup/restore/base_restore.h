@@ -1,0 +1,34 @@
+// Builds base stores from a backup.
+//
+// The result depends only on the recovery point and the options. Hosts that restore separately
+// therefore get the same rows and the same protection groups. The functions block.
+#pragma once
+
+#include <memory>
+
+#include "storage/backup/catalog/timeline_index.h"
+#include "storage/copy/base_store.h"
+
+namespace sixfold::storage::backup {
+
+struct RestoreOptions {
+  uint64_t group_bytes = uint64_t{10} << 30;  // Protection groups start at about half this size.
+  size_t replay_step_bytes = 256 << 20;       // The log that is applied in one checkpoint.
+};
+
+/// Builds a durable base store whose applied LSN is that of `point`. `base.directory` must not
+/// exist. Fails with DataLoss, naming the object, if one is missing or damaged. After a failure, the
+/// caller must delete the directory.
+StatusOr<std::unique_ptr<BaseStore>> RestoreBase(ObjectStore& store, const RecoveryPoint& point,
+                                                 BaseOptions base, const RestoreOptions& options,
+                                                 const ProgressCallback& progress);
+
+/// Returns FailedPrecondition if a backtrack was in progress at the restored point. Some of the rows
+/// are then rewound and others are not.
+Status CheckNotInBacktrack(const BaseStore& base);
+
+/// Copies a restored base store page by page. `copied` is called with the bytes of each step.
+Status DuplicateBase(const BaseStore& from, const BaseOptions& to, BackgroundWorker& worker,
+                     const std::function<Status(uint64_t bytes)>& copied);
+
+}  // namespace sixfold::storage::backup

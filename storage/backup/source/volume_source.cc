@@ -1,0 +1,196 @@
+#include "storage/backup/source/volume_source.h"
+
+#include <algorithm>
+
+#include "core/base/check.h"
+
+namespace sixfold::storage::backup {
+
+namespace {
+
+/// A survey waits this long for the remaining daemons once it has a read quorum.
+constexpr uint64_t kSurveyStragglerMs = 200;
+constexpr uint64_t kSurveyTimeoutMs = 2'000;
+constexpr uint64_t kFetchTimeoutMs = 3'000;
+constexpr uint64_t kCompareTimeoutMs = 120'000;  // The request waits for a running checkpoint.
+/// A daemon reads the log on its event loop, so a larger fetch would delay commits.
+constexpr uint64_t kBackupFetchBytes = 1 << 20;
+
+Lsn NewestCheckpoint(const HelloReply& hello) {
+  Lsn applied;
+  for (const CopyReport& copy : hello.copies) applied = std::max(applied, copy.applied);
+  return applied;
+}
+
+StatusOr<std::string> BatchesOf(const StatusOr<std::string_view>& body, Lsn from) {
+  RETURN_IF_ERROR(body.status());
+  ASSIGN_OR_RETURN(FetchReply reply, FetchReply::Decode(*body));
+  if (reply.result == FetchResult::kOk) return std::move(reply.batches);
+  return Unavailable("a storage daemon cannot provide the log at LSN {}", from);
+}
+
+}  // namespace
+
+std::optional<Lsn> BarrierOf(std::vector<CopyReport> copies, const Membership& membership) {
+  std::ranges::sort(copies, {}, [](const CopyReport& copy) { return copy.tail.end; });
+  std::set<CopyId> below;
+  for (const CopyReport& copy : copies) {
+    if (copy.uncertain) continue;  // It may have acknowledged more than it has.
+    below.insert(copy.copy);
+    if (membership.IsReadQuorum(below)) return copy.tail.end;
+  }
+  return std::nullopt;
+}
+
+// The first AZ usually has the writer, whose statements wait for that AZ's daemon.
+VolumeSource::VolumeSource(Network& network, const Clock& clock, const std::string& cluster_id,
+                           const std::vector<std::string>& addresses)
+    : clock_(clock),
+      links_(
+          network, clock, Hello{cluster_id, "backup"}, [this] { return volume_; }, addresses),
+      log_daemon_(addresses.size() - 1) {
+  CHECK(!addresses.empty());
+  links_.AddClient(*this);
+}
+
+void VolumeSource::Tick() {
+  links_.KeepConnected();
+  for (const auto& peer : links_.peers()) {
+    if (volume_.IsNil() && peer->greeted) volume_ = peer->hello.volume;
+  }
+  ExpireRequests();
+  if (survey_) AdvanceSurvey();
+}
+
+bool VolumeSource::IsResponsive(const PeerLinks::Peer& peer) const {
+  return peer.greeted && !peer.awaits_hello && !volume_.IsNil() && peer.hello.volume == volume_;
+}
+
+void VolumeSource::TakeSurvey(Done<Survey> done) {
+  CHECK(!survey_.has_value());
+  survey_ = {clock_.WallMicros(), clock_.MonotonicMillis(), {}, std::move(done)};
+  for (const auto& peer : links_.peers()) {
+    // A daemon that is not even connected receives its first hello after this moment.
+    const bool fresh = peer->greeted ? !peer->awaits_hello : peer->connection == nullptr;
+    if (fresh) survey_->asked.push_back(peer.get());
+  }
+  links_.RefreshReports();
+}
+
+std::optional<Survey> VolumeSource::EvaluateSurvey() const {
+  Survey survey{.time_us = survey_->time_us};
+  Membership membership;
+  for (const PeerLinks::Peer* peer : survey_->asked) {
+    if (!IsResponsive(*peer)) continue;
+    for (const CopyReport& copy : peer->hello.copies) {
+      if (copy.membership_state != MembershipState::kMember) continue;
+      if (survey.copies.empty() || copy.membership.NewerThan(membership))
+        membership = copy.membership;
+      survey.copies.push_back(copy);
+    }
+  }
+  const std::optional<Lsn> barrier = BarrierOf(survey.copies, membership);
+  if (!barrier) return std::nullopt;
+  survey.barrier = *barrier;
+  return survey;
+}
+
+void VolumeSource::AdvanceSurvey() {
+  const uint64_t elapsed_ms = clock_.MonotonicMillis() - survey_->started_ms;
+  const bool all_replied =
+      std::ranges::all_of(survey_->asked, [&](const auto* peer) { return IsResponsive(*peer); });
+  if (!all_replied && elapsed_ms < kSurveyStragglerMs) return;
+  std::optional<Survey> survey = EvaluateSurvey();
+  if (!survey && !all_replied && elapsed_ms < kSurveyTimeoutMs) return;
+  const Done<Survey> done = std::move(survey_->done);
+  survey_.reset();
+  if (survey) return done(*std::move(survey));
+  done(Unavailable("too few copies of the volume are reachable; check the storage daemons"));
+}
+
+template <typename Message>
+void VolumeSource::Send(PeerLinks::Peer* peer, MessageType type, Message message,
+                        uint64_t timeout_ms, Done<std::string_view> done) {
+  const bool connected = peer != nullptr && peer->greeted;
+  message.tag = links_.NewTag();
+  requests_[message.tag] = {peer, connected ? clock_.MonotonicMillis() + timeout_ms : 0,
+                            std::move(done)};
+  if (connected) PeerLinks::SendRequest(*peer, type, message);
+}
+
+void VolumeSource::FetchLog(Lsn from, Done<std::string> done) {
+  const auto& peers = links_.peers();
+  PeerLinks::Peer* peer = nullptr;
+  for (size_t i = 0; i < peers.size() && peer == nullptr; ++i) {
+    const size_t daemon = (log_daemon_ + i) % peers.size();
+    if (!IsResponsive(*peers[daemon])) continue;
+    peer = peers[daemon].get();
+    log_daemon_ = daemon;
+  }
+  // Without a pin on this connection, the fetch itself would retain log without a size limit.
+  if (peer != nullptr) SendPin(*peer);
+  Send(peer, MessageType::kFetch, Fetch{.from = from, .max_bytes = kBackupFetchBytes},
+       kFetchTimeoutMs, [this, from, done = std::move(done)](StatusOr<std::string_view> body) {
+         StatusOr<std::string> batches = BatchesOf(body, from);
+         if (!batches.ok() || batches->empty()) ++log_daemon_;
+         done(std::move(batches));
+       });
+}
+
+void VolumeSource::PinLog(Lsn from) {
+  pin_ = from;
+  for (const auto& peer : links_.peers()) SendPin(*peer);
+}
+
+void VolumeSource::SendPin(PeerLinks::Peer& peer) {
+  if (pin_ && IsResponsive(peer) && peer.hello.feature_level >= FeatureLevel::kBackup)
+    PeerLinks::SendRequest(peer, MessageType::kPinLog, storage::PinLog{*pin_});
+}
+
+std::vector<size_t> VolumeSource::DaemonsByCheckpoint() const {
+  const auto& peers = links_.peers();
+  std::vector<size_t> daemons;
+  for (size_t i = peers.size(); i-- > 0;) {
+    if (peers[i]->greeted && peers[i]->hello.volume == volume_) daemons.push_back(i);
+  }
+  std::ranges::stable_sort(daemons, std::greater(),
+                           [&](size_t i) { return NewestCheckpoint(peers[i]->hello); });
+  return daemons;
+}
+
+void VolumeSource::CompareRange(size_t daemon, Compare request, Done<CompareReply> done) {
+  Send(links_.peers()[daemon].get(), MessageType::kCompare, std::move(request), kCompareTimeoutMs,
+       [done = std::move(done)](StatusOr<std::string_view> body) {
+         StatusOr<CompareReply> reply = body.ok() ? CompareReply::Decode(*body) : body.status();
+         if (reply.ok() && reply->result != FetchResult::kOk)
+           reply = Unavailable("a storage daemon cannot provide its rows");
+         done(std::move(reply));
+       });
+}
+
+bool VolumeSource::OnReply(PeerLinks::Peer& peer, MessageType, uint64_t tag,
+                           std::string_view body) {
+  auto request = requests_.extract(tag);
+  if (request.empty()) return false;
+  request.mapped().done(body);
+  return true;
+}
+
+void VolumeSource::OnDisconnect(PeerLinks::Peer& peer) {
+  for (auto& [tag, request] : requests_) {
+    if (request.peer == &peer) request.deadline_ms = 0;
+  }
+}
+
+void VolumeSource::ExpireRequests() {
+  std::vector<Request> expired;
+  std::erase_if(requests_, [&](const auto& entry) {
+    if (clock_.MonotonicMillis() < entry.second.deadline_ms) return false;
+    expired.push_back(entry.second);
+    return true;
+  });
+  for (const Request& request : expired)
+    request.done(Unavailable("a storage daemon is unreachable or did not reply in time"));
+}
+
+}  // namespace sixfold::storage::backup

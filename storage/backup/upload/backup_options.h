@@ -1,0 +1,42 @@
+// Defines the settings of the continuous backup. They do not change while it runs.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <vector>
+
+namespace sixfold::storage::backup {
+
+struct BackupOptions {
+  std::string cluster_id;
+  std::vector<std::string> storage_addresses;  // One for each AZ.
+
+  uint64_t upload_interval_ms = 2'000;
+  size_t log_object_bytes = 16 << 20;  // The uncompressed size at which a log object is closed.
+  /// A new timeline starts when the storage daemons have lacked the next batch for this long.
+  uint64_t gap_timeout_ms = 5'000;
+  uint64_t retry_delay_ms = 1'000;
+
+  uint64_t export_interval_ms = 21'600'000;
+  /// An export also starts when the log has grown by this much or by the size of the last export,
+  /// whichever is more. This limits the log that a restore must apply.
+  uint64_t export_log_bytes = uint64_t{1} << 30;
+  size_t chunk_bytes = 16 << 20;
+
+  int64_t retention_us = int64_t{86'400} * 1'000'000;
+  /// The time between retention passes, which is also the grace period of unneeded objects.
+  uint64_t retention_interval_ms = 600'000;
+  /// Replaces `retention_interval_ms` while the location is nearly full.
+  uint64_t low_space_interval_ms = 1'000;
+
+  /// The size that the whole location should stay within, or 0 if there is no limit.
+  uint64_t limit_bytes = 0;
+  /// Returns how many more bytes the location's disk can take. It may be null. Any thread.
+  std::function<uint64_t()> available_bytes;
+  /// Asks the storage daemons for a checkpoint, so that an export can replace the log. It may be
+  /// null.
+  std::function<void()> request_checkpoint;
+};
+
+}  // namespace sixfold::storage::backup

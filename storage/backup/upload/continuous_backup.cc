@@ -1,0 +1,150 @@
+#include "storage/backup/upload/continuous_backup.h"
+
+#include <algorithm>
+
+#include "core/base/log.h"
+
+namespace sixfold::storage::backup {
+
+namespace {
+
+constexpr uint64_t kBackupTickUs = 25'000;
+constexpr uint64_t kRetentionRetryFactor = 5;  // A multiple of BackupOptions::retry_delay_ms.
+
+}  // namespace
+
+ContinuousBackup::ContinuousBackup(const Dependencies& dependencies, BackupOptions options)
+    : with_(dependencies),
+      options_(std::move(options)),
+      store_(with_.store, options_),
+      log_worker_(with_.make_worker()),
+      bulk_worker_(with_.make_worker()),
+      source_(with_.network, with_.clock, options_.cluster_id, options_.storage_addresses),
+      uploader_(with_.clock, options_, source_, store_, *log_worker_),
+      jobs_(*bulk_worker_),
+      tick_(with_.loop.Every(kBackupTickUs, [this] { Tick(); })) {}
+
+void ContinuousBackup::Tick() {
+  source_.Tick();
+  uploader_.Tick();
+  if (source_.volume().IsNil()) return;
+  const Head* const head = uploader_.head();
+  if (exporter_ != nullptr && (head == nullptr || head->timeline != exporter_->timeline()))
+    exporter_.reset();
+  if (head != nullptr) TickExport(*head);
+  TickRetention();
+  // A new export makes the volume's older objects obsolete, so it may borrow their space.
+  const bool replacing = exporter_ != nullptr || pass_.result.wants_export || head == nullptr;
+  store_.set_overdraft_bytes(replacing ? pass_.result.volume_bytes : 0);
+  if (flushed_ != nullptr && head != nullptr && head->latest_us >= flush_us_)
+    std::exchange(flushed_, nullptr)();
+}
+
+bool ContinuousBackup::IsExportDue(const Head& head) const {
+  const ManifestName& last = head.last_manifest;
+  if (last.empty()) return true;
+  if (uploader_.checkpoint_lsn() <= last.lsn) return false;  // It would hold the same rows.
+  const int64_t age_ms = (with_.clock.WallMicros() - last.time_us) / 1000;
+  if (age_ms >= static_cast<int64_t>(options_.export_interval_ms)) return true;
+  if (pass_.examined != std::pair(head.timeline, last)) return false;
+  return pass_.result.wants_export ||
+         uploader_.checkpoint_lsn() - last.lsn >=
+             std::max(options_.export_log_bytes, pass_.result.export_bytes);
+}
+
+void ContinuousBackup::TickExport(const Head& head) {
+  if (exporter_ == nullptr) {
+    if (!IsExportDue(head)) return;
+    const bool urgent = head.last_manifest.empty() || pass_.result.wants_export;
+    exporter_ = std::make_unique<RowExporter>(
+        RowExporter::Dependencies{with_.clock, with_.random, options_, source_, store_,
+                                  *bulk_worker_},
+        head, /*throttled=*/!urgent);
+  }
+  if (absl::IsDataLoss(exporter_->error())) return uploader_.Abandon(head.timeline, exporter_->error());
+  exporter_->Tick(head);
+  if (!exporter_->result()) return;
+  if (head.last_manifest == *exporter_->result()) return exporter_.reset();
+  uploader_.AddManifest(head.timeline, *exporter_->result());
+}
+
+void ContinuousBackup::TickRetention() {
+  if (pass_.running) return;
+  std::optional<Head> head;
+  if (uploader_.head() != nullptr) head = *uploader_.head();
+  std::pair<TimelineId, ManifestName> current;
+  if (head) current = {head->timeline, head->last_manifest};
+  if (pass_.finished_ms) {
+    const uint64_t idle_ms = with_.clock.MonotonicMillis() - *pass_.finished_ms;
+    if (!pass_.error.ok() && idle_ms < kRetentionRetryFactor * options_.retry_delay_ms) return;
+    const bool due = !pass_.error.ok() || current != pass_.examined ||
+                     idle_ms >= options_.retention_interval_ms ||
+                     (idle_ms >= options_.low_space_interval_ms &&
+                      IsLowOnSpace(store_.used_bytes(), store_.limit_bytes()));
+    if (!due) return;
+  }
+  if (retention_ == nullptr)
+    retention_ = std::make_unique<Retention>(options_, store_, source_.volume());
+  pass_.running = true;
+  jobs_.Run(
+      [retention = retention_.get(), head, now_us = with_.clock.WallMicros()] {
+        return retention->Run(head ? &*head : nullptr, now_us);
+      },
+      [this, head, current](StatusOr<RetentionResult> result) {
+        pass_.running = false;
+        pass_.finished_ms = with_.clock.MonotonicMillis();
+        if (!result.ok() && pass_.error.ok())
+          log::Warning("cannot expire old backups, retrying: {}", MessageOf(result.status()));
+        pass_.error = result.status();
+        if (!result.ok()) return;
+        pass_.examined = current;
+        OnRetention(head, *std::move(result));
+      });
+}
+
+void ContinuousBackup::OnRetention(const std::optional<Head>& head, RetentionResult result) {
+  pass_.written_bytes = store_.written_bytes();
+  if (result.shortened) {
+    if (pass_.shortened_us == 0) {
+      log::Warning(
+          "{} is nearly full, so the backup no longer covers the retention period; raise "
+          "backup.max_disk_percent or set backup.url",
+          store_.url());
+    }
+    pass_.shortened_us = with_.clock.WallMicros();
+  }
+  if (head) uploader_.ExpireBefore(head->timeline, result.earliest_us);
+  if (head && !result.damage.ok()) uploader_.Abandon(head->timeline, result.damage);
+  if (result.wants_export && exporter_ == nullptr && options_.request_checkpoint != nullptr)
+    options_.request_checkpoint();
+  pass_.result = std::move(result);
+}
+
+void ContinuousBackup::Flush(std::function<void()> done) {
+  flush_us_ = with_.clock.WallMicros();
+  flushed_ = std::move(done);
+  uploader_.UploadSoon();
+}
+
+BackupStatus ContinuousBackup::status() const {
+  BackupStatus status;
+  const Head* const head = uploader_.head();
+  for (const Head& earlier : pass_.result.earlier_timelines) {
+    if (earlier.restorable() && (head == nullptr || earlier.timeline != head->timeline))
+      status.timelines.push_back(earlier);
+  }
+  if (head != nullptr && head->restorable()) status.timelines.push_back(*head);
+  if (head != nullptr) status.uploaded_lsn = head->last_log.to;
+  status.stored_bytes = pass_.result.volume_bytes + store_.written_bytes() - pass_.written_bytes;
+  status.exporting = exporter_ != nullptr;
+  const int64_t cutoff_us = with_.clock.WallMicros() - options_.retention_us;
+  status.shortened = pass_.shortened_us > std::max<int64_t>(cutoff_us, 0) &&
+                     (status.timelines.empty() || status.timelines[0].earliest_us > cutoff_us);
+  if (uploader_.gap_us() > cutoff_us) status.gap_us = uploader_.gap_us();
+  status.error = uploader_.error();
+  if (exporter_ != nullptr) status.error.Update(exporter_->error());
+  status.error.Update(pass_.error);
+  return status;
+}
+
+}  // namespace sixfold::storage::backup

@@ -1,0 +1,242 @@
+#include "storage/backup/upload/log_uploader.h"
+
+#include <algorithm>
+
+#include "core/base/log.h"
+#include "storage/backup/catalog/recovery_points.h"
+
+namespace sixfold::storage::backup {
+
+namespace {
+
+constexpr uint64_t kPinIntervalMs = 1'000;
+/// A round ends after this many fetches that brought nothing, which is two for each daemon.
+constexpr int kMaxFruitlessFetches = 6;
+
+/// Returns true if the copy's log is enough to bring its base store up to date.
+bool CanStartTimeline(const CopyReport& copy) {
+  if (copy.uncertain || copy.vdl <= copy.log_start) return false;
+  return copy.applied != Lsn() || copy.log_start <= kFirstLogLsn;
+}
+
+}  // namespace
+
+/// The newest timeline of the volume, if it has one.
+struct LogUploader::Resumed {
+  std::optional<Head> head;
+  StatusOr<LogBuffer> buffer;  // DataLoss if the timeline cannot be continued.
+};
+
+void LogUploader::Tick() {
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  if (stored_head_ && now_ms >= next_pin_ms_) {
+    next_pin_ms_ = now_ms + kPinIntervalMs;
+    source_.PinLog(stored_head_->last_log.to);
+  }
+  if (busy_ || now_ms < next_round_ms_ || source_.volume().IsNil()) return;
+  busy_ = true;
+  next_round_ms_ = now_ms + options_.upload_interval_ms;
+  resumed_ ? StartRound() : Resume();
+}
+
+void LogUploader::Fail(const Status& error) {
+  if (error_.ok()) log::Warning("the backup cannot store the log, retrying: {}", MessageOf(error));
+  error_ = error;
+  busy_ = false;
+  next_round_ms_ = clock_.MonotonicMillis() + options_.retry_delay_ms;
+}
+
+void LogUploader::Resume() {
+  const auto load = [&store = store_, path = VolumePath(options_.cluster_id,
+                                                        source_.volume())]() -> StatusOr<Resumed> {
+    ASSIGN_OR_RETURN(const auto heads, LoadHeads(store, path));
+    if (heads.empty()) return Resumed();
+    const Head& head = heads.back();
+    if (head.complete_from == kMaxLsn) return Resumed{head, Corrupt("its head is damaged")};
+    const auto last =
+        LoadObject<LogObject>(store, head.timeline.prefix() + head.last_log.ToString());
+    if (absl::IsDataLoss(last.status())) return Resumed{head, last.status()};
+    RETURN_IF_ERROR(last.status());
+    return Resumed{head, LogBuffer::After(head.last_log, *last)};
+  };
+  jobs_.Run(load, [this](StatusOr<Resumed> resumed) {
+    resumed.ok() ? OnResumed(*std::move(resumed)) : Fail(resumed.status());
+  });
+}
+
+void LogUploader::OnResumed(Resumed resumed) {
+  resumed_ = true;
+  if (resumed.head) {
+    stored_head_ = next_head_ = *resumed.head;
+    if (resumed.buffer.ok()) {
+      buffer_ = *std::move(resumed.buffer);
+      source_.PinLog(buffer_->position());
+      log::Info("continuing the backup in {} at LSN {}", store_.url(), buffer_->position());
+    } else {
+      EndTimeline(resumed.buffer.status());
+    }
+  }
+  StartRound();
+}
+
+void LogUploader::StartRound() {
+  if (!abandon_reason_.ok()) EndTimeline(std::exchange(abandon_reason_, OkStatus()));
+  fruitless_fetches_ = 0;
+  source_.TakeSurvey(jobs_.Guard([this](StatusOr<Survey> survey) {
+    survey.ok() ? OnSurvey(*std::move(survey)) : Fail(survey.status());
+  }));
+}
+
+void LogUploader::OnSurvey(Survey survey) {
+  survey_ = std::move(survey);
+  checkpoint_lsn_ = Lsn();
+  for (const CopyReport& copy : survey_.copies)
+    checkpoint_lsn_ = std::max(checkpoint_lsn_, copy.applied);
+  if (pending_ != nullptr) return Upload();
+  if (!buffer_ && !StartTimeline().ok()) {
+    busy_ = false;  // No writer has opened the volume yet, so there is nothing to back up.
+    next_round_ms_ =
+        std::min(next_round_ms_, clock_.MonotonicMillis() + options_.retry_delay_ms / 4);
+    return;
+  }
+  const StatusOr<Lsn> from = ChooseFetchPosition();
+  if (!from.ok()) return Fail(from.status());
+  FetchMore(*from);
+}
+
+Status LogUploader::StartTimeline() {
+  const CopyReport* best = nullptr;
+  for (const CopyReport& copy : survey_.copies) {
+    if (CanStartTimeline(copy) && (best == nullptr || copy.applied > best->applied)) best = &copy;
+  }
+  if (best == nullptr) return Unavailable("no copy has durable log");
+  const uint64_t number =
+      std::max(static_cast<uint64_t>(survey_.time_us), next_head_.timeline.number + 1);
+  next_head_ = {.timeline = {options_.cluster_id, source_.volume(), number},
+                .complete_from = best->applied,
+                .gap_us = next_head_.gap_us};
+  buffer_ = LogBuffer::StartingAt(best->log_start, best->applied);
+  source_.PinLog(best->log_start);
+  return OkStatus();
+}
+
+void LogUploader::EndTimeline(const Status& reason) {
+  if (stored_head_) {
+    next_head_.gap_us = clock_.WallMicros();
+    log::Warning(
+        "the backup has a gap after LSN {}: {}. A new export starts, and times between the two "
+        "cannot be restored",
+        stored_head_->last_log.to, MessageOf(reason));
+  }
+  buffer_.reset();
+  pending_.reset();
+  stored_head_.reset();
+  stuck_since_ms_.reset();
+}
+
+StatusOr<Lsn> LogUploader::ChooseFetchPosition() {
+  const Lsn position = buffer_->position();
+  Lsn earliest = kMaxLsn;  // The start of the longest log that goes beyond the position.
+  for (const CopyReport& copy : survey_.copies) {
+    if (copy.vdl > position) earliest = std::min(earliest, copy.log_start);
+  }
+  const bool lost_commits = buffer_->has_tail() && survey_.barrier < position;
+  if (!lost_commits && (earliest <= position || earliest == kMaxLsn)) {
+    stuck_since_ms_.reset();
+    return position;
+  }
+  const Status stuck =
+      lost_commits
+          ? Unavailable("the volume's log ends before LSN {}, which is already backed up", position)
+          : Unavailable("the storage daemons no longer retain the log at LSN {}", position);
+  const uint64_t now_ms = clock_.MonotonicMillis();
+  if (!stuck_since_ms_) stuck_since_ms_ = now_ms;
+  if (stored_head_ && now_ms - *stuck_since_ms_ < options_.gap_timeout_ms) return stuck;
+  // If only the unused LSNs before a new epoch are missing, the chain still continues there.
+  if (!lost_commits && buffer_->has_tail()) return earliest;
+  EndTimeline(stuck);
+  return stuck;
+}
+
+void LogUploader::FetchMore(Lsn from) {
+  const bool reached = buffer_->has_tail() && buffer_->position() >= survey_.barrier;
+  if (reached || buffer_->bytes() >= options_.log_object_bytes ||
+      fruitless_fetches_ >= kMaxFruitlessFetches)
+    return Upload();
+  source_.FetchLog(from, jobs_.Guard([this, from](StatusOr<std::string> bytes) {
+    if (!bytes.ok() || bytes->empty()) {
+      ++fruitless_fetches_;
+      return FetchMore(from);
+    }
+    const Status appended = AppendFetched(*bytes);
+    appended.ok() ? FetchMore(buffer_->position()) : Fail(appended);
+  }));
+}
+
+Status LogUploader::AppendFetched(std::string_view bytes) {
+  ASSIGN_OR_RETURN(const auto batches, ParseBatches(bytes));
+  for (const BatchView& batch : batches) {
+    if (!buffer_->IsNext(batch)) {
+      const Status broken = Unavailable(
+          "the storage daemons no longer have the log that follows LSN {}", buffer_->position());
+      EndTimeline(broken);
+      return broken;
+    }
+    RETURN_IF_ERROR(buffer_->Append(batch));
+  }
+  return OkStatus();
+}
+
+void LogUploader::Upload() {
+  if (pending_ == nullptr && buffer_->bytes() > 0)
+    pending_ = std::make_shared<PendingLog>(buffer_->Take());
+  if (pending_ == nullptr && !stored_head_)
+    return Fail(Unavailable("no storage daemon has provided any log yet"));
+  Head head = next_head_;
+  if (pending_ != nullptr) head.last_log = pending_->first;
+  head.latest_us = std::max(head.latest_us, head.last_log.last_commit_us);
+  if (head.last_log.to >= survey_.barrier)
+    head.latest_us = std::max(head.latest_us, survey_.time_us);
+  const auto store = [&store = store_, log = pending_, head]() -> Status {
+    if (log != nullptr)
+      RETURN_IF_ERROR(
+          StoreObject(store, head.timeline.prefix() + log->first.ToString(), log->second));
+    return StoreObject(store, head.timeline.head_name(), head);
+  };
+  jobs_.Run(store, [this, head](Status stored) { stored.ok() ? OnUploaded(head) : Fail(stored); });
+}
+
+void LogUploader::OnUploaded(const Head& head) {
+  const bool progressed = std::exchange(pending_, nullptr) != nullptr;
+  if (!stored_head_) log::Info("started backup {}/{}", store_.url(), head.timeline.prefix());
+  stored_head_ = head;
+  next_head_.last_log = head.last_log;
+  next_head_.latest_us = head.latest_us;
+  busy_ = false;
+  const bool behind = head.last_log.to < survey_.barrier;
+  if (behind && !progressed) {
+    error_ = Unavailable("no storage daemon provides the log after LSN {}", head.last_log.to);
+    return;
+  }
+  if (!std::exchange(error_, OkStatus()).ok()) log::Info("the backup stores the log again");
+  if (behind) UploadSoon();
+}
+
+void LogUploader::AddManifest(const TimelineId& timeline, const ManifestName& manifest) {
+  if (!buffer_ || timeline != next_head_.timeline) return;
+  if (next_head_.last_manifest.empty()) next_head_.earliest_us = manifest.time_us;
+  next_head_.last_manifest = manifest;
+  UploadSoon();
+}
+
+void LogUploader::ExpireBefore(const TimelineId& timeline, int64_t time_us) {
+  if (!buffer_ || timeline != next_head_.timeline || time_us <= next_head_.earliest_us) return;
+  next_head_.earliest_us = time_us;
+  UploadSoon();
+}
+
+void LogUploader::Abandon(const TimelineId& timeline, const Status& reason) {
+  if (buffer_ && timeline == next_head_.timeline) abandon_reason_ = reason;
+}
+
+}  // namespace sixfold::storage::backup

@@ -1,0 +1,102 @@
+// Copies the durable log of a volume to the object store, and maintains the head of its timeline.
+//
+// It works in rounds, one per upload interval:
+//
+//   survey the copies -> fetch up to the barrier -> store the log object -> store the head
+//
+// Invariants:
+// 1. The log objects of a timeline form one chain, which the checksums of the batches verify. If the
+//    chain cannot be continued, because the daemons have recycled the next batch or the volume has
+//    lost commits, a new timeline starts and its head records the gap.
+// 2. The head is stored after the objects that it names, and claims a time only if the stored log
+//    has reached the barrier of a survey at that time (volume_source.h).
+// 3. All state is in the object store. A new process continues from the newest head.
+//
+// Commits never wait for it. After a failure it keeps what it has fetched and tries again. Must be
+// used only on the thread of the event loop.
+#pragma once
+
+#include <memory>
+#include <optional>
+
+#include "storage/backup/format/object_codec.h"
+#include "storage/backup/source/volume_source.h"
+#include "storage/backup/upload/backup_options.h"
+#include "storage/backup/upload/job_queue.h"
+#include "storage/backup/upload/log_buffer.h"
+
+namespace sixfold::storage::backup {
+
+class LogUploader {
+ public:
+  /// The references must outlive the uploader, and `store` must also outlive the worker.
+  LogUploader(const Clock& clock, const BackupOptions& options, VolumeSource& source,
+              ObjectStore& store, BackgroundWorker& worker)
+      : clock_(clock), options_(options), source_(source), store_(store), jobs_(worker) {}
+
+  /// Starts the next step if one is due. Call it every few milliseconds.
+  void Tick();
+
+  /// Returns the head as it was last stored or loaded, or null if the current timeline has none.
+  const Head* head() const { return stored_head_ ? &*stored_head_ : nullptr; }
+  /// Returns the reason why the last step failed, or OK.
+  const Status& error() const { return error_; }
+  /// Returns the highest LSN that a checkpoint had reached at the last survey.
+  Lsn checkpoint_lsn() const { return checkpoint_lsn_; }
+  /// Returns the time at which the previous timeline broke off, or 0.
+  int64_t gap_us() const { return next_head_.gap_us; }
+
+  /// Starts the next round without waiting for the upload interval.
+  void UploadSoon() { next_round_ms_ = 0; }
+
+  // The next three functions have no effect if `timeline` is no longer the current one.
+
+  /// Records a stored manifest in the next head.
+  void AddManifest(const TimelineId& timeline, const ManifestName& manifest);
+  /// Shortens the restorable period in the next head.
+  void ExpireBefore(const TimelineId& timeline, int64_t time_us);
+  /// Ends the timeline, because one of its objects is missing or damaged.
+  void Abandon(const TimelineId& timeline, const Status& reason);
+
+ private:
+  struct Resumed;
+  using PendingLog = std::pair<LogName, LogObject>;
+
+  void Resume();
+  void OnResumed(Resumed resumed);
+  void StartRound();
+  void OnSurvey(Survey survey);
+  Status StartTimeline();
+  void EndTimeline(const Status& reason);
+  /// Returns the LSN from which to fetch, or an error while no copy has the next batch.
+  StatusOr<Lsn> ChooseFetchPosition();
+  void FetchMore(Lsn from);
+  Status AppendFetched(std::string_view bytes);
+  void Upload();
+  void OnUploaded(const Head& head);
+  void Fail(const Status& error);
+
+  const Clock& clock_;
+  const BackupOptions& options_;
+  VolumeSource& source_;
+  ObjectStore& store_;
+
+  bool resumed_ = false;
+  bool busy_ = false;
+  uint64_t next_round_ms_ = 0;
+  uint64_t next_pin_ms_ = 0;
+  Status error_;
+
+  Survey survey_;
+  Lsn checkpoint_lsn_;
+  int fruitless_fetches_ = 0;                  // In this round.
+  std::optional<uint64_t> stuck_since_ms_;     // Set while no copy has the next batch.
+  Status abandon_reason_;                      // Not OK if the next round must end the timeline.
+  std::optional<LogBuffer> buffer_;            // Absent between two timelines.
+  std::shared_ptr<const PendingLog> pending_;  // Taken from the buffer, but not stored yet.
+  Head next_head_;
+  std::optional<Head> stored_head_;
+  JobQueue jobs_;
+};
+
+}  // namespace sixfold::storage::backup

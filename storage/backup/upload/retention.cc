@@ -1,0 +1,93 @@
+#include "storage/backup/upload/retention.h"
+
+#include "storage/backup/catalog/recovery_points.h"
+
+namespace sixfold::storage::backup {
+
+namespace {
+
+/// A new export is worth its cost if the log that it replaces takes this share of the limit.
+constexpr uint64_t kReplacedLogDivisor = 10;
+
+uint64_t LogBytesAfter(const TimelineIndex& index, Lsn lsn) {
+  uint64_t bytes = 0;
+  for (const auto& [name, size] : index.log()) bytes += name.to > lsn ? size : 0;
+  return bytes;
+}
+
+}  // namespace
+
+StatusOr<RetentionResult> Retention::Run(const Head* current, int64_t now_us) {
+  RetentionResult result;
+  const int64_t cutoff_us = now_us - options_.retention_us;
+  RETURN_IF_ERROR(ExpireTimelines(current, cutoff_us, &result));
+  RETURN_IF_ERROR(MeasureLocation());
+  result.low_on_space = IsLowOnSpace(store_.used_bytes(), store_.limit_bytes());
+  const uint64_t grace_ms =
+      result.low_on_space ? options_.low_space_interval_ms : options_.retention_interval_ms;
+  ASSIGN_OR_RETURN(const CollectionResult collected,
+                   collector_.Collect(now_us, static_cast<int64_t>(grace_ms) * 1000));
+  result.volume_bytes = collected.stored_bytes;
+  if (result.low_on_space) RETURN_IF_ERROR(MeasureLocation());
+  if (current == nullptr || !current->restorable()) return result;
+
+  result.earliest_us = std::min(cutoff_us, current->latest_us);
+  ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(store_, current->timeline));
+  result.damage = index.ObjectsOf(current->last_manifest, current->last_log).status();
+  if (absl::IsDataLoss(result.damage)) return result;
+  RETURN_IF_ERROR(result.damage);
+  ASSIGN_OR_RETURN(const ExportManifest manifest, index.LoadManifest(current->last_manifest));
+  result.export_bytes = manifest.Bytes();
+  const uint64_t used_bytes = store_.used_bytes();
+  const uint64_t needed_bytes = used_bytes - std::min(used_bytes, collected.pending_bytes);
+  if (IsLowOnSpace(needed_bytes, store_.limit_bytes()))
+    RETURN_IF_ERROR(ReleaseSpace(*current, index, &result));
+  return result;
+}
+
+Status Retention::MeasureLocation() {
+  if (options_.limit_bytes == 0) return OkStatus();
+  const uint64_t written = store_.written_bytes();
+  ASSIGN_OR_RETURN(const auto objects, store_.List(""));
+  uint64_t bytes = 0;
+  for (const cloud::ObjectInfo& object : objects) bytes += object.bytes;
+  store_.SetMeasured(bytes, written);
+  return OkStatus();
+}
+
+Status Retention::ExpireTimelines(const Head* current, int64_t cutoff_us, RetentionResult* result) {
+  ASSIGN_OR_RETURN(const auto heads, LoadHeads(store_, path_));
+  for (const Head& head : heads) {
+    if (current != nullptr && head.timeline >= current->timeline) break;
+    const bool superseded = current != nullptr && current->restorable();
+    if (superseded && (head.latest_us < cutoff_us || head.last_manifest.empty())) {
+      RETURN_IF_ERROR(store_.Delete(head.timeline.head_name()));
+    } else {
+      result->earlier_timelines.push_back(head);
+    }
+  }
+  return OkStatus();
+}
+
+Status Retention::ReleaseSpace(const Head& current, const TimelineIndex& index,
+                               RetentionResult* result) {
+  std::vector<Head>& earlier = result->earlier_timelines;
+  if (!earlier.empty()) {
+    RETURN_IF_ERROR(store_.Delete(earlier.front().timeline.head_name()));
+    earlier.erase(earlier.begin());
+    result->shortened = true;
+    return OkStatus();
+  }
+  const std::vector<ManifestName> manifests = RetainedManifests(index, current);
+  if (manifests.size() > 1 && manifests[1] <= current.last_manifest) {
+    if (manifests[1].time_us > current.latest_us) return OkStatus();
+    result->earliest_us = std::max(result->earliest_us, manifests[1].time_us);
+    result->shortened = true;
+    return OkStatus();
+  }
+  result->wants_export =
+      LogBytesAfter(index, current.last_manifest.lsn) > store_.limit_bytes() / kReplacedLogDivisor;
+  return OkStatus();
+}
+
+}  // namespace sixfold::storage::backup

@@ -1,0 +1,58 @@
+// Decides how much of a volume's backup to keep, and deletes the rest.
+//
+// Normally the backup reaches back for the retention period. When the location is nearly full, each
+// pass gives up a little more: first the timelines before a gap, then the oldest export with its
+// log. If only one export is left, it asks for a new one. The last restorable state is never
+// deleted.
+//
+// Run() blocks. One thread at a time.
+#pragma once
+
+#include <vector>
+
+#include "storage/backup/catalog/garbage_collector.h"
+#include "storage/backup/upload/backup_options.h"
+#include "storage/backup/upload/space_limited_store.h"
+
+namespace sixfold::storage::backup {
+
+struct RetentionResult {
+  int64_t earliest_us = 0;  // The current timeline's period should be shortened to start here.
+  std::vector<Head> earlier_timelines;  // Oldest first.
+  uint64_t volume_bytes = 0;            // The stored size of the volume's objects.
+  uint64_t export_bytes = 0;            // The uncompressed size of the last export.
+  bool low_on_space = false;
+  bool shortened = false;  // True if this pass has given up times within the retention period.
+  bool wants_export = false;
+  Status damage;  // DataLoss if the latest state of the current timeline cannot be restored.
+};
+
+/// Returns true if a location of this size should start to give up old backups.
+inline bool IsLowOnSpace(uint64_t used_bytes, uint64_t limit_bytes) {
+  return used_bytes > limit_bytes / 10 * 7;
+}
+
+class Retention {
+ public:
+  /// The references must outlive this object.
+  Retention(const BackupOptions& options, SpaceLimitedStore& store, const Uuid& volume)
+      : options_(options),
+        store_(store),
+        path_(VolumePath(options.cluster_id, volume)),
+        collector_(store, path_) {}
+
+  /// Runs one pass. `current` is the stored head of the timeline that is being written, or null.
+  StatusOr<RetentionResult> Run(const Head* current, int64_t now_us);
+
+ private:
+  Status MeasureLocation();
+  Status ExpireTimelines(const Head* current, int64_t cutoff_us, RetentionResult* result);
+  Status ReleaseSpace(const Head& current, const TimelineIndex& index, RetentionResult* result);
+
+  const BackupOptions& options_;
+  SpaceLimitedStore& store_;
+  const std::string path_;
+  GarbageCollector collector_;
+};
+
+}  // namespace sixfold::storage::backup

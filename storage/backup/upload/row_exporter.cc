@@ -1,0 +1,162 @@
+#include "storage/backup/upload/row_exporter.h"
+
+#include <algorithm>
+
+#include "core/base/log.h"
+#include "storage/backup/catalog/timeline_index.h"
+#include "storage/backup/source/agreed_hash.h"
+#include "storage/copy/transfer/base_compare.h"
+
+namespace sixfold::storage::backup {
+
+namespace {
+
+/// Returns the manifest of `head` with only those chunks marked reusable whose objects exist, or a
+/// manifest without rows if there is none.
+StatusOr<ExportManifest> LoadReusableChunks(ObjectStore& store, const Head& head) {
+  const ExportManifest nothing{.chunks = {{}}};
+  if (head.last_manifest.empty()) return nothing;
+  ASSIGN_OR_RETURN(const TimelineIndex index, TimelineIndex::Load(store, head.timeline));
+  StatusOr<ExportManifest> manifest = index.LoadManifest(head.last_manifest);
+  if (absl::IsDataLoss(manifest.status())) return nothing;
+  RETURN_IF_ERROR(manifest.status());
+  for (ExportManifest::Chunk& chunk : manifest->chunks) {
+    if (!index.chunks().contains(chunk.object)) chunk.lsn = Lsn();
+  }
+  return manifest;
+}
+
+/// Returns the LSN from which a restore must read the log to get all commits above `lsn`.
+StatusOr<Lsn> FindReplayStart(ObjectStore& store, const Head& head, Lsn lsn) {
+  ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(store, head.timeline));
+  ASSIGN_OR_RETURN(const auto chain, index.LogChain(std::max(lsn, kFirstLogLsn), head.last_log));
+  ASSIGN_OR_RETURN(const LogObject first, index.LoadLog(chain.front()));
+  return std::max(first.replay_from, head.last_manifest.log_from);
+}
+
+}  // namespace
+
+RowExporter::RowExporter(const Dependencies& dependencies, const Head& head, bool throttled)
+    : with_(dependencies), start_(head), throttled_(throttled), jobs_(dependencies.worker) {
+  // A log that goes back to the creation of the volume needs no rows to start from.
+  if (head.last_manifest.empty() && head.complete_from == Lsn()) manifest_.chunks.emplace_back();
+}
+
+void RowExporter::Tick(const Head& head) {
+  const uint64_t now_ms = with_.clock.MonotonicMillis();
+  if (busy_ || result_ || now_ms < next_step_ms_) return;
+  if (covers_all_keys() && head.last_log.to < manifest_.HighestLsn()) return;
+  busy_ = true;
+  step_started_ms_ = now_ms;
+  if (covers_all_keys()) return StoreManifest(head);
+  previous_ ? HashNextRange() : LoadPrevious();
+}
+
+void RowExporter::Fail(const Status& error) {
+  if (failures_++ == 0)
+    log::Warning("the backup cannot export the rows, retrying: {}", MessageOf(error));
+  error_ = error;
+  busy_ = false;
+  next_step_ms_ = with_.clock.MonotonicMillis() + with_.options.retry_delay_ms;
+}
+
+void RowExporter::LoadPrevious() {
+  jobs_.Run([&store = with_.store, head = start_] { return LoadReusableChunks(store, head); },
+            [this](StatusOr<ExportManifest> previous) {
+              if (!previous.ok()) return Fail(previous.status());
+              previous_ = *std::move(previous);
+              busy_ = false;
+            });
+}
+
+Compare RowExporter::NextRange() const {
+  Compare range{.max_bytes = with_.options.chunk_bytes};
+  range.begin = manifest_.BeginOf(manifest_.chunks.size());
+  // Small neighbors are combined, so that growth and deletions do not fragment the export.
+  const auto& chunks = previous_->chunks;
+  size_t last = previous_->IndexOf(range.begin);
+  for (uint64_t bytes = chunks[last].bytes; last + 1 < chunks.size(); ++last) {
+    bytes += chunks[last + 1].bytes;
+    if (bytes > with_.options.chunk_bytes / 2) break;
+  }
+  range.end = chunks[last].end;
+  return range;
+}
+
+void RowExporter::HashNextRange() {
+  const std::vector<size_t> daemons = with_.source.DaemonsByCheckpoint();
+  if (daemons.empty()) return Fail(Unavailable("no storage daemon is reachable"));
+  const size_t daemon = daemons[failures_ % daemons.size()];
+  const Compare range = NextRange();
+  with_.source.CompareRange(daemon, range,
+                            jobs_.Guard([this, daemon, range](StatusOr<CompareReply> reply) {
+                              reply.ok() ? OnHashed(daemon, range, *reply) : Fail(reply.status());
+                            }));
+}
+
+void RowExporter::OnHashed(size_t daemon, const Compare& range, const CompareReply& reply) {
+  if (reply.at < std::max(start_.complete_from, start_.last_manifest.lsn))
+    return Fail(Unavailable("the last checkpoint of a storage daemon is too old"));
+  const StatusOr<ComparedCopy> copy = AgreedHash(reply);
+  if (!copy.ok()) return Fail(copy.status());
+  ExportManifest::Chunk chunk{.end = reply.end, .lsn = reply.at, .hash = copy->hash};
+  const size_t index = previous_->IndexOf(range.begin);
+  const ExportManifest::Chunk& old = previous_->chunks[index];
+  if (old.lsn != Lsn() && previous_->BeginOf(index) == range.begin && old.end == chunk.end &&
+      old.hash == chunk.hash) {
+    chunk.bytes = old.bytes;
+    chunk.object = old.object;
+    return AddChunk(std::move(chunk));
+  }
+  const Compare rows{
+      .session = reply.session, .copy = copy->copy, .begin = range.begin, .end = chunk.end};
+  with_.source.CompareRange(daemon, rows, jobs_.Guard([this, chunk](StatusOr<CompareReply> reply) {
+    reply.ok() ? StoreChunk(chunk, std::move(reply->rows)) : Fail(reply.status());
+  }));
+}
+
+void RowExporter::StoreChunk(ExportManifest::Chunk chunk, std::string rows) {
+  chunk.bytes = rows.size();
+  // The garbage collector keeps the chunks that are not older than the last manifest.
+  chunk.object = {std::max(with_.clock.WallMicros(), start_.last_manifest.time_us),
+                  with_.random.Next64()};
+  const auto store = [&store = with_.store, name = timeline().prefix() + chunk.object.ToString(),
+                      hash = chunk.hash,
+                      rows = std::make_shared<std::string>(std::move(rows))]() -> Status {
+    const StatusOr<uint64_t> actual = HashOfChunk(*rows);
+    if (!actual.ok() || *actual != hash)
+      return Unavailable("the rows from a storage daemon do not match their hash");
+    return store.Put(name, SealObject(name, *rows));
+  };
+  jobs_.Run(store, [this, chunk](Status stored) { stored.ok() ? AddChunk(chunk) : Fail(stored); });
+}
+
+void RowExporter::AddChunk(ExportManifest::Chunk chunk) {
+  manifest_.chunks.push_back(std::move(chunk));
+  failures_ = 0;
+  error_ = OkStatus();
+  busy_ = false;
+  const uint64_t now_ms = with_.clock.MonotonicMillis();
+  if (throttled_) next_step_ms_ = now_ms + (now_ms - step_started_ms_);
+}
+
+void RowExporter::StoreManifest(const Head& head) {
+  // Every commit in a chunk precedes this time, even if the writer's clock is ahead of ours.
+  const int64_t time_us = std::max(
+      {with_.clock.WallMicros(), head.last_log.last_commit_us, start_.last_manifest.time_us + 1});
+  const auto store = [&store = with_.store, head, time_us,
+                      manifest = manifest_]() -> StatusOr<ManifestName> {
+    ASSIGN_OR_RETURN(const Lsn log_from, FindReplayStart(store, head, manifest.LowestLsn()));
+    const ManifestName name{time_us, log_from, manifest.HighestLsn()};
+    RETURN_IF_ERROR(StoreObject(store, head.timeline.prefix() + name.ToString(), manifest));
+    return name;
+  };
+  jobs_.Run(store, [this](StatusOr<ManifestName> name) {
+    if (!name.ok()) return Fail(name.status());
+    log::Info("exported {} MiB of rows in {} chunks, up to LSN {}", manifest_.Bytes() >> 20,
+              manifest_.chunks.size(), name->lsn);
+    result_ = *name;
+  });
+}
+
+}  // namespace sixfold::storage::backup

@@ -1,0 +1,81 @@
+// Performs one export: it stores the rows of the volume as chunks, and then their manifest.
+//
+// For each key range, a storage daemon first hashes the rows in both of its copies. If the range is
+// unchanged since the previous export, its chunk is reused. Otherwise the rows are fetched, checked
+// against that hash, and uploaded. Each range is read at the LSN of the daemon's last checkpoint,
+// so no read transaction lasts longer than one chunk.
+//
+// Invariants:
+// 1. Every chunk's LSN is at least the timeline's `complete_from` and the previous manifest's LSN,
+//    so the retained log is enough to bring it up to date.
+// 2. The manifest is stored last, once the stored log has reached the highest LSN of any chunk.
+//
+// A failed step is repeated. Must be used only on the thread of the event loop.
+#pragma once
+
+#include <optional>
+
+#include "core/base/random.h"
+#include "storage/backup/format/backup_objects.h"
+#include "storage/backup/format/object_codec.h"
+#include "storage/backup/source/volume_source.h"
+#include "storage/backup/upload/backup_options.h"
+#include "storage/backup/upload/job_queue.h"
+
+namespace sixfold::storage::backup {
+
+class RowExporter {
+ public:
+  struct Dependencies {
+    const Clock& clock;
+    Random& random;
+    const BackupOptions& options;
+    VolumeSource& source;
+    ObjectStore& store;  // Must outlive the worker.
+    BackgroundWorker& worker;
+  };
+
+  /// Starts an export in the timeline of `head`. A throttled export pauses after each chunk for as
+  /// long as the chunk took.
+  RowExporter(const Dependencies& dependencies, const Head& head, bool throttled);
+
+  /// Starts the next step if one is due. `head` is the timeline's stored head.
+  void Tick(const Head& head);
+
+  const TimelineId& timeline() const { return start_.timeline; }
+  /// Returns the name of the manifest once the export has finished.
+  const std::optional<ManifestName>& result() const { return result_; }
+  /// Returns the reason why the last step failed, or OK.
+  const Status& error() const { return error_; }
+
+ private:
+  bool covers_all_keys() const {
+    return !manifest_.chunks.empty() && manifest_.chunks.back().end.empty();
+  }
+
+  void LoadPrevious();
+  /// Returns the range to export next. It follows the previous export's boundaries.
+  Compare NextRange() const;
+  void HashNextRange();
+  void OnHashed(size_t daemon, const Compare& range, const CompareReply& reply);
+  void StoreChunk(ExportManifest::Chunk chunk, std::string rows);
+  void AddChunk(ExportManifest::Chunk chunk);
+  void StoreManifest(const Head& head);
+  void Fail(const Status& error);
+
+  const Dependencies with_;
+  const Head start_;
+  const bool throttled_;
+  /// The previous export. A chunk whose object is lost has no LSN, and is not reused.
+  std::optional<ExportManifest> previous_;
+  ExportManifest manifest_;
+  bool busy_ = false;
+  uint64_t step_started_ms_ = 0;
+  uint64_t next_step_ms_ = 0;
+  size_t failures_ = 0;  // Consecutive failures. Each one moves on to another daemon.
+  Status error_;
+  std::optional<ManifestName> result_;
+  JobQueue jobs_;
+};
+
+}  // namespace sixfold::storage::backup

@@ -1,0 +1,52 @@
+// Wraps an object store and refuses writes that would exceed the backup's space limit or fill its
+// disk. Heads are exempt, because retention must be able to shorten them. Thread-safe.
+#pragma once
+
+#include <atomic>
+
+#include "storage/backup/format/object_codec.h"
+#include "storage/backup/upload/backup_options.h"
+
+namespace sixfold::storage::backup {
+
+class SpaceLimitedStore final : public ObjectStore {
+ public:
+  /// The references must outlive this store.
+  SpaceLimitedStore(ObjectStore& store, const BackupOptions& options)
+      : store_(store), options_(options) {}
+
+  std::string url() const override { return store_.url(); }
+  Status Put(const std::string& name, std::string_view bytes) override;
+  Status PutIfAbsent(const std::string& name, std::string_view bytes) override {
+    return store_.PutIfAbsent(name, bytes);
+  }
+  StatusOr<std::string> Get(const std::string& name) override { return store_.Get(name); }
+  StatusOr<std::vector<cloud::ObjectInfo>> List(const std::string& prefix) override {
+    return store_.List(prefix);
+  }
+  Status Delete(const std::string& name) override { return store_.Delete(name); }
+
+  /// Returns the bytes of all objects, other than heads, that were written through this store.
+  uint64_t written_bytes() const { return written_bytes_; }
+  /// Returns the size of the location: the last measurement plus the bytes written since.
+  uint64_t used_bytes() const { return offset_bytes_ + written_bytes_; }
+  /// Records that the location had `bytes` when written_bytes() was `written`.
+  void SetMeasured(uint64_t bytes, uint64_t written) { offset_bytes_ = bytes - written; }
+
+  /// Returns the size that the location may reach, or UINT64_MAX.
+  uint64_t limit_bytes() const;
+  /// Lets the location exceed its configured limit by `bytes`, while a new export is being written
+  /// that will make that much obsolete.
+  void set_overdraft_bytes(uint64_t bytes) { overdraft_bytes_ = bytes; }
+
+ private:
+  uint64_t LimitWith(uint64_t overdraft_bytes) const;
+
+  ObjectStore& store_;
+  const BackupOptions& options_;
+  std::atomic<uint64_t> written_bytes_ = 0;
+  std::atomic<uint64_t> offset_bytes_ = 0;  // Modulo 2^64.
+  std::atomic<uint64_t> overdraft_bytes_ = 0;
+};
+
+}  // namespace sixfold::storage::backup
