@@ -1,0 +1,118 @@
+#include "cmd/sixfold-backup/backup_process.h"
+
+#include <csignal>
+#include <filesystem>
+#include <fstream>
+
+#include "cmd/sixfold-backup/job_json.h"
+#include "cmd/sixfold-backup/live_volume.h"
+#include "core/base/log.h"
+#include "core/base/net/tls_identity.h"
+#include "core/base/runtime/worker_thread.h"
+#include "core/cloud/open_object_store.h"
+#include "storage/backup/upload/continuous_backup.h"
+
+namespace sixfold::storage::backup {
+
+namespace {
+
+constexpr uint64_t kStatusIntervalUs = 500'000;
+constexpr uint64_t kFinalUploadUs = 5'000'000;
+/// A backup that shares its disk leaves this part of it free for the database.
+constexpr uint64_t kFreeDiskDivisor = 20;
+constexpr uint64_t kMaxFreeDiskBytes = uint64_t{8} << 30;
+
+/// Returns the space of the file system on which `directory` is, or will be, created.
+std::filesystem::space_info SpaceAt(const std::filesystem::path& directory) {
+  std::error_code error;
+  const auto space = std::filesystem::space(directory, error);
+  if (!error) return space;
+  const auto parent = std::filesystem::space(directory.parent_path(), error);
+  return error ? std::filesystem::space_info{0, 0, 0} : parent;
+}
+
+void LimitDiskUsage(const BackupConfig& config, BackupOptions* options) {
+  if (config.max_disk_percent == 0) return;
+  const std::filesystem::path directory = config.url.substr(std::strlen("file://"));
+  options->limit_bytes = SpaceAt(directory).capacity / 100 * config.max_disk_percent;
+  options->available_bytes = [directory] {
+    const auto space = SpaceAt(directory);
+    const uint64_t reserve =
+        std::min<uint64_t>(space.capacity / kFreeDiskDivisor, kMaxFreeDiskBytes);
+    return space.available - std::min<uint64_t>(space.available, reserve);
+  };
+}
+
+BackupOptions BackupOptionsOf(const ClusterConfig& cluster) {
+  BackupOptions options;
+  options.cluster_id = cluster.id;
+  options.storage_addresses = StorageAddresses(cluster);
+  options.upload_interval_ms = cluster.settings.backup_interval_ms;
+  options.export_interval_ms = cluster.settings.backup_export_interval_s * 1000;
+  options.retention_us *= static_cast<int64_t>(cluster.backup.retention_days);
+  options.request_checkpoint = [&cluster] { RequestCheckpoint(cluster); };
+  LimitDiskUsage(cluster.backup, &options);
+  return options;
+}
+
+Json StatusJson(const BackupStatus& status, const std::string& url, int64_t now_us) {
+  const auto& timelines = status.timelines;
+  return {{"updated_us", now_us},
+          {"url", url},
+          {"intervals", IntervalsJson(timelines)},
+          {"earliest_restorable_us", timelines.empty() ? 0 : timelines.front().earliest_us},
+          {"latest_restorable_us", timelines.empty() ? 0 : timelines.back().latest_us},
+          {"stored_bytes", status.stored_bytes},
+          {"uploaded_lsn", status.uploaded_lsn.value()},
+          {"exporting", status.exporting},
+          {"shortened", status.shortened},
+          {"gap_us", status.gap_us},
+          {"error", MessageOf(status.error)}};
+}
+
+/// Replaces the file without syncing it. If that fails, its age shows that it is out of date.
+void PublishStatus(const std::string& path, const Json& status) {
+  const std::string temporary = path + ".new";
+  std::ofstream file(temporary, std::ios::trunc);
+  file << ToText(status) << '\n';
+  file.close();
+  if (file) std::rename(temporary.c_str(), path.c_str());
+}
+
+}  // namespace
+
+Status RunBackupProcess(const ClusterConfig& cluster) {
+  if (!cluster.backup.enabled()) return NoBackupError(cluster);
+  ASSIGN_OR_RETURN(const auto store, cloud::OpenObjectStore(cluster.backup.url, cluster.aws));
+  ASSIGN_OR_RETURN(const auto tls, LoadTlsIdentity(cluster));
+  EventLoop loop;
+  PosixNetwork network(loop, tls.get());
+  SystemClock clock;
+  SystemRandom random;
+  const auto make_worker = [&] { return std::make_unique<WorkerThread>(loop); };
+  ContinuousBackup backup({loop, network, clock, random, *store, make_worker},
+                          BackupOptionsOf(cluster));
+  const auto publish = [&] {
+    PublishStatus(cluster.BackupStatusFile(),
+                  StatusJson(backup.status(), store->url(), clock.WallMicros()));
+  };
+  const auto publisher = loop.Every(kStatusIntervalUs, publish);
+
+  TaskLoop::Timer stop_timeout;
+  const auto stop = [&] {
+    // A backup that is failing would only delay the shutdown.
+    if (stop_timeout.active() || !backup.status().error.ok()) return loop.Stop();
+    stop_timeout = loop.After(kFinalUploadUs, [&] { loop.Stop(); });
+    backup.Flush([&] { loop.Stop(); });
+  };
+  const auto on_term = loop.OnSignal(SIGTERM, stop);
+  const auto on_int = loop.OnSignal(SIGINT, stop);
+  log::Info("backing up cluster {} to {}", cluster.id, store->url());
+  loop.Run();
+  publish();
+  store->Cancel();
+  log::Info("stopped");
+  return OkStatus();
+}
+
+}  // namespace sixfold::storage::backup

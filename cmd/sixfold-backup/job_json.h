@@ -1,0 +1,35 @@
+// Converts between the backup's types and the JSON of requests and results
+// (docs/internals/formats/backup-jobs.md).
+#pragma once
+
+#include <nlohmann/json.hpp>
+#include <span>
+
+#include "core/config/cluster_config.h"
+#include "storage/backup/format/backup_objects.h"
+
+namespace sixfold::storage::backup {
+
+using Json = nlohmann::json;
+
+/// Returns one line of JSON. Invalid UTF-8 is replaced.
+std::string ToText(const Json& json);
+
+/// Returns the string under `key`, or an empty string if there is none.
+std::string TextOf(const Json& object, const char* key);
+/// Returns the non-negative integer under `key`, or 0 if there is none.
+uint64_t NumberOf(const Json& object, const char* key);
+bool FlagOf(const Json& object, const char* key);
+
+/// Returns the restorable periods of the timelines.
+Json IntervalsJson(std::span<const Head> timelines);
+Json SnapshotJson(const Snapshot& snapshot);
+
+Json PlanJson(const std::string& url, const RecoveryPoint& point);
+/// Returns the point of a PlanJson(), or InvalidArgument.
+StatusOr<RecoveryPoint> ParsePlan(const Json& plan);
+
+/// Returns the error for a request that needs the backup of a cluster that has none.
+Status NoBackupError(const ClusterConfig& cluster);
+
+}  // namespace sixfold::storage::backup

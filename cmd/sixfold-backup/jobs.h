@@ -1,0 +1,37 @@
+// The jobs of sixfold-backup (docs/internals/formats/backup-jobs.md). A job blocks until it has
+// finished. It may be killed at any time, and then be run again with the same request.
+#pragma once
+
+#include <memory>
+
+#include "cmd/sixfold-backup/job_json.h"
+#include "core/base/clock.h"
+#include "storage/backup/catalog/timeline_index.h"
+
+namespace sixfold::storage::backup {
+
+/// Runs the job that `request` describes, and prints its progress and its result. Returns the exit
+/// status of the process.
+int RunJob(const StatusOr<ClusterConfig>& cluster, const std::string& request);
+
+struct JobContext {
+  const ClusterConfig& cluster;
+  const Json& request;
+  ObjectStore& store;  // The location that the request names, or else that of the cluster.
+  const Clock& clock;
+  ProgressCallback progress;
+};
+
+/// Returns a name for a hold that no other job uses.
+std::string NewHoldName();
+
+StatusOr<Json> ListBackupsJob(const JobContext& job);
+StatusOr<Json> CreateSnapshotJob(const JobContext& job);
+StatusOr<Json> CopySnapshotJob(const JobContext& job);
+StatusOr<Json> DeleteSnapshotJob(const JobContext& job);
+StatusOr<Json> PurgeJob(const JobContext& job);
+StatusOr<Json> PlanRestoreJob(const JobContext& job);
+StatusOr<Json> RestoreJob(const JobContext& job);
+StatusOr<Json> VerifyJob(const JobContext& job);
+
+}  // namespace sixfold::storage::backup

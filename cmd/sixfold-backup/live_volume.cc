@@ -1,0 +1,150 @@
+#include "cmd/sixfold-backup/live_volume.h"
+
+#include "core/base/net/tls_identity.h"
+#include "core/topology/control_socket.h"
+#include "storage/backup/catalog/recovery_points.h"
+#include "storage/backup/source/agreed_hash.h"
+#include "storage/log/system_keys.h"
+
+namespace sixfold::storage::backup {
+
+namespace {
+
+constexpr uint64_t kSourceTickUs = 5'000;
+constexpr uint64_t kPollIntervalUs = 100'000;
+constexpr uint64_t kControlCallMs = 500;
+constexpr int kSurveyAttempts = 3;
+constexpr uint64_t kBackupStallMs = 30'000;  // In addition to the upload interval.
+constexpr uint64_t kCheckpointWaitMs = 600'000;
+constexpr uint64_t kCheckpointRequestMs = 5'000;
+constexpr uint64_t kHashedRangeBytes = 16 << 20;
+
+}  // namespace
+
+std::vector<std::string> StorageAddresses(const ClusterConfig& cluster) {
+  std::vector<std::string> addresses;
+  for (const AzConfig& az : cluster.azs) addresses.push_back(cluster.StorageAddress(az));
+  return addresses;
+}
+
+void RequestCheckpoint(const ClusterConfig& cluster) {
+  for (auto az = cluster.azs.rbegin(); az != cluster.azs.rend(); ++az) {
+    if (!cluster.IsLocal(*az)) continue;
+    const StatusOr<std::string> reply = topology::ControlCall(
+        cluster.StorageControlSocket(az->name), R"({"cmd":"checkpoint"})", kControlCallMs);
+    if (reply.ok() && *reply == "{}") return;
+  }
+}
+
+LiveVolume::LiveVolume(const ClusterConfig& cluster, std::unique_ptr<TlsIdentity> tls)
+    : cluster_(cluster),
+      tls_(std::move(tls)),
+      network_(loop_, tls_.get()),
+      source_(network_, clock_, cluster.id, StorageAddresses(cluster)),
+      tick_(loop_.Every(kSourceTickUs, [this] { source_.Tick(); })) {}
+
+LiveVolume::~LiveVolume() = default;
+
+StatusOr<std::unique_ptr<LiveVolume>> LiveVolume::Connect(const ClusterConfig& cluster) {
+  ASSIGN_OR_RETURN(auto tls, LoadTlsIdentity(cluster));
+  std::unique_ptr<LiveVolume> volume(new LiveVolume(cluster, std::move(tls)));
+  ASSIGN_OR_RETURN(volume->survey_, volume->TakeSurvey());
+  return volume;
+}
+
+template <typename T, typename Start>
+StatusOr<T> LiveVolume::Await(Start start) {
+  std::optional<StatusOr<T>> result;
+  start([&](StatusOr<T> value) { result = std::move(value); });
+  while (!result) loop_.RunOnce();
+  return *std::move(result);
+}
+
+void LiveVolume::Sleep(uint64_t us) {
+  bool elapsed = false;
+  const auto timer = loop_.After(us, [&] { elapsed = true; });
+  while (!elapsed) loop_.RunOnce();
+}
+
+StatusOr<Survey> LiveVolume::TakeSurvey() {
+  StatusOr<Survey> survey;
+  for (int i = 0; i < kSurveyAttempts && !survey.ok(); ++i)
+    survey = Await<Survey>([&](auto done) { source_.TakeSurvey(done); });
+  return survey;
+}
+
+StatusOr<Head> LiveVolume::WaitForBackup(ObjectStore& store,
+                                         const std::function<bool(const Head&)>& reached,
+                                         const ProgressCallback& progress) {
+  const uint64_t stall_ms = kBackupStallMs + cluster_.settings.backup_interval_ms;
+  uint64_t advanced_ms = clock_.MonotonicMillis();
+  std::pair<int64_t, Lsn> seen;
+  while (clock_.MonotonicMillis() - advanced_ms < stall_ms) {
+    ASSIGN_OR_RETURN(const auto heads, LoadHeads(store, VolumePath(cluster_.id, id())));
+    if (!heads.empty()) {
+      const Head& head = heads.back();
+      if (head.restorable() && reached(head)) return head;
+      const std::pair position(head.latest_us, head.last_log.to);
+      if (std::exchange(seen, position) != position) advanced_ms = clock_.MonotonicMillis();
+    }
+    const bool exporting = !heads.empty() && heads.back().last_manifest.empty();
+    RETURN_IF_ERROR(
+        progress(exporting ? "waiting for the first export" : "waiting for the backup", 0, 0));
+    Sleep(kPollIntervalUs);
+  }
+  return Unavailable(
+      "the continuous backup in {} has not advanced for {} s; `sixfoldctl backup status` shows why",
+      store.url(), stall_ms / 1000);
+}
+
+Status LiveVolume::WaitForCheckpoint(Lsn lowest, const ProgressCallback& progress) {
+  const uint64_t start_ms = clock_.MonotonicMillis();
+  for (uint64_t request_ms = 0; clock_.MonotonicMillis() - start_ms < kCheckpointWaitMs;) {
+    ASSIGN_OR_RETURN(const Survey survey, TakeSurvey());
+    for (const CopyReport& copy : survey.copies) {
+      if (copy.applied >= lowest) return OkStatus();
+    }
+    if (clock_.MonotonicMillis() >= request_ms) {
+      request_ms = clock_.MonotonicMillis() + kCheckpointRequestMs;
+      RequestCheckpoint(cluster_);
+    }
+    RETURN_IF_ERROR(progress("waiting for a checkpoint", 0, 0));
+    Sleep(kPollIntervalUs);
+  }
+  return Unavailable("no storage daemon has finished a checkpoint within {} s",
+                     kCheckpointWaitMs / 1000);
+}
+
+StatusOr<VolumeHashes> LiveVolume::HashRows(Lsn lowest, const ProgressCallback& progress) {
+  RETURN_IF_ERROR(WaitForCheckpoint(lowest, progress));
+  Status first_error;
+  for (const size_t daemon : source_.DaemonsByCheckpoint()) {
+    StatusOr<VolumeHashes> hashes = HashRowsIn(daemon, lowest, progress);
+    if (hashes.ok()) return hashes;
+    first_error.Update(hashes.status());
+  }
+  return first_error.ok() ? Unavailable("no storage daemon is reachable") : first_error;
+}
+
+StatusOr<VolumeHashes> LiveVolume::HashRowsIn(size_t daemon, Lsn lowest,
+                                              const ProgressCallback& progress) {
+  VolumeHashes hashes;
+  Compare request{.max_bytes = kHashedRangeBytes};
+  request.begin = kLocalKeysEnd;
+  do {
+    RETURN_IF_ERROR(
+        progress("hashing the live volume", hashes.ranges.size() * kHashedRangeBytes, 0));
+    ASSIGN_OR_RETURN(const auto reply, Await<CompareReply>([&](auto done) {
+                       source_.CompareRange(daemon, request, done);
+                     }));
+    if (reply.at < lowest) return Unavailable("the last checkpoint of a storage daemon is too old");
+    ASSIGN_OR_RETURN(const ComparedCopy copy, AgreedHash(reply));
+    hashes.lsn = reply.at;
+    hashes.ranges.push_back({request.begin, reply.end, copy.hash});
+    request.session = reply.session;
+    request.begin = reply.end;
+  } while (!request.begin.empty());
+  return hashes;
+}
+
+}  // namespace sixfold::storage::backup

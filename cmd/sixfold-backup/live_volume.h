@@ -1,0 +1,60 @@
+// Gives a job blocking access to the running cluster. Each function runs a private event loop until
+// it has its result.
+#pragma once
+
+#include <memory>
+
+#include "core/base/net/posix_network.h"
+#include "core/base/runtime/event_loop.h"
+#include "core/config/cluster_config.h"
+#include "storage/backup/restore/backup_check.h"
+#include "storage/backup/source/volume_source.h"
+
+namespace sixfold::storage::backup {
+
+std::vector<std::string> StorageAddresses(const ClusterConfig& cluster);
+
+/// Asks one storage daemon of this host to start a checkpoint. Failures are ignored.
+void RequestCheckpoint(const ClusterConfig& cluster);
+
+class LiveVolume {
+ public:
+  /// Connects to the storage daemons and takes a survey. Fails with Unavailable if they are not
+  /// running. `cluster` must outlive the result.
+  static StatusOr<std::unique_ptr<LiveVolume>> Connect(const ClusterConfig& cluster);
+  ~LiveVolume();
+
+  const Uuid& id() const { return source_.volume(); }
+  /// Returns the survey that Connect() took. It covers all commits acknowledged before that call.
+  const Survey& survey() const { return survey_; }
+
+  /// Waits until the continuous backup in `store` has a restorable head that satisfies `reached`.
+  /// Fails with Unavailable if the backup stops advancing.
+  StatusOr<Head> WaitForBackup(ObjectStore& store, const std::function<bool(const Head&)>& reached,
+                               const ProgressCallback& progress);
+
+  /// Forces a checkpoint and hashes all rows as of its LSN, which is at least `lowest`.
+  StatusOr<VolumeHashes> HashRows(Lsn lowest, const ProgressCallback& progress);
+
+ private:
+  LiveVolume(const ClusterConfig& cluster, std::unique_ptr<TlsIdentity> tls);
+
+  /// Calls `start` with a callback, and returns the value that the callback receives.
+  template <typename T, typename Start>
+  StatusOr<T> Await(Start start);
+  void Sleep(uint64_t us);
+  StatusOr<Survey> TakeSurvey();
+  Status WaitForCheckpoint(Lsn lowest, const ProgressCallback& progress);
+  StatusOr<VolumeHashes> HashRowsIn(size_t daemon, Lsn lowest, const ProgressCallback& progress);
+
+  const ClusterConfig& cluster_;
+  const std::unique_ptr<TlsIdentity> tls_;
+  const SystemClock clock_{};
+  EventLoop loop_;
+  PosixNetwork network_;
+  VolumeSource source_;
+  Survey survey_;
+  EventLoop::Watch tick_;
+};
+
+}  // namespace sixfold::storage::backup

@@ -1,0 +1,160 @@
+// Implements the jobs that restore a backup: into the copies of a new cluster, and into scratch
+// space for a verification.
+#include <absl/cleanup/cleanup.h>
+
+#include "cmd/sixfold-backup/jobs.h"
+#include "cmd/sixfold-backup/live_volume.h"
+#include "core/base/disk/file_system.h"
+#include "core/base/disk/posix_disk.h"
+#include "core/base/runtime/worker_thread.h"
+#include "storage/backup/catalog/recovery_points.h"
+#include "storage/backup/catalog/snapshot_store.h"
+#include "storage/backup/restore/base_restore.h"
+#include "storage/node/disk/copy_seed.h"
+
+namespace sixfold::storage::backup {
+
+namespace {
+
+/// One copy of the new volume on this host.
+struct NewCopy {
+  CopyId id;
+  std::string az;
+  std::string directory;
+  BaseOptions base;
+  std::unique_ptr<DirectoryLock> lock;
+};
+
+/// Returns a callback that also keeps `hold` from expiring.
+ProgressCallback RenewingHold(Hold& hold, const ProgressCallback& progress) {
+  return [&hold, &progress](std::string_view phase, uint64_t done, uint64_t total) {
+    hold.Renew();
+    return progress(phase, done, total);
+  };
+}
+
+/// Empties the directory of a copy, unless it belongs to another volume or a daemon is using it.
+Status PrepareCopy(Disk& disk, const ClusterConfig& cluster, NewCopy* copy) {
+  RETURN_IF_ERROR(disk.MakeDirectories(copy->directory));
+  ASSIGN_OR_RETURN(copy->lock, disk.Lock(copy->directory, cluster.data_dir));
+  ASSIGN_OR_RETURN(const bool exists, CopyHost::Exists(disk, copy->directory));
+  if (exists) {
+    ASSIGN_OR_RETURN(const auto superblock, CopyHost::Peek(disk, copy->directory));
+    if (superblock.volume != copy->base.volume) {
+      return FailedPrecondition("cannot restore into {}: it holds a copy of volume {}",
+                                copy->directory, superblock.volume.ToString());
+    }
+    RETURN_IF_ERROR(disk.Remove(copy->directory + "/superblock"));
+  }
+  RETURN_IF_ERROR(RemoveDirectoryTree(CopyHost::LogDirectory(copy->directory)));
+  return BaseStore::Wipe(copy->base.directory);
+}
+
+StatusOr<std::vector<NewCopy>> PrepareCopies(Disk& disk, const ClusterConfig& cluster,
+                                             const Uuid& volume) {
+  std::vector<NewCopy> copies;
+  for (size_t i = 0; i < cluster.azs.size(); ++i) {
+    const AzConfig& az = cluster.azs[i];
+    for (uint32_t n = 0; n < 2 && cluster.IsLocal(az); ++n) {
+      NewCopy copy{CopyId(2 * i + n + 1), az.name, cluster.CopyDir(az, n)};
+      copy.base = {.directory = copy.directory + "/base", .volume = volume};
+      RETURN_IF_ERROR(PrepareCopy(disk, cluster, &copy));
+      copies.push_back(std::move(copy));
+    }
+  }
+  return copies;
+}
+
+/// Copies `first` to all copies except the first one.
+Status DuplicateToOthers(EventLoop& loop, const BaseStore& first,
+                         const std::vector<NewCopy>& copies, const ProgressCallback& progress) {
+  ASSIGN_OR_RETURN(const uint64_t bytes, first.Bytes());
+  const uint64_t total = bytes * (copies.size() - 1);
+  uint64_t done = 0;
+  const auto copied = [&](uint64_t step) {
+    done = std::min(total, done + step);
+    return progress("writing the other copies", done, total);
+  };
+  Status status = copied(0);
+  bool finished = false;
+  WorkerThread worker(loop);
+  worker.Run(
+      [&] {
+        for (size_t i = 1; i < copies.size() && status.ok(); ++i)
+          status = DuplicateBase(first, copies[i].base, worker, copied);
+      },
+      [&] { finished = true; });
+  while (!finished) loop.RunOnce();
+  return status;
+}
+
+Status CheckScratchSpace(const std::string& directory, uint64_t bytes) {
+  ASSIGN_OR_RETURN(const uint64_t available, AvailableBytesAt(directory));
+  // The database may be on the same disk.
+  if (available / 2 >= bytes) return OkStatus();
+  return ResourceExhausted("the verification needs {} MiB of free space in {}, which has {} MiB",
+                           2 * bytes >> 20, directory, available >> 20);
+}
+
+}  // namespace
+
+StatusOr<Json> RestoreJob(const JobContext& job) {
+  ASSIGN_OR_RETURN(const RecoveryPoint point, ParsePlan(job.request.value("plan", Json())));
+  const auto volume = Uuid::Parse(TextOf(job.request, "volume"));
+  if (!volume || *volume == point.timeline.volume)
+    return InvalidArgument("a restore needs the UUID of a new volume");
+  Hold hold(job.store, job.clock, NewHoldName(), point);
+  EventLoop loop;
+  PosixDisk disk(loop, job.cluster.settings.direct_io);
+  ASSIGN_OR_RETURN(const auto copies, PrepareCopies(disk, job.cluster, *volume));
+  if (copies.empty()) return Json::object();
+
+  ASSIGN_OR_RETURN(const auto first, RestoreBase(job.store, point, copies[0].base,
+                                                 {.group_bytes = job.cluster.settings.group_bytes},
+                                                 RenewingHold(hold, job.progress)));
+  RETURN_IF_ERROR(CheckNotInBacktrack(*first));
+  RETURN_IF_ERROR(DuplicateToOthers(loop, *first, copies, job.progress));
+  const Lineage lineage{point.timeline.volume, point.lsn, point.epoch, point.time_us};
+  for (const NewCopy& copy : copies) {
+    RETURN_IF_ERROR(
+        SeedCopy(disk, copy.directory, {*volume, job.cluster.id, copy.az}, copy.id, lineage));
+  }
+  return Json::object();
+}
+
+StatusOr<Json> VerifyJob(const JobContext& job) {
+  const std::string scratch = TextOf(job.request, "scratch_dir");
+  if (!scratch.starts_with('/')) return InvalidArgument("scratch_dir must be an absolute path");
+  RETURN_IF_ERROR(RemoveDirectoryTree(scratch));
+  ASSIGN_OR_RETURN(const auto volume, LiveVolume::Connect(job.cluster));
+  const Lsn barrier = volume->survey().barrier;
+  ASSIGN_OR_RETURN(
+      Head head,
+      volume->WaitForBackup(
+          job.store, [&](const Head& each) { return each.last_log.to >= barrier; }, job.progress));
+  ASSIGN_OR_RETURN(const RecoveryPoint latest, LatestPoint(job.store, head));
+  Hold hold(job.store, job.clock, NewHoldName(), latest);
+  const ProgressCallback progress = RenewingHold(hold, job.progress);
+
+  ASSIGN_OR_RETURN(const VolumeHashes live, volume->HashRows(latest.lsn, progress));
+  ASSIGN_OR_RETURN(
+      head,
+      volume->WaitForBackup(
+          job.store, [&](const Head& each) { return each.last_log.to >= live.lsn; }, progress));
+  ASSIGN_OR_RETURN(const RecoveryPoint point, PointAtLsn(job.store, head, live.lsn));
+
+  EventLoop loop;
+  RETURN_IF_ERROR(PosixDisk(loop, /*use_io_uring=*/false).MakeDirectories(scratch));
+  const absl::Cleanup remove = [&] { RemoveDirectoryTree(scratch).IgnoreError(); };
+  RETURN_IF_ERROR(CheckScratchSpace(scratch, point.bytes));
+  ASSIGN_OR_RETURN(
+      const auto base,
+      RestoreBase(job.store, point, {.directory = scratch + "/base", .volume = volume->id()}, {},
+                  progress));
+  RETURN_IF_ERROR(CompareWithVolume(*base, live, progress));
+  RETURN_IF_ERROR(CheckAllObjects(job.store, job.cluster.id, volume->id(), progress));
+  ASSIGN_OR_RETURN(const uint64_t bytes, base->Bytes());
+  return Json{{"lsn", live.lsn.value()}, {"bytes", bytes}, {"ranges", live.ranges.size()}};
+}
+
+}  // namespace sixfold::storage::backup

@@ -1,0 +1,107 @@
+// Implements the jobs that list, create, copy and delete the contents of a backup location.
+#include "cmd/sixfold-backup/jobs.h"
+#include "cmd/sixfold-backup/live_volume.h"
+#include "core/base/log.h"
+#include "core/cloud/open_object_store.h"
+#include "storage/backup/catalog/garbage_collector.h"
+#include "storage/backup/catalog/recovery_points.h"
+#include "storage/backup/catalog/snapshot_store.h"
+
+namespace sixfold::storage::backup {
+
+namespace {
+
+/// Deletes at once the unneeded objects of timelines that no backup process maintains.
+Status CollectNow(const JobContext& job, const std::string& path) {
+  RETURN_IF_ERROR(job.progress("deleting objects", 0, 0));
+  return GarbageCollector(job.store, path).Collect(job.clock.WallMicros(), 0).status();
+}
+
+}  // namespace
+
+StatusOr<Json> ListBackupsJob(const JobContext& job) {
+  ASSIGN_OR_RETURN(const auto heads, LoadHeads(job.store));
+  std::map<std::pair<std::string, Uuid>, std::vector<Head>> by_volume;
+  for (const Head& head : heads)
+    by_volume[{head.timeline.cluster, head.timeline.volume}].push_back(head);
+  Json result = {
+      {"volumes", Json::array()}, {"snapshots", Json::array()}, {"damaged", Json::array()}};
+  for (const auto& [id, timelines] : by_volume) {
+    result["volumes"].push_back({{"cluster", id.first},
+                                 {"volume", id.second.ToString()},
+                                 {"intervals", IntervalsJson(timelines)}});
+  }
+  ASSIGN_OR_RETURN(const SnapshotListing listing, ListSnapshots(job.store, kSnapshotsPrefix));
+  for (const Snapshot& snapshot : listing.snapshots)
+    result["snapshots"].push_back(SnapshotJson(snapshot));
+  for (const Status& damage : listing.damaged) result["damaged"].push_back(MessageOf(damage));
+  return result;
+}
+
+StatusOr<Json> CreateSnapshotJob(const JobContext& job) {
+  Snapshot snapshot{.name = TextOf(job.request, "name"), .token = TextOf(job.request, "token")};
+  ASSIGN_OR_RETURN(const auto repeated,
+                   FindRepeatedSnapshot(job.store, snapshot.name, snapshot.token));
+  if (repeated) return SnapshotJson(*repeated);
+  ASSIGN_OR_RETURN(const auto volume, LiveVolume::Connect(job.cluster));
+  const Survey& survey = volume->survey();
+  const auto reached = [&](const Head& head) { return head.last_log.to >= survey.barrier; };
+  ASSIGN_OR_RETURN(const Head head, volume->WaitForBackup(job.store, reached, job.progress));
+  ASSIGN_OR_RETURN(snapshot.point, LatestPoint(job.store, head));
+  snapshot.point.time_us = std::max(snapshot.point.time_us, survey.time_us);
+  ASSIGN_OR_RETURN(const Snapshot created, CreateSnapshot(job.store, snapshot));
+  return SnapshotJson(created);
+}
+
+StatusOr<Json> CopySnapshotJob(const JobContext& job) {
+  ASSIGN_OR_RETURN(Snapshot snapshot, LoadSnapshot(job.store, TextOf(job.request, "name")));
+  snapshot.name = TextOf(job.request, "new_name");
+  snapshot.token = TextOf(job.request, "token");
+  const std::string to_url = TextOf(job.request, "to_url");
+  ASSIGN_OR_RETURN(const auto to, cloud::OpenObjectStore(to_url.empty() ? job.store.url() : to_url,
+                                                         job.cluster.aws));
+  ASSIGN_OR_RETURN(const auto repeated, FindRepeatedSnapshot(*to, snapshot.name, snapshot.token));
+  if (repeated) return SnapshotJson(*repeated);
+  Hold source_hold(job.store, job.clock, NewHoldName(), snapshot.point);
+  Hold target_hold(*to, job.clock, NewHoldName(), snapshot.point);
+  const auto progress = [&](std::string_view phase, uint64_t done, uint64_t total) {
+    source_hold.Renew();
+    target_hold.Renew();
+    return job.progress(phase, done, total);
+  };
+  RETURN_IF_ERROR(CopyObjects(job.store, *to, snapshot.point, progress));
+  ASSIGN_OR_RETURN(const Snapshot created, CreateSnapshot(*to, snapshot));
+  return SnapshotJson(created);
+}
+
+StatusOr<Json> DeleteSnapshotJob(const JobContext& job) {
+  const std::string name = TextOf(job.request, "name");
+  const StatusOr<Snapshot> snapshot = LoadSnapshot(job.store, name);
+  if (!snapshot.ok() && !absl::IsDataLoss(snapshot.status())) return snapshot.status();
+  RETURN_IF_ERROR(job.store.Delete(kSnapshotsPrefix + name));
+  if (!snapshot.ok()) return Json::object();
+  // While the timeline has a head, its backup process deletes the objects.
+  const TimelineId& timeline = snapshot->point.timeline;
+  const auto head = LoadHead(job.store, timeline);
+  const Status collected =
+      head.ok() && !*head ? CollectNow(job, timeline.path() + "/") : head.status();
+  if (!collected.ok())
+    log::Warning("snapshot {} is deleted, but some of its objects remain: {}", name,
+                 MessageOf(collected));
+  return Json::object();
+}
+
+StatusOr<Json> PurgeJob(const JobContext& job) {
+  std::string path = job.cluster.id + "/";
+  if (const std::string text = TextOf(job.request, "volume"); !text.empty()) {
+    const auto volume = Uuid::Parse(text);
+    if (!volume) return InvalidArgument("volume {} is not a UUID", text);
+    path = VolumePath(job.cluster.id, *volume);
+  }
+  ASSIGN_OR_RETURN(const auto heads, job.store.List(kHeadsPrefix + path));
+  for (const cloud::ObjectInfo& head : heads) RETURN_IF_ERROR(job.store.Delete(head.name));
+  RETURN_IF_ERROR(CollectNow(job, path));
+  return Json::object();
+}
+
+}  // namespace sixfold::storage::backup
