@@ -1,0 +1,334 @@
+// Tests the formats, the catalog and restores on a synthetic log, without storage daemons. The
+// simulator and the integration tests cover the running backup.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "core/base/bytes.h"
+#include "core/base/checksum.h"
+#include "core/base/disk/temporary_directory.h"
+#include "core/base/random.h"
+#include "storage/backup/catalog/garbage_collector.h"
+#include "storage/backup/catalog/recovery_points.h"
+#include "storage/backup/catalog/snapshot_store.h"
+#include "storage/backup/restore/backup_check.h"
+#include "storage/backup/restore/base_restore.h"
+#include "storage/backup/source/volume_source.h"
+#include "storage/backup/upload/log_buffer.h"
+#include "storage/backup/upload/retention.h"
+#include "storage/copy/transfer/base_compare.h"
+#include "storage/log/segment_log.h"
+#include "storage/log/system_keys.h"
+
+namespace sixfold::storage::backup {
+namespace {
+
+using testing::HasSubstr;
+using Rows = std::map<std::string, std::string>;
+
+class MapStore final : public ObjectStore {
+ public:
+  std::string url() const override { return "map:"; }
+  Status Put(const std::string& name, std::string_view bytes) override {
+    objects[name] = bytes;
+    return OkStatus();
+  }
+  Status PutIfAbsent(const std::string& name, std::string_view bytes) override {
+    return objects.contains(name) ? AlreadyExists("{}", name) : Put(name, bytes);
+  }
+  StatusOr<std::string> Get(const std::string& name) override {
+    if (!objects.contains(name)) return NotFound("{}", name);
+    return objects[name];
+  }
+  StatusOr<std::vector<cloud::ObjectInfo>> List(const std::string& prefix) override {
+    std::vector<cloud::ObjectInfo> listed;
+    for (const auto& [name, bytes] : objects) {
+      if (name.starts_with(prefix) && !unlisted.contains(name))
+        listed.push_back({name, bytes.size()});
+    }
+    return listed;
+  }
+  Status Delete(const std::string& name) override {
+    objects.erase(name);
+    return OkStatus();
+  }
+
+  std::map<std::string, std::string> objects;
+  std::set<std::string> unlisted;
+};
+
+Status IgnoreProgress(std::string_view, uint64_t, uint64_t) { return OkStatus(); }
+
+/// Writes a backup by hand. Each commit is one batch, and gets the next time from 10 on.
+class BackupTest : public testing::Test {
+ protected:
+  BackupTest() {
+    SystemRandom random;
+    head_.timeline = {"demo", Uuid::Generate(random), 1};
+  }
+
+  void Commit(std::vector<Mutation> mutations, uint16_t flags = 0, uint32_t part = 0,
+              std::vector<std::string> dropped = {}) {
+    std::string record;
+    EncodeRecord(
+        {.flags = flags, .txn = TxnId(7), .epoch = Epoch(3), .wall_us = ++time_us_, .part = part},
+        mutations, dropped, &record);
+    BatchBuilder builder(tail_.end);
+    builder.Append(record);
+    BatchHeader header{.flags = flags ? uint16_t{kBatchParts} : uint16_t{0},
+                       .volume = head_.timeline.volume,
+                       .epoch = Epoch(3)};
+    header.commit_time_us = time_us_;
+    tail_.Chain(&header);
+    const AlignedBuffer batch = builder.Finish(&header);
+    tail_ = {header.end_lsn, header.epoch, header.first_lsn, header.checksum};
+    ASSERT_TRUE(buffer_.Append(*BatchView::Parse(batch.view())).ok());
+  }
+  void Put(std::string_view key, std::string_view value) {
+    Commit({{MutationKind::kPut, key, value}});
+  }
+
+  /// Stores the commits so far as a log object, and returns its full name.
+  std::string Upload() {
+    const auto [name, object] = buffer_.Take();
+    head_.last_log = name;
+    head_.latest_us = time_us_;
+    EXPECT_TRUE(StoreObject(store_, head_.timeline.prefix() + name.ToString(), object).ok());
+    StoreHead();
+    return head_.timeline.prefix() + name.ToString();
+  }
+  void StoreHead() { EXPECT_TRUE(StoreObject(store_, head_.timeline.head_name(), head_).ok()); }
+
+  /// Stores `rows` as a chunk at the current LSN.
+  ExportManifest::Chunk StoreChunk(const Rows& rows, std::string end) {
+    std::string body;
+    for (const auto& [key, value] : rows) {
+      PutLengthPrefixed(&body, key);
+      PutFixed(&body, tail_.end.value());
+      PutLengthPrefixed(&body, value);
+    }
+    PutFixed(&body, Checksum64(body));
+    const ChunkName name{time_us_, ++nonce_};
+    const std::string full_name = head_.timeline.prefix() + name.ToString();
+    store_.objects[full_name] = SealObject(full_name, body);
+    return {std::move(end), tail_.end, *HashOfChunk(body), body.size(), name};
+  }
+
+  void StoreExport(const ExportManifest& manifest, Lsn log_from) {
+    if (head_.last_manifest.empty()) head_.earliest_us = time_us_ + 1;
+    head_.last_manifest = {++time_us_, log_from, manifest.HighestLsn()};
+    head_.latest_us = time_us_;
+    const std::string name = head_.timeline.prefix() + head_.last_manifest.ToString();
+    EXPECT_TRUE(StoreObject(store_, name, manifest).ok());
+    StoreHead();
+  }
+  void StoreEmptyExport() {
+    Put("first", "commit");
+    Upload();
+    StoreExport({.chunks = {{}}}, kFirstLogLsn);
+  }
+
+  StatusOr<Rows> Restore(ObjectStore& store, const RecoveryPoint& point) {
+    const TemporaryDirectory directory("restore");
+    ASSIGN_OR_RETURN(const auto base,
+                     RestoreBase(store, point,
+                                 {.directory = directory / "base", .volume = head_.timeline.volume},
+                                 {.group_bytes = 2, .replay_step_bytes = 1}, IgnoreProgress));
+    EXPECT_EQ(base->applied_lsn(), point.lsn);
+    RETURN_IF_ERROR(CheckNotInBacktrack(*base));
+    Rows rows;
+    const auto add = [&](std::string_view key, std::string_view value, Lsn) -> StatusOr<bool> {
+      rows.emplace(key, value);
+      return true;
+    };
+    RETURN_IF_ERROR((*base->Export())->Visit("", "", add, nullptr));
+    rows.erase("first");
+    return rows;
+  }
+  StatusOr<Rows> RestoreTo(int64_t time_us) {
+    ASSIGN_OR_RETURN(const auto heads, LoadHeads(store_));
+    ASSIGN_OR_RETURN(const RecoveryPoint point, PointAtTime(store_, heads, time_us));
+    return Restore(store_, point);
+  }
+
+  /// Leaves a backup with two exports, and returns a point that only the first can restore.
+  RecoveryPoint StoreTwoExports() {
+    StoreEmptyExport();
+    Put("a", "1");
+    Upload();
+    const RecoveryPoint early = *LatestPoint(store_, head_);
+    Put("a", "2");
+    Upload();
+    Put("a", "3");
+    Upload();
+    StoreExport({{StoreChunk({{"a", "3"}}, "")}}, head_.last_log.from);
+    return early;
+  }
+
+  MapStore store_;
+  Head head_;
+  LogTail tail_;
+  LogBuffer buffer_ = LogBuffer::StartingAt(kFirstLogLsn, Lsn());
+  int64_t time_us_ = 9;
+  uint64_t nonce_ = 0;
+};
+
+TEST(BackupEnvelopeTest, RejectsEveryChangeTruncationAndRename) {
+  const std::string stored = SealObject("name", "some rows");
+  EXPECT_EQ(*UnsealObject("name", stored), "some rows");
+  EXPECT_TRUE(absl::IsDataLoss(UnsealObject("other", stored).status()));
+  for (size_t i = 0; i < stored.size(); ++i) {
+    std::string changed = stored;
+    changed[i] ^= 1;
+    EXPECT_TRUE(absl::IsDataLoss(UnsealObject("name", changed).status())) << i;
+    EXPECT_TRUE(absl::IsDataLoss(UnsealObject("name", stored.substr(0, i)).status())) << i;
+  }
+}
+
+TEST(BackupBarrierTest, IsTheEndOfTheThirdShortestReliableLog) {
+  std::vector<CopyReport> copies;
+  for (uint64_t id = 1; id <= 4; ++id)
+    copies.push_back({.copy = CopyId(id), .tail = {.end = Lsn(50 - 10 * id)}});
+  EXPECT_EQ(BarrierOf(copies, Membership::Founding()), Lsn(30));
+  copies[3].uncertain = true;
+  EXPECT_EQ(BarrierOf(copies, Membership::Founding()), Lsn(40));
+  copies[0].uncertain = true;
+  EXPECT_EQ(BarrierOf(copies, Membership::Founding()), std::nullopt);
+}
+
+TEST_F(BackupTest, RestoresExactlyTheCommitsUpToATime) {
+  StoreEmptyExport();
+  std::vector<int64_t> times;
+  for (int i = 0; i < 6; ++i) {
+    Put("a", std::to_string(i));
+    times.push_back(time_us_);
+    if (i % 2 == 1) Upload();
+  }
+  for (int i = 0; i < 6; ++i) EXPECT_EQ(*RestoreTo(times[i]), (Rows{{"a", std::to_string(i)}}));
+  for (const int64_t outside : {head_.earliest_us - 1, time_us_ + 1})
+    EXPECT_TRUE(absl::IsOutOfRange(RestoreTo(outside).status()));
+}
+
+TEST_F(BackupTest, AppliesToEachChunkOnlyTheCommitsAboveItsLsn) {
+  Commit({{MutationKind::kPut, "a", "1"}, {MutationKind::kMax, "z", "5"}});
+  const auto low = StoreChunk({{"a", "1"}}, "m");
+  Commit({{MutationKind::kPut, "a", "2"}, {MutationKind::kPut, "y", "old"}});
+  // The chunk differs from what the log says, which shows that its older commits are skipped.
+  const auto high = StoreChunk({{"y", "exported"}, {"z", "5"}}, "");
+  Upload();
+  StoreExport({{low, high}}, kFirstLogLsn);
+  Commit({{MutationKind::kPut, kWindowFloorKey, "local"}, {MutationKind::kMax, "z", "3"}});
+  Upload();
+  EXPECT_EQ(*RestoreTo(time_us_), (Rows{{"a", "2"}, {"y", "exported"}, {"z", "5"}}));
+  Commit({}, 0, 0, {"y"});
+  Upload();
+  EXPECT_EQ(*RestoreTo(time_us_), (Rows{{"a", "2"}, {"z", "5"}}));
+}
+
+TEST_F(BackupTest, RestoresALargeTransactionWholeOrNotAtAll) {
+  StoreEmptyExport();
+  const Lsn first_part = tail_.end;
+  Commit({{MutationKind::kPut, "a", "1"}}, kPart, 0);
+  Upload();
+  const int64_t open_us = time_us_;
+  Commit({{MutationKind::kPut, "b", "1"}}, kPart | kLastPart, 1);
+  const std::string last = Upload();
+  EXPECT_EQ(LoadObject<LogObject>(store_, last)->replay_from, first_part);
+  EXPECT_EQ(*RestoreTo(open_us), Rows());
+  EXPECT_EQ(*RestoreTo(time_us_), (Rows{{"a", "1"}, {"b", "1"}}));
+}
+
+TEST_F(BackupTest, RefusesAPointInsideABacktrack) {
+  StoreEmptyExport();
+  Put(kBacktrackMarkerKey, "target");
+  Upload();
+  EXPECT_TRUE(absl::IsFailedPrecondition(RestoreTo(time_us_).status()));
+}
+
+TEST_F(BackupTest, NamesEachMissingOrDamagedObject) {
+  StoreTwoExports();
+  Put("b", "1");
+  Upload();
+  Put("b", "2");
+  Upload();
+  const auto needed =
+      *TimelineIndex::Load(store_, head_.timeline)->ObjectsOf(head_.last_manifest, head_.last_log);
+  ASSERT_EQ(needed.size(), 5u);
+  for (const std::string& name : needed) {
+    const std::string intact = store_.objects[name];
+    for (const bool missing : {false, true}) {
+      store_.objects[name].pop_back();
+      if (missing) store_.objects.erase(name);
+      for (const Status& status :
+           {RestoreTo(time_us_).status(),
+            CheckAllObjects(store_, "demo", head_.timeline.volume, IgnoreProgress)}) {
+        EXPECT_TRUE(absl::IsDataLoss(status)) << name << ": " << status;
+        EXPECT_THAT(std::string(MessageOf(status)), HasSubstr(name));
+      }
+    }
+    store_.objects[name] = intact;
+  }
+  EXPECT_TRUE(CheckAllObjects(store_, "demo", head_.timeline.volume, IgnoreProgress).ok());
+}
+
+TEST_F(BackupTest, RestoresDespiteALateListingAndADamagedHead) {
+  StoreEmptyExport();
+  Put("a", "1");
+  const int64_t first_us = time_us_;
+  Put("a", "2");
+  store_.unlisted.insert(Upload());
+  Put("a", "3");
+  Upload();
+  EXPECT_EQ(*RestoreTo(first_us), (Rows{{"a", "1"}}));
+  store_.objects[head_.timeline.head_name()] = "damaged";
+  EXPECT_EQ(*RestoreTo(time_us_), (Rows{{"a", "3"}}));
+}
+
+TEST_F(BackupTest, CollectsObjectsOnlyAfterThePeriodAndTheGraceHaveEnded) {
+  const RecoveryPoint early = StoreTwoExports();
+  GarbageCollector collector(store_, "demo/");
+  EXPECT_EQ(collector.Collect(100, 10)->pending_bytes, 0u);
+  head_.earliest_us = head_.last_manifest.time_us;
+  StoreHead();
+  EXPECT_GT(collector.Collect(100, 10)->pending_bytes, 0u);
+  EXPECT_TRUE(collector.Collect(109, 10).ok());
+  EXPECT_EQ(*Restore(store_, early), (Rows{{"a", "1"}}));
+  EXPECT_EQ(collector.Collect(110, 10)->pending_bytes, 0u);
+  EXPECT_TRUE(absl::IsDataLoss(Restore(store_, early).status()));
+  EXPECT_EQ(*RestoreTo(time_us_), (Rows{{"a", "3"}}));
+}
+
+TEST_F(BackupTest, ASnapshotOutlivesItsTimelineAndCanBeCopied) {
+  const Snapshot snapshot{.name = "early", .token = "t", .point = StoreTwoExports()};
+  ASSERT_TRUE(CreateSnapshot(store_, snapshot).ok());
+  EXPECT_TRUE(CreateSnapshot(store_, snapshot).ok());
+  EXPECT_TRUE(
+      absl::IsAlreadyExists(CreateSnapshot(store_, {.name = "early", .token = "u"}).status()));
+  store_.objects.erase(head_.timeline.head_name());
+  ASSERT_TRUE(GarbageCollector(store_, "demo/").Collect(100, 0).ok());
+  MapStore other;
+  ASSERT_TRUE(
+      CopyObjects(store_, other, LoadSnapshot(store_, "early")->point, IgnoreProgress).ok());
+  EXPECT_EQ(*Restore(other, snapshot.point), (Rows{{"a", "1"}}));
+
+  store_.objects["snapshots/early"] = "damaged";
+  EXPECT_TRUE(absl::IsDataLoss(GarbageCollector(store_, "demo/").Collect(100, 0).status()));
+  store_.objects.erase("snapshots/early");
+  ASSERT_TRUE(GarbageCollector(store_, "demo/").Collect(100, 0).ok());
+  EXPECT_TRUE(store_.objects.empty());
+}
+
+TEST_F(BackupTest, RetentionGivesUpTheOldestExportWhenSpaceIsLow) {
+  StoreTwoExports();
+  BackupOptions options{.cluster_id = "demo", .retention_us = 1'000};
+  SpaceLimitedStore limited(store_, options);
+  Retention retention(options, limited, head_.timeline.volume);
+  EXPECT_LT(retention.Run(&head_, time_us_)->earliest_us, head_.earliest_us);
+  options.limit_bytes = 100;
+  const RetentionResult result = *retention.Run(&head_, time_us_);
+  EXPECT_TRUE(result.shortened);
+  EXPECT_EQ(result.earliest_us, head_.last_manifest.time_us);
+  EXPECT_TRUE(absl::IsResourceExhausted(limited.Put("volumes/more", "x")));
+}
+
+}  // namespace
+}  // namespace sixfold::storage::backup
