@@ -2,9 +2,10 @@
 // space for a verification.
 #include <absl/cleanup/cleanup.h>
 
+#include <filesystem>
+
 #include "cmd/sixfold-backup/jobs.h"
 #include "cmd/sixfold-backup/live_volume.h"
-#include "core/base/disk/file_system.h"
 #include "core/base/disk/posix_disk.h"
 #include "core/base/runtime/worker_thread.h"
 #include "storage/backup/catalog/recovery_points.h"
@@ -15,6 +16,9 @@
 namespace sixfold::storage::backup {
 
 namespace {
+
+constexpr uint64_t kMarginDivisor = 10;
+constexpr uint64_t kMaxMarginBytes = uint64_t{2} << 30;
 
 /// One copy of the new volume on this host.
 struct NewCopy {
@@ -65,6 +69,29 @@ StatusOr<std::vector<NewCopy>> PrepareCopies(Disk& disk, const ClusterConfig& cl
   return copies;
 }
 
+/// Returns ResourceExhausted if the disk of `directory` has less than `bytes` plus a margin free.
+/// Running clusters may use the same disk, so a restore must fail before it fills it.
+Status CheckFreeSpace(const std::string& directory, uint64_t bytes) {
+  std::error_code error;
+  const auto space = std::filesystem::space(directory, error);
+  if (error) return ErrnoStatus(error.value(), "cannot get the free space of " + directory);
+  const uint64_t needed =
+      bytes + std::min<uint64_t>(space.capacity / kMarginDivisor, kMaxMarginBytes);
+  if (space.available >= needed) return OkStatus();
+  return ResourceExhausted(
+      "the restore needs {} MiB more on the disk of {}; free some space and retry",
+      ((needed - space.available) >> 20) + 1, directory);
+}
+
+/// Returns a callback that also fails once the disk of one of the directories is nearly full.
+ProgressCallback WatchingSpace(std::vector<std::string> directories, ProgressCallback progress) {
+  return [directories = std::move(directories), progress = std::move(progress)](
+             std::string_view phase, uint64_t done, uint64_t total) {
+    for (const std::string& directory : directories) RETURN_IF_ERROR(CheckFreeSpace(directory, 0));
+    return progress(phase, done, total);
+  };
+}
+
 /// Copies `first` to all copies except the first one.
 Status DuplicateToOthers(EventLoop& loop, const BaseStore& first,
                          const std::vector<NewCopy>& copies, const ProgressCallback& progress) {
@@ -88,14 +115,6 @@ Status DuplicateToOthers(EventLoop& loop, const BaseStore& first,
   return status;
 }
 
-Status CheckScratchSpace(const std::string& directory, uint64_t bytes) {
-  ASSIGN_OR_RETURN(const uint64_t available, AvailableBytesAt(directory));
-  // The database may be on the same disk.
-  if (available / 2 >= bytes) return OkStatus();
-  return ResourceExhausted("the verification needs {} MiB of free space in {}, which has {} MiB",
-                           2 * bytes >> 20, directory, available >> 20);
-}
-
 }  // namespace
 
 StatusOr<Json> RestoreJob(const JobContext& job) {
@@ -108,12 +127,15 @@ StatusOr<Json> RestoreJob(const JobContext& job) {
   PosixDisk disk(loop, job.cluster.settings.direct_io);
   ASSIGN_OR_RETURN(const auto copies, PrepareCopies(disk, job.cluster, *volume));
   if (copies.empty()) return Json::object();
+  std::vector<std::string> directories;
+  for (const NewCopy& copy : copies) directories.push_back(copy.directory);
+  const ProgressCallback progress = WatchingSpace(directories, RenewingHold(hold, job.progress));
 
-  ASSIGN_OR_RETURN(const auto first, RestoreBase(job.store, point, copies[0].base,
-                                                 {.group_bytes = job.cluster.settings.group_bytes},
-                                                 RenewingHold(hold, job.progress)));
+  ASSIGN_OR_RETURN(const auto first,
+                   RestoreBase(job.store, point, copies[0].base,
+                               {.group_bytes = job.cluster.settings.group_bytes}, progress));
   RETURN_IF_ERROR(CheckNotInBacktrack(*first));
-  RETURN_IF_ERROR(DuplicateToOthers(loop, *first, copies, job.progress));
+  RETURN_IF_ERROR(DuplicateToOthers(loop, *first, copies, progress));
   const Lineage lineage{point.timeline.volume, point.lsn, point.epoch, point.time_us};
   for (const NewCopy& copy : copies) {
     RETURN_IF_ERROR(
@@ -146,11 +168,11 @@ StatusOr<Json> VerifyJob(const JobContext& job) {
   EventLoop loop;
   RETURN_IF_ERROR(PosixDisk(loop, /*use_io_uring=*/false).MakeDirectories(scratch));
   const absl::Cleanup remove = [&] { RemoveDirectoryTree(scratch).IgnoreError(); };
-  RETURN_IF_ERROR(CheckScratchSpace(scratch, point.bytes));
+  RETURN_IF_ERROR(CheckFreeSpace(scratch, point.bytes));
   ASSIGN_OR_RETURN(
       const auto base,
       RestoreBase(job.store, point, {.directory = scratch + "/base", .volume = volume->id()}, {},
-                  progress));
+                  WatchingSpace({scratch}, progress)));
   RETURN_IF_ERROR(CompareWithVolume(*base, live, progress));
   RETURN_IF_ERROR(CheckAllObjects(job.store, job.cluster.id, volume->id(), progress));
   ASSIGN_OR_RETURN(const uint64_t bytes, base->Bytes());
