@@ -42,6 +42,7 @@ enum class Canary {
   kOldMembership,          // A candidate writer uses the oldest membership that it learns of.
   kCorruptionAsTornWrite,  // A copy treats a corrupt last batch as a torn write.
   kVacanciesCount,         // The slot of a copy declared lost counts toward a write quorum.
+  kMoveMissesCheckpoint,   // A checkpoint omits the copy of a group that is being moved.
   kCount,
 };
 

@@ -37,6 +37,7 @@ storage::VolumeOptions Instance::Options() const {
   options.quorum_loss_timeout_ms = cluster_.settings.quorum_loss_timeout_ms;
   options.commit_timeout_ms = cluster_.settings.commit_timeout_ms;
   options.indexes_commit_times = cluster_.settings.backtrack_window_s > 0;
+  options.open_groups_max = cluster_.settings.open_groups_max;
   return options;
 }
 

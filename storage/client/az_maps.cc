@@ -44,12 +44,13 @@ void ReadState::Release() {
   base->Release();
 }
 
-StatusOr<std::unique_ptr<AzMaps>> AzMaps::Open(const std::string& directory) {
+StatusOr<std::unique_ptr<AzMaps>> AzMaps::Open(const std::string& directory,
+                                               size_t open_groups_max) {
   ASSIGN_OR_RETURN(Progress progress, Progress::Open(directory));
   ASSIGN_OR_RETURN(SnapshotTable snapshots, SnapshotTable::Open(directory, false));
   ASSIGN_OR_RETURN(WatchedFile file, WatchedFile::At(directory + "/snapshots"));
   std::unique_ptr<AzMaps> maps(
-      new AzMaps(std::move(progress), std::move(snapshots), std::move(file)));
+      new AzMaps(std::move(progress), std::move(snapshots), std::move(file), open_groups_max));
   MutexLock lock(maps->mutex_);
   RETURN_IF_ERROR(maps->CurrentEnvironments().status());
   return maps;
@@ -98,7 +99,7 @@ StatusOr<std::shared_ptr<ReadEnvironments>> AzMaps::OpenEnvironments(
   auto envs = std::make_shared<ReadEnvironments>();
   envs->generation = paths.generation;
   ASSIGN_OR_RETURN(envs->recent, std::move(recent));
-  ASSIGN_OR_RETURN(envs->base, BaseReader::Open(paths.base_directory));
+  ASSIGN_OR_RETURN(envs->base, BaseReader::Open(paths.base_directory, open_groups_max_));
   return envs;
 }
 

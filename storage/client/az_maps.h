@@ -61,7 +61,8 @@ class AzMaps final : public SnapshotRegistry {
  public:
   /// Opens the AZ whose recent layer is in `directory`. Fails with Unavailable if no running
   /// storage daemon has set up the directory, or if the daemon serves no copy yet.
-  static StatusOr<std::unique_ptr<AzMaps>> Open(const std::string& directory);
+  static StatusOr<std::unique_ptr<AzMaps>> Open(
+      const std::string& directory, size_t open_groups_max = BaseReader::kOpenGroupsMax);
   ~AzMaps() override;
 
   const ProgressPage& page() const { return progress_.page(); }
@@ -113,10 +114,12 @@ class AzMaps final : public SnapshotRegistry {
     uint64_t since_ns;
   };
 
-  AzMaps(Progress progress, SnapshotTable snapshots, WatchedFile snapshots_file)
+  AzMaps(Progress progress, SnapshotTable snapshots, WatchedFile snapshots_file,
+         size_t open_groups_max)
       : progress_(std::move(progress)),
         snapshots_(std::move(snapshots)),
-        snapshots_file_(std::move(snapshots_file)) {}
+        snapshots_file_(std::move(snapshots_file)),
+        open_groups_max_(open_groups_max) {}
   StatusOr<std::shared_ptr<ReadEnvironments>> OpenEnvironments(
       const Progress::ServedPaths& paths) const;
   StatusOr<std::shared_ptr<const ReadEnvironments>> CurrentEnvironments()
@@ -125,6 +128,7 @@ class AzMaps final : public SnapshotRegistry {
   Progress progress_;
   SnapshotTable snapshots_;
   const WatchedFile snapshots_file_;
+  const size_t open_groups_max_;
 
   mutable Mutex mutex_;
   std::shared_ptr<const ReadEnvironments> envs_ ABSL_GUARDED_BY(mutex_);

@@ -58,11 +58,12 @@ MappedVolumeReader::~MappedVolumeReader() {
 }
 
 StatusOr<std::unique_ptr<MappedVolumeReader>> MappedVolumeReader::OpenAzs(
-    const std::vector<SharedMemoryDirectories>& azs, const Clock& clock) {
+    const std::vector<SharedMemoryDirectories>& azs, const Clock& clock, size_t open_groups_max) {
   std::unique_ptr<MappedVolumeReader> reader(new MappedVolumeReader(clock));
   for (const SharedMemoryDirectories& directories : azs) {
     Az& az = *reader->azs_.emplace_back(std::make_unique<Az>());
     az.name = directories.az();
+    az.open_groups_max = open_groups_max;
     az.list_directories = [directories] { return directories.List(); };
   }
   RETURN_IF_ERROR(reader->AttachAll());
@@ -99,7 +100,7 @@ Status MappedVolumeReader::AttachAll() {
 StatusOr<std::unique_ptr<AzMaps>> MappedVolumeReader::Az::OpenMaps() const {
   Status first_error;
   for (const std::string& directory : list_directories()) {
-    auto opened = AzMaps::Open(directory);
+    auto opened = AzMaps::Open(directory, open_groups_max);
     if (opened.ok()) return opened;
     first_error.Update(opened.status());
   }
@@ -277,14 +278,8 @@ StatusOr<VolumeSize> MappedVolumeReader::MeasureSize() {
   ReselectAz();
   ASSIGN_OR_RETURN(auto state, current().TakeState());
   BaseReader& base = *state->envs->base;
-  VolumeSize size{base.map().size(), 0};
-  for (size_t i = 0; i < base.map().size(); ++i) {
-    ASSIGN_OR_RETURN(const BaseReader::Group group, base.OpenGroup(i));
-    ASSIGN_OR_RETURN(auto txn, LmdbReadTxn::Begin(group.env));
-    ASSIGN_OR_RETURN(const size_t bytes, GroupBytes(txn->get(), group.tables));
-    size.bytes += bytes;
-  }
-  return size;
+  ASSIGN_OR_RETURN(const uint64_t bytes, base.Bytes());
+  return VolumeSize{base.map().size(), bytes};
 }
 
 StatusOr<std::unique_ptr<SnapshotHold>> MappedVolumeReader::Hold(Lsn lsn, ConnectionId owner) {
@@ -330,7 +325,7 @@ StatusOr<std::unique_ptr<VolumeReader>> OpenVolumeReader(const VolumeOptions& op
     socket.remove_suffix(kSuffix.size());
     if (socket != options.az) azs.emplace_back(options.cluster_id, options.runtime_dir, socket);
   }
-  ASSIGN_OR_RETURN(auto reader, MappedVolumeReader::OpenAzs(azs, clock));
+  ASSIGN_OR_RETURN(auto reader, MappedVolumeReader::OpenAzs(azs, clock, options.open_groups_max));
   return std::unique_ptr<VolumeReader>(std::move(reader));
 }
 

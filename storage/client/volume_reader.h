@@ -40,7 +40,8 @@ class MappedVolumeReader final : public VolumeReader {
   /// normally Unavailable, if none of them can be opened. AZs that cannot be opened now are retried
   /// later.
   static StatusOr<std::unique_ptr<MappedVolumeReader>> OpenAzs(
-      const std::vector<SharedMemoryDirectories>& azs, const Clock& clock);
+      const std::vector<SharedMemoryDirectories>& azs, const Clock& clock,
+      size_t open_groups_max = BaseReader::kOpenGroupsMax);
   /// Works like OpenAzs() for recent layers whose directories have fixed names.
   static StatusOr<std::unique_ptr<MappedVolumeReader>> Open(
       const std::vector<std::string>& directories, const Clock& clock);
@@ -73,6 +74,7 @@ class MappedVolumeReader final : public VolumeReader {
     StatusOr<std::unique_ptr<AzMaps>> OpenMaps() const;
 
     std::string name;
+    size_t open_groups_max = BaseReader::kOpenGroupsMax;
     std::function<std::vector<std::string>()> list_directories;
     std::atomic<AzMaps*> maps = nullptr;  // Null until the AZ has been opened.
     /// The AZ is avoided until then, after a failed read.

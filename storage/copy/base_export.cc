@@ -18,25 +18,22 @@ void PutRow(std::string* chunk, std::string_view key, std::string_view value, Ls
 
 }  // namespace
 
-StatusOr<std::unique_ptr<BaseExport>> BaseStore::Export() const {
+StatusOr<std::unique_ptr<BaseExport>> BaseStore::Export(bool with_metas) const {
+  ASSIGN_OR_RETURN(GroupTable::Export begun, groups_->BeginExport(with_metas));
   auto out = std::make_unique<BaseExport>();
-  out->map_ = map_;
-  out->lsn_ = kMaxLsn;
-  for (const auto& group : groups_) {
-    ASSIGN_OR_RETURN(auto txn, group->BeginRead());
-    ASSIGN_OR_RETURN(GroupState state, ReadGroupState(txn->get(), group->tables()));
-    out->lsn_ = std::min(out->lsn_, Lsn(state.applied));
-    out->txns_.push_back(std::move(txn));
-    out->tables_.push_back(group->tables());
-  }
-  for (size_t i = 0; i < out->txns_.size(); ++i) {
-    ASSIGN_OR_RETURN(GroupState state, ReadGroupState(out->txns_[i]->get(), out->tables_[i]));
-    // A checkpoint has committed only some groups, so the rows would belong to two different LSNs.
-    if (Lsn(state.applied) != out->lsn_)
-      return Unavailable("cannot export the base store: a checkpoint is in progress");
-  }
-  out->group_changes_ = group_changes();  // Checkpoints record these before they commit.
+  out->groups_ = groups_;
+  out->pins_ = std::move(begun.pins);
+  out->map_ = std::move(begun.map);
+  out->group_changes_ = std::move(begun.changes);
   return out;
+}
+
+GroupPins::Snapshot BaseExport::Group(size_t index) const {
+  const GroupId id = map_.group(index).id;
+  if (auto pinned = pins_->Find(id)) return *std::move(pinned);
+  const std::shared_ptr<GroupTable> groups = groups_.lock();
+  if (groups == nullptr) return Unavailable("the exported base store has been closed");
+  return groups->ReadExported(*pins_, id);
 }
 
 Status BaseExport::Visit(std::string_view begin, std::string_view end, const RowVisitor& visit,
@@ -50,15 +47,18 @@ Status BaseExport::Visit(std::string_view begin, std::string_view end, const Row
   for (size_t i = map_.IndexOf(begin); more && i < map_.size(); ++i) {
     const GroupRange& group = map_.group(i);
     if (!end.empty() && group.begin >= end) break;
-    RETURN_IF_ERROR(VisitRows(txns_[i]->get(), tables_[i],
+    ASSIGN_OR_RETURN(const auto snapshot, Group(i));
+    RETURN_IF_ERROR(VisitRows(snapshot->txn->get(), snapshot->tables,
                               std::max<std::string_view>(begin, group.begin),
                               LowerEnd(end, group.end), one, on_corruption));
   }
   return OkStatus();
 }
 
-std::unique_ptr<GroupCheck> BaseExport::Check(size_t group) const {
-  return std::make_unique<GroupCheck>(txns_[group]->get(), tables_[group], map_.group(group).end);
+StatusOr<std::unique_ptr<GroupCheck>> BaseExport::Check(size_t index) {
+  ASSIGN_OR_RETURN(checked_, Group(index));
+  return std::make_unique<GroupCheck>(checked_->txn->get(), checked_->tables,
+                                      map_.group(index).end);
 }
 
 StatusOr<std::string> BaseExport::ChunkOf(std::string_view begin, std::string_view end) const {

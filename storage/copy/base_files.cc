@@ -1,58 +1,68 @@
 #include "storage/copy/base_files.h"
 
-#include <sys/stat.h>
-
-#include <cerrno>
-#include <cstdio>
 #include <filesystem>
 
 #include "core/base/disk/file_system.h"
 #include "core/base/disk/replace_file.h"
+#include "storage/copy/manifest/staged_base.h"
 
 namespace sixfold::storage {
 namespace {
 
 Status CreateEmptyBase(const BaseOptions& options) {
-  const std::string partial = options.directory + ".new";
-  RETURN_IF_ERROR(BaseStore::Wipe(partial));
-  if (::mkdir(partial.c_str(), 0700) != 0) return ErrnoStatus(errno, "create " + partial);
-  const GroupMap map = GroupMap::FromSplitKeys(options.split_keys);
-  for (size_t i = 0; i < map.size(); ++i) {
-    const GroupId id = map.group(i).id;
-    const std::string directory = GroupDirectory(partial, id);
-    RETURN_IF_ERROR(BaseGroup::Open(directory, id, options.volume, options.map_bytes).status());
+  ASSIGN_OR_RETURN(const StagedBase staged, StagedBase::Begin(options));
+  Manifest manifest{.map = GroupMap::FromSplitKeys(options.split_keys)};
+  UsageByMount usage;
+  for (size_t i = 0; i < manifest.map.size(); ++i) {
+    const GroupId id = manifest.map.group(i).id;
+    GroupEntry& entry = manifest.groups.emplace_back();
+    entry.mount = PlaceGroup(usage, options.mounts, 0);
+    ++usage[entry.mount].groups;
+    ASSIGN_OR_RETURN(const std::string directory, staged.MakeGroupDirectory(id, entry));
+    ASSIGN_OR_RETURN(const auto group,
+                     BaseGroup::Open(directory, id, options.volume, options.map_bytes));
+    RETURN_IF_ERROR(DescribeGroup(*group, &entry));
     RETURN_IF_ERROR(SyncDirectory(directory));
   }
-  RETURN_IF_ERROR(map.Store(partial));
-  if (::rename(partial.c_str(), options.directory.c_str()) != 0)
-    return ErrnoStatus(errno, "rename " + partial);
-  return SyncDirectory(options.directory + "/..");
+  return staged.Publish(std::move(manifest));
 }
 
-Status RequireBaseFile(const std::string& path) {
-  struct stat info;
-  if (::stat(path.c_str(), &info) != 0)
-    return errno == ENOENT ? Corrupt("{} is missing", path) : ErrnoStatus(errno, "stat " + path);
-  return info.st_size == 0 ? Corrupt("{} is empty", path) : OkStatus();
+StatusOr<Manifest> LoadOrCreateManifest(const BaseOptions& options) {
+  ASSIGN_OR_RETURN(const bool exists, PathExists(options.directory));
+  std::error_code error;
+  if (!exists || std::filesystem::is_empty(options.directory, error))
+    RETURN_IF_ERROR(CreateEmptyBase(options));
+  if (error) return ErrnoStatus(error.value(), "list " + options.directory);
+  auto manifest = Manifest::Load(options.directory);
+  if (absl::IsNotFound(manifest.status()))
+    return Corrupt("{}/manifest is missing", options.directory);
+  return manifest;
+}
+
+/// The files of an older release name the volume only in the groups.
+void AssumeGroupsOfVolume(const Uuid& volume, Manifest* manifest) {
+  manifest->volume = volume;
+  const std::string_view bytes(reinterpret_cast<const char*>(volume.bytes.data()),
+                               volume.bytes.size());
+  for (GroupEntry& group : manifest->groups) group.origin = OriginOf(bytes);
 }
 
 }  // namespace
 
-Status CreateBaseIfAbsent(const BaseOptions& options) {
-  ASSIGN_OR_RETURN(const bool exists, PathExists(options.directory));
-  std::error_code error;
-  if (!exists || std::filesystem::is_empty(options.directory, error))
-    return CreateEmptyBase(options);
-  if (error) return ErrnoStatus(error.value(), "list " + options.directory);
-  return RequireBaseFile(options.directory + "/groups");
-}
-
-Status CheckBaseFiles(const std::string& base_directory, const GroupMap& map) {
-  // The list of splits is written before the map first changes, and is never removed.
-  if (map.changes() > 0) RETURN_IF_ERROR(RequireBaseFile(base_directory + "/splits"));
-  for (size_t i = 0; i < map.size(); ++i)
-    RETURN_IF_ERROR(RequireBaseFile(GroupDirectory(base_directory, map.group(i).id) + "/data.mdb"));
-  return OkStatus();
+StatusOr<std::shared_ptr<GroupTable>> OpenBaseFiles(const BaseOptions& options) {
+  ASSIGN_OR_RETURN(Manifest manifest, LoadOrCreateManifest(options));
+  const bool upgrades = manifest.sequence == 0;
+  if (upgrades) AssumeGroupsOfVolume(options.volume, &manifest);
+  if (manifest.volume != options.volume)
+    return FailedPrecondition("{} belongs to another volume", options.directory);
+  const auto stored_mounts = manifest.mounts;
+  RETURN_IF_ERROR(manifest.ResolveMounts(options.mounts));
+  const bool remounted = manifest.mounts != stored_mounts;
+  ASSIGN_OR_RETURN(auto groups, GroupTable::Open(options, std::move(manifest)));
+  if (upgrades || remounted)
+    RETURN_IF_ERROR(groups->Commit(groups->manifest(), /*new_layout=*/true));
+  RETURN_IF_ERROR(RemoveLegacyMapFiles(options.directory));
+  return groups;
 }
 
 }  // namespace sixfold::storage

@@ -15,14 +15,15 @@ class BaseFilesTest : public testing::Test {
   void SetUp() override {
     const auto base = BaseStore::Open(options_);
     ASSERT_TRUE(base.ok()) << base.status();
-    std::filesystem::copy_file(Path("groups"), root_ / "old-groups");
-    LogCheckpointBatch split, nothing;
+    std::filesystem::copy_file(Path("manifest"), root_ / "old-manifest");
+    LogCheckpointBatch split, drop;
     split.AddGroupChange({.lsn = Lsn(10), .group = GroupId(2), .key = "t"});
     ASSERT_TRUE((*base)->Checkpoint(split, Lsn(10), {}).ok());
     for (int step = 0; step < 10 && !(*base)->has_new_map(); ++step)
       ASSERT_TRUE((*base)->SplitStep(1 << 20).ok());
     ASSERT_TRUE((*base)->InstallMap().ok());
-    ASSERT_TRUE((*base)->Checkpoint(nothing, Lsn(20), {}).ok());
+    drop.AddDropped("n", Lsn(20));
+    ASSERT_TRUE((*base)->Checkpoint(drop, Lsn(20), {}).ok());
     ASSERT_EQ((*base)->map().size(), 3u);
   }
   std::string Path(const std::string& name) const { return options_.directory + "/" + name; }
@@ -34,7 +35,7 @@ class BaseFilesTest : public testing::Test {
 };
 
 TEST_F(BaseFilesTest, AMissingFileIsDataLossAndIsNotCreatedAgain) {
-  for (const char* name : {"groups", "splits", "pg-1", "pg-2/data.mdb"}) {
+  for (const char* name : {"manifest", "pg-1", "pg-2/data.mdb"}) {
     std::filesystem::rename(Path(name), root_ / "away");
     EXPECT_TRUE(absl::IsDataLoss(OpenStatus())) << name << ": " << OpenStatus();
     ASSERT_FALSE(std::filesystem::exists(Path(name))) << name;
@@ -49,15 +50,15 @@ TEST_F(BaseFilesTest, AnEmptyDataFileIsDataLoss) {
 }
 
 TEST_F(BaseFilesTest, AMapThatIsOlderThanItsGroupsIsDataLoss) {
-  std::filesystem::rename(root_ / "old-groups", Path("groups"));
+  std::filesystem::rename(root_ / "old-manifest", Path("manifest"));
   EXPECT_TRUE(absl::IsDataLoss(OpenStatus())) << OpenStatus();
 }
 
 TEST_F(BaseFilesTest, AMapThatCannotBeExaminedIsNotReplaced) {
-  std::filesystem::remove(Path("groups"));
-  std::filesystem::create_symlink("groups", Path("groups"));
+  std::filesystem::remove(Path("manifest"));
+  std::filesystem::create_symlink("manifest", Path("manifest"));
   EXPECT_FALSE(OpenStatus().ok());
-  EXPECT_TRUE(std::filesystem::is_symlink(Path("groups")));
+  EXPECT_TRUE(std::filesystem::is_symlink(Path("manifest")));
 }
 
 TEST_F(BaseFilesTest, AnInterruptedCreationStartsOver) {

@@ -1,8 +1,11 @@
 #include "storage/copy/base_reader.h"
 
+#include <fcntl.h>
 #include <lmdb.h>
+#include <sys/stat.h>
 
 #include <algorithm>
+#include <cerrno>
 
 #include "core/base/check.h"
 #include "storage/lmdb/lmdb_val.h"
@@ -15,113 +18,134 @@ bool SameHistoryKey(std::string_view stored, std::string_view wanted) {
   return stored.size() == wanted.size() && WithoutVersion(stored) == WithoutVersion(wanted);
 }
 
+bool IsOpenDirectory(const std::string& path, const UniqueFd& open) {
+  struct stat named, opened;
+  return ::stat(path.c_str(), &named) == 0 && ::fstat(open.get(), &opened) == 0 &&
+         named.st_dev == opened.st_dev && named.st_ino == opened.st_ino;
+}
+
 }  // namespace
 
-StatusOr<std::shared_ptr<BaseReader>> BaseReader::Open(const std::string& directory) {
-  auto reader = std::make_shared<BaseReader>();
-  reader->directory_ = directory;
-  ASSIGN_OR_RETURN(reader->map_, GroupMap::Load(directory));
+StatusOr<std::shared_ptr<BaseReader>> BaseReader::Open(const std::string& directory,
+                                                       size_t open_groups_max) {
+  std::shared_ptr<BaseReader> reader(new BaseReader(directory, open_groups_max));
+  reader->identity_.Reset(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (!reader->identity_.valid()) return ErrnoStatus(errno, "open " + directory);
+  ASSIGN_OR_RETURN(Manifest manifest, Manifest::Load(directory));
   MutexLock lock(reader->mutex_);
-  reader->groups_.resize(reader->map_.size());
+  reader->newest_ = reader->opened_ = std::make_shared<const Manifest>(std::move(manifest));
   return reader;
 }
 
-bool BaseReader::faulted() const {
+std::shared_ptr<const Manifest> BaseReader::newest() const {
   MutexLock lock(mutex_);
-  return std::any_of(groups_.begin(), groups_.end(), [](const Group& group) {
-    return group.env != nullptr && group.env->faulted();
-  });
+  return newest_;
 }
 
-StatusOr<BaseReader::Group> BaseReader::OpenGroup(size_t index) {
+/// The files of older releases have no sequence, and only their map changes.
+StatusOr<std::shared_ptr<const Manifest>> BaseReader::Newer(const Manifest& known) {
+  const auto is_newer = [&known](const Manifest& other) {
+    return other.sequence > known.sequence || other.map.changes() > known.map.changes();
+  };
   MutexLock lock(mutex_);
-  CHECK_LT(index, groups_.size());
-  Group& group = groups_[index];
-  if (group.env == nullptr) {
-    LmdbOptions options;
-    ASSIGN_OR_RETURN(auto env,
-                     LmdbEnv::Open(GroupDirectory(directory_, map_.group(index).id), options));
-    ASSIGN_OR_RETURN(group.tables, GroupTables::Open(*env));
-    group.env = std::move(env);
-  }
-  return group;
+  if (is_newer(*newest_)) return newest_;
+  ASSIGN_OR_RETURN(Manifest loaded, Manifest::Load(directory_));
+  if (!IsOpenDirectory(directory_, identity_))
+    return Unavailable("the base store in {} has been replaced", directory_);
+  if (!is_newer(loaded)) return Unavailable("{}: the manifest is older than a group", directory_);
+  if (loaded.layout == newest_->layout && loaded.map.changes() == newest_->map.changes())
+    loaded.map = newest_->map;  // The processor's cache already holds this one.
+  newest_ = std::make_shared<const Manifest>(std::move(loaded));
+  return newest_;
 }
 
-StatusOr<std::shared_ptr<BaseReader>> BaseReader::Newer(uint64_t changes) {
-  MutexLock lock(mutex_);
-  if (newer_ == nullptr || newer_->map().changes() < changes) {
-    ASSIGN_OR_RETURN(auto reader, Open(directory_));
-    if (reader->map().changes() < changes)
-      return Unavailable(
-          "{}: the group map on disk is at change {}, but its groups are already at change {}",
-          directory_, reader->map().changes(), changes);
-    newer_ = std::move(reader);
+std::optional<uint64_t> BaseReader::SumIfLarge(uint64_t GroupEntry::*figure) {
+  if (cache_.Fits(map().size())) return std::nullopt;
+  const auto known = newest();
+  const auto manifest = Newer(*known).value_or(known);
+  uint64_t sum = 0;
+  for (const GroupEntry& group : manifest->groups) sum += group.*figure;
+  return sum;
+}
+
+StatusOr<uint64_t> BaseReader::Bytes() {
+  if (const auto recorded = SumIfLarge(&GroupEntry::bytes)) return *recorded;
+  uint64_t bytes = 0;
+  for (size_t i = 0; i < map().size(); ++i) {
+    ASSIGN_OR_RETURN(const Group group, OpenGroup(i));
+    ASSIGN_OR_RETURN(const auto txn, LmdbReadTxn::Begin(group.env));
+    ASSIGN_OR_RETURN(const size_t more, GroupBytes(txn->get(), group.tables));
+    bytes += more;
   }
-  return newer_;
+  return bytes;
 }
 
 BaseView::BaseView(std::shared_ptr<BaseReader> reader, const SnapshotRegistry* snapshots)
-    : reader_(std::move(reader)), snapshots_(snapshots) {
-  for (size_t i = 0; i < map().size(); ++i) {
-    groups_.push_back(std::make_unique<GroupView>());
-    groups_.back()->id = map().group(i).id;
-  }
-}
+    : reader_(std::move(reader)),
+      snapshots_(snapshots),
+      manifest_(reader_->newest()),
+      groups_(map().size()) {}
 
 BaseView::~BaseView() = default;
 
-void BaseView::GroupView::Close() {
-  if (history != nullptr) mdb_cursor_close(std::exchange(history, nullptr));
-  txn.reset();
-  group.env.reset();
-}
-
 void BaseView::Renew(Lsn snapshot, Lsn covered_from) {
-  for (const auto& group : merged_groups_) group->Close();
+  retired_.clear();
+  if (!reader_->cache_.Fits(groups_.size())) Release();
   snapshot_ = snapshot;
   covered_from_ = covered_from;
   ++renewals_;
 }
 
 void BaseView::Release() {
-  for (const auto& group : groups_) {
-    if (group->txn != nullptr) group->txn->Release();
-    group->renewal = 0;
+  const bool keeps = reader_->cache_.Fits(groups_.size());
+  for (const size_t index : active_) {
+    groups_[index]->End();
+    if (!keeps) reader_->cache_.Return(std::move(groups_[index]));
   }
-  for (const auto& group : merged_groups_) group->Close();
+  active_.clear();
+  retired_.clear();
+  ++renewals_;
+}
+
+/// The manifest was loaded before the transaction began, so the transaction cannot have missed a
+/// write that the manifest records.
+Status BaseView::CheckIsCurrent(size_t index, const GroupState& state) const {
+  if (state.applied >= covered_from_.value()) return OkStatus();
+  if (manifest_->clean_through < covered_from_) [[unlikely]] {
+    return Unavailable("the base store is at LSN {}, but the recent layer starts at LSN {}",
+                       std::max(Lsn(state.applied), manifest_->clean_through), covered_from_);
+  }
+  const Lsn written = manifest_->groups[index].written;
+  if (Lsn(state.applied) >= written) [[likely]]
+    return OkStatus();
+  return Unavailable("group {} is stale: it is at LSN {}, but was written up to LSN {}",
+                     map().group(index).id, state.applied, written);
 }
 
 Status BaseView::Check(const GroupState& state) const {
-  if (state.applied < covered_from_.value()) [[unlikely]] {
-    return Unavailable("the base store is at LSN {}, but the recent layer starts at LSN {}",
-                       state.applied, covered_from_);
-  }
   if (reads_window_) [[unlikely]]
     return OkStatus();
   bool readable = snapshot_.value() >= state.floor &&
-                  (snapshot_.value() >= state.applied || snapshots_->Holds(snapshot_));
+                  (snapshot_.value() >= state.applied ||
+                   (snapshot_ >= manifest_->floor && snapshots_->Holds(snapshot_)));
   if (readable) [[likely]]
     return OkStatus();
   return MakeStatus(StatusCode::kOutOfRange,
                     "snapshot too old: cannot read at LSN {}; the copy is checkpointed to LSN {} "
                     "and its floor is LSN {}",
-                    snapshot_, state.applied, state.floor);
+                    snapshot_, state.applied, std::max(Lsn(state.floor), manifest_->floor));
 }
 
 StatusOr<BaseView::GroupView*> BaseView::Touch(size_t index) {
+  if (groups_[index] == nullptr) {
+    ASSIGN_OR_RETURN(groups_[index], reader_->cache_.Take(*manifest_, index));
+  }
   GroupView& view = *groups_[index];
   if (view.renewal == renewals_) [[likely]]
     return &view;
-  if (view.txn == nullptr) {
-    ASSIGN_OR_RETURN(view.group, reader_->OpenGroup(index));
-    ASSIGN_OR_RETURN(view.txn, LmdbReadTxn::Begin(view.group.env));
-  } else {
-    RETURN_IF_ERROR(view.txn->Renew().status());
-  }
-  if (view.state_of_txn != view.txn->id()) {
-    ASSIGN_OR_RETURN(view.state, ReadGroupState(view.txn->get(), view.group.tables));
-    view.state_of_txn = view.txn->id();
-  }
+  if (!std::exchange(view.active, true)) active_.push_back(index);
+  RETURN_IF_ERROR(view.Renew());
+  RETURN_IF_ERROR(CheckIsCurrent(index, view.state));
   RETURN_IF_ERROR(Check(view.state));
   if (view.state.map_changes > map().changes()) [[unlikely]]
     return nullptr;
@@ -129,27 +153,20 @@ StatusOr<BaseView::GroupView*> BaseView::Touch(size_t index) {
   return &view;
 }
 
-Status BaseView::FollowMap(size_t index, const Status& touched) {
-  // A group that was merged into another eventually falls behind, or its files are removed.
-  const bool may_be_merged = absl::IsUnavailable(touched) || absl::IsNotFound(touched);
-  if (!touched.ok() && !may_be_merged) return touched;
-  const uint64_t changes = touched.ok() ? groups_[index]->state.map_changes : map().changes() + 1;
-  auto found = reader_->Newer(changes);
-  if (!found.ok()) return touched.ok() ? found.status() : touched;
-  const std::shared_ptr<BaseReader> newer = std::move(*found);
-  std::vector<std::unique_ptr<GroupView>> groups;
-  for (size_t i = 0; i < newer->map().size(); ++i) {
-    const GroupId id = newer->map().group(i).id;
-    const size_t known = map().IndexOfGroup(id);
-    groups.push_back(known < map().size() ? std::move(groups_[known])
-                                          : std::make_unique<GroupView>());
-    groups.back()->id = id;
-  }
-  for (auto& group : groups_) {
-    if (group != nullptr) merged_groups_.push_back(std::move(group));
-  }
-  groups_ = std::move(groups);
-  reader_ = newer;
+Status BaseView::FollowManifest(const Status& touched) {
+  // A group that was merged or moved eventually falls behind, or its files are removed.
+  const bool may_help = touched.ok() || absl::IsUnavailable(touched) || absl::IsNotFound(touched);
+  if (!may_help) return touched;
+  auto newer = reader_->Newer(*manifest_);
+  if (!newer.ok()) return touched.ok() ? newer.status() : touched;
+  const auto before = std::exchange(manifest_, *std::move(newer));
+  if (before->layout == manifest_->layout && before->map.changes() == map().changes())
+    return OkStatus();
+  // Even a group that remains needs a new transaction, which sees the rows merged into it.
+  for (const size_t index : active_) retired_.push_back(std::move(groups_[index]));
+  active_.clear();
+  groups_.clear();
+  groups_.resize(map().size());
   return OkStatus();
 }
 
@@ -159,7 +176,7 @@ StatusOr<BaseView::Place> BaseView::Enter(std::string_view key) {
     const auto group = Touch(index);
     if (group.ok() && *group != nullptr) [[likely]]
       return Place{*group, index};
-    RETURN_IF_ERROR(FollowMap(index, group.status()));
+    RETURN_IF_ERROR(FollowManifest(group.status()));
   }
 }
 
@@ -172,7 +189,7 @@ StatusOr<BaseView::Place> BaseView::EnterBefore(std::string_view key) {
     }
     const auto group = Touch(index);
     if (group.ok() && *group != nullptr) return Place{*group, index};
-    RETURN_IF_ERROR(FollowMap(index, group.status()));
+    RETURN_IF_ERROR(FollowManifest(group.status()));
   }
 }
 

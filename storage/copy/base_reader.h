@@ -2,7 +2,7 @@
 // host. A row that is newer than the snapshot is followed back through the history table (see
 // base_group.h).
 //
-// - BaseReader holds the LMDB environments of one copy under one group map.
+// - BaseReader holds the manifest and the open groups of one copy (group_cache.h).
 // - BaseView holds the read transactions of one snapshot.
 // - BaseCursor iterates over the live rows of a view in key order.
 //
@@ -11,6 +11,11 @@
 // than the copy's last checkpoint and is not registered (snapshot_table.h). It fails with
 // Unavailable if the copy is being rebuilt or has not been checkpointed up to the start of the
 // recent layer (recent_layer.h), which holds the newer row versions.
+//
+// A group that checkpoints have not written lags behind the recent layer. It is read only if the
+// manifest vouches for it (manifest.h). A view loads a newer manifest when its own does not, which
+// is also how it learns of splits, merges and moves. The cost of a read depends only on the groups
+// that it touches.
 #pragma once
 
 #include <memory>
@@ -21,9 +26,10 @@
 #include "core/base/ids.h"
 #include "core/base/mutex.h"
 #include "core/base/status.h"
+#include "core/base/unique_fd.h"
 #include "storage/copy/format/row_value.h"
 #include "storage/copy/group/base_group.h"
-#include "storage/copy/group/group_map.h"
+#include "storage/copy/manifest/group_cache.h"
 #include "storage/lmdb/scan_ahead.h"
 #include "storage/lmdb/version_key.h"
 
@@ -37,42 +43,54 @@ class SnapshotRegistry {
   virtual bool Holds(Lsn lsn) const = 0;
 };
 
-/// Holds the LMDB environments of a base store's groups and opens them on demand. A process has one
-/// reader for each copy and group map. Thread-safe.
+/// Holds the manifest of a base store and opens its groups on demand. A process has one reader for
+/// each copy. Thread-safe.
 class BaseReader {
  public:
-  /// Returns true if a page of any open group could not be read and was replaced by zeros.
-  bool faulted() const;
-  /// Loads the group map of the base store in `directory`. No group is opened yet.
-  static StatusOr<std::shared_ptr<BaseReader>> Open(const std::string& directory);
+  static constexpr size_t kOpenGroupsMax = 512;
+  /// Loads the manifest of the base store in `directory`. No group is opened yet, and at most
+  /// `open_groups_max` stay open while no view uses them.
+  static StatusOr<std::shared_ptr<BaseReader>> Open(const std::string& directory,
+                                                    size_t open_groups_max = kOpenGroupsMax);
 
-  /// The environment and the table handles of an open group.
-  struct Group {
-    std::shared_ptr<LmdbEnv> env;
-    GroupTables tables;
-  };
-  const GroupMap& map() const { return map_; }
-  /// Returns the group at `index` in the map, and opens it on first use.
-  StatusOr<Group> OpenGroup(size_t index);
-  /// Returns a reader whose group map has at least `changes` changes. Returns Unavailable if the
-  /// map on disk is older than that.
-  StatusOr<std::shared_ptr<BaseReader>> Newer(uint64_t changes);
+  /// Returns true if a page of any open group could not be read and was replaced by zeros.
+  bool faulted() const { return cache_.faulted(); }
+  using Group = ReadableGroup;
+  /// Returns the group map as of Open().
+  const GroupMap& map() const { return opened_->map; }
+  /// Returns the group at `index` in map().
+  StatusOr<Group> OpenGroup(size_t index) { return cache_.Open(*opened_, index); }
+  /// Returns the bytes in use in all groups. For more groups than can be open, the figure is that
+  /// of the last checkpoint.
+  StatusOr<uint64_t> Bytes();
+  /// Adds up a figure of the newest manifest. Returns nullopt if all groups can be open, in which
+  /// case the caller should measure them.
+  std::optional<uint64_t> SumIfLarge(uint64_t GroupEntry::*figure);
 
  private:
-  std::string directory_;
-  GroupMap map_;
+  friend class BaseView;
+  BaseReader(std::string directory, size_t open_groups_max)
+      : directory_(std::move(directory)), cache_(directory_, open_groups_max) {}
+
+  std::shared_ptr<const Manifest> newest() const;
+  /// Returns a manifest that is newer than `known`, or Unavailable if there is none.
+  StatusOr<std::shared_ptr<const Manifest>> Newer(const Manifest& known);
+
+  const std::string directory_;
+  UniqueFd identity_;  // The open directory, which tells it from a base store that replaces it.
+  std::shared_ptr<const Manifest> opened_;
+  GroupCache cache_;
   mutable Mutex mutex_;
-  std::vector<Group> groups_ ABSL_GUARDED_BY(mutex_);  // `env` is null until the group is opened.
-  std::shared_ptr<BaseReader> newer_ ABSL_GUARDED_BY(mutex_);
+  std::shared_ptr<const Manifest> newest_ ABSL_GUARDED_BY(mutex_);
 };
 
 class BaseCursor;
 
 /// Reads a base store at one snapshot, with one read transaction for each group that it touches.
 ///
-/// If a group reports that the group map has changed, or is out of date because it was merged into
-/// another, the view switches to the new map. Its open transactions, and the string views that
-/// point into them, remain valid. Not thread-safe.
+/// If a group reports that the group map has changed, or is out of date, the view switches to a
+/// newer manifest. Its open transactions, and the string views that point into them, remain valid.
+/// Not thread-safe.
 class BaseView {
  public:
   BaseView(std::shared_ptr<BaseReader> reader, const SnapshotRegistry& snapshots)
@@ -100,21 +118,7 @@ class BaseView {
   /// PastView passes a null registry, because it checks the floor of the restore points instead.
   BaseView(std::shared_ptr<BaseReader> reader, const SnapshotRegistry* snapshots);
 
-  struct GroupView {
-    GroupId id;
-    BaseReader::Group group;
-    std::unique_ptr<LmdbReadTxn> txn;
-    MDB_cursor* history = nullptr;
-    /// The value of renewals_ when `txn` was last renewed.
-    uint64_t renewal = 0;
-    /// The value of renewals_ when `history` was last renewed.
-    uint64_t history_renewal = 0;
-    size_t state_of_txn = 0;  // The id of the transaction in which `state` was read.
-    GroupState state;
-
-    ~GroupView() { Close(); }
-    void Close();
-  };
+  using GroupView = GroupRead;
 
   /// The group in which a key is looked up.
   struct Place {
@@ -129,10 +133,13 @@ class BaseView {
   /// Opens or renews the transaction of a group. Returns null if the view's map is older than the
   /// map that the group was last written under.
   StatusOr<GroupView*> Touch(size_t index);
-  /// Switches to a newer group map after Touch() has returned no group, with the status `touched`.
-  /// Returns an error if there is no newer map or a new map would not help.
-  Status FollowMap(size_t index, const Status& touched);
-  const GroupMap& map() const { return reader_->map(); }
+  /// Switches to a newer manifest after Touch() has returned no group, with the status `touched`.
+  /// Returns an error if there is no newer manifest or it would not help.
+  Status FollowManifest(const Status& touched);
+  const GroupMap& map() const { return manifest_->map; }
+  /// Returns an error unless the group at `index`, which has this state, has all changes up to the
+  /// start of the recent layer.
+  Status CheckIsCurrent(size_t index, const GroupState& state) const;
   /// Returns an error if a group with this state cannot be read at the view's snapshot.
   Status Check(const GroupState& state) const;
   /// Decodes a stored row and finds the version that the snapshot sees. Returns false if the row
@@ -149,16 +156,19 @@ class BaseView {
                                    Lsn* older, StoredVersion* version);
 
   std::shared_ptr<BaseReader> reader_;
-  const SnapshotRegistry* snapshots_;               // Null in a PastView.
-  std::vector<std::unique_ptr<GroupView>> groups_;  // In the order of the group map.
-  // Groups that were merged into others. They stay readable until the next renewal. The objects are
-  // never freed before the view, because cursors point to them.
-  std::vector<std::unique_ptr<GroupView>> merged_groups_;
+  const SnapshotRegistry* snapshots_;  // Null in a PastView.
+  std::shared_ptr<const Manifest> manifest_;
+  /// Has a place for each group of the map. If all groups can stay open, the view keeps those that
+  /// it has used. Otherwise it returns them to the reader at the next renewal.
+  std::vector<std::unique_ptr<GroupView>> groups_;
+  std::vector<size_t> active_;  // The indexes of the groups whose transactions have not ended.
+  /// The groups of earlier layouts. They stay readable until the next renewal.
+  std::vector<std::unique_ptr<GroupView>> retired_;
   std::vector<BucketEntry> bucket_;
   Lsn snapshot_;
   Lsn covered_from_;
   bool reads_window_ = false;
-  uint64_t renewals_ = 0;
+  uint64_t renewals_ = 1;  // It is never 0, which stands for a transaction that has ended.
 };
 
 /// Iterates over the live rows of a view in key order. It must be destroyed before the view.

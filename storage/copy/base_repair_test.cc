@@ -222,6 +222,7 @@ class LostPagesTest : public BaseRepairTest {
     }
     intact_ = ReadFile(*store_);
     others_ = ReadFile(*other_);
+    manifest_ = store_->manifest();
     store_.reset();
     other_.reset();
   }
@@ -231,6 +232,7 @@ class LostPagesTest : public BaseRepairTest {
   }
   void WriteFile(const std::string& name, const std::string& bytes) const {
     std::ofstream(root_ / name + "/pg-1/data.mdb", std::ios::binary) << bytes;
+    ASSERT_TRUE(manifest_.Store(root_ / name).ok());
   }
 
   void Change(Lsn lsn, SeededRandom& random, int rows) {
@@ -318,6 +320,7 @@ class LostPagesTest : public BaseRepairTest {
   }
 
   std::string before_, intact_, others_;
+  Manifest manifest_;  // The manifest that goes with those files.
 };
 
 /// LMDB trusts its pages, so a corrupt page can cause anything, including a crash. In every case

@@ -1,188 +1,198 @@
-// Implements the methods of BaseStore that split and merge groups.
-#include <unistd.h>
-
+// Implements the methods of BaseStore that split, merge and move groups.
 #include <algorithm>
-#include <cerrno>
 
 #include "core/base/check.h"
+#include "core/base/disk/replace_file.h"
 #include "core/base/sim_hooks.h"
 #include "storage/copy/base_store.h"
-#include "storage/copy/split/group_changes.h"
 
 namespace sixfold::storage {
 
-std::vector<GroupChange> BaseStore::group_changes() const {
-  MutexLock lock(changes_mutex_);
-  return group_changes_;
-}
-
 bool BaseStore::has_pending_splits() const {
-  {
-    MutexLock lock(changes_mutex_);
-    if (!group_changes_.empty() || !obsolete_directories_.empty()) return true;
-  }
-  return std::any_of(groups_.begin(), groups_.end(),
-                     [](const auto& group) { return group->has_rows_beyond_end(); });
+  return !group_changes().empty() || !obsolete_.empty() ||
+         totals().with_rows_beyond_end.has_value();
 }
 
 bool BaseStore::can_advance_split() const {
-  {
-    MutexLock lock(changes_mutex_);
-    if (!obsolete_directories_.empty()) return true;
-    if (!group_changes_.empty() && AllGroupsApplied(group_changes_.front().lsn)) return true;
-  }
-  return std::any_of(groups_.begin(), groups_.end(),
-                     [](const auto& group) { return group->has_rows_beyond_end(); });
+  if (!obsolete_.empty() || totals().with_rows_beyond_end.has_value()) return true;
+  const std::vector<GroupChange> changes = group_changes();
+  return !changes.empty() && AllGroupsApplied(changes.front().lsn);
 }
 
 bool BaseStore::has_reclaimable_space() const {
-  return std::any_of(groups_.begin(), groups_.end(),
-                     [](const auto& group) { return group->has_reclaimable_space(); });
+  return totals().with_reclaimable_space.has_value();
 }
 
-Status BaseStore::ReplaceGroupChanges(std::vector<GroupChange> changes) {
-  RETURN_IF_ERROR(StoreGroupChanges(options_.directory, changes));
-  MutexLock lock(changes_mutex_);
-  group_changes_ = std::move(changes);
-  return OkStatus();
-}
-
-/// Makes the logged splits and merges durable. This precedes the checkpoint itself, after which the
-/// log that contains their records may be recycled.
-Status BaseStore::RecordGroupChanges(const std::vector<GroupChange>& logged, Lsn to) {
-  std::vector<GroupChange> all = group_changes();
-  const size_t before = all.size();
-  for (const GroupChange& change : logged) {
-    const bool known =
-        change.lsn <= applied_lsn() || std::find(all.begin(), all.end(), change) != all.end();
-    if (!known && change.lsn <= to) all.push_back(change);
-  }
-  return all.size() == before ? OkStatus() : ReplaceGroupChanges(std::move(all));
-}
-
-/// Returns true if all groups have the same applied LSN and it is at least `lsn`. Groups that a
+/// Returns true if the applied LSN is at least `lsn` and no group is ahead of it. Groups that a
 /// failed checkpoint left at different LSNs wait for the next checkpoint. This guarantees that no
 /// later checkpoint sees the record of the change again, so the change is made only once.
 bool BaseStore::AllGroupsApplied(Lsn lsn) const {
-  const Lsn applied = applied_lsn();
-  return applied >= lsn && std::all_of(groups_.begin(), groups_.end(), [&](const auto& group) {
-           return group->applied() == applied;
-         });
+  return applied_lsn() >= lsn && totals().highest <= applied_lsn();
 }
 
 StatusOr<size_t> BaseStore::SplitStep(size_t bytes) {
-  CHECK(!next_map_.has_value());
-  ASSIGN_OR_RETURN(const bool removed, RemoveObsoleteDirectory());
+  CHECK(!has_new_map());
+  RETURN_IF_ERROR(groups_->Settle());
+  ASSIGN_OR_RETURN(const bool removed, obsolete_.RemoveOne());
   if (removed) return 0;
-  for (const auto& group : groups_) {
-    if (group->has_rows_beyond_end()) return group->DeleteRowsBeyondEnd(bytes);
-  }
+  if (const auto index = totals().with_rows_beyond_end) return DeleteRowsBeyondEnd(*index, bytes);
   const std::vector<GroupChange> to_do = group_changes();
   if (to_do.empty()) return ReleaseFreeSpace();
   if (!AllGroupsApplied(to_do.front().lsn)) return 0;
   if (!map_.Allows(to_do.front())) {
     SIM_MARK("a split or merge has no effect");
-    RETURN_IF_ERROR(ReplaceGroupChanges({to_do.begin() + 1, to_do.end()}));
+    Manifest next = manifest();
+    next.changes.erase(next.changes.begin());
+    RETURN_IF_ERROR(groups_->Commit(std::move(next)));
     return 0;
   }
-  if (split_ != nullptr && split_->out_of_sync()) AbortSplit();
-  if (split_ == nullptr) RETURN_IF_ERROR(BeginSplit(to_do.front()));
-  auto copied = split_->Step(bytes);
+  if (split_.has_value() && split_->copy->out_of_sync()) AbortSplit();
+  if (!split_.has_value()) RETURN_IF_ERROR(BeginSplit(to_do.front()));
+  auto copied = split_->copy->Step(bytes);
   if (!copied.ok()) {
     AbortSplit();
-  } else if (split_->complete()) {
+  } else if (split_->copy->complete()) {
     RETURN_IF_ERROR(FinishSplit());
   }
   return copied;
 }
 
+StatusOr<size_t> BaseStore::DeleteRowsBeyondEnd(size_t index, size_t bytes) {
+  size_t deleted = 0;
+  RETURN_IF_ERROR(ChangeGroup(index, [&](BaseGroup& group) -> Status {
+    ASSIGN_OR_RETURN(deleted, group.DeleteRowsBeyondEnd(bytes));
+    return OkStatus();
+  }));
+  return deleted;
+}
+
+/// A reader may keep a group from releasing its pages, so every group gets its turn.
 StatusOr<size_t> BaseStore::ReleaseFreeSpace() {
-  for (const auto& group : groups_) {
-    if (group->has_reclaimable_space()) RETURN_IF_ERROR(group->ReleaseFreeSpace());
+  for (size_t i = totals().with_reclaimable_space.value_or(SIZE_MAX); i < map_.size(); ++i) {
+    if (!groups_->entry(i).has_reclaimable_space) continue;
+    RETURN_IF_ERROR(ChangeGroup(i, [](BaseGroup& group) {
+      return group.has_reclaimable_space() ? group.ReleaseFreeSpace() : OkStatus();
+    }));
   }
   return 0;
 }
 
-/// Completed changes stay in the file `splits` for a while, which is harmless because the map no
-/// longer allows them. A merge, however, may remove the group that a split created, and the split
-/// would then be repeated after a restart. The file is therefore rewritten before a merge.
 Status BaseStore::BeginSplit(const GroupChange& change) {
-  CHECK(split_ == nullptr);
+  CHECK(!split_.has_value());
   DCHECK(map_.Allows(change));
-  if (change.merges()) RETURN_IF_ERROR(ReplaceGroupChanges(group_changes()));
   const size_t index = map_.IndexOfGroup(change.group);
-  BaseGroup& from = *groups_[index];
-  if (change.merges()) {
-    split_ = GroupSplit::Merge(from, map_.group(index), *groups_[index - 1], change);
-    return OkStatus();
+  if (const GroupMove* const move = mover_.move()) {
+    const size_t moved = map_.IndexOfGroup(move->from().id());
+    if (moved == index || (change.merges() && moved + 1 == index)) {
+      SIM_MARK("a split or merge interrupts a move");
+      mover_.Abort();
+    }
   }
-  ASSIGN_OR_RETURN(split_, GroupSplit::Split(from, map_.group(index), change,
-                                             GroupDirectory(options_.directory, change.made()),
-                                             options_.volume, options_.map_bytes));
+  Split split;
+  ASSIGN_OR_RETURN(split.from, groups_->Write(index));
+  RETURN_IF_ERROR(
+      ChangeGroup(index, [&](BaseGroup& from) { return from.AdvanceTo(applied_lsn()); }));
+  RETURN_IF_ERROR(change.merges() ? PrepareMerge(index, change, &split)
+                                  : PrepareSplit(index, change, &split));
+  split_ = std::move(split);
+  return OkStatus();
+}
+
+Status BaseStore::PrepareMerge(size_t index, const GroupChange& change, Split* split) {
+  ASSIGN_OR_RETURN(split->merged_into, groups_->Write(index - 1));
+  RETURN_IF_ERROR(ChangeGroup(index - 1, [&](BaseGroup& into) {
+    RETURN_IF_ERROR(into.AdvanceTo(applied_lsn()));
+    return into.AddDeadPrefixesOf(*split->from);
+  }));
+  split->copy = GroupSplit::Merge(*split->from, map_.group(index), *split->merged_into, change);
+  return OkStatus();
+}
+
+Status BaseStore::PrepareSplit(size_t index, const GroupChange& change, Split* split) {
+  const GroupEntry source = groups_->entry(index);
+  split->made.mount = PlaceGroup(totals().usage, mover_.mounts(), source.bytes / 2);
+  ASSIGN_OR_RETURN(split->made_directory, mover_.MakeDirectory(change.made(), split->made));
+  auto copy = GroupSplit::Split(*split->from, map_.group(index), change, split->made_directory,
+                                options_.volume, options_.map_bytes);
+  if (!copy.ok()) obsolete_.Add(split->made_directory);
+  ASSIGN_OR_RETURN(split->copy, std::move(copy));
   return OkStatus();
 }
 
 /// Abandons the split or merge in progress. The rows that it has copied are removed before the next
 /// attempt.
 void BaseStore::AbortSplit() {
-  if (split_ != nullptr && split_->change().merges()) split_->into().MarkRowsBeyondEnd();
+  if (!split_.has_value()) return;
+  if (split_->merged_into == nullptr) {
+    obsolete_.Add(split_->made_directory);
+  } else {
+    split_->merged_into->MarkRowsBeyondEnd();
+    groups_->Refresh(*split_->merged_into).IgnoreError();  // The mark is recorded in any case.
+  }
   split_.reset();
 }
 
 /// Makes the new group map durable. If this fails, all of it is repeated.
 Status BaseStore::FinishSplit() {
-  RETURN_IF_ERROR(split_->Seal());
-  GroupMap next = map_.After(split_->change());
-  RETURN_IF_ERROR(next.Store(options_.directory));
-  next_map_ = std::move(next);
+  RETURN_IF_ERROR(split_->copy->Seal());
+  const GroupChange& change = split_->copy->change();
+  const size_t index = map_.IndexOfGroup(change.group);
+  Manifest next = manifest();
+  CHECK(next.changes.front() == change);
+  next.changes.erase(next.changes.begin());
+  next.map = map_.After(change);
+  const auto entry = next.groups.begin() + static_cast<ptrdiff_t>(index);
+  if (change.merges()) {
+    RETURN_IF_ERROR(DescribeGroup(*split_->merged_into, &next.groups[index - 1]));
+    next.groups.erase(entry);
+  } else {
+    RETURN_IF_ERROR(SyncDirectory(split_->made_directory));
+    RETURN_IF_ERROR(DescribeGroup(split_->copy->into(), &split_->made));
+    entry->has_rows_beyond_end = true;
+    next.groups.insert(std::next(entry), split_->made);
+  }
+  RETURN_IF_ERROR(next.ResolveMounts(mover_.mounts()));
+  RETURN_IF_ERROR(groups_->Store(&next, /*new_layout=*/true));
+  next_manifest_ = std::move(next);
   return OkStatus();
 }
 
 Status BaseStore::InstallMap() {
-  CHECK(next_map_.has_value() && split_ != nullptr);
-  const GroupChange change = split_->change();
-  const auto group = groups_.begin() + static_cast<ptrdiff_t>(map_.IndexOfGroup(change.group));
-  auto made = split_->TakeNewGroup();
+  CHECK(has_new_map() && split_.has_value());
+  const bool merges = split_->copy->change().merges();
+  const size_t index = map_.IndexOfGroup(split_->from->id());
+  if (merges) obsolete_.Add(manifest().DirectoryOf(directory(), index));
+  map_ = next_manifest_->map;
+  groups_->Install(*std::exchange(next_manifest_, std::nullopt));
   split_.reset();
-  map_ = *std::exchange(next_map_, std::nullopt);
-  if (change.merges()) {
-    SIM_MARK("groups are merged");
-    groups_.erase(group);
-  } else {
-    groups_.insert(std::next(group), std::move(made));
-  }
-  ConfigureGroups();
-  {
-    MutexLock lock(changes_mutex_);
-    CHECK(!group_changes_.empty() && group_changes_.front() == change);
-    group_changes_.erase(group_changes_.begin());
-    if (change.merges())
-      obsolete_directories_.push_back(GroupDirectory(options_.directory, change.group));
-  }
-  return change.merges() ? OkStatus()
-                         : groups_[map_.IndexOfGroup(change.group)]->CheckForRowsBeyondEnd();
+  if (!merges)
+    return ChangeGroup(index, [](BaseGroup& group) { return group.CheckForRowsBeyondEnd(); });
+  SIM_MARK("groups are merged");
+  return OkStatus();
 }
 
-/// Removes one obsolete directory, and returns false if there is none. Readers that have its files
-/// open can continue. The directory is renamed first, so that a late reader does not find it half
-/// deleted.
-StatusOr<bool> BaseStore::RemoveObsoleteDirectory() {
-  std::string directory;
-  {
-    MutexLock lock(changes_mutex_);
-    if (obsolete_directories_.empty()) return false;
-    directory = obsolete_directories_.back();
-  }
-  const std::string aside = options_.directory + "/gone";
-  if (directory != aside) {
-    RETURN_IF_ERROR(Wipe(aside));
-    if (::rename(directory.c_str(), aside.c_str()) != 0 && errno != ENOENT)
-      return ErrnoStatus(errno, "rename " + directory);
-  }
-  RETURN_IF_ERROR(Wipe(aside));
-  MutexLock lock(changes_mutex_);
-  obsolete_directories_.pop_back();
-  return true;
+bool BaseStore::UsesMount(const DataMount& mount) const {
+  const bool splits_into = split_.has_value() && split_->made.mount == mount.label;
+  return splits_into || mover_.destination() == mount.label ||
+         totals().usage.contains(mount.label) ||
+         obsolete_.AnyUnder(MountDirectory(options_, mount));
+}
+
+Status BaseStore::BeginMove(GroupId id, MountLabel to) {
+  if (split_.has_value())
+    return Unavailable("cannot move group {}: a split or merge is in progress", id);
+  return mover_.Begin(id, to);
+}
+
+StatusOr<MoveStep> BaseStore::AdvanceMove(size_t bytes) {
+  if (split_.has_value()) return MoveStep();
+  return mover_.Step(bytes);
+}
+
+Status BaseStore::SwitchGroups(const std::vector<GroupId>& ids, const GroupBuilder& build) {
+  CHECK(!has_new_map(), "InstallMap() must be called first");
+  AbortSplit();
+  return mover_.Switch(ids, build);
 }
 
 }  // namespace sixfold::storage

@@ -1,26 +1,45 @@
 #include "storage/copy/base_store.h"
 
-#include <lmdb.h>
-#include <unistd.h>
-
 #include <algorithm>
-#include <filesystem>
-#include <numeric>
 
-#include "core/base/bytes.h"
 #include "core/base/check.h"
-#include "core/base/checksum.h"
-#include "core/base/disk/file_system.h"
+#include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "storage/copy/base_files.h"
 #include "storage/copy/group/group_checkpoint.h"
 #include "storage/copy/group/logged_window_floor.h"
-#include "storage/copy/split/group_changes.h"
-#include "storage/lmdb/version_key.h"
+#include "storage/copy/manifest/staged_base.h"
 #include "storage/log/system_keys.h"
 #include "storage/recent/recent_layer.h"
 
 namespace sixfold::storage {
+namespace {
+
+constexpr size_t kTrimmedGroupsMax = 64;  // The groups that one checkpoint opens only to trim them.
+
+void RunInParallel(BackgroundWorker* worker, size_t count,
+                   const std::function<void(size_t)>& part) {
+  if (worker != nullptr) return worker->RunParts(count, part);
+  for (size_t i = 0; i < count; ++i) part(i);
+}
+
+/// Returns the indexes of some groups that have something to trim at `floor`, oldest first.
+std::vector<size_t> GroupsToTrim(const Manifest& manifest, Lsn floor) {
+  std::vector<size_t> indexes;
+  for (size_t i = 0; i < manifest.groups.size(); ++i) {
+    if (manifest.groups[i].untrimmed <= floor) indexes.push_back(i);
+  }
+  std::ranges::stable_sort(indexes, {}, [&](size_t i) { return manifest.groups[i].untrimmed; });
+  indexes.resize(std::min(indexes.size(), kTrimmedGroupsMax));
+  return indexes;
+}
+
+/// Returns the task of the group that a split or move is filling from the group with this range.
+GroupTask TaskOfTarget(const GroupSplit& copy, const GroupRange& source) {
+  return {.begin = copy.begin(), .end = copy.copied_end(), .dropped_end = source.end};
+}
+
+}  // namespace
 
 CheckpointFloors PrepareCheckpoint(RecentLayer& recent, Lsn to, uint64_t now_ns,
                                    uint64_t oldest_ns) {
@@ -35,129 +54,145 @@ CheckpointFloors PrepareCheckpoint(RecentLayer& recent, Lsn to, uint64_t now_ns,
   return floors;
 }
 
+BaseStore::BaseStore(BaseOptions options, std::shared_ptr<GroupTable> groups)
+    : options_(std::move(options)),
+      groups_(std::move(groups)),
+      map_(groups_->map()),
+      mover_(options_, *groups_, obsolete_) {}
+
 StatusOr<std::unique_ptr<BaseStore>> BaseStore::Open(const BaseOptions& options) {
-  std::unique_ptr<BaseStore> store(new BaseStore(options));
-  RETURN_IF_ERROR(CreateBaseIfAbsent(options));
-  ASSIGN_OR_RETURN(store->map_, GroupMap::Load(options.directory));
-  RETURN_IF_ERROR(CheckBaseFiles(options.directory, store->map_));
-  ASSIGN_OR_RETURN(std::vector<GroupChange> changes, LoadGroupChanges(options.directory));
-  while (!changes.empty() && !store->map_.Allows(changes.front()))
-    changes.erase(changes.begin());  // This change is already in the map.
-  {
-    MutexLock lock(store->changes_mutex_);
-    store->group_changes_ = std::move(changes);
-  }
-  (void)::unlink((options.directory + "/moments").c_str());  // Earlier releases wrote this file.
-  RETURN_IF_ERROR(store->FindObsoleteDirectories());
-  for (size_t i = 0; i < store->map_.size(); ++i) {
-    GroupId id = store->map_.group(i).id;
-    ASSIGN_OR_RETURN(auto group, BaseGroup::Open(GroupDirectory(options.directory, id), id,
-                                                 options.volume, options.map_bytes));
-    if (group->stored_map_changes() > store->map_.changes())
-      return Corrupt("{}/groups is older than group {}", options.directory, id);
-    store->groups_.push_back(std::move(group));
-  }
-  store->ConfigureGroups();
-  for (const auto& group : store->groups_) RETURN_IF_ERROR(group->CheckForRowsBeyondEnd());
+  ASSIGN_OR_RETURN(auto groups, OpenBaseFiles(options));
+  std::unique_ptr<BaseStore> store(new BaseStore(options, std::move(groups)));
+  RETURN_IF_ERROR(store->obsolete_.Find(options, store->manifest()));
   return store;
-}
-
-/// Finds the directories that a crash left behind: merged groups, targets of unfinished splits, and
-/// an unfinished import.
-Status BaseStore::FindObsoleteDirectories() {
-  MutexLock lock(changes_mutex_);
-  std::error_code error;
-  for (const auto& entry : std::filesystem::directory_iterator(options_.directory, error)) {
-    const std::string path = entry.path();
-    std::error_code unknown;
-    bool known = !entry.is_directory(unknown);
-    for (size_t i = 0; !known && i < map_.size(); ++i)
-      known = path == GroupDirectory(options_.directory, map_.group(i).id);
-    if (!known) obsolete_directories_.push_back(path);
-  }
-  const std::string import = ImportDirectory(options_.directory);
-  ASSIGN_OR_RETURN(const bool has_import, PathExists(import));
-  if (has_import) obsolete_directories_.push_back(import);
-  std::sort(obsolete_directories_.begin(), obsolete_directories_.end());
-  return error ? Internal("read {}: {}", options_.directory, error.message()) : OkStatus();
-}
-
-void BaseStore::ConfigureGroups() {
-  CHECK_EQ(groups_.size(), map_.size());
-  for (size_t i = 0; i < groups_.size(); ++i) {
-    groups_[i]->SetMapPosition(map_.changes(), map_.group(i).end);
-    groups_[i]->set_memory_bytes_max(options_.memory_bytes / groups_.size());
-  }
-}
-
-void BaseStore::SetLowOnSpace(bool low) {
-  for (const auto& group : groups_) group->set_low_on_space(low);
 }
 
 Status BaseStore::Wipe(const std::string& directory) { return RemoveDirectoryTree(directory); }
 
-Lsn BaseStore::applied_lsn() const {
-  Lsn lowest = kMaxLsn;
-  for (const auto& group : groups_) lowest = std::min(lowest, group->applied());
-  return lowest;
+std::string BaseStore::ImportDirectory(const std::string& directory) {
+  return StagedBase::StagingDirectory(directory);
 }
 
-Lsn BaseStore::floor() const {
-  Lsn highest;
-  for (const auto& group : groups_) highest = std::max(highest, group->floor());
-  return highest;
+Status BaseStore::ChangeGroup(size_t index, const std::function<Status(BaseGroup&)>& change) {
+  ASSIGN_OR_RETURN(const auto group, groups_->Write(index));
+  Status status = change(*group);
+  status.Update(groups_->Refresh(*group));
+  return status;
 }
 
-/// The part of a checkpoint that goes to one group.
-struct BaseStore::GroupTask {
-  BaseGroup* group;
-  std::string_view begin;
-  std::string_view end;
-  StatusOr<CheckpointResult> result = CheckpointResult();
-
-  StatusOr<CheckpointResult> Apply(CheckpointBatch& batch, Lsn to,
-                                   const CheckpointFloors& floors) const;
-};
-
-StatusOr<CheckpointResult> BaseStore::GroupTask::Apply(CheckpointBatch& batch, Lsn to,
-                                                       const CheckpointFloors& floors) const {
-  ASSIGN_OR_RETURN(const auto checkpoint, group->BeginCheckpoint(to, floors));
-  for (const DroppedPrefix& dropped : batch.dropped())
-    RETURN_IF_ERROR(checkpoint->AddDeadPrefix(dropped));
-  ASSIGN_OR_RETURN(const auto keys, batch.Keys(begin, end));
-  std::string_view key;
-  std::vector<CheckpointVersion> versions;
-  while (true) {
-    ASSIGN_OR_RETURN(const bool more, keys->Next(&key, &versions));
-    if (!more) return checkpoint->Finish();
-    DCHECK(key >= begin);
-    RETURN_IF_ERROR(checkpoint->Apply(key, versions));
+/// Adds to the changed groups those with obsolete history, and those of the split in progress,
+/// which must stay at the same LSN.
+StatusOr<BaseStore::GroupTasks> BaseStore::PlanGroupTasks(CheckpointBatch& batch, Lsn to,
+                                                          const CheckpointFloors& floors) {
+  ASSIGN_OR_RETURN(GroupTasks tasks, PlanCheckpoint(map_, batch));
+  const auto include = [&](size_t i) -> GroupTask& {
+    return tasks.try_emplace(i, GroupTask::Of(map_.group(i))).first->second;
+  };
+  for (const size_t i : GroupsToTrim(manifest(), floors.Lowest(to))) include(i);
+  if (split_.has_value()) {
+    const size_t from = map_.IndexOfGroup(split_->from->id());
+    include(from);
+    if (split_->merged_into != nullptr) {
+      GroupTask& into = include(from - 1);
+      into.end = split_->copy->copied_end();
+      into.dropped_end = map_.group(from).end;
+    }
   }
-}
-
-std::vector<BaseStore::GroupTask> BaseStore::PlanGroupTasks(Lsn to) {
-  std::vector<GroupTask> tasks;
-  for (size_t i = 0; i < groups_.size(); ++i) {
-    const GroupRange& range = map_.group(i);
-    if (groups_[i]->applied() < to) tasks.push_back({groups_[i].get(), range.begin, range.end});
-  }
-  if (split_ == nullptr) return tasks;
-  BaseGroup& into = split_->into();
-  if (!split_->change().merges() && into.applied() < to) {
-    tasks.push_back({&into, split_->begin(), split_->copied_end()});
-  }
-  for (GroupTask& task : tasks) {
-    if (task.group == &into) task.end = split_->copied_end();
-  }
+  std::erase_if(tasks, [&](const auto& task) { return groups_->entry(task.first).written >= to; });
   return tasks;
 }
 
-BaseGroup& BaseStore::window_group() const { return *groups_[map_.IndexOf(kWindowFloorKey)]; }
+/// Makes the logged splits and merges durable, because the log that contains their records may be
+/// recycled after the checkpoint. Marks the groups to be written, if the manifest requires it.
+Status BaseStore::RecordIntent(const GroupTasks& tasks, const std::vector<GroupChange>& logged,
+                               Lsn to) {
+  Manifest next = manifest();
+  const size_t before = next.changes.size();
+  for (const GroupChange& change : logged) {
+    const bool known = change.lsn <= applied_lsn() || std::ranges::count(next.changes, change) > 0;
+    if (!known && change.lsn <= to) next.changes.push_back(change);
+  }
+  if (next.changes.size() == before && (!next.marks_writes || tasks.empty())) return OkStatus();
+  for (const auto& [index, task] : tasks) next.groups[index].writing = true;
+  return groups_->Commit(std::move(next));
+}
+
+StatusOr<CheckpointResult> BaseStore::RunGroupTasks(const GroupTasks& tasks, CheckpointBatch& batch,
+                                                    Lsn to, const CheckpointFloors& floors,
+                                                    BackgroundWorker* worker) {
+  const Lsn from = applied_lsn();
+  const std::vector<std::pair<size_t, GroupTask>> list(tasks.begin(), tasks.end());
+  const bool has_new_group =
+      split_.has_value() && split_->merged_into == nullptr && split_->copy->into().applied() < to;
+  std::vector<CheckpointResult> results(list.size() + has_new_group);
+  std::vector<Status> statuses(results.size());
+  RunInParallel(worker, results.size(), [&](size_t i) {
+    const auto apply = [&](const GroupTask& task, BaseGroup& group) -> Status {
+      ASSIGN_OR_RETURN(results[i], task.Apply(group, batch, from, to, floors));
+      return OkStatus();
+    };
+    statuses[i] =
+        i < list.size()
+            ? ChangeGroup(list[i].first, std::bind_front(apply, list[i].second))
+            : apply(TaskOfTarget(*split_->copy, map_.group(map_.IndexOfGroup(split_->from->id()))),
+                    split_->copy->into());
+  });
+  CheckpointResult total;
+  for (size_t i = 0; i < results.size(); ++i) {
+    RETURN_IF_ERROR(statuses[i]);
+    total.rows_written += results[i].rows_written;
+    total.rows_lost += results[i].rows_lost;
+    total.history_written += results[i].history_written;
+    total.trimmed += results[i].trimmed;
+  }
+  return total;
+}
+
+/// Writes the checkpoint to the target of the move, if the source has taken it. The move therefore
+/// survives checkpoints that fail because the disk of the source is full.
+void BaseStore::CheckpointMove(CheckpointBatch& batch, Lsn to, const CheckpointFloors& floors) {
+  const GroupMove* const move = mover_.move();
+  if (move == nullptr || move->from().applied() != to || !move->copy().out_of_sync()) return;
+  SIM_MARK("a checkpoint reaches a group that is being moved");
+  GroupTask task = TaskOfTarget(move->copy(), map_.group(map_.IndexOfGroup(move->from().id())));
+  if (SIM_BROKEN(kMoveMissesCheckpoint)) task.begin = task.end = "\xff\xff";
+  const auto applied = task.Apply(move->copy().into(), batch, applied_lsn(), to, floors);
+  if (applied.ok()) return;
+  log::Warning("{}: cannot write to the destination of group {}: {}; the move starts over",
+               directory(), move->from().id(), ToString(applied.status()));
+  mover_.Abort();
+}
+
+Status BaseStore::RecordCheckpoint(Lsn to) {
+  Manifest next = manifest();
+  next.clean_through = std::max(next.clean_through, to);
+  for (GroupEntry& group : next.groups) group.writing = false;
+  return groups_->Commit(std::move(next));
+}
+
+GroupTable::Group BaseStore::WindowGroup() const {
+  return OpenGroup(map_.IndexOf(kWindowFloorKey));
+}
+
+Lsn BaseStore::window_floor() const {
+  const auto group = WindowGroup();
+  return group.ok() ? (*group)->window_floor() : applied_lsn();
+}
+
+Status BaseStore::MarkWindowLost() {
+  return ChangeGroup(map_.IndexOf(kWindowFloorKey), [this](BaseGroup& group) {
+    RETURN_IF_ERROR(group.AdvanceTo(applied_lsn()));
+    return group.RaiseWindowFloor(group.applied());
+  });
+}
 
 /// After an interrupted checkpoint, other groups may hold a window that starts above the applied
-/// LSN of the window group.
+/// LSN of the window group. If that group cannot be opened, everything is retained.
 CheckpointFloors BaseStore::WithWindow(CheckpointFloors floors) const {
-  floors.window = std::min(window_group().logged_window_floor(), window_group().applied());
+  const auto group = WindowGroup();
+  floors.window = group.ok()
+                      ? std::min((*group)->logged_window_floor(), AppliedLsnOf(kWindowFloorKey))
+                      : Lsn(0);
   return floors;
 }
 
@@ -165,101 +200,113 @@ StatusOr<CheckpointResult> BaseStore::Checkpoint(CheckpointBatch& batch, Lsn to,
                                                  const CheckpointFloors& floors,
                                                  BackgroundWorker* worker) {
   DCHECK(std::is_sorted(floors.snapshots.begin(), floors.snapshots.end()));
-  CHECK(!next_map_.has_value(), "InstallMap() must be called first");
-  RETURN_IF_ERROR(RecordGroupChanges(batch.group_changes(), to));
-  if (split_ != nullptr && split_->out_of_sync()) AbortSplit();
+  CHECK(!has_new_map(), "InstallMap() must be called first");
+  if (to <= applied_lsn()) return CheckpointResult();
+  RETURN_IF_ERROR(groups_->Settle());
+  if (split_.has_value() && split_->copy->out_of_sync()) AbortSplit();
+  if (mover_.move() != nullptr && mover_.move()->copy().out_of_sync()) mover_.Abort();
+  ASSIGN_OR_RETURN(const auto window_group, WindowGroup());
   CheckpointFloors window_floors = floors;
   ASSIGN_OR_RETURN(window_floors.window,
- LoggedWindowFloorAfter(batch, to, window_group().logged_window_floor()));
-  std::vector<GroupTask> tasks = PlanGroupTasks(to);
-  const auto take = [&](size_t i) { tasks[i].result = tasks[i].Apply(batch, to, window_floors); };
-  if (worker != nullptr) {
-    worker->RunParts(tasks.size(), take);
-  } else {
-    for (size_t i = 0; i < tasks.size(); ++i) take(i);
-  }
-  CheckpointResult total;
-  for (const GroupTask& task : tasks) {
-    RETURN_IF_ERROR(task.result.status());
-    total.rows_written += task.result->rows_written;
-    total.rows_lost += task.result->rows_lost;
-    total.history_written += task.result->history_written;
-    total.trimmed += task.result->trimmed;
-  }
-  if (total.rows_lost > 0) RETURN_IF_ERROR(MarkWindowLost());
-  return total;
+                   LoggedWindowFloorAfter(batch, to, window_group->logged_window_floor()));
+  ASSIGN_OR_RETURN(const GroupTasks tasks, PlanGroupTasks(batch, to, window_floors));
+  RETURN_IF_ERROR(RecordIntent(tasks, batch.group_changes(), to));
+  auto result = RunGroupTasks(tasks, batch, to, window_floors, worker);
+  CheckpointMove(batch, to, window_floors);
+  RETURN_IF_ERROR(result.status());
+  const Status recorded = RecordCheckpoint(to);
+  // If every group has the checkpoint, a disk that has no room for the manifest can recycle its
+  // log.
+  if (absl::IsResourceExhausted(recorded)) groups_->AdvanceToLowestGroup();
+  RETURN_IF_ERROR(recorded);
+  if (result->rows_lost > 0) RETURN_IF_ERROR(MarkWindowLost());
+  return result;
 }
 
 bool BaseStore::HasUntrimmed(const CheckpointFloors& floors) const {
-  const CheckpointFloors window_floors = WithWindow(floors);
-  return std::any_of(groups_.begin(), groups_.end(), [&](const auto& group) {
-    return group->untrimmed() <= window_floors.Lowest(group->applied());
-  });
+  const Lsn untrimmed = totals().untrimmed;
+  return untrimmed <= applied_lsn() && untrimmed <= WithWindow(floors).Lowest(applied_lsn());
 }
 
 /// Trims by running empty checkpoints.
 Status BaseStore::TrimMore(const CheckpointFloors& floors, BackgroundWorker& worker) {
+  RETURN_IF_ERROR(groups_->Settle());
   const CheckpointFloors window_floors = WithWindow(floors);
-  std::vector<BaseGroup*> groups;
-  for (const auto& group : groups_) {
-    if (group->untrimmed() <= window_floors.Lowest(group->applied())) groups.push_back(group.get());
-  }
-  std::vector<Status> results(groups.size());
-  worker.RunParts(groups.size(), [&](size_t i) {
-    auto checkpoint = groups[i]->BeginCheckpoint(groups[i]->applied(), window_floors);
-    results[i] = checkpoint.ok() ? (*checkpoint)->Finish().status() : checkpoint.status();
+  const std::vector<size_t> indexes = GroupsToTrim(manifest(), window_floors.Lowest(applied_lsn()));
+  std::vector<Status> results(indexes.size());
+  worker.RunParts(indexes.size(), [&](size_t i) {
+    results[i] = ChangeGroup(indexes[i], [&](BaseGroup& group) -> Status {
+      const Lsn to = std::max(group.applied(), applied_lsn());
+      ASSIGN_OR_RETURN(const auto checkpoint, group.BeginCheckpoint(to, window_floors));
+      return checkpoint->Finish().status();
+    });
   });
+  // A group that was behind has advanced without a change of its rows. So does its copy.
+  const GroupMove* const move = mover_.move();
+  if (move != nullptr && !move->copy().into().AdvanceTo(move->from().applied()).ok())
+    mover_.Abort();
   for (const Status& result : results) RETURN_IF_ERROR(result);
   return OkStatus();
 }
 
+/// The floor in the manifest covers all groups that are not ahead of the applied LSN, so a large
+/// base store does not have to write each of them.
 Status BaseStore::RaiseFloor() {
-  for (const auto& group : groups_) RETURN_IF_ERROR(group->RaiseFloor(group->applied()));
-  return OkStatus();
+  RETURN_IF_ERROR(groups_->Settle());
+  const bool each = map_.size() <= options_.open_groups_max;
+  for (size_t i = 0; i < map_.size(); ++i) {
+    if (!each && groups_->entry(i).written <= applied_lsn()) continue;
+    RETURN_IF_ERROR(
+        ChangeGroup(i, [](BaseGroup& group) { return group.RaiseFloor(group.applied()); }));
+  }
+  if (each) return OkStatus();
+  Manifest next = manifest();
+  next.floor = applied_lsn();
+  return groups_->Commit(std::move(next));
 }
 
 Lsn BaseStore::AppliedLsnOf(std::string_view key) const {
-  return groups_[map_.IndexOf(key)]->applied();
+  return groups_->AppliedLsnOf(map_.IndexOf(key));
 }
 
 StatusOr<bool> BaseStore::GetNewest(std::string_view key, std::string* value) const {
-  return groups_[map_.IndexOf(key)]->GetNewest(key, value);
+  ASSIGN_OR_RETURN(const auto group, OpenGroup(map_.IndexOf(key)));
+  return group->GetNewest(key, value);
 }
 
 StatusOr<uint64_t> BaseStore::RangeHash(Lsn at) const {
+  const Lsn highest = std::max(applied_lsn(), totals().highest);
+  if (applied_lsn() != at || highest != at) {
+    return FailedPrecondition("cannot compute the hash at LSN {}: the base store is at LSN {}", at,
+                              applied_lsn() != at ? applied_lsn() : highest);
+  }
   uint64_t hash = 0;
-  for (const auto& group : groups_) {
-    if (group->applied() != at) {
-      return FailedPrecondition("cannot compute the hash at LSN {}: the base store is at LSN {}",
-                                at, group->applied());
-    }
+  for (size_t i = 0; i < map_.size(); ++i) {
+    ASSIGN_OR_RETURN(const auto group, OpenGroup(i));
     ASSIGN_OR_RETURN(hash, group->Hash(hash));
   }
   return hash;
 }
 
 Status BaseStore::Verify() const {
-  for (const auto& group : groups_) RETURN_IF_ERROR(group->Verify());
+  for (size_t i = 0; i < map_.size(); ++i) {
+    ASSIGN_OR_RETURN(const auto group, OpenGroup(i));
+    RETURN_IF_ERROR(group->Verify());
+  }
   return OkStatus();
 }
 
-StatusOr<uint64_t> BaseStore::Bytes() const {
-  ASSIGN_OR_RETURN(const auto groups, BytesOfGroups());
-  return std::accumulate(groups.begin(), groups.end(), uint64_t{0});
-}
+StatusOr<uint64_t> BaseStore::Bytes() const { return totals().bytes; }
 
 StatusOr<std::vector<uint64_t>> BaseStore::BytesOfGroups() const {
   std::vector<uint64_t> bytes;
-  for (const auto& group : groups_) {
-    ASSIGN_OR_RETURN(const size_t one, group->Bytes());
-    bytes.push_back(one);
-  }
+  for (const GroupEntry& group : manifest().groups) bytes.push_back(group.bytes);
   return bytes;
 }
 
 std::vector<std::shared_ptr<LmdbEnv>> BaseStore::Envs() const {
   std::vector<std::shared_ptr<LmdbEnv>> envs;
-  for (const auto& group : groups_) {
+  for (const auto& group : groups_->OpenGroups()) {
     if (auto env = group->Env(); env.ok()) envs.push_back(std::move(*env));
   }
   return envs;
@@ -267,19 +314,25 @@ std::vector<std::shared_ptr<LmdbEnv>> BaseStore::Envs() const {
 
 Status BaseStore::ReplaceRows(std::string_view begin, std::string_view end,
                               std::string_view chunk) {
-  CHECK(!next_map_.has_value(), "InstallMap() must be called first");
-  AbortSplit();  // It may have copied the rows that are replaced here, so it must restart.
+  CHECK(!has_new_map(), "InstallMap() must be called first");
+  RETURN_IF_ERROR(groups_->Settle());
+  // They may have copied the rows that are replaced here, so they must restart.
+  AbortSplit();
+  mover_.Abort();
   ASSIGN_OR_RETURN(const auto rows, RowsOfChunk(chunk));
   RETURN_IF_ERROR(MarkWindowLost());
   auto next = rows.begin();
   for (size_t i = map_.IndexOf(begin); i < map_.size(); ++i) {
-    const GroupRange& group = map_.group(i);
-    if (!end.empty() && group.begin >= end) break;
+    const GroupRange& range = map_.group(i);
+    if (!end.empty() && range.begin >= end) break;
     std::vector<BaseGroup::ImportedRow> part;
-    for (; next != rows.end() && (group.end.empty() || next->key < group.end); ++next)
+    for (; next != rows.end() && (range.end.empty() || next->key < range.end); ++next)
       part.push_back(*next);
-    RETURN_IF_ERROR(groups_[i]->ReplaceRows(std::max<std::string_view>(begin, group.begin),
-                                            LowerEnd(end, group.end), part));
+    RETURN_IF_ERROR(ChangeGroup(i, [&](BaseGroup& group) {
+      RETURN_IF_ERROR(group.AdvanceTo(applied_lsn()));  // The floors must rise that far.
+      return group.ReplaceRows(std::max<std::string_view>(begin, range.begin),
+                               LowerEnd(end, range.end), part);
+    }));
   }
   return OkStatus();
 }

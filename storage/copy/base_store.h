@@ -1,14 +1,15 @@
-// The base store is the durable, ordered row store of one copy. It consists of a group map and one
-// LMDB environment for each protection group. A protection group is a key range, and the group map
-// lists these ranges. Checkpoints write committed changes into the base store in bulk.
+// The base store is the durable, ordered row store of one copy. It consists of a manifest and one
+// LMDB environment for each protection group. A protection group is a key range. The manifest lists
+// these ranges and the mount that holds each (manifest.h). Checkpoints write committed changes into
+// the base store in bulk. Groups are opened on demand (group_table.h).
 //
 // Threads: the storage daemon of the AZ writes it from one thread at a time, which is a background
 // thread because a checkpoint syncs to disk. The LSN accessors and GetNewest() may be called from
 // any thread. "Home thread" means the thread of the daemon's event loop.
 //
-// Durability: a checkpoint is durable when it returns. The applied LSN of the copy is the lowest
-// applied LSN of its groups. A checkpoint that was interrupted between groups is repeated, and the
-// groups that already have it skip it.
+// Durability: a checkpoint is durable when it returns. It writes only the groups that have changed,
+// and then advances the applied LSN in the manifest. A checkpoint that was interrupted before that
+// is repeated, and the groups that already have it skip it.
 #pragma once
 
 #include <functional>
@@ -18,13 +19,13 @@
 #include <vector>
 
 #include "core/base/ids.h"
-#include "core/base/mutex.h"
 #include "core/base/runtime/background_worker.h"
 #include "core/base/status.h"
-#include "core/base/uuid.h"
 #include "storage/copy/checkpoint/checkpoint_batch.h"
 #include "storage/copy/group/base_group.h"
-#include "storage/copy/group/group_map.h"
+#include "storage/copy/manifest/checkpoint_plan.h"
+#include "storage/copy/manifest/group_mover.h"
+#include "storage/copy/manifest/group_table.h"
 #include "storage/copy/split/group_split.h"
 
 namespace sixfold::storage {
@@ -36,18 +37,6 @@ namespace sixfold::storage {
 CheckpointFloors PrepareCheckpoint(RecentLayer& recent, Lsn to, uint64_t now_ns = 0,
                                    uint64_t oldest_ns = 0);
 
-/// The options for opening a base store.
-struct BaseOptions {
-  std::string directory;  // Created if it does not exist.
-  Uuid volume;
-  // The address space mapped for each group; a process has 128 TiB in all. It is far above the
-  // largest size limit of a group, so that a group can keep growing while it waits to be split.
-  size_t map_bytes = size_t{64} << 30;
-  /// The memory that all groups together may hold between checkpoints.
-  size_t memory_bytes = size_t{512} << 20;
-  std::vector<std::string> split_keys;  // The group boundaries of a new base store.
-};
-
 class BaseExport;
 class GroupCheck;
 
@@ -55,24 +44,31 @@ class GroupCheck;
 class BaseStore {
  public:
   /// Opens the base store, or creates it empty at LSN 0 if it has no files at all. Returns DataLoss
-  /// if some of its files are missing or corrupt.
+  /// if some of its files are missing or corrupt, Unavailable if a mount that holds groups is not
+  /// among the options, and FailedPrecondition if it belongs to another volume. The files of an
+  /// older release are upgraded.
   static StatusOr<std::unique_ptr<BaseStore>> Open(const BaseOptions& options);
-  /// Deletes a base store from disk. It must not be open for writing.
+  /// Deletes the directory of a base store, which must not be open for writing. Its groups on other
+  /// mounts are deleted when the next base store is created in its place.
   static Status Wipe(const std::string& directory);
   /// Returns the directory in which an imported base store is built before it replaces the one in
   /// `directory` (see base_image.h).
-  static std::string ImportDirectory(const std::string& directory) { return directory + ".import"; }
+  static std::string ImportDirectory(const std::string& directory);
 
   const std::string& directory() const { return options_.directory; }
-  /// Returns the lowest applied LSN of all groups.
-  Lsn applied_lsn() const;
+  /// Returns the LSN up to which all groups are current.
+  Lsn applied_lsn() const { return groups_->applied(); }
   /// Returns the applied LSN of the group that holds `key`. It is above applied_lsn() if a
   /// checkpoint was interrupted after it had committed that group.
   Lsn AppliedLsnOf(std::string_view key) const;
   /// Returns the highest floor of all groups. A floor is the lowest LSN at which a snapshot can
   /// still be read.
-  Lsn floor() const;
+  Lsn floor() const { return groups_->totals().floor; }
   const GroupMap& map() const { return map_; }
+  /// Returns a copy of the manifest. Any thread.
+  Manifest manifest() const { return groups_->manifest(); }
+  /// Returns figures about all groups, without opening any. Any thread.
+  GroupTotals totals() const { return groups_->totals(); }
 
   /// Writes a batch that covers (applied_lsn(), to] to the base store, and records the splits and
   /// merges in it. Versions that a group has already applied are skipped. If `worker` is not null,
@@ -95,16 +91,16 @@ class BaseStore {
 
   /// Returns the lowest LSN at which this copy can read the backtrack window. Must not run
   /// concurrently with a checkpoint.
-  Lsn window_floor() const { return window_group().window_floor(); }
+  Lsn window_floor() const;
   /// Tells readers that this copy lacks history before its applied LSN. Must not run concurrently
   /// with a checkpoint.
-  Status MarkWindowLost() { return window_group().RaiseWindowFloor(window_group().applied()); }
+  Status MarkWindowLost();
 
   // A split or merge is carried out after the checkpoint that contains its log record (see
   // group_split.h). Once none is pending, the group map is determined by the log alone.
 
   /// Returns the pending splits and merges, in log order. Any thread.
-  std::vector<GroupChange> group_changes() const;
+  std::vector<GroupChange> group_changes() const { return groups_->changes(); }
   /// Returns true if a split or merge is pending, or an earlier one has left rows or directories to
   /// remove. Home thread.
   bool has_pending_splits() const;
@@ -115,88 +111,129 @@ class BaseStore {
   /// when it has nothing else to do. Home thread.
   bool has_reclaimable_space() const;
   /// Makes the groups return even small amounts of free pages to the file system. Home thread.
-  void SetLowOnSpace(bool low);
+  void SetLowOnSpace(bool low) { groups_->SetLowOnSpace(low); }
   /// Advances the pending split or merge by copying or removing about `bytes` of rows. Returns the
   /// number of bytes processed. Runs on a background thread, and not concurrently with a
   /// checkpoint.
   StatusOr<size_t> SplitStep(size_t bytes);
   /// Returns true if the last SplitStep() has changed the group map on disk. InstallMap() must then
   /// be called before any other operation.
-  bool has_new_map() const { return next_map_.has_value(); }
+  bool has_new_map() const { return next_manifest_.has_value(); }
   /// Switches to the group map that SplitStep() has stored. Readers must then reopen the base
-  /// store. Home thread only, because a group may be destroyed.
+  /// store. Home thread only, because map() changes.
   Status InstallMap();
-  /// Returns the group at `index` in the map. Home thread.
-  BaseGroup& group(size_t index) const { return *groups_[index]; }
+  /// Returns the group at `index` in the map, for reading. It stays open while the pointer is held.
+  StatusOr<std::shared_ptr<BaseGroup>> OpenGroup(size_t index) const {
+    return groups_->Read(index);
+  }
   /// Returns the bytes in use in each group, in the order of the map.
   StatusOr<std::vector<uint64_t>> BytesOfGroups() const;
+
+  // Moves and switches give groups new directories with the same contents (group_mover.h). They run
+  // on a background thread, and not concurrently with a checkpoint. Readers follow by themselves,
+  // but hold on to the old files until they reopen the base store. SplitStep() removes those files.
+
+  /// Replaces the list of mounts. A mount for which UsesMount() is true must stay. Any thread.
+  void SetMounts(std::vector<DataMount> mounts) { mover_.SetMounts(std::move(mounts)); }
+  /// Returns true if the base store has files of groups on the mount. Home thread, while no split
+  /// step or move step is running.
+  bool UsesMount(const DataMount& mount) const;
+  /// Starts to move a group to `to`, which may be its present mount. Returns Unavailable while a
+  /// split or merge is in progress.
+  Status BeginMove(GroupId id, MountLabel to);
+  /// Advances the move in progress by about `bytes`, or starts the next move that the mounts call
+  /// for. It does nothing while a split or merge is in progress. An error abandons the move.
+  StatusOr<MoveStep> AdvanceMove(size_t bytes);
+  /// Returns true while a move is in progress. Any thread.
+  bool moving() const { return mover_.destination().has_value(); }
+  /// Durably switches all of these groups, or none, to the directories that `build` fills. A split,
+  /// merge or move in progress starts over.
+  Status SwitchGroups(const std::vector<GroupId>& ids, const GroupBuilder& build);
 
   /// Stores the newest value of `key` in `*value`. Returns false if there is no such row.
   StatusOr<bool> GetNewest(std::string_view key, std::string* value) const;
   /// Returns an XXH3 hash of all live rows, which does not depend on the group boundaries. Returns
-  /// FailedPrecondition unless every group has applied exactly `at`.
+  /// FailedPrecondition unless every group is current up to exactly `at`.
   StatusOr<uint64_t> RangeHash(Lsn at) const;
   /// Reads the whole base store and returns an error if anything is corrupt (see
   /// BaseGroup::Verify).
   Status Verify() const;
   /// Returns the bytes in use in all groups.
   StatusOr<uint64_t> Bytes() const;
-  /// Returns the LMDB environments of the groups, omitting those that cannot be opened.
+  /// Returns the LMDB environments of the groups that are open.
   std::vector<std::shared_ptr<LmdbEnv>> Envs() const;
 
   /// Returns a consistent view of all rows, which later checkpoints do not change. Returns
-  /// Unavailable if a checkpoint has committed only some of the groups.
-  StatusOr<std::unique_ptr<BaseExport>> Export() const;
+  /// Unavailable if a checkpoint has committed only some of its groups. `with_metas` is for images.
+  StatusOr<std::unique_ptr<BaseExport>> Export(bool with_metas = false) const;
   /// Replaces the rows in [begin, end) with those of `chunk`, which must come from an export at
   /// applied_lsn(). Each bound is empty or a result of RangeEnd(). Returns DataLoss if the page
   /// structure is corrupt as well as the rows. Must not run concurrently with a checkpoint.
   Status ReplaceRows(std::string_view begin, std::string_view end, std::string_view chunk);
 
  private:
-  explicit BaseStore(BaseOptions options) : options_(std::move(options)) {}
+  BaseStore(BaseOptions options, std::shared_ptr<GroupTable> groups);
 
-  struct GroupTask;
-  std::vector<GroupTask> PlanGroupTasks(Lsn to);
-  /// Returns the group that holds the logged window floor. Its own window floor is that of the copy.
-  BaseGroup& window_group() const;
+  /// A split or merge in progress, and the existing groups that it keeps open.
+  struct Split {
+    std::shared_ptr<BaseGroup> from;
+    std::shared_ptr<BaseGroup> merged_into;  // Null in a split.
+    GroupEntry made;                         // The place of the group that a split creates.
+    std::string made_directory;
+    std::unique_ptr<GroupSplit> copy;
+  };
+  using GroupTasks = std::map<size_t, GroupTask>;
+
+  /// Calls `change` with a group, and updates the group's entry in memory.
+  Status ChangeGroup(size_t index, const std::function<Status(BaseGroup&)>& change);
+  StatusOr<GroupTasks> PlanGroupTasks(CheckpointBatch& batch, Lsn to,
+                                      const CheckpointFloors& floors);
+  Status RecordIntent(const GroupTasks& tasks, const std::vector<GroupChange>& logged, Lsn to);
+  StatusOr<CheckpointResult> RunGroupTasks(const GroupTasks& tasks, CheckpointBatch& batch, Lsn to,
+                                           const CheckpointFloors& floors,
+                                           BackgroundWorker* worker);
+  void CheckpointMove(CheckpointBatch& batch, Lsn to, const CheckpointFloors& floors);
+  Status RecordCheckpoint(Lsn to);
+  /// Returns the group that holds the logged window floor. Its own window floor is that of the
+  /// copy.
+  GroupTable::Group WindowGroup() const;
   /// Returns `floors` with the window floor that trimming between checkpoints may use.
   CheckpointFloors WithWindow(CheckpointFloors floors) const;
-  Status RecordGroupChanges(const std::vector<GroupChange>& logged, Lsn to);
-  Status ReplaceGroupChanges(std::vector<GroupChange> changes);
   Status BeginSplit(const GroupChange& change);
+  Status PrepareMerge(size_t index, const GroupChange& change, Split* split);
+  Status PrepareSplit(size_t index, const GroupChange& change, Split* split);
   Status FinishSplit();
   void AbortSplit();
   bool AllGroupsApplied(Lsn lsn) const;
-  void ConfigureGroups();
-  Status FindObsoleteDirectories();
-  StatusOr<bool> RemoveObsoleteDirectory();
+  StatusOr<size_t> DeleteRowsBeyondEnd(size_t index, size_t bytes);
   StatusOr<size_t> ReleaseFreeSpace();
 
-  BaseOptions options_;
+  const BaseOptions options_;
+  const std::shared_ptr<GroupTable> groups_;  // Exports hold weak pointers to it.
   GroupMap map_;
-  std::vector<std::unique_ptr<BaseGroup>> groups_;
-  std::unique_ptr<GroupSplit> split_;
-  std::optional<GroupMap> next_map_;  // Set by SplitStep() for InstallMap().
-
-  mutable Mutex changes_mutex_;
-  /// The pending splits and merges. The first one is in progress.
-  std::vector<GroupChange> group_changes_ ABSL_GUARDED_BY(changes_mutex_);
-  /// Directories that belong to no group of the map and are waiting to be removed.
-  std::vector<std::string> obsolete_directories_ ABSL_GUARDED_BY(changes_mutex_);
+  ObsoleteDirectories obsolete_;
+  GroupMover mover_;
+  std::optional<Split> split_;
+  std::optional<Manifest> next_manifest_;  // Set by SplitStep() for InstallMap().
 };
 
-/// A consistent view of all rows of a base store at one LSN. It holds a read transaction on every
-/// group, so it should be destroyed as soon as it has been read. One thread at a time.
+/// A consistent view of all rows of a base store at one LSN. It holds read transactions (see
+/// group_pins.h), so it should be destroyed as soon as it has been read. In a base store of more
+/// than `open_groups_max` groups, reads return Unavailable once that many groups have changed or
+/// the base store has been closed. One thread at a time.
 class BaseExport {
  public:
-  Lsn lsn() const { return lsn_; }
+  Lsn lsn() const { return pins_->lsn(); }
   const GroupMap& map() const { return map_; }
   /// Returns the splits and merges that were pending when the export was taken.
   const std::vector<GroupChange>& group_changes() const { return group_changes_; }
-  /// Returns the read transaction of the group at this index in the map.
-  LmdbReadTxn& txn(size_t group) const { return *txns_[group]; }
-  /// Returns an object that checks one group for corruption. It must not outlive the export.
-  std::unique_ptr<GroupCheck> Check(size_t group) const;
+  /// Returns a read transaction on the group at this index in the map.
+  GroupPins::Snapshot Group(size_t index) const;
+  /// Declares that a group will not be read again, so that it need not stay open.
+  void Release(size_t index) { pins_->Release(map_.group(index).id); }
+  /// Returns an object that checks one group for corruption. It must not outlive the export or be
+  /// used after the next call.
+  StatusOr<std::unique_ptr<GroupCheck>> Check(size_t index);
   /// Visits the live rows in [begin, end) across all groups. See VisitRows().
   Status Visit(std::string_view begin, std::string_view end, const RowVisitor& visit,
                const CorruptionVisitor& on_corruption) const;
@@ -206,10 +243,10 @@ class BaseExport {
 
  private:
   friend class BaseStore;
-  std::vector<std::unique_ptr<LmdbReadTxn>> txns_;
-  std::vector<GroupTables> tables_;
+  std::weak_ptr<GroupTable> groups_;
+  std::shared_ptr<GroupPins> pins_;
+  std::shared_ptr<GroupSnapshot> checked_;  // The group of the last Check().
   GroupMap map_;
-  Lsn lsn_;
   std::vector<GroupChange> group_changes_;
 };
 

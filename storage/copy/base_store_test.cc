@@ -268,7 +268,7 @@ TEST_F(BaseStoreTest, GroupsAreCheckpointedInParallel) {
     std::string_view input = *log_.back().second;
     ASSERT_TRUE(batch.Add(Lsn(lsn), *RecordView::Parse(&input, Lsn(0))).ok());
     ASSERT_TRUE((*groups)->Checkpoint(batch, Lsn(lsn), {}, &worker).ok());
-    EXPECT_EQ(worker.parts, 8u);
+    EXPECT_EQ(worker.parts, 7u);  // No key belongs to the first group.
     MustCheckpoint(Lsn(lsn));
   }
   EXPECT_EQ(*(*groups)->RangeHash(Lsn(500)), *store_->RangeHash(Lsn(500)));

@@ -30,6 +30,7 @@ struct RangeSlot {
 
 RangeSlot range_slots[kRanges];
 std::atomic<size_t> range_slots_used = 0;
+std::atomic<bool> any_range_faulted = false;
 
 RangeSlot* FindRange(uintptr_t address) {
   const size_t used = range_slots_used.load();
@@ -57,6 +58,7 @@ void OnBusError(int number, siginfo_t* info, void* context) {
     std::atomic<bool>* const faulted = range->faulted.load();
     if (faulted != nullptr && ::mmap(page, kPageBytes, PROT_READ,
                                      MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0) == page) {
+      any_range_faulted.store(true);
       faulted->store(true);
       return;
     }
@@ -69,6 +71,8 @@ void OnBusError(int number, siginfo_t* info, void* context) {
 void LeaveGuardedMapCall() {
   if (map_guard_jump != nullptr) siglongjmp(*map_guard_jump, 1);
 }
+
+bool AnyRangeHasFaulted() { return any_range_faulted.load(std::memory_order_relaxed); }
 
 void InstallMapGuard() {
   struct sigaction action = {};

@@ -39,6 +39,9 @@ std::span<char> MapOf(const std::string& path);
 /// effect before Linux 5.14.
 void PrefaultPages(std::span<char> pages);
 
+/// Returns true if a page of any range in this process has ever been replaced by zeros.
+bool AnyRangeHasFaulted();
+
 /// A mapped range that is guarded while this object lives.
 class GuardedRange {
  public:

@@ -30,7 +30,9 @@ constexpr std::array<std::string_view, static_cast<size_t>(Canary::kCount)> kNam
     "non-durable-served",
     "old-membership",
     "corruption-as-torn-write",
-    "vacancies-count"};
+    "vacancies-count",
+    "move-misses-checkpoint",
+};
 
 }  // namespace
 

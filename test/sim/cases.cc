@@ -564,8 +564,7 @@ bool AwaitHealthy(Harness& harness) {
 void LoseEachKindOfFile(Harness& harness) {
   AwaitCommits(harness);
   SimCluster& cluster = harness.cluster();
-  for (const std::string_view kind :
-       {"/groups", "/splits", "/data.mdb", "/pg-1", "/base", "/superblock"}) {
+  for (const std::string_view kind : {"/manifest", "/data.mdb", "/pg-1", "/base", "/superblock"}) {
     std::string path;
     const auto find = [&] {
       for (const std::string& each : cluster.FilesOfCopy(1, 0)) {

@@ -132,9 +132,8 @@ StatusOr<std::unique_ptr<BaseGroup>> BaseGroup::Open(const std::string& director
   auto state = ReadGroupState(txn.get(), group->tables_);
   if (state.ok()) {
     group->state_ = *state;
-    if (std::memcmp(state->volume, volume.bytes.data(), 16) != 0 || state->group != id.value()) {
-      return FailedPrecondition("{} belongs to another volume or group", directory);
-    }
+    if (state->group != id.value())
+      return FailedPrecondition("{} belongs to another group", directory);
   } else if (absl::IsNotFound(state.status()) && !made_before) {
     std::memcpy(group->state_.volume, volume.bytes.data(), 16);
     group->state_.group = id.value();
@@ -377,6 +376,24 @@ Status BaseGroup::BeginAsSplitTarget(const BaseGroup& from) {
   state.applied = from.state_.applied;
   state.floor = from.state_.floor;
   return Commit(std::move(txn), state, from.window_floor_);
+}
+
+Status BaseGroup::AdvanceTo(Lsn to) {
+  if (to <= applied()) return OkStatus();
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
+  GroupState state = state_;
+  state.applied = to.value();
+  state.map_changes = map_changes_;
+  return Commit(std::move(txn), state);
+}
+
+Status BaseGroup::AddDeadPrefixesOf(const BaseGroup& from) {
+  ASSIGN_OR_RETURN(const auto read, from.BeginRead());
+  ASSIGN_OR_RETURN(const auto dead, ReadDeadPrefixes(read->get(), from.tables()));
+  if (dead.empty()) return OkStatus();
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
+  RETURN_IF_ERROR(PutDeadPrefixes(txn.get(), tables_, dead));
+  return Commit(std::move(txn), state_);
 }
 
 Status BaseGroup::RaiseFloor(Lsn to) {

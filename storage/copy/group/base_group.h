@@ -108,12 +108,22 @@ class BaseGroup {
   /// Opens the group, or creates it empty at LSN 0. Creation syncs several times. With
   /// `sync_later`, which is for a new group that a crash may destroy, nothing is synced before
   /// FinishAsSplitTarget(). Returns DataLoss if a table or the state is missing, and
-  /// FailedPrecondition if the directory belongs to another volume or group.
+  /// FailedPrecondition if the directory belongs to another group. `volume` is recorded in a new
+  /// group. An existing one may name an ancestor of the volume (see manifest.h).
   static StatusOr<std::unique_ptr<BaseGroup>> Open(const std::string& directory, GroupId id,
                                                    const Uuid& volume, size_t map_bytes,
                                                    bool sync_later = false);
 
   GroupId id() const { return GroupId(state_.group); }
+  /// Returns the 16 bytes of the id of the volume for which the group was created.
+  std::string_view volume_bytes() const {
+    return {reinterpret_cast<const char*>(state_.volume), sizeof(state_.volume)};
+  }
+  /// Records that the group is current up to `to`, because nothing in its range has changed since
+  /// applied(). The floors stay as they are. Must not run concurrently with a checkpoint.
+  Status AdvanceTo(Lsn to);
+  /// Records the dropped prefixes of `from`, whose rows a merge will copy into this group.
+  Status AddDeadPrefixesOf(const BaseGroup& from);
   /// Sets the change count of the group map and the end of the group's key range. Must be called
   /// before the first checkpoint and whenever the map changes.
   void SetMapPosition(uint64_t map_changes, std::string_view end) {
@@ -155,6 +165,8 @@ class BaseGroup {
   bool has_reclaimable_space() const {
     return reclaimable_since_txn_.load(std::memory_order_relaxed) != 0;
   }
+  /// Updates has_reclaimable_space(), as every commit does.
+  Status CheckReclaimableSpace();
   /// Returns free pages to the file system (see free_pages.h), unless a reader may still need them.
   /// Must not run concurrently with a checkpoint.
   Status ReleaseFreeSpace();
@@ -224,7 +236,6 @@ class BaseGroup {
   Status RemoveRows(MDB_txn* txn, std::string_view begin, std::string_view end) const;
   Status StoreState(MDB_txn* txn, const GroupState& state);
   StatusOr<size_t> UnusedBytes();
-  Status CheckReclaimableSpace();
   /// Updates untrimmed().
   Status RecordUntrimmed(MDB_txn* txn);
   Status Commit(LmdbWriteTxn txn, const GroupState& state);

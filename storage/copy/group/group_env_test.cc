@@ -42,10 +42,10 @@ TEST_F(GroupEnvTest, CheckpointsRespectTheMemoryLimit) {
 }
 
 TEST_F(GroupEnvTest, StaysOpenUntilTheLastReaderEnds) {
-  auto read = *store_->group(0).BeginRead();
-  const std::weak_ptr<LmdbEnv> env = *store_->group(0).Env();
+  auto read = *(*store_->OpenGroup(0))->BeginRead();
+  const std::weak_ptr<LmdbEnv> env = *(*store_->OpenGroup(0))->Env();
   CheckpointManyRows();
-  EXPECT_EQ(ReadGroupState(read->get(), store_->group(0).tables())->applied, 0u);
+  EXPECT_EQ(ReadGroupState(read->get(), (*store_->OpenGroup(0))->tables())->applied, 0u);
   EXPECT_FALSE(env.expired());
   read.reset();
   EXPECT_TRUE(env.expired());
@@ -54,7 +54,7 @@ TEST_F(GroupEnvTest, StaysOpenUntilTheLastReaderEnds) {
 
 TEST_F(GroupEnvTest, ADeletedOrRolledBackFileIsDataLoss) {
   std::filesystem::copy(FileOfFirstGroup(), root_ / "old");
-  auto read = *store_->group(0).BeginRead();
+  auto read = *(*store_->OpenGroup(0))->BeginRead();
   CheckpointManyRows();
   read.reset();
   std::filesystem::remove(FileOfFirstGroup());

@@ -4,7 +4,6 @@
 #include <filesystem>
 
 #include "core/base/check.h"
-#include "core/base/disk/replace_file.h"
 #include "storage/copy/format/small_file.h"
 
 namespace sixfold::storage {
@@ -15,55 +14,61 @@ constexpr uint32_t kMaxGroups = 1 << 20;
 
 }  // namespace
 
+GroupMap::GroupMap(std::vector<GroupRange> ranges, uint64_t changes)
+    : groups_(std::make_shared<Groups>()), changes_(changes) {
+  groups_->ranges = std::move(ranges);
+}
+
 GroupMap GroupMap::FromSplitKeys(const std::vector<std::string>& split_keys) {
-  GroupMap map;
-  map.groups_.push_back({GroupId(1), "", ""});
+  std::vector<GroupRange> ranges = {{GroupId(1), "", ""}};
   for (const std::string& key : split_keys) {
-    GroupRange& last = map.groups_.back();
+    GroupRange& last = ranges.back();
     CHECK(key > last.begin, "split keys must ascend");
     last.end = key;
     GroupRange next{last.id + 1, key, ""};
-    map.groups_.push_back(std::move(next));
+    ranges.push_back(std::move(next));
   }
-  return map;
+  return GroupMap(std::move(ranges), 0);
 }
 
 size_t GroupMap::Search(std::string_view key) const {
-  DCHECK(!groups_.empty());
+  const std::vector<GroupRange>& ranges = groups_->ranges;
   auto after =
-      std::upper_bound(groups_.begin(), groups_.end(), key,
+      std::upper_bound(ranges.begin(), ranges.end(), key,
                        [](std::string_view k, const GroupRange& group) { return k < group.begin; });
-  return static_cast<size_t>(after - groups_.begin()) - 1;
+  return static_cast<size_t>(after - ranges.begin()) - 1;
 }
 
 bool GroupMap::Allows(const GroupChange& change) const {
   const size_t index = IndexOfGroup(change.group);
   if (index == size()) return false;
   if (change.merges()) return index > 0;
-  const GroupRange& group = groups_[index];
+  const GroupRange& group = groups_->ranges[index];
   return change.key > group.begin && (group.end.empty() || change.key < group.end);
 }
 
 GroupMap GroupMap::After(const GroupChange& change) const {
   CHECK(Allows(change));
-  GroupMap map = *this;
-  const auto group = map.groups_.begin() + static_cast<ptrdiff_t>(map.IndexOfGroup(change.group));
+  std::vector<GroupRange> ranges = groups_->ranges;
+  const auto group = ranges.begin() + static_cast<ptrdiff_t>(IndexOfGroup(change.group));
   if (change.merges()) {
     std::prev(group)->end = group->end;
-    map.groups_.erase(group);
+    ranges.erase(group);
   } else {
     GroupRange made{change.made(), change.key, group->end};
     group->end = change.key;
-    map.groups_.insert(std::next(group), std::move(made));
+    ranges.insert(std::next(group), std::move(made));
   }
-  ++map.changes_;
-  return map;
+  return GroupMap(std::move(ranges), changes_ + 1);
 }
 
 size_t GroupMap::IndexOfGroup(GroupId id) const {
-  return static_cast<size_t>(std::find_if(groups_.begin(), groups_.end(),
-                                          [&](const GroupRange& group) { return group.id == id; }) -
-                             groups_.begin());
+  if (groups_ == nullptr) return 0;
+  std::call_once(groups_->indexed, [this] {
+    for (size_t i = 0; i < size(); ++i) groups_->index_by_id.emplace(group(i).id.value(), i);
+  });
+  const auto found = groups_->index_by_id.find(id.value());
+  return found == groups_->index_by_id.end() ? size() : found->second;
 }
 
 StatusOr<GroupMap> GroupMap::Load(const std::string& base_directory) {
@@ -80,36 +85,32 @@ StatusOr<GroupMap> GroupMap::Decode(std::string_view bytes) {
   const auto count = reader.Fixed<uint32_t>();
   if (count == 0 || count > kMaxGroups)
     return Corrupt("group map: invalid number of groups ({})", count);
-  GroupMap map;
-  if (file.version >= 2) map.changes_ = reader.Fixed<uint64_t>();
+  const uint64_t changes = file.version >= 2 ? reader.Fixed<uint64_t>() : 0;
+  std::vector<GroupRange> ranges;
   for (uint32_t i = 0; i < count; ++i) {
     const GroupId id(reader.Fixed<uint64_t>());
     std::string begin(reader.LengthPrefixed());
     if (!reader.ok() || (i == 0) != begin.empty())
       return Corrupt("group map: entry {} is invalid", i);
     if (i > 0) {
-      if (begin <= map.groups_.back().begin) return Corrupt("group map: entry {} is invalid", i);
-      map.groups_.back().end = begin;
+      if (begin <= ranges.back().begin) return Corrupt("group map: entry {} is invalid", i);
+      ranges.back().end = begin;
     }
-    map.groups_.push_back({id, std::move(begin), ""});
+    ranges.push_back({id, std::move(begin), ""});
   }
-  return map;
+  return GroupMap(std::move(ranges), changes);
 }
 
 std::string GroupMap::Encode() const {
   std::string bytes = BeginSmallFile(kGroupsFile);
-  PutFixed(&bytes, static_cast<uint32_t>(groups_.size()));
+  PutFixed(&bytes, static_cast<uint32_t>(size()));
   PutFixed(&bytes, changes_);
-  for (const GroupRange& group : groups_) {
+  for (const GroupRange& group : groups_->ranges) {
     PutFixed(&bytes, group.id.value());
     PutLengthPrefixed(&bytes, group.begin);
   }
   EndSmallFile(&bytes);
   return bytes;
-}
-
-Status GroupMap::Store(const std::string& base_directory) const {
-  return ReplaceFile(base_directory + "/groups", Encode());
 }
 
 std::string GroupDirectory(const std::string& base_directory, GroupId id) {

@@ -1,18 +1,19 @@
 // The group map assigns each key to a protection group. A group is a key range with one LMDB
 // environment in each copy. The ranges are disjoint and cover all keys.
 //
-// The map is stored in the file `groups` in the directory of the base store
-// (docs/internals/formats/base.md):
+// The map is part of the manifest (manifest.h). Older releases stored the same bytes in the file
+// `groups` (docs/internals/formats/base.md):
 //
 //   u32 magic "SFGM", u32 version, u32 group count, u64 change count (since version 2)
 //   for each group: u64 id, first key with a varint length prefix
 //   u64 XXH3 of all preceding bytes
-//
-// The file is replaced atomically: a new file is written, synced and renamed.
 #pragma once
 
+#include <memory>
+#include <mutex>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
 #include "core/base/ids.h"
@@ -28,7 +29,7 @@ struct GroupRange {
   std::string end;    // Empty for the last group, which has no upper bound.
 };
 
-/// The groups of a base store, in key order.
+/// The groups of a base store, in key order. A map is immutable, and copying it is cheap.
 class GroupMap {
  public:
   GroupMap() = default;
@@ -37,8 +38,6 @@ class GroupMap {
   static GroupMap FromSplitKeys(const std::vector<std::string>& split_keys);
   /// Reads the file `groups`. Returns NotFound if it is missing, and DataLoss if it is corrupt.
   static StatusOr<GroupMap> Load(const std::string& base_directory);
-  /// Replaces the file `groups` atomically and durably.
-  Status Store(const std::string& base_directory) const;
   std::string Encode() const;
   /// Parses the result of Encode(). Returns DataLoss if the bytes are corrupt.
   static StatusOr<GroupMap> Decode(std::string_view bytes);
@@ -55,18 +54,26 @@ class GroupMap {
   /// Returns the index of the group with this id, or size() if there is none.
   size_t IndexOfGroup(GroupId id) const;
 
-  size_t size() const { return groups_.size(); }
-  const GroupRange& group(size_t index) const { return groups_[index]; }
+  size_t size() const { return groups_ == nullptr ? 0 : groups_->ranges.size(); }
+  const GroupRange& group(size_t index) const { return groups_->ranges[index]; }
   /// Returns the index of the group that holds `key`.
   size_t IndexOf(std::string_view key) const {
-    if (groups_.size() == 1) [[likely]]
+    if (size() == 1) [[likely]]
       return 0;
     return Search(key);
   }
 
  private:
+  struct Groups {
+    std::vector<GroupRange> ranges;
+    std::once_flag indexed;
+    std::unordered_map<uint64_t, size_t> index_by_id;  // Built by the first IndexOfGroup().
+  };
+
+  GroupMap(std::vector<GroupRange> ranges, uint64_t changes);
   size_t Search(std::string_view key) const;
-  std::vector<GroupRange> groups_;
+
+  std::shared_ptr<Groups> groups_;
   uint64_t changes_ = 0;
 };
 

@@ -32,6 +32,7 @@ StatusOr<Lsn> PastView::ReadableFrom() {
 }
 
 StatusOr<uint64_t> PastView::Bytes() {
+  if (const auto recorded = view_.reader_->SumIfLarge(&GroupEntry::history_bytes)) return *recorded;
   uint64_t bytes = 0;
   std::string begin;
   do {

@@ -1,6 +1,5 @@
 #include "storage/copy/split/group_changes.h"
 
-#include "core/base/disk/replace_file.h"
 #include "storage/copy/format/small_file.h"
 
 namespace sixfold::storage {
@@ -44,11 +43,6 @@ StatusOr<std::vector<GroupChange>> LoadGroupChanges(const std::string& base_dire
   auto changes = DecodeGroupChanges(*bytes);
   if (!changes.ok()) return WithContext(changes.status(), base_directory);
   return changes;
-}
-
-Status StoreGroupChanges(const std::string& base_directory,
-                         const std::vector<GroupChange>& changes) {
-  return ReplaceFile(base_directory + "/splits", EncodeGroupChanges(changes));
 }
 
 }  // namespace sixfold::storage

@@ -1,6 +1,6 @@
-// Reads and writes the file `splits` of a base store (docs/internals/formats/base.md). It lists, in
-// log order, the splits and merges of protection groups that have been logged but not yet carried
-// out in this base store.
+// Encodes the list of the splits and merges of protection groups that have been logged but not yet
+// carried out in a base store. It is part of the manifest. Older releases stored it in the file
+// `splits` (docs/internals/formats/base.md).
 #pragma once
 
 #include <string>
@@ -15,9 +15,6 @@ namespace sixfold::storage {
 /// Reads the file `splits`. Returns an empty list if it does not exist, and DataLoss if it is
 /// corrupt.
 StatusOr<std::vector<GroupChange>> LoadGroupChanges(const std::string& base_directory);
-/// Replaces the file `splits` atomically and durably.
-Status StoreGroupChanges(const std::string& base_directory,
-                         const std::vector<GroupChange>& changes);
 /// Returns the contents of the file `splits` for this list.
 std::string EncodeGroupChanges(const std::vector<GroupChange>& changes);
 /// Parses the contents of the file `splits`. Returns DataLoss if they are corrupt.

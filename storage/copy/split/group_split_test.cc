@@ -305,12 +305,12 @@ TEST_F(GroupSplitTest, FreedPagesAreReleasedAndReused) {
     CheckpointAll();
     ReclaimSpace();
   };
-  const auto allocated = [&] { return *AllocatedBytes(**store_->group(0).Env()); };
+  const auto allocated = [&] { return *AllocatedBytes(**(*store_->OpenGroup(0))->Env()); };
   fill("kept");
   const size_t one_table = allocated();
   fill("dropped");
   EXPECT_GT(allocated(), one_table * 3 / 2);
-  const size_t file_bytes = (*store_->group(0).Env())->used_bytes();
+  const size_t file_bytes = (*(*store_->OpenGroup(0))->Env())->used_bytes();
   LogCheckpointBatch drop;
   drop.AddDropped("dropped/", Lsn(++lsn_));
   ASSERT_TRUE(store_->Checkpoint(drop, Lsn(lsn_), {}).ok());
@@ -318,11 +318,11 @@ TEST_F(GroupSplitTest, FreedPagesAreReleasedAndReused) {
   ReclaimSpace();
   EXPECT_LT(allocated(), one_table + kPreallocatedBytes);
   fill("other");
-  EXPECT_LT((*store_->group(0).Env())->used_bytes(), file_bytes * 5 / 4);
+  EXPECT_LT((*(*store_->OpenGroup(0))->Env())->used_bytes(), file_bytes * 5 / 4);
   for (int i = 0; i < 4'000; ++i)
     Log(Lsn(++lsn_), {{MutationKind::kDelete, fmt::format("other/{:04}", i), ""}});
   {
-    const auto reader = store_->group(0).BeginRead();
+    const auto reader = (*store_->OpenGroup(0))->BeginRead();
     ASSERT_TRUE(reader.ok());
     CheckpointAll();
     for (int i = 0; i < 5; ++i) EXPECT_FALSE(Step(1000));
@@ -351,12 +351,13 @@ TEST_F(GroupSplitTest, PagesFreedByManyCheckpointsAreAllReleased) {
   ASSERT_TRUE(store_->has_reclaimable_space());
   ReclaimSpace();
   constexpr size_t kPreallocatedBytes = 6 << 20;
-  EXPECT_LT(*AllocatedBytes(**store_->group(0).Env()), kPreallocatedBytes);
+  EXPECT_LT(*AllocatedBytes(**(*store_->OpenGroup(0))->Env()), kPreallocatedBytes);
   store_.reset();
   store_ = Open("a");
   Log(Lsn(++lsn_), {{MutationKind::kPut, key(0), "v"}});
   CheckpointAll();
-  EXPECT_LT(*AllocatedBytes(**store_->group(0).Env()), kPreallocatedBytes);  // The holes remain.
+  EXPECT_LT(*AllocatedBytes(**(*store_->OpenGroup(0))->Env()),
+            kPreallocatedBytes);  // The holes remain.
 }
 
 TEST_F(GroupSplitTest, SplitKeysDivideRowsEvenly) {
@@ -364,8 +365,8 @@ TEST_F(GroupSplitTest, SplitKeysDivideRowsEvenly) {
     Log(Lsn(++lsn_), {{MutationKind::kPut, fmt::format("key-{:03}", i), "value"}});
   }
   CheckpointAll();
-  EXPECT_EQ(*FindSplitKeys(store_->group(0), 2), std::vector<std::string>{"key-500"});
-  EXPECT_EQ(*FindSplitKeys(store_->group(0), 4),
+  EXPECT_EQ(*FindSplitKeys(**store_->OpenGroup(0), 2), std::vector<std::string>{"key-500"});
+  EXPECT_EQ(*FindSplitKeys(**store_->OpenGroup(0), 4),
             (std::vector<std::string>{"key-250", "key-500", "key-750"}));
 }
 
@@ -378,7 +379,7 @@ TEST_F(GroupSplitTest, SplitKeysOfALargeGroupComeFromBranchPages) {
     if (i % 20'000 == 0) CheckpointAll();
   }
   CheckpointAll();
-  const std::vector<std::string> cuts = *FindSplitKeys(store_->group(0), 3);
+  const std::vector<std::string> cuts = *FindSplitKeys(**store_->OpenGroup(0), 3);
   ASSERT_EQ(cuts.size(), 2u);
   EXPECT_NEAR(std::stod(cuts[0].substr(4)), kRows / 3.0, kRows / 20.0);
   EXPECT_NEAR(std::stod(cuts[1].substr(4)), kRows * 2 / 3.0, kRows / 20.0);
@@ -387,7 +388,7 @@ TEST_F(GroupSplitTest, SplitKeysOfALargeGroupComeFromBranchPages) {
 TEST_F(GroupSplitTest, AGroupOfOneKeyIsNotSplit) {
   Log(Lsn(++lsn_), {{MutationKind::kPut, "only", "value"}});
   CheckpointAll();
-  EXPECT_TRUE(FindSplitKeys(store_->group(0), 2)->empty());
+  EXPECT_TRUE(FindSplitKeys(**store_->OpenGroup(0), 2)->empty());
 }
 
 }  // namespace

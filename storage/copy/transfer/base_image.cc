@@ -1,12 +1,9 @@
 #include "storage/copy/transfer/base_image.h"
 
 #include <fcntl.h>
-#include <sys/stat.h>
 
 #include <algorithm>
 #include <cerrno>
-#include <cstdio>
-#include <filesystem>
 
 #include "core/base/bytes.h"
 #include "core/base/checksum.h"
@@ -32,26 +29,22 @@ constexpr size_t kCopyChunkBytes = 2 << 20;
 
 StatusOr<std::unique_ptr<BaseImage>> BaseImage::Of(const BaseStore& base) {
   auto image = std::make_unique<BaseImage>();
-  ASSIGN_OR_RETURN(image->base_, base.Export());
-  for (size_t i = 0; i < image->base_->map().size(); ++i) {
-    const LmdbReadTxn& txn = image->base_->txn(i);
-    ASSIGN_OR_RETURN(std::string metas, ReadLmdbMetasAsOf(txn.env(), txn.id()));
-    image->metas_.push_back(std::move(metas));
-  }
+  ASSIGN_OR_RETURN(image->base_, base.Export(/*with_metas=*/true));
   return image;
 }
 
-/// The first piece holds the group map and the pending splits and merges.
+/// The first piece holds the group map, the pending splits and merges, and the LSN.
 StatusOr<std::string_view> BaseImage::NextPiece(size_t bytes) {
   piece_.Clear();
   if (!std::exchange(map_sent_, true)) {
     std::string map;
     PutLengthPrefixed(&map, base_->map().Encode());
     PutLengthPrefixed(&map, EncodeGroupChanges(base_->group_changes()));
+    PutFixed(&map, lsn().value());
     piece_.Append(map);
     return SealPiece();
   }
-  if (group_ == metas_.size()) return std::string_view();
+  if (group_ == base_->map().size()) return std::string_view();
   std::string id;
   PutFixed(&id, base_->map().group(group_).id.value());
   piece_.Append(id);
@@ -69,7 +62,7 @@ StatusOr<std::string_view> BaseImage::NextPiece(size_t bytes) {
     EndGroup();
   } else {
     // Prefetch the next piece, so that the next request does not wait for the disk.
-    const LmdbEnv& env = base_->txn(group_).env();
+    const LmdbEnv& env = snapshot_->txn->env();
     (void)::posix_fadvise(env.layers().Locate(page_, env.file()).file,
                           static_cast<off_t>(page_ * kImagePageBytes), static_cast<off_t>(bytes),
                           POSIX_FADV_WILLNEED);
@@ -78,7 +71,7 @@ StatusOr<std::string_view> BaseImage::NextPiece(size_t bytes) {
 }
 
 std::optional<GroupId> BaseImage::group() const {
-  if (group_ == metas_.size()) return std::nullopt;
+  if (group_ == base_->map().size()) return std::nullopt;
   return base_->map().group(group_).id;
 }
 
@@ -96,13 +89,15 @@ StatusOr<uint64_t> BaseImage::NextPages(size_t bytes, AlignedBuffer* to) {
 }
 
 Status BaseImage::BeginGroup() {
-  pages_ = PageCountFromLmdbMetas(metas_[group_]);
-  ASSIGN_OR_RETURN(free_, FreePagesOf(base_->txn(group_), pages_));
+  ASSIGN_OR_RETURN(snapshot_, base_->Group(group_));
+  pages_ = PageCountFromLmdbMetas(snapshot_->metas);
+  ASSIGN_OR_RETURN(free_, FreePagesOf(*snapshot_->txn, pages_));
   return OkStatus();
 }
 
 void BaseImage::EndGroup() {
-  base_->txn(group_++).Release();
+  snapshot_.reset();
+  base_->Release(group_++);
   page_ = 0;
 }
 
@@ -122,12 +117,12 @@ BaseImage::Run BaseImage::NextRun(uint64_t pages_max) {
 
 Status BaseImage::ReadRun(const Run& run, AlignedBuffer* to) {
   if (run.first == 0) {
-    to->Append(metas_[group_]);
+    to->Append(snapshot_->metas);
     return OkStatus();
   }
   const size_t before = to->size();
   to->Resize(before + run.pages * kImagePageBytes);
-  return base_->txn(group_).env().ReadPages(run.first, run.pages, to->data() + before);
+  return snapshot_->txn->env().ReadPages(run.first, run.pages, to->data() + before);
 }
 
 std::string_view BaseImage::SealPiece() {
@@ -140,12 +135,8 @@ std::string_view BaseImage::SealPiece() {
 StatusOr<std::unique_ptr<BaseImport>> BaseImport::Begin(const BaseOptions& options, Lsn lsn) {
   auto import = std::make_unique<BaseImport>();
   import->options_ = options;
-  import->directory_ = BaseStore::ImportDirectory(options.directory);
   import->lsn_ = lsn;
-  RETURN_IF_ERROR(BaseStore::Wipe(options.directory));
-  RETURN_IF_ERROR(BaseStore::Wipe(import->directory_));
-  if (::mkdir(import->directory_.c_str(), 0700) != 0)
-    return ErrnoStatus(errno, "create " + import->directory_);
+  ASSIGN_OR_RETURN(import->staged_, StagedBase::Begin(options));
   return import;
 }
 
@@ -156,7 +147,7 @@ Status BaseImport::Add(std::string_view piece) {
   if (LoadFixed<uint64_t>(body.data() + body.size()) != Checksum64(body))
     return Corrupt("base store image: checksum mismatch in a piece");
   ByteReader reader(body);
-  if (map_.size() == 0) return SetMap(reader);
+  if (manifest_.map.size() == 0) return SetMap(reader);
   RETURN_IF_ERROR(GoToGroup(GroupId(reader.Fixed<uint64_t>())));
   return WriteRuns(reader);
 }
@@ -192,7 +183,11 @@ struct BaseImport::CopyJob {
 
 StatusOr<bool> BaseImport::Copy(BaseImage& image, size_t bytes, BackgroundWorker& worker) {
   local_copy_ = true;
-  if (map_.size() == 0) RETURN_IF_ERROR(SetMap(image.base().map(), image.base().group_changes()));
+  if (manifest_.map.size() == 0) {
+    manifest_.map = image.base().map();
+    manifest_.changes = image.base().group_changes();
+    allows_older_groups_ = image.lsn() == lsn_;
+  }
   const auto group = image.group();
   if (!group.has_value()) return false;
   RETURN_IF_ERROR(GoToGroup(*group));
@@ -205,11 +200,12 @@ StatusOr<bool> BaseImport::Copy(BaseImage& image, size_t bytes, BackgroundWorker
 }
 
 Status BaseImport::GoToGroup(GroupId id) {
-  if (groups_begun_ < map_.size() && id == map_.group(groups_begun_).id) {
-    if (groups_begun_ > 0) RETURN_IF_ERROR(FinishGroup());
+  const GroupMap& map = manifest_.map;
+  if (manifest_.groups.size() < map.size() && id == map.group(manifest_.groups.size()).id) {
+    if (!manifest_.groups.empty()) RETURN_IF_ERROR(FinishGroup());
     RETURN_IF_ERROR(BeginGroup(id));
   }
-  if (groups_begun_ == 0 || id != map_.group(groups_begun_ - 1).id)
+  if (manifest_.groups.empty() || id != map.group(manifest_.groups.size() - 1).id)
     return Corrupt("base store image: group {} is out of order", id);
   return OkStatus();
 }
@@ -217,27 +213,24 @@ Status BaseImport::GoToGroup(GroupId id) {
 Status BaseImport::SetMap(ByteReader& reader) {
   const std::string_view map = reader.LengthPrefixed();
   const std::string_view changes = reader.LengthPrefixed();
+  allows_older_groups_ = !reader.empty() && Lsn(reader.Fixed<uint64_t>()) == lsn_;
   if (!reader.ok()) return Corrupt("base store image: the group map is corrupt");
-  ASSIGN_OR_RETURN(const auto group_changes, DecodeGroupChanges(changes));
-  ASSIGN_OR_RETURN(const GroupMap decoded, GroupMap::Decode(map));
-  return SetMap(decoded, group_changes);
-}
-
-Status BaseImport::SetMap(const GroupMap& map, const std::vector<GroupChange>& changes) {
-  map_ = map;
-  return StoreGroupChanges(directory_, changes);
+  ASSIGN_OR_RETURN(manifest_.changes, DecodeGroupChanges(changes));
+  ASSIGN_OR_RETURN(manifest_.map, GroupMap::Decode(map));
+  return OkStatus();
 }
 
 Status BaseImport::BeginGroup(GroupId id) {
-  const std::string directory = GroupDirectory(directory_, id), path = directory + "/data.mdb";
-  if (::mkdir(directory.c_str(), 0700) != 0) return ErrnoStatus(errno, "create " + directory);
+  const GroupEntry entry{.mount = PlaceGroup(usage_, options_.mounts, 0)};
+  ASSIGN_OR_RETURN(directory_, staged_->MakeGroupDirectory(id, entry));
+  const std::string path = directory_ + "/data.mdb";
   constexpr int kFlags = O_CREAT | O_RDWR | O_CLOEXEC;
   if (local_copy_) file_.Reset(::open(path.c_str(), kFlags | O_DIRECT, 0600));
   // Not every file system supports O_DIRECT.
   if (!file_.valid()) file_.Reset(::open(path.c_str(), kFlags, 0600));
   if (!file_.valid()) return ErrnoStatus(errno, "create " + path);
   in_flight_.clear();
-  ++groups_begun_;
+  manifest_.groups.push_back(entry);
   return OkStatus();
 }
 
@@ -279,30 +272,35 @@ Status BaseImport::StartWriteback(const Range& written) {
 /// Verifies and syncs the group, so that corruption in the source does not spread to a second copy.
 /// Verification runs while the last pages are still being written back.
 Status BaseImport::FinishGroup() {
-  const GroupId id = map_.group(groups_begun_ - 1).id;
-  const std::string directory = GroupDirectory(directory_, id);
+  const GroupRange& range = manifest_.map.group(manifest_.groups.size() - 1);
   ASSIGN_OR_RETURN(const auto group,
-                   BaseGroup::Open(directory, id, options_.volume, options_.map_bytes));
-  if (group->applied() != lsn_)
-    return Corrupt("base store image: group {} is at LSN {}, expected LSN {}", id, group->applied(),
-                   lsn_);
+                   BaseGroup::Open(directory_, range.id, options_.volume, options_.map_bytes));
+  if (allows_older_groups_ ? group->applied() > lsn_ : group->applied() != lsn_)
+    return Corrupt("base store image: group {} is at LSN {}, expected LSN {}", range.id,
+                   group->applied(), lsn_);
   if (!local_copy_) RETURN_IF_ERROR(group->Verify());
-  if (::fdatasync(file_.get()) != 0) return ErrnoStatus(errno, "sync " + directory);
+  if (::fdatasync(file_.get()) != 0) return ErrnoStatus(errno, "sync " + directory_);
   file_.Reset();
-  RETURN_IF_ERROR(SyncDirectory(directory));
-  return group->RaiseFloor(lsn_);  // Its history was retained for the snapshots of the source.
+  RETURN_IF_ERROR(SyncDirectory(directory_));
+  group->SetMapPosition(manifest_.map.changes(), range.end);
+  RETURN_IF_ERROR(group->AdvanceTo(lsn_));
+  // Its history was retained for the snapshots of the source.
+  RETURN_IF_ERROR(group->RaiseFloor(lsn_));
+  RETURN_IF_ERROR(group->CheckForRowsBeyondEnd());
+  GroupEntry& entry = manifest_.groups.back();
+  RETURN_IF_ERROR(DescribeGroup(*group, &entry));
+  ++usage_[entry.mount].groups;
+  usage_[entry.mount].bytes += entry.bytes;
+  return OkStatus();
 }
 
 StatusOr<std::unique_ptr<BaseStore>> BaseImport::Finish() {
-  if (groups_begun_ == 0 || groups_begun_ < map_.size())
-    return Corrupt("base store image: incomplete, ends after {} of {} groups", groups_begun_,
-                   map_.size());
+  if (manifest_.groups.empty() || manifest_.groups.size() < manifest_.map.size())
+    return Corrupt("base store image: incomplete, ends after {} of {} groups",
+                   manifest_.groups.size(), manifest_.map.size());
   RETURN_IF_ERROR(FinishGroup());
-  // This also makes the names of the group directories durable.
-  RETURN_IF_ERROR(map_.Store(directory_));
-  if (::rename(directory_.c_str(), options_.directory.c_str()) != 0)
-    return ErrnoStatus(errno, "rename " + directory_);
-  RETURN_IF_ERROR(SyncDirectory(std::filesystem::path(directory_).parent_path().string()));
+  manifest_.clean_through = lsn_;
+  RETURN_IF_ERROR(staged_->Publish(manifest_));
   return BaseStore::Open(options_);
 }
 

@@ -18,6 +18,7 @@
 #include "core/base/status.h"
 #include "core/base/unique_fd.h"
 #include "storage/copy/base_store.h"
+#include "storage/copy/manifest/staged_base.h"
 
 namespace sixfold {
 class ByteReader;
@@ -60,7 +61,7 @@ class BaseImage {
   std::string_view SealPiece();
 
   std::unique_ptr<BaseExport> base_;
-  std::vector<std::string> metas_;  // The two LMDB meta pages of each group.
+  std::shared_ptr<GroupSnapshot> snapshot_;  // The group that is being read.
   bool map_sent_ = false;
   size_t group_ = 0;
   uint64_t page_ = 0;  // The next page of `group_`.
@@ -96,7 +97,6 @@ class BaseImport {
   };
 
   Status SetMap(ByteReader& reader);
-  Status SetMap(const GroupMap& map, const std::vector<GroupChange>& changes);
   struct CopyJob;
   Status GoToGroup(GroupId id);
   Status BeginGroup(GroupId id);
@@ -105,10 +105,14 @@ class BaseImport {
   Status FinishGroup();
 
   BaseOptions options_;
-  std::string directory_;  // The import directory, which is used until Finish().
+  std::optional<StagedBase> staged_;
   Lsn lsn_;
-  GroupMap map_;
-  size_t groups_begun_ = 0;  // The number of groups started. The last one is being written.
+  /// Has an entry for each group that has been started. The last one is being written.
+  Manifest manifest_;
+  UsageByMount usage_;     // The groups that are complete.
+  std::string directory_;  // The directory of the group that is being written.
+  /// True if a group may be older than the image. Older releases wrote every group.
+  bool allows_older_groups_ = false;
   bool local_copy_ = false;  // True if the source is on this host.
   UniqueFd file_;
   std::deque<Range> in_flight_;  // The ranges that are being written back to disk.

@@ -122,7 +122,8 @@ TEST_F(BaseImageTest, ACorruptRowIsNotImported) {
   std::fstream out(path, std::ios::in | std::ios::out | std::ios::binary);
   out.seekp(static_cast<std::streamoff>(at));
   out.put('!').flush();
-  EXPECT_EQ((*store_->Export())->Check(0)->Step(SIZE_MAX).status().code(), StatusCode::kDataLoss);
+  EXPECT_EQ((*(*store_->Export())->Check(0))->Step(SIZE_MAX).status().code(),
+            StatusCode::kDataLoss);
   const auto rebuilt = Rebuild("b", **BaseImage::Of(*store_));
   EXPECT_EQ(rebuilt.status().code(), StatusCode::kDataLoss) << rebuilt.status();
   EXPECT_FALSE(Exists(Options("b").directory));
@@ -149,8 +150,6 @@ TEST_F(BaseImageTest, ACrashDuringImportLeavesAnEmptyBaseStore) {
   import.reset();
   const auto copy = Open("b");
   EXPECT_EQ(copy->applied_lsn(), Lsn());
-  EXPECT_TRUE(copy->has_pending_splits());
-  while (copy->has_pending_splits()) ASSERT_TRUE(copy->SplitStep(1000).ok());
   EXPECT_FALSE(Exists(BaseStore::ImportDirectory(copy->directory())));
 }
 

@@ -175,7 +175,7 @@ TEST_F(CheckpointerTest, SplitsAGroupThoughACheckpointIsDueAtEveryTick) {
 
   std::string split;
   EncodeControlRecord({.kind = RecordKind::kGroupSplit, .epoch = Epoch(1)},
-                      GroupSplitRecord{slot.base->group(0).id(), "key 000 of 003"}.Encode(),
+                      GroupSplitRecord{slot.base->map().group(0).id, "key 000 of 003"}.Encode(),
                       &split);
   AppendRecord(split);
   write_and_tick(10);

@@ -41,6 +41,8 @@ void GroupGrowth::Tick(const CopySlot* served, uint64_t now_ms) {
 }
 
 void GroupGrowth::CheckGroups(const BaseStore& base) {
+  const Checked now{&base, base.applied_lsn(), base.totals().version};
+  if (now == settled_) return;
   const auto bytes = base.BytesOfGroups();
   if (!bytes.ok())
     return log::Warning("cannot measure the protection groups: {}; splits and merges are postponed",
@@ -49,25 +51,27 @@ void GroupGrowth::CheckGroups(const BaseStore& base) {
     return PlanSplits(base, *bytes);
   std::vector<GroupChangeRequest::Change> merges;
   for (const size_t i : GroupsToMerge(*bytes, limit_bytes_))
-    merges.push_back({base.group(i).id(), ""});
+    merges.push_back({base.map().group(i).id, ""});
+  if (merges.empty()) settled_ = now;
   RequestChanges(base.applied_lsn(), std::move(merges));
 }
 
 void GroupGrowth::PlanSplits(const BaseStore& base, const std::vector<uint64_t>& bytes) {
   struct Outgrown {
-    const BaseGroup& group;
+    size_t index;
     size_t parts;
   };
   std::vector<Outgrown> outgrown;
   for (size_t i = 0; i < bytes.size(); ++i) {
     const uint64_t parts = std::clamp<uint64_t>(2 * bytes[i] / limit_bytes_, 2, kMaxParts);
-    if (bytes[i] > limit_bytes_) outgrown.push_back({base.group(i), parts});
+    if (bytes[i] > limit_bytes_) outgrown.push_back({i, parts});
   }
   auto changes = std::make_shared<std::vector<GroupChangeRequest::Change>>();
   checkpointer_.RunExclusive(
-      [outgrown = std::move(outgrown), changes] {
-        for (const auto& [group, parts] : outgrown) {
-          const auto cuts = FindSplitKeys(group, parts);
+      [&base, outgrown = std::move(outgrown), changes] {
+        for (const auto& [index, parts] : outgrown) {
+          const auto group = base.OpenGroup(index);
+          const auto cuts = group.ok() ? FindSplitKeys(**group, parts) : group.status();
           if (!cuts.ok())
             log::Warning(
                 "cannot find the keys at which to split a protection group: {}; the split is "
@@ -76,7 +80,7 @@ void GroupGrowth::PlanSplits(const BaseStore& base, const std::vector<uint64_t>&
           if (!cuts.ok()) continue;
           // Split at the last key first, so that each row is copied only once.
           for (auto cut = cuts->rbegin(); cut != cuts->rend(); ++cut)
-            changes->push_back({group.id(), *cut});
+            changes->push_back({(*group)->id(), *cut});
         }
       },
       [this, known = base.applied_lsn(), changes] { RequestChanges(known, std::move(*changes)); });

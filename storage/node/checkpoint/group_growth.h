@@ -33,6 +33,14 @@ class GroupGrowth {
   void Tick(const CopySlot* served, uint64_t now_ms);
 
  private:
+  /// Identifies the sizes of the groups of one base store at one time.
+  struct Checked {
+    const BaseStore* base = nullptr;
+    Lsn applied;
+    uint64_t version = 0;
+    bool operator==(const Checked&) const = default;
+  };
+
   void CheckGroups(const BaseStore& base);
   void PlanSplits(const BaseStore& base, const std::vector<uint64_t>& bytes);
   void RequestChanges(Lsn known, std::vector<GroupChangeRequest::Change> changes);
@@ -41,6 +49,7 @@ class GroupGrowth {
   const uint64_t limit_bytes_;
   RequestCallback request_;
   uint64_t last_check_ms_ = 0;
+  Checked settled_;  // The last sizes that called for no change.
 };
 
 }  // namespace sixfold::storage

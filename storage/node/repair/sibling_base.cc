@@ -100,10 +100,13 @@ void SiblingBase::CheckSome() {
 }
 
 StatusOr<bool> SiblingBase::CheckMore(size_t bytes) {
-  if (check_ == nullptr) check_ = source_.rows->Check(group_);
+  if (check_ == nullptr) {
+    ASSIGN_OR_RETURN(check_, source_.rows->Check(group_));
+  }
   ASSIGN_OR_RETURN(const bool more, check_->Step(bytes));
   if (more) return true;
   check_.reset();
+  source_.rows->Release(group_);
   return ++group_ < source_.rows->map().size();
 }
 

@@ -104,7 +104,7 @@ class CopyDirectories(IntegrationTest):
             eventually(lambda: all_copies_equal(cluster) and cluster.status()["volume"]["groups"] > 1 and
                        all(len(list(path.glob("base/pg-*"))) > 1 for path in paths), 60, "several protection groups in each base store")
             cluster.stop()
-            (paths[0] / "base/groups").unlink()
+            (paths[0] / "base/manifest").unlink()
             max(paths[2].glob("base/pg-*/data.mdb")).unlink()
             shutil.rmtree(paths[4] / "log")
             cluster.start(60)
@@ -113,7 +113,7 @@ class CopyDirectories(IntegrationTest):
             wait_for_states(cluster, ["ok"] * 6)
             eventually(lambda: all_copies_equal(cluster), 60, "six equal copies")
             logs = "".join(log.read_text() for log in cluster.logs())
-            self.assertIn("base/groups is missing", logs)
+            self.assertIn("base/manifest is missing", logs)
             self.assertIn("data.mdb is missing", logs)
 
     def test_log_segments_deleted_at_runtime_are_reported_and_no_commit_is_lost(self):
