@@ -39,6 +39,8 @@ enum class Canary {
   kTrimmedEarly,           // The recent layer drops data that one of two base stores lacks.
   kAnnouncedEarly,         // An epoch is in use before its opening reaches a write quorum.
   kNonDurableServed,       // A copy serves its peers records that may not be durable.
+  kParentNotFrozen,        // A volume keeps writing the files that it shares with its clone.
+  kFrozenPagesReused,      // LMDB reuses the pages that it has freed in a frozen layer.
   kOldMembership,          // A candidate writer uses the oldest membership that it learns of.
   kCorruptionAsTornWrite,  // A copy treats a corrupt last batch as a torn write.
   kVacanciesCount,         // The slot of a copy declared lost counts toward a write quorum.

@@ -63,8 +63,8 @@ Status RemoveFrozenPagesFromFreeList(LmdbReadTxn& read) {
   return WithContext(VisitFreeList(read, lower_count), env.directory());
 }
 
-StatusOr<uint64_t> CountUnreachablePages(LmdbReadTxn& read, uint64_t table_pages) {
-  uint64_t reachable = 2 + table_pages;  // The meta pages come first.
+StatusOr<uint64_t> CountUnreachableBytes(LmdbReadTxn& read, uint64_t table_bytes) {
+  uint64_t reachable = 2 + table_bytes / kFreeListPageBytes;  // The meta pages come first.
   for (const unsigned table : {kFreeListTable, kMainTable}) {
     MDB_stat stat;
     if (int code = GuardedMapCall([&] { return mdb_stat(read.get(), table, &stat); }))
@@ -77,7 +77,7 @@ StatusOr<uint64_t> CountUnreachablePages(LmdbReadTxn& read, uint64_t table_pages
     return OkStatus();
   }));
   const uint64_t pages = read.env().used_bytes() / kFreeListPageBytes;
-  return pages - std::min(pages, reachable);
+  return (pages - std::min(pages, reachable)) * kFreeListPageBytes;
 }
 
 }  // namespace sixfold::storage

@@ -38,9 +38,9 @@ Status VisitFreeList(LmdbReadTxn& read, const std::function<Status(const FreeLis
 /// durable.
 Status RemoveFrozenPagesFromFreeList(LmdbReadTxn& read);
 
-/// Returns the number of pages that are neither in use nor reusable, if the named tables occupy
-/// `table_pages`. They are
-/// frozen pages that have been replaced, also in a file that was copied from a layered environment.
-StatusOr<uint64_t> CountUnreachablePages(LmdbReadTxn& read, uint64_t table_pages);
+/// Returns the size of the pages that are neither in use nor reusable, if the named tables occupy
+/// `table_bytes`. They are frozen pages that have been replaced, and they remain in a file that was
+/// copied page by page from a layered environment.
+StatusOr<uint64_t> CountUnreachableBytes(LmdbReadTxn& read, uint64_t table_bytes);
 
 }  // namespace sixfold::storage

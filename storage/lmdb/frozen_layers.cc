@@ -224,7 +224,7 @@ Status BranchEnvironment(const std::string& from, const std::string& to) {
   if (header.has_private_pages() && header.layers.size() == kMaxListedLayers)
     return FailedPrecondition("{} already has {} frozen layers; retry after it has been flattened",
                               from, kMaxListedLayers);
-  if (::mkdir(to.c_str(), 0700) != 0) return ErrnoStatus(errno, "create " + to);
+  if (::mkdir(to.c_str(), 0700) != 0 && errno != EEXIST) return ErrnoStatus(errno, "create " + to);
   std::vector<ListedLayer> layers = header.layers;
   for (const ListedLayer& layer : layers)
     RETURN_IF_ERROR(LinkLayer(LayerPath(from, layer), LayerPath(to, layer)));

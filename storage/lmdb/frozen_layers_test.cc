@@ -180,7 +180,7 @@ TEST_F(FrozenLayersTest, CountsReplacedFrozenPagesAsUnreachable) {
     MDB_stat stat;
     CHECK_EQ(mdb_stat(read->get(), branch.table, &stat), 0);
     const size_t pages = stat.ms_branch_pages + stat.ms_leaf_pages + stat.ms_overflow_pages;
-    return CountUnreachablePages(*read, pages).value();
+    return CountUnreachableBytes(*read, pages * 4096).value() / 4096;
   };
   const ModelBranch original = Create(1'000);
   EXPECT_EQ(unreachable(original), 0u);

@@ -438,7 +438,7 @@ StatusOr<LmdbWriteTxn> LmdbWriteTxn::Begin(std::shared_ptr<LmdbEnv> env) {
     return LmdbStatus(code, "begin write");
   OrderAfter(env->get());
   LmdbWriteTxn write(txn, env);
-  if (env->layers().empty()) return write;
+  if (env->layers().empty() || SIM_BROKEN(kFrozenPagesReused)) return write;
   ASSIGN_OR_RETURN(const auto read, LmdbReadTxn::Begin(std::move(env)));
   RETURN_IF_ERROR(RemoveFrozenPagesFromFreeList(*read));
   return write;

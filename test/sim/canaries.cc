@@ -28,6 +28,8 @@ constexpr std::array<std::string_view, static_cast<size_t>(Canary::kCount)> kNam
     "trimmed-early",
     "announced-early",
     "non-durable-served",
+    "parent-not-frozen",
+    "frozen-pages-reused",
     "old-membership",
     "corruption-as-torn-write",
     "vacancies-count",

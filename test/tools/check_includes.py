@@ -37,9 +37,9 @@ LAYERS = {
     "core/exec": "functions operators dml ddl",
     "core/server": "limits variables monitor logs backtrack admin session auth dispatch programs mysql handoff system_tables statements",
     "core/control": "state supervisor operations access health hosts failover reconfigure scaling monitor view service console api .",
-    "storage/copy": "format checkpoint group split manifest . history transfer",
+    "storage/copy": "format checkpoint group split manifest . history transfer clone",
     "storage/backup": "format catalog source upload restore",
-    "storage/node": "disk apply checkpoint state striping repair scrub .",
+    "storage/node": "disk apply checkpoint state striping repair scrub clone .",
 }
 # In core/server the order applies to headers only, because most of its source files use the Session.
 ORDERED_BY_HEADERS_ONLY = ("core/server",)

@@ -8,6 +8,7 @@
 #include "core/base/check.h"
 #include "core/base/checksum.h"
 #include "core/base/sim_hooks.h"
+#include "storage/lmdb/free_list.h"
 
 namespace sixfold::storage {
 namespace {
@@ -48,6 +49,8 @@ Status DescribeGroup(BaseGroup& group, GroupEntry* entry) {
   ASSIGN_OR_RETURN(const auto read, group.BeginRead());
   ASSIGN_OR_RETURN(entry->bytes, GroupBytes(read->get(), group.tables()));
   ASSIGN_OR_RETURN(entry->history_bytes, GroupHistoryBytes(read->get(), group.tables()));
+  entry->has_layers = !read->env().layers().empty();
+  entry->unreachable_bytes = CountUnreachableBytes(*read, entry->bytes).value_or(0);  // A hint.
   return OkStatus();
 }
 
@@ -192,6 +195,7 @@ GroupTotals GroupTable::totals() const {
     totals_.floor = std::max(totals_.floor, group.floor);
     totals_.untrimmed = std::min(totals_.untrimmed, group.untrimmed);
     totals_.bytes += group.bytes;
+    totals_.may_need_flattening |= group.may_need_flattening();
     if (group.has_rows_beyond_end) totals_.with_rows_beyond_end = i;
     if (group.has_reclaimable_space) totals_.with_reclaimable_space = i;
   }

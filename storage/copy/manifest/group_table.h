@@ -41,6 +41,7 @@ struct GroupTotals {
   uint64_t bytes = 0;
   std::optional<size_t> with_rows_beyond_end;    // The index of the first such group.
   std::optional<size_t> with_reclaimable_space;  // The index of the first such group.
+  bool may_need_flattening = false;
   UsageByMount usage;
   uint64_t version = 0;  // Changes whenever an entry does.
 };

@@ -17,7 +17,12 @@ namespace {
 
 constexpr SmallFileKind kManifestFile{"manifest", 0x464d4653 /* "SFMF" */, 1};
 
-enum GroupEntryFlag : uint8_t { kEntryWriting = 1, kEntryBeyondEnd = 2, kEntryReclaimable = 4 };
+enum GroupEntryFlag : uint8_t {
+  kEntryWriting = 1,
+  kEntryBeyondEnd = 2,
+  kEntryReclaimable = 4,
+  kEntryLayered = 8
+};
 
 void PutGroupEntry(std::string* bytes, const GroupEntry& entry) {
   PutFixed(bytes, entry.mount);
@@ -26,7 +31,9 @@ void PutGroupEntry(std::string* bytes, const GroupEntry& entry) {
   for (const Lsn lsn : {entry.written, entry.floor, entry.untrimmed}) PutFixed(bytes, lsn.value());
   PutFixed(bytes, entry.bytes);
   PutFixed(bytes, entry.history_bytes);
+  PutFixed(bytes, entry.unreachable_bytes);
   PutFixed(bytes, static_cast<uint8_t>((entry.writing ? kEntryWriting : 0) |
+                                       (entry.has_layers ? kEntryLayered : 0) |
                                        (entry.has_rows_beyond_end ? kEntryBeyondEnd : 0) |
                                        (entry.has_reclaimable_space ? kEntryReclaimable : 0)));
 }
@@ -40,8 +47,10 @@ GroupEntry ReadGroupEntry(ByteReader& reader) {
     *lsn = Lsn(reader.Fixed<uint64_t>());
   entry.bytes = reader.Fixed<uint64_t>();
   entry.history_bytes = reader.Fixed<uint64_t>();
+  entry.unreachable_bytes = reader.Fixed<uint64_t>();
   const auto flags = reader.Fixed<uint8_t>();
   entry.writing = (flags & kEntryWriting) != 0;
+  entry.has_layers = (flags & kEntryLayered) != 0;
   entry.has_rows_beyond_end = (flags & kEntryBeyondEnd) != 0;
   entry.has_reclaimable_space = (flags & kEntryReclaimable) != 0;
   return entry;

@@ -41,7 +41,10 @@ struct GroupEntry {
   uint64_t history_bytes = 0;  // The part of `bytes` that is not current rows.
   bool has_rows_beyond_end = false;
   bool has_reclaimable_space = false;
+  bool has_layers = false;         // The group has frozen layers (storage/lmdb/frozen_layers.h).
+  uint64_t unreachable_bytes = 0;  // See CountUnreachableBytes().
 
+  bool may_need_flattening() const { return has_layers || unreachable_bytes > bytes / 2; }
   bool operator==(const GroupEntry&) const = default;
 };
 
