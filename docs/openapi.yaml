@@ -1336,6 +1336,8 @@ components:
         path: {type: string}
         state: {type: string}
         reason: {type: string, description: Explains why the copy is not healthy; otherwise empty.}
+        shared_bytes: {type: integer, format: int64, description: The size of the files that it shares with other clusters.}
+        private_bytes: {type: integer, format: int64, description: The size of the rest of its base store.}
         durable_lsn: {type: integer, format: int64}
         applied_lsn: {type: integer, format: int64}
         corruptions_found: {type: integer}

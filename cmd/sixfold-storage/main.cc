@@ -75,6 +75,8 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   options.copy_directories = {cluster.CopyDir(*az, 0), cluster.CopyDir(*az, 1)};
   options.copies_on_file_system = {CopiesOnFileSystemOf(cluster, az->mounts.front()),
                                    CopiesOnFileSystemOf(cluster, az->mounts.back())};
+  // A run-time cluster has its mounts inside those of the cluster that manages it.
+  options.borrows_disks = az->mounts.front().ends_with("/clusters/" + cluster.id);
   for (const AzConfig& other : cluster.azs) {
     if (&other == az) {
       options.az_index = static_cast<uint32_t>(&other - cluster.azs.data());

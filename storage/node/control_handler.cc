@@ -8,11 +8,12 @@ namespace sixfold::storage {
 
 ControlHandler::ControlHandler(const CopySet& copies, ServingState& serving,
                                CopySwitch& copy_switch, LossDeclarer& loss_declarer,
-                               std::function<std::string()> status_json)
+                               VolumeForker& forker, std::function<std::string()> status_json)
     : copies_(copies),
       serving_(serving),
       copy_switch_(copy_switch),
       loss_declarer_(loss_declarer),
+      forker_(forker),
       status_json_(std::move(status_json)) {}
 
 void ControlHandler::Answer(const std::string& request, topology::ControlReply reply) {
@@ -21,6 +22,7 @@ void ControlHandler::Answer(const std::string& request, topology::ControlReply r
   if (command == "attach" || command == "detach")
     return AnswerAttachOrDetach(request, command == "attach", std::move(reply));
   if (command == "declare_lost") return loss_declarer_.Answer(request, std::move(reply));
+  if (command == "fork") return forker_.Answer(request, std::move(reply));
   if (command == "replace")
     return reply(EncodeOutcome(copy_switch_.AcceptNewDisk(ControlMount(request))));
   if (!serving_.started()) return reply(R"({"error":"this AZ has no usable copy yet"})");
@@ -30,7 +32,7 @@ void ControlHandler::Answer(const std::string& request, topology::ControlReply r
   }
   if (command == "hash") return AnswerHash(std::move(reply));
   reply(R"({"error":"unknown command; the commands are status, checkpoint, hash, detach, attach, )"
-        R"(replace and declare_lost"})");
+        R"(replace, fork and declare_lost"})");
 }
 
 void ControlHandler::AnswerAttachOrDetach(const std::string& request, bool attach,

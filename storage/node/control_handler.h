@@ -9,6 +9,7 @@
 #include <string>
 
 #include "core/topology/control_socket.h"
+#include "storage/node/clone/volume_forker.h"
 #include "storage/node/copy_switch.h"
 #include "storage/node/loss_declarer.h"
 #include "storage/node/state/copy_set.h"
@@ -21,7 +22,8 @@ class ControlHandler {
  public:
   /// The references must outlive the handler. `status_json` returns the reply to `status`.
   ControlHandler(const CopySet& copies, ServingState& serving, CopySwitch& copy_switch,
-                 LossDeclarer& loss_declarer, std::function<std::string()> status_json);
+                 LossDeclarer& loss_declarer, VolumeForker& forker,
+                 std::function<std::string()> status_json);
 
   /// Runs the command in the JSON text `request`, and calls `reply` with the JSON result, possibly
   /// later. Errors are reported in the result.
@@ -36,6 +38,7 @@ class ControlHandler {
   ServingState& serving_;
   CopySwitch& copy_switch_;
   LossDeclarer& loss_declarer_;
+  VolumeForker& forker_;
   const std::function<std::string()> status_json_;
 };
 

@@ -102,6 +102,9 @@ std::string EncodeNodeStatus(const NodeStatus& status) {
     if (slot->serves()) {
       const GroupMap& map = slot->base->map();
       copy["groups"] = map.size();
+      copy["layers"] = slot->layers.layers;
+      copy["shared_bytes"] = slot->layers.shared_bytes;
+      copy["private_bytes"] = slot->layers.private_bytes;
       copy["splitting"] = slot->base->has_pending_splits();
       const auto size = slot->base->Bytes();
       if (size.ok() && (groups == 0 || map.changes() > group_changes)) {

@@ -5,6 +5,8 @@
 
 #include "core/base/check.h"
 #include "core/topology/control_socket.h"
+#include "storage/node/clone/layer_monitor.h"
+#include "storage/node/clone/volume_forker.h"
 #include "storage/node/control_handler.h"
 #include "storage/node/copy_switch.h"
 #include "storage/node/disk/disk_space_monitor.h"
@@ -82,8 +84,11 @@ void StorageNode::CreateMaintenanceParts() {
   switch_ = std::make_unique<CopySwitch>(seams_.disk, seams_.clock, options_, copies_, serving_,
                                          sessions_, *catch_up_);
   loss_declarer_ = std::make_unique<LossDeclarer>(seams_, options_, copies_, sessions_, *switch_);
-  disk_space_ = std::make_unique<DiskSpaceMonitor>(
-      seams_.disk, copies_.slots(), options_.log.segment_bytes, options_.copies_on_file_system);
+  forker_ = std::make_unique<VolumeForker>(seams_, options_, copies_, serving_);
+  layers_ = std::make_unique<LayerMonitor>(seams_.clock, copies_, serving_);
+  disk_space_ =
+      std::make_unique<DiskSpaceMonitor>(seams_.disk, copies_.slots(), options_.log.segment_bytes,
+                                         options_.copies_on_file_system, options_.borrows_disks);
 }
 
 Status StorageNode::Listen() {
@@ -99,7 +104,7 @@ Status StorageNode::Listen() {
   if (options_.control_socket.empty()) return OkStatus();
   CHECK(seams_.sockets != nullptr);
   control_handler_ = std::make_unique<ControlHandler>(copies_, serving_, *switch_, *loss_declarer_,
-                                                      [this] { return StatusJson(); });
+                                                      *forker_, [this] { return StatusJson(); });
   ASSIGN_OR_RETURN(control_, topology::ControlServer::Open(
                                  *seams_.sockets, options_.control_socket,
                                  [this](const std::string& request, topology::ControlReply reply) {
@@ -124,6 +129,8 @@ void StorageNode::Tick() {
   // that is far behind makes every tick start one.
   catch_up_->Tick();
   retention_->Tick(seams_.clock.MonotonicMillis());
+  forker_->Tick();
+  layers_->Tick();
   serving_.TickBackgroundWork(std::min(catch_up_->LogPin(), sessions_.LogPin()));
   log_scrub_->Tick();
   base_scrub_->Tick();

@@ -8,6 +8,8 @@
 //   ControlHandler  the control socket
 //   CopySwitch      takes copies offline and brings them back
 //   PeerCatchUp     fetches missing log and base stores from other copies
+//   VolumeForker    creates the copies of a clone
+//   LayerMonitor    measures and flattens the files that are shared with clones
 //   LogScrub        finds and repairs corruption in the logs
 //   BaseScrub       finds and repairs corruption in the base stores
 //
@@ -45,11 +47,13 @@ class BaseScrub;
 class ControlHandler;
 class CopySwitch;
 class DiskSpaceMonitor;
+class LayerMonitor;
 class LogRetention;
 class LogScrub;
 class LossDeclarer;
 class PeerCatchUp;
 class PeerLinks;
+class VolumeForker;
 
 class StorageNode {
  public:
@@ -70,6 +74,7 @@ class StorageNode {
   /// Returns the reply to the `status` command of the control socket.
   std::string StatusJson() const;
   LossDeclarer& loss_declarer() { return *loss_declarer_; }
+  VolumeForker& forker() { return *forker_; }
   /// Returns the address at which the daemon listens for clients on this host.
   std::string address() const { return listener_->address(); }
 
@@ -94,6 +99,8 @@ class StorageNode {
   std::unique_ptr<BaseScrub> base_scrub_;
   std::unique_ptr<CopySwitch> switch_;
   std::unique_ptr<LossDeclarer> loss_declarer_;
+  std::unique_ptr<VolumeForker> forker_;
+  std::unique_ptr<LayerMonitor> layers_;
   std::unique_ptr<DiskSpaceMonitor> disk_space_;
 
   std::unique_ptr<ControlHandler> control_handler_;

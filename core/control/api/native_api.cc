@@ -354,6 +354,8 @@ void SendStorageCommand(Exchange& call) {
     return SendError(call.reply, 403,
                      "declaring copies lost requires the admin role; use "
                      "POST /v1/storage/<az>/declare-lost");
+  if (command == "fork")
+    return SendError(call.reply, 403, "only sixfoldd may fork the volume; use POST /v1/clones");
   if (command != "detach" || IsForced(call))
     return call.service.SendStorageCommand(call.name, Serialize(call.body), DocumentReply(call));
   const OrderedJson& copy = call.body["copy"];

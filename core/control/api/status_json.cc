@@ -65,6 +65,8 @@ OrderedJson CopyJson(const CopyStatus& copy) {
                      {"reason", copy.reason},
                      {"durable_lsn", copy.durable_lsn},
                      {"applied_lsn", copy.applied_lsn},
+                     {"shared_bytes", copy.shared_bytes},
+                     {"private_bytes", copy.private_bytes},
                      {"corruptions_found", copy.corruptions_found},
                      {"corruptions_repaired", copy.corruptions_repaired}};
 }

@@ -44,10 +44,14 @@ StorageDaemons::StorageDaemons(EventLoop& loop, const Clock& clock, const Cluste
           }) {}
 
 void StorageDaemons::Send(size_t az_index, const std::string& command, Call::Done done) {
+  Send(az_index, command, kStorageCallTimeoutMs, std::move(done));
+}
+
+void StorageDaemons::Send(size_t az_index, const std::string& command, uint64_t timeout_ms,
+                          Call::Done done) {
   calls_.Keep(
       [&](Call::Done answered) {
-        return peers_.CallStorage(config_.azs[az_index], command, kStorageCallTimeoutMs,
-                                  std::move(answered));
+        return peers_.CallStorage(config_.azs[az_index], command, timeout_ms, std::move(answered));
       },
       std::move(done));
 }

@@ -66,6 +66,8 @@ StatusOr<StorageStatus> ParseStorageStatus(std::string_view text) {
         copy.corruptions_found = NumberOf(entry["corruptions_found"]);
       if (entry.contains("corruptions_repaired"))
         copy.corruptions_repaired = NumberOf(entry["corruptions_repaired"]);
+      if (entry.contains("shared_bytes")) copy.shared_bytes = NumberOf(entry["shared_bytes"]);
+      if (entry.contains("private_bytes")) copy.private_bytes = NumberOf(entry["private_bytes"]);
       status.copies.push_back(std::move(copy));
     }
     return status;

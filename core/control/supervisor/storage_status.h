@@ -29,6 +29,8 @@ struct CopyStatus {
   uint64_t applied_lsn = 0;
   uint64_t corruptions_found = 0;  // Counted since its daemon started.
   uint64_t corruptions_repaired = 0;
+  uint64_t shared_bytes = 0;   // The part of its base store that a clone or its parent uses too.
+  uint64_t private_bytes = 0;  // The rest of its base store.
 };
 
 /// Holds the status of one AZ's storage daemon.

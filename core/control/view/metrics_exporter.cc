@@ -231,6 +231,11 @@ void MetricsExporter::AddVolumeMetrics(MetricsText* text) const {
   constexpr CopyMetric kMetrics[] = {
       {"sixfold_copy_durable_lsn", "LSN up to which the copy's log is durable.",
        [](const CopyStatus& copy) { return static_cast<double>(copy.durable_lsn); }},
+      {"sixfold_copy_shared_bytes", "Size of the files that the copy shares with other clusters.",
+       [](const CopyStatus& copy) { return static_cast<double>(copy.shared_bytes); }},
+      {"sixfold_copy_private_bytes",
+       "Size of the part of the copy's base store that is not shared.",
+       [](const CopyStatus& copy) { return static_cast<double>(copy.private_bytes); }},
       {"sixfold_copy_corruptions_found_total",
        "Number of corrupt log batches and rows found in the copy.",
        [](const CopyStatus& copy) { return static_cast<double>(copy.corruptions_found); }},

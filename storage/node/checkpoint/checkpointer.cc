@@ -156,10 +156,11 @@ void Checkpointer::Tick(Lsn pin) {
     return when_idle_.pop_front();
   }
   RecycleLogs();  // Retained log is released between checkpoints, too.
-  const Lsn target = OldEnoughLsn(now_ms);
+  const Lsn target = std::min(OldEnoughLsn(now_ms), limit_);
+  if (forces_limit_ && target == limit_ && checkpointed() < limit_) return Start(target);
   if (IsHeldForComparison(target)) return;
   const bool any = target != Lsn() && checkpointed() != kMaxLsn && target > checkpointed();
-  const bool forced = !trim_posted_ && TakeForcedRequests(now_ms, target);
+  const bool forced = !trim_posted_ && limit_ == kMaxLsn && TakeForcedRequests(now_ms, target);
   const bool due = any && !trim_posted_ && (forced || ShouldCheckpoint(now_ms, target));
   if (due && (forced || maintenance_bytes_ == 0)) return Start(target);
   if (!StartMaintenanceStep(due)) maintenance_bytes_ = 0;
@@ -245,7 +246,7 @@ void Checkpointer::FinishSplitStep(CopySlot& slot, const StatusOr<size_t>& bytes
   Report(slot, slot.base->InstallMap());
   log::Info("copy {}: finished a split or merge; its base store now has {} protection groups",
             slot.id(), slot.base->map().size());
-  if (on_groups_changed_) on_groups_changed_(slot);
+  NotifyGroupsChanged(slot);
 }
 
 /// Returns the highest LSN that was applied at least `age_min_ms` ago, or 0 if there is none.

@@ -69,6 +69,10 @@ class Checkpointer {
   void set_on_groups_changed(std::function<void(const CopySlot&)> on_groups_changed) {
     on_groups_changed_ = std::move(on_groups_changed);
   }
+  /// Calls that callback.
+  void NotifyGroupsChanged(const CopySlot& slot) const {
+    if (on_groups_changed_) on_groups_changed_(slot);
+  }
   /// Returns true while a checkpoint, maintenance or an exclusive job is running.
   bool busy() const { return busy_; }
   /// Forces a checkpoint of everything that is applied now. It starts when that is `age_min_ms`
@@ -82,6 +86,13 @@ class Checkpointer {
   /// base stores of two AZs can be compared at the same LSN. Normal operation resumes when this is
   /// called with LSN 0, or when the recent layer is full.
   void HoldAt(Lsn lsn) { hold_lsn_ = lsn; }
+  /// Keeps checkpoints from passing `lsn`, which must be a past value of the feeder's checkpoint
+  /// limit in any AZ, or kMaxLsn to lift the limit. With `force`, the base stores are checkpointed
+  /// to exactly `lsn` as soon as it is `age_min_ms` old. The limit overrides HoldAt().
+  void LimitTo(Lsn lsn, bool force) {
+    limit_ = lsn;
+    forces_limit_ = force;
+  }
   /// Returns the lowest applied LSN of the serving base stores, or kMaxLsn if no copy is serving.
   Lsn checkpointed() const;
 
@@ -136,6 +147,8 @@ class Checkpointer {
   bool checkpointing_ = false;  // The running job is a checkpoint.
   /// The LSN that HoldAt() has set, or 0.
   Lsn hold_lsn_;
+  Lsn limit_ = kMaxLsn;  // See LimitTo().
+  bool forces_limit_ = false;
   /// The expired snapshots that have been logged, as (process, connection, LSN).
   std::set<std::tuple<int, uint64_t, Lsn>> too_old_;
   CheckpointErrors errors_;

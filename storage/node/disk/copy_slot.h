@@ -52,6 +52,7 @@ struct CopySlot {
   // (LogRetention).
   Lsn slowest_member = kMaxLsn;
   CopySpace space;
+  LayerUsage layers;  // As LayerMonitor last measured it.
   // The corrupt items (log batches, headers, row ranges and rows) since the daemon started.
   uint64_t corruptions_found = 0;
   uint64_t corruptions_repaired = 0;
@@ -75,6 +76,7 @@ struct CopySlot {
     host.reset();
     lock.reset();
     space = {};
+    layers = {};
     deleted_segment.clear();
   }
   std::string base_directory() const { return directory + "/base"; }

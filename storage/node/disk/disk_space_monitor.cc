@@ -20,6 +20,11 @@ constexpr uint64_t kUnlimitedFromBytes = uint64_t{4} << 30;  // This exceeds any
 
 uint64_t SaturatingMinus(uint64_t a, uint64_t b) { return a - std::min(a, b); }
 
+/// Log is recycled by whole segments, so that much may have to be checkpointed to free any.
+uint64_t LargestReserveBytes(uint64_t segment_bytes) {
+  return kMinReserveBytes + 2 * segment_bytes;
+}
+
 /// Returns the bytes of log that have not been checkpointed yet. A difference of LSNs would
 /// overstate them, because every epoch skips a range.
 uint64_t CheckpointBacklogBytes(CopyHost& host) {
@@ -37,6 +42,10 @@ uint64_t CheckpointBacklogBytes(CopyHost& host) {
 
 }  // namespace
 
+uint64_t SpaceLeftToOwner(uint64_t segment_bytes) {
+  return LargestReserveBytes(segment_bytes) + segment_bytes + kMarginBytes;
+}
+
 std::string DescribeFullDisk(const CopySlot& slot) {
   return fmt::format(
       "No space left on the disk of {}. Free some space, enlarge the disk, or drop or truncate a "
@@ -46,8 +55,9 @@ std::string DescribeFullDisk(const CopySlot& slot) {
 
 DiskSpaceMonitor::DiskSpaceMonitor(Disk& disk, const std::vector<std::unique_ptr<CopySlot>>& slots,
                                    uint64_t segment_bytes,
-                                   std::array<uint32_t, 2> copies_on_file_system)
-    : disk_(disk), slots_(slots), segment_bytes_(segment_bytes) {
+                                   std::array<uint32_t, 2> copies_on_file_system,
+                                   bool borrows_disks)
+    : disk_(disk), slots_(slots), segment_bytes_(segment_bytes), borrows_disks_(borrows_disks) {
   for (size_t n = 0; n < accounts_.size(); ++n) accounts_[n].copies = copies_on_file_system[n];
 }
 
@@ -66,8 +76,8 @@ bool DiskSpaceMonitor::Tick(uint64_t now_ms, const CopySlot* served) {
 
 Status DiskSpaceMonitor::Measure(CopySlot& slot, Account& account, uint64_t now_ms) {
   SegmentLog& segments = slot.host->log();
-  // Log is recycled by whole segments, so that much may have to be checkpointed to free any.
-  const uint64_t wanted = kMinReserveBytes + std::min(segments.bytes_on_disk(), 2 * segment_bytes_);
+  const uint64_t wanted =
+      std::min(kMinReserveBytes + segments.bytes_on_disk(), LargestReserveBytes(segment_bytes_));
   if (!account.reserve_known) RETURN_IF_ERROR(ResizeReserve(slot, account, wanted));
   if (std::exchange(slot.space.write_failed, false) || absl::IsResourceExhausted(segments.room())) {
     account.last_failure_ms = now_ms;
@@ -81,8 +91,11 @@ Status DiskSpaceMonitor::Measure(CopySlot& slot, Account& account, uint64_t now_
   ASSIGN_OR_RETURN(const DiskSpace space, disk_.Space(slot.directory));
   const uint64_t backlog = CheckpointBacklogBytes(*slot.host);
   const uint64_t missing = SaturatingMinus(wanted, account.reserve_bytes);
-  const uint64_t room =
-      SaturatingMinus(space.available_bytes / account.copies, missing + backlog + kMarginBytes) / 2;
+  const uint64_t share = space.available_bytes / account.copies;
+  const uint64_t margin = kMarginBytes + (borrows_disks_ ? SpaceLeftToOwner(segment_bytes_) : 0);
+  const uint64_t room = SaturatingMinus(share, missing + backlog + margin) / 2;
+  if (borrows_disks_ && share <= LargestReserveBytes(segment_bytes_) + kMarginBytes)
+    slot.space.retry_at_ms = now_ms + kFullAfterFailureMs;
   const bool full = failing || room < (slot.space.full() ? kFullUntilBytes : kFullBelowBytes);
   if (!full && missing > 0) RETURN_IF_ERROR(ResizeReserve(slot, account, wanted));
 

@@ -10,6 +10,9 @@
 // for lack of space. That provides the space for opening an epoch, for a DROP TABLE, and for the
 // checkpoints that free the table's space. The copy has no room until the reserve is restored.
 //
+// A cluster that *borrows* the disks of another, such as a clone, is full while the owner still has
+// room. Its checkpoints stop before they could take the reserve that the owner has released.
+//
 // The result is stored in CopySlot::space. Must be used only on the home thread, which runs the
 // daemon's event loop.
 #pragma once
@@ -26,9 +29,10 @@ namespace sixfold::storage {
 
 class DiskSpaceMonitor {
  public:
-  /// `disk` and `slots` outlive the monitor. `copies_on_file_system` is as in NodeOptions.
+  /// `disk` and `slots` outlive the monitor. The last two arguments are as in NodeOptions.
   DiskSpaceMonitor(Disk& disk, const std::vector<std::unique_ptr<CopySlot>>& slots,
-                   uint64_t segment_bytes, std::array<uint32_t, 2> copies_on_file_system);
+                   uint64_t segment_bytes, std::array<uint32_t, 2> copies_on_file_system,
+                   bool borrows_disks = false);
 
   /// Measures the disks if that is due, and returns true if it did. `served` is the copy whose base
   /// store the readers use, or null.
@@ -56,9 +60,13 @@ class DiskSpaceMonitor {
   Disk& disk_;
   const std::vector<std::unique_ptr<CopySlot>>& slots_;
   const uint64_t segment_bytes_;
+  const bool borrows_disks_;
   std::array<Account, 2> accounts_;  // Indexed by slot.
   uint64_t next_ms_ = 0;
 };
+
+/// Returns the free space for each copy that a cluster on borrowed disks admits no commits into.
+uint64_t SpaceLeftToOwner(uint64_t segment_bytes);
 
 /// Returns the explanation that the status and the log give for a copy whose disk is full.
 std::string DescribeFullDisk(const CopySlot& slot);

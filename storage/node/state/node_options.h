@@ -28,6 +28,8 @@ struct NodeOptions {
   std::vector<std::string> copy_directories;  // The directories of copies 0 and 1.
   /// For each copy, the number of this host's copies on its file system, itself included.
   std::array<uint32_t, 2> copies_on_file_system = {1, 1};
+  /// The mounts are on another cluster's disks, whose last free space is left to that cluster.
+  bool borrows_disks = false;
   std::vector<std::string> peers;  // The addresses of the daemons of the other AZs.
   bool create = false;             // Formats empty mounts as the initial copies of `volume`.
   Uuid volume;                     // If this is nil, the superblocks determine the volume.
