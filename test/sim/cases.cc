@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "test/sim/clone_tree.h"
 #include "test/sim/disaster.h"
 
 namespace sixfold::sim {
@@ -655,6 +656,9 @@ constexpr std::array kCases = {
     Case{"three-survivors", UseLongTimeouts, RecoverFromThreeSurvivors, Canary::kVacanciesCount},
     Case{"lost-copies-return", UseLongTimeouts, BringBackLostCopies},
     Case{"declaration-interrupted", UseLongTimeouts, InterruptADeclaration},
+    Case{"clone-tree", UseCloneOptions, GrowTreeOfClones, Canary::kParentNotFrozen},
+    Case{"clone-crashes", UseCloneOptions, CrashDuringForks},
+    Case{"clone-four-copies", UseCloneOptions, CloneWithoutOneAz, Canary::kFrozenPagesReused},
     Case{"files-missing", SplitAndCheckpointOften, LoseEachKindOfFile},
     Case{"log-missing", CheckpointRarelyAndWatchDisks, LoseTheLogOfTheLastCommits},
     Case{"full-disks", FillTheRecentLayerQuickly, FillOneDiskInTwoAzs},

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <nlohmann/json.hpp>
 
 #include "core/base/check.h"
@@ -68,7 +69,7 @@ ClusterOptions RandomClusterOptions(Random& random) {
 }  // namespace
 
 Harness::Harness(uint64_t seed, bool print, const std::function<void(ClusterOptions&)>& adjust)
-    : world_(seed) {
+    : own_world_(std::make_unique<SimWorld>(seed)), world_(*own_world_) {
   world_.set_print(print);
   logging_world = &world_;
   log::Redirect(TraceLogLine);
@@ -86,8 +87,34 @@ Harness::Harness(uint64_t seed, bool print, const std::function<void(ClusterOpti
   logging_cluster = cluster_.get();
 }
 
+Harness::Harness(SimWorld& world, const ClusterOptions& options, const std::string& root)
+    : world_(world), cluster_(std::make_unique<SimCluster>(world, options, root)) {}
+
+Harness& Harness::AddCluster() {
+  const std::string root = fmt::format("{}/cluster-{}", cluster_->root(), added_.size() + 1);
+  return *added_.emplace_back(new Harness(world_, cluster_->options(), root));
+}
+
+void Harness::Start() {
+  for (size_t n = 0; n < kHosts; ++n) cluster_->StartNode(n);
+  Supervise();
+}
+
+void Harness::Finish() {
+  EndFaults();
+  AwaitConvergence();
+}
+
+void Harness::Delete() {
+  *alive_ = false;
+  for (size_t n = 0; n < kHosts; ++n) cluster_->PowerOff(n);
+  std::filesystem::remove_all(cluster_->root());
+}
+
 Harness::~Harness() {
   *alive_ = false;
+  added_.clear();
+  if (own_world_ == nullptr) return;
   logging_cluster = nullptr;
   cluster_.reset();
   logging_world = nullptr;
@@ -185,13 +212,9 @@ bool Harness::ReplaceLostCopies(size_t host, const SimNode& node) {
 // ---- Running a history ----
 
 Outcome Harness::RunHistory(const std::function<void()>& script) {
-  for (size_t n = 0; n < kHosts; ++n) cluster_->StartNode(n);
-  Supervise();
+  Start();
   script();
-  if (!cluster_->oracle().failed()) {
-    EndFaults();
-    AwaitConvergence();
-  }
+  if (!cluster_->oracle().failed()) Finish();
   Outcome outcome;
   outcome.failure = cluster_->oracle().failure();
   outcome.hash = world_.hash();

@@ -9,6 +9,7 @@
 #include <initializer_list>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "test/sim/sim_cluster.h"
 
@@ -34,6 +35,16 @@ class Harness {
   /// Starts the cluster and calls `script`. Unless the history has failed by then, it stops the
   /// faults and checks that the copies converge. Call it only once.
   Outcome RunHistory(const std::function<void()>& script);
+
+  /// Adds a cluster with the same options to the world. Its harness lives as long as this one, and
+  /// is driven with the next three functions.
+  Harness& AddCluster();
+  /// Starts the cluster and its supervision.
+  void Start();
+  /// Stops the faults and checks that the copies converge.
+  void Finish();
+  /// Ends the cluster's processes for good and deletes its files.
+  void Delete();
 
   SimWorld& world() { return world_; }
   SimCluster& cluster() { return *cluster_; }
@@ -79,6 +90,7 @@ class Harness {
     uint64_t rows = 0;
   };
 
+  Harness(SimWorld& world, const ClusterOptions& options, const std::string& root);
   uint64_t MinStatusField(size_t host, const char* field) const;
   void Supervise();
   void SuperviseInstances(size_t host);
@@ -91,7 +103,9 @@ class Harness {
   void CompareBaseStores(Lsn lsn);
   void CompareArchives();
 
-  SimWorld world_;
+  std::unique_ptr<SimWorld> own_world_;  // Null in the harness of an added cluster.
+  SimWorld& world_;
+  std::vector<std::unique_ptr<Harness>> added_;
   std::unique_ptr<SimCluster> cluster_;
   HostPlan plans_[kHosts];
   uint64_t promote_from_ns_ = 0;

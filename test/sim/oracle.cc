@@ -67,6 +67,23 @@ std::string Oracle::TablePrefix(size_t lane, uint64_t number) {
   return fmt::format("{}t/{:08}/", Prefix(lane), number);
 }
 
+void Oracle::Inherit(const Oracle& parent, Lsn fork_lsn, Epoch fork_epoch) {
+  CHECK(txns_.empty());
+  txns_ = parent.txns_;
+  for (SimTxn& txn : txns_) {
+    const bool durable = txn.state == SimTxn::State::kDurable;
+    if (durable && txn.lsn > fork_lsn) txn.state = SimTxn::State::kRefused;
+    for (LaneStep& step : txn.steps) {
+      const uint64_t before = step.before->txn->id;
+      const auto& candidates = before == 0 ? origins_.steps : txns_[before - 1].steps;
+      step.txn = &txn;
+      step.before = &*std::ranges::find(candidates, step.lane, &LaneStep::lane);
+      if (durable && txn.lsn <= fork_lsn) acked_[step.lane].emplace(txn.lsn, &step);
+    }
+  }
+  epochs_[fork_epoch] = {.writer = "the parent", .acked = fork_lsn, .used = fork_lsn};
+}
+
 SimTxn& Oracle::NewTxn() {
   txns_.emplace_back();
   txns_.back().id = txns_.size();

@@ -73,6 +73,9 @@ class Oracle {
   /// Returns the empty step 0 of a lane.
   const LaneStep* origin(size_t lane) const { return &origins_.steps[lane]; }
 
+  /// Starts from the history of `parent` up to `fork_lsn`, as a clone does. Call it before all
+  /// other functions.
+  void Inherit(const Oracle& parent, Lsn fork_lsn, Epoch fork_epoch);
   /// Returns a new transaction with the next id. It lives as long as the oracle.
   SimTxn& NewTxn();
   /// Records that `writer` has opened `epoch` at the LSN `durable`.

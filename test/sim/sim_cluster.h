@@ -206,6 +206,7 @@ class SimCluster {
   Oracle& oracle() { return oracle_; }
   Host& host(size_t n) { return *hosts_[n]; }
   const ClusterOptions& options() const { return options_; }
+  const std::string& root() const { return root_; }
   const Uuid& volume() const { return volume_; }
   /// Returns the instances of all hosts.
   std::vector<SimInstance*> instances();

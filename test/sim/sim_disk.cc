@@ -91,6 +91,12 @@ SimDrives::Mount& SimDrives::AddMount(const std::string& directory) {
   return mounts_.back();
 }
 
+void SimDrives::HandOver(const std::string& directory, SimDrives& to) {
+  for (const std::string& path : FilesWithPrefix(directory + "/"))
+    to.files_.insert(files_.extract(path));
+  std::erase_if(mounts_, [&](const Mount& mount) { return mount.directory == directory; });
+}
+
 SimDrives::Mount& SimDrives::MountOf(const std::string& path) {
   for (Mount& mount : mounts_) {
     if (path.starts_with(mount.directory + "/")) return mount;

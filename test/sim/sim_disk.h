@@ -46,6 +46,8 @@ class SimDrives {
 
   /// Adds a disk and creates its directory. Invalidates references to other mounts.
   Mount& AddMount(const std::string& directory);
+  /// Removes a disk, and passes its files to other drives that have a disk at the same directory.
+  void HandOver(const std::string& directory, SimDrives& to);
   std::vector<Mount>& mounts() { return mounts_; }
   /// Enables ResizeReserve(). Without it, daemons do not monitor free space, and notice a full disk
   /// only when a write fails.
