@@ -18,7 +18,7 @@ def main():
     if not files:
         print("0 passed, 0 failed, 0 skipped")
         return 0
-    with Cluster(options.build.resolve()) as cluster:
+    with Cluster(options.build.resolve(), settings={"backtrack_window_s": 3600}) as cluster:
         done = subprocess.run([sys.executable, ROOT / "test/sql/run_sql_tests.py", "--host", "127.0.0.1", "--port",
                                str(cluster.port()), "--user", "admin", "--password", "secret", *files],
                               capture_output=True, text=True)

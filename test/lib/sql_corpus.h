@@ -23,6 +23,8 @@ inline constexpr std::string_view kTestCorpus[] = {
     "(select 1 from v) or e = any (select f from w) and g >= all (table x)",
     "select a from t where b like 'x%' escape '!' and c not like d and e rlike 'f' and g sounds "
     "like h and i is not unknown and j is not null and k not between 1 and 2",
+    "select * from t partition (p) as of timestamp now() - interval 1 hour x, u y as of timestamp "
+    "?",
     "select 1 from dual where true for update of t nowait",
     "select a into @x, @y from t limit 1 for share skip locked",
     "select a into outfile '/tmp/x' character set utf8mb4 fields terminated by ',' optionally "
