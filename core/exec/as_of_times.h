@@ -1,7 +1,7 @@
 // Evaluates the AS OF TIMESTAMP clauses of a statement while it is planned.
 //
 // The definitions that such a statement reads depend on its times, and the times can depend on
-// parameters, user variables and NOW(). The statement is therefore planned anew for each execution,
+// parameters, user variables and NOW(). The statement is therefore planned again for each execution,
 // and never before (see PreparedStatement::ResolveAsOf()).
 //
 // The errors are:
