@@ -22,3 +22,5 @@ clusters:
       - {name: db-1,      type: instance, listen: "127.0.0.1:3311", instance: db-1}
       - {name: db-2,      type: instance, listen: "127.0.0.1:3312", instance: db-2}
       - {name: db-3,      type: instance, listen: "127.0.0.1:3313", instance: db-3}
+    settings:
+      backtrack_window_s: 3600        # `sixfoldctl backtrack` and AS OF reach back one hour.

@@ -483,6 +483,50 @@ paths:
                   epoch: {type: integer, format: int64}
         default: {$ref: "#/components/responses/Error"}
 
+  /v1/backtracks:
+    get:
+      tags: [monitoring]
+      operationId: listBacktracks
+      summary: Show the backtrack window, the backtrack in progress and the last 100 backtracks
+      x-role: viewer
+      parameters:
+        - name: to
+          in: query
+          description: A timestamp. The request fails if a backtrack to that time would be refused.
+          schema: {type: string}
+      responses:
+        "200":
+          description: The writer's answer.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, backtrack]
+                properties:
+                  ok: {type: boolean}
+                  backtrack: {$ref: "#/components/schemas/BacktrackStatus"}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [operations]
+      operationId: startBacktrack
+      summary: Rewind the cluster in place
+      description: >
+        All clients are disconnected. The result of the operation is a `Backtrack`. The request fails with status 400 if
+        the time is not in the window, and with status 409 if there is no window or another backtrack is in progress.
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [to]
+              properties:
+                to: {type: string, description: "A timestamp such as `2026-03-01T14:30:00Z`."}
+      responses:
+        "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
   /v1/operations:
     get:
       tags: [monitoring]
@@ -1210,6 +1254,30 @@ components:
               rss: {type: integer, description: "Resident memory in KiB, including shared memory."}
               vss: {type: integer, description: Virtual memory in KiB.}
 
+    Backtrack:
+      type: object
+      required: [id, state, to, undo_time, keys]
+      properties:
+        id: {type: string, description: The ID of its operation.}
+        state: {type: string, enum: [running, cancelling, succeeded, cancelled]}
+        to: {type: string, description: The target time.}
+        undo_time: {type: string, description: The time at which it began. A backtrack to this time undoes it.}
+        finished_time: {type: string}
+        keys: {type: integer, description: The number of rows and index entries that it has changed.}
+    BacktrackStatus:
+      type: object
+      required: [window_s]
+      properties:
+        window_s: {type: integer, description: The setting `backtrack_window_s`.}
+        earliest_time: {type: string, description: Present if the volume has a window.}
+        bytes: {type: integer, description: The size of the window's row versions in one copy.}
+        shortened: {type: boolean, description: True if the window was shortened for lack of space.}
+        running: {$ref: "#/components/schemas/Backtrack"}
+        error: {type: string, description: The reason why the writer cannot maintain the window or continue a backtrack.}
+        history:
+          type: array
+          description: The oldest is first. Only `GET /v1/backtracks` returns it.
+          items: {$ref: "#/components/schemas/Backtrack"}
     Status:
       type: object
       required: [cluster, health, pid, tags, endpoints, instances, copies, storage, volume, proxy, class_limits]
@@ -1218,6 +1286,7 @@ components:
         health: {$ref: "#/components/schemas/Health"}
         pid: {type: integer, description: The process id of sixfoldd.}
         tags: {$ref: "#/components/schemas/StringMap"}
+        backtrack: {$ref: "#/components/schemas/BacktrackStatus"}
         metrics: {type: string, description: "The address for Prometheus, if configured."}
         console: {type: string, description: "The console's URL, if configured."}
         endpoints:

@@ -24,3 +24,5 @@ clusters:
     endpoints:
       - {name: main,    type: cluster, listen: "127.0.0.1:3306"}    # Routes to the writer.
       - {name: main-ro, type: reader,  listen: "127.0.0.1:3307"}    # Balances across the readers.
+    settings:
+      backtrack_window_s: 3600        # `sixfoldctl backtrack` and AS OF reach back one hour.

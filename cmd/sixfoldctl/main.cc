@@ -15,6 +15,7 @@
 #include "cmd/sixfoldctl/outcome.h"
 #include "cmd/sixfoldctl/parameter_commands.h"
 #include "cmd/sixfoldctl/progress.h"
+#include "cmd/sixfoldctl/recovery/backtrack_command.h"
 #include "cmd/sixfoldctl/recovery/operation_commands.h"
 #include "cmd/sixfoldctl/scaling_commands.h"
 #include "cmd/sixfoldctl/switch_copy.h"
@@ -85,7 +86,8 @@ int ShowStatus(const ClusterConfig& cluster, bool as_json) {
       pending += fmt::format("{0}: changes pending a restart (sixfoldctl reboot {0}): {1}\n",
                              Cell(instance, "id"), Cell(instance, "pending_reboot"));
   if (!pending.empty()) fmt::print("{}\n", pending);
-  for (const std::string& text : {ScalingText(*response), MaintenanceWindowText(*response)})
+  for (const std::string& text :
+       {ScalingText(*response), MaintenanceWindowText(*response), BacktrackText(*response)})
     if (!text.empty()) fmt::print("{}\n\n", text);
   if (json.contains("hosts"))
     PrintList(json.at("hosts"),
@@ -247,6 +249,7 @@ int main(int argc, char** argv) {
   control::ParameterCommands parameters(app);
   control::LogCommands logs(app);
   control::LoadCommand load(app);
+  control::BacktrackCommand backtrack(app);
   control::ScalingCommands scaling(app);
   control::MaintenanceCommands maintenance(app);
   control::AccessCommands access(app);
@@ -269,6 +272,7 @@ int main(int argc, char** argv) {
   if (access.parsed()) return access.Run(*cluster, as_json);
   if (operations.parsed()) return operations.Run(*cluster, as_json);
   if (logs.parsed()) return logs.Run(*cluster, as_json);
+  if (backtrack.parsed()) return backtrack.Run(*cluster, as_json);
   if (load.parsed()) return load.Run(*cluster, as_json);
   if (wait->parsed()) return control::WaitForCluster(*cluster, timeout_s, healthy, as_json);
   if (console->parsed()) return control::Console(*cluster, role, hours, as_json);

@@ -8,6 +8,7 @@
 #include "core/control/access/process_ownership.h"
 #include "core/control/api/http_servers.h"
 #include "core/control/api/native_api.h"
+#include "core/control/backtrack/backtracks.h"
 #include "core/control/failover/failover_coordinator.h"
 #include "core/control/health/health_events.h"
 #include "core/control/hosts/peer_hosts.h"
@@ -154,6 +155,8 @@ void ClusterControl::CreateControllers(const ControlOptions& options) {
   failover_ =
       std::make_unique<FailoverCoordinator>(loop_, clock_, config_, topology_->store(),
                                             storage_->health(), supervisor_->instances(), *peers_);
+  backtracks_ = std::make_unique<Backtracks>(Backtracks::Dependencies{
+      loop_, clock_, config_, supervisor_->instances(), failover_->election(), *operations_});
   reconfigurer_ = std::make_unique<Reconfigurer>(
       Reconfigurer::Dependencies{clock_, config_, data_dir_->state(), *sockets_, *supervisor_,
                                  *failover_, topology_->etcd()},
@@ -170,14 +173,15 @@ void ClusterControl::CreateControllers(const ControlOptions& options) {
 void ClusterControl::CreateServices(const ControlOptions& options) {
   view_ = std::make_unique<ClusterView>(ClusterView::Sources{
       config_, *supervisor_, *options.groups, *sockets_, *storage_, *volume_, *peers_,
-      topology_->store(), failover_->election(), reconfigurer_->maintenance(), *scaling_,
-      http_->metrics_address(), http_->console_address()});
+      topology_->store(), failover_->election(), *backtracks_, reconfigurer_->maintenance(),
+      *scaling_, http_->metrics_address(), http_->console_address()});
   peer_requests_ = std::make_unique<PeerRequestHandler>(
       loop_, clock_, config_, *supervisor_, *topology_, *failover_, reconfigurer_->maintenance());
   service_ = std::make_unique<ClusterService>(
       ClusterService::Dependencies{loop_, clock_, config_, *supervisor_, *storage_, *failover_,
                                    *reconfigurer_, *monitoring_, *view_, calls_});
   api_ = std::make_unique<NativeApi>(clock_, *service_, http_->tokens());
+  api_->features().backtracks = backtracks_.get();
   api_->features().operations = operations_.get();
   api_->features().backup_jobs = backup_jobs_.get();
 }
@@ -199,6 +203,7 @@ void ClusterControl::Poll() {
   failover_->election().Tick();
   if (health_events_->Due(now_ms)) health_events_->Record(view_->CheckHealth(), now_ms);
   failover_->reboots().Poll(now_ms);
+  backtracks_->Poll(now_ms);
   monitoring_->Poll(now_ms);
   reconfigurer_->Poll(now_ms);
   if (supervisor_->instances_started()) scaling_->Poll(now_ms, topology_->store().is_leader());

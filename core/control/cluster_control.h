@@ -12,6 +12,7 @@
 //   reconfigure/  Reconfigurer: configuration changes and the maintenance window
 //   scaling/      ReaderScaling: auto scaling of readers
 //   monitor/      Monitoring: load history and operating system metrics
+//   backtrack/    Backtracks: starts and follows backtracks
 //   view/         ClusterView, the read model, and MetricsExporter
 //   service/      ClusterService for the APIs, PeerRequestHandler for the other hosts
 //   api/          NativeApi and its HTTP servers, which also serve the files in console/
@@ -39,6 +40,7 @@
 
 namespace sixfold::control {
 
+class Backtracks;
 class BackupJobs;
 class ClusterService;
 class ClusterView;
@@ -82,6 +84,7 @@ class ClusterControl {
 
   /// Returns the configuration that was last applied.
   const ClusterConfig& config() const { return config_; }
+  const Backtracks& backtracks() const { return *backtracks_; }
   const ClusterView& view() const { return *view_; }
   Supervisor& supervisor() { return *supervisor_; }
 
@@ -118,6 +121,7 @@ class ClusterControl {
   std::unique_ptr<Monitoring> monitoring_;
   std::unique_ptr<HealthEvents> health_events_;
   std::unique_ptr<FailoverCoordinator> failover_;
+  std::unique_ptr<Backtracks> backtracks_;
   std::unique_ptr<Reconfigurer> reconfigurer_;
   std::unique_ptr<ReaderScaling> scaling_;
   std::unique_ptr<ClusterView> view_;

@@ -40,6 +40,11 @@ StatusOr<Lsn> ResolveBacktrackTarget(VolumeHistory* history, ReadView& now, int6
                                           : lsn;
 }
 
+Status BacktrackInProgressError(const BacktrackRecord& marker) {
+  return FailedPrecondition("the backtrack to {} is still in progress; wait for its end",
+                            FormatUtcTime(marker.target_us));
+}
+
 BacktrackDriver::BacktrackDriver(const Dependencies& dependencies, WindowOptions window,
                                  RewindLimits limits)
     : parts_(dependencies),
@@ -128,8 +133,7 @@ StatusOr<uint64_t> BacktrackDriver::ServeStart(ReadView& view,
   if ((marker.has_value() && marker->id == request_->id) || history.Find(request_->id) != nullptr) {
     Reply(OkStatus());
   } else if (marker.has_value()) {
-    Reply(FailedPrecondition("the backtrack to {} is still in progress",
-                             FormatUtcTime(marker->target_us)));
+    Reply(BacktrackInProgressError(*marker));
   } else if (phase_ != Phase::kKeeping) {
     Reply(Unavailable("the writer is restarting after a backtrack"));
   } else {

@@ -35,6 +35,9 @@ namespace sixfold::storage {
 StatusOr<Lsn> ResolveBacktrackTarget(VolumeHistory* history, ReadView& now, int64_t now_us,
                                      int64_t target_us);
 
+/// Returns the FailedPrecondition with which a second backtrack is refused.
+Status BacktrackInProgressError(const BacktrackRecord& marker);
+
 class BacktrackDriver {
  public:
   using Done = std::function<void(const Status&)>;

@@ -57,6 +57,7 @@ bool Rewinder::IsFull(const Chunk& chunk) const {
 
 Status Rewinder::RewindKeys(Chunk& chunk) {
   std::string resume;  // Remains empty if there are no more keys.
+  size_t skipped = 0;  // The number of unused keys that this pass has stepped over.
   const auto visit = [&](std::string_view key) -> StatusOr<bool> {
     if (IsFull(chunk)) {
       resume = key;
@@ -67,6 +68,8 @@ Status Rewinder::RewindKeys(Chunk& chunk) {
       RETURN_IF_ERROR(RewindDeferredDrop(chunk, key));
     } else if (const std::string_view unused = UnusedPrefixOf(key); !unused.empty()) {
       RETURN_IF_ERROR(DeferDrop(chunk, unused));
+      // Starting another pass costs more than stepping over a small table.
+      if (++skipped <= limits_.keys / 8) return true;
       resume = KeyAfterPrefix(unused);
       return false;
     } else if (!rules_.IsPreserved(key)) {
@@ -102,11 +105,12 @@ Status Rewinder::RewindDeferredDrop(Chunk& chunk, std::string_view key) {
 }
 
 Status Rewinder::DeferDrop(Chunk& chunk, std::string_view prefix) {
+  if (!chunk.deferred.emplace(prefix).second) return OkStatus();
   const std::string key = DeferredDropKey(prefix);
   RowView row;
   ASSIGN_OR_RETURN(const bool exists, chunk.current.Get(key, &row));
   // An existing row keeps its LSN, which determines when the prefix is purged.
-  if (!exists && chunk.deferred.emplace(prefix).second) chunk.commit.Put(key, {});
+  if (!exists) chunk.commit.Put(key, {});
   return OkStatus();
 }
 

@@ -68,7 +68,7 @@ class Rewinder {
     ReadView& current;
     SystemCommit commit;
     size_t examined = 0;
-    std::set<std::string> deferred;  // The prefixes whose deferred drops `commit` writes.
+    std::set<std::string> deferred;  // The prefixes that are known to have deferred drops.
   };
 
   Status LoadUnusedPrefixes(ReadView& destination);

@@ -7,7 +7,6 @@
 #include "core/base/sim_hooks.h"
 #include "core/base/utc_time.h"
 #include "storage/backtrack/deferring_writer.h"
-#include "storage/log/window_rows.h"
 
 namespace sixfold::storage {
 namespace {
@@ -74,7 +73,7 @@ StatusOr<SystemCommit> WindowKeeper::NextCommit(ReadView& view) {
   SystemCommit commit;
   Lsn floor = kMaxLsn;
   if (has_window() && stored.has_value()) {
-    ASSIGN_OR_RETURN(floor, AdvanceFloor(view, stored->time_us, commit));
+    ASSIGN_OR_RETURN(floor, AdvanceFloor(view, *stored, commit));
   } else if (has_window()) {
     log::Info("starting a backtrack window of {} s", options_.window_us / 1'000'000);
     commit.Put(kWindowFloorKey, EncodeWindowStart(clock_.WallMicros()));
@@ -89,39 +88,50 @@ StatusOr<SystemCommit> WindowKeeper::NextCommit(ReadView& view) {
   return commit;
 }
 
-StatusOr<Lsn> WindowKeeper::AdvanceFloor(ReadView& view, int64_t floor_us, SystemCommit& commit) {
+StatusOr<Lsn> WindowKeeper::AdvanceFloor(ReadView& view, const WindowFloor& stored,
+                                         SystemCommit& commit) {
+  // This is above the stored floor if this host has lost history that the others may still have.
   ASSIGN_OR_RETURN(const CommitPoint earliest, history_->Earliest(view.lsn()));
+  ASSIGN_OR_RETURN(const std::optional<Cutoff> due, DueCutoff(earliest.time_us));
+  if (!due.has_value()) return stored.lsn;
+  // Commits that this host has not applied yet may have any time after the newest indexed one.
+  ASSIGN_OR_RETURN(const int64_t newest_us, NewestIndexedTime(view));
+  const int64_t cutoff_us = std::min(due->time_us, newest_us);
+  if (cutoff_us < earliest.time_us || cutoff_us <= stored.time_us) return stored.lsn;
+  ASSIGN_OR_RETURN(const Lsn floor, history_->LsnAt(cutoff_us, view.lsn()));
+  // A shortened window advances even through an idle period, so that the next step gets further.
+  if (floor <= stored.lsn && !due->shortens) return stored.lsn;
+  if (earliest.lsn == stored.lsn) {
+    ASSIGN_OR_RETURN(const bool changed, HaveRowsChanged(stored.lsn, view.lsn()));
+    if (!changed) return stored.lsn;
+  }
+  commit.Put(kWindowFloorKey, EncodeWindowFloor(floor, cutoff_us));
+  DropExpiredTimes(stored.time_us, cutoff_us, commit);
+  RETURN_IF_ERROR(RecordShortening(view, {cutoff_us, due->shortens}, commit));
+  return floor;
+}
+
+StatusOr<std::optional<WindowKeeper::Cutoff>> WindowKeeper::DueCutoff(int64_t earliest_us) {
   ASSIGN_OR_RETURN(const double share, ShareToRelease());
   const int64_t now_us = clock_.WallMicros();
   const int64_t expired_us = now_us - static_cast<int64_t>(options_.window_us);
   const int64_t released_us =
-      earliest.time_us +
-      static_cast<int64_t>(share * static_cast<double>(now_us - earliest.time_us));
-  const bool shortens = share > 0 && released_us > expired_us;
-  if (share == 0 && expired_us < earliest.time_us + static_cast<int64_t>(step_us()))
-    return earliest.lsn;
-  // Commits that this host has not applied yet may have any time after the newest indexed one.
-  ASSIGN_OR_RETURN(const int64_t newest_us, NewestIndexedTime(view));
-  const int64_t cutoff_us = std::min(shortens ? released_us : expired_us, newest_us);
-  if (cutoff_us <= earliest.time_us) return earliest.lsn;
-  ASSIGN_OR_RETURN(const Lsn floor, history_->LsnAt(cutoff_us, view.lsn()));
-  // A shortened window advances even through an idle period, so that the next step gets further.
-  if (floor <= earliest.lsn && !shortens) return earliest.lsn;
-  ASSIGN_OR_RETURN(const bool changed, HaveRowsChanged(earliest.lsn, view.lsn()));
-  if (!changed) return earliest.lsn;
+      earliest_us + static_cast<int64_t>(share * static_cast<double>(now_us - earliest_us));
+  if (share > 0) return Cutoff{std::max(released_us, expired_us), released_us > expired_us};
+  if (expired_us < earliest_us + static_cast<int64_t>(step_us())) return std::nullopt;
+  return Cutoff{expired_us, false};
+}
 
-  commit.Put(kWindowFloorKey, EncodeWindowFloor(floor, cutoff_us));
-  DropExpiredTimes(floor_us, cutoff_us, commit);
+Status WindowKeeper::RecordShortening(ReadView& view, const Cutoff& cutoff, SystemCommit& commit) {
   ASSIGN_OR_RETURN(const bool was_shortened, WasWindowShortened(view));
-  if (was_shortened && !shortens) commit.Delete(kWindowShortenedKey);
-  if (!was_shortened && shortens) {
-    commit.Put(kWindowShortenedKey, {});
-    log::Warning("shortening the backtrack window to begin at {}, because {}",
-                 FormatUtcTime(cutoff_us),
-                 measured_bytes_ > options_.bytes_max ? "it exceeds backtrack_bytes_max"
-                                                      : "a disk is low on space");
-  }
-  return floor;
+  if (was_shortened && !cutoff.shortens) commit.Delete(kWindowShortenedKey);
+  if (was_shortened || !cutoff.shortens) return OkStatus();
+  commit.Put(kWindowShortenedKey, {});
+  log::Warning("shortening the backtrack window to begin at {}, because {}",
+               FormatUtcTime(cutoff.time_us),
+               measured_bytes_ > options_.bytes_max ? "it exceeds backtrack_bytes_max"
+                                                    : "a disk is low on space");
+  return OkStatus();
 }
 
 StatusOr<double> WindowKeeper::ShareToRelease() {

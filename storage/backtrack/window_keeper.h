@@ -20,6 +20,7 @@
 #include "core/base/clock.h"
 #include "storage/backtrack/system_commit.h"
 #include "storage/client/volume_history.h"
+#include "storage/log/window_rows.h"
 
 namespace sixfold::storage {
 
@@ -47,8 +48,16 @@ class WindowKeeper {
   uint64_t check_interval_us() const;
 
  private:
+  /// The time to which the floor is to advance.
+  struct Cutoff {
+    int64_t time_us = 0;
+    bool shortens = false;  // The time is still within the configured window.
+  };
+
   /// Adds the advance of the floor to `commit` if one is due, and returns the resulting floor.
-  StatusOr<Lsn> AdvanceFloor(ReadView& view, int64_t floor_us, SystemCommit& commit);
+  StatusOr<Lsn> AdvanceFloor(ReadView& view, const WindowFloor& stored, SystemCommit& commit);
+  StatusOr<std::optional<Cutoff>> DueCutoff(int64_t earliest_us);
+  Status RecordShortening(ReadView& view, const Cutoff& cutoff, SystemCommit& commit);
   /// Returns the share of the window, from 0 to 1, that must be given up now for lack of space.
   StatusOr<double> ShareToRelease();
   StatusOr<bool> HaveRowsChanged(Lsn since, Lsn now);

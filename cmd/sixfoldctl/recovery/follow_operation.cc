@@ -53,6 +53,8 @@ void AddNoWaitFlag(CLI::App& command, bool& no_wait) {
 }
 
 std::string ProgressText(const OperationProgress& progress) {
+  if (progress.total == 0 && progress.done > 0)
+    return fmt::format("{}: {}", progress.phase, progress.done);
   if (progress.total == 0) return progress.phase;
   const double share = static_cast<double>(progress.done) / static_cast<double>(progress.total);
   return fmt::format("{}: {}%", progress.phase, static_cast<int>(100 * std::min(share, 1.0)));

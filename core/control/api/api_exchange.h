@@ -48,6 +48,7 @@ ResultCallback<std::string> DocumentReply(const Exchange& call);
 /// Returns a query parameter.
 std::optional<std::string> QueryText(const Exchange& call, std::string_view key);
 
+std::span<const RouteHandler> BacktrackRoutes();
 std::span<const RouteHandler> OperationRoutes();
 
 }  // namespace sixfold::control

@@ -418,6 +418,7 @@ constexpr RouteHandler kRoutes[] = {
 std::vector<RouteHandler> AllRoutes() {
   const std::span<const RouteHandler> tables[] = {
       kRoutes,
+      BacktrackRoutes(),
       OperationRoutes(),
   };
   std::vector<RouteHandler> routes;

@@ -15,12 +15,14 @@
 
 namespace sixfold::control {
 
+class Backtracks;
 class BackupJobs;
 class ClusterService;
 class Operations;
 
 /// Points to the services of the features that have routes of their own (api_exchange.h).
 struct ApiFeatures {
+  Backtracks* backtracks = nullptr;
   Operations* operations = nullptr;
   BackupJobs* backup_jobs = nullptr;
 };

@@ -116,6 +116,10 @@ std::string StatusJson(const ClusterDescription& cluster) {
     json["auto_scaling"] = ScalingJson(*cluster.auto_scaling, cluster.average_reader_load);
   if (cluster.maintenance_window)
     json["maintenance_window"] = cluster.maintenance_window->ToString();
+  if (cluster.backtrack) {
+    json["backtrack"] = OrderedJson::parse(BacktrackStatusJson(
+        *cluster.backtrack, cluster.backtrack_window_s, /*with_history=*/false));
+  }
   json["copies"] = OrderedJson::array();
   json["storage"] = OrderedJson::array();
   for (const StorageDescription& storage : cluster.storage) {

@@ -208,6 +208,11 @@ bool Election::ReadersSeeWriter() const {
 }
 
 void Election::LoseWriter(std::string_view why) {
+  if (const Instance* const writer = Find(topology_.writer);
+      writer->backtracking() && !writer->hung()) {
+    restarting_writer_ = writer->id();
+    why = "it restarts because of a backtrack";
+  }
   log::Warning("lost writer {} (epoch {}): {}", topology_.writer, topology_.epoch.value(), why);
   topology_.writer.clear();
   lost_ms_ = clock_.MonotonicMillis();
@@ -241,6 +246,12 @@ void Election::CheckCandidate() {
 void Election::AdoptOrPromote() {
   if (AdoptNewerWriter()) return;
   if (!allowed_ || !MayChooseNow()) return;
+  if (const Instance* const previous = Find(restarting_writer_)) {
+    const bool back = previous->ready() && !previous->writer();
+    if (back) return Promote(std::exchange(restarting_writer_, ""));
+    if (clock_.MonotonicMillis() - lost_ms_ < kStartupWaitMs) return;
+    restarting_writer_.clear();
+  }
   if (const auto chosen = Choose("")) Promote(*chosen);
 }
 
@@ -323,6 +334,7 @@ void Election::SetWriter(const std::string& id, Epoch epoch) {
   topology_.writer = id;
   topology_.epoch = epoch;
   topology_.revision = 0;
+  restarting_writer_.clear();
   candidate_.clear();
   call_ = {};
   promotion_retried_ = false;

@@ -132,7 +132,9 @@ class Election {
   /// True once AllowPromotion() has been called.
   bool allowed_ = false;
   bool stopped_ = false;
-  std::string candidate_;                     // The instance that is being promoted.
+  std::string candidate_;  // The instance that is being promoted.
+  /// The writer that a backtrack has restarted. It keeps its role if it is ready again soon.
+  std::string restarting_writer_;
   bool promotion_retried_ = false;            // The `promote` request had to be sent again.
   std::map<std::string, uint32_t> failures_;  // Failed promotions since the last success.
   std::string last_failure_;                  // A description of the most recent failure.

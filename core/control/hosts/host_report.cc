@@ -59,6 +59,7 @@ std::string EncodeHostReport(const HostReport& report) {
                {"hung", instance.hung},
                {"without_quorum_ms", instance.without_quorum_ms},
                {"super_read_only", instance.super_read_only},
+               {"backtracking", instance.backtracking},
                {"pending_reboot", instance.pending_reboot}};
     if (instance.page) entry["page"] = EncodePage(*instance.page);
     if (const auto& time = instance.cpu_time)
@@ -87,6 +88,7 @@ StatusOr<HostReport> ParseHostReport(std::string_view text) {
       instance.hung = entry.at("hung").get<bool>();
       instance.without_quorum_ms = entry.value("without_quorum_ms", uint64_t{0});
       instance.super_read_only = entry.value("super_read_only", false);
+      instance.backtracking = entry.value("backtracking", false);
       instance.pending_reboot = entry.value("pending_reboot", std::vector<std::string>());
       if (entry.contains("page")) {
         instance.page = ParsePage(id, entry.at("page"));

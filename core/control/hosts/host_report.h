@@ -32,6 +32,7 @@ struct InstanceReport {
   std::optional<CpuTime> cpu_time;  // Set only if auto scaling uses the CPU metric.
   uint64_t without_quorum_ms = 0;
   bool super_read_only = false;
+  bool backtracking = false;
 };
 
 /// Describes all processes of one host.

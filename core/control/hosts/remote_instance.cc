@@ -6,13 +6,14 @@ namespace sixfold::control {
 
 void RemoteInstance::Poll(uint64_t) {
   page_.reset();
-  hung_ = false;
+  hung_ = backtracking_ = false;
   process_ = {};
   cpu_time_.reset();
   running_ = !watch_.unreachable(host_);
   const HostReport* const report = watch_.report(host_);
   if (report == nullptr) return;
   const auto found = report->instances.find(id());
+  backtracking_ = found != report->instances.end() && found->second.backtracking;
   running_ = found != report->instances.end() && found->second.process.pid != 0;
   if (!running_) return;
   process_ = found->second.process;

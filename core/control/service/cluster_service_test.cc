@@ -6,11 +6,13 @@
 #include <fstream>
 
 #include "core/base/disk/temporary_directory.h"
+#include "core/control/backtrack/backtracks.h"
 #include "core/control/hosts/peer_hosts.h"
 #include "core/control/hosts/storage_daemons.h"
 #include "core/control/hosts/topology_publisher.h"
 #include "core/control/hosts/volume_creation.h"
 #include "core/control/monitor/monitoring.h"
+#include "core/control/operations/operations.h"
 #include "core/control/scaling/reader_scaling.h"
 #include "core/control/supervisor/control_groups.h"
 #include "core/control/supervisor/endpoint_sockets.h"
@@ -64,9 +66,12 @@ class ClusterServiceTest : public testing::Test {
                              directory_ / "cluster.yaml"};
   ReaderScaling scaling_{clock_, config_, supervisor_.instances(), failover_.election(), calls_,
                          {},     {}};
+  std::unique_ptr<Operations> operations_ = Operations::Open(loop_, clock_, *state_).value();
+  Backtracks backtracks_{
+      {loop_, clock_, config_, supervisor_.instances(), failover_.election(), *operations_}};
   ClusterView view_{{config_, supervisor_, groups_, sockets_, storage_, volume_, *peers_,
-                     topology_.store(), failover_.election(), reconfigurer_.maintenance(), scaling_,
-                     "", ""}};
+                     topology_.store(), failover_.election(), backtracks_,
+                     reconfigurer_.maintenance(), scaling_, "", ""}};
   ClusterService service_{{loop_, clock_, config_, supervisor_, storage_, failover_, reconfigurer_,
                            *monitoring_, view_, calls_}};
 };

@@ -82,7 +82,8 @@ HostReport PeerRequestHandler::MakeReport() const {
                                         maintenance_.PendingChanges(*instance),
                                         scales_by_cpu ? instance->cpu_time() : std::nullopt,
                                         instance->without_quorum_ms(),
-                                        instance->super_read_only()};
+                                        instance->super_read_only(),
+                                        instance->backtracking()};
   for (size_t i = 0; i < config_.azs.size(); ++i)
     if (const Supervised* const daemon = supervisor_.storage_daemon(i))
       report.storage[config_.azs[i].name] = ReportOf(*daemon);

@@ -69,6 +69,8 @@ class Instance {
   uint64_t without_quorum_ms() const { return without_quorum_ms_; }
   /// Returns true if the global variable `super_read_only` is on, so that no account can write.
   bool super_read_only() const { return super_read_only_; }
+  /// Returns true if a backtrack keeps the instance from serving clients, or has ended its process.
+  bool backtracking() const { return backtracking_; }
   /// Returns the configuration changes that take effect at the next restart: parameter names,
   /// "class" and "az".
   const std::vector<std::string>& pending_reboot() const { return pending_reboot_; }
@@ -86,6 +88,7 @@ class Instance {
   bool hung_ = false;
   uint64_t without_quorum_ms_ = 0;
   bool super_read_only_ = false;
+  bool backtracking_ = false;
   std::vector<std::string> pending_reboot_;
 };
 

@@ -27,15 +27,17 @@ LocalInstance::LocalInstance(EventLoop& loop, const Clock& clock, ControlState& 
       config_(config),
       process_(loop, clock, state, config.settings, instance.id, std::move(make_spec),
                Supervised::Events{[](bool) {},
-                                  [this, ended = std::move(ended)](const ProcessEnd&) {
+                                  [this, ended = std::move(ended)](const ProcessEnd& end) {
                                     page_.reset();
                                     hung_ = probe_failed_ = super_read_only_ = false;
+                                    backtracking_ = end.exit_status == topology::kRestartExitStatus;
                                     RecordQuorum(/*without_quorum=*/false);
                                     configuration_.clear();
                                     pending_reboot_.clear();
                                     if (const auto* now = config_.FindInstance(id()))
                                       SetAz(now->az);
                                     probe_ = {};
+                                    probed_ms_ = 0;
                                     ended();
                                   }}),
       reader_(config.StatusPage(instance.id)) {}
@@ -141,6 +143,7 @@ void LocalInstance::Probe(uint64_t now_ms) {
         const auto status = nlohmann::json::parse(*reply, nullptr, /*allow_exceptions=*/false);
         RecordQuorum(status.contains("without_quorum") && status["without_quorum"] == true);
         super_read_only_ = status.contains("super_read_only") && status["super_read_only"] == true;
+        backtracking_ = status.contains("backtracking") && status["backtracking"] == true;
       });
 }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/config/cluster_config.h"
+#include "core/control/backtrack/backtrack_status.h"
 #include "core/control/health/health.h"
 #include "core/control/supervisor/storage_status.h"
 
@@ -92,6 +93,8 @@ struct ClusterDescription {
   std::optional<MaintenanceWindow> maintenance_window;
   std::vector<StorageDescription> storage;
   VolumeDescription volume;
+  uint64_t backtrack_window_s = 0;
+  std::optional<BacktrackStatus> backtrack;  // Set if the writer has reported it recently.
   ProcessDescription proxy;
   ClassLimits class_limits;
   std::vector<HostDescription> hosts;  // Empty for a single-host cluster.

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/base/uuid.h"
+#include "core/control/backtrack/backtracks.h"
 #include "core/control/failover/election.h"
 #include "core/control/hosts/peer_hosts.h"
 #include "core/control/hosts/storage_daemons.h"
@@ -37,6 +38,10 @@ ProcessReport RemoteStorageProcess(const PeerHosts& peers, const AzConfig& az) {
 }  // namespace
 
 const std::string& ClusterView::writer() const { return sources_.election.topology().writer; }
+
+const std::optional<BacktrackStatus>& ClusterView::backtrack() const {
+  return sources_.backtracks.latest();
+}
 
 std::vector<std::string> ClusterView::TargetsOf(const EndpointConfig& endpoint) const {
   const topology::Topology& topology = sources_.election.topology();
@@ -89,6 +94,8 @@ ClusterDescription ClusterView::Describe() const {
   cluster.maintenance_window = config.maintenance_window;
   for (size_t i = 0; i < config.azs.size(); ++i) cluster.storage.push_back(DescribeStorage(i));
   cluster.volume = DescribeVolume();
+  cluster.backtrack_window_s = config.settings.backtrack_window_s;
+  cluster.backtrack = backtrack();
   const Supervised& proxy = sources_.supervisor.proxy();
   cluster.proxy = {proxy.identity().pid, proxy.running(), proxy.restarts()};
   const ControlGroups& groups = sources_.groups;

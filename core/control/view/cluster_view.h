@@ -13,6 +13,7 @@
 
 namespace sixfold::control {
 
+class Backtracks;
 class ClusterStore;
 class ControlGroups;
 class Election;
@@ -37,6 +38,7 @@ class ClusterView {
     const PeerHosts& peers;
     const ClusterStore& store;
     const Election& election;
+    const Backtracks& backtracks;
     const Maintenance& maintenance;
     const ReaderScaling& scaling;
     std::string metrics_address;
@@ -50,6 +52,8 @@ class ClusterView {
   Health CheckHealth() const;
   /// Returns the state of the whole cluster.
   ClusterDescription Describe() const;
+  /// Returns the backtrack window, if the writer has reported it recently.
+  const std::optional<BacktrackStatus>& backtrack() const;
   /// Returns the id of the writer, or an empty string if there is none.
   const std::string& writer() const;
 

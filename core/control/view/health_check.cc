@@ -16,6 +16,7 @@ std::string WriterProblem(const HealthInputs& inputs) {
   // Only the writer's sixfoldd is unreachable. The election replaces the writer if the readers lose
   // contact with it too.
   if (writer.unknown()) return "";
+  if (writer.backtracking()) return "serves no clients because a backtrack is in progress";
   if (!writer.page()) return "is not running";
   if (writer.hung()) return "is not responding";
   if (writer.fenced()) return "was fenced by a newer epoch";

@@ -121,6 +121,7 @@ std::string MetricsExporter::Format(const Replies& replies) const {
   MetricsText text(config_.id);
   AddHealthMetrics(&text);
   AddInstanceMetrics(replies, &text);
+  if (view_.backtrack()) AddBacktrackMetrics(*view_.backtrack(), &text);
   AddVolumeMetrics(&text);
   for (const EndpointMetric& metric : kEndpointMetrics) {
     if (!replies.proxy.is_object() || !replies.proxy.contains("endpoints")) break;

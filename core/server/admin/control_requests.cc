@@ -163,8 +163,12 @@ void ControlRequests::Serve(const std::string& request, Reply reply) {
   if (command == "backtrack" || command == "cancel_backtrack")
     return ChangeBacktrack(server_.instance(), parsed, std::move(reply));
   if (command == "backtracks")
-    return RunInBackground([this, reply = std::move(reply)] {
-      reply(ReplyOrFailure(DescribeBacktracks(server_.instance(), server_.clock())));
+    return RunInBackground([this, parsed, reply = std::move(reply)] {
+      reply(AnswerOrFailure([&] {
+        std::optional<int64_t> target_us;
+        if (parsed.contains("target_us")) target_us = parsed["target_us"].get<int64_t>();
+        return ReplyOrFailure(DescribeBacktracks(server_.instance(), server_.clock(), target_us));
+      }));
     });
   if (command == "drain") {
     const json timeout = parsed.value("drain_timeout_ms", json(0));
@@ -194,6 +198,7 @@ std::string ControlRequests::Status() const {
               {"state", fenced ? "fenced" : "ready"},
               {"without_quorum", writer != nullptr && !writer->writable()},
               {"super_read_only", server_.globals().IsOn("super_read_only")},
+              {"backtracking", instance.backtracking()},
               {"epoch", progress.epoch.value()},
               {"durable_lsn", progress.durable.value()},
               {"applied_lsn", progress.applied.value()},

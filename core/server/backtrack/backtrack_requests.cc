@@ -63,12 +63,19 @@ void CancelBacktrack(Instance& instance, std::string id, BacktrackReply reply) {
   (*thread)->Cancel(std::move(id), ReplyWithoutResult(std::move(reply)));
 }
 
-StatusOr<std::string> DescribeBacktracks(Instance& instance, const Clock& clock) {
+StatusOr<std::string> DescribeBacktracks(Instance& instance, const Clock& clock,
+                                         std::optional<int64_t> target_us) {
   storage::BacktrackGuard& guard = instance.backtrack_guard();
   storage::VolumeReader& reader = guard.unguarded();
   ASSIGN_OR_RETURN(const auto view, reader.OpenView(reader.Progress().applied));
   ASSIGN_OR_RETURN(const auto marker, storage::ReadBacktrackMarker(*view));
   ASSIGN_OR_RETURN(const auto history, storage::ReadBacktrackHistory(*view));
+  if (target_us.has_value()) {
+    if (marker.has_value()) return storage::BacktrackInProgressError(*marker);
+    RETURN_IF_ERROR(
+        storage::ResolveBacktrackTarget(reader.history(), *view, clock.WallMicros(), *target_us)
+            .status());
+  }
   const auto window_us =
       static_cast<int64_t>(instance.cluster().settings.backtrack_window_s) * 1'000'000;
   nlohmann::json reply{{"ok", true},

@@ -1,9 +1,10 @@
 // Implements the control requests through which sixfoldd starts, cancels and observes backtracks
-// (docs/internals/formats/compute-sockets.md).
+// (docs/internals/formats/control-api.md).
 #pragma once
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "core/base/clock.h"
@@ -22,7 +23,9 @@ void StartBacktrack(Instance& instance, std::string id, int64_t target_us, Backt
 /// Cancels the backtrack `id`. The errors are those of storage::BacktrackDriver::Cancel(). Does not
 /// block.
 void CancelBacktrack(Instance& instance, std::string id, BacktrackReply reply);
-/// Describes the window, the backtrack in progress and the past backtracks. Reads the volume.
-StatusOr<std::string> DescribeBacktracks(Instance& instance, const Clock& clock);
+/// Describes the window, the backtrack in progress and the past backtracks. If `target_us` is set,
+/// fails if a backtrack to that time would be refused now. Reads the volume.
+StatusOr<std::string> DescribeBacktracks(Instance& instance, const Clock& clock,
+                                         std::optional<int64_t> target_us);
 
 }  // namespace sixfold::server

@@ -1,0 +1,106 @@
+#include "cmd/sixfoldctl/recovery/backtrack_command.h"
+
+#include <unistd.h>
+
+#include <iostream>
+#include <nlohmann/json.hpp>
+
+#include "cmd/sixfoldctl/apply_config.h"
+#include "cmd/sixfoldctl/outcome.h"
+#include "cmd/sixfoldctl/recovery/follow_operation.h"
+#include "cmd/sixfoldctl/table.h"
+#include "core/base/utc_time.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kListBacktracksTimeoutMs = 15'000;
+
+int ShowBacktracks(const ClusterConfig& cluster, bool as_json) {
+  const auto response =
+      SendApiRequest(cluster, "GET", "/v1/backtracks", "", kListBacktracksTimeoutMs);
+  if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+  const auto json = nlohmann::ordered_json::parse(*response);
+  if (as_json) return ReportSuccess(as_json, json, "");
+  fmt::print("{}\n\n", BacktrackText(*response));
+  std::vector<std::vector<std::string>> rows{
+      {"BACKTRACK", "STATE", "TO", "KEYS", "UNDO WITH --to"}};
+  for (const auto& entry : json.at("backtrack").at("history")) {
+    rows.push_back({entry.value("id", ""), entry.value("state", ""), entry.value("to", ""),
+                    entry.at("keys").dump(), entry.value("undo_time", "")});
+  }
+  if (rows.size() > 1) PrintTable(rows);
+  return 0;
+}
+
+/// Explains the consequences of a backtrack that would be accepted, and asks for confirmation.
+Status ConfirmBacktrack(const ClusterConfig& cluster, const std::string& to) {
+  RETURN_IF_ERROR(
+      SendApiRequest(cluster, "GET", "/v1/backtracks?to=" + to, "", kListBacktracksTimeoutMs)
+          .status());
+  fmt::print(stderr,
+             "This returns all databases and accounts of cluster {} to their state at {}.\n"
+             "All clients are disconnected, and none is served until the backtrack has finished.\n"
+             "Another backtrack can undo this one as long as the current time is in the window.\n",
+             cluster.id, to);
+  if (::isatty(STDIN_FILENO) == 0 || ::isatty(STDERR_FILENO) == 0)
+    return Aborted("nothing was changed. Add --yes to backtrack the cluster");
+  fmt::print(stderr, "Type \"yes\" to continue: ");
+  std::string answer;
+  std::getline(std::cin, answer);
+  return answer == "yes" ? OkStatus() : Aborted("nothing was changed");
+}
+
+std::string DescribeBacktrackResult(const std::string& result) {
+  const auto json = nlohmann::json::parse(result);
+  return fmt::format(
+      "backtracked to {} ({} keys changed)\nTo undo this, run: sixfoldctl backtrack --to {}",
+      json.value("to", ""), json.value("keys", uint64_t{0}), json.value("undo_time", ""));
+}
+
+}  // namespace
+
+BacktrackCommand::BacktrackCommand(CLI::App& app)
+    : command_(app.add_subcommand(
+          "backtrack", "Rewind the cluster in place, or show the window and past backtracks")) {
+  CLI::Option* const to = command_->add_option(
+      "--to", to_, "Rewind to this time, such as 2026-03-01T14:30:00Z (default zone: UTC)");
+  command_->add_flag("--yes", confirmed_, "Do not ask for confirmation")->needs(to);
+  AddNoWaitFlag(*command_, no_wait_);
+}
+
+int BacktrackCommand::Run(const ClusterConfig& cluster, bool as_json) const {
+  if (command_->count("--to") == 0) return ShowBacktracks(cluster, as_json);
+  const StatusOr<int64_t> target_us = ParseUtcTime(to_);
+  if (!target_us.ok()) return ReportFailure(MessageOf(target_us.status()));
+  const std::string to = FormatUtcTime(*target_us);
+  if (const Status confirmed = confirmed_ ? OkStatus() : ConfirmBacktrack(cluster, to);
+      !confirmed.ok())
+    return ReportFailure(MessageOf(confirmed));
+  return RunOperation(cluster, {"POST", "/v1/backtracks", nlohmann::json{{"to", to}}.dump()},
+                      {as_json, no_wait_}, DescribeBacktrackResult);
+}
+
+std::string BacktrackText(const std::string& response) {
+  const auto json = nlohmann::json::parse(response).value("backtrack", nlohmann::json());
+  if (json.is_null()) return "";
+  std::string text = "backtrack window: none (see backtrack_window_s)";
+  if (json.contains("earliest_time")) {
+    text = fmt::format("backtrack window: {} s, earliest time {}, {} bytes in each copy{}",
+                       json.at("window_s").dump(), json.value("earliest_time", ""),
+                       json.at("bytes").dump(),
+                       json.value("shortened", false)
+                           ? "; SHORTENED by backtrack_bytes_max or by a lack of disk space"
+                           : "");
+  }
+  if (json.contains("running")) {
+    const auto& running = json.at("running");
+    text +=
+        fmt::format("\nbacktrack {} to {}: {}, {} keys changed", running.value("id", ""),
+                    running.value("to", ""), running.value("state", ""), running.at("keys").dump());
+  }
+  if (json.contains("error")) text += "\nbacktrack error: " + json.value("error", "");
+  return text;
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,30 @@
+// `sixfoldctl backtrack`: rewinds the cluster in place, or shows the window and past backtracks.
+#pragma once
+
+#include <CLI/CLI.hpp>
+#include <string>
+
+#include "core/config/cluster_config.h"
+
+namespace sixfold::control {
+
+class BacktrackCommand {
+ public:
+  explicit BacktrackCommand(CLI::App& app);
+
+  bool parsed() const { return command_->parsed(); }
+  /// Runs the command and returns the exit status.
+  int Run(const ClusterConfig& cluster, bool as_json) const;
+
+ private:
+  CLI::App* const command_;
+  std::string to_;
+  bool confirmed_ = false;
+  bool no_wait_ = false;
+};
+
+/// Returns the lines about the backtrack window for a response to GET /v1/status or /v1/backtracks.
+/// Returns an empty string if the response has no such information.
+std::string BacktrackText(const std::string& response);
+
+}  // namespace sixfold::control

@@ -1,0 +1,43 @@
+// The routes that show and start backtracks.
+#include "core/base/utc_time.h"
+#include "core/control/api/api_exchange.h"
+#include "core/control/backtrack/backtracks.h"
+
+namespace sixfold::control {
+namespace {
+
+void ListBacktracks(Exchange& call) {
+  std::optional<int64_t> target_us;
+  if (const auto to = QueryText(call, "to")) {
+    const StatusOr<int64_t> parsed = ParseUtcTime(*to);
+    if (!parsed.ok()) return SendError(call.reply, parsed.status());
+    target_us = *parsed;
+  }
+  Backtracks& backtracks = *call.features.backtracks;
+  backtracks.Describe(target_us, [reply = call.reply, window_s = backtracks.window_s()](
+                                     const StatusOr<BacktrackStatus>& status) {
+    if (!status.ok()) return SendError(reply, status.status());
+    reply(200, fmt::format(R"({{"ok":true,"backtrack":{}}})",
+                           BacktrackStatusJson(*status, window_s, /*with_history=*/true)));
+  });
+}
+
+void StartBacktrack(Exchange& call) {
+  if (!call.body.contains("to"))
+    return SendError(call.reply, InvalidArgument("\"to\", the time to backtrack to, is required"));
+  const StatusOr<int64_t> target_us = ParseUtcTime(call.body["to"].get<std::string>());
+  if (!target_us.ok()) return SendError(call.reply, target_us.status());
+  call.features.backtracks->Start(
+      *target_us, [reply = call.reply](const auto& operation) { SendOperation(reply, operation); });
+}
+
+constexpr RouteHandler kBacktrackRoutes[] = {
+    {{ApiRole::kViewer, "GET", "/v1/backtracks"}, ListBacktracks},
+    {{ApiRole::kAdmin, "POST", "/v1/backtracks"}, StartBacktrack},
+};
+
+}  // namespace
+
+std::span<const RouteHandler> BacktrackRoutes() { return kBacktrackRoutes; }
+
+}  // namespace sixfold::control

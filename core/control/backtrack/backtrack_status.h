@@ -1,0 +1,52 @@
+// Describes the backtrack window and the backtracks of a cluster, as an instance has read them from
+// the volume. Times are Unix times in microseconds.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/status.h"
+
+namespace sixfold::control {
+
+class MetricsText;
+
+struct BacktrackWindow {
+  int64_t earliest_us = 0;
+  uint64_t bytes = 0;      // The size of its row versions in one copy.
+  bool shortened = false;  // It is shorter than configured, for lack of space.
+};
+
+struct BacktrackEntry {
+  std::string id;  // The id of its operation.
+  int64_t target_us = 0;
+  int64_t started_us = 0;   // A backtrack to this time undoes this one.
+  int64_t finished_us = 0;  // 0 while it is in progress.
+  uint64_t keys = 0;        // The number of keys that it has changed.
+  bool cancelled = false;
+};
+
+struct BacktrackStatus {
+  std::optional<BacktrackWindow> window;
+  std::optional<BacktrackEntry> running;
+  std::vector<BacktrackEntry> history;  // The oldest is first.
+  bool serving = false;                 // The instance that answered can run SQL.
+  std::string error;                    // The reason why the writer makes no progress, if any.
+
+  /// Returns the finished backtrack with this id, or null.
+  const BacktrackEntry* FindFinished(std::string_view id) const;
+};
+
+/// Parses an instance's reply to the request "backtracks". Returns Internal if it is malformed.
+StatusOr<BacktrackStatus> ParseBacktrackStatus(std::string_view reply);
+/// Returns the object `Backtrack` of docs/openapi.yaml.
+std::string BacktrackEntryJson(const BacktrackEntry& entry);
+/// Returns the object `BacktrackStatus` of docs/openapi.yaml. `window_s` is the configured length.
+std::string BacktrackStatusJson(const BacktrackStatus& status, uint64_t window_s,
+                                bool with_history);
+void AddBacktrackMetrics(const BacktrackStatus& status, MetricsText* text);
+
+}  // namespace sixfold::control
