@@ -527,6 +527,143 @@ paths:
         "200": {$ref: "#/components/responses/Operation"}
         default: {$ref: "#/components/responses/Error"}
 
+  /v1/clusters:
+    get:
+      tags: [monitoring]
+      operationId: listClusters
+      summary: List this cluster and its run-time clusters
+      description: Only a cluster of the configuration file serves `/v1/clusters` and `/v1/restore`.
+      x-role: viewer
+      responses:
+        "200":
+          description: The clusters.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, clusters]
+                properties:
+                  ok: {type: boolean}
+                  clusters: {type: array, items: {$ref: "#/components/schemas/Cluster"}}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [operations]
+      operationId: createCluster
+      summary: Create an empty run-time cluster
+      description: The result of the operation has the member `cluster`.
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [id]
+              properties:
+                id: {type: string, description: The ID of the new cluster.}
+                source: {type: string, description: "The cluster whose configuration is inherited. Default: this one."}
+                deletion_protection: {type: boolean, description: "Default: `deletion_protection` in the configuration file."}
+      responses:
+        "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/clusters/{id}:
+    parameters:
+      - {name: id, in: path, required: true, description: The ID of a run-time cluster., schema: {type: string}}
+    put:
+      tags: [operations]
+      operationId: modifyCluster
+      summary: Turn the deletion protection of a run-time cluster on or off
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [deletion_protection]
+              properties:
+                deletion_protection: {type: boolean}
+      responses:
+        "200":
+          description: The modified cluster.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, cluster]
+                properties:
+                  ok: {type: boolean}
+                  cluster: {$ref: "#/components/schemas/Cluster"}
+        default: {$ref: "#/components/responses/Error"}
+    delete:
+      tags: [operations]
+      operationId: deleteCluster
+      summary: Delete a run-time cluster, its data and its continuous backup
+      description: |
+        Exactly one of the two parameters is required. They may also be members of the body. The result of the operation
+        has `pending_hosts`, and may have `final_snapshot` and `warning`.
+      x-role: admin
+      parameters:
+        - {name: final_snapshot, in: query, description: The name of the snapshot to take first., schema: {type: string}}
+        - {name: skip_final_snapshot, in: query, description: Takes no snapshot., schema: {type: boolean}}
+      responses:
+        "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/clusters/{id}/stop:
+    parameters:
+      - {name: id, in: path, required: true, description: The ID of a run-time cluster., schema: {type: string}}
+    post:
+      tags: [operations]
+      operationId: stopCluster
+      summary: Stop a run-time cluster and keep its data
+      x-role: admin
+      responses:
+        "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/clusters/{id}/start:
+    parameters:
+      - {name: id, in: path, required: true, description: The ID of a run-time cluster., schema: {type: string}}
+    post:
+      tags: [operations]
+      operationId: startCluster
+      summary: Start a stopped run-time cluster
+      x-role: admin
+      responses:
+        "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/restore:
+    post:
+      tags: [operations]
+      operationId: restoreCluster
+      summary: Create a run-time cluster from a backup
+      description: |
+        Exactly one of `snapshot`, `time` and `latest` is required. A time that is not restorable, an ID that is in use and
+        a lack of disk space are refused before an operation starts. The result of the operation has the member `cluster`.
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [id]
+              properties:
+                id: {type: string, description: The ID of the new cluster.}
+                source: {type: string, description: "The cluster whose configuration is inherited. Default: this one."}
+                deletion_protection: {type: boolean, description: "Default: `deletion_protection` in the configuration file."}
+                snapshot: {type: string}
+                time: {type: string, description: "Such as `2026-03-01T14:30:00Z`. A time without a zone is in UTC."}
+                latest: {type: boolean}
+                url: {type: string, description: "The backup location. Default: that of `source`."}
+                backup_source: {type: string, description: "A cluster ID or volume ID in the location. Default: `source`."}
+      responses:
+        "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
   /v1/operations:
     get:
       tags: [monitoring]
@@ -1022,6 +1159,28 @@ components:
               error: {type: string, description: "The cause of the error and, if there is one, the remedy."}
 
   schemas:
+    Cluster:
+      type: object
+      required: [id, origin, state, deletion_protection, endpoints]
+      properties:
+        id: {type: string}
+        origin: {type: string, description: "`file` for the cluster of the configuration file, or `empty`, `restored` or `cloned`."}
+        state: {type: string, enum: [creating, starting, available, stopped, closed, deleting]}
+        deletion_protection: {type: boolean}
+        endpoints:
+          type: array
+          items:
+            type: object
+            properties:
+              name: {type: string}
+              type: {type: string}
+              address: {type: string}
+        source: {type: string, description: The cluster whose configuration it inherited.}
+        volume: {type: string}
+        created_us: {type: integer, description: Unix time in microseconds.}
+        config_file: {type: string, description: The generated configuration file on this host.}
+        problem: {type: string, description: "The reason why a host cannot reach the state, or an empty string."}
+        pending_hosts: {type: array, items: {type: string}, description: The hosts that have not yet reached the state.}
     Operation:
       type: object
       required: [id, kind, cluster, parameters, state, progress, started_us]

@@ -16,6 +16,7 @@
 #include "cmd/sixfoldctl/parameter_commands.h"
 #include "cmd/sixfoldctl/progress.h"
 #include "cmd/sixfoldctl/recovery/backtrack_command.h"
+#include "cmd/sixfoldctl/recovery/cluster_commands.h"
 #include "cmd/sixfoldctl/recovery/operation_commands.h"
 #include "cmd/sixfoldctl/scaling_commands.h"
 #include "cmd/sixfoldctl/switch_copy.h"
@@ -195,7 +196,8 @@ int main(int argc, char** argv) {
   app.add_option("--config", config_path,
                  fmt::format("Use this configuration file, the same as sixfoldd's (default: {})",
                              config_path));
-  app.add_option("--cluster", cluster_id, "Select a cluster if the file defines several");
+  app.add_option("--cluster", cluster_id,
+                 "Select a run-time cluster, or one of several in the file");
   app.add_flag("--json", as_json, "Print the result as JSON");
   app.require_subcommand(1);
   app.fallthrough();  // Global options may also follow the subcommand.
@@ -253,6 +255,7 @@ int main(int argc, char** argv) {
   control::ScalingCommands scaling(app);
   control::MaintenanceCommands maintenance(app);
   control::AccessCommands access(app);
+  control::ClusterCommands clusters(app);
   control::OperationCommands operations(app);
   app.failure_message(control::UsageError);
   try {
@@ -263,14 +266,16 @@ int main(int argc, char** argv) {
 
   const auto config = LoadConfig(config_path, MissingPassword::kIgnore);
   if (!config.ok()) return control::ReportFailure(MessageOf(config.status()));
-  const auto cluster = config->Cluster(cluster_id);
-  if (!cluster.ok()) return control::ReportFailure(MessageOf(cluster.status()));
-  if (changes.parsed()) return changes.Run(*cluster, config->path, as_json);
-  if (parameters.parsed()) return parameters.Run(*cluster, config->path, as_json);
-  if (scaling.parsed()) return scaling.Run(*cluster, config->path, as_json);
-  if (maintenance.parsed()) return maintenance.Run(*cluster, config->path, as_json);
+  const auto selected = control::SelectCluster(*config, cluster_id);
+  if (!selected.ok()) return control::ReportFailure(MessageOf(selected.status()));
+  const ClusterConfig* const cluster = &selected->cluster;
+  if (clusters.parsed()) return clusters.Run(*selected, as_json);
+  if (changes.parsed()) return changes.Run(*cluster, selected->config_path, as_json);
+  if (parameters.parsed()) return parameters.Run(*cluster, selected->config_path, as_json);
+  if (scaling.parsed()) return scaling.Run(*cluster, selected->config_path, as_json);
+  if (maintenance.parsed()) return maintenance.Run(*cluster, selected->config_path, as_json);
   if (access.parsed()) return access.Run(*cluster, as_json);
-  if (operations.parsed()) return operations.Run(*cluster, as_json);
+  if (operations.parsed()) return operations.Run(*selected, as_json);
   if (logs.parsed()) return logs.Run(*cluster, as_json);
   if (backtrack.parsed()) return backtrack.Run(*cluster, as_json);
   if (load.parsed()) return load.Run(*cluster, as_json);

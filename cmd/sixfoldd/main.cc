@@ -42,6 +42,7 @@ class Daemon {
     options.config_text = config_.text;
     options.program_dir = std::filesystem::read_symlink("/proc/self/exe").parent_path().string();
     options.groups = &groups_;
+    options.file_clusters = config_.clusters;
     for (const ClusterConfig& config : config_.clusters) {
       auto cluster = ClusterControl::Start(loop_, clock_, config, options);
       if (!cluster.ok()) {
@@ -79,7 +80,7 @@ class Daemon {
 
   void Stop() {
     if (stopping_) {
-      for (const Cluster& cluster : clusters_) cluster.control->supervisor().KillAll();
+      for (const Cluster& cluster : clusters_) cluster.control->KillAll();
       return;
     }
     stopping_ = true;

@@ -1,4 +1,5 @@
 // Parses a cluster's `backup`, `aws` and `runtime_clusters` sections.
+#include "core/config/address_pool.h"
 #include "core/config/cluster_settings_parse.h"
 
 namespace sixfold {
@@ -80,8 +81,10 @@ Status ParseAws(const YamlReader& yaml, const YamlReader::Location& location, Aw
 Status ParseRuntimeClusters(const YamlReader& yaml, const YamlReader::Location& location,
                             RuntimeClustersConfig* pool) {
   RETURN_IF_ERROR(yaml.CheckMap(location, {"address_pool", "port", "first_internal_port"}));
-  RETURN_IF_ERROR(ParseOptionalText(yaml, location, "address_pool",
-                                    "an IPv4 range such as 127.6.0.0/16", &pool->address_pool));
+  constexpr std::string_view kRange = "a unicast IPv4 network such as 127.6.0.0/16 (/8 to /32)";
+  RETURN_IF_ERROR(ParseOptionalText(yaml, location, "address_pool", kRange, &pool->address_pool));
+  if (!AddressPool::Parse(pool->address_pool))
+    return yaml.Expected(yaml.Key(location, "address_pool"), kRange);
   RETURN_IF_ERROR(ParseOptionalNumber(yaml, location, "port", 1, UINT16_MAX, &pool->port));
   return ParseOptionalNumber(yaml, location, "first_internal_port", 1, UINT16_MAX,
                              &pool->first_internal_port);

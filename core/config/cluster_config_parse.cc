@@ -18,8 +18,10 @@ namespace {
 
 constexpr size_t kMaxUnixPath = 107;
 // The default ports in a multi-host cluster. Each further AZ or instance gets the next port.
-constexpr size_t kFirstStoragePort = 7401;
-constexpr size_t kFirstRelayPort = 7411;
+constexpr uint64_t kDefaultFirstPort = 7400;
+constexpr size_t kStoragePortOffset = 1;
+constexpr size_t kRelayPortOffset = 11;
+constexpr uint64_t kMaxFirstPort = 65'435;
 constexpr size_t kMaxParameterBytes = 4096;
 constexpr size_t kMaxTagBytes = 256;
 
@@ -70,6 +72,7 @@ class ConfigParser : private YamlReader {
 
   std::string base_dir_;
   MissingPassword missing_password_;
+  uint64_t first_port_ = kDefaultFirstPort;  // The base of the current cluster's default ports.
   std::vector<std::string> warnings_;
 };
 
@@ -111,8 +114,8 @@ StatusOr<ClusterConfig> ConfigParser::Cluster(const Location& location) {
   RETURN_IF_ERROR(CheckMap(
       location, {"id", "master_user", "master_password", "master_password_file",
                  "master_auth_plugin", "data_dir", "log_dir", "metrics", "console", "hosts", "tls",
-                 "etcd", "azs", "instances", "endpoints", "parameters", "tags", "settings",
-                 "backup", "aws", "runtime_clusters", "deletion_protection",
+                 "etcd", "first_port", "azs", "instances", "endpoints", "parameters", "tags",
+                 "settings", "backup", "aws", "runtime_clusters", "deletion_protection",
                  // Changes that sixfoldd makes automatically.
                  "auto_scaling", "maintenance_window"}));
   ClusterConfig cluster;
@@ -196,7 +199,7 @@ Status ConfigParser::MasterAuthPlugin(const Location& location, ClusterConfig* c
 
 Status ConfigParser::Hosts(const Location& location, ClusterConfig* cluster) {
   if (!Key(location, "hosts").node.IsDefined()) {
-    for (const char* key : {"tls", "etcd"})
+    for (const char* key : {"tls", "etcd", "first_port"})
       if (const Location at = Key(location, key); at.node.IsDefined())
         return Error(at, "allowed only in a multi-host cluster; remove it, or add a hosts list");
     return OkStatus();
@@ -206,6 +209,10 @@ Status ConfigParser::Hosts(const Location& location, ClusterConfig* cluster) {
     return Error(Key(location, "hosts"),
                  "expected at least two hosts, found {}; omit hosts for a single-host cluster",
                  entries.size());
+  first_port_ = kDefaultFirstPort;
+  if (const Location first = Key(location, "first_port"); first.node.IsDefined()) {
+    ASSIGN_OR_RETURN(first_port_, Number(first, 1, kMaxFirstPort));
+  }
   for (const Location& entry : entries) {
     ASSIGN_OR_RETURN(HostConfig host, Host(entry, *cluster));
     cluster->hosts.push_back(std::move(host));
@@ -216,7 +223,7 @@ Status ConfigParser::Hosts(const Location& location, ClusterConfig* cluster) {
 
 StatusOr<HostConfig> ConfigParser::Host(const Location& location, const ClusterConfig& cluster) {
   RETURN_IF_ERROR(CheckMap(location, {"name", "address", "port"}));
-  HostConfig host;
+  HostConfig host{.port = static_cast<uint16_t>(first_port_)};
   ASSIGN_OR_RETURN(host.name, Id(location, "name", "the host name used in its certificate"));
   ASSIGN_OR_RETURN(host.address, Text(location, "address",
                                       "an IP address or DNS name that the other hosts can reach"));
@@ -336,7 +343,8 @@ StatusOr<AzConfig> ConfigParser::Az(const Location& location, const ClusterConfi
   } else if (const Location host = Key(location, "host"); host.node.IsDefined()) {
     return Error(host, "allowed only in a multi-host cluster; remove it, or add a hosts list");
   }
-  ASSIGN_OR_RETURN(az.port, Port(location, cluster, kFirstStoragePort + cluster.azs.size()));
+  ASSIGN_OR_RETURN(az.port,
+                   Port(location, cluster, first_port_ + kStoragePortOffset + cluster.azs.size()));
   ASSIGN_OR_RETURN(const auto entries,
                    List(location, "mounts", "a list of one or two directories"));
   if (entries.empty() || entries.size() > 2)
@@ -420,8 +428,8 @@ StatusOr<InstanceConfig> ConfigParser::Instance(const Location& location,
     ASSIGN_OR_RETURN(const uint64_t value, Number(tier, 0, 15));
     instance.tier = static_cast<uint32_t>(value);
   }
-  ASSIGN_OR_RETURN(instance.port,
-                   Port(location, cluster, kFirstRelayPort + cluster.instances.size()));
+  ASSIGN_OR_RETURN(instance.port, Port(location, cluster,
+                                       first_port_ + kRelayPortOffset + cluster.instances.size()));
   ASSIGN_OR_RETURN(instance.size_class, ParseSizeClass(*this, location));
   ASSIGN_OR_RETURN(instance.parameters, Parameters(location));
   ASSIGN_OR_RETURN(instance.tags, StringMap(location, "tags", kMaxTagBytes));

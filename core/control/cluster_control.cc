@@ -15,6 +15,7 @@
 #include "core/control/hosts/storage_daemons.h"
 #include "core/control/hosts/topology_publisher.h"
 #include "core/control/hosts/volume_creation.h"
+#include "core/control/lifecycle/cluster_lifecycle.h"
 #include "core/control/monitor/monitoring.h"
 #include "core/control/operations/backup_jobs.h"
 #include "core/control/reconfigure/reconfigurer.h"
@@ -60,7 +61,7 @@ Status ClusterControl::Open(const ControlOptions& options) {
   }
   RETURN_IF_ERROR(CheckStorageDirectories(recorded));
   RETURN_IF_ERROR(OpenSockets(recorded));
-  RETURN_IF_ERROR(JoinCluster());
+  RETURN_IF_ERROR(JoinCluster(options));
   backup_jobs_ = std::make_unique<BackupJobs>(loop_, config_, options.program_dir);
   ASSIGN_OR_RETURN(operations_, Operations::Open(loop_, clock_, data_dir_->state()));
 
@@ -78,14 +79,15 @@ Status ClusterControl::Open(const ControlOptions& options) {
   RETURN_IF_ERROR(RecordDataFormat(config_));
 
   // Nothing can fail from here on.
-  supervisor_->Start(recorded);
+  supervisor_->Start(recorded, !options.runtime || options.runtime->accept_clients);
   CreateControllers(options);
   CreateServices(options);
+  if (!options.runtime) CreateLifecycle(options);
   if (!volume_->in_progress()) failover_->election().AllowPromotion();
   supervisor_->StartInstancesWhenStorageAnswers();
   failover_->election().Begin();
   poll_ = loop_.Every(kPollUs, [this] { Poll(); });
-  if (resumed) loop_.Post([this] { ReloadConfig(); });
+  if (resumed) first_reload_ = loop_.After(0, [this] { ReloadConfig(); });
   return OkStatus();
 }
 
@@ -122,7 +124,7 @@ Status ClusterControl::OpenSockets(const RecordedProcesses& recorded) {
 }
 
 /// Connects to the other hosts and the cluster store, and decides whether to create the volume.
-Status ClusterControl::JoinCluster() {
+Status ClusterControl::JoinCluster(const ControlOptions& options) {
   const auto handle = [this](const std::string& to, const std::string& request,
                              const Call::Done& answer) {
     // Requests can arrive early, because VolumeCreation::Decide() runs the event loop.
@@ -132,6 +134,8 @@ Status ClusterControl::JoinCluster() {
   ASSIGN_OR_RETURN(peers_, PeerHosts::Open(loop_, clock_, config_, handle));
   topology_ = std::make_unique<TopologyPublisher>(loop_, clock_, config_, *peers_);
   volume_ = std::make_unique<VolumeCreation>(config_, data_dir_->state(), *topology_);
+  if (options.runtime)
+    return volume_->Assign(options.runtime->volume, options.runtime->format_copies);
   return volume_->Decide(loop_, clock_);
 }
 
@@ -186,6 +190,20 @@ void ClusterControl::CreateServices(const ControlOptions& options) {
   api_->features().backup_jobs = backup_jobs_.get();
 }
 
+/// Creates the parts that run and change the run-time clusters.
+void ClusterControl::CreateLifecycle(const ControlOptions& options) {
+  const auto start = [this, options](const Config& file, const ClusterConfig& cluster,
+                                     const RuntimeStart& runtime) {
+    return Start(loop_, clock_, cluster,
+                 {file.path, file.text, options.program_dir, options.groups, {}, runtime});
+  };
+  runtime_clusters_ = std::make_unique<RuntimeClusters>(loop_, clock_, *this, data_dir_->state(),
+                                                        options.program_dir, start);
+  lifecycle_ =
+      std::make_unique<ClusterLifecycle>(*runtime_clusters_, *operations_, options.file_clusters);
+  api_->features().lifecycle = lifecycle_.get();
+}
+
 void ClusterControl::Poll() {
   if (supervisor_->stopping()) return;
   storage_->monitor().Poll();
@@ -211,6 +229,7 @@ void ClusterControl::Poll() {
 }
 
 void ClusterControl::ReloadConfig() {
+  if (runtime_clusters_ != nullptr) runtime_clusters_->ReloadConfig();
   reconfigurer_->Apply(/*force=*/false, [this](const StatusOr<ChangeSummary>& summary) {
     if (!summary.ok())
       log::Error("cannot apply {}: {}", reconfigurer_->config_path(), MessageOf(summary.status()));
@@ -223,7 +242,17 @@ void ClusterControl::Stop(std::function<void()> done) {
   operations_->Suspend();
   failover_->election().Stop();
   topology_->store().Resign();
-  supervisor_->Stop(std::move(done));
+  if (runtime_clusters_ == nullptr) return supervisor_->Stop(std::move(done));
+  const auto one_stopped = [left = std::make_shared<int>(2), done = std::move(done)] {
+    if (--*left == 0) done();
+  };
+  runtime_clusters_->Stop(one_stopped);
+  supervisor_->Stop(one_stopped);
+}
+
+void ClusterControl::KillAll() {
+  if (runtime_clusters_ != nullptr) runtime_clusters_->KillAll();
+  supervisor_->KillAll();
 }
 
 }  // namespace sixfold::control

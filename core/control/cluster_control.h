@@ -14,6 +14,7 @@
 //   monitor/      Monitoring: load history and operating system metrics
 //   backtrack/    Backtracks: starts and follows backtracks
 //   view/         ClusterView, the read model, and MetricsExporter
+//   lifecycle/    RuntimeClusters and ClusterLifecycle: the clusters that commands create
 //   service/      ClusterService for the APIs, PeerRequestHandler for the other hosts
 //   api/          NativeApi and its HTTP servers, which also serve the files in console/
 // clang-format on
@@ -24,17 +25,23 @@
 // When sixfoldd exits unexpectedly, its children keep running. The next sixfoldd adopts them,
 // starts from the configuration that was last applied, and then applies the configuration file.
 //
+// A cluster of the configuration file also runs the clusters that were created from it at run time.
+// Each of those is another ClusterControl.
+//
 // All methods run on the event loop's thread.
 #pragma once
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/base/status.h"
 #include "core/config/cluster_config.h"
+#include "core/control/lifecycle/managed_cluster.h"
 #include "core/control/supervisor/open_calls.h"
 #include "core/control/supervisor/supervisor.h"
 
@@ -42,6 +49,7 @@ namespace sixfold::control {
 
 class Backtracks;
 class BackupJobs;
+class ClusterLifecycle;
 class ClusterService;
 class ClusterView;
 class ControlGroups;
@@ -57,6 +65,7 @@ class PeerHosts;
 class PeerRequestHandler;
 class ReaderScaling;
 class Reconfigurer;
+class RuntimeClusters;
 class StorageDaemons;
 class TopologyPublisher;
 class VolumeCreation;
@@ -67,26 +76,28 @@ struct ControlOptions {
   std::string program_dir;  // The directory that contains Sixfold's executables.
   /// The control groups are shared by all clusters and must outlive them.
   const ControlGroups* groups = nullptr;
+  std::vector<ClusterConfig> file_clusters;  // All clusters of sixfoldd's configuration file.
+  std::optional<RuntimeStart> runtime;       // Set for a run-time cluster.
 };
 
-class ClusterControl {
+class ClusterControl final : public ManagedCluster {
  public:
   /// Opens the cluster and starts its processes. If it returns an error, no process was started.
   static StatusOr<std::unique_ptr<ClusterControl>> Start(EventLoop& loop, const Clock& clock,
                                                          const ClusterConfig& config,
                                                          const ControlOptions& options);
-  ~ClusterControl();
+  ~ClusterControl() override;
 
-  /// Applies the configuration file, and logs the error if that fails.
-  void ReloadConfig();
-  /// Stops the cluster on this host. `done` runs when all its processes have exited.
-  void Stop(std::function<void()> done);
+  /// These three include the cluster's run-time clusters.
+  void ReloadConfig() override;
+  void Stop(std::function<void()> done) override;
+  void KillAll();
 
-  /// Returns the configuration that was last applied.
-  const ClusterConfig& config() const { return config_; }
-  const Backtracks& backtracks() const { return *backtracks_; }
-  const ClusterView& view() const { return *view_; }
-  Supervisor& supervisor() { return *supervisor_; }
+  const ClusterConfig& config() const override { return config_; }
+  const Backtracks& backtracks() const override { return *backtracks_; }
+  const ClusterView& view() const override { return *view_; }
+  StorageDaemons& storage() override { return *storage_; }
+  Supervisor& supervisor() override { return *supervisor_; }
 
  private:
   ClusterControl(EventLoop& loop, const Clock& clock, const ClusterConfig& config);
@@ -97,10 +108,11 @@ class ClusterControl {
   bool ResumeAppliedConfig(const RecordedProcesses& recorded);
   Status CheckStorageDirectories(const RecordedProcesses& recorded) const;
   Status OpenSockets(const RecordedProcesses& recorded);
-  Status JoinCluster();
+  Status JoinCluster(const ControlOptions& options);
   void CreateSupervisor(const ControlOptions& options);
   void CreateControllers(const ControlOptions& options);
   void CreateServices(const ControlOptions& options);
+  void CreateLifecycle(const ControlOptions& options);
   void Poll();
 
   EventLoop& loop_;
@@ -127,9 +139,12 @@ class ClusterControl {
   std::unique_ptr<ClusterView> view_;
   std::unique_ptr<PeerRequestHandler> peer_requests_;
   std::unique_ptr<ClusterService> service_;
+  std::unique_ptr<RuntimeClusters> runtime_clusters_;  // Null in a run-time cluster.
+  std::unique_ptr<ClusterLifecycle> lifecycle_;        // Null in a run-time cluster.
   std::unique_ptr<HttpServers> http_;
   std::unique_ptr<NativeApi> api_;
   EventLoop::Watch poll_;
+  EventLoop::Watch first_reload_;
 };
 
 }  // namespace sixfold::control

@@ -58,8 +58,12 @@ OperationCommands::OperationCommands(CLI::App& app)
   AddNoWaitFlag(*cancel_, no_wait_);
 }
 
-int OperationCommands::Run(const ClusterConfig& cluster, bool as_json) const {
-  if (list_->parsed()) return PrintOperations(cluster, as_json);
+int OperationCommands::Run(const SelectedCluster& selected, bool as_json) const {
+  if (list_->parsed()) return PrintOperations(selected.cluster, as_json);
+  // Operations that create or delete clusters belong to the cluster of the configuration file.
+  const bool in_owner = selected.owner.id != selected.cluster.id &&
+                        RequestOperation(selected.owner, {"GET", "/v1/operations/" + id_}).ok();
+  const ClusterConfig& cluster = in_owner ? selected.owner : selected.cluster;
   if (cancel_->parsed()) return CancelAndFollow(cluster, id_, {as_json, no_wait_});
   return RunOperation(cluster, {"GET", "/v1/operations/" + id_}, {as_json},
                       [this](const std::string&) { return "operation " + id_ + " succeeded"; });

@@ -4,7 +4,7 @@
 #include <CLI/CLI.hpp>
 #include <string>
 
-#include "core/config/cluster_config.h"
+#include "cmd/sixfoldctl/recovery/selected_cluster.h"
 
 namespace sixfold::control {
 
@@ -14,7 +14,7 @@ class OperationCommands {
 
   bool parsed() const { return operation_->parsed(); }
   /// Runs the command that was parsed and returns the exit status.
-  int Run(const ClusterConfig& cluster, bool as_json) const;
+  int Run(const SelectedCluster& selected, bool as_json) const;
 
  private:
   CLI::App* const operation_;

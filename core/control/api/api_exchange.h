@@ -49,6 +49,7 @@ ResultCallback<std::string> DocumentReply(const Exchange& call);
 std::optional<std::string> QueryText(const Exchange& call, std::string_view key);
 
 std::span<const RouteHandler> BacktrackRoutes();
+std::span<const RouteHandler> ClusterRoutes();
 std::span<const RouteHandler> OperationRoutes();
 
 }  // namespace sixfold::control

@@ -420,6 +420,7 @@ std::vector<RouteHandler> AllRoutes() {
       kRoutes,
       BacktrackRoutes(),
       OperationRoutes(),
+      ClusterRoutes(),
   };
   std::vector<RouteHandler> routes;
   for (const auto table : tables) routes.insert(routes.end(), table.begin(), table.end());

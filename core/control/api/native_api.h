@@ -17,6 +17,7 @@ namespace sixfold::control {
 
 class Backtracks;
 class BackupJobs;
+class ClusterLifecycle;
 class ClusterService;
 class Operations;
 
@@ -25,6 +26,7 @@ struct ApiFeatures {
   Backtracks* backtracks = nullptr;
   Operations* operations = nullptr;
   BackupJobs* backup_jobs = nullptr;
+  ClusterLifecycle* lifecycle = nullptr;  // Null in a run-time cluster.
 };
 
 struct ApiRoute {

@@ -33,6 +33,18 @@ Status VolumeCreation::Decide(EventLoop& loop, const Clock& clock) {
   return state_.Put("volume/id", volume_id_);
 }
 
+Status VolumeCreation::Assign(const std::string& volume_id, bool format) {
+  ASSIGN_OR_RETURN(const auto known, state_.Get("volume/id"));
+  ASSIGN_OR_RETURN(const auto created, state_.Get("volume/created"));
+  if (known && *known != volume_id)
+    return FailedPrecondition("data_dir {} belongs to volume {}, but cluster {} has volume {}",
+                              config_.data_dir, *known, config_.id, volume_id);
+  volume_id_ = volume_id;
+  creating_ = format && !created;
+  if (!known) RETURN_IF_ERROR(state_.Put("volume/id", volume_id_));
+  return creating_ || created ? OkStatus() : state_.Put("volume/created", "1");
+}
+
 Status VolumeCreation::AgreeOnVolume(EventLoop& loop, const Clock& clock) {
   EtcdStore& etcd = *topology_.etcd();
   SystemRandom random;

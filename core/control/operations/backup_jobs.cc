@@ -60,15 +60,19 @@ std::unique_ptr<OperationTask> BackupJobs::MakeTask(OperationContext& context,
 
 void BackupJobs::RunShort(const std::string& request, uint64_t timeout_ms,
                           ResultCallback<std::string> done) {
-  if (short_jobs_.size() >= kMaxShortJobs)
-    return done(ResourceExhausted(
-        "{} requests are already waiting for the backup location; retry later", kMaxShortJobs));
   JobSpec spec = BackupJobSpec(program_dir_, config_, config_.AppliedConfigFile(), request, "");
   spec.timeout_ms = timeout_ms;
-  const auto slot = short_jobs_.emplace(short_jobs_.end());
+  short_jobs_.Run(std::move(spec), std::move(done));
+}
+
+void ShortJobs::Run(JobSpec spec, ResultCallback<std::string> done) {
+  if (jobs_.size() >= kMaxShortJobs)
+    return done(ResourceExhausted(
+        "{} requests are already waiting for the backup location; retry later", kMaxShortJobs));
+  const auto slot = jobs_.emplace(jobs_.end());
   *slot = std::make_unique<Job>(loop_, std::move(spec), nullptr,
                                 [this, slot, done = std::move(done)](StatusOr<std::string> result) {
-                                  short_jobs_.erase(slot);
+                                  jobs_.erase(slot);
                                   done(std::move(result));
                                 });
 }

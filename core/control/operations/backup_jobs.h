@@ -19,11 +19,24 @@ JobSpec BackupJobSpec(const std::string& program_dir, const ClusterConfig& clust
                       const std::string& config_file, const std::string& request,
                       const std::string& name);
 
+/// Owns jobs that have no record until they end.
+class ShortJobs {
+ public:
+  explicit ShortJobs(EventLoop& loop) : loop_(loop) {}
+
+  /// Runs a job. `done` receives ResourceExhausted if too many are running.
+  void Run(JobSpec spec, ResultCallback<std::string> done);
+
+ private:
+  EventLoop& loop_;
+  std::list<std::unique_ptr<Job>> jobs_;
+};
+
 class BackupJobs {
  public:
   /// `loop` and `config` must outlive the object. Jobs read the applied configuration file.
   BackupJobs(EventLoop& loop, const ClusterConfig& config, std::string program_dir)
-      : loop_(loop), config_(config), program_dir_(std::move(program_dir)) {}
+      : loop_(loop), config_(config), program_dir_(std::move(program_dir)), short_jobs_(loop) {}
 
   /// Starts a job that the caller owns. Attempts with the same `name` never overlap.
   std::unique_ptr<Job> Start(const std::string& request, const std::string& name,
@@ -38,7 +51,7 @@ class BackupJobs {
   EventLoop& loop_;
   const ClusterConfig& config_;
   const std::string program_dir_;
-  std::list<std::unique_ptr<Job>> short_jobs_;
+  ShortJobs short_jobs_;
 };
 
 }  // namespace sixfold::control

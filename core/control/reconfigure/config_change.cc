@@ -166,6 +166,11 @@ StatusOr<ConfigChange> CompareClusters(const ClusterConfig& running, const Clust
   CompareScalingAndMaintenance(running, wanted, &change);
   CompareParameters("", running.parameters, wanted.parameters, &change);
   if (running.tags != wanted.tags) change.applied.push_back("tags changed");
+  if (running.runtime_clusters != wanted.runtime_clusters)
+    change.applied.push_back("runtime_clusters changed, for clusters that are created from now on");
+  if (running.deletion_protection != wanted.deletion_protection)
+    change.applied.push_back(
+        "deletion_protection changed, for clusters that are created from now on");
   if (running.master_user != wanted.master_user ||
       running.master_password != wanted.master_password ||
       running.master_auth_plugin != wanted.master_auth_plugin)

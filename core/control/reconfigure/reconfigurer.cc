@@ -173,6 +173,8 @@ void Reconfigurer::CommitChange(const PreparedChange& prepared, const ChangeCall
   config_.tags = prepared.wanted.tags;
   config_.auto_scaling = prepared.wanted.auto_scaling;
   config_.maintenance_window = prepared.wanted.maintenance_window;
+  config_.runtime_clusters = prepared.wanted.runtime_clusters;
+  config_.deletion_protection = prepared.wanted.deletion_protection;
   ChangeInstances(change);
   parameters_.Deliver([this, done, summary = SummaryOf(change), proxy = change.proxy] {
     if (!proxy) return done(summary);

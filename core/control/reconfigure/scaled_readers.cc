@@ -15,7 +15,9 @@ namespace {
 
 constexpr std::string_view kScaledPrefix = "scaled-";
 constexpr uint32_t kLastTier = 15;
-constexpr uint16_t kRelayPortsFrom = 7430;  // Above the default ports of the configured instances.
+// Scaled readers take ports from this far above the first host's port, which is above the default
+// ports of the configured instances.
+constexpr uint16_t kScaledPortOffset = 30;
 
 std::string YamlWithReaders(const std::string& text, const std::string& cluster_id,
                             const std::vector<InstanceConfig>& readers) {
@@ -76,7 +78,8 @@ InstanceConfig NextReader(const ClusterConfig& cluster, const std::set<std::stri
     const std::string id = fmt::format("{}{}", kScaledPrefix, n);
     if (cluster.FindInstance(id) != nullptr || taken.contains(id)) continue;
     reader.id = id;
-    if (cluster.is_multi_host()) reader.port = static_cast<uint16_t>(kRelayPortsFrom + n);
+    if (cluster.is_multi_host())
+      reader.port = static_cast<uint16_t>(cluster.hosts[0].port + kScaledPortOffset + n);
   }
   std::map<std::string, size_t> instances;
   for (const InstanceConfig& instance : cluster.instances) ++instances[instance.az];

@@ -112,7 +112,7 @@ void Supervisor::StopUnconfiguredProcesses(const RecordedProcesses& recorded) {
   }
 }
 
-void Supervisor::Start(const RecordedProcesses& recorded) {
+void Supervisor::Start(const RecordedProcesses& recorded, bool with_proxy) {
   started_ms_ = clock_.MonotonicMillis();
   groups_.AdoptProcesses(recorded);
   for (size_t i = 0; i < config_.azs.size(); ++i) {
@@ -129,7 +129,7 @@ void Supervisor::Start(const RecordedProcesses& recorded) {
   proxy_ = std::make_unique<Supervised>(
       loop_, clock_, state_, config_.settings, "proxy", [this] { return ProxySpec(); },
       Supervised::Events{[](bool) {}, [](const ProcessEnd&) {}});
-  proxy_->Start(RecordedOf(recorded, "proxy"));
+  if (with_proxy) proxy_->Start(RecordedOf(recorded, "proxy"));
   MakeInstances(recorded);
 }
 

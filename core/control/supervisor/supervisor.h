@@ -61,8 +61,8 @@ class Supervisor {
   /// Sends SIGTERM to the recorded processes that the configuration no longer contains.
   void StopUnconfiguredProcesses(const RecordedProcesses& recorded);
   /// Starts or adopts the storage daemons and the proxy, and fills the list of instances. Call it
-  /// once, before any of the methods below.
-  void Start(const RecordedProcesses& recorded);
+  /// once, before any of the methods below. Without the proxy, no client reaches an endpoint.
+  void Start(const RecordedProcesses& recorded, bool with_proxy = true);
   /// Starts or adopts the local instances once all storage daemons answer or, if the volume exists,
   /// after a grace period. Does nothing after that.
   void StartInstancesWhenStorageAnswers();

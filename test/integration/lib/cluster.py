@@ -276,7 +276,8 @@ class Cluster:
         self.allowed.append(re.compile(pattern))
 
     def logs(self):
-        return sorted((self.directory / "var/log").glob("*.log")) + sorted(self.directory.glob("sixfoldd-*.log"))
+        patterns = ("var/log/*.log", "var/clusters/*/log/*.log", "sixfoldd-*.log")
+        return [log for pattern in patterns for log in sorted(self.directory.glob(pattern))]
 
     def check_logs(self):
         """Raises Failure if a log contains an error, failed assertion or sanitizer report that was not permitted."""

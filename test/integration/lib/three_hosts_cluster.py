@@ -201,7 +201,8 @@ class Host:
         return next((entry["name"] for entry in self.status()["hosts"] if entry["leader"]), None)
 
     def logs(self):
-        return sorted((self.directory / "var/log").glob("*.log")) + sorted(self.directory.glob("*.log"))
+        patterns = ("var/log/*.log", "var/clusters/*/log/*.log", "*.log")
+        return [log for pattern in patterns for log in sorted(self.directory.glob(pattern))]
 
 
 class ThreeHosts:
@@ -345,15 +346,17 @@ class ThreeHosts:
         found = []
         for host in self.hosts.values():
             for log in sorted(host.directory.glob("sixfoldd-*.log"), key=lambda log: int(log.stem.rsplit("-", 1)[1])):
-                began = None
+                began, leads_others = None, False
                 lines = log.read_text(errors="replace").split("\n")
                 for line in lines:
-                    if "this host is now the leader" in line:
+                    if f"cluster {self.id}-" in line:  # A run-time cluster elects its own leader.
+                        leads_others |= "this host is now the leader" in line
+                    elif "this host is now the leader" in line:
                         began = log_timestamp(line)
                     elif "this host is no longer the leader" in line and began is not None:
                         found.append((began, log_timestamp(line), host.name))
                         began = None
-                    elif "] promoting " in line and began is None:
+                    elif "] promoting " in line and began is None and not leads_others:
                         raise Failure(f"{host.name} promoted an instance without being the leader: {line}")
                 if began is not None:  # The leader was killed.
                     ends = [at for at in host.killed_at if at >= began]

@@ -1,0 +1,103 @@
+// The routes that create, restore, stop, start and delete run-time clusters.
+#include "core/control/api/cluster_routes.h"
+
+#include "core/base/utc_time.h"
+#include "core/control/api/api_exchange.h"
+
+namespace sixfold::control {
+namespace {
+
+ResultCallback<std::string> MemberReply(const Exchange& call, const char* key) {
+  return [reply = call.reply, key](const StatusOr<std::string>& value) {
+    if (!value.ok()) return SendError(reply, value.status());
+    reply(200, fmt::format(R"({{"ok":true,"{}":{}}})", key, *value));
+  };
+}
+
+void ListClusters(Exchange& call) {
+  if (ClusterLifecycle* const lifecycle = LifecycleOrError(call))
+    lifecycle->List(MemberReply(call, "clusters"));
+}
+
+void CreateCluster(Exchange& call) {
+  if (ClusterLifecycle* const lifecycle = LifecycleOrError(call))
+    lifecycle->Create(NewClusterOf(call), kEmptyOrigin, "{}", OperationReply(call));
+}
+
+void RestoreCluster(Exchange& call) {
+  RestorePoint point{.latest = call.body.value("latest", false),
+                     .url = call.body.value("url", ""),
+                     .backup_source = call.body.value("backup_source", "")};
+  if (call.body.contains("snapshot")) point.snapshot = call.body["snapshot"].get<std::string>();
+  if (call.body.contains("time")) {
+    const auto time_us = ParseUtcTime(call.body["time"].get<std::string>());
+    if (!time_us.ok()) return SendError(call.reply, time_us.status());
+    point.time_us = *time_us;
+  }
+  if (ClusterLifecycle* const lifecycle = LifecycleOrError(call))
+    lifecycle->Restore(NewClusterOf(call), point, OperationReply(call));
+}
+
+void StopRuntimeCluster(Exchange& call) {
+  if (ClusterLifecycle* const lifecycle = LifecycleOrError(call))
+    lifecycle->Stop(call.name, OperationReply(call));
+}
+
+void StartRuntimeCluster(Exchange& call) {
+  if (ClusterLifecycle* const lifecycle = LifecycleOrError(call))
+    lifecycle->Start(call.name, OperationReply(call));
+}
+
+void ModifyCluster(Exchange& call) {
+  const OrderedJson& enabled = call.body["deletion_protection"];
+  if (!enabled.is_boolean())
+    return SendError(call.reply, 400, R"(expected {"deletion_protection": true or false})");
+  if (ClusterLifecycle* const lifecycle = LifecycleOrError(call))
+    lifecycle->SetDeletionProtection(call.name, enabled, MemberReply(call, "cluster"));
+}
+
+/// Many HTTP clients cannot send a body with DELETE, so the arguments may also be in the query.
+void DeleteCluster(Exchange& call) {
+  const DeleteClusterRequest request{
+      call.name, call.body.value("final_snapshot", QueryText(call, "final_snapshot").value_or("")),
+      call.body.value("skip_final_snapshot", QueryText(call, "skip_final_snapshot") == "true")};
+  if (ClusterLifecycle* const lifecycle = LifecycleOrError(call))
+    lifecycle->Delete(request, OperationReply(call));
+}
+
+constexpr RouteHandler kClusterRoutes[] = {
+    {{ApiRole::kViewer, "GET", "/v1/clusters"}, ListClusters},
+    {{ApiRole::kAdmin, "POST", "/v1/clusters"}, CreateCluster},
+    {{ApiRole::kAdmin, "PUT", "/v1/clusters/*"}, ModifyCluster},
+    {{ApiRole::kAdmin, "DELETE", "/v1/clusters/*"}, DeleteCluster},
+    {{ApiRole::kAdmin, "POST", "/v1/clusters/*/stop"}, StopRuntimeCluster},
+    {{ApiRole::kAdmin, "POST", "/v1/clusters/*/start"}, StartRuntimeCluster},
+    {{ApiRole::kAdmin, "POST", "/v1/restore"}, RestoreCluster},
+};
+
+}  // namespace
+
+ClusterLifecycle* LifecycleOrError(const Exchange& call) {
+  if (call.features.lifecycle == nullptr)
+    SendError(call.reply, 409,
+              "send this request to the cluster of the configuration file, which manages the "
+              "run-time clusters");
+  return call.features.lifecycle;
+}
+
+NewClusterRequest NewClusterOf(const Exchange& call) {
+  NewClusterRequest request{call.body.value("id", ""), call.body.value("source", "")};
+  if (call.body.contains("deletion_protection"))
+    request.deletion_protection = call.body["deletion_protection"].get<bool>();
+  return request;
+}
+
+ClusterLifecycle::Started OperationReply(const Exchange& call) {
+  return [reply = call.reply](const StatusOr<OperationRecord>& operation) {
+    SendOperation(reply, operation);
+  };
+}
+
+std::span<const RouteHandler> ClusterRoutes() { return kClusterRoutes; }
+
+}  // namespace sixfold::control

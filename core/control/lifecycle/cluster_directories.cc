@@ -1,0 +1,150 @@
+#include "core/control/lifecycle/cluster_directories.h"
+
+#include <unistd.h>
+
+#include <csignal>
+#include <filesystem>
+#include <fstream>
+
+#include "core/base/disk/file_system.h"
+#include "core/base/disk/private_files.h"
+#include "core/base/disk/replace_file.h"
+#include "core/base/disk/shared_memory_directories.h"
+#include "core/control/state/control_state.h"
+#include "core/control/state/preflight.h"
+#include "core/topology/instance_status.h"
+
+namespace sixfold::control {
+namespace {
+
+std::string ClusterSuffix(const std::string& id) { return "/clusters/" + id; }
+
+std::vector<std::filesystem::path> CopyParentsOf(const ClusterConfig& cluster) {
+  std::vector<std::filesystem::path> directories;
+  for (const AzConfig& az : cluster.azs)
+    for (const std::string& mount : az.mounts)
+      if (cluster.IsLocal(az)) directories.emplace_back(mount + "/sixfold-" + cluster.id);
+  return directories;
+}
+
+/// Creates a directory, and makes its entry and those of `levels` - 1 ancestors durable.
+Status CreateDurably(std::filesystem::path directory, int levels) {
+  RETURN_IF_ERROR(CreatePrivateDirectories(directory));
+  for (; levels > 0; --levels) {
+    directory = directory.parent_path();
+    RETURN_IF_ERROR(SyncDirectory(directory));
+  }
+  return OkStatus();
+}
+
+Status RemoveDurably(const std::filesystem::path& path) {
+  std::error_code error;
+  const auto removed = std::filesystem::remove_all(path, error);
+  if (error == std::errc::not_a_directory) return OkStatus();  // A file is in place of an ancestor.
+  if (error) return ErrnoStatus(error.value(), "remove " + path.string());
+  return removed == 0 ? OkStatus() : SyncDirectory(path.parent_path());
+}
+
+}  // namespace
+
+std::string RuntimeDataDir(const ClusterConfig& owner, const std::string& id) {
+  return owner.data_dir + ClusterSuffix(id);
+}
+
+std::string RuntimeConfigFile(const ClusterConfig& owner, const std::string& id) {
+  return RuntimeDataDir(owner, id) + "/sixfold.yaml";
+}
+
+std::string InheritedMount(std::string mount, const std::string& source_id, const std::string& id) {
+  const std::string suffix = ClusterSuffix(source_id);
+  if (mount.ends_with(suffix)) mount.resize(mount.size() - suffix.size());
+  return mount + ClusterSuffix(id);
+}
+
+StatusOr<Config> LoadRuntimeConfig(const ClusterConfig& owner, const std::string& id,
+                                   MissingPassword missing) {
+  const std::string path = RuntimeConfigFile(owner, id);
+  auto config = LoadConfig(path, missing);
+  if (absl::IsNotFound(config.status()) && PathExists(path).value_or(true))
+    return FailedPrecondition("{}", MessageOf(config.status()));
+  RETURN_IF_ERROR(config.status());
+  ClusterConfig& cluster = config->clusters.front();
+  std::error_code error;
+  if (config->clusters.size() != 1 || cluster.id != id ||
+      !std::filesystem::equivalent(cluster.data_dir, RuntimeDataDir(owner, id), error))
+    return FailedPrecondition(
+        "{} must define only cluster {}, with data_dir {}. If the directory was copied or moved, "
+        "correct data_dir, the mounts and the backup location in that file",
+        path, id, RuntimeDataDir(owner, id));
+  RETURN_IF_ERROR(cluster.SelectHost(owner.this_host));
+  return config;
+}
+
+Status CheckDirectoriesAreUnused(const ClusterConfig& cluster) {
+  std::vector<std::filesystem::path> directories = CopyParentsOf(cluster);
+  directories.emplace_back(cluster.data_dir);
+  for (const std::filesystem::path& directory : directories) {
+    ASSIGN_OR_RETURN(const bool exists, PathExists(directory));
+    if (exists)
+      return AlreadyExists(
+          "cannot create cluster {}: {} already exists. Choose another ID, or move that directory "
+          "away",
+          cluster.id, directory.string());
+  }
+  return OkStatus();
+}
+
+bool HoldsOtherVolume(const ClusterConfig& owner, const std::string& id,
+                      const std::string& volume) {
+  std::string found;
+  std::ifstream(RuntimeDataDir(owner, id) + "/volume") >> found;
+  return !found.empty() && found != volume;
+}
+
+Status CreateRuntimeDataDir(const ClusterConfig& owner, const ClusterConfig& cluster,
+                            const std::string& volume, const std::string& text) {
+  RETURN_IF_ERROR(CreateDurably(cluster.data_dir, 2));
+  RETURN_IF_ERROR(ReplaceFile(cluster.data_dir + "/volume", volume + "\n"));
+  RETURN_IF_ERROR(CheckDataDir(cluster));
+  return ReplaceFile(RuntimeConfigFile(owner, cluster.id), text);
+}
+
+Status CreateCopyDirectories(const ClusterConfig& cluster) {
+  RETURN_IF_ERROR(CheckMounts(cluster));
+  for (const auto& directory : CopyParentsOf(cluster)) RETURN_IF_ERROR(CreateDurably(directory, 3));
+  return OkStatus();
+}
+
+Status RemoveCopyDirectories(const ClusterConfig& cluster) {
+  Status first_error;
+  for (const std::filesystem::path& directory : CopyParentsOf(cluster)) {
+    first_error.Update(RemoveDurably(directory));
+    const std::string mount = directory.parent_path();
+    if (mount.ends_with(ClusterSuffix(cluster.id))) ::rmdir(mount.c_str());
+  }
+  return first_error;
+}
+
+Status RemoveRuntimeDataDir(const ClusterConfig& owner, const std::string& id) {
+  return RemoveDurably(RuntimeDataDir(owner, id));
+}
+
+StatusOr<bool> KillLeftoverProcesses(const ClusterConfig& cluster) {
+  ASSIGN_OR_RETURN(const bool has_state, PathExists(cluster.ControlDir() + "/data.mdb"));
+  if (!has_state) return true;
+  ASSIGN_OR_RETURN(const auto state, ControlState::Open(cluster.ControlDir()));
+  ASSIGN_OR_RETURN(const auto processes, state->Processes());
+  bool all_ended = true;
+  for (const auto& [name, process] : processes) {
+    if (!topology::ProcessAlive(process.pid, process.start_time)) continue;
+    ::kill(static_cast<pid_t>(process.pid), SIGKILL);
+    all_ended = false;
+  }
+  if (!all_ended) return false;
+  for (const AzConfig& az : cluster.azs)
+    if (cluster.IsLocal(az))
+      RETURN_IF_ERROR(SharedMemoryDirectories(cluster.id, cluster.data_dir, az.name).Remove());
+  return true;
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,52 @@
+// Names, creates and removes the directories of a run-time cluster on this host. The "owner" is the
+// file-defined cluster whose catalog has the record.
+//
+//   <data_dir of the owner>/clusters/<id>/              data_dir, with sixfold.yaml and volume
+//   <mount of the owner>/clusters/<id>/sixfold-<id>/    the copies on that mount
+//
+// Invariants
+// 1. No directory of a run-time cluster is inside one of another run-time cluster.
+// 2. The configuration file is written before any directory on a mount, and removed after them.
+// 3. A file that names another data_dir came with a copied or moved directory. It is never used,
+//    because its paths lead to the data of the original.
+// 4. The file `volume` has the volume's UUID, and is written first. A directory with another UUID
+//    belongs to a cluster whose record was lost, and is neither used nor removed.
+//
+// The functions block on the disk.
+#pragma once
+
+#include <string>
+
+#include "core/config/cluster_config.h"
+
+namespace sixfold::control {
+
+std::string RuntimeDataDir(const ClusterConfig& owner, const std::string& id);
+std::string RuntimeConfigFile(const ClusterConfig& owner, const std::string& id);
+/// Returns the mount of a new cluster that corresponds to a mount of its source. The two are on the
+/// same file system.
+std::string InheritedMount(std::string mount, const std::string& source_id, const std::string& id);
+
+/// Reads the configuration file of a run-time cluster. Its only cluster has the owner's host
+/// selected. Returns NotFound if there is no file, and FailedPrecondition by invariant 3.
+StatusOr<Config> LoadRuntimeConfig(const ClusterConfig& owner, const std::string& id,
+                                   MissingPassword missing = MissingPassword::kIgnore);
+
+/// Returns AlreadyExists if data_dir or a directory for copies of a new cluster exists.
+Status CheckDirectoriesAreUnused(const ClusterConfig& cluster);
+/// Returns true if the data_dir for this ID belongs to a volume other than `volume`.
+bool HoldsOtherVolume(const ClusterConfig& owner, const std::string& id, const std::string& volume);
+/// Creates data_dir durably, with `text` as the configuration file.
+Status CreateRuntimeDataDir(const ClusterConfig& owner, const ClusterConfig& cluster,
+                            const std::string& volume, const std::string& text);
+/// Creates the directories <mount>/sixfold-<id> durably.
+Status CreateCopyDirectories(const ClusterConfig& cluster);
+/// Removes the directories <mount>/sixfold-<id>, and the cluster's own mounts if that empties them.
+Status RemoveCopyDirectories(const ClusterConfig& cluster);
+Status RemoveRuntimeDataDir(const ClusterConfig& owner, const std::string& id);
+
+/// Kills the processes that an earlier sixfoldd started for a cluster that is not open now. Returns
+/// true, and removes their shared memory, once none is left.
+StatusOr<bool> KillLeftoverProcesses(const ClusterConfig& cluster);
+
+}  // namespace sixfold::control

@@ -1,0 +1,275 @@
+#include "core/control/lifecycle/cluster_lifecycle.h"
+
+#include <absl/strings/ascii.h>
+#include <fmt/ranges.h>
+
+#include <nlohmann/json.hpp>
+
+#include "core/base/disk/file_system.h"
+#include "core/base/random.h"
+#include "core/base/uuid.h"
+#include "core/control/lifecycle/cluster_directories.h"
+#include "core/control/lifecycle/cluster_summary.h"
+#include "core/control/lifecycle/create_cluster_task.h"
+#include "core/control/lifecycle/delete_cluster_task.h"
+#include "core/control/lifecycle/restored_volume.h"
+#include "core/control/lifecycle/switch_cluster_task.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr char kStopClusterKind[] = "stop_cluster";
+constexpr char kStartClusterKind[] = "start_cluster";
+constexpr char kDeleteClusterKind[] = "delete_cluster";
+constexpr size_t kMaxIdentifierBytes = 63;
+constexpr uint64_t kValidationJobTimeoutMs = 100'000;
+
+Status CheckIdentifier(std::string_view what, const std::string& text) {
+  const auto allowed = [](char c) { return absl::ascii_isalnum(c) || c == '-' || c == '_'; };
+  if (text.size() <= kMaxIdentifierBytes && absl::ascii_isalpha(text[0]) &&
+      std::ranges::all_of(text, allowed))
+    return OkStatus();
+  return InvalidArgument(
+      "invalid {} \"{}\": expected a letter followed by letters, digits, hyphens or underscores, "
+      "with at most {} characters",
+      what, text, kMaxIdentifierBytes);
+}
+
+std::string RequestText(const nlohmann::json& json) {
+  return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+std::string PlanRestoreRequest(const RestorePoint& point, bool live) {
+  nlohmann::json request{{"job", "plan_restore"}};
+  if (point.snapshot) request["snapshot"] = *point.snapshot;
+  if (point.time_us) request["time_us"] = *point.time_us;
+  if (point.latest) request["latest"] = true;
+  if (!point.url.empty()) request["url"] = (point.url[0] == '/' ? "file://" : "") + point.url;
+  if (!point.backup_source.empty()) request["source"] = point.backup_source;
+  if (live) request["live"] = true;
+  return RequestText(request);
+}
+
+/// Returns AlreadyExists if the result of the job `list` has a snapshot with this name.
+Status CheckSnapshotIsNew(const StatusOr<std::string>& listing, const std::string& name) {
+  RETURN_IF_ERROR(WithContext(listing.status(), "no final snapshot can be taken"));
+  auto json = nlohmann::json::parse(*listing, nullptr, /*allow_exceptions=*/false);
+  if (!json.is_object()) return OkStatus();
+  for (const auto& snapshot : json["snapshots"])
+    if (snapshot.contains("name") && snapshot["name"] == name)
+      return AlreadyExists("snapshot {} already exists; choose another name", name);
+  return OkStatus();
+}
+
+}  // namespace
+
+ClusterLifecycle::ClusterLifecycle(RuntimeClusters& clusters, Operations& operations,
+                                   std::vector<ClusterConfig> file_clusters)
+    : clusters_(clusters),
+      operations_(operations),
+      file_clusters_(std::move(file_clusters)),
+      short_jobs_(clusters.loop()) {
+  AddOrigin({kEmptyOrigin, "create_cluster"});
+  AddOrigin(RestoredVolumeOrigin(clusters.loop(), clusters.program_dir()));
+  operations_.Register(kStopClusterKind, [this](OperationContext& context) {
+    return std::make_unique<SwitchClusterTask>(clusters_, context, ClusterState::kStopped);
+  });
+  operations_.Register(kStartClusterKind, [this](OperationContext& context) {
+    return std::make_unique<SwitchClusterTask>(clusters_, context, ClusterState::kAvailable);
+  });
+  operations_.Register(kDeleteClusterKind, [this](OperationContext& context) {
+    return std::make_unique<DeleteClusterTask>(clusters_, context);
+  });
+}
+
+void ClusterLifecycle::AddOrigin(VolumeOrigin origin) {
+  operations_.Register(origin.operation_kind, [this](OperationContext& context) {
+    return std::make_unique<CreateClusterTask>(clusters_, context);
+  });
+  clusters_.AddOrigin(std::move(origin));
+}
+
+void ClusterLifecycle::List(const ResultCallback<std::string>& done) {
+  clusters_.catalog().Refresh([this, done](const Status& refreshed) {
+    if (!refreshed.ok()) return done(refreshed);
+    std::vector<std::string> summaries{SummarizeOwner(clusters_)};
+    for (const auto& [id, record] : clusters_.catalog().records())
+      summaries.push_back(SummarizeCluster(clusters_, record));
+    done(fmt::format("[{}]", fmt::join(summaries, ",")));
+  });
+}
+
+void ClusterLifecycle::Create(const NewClusterRequest& request, const std::string& origin,
+                              const std::string& origin_parameters, const Started& done) {
+  clusters_.catalog().Refresh([=, this](const Status& refreshed) {
+    if (!refreshed.ok()) return done(refreshed);
+    if (const auto checked = CheckNewCluster(request); !checked.ok()) return done(checked.status());
+    done(StartCreation(request, origin, origin_parameters));
+  });
+}
+
+void ClusterLifecycle::Restore(NewClusterRequest request, const RestorePoint& point,
+                               const Started& done) {
+  if (point.snapshot.has_value() + point.time_us.has_value() + point.latest != 1)
+    return done(InvalidArgument("specify exactly one of a snapshot, a time and the latest time"));
+  clusters_.catalog().Refresh([=, this](const Status& refreshed) mutable {
+    if (!refreshed.ok()) return done(refreshed);
+    if (point.url.empty() && clusters_.FindRunning(point.backup_source) != nullptr)
+      request.source = point.backup_source;
+    if (const auto checked = CheckNewCluster(request); !checked.ok()) return done(checked.status());
+    const std::string source = SourceOf(request);
+    const bool live = point.url.empty() && clusters_.FindRunning(source) != nullptr &&
+                      (point.backup_source.empty() || point.backup_source == source);
+    RunJob(source, PlanRestoreRequest(point, live), [=, this](const StatusOr<std::string>& plan) {
+      done(plan.ok() ? StartRestore(request, *plan) : plan.status());
+    });
+  });
+}
+
+StatusOr<OperationRecord> ClusterLifecycle::StartRestore(const NewClusterRequest& request,
+                                                         const std::string& plan) {
+  ASSIGN_OR_RETURN(const ClusterConfig cluster, CheckNewCluster(request));
+  const auto json = nlohmann::json::parse(plan, nullptr, /*allow_exceptions=*/false);
+  if (!json.contains("bytes") || !json["bytes"].is_number_unsigned())
+    return Internal("sixfold-backup returned a malformed restore plan");
+  RETURN_IF_ERROR(CheckSpaceForCopies(cluster, json["bytes"]));
+  return StartCreation(request, kRestoredOrigin, RequestText({{"plan", json}}));
+}
+
+StatusOr<ClusterConfig> ClusterLifecycle::CheckNewCluster(const NewClusterRequest& request) const {
+  RETURN_IF_ERROR(CheckIdentifier("cluster ID", request.id));
+  const ClusterRecords& records = clusters_.catalog().records();
+  const ClusterConfig& owner = clusters_.owner();
+  ClusterRecord record{.id = request.id, .source = SourceOf(request)};
+  if (record.source != owner.id && !records.contains(record.source))
+    return NotFound("cluster {} does not exist; see `sixfoldctl cluster list`", record.source);
+  ASSIGN_OR_RETURN(const DefinedCluster source, clusters_.LoadCluster(record.source));
+  RETURN_IF_ERROR(PlaceNewCluster(owner.runtime_clusters, source, records, record));
+  RETURN_IF_ERROR(CheckIdIsFree(request.id));
+  ASSIGN_OR_RETURN(const DefinedCluster generated, GenerateClusterConfig(record, source, owner));
+  RETURN_IF_ERROR(CheckDirectoriesAreUnused(generated.config));
+  return generated.config;
+}
+
+Status ClusterLifecycle::CheckIdIsFree(const std::string& id) const {
+  for (const ClusterConfig& other : file_clusters_)
+    if (other.id == id || PathExists(RuntimeConfigFile(other, id)).value_or(false))
+      return AlreadyExists("cluster {} already exists; choose another ID", id);
+  for (const OperationRecord& operation : operations_.List())
+    if (operation.cluster == id && !operation.finished())
+      return AlreadyExists("cluster ID {} is in use by operation {}; choose another ID", id,
+                           operation.id);
+  return OkStatus();
+}
+
+StatusOr<OperationRecord> ClusterLifecycle::StartCreation(const NewClusterRequest& request,
+                                                          const std::string& origin,
+                                                          const std::string& origin_parameters) {
+  const std::set<std::string> unreachable = clusters_.UnreachableHosts();
+  if (clusters_.origin(origin).scope == VolumeOrigin::Scope::kNone && !unreachable.empty())
+    return Unavailable("an empty cluster can be created only while all hosts are up, but {} is not",
+                       *unreachable.begin());
+  SystemRandom random;
+  const nlohmann::json parameters{
+      {"volume", Uuid::Generate(random).ToString()},
+      {"source", SourceOf(request)},
+      {"origin", origin},
+      {"origin_parameters", nlohmann::json::parse(origin_parameters)},
+      {"deletion_protection",
+       request.deletion_protection.value_or(clusters_.owner().deletion_protection)}};
+  return operations_.Start(clusters_.origin(origin).operation_kind, request.id,
+                           RequestText(parameters));
+}
+
+void ClusterLifecycle::Stop(const std::string& id, const Started& done) {
+  Switch(id, kStopClusterKind, done);
+}
+
+void ClusterLifecycle::Start(const std::string& id, const Started& done) {
+  Switch(id, kStartClusterKind, done);
+}
+
+void ClusterLifecycle::Switch(const std::string& id, const std::string& kind, const Started& done) {
+  WithRecord(id, [=, this](const StatusOr<ClusterRecord>& record) {
+    if (!record.ok()) return done(record.status());
+    if (const Status allowed = CheckCanSwitch(*record); !allowed.ok()) return done(allowed);
+    done(operations_.Start(kind, id, RequestText({{"volume", record->volume}})));
+  });
+}
+
+void ClusterLifecycle::Delete(const DeleteClusterRequest& request, const Started& done) {
+  WithRecord(request.id, [=, this](const StatusOr<ClusterRecord>& record) {
+    if (!record.ok()) return done(record.status());
+    if (request.final_snapshot.empty() != request.skip_final_snapshot)
+      return done(InvalidArgument(
+          "specify either the name of a final snapshot (--final-snapshot NAME) or that none is "
+          "taken (--skip-final-snapshot)"));
+    if (const Status allowed = CheckCanDelete(*record, !request.skip_final_snapshot); !allowed.ok())
+      return done(allowed);
+    CheckFinalSnapshot(request, [=, this](const Status& possible) {
+      if (!possible.ok()) return done(possible);
+      done(operations_.Start(
+          kDeleteClusterKind, request.id,
+          RequestText({{"volume", record->volume}, {"final_snapshot", request.final_snapshot}})));
+    });
+  });
+}
+
+void ClusterLifecycle::CheckFinalSnapshot(const DeleteClusterRequest& request,
+                                          StatusCallback done) {
+  if (request.skip_final_snapshot) return done(OkStatus());
+  const std::string& name = request.final_snapshot;
+  if (const Status valid = CheckIdentifier("snapshot name", name); !valid.ok()) return done(valid);
+  RunJob(request.id, R"({"job":"list"})", [name, done](const StatusOr<std::string>& listing) {
+    done(CheckSnapshotIsNew(listing, name));
+  });
+}
+
+void ClusterLifecycle::SetDeletionProtection(const std::string& id, bool enabled,
+                                             const ResultCallback<std::string>& done) {
+  const auto modify = [enabled](ClusterRecord& record) {
+    if (record.state == ClusterState::kDeleting)
+      return FailedPrecondition("cluster {} is already being deleted", record.id);
+    record.deletion_protection = enabled;
+    return OkStatus();
+  };
+  WithRecord(id, [=, this](const StatusOr<ClusterRecord>& record) {
+    if (!record.ok()) return done(record.status());
+    clusters_.catalog().Update(
+        ChangeRecord(id, record->volume, modify), [=, this](const Status& stored) {
+          if (!stored.ok()) return done(stored);
+          done(SummarizeCluster(clusters_, clusters_.catalog().records().at(id)));
+        });
+  });
+}
+
+void ClusterLifecycle::WithRecord(const std::string& id, ResultCallback<ClusterRecord> next) {
+  if (std::ranges::count(file_clusters_, id, &ClusterConfig::id) != 0)
+    return next(FailedPrecondition(
+        "cluster {} is defined in the configuration file, so it runs whenever sixfoldd does. This "
+        "command applies only to clusters that were created, restored or cloned at run time",
+        id));
+  clusters_.catalog().Refresh([this, id, next = std::move(next)](const Status& refreshed) {
+    if (!refreshed.ok()) return next(refreshed);
+    const ClusterRecords& records = clusters_.catalog().records();
+    if (!records.contains(id))
+      return next(NotFound("cluster {} does not exist; see `sixfoldctl cluster list`", id));
+    next(records.at(id));
+  });
+}
+
+void ClusterLifecycle::RunJob(const std::string& id, const std::string& request,
+                              ResultCallback<std::string> done) {
+  const auto cluster = clusters_.LoadCluster(id);
+  if (!cluster.ok()) return done(cluster.status());
+  JobSpec spec = BackupJobSpec(clusters_.program_dir(), cluster->config, clusters_.ConfigFileOf(id),
+                               request, "");
+  spec.timeout_ms = kValidationJobTimeoutMs;
+  short_jobs_.Run(std::move(spec), std::move(done));
+}
+
+std::string ClusterLifecycle::SourceOf(const NewClusterRequest& request) const {
+  return request.source.empty() ? clusters_.owner().id : request.source;
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,92 @@
+// ClusterLifecycle offers the operations on run-time clusters that every API shares, with their
+// validation and error messages. A request that is refused has changed nothing. One that is
+// accepted returns the record of a long operation of the file-defined cluster.
+//
+// On several hosts any host accepts the requests, which fail with Unavailable while etcd is. All
+// methods run on the event loop's thread.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/control/lifecycle/runtime_clusters.h"
+#include "core/control/operations/backup_jobs.h"
+
+namespace sixfold::control {
+
+inline constexpr char kEmptyOrigin[] = "empty";
+
+struct NewClusterRequest {
+  std::string id;
+  std::string source;  // The cluster to inherit from. Default: the file-defined cluster.
+  /// Default: `deletion_protection` of the file-defined cluster.
+  std::optional<bool> deletion_protection;
+};
+
+/// Selects what to restore. Exactly one of the first three members must be set.
+struct RestorePoint {
+  std::optional<std::string> snapshot;
+  std::optional<int64_t> time_us;
+  bool latest = false;
+  std::string url;            // Default: the backup location of the source.
+  std::string backup_source;  // A cluster ID or volume ID in that location. Default: the source.
+};
+
+struct DeleteClusterRequest {
+  std::string id;
+  std::string final_snapshot;  // Required unless `skip_final_snapshot` is set.
+  bool skip_final_snapshot = false;
+};
+
+class ClusterLifecycle {
+ public:
+  using Started = ResultCallback<OperationRecord>;
+
+  /// The references must outlive the object. `file_clusters` are all clusters of sixfoldd's file.
+  ClusterLifecycle(RuntimeClusters& clusters, Operations& operations,
+                   std::vector<ClusterConfig> file_clusters);
+
+  /// Makes an origin available to Create(). Call it before the event loop runs.
+  void AddOrigin(VolumeOrigin origin);
+  RuntimeClusters& clusters() { return clusters_; }
+
+  /// Returns a JSON array that describes the file-defined cluster and its run-time clusters.
+  void List(const ResultCallback<std::string>& done);
+  /// Creates a cluster. `origin_parameters` is a JSON object for the origin's step.
+  void Create(const NewClusterRequest& request, const std::string& origin,
+              const std::string& origin_parameters, const Started& done);
+  /// Creates a cluster from a backup, after checking the restore point and the disk space.
+  void Restore(NewClusterRequest request, const RestorePoint& point, const Started& done);
+  void Stop(const std::string& id, const Started& done);
+  void Start(const std::string& id, const Started& done);
+  void Delete(const DeleteClusterRequest& request, const Started& done);
+  /// Changes the deletion protection, and returns a JSON object that describes the cluster.
+  void SetDeletionProtection(const std::string& id, bool enabled,
+                             const ResultCallback<std::string>& done);
+
+ private:
+  /// Runs `next` with the newest record of a run-time cluster, or with the reason why there is
+  /// none.
+  void WithRecord(const std::string& id, ResultCallback<ClusterRecord> next);
+  void Switch(const std::string& id, const std::string& kind, const Started& done);
+  /// Returns the configuration that a new cluster would have on this host, if it can be created.
+  StatusOr<ClusterConfig> CheckNewCluster(const NewClusterRequest& request) const;
+  Status CheckIdIsFree(const std::string& id) const;
+  StatusOr<OperationRecord> StartCreation(const NewClusterRequest& request,
+                                          const std::string& origin,
+                                          const std::string& origin_parameters);
+  StatusOr<OperationRecord> StartRestore(const NewClusterRequest& request, const std::string& plan);
+  /// Checks that a snapshot with this name can be taken, before the cluster is closed for it.
+  void CheckFinalSnapshot(const DeleteClusterRequest& request, StatusCallback done);
+  /// Runs a short job with the configuration of a cluster, which need not be running.
+  void RunJob(const std::string& id, const std::string& request, ResultCallback<std::string> done);
+  std::string SourceOf(const NewClusterRequest& request) const;
+
+  RuntimeClusters& clusters_;
+  Operations& operations_;
+  const std::vector<ClusterConfig> file_clusters_;
+  ShortJobs short_jobs_;
+};
+
+}  // namespace sixfold::control

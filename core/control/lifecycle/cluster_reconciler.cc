@@ -1,0 +1,151 @@
+#include "core/control/lifecycle/cluster_reconciler.h"
+
+#include "core/base/disk/file_system.h"
+#include "core/base/log.h"
+#include "core/control/lifecycle/cluster_directories.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kReconcileRetryMs = 3'000;
+
+}  // namespace
+
+ClusterReconciler::ClusterReconciler(const Dependencies& dependencies, const ClusterRecord& record)
+    : dependencies_(dependencies),
+      volume_(record.volume),
+      processes_(dependencies.owner, record.id, dependencies.start),
+      updater_(dependencies.catalog),
+      state_(record.state) {}
+
+void ClusterReconciler::Poll(const ClusterRecord& record) {
+  if (std::exchange(state_, record.state) != record.state) {
+    step_.reset();
+    preparation_.reset();
+    problem_.clear();
+    retry_ms_ = 0;
+  }
+  if (updater_.busy()) return;
+  const uint64_t now_ms = dependencies_.clock.MonotonicMillis();
+  // A command removes the report of a failure to request another attempt.
+  if (now_ms < retry_ms_ && record.reports.contains(dependencies_.owner.this_host)) return;
+  const StatusOr<bool> reached = Advance(record);
+  if (reached.ok()) {
+    if (*reached) Report(record, problem_ = "");
+    return;
+  }
+  retry_ms_ = now_ms + kReconcileRetryMs;
+  if (std::exchange(problem_, MessageOf(reached.status())) != problem_)
+    log::Error("cluster {} ({}): {}", record.id, ToString(record.state), problem_);
+  Report(record, problem_);
+}
+
+bool ClusterReconciler::PollShutdown() {
+  step_.reset();
+  removal_.reset();
+  return processes_.PollStopped().value_or(true);
+}
+
+StatusOr<bool> ClusterReconciler::Advance(const ClusterRecord& record) {
+  const std::string& host = dependencies_.owner.this_host;
+  if (record.state == ClusterState::kDeleting) return Remove(record);
+  if (record.state == ClusterState::kStopped) return processes_.PollStopped();
+  const auto origin = dependencies_.origins.find(record.origin);
+  if (origin == dependencies_.origins.end())
+    return FailedPrecondition("this release of Sixfold does not support {} volumes", record.origin);
+  if (record.prepared_hosts.contains(host))
+    return record.state == ClusterState::kCreating ? true : Run(record, origin->second);
+  ASSIGN_OR_RETURN(const bool prepared, Prepare(record, origin->second));
+  if (prepared) MarkPrepared(record);
+  return false;
+}
+
+StatusOr<bool> ClusterReconciler::Prepare(const ClusterRecord& record, const VolumeOrigin& origin) {
+  if (preparation_) {
+    RETURN_IF_ERROR(*preparation_);
+    return true;
+  }
+  if (step_ != nullptr) return false;
+  ASSIGN_OR_RETURN(const ClusterConfig cluster, EnsureConfigFile(record));
+  const bool has_step = origin.scope == VolumeOrigin::Scope::kEachHost;
+  const bool missed_creation = record.state != ClusterState::kCreating;
+  // A host that missed the creation starts without copies, and its storage daemons rebuild them.
+  if (has_step && missed_creation) RETURN_IF_ERROR(RemoveCopyDirectories(cluster));
+  RETURN_IF_ERROR(CreateCopyDirectories(cluster));
+  if (!has_step || missed_creation) {
+    preparation_ = OkStatus();
+    return true;
+  }
+  step_ = origin.start({record, cluster, RuntimeConfigFile(dependencies_.owner, record.id),
+                        [this](const OperationProgress& progress) { progress_ = progress; },
+                        [this](const Status& status) { preparation_ = status; }});
+  return false;
+}
+
+StatusOr<bool> ClusterReconciler::Run(const ClusterRecord& record, const VolumeOrigin& origin) {
+  // The file is missing if this host has lost its data_dir.
+  if (!processes_.is_open()) RETURN_IF_ERROR(EnsureConfigFile(record).status());
+  const RuntimeStart start{.volume = record.volume,
+                           .format_copies = origin.scope == VolumeOrigin::Scope::kNone &&
+                                            record.state == ClusterState::kStarting,
+                           .accept_clients = record.state != ClusterState::kClosed};
+  return processes_.PollRunning(start);
+}
+
+StatusOr<bool> ClusterReconciler::Remove(const ClusterRecord& record) {
+  const auto report = record.reports.find(dependencies_.owner.this_host);
+  if (report != record.reports.end() && report->second.empty()) return true;
+  if (HoldsOtherVolume(dependencies_.owner, record.id, volume_)) return true;
+  ASSIGN_OR_RETURN(const bool stopped, processes_.PollStopped());
+  if (!stopped) return false;
+  if (removal_ == nullptr)
+    removal_ = std::make_unique<ClusterRemoval>(dependencies_.loop, dependencies_.owner, record,
+                                                dependencies_.program_dir);
+  return removal_->Poll();
+}
+
+StatusOr<ClusterConfig> ClusterReconciler::EnsureConfigFile(const ClusterRecord& record) const {
+  const ClusterConfig& owner = dependencies_.owner;
+  const std::string data_dir = RuntimeDataDir(owner, record.id);
+  if (HoldsOtherVolume(owner, record.id, volume_))
+    return AlreadyExists("{} belongs to an earlier cluster with this ID; move it away", data_dir);
+  const auto file = LoadRuntimeConfig(owner, record.id);
+  if (file.ok()) return file->clusters.front();
+  if (!absl::IsNotFound(file.status())) return file.status();
+  ASSIGN_OR_RETURN(const DefinedCluster source, dependencies_.find_source(record));
+  ASSIGN_OR_RETURN(const DefinedCluster generated, GenerateClusterConfig(record, source, owner));
+  ASSIGN_OR_RETURN(const bool has_begun, PathExists(data_dir));
+  if (!has_begun && !record.prepared_hosts.contains(owner.this_host))
+    RETURN_IF_ERROR(CheckDirectoriesAreUnused(generated.config));
+  RETURN_IF_ERROR(CreateRuntimeDataDir(owner, generated.config, volume_, generated.text));
+  return generated.config;
+}
+
+void ClusterReconciler::MarkPrepared(const ClusterRecord& record) {
+  const auto mark = [host = dependencies_.owner.this_host](ClusterRecord& current) {
+    current.prepared_hosts.insert(host);
+    return OkStatus();
+  };
+  updater_.Update(ChangeRecord(record.id, volume_, mark), nullptr);
+}
+
+void ClusterReconciler::Report(const ClusterRecord& record, const std::string& problem) {
+  const std::string& host = dependencies_.owner.this_host;
+  const auto reported = record.reports.find(host);
+  if (reported != record.reports.end() && reported->second == problem) return;
+  const auto report = [id = record.id, volume = volume_, state = record.state, host, problem,
+                       hosts = std::max<size_t>(dependencies_.owner.hosts.size(), 1)](
+                          ClusterRecords& records) {
+    const auto found = records.find(id);
+    if (found == records.end() || found->second.volume != volume || found->second.state != state)
+      return OkStatus();
+    found->second.reports[host] = problem;
+    size_t reached = 0;
+    for (const auto& [name, text] : found->second.reports) reached += text.empty();
+    if (state == ClusterState::kDeleting && reached >= hosts) records.erase(found);
+    return OkStatus();
+  };
+  updater_.Update(report, nullptr);
+}
+
+}  // namespace sixfold::control

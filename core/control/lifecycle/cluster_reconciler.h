@@ -1,0 +1,85 @@
+// ClusterReconciler brings this host's part of one run-time cluster into the state of its record,
+// and reports the outcome in the record. It keeps nothing durable of its own, so after a crash it
+// repeats whatever it has not reported.
+//
+// Invariants
+// 1. Processes start only after the record lists this host as prepared. Until then the host's
+//    copies have received no commit, and may be discarded.
+// 2. Any other data is removed only for a record in the state `deleting`, never because a record is
+//    missing.
+// 3. A failure affects only this cluster. It is reported, and retried every few seconds unless the
+//    cluster is being created.
+//
+// All methods run on the event loop's thread. Files are removed on another thread.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "core/base/clock.h"
+#include "core/control/lifecycle/cluster_catalog.h"
+#include "core/control/lifecycle/cluster_definition.h"
+#include "core/control/lifecycle/cluster_processes.h"
+#include "core/control/lifecycle/cluster_removal.h"
+#include "core/control/lifecycle/volume_origin.h"
+
+namespace sixfold::control {
+
+class ClusterReconciler {
+ public:
+  struct Dependencies {
+    EventLoop& loop;
+    const Clock& clock;
+    const ClusterConfig& owner;  // The file-defined cluster.
+    ClusterCatalog& catalog;
+    const std::map<std::string, VolumeOrigin>& origins;
+    std::string program_dir;
+    StartCluster start;
+    /// Returns the configuration from which this host takes a new cluster's paths and secrets.
+    std::function<StatusOr<DefinedCluster>(const ClusterRecord& record)> find_source;
+  };
+
+  /// `dependencies` must outlive the object.
+  ClusterReconciler(const Dependencies& dependencies, const ClusterRecord& record);
+
+  /// Takes the next step toward the state of `record`.
+  void Poll(const ClusterRecord& record);
+  /// Abandons the work in progress and stops the processes. Returns true once they have exited.
+  bool PollShutdown();
+
+  const std::string& volume() const { return volume_; }
+  ClusterProcesses& processes() { return processes_; }
+  const ClusterProcesses& processes() const { return processes_; }
+  /// Returns the progress of this host's volume step.
+  const OperationProgress& progress() const { return progress_; }
+  /// Returns a problem that did not prevent the cluster's removal, or an empty string.
+  std::string removal_warning() const { return removal_ ? removal_->warning() : ""; }
+
+ private:
+  /// Each of these returns true once its goal is reached.
+  StatusOr<bool> Advance(const ClusterRecord& record);
+  StatusOr<bool> Prepare(const ClusterRecord& record, const VolumeOrigin& origin);
+  StatusOr<bool> Run(const ClusterRecord& record, const VolumeOrigin& origin);
+  StatusOr<bool> Remove(const ClusterRecord& record);
+
+  /// Reads the configuration file, and generates it first if it does not exist.
+  StatusOr<ClusterConfig> EnsureConfigFile(const ClusterRecord& record) const;
+  void MarkPrepared(const ClusterRecord& record);
+  void Report(const ClusterRecord& record, const std::string& problem);
+
+  const Dependencies& dependencies_;
+  const std::string volume_;
+  ClusterProcesses processes_;
+  CatalogUpdater updater_;
+  ClusterState state_;                 // The state that the members below belong to.
+  std::optional<Status> preparation_;  // The outcome of the directories and the volume step.
+  std::unique_ptr<VolumeStep> step_;
+  OperationProgress progress_;
+  std::unique_ptr<ClusterRemoval> removal_;
+  std::string problem_;  // The most recent failure, which has been logged.
+  uint64_t retry_ms_ = 0;
+};
+
+}  // namespace sixfold::control

@@ -1,0 +1,66 @@
+#include "core/control/lifecycle/cluster_removal.h"
+
+#include <future>
+#include <nlohmann/json.hpp>
+
+#include "core/base/log.h"
+#include "core/control/lifecycle/cluster_directories.h"
+#include "core/control/operations/backup_jobs.h"
+#include "core/control/state/preflight.h"
+
+namespace sixfold::control {
+
+struct ClusterRemoval::FileRemoval {
+  std::shared_future<Status> outcome;
+};
+
+ClusterRemoval::ClusterRemoval(EventLoop& loop, const ClusterConfig& owner, ClusterRecord record,
+                               std::string program_dir)
+    : loop_(loop),
+      owner_(owner),
+      record_(std::move(record)),
+      program_dir_(std::move(program_dir)) {}
+
+ClusterRemoval::~ClusterRemoval() = default;
+
+StatusOr<bool> ClusterRemoval::Poll() {
+  if (files_ != nullptr) {
+    if (files_->outcome.wait_for(std::chrono::seconds(0)) != std::future_status::ready)
+      return false;
+    if (files_->outcome.get().ok()) return true;
+    return Status(std::exchange(files_, nullptr)->outcome.get());
+  }
+  if (purge_ != nullptr && !purged_) return false;
+  const auto file = LoadRuntimeConfig(owner_, record_.id);
+  if (!file.ok() && !absl::IsNotFound(file.status())) return file.status();
+  if (!purged_ && file.ok() && record_.has_run && file->clusters.front().backup.enabled()) {
+    StartPurge(file->clusters.front());
+    return false;
+  }
+  const auto remove = [file, owner = owner_, id = record_.id] {
+    if (file.ok()) RETURN_IF_ERROR(RemoveCopyDirectories(file->clusters.front()));
+    return RemoveRuntimeDataDir(owner, id);
+  };
+  files_ = std::make_unique<FileRemoval>(FileRemoval{std::async(std::launch::async, remove)});
+  return false;
+}
+
+void ClusterRemoval::StartPurge(const ClusterConfig& cluster) {
+  // An interrupted removal may have deleted the directories for the job's log and lock.
+  CheckDataDir(cluster).IgnoreError();
+  // Naming the volume protects the backups of earlier clusters that had the same ID.
+  const nlohmann::json request{{"job", "purge"}, {"volume", record_.volume}};
+  purge_ = std::make_unique<Job>(
+      loop_,
+      BackupJobSpec(program_dir_, cluster, RuntimeConfigFile(owner_, record_.id), request.dump(),
+                    "purge"),
+      nullptr, [this, url = cluster.backup.url](const StatusOr<std::string>& result) {
+        purged_ = true;
+        if (result.ok()) return;
+        warning_ = fmt::format("the continuous backup of volume {} remains in {}: {}",
+                               record_.volume, url, MessageOf(result.status()));
+        log::Warning("cluster {}: {}", record_.id, warning_);
+      });
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,21 @@
+// Describes clusters for `sixfoldctl cluster list` and for the results of operations, as the JSON
+// object `Cluster` of docs/openapi.yaml.
+#pragma once
+
+#include <string>
+
+#include "core/control/lifecycle/cluster_record.h"
+
+namespace sixfold::control {
+
+class RuntimeClusters;
+
+/// Describes the file-defined cluster.
+std::string SummarizeOwner(const RuntimeClusters& clusters);
+/// Describes a run-time cluster.
+std::string SummarizeCluster(const RuntimeClusters& clusters, const ClusterRecord& record);
+
+/// Returns the failures that hosts have reported in the record, or an empty string.
+std::string ReportedProblems(const ClusterRecord& record);
+
+}  // namespace sixfold::control

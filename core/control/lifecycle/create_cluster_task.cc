@@ -1,0 +1,153 @@
+#include "core/control/lifecycle/create_cluster_task.h"
+
+#include <fmt/ranges.h>
+
+#include "core/control/lifecycle/cluster_directories.h"
+#include "core/control/lifecycle/cluster_summary.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr size_t kMaxRuntimeClusters = 64;
+constexpr size_t kAzsForWriteQuorum = 2;
+
+bool IsBeingCreated(const ClusterRecord& record) {
+  return record.state == ClusterState::kCreating || record.state == ClusterState::kStarting;
+}
+
+/// Returns true if the creation has succeeded. The cluster may have been stopped or closed since.
+bool WasCreated(const ClusterRecord* record) {
+  return record != nullptr && !IsBeingCreated(*record) && record->state != ClusterState::kDeleting;
+}
+
+Status CheckBeingCreated(const ClusterRecord& record) {
+  return IsBeingCreated(record) ? OkStatus() : Aborted("cluster {} has changed", record.id);
+}
+
+}  // namespace
+
+Status PlaceNewCluster(const RuntimeClustersConfig& pool, const DefinedCluster& source,
+                       const ClusterRecords& records, ClusterRecord& record) {
+  if (const auto other = records.find(record.id); other != records.end())
+    return AlreadyExists("cluster {} already exists (its state is {}); choose another ID",
+                         record.id, ToString(other->second.state));
+  if (records.size() >= kMaxRuntimeClusters)
+    return ResourceExhausted("there are already {} run-time clusters; delete one first",
+                             records.size());
+  ASSIGN_OR_RETURN(
+      const AssignedAddresses addresses,
+      AssignAddresses(pool, source.config, records, std::hash<std::string>()(record.volume)));
+  ASSIGN_OR_RETURN(record.definition, DefineCluster(record.id, source, addresses));
+  record.addresses = addresses.endpoints;
+  record.first_port = addresses.first_port;
+  return OkStatus();
+}
+
+Status CreateClusterTask::CheckCancellable() const {
+  if (!completing_ && !WasCreated(clusters_.catalog().Find(id(), volume_))) return OkStatus();
+  return FailedPrecondition("cluster {} is already available; use `sixfoldctl cluster delete`",
+                            id());
+}
+
+void CreateClusterTask::Advance(const ClusterRecord* record) {
+  if (WasCreated(record)) {
+    if (HostsHaveReported(*record, "starting")) FinishWithSummary(*record);
+    return;
+  }
+  if (!Failure().ok()) return Undo(record);
+  if (record == nullptr && Saved("recorded").empty()) return AddRecord();
+  if (record == nullptr || record->state == ClusterState::kDeleting)
+    return RecordFailure(Aborted("cluster {} was deleted during its creation", id()));
+  if (!Save("recorded", "1")) return;
+  if (const std::string problems = ReportedProblems(*record); !problems.empty())
+    return RecordFailure(FailedPrecondition("{}", problems));
+  if (record->state == ClusterState::kCreating) return AwaitVolume(*record);
+  AwaitStart(*record);
+}
+
+void CreateClusterTask::AddRecord() {
+  const ClusterRecord record{.id = id(),
+                             .volume = volume_,
+                             .source = Parameter("source"),
+                             .origin = Parameter("origin"),
+                             .origin_parameters = Parameter("origin_parameters"),
+                             .created_us = context_.record().started_us,
+                             .deletion_protection = Parameter("deletion_protection") == "true",
+                             .operation = operation_id()};
+  const auto source = clusters_.LoadCluster(record.source);
+  if (!source.ok()) return RecordFailure(source.status());
+  const auto add = [record, source = *source,
+                    pool = clusters_.owner().runtime_clusters](ClusterRecords& records) {
+    const auto found = records.find(record.id);
+    if (found != records.end() && found->second.volume == record.volume) return OkStatus();
+    ClusterRecord placed = record;
+    RETURN_IF_ERROR(PlaceNewCluster(pool, source, records, placed));
+    records[record.id] = std::move(placed);
+    return OkStatus();
+  };
+  Update(add, [this](const Status& refusal) { RecordFailure(refusal); });
+}
+
+void CreateClusterTask::AwaitVolume(const ClusterRecord& record) {
+  const VolumeOrigin& origin = clusters_.origin(record.origin);
+  const OperationProgress progress = clusters_.ProgressOf(id());
+  if (!progress.phase.empty() && !record.reports.contains(clusters_.owner().this_host))
+    return context_.ReportProgress(progress);
+  if (!HostsHaveReported(record, "creating the copies") || !HasEnoughHosts(record, origin)) return;
+  if (origin.scope == VolumeOrigin::Scope::kOnce && !PollStep(record, origin)) return;
+  Enter(ClusterState::kStarting, CheckBeingCreated, nullptr);
+}
+
+bool CreateClusterTask::HasEnoughHosts(const ClusterRecord& record, const VolumeOrigin& origin) {
+  const std::vector<AzConfig>& azs = clusters_.owner().azs;
+  std::vector<std::string> missing;
+  for (const AzConfig& az : azs)
+    if (!record.prepared_hosts.contains(az.host)) missing.push_back(az.host);
+  const size_t needed =
+      origin.scope == VolumeOrigin::Scope::kNone ? azs.size() : kAzsForWriteQuorum;
+  if (azs.size() - missing.size() >= needed) return true;
+  ShowPhase(fmt::format("waiting for unreachable hosts: {}", fmt::join(missing, ", ")));
+  return false;
+}
+
+bool CreateClusterTask::PollStep(const ClusterRecord& record, const VolumeOrigin& origin) {
+  if (!Saved("seeded").empty()) return true;
+  if (step_outcome_) {
+    if (!step_outcome_->ok()) RecordFailure(*step_outcome_);
+    return step_outcome_->ok() && Save("seeded", "1");
+  }
+  if (step_ != nullptr) return false;
+  const auto cluster = clusters_.LoadCluster(id());
+  if (!cluster.ok()) {
+    step_outcome_ = cluster.status();
+    return false;
+  }
+  step_ = origin.start(
+      {record, cluster->config, RuntimeConfigFile(clusters_.owner(), id()),
+       [this](const OperationProgress& progress) { context_.ReportProgress(progress); },
+       [this](const Status& status) { step_outcome_ = status; }});
+  return false;
+}
+
+void CreateClusterTask::AwaitStart(const ClusterRecord& record) {
+  if (!HostsHaveReported(record, "starting")) return;
+  const StatusOr<bool> ready = IsReady(record);
+  if (!ready.ok()) return RecordFailure(ready.status());
+  if (!*ready) return;
+  completing_ = true;
+  Enter(ClusterState::kAvailable, CheckBeingCreated, nullptr);
+}
+
+void CreateClusterTask::Undo(const ClusterRecord* record) {
+  step_.reset();
+  if (record != nullptr && record->state != ClusterState::kDeleting)
+    return Enter(ClusterState::kDeleting, CheckBeingCreated, nullptr);
+  if (record != nullptr && !HostsHaveReported(*record, "removing the unfinished cluster")) return;
+  const Status cause = WithContext(Failure(), fmt::format("cluster {} was not created", id()));
+  const std::string problems = record == nullptr ? "" : ReportedProblems(*record);
+  if (problems.empty()) return context_.Finish(cause);
+  context_.Finish(MakeStatus(cause.code(), "{}. Its removal has failed and is being retried: {}",
+                             MessageOf(cause), problems));
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,41 @@
+// CreateClusterTask creates a run-time cluster from any VolumeOrigin. It adds the record, waits for
+// the hosts and the volume step, starts the cluster, and makes it available when it has a writer.
+// After a failure or a cancellation before that, it deletes the cluster and then reports the cause.
+//
+// The parameters are "volume", "source", "origin", "origin_parameters" and "deletion_protection".
+#pragma once
+
+#include <memory>
+#include <optional>
+
+#include "core/control/lifecycle/cluster_task.h"
+
+namespace sixfold::control {
+
+/// Completes the record of a new cluster with its addresses and definition. Returns AlreadyExists
+/// or ResourceExhausted if `records` leaves no room for it.
+Status PlaceNewCluster(const RuntimeClustersConfig& pool, const DefinedCluster& source,
+                       const ClusterRecords& records, ClusterRecord& record);
+
+class CreateClusterTask final : public ClusterTask {
+ public:
+  using ClusterTask::ClusterTask;
+
+  Status CheckCancellable() const override;
+
+ private:
+  void Advance(const ClusterRecord* record) override;
+  void AddRecord();
+  void AwaitVolume(const ClusterRecord& record);
+  bool HasEnoughHosts(const ClusterRecord& record, const VolumeOrigin& origin);
+  /// Runs a step of scope kOnce. Returns true once it has succeeded.
+  bool PollStep(const ClusterRecord& record, const VolumeOrigin& origin);
+  void AwaitStart(const ClusterRecord& record);
+  void Undo(const ClusterRecord* record);
+
+  std::unique_ptr<VolumeStep> step_;
+  std::optional<Status> step_outcome_;
+  bool completing_ = false;  // The change to `available` has been sent.
+};
+
+}  // namespace sixfold::control

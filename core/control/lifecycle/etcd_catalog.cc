@@ -1,0 +1,135 @@
+#include "core/control/lifecycle/etcd_catalog.h"
+
+#include <nlohmann/json.hpp>
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kCatalogReadIntervalUs = 200'000;
+
+/// Returns an integer field. etcd's JSON encodes integers as strings and omits zeros.
+int64_t EtcdInteger(const nlohmann::json& json, const char* key) {
+  return std::strtoll(json.value(key, "0").c_str(), nullptr, 10);
+}
+
+nlohmann::json HasRevision(const std::string& key, int64_t revision) {
+  return {{"key", EncodeBase64(key)},
+          {"target", "MOD"},
+          {"result", "EQUAL"},
+          {"mod_revision", std::to_string(revision)}};
+}
+
+nlohmann::json PutRequest(const std::string& key, const std::string& value) {
+  return {{"request_put", {{"key", EncodeBase64(key)}, {"value", EncodeBase64(value)}}}};
+}
+
+std::string CatalogTransaction(const std::string& key, int64_t revision,
+                               const ClusterRecords& before, const ClusterRecords& after) {
+  auto conditions = nlohmann::json::array({HasRevision(key, revision)});
+  auto requests = nlohmann::json::array({PutRequest(key, EncodeClusterRecords(after))});
+  for (const auto& [id, record] : after) {
+    if (before.contains(id)) continue;
+    conditions.push_back(HasRevision("/sixfold/" + id + "/volume", 0));
+    requests.push_back(PutRequest("/sixfold/" + id + "/volume", record.volume));
+  }
+  for (const auto& [id, record] : before) {
+    if (after.contains(id)) continue;
+    const nlohmann::json range{{"key", EncodeBase64("/sixfold/" + id + "/")},
+                               {"range_end", EncodeBase64("/sixfold/" + id + "0")}};
+    requests.push_back({{"request_delete_range", range}});
+  }
+  return nlohmann::json{{"compare", conditions}, {"success", requests}}.dump();
+}
+
+/// Returns the revision that a transaction created, or 0 if its conditions failed.
+StatusOr<int64_t> WrittenRevision(const std::string& response) {
+  try {
+    const auto json = nlohmann::json::parse(response);
+    return json.value("succeeded", false) ? EtcdInteger(json.at("header"), "revision") : 0;
+  } catch (const nlohmann::json::exception& error) {
+    return Unavailable("etcd sent a malformed response: {}", error.what());
+  }
+}
+
+}  // namespace
+
+EtcdCatalog::EtcdCatalog(EventLoop& loop, const ClusterConfig& owner)
+    : key_("/sixfold-clusters/" + owner.id), client_(loop, owner.etcd.endpoints) {
+  timer_ = loop.Every(kCatalogReadIntervalUs, [this] { Read(); });
+  Read();
+}
+
+void EtcdCatalog::Wake() {
+  if (!failing_ && !queue_.empty()) Read();
+}
+
+void EtcdCatalog::Read() {
+  if (client_.busy()) return;
+  const nlohmann::json request{{"key", EncodeBase64(key_)},
+                               {"min_mod_revision", std::to_string(revision_ + 1)}};
+  // A change that is queued after the request was sent needs a newer read.
+  client_.Post("/v3/kv/range", request.dump(),
+               [this, for_change = !queue_.empty()](const StatusOr<std::string>& response) {
+                 const Status read = response.ok() ? OnRead(*response) : response.status();
+                 if (!read.ok()) return FailQueuedChanges(read);
+                 failing_ = false;
+                 if (for_change) ApplyFirstChange();
+                 Wake();
+               });
+}
+
+Status EtcdCatalog::OnRead(const std::string& response) {
+  try {
+    const auto json = nlohmann::json::parse(response);
+    // If etcd has lost the key or was restored to an older state, its revisions start over.
+    if (EtcdInteger(json, "count") == 0 || EtcdInteger(json.at("header"), "revision") < revision_)
+      revision_ = 0;
+    for (const auto& entry : json.value("kvs", nlohmann::json::array())) {
+      ASSIGN_OR_RETURN(const std::string text, DecodeBase64(entry.value("value", "")));
+      ASSIGN_OR_RETURN(ClusterRecords records, ParseClusterRecords(text));
+      revision_ = EtcdInteger(entry, "mod_revision");
+      SetRecords(std::move(records));
+    }
+    if (!known()) SetRecords({});
+    return OkStatus();
+  } catch (const nlohmann::json::exception& error) {
+    return Unavailable("etcd sent a malformed response: {}", error.what());
+  }
+}
+
+void EtcdCatalog::ApplyFirstChange() {
+  if (std::exchange(refused_revision_, std::nullopt) == revision_)
+    return CompleteFirst(AlreadyExists(
+        "another cluster that uses the same etcd already has this ID; choose another ID"));
+  ClusterRecords changed = records();
+  const Status applied = queue_.front().change(changed);
+  if (!applied.ok() || changed == records()) return CompleteFirst(applied);
+  client_.Post("/v3/kv/txn", CatalogTransaction(key_, revision_, records(), changed),
+               [this, changed](const StatusOr<std::string>& response) {
+                 if (!response.ok()) return FailQueuedChanges(response.status());
+                 OnWritten(*response, changed);
+                 Wake();
+               });
+}
+
+void EtcdCatalog::OnWritten(const std::string& response, ClusterRecords written) {
+  const auto revision = WrittenRevision(response);
+  if (!revision.ok()) return FailQueuedChanges(revision.status());
+  if (*revision == 0) {
+    refused_revision_ = revision_;
+    return;
+  }
+  revision_ = *revision;
+  SetRecords(std::move(written));
+  CompleteFirst(OkStatus());
+}
+
+void EtcdCatalog::FailQueuedChanges(const Status& status) {
+  failing_ = true;
+  refused_revision_.reset();
+  for (size_t left = queue_.size(); left > 0; --left)
+    CompleteFirst(
+        Unavailable("the records of the run-time clusters are unavailable: {}", MessageOf(status)));
+}
+
+}  // namespace sixfold::control

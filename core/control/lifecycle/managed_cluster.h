@@ -1,0 +1,45 @@
+// ManagedCluster is a running cluster as this directory sees it. ClusterControl implements it.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "core/base/status.h"
+#include "core/config/cluster_config.h"
+
+namespace sixfold::control {
+
+class Backtracks;
+class ClusterView;
+class StorageDaemons;
+class Supervisor;
+
+class ManagedCluster {
+ public:
+  virtual ~ManagedCluster() = default;
+
+  /// Returns the configuration that was last applied.
+  virtual const ClusterConfig& config() const = 0;
+  virtual const Backtracks& backtracks() const = 0;
+  virtual const ClusterView& view() const = 0;
+  virtual Supervisor& supervisor() = 0;
+  virtual StorageDaemons& storage() = 0;
+  /// Applies the configuration file, and logs the error if that fails.
+  virtual void ReloadConfig() = 0;
+  /// Stops the cluster on this host. `done` runs when all its processes have exited.
+  virtual void Stop(std::function<void()> done) = 0;
+};
+
+/// Describes how the start of a run-time cluster differs from that of a file-defined one.
+struct RuntimeStart {
+  std::string volume;          // The volume's UUID.
+  bool format_copies = false;  // True if the storage daemons must create an empty volume.
+  bool accept_clients = true;  // If false, the proxy is not started.
+};
+
+/// Starts the run-time cluster `cluster`, which `file` defines.
+using StartCluster = std::function<StatusOr<std::unique_ptr<ManagedCluster>>(
+    const Config& file, const ClusterConfig& cluster, const RuntimeStart& start)>;
+
+}  // namespace sixfold::control

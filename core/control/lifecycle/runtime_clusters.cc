@@ -1,0 +1,130 @@
+#include "core/control/lifecycle/runtime_clusters.h"
+
+#include "core/control/lifecycle/cluster_directories.h"
+#include "core/control/lifecycle/etcd_catalog.h"
+#include "core/control/view/cluster_view.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kReconcileIntervalUs = 20'000;
+constexpr size_t kMaxRemovalWarnings = 100;
+
+std::unique_ptr<ClusterCatalog> OpenClusterCatalog(EventLoop& loop, const ClusterConfig& owner,
+                                                   ControlState& state) {
+  if (owner.is_multi_host()) return std::make_unique<EtcdCatalog>(loop, owner);
+  return std::make_unique<LocalCatalog>(loop, state);
+}
+
+}  // namespace
+
+RuntimeClusters::RuntimeClusters(EventLoop& loop, const Clock& clock, ManagedCluster& owner,
+                                 ControlState& state, std::string program_dir, StartCluster start)
+    : owner_(owner),
+      catalog_(OpenClusterCatalog(loop, owner.config(), state)),
+      dependencies_{loop,
+                    clock,
+                    owner.config(),
+                    *catalog_,
+                    origins_,
+                    std::move(program_dir),
+                    std::move(start),
+                    [this](const ClusterRecord& record) {
+                      // The source may have been deleted while this host was down.
+                      const auto source = LoadCluster(record.source);
+                      return source.ok() ? source : LoadCluster(owner_.config().id);
+                    }} {
+  catalog_->OnChange([this] { SchedulePoll(0); });
+  SchedulePoll(0);
+}
+
+void RuntimeClusters::SchedulePoll(uint64_t delay_us) {
+  poll_ = loop().After(delay_us, [this] { Poll(); });
+}
+
+void RuntimeClusters::Poll() {
+  RetireReconcilers();
+  for (const auto& [id, record] : catalog_->records()) {
+    if (stopping_) break;
+    auto& reconciler = reconcilers_[id];
+    if (reconciler == nullptr)
+      reconciler = std::make_unique<ClusterReconciler>(dependencies_, record);
+    if (reconciler->volume() != record.volume) continue;  // Its predecessor is still stopping.
+    reconciler->Poll(record);
+    if (const std::string warning = reconciler->removal_warning(); !warning.empty()) {
+      if (removal_warnings_.size() == kMaxRemovalWarnings) removal_warnings_.clear();
+      removal_warnings_[record.volume] = warning;
+    }
+  }
+  if (!reconcilers_.empty()) return SchedulePoll(kReconcileIntervalUs);
+  if (stopped_) std::exchange(stopped_, nullptr)();
+}
+
+void RuntimeClusters::RetireReconcilers() {
+  std::erase_if(reconcilers_, [this](const auto& entry) {
+    const auto& [id, reconciler] = entry;
+    return (stopping_ || catalog_->Find(id, reconciler->volume()) == nullptr) &&
+           reconciler->PollShutdown();
+  });
+}
+
+void RuntimeClusters::ReloadConfig() {
+  for (const auto& [id, reconciler] : reconcilers_)
+    if (ManagedCluster* const cluster = reconciler->processes().running()) cluster->ReloadConfig();
+}
+
+void RuntimeClusters::Stop(std::function<void()> done) {
+  stopping_ = true;
+  stopped_ = std::move(done);
+  SchedulePoll(0);
+}
+
+void RuntimeClusters::KillAll() {
+  for (const auto& [id, reconciler] : reconcilers_) reconciler->processes().KillAll();
+}
+
+ManagedCluster* RuntimeClusters::FindRunning(const std::string& id) const {
+  if (id == owner().id) return &owner_;
+  const auto found = reconcilers_.find(id);
+  return found == reconcilers_.end() ? nullptr : found->second->processes().running();
+}
+
+std::string RuntimeClusters::ConfigFileOf(const std::string& id) const {
+  const ManagedCluster* const running = FindRunning(id);
+  return running != nullptr ? running->config().AppliedConfigFile()
+                            : RuntimeConfigFile(owner(), id);
+}
+
+StatusOr<DefinedCluster> RuntimeClusters::LoadCluster(const std::string& id) const {
+  ASSIGN_OR_RETURN(const Config file, FindRunning(id) != nullptr
+                                          ? LoadConfig(ConfigFileOf(id), MissingPassword::kIgnore)
+                                          : LoadRuntimeConfig(owner(), id));
+  ASSIGN_OR_RETURN(ClusterConfig cluster, file.Cluster(id));
+  RETURN_IF_ERROR(cluster.SelectHost(owner().this_host));
+  return DefinedCluster{file.text, std::move(cluster)};
+}
+
+OperationProgress RuntimeClusters::ProgressOf(const std::string& id) const {
+  const auto found = reconcilers_.find(id);
+  return found == reconcilers_.end() ? OperationProgress() : found->second->progress();
+}
+
+std::string RuntimeClusters::TakeRemovalWarning(const std::string& volume) {
+  const auto entry = removal_warnings_.extract(volume);
+  return entry.empty() ? "" : entry.mapped();
+}
+
+std::vector<std::string> RuntimeClusters::Hosts() const {
+  return owner().is_multi_host() ? owner().HostNames() : std::vector<std::string>{""};
+}
+
+std::set<std::string> RuntimeClusters::UnreachableHosts() const {
+  std::set<std::string> names;
+  if (!owner().is_multi_host()) return names;
+  const ClusterDescription description = owner_.view().Describe();
+  for (const HostDescription& host : description.hosts)
+    if (!host.reachable) names.insert(host.name);
+  return names;
+}
+
+}  // namespace sixfold::control

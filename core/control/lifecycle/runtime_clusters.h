@@ -1,0 +1,72 @@
+// RuntimeClusters runs, on this host, the run-time clusters of one file-defined cluster, the
+// "owner". It has the catalog of their records and a reconciler for each record, which it polls.
+// ClusterLifecycle changes the records. All methods run on the event loop's thread.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+
+#include "core/control/lifecycle/cluster_reconciler.h"
+
+namespace sixfold::control {
+
+class ControlState;
+
+class RuntimeClusters {
+ public:
+  /// The reference arguments must outlive the object. `state` is the owner's control state. No
+  /// cluster starts before the event loop's next round, so origins can be added until then.
+  RuntimeClusters(EventLoop& loop, const Clock& clock, ManagedCluster& owner, ControlState& state,
+                  std::string program_dir, StartCluster start);
+
+  void AddOrigin(VolumeOrigin origin) { origins_[origin.name] = std::move(origin); }
+  /// Applies the configuration file of each running cluster.
+  void ReloadConfig();
+  /// Stops all clusters on this host without changing their records, then runs `done`.
+  void Stop(std::function<void()> done);
+  /// Kills the processes that are still running, to speed up Stop().
+  void KillAll();
+
+  /// Returns the owner or a run-time cluster if it is running on this host, and otherwise null. The
+  /// pointer is valid only until control returns to the event loop.
+  ManagedCluster* FindRunning(const std::string& id) const;
+  /// Returns the file with a cluster's current configuration: the applied one if it is running.
+  std::string ConfigFileOf(const std::string& id) const;
+  /// Reads that file. Returns NotFound if this host has none.
+  StatusOr<DefinedCluster> LoadCluster(const std::string& id) const;
+  /// Returns the progress of this host's volume step for a cluster.
+  OperationProgress ProgressOf(const std::string& id) const;
+  /// Returns the warning from the removal of a volume on this host, and forgets it.
+  std::string TakeRemovalWarning(const std::string& volume);
+  /// Returns the names of all hosts. A single host has an empty name.
+  std::vector<std::string> Hosts() const;
+  std::set<std::string> UnreachableHosts() const;
+
+  EventLoop& loop() const { return dependencies_.loop; }
+  const Clock& clock() const { return dependencies_.clock; }
+  const std::string& program_dir() const { return dependencies_.program_dir; }
+  const ClusterConfig& owner() const { return owner_.config(); }
+  ClusterCatalog& catalog() const { return *catalog_; }
+  const VolumeOrigin& origin(const std::string& name) const { return origins_.at(name); }
+
+ private:
+  void SchedulePoll(uint64_t delay_us);
+  void Poll();
+  /// Shuts down and removes the reconcilers whose records are gone, or all of them after Stop().
+  void RetireReconcilers();
+
+  ManagedCluster& owner_;
+  const std::unique_ptr<ClusterCatalog> catalog_;
+  std::map<std::string, VolumeOrigin> origins_;  // By name.
+  const ClusterReconciler::Dependencies dependencies_;
+  std::map<std::string, std::unique_ptr<ClusterReconciler>> reconcilers_;  // By cluster ID.
+  std::map<std::string, std::string> removal_warnings_;                    // By volume.
+  bool stopping_ = false;
+  std::function<void()> stopped_;
+  EventLoop::Watch poll_;
+};
+
+}  // namespace sixfold::control

@@ -1,0 +1,66 @@
+"""Tests restores and run-time clusters on three hosts, one of which is down for a part of the time."""
+import unittest
+
+from lib.cluster import eventually
+from lib.runtime_clusters import address_of, ctl_json, listed, processes_of, query_at, remains_of
+from lib.test_case import IntegrationTest, slow
+from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason
+
+
+class RestoreOnThreeHosts(IntegrationTest):
+    @classmethod
+    def setUpClass(cls):
+        if reason := three_hosts_skip_reason():
+            raise unittest.SkipTest(reason)
+
+    def three_hosts(self):
+        """Returns a cluster whose backup location is a directory that all hosts share."""
+        cluster = ThreeHosts(self.build)
+        cluster.rewrite(lambda config: config.update(backup={"url": str(cluster.directory / "backup")}))
+        return cluster
+
+    def query(self, cluster, host, cluster_id, *statements):
+        return query_at((host.address, address_of(host, cluster_id)[1]), *statements, password=cluster.password)
+
+    def test_any_host_creates_restores_and_deletes(self):
+        with self.three_hosts() as cluster:
+            a, b, c = cluster.hosts.values()
+            empty, restored = cluster.id + "-e", cluster.id + "-r"
+            a.ctl("cluster", "create", empty, timeout_s=180)
+            self.query(cluster, b, empty, "CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY)", "INSERT INTO d.t VALUES (1)")
+            self.assertIn("already exists", c.ctl("cluster", "create", empty, check=False).stderr)
+
+            b.ctl("cluster", "delete", empty, "--final-snapshot", "last", timeout_s=180)
+            self.assertEqual(remains_of(cluster.directory, empty), [])
+            c.ctl("restore", restored, "--snapshot", "last", timeout_s=180)
+            for host in (a, b, c):
+                self.assertEqual(self.query(cluster, host, restored, "SELECT id FROM d.t"), ((1,),))
+            a.ctl("cluster", "stop", restored)
+            self.assertEqual((listed(b)[restored]["state"], processes_of(restored)), ("stopped", set()))
+
+    @slow
+    def test_host_that_was_down_catches_up(self):
+        with self.three_hosts() as cluster:
+            a, b, c = cluster.hosts.values()
+            new = cluster.id + "-new"
+            cluster.query("CREATE DATABASE d")
+            cluster.query("CREATE TABLE d.t (id INT PRIMARY KEY)")
+            a.ctl("snapshot", "create", "first")
+            c.kill()
+            eventually(lambda: a.ctl("cluster", "list", check=False).returncode == 0, 60, "etcd")
+            result = ctl_json(a, "restore", new, "--snapshot", "first")["result"]
+            self.assertEqual(result["cluster"]["pending_hosts"], [c.name])
+            self.query(cluster, b, new, "INSERT INTO d.t VALUES (1)")
+
+            c.start()
+            eventually(lambda: c.ctl("--cluster", new, "wait", "--healthy", timeout_s=70), 180, "the rebuilt copies")
+            self.assertEqual(self.query(cluster, c, new, "SELECT id FROM d.t"), ((1,),))
+
+            c.kill()
+            eventually(lambda: b.ctl("cluster", "list", check=False).returncode == 0, 60, "etcd")
+            self.assertEqual(ctl_json(b, "cluster", "delete", new, "--skip-final-snapshot")["result"]["pending_hosts"], [c.name])
+            self.assertEqual(listed(a)[new]["state"], "deleting")
+            c.start()
+            eventually(lambda: new not in listed(a), 90, "the removal of the record")
+            self.assertEqual(remains_of(cluster.directory, new), [])
+            cluster.wait()
