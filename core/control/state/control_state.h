@@ -12,6 +12,7 @@
 //   settings/<instance>     start time of its process, if that runs with outdated settings
 //   maintenance/<instance>  start (Unix time) of the last maintenance window that restarted it
 //   class/<instance>        the size class with which the instance was started
+//   clusters                the records of the run-time clusters (lifecycle/cluster_catalog.h)
 //   operation/<id>          the record of a long operation (operations/operation_record.h)
 //
 // Every write is durable when the call returns.
