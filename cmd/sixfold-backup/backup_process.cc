@@ -1,5 +1,7 @@
 #include "cmd/sixfold-backup/backup_process.h"
 
+#include <sys/stat.h>
+
 #include <csignal>
 #include <filesystem>
 #include <fstream>
@@ -29,6 +31,23 @@ std::filesystem::space_info SpaceAt(const std::filesystem::path& directory) {
   if (!error) return space;
   const auto parent = std::filesystem::space(directory.parent_path(), error);
   return error ? std::filesystem::space_info{0, 0, 0} : parent;
+}
+
+/// Returns true if the backup is a directory on the file system of `data_dir` or of a local mount.
+bool SharesDiskWithData(const ClusterConfig& cluster) {
+  if (!cluster.backup.url.starts_with("file://")) return false;
+  const std::filesystem::path directory = cluster.backup.url.substr(std::strlen("file://"));
+  struct stat backup;
+  if (::stat(directory.c_str(), &backup) != 0 &&
+      ::stat(directory.parent_path().c_str(), &backup) != 0)
+    return false;
+  const auto on_same_disk = [&](const std::string& path) {
+    struct stat data;
+    return ::stat(path.c_str(), &data) == 0 && data.st_dev == backup.st_dev;
+  };
+  return on_same_disk(cluster.data_dir) || std::ranges::any_of(cluster.azs, [&](const auto& az) {
+           return cluster.IsLocal(az) && std::ranges::any_of(az.mounts, on_same_disk);
+         });
 }
 
 void LimitDiskUsage(const BackupConfig& config, BackupOptions* options) {
@@ -84,6 +103,8 @@ void PublishStatus(const std::string& path, const Json& status) {
 Status RunBackupProcess(const ClusterConfig& cluster) {
   if (!cluster.backup.enabled()) return NoBackupError(cluster);
   ASSIGN_OR_RETURN(const auto store, cloud::OpenObjectStore(cluster.backup.url, cluster.aws));
+  // A disk that is not mounted has no size from which the limit could be computed.
+  if (cluster.backup.max_disk_percent != 0) RETURN_IF_ERROR(store->List(kHeadsPrefix).status());
   ASSIGN_OR_RETURN(const auto tls, LoadTlsIdentity(cluster));
   EventLoop loop;
   PosixNetwork network(loop, tls.get());
@@ -92,9 +113,14 @@ Status RunBackupProcess(const ClusterConfig& cluster) {
   const auto make_worker = [&] { return std::make_unique<WorkerThread>(loop); };
   ContinuousBackup backup({loop, network, clock, random, *store, make_worker},
                           BackupOptionsOf(cluster));
+  bool shares_disk = SharesDiskWithData(cluster);
   const auto publish = [&] {
-    PublishStatus(cluster.BackupStatusFile(),
-                  StatusJson(backup.status(), store->url(), clock.WallMicros()));
+    const BackupStatus status = backup.status();
+    // The directory's disk may not have been mounted at the start.
+    if (status.timelines.empty()) shares_disk = SharesDiskWithData(cluster);
+    Json json = StatusJson(status, cluster.backup.url, clock.WallMicros());
+    json["shares_disk"] = shares_disk;
+    PublishStatus(cluster.BackupStatusFile(), json);
   };
   const auto publisher = loop.Every(kStatusIntervalUs, publish);
 

@@ -77,6 +77,7 @@ StatusOr<Json> CopySnapshotJob(const JobContext& job) {
 StatusOr<Json> DeleteSnapshotJob(const JobContext& job) {
   const std::string name = TextOf(job.request, "name");
   const StatusOr<Snapshot> snapshot = LoadSnapshot(job.store, name);
+  if (absl::IsNotFound(snapshot.status()) && FlagOf(job.request, "resumed")) return Json::object();
   if (!snapshot.ok() && !absl::IsDataLoss(snapshot.status())) return snapshot.status();
   RETURN_IF_ERROR(job.store.Delete(kSnapshotsPrefix + name));
   if (!snapshot.ok()) return Json::object();

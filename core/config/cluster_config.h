@@ -301,7 +301,7 @@ struct ClusterConfig {
   std::string StatusPage(std::string_view instance) const;      // run/<id>.status
   std::string ProxyControlSocket() const { return RunDir() + "/proxy.control.sock"; }
   std::string ApiSocket() const { return RunDir() + "/api.sock"; }
-  std::string BackupStatusFile() const { return RunDir() + "/backup.status"; }
+  std::string BackupStatusFile() const { return RunDir() + "/backup.json"; }
   std::string TopologyFile() const { return RunDir() + "/topology"; }
   /// Returns <LogDir()>/<program>-<name>.log, or <LogDir()>/<program>.log if `name` is empty.
   std::string LogFile(std::string_view program, std::string_view name) const;
