@@ -8,7 +8,8 @@ info:
     On the Unix socket `run/api.sock` in the cluster's `data_dir`, any user who can open the socket has full access.
     At the `console` address, every request needs a token, which `sixfoldctl console` or `POST /v1/tokens` issues.
     `x-role` is the minimum role that an operation requires. A viewer can read status and metrics. An operator can also
-    read logs, kill sessions, fail over, reboot instances and detach copies. An admin can do everything.
+    read logs, kill sessions, fail over, reboot instances, detach copies, create snapshots and verify the backup. An admin
+    can do everything.
 
     Configuration changes are idempotent: repeating a request is not an error.
   license:
@@ -24,6 +25,8 @@ tags:
     description: Read the cluster's status, metrics and logs.
   - name: operations
     description: Manage failovers, reboots, sessions, tokens and copies.
+  - name: backups
+    description: Inspect and verify the continuous backup, and manage snapshots.
   - name: configuration
     description: |
       Change the configuration. Each change is written to the configuration file, preserving its comments, and applied.
@@ -523,6 +526,124 @@ paths:
               required: [to]
               properties:
                 to: {type: string, description: "A timestamp such as `2026-03-01T14:30:00Z`."}
+      responses:
+        "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/backup:
+    get:
+      tags: [backups]
+      operationId: showBackup
+      summary: Show the state of the continuous backup and the restorable times
+      x-role: viewer
+      responses:
+        "200":
+          description: The current status.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, backup]
+                properties:
+                  ok: {type: boolean}
+                  backup: {$ref: "#/components/schemas/Backup"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/backup/contents:
+    get:
+      tags: [backups]
+      operationId: listBackups
+      summary: List the restorable periods and snapshots of all clusters in a backup location
+      x-role: viewer
+      parameters:
+        - {$ref: "#/components/parameters/BackupLocation"}
+      responses:
+        "200":
+          description: The contents of the location.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/BackupListing"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/backup/verify:
+    post:
+      tags: [backups]
+      operationId: verifyBackup
+      summary: Restore the backup into scratch space and compare it with the volume
+      description: The result of the operation has the keys `lsn`, `bytes` and `ranges`, which describe what was compared.
+      x-role: operator
+      responses:
+        "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/snapshots:
+    get:
+      tags: [backups]
+      operationId: listSnapshots
+      summary: List the snapshots in a backup location
+      x-role: viewer
+      parameters:
+        - {$ref: "#/components/parameters/BackupLocation"}
+      responses:
+        "200":
+          description: The listing, without `volumes`.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/BackupListing"}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [backups]
+      operationId: createSnapshot
+      summary: Take a snapshot of the cluster
+      description: The result of the operation is a `Snapshot`. The operation fails if the name is in use.
+      x-role: operator
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name]
+              properties:
+                name: {$ref: "#/components/schemas/SnapshotName"}
+      responses:
+        "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/snapshots/{name}:
+    parameters:
+      - {name: name, in: path, required: true, schema: {$ref: "#/components/schemas/SnapshotName"}}
+    delete:
+      tags: [backups]
+      operationId: deleteSnapshot
+      summary: Delete a snapshot
+      x-role: admin
+      parameters:
+        - {$ref: "#/components/parameters/BackupLocation"}
+      responses:
+        "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/snapshots/{name}/copy:
+    parameters:
+      - {name: name, in: path, required: true, schema: {$ref: "#/components/schemas/SnapshotName"}}
+    post:
+      tags: [backups]
+      operationId: copySnapshot
+      summary: Copy a snapshot within a backup location or to another one
+      description: The result of the operation is the new `Snapshot`.
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [new_name]
+              properties:
+                new_name: {$ref: "#/components/schemas/SnapshotName"}
+                from: {type: string, description: "The location of the snapshot (default: `backup.url`)."}
+                to: {type: string, description: "The location of the copy (default: `backup.url`)."}
       responses:
         "200": {$ref: "#/components/responses/Operation"}
         default: {$ref: "#/components/responses/Error"}
@@ -1074,6 +1195,11 @@ components:
       description: Not needed on the Unix socket.
 
   parameters:
+    BackupLocation:
+      name: from
+      in: query
+      description: "`s3://bucket/prefix` or the absolute path of a directory (default: `backup.url`). It requires the admin role."
+      schema: {type: string}
     InstanceId:
       name: id
       in: path
@@ -1437,9 +1563,84 @@ components:
           type: array
           description: The oldest is first. Only `GET /v1/backtracks` returns it.
           items: {$ref: "#/components/schemas/Backtrack"}
+    Backup:
+      type: object
+      description: The continuous backup. Times are Unix time in microseconds, and 0 means none.
+      required: [state, url, retention_days, earliest_restorable_us, latest_restorable_us, lag_us, intervals, error]
+      properties:
+        state:
+          type: string
+          enum: [disabled, starting, ok, lagging, failing]
+          description: "`starting` means that nothing is restorable yet."
+        url: {type: string, description: The backup location. It is empty if the cluster has no backup.}
+        retention_days: {type: integer}
+        verify_interval_s: {type: integer}
+        host: {type: string, description: The host that runs the backup of a multi-host cluster.}
+        pid: {type: integer, description: 0 if the backup process is not running.}
+        restarts: {type: integer}
+        updated_us: {type: integer, format: int64, description: When the backup process last reported.}
+        earliest_restorable_us: {type: integer, format: int64}
+        latest_restorable_us: {type: integer, format: int64}
+        lag_us: {type: integer, format: int64, description: The age of the latest restorable time.}
+        intervals: {$ref: "#/components/schemas/RestorablePeriods"}
+        stored_bytes: {type: integer, format: int64}
+        uploaded_lsn: {type: integer, format: int64}
+        exporting: {type: boolean, description: True while the rows are being exported.}
+        shortened: {type: boolean, description: True if `max_disk_percent` has shortened the restorable period.}
+        shares_disk: {type: boolean, description: True if the backup is on a file system that also holds the data.}
+        gap_us: {type: integer, format: int64, description: When the newest gap in the retention period was detected.}
+        error: {type: string, description: The reason why the backup is not advancing.}
+        verification:
+          type: object
+          description: The last verification, if there has been one.
+          required: [ok, url, finished_us, error, lsn, bytes]
+          properties:
+            ok: {type: boolean}
+            url: {type: string}
+            finished_us: {type: integer, format: int64}
+            error: {type: string}
+            lsn: {type: integer, format: int64}
+            bytes: {type: integer, format: int64}
+    RestorablePeriods:
+      type: array
+      description: The restorable periods, oldest first. Two or more indicate a gap.
+      items:
+        type: object
+        required: [from_us, to_us]
+        properties:
+          from_us: {type: integer, format: int64}
+          to_us: {type: integer, format: int64}
+    SnapshotName: {type: string, pattern: "^[A-Za-z][A-Za-z0-9_-]*$", maxLength: 200}
+    Snapshot:
+      type: object
+      required: [name, cluster, volume, time_us, lsn, bytes]
+      properties:
+        name: {$ref: "#/components/schemas/SnapshotName"}
+        cluster: {type: string}
+        volume: {type: string}
+        time_us: {type: integer, format: int64, description: Unix time in microseconds.}
+        lsn: {type: integer, format: int64}
+        bytes: {type: integer, format: int64}
+    BackupListing:
+      type: object
+      required: [ok, url, snapshots]
+      properties:
+        ok: {type: boolean}
+        url: {type: string}
+        volumes:
+          type: array
+          items:
+            type: object
+            required: [cluster, volume, intervals]
+            properties:
+              cluster: {type: string}
+              volume: {type: string}
+              intervals: {$ref: "#/components/schemas/RestorablePeriods"}
+        snapshots: {type: array, items: {$ref: "#/components/schemas/Snapshot"}}
+        damaged: {type: array, items: {type: string}, description: One message for each object that could not be read.}
     Status:
       type: object
-      required: [cluster, health, pid, tags, endpoints, instances, copies, storage, volume, proxy, class_limits]
+      required: [cluster, health, pid, tags, endpoints, instances, copies, storage, volume, backup, proxy, class_limits]
       properties:
         cluster: {type: string}
         health: {$ref: "#/components/schemas/Health"}
@@ -1497,6 +1698,7 @@ components:
             vdl: {type: integer, format: int64, description: The volume's durable LSN.}
             bytes: {type: integer, format: int64, description: The size of one copy.}
             groups: {type: integer}
+        backup: {$ref: "#/components/schemas/Backup"}
         proxy: {$ref: "#/components/schemas/ProcessStatus"}
         class_limits:
           type: object

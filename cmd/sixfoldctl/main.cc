@@ -16,6 +16,8 @@
 #include "cmd/sixfoldctl/parameter_commands.h"
 #include "cmd/sixfoldctl/progress.h"
 #include "cmd/sixfoldctl/recovery/backtrack_command.h"
+#include "cmd/sixfoldctl/recovery/backup_commands.h"
+#include "cmd/sixfoldctl/recovery/backup_report.h"
 #include "cmd/sixfoldctl/recovery/cluster_commands.h"
 #include "cmd/sixfoldctl/recovery/operation_commands.h"
 #include "cmd/sixfoldctl/scaling_commands.h"
@@ -87,8 +89,8 @@ int ShowStatus(const ClusterConfig& cluster, bool as_json) {
       pending += fmt::format("{0}: changes pending a restart (sixfoldctl reboot {0}): {1}\n",
                              Cell(instance, "id"), Cell(instance, "pending_reboot"));
   if (!pending.empty()) fmt::print("{}\n", pending);
-  for (const std::string& text :
-       {ScalingText(*response), MaintenanceWindowText(*response), BacktrackText(*response)})
+  for (const std::string& text : {BackupSummaryText(*response), ScalingText(*response),
+                                  MaintenanceWindowText(*response), BacktrackText(*response)})
     if (!text.empty()) fmt::print("{}\n\n", text);
   if (json.contains("hosts"))
     PrintList(json.at("hosts"),
@@ -254,6 +256,7 @@ int main(int argc, char** argv) {
   control::BacktrackCommand backtrack(app);
   control::ScalingCommands scaling(app);
   control::MaintenanceCommands maintenance(app);
+  control::BackupCommands backups(app);
   control::AccessCommands access(app);
   control::ClusterCommands clusters(app);
   control::OperationCommands operations(app);
@@ -274,6 +277,7 @@ int main(int argc, char** argv) {
   if (parameters.parsed()) return parameters.Run(*cluster, selected->config_path, as_json);
   if (scaling.parsed()) return scaling.Run(*cluster, selected->config_path, as_json);
   if (maintenance.parsed()) return maintenance.Run(*cluster, selected->config_path, as_json);
+  if (backups.parsed()) return backups.Run(*cluster, as_json);
   if (access.parsed()) return access.Run(*cluster, as_json);
   if (operations.parsed()) return operations.Run(*selected, as_json);
   if (logs.parsed()) return logs.Run(*cluster, as_json);

@@ -9,6 +9,7 @@
 #include "core/control/api/http_servers.h"
 #include "core/control/api/native_api.h"
 #include "core/control/backtrack/backtracks.h"
+#include "core/control/backup/backup_service.h"
 #include "core/control/failover/failover_coordinator.h"
 #include "core/control/health/health_events.h"
 #include "core/control/hosts/peer_hosts.h"
@@ -81,6 +82,7 @@ Status ClusterControl::Open(const ControlOptions& options) {
   // Nothing can fail from here on.
   supervisor_->Start(recorded, !options.runtime || options.runtime->accept_clients);
   CreateControllers(options);
+  CreateBackupControl();
   CreateServices(options);
   if (!options.runtime) CreateLifecycle(options);
   if (!volume_->in_progress()) failover_->election().AllowPromotion();
@@ -173,19 +175,28 @@ void ClusterControl::CreateControllers(const ControlOptions& options) {
       });
 }
 
+void ClusterControl::CreateBackupControl() {
+  backup_monitor_ = std::make_unique<BackupMonitor>(BackupMonitor::Dependencies{
+      clock_, config_, data_dir_->state(), supervisor_->backup(), topology_->store(), *peers_});
+  backup_service_ = std::make_unique<BackupService>(BackupService::Dependencies{
+      loop_, clock_, config_, *operations_, *backup_jobs_, *backup_monitor_});
+}
+
 /// Creates the parts that answer the requests of users and of other hosts.
 void ClusterControl::CreateServices(const ControlOptions& options) {
   view_ = std::make_unique<ClusterView>(ClusterView::Sources{
       config_, *supervisor_, *options.groups, *sockets_, *storage_, *volume_, *peers_,
       topology_->store(), failover_->election(), *backtracks_, reconfigurer_->maintenance(),
-      *scaling_, http_->metrics_address(), http_->console_address()});
+      *scaling_, *backup_monitor_, http_->metrics_address(), http_->console_address()});
   peer_requests_ = std::make_unique<PeerRequestHandler>(
-      loop_, clock_, config_, *supervisor_, *topology_, *failover_, reconfigurer_->maintenance());
+      loop_, clock_, config_, *supervisor_, *topology_, *failover_, reconfigurer_->maintenance(),
+      *backup_monitor_);
   service_ = std::make_unique<ClusterService>(
       ClusterService::Dependencies{loop_, clock_, config_, *supervisor_, *storage_, *failover_,
                                    *reconfigurer_, *monitoring_, *view_, calls_});
   api_ = std::make_unique<NativeApi>(clock_, *service_, http_->tokens());
   api_->features().backtracks = backtracks_.get();
+  api_->features().backup = backup_service_.get();
   api_->features().operations = operations_.get();
   api_->features().backup_jobs = backup_jobs_.get();
 }
@@ -224,6 +235,8 @@ void ClusterControl::Poll() {
   backtracks_->Poll(now_ms);
   monitoring_->Poll(now_ms);
   reconfigurer_->Poll(now_ms);
+  backup_monitor_->Poll(supervisor_->instances_started() && !volume_->in_progress(), now_ms);
+  backup_service_->Poll(now_ms);
   if (supervisor_->instances_started()) scaling_->Poll(now_ms, topology_->store().is_leader());
   if (topology_->store().is_leader()) reconfigurer_->maintenance().Poll(now_ms);
 }

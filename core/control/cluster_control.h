@@ -13,6 +13,7 @@
 //   scaling/      ReaderScaling: auto scaling of readers
 //   monitor/      Monitoring: load history and operating system metrics
 //   backtrack/    Backtracks: starts and follows backtracks
+//   backup/       BackupMonitor and BackupService: the backup's status, snapshots, verification
 //   view/         ClusterView, the read model, and MetricsExporter
 //   lifecycle/    RuntimeClusters and ClusterLifecycle: the clusters that commands create
 //   service/      ClusterService for the APIs, PeerRequestHandler for the other hosts
@@ -50,6 +51,8 @@ namespace sixfold::control {
 class Backtracks;
 class BackupJobs;
 class ClusterLifecycle;
+class BackupMonitor;
+class BackupService;
 class ClusterService;
 class ClusterView;
 class ControlGroups;
@@ -111,6 +114,7 @@ class ClusterControl final : public ManagedCluster {
   Status JoinCluster(const ControlOptions& options);
   void CreateSupervisor(const ControlOptions& options);
   void CreateControllers(const ControlOptions& options);
+  void CreateBackupControl();
   void CreateServices(const ControlOptions& options);
   void CreateLifecycle(const ControlOptions& options);
   void Poll();
@@ -136,6 +140,8 @@ class ClusterControl final : public ManagedCluster {
   std::unique_ptr<Backtracks> backtracks_;
   std::unique_ptr<Reconfigurer> reconfigurer_;
   std::unique_ptr<ReaderScaling> scaling_;
+  std::unique_ptr<BackupMonitor> backup_monitor_;
+  std::unique_ptr<BackupService> backup_service_;
   std::unique_ptr<ClusterView> view_;
   std::unique_ptr<PeerRequestHandler> peer_requests_;
   std::unique_ptr<ClusterService> service_;

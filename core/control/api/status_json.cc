@@ -127,6 +127,7 @@ std::string StatusJson(const ClusterDescription& cluster) {
     for (const CopyStatus& copy : storage.copies) json["copies"].push_back(CopyJson(copy));
   }
   json["volume"] = VolumeJson(cluster.volume);
+  json["backup"] = OrderedJson::parse(EncodeBackupStatus(cluster.backup));
   json["proxy"] = OrderedJson{{"pid", cluster.proxy.pid},
                               {"state", cluster.proxy.up ? "up" : "down"},
                               {"restarts", cluster.proxy.restarts}};

@@ -30,7 +30,8 @@ struct Health {
   std::vector<HealthReason> reasons;
   /// The texts of the reasons that say that a process or an endpoint is not up.
   std::vector<std::string> missing;
-  /// Advice from the storage daemons. It does not make the cluster degraded.
+  /// Advice from the storage daemons and problems of the backup. They do not make the cluster
+  /// degraded.
   std::vector<std::string> warnings;
 
   bool degraded() const { return !reasons.empty(); }

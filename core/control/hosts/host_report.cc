@@ -71,7 +71,8 @@ std::string EncodeHostReport(const HostReport& report) {
               {"leads", report.is_leader},
               {"instances", std::move(instances)},
               {"storage", std::move(storage)},
-              {"proxy", EncodeProcess(report.proxy)}}
+              {"proxy", EncodeProcess(report.proxy)},
+              {"backup", report.backup}}
       .dump();
 }
 
@@ -105,6 +106,7 @@ StatusOr<HostReport> ParseHostReport(std::string_view text) {
     for (const auto& [az, entry] : json.at("storage").items())
       report.storage[az] = ParseProcess(entry);
     report.proxy = ParseProcess(json.at("proxy"));
+    report.backup = json.value("backup", "");
     return report;
   } catch (const Json::exception& error) {
     return InvalidArgument("host report: {}", error.what());

@@ -42,6 +42,7 @@ struct HostReport {
   std::map<std::string, InstanceReport> instances;
   std::map<std::string, ProcessReport> storage;  // By AZ name.
   ProcessReport proxy;
+  std::string backup;  // The result of BackupMonitor::EncodeReport().
 };
 
 /// Returns the report as JSON.

@@ -17,6 +17,7 @@ namespace sixfold::control {
 
 enum class OperationState { kRunning, kCancelling, kSucceeded, kFailed, kCancelled };
 std::string_view ToString(OperationState state);
+using sixfold::ToString;  // The declaration above would otherwise hide the other overloads.
 
 struct OperationProgress {
   std::string phase;  // For example "loading rows".

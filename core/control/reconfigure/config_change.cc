@@ -123,6 +123,16 @@ void CompareScalingAndMaintenance(const ClusterConfig& running, const ClusterCon
             : "no maintenance window");
 }
 
+void CompareBackups(const ClusterConfig& running, const ClusterConfig& wanted,
+                    ConfigChange* change) {
+  const BackupConfig& backup = wanted.backup;
+  if (running.backup != backup)
+    change->applied.push_back(backup.enabled() ? fmt::format("backup to {}, retention_days {}",
+                                                             backup.url, backup.retention_days)
+                                               : "no backup");
+  if (running.aws != wanted.aws) change->applied.push_back("aws changed");
+}
+
 }  // namespace
 
 std::string_view UnitOf(std::string_view metric) {
@@ -163,6 +173,7 @@ StatusOr<ConfigChange> CompareClusters(const ClusterConfig& running, const Clust
   RETURN_IF_ERROR(CompareInstances(running, wanted, &change));
   CompareEndpoints(running, wanted, &change);
   CompareSettings(running, wanted, &change);
+  CompareBackups(running, wanted, &change);
   CompareScalingAndMaintenance(running, wanted, &change);
   CompareParameters("", running.parameters, wanted.parameters, &change);
   if (running.tags != wanted.tags) change.applied.push_back("tags changed");

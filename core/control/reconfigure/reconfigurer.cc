@@ -170,6 +170,8 @@ void Reconfigurer::CommitChange(const PreparedChange& prepared, const ChangeCall
   config_.settings = prepared.wanted.settings;
   config_.instances = prepared.wanted.instances;
   config_.parameters = prepared.wanted.parameters;
+  config_.backup = prepared.wanted.backup;
+  config_.aws = prepared.wanted.aws;
   config_.tags = prepared.wanted.tags;
   config_.auto_scaling = prepared.wanted.auto_scaling;
   config_.maintenance_window = prepared.wanted.maintenance_window;

@@ -7,6 +7,7 @@
 
 #include "core/base/disk/temporary_directory.h"
 #include "core/control/backtrack/backtracks.h"
+#include "core/control/backup/backup_monitor.h"
 #include "core/control/hosts/peer_hosts.h"
 #include "core/control/hosts/storage_daemons.h"
 #include "core/control/hosts/topology_publisher.h"
@@ -66,12 +67,14 @@ class ClusterServiceTest : public testing::Test {
                              directory_ / "cluster.yaml"};
   ReaderScaling scaling_{clock_, config_, supervisor_.instances(), failover_.election(), calls_,
                          {},     {}};
+  BackupMonitor backup_{
+      {clock_, config_, *state_, supervisor_.backup(), topology_.store(), *peers_}};
   std::unique_ptr<Operations> operations_ = Operations::Open(loop_, clock_, *state_).value();
   Backtracks backtracks_{
       {loop_, clock_, config_, supervisor_.instances(), failover_.election(), *operations_}};
   ClusterView view_{{config_, supervisor_, groups_, sockets_, storage_, volume_, *peers_,
                      topology_.store(), failover_.election(), backtracks_,
-                     reconfigurer_.maintenance(), scaling_, "", ""}};
+                     reconfigurer_.maintenance(), scaling_, backup_, "", ""}};
   ClusterService service_{{loop_, clock_, config_, supervisor_, storage_, failover_, reconfigurer_,
                            *monitoring_, view_, calls_}};
 };

@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/control/backup/backup_monitor.h"
 #include "core/control/failover/failover_coordinator.h"
 #include "core/control/hosts/etcd_store.h"
 #include "core/control/hosts/peer_hosts.h"
@@ -88,6 +89,7 @@ HostReport PeerRequestHandler::MakeReport() const {
     if (const Supervised* const daemon = supervisor_.storage_daemon(i))
       report.storage[config_.azs[i].name] = ReportOf(*daemon);
   report.proxy = ReportOf(supervisor_.proxy());
+  report.backup = backup_.EncodeReport();
   return report;
 }
 

@@ -15,6 +15,7 @@
 
 namespace sixfold::control {
 
+class BackupMonitor;
 class FailoverCoordinator;
 class Maintenance;
 class Supervisor;
@@ -25,14 +26,16 @@ class PeerRequestHandler {
   /// The arguments must outlive the object.
   PeerRequestHandler(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
                      Supervisor& supervisor, TopologyPublisher& topology,
-                     FailoverCoordinator& failover, Maintenance& maintenance)
+                     FailoverCoordinator& failover, Maintenance& maintenance,
+                     const BackupMonitor& backup)
       : loop_(loop),
         clock_(clock),
         config_(config),
         supervisor_(supervisor),
         topology_(topology),
         failover_(failover),
-        maintenance_(maintenance) {}
+        maintenance_(maintenance),
+        backup_(backup) {}
 
   /// Handles one request for the recipient `to`. `answer` receives NotFound if the recipient is not
   /// on this host, and Unavailable if the cluster is stopping.
@@ -52,6 +55,7 @@ class PeerRequestHandler {
   TopologyPublisher& topology_;
   FailoverCoordinator& failover_;
   Maintenance& maintenance_;
+  const BackupMonitor& backup_;
   OpenCalls calls_;
 };
 

@@ -13,6 +13,8 @@
 //   maintenance/<instance>  start (Unix time) of the last maintenance window that restarted it
 //   class/<instance>        the size class with which the instance was started
 //   clusters                the records of the run-time clusters (lifecycle/cluster_catalog.h)
+//   backup/settings         a checksum of the settings with which the backup process was started
+//   backup/verification     the result of the last verification of the backup
 //   operation/<id>          the record of a long operation (operations/operation_record.h)
 //
 // Every write is durable when the call returns.

@@ -66,7 +66,8 @@ Supervisor::Supervisor(const Dependencies& dependencies, std::string program_dir
       program_dir_(std::move(program_dir)),
       hooks_(std::move(hooks)),
       groups_(dependencies.groups, config_, state_),
-      instances_(loop_, calls_) {}
+      instances_(loop_, calls_),
+      backup_(loop_, clock_, config_, state_, BackupSpec()) {}
 
 ProcessSpec Supervisor::Spec(const std::string& program, const std::string& name,
                              std::vector<std::string> arguments) const {
@@ -95,8 +96,14 @@ ProcessSpec Supervisor::ProxySpec() const {
   return spec;
 }
 
+ProcessSpec Supervisor::BackupSpec() const {
+  ProcessSpec spec = Spec("sixfold-backup", BackupProcess::kName, {});
+  spec.log_file = config_.LogFile("backup", "");
+  return spec;
+}
+
 void Supervisor::StopUnconfiguredProcesses(const RecordedProcesses& recorded) {
-  std::set<std::string> ours = {"proxy"};
+  std::set<std::string> ours = {"proxy", BackupProcess::kName};
   for (const AzConfig& az : config_.azs)
     if (config_.IsLocal(az)) ours.insert("storage-" + az.name);
   for (const InstanceConfig& instance : config_.instances)
@@ -130,6 +137,7 @@ void Supervisor::Start(const RecordedProcesses& recorded, bool with_proxy) {
       loop_, clock_, state_, config_.settings, "proxy", [this] { return ProxySpec(); },
       Supervised::Events{[](bool) {}, [](const ProcessEnd&) {}});
   if (with_proxy) proxy_->Start(RecordedOf(recorded, "proxy"));
+  backup_.Adopt(RecordedOf(recorded, BackupProcess::kName));
   MakeInstances(recorded);
 }
 
@@ -249,6 +257,7 @@ std::vector<std::pair<std::string, uint64_t>> Supervisor::LocalProcesses() const
       processes.emplace_back("storage-" + config_.azs[i].name, storage_[i]->identity().pid);
   for (const LocalInstance* instance : instances_.local())
     processes.emplace_back(instance->id(), instance->pid());
+  processes.emplace_back(BackupProcess::kName, backup_.pid());
   std::erase_if(processes, [](const auto& process) { return process.second == 0; });
   return processes;
 }
@@ -260,7 +269,10 @@ void Supervisor::Stop(std::function<void()> done) {
 }
 
 void Supervisor::StopInstances(std::function<void()> done) {
-  StopEach(instances_.Processes(), [this, done = std::move(done)] { StopStorage(done); });
+  StopEach(instances_.Processes(), [this, done = std::move(done)] {
+    // The backup still needs the storage daemons to upload the last commits.
+    backup_.Stop([this, done] { StopStorage(done); });
+  });
 }
 
 void Supervisor::StopStorage(std::function<void()> done) {
@@ -276,6 +288,7 @@ void Supervisor::StopStorage(std::function<void()> done) {
 
 void Supervisor::KillAll() {
   proxy_->Kill();
+  backup_.Kill();
   for (LocalInstance* const instance : instances_.local()) instance->process().Kill();
   for (const auto& child : storage_)
     if (child != nullptr) child->Kill();

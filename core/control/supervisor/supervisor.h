@@ -1,9 +1,9 @@
-// Supervisor owns the processes of one cluster on this host (storage daemons, instances and the
-// proxy) and the list of all instances. It starts the processes or adopts those of an earlier
-// sixfoldd, restarts them when they exit, and stops them in order.
+// Supervisor owns the processes of one cluster on this host (storage daemons, instances, the proxy
+// and the backup process) and the list of all instances. It starts the processes or adopts those of
+// an earlier sixfoldd, restarts them when they exit, and stops them in order.
 //
 //   start: storage daemons and proxy -> instances, once the storage daemons answer
-//   stop:  proxy -> instances -> storage daemons; SIGTERM first and SIGKILL after a timeout
+//   stop:  proxy -> instances -> backup -> storage daemons; SIGTERM, and SIGKILL after a timeout
 //
 // Destroying the supervisor leaves the processes running. All methods run on the event loop's
 // thread.
@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "core/config/cluster_config.h"
+#include "core/control/supervisor/backup_process.h"
 #include "core/control/supervisor/instance_groups.h"
 #include "core/control/supervisor/instance_list.h"
 #include "core/control/supervisor/supervised.h"
@@ -91,6 +92,7 @@ class Supervisor {
   InstanceList& instances() { return instances_; }
   const InstanceList& instances() const { return instances_; }
   const Supervised& proxy() const { return *proxy_; }
+  BackupProcess& backup() { return backup_; }
   /// Returns the storage daemon of an AZ, or null if it runs on another host.
   const Supervised* storage_daemon(size_t az_index) const { return storage_[az_index].get(); }
   bool instances_started() const { return instances_started_; }
@@ -101,6 +103,7 @@ class Supervisor {
                    std::vector<std::string> arguments) const;
   ProcessSpec StorageSpec(const AzConfig& az) const;
   ProcessSpec ProxySpec() const;
+  ProcessSpec BackupSpec() const;
   void MakeInstances(const RecordedProcesses& recorded);
   /// Adds an instance to the list without starting it. Returns null if it runs on another host.
   LocalInstance* MakeInstance(const InstanceConfig& config);
@@ -120,6 +123,7 @@ class Supervisor {
   std::vector<std::unique_ptr<Supervised>> storage_;  // By AZ index; null for AZs on other hosts.
   InstanceGroups groups_;
   InstanceList instances_;
+  BackupProcess backup_;
   std::unique_ptr<Supervised> proxy_;
   topology::PendingCall proxy_probe_;
   uint64_t proxy_probed_ms_ = 0;

@@ -10,6 +10,7 @@
 
 #include "core/config/cluster_config.h"
 #include "core/control/backtrack/backtrack_status.h"
+#include "core/control/backup/backup_status.h"
 #include "core/control/health/health.h"
 #include "core/control/supervisor/storage_status.h"
 
@@ -95,6 +96,7 @@ struct ClusterDescription {
   VolumeDescription volume;
   uint64_t backtrack_window_s = 0;
   std::optional<BacktrackStatus> backtrack;  // Set if the writer has reported it recently.
+  BackupStatus backup;
   ProcessDescription proxy;
   ClassLimits class_limits;
   std::vector<HostDescription> hosts;  // Empty for a single-host cluster.

@@ -6,6 +6,7 @@
 
 #include "core/base/uuid.h"
 #include "core/control/backtrack/backtracks.h"
+#include "core/control/backup/backup_monitor.h"
 #include "core/control/failover/election.h"
 #include "core/control/hosts/peer_hosts.h"
 #include "core/control/hosts/storage_daemons.h"
@@ -65,7 +66,7 @@ Health ClusterView::CheckHealth() const {
     if (TargetsOf(endpoint).empty() &&
         !topology::WaitsForReader(endpoint, sources_.election.topology()))
       without_target.push_back(endpoint.name);
-  return EvaluateHealth(
+  Health health = EvaluateHealth(
       {.config = sources_.config,
        .storage = sources_.storage.health(),
        .election = sources_.election,
@@ -73,7 +74,12 @@ Health ClusterView::CheckHealth() const {
        .endpoints_without_target = std::move(without_target),
        .proxy_running = sources_.supervisor.proxy().running(),
        .has_leader = sources_.store.is_leader() || !sources_.store.leader().empty()});
+  // The cluster serves its clients without a backup, so these are not reasons for degradation.
+  for (auto& [kind, text] : DescribeBackup().Warnings()) health.warnings.push_back(std::move(text));
+  return health;
 }
+
+BackupStatus ClusterView::DescribeBackup() const { return sources_.backup.Describe(); }
 
 ClusterDescription ClusterView::Describe() const {
   const ClusterConfig& config = sources_.config;
@@ -96,6 +102,7 @@ ClusterDescription ClusterView::Describe() const {
   cluster.volume = DescribeVolume();
   cluster.backtrack_window_s = config.settings.backtrack_window_s;
   cluster.backtrack = backtrack();
+  cluster.backup = DescribeBackup();
   const Supervised& proxy = sources_.supervisor.proxy();
   cluster.proxy = {proxy.identity().pid, proxy.running(), proxy.restarts()};
   const ControlGroups& groups = sources_.groups;

@@ -14,6 +14,7 @@
 namespace sixfold::control {
 
 class Backtracks;
+class BackupMonitor;
 class ClusterStore;
 class ControlGroups;
 class Election;
@@ -41,6 +42,7 @@ class ClusterView {
     const Backtracks& backtracks;
     const Maintenance& maintenance;
     const ReaderScaling& scaling;
+    const BackupMonitor& backup;
     std::string metrics_address;
     std::string console_address;
   };
@@ -54,6 +56,7 @@ class ClusterView {
   ClusterDescription Describe() const;
   /// Returns the backtrack window, if the writer has reported it recently.
   const std::optional<BacktrackStatus>& backtrack() const;
+  BackupStatus DescribeBackup() const;
   /// Returns the id of the writer, or an empty string if there is none.
   const std::string& writer() const;
 

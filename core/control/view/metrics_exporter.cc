@@ -4,6 +4,7 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
+#include "core/control/backup/backup_metrics.h"
 #include "core/control/hosts/storage_daemons.h"
 #include "core/control/monitor/metrics_text.h"
 #include "core/control/monitor/os_metrics.h"
@@ -123,6 +124,7 @@ std::string MetricsExporter::Format(const Replies& replies) const {
   AddInstanceMetrics(replies, &text);
   if (view_.backtrack()) AddBacktrackMetrics(*view_.backtrack(), &text);
   AddVolumeMetrics(&text);
+  AddBackupMetrics(view_.DescribeBackup(), &text);
   for (const EndpointMetric& metric : kEndpointMetrics) {
     if (!replies.proxy.is_object() || !replies.proxy.contains("endpoints")) break;
     text.Begin(metric.name, metric.help);

@@ -23,7 +23,7 @@ class OsMetrics(IntegrationTest):
             eventually(lambda: len(self.newest(cluster)[0]["processList"]) == 8, 20, "a sample that lists all processes")
             (newest,) = self.newest(cluster)
             self.assertEqual({process["name"]: process["id"] for process in newest["processList"]},
-                             {"sixfoldd": cluster.daemon.pid, "proxy": cluster.pids()["proxy"],
+                             {"sixfoldd": cluster.daemon.pid, "proxy": cluster.pids()["proxy"], "sixfold-backup": cluster.pids()["backup"],
                               **{f"storage-az-{az}": cluster.pids()[f"az-{az}"] for az in "abc"},
                               **{f"db-{n}": cluster.pids()[f"db-{n}"] for n in (1, 2, 3)}})
             for process in newest["processList"]:

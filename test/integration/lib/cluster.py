@@ -20,7 +20,7 @@ import time
 import yaml
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-PROGRAMS = ("sixfoldd", "sixfoldctl", "sixfold-proxy", "sixfold-storage", "sixfold-compute")
+PROGRAMS = ("sixfoldd", "sixfoldctl", "sixfold-proxy", "sixfold-storage", "sixfold-compute", "sixfold-backup")
 
 
 class Failure(AssertionError):
@@ -75,7 +75,7 @@ class Cluster:
 
     `settings` overrides entries under `settings` in the configuration file, and `mounts` is the number of mounts per
     AZ. `change` is a function that edits the cluster's configuration before it is written. If `fakes` is true, the
-    programs in test/integration/fakes replace storage and compute, which is sufficient for testing supervision.
+    programs in test/integration/fakes replace the real ones, which is sufficient for testing supervision.
     """
 
     def __init__(self, build, settings=None, mounts=2, fakes=False, change=None):
@@ -236,6 +236,7 @@ class Cluster:
         pids = {entry["id"]: entry["pid"] for entry in status["instances"]}
         pids.update({entry["az"]: entry["pid"] for entry in status["storage"]})
         pids["proxy"] = status["proxy"]["pid"]
+        pids["backup"] = status.get("backup", {}).get("pid")
         return {name: pid for name, pid in pids.items() if pid}
 
     def targets(self, endpoint):

@@ -1,0 +1,111 @@
+#include "cmd/sixfoldctl/recovery/backup_commands.h"
+
+#include <cctype>
+#include <nlohmann/json.hpp>
+
+#include "cmd/sixfoldctl/apply_config.h"
+#include "cmd/sixfoldctl/outcome.h"
+#include "cmd/sixfoldctl/recovery/backup_report.h"
+#include "cmd/sixfoldctl/recovery/follow_operation.h"
+#include "core/base/utc_time.h"
+#include "core/control/backup/backup_service.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kBackupRequestTimeoutMs = 70'000;  // sixfoldd waits 60 s for a list.
+
+/// Appends the query that selects a backup location, unless `url` is empty.
+std::string WithLocation(std::string path, const std::string& url) {
+  if (!url.empty()) path += "?from=";
+  for (const unsigned char c : url)
+    path += std::isalnum(c) ? std::string(1, static_cast<char>(c)) : fmt::format("%{:02X}", c);
+  return path;
+}
+
+/// Sends a GET request, and prints the response as JSON or with `print`.
+int ShowBackupDocument(const ClusterConfig& cluster, const std::string& path, bool as_json,
+                       void (*print)(const std::string& response)) {
+  const auto response = SendApiRequest(cluster, "GET", path, "", kBackupRequestTimeoutMs);
+  if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+  if (as_json) return ReportSuccess(as_json, nlohmann::ordered_json::parse(*response), "");
+  print(*response);
+  return 0;
+}
+
+std::string DescribeNewSnapshot(const std::string& result) {
+  const auto snapshot = nlohmann::json::parse(result);
+  return fmt::format("snapshot {} holds cluster {} as of {}", snapshot.value("name", ""),
+                     snapshot.value("cluster", ""),
+                     FormatUtcTime(snapshot.value("time_us", int64_t{0})));
+}
+
+std::string DescribeVerification(const std::string& result) {
+  const auto json = nlohmann::json::parse(result);
+  return fmt::format("the backup is valid: its rows are equal to those of the volume at LSN {}",
+                     json.value("lsn", uint64_t{0}));
+}
+
+}  // namespace
+
+BackupCommands::BackupCommands(CLI::App& app)
+    : backup_(app.add_subcommand("backup", "Show, list or verify the continuous backup")),
+      snapshot_(app.add_subcommand("snapshot", "Create, list, copy or delete snapshots")) {
+  backup_->require_subcommand(1);
+  backup_->add_subcommand("status", "Show the backup's state and the restorable times");
+  auto* const contents = backup_->add_subcommand("list", "List all backups in a backup location");
+  auto* const verify = backup_->add_subcommand(
+      "verify", "Restore the backup into scratch space and compare it with the volume");
+
+  snapshot_->require_subcommand(1);
+  auto* const create = snapshot_->add_subcommand("create", "Take a snapshot that does not expire");
+  auto* const list = snapshot_->add_subcommand("list", "List the snapshots");
+  auto* const copy = snapshot_->add_subcommand("copy", "Copy a snapshot, also to another location");
+  auto* const remove = snapshot_->add_subcommand("delete", "Delete a snapshot");
+  for (CLI::App* const command : {create, copy, remove})
+    command->add_option("name", name_, "Name of the snapshot")->required();
+  copy->add_option("new_name", new_name_, "Name of the copy")->required();
+  copy->add_option("--to", to_url_, "Store the copy in this location (default: backup.url)");
+  for (CLI::App* const command : {contents, list, copy, remove})
+    command->add_option("--from", from_url_,
+                        "Use this directory or s3://bucket/prefix (default: backup.url)");
+  for (CLI::App* const command : {verify, create, copy, remove}) AddNoWaitFlag(*command, no_wait_);
+}
+
+int BackupCommands::Run(const ClusterConfig& cluster, bool as_json) const {
+  return backup_->parsed() ? RunBackupCommand(cluster, as_json)
+                           : RunSnapshotCommand(cluster, as_json);
+}
+
+int BackupCommands::RunBackupCommand(const ClusterConfig& cluster, bool as_json) const {
+  if (backup_->got_subcommand("status"))
+    return ShowBackupDocument(cluster, "/v1/backup", as_json, PrintBackupDetails);
+  if (backup_->got_subcommand("list"))
+    return ShowBackupDocument(cluster, WithLocation("/v1/backup/contents", from_url_), as_json,
+                              PrintBackupListing);
+  return RunOperation(cluster, {"POST", "/v1/backup/verify"}, {as_json, no_wait_},
+                      DescribeVerification);
+}
+
+int BackupCommands::RunSnapshotCommand(const ClusterConfig& cluster, bool as_json) const {
+  if (snapshot_->got_subcommand("list"))
+    return ShowBackupDocument(cluster, WithLocation("/v1/snapshots", from_url_), as_json,
+                              PrintBackupListing);
+  // The name becomes part of a path, so it is checked before the request is built.
+  if (const Status valid = ValidateSnapshotName(name_); !valid.ok())
+    return ReportFailure(MessageOf(valid));
+  const FollowOptions options{as_json, no_wait_};
+  const std::string path = "/v1/snapshots/" + name_;
+  if (snapshot_->got_subcommand("delete"))
+    return RunOperation(cluster, {"DELETE", WithLocation(path, from_url_)}, options,
+                        [this](const std::string&) { return "snapshot " + name_ + " is deleted"; });
+  const bool copies = snapshot_->got_subcommand("copy");
+  nlohmann::json body{{"name", name_}};
+  if (copies) body = {{"new_name", new_name_}, {"from", from_url_}, {"to", to_url_}};
+  return RunOperation(cluster,
+                      {"POST", copies ? path + "/copy" : "/v1/snapshots",
+                       body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)},
+                      options, DescribeNewSnapshot);
+}
+
+}  // namespace sixfold::control

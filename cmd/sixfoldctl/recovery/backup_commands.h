@@ -1,0 +1,33 @@
+// `sixfoldctl backup` shows and verifies the continuous backup. `sixfoldctl snapshot` creates,
+// lists, copies and deletes snapshots.
+#pragma once
+
+#include <CLI/CLI.hpp>
+#include <string>
+
+#include "core/config/cluster_config.h"
+
+namespace sixfold::control {
+
+class BackupCommands {
+ public:
+  explicit BackupCommands(CLI::App& app);
+
+  bool parsed() const { return backup_->parsed() || snapshot_->parsed(); }
+  /// Runs the command that was parsed and returns the exit status.
+  int Run(const ClusterConfig& cluster, bool as_json) const;
+
+ private:
+  int RunBackupCommand(const ClusterConfig& cluster, bool as_json) const;
+  int RunSnapshotCommand(const ClusterConfig& cluster, bool as_json) const;
+
+  CLI::App* const backup_;
+  CLI::App* const snapshot_;
+  std::string name_;
+  std::string new_name_;
+  std::string from_url_;
+  std::string to_url_;
+  bool no_wait_ = false;
+};
+
+}  // namespace sixfold::control

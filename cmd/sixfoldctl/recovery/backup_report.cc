@@ -1,0 +1,105 @@
+#include "cmd/sixfoldctl/recovery/backup_report.h"
+
+#include <nlohmann/json.hpp>
+
+#include "cmd/sixfoldctl/table.h"
+#include "core/base/utc_time.h"
+#include "core/control/backup/backup_status.h"
+
+namespace sixfold::control {
+namespace {
+
+using ReportRows = std::vector<std::vector<std::string>>;
+
+StatusOr<BackupStatus> BackupStatusIn(const std::string& response) {
+  return ParseBackupStatus(nlohmann::json::parse(response)["backup"].dump());
+}
+
+std::string BackupSizeText(uint64_t bytes) {
+  constexpr const char* kUnits[] = {"KiB", "MiB", "GiB", "TiB"};
+  double size = static_cast<double>(bytes) / 1024;
+  size_t unit = 0;
+  for (; size >= 1024 && unit + 1 < std::size(kUnits); ++unit) size /= 1024;
+  return fmt::format("{:.1f} {}", size, kUnits[unit]);
+}
+
+std::string RestorableTimesText(const BackupStatus& status) {
+  if (status.intervals.empty()) return "nothing is restorable until the first export has finished";
+  return fmt::format(
+      "restorable from {} to {} ({:.1f} s ago){}", FormatUtcTime(status.earliest_restorable_us()),
+      FormatUtcTime(status.latest_restorable_us()), static_cast<double>(status.lag_us) / 1e6,
+      status.intervals.size() > 1 ? ", with gaps" : "");
+}
+
+std::string LastVerificationText(const BackupStatus& status) {
+  if (!status.verification) return "never verified";
+  return fmt::format("last verification: {} at {}",
+                     status.verification->error.empty() ? "passed" : "FAILED",
+                     FormatUtcSeconds(status.verification->finished_us));
+}
+
+std::string SummarizeBackup(const BackupStatus& status) {
+  if (!status.enabled())
+    return "backup: NONE. This cluster has no backup; set backup.url in the configuration file";
+  std::string text = fmt::format("backup: {}, {} in {}, retained for {} day{}{}{}\n  {}\n  {}",
+                                 status.state(), BackupSizeText(status.stored_bytes), status.url,
+                                 status.retention_days, status.retention_days == 1 ? "" : "s",
+                                 status.host.empty() ? "" : ", runs on " + status.host,
+                                 status.exporting ? ", exporting rows" : "",
+                                 RestorableTimesText(status), LastVerificationText(status));
+  if (status.shares_disk)
+    text +=
+        "\n  the backup shares a disk with the data and would be lost with it; set backup.url to "
+        "store it elsewhere";
+  return text;
+}
+
+void PrintVolumeTable(const nlohmann::json& volumes) {
+  ReportRows rows{{"CLUSTER", "VOLUME", "RESTORABLE FROM", "TO"}};
+  for (const nlohmann::json& volume : volumes) {
+    const std::string cluster = volume.value("cluster", ""), id = volume.value("volume", "");
+    if (volume.at("intervals").empty()) rows.push_back({cluster, id, "-", "-"});
+    for (const nlohmann::json& interval : volume.at("intervals"))
+      rows.push_back({cluster, id, FormatUtcTime(interval.at("from_us")),
+                      FormatUtcTime(interval.at("to_us"))});
+  }
+  PrintTable(rows);
+}
+
+void PrintSnapshotTable(const nlohmann::json& snapshots) {
+  ReportRows rows{{"SNAPSHOT", "CLUSTER", "TIME", "SIZE"}};
+  for (const nlohmann::json& snapshot : snapshots)
+    rows.push_back({snapshot.value("name", ""), snapshot.value("cluster", ""),
+                    FormatUtcTime(snapshot.at("time_us")), BackupSizeText(snapshot.at("bytes"))});
+  PrintTable(rows);
+}
+
+}  // namespace
+
+std::string BackupSummaryText(const std::string& response) {
+  const StatusOr<BackupStatus> status = BackupStatusIn(response);
+  return status.ok() ? SummarizeBackup(*status) : "";
+}
+
+void PrintBackupDetails(const std::string& response) {
+  const StatusOr<BackupStatus> status = BackupStatusIn(response);
+  if (!status.ok()) return fmt::print("{}\n", MessageOf(status.status()));
+  fmt::print("{}\n", SummarizeBackup(*status));
+  for (const auto& [kind, text] : status->Warnings()) fmt::print("warning: {}\n", text);
+  if (status->intervals.size() < 2) return;
+  ReportRows rows{{"RESTORABLE FROM", "TO"}};
+  for (const RestorableInterval& interval : status->intervals)
+    rows.push_back({FormatUtcTime(interval.from_us), FormatUtcTime(interval.to_us)});
+  fmt::print("\n");
+  PrintTable(rows);
+}
+
+void PrintBackupListing(const std::string& response) {
+  nlohmann::json listing = nlohmann::json::parse(response);
+  if (listing.contains("volumes")) PrintVolumeTable(listing["volumes"]);
+  PrintSnapshotTable(listing["snapshots"]);
+  for (const nlohmann::json& problem : listing["damaged"])
+    fmt::print("warning: {}\n", problem.get<std::string>());
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,154 @@
+#include "core/control/backup/backup_monitor.h"
+
+#include <algorithm>
+#include <fstream>
+#include <iterator>
+
+#include "core/base/log.h"
+#include "core/control/hosts/cluster_store.h"
+#include "core/control/hosts/peer_hosts.h"
+#include "core/control/supervisor/backup_process.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr std::string_view kVerificationKey = "backup/verification";
+constexpr uint64_t kBackupRefreshMs = 100;
+constexpr uint64_t kBackupSilenceLimitMs = 15'000;
+
+}  // namespace
+
+BackupMonitor::BackupMonitor(const Dependencies& dependencies)
+    : clock_(dependencies.clock),
+      config_(dependencies.config),
+      state_(dependencies.state),
+      process_(dependencies.process),
+      store_(dependencies.store),
+      peers_(dependencies.peers) {
+  if (const auto stored = state_.Get(kVerificationKey); stored.ok() && stored->has_value()) {
+    if (auto parsed = ParseVerification(**stored); parsed.ok()) verification_ = *std::move(parsed);
+  }
+  Refresh(clock_.MonotonicMillis());
+}
+
+bool BackupMonitor::runs_here() const { return process_.wanted(); }
+
+bool BackupMonitor::ShouldRunHere() const {
+  if (!config_.backup.enabled()) return false;
+  const std::string leader = store_.leader();
+  return store_.is_leader() || (runs_here() && (leader.empty() || leader == config_.this_host));
+}
+
+void BackupMonitor::Poll(bool volume_ready, uint64_t now_ms) {
+  process_.Reconcile((volume_ready || runs_here()) && ShouldRunHere());
+  const bool process_changed = runs_here() && process_.pid() != status_.pid;
+  if (now_ms < next_refresh_ms_ && !process_changed) return;
+  next_refresh_ms_ = now_ms + kBackupRefreshMs;
+  Refresh(now_ms);
+  LogChangedWarnings();
+}
+
+void BackupMonitor::Refresh(uint64_t now_ms) {
+  if (status_.url != config_.backup.url) {
+    status_ = {.url = config_.backup.url};
+    heard_ms_ = now_ms;
+  }
+  if (!status_.enabled()) return;
+  if (runs_here()) ReadLocalStatus(now_ms);
+  ReadPeerReports(now_ms);
+}
+
+void BackupMonitor::ReadLocalStatus(uint64_t now_ms) {
+  if (process_.pid() != status_.pid || status_.host != config_.this_host) {
+    local_since_us_ = clock_.WallMicros();
+    heard_ms_ = now_ms;
+  }
+  std::ifstream file(config_.BackupStatusFile());
+  auto read = ParseBackupStatus(std::string(std::istreambuf_iterator<char>(file), {}));
+  // An earlier process on this host may have left a file that is older than another host's report.
+  if (read.ok() && read->url == status_.url && read->updated_us != status_.updated_us &&
+      read->updated_us >= std::min(local_since_us_, status_.updated_us)) {
+    if (read->updated_us > local_since_us_) local_since_us_ = 0;  // The process has reported.
+    // A process that has not been able to read the location knows less than its predecessor did.
+    if (read->uploaded_lsn == 0 && read->intervals.empty()) read->intervals = status_.intervals;
+    status_ = *std::move(read);
+    heard_ms_ = now_ms;
+  }
+  status_.host = config_.this_host;
+  status_.pid = process_.pid();
+  status_.restarts = process_.restarts();
+  if (status_.pid == 0 || local_since_us_ != 0) status_.error = process_.failure();
+  if (status_.pid != 0 && now_ms - heard_ms_ > kBackupSilenceLimitMs)
+    status_.error =
+        fmt::format("{} has not reported its status for {} s; see {}", BackupProcess::kName,
+                    (now_ms - heard_ms_) / 1000, config_.LogFile("backup", ""));
+}
+
+void BackupMonitor::ReadPeerReports(uint64_t now_ms) {
+  if (!config_.is_multi_host()) return;
+  std::optional<BackupStatus> found;
+  for (const HostConfig& host : config_.hosts) {
+    const HostReport* report = host.name == config_.this_host ? nullptr : peers_.report(host.name);
+    if (report == nullptr) continue;
+    auto status = ParseBackupStatus(report->backup);
+    if (!status.ok()) continue;
+    if (status->verification) RecordVerification(*status->verification);
+    if (status->url == status_.url && (!found || report->is_leader)) found = *std::move(status);
+  }
+  if (runs_here()) return;
+  if (found) {
+    status_ = *std::move(found);
+    heard_ms_ = now_ms;
+    return;
+  }
+  status_.pid = 0;
+  if (now_ms - heard_ms_ > kBackupSilenceLimitMs)
+    status_.error = fmt::format(
+        "no reachable host is backing up to {}; check that there is a leader and that all hosts "
+        "have the same backup section",
+        status_.url);
+}
+
+BackupStatus BackupMonitor::Describe() const {
+  if (!config_.backup.enabled()) return {};
+  BackupStatus status =
+      status_.url == config_.backup.url ? status_ : BackupStatus{config_.backup.url};
+  status.retention_days = config_.backup.retention_days;
+  status.verify_interval_s = config_.backup.verify_interval_s;
+  if (!status.intervals.empty())
+    status.lag_us = std::max<int64_t>(0, clock_.WallMicros() - status.latest_restorable_us());
+  const auto interval_us = static_cast<int64_t>(config_.settings.backup_interval_ms) * 1000;
+  status.lagging = status.lag_us > kMaxBackupLagUs + interval_us;
+  status.verification =
+      verification_ && verification_->url == status.url ? verification_ : std::nullopt;
+  return status;
+}
+
+std::string BackupMonitor::EncodeReport() const {
+  BackupStatus report = runs_here() ? status_ : BackupStatus();
+  report.verification = verification_;
+  return EncodeBackupStatus(report);
+}
+
+void BackupMonitor::RecordVerification(const BackupVerification& verification) {
+  if (verification_ && verification_->finished_us >= verification.finished_us) return;
+  verification_ = verification;
+  if (const Status stored = state_.Put(kVerificationKey, EncodeVerification(verification));
+      !stored.ok())
+    log::Warning("cannot store the result of the backup's verification: {}", MessageOf(stored));
+}
+
+void BackupMonitor::LogChangedWarnings() {
+  const BackupStatus status = Describe();
+  std::set<std::string> kinds;
+  for (const auto& [kind, text] : status.Warnings()) {
+    kinds.insert(kind);
+    if (!logged_warnings_.contains(kind)) log::Warning("{}", text);
+  }
+  if (status.state() == "ok" &&
+      (logged_warnings_.contains("error") || logged_warnings_.contains("lag")))
+    log::Info("the backup is up to date again");
+  logged_warnings_ = std::move(kinds);
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,82 @@
+// BackupMonitor decides whether this host runs the continuous backup, and tracks the backup's
+// status wherever it runs.
+//
+// 1. On several hosts, the leader runs the backup. A former leader continues until it learns of a
+//    successor, so that an outage of etcd does not interrupt the backup.
+// 2. The status comes from the status file of the local process or from another host's report.
+//    Nothing here reads the backup location, which may be slow or unreachable.
+// 3. If the source of the status disappears or stops reporting, the last known restorable periods
+//    remain, with an error that says so.
+// 4. Every host stores the newest result of a verification that it has seen, under
+//    "backup/verification" in the control state.
+//
+// All methods run on the event loop's thread.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+
+#include "core/base/clock.h"
+#include "core/config/cluster_config.h"
+#include "core/control/backup/backup_status.h"
+
+namespace sixfold::control {
+
+class BackupProcess;
+class ClusterStore;
+class ControlState;
+class PeerHosts;
+
+class BackupMonitor {
+ public:
+  struct Dependencies {
+    const Clock& clock;
+    const ClusterConfig& config;
+    ControlState& state;
+    BackupProcess& process;
+    const ClusterStore& store;
+    const PeerHosts& peers;
+  };
+
+  /// The dependencies must outlive the object.
+  explicit BackupMonitor(const Dependencies& dependencies);
+
+  /// Starts or stops the local process, refreshes the status, and logs new problems. The process is
+  /// not started before `volume_ready` is true.
+  void Poll(bool volume_ready, uint64_t now_ms);
+  /// Returns the status as of the last poll, with the current lag.
+  BackupStatus Describe() const;
+  /// Returns this host's part of the report to the other hosts.
+  std::string EncodeReport() const;
+  /// Stores the result of a verification durably, unless a newer one is known.
+  void RecordVerification(const BackupVerification& verification);
+
+  /// Returns true if this host is responsible for the backup.
+  bool runs_here() const;
+
+ private:
+  bool ShouldRunHere() const;
+  void Refresh(uint64_t now_ms);
+  void ReadLocalStatus(uint64_t now_ms);
+  /// Takes the status from the host that runs the backup, unless that is this host, and the newest
+  /// verification from all hosts.
+  void ReadPeerReports(uint64_t now_ms);
+  void LogChangedWarnings();
+
+  const Clock& clock_;
+  const ClusterConfig& config_;
+  ControlState& state_;
+  BackupProcess& process_;
+  const ClusterStore& store_;
+  const PeerHosts& peers_;
+
+  BackupStatus status_;
+  std::optional<BackupVerification> verification_;
+  uint64_t next_refresh_ms_ = 0;
+  uint64_t heard_ms_ = 0;       // When the source of `status_` last showed a sign of life.
+  int64_t local_since_us_ = 0;  // When the current local process was first seen.
+  std::set<std::string> logged_warnings_;
+};
+
+}  // namespace sixfold::control

@@ -1,0 +1,176 @@
+#include "core/control/backup/backup_service.h"
+
+#include <absl/strings/ascii.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "core/base/log.h"
+#include "core/control/backup/verify_task.h"
+
+namespace sixfold::control {
+namespace {
+
+using JobRequest = nlohmann::ordered_json;
+
+constexpr const char* kCreateSnapshotKind = "create-snapshot";
+constexpr const char* kCopySnapshotKind = "copy-snapshot";
+constexpr const char* kDeleteSnapshotKind = "delete-snapshot";
+constexpr const char* kVerifyBackupKind = "verify-backup";
+constexpr size_t kMaxSnapshotNameLength = 200;
+constexpr size_t kMaxBackupUrlBytes = 1024;
+constexpr uint64_t kListBackupsTimeoutMs = 60'000;
+constexpr uint64_t kScheduleCheckMs = 250;
+constexpr uint64_t kVerifyAfterFailureS = 3600;
+
+std::string DumpJobRequest(const JobRequest& json) {
+  return json.dump(-1, ' ', false, JobRequest::error_handler_t::replace);
+}
+
+}  // namespace
+
+Status ValidateSnapshotName(std::string_view name) {
+  const auto allowed = [](char c) { return absl::ascii_isalnum(c) || c == '-' || c == '_'; };
+  if (!name.empty() && name.size() <= kMaxSnapshotNameLength && absl::ascii_isalpha(name[0]) &&
+      std::ranges::all_of(name, allowed))
+    return OkStatus();
+  return InvalidArgument(
+      "a snapshot name must start with a letter, contain only letters, digits, hyphens and "
+      "underscores, and have at most {} characters",
+      kMaxSnapshotNameLength);
+}
+
+bool IsVerificationDue(const BackupStatus& status, int64_t last_scheduled_us, int64_t now_us) {
+  if (status.verify_interval_s == 0 || status.state() != "ok") return false;
+  uint64_t interval_s = status.verify_interval_s;
+  int64_t last_us = last_scheduled_us;
+  if (const auto& verification = status.verification) {
+    last_us = std::max(last_us, verification->finished_us);
+    if (!verification->error.empty()) interval_s = std::min(interval_s, kVerifyAfterFailureS);
+  }
+  return last_us == 0 || now_us - last_us >= static_cast<int64_t>(interval_s) * 1'000'000;
+}
+
+BackupService::BackupService(const Dependencies& dependencies)
+    : clock_(dependencies.clock),
+      config_(dependencies.config),
+      operations_(dependencies.operations),
+      jobs_(dependencies.jobs),
+      monitor_(dependencies.monitor) {
+  RegisterSnapshotJob(kCreateSnapshotKind, "create_snapshot");
+  RegisterSnapshotJob(kCopySnapshotKind, "copy_snapshot");
+  RegisterSnapshotJob(kDeleteSnapshotKind, "delete_snapshot");
+  operations_.Register(kVerifyBackupKind, [this, &loop = dependencies.loop](auto& context) {
+    return std::make_unique<VerifyTask>(loop, clock_, config_, jobs_, monitor_, context);
+  });
+}
+
+void BackupService::RegisterSnapshotJob(const std::string& kind, const std::string& job) {
+  operations_.Register(kind, [this, job](OperationContext& context) {
+    JobRequest request = JobRequest::parse(context.record().parameters);
+    request["job"] = job;
+    request["token"] = context.record().id;  // A resumed job recognizes its own snapshot by this.
+    request["resumed"] = !context.record().checkpoint.empty();
+    (void)context.SaveCheckpoint("started");  // Without it, a resumed deletion reports NotFound.
+    return jobs_.MakeTask(context, DumpJobRequest(request));
+  });
+}
+
+StatusOr<std::string> BackupService::ResolveLocation(const std::string& url) const {
+  if (url.empty() && !config_.backup.enabled())
+    return FailedPrecondition(
+        "cluster {} has no backup; set backup.url in the configuration file and apply it",
+        config_.id);
+  if (url.empty()) return config_.backup.url;
+  std::string location = url.starts_with('/') ? "file://" + url : url;
+  while (location.ends_with('/')) location.pop_back();
+  // The URL is not repeated, and no operation records it, because it might contain credentials.
+  const bool is_bucket = location.starts_with("s3://") && location.find('@') == location.npos;
+  if ((is_bucket || location.starts_with("file:///")) && location.size() <= kMaxBackupUrlBytes &&
+      std::ranges::none_of(location, absl::ascii_iscntrl))
+    return location;
+  return InvalidArgument(
+      "a backup location must be s3://bucket/prefix or the absolute path of a directory");
+}
+
+Status BackupService::CheckSnapshotIsIdle(const std::string& name, const std::string& url) const {
+  for (const char* kind : {kCreateSnapshotKind, kCopySnapshotKind, kDeleteSnapshotKind}) {
+    for (const OperationRecord& operation : operations_.Unfinished(kind)) {
+      const JobRequest other = JobRequest::parse(operation.parameters);
+      if (other.value("new_name", other.value("name", "")) == name &&
+          other.value("to_url", other.value("url", "")) == url)
+        return FailedPrecondition(
+            "operation {0} ({1}) is working on snapshot {2}; wait for it with `sixfoldctl "
+            "operation wait {0}`",
+            operation.id, kind, name);
+    }
+  }
+  return OkStatus();
+}
+
+void BackupService::ListBackups(const std::string& url, const ResultCallback<std::string>& done) {
+  const StatusOr<std::string> location = ResolveLocation(url);
+  if (!location.ok()) return done(location.status());
+  jobs_.RunShort(DumpJobRequest({{"job", "list"}, {"url", *location}}), kListBackupsTimeoutMs,
+                 [done, url = *location](const StatusOr<std::string>& result) {
+                   if (!result.ok()) return done(result.status());
+                   JobRequest listing = JobRequest::parse(*result);
+                   listing["url"] = url;
+                   done(DumpJobRequest(listing));
+                 });
+}
+
+StatusOr<OperationRecord> BackupService::CreateSnapshot(const std::string& name) {
+  RETURN_IF_ERROR(ValidateSnapshotName(name));
+  ASSIGN_OR_RETURN(const std::string url, ResolveLocation(""));
+  RETURN_IF_ERROR(CheckSnapshotIsIdle(name, url));
+  return operations_.Start(kCreateSnapshotKind, config_.id,
+                           DumpJobRequest({{"name", name}, {"url", url}}));
+}
+
+StatusOr<OperationRecord> BackupService::CopySnapshot(const CopySnapshotRequest& request) {
+  RETURN_IF_ERROR(ValidateSnapshotName(request.name));
+  RETURN_IF_ERROR(ValidateSnapshotName(request.new_name));
+  ASSIGN_OR_RETURN(const std::string url, ResolveLocation(request.url));
+  ASSIGN_OR_RETURN(const std::string to_url, ResolveLocation(request.to_url));
+  RETURN_IF_ERROR(CheckSnapshotIsIdle(request.name, url));
+  RETURN_IF_ERROR(CheckSnapshotIsIdle(request.new_name, to_url));
+  return operations_.Start(kCopySnapshotKind, config_.id,
+                           DumpJobRequest({{"name", request.name},
+                                           {"url", url},
+                                           {"new_name", request.new_name},
+                                           {"to_url", to_url}}));
+}
+
+StatusOr<OperationRecord> BackupService::DeleteSnapshot(const std::string& name,
+                                                        const std::string& url) {
+  RETURN_IF_ERROR(ValidateSnapshotName(name));
+  ASSIGN_OR_RETURN(const std::string location, ResolveLocation(url));
+  RETURN_IF_ERROR(CheckSnapshotIsIdle(name, location));
+  return operations_.Start(kDeleteSnapshotKind, config_.id,
+                           DumpJobRequest({{"name", name}, {"url", location}}));
+}
+
+StatusOr<OperationRecord> BackupService::VerifyBackup() {
+  RETURN_IF_ERROR(ResolveLocation("").status());
+  if (const auto running = operations_.Unfinished(kVerifyBackupKind); !running.empty())
+    return FailedPrecondition(
+        "a verification is already running; follow it with `sixfoldctl operation wait {}`",
+        running[0].id);
+  return operations_.Start(kVerifyBackupKind, config_.id, "{}");
+}
+
+void BackupService::Poll(uint64_t now_ms) {
+  if (config_.backup.verify_interval_s == 0 || now_ms < next_schedule_check_ms_) return;
+  next_schedule_check_ms_ = now_ms + kScheduleCheckMs;
+  const int64_t now_us = clock_.WallMicros();
+  if (!monitor_.runs_here() || !operations_.Unfinished(kVerifyBackupKind).empty() ||
+      !IsVerificationDue(monitor_.Describe(), last_scheduled_us_, now_us))
+    return;
+  last_scheduled_us_ = now_us;
+  if (const auto started = VerifyBackup(); !started.ok())
+    log::Warning("cannot start the scheduled verification of the backup: {}",
+                 MessageOf(started.status()));
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,139 @@
+#include "core/control/backup/backup_status.h"
+
+#include <nlohmann/json.hpp>
+
+#include "core/base/utc_time.h"
+
+namespace sixfold::control {
+namespace {
+
+using BackupJson = nlohmann::ordered_json;
+
+BackupJson VerificationToJson(const BackupVerification& verification) {
+  return {{"ok", verification.error.empty()},
+          {"url", verification.url},
+          {"finished_us", verification.finished_us},
+          {"error", verification.error},
+          {"lsn", verification.lsn},
+          {"bytes", verification.bytes}};
+}
+
+BackupVerification VerificationFromJson(const BackupJson& json) {
+  return {json.at("url"), json.at("finished_us"), json.at("error"), json.at("lsn"),
+          json.at("bytes")};
+}
+
+BackupStatus BackupStatusFromJson(const BackupJson& json) {
+  BackupStatus status;
+  const auto read = [&json](const char* key, auto& field) { field = json.value(key, field); };
+  json.at("url").get_to(status.url);
+  read("retention_days", status.retention_days);
+  read("verify_interval_s", status.verify_interval_s);
+  read("host", status.host);
+  read("pid", status.pid);
+  read("restarts", status.restarts);
+  read("updated_us", status.updated_us);
+  read("stored_bytes", status.stored_bytes);
+  read("uploaded_lsn", status.uploaded_lsn);
+  read("exporting", status.exporting);
+  read("shortened", status.shortened);
+  read("shares_disk", status.shares_disk);
+  read("gap_us", status.gap_us);
+  read("error", status.error);
+  read("lag_us", status.lag_us);
+  status.lagging = json.value("state", "") == "lagging";
+  for (const BackupJson& interval : json.at("intervals"))
+    status.intervals.push_back({interval.at("from_us"), interval.at("to_us")});
+  if (json.contains("verification"))
+    status.verification = VerificationFromJson(json["verification"]);
+  return status;
+}
+
+std::string DumpBackupJson(const BackupJson& json) {
+  return json.dump(-1, ' ', false, BackupJson::error_handler_t::replace);
+}
+
+}  // namespace
+
+std::string_view BackupStatus::state() const {
+  if (!enabled()) return "disabled";
+  if (!error.empty()) return "failing";
+  if (intervals.empty()) return "starting";
+  return lagging ? "lagging" : "ok";
+}
+
+std::vector<std::pair<std::string, std::string>> BackupStatus::Warnings() const {
+  std::vector<std::pair<std::string, std::string>> warnings;
+  if (!error.empty()) warnings.emplace_back("error", "the backup is not advancing: " + error);
+  if (state() == "lagging")
+    warnings.emplace_back("lag", fmt::format("the backup is {} s behind the database; check the "
+                                             "speed of the backup location",
+                                             lag_us / 1'000'000));
+  if (gap_us != 0)
+    warnings.emplace_back("gap",
+                          fmt::format("the backup has a gap, which was detected at {}; "
+                                      "`sixfoldctl backup status` lists the restorable periods",
+                                      FormatUtcSeconds(gap_us)));
+  if (shortened)
+    warnings.emplace_back("window",
+                          "the backup covers less than retention_days because it has reached "
+                          "backup.max_disk_percent; raise the limit or set backup.url");
+  if (verification && !verification->error.empty())
+    warnings.emplace_back(
+        "verification",
+        fmt::format("the verification of the backup failed at {}: {}",
+                    FormatUtcSeconds(verification->finished_us), verification->error));
+  return warnings;
+}
+
+std::string EncodeBackupStatus(const BackupStatus& status) {
+  BackupJson json{{"state", status.state()},
+                  {"url", status.url},
+                  {"retention_days", status.retention_days},
+                  {"verify_interval_s", status.verify_interval_s},
+                  {"pid", status.pid},
+                  {"restarts", status.restarts},
+                  {"updated_us", status.updated_us},
+                  {"earliest_restorable_us", status.earliest_restorable_us()},
+                  {"latest_restorable_us", status.latest_restorable_us()},
+                  {"lag_us", status.lag_us},
+                  {"intervals", BackupJson::array()},
+                  {"stored_bytes", status.stored_bytes},
+                  {"uploaded_lsn", status.uploaded_lsn},
+                  {"exporting", status.exporting},
+                  {"shortened", status.shortened},
+                  {"shares_disk", status.shares_disk},
+                  {"gap_us", status.gap_us},
+                  {"error", status.error}};
+  for (const RestorableInterval& interval : status.intervals)
+    json["intervals"].push_back({{"from_us", interval.from_us}, {"to_us", interval.to_us}});
+  if (!status.host.empty()) json["host"] = status.host;
+  if (status.verification) json["verification"] = VerificationToJson(*status.verification);
+  return DumpBackupJson(json);
+}
+
+StatusOr<BackupStatus> ParseBackupStatus(std::string_view text) {
+  try {
+    return BackupStatusFromJson(BackupJson::parse(text));
+  } catch (const BackupJson::exception& error) {
+    return Corrupt("the status of the backup is malformed: {}", error.what());
+  }
+}
+
+std::string EncodeVerification(const BackupVerification& verification) {
+  return DumpBackupJson(VerificationToJson(verification));
+}
+
+StatusOr<BackupVerification> ParseVerification(std::string_view text) {
+  try {
+    return VerificationFromJson(BackupJson::parse(text));
+  } catch (const BackupJson::exception& error) {
+    return Corrupt("the result of the last verification is malformed: {}", error.what());
+  }
+}
+
+std::string FormatUtcSeconds(int64_t unix_us) {
+  return FormatUtcTime(unix_us - unix_us % 1'000'000);
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,79 @@
+// Describes the state of a cluster's continuous backup as plain values. The status API, the reports
+// between hosts and sixfoldctl all use one JSON form, the object `Backup` of docs/openapi.yaml.
+// Times are Unix time in microseconds.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/status.h"
+
+namespace sixfold::control {
+
+/// A backup whose latest restorable time is further behind than this, in addition to the upload
+/// interval, is reported as lagging.
+inline constexpr int64_t kMaxBackupLagUs = 60'000'000;
+
+/// Describes a period to any moment of which the cluster can be restored.
+struct RestorableInterval {
+  int64_t from_us = 0;
+  int64_t to_us = 0;
+};
+
+/// Describes the outcome of `sixfoldctl backup verify` or of a scheduled verification.
+struct BackupVerification {
+  std::string url;  // The location that was verified.
+  int64_t finished_us = 0;
+  std::string error;  // It is empty if the restored rows were equal to those of the volume.
+  uint64_t lsn = 0;
+  uint64_t bytes = 0;
+};
+
+struct BackupStatus {
+  std::string url;  // It is empty if the cluster has no backup.
+  uint64_t retention_days = 0;
+  uint64_t verify_interval_s = 0;
+  std::string host;  // The host that runs the backup. It is empty on a single host.
+  uint64_t pid = 0;  // 0 if no process is running.
+  uint64_t restarts = 0;
+
+  // The backup process reports these (docs/internals/formats/backup-jobs.md).
+  int64_t updated_us = 0;
+  std::vector<RestorableInterval> intervals;  // The oldest is first.
+  uint64_t stored_bytes = 0;
+  uint64_t uploaded_lsn = 0;
+  bool exporting = false;
+  bool shortened = false;
+  bool shares_disk = false;
+  int64_t gap_us = 0;
+  std::string error;
+
+  int64_t lag_us = 0;  // The age of the latest restorable time, or 0 if there is none.
+  bool lagging = false;
+  std::optional<BackupVerification> verification;
+
+  bool enabled() const { return !url.empty(); }
+  int64_t earliest_restorable_us() const { return intervals.empty() ? 0 : intervals[0].from_us; }
+  int64_t latest_restorable_us() const { return intervals.empty() ? 0 : intervals.back().to_us; }
+  /// Returns "disabled", "failing", "starting" (nothing is restorable yet), "lagging" or "ok".
+  std::string_view state() const;
+  /// Returns the problems that need an operator's attention, by a name that identifies their kind.
+  std::vector<std::pair<std::string, std::string>> Warnings() const;
+};
+
+std::string EncodeBackupStatus(const BackupStatus& status);
+/// Parses the result of EncodeBackupStatus() or the status file of the backup process, whose keys
+/// are a subset. Returns DataLoss if the text is malformed.
+StatusOr<BackupStatus> ParseBackupStatus(std::string_view text);
+
+std::string EncodeVerification(const BackupVerification& verification);
+/// Parses the result of EncodeVerification(). Returns DataLoss if the text is malformed.
+StatusOr<BackupVerification> ParseVerification(std::string_view text);
+
+/// Formats a time in UTC without its fraction of a second.
+std::string FormatUtcSeconds(int64_t unix_us);
+
+}  // namespace sixfold::control
