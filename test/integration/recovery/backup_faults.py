@@ -1,0 +1,153 @@
+"""Tests the continuous backup with locations that are unreachable, slow, full or damaged.
+
+Commits must continue in every case. The status must name the problem, and the backup must recover by itself.
+"""
+import json
+
+from lib.backups import (FREQUENT_UPLOADS, backup_metrics, backup_status, create_filler_table, fill_disk, now_us, one_instance, small_disk,
+                         snapshot_names, wait_for_backup, wait_until_backed_up, write_filler)
+from lib.cluster import eventually
+from lib.minio import Minio
+from lib.test_case import IntegrationTest, slow
+
+# With these settings, the storage daemons recycle their log after a few MiB.
+SHORT_LOG = {"segment_bytes": 1 << 20, "keep_log_bytes": 1 << 20, "retain_log_bytes": 2 << 20, "checkpoint_interval_ms": 200}
+
+
+class BackupFaults(IntegrationTest):
+    def backup_cluster(self, backup, settings=None, aws=None):
+        def change(config):
+            one_instance(config)
+            config.update(backup=backup, **({"aws": aws} if aws else {}))
+        return self.cluster(settings={**FREQUENT_UPLOADS, **(settings or {})}, change=change)
+
+    def prepare(self, cluster):
+        create_filler_table(cluster)
+        write_filler(cluster, 0.25)
+        return wait_until_backed_up(cluster)
+
+    def check_outage(self, cluster, error, mebibytes=0.5):
+        """Checks that commits succeed, that the error is reported, and that the commits are not claimed to be restorable."""
+        committed_after_us = now_us()
+        write_filler(cluster, mebibytes, replace=True)
+        status = wait_for_backup(cluster, lambda status: error in status["error"], f"the error '{error}'", timeout_s=90)
+        self.assertLess(status["latest_restorable_us"], committed_after_us + 1_000_000)
+        health = cluster.status()["health"]
+        self.assertTrue(health["writable"])
+        self.assertIn("the backup is not advancing", "".join(health["warnings"]))
+        self.assertEqual(backup_metrics(cluster)["failing"], 1)
+
+    def check_recovery(self, cluster, intervals=1):
+        self.assertEqual(len(wait_until_backed_up(cluster, timeout_s=90)["intervals"]), intervals)
+        cluster.ctl("backup", "verify")
+        self.assertEqual(backup_metrics(cluster)["failing"], 0)
+
+    def test_an_unreachable_bucket_delays_the_backup(self):
+        with Minio() as minio, self.backup_cluster({"url": minio.url}, aws=minio.aws) as cluster:
+            self.prepare(cluster)
+            minio.kill()
+            self.check_outage(cluster, minio.endpoint)
+            minio.start()
+            self.check_recovery(cluster)
+
+    @slow
+    def test_a_bucket_that_never_answers_delays_the_backup(self):
+        with Minio() as minio, self.backup_cluster({"url": minio.url}, aws=minio.aws) as cluster:
+            self.prepare(cluster)
+            minio.pause()
+            for command in (["snapshot", "create", "cancelled"], ["backup", "verify"]):
+                operation = cluster.ctl(*command, "--no-wait").stdout.strip()
+                self.assertIn(operation, cluster.ctl(*command, check=False).stderr)
+                self.assertIn("is cancelled", cluster.ctl("operation", "cancel", operation).stdout)
+            self.check_outage(cluster, "too slow")
+            self.assertNotIn("verification", backup_status(cluster))
+            cluster.stop()
+            self.assertIn("sixfold-backup: process", log := (cluster.directory / "sixfoldd-1.log").read_text())
+            self.assertNotIn("killing it", log)
+            cluster.start()
+            minio.resume()
+            self.check_recovery(cluster)
+            self.assertEqual(snapshot_names(cluster), [])
+
+    @slow
+    def test_a_full_bucket_delays_the_backup(self):
+        with small_disk("64m") as disk, Minio(parent=disk) as minio, self.backup_cluster({"url": minio.url}, aws=minio.aws) as cluster:
+            self.prepare(cluster)
+            ballast = fill_disk(disk)
+            self.check_outage(cluster, "free space in the bucket")
+            ballast.unlink()
+            self.check_recovery(cluster)
+
+    def test_a_full_disk_delays_the_backup(self):
+        with small_disk("128m") as disk, self.backup_cluster({"url": f"{disk}/backup"}) as cluster:
+            self.assertFalse(self.prepare(cluster)["shares_disk"])
+            ballast = fill_disk(disk)
+            self.check_outage(cluster, str(disk))
+            ballast.unlink()
+            self.check_recovery(cluster)
+
+    def test_an_outage_longer_than_the_retained_log_leaves_a_gap(self):
+        cluster = self.backup_cluster({}, SHORT_LOG)
+        mount, unmounted = cluster.directory / "mount", cluster.directory / "unmounted"
+        cluster.rewrite(lambda config: config.update(backup={"url": f"{mount}/backup"}))
+        mount.mkdir()
+        with cluster:
+            before = self.prepare(cluster)
+            mount.rename(unmounted)
+            self.check_outage(cluster, "does not exist")
+
+            def released():
+                write_filler(cluster, 1, replace=True)
+                logs = [log.read_text() for log in cluster.logs() if log.name.startswith("storage-")]
+                return all(text.count("no longer retains log for the backup") >= 2 for text in logs)
+            eventually(released, 120, "all copies to release the log")
+            lost_us = now_us()
+            unmounted.rename(mount)
+            self.check_recovery(cluster, intervals=2)
+            status = backup_status(cluster)
+            first, second = status["intervals"]
+            self.assertTrue(first["from_us"] == before["earliest_restorable_us"] and first["to_us"] < lost_us < second["from_us"], status)
+            self.assertIn("the backup has a gap", cluster.ctl("status").stdout)
+            self.assertEqual(backup_metrics(cluster)["gap"], 1)
+
+    def test_a_damaged_truncated_or_missing_object_is_named(self):
+        with self.backup_cluster({}) as cluster:
+            self.prepare(cluster)
+            cluster.ctl("snapshot", "create", "all")
+            cluster.allow_error(r"(verify-backup|copy-snapshot)\) failed")
+            root = cluster.directory / "var/backup"
+            for kind in ("chunks", "log", "manifests"):
+                path = max(root.glob(f"volumes/**/{kind}/*"), key=lambda path: path.stat().st_size)
+                whole, name = path.read_bytes(), str(path.relative_to(root))
+                middle = len(whole) // 2
+                for fault, content in (("flipped", whole[:middle] + bytes([whole[middle] ^ 1]) + whole[middle + 1:]),
+                                       ("truncated", whole[:-1]), ("missing", None)):
+                    with self.subTest(kind=kind, fault=fault):
+                        path.unlink()
+                        if content is not None:
+                            path.write_bytes(content)
+                        verified = cluster.ctl("backup", "verify", check=False)
+                        copied = cluster.ctl("snapshot", "copy", "all", "copy", "--to", str(cluster.directory / f"{kind}-{fault}"), check=False)
+                        path.write_bytes(whole)
+                        # A missing log object is identified by the LSN at which it starts.
+                        expected = name if (kind, fault) != ("log", "missing") else name[:name.index("/log/") + 25]
+                        for done in (verified, copied):
+                            self.assertEqual(done.returncode, 1, done.stdout)
+                            self.assertIn(expected, done.stderr)
+                        self.assertIn(expected, "".join(cluster.status()["health"]["warnings"]))
+            self.assertEqual(backup_metrics(cluster)["verification_failed"], 1)
+            cluster.ctl("backup", "verify")
+            self.assertEqual(backup_metrics(cluster)["verification_failed"], 0)
+
+    def test_the_disk_share_shortens_the_window(self):
+        limit_bytes = 8 << 20
+        with small_disk("80m") as disk, self.backup_cluster({"url": f"{disk}/backup", "max_disk_percent": 10}) as cluster:
+            earliest_us = self.prepare(cluster)["earliest_restorable_us"]
+            for _ in range(12):
+                write_filler(cluster, 1, replace=True)
+                status = wait_until_backed_up(cluster, timeout_s=90)
+                self.assertLessEqual(sum(path.stat().st_size for path in disk.rglob("*") if path.is_file()), limit_bytes)
+            self.assertTrue(status["shortened"] and status["earliest_restorable_us"] > earliest_us, json.dumps(status))
+            self.assertIn("max_disk_percent", "".join(cluster.status()["health"]["warnings"]))
+            self.assertEqual(backup_metrics(cluster)["window_shortened"], 1)
+            self.check_recovery(cluster)
