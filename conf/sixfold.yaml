@@ -7,6 +7,8 @@ clusters:
     master_password: sixfold          # Alternatively, set master_password_file.
     data_dir: ./var                   # Holds sockets, temporary files and control state.
     console: "127.0.0.1:8306"         # `sixfoldctl --config conf/sixfold.yaml console` prints a login link.
+    # The cluster is backed up to ./var/backup. To use a bucket instead, see docs/how-to/backups.md:
+    # backup: {url: "s3://bucket/prefix", retention_days: 7}
     azs:
       - {name: az-a, mounts: [./var/az-a/disk1, ./var/az-a/disk2]}
       - {name: az-b, mounts: [./var/az-b/disk1, ./var/az-b/disk2]}

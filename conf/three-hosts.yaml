@@ -14,6 +14,9 @@ clusters:
       - {name: host-c, address: 10.77.0.3}
     tls: {ca: ./tls/ca.pem, cert: ./tls/host.pem, key: ./tls/host.key}    # See packaging/make_certificates.sh.
     etcd: {endpoints: ["http://127.0.0.1:2379"], lease_s: 3}              # The etcd member on this host.
+    # A cluster on several hosts has no backup until you choose a location. See docs/how-to/backups.md.
+    # backup: {url: "s3://bucket/prefix", retention_days: 7}
+    # aws: {endpoint: "https://minio.example.com:9000", region: us-east-1, access_key: KEY, secret_key: SECRET}
     azs:
       - {name: az-a, host: host-a, mounts: [./var/az-a/disk1, ./var/az-a/disk2]}   # Default port: 7401
       - {name: az-b, host: host-b, mounts: [./var/az-b/disk1, ./var/az-b/disk2]}   # Default port: 7402

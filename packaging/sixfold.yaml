@@ -13,6 +13,8 @@ clusters:
     data_dir: /var/lib/sixfold
     log_dir: /var/log/sixfold
     console: "127.0.0.1:8306"     # The web console. `sixfoldctl console` prints a login link.
+    # The cluster is backed up to /var/lib/sixfold/backup. To survive the loss of that disk, choose another location:
+    # backup: {url: "s3://bucket/prefix", retention_days: 7}
     azs:
       - {name: az-a, mounts: [/var/lib/sixfold/az-a/disk1, /var/lib/sixfold/az-a/disk2]}
       - {name: az-b, mounts: [/var/lib/sixfold/az-b/disk1, /var/lib/sixfold/az-b/disk2]}

@@ -60,6 +60,75 @@ groups:
           summary: "cluster {{ $labels.cluster }}: a disk that holds a copy is nearly full or will be full within two days"
           description: "Commits fail if fewer than 4 copies have free space. Run `sixfoldctl os-metrics` to see the usage of each disk."
 
+      - alert: SixfoldBackupFailing
+        expr: sixfold_backup_failing == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "cluster {{ $labels.cluster }}: the backup is not advancing"
+          description: "Run `sixfoldctl backup status` to see the cause. The backup gets a gap if it falls behind by more than retain_log_bytes."
+
+      - alert: SixfoldBackupLag
+        expr: sixfold_backup_lag_seconds > 600
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "cluster {{ $labels.cluster }}: the latest restorable time is {{ $value | humanizeDuration }} old"
+          description: "Later commits cannot be restored. Run `sixfoldctl backup status` to see the cause."
+
+      - alert: SixfoldBackupNotRestorable
+        expr: sixfold_backup_restorable == 0
+        for: 1h
+        labels: {severity: critical}
+        annotations:
+          summary: "cluster {{ $labels.cluster }}: the backup has no restorable time"
+          description: "The first export has not finished. Run `sixfoldctl backup status` to see the cause."
+
+      - alert: SixfoldBackupVerificationFailed
+        expr: sixfold_backup_verification_failed == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "cluster {{ $labels.cluster }}: the verification of the backup failed"
+          description: "The backup may not be restorable. Run `sixfoldctl backup status` to see the cause."
+
+      - alert: SixfoldBackupVerificationOverdue
+        expr: time() - sixfold_backup_verification_timestamp_seconds > 2 * sixfold_backup_verify_interval_seconds
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "cluster {{ $labels.cluster }}: the scheduled verification of the backup is overdue"
+          description: "Run `sixfoldctl operation list` to see whether it is still running."
+
+      - alert: SixfoldBackupGap
+        expr: sixfold_backup_gap == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "cluster {{ $labels.cluster }}: the backup has a gap"
+          description: "Some times in the retention period cannot be restored. Run `sixfoldctl backup status` to see the restorable periods."
+
+      - alert: SixfoldBackupWindowShortened
+        expr: sixfold_backup_window_shortened == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "cluster {{ $labels.cluster }}: the backup covers less than its retention period"
+          description: "It has reached backup.max_disk_percent. See docs/how-to/backups.md."
+
+      - alert: SixfoldNoBackup
+        expr: sixfold_backup_enabled == 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "cluster {{ $labels.cluster }}: there is no backup"
+          description: "Set backup.url. See docs/how-to/backups.md."
+
+      - alert: SixfoldBackupSharesDisk
+        expr: sixfold_backup_shares_disk == 1
+        for: 1h
+        labels: {severity: info}
+        annotations:
+          summary: "cluster {{ $labels.cluster }}: the backup shares a disk with the data"
+          description: "It would be lost with that disk. See docs/how-to/backups.md."
+
       - alert: SixfoldTransactionsBlocked
         expr: sixfold_BlockedTransactions > 0
         for: 5m

@@ -113,3 +113,105 @@ tests:
             exp_annotations:
               summary: "cluster demo: 3 transactions on db-1 are waiting for row locks"
               description: "Transactions have been blocked for five minutes. Run `SELECT * FROM sys.innodb_lock_waits` to find the blocking sessions."
+
+  - name: a healthy backup
+    interval: 1m
+    input_series:
+      - {series: 'sixfold_backup_enabled{cluster="demo"}', values: '1x120'}
+      - {series: 'sixfold_backup_shares_disk{cluster="demo"}', values: '0x120'}
+      - {series: 'sixfold_backup_failing{cluster="demo"}', values: '0x118 1 1'}
+      - {series: 'sixfold_backup_restorable{cluster="demo"}', values: '0x10 1x109'}
+      - {series: 'sixfold_backup_lag_seconds{cluster="demo"}', values: '2x120'}
+      - {series: 'sixfold_backup_gap{cluster="demo"}', values: '0x120'}
+      - {series: 'sixfold_backup_window_shortened{cluster="demo"}', values: '0x120'}
+      - {series: 'sixfold_backup_verification_failed{cluster="demo"}', values: '0x120'}
+      - {series: 'sixfold_backup_verify_interval_seconds{cluster="demo"}', values: '3600x120'}
+      - {series: 'sixfold_backup_verification_timestamp_seconds{cluster="demo"}', values: '0x59 3600x60'}
+    alert_rule_test:
+      - {eval_time: 2h, alertname: SixfoldBackupFailing, exp_alerts: []}
+      - {eval_time: 2h, alertname: SixfoldBackupLag, exp_alerts: []}
+      - {eval_time: 2h, alertname: SixfoldBackupNotRestorable, exp_alerts: []}
+      - {eval_time: 2h, alertname: SixfoldBackupVerificationFailed, exp_alerts: []}
+      - {eval_time: 2h, alertname: SixfoldBackupVerificationOverdue, exp_alerts: []}
+      - {eval_time: 2h, alertname: SixfoldBackupGap, exp_alerts: []}
+      - {eval_time: 2h, alertname: SixfoldBackupWindowShortened, exp_alerts: []}
+      - {eval_time: 2h, alertname: SixfoldNoBackup, exp_alerts: []}
+      - {eval_time: 2h, alertname: SixfoldBackupSharesDisk, exp_alerts: []}
+
+  - name: every problem of a backup
+    interval: 1m
+    input_series:
+      - {series: 'sixfold_backup_enabled{cluster="demo"}', values: '0x120'}
+      - {series: 'sixfold_backup_shares_disk{cluster="demo"}', values: '1x120'}
+      - {series: 'sixfold_backup_failing{cluster="demo"}', values: '1x120'}
+      - {series: 'sixfold_backup_restorable{cluster="demo"}', values: '0x120'}
+      - {series: 'sixfold_backup_lag_seconds{cluster="demo"}', values: '0+60x120'}
+      - {series: 'sixfold_backup_gap{cluster="demo"}', values: '1x120'}
+      - {series: 'sixfold_backup_window_shortened{cluster="demo"}', values: '1x120'}
+      - {series: 'sixfold_backup_verification_failed{cluster="demo"}', values: '1x120'}
+      - {series: 'sixfold_backup_verify_interval_seconds{cluster="demo"}', values: '600x120'}
+      - {series: 'sixfold_backup_verification_timestamp_seconds{cluster="demo"}', values: '0x120'}
+    alert_rule_test:
+      - eval_time: 2h
+        alertname: SixfoldBackupFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: demo}
+            exp_annotations:
+              summary: "cluster demo: the backup is not advancing"
+              description: "Run `sixfoldctl backup status` to see the cause. The backup gets a gap if it falls behind by more than retain_log_bytes."
+      - eval_time: 2h
+        alertname: SixfoldBackupLag
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: demo}
+            exp_annotations:
+              summary: "cluster demo: the latest restorable time is 2h 0m 0s old"
+              description: "Later commits cannot be restored. Run `sixfoldctl backup status` to see the cause."
+      - eval_time: 2h
+        alertname: SixfoldBackupNotRestorable
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: demo}
+            exp_annotations:
+              summary: "cluster demo: the backup has no restorable time"
+              description: "The first export has not finished. Run `sixfoldctl backup status` to see the cause."
+      - eval_time: 2h
+        alertname: SixfoldBackupVerificationFailed
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: demo}
+            exp_annotations:
+              summary: "cluster demo: the verification of the backup failed"
+              description: "The backup may not be restorable. Run `sixfoldctl backup status` to see the cause."
+      - eval_time: 2h
+        alertname: SixfoldBackupVerificationOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: demo}
+            exp_annotations:
+              summary: "cluster demo: the scheduled verification of the backup is overdue"
+              description: "Run `sixfoldctl operation list` to see whether it is still running."
+      - eval_time: 2h
+        alertname: SixfoldBackupGap
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: demo}
+            exp_annotations:
+              summary: "cluster demo: the backup has a gap"
+              description: "Some times in the retention period cannot be restored. Run `sixfoldctl backup status` to see the restorable periods."
+      - eval_time: 2h
+        alertname: SixfoldBackupWindowShortened
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: demo}
+            exp_annotations:
+              summary: "cluster demo: the backup covers less than its retention period"
+              description: "It has reached backup.max_disk_percent. See docs/how-to/backups.md."
+      - eval_time: 2h
+        alertname: SixfoldNoBackup
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: demo}
+            exp_annotations:
+              summary: "cluster demo: there is no backup"
+              description: "Set backup.url. See docs/how-to/backups.md."
+      - eval_time: 2h
+        alertname: SixfoldBackupSharesDisk
+        exp_alerts:
+          - exp_labels: {severity: info, cluster: demo}
+            exp_annotations:
+              summary: "cluster demo: the backup shares a disk with the data"
+              description: "It would be lost with that disk. See docs/how-to/backups.md."

@@ -16,6 +16,7 @@ from lib.test_case import IntegrationTest
 # The guides, and the minimum number of commands that must be found in each.
 GUIDES = {
     "install.md": 4,
+    "backups.md": 7,
     "change-configuration.md": 6,
     "instances-and-endpoints.md": 10,
     "failover-and-reboot.md": 5,
