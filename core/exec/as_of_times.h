@@ -1,8 +1,8 @@
 // Evaluates the AS OF TIMESTAMP clauses of a statement while it is planned.
 //
 // The definitions that such a statement reads depend on its times, and the times can depend on
-// parameters, user variables and NOW(). The statement is therefore planned again for each execution,
-// and never before (see PreparedStatement::ResolveAsOf()).
+// parameters, user variables and NOW(). The statement is therefore planned again for each
+// execution, and never before (see PreparedStatement::ResolveAsOf()).
 //
 // The errors are:
 //
