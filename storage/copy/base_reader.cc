@@ -80,7 +80,7 @@ StatusOr<uint64_t> BaseReader::Bytes() {
   return bytes;
 }
 
-BaseView::BaseView(std::shared_ptr<BaseReader> reader, const SnapshotRegistry* snapshots)
+BaseView::BaseView(std::shared_ptr<BaseReader> reader, const SnapshotRegistry& snapshots)
     : reader_(std::move(reader)),
       snapshots_(snapshots),
       manifest_(reader_->newest()),
@@ -127,7 +127,7 @@ Status BaseView::Check(const GroupState& state) const {
     return OkStatus();
   bool readable = snapshot_.value() >= state.floor &&
                   (snapshot_.value() >= state.applied ||
-                   (snapshot_ >= manifest_->floor && snapshots_->Holds(snapshot_)));
+                   (snapshot_ >= manifest_->floor && snapshots_.Holds(snapshot_)));
   if (readable) [[likely]]
     return OkStatus();
   return MakeStatus(StatusCode::kOutOfRange,

@@ -93,8 +93,7 @@ class BaseCursor;
 /// Not thread-safe.
 class BaseView {
  public:
-  BaseView(std::shared_ptr<BaseReader> reader, const SnapshotRegistry& snapshots)
-      : BaseView(std::move(reader), &snapshots) {}
+  BaseView(std::shared_ptr<BaseReader> reader, const SnapshotRegistry& snapshots);
   ~BaseView();
 
   /// Moves the view to `snapshot`. Each read transaction is renewed when its group is next used.
@@ -114,9 +113,6 @@ class BaseView {
  private:
   friend class BaseCursor;
   friend class PastView;
-
-  /// PastView passes a null registry, because it checks the floor of the restore points instead.
-  BaseView(std::shared_ptr<BaseReader> reader, const SnapshotRegistry* snapshots);
 
   using GroupView = GroupRead;
 
@@ -156,7 +152,7 @@ class BaseView {
                                    Lsn* older, StoredVersion* version);
 
   std::shared_ptr<BaseReader> reader_;
-  const SnapshotRegistry* snapshots_;  // Null in a PastView.
+  const SnapshotRegistry& snapshots_;
   std::shared_ptr<const Manifest> manifest_;
   /// Has a place for each group of the map. If all groups can stay open, the view keeps those that
   /// it has used. Otherwise it returns them to the reader at the next renewal.

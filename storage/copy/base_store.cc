@@ -176,7 +176,8 @@ GroupTable::Group BaseStore::WindowGroup() const {
 
 Lsn BaseStore::window_floor() const {
   const auto group = WindowGroup();
-  return group.ok() ? (*group)->window_floor() : applied_lsn();
+  return group.ok() ? std::max((*group)->window_floor(), (*group)->logged_window_floor())
+                    : applied_lsn();
 }
 
 Status BaseStore::MarkWindowLost() {
@@ -184,6 +185,15 @@ Status BaseStore::MarkWindowLost() {
     RETURN_IF_ERROR(group.AdvanceTo(applied_lsn()));
     return group.RaiseWindowFloor(group.applied());
   });
+}
+
+Status BaseStore::DiscardHistory(size_t index, const HistoryPosition& corrupt) {
+  CHECK(!has_new_map(), "InstallMap() must be called first");
+  RETURN_IF_ERROR(groups_->Settle());
+  AbortSplit();
+  mover_.Abort();
+  RETURN_IF_ERROR(MarkWindowLost());
+  return ChangeGroup(index, [&](BaseGroup& group) { return group.DiscardHistory(corrupt); });
 }
 
 /// After an interrupted checkpoint, other groups may hold a window that starts above the applied
@@ -214,12 +224,12 @@ StatusOr<CheckpointResult> BaseStore::Checkpoint(CheckpointBatch& batch, Lsn to,
   auto result = RunGroupTasks(tasks, batch, to, window_floors, worker);
   CheckpointMove(batch, to, window_floors);
   RETURN_IF_ERROR(result.status());
+  if (result->rows_lost > 0) RETURN_IF_ERROR(MarkWindowLost());
   const Status recorded = RecordCheckpoint(to);
   // If every group has the checkpoint, a disk that has no room for the manifest can recycle its
   // log.
   if (absl::IsResourceExhausted(recorded)) groups_->AdvanceToLowestGroup();
   RETURN_IF_ERROR(recorded);
-  if (result->rows_lost > 0) RETURN_IF_ERROR(MarkWindowLost());
   return result;
 }
 

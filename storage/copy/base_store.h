@@ -89,12 +89,15 @@ class BaseStore {
   /// checkpoint.
   Status RaiseFloor();
 
-  /// Returns the lowest LSN at which this copy can read the backtrack window. Must not run
-  /// concurrently with a checkpoint.
+  /// Returns the lowest LSN at which this copy can read the backtrack window, or kMaxLsn if there
+  /// is none. Must not run concurrently with a checkpoint.
   Lsn window_floor() const;
   /// Tells readers that this copy lacks history before its applied LSN. Must not run concurrently
   /// with a checkpoint.
   Status MarkWindowLost();
+  /// Gives up the history of the group at `index`, in which CheckHistory() has found a corrupt
+  /// entry. Must not run concurrently with a checkpoint.
+  Status DiscardHistory(size_t index, const HistoryPosition& corrupt);
 
   // A split or merge is carried out after the checkpoint that contains its log record (see
   // group_split.h). Once none is pending, the group map is determined by the log alone.

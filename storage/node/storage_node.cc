@@ -14,6 +14,7 @@
 #include "storage/node/loss_declarer.h"
 #include "storage/node/repair/peer_catch_up.h"
 #include "storage/node/scrub/base_scrub.h"
+#include "storage/node/scrub/history_scrub.h"
 #include "storage/node/scrub/log_scrub.h"
 #include "storage/node/state/mounts.h"
 #include "storage/node/state/peer_links.h"
@@ -81,6 +82,8 @@ void StorageNode::CreateMaintenanceParts() {
                                           *catch_up_);
   base_scrub_ = std::make_unique<BaseScrub>(seams_.loop, seams_.clock, options_.scrub, copies_,
                                             serving_, *links_, *catch_up_);
+  history_scrub_ =
+      std::make_unique<HistoryScrub>(seams_.clock, options_.scrub, copies_, serving_, *catch_up_);
   switch_ = std::make_unique<CopySwitch>(seams_.disk, seams_.clock, options_, copies_, serving_,
                                          sessions_, *catch_up_);
   loss_declarer_ = std::make_unique<LossDeclarer>(seams_, options_, copies_, sessions_, *switch_);
@@ -134,6 +137,7 @@ void StorageNode::Tick() {
   serving_.TickBackgroundWork(std::min(catch_up_->LogPin(), sessions_.LogPin()));
   log_scrub_->Tick();
   base_scrub_->Tick();
+  history_scrub_->Tick();
   sessions_.ReleaseExpiredComparisons(options_.read_hold_max_ms);
   serving_.PublishCorruptionCounts();
   serving_.WatchReaders();

@@ -47,6 +47,7 @@ class BaseScrub;
 class ControlHandler;
 class CopySwitch;
 class DiskSpaceMonitor;
+class HistoryScrub;
 class LayerMonitor;
 class LogRetention;
 class LogScrub;
@@ -97,6 +98,7 @@ class StorageNode {
   std::unique_ptr<LogRetention> retention_;
   std::unique_ptr<LogScrub> log_scrub_;
   std::unique_ptr<BaseScrub> base_scrub_;
+  std::unique_ptr<HistoryScrub> history_scrub_;
   std::unique_ptr<CopySwitch> switch_;
   std::unique_ptr<LossDeclarer> loss_declarer_;
   std::unique_ptr<VolumeForker> forker_;

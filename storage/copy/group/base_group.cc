@@ -535,6 +535,25 @@ Status BaseGroup::RemoveRows(MDB_txn* txn, std::string_view begin, std::string_v
   return OkStatus();
 }
 
+/// Trimming removes a corrupt entry of the table `history`. It might never reach one in `meta`.
+Status BaseGroup::DiscardHistory(const HistoryPosition& corrupt) {
+  const std::string_view prefix = PrefixOfHistoryPart(corrupt.part);
+  {
+    ASSIGN_OR_RETURN(const auto read, BeginRead());
+    RETURN_IF_ERROR(CheckLmdbTree(read->env(), read->get(), "meta", "", ""));
+  }
+  ASSIGN_OR_RETURN(LmdbWriteTxn txn, BeginWrite());
+  if (!prefix.empty()) {
+    const std::string name = std::string(prefix) + corrupt.key;
+    MDB_val key = ValOf(name);
+    if (int code = GuardedDel(txn.get(), tables_.meta, &key, nullptr))
+      return Corrupt("cannot remove a corrupt entry of the history: {}", mdb_strerror(code));
+  }
+  GroupState state = state_;
+  state.floor = state.applied;
+  return Commit(std::move(txn), state, Lsn(state.applied));
+}
+
 Status BaseGroup::ReplaceRows(std::string_view begin, std::string_view end,
                               const std::vector<ImportedRow>& rows) {
   RETURN_IF_ERROR(CheckPages(begin, end));

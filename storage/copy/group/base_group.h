@@ -53,6 +53,7 @@
 #include "core/base/uuid.h"
 #include "storage/copy/checkpoint/checkpoint_batch.h"
 #include "storage/copy/group/group_env.h"
+#include "storage/copy/group/history_check.h"
 
 namespace sixfold::storage {
 
@@ -179,6 +180,9 @@ class BaseGroup {
   /// rows of a dropped table or history. Returns kMaxLsn if there is nothing to trim. Any thread.
   Lsn untrimmed() const { return Lsn(untrimmed_.load(std::memory_order_relaxed)); }
 
+  /// Updates untrimmed() from the state that `txn` sees.
+  Status RecordUntrimmed(MDB_txn* txn);
+
   // These two may be called from any thread.
   Lsn applied() const { return Lsn(applied_.load(std::memory_order_acquire)); }
   Lsn floor() const { return Lsn(floor_.load(std::memory_order_acquire)); }
@@ -227,6 +231,10 @@ class BaseGroup {
   /// corrupt. Must not run concurrently with a checkpoint.
   Status ReplaceRows(std::string_view begin, std::string_view end,
                      const std::vector<ImportedRow>& rows);
+  /// Raises both floors to applied(), so that a corrupt entry of the history is never read. Returns
+  /// DataLoss and changes nothing if the pages of the table `meta` are corrupt. Must not run
+  /// concurrently with a checkpoint.
+  Status DiscardHistory(const HistoryPosition& corrupt);
 
  private:
   friend class GroupCheckpoint;
@@ -236,8 +244,6 @@ class BaseGroup {
   Status RemoveRows(MDB_txn* txn, std::string_view begin, std::string_view end) const;
   Status StoreState(MDB_txn* txn, const GroupState& state);
   StatusOr<size_t> UnusedBytes();
-  /// Updates untrimmed().
-  Status RecordUntrimmed(MDB_txn* txn);
   Status Commit(LmdbWriteTxn txn, const GroupState& state);
   Status Commit(LmdbWriteTxn txn, const GroupState& state, Lsn window_floor);
 

@@ -29,7 +29,12 @@ Status PutAll(MDB_txn* txn, unsigned table, std::string_view key, std::string_vi
 
 GroupCheckpoint::GroupCheckpoint(BaseGroup& group, LmdbWriteTxn txn, Purpose purpose, Lsn to,
                                  const CheckpointFloors& floors)
-    : group_(group), txn_(std::move(txn)), purpose_(purpose), to_(to), floors_(floors), changes_(txn_.get(), group.tables(), to) {
+    : group_(group),
+      txn_(std::move(txn)),
+      purpose_(purpose),
+      to_(to),
+      floors_(floors),
+      changes_(txn_.get(), group.tables(), to) {
   floor_ = std::max(group.floor(), floors.SnapshotFloor(to));
   window_floor_ = std::max(group.window_floor(), floors.WindowFloor(to));
 }
@@ -82,8 +87,8 @@ Status GroupCheckpoint::Apply(std::string_view user_key, std::vector<CheckpointV
   std::string old_value;  // A copy is needed because puts may move the pages of this transaction.
   std::vector<StoredVersion> chain;
   if (has_old) {
-    bool needed =
-        IsVisibleToReaders(user_key, old.lsn, versions.front().lsn) || versions[0].kind == MutationKind::kMax;
+    bool needed = IsVisibleToReaders(user_key, old.lsn, versions.front().lsn) ||
+                  versions[0].kind == MutationKind::kMax;
     if (needed) old_value = old.value;
     old.value = old_value;
     chain.push_back(old);
@@ -295,7 +300,8 @@ Status GroupCheckpoint::WriteHistory(std::string_view user_key,
     key.AppendStored(user_key);
     key.AppendVersion(version.lsn);
     MDB_val name = ValOf(key.view()), room{RowValueBytes(version), nullptr};
-    if (int code = GuardedPut(txn_.get(), group_.tables().history, &name, &room, MDB_APPEND | MDB_RESERVE))
+    if (int code =
+            GuardedPut(txn_.get(), group_.tables().history, &name, &room, MDB_APPEND | MDB_RESERVE))
       return LmdbStatus(code, "checkpoint: put history");
     EncodeRowValue(user_key, version, static_cast<char*>(room.mv_data));
   }
@@ -412,6 +418,7 @@ Status GroupCheckpoint::RemoveTombstone(std::string_view stored, std::string_vie
 
 Status GroupCheckpoint::RetainTombstone(std::string_view user_key, const StoredVersion& tombstone) {
   SIM_MARK("a tombstone is retained for the backtrack window");
+  if (SIM_BROKEN(kDeletedRowForgotten)) return OkStatus();
   const RetainedTombstone deleted_row{std::string(user_key), tombstone};
   return UpdateRetainedTombstones(StoredKeyOf(user_key), &deleted_row);
 }

@@ -16,7 +16,7 @@ StatusOr<PastView::Group> PastView::Check(const StatusOr<BaseView::Place>& place
   const Group group{&view, view.txn->get(), view.group.tables, range.begin, range.end};
   if (lsn.value() >= view.state.applied) return group;
   ASSIGN_OR_RETURN(const Lsn floor, ReadWindowFloor(group.txn, group.tables, view.state));
-  if (lsn >= floor) return group;
+  if (lsn >= floor || SIM_BROKEN(kWindowLossHidden)) return group;
   return MakeStatus(StatusCode::kOutOfRange,
                     "cannot read at LSN {}: the backtrack window of this copy begins at LSN {}",
                     lsn, floor);
@@ -27,6 +27,7 @@ StatusOr<PastView::Group> PastView::Enter(std::string_view key, Lsn lsn) {
 }
 
 StatusOr<Lsn> PastView::ReadableFrom() {
+  if (SIM_BROKEN(kWindowLossHidden)) return Lsn();
   ASSIGN_OR_RETURN(const Group group, Enter(kWindowFloorKey, kMaxLsn));
   return ReadWindowFloor(group.txn, group.tables, group.view->state);
 }

@@ -4,6 +4,7 @@
 #include <lmdb.h>
 
 #include "storage/copy/history/changed_keys.h"
+#include "storage/copy/history/history_scrubber.h"
 #include "storage/log/window_rows.h"
 #include "test/lib/group_split_fixture.h"
 
@@ -198,6 +199,56 @@ TEST_F(PastViewTest, ARepairInAnyGroupIsVisibleToReaders) {
   ASSERT_TRUE(store_->ReplaceRows("x", "", chunk).ok());
   EXPECT_EQ(PastView(*ViewAt(start)).ReadableFrom().value(), Lsn(lsn_));
   EXPECT_TRUE(absl::IsOutOfRange(ReadAt(start, true, "x").status()));
+}
+
+TEST_F(PastViewTest, AScrubDiscardsCorruptHistory) {
+  const auto corruptions_in_pass = [this] {
+    HistoryScrubber scrubber;
+    for (int found = 0;;) {
+      const auto step = scrubber.Advance(*store_, 200).value();
+      found += step.corruption.ok() ? 0 : 1;
+      if (step.ends_pass) return found;
+    }
+  };
+  StartWindow();
+  for (const std::string_view prefix : {"keys", "grave"}) {
+    const Lsn before = store_->applied_lsn();
+    ChangeSome(100);
+    CheckpointAll();
+    EXPECT_EQ(corruptions_in_pass(), 0);
+    EXPECT_LE(store_->window_floor(), before + 1);
+    auto group = store_->OpenGroup(0).value();
+    auto txn = group->BeginWrite().value();
+    std::string name = std::string(prefix) + "\x7f-no-such-key", noise = "noise";
+    MDB_val key{name.size(), name.data()}, value{noise.size(), noise.data()};
+    ASSERT_EQ(mdb_put(txn.get(), group->tables().meta, &key, &value, 0), MDB_SUCCESS);
+    ASSERT_TRUE(txn.Commit().ok());
+    EXPECT_EQ(corruptions_in_pass(), 1);
+    EXPECT_EQ(store_->window_floor(), Lsn(lsn_));
+    EXPECT_EQ(corruptions_in_pass(), 0);
+    EXPECT_EQ(ReadAt(Lsn(lsn_)).value(), rows_);
+  }
+}
+
+TEST_F(PastViewTest, HistoryOfAnEarlierReleaseIsRefusedAndTrimmed) {
+  const Lsn start = StartWindow();
+  Change(kPut, "k", "first");
+  Change(kDelete, "k");
+  CheckpointAll();
+  {
+    auto group = store_->OpenGroup(0).value();
+    auto txn = group->BeginWrite().value();
+    std::string name = "window", old_format = EncodeRowValue(name, {.lsn = start});
+    MDB_val key{name.size(), name.data()}, value{old_format.size(), old_format.data()};
+    ASSERT_EQ(mdb_put(txn.get(), group->tables().meta, &key, &value, 0), MDB_SUCCESS);
+    ASSERT_TRUE(txn.Commit().ok());
+  }
+  Restart();
+  EXPECT_TRUE(absl::IsOutOfRange(ReadAt(start).status()));
+  Change(kPut, "l", "later");
+  CheckpointAll();
+  EXPECT_EQ(EntriesOf(&GroupTables::history), 0u);
+  EXPECT_EQ(EntriesOf(&GroupTables::meta), 3u);  // The state, the window floor and the key "l".
 }
 
 TEST_F(PastViewTest, ARebuiltCopyHasTheWholeWindow) {

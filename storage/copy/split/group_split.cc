@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "core/base/sim_hooks.h"
 #include "storage/copy/format/row_value.h"
 #include "storage/copy/group/change_index.h"
 #include "storage/copy/group/retained_tombstones.h"
@@ -31,8 +32,9 @@ class CopySlice {
     if (int code = GuardedCursorOpen(slice.read_->get(), from.tables().history, &slice.history_))
       return LmdbStatus(code, "split or merge: open history");
     ASSIGN_OR_RETURN(slice.dead_, ReadDeadPrefixes(slice.read_->get(), from.tables()));
-    std::erase_if(slice.dead_,
-                  [&](const DroppedPrefix& dropped) { return RemovableFrom(dropped) > slice.floor_; });
+    std::erase_if(slice.dead_, [&](const DroppedPrefix& dropped) {
+      return RemovableFrom(dropped) > slice.floor_;
+    });
     return slice;
   }
   CopySlice(CopySlice&& other) noexcept
@@ -96,7 +98,8 @@ class CopySlice {
   /// index. They are filed under the applied LSN, which only delays their removal.
   Status IndexChanges(std::string_view begin, std::string_view end) {
     const Lsn since = from_.window_floor();
-    if (since >= from_.applied()) return OkStatus();
+    const bool has_changes = since < from_.applied() && from_.untrimmed() != kMaxLsn;
+    if (!has_changes || SIM_BROKEN(kChangesNotCopied)) return OkStatus();
     ChangeIndexWriter index(write_.get(), to_.tables(), to_.applied());
     StoredKeyCursor keys(read_->get(), from_.tables());
     RETURN_IF_ERROR(keys.SeekForward(std::max(begin, kLocalKeysEnd)));
@@ -112,6 +115,7 @@ class CopySlice {
   }
   size_t put_bytes() const { return put_bytes_; }
   Status Commit() {
+    RETURN_IF_ERROR(to_.RecordUntrimmed(write_.get()));
     RETURN_IF_ERROR(write_.Commit());
     return to_.LimitMemory(entries_);
   }

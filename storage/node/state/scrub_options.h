@@ -1,4 +1,4 @@
-// Defines how often and how fast the copies are scrubbed (log_scrub.h, base_scrub.h).
+// Defines how often and how fast the copies are scrubbed (storage/node/scrub).
 #pragma once
 
 #include <cstddef>

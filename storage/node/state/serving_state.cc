@@ -171,6 +171,19 @@ void ServingState::MoveReadersOff(const CopySlot& slot) {
   }
 }
 
+/// Two base stores at the same LSN have the same window floor, unless one has lost history.
+void ServingState::PreferCompleteWindow() {
+  if (checkpointer_->busy() || served_ == nullptr || !served_->serves()) return;
+  const BaseStore& base = *served_->base;
+  const CopySlot& sibling = *copies_.slots()[1 - served_->number];
+  if (!sibling.serves() || sibling.space.full() || sibling.space.lagging) return;
+  const BaseStore& other = *sibling.base;
+  if (other.applied_lsn() != base.applied_lsn() || other.floor() > base.floor()) return;
+  if (other.window_floor() >= base.window_floor()) return;
+  SIM_MARK("readers move to the copy with the longer window");
+  MoveReadersOff(*served_);
+}
+
 /// Returns true once the copy's base store is safe for this AZ's snapshots. A base store that was
 /// offline may have been checkpointed beyond snapshots that were registered without its knowledge.
 /// It retained nothing for them, so its floor is raised to refuse them. Later checkpoints see them.
@@ -253,6 +266,7 @@ void ServingState::AdvanceRecent() {
 
 void ServingState::TickBackgroundWork(Lsn log_pin) {
   if (archive_ != nullptr) log_pin = std::min(log_pin, archive_->LogPin(writer_vdl_));
+  PreferCompleteWindow();
   checkpointer_->Tick(log_pin);
   growth_->Tick(served_, seams_.clock.MonotonicMillis());
   if (archive_ != nullptr) archive_->Tick(seams_.clock.MonotonicMillis());

@@ -119,6 +119,8 @@ class ServingState {
   /// Raises the floor of a base store that may lack row versions for this AZ's snapshots. Returns
   /// true once it is safe to read.
   bool PrepareForSnapshots(CopySlot& slot);
+  /// Serves the other copy if it can read more of the backtrack window.
+  void PreferCompleteWindow();
   void PublishServedCopy();
   void PublishLag();
 
