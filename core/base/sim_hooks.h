@@ -45,6 +45,9 @@ enum class Canary {
   kCorruptionAsTornWrite,  // A copy treats a corrupt last batch as a torn write.
   kVacanciesCount,         // The slot of a copy declared lost counts toward a write quorum.
   kMoveMissesCheckpoint,   // A checkpoint omits the copy of a group that is being moved.
+  kDeletedRowForgotten,    // A checkpoint retains no tombstone for the backtrack window.
+  kChangesNotCopied,       // A split leaves the changed keys out of the new group's index.
+  kWindowLossHidden,       // Readers ignore that a repair has discarded history.
   kCount,
 };
 

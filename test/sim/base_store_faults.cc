@@ -37,7 +37,8 @@ bool EntryAt(MDB_txn* txn, unsigned table, uint64_t number, MDB_val* value) {
   return code == MDB_SUCCESS && value->mv_size > 0;
 }
 
-bool CorruptOneRow(SimWorld& world, const std::string& base_directory, bool last) {
+bool CorruptOneRow(SimWorld& world, const std::string& base_directory, bool last,
+                   unsigned storage::GroupTables::*table = &storage::GroupTables::rows) {
   const auto reader = storage::BaseReader::Open(base_directory);
   if (!reader.ok()) return false;
   const size_t groups = (*reader)->map().size();
@@ -47,10 +48,10 @@ bool CorruptOneRow(SimWorld& world, const std::string& base_directory, bool last
   if (!txn.ok()) return false;
   MDB_stat stat;
   MDB_val value;
-  if (mdb_stat((*txn)->get(), group->tables.rows, &stat) != MDB_SUCCESS || stat.ms_entries == 0)
+  if (mdb_stat((*txn)->get(), group->tables.*table, &stat) != MDB_SUCCESS || stat.ms_entries == 0)
     return false;
   const uint64_t entry = last ? stat.ms_entries - 1 : world.random().Uniform(stat.ms_entries);
-  if (!EntryAt((*txn)->get(), group->tables.rows, entry, &value)) return false;
+  if (!EntryAt((*txn)->get(), group->tables.*table, entry, &value)) return false;
   const char* const at =
       static_cast<const char*>(value.mv_data) + world.random().Uniform(value.mv_size);
   const char flipped = static_cast<char>(*at ^ (1 << world.random().Uniform(8)));
@@ -63,6 +64,9 @@ bool CorruptOneRow(SimWorld& world, const std::string& base_directory, bool last
 
 bool CorruptRow(SimWorld& world, const std::string& base_directory) {
   return CorruptOneRow(world, base_directory, false);
+}
+bool CorruptHistory(SimWorld& world, const std::string& base_directory) {
+  return CorruptOneRow(world, base_directory, false, &storage::GroupTables::history);
 }
 bool CorruptLastRow(SimWorld& world, const std::string& base_directory) {
   return CorruptOneRow(world, base_directory, true);

@@ -13,6 +13,8 @@ namespace sixfold::sim {
 /// Flips one bit in the value of a random row of a random protection group. Returns false if that
 /// group has no rows or cannot be opened.
 bool CorruptRow(SimWorld& world, const std::string& base_directory);
+/// Flips a bit in a random version of the table `history`. Returns false if none was found.
+bool CorruptHistory(SimWorld& world, const std::string& base_directory);
 /// Flips one bit in the value of the row with the highest key. Returns false if the last protection
 /// group has no rows or cannot be opened.
 bool CorruptLastRow(SimWorld& world, const std::string& base_directory);

@@ -34,6 +34,9 @@ constexpr std::array<std::string_view, static_cast<size_t>(Canary::kCount)> kNam
     "corruption-as-torn-write",
     "vacancies-count",
     "move-misses-checkpoint",
+    "deleted-row-forgotten",
+    "changes-not-copied",
+    "window-loss-hidden",
 };
 
 }  // namespace

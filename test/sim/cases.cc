@@ -7,6 +7,7 @@
 
 #include "test/sim/clone_tree.h"
 #include "test/sim/disaster.h"
+#include "test/sim/window_cases.h"
 
 namespace sixfold::sim {
 
@@ -659,6 +660,9 @@ constexpr std::array kCases = {
     Case{"clone-tree", UseCloneOptions, GrowTreeOfClones, Canary::kParentNotFrozen},
     Case{"clone-crashes", UseCloneOptions, CrashDuringForks},
     Case{"clone-four-copies", UseCloneOptions, CloneWithoutOneAz, Canary::kFrozenPagesReused},
+    Case{"window-splits", KeepALongWindow, SplitAndLosePowerInAWindow, Canary::kChangesNotCopied},
+    Case{"window-rebuild", KeepALongWindow, RebuildACopyInAWindow, Canary::kDeletedRowForgotten},
+    Case{"window-repair", KeepALongWindow, RepairBothCopiesInAWindow, Canary::kWindowLossHidden},
     Case{"files-missing", SplitAndCheckpointOften, LoseEachKindOfFile},
     Case{"log-missing", CheckpointRarelyAndWatchDisks, LoseTheLogOfTheLastCommits},
     Case{"full-disks", FillTheRecentLayerQuickly, FillOneDiskInTwoAzs},

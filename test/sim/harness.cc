@@ -78,6 +78,7 @@ Harness::Harness(uint64_t seed, bool print, const std::function<void(ClusterOpti
   // These options derive from the seed without a random draw, so other seeds keep their histories.
   options.workload.tables = seed % 3 == 0;
   options.one_machine = seed % 5 == 0;
+  if (seed % 4 == 2) options.window_ns = (2 + seed % 7) * 400 * kMs;
   options.archives = seed % 7 == 3;
   if (seed % 11 >= 6) options.retain_log_bytes = uint64_t{4 << 10} << seed % 11;
   // The recent layer starts in shared memory, and moves to disk and back as it grows and shrinks.
@@ -381,6 +382,7 @@ void Harness::CompareBaseStores(Lsn lsn) {
     world_.Trace(fmt::format("copy {}: {:016x}", i, *hash));
     if (i == 0) first = *hash;
     if (*hash != first) cluster_->oracle().Fail(fmt::format("copies 0 and {} differ", i));
+    CheckWindowOfCopy(*cluster_, directory);
   }
 }
 

@@ -135,6 +135,7 @@ storage::NodeOptions SimCluster::NodeOptionsOf(size_t host) const {
 storage::VolumeOptions SimCluster::VolumeOptionsOf(size_t host) const {
   storage::VolumeOptions options = options_.volume;
   options.cluster_id = kClusterId;
+  options.indexes_commit_times |= options_.window_ns > 0;
   options.az = AzName(host);
   options.runtime_dir = HostDirectory(host);
   for (size_t n = 0; n < kHosts; ++n) options.storage_sockets.push_back(AddressOf(n));
@@ -233,6 +234,11 @@ void SimCluster::CorruptRow(size_t n, size_t copy) {
   corruption_injected_ = true;
   if (sim::CorruptRow(world_, CopyDirectoryOf(n, copy) + "/base"))
     world_.Trace("a row is corrupted in " + host(n).machine.name);
+}
+
+bool SimCluster::CorruptHistory(size_t n, size_t copy) {
+  corruption_injected_ = true;
+  return sim::CorruptHistory(world_, CopyDirectoryOf(n, copy) + "/base");
 }
 
 void SimCluster::CorruptLastRow(size_t n, size_t copy) {

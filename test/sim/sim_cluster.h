@@ -15,6 +15,7 @@
 #include "test/sim/oracle.h"
 #include "test/sim/sim_disk.h"
 #include "test/sim/sim_network.h"
+#include "test/sim/sim_window.h"
 #include "test/sim/sim_world.h"
 #include "test/sim/workload.h"
 
@@ -36,6 +37,7 @@ struct ClusterOptions {
   WorkloadOptions workload;
   size_t lanes = 4;
   bool archives = false;
+  uint64_t window_ns = 0;  // The length of the backtrack window; 0 disables it.
   /// Enables the log extent in superblocks, the measurement of free space, and checkpoints that
   /// fail on a full disk. Older seeds run without these, so that they keep their histories.
   bool watches_disks = false;
@@ -107,12 +109,14 @@ class SimInstance {
   void ExpectReadable(const Status& refused);
   void CheckHeldSnapshots();
   void BeginWorkload();
+  void UseWindow();
 
   SimCluster& cluster_;
   size_t host_;
   SimProcess process_;
   SimNetwork network_;
   std::unique_ptr<storage::MappedVolumeReader> reader_;
+  std::unique_ptr<SimWindow> window_;  // Null until it is first used.
   std::vector<HeldSnapshot> held_;
   Lsn seen_applied_;
   Lsn seen_durable_;
@@ -169,6 +173,8 @@ class SimCluster {
   void CorruptLastBatch(size_t host, size_t copy);
   /// Flips a bit in a random row of a copy's base store, if one is found.
   void CorruptRow(size_t host, size_t copy);
+  /// Flips a bit in a random replaced version of a copy. Returns false if none was found.
+  bool CorruptHistory(size_t host, size_t copy);
   /// Flips a bit in the row with the highest key of a copy's base store, which must have one.
   void CorruptLastRow(size_t host, size_t copy);
   /// Makes a copy's base store unusable. The daemon must not be running.

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "core/base/check.h"
+#include "storage/log/system_keys.h"
 #include "test/sim/sim_cluster.h"
 
 namespace sixfold::sim {
@@ -78,11 +79,19 @@ void SimInstance::Poll() {
   if (opened_ && workload_ == nullptr) BeginWorkload();
   CheckHeldSnapshots();
   if (process_.random().Uniform(4) == 0) CheckLatestView();
+  if (cluster_.options().window_ns > 0) UseWindow();
+}
+
+void SimInstance::UseWindow() {
+  if (window_ == nullptr) window_ = std::make_unique<SimWindow>(cluster_, process_, *reader_);
+  if (workload_ != nullptr && !cluster_.faults_stopped() && process_.random().Uniform(10) == 0)
+    window_->MoveFloor(*writer_, seen_applied_);
+  if (process_.random().Uniform(12) == 0) window_->CheckRandomLsn(seen_applied_);
 }
 
 StatusOr<ViewRows> SimInstance::ReadAt(Lsn at) {
   ASSIGN_OR_RETURN(auto view, reader_->OpenView(at));
-  const auto cursor = view->NewCursor("", "");
+  const auto cursor = view->NewCursor(storage::kLocalKeysEnd, "");
   ViewRows rows;
   RETURN_IF_ERROR(cursor->SeekForward(""));
   while (cursor->Valid()) {

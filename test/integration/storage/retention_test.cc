@@ -1,6 +1,9 @@
-// Tests the log archive, on three real storage daemons.
+// Tests the log archive and the backtrack window, on three real storage daemons.
+#include "core/base/clock.h"
+#include "storage/client/volume_history.h"
 #include "storage/copy/format/small_file.h"
 #include "storage/log/archive_file.h"
+#include "storage/log/window_rows.h"
 #include "test/integration/lib/storage_cluster.h"
 
 namespace sixfold::storage {
@@ -94,6 +97,35 @@ TEST_F(RetentionTest, log_is_recycled_only_when_the_archive_is_back) {
   ExpectAllSealedArchived();
   WaitCheckpointed(Commit(1));
   EXPECT_GT(CopyLsn("log_start_lsn"), commits_.front());
+}
+
+TEST_F(RetentionTest, a_deleted_row_is_read_as_it_was_after_a_reboot) {
+  Start("direct_io: false");
+  VolumeOptions options = cluster_->Options();
+  options.az = StorageCluster::Az('a');
+  options.indexes_commit_times = true;
+  writer_ = *OpenVolumeWriter(options);
+  const SystemClock clock{};
+  PutRow(*writer_, 1'000'000, std::string(kWindowFloorKey), EncodeWindowStart(clock.WallMicros()));
+  PutRow(*writer_, 1'000'001, "kept", "then");
+  const int64_t then_us = clock.WallMicros();
+  Commit(1);
+  WaitCheckpointed(
+      CommitLater(*writer_, TxnId(1'000'002), {{MutationKind::kDelete, "kept", ""}}).get().lsn);
+  cluster_->Kill('a');
+  ASSERT_TRUE(cluster_->SharedMemoryOf('a').Remove().ok());
+  cluster_->Start('a');
+  const Lsn now = PutRow(*writer_, 1'000'003, "kept", "again").lsn;
+  ASSERT_TRUE(WaitFor([&] { return cluster_->CaughtUp('a', now); }));
+
+  const auto reader = OpenVolumeReader(options).value();
+  ASSERT_TRUE(reader->WaitApplied(now, 10'000'000));
+  const Lsn then = reader->history()->LsnAt(then_us, now).value();
+  const auto view = reader->history()->OpenPastView(then).value();
+  RowView row;
+  ASSERT_TRUE(view->Get("kept", &row).value());
+  EXPECT_EQ(row.value, "then");
+  EXPECT_FALSE(view->Get("row", &row).value());
 }
 
 }  // namespace
