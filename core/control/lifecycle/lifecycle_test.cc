@@ -1,0 +1,83 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "core/config/address_pool.h"
+#include "core/control/lifecycle/create_cluster_task.h"
+#include "core/control/lifecycle/restored_volume.h"
+#include "core/topology/listeners.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr char kSourceFile[] = R"(
+clusters:
+  - id: demo
+    master_user: admin
+    master_password: "hidden: 1"
+    data_dir: /srv/data
+    aws: {access_key: hidden-id, secret_key: hidden-key}
+    azs: [{name: a, mounts: [/srv/a]}, {name: b, mounts: [/srv/b]}, {name: c, mounts: [/srv/c]}]
+    instances: [{id: db-1, az: a}]
+    endpoints:
+      - {name: demo, type: cluster, listen: "127.0.0.1:3306"}
+      - {name: other, type: reader, listen: "unix:/srv/socket"}
+    settings: {api_writes_config: false, workers: 3}
+)";
+
+StatusOr<DefinedCluster> ParseSource(const std::string& extra = "") {
+  ASSIGN_OR_RETURN(const Config config, ParseConfig(kSourceFile + extra, "file", "/"));
+  return DefinedCluster{config.text, config.clusters[0]};
+}
+
+TEST(ClusterDefinition, DescendantsAreSiblingsOnDiskAndRecordsHoldNoSecrets) {
+  const DefinedCluster owner = ParseSource().value();
+  DefinedCluster source = owner;
+  ClusterRecords records;
+  for (const char* id : {"child", "grandchild"}) {
+    ClusterRecord record{.id = id, .volume = "4036be80-3773-49db-b7fb-9e1eeb1421a3"};
+    ASSERT_EQ(PlaceNewCluster({}, source, records, record), OkStatus());
+    source = GenerateClusterConfig(record, source, owner.config).value();
+    records[id] = record;
+  }
+  const ClusterConfig& last = source.config;
+  EXPECT_EQ(last.data_dir, "/srv/data/clusters/grandchild");
+  EXPECT_THAT(last.azs[1].mounts, testing::ElementsAre("/srv/b/clusters/grandchild"));
+  EXPECT_EQ(last.backup, owner.config.backup);
+  EXPECT_EQ(last.aws, owner.config.aws);
+  EXPECT_EQ(last.master_password, "hidden: 1");
+  EXPECT_EQ(last.settings.workers, 3u);
+  EXPECT_TRUE(last.settings.api_writes_config);
+  EXPECT_EQ(last.endpoints[0].name, "grandchild");
+  EXPECT_THAT(records["child"].addresses,
+              testing::Not(testing::Contains(last.endpoints[0].listen.ToString())));
+  EXPECT_THAT(EncodeClusterRecords(records), testing::Not(testing::HasSubstr("hidden")));
+  EXPECT_TRUE(ParseClusterRecords(EncodeClusterRecords(records)).value() == records);
+}
+
+TEST(AddressAssignment, FallsBackToAnotherPort) {
+  const EndpointConfig blocker{.listen = {"127.6.255.253", 0}};
+  const UniqueFd socket = topology::OpenListener(blocker).value();
+  const std::string taken = topology::ListenerAddress(blocker, socket.get());
+  const RuntimeClustersConfig pool{"127.6.255.252/30", std::stoul(taken.substr(14))};
+  const auto assigned = AssignAddresses(pool, ParseSource()->config, {}, 0).value();
+  EXPECT_THAT(assigned.endpoints, testing::Each(testing::Not(testing::EndsWith(taken.substr(13)))));
+  EXPECT_EQ(assigned.endpoints.size(), 2u);
+  EXPECT_TRUE(absl::IsResourceExhausted(
+      AssignAddresses({"127.6.0.1/32"}, ParseSource()->config, {}, 0).status()));
+}
+
+TEST(AddressAssignment, PoolIsValidatedWithTheFile) {
+  EXPECT_EQ(AddressPool::Parse("10.1.2.0/24")->At(254), "10.1.2.1");
+  for (const char* pool : {"127.6.0.0", "127.6.0.1/16", "127.6.0.0/33", "0.0.0.0/8", "::1/128"})
+    EXPECT_THAT(
+        ToString(ParseSource(fmt::format("    runtime_clusters: {{address_pool: '{}'}}", pool))
+                     .status()),
+        testing::HasSubstr("address_pool"));
+}
+
+TEST(RestoredVolume, TooLittleSpaceIsRefused) {
+  EXPECT_TRUE(absl::IsResourceExhausted(CheckSpaceForCopies(ParseSource()->config, 1ull << 55)));
+}
+
+}  // namespace
+}  // namespace sixfold::control
