@@ -1305,7 +1305,7 @@ components:
         volume: {type: string}
         created_us: {type: integer, description: Unix time in microseconds.}
         config_file: {type: string, description: The generated configuration file on this host.}
-        problem: {type: string, description: "The reason why a host cannot reach the state, or an empty string."}
+        problem: {type: string, description: "The reason why a host cannot reach the state or the cluster is not writable, or an empty string."}
         pending_hosts: {type: array, items: {type: string}, description: The hosts that have not yet reached the state.}
     Operation:
       type: object

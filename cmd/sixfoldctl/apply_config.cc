@@ -40,6 +40,11 @@ StatusOr<std::string> SendApiRequest(const ClusterConfig& cluster, const std::st
     return FailedPrecondition(
         "permission denied for {}. Run sixfoldctl as root or as the user that runs sixfoldd",
         cluster.ApiSocket());
+  if (!response.ok() && cluster.data_dir.ends_with("/clusters/" + cluster.id))
+    return Unavailable(
+        "cluster {} is not running: {}. `sixfoldctl cluster list` shows its state, and `sixfoldctl "
+        "cluster start` starts it",
+        cluster.id, MessageOf(response.status()));
   if (!response.ok())
     return Unavailable(
         "cannot reach sixfoldd of cluster {}: {}. Is it running? Start it with `sixfoldd --config "

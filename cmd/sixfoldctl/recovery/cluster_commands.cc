@@ -45,7 +45,7 @@ int PrintClusters(const ClusterConfig& owner, bool as_json) {
     const int64_t created_s = cluster.value("created_us", int64_t{0}) / 1'000'000;
     const std::string state = cluster.at("state");
     rows.push_back(
-        {cluster.at("id"), cluster.value("problem", "").empty() ? state : "FAILED (" + state + ")",
+        {cluster.at("id"), cluster.value("problem", "").empty() ? state : state + " (FAILING)",
          cluster.at("origin"), cluster.value("source", "-"),
          created_s == 0 ? "-" : FormatUtcTime(created_s * 1'000'000),
          cluster.value("deletion_protection", false) ? "yes" : "no", ClusterEndpointOf(cluster)});

@@ -11,6 +11,8 @@
 #include "core/control/api/api_exchange.h"
 #include "core/control/api/openapi_text.h"
 #include "core/control/api/status_json.h"
+#include "core/control/lifecycle/cluster_lifecycle.h"
+#include "core/control/lifecycle/cluster_summary.h"
 #include "core/control/service/cluster_service.h"
 
 namespace sixfold::control {
@@ -106,7 +108,10 @@ void ShowHealth(Exchange& call) {
 }
 
 void ShowMetrics(Exchange& call) {
-  call.service.CollectMetrics([reply = call.reply](const std::string& text) { reply(200, text); });
+  ClusterLifecycle* const lifecycle = call.features.lifecycle;
+  call.service.CollectMetrics([reply = call.reply, lifecycle](const std::string& text) {
+    reply(200, lifecycle == nullptr ? text : text + RuntimeClusterMetrics(lifecycle->clusters()));
+  });
 }
 
 void ShowLoad(Exchange& call) {

@@ -6,6 +6,7 @@
 
 #include "core/control/lifecycle/cluster_directories.h"
 #include "core/control/lifecycle/runtime_clusters.h"
+#include "core/control/monitor/metrics_text.h"
 #include "core/control/view/cluster_view.h"
 
 namespace sixfold::control {
@@ -24,6 +25,16 @@ nlohmann::ordered_json EndpointSummaries(const RuntimeClusters& clusters, const 
     for (const EndpointConfig& each : stopped->config.endpoints) add(each, each.listen.ToString());
   }
   return list;
+}
+
+/// Returns why a host cannot reach the record's state or why an available cluster cannot commit.
+std::string ClusterProblem(const RuntimeClusters& clusters, const ClusterRecord& record) {
+  const std::string reported = ReportedProblems(record);
+  if (!reported.empty() || record.state != ClusterState::kAvailable) return reported;
+  const ManagedCluster* const running = clusters.FindRunning(record.id);
+  if (running == nullptr) return "it has not started on this host yet";
+  const Health health = running->view().CheckHealth();
+  return health.writable ? "" : "it is not writable: " + health.reasons.front().text;
 }
 
 std::string SummaryText(const nlohmann::ordered_json& json) {
@@ -54,8 +65,20 @@ std::string SummarizeCluster(const RuntimeClusters& clusters, const ClusterRecor
                       {"volume", record.volume},
                       {"created_us", record.created_us},
                       {"config_file", RuntimeConfigFile(clusters.owner(), record.id)},
-                      {"problem", ReportedProblems(record)},
+                      {"problem", ClusterProblem(clusters, record)},
                       {"pending_hosts", pending}});
+}
+
+std::string RuntimeClusterMetrics(const RuntimeClusters& clusters) {
+  MetricsText text(clusters.owner().id);
+  text.Begin("sixfold_runtime_cluster_info", "Always 1. The labels describe a run-time cluster.");
+  for (const auto& [id, record] : clusters.catalog().records())
+    text.Add({{"id", id}, {"origin", record.origin}, {"state", ToString(record.state)}}, 1);
+  text.Begin("sixfold_runtime_cluster_failing",
+             "1 if a run-time cluster cannot reach its state or cannot commit, otherwise 0.");
+  for (const auto& [id, record] : clusters.catalog().records())
+    text.Add({{"id", id}}, !ClusterProblem(clusters, record).empty());
+  return text.text();
 }
 
 std::string ReportedProblems(const ClusterRecord& record) {

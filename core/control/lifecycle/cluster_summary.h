@@ -1,5 +1,5 @@
 // Describes clusters for `sixfoldctl cluster list` and for the results of operations, as the JSON
-// object `Cluster` of docs/openapi.yaml.
+// object `Cluster` of docs/openapi.yaml, and as metrics.
 #pragma once
 
 #include <string>
@@ -14,6 +14,8 @@ class RuntimeClusters;
 std::string SummarizeOwner(const RuntimeClusters& clusters);
 /// Describes a run-time cluster.
 std::string SummarizeCluster(const RuntimeClusters& clusters, const ClusterRecord& record);
+/// Returns the metrics of the run-time clusters in the Prometheus text format.
+std::string RuntimeClusterMetrics(const RuntimeClusters& clusters);
 
 /// Returns the failures that hosts have reported in the record, or an empty string.
 std::string ReportedProblems(const ClusterRecord& record);

@@ -12,7 +12,8 @@
 namespace sixfold::control {
 namespace {
 
-constexpr uint64_t kInitialLogSegments = 2;
+// A copy starts with two log segments, and counts as full while it has room for only three more.
+constexpr uint64_t kInitialLogSegments = 6;
 
 class RestoreStep final : public VolumeStep {
  public:

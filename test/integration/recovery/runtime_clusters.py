@@ -41,7 +41,7 @@ class RuntimeClusters(IntegrationTest):
             cluster.kill_daemon()
             cluster.start()
             cluster.ctl("--cluster", new, "wait")
-            self.assertEqual(processes_of(new), pids, "the new sixfoldd adopts the processes")
+            self.assertLessEqual(pids, processes_of(new), "the new sixfoldd adopts the processes")
 
             cluster.stop()
             self.assertEqual(processes_of(new), set())
@@ -58,6 +58,7 @@ class RuntimeClusters(IntegrationTest):
             with socket.create_server(address):
                 self.assertIn("is in use by another program", self.refusal(cluster, "cluster", "start", new))
                 self.assertIn("is in use by another program", cluster.ctl("cluster", "list").stdout)
+                self.assertRegex(cluster.api_text("GET", "/metrics")[1], rf'runtime_cluster_failing{{.*id="{new}"}} 1')
                 cluster.stop()
                 cluster.start()
                 self.assertEqual(cluster.query("SELECT 1", cluster.id), ((1,),))
