@@ -151,6 +151,9 @@ class ChangedKeyScan {
 StatusOr<ChangedKeySlice> ReadChangedKeys(BaseView& view, Lsn since, std::string_view begin,
                                           std::string_view end, size_t keys_max) {
   CHECK_GT(keys_max, 0u);
+  std::optional<std::string> next = PastView(view).SkipUnchangedGroups(begin, since);
+  if (!next.has_value() || (!end.empty() && *next >= end)) return ChangedKeySlice();
+  if (*next != begin) return ChangedKeySlice{.resume = std::move(next)};
   ASSIGN_OR_RETURN(const PastView::Group group, PastView(view).Enter(begin, since));
   const std::string_view scan_end = LowerEnd(end, group.end);
   ASSIGN_OR_RETURN(ChangedKeySlice slice,

@@ -19,8 +19,8 @@ struct ChangedKeySlice {
 };
 
 /// Returns the keys from `begin` on whose newest change in the base store is above `since`. It
-/// stops at `end`, at the end of a group, or after reading `keys_max` stored keys. An empty `end`
-/// means no upper bound. Returns OutOfRange if `since` is below the group's window floor.
+/// stops at `end`, at a boundary between groups, or after reading `keys_max` stored keys. An empty
+/// `end` means no upper bound. Returns OutOfRange if `since` is below the group's window floor.
 StatusOr<ChangedKeySlice> ReadChangedKeys(BaseView& view, Lsn since, std::string_view begin,
                                           std::string_view end, size_t keys_max);
 

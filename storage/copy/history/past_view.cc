@@ -26,6 +26,16 @@ StatusOr<PastView::Group> PastView::Enter(std::string_view key, Lsn lsn) {
   return Check(view_.Enter(key), lsn);
 }
 
+std::optional<std::string> PastView::SkipUnchangedGroups(std::string_view key, Lsn since) const {
+  const Manifest& manifest = *view_.manifest_;
+  if (manifest.clean_through < view_.covered_from_) return std::string(key);
+  for (size_t i = manifest.map.IndexOf(key); i < manifest.map.size(); ++i) {
+    if (manifest.groups[i].written > since)
+      return std::string(std::max<std::string_view>(key, manifest.map.group(i).begin));
+  }
+  return std::nullopt;
+}
+
 StatusOr<Lsn> PastView::ReadableFrom() {
   if (SIM_BROKEN(kWindowLossHidden)) return Lsn();
   ASSIGN_OR_RETURN(const Group group, Enter(kWindowFloorKey, kMaxLsn));

@@ -43,6 +43,9 @@ class PastView {
   /// Returns the bytes that the history of all groups occupies.
   StatusOr<uint64_t> Bytes();
 
+  /// Returns the first key from `key` on whose group may have a change above `since` that the
+  /// recent layer lacks, or nullopt if there is none. It opens no group.
+  std::optional<std::string> SkipUnchangedGroups(std::string_view key, Lsn since) const;
   /// Returns the group that holds `key`. Returns OutOfRange unless it has all versions since `lsn`.
   StatusOr<Group> Enter(std::string_view key, Lsn lsn);
 

@@ -187,6 +187,19 @@ TEST_F(PastViewTest, ABulkLoadAddsAlmostNothingToTheHistory) {
   EXPECT_FALSE(slice.resume.has_value());
 }
 
+TEST_F(PastViewTest, UnchangedGroupsAreSkipped) {
+  StartWindow();
+  LogSplit(store_->map().group(0).id, "m");
+  LogSplit(store_->map().group(0).id, "f");
+  const Lsn since = Change(kPut, "g", "old");
+  CheckpointAll();
+  FinishSplit();
+  Change(kPut, "x", "new");
+  CheckpointAll();
+  EXPECT_EQ(ReadChangedKeys(*ViewAt(Lsn(lsn_)), since, "a", "", 1).value().resume, "m");
+  EXPECT_EQ(ChangedSince(since), Keys{"x"});
+}
+
 TEST_F(PastViewTest, ARepairInAnyGroupIsVisibleToReaders) {
   const Lsn start = StartWindow();
   LogSplit(store_->map().group(0).id, "m");
