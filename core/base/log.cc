@@ -12,7 +12,7 @@
 #include <chrono>
 #include <cstdlib>
 
-#include "core/base/systemd_journal.h"
+#include "core/base/os/systemd_journal.h"
 
 namespace sixfold::log {
 namespace {

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <utility>
 
-#include "core/base/systemd_journal.h"
+#include "core/base/os/systemd_journal.h"
 #include "core/server/logs/log_queue.h"
 
 namespace sixfold::server {

@@ -1,4 +1,4 @@
-#include "core/base/systemd_journal.h"
+#include "core/base/os/systemd_journal.h"
 
 #include <fmt/format.h>
 #include <sys/socket.h>
