@@ -90,7 +90,8 @@ RecordView InProcessVolume::State::Append(std::string_view record) {
 
 Lsn InProcessVolume::State::Apply(std::string_view bytes) {
   const RecordView record = Append(bytes);
-  std::vector<DurableRecord> records = {{record.lsn(), record.changes_catalog(), record.mutations()}};
+  std::vector<DurableRecord> records = {
+      {record.lsn(), record.changes_catalog(), record.mutations()}};
   MutationCursor mutations = record.mutations();
   for (Mutation mutation; mutations.Next(&mutation) && IsLocalKey(mutation.key);) {
     if (mutation.key == kWindowFloorKey) has_window = mutation.kind != MutationKind::kDelete;
@@ -108,7 +109,8 @@ Lsn InProcessVolume::State::Apply(std::string_view bytes) {
   if (record.dropped_count() > 0) {
     auto prefixes = record.DroppedPrefixes();
     CHECK(prefixes.ok(), "{}", ToString(prefixes.status()));
-    for (std::string_view prefix : *prefixes) dropped.push_back({std::string(prefix), record.lsn()});
+    for (std::string_view prefix : *prefixes)
+      dropped.push_back({std::string(prefix), record.lsn()});
   }
   return record.lsn();
 }

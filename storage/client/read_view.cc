@@ -80,7 +80,8 @@ StatusOr<bool> MappedReadView::Get(std::string_view key, RowView* row) {
     }
   }
   StoredVersion stored;
-  auto found = mode_ == Mode::kWindow ? PastView(*state_->base).Get(key, &stored) : state_->base->Get(key, &stored);
+  auto found = mode_ == Mode::kWindow ? PastView(*state_->base).Get(key, &stored)
+                                      : state_->base->Get(key, &stored);
   if (!found.ok()) return Reported(found.status());
   if (*found) *row = {key, stored.value, stored.lsn};
   return found;
@@ -98,7 +99,9 @@ MergedCursor<Base>::MergedCursor(MappedReadView& view, std::string_view begin, s
 }
 
 template <typename Base>
-MergedCursor<Base>::~MergedCursor() { std::erase(view_.cursors_, this); }
+MergedCursor<Base>::~MergedCursor() {
+  std::erase(view_.cursors_, this);
+}
 
 template <typename Base>
 void MergedCursor<Base>::Detach() {

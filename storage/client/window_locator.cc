@@ -38,7 +38,8 @@ StatusOr<AzWindow> WindowLocator::Find(Lsn now) {
     if (window.readable_from == window.floor.lsn) break;
     if (az == window.az || az->applied() < window.readable_from) continue;
     if (const auto other = Read(*az); other.ok())
-      window.readable_from = std::clamp(other->readable_from, window.floor.lsn, window.readable_from);
+      window.readable_from =
+          std::clamp(other->readable_from, window.floor.lsn, window.readable_from);
   }
   return window;
 }

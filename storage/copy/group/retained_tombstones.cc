@@ -34,8 +34,8 @@ StatusOr<std::optional<std::string>> RetainedTombstones::FirstIn(std::string_vie
   return std::string(stored);
 }
 
-StatusOr<std::vector<RetainedTombstone>> RetainedTombstones::At(std::string_view stored,
-                                                                Lsn floor, bool* omitted) const {
+StatusOr<std::vector<RetainedTombstone>> RetainedTombstones::At(std::string_view stored, Lsn floor,
+                                                                bool* omitted) const {
   const std::string name = RetainedTombstoneKey(stored);
   MDB_val key = ValOf(name), value;
   std::vector<RetainedTombstone> retained;
