@@ -115,6 +115,21 @@ Status DuplicateToOthers(EventLoop& loop, const BaseStore& first,
   return status;
 }
 
+/// Restores the state that `live` describes into `scratch`, compares the two, and returns its size.
+StatusOr<uint64_t> RestoreAndCompare(ObjectStore& store, const Head& head, const VolumeHashes& live,
+                                     const std::string& scratch, const ProgressCallback& progress) {
+  ASSIGN_OR_RETURN(const RecoveryPoint point, PointAtLsn(store, head, live.lsn));
+  EventLoop loop;
+  RETURN_IF_ERROR(PosixDisk(loop, /*use_io_uring=*/false).MakeDirectories(scratch));
+  const absl::Cleanup remove = [&] { RemoveDirectoryTree(scratch).IgnoreError(); };
+  RETURN_IF_ERROR(CheckFreeSpace(scratch, point.bytes));
+  const BaseOptions options{.directory = scratch + "/base", .volume = head.timeline.volume};
+  ASSIGN_OR_RETURN(const auto base,
+                   RestoreBase(store, point, options, {}, WatchingSpace({scratch}, progress)));
+  RETURN_IF_ERROR(CompareWithVolume(*base, live, progress));
+  return base->Bytes();
+}
+
 }  // namespace
 
 StatusOr<Json> RestoreJob(const JobContext& job) {
@@ -163,20 +178,13 @@ StatusOr<Json> VerifyJob(const JobContext& job) {
       head,
       volume->WaitForBackup(
           job.store, [&](const Head& each) { return each.last_log.to >= live.lsn; }, progress));
-  ASSIGN_OR_RETURN(const RecoveryPoint point, PointAtLsn(job.store, head, live.lsn));
-
-  EventLoop loop;
-  RETURN_IF_ERROR(PosixDisk(loop, /*use_io_uring=*/false).MakeDirectories(scratch));
-  const absl::Cleanup remove = [&] { RemoveDirectoryTree(scratch).IgnoreError(); };
-  RETURN_IF_ERROR(CheckFreeSpace(scratch, point.bytes));
-  ASSIGN_OR_RETURN(
-      const auto base,
-      RestoreBase(job.store, point, {.directory = scratch + "/base", .volume = volume->id()}, {},
-                  WatchingSpace({scratch}, progress)));
-  RETURN_IF_ERROR(CompareWithVolume(*base, live, progress));
+  const StatusOr<uint64_t> bytes = RestoreAndCompare(job.store, head, live, scratch, progress);
+  // If the report cannot be stored, the damage is still the more important error.
+  if (absl::IsDataLoss(bytes.status()))
+    ReportDamage(job.store, head.timeline, bytes.status()).IgnoreError();
+  RETURN_IF_ERROR(bytes.status());
   RETURN_IF_ERROR(CheckAllObjects(job.store, job.cluster.id, volume->id(), progress));
-  ASSIGN_OR_RETURN(const uint64_t bytes, base->Bytes());
-  return Json{{"lsn", live.lsn.value()}, {"bytes", bytes}, {"ranges", live.ranges.size()}};
+  return Json{{"lsn", live.lsn.value()}, {"bytes", *bytes}, {"ranges", live.ranges.size()}};
 }
 
 }  // namespace sixfold::storage::backup

@@ -15,6 +15,7 @@ class NeededObjects {
   explicit NeededObjects(const TimelineIndex& index) : index_(index) {}
 
   Status AddPeriod(const Head& head) {
+    has_head_ = true;
     Lsn log_from = head.last_manifest.empty() ? Lsn() : kMaxLsn;
     for (const ManifestName& manifest : RetainedManifests(index_, head)) {
       RETURN_IF_ERROR(AddManifest(manifest));
@@ -33,6 +34,7 @@ class NeededObjects {
 
   /// Returns true if the object, whose name is relative to the timeline, is needed or unknown.
   bool Contains(std::string_view name) const {
+    if (name == kDamageReportName) return has_head_;
     if (const auto manifest = ManifestName::Parse(name)) return manifests_.contains(*manifest);
     if (const auto chunk = ChunkName::Parse(name))
       return chunk->time_us >= chunks_since_us_ || chunks_.contains(*chunk);
@@ -56,6 +58,7 @@ class NeededObjects {
   }
 
   const TimelineIndex& index_;
+  bool has_head_ = false;
   std::set<ManifestName> manifests_;
   std::set<ChunkName> chunks_;
   int64_t chunks_since_us_ = INT64_MAX;

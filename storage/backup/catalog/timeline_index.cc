@@ -23,11 +23,23 @@ TimelineIndex TimelineIndex::FromListing(ObjectStore& store, const TimelineId& t
   TimelineIndex index(store, timeline);
   for (const cloud::ObjectInfo& object : objects) {
     const auto name = std::string_view(object.name).substr(index.prefix_.size());
+    if (name == kDamageReportName) index.has_damage_report_ = true;
     if (const auto log = LogName::Parse(name)) index.log_[*log] = object.bytes;
     if (const auto manifest = ManifestName::Parse(name)) index.manifests_[*manifest] = object.bytes;
     if (const auto chunk = ChunkName::Parse(name)) index.chunks_[*chunk] = object.bytes;
   }
   return index;
+}
+
+Status TimelineIndex::ReportedDamage() const {
+  if (!has_damage_report_) return OkStatus();
+  ASSIGN_OR_RETURN(const std::string reason, LoadBody(*store_, prefix_ + kDamageReportName));
+  return Corrupt("a verification has failed: {}", reason);
+}
+
+Status ReportDamage(ObjectStore& store, const TimelineId& timeline, const Status& damage) {
+  const std::string name = timeline.prefix() + kDamageReportName;
+  return store.Put(name, SealObject(name, MessageOf(damage)));
 }
 
 template <typename Name>

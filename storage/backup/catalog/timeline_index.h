@@ -47,6 +47,9 @@ class TimelineIndex {
   /// Returns the rows of a chunk in the row transfer format, after verifying their hash.
   StatusOr<std::string> LoadChunk(const ExportManifest::Chunk& chunk) const;
 
+  /// Returns the DataLoss error that a verification has reported with ReportDamage(), or OK.
+  Status ReportedDamage() const;
+
  private:
   TimelineIndex(ObjectStore& store, const TimelineId& timeline)
       : store_(&store), prefix_(timeline.prefix()) {}
@@ -62,6 +65,11 @@ class TimelineIndex {
   std::map<LogName, uint64_t> log_;
   std::map<ManifestName, uint64_t> manifests_;
   std::map<ChunkName, uint64_t> chunks_;
+  bool has_damage_report_ = false;
 };
+
+/// Records that the latest state of a timeline cannot be restored. The backup process then starts a
+/// new timeline, because its exports would otherwise keep reusing a damaged chunk.
+Status ReportDamage(ObjectStore& store, const TimelineId& timeline, const Status& damage);
 
 }  // namespace sixfold::storage::backup

@@ -5,6 +5,7 @@
 //   volumes/<timeline>/log/<from>-<to>-<commit time>       a range of the log
 //   volumes/<timeline>/chunks/<time>-<nonce>               the rows of a key range
 //   volumes/<timeline>/manifests/<time>-<log from>-<lsn>   a list of chunks that covers all keys
+//   volumes/<timeline>/damage                              the error of a failed verification
 //   snapshots/<name>                                       a manual snapshot
 //   holds/<name>                                           a snapshot that protects a running job
 // clang-format on
@@ -49,6 +50,9 @@ struct TimelineId {
 std::string VolumePath(std::string_view cluster, const Uuid& volume);
 
 // The following names are relative to TimelineId::prefix().
+
+/// Names the object with which a verification tells the backup process to start a new timeline.
+inline constexpr char kDamageReportName[] = "damage";
 
 /// Names the object that holds the batches in (from, to].
 struct LogName {

@@ -34,6 +34,7 @@ StatusOr<RetentionResult> Retention::Run(const Head* current, int64_t now_us) {
   result.earliest_us = std::min(cutoff_us, current->latest_us);
   ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(store_, current->timeline));
   result.damage = index.ObjectsOf(current->last_manifest, current->last_log).status();
+  if (result.damage.ok()) result.damage = index.ReportedDamage();
   if (absl::IsDataLoss(result.damage)) return result;
   RETURN_IF_ERROR(result.damage);
   ASSIGN_OR_RETURN(const ExportManifest manifest, index.LoadManifest(current->last_manifest));

@@ -151,3 +151,17 @@ class BackupFaults(IntegrationTest):
             self.assertIn("max_disk_percent", "".join(cluster.status()["health"]["warnings"]))
             self.assertEqual(backup_metrics(cluster)["window_shortened"], 1)
             self.check_recovery(cluster)
+
+    def test_a_failed_verification_makes_the_backup_start_over(self):
+        with self.backup_cluster({}) as cluster:
+            self.prepare(cluster)
+            chunk = next((cluster.directory / "var/backup").glob("volumes/**/chunks/*"))
+            whole = chunk.read_bytes()
+            chunk.write_bytes(whole[:-1])
+            cluster.allow_error(r"verify-backup\) failed")
+            self.assertIn(chunk.name, cluster.ctl("backup", "verify", check=False).stderr)
+            cluster.kill("backup")  # A new process examines the backup at once, instead of within ten minutes.
+            wait_for_backup(cluster, lambda status: len(status["intervals"]) == 2 and status["gap_us"], "a new export")
+            self.assertIn(chunk.name, (cluster.directory / "var/log/backup.log").read_text())
+            chunk.write_bytes(whole)  # A verification also reads the objects of the earlier period.
+            self.check_recovery(cluster, intervals=2)
