@@ -26,6 +26,17 @@ class BackupFaults(IntegrationTest):
         write_filler(cluster, 0.25)
         return wait_until_backed_up(cluster)
 
+    def prepare_with_chunks(self, cluster):
+        """Enables the backup after a checkpoint, so that its first export has rows. Then writes more log."""
+        create_filler_table(cluster)
+        write_filler(cluster, 0.25)
+        cluster.ctl("compare")
+        cluster.rewrite(lambda config: config.update(backup={"enabled": True}))
+        cluster.ctl("apply")
+        wait_until_backed_up(cluster)
+        write_filler(cluster, 0.5)
+        wait_until_backed_up(cluster)
+
     def check_outage(self, cluster, error, mebibytes=0.5):
         """Checks that commits succeed, that the error is reported, and that the commits are not claimed to be restorable."""
         committed_after_us = now_us()
@@ -111,8 +122,8 @@ class BackupFaults(IntegrationTest):
             self.assertEqual(backup_metrics(cluster)["gap"], 1)
 
     def test_a_damaged_truncated_or_missing_object_is_named(self):
-        with self.backup_cluster({}) as cluster:
-            self.prepare(cluster)
+        with self.backup_cluster({"enabled": False}) as cluster:
+            self.prepare_with_chunks(cluster)
             cluster.ctl("snapshot", "create", "all")
             cluster.allow_error(r"(verify-backup|copy-snapshot)\) failed")
             root = cluster.directory / "var/backup"
@@ -153,8 +164,8 @@ class BackupFaults(IntegrationTest):
             self.check_recovery(cluster)
 
     def test_a_failed_verification_makes_the_backup_start_over(self):
-        with self.backup_cluster({}) as cluster:
-            self.prepare(cluster)
+        with self.backup_cluster({"enabled": False}) as cluster:
+            self.prepare_with_chunks(cluster)
             chunk = next((cluster.directory / "var/backup").glob("volumes/**/chunks/*"))
             whole = chunk.read_bytes()
             chunk.write_bytes(whole[:-1])
