@@ -20,7 +20,7 @@ class OsMetrics(IntegrationTest):
 
     def test_metrics_are_sampled_at_the_configured_interval(self):
         with self.cluster(fakes=True, settings={"os_metrics_interval_s": 1}) as cluster:
-            eventually(lambda: len(self.newest(cluster)[0]["processList"]) == 8, 20, "a sample that lists all processes")
+            eventually(lambda: len(self.newest(cluster)[0]["processList"]) == 9, 20, "a sample that lists all processes")
             (newest,) = self.newest(cluster)
             self.assertEqual({process["name"]: process["id"] for process in newest["processList"]},
                              {"sixfoldd": cluster.daemon.pid, "proxy": cluster.pids()["proxy"], "sixfold-backup": cluster.pids()["backup"],
