@@ -25,7 +25,9 @@ set(CMAKE_SKIP_RPATH ON)  # CMake still treats fmt::fmt as a shared library.
 add_library(portable_curl SHARED packaging/portable/curl_stub.cc)
 set_target_properties(portable_curl PROPERTIES
   OUTPUT_NAME curl SOVERSION 4 LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/curl_stub)
-set_target_properties(CURL::libcurl PROPERTIES IMPORTED_LOCATION ${CMAKE_BINARY_DIR}/curl_stub/libcurl.so.4)
+foreach(property IMPORTED_LOCATION IMPORTED_LOCATION_RELEASE)
+  set_target_properties(CURL::libcurl PROPERTIES ${property} ${CMAKE_BINARY_DIR}/curl_stub/libcurl.so.4)
+endforeach()
 add_dependencies(CURL::libcurl portable_curl)
 
 # Static archives do not record their own dependencies.
