@@ -12,6 +12,7 @@
 #include "storage/backup/catalog/snapshot_store.h"
 #include "storage/backup/restore/base_restore.h"
 #include "storage/node/disk/copy_seed.h"
+#include "storage/node/state/data_mounts.h"
 
 namespace sixfold::storage::backup {
 
@@ -61,7 +62,9 @@ StatusOr<std::vector<NewCopy>> PrepareCopies(Disk& disk, const ClusterConfig& cl
     const AzConfig& az = cluster.azs[i];
     for (uint32_t n = 0; n < 2 && cluster.IsLocal(az); ++n) {
       NewCopy copy{CopyId(2 * i + n + 1), az.name, cluster.CopyDir(az, n)};
-      copy.base = {.directory = copy.directory + "/base", .volume = volume};
+      ASSIGN_OR_RETURN(copy.base, PrepareBaseOptions({cluster.id, az.name, az.mounts, volume,
+                                                      cluster.settings.open_groups_max},
+                                                     n, copy.directory));
       RETURN_IF_ERROR(PrepareCopy(disk, cluster, &copy));
       copies.push_back(std::move(copy));
     }
@@ -143,7 +146,10 @@ StatusOr<Json> RestoreJob(const JobContext& job) {
   ASSIGN_OR_RETURN(const auto copies, PrepareCopies(disk, job.cluster, *volume));
   if (copies.empty()) return Json::object();
   std::vector<std::string> directories;
-  for (const NewCopy& copy : copies) directories.push_back(copy.directory);
+  for (const NewCopy& copy : copies) {
+    for (const DataMount& mount : copy.base.mounts)
+      directories.push_back(std::filesystem::path(mount.directory).parent_path());
+  }
   const ProgressCallback progress = WatchingSpace(directories, RenewingHold(hold, job.progress));
 
   ASSIGN_OR_RETURN(const auto first,

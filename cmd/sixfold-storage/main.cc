@@ -74,7 +74,7 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   options.mounts = az->mounts;
   options.copy_directories = {cluster.CopyDir(*az, 0), cluster.CopyDir(*az, 1)};
   options.copies_on_file_system = {CopiesOnFileSystemOf(cluster, az->mounts.front()),
-                                   CopiesOnFileSystemOf(cluster, az->mounts.back())};
+                                   CopiesOnFileSystemOf(cluster, az->mounts[1 % az->mounts.size()])};
   // A run-time cluster has its mounts inside those of the cluster that manages it.
   options.borrows_disks = az->mounts.front().ends_with("/clusters/" + cluster.id);
   for (const AzConfig& other : cluster.azs) {
@@ -109,6 +109,8 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   options.shared_memory.local_azs = std::ranges::count_if(
       cluster.azs, [&](const AzConfig& each) { return cluster.IsLocal(each); });
   options.group_bytes = settings.group_bytes;
+  options.open_groups_max = settings.open_groups_max;
+  options.move_bytes_per_s = settings.move_bytes_per_s;
   return options;
 }
 

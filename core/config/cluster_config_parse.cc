@@ -345,11 +345,8 @@ StatusOr<AzConfig> ConfigParser::Az(const Location& location, const ClusterConfi
   }
   ASSIGN_OR_RETURN(az.port,
                    Port(location, cluster, first_port_ + kStoragePortOffset + cluster.azs.size()));
-  ASSIGN_OR_RETURN(const auto entries,
-                   List(location, "mounts", "a list of one or two directories"));
-  if (entries.empty() || entries.size() > 2)
-    return Error(Key(location, "mounts"), "expected one or two directories, found {}",
-                 entries.size());
+  ASSIGN_OR_RETURN(const auto entries, List(location, "mounts", "a list of directories"));
+  if (entries.empty()) return Error(Key(location, "mounts"), "expected at least one directory");
   for (const Location& entry : entries) {
     if (!entry.node.IsScalar() || entry.node.Scalar().empty())
       return Expected(entry, "a directory");

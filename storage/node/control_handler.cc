@@ -8,12 +8,13 @@ namespace sixfold::storage {
 
 ControlHandler::ControlHandler(const CopySet& copies, ServingState& serving,
                                CopySwitch& copy_switch, LossDeclarer& loss_declarer,
-                               VolumeForker& forker, std::function<std::string()> status_json)
+                               VolumeForker& forker, DiskCommands& disks, std::function<std::string()> status_json)
     : copies_(copies),
       serving_(serving),
       copy_switch_(copy_switch),
       loss_declarer_(loss_declarer),
       forker_(forker),
+      disks_(disks),
       status_json_(std::move(status_json)) {}
 
 void ControlHandler::Answer(const std::string& request, topology::ControlReply reply) {
@@ -23,6 +24,10 @@ void ControlHandler::Answer(const std::string& request, topology::ControlReply r
     return AnswerAttachOrDetach(request, command == "attach", std::move(reply));
   if (command == "declare_lost") return loss_declarer_.Answer(request, std::move(reply));
   if (command == "fork") return forker_.Answer(request, std::move(reply));
+  if (command == "disk")
+    return reply(EncodeOutcome(disks_.Run(ControlAction(request), ControlMount(request))));
+  if (command == "replace" && disks_.IsDataMount(ControlMount(request)))
+    return reply(EncodeOutcome(disks_.Run("replace", ControlMount(request))));
   if (command == "replace")
     return reply(EncodeOutcome(copy_switch_.AcceptNewDisk(ControlMount(request))));
   if (!serving_.started()) return reply(R"({"error":"this AZ has no usable copy yet"})");
@@ -32,7 +37,7 @@ void ControlHandler::Answer(const std::string& request, topology::ControlReply r
   }
   if (command == "hash") return AnswerHash(std::move(reply));
   reply(R"({"error":"unknown command; the commands are status, checkpoint, hash, detach, attach, )"
-        R"(replace, fork and declare_lost"})");
+        R"(replace, fork, disk and declare_lost"})");
 }
 
 void ControlHandler::AnswerAttachOrDetach(const std::string& request, bool attach,

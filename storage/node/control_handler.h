@@ -22,7 +22,7 @@ class ControlHandler {
  public:
   /// The references must outlive the handler. `status_json` returns the reply to `status`.
   ControlHandler(const CopySet& copies, ServingState& serving, CopySwitch& copy_switch,
-                 LossDeclarer& loss_declarer, VolumeForker& forker,
+                 LossDeclarer& loss_declarer, VolumeForker& forker, DiskCommands& disks,
                  std::function<std::string()> status_json);
 
   /// Runs the command in the JSON text `request`, and calls `reply` with the JSON result, possibly
@@ -39,6 +39,7 @@ class ControlHandler {
   CopySwitch& copy_switch_;
   LossDeclarer& loss_declarer_;
   VolumeForker& forker_;
+  DiskCommands& disks_;
   const std::function<std::string()> status_json_;
 };
 

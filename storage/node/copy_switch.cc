@@ -256,7 +256,7 @@ void CopySwitch::OnDiskProbed(CopySlot& slot, const Status& status) {
   log::Info("copy {} at {}: verifying its base store before it comes back online", slot.id(),
             slot.directory);
   auto verified = std::make_shared<Status>();
-  const BaseOptions options{.directory = slot.base_directory(), .volume = copies_.volume()};
+  const BaseOptions options = copies_.BaseOptionsOf(slot);
   serving_.checkpointer().RunInBackground(
       [options, verified] {
         auto base = BaseStore::Open(options);
@@ -266,6 +266,7 @@ void CopySwitch::OnDiskProbed(CopySlot& slot, const Status& status) {
         if (!*alive) return;
         transitions_[slot.number].probing = false;
         if (!MayReturn(slot)) return;
+        if (absl::IsUnavailable(*verified)) return KeepOffline(slot, *verified);  // A data mount.
         if (!verified->ok()) {
           log::Warning(
               "copy {} at {}: verification failed: {}; rebuilding its base store from the other "

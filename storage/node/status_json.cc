@@ -69,6 +69,31 @@ nlohmann::json LineageJson(const Lineage& lineage) {
           {"fork_time_us", lineage.fork_time_us}};
 }
 
+nlohmann::json DisksJson(const std::vector<DiskStatus>& disks) {
+  nlohmann::json list = nlohmann::json::array();
+  for (const DiskStatus& disk : disks) {
+    list.push_back({{"path", disk.path},
+                    {"state", disk.state},
+                    {"reason", disk.reason},
+                    {"holds_log", disk.holds_log},
+                    {"copies", disk.copies},
+                    {"settled", disk.settled},
+                    {"groups", disk.usage.groups},
+                    {"bytes", disk.usage.bytes},
+                    {"available_bytes", disk.space.available_bytes},
+                    {"total_bytes", disk.space.total_bytes}});
+  }
+  return list;
+}
+
+/// Returns a string member of a request, or "" if it has none.
+std::string TextOfRequest(const std::string& request, const char* key) {
+  const auto json = nlohmann::json::parse(request, nullptr, false);
+  if (!json.is_object()) return "";
+  const auto member = json.find(key);
+  return member != json.end() && member->is_string() ? member->get<std::string>() : "";
+}
+
 }  // namespace
 
 std::string EncodeNodeStatus(const NodeStatus& status) {
@@ -138,6 +163,9 @@ std::string EncodeNodeStatus(const NodeStatus& status) {
                                {"log_checks", status.log_checks},
                                {"row_checks", status.row_checks},
                                {"membership", NewestMembershipJson(status)},
+                               {"disks", DisksJson(status.disks)},
+                               {"moved_bytes", status.moved_bytes},
+                               {"moved_groups", status.moved_groups},
                                {"copies", std::move(copies)}};
   return json.dump();
 }
@@ -156,12 +184,7 @@ std::string EncodeCopyHashes(const std::vector<CopyHash>& hashes) {
   return nlohmann::json{{"copies", std::move(copies)}}.dump();
 }
 
-std::string ControlCommand(const std::string& request) {
-  const auto json = nlohmann::json::parse(request, nullptr, false);
-  if (!json.is_object()) return "";
-  const auto command = json.find("cmd");
-  return command != json.end() && command->is_string() ? command->get<std::string>() : "";
-}
+std::string ControlCommand(const std::string& request) { return TextOfRequest(request, "cmd"); }
 
 CopyId ControlCopy(const std::string& request) {
   const auto json = nlohmann::json::parse(request, nullptr, false);
@@ -171,12 +194,9 @@ CopyId ControlCopy(const std::string& request) {
                                                           : CopyId();
 }
 
-std::string ControlMount(const std::string& request) {
-  const auto json = nlohmann::json::parse(request, nullptr, false);
-  if (!json.is_object()) return "";
-  const auto mount = json.find("mount");
-  return mount != json.end() && mount->is_string() ? mount->get<std::string>() : "";
-}
+std::string ControlMount(const std::string& request) { return TextOfRequest(request, "mount"); }
+
+std::string ControlAction(const std::string& request) { return TextOfRequest(request, "action"); }
 
 std::string EncodeOutcome(const Status& status) {
   if (status.ok()) return R"({"ok":true})";

@@ -9,6 +9,7 @@
 #include "core/base/uuid.h"
 #include "storage/node/apply/apply_monitor.h"
 #include "storage/node/disk/copy_slot.h"
+#include "storage/node/striping/disk_commands.h"
 
 namespace sixfold::storage {
 
@@ -31,6 +32,9 @@ struct NodeStatus {
   /// Base store scrub passes since the daemon started.
   uint64_t row_checks = 0;
   std::vector<const CopySlot*> slots;
+  std::vector<DiskStatus> disks;
+  uint64_t moved_bytes = 0;  // Copied or verified by moves since the daemon started.
+  uint64_t moved_groups = 0;
 };
 
 struct CopyHash {
@@ -47,6 +51,8 @@ std::string EncodeNodeStatus(const NodeStatus& status);
 CopyId ControlCopy(const std::string& request);
 /// Returns the mount that a request names ("mount": path), or "" if it names none.
 std::string ControlMount(const std::string& request);
+/// Returns the action that a request names ("action": text), or "" if it names none.
+std::string ControlAction(const std::string& request);
 /// Returns {"ok":true} if `status` is OK, and otherwise {"error": message}.
 std::string EncodeOutcome(const Status& status);
 /// Returns the command of a request ("cmd": name), or "" if the request is malformed.

@@ -19,6 +19,7 @@
 #include "storage/node/state/mounts.h"
 #include "storage/node/state/peer_links.h"
 #include "storage/node/status_json.h"
+#include "storage/node/striping/disk_commands.h"
 
 namespace sixfold::storage {
 
@@ -87,6 +88,9 @@ void StorageNode::CreateMaintenanceParts() {
   switch_ = std::make_unique<CopySwitch>(seams_.disk, seams_.clock, options_, copies_, serving_,
                                          sessions_, *catch_up_);
   loss_declarer_ = std::make_unique<LossDeclarer>(seams_, options_, copies_, sessions_, *switch_);
+  balancer_ =
+      std::make_unique<DiskBalancer>(seams_.clock, options_.move_bytes_per_s, copies_, serving_);
+  disks_ = std::make_unique<DiskCommands>(seams_, options_, copies_, serving_, *balancer_);
   forker_ = std::make_unique<VolumeForker>(seams_, options_, copies_, serving_);
   layers_ = std::make_unique<LayerMonitor>(seams_.clock, copies_, serving_);
   disk_space_ =
@@ -107,7 +111,7 @@ Status StorageNode::Listen() {
   if (options_.control_socket.empty()) return OkStatus();
   CHECK(seams_.sockets != nullptr);
   control_handler_ = std::make_unique<ControlHandler>(copies_, serving_, *switch_, *loss_declarer_,
-                                                      *forker_, [this] { return StatusJson(); });
+                                                      *forker_, *disks_, [this] { return StatusJson(); });
   ASSIGN_OR_RETURN(control_, topology::ControlServer::Open(
                                  *seams_.sockets, options_.control_socket,
                                  [this](const std::string& request, topology::ControlReply reply) {
@@ -134,6 +138,7 @@ void StorageNode::Tick() {
   retention_->Tick(seams_.clock.MonotonicMillis());
   forker_->Tick();
   layers_->Tick();
+  balancer_->Tick();
   serving_.TickBackgroundWork(std::min(catch_up_->LogPin(), sessions_.LogPin()));
   log_scrub_->Tick();
   base_scrub_->Tick();
@@ -177,6 +182,11 @@ std::string StorageNode::StatusJson() const {
   if (log_scrub_ != nullptr) status.log_checks = log_scrub_->passes();
   if (base_scrub_ != nullptr) status.row_checks = base_scrub_->passes();
   for (const auto& slot : copies_.slots()) status.slots.push_back(slot.get());
+  if (disks_ != nullptr) status.disks = disks_->Describe();
+  for (uint32_t n = 0; balancer_ != nullptr && n < 2; ++n) {
+    status.moved_bytes += balancer_->moves(n).bytes;
+    status.moved_groups += balancer_->moves(n).groups;
+  }
   return EncodeNodeStatus(status);
 }
 

@@ -7,6 +7,7 @@
 //   RequestHandler  the storage protocol
 //   ControlHandler  the control socket
 //   CopySwitch      takes copies offline and brings them back
+//   DiskBalancer    moves protection groups between the mounts of a copy
 //   PeerCatchUp     fetches missing log and base stores from other copies
 //   VolumeForker    creates the copies of a clone
 //   LayerMonitor    measures and flattens the files that are shared with clones
@@ -46,6 +47,8 @@ namespace sixfold::storage {
 class BaseScrub;
 class ControlHandler;
 class CopySwitch;
+class DiskBalancer;
+class DiskCommands;
 class DiskSpaceMonitor;
 class HistoryScrub;
 class LayerMonitor;
@@ -74,6 +77,7 @@ class StorageNode {
 
   /// Returns the reply to the `status` command of the control socket.
   std::string StatusJson() const;
+  DiskCommands& disks() { return *disks_; }
   LossDeclarer& loss_declarer() { return *loss_declarer_; }
   VolumeForker& forker() { return *forker_; }
   /// Returns the address at which the daemon listens for clients on this host.
@@ -104,6 +108,8 @@ class StorageNode {
   std::unique_ptr<VolumeForker> forker_;
   std::unique_ptr<LayerMonitor> layers_;
   std::unique_ptr<DiskSpaceMonitor> disk_space_;
+  std::unique_ptr<DiskBalancer> balancer_;
+  std::unique_ptr<DiskCommands> disks_;
 
   std::unique_ptr<ControlHandler> control_handler_;
   std::unique_ptr<topology::ControlServer> control_;  // Null if there is no control socket.

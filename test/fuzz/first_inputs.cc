@@ -7,6 +7,7 @@
 #include "core/topology/topology.h"
 #include "storage/copy/format/row_value.h"
 #include "storage/copy/group/group_map.h"
+#include "storage/copy/manifest/manifest.h"
 #include "storage/copy/split/group_changes.h"
 #include "storage/lmdb/version_key.h"
 #include "storage/log/batch.h"
@@ -132,6 +133,10 @@ void AddSmallFiles(Inputs& inputs) {
     inputs.Add("small_files_fuzz", name, bytes.substr(0, bytes.size() - sizeof(uint64_t)));
   };
   add("groups", GroupMap::FromSplitKeys({"m"}).Encode());
+  add("manifest", Manifest{.map = GroupMap::FromSplitKeys({"m"}),
+                           .groups = {{}, {.mount = 7}},
+                           .mounts = {{7, "/disk"}}}
+                      .Encode());
   add("splits", EncodeGroupChanges({{Lsn(9), GroupId(1), "c"}, {Lsn(10), GroupId(2), ""}}));
 }
 

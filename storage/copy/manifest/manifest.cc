@@ -156,9 +156,8 @@ Status Manifest::ResolveMounts(const std::vector<DataMount>& present) {
     const auto mount = std::ranges::find(present, entry.mount, &DataMount::label);
     if (mount == present.end()) {
       return Unavailable(
-          "the disk that holds the protection groups in {} is missing. If it is not mounted, mount "
-          "it. If it is lost, run sixfoldctl copy replace for a new disk at the same path, or "
-          "sixfoldctl disk remove to rebuild the copy without it",
+          "the disk that holds the protection groups in {} is missing. Mount it, and list it among "
+          "the mounts of its AZ. If it is lost, see sixfoldctl disk list",
           mounts[entry.mount]);
     }
     resolved[entry.mount] = mount->directory;

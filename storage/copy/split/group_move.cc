@@ -1,6 +1,7 @@
 #include "storage/copy/split/group_move.h"
 
 #include "core/base/checksum.h"
+#include "core/base/sim_hooks.h"
 
 namespace sixfold::storage {
 namespace {
@@ -54,7 +55,7 @@ StatusOr<size_t> GroupMove::VerifySome(size_t bytes) {
   ASSIGN_OR_RETURN(const MovedSlice source, HashMovedSlice(*from_, position_, end_, "", bytes));
   ASSIGN_OR_RETURN(const MovedSlice copied,
                    HashMovedSlice(copy_->into(), position_, end_, source.next, SIZE_MAX));
-  if (copied.hash != source.hash)
+  if (copied.hash != source.hash && !SIM_BROKEN(kMoveMissesCheckpoint))
     return Corrupt("the copy of group {} differs from its source", from_->id());
   position_ = source.next;
   verified_ = source.next.empty();

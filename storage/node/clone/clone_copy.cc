@@ -31,7 +31,12 @@ StatusOr<CloneCopy> CloneCopy::Of(Disk& disk, const NodeOptions& options, const 
   clone.cluster_directory_ = fmt::format(
       "{}/sixfold-{}", target.mounts[parent.number % target.mounts.size()], target.cluster_id);
   clone.directory_ = fmt::format("{}/copy-{}", clone.cluster_directory_, parent.number);
-  clone.base_ = {.directory = clone.directory_ + "/base", .volume = target.volume};
+  DataMounts& mounts = clone.data_mounts_.emplace(AzLayout{target.cluster_id, options.az, target.mounts});
+  mounts.InheritLabels(DataMounts({options.cluster_id, options.az, target.parent_mounts}));
+  clone.base_ = {.directory = clone.directory_ + "/base",
+                 .volume = target.volume,
+                 .mounts = mounts.MountsOfCopy(parent.number, clone.directory_),
+                 .open_groups_max = options.open_groups_max};
   if (clone.directory_ == options.copy_directories[parent.number])
     return InvalidArgument("a clone needs directories of its own");
   return clone;
@@ -52,6 +57,7 @@ Status CloneCopy::CheckMount() const {
 
 Status CloneCopy::CreateDirectories() const {
   RETURN_IF_ERROR(CheckMount());
+  RETURN_IF_ERROR(data_mounts_->StoreLabels(number_));
   return disk_->MakeDirectories(directory_);
 }
 
@@ -77,6 +83,10 @@ Status CloneCopy::Remove(const Uuid& parent) const {
   const std::string log = CopyHost::LogDirectory(directory_);
   for (const std::string& name : disk_->List(log).value_or(std::vector<std::string>()))
     RETURN_IF_ERROR(disk_->Remove(log + "/" + name));
+  for (const DataMount& mount : base_.mounts) {
+    RETURN_IF_ERROR(RemoveDirectoryTree(mount.directory));
+    RETURN_IF_ERROR(RemoveDirectoryTree(BaseStore::ImportDirectory(mount.directory)));
+  }
   return RemoveDirectoryTree(directory_);
 }
 

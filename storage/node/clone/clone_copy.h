@@ -7,13 +7,14 @@
 #include "core/topology/fork_messages.h"
 #include "storage/log/lineage.h"
 #include "storage/node/disk/copy_slot.h"
+#include "storage/node/state/data_mounts.h"
 #include "storage/node/state/node_options.h"
 
 namespace sixfold::storage {
 
 class CloneCopy {
  public:
-  /// Returns the clone's counterpart of `parent`, without touching a disk. Returns InvalidArgument
+  /// Returns the clone's counterpart of `parent`, without changing a disk. Returns InvalidArgument
   /// if `target` lacks one of the mounts. `disk` and `options` must outlive the result.
   static StatusOr<CloneCopy> Of(Disk& disk, const NodeOptions& options, const CopySlot& parent,
                                 const topology::ForkTarget& target);
@@ -40,6 +41,7 @@ class CloneCopy {
   std::string parent_directory_;
   std::string cluster_directory_;
   std::string directory_;
+  std::optional<DataMounts> data_mounts_;
   BaseOptions base_;
 };
 

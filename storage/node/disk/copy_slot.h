@@ -26,6 +26,9 @@ struct CopySpace {
   /// Trimming of the recent layer does not wait for this base store, which catches up from the log.
   bool lagging = false;
 
+  /// The least free space on any data mount that holds groups of the copy.
+  uint64_t data_available_bytes = UINT64_MAX;
+
   bool low() const { return level != Level::kAmple; }
   bool full() const { return level == Level::kFull; }
 };

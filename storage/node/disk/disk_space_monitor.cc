@@ -47,6 +47,12 @@ uint64_t SpaceLeftToOwner(uint64_t segment_bytes) {
 }
 
 std::string DescribeFullDisk(const CopySlot& slot) {
+  if (slot.space.data_available_bytes != UINT64_MAX) {
+    return fmt::format(
+        "No space left on one of the disks of {} (see sixfoldctl disk list). Free some space, add "
+        "a disk, or drop or truncate a table; the copy resumes by itself",
+        slot.directory);
+  }
   return fmt::format(
       "No space left on the disk of {}. Free some space, enlarge the disk, or drop or truncate a "
       "table; the copy resumes by itself",
@@ -93,7 +99,8 @@ Status DiskSpaceMonitor::Measure(CopySlot& slot, Account& account, uint64_t now_
   const uint64_t missing = SaturatingMinus(wanted, account.reserve_bytes);
   const uint64_t share = space.available_bytes / account.copies;
   const uint64_t margin = kMarginBytes + (borrows_disks_ ? SpaceLeftToOwner(segment_bytes_) : 0);
-  const uint64_t room = SaturatingMinus(share, missing + backlog + margin) / 2;
+  // The next checkpoint may write everything to one data mount.
+  const uint64_t room = std::min(SaturatingMinus(share, missing + backlog + margin) / 2, SaturatingMinus(slot.space.data_available_bytes, backlog + margin));
   if (borrows_disks_ && share <= LargestReserveBytes(segment_bytes_) + kMarginBytes)
     slot.space.retry_at_ms = now_ms + kFullAfterFailureMs;
   const bool full = failing || room < (slot.space.full() ? kFullUntilBytes : kFullBelowBytes);

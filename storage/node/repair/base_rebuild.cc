@@ -13,7 +13,7 @@ BaseRebuild::BaseRebuild(const Context& context, CopySlot& slot, std::string fro
     : seams_(context.seams),
       serving_(context.serving),
       slot_(slot),
-      options_{.directory = slot.base_directory(), .volume = context.copies.volume()},
+      options_(context.copies.BaseOptionsOf(slot)),
       from_(std::move(from)),
       built_(std::move(built)),
       writer_vdl_(context.serving.writer_vdl()) {}

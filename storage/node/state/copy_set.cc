@@ -1,5 +1,6 @@
 #include "storage/node/state/copy_set.h"
 
+#include <filesystem>
 #include <optional>
 #include <utility>
 
@@ -13,6 +14,7 @@ Status CopySet::Open(const FoundMounts& found) {
   CHECK(slots_.empty());
   CHECK_EQ(options_.copy_directories.size(), 2u);
   volume_ = found.volume;
+  if (options_.create) RETURN_IF_ERROR(data_mounts_.LabelEmptyMounts(volume_));
   size_t usable = 0;
   for (uint32_t n = 0; n < options_.copy_directories.size(); ++n) {
     auto slot = std::make_unique<CopySlot>();
@@ -57,9 +59,26 @@ Status CopySet::LockDirectory(CopySlot& slot) {
   return OkStatus();
 }
 
+/// The capacity of a mount is what the base store could use of it, which leaves out other files.
+BaseOptions CopySet::BaseOptionsOf(const CopySlot& slot) const {
+  BaseOptions options{.directory = slot.base_directory(),
+                      .volume = volume_,
+                      .mounts = data_mounts_.MountsOfCopy(slot.number, slot.directory),
+                      .open_groups_max = options_.open_groups_max};
+  if (options.mounts.size() == 1) return options;
+  UsageByMount usage = slot.serves() ? slot.base->totals().usage : UsageByMount();
+  for (DataMount& mount : options.mounts) {
+    const std::string parent = std::filesystem::path(mount.directory).parent_path();
+    mount.available_bytes = disk_.Space(parent).value_or(DiskSpace()).available_bytes;
+    mount.capacity_bytes = mount.available_bytes + usage[mount.label].bytes;
+  }
+  return options;
+}
+
 Status CopySet::OpenCopy(CopySlot& slot) {
   RETURN_IF_ERROR(LockDirectory(slot));
-  auto base = BaseStore::Open({.directory = slot.base_directory(), .volume = volume_});
+  data_mounts_.Refresh();
+  auto base = BaseStore::Open(BaseOptionsOf(slot));
   slot.rebuilding = base.status().code() == StatusCode::kDataLoss;
   if (!base.ok() && !slot.rebuilding) return base.status();
   if (!base.ok()) {

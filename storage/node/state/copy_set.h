@@ -17,6 +17,7 @@
 #include "core/base/uuid.h"
 #include "storage/node/apply/feed_choice.h"
 #include "storage/node/disk/copy_slot.h"
+#include "storage/node/state/data_mounts.h"
 #include "storage/node/state/mounts.h"
 #include "storage/node/state/node_options.h"
 
@@ -27,7 +28,10 @@ class CopySet {
   using Slots = std::vector<std::unique_ptr<CopySlot>>;
 
   /// `disk` and `options` must outlive the set.
-  CopySet(Disk& disk, const NodeOptions& options) : disk_(disk), options_(options) {}
+  CopySet(Disk& disk, const NodeOptions& options)
+      : disk_(disk),
+        options_(options),
+        data_mounts_({options.cluster_id, options.az, options.mounts}) {}
   CopySet(const CopySet&) = delete;
   CopySet& operator=(const CopySet&) = delete;
 
@@ -50,6 +54,11 @@ class CopySet {
   void RecordDurableLsn(std::function<void()> done);
   /// Returns, for each slot, the range of log that it can supply to the recent layer.
   std::array<FeedSource, 2> FeedSources() const;
+
+  /// Returns the options of the slot's base store, with its mounts as of their last refresh.
+  BaseOptions BaseOptionsOf(const CopySlot& slot) const;
+  DataMounts& data_mounts() { return data_mounts_; }
+  const DataMounts& data_mounts() const { return data_mounts_; }
 
   const Slots& slots() const { return slots_; }
   /// Returns the other slot of the AZ.
@@ -75,6 +84,7 @@ class CopySet {
 
   Disk& disk_;
   const NodeOptions& options_;
+  DataMounts data_mounts_;
   Uuid volume_;
   bool changed_ = false;
   Slots slots_;

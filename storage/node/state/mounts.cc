@@ -43,12 +43,6 @@ Status CheckBelongsHere(const Superblock& superblock, const NodeOptions& options
   return OkStatus();
 }
 
-Status CheckMount(Disk& disk, const NodeOptions& options, const std::string& mount) {
-  Status local = CheckLocalWritableDirectory(mount);
-  if (!local.ok() && !(options.allow_network_filesystem && IsMisconfigured(local))) return local;
-  return CheckNotAnotherClusters(disk, mount, options.cluster_id);
-}
-
 std::string ClusterDirectoryOf(const std::string& directory) {
   return directory.substr(0, directory.rfind('/'));
 }
@@ -68,6 +62,12 @@ Status CheckHasNoData(Disk& disk, const std::string& directory) {
 }
 
 }  // namespace
+
+Status CheckMount(Disk& disk, const NodeOptions& options, const std::string& mount) {
+  Status local = CheckLocalWritableDirectory(mount);
+  if (!local.ok() && !(options.allow_network_filesystem && IsMisconfigured(local))) return local;
+  return CheckNotAnotherClusters(disk, mount, options.cluster_id);
+}
 
 std::string MountOf(const NodeOptions& options, const std::string& directory) {
   std::string longest;
@@ -108,6 +108,12 @@ StatusOr<std::optional<Superblock>> FindCopy(Disk& disk, const NodeOptions& opti
                                              const std::string& directory) {
   for (const std::string& mount : options.mounts) {
     if (directory.starts_with(mount + "/")) RETURN_IF_ERROR(CheckMount(disk, options, mount));
+  }
+  if (disk.Exists(ClusterDirectoryOf(directory) + "/label").value_or(false)) {
+    return FailedPrecondition(
+        "mount {} holds only protection groups, so it cannot be one of the first two mounts of AZ "
+        "{}; restore the order of the mounts in the configuration file",
+        MountOf(options, directory), options.az);
   }
   ASSIGN_OR_RETURN(const bool exists, CopyHost::Exists(disk, directory));
   if (!exists) {

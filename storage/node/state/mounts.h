@@ -36,6 +36,8 @@ struct FoundMounts {
 StatusOr<std::optional<Superblock>> FindCopy(Disk& disk, const NodeOptions& options,
                                              const std::string& directory);
 
+/// Returns an error unless the mount is a local, writable directory without another cluster's data.
+Status CheckMount(Disk& disk, const NodeOptions& options, const std::string& mount);
 /// Returns the configured mount that contains `directory`.
 std::string MountOf(const NodeOptions& options, const std::string& directory);
 /// Returns OK if the mount of `directory` has the cluster's directory, which shows that its disk is

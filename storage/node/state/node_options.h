@@ -21,10 +21,12 @@ struct NodeOptions {
   /// The AZ's index in the configuration file. Its initial copies are 2*index+1 and 2*index+2.
   uint32_t az_index = 0;
   std::string data_dir;
-  std::string address;                        // For example "unix:/path/storage-az-a.sock".
-  std::string tls_address;                    // "tls:host:port" for other hosts, or empty.
-  std::string control_socket;                 // Empty if there is no control socket.
-  std::vector<std::string> mounts;            // Copy n is stored under mounts[n % size].
+  std::string address;         // For example "unix:/path/storage-az-a.sock".
+  std::string tls_address;     // "tls:host:port" for other hosts, or empty.
+  std::string control_socket;  // Empty if there is no control socket.
+  /// The mounts when the daemon started. The first two hold the copies' directories, and the rest
+  /// are data mounts (data_mounts.h).
+  std::vector<std::string> mounts;
   std::vector<std::string> copy_directories;  // The directories of copies 0 and 1.
   /// For each copy, the number of this host's copies on its file system, itself included.
   std::array<uint32_t, 2> copies_on_file_system = {1, 1};
@@ -43,6 +45,8 @@ struct NodeOptions {
   bool has_backup = false;  // LogRetention also retains the log that is not backed up yet.
   SharedMemoryOptions shared_memory;
   uint64_t group_bytes = 10ull << 30;  // A larger protection group is split.
+  size_t open_groups_max = 512;        // The number of groups that stay open in each base store.
+  uint64_t move_bytes_per_s = 64 << 20;
   /// A process that holds a read transaction longer is killed.
   uint64_t read_hold_max_ms = 3'600'000;
   /// A copy that has been failed this long is replaced; 0 disables that.

@@ -55,9 +55,7 @@ Status ServingState::Start() {
   checkpoint.bytes -= checkpoint.bytes * options_.az_index / (2 * azs);
   checkpointer_ = std::make_unique<Checkpointer>(seams_.loop, seams_.clock, MakeWorker(), *feeder_,
                                                  copies_.slots(), checkpoint);
-  checkpointer_->set_on_groups_changed([this](const CopySlot& slot) {
-    if (&slot == served_) PublishServedCopy();
-  });
+  checkpointer_->set_on_groups_changed([this](const CopySlot& slot) { OnGroupsChanged(slot); });
   growth_ = std::make_unique<GroupGrowth>(*checkpointer_, options_.group_bytes,
                                           callbacks_.request_group_changes);
   if (!options_.archive.directory.empty()) {
@@ -156,6 +154,10 @@ void ServingState::ChooseServedCopy() {
     PublishServedCopy();
     return;
   }
+}
+
+void ServingState::OnGroupsChanged(const CopySlot& slot) {
+  if (&slot == served_) PublishServedCopy();
 }
 
 void ServingState::MoveReadersOff(const CopySlot& slot) {

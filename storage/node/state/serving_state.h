@@ -70,6 +70,8 @@ class ServingState {
   void ChooseServedCopy();
   /// Sends readers to the other copy if they use `slot` and the other copy can serve them.
   void MoveReadersOff(const CopySlot& slot);
+  /// Makes readers reopen the base store of `slot` if they use it, after its groups have changed.
+  void OnGroupsChanged(const CopySlot& slot);
   /// Restarts the recent layer from a base store that is ahead of it, if no log continues from the
   /// layer's position. This happens after a base store has been rebuilt.
   void ResetRecentIfStranded();
