@@ -785,6 +785,81 @@ paths:
         "200": {$ref: "#/components/responses/Operation"}
         default: {$ref: "#/components/responses/Error"}
 
+  /v1/disks:
+    get:
+      tags: [monitoring]
+      operationId: listDisks
+      summary: List the mounts of all AZs
+      x-role: viewer
+      responses:
+        "200":
+          description: The mounts, by AZ.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, disks]
+                properties:
+                  ok: {type: boolean}
+                  disks:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        az: {type: string}
+                        path: {type: string}
+                        state: {type: string, enum: [ok, empty, missing, draining, drained, down]}
+                        reason: {type: string, description: "Explains a problem, or is empty."}
+                        holds_log: {type: boolean}
+                        copies: {type: array, items: {type: integer}, description: "The positions in the AZ, 0 or 1, of the copies that use the mount."}
+                        rebalancing: {type: boolean, description: Those copies may have protection groups to move.}
+                        groups: {type: integer}
+                        bytes: {type: integer, description: The size of the protection groups on the mount.}
+                        available_bytes: {type: integer}
+                        total_bytes: {type: integer}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [configuration]
+      operationId: addDisk
+      summary: Add a mount to an AZ and to the configuration file
+      description: Starts an operation of the kind `disk-add`, which ends when the protection groups are spread evenly again.
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [az, path]
+              properties:
+                az: {type: string}
+                path: {type: string, description: An absolute path.}
+      responses:
+        "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/disks/remove:
+    post:
+      tags: [configuration]
+      operationId: removeDisk
+      summary: Move the protection groups off a mount, and remove it
+      description: Starts an operation of the kind `disk-remove`. Its result lists in `other_clusters` the clusters that still use the disk.
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [az, path]
+              properties:
+                az: {type: string}
+                path: {type: string}
+                force: {type: boolean, default: false, description: "Gives up a mount that is missing, and rebuilds its copy."}
+      responses:
+        "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
   /v1/operations:
     get:
       tags: [monitoring]

@@ -21,6 +21,7 @@
 #include "cmd/sixfoldctl/recovery/cluster_commands.h"
 #include "cmd/sixfoldctl/recovery/operation_commands.h"
 #include "cmd/sixfoldctl/scaling_commands.h"
+#include "cmd/sixfoldctl/storage/disk_commands.h"
 #include "cmd/sixfoldctl/switch_copy.h"
 #include "cmd/sixfoldctl/table.h"
 #include "cmd/sixfoldctl/usage.h"
@@ -259,6 +260,7 @@ int main(int argc, char** argv) {
   control::BackupCommands backups(app);
   control::AccessCommands access(app);
   control::ClusterCommands clusters(app);
+  control::DiskCommands disks(app);
   control::OperationCommands operations(app);
   app.failure_message(control::UsageError);
   try {
@@ -280,6 +282,7 @@ int main(int argc, char** argv) {
   if (backups.parsed()) return backups.Run(*cluster, as_json);
   if (access.parsed()) return access.Run(*cluster, as_json);
   if (operations.parsed()) return operations.Run(*selected, as_json);
+  if (disks.parsed()) return disks.Run(*cluster, as_json);
   if (logs.parsed()) return logs.Run(*cluster, as_json);
   if (backtrack.parsed()) return backtrack.Run(*cluster, as_json);
   if (load.parsed()) return load.Run(*cluster, as_json);

@@ -10,6 +10,7 @@
 #include "core/control/api/native_api.h"
 #include "core/control/backtrack/backtracks.h"
 #include "core/control/backup/backup_service.h"
+#include "core/control/disks/disk_service.h"
 #include "core/control/failover/failover_coordinator.h"
 #include "core/control/health/health_events.h"
 #include "core/control/hosts/peer_hosts.h"
@@ -167,6 +168,8 @@ void ClusterControl::CreateControllers(const ControlOptions& options) {
       Reconfigurer::Dependencies{clock_, config_, data_dir_->state(), *sockets_, *supervisor_,
                                  *failover_, topology_->etcd()},
       options.config_path);
+  disks_ = std::make_unique<DiskService>(
+      DiskTask::Dependencies{loop_, config_, *storage_, *reconfigurer_}, *operations_);
   scaling_ = std::make_unique<ReaderScaling>(
       clock_, config_, supervisor_->instances(), failover_->election(), calls_,
       [this] { return storage_->UnreachableAzs(); },
@@ -197,6 +200,7 @@ void ClusterControl::CreateServices(const ControlOptions& options) {
   api_ = std::make_unique<NativeApi>(clock_, *service_, http_->tokens());
   api_->features().backtracks = backtracks_.get();
   api_->features().backup = backup_service_.get();
+  api_->features().disks = disks_.get();
   api_->features().operations = operations_.get();
   api_->features().backup_jobs = backup_jobs_.get();
 }
@@ -237,6 +241,7 @@ void ClusterControl::Poll() {
   reconfigurer_->Poll(now_ms);
   backup_monitor_->Poll(supervisor_->instances_started() && !volume_->in_progress(), now_ms);
   backup_service_->Poll(now_ms);
+  disks_->Poll(now_ms);
   if (supervisor_->instances_started()) scaling_->Poll(now_ms, topology_->store().is_leader());
   if (topology_->store().is_leader()) reconfigurer_->maintenance().Poll(now_ms);
 }

@@ -10,6 +10,7 @@
 //   hosts/        PeerHosts, TopologyPublisher, VolumeCreation, StorageDaemons
 //   failover/     FailoverCoordinator: the election of the writer, and reboots
 //   reconfigure/  Reconfigurer: configuration changes and the maintenance window
+//   disks/        DiskService: adds and removes disks
 //   scaling/      ReaderScaling: auto scaling of readers
 //   monitor/      Monitoring: load history and operating system metrics
 //   backtrack/    Backtracks: starts and follows backtracks
@@ -57,6 +58,7 @@ class ClusterService;
 class ClusterView;
 class ControlGroups;
 class DataDirectory;
+class DiskService;
 class EndpointSockets;
 class FailoverCoordinator;
 class HealthEvents;
@@ -139,6 +141,7 @@ class ClusterControl final : public ManagedCluster {
   std::unique_ptr<FailoverCoordinator> failover_;
   std::unique_ptr<Backtracks> backtracks_;
   std::unique_ptr<Reconfigurer> reconfigurer_;
+  std::unique_ptr<DiskService> disks_;
   std::unique_ptr<ReaderScaling> scaling_;
   std::unique_ptr<BackupMonitor> backup_monitor_;
   std::unique_ptr<BackupService> backup_service_;

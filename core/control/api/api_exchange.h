@@ -51,6 +51,7 @@ std::optional<std::string> QueryText(const Exchange& call, std::string_view key)
 std::span<const RouteHandler> BacktrackRoutes();
 std::span<const RouteHandler> ClusterRoutes();
 std::span<const RouteHandler> BackupRoutes();
+std::span<const RouteHandler> DiskRoutes();
 std::span<const RouteHandler> OperationRoutes();
 
 }  // namespace sixfold::control

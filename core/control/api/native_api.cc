@@ -422,7 +422,7 @@ constexpr RouteHandler kRoutes[] = {
 
 std::vector<RouteHandler> AllRoutes() {
   const std::span<const RouteHandler> tables[] = {
-      kRoutes, BacktrackRoutes(), BackupRoutes(), OperationRoutes(), ClusterRoutes(),
+      kRoutes, BacktrackRoutes(), BackupRoutes(), OperationRoutes(), ClusterRoutes(), DiskRoutes(),
   };
   std::vector<RouteHandler> routes;
   for (const auto table : tables) routes.insert(routes.end(), table.begin(), table.end());

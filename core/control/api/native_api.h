@@ -20,12 +20,14 @@ class BackupJobs;
 class ClusterLifecycle;
 class BackupService;
 class ClusterService;
+class DiskService;
 class Operations;
 
 /// Points to the services of the features that have routes of their own (api_exchange.h).
 struct ApiFeatures {
   Backtracks* backtracks = nullptr;
   BackupService* backup = nullptr;
+  DiskService* disks = nullptr;
   Operations* operations = nullptr;
   BackupJobs* backup_jobs = nullptr;
   ClusterLifecycle* lifecycle = nullptr;  // Null in a run-time cluster.

@@ -3,15 +3,32 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <span>
 
 namespace sixfold::control {
 namespace {
+
+std::vector<AzConfig> WithoutMounts(std::vector<AzConfig> azs) {
+  for (AzConfig& az : azs) az.mounts.clear();
+  return azs;
+}
+
+Status CompareMounts(const AzConfig& running, const AzConfig& wanted, ConfigChange* change) {
+  RETURN_IF_ERROR(CheckMountsWithLogsRemain(running, wanted));
+  for (const std::string& mount : running.mounts)
+    if (std::ranges::count(wanted.mounts, mount) == 0)
+      change->applied.push_back(fmt::format("mount {} removed from {}", mount, wanted.name));
+  for (const std::string& mount : wanted.mounts)
+    if (std::ranges::count(running.mounts, mount) == 0)
+      change->applied.push_back(fmt::format("mount {} added to {}", mount, wanted.name));
+  return OkStatus();
+}
 
 Status CheckImmutableKeys(const ClusterConfig& running, const ClusterConfig& wanted) {
   std::vector<std::string_view> changed;
   if (running.data_dir != wanted.data_dir) changed.push_back("data_dir");
   if (running.log_dir != wanted.log_dir) changed.push_back("log_dir");
-  if (running.azs != wanted.azs) changed.push_back("azs");
+  if (WithoutMounts(running.azs) != WithoutMounts(wanted.azs)) changed.push_back("azs");
   if (running.hosts != wanted.hosts) changed.push_back("hosts");
   if (running.tls != wanted.tls) changed.push_back("tls");
   if (running.etcd != wanted.etcd) changed.push_back("etcd");
@@ -167,9 +184,25 @@ Status CheckClusterEndpointRemains(const ClusterConfig& running, const ClusterCo
       last->name);
 }
 
+Status CheckMountsWithLogsRemain(const AzConfig& running, const AzConfig& wanted) {
+  const auto with_logs = [](const AzConfig& az) {
+    return std::span(az.mounts).first(std::min(az.mounts.size(), kMountsWithLogs));
+  };
+  if (std::ranges::equal(with_logs(running), with_logs(wanted))) return OkStatus();
+  return FailedPrecondition(
+      "the first two mounts in azs cannot be changed while the cluster is running, because they "
+      "hold the logs of AZ {0}. To exchange such a disk, run `sixfoldctl copy detach`, mount the "
+      "new disk at the same path, and run `sixfoldctl copy replace {0} PATH`. To use another path "
+      "or to add a second mount, stop sixfoldd, edit the configuration file, start sixfoldd, and "
+      "run the same `copy replace`",
+      running.name);
+}
+
 StatusOr<ConfigChange> CompareClusters(const ClusterConfig& running, const ClusterConfig& wanted) {
   RETURN_IF_ERROR(CheckImmutableKeys(running, wanted));
   ConfigChange change;
+  for (size_t i = 0; i < running.azs.size(); ++i)
+    RETURN_IF_ERROR(CompareMounts(running.azs[i], wanted.azs[i], &change));
   RETURN_IF_ERROR(CompareInstances(running, wanted, &change));
   CompareEndpoints(running, wanted, &change);
   CompareSettings(running, wanted, &change);

@@ -1,6 +1,7 @@
 // Compares the configuration of a running cluster with a new one. Instances and endpoints can be
 // added, removed and changed. Some settings and parameters take effect immediately, and others at
-// the next start of a process. The location of the data and the set of hosts cannot change.
+// the next start of a process. Data mounts can be added and removed. The location of the logs and
+// the set of hosts cannot change.
 #pragma once
 
 #include <optional>
@@ -51,6 +52,11 @@ std::string_view UnitOf(std::string_view metric);
 /// Returns FailedPrecondition if `running` has a cluster endpoint (one that routes to the writer)
 /// and `wanted` has none.
 Status CheckClusterEndpointRemains(const ClusterConfig& running, const ClusterConfig& wanted);
+
+/// The number of mounts at the start of an AZ's list that hold the logs of its copies.
+inline constexpr size_t kMountsWithLogs = 2;
+/// Returns FailedPrecondition, with a remedy, unless both have the same such mounts.
+Status CheckMountsWithLogsRemain(const AzConfig& running, const AzConfig& wanted);
 
 /// Returns the differences between two configurations. Returns FailedPrecondition, with a remedy,
 /// if one of them cannot be applied while the cluster is running.

@@ -163,7 +163,9 @@ void SetFields(const Fields& values, Fields* fields) {
   }
 }
 
-const char* NameKeyOf(std::string_view list) { return list == "endpoints" ? "name" : "id"; }
+const char* NameKeyOf(std::string_view list) {
+  return list == "endpoints" || list == "azs" ? "name" : "id";
+}
 
 /// Returns the entry with the given name, or a null node if there is none.
 YAML::Node FindEntry(const YAML::Node& list, const char* name_key, const std::string& name) {
@@ -431,6 +433,27 @@ StatusOr<std::string> EditedMapping(std::string_view text, const ConfigEdit& edi
   return edited;
 }
 
+/// Adds or removes one mount. The others keep their spelling, which may be a relative path.
+StatusOr<std::string> EditedMounts(std::string_view text, const ConfigEdit& edit) {
+  const YAML::Node root = YAML::Load(std::string(text));
+  const YAML::Node cluster = FindEntry(root["clusters"], "id", edit.cluster);
+  const YAML::Node az = cluster.IsNull() ? cluster : FindEntry(cluster["azs"], "name", edit.name);
+  if (az.IsNull()) return NotFound("there is no {} in azs", edit.name);
+  const std::string& path = edit.values.at(0).second;
+  std::vector<std::string> mounts;
+  for (const YAML::Node& mount : az["mounts"]) {
+    std::error_code error;
+    const auto absolute = std::filesystem::absolute(mount.Scalar(), error).lexically_normal();
+    if (absolute != path && absolute != path + "/") mounts.push_back(QuotedYaml(mount.Scalar()));
+  }
+  const bool adds = edit.action == ConfigEdit::Action::kAddMount;
+  if (adds == (mounts.size() < az["mounts"].size())) return std::string(text);
+  if (adds) mounts.push_back(QuotedYaml(path));
+  const std::string list = fmt::format("[{}]", fmt::join(mounts, ", "));
+  return EditedList(
+      text, {ConfigEdit::Action::kChange, edit.cluster, "azs", edit.name, {{"mounts", list}}});
+}
+
 /// Removes a prefix such as "instances[3]" from the key path `place` and returns its index.
 /// Returns nullopt if the path does not start with `list`.
 std::optional<size_t> TakeIndex(std::string_view list, std::string_view* place) {
@@ -482,6 +505,9 @@ Status RefusedEdit(const Status& refused, const ClusterConfig& cluster, const Co
 
 StatusOr<std::string> EditedConfig(std::string_view text, const ConfigEdit& edit) {
   try {
+    if (edit.action == ConfigEdit::Action::kAddMount ||
+        edit.action == ConfigEdit::Action::kRemoveMount)
+      return EditedMounts(text, edit);
     return edit.action == ConfigEdit::Action::kSetNames ? EditedMapping(text, edit)
                                                         : EditedList(text, edit);
   } catch (const YAML::Exception& error) {

@@ -22,7 +22,8 @@ namespace sixfold::control {
 
 /// Describes one edit of the configuration file.
 struct ConfigEdit {
-  enum class Action { kAdd, kChange, kRemove, kSetNames };
+  /// The last two change the AZ `name` in the list "azs". Their only value is an absolute path.
+  enum class Action { kAdd, kChange, kRemove, kSetNames, kAddMount, kRemoveMount };
 
   Action action = Action::kAdd;
   std::string cluster;  // The id of the cluster.

@@ -132,6 +132,8 @@ StatusOr<Reconfigurer::PreparedChange> Reconfigurer::PrepareChange(ClusterConfig
   if (supervisor_.stopping()) return Unavailable("the cluster is being stopped");
   PreparedChange prepared{text, std::move(wanted), {}};
   ASSIGN_OR_RETURN(prepared.change, CompareClusters(config_, prepared.wanted));
+  for (size_t i = 0; check_mounts_ && i < config_.azs.size(); ++i)
+    RETURN_IF_ERROR(check_mounts_(config_.azs[i], prepared.wanted.azs[i]));
   for (const std::string& id : prepared.change.removed_instances) {
     if (failover_.election().CanRemove(id)) continue;
     return FailedPrecondition(
@@ -166,6 +168,8 @@ void Reconfigurer::CommitChange(const PreparedChange& prepared, const ChangeCall
   for (const std::string& line : change.pending) log::Info("pending: {}", line);
   if (change.instance_settings) maintenance_.RecordOutdatedSettings();
   sockets_.Commit(prepared.wanted, *listeners);
+  for (size_t i = 0; i < config_.azs.size(); ++i)
+    config_.azs[i].mounts = prepared.wanted.azs[i].mounts;
   config_.endpoints = prepared.wanted.endpoints;
   config_.settings = prepared.wanted.settings;
   config_.instances = prepared.wanted.instances;

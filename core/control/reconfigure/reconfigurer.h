@@ -72,6 +72,10 @@ class Reconfigurer {
   /// Adds and removes readers to match those in etcd. Does nothing on a single host.
   void SyncScaledReaders(uint64_t now_ms);
 
+  /// Decides whether the mounts of an AZ may change from the first argument to the second.
+  using MountCheck = std::function<Status(const AzConfig& running, const AzConfig& wanted)>;
+  void set_check_mounts(MountCheck check) { check_mounts_ = std::move(check); }
+
   const std::string& config_path() const { return config_path_; }
   Maintenance& maintenance() { return maintenance_; }
 
@@ -112,6 +116,7 @@ class Reconfigurer {
   EtcdStore* const etcd_;
   const std::string config_path_;
 
+  MountCheck check_mounts_;
   InstanceParameters parameters_;
   Maintenance maintenance_;
   std::deque<ChangeRequest> edits_;  // Bounded by the number of API clients.

@@ -88,7 +88,7 @@ StatusOr<DataFormat> ReadDataFormat(const ClusterConfig& config) {
 Status ListCopyDirectories(const ClusterConfig& config, std::vector<std::string>* directories) {
   Status first_error;
   for (const AzConfig& az : config.azs) {
-    for (uint32_t n = 0; n < az.mounts.size() && config.IsLocal(az); ++n) {
+    for (uint32_t n = 0; n < std::min<size_t>(az.mounts.size(), 2) && config.IsLocal(az); ++n) {
       const fs::path parent = fs::path(config.CopyDir(az, n)).parent_path();
       std::error_code error;
       for (fs::directory_iterator at(parent, error), end; !error && at != end;

@@ -23,7 +23,25 @@ uint64_t NumberOf(const Json& json) {
   return 0;
 }
 
+DiskStatus ParseDiskStatus(const Json& json) {
+  return {.path = json.at("path"),
+          .state = json.at("state"),
+          .reason = json.at("reason"),
+          .holds_log = json.at("holds_log"),
+          .copies = json.at("copies"),
+          .settled = json.at("settled"),
+          .groups = NumberOf(json.at("groups")),
+          .bytes = NumberOf(json.at("bytes")),
+          .available_bytes = NumberOf(json.at("available_bytes")),
+          .total_bytes = NumberOf(json.at("total_bytes"))};
+}
+
 }  // namespace
+
+const DiskStatus* StorageStatus::FindDisk(const std::string& path) const {
+  const auto found = std::ranges::find(disks, path, &DiskStatus::path);
+  return found == disks.end() ? nullptr : &*found;
+}
 
 StatusOr<StorageStatus> ParseStorageStatus(std::string_view text) {
   const Json json = Json::parse(text, nullptr, /*allow_exceptions=*/false);
@@ -51,6 +69,10 @@ StatusOr<StorageStatus> ParseStorageStatus(std::string_view text) {
     status.backpressure_ms = json.value("backpressure_ms", uint64_t{0});
     status.apply_error = json.value("apply_error", "");
     status.warnings = json.value("warnings", std::vector<std::string>());
+    status.moved_bytes = json.value("moved_bytes", uint64_t{0});
+    status.moved_groups = json.value("moved_groups", uint64_t{0});
+    for (const Json& entry : json.value("disks", Json::array()))
+      status.disks.push_back(ParseDiskStatus(entry));
     for (const Json& entry : json.at("copies")) {
       CopyStatus copy;
       copy.id = NumberOf(entry.at("id"));

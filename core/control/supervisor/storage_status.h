@@ -33,6 +33,23 @@ struct CopyStatus {
   uint64_t private_bytes = 0;  // The rest of its base store.
 };
 
+/// Holds the status of one mount.
+struct DiskStatus {
+  std::string path;
+  std::string state;   // "ok", "empty", "missing", "draining" or "drained".
+  std::string reason;  // Explains a problem.
+  bool holds_log = false;
+  std::vector<uint32_t> copies;  // The numbers, 0 or 1, of the AZ's copies that use it.
+  bool settled = true;           // Those copies have no protection group to move.
+  uint64_t groups = 0;
+  uint64_t bytes = 0;  // The size of those groups.
+  uint64_t available_bytes = 0;
+  uint64_t total_bytes = 0;
+
+  /// Returns true if no protection group is on the mount or on its way there.
+  bool IsUnused() const { return state != "missing" && settled && groups == 0; }
+};
+
 /// Holds the status of one AZ's storage daemon.
 struct StorageStatus {
   std::string az;
@@ -61,6 +78,12 @@ struct StorageStatus {
   uint64_t write_quorum = 4;  // Under that record; 3 if all other copies were declared lost.
   std::vector<std::string> warnings;
   std::vector<CopyStatus> copies;
+  std::vector<DiskStatus> disks;
+  uint64_t moved_bytes = 0;  // Copied or verified by moves since the daemon started.
+  uint64_t moved_groups = 0;
+
+  /// Returns the mount at `path`, or null.
+  const DiskStatus* FindDisk(const std::string& path) const;
 };
 /// Parses a daemon's reply to `status`. Returns Unavailable if the reply is an error, and
 /// InvalidArgument if it is malformed.

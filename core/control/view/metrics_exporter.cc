@@ -125,6 +125,7 @@ std::string MetricsExporter::Format(const Replies& replies) const {
   if (view_.backtrack()) AddBacktrackMetrics(*view_.backtrack(), &text);
   AddVolumeMetrics(&text);
   AddBackupMetrics(view_.DescribeBackup(), &text);
+  AddDiskMetrics(&text);
   for (const EndpointMetric& metric : kEndpointMetrics) {
     if (!replies.proxy.is_object() || !replies.proxy.contains("endpoints")) break;
     text.Begin(metric.name, metric.help);
@@ -256,6 +257,35 @@ void MetricsExporter::AddVolumeMetrics(MetricsText* text) const {
       }
     }
   }
+}
+
+void MetricsExporter::AddDiskMetrics(MetricsText* text) const {
+  const auto each_az = [&](std::string_view name, std::string_view help, const auto& add) {
+    text->Begin(name, help);
+    for (size_t i = 0; i < config_.azs.size(); ++i)
+      if (const auto& last = storage_.monitor().last(i)) add(config_.azs[i].name, *last);
+  };
+  const auto each_mount = [&](std::string_view name, std::string_view help, const auto& value) {
+    each_az(name, help, [&](const std::string& az, const StorageStatus& status) {
+      for (const DiskStatus& disk : status.disks)
+        text->Add({{"az", az}, {"path", disk.path}}, static_cast<double>(std::invoke(value, disk)));
+    });
+  };
+  each_mount(
+      "sixfold_mount_up", "1 if the mount is present, and 0 if it is missing or empty.",
+      [](const DiskStatus& disk) { return disk.state != "missing" && disk.state != "empty"; });
+  each_mount("sixfold_mount_groups", "Number of protection groups on the mount.",
+             &DiskStatus::groups);
+  each_mount("sixfold_mount_data_bytes", "Size of the protection groups on the mount.",
+             &DiskStatus::bytes);
+  each_az("sixfold_moved_groups_total", "Number of protection groups moved between mounts.",
+          [&](const std::string& az, const StorageStatus& status) {
+            text->Add({{"az", az}}, static_cast<double>(status.moved_groups));
+          });
+  each_az("sixfold_moved_bytes_total", "Bytes that moves of protection groups copied or verified.",
+          [&](const std::string& az, const StorageStatus& status) {
+            text->Add({{"az", az}}, static_cast<double>(status.moved_bytes));
+          });
 }
 
 void MetricsExporter::AddProcessMetrics(MetricsText* text) const {

@@ -38,6 +38,7 @@ class MetricsExporter {
   void AddReplicaLagRange(MetricsText* text) const;
   void AddVolumeMetrics(MetricsText* text) const;
   /// Adds the CPU time and memory of this host's processes. Each host exports only its own.
+  void AddDiskMetrics(MetricsText* text) const;
   void AddProcessMetrics(MetricsText* text) const;
   void AddOsMetrics(MetricsText* text) const;
 

@@ -1,0 +1,88 @@
+#include "cmd/sixfoldctl/storage/disk_commands.h"
+
+#include <filesystem>
+#include <nlohmann/json.hpp>
+
+#include "cmd/sixfoldctl/apply_config.h"
+#include "cmd/sixfoldctl/outcome.h"
+#include "cmd/sixfoldctl/recovery/follow_operation.h"
+#include "cmd/sixfoldctl/table.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kListDisksTimeoutMs = 10'000;
+
+std::string DiskSizeText(uint64_t bytes) {
+  const double mib = static_cast<double>(bytes) / (1 << 20);
+  return mib < 1024 ? fmt::format("{:.1f} MiB", mib) : fmt::format("{:.1f} GiB", mib / 1024);
+}
+
+int PrintDisks(const ClusterConfig& cluster, bool as_json) {
+  const auto response = SendApiRequest(cluster, "GET", "/v1/disks", "", kListDisksTimeoutMs);
+  if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+  const auto json = nlohmann::ordered_json::parse(*response);
+  if (as_json) return ReportSuccess(as_json, json, "");
+  std::vector<std::vector<std::string>> rows{
+      {"AZ", "PATH", "STATE", "DIRECTORY", "LOG", "GROUPS", "DATA", "FREE"}};
+  std::string reasons;
+  for (const auto& disk : json.at("disks")) {
+    std::vector<std::string> copies;
+    for (const int number : disk.at("copies")) copies.push_back(fmt::format("copy-{}", number));
+    rows.push_back({disk.at("az"), disk.at("path"), disk.at("state"),
+                    copies.empty() ? "-" : fmt::format("{}", fmt::join(copies, ",")),
+                    disk.at("holds_log") ? "yes" : "no", disk.at("groups").dump(),
+                    DiskSizeText(disk.at("bytes")), DiskSizeText(disk.at("available_bytes"))});
+    const std::string reason = disk.at("reason");
+    if (!reason.empty()) reasons += fmt::format("{}: {}\n", rows.back()[1], reason);
+  }
+  PrintTable(rows);
+  fmt::print("{}", reasons);
+  return 0;
+}
+
+std::string DescribeDiskResult(const std::string& text) {
+  const auto result = nlohmann::json::parse(text);
+  const std::string az = result.at("az"), path = result.at("path");
+  if (result.contains("groups")) {
+    return fmt::format("added {} to AZ {}; protection groups on it: {}", path, az,
+                       result.at("groups").dump());
+  }
+  const std::vector<std::string> others = result.at("other_clusters");
+  if (others.empty()) return fmt::format("removed {} from AZ {}", path, az);
+  return fmt::format(
+      "removed {0} from AZ {1}. Do not unmount the disk yet: these clusters still use it: {2}. "
+      "Delete each, or run: sixfoldctl --cluster ID disk remove {1} {0}/clusters/ID",
+      path, az, fmt::join(others, ", "));
+}
+
+}  // namespace
+
+DiskCommands::DiskCommands(CLI::App& app)
+    : disk_(app.add_subcommand("disk", "List, add or remove the disks of an AZ")),
+      list_(disk_->add_subcommand("list", "List the disks and the data on each")),
+      add_(disk_->add_subcommand("add", "Add a disk and move protection groups to it")),
+      remove_(disk_->add_subcommand("remove", "Move the protection groups off a disk and remove it")) {
+  disk_->require_subcommand(1);
+  for (CLI::App* const command : {add_, remove_}) {
+    command->add_option("az", az_, "Name of the AZ")->required();
+    command->add_option("path", path_, "Directory at which the disk is mounted")->required();
+    AddNoWaitFlag(*command, no_wait_);
+  }
+  remove_->add_flag("--force", force_, "Give up a disk that is lost, and rebuild its copy");
+}
+
+int DiskCommands::Run(const ClusterConfig& cluster, bool as_json) const {
+  if (list_->parsed()) return PrintDisks(cluster, as_json);
+  if (path_.empty()) return ReportFailure("the path of the disk is empty");
+  std::string path = std::filesystem::absolute(path_).lexically_normal();
+  if (path.size() > 1 && path.ends_with('/')) path.pop_back();
+  nlohmann::json body = {{"az", az_}, {"path", path}};
+  if (force_) body["force"] = true;
+  return RunOperation(cluster,
+                      {"POST", add_->parsed() ? "/v1/disks" : "/v1/disks/remove",
+                       body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)},
+                      {as_json, no_wait_}, DescribeDiskResult);
+}
+
+}  // namespace sixfold::control

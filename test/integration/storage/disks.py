@@ -1,0 +1,146 @@
+"""Tests AZs with more than two mounts: `sixfoldctl disk`, rebalancing, draining and lost disks."""
+import json
+import pathlib
+import shutil
+import unittest
+
+import yaml
+
+from lib.cluster import eventually
+from lib.copies import all_copies_equal
+from lib.test_case import IntegrationTest, slow
+from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason
+
+ROWS = 3000
+SETTINGS = {"group_bytes": 1 << 20, "checkpoint_interval_ms": 200, "open_groups_max": 4}
+
+
+def fill(cluster):
+    """Loads rows, and waits until they are split into several protection groups."""
+    cluster.query("CREATE DATABASE d")
+    cluster.query("CREATE TABLE d.t (id INT PRIMARY KEY, n INT, text VARCHAR(1000))")
+    cluster.query("INSERT INTO d.t VALUES " + ", ".join(f"({n}, 0, REPEAT('x', 1000))" for n in range(ROWS)), timeout_s=60)
+    eventually(lambda: sum(each["groups"] for each in disks(cluster) if each["az"] == "az-a") >= 10, 90, "five protection groups")
+
+
+def disks(cluster):
+    return json.loads(cluster.ctl("disk", "list", "--json").stdout)["disks"]
+
+
+def disk(cluster, path):
+    return next((each for each in disks(cluster) if each["path"] == str(path)), None)
+
+
+def new_disk(cluster, name):
+    path = cluster.directory / name
+    path.mkdir()
+    return str(path)
+
+
+def mounts_in_file(cluster):
+    return yaml.safe_load(cluster.config_path.read_text())["clusters"][0]["azs"][0]["mounts"]
+
+
+def states(cluster):
+    return [each["state"] for each in cluster.status()["copies"]]
+
+
+class Disks(IntegrationTest):
+    def check_rows(self, cluster, total):
+        self.assertEqual(list(cluster.query("SELECT COUNT(*), SUM(n) FROM d.t", timeout_s=60)[0]), [ROWS, total])
+        eventually(lambda: all_copies_equal(cluster), 90, "six equal copies")
+
+    def test_a_disk_is_added_and_removed_while_rows_change(self):
+        with self.cluster(settings={**SETTINGS, "move_bytes_per_s": 1 << 20}) as cluster:
+            fill(cluster)
+            path = new_disk(cluster, "third")
+            self.assertIn("added", cluster.ctl("disk", "add", "az-a", path).stdout)
+            self.assertGreater(disk(cluster, path)["groups"], 0)
+            self.assertIn(path, mounts_in_file(cluster))
+            self.assertIn(f'sixfold_mount_up{{cluster="{cluster.id}",az="az-a",path="{path}"}} 1', cluster.api_text("GET", "/metrics")[1])
+
+            # A cancelled removal leaves the disk in use.
+            started = json.loads(cluster.ctl("disk", "remove", "az-a", path, "--no-wait", "--json").stdout)
+            eventually(lambda: disk(cluster, path)["state"] == "draining", 20, "the drain to start")
+            cluster.ctl("operation", "cancel", started["id"])
+            self.assertEqual(disk(cluster, path)["state"], "ok")
+
+            # The next one survives crashes of sixfoldd and of the storage daemon.
+            (pathlib.Path(path) / "clusters/other/sixfold-other").mkdir(parents=True)
+            started = json.loads(cluster.ctl("disk", "remove", "az-a", path, "--no-wait", "--json").stdout)
+            eventually(lambda: disk(cluster, path)["state"] == "draining", 20, "the drain to start")
+            cluster.kill("az-a")
+            cluster.kill_daemon()
+            cluster.start(60)
+            updates = 0
+
+            def update_until_removed():
+                nonlocal updates
+                cluster.query("UPDATE d.t SET n = n + 1 WHERE id % 100 = 0", timeout_s=60)
+                updates += ROWS // 100
+                return disk(cluster, path) is None
+            eventually(update_until_removed, 90, "the removal")
+            done = json.loads(cluster.ctl("operation", "wait", started["id"], "--json").stdout)
+            self.assertEqual(done["result"]["other_clusters"], ["other"])
+            self.assertNotIn(path, mounts_in_file(cluster))
+            self.assertEqual([entry.name for entry in pathlib.Path(path).iterdir()], ["clusters"])
+            self.check_rows(cluster, updates)
+
+    def test_mounts_are_changed_with_apply_and_bad_changes_are_refused(self):
+        with self.cluster(settings=SETTINGS) as cluster:
+            fill(cluster)
+            log_disk = mounts_in_file(cluster)[0]
+            for arguments, message in ((("add", "az-x", "/x"), "no AZ az-x"),
+                                       (("add", "az-a", str(cluster.directory / "absent")), "mount the disk there first"),
+                                       (("add", "az-b", log_disk), "not already used as a mount"),
+                                       (("remove", "az-a", "/x"), "has no mount /x"),
+                                       (("remove", "az-a", log_disk), "copy replace")):
+                refused = cluster.ctl("disk", *arguments, check=False)
+                self.assertEqual(refused.returncode, 1)
+                self.assertIn(message, refused.stderr)
+
+            path = new_disk(cluster, "third")
+            cluster.rewrite(lambda config: config["azs"][0]["mounts"].append(path))
+            cluster.ctl("apply")
+            eventually(lambda: (disk(cluster, path) or {}).get("groups"), 60, "groups on the new disk")
+            cluster.rewrite(lambda config: config["azs"][0]["mounts"].remove(path))
+            self.assertIn("still holds data", cluster.ctl("apply", check=False).stderr)
+            self.check_rows(cluster, 0)
+
+    @slow
+    def test_a_lost_disk_stops_one_copy_and_is_replaced_or_removed(self):
+        with self.cluster(settings=SETTINGS, mounts=4) as cluster:
+            cluster.allow_error("was taken offline")
+            cluster.allow_error("failed: the label of mount")
+            fill(cluster)
+            third, fourth = mounts_in_file(cluster)[2:]
+            self.assertEqual([disk(cluster, path)["copies"] for path in (third, fourth)], [[0], [1]])
+            for number, path in enumerate((third, fourth)):
+                eventually(lambda: disk(cluster, path)["groups"] > 0, 60, "groups on the disk")
+                shutil.move(path, path + ".lost")
+                pathlib.Path(path).mkdir()
+                expected = ["failed" if n == number else "ok" for n in range(6)]
+                eventually(lambda: states(cluster) == expected, 30, "one failed copy")
+                cluster.query("UPDATE d.t SET n = n + 1 WHERE id = 1", timeout_s=60)
+                self.assertEqual(disk(cluster, path)["state"], "missing")
+                self.assertIn("If its disk is not mounted", cluster.ctl("disk", "remove", "az-a", path, check=False).stderr)
+                self.assertEqual(list(pathlib.Path(path).iterdir()), [])
+                cluster.ctl(*(("copy", "replace", "az-a", path) if number == 0 else ("disk", "remove", "az-a", path, "--force")))
+                self.check_rows(cluster, number + 1)
+            self.assertGreater(disk(cluster, third)["groups"], 0)
+            self.assertNotIn(fourth, mounts_in_file(cluster))
+
+
+class DisksOnThreeHosts(IntegrationTest):
+    @slow
+    def test_a_disk_is_changed_on_its_own_host_first(self):
+        if reason := three_hosts_skip_reason():
+            raise unittest.SkipTest(reason)
+        with ThreeHosts(self.build) as cluster:
+            own, other = cluster.hosts["host-a"], cluster.hosts["host-b"]
+            path = new_disk(cluster, "third")
+            for command, state in (("add", "ok"), ("remove", None)):
+                self.assertIn("is on host host-a", other.ctl("disk", command, "az-a", path, check=False).stderr)
+                own.ctl("disk", command, "az-a", path)
+                eventually(lambda: (disk(other, path) or {}).get("state") == state, 20, "the other host to see the change")
+                other.ctl("disk", command, "az-a", path)
