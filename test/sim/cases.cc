@@ -8,6 +8,7 @@
 #include "test/sim/clone_tree.h"
 #include "test/sim/disaster.h"
 #include "test/sim/window_cases.h"
+#include "test/sim/striping_cases.h"
 
 namespace sixfold::sim {
 
@@ -666,6 +667,8 @@ constexpr std::array kCases = {
     Case{"files-missing", SplitAndCheckpointOften, LoseEachKindOfFile},
     Case{"log-missing", CheckpointRarelyAndWatchDisks, LoseTheLogOfTheLastCommits},
     Case{"full-disks", FillTheRecentLayerQuickly, FillOneDiskInTwoAzs},
+    Case{"crashes-during-moves", UseDataMounts, CrashDuringMoves, Canary::kMoveMissesCheckpoint},
+    Case{"data-mount-lost", UseDataMounts, LoseADataMount},
 };
 
 }  // namespace

@@ -375,7 +375,12 @@ void Harness::CompareBaseStores(Lsn lsn) {
   uint64_t first = 0;
   for (size_t i = 0; i < 2 * kHosts; ++i) {
     const std::string directory = cluster_->CopyDirectoryOf(i / 2, i % 2) + "/base";
-    auto base = storage::BaseStore::Open({.directory = directory, .volume = cluster_->volume()});
+    const storage::NodeOptions node = cluster_->NodeOptionsOf(i / 2);
+    const storage::DataMounts mounts({node.cluster_id, node.az, node.mounts});
+    auto base = storage::BaseStore::Open(
+        {.directory = directory,
+         .volume = cluster_->volume(),
+         .mounts = mounts.MountsOfCopy(i % 2, node.copy_directories[i % 2])});
     if (!base.ok()) return cluster_->oracle().Fail(ToString(base.status()));
     const auto hash = (*base)->RangeHash(lsn);
     if (!hash.ok()) return cluster_->oracle().Fail(ToString(hash.status()));

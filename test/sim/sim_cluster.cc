@@ -71,6 +71,7 @@ SimCluster::SimCluster(SimWorld& world, const ClusterOptions& options, const std
     if (options.one_machine) hosts_[n]->machine.boot_ns = hosts_[0]->machine.boot_ns;
     hosts_[n]->drives = std::make_unique<SimDrives>(world);
     for (size_t copy = 0; copy < 2; ++copy) hosts_[n]->drives->AddMount(MountOf(n, copy));
+    for (size_t i = 0; i < options.data_mounts; ++i) hosts_[n]->drives->AddMount(MountOf(n, 2 + i));
     if (options.watches_disks) hosts_[n]->drives->SupportReserves();
   }
   if (options.watches_disks)
@@ -129,6 +130,9 @@ storage::NodeOptions SimCluster::NodeOptionsOf(size_t host) const {
   options.shared_memory.recent_bytes = options_.recent_bytes;
   options.shared_memory.memory_share_bytes = options_.memory_share_bytes;
   options.group_bytes = options_.group_bytes;
+  for (size_t i = 0; i < options_.data_mounts; ++i) options.mounts.push_back(MountOf(host, 2 + i));
+  options.open_groups_max = options_.volume.open_groups_max;
+  options.move_bytes_per_s = options_.move_bytes_per_s;
   return options;
 }
 

@@ -33,7 +33,9 @@ struct ClusterOptions {
   uint64_t recent_bytes = 4 << 20;
   uint64_t memory_share_bytes = uint64_t{1} << 30;  // Each AZ's share of /dev/shm.
   uint64_t group_bytes = 1 << 20;
-  storage::VolumeOptions volume;  // The writer's timeouts and batch sizes.
+  size_t data_mounts = 0;  // The mounts of each AZ beyond the first two.
+  uint64_t move_bytes_per_s = 1 << 20;
+  storage::VolumeOptions volume;  // The writer's timeouts and batch sizes, and open_groups_max.
   WorkloadOptions workload;
   size_t lanes = 4;
   bool archives = false;

@@ -58,7 +58,8 @@ bool SimInstance::EnsureReader() {
   for (size_t n = 0; cluster_.options().one_machine && n < kHosts; ++n) {
     if (n != host_) azs.push_back(cluster_.SharedMemoryOf(n));
   }
-  auto reader = storage::MappedVolumeReader::OpenAzs(azs, process_.clock());
+  auto reader = storage::MappedVolumeReader::OpenAzs(azs, process_.clock(),
+                                                     cluster_.options().volume.open_groups_max);
   if (!reader.ok()) return false;
   reader_ = std::move(*reader);
   return true;
