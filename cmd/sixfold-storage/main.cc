@@ -19,6 +19,7 @@
 #include "core/base/unique_fd.h"
 #include "core/base/version.h"
 #include "core/config/cluster_config.h"
+#include "core/config/runtime_mounts.h"
 #include "storage/lmdb/map_guard.h"
 #include "storage/node/storage_node.h"
 
@@ -77,6 +78,11 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
                                    CopiesOnFileSystemOf(cluster, az->mounts[1 % az->mounts.size()])};
   // A run-time cluster has its mounts inside those of the cluster that manages it.
   options.borrows_disks = az->mounts.front().ends_with("/clusters/" + cluster.id);
+                                   CopiesOnFileSystemOf(cluster, az->mounts.back())};
+  options.borrows_disks = az->mounts.front().ends_with(RuntimeClusterSuffix(cluster.id));
+  options.mount_of_clone = [source = cluster.id](const std::string& mount, const std::string& id) {
+    return InheritedMount(mount, source, id);
+  };
   for (const AzConfig& other : cluster.azs) {
     if (&other == az) {
       options.az_index = static_cast<uint32_t>(&other - cluster.azs.data());

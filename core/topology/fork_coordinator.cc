@@ -21,10 +21,11 @@ bool IsTransientForkError(const Status& status) {
 
 }  // namespace
 
-ForkCoordinator::ForkCoordinator(TaskLoop& loop, const Clock& clock, std::vector<Az> azs, Send send,
-                                 Done done)
+ForkCoordinator::ForkCoordinator(TaskLoop& loop, const Clock& clock, ForkTarget target,
+                                 std::vector<Az> azs, Send send, Done done)
     : loop_(loop),
       clock_(clock),
+      target_(std::move(target)),
       send_(std::move(send)),
       done_(std::move(done)),
       retry_until_ms_(clock.MonotonicMillis() + kForkRetryForMs),
@@ -46,7 +47,7 @@ void ForkCoordinator::RunStep(ForkStep step, uint64_t timeout_ms, void (ForkCoor
     if (!az.prepared) continue;
     ++*unanswered_;
     RecordReply(az, DeadlineExceeded("no reply within {} s", timeout_ms / 1'000));
-    send_(i, EncodeForkRequest({step, attempt_, az.target, result_.point}), timeout_ms,
+    send_(i, EncodeForkRequest({step, attempt_, target_, result_.point}), timeout_ms,
           [this, &az, end_step, weak = std::weak_ptr(unanswered_)](const auto& text) {
             if (weak.expired()) return;
             RecordReply(az, text);

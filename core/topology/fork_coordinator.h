@@ -47,14 +47,14 @@ class ForkCoordinator {
 
   struct Az {
     std::string name;
-    ForkTarget target;
     /// The AZ may hold a copy of the clone. Set it if an earlier coordinator may have run.
     bool may_hold_copy = false;
   };
 
   /// Starts the fork in a later round of the loop. `done` may destroy the coordinator. After an
   /// error, an unreachable AZ may still hold files of the clone.
-  ForkCoordinator(TaskLoop& loop, const Clock& clock, std::vector<Az> azs, Send send, Done done);
+  ForkCoordinator(TaskLoop& loop, const Clock& clock, ForkTarget target, std::vector<Az> azs,
+                  Send send, Done done);
 
   /// Returns the running step.
   ForkStep step() const { return step_; }
@@ -79,6 +79,7 @@ class ForkCoordinator {
 
   TaskLoop& loop_;
   const Clock& clock_;
+  const ForkTarget target_;
   const Send send_;
   Done done_;
   std::vector<Participant> participants_;

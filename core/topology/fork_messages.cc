@@ -30,8 +30,6 @@ std::string EncodeForkRequest(const ForkRequest& request) {
                           {"attempt", request.attempt},
                           {"cluster", request.target.cluster_id},
                           {"volume_id", request.target.volume.ToString()},
-                          {"parent_mounts", request.target.parent_mounts},
-                          {"mounts", request.target.mounts},
                           {"point", ForkPointJson(request.point)}});
 }
 
@@ -43,14 +41,12 @@ StatusOr<ForkRequest> ParseForkRequest(std::string_view text) try {
   const auto volume = Uuid::Parse(json.at("volume_id").get<std::string>());
   if (!volume.has_value()) return InvalidArgument("fork: volume_id is not a UUID");
   const auto cluster = json.at("cluster").get<std::string>();
-  if (cluster.empty() || cluster.find('/') != std::string::npos)
+  if (cluster.empty() || cluster.find_first_of("/.") != std::string::npos)
     return InvalidArgument("fork: \"{}\" is not a cluster ID", cluster);
-  return ForkRequest{
-      .step = static_cast<ForkStep>(step - kForkStepNames.begin()),
-      .attempt = json.at("attempt").get<uint64_t>(),
-      .target = {cluster, *volume, json.at("parent_mounts").get<std::vector<std::string>>(),
-                 json.at("mounts").get<std::vector<std::string>>()},
-      .point = ForkPointFrom(json.at("point"))};
+  return ForkRequest{.step = static_cast<ForkStep>(step - kForkStepNames.begin()),
+                     .attempt = json.at("attempt").get<uint64_t>(),
+                     .target = {cluster, *volume},
+                     .point = ForkPointFrom(json.at("point"))};
 } catch (const nlohmann::json::exception& error) {
   return InvalidArgument("fork: malformed request: {}", error.what());
 }

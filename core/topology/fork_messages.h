@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "core/base/ids.h"
 #include "core/base/status.h"
@@ -13,12 +12,10 @@
 
 namespace sixfold::topology {
 
-/// The clone, as one storage daemon needs to know it.
+/// Identifies the clone.
 struct ForkTarget {
   std::string cluster_id;
   Uuid volume;
-  std::vector<std::string> parent_mounts;  // All mounts of the AZ, in their configured order.
-  std::vector<std::string> mounts;         // The clone's mount on the file system of each.
 };
 
 /// The place in the parent's log at which the clone branches off.

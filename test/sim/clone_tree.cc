@@ -48,15 +48,9 @@ void CallForker(Harness& parent, size_t host, const std::string& command,
   });
 }
 
-std::vector<ForkCoordinator::Az> ForkAzs(SimCluster& parent, SimCluster& clone, bool resumed) {
+std::vector<ForkCoordinator::Az> ForkAzs(SimCluster& parent, bool resumed) {
   std::vector<ForkCoordinator::Az> azs;
-  for (size_t n = 0; n < kHosts; ++n) {
-    const storage::NodeOptions options = clone.NodeOptionsOf(n);
-    azs.push_back(
-        {options.az,
-         {options.cluster_id, clone.volume(), parent.NodeOptionsOf(n).mounts, options.mounts},
-         resumed});
-  }
+  for (size_t n = 0; n < kHosts; ++n) azs.push_back({parent.host(n).machine.name, resumed});
   return azs;
 }
 
@@ -74,9 +68,11 @@ StatusOr<topology::ForkResult> CloneTree::Fork(Harness& parent, Harness& clone,
   for (int run = 0; run <= restarts; ++run) {
     SimProcess process(world, parent.cluster().host(0).machine, "sixfoldd");
     result.reset();
-    const ForkCoordinator coordinator(process.loop(), process.clock(),
-                                      ForkAzs(parent.cluster(), clone.cluster(), run > 0), send,
-                                      [&](auto outcome) { result = std::move(outcome); });
+    const ForkCoordinator coordinator(
+        process.loop(), process.clock(),
+        {clone.cluster().NodeOptionsOf(0).cluster_id, clone.cluster().volume()},
+        ForkAzs(parent.cluster(), run > 0), send,
+        [&](auto outcome) { result = std::move(outcome); });
     const uint64_t run_ns = run < restarts ? world.Between(1, 400) * kMs : kCloneTimeoutNs;
     world.RunUntil(world.now_ns() + run_ns,
                    [&] { return result.has_value() || HasFailed(parent); });
@@ -88,6 +84,7 @@ Harness* CloneTree::Clone(Harness& parent, const Disturbance& disturb, int resta
   if (HasFailed(parent)) return nullptr;
   Harness& clone = root_.AddCluster();
   SimCluster &from = parent.cluster(), &to = clone.cluster();
+  from.set_clone(to);
   // The parent's daemons write the clone's superblocks and logs.
   for (size_t i = 0; i < 2 * kHosts; ++i) {
     from.host(i / 2).drives->AddMount(to.MountOf(i / 2, i % 2));
@@ -118,6 +115,7 @@ void CloneTree::AwaitCommits(Harness& cluster, uint64_t commits) {
   if (HasFailed(cluster)) return;
   cluster.WaitUntil(kCloneTimeoutNs, "no writer committed",
                     [&] { return oracle.durable() >= wanted || HasFailed(cluster); });
+  if (!frozen_.empty()) CheckFrozenLayers();
   HasFailed(cluster);
 }
 

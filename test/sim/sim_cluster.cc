@@ -120,6 +120,9 @@ storage::NodeOptions SimCluster::NodeOptionsOf(size_t host) const {
   for (size_t other = 0; other < kHosts; ++other) {
     if (other != host) options.peers.push_back(AddressOf(other));
   }
+  options.mount_of_clone = [this](const std::string& mount, const std::string&) {
+    return clone_root_ + mount.substr(root_.size());
+  };
   options.volume = volume_;
   options.records_log_extent = options_.watches_disks;
   options.log = options_.log;

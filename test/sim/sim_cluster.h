@@ -214,6 +214,8 @@ class SimCluster {
   Oracle& oracle() { return oracle_; }
   Host& host(size_t n) { return *hosts_[n]; }
   const ClusterOptions& options() const { return options_; }
+  /// Names the cluster whose mounts receive the next clone.
+  void set_clone(const SimCluster& clone) { clone_root_ = clone.root_; }
   const std::string& root() const { return root_; }
   const Uuid& volume() const { return volume_; }
   /// Returns the instances of all hosts.
@@ -243,6 +245,7 @@ class SimCluster {
   SimWorld& world_;
   ClusterOptions options_;
   std::string root_;
+  std::string clone_root_;
   Uuid volume_;
   SimWires wires_;
   Oracle oracle_;

@@ -111,18 +111,19 @@ ClusterCommands::ClusterCommands(CLI::App& app)
       start_(cluster_->add_subcommand("start", "Start a stopped run-time cluster")),
       modify_(cluster_->add_subcommand("modify", "Turn deletion protection on or off")),
       delete_(cluster_->add_subcommand("delete", "Delete a run-time cluster and its data")),
-      restore_(app.add_subcommand("restore", "Create a new cluster from a backup")) {
+      restore_(app.add_subcommand("restore", "Create a new cluster from a backup")),
+      clone_(app.add_subcommand("clone", "Create a new cluster that shares this one's data")) {
   cluster_->require_subcommand(1);
-  for (CLI::App* const command : {create_, restore_})
+  for (CLI::App* const command : {create_, restore_, clone_})
     command->add_option("id", id_, "ID of the new cluster")->required();
   for (CLI::App* const command : {stop_, start_, modify_, delete_})
     command->add_option("id", id_, "Cluster ID, as shown by `cluster list`")->required();
   AddRestoreOptions();
   delete_->add_option("--final-snapshot", snapshot_, "Take a snapshot with this name first");
   delete_->add_flag("--skip-final-snapshot", skip_final_snapshot_, "Take no final snapshot");
-  for (CLI::App* const command : {create_, restore_, modify_})
+  for (CLI::App* const command : {create_, restore_, clone_, modify_})
     AddDeletionProtectionFlags(*command, deletion_protection_);
-  for (CLI::App* const command : {create_, restore_, stop_, start_, delete_})
+  for (CLI::App* const command : {create_, restore_, clone_, stop_, start_, delete_})
     AddNoWaitFlag(*command, no_wait_);
 }
 
@@ -141,7 +142,7 @@ void ClusterCommands::AddRestoreOptions() {
 int ClusterCommands::Run(const SelectedCluster& selected, bool as_json) const {
   const ClusterConfig& owner = selected.owner;
   if (list_->parsed()) return PrintClusters(owner, as_json);
-  if (create_->parsed() || restore_->parsed()) return Create(selected, as_json);
+  if (create_->parsed() || restore_->parsed() || clone_->parsed()) return Create(selected, as_json);
   if (id_.empty() || id_.find_first_of(" /?#%\r\n") != std::string::npos)
     return ReportFailure(fmt::format("invalid cluster ID \"{}\"", id_));
   if (modify_->parsed()) return Modify(owner, as_json);
@@ -159,8 +160,9 @@ int ClusterCommands::Run(const SelectedCluster& selected, bool as_json) const {
 int ClusterCommands::Create(const SelectedCluster& selected, bool as_json) const {
   Json body{{"id", id_}, {"source", selected.cluster.id}};
   if (deletion_protection_) body["deletion_protection"] = *deletion_protection_;
-  if (create_->parsed())
-    return RunOperation(selected.owner, {"POST", "/v1/clusters", BodyText(body)},
+  if (!restore_->parsed())
+    return RunOperation(selected.owner,
+                        {"POST", clone_->parsed() ? "/v1/clones" : "/v1/clusters", BodyText(body)},
                         {as_json, no_wait_}, AvailableClusterText);
   if (restore_->count("--snapshot") + restore_->count("--time") + latest_ != 1)
     return ReportFailure("specify exactly one of --snapshot NAME, --time TIMESTAMP and --latest");

@@ -1,4 +1,4 @@
-// `sixfoldctl cluster` and `sixfoldctl restore`: manage the clusters that are created at run time.
+// `sixfoldctl cluster`, `restore` and `clone`: manage the clusters that are created at run time.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -19,7 +19,7 @@ class ClusterCommands {
  public:
   explicit ClusterCommands(CLI::App& app);
 
-  bool parsed() const { return cluster_->parsed() || restore_->parsed(); }
+  bool parsed() const { return cluster_->parsed() || restore_->parsed() || clone_->parsed(); }
   /// Runs the command that was parsed and returns the exit status.
   int Run(const SelectedCluster& selected, bool as_json) const;
 
@@ -37,6 +37,7 @@ class ClusterCommands {
   CLI::App* const modify_;
   CLI::App* const delete_;
   CLI::App* const restore_;
+  CLI::App* const clone_;
   std::string id_;
   std::optional<bool> deletion_protection_;
   std::string snapshot_;

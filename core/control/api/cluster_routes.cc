@@ -1,8 +1,9 @@
-// The routes that create, restore, stop, start and delete run-time clusters.
+// The routes that create, restore, clone, stop, start and delete run-time clusters.
 #include "core/control/api/cluster_routes.h"
 
 #include "core/base/utc_time.h"
 #include "core/control/api/api_exchange.h"
+#include "core/control/lifecycle/cloned_volume.h"
 
 namespace sixfold::control {
 namespace {
@@ -36,6 +37,11 @@ void RestoreCluster(Exchange& call) {
   }
   if (ClusterLifecycle* const lifecycle = LifecycleOrError(call))
     lifecycle->Restore(NewClusterOf(call), point, OperationReply(call));
+}
+
+void CloneCluster(Exchange& call) {
+  if (ClusterLifecycle* const lifecycle = LifecycleOrError(call))
+    StartClone(*lifecycle, NewClusterOf(call), OperationReply(call));
 }
 
 void StopRuntimeCluster(Exchange& call) {
@@ -73,6 +79,7 @@ constexpr RouteHandler kClusterRoutes[] = {
     {{ApiRole::kAdmin, "POST", "/v1/clusters/*/stop"}, StopRuntimeCluster},
     {{ApiRole::kAdmin, "POST", "/v1/clusters/*/start"}, StartRuntimeCluster},
     {{ApiRole::kAdmin, "POST", "/v1/restore"}, RestoreCluster},
+    {{ApiRole::kAdmin, "POST", "/v1/clones"}, CloneCluster},
 };
 
 }  // namespace

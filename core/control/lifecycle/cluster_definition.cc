@@ -4,6 +4,7 @@
 
 #include <filesystem>
 
+#include "core/config/runtime_mounts.h"
 #include "core/control/lifecycle/cluster_directories.h"
 #include "core/control/reconfigure/scaled_readers.h"
 

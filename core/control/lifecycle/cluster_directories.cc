@@ -10,14 +10,13 @@
 #include "core/base/disk/private_files.h"
 #include "core/base/disk/replace_file.h"
 #include "core/base/disk/shared_memory_directories.h"
+#include "core/config/runtime_mounts.h"
 #include "core/control/state/control_state.h"
 #include "core/control/state/preflight.h"
 #include "core/topology/instance_status.h"
 
 namespace sixfold::control {
 namespace {
-
-std::string ClusterSuffix(const std::string& id) { return "/clusters/" + id; }
 
 std::vector<std::filesystem::path> CopyParentsOf(const ClusterConfig& cluster) {
   std::vector<std::filesystem::path> directories;
@@ -48,17 +47,11 @@ Status RemoveDurably(const std::filesystem::path& path) {
 }  // namespace
 
 std::string RuntimeDataDir(const ClusterConfig& owner, const std::string& id) {
-  return owner.data_dir + ClusterSuffix(id);
+  return owner.data_dir + RuntimeClusterSuffix(id);
 }
 
 std::string RuntimeConfigFile(const ClusterConfig& owner, const std::string& id) {
   return RuntimeDataDir(owner, id) + "/sixfold.yaml";
-}
-
-std::string InheritedMount(std::string mount, const std::string& source_id, const std::string& id) {
-  const std::string suffix = ClusterSuffix(source_id);
-  if (mount.ends_with(suffix)) mount.resize(mount.size() - suffix.size());
-  return mount + ClusterSuffix(id);
 }
 
 StatusOr<Config> LoadRuntimeConfig(const ClusterConfig& owner, const std::string& id,
@@ -120,7 +113,7 @@ Status RemoveCopyDirectories(const ClusterConfig& cluster) {
   for (const std::filesystem::path& directory : CopyParentsOf(cluster)) {
     first_error.Update(RemoveDurably(directory));
     const std::string mount = directory.parent_path();
-    if (mount.ends_with(ClusterSuffix(cluster.id))) ::rmdir(mount.c_str());
+    if (mount.ends_with(RuntimeClusterSuffix(cluster.id))) ::rmdir(mount.c_str());
   }
   return first_error;
 }

@@ -23,9 +23,6 @@ namespace sixfold::control {
 
 std::string RuntimeDataDir(const ClusterConfig& owner, const std::string& id);
 std::string RuntimeConfigFile(const ClusterConfig& owner, const std::string& id);
-/// Returns the mount of a new cluster that corresponds to a mount of its source. The two are on the
-/// same file system.
-std::string InheritedMount(std::string mount, const std::string& source_id, const std::string& id);
 
 /// Reads the configuration file of a run-time cluster. Its only cluster has the owner's host
 /// selected. Returns NotFound if there is no file, and FailedPrecondition by invariant 3.

@@ -8,6 +8,7 @@
 #include "core/base/disk/file_system.h"
 #include "core/base/random.h"
 #include "core/base/uuid.h"
+#include "core/control/lifecycle/cloned_volume.h"
 #include "core/control/lifecycle/cluster_directories.h"
 #include "core/control/lifecycle/cluster_summary.h"
 #include "core/control/lifecycle/create_cluster_task.h"
@@ -71,6 +72,7 @@ ClusterLifecycle::ClusterLifecycle(RuntimeClusters& clusters, Operations& operat
       short_jobs_(clusters.loop()) {
   AddOrigin({kEmptyOrigin, "create_cluster"});
   AddOrigin(RestoredVolumeOrigin(clusters.loop(), clusters.program_dir()));
+  AddOrigin(ClonedVolumeOrigin(clusters));
   operations_.Register(kStopClusterKind, [this](OperationContext& context) {
     return std::make_unique<SwitchClusterTask>(clusters_, context, ClusterState::kStopped);
   });

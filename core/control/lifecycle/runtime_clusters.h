@@ -47,6 +47,8 @@ class RuntimeClusters {
 
   EventLoop& loop() const { return dependencies_.loop; }
   const Clock& clock() const { return dependencies_.clock; }
+  /// Returns the time at which this sixfoldd created the object.
+  int64_t started_us() const { return started_us_; }
   const std::string& program_dir() const { return dependencies_.program_dir; }
   const ClusterConfig& owner() const { return owner_.config(); }
   ClusterCatalog& catalog() const { return *catalog_; }
@@ -62,6 +64,7 @@ class RuntimeClusters {
   const std::unique_ptr<ClusterCatalog> catalog_;
   std::map<std::string, VolumeOrigin> origins_;  // By name.
   const ClusterReconciler::Dependencies dependencies_;
+  const int64_t started_us_ = dependencies_.clock.WallMicros();
   std::map<std::string, std::unique_ptr<ClusterReconciler>> reconcilers_;  // By cluster ID.
   std::map<std::string, std::string> removal_warnings_;                    // By volume.
   bool stopping_ = false;

@@ -10,15 +10,6 @@ namespace {
 
 constexpr uint64_t kCloneStartBytes = 16 << 20;  // Its reserve, first log segments and checkpoints.
 
-Status CheckCloneMounts(const NodeOptions& options, const topology::ForkTarget& target) {
-  const auto is_absolute = [](const std::string& mount) { return mount.starts_with('/'); };
-  if (target.mounts.empty() || target.mounts.size() != target.parent_mounts.size() ||
-      !std::ranges::all_of(target.mounts, is_absolute) ||
-      target.parent_mounts.front() != options.mounts.front())
-    return InvalidArgument("the clone needs a mount for each mount of {}", options.az);
-  return OkStatus();
-}
-
 }  // namespace
 
 StatusOr<CloneCopy> CloneCopy::Of(Disk& disk, const NodeOptions& options, const CopySlot& parent,
@@ -40,37 +31,60 @@ StatusOr<CloneCopy> CloneCopy::Of(Disk& disk, const NodeOptions& options, const 
   if (clone.directory_ == options.copy_directories[parent.number])
     return InvalidArgument("a clone needs directories of its own");
   return clone;
+CloneCopy::CloneCopy(Disk& disk, const NodeOptions& options, const CopySet& copies,
+                     const CopySlot& parent, const topology::ForkTarget& target)
+    : disk_(&disk),
+      options_(&options),
+      number_(parent.number),
+      parent_{options.cluster_id, options.az, options.mounts, copies.volume()},
+      layout_{target.cluster_id, options.az, {}, target.volume} {
+  own_mounts_.push_back(number_ % parent_.mounts.size());
+  for (const std::string& mount : parent_.mounts)
+    layout_.mounts.push_back(options.mount_of_clone(mount, target.cluster_id));
+  directory_ = fmt::format("{}/copy-{}", ClusterDirectory(own_mounts_.front()), number_);
 }
 
-Status CloneCopy::CheckMount() const {
-  ASSIGN_OR_RETURN(const bool exists, disk_->Exists(cluster_directory_));
-  if (!exists) return NotFound("{} does not exist", cluster_directory_);
-  ASSIGN_OR_RETURN(const DiskSpace space, disk_->Space(parent_directory_));
+std::string CloneCopy::ClusterDirectory(size_t mount) const {
+  return fmt::format("{}/sixfold-{}", layout_.mounts[mount], layout_.cluster_id);
+}
+
+Status CloneCopy::CheckMounts() const {
+  for (const size_t mount : own_mounts_) {
+    ASSIGN_OR_RETURN(const bool exists, disk_->Exists(ClusterDirectory(mount)));
+    if (!exists) return NotFound("{} does not exist", ClusterDirectory(mount));
+  }
+  const std::string& log_directory = options_->copy_directories[number_];
+  ASSIGN_OR_RETURN(const DiskSpace space, disk_->Space(log_directory));
   const uint64_t needed = options_->copies_on_file_system[number_] *
                           (SpaceLeftToOwner(options_->log.segment_bytes) + kCloneStartBytes);
   if (space.available_bytes >= needed) return OkStatus();
   return ResourceExhausted(
       "the disk of {} has {} MiB free, but a clone needs {} MiB; free some space or enlarge the "
       "disk",
-      parent_directory_, space.available_bytes >> 20, needed >> 20);
+      log_directory, space.available_bytes >> 20, needed >> 20);
 }
 
 Status CloneCopy::CreateDirectories() const {
   RETURN_IF_ERROR(CheckMount());
   RETURN_IF_ERROR(data_mounts_->StoreLabels(number_));
+  RETURN_IF_ERROR(CheckMounts());
   return disk_->MakeDirectories(directory_);
 }
 
+StatusOr<BaseOptions> CloneCopy::PrepareMounts() const {
+  return BaseOptions{.directory = directory_ + "/base", .volume = layout_.volume};
+}
+
 Status CloneCopy::Seed(const Lineage& lineage) const {
-  ASSIGN_OR_RETURN(const bool exists, disk_->Exists(base_.directory));
-  if (!exists) return Aborted("{} has been removed", base_.directory);
-  return SeedCopy(*disk_, directory_, {base_.volume, cluster_id_, options_->az},
+  ASSIGN_OR_RETURN(const bool exists, disk_->Exists(directory_ + "/base"));
+  if (!exists) return Aborted("{} has been removed", directory_);
+  return SeedCopy(*disk_, directory_, {layout_.volume, layout_.cluster_id, layout_.az},
                   CopyId(2 * options_->az_index + number_ + 1), lineage);
 }
 
 Status CloneCopy::Remove(const Uuid& parent) const {
   const auto found = CopyHost::Peek(*disk_, directory_);
-  if (found.ok() && (found->lineage.parent != parent || found->cluster_id != cluster_id_ ||
+  if (found.ok() && (found->lineage.parent != parent || found->cluster_id != layout_.cluster_id ||
                      found->promised != found->lineage.fork_epoch + 1)) {
     return FailedPrecondition("{} already holds a copy of cluster {}; choose another cluster ID",
                               directory_, found->cluster_id);

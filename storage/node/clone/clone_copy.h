@@ -1,5 +1,5 @@
 // The copy of a clone that shares its files with one copy of this AZ. It has the same number, and
-// is on the same disks. Must be used only on the home thread, except for base_options().
+// is on the same disks. Must be used only on the home thread, except for PrepareMounts().
 #pragma once
 
 #include <string>
@@ -9,6 +9,7 @@
 #include "storage/node/disk/copy_slot.h"
 #include "storage/node/state/data_mounts.h"
 #include "storage/node/state/node_options.h"
+#include "storage/node/state/copy_set.h"
 
 namespace sixfold::storage {
 
@@ -18,13 +19,19 @@ class CloneCopy {
   /// if `target` lacks one of the mounts. `disk` and `options` must outlive the result.
   static StatusOr<CloneCopy> Of(Disk& disk, const NodeOptions& options, const CopySlot& parent,
                                 const topology::ForkTarget& target);
+  /// Describes the clone's counterpart of `parent`, without touching a disk. `disk` and `options`
+  /// must outlive this object.
+  CloneCopy(Disk& disk, const NodeOptions& options, const CopySet& copies, const CopySlot& parent,
+            const topology::ForkTarget& target);
 
-  const BaseOptions& base_options() const { return base_; }
   /// Returns ResourceExhausted if the disk has too little free space for the clone to run, and
-  /// NotFound if sixfoldd has not created the clone's directory on the mount or has removed it.
-  Status CheckMount() const;
-  /// Creates the directories of the copy, if CheckMount() succeeds.
+  /// NotFound if sixfoldd has not created the clone's directory on a mount or has removed it.
+  Status CheckMounts() const;
+  /// Creates the directories of the copy, if CheckMounts() succeeds.
   Status CreateDirectories() const;
+  /// Gives the clone's data mounts the labels of the parent's, and returns the options of its base
+  /// store. Blocks.
+  StatusOr<BaseOptions> PrepareMounts() const;
   /// Adds the log and the superblock to the cloned base store, which makes it a copy.
   Status Seed(const Lineage& lineage) const;
   /// Removes whatever a fork of the volume `parent` has left. Returns FailedPrecondition, and
@@ -32,14 +39,21 @@ class CloneCopy {
   Status Remove(const Uuid& parent) const;
 
  private:
-  CloneCopy(Disk& disk, const NodeOptions& options) : disk_(&disk), options_(&options) {}
+  struct AzLayout {
+    std::string cluster_id;
+    std::string az;
+    std::vector<std::string> mounts;
+    Uuid volume;
+  };
+
+  std::string ClusterDirectory(size_t mount) const;
 
   Disk* disk_;
   const NodeOptions* options_;
-  uint32_t number_ = 0;  // The index in its AZ, 0 or 1.
-  std::string cluster_id_;
-  std::string parent_directory_;
-  std::string cluster_directory_;
+  uint32_t number_;  // The index in its AZ, 0 or 1.
+  AzLayout parent_;
+  AzLayout layout_;
+  std::vector<size_t> own_mounts_;  // The indexes of the copy's mounts. The first holds its log.
   std::string directory_;
   std::optional<DataMounts> data_mounts_;
   BaseOptions base_;

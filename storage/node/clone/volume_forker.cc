@@ -23,11 +23,12 @@ Status BacktrackInProgress() {
   return FailedPrecondition("a backtrack is in progress; create the clone after it has finished");
 }
 
-Status CloneUnlessBacktracking(BaseStore& base, const BaseOptions& clone) {
+Status CloneUnlessBacktracking(BaseStore& base, const CloneCopy& clone) {
   std::string marker;
   ASSIGN_OR_RETURN(const bool backtracking, base.GetNewest(kBacktrackMarkerKey, &marker));
   if (backtracking) return BacktrackInProgress();
-  return CloneBase(base, clone);
+  ASSIGN_OR_RETURN(const BaseOptions options, clone.PrepareMounts());
+  return CloneBase(base, options);
 }
 
 }  // namespace
@@ -66,8 +67,11 @@ void VolumeForker::Handle(const ForkRequest& request, Done done) {
 
 /// Ends an earlier attempt for the same clone, and removes what it has left.
 Status VolumeForker::Reset(const ForkRequest& request) {
-  if (request.target.volume.IsNil() || request.target.volume == copies_.volume())
-    return InvalidArgument("a clone needs a volume ID of its own");
+  if (!options_.mount_of_clone)
+    return FailedPrecondition("this storage daemon cannot create clones");
+  if (request.target.volume.IsNil() || request.target.volume == copies_.volume() ||
+      options_.mount_of_clone(options_.mounts[0], request.target.cluster_id) == options_.mounts[0])
+    return InvalidArgument("a clone needs a cluster ID and a volume ID of its own");
   if (request.target.volume == newest_.target.volume && request.attempt < newest_.attempt)
     return Aborted("a later attempt has begun");
   if (attempt_.has_value()) {
@@ -78,8 +82,7 @@ Status VolumeForker::Reset(const ForkRequest& request) {
   }
   newest_ = request;
   for (const auto& slot : copies_.slots()) {
-    ASSIGN_OR_RETURN(const CloneCopy clone,
-                     CloneCopy::Of(seams_.disk, options_, *slot, request.target));
+    const CloneCopy clone(seams_.disk, options_, copies_, *slot, request.target);
     const Status removed = clone.Remove(copies_.volume());
     // The disk of a copy that is offline may have failed. It is not seeded in any case.
     if (slot->online() || absl::IsFailedPrecondition(removed)) RETURN_IF_ERROR(removed);
@@ -95,9 +98,8 @@ StatusOr<ForkReply> VolumeForker::Prepare(const ForkRequest& request) {
   reply.point.lsn = limit;
   for (const auto& slot : copies_.slots()) {
     if (!slot->serves()) continue;
-    ASSIGN_OR_RETURN(const CloneCopy clone,
-                     CloneCopy::Of(seams_.disk, options_, *slot, request.target));
-    const Status usable = clone.CheckMount();
+    const CloneCopy clone(seams_.disk, options_, copies_, *slot, request.target);
+    const Status usable = clone.CheckMounts();
     if (absl::IsResourceExhausted(usable)) return usable;
     if (!usable.ok()) continue;
     ++reply.copies;
@@ -154,8 +156,9 @@ void VolumeForker::CloneBaseStores() {
   attempt_->stage = Stage::kCloning;
   auto parts = std::make_shared<std::vector<Part>>();
   for (const auto& slot : copies_.slots()) {
-    auto clone = CloneCopy::Of(seams_.disk, options_, *slot, attempt_->request.target);
-    const Status created = clone.ok() ? clone->CreateDirectories() : clone.status();
+    StatusOr<CloneCopy> clone =
+        CloneCopy(seams_.disk, options_, copies_, *slot, attempt_->request.target);
+    const Status created = clone->CreateDirectories();
     if (!created.ok()) {
       clone = created;
     } else if (!slot->serves()) {
@@ -170,8 +173,7 @@ void VolumeForker::CloneBaseStores() {
       [parts] {
         for (Part& part : *parts) {
           if (!part.clone.ok()) continue;
-          const Status cloned =
-              CloneUnlessBacktracking(*part.slot->base, part.clone->base_options());
+          const Status cloned = CloneUnlessBacktracking(*part.slot->base, *part.clone);
           if (!cloned.ok()) part.clone = cloned;
         }
       },
@@ -193,8 +195,7 @@ StatusOr<ForkReply> VolumeForker::SeedCopies(const std::vector<Part>& parts) {
     reply.warning = fmt::format("copy {} in {} was not cloned: {}", part.slot->id(), options_.az,
                                 MessageOf(seeded));
     log::Warning("{}; the clone {} rebuilds that copy", reply.warning, target.cluster_id);
-    ASSIGN_OR_RETURN(const CloneCopy clone,
-                     CloneCopy::Of(seams_.disk, options_, *part.slot, target));
+    const CloneCopy clone(seams_.disk, options_, copies_, *part.slot, target);
     if (part.slot->online()) RETURN_IF_ERROR(clone.Remove(copies_.volume()));
   }
   log::Info("forked {} copies at LSN {} for the clone {}", reply.copies, point.lsn,

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -32,6 +33,8 @@ struct NodeOptions {
   std::array<uint32_t, 2> copies_on_file_system = {1, 1};
   /// The mounts are on another cluster's disks, whose last free space is left to that cluster.
   bool borrows_disks = false;
+  /// Returns the mount of the clone `id` on the file system of one of this AZ's mounts.
+  std::function<std::string(const std::string& mount, const std::string& id)> mount_of_clone;
   std::vector<std::string> peers;  // The addresses of the daemons of the other AZs.
   bool create = false;             // Formats empty mounts as the initial copies of `volume`.
   Uuid volume;                     // If this is nil, the superblocks determine the volume.
