@@ -14,7 +14,7 @@ namespace {
 /// Deletes at once the unneeded objects of timelines that no backup process maintains.
 Status CollectNow(const JobContext& job, const std::string& path) {
   RETURN_IF_ERROR(job.progress("deleting objects", 0, 0));
-  return GarbageCollector(job.store, path).Collect(job.clock.WallMicros(), 0).status();
+  return GarbageCollector(job.store, job.clock, path).Collect(0).status();
 }
 
 }  // namespace
@@ -49,7 +49,8 @@ StatusOr<Json> CreateSnapshotJob(const JobContext& job) {
   ASSIGN_OR_RETURN(const Head head, volume->WaitForBackup(job.store, reached, job.progress));
   ASSIGN_OR_RETURN(snapshot.point, LatestPoint(job.store, head));
   snapshot.point.time_us = std::max(snapshot.point.time_us, survey.time_us);
-  ASSIGN_OR_RETURN(const Snapshot created, CreateSnapshot(job.store, snapshot));
+  ASSIGN_OR_RETURN(const Snapshot created,
+                   CreateSnapshotOfRetainedPoint(job.store, job.clock, NewHoldName(), snapshot));
   return SnapshotJson(created);
 }
 

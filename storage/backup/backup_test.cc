@@ -283,16 +283,29 @@ TEST_F(BackupTest, RestoresDespiteALateListingAndADamagedHead) {
   EXPECT_EQ(*RestoreTo(time_us_), (Rows{{"a", "3"}}));
 }
 
+/// A clock that the test sets.
+struct SteppedClock final : Clock {
+  uint64_t MonotonicNanos() const override { return monotonic_ms * 1'000'000; }
+  int64_t WallMicros() const override { return wall_us; }
+
+  uint64_t monotonic_ms = 100;
+  int64_t wall_us = 100;
+};
+
 TEST_F(BackupTest, CollectsObjectsOnlyAfterThePeriodAndTheGraceHaveEnded) {
   const RecoveryPoint early = StoreTwoExports();
-  GarbageCollector collector(store_, "demo/");
-  EXPECT_EQ(collector.Collect(100, 10)->pending_bytes, 0u);
+  SteppedClock clock;
+  GarbageCollector collector(store_, clock, "demo/");
+  EXPECT_EQ(collector.Collect(10)->pending_bytes, 0u);
   head_.earliest_us = head_.last_manifest.time_us;
   StoreHead();
-  EXPECT_GT(collector.Collect(100, 10)->pending_bytes, 0u);
-  EXPECT_TRUE(collector.Collect(109, 10).ok());
+  EXPECT_GT(collector.Collect(10)->pending_bytes, 0u);
+  clock.monotonic_ms += 9;
+  clock.wall_us += 1'000'000'000;  // This must not end the grace period.
+  EXPECT_TRUE(collector.Collect(10).ok());
   EXPECT_EQ(*Restore(store_, early), (Rows{{"a", "1"}}));
-  EXPECT_EQ(collector.Collect(110, 10)->pending_bytes, 0u);
+  clock.monotonic_ms += 1;
+  EXPECT_EQ(collector.Collect(10)->pending_bytes, 0u);
   EXPECT_TRUE(absl::IsDataLoss(Restore(store_, early).status()));
   EXPECT_EQ(*RestoreTo(time_us_), (Rows{{"a", "3"}}));
 }
@@ -304,24 +317,39 @@ TEST_F(BackupTest, ASnapshotOutlivesItsTimelineAndCanBeCopied) {
   EXPECT_TRUE(
       absl::IsAlreadyExists(CreateSnapshot(store_, {.name = "early", .token = "u"}).status()));
   store_.objects.erase(head_.timeline.head_name());
-  ASSERT_TRUE(GarbageCollector(store_, "demo/").Collect(100, 0).ok());
+  ASSERT_TRUE(GarbageCollector(store_, SystemClock(), "demo/").Collect(0).ok());
   MapStore other;
   ASSERT_TRUE(
       CopyObjects(store_, other, LoadSnapshot(store_, "early")->point, IgnoreProgress).ok());
   EXPECT_EQ(*Restore(other, snapshot.point), (Rows{{"a", "1"}}));
 
   store_.objects["snapshots/early"] = "damaged";
-  EXPECT_TRUE(absl::IsDataLoss(GarbageCollector(store_, "demo/").Collect(100, 0).status()));
+  EXPECT_TRUE(
+      absl::IsDataLoss(GarbageCollector(store_, SystemClock(), "demo/").Collect(0).status()));
   store_.objects.erase("snapshots/early");
-  ASSERT_TRUE(GarbageCollector(store_, "demo/").Collect(100, 0).ok());
+  ASSERT_TRUE(GarbageCollector(store_, SystemClock(), "demo/").Collect(0).ok());
   EXPECT_TRUE(store_.objects.empty());
+}
+
+TEST_F(BackupTest, NoSnapshotIsCreatedOfAPointThatHasExpired) {
+  const RecoveryPoint early = StoreTwoExports();
+  const auto create = [&](const std::string& name) {
+    return CreateSnapshotOfRetainedPoint(store_, SteppedClock(), "job",
+                                         {.name = name, .point = early});
+  };
+  EXPECT_TRUE(create("retained").ok());
+  head_.earliest_us = head_.last_manifest.time_us;
+  StoreHead();
+  EXPECT_TRUE(absl::IsUnavailable(create("expired").status()));
+  EXPECT_TRUE(absl::IsNotFound(LoadSnapshot(store_, "expired").status()));
 }
 
 TEST_F(BackupTest, RetentionGivesUpTheOldestExportWhenSpaceIsLow) {
   StoreTwoExports();
   BackupOptions options{.cluster_id = "demo", .retention_us = 1'000};
   SpaceLimitedStore limited(store_, options);
-  Retention retention(options, limited, head_.timeline.volume);
+  const SteppedClock clock;
+  Retention retention(clock, options, limited, head_.timeline.volume);
   EXPECT_LT(retention.Run(&head_, time_us_)->earliest_us, head_.earliest_us);
   options.limit_bytes = 100;
   const RetentionResult result = *retention.Run(&head_, time_us_);

@@ -81,7 +81,7 @@ Lsn LogRetention::SlowestRetainedMember(const CopySlot& slot) {
 }
 
 Lsn LogRetention::RetainedForBackup(const CopySlot& slot) {
-  if (!has_backup_) return kMaxLsn;
+  if (!has_backup_ || SIM_BROKEN(kBackupLogReleased)) return kMaxLsn;
   const SegmentLog& log = slot.host->log();
   BackupPin& pin = backup_pins_[slot.number];
   if (!pin.position.has_value()) pin.position = log.start();

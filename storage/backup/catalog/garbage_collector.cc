@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/sim_hooks.h"
 #include "storage/backup/catalog/recovery_points.h"
 #include "storage/backup/catalog/snapshot_store.h"
 
@@ -75,7 +76,8 @@ StatusOr<std::vector<cloud::ObjectInfo>> FindUnneeded(ObjectStore& store,
   ASSIGN_OR_RETURN(const auto head, LoadHead(store, timeline));
   if (head) RETURN_IF_ERROR(needed.AddPeriod(*head));
   for (const Snapshot& root : roots) {
-    if (root.point.timeline == timeline) RETURN_IF_ERROR(needed.AddPoint(root.point));
+    if (root.point.timeline == timeline && !SIM_BROKEN(kSnapshotExpires))
+      RETURN_IF_ERROR(needed.AddPoint(root.point));
   }
   std::vector<cloud::ObjectInfo> unneeded;
   const size_t prefix_bytes = timeline.prefix().size();
@@ -106,7 +108,8 @@ StatusOr<std::vector<Snapshot>> GarbageCollector::LoadRoots(int64_t now_us) {
   return roots.snapshots;
 }
 
-StatusOr<CollectionResult> GarbageCollector::Collect(int64_t now_us, int64_t grace_us) {
+StatusOr<CollectionResult> GarbageCollector::Collect(uint64_t grace_ms) {
+  const uint64_t started_ms = clock_.MonotonicMillis();
   CollectionResult result;
   std::map<TimelineId, std::vector<cloud::ObjectInfo>> timelines;
   ASSIGN_OR_RETURN(auto objects, store_.List(kVolumesPrefix + path_));
@@ -116,23 +119,25 @@ StatusOr<CollectionResult> GarbageCollector::Collect(int64_t now_us, int64_t gra
     if (timeline && object.name.starts_with(timeline->prefix()))
       timelines[*timeline].push_back(std::move(object));
   }
-  ASSIGN_OR_RETURN(const auto roots, LoadRoots(now_us));
-  std::map<std::string, int64_t> still_unneeded;
+  ASSIGN_OR_RETURN(const auto roots, LoadRoots(clock_.WallMicros()));
+  std::map<std::string, uint64_t> still_unneeded;
   for (const auto& [timeline, listed] : timelines) {
     ASSIGN_OR_RETURN(const auto unneeded, FindUnneeded(store_, timeline, listed, roots));
     for (const cloud::ObjectInfo& object : unneeded) {
-      const auto found = unneeded_since_us_.find(object.name);
-      const int64_t since_us = found == unneeded_since_us_.end() ? now_us : found->second;
-      if (now_us - since_us >= grace_us) {
+      // The grace period starts after the head was read, and ends before the roots were listed.
+      const auto found = unneeded_since_ms_.find(object.name);
+      const uint64_t since_ms =
+          found == unneeded_since_ms_.end() ? clock_.MonotonicMillis() : found->second;
+      if (grace_ms == 0 || started_ms >= since_ms + grace_ms) {
         RETURN_IF_ERROR(store_.Delete(object.name));
         result.stored_bytes -= object.bytes;
       } else {
-        still_unneeded[object.name] = since_us;
+        still_unneeded[object.name] = since_ms;
         result.pending_bytes += object.bytes;
       }
     }
   }
-  unneeded_since_us_ = std::move(still_unneeded);
+  unneeded_since_ms_ = std::move(still_unneeded);
   return result;
 }
 

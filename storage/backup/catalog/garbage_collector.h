@@ -13,6 +13,7 @@
 #include <map>
 #include <string>
 
+#include "core/base/clock.h"
 #include "storage/backup/catalog/timeline_index.h"
 
 namespace sixfold::storage::backup {
@@ -24,21 +25,24 @@ struct CollectionResult {
 
 class GarbageCollector {
  public:
-  /// Collects the timelines whose paths start with `path`, which must end with "/". `store` must
-  /// outlive the collector.
-  GarbageCollector(ObjectStore& store, std::string path) : store_(store), path_(std::move(path)) {}
+  /// Collects the timelines whose paths start with `path`, which must end with "/". The references
+  /// must outlive the collector.
+  GarbageCollector(ObjectStore& store, const Clock& clock, std::string path)
+      : store_(store), clock_(clock), path_(std::move(path)) {}
 
   /// Runs one pass. With a grace period of zero, it deletes all unneeded objects at once, which is
   /// safe only for timelines that are no longer being written.
-  StatusOr<CollectionResult> Collect(int64_t now_us, int64_t grace_us);
+  StatusOr<CollectionResult> Collect(uint64_t grace_ms);
 
  private:
   /// Returns the snapshots and the unexpired holds, and deletes the expired holds.
   StatusOr<std::vector<Snapshot>> LoadRoots(int64_t now_us);
 
   ObjectStore& store_;
+  const Clock& clock_;
   const std::string path_;
-  std::map<std::string, int64_t> unneeded_since_us_;
+  /// These are monotonic times, so that a step of the wall clock cannot end a grace period.
+  std::map<std::string, uint64_t> unneeded_since_ms_;
 };
 
 }  // namespace sixfold::storage::backup

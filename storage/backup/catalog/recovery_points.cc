@@ -107,13 +107,21 @@ StatusOr<std::optional<Head>> LoadHead(ObjectStore& store, const TimelineId& tim
   return std::optional(*std::move(head));
 }
 
-StatusOr<std::vector<Head>> LoadHeads(ObjectStore& store, const std::string& path) {
+StatusOr<std::vector<TimelineId>> ListTimelines(ObjectStore& store, const std::string& path) {
   ASSIGN_OR_RETURN(const auto objects, store.List(kHeadsPrefix + path));
-  std::vector<Head> heads;
+  std::vector<TimelineId> timelines;
   for (const cloud::ObjectInfo& object : objects) {
     const auto timeline = TimelineId::Parse(object.name.substr(std::strlen(kHeadsPrefix)));
-    if (!timeline || timeline->head_name() != object.name) continue;
-    ASSIGN_OR_RETURN(auto head, LoadHead(store, *timeline));
+    if (timeline && timeline->head_name() == object.name) timelines.push_back(*timeline);
+  }
+  return timelines;
+}
+
+StatusOr<std::vector<Head>> LoadHeads(ObjectStore& store, const std::string& path) {
+  ASSIGN_OR_RETURN(const auto timelines, ListTimelines(store, path));
+  std::vector<Head> heads;
+  for (const TimelineId& timeline : timelines) {
+    ASSIGN_OR_RETURN(auto head, LoadHead(store, timeline));
     if (head) heads.push_back(*std::move(head));
   }
   return heads;
@@ -138,6 +146,15 @@ std::vector<ManifestName> RetainedManifests(const TimelineIndex& index, const He
     retained.push_back(name);
   }
   return retained;
+}
+
+StatusOr<bool> IsRetained(ObjectStore& store, const RecoveryPoint& point) {
+  ASSIGN_OR_RETURN(const auto head, LoadHead(store, point.timeline));
+  if (!head) return false;
+  if (point.manifest == head->last_manifest) return true;
+  ASSIGN_OR_RETURN(const TimelineIndex index, TimelineIndex::Load(store, point.timeline));
+  const std::vector<ManifestName> retained = RetainedManifests(index, *head);
+  return std::ranges::find(retained, point.manifest) != retained.end();
 }
 
 StatusOr<RecoveryPoint> PointAtTime(ObjectStore& store, const std::vector<Head>& heads,

@@ -10,9 +10,12 @@
 
 namespace sixfold::storage::backup {
 
-/// Returns the head of a timeline, or nullopt if it has none. A damaged head is logged, and replaced
-/// by one that is derived from the timeline's other objects.
+/// Returns the head of a timeline, or nullopt if it has none. A damaged head is logged, and
+/// replaced by one that is derived from the timeline's other objects.
 StatusOr<std::optional<Head>> LoadHead(ObjectStore& store, const TimelineId& timeline);
+
+/// Returns the timelines that have a head and whose paths start with `path`, in ascending order.
+StatusOr<std::vector<TimelineId>> ListTimelines(ObjectStore& store, const std::string& path);
 
 /// Returns the heads of the timelines whose paths start with `path`, which is empty or ends with
 /// "/". The timelines of a volume are adjacent, oldest first.
@@ -36,5 +39,9 @@ StatusOr<RecoveryPoint> PointAtLsn(ObjectStore& store, const Head& head, Lsn lsn
 
 /// Returns the manifests that the timeline's restorable period needs, oldest first.
 std::vector<ManifestName> RetainedManifests(const TimelineIndex& index, const Head& head);
+
+/// Returns true if the restorable period in the stored head still needs the objects of `point`. A
+/// hold or a snapshot that was stored before this call then protects all of them.
+StatusOr<bool> IsRetained(ObjectStore& store, const RecoveryPoint& point);
 
 }  // namespace sixfold::storage::backup

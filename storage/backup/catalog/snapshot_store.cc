@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "storage/backup/catalog/recovery_points.h"
+
 namespace sixfold::storage::backup {
 
 namespace {
@@ -85,6 +87,18 @@ StatusOr<Snapshot> CreateSnapshot(ObjectStore& store, const Snapshot& snapshot) 
   return *repeated;
 }
 
+StatusOr<Snapshot> CreateSnapshotOfRetainedPoint(ObjectStore& store, const Clock& clock,
+                                                 const std::string& hold_name,
+                                                 const Snapshot& snapshot) {
+  const Hold hold(store, clock, hold_name, snapshot.point);
+  RETURN_IF_ERROR(hold.status());
+  ASSIGN_OR_RETURN(const bool retained, IsRetained(store, snapshot.point));
+  if (retained) return CreateSnapshot(store, snapshot);
+  return Unavailable(
+      "cannot create snapshot {}: its state has expired from {} meanwhile; try again",
+      snapshot.name, store.url());
+}
+
 Status CopyObjects(ObjectStore& from, ObjectStore& to, const RecoveryPoint& point,
                    const ProgressCallback& progress) {
   ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(from, point.timeline));
@@ -113,7 +127,7 @@ void Hold::Renew() {
   const int64_t now_us = clock_.WallMicros();
   if (snapshot_.expires_us - now_us > kHoldLifetimeUs / 2) return;
   snapshot_.expires_us = now_us + kHoldLifetimeUs;
-  StoreObject(store_, kHoldsPrefix + snapshot_.name, snapshot_).IgnoreError();
+  status_ = StoreObject(store_, kHoldsPrefix + snapshot_.name, snapshot_);
 }
 
 }  // namespace sixfold::storage::backup

@@ -38,6 +38,13 @@ StatusOr<std::optional<Snapshot>> FindRepeatedSnapshot(ObjectStore& store, const
 /// in use, unless that snapshot has the same token, in which case it is returned instead.
 StatusOr<Snapshot> CreateSnapshot(ObjectStore& store, const Snapshot& snapshot);
 
+/// Creates a snapshot of a point in a restorable period, which retention may be shortening. Fails
+/// with Unavailable if the point has expired, and otherwise like CreateSnapshot(). `hold_name` must
+/// be unique among running jobs.
+StatusOr<Snapshot> CreateSnapshotOfRetainedPoint(ObjectStore& store, const Clock& clock,
+                                                 const std::string& hold_name,
+                                                 const Snapshot& snapshot);
+
 /// Copies the objects of `point` that `to` lacks, verifying each of them.
 Status CopyObjects(ObjectStore& from, ObjectStore& to, const RecoveryPoint& point,
                    const ProgressCallback& progress);
@@ -54,11 +61,14 @@ class Hold {
 
   /// Extends the hold if it is getting old. Call it at least once a minute.
   void Renew();
+  /// Returns the result of the last attempt to store the hold.
+  const Status& status() const { return status_; }
 
  private:
   ObjectStore& store_;
   const Clock& clock_;
   Snapshot snapshot_;
+  Status status_;
 };
 
 }  // namespace sixfold::storage::backup

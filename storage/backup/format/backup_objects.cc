@@ -166,6 +166,7 @@ std::string Head::Encode() const {
   PutManifestName(&body, last_manifest);
   PutFixed(&body, earliest_us);
   PutFixed(&body, latest_us);
+  PutFixed(&body, uploader);
   return body;
 }
 
@@ -179,6 +180,7 @@ StatusOr<Head> Head::Decode(std::string_view body) {
   head.last_manifest = ReadManifestName(reader);
   head.earliest_us = reader.Fixed<int64_t>();
   head.latest_us = reader.Fixed<int64_t>();
+  head.uploader = reader.Fixed<uint64_t>();
   RETURN_IF_ERROR(CheckFullyRead(reader));
   return head;
 }

@@ -77,11 +77,13 @@ struct Head {
   int64_t earliest_us = 0;     // Objects that only earlier times need may be deleted.
   /// The log holds every commit that was acknowledged before this time.
   int64_t latest_us = 0;
+  uint64_t uploader = 0;  // The random ID of the process that maintains the timeline; 0 if unknown.
 
   bool restorable() const { return !last_manifest.empty() && earliest_us <= latest_us; }
 
   std::string Encode() const;
   static StatusOr<Head> Decode(std::string_view body);
+  bool operator==(const Head&) const = default;
 };
 
 /// Identifies a state of a volume, and the objects from which it can be restored.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/sim_hooks.h"
 #include "storage/log/system_keys.h"
 
 namespace sixfold::storage::backup {
@@ -56,7 +57,8 @@ LogReplay::LogReplay(BaseStore& base, const ExportManifest& manifest, Lsn target
     : base_(base),
       manifest_(manifest),
       target_(target),
-      lowest_chunk_lsn_(manifest.LowestLsn()),
+      lowest_chunk_lsn_(SIM_BROKEN(kReplayStartsLate) ? manifest.HighestLsn()
+                                                      : manifest.LowestLsn()),
       step_bytes_(step_bytes) {}
 
 Status LogReplay::Add(LogObject object) {

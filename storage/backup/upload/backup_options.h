@@ -17,6 +17,12 @@ struct BackupOptions {
   /// A new timeline starts when the storage daemons have lacked the next batch for this long.
   uint64_t gap_timeout_ms = 5'000;
   uint64_t retry_delay_ms = 1'000;
+  /// A process that stands by takes over if the head has not changed for this long, in addition to
+  /// the upload interval.
+  uint64_t takeover_ms = 10'000;
+  /// The time for which a check of the head's uploader permits a write (head_ownership.h). It must
+  /// be well below `retention_interval_ms`.
+  uint64_t write_window_ms = 120'000;
 
   uint64_t export_interval_ms = 21'600'000;
   /// An export also starts when the log has grown by this much or by the size of the last export,

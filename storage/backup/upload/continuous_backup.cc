@@ -20,7 +20,7 @@ ContinuousBackup::ContinuousBackup(const Dependencies& dependencies, BackupOptio
       log_worker_(with_.make_worker()),
       bulk_worker_(with_.make_worker()),
       source_(with_.network, with_.clock, options_.cluster_id, options_.storage_addresses),
-      uploader_(with_.clock, options_, source_, store_, *log_worker_),
+      uploader_(with_.clock, with_.random, options_, source_, store_, *log_worker_),
       jobs_(*bulk_worker_),
       tick_(with_.loop.Every(kBackupTickUs, [this] { Tick(); })) {}
 
@@ -56,12 +56,13 @@ void ContinuousBackup::TickExport(const Head& head) {
   if (exporter_ == nullptr) {
     if (!IsExportDue(head)) return;
     const bool urgent = head.last_manifest.empty() || pass_.result.wants_export;
-    exporter_ = std::make_unique<RowExporter>(
-        RowExporter::Dependencies{with_.clock, with_.random, options_, source_, store_,
-                                  *bulk_worker_},
-        head, /*throttled=*/!urgent);
+    exporter_ =
+        std::make_unique<RowExporter>(RowExporter::Dependencies{with_.clock, with_.random, options_,
+                                                                source_, store_, *bulk_worker_},
+                                      head, /*throttled=*/!urgent);
   }
-  if (absl::IsDataLoss(exporter_->error())) return uploader_.Abandon(head.timeline, exporter_->error());
+  if (absl::IsDataLoss(exporter_->error()))
+    return uploader_.Abandon(head.timeline, exporter_->error());
   exporter_->Tick(head);
   if (!exporter_->result()) return;
   if (head.last_manifest == *exporter_->result()) return exporter_.reset();
@@ -84,7 +85,7 @@ void ContinuousBackup::TickRetention() {
     if (!due) return;
   }
   if (retention_ == nullptr)
-    retention_ = std::make_unique<Retention>(options_, store_, source_.volume());
+    retention_ = std::make_unique<Retention>(with_.clock, options_, store_, source_.volume());
   pass_.running = true;
   jobs_.Run(
       [retention = retention_.get(), head, now_us = with_.clock.WallMicros()] {
@@ -128,7 +129,8 @@ void ContinuousBackup::Flush(std::function<void()> done) {
 
 BackupStatus ContinuousBackup::status() const {
   BackupStatus status;
-  const Head* const head = uploader_.head();
+  const Head* const head =
+      uploader_.head() != nullptr ? uploader_.head() : uploader_.foreign_head();
   for (const Head& earlier : pass_.result.earlier_timelines) {
     if (earlier.restorable() && (head == nullptr || earlier.timeline != head->timeline))
       status.timelines.push_back(earlier);

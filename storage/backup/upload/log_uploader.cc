@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "core/base/log.h"
+#include "core/base/sim_hooks.h"
 #include "storage/backup/catalog/recovery_points.h"
+#include "storage/backup/upload/head_ownership.h"
 
 namespace sixfold::storage::backup {
 
@@ -36,6 +38,7 @@ void LogUploader::Tick() {
   if (busy_ || now_ms < next_round_ms_ || source_.volume().IsNil()) return;
   busy_ = true;
   next_round_ms_ = now_ms + options_.upload_interval_ms;
+  if (standby_) return WatchHead();
   resumed_ ? StartRound() : Resume();
 }
 
@@ -46,12 +49,42 @@ void LogUploader::Fail(const Status& error) {
   next_round_ms_ = clock_.MonotonicMillis() + options_.retry_delay_ms;
 }
 
+void LogUploader::StandBy(const Status& reason) {
+  log::Warning("{}; this process stands by until that one stops", MessageOf(reason));
+  standby_ = Standby{.changed_ms = clock_.MonotonicMillis()};
+  resumed_ = busy_ = false;
+  error_ = abandon_reason_ = OkStatus();
+  ForgetTimeline();
+}
+
+void LogUploader::WatchHead() {
+  const auto load = [&store = store_, path = VolumePath(options_.cluster_id, source_.volume())] {
+    return LoadHeads(store, path);
+  };
+  jobs_.Run(load, [this](StatusOr<std::vector<Head>> heads) {
+    if (!heads.ok()) return Fail(heads.status());
+    const uint64_t now_ms = clock_.MonotonicMillis();
+    if (!heads->empty() && standby_->head != heads->back()) standby_ = {heads->back(), now_ms};
+    if (now_ms - standby_->changed_ms >= options_.takeover_ms + options_.upload_interval_ms) {
+      standby_.reset();
+      return Resume();
+    }
+    error_ = OkStatus();
+    busy_ = false;
+  });
+}
+
 void LogUploader::Resume() {
-  const auto load = [&store = store_, path = VolumePath(options_.cluster_id,
-                                                        source_.volume())]() -> StatusOr<Resumed> {
+  const auto load = [&store = store_, &clock = clock_, &options = options_, id = id_,
+                     path =
+                         VolumePath(options_.cluster_id, source_.volume())]() -> StatusOr<Resumed> {
+    const uint64_t read_ms = clock.MonotonicMillis();
     ASSIGN_OR_RETURN(const auto heads, LoadHeads(store, path));
     if (heads.empty()) return Resumed();
-    const Head& head = heads.back();
+    Head head = heads.back();
+    head.uploader = id;
+    RETURN_IF_ERROR(CheckWriteWindow(clock, options, read_ms));
+    RETURN_IF_ERROR(StoreObject(store, head.timeline.head_name(), head));
     if (head.complete_from == kMaxLsn) return Resumed{head, Corrupt("its head is damaged")};
     const auto last =
         LoadObject<LogObject>(store, head.timeline.prefix() + head.last_log.ToString());
@@ -114,7 +147,8 @@ Status LogUploader::StartTimeline() {
       std::max(static_cast<uint64_t>(survey_.time_us), next_head_.timeline.number + 1);
   next_head_ = {.timeline = {options_.cluster_id, source_.volume(), number},
                 .complete_from = best->applied,
-                .gap_us = next_head_.gap_us};
+                .gap_us = next_head_.gap_us,
+                .uploader = id_};
   buffer_ = LogBuffer::StartingAt(best->log_start, best->applied);
   source_.PinLog(best->log_start);
   return OkStatus();
@@ -128,6 +162,10 @@ void LogUploader::EndTimeline(const Status& reason) {
         "cannot be restored",
         stored_head_->last_log.to, MessageOf(reason));
   }
+  ForgetTimeline();
+}
+
+void LogUploader::ForgetTimeline() {
   buffer_.reset();
   pending_.reset();
   stored_head_.reset();
@@ -195,15 +233,20 @@ void LogUploader::Upload() {
   Head head = next_head_;
   if (pending_ != nullptr) head.last_log = pending_->first;
   head.latest_us = std::max(head.latest_us, head.last_log.last_commit_us);
-  if (head.last_log.to >= survey_.barrier)
+  if (head.last_log.to >= survey_.barrier || SIM_BROKEN(kTimeClaimedEarly))
     head.latest_us = std::max(head.latest_us, survey_.time_us);
-  const auto store = [&store = store_, log = pending_, head]() -> Status {
+  const auto store = [&store = store_, &clock = clock_, &options = options_, log = pending_,
+                      head]() -> Status {
     if (log != nullptr)
       RETURN_IF_ERROR(
           StoreObject(store, head.timeline.prefix() + log->first.ToString(), log->second));
+    RETURN_IF_ERROR(CheckOwnership(store, clock, options, head));
     return StoreObject(store, head.timeline.head_name(), head);
   };
-  jobs_.Run(store, [this, head](Status stored) { stored.ok() ? OnUploaded(head) : Fail(stored); });
+  jobs_.Run(store, [this, head](Status stored) {
+    if (absl::IsAborted(stored)) return StandBy(stored);
+    stored.ok() ? OnUploaded(head) : Fail(stored);
+  });
 }
 
 void LogUploader::OnUploaded(const Head& head) {

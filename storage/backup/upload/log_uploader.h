@@ -5,12 +5,15 @@
 //   survey the copies -> fetch up to the barrier -> store the log object -> store the head
 //
 // Invariants:
-// 1. The log objects of a timeline form one chain, which the checksums of the batches verify. If the
+// 1. The log objects of a timeline form one chain, which the checksums of the batches verify. If
+// the
 //    chain cannot be continued, because the daemons have recycled the next batch or the volume has
 //    lost commits, a new timeline starts and its head records the gap.
 // 2. The head is stored after the objects that it names, and claims a time only if the stored log
 //    has reached the barrier of a survey at that time (volume_source.h).
 // 3. All state is in the object store. A new process continues from the newest head.
+// 4. A process that finds another one's ID in the head stands by, and takes over only if the head
+//    stops changing (head_ownership.h).
 //
 // Commits never wait for it. After a failure it keeps what it has fetched and tries again. Must be
 // used only on the thread of the event loop.
@@ -19,6 +22,7 @@
 #include <memory>
 #include <optional>
 
+#include "core/base/random.h"
 #include "storage/backup/format/object_codec.h"
 #include "storage/backup/source/volume_source.h"
 #include "storage/backup/upload/backup_options.h"
@@ -29,16 +33,26 @@ namespace sixfold::storage::backup {
 
 class LogUploader {
  public:
-  /// The references must outlive the uploader, and `store` must also outlive the worker.
-  LogUploader(const Clock& clock, const BackupOptions& options, VolumeSource& source,
-              ObjectStore& store, BackgroundWorker& worker)
-      : clock_(clock), options_(options), source_(source), store_(store), jobs_(worker) {}
+  /// The references must outlive the uploader, and all except `source` must also outlive the
+  /// worker.
+  LogUploader(const Clock& clock, Random& random, const BackupOptions& options,
+              VolumeSource& source, ObjectStore& store, BackgroundWorker& worker)
+      : clock_(clock),
+        id_(random.Next64() | 1),
+        options_(options),
+        source_(source),
+        store_(store),
+        jobs_(worker) {}
 
   /// Starts the next step if one is due. Call it every few milliseconds.
   void Tick();
 
   /// Returns the head as it was last stored or loaded, or null if the current timeline has none.
   const Head* head() const { return stored_head_ ? &*stored_head_ : nullptr; }
+  /// Returns the head that another process maintains while this one stands by, and otherwise null.
+  const Head* foreign_head() const {
+    return standby_ && standby_->head ? &*standby_->head : nullptr;
+  }
   /// Returns the reason why the last step failed, or OK.
   const Status& error() const { return error_; }
   /// Returns the highest LSN that a checkpoint had reached at the last survey.
@@ -62,12 +76,23 @@ class LogUploader {
   struct Resumed;
   using PendingLog = std::pair<LogName, LogObject>;
 
+  /// The state of a process that has been superseded.
+  struct Standby {
+    std::optional<Head> head;  // The newest head when it was last read.
+    uint64_t changed_ms = 0;   // The time at which it was first seen.
+  };
+
+  void StandBy(const Status& reason);
+  /// Reads the newest head, and ends the standby if that has stopped changing.
+  void WatchHead();
+  /// Takes over the newest timeline.
   void Resume();
   void OnResumed(Resumed resumed);
   void StartRound();
   void OnSurvey(Survey survey);
   Status StartTimeline();
   void EndTimeline(const Status& reason);
+  void ForgetTimeline();
   /// Returns the LSN from which to fetch, or an error while no copy has the next batch.
   StatusOr<Lsn> ChooseFetchPosition();
   void FetchMore(Lsn from);
@@ -77,11 +102,13 @@ class LogUploader {
   void Fail(const Status& error);
 
   const Clock& clock_;
+  const uint64_t id_;  // Identifies this process in the heads that it stores.
   const BackupOptions& options_;
   VolumeSource& source_;
   ObjectStore& store_;
 
   bool resumed_ = false;
+  std::optional<Standby> standby_;
   bool busy_ = false;
   uint64_t next_round_ms_ = 0;
   uint64_t next_pin_ms_ = 0;

@@ -25,8 +25,7 @@ StatusOr<RetentionResult> Retention::Run(const Head* current, int64_t now_us) {
   result.low_on_space = IsLowOnSpace(store_.used_bytes(), store_.limit_bytes());
   const uint64_t grace_ms =
       result.low_on_space ? options_.low_space_interval_ms : options_.retention_interval_ms;
-  ASSIGN_OR_RETURN(const CollectionResult collected,
-                   collector_.Collect(now_us, static_cast<int64_t>(grace_ms) * 1000));
+  ASSIGN_OR_RETURN(const CollectionResult collected, collector_.Collect(grace_ms));
   result.volume_bytes = collected.stored_bytes;
   if (result.low_on_space) RETURN_IF_ERROR(MeasureLocation());
   if (current == nullptr || !current->restorable()) return result;

@@ -35,11 +35,12 @@ inline bool IsLowOnSpace(uint64_t used_bytes, uint64_t limit_bytes) {
 class Retention {
  public:
   /// The references must outlive this object.
-  Retention(const BackupOptions& options, SpaceLimitedStore& store, const Uuid& volume)
+  Retention(const Clock& clock, const BackupOptions& options, SpaceLimitedStore& store,
+            const Uuid& volume)
       : options_(options),
         store_(store),
         path_(VolumePath(options.cluster_id, volume)),
-        collector_(store, path_) {}
+        collector_(store, clock, path_) {}
 
   /// Runs one pass. `current` is the stored head of the timeline that is being written, or null.
   StatusOr<RetentionResult> Run(const Head* current, int64_t now_us);

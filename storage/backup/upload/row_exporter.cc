@@ -5,6 +5,7 @@
 #include "core/base/log.h"
 #include "storage/backup/catalog/timeline_index.h"
 #include "storage/backup/source/agreed_hash.h"
+#include "storage/backup/upload/head_ownership.h"
 #include "storage/copy/transfer/base_compare.h"
 
 namespace sixfold::storage::backup {
@@ -144,10 +145,12 @@ void RowExporter::StoreManifest(const Head& head) {
   // Every commit in a chunk precedes this time, even if the writer's clock is ahead of ours.
   const int64_t time_us = std::max(
       {with_.clock.WallMicros(), head.last_log.last_commit_us, start_.last_manifest.time_us + 1});
-  const auto store = [&store = with_.store, head, time_us,
-                      manifest = manifest_]() -> StatusOr<ManifestName> {
+  const auto store = [&store = with_.store, &clock = with_.clock, &options = with_.options, head,
+                      time_us, manifest = manifest_]() -> StatusOr<ManifestName> {
     ASSIGN_OR_RETURN(const Lsn log_from, FindReplayStart(store, head, manifest.LowestLsn()));
     const ManifestName name{time_us, log_from, manifest.HighestLsn()};
+    // A process that has taken over may have deleted the chunks.
+    RETURN_IF_ERROR(CheckOwnership(store, clock, options, head));
     RETURN_IF_ERROR(StoreObject(store, head.timeline.prefix() + name.ToString(), manifest));
     return name;
   };
