@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "test/sim/clone_tree.h"
+#include "test/sim/backup/backup_cases.h"
 #include "test/sim/disaster.h"
 #include "test/sim/window_cases.h"
 #include "test/sim/striping_cases.h"
@@ -653,6 +654,17 @@ constexpr std::array kCases = {
          Canary::kAnnulmentLost},
     Case{"annulled-sibling-tail", UseLongTimeouts, CatchUpWithAnnulledSiblingTail,
          Canary::kNonDurableServed},
+    Case{"backup-outage", RetainLogOnlyForBackup, InterruptBackupBriefly,
+         Canary::kBackupLogReleased},
+    Case{"backup-gap", RetainLittleLogForBackup, InterruptBackupUntilGap},
+    Case{"backup-slow-export", RetainLogOnlyForBackup, BackUpToSlowStore,
+         Canary::kReplayStartsLate},
+    Case{"backup-lagging-log", RetainLogOnlyForBackup, BackUpToSlowStore,
+         Canary::kTimeClaimedEarly},
+    Case{"backup-snapshot-expiry", RetainLogOnlyForBackup, ExpireAroundSnapshot,
+         Canary::kSnapshotExpires},
+    Case{"backup-two-processes", RetainLogOnlyForBackup, ResumeSupersededBackup,
+         Canary::kOwnershipIgnored},
     Case{"two-candidates", UseLongTimeouts, PromoteTwoAtOnce, Canary::kEpochPromisedTwice},
     Case{"new-copy-promised-to-loser", UseLongTimeouts, PromiseANewCopyToALoser},
     Case{"three-survivors", UseLongTimeouts, RecoverFromThreeSurvivors, Canary::kVacanciesCount},

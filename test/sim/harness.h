@@ -56,6 +56,8 @@ class Harness {
   bool WaitUntil(uint64_t limit_ns, const std::string& description,
                  const std::function<bool()>& condition);
 
+  /// Stops all faults. RunHistory() calls it after the script, which may also call it earlier.
+  void EndFaults();
   /// Stops promoting and replacing instances automatically until the faults end.
   void DisableAutoPromotion() { auto_promote_ = false; }
   /// Starts a new instance on the host and has it open the volume for writing.
@@ -96,7 +98,6 @@ class Harness {
   void SuperviseInstances(size_t host);
   void RestartFailedCopies();
   bool ReplaceLostCopies(size_t host, const SimNode& node);
-  void EndFaults();
   void AwaitConvergence();
   bool HasConverged();
   bool ScrubsCompleted();

@@ -94,6 +94,8 @@ class Oracle {
   const std::string& failure() const { return failure_; }
   /// Returns the number of transactions that were acknowledged as durable.
   uint64_t durable() const { return durable_count_; }
+  /// Returns the number of transactions that were submitted, which is also the highest id.
+  uint64_t submitted() const { return txns_.size(); }
   /// Returns the number of views that were checked.
   uint64_t views() const { return views_; }
   Lsn highest_acked() const { return highest_acked_; }

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "test/sim/backup/sim_backup.h"
 
 namespace sixfold::sim {
 
@@ -16,9 +17,13 @@ constexpr uint64_t kWaitForWritesNs = 50 * kUs;
 }  // namespace
 
 Scenario::Scenario(uint64_t seed, bool print)
-    : harness_(
-          seed, print,
-          [seed](ClusterOptions& options) { options.watches_disks = MissingFiles::IsOnFor(seed); }),
+    : harness_(seed, print,
+               [seed](ClusterOptions& options) {
+                 options.watches_disks = MissingFiles::IsOnFor(seed);
+                 options.has_backup = SimBackup::IsOnFor(seed);
+                 // Such histories are longer, so they commit less often.
+                 if (options.has_backup) options.workload.think_ns += 15 * kMs;
+               }),
       shared_memory_faults_(harness_, seed),
       missing_files_(harness_, seed) {
   victim_host_ = world().random().Uniform(kHosts);
@@ -50,12 +55,17 @@ Outcome Scenario::Run() {
     const uint64_t first_fault_ns = world().Between(0, 2) * 500 * kMs;
     harness_.RunAfter(first_fault_ns, [this] { InjectRandomFault(); });
     shared_memory_faults_.Start();
+    std::optional<SimBackup> backup;
+    if (cluster().options().has_backup)
+      backup.emplace(harness_, SimBackup::RandomOptions(world().random())).InjectRandomFaults();
     uint64_t until_ns = first_fault_ns + world().Between(2, 6) * kSecond;
     if (disaster_.has_value()) {
       disaster_->ScheduleRandomly();
       until_ns += Disaster::kResponseNs;
     }
+    if (backup.has_value()) until_ns += SimBackup::kExpiryNs;
     world().RunUntil(until_ns, [this] { return cluster().oracle().failed(); });
+    if (backup.has_value()) backup->Finish();
   });
 }
 

@@ -130,6 +130,7 @@ storage::NodeOptions SimCluster::NodeOptionsOf(size_t host) const {
   options.scrub = options_.scrub;
   if (options_.archives) options.archive.directory = HostDirectory(host);
   options.retain_log_bytes = options_.retain_log_bytes;
+  options.has_backup = options_.has_backup;
   options.shared_memory.recent_bytes = options_.recent_bytes;
   options.shared_memory.memory_share_bytes = options_.memory_share_bytes;
   options.group_bytes = options_.group_bytes;

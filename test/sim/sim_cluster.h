@@ -40,6 +40,7 @@ struct ClusterOptions {
   size_t lanes = 4;
   bool archives = false;
   uint64_t window_ns = 0;  // The length of the backtrack window; 0 disables it.
+  bool has_backup = false;  // The daemons retain log for a backup (backup/sim_backup.h).
   /// Enables the log extent in superblocks, the measurement of free space, and checkpoints that
   /// fail on a full disk. Older seeds run without these, so that they keep their histories.
   bool watches_disks = false;
@@ -213,6 +214,8 @@ class SimCluster {
   SimWires& wires() { return wires_; }
   Oracle& oracle() { return oracle_; }
   Host& host(size_t n) { return *hosts_[n]; }
+  /// Returns machine `n` (0 or 1) of the backup processes. Their connections may outlive them.
+  SimHost& backup_machine(size_t n) { return backup_machines_[n]; }
   const ClusterOptions& options() const { return options_; }
   /// Names the cluster whose mounts receive the next clone.
   void set_clone(const SimCluster& clone) { clone_root_ = clone.root_; }
@@ -247,6 +250,7 @@ class SimCluster {
   std::string root_;
   std::string clone_root_;
   Uuid volume_;
+  std::array<SimHost, 2> backup_machines_ = {{{"backup-0", kSecond}, {"backup-1", 500 * kSecond}}};
   SimWires wires_;
   Oracle oracle_;
   std::array<std::unique_ptr<Host>, kHosts> hosts_;

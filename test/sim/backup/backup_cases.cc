@@ -1,0 +1,130 @@
+#include "test/sim/backup/backup_cases.h"
+
+#include "storage/backup/catalog/recovery_points.h"
+#include "storage/backup/catalog/snapshot_store.h"
+#include "test/sim/backup/sim_backup.h"
+
+namespace sixfold::sim {
+
+namespace backup = storage::backup;
+
+namespace {
+
+/// Returns options with which exports follow each other closely and expire after half a second.
+backup::BackupOptions ShortRetention() {
+  return {.upload_interval_ms = 100,
+          .log_object_bytes = 64 << 10,
+          .gap_timeout_ms = 300,
+          .retry_delay_ms = 100,
+          .takeover_ms = 1'000,
+          .write_window_ms = 200,
+          .export_interval_ms = 300,
+          .chunk_bytes = 8 << 10,
+          .retention_us = 500'000,
+          .retention_interval_ms = 400};
+}
+
+backup::BackupOptions LongRetention() {
+  backup::BackupOptions options = ShortRetention();
+  options.retention_us = 600'000'000;
+  return options;
+}
+
+/// Lets the backup run for `ns`, and then waits for it to catch up.
+bool RunBackupFor(Harness& harness, SimBackup& backup, uint64_t ns) {
+  harness.world().RunUntil(harness.world().now_ns() + ns,
+                           [&] { return harness.cluster().oracle().failed(); });
+  return backup.AwaitCatchUp();
+}
+
+void ExpectTimelines(Harness& harness, SimBackup& backup, size_t expected) {
+  const size_t timelines = backup.oracle().Heads().size();
+  if (timelines != expected)
+    harness.cluster().oracle().Fail(
+        fmt::format("the backup has {} timelines instead of {}", timelines, expected));
+}
+
+/// Makes the object store unreachable for `ns`, and waits for the backup to catch up.
+void InterruptStore(Harness& harness, SimBackup& backup, uint64_t ns) {
+  backup.store().faults().unreachable = true;
+  harness.RunAfter(ns, [&backup] { backup.store().faults().unreachable = false; });
+  RunBackupFor(harness, backup, ns + kMs);
+}
+
+}  // namespace
+
+void RetainLogOnlyForBackup(ClusterOptions& options) {
+  options.has_backup = true;
+  options.retain_log_bytes = 64 << 20;
+  options.checkpoint.keep_log_bytes = 64 << 10;
+  options.checkpoint.interval_ms = 150;
+  options.checkpoint.age_min_ms = 50;
+  options.workload.tables = true;
+  options.workload.think_ns = 30 * kMs;
+  options.workload.large_one_in = 5;
+  options.volume.part_bytes = 4 << 10;
+  options.volume.batch_bytes = 8 << 10;
+}
+
+void RetainLittleLogForBackup(ClusterOptions& options) {
+  RetainLogOnlyForBackup(options);
+  options.retain_log_bytes = 256 << 10;
+}
+
+void InterruptBackupBriefly(Harness& harness) {
+  SimBackup backup(harness, LongRetention());
+  if (!RunBackupFor(harness, backup, kSecond)) return;
+  backup.Stop(0);
+  for (size_t n = 0; n < kHosts; ++n) harness.cluster().KillNode(n);
+  harness.world().RunUntil(harness.world().now_ns() + 2 * kSecond, [] { return false; });
+  backup.Start(0);
+  InterruptStore(harness, backup, kSecond);
+  ExpectTimelines(harness, backup, 1);
+  backup.Finish();
+}
+
+void InterruptBackupUntilGap(Harness& harness) {
+  SimBackup backup(harness, LongRetention());
+  if (!RunBackupFor(harness, backup, kSecond)) return;
+  InterruptStore(harness, backup, 3 * kSecond);
+  ExpectTimelines(harness, backup, 2);
+  if (backup.oracle().Heads().back().gap_us == 0)
+    harness.cluster().oracle().Fail("the backup does not report its gap");
+  backup.Finish();
+}
+
+void BackUpToSlowStore(Harness& harness) {
+  SimBackup backup(harness, LongRetention());
+  backup.store().faults().latency_ns = 30 * kMs;
+  if (!RunBackupFor(harness, backup, 2 * kSecond)) return;
+  InterruptStore(harness, backup, 2 * kSecond);
+  if (SimInstance* const writer = harness.cluster().Writer())
+    harness.cluster().KillInstance(*writer);
+  RunBackupFor(harness, backup, kSecond);
+  backup.Finish();
+}
+
+void ExpireAroundSnapshot(Harness& harness) {
+  SimBackup backup(harness, ShortRetention());
+  if (!RunBackupFor(harness, backup, kSecond)) return;
+  const auto point = backup::LatestPoint(backup.store(), backup.oracle().Heads().back()).value();
+  backup::CreateSnapshot(backup.store(), {.name = "kept", .point = point}).value();
+  RunBackupFor(harness, backup, 4 * kSecond);
+  if (backup.oracle().IsAdvertised(point) || backup.store().deletions() == 0)
+    harness.cluster().oracle().Fail("nothing has expired");
+  backup.Finish();
+}
+
+void ResumeSupersededBackup(Harness& harness) {
+  SimBackup backup(harness, ShortRetention());
+  if (!RunBackupFor(harness, backup, kSecond)) return;
+  backup.Pause(0, 4 * kSecond);
+  backup.Start(1);
+  if (!RunBackupFor(harness, backup, 5 * kSecond)) return;
+  backup.Stop(1);  // The first process must take over again.
+  RunBackupFor(harness, backup, 500 * kMs);
+  ExpectTimelines(harness, backup, 1);
+  backup.Finish();
+}
+
+}  // namespace sixfold::sim

@@ -1,0 +1,24 @@
+// Scripted cases of the simulator for backup and restore. cases.cc lists them.
+#pragma once
+
+#include "test/sim/harness.h"
+
+namespace sixfold::sim {
+
+/// Checkpoints and recycles the log often, so that only the backup's pin retains it.
+void RetainLogOnlyForBackup(ClusterOptions& options);
+/// Also limits the retained log to less than a second of commits.
+void RetainLittleLogForBackup(ClusterOptions& options);
+
+/// Stops the backup while the daemons restart and forget its position. It must have no gap.
+void InterruptBackupBriefly(Harness& harness);
+/// Makes the store unreachable until the log is released. The backup must report the gap.
+void InterruptBackupUntilGap(Harness& harness);
+/// Uses a slow store, so that an export spans several checkpoints and the stored log lags.
+void BackUpToSlowStore(Harness& harness);
+/// Lets the restorable period move past a snapshot.
+void ExpireAroundSnapshot(Harness& harness);
+/// Resumes a suspended backup process after its successor has deleted all that it knew of.
+void ResumeSupersededBackup(Harness& harness);
+
+}  // namespace sixfold::sim
