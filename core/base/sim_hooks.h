@@ -53,6 +53,9 @@ enum class Canary {
   kDeletedRowForgotten,    // A checkpoint retains no tombstone for the backtrack window.
   kChangesNotCopied,       // A split leaves the changed keys out of the new group's index.
   kWindowLossHidden,       // Readers ignore that a repair has discarded history.
+  kPurgedEarly,            // A deferred drop is purged while it is in the backtrack window.
+  kDropNotUndone,          // A backtrack keeps the deferred drop of a prefix that it restores.
+  kPartlyRewoundServed,    // An instance reads the volume during a backtrack or across one.
   kCount,
 };
 

@@ -222,9 +222,9 @@ StatusOr<uint64_t> BacktrackDriver::KeepWindow(ReadView& view) {
   if (!commit.empty()) return Submit(commit);
   error_ = OkStatus();
   if (keeper_.has_window()) return keeper_.check_interval_us();
-  // The view has no floor row. One more pass purges the drops that were deferred until now.
-  if (parts_.transactions.StopDeferring()) return kDriverRetryUs;
-  return kDriverIdleUs;
+  // The view has no floor row. Later passes purge the drops that were deferred until now.
+  parts_.transactions.StopDeferring();
+  return std::clamp(WaitedUs(), kDriverRetryUs, kDriverIdleUs);
 }
 
 uint64_t BacktrackDriver::Submit(const SystemCommit& commit) {
@@ -236,8 +236,11 @@ uint64_t BacktrackDriver::Submit(const SystemCommit& commit) {
 
 /// Polls less often the longer a commit or a request has been waiting.
 uint64_t BacktrackDriver::PollDelayUs() const {
-  const uint64_t waited_us = (parts_.clock.MonotonicNanos() - waiting_since_ns_) / 1000;
-  return std::clamp(waited_us / 8, kMinDriverPollUs, kDriverRetryUs);
+  return std::clamp(WaitedUs() / 8, kMinDriverPollUs, kDriverRetryUs);
+}
+
+uint64_t BacktrackDriver::WaitedUs() const {
+  return (parts_.clock.MonotonicNanos() - waiting_since_ns_) / 1000;
 }
 
 }  // namespace sixfold::storage

@@ -96,6 +96,8 @@ class BacktrackDriver {
   StatusOr<uint64_t> KeepWindow(ReadView& view);
   uint64_t Submit(const SystemCommit& commit);
   uint64_t PollDelayUs() const;
+  /// Returns the time since the last commit or request.
+  uint64_t WaitedUs() const;
   Status RefusalError();
 
   const Dependencies parts_;

@@ -36,8 +36,8 @@ class DeferringWriter final : public VolumeWriter {
   explicit DeferringWriter(VolumeWriter& writer) : writer_(writer) {}
 
   /// Passes dropped prefixes through from now on. The volume must have no window, and must not get
-  /// one during this epoch. Returns true if drops were deferred until this call.
-  bool StopDeferring() { return defers_.exchange(false); }
+  /// one during this epoch.
+  void StopDeferring() { defers_.store(false); }
 
   /// Refuses all further commits. Returns true if every accepted commit has reached the wrapped
   /// writer, so that anything submitted there later follows them in the log. Call it again if not.

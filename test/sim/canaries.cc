@@ -42,6 +42,9 @@ constexpr std::array<std::string_view, static_cast<size_t>(Canary::kCount)> kNam
     "deleted-row-forgotten",
     "changes-not-copied",
     "window-loss-hidden",
+    "purged-early",
+    "drop-not-undone",
+    "partly-rewound-served",
 };
 
 }  // namespace

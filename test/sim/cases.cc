@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "test/sim/backtrack_cases.h"
 #include "test/sim/clone_tree.h"
 #include "test/sim/backup/backup_cases.h"
 #include "test/sim/disaster.h"
@@ -676,6 +677,11 @@ constexpr std::array kCases = {
     Case{"window-splits", KeepALongWindow, SplitAndLosePowerInAWindow, Canary::kChangesNotCopied},
     Case{"window-rebuild", KeepALongWindow, RebuildACopyInAWindow, Canary::kDeletedRowForgotten},
     Case{"window-repair", KeepALongWindow, RepairBothCopiesInAWindow, Canary::kWindowLossHidden},
+    Case{"backtracks", PrepareForBacktracks, BacktrackRandomly, Canary::kPartlyRewoundServed},
+    Case{"backtracks-with-faults", PrepareForBacktracks, BacktrackRandomlyWithFaults,
+         Canary::kDropNotUndone},
+    Case{"backtracks-across-splits", PrepareForBacktracksAcrossSplits, BacktrackRandomlyWithFaults,
+         Canary::kPurgedEarly},
     Case{"files-missing", SplitAndCheckpointOften, LoseEachKindOfFile},
     Case{"log-missing", CheckpointRarelyAndWatchDisks, LoseTheLogOfTheLastCommits},
     Case{"full-disks", FillTheRecentLayerQuickly, FillOneDiskInTwoAzs},

@@ -27,6 +27,7 @@ namespace {
 
 struct Arguments {
   std::string case_name;  // The name of a scripted case, or "all".
+  uint64_t case_seed = 1;
   uint64_t seed = 1;
   std::optional<uint64_t> seeds;  // The default is 1, or 0 if a case is given.
   bool print = false;
@@ -88,9 +89,10 @@ class Histories {
     return Count(fmt::format("seed {}", seed), scenario.Run());
   }
 
-  bool RunCase(const Case& each) {
-    replay_command = fmt::format("make sim CASE={}", each.name);
-    Harness harness(1, print_, each.adjust);
+  bool RunCase(const Case& each, uint64_t seed) {
+    replay_command = seed == 1 ? fmt::format("make sim CASE={}", each.name)
+                               : fmt::format("sim --case {} --case-seed {}", each.name, seed);
+    Harness harness(seed, print_, each.adjust);
     current = &harness.world();
     return Count(fmt::format("case {}", each.name),
                  harness.RunHistory([&] { each.script(harness); }));
@@ -130,7 +132,7 @@ bool RunAll(const Arguments& arguments, const std::set<std::string>& reached_bef
             Histories* histories) {
   for (const Case& each : AllCases()) {
     const bool wanted = arguments.case_name == "all" || arguments.case_name == each.name;
-    if (wanted && !histories->RunCase(each)) return false;
+    if (wanted && !histories->RunCase(each, arguments.case_seed)) return false;
   }
   const uint64_t seeds = arguments.seeds.value_or(arguments.case_name.empty() ? 1 : 0);
   for (uint64_t seed = arguments.seed; seed < arguments.seed + seeds; ++seed) {
@@ -181,6 +183,7 @@ int Run(const Arguments& arguments) {
 int main(int argc, char** argv) {
   CLI::App app("Run deterministic simulations of the storage volume");
   sixfold::sim::Arguments arguments;
+  app.add_option("--case-seed", arguments.case_seed, "The seed of the cases (default: 1)");
   app.add_option("--case", arguments.case_name,
                  "Run the named scripted case, or \"all\"; \"?\" lists the cases");
   app.add_option("--seed", arguments.seed, "The first seed to run (default: 1)");

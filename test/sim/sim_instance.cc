@@ -5,6 +5,7 @@
 
 #include "core/base/check.h"
 #include "storage/log/system_keys.h"
+#include "test/sim/backtrack_model.h"
 #include "test/sim/sim_cluster.h"
 
 namespace sixfold::sim {
@@ -92,7 +93,7 @@ void SimInstance::UseWindow() {
 
 StatusOr<ViewRows> SimInstance::ReadAt(Lsn at) {
   ASSIGN_OR_RETURN(auto view, reader_->OpenView(at));
-  const auto cursor = view->NewCursor(storage::kLocalKeysEnd, "");
+  const auto cursor = view->NewCursor(storage::kLocalKeysEnd, kBacktrackModelKeys);
   ViewRows rows;
   RETURN_IF_ERROR(cursor->SeekForward(""));
   while (cursor->Valid()) {

@@ -124,6 +124,29 @@ class Backtrack(IntegrationTest):
             self.assertEqual(contents(cluster), points[3][1])
             cluster.ctl("compare")
 
+    def test_the_undo_time_includes_every_commit_acknowledged_under_load(self):
+        with self.cluster(settings=WINDOW) as cluster:
+            run_all(cluster, "CREATE DATABASE shop", "CREATE TABLE shop.t (client INT, n INT, PRIMARY KEY (client, n))")
+            time, acknowledged = now(cluster), [0] * 3
+
+            def insert_until_disconnected(client):
+                with contextlib.suppress(pymysql.Error), cluster.connect() as connection, connection.cursor() as cursor:
+                    while True:
+                        cursor.execute(f"INSERT INTO shop.t VALUES ({client}, {acknowledged[client]})")
+                        acknowledged[client] += 1
+            clients = [threading.Thread(target=insert_until_disconnected, args=(n,)) for n in range(len(acknowledged))]
+            for client in clients:
+                client.start()
+            eventually(lambda: min(acknowledged) > 20, what="the load")
+            result = backtrack(cluster, time)
+            for client in clients:
+                client.join()
+            self.assertEqual(cluster.query("SELECT COUNT(*) FROM shop.t"), ((0,),))
+            backtrack(cluster, result["undo_time"])
+            counts = dict(cluster.query("SELECT client, COUNT(*) FROM shop.t GROUP BY client"))
+            for client, count in enumerate(acknowledged):
+                self.assertIn(counts[client], (count, count + 1))
+
     def test_prepared_transactions_and_persisted_variables_return(self):
         with self.cluster(settings=WINDOW) as cluster:
             run_all(cluster, "CREATE DATABASE shop", "CREATE TABLE shop.t (n INT PRIMARY KEY)",
