@@ -785,6 +785,31 @@ paths:
         "200": {$ref: "#/components/responses/Operation"}
         default: {$ref: "#/components/responses/Error"}
 
+  /v1/clones:
+    post:
+      tags: [operations]
+      operationId: cloneCluster
+      summary: Create a run-time cluster that shares the files of a running cluster
+      description: |
+        The clone has every commit that the source acknowledged before the request. An ID that is in use, a backtrack in
+        progress and a lack of disk space are refused before an operation starts. The result of the operation has the
+        member `cluster`.
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [id]
+              properties:
+                id: {type: string, description: The ID of the new cluster.}
+                source: {type: string, description: "The cluster to clone. Default: this one."}
+                deletion_protection: {type: boolean, description: "Default: `deletion_protection` in the configuration file."}
+      responses:
+        "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
   /v1/disks:
     get:
       tags: [monitoring]
@@ -823,15 +848,6 @@ paths:
       operationId: addDisk
       summary: Add a mount to an AZ and to the configuration file
       description: Starts an operation of the kind `disk-add`, which ends when the protection groups are spread evenly again.
-  /v1/clones:
-    post:
-      tags: [operations]
-      operationId: cloneCluster
-      summary: Create a run-time cluster that shares the files of a running cluster
-      description: |
-        The clone has every commit that the source acknowledged before the request. An ID that is in use, a backtrack in
-        progress and a lack of disk space are refused before an operation starts. The result of the operation has the
-        member `cluster`.
       x-role: admin
       requestBody:
         required: true
@@ -865,11 +881,6 @@ paths:
                 az: {type: string}
                 path: {type: string}
                 force: {type: boolean, default: false, description: "Gives up a mount that is missing, and rebuilds its copy."}
-              required: [id]
-              properties:
-                id: {type: string, description: The ID of the new cluster.}
-                source: {type: string, description: "The cluster to clone. Default: this one."}
-                deletion_protection: {type: boolean, description: "Default: `deletion_protection` in the configuration file."}
       responses:
         "200": {$ref: "#/components/responses/Operation"}
         default: {$ref: "#/components/responses/Error"}

@@ -76,9 +76,6 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   options.copy_directories = {cluster.CopyDir(*az, 0), cluster.CopyDir(*az, 1)};
   options.copies_on_file_system = {CopiesOnFileSystemOf(cluster, az->mounts.front()),
                                    CopiesOnFileSystemOf(cluster, az->mounts[1 % az->mounts.size()])};
-  // A run-time cluster has its mounts inside those of the cluster that manages it.
-  options.borrows_disks = az->mounts.front().ends_with("/clusters/" + cluster.id);
-                                   CopiesOnFileSystemOf(cluster, az->mounts.back())};
   options.borrows_disks = az->mounts.front().ends_with(RuntimeClusterSuffix(cluster.id));
   options.mount_of_clone = [source = cluster.id](const std::string& mount, const std::string& id) {
     return InheritedMount(mount, source, id);

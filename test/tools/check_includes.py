@@ -36,7 +36,7 @@ LAYERS = {
     "core/plan": ". query expression physical optimize bind bind/expression bind/subquery",
     "core/exec": "functions operators dml ddl",
     "core/server": "limits variables monitor logs backtrack admin session auth dispatch programs mysql handoff system_tables statements",
-    "core/control": "state supervisor operations access health hosts failover reconfigure scaling monitor "
+    "core/control": "state supervisor operations access health hosts failover reconfigure disks scaling monitor "
                     "backtrack backup view lifecycle service console api .",
     "storage/copy": "format checkpoint group split manifest . history transfer clone",
     "storage/backup": "format catalog source upload restore",

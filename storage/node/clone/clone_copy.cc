@@ -10,37 +10,36 @@ namespace {
 
 constexpr uint64_t kCloneStartBytes = 16 << 20;  // Its reserve, first log segments and checkpoints.
 
+/// Disks may have been added or removed since the daemon read its options.
+AzLayout LayoutOfParent(const NodeOptions& options, const CopySet& copies) {
+  AzLayout layout{options.cluster_id, options.az, options.mounts, copies.volume(),
+                  options.open_groups_max};
+  layout.mounts.resize(std::min(layout.mounts.size(), kLogMounts));
+  for (const DataMounts::Mount& mount : copies.data_mounts().mounts())
+    layout.mounts.push_back(mount.path);
+  return layout;
+}
+
+AzLayout LayoutOfClone(const NodeOptions& options, AzLayout layout,
+                       const topology::ForkTarget& target) {
+  layout.cluster_id = target.cluster_id;
+  layout.volume = target.volume;
+  for (std::string& mount : layout.mounts) mount = options.mount_of_clone(mount, target.cluster_id);
+  return layout;
+}
+
 }  // namespace
 
-StatusOr<CloneCopy> CloneCopy::Of(Disk& disk, const NodeOptions& options, const CopySlot& parent,
-                                  const topology::ForkTarget& target) {
-  RETURN_IF_ERROR(CheckCloneMounts(options, target));
-  CloneCopy clone(disk, options);
-  clone.number_ = parent.number;
-  clone.cluster_id_ = target.cluster_id;
-  clone.parent_directory_ = parent.directory;
-  clone.cluster_directory_ = fmt::format(
-      "{}/sixfold-{}", target.mounts[parent.number % target.mounts.size()], target.cluster_id);
-  clone.directory_ = fmt::format("{}/copy-{}", clone.cluster_directory_, parent.number);
-  DataMounts& mounts = clone.data_mounts_.emplace(AzLayout{target.cluster_id, options.az, target.mounts});
-  mounts.InheritLabels(DataMounts({options.cluster_id, options.az, target.parent_mounts}));
-  clone.base_ = {.directory = clone.directory_ + "/base",
-                 .volume = target.volume,
-                 .mounts = mounts.MountsOfCopy(parent.number, clone.directory_),
-                 .open_groups_max = options.open_groups_max};
-  if (clone.directory_ == options.copy_directories[parent.number])
-    return InvalidArgument("a clone needs directories of its own");
-  return clone;
 CloneCopy::CloneCopy(Disk& disk, const NodeOptions& options, const CopySet& copies,
                      const CopySlot& parent, const topology::ForkTarget& target)
     : disk_(&disk),
       options_(&options),
       number_(parent.number),
-      parent_{options.cluster_id, options.az, options.mounts, copies.volume()},
-      layout_{target.cluster_id, options.az, {}, target.volume} {
+      parent_(LayoutOfParent(options, copies)),
+      layout_(LayoutOfClone(options, parent_, target)),
+      data_mounts_(layout_) {
+  data_mounts_.InheritLabels(DataMounts(parent_));
   own_mounts_.push_back(number_ % parent_.mounts.size());
-  for (const std::string& mount : parent_.mounts)
-    layout_.mounts.push_back(options.mount_of_clone(mount, target.cluster_id));
   directory_ = fmt::format("{}/copy-{}", ClusterDirectory(own_mounts_.front()), number_);
 }
 
@@ -65,14 +64,16 @@ Status CloneCopy::CheckMounts() const {
 }
 
 Status CloneCopy::CreateDirectories() const {
-  RETURN_IF_ERROR(CheckMount());
-  RETURN_IF_ERROR(data_mounts_->StoreLabels(number_));
   RETURN_IF_ERROR(CheckMounts());
   return disk_->MakeDirectories(directory_);
 }
 
 StatusOr<BaseOptions> CloneCopy::PrepareMounts() const {
-  return BaseOptions{.directory = directory_ + "/base", .volume = layout_.volume};
+  RETURN_IF_ERROR(data_mounts_.StoreLabels(number_));
+  return BaseOptions{.directory = directory_ + "/base",
+                     .volume = layout_.volume,
+                     .mounts = data_mounts_.MountsOfCopy(number_, directory_),
+                     .open_groups_max = layout_.open_groups_max};
 }
 
 Status CloneCopy::Seed(const Lineage& lineage) const {
@@ -97,7 +98,8 @@ Status CloneCopy::Remove(const Uuid& parent) const {
   const std::string log = CopyHost::LogDirectory(directory_);
   for (const std::string& name : disk_->List(log).value_or(std::vector<std::string>()))
     RETURN_IF_ERROR(disk_->Remove(log + "/" + name));
-  for (const DataMount& mount : base_.mounts) {
+  for (const DataMount& mount : data_mounts_.MountsOfCopy(number_, directory_)) {
+    if (mount.label == kHomeMount) continue;
     RETURN_IF_ERROR(RemoveDirectoryTree(mount.directory));
     RETURN_IF_ERROR(RemoveDirectoryTree(BaseStore::ImportDirectory(mount.directory)));
   }

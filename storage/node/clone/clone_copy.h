@@ -6,19 +6,13 @@
 
 #include "core/topology/fork_messages.h"
 #include "storage/log/lineage.h"
-#include "storage/node/disk/copy_slot.h"
-#include "storage/node/state/data_mounts.h"
-#include "storage/node/state/node_options.h"
 #include "storage/node/state/copy_set.h"
+#include "storage/node/state/data_mounts.h"
 
 namespace sixfold::storage {
 
 class CloneCopy {
  public:
-  /// Returns the clone's counterpart of `parent`, without changing a disk. Returns InvalidArgument
-  /// if `target` lacks one of the mounts. `disk` and `options` must outlive the result.
-  static StatusOr<CloneCopy> Of(Disk& disk, const NodeOptions& options, const CopySlot& parent,
-                                const topology::ForkTarget& target);
   /// Describes the clone's counterpart of `parent`, without touching a disk. `disk` and `options`
   /// must outlive this object.
   CloneCopy(Disk& disk, const NodeOptions& options, const CopySet& copies, const CopySlot& parent,
@@ -39,13 +33,6 @@ class CloneCopy {
   Status Remove(const Uuid& parent) const;
 
  private:
-  struct AzLayout {
-    std::string cluster_id;
-    std::string az;
-    std::vector<std::string> mounts;
-    Uuid volume;
-  };
-
   std::string ClusterDirectory(size_t mount) const;
 
   Disk* disk_;
@@ -55,8 +42,7 @@ class CloneCopy {
   AzLayout layout_;
   std::vector<size_t> own_mounts_;  // The indexes of the copy's mounts. The first holds its log.
   std::string directory_;
-  std::optional<DataMounts> data_mounts_;
-  BaseOptions base_;
+  DataMounts data_mounts_;  // Those of the clone, with the labels of the parent's.
 };
 
 }  // namespace sixfold::storage
