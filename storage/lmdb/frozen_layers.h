@@ -84,9 +84,9 @@ class FrozenLayers {
 /// Returns true if the top file holds pages, so that BranchEnvironment() would freeze it.
 StatusOr<bool> HasPrivatePages(const std::string& directory);
 
-/// Creates an environment in the empty directory `to` that shares all pages of the one in `from`. The
-/// two must be on the same file system, and no write transaction may be open in `from`. The files
-/// of `to` are durable on return; the caller must sync its parent directory.
+/// Creates an environment in the empty directory `to` that shares all pages of the one in `from`.
+/// The two must be on the same file system, and no write transaction may be open in `from`. The
+/// files of `to` are durable on return; the caller must sync its parent directory.
 ///
 /// If HasPrivatePages(from) is true, its top file becomes a layer. `from` must then never be
 /// written again, unless `to` is discarded unused. Readers of `from` are not disturbed.

@@ -7,7 +7,7 @@
 // 1. From `prepare` until the attempt ends, no checkpoint passes the LSN that `prepare` reported,
 //    except for the one to the fork point.
 // 2. A copy is cloned only if its base store is at exactly the fork point.
-// 3. When `seed` is answered, each directory of the clone holds a complete, durable copy or nothing.
+// 3. When `seed` is answered, each directory of the clone holds a durable copy or nothing.
 // 4. An attempt ends by itself if the coordinator is silent or if it would delay commits.
 //
 // It handles one attempt at a time. Must be used only on the home thread, which runs the daemon's
