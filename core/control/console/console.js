@@ -1,14 +1,17 @@
 // The web console. It polls the API every two seconds and asks for confirmation before every change.
 // Strings from the cluster are inserted only as text nodes, never as HTML.
+// This file has the overview page and the parts that it shares with the backups page (backups.js).
 
-const $ = (id) => document.getElementById(id);
+export const $ = (id) => document.getElementById(id);
 const kRefreshMs = 2000;
 const kLoadRefreshMs = 10000;
 const kMaxSamples = 450; // 15 minutes
+const kRoles = ["viewer", "operator", "admin"];
 const kPalette = ["#2f7d4f", "#c2571a", "#3567b5", "#8a4bb0", "#b08a1e", "#1f8a8a", "#b33a5e", "#6b7480"];
 
 let token = sessionStorage.getItem("token") ?? "";
-let status = null;
+export let status = null;
+let disks = [];
 let counters = { at: 0, byInstance: {} };
 let loadBy = "statement";
 let loadFilter = null; // {by, name}, or null to show all load
@@ -20,7 +23,7 @@ const activityCharts = {};
 
 class Unauthorized extends Error {}
 
-async function call(method, path, body) {
+export async function call(method, path, body) {
   const response = await fetch(path, {
     method,
     headers: { Authorization: `Bearer ${token}` },
@@ -37,10 +40,15 @@ async function call(method, path, body) {
   return json;
 }
 
+/** Returns true if the token, which has the form sixfold-ROLE-..., has at least the given role. */
+export function hasRole(role) {
+  return kRoles.indexOf(token.split("-")[1]) >= kRoles.indexOf(role);
+}
+
 function showLogIn(problem) {
   sessionStorage.removeItem("token");
   token = "";
-  document.querySelector("main").hidden = $("log-out").hidden = true;
+  document.querySelector("main").hidden = $("pages").hidden = $("log-out").hidden = true;
   $("log-in").hidden = false;
   $("log-in").querySelector(".problem").textContent = problem ?? "";
   $("health").textContent = "";
@@ -61,13 +69,13 @@ function logIn(newToken) {
   refresh().then(refreshLoad).catch(showError);
 }
 
-function showError(error) {
+export function showError(error) {
   if (!(error instanceof Unauthorized)) $("health").textContent = error.message;
 }
 
 // ---- building elements ----
 
-function element(name, attributes = {}, ...children) {
+export function element(name, attributes = {}, ...children) {
   const node = document.createElement(name);
   for (const [key, value] of Object.entries(attributes)) {
     if (key.startsWith("on")) node.addEventListener(key.slice(2), value);
@@ -77,11 +85,11 @@ function element(name, attributes = {}, ...children) {
   return node;
 }
 
-function definitionList(pairs) {
+export function definitionList(pairs) {
   return element("dl", {}, ...pairs.flatMap(([name, value]) => [element("dt", {}, name), element("dd", {}, String(value))]));
 }
 
-function table(columns, rows) {
+export function table(columns, rows) {
   const head = element("tr", {}, ...columns.map((name, i) =>
     element("th", { scope: "col", class: typeof rows[0]?.[i] === "number" ? "number" : false }, name)));
   const body = rows.map((cells) => element("tr", {}, ...cells.map((cell) =>
@@ -90,12 +98,12 @@ function table(columns, rows) {
 }
 
 /** Returns a table cell whose content does not wrap. */
-function nowrapCell(...content) {
+export function nowrapCell(...content) {
   return element("td", { class: "short" }, ...content);
 }
 
 /** Replaces the content of `container` if it has changed, preserving keyboard focus and a screen reader's position. */
-function show(container, ...content) {
+export function show(container, ...content) {
   const fresh = element("div", {}, ...content);
   if (container.innerHTML === fresh.innerHTML) return;
   const focused = container.contains(document.activeElement) ? document.activeElement.dataset.key : undefined;
@@ -103,7 +111,7 @@ function show(container, ...content) {
   if (focused) container.querySelector(`[data-key="${CSS.escape(focused)}"]`)?.focus();
 }
 
-function bytes(count) {
+export function bytes(count) {
   const units = ["B", "KiB", "MiB", "GiB", "TiB"];
   let unit = 0;
   for (; count >= 1024 && unit < units.length - 1; ++unit) count /= 1024;
@@ -165,6 +173,15 @@ function copyCard(copy, durable) {
     ...(copy.reason ? [element("p", { class: "bad-text" }, copy.reason)] : []));
 }
 
+function diskItem(disk) {
+  const usage = disk.total_bytes ? `, ${bytes(disk.available_bytes)} of ${bytes(disk.total_bytes)} free` : "";
+  const groups = disk.groups ? `, ${disk.groups} group${disk.groups === 1 ? "" : "s"} (${bytes(disk.bytes)})` : "";
+  return element("li", {}, element("code", {}, disk.path),
+    element("div", { class: ["ok", "draining", "drained"].includes(disk.state) ? "hint" : "bad-text" },
+      `${disk.state}${disk.holds_log ? ", log" : ""}${groups}${usage}`),
+    disk.reason ? element("div", { class: "bad-text" }, disk.reason) : undefined);
+}
+
 function showCluster() {
   $("cluster-name").textContent = status.cluster;
   const zones = [...new Set(status.copies.map((copy) => copy.az))];
@@ -172,7 +189,8 @@ function showCluster() {
     element("h3", {}, az),
     ...status.instances.filter((instance) => instance.az === az).map(instanceCard),
     element("div", { class: "copies" },
-      ...status.copies.filter((copy) => copy.az === az).map((copy) => copyCard(copy, status.volume.vdl))))));
+      ...status.copies.filter((copy) => copy.az === az).map((copy) => copyCard(copy, status.volume.vdl))),
+    element("ul", { class: "disks", "aria-label": `Disks of ${az}` }, ...disks.filter((disk) => disk.az === az).map(diskItem)))));
   const { volume } = status;
   $("volume").textContent = `Volume: ${bytes(volume.bytes)} per copy, ${volume.groups} protection ` +
     `group${volume.groups === 1 ? "" : "s"}, epoch ${volume.epoch}` +
@@ -256,11 +274,12 @@ function drawActivity(title, metric) {
 }
 
 async function refresh() {
-  const [newStatus, health, metrics, events, host] = await Promise.all([call("GET", "/v1/status"), call("GET", "/v1/health"),
-    call("GET", "/metrics"), call("GET", "/v1/events"), call("GET", "/v1/os-metrics")]);
+  const [newStatus, health, metrics, events, host, mounts] = await Promise.all([call("GET", "/v1/status"), call("GET", "/v1/health"),
+    call("GET", "/metrics"), call("GET", "/v1/events"), call("GET", "/v1/os-metrics"), call("GET", "/v1/disks")]);
   status = newStatus;
+  disks = mounts.disks;
   readCounters(metrics);
-  document.querySelector("main").hidden = $("log-out").hidden = false;
+  document.querySelector("main").hidden = $("pages").hidden = $("log-out").hidden = false;
   showCluster();
   showHealth(health);
   showHost(host);
@@ -276,6 +295,7 @@ async function refresh() {
     const chosen = choice.value || status.instances.find((instance) => instance.role === "writer")?.id;
     choice.replaceChildren(...ids.map((id) => element("option", { value: id, selected: id === chosen }, id)));
   }
+  document.dispatchEvent(new Event("refreshed"));
 }
 
 // ---- load ----
@@ -355,7 +375,7 @@ addEventListener("resize", () => {
  * Shows a confirmation dialog, and calls `act` with the field values if the user confirms. Errors appear in the dialog.
  * Each of `fields` is {name, label, checkbox or choices or placeholder, type, value, required}.
  */
-function showDialog({ title, text, ok, fields = [], act }) {
+export function showDialog({ title, text, ok, fields = [], act }) {
   const dialog = $("dialog");
   $("dialog-title").textContent = title;
   $("dialog-text").textContent = text;
@@ -518,7 +538,22 @@ const actions = {
 for (const button of document.querySelectorAll("[data-action]"))
   button.addEventListener("click", () => actions[button.dataset.action]());
 
+// ---- pages ----
+
+function selectPage(page) {
+  sessionStorage.setItem("page", page);
+  for (const button of $("pages").children) {
+    $(button.dataset.page).hidden = button.dataset.page !== page;
+    button.setAttribute("aria-current", button.dataset.page === page && "page");
+  }
+  dispatchEvent(new Event("resize")); // A chart that was drawn while its page was hidden has no width.
+  document.dispatchEvent(new Event("refreshed"));
+}
+for (const button of $("pages").children) button.addEventListener("click", () => selectPage(button.dataset.page));
+
 // ---- startup ----
+
+selectPage(sessionStorage.getItem("page") ?? "overview-page");
 
 // A link from `sixfoldctl console` carries the token in its fragment, which browsers do not send to the server.
 if (location.hash.length > 1) {
