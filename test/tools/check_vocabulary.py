@@ -44,13 +44,15 @@ STORAGE_REPLACEMENTS = {"(un)?drain(s|ed|ing)?": "checkpoint"}
 STORAGE = ("storage/", "test/sim/", "cmd/sixfold-storage/")
 # These names are part of a stored format and cannot change. They are accepted in quotes or backticks.
 STORED_NAMES = re.compile(r'["`]graves?["`]')
+# The title and the file name of this guide use the words that its readers search for.
+GUIDE_TITLE = re.compile(r"Recover from a mistake|recover-from-a-mistake\.md")
 # These files are data or come from other projects.
 SKIPPED = re.compile(r"^LICENSE$|/corpus/|/weights/tables/|/uplot\.|/apps/sakila/|\.png$|/check_vocabulary\.py$")
 WORD = re.compile(r"[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
 
 
 def check_line(line, replacements, pattern):
-    words = " ".join(WORD.findall(STORED_NAMES.sub("", line))).lower()
+    words = " ".join(WORD.findall(GUIDE_TITLE.sub("", STORED_NAMES.sub("", line)))).lower()
     for match in pattern.finditer(words):
         advice = next(term for word, term in replacements.items() if re.fullmatch(word, match[0]))
         yield f'write "{advice}" instead of "{match[0]}"'

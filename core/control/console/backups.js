@@ -296,7 +296,7 @@ function backtrack(us) {
   showDestructiveDialog(status.cluster, {
     title: `Backtrack to ${utcText(us)}?`, ok: "Backtrack",
     text: "Every change since that time is undone, in all databases. All clients are disconnected until the backtrack has finished. " +
-      "You can undo the backtrack while the present is still in the window.",
+      "Another backtrack can go forward again.",
     act: () => startOperation("POST", "/v1/backtracks", { to: isoTime(us) }),
   });
 }

@@ -1,4 +1,5 @@
 """Tests the API over TCP and its tokens, the web console, the monitoring files and the database load reports."""
+import datetime
 import json
 import os
 import pathlib
@@ -10,9 +11,11 @@ import subprocess
 import threading
 import time
 
+from lib.backups import one_instance, snapshot_names, wait_until_backed_up
 from lib.client_apps import APPLICATIONS, NODE_PATHS
 from lib.cluster import eventually
 from lib.http_client import http_request
+from lib.runtime_clusters import PausedRestores, address_of, listed, query_at
 from lib.test_case import IntegrationTest, browser, check
 
 
@@ -54,9 +57,9 @@ class ConsoleAccess(IntegrationTest):
             (cluster.directory / "var/log/long.log").write_text(long)
             for path in ("/v1/logs", "/v1/logs/long.log"):
                 self.assertEqual(http_request(address, path, viewer)[0], 403)
-            listed = {log["name"]: log["bytes"] for log in json.loads(http_request(address, "/v1/logs", operator)[2])["logs"]}
-            self.assertEqual(listed["long.log"], len(long))
-            self.assertIn("compute-db-1.log", listed)
+            sizes = {log["name"]: log["bytes"] for log in json.loads(http_request(address, "/v1/logs", operator)[2])["logs"]}
+            self.assertEqual(sizes["long.log"], len(long))
+            self.assertIn("compute-db-1.log", sizes)
             status, headers, text = http_request(address, "/v1/logs/long.log?bytes=20", operator)
             self.assertEqual((status, text), (200, "line 199999\n"))
             self.assertTrue(headers["Content-Type"].startswith("text/plain"))
@@ -77,12 +80,12 @@ class ConsoleAccess(IntegrationTest):
         with self.console() as cluster:
             address = cluster.status()["console"]
             revoked, valid = self.token(cluster, "admin"), self.token(cluster, "admin")
-            listed = [token["id"] for token in json.loads(cluster.ctl("token", "list", "--json").stdout)["tokens"]]
-            self.assertEqual(listed, [token.split("-")[3] for token in (revoked, valid)])
-            cluster.ctl("token", "revoke", listed[0])
+            ids = [token["id"] for token in json.loads(cluster.ctl("token", "list", "--json").stdout)["tokens"]]
+            self.assertEqual(ids, [token.split("-")[3] for token in (revoked, valid)])
+            cluster.ctl("token", "revoke", ids[0])
             self.assertEqual([http_request(address, "/v1/status", token)[0] for token in (revoked, valid)], [401, 200])
-            self.assertNotIn(listed[0], cluster.ctl("token", "list").stdout)
-            self.assertIn("no valid token", cluster.ctl("token", "revoke", listed[0], check=False).stderr)
+            self.assertNotIn(ids[0], cluster.ctl("token", "list").stdout)
+            self.assertIn("no valid token", cluster.ctl("token", "revoke", ids[0], check=False).stderr)
             self.assertEqual(cluster.ctl("token", "revoke", check=False).returncode, 1)
             cluster.ctl("token", "revoke", "--all")
             self.assertEqual([http_request(address, "/v1/status", token)[0] for token in (valid, self.token(cluster, "viewer"))], [401, 200])
@@ -90,7 +93,8 @@ class ConsoleAccess(IntegrationTest):
     def test_the_page_is_served_and_cannot_be_framed(self):
         with self.console() as cluster:
             address = cluster.status()["console"]
-            for path, kind in (("/", "text/html"), ("/console.js", "text/javascript"), ("/console.css", "text/css")):
+            for path, kind in (("/", "text/html"), ("/console.js", "text/javascript"), ("/backups.js", "text/javascript"),
+                               ("/timeline.js", "text/javascript"), ("/console.css", "text/css")):
                 status, headers, text = http_request(address, path)
                 self.assertEqual(status, 200)
                 self.assertTrue(headers["Content-Type"].startswith(kind))
@@ -176,16 +180,43 @@ class Console(IntegrationTest):
             for sleeper in sleepers:
                 sleeper.join()
 
-    @browser
-    def test_the_page_in_a_browser(self):
+
+@browser
+class ConsoleInBrowser(IntegrationTest):
+    def setUp(self):
         chromium = shutil.which("chromium")
         home = next((path for path in NODE_PATHS if (pathlib.Path(path) / "playwright-core").exists()), None)
         if not (chromium and shutil.which("node") and home):
             self.skipTest("chromium, nodejs or npm's playwright-core is not installed")
+        self.environment = {**os.environ, "NODE_PATH": str(home), "CHROMIUM": chromium}
+
+    def run_script(self, cluster, script, *arguments):
+        screenshots = os.environ.get("SIXFOLD_PICTURES", str(cluster.directory))
+        done = subprocess.run(["node", APPLICATIONS / script, *arguments, screenshots], capture_output=True, text=True,
+                              timeout=400, env=self.environment)
+        self.assertEqual(done.stdout.strip(), "ok", done.stderr)
+
+    def test_the_overview_page(self):
         with self.cluster(settings={"os_metrics_interval_s": 1}, change=lambda c: c.update(console="127.0.0.1:0")) as cluster:
             cluster.query("SELECT SLEEP(6)")
-            link = cluster.ctl("console").stdout.strip()
-            screenshots = os.environ.get("SIXFOLD_PICTURES", str(cluster.directory))
-            done = subprocess.run(["node", APPLICATIONS / "console_app.js", link, screenshots], capture_output=True, text=True,
-                                  timeout=120, env={**os.environ, "NODE_PATH": home, "CHROMIUM": chromium})
-            self.assertEqual(done.stdout.strip(), "ok", done.stderr)
+            self.run_script(cluster, "console_app.js", cluster.ctl("console").stdout.strip())
+
+    def test_the_backups_page(self):
+        cluster = self.cluster(settings={"backtrack_window_s": 3600}, change=lambda c: (one_instance(c), c.update(console="127.0.0.1:0")))
+        PausedRestores(cluster, only=f"{cluster.id}-x")
+        with cluster:
+            cluster.query("CREATE DATABASE d")
+            cluster.query("CREATE TABLE d.t (id INT PRIMARY KEY) SELECT 1 AS id")
+            wait_until_backed_up(cluster)
+            before = str(datetime.datetime.now(datetime.timezone.utc).replace(tzinfo=None))
+            cluster.query("UPDATE d.t SET id = 2")
+            wait_until_backed_up(cluster)
+            links = [cluster.ctl("console", "--role", role).stdout.strip() for role in ("admin", "operator", "viewer")]
+            self.run_script(cluster, "console_backups_app.js", *links, cluster.id, before)
+
+            self.assertEqual(sorted(snapshot_names(cluster)), ["final", "second"])
+            self.assertEqual(sorted(listed(cluster)), [cluster.id, f"{cluster.id}-c"])
+            self.assertEqual(query_at(address_of(cluster, f"{cluster.id}-c"), "SELECT id FROM d.t"), ((1,),))
+            undo_time = cluster.api("GET", "/v1/backtracks")[1]["backtrack"]["history"][1]["undo_time"]
+            self.assertEqual(cluster.query(f"SELECT id FROM d.t AS OF TIMESTAMP '{undo_time.replace('Z', '+00:00')}'"), ((1,),))
+            self.assertEqual(cluster.query("SELECT id FROM d.t"), ((2,),))

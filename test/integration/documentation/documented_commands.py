@@ -2,6 +2,8 @@
 
 Each document gets a freshly started cluster. A command is a line of a fenced or indented code block that starts with
 `sixfoldctl` or `$ sixfoldctl`. Lines with a placeholder, such as FILE or [--all], cannot be typed and are skipped.
+
+The examples of restores name fixed times and operation IDs. recovery_guide.py runs restores that can be typed as they stand.
 """
 import itertools
 import re
@@ -17,6 +19,8 @@ from lib.test_case import IntegrationTest
 GUIDES = {
     "install.md": 4,
     "backups.md": 7,
+    "backtrack.md": 2,
+    "clones.md": 4,
     "change-configuration.md": 6,
     "instances-and-endpoints.md": 10,
     "failover-and-reboot.md": 5,
@@ -27,6 +31,7 @@ GUIDES = {
     "tls-and-access.md": 5,
     "administrator-access.md": 4,
 }
+GUIDE_SETTINGS = {"os_metrics_interval_s": 1, "backtrack_window_s": 3600}
 PLACEHOLDER = re.compile(r"[A-Z][A-Z_]+|\[.*")
 SHELL_OPERATORS = ("&&", "||", "|", ">")
 
@@ -76,12 +81,12 @@ class DocumentedCommands(IntegrationTest):
         parameters = next(line for line in code_lines("README.md") if line.startswith("parameters: "))
         with self.cluster(change=enable_console) as cluster:
             cluster.rewrite(lambda c: c.update(yaml.safe_load(parameters)))
-            self.run_commands(cluster, "README.md", 9)
+            self.run_commands(cluster, "README.md", 12)
             self.assertEqual(cluster.query("SELECT @@slow_query_log, @@long_query_time, @@max_execution_time"), ((1, 0.5, 60000),))
 
     def test_the_how_to_guides(self):
         for guide, minimum in GUIDES.items():
-            with self.subTest(guide=guide), self.cluster(settings={"os_metrics_interval_s": 1}, change=enable_console) as cluster:
+            with self.subTest(guide=guide), self.cluster(settings=GUIDE_SETTINGS, change=enable_console) as cluster:
                 before = endpoint_names(cluster)
                 eventually(lambda: cluster.ctl("os-metrics", check=False).returncode == 0, 20, "the first OS metrics")
                 self.run_commands(cluster, f"docs/how-to/{guide}", minimum)

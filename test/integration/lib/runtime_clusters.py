@@ -58,10 +58,11 @@ def processes_of(cluster_id):
 class PausedRestores:
     """Makes each restore job of a Cluster hang after it has written its copies, until resume() is called.
 
-    Create it before the cluster starts. It wraps sixfold-backup in a script.
+    Create it before the cluster starts. It wraps sixfold-backup in a script. `only` restricts it to the restores that
+    create the cluster with that ID.
     """
 
-    def __init__(self, cluster):
+    def __init__(self, cluster, only=""):
         self.gate, self.pid_file = cluster.directory / "pause", cluster.directory / "paused.pid"
         programs, real = cluster.directory / "bin", cluster.programs.resolve()
         programs.mkdir()
@@ -70,7 +71,7 @@ class PausedRestores:
         shutil.copy2(real / "sixfoldd", programs)  # It looks for the other programs beside its own file.
         (programs / "sixfold-backup").write_text(f"""#!/bin/sh
 case "$*" in *'"job":"restore"'*)
-    if [ -e {self.gate} ]; then
+    if [ -e {self.gate} ] && echo "$*" | grep -q -e '--cluster {only}'; then
         {real}/sixfold-backup "$@" | grep -v '"result"'
         echo $$ > {self.pid_file}
         exec sleep 600

@@ -24,6 +24,7 @@ const assert = require("assert");
   assert.strictEqual(await page.evaluate(() => location.hash), "");
   await page.getByText("writer", { exact: true }).waitFor();
   assert.strictEqual(await page.locator(".copies .card").count(), 6);
+  await page.getByRole("list", { name: "Disks of az-b" }).getByText("az-b/disk2").waitFor();
 
   await page.locator("#host-processes").getByText("storage-az-a").waitFor();
 
