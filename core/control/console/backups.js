@@ -150,6 +150,7 @@ function showTimeline() {
 }
 $("selected-time").addEventListener("input", showTimeline);
 $("timeline-minutes").addEventListener("change", showTimeline);
+addEventListener("resize", showTimeline);
 
 // ---- lists ----
 

@@ -8,7 +8,7 @@ const kMinuteUs = 60 * kSecondUs;
 const kDayUs = 1440 * kMinuteUs;
 const kTickStepsUs = [1 / 60, 1 / 12, 1 / 4, 1 / 2, 1, 2, 5, 15, 30, 60, 180, 360, 720, 1440, 2880, 10080, 43200]
   .map((minutes) => Math.round(minutes * kMinuteUs));
-const kTickSpacingPx = 110;
+const kTickSpacingPx = 120;
 const kLaneY = { backup: 20, window: 64, events: 108 };
 const kLaneHeight = 18;
 const kAxisY = 134;
@@ -137,9 +137,10 @@ export class Timeline {
     const ticks = [];
     for (let us = Math.ceil(from / step) * step; us <= to; us += step) {
       const x = this.#x(us);
-      const anchor = this.#percent(us) < 10 ? "start" : this.#percent(us) > 90 ? "end" : "middle";
+      const marginPx = (Math.min(this.#percent(us), 100 - this.#percent(us)) / 100) * widthPx;
+      if (marginPx < kTickSpacingPx / 3) continue; // The label would not fit.
       ticks.push(shape("line", { class: "tick", x1: x, x2: x, y1: kAxisY - 6, y2: kAxisY + 2 }),
-        shape("text", { x, y: kAxisY + 17, "text-anchor": anchor }, `${formatTime(us).slice(begin, end)} UTC`));
+        shape("text", { x, y: kAxisY + 17, "text-anchor": "middle" }, `${formatTime(us).slice(begin, end)} UTC`));
     }
     return ticks;
   }
