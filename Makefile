@@ -2,7 +2,7 @@
 .DEFAULT_GOAL := help
 .PHONY: help deps deps-test deps-drivers deps-clang build programs build-single run check test test-full test-slow test-browser \
   test-sim test-asan test-tsan test-fuzz model sim soak fuzz fuzz-short fuzz-sql sanitize lint tidy format bench bench-insights \
-  bench-storage deb test-deb test-systemd rpm test-rpm reproducible clean
+  bench-recovery bench-storage deb test-deb test-systemd rpm test-rpm reproducible clean
 
 JOBS ?= $(shell nproc)
 CONFIG ?= conf/sixfold.yaml
@@ -134,6 +134,9 @@ bench: deps-test build ## Compare Sixfold with MariaDB using sysbench (SECONDS=n
 
 bench-insights: deps-test build ## Measure the overhead of Performance Insights (SECONDS=n per interval)
 	@$(PYTHON) test/bench/bench_insights.py --bin $(RELEASE)/bin $(if $(SECONDS),--seconds $(SECONDS))
+
+bench-recovery: deps-test build ## Measure backups, restores, clones and backtracks (SECONDS=n per run)
+	@$(PYTHON) test/bench/bench_recovery.py --bin $(RELEASE)/bin $(if $(SECONDS),--seconds $(SECONDS))
 
 bench-storage: deps-test build ## Compare the storage volume with raw disk writes and bare LMDB (SECONDS=n per run)
 	@$(PYTHON) test/bench/bench_storage.py --bin $(RELEASE)/bin $(if $(SECONDS),--seconds $(SECONDS))

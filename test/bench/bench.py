@@ -115,7 +115,8 @@ class MySql(MySqlServer):
 
 
 class Sixfold:
-    def __init__(self, directory, binaries):
+    def __init__(self, directory, binaries, extra=""):
+        """Starts a cluster. `extra` holds further lines of its configuration."""
         self.binaries, self.config, self.run = binaries, directory / "sixfold.yaml", directory / "var/run"
         for zone in "abc":
             for disk in (1, 2):
@@ -133,7 +134,7 @@ class Sixfold:
     endpoints:
       - {{name: bench, type: cluster, listen: "127.0.0.1:0"}}
       - {{name: db-1, type: instance, listen: "127.0.0.1:0", instance: db-1}}
-""")
+{extra}""")
         before = set(pathlib.Path("/dev/shm").glob("sixfold-bench-*"))
         self.process = subprocess.Popen([binaries / "sixfoldd", "--config", self.config],
                                         stdout=subprocess.DEVNULL, stderr=open(directory / "log", "w"))
