@@ -74,8 +74,9 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   options.control_socket = cluster.StorageControlSocket(az->name);
   options.mounts = az->mounts;
   options.copy_directories = {cluster.CopyDir(*az, 0), cluster.CopyDir(*az, 1)};
-  options.copies_on_file_system = {CopiesOnFileSystemOf(cluster, az->mounts.front()),
-                                   CopiesOnFileSystemOf(cluster, az->mounts[1 % az->mounts.size()])};
+  options.copies_on_file_system = {
+      CopiesOnFileSystemOf(cluster, az->mounts.front()),
+      CopiesOnFileSystemOf(cluster, az->mounts[1 % az->mounts.size()])};
   options.borrows_disks = az->mounts.front().ends_with(RuntimeClusterSuffix(cluster.id));
   options.mount_of_clone = [source = cluster.id](const std::string& mount, const std::string& id) {
     return InheritedMount(mount, source, id);

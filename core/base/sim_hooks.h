@@ -32,11 +32,11 @@ enum class Canary {
   kShortestTailKept,       // Recovery keeps the shortest log tail instead of the newest.
   kOpenedEarly,            // An epoch opens before a write quorum holds the recovered tail.
   kPositionsUsedTwice,     // An epoch starts at the end of the recovered tail, reusing LSNs.
-  kBackupLogReleased,  // A copy recycles log that the backup has not uploaded.
-  kTimeClaimedEarly,  // A backup advertises a time whose commits it has not all stored.
-  kReplayStartsLate,  // A restore omits the commits between the chunks of an export.
-  kSnapshotExpires,  // Retention deletes objects that a snapshot needs.
-  kOwnershipIgnored,  // A backup process writes after another one has taken over.
+  kBackupLogReleased,      // A copy recycles log that the backup has not uploaded.
+  kTimeClaimedEarly,       // A backup advertises a time whose commits it has not all stored.
+  kReplayStartsLate,       // A restore omits the commits between the chunks of an export.
+  kSnapshotExpires,        // Retention deletes objects that a snapshot needs.
+  kOwnershipIgnored,       // A backup process writes after another one has taken over.
   kAnnulmentLost,          // Parts of a large transaction outlive the epoch that began it.
   kAppliedAhead,           // A copy applies records that it does not know to be durable.
   kHistoryLost,            // A checkpoint drops row versions that registered snapshots need.

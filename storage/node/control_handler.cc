@@ -8,7 +8,8 @@ namespace sixfold::storage {
 
 ControlHandler::ControlHandler(const CopySet& copies, ServingState& serving,
                                CopySwitch& copy_switch, LossDeclarer& loss_declarer,
-                               VolumeForker& forker, DiskCommands& disks, std::function<std::string()> status_json)
+                               VolumeForker& forker, DiskCommands& disks,
+                               std::function<std::string()> status_json)
     : copies_(copies),
       serving_(serving),
       copy_switch_(copy_switch),

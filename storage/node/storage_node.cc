@@ -110,8 +110,9 @@ Status StorageNode::Listen() {
   }
   if (options_.control_socket.empty()) return OkStatus();
   CHECK(seams_.sockets != nullptr);
-  control_handler_ = std::make_unique<ControlHandler>(copies_, serving_, *switch_, *loss_declarer_,
-                                                      *forker_, *disks_, [this] { return StatusJson(); });
+  control_handler_ =
+      std::make_unique<ControlHandler>(copies_, serving_, *switch_, *loss_declarer_, *forker_,
+                                       *disks_, [this] { return StatusJson(); });
   ASSIGN_OR_RETURN(control_, topology::ControlServer::Open(
                                  *seams_.sockets, options_.control_socket,
                                  [this](const std::string& request, topology::ControlReply reply) {

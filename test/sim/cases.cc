@@ -6,11 +6,11 @@
 #include <vector>
 
 #include "test/sim/backtrack_cases.h"
-#include "test/sim/clone_tree.h"
 #include "test/sim/backup/backup_cases.h"
+#include "test/sim/clone_tree.h"
 #include "test/sim/disaster.h"
-#include "test/sim/window_cases.h"
 #include "test/sim/striping_cases.h"
+#include "test/sim/window_cases.h"
 
 namespace sixfold::sim {
 

@@ -39,7 +39,7 @@ struct ClusterOptions {
   WorkloadOptions workload;
   size_t lanes = 4;
   bool archives = false;
-  uint64_t window_ns = 0;  // The length of the backtrack window; 0 disables it.
+  uint64_t window_ns = 0;   // The length of the backtrack window; 0 disables it.
   bool has_backup = false;  // The daemons retain log for a backup (backup/sim_backup.h).
   /// Enables the log extent in superblocks, the measurement of free space, and checkpoints that
   /// fail on a full disk. Older seeds run without these, so that they keep their histories.

@@ -62,7 +62,8 @@ DiskCommands::DiskCommands(CLI::App& app)
     : disk_(app.add_subcommand("disk", "List, add or remove the disks of an AZ")),
       list_(disk_->add_subcommand("list", "List the disks and the data on each")),
       add_(disk_->add_subcommand("add", "Add a disk and move protection groups to it")),
-      remove_(disk_->add_subcommand("remove", "Move the protection groups off a disk and remove it")) {
+      remove_(
+          disk_->add_subcommand("remove", "Move the protection groups off a disk and remove it")) {
   disk_->require_subcommand(1);
   for (CLI::App* const command : {add_, remove_}) {
     command->add_option("az", az_, "Name of the AZ")->required();

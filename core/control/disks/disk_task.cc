@@ -22,7 +22,8 @@ Status StatusOfDiskReply(const StatusOr<std::string>& reply) {
   const std::string error = json["error"].is_string() ? json["error"].get<std::string>() : *reply;
   const size_t colon = error.find(": ");
   const std::string text = colon == std::string::npos ? error : error.substr(colon + 2);
-  return error.starts_with("UNAVAILABLE") ? Unavailable("{}", text) : FailedPrecondition("{}", text);
+  return error.starts_with("UNAVAILABLE") ? Unavailable("{}", text)
+                                          : FailedPrecondition("{}", text);
 }
 
 /// Returns the clusters that were created at run time and have a directory on the mount.
@@ -59,7 +60,8 @@ DiskTask::DiskTask(const Dependencies& dependencies, OperationContext& context, 
       request_(DiskRequest::Parse(context.record().parameters)),
       adding_(adding) {
   const std::vector<AzConfig>& azs = dependencies.config.azs;
-  az_index_ = static_cast<size_t>(std::ranges::find(azs, request_.az, &AzConfig::name) - azs.begin());
+  az_index_ =
+      static_cast<size_t>(std::ranges::find(azs, request_.az, &AzConfig::name) - azs.begin());
 }
 
 bool DiskTask::listed() const { return std::ranges::count(az().mounts, request_.path) > 0; }
@@ -141,11 +143,12 @@ void DiskTask::Send(std::string_view action, bool* sent) {
 }
 
 void DiskTask::EditConfig(bool add) {
-  const ConfigEdit edit{.action = add ? ConfigEdit::Action::kAddMount : ConfigEdit::Action::kRemoveMount,
-                        .cluster = dependencies_.config.id,
-                        .list = "azs",
-                        .name = request_.az,
-                        .values = {{"mounts", request_.path}}};
+  const ConfigEdit edit{
+      .action = add ? ConfigEdit::Action::kAddMount : ConfigEdit::Action::kRemoveMount,
+      .cluster = dependencies_.config.id,
+      .list = "azs",
+      .name = request_.az,
+      .values = {{"mounts", request_.path}}};
   dependencies_.reconfigurer.Edit(
       edit, /*force=*/false,
       [this, add, alive = std::weak_ptr(alive_)](const StatusOr<ChangeSummary>& summary) {

@@ -1,5 +1,5 @@
-// Stores and loads backup objects. Every object has the same envelope, which compresses its body and
-// protects it with a checksum (docs/internals/formats/backup.md):
+// Stores and loads backup objects. Every object has the same envelope, which compresses its body
+// and protects it with a checksum (docs/internals/formats/backup.md):
 //
 //   offset  size  field
 //        0     8  magic "SXFBACKP"

@@ -10,7 +10,8 @@
 
 namespace sixfold::storage::backup {
 
-/// The hashes of the live volume's rows at one LSN. The ranges cover all keys except the local ones.
+/// The hashes of the live volume's rows at one LSN. The ranges cover all keys except the local
+/// ones.
 struct VolumeHashes {
   struct Range {
     std::string begin;

@@ -17,14 +17,14 @@ struct RestoreOptions {
 };
 
 /// Builds a durable base store whose applied LSN is that of `point`. `base.directory` must not
-/// exist. Fails with DataLoss, naming the object, if one is missing or damaged. After a failure, the
-/// caller must delete the directory.
+/// exist. Fails with DataLoss, naming the object, if one is missing or damaged. After a failure,
+/// the caller must delete the directory.
 StatusOr<std::unique_ptr<BaseStore>> RestoreBase(ObjectStore& store, const RecoveryPoint& point,
                                                  BaseOptions base, const RestoreOptions& options,
                                                  const ProgressCallback& progress);
 
-/// Returns FailedPrecondition if a backtrack was in progress at the restored point. Some of the rows
-/// are then rewound and others are not.
+/// Returns FailedPrecondition if a backtrack was in progress at the restored point. Some of the
+/// rows are then rewound and others are not.
 Status CheckNotInBacktrack(const BaseStore& base);
 
 /// Copies a restored base store page by page. `copied` is called with the bytes of each step.

@@ -10,8 +10,8 @@
 
 namespace sixfold::storage::backup {
 
-/// Belongs to one object, whose callbacks are dropped when the queue is destroyed. A job may outlive
-/// the queue, so it must not refer to that object.
+/// Belongs to one object, whose callbacks are dropped when the queue is destroyed. A job may
+/// outlive the queue, so it must not refer to that object.
 class JobQueue {
  public:
   explicit JobQueue(BackgroundWorker& worker) : worker_(worker) {}

@@ -100,7 +100,9 @@ Status DiskSpaceMonitor::Measure(CopySlot& slot, Account& account, uint64_t now_
   const uint64_t share = space.available_bytes / account.copies;
   const uint64_t margin = kMarginBytes + (borrows_disks_ ? SpaceLeftToOwner(segment_bytes_) : 0);
   // The next checkpoint may write everything to one data mount.
-  const uint64_t room = std::min(SaturatingMinus(share, missing + backlog + margin) / 2, SaturatingMinus(slot.space.data_available_bytes, backlog + margin));
+  const uint64_t room =
+      std::min(SaturatingMinus(share, missing + backlog + margin) / 2,
+               SaturatingMinus(slot.space.data_available_bytes, backlog + margin));
   if (borrows_disks_ && share <= LargestReserveBytes(segment_bytes_) + kMarginBytes)
     slot.space.retry_at_ms = now_ms + kFullAfterFailureMs;
   const bool full = failing || room < (slot.space.full() ? kFullUntilBytes : kFullBelowBytes);

@@ -129,8 +129,7 @@ void SimBackup::InjectProcessFault() {
     case 3:
       if (!jumps_clocks_) return;
       oracle_.RecordWrongClock();
-      machine(n).wall_jump_us =
-          static_cast<int64_t>(world.Between(0, 6'000'000)) - 3'000'000;
+      machine(n).wall_jump_us = static_cast<int64_t>(world.Between(0, 6'000'000)) - 3'000'000;
       return world.Trace("the clock jumps in " + machine(n).name);
     default:
       return Start(n);
