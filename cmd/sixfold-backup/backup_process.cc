@@ -5,6 +5,7 @@
 #include <csignal>
 #include <filesystem>
 #include <fstream>
+#include <nlohmann/json.hpp>
 
 #include "cmd/sixfold-backup/job_json.h"
 #include "cmd/sixfold-backup/live_volume.h"

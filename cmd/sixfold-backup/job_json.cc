@@ -1,5 +1,7 @@
 #include "cmd/sixfold-backup/job_json.h"
 
+#include <nlohmann/json.hpp>
+
 namespace sixfold::storage::backup {
 
 namespace {

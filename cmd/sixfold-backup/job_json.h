@@ -2,7 +2,7 @@
 // (docs/internals/formats/backup-jobs.md).
 #pragma once
 
-#include <nlohmann/json.hpp>
+#include <nlohmann/json_fwd.hpp>
 #include <span>
 
 #include "core/config/cluster_config.h"

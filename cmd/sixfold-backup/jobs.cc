@@ -1,5 +1,7 @@
 #include "cmd/sixfold-backup/jobs.h"
 
+#include <nlohmann/json.hpp>
+
 #include "core/base/random.h"
 #include "core/cloud/open_object_store.h"
 

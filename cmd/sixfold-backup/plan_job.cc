@@ -1,6 +1,8 @@
 // Implements the job that turns a snapshot name or a time into a restore plan.
 #include <fmt/ranges.h>
 
+#include <nlohmann/json.hpp>
+
 #include "cmd/sixfold-backup/jobs.h"
 #include "cmd/sixfold-backup/live_volume.h"
 #include "core/base/log.h"

@@ -3,6 +3,7 @@
 #include <absl/cleanup/cleanup.h>
 
 #include <filesystem>
+#include <nlohmann/json.hpp>
 
 #include "cmd/sixfold-backup/jobs.h"
 #include "cmd/sixfold-backup/live_volume.h"

@@ -1,4 +1,6 @@
 // Implements the jobs that list, create, copy and delete the contents of a backup location.
+#include <nlohmann/json.hpp>
+
 #include "cmd/sixfold-backup/jobs.h"
 #include "cmd/sixfold-backup/live_volume.h"
 #include "core/base/log.h"

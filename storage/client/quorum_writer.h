@@ -23,9 +23,7 @@
 #include <optional>
 #include <set>
 
-#include "core/base/clock.h"
 #include "core/base/mutex.h"
-#include "core/base/net/network.h"
 #include "core/base/runtime/task_loop.h"
 #include "storage/client/batch_pace.h"
 #include "storage/client/commit_inbox.h"
@@ -40,6 +38,11 @@
 
 namespace sixfold {
 class Random;
+}  // namespace sixfold
+
+namespace sixfold {
+class Clock;
+class Network;
 }  // namespace sixfold
 
 namespace sixfold::storage {

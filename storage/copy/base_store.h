@@ -67,7 +67,7 @@ class BaseStore {
   const GroupMap& map() const { return map_; }
   /// Returns a copy of the manifest. Any thread.
   Manifest manifest() const { return groups_->manifest(); }
-  /// Returns figures about all groups, without opening any. Any thread.
+  /// Returns statistics about all groups, without opening any. Any thread.
   GroupTotals totals() const { return groups_->totals(); }
 
   /// Writes a batch that covers (applied_lsn(), to] to the base store, and records the splits and

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "test/sim/backtrack_cases.h"
+#include "test/sim/backtrack/backtrack_cases.h"
 #include "test/sim/backup/backup_cases.h"
 #include "test/sim/clone_tree.h"
 #include "test/sim/disaster.h"
@@ -672,6 +672,7 @@ constexpr std::array kCases = {
     Case{"lost-copies-return", UseLongTimeouts, BringBackLostCopies},
     Case{"declaration-interrupted", UseLongTimeouts, InterruptADeclaration},
     Case{"clone-tree", UseCloneOptions, GrowTreeOfClones, Canary::kParentNotFrozen},
+    Case{"clone-flatten", UseCloneOptions, FlattenAfterManyClones},
     Case{"clone-crashes", UseCloneOptions, CrashDuringForks},
     Case{"clone-four-copies", UseCloneOptions, CloneWithoutOneAz, Canary::kFrozenPagesReused},
     Case{"window-splits", KeepALongWindow, SplitAndLosePowerInAWindow, Canary::kChangesNotCopied},

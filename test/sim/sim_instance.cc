@@ -5,7 +5,7 @@
 
 #include "core/base/check.h"
 #include "storage/log/system_keys.h"
-#include "test/sim/backtrack_model.h"
+#include "test/sim/backtrack/backtrack_model.h"
 #include "test/sim/sim_cluster.h"
 
 namespace sixfold::sim {

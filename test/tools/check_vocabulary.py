@@ -42,6 +42,9 @@ REPLACEMENTS = {
 # Storage calls it a checkpoint. Elsewhere, "drain" refers to connections and is the standard term.
 STORAGE_REPLACEMENTS = {"(un)?drain(s|ed|ing)?": "checkpoint"}
 STORAGE = ("storage/", "test/sim/", "cmd/sixfold-storage/")
+# Draining a disk, which moves its data to the other disks, is the standard term too.
+DISK_REMOVAL = ("storage/node/striping/", "storage/node/state/data_mounts.", "storage/node/disk/mount_label.",
+                "storage/copy/manifest/group_mover_test.cc", "test/sim/striping_cases.")
 # These names are part of a stored format and cannot change. They are accepted in quotes or backticks.
 STORED_NAMES = re.compile(r'["`]graves?["`]')
 # The title and the file name of this guide use the words that its readers search for.
@@ -59,7 +62,7 @@ def check_line(line, replacements, pattern):
 
 
 def check_file(name):
-    replacements = REPLACEMENTS | (STORAGE_REPLACEMENTS if name.startswith(STORAGE) else {})
+    replacements = REPLACEMENTS | (STORAGE_REPLACEMENTS if name.startswith(STORAGE) and not name.startswith(DISK_REMOVAL) else {})
     pattern = re.compile(rf"\b({'|'.join(replacements)})\b")
     yield from (f"{name}: {problem} in the file name" for problem in check_line(name, replacements, pattern))
     for number, line in enumerate((ROOT / name).read_text(errors="replace").split("\n"), 1):

@@ -9,7 +9,7 @@
 
 #include "storage/backtrack/backtrack_driver.h"
 #include "storage/backtrack/backtrack_guard.h"
-#include "test/sim/backtrack_model.h"
+#include "test/sim/backtrack/backtrack_model.h"
 #include "test/sim/sim_cluster.h"
 
 namespace sixfold::sim {

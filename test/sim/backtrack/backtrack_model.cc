@@ -1,4 +1,4 @@
-#include "test/sim/backtrack_model.h"
+#include "test/sim/backtrack/backtrack_model.h"
 
 #include <algorithm>
 

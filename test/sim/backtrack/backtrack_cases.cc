@@ -1,9 +1,9 @@
-#include "test/sim/backtrack_cases.h"
+#include "test/sim/backtrack/backtrack_cases.h"
 
 #include <algorithm>
 #include <array>
 
-#include "test/sim/backtrack_instance.h"
+#include "test/sim/backtrack/backtrack_instance.h"
 
 namespace sixfold::sim {
 namespace {

@@ -1,4 +1,4 @@
-#include "test/sim/backtrack_instance.h"
+#include "test/sim/backtrack/backtrack_instance.h"
 
 namespace sixfold::sim {
 namespace {
