@@ -89,6 +89,7 @@ class Disks(IntegrationTest):
     def test_mounts_are_changed_with_apply_and_bad_changes_are_refused(self):
         with self.cluster(settings=SETTINGS) as cluster:
             fill(cluster)
+            cluster.allow_error("failed: .* not already used as a mount")
             log_disk = mounts_in_file(cluster)[0]
             for arguments, message in ((("add", "az-x", "/x"), "no AZ az-x"),
                                        (("add", "az-a", str(cluster.directory / "absent")), "mount the disk there first"),

@@ -166,6 +166,7 @@ class BacktrackScript {
 
 void PrepareForBacktracks(ClusterOptions& options) {
   options.one_machine = false;
+  options.window_ns = 0;  // The BacktrackDriver must be the only one to move the floor.
   options.group_bytes = 8 << 20;
   options.checkpoint.interval_ms = 400;
 }
