@@ -275,7 +275,8 @@ function drawActivity(title, metric) {
 
 async function refresh() {
   const [newStatus, health, metrics, events, host, mounts] = await Promise.all([call("GET", "/v1/status"), call("GET", "/v1/health"),
-    call("GET", "/metrics"), call("GET", "/v1/events"), call("GET", "/v1/os-metrics"), call("GET", "/v1/disks")]);
+    call("GET", "/metrics"), call("GET", "/v1/events"), call("GET", "/v1/os-metrics"),
+    call("GET", "/v1/disks").catch(() => ({ disks: [] }))]);
   status = newStatus;
   disks = mounts.disks;
   readCounters(metrics);
