@@ -24,6 +24,8 @@ constexpr uint64_t kFinalUploadUs = 5'000'000;
 /// A backup that shares its disk leaves this part of it free for the database.
 constexpr uint64_t kFreeDiskDivisor = 20;
 constexpr uint64_t kMaxFreeDiskBytes = uint64_t{8} << 30;
+/// At least this many log objects fit into a limited location, so that one cannot fill it.
+constexpr uint64_t kMinLogObjects = 10;
 
 /// Returns the space of the file system on which `directory` is, or will be, created.
 std::filesystem::space_info SpaceAt(const std::filesystem::path& directory) {
@@ -55,6 +57,8 @@ void LimitDiskUsage(const BackupConfig& config, BackupOptions* options) {
   if (config.max_disk_percent == 0) return;
   const std::filesystem::path directory = config.url.substr(std::strlen("file://"));
   options->limit_bytes = SpaceAt(directory).capacity / 100 * config.max_disk_percent;
+  options->log_object_bytes =
+      std::clamp<uint64_t>(options->limit_bytes / kMinLogObjects, 1, options->log_object_bytes);
   options->available_bytes = [directory] {
     const auto space = SpaceAt(directory);
     const uint64_t reserve =

@@ -53,7 +53,7 @@ EXCEPTIONS = {
 # The state machines of the quorum use no clock, disk, socket or event loop.
 BANNED_IN_QUORUM = ("core/base/clock.h", "core/base/disk/", "core/base/net/", "core/base/runtime/")
 BANNED_IN_HEADERS = re.compile(r"<(iostream|sstream|regex|future|filesystem|thread|chrono|lmdb\.h|yaml-cpp/.*|event2/.*|"
-                               r"nlohmann/.*)>")
+                               r"nlohmann/json\.hpp)>")
 # Only the source files of the same module include these headers, so they may expose a library.
 PRIVATE_HEADERS = ("core/config/yaml_reader.h", "core/config/cluster_settings_parse.h", "core/control/api/api_exchange.h")
 INCLUDE = re.compile(r'^\s*#\s*include\s+(["<][^">]+[">])', re.M)

@@ -33,8 +33,10 @@ void ContinuousBackup::Tick() {
     exporter_.reset();
   if (head != nullptr) TickExport(*head);
   TickRetention();
-  // A new export makes the volume's older objects obsolete, so it may borrow their space.
-  const bool replacing = exporter_ != nullptr || pass_.result.wants_export || head == nullptr;
+  // A new export makes the volume's older objects obsolete, so it may borrow their space. So may
+  // the upload that publishes a shorter period, because nothing is deleted before it has succeeded.
+  const bool replacing = exporter_ != nullptr || pass_.result.wants_export ||
+                         pass_.result.shortened || head == nullptr;
   store_.set_overdraft_bytes(replacing ? pass_.result.volume_bytes : 0);
   if (flushed_ != nullptr && head != nullptr && head->latest_us >= flush_us_)
     std::exchange(flushed_, nullptr)();

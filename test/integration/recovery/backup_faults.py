@@ -2,7 +2,10 @@
 
 Commits must continue in every case. The status must name the problem, and the backup must recover by itself.
 """
+import contextlib
 import json
+import os
+import socket
 
 from lib.backups import (FREQUENT_UPLOADS, backup_metrics, backup_status, create_filler_table, fill_disk, now_us, one_instance, small_disk,
                          snapshot_names, wait_for_backup, wait_until_backed_up, write_filler)
@@ -12,6 +15,28 @@ from lib.test_case import IntegrationTest, slow
 
 # With these settings, the storage daemons recycle their log after a few MiB.
 SHORT_LOG = {"segment_bytes": 1 << 20, "keep_log_bytes": 1 << 20, "retain_log_bytes": 2 << 20, "checkpoint_interval_ms": 200}
+
+
+def used_bytes(disk):
+    """Returns the size of the files under a directory in which files are being deleted."""
+    total = 0
+    for directory, _, names in os.walk(disk):
+        for name in names:
+            with contextlib.suppress(FileNotFoundError):
+                total += os.stat(os.path.join(directory, name)).st_size
+    return total
+
+
+def earliest_log_lsn(cluster):
+    """Returns the lowest LSN at which the log of any copy starts."""
+    starts = []
+    for path in cluster.run.glob("storage-*.control.sock"):
+        with socket.socket(socket.AF_UNIX) as control:
+            control.connect(str(path))
+            control.sendall(b'{"cmd":"status"}\n')
+            with control.makefile() as reply:
+                starts += [copy["log_start_lsn"] for copy in json.loads(reply.readline())["copies"]]
+    return min(starts)
 
 
 class BackupFaults(IntegrationTest):
@@ -107,10 +132,14 @@ class BackupFaults(IntegrationTest):
             mount.rename(unmounted)
             self.check_outage(cluster, "does not exist")
 
+            # The backup process holds in memory what it had fetched before its first failed upload.
+            fetched_lsn = cluster.status()["volume"]["vdl"] + (1 << 20)
+
             def released():
                 write_filler(cluster, 1, replace=True)
                 logs = [log.read_text() for log in cluster.logs() if log.name.startswith("storage-")]
-                return all(text.count("no longer retains log for the backup") >= 2 for text in logs)
+                return all(text.count("no longer retains log for the backup") >= 2 for text in logs) and \
+                    earliest_log_lsn(cluster) > fetched_lsn
             eventually(released, 120, "all copies to release the log")
             lost_us = now_us()
             unmounted.rename(mount)
@@ -157,7 +186,9 @@ class BackupFaults(IntegrationTest):
             for _ in range(12):
                 write_filler(cluster, 1, replace=True)
                 status = wait_until_backed_up(cluster, timeout_s=90)
-                self.assertLessEqual(sum(path.stat().st_size for path in disk.rglob("*") if path.is_file()), limit_bytes)
+                # The limit may be exceeded until the objects that a new export replaces have been deleted.
+                self.assertLessEqual(used_bytes(disk), 2 * limit_bytes)
+                eventually(lambda: used_bytes(disk) <= limit_bytes, 30, "the backup to be within its limit")
             self.assertTrue(status["shortened"] and status["earliest_restorable_us"] > earliest_us, json.dumps(status))
             self.assertIn("max_disk_percent", "".join(cluster.status()["health"]["warnings"]))
             self.assertEqual(backup_metrics(cluster)["window_shortened"], 1)
