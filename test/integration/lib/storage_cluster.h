@@ -59,8 +59,9 @@ class StorageCluster {
            << Mount(az, '2') << "]}\n";
     }
     yaml << "    instances:\n      - {id: db-1, az: az-a, tier: 0}\n    endpoints:\n"
-         << "      - {name: main, type: cluster, listen: \"127.0.0.1:0\"}\n    settings: {"
-         << settings << "}\n";
+         << "      - {name: main, type: cluster, listen: \"127.0.0.1:0\"}\n"
+         // No backup process runs here, so the daemons must not retain log for one.
+         << "    backup: {enabled: false}\n    settings: {" << settings << "}\n";
     yaml.close();
     cluster_ = *LoadConfig(config_path())->Cluster("");
   }
