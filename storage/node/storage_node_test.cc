@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <nlohmann/json.hpp>
 
 #include "core/base/disk/posix_disk.h"
 #include "core/base/disk/temporary_directory.h"
@@ -154,11 +155,11 @@ class StorageNodeTest : public testing::Test {
     Overwrite(data, at, 4);
   }
   size_t CopiesInState(const std::string& state) const {
-    const std::string json = node_->StatusJson(), wanted = "\"state\":\"" + state + "\"";
-    size_t found = 0;
-    for (size_t at = json.find(wanted); at != std::string::npos; at = json.find(wanted, at + 1))
-      ++found;
-    return found;
+    const auto status = nlohmann::json::parse(node_->StatusJson());
+    size_t count = 0;
+    for (const auto& copy : status.at("copies"))
+      count += copy.at("state").get<std::string>() == state;
+    return count;
   }
   void TearDown() override {
     writers_.clear();
