@@ -64,6 +64,7 @@ TEST_F(ManyGroupsTest, OnlyChangedGroupsAreWritten) {
 }
 
 TEST_F(ManyGroupsTest, SnapshotsSplitsAndMergesWorkWithFewOpenGroups) {
+  lsn_ = 100;  // A split names its new group after its LSN, which must exceed the existing IDs.
   const auto view = SmallView();
   for (int round = 0; round < 6; ++round) {
     if (round % 2 == 0) LogSplit(GroupId(round + 1), fmt::format("{:03}", round * 20 + 10));
