@@ -12,6 +12,9 @@ namespace sixfold::storage::backup {
 
 namespace {
 
+/// A storage daemon provides no rows during a checkpoint, so this many refusals are not an error.
+constexpr size_t kExpectedRefusals = 60;
+
 /// Returns the manifest of `head` with only those chunks marked reusable whose objects exist, or a
 /// manifest without rows if there is none.
 StatusOr<ExportManifest> LoadReusableChunks(ObjectStore& store, const Head& head) {
@@ -54,9 +57,18 @@ void RowExporter::Tick(const Head& head) {
 }
 
 void RowExporter::Fail(const Status& error) {
-  if (failures_++ == 0)
+  if (error_.ok())
     log::Warning("the backup cannot export the rows, retrying: {}", MessageOf(error));
   error_ = error;
+  RetryLater();
+}
+
+void RowExporter::OnDaemonRefused(const Status& reason) {
+  failures_ < kExpectedRefusals ? RetryLater() : Fail(reason);
+}
+
+void RowExporter::RetryLater() {
+  ++failures_;
   busy_ = false;
   next_step_ms_ = with_.clock.MonotonicMillis() + with_.options.retry_delay_ms;
 }
@@ -89,10 +101,10 @@ void RowExporter::HashNextRange() {
   if (daemons.empty()) return Fail(Unavailable("no storage daemon is reachable"));
   const size_t daemon = daemons[failures_ % daemons.size()];
   const Compare range = NextRange();
-  with_.source.CompareRange(daemon, range,
-                            jobs_.Guard([this, daemon, range](StatusOr<CompareReply> reply) {
-                              reply.ok() ? OnHashed(daemon, range, *reply) : Fail(reply.status());
-                            }));
+  with_.source.CompareRange(
+      daemon, range, jobs_.Guard([this, daemon, range](StatusOr<CompareReply> reply) {
+        reply.ok() ? OnHashed(daemon, range, *reply) : OnDaemonRefused(reply.status());
+      }));
 }
 
 void RowExporter::OnHashed(size_t daemon, const Compare& range, const CompareReply& reply) {
@@ -112,7 +124,7 @@ void RowExporter::OnHashed(size_t daemon, const Compare& range, const CompareRep
   const Compare rows{
       .session = reply.session, .copy = copy->copy, .begin = range.begin, .end = chunk.end};
   with_.source.CompareRange(daemon, rows, jobs_.Guard([this, chunk](StatusOr<CompareReply> reply) {
-    reply.ok() ? StoreChunk(chunk, std::move(reply->rows)) : Fail(reply.status());
+    reply.ok() ? StoreChunk(chunk, std::move(reply->rows)) : OnDaemonRefused(reply.status());
   }));
 }
 

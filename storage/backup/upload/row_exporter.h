@@ -47,12 +47,12 @@ class RowExporter {
   const std::optional<ManifestName>& result() const { return result_; }
   /// Returns the reason why the last step failed, or OK.
   const Status& error() const { return error_; }
-
- private:
+  /// Returns true once all chunks are stored. The export then waits for the log to reach them.
   bool covers_all_keys() const {
     return !manifest_.chunks.empty() && manifest_.chunks.back().end.empty();
   }
 
+ private:
   void LoadPrevious();
   /// Returns the range to export next. It follows the previous export's boundaries.
   Compare NextRange() const;
@@ -62,6 +62,8 @@ class RowExporter {
   void AddChunk(ExportManifest::Chunk chunk);
   void StoreManifest(const Head& head);
   void Fail(const Status& error);
+  void OnDaemonRefused(const Status& reason);
+  void RetryLater();
 
   const Dependencies with_;
   const Head start_;
