@@ -33,11 +33,8 @@ void ContinuousBackup::Tick() {
     exporter_.reset();
   if (head != nullptr) TickExport(*head);
   TickRetention();
-  // A new export makes the volume's older objects obsolete, so it may borrow their space. So may
-  // the upload that publishes a shorter period, because nothing is deleted before it has succeeded.
-  const bool replacing = exporter_ != nullptr || pass_.result.wants_export ||
-                         pass_.result.shortened || head == nullptr;
-  store_.set_overdraft_bytes(replacing ? pass_.result.volume_bytes : 0);
+  if (exporter_ != nullptr ? exporter_->covers_all_keys() : !pass_.result.wants_export)
+    store_.ReleaseReservation();
   if (flushed_ != nullptr && head != nullptr && head->latest_us >= flush_us_)
     std::exchange(flushed_, nullptr)();
 }
@@ -83,7 +80,7 @@ void ContinuousBackup::TickRetention() {
     const bool due = !pass_.error.ok() || current != pass_.examined ||
                      idle_ms >= options_.retention_interval_ms ||
                      (idle_ms >= options_.low_space_interval_ms &&
-                      IsLowOnSpace(store_.used_bytes(), store_.limit_bytes()));
+                      IsSpaceWatched(store_.used_bytes(), store_.limit_bytes()));
     if (!due) return;
   }
   if (retention_ == nullptr)
@@ -118,8 +115,10 @@ void ContinuousBackup::OnRetention(const std::optional<Head>& head, RetentionRes
   }
   if (head) uploader_.ExpireBefore(head->timeline, result.earliest_us);
   if (head && !result.damage.ok()) uploader_.Abandon(head->timeline, result.damage);
-  if (result.wants_export && exporter_ == nullptr && options_.request_checkpoint != nullptr)
-    options_.request_checkpoint();
+  if (result.wants_export && exporter_ == nullptr) {
+    if (!pass_.result.wants_export) store_.ReserveForExport();
+    if (options_.request_checkpoint != nullptr) options_.request_checkpoint();
+  }
   pass_.result = std::move(result);
 }
 

@@ -245,7 +245,22 @@ void LogUploader::Upload() {
   };
   jobs_.Run(store, [this, head](Status stored) {
     if (absl::IsAborted(stored)) return StandBy(stored);
+    if (absl::IsResourceExhausted(stored)) return StoreHeadWithoutLog(stored);
     stored.ok() ? OnUploaded(head) : Fail(stored);
+  });
+}
+
+void LogUploader::StoreHeadWithoutLog(const Status& no_space) {
+  if (!stored_head_ || next_head_ == *stored_head_) return Fail(no_space);
+  const auto store = [&store = store_, &clock = clock_, &options = options_,
+                      head = next_head_]() -> Status {
+    RETURN_IF_ERROR(CheckOwnership(store, clock, options, head));
+    return StoreObject(store, head.timeline.head_name(), head);
+  };
+  jobs_.Run(store, [this, head = next_head_, no_space](Status stored) {
+    if (absl::IsAborted(stored)) return StandBy(stored);
+    if (stored.ok()) stored_head_ = head;
+    Fail(no_space);
   });
 }
 

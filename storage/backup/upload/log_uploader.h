@@ -5,10 +5,9 @@
 //   survey the copies -> fetch up to the barrier -> store the log object -> store the head
 //
 // Invariants:
-// 1. The log objects of a timeline form one chain, which the checksums of the batches verify. If
-// the
-//    chain cannot be continued, because the daemons have recycled the next batch or the volume has
-//    lost commits, a new timeline starts and its head records the gap.
+// 1. The log objects of a timeline form one chain, which the checksums of the batches verify.
+//    If the chain cannot be continued, because the daemons have recycled the next batch or the
+//    volume has lost commits, a new timeline starts and its head records the gap.
 // 2. The head is stored after the objects that it names, and claims a time only if the stored log
 //    has reached the barrier of a survey at that time (volume_source.h).
 // 3. All state is in the object store. A new process continues from the newest head.
@@ -98,6 +97,8 @@ class LogUploader {
   void FetchMore(Lsn from);
   Status AppendFetched(std::string_view bytes);
   void Upload();
+  /// Publishes a new export or a shorter period, which lets retention free space for the log.
+  void StoreHeadWithoutLog(const Status& no_space);
   void OnUploaded(const Head& head);
   void Fail(const Status& error);
 

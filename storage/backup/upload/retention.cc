@@ -15,6 +15,15 @@ uint64_t LogBytesAfter(const TimelineIndex& index, Lsn lsn) {
   return bytes;
 }
 
+uint64_t StoredBytesOf(const TimelineIndex& index, const ExportManifest& manifest) {
+  uint64_t bytes = 0;
+  for (const ExportManifest::Chunk& chunk : manifest.chunks) {
+    const auto stored = index.chunks().find(chunk.object);
+    if (stored != index.chunks().end()) bytes += stored->second;
+  }
+  return bytes;
+}
+
 }  // namespace
 
 StatusOr<RetentionResult> Retention::Run(const Head* current, int64_t now_us) {
@@ -40,8 +49,14 @@ StatusOr<RetentionResult> Retention::Run(const Head* current, int64_t now_us) {
   result.export_bytes = manifest.Bytes();
   const uint64_t used_bytes = store_.used_bytes();
   const uint64_t needed_bytes = used_bytes - std::min(used_bytes, collected.pending_bytes);
-  if (IsLowOnSpace(needed_bytes, store_.limit_bytes()))
-    RETURN_IF_ERROR(ReleaseSpace(*current, index, &result));
+  const uint64_t limit_bytes = store_.limit_bytes();
+  const bool low_on_space = IsLowOnSpace(needed_bytes, limit_bytes);
+  if (low_on_space) RETURN_IF_ERROR(ReleaseSpace(*current, index, &result));
+  // The next export is at most about as large as the last one and the log after it.
+  const uint64_t log_bytes = LogBytesAfter(index, current->last_manifest.lsn);
+  result.wants_export =
+      !result.shortened && log_bytes > limit_bytes / kReplacedLogDivisor &&
+      (low_on_space || IsSpaceWatched(StoredBytesOf(index, manifest) + log_bytes, limit_bytes));
   return result;
 }
 
@@ -80,13 +95,11 @@ Status Retention::ReleaseSpace(const Head& current, const TimelineIndex& index,
   }
   const std::vector<ManifestName> manifests = RetainedManifests(index, current);
   if (manifests.size() > 1 && manifests[1] <= current.last_manifest) {
-    if (manifests[1].time_us > current.latest_us) return OkStatus();
+    // The log normally passes the export's time within a round, but not if it has no space left.
+    if (manifests[1].time_us > current.latest_us && !store_.refuses_log()) return OkStatus();
     result->earliest_us = std::max(result->earliest_us, manifests[1].time_us);
     result->shortened = true;
-    return OkStatus();
   }
-  result->wants_export =
-      LogBytesAfter(index, current.last_manifest.lsn) > store_.limit_bytes() / kReplacedLogDivisor;
   return OkStatus();
 }
 

@@ -2,8 +2,8 @@
 //
 // Normally the backup reaches back for the retention period. When the location is nearly full, each
 // pass gives up a little more: first the timelines before a gap, then the oldest export with its
-// log. If only one export is left, it asks for a new one. The last restorable state is never
-// deleted.
+// log. It asks for a new export while there is still room for one beside the last. The last export
+// is never deleted.
 //
 // Run() blocks. One thread at a time.
 #pragma once
@@ -32,6 +32,11 @@ inline bool IsLowOnSpace(uint64_t used_bytes, uint64_t limit_bytes) {
   return used_bytes > limit_bytes / 10 * 7;
 }
 
+/// Returns true if a location of this size could soon be unable to hold a second export.
+inline bool IsSpaceWatched(uint64_t used_bytes, uint64_t limit_bytes) {
+  return used_bytes > limit_bytes / 3;
+}
+
 class Retention {
  public:
   /// The references must outlive this object.
@@ -48,6 +53,7 @@ class Retention {
  private:
   Status MeasureLocation();
   Status ExpireTimelines(const Head* current, int64_t cutoff_us, RetentionResult* result);
+  /// Gives up the oldest timeline or export, if there is more than one.
   Status ReleaseSpace(const Head& current, const TimelineIndex& index, RetentionResult* result);
 
   const BackupOptions& options_;

@@ -1,23 +1,43 @@
 #include "storage/backup/upload/space_limited_store.h"
 
 #include <algorithm>
+#include <cstring>
 
 #include "storage/backup/format/object_names.h"
 
 namespace sixfold::storage::backup {
 
-uint64_t SpaceLimitedStore::limit_bytes() const { return LimitWith(0); }
+namespace {
 
-uint64_t SpaceLimitedStore::LimitWith(uint64_t overdraft_bytes) const {
+bool IsLogObjectName(std::string_view name) {
+  if (!name.starts_with(kVolumesPrefix)) return false;
+  const auto timeline = TimelineId::Parse(name.substr(std::strlen(kVolumesPrefix)));
+  return timeline && name.starts_with(timeline->prefix()) &&
+         LogName::Parse(name.substr(timeline->prefix().size()));
+}
+
+}  // namespace
+
+uint64_t SpaceLimitedStore::limit_bytes() const {
   if (options_.limit_bytes == 0) return UINT64_MAX;
-  const uint64_t limit = options_.limit_bytes + std::min(overdraft_bytes, options_.limit_bytes);
-  if (options_.available_bytes == nullptr) return limit;
-  return std::min(limit, used_bytes() + options_.available_bytes());
+  if (options_.available_bytes == nullptr) return options_.limit_bytes;
+  return std::min(options_.limit_bytes, used_bytes() + options_.available_bytes());
+}
+
+void SpaceLimitedStore::ReserveForExport() {
+  if (options_.limit_bytes == 0) return;
+  const uint64_t limit = limit_bytes();
+  // The rest is for the log that the export needs in order to be restorable.
+  reserved_bytes_ = (limit - std::min(limit, used_bytes())) / 4 * 3;
 }
 
 Status SpaceLimitedStore::Put(const std::string& name, std::string_view bytes) {
   if (name.starts_with(kHeadsPrefix)) return store_.Put(name, bytes);
-  if (const uint64_t limit = LimitWith(overdraft_bytes_); used_bytes() + bytes.size() > limit) {
+  const bool is_log = IsLogObjectName(name);
+  const uint64_t limit = limit_bytes();
+  const bool refused = used_bytes() + bytes.size() + (is_log ? reserved_bytes_.load() : 0) > limit;
+  if (is_log) refuses_log_ = refused;
+  if (refused) {
     return ResourceExhausted(
         "{} has reached its limit of {} MiB. Delete snapshots, free disk space, raise "
         "backup.max_disk_percent, or set backup.url to another location",

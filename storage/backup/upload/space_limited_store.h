@@ -35,18 +35,20 @@ class SpaceLimitedStore final : public ObjectStore {
 
   /// Returns the size that the location may reach, or UINT64_MAX.
   uint64_t limit_bytes() const;
-  /// Lets the location exceed its configured limit by `bytes`, while a new export is being written
-  /// that will make that much obsolete.
-  void set_overdraft_bytes(uint64_t bytes) { overdraft_bytes_ = bytes; }
+  /// Returns true if the last log object was refused for lack of space.
+  bool refuses_log() const { return refuses_log_; }
+  /// Keeps log objects out of most of the remaining space until ReleaseReservation(). Otherwise a
+  /// fast writer could fill the location before the export that makes the log obsolete is stored.
+  void ReserveForExport();
+  void ReleaseReservation() { reserved_bytes_ = 0; }
 
  private:
-  uint64_t LimitWith(uint64_t overdraft_bytes) const;
-
   ObjectStore& store_;
   const BackupOptions& options_;
   std::atomic<uint64_t> written_bytes_ = 0;
   std::atomic<uint64_t> offset_bytes_ = 0;  // Modulo 2^64.
-  std::atomic<uint64_t> overdraft_bytes_ = 0;
+  std::atomic<uint64_t> reserved_bytes_ = 0;
+  std::atomic<bool> refuses_log_ = false;
 };
 
 }  // namespace sixfold::storage::backup

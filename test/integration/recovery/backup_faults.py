@@ -186,13 +186,27 @@ class BackupFaults(IntegrationTest):
             for _ in range(12):
                 write_filler(cluster, 1, replace=True)
                 status = wait_until_backed_up(cluster, timeout_s=90)
-                # The limit may be exceeded until the objects that a new export replaces have been deleted.
-                self.assertLessEqual(used_bytes(disk), 2 * limit_bytes)
-                eventually(lambda: used_bytes(disk) <= limit_bytes, 30, "the backup to be within its limit")
+                self.assertLessEqual(used_bytes(disk), limit_bytes)
             self.assertTrue(status["shortened"] and status["earliest_restorable_us"] > earliest_us, json.dumps(status))
             self.assertIn("max_disk_percent", "".join(cluster.status()["health"]["warnings"]))
             self.assertEqual(backup_metrics(cluster)["window_shortened"], 1)
             self.check_recovery(cluster)
+
+    def test_a_burst_of_writes_neither_exceeds_the_disk_share_nor_stops_the_backup(self):
+        limit_bytes = 16 << 20
+        with small_disk("160m") as disk, self.backup_cluster({"url": f"{disk}/backup", "max_disk_percent": 10}) as cluster:
+            self.prepare(cluster)
+            sizes = []
+            for _ in range(40):
+                write_filler(cluster, 1, replace=True)
+                sizes.append(used_bytes(disk))
+            written_us = now_us()
+
+            def caught_up(status):
+                sizes.append(used_bytes(disk))
+                return (status["latest_restorable_us"] or 0) >= written_us
+            wait_for_backup(cluster, caught_up, "the backup to catch up", timeout_s=120)
+            self.assertLessEqual(max(sizes), limit_bytes)
 
     def test_a_failed_verification_makes_the_backup_start_over(self):
         with self.backup_cluster({"enabled": False}) as cluster:
