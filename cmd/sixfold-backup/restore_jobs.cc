@@ -19,6 +19,7 @@ namespace sixfold::storage::backup {
 
 namespace {
 
+constexpr uint64_t kLargeCopyBytes = 64 << 20;
 constexpr uint64_t kMarginDivisor = 10;
 constexpr uint64_t kMaxMarginBytes = uint64_t{2} << 30;
 
@@ -96,6 +97,20 @@ ProgressCallback WatchingSpace(std::vector<std::string> directories, ProgressCal
   };
 }
 
+/// Removes the second copy of two AZs from `copies`, if this host would otherwise write six large
+/// copies before the cluster can start. The other four are a write quorum and can serve every AZ.
+/// The storage daemons rebuild the two in the background.
+Status LeaveTwoCopiesToDaemons(const BaseStore& first, std::vector<NewCopy>* copies) {
+  ASSIGN_OR_RETURN(const uint64_t bytes, first.Bytes());
+  if (copies->size() < kCopies || bytes < kLargeCopyBytes) return OkStatus();
+  for (const size_t index : {5, 3}) {
+    const std::string directory = (*copies)[index].directory;
+    copies->erase(copies->begin() + static_cast<ptrdiff_t>(index));
+    RETURN_IF_ERROR(RemoveDirectoryTree(directory));
+  }
+  return OkStatus();
+}
+
 /// Copies `first` to all copies except the first one.
 Status DuplicateToOthers(EventLoop& loop, const BaseStore& first,
                          const std::vector<NewCopy>& copies, const ProgressCallback& progress) {
@@ -144,7 +159,7 @@ StatusOr<Json> RestoreJob(const JobContext& job) {
   Hold hold(job.store, job.clock, NewHoldName(), point);
   EventLoop loop;
   PosixDisk disk(loop, job.cluster.settings.direct_io);
-  ASSIGN_OR_RETURN(const auto copies, PrepareCopies(disk, job.cluster, *volume));
+  ASSIGN_OR_RETURN(auto copies, PrepareCopies(disk, job.cluster, *volume));
   if (copies.empty()) return Json::object();
   std::vector<std::string> directories;
   for (const NewCopy& copy : copies) {
@@ -157,6 +172,7 @@ StatusOr<Json> RestoreJob(const JobContext& job) {
                    RestoreBase(job.store, point, copies[0].base,
                                {.group_bytes = job.cluster.settings.group_bytes}, progress));
   RETURN_IF_ERROR(CheckNotInBacktrack(*first));
+  RETURN_IF_ERROR(LeaveTwoCopiesToDaemons(*first, &copies));
   RETURN_IF_ERROR(DuplicateToOthers(loop, *first, copies, progress));
   const Lineage lineage{point.timeline.volume, point.lsn, point.epoch, point.time_us};
   for (const NewCopy& copy : copies) {

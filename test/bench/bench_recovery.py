@@ -27,7 +27,7 @@ import pymysql
 
 import bench
 
-ROW_BYTES = 260  # What one sysbench row and its index entry take in a base store.
+ROW_BYTES = 358  # What one sysbench row and its index entry take in a base store.
 NO_BACKUP = "    backup: {enabled: false}\n"
 WINDOW = "    settings: {backtrack_window_s: 3600}\n"
 
@@ -143,8 +143,8 @@ def measure_large(options):
         address = f"127.0.0.1:{cluster.ports['bench']}"
         seconds, _ = timed(lambda: bench.sysbench(options, cluster.target(), "oltp_write_only", "prepare", threads=2))
         cluster.settle()
-        cluster.ctl("snapshot", "create", "loaded")
         bench.wait_until("the export", lambda: not cluster.status()["backup"]["exporting"], 600)
+        cluster.ctl("snapshot", "create", "loaded")
         print(f"loaded 2 tables of {options.rows} rows in {seconds:.0f} s: {cluster.status()['volume']}", flush=True)
 
         seconds, _ = timed(lambda: first_query(cluster.create("clone", "cloned")))
@@ -157,7 +157,9 @@ def measure_large(options):
         print(f"undoing the DROP of one table: {seconds:.2f} s", flush=True)
 
         restore_seconds, restored = timed(lambda: first_query(cluster.create("restore", "restored", "--snapshot", "loaded")))
-        print(f"restore: {restore_seconds:.1f} s", flush=True)
+        seconds, _ = timed(lambda: bench.wait_until(
+            "six copies", lambda: cluster.ctl("--cluster", "restored", "status")["health"]["state"] == "ok", 600))
+        print(f"restore: {restore_seconds:.1f} s, and {seconds:.1f} s more until all six copies exist", flush=True)
         for each in (address, restored):
             assert query(each, "SELECT COUNT(*) FROM sbtest1") == ((options.rows,),)
         cluster.ctl("cluster", "delete", "restored", "--skip-final-snapshot")

@@ -3,6 +3,7 @@ import datetime
 import os
 import signal
 
+from lib.backups import create_filler_table, write_filler
 from lib.cluster import alive, eventually
 from lib.runtime_clusters import PausedRestores, address_of, ctl_json, listed, query_at, remains_of
 from lib.test_case import IntegrationTest
@@ -60,6 +61,20 @@ class Restore(IntegrationTest):
             cluster.ctl("restore", new, "--snapshot", "last")
             self.assertEqual(query_at(address_of(cluster, new), ROWS), ((1,), (2,), (3,), (4,)))
             self.assertEqual(cluster.query(ROWS), ((1,), (2,), (3,)))
+
+    def test_a_large_restore_starts_with_four_copies_and_rebuilds_the_others(self):
+        with self.cluster(change=one_instance) as cluster:
+            new = cluster.id + "-new"
+            create_filler_table(cluster)
+            write_filler(cluster, 70)
+            checksum = cluster.query("CHECKSUM TABLE filler.t")
+            cluster.ctl("restore", new, "--latest")
+            self.assertEqual(query_at(address_of(cluster, new), "CHECKSUM TABLE filler.t"), checksum)
+            query_at(address_of(cluster, new), "DELETE FROM filler.t WHERE id = 1")
+            eventually(lambda: ctl_json(cluster, "--cluster", new, "status")["health"]["state"] == "ok", 60, "six healthy copies")
+            cluster.ctl("--cluster", new, "compare")
+            logs = "".join(log.read_text() for log in (cluster.directory / "var/clusters" / new / "log").glob("storage-*"))
+            self.assertIn("rebuil", logs)
 
     def test_fresh_machine_restores_the_rows_and_passwords_of_the_backup(self):
         def other_password(cluster):
