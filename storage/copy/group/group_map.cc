@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "core/base/bytes.h"
 #include "core/base/check.h"
 #include "storage/copy/format/small_file.h"
 
@@ -12,11 +13,20 @@ namespace {
 constexpr SmallFileKind kGroupsFile{"group map", 0x4d474653 /* "SFGM" */, 2};
 constexpr uint32_t kMaxGroups = 1 << 20;
 
+/// Returns the first 16 bytes of `key`, padded with zeros, as a number that orders as they do.
+absl::uint128 LeadingBytesOf(std::string_view key) {
+  char bytes[16] = {};
+  std::copy_n(key.data(), std::min(key.size(), sizeof bytes), bytes);
+  return absl::MakeUint128(LoadBigEndian64(bytes), LoadBigEndian64(bytes + 8));
+}
+
 }  // namespace
 
 GroupMap::GroupMap(std::vector<GroupRange> ranges, uint64_t changes)
     : groups_(std::make_shared<Groups>()), changes_(changes) {
   groups_->ranges = std::move(ranges);
+  for (const GroupRange& range : groups_->ranges)
+    groups_->leading_bytes.push_back(LeadingBytesOf(range.begin));
 }
 
 GroupMap GroupMap::FromSplitKeys(const std::vector<std::string>& split_keys) {
@@ -33,8 +43,15 @@ GroupMap GroupMap::FromSplitKeys(const std::vector<std::string>& split_keys) {
 
 size_t GroupMap::Search(std::string_view key) const {
   const std::vector<GroupRange>& ranges = groups_->ranges;
-  auto after =
-      std::upper_bound(ranges.begin(), ranges.end(), key,
+  const std::vector<absl::uint128>& leading = groups_->leading_bytes;
+  const absl::uint128 wanted = LeadingBytesOf(key);
+  // This binary search has no branch to mispredict. It finds the last entry at or below `wanted`.
+  size_t last = 0;
+  for (size_t left = leading.size(); left > 1; left -= left / 2)
+    last += (leading[last + left / 2] <= wanted) * (left / 2);
+  if (leading[last] != wanted) return last;
+  const auto after =
+      std::upper_bound(ranges.begin(), ranges.begin() + static_cast<ptrdiff_t>(last) + 1, key,
                        [](std::string_view k, const GroupRange& group) { return k < group.begin; });
   return static_cast<size_t>(after - ranges.begin()) - 1;
 }

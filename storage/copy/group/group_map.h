@@ -9,6 +9,8 @@
 //   u64 XXH3 of all preceding bytes
 #pragma once
 
+#include <absl/numeric/int128.h>
+
 #include <memory>
 #include <mutex>
 #include <string>
@@ -66,6 +68,7 @@ class GroupMap {
  private:
   struct Groups {
     std::vector<GroupRange> ranges;
+    std::vector<absl::uint128> leading_bytes;  // The start of each range's first key, for Search().
     std::once_flag indexed;
     std::unordered_map<uint64_t, size_t> index_by_id;  // Built by the first IndexOfGroup().
   };

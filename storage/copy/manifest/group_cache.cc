@@ -34,26 +34,28 @@ StatusOr<GroupCache::Entry*> GroupCache::Use(const Manifest& manifest, size_t in
   CHECK_LT(index, manifest.groups.size());
   const GroupId id = manifest.map.group(index).id;
   const uint32_t incarnation = manifest.groups[index].incarnation;
-  const auto known = by_id_.find(id.value());
-  if (known != by_id_.end() && known->second->incarnation == incarnation) [[likely]] {
-    entries_.splice(entries_.begin(), entries_, known->second);
-    return &entries_.front();
+  const auto known = entries_.find(id.value());
+  if (known != entries_.end() && known->second.incarnation == incarnation) [[likely]] {
+    known->second.last_use = ++uses_;
+    return &known->second;
   }
   ReadableGroup group;
   ASSIGN_OR_RETURN(group.env, LmdbEnv::Open(manifest.DirectoryOf(base_directory_, index), {}));
   ASSIGN_OR_RETURN(group.tables, GroupTables::Open(*group.env));
-  if (known != by_id_.end()) Evict(known->second);
-  if (entries_.size() >= open_groups_max_) Evict(std::prev(entries_.end()));
-  entries_.push_front({id, incarnation, std::move(group)});
-  by_id_[id.value()] = entries_.begin();
-  return &entries_.front();
+  if (known != entries_.end()) Evict(known);
+  // A search for the least recently used group costs much less than opening one has.
+  if (entries_.size() >= open_groups_max_) {
+    Evict(std::min_element(entries_.begin(), entries_.end(), [](const auto& a, const auto& b) {
+      return a.second.last_use < b.second.last_use;
+    }));
+  }
+  return &(entries_[id.value()] = {incarnation, std::move(group), {}, ++uses_});
 }
 
 void GroupCache::Evict(Entries::iterator entry) {
   std::erase_if(evicted_, [](const auto& env) { return env.expired(); });
-  evicted_.push_back(entry->group.env);
-  evicted_faulted_ |= entry->group.env->faulted();
-  by_id_.erase(entry->id.value());
+  evicted_.push_back(entry->second.group.env);
+  evicted_faulted_ |= entry->second.group.env->faulted();
   entries_.erase(entry);
 }
 
@@ -67,7 +69,7 @@ StatusOr<std::unique_ptr<GroupRead>> GroupCache::Take(const Manifest& manifest, 
   MutexLock lock(mutex_);
   ASSIGN_OR_RETURN(Entry* const entry, Use(manifest, index));
   if (entry->idle.empty())
-    return std::unique_ptr<GroupRead>(new GroupRead{entry->id, entry->group});
+    return std::unique_ptr<GroupRead>(new GroupRead{manifest.map.group(index).id, entry->group});
   std::unique_ptr<GroupRead> read = std::move(entry->idle.back());
   entry->idle.pop_back();
   return read;
@@ -76,9 +78,9 @@ StatusOr<std::unique_ptr<GroupRead>> GroupCache::Take(const Manifest& manifest, 
 void GroupCache::Return(std::unique_ptr<GroupRead> read) {
   DCHECK(!read->active);
   MutexLock lock(mutex_);
-  const auto known = by_id_.find(read->id.value());
-  if (known != by_id_.end() && known->second->group.env == read->group.env) {
-    known->second->idle.push_back(std::move(read));
+  const auto known = entries_.find(read->id.value());
+  if (known != entries_.end() && known->second.group.env == read->group.env) {
+    known->second.idle.push_back(std::move(read));
   } else {
     evicted_faulted_ |= read->group.env->faulted();
   }
@@ -93,7 +95,8 @@ bool GroupCache::faulted() const {
     return env != nullptr && env->faulted();
   };
   return evicted_faulted_ || std::ranges::any_of(evicted_, open_and_faulted) ||
-         std::ranges::any_of(entries_, [](const Entry& each) { return each.group.env->faulted(); });
+         std::ranges::any_of(entries_,
+                             [](const auto& each) { return each.second.group.env->faulted(); });
 }
 
 }  // namespace sixfold::storage

@@ -6,10 +6,10 @@
 // transactions, which are kept here with their group. GroupCache is thread-safe.
 #pragma once
 
-#include <list>
+#include <absl/container/flat_hash_map.h>
+
 #include <memory>
 #include <string>
-#include <unordered_map>
 #include <vector>
 
 #include "core/base/mutex.h"
@@ -61,12 +61,12 @@ class GroupCache {
 
  private:
   struct Entry {
-    GroupId id;
     uint32_t incarnation;
     ReadableGroup group;
     std::vector<std::unique_ptr<GroupRead>> idle;
+    uint64_t last_use = 0;  // The value of `uses_` at the last use.
   };
-  using Entries = std::list<Entry>;
+  using Entries = absl::flat_hash_map<uint64_t, Entry>;  // By group ID.
 
   StatusOr<Entry*> Use(const Manifest& manifest, size_t index)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
@@ -75,8 +75,8 @@ class GroupCache {
   const std::string base_directory_;
   const size_t open_groups_max_;
   mutable Mutex mutex_;
-  Entries entries_ ABSL_GUARDED_BY(mutex_);  // The most recently used group is the first.
-  std::unordered_map<uint64_t, Entries::iterator> by_id_ ABSL_GUARDED_BY(mutex_);
+  Entries entries_ ABSL_GUARDED_BY(mutex_);
+  uint64_t uses_ ABSL_GUARDED_BY(mutex_) = 0;
   /// Evicted environments that a view may still be reading.
   std::vector<std::weak_ptr<LmdbEnv>> evicted_ ABSL_GUARDED_BY(mutex_);
   bool evicted_faulted_ ABSL_GUARDED_BY(mutex_) = false;
