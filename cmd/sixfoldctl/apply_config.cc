@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/outcome.h"
+#include "core/config/runtime_mounts.h"
 #include "core/control/api/api_server.h"
 
 namespace sixfold::control {
@@ -40,7 +41,7 @@ StatusOr<std::string> SendApiRequest(const ClusterConfig& cluster, const std::st
     return FailedPrecondition(
         "permission denied for {}. Run sixfoldctl as root or as the user that runs sixfoldd",
         cluster.ApiSocket());
-  if (!response.ok() && cluster.data_dir.ends_with("/clusters/" + cluster.id))
+  if (!response.ok() && cluster.data_dir.ends_with(RuntimeClusterSuffix(cluster.id)))
     return Unavailable(
         "cluster {} is not running: {}. `sixfoldctl cluster list` shows its state, and `sixfoldctl "
         "cluster start` starts it",
