@@ -76,8 +76,9 @@ StatusOr<RecoveryPoint> ParsePlan(const Json& plan) {
 }
 
 Status NoBackupError(const ClusterConfig& cluster) {
-  return FailedPrecondition("cluster {} has no backup; set backup.url in its configuration",
-                            cluster.id);
+  return FailedPrecondition(
+      "cluster {} has no backup, because backup.enabled is false or backup.url is not set",
+      cluster.id);
 }
 
 }  // namespace sixfold::storage::backup

@@ -132,8 +132,8 @@ StatusOr<VolumeHashes> LiveVolume::HashRowsIn(size_t daemon, Lsn lowest,
   Compare request{.max_bytes = kHashedRangeBytes};
   request.begin = kLocalKeysEnd;
   do {
-    RETURN_IF_ERROR(
-        progress("hashing the live volume", hashes.ranges.size() * kHashedRangeBytes, 0));
+    RETURN_IF_ERROR(progress("computing checksums of the current data",
+                             hashes.ranges.size() * kHashedRangeBytes, 0));
     ASSIGN_OR_RETURN(const auto reply, Await<CompareReply>([&](auto done) {
                        source_.CompareRange(daemon, request, done);
                      }));

@@ -119,7 +119,7 @@ Status DuplicateToOthers(EventLoop& loop, const BaseStore& first,
   uint64_t done = 0;
   const auto copied = [&](uint64_t step) {
     done = std::min(total, done + step);
-    return progress("writing the other copies", done, total);
+    return progress("writing the data to the remaining copies", done, total);
   };
   Status status = copied(0);
   bool finished = false;

@@ -64,9 +64,10 @@ int ShowStatus(const ClusterConfig& cluster, bool as_json) {
   if (as_json) return ReportSuccess(as_json, json, "");
   if (json.contains("health")) fmt::print("{}\n\n", HealthText(json["health"].dump()));
   const Json& volume = json.at("volume");
-  fmt::print("cluster {}: volume {}, epoch {}, VDL {}, {} bytes in {} group{}\n\n", cluster.id,
-             Cell(volume, "id"), Cell(volume, "epoch"), Cell(volume, "vdl"), Cell(volume, "bytes"),
-             Cell(volume, "groups"), volume.at("groups") == 1 ? "" : "s");
+  fmt::print("cluster {}: volume {}, epoch {}, durable LSN {}, {} in {} protection group{}\n\n",
+             cluster.id, Cell(volume, "id"), Cell(volume, "epoch"), Cell(volume, "vdl"),
+             SizeText(volume.at("bytes")), Cell(volume, "groups"),
+             volume.at("groups") == 1 ? "" : "s");
   Json endpoints = json.at("endpoints");
   for (Json& endpoint : endpoints)
     if (endpoint.value("role", "") == "reader") endpoint["type"] = "custom (readers)";
@@ -104,7 +105,8 @@ int ShowStatus(const ClusterConfig& cluster, bool as_json) {
                                 {"PATH", "path"}});
   for (const Json& copy : json.at("copies")) {
     if (copy.value("reason", "").empty()) continue;
-    fmt::print("copy {} at {}: {}\n", Cell(copy, "id"), Cell(copy, "path"), Cell(copy, "reason"));
+    const std::string id = copy.at("id") == 0 ? "with an unknown ID" : Cell(copy, "id");
+    fmt::print("copy {} at {}: {}\n", id, Cell(copy, "path"), Cell(copy, "reason"));
   }
   return 0;
 }
@@ -191,6 +193,7 @@ int main(int argc, char** argv) {
   sixfold::UsePrivateUmask();
   using namespace sixfold;
   CLI::App app("Monitor and manage a Sixfold cluster");
+  control::SetHelpFormat(app);
   app.set_version_flag("--version", sixfold::kVersion);
   std::string config_path = kInstalledConfig, cluster_id, to;
   double timeout_s = 60;
@@ -198,9 +201,10 @@ int main(int argc, char** argv) {
   uint64_t copy_id = 0;
   app.add_option("--config", config_path,
                  fmt::format("Use this configuration file, the same as sixfoldd's (default: {})",
-                             config_path));
-  app.add_option("--cluster", cluster_id,
-                 "Select a run-time cluster, or one of several in the file");
+                             config_path))
+      ->type_name("FILE");
+  app.add_option("--cluster", cluster_id, "Manage this cluster, as shown by `cluster list`")
+      ->type_name("ID");
   app.add_flag("--json", as_json, "Print the result as JSON");
   app.require_subcommand(1);
   app.fallthrough();  // Global options may also follow the subcommand.
@@ -233,7 +237,7 @@ int main(int argc, char** argv) {
   auto* const attach =
       copy->add_subcommand("attach", "Bring a detached copy back online and let it catch up");
   for (auto* const each : {detach, attach})
-    each->add_option("id", copy_id, "Copy id, as shown by `status`")->required();
+    each->add_option("id", copy_id, "Copy ID, as shown by `status`")->required();
   std::string replaced_az, replaced_mount;
   auto* const replace = copy->add_subcommand(
       "replace", "Build a new copy on a disk that was replaced by an empty one");
@@ -262,12 +266,16 @@ int main(int argc, char** argv) {
   control::ClusterCommands clusters(app);
   control::DiskCommands disks(app);
   control::OperationCommands operations(app);
+  std::vector<std::string> help_words;
+  auto* const help = app.add_subcommand("help", "Show the commands, or the options of one command");
+  help->add_option("command", help_words, "Command to describe, such as `snapshot copy`");
   app.failure_message(control::UsageError);
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {
     return app.exit(error) == 0 ? 0 : 1;
   }
+  if (help->parsed()) return control::PrintHelp(app, help_words);
 
   const auto config = LoadConfig(config_path, MissingPassword::kIgnore);
   if (!config.ok()) return control::ReportFailure(MessageOf(config.status()));

@@ -77,8 +77,12 @@ Status ReplaceDisk(const ClusterConfig& cluster, const std::string& az, const st
   ASSIGN_OR_RETURN(
       const auto reply,
       CallStorage(cluster, *found, {{"cmd", "replace"}, {"mount", path}}, kSwitchTimeoutMs));
-  if (reply.contains("error")) return FailedPrecondition("{}", reply.value("error", ""));
-  return OkStatus();
+  if (!reply.contains("error")) return OkStatus();
+  // The daemon's message starts with the name of a status code, which is of no use to the user.
+  const std::string error = reply.value("error", "");
+  const size_t code_end = error.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ_");
+  const bool has_code = code_end != error.npos && error.compare(code_end, 2, ": ") == 0;
+  return FailedPrecondition("{}", has_code ? error.substr(code_end + 2) : error);
 }
 
 }  // namespace sixfold::control

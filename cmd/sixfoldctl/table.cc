@@ -18,4 +18,12 @@ void PrintTable(const std::vector<std::vector<std::string>>& rows) {
   fmt::print("\n");
 }
 
+std::string SizeText(uint64_t bytes) {
+  constexpr const char* kUnits[] = {"KiB", "MiB", "GiB", "TiB"};
+  double size = static_cast<double>(bytes) / 1024;
+  size_t unit = 0;
+  for (; size >= 1024 && unit + 1 < std::size(kUnits); ++unit) size /= 1024;
+  return fmt::format("{:.1f} {}", size, kUnits[unit]);
+}
+
 }  // namespace sixfold::control

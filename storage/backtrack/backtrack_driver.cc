@@ -17,8 +17,8 @@ constexpr uint64_t kDriverIdleUs = 60'000'000;
 
 Status NoWindowError() {
   return FailedPrecondition(
-      "the cluster has no backtrack window. Set backtrack_window_s to enable backtracks to any "
-      "later time, or use `sixfoldctl restore`");
+      "the cluster has no backtrack window. Set backtrack_window_s and run `sixfoldctl reboot "
+      "--all` to enable backtracks to any later time, or use `sixfoldctl restore`");
 }
 
 }  // namespace
@@ -36,8 +36,10 @@ StatusOr<Lsn> ResolveBacktrackTarget(VolumeHistory* history, ReadView& now, int6
   };
   if (target_us > now_us) return outside("that time is in the future");
   const StatusOr<Lsn> lsn = LsnServedAt(*history, now, target_us, now.lsn());
-  return absl::IsOutOfRange(lsn.status()) ? outside("that time precedes the backtrack window")
-                                          : lsn;
+  return absl::IsOutOfRange(lsn.status())
+             ? outside(
+                   "that time is before the backtrack window, so it requires `sixfoldctl restore`")
+             : lsn;
 }
 
 Status BacktrackInProgressError(const BacktrackRecord& marker) {
@@ -205,8 +207,9 @@ StatusOr<uint64_t> BacktrackDriver::Finish(ReadView& view, BacktrackRecord marke
   CHECK(rewinder_->finished());
   rewinder_.reset();
   ASSIGN_OR_RETURN(BacktrackHistory history, ReadBacktrackHistory(view));
-  log::Info("the backtrack to {} {} after changing {} keys", FormatUtcTime(marker.target_us),
-            marker.canceled ? "is undone" : "is complete", marker.keys);
+  log::Info("the backtrack to {} {} after changing {} rows and index entries",
+            FormatUtcTime(marker.target_us), marker.canceled ? "is undone" : "is complete",
+            marker.keys);
   marker.next_key.clear();
   marker.finished_us = parts_.clock.WallMicros();
   history.Add(std::move(marker));

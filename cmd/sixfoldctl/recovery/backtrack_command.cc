@@ -24,7 +24,7 @@ int ShowBacktracks(const ClusterConfig& cluster, bool as_json) {
   if (as_json) return ReportSuccess(as_json, json, "");
   fmt::print("{}\n\n", BacktrackText(*response));
   std::vector<std::vector<std::string>> rows{
-      {"BACKTRACK", "STATE", "TO", "KEYS", "UNDO WITH --to"}};
+      {"OPERATION", "STATE", "TARGET TIME", "CHANGES", "UNDO TIME"}};
   for (const auto& entry : json.at("backtrack").at("history")) {
     rows.push_back({entry.value("id", ""), entry.value("state", ""), entry.value("to", ""),
                     entry.at("keys").dump(), entry.value("undo_time", "")});
@@ -40,8 +40,9 @@ Status ConfirmBacktrack(const ClusterConfig& cluster, const std::string& to) {
           .status());
   fmt::print(stderr,
              "This returns all databases and accounts of cluster {} to their state at {}.\n"
-             "All clients are disconnected, and none is served until the backtrack has finished.\n"
-             "Another backtrack can undo this one as long as the current time is in the window.\n",
+             "All later commits are undone.\n"
+             "All clients are disconnected, and cannot connect until the backtrack has finished.\n"
+             "You can undo this with another backtrack, for the length of the backtrack window.\n",
              cluster.id, to);
   if (::isatty(STDIN_FILENO) == 0 || ::isatty(STDERR_FILENO) == 0)
     return Aborted("nothing was changed. Add --yes to backtrack the cluster");
@@ -54,8 +55,23 @@ Status ConfirmBacktrack(const ClusterConfig& cluster, const std::string& to) {
 std::string DescribeBacktrackResult(const std::string& result) {
   const auto json = nlohmann::json::parse(result);
   return fmt::format(
-      "backtracked to {} ({} keys changed)\nTo undo this, run: sixfoldctl backtrack --to {}",
+      "backtracked to {} ({} rows and index entries changed)\nTo undo this, run: sixfoldctl "
+      "backtrack --to {}",
       json.value("to", ""), json.value("keys", uint64_t{0}), json.value("undo_time", ""));
+}
+
+std::string BacktrackWindowText(const nlohmann::json& json) {
+  const uint64_t window_s = json.at("window_s");
+  if (!json.contains("earliest_time")) {
+    return window_s == 0
+               ? "disabled (to enable it, set backtrack_window_s and reboot the instances)"
+               : fmt::format("{} s, but the writer has not reported an earliest time", window_s);
+  }
+  return fmt::format("{} s, earliest time {}, uses {} per copy{}", window_s,
+                     json.value("earliest_time", ""), SizeText(json.at("bytes")),
+                     json.value("shortened", false)
+                         ? "; SHORTENED by backtrack_bytes_max or by a lack of disk space"
+                         : "");
 }
 
 }  // namespace
@@ -65,6 +81,7 @@ BacktrackCommand::BacktrackCommand(CLI::App& app)
           "backtrack", "Rewind the cluster in place, or show the window and past backtracks")) {
   CLI::Option* const to = command_->add_option(
       "--to", to_, "Rewind to this time, such as 2026-03-01T14:30:00Z (default zone: UTC)");
+  to->type_name("TIMESTAMP");
   command_->add_flag("--yes", confirmed_, "Do not ask for confirmation")->needs(to);
   AddNoWaitFlag(*command_, no_wait_);
 }
@@ -84,20 +101,12 @@ int BacktrackCommand::Run(const ClusterConfig& cluster, bool as_json) const {
 std::string BacktrackText(const std::string& response) {
   const auto json = nlohmann::json::parse(response).value("backtrack", nlohmann::json());
   if (json.is_null()) return "";
-  std::string text = "backtrack window: none (see backtrack_window_s)";
-  if (json.contains("earliest_time")) {
-    text = fmt::format("backtrack window: {} s, earliest time {}, {} bytes in each copy{}",
-                       json.at("window_s").dump(), json.value("earliest_time", ""),
-                       json.at("bytes").dump(),
-                       json.value("shortened", false)
-                           ? "; SHORTENED by backtrack_bytes_max or by a lack of disk space"
-                           : "");
-  }
+  std::string text = "backtrack window: " + BacktrackWindowText(json);
   if (json.contains("running")) {
     const auto& running = json.at("running");
-    text +=
-        fmt::format("\nbacktrack {} to {}: {}, {} keys changed", running.value("id", ""),
-                    running.value("to", ""), running.value("state", ""), running.at("keys").dump());
+    text += fmt::format("\nbacktrack {} to {}: {}, {} rows and index entries changed",
+                        running.value("id", ""), running.value("to", ""),
+                        running.value("state", ""), running.at("keys").dump());
   }
   if (json.contains("error")) text += "\nbacktrack error: " + json.value("error", "");
   return text;

@@ -33,16 +33,21 @@ int ShowBackupDocument(const ClusterConfig& cluster, const std::string& path, bo
   return 0;
 }
 
-std::string DescribeNewSnapshot(const std::string& result) {
+/// `original` and `url` are empty unless the snapshot is a copy.
+std::string DescribeNewSnapshot(const std::string& result, const std::string& original,
+                                const std::string& url) {
   const auto snapshot = nlohmann::json::parse(result);
-  return fmt::format("snapshot {} holds cluster {} as of {}", snapshot.value("name", ""),
+  const std::string name = snapshot.value("name", "") + (url.empty() ? "" : " in " + url);
+  return fmt::format("{} (cluster {} as of {})",
+                     original.empty() ? "created snapshot " + name
+                                      : fmt::format("copied snapshot {} to {}", original, name),
                      snapshot.value("cluster", ""),
                      FormatUtcTime(snapshot.value("time_us", int64_t{0})));
 }
 
 std::string DescribeVerification(const std::string& result) {
   const auto json = nlohmann::json::parse(result);
-  return fmt::format("the backup is valid: its rows are equal to those of the volume at LSN {}",
+  return fmt::format("the backup is valid: it matches the cluster's data at LSN {}",
                      json.value("lsn", uint64_t{0}));
 }
 
@@ -60,15 +65,19 @@ BackupCommands::BackupCommands(CLI::App& app)
   snapshot_->require_subcommand(1);
   auto* const create = snapshot_->add_subcommand("create", "Take a snapshot that does not expire");
   auto* const list = snapshot_->add_subcommand("list", "List the snapshots");
-  auto* const copy = snapshot_->add_subcommand("copy", "Copy a snapshot, also to another location");
+  auto* const copy = snapshot_->add_subcommand(
+      "copy", "Copy a snapshot within a backup location or to another one");
   auto* const remove = snapshot_->add_subcommand("delete", "Delete a snapshot");
   for (CLI::App* const command : {create, copy, remove})
     command->add_option("name", name_, "Name of the snapshot")->required();
   copy->add_option("new_name", new_name_, "Name of the copy")->required();
-  copy->add_option("--to", to_url_, "Store the copy in this location (default: backup.url)");
+  copy->add_option("--to", to_url_, "Store the copy in this location (default: backup.url)")
+      ->type_name("URL");
   for (CLI::App* const command : {contents, list, copy, remove})
-    command->add_option("--from", from_url_,
-                        "Use this directory or s3://bucket/prefix (default: backup.url)");
+    command
+        ->add_option("--from", from_url_,
+                     "Backup location: a directory or s3://bucket/prefix (default: backup.url)")
+        ->type_name("URL");
   for (CLI::App* const command : {verify, create, copy, remove}) AddNoWaitFlag(*command, no_wait_);
 }
 
@@ -98,14 +107,16 @@ int BackupCommands::RunSnapshotCommand(const ClusterConfig& cluster, bool as_jso
   const std::string path = "/v1/snapshots/" + name_;
   if (snapshot_->got_subcommand("delete"))
     return RunOperation(cluster, {"DELETE", WithLocation(path, from_url_)}, options,
-                        [this](const std::string&) { return "snapshot " + name_ + " is deleted"; });
+                        [this](const std::string&) { return "deleted snapshot " + name_; });
   const bool copies = snapshot_->got_subcommand("copy");
   nlohmann::json body{{"name", name_}};
   if (copies) body = {{"new_name", new_name_}, {"from", from_url_}, {"to", to_url_}};
   return RunOperation(cluster,
                       {"POST", copies ? path + "/copy" : "/v1/snapshots",
                        body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)},
-                      options, DescribeNewSnapshot);
+                      options, [&](const std::string& result) {
+                        return DescribeNewSnapshot(result, copies ? name_ : "", to_url_);
+                      });
 }
 
 }  // namespace sixfold::control

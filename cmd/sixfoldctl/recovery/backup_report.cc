@@ -15,16 +15,9 @@ StatusOr<BackupStatus> BackupStatusIn(const std::string& response) {
   return ParseBackupStatus(nlohmann::json::parse(response)["backup"].dump());
 }
 
-std::string BackupSizeText(uint64_t bytes) {
-  constexpr const char* kUnits[] = {"KiB", "MiB", "GiB", "TiB"};
-  double size = static_cast<double>(bytes) / 1024;
-  size_t unit = 0;
-  for (; size >= 1024 && unit + 1 < std::size(kUnits); ++unit) size /= 1024;
-  return fmt::format("{:.1f} {}", size, kUnits[unit]);
-}
-
 std::string RestorableTimesText(const BackupStatus& status) {
-  if (status.intervals.empty()) return "nothing is restorable until the first export has finished";
+  if (status.intervals.empty())
+    return "no time can be restored until the first full export has finished";
   return fmt::format(
       "restorable from {} to {} ({:.1f} s ago){}", FormatUtcTime(status.earliest_restorable_us()),
       FormatUtcTime(status.latest_restorable_us()), static_cast<double>(status.lag_us) / 1e6,
@@ -40,9 +33,10 @@ std::string LastVerificationText(const BackupStatus& status) {
 
 std::string SummarizeBackup(const BackupStatus& status) {
   if (!status.enabled())
-    return "backup: NONE. This cluster has no backup; set backup.url in the configuration file";
+    return "backup: disabled. This cluster has no backup, because backup.enabled is false or "
+           "backup.url is not set";
   std::string text = fmt::format("backup: {}, {} in {}, retained for {} day{}{}{}\n  {}\n  {}",
-                                 status.state(), BackupSizeText(status.stored_bytes), status.url,
+                                 status.state(), SizeText(status.stored_bytes), status.url,
                                  status.retention_days, status.retention_days == 1 ? "" : "s",
                                  status.host.empty() ? "" : ", runs on " + status.host,
                                  status.exporting ? ", exporting rows" : "",
@@ -50,12 +44,12 @@ std::string SummarizeBackup(const BackupStatus& status) {
   if (status.shares_disk)
     text +=
         "\n  the backup shares a disk with the data and would be lost with it; set backup.url to "
-        "store it elsewhere";
+        "a location on another disk";
   return text;
 }
 
 void PrintVolumeTable(const nlohmann::json& volumes) {
-  ReportRows rows{{"CLUSTER", "VOLUME", "RESTORABLE FROM", "TO"}};
+  ReportRows rows{{"CLUSTER", "VOLUME", "EARLIEST RESTORABLE", "LATEST RESTORABLE"}};
   for (const nlohmann::json& volume : volumes) {
     const std::string cluster = volume.value("cluster", ""), id = volume.value("volume", "");
     if (volume.at("intervals").empty()) rows.push_back({cluster, id, "-", "-"});
@@ -70,7 +64,7 @@ void PrintSnapshotTable(const nlohmann::json& snapshots) {
   ReportRows rows{{"SNAPSHOT", "CLUSTER", "TIME", "SIZE"}};
   for (const nlohmann::json& snapshot : snapshots)
     rows.push_back({snapshot.value("name", ""), snapshot.value("cluster", ""),
-                    FormatUtcTime(snapshot.at("time_us")), BackupSizeText(snapshot.at("bytes"))});
+                    FormatUtcTime(snapshot.at("time_us")), SizeText(snapshot.at("bytes"))});
   PrintTable(rows);
 }
 
@@ -87,7 +81,7 @@ void PrintBackupDetails(const std::string& response) {
   fmt::print("{}\n", SummarizeBackup(*status));
   for (const auto& [kind, text] : status->Warnings()) fmt::print("warning: {}\n", text);
   if (status->intervals.size() < 2) return;
-  ReportRows rows{{"RESTORABLE FROM", "TO"}};
+  ReportRows rows{{"EARLIEST RESTORABLE", "LATEST RESTORABLE"}};
   for (const RestorableInterval& interval : status->intervals)
     rows.push_back({FormatUtcTime(interval.from_us), FormatUtcTime(interval.to_us)});
   fmt::print("\n");

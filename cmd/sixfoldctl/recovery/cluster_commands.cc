@@ -40,7 +40,7 @@ int PrintClusters(const ClusterConfig& owner, bool as_json) {
   const Json json = Json::parse(*response);
   if (as_json) return ReportSuccess(as_json, json, "");
   std::vector<std::vector<std::string>> rows{
-      {"CLUSTER", "STATE", "ORIGIN", "SOURCE", "CREATED", "PROTECTED", "ENDPOINT"}};
+      {"CLUSTER", "STATE", "ORIGIN", "SOURCE", "CREATED", "DELETION PROTECTION", "ENDPOINT"}};
   for (const Json& cluster : json.at("clusters")) {
     const int64_t created_s = cluster.value("created_us", int64_t{0}) / 1'000'000;
     const std::string state = cluster.at("state");
@@ -71,7 +71,7 @@ std::string PendingHostsText(const Json& json) {
 
 std::string DeletedClusterText(const std::string& id, const std::string& result) {
   const Json json = Json::parse(result);
-  std::string text = fmt::format("cluster {} is deleted", id);
+  std::string text = fmt::format("deleted cluster {}", id);
   if (json.contains("final_snapshot"))
     text += "; its final snapshot is " + json["final_snapshot"].value("name", "");
   if (json.contains("warning")) text += "\nwarning: " + json.value("warning", "");
@@ -82,10 +82,11 @@ std::string DeletedClusterText(const std::string& id, const std::string& result)
 
 std::string AvailableClusterText(const std::string& result) {
   const Json cluster = Json::parse(result).at("cluster");
-  size_t width = 0;
+  size_t width = std::string_view("ENDPOINT").size();
   for (const Json& endpoint : cluster.at("endpoints"))
     width = std::max(width, endpoint.value("name", "").size());
   std::string text = fmt::format("cluster {} is available\n\n", cluster.value("id", ""));
+  text += fmt::format("  {:<{}}  {:<8}  ADDRESS\n", "ENDPOINT", width, "TYPE");
   for (const Json& endpoint : cluster.at("endpoints"))
     text += fmt::format("  {:<{}}  {:<8}  {}\n", endpoint.value("name", ""), width,
                         endpoint.value("type", ""), endpoint.value("address", ""));
@@ -95,31 +96,34 @@ std::string AvailableClusterText(const std::string& result) {
 
 void AddDeletionProtectionFlags(CLI::App& command, std::optional<bool>& enabled) {
   CLI::Option* const on = command.add_flag_callback(
-      "--deletion-protection", [&enabled] { enabled = true; }, "Refuse to delete the cluster");
+      "--deletion-protection", [&enabled] { enabled = true; }, "Enable deletion protection");
   command
       .add_flag_callback(
           "--no-deletion-protection", [&enabled] { enabled = false; },
-          "Allow the deletion of the cluster")
+          "Disable deletion protection")
       ->excludes(on);
 }
 
 ClusterCommands::ClusterCommands(CLI::App& app)
-    : cluster_(app.add_subcommand("cluster", "List, create, stop, start or delete clusters")),
+    : cluster_(
+          app.add_subcommand("cluster", "List, create, stop, start, modify or delete clusters")),
       list_(cluster_->add_subcommand("list", "List the clusters")),
-      create_(cluster_->add_subcommand("create", "Create an empty cluster that is like this one")),
+      create_(cluster_->add_subcommand("create",
+                                       "Create an empty cluster with the same configuration")),
       stop_(cluster_->add_subcommand("stop", "Stop a run-time cluster and keep its data")),
       start_(cluster_->add_subcommand("start", "Start a stopped run-time cluster")),
       modify_(cluster_->add_subcommand("modify", "Turn deletion protection on or off")),
       delete_(cluster_->add_subcommand("delete", "Delete a run-time cluster and its data")),
       restore_(app.add_subcommand("restore", "Create a new cluster from a backup")),
-      clone_(app.add_subcommand("clone", "Create a new cluster that shares this one's data")) {
+      clone_(app.add_subcommand("clone", "Create a copy-on-write clone of the cluster")) {
   cluster_->require_subcommand(1);
   for (CLI::App* const command : {create_, restore_, clone_})
-    command->add_option("id", id_, "ID of the new cluster")->required();
+    command->add_option("NEW_ID", id_, "ID of the new cluster")->required();
   for (CLI::App* const command : {stop_, start_, modify_, delete_})
-    command->add_option("id", id_, "Cluster ID, as shown by `cluster list`")->required();
+    command->add_option("ID", id_, "Cluster ID, as shown by `cluster list`")->required();
   AddRestoreOptions();
-  delete_->add_option("--final-snapshot", snapshot_, "Take a snapshot with this name first");
+  delete_->add_option("--final-snapshot", snapshot_, "Take a snapshot with this name first")
+      ->type_name("NAME");
   delete_->add_flag("--skip-final-snapshot", skip_final_snapshot_, "Take no final snapshot");
   for (CLI::App* const command : {create_, restore_, clone_, modify_})
     AddDeletionProtectionFlags(*command, deletion_protection_);
@@ -128,15 +132,21 @@ ClusterCommands::ClusterCommands(CLI::App& app)
 }
 
 void ClusterCommands::AddRestoreOptions() {
-  restore_->add_option("--snapshot", snapshot_, "Restore this snapshot");
-  restore_->add_option("--time", time_,
-                       "Restore this time, such as 2026-03-01T14:30:00Z (default zone: UTC)");
-  restore_->add_flag("--latest", latest_, "Restore the latest restorable time");
-  restore_->add_option(
-      "--from", url_,
-      "Read this backup location, such as s3://bucket/prefix (default: backup.url)");
-  restore_->add_option("--source", backup_source_,
-                       "Restore this cluster or volume of the location (default: this cluster)");
+  restore_->add_option("--snapshot", snapshot_, "Restore this snapshot")->type_name("NAME");
+  restore_
+      ->add_option("--time", time_,
+                   "Restore to this time, such as 2026-03-01T14:30:00Z (default zone: UTC)")
+      ->type_name("TIMESTAMP");
+  restore_->add_flag("--latest", latest_, "Restore to the latest restorable time");
+  restore_
+      ->add_option("--from", url_,
+                   "Read this backup location, such as s3://bucket/prefix (default: backup.url)")
+      ->type_name("URL");
+  restore_
+      ->add_option("--source", backup_source_,
+                   "Restore the backup of this cluster or volume, as shown by `backup list` "
+                   "(default: this cluster)")
+      ->type_name("ID");
 }
 
 int ClusterCommands::Run(const SelectedCluster& selected, bool as_json) const {
@@ -165,7 +175,7 @@ int ClusterCommands::Create(const SelectedCluster& selected, bool as_json) const
                         {"POST", clone_->parsed() ? "/v1/clones" : "/v1/clusters", BodyText(body)},
                         {as_json, no_wait_}, AvailableClusterText);
   if (restore_->count("--snapshot") + restore_->count("--time") + latest_ != 1)
-    return ReportFailure("specify exactly one of --snapshot NAME, --time TIMESTAMP and --latest");
+    return ReportFailure("specify exactly one of --snapshot NAME, --time TIMESTAMP or --latest");
   if (restore_->count("--snapshot") != 0) body["snapshot"] = snapshot_;
   if (restore_->count("--time") != 0) body["time"] = time_;
   if (latest_) body["latest"] = true;

@@ -49,7 +49,7 @@ class ProgressDisplay {
 }  // namespace
 
 void AddNoWaitFlag(CLI::App& command, bool& no_wait) {
-  command.add_flag("--no-wait", no_wait, "Print the operation's ID and do not wait for its end");
+  command.add_flag("--no-wait", no_wait, "Print the operation ID and return immediately");
 }
 
 std::string ProgressText(const OperationProgress& progress) {

@@ -13,6 +13,24 @@ namespace {
 
 constexpr uint64_t kListOperationsTimeoutMs = 10'000;
 
+/// Returns the words of the command that starts an operation of this kind.
+std::string CommandOfOperation(const std::string& kind) {
+  static constexpr std::pair<std::string_view, const char*> kCommands[] = {
+      {"create-snapshot", "snapshot create"},
+      {"copy-snapshot", "snapshot copy"},
+      {"delete-snapshot", "snapshot delete"},
+      {"verify-backup", "backup verify"},
+      {"disk-add", "disk add"},
+      {"disk-remove", "disk remove"},
+      {"create_cluster", "cluster create"},
+      {"stop_cluster", "cluster stop"},
+      {"start_cluster", "cluster start"},
+      {"delete_cluster", "cluster delete"}};
+  for (const auto& [name, command] : kCommands)
+    if (name == kind) return command;
+  return kind;
+}
+
 int PrintOperations(const ClusterConfig& cluster, bool as_json) {
   const auto response =
       SendApiRequest(cluster, "GET", "/v1/operations", "", kListOperationsTimeoutMs);
@@ -20,11 +38,12 @@ int PrintOperations(const ClusterConfig& cluster, bool as_json) {
   const auto json = nlohmann::ordered_json::parse(*response);
   if (as_json) return ReportSuccess(as_json, json, "");
   std::vector<std::vector<std::string>> rows{
-      {"OPERATION", "KIND", "CLUSTER", "STATE", "STARTED", "DETAIL"}};
+      {"OPERATION", "TYPE", "CLUSTER", "STATE", "STARTED", "DETAIL"}};
   for (const auto& entry : json.at("operations")) {
     const auto record = ParseOperation(entry.dump());
     if (!record.ok()) return ReportFailure(MessageOf(record.status()));
-    rows.push_back({record->id, record->kind, record->cluster, std::string(ToString(record->state)),
+    rows.push_back({record->id, CommandOfOperation(record->kind), record->cluster,
+                    std::string(ToString(record->state)),
                     FormatUtcTime(record->started_us - record->started_us % 1'000'000),
                     record->finished() ? std::string(MessageOf(record->error))
                                        : ProgressText(record->progress)});

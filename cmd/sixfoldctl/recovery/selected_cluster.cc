@@ -17,8 +17,8 @@ StatusOr<SelectedCluster> SelectCluster(const Config& config, const std::string&
     ASSIGN_OR_RETURN(const ClusterConfig cluster, file.Cluster(id));
     return SelectedCluster{cluster, file.path, owner};
   }
-  return NotFound("{}; `sixfoldctl cluster list` also shows the run-time clusters",
-                  MessageOf(defined.status()));
+  return NotFound("cluster {} does not exist; `sixfoldctl cluster list` shows the clusters of {}",
+                  id, config.path);
 }
 
 }  // namespace sixfold::control

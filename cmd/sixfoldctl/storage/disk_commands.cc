@@ -13,18 +13,13 @@ namespace {
 
 constexpr uint64_t kListDisksTimeoutMs = 10'000;
 
-std::string DiskSizeText(uint64_t bytes) {
-  const double mib = static_cast<double>(bytes) / (1 << 20);
-  return mib < 1024 ? fmt::format("{:.1f} MiB", mib) : fmt::format("{:.1f} GiB", mib / 1024);
-}
-
 int PrintDisks(const ClusterConfig& cluster, bool as_json) {
   const auto response = SendApiRequest(cluster, "GET", "/v1/disks", "", kListDisksTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
   const auto json = nlohmann::ordered_json::parse(*response);
   if (as_json) return ReportSuccess(as_json, json, "");
   std::vector<std::vector<std::string>> rows{
-      {"AZ", "PATH", "STATE", "DIRECTORY", "LOG", "GROUPS", "DATA", "FREE"}};
+      {"AZ", "PATH", "STATE", "DIRECTORY", "HOLDS LOG", "GROUPS", "DATA", "FREE"}};
   std::string reasons;
   for (const auto& disk : json.at("disks")) {
     std::vector<std::string> copies;
@@ -32,7 +27,7 @@ int PrintDisks(const ClusterConfig& cluster, bool as_json) {
     rows.push_back({disk.at("az"), disk.at("path"), disk.at("state"),
                     copies.empty() ? "-" : fmt::format("{}", fmt::join(copies, ",")),
                     disk.at("holds_log") ? "yes" : "no", disk.at("groups").dump(),
-                    DiskSizeText(disk.at("bytes")), DiskSizeText(disk.at("available_bytes"))});
+                    SizeText(disk.at("bytes")), SizeText(disk.at("available_bytes"))});
     const std::string reason = disk.at("reason");
     if (!reason.empty()) reasons += fmt::format("{}: {}\n", rows.back()[1], reason);
   }
@@ -45,15 +40,19 @@ std::string DescribeDiskResult(const std::string& text) {
   const auto result = nlohmann::json::parse(text);
   const std::string az = result.at("az"), path = result.at("path");
   if (result.contains("groups")) {
-    return fmt::format("added {} to AZ {}; protection groups on it: {}", path, az,
-                       result.at("groups").dump());
+    return fmt::format("added {} to AZ {}; it holds {} protection group{}", path, az,
+                       result.at("groups").dump(), result.at("groups") == 1 ? "" : "s");
   }
   const std::vector<std::string> others = result.at("other_clusters");
-  if (others.empty()) return fmt::format("removed {} from AZ {}", path, az);
-  return fmt::format(
-      "removed {0} from AZ {1}. Do not unmount the disk yet: these clusters still use it: {2}. "
-      "Delete each, or run: sixfoldctl --cluster ID disk remove {1} {0}/clusters/ID",
-      path, az, fmt::join(others, ", "));
+  std::string message = fmt::format("removed {} from AZ {}", path, az);
+  if (!others.empty()) message += ". Do not unmount the disk yet.";
+  for (const std::string& id : others) {
+    message += fmt::format(
+        "\nCluster {0} still uses it. Delete that cluster, or run: sixfoldctl --cluster {0} disk "
+        "remove {1} {2}/clusters/{0}",
+        id, az, path);
+  }
+  return message;
 }
 
 }  // namespace
@@ -70,7 +69,8 @@ DiskCommands::DiskCommands(CLI::App& app)
     command->add_option("path", path_, "Directory at which the disk is mounted")->required();
     AddNoWaitFlag(*command, no_wait_);
   }
-  remove_->add_flag("--force", force_, "Give up a disk that is lost, and rebuild its copy");
+  remove_->add_flag("--force", force_,
+                    "Remove a failed disk without moving its data, and rebuild its copy");
 }
 
 int DiskCommands::Run(const ClusterConfig& cluster, bool as_json) const {

@@ -95,9 +95,10 @@ void BacktrackTask::OnWriterStatus(const StatusOr<BacktrackStatus>& status) {
   const std::string& id = context_.record().id;
   if (const auto& running = status->running; running.has_value() && running->id == id) {
     if (!status->error.empty()) return context_.ReportProgress({"stalled: " + status->error});
-    return context_.ReportProgress(
-        {running->cancelled ? "cancelling, keys changed" : "rewinding, keys changed",
-         running->keys});
+    return context_.ReportProgress({running->cancelled
+                                        ? "cancelling, rows and index entries changed"
+                                        : "rewinding, rows and index entries changed",
+                                    running->keys});
   }
   const BacktrackEntry* const finished = status->FindFinished(id);
   if (finished == nullptr) return;

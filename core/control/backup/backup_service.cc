@@ -79,7 +79,8 @@ void BackupService::RegisterSnapshotJob(const std::string& kind, const std::stri
 StatusOr<std::string> BackupService::ResolveLocation(const std::string& url) const {
   if (url.empty() && !config_.backup.enabled())
     return FailedPrecondition(
-        "cluster {} has no backup; set backup.url in the configuration file and apply it",
+        "cluster {} has no backup, because backup.enabled is false or backup.url is not set. Edit "
+        "the configuration file and run `sixfoldctl apply`. To read an existing backup, use --from",
         config_.id);
   if (url.empty()) return config_.backup.url;
   std::string location = url.starts_with('/') ? "file://" + url : url;

@@ -46,13 +46,13 @@ function showList(name, columns, rows, empty, problems = []) {
 
 function backupWarnings(backup) {
   return [
-    backup.state === "disabled" && "The cluster has no backup. Set backup.url in the configuration file, and run sixfoldctl apply.",
+    backup.state === "disabled" && "The cluster has no backup, because backup.enabled is false or backup.url is not set. Edit the configuration file, and run sixfoldctl apply.",
     backup.error && `The backup is not advancing: ${backup.error}`,
     backup.state === "lagging" && `The backup is ${Math.round(backup.lag_us / kSecondUs)} s behind.`,
     backup.gap_us && `The backup has a gap, which was detected at ${utcText(backup.gap_us)}. Times in the gap cannot be restored.`,
     backup.shortened && "The backup covers less than its retention period, because it has reached max_disk_percent.",
     backup.verification?.ok === false && `The verification of the backup failed: ${backup.verification.error}`,
-    backup.shares_disk && "The backup shares a disk with the data and would be lost with it. Set backup.url to store it elsewhere.",
+    backup.shares_disk && "The backup shares a disk with the data and would be lost with it. Set backup.url to a location on another disk.",
   ].filter(Boolean);
 }
 
@@ -195,7 +195,7 @@ function showBacktracks() {
   const { window_s: seconds = 0, bytes: size = 0, shortened, error } = status.backtrack ?? {};
   $("backtrack-window").textContent = windowStart() !== null
     ? `The window of ${seconds} s begins at ${utcText(windowStart())} and takes ${bytes(size)} in each copy.`
-    : seconds === 0 ? "The cluster has no backtrack window. Set backtrack_window_s to create one." : "The writer has not reported the window.";
+    : seconds === 0 ? "The cluster has no backtrack window. To create one, set backtrack_window_s and reboot the instances." : "The writer has not reported the window.";
   showList("backtracks", ["Started (UTC)", "Target (UTC)", "State", "Changed keys", "Actions"], [...backtrackHistory()].reverse().map((one) => {
     const undoUs = parseTime(one.undo_time);
     const undo = actionButton("Undo…", "admin", () => backtrack(undoUs), { key: one.id, obstacle: backtrackObstacle(undoUs) });

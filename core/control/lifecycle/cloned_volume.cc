@@ -49,7 +49,7 @@ class CloneStep final : public VolumeStep {
             ForkCoordinator::Answer answer) {
     const bool seeds = coordinator_.step() == topology::ForkStep::kSeed;
     arguments_.on_progress(
-        {seeds ? "checkpointing and linking the copies" : "choosing the fork point"});
+        {seeds ? "checkpointing the source and sharing its files" : "preparing the source"});
     if (ManagedCluster* const source = clusters_.FindRunning(arguments_.record.source))
       source->storage().Send(az_index, command, timeout_ms, std::move(answer));
   }

@@ -203,9 +203,7 @@ void ClusterLifecycle::Delete(const DeleteClusterRequest& request, const Started
   WithRecord(request.id, [=, this](const StatusOr<ClusterRecord>& record) {
     if (!record.ok()) return done(record.status());
     if (request.final_snapshot.empty() != request.skip_final_snapshot)
-      return done(InvalidArgument(
-          "specify either the name of a final snapshot (--final-snapshot NAME) or that none is "
-          "taken (--skip-final-snapshot)"));
+      return done(InvalidArgument("specify either --final-snapshot NAME or --skip-final-snapshot"));
     if (const Status allowed = CheckCanDelete(*record, !request.skip_final_snapshot); !allowed.ok())
       return done(allowed);
     CheckFinalSnapshot(request, [=, this](const Status& possible) {
@@ -247,10 +245,10 @@ void ClusterLifecycle::SetDeletionProtection(const std::string& id, bool enabled
 
 void ClusterLifecycle::WithRecord(const std::string& id, ResultCallback<ClusterRecord> next) {
   if (std::ranges::count(file_clusters_, id, &ClusterConfig::id) != 0)
-    return next(FailedPrecondition(
-        "cluster {} is defined in the configuration file, so it runs whenever sixfoldd does. This "
-        "command applies only to clusters that were created, restored or cloned at run time",
-        id));
+    return next(
+        FailedPrecondition("cannot stop, start, modify or delete cluster {}, because it is defined "
+                           "in the configuration file",
+                           id));
   clusters_.catalog().Refresh([this, id, next = std::move(next)](const Status& refreshed) {
     if (!refreshed.ok()) return next(refreshed);
     const ClusterRecords& records = clusters_.catalog().records();

@@ -51,7 +51,7 @@ Status CreateClusterTask::CheckCancellable() const {
 
 void CreateClusterTask::Advance(const ClusterRecord* record) {
   if (WasCreated(record)) {
-    if (HostsHaveReported(*record, "starting")) FinishWithSummary(*record);
+    if (HostsHaveReported(*record, "starting the instances")) FinishWithSummary(*record);
     return;
   }
   if (!Failure().ok()) return Undo(record);
@@ -93,7 +93,7 @@ void CreateClusterTask::AwaitVolume(const ClusterRecord& record) {
   const OperationProgress progress = clusters_.ProgressOf(id());
   if (!progress.phase.empty() && !record.reports.contains(clusters_.owner().this_host))
     return context_.ReportProgress(progress);
-  if (!HostsHaveReported(record, "creating the copies") || !HasEnoughHosts(record, origin)) return;
+  if (!HostsHaveReported(record, "creating the volume") || !HasEnoughHosts(record, origin)) return;
   if (origin.scope == VolumeOrigin::Scope::kOnce && !PollStep(record, origin)) return;
   Enter(ClusterState::kStarting, CheckBeingCreated, nullptr);
 }
@@ -130,7 +130,7 @@ bool CreateClusterTask::PollStep(const ClusterRecord& record, const VolumeOrigin
 }
 
 void CreateClusterTask::AwaitStart(const ClusterRecord& record) {
-  if (!HostsHaveReported(record, "starting")) return;
+  if (!HostsHaveReported(record, "starting the instances")) return;
   const StatusOr<bool> ready = IsReady(record);
   if (!ready.ok()) return RecordFailure(ready.status());
   if (!*ready) return;

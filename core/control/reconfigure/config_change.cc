@@ -118,7 +118,8 @@ void CompareSettings(const ClusterConfig& running, const ClusterConfig& wanted,
       change->proxy = true;
     } else {
       change->pending.push_back(fmt::format(
-          "settings.{} changed, effective in each process at its next restart", setting.name));
+          "settings.{} changed, effective in each process at its next restart{}", setting.name,
+          setting.instances ? " (for the instances: `sixfoldctl reboot --all`)" : ""));
       change->instance_settings |= setting.instances;
     }
   }
@@ -144,10 +145,11 @@ void CompareBackups(const ClusterConfig& running, const ClusterConfig& wanted,
                     ConfigChange* change) {
   const BackupConfig& backup = wanted.backup;
   if (running.backup != backup)
-    change->applied.push_back(backup.enabled() ? fmt::format("backup to {}, retention_days {}",
-                                                             backup.url, backup.retention_days)
-                                               : "no backup");
-  if (running.aws != wanted.aws) change->applied.push_back("aws changed");
+    change->applied.push_back(backup.enabled()
+                                  ? fmt::format("backup location {}, retention_days {}", backup.url,
+                                                backup.retention_days)
+                                  : "backup disabled");
+  if (running.aws != wanted.aws) change->applied.push_back("AWS settings changed");
 }
 
 }  // namespace
@@ -191,10 +193,8 @@ Status CheckMountsWithLogsRemain(const AzConfig& running, const AzConfig& wanted
   if (std::ranges::equal(with_logs(running), with_logs(wanted))) return OkStatus();
   return FailedPrecondition(
       "the first two mounts in azs cannot be changed while the cluster is running, because they "
-      "hold the logs of AZ {0}. To exchange such a disk, run `sixfoldctl copy detach`, mount the "
-      "new disk at the same path, and run `sixfoldctl copy replace {0} PATH`. To use another path "
-      "or to add a second mount, stop sixfoldd, edit the configuration file, start sixfoldd, and "
-      "run the same `copy replace`",
+      "hold the logs of AZ {0}. To replace such a disk, use `sixfoldctl copy replace {0} PATH`, as "
+      "described under \"Changing the first two mounts\" in the guide \"Manage disks\"",
       running.name);
 }
 

@@ -94,7 +94,7 @@ void ContinuousBackup::TickRetention() {
         pass_.running = false;
         pass_.finished_ms = with_.clock.MonotonicMillis();
         if (!result.ok() && pass_.error.ok())
-          log::Warning("cannot expire old backups, retrying: {}", MessageOf(result.status()));
+          log::Warning("cannot delete expired backups, retrying: {}", MessageOf(result.status()));
         pass_.error = result.status();
         if (!result.ok()) return;
         pass_.examined = current;

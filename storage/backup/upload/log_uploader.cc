@@ -43,7 +43,7 @@ void LogUploader::Tick() {
 }
 
 void LogUploader::Fail(const Status& error) {
-  if (error_.ok()) log::Warning("the backup cannot store the log, retrying: {}", MessageOf(error));
+  if (error_.ok()) log::Warning("cannot upload the redo log, retrying: {}", MessageOf(error));
   error_ = error;
   busy_ = false;
   next_round_ms_ = clock_.MonotonicMillis() + options_.retry_delay_ms;

@@ -168,8 +168,8 @@ void RowExporter::StoreManifest(const Head& head) {
   };
   jobs_.Run(store, [this](StatusOr<ManifestName> name) {
     if (!name.ok()) return Fail(name.status());
-    log::Info("exported {} MiB of rows in {} chunks, up to LSN {}", manifest_.Bytes() >> 20,
-              manifest_.chunks.size(), name->lsn);
+    log::Info("finished an export at LSN {} (bytes of rows: {}, chunks: {})", name->lsn,
+              manifest_.Bytes(), manifest_.chunks.size());
     result_ = *name;
   });
 }

@@ -156,8 +156,9 @@ Status Manifest::ResolveMounts(const std::vector<DataMount>& present) {
     const auto mount = std::ranges::find(present, entry.mount, &DataMount::label);
     if (mount == present.end()) {
       return Unavailable(
-          "the disk that holds the protection groups in {} is missing. Mount it, and list it among "
-          "the mounts of its AZ. If it is lost, see sixfoldctl disk list",
+          "the disk that holds the protection groups in {} is missing. Mount the disk, and check "
+          "that the configuration file lists it. If it is lost, run `sixfoldctl disk remove AZ "
+          "PATH --force`",
           mounts[entry.mount]);
     }
     resolved[entry.mount] = mount->directory;

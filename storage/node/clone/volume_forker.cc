@@ -77,7 +77,7 @@ Status VolumeForker::Reset(const ForkRequest& request) {
   if (attempt_.has_value()) {
     const topology::ForkTarget& running = attempt_->request.target;
     if (running.volume != request.target.volume || attempt_->stage == Stage::kCloning)
-      return Unavailable("the volume is being forked for the clone {}", running.cluster_id);
+      return Unavailable("the volume is being cloned for cluster {}", running.cluster_id);
     End(Aborted("the fork was aborted"));
   }
   newest_ = request;
@@ -198,7 +198,7 @@ StatusOr<ForkReply> VolumeForker::SeedCopies(const std::vector<Part>& parts) {
     const CloneCopy clone(seams_.disk, options_, copies_, *part.slot, target);
     if (part.slot->online()) RETURN_IF_ERROR(clone.Remove(copies_.volume()));
   }
-  log::Info("forked {} copies at LSN {} for the clone {}", reply.copies, point.lsn,
+  log::Info("cloned {} copies at LSN {} for cluster {}", reply.copies, point.lsn,
             target.cluster_id);
   return reply;
 }

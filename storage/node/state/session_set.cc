@@ -30,7 +30,7 @@ bool SessionSet::Contains(const NodeSession* session) const {
 
 void SessionSet::Close(NodeSession& session, const Status& why) {
   DCHECK(Contains(&session));
-  if (!session.sender.empty()) log::Info("{} disconnected: {}", session.sender, ToString(why));
+  if (!session.sender.empty()) log::Info("{} disconnected: {}", session.sender, MessageOf(why));
   if (writer_ == &session) writer_ = nullptr;
   std::erase_if(sessions_, [&](const auto& held) { return held.get() == &session; });
 }

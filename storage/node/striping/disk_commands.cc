@@ -86,11 +86,13 @@ Status DiskCommands::Abandon(const std::string& path) {
     return Unavailable("copy {} is still going offline; try again", slot->id());
   if (!copies_.sibling(*slot).serves()) {
     return FailedPrecondition(
-        "copy {} cannot be given up while the other copy of AZ {} is out of service; bring that "
+        "copy {} cannot be rebuilt while the other copy of AZ {} is out of service; bring that "
         "copy back first",
         slot->id(), options_.az);
   }
-  log::Warning("mount {} is given up; the base store of copy {} will be rebuilt", path, slot->id());
+  log::Warning(
+      "mount {} was removed with --force or replaced; the base store of copy {} will be rebuilt",
+      path, slot->id());
   const std::string manifest = slot->base_directory() + "/manifest";
   if (::rename(manifest.c_str(), (manifest + ".abandoned").c_str()) != 0)
     return ErrnoStatus(errno, "rename " + manifest);
@@ -167,7 +169,8 @@ DiskStatus DiskCommands::DescribeDataMount(const DataMounts::Mount& mount) const
   if (user == nullptr && absl::IsNotFound(mount.label.status())) {
     status.state = "empty";
     status.reason = fmt::format(
-        "mount {1} has no label. If its disk is not mounted, mount it. To use it as a new disk, "
+        "mount {1} has no Sixfold label file. If its disk is not mounted, mount it. To use it as a "
+        "new disk, "
         "run: sixfoldctl disk add {0} {1}",
         options_.az, mount.path);
     return status;

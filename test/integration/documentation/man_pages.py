@@ -70,10 +70,18 @@ class ManPages(IntegrationTest):
             self.assertEqual(completed("reboot", "--d"), ["--drain-timeout"])
             self.assertEqual(completed("", "failo"), ["failover"])
 
+    def test_the_help_command_prints_the_same_as_the_option(self):
+        def printed(*words):
+            return subprocess.run([self.build / "bin/sixfoldctl", *words], capture_output=True, text=True, timeout=20, check=True).stdout
+        for command in ([], ["restore"], ["backtrack"], ["snapshot"], ["snapshot", "copy"]):
+            self.assertEqual(printed("help", *command), printed(*command, "--help"))
+        self.assertIn("--time TIMESTAMP", printed("help", "restore"))
+
     def test_usage_errors_are_explained(self):
         for line, expected in (
                 ("", "sixfoldctl: specify a command: wait, status, "),
                 ("sttaus", "sixfoldctl: unknown command sttaus\n"),
+                ("help snapshot move", "sixfoldctl help: unknown command snapshot move\n"),
                 ("endpoint", "sixfoldctl endpoint: specify a command: add, change, remove\n"),
                 ("endpoint romove x", "sixfoldctl endpoint: unknown command romove\n"),
                 ("instance add", "sixfoldctl instance add: name is required\n"),

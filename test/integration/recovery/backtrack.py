@@ -166,7 +166,7 @@ class Backtrack(IntegrationTest):
             earliest = eventually(lambda: cluster.status()["backtrack"]["earliest_time"], what="the window in the status")
             self.assertIn("earliest time " + earliest, cluster.ctl("status").stdout)
             self.assertIn("sixfold_backtrack_earliest_time_seconds{", cluster.api_text("GET", "/metrics")[1])
-            for arguments, message in ((["2001-01-01 00:00:00", "--yes"], f"precedes the backtrack window. The earliest time is {earliest}"),
+            for arguments, message in ((["2001-01-01 00:00:00", "--yes"], f"before the backtrack window, so it requires `sixfoldctl restore`. The earliest time is {earliest}"),
                                        (["2201-01-01 00:00:00", "--yes"], f"in the future. The earliest time is {earliest}"),
                                        (["yesterday", "--yes"], "yesterday"), ([time], "Add --yes")):
                 done = cluster.ctl("backtrack", "--to", *arguments, check=False)
@@ -181,6 +181,7 @@ class Backtrack(IntegrationTest):
             cluster.rewrite(lambda config: config["settings"].update(backtrack_window_s=0))
             cluster.start()
             eventually(lambda: "earliest_time" not in backtrack_status(cluster), what="the end of the window")
+            self.assertIn("backtrack window: disabled", cluster.ctl("status").stdout)
             self.assertIn("has no backtrack window", cluster.ctl("backtrack", "--to", time, "--yes", check=False).stderr)
 
     def test_the_window_is_shortened_to_its_size_limit(self):
@@ -191,7 +192,7 @@ class Backtrack(IntegrationTest):
             def shortened():
                 run_all(cluster, *["UPDATE shop.t SET v = RANDOM_BYTES(1000)"] * 200)
                 return backtrack_status(cluster)["shortened"] and cluster.ctl("backtrack", "--to", time, check=False).stderr
-            eventually(lambda: "precedes the backtrack window" in shortened(), 45, "a shorter window")
+            eventually(lambda: "before the backtrack window" in shortened(), 45, "a shorter window")
             eventually(lambda: "SHORTENED" in cluster.ctl("status").stdout, what="the warning in the status")
 
     def stall_backtrack(self, cluster, time):

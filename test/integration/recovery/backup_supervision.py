@@ -36,7 +36,7 @@ class BackupSupervision(IntegrationTest):
                 return cluster.ctl("apply").stdout
 
             pid = wait_until_backed_up(cluster)["pid"]
-            self.assertIn("backup to s3://bucket/a, retention_days 7", apply(backup={"url": "s3://bucket/a", "retention_days": 7}))
+            self.assertIn("backup location s3://bucket/a, retention_days 7", apply(backup={"url": "s3://bucket/a", "retention_days": 7}))
             pid = self.wait_for_new_process(cluster, pid)
             status = wait_until_backed_up(cluster)
             self.assertEqual((status["url"], status["retention_days"], status["restarts"]), ("s3://bucket/a", 7, 0))
@@ -44,7 +44,7 @@ class BackupSupervision(IntegrationTest):
             shown = apply(aws={"access_key": "AKIA", "secret_key": "hush-hush"})
             pid = self.wait_for_new_process(cluster, pid)
             shown += "".join(cluster.api_text("GET", path)[1] for path in ("/v1/status", "/v1/events", "/metrics"))
-            self.assertIn("aws changed", shown)
+            self.assertIn("AWS settings changed", shown)
             self.assertNotIn("hush-hush", shown)
 
             apply(backup={"enabled": False})
@@ -53,7 +53,7 @@ class BackupSupervision(IntegrationTest):
             self.assertEqual(backup_metrics(cluster), {"enabled": 0})
             self.assertIn("This cluster has no backup", cluster.ctl("status").stdout)
             for command in (["snapshot", "create", "a"], ["snapshot", "list"], ["backup", "verify"]):
-                self.assertIn("has no backup; set backup.url", cluster.ctl(*command, check=False).stderr)
+                self.assertIn("has no backup, because backup.enabled is false", cluster.ctl(*command, check=False).stderr)
 
     def test_a_broken_backup_leaves_the_cluster_healthy(self):
         cluster = self.cluster(fakes=True)
