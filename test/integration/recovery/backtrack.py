@@ -166,7 +166,8 @@ class Backtrack(IntegrationTest):
             earliest = eventually(lambda: cluster.status()["backtrack"]["earliest_time"], what="the window in the status")
             self.assertIn("earliest time " + earliest, cluster.ctl("status").stdout)
             self.assertIn("sixfold_backtrack_earliest_time_seconds{", cluster.api_text("GET", "/metrics")[1])
-            for arguments, message in ((["2001-01-01 00:00:00", "--yes"], f"before the backtrack window, so it requires `sixfoldctl restore`. The earliest time is {earliest}"),
+            for arguments, message in ((["2001-01-01 00:00:00", "--yes"],
+                                        f"before the backtrack window, so it requires `sixfoldctl restore`. The earliest time is {earliest}"),
                                        (["2201-01-01 00:00:00", "--yes"], f"in the future. The earliest time is {earliest}"),
                                        (["yesterday", "--yes"], "yesterday"), ([time], "Add --yes")):
                 done = cluster.ctl("backtrack", "--to", *arguments, check=False)
