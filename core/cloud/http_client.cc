@@ -98,8 +98,11 @@ class HttpClient::Connection {
     if (result == CURLE_WRITE_ERROR)
       return Unavailable("the response of {} is too large", request.origin);
     if (result != CURLE_OK)
-      return Unavailable("the request to {} failed: {}", request.origin,
-                         error_[0] != '\0' ? error_ : curl_easy_strerror(result));
+      return Unavailable("the request to {} failed: {}{}", request.origin,
+                         error_[0] != '\0' ? error_ : curl_easy_strerror(result),
+                         result == CURLE_PEER_FAILED_VERIFICATION
+                             ? "; to trust a private certificate authority, set AWS_CA_BUNDLE"
+                             : "");
     long code = 0;
     curl_easy_getinfo(easy_, CURLINFO_RESPONSE_CODE, &code);
     return HttpResponse{.code = static_cast<int>(code), .body = std::move(transfer.download)};

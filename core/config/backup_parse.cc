@@ -70,6 +70,10 @@ Status ParseAws(const YamlReader& yaml, const YamlReader::Location& location, Aw
   RETURN_IF_ERROR(ParseOptionalText(yaml, location, "region", "a region", &aws->region));
   RETURN_IF_ERROR(ParseOptionalText(yaml, location, "access_key", "a key ID", &aws->access_key));
   RETURN_IF_ERROR(ParseOptionalText(yaml, location, "secret_key", "a key", &aws->secret_key));
+  if (aws->endpoint.find('@') != std::string::npos) {
+    return yaml.Error(yaml.Key(location, "endpoint"),
+                      "the URL must not contain credentials; use access_key and secret_key");
+  }
   if (!aws->endpoint.empty() && !aws->endpoint.starts_with("http://") &&
       !aws->endpoint.starts_with("https://"))
     return yaml.Expected(yaml.Key(location, "endpoint"), kEndpoint);

@@ -76,6 +76,8 @@ TEST(BackupConfig, ErrorsNameTheKeyAndRepeatNoSecret) {
       {"backup: {url: 's3://key:hush@b'}", "must not contain credentials"},
       {"backup: {days: 1}", "days"},
       {"aws: {endpoint: 'h:9000'}", "http://"},
+      {"aws: {endpoint: 'https://user:hush@h'}", "must not contain credentials"},
+      {"aws: {access_key: A, secret_key:hush}", "aws.secret_key: expected a colon and a space"},
       {"aws: {secret_key: hush}", "must be set together"},
       {"aws: {access_key: A, secret_key: [hush]}", "secret_key"}};
   for (const auto& [section, expected] : cases) {

@@ -26,7 +26,10 @@ Status YamlReader::CheckMap(const Location& location,
   std::set<std::string> seen;
   for (const auto& entry : location.node) {
     const std::string key = entry.first.Scalar();
-    const Location at{entry.first, PathOf(location, key)};
+    // After a missing space or colon, the key includes its value, which may be a secret.
+    const size_t end = key.find_first_of(":= ");
+    const Location at{entry.first, PathOf(location, key.substr(0, end))};
+    if (end != std::string::npos) return Error(at, "expected a colon and a space after the key");
     if (std::find(known.begin(), known.end(), key) == known.end())
       return Error(at, "unknown key; expected one of {}", fmt::join(known, ", "));
     if (!seen.insert(key).second) return Error(at, "duplicate key; specify it only once");
