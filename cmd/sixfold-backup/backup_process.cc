@@ -21,6 +21,7 @@ namespace {
 
 constexpr uint64_t kStatusIntervalUs = 500'000;
 constexpr uint64_t kFinalUploadUs = 5'000'000;
+constexpr uint64_t kDamageCheckIntervalMs = 3'000;
 /// A backup that shares its disk leaves this part of it free for the database.
 constexpr uint64_t kFreeDiskDivisor = 20;
 constexpr uint64_t kMaxFreeDiskBytes = uint64_t{8} << 30;
@@ -75,11 +76,25 @@ BackupOptions BackupOptionsOf(const ClusterConfig& cluster) {
   options.export_interval_ms = cluster.settings.backup_export_interval_s * 1000;
   options.retention_us *= static_cast<int64_t>(cluster.backup.retention_days);
   options.request_checkpoint = [&cluster] { RequestCheckpoint(cluster); };
+  options.damage_check_interval_ms = kDamageCheckIntervalMs;
+  // On several hosts, the previous process may have run elsewhere.
+  if (!cluster.is_multi_host())
+    options.previous_uploader = NumberOf(ReadBackupStatusFile(cluster), "uploader");
   LimitDiskUsage(cluster.backup, &options);
   return options;
 }
 
-Json StatusJson(const BackupStatus& status, const std::string& url, int64_t now_us) {
+Json StatusJson(BackupStatus status, const std::string& url, int64_t now_us) {
+  if (status.stands_by) {  // The other process may be backing up a duplicate of this cluster.
+    status.timelines.clear();
+    status.uploaded_lsn = Lsn();
+  }
+  if (status.displaced) {
+    status.error = FailedPrecondition(
+        "another process is writing the backup of this volume in {}. If it belongs to a duplicate "
+        "of this cluster, stop the duplicate or give it another backup.url",
+        url);
+  }
   const auto& timelines = status.timelines;
   return {{"updated_us", now_us},
           {"url", url},
@@ -91,6 +106,8 @@ Json StatusJson(const BackupStatus& status, const std::string& url, int64_t now_
           {"exporting", status.exporting},
           {"shortened", status.shortened},
           {"gap_us", status.gap_us},
+          {"confirmed_us", status.confirmed_us},
+          {"displaced", status.displaced},
           {"error", MessageOf(status.error)}};
 }
 
@@ -116,8 +133,9 @@ Status RunBackupProcess(const ClusterConfig& cluster) {
   SystemClock clock;
   SystemRandom random;
   const auto make_worker = [&] { return std::make_unique<WorkerThread>(loop); };
-  ContinuousBackup backup({loop, network, clock, random, *store, make_worker},
-                          BackupOptionsOf(cluster));
+  const BackupOptions options = BackupOptionsOf(cluster);
+  ContinuousBackup backup({loop, network, clock, random, *store, make_worker}, options);
+  uint64_t uploader = options.previous_uploader.value_or(0);
   bool shares_disk = SharesDiskWithData(cluster);
   const auto publish = [&] {
     const BackupStatus status = backup.status();
@@ -125,6 +143,8 @@ Status RunBackupProcess(const ClusterConfig& cluster) {
     if (status.timelines.empty()) shares_disk = SharesDiskWithData(cluster);
     Json json = StatusJson(status, cluster.backup.url, clock.WallMicros());
     json["shares_disk"] = shares_disk;
+    if (status.uploader != 0) uploader = status.uploader;
+    json["uploader"] = uploader;
     PublishStatus(cluster.BackupStatusFile(), json);
   };
   const auto publisher = loop.Every(kStatusIntervalUs, publish);

@@ -1,5 +1,6 @@
 #include "cmd/sixfold-backup/job_json.h"
 
+#include <fstream>
 #include <nlohmann/json.hpp>
 
 namespace sixfold::storage::backup {
@@ -73,6 +74,12 @@ StatusOr<RecoveryPoint> ParsePlan(const Json& plan) {
                        .epoch = Epoch(NumberOf(plan, "epoch")),
                        .time_us = static_cast<int64_t>(NumberOf(plan, "time_us")),
                        .bytes = NumberOf(plan, "bytes")};
+}
+
+Json ReadBackupStatusFile(const ClusterConfig& cluster) {
+  std::ifstream file(cluster.BackupStatusFile());
+  const Json status = Json::parse(file, nullptr, /*allow_exceptions=*/false);
+  return TextOf(status, "url") == cluster.backup.url ? status : Json::object();
 }
 
 Status NoBackupError(const ClusterConfig& cluster) {

@@ -29,6 +29,10 @@ Json PlanJson(const std::string& url, const RecoveryPoint& point);
 /// Returns the point of a PlanJson(), or InvalidArgument.
 StatusOr<RecoveryPoint> ParsePlan(const Json& plan);
 
+/// Returns the last status that a backup process on this host has written for the cluster's
+/// location, or an empty object.
+Json ReadBackupStatusFile(const ClusterConfig& cluster);
+
 /// Returns the error for a request that needs the backup of a cluster that has none.
 Status NoBackupError(const ClusterConfig& cluster);
 

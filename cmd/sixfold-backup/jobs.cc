@@ -1,7 +1,9 @@
 #include "cmd/sixfold-backup/jobs.h"
 
+#include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "core/base/log.h"
 #include "core/base/random.h"
 #include "core/cloud/open_object_store.h"
 
@@ -59,6 +61,26 @@ StatusOr<std::string> LocationOf(const ClusterConfig& cluster, const Json& reque
   return cluster.backup.url;
 }
 
+/// Returns NotFound for a directory that does not exist, unless the cluster is yet to create it.
+Status CheckLocationExists(const ClusterConfig& cluster, const std::string& url) {
+  if (!url.starts_with("file://") || url == cluster.backup.url) return OkStatus();
+  const std::string directory = url.substr(std::strlen("file://"));
+  std::error_code error;
+  if (std::filesystem::exists(directory, error) || error) return OkStatus();
+  return NotFound("the directory {} does not exist; check the backup location", directory);
+}
+
+StatusOr<Json> RunAndLog(const JobKind& kind, const JobContext& job) {
+  if (kind.run == ListBackupsJob) return kind.run(job);  // The console lists every few seconds.
+  const std::string name = TextOf(job.request, "name");
+  const std::string title = fmt::format("job {}{}{}", kind.name, name.empty() ? "" : " ", name);
+  log::Info("{} started on {}", title, job.store.url());
+  StatusOr<Json> result = kind.run(job);
+  if (result.ok()) log::Info("{} succeeded: {}", title, ToText(*result));
+  if (!result.ok()) log::Warning("{} failed: {}", title, MessageOf(result.status()));
+  return result;
+}
+
 StatusOr<Json> Dispatch(const ClusterConfig& cluster, const std::string& text) {
   const Json request = Json::parse(text, nullptr, /*allow_exceptions=*/false);
   if (!request.is_object()) return InvalidArgument("--job: expected a JSON object");
@@ -67,10 +89,12 @@ StatusOr<Json> Dispatch(const ClusterConfig& cluster, const std::string& text) {
   if (kind == std::end(kJobKinds)) return InvalidArgument("--job: unknown job \"{}\"", name);
   ASSIGN_OR_RETURN(const std::string url, LocationOf(cluster, request));
   ASSIGN_OR_RETURN(const auto store, cloud::OpenObjectStore(url, cluster.aws));
+  if (kind->run == ListBackupsJob || kind->run == PlanRestoreJob)
+    RETURN_IF_ERROR(CheckLocationExists(cluster, url));
   const SystemClock clock;
   ProgressPrinter printer(clock);
-  return kind->run(
-      {cluster, request, *store, clock, std::bind_front(&ProgressPrinter::Print, &printer)});
+  return RunAndLog(
+      *kind, {cluster, request, *store, clock, std::bind_front(&ProgressPrinter::Print, &printer)});
 }
 
 }  // namespace
@@ -78,6 +102,23 @@ StatusOr<Json> Dispatch(const ClusterConfig& cluster, const std::string& text) {
 std::string NewHoldName() {
   SystemRandom random;
   return "job-" + Uuid::Generate(random).ToString();
+}
+
+Status ReportIfDamaged(ObjectStore& store, const TimelineId& timeline, const Status& status) {
+  if (!absl::IsDataLoss(status)) return status;
+  // If the report cannot be stored, the damage is still the more important error.
+  ReportDamage(store, timeline, status).IgnoreError();
+  return Corrupt(
+      "{}. An earlier time or snapshot may still be restorable. If the cluster is running, it now "
+      "starts a new full backup; see `sixfoldctl backup status`",
+      MessageOf(status));
+}
+
+std::string DerivedHeadWarning(const ObjectStore& store, const Head& head) {
+  return fmt::format(
+      "backup object {}/{} is damaged or missing, so the restorable times were derived from the "
+      "other objects, and the backup may once have reached further",
+      store.url(), head.timeline.head_name());
 }
 
 int RunJob(const StatusOr<ClusterConfig>& cluster, const std::string& request) {

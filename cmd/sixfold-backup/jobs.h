@@ -25,6 +25,13 @@ struct JobContext {
 /// Returns a name for a hold that no other job uses.
 std::string NewHoldName();
 
+/// Returns `status`. If it is DataLoss, the latest state of `timeline` cannot be restored. That is
+/// then reported to the backup process, and the result also names the remedy.
+Status ReportIfDamaged(ObjectStore& store, const TimelineId& timeline, const Status& status);
+
+/// Returns the warning about a head for which Head::derived() is true.
+std::string DerivedHeadWarning(const ObjectStore& store, const Head& head);
+
 StatusOr<Json> ListBackupsJob(const JobContext& job);
 StatusOr<Json> CreateSnapshotJob(const JobContext& job);
 StatusOr<Json> CopySnapshotJob(const JobContext& job);

@@ -1,9 +1,13 @@
 #include "cmd/sixfold-backup/live_volume.h"
 
+#include <nlohmann/json.hpp>
+
 #include "core/base/net/tls_identity.h"
 #include "core/topology/control_socket.h"
+#include "storage/backup/catalog/clock_jumps.h"
 #include "storage/backup/catalog/recovery_points.h"
 #include "storage/backup/source/agreed_hash.h"
+#include "storage/backup/upload/log_buffer.h"
 #include "storage/log/system_keys.h"
 
 namespace sixfold::storage::backup {
@@ -15,6 +19,9 @@ constexpr uint64_t kPollIntervalUs = 100'000;
 constexpr uint64_t kControlCallMs = 500;
 constexpr int kSurveyAttempts = 3;
 constexpr uint64_t kBackupStallMs = 30'000;  // In addition to the upload interval.
+/// A backup that reports an error gets this long to recover, for example by starting a timeline.
+constexpr uint64_t kBackupErrorMs = 10'000;
+constexpr int64_t kStatusLifetimeUs = 5'000'000;
 constexpr uint64_t kCheckpointWaitMs = 600'000;
 constexpr uint64_t kCheckpointRequestMs = 5'000;
 constexpr uint64_t kHashedRangeBytes = 16 << 20;
@@ -77,7 +84,9 @@ StatusOr<Head> LiveVolume::WaitForBackup(ObjectStore& store,
                                          const std::function<bool(const Head&)>& reached,
                                          const ProgressCallback& progress) {
   const uint64_t stall_ms = kBackupStallMs + cluster_.settings.backup_interval_ms;
+  const int64_t started_us = clock_.WallMicros();
   uint64_t advanced_ms = clock_.MonotonicMillis();
+  uint64_t healthy_ms = advanced_ms;
   std::pair<int64_t, Lsn> seen;
   while (clock_.MonotonicMillis() - advanced_ms < stall_ms) {
     ASSIGN_OR_RETURN(const auto heads, LoadHeads(store, VolumePath(cluster_.id, id())));
@@ -85,8 +94,17 @@ StatusOr<Head> LiveVolume::WaitForBackup(ObjectStore& store,
       const Head& head = heads.back();
       if (head.restorable() && reached(head)) return head;
       const std::pair position(head.latest_us, head.last_log.to);
-      if (std::exchange(seen, position) != position) advanced_ms = clock_.MonotonicMillis();
+      // A head that claims the present without satisfying `reached` follows another log.
+      const bool foreign = head.restorable() && head.latest_us > started_us &&
+                           head.latest_us < clock_.WallMicros() + kClockToleranceUs;
+      if (std::exchange(seen, position) != position && !foreign)
+        advanced_ms = clock_.MonotonicMillis();
     }
+    const Json status = LocalBackupStatus();
+    const std::string error = TextOf(status, "error");
+    if (error.empty() || FlagOf(status, "exporting")) healthy_ms = clock_.MonotonicMillis();
+    if (FlagOf(status, "displaced") || clock_.MonotonicMillis() - healthy_ms > kBackupErrorMs)
+      return Unavailable("the continuous backup is not advancing: {}", error);
     const bool exporting = !heads.empty() && heads.back().last_manifest.empty();
     RETURN_IF_ERROR(
         progress(exporting ? "waiting for the first export" : "waiting for the backup", 0, 0));
@@ -95,6 +113,42 @@ StatusOr<Head> LiveVolume::WaitForBackup(ObjectStore& store,
   return Unavailable(
       "the continuous backup in {} has not advanced for {} s; `sixfoldctl backup status` shows why",
       store.url(), stall_ms / 1000);
+}
+
+Json LiveVolume::LocalBackupStatus() const {
+  const Json status = ReadBackupStatusFile(cluster_);
+  const auto updated_us = static_cast<int64_t>(NumberOf(status, "updated_us"));
+  return std::abs(clock_.WallMicros() - updated_us) < kStatusLifetimeUs ? status : Json::object();
+}
+
+bool LiveVolume::Continues(const LogObject& stored, const LogName& name) {
+  const StatusOr<LogBuffer> buffer = LogBuffer::After(name, stored);
+  if (!buffer.ok()) return false;
+  for (const CopyReport& copy : survey_.copies) {
+    if (buffer->MayEndAt(copy.tail)) return true;
+  }
+  for (size_t daemon = 0; daemon < cluster_.azs.size(); ++daemon) {
+    const auto bytes = Await<std::string>([&](auto done) { source_.FetchLog(name.to, done); });
+    if (!bytes.ok() || bytes->empty()) continue;
+    const StatusOr<BatchView> next = BatchView::Parse(*bytes);
+    return next.ok() && buffer->IsNext(*next);
+  }
+  return false;
+}
+
+StatusOr<Head> LiveVolume::WaitForSurveyedCommits(ObjectStore& store,
+                                                  const ProgressCallback& progress) {
+  const auto reached = [&](const Head& head) {
+    if (head.last_log.to < survey_.barrier) return false;
+    const auto stored =
+        LoadObject<LogObject>(store, head.timeline.prefix() + head.last_log.ToString());
+    // The caller reads this object too, and reports the damage.
+    if (!stored.ok()) return absl::IsDataLoss(stored.status());
+    // A fetch retains log while its connection lasts, so it gets a connection of its own.
+    const auto volume = Connect(cluster_);
+    return volume.ok() && (*volume)->Continues(*stored, head.last_log);
+  };
+  return WaitForBackup(store, reached, progress);
 }
 
 Status LiveVolume::WaitForCheckpoint(Lsn lowest, const ProgressCallback& progress) {

@@ -4,6 +4,7 @@
 
 #include <memory>
 
+#include "cmd/sixfold-backup/job_json.h"
 #include "core/base/net/posix_network.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/config/cluster_config.h"
@@ -33,6 +34,13 @@ class LiveVolume {
   StatusOr<Head> WaitForBackup(ObjectStore& store, const std::function<bool(const Head&)>& reached,
                                const ProgressCallback& progress);
 
+  /// Waits like WaitForBackup() until the backup holds all commits that survey() covers. Its LSN
+  /// alone does not show that, because the volume may have been put back or duplicated.
+  StatusOr<Head> WaitForSurveyedCommits(ObjectStore& store, const ProgressCallback& progress);
+
+  /// Returns the status of this host's backup process, or an empty object if it is out of date.
+  Json LocalBackupStatus() const;
+
   /// Forces a checkpoint and hashes all rows as of its LSN, which is at least `lowest`.
   StatusOr<VolumeHashes> HashRows(Lsn lowest, const ProgressCallback& progress);
 
@@ -44,6 +52,8 @@ class LiveVolume {
   StatusOr<T> Await(Start start);
   void Sleep(uint64_t us);
   StatusOr<Survey> TakeSurvey();
+  /// Returns true if the volume's log is known to contain the last batch of `stored`.
+  bool Continues(const LogObject& stored, const LogName& name);
   Status WaitForCheckpoint(Lsn lowest, const ProgressCallback& progress);
   StatusOr<VolumeHashes> HashRowsIn(size_t daemon, Lsn lowest, const ProgressCallback& progress);
 

@@ -5,8 +5,8 @@
 
 #include "cmd/sixfold-backup/jobs.h"
 #include "cmd/sixfold-backup/live_volume.h"
-#include "core/base/log.h"
 #include "core/base/utc_time.h"
+#include "storage/backup/catalog/clock_jumps.h"
 #include "storage/backup/catalog/recovery_points.h"
 #include "storage/backup/catalog/snapshot_store.h"
 
@@ -16,14 +16,16 @@ namespace {
 
 using HeadsByVolume = std::map<Uuid, std::vector<Head>>;
 
+bool MatchesSource(const TimelineId& id, const std::string& source) {
+  return source.empty() || id.cluster == source || id.volume == Uuid::Parse(source);
+}
+
 /// Returns the restorable timelines whose cluster or volume is `source`, or all if it is empty.
 HeadsByVolume SelectTimelines(const std::vector<Head>& heads, const std::string& source) {
   HeadsByVolume volumes;
   for (const Head& head : heads) {
     const TimelineId& id = head.timeline;
-    if (head.restorable() &&
-        (source.empty() || id.cluster == source || id.volume == Uuid::Parse(source)))
-      volumes[id.volume].push_back(head);
+    if (head.restorable() && MatchesSource(id, source)) volumes[id.volume].push_back(head);
   }
   return volumes;
 }
@@ -34,67 +36,170 @@ std::string DescribeVolumes(const HeadsByVolume& volumes) {
     lines.push_back(fmt::format("volume {} of cluster {} ({})", volume.ToString(),
                                 heads[0].timeline.cluster, DescribePeriods(heads)));
   }
-  return lines.empty() ? "none" : fmt::format("{}", fmt::join(lines, "; "));
+  return fmt::format("{}", fmt::join(lines, "; "));
 }
 
-/// Returns the ID of the running volume, after waiting for its backup to reach `time_us` or the
-/// present. Returns an empty string if the storage daemons are not running.
-StatusOr<std::string> CatchUpWithLiveVolume(const JobContext& job, std::optional<int64_t> time_us) {
-  const auto volume = LiveVolume::Connect(job.cluster);
-  if (absl::IsUnavailable(volume.status())) return "";
-  RETURN_IF_ERROR(volume.status());
-  const Survey& survey = (*volume)->survey();
-  const auto reached = [&](const Head& head) {
-    return time_us ? head.latest_us >= *time_us : head.last_log.to >= survey.barrier;
-  };
-  if (!time_us || *time_us <= survey.time_us) {
-    const Status waited = (*volume)->WaitForBackup(job.store, reached, job.progress).status();
-    if (!waited.ok()) log::Warning("restoring from what is backed up: {}", MessageOf(waited));
+/// Returns the error for a source without a continuous backup, which names what the location has.
+Status NoSuchBackup(const ObjectStore& store, const std::string& source, const HeadsByVolume& all,
+                    const std::vector<Snapshot>& snapshots) {
+  if (all.empty() && snapshots.empty()) return NotFound("no backup was found in {}", store.url());
+  std::string text = fmt::format("{} has no continuous backup{}", store.url(),
+                                 source.empty() ? "" : " of " + source);
+  std::vector<std::string> names;
+  for (const Snapshot& snapshot : snapshots) {
+    if (MatchesSource(snapshot.point.timeline, source)) names.push_back(snapshot.name);
   }
-  return (*volume)->id().ToString();
+  if (!names.empty())
+    text += fmt::format(". Use --snapshot with one of these snapshots: {}", fmt::join(names, ", "));
+  if (!all.empty()) text += ". Available backups: " + DescribeVolumes(all);
+  return NotFound("{}", text);
 }
 
-/// Returns the timelines of the one volume that the request refers to.
-StatusOr<std::vector<Head>> FindSource(const JobContext& job, std::optional<int64_t> time_us) {
-  std::string source = TextOf(job.request, "source");
-  if (FlagOf(job.request, "live") && (source.empty() || source == job.cluster.id)) {
-    ASSIGN_OR_RETURN(source, CatchUpWithLiveVolume(job, time_us));
-    if (source.empty()) source = job.cluster.id;
+/// Finds the point that a request asks for, and collects what the operator must know about it.
+class RestorePlanner {
+ public:
+  explicit RestorePlanner(const JobContext& job)
+      : job_(job), source_(TextOf(job.request, "source")) {
+    if (job.request.contains("time_us"))
+      time_us_ = static_cast<int64_t>(NumberOf(job.request, "time_us"));
   }
-  ASSIGN_OR_RETURN(const auto heads, LoadHeads(job.store));
-  const HeadsByVolume all = SelectTimelines(heads, "");
-  HeadsByVolume volumes = SelectTimelines(heads, source.empty() ? job.cluster.id : source);
-  if (source.empty() && volumes.empty()) volumes = all;
+
+  StatusOr<RecoveryPoint> FindPoint();
+  const std::vector<std::string>& warnings() const { return warnings_; }
+
+ private:
+  StatusOr<RecoveryPoint> FindSnapshot() const;
+  /// Makes the running volume the source, and waits for its backup to reach the requested time or
+  /// the present. If the storage daemons are not running, the cluster becomes the source.
+  Status CatchUpWithLiveVolume();
+  HeadsByVolume SelectSource(const std::vector<Head>& heads) const;
+  /// Returns the timelines of the one volume that the request refers to.
+  StatusOr<std::vector<Head>> FindTimelines();
+  StatusOr<RecoveryPoint> FindPointIn(const std::vector<Head>& heads);
+
+  const JobContext& job_;
+  std::string source_;
+  std::optional<int64_t> time_us_;
+  bool live_ = false;
+  std::string displacement_;   // The error of a backup process that another one has displaced.
+  std::string other_volumes_;  // A hint at earlier clusters that had the running cluster's ID.
+  std::vector<std::string> warnings_;
+};
+
+StatusOr<RecoveryPoint> RestorePlanner::FindSnapshot() const {
+  ASSIGN_OR_RETURN(const Snapshot snapshot,
+                   LoadSnapshot(job_.store, TextOf(job_.request, "snapshot")));
+  const RecoveryPoint& point = snapshot.point;
+  if (!MatchesSource(point.timeline, source_)) {
+    return InvalidArgument("snapshot {} belongs to cluster {}, not to {}; omit --source",
+                           snapshot.name, point.timeline.cluster, source_);
+  }
+  ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(job_.store, point.timeline));
+  RETURN_IF_ERROR(index.ObjectsOf(point.manifest, point.last_log).status());
+  return point;
+}
+
+Status RestorePlanner::CatchUpWithLiveVolume() {
+  source_ = job_.cluster.id;
+  const auto connected = LiveVolume::Connect(job_.cluster);
+  if (absl::IsUnavailable(connected.status())) return OkStatus();
+  RETURN_IF_ERROR(connected.status());
+  LiveVolume& volume = **connected;
+  source_ = volume.id().ToString();
+  live_ = true;
+  if (!time_us_) {
+    const Status waited = volume.WaitForSurveyedCommits(job_.store, job_.progress).status();
+    if (!waited.ok()) {
+      warnings_.push_back(
+          fmt::format("the restored data may differ from the cluster's current data, because {}",
+                      MessageOf(waited)));
+    }
+  } else if (*time_us_ <= volume.survey().time_us) {
+    // If the backup does not get there, the time is refused later.
+    const auto reached = [&](const Head& head) { return head.latest_us >= *time_us_; };
+    volume.WaitForBackup(job_.store, reached, job_.progress).IgnoreError();
+  }
+  const Json status = volume.LocalBackupStatus();
+  if (FlagOf(status, "displaced")) displacement_ = TextOf(status, "error");
+  return OkStatus();
+}
+
+HeadsByVolume RestorePlanner::SelectSource(const std::vector<Head>& heads) const {
+  const HeadsByVolume own = SelectTimelines(heads, source_.empty() ? job_.cluster.id : source_);
+  return own.empty() ? SelectTimelines(heads, source_) : own;
+}
+
+StatusOr<std::vector<Head>> RestorePlanner::FindTimelines() {
+  ASSIGN_OR_RETURN(auto heads, LoadHeads(job_.store));
+  HeadsByVolume volumes = SelectSource(heads);
   if (volumes.empty()) {
-    return NotFound("{} has no restorable backup{}; the backups there are: {}", job.store.url(),
-                    source.empty() ? "" : " of " + source, DescribeVolumes(all));
+    ASSIGN_OR_RETURN(const auto listing, ListSnapshots(job_.store, kSnapshotsPrefix));
+    ASSIGN_OR_RETURN(const auto derived, DeriveMissingHeads(job_.store, listing.snapshots));
+    volumes = SelectSource(derived);
+    if (volumes.empty())
+      return NoSuchBackup(job_.store, source_, SelectTimelines(heads, ""), listing.snapshots);
   }
-  if (volumes.size() == 1) return volumes.begin()->second;
-  return InvalidArgument("{} holds several backups, so choose one with --source: {}",
-                         job.store.url(), DescribeVolumes(volumes));
+  if (volumes.size() > 1) {
+    return InvalidArgument("{} holds several backups, so choose one with --source: {}",
+                           job_.store.url(), DescribeVolumes(volumes));
+  }
+  HeadsByVolume others = SelectTimelines(heads, job_.cluster.id);
+  others.erase(volumes.begin()->first);
+  if (live_ && !others.empty()) {
+    other_volumes_ = fmt::format(
+        "the location also holds backups of other clusters that had this ID: {}. To restore one of "
+        "them, pass the ID of its volume to --source",
+        DescribeVolumes(others));
+  }
+  return volumes.begin()->second;
 }
 
-StatusOr<RecoveryPoint> FindPoint(const JobContext& job) {
-  const Json& request = job.request;
+StatusOr<RecoveryPoint> RestorePlanner::FindPointIn(const std::vector<Head>& heads) {
+  if (!time_us_) {
+    const StatusOr<RecoveryPoint> latest = LatestPoint(job_.store, heads.back());
+    RETURN_IF_ERROR(ReportIfDamaged(job_.store, heads.back().timeline, latest.status()));
+    return latest;
+  }
+  ASSIGN_OR_RETURN(const RecoveryPoint point, PointAtTime(job_.store, heads, *time_us_));
+  const Head& head = *std::ranges::find(heads, point.timeline, &Head::timeline);
+  ASSIGN_OR_RETURN(const std::string warning,
+                   CheckCommitTimes(job_.store, head, point, job_.clock.WallMicros()));
+  if (!warning.empty()) warnings_.push_back(warning);
+  return point;
+}
+
+StatusOr<RecoveryPoint> RestorePlanner::FindPoint() {
+  const Json& request = job_.request;
   if (request.contains("snapshot") + request.contains("time_us") + FlagOf(request, "latest") != 1)
     return InvalidArgument("a restore needs exactly one of a snapshot, a time and the latest time");
-  if (request.contains("snapshot")) {
-    ASSIGN_OR_RETURN(const Snapshot snapshot, LoadSnapshot(job.store, TextOf(request, "snapshot")));
-    ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(job.store, snapshot.point.timeline));
-    RETURN_IF_ERROR(index.ObjectsOf(snapshot.point.manifest, snapshot.point.last_log).status());
-    return snapshot.point;
+  if (request.contains("snapshot")) return FindSnapshot();
+  if (FlagOf(request, "live") && (source_.empty() || source_ == job_.cluster.id))
+    RETURN_IF_ERROR(CatchUpWithLiveVolume());
+  ASSIGN_OR_RETURN(const auto heads, FindTimelines());
+  for (const Head& head : heads) {
+    if (head.derived()) warnings_.push_back(DerivedHeadWarning(job_.store, head));
   }
-  std::optional<int64_t> time_us;
-  if (request.contains("time_us")) time_us = static_cast<int64_t>(NumberOf(request, "time_us"));
-  ASSIGN_OR_RETURN(const auto heads, FindSource(job, time_us));
-  return time_us ? PointAtTime(job.store, heads, *time_us) : LatestPoint(job.store, heads.back());
+  if (!other_volumes_.empty()) warnings_.push_back(other_volumes_);
+  const StatusOr<RecoveryPoint> point = FindPointIn(heads);
+  if (!point.ok()) {
+    std::string text(MessageOf(point.status()));
+    for (const std::string& warning : warnings_) text += "; " + warning;
+    return Status(point.status().code(), text);
+  }
+  if (displacement_.empty() || point->timeline != heads.back().timeline) return point;
+  return FailedPrecondition(
+      "the backup may hold the data of another cluster: {}. To restore it anyway, add --source {}",
+      displacement_, source_);
 }
 
 }  // namespace
 
 StatusOr<Json> PlanRestoreJob(const JobContext& job) {
-  ASSIGN_OR_RETURN(const RecoveryPoint point, FindPoint(job));
-  return PlanJson(job.store.url(), point);
+  RestorePlanner planner(job);
+  ASSIGN_OR_RETURN(const RecoveryPoint point, planner.FindPoint());
+  Json plan = PlanJson(job.store.url(), point);
+  if (!planner.warnings().empty()) plan["warnings"] = planner.warnings();
+  return plan;
 }
 
 }  // namespace sixfold::storage::backup

@@ -134,6 +134,14 @@ Status DuplicateToOthers(EventLoop& loop, const BaseStore& first,
   return status;
 }
 
+/// Returns `error`, after reporting it if it shows that the timeline's last export is unusable.
+Status OnRestoreFailed(ObjectStore& store, const RecoveryPoint& point, const Status& error) {
+  if (!absl::IsDataLoss(error)) return error;
+  const auto head = LoadHead(store, point.timeline);
+  const bool affects_latest = head.ok() && *head && (*head)->last_manifest == point.manifest;
+  return affects_latest ? ReportIfDamaged(store, point.timeline, error) : error;
+}
+
 /// Restores the state that `live` describes into `scratch`, compares the two, and returns its size.
 StatusOr<uint64_t> RestoreAndCompare(ObjectStore& store, const Head& head, const VolumeHashes& live,
                                      const std::string& scratch, const ProgressCallback& progress) {
@@ -168,9 +176,10 @@ StatusOr<Json> RestoreJob(const JobContext& job) {
   }
   const ProgressCallback progress = WatchingSpace(directories, RenewingHold(hold, job.progress));
 
-  ASSIGN_OR_RETURN(const auto first,
-                   RestoreBase(job.store, point, copies[0].base,
-                               {.group_bytes = job.cluster.settings.group_bytes}, progress));
+  const auto restored = RestoreBase(job.store, point, copies[0].base,
+                                    {.group_bytes = job.cluster.settings.group_bytes}, progress);
+  if (!restored.ok()) return OnRestoreFailed(job.store, point, restored.status());
+  const auto& first = *restored;
   RETURN_IF_ERROR(CheckNotInBacktrack(*first));
   RETURN_IF_ERROR(LeaveTwoCopiesToDaemons(*first, &copies));
   RETURN_IF_ERROR(DuplicateToOthers(loop, *first, copies, progress));
@@ -187,25 +196,19 @@ StatusOr<Json> VerifyJob(const JobContext& job) {
   if (!scratch.starts_with('/')) return InvalidArgument("scratch_dir must be an absolute path");
   RETURN_IF_ERROR(RemoveDirectoryTree(scratch));
   ASSIGN_OR_RETURN(const auto volume, LiveVolume::Connect(job.cluster));
-  const Lsn barrier = volume->survey().barrier;
-  ASSIGN_OR_RETURN(
-      Head head,
-      volume->WaitForBackup(
-          job.store, [&](const Head& each) { return each.last_log.to >= barrier; }, job.progress));
-  ASSIGN_OR_RETURN(const RecoveryPoint latest, LatestPoint(job.store, head));
-  Hold hold(job.store, job.clock, NewHoldName(), latest);
+  ASSIGN_OR_RETURN(Head head, volume->WaitForSurveyedCommits(job.store, job.progress));
+  const StatusOr<RecoveryPoint> latest = LatestPoint(job.store, head);
+  RETURN_IF_ERROR(ReportIfDamaged(job.store, head.timeline, latest.status()));
+  Hold hold(job.store, job.clock, NewHoldName(), *latest);
   const ProgressCallback progress = RenewingHold(hold, job.progress);
 
-  ASSIGN_OR_RETURN(const VolumeHashes live, volume->HashRows(latest.lsn, progress));
+  ASSIGN_OR_RETURN(const VolumeHashes live, volume->HashRows(latest->lsn, progress));
   ASSIGN_OR_RETURN(
       head,
       volume->WaitForBackup(
           job.store, [&](const Head& each) { return each.last_log.to >= live.lsn; }, progress));
   const StatusOr<uint64_t> bytes = RestoreAndCompare(job.store, head, live, scratch, progress);
-  // If the report cannot be stored, the damage is still the more important error.
-  if (absl::IsDataLoss(bytes.status()))
-    ReportDamage(job.store, head.timeline, bytes.status()).IgnoreError();
-  RETURN_IF_ERROR(bytes.status());
+  RETURN_IF_ERROR(ReportIfDamaged(job.store, head.timeline, bytes.status()));
   RETURN_IF_ERROR(CheckAllObjects(job.store, job.cluster.id, volume->id(), progress));
   return Json{{"lsn", live.lsn.value()}, {"bytes", *bytes}, {"ranges", live.ranges.size()}};
 }

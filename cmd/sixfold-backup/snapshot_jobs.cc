@@ -8,6 +8,7 @@
 #include "storage/backup/catalog/garbage_collector.h"
 #include "storage/backup/catalog/recovery_points.h"
 #include "storage/backup/catalog/snapshot_store.h"
+#include "storage/backup/restore/backup_check.h"
 
 namespace sixfold::storage::backup {
 
@@ -37,6 +38,9 @@ StatusOr<Json> ListBackupsJob(const JobContext& job) {
   for (const Snapshot& snapshot : listing.snapshots)
     result["snapshots"].push_back(SnapshotJson(snapshot));
   for (const Status& damage : listing.damaged) result["damaged"].push_back(MessageOf(damage));
+  for (const Head& head : heads) {
+    if (head.derived()) result["damaged"].push_back(DerivedHeadWarning(job.store, head));
+  }
   return result;
 }
 
@@ -47,9 +51,14 @@ StatusOr<Json> CreateSnapshotJob(const JobContext& job) {
   if (repeated) return SnapshotJson(*repeated);
   ASSIGN_OR_RETURN(const auto volume, LiveVolume::Connect(job.cluster));
   const Survey& survey = volume->survey();
-  const auto reached = [&](const Head& head) { return head.last_log.to >= survey.barrier; };
-  ASSIGN_OR_RETURN(const Head head, volume->WaitForBackup(job.store, reached, job.progress));
-  ASSIGN_OR_RETURN(snapshot.point, LatestPoint(job.store, head));
+  ASSIGN_OR_RETURN(const Head head, volume->WaitForSurveyedCommits(job.store, job.progress));
+  const StatusOr<RecoveryPoint> latest = LatestPoint(job.store, head);
+  RETURN_IF_ERROR(ReportIfDamaged(job.store, head.timeline, latest.status()));
+  snapshot.point = *latest;
+  if (FlagOf(job.request, "check_objects")) {
+    const Status intact = CheckObjectsOf(job.store, snapshot.point, job.progress);
+    RETURN_IF_ERROR(ReportIfDamaged(job.store, head.timeline, intact));
+  }
   snapshot.point.time_us = std::max(snapshot.point.time_us, survey.time_us);
   ASSIGN_OR_RETURN(const Snapshot created,
                    CreateSnapshotOfRetainedPoint(job.store, job.clock, NewHoldName(), snapshot));

@@ -99,6 +99,13 @@ groups:
           summary: "cluster {{ $labels.cluster }}: the scheduled verification of the backup is overdue"
           description: "Run `sixfoldctl operation list` to see whether it is still running."
 
+      - alert: SixfoldBackupClockAhead
+        expr: sixfold_backup_clock_ahead_seconds > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "cluster {{ $labels.cluster }}: commit times are ahead of the clock"
+          description: "New commits cannot be restored by time. See docs/how-to/backups.md."
+
       - alert: SixfoldBackupGap
         expr: sixfold_backup_gap == 1
         labels: {severity: warning}

@@ -122,6 +122,7 @@ tests:
       - {series: 'sixfold_backup_failing{cluster="demo"}', values: '0x118 1 1'}
       - {series: 'sixfold_backup_restorable{cluster="demo"}', values: '0x10 1x109'}
       - {series: 'sixfold_backup_lag_seconds{cluster="demo"}', values: '2x120'}
+      - {series: 'sixfold_backup_clock_ahead_seconds{cluster="demo"}', values: '0x120'}
       - {series: 'sixfold_backup_gap{cluster="demo"}', values: '0x120'}
       - {series: 'sixfold_backup_window_shortened{cluster="demo"}', values: '0x120'}
       - {series: 'sixfold_backup_verification_failed{cluster="demo"}', values: '0x120'}
@@ -133,6 +134,7 @@ tests:
       - {eval_time: 2h, alertname: SixfoldBackupNotRestorable, exp_alerts: []}
       - {eval_time: 2h, alertname: SixfoldBackupVerificationFailed, exp_alerts: []}
       - {eval_time: 2h, alertname: SixfoldBackupVerificationOverdue, exp_alerts: []}
+      - {eval_time: 2h, alertname: SixfoldBackupClockAhead, exp_alerts: []}
       - {eval_time: 2h, alertname: SixfoldBackupGap, exp_alerts: []}
       - {eval_time: 2h, alertname: SixfoldBackupWindowShortened, exp_alerts: []}
       - {eval_time: 2h, alertname: SixfoldNoBackup, exp_alerts: []}
@@ -146,6 +148,7 @@ tests:
       - {series: 'sixfold_backup_failing{cluster="demo"}', values: '1x120'}
       - {series: 'sixfold_backup_restorable{cluster="demo"}', values: '0x120'}
       - {series: 'sixfold_backup_lag_seconds{cluster="demo"}', values: '0+60x120'}
+      - {series: 'sixfold_backup_clock_ahead_seconds{cluster="demo"}', values: '600x120'}
       - {series: 'sixfold_backup_gap{cluster="demo"}', values: '1x120'}
       - {series: 'sixfold_backup_window_shortened{cluster="demo"}', values: '1x120'}
       - {series: 'sixfold_backup_verification_failed{cluster="demo"}', values: '1x120'}
@@ -187,6 +190,13 @@ tests:
             exp_annotations:
               summary: "cluster demo: the scheduled verification of the backup is overdue"
               description: "Run `sixfoldctl operation list` to see whether it is still running."
+      - eval_time: 2h
+        alertname: SixfoldBackupClockAhead
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: demo}
+            exp_annotations:
+              summary: "cluster demo: commit times are ahead of the clock"
+              description: "New commits cannot be restored by time. See docs/how-to/backups.md."
       - eval_time: 2h
         alertname: SixfoldBackupGap
         exp_alerts:

@@ -7,6 +7,8 @@
 #include "core/base/checksum.h"
 #include "core/base/disk/temporary_directory.h"
 #include "core/base/random.h"
+#include "core/base/utc_time.h"
+#include "storage/backup/catalog/clock_jumps.h"
 #include "storage/backup/catalog/garbage_collector.h"
 #include "storage/backup/catalog/recovery_points.h"
 #include "storage/backup/catalog/snapshot_store.h"
@@ -281,6 +283,42 @@ TEST_F(BackupTest, RestoresDespiteALateListingAndADamagedHead) {
   EXPECT_EQ(*RestoreTo(first_us), (Rows{{"a", "1"}}));
   store_.objects[head_.timeline.head_name()] = "damaged";
   EXPECT_EQ(*RestoreTo(time_us_), (Rows{{"a", "3"}}));
+}
+
+TEST_F(BackupTest, DerivesAMissingHeadUnlessOnlySnapshotsRemain) {
+  const RecoveryPoint early = StoreTwoExports();
+  EXPECT_THAT(*DeriveMissingHeads(store_, {}), testing::IsEmpty());
+  store_.objects.erase(head_.timeline.head_name());
+  const auto heads = *DeriveMissingHeads(store_, {{.point = early}});
+  ASSERT_EQ(heads.size(), 1u);
+  const RecoveryPoint latest = *LatestPoint(store_, heads[0]);
+  EXPECT_EQ(*Restore(store_, latest), (Rows{{"a", "3"}}));
+  EXPECT_THAT(*DeriveMissingHeads(store_, {{.point = latest}}), testing::IsEmpty());
+}
+
+TEST_F(BackupTest, RefusesATimeThatAClockJumpHasSkipped) {
+  constexpr int64_t kNowUs = 60'000'000, kFutureUs = 1'000'000'000;
+  StoreEmptyExport();
+  Put("a", "before");
+  const int64_t before_us = time_us_;
+  Upload();
+  time_us_ = kFutureUs;
+  Put("a", "ahead");
+  Put("a", "after the correction");
+  Upload();
+  const auto check = [&](int64_t time_us, int64_t now_us) {
+    return CheckCommitTimes(store_, head_, *PointAtTime(store_, {head_}, time_us), now_us);
+  };
+  EXPECT_THAT(std::string(MessageOf(check(kNowUs, kNowUs + 1).status())),
+              HasSubstr("--time " + FormatUtcTime(before_us)));
+  // Once the clock has caught up, only the record tells the jump from an idle period.
+  EXPECT_EQ(*check(kNowUs, 2 * kFutureUs), "");
+  store_.objects[head_.timeline.prefix() + ClockJumpName{kNowUs, time_us_}.ToString()] = "";
+  ASSERT_TRUE(GarbageCollector(store_, SystemClock(), "demo/").Collect(0).ok());
+  for (const int64_t skipped_us : {before_us + 1, kNowUs, kFutureUs})
+    EXPECT_TRUE(absl::IsOutOfRange(check(skipped_us, 2 * kFutureUs).status())) << skipped_us;
+  EXPECT_EQ(*check(before_us, 2 * kFutureUs), "");
+  EXPECT_THAT(*check(kFutureUs + 1, 2 * kFutureUs), HasSubstr("a clock was wrong"));
 }
 
 /// A clock that the test sets.

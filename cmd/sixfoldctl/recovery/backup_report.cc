@@ -31,12 +31,18 @@ std::string LastVerificationText(const BackupStatus& status) {
                      FormatUtcSeconds(status.verification->finished_us));
 }
 
+std::string BackupStateText(const BackupStatus& status) {
+  if (status.state() == "ok" && status.verification && !status.verification->error.empty())
+    return "ok, but the last verification FAILED";
+  return std::string(status.state());
+}
+
 std::string SummarizeBackup(const BackupStatus& status) {
   if (!status.enabled())
     return "backup: disabled. This cluster has no backup, because backup.enabled is false or "
            "backup.url is not set";
   std::string text = fmt::format("backup: {}, {} in {}, retained for {} day{}{}{}\n  {}\n  {}",
-                                 status.state(), SizeText(status.stored_bytes), status.url,
+                                 BackupStateText(status), SizeText(status.stored_bytes), status.url,
                                  status.retention_days, status.retention_days == 1 ? "" : "s",
                                  status.host.empty() ? "" : ", runs on " + status.host,
                                  status.exporting ? ", exporting rows" : "",
@@ -91,7 +97,11 @@ void PrintBackupDetails(const std::string& response) {
 void PrintBackupListing(const std::string& response) {
   nlohmann::json listing = nlohmann::json::parse(response);
   if (listing.contains("volumes")) PrintVolumeTable(listing["volumes"]);
-  PrintSnapshotTable(listing["snapshots"]);
+  if (listing["snapshots"].empty()) {
+    fmt::print("no snapshots in {}\n", listing.value("url", "the backup location"));
+  } else {
+    PrintSnapshotTable(listing["snapshots"]);
+  }
   for (const nlohmann::json& problem : listing["damaged"])
     fmt::print("warning: {}\n", problem.get<std::string>());
 }

@@ -30,6 +30,9 @@ void AddBackupMetrics(const BackupStatus& status, MetricsText* text) {
       restorable, seconds(status.latest_restorable_us()));
   add("sixfold_backup_lag_seconds", "Age of the latest restorable time, in seconds.", restorable,
       seconds(status.lag_us));
+  add("sixfold_backup_clock_ahead_seconds",
+      "Time by which commit times are ahead of the clock, in seconds.", restorable,
+      seconds(status.ahead_us));
   add("sixfold_backup_gap", "1 if the retention period contains a gap, otherwise 0.", enabled,
       status.gap_us != 0);
   add("sixfold_backup_window_shortened",

@@ -63,6 +63,7 @@ void BackupMonitor::ReadLocalStatus(uint64_t now_ms) {
     local_since_us_ = clock_.WallMicros();
     heard_ms_ = now_ms;
   }
+  local_since_us_ = std::min(local_since_us_, clock_.WallMicros());  // The clock may go back.
   std::ifstream file(config_.BackupStatusFile());
   auto read = ParseBackupStatus(std::string(std::istreambuf_iterator<char>(file), {}));
   // An earlier process on this host may have left a file that is older than another host's report.
@@ -115,8 +116,7 @@ BackupStatus BackupMonitor::Describe() const {
       status_.url == config_.backup.url ? status_ : BackupStatus{config_.backup.url};
   status.retention_days = config_.backup.retention_days;
   status.verify_interval_s = config_.backup.verify_interval_s;
-  if (!status.intervals.empty())
-    status.lag_us = std::max<int64_t>(0, clock_.WallMicros() - status.latest_restorable_us());
+  status.MeasureLag(clock_.WallMicros());
   const auto interval_us = static_cast<int64_t>(config_.settings.backup_interval_ms) * 1000;
   status.lagging = status.lag_us > kMaxBackupLagUs + interval_us;
   status.verification =

@@ -1,5 +1,6 @@
 #include "core/control/backup/backup_status.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "core/base/utc_time.h"
@@ -8,6 +9,8 @@ namespace sixfold::control {
 namespace {
 
 using BackupJson = nlohmann::ordered_json;
+
+constexpr int64_t kToleratedClockSkewUs = 5'000'000;
 
 BackupJson VerificationToJson(const BackupVerification& verification) {
   return {{"ok", verification.error.empty()},
@@ -39,6 +42,8 @@ BackupStatus BackupStatusFromJson(const BackupJson& json) {
   read("shortened", status.shortened);
   read("shares_disk", status.shares_disk);
   read("gap_us", status.gap_us);
+  read("confirmed_us", status.confirmed_us);
+  read("ahead_us", status.ahead_us);
   read("error", status.error);
   read("lag_us", status.lag_us);
   status.lagging = json.value("state", "") == "lagging";
@@ -55,6 +60,15 @@ std::string DumpBackupJson(const BackupJson& json) {
 
 }  // namespace
 
+void BackupStatus::MeasureLag(int64_t now_us) {
+  lag_us = ahead_us = 0;
+  if (intervals.empty()) return;
+  const int64_t age_us = now_us - latest_restorable_us();
+  if (-age_us > kToleratedClockSkewUs) ahead_us = -age_us;
+  // A time in the future says nothing about the progress of the backup.
+  lag_us = std::max<int64_t>(0, age_us < 0 && confirmed_us != 0 ? now_us - confirmed_us : age_us);
+}
+
 std::string_view BackupStatus::state() const {
   if (!enabled()) return "disabled";
   if (!error.empty()) return "failing";
@@ -69,6 +83,12 @@ std::vector<std::pair<std::string, std::string>> BackupStatus::Warnings() const 
     warnings.emplace_back("lag", fmt::format("the backup is {} s behind the database; check the "
                                              "speed of the backup location",
                                              lag_us / 1'000'000));
+  if (ahead_us != 0)
+    warnings.emplace_back(
+        "clock", fmt::format("commit times are ahead of the clock, so new commits cannot be "
+                             "restored by time until {}; synchronize the clocks of all hosts, and "
+                             "take snapshots until then",
+                             FormatUtcSeconds(latest_restorable_us())));
   if (gap_us != 0)
     warnings.emplace_back("gap",
                           fmt::format("the backup has a gap, which was detected at {}; "
@@ -104,6 +124,8 @@ std::string EncodeBackupStatus(const BackupStatus& status) {
                   {"shortened", status.shortened},
                   {"shares_disk", status.shares_disk},
                   {"gap_us", status.gap_us},
+                  {"confirmed_us", status.confirmed_us},
+                  {"ahead_us", status.ahead_us},
                   {"error", status.error}};
   for (const RestorableInterval& interval : status.intervals)
     json["intervals"].push_back({{"from_us", interval.from_us}, {"to_us", interval.to_us}});

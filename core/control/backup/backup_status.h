@@ -49,15 +49,19 @@ struct BackupStatus {
   bool shortened = false;
   bool shares_disk = false;
   int64_t gap_us = 0;
+  int64_t confirmed_us = 0;
   std::string error;
 
   int64_t lag_us = 0;  // The age of the latest restorable time, or 0 if there is none.
   bool lagging = false;
+  int64_t ahead_us = 0;  // How far the latest restorable time is in the future, beyond clock skew.
   std::optional<BackupVerification> verification;
 
   bool enabled() const { return !url.empty(); }
   int64_t earliest_restorable_us() const { return intervals.empty() ? 0 : intervals[0].from_us; }
   int64_t latest_restorable_us() const { return intervals.empty() ? 0 : intervals.back().to_us; }
+  /// Sets `lag_us` and `ahead_us` for the current time.
+  void MeasureLag(int64_t now_us);
   /// Returns "disabled", "failing", "starting" (nothing is restorable yet), "lagging" or "ok".
   std::string_view state() const;
   /// Returns the problems that need an operator's attention, by a name that identifies their kind.

@@ -32,6 +32,17 @@ TEST(BackupStatus, SurvivesEncoding) {
                                    testing::Key("verification")));
 }
 
+TEST(BackupStatus, ATimeInTheFutureWarnsAndDoesNotHideTheLag) {
+  BackupStatus status{.url = "s3://b/p", .intervals = {{1, 1000 * kTestSecondUs}}};
+  status.confirmed_us = 100 * kTestSecondUs;
+  status.MeasureLag(400 * kTestSecondUs);
+  EXPECT_EQ(status.lag_us, 300 * kTestSecondUs);
+  EXPECT_THAT(status.Warnings(), testing::ElementsAre(testing::Key("clock")));
+  status.MeasureLag(1002 * kTestSecondUs);
+  EXPECT_EQ(status.lag_us, 2 * kTestSecondUs);
+  EXPECT_THAT(status.Warnings(), testing::IsEmpty());
+}
+
 TEST(BackupStatus, RejectsMalformedText) {
   for (const char* text :
        {"", "[]", "{}", R"({"url":1,"intervals":[]})", R"({"url":"","intervals":[{}]})",

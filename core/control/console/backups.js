@@ -49,6 +49,7 @@ function backupWarnings(backup) {
     backup.state === "disabled" && "The cluster has no backup, because backup.enabled is false or backup.url is not set. Edit the configuration file, and run sixfoldctl apply.",
     backup.error && `The backup is not advancing: ${backup.error}`,
     backup.state === "lagging" && `The backup is ${Math.round(backup.lag_us / kSecondUs)} s behind.`,
+    backup.ahead_us && `Commit times are ahead of the clock, so new commits cannot be restored by time until ${utcText(backup.latest_restorable_us)}.`,
     backup.gap_us && `The backup has a gap, which was detected at ${utcText(backup.gap_us)}. Times in the gap cannot be restored.`,
     backup.shortened && "The backup covers less than its retention period, because it has reached max_disk_percent.",
     backup.verification?.ok === false && `The verification of the backup failed: ${backup.verification.error}`,

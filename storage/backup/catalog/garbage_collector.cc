@@ -17,6 +17,7 @@ class NeededObjects {
 
   Status AddPeriod(const Head& head) {
     has_head_ = true;
+    earliest_us_ = head.earliest_us;
     Lsn log_from = head.last_manifest.empty() ? Lsn() : kMaxLsn;
     for (const ManifestName& manifest : RetainedManifests(index_, head)) {
       RETURN_IF_ERROR(AddManifest(manifest));
@@ -36,6 +37,7 @@ class NeededObjects {
   /// Returns true if the object, whose name is relative to the timeline, is needed or unknown.
   bool Contains(std::string_view name) const {
     if (name == kDamageReportName) return has_head_;
+    if (const auto jump = ClockJumpName::Parse(name)) return jump->commit_us >= earliest_us_;
     if (const auto manifest = ManifestName::Parse(name)) return manifests_.contains(*manifest);
     if (const auto chunk = ChunkName::Parse(name))
       return chunk->time_us >= chunks_since_us_ || chunks_.contains(*chunk);
@@ -60,6 +62,7 @@ class NeededObjects {
 
   const TimelineIndex& index_;
   bool has_head_ = false;
+  int64_t earliest_us_ = INT64_MAX;
   std::set<ManifestName> manifests_;
   std::set<ChunkName> chunks_;
   int64_t chunks_since_us_ = INT64_MAX;

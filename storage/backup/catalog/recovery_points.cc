@@ -127,6 +127,27 @@ StatusOr<std::vector<Head>> LoadHeads(ObjectStore& store, const std::string& pat
   return heads;
 }
 
+StatusOr<std::vector<Head>> DeriveMissingHeads(ObjectStore& store,
+                                               const std::vector<Snapshot>& snapshots) {
+  ASSIGN_OR_RETURN(const auto objects, store.List(kVolumesPrefix));
+  std::set<TimelineId> timelines;
+  for (const cloud::ObjectInfo& object : objects) {
+    if (const auto timeline = TimelineId::Parse(object.name.substr(std::strlen(kVolumesPrefix))))
+      timelines.insert(*timeline);
+  }
+  ASSIGN_OR_RETURN(const auto with_head, ListTimelines(store, ""));
+  for (const TimelineId& timeline : with_head) timelines.erase(timeline);
+  std::vector<Head> heads;
+  for (const TimelineId& timeline : timelines) {
+    ASSIGN_OR_RETURN(const Head head, DeriveHead(store, timeline));
+    const auto ends_log = [&](const Snapshot& each) {
+      return each.point.timeline == timeline && each.point.last_log.to >= head.last_log.to;
+    };
+    if (std::ranges::none_of(snapshots, ends_log)) heads.push_back(head);
+  }
+  return heads;
+}
+
 std::string DescribePeriods(const std::vector<Head>& heads) {
   std::vector<std::string> periods;
   for (const Head& head : heads) {

@@ -21,6 +21,11 @@ StatusOr<std::vector<TimelineId>> ListTimelines(ObjectStore& store, const std::s
 /// "/". The timelines of a volume are adjacent, oldest first.
 StatusOr<std::vector<Head>> LoadHeads(ObjectStore& store, const std::string& path = "");
 
+/// Returns derived heads for the timelines that have lost theirs. A timeline that only holds the
+/// objects of `snapshots` needs no head, and is left out. This lists the whole location.
+StatusOr<std::vector<Head>> DeriveMissingHeads(ObjectStore& store,
+                                               const std::vector<Snapshot>& snapshots);
+
 /// Returns the restorable periods for a message, such as "<time> to <time>", or "none".
 std::string DescribePeriods(const std::vector<Head>& heads);
 

@@ -24,6 +24,7 @@ TimelineIndex TimelineIndex::FromListing(ObjectStore& store, const TimelineId& t
   for (const cloud::ObjectInfo& object : objects) {
     const auto name = std::string_view(object.name).substr(index.prefix_.size());
     if (name == kDamageReportName) index.has_damage_report_ = true;
+    if (const auto jump = ClockJumpName::Parse(name)) index.clock_jumps_.push_back(*jump);
     if (const auto log = LogName::Parse(name)) index.log_[*log] = object.bytes;
     if (const auto manifest = ManifestName::Parse(name)) index.manifests_[*manifest] = object.bytes;
     if (const auto chunk = ChunkName::Parse(name)) index.chunks_[*chunk] = object.bytes;
@@ -34,12 +35,25 @@ TimelineIndex TimelineIndex::FromListing(ObjectStore& store, const TimelineId& t
 Status TimelineIndex::ReportedDamage() const {
   if (!has_damage_report_) return OkStatus();
   ASSIGN_OR_RETURN(const std::string reason, LoadBody(*store_, prefix_ + kDamageReportName));
-  return Corrupt("a verification has failed: {}", reason);
+  return Corrupt("{}", reason);
 }
 
 Status ReportDamage(ObjectStore& store, const TimelineId& timeline, const Status& damage) {
   const std::string name = timeline.prefix() + kDamageReportName;
   return store.Put(name, SealObject(name, MessageOf(damage)));
+}
+
+bool ShowsSignsOfDamage(ObjectStore& store, const TimelineId& timeline) {
+  if (store.Get(timeline.prefix() + kDamageReportName).ok()) return true;
+  const auto manifests = store.List(timeline.prefix() + "manifests/");
+  return manifests.ok() && manifests->empty();
+}
+
+StatusOr<bool> HasLostAllManifests(ObjectStore& store, const Head& head) {
+  const std::string prefix = head.timeline.prefix();
+  ASSIGN_OR_RETURN(const auto manifests, store.List(prefix + "manifests/"));
+  return manifests.empty() &&
+         absl::IsNotFound(store.Get(prefix + head.last_manifest.ToString()).status());
 }
 
 template <typename Name>

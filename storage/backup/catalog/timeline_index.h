@@ -33,6 +33,8 @@ class TimelineIndex {
   const std::map<ManifestName, uint64_t>& manifests() const { return manifests_; }
   const std::map<ChunkName, uint64_t>& chunks() const { return chunks_; }
 
+  const std::vector<ClockJumpName>& clock_jumps() const { return clock_jumps_; }
+
   /// Returns log objects, in order, that cover the log from `from` to the end of `last` without a
   /// gap. The result includes `last`. Fails with DataLoss, naming an object, if one is missing.
   StatusOr<std::vector<LogName>> LogChain(Lsn from, const LogName& last);
@@ -47,7 +49,7 @@ class TimelineIndex {
   /// Returns the rows of a chunk in the row transfer format, after verifying their hash.
   StatusOr<std::string> LoadChunk(const ExportManifest::Chunk& chunk) const;
 
-  /// Returns the DataLoss error that a verification has reported with ReportDamage(), or OK.
+  /// Returns the DataLoss error that a job has reported with ReportDamage(), or OK.
   Status ReportedDamage() const;
 
  private:
@@ -65,11 +67,19 @@ class TimelineIndex {
   std::map<LogName, uint64_t> log_;
   std::map<ManifestName, uint64_t> manifests_;
   std::map<ChunkName, uint64_t> chunks_;
+  std::vector<ClockJumpName> clock_jumps_;
   bool has_damage_report_ = false;
 };
 
 /// Records that the latest state of a timeline cannot be restored. The backup process then starts a
 /// new timeline, because its exports would otherwise keep reusing a damaged chunk.
 Status ReportDamage(ObjectStore& store, const TimelineId& timeline, const Status& damage);
+
+/// Returns true if the timeline has a damage report or no listed manifest. Unlike loading an
+/// index, this takes only two small requests. Errors of the store count as false.
+bool ShowsSignsOfDamage(ObjectStore& store, const TimelineId& timeline);
+
+/// Returns true if all manifests of a restorable timeline are gone, so that no time is left.
+StatusOr<bool> HasLostAllManifests(ObjectStore& store, const Head& head);
 
 }  // namespace sixfold::storage::backup

@@ -80,6 +80,8 @@ struct Head {
   uint64_t uploader = 0;  // The random ID of the process that maintains the timeline; 0 if unknown.
 
   bool restorable() const { return !last_manifest.empty() && earliest_us <= latest_us; }
+  /// Returns true if this head replaces one that is damaged or missing (recovery_points.h).
+  bool derived() const { return complete_from == kMaxLsn; }
 
   std::string Encode() const;
   static StatusOr<Head> Decode(std::string_view body);

@@ -6,6 +6,7 @@
 //   volumes/<timeline>/chunks/<time>-<nonce>               the rows of a key range
 //   volumes/<timeline>/manifests/<time>-<log from>-<lsn>   a list of chunks that covers all keys
 //   volumes/<timeline>/damage                              the error of a failed verification
+//   volumes/<timeline>/clock/<clock time>-<commit time>    commits were dated in the future
 //   snapshots/<name>                                       a manual snapshot
 //   holds/<name>                                           a snapshot that protects a running job
 // clang-format on
@@ -79,6 +80,15 @@ struct ManifestName {
   bool empty() const { return time_us == 0; }
 
   auto operator<=>(const ManifestName&) const = default;
+};
+
+/// Names the empty object which records that commit times were ahead of the backup's clock.
+struct ClockJumpName {
+  int64_t clock_us = 0;
+  int64_t commit_us = 0;  // The highest commit time when the clock showed `clock_us`.
+
+  static std::optional<ClockJumpName> Parse(std::string_view name);
+  std::string ToString() const;
 };
 
 /// Names the object that holds one chunk of rows.

@@ -65,6 +65,17 @@ Status CompareWithVolume(const BaseStore& restored, const VolumeHashes& live,
   return OkStatus();
 }
 
+Status CheckObjectsOf(ObjectStore& store, const RecoveryPoint& point,
+                      const ProgressCallback& progress) {
+  ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(store, point.timeline));
+  ASSIGN_OR_RETURN(const auto names, index.ObjectsOf(point.manifest, point.last_log));
+  for (size_t i = 0; i < names.size(); ++i) {
+    RETURN_IF_ERROR(progress("checking objects", i, names.size()));
+    RETURN_IF_ERROR(LoadBody(store, names[i]).status());
+  }
+  return OkStatus();
+}
+
 Status CheckAllObjects(ObjectStore& store, const std::string& cluster, const Uuid& volume,
                        const ProgressCallback& progress) {
   ASSIGN_OR_RETURN(const auto names, NeededObjectNames(store, cluster, volume));

@@ -31,4 +31,9 @@ Status CompareWithVolume(const BaseStore& restored, const VolumeHashes& live,
 Status CheckAllObjects(ObjectStore& store, const std::string& cluster, const Uuid& volume,
                        const ProgressCallback& progress);
 
+/// Reads every object that a restore of `point` needs. Fails with DataLoss, naming an object, if
+/// one is damaged or missing.
+Status CheckObjectsOf(ObjectStore& store, const RecoveryPoint& point,
+                      const ProgressCallback& progress);
+
 }  // namespace sixfold::storage::backup

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,9 @@ struct BackupOptions {
   /// A process that stands by takes over if the head has not changed for this long, in addition to
   /// the upload interval.
   uint64_t takeover_ms = 10'000;
+  /// If this is set and the newest head has another uploader ID, the process starts by standing by.
+  /// It keeps a duplicate of the cluster from taking over the backup of the running original.
+  std::optional<uint64_t> previous_uploader;
   /// The time for which a check of the head's uploader permits a write (head_ownership.h). It must
   /// be well below `retention_interval_ms`.
   uint64_t write_window_ms = 120'000;
@@ -33,6 +37,8 @@ struct BackupOptions {
   int64_t retention_us = int64_t{86'400} * 1'000'000;
   /// The time between retention passes, which is also the grace period of unneeded objects.
   uint64_t retention_interval_ms = 600'000;
+  /// The time between checks for signs of damage, which start a pass early. 0 disables them.
+  uint64_t damage_check_interval_ms = 0;
   /// Replaces `retention_interval_ms` while the location is nearly full.
   uint64_t low_space_interval_ms = 1'000;
 

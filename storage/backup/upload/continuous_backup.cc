@@ -32,10 +32,12 @@ void ContinuousBackup::Tick() {
   if (exporter_ != nullptr && (head == nullptr || head->timeline != exporter_->timeline()))
     exporter_.reset();
   if (head != nullptr) TickExport(*head);
+  if (head != nullptr && head->restorable()) TickDamageCheck(*head);
   TickRetention();
   if (exporter_ != nullptr ? exporter_->covers_all_keys() : !pass_.result.wants_export)
     store_.ReleaseReservation();
-  if (flushed_ != nullptr && head != nullptr && head->latest_us >= flush_us_)
+  store_.KeepHeadroom(exporter_ == nullptr || !exporter_->covers_all_keys());
+  if (flushed_ != nullptr && uploader_.confirmed_ns() > flush_ns_)
     std::exchange(flushed_, nullptr)();
 }
 
@@ -68,6 +70,20 @@ void ContinuousBackup::TickExport(const Head& head) {
   uploader_.AddManifest(head.timeline, *exporter_->result());
 }
 
+void ContinuousBackup::TickDamageCheck(const Head& head) {
+  if (head.timeline != damage_.timeline) damage_.error = OkStatus();
+  if (options_.damage_check_interval_ms == 0 ||
+      with_.clock.MonotonicMillis() < damage_.next_check_ms)
+    return;
+  damage_.next_check_ms = UINT64_MAX;
+  jobs_.Run([&store = store_, id = head.timeline] { return ShowsSignsOfDamage(store, id); },
+            [this](bool suspected) {
+              damage_.suspected |= suspected;
+              damage_.next_check_ms =
+                  with_.clock.MonotonicMillis() + options_.damage_check_interval_ms;
+            });
+}
+
 void ContinuousBackup::TickRetention() {
   if (pass_.running) return;
   std::optional<Head> head;
@@ -77,7 +93,7 @@ void ContinuousBackup::TickRetention() {
   if (pass_.finished_ms) {
     const uint64_t idle_ms = with_.clock.MonotonicMillis() - *pass_.finished_ms;
     if (!pass_.error.ok() && idle_ms < kRetentionRetryFactor * options_.retry_delay_ms) return;
-    const bool due = !pass_.error.ok() || current != pass_.examined ||
+    const bool due = !pass_.error.ok() || current != pass_.examined || damage_.suspected ||
                      idle_ms >= options_.retention_interval_ms ||
                      (idle_ms >= options_.low_space_interval_ms &&
                       IsSpaceWatched(store_.used_bytes(), store_.limit_bytes()));
@@ -86,6 +102,7 @@ void ContinuousBackup::TickRetention() {
   if (retention_ == nullptr)
     retention_ = std::make_unique<Retention>(with_.clock, options_, store_, source_.volume());
   pass_.running = true;
+  damage_.suspected = false;
   jobs_.Run(
       [retention = retention_.get(), head, now_us = with_.clock.WallMicros()] {
         return retention->Run(head ? &*head : nullptr, now_us);
@@ -114,7 +131,11 @@ void ContinuousBackup::OnRetention(const std::optional<Head>& head, RetentionRes
     pass_.shortened_us = with_.clock.WallMicros();
   }
   if (head) uploader_.ExpireBefore(head->timeline, result.earliest_us);
-  if (head && !result.damage.ok()) uploader_.Abandon(head->timeline, result.damage);
+  if (head && !result.damage.ok()) {
+    uploader_.Abandon(head->timeline, result.damage);
+    damage_.timeline = head->timeline;
+    damage_.error = Corrupt("{}; a new full backup is being taken", MessageOf(result.damage));
+  }
   if (result.wants_export && exporter_ == nullptr) {
     if (!pass_.result.wants_export) store_.ReserveForExport();
     if (options_.request_checkpoint != nullptr) options_.request_checkpoint();
@@ -123,7 +144,7 @@ void ContinuousBackup::OnRetention(const std::optional<Head>& head, RetentionRes
 }
 
 void ContinuousBackup::Flush(std::function<void()> done) {
-  flush_us_ = with_.clock.WallMicros();
+  flush_ns_ = with_.clock.MonotonicNanos();
   flushed_ = std::move(done);
   uploader_.UploadSoon();
 }
@@ -133,6 +154,7 @@ BackupStatus ContinuousBackup::status() const {
   const Head* const head =
       uploader_.head() != nullptr ? uploader_.head() : uploader_.foreign_head();
   for (const Head& earlier : pass_.result.earlier_timelines) {
+    if (pass_.result.lost_timelines.contains(earlier.timeline)) continue;
     if (earlier.restorable() && (head == nullptr || earlier.timeline != head->timeline))
       status.timelines.push_back(earlier);
   }
@@ -144,9 +166,15 @@ BackupStatus ContinuousBackup::status() const {
   status.shortened = pass_.shortened_us > std::max<int64_t>(cutoff_us, 0) &&
                      (status.timelines.empty() || status.timelines[0].earliest_us > cutoff_us);
   if (uploader_.gap_us() > cutoff_us) status.gap_us = uploader_.gap_us();
+  const uint64_t unconfirmed_ns = with_.clock.MonotonicNanos() - uploader_.confirmed_ns();
+  status.confirmed_us = with_.clock.WallMicros() - static_cast<int64_t>(unconfirmed_ns / 1000);
+  if (uploader_.head() != nullptr) status.uploader = uploader_.head()->uploader;
+  status.stands_by = uploader_.stands_by();
+  status.displaced = uploader_.is_displaced();
   status.error = uploader_.error();
   if (exporter_ != nullptr) status.error.Update(exporter_->error());
   status.error.Update(pass_.error);
+  status.error.Update(damage_.error);
   return status;
 }
 

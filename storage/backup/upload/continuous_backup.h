@@ -27,6 +27,10 @@ struct BackupStatus {
   bool exporting = false;
   bool shortened = false;
   int64_t gap_us = 0;
+  int64_t confirmed_us = 0;
+  uint64_t uploader = 0;   // The ID in the head that this process has stored, or 0.
+  bool stands_by = false;  // If true, `timelines` were written by another process.
+  bool displaced = false;  // True if that process has been seen writing.
   Status error;
 };
 
@@ -54,6 +58,7 @@ class ContinuousBackup {
   void Tick();
   bool IsExportDue(const Head& head) const;
   void TickExport(const Head& head);
+  void TickDamageCheck(const Head& head);
   void TickRetention();
   void OnRetention(const std::optional<Head>& head, RetentionResult result);
 
@@ -80,7 +85,14 @@ class ContinuousBackup {
     Status error;
   } pass_;
 
-  int64_t flush_us_ = 0;
+  struct DamageState {
+    uint64_t next_check_ms = 0;
+    bool suspected = false;  // True if the next retention pass should start at once.
+    TimelineId timeline;     // The timeline to which `error` refers.
+    Status error;            // It is cleared when a later timeline is restorable.
+  } damage_;
+
+  uint64_t flush_ns_ = 0;
   std::function<void()> flushed_;
   JobQueue jobs_;
   TaskLoop::Timer tick_;

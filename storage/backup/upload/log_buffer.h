@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "storage/backup/format/backup_objects.h"
+#include "storage/log/segment_log.h"
 
 namespace sixfold::storage::backup {
 
@@ -21,6 +22,12 @@ class LogBuffer {
   size_t bytes() const { return object_.batches.size(); }
   /// Returns true once the buffer has accepted a batch or continues a stored object.
   bool has_tail() const { return last_checksum_.has_value(); }
+
+  /// Returns true if a log with this tail may end with the buffer's last batch.
+  bool MayEndAt(const LogTail& tail) const {
+    return tail.end == position_ &&
+           (tail.last_checksum == 0 || tail.last_checksum == last_checksum_);
+  }
 
   /// Returns true if `batch` directly follows the batches so far.
   bool IsNext(const BatchView& batch) const;

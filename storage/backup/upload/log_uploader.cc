@@ -4,6 +4,7 @@
 
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
+#include "storage/backup/catalog/clock_jumps.h"
 #include "storage/backup/catalog/recovery_points.h"
 #include "storage/backup/upload/head_ownership.h"
 
@@ -27,6 +28,7 @@ bool CanStartTimeline(const CopyReport& copy) {
 struct LogUploader::Resumed {
   std::optional<Head> head;
   StatusOr<LogBuffer> buffer;  // DataLoss if the timeline cannot be continued.
+  bool foreign = false;        // True if the head was left to an unknown process.
 };
 
 void LogUploader::Tick() {
@@ -51,7 +53,8 @@ void LogUploader::Fail(const Status& error) {
 
 void LogUploader::StandBy(const Status& reason) {
   log::Warning("{}; this process stands by until that one stops", MessageOf(reason));
-  standby_ = Standby{.changed_ms = clock_.MonotonicMillis()};
+  standby_ = Standby{.changed_ms = clock_.MonotonicMillis(), .saw_write = true};
+  has_stood_by_ = true;
   resumed_ = busy_ = false;
   error_ = abandon_reason_ = OkStatus();
   ForgetTimeline();
@@ -64,7 +67,8 @@ void LogUploader::WatchHead() {
   jobs_.Run(load, [this](StatusOr<std::vector<Head>> heads) {
     if (!heads.ok()) return Fail(heads.status());
     const uint64_t now_ms = clock_.MonotonicMillis();
-    if (!heads->empty() && standby_->head != heads->back()) standby_ = {heads->back(), now_ms};
+    if (!heads->empty() && standby_->head != heads->back())
+      standby_ = {heads->back(), now_ms, /*saw_write=*/true};
     if (now_ms - standby_->changed_ms >= options_.takeover_ms + options_.upload_interval_ms) {
       standby_.reset();
       return Resume();
@@ -76,16 +80,19 @@ void LogUploader::WatchHead() {
 
 void LogUploader::Resume() {
   const auto load = [&store = store_, &clock = clock_, &options = options_, id = id_,
+                     previous = has_stood_by_ ? std::nullopt : options_.previous_uploader,
                      path =
                          VolumePath(options_.cluster_id, source_.volume())]() -> StatusOr<Resumed> {
     const uint64_t read_ms = clock.MonotonicMillis();
     ASSIGN_OR_RETURN(const auto heads, LoadHeads(store, path));
     if (heads.empty()) return Resumed();
     Head head = heads.back();
+    if (previous && head.uploader != 0 && head.uploader != *previous && head.uploader != id)
+      return Resumed{head, Aborted("its head is foreign"), /*foreign=*/true};
     head.uploader = id;
     RETURN_IF_ERROR(CheckWriteWindow(clock, options, read_ms));
     RETURN_IF_ERROR(StoreObject(store, head.timeline.head_name(), head));
-    if (head.complete_from == kMaxLsn) return Resumed{head, Corrupt("its head is damaged")};
+    if (head.derived()) return Resumed{head, Corrupt("its head is damaged")};
     const auto last =
         LoadObject<LogObject>(store, head.timeline.prefix() + head.last_log.ToString());
     if (absl::IsDataLoss(last.status())) return Resumed{head, last.status()};
@@ -98,6 +105,14 @@ void LogUploader::Resume() {
 }
 
 void LogUploader::OnResumed(Resumed resumed) {
+  if (resumed.foreign) {
+    log::Info("another process last wrote the backup in {}; waiting to see if it is running",
+              store_.url());
+    standby_ = {resumed.head, clock_.MonotonicMillis()};
+    has_stood_by_ = true;
+    busy_ = false;
+    return;
+  }
   resumed_ = true;
   if (resumed.head) {
     stored_head_ = next_head_ = *resumed.head;
@@ -115,6 +130,7 @@ void LogUploader::OnResumed(Resumed resumed) {
 void LogUploader::StartRound() {
   if (!abandon_reason_.ok()) EndTimeline(std::exchange(abandon_reason_, OkStatus()));
   fruitless_fetches_ = 0;
+  survey_ns_ = clock_.MonotonicNanos();
   source_.TakeSurvey(jobs_.Guard([this](StatusOr<Survey> survey) {
     survey.ok() ? OnSurvey(*std::move(survey)) : Fail(survey.status());
   }));
@@ -169,6 +185,7 @@ void LogUploader::ForgetTimeline() {
   buffer_.reset();
   pending_.reset();
   stored_head_.reset();
+  recorded_jump_us_ = 0;
   stuck_since_ms_.reset();
 }
 
@@ -178,14 +195,19 @@ StatusOr<Lsn> LogUploader::ChooseFetchPosition() {
   for (const CopyReport& copy : survey_.copies) {
     if (copy.vdl > position) earliest = std::min(earliest, copy.log_start);
   }
-  const bool lost_commits = buffer_->has_tail() && survey_.barrier < position;
+  // A volume whose files were put back may have written other commits up to the same LSN.
+  const bool ends_differently =
+      survey_.barrier == position && std::ranges::none_of(survey_.copies, [&](const auto& copy) {
+        return buffer_->MayEndAt(copy.tail);
+      });
+  const bool lost_commits = buffer_->has_tail() && (survey_.barrier < position || ends_differently);
   if (!lost_commits && (earliest <= position || earliest == kMaxLsn)) {
     stuck_since_ms_.reset();
     return position;
   }
   const Status stuck =
       lost_commits
-          ? Unavailable("the volume's log ends before LSN {}, which is already backed up", position)
+          ? Unavailable("the volume lacks commits that are backed up to LSN {}", position)
           : Unavailable("the storage daemons no longer retain the log at LSN {}", position);
   const uint64_t now_ms = clock_.MonotonicMillis();
   if (!stuck_since_ms_) stuck_since_ms_ = now_ms;
@@ -225,25 +247,40 @@ Status LogUploader::AppendFetched(std::string_view bytes) {
   return OkStatus();
 }
 
+Head LogUploader::HeadOfRound() const {
+  Head head = next_head_;
+  if (pending_ != nullptr) head.last_log = pending_->first;
+  // A time that was claimed while the clock was ahead would cover commits that are yet to come.
+  if (head.latest_us > survey_.time_us + kClockToleranceUs) head.latest_us = head.earliest_us;
+  head.latest_us = std::max(head.latest_us, head.last_log.last_commit_us);
+  if (head.last_log.to >= survey_.barrier || SIM_BROKEN(kTimeClaimedEarly))
+    head.latest_us = std::max(head.latest_us, survey_.time_us);
+  return head;
+}
+
 void LogUploader::Upload() {
   if (pending_ == nullptr && buffer_->bytes() > 0)
     pending_ = std::make_shared<PendingLog>(buffer_->Take());
   if (pending_ == nullptr && !stored_head_)
     return Fail(Unavailable("no storage daemon has provided any log yet"));
-  Head head = next_head_;
-  if (pending_ != nullptr) head.last_log = pending_->first;
-  head.latest_us = std::max(head.latest_us, head.last_log.last_commit_us);
-  if (head.last_log.to >= survey_.barrier || SIM_BROKEN(kTimeClaimedEarly))
-    head.latest_us = std::max(head.latest_us, survey_.time_us);
-  const auto store = [&store = store_, &clock = clock_, &options = options_, log = pending_,
-                      head]() -> Status {
+  const Head head = HeadOfRound();
+  const ClockJumpName jump{clock_.WallMicros(), head.last_log.last_commit_us};
+  const bool jumped =
+      jump.commit_us > std::max(jump.clock_us, recorded_jump_us_) + kClockToleranceUs;
+  const auto store = [&store = store_, &clock = clock_, &options = options_, log = pending_, head,
+                      jump, jumped]() -> Status {
+    if (jumped) {
+      const std::string name = head.timeline.prefix() + jump.ToString();
+      RETURN_IF_ERROR(store.Put(name, SealObject(name, "")));
+    }
     if (log != nullptr)
       RETURN_IF_ERROR(
           StoreObject(store, head.timeline.prefix() + log->first.ToString(), log->second));
     RETURN_IF_ERROR(CheckOwnership(store, clock, options, head));
     return StoreObject(store, head.timeline.head_name(), head);
   };
-  jobs_.Run(store, [this, head](Status stored) {
+  jobs_.Run(store, [this, head, jump, jumped](Status stored) {
+    if (stored.ok() && jumped) recorded_jump_us_ = jump.commit_us;
     if (absl::IsAborted(stored)) return StandBy(stored);
     if (absl::IsResourceExhausted(stored)) return StoreHeadWithoutLog(stored);
     stored.ok() ? OnUploaded(head) : Fail(stored);
@@ -272,6 +309,7 @@ void LogUploader::OnUploaded(const Head& head) {
   next_head_.latest_us = head.latest_us;
   busy_ = false;
   const bool behind = head.last_log.to < survey_.barrier;
+  if (!behind) confirmed_ns_ = survey_ns_;
   if (behind && !progressed) {
     error_ = Unavailable("no storage daemon provides the log after LSN {}", head.last_log.to);
     return;

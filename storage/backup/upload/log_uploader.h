@@ -52,6 +52,12 @@ class LogUploader {
   const Head* foreign_head() const {
     return standby_ && standby_->head ? &*standby_->head : nullptr;
   }
+  bool stands_by() const { return standby_.has_value(); }
+  /// Returns true if this process stands by and has seen the other one write.
+  bool is_displaced() const { return standby_ && standby_->saw_write; }
+  /// Returns the monotonic time before which all acknowledged commits are known to be stored, or
+  /// else the time at which the uploader was created.
+  uint64_t confirmed_ns() const { return confirmed_ns_; }
   /// Returns the reason why the last step failed, or OK.
   const Status& error() const { return error_; }
   /// Returns the highest LSN that a checkpoint had reached at the last survey.
@@ -79,6 +85,7 @@ class LogUploader {
   struct Standby {
     std::optional<Head> head;  // The newest head when it was last read.
     uint64_t changed_ms = 0;   // The time at which it was first seen.
+    bool saw_write = false;
   };
 
   void StandBy(const Status& reason);
@@ -96,6 +103,8 @@ class LogUploader {
   StatusOr<Lsn> ChooseFetchPosition();
   void FetchMore(Lsn from);
   Status AppendFetched(std::string_view bytes);
+  /// Returns the head that this round stores.
+  Head HeadOfRound() const;
   void Upload();
   /// Publishes a new export or a shorter period, which lets retention free space for the log.
   void StoreHeadWithoutLog(const Status& no_space);
@@ -115,7 +124,12 @@ class LogUploader {
   uint64_t next_pin_ms_ = 0;
   Status error_;
 
+  bool has_stood_by_ = false;
+  uint64_t confirmed_ns_ = clock_.MonotonicNanos();
+  int64_t recorded_jump_us_ = 0;  // The commit time in the timeline's last ClockJumpName.
+
   Survey survey_;
+  uint64_t survey_ns_ = 0;  // The monotonic time at which `survey_` was requested.
   Lsn checkpoint_lsn_;
   int fruitless_fetches_ = 0;                  // In this round.
   std::optional<uint64_t> stuck_since_ms_;     // Set while no copy has the next batch.

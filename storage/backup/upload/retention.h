@@ -8,6 +8,7 @@
 // Run() blocks. One thread at a time.
 #pragma once
 
+#include <set>
 #include <vector>
 
 #include "storage/backup/catalog/garbage_collector.h"
@@ -19,6 +20,7 @@ namespace sixfold::storage::backup {
 struct RetentionResult {
   int64_t earliest_us = 0;  // The current timeline's period should be shortened to start here.
   std::vector<Head> earlier_timelines;  // Oldest first.
+  std::set<TimelineId> lost_timelines;  // Those of them that have no manifest left.
   uint64_t volume_bytes = 0;            // The stored size of the volume's objects.
   uint64_t export_bytes = 0;            // The uncompressed size of the last export.
   bool low_on_space = false;

@@ -9,6 +9,8 @@ namespace sixfold::storage::backup {
 
 namespace {
 
+constexpr uint64_t kHeadroomDivisor = 16;
+
 bool IsLogObjectName(std::string_view name) {
   if (!name.starts_with(kVolumesPrefix)) return false;
   const auto timeline = TimelineId::Parse(name.substr(std::strlen(kVolumesPrefix)));
@@ -35,7 +37,9 @@ Status SpaceLimitedStore::Put(const std::string& name, std::string_view bytes) {
   if (name.starts_with(kHeadsPrefix)) return store_.Put(name, bytes);
   const bool is_log = IsLogObjectName(name);
   const uint64_t limit = limit_bytes();
-  const bool refused = used_bytes() + bytes.size() + (is_log ? reserved_bytes_.load() : 0) > limit;
+  const uint64_t reserved =
+      std::max(reserved_bytes_.load(), keeps_headroom_ ? limit / kHeadroomDivisor : 0);
+  const bool refused = used_bytes() + bytes.size() + (is_log ? reserved : 0) > limit;
   if (is_log) refuses_log_ = refused;
   if (refused) {
     return ResourceExhausted(

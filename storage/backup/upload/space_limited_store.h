@@ -41,6 +41,9 @@ class SpaceLimitedStore final : public ObjectStore {
   /// fast writer could fill the location before the export that makes the log obsolete is stored.
   void ReserveForExport();
   void ReleaseReservation() { reserved_bytes_ = 0; }
+  /// While `keep` is true, the log cannot take the last sixteenth of the limit. A burst of log
+  /// could otherwise fill the location before space is reserved for the export that replaces it.
+  void KeepHeadroom(bool keep) { keeps_headroom_ = keep; }
 
  private:
   ObjectStore& store_;
@@ -49,6 +52,7 @@ class SpaceLimitedStore final : public ObjectStore {
   std::atomic<uint64_t> offset_bytes_ = 0;  // Modulo 2^64.
   std::atomic<uint64_t> reserved_bytes_ = 0;
   std::atomic<bool> refuses_log_ = false;
+  std::atomic<bool> keeps_headroom_ = false;
 };
 
 }  // namespace sixfold::storage::backup

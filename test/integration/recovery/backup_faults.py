@@ -156,8 +156,9 @@ class BackupFaults(IntegrationTest):
             cluster.ctl("snapshot", "create", "all")
             cluster.allow_error(r"(verify-backup|copy-snapshot)\) failed")
             root = cluster.directory / "var/backup"
+            timeline, = root.glob("volumes/*/*/*")
             for kind in ("chunks", "log", "manifests"):
-                path = max(root.glob(f"volumes/**/{kind}/*"), key=lambda path: path.stat().st_size)
+                path = max(timeline.glob(f"{kind}/*"), key=lambda path: path.stat().st_size)
                 whole, name = path.read_bytes(), str(path.relative_to(root))
                 middle = len(whole) // 2
                 for fault, content in (("flipped", whole[:middle] + bytes([whole[middle] ^ 1]) + whole[middle + 1:]),
@@ -175,6 +176,8 @@ class BackupFaults(IntegrationTest):
                             self.assertEqual(done.returncode, 1, done.stdout)
                             self.assertIn(expected, done.stderr)
                         self.assertIn(expected, "".join(cluster.status()["health"]["warnings"]))
+                        # The first fault starts a new full backup.
+                        wait_for_backup(cluster, lambda status: status["state"] == "ok" and status["gap_us"], "a new export")
             self.assertEqual(backup_metrics(cluster)["verification_failed"], 1)
             cluster.ctl("backup", "verify")
             self.assertEqual(backup_metrics(cluster)["verification_failed"], 0)
@@ -216,8 +219,8 @@ class BackupFaults(IntegrationTest):
             chunk.write_bytes(whole[:-1])
             cluster.allow_error(r"verify-backup\) failed")
             self.assertIn(chunk.name, cluster.ctl("backup", "verify", check=False).stderr)
-            cluster.kill("backup")  # A new process examines the backup at once, instead of within ten minutes.
             wait_for_backup(cluster, lambda status: len(status["intervals"]) == 2 and status["gap_us"], "a new export")
             self.assertIn(chunk.name, (cluster.directory / "var/log/backup.log").read_text())
+            self.assertIn("backup: ok, but the last verification FAILED", cluster.ctl("backup", "status").stdout)
             chunk.write_bytes(whole)  # A verification also reads the objects of the earlier period.
             self.check_recovery(cluster, intervals=2)
