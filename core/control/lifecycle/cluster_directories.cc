@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <csignal>
+#include <cstring>
 #include <filesystem>
 #include <fstream>
 
@@ -34,6 +35,13 @@ Status CreateDurably(std::filesystem::path directory, int levels) {
     RETURN_IF_ERROR(SyncDirectory(directory));
   }
   return OkStatus();
+}
+
+/// Returns the path without symbolic links, and with a final slash.
+std::string ResolvedDirectory(const std::filesystem::path& directory) {
+  std::error_code error;
+  const std::filesystem::path resolved = std::filesystem::weakly_canonical(directory, error);
+  return (error ? directory : resolved) / "";
 }
 
 Status RemoveDurably(const std::filesystem::path& path) {
@@ -116,6 +124,37 @@ Status RemoveCopyDirectories(const ClusterConfig& cluster) {
     if (mount.ends_with(RuntimeClusterSuffix(cluster.id))) ::rmdir(mount.c_str());
   }
   return first_error;
+}
+
+Status CheckBackupOutlivesCluster(const ClusterConfig& cluster) {
+  if (!cluster.backup.url.starts_with("file://")) return OkStatus();
+  const std::string location = ResolvedDirectory(cluster.backup.url.substr(std::strlen("file://")));
+  std::vector<std::filesystem::path> removed = CopyParentsOf(cluster);
+  removed.emplace_back(cluster.data_dir);
+  for (const std::filesystem::path& directory : removed) {
+    if (!location.starts_with(ResolvedDirectory(directory))) continue;
+    return FailedPrecondition(
+        "a final snapshot would be deleted with cluster {0}, because its backup location is in "
+        "{1}. Set backup.url to another location and run `sixfoldctl --cluster {0} apply`",
+        cluster.id, directory.string());
+  }
+  return OkStatus();
+}
+
+Status CheckDataDirHasNoSnapshots(const ClusterConfig& owner, const std::string& id) {
+  std::error_code error;
+  for (std::filesystem::recursive_directory_iterator entry(RuntimeDataDir(owner, id), error), end;
+       !error && entry != end; entry.increment(error)) {
+    const std::filesystem::path& path = entry->path();
+    if (path.filename() == "volumes") entry.disable_recursion_pending();  // It is large.
+    if (entry.depth() == 0 || path.parent_path().filename() != "snapshots") continue;
+    return FailedPrecondition(
+        "deleting cluster {0} would also delete snapshot {1}, which is stored in {2}. Keep it with "
+        "`sixfoldctl snapshot copy {1} {1} --from {2}` if you need it, and then run `sixfoldctl "
+        "snapshot delete {1} --from {2}`",
+        id, path.filename().string(), path.parent_path().parent_path().string());
+  }
+  return OkStatus();
 }
 
 Status RemoveRuntimeDataDir(const ClusterConfig& owner, const std::string& id) {

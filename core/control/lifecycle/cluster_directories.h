@@ -46,4 +46,9 @@ Status RemoveRuntimeDataDir(const ClusterConfig& owner, const std::string& id);
 /// true, and removes their shared memory, once none is left.
 StatusOr<bool> KillLeftoverProcesses(const ClusterConfig& cluster);
 
+/// Returns FailedPrecondition if removing the cluster would also remove its backup location.
+Status CheckBackupOutlivesCluster(const ClusterConfig& cluster);
+/// Returns FailedPrecondition if a backup location in the cluster's data directory has a snapshot.
+Status CheckDataDirHasNoSnapshots(const ClusterConfig& owner, const std::string& id);
+
 }  // namespace sixfold::control

@@ -51,6 +51,13 @@ std::string PlanRestoreRequest(const RestorePoint& point, bool live) {
   return RequestText(request);
 }
 
+Status CheckDeletionKeepsSnapshots(RuntimeClusters& clusters, const DeleteClusterRequest& request) {
+  if (const auto cluster = clusters.LoadCluster(request.id);
+      cluster.ok() && !request.skip_final_snapshot)
+    RETURN_IF_ERROR(CheckBackupOutlivesCluster(cluster->config));
+  return CheckDataDirHasNoSnapshots(clusters.owner(), request.id);
+}
+
 /// Returns AlreadyExists if the result of the job `list` has a snapshot with this name.
 Status CheckSnapshotIsNew(const StatusOr<std::string>& listing, const std::string& name) {
   RETURN_IF_ERROR(WithContext(listing.status(), "no final snapshot can be taken"));
@@ -206,6 +213,8 @@ void ClusterLifecycle::Delete(const DeleteClusterRequest& request, const Started
       return done(InvalidArgument("specify either --final-snapshot NAME or --skip-final-snapshot"));
     if (const Status allowed = CheckCanDelete(*record, !request.skip_final_snapshot); !allowed.ok())
       return done(allowed);
+    if (const Status safe = CheckDeletionKeepsSnapshots(clusters_, request); !safe.ok())
+      return done(safe);
     CheckFinalSnapshot(request, [=, this](const Status& possible) {
       if (!possible.ok()) return done(possible);
       done(operations_.Start(

@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/control/lifecycle/cluster_directories.h"
 #include "core/control/lifecycle/cluster_summary.h"
 #include "core/control/operations/backup_jobs.h"
 
@@ -74,8 +75,12 @@ void DeleteClusterTask::TakeSnapshot(const ClusterRecord& record) {
   if (!*ready) return;
   ShowPhase("taking the final snapshot");
   const ClusterConfig& cluster = clusters_.FindRunning(id())->config();
-  const nlohmann::json request{
-      {"job", "create_snapshot"}, {"name", snapshot_name_}, {"token", operation_id()}};
+  if (const Status safe = CheckBackupOutlivesCluster(cluster); !safe.ok())
+    return RecordFailure(safe);
+  const nlohmann::json request{{"job", "create_snapshot"},
+                               {"name", snapshot_name_},
+                               {"token", operation_id()},
+                               {"check_objects", true}};
   snapshot_job_ = std::make_unique<Job>(
       clusters_.loop(),
       BackupJobSpec(clusters_.program_dir(), cluster, cluster.AppliedConfigFile(), request.dump(),
