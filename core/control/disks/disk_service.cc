@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "core/control/disks/mount_overlap.h"
 #include "core/control/state/preflight.h"
 
 namespace sixfold::control {
@@ -37,7 +38,7 @@ DiskService::DiskService(const DiskTask::Dependencies& dependencies, Operations&
     : dependencies_(dependencies), config_(dependencies.config), operations_(operations) {
   for (const char* kind : {kAddDiskKind, kRemoveDiskKind}) {
     operations.Register(kind, [this, kind](OperationContext& context) {
-      return std::make_unique<DiskTask>(dependencies_, context, kind == kAddDiskKind);
+      return std::make_unique<DiskTask>(dependencies_, operations_, context, kind == kAddDiskKind);
     });
   }
   dependencies.reconfigurer.set_check_mounts(
@@ -132,7 +133,7 @@ StatusOr<OperationRecord> DiskService::Remove(const std::string& az, const std::
 Status DiskService::CheckChange(const AzConfig& running, const AzConfig& wanted) const {
   if (!config_.IsLocal(running)) return OkStatus();  // The AZ's own host checks its mounts.
   for (const std::string& path : wanted.mounts) {
-    if (!ListsMount(running, path)) RETURN_IF_ERROR(CheckNewMount(running, path));
+    if (!ListsMount(running, path)) RETURN_IF_ERROR(CheckNewMount(wanted, path));
   }
   for (const std::string& path : running.mounts) {
     if (!ListsMount(wanted, path)) RETURN_IF_ERROR(CheckRemovedMount(running, path));
@@ -145,6 +146,7 @@ Status DiskService::CheckNewMount(const AzConfig& az, const std::string& path) c
   if (!std::filesystem::is_directory(path, error))
     return FailedPrecondition("AZ {}: {} is not a directory; mount the disk there first", az.name,
                               path);
+  RETURN_IF_ERROR(CheckMountDoesNotOverlap(config_, az, path));
   ClusterConfig only_this = config_;
   only_this.azs = {az};
   only_this.azs[0].mounts = {path};

@@ -54,8 +54,10 @@ std::string DiskCommand(std::string_view action, const std::string& path) {
   return DiskJsonText({{"cmd", "disk"}, {"action", action}, {"mount", path}});
 }
 
-DiskTask::DiskTask(const Dependencies& dependencies, OperationContext& context, bool adding)
+DiskTask::DiskTask(const Dependencies& dependencies, const Operations& operations,
+                   OperationContext& context, bool adding)
     : dependencies_(dependencies),
+      operations_(operations),
       context_(context),
       request_(DiskRequest::Parse(context.record().parameters)),
       adding_(adding) {
@@ -99,10 +101,14 @@ void DiskTask::Step() {
     return listed() == adding_ ? Finish() : EditConfig(adding_);
   if (!dependencies_.storage.monitor().answers(az_index_))
     return Wait("waiting for the storage daemon", 0, 0);
+  if (!failure_.ok()) return listed() ? EditConfig(false) : context_.Finish(failure_);
   adding_ ? StepAdd() : StepRemove();
 }
 
 void DiskTask::StepAdd() {
+  // A clone lacks the mounts that are added after it has begun, and could not share their groups.
+  if (!listed() && !operations_.Unfinished("clone").empty())
+    return Wait("waiting for a clone to be created", 0, 0);
   if (!listed()) return EditConfig(true);
   if (!labelled_) return Send("add", &labelled_);
   const DiskStatus* const added = disk();
@@ -164,7 +170,18 @@ void DiskTask::EditConfig(bool add) {
 void DiskTask::Continue(const Status& status) {
   if (status.ok()) return Schedule();
   if (absl::IsUnavailable(status)) return Wait(std::string(MessageOf(status)), 0, 0);
-  context_.Finish(status);
+  Fail(status);
+}
+
+void DiskTask::Fail(const Status& status) {
+  if (!failure_.ok()) {
+    return context_.Finish(MakeStatus(failure_.code(),
+                                      "{}. The mount remains in the configuration file: {}",
+                                      MessageOf(failure_), MessageOf(status)));
+  }
+  if (request_.was_listed || labelled_ || !listed()) return context_.Finish(status);
+  failure_ = status;
+  Schedule();
 }
 
 void DiskTask::Wait(const std::string& phase, uint64_t done, uint64_t total) {

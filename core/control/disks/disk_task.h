@@ -6,8 +6,9 @@
 // clang-format on
 //
 // Every step can be repeated, and the configuration and the mount's label record the progress, so
-// the task needs no checkpoint. Cancelling runs the opposite sequence. While the storage daemon is
-// unreachable, the task waits. All methods run on the event loop's thread.
+// the task needs no checkpoint. Cancelling runs the opposite sequence, and a new mount that cannot
+// be labelled is taken out of the file again. While the storage daemon is unreachable, the task
+// waits. All methods run on the event loop's thread.
 #pragma once
 
 #include <memory>
@@ -42,7 +43,8 @@ class DiskTask final : public OperationTask {
     Reconfigurer& reconfigurer;
   };
 
-  DiskTask(const Dependencies& dependencies, OperationContext& context, bool adding);
+  DiskTask(const Dependencies& dependencies, const Operations& operations,
+           OperationContext& context, bool adding);
 
   void Run() override { Schedule(); }
   Status CheckCancellable() const override;
@@ -59,6 +61,8 @@ class DiskTask final : public OperationTask {
   void EditConfig(bool add);
   /// Schedules the next step, unless `status` is an error that a retry will not cure.
   void Continue(const Status& status);
+  /// Ends the operation with an error, after undoing the edit that added a new mount.
+  void Fail(const Status& status);
   void Wait(const std::string& phase, uint64_t done, uint64_t total);
   void Finish();
 
@@ -68,6 +72,7 @@ class DiskTask final : public OperationTask {
   const DiskStatus* disk() const;
 
   const Dependencies dependencies_;
+  const Operations& operations_;
   OperationContext& context_;
   const DiskRequest request_;
   size_t az_index_ = 0;
@@ -76,6 +81,7 @@ class DiskTask final : public OperationTask {
   bool running_ = false;  // A step is scheduled or in progress.
   bool labelled_ = false;
   bool forgotten_ = false;
+  Status failure_;  // The reason why the addition is being undone.
   uint64_t bytes_at_start_ = 0;
   EventLoop::Watch timer_;
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>();

@@ -40,6 +40,10 @@ CloneCopy::CloneCopy(Disk& disk, const NodeOptions& options, const CopySet& copi
       data_mounts_(layout_) {
   data_mounts_.InheritLabels(DataMounts(parent_));
   own_mounts_.push_back(number_ % parent_.mounts.size());
+  for (size_t i = 0; i < data_mounts_.mounts().size(); ++i) {
+    const StatusOr<MountLabelFile>& label = data_mounts_.mounts()[i].label;
+    if (label.ok() && label->copy == number_) own_mounts_.push_back(kLogMounts + i);
+  }
   directory_ = fmt::format("{}/copy-{}", ClusterDirectory(own_mounts_.front()), number_);
 }
 

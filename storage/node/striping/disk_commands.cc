@@ -34,7 +34,18 @@ Status DiskCommands::Run(const std::string& action, const std::string& path) {
 Status DiskCommands::Add(const std::string& path) {
   RETURN_IF_ERROR(CheckMount(seams_.disk, options_, path));
   DataMounts& mounts = copies_.data_mounts();
+  const bool is_new = mounts.Find(path) == nullptr;
   mounts.Add(path);
+  const Status accepted = AcceptGroups(path);
+  // Removing a mount without a valid label leaves its files alone.
+  if (is_new && !accepted.ok() && !mounts.Find(path)->label.ok())
+    RETURN_IF_ERROR(mounts.Remove(path));
+  return accepted;
+}
+
+/// Labels a known mount, or ends its drain if it has a label.
+Status DiskCommands::AcceptGroups(const std::string& path) {
+  DataMounts& mounts = copies_.data_mounts();
   if (!absl::IsNotFound(mounts.Find(path)->label.status())) return mounts.SetDraining(path, false);
   if (UserOf(path) != nullptr)
     return FailedPrecondition("{}", DescribeDataMount(*mounts.Find(path)).reason);

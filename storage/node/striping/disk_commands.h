@@ -47,6 +47,7 @@ class DiskCommands {
 
  private:
   Status Add(const std::string& path);
+  Status AcceptGroups(const std::string& path);
   Status Drain(const std::string& path);
   Status Forget(const std::string& path);
   /// Discards the base store that has groups on a missing mount, so that it is rebuilt.

@@ -89,7 +89,6 @@ class Disks(IntegrationTest):
     def test_mounts_are_changed_with_apply_and_bad_changes_are_refused(self):
         with self.cluster(settings=SETTINGS) as cluster:
             fill(cluster)
-            cluster.allow_error("failed: .* not already used as a mount")
             log_disk = mounts_in_file(cluster)[0]
             for arguments, message in ((("add", "az-x", "/x"), "no AZ az-x"),
                                        (("add", "az-a", str(cluster.directory / "absent")), "mount the disk there first"),
@@ -107,6 +106,28 @@ class Disks(IntegrationTest):
             cluster.rewrite(lambda config: config["azs"][0]["mounts"].remove(path))
             self.assertIn("still holds data", cluster.ctl("apply", check=False).stderr)
             self.check_rows(cluster, 0)
+
+    def test_a_refused_or_failed_addition_changes_nothing(self):
+        with self.cluster(settings=SETTINGS, mounts=3) as cluster:
+            cluster.allow_error("failed: .*(belongs to AZ az-b|/proc)")
+            mounts = mounts_in_file(cluster)
+            of_az_b = [each["path"] for each in disks(cluster) if each["az"] == "az-b"]
+            cases = {"/proc": "/proc"}  # It passes the checks of sixfoldd if the test runs as root.
+            for n, target in enumerate((mounts[0], mounts[2], of_az_b[0], of_az_b[2])):
+                (cluster.directory / f"link{n}").symlink_to(target)
+                cases[cluster.directory / f"link{n}"] = f"same directory as mount {target}"
+            for inside in (f"{mounts[0]}/sixfold-{cluster.id}", f"{of_az_b[2]}/clusters/other/deeper"):
+                pathlib.Path(inside).mkdir(parents=True, exist_ok=True)
+                cases[inside] = "may delete them"
+            foreign = pathlib.Path(new_disk(cluster, "foreign"), f"sixfold-{cluster.id}")
+            foreign.mkdir()
+            shutil.copy(f"{of_az_b[2]}/sixfold-{cluster.id}/label", foreign)
+            cases[foreign.parent] = "belongs to AZ az-b"
+            for path, message in cases.items():
+                self.assertIn(message, cluster.ctl("disk", "add", "az-a", str(path), check=False).stderr)
+                self.assertEqual(mounts_in_file(cluster), mounts)
+                self.assertIsNone(disk(cluster, path))
+            self.assertTrue((foreign / "label").exists())
 
     @slow
     def test_a_lost_disk_stops_one_copy_and_is_replaced_or_removed(self):

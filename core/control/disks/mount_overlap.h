@@ -1,0 +1,17 @@
+// Detects a new mount that overlaps a directory which Sixfold already uses. Directories are
+// compared by device and inode, so a symbolic link or a bind mount does not hide an overlap.
+#pragma once
+
+#include <string>
+
+#include "core/base/status.h"
+#include "core/config/cluster_config.h"
+
+namespace sixfold::control {
+
+/// Returns FailedPrecondition if the directory `path` is another of this host's mounts, or lies in
+/// a directory whose contents Sixfold may delete. `wanted` is the AZ with `path` among its mounts.
+Status CheckMountDoesNotOverlap(const ClusterConfig& cluster, const AzConfig& wanted,
+                                const std::string& path);
+
+}  // namespace sixfold::control
