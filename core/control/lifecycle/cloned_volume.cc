@@ -78,7 +78,8 @@ Status CheckCanClone(const RuntimeClusters& clusters, const NewClusterRequest& r
   RETURN_IF_ERROR(source->backtracks().CheckNoneInProgress());
   ClusterConfig clone = source->config();
   clone.id = request.id;
-  return CheckSpaceForCopies(clone, clone.settings.segment_bytes + kCloneCopyBytes);
+  return CheckSpaceForCopies(clone, /*copy_bytes=*/0,
+                             clone.settings.segment_bytes + kCloneCopyBytes);
 }
 
 }  // namespace

@@ -95,6 +95,19 @@ Status CheckDirectoriesAreUnused(const ClusterConfig& cluster) {
   return OkStatus();
 }
 
+Status CheckDisksAreMounted(const ClusterConfig& source) {
+  for (const std::filesystem::path& directory : CopyParentsOf(source)) {
+    ASSIGN_OR_RETURN(const bool exists, PathExists(directory));
+    if (exists) continue;
+    return FailedPrecondition(
+        "mount {} of cluster {} is empty, so a new cluster cannot use it. If its disk is not "
+        "mounted, mount it. If `sixfoldctl disk add` is adding it, try again. If the disk was "
+        "replaced, create the empty directory {}",
+        directory.parent_path().string(), source.id, directory.string());
+  }
+  return OkStatus();
+}
+
 bool HoldsOtherVolume(const ClusterConfig& owner, const std::string& id,
                       const std::string& volume) {
   std::string found;

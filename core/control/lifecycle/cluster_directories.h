@@ -31,6 +31,9 @@ StatusOr<Config> LoadRuntimeConfig(const ClusterConfig& owner, const std::string
 
 /// Returns AlreadyExists if data_dir or a directory for copies of a new cluster exists.
 Status CheckDirectoriesAreUnused(const ClusterConfig& cluster);
+/// Returns FailedPrecondition if a mount of `source` on this host lacks its directory
+/// sixfold-<id>. Its disk may not be mounted, and mounting it would hide the new cluster's files.
+Status CheckDisksAreMounted(const ClusterConfig& source);
 /// Returns true if the data_dir for this ID belongs to a volume other than `volume`.
 bool HoldsOtherVolume(const ClusterConfig& owner, const std::string& id, const std::string& volume);
 /// Creates data_dir durably, with `text` as the configuration file.

@@ -157,6 +157,7 @@ StatusOr<ClusterConfig> ClusterLifecycle::CheckNewCluster(const NewClusterReques
   RETURN_IF_ERROR(CheckIdIsFree(request.id));
   ASSIGN_OR_RETURN(const DefinedCluster generated, GenerateClusterConfig(record, source, owner));
   RETURN_IF_ERROR(CheckDirectoriesAreUnused(generated.config));
+  RETURN_IF_ERROR(CheckDisksAreMounted(source.config));
   return generated.config;
 }
 

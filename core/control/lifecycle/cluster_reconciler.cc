@@ -115,8 +115,10 @@ StatusOr<ClusterConfig> ClusterReconciler::EnsureConfigFile(const ClusterRecord&
   ASSIGN_OR_RETURN(const DefinedCluster source, dependencies_.find_source(record));
   ASSIGN_OR_RETURN(const DefinedCluster generated, GenerateClusterConfig(record, source, owner));
   ASSIGN_OR_RETURN(const bool has_begun, PathExists(data_dir));
-  if (!has_begun && !record.prepared_hosts.contains(owner.this_host))
+  if (!has_begun && !record.prepared_hosts.contains(owner.this_host)) {
     RETURN_IF_ERROR(CheckDirectoriesAreUnused(generated.config));
+    RETURN_IF_ERROR(CheckDisksAreMounted(source.config));
+  }
   RETURN_IF_ERROR(CreateRuntimeDataDir(owner, generated.config, volume_, generated.text));
   return generated.config;
 }

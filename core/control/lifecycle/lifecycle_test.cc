@@ -79,5 +79,13 @@ TEST(RestoredVolume, TooLittleSpaceIsRefused) {
   EXPECT_TRUE(absl::IsResourceExhausted(CheckSpaceForCopies(ParseSource()->config, 1ull << 55)));
 }
 
+TEST(RestoredVolume, DataMountsNeedNoSpaceForLogs) {
+  ClusterConfig cluster = ParseSource()->config;
+  // /proc counts as a file system without a limit.
+  for (AzConfig& az : cluster.azs) az.mounts = {"/proc/first", "/proc/second", "/srv/data-mount"};
+  EXPECT_EQ(CheckSpaceForCopies(cluster, 0, 1ull << 55), OkStatus());
+  EXPECT_TRUE(absl::IsResourceExhausted(CheckSpaceForCopies(cluster, 1ull << 55)));
+}
+
 }  // namespace
 }  // namespace sixfold::control

@@ -74,12 +74,17 @@ VolumeOrigin RestoredVolumeOrigin(EventLoop& loop, const std::string& program_di
   return {kRestoredOrigin, "restore", VolumeOrigin::Scope::kEachHost, start};
 }
 
-Status CheckSpaceForCopies(const ClusterConfig& cluster, uint64_t copy_bytes) {
-  const uint64_t az_bytes = 2 * (copy_bytes + kInitialLogSegments * cluster.settings.segment_bytes);
+Status CheckSpaceForCopies(const ClusterConfig& cluster, uint64_t copy_bytes,
+                           uint64_t extra_log_bytes) {
+  const uint64_t log_bytes = kInitialLogSegments * cluster.settings.segment_bytes + extra_log_bytes;
   std::map<dev_t, SpaceDemand> demands;
-  for (const AzConfig& az : cluster.azs)
+  for (const AzConfig& az : cluster.azs) {
+    if (!cluster.IsLocal(az)) continue;
     for (const std::string& mount : az.mounts)
-      if (cluster.IsLocal(az)) AddSpaceDemand(mount, az_bytes / az.mounts.size(), demands);
+      AddSpaceDemand(mount, 2 * copy_bytes / az.mounts.size(), demands);
+    for (size_t copy = 0; copy < 2; ++copy)
+      AddSpaceDemand(az.mounts[copy % az.mounts.size()], log_bytes, demands);
+  }
   for (const auto& [device, demand] : demands) {
     ASSIGN_OR_RETURN(const uint64_t available, AvailableBytesAt(demand.directory));
     if (available >= demand.bytes) continue;
