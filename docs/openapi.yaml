@@ -1653,7 +1653,7 @@ components:
       type: object
       required: [window_s]
       properties:
-        window_s: {type: integer, description: The setting `backtrack_window_s`.}
+        window_s: {type: integer, description: The value of `backtrack_window_s` that the writer uses. A change needs a reboot.}
         earliest_time: {type: string, description: Present if the volume has a window.}
         bytes: {type: integer, description: The size of the window's row versions in one copy.}
         shortened: {type: boolean, description: True if the window was shortened for lack of space.}

@@ -47,6 +47,7 @@ StatusOr<BacktrackStatus> ParseBacktrackStatus(std::string_view reply) {
       status.window = {window.at("earliest_us").get<int64_t>(), window.at("bytes").get<uint64_t>(),
                        window.at("shortened").get<bool>()};
     }
+    if (json.contains("window_s")) status.window_s = json.at("window_s").get<uint64_t>();
     if (!json.at("running").is_null()) status.running = ParseBacktrackEntry(json.at("running"));
     for (const auto& entry : json.at("history"))
       status.history.push_back(ParseBacktrackEntry(entry));
@@ -62,7 +63,7 @@ std::string BacktrackEntryJson(const BacktrackEntry& entry) {
 
 std::string BacktrackStatusJson(const BacktrackStatus& status, uint64_t window_s,
                                 bool with_history) {
-  nlohmann::ordered_json json{{"window_s", window_s}};
+  nlohmann::ordered_json json{{"window_s", status.window_s.value_or(window_s)}};
   if (status.window) {
     json["earliest_time"] = FormatUtcTime(status.window->earliest_us);
     json["bytes"] = status.window->bytes;

@@ -31,6 +31,8 @@ struct BacktrackEntry {
 
 struct BacktrackStatus {
   std::optional<BacktrackWindow> window;
+  /// The length that the instance uses. A changed setting takes effect when it is rebooted.
+  std::optional<uint64_t> window_s;
   std::optional<BacktrackEntry> running;
   std::vector<BacktrackEntry> history;  // The oldest is first.
   bool serving = false;                 // The instance that answered can run SQL.
@@ -44,7 +46,8 @@ struct BacktrackStatus {
 StatusOr<BacktrackStatus> ParseBacktrackStatus(std::string_view reply);
 /// Returns the object `Backtrack` of docs/openapi.yaml.
 std::string BacktrackEntryJson(const BacktrackEntry& entry);
-/// Returns the object `BacktrackStatus` of docs/openapi.yaml. `window_s` is the configured length.
+/// Returns the object `BacktrackStatus` of docs/openapi.yaml. `window_s` is the configured length,
+/// which is shown only if the instance has not reported its own.
 std::string BacktrackStatusJson(const BacktrackStatus& status, uint64_t window_s,
                                 bool with_history);
 void AddBacktrackMetrics(const BacktrackStatus& status, MetricsText* text);

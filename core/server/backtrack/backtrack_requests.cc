@@ -79,6 +79,7 @@ StatusOr<std::string> DescribeBacktracks(Instance& instance, const Clock& clock,
   const auto window_us =
       static_cast<int64_t>(instance.cluster().settings.backtrack_window_s) * 1'000'000;
   nlohmann::json reply{{"ok", true},
+                       {"window_s", instance.cluster().settings.backtrack_window_s},
                        {"serving", !guard.Poll().refuses_views()},
                        {"running", marker.has_value() ? BacktrackJson(*marker) : nullptr},
                        {"history", nlohmann::json::array()}};

@@ -178,6 +178,10 @@ class Backtrack(IntegrationTest):
             session.ping(reconnect=False)
             self.assertEqual(backtrack_status(cluster)["history"], [])
 
+            cluster.rewrite(lambda config: config["settings"].update(backtrack_window_s=7200))
+            cluster.ctl("apply")
+            self.assertEqual(backtrack_status(cluster)["window_s"], 3600)  # The writer has not been rebooted.
+
             cluster.stop()
             cluster.rewrite(lambda config: config["settings"].update(backtrack_window_s=0))
             cluster.start()
