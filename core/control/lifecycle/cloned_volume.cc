@@ -63,6 +63,8 @@ class CloneStep final : public VolumeStep {
         log::Warning("cluster {}: some copies are rebuilt and share no files: {}", record.id,
                      warning);
     }
+    if (!result.ok() && clusters_.FindRunning(arguments_.record.source) == nullptr)
+      return arguments_.done(SourceIsNotRunning(arguments_.record.source));
     arguments_.done(result.status());
   }
 

@@ -108,6 +108,16 @@ Status CheckDisksAreMounted(const ClusterConfig& source) {
   return OkStatus();
 }
 
+std::vector<std::string> DirectoriesOnEmptyMounts(const ClusterConfig& owner,
+                                                  const std::string& id) {
+  std::vector<std::string> directories;
+  for (const std::filesystem::path& directory : CopyParentsOf(owner)) {
+    if (!PathExists(directory).value_or(false))
+      directories.push_back(directory.parent_path().string() + RuntimeClusterSuffix(id));
+  }
+  return directories;
+}
+
 bool HoldsOtherVolume(const ClusterConfig& owner, const std::string& id,
                       const std::string& volume) {
   std::string found;

@@ -16,6 +16,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "core/config/cluster_config.h"
 
@@ -34,6 +35,9 @@ Status CheckDirectoriesAreUnused(const ClusterConfig& cluster);
 /// Returns FailedPrecondition if a mount of `source` on this host lacks its directory
 /// sixfold-<id>. Its disk may not be mounted, and mounting it would hide the new cluster's files.
 Status CheckDisksAreMounted(const ClusterConfig& source);
+/// Returns the directories of the run-time cluster `id` that may be on disks that are not mounted.
+std::vector<std::string> DirectoriesOnEmptyMounts(const ClusterConfig& owner,
+                                                  const std::string& id);
 /// Returns true if the data_dir for this ID belongs to a volume other than `volume`.
 bool HoldsOtherVolume(const ClusterConfig& owner, const std::string& id, const std::string& volume);
 /// Creates data_dir durably, with `text` as the configuration file.

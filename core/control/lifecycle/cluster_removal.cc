@@ -1,5 +1,7 @@
 #include "core/control/lifecycle/cluster_removal.h"
 
+#include <fmt/ranges.h>
+
 #include <future>
 #include <nlohmann/json.hpp>
 
@@ -37,12 +39,20 @@ StatusOr<bool> ClusterRemoval::Poll() {
     StartPurge(file->clusters.front());
     return false;
   }
+  if (file.ok()) hidden_directories_ = DirectoriesOnEmptyMounts(owner_, record_.id);
   const auto remove = [file, owner = owner_, id = record_.id] {
     if (file.ok()) RETURN_IF_ERROR(RemoveCopyDirectories(file->clusters.front()));
     return RemoveRuntimeDataDir(owner, id);
   };
   files_ = std::make_unique<FileRemoval>(FileRemoval{std::async(std::launch::async, remove)});
   return false;
+}
+
+std::string ClusterRemoval::warning() const {
+  if (hidden_directories_.empty()) return warning_;
+  return fmt::format(
+      "{}{}data may remain on disks that are not mounted; after mounting them, remove {}", warning_,
+      warning_.empty() ? "" : "; ", fmt::join(hidden_directories_, " and "));
 }
 
 void ClusterRemoval::StartPurge(const ClusterConfig& cluster) {

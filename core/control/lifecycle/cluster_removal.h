@@ -2,7 +2,8 @@
 // exited: first its continuous backup, then its copies, and last its data_dir. Snapshots remain.
 // Every step can be repeated after a crash.
 //
-// A backup location that cannot be reached does not prevent the removal, but causes a warning.
+// A backup location that cannot be reached, or a disk that is not mounted, does not prevent the
+// removal, but causes a warning.
 //
 // All methods run on the event loop's thread. The files are removed on another thread, because that
 // can take minutes, and the destructor waits for that thread.
@@ -10,6 +11,7 @@
 
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "core/config/cluster_config.h"
 #include "core/control/lifecycle/cluster_record.h"
@@ -27,8 +29,8 @@ class ClusterRemoval {
   /// Takes the next step. Returns true once everything is removed. After an error, the next call
   /// tries again.
   StatusOr<bool> Poll();
-  /// Returns the reason why the continuous backup was left behind, or an empty string.
-  const std::string& warning() const { return warning_; }
+  /// Describes what was left behind, or returns an empty string.
+  std::string warning() const;
 
  private:
   struct FileRemoval;
@@ -41,7 +43,8 @@ class ClusterRemoval {
   const std::string program_dir_;
   std::unique_ptr<Job> purge_;
   bool purged_ = false;
-  std::string warning_;
+  std::string warning_;                          // The reason why the backup remains.
+  std::vector<std::string> hidden_directories_;  // Those on disks that are not mounted.
   std::unique_ptr<FileRemoval> files_;
 };
 

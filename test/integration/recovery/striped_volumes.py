@@ -75,6 +75,13 @@ class StripedVolumes(IntegrationTest):
                 pathlib.Path(f"{mount}.disk").rename(mount)
             self.assertNotIn(new, listed(cluster))
 
+            cluster.ctl("cluster", "create", new, timeout_s=180)
+            cluster.ctl("cluster", "stop", new, timeout_s=180)
+            mounts[2].rename(f"{mounts[2]}.disk")
+            mounts[2].mkdir()
+            deleted = cluster.ctl("cluster", "delete", new, "--skip-final-snapshot", timeout_s=180)
+            self.assertIn(f"remove {mounts[2]}/clusters/{new}", deleted.stdout)
+
     @slow
     def test_disks_are_added_while_a_clone_is_created(self):
         with self.cluster(settings=SETTINGS, change=one_instance) as cluster:
