@@ -18,7 +18,8 @@ std::string CheckpointErrors::Update(CopyId copy, std::string_view directory,
   return what +
          fmt::format(
              "; checkpoints resume automatically once there is space. Free some space on the disk "
-             "of {}, or detach the copy and replace the disk",
+             "of {}, or on the data mount that the error names, or detach the copy and replace "
+             "the disk",
              directory);
 }
 
