@@ -105,7 +105,7 @@ void Instance::StartBacktrackThread() {
   if (backtrack_thread_ != nullptr) return;
   storage::WindowOptions window{.window_us = cluster_.settings.backtrack_window_s * 1'000'000,
                                 .bytes_max = cluster_.settings.backtrack_bytes_max,
-                                .low_on_space = [this] { return writer_->low_on_space(); }};
+                                .room_bytes = [this] { return writer_->room_bytes(); }};
   backtrack_thread_ = std::make_unique<BacktrackThread>(clock_, guard_->unguarded(), *writer_,
                                                         *transaction_writer_, std::move(window));
   started_backtrack_thread_.store(backtrack_thread_.get());

@@ -14,6 +14,8 @@ namespace {
 constexpr uint64_t kMinDriverPollUs = 500;
 constexpr uint64_t kDriverRetryUs = 200'000;
 constexpr uint64_t kDriverIdleUs = 60'000'000;
+constexpr uint64_t kAmpleRoomBytes = 1 << 30;
+constexpr uint64_t kSpaceCheckNs = 4'000'000'000;  // It is below the timeout of a request.
 
 Status NoWindowError() {
   return FailedPrecondition(
@@ -158,6 +160,14 @@ StatusOr<uint64_t> BacktrackDriver::Begin(ReadView& view) {
   // A backtrack whose target this host cannot read would stall after it has closed the clients.
   ASSIGN_OR_RETURN(const auto past, parts_.reader.history()->OpenPastView(*target));
   RETURN_IF_ERROR(ReadDeferredDrops(*past).status());
+  if (!std::exchange(request_->checked_space, true)) {
+    const Status fits = CheckSpace(*target, view.lsn());
+    if (absl::IsResourceExhausted(fits)) {
+      Reply(fits);
+      return 0;
+    }
+    RETURN_IF_ERROR(fits);
+  }
   if (!parts_.transactions.Close()) return kMinDriverPollUs;
 
   const BacktrackRecord marker{.id = request_->id,
@@ -171,6 +181,26 @@ StatusOr<uint64_t> BacktrackDriver::Begin(ReadView& view) {
   commit.MarkCatalogChanged();
   phase_ = Phase::kBeginning;
   return Submit(commit);
+}
+
+/// Unless there is ample room, computes the commits of the backtrack without submitting them.
+Status BacktrackDriver::CheckSpace(Lsn target, Lsn now) {
+  const uint64_t room = keeper_.room_bytes();
+  if (room == UINT64_MAX) return OkStatus();
+  ASSIGN_OR_RETURN(const uint64_t window_bytes, parts_.reader.history()->Bytes());
+  if (room > 2 * window_bytes + kAmpleRoomBytes) return OkStatus();
+  Rewinder trial(parts_.reader, parts_.rules, limits_, {.target = target});
+  const uint64_t deadline_ns = parts_.clock.MonotonicNanos() + kSpaceCheckNs;
+  uint64_t needed = 0;
+  while (!trial.finished() && parts_.clock.MonotonicNanos() < deadline_ns) {
+    ASSIGN_OR_RETURN(const SystemCommit commit, trial.NextCommit(now));
+    needed += 2 * commit.bytes();  // A cancellation writes the same keys again.
+  }
+  if (needed <= room) return OkStatus();
+  return ResourceExhausted(
+      "not enough disk space for the backtrack: it needs room for at least {} KiB of commits, but "
+      "the copies have room for {} KiB. Nothing was changed. Free some space or enlarge the disks",
+      needed >> 10, room >> 10);
 }
 
 StatusOr<uint64_t> BacktrackDriver::ServeCancel(ReadView& view,

@@ -58,6 +58,7 @@ class BacktrackDriver {
   /// backtrack with this id has begun before. Other results:
   /// - The errors of ResolveBacktrackTarget(), or FailedPrecondition if another backtrack is in
   ///   progress. Nothing has changed.
+  /// - ResourceExhausted if the disks lack room for it. Nothing has changed.
   /// - Unavailable. The backtrack may have begun, and the request can be repeated.
   void Start(std::string id, int64_t target_us, Done done);
   /// Requests the return to the state before the backtrack `id`. A later Step() calls `done` with
@@ -82,6 +83,7 @@ class BacktrackDriver {
     std::optional<int64_t> target_us;  // Absent in a request to cancel.
     Lsn durable;                       // The VDL at the time of the request.
     Done done;
+    bool checked_space = false;
   };
 
   void Accept(Request request);
@@ -91,6 +93,8 @@ class BacktrackDriver {
   StatusOr<uint64_t> ServeStart(ReadView& view, const std::optional<BacktrackRecord>& marker);
   StatusOr<uint64_t> ServeCancel(ReadView& view, std::optional<BacktrackRecord> marker);
   StatusOr<uint64_t> Begin(ReadView& view);
+  /// Returns ResourceExhausted if a backtrack to `target` and its cancellation would not fit.
+  Status CheckSpace(Lsn target, Lsn now);
   StatusOr<uint64_t> Rewind(Lsn now);
   StatusOr<uint64_t> Finish(ReadView& view, BacktrackRecord marker);
   StatusOr<uint64_t> KeepWindow(ReadView& view);

@@ -50,7 +50,7 @@ class BacktrackDriverTest : public testing::Test {
     transactions_.emplace(*volume_);
     driver_.emplace(
         BacktrackDriver::Dependencies{clock_, *volume_, *volume_, *transactions_, rules_},
-        WindowOptions{window_us, UINT64_MAX, [this] { return low_on_space_; }},
+        WindowOptions{window_us, UINT64_MAX, [this] { return room_bytes_; }},
         RewindLimits{.keys = 16});
   }
   /// Steps the driver until it has nothing to do for a while.
@@ -104,7 +104,7 @@ class BacktrackDriverTest : public testing::Test {
 
   AdvancedClock clock_;
   FixedRules rules_;
-  bool low_on_space_ = false;
+  uint64_t room_bytes_ = UINT64_MAX;
   std::unique_ptr<InProcessVolume> volume_ = InProcessVolume::Create().value();
   std::optional<DeferringWriter> transactions_;
   std::optional<BacktrackDriver> driver_;
@@ -179,11 +179,29 @@ TEST_F(BacktrackDriverTest, RefusedMarkerLetsTransactionsContinue) {
 
 TEST_F(BacktrackDriverTest, LowDiskShortensTheWindowUntilTheDropIsPurged) {
   DropTableInWindow();
-  low_on_space_ = true;
+  room_bytes_ = 1 << 20;
   clock_.ahead_us = 10'000'000;
   Settle();
   EXPECT_THAT(DeferredPrefixes(), IsEmpty());
   EXPECT_TRUE(WasWindowShortened(*View()).value());
+}
+
+TEST_F(BacktrackDriverTest, BacktrackThatDoesNotFitIsRefused) {
+  Promote(kHourUs);
+  Settle();
+  Put("row", std::string(10'000, 'x'));
+  const int64_t time_us = Instant();
+  Put("row", "short");
+  room_bytes_ = 15'000;
+  Status answer = Internal("no answer");
+  driver_->Start("first", time_us, [&](const Status& status) { answer = status; });
+  while (absl::IsInternal(answer)) driver_->Step();
+  EXPECT_TRUE(absl::IsResourceExhausted(answer)) << answer;
+  EXPECT_EQ(Get("row"), "short");
+  EXPECT_EQ(Put("other", "value"), CommitOutcome::kDurable);
+  room_bytes_ = 200 << 20;
+  EXPECT_EQ(Backtrack("second", time_us), OkStatus());
+  EXPECT_EQ(Get("row").size(), 10'000u);
 }
 
 TEST_F(BacktrackDriverTest, DropsAreImmediateWithoutAWindow) {

@@ -6,6 +6,7 @@
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "core/base/utc_time.h"
+#include "storage/backtrack/backtrack_record.h"
 #include "storage/backtrack/deferring_writer.h"
 
 namespace sixfold::storage {
@@ -18,6 +19,8 @@ constexpr size_t kMaxPurgesPerCommit = 1'000;
 /// A shortened window is meant to take this share of its limit, which leaves room for growth.
 constexpr double kShortenedShareOfLimit = 0.8;
 constexpr double kShareReleasedOnLowDisk = 0.75;
+constexpr uint64_t kLowRoomBytes = 128 << 20;
+constexpr int64_t kUndoProtectionUs = 3'600'000'000;
 
 StatusOr<std::optional<WindowFloor>> ReadStoredFloor(ReadView& view) {
   RowView row;
@@ -92,7 +95,7 @@ StatusOr<Lsn> WindowKeeper::AdvanceFloor(ReadView& view, const WindowFloor& stor
                                          SystemCommit& commit) {
   // This is above the stored floor if this host has lost history that the others may still have.
   ASSIGN_OR_RETURN(const CommitPoint earliest, history_->Earliest(view.lsn()));
-  ASSIGN_OR_RETURN(const std::optional<Cutoff> due, DueCutoff(earliest.time_us));
+  ASSIGN_OR_RETURN(const std::optional<Cutoff> due, DueCutoff(view, earliest.time_us));
   if (!due.has_value()) return stored.lsn;
   // Commits that this host has not applied yet may have any time after the newest indexed one.
   ASSIGN_OR_RETURN(const int64_t newest_us, NewestIndexedTime(view));
@@ -111,15 +114,31 @@ StatusOr<Lsn> WindowKeeper::AdvanceFloor(ReadView& view, const WindowFloor& stor
   return floor;
 }
 
-StatusOr<std::optional<WindowKeeper::Cutoff>> WindowKeeper::DueCutoff(int64_t earliest_us) {
+StatusOr<std::optional<WindowKeeper::Cutoff>> WindowKeeper::DueCutoff(ReadView& view,
+                                                                      int64_t earliest_us) {
   ASSIGN_OR_RETURN(const double share, ShareToRelease());
   const int64_t now_us = clock_.WallMicros();
   const int64_t expired_us = now_us - static_cast<int64_t>(options_.window_us);
-  const int64_t released_us =
-      earliest_us + static_cast<int64_t>(share * static_cast<double>(now_us - earliest_us));
-  if (share > 0) return Cutoff{std::max(released_us, expired_us), released_us > expired_us};
+  if (share > 0) {
+    ASSIGN_OR_RETURN(const int64_t limit_us, ShorteningLimit(view, earliest_us));
+    const auto span_us = static_cast<int64_t>(share * static_cast<double>(now_us - earliest_us));
+    const int64_t released_us = std::min(earliest_us + span_us, limit_us);
+    return Cutoff{std::max(released_us, expired_us), released_us > expired_us};
+  }
   if (expired_us < earliest_us + static_cast<int64_t>(step_us())) return std::nullopt;
   return Cutoff{expired_us, false};
+}
+
+StatusOr<int64_t> WindowKeeper::ShorteningLimit(ReadView& view, int64_t earliest_us) const {
+  int64_t limit_us = INT64_MAX;
+  if (room_bytes() < kLowRoomBytes) return limit_us;
+  ASSIGN_OR_RETURN(const BacktrackHistory backtracks, ReadBacktrackHistory(view));
+  const int64_t recent_us = clock_.WallMicros() - kUndoProtectionUs;
+  for (const BacktrackRecord& record : backtracks.records) {
+    if (!record.canceled && record.finished_us > recent_us && record.started_us > earliest_us)
+      limit_us = std::min(limit_us, record.started_us - 1);
+  }
+  return limit_us;
 }
 
 Status WindowKeeper::RecordShortening(ReadView& view, const Cutoff& cutoff, SystemCommit& commit) {
@@ -127,10 +146,10 @@ Status WindowKeeper::RecordShortening(ReadView& view, const Cutoff& cutoff, Syst
   if (was_shortened && !cutoff.shortens) commit.Delete(kWindowShortenedKey);
   if (was_shortened || !cutoff.shortens) return OkStatus();
   commit.Put(kWindowShortenedKey, {});
-  log::Warning("shortening the backtrack window to begin at {}, because {}",
-               FormatUtcTime(cutoff.time_us),
-               measured_bytes_ > options_.bytes_max ? "it exceeds backtrack_bytes_max"
-                                                    : "a disk is low on space");
+  log::Warning(
+      "shortening the backtrack window to begin at {}, because {}", FormatUtcTime(cutoff.time_us),
+      room_bytes() < kLowRoomBytes ? "too few copies have disk space; see `sixfoldctl disk list`"
+                                   : "it exceeds backtrack_bytes_max");
   return OkStatus();
 }
 
@@ -138,7 +157,7 @@ StatusOr<double> WindowKeeper::ShareToRelease() {
   const uint64_t now_ns = clock_.MonotonicNanos();
   if (now_ns < next_space_check_ns_) return 0.0;
   next_space_check_ns_ = now_ns + check_interval_us() * 1000 / 2;
-  if (options_.low_on_space && options_.low_on_space()) return kShareReleasedOnLowDisk;
+  if (room_bytes() < kLowRoomBytes) return kShareReleasedOnLowDisk;
   ASSIGN_OR_RETURN(const uint64_t bytes, history_->Bytes());
   const uint64_t previous = std::exchange(measured_bytes_, bytes);
   // Only checkpoints remove versions, so wait until the last shortening has had its full effect.

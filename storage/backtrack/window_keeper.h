@@ -4,7 +4,9 @@
 // - It advances the floor as time passes, in steps of a sixtieth of the window, and drops the
 //   expired part of the commit time index. It does so only if rows have changed above the floor,
 //   so an idle volume stays idle.
-// - It shortens the window when its row versions exceed their limit or a disk runs low.
+// - It shortens the window when its row versions exceed their limit, or when so many disks run low
+//   that the write quorum is at risk. For an hour after a backtrack, the limit does not remove the
+//   state that undoes it.
 // - It purges deferred drops (deferring_writer.h) by logging their prefixes as dropped.
 //
 // Invariant: a prefix is purged only if the floor has reached the LSN of its deferred drop, or if
@@ -27,8 +29,8 @@ namespace sixfold::storage {
 struct WindowOptions {
   uint64_t window_us = 0;           // The length of the window; 0 for none.
   uint64_t bytes_max = UINT64_MAX;  // The limit for VolumeHistory::Bytes().
-  /// Returns true while the disk of a copy has little free space. May be empty.
-  std::function<bool()> low_on_space;
+  /// Returns the bytes of further log for which the disks of a write quorum have room.
+  std::function<uint64_t()> room_bytes = [] { return UINT64_MAX; };
 };
 
 /// Returns true if the floor was last advanced for lack of space, and not by the passage of time.
@@ -44,6 +46,7 @@ class WindowKeeper {
   StatusOr<SystemCommit> NextCommit(ReadView& view);
 
   bool has_window() const { return history_ != nullptr && options_.window_us > 0; }
+  uint64_t room_bytes() const { return options_.room_bytes(); }
   /// Returns the time after which NextCommit() should be called again.
   uint64_t check_interval_us() const;
 
@@ -56,7 +59,9 @@ class WindowKeeper {
 
   /// Adds the advance of the floor to `commit` if one is due, and returns the resulting floor.
   StatusOr<Lsn> AdvanceFloor(ReadView& view, const WindowFloor& stored, SystemCommit& commit);
-  StatusOr<std::optional<Cutoff>> DueCutoff(int64_t earliest_us);
+  StatusOr<std::optional<Cutoff>> DueCutoff(ReadView& view, int64_t earliest_us);
+  /// Returns the latest time to which the floor may advance for lack of space.
+  StatusOr<int64_t> ShorteningLimit(ReadView& view, int64_t earliest_us) const;
   Status RecordShortening(ReadView& view, const Cutoff& cutoff, SystemCommit& commit);
   /// Returns the share of the window, from 0 to 1, that must be given up now for lack of space.
   StatusOr<double> ShareToRelease();

@@ -524,9 +524,9 @@ void QuorumWriter::SendDueVdl() {
 // ---- Timeouts ----
 
 void QuorumWriter::Tick() {
-  constexpr uint64_t kLowRoomBytes = 128 << 20;
-  low_on_space_.store(!space_.FitsEverywhere(kLowRoomBytes), std::memory_order_relaxed);
   if (fenced()) return;
+  room_bytes_.store(space_.QuorumRoom(tracker_->membership(), FollowingCopies()),
+                    std::memory_order_relaxed);
   inbox_.TakeInto(&waiting_);
   for (const auto& link : links_) {
     SendVdl(*link);

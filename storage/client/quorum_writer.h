@@ -84,8 +84,8 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   /// Returns the highest feature level that the log may use. Must be called on the writer's thread,
   /// after the volume has been opened.
   FeatureLevel feature_level() const { return features_.CommonLevel(tracker_->membership()); }
-  /// Returns true while a connected copy has room for less than 128 MiB of further log.
-  bool low_on_space() const { return low_on_space_.load(std::memory_order_relaxed); }
+  /// Returns the bytes of further log for which a write quorum has room, or UINT64_MAX if ample.
+  uint64_t room_bytes() const { return room_bytes_.load(std::memory_order_relaxed); }
 
  private:
   /// The thread, event loop and network of a writer that was created by Open().
@@ -194,7 +194,7 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   std::atomic<uint64_t> durable_{0};
   std::atomic<bool> fenced_{false};
   std::atomic<bool> writable_{false};
-  std::atomic<bool> low_on_space_{false};
+  std::atomic<uint64_t> room_bytes_{UINT64_MAX};
 
   Mutex mutex_;
   /// Commits that became durable after their outcome was reported as unknown.

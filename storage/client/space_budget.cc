@@ -44,4 +44,14 @@ std::optional<std::string> SpaceBudget::FindFullDisk(uint64_t bytes, const Membe
   return *directory;
 }
 
+uint64_t SpaceBudget::QuorumRoom(const Membership& membership,
+                                 const std::set<CopyId>& following) const {
+  uint64_t room = UINT64_MAX;
+  for (const auto& [copy, limit] : limits_) {
+    if (limit.room_bytes < room && FindFullDisk(limit.room_bytes + 1, membership, following))
+      room = limit.room_bytes;
+  }
+  return room;
+}
+
 }  // namespace sixfold::storage

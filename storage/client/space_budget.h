@@ -34,6 +34,8 @@ class SpaceBudget {
   /// are the connected copies that accept the writer's batches.
   std::optional<std::string> FindFullDisk(uint64_t bytes, const Membership& membership,
                                           std::set<CopyId> following) const;
+  /// Returns the most bytes for which FindFullDisk() finds nothing, or UINT64_MAX.
+  uint64_t QuorumRoom(const Membership& membership, const std::set<CopyId>& following) const;
 
  private:
   std::map<CopyId, SpaceReport::Copy> limits_;

@@ -35,6 +35,19 @@ TEST_F(SpaceBudgetTest, ACommitNeedsRoomOnAWriteQuorum) {
   EXPECT_EQ(FullDisk(100), "");
 }
 
+TEST_F(SpaceBudgetTest, TheRoomOfTheQuorumIgnoresCopiesThatItCanSpare) {
+  const Membership members =
+      Membership::Initial({CopyId(1), CopyId(2), CopyId(3), CopyId(4), CopyId(5), CopyId(6)});
+  std::set<CopyId> following = {CopyId(1), CopyId(2), CopyId(3), CopyId(4), CopyId(5), CopyId(6)};
+  Limit(1, 10);
+  Limit(2, 20);
+  EXPECT_EQ(budget_.QuorumRoom(members, following), UINT64_MAX);
+  Limit(3, 30);
+  EXPECT_EQ(budget_.QuorumRoom(members, following), 30u);
+  following.erase(CopyId(6));
+  EXPECT_EQ(budget_.QuorumRoom(members, following), 20u);
+}
+
 TEST_F(SpaceBudgetTest, AFullDiskIsBlamedOnlyIfMoreSpaceWouldHelp) {
   Limit(1, 0);
   EXPECT_EQ(FullDisk(1, {2, 3, 4}), "disk1");

@@ -25,9 +25,12 @@ int ShowBacktracks(const ClusterConfig& cluster, bool as_json) {
   fmt::print("{}\n\n", BacktrackText(*response));
   std::vector<std::vector<std::string>> rows{
       {"OPERATION", "STATE", "TARGET TIME", "CHANGES", "UNDO TIME"}};
+  const auto earliest_us = ParseUtcTime(json.at("backtrack").value("earliest_time", ""));
   for (const auto& entry : json.at("backtrack").at("history")) {
+    std::string undo = entry.value("undo_time", "");
+    if (!earliest_us.ok() || ParseUtcTime(undo).value_or(0) < *earliest_us) undo += " (expired)";
     rows.push_back({entry.value("id", ""), entry.value("state", ""), entry.value("to", ""),
-                    entry.at("keys").dump(), entry.value("undo_time", "")});
+                    entry.at("keys").dump(), undo});
   }
   if (rows.size() > 1) PrintTable(rows);
   return 0;

@@ -200,6 +200,21 @@ class Backtrack(IntegrationTest):
             eventually(lambda: "before the backtrack window" in shortened(), 45, "a shorter window")
             eventually(lambda: "SHORTENED" in cluster.ctl("status").stdout, what="the warning in the status")
 
+    def test_the_size_limit_keeps_the_state_that_undoes_a_backtrack(self):
+        with self.cluster(settings={**WINDOW, "backtrack_bytes_max": 1 << 20, "checkpoint_interval_ms": 200}) as cluster:
+            run_all(cluster, "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY, v BLOB)", "INSERT INTO shop.t VALUES (0, '')")
+            time = now(cluster)
+            run_all(cluster, "INSERT INTO shop.t VALUES " + ", ".join(f"({n}, RANDOM_BYTES(1000))" for n in range(1, 4000)))
+            cluster.ctl("backtrack", "--to", time, "--yes")
+
+            def shortened():
+                run_all(cluster, "UPDATE shop.t SET v = RANDOM_BYTES(10)")
+                return backtrack_status(cluster)["shortened"]
+            eventually(shortened, 45, "a shorter window")
+            self.assertNotIn("expired", cluster.ctl("backtrack").stdout)
+            cluster.ctl("backtrack", "--to", backtrack_status(cluster)["history"][0]["undo_time"], "--yes")
+            self.assertEqual(cluster.query("SELECT COUNT(*) FROM shop.t")[0][0], 4000)
+
     def stall_backtrack(self, cluster, time):
         """Starts a backtrack, and pauses two storage daemons during it. Returns the operation and their PIDs."""
         pids = cluster.pids()
