@@ -171,8 +171,11 @@ StatusOr<Json> RestoreJob(const JobContext& job) {
   if (copies.empty()) return Json::object();
   std::vector<std::string> directories;
   for (const NewCopy& copy : copies) {
-    for (const DataMount& mount : copy.base.mounts)
-      directories.push_back(std::filesystem::path(mount.directory).parent_path());
+    directories.push_back(std::filesystem::path(copy.directory).parent_path());
+    for (const DataMount& mount : copy.base.mounts) {
+      if (mount.label != kHomeMount)
+        directories.push_back(std::filesystem::path(mount.directory).parent_path());
+    }
   }
   const ProgressCallback progress = WatchingSpace(directories, RenewingHold(hold, job.progress));
 
