@@ -69,25 +69,28 @@ class NeededObjects {
   std::vector<std::pair<Lsn, Lsn>> log_ranges_;
 };
 
-/// Returns the full names of the objects among `objects` that nothing needs.
+/// Returns the full names of the objects among `objects` that nothing needs. Adds the size of those
+/// that `roots` need to `*root_bytes`.
 StatusOr<std::vector<cloud::ObjectInfo>> FindUnneeded(ObjectStore& store,
                                                       const TimelineId& timeline,
                                                       const std::vector<cloud::ObjectInfo>& objects,
-                                                      const std::vector<Snapshot>& roots) {
+                                                      const std::vector<Snapshot>& roots,
+                                                      uint64_t* root_bytes) {
   const TimelineIndex index = TimelineIndex::FromListing(store, timeline, objects);
   NeededObjects needed(index);
   ASSIGN_OR_RETURN(const auto head, LoadHead(store, timeline));
-  if (head) RETURN_IF_ERROR(needed.AddPeriod(*head));
   for (const Snapshot& root : roots) {
     if (root.point.timeline == timeline && !SIM_BROKEN(kSnapshotExpires))
       RETURN_IF_ERROR(needed.AddPoint(root.point));
   }
+  const auto is_needed = [&, prefix_bytes = timeline.prefix().size()](const auto& object) {
+    return needed.Contains(std::string_view(object.name).substr(prefix_bytes));
+  };
+  for (const cloud::ObjectInfo& object : objects)
+    *root_bytes += is_needed(object) ? object.bytes : 0;
+  if (head) RETURN_IF_ERROR(needed.AddPeriod(*head));
   std::vector<cloud::ObjectInfo> unneeded;
-  const size_t prefix_bytes = timeline.prefix().size();
-  for (const cloud::ObjectInfo& object : objects) {
-    if (!needed.Contains(std::string_view(object.name).substr(prefix_bytes)))
-      unneeded.push_back(object);
-  }
+  std::ranges::remove_copy_if(objects, std::back_inserter(unneeded), is_needed);
   return unneeded;
 }
 
@@ -125,7 +128,8 @@ StatusOr<CollectionResult> GarbageCollector::Collect(uint64_t grace_ms) {
   ASSIGN_OR_RETURN(const auto roots, LoadRoots(clock_.WallMicros()));
   std::map<std::string, uint64_t> still_unneeded;
   for (const auto& [timeline, listed] : timelines) {
-    ASSIGN_OR_RETURN(const auto unneeded, FindUnneeded(store_, timeline, listed, roots));
+    ASSIGN_OR_RETURN(const auto unneeded,
+                     FindUnneeded(store_, timeline, listed, roots, &result.snapshot_bytes));
     for (const cloud::ObjectInfo& object : unneeded) {
       // The grace period starts after the head was read, and ends before the roots were listed.
       const auto found = unneeded_since_ms_.find(object.name);

@@ -34,11 +34,36 @@ void ContinuousBackup::Tick() {
   if (head != nullptr) TickExport(*head);
   if (head != nullptr && head->restorable()) TickDamageCheck(*head);
   TickRetention();
-  if (exporter_ != nullptr ? exporter_->covers_all_keys() : !pass_.result.wants_export)
-    store_.ReleaseReservation();
-  store_.KeepHeadroom(exporter_ == nullptr || !exporter_->covers_all_keys());
+  store_.set_reserves_for_export(!ExportWaitsForLog() || exporter_->measures_only());
   if (flushed_ != nullptr && uploader_.confirmed_ns() > flush_ns_)
     std::exchange(flushed_, nullptr)();
+}
+
+bool ContinuousBackup::ExportWaitsForLog() const {
+  return exporter_ != nullptr && exporter_->covers_all_keys() && !exporter_->result();
+}
+
+/// A new timeline starts at the last checkpoint, so it needs space only for one export.
+bool ContinuousBackup::MustStartOver(const RetentionResult& result) {
+  if (exporter_ == nullptr) return false;
+  const bool stuck = store_.limit_bytes() == options_.limit_bytes && !result.shortened &&
+                     !result.frees_space && store_.used_bytes() >= pass_.used_bytes;
+  if (exporter_->measures_only() &&
+      (!stuck || exporter_->idle_ms() >= options_.retention_interval_ms)) {
+    exporter_.reset();
+    return false;
+  }
+  if (!stuck) return false;
+  if (absl::IsResourceExhausted(exporter_->error())) exporter_->MeasureOnly();
+  if (!ExportWaitsForLog() || !(exporter_->measures_only() || store_.exhausted())) return false;
+  const uint64_t bytes = result.pinned_bytes + exporter_->stored_bytes();
+  if (IsLowOnSpace(bytes, options_.limit_bytes)) return false;
+  // The data may have grown by as much as the log has since the exported checkpoint.
+  const Lsn exported = exporter_->lowest_lsn();
+  const uint64_t growth = std::max(uploader_.volume_end(), exported) - exported;
+  if (!IsLowOnSpace(bytes + growth, options_.limit_bytes)) return true;
+  exporter_.reset();
+  return false;
 }
 
 bool ContinuousBackup::IsExportDue(const Head& head) const {
@@ -103,6 +128,7 @@ void ContinuousBackup::TickRetention() {
     retention_ = std::make_unique<Retention>(with_.clock, options_, store_, source_.volume());
   pass_.running = true;
   damage_.suspected = false;
+  pass_.used_bytes = store_.used_bytes();
   jobs_.Run(
       [retention = retention_.get(), head, now_us = with_.clock.WallMicros()] {
         return retention->Run(head ? &*head : nullptr, now_us);
@@ -121,6 +147,11 @@ void ContinuousBackup::TickRetention() {
 
 void ContinuousBackup::OnRetention(const std::optional<Head>& head, RetentionResult result) {
   pass_.written_bytes = store_.written_bytes();
+  if (head && MustStartOver(result)) {
+    uploader_.Discard(head->timeline,
+                      ResourceExhausted("{} has no space for the log", store_.url()));
+    result.shortened = true;
+  }
   if (result.shortened) {
     if (pass_.shortened_us == 0) {
       log::Warning(
@@ -136,10 +167,8 @@ void ContinuousBackup::OnRetention(const std::optional<Head>& head, RetentionRes
     damage_.timeline = head->timeline;
     damage_.error = Corrupt("{}; a new full backup is being taken", MessageOf(result.damage));
   }
-  if (result.wants_export && exporter_ == nullptr) {
-    if (!pass_.result.wants_export) store_.ReserveForExport();
-    if (options_.request_checkpoint != nullptr) options_.request_checkpoint();
-  }
+  if (result.wants_export && exporter_ == nullptr && options_.request_checkpoint != nullptr)
+    options_.request_checkpoint();
   pass_.result = std::move(result);
 }
 

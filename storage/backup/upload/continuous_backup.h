@@ -56,6 +56,10 @@ class ContinuousBackup {
 
  private:
   void Tick();
+  bool ExportWaitsForLog() const;
+  /// Returns true if the export cannot finish within the space limit, but a new timeline could.
+  /// To find that out, it may make the export only measure its size.
+  bool MustStartOver(const RetentionResult& result);
   bool IsExportDue(const Head& head) const;
   void TickExport(const Head& head);
   void TickDamageCheck(const Head& head);
@@ -79,6 +83,7 @@ class ContinuousBackup {
     std::optional<uint64_t> finished_ms;
     /// The current timeline and its last manifest when the pass began.
     std::pair<TimelineId, ManifestName> examined;
+    uint64_t used_bytes = 0;     // SpaceLimitedStore::used_bytes() before the pass.
     uint64_t written_bytes = 0;  // SpaceLimitedStore::written_bytes() after the pass.
     int64_t shortened_us = 0;    // The last time at which a pass gave up restorable times.
     RetentionResult result;

@@ -127,7 +127,22 @@ void LogUploader::OnResumed(Resumed resumed) {
   StartRound();
 }
 
+void LogUploader::DeleteHead() {
+  const auto remove = [&store = store_, &clock = clock_, &options = options_,
+                       head = next_head_]() -> Status {
+    RETURN_IF_ERROR(CheckOwnership(store, clock, options, head));
+    return store.Delete(head.timeline.head_name());
+  };
+  jobs_.Run(remove, [this](Status removed) {
+    if (absl::IsAborted(removed)) return StandBy(removed);
+    if (!removed.ok()) return Fail(removed);
+    discards_ = false;
+    StartRound();
+  });
+}
+
 void LogUploader::StartRound() {
+  if (discards_) return DeleteHead();
   if (!abandon_reason_.ok()) EndTimeline(std::exchange(abandon_reason_, OkStatus()));
   fruitless_fetches_ = 0;
   survey_ns_ = clock_.MonotonicNanos();
@@ -182,6 +197,7 @@ void LogUploader::EndTimeline(const Status& reason) {
 }
 
 void LogUploader::ForgetTimeline() {
+  discards_ = false;
   buffer_.reset();
   pending_.reset();
   stored_head_.reset();
@@ -329,6 +345,12 @@ void LogUploader::ExpireBefore(const TimelineId& timeline, int64_t time_us) {
   if (!buffer_ || timeline != next_head_.timeline || time_us <= next_head_.earliest_us) return;
   next_head_.earliest_us = time_us;
   UploadSoon();
+}
+
+void LogUploader::Discard(const TimelineId& timeline, const Status& reason) {
+  if (!buffer_ || timeline != next_head_.timeline) return;
+  abandon_reason_ = reason;
+  discards_ = true;
 }
 
 void LogUploader::Abandon(const TimelineId& timeline, const Status& reason) {

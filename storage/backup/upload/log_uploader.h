@@ -62,13 +62,15 @@ class LogUploader {
   const Status& error() const { return error_; }
   /// Returns the highest LSN that a checkpoint had reached at the last survey.
   Lsn checkpoint_lsn() const { return checkpoint_lsn_; }
+  /// Returns the end of the volume's log at the last survey.
+  Lsn volume_end() const { return survey_.barrier; }
   /// Returns the time at which the previous timeline broke off, or 0.
   int64_t gap_us() const { return next_head_.gap_us; }
 
   /// Starts the next round without waiting for the upload interval.
   void UploadSoon() { next_round_ms_ = 0; }
 
-  // The next three functions have no effect if `timeline` is no longer the current one.
+  // The next four functions have no effect if `timeline` is no longer the current one.
 
   /// Records a stored manifest in the next head.
   void AddManifest(const TimelineId& timeline, const ManifestName& manifest);
@@ -76,6 +78,8 @@ class LogUploader {
   void ExpireBefore(const TimelineId& timeline, int64_t time_us);
   /// Ends the timeline, because one of its objects is missing or damaged.
   void Abandon(const TimelineId& timeline, const Status& reason);
+  /// Ends the timeline and deletes its head, so that its space is freed for the next one.
+  void Discard(const TimelineId& timeline, const Status& reason);
 
  private:
   struct Resumed;
@@ -95,6 +99,7 @@ class LogUploader {
   void Resume();
   void OnResumed(Resumed resumed);
   void StartRound();
+  void DeleteHead();
   void OnSurvey(Survey survey);
   Status StartTimeline();
   void EndTimeline(const Status& reason);
@@ -134,6 +139,7 @@ class LogUploader {
   int fruitless_fetches_ = 0;                  // In this round.
   std::optional<uint64_t> stuck_since_ms_;     // Set while no copy has the next batch.
   Status abandon_reason_;                      // Not OK if the next round must end the timeline.
+  bool discards_ = false;                      // True if it must also delete the head.
   std::optional<LogBuffer> buffer_;            // Absent between two timelines.
   std::shared_ptr<const PendingLog> pending_;  // Taken from the buffer, but not stored yet.
   Head next_head_;

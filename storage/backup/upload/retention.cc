@@ -36,8 +36,11 @@ StatusOr<RetentionResult> Retention::Run(const Head* current, int64_t now_us) {
       result.low_on_space ? options_.low_space_interval_ms : options_.retention_interval_ms;
   ASSIGN_OR_RETURN(const CollectionResult collected, collector_.Collect(grace_ms));
   result.volume_bytes = collected.stored_bytes;
+  result.frees_space = collected.pending_bytes > 0;
   if (result.low_on_space) RETURN_IF_ERROR(MeasureLocation());
-  if (current == nullptr || !current->restorable()) return result;
+  const uint64_t releasable_bytes = collected.stored_bytes - collected.snapshot_bytes;
+  result.pinned_bytes = store_.used_bytes() - std::min(store_.used_bytes(), releasable_bytes);
+  if (current == nullptr || current->last_manifest.empty()) return result;
 
   result.earliest_us = std::min(cutoff_us, current->latest_us);
   ASSIGN_OR_RETURN(TimelineIndex index, TimelineIndex::Load(store_, current->timeline));
@@ -54,9 +57,11 @@ StatusOr<RetentionResult> Retention::Run(const Head* current, int64_t now_us) {
   if (low_on_space) RETURN_IF_ERROR(ReleaseSpace(*current, index, &result));
   // The next export is at most about as large as the last one and the log after it.
   const uint64_t log_bytes = LogBytesAfter(index, current->last_manifest.lsn);
+  const bool outgrows =
+      low_on_space || IsSpaceWatched(StoredBytesOf(index, manifest) + log_bytes, limit_bytes);
   result.wants_export =
-      !result.shortened && log_bytes > limit_bytes / kReplacedLogDivisor &&
-      (low_on_space || IsSpaceWatched(StoredBytesOf(index, manifest) + log_bytes, limit_bytes));
+      !result.shortened &&
+      (store_.refuses_log() || (outgrows && log_bytes > limit_bytes / kReplacedLogDivisor));
   return result;
 }
 
@@ -89,7 +94,7 @@ Status Retention::ExpireTimelines(const Head* current, int64_t cutoff_us, Retent
 Status Retention::ReleaseSpace(const Head& current, const TimelineIndex& index,
                                RetentionResult* result) {
   std::vector<Head>& earlier = result->earlier_timelines;
-  if (!earlier.empty()) {
+  if (!earlier.empty() && current.restorable()) {
     RETURN_IF_ERROR(store_.Delete(earlier.front().timeline.head_name()));
     earlier.erase(earlier.begin());
     result->shortened = true;

@@ -2,8 +2,8 @@
 //
 // Normally the backup reaches back for the retention period. When the location is nearly full, each
 // pass gives up a little more: first the timelines before a gap, then the oldest export with its
-// log. It asks for a new export while there is still room for one beside the last. The last export
-// is never deleted.
+// log. It asks for a new export while there is still room for one beside the last. It never deletes
+// the last export.
 //
 // Run() blocks. One thread at a time.
 #pragma once
@@ -23,15 +23,17 @@ struct RetentionResult {
   std::set<TimelineId> lost_timelines;  // Those of them that have no manifest left.
   uint64_t volume_bytes = 0;            // The stored size of the volume's objects.
   uint64_t export_bytes = 0;            // The uncompressed size of the last export.
+  uint64_t pinned_bytes = 0;  // The size of the location without the volume's continuous backup.
   bool low_on_space = false;
-  bool shortened = false;  // True if this pass has given up times within the retention period.
+  bool shortened = false;    // True if this pass has given up times within the retention period.
+  bool frees_space = false;  // True if it has left objects for a later pass to delete.
   bool wants_export = false;
   Status damage;  // DataLoss if the latest state of the current timeline cannot be restored.
 };
 
 /// Returns true if a location of this size should start to give up old backups.
 inline bool IsLowOnSpace(uint64_t used_bytes, uint64_t limit_bytes) {
-  return used_bytes > limit_bytes / 10 * 7;
+  return used_bytes > limit_bytes / 10 * 6;
 }
 
 /// Returns true if a location of this size could soon be unable to hold a second export.

@@ -49,7 +49,7 @@ RowExporter::RowExporter(const Dependencies& dependencies, const Head& head, boo
 void RowExporter::Tick(const Head& head) {
   const uint64_t now_ms = with_.clock.MonotonicMillis();
   if (busy_ || result_ || now_ms < next_step_ms_) return;
-  if (covers_all_keys() && head.last_log.to < manifest_.HighestLsn()) return;
+  if (covers_all_keys() && (measures_only_ || head.last_log.to < manifest_.HighestLsn())) return;
   busy_ = true;
   step_started_ms_ = now_ms;
   if (covers_all_keys()) return StoreManifest(head);
@@ -119,6 +119,7 @@ void RowExporter::OnHashed(size_t daemon, const Compare& range, const CompareRep
       old.hash == chunk.hash) {
     chunk.bytes = old.bytes;
     chunk.object = old.object;
+    stored_bytes_ += old.bytes;
     return AddChunk(std::move(chunk));
   }
   const Compare rows{
@@ -134,20 +135,28 @@ void RowExporter::StoreChunk(ExportManifest::Chunk chunk, std::string rows) {
   chunk.object = {std::max(with_.clock.WallMicros(), start_.last_manifest.time_us),
                   with_.random.Next64()};
   const auto store = [&store = with_.store, name = timeline().prefix() + chunk.object.ToString(),
-                      hash = chunk.hash,
-                      rows = std::make_shared<std::string>(std::move(rows))]() -> Status {
+                      hash = chunk.hash, measures_only = measures_only_,
+                      rows = std::make_shared<std::string>(std::move(rows))]() -> StatusOr<size_t> {
     const StatusOr<uint64_t> actual = HashOfChunk(*rows);
     if (!actual.ok() || *actual != hash)
       return Unavailable("the rows from a storage daemon do not match their hash");
-    return store.Put(name, SealObject(name, *rows));
+    const std::string object = SealObject(name, *rows);
+    if (!measures_only) RETURN_IF_ERROR(store.Put(name, object));
+    return object.size();
   };
-  jobs_.Run(store, [this, chunk](Status stored) { stored.ok() ? AddChunk(chunk) : Fail(stored); });
+  jobs_.Run(store, [this, chunk](StatusOr<size_t> bytes) {
+    if (!bytes.ok()) return Fail(bytes.status());
+    stored_bytes_ += *bytes;
+    AddChunk(chunk);
+  });
 }
 
 void RowExporter::AddChunk(ExportManifest::Chunk chunk) {
   manifest_.chunks.push_back(std::move(chunk));
   failures_ = 0;
-  error_ = OkStatus();
+  if (!measures_only_) error_ = OkStatus();
+  if (measures_only_ && covers_all_keys())
+    log::Warning("an export of {} MiB does not fit in {}", stored_bytes_ >> 20, with_.store.url());
   busy_ = false;
   const uint64_t now_ms = with_.clock.MonotonicMillis();
   if (throttled_) next_step_ms_ = now_ms + (now_ms - step_started_ms_);

@@ -52,6 +52,16 @@ class RowExporter {
     return !manifest_.chunks.empty() && manifest_.chunks.back().end.empty();
   }
 
+  /// Stops storing chunks, but goes on to determine stored_bytes(). The export never finishes.
+  void MeasureOnly() { measures_only_ = true; }
+  bool measures_only() const { return measures_only_; }
+  /// Returns an upper bound of the space that the chunks so far take in a store of their own.
+  uint64_t stored_bytes() const { return stored_bytes_; }
+  /// Returns the LSN of the oldest chunk. There must be one.
+  Lsn lowest_lsn() const { return manifest_.LowestLsn(); }
+  /// Returns the time since the last step began.
+  uint64_t idle_ms() const { return with_.clock.MonotonicMillis() - step_started_ms_; }
+
  private:
   void LoadPrevious();
   /// Returns the range to export next. It follows the previous export's boundaries.
@@ -74,6 +84,8 @@ class RowExporter {
   bool busy_ = false;
   uint64_t step_started_ms_ = 0;
   uint64_t next_step_ms_ = 0;
+  bool measures_only_ = false;
+  uint64_t stored_bytes_ = 0;
   size_t failures_ = 0;  // Consecutive failures. Each one moves on to another daemon.
   Status error_;
   std::optional<ManifestName> result_;

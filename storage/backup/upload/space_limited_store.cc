@@ -9,7 +9,7 @@ namespace sixfold::storage::backup {
 
 namespace {
 
-constexpr uint64_t kHeadroomDivisor = 16;
+constexpr uint64_t kExportReserveDivisor = 4;
 
 bool IsLogObjectName(std::string_view name) {
   if (!name.starts_with(kVolumesPrefix)) return false;
@@ -26,21 +26,16 @@ uint64_t SpaceLimitedStore::limit_bytes() const {
   return std::min(options_.limit_bytes, used_bytes() + options_.available_bytes());
 }
 
-void SpaceLimitedStore::ReserveForExport() {
-  if (options_.limit_bytes == 0) return;
-  const uint64_t limit = limit_bytes();
-  // The rest is for the log that the export needs in order to be restorable.
-  reserved_bytes_ = (limit - std::min(limit, used_bytes())) / 4 * 3;
-}
-
 Status SpaceLimitedStore::Put(const std::string& name, std::string_view bytes) {
   if (name.starts_with(kHeadsPrefix)) return store_.Put(name, bytes);
   const bool is_log = IsLogObjectName(name);
   const uint64_t limit = limit_bytes();
-  const uint64_t reserved =
-      std::max(reserved_bytes_.load(), keeps_headroom_ ? limit / kHeadroomDivisor : 0);
-  const bool refused = used_bytes() + bytes.size() + (is_log ? reserved : 0) > limit;
-  if (is_log) refuses_log_ = refused;
+  const uint64_t reserved = is_log && reserves_ ? limit / kExportReserveDivisor : 0;
+  const bool refused = used_bytes() + bytes.size() > limit - reserved;
+  if (is_log) {
+    refuses_log_ = refused;
+    exhausted_ = refused && reserved == 0 && limit == options_.limit_bytes;
+  }
   if (refused) {
     return ResourceExhausted(
         "{} has reached its limit of {} MiB. Delete snapshots, free disk space, raise "

@@ -37,22 +37,20 @@ class SpaceLimitedStore final : public ObjectStore {
   uint64_t limit_bytes() const;
   /// Returns true if the last log object was refused for lack of space.
   bool refuses_log() const { return refuses_log_; }
-  /// Keeps log objects out of most of the remaining space until ReleaseReservation(). Otherwise a
-  /// fast writer could fill the location before the export that makes the log obsolete is stored.
-  void ReserveForExport();
-  void ReleaseReservation() { reserved_bytes_ = 0; }
-  /// While `keep` is true, the log cannot take the last sixteenth of the limit. A burst of log
-  /// could otherwise fill the location before space is reserved for the export that replaces it.
-  void KeepHeadroom(bool keep) { keeps_headroom_ = keep; }
+  /// Returns true if it was refused even without the reserve, although the disk has space.
+  bool exhausted() const { return exhausted_; }
+  /// Sets whether the last quarter of the space is closed to log objects. The reserve keeps a fast
+  /// writer from filling the location before the export that makes its log obsolete is stored.
+  void set_reserves_for_export(bool reserves) { reserves_ = reserves; }
 
  private:
   ObjectStore& store_;
   const BackupOptions& options_;
   std::atomic<uint64_t> written_bytes_ = 0;
   std::atomic<uint64_t> offset_bytes_ = 0;  // Modulo 2^64.
-  std::atomic<uint64_t> reserved_bytes_ = 0;
+  std::atomic<bool> reserves_ = true;
+  std::atomic<bool> exhausted_ = false;
   std::atomic<bool> refuses_log_ = false;
-  std::atomic<bool> keeps_headroom_ = false;
 };
 
 }  // namespace sixfold::storage::backup

@@ -211,6 +211,20 @@ class BackupFaults(IntegrationTest):
             wait_for_backup(cluster, caught_up, "the backup to catch up", timeout_s=120)
             self.assertLessEqual(max(sizes), limit_bytes)
 
+    def test_the_backup_starts_over_only_if_the_data_fits_the_disk_share(self):
+        with small_disk("100m") as disk, self.backup_cluster({"url": f"{disk}/backup", "max_disk_percent": 10}) as cluster:
+            self.prepare(cluster)
+            for _ in range(3):
+                cluster.query("TRUNCATE filler.t")
+                write_filler(cluster, 4)
+                earliest_us = wait_until_backed_up(cluster, timeout_s=90)["earliest_restorable_us"]
+            cluster.query("INSERT INTO filler.t SELECT NULL, AES_ENCRYPT(bytes, n) FROM filler.t, "
+                          "(SELECT 1 n UNION SELECT 2 UNION SELECT 3) copies")
+            log = cluster.directory / "var/log/backup.log"
+            eventually(lambda: "export of 16 MiB does not fit" in log.read_text(), 60, "the export to be measured")
+            self.assertEqual(backup_status(cluster)["state"], "failing")
+            self.assertGreaterEqual(backup_status(cluster)["earliest_restorable_us"], earliest_us)
+
     def test_a_failed_verification_makes_the_backup_start_over(self):
         with self.backup_cluster({"enabled": False}) as cluster:
             self.prepare_with_chunks(cluster)
