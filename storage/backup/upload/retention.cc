@@ -84,6 +84,7 @@ Status Retention::ExpireTimelines(const Head* current, int64_t cutoff_us, Retent
       RETURN_IF_ERROR(store_.Delete(head.timeline.head_name()));
     } else {
       result->earlier_timelines.push_back(head);
+      if (options_.damage_check_interval_ms == 0) continue;
       ASSIGN_OR_RETURN(const bool lost, HasLostAllManifests(store_, head));
       if (lost) result->lost_timelines.insert(head.timeline);
     }
