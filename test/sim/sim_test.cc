@@ -34,8 +34,8 @@ TEST(Simulator, DifferentSeedsGiveDifferentHistories) {
   EXPECT_NE(RunSeed(1).hash, RunSeed(2).hash);
 }
 
-Outcome RunCase(const Case& each) {
-  Harness harness(1, false, each.adjust);
+Outcome RunCase(const Case& each, uint64_t seed) {
+  Harness harness(seed, false, each.adjust);
   return harness.RunHistory([&] { each.script(harness); });
 }
 
@@ -57,12 +57,23 @@ bool HasScriptedCase(Canary detected_canary) {
   return std::ranges::find(AllCases(), detected_canary, &Case::detected_canary) != AllCases().end();
 }
 
+/// A case sets up a race, and the seed decides it. The least reliable case detects its canary with
+/// about a third of the seeds. Every seed that is tried must pass without the canary.
+bool CaseDetectsItsCanary(const Case& each) {
+  constexpr uint64_t kCaseSeeds = 20;
+  for (uint64_t seed = 1; seed <= kCaseSeeds; ++seed) {
+    EXPECT_EQ(RunCase(each, seed).failure, "") << each.name << " with seed " << seed;
+    if (IsDetected(each.detected_canary, [&] { return !RunCase(each, seed).failure.empty(); }))
+      return true;
+  }
+  return false;
+}
+
 TEST(Simulator, SlowCasesDetectTheirCanaries) {
   for (const Case& each : AllCases()) {
     if (each.detected_canary == Canary::kNone) continue;
-    EXPECT_EQ(RunCase(each).failure, "") << each.name;
-    EXPECT_TRUE(IsDetected(each.detected_canary, [&] { return !RunCase(each).failure.empty(); }))
-        << each.name << " without " << NameOf(each.detected_canary);
+    EXPECT_TRUE(CaseDetectsItsCanary(each))
+        << each.name << " does not detect " << NameOf(each.detected_canary);
   }
 }
 
