@@ -22,6 +22,7 @@ namespace {
 constexpr uint64_t kStatusIntervalUs = 500'000;
 constexpr uint64_t kFinalUploadUs = 5'000'000;
 constexpr uint64_t kDamageCheckIntervalMs = 3'000;
+constexpr uint64_t kClockSettleMs = 3'600'000;
 /// A backup that shares its disk leaves this part of it free for the database.
 constexpr uint64_t kFreeDiskDivisor = 20;
 constexpr uint64_t kMaxFreeDiskBytes = uint64_t{8} << 30;
@@ -77,6 +78,7 @@ BackupOptions BackupOptionsOf(const ClusterConfig& cluster) {
   options.retention_us *= static_cast<int64_t>(cluster.backup.retention_days);
   options.request_checkpoint = [&cluster] { RequestCheckpoint(cluster); };
   options.damage_check_interval_ms = kDamageCheckIntervalMs;
+  options.clock_settle_ms = kClockSettleMs;
   // On several hosts, the previous process may have run elsewhere.
   if (!cluster.is_multi_host())
     options.previous_uploader = NumberOf(ReadBackupStatusFile(cluster), "uploader");

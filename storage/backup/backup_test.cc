@@ -382,6 +382,28 @@ TEST_F(BackupTest, NoSnapshotIsCreatedOfAPointThatHasExpired) {
   EXPECT_TRUE(absl::IsNotFound(LoadSnapshot(store_, "expired").status()));
 }
 
+TEST_F(BackupTest, RetentionFollowsAStepOfTheClockOnlyIfItLasts) {
+  StoreTwoExports();
+  const BackupOptions options{
+      .cluster_id = "demo", .retention_us = 1'000'000, .clock_settle_ms = 50};
+  SpaceLimitedStore limited(store_, options);
+  SteppedClock clock;
+  Retention retention(clock, options, limited, head_.timeline.volume);
+  const auto expires_after_30_ms = [&](int64_t step_us) {
+    clock.monotonic_ms += 30;
+    clock.wall_us += 30'000 + step_us;
+    return retention.Run(&head_, clock.wall_us)->earliest_us > head_.earliest_us;
+  };
+  constexpr int64_t kStepUs = 9'000'000;
+  for (int i = 0; i < 4; ++i) {
+    EXPECT_FALSE(expires_after_30_ms(kStepUs));
+    EXPECT_FALSE(expires_after_30_ms(-kStepUs));
+  }
+  EXPECT_FALSE(expires_after_30_ms(kStepUs));
+  for (int i = 0; i < 3; ++i) expires_after_30_ms(0);
+  EXPECT_TRUE(expires_after_30_ms(0));
+}
+
 TEST_F(BackupTest, RetentionGivesUpTheOldestExportWhenSpaceIsLow) {
   StoreTwoExports();
   BackupOptions options{.cluster_id = "demo", .retention_us = 1'000};

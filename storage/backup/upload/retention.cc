@@ -28,7 +28,7 @@ uint64_t StoredBytesOf(const TimelineIndex& index, const ExportManifest& manifes
 
 StatusOr<RetentionResult> Retention::Run(const Head* current, int64_t now_us) {
   RetentionResult result;
-  const int64_t cutoff_us = now_us - options_.retention_us;
+  const int64_t cutoff_us = expiry_clock_.TimeAt(now_us) - options_.retention_us;
   RETURN_IF_ERROR(ExpireTimelines(current, cutoff_us, &result));
   RETURN_IF_ERROR(MeasureLocation());
   result.low_on_space = IsLowOnSpace(store_.used_bytes(), store_.limit_bytes());

@@ -13,6 +13,7 @@
 
 #include "storage/backup/catalog/garbage_collector.h"
 #include "storage/backup/upload/backup_options.h"
+#include "storage/backup/upload/settled_clock.h"
 #include "storage/backup/upload/space_limited_store.h"
 
 namespace sixfold::storage::backup {
@@ -49,7 +50,8 @@ class Retention {
       : options_(options),
         store_(store),
         path_(VolumePath(options.cluster_id, volume)),
-        collector_(store, clock, path_) {}
+        collector_(store, clock, path_),
+        expiry_clock_(clock, options.clock_settle_ms) {}
 
   /// Runs one pass. `current` is the stored head of the timeline that is being written, or null.
   StatusOr<RetentionResult> Run(const Head* current, int64_t now_us);
@@ -64,6 +66,7 @@ class Retention {
   SpaceLimitedStore& store_;
   const std::string path_;
   GarbageCollector collector_;
+  SettledClock expiry_clock_;
 };
 
 }  // namespace sixfold::storage::backup
