@@ -55,6 +55,12 @@ def remove_cluster_files(cluster_id, directory):
         shutil.rmtree(directory, ignore_errors=True)
 
 
+def complete_log_lines(text):
+    """Returns the lines of a log without those that a full disk cut off, which end at the next timestamp."""
+    pieces = re.split(r"(?<=\n)|(?=\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3} (?:debug|info|warning|error) \[)", text)
+    return [piece[:-1] for piece in pieces if piece.endswith("\n")]
+
+
 def alive(pid):
     """Returns true if any thread of the process is running.
 
@@ -84,6 +90,7 @@ class Cluster:
         self.id = "t" + self.directory.name.rsplit("-", 1)[1]
         self.slow = 4 if any(word in self.build.name for word in ("asan", "tsan")) else 1  # Scales timeouts.
         self.daemon, self.daemons, self.allowed = None, 0, []
+        self.log_disk_fills_up = False  # If it does, check_logs() skips the lines that could not be written completely.
         self.environment = {}  # Additional environment variables for sixfoldd.
         self.launcher = []  # A command prefix for starting sixfoldd.
         self.programs = self.build / "bin"
@@ -284,7 +291,8 @@ class Cluster:
         """Raises Failure if a log contains an error, failed assertion or sanitizer report that was not permitted."""
         found = []
         for log in self.logs():
-            for line in log.read_text(errors="replace").split("\n"):
+            text = log.read_text(errors="replace")
+            for line in (complete_log_lines(text) if self.log_disk_fills_up else text.split("\n")):
                 is_error = " error [" in line or "CHECK failed" in line or "AddressSanitizer" in line or \
                     "runtime error:" in line or "LeakSanitizer" in line
                 if is_error and not any(pattern.search(line) for pattern in self.allowed):

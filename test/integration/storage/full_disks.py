@@ -65,6 +65,7 @@ class FullDisks(IntegrationTest):
         cluster = self.cluster(settings=SETTINGS, change=on_one_disk)
         disk = cluster.directory / "var"
         self.mount_small_disk(cluster, disk, 220)
+        cluster.log_disk_fills_up = True
         with cluster:
             self.create_tables(cluster)
             cluster.query("INSERT INTO d.kept (b) VALUES ('kept')")
