@@ -8,15 +8,11 @@
 #include <cerrno>
 
 #include "core/base/check.h"
+#include "storage/copy/group/history_lookup.h"
 #include "storage/lmdb/lmdb_val.h"
 
 namespace sixfold::storage {
 namespace {
-
-/// Returns true if two history keys have the same checkpoint LSN and stored key.
-bool SameHistoryKey(std::string_view stored, std::string_view wanted) {
-  return stored.size() == wanted.size() && WithoutVersion(stored) == WithoutVersion(wanted);
-}
 
 bool IsOpenDirectory(const std::string& path, const UniqueFd& open) {
   struct stat named, opened;
@@ -237,75 +233,7 @@ StatusOr<bool> BaseView::FromHistory(GroupView& group, std::string_view user_key
     }
     group.history_renewal = renewals_;
   }
-  while (checkpoint != Lsn(0)) {
-    Lsn older;
-    ASSIGN_OR_RETURN(bool found,
-                     IsLongKey(user_key)
-                         ? HistoryBucketStep(group, user_key, checkpoint, &older, version)
-                         : HistoryStep(group, user_key, checkpoint, &older, version));
-    if (found) return !version->tombstone;
-    if (older >= checkpoint)
-      return Corrupt("history of row {} is corrupt: it does not lead to an older checkpoint",
-                     ToHex(user_key));
-    checkpoint = older;
-  }
-  return false;
-}
-
-StatusOr<bool> BaseView::HistoryStep(GroupView& group, std::string_view user_key, Lsn checkpoint,
-                                     Lsn* older, StoredVersion* version) {
-  KeyBuffer wanted;
-  wanted.Append64(checkpoint.value());
-  wanted.AppendStored(user_key);
-  wanted.AppendVersion(snapshot_);
-  MDB_val key = ValOf(wanted.view()), value;
-  int code = GuardedCursorGet(group.history, &key, &value, MDB_SET_RANGE);
-  if (code == MDB_SUCCESS && SameHistoryKey(ViewOf(key), wanted.view())) {
-    ASSIGN_OR_RETURN(*version, DecodeRowValue(user_key, ViewOf(value)));
-    return true;
-  }
-  // All versions from this checkpoint are newer than the snapshot. The oldest of them names the
-  // next checkpoint to search.
-  if (code == MDB_SUCCESS || code == MDB_NOTFOUND) {
-    code = GuardedCursorGet(group.history, &key, &value, code == MDB_SUCCESS ? MDB_PREV : MDB_LAST);
-  }
-  if (code == MDB_NOTFOUND ||
-      (code == MDB_SUCCESS && !SameHistoryKey(ViewOf(key), wanted.view()))) {
-    return Corrupt("history of row {} from the checkpoint at LSN {} is missing", ToHex(user_key),
-                   checkpoint);
-  }
-  if (code != MDB_SUCCESS) return LmdbStatus(code, "read history");
-  ASSIGN_OR_RETURN(StoredVersion oldest, DecodeRowValue(user_key, ViewOf(value)));
-  *older = oldest.previous;
-  return false;
-}
-
-StatusOr<bool> BaseView::HistoryBucketStep(GroupView& group, std::string_view user_key,
-                                           Lsn checkpoint, Lsn* older, StoredVersion* version) {
-  KeyBuffer wanted;
-  wanted.Append64(checkpoint.value());
-  wanted.AppendStored(user_key);
-  wanted.AppendVersion(kMaxLsn);
-  MDB_val key = ValOf(wanted.view()), value;
-  int code = GuardedCursorGet(group.history, &key, &value, MDB_SET_KEY);
-  if (code == MDB_NOTFOUND) {
-    return Corrupt("history of row {} from the checkpoint at LSN {} is missing", ToHex(user_key),
-                   checkpoint);
-  }
-  if (code != MDB_SUCCESS) return LmdbStatus(code, "read history");
-  if (!ParseBucket(ViewOf(value), &bucket_)) return Corrupt("history bucket is corrupt");
-  bool any = false;
-  for (const BucketEntry& entry : bucket_) {  // The versions of a suffix are ordered newest first.
-    if (entry.suffix != SuffixOf(user_key)) continue;
-    ASSIGN_OR_RETURN(*version, DecodeRowValue(user_key, entry.payload));
-    if (version->lsn <= snapshot_) return true;
-    *older = version->previous;
-    any = true;
-  }
-  if (!any)
-    return Corrupt("history of row {} from the checkpoint at LSN {} is missing", ToHex(user_key),
-                   checkpoint);
-  return false;
+  return FindInHistory(group.history, user_key, checkpoint, snapshot_, version);
 }
 
 BaseCursor::~BaseCursor() {

@@ -144,12 +144,6 @@ class BaseView {
                          StoredVersion* version);
   StatusOr<bool> FromHistory(GroupView& group, std::string_view user_key, Lsn checkpoint,
                              StoredVersion* version);
-  /// Searches the history that one checkpoint wrote. Returns true if it has a version at or below
-  /// the snapshot. Otherwise sets `*older` to the LSN of the next checkpoint to search.
-  StatusOr<bool> HistoryStep(GroupView& group, std::string_view user_key, Lsn checkpoint,
-                             Lsn* older, StoredVersion* version);
-  StatusOr<bool> HistoryBucketStep(GroupView& group, std::string_view user_key, Lsn checkpoint,
-                                   Lsn* older, StoredVersion* version);
 
   std::shared_ptr<BaseReader> reader_;
   const SnapshotRegistry& snapshots_;
@@ -160,7 +154,6 @@ class BaseView {
   std::vector<size_t> active_;  // The indexes of the groups whose transactions have not ended.
   /// The groups of earlier layouts. They stay readable until the next renewal.
   std::vector<std::unique_ptr<GroupView>> retired_;
-  std::vector<BucketEntry> bucket_;
   Lsn snapshot_;
   Lsn covered_from_;
   bool reads_window_ = false;

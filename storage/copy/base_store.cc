@@ -279,9 +279,9 @@ Lsn BaseStore::AppliedLsnOf(std::string_view key) const {
   return groups_->AppliedLsnOf(map_.IndexOf(key));
 }
 
-StatusOr<bool> BaseStore::GetNewest(std::string_view key, std::string* value) const {
+StatusOr<bool> BaseStore::GetInWindow(std::string_view key, Lsn lsn, std::string* value) const {
   ASSIGN_OR_RETURN(const auto group, OpenGroup(map_.IndexOf(key)));
-  return group->GetNewest(key, value);
+  return group->GetInWindow(key, lsn, value);
 }
 
 StatusOr<uint64_t> BaseStore::RangeHash(Lsn at) const {

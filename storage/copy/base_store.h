@@ -4,8 +4,8 @@
 // the base store in bulk. Groups are opened on demand (group_table.h).
 //
 // Threads: the storage daemon of the AZ writes it from one thread at a time, which is a background
-// thread because a checkpoint syncs to disk. The LSN accessors and GetNewest() may be called from
-// any thread. "Home thread" means the thread of the daemon's event loop.
+// thread because a checkpoint syncs to disk. The LSN accessors and the Get functions may be called
+// from any thread. "Home thread" means the thread of the daemon's event loop.
 //
 // Durability: a checkpoint is durable when it returns. It writes only the groups that have changed,
 // and then advances the applied LSN in the manifest. A checkpoint that was interrupted before that
@@ -154,7 +154,11 @@ class BaseStore {
   Status SwitchGroups(const std::vector<GroupId>& ids, const GroupBuilder& build);
 
   /// Stores the newest value of `key` in `*value`. Returns false if there is no such row.
-  StatusOr<bool> GetNewest(std::string_view key, std::string* value) const;
+  StatusOr<bool> GetNewest(std::string_view key, std::string* value) const {
+    return GetInWindow(key, kMaxLsn, value);
+  }
+  /// Reads an older value of `key`, as BaseGroup::GetInWindow() describes.
+  StatusOr<bool> GetInWindow(std::string_view key, Lsn lsn, std::string* value) const;
   /// Returns an XXH3 hash of all live rows, which does not depend on the group boundaries. Returns
   /// FailedPrecondition unless every group is current up to exactly `at`.
   StatusOr<uint64_t> RangeHash(Lsn at) const;

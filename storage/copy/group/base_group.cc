@@ -15,6 +15,7 @@
 #include "storage/copy/group/free_pages.h"
 #include "storage/copy/group/group_check.h"
 #include "storage/copy/group/group_checkpoint.h"
+#include "storage/copy/group/history_lookup.h"
 #include "storage/copy/group/logged_window_floor.h"
 #include "storage/lmdb/lmdb_tree.h"
 #include "storage/lmdb/lmdb_val.h"
@@ -221,7 +222,7 @@ StatusOr<std::unique_ptr<GroupCheckpoint>> BaseGroup::BeginCheckpoint(
   return checkpoint;
 }
 
-StatusOr<bool> BaseGroup::GetNewest(std::string_view user_key, std::string* value) {
+StatusOr<bool> BaseGroup::GetInWindow(std::string_view user_key, Lsn lsn, std::string* value) {
   ASSIGN_OR_RETURN(const auto read, BeginRead());
   KeyBuffer stored;
   stored.SetStored(user_key);
@@ -240,9 +241,27 @@ StatusOr<bool> BaseGroup::GetNewest(std::string_view user_key, std::string* valu
     bytes = at->payload;
   }
   ASSIGN_OR_RETURN(StoredVersion version, DecodeRowValue(user_key, bytes));
+  if (version.lsn > lsn) {
+    ASSIGN_OR_RETURN(const bool existed, RewindInWindow(read->get(), user_key, lsn, &version));
+    if (!existed) return false;
+  }
   if (version.tombstone) return false;
   value->assign(version.value);
   return true;
+}
+
+StatusOr<bool> BaseGroup::RewindInWindow(MDB_txn* txn, std::string_view user_key, Lsn lsn,
+                                         StoredVersion* version) const {
+  ASSIGN_OR_RETURN(const GroupState state, ReadGroupState(txn, tables_));
+  ASSIGN_OR_RETURN(const Lsn window_floor, ReadWindowFloor(txn, tables_, state));
+  lsn = std::max(lsn, window_floor);
+  if (version->lsn <= lsn || IsLocalKey(user_key)) return true;
+  MDB_cursor* history = nullptr;
+  if (const int code = GuardedCursorOpen(txn, tables_.history, &history))
+    return LmdbStatus(code, "open history");
+  auto existed = FindInHistory(history, user_key, version->previous, lsn, version);
+  mdb_cursor_close(history);
+  return existed;
 }
 
 Lsn RemovableFrom(const DroppedPrefix& dropped) {

@@ -52,6 +52,7 @@
 #include "core/base/status.h"
 #include "core/base/uuid.h"
 #include "storage/copy/checkpoint/checkpoint_batch.h"
+#include "storage/copy/format/row_value.h"
 #include "storage/copy/group/group_env.h"
 #include "storage/copy/group/history_check.h"
 
@@ -205,9 +206,10 @@ class BaseGroup {
   StatusOr<std::unique_ptr<GroupCheckpoint>> BeginCheckpoint(Lsn to,
                                                              const CheckpointFloors& floors);
 
-  /// Stores the newest value of a key in `*value`. Returns false if the row does not exist or was
-  /// deleted. Any thread.
-  StatusOr<bool> GetNewest(std::string_view user_key, std::string* value);
+  /// Stores the value of a key at `lsn`, or at the start of the backtrack window if that is later,
+  /// in `*value`. Without a window, this is the newest value. Returns false if the row did not
+  /// exist then, and may return false if it has been deleted since. Any thread.
+  StatusOr<bool> GetInWindow(std::string_view user_key, Lsn lsn, std::string* value);
   /// Returns the XXH3 hash of the key, LSN and value of each live row in order, seeded with
   /// `before`. Rows under dropped prefixes are skipped.
   StatusOr<uint64_t> Hash(uint64_t before);
@@ -242,6 +244,9 @@ class BaseGroup {
       : env_(std::move(env), options) {}
 
   Status RemoveRows(MDB_txn* txn, std::string_view begin, std::string_view end) const;
+  /// Replaces `*version`, the newest version of a row, by the one that GetInWindow() returns.
+  StatusOr<bool> RewindInWindow(MDB_txn* txn, std::string_view user_key, Lsn lsn,
+                                StoredVersion* version) const;
   Status StoreState(MDB_txn* txn, const GroupState& state);
   StatusOr<size_t> UnusedBytes();
   Status Commit(LmdbWriteTxn txn, const GroupState& state);

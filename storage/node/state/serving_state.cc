@@ -44,7 +44,7 @@ Status ServingState::Start() {
   if (const auto warning = shared_memory_->SizeWarning()) log::Warning("{}", *warning);
   recent->progress().page().checkpoints_unfinished.store(unfinished);
   recent->set_base_lookup([this](std::string_view key, std::string* value) {
-    return ReadNewestFromBaseStore(key, value);
+    return ReadCounterFromBaseStore(key, value);
   });
   feeder_ = std::make_unique<RecentFeeder>(std::move(recent));
   CheckpointOptions checkpoint = options_.checkpoint;
@@ -102,7 +102,7 @@ bool ServingState::VerifySharedMemory() {
 /// Reads the current value of a counter that the recent layer must add to. Until that succeeds,
 /// nothing newer can be applied. A scrub would never find the corruption, because the peers are
 /// ahead by then. A corrupt base store is therefore rebuilt at once.
-StatusOr<bool> ServingState::ReadNewestFromBaseStore(std::string_view key, std::string* value) {
+StatusOr<bool> ServingState::ReadCounterFromBaseStore(std::string_view key, std::string* value) {
   if (served_ == nullptr || served_->base == nullptr)
     return Unavailable("no copy in this AZ has a usable base store");
   const RecentLayer& recent = feeder_->recent();
@@ -117,7 +117,8 @@ StatusOr<bool> ServingState::ReadNewestFromBaseStore(std::string_view key, std::
   for (const auto& slot : copies_.slots()) {
     if (!fits(*source) && fits(*slot)) source = slot.get();
   }
-  auto found = source->base->GetNewest(key, value);
+  // If both base stores are ahead, the backtrack window has the value that past reads expect.
+  auto found = source->base->GetInWindow(key, recent.applied(), value);
   if (found.status().code() != StatusCode::kDataLoss) return found;
   for (const auto& slot : copies_.slots()) {
     if (slot.get() == source || !fits(*slot)) continue;

@@ -117,7 +117,7 @@ class ServingState {
 
  private:
   std::unique_ptr<BackgroundWorker> MakeWorker() const;
-  StatusOr<bool> ReadNewestFromBaseStore(std::string_view key, std::string* value);
+  StatusOr<bool> ReadCounterFromBaseStore(std::string_view key, std::string* value);
   /// Raises the floor of a base store that may lack row versions for this AZ's snapshots. Returns
   /// true once it is safe to read.
   bool PrepareForSnapshots(CopySlot& slot);
