@@ -1,8 +1,8 @@
 # The entry point for building and testing Sixfold. `make help` lists the targets. CMake and Ninja do the actual build.
 .DEFAULT_GOAL := help
 .PHONY: help deps deps-test deps-drivers deps-clang build programs build-single run check test test-full test-slow test-browser \
-  test-sim test-asan test-tsan test-fuzz model sim soak fuzz fuzz-short fuzz-sql sanitize lint tidy format bench bench-insights \
-  bench-recovery bench-storage deb test-deb test-systemd rpm test-rpm reproducible clean
+  test-sim test-asan test-tsan test-fuzz model sim soak fuzz fuzz-short fuzz-sql fuzz-differential sanitize lint tidy format bench \
+  bench-insights bench-recovery bench-storage deb test-deb test-systemd rpm test-rpm reproducible clean
 
 JOBS ?= $(shell nproc)
 CONFIG ?= conf/sixfold.yaml
@@ -118,6 +118,10 @@ fuzz-sql: deps-clang ## Run random statements against a cluster under ASan and U
 	@$(CONFIGURE_ASAN)
 	@ninja -C $(ASAN) -j$(JOBS) programs
 	@$(PYTHON) test/fuzz/random_statements.py --build $(ASAN) --seconds $(or $(SECONDS),60) --seed $(or $(SEED),1)
+
+fuzz-differential: deps-test programs ## Compare random scripts with MySQL: SECONDS=n (default: 60) or STATEMENTS=n, SEED=n (default: 1)
+	@$(PYTHON) test/integration/differential/run_stateful_fuzzer.py --build $(RELEASE) --jobs $(JOBS) --first-seed $(or $(SEED),1) \
+	  $(if $(SECONDS),--seconds $(SECONDS)) $(if $(STATEMENTS),--statements $(STATEMENTS)) --output $(RELEASE)/fuzz-differential
 
 lint: deps-test ## Check formatting, include direction and the project's style rules
 	@$(PYTHON) test/tools/lint.py

@@ -1,0 +1,143 @@
+"""Runs steps on Sixfold and on MySQL, and classifies the differences between their results."""
+import collections
+import dataclasses
+import time
+
+import pymysql
+from pymysql.constants import CR
+
+from .client import Client, Result, split_row
+from .steps import Step, render, render_prepared
+from .tolerated import find_tolerance
+
+RESTART_TIMEOUT_S = 60
+
+
+@dataclasses.dataclass(frozen=True)
+class Servers:
+    """The addresses of both servers, which are on 127.0.0.1 and have the same account."""
+    sixfold_port: int
+    mysql_port: int
+    user: str = "admin"
+    password: str = "secret"
+
+
+@dataclasses.dataclass(frozen=True)
+class Difference:
+    category: str  # "rows", "contents", "error", "affected rows" or "insert id"
+    step: Step
+    sixfold: Result
+    mysql: Result
+    check: str = ""  # For "contents", the query whose results differ.
+
+    @property
+    def connection_lost(self):
+        return self.sixfold.error == CR.CR_SERVER_LOST
+
+    @property
+    def both_failed(self):
+        return self.sixfold.error and self.mysql.error and not self.connection_lost
+
+    @property
+    def symptom(self):
+        """Returns a description that stays the same while the script is shrunk."""
+        errors = f" (Sixfold {self.sixfold.error}, MySQL {self.mysql.error})" if self.sixfold.error != self.mysql.error else ""
+        return f"{self.category}{errors} in {self.step.kind}"
+
+
+@dataclasses.dataclass
+class Outcome:
+    result: Result  # MySQL's result for the statement.
+    contents: list  # MySQL's results for the checks.
+    difference: Difference = None
+    diverged: bool = False  # Whether the servers may now be in different states.
+
+
+def classify(step, sixfold, mysql):
+    """Returns the category of the difference between two results, or None."""
+    if step.kind == "CHECK TABLE" and not sixfold.error and not mysql.error:
+        messages = [split_row(row)[2:] for row in sixfold.rows]
+        is_intact = all(kind.lower() != b"error" and (kind != b"status" or text == b"OK") for kind, text in messages)
+        return None if is_intact else "rows"
+    if sixfold.error != mysql.error:
+        return "error"
+    if sixfold.rows != mysql.rows and (step.ordered or sorted(sixfold.rows) != sorted(mysql.rows)):
+        return "rows"
+    if sixfold.affected_rows != mysql.affected_rows:
+        return "affected rows"
+    return "insert id" if sixfold.insert_id != mysql.insert_id else None
+
+
+def connect(port, servers):
+    """Returns a client. It waits for the server, which may be restarting after a crash."""
+    deadline = time.monotonic() + RESTART_TIMEOUT_S
+    while True:
+        try:
+            return Client(port, servers.user, servers.password)
+        except pymysql.OperationalError:
+            if time.monotonic() > deadline:
+                raise
+            time.sleep(0.2)
+
+
+class Comparison:
+    """A context manager with a session on each server, in a new database of the given name."""
+
+    def __init__(self, servers, database):
+        self.database = database
+        self.clients = [connect(port, servers) for port in (servers.sixfold_port, servers.mysql_port)]
+        self.tolerated = collections.Counter()
+
+    def __enter__(self):
+        for results in self.query(f"DROP DATABASE IF EXISTS {self.database}; CREATE DATABASE {self.database}; USE {self.database}"):
+            if results[-1].error:
+                raise RuntimeError(f"cannot create the database {self.database}: {results[-1]}")
+        return self
+
+    def __exit__(self, *_):
+        self.query(f"ROLLBACK; DROP DATABASE {self.database}")
+        for client in self.clients:
+            client.close()
+
+    def query(self, sql, file=""):
+        for client in self.clients:
+            client.send_query(sql, file)
+        return [client.receive() for client in self.clients]
+
+    def execute(self, step):
+        """Returns Sixfold's result and MySQL's result."""
+        if not step.binary:
+            return [results[0] for results in self.query(render(step.sql), render(step.file))]
+        sql, literals = render_prepared(step.sql)
+        for client in self.clients:
+            client.send_prepared(sql, literals)
+        return [client.receive()[0] for client in self.clients]
+
+    def run(self, step, with_checks=True):
+        """Runs a step on both servers. A difference in the error takes precedence over one in the contents, and that over the others."""
+        sixfold, mysql = self.execute(step)
+        if mysql.error == CR.CR_SERVER_LOST:
+            raise RuntimeError(f"lost the connection to MySQL in: {render(step.sql)}")
+        difference = self.find_difference(step, sixfold, mysql)
+        if difference and difference.category == "error" and not difference.both_failed:
+            return Outcome(mysql, [], difference, diverged=difference.connection_lost or not step.sql.startswith("SELECT"))
+        contents, content_difference = self.compare_contents(step) if with_checks and step.checks else ([], None)
+        return Outcome(mysql, contents, content_difference or difference, diverged=bool(content_difference))
+
+    def find_difference(self, step, sixfold, mysql):
+        category = classify(step, sixfold, mysql)
+        if not category:
+            return None
+        difference = Difference(category, step, sixfold, mysql)
+        if tolerance := find_tolerance(difference):
+            self.tolerated[tolerance.name] += 1
+            return None
+        return difference
+
+    def compare_contents(self, step):
+        """Runs the checks of a step in one round trip. Returns MySQL's results and the first difference."""
+        ours, theirs = self.query(render(";".join(query for _, query in step.checks)))
+        for (_, query), sixfold, mysql in zip(step.checks, ours, theirs):
+            if sixfold.error != mysql.error or sorted(sixfold.rows) != sorted(mysql.rows):
+                return theirs, Difference("contents", step, sixfold, mysql, query)
+        return theirs, None

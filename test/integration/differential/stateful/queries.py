@@ -1,0 +1,66 @@
+"""Generates SELECT statements over tables, views and derived tables.
+
+No query returns one of several strings that are equal under their collation, or a sum of floating-point numbers,
+because those results depend on the order in which rows are read.
+"""
+from .column_types import EXACT_NUMBERS
+from .expressions import measure, scope_of
+from .steps import Step, comma_list, removable
+
+
+class Queries:
+    def __init__(self, schema, expressions):
+        self.schema, self.form, self.expressions = schema, schema.form, expressions
+
+    def select(self, table):
+        return self.form.weighted({self.ordered_select: 3, self.joined_select: 3, self.aggregation: 3})(table)
+
+    def source(self, table, alias):
+        """Returns a table reference that reads the table, and its scope."""
+        views = [view for view in self.schema.views if view.table == table.name]
+        if views and self.form.chance(0.5):
+            view = self.form.choice(views)
+            return f"{view.name} {alias}", scope_of([column for column in table.columns if column.name in view.column_names], f"{alias}.")
+        name = table.name
+        if self.form.chance(0.15):
+            name = f"(SELECT * FROM {name} WHERE {self.expressions.condition(scope_of(table.columns))})"
+        return f"{name} {alias}", scope_of(table.columns, f"{alias}.")
+
+    def select_list(self, scope):
+        return comma_list(removable(self.expressions.function_of(*entry, scope) if self.form.chance(0.3) else entry[0])
+                          for entry in self.form.some_of(scope, 3))
+
+    def where(self, scope, probability):
+        return self.form.clause(probability, f" WHERE {self.expressions.condition(scope, self.schema.random_table())}")
+
+    def ordered_select(self, table):
+        scope = scope_of(table.columns, "a.")
+        reference, column = self.form.choice(scope)
+        first_key = self.form.clause(0.6 * (column.family != "json"), f"{reference}{self.form.one_of('', ' DESC')}, ")
+        limit = self.form.clause(0.5, f" LIMIT {self.form.randint(0, 2)}, {self.form.randint(1, 5)}")
+        sql = f"SELECT {self.select_list(scope)} FROM {table.name} a{self.where(scope, 0.8)} ORDER BY {first_key}{table.total_order('a.')}{limit}"
+        return Step("SELECT", sql, ordered=True)
+
+    def joined_select(self, table):
+        tables, scope = self.source(table, "a")
+        for alias in "bc"[:self.form.one_of(1, 1, 2)]:
+            reference, added = self.source(self.schema.random_table(), alias)
+            on = " = ".join(self.expressions.comparable_pair(scope, added)) + self.form.clause(0.2, f" AND {self.expressions.predicate(added)}")
+            tables += removable(f" {self.form.one_of('', 'LEFT ', 'LEFT ', 'RIGHT ')}JOIN {reference} ON {on}")
+            scope = scope + added
+        return Step("joined SELECT", f"SELECT {self.select_list(scope)} FROM {tables}{self.where(scope, 0.4)}")
+
+    def aggregate(self, reference, column):
+        functions = ["COUNT({})", "COUNT(DISTINCT {})"]
+        if column.family in EXACT_NUMBERS:
+            functions += ["SUM({})", "AVG({})", "SUM(DISTINCT {})"]
+        if column.family not in ("text", "json"):
+            functions += ["MIN({})", "MAX({})"]
+        return self.form.choice(functions).format(reference) + self.form.clause(0.2, self.form.one_of(" + 0", " * 100"))
+
+    def aggregation(self, table):
+        reference, scope = self.source(table, "a")
+        aggregates = comma_list(removable(self.aggregate(*entry)) for entry in self.form.some_of(scope, 3))
+        key = self.form.choice(scope)
+        grouping = self.form.clause(0.5, f" GROUP BY {measure(*key) if key[1].family == 'json' else key[0]}")
+        return Step("aggregation", f"SELECT {aggregates} FROM {reference}{self.where(scope, 0.4)}{grouping}")
