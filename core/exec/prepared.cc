@@ -5,13 +5,18 @@
 #include "core/exec/as_of_times.h"
 #include "core/exec/explain_json.h"
 #include "core/exec/index_dives.h"
+#include "core/exec/parameter_conversion.h"
 #include "core/exec/plan.h"
 #include "core/exec/statement.h"
 #include "core/exec/subquery_run.h"
+#include "core/plan/expression/nodes.h"
+#include "core/plan/optimizer_switch.h"
+#include "core/plan/query/block.h"
 #include "core/plan/session_context.h"
 #include "core/sql/ast/ast.h"
 #include "core/txn/catalog/catalog_view.h"
 #include "core/txn/transaction.h"
+#include "core/types/compare.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
@@ -37,6 +42,33 @@ bool ChangesRows(const sql::Statement& tree) {
   using Kind = sql::Statement::Kind;
   return tree.kind == Kind::kInsert || tree.kind == Kind::kUpdate || tree.kind == Kind::kDelete ||
          tree.kind == Kind::kLoadData;
+}
+
+/// Throws ER_WRONG_VALUE (1525) if the plan compares a date with a constant string that is not a
+/// date. In a strict data change, the error is ER_TRUNCATED_WRONG_VALUE (1292).
+void RequireValidDates(const PlanMemory& memory, bool strict, Execution& execution) {
+  for (const PlanMemory::DateLiteral& literal : memory.date_literals) {
+    EvalContext context = execution.Context(execution.arena());
+    const types::Value text = literal.text->Eval(context);
+    if (text.is_null()) continue;
+    const types::TypeId id = literal.date->type().id;
+    const types::Value zero =
+        id == types::TypeId::kDate ? types::Value::Date(0) : types::Value::Datetime(0);
+    types::ConversionContext quiet = execution.Conversion(execution.arena());
+    quiet.diagnostics = nullptr;
+    try {
+      types::CompareAs(types::CompareKind::kDatetime, text, literal.text->type(), zero,
+                       literal.date->type(), nullptr, quiet, /*strict_dates=*/true);
+    } catch (const SqlError& error) {
+      const auto* column = dynamic_cast<const plan::ColumnExpr*>(literal.date);
+      const bool is_column = column != nullptr && column->table() != nullptr;
+      if (!strict || !is_column || error.code() != ErrorCode::kWrongValue) throw;
+      throw SqlError(ErrorCode::kTruncatedWrongValue, "22007",
+                     FormatError(ErrorCode::kTruncatedWrongValueForField,
+                                 id == types::TypeId::kDate ? "date" : "datetime", text.bytes(),
+                                 column->table()->columns[column->ordinal()].info.name, 1));
+    }
+  }
 }
 
 /// Stands in for the plan of a statement with AS OF TIMESTAMP until the statement is executed.
@@ -70,7 +102,9 @@ class PreparedPlan final : public PreparedStatement {
     plans_made_ = 1;
     parameter_count_ = plan_->memory.parameter_count;
     columns_ = plan_->columns;
+    contexts_ = plan_->memory.parameter_contexts;
     types_known_ = parameter_count_ <= types.size();
+    derives_types_ = types.empty() && parameter_count_ > 0;
   }
 
   uint32_t parameter_count() const override { return parameter_count_; }
@@ -90,12 +124,15 @@ class PreparedPlan final : public PreparedStatement {
     if (reads_past_) return ExecuteAsOf(session, parameters, sink);
     AcquireDefinitionLocks(session);
     const bool outdated = !IsCurrent(session);
-    if (outdated || !types_known_ || plan_->memory.volatile_plan || !TypesMatch(parameters)) {
-      Replan(session, parameters);
-      if (outdated) ++outdated_plans_;
-      AcquireDefinitionLocks(session);
-    }
-    return RunPlan(session, parameters, sink);
+    if (outdated && derives_types_) DeriveContexts(session, parameters);
+    if (contexts_.empty()) return PlanAndRun(session, parameters, outdated, sink);
+    Arena arena;
+    return PlanAndRun(session, Converted(session, parameters, &arena), outdated, sink);
+  }
+
+  bool IsRowCount(uint32_t ordinal) const {
+    const auto found = contexts_.find(ordinal);
+    return found != contexts_.end() && found->second == plan::ParameterContext::kRowCount;
   }
 
   void RequirePrivileges(SessionContext& session) const override {
@@ -158,6 +195,35 @@ class PreparedPlan final : public PreparedStatement {
  private:
   PreparedPlan(const PreparedPlan&) = default;
 
+  bool IsStrict(const SessionContext& session) const {
+    return plan_->strict && (session.sql_mode() & types::kSqlModeStrict) != 0;
+  }
+
+  /// Derives the contexts of the parameters from the current definitions.
+  void DeriveContexts(SessionContext& session, std::span<const Parameter> parameters) {
+    AsOfTimes times(session, text_, parameters);
+    contexts_ = NewPlan(session, {}, {}, &times)->memory.parameter_contexts;
+  }
+
+  std::vector<Parameter> Converted(SessionContext& session, std::span<const Parameter> parameters,
+                                   Arena* arena) const {
+    const types::StrictScope scope(&session.diagnostics(), IsStrict(session));
+    return ConvertParameters(parameters, contexts_, &session.diagnostics(), arena);
+  }
+
+  /// Runs the statement, and first rebuilds the plan unless it can be reused.
+  StatementResult PlanAndRun(SessionContext& session, std::span<const Parameter> parameters,
+                             bool outdated, ResultSink& sink) {
+    const PlanMemory& memory = plan_->memory;
+    if (outdated || !types_known_ || memory.volatile_plan || !memory.optimized ||
+        !TypesMatch(parameters) || !plan::IsOptimizerEnabled(session)) {
+      Replan(session, parameters);
+      if (outdated) ++outdated_plans_;
+      AcquireDefinitionLocks(session);
+    }
+    return RunPlan(session, parameters, sink);
+  }
+
   StatementResult RunPlan(SessionContext& session, std::span<const Parameter> parameters,
                           ResultSink& sink) const {
     RequirePrivileges(session);
@@ -167,8 +233,9 @@ class PreparedPlan final : public PreparedStatement {
     if (ChangesRows(tree_)) session.transaction().MarkReadsForChanges();
     Execution execution(session, Subqueries(), parameters, plan_->memory.constant_count,
                         plan_->memory.state_count);
-    const bool strict = plan_->strict && (session.sql_mode() & types::kSqlModeStrict) != 0;
+    const bool strict = IsStrict(session);
     const types::StrictScope scope(&session.diagnostics(), strict);
+    RequireValidDates(plan_->memory, strict, execution);
     return plan_->Run(execution, sink);
   }
 
@@ -200,6 +267,7 @@ class PreparedPlan final : public PreparedStatement {
     for (const PlanMemory::UsedTable& used : plan->memory.used_tables)
       plan->tables.push_back(
           {used.schema, used.name, used.alias, used.writes, used.is_view, used.is_past});
+    plan->memory.optimized = plan::IsOptimizerEnabled(session);  // EXPLAIN has no binder.
     plan->bytes = growth.bytes();
     return plan;
   }
@@ -261,6 +329,8 @@ class PreparedPlan final : public PreparedStatement {
   uint32_t outdated_plans_ = 0;
   std::vector<ResultColumn> columns_;
   std::vector<types::DataType> types_;
+  plan::ParameterContexts contexts_;
+  bool derives_types_ = false;  // True if the statement was prepared without parameter types.
   uint32_t parameter_count_ = 0;
   bool types_known_ = false;
   TableId ignored_temporary_table_;
@@ -292,6 +362,10 @@ std::unique_ptr<Plan> MakePlan(SessionContext& session, const sql::Statement& tr
     default:
       throw MakeError(ErrorCode::kNotSupportedYet, "this statement");
   }
+}
+
+bool IsRowCountParameter(const PreparedStatement& statement, uint32_t ordinal) {
+  return static_cast<const PreparedPlan&>(statement).IsRowCount(ordinal);
 }
 
 std::unique_ptr<PreparedStatement> Prepare(SessionContext& session, const sql::Statement& tree,

@@ -3,6 +3,7 @@
 
 #include "core/exec/functions/registry.h"
 #include "core/exec/operators/cursor.h"
+#include "core/exec/operators/limit.h"
 #include "core/exec/operators/scan/key_ranges.h"
 #include "core/exec/plan.h"
 #include "core/exec/select_file.h"
@@ -21,6 +22,13 @@
 namespace sixfold::exec {
 
 namespace {
+
+/// Sets the value of FOUND_ROWS() after `query` has returned `rows` rows.
+void SetFoundRows(const BoundQuery& query, uint64_t rows, Execution& execution) {
+  execution.session().set_found_rows(execution.found_rows_known
+                                         ? execution.found_rows
+                                         : rows + RowsSkippedByOffset(*query.root, execution));
+}
 
 class SelectPlan final : public Plan {
  public:
@@ -104,8 +112,7 @@ class SelectPlan final : public Plan {
       execution.session().CheckInterrupted();
     }
     sink.EndRows();
-    execution.session().set_found_rows(execution.found_rows_known ? execution.found_rows
-                                                                  : result.affected_rows);
+    SetFoundRows(*query_, result.affected_rows, execution);
     return result;
   }
 
@@ -124,6 +131,7 @@ class SelectIntoPlan final : public Plan {
     RowBatch* batch = cursor->Next();
     SessionContext& session = execution.session();
     if (batch == nullptr) {
+      SetFoundRows(*query_, 0, execution);
       session.diagnostics().Warn(ErrorCode::kSpFetchNoData);
       return result;
     }
@@ -139,6 +147,7 @@ class SelectIntoPlan final : public Plan {
                               query_->columns[i].type);
     }
     if (more || cursor->Next() != nullptr) throw MakeError(ErrorCode::kTooManyRows);
+    SetFoundRows(*query_, 1, execution);
     result.affected_rows = 1;
     return result;
   }

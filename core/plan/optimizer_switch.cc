@@ -7,6 +7,10 @@
 
 namespace sixfold::plan {
 
+bool IsOptimizerEnabled(SessionContext& session) {
+  return session.UnsignedVariable("sixfold_optimizer") != 0;
+}
+
 bool IsConditionPushdownEnabled(SessionContext& session) {
   Arena arena;
   types::DataType type;

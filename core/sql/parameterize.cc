@@ -1,6 +1,8 @@
 #include "core/sql/parameterize.h"
 
 #include <charconv>
+#include <cmath>
+#include <cstdlib>
 
 #include "core/sql/lexer.h"
 
@@ -149,6 +151,8 @@ void LiteralScanner::Replace() {
       const auto [at, error] =
           std::from_chars(written.data(), written.data() + written.size(), literal.integer);
       if (error != std::errc()) return;  // The value is too large, so it stays in the key.
+      // The type of a negated literal of this size depends on its value.
+      if (literal.integer >> 63 != 0 && previous_.type == T::kMinus) return;
       *end++ = literal.integer >> 63 != 0 ? 'u' : 'i';
       break;
     }
@@ -162,6 +166,8 @@ void LiteralScanner::Replace() {
       break;
     }
     case T::kFloat:
+      // A literal that overflows stays in the key, so that the binder rejects it.
+      if (!std::isfinite(std::strtod(std::string(written).c_str(), nullptr))) return;
       literal.type = LiteralType::kFloat;
       *end++ = 'f';
       break;

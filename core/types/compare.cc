@@ -121,10 +121,15 @@ int CompareAs(CompareKind kind, const Value& a, const DataType& a_type, const Va
       return by.Compare(ToTextIn(a, a_type, *by.charset, context),
                         ToTextIn(b, b_type, *by.charset, context));
     }
-    case CompareKind::kDatetime:
+    case CompareKind::kDatetime: {
       if (SamePackedForm(a, a_type, b, b_type)) return ThreeWay(a.int_value(), b.int_value());
-      return ThreeWay(ComparableDatetime(a, a_type, b_type, context, strict_dates),
-                      ComparableDatetime(b, b_type, a_type, context, strict_dates));
+      const int64_t x = ComparableDatetime(a, a_type, b_type, context, strict_dates);
+      const int64_t y = ComparableDatetime(b, b_type, a_type, context, strict_dates);
+      // A number that is not a date, such as 99999999, is compared with the date as a number.
+      if ((x < 0 && a_type.IsNumeric()) || (y < 0 && b_type.IsNumeric()))
+        return ThreeWay(ToDouble(a, a_type, context), ToDouble(b, b_type, context));
+      return ThreeWay(x, y);
+    }
     case CompareKind::kTime:
       return ThreeWay(ComparableTime(a, a_type, context), ComparableTime(b, b_type, context));
     case CompareKind::kJson: {

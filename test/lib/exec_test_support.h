@@ -75,7 +75,7 @@ class TestSession final : public SessionContext {
     const auto set = unsigned_variables.find(std::string(name));
     if (set != unsigned_variables.end()) return set->second;
     if (name == "group_concat_max_len") return 1024;
-    if (name == "sql_big_selects") return 1;
+    if (name == "sql_big_selects" || name == "sixfold_optimizer") return 1;
     if (name == "div_precision_increment") return 4;
     if (name == "foreign_key_checks" || name == "unique_checks") return 1;
     if (name == "auto_increment_increment" || name == "auto_increment_offset") return 1;

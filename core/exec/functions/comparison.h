@@ -57,6 +57,10 @@ class Comparison {
     tolerance_ = 0;
     same_charset_ = false;
   }
+  /// Returns true if a string that is not a valid date causes an error.
+  bool requires_valid_date() const {
+    return strict_dates_ && kind_ == types::CompareKind::kDatetime;
+  }
   types::CompareKind kind() const { return kind_; }
   const types::Collation* collation() const { return collation_; }
 

@@ -6,6 +6,7 @@
 #include "core/exec/functions/string/like_prefix.h"
 #include "core/exec/functions/tables.h"
 #include "core/exec/functions/temporal/temporal_arguments.h"
+#include "core/plan/query/plan_memory.h"
 #include "core/plan/session_context.h"
 #include "core/types/convert.h"
 #include "core/types/error/diagnostics.h"
@@ -41,6 +42,10 @@ std::unique_ptr<ComparisonState> CompareFirst(const FunctionCall& call, BindCont
 void BindCompareFirst(FunctionCall& call, BindContext& context) {
   call.set_state(CompareFirst(call, context));
   BindBool(call);
+  if (!ComparisonOf(call).requires_valid_date()) return;
+  if (context.memory == nullptr || context.in_table_definition) return;
+  const size_t text = call.arg(0).type().IsString() ? 0 : 1;
+  context.memory->date_literals.push_back({&call.arg(text), &call.arg(1 - text)});
 }
 
 // Prepares the comparisons for IN and BETWEEN. For a string that is not a valid date these only
@@ -302,7 +307,7 @@ Value EvalInterval(const FunctionCall& call, EvalContext& context) {
 // numbers, and as doubles otherwise.
 
 void BindField(FunctionCall& call, BindContext& context) {
-  BindCompareFirst(call, context);
+  call.set_state(CompareFirst(call, context));
   BindNotNullInt(call, 3);
 }
 

@@ -1,12 +1,56 @@
+#include <optional>
+
 #include "core/exec/operators/node_cursors.h"
 #include "core/types/compare_values.h"
 
 namespace sixfold::exec {
 
+/// Returns the rows of the input of a filter in batches of one row.
+class RowByRowCursor final : public Cursor {
+ public:
+  RowByRowCursor(const plan::Filter& op, Execution& execution)
+      : op_(op), execution_(execution), child_(NewCursor(*op.child, execution)) {}
+
+  void Open(const EvalContext* outer) override {
+    input_ = nullptr;
+    child_->Open(outer);
+  }
+
+  RowBatch* Next() override {
+    auto& numbers = execution_.read_numbers;
+    const bool is_numbered = numbers.scan == op_.child;
+    if (input_ == nullptr || next_row_ == input_->rows()) {
+      input_ = child_->Next();
+      next_row_ = 0;
+      if (input_ == nullptr) return nullptr;
+      if (is_numbered) input_numbers_ = numbers.rows;
+    }
+    if (!row_) row_.emplace(input_->column_count(), 1);
+    row_->Reset();
+    row_->set_rows(1);
+    CopySlots(*input_, next_row_, &*row_, 0, op_.begin, op_.end);
+    if (is_numbered) numbers.rows.assign(1, input_numbers_[next_row_]);
+    ++next_row_;
+    return &*row_;
+  }
+
+ private:
+  const plan::Filter& op_;
+  Execution& execution_;
+  std::unique_ptr<Cursor> child_;
+  RowBatch* input_ = nullptr;
+  uint32_t next_row_ = 0;
+  std::vector<uint64_t> input_numbers_;  // See Execution::read_numbers.
+  std::optional<RowBatch> row_;
+};
+
 class FilterCursor final : public Cursor {
  public:
   FilterCursor(const plan::Filter& op, Execution& execution)
-      : op_(op), execution_(execution), child_(NewCursor(*op.child, execution)) {}
+      : op_(op),
+        execution_(execution),
+        child_(op.row_by_row ? std::make_unique<RowByRowCursor>(op, execution)
+                             : NewCursor(*op.child, execution)) {}
 
   void Open(const EvalContext* outer) override {
     outer_ = outer;

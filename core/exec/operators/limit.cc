@@ -1,3 +1,5 @@
+#include "core/exec/operators/limit.h"
+
 #include "core/exec/operators/node_cursors.h"
 #include "core/types/compare_values.h"
 #include "core/types/error/error_codes.h"
@@ -7,13 +9,30 @@
 namespace sixfold::exec {
 
 /// Converts a LIMIT or OFFSET value to a row count. Throws ER_WRONG_ARGUMENTS (1210) if it is
-/// negative, which a parameter or local variable can be.
+/// negative, a DECIMAL or a fraction, which a parameter can be. Some drivers send every number as a
+/// DOUBLE, so a whole one is accepted.
 uint64_t RowsOf(const Value& value) {
-  const bool negative =
-      (value.kind() == types::ValueKind::kInt && value.int_value() < 0) ||
-      (value.kind() == types::ValueKind::kDecimal && value.decimal().is_negative());
-  if (negative) throw MakeError(ErrorCode::kWrongArguments, "EXECUTE");
-  return ToCount(value);
+  const uint64_t count = ToCount(value);
+  const bool is_invalid = (value.kind() == types::ValueKind::kInt && value.int_value() < 0) ||
+                          value.kind() == types::ValueKind::kDecimal ||
+                          (value.kind() == types::ValueKind::kDouble &&
+                           value.double_value() != static_cast<double>(count));
+  if (is_invalid) throw MakeError(ErrorCode::kWrongArguments, "EXECUTE");
+  return count;
+}
+
+/// The number of rows that a Limit node has skipped.
+struct SkippedRows final : plan::RunState {
+  uint64_t count = 0;
+};
+
+uint64_t RowsSkippedByOffset(const PlanNode& root, Execution& execution) {
+  const PlanNode* node = &root;
+  while (node != nullptr && node->kind == plan::NodeKind::kProject)
+    node = static_cast<const plan::Project*>(node)->child;
+  const bool has_offset = node != nullptr && node->kind == plan::NodeKind::kLimit &&
+                          static_cast<const plan::Limit*>(node)->offset != nullptr;
+  return has_offset ? execution.StateOf<SkippedRows>(node).count : 0;
 }
 
 class LimitCursor final : public Cursor {
@@ -34,6 +53,7 @@ class LimitCursor final : public Cursor {
     while (RowBatch* batch = child_->Next()) {
       const uint32_t rows = batch->rows();
       seen_ += rows;
+      if (skip_ > 0) execution_.StateOf<SkippedRows>(&op_).count += std::min<uint64_t>(skip_, rows);
       if (skip_ >= rows) {
         skip_ -= rows;
         continue;

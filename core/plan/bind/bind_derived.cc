@@ -218,6 +218,9 @@ bool Binder::TryMerge(const sql::QueryExpression& query, std::string_view schema
       select->sql_calc_found_rows || HintsForbidMerge(*scope, alias)) {
     return false;
   }
+  // Rows can be changed or locked only through a merged view.
+  const bool is_target = target_depth_ > 0 && subquery_depth_ == 0 && derived_depth_ == 0;
+  if (!memory_.optimized && !is_target && !locked_views_.contains(query.body)) return false;
   for (const sql::SelectItem& item : select->items) {
     if (!IsMergeable(*item.expression, functions_, eagerly)) return false;
     if (outer_join_depth_ > 0 && item.expression->kind != sql::Expression::Kind::kColumnReference &&
@@ -266,13 +269,9 @@ bool Binder::TryMerge(const sql::QueryExpression& query, std::string_view schema
   }
   std::vector<Expression*> conditions;
   if (select->where != nullptr) BindConjuncts(*select->where, inner, Clause::kWhere, &conditions);
-  if (outer_join_depth_ > 0 && !conditions.empty()) {
-    pending_inner_conditions_.insert(pending_inner_conditions_.end(), conditions.begin(),
-                                     conditions.end());
-  } else {
-    scope->block->conditions.insert(scope->block->conditions.end(), conditions.begin(),
-                                    conditions.end());
-  }
+  // On the inner side of an outer join or semijoin, that join moves them to its own condition.
+  scope->block->conditions.insert(scope->block->conditions.end(), conditions.begin(),
+                                  conditions.end());
   if (merged->order_by != nullptr) {
     auto* aliases = arena()->New<std::vector<SelectAlias>>();
     for (const MergedView::Item& item : merged->items)

@@ -43,9 +43,6 @@ void Binder::BindJoin(const sql::JoinTable& join, Scope* scope, JoinNest* nest) 
   const size_t first_table = scope->tables.size();
 
   auto inner_nest = std::make_unique<JoinNest>();
-  std::vector<Expression*> saved_pending;
-  saved_pending.swap(pending_inner_conditions_);
-
   const size_t condition_mark = scope->block->conditions.size();
   if (right) outer_join_depth_++;
   BindFrom(*join.left, scope, right ? inner_nest.get() : nest);
@@ -60,7 +57,8 @@ void Binder::BindJoin(const sql::JoinTable& join, Scope* scope, JoinNest* nest) 
   right_columns.swap(scope->columns);
   if (join.type == sql::JoinType::kStraight) nest->straight = true;
 
-  // The conditions of inner joins on the NULL-complemented side belong to the outer join's ON.
+  // The conditions of inner joins and merged views on the NULL-complemented side belong to the
+  // outer join's ON.
   std::vector<Expression*> on;
   if (left || right) {
     auto& conditions = scope->block->conditions;
@@ -69,8 +67,6 @@ void Binder::BindJoin(const sql::JoinTable& join, Scope* scope, JoinNest* nest) 
     on.insert(on.end(), conditions.begin() + begin, conditions.begin() + end);
     conditions.erase(conditions.begin() + begin, conditions.begin() + end);
   }
-  on.insert(on.end(), pending_inner_conditions_.begin(), pending_inner_conditions_.end());
-  pending_inner_conditions_ = std::move(saved_pending);
 
   if (join.natural || !join.using_columns.empty()) {
     BindUsing(join, scope, std::move(left_columns), std::move(right_columns), &on);

@@ -31,7 +31,6 @@ struct SavedState {
   Clause clause;
   bool inside_aggregate, aliases_visible;
   uint32_t binding_alias, outer_join_depth;
-  std::vector<Expression*> pending;
   bool in_any_value;
   JoinNest* semi_joins;
 };
@@ -45,17 +44,9 @@ SubqueryUse Binder::UseOf(const sql::QueryExpression* query) const {
 
 void Binder::BindSelect(const sql::QuerySpecification& select, const sql::QueryExpression* owner,
                         Scope* parent, uint32_t level, const CteEntry* ctes, BoundQuery* query) {
-  SavedState saved{scope_,
-                   level_,
-                   clause_,
-                   inside_aggregate_,
-                   aliases_visible_,
-                   binding_alias_,
-                   outer_join_depth_,
-                   std::move(pending_inner_conditions_),
-                   inside_any_value_,
+  SavedState saved{scope_,           level_,         clause_,           inside_aggregate_,
+                   aliases_visible_, binding_alias_, outer_join_depth_, inside_any_value_,
                    semi_joins_};
-  pending_inner_conditions_.clear();
   QueryBlock* block = &query->blocks.emplace_back();
   block->level = level;
   block->select_number = ++select_count_;
@@ -107,7 +98,6 @@ void Binder::BindSelect(const sql::QuerySpecification& select, const sql::QueryE
   aliases_visible_ = saved.aliases_visible;
   binding_alias_ = saved.binding_alias;
   outer_join_depth_ = saved.outer_join_depth;
-  pending_inner_conditions_ = std::move(saved.pending);
   inside_any_value_ = saved.in_any_value;
   semi_joins_ = saved.semi_joins;
 }
@@ -257,7 +247,8 @@ bool Binder::FinishGrouping(const sql::QuerySpecification& select,
     for (OutputColumn& column : query->columns) column.type.nullable = true;
   }
   if (block->grouped) RewriteGrouped(*this, block);
-  if (!open_queries_.back().query->volatile_result) PushHavingIntoWhere(*this, block);
+  if (memory_.optimized && !open_queries_.back().query->volatile_result)
+    PushHavingIntoWhere(*this, block);
   query->at_most_one_row = block->single_group;
   return true;
 }

@@ -3,6 +3,7 @@
 #include "core/plan/bind/ast_walk.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
+#include "core/plan/optimizer_switch.h"
 #include "core/plan/session_context.h"
 #include "core/sql/parser.h"
 #include "core/types/error/error_codes.h"
@@ -19,7 +20,9 @@ Binder::Binder(SessionContext& session, const FunctionLibrary& functions, PlanMe
       parameter_types_(parameters.types.begin(), parameters.types.end()),
       range_counter_(parameters.counter),
       as_of_resolver_(parameters.as_of),
-      text_(text) {}
+      text_(text) {
+  memory_.optimized = IsOptimizerEnabled(session);
+}
 
 std::string_view Binder::session_function_schema() const { return session_.current_schema(); }
 

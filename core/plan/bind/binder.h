@@ -392,6 +392,9 @@ class Binder final : public OptimizerContext {
   std::shared_ptr<BoundQuery> BindNested(const sql::QueryExpression& query,
                                          SubqueryUse use = SubqueryUse::kRows);
 
+  /// Returns true if a subquery may be bound again in order to try another strategy.
+  bool MayRebind() const { return memory_.optimized && rebinds_ < kRebindsMax; }
+
   // Decorrelated subqueries (subquery/batch_subquery.cc).
 
   /// Gives the correlated subquery `node` a second plan, if possible, that computes its results for
@@ -530,8 +533,6 @@ class Binder final : public OptimizerContext {
   void WrapQuery(std::shared_ptr<BoundQuery> inner, const sql::QueryExpression& owner,
                  Scope* parent, uint32_t level, BoundQuery* query);
 
-  /// The conditions of views that were merged into the inner side of the current outer join.
-  std::vector<Expression*> pending_inner_conditions_;
   /// The number of outer joins whose inner side is being bound.
   uint32_t outer_join_depth_ = 0;
 

@@ -60,7 +60,12 @@ class ArrayConditionRewriter {
     if (name == "and" || name == "or")
       return call->ForEachChild([this](Expression*& part) { RewriteCondition(part); });
     if (name == "member of" && MatchesElementType(call->arg(0).type(), elements_)) {
-      TryRewrite(*call, 1, "array has", &condition);
+      // The lookup rounds the value to the element type, so its rows must then be checked again.
+      const types::DataType& value = call->arg(0).type();
+      const bool may_round =
+          elements_.IsNumeric() && !value.IsInteger() && value.scale > elements_.scale;
+      if (TryRewrite(*call, 1, "array has", &condition) && may_round)
+        condition = context_.Call("and", {condition, call});
     } else if (name == "json_contains" && call->args().size() == 2) {
       TryRewrite(*call, 0, "array has all", &condition);
     } else if (name == "json_overlaps") {

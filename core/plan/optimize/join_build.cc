@@ -159,7 +159,7 @@ const PlanNode* JoinPlanner::BuildLeaf(const Step& step, std::vector<Expression*
       std::vector<VirtualScan::Hint> hints;
       for (Expression* filter : filters) {
         auto* call = dynamic_cast<FunctionCall*>(filter);
-        if (call == nullptr || call->def().name != "=") continue;
+        if (call == nullptr || call->def().name != "=" || !optimized_) continue;
         for (int side = 0; side < 2; side++) {
           const ColumnExpr* column = ColumnOf(call->args()[side], block_);
           if (column != nullptr && call->args()[1 - side]->IsConstant()) {
@@ -218,7 +218,7 @@ const PlanNode* JoinPlanner::BuildStep(Nest* nest, size_t ordinal, const PlanNod
                 : Build(step.nest);
   }
   std::vector<HashJoin::Key> keys;
-  if (step.hash && !lateral) {
+  if (step.hash && !lateral && optimized_) {
     for (Conjunct& conjunct : conjuncts) {
       HashJoin::Key key;
       if (conjunct.applied || conjunct.is_volatile) continue;

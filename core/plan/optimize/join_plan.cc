@@ -8,6 +8,7 @@
 #include "core/plan/optimize/index_merge.h"
 #include "core/plan/optimize/join_variables.h"
 #include "core/plan/optimize/match_access.h"
+#include "core/plan/optimize/movable_condition.h"
 #include "core/plan/optimize/optimizer_context.h"
 #include "core/plan/optimize/or_factors.h"
 #include "core/plan/optimize/push_down.h"
@@ -46,7 +47,7 @@ TableMask LateralTables(const TableRef& table) {
 }  // namespace
 
 JoinPlanner::JoinPlanner(OptimizerContext& context, QueryBlock* block)
-    : context_(context), block_(block) {}
+    : context_(context), block_(block), optimized_(context.memory().optimized) {}
 
 double JoinPlanner::TableRows(const TableRef& table) const {
   switch (table.kind) {
@@ -72,18 +73,16 @@ std::unique_ptr<JoinPlanner::Nest> JoinPlanner::Simplify(JoinNest& from,
                                                          std::vector<Conjunct>* conjuncts) {
   auto nest = std::make_unique<Nest>();
   nest->tables = from.tables;
-  nest->straight = from.straight;
+  nest->straight = from.straight || !optimized_;
   for (TableRef* table : from.tables) nest->mask |= table->mask();
   for (JoinNest::Outer& outer : from.outer_joins) {
     std::vector<Conjunct> on;
     for (Expression* e : outer.on) on.push_back(MakeConjunct(e, block_));
     // The ON conditions are the ones that can simplify the outer joins inside this one.
-    std::vector<Conjunct> visible = *conjuncts;
-    visible.insert(visible.end(), on.begin(), on.end());
     auto inner = Simplify(*outer.inner, &on);
     bool rejected = false;
     for (const Conjunct& conjunct : *conjuncts) {
-      if (outer.kind != JoinKind::kLeft) break;
+      if (outer.kind != JoinKind::kLeft || !optimized_) break;
       rejected = rejected || RejectsNulls(conjunct.expression, block_, inner->mask);
     }
     nest->mask |= inner->mask;
@@ -120,6 +119,7 @@ void JoinPlanner::PropagateConstants(Nest* nest) {
         value = constant->args()[0];
       }
       if (column == nullptr || TablesOf(value, block_) != 0) continue;
+      if (nest->conjuncts[i].is_volatile || !ComparesAsColumn(*column, *value)) continue;
       for (size_t j = 0; j < count; j++) {
         auto* equality = dynamic_cast<FunctionCall*>(nest->conjuncts[j].expression);
         if (i == j || equality == nullptr || equality->def().name != "=") continue;
@@ -129,7 +129,7 @@ void JoinPlanner::PropagateConstants(Nest* nest) {
         if (SameExpression(b, column)) std::swap(a, b);
         if (!SameExpression(a, column) || a->type().id != b->type().id ||
             a->type().is_unsigned != b->type().is_unsigned ||
-            a->type().collation != b->type().collation) {
+            !HoldSameValues(a->type(), b->type()) || !ComparesAsColumn(*b, *value)) {
           continue;
         }
         const bool both_inner =
@@ -171,12 +171,14 @@ const PlanNode* JoinPlanner::Plan(std::vector<Expression*>* rest) {
     for (const Conjunct& conjunct : conjuncts) rest->push_back(conjunct.expression);
     return nullptr;
   }
-  if (block_->tables.size() > 1) AddOrFactors(context_, block_, &conjuncts);
+  if (optimized_ && block_->tables.size() > 1) AddOrFactors(context_, block_, &conjuncts);
   root_ = Simplify(block_->joins, &conjuncts);
   root_->conjuncts = std::move(conjuncts);
   Order(root_.get(), 0);
-  if (std::ranges::all_of(*rest, &Expression::IsConstant)) UseMinMaxOrLooseScan(root_.get());
-  UseIndexOrder(root_.get());
+  if (optimized_) {
+    if (std::ranges::all_of(*rest, &Expression::IsConstant)) UseMinMaxOrLooseScan(root_.get());
+    UseIndexOrder(root_.get());
+  }
   AdoptLookups(root_.get());
   CollectUnneededReferences(root_.get());
   uint32_t next = 0;
@@ -190,7 +192,16 @@ const PlanNode* JoinPlanner::Plan(std::vector<Expression*>* rest) {
   return root;
 }
 
+void JoinPlanner::OrderAsWritten(Nest* nest) {
+  for (Nest::OuterJoin& join : nest->outer_joins) {
+    if (join.inner->tables.size() > 1 || !join.inner->outer_joins.empty())
+      OrderAsWritten(join.inner.get());
+  }
+  OrderFrom(nest, 0, nullptr);
+}
+
 void JoinPlanner::Order(Nest* nest, TableMask outside) {
+  if (!optimized_) return OrderAsWritten(nest);
   PropagateConstants(nest);
   for (size_t i = 0; i < nest->conjuncts.size(); i++)
     ExtractSargs(nest->conjuncts[i], i, block_, &nest->sargs);
@@ -292,7 +303,9 @@ JoinPlanner::Step JoinPlanner::EstimateStep(Nest* nest, TableRef* table,
   const AccessRequest request = MakeAccessRequest(*table, sargs, available);
   AccessChoice leaf;
   leaf.rows = leaf.cost = request.table_rows;
-  if (table->kind == TableKind::kBase) {
+  if (table->kind == TableKind::kBase && !optimized_) {
+    leaf = AccessThrough(request, 0, false);
+  } else if (table->kind == TableKind::kBase) {
     leaf = ChooseAccess(request, false);
     ConsiderIndexMerge(request, conjuncts, block_, &leaf);
     ConsiderMatch(*table, conjuncts, &leaf);

@@ -134,6 +134,8 @@ class JoinPlanner {
   /// Extracts the sargs of `nest` and chooses its join order. `outside` holds the tables that are
   /// joined before the nest and do not belong to it. They are available from its first step on.
   void Order(Nest* nest, TableMask outside);
+  /// Joins the tables of `nest` and of its inner sides in their written order, without indexes.
+  void OrderAsWritten(Nest* nest);
   /// Replaces the order of `nest` with a greedy order that begins with the table `start`, or with
   /// the cheapest table if `start` is null. `outside` is as for Order(). Returns the cost.
   double OrderFrom(Nest* nest, TableMask outside, const TableRef* start);
@@ -267,6 +269,7 @@ class JoinPlanner {
 
   OptimizerContext& context_;
   QueryBlock* block_;
+  const bool optimized_;  // See PlanMemory::optimized.
   std::unique_ptr<Nest> root_;
   /// The column references that need no slot. See CollectUnneededReferences().
   std::set<const Expression*> unneeded_references_;

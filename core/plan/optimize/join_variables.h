@@ -1,6 +1,6 @@
 // Defines JoinVariables, the user variables that a SELECT assigns while its tables are joined,
-// either in its conditions or in a derived table such as (SELECT @n := 0). Their values change
-// during the join, so they cannot be used for index lookups.
+// in its conditions, in its select list or in a derived table such as (SELECT @n := 0). Their
+// values change during the join, so they cannot be used for index lookups.
 #pragma once
 
 #include <string_view>

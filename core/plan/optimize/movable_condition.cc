@@ -17,6 +17,15 @@ constexpr std::string_view kConnectives[] = {"and", "or", "not"};
 constexpr std::string_view kPredicates[] = {
     "=", "<=>", "<>", "<", "<=", ">", ">=", "between", "in", "like", "is null", "is not null"};
 
+bool IsMovableOperand(const Expression* operand, const FunctionCall& predicate) {
+  const auto* column = dynamic_cast<const ColumnExpr*>(operand);
+  if (column == nullptr) return operand->IsConstant();
+  const auto compares = [&](const Expression* other) { return ComparesAsColumn(*column, *other); };
+  return column->depth() == 0 && std::ranges::all_of(predicate.args(), compares);
+}
+
+}  // namespace
+
 bool ComparesAsColumn(const ColumnExpr& column, const Expression& other) {
   const types::DataType& type = column.type();
   if (type.id == TypeId::kJson || type.id == TypeId::kGeometry) return false;
@@ -26,15 +35,6 @@ bool ComparesAsColumn(const ColumnExpr& column, const Expression& other) {
   return collation == type.collation ||
          (other.coercibility() > column.coercibility() && !collation->IsBinary());
 }
-
-bool IsMovableOperand(const Expression* operand, const FunctionCall& predicate) {
-  const auto* column = dynamic_cast<const ColumnExpr*>(operand);
-  if (column == nullptr) return operand->IsConstant();
-  const auto compares = [&](const Expression* other) { return ComparesAsColumn(*column, *other); };
-  return column->depth() == 0 && std::ranges::all_of(predicate.args(), compares);
-}
-
-}  // namespace
 
 bool IsMovable(Expression* condition) {
   if (condition->IsConstant()) return true;

@@ -12,6 +12,10 @@ namespace sixfold::plan {
 class OptimizerContext;
 class ColumnExpr;
 
+/// Returns true if a comparison with `other` has the same result for all values of `column` that
+/// are equal to each other. For strings, it must use the column's collation.
+bool ComparesAsColumn(const ColumnExpr& column, const Expression& other);
+
 /// Returns true if `condition` is movable. Strings must be compared in their column's collation, so
 /// that, except for LIKE, the condition has the same result for all values that are equal.
 bool IsMovable(Expression* condition);

@@ -8,6 +8,7 @@
 #include "core/plan/optimize/has_node.h"
 #include "core/plan/optimize/hidden_columns.h"
 #include "core/plan/optimize/join_plan.h"
+#include "core/plan/optimize/join_variables.h"
 #include "core/plan/optimize/optimizer_context.h"
 #include "core/plan/physical/row_nodes.h"
 #include "core/plan/physical/scans.h"
@@ -116,6 +117,13 @@ const PlanNode* PlanOrderThenOutput(Arena* arena, const PlanNode* root, const Qu
   return Stack<Project>(arena, PlanLimit(arena, root, block), 1, std::move(output));
 }
 
+/// Returns true if `conditions` use variables that `block` assigns. Each row must then reach the
+/// select list before the conditions are evaluated for the next one.
+bool SharesVariables(const QueryBlock& block, const std::vector<Expression*>& conditions) {
+  const JoinVariables variables(block);
+  return std::ranges::any_of(conditions, [&](Expression* e) { return variables.UsedBy(e); });
+}
+
 const PlanNode* PlanNodes(OptimizerContext& context, QueryBlock* block) {
   Arena* arena = context.arena();
   JoinPlanner planner(context, block);
@@ -125,7 +133,8 @@ const PlanNode* PlanNodes(OptimizerContext& context, QueryBlock* block) {
   const bool needs_input =
       !rest.empty() || block->grouped || !block->having.empty() || !block->windows.empty();
   if (root == nullptr && needs_input) root = arena->New<SingleRow>();
-  if (!rest.empty()) root = Stack<Filter>(arena, root, 1, rest, 0, width);
+  if (!rest.empty())
+    root = Stack<Filter>(arena, root, 1, rest, 0, width, SharesVariables(*block, rest));
   if (planner.first_row_suffices()) {
     root = Stack<Limit>(arena, root, 0, context.IntLiteral(1), static_cast<Expression*>(nullptr),
                         false);
@@ -136,7 +145,10 @@ const PlanNode* PlanNodes(OptimizerContext& context, QueryBlock* block) {
     width = static_cast<uint32_t>(block->group_by.size() + block->aggregates.size() +
                                   block->first_values.size());
   }
-  if (!block->having.empty()) root = Stack<Filter>(arena, root, 0.5, block->having, 0, width);
+  if (!block->having.empty()) {
+    root = Stack<Filter>(arena, root, 0.5, block->having, 0, width,
+                         SharesVariables(*block, block->having));
+  }
   root = PlanWindows(arena, root, block, &width);
   AddExplainExtras(block, planner);
   // Do not evaluate the select list for rows that LIMIT skips. It may be slow or have side effects.
@@ -161,7 +173,7 @@ const PlanNode* PlanNodes(OptimizerContext& context, QueryBlock* block) {
 const PlanNode* PlanBlock(OptimizerContext& context, QueryBlock* block) {
   if (block->root == nullptr) context.memory().blocks.push_back(block);
   block->steps.clear();
-  SubstituteHiddenColumns(context, block);
+  if (context.memory().optimized) SubstituteHiddenColumns(context, block);
   block->root = PlanNodes(context, block);
   return block->root;
 }

@@ -16,12 +16,14 @@ struct QueryBlock;
 /// Returns the rows for which all conditions are true.
 struct Filter final : PlanNode {
   /// The input rows occupy the slots [from, to).
-  Filter(const PlanNode* rows, std::vector<Expression*> all, uint32_t from, uint32_t to)
+  Filter(const PlanNode* rows, std::vector<Expression*> all, uint32_t from, uint32_t to,
+         bool each_row = false)
       : PlanNode(NodeKind::kFilter),
         child(rows),
         conditions(std::move(all)),
         begin(from),
-        end(to) {}
+        end(to),
+        row_by_row(each_row) {}
   std::string Describe() const override { return {}; }
   std::string Condition() const override;
   std::vector<const PlanNode*> children() const override { return {child}; }
@@ -29,6 +31,8 @@ struct Filter final : PlanNode {
   const PlanNode* child;
   std::vector<Expression*> conditions;
   uint32_t begin, end;
+  /// True if each row is returned before the conditions are evaluated for the next one.
+  bool row_by_row;
 };
 
 /// Returns one row for each group: its keys, its aggregates and the first values of other columns.

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -20,8 +21,15 @@ struct Charset;
 
 namespace sixfold::plan {
 
+class Expression;
 class SessionContext;
 struct QueryBlock;
+
+/// The kind of value that the context of a `?` parameter expects. The numeric kinds are ordered
+/// from the narrowest to the widest.
+enum class ParameterContext : uint8_t { kInteger, kDecimal, kDouble, kRowCount };
+/// Maps the ordinals of parameters to their contexts.
+using ParameterContexts = std::map<uint32_t, ParameterContext>;
 
 /// Runs `work` as the definer of `view`, or as the session's account if `view` is null. If the
 /// definer is denied access, throws ER_VIEW_INVALID (1356), which does not reveal the underlying
@@ -102,6 +110,17 @@ struct PlanMemory {
     SqlError refusal;
   };
   std::vector<NarrowParameter> narrow_parameters;
+  /// The contexts of the parameters. They are derived only if the plan is built without parameter
+  /// types (see bind/expression/parameter_context.h).
+  ParameterContexts parameter_contexts;
+
+  /// A constant string that is compared with a date. Execution fails unless it is a valid date,
+  /// even if no row is compared.
+  struct DateLiteral {
+    const Expression* text = nullptr;
+    const Expression* date = nullptr;
+  };
+  std::vector<DateLiteral> date_literals;
 
   /// The messages of the ER_UNRESOLVED_HINT_NAME (3128) warnings that each execution raises for
   /// hints that name unknown indexes.
@@ -115,6 +134,8 @@ struct PlanMemory {
   /// True if the plan depends on this session's temporary tables or variables, and must not be
   /// shared with other sessions.
   bool session_only = false;
+  /// False if the plan is built with sixfold_optimizer = OFF (see optimizer_switch.h).
+  bool optimized = true;
 };
 
 }  // namespace sixfold::plan

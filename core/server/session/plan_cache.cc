@@ -5,6 +5,7 @@
 
 #include "core/base/bytes.h"
 #include "core/base/check.h"
+#include "core/plan/optimizer_switch.h"
 #include "core/server/monitor/status_counters.h"
 #include "core/server/monitoring.h"
 #include "core/server/server.h"
@@ -76,6 +77,7 @@ CachedPlan* PlanCache::Find(Session& session, std::string_view text,
   // Extracted string literals are in utf8mb4. Any other connection character set would require a
   // conversion.
   if (session.connection_collation()->charset != &types::kUtf8mb4Charset) return nullptr;
+  if (!plan::IsOptimizerEnabled(session)) return nullptr;
   sql::Parameterize(text, session.sql_mode(), &arena_, &parameterized_);
   if (!parameterized_.cacheable) return nullptr;
   key_.assign(session.settings().PlanVariables(session));

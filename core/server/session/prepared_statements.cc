@@ -4,6 +4,7 @@
 
 #include "core/base/check.h"
 #include "core/base/text.h"
+#include "core/exec/parameter_conversion.h"
 #include "core/server/dispatch/deprecation_warnings.h"
 #include "core/server/dispatch/statements.h"
 #include "core/server/dispatch/with_catalog.h"
@@ -215,11 +216,7 @@ void ParseAndPlan(Session& session, Prepared* prepared) {
   if (!MayBePrepared(*prepared->tree)) throw MakeError(ErrorCode::kUnsupportedPs);
   // Throws ER_NO_DB_ERROR (1046) if a table has no database.
   TablesChangedBy(session, *prepared->tree);
-  if (IsPlannedByExecutor(*prepared->tree)) {
-    prepared->plan = Plan(session, *prepared);
-    if (!prepared->plan->reads_past())
-      prepared->parameter_count = prepared->plan->parameter_count();
-  }
+  if (IsPlannedByExecutor(*prepared->tree)) prepared->plan = Plan(session, *prepared);
 }
 
 }  // namespace
@@ -380,6 +377,11 @@ Prepared& PreparedStatements::Resolve(Session& session, const sql::ExecuteStatem
   for (size_t i = 0; i < parameters->size(); ++i) {
     plan::Parameter& parameter = (*parameters)[i];
     parameter.value = session.UserVariable(execute.using_variables[i], &parameter.type);
+    // Unlike the binary protocol, EXECUTE accepts only an integer for LIMIT.
+    if (!parameter.value.is_null() && !parameter.type.IsInteger() && prepared->plan != nullptr &&
+        exec::IsRowCountParameter(*prepared->plan, static_cast<uint32_t>(i))) {
+      throw MakeError(ErrorCode::kWrongArguments, "EXECUTE");
+    }
   }
   return *prepared;
 }

@@ -309,6 +309,7 @@ constexpr VariableDef kGeneralVariables[] = {
     {"show_gipk_in_create_table_and_information_schema", B, A, kDynamic, "ON"},
     {"show_old_temporals", B, A, kDynamic, "OFF"},
     {"sixfold_max_temporary_bytes", U, G, kDynamic, "0", 0, kU64},
+    {"sixfold_optimizer", B, A, kDynamic, "ON"},
     {"sixfold_performance_insights", B, G, kDynamic, "ON"},
     {"sixfold_validate_password", B, G, kDynamic, "OFF"},
     {"sixfold_version", S, G, kStatic, sixfold::kVersion},

@@ -96,7 +96,7 @@ constexpr std::string_view kEffectiveVariables[] = {
     "session_track_schema",
     "session_track_system_variables",
     "sixfold_max_temporary_bytes",
-    "sixfold_max_temporary_bytes",
+    "sixfold_optimizer",
     "sixfold_performance_insights",
     "sixfold_validate_password",
     "slow_query_log",

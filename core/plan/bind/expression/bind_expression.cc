@@ -29,6 +29,8 @@ Expression* Binder::Bind(const sql::Expression& e) {
         type = BindLiteral(*syntax.literal)->type();
       }
       memory_.parameter_count = std::max(memory_.parameter_count, ordinal + 1);
+      if (clause_ == Clause::kLimit && parameter_types_.empty())
+        memory_.parameter_contexts[ordinal] = ParameterContext::kRowCount;
       auto* parameter = arena()->New<ParameterExpr>(ordinal, type);
       if (!syntax.variable.empty()) parameter->set_coercibility(2);
       if (type.id == types::TypeId::kNull) parameter->set_coercibility(6);

@@ -263,7 +263,12 @@ Expression* Binder::BindCase(const sql::Case& node) {
   std::vector<Expression*> args;
   for (const sql::CaseBranch& branch : node.branches) {
     Expression* when = Bind(*branch.when);
-    if (node.operand != nullptr) when = CompareCase(Bind(*node.operand), when);
+    if (node.operand != nullptr) {
+      Expression* operand = Bind(*node.operand);
+      const size_t date_literals = memory_.date_literals.size();
+      when = CompareCase(operand, when);
+      memory_.date_literals.resize(date_literals);  // CASE does not check its values in advance.
+    }
     args.push_back(Scalar(when));
     args.push_back(BindScalar(*branch.then));
   }

@@ -66,6 +66,7 @@ std::shared_ptr<BoundQuery> Binder::BindNested(const sql::QueryExpression& query
   clause_ = saved_clause;
   aliases_visible_ = saved_aliases;
   SetRole(bound.get(), bound->outer_references.empty() ? "SUBQUERY" : "DEPENDENT SUBQUERY");
+  bound->volatile_result |= !memory_.optimized && !bound->outer_references.empty();
   has_dependent_item_ |=
       subquery_depth_ == 1 && clause_ == Clause::kSelect && !bound->outer_references.empty();
   arena()->New<std::shared_ptr<BoundQuery>>(bound);
@@ -111,7 +112,7 @@ Expression* Binder::BindInSubquery(const sql::InSubquery& in) {
 SubqueryExpr* Binder::NewIn(std::vector<Expression*> left, BoundQuery* query) {
   auto* node = arena()->New<SubqueryExpr>(SubqueryKind::kIn, query, BooleanType(), NewState());
   std::vector<Expression*> compares;
-  bool hashable = true;
+  bool hashable = memory_.optimized;
   for (uint32_t i = 0; i < left.size(); i++) {
     auto* a = arena()->New<SlotExpr>(0, 0, left[i]->type());
     auto* b = arena()->New<SlotExpr>(1, 0, query->columns[i].type);

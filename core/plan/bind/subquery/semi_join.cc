@@ -73,16 +73,20 @@ const sql::QueryExpression* JoinCandidate(const sql::Expression& condition) {
 
 bool Binder::TryConvertToSemiJoin(const sql::Expression& condition, Expression* bound,
                                   Scope* scope) {
-  if (semi_joins_ == nullptr || rebinds_ >= kRebindsMax) return false;
+  if (semi_joins_ == nullptr || !MayRebind()) return false;
   const SemiJoinSyntax syntax = Recognize(condition);
   if (syntax.query == nullptr || !IsSimple(*syntax.query)) return false;
+  const auto& select = sql::As<sql::QuerySpecification>(*syntax.query->body);
+  if (syntax.operand != nullptr &&
+      select.items[0].expression->kind == sql::Expression::Kind::kWildcard) {
+    return false;
+  }
   const SubqueryExpr* subquery = SubqueryOf(bound);
   if (subquery == nullptr || !CanJoin(*subquery)) return false;
   if (scope->block->tables.size() + 1 >= kMaxTablesPerBlock) return false;
   rebinds_++;
   std::erase(memory_.blocks, &subquery->query().blocks.front());
-  AddSemiJoin(sql::As<sql::QuerySpecification>(*syntax.query->body), syntax.operand, syntax.kind,
-              scope);
+  AddSemiJoin(select, syntax.operand, syntax.kind, scope);
   return true;
 }
 
@@ -99,9 +103,12 @@ void Binder::AddSemiJoin(const sql::QuerySpecification& select, const sql::Expre
   JoinNest::Outer join;
   join.inner = std::make_unique<JoinNest>();
   join.kind = kind;
+  std::vector<Expression*> outer_conditions = std::exchange(scope->block->conditions, {});
   outer_join_depth_++;
   BindTables(*select.from, select.hints, inner, join.inner.get());
   outer_join_depth_--;
+  // The conditions that were added come from a merged view, and belong to the join.
+  join.on = std::exchange(scope->block->conditions, std::move(outer_conditions));
   if (select.where != nullptr) BindConjuncts(*select.where, inner, Clause::kWhere, &join.on);
   if (operand != nullptr) {
     Expression* item = BindScalarIn(*select.items[0].expression, inner, Clause::kWhere);

@@ -72,7 +72,7 @@ void Binder::AddImplied(const sql::Expression& condition, Expression* bound, Sco
   if (keys->outer_references.empty()) {
     if (sides.size() < 2) return;  // It already has the form column IN (subquery).
   } else {
-    if (rebinds_ >= kRebindsMax || !CanDropConditions(*syntax, *keys)) return;
+    if (!MayRebind() || !CanDropConditions(*syntax, *keys)) return;
     sides = OuterSides(*subquery);
     if (std::ranges::none_of(sides, is_indexed)) return;
     const Rebinding again(this);

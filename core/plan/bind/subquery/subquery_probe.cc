@@ -30,7 +30,7 @@ void Binder::AddProbe(const sql::QueryExpression& query, SubqueryExpr* node) {
   BoundQuery& whole = node->query();
   const double max_cost = whole.root->estimated_cost / kMinProbes;
   if (!node->hashable() || whole.volatile_result || max_cost <= kProbeStartCost ||
-      !query.locking.empty() || rebinds_ >= kRebindsMax) {
+      !query.locking.empty() || !MayRebind()) {
     return;
   }
   const Rebinding again(this);

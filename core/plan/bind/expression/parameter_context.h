@@ -1,0 +1,23 @@
+// Derives the type of a `?` parameter from the expression that contains it, as MySQL does (see
+// "PREPARE Statement" in the MySQL manual). In `balance + ?`, the parameter is a number of the
+// column's kind even if the client sends it as a string.
+//
+// The derivation happens when a statement is prepared and its parameters have no types yet. The
+// executor converts the values accordingly (core/exec/parameter_conversion.h).
+#pragma once
+
+#include <span>
+#include <string_view>
+
+namespace sixfold::plan {
+
+class Expression;
+struct PlanMemory;
+
+/// Gives the untyped parameters among the arguments of `function` the numeric type of the other
+/// arguments, and records it in PlanMemory::parameter_contexts. Does nothing for a function whose
+/// arguments do not share a type.
+void DeriveParameterTypes(std::string_view function, std::span<Expression* const> args,
+                          PlanMemory* memory);
+
+}  // namespace sixfold::plan
