@@ -1,6 +1,6 @@
 #include "core/exec/handler.h"
 
-#include "core/exec/dml/row_program.h"
+#include "core/exec/dml/pipeline/row_program.h"
 #include "core/exec/functions/registry.h"
 #include "core/exec/operators/cursor.h"
 #include "core/exec/statement.h"

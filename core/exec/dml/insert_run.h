@@ -4,8 +4,8 @@
 #include <memory>
 #include <vector>
 
-#include "core/exec/dml/row_program.h"
-#include "core/exec/dml/trigger_calls.h"
+#include "core/exec/dml/pipeline/row_program.h"
+#include "core/exec/dml/pipeline/trigger_calls.h"
 #include "core/exec/plan_names.h"
 #include "core/exec/result_sink.h"
 

@@ -14,9 +14,9 @@
 #include <unordered_set>
 
 #include "core/exec/dml/change_privileges.h"
-#include "core/exec/dml/row_program.h"
+#include "core/exec/dml/pipeline/row_program.h"
+#include "core/exec/dml/pipeline/trigger_calls.h"
 #include "core/exec/dml/target.h"
-#include "core/exec/dml/trigger_calls.h"
 #include "core/exec/dml/view_target.h"
 #include "core/exec/functions/json/json_changes.h"
 #include "core/exec/functions/registry.h"

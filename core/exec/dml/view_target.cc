@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <span>
 
-#include "core/exec/dml/row_program.h"
+#include "core/exec/dml/pipeline/row_program.h"
 #include "core/plan/bind/ast_walk.h"
 #include "core/plan/bind/named_partitions.h"
 #include "core/plan/expression/nodes.h"

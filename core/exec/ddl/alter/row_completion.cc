@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/exec/dml/row_program.h"
+#include "core/exec/dml/pipeline/row_program.h"
 #include "core/exec/functions/registry.h"
 #include "core/exec/subquery_run.h"
 #include "core/plan/bind/binder.h"

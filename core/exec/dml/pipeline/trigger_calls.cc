@@ -1,6 +1,6 @@
-#include "core/exec/dml/trigger_calls.h"
+#include "core/exec/dml/pipeline/trigger_calls.h"
 
-#include "core/exec/dml/row_program.h"
+#include "core/exec/dml/pipeline/row_program.h"
 #include "core/plan/session_context.h"
 
 namespace sixfold::exec {

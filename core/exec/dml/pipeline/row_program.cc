@@ -1,4 +1,4 @@
-#include "core/exec/dml/row_program.h"
+#include "core/exec/dml/pipeline/row_program.h"
 
 #include <algorithm>
 
