@@ -1,10 +1,11 @@
 // Implements single-table and multiple-table DELETE.
+#include <algorithm>
 #include <unordered_set>
 
 #include "core/base/bytes.h"
 #include "core/exec/dml/change_privileges.h"
-#include "core/exec/dml/pipeline/row_program.h"
-#include "core/exec/dml/pipeline/trigger_calls.h"
+#include "core/exec/dml/inner_statement.h"
+#include "core/exec/dml/pipeline/row_pipeline.h"
 #include "core/exec/dml/target.h"
 #include "core/exec/dml/view_target.h"
 #include "core/exec/functions/registry.h"
@@ -15,7 +16,7 @@
 #include "core/plan/optimize/plan_block.h"
 #include "core/plan/session_context.h"
 #include "core/sql/ast/ast.h"
-#include "core/txn/table/table_writer.h"
+#include "core/types/compare_values.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 
@@ -48,24 +49,45 @@ class DeletePlan final : public Plan {
   uint32_t width_ = 0;
 
  private:
+  RowPipeline NewPipeline(const ChangeTarget& target, Execution& execution) const {
+    return {execution.session(),
+            target.table,
+            nullptr,
+            {.ignore = ignore_, .stores = target.ref->stores}};
+  }
+
   uint64_t RunSingle(Execution& execution) const {
+    RowPipeline pipeline = NewPipeline(targets_[0], execution);
+    bool lost_rows = DeleteQueryRows(execution, pipeline, UINT64_MAX);
+    if (!lost_rows || block_.limit == nullptr) return pipeline.counts().deleted;
+    // Rows that a cascade has removed do not count for LIMIT, so the query must find others.
+    EvalContext context = execution.Context(execution.arena());
+    const uint64_t limit = ToCount(block_.limit->Eval(context));
+    while (lost_rows && pipeline.counts().deleted < limit) {
+      const ScopedInnerStatement sees_deletions(execution.session().transaction());
+      lost_rows = DeleteQueryRows(execution, pipeline, limit);
+    }
+    return pipeline.counts().deleted;
+  }
+
+  /// Runs the query and deletes its rows, until the statement has deleted `limit` rows. Returns
+  /// true if a cascade had already removed one of them.
+  bool DeleteQueryRows(Execution& execution, RowPipeline& pipeline, uint64_t limit) const {
     const ChangeTarget& target = targets_[0];
-    auto writer = NewTargetWriter(target, execution);
-    TriggerCalls triggers(execution.session(), *target.table);
     auto cursor = NewCursor(*root_, execution);
     cursor->Open(nullptr);
     std::vector<Value> row(target.output_width());
     Arena arena;
-    uint64_t deleted = 0;
-    while (RowBatch* batch = cursor->Next()) {
+    bool lost_rows = false;
+    while (RowBatch* batch = pipeline.counts().deleted < limit ? cursor->Next() : nullptr) {
       execution.session().CheckInterrupted();
       arena.Reset();
-      for (uint32_t r = 0; r < batch->rows(); r++) {
+      for (uint32_t r = 0; r < batch->rows() && pipeline.counts().deleted < limit; r++) {
         for (uint32_t c = 0; c < row.size(); c++) row[c] = batch->at(target.begin + c, r);
-        if (DeleteRow(target, row, *writer, triggers, execution.session(), &arena)) deleted++;
+        lost_rows |= !DeleteRow(target, row, pipeline, &arena);
       }
     }
-    return deleted;
+    return lost_rows;
   }
 
   uint64_t RunJoined(Execution& execution) const {
@@ -81,8 +103,7 @@ class DeletePlan final : public Plan {
     // Shared by all targets, because a table can be a target under two aliases.
     std::unordered_set<std::string> seen;
     for (const ChangeTarget& target : targets_) {
-      auto writer = NewTargetWriter(target, execution);
-      TriggerCalls triggers(execution.session(), *target.table);
+      RowPipeline pipeline = NewPipeline(target, execution);
       Arena arena;
       for (size_t i = 0; i < rows.size(); i++) {
         row.assign(rows.row(i) + target.begin, rows.row(i) + target.begin + target.output_width());
@@ -90,21 +111,20 @@ class DeletePlan final : public Plan {
         std::string key;
         PutFixed(&key, target.table->id.value());
         AppendRowIdentity(target, row.data(), &key);
-        if (!seen.insert(key).second) continue;
-        if (DeleteRow(target, row, *writer, triggers, execution.session(), &arena)) deleted++;
+        if (seen.insert(key).second) DeleteRow(target, row, pipeline, &arena);
       }
+      deleted += pipeline.counts().deleted;
     }
     return deleted;
   }
 
-  bool DeleteRow(const ChangeTarget& target, std::span<Value> full, txn::TableWriter& writer,
-                 TriggerCalls& triggers, SessionContext& session, Arena* arena) const {
+  /// Passes the row to the pipeline. Returns false if a cascade has already removed it.
+  static bool DeleteRow(const ChangeTarget& target, std::span<Value> full, RowPipeline& pipeline,
+                        Arena* arena) {
     const Value row_id = target.RowIdOf(full);
     const std::span<Value> row = full.first(target.width());
-    if (!writer.Reread(row, row_id, arena)) return false;
-    triggers.BeforeDelete(row, arena);
-    if (!TryChange(ignore_, session, [&] { writer.Delete(row, row_id, arena); })) return false;
-    triggers.After(catalog::TriggerEvent::kDelete, row, {}, arena);
+    if (!pipeline.Reread(row, row_id, arena)) return false;
+    pipeline.Delete(row, row_id, arena);
     return true;
   }
 };
@@ -207,6 +227,10 @@ void BindDelete(SessionContext& session, const sql::DeleteStatement& statement, 
   }
   plan->root_ = plan::PlanBlock(binder, block);
   plan->width_ = block->visible;
+  // As in MySQL, rows are deleted in the order of the join, which matters for foreign keys.
+  std::ranges::stable_sort(plan->targets_, {}, [block](const ChangeTarget& target) {
+    return JoinPosition(*block, *target.ref);
+  });
 }
 
 }  // namespace

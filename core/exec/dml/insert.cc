@@ -1,12 +1,12 @@
 // Implements INSERT and REPLACE.
 //
-// Every row passes through the same steps: defaults, assignments, AUTO_INCREMENT, generated
-// columns, constraint checks, and finally the table writer. The writer reports a duplicate key in
-// its return value. Depending on the statement, that leads to an error, a warning (IGNORE), a
-// replaced row or ON DUPLICATE KEY UPDATE.
+// The statement supplies the values of each row. InsertRun passes the row to the row pipeline (see
+// pipeline/row_pipeline.h), and runs ON DUPLICATE KEY UPDATE.
 #include <algorithm>
+#include <optional>
 
 #include "core/exec/dml/change_privileges.h"
+#include "core/exec/dml/inner_statement.h"
 #include "core/exec/dml/insert_run.h"
 #include "core/exec/dml/target.h"
 #include "core/exec/dml/view_target.h"
@@ -19,6 +19,7 @@
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
 #include "core/sql/ast/ast.h"
+#include "core/sql/parser.h"
 #include "core/txn/catalog/catalog_view.h"
 #include "core/txn/catalog/missing_table.h"
 #include "core/types/compare_values.h"
@@ -27,6 +28,7 @@
 #include "core/types/error/sql_error.h"
 #include "core/types/names.h"
 #include "core/types/sql_mode.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::exec {
 
@@ -41,6 +43,15 @@ bool ExposesColumnTwice(const ViewTarget& view) {
   return std::adjacent_find(ordinals.begin(), ordinals.end()) != ordinals.end();
 }
 
+bool ContainsSubquery(const sql::Expression& expression) {
+  using Kind = sql::Expression::Kind;
+  bool found = expression.kind == Kind::kSubquery || expression.kind == Kind::kExists ||
+               expression.kind == Kind::kInSubquery || expression.kind == Kind::kQuantified;
+  plan::ForEachOperand(expression,
+                       [&](const sql::Expression& operand) { found |= ContainsSubquery(operand); });
+  return found;
+}
+
 class InsertPlan final : public Plan {
  public:
   StatementResult Run(Execution& execution, ResultSink&) const override {
@@ -49,11 +60,12 @@ class InsertPlan final : public Plan {
       execution.session().diagnostics().Warn(ErrorCode::kNonDefaultValueForGeneratedColumn, column,
                                              target_.table->name);
     }
-    InsertRun run(target_, execution);
+    RowBuilder row_builder(*target_.program, execution, target_.ignore);
+    InsertRun run(target_, row_builder, query_ != nullptr ? 0 : rows_.size());
     if (query_ != nullptr) {
       RunQuery(run, execution);
     } else {
-      RunValues(run);
+      RunValues(run, execution.session());
     }
     return run.Finish(query_ != nullptr || rows_.size() > 1);
   }
@@ -62,18 +74,20 @@ class InsertPlan final : public Plan {
   std::vector<uint32_t> columns_;  // The ordinals of the assigned columns, in statement order.
   std::vector<std::vector<Expression*>> rows_;  // A null expression stands for DEFAULT.
   std::shared_ptr<BoundQuery> query_;
+  bool reads_target_ = false;  // True if a subquery reads the table that is inserted into.
   // The generated columns whose explicit values are ignored with a warning.
   std::vector<std::string> ignored_generated_columns_;
 
  private:
-  void RunValues(InsertRun& run) const {
+  void RunValues(InsertRun& run, SessionContext& session) const {
     const bool several = rows_.size() > 1;
-    run.ExpectRows(rows_.size());
     for (const std::vector<Expression*>& row : rows_) {
+      std::optional<ScopedInnerStatement> sees_earlier_rows;
+      if (several && reads_target_) sees_earlier_rows.emplace(session.transaction());
       run.BeginRow();
       for (size_t i = 0; i < columns_.size(); i++) {
         if (row[i] == nullptr) {
-          run.row_builder().column(columns_[i]) = run.row_builder().DefaultValue(columns_[i]);
+          run.row_builder().AssignDefault(columns_[i]);
         } else {
           run.row_builder().Assign(columns_[i], row[i], several);
         }
@@ -83,7 +97,6 @@ class InsertPlan final : public Plan {
   }
 
   void RunQuery(InsertRun& run, Execution& execution) const {
-    run.ExpectRows(0);
     auto cursor = NewCursor(*query_->root, execution);
     cursor->Open(nullptr);
     while (RowBatch* batch = cursor->Next()) {
@@ -148,8 +161,9 @@ class InsertBinder {
       for (const uint32_t c : plan_->columns_)
         if (table->columns[c].generated) RejectGeneratedColumnValue(table->columns[c], *table);
     } else {
+      const size_t read_before = target.program->ref->references.size();
       BindRows(*table);
-      target.values_read_columns = !target.program->ref->references.empty();
+      target.values_read_columns = target.program->ref->references.size() > read_before;
     }
     BindOnDuplicate(*table);
     // INSERT ... SELECT may read its target, because the rows are then materialized first.
@@ -157,6 +171,9 @@ class InsertBinder {
       RejectReadsOfTarget(binder_, *table,
                           {"INSERT", insert_.table.table, view_def_.get(),
                            view_def_ != nullptr ? std::string_view(view_.alias) : table->name});
+    plan_->reads_target_ = std::ranges::any_of(binder_.memory().used_tables, [&](const auto& used) {
+      return !used.writes && used.schema == table->schema && used.name == table->name;
+    });
     AssignRowSlots(target.program);
   }
 
@@ -304,11 +321,51 @@ class InsertBinder {
                          [&](const sql::Expression& operand) { CollectSources(operand, table); });
   }
 
+  /// Adds to `sources_` the names in the subqueries of `expression` that neither a subquery nor the
+  /// target resolves. Only binding can tell which these are, so the subqueries are bound on trial.
+  void CollectSourcesOfSubqueries(const sql::Expression& expression) {
+    if (!ContainsSubquery(expression)) return;
+    const auto unknown = [this](const sql::ColumnReference&) -> Expression* {
+      types::DataType type;
+      type.id = types::TypeId::kVarchar;
+      type.collation = &types::kUtf8mb4Collation;
+      return binder_.arena()->New<SlotExpr>(0, 0, type);
+    };
+    binder_.values_column = unknown;
+    binder_.fallback_column = [&](const sql::ColumnReference& name) {
+      if (std::ranges::count(sources_, &name) == 0) sources_.push_back(&name);
+      return unknown(name);
+    };
+    binder_.BindScalarIn(expression, plan_->target_.program->scope, plan::Clause::kSelect);
+    binder_.values_column = nullptr;
+    binder_.fallback_column = nullptr;
+  }
+
+  /// Turns SELECT DISTINCT into GROUP BY on the inserted columns, so that the source columns that
+  /// follow them in the select list do not make rows distinct.
+  void GroupByInsertedColumns(sql::QuerySpecification* select) {
+    select->distinct = false;
+    for (size_t position = 1; position <= plan_->columns_.size(); position++) {
+      const std::string_view text = binder_.arena()->Copy(std::to_string(position));
+      select->group_by.Add(binder_.arena(), {sql::ParseExpression(text, {}, binder_.arena())});
+    }
+  }
+
+  sql::Expression* AnyValueOf(sql::Expression* argument) {
+    auto* call =
+        static_cast<sql::AggregateCall*>(sql::ParseExpression("ANY_VALUE(0)", {}, binder_.arena()));
+    call->arguments = {};
+    call->arguments.Add(binder_.arena(), argument);
+    return call;
+  }
+
   /// Returns the query of INSERT ... SELECT, with its select list extended by the source columns
   /// that ON DUPLICATE KEY UPDATE reads, such as source.b in "a = source.b".
   const sql::QueryExpression* QueryWithSources(const catalog::TableDef& table) {
-    for (const sql::Assignment& assignment : insert_.on_duplicate)
+    for (const sql::Assignment& assignment : insert_.on_duplicate) {
       CollectSources(*assignment.value, table);
+      CollectSourcesOfSubqueries(*assignment.value);
+    }
     const auto* select = sql::TryAs<sql::QuerySpecification>(insert_.query->body);
     // A grouped query has no single source row to take the values from.
     if (select != nullptr &&
@@ -324,9 +381,11 @@ class InsertBinder {
     for (const sql::ColumnReference* name : sources_) {
       sql::SelectItem item;
       item.expression = const_cast<sql::ColumnReference*>(name);
+      if (select->distinct) item.expression = AnyValueOf(item.expression);
       item.name = name->column;
       copy->items.Add(binder_.arena(), item);
     }
+    if (select->distinct) GroupByInsertedColumns(copy);
     auto* query = binder_.arena()->New<sql::QueryExpression>(*insert_.query);
     query->body = copy;
     return query;
@@ -354,12 +413,11 @@ class InsertBinder {
       plan_->target_.values_functions++;
       return binder_.NewColumn(program->inserted, column);
     };
-    binder_.fallback_column = [this, program](const sql::ColumnReference& name) -> Expression* {
-      for (size_t i = 0; i < sources_.size(); i++) {
-        if (sources_[i]->column != name.column || sources_[i]->table != name.table) continue;
-        const types::DataType& type = plan_->query_->columns[plan_->columns_.size() + i].type;
-        return binder_.arena()->New<SlotExpr>(program->extra_begin() + static_cast<uint32_t>(i), 0,
-                                              type);
+    TableRef* source = AddSourceRow();
+    binder_.fallback_column = [this, source](const sql::ColumnReference& name) -> Expression* {
+      for (uint32_t i = 0; i < sources_.size(); i++) {
+        if (sources_[i]->column == name.column && sources_[i]->table == name.table)
+          return binder_.NewColumn(source, i);
       }
       return nullptr;
     };
@@ -382,6 +440,19 @@ class InsertBinder {
     }
     binder_.values_column = nullptr;
     binder_.fallback_column = nullptr;
+    for (ColumnExpr* column : source->references)
+      column->set_slot(program->extra_begin() + column->ordinal());
+  }
+
+  /// Adds a table whose columns are `sources_` to the block of the row program.
+  TableRef* AddSourceRow() {
+    QueryBlock* block = plan_->target_.program->block;
+    TableRef& source = block->tables.emplace_back();
+    source.block = block;
+    source.ordinal = static_cast<uint32_t>(block->tables.size() - 1);
+    for (size_t i = 0; i < sources_.size(); i++)
+      source.columns.push_back(plan_->query_->columns[plan_->columns_.size() + i]);
+    return &source;
   }
 
   /// Makes the new row accessible under its alias, as in INSERT ... VALUES (...) AS new(a, b).

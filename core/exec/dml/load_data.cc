@@ -77,8 +77,8 @@ class LoadDataPlan final : public Plan {
     SessionContext& session = execution.session();
     const std::unique_ptr<LoadReader> reader = NewReader(std::move(more));
     for (uint64_t i = 0; i < ignore_lines_; i++) reader->SkipRecord();
-    InsertRun run(target_, execution);
-    run.ExpectRows(0);
+    RowBuilder row_builder(*target_.program, execution, target_.ignore);
+    InsertRun run(target_, row_builder, /*expected_rows=*/0);
     std::vector<LoadField> fields;
     uint64_t records = 0;
     while (reader->NextRecord(&fields)) {
@@ -87,9 +87,9 @@ class LoadDataPlan final : public Plan {
       SetFields(run, session, fields, records);
       for (const auto& [column, value] : assignments_) {
         if (value == nullptr) {
-          run.row_builder().column(column) = run.row_builder().DefaultValue(column);
+          row_builder.AssignDefault(column);
         } else {
-          run.row_builder().Assign(column, value, true);
+          row_builder.Assign(column, value, true);
         }
       }
       run.WriteRow();
@@ -112,8 +112,7 @@ class LoadDataPlan final : public Plan {
   struct Field {
     uint32_t column = UINT32_MAX;  // UINT32_MAX if the field is read into a user variable.
     std::string variable;
-    std::string name;           // The name as written, which LOAD XML matches against the file.
-    Expression* now = nullptr;  // The value that replaces NULL in a TIMESTAMP NOT NULL column.
+    std::string name;  // The name as written, which LOAD XML matches against the file.
   };
   std::vector<Field> fields_;
   std::vector<size_t> widths_;  // The width of each field in the fixed-row format.
@@ -162,8 +161,8 @@ class LoadDataPlan final : public Plan {
   /// default. Returns false if the column is NOT NULL and the caller must report that.
   bool SetEmpty(RowBuilder& row_builder, const Field& field, bool missing) const {
     const catalog::ColumnDef& def = target_.table->columns[field.column];
-    if (field.now != nullptr) {
-      row_builder.Assign(field.column, field.now, true);
+    if (def.type.id == types::TypeId::kTimestamp && !def.type.nullable) {
+      row_builder.AssignCurrentTimestamp(field.column);
       return true;
     }
     const bool has_default = def.default_literal || def.default_expression;
@@ -322,12 +321,6 @@ void BindLoadFields(const sql::LoadDataStatement& load,
       if (!def.generated && (!def.invisible || program.through != nullptr))
         plan->fields_.push_back({column_of(column.name), "", column.name});
     }
-  }
-  for (LoadDataPlan::Field& field : plan->fields_) {
-    if (field.column == UINT32_MAX) continue;
-    const types::DataType& type_of = table->columns[field.column].type;
-    if (type_of.id == types::TypeId::kTimestamp && !type_of.nullable)
-      field.now = binder.Call("now", {binder.IntLiteral(type_of.scale)});
   }
   for (const sql::Assignment& assignment : load.assignments) {
     const uint32_t column = column_of(assignment.column->column);

@@ -5,7 +5,6 @@
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
 #include "core/sql/as_of_target.h"
-#include "core/txn/table/table_writer.h"
 #include "core/types/compare_values.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
@@ -87,13 +86,8 @@ void CheckLimitWithoutKey(SessionContext& session, std::string_view view,
   session.diagnostics().Note(ErrorCode::kWarnViewWithoutKey);
 }
 
-std::unique_ptr<txn::TableWriter> NewTargetWriter(const ChangeTarget& target,
-                                                  Execution& execution) {
-  SessionContext& session = execution.session();
-  auto writer = session.transaction().NewWriter(target.table);
-  if (!target.ref->stores.empty()) writer->SelectStores(target.ref->stores);
-  writer->set_foreign_key_checks(session.UnsignedVariable("foreign_key_checks") != 0);
-  return writer;
+size_t JoinPosition(const QueryBlock& block, const TableRef& table) {
+  return std::ranges::find(block.steps, table.alias, &ExplainStep::table) - block.steps.begin();
 }
 
 }  // namespace sixfold::exec

@@ -2,17 +2,12 @@
 // query, and performs the checks that both statements share.
 #pragma once
 
-#include <memory>
 #include <span>
 #include <vector>
 
 #include "core/exec/plan_names.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/execution.h"
-
-namespace sixfold::txn {
-class TableWriter;
-}
 
 namespace sixfold::exec {
 
@@ -66,8 +61,7 @@ void RequireKeyInSafeMode(SessionContext& session, const QueryBlock& block);
 void CheckLimitWithoutKey(SessionContext& session, std::string_view view,
                           std::string_view statement);
 
-/// Returns a writer for the target that honors its PARTITION clause and the session's
-/// foreign_key_checks setting.
-std::unique_ptr<txn::TableWriter> NewTargetWriter(const ChangeTarget& target, Execution& execution);
+/// Returns the position of `table` in the join order of the planned `block`, starting at 0.
+size_t JoinPosition(const QueryBlock& block, const TableRef& table);
 
 }  // namespace sixfold::exec

@@ -1,9 +1,13 @@
 // Implements single-table and multiple-table UPDATE.
 //
-// The rows come from a query block that outputs, and locks, the full row of each target. In a
-// single-table UPDATE, assignments are evaluated from left to right and see the results of earlier
-// ones. In a multiple-table UPDATE, the new values are computed in the join. Each target row is
-// updated once per alias, using the first joined row that contains it.
+// The rows come from a query block that outputs, and locks, the full row of each target. The new
+// values are assigned to that row, which then passes through the row pipeline (see
+// pipeline/row_pipeline.h). Each target row is updated once per alias, using the first joined row
+// that contains it.
+//
+// MySQL updates a single table, and the first table of a join, while it reads it. The assignments
+// are then evaluated once per row, from left to right, and see the results of earlier ones. For
+// the other tables they are evaluated for every joined row, and see the values that were read.
 //
 // Row numbers in messages ("at row 3") follow MySQL. A single-table UPDATE counts the rows read,
 // including those that WHERE rejects. However, it counts only matching rows where MySQL collects
@@ -14,8 +18,8 @@
 #include <unordered_set>
 
 #include "core/exec/dml/change_privileges.h"
-#include "core/exec/dml/pipeline/row_program.h"
-#include "core/exec/dml/pipeline/trigger_calls.h"
+#include "core/exec/dml/joined_row_binder.h"
+#include "core/exec/dml/pipeline/row_pipeline.h"
 #include "core/exec/dml/target.h"
 #include "core/exec/dml/view_target.h"
 #include "core/exec/functions/json/json_changes.h"
@@ -30,7 +34,6 @@
 #include "core/plan/session_context.h"
 #include "core/sql/ast/ast.h"
 #include "core/txn/catalog/catalog_view.h"
-#include "core/txn/table/table_writer.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
@@ -39,21 +42,18 @@ namespace sixfold::exec {
 
 namespace {
 
-using catalog::TriggerEvent;
-
 struct UpdateTarget {
   ChangeTarget change;
   RowProgram* program = nullptr;
   struct Assignment {
     uint32_t column = 0;
-    // Single-table UPDATE: the value, bound to the program's row. Null stands for DEFAULT.
-    Expression* value = nullptr;
-    uint32_t output = 0;  // Multiple-table UPDATE: the query column that holds the value.
-    types::DataType type;
+    Expression* value = nullptr;  // Bound to the program's slots. Null stands for DEFAULT.
   };
   std::vector<Assignment> assignments;
   // The query columns that are copied into the program's extra values.
-  std::vector<uint32_t> read_by_checks;
+  std::vector<uint32_t> joined_columns;
+  // True if each assignment sees the results of the earlier ones.
+  bool assigns_in_order = true;
 };
 
 bool AssignsPartOf(const catalog::IndexDef& index, const UpdateTarget& target) {
@@ -113,6 +113,71 @@ class ChangedRows {
   Arena arena_;
 };
 
+/// Updates the rows of one target during one execution.
+class TargetUpdater {
+ public:
+  TargetUpdater(const UpdateTarget& target, Execution& execution, bool ignore)
+      : target_(target),
+        builder_(*target.program, execution, ignore),
+        pipeline_(execution.session(), target.change.table, &builder_,
+                  {.ignore = ignore, .stores = target.change.ref->stores}) {
+    builder_.set_several_rows(true);
+  }
+
+  /// Begins the row with this number. `joined` is the row of the query, and may be null for a
+  /// single table.
+  void BeginRow(uint64_t number, const Value* joined) {
+    builder_.NextRow(number);
+    builder_.MarkAutoIncrementAssigned();
+    for (uint32_t e = 0; e < target_.joined_columns.size(); e++)
+      builder_.column(target_.program->extra_begin() + e) = joined[target_.joined_columns[e]];
+    if (target_.assigns_in_order) return;
+    builder_.LoadRow({joined + target_.change.begin, target_.change.width()});
+    values_.clear();
+    for (const UpdateTarget::Assignment& assignment : target_.assignments) {
+      const Expression* value = assignment.value;
+      values_.push_back(value == nullptr
+                            ? Value::Null()
+                            : types::CopyValue(value->Eval(builder_.context()), builder_.arena()));
+    }
+  }
+
+  /// Applies the assignments to `old_full`, which includes the row ID. Returns true if the row was
+  /// changed.
+  bool Update(std::span<Value> old_full) {
+    const std::span<Value> old_row = old_full.first(target_.change.width());
+    const Value row_id = target_.change.RowIdOf(old_full);
+    if (!pipeline_.Reread(old_row, row_id, builder_.arena())) return false;
+    matched_++;
+    pipeline_.BeginUpdate(old_row);
+    for (size_t i = 0; i < target_.assignments.size(); i++) {
+      const auto& [column, value] = target_.assignments[i];
+      if (value == nullptr) {
+        builder_.AssignDefault(column);
+      } else if (target_.assigns_in_order) {
+        builder_.Assign(column, value, true);
+      } else {
+        builder_.AssignValue(column, values_[i], value->type(), true);
+      }
+    }
+    return pipeline_.Update(old_row, row_id) == RowOutcome::kDone;
+  }
+
+  std::span<const Value> new_row() { return builder_.Row(); }
+  uint64_t matched() const { return matched_; }
+  void AddCountsTo(StatementResult* result) const {
+    result->matched_rows += matched_;
+    result->affected_rows += pipeline_.counts().updated;
+  }
+
+ private:
+  const UpdateTarget& target_;
+  RowBuilder builder_;
+  RowPipeline pipeline_;
+  std::vector<Value> values_;  // The new values, unless the target assigns in order.
+  uint64_t matched_ = 0;
+};
+
 class UpdatePlan final : public Plan {
  public:
   const PlanNode* root() const override { return root_; }
@@ -121,18 +186,16 @@ class UpdatePlan final : public Plan {
     execution.ignores_errors = ignore_;
     if (single_) RequireKeyInSafeMode(execution.session(), block_);
     CheckLimitWithoutKey(execution.session(), view_without_key_, "UPDATE");
-    UpdateCounts counts;
-    if (targets_.size() == 1 && single_) {
-      RunSingle(execution, &counts);
-    } else {
-      RunJoined(execution, &counts);
-    }
+    const uint64_t insert_id_before = execution.session().last_insert_id();
     StatementResult result;
-    result.affected_rows = counts.changed;
-    result.matched_rows = counts.matched;
-    result.info = fmt::format("Rows matched: {}  Changed: {}  Warnings: {}", counts.matched,
-                              counts.changed, execution.session().diagnostics().total());
-    if (execution.session().last_insert_id() != counts.insert_id_before)
+    if (targets_.size() == 1 && single_) {
+      RunSingle(execution, &result);
+    } else {
+      RunJoined(execution, &result);
+    }
+    result.info = fmt::format("Rows matched: {}  Changed: {}  Warnings: {}", result.matched_rows,
+                              result.affected_rows, execution.session().diagnostics().total());
+    if (execution.session().last_insert_id() != insert_id_before)
       result.insert_id = execution.session().last_insert_id();
     execution.session().diagnostics().set_row(1);
     return result;
@@ -148,17 +211,9 @@ class UpdatePlan final : public Plan {
   uint32_t width_ = 0;
 
  private:
-  struct UpdateCounts {
-    uint64_t matched = 0, changed = 0, insert_id_before = 0;
-  };
-
-  void RunSingle(Execution& execution, UpdateCounts* counts) const {
+  void RunSingle(Execution& execution, StatementResult* result) const {
     const UpdateTarget& target = targets_[0];
-    counts->insert_id_before = execution.session().last_insert_id();
-    auto writer = NewTargetWriter(target.change, execution);
-    RowBuilder work(*target.program, execution, ignore_);
-    TriggerCalls triggers(execution.session(), *target.change.table);
-    if (triggers.HasBefore(TriggerEvent::kUpdate)) work.AllowNulls();
+    TargetUpdater updater(target, execution, ignore_);
     const std::vector<uint64_t>& numbers = execution.read_numbers.rows;
     execution.read_numbers.scan = NumberedScan();
     auto cursor = NewCursor(*root_, execution);
@@ -169,20 +224,11 @@ class UpdatePlan final : public Plan {
       for (uint32_t r = 0; r < batch->rows(); r++) {
         for (uint32_t c = 0; c < old_row.size(); c++)
           old_row[c] = batch->at(target.change.begin + c, r);
-        if (!BeginRow(target, work, *writer, old_row,
-                      numbers.empty() ? counts->matched + 1 : numbers[r]))
-          continue;
-        counts->matched++;
-        for (const UpdateTarget::Assignment& assignment : target.assignments) {
-          if (assignment.value == nullptr) {
-            work.column(assignment.column) = work.DefaultValue(assignment.column);
-          } else {
-            work.Assign(assignment.column, assignment.value, true);
-          }
-        }
-        if (WriteRow(target, work, old_row, *writer, triggers)) counts->changed++;
+        updater.BeginRow(numbers.empty() ? updater.matched() + 1 : numbers[r], nullptr);
+        updater.Update(old_row);
       }
     }
+    updater.AddCountsTo(result);
   }
 
   /// Returns the scan whose rows determine the row numbers in messages, or null if only matching
@@ -200,8 +246,7 @@ class UpdatePlan final : public Plan {
     return MovesRows(target) || AssignsPartOf(read, target) ? nullptr : node;
   }
 
-  void RunJoined(Execution& execution, UpdateCounts* counts) const {
-    counts->insert_id_before = execution.session().last_insert_id();
+  void RunJoined(Execution& execution, StatementResult* result) const {
     RowStore rows(width_);
     auto cursor = NewCursor(*root_, execution);
     cursor->Open(nullptr);
@@ -210,111 +255,30 @@ class UpdatePlan final : public Plan {
       for (uint32_t r = 0; r < batch->rows(); r++) rows.Append(*batch, r);
     }
     ChangedRows changed_rows(targets_);
-    std::vector<Value> old_row;
     for (const UpdateTarget& target : targets_) {
-      std::unordered_set<std::string> seen;
-      auto writer = NewTargetWriter(target.change, execution);
-      RowBuilder work(*target.program, execution, ignore_);
-      TriggerCalls triggers(execution.session(), *target.change.table);
-      if (triggers.HasBefore(TriggerEvent::kUpdate)) work.AllowNulls();
-      for (size_t i = 0; i < rows.size(); i++) {
-        const Value* row = rows.row(i);
-        old_row.assign(row + target.change.begin,
-                       row + target.change.begin + target.change.output_width());
-        if (IsNullComplemented(target.change, old_row.data())) continue;
-        std::string key;
-        AppendRowIdentity(target.change, old_row.data(), &key);
-        if (!seen.insert(key).second) continue;
-        changed_rows.Apply(target.change, key, &old_row);
-        if (!BeginRow(target, work, *writer, old_row, i + 1)) continue;
-        counts->matched++;
-        for (uint32_t e = 0; e < target.read_by_checks.size(); e++)
-          work.column(target.program->extra_begin() + e) = row[target.read_by_checks[e]];
-        for (const UpdateTarget::Assignment& assignment : target.assignments) {
-          if (assignment.output == UINT32_MAX) {
-            work.column(assignment.column) = work.DefaultValue(assignment.column);
-          } else {
-            work.AssignValue(assignment.column, row[assignment.output], assignment.type, true);
-          }
-        }
-        if (!WriteRow(target, work, old_row, *writer, triggers)) continue;
-        counts->changed++;
-        changed_rows.Record(target.change, key, work.Row());
-      }
+      TargetUpdater updater(target, execution, ignore_);
+      UpdateJoinedRows(target, rows, updater, changed_rows, execution.session());
+      updater.AddCountsTo(result);
     }
   }
 
-  /// Rereads the row and loads it into `work`. Returns false if the row no longer exists.
-  static bool BeginRow(const UpdateTarget& target, RowBuilder& work, txn::TableWriter& writer,
-                       std::span<Value> old_full, uint64_t number) {
-    work.NextRow(number);
-    work.MarkAutoIncrementAssigned();
-    const std::span<Value> old_row = old_full.first(target.change.width());
-    if (!writer.Reread(old_row, target.change.RowIdOf(old_full), work.arena())) return false;
-    for (uint32_t c = 0; c < old_row.size(); c++) work.column(c) = old_row[c];
-    return true;
-  }
-
-  /// Advances the AUTO_INCREMENT counter past an explicitly assigned value.
-  static void AdvanceAutoIncrement(const UpdateTarget& target, RowBuilder& work,
-                                   std::span<const Value> row, std::span<const Value> old_row) {
-    const int ordinal = target.program->auto_increment;
-    if (ordinal < 0) return;
-    const Value& value = row[ordinal];
-    const bool negative = value.kind() == types::ValueKind::kInt && value.int_value() < 0;
-    if (negative || SameRow({&value, 1}, {&old_row[ordinal], 1})) return;
-    work.context().session->transaction().AdvanceAutoIncrement(*target.change.table,
-                                                               ToCount(value));
-  }
-
-  static void ApplyOnUpdateValues(const UpdateTarget& target, RowBuilder& work) {
-    for (const RowProgram::Computed& on_update : target.program->on_update) {
-      bool assigned = false;
-      for (const UpdateTarget::Assignment& assignment : target.assignments)
-        assigned |= assignment.column == on_update.column;
-      if (!assigned) work.Assign(on_update.column, on_update.expression, true);
+  static void UpdateJoinedRows(const UpdateTarget& target, const RowStore& rows,
+                               TargetUpdater& updater, ChangedRows& changed_rows,
+                               SessionContext& session) {
+    std::unordered_set<std::string> seen;
+    std::vector<Value> old_row;
+    for (size_t i = 0; i < rows.size(); i++) {
+      if (i % types::kMaxBatchRows == 0) session.CheckInterrupted();
+      const Value* own = rows.row(i) + target.change.begin;
+      if (IsNullComplemented(target.change, own)) continue;
+      updater.BeginRow(i + 1, rows.row(i));
+      std::string key;
+      AppendRowIdentity(target.change, own, &key);
+      if (!seen.insert(key).second) continue;
+      old_row.assign(own, own + target.change.output_width());
+      changed_rows.Apply(target.change, key, &old_row);
+      if (updater.Update(old_row)) changed_rows.Record(target.change, key, updater.new_row());
     }
-  }
-
-  /// Completes the row, runs its triggers and writes it. Returns true if the row was changed.
-  bool WriteRow(const UpdateTarget& target, RowBuilder& work, std::span<const Value> old_full,
-                txn::TableWriter& writer, TriggerCalls& triggers) const {
-    const std::span<const Value> old_row = old_full.first(target.change.width());
-    work.ComputeGenerated();
-    bool changed = !SameRow(work.Row(), old_row);
-    if (changed) ApplyOnUpdateValues(target, work);
-    if (triggers.any()) {
-      triggers.Before(TriggerEvent::kUpdate, old_row, work, false);
-      changed = !SameRow(work.Row(), old_row);
-    }
-    if (changed && !Change(target, work, old_full, writer)) return false;
-    if (triggers.any()) {
-      triggers.After(TriggerEvent::kUpdate, old_row, work.Row(), work.arena());
-    }
-    return changed;
-  }
-
-  /// Checks and writes the new row. Returns false if IGNORE turned an error into a warning and the
-  /// row was left unchanged.
-  bool Change(const UpdateTarget& target, RowBuilder& work, std::span<const Value> old_full,
-              txn::TableWriter& writer) const {
-    const std::span<const Value> old_row = old_full.first(target.change.width());
-    if (!work.Check()) return false;
-    const Value row_id = target.change.RowIdOf(old_full);
-    const std::span<const Value> row = work.Row();
-    txn::WriteResult result;
-    const auto change = [&] { result = writer.Update(old_row, row, row_id, work.arena()); };
-    if (!TryChange(ignore_, *work.context().session, change)) return false;
-    if (result.ok) {
-      AdvanceAutoIncrement(target, work, row, old_row);
-      return true;
-    }
-    if (!ignore_)
-      RaiseDuplicate(*work.context().session, *target.change.table, result.duplicate_index, row);
-    work.context().diagnostics->Add(types::Severity::kWarning, ErrorCode::kDupEntry,
-                                    DuplicateMessage(*work.context().session, *target.change.table,
-                                                     result.duplicate_index, row));
-    return false;
   }
 };
 
@@ -347,7 +311,7 @@ class UpdateBinder {
     }
     for (UpdateTarget& target : plan_->targets_) {
       AddUpdateChecks(binder_, *scope, block, *target.change.ref, target.program,
-                      &target.read_by_checks);
+                      &target.joined_columns);
     }
     BindAssignments(scope, block);
     RejectKeyConflicts();
@@ -360,9 +324,21 @@ class UpdateBinder {
     for (UpdateTarget& target : plan_->targets_) AssignRowSlots(target.program);
     plan_->root_ = plan::PlanBlock(binder_, block);
     plan_->width_ = block->visible;
+    for (UpdateTarget& target : plan_->targets_) target.assigns_in_order = IsUpdatedAsRead(target);
   }
 
  private:
+  /// Returns true if MySQL would update the target's rows while it reads them.
+  bool IsUpdatedAsRead(const UpdateTarget& target) const {
+    const QueryBlock& block = plan_->block_;
+    if (plan_->single_ || block.tables.size() == 1) return true;
+    const auto is_target_table = [&](const TableRef& ref) {
+      return ref.kind == plan::TableKind::kBase && ref.table->id == target.change.table->id;
+    };
+    return JoinPosition(block, *target.change.ref) == 0 && !MovesRows(target) &&
+           std::ranges::count_if(block.tables, is_target_table) == 1;
+  }
+
   /// Returns the base table column that the left side of an assignment refers to.
   FromColumn Resolve(Scope* scope, const sql::ColumnReference& name) {
     FromColumn storage;
@@ -417,6 +393,18 @@ class UpdateBinder {
     RequireUpdateOf(binder_, column);
   }
 
+  /// Binds the right side of an assignment to the slots of the target's row program.
+  Expression* BindValue(const sql::Expression& value, Scope* scope, QueryBlock* block,
+                        UpdateTarget& target) {
+    if (!plan_->single_) {
+      return JoinedRowBinder(binder_, block, *target.change.ref, target.program,
+                             &target.joined_columns)
+          .Bind(value, scope, plan::Clause::kSelect);
+    }
+    target.program->scope->ctes = scope->ctes;
+    return binder_.BindScalarIn(value, target.program->scope, plan::Clause::kSelect);
+  }
+
   void BindAssignments(Scope* scope, QueryBlock* block) {
     for (const sql::Assignment& assignment : update_.assignments) {
       const FromColumn column = Resolve(scope, *assignment.column);
@@ -425,23 +413,17 @@ class UpdateBinder {
       RequireUpdate(scope, *assignment.column, column);
       UpdateTarget::Assignment bound;
       bound.column = column.ordinal;
-      bound.output = UINT32_MAX;
       const auto* keyword = sql::TryAs<sql::Default>(assignment.value);
       const bool is_default = keyword != nullptr && keyword->column == nullptr;
       if (def.generated && !is_default)
         throw MakeError(ErrorCode::kNonDefaultValueForGeneratedColumn, def.name,
                         target.change.table->name);
-      if (!is_default && plan_->single_) {
-        bound.value =
-            binder_.BindScalarIn(*assignment.value, target.program->scope, plan::Clause::kSelect);
+      if (!is_default) {
+        bound.value = BindValue(*assignment.value, scope, block, target);
         if (def.type.IsNumeric() && bound.value->type().IsHexLiteral())
           bound.value = binder_.HexToNumber(bound.value);
-        if (def.type.id == types::TypeId::kJson) AllowUpdateInPlace(bound.value, bound.column);
-      } else if (!is_default) {
-        Expression* value = binder_.BindScalarIn(*assignment.value, scope, plan::Clause::kSelect);
-        bound.output = static_cast<uint32_t>(block->output.size());
-        bound.type = value->type();
-        block->output.push_back(value);
+        if (def.type.id == types::TypeId::kJson && plan_->single_)
+          AllowUpdateInPlace(bound.value, bound.column);
       }
       target.assignments.push_back(std::move(bound));
     }
@@ -461,10 +443,9 @@ class UpdateBinder {
   }
 
   void BindOrder(Scope* scope, QueryBlock* block) {
-    if (update_.tables->kind != sql::TableReference::Kind::kBase) {
-      if (!update_.order_by.empty()) throw MakeError(ErrorCode::kWrongUsage, "UPDATE", "ORDER BY");
-      if (update_.limit != nullptr) throw MakeError(ErrorCode::kWrongUsage, "UPDATE", "LIMIT");
-    }
+    if (update_.tables->kind != sql::TableReference::Kind::kBase && !update_.order_by.empty() &&
+        update_.limit == nullptr)
+      throw MakeError(ErrorCode::kWrongUsage, "UPDATE", "ORDER BY");
     for (const sql::OrderItem& item : update_.order_by) {
       Expression* key = binder_.BindScalarIn(*item.expression, scope, plan::Clause::kOrderBy);
       if (key->IsConstant()) continue;
@@ -473,7 +454,8 @@ class UpdateBinder {
     }
     if (update_.limit == nullptr) return;
     block->limit = binder_.BindScalarIn(*update_.limit, scope, plan::Clause::kLimit);
-    if (LacksKey(binder_, scope->tables[0], *plan_->targets_[0].change.table))
+    if (scope->tables.size() == 1 &&
+        LacksKey(binder_, scope->tables[0], *plan_->targets_[0].change.table))
       plan_->view_without_key_ = scope->tables[0].alias;
   }
 

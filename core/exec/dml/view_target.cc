@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <span>
 
+#include "core/exec/dml/joined_row_binder.h"
 #include "core/exec/dml/pipeline/row_program.h"
 #include "core/plan/bind/ast_walk.h"
 #include "core/plan/bind/named_partitions.h"
@@ -303,7 +304,10 @@ class UpdateChecks {
  public:
   UpdateChecks(Binder& binder, QueryBlock* block, const TableRef& target, RowProgram* program,
                std::vector<uint32_t>* read)
-      : binder_(binder), block_(*block), target_(target), program_(*program), read_(*read) {}
+      : binder_(binder),
+        target_(target),
+        program_(*program),
+        joined_(binder, block, target, program, read) {}
 
   /// Adds the checks of the views in `scope` that contain the target. `called` is the view that the
   /// statement names, or null at the outermost level.
@@ -332,34 +336,15 @@ class UpdateChecks {
     if (join->on != nullptr) AddCondition(*join->on, scope, view);
   }
 
-  /// Binds the condition to the joined row, then redirects its column references to the program's
-  /// slots.
   void AddCondition(const sql::Expression& condition, Scope* scope, const catalog::ViewDef& view) {
-    std::vector<size_t> known;
-    for (const TableRef& table : block_.tables) known.push_back(table.references.size());
-    Expression* bound = binder_.BindScalarIn(condition, scope, plan::Clause::kWhere);
-    for (size_t t = 0; t < known.size(); t++) {
-      TableRef& table = block_.tables[t];
-      const std::vector<ColumnExpr*> added(
-          table.references.begin() + static_cast<ptrdiff_t>(known[t]), table.references.end());
-      table.references.resize(known[t]);
-      for (ColumnExpr* column : added) column->Redirect(SlotOf(&table, column->ordinal()));
-    }
-    program_.view_checks.push_back({view.schema, view.name, bound});
-  }
-
-  uint32_t SlotOf(TableRef* table, uint32_t ordinal) {
-    if (table == &target_) return ordinal;
-    read_.push_back(static_cast<uint32_t>(block_.output.size()));
-    block_.output.push_back(binder_.NewColumn(table, ordinal));
-    return program_.extra_begin() + program_.extra_values++;
+    program_.view_checks.push_back(
+        {view.schema, view.name, joined_.Bind(condition, scope, plan::Clause::kWhere)});
   }
 
   Binder& binder_;
-  QueryBlock& block_;
   const TableRef& target_;
   RowProgram& program_;
-  std::vector<uint32_t>& read_;
+  JoinedRowBinder joined_;
 };
 
 }  // namespace

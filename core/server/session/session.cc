@@ -10,7 +10,6 @@
 #include "core/base/check.h"
 #include "core/base/clock.h"
 #include "core/base/random.h"
-#include "core/exec/ddl/alter/row_completion.h"
 #include "core/exec/functions/tables.h"
 #include "core/protocol/constants.h"
 #include "core/server/auth/accounts.h"
@@ -129,12 +128,6 @@ txn::Transaction& Session::OpenTransaction(bool explicitly) {
   if (transaction_state_.current() == nullptr) {
     txn::TransactionOptions options;
     options.connection = id_;
-    options.complete_row = [this](const catalog::TablePtr& table, std::span<types::Value> row,
-                                  Arena* arena) {
-      exec::RowCompletion completion(*this, table);
-      completion.Complete(row, std::vector<bool>(row.size()));
-      for (types::Value& value : row) value = types::CopyValue(value, arena);
-    };
     options.table_locks = resources_.table_locks();
     options.killed = activity_.killed_flag();
     options.waiting = activity_.waits().wait_reason();

@@ -21,6 +21,7 @@
 namespace sixfold::txn {
 namespace {
 
+/// The maximum number of rows in a chain of actions, including the row that the statement changes.
 constexpr int kMaxCascadeDepth = 15;
 
 catalog::ReferentialAction ActionOf(const CascadeStep& parent, const catalog::ForeignKeyDef& key) {
@@ -166,6 +167,17 @@ std::vector<uint32_t> AllColumns(const catalog::TableDef& table) {
   return columns;
 }
 
+/// Carries out an action for a writer that has no CascadeRunner.
+WriteResult WriteAction(const CascadeAction& action) {
+  if (action.columns.empty()) {
+    action.writer.Delete(action.row, action.row_id, action.arena);
+    return {};
+  }
+  std::vector<types::Value> changed(action.row.begin(), action.row.end());
+  for (size_t i = 0; i < action.columns.size(); ++i) changed[action.columns[i]] = action.values[i];
+  return action.writer.Update(action.row, changed, action.row_id, action.arena);
+}
+
 }  // namespace
 
 // ---- as child ----
@@ -233,6 +245,37 @@ bool ForeignKeys::ParentExistsByPartialIndex(const catalog::TablePtr& parent,
   return false;
 }
 
+bool ForeignKeys::RefersTo(const catalog::ForeignKeyDef& key, std::span<const types::Value> row,
+                           std::span<const types::Value> parent_row) const {
+  const std::vector<uint32_t> columns = ColumnsByName(table_, key.parent_columns);
+  if (columns.size() != key.columns.size()) return false;
+  Arena arena;
+  const auto wanted = ValuesFor({table_, columns}, {table_, key.columns}, row, &arena);
+  if (!wanted) return false;
+  for (size_t i = 0; i < columns.size(); ++i) {
+    const types::Value& value = parent_row[columns[i]];
+    if (value.is_null() ||
+        types::CompareValues(value, (*wanted)[i], table_.columns[columns[i]].type) != 0)
+      return false;
+  }
+  return true;
+}
+
+bool ForeignKeys::HasParentInOwnTable(const catalog::TablePtr& table,
+                                      const catalog::ForeignKeyDef& key,
+                                      std::span<const types::Value> row,
+                                      std::span<const types::Value> old_row) {
+  if (RefersTo(key, row, row)) return true;
+  if (!old_row.empty() && RefersTo(key, row, old_row)) {
+    // The old version of the row is still stored, but must not count as the parent.
+    const int ordinal = FindIndexOn(table_, ColumnsByName(table_, key.parent_columns));
+    if (ordinal >= 0 && table_.indexes[ordinal].unique() &&
+        table_.indexes[ordinal].parts.size() == key.columns.size())
+      return false;
+  }
+  return ParentExists(table, key, row);
+}
+
 void ForeignKeys::CheckParents(std::span<const types::Value> row,
                                std::span<const types::Value> old_row, const CascadeStep* cause) {
   for (const catalog::ForeignKeyDef& key : table_.foreign_keys) {
@@ -246,16 +289,9 @@ void ForeignKeys::CheckParents(std::span<const types::Value> row,
     if (!changed || has_null) continue;
     const catalog::TablePtr parent =
         transaction_.catalog.FindPermanentTable(key.parent_schema, key.parent_table);
-    bool found = false;
-    if (parent != nullptr && parent->id == table_.id) {
-      // A row may be its own parent.
-      const std::vector<uint32_t> columns = ColumnsByName(*parent, key.parent_columns);
-      found = columns.size() == key.columns.size();
-      for (size_t i = 0; i < columns.size() && found; ++i) {
-        found = IdenticalValues(row[columns[i]], row[key.columns[i]]);
-      }
-    }
-    if (!found && parent != nullptr) found = ParentExists(parent, key, row);
+    const bool found = parent != nullptr &&
+                       (parent->id == table_.id ? HasParentInOwnTable(parent, key, row, old_row)
+                                                : ParentExists(parent, key, row));
     if (!found) throw MakeError(ErrorCode::kNoReferencedRow2, Describe(table_, key));
   }
 }
@@ -348,26 +384,24 @@ void ForeignKeys::ActOnChild(const CascadeStep& parent, const catalog::TablePtr&
                              types::Value row_id, Arena* arena) {
   int depth = 0;
   for (const CascadeStep* step = &parent; step != nullptr; step = step->cause) ++depth;
-  if (depth > kMaxCascadeDepth) throw MakeError(ErrorCode::kFkDepthExceeded, kMaxCascadeDepth);
+  if (depth >= kMaxCascadeDepth) throw MakeError(ErrorCode::kFkDepthExceeded, kMaxCascadeDepth);
   CascadeStep cause = parent;
   cause.acting = &key;
   VolumeTableWriter writer(transaction_, child, &cause);
   const bool cascades = ActionOf(parent, key) == catalog::ReferentialAction::kCascade;
-  if (cascades && parent.new_row.empty()) return writer.Delete(row, row_id, arena);
-
-  const std::vector<uint32_t> parent_columns = ColumnsByName(table_, key.parent_columns);
-  std::vector<types::Value> changed(row.begin(), row.end());
-  const auto values =
-      cascades ? ValuesFor({*child, key.columns}, {table_, parent_columns}, parent.new_row, arena)
-               : std::vector<types::Value>(key.columns.size());
-  if (!values) throw MakeError(ErrorCode::kRowIsReferenced2, Describe(*child, key));
-  for (size_t i = 0; i < key.columns.size(); ++i) changed[key.columns[i]] = (*values)[i];
-  const bool computes =
-      std::any_of(child->columns.begin(), child->columns.end(),
-                  [](const auto& column) { return column.generated.has_value(); });
-  const auto& complete = transaction_.context.options().complete_row;
-  if (computes && complete != nullptr) complete(child, changed, arena);
-  const WriteResult result = writer.Update(row, changed, row_id, arena);
+  CascadeAction action{child, writer, row, row_id, {}, {}, arena};
+  std::optional<std::vector<types::Value>> values;
+  if (!cascades || !parent.new_row.empty()) {
+    const std::vector<uint32_t> parent_columns = ColumnsByName(table_, key.parent_columns);
+    values = cascades
+                 ? ValuesFor({*child, key.columns}, {table_, parent_columns}, parent.new_row, arena)
+                 : std::vector<types::Value>(key.columns.size());
+    if (!values) throw MakeError(ErrorCode::kRowIsReferenced2, Describe(*child, key));
+    action.columns = key.columns;
+    action.values = *values;
+  }
+  const WriteResult result =
+      parent.runner != nullptr ? parent.runner->RunAction(action) : WriteAction(action);
   if (!result.ok) {
     throw SqlError(ErrorCode::kForeignDuplicateKeyWithChildInfo, "23000",
                    "Foreign key constraint for table '" + table_.name +

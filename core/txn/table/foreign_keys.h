@@ -25,6 +25,7 @@ class Arena;
 
 namespace sixfold::txn {
 
+class CascadeRunner;
 struct TransactionParts;
 
 /// Describes the change of a parent row that is not written yet, because its child rows are handled
@@ -35,6 +36,7 @@ struct CascadeStep {
   std::string_view clustered_key;
   std::span<const types::Value> old_row;
   std::span<const types::Value> new_row;  // Empty for a delete.
+  CascadeRunner* runner = nullptr;        // Changes the child rows. May be null.
   /// The child's foreign key, while its action runs.
   const catalog::ForeignKeyDef* acting = nullptr;
 };
@@ -55,6 +57,13 @@ class ForeignKeys {
   void ActOnChildren(const CascadeStep& parent, Arena* arena);
 
  private:
+  /// Returns true if `row` refers to `parent_row` under `key`, which refers to this table.
+  bool RefersTo(const catalog::ForeignKeyDef& key, std::span<const types::Value> row,
+                std::span<const types::Value> parent_row) const;
+  /// Returns true if `row` has a parent in this table once it has replaced `old_row`.
+  bool HasParentInOwnTable(const catalog::TablePtr& table, const catalog::ForeignKeyDef& key,
+                           std::span<const types::Value> row,
+                           std::span<const types::Value> old_row);
   bool ParentExistsByPartialIndex(const catalog::TablePtr& parent,
                                   std::span<const uint32_t> columns,
                                   std::span<const types::Value> values);

@@ -11,6 +11,7 @@
 #include "core/txn/table/volume_table_writer.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
+#include "core/types/metadata.h"
 
 namespace sixfold::txn {
 
@@ -200,34 +201,48 @@ uint32_t RequireStoreOf(const catalog::TableDef& table, std::span<const Value> r
                   by.by_columns ? "from column_list" : DuplicateText(table, value, row));
 }
 
-uint32_t PartitionedWriter::StoreForNew(std::span<const Value> row) const {
+uint32_t PartitionedWriter::SelectedStoreOf(std::span<const Value> row) const {
   const uint32_t store = RequireStoreOf(*table_, row);
   if (!refused_.empty() && refused_[store])
     throw MakeError(ErrorCode::kRowDoesNotMatchGivenPartitionSet);
   return store;
 }
 
+uint32_t PartitionedWriter::StoreOfExisting(std::span<const Value> row, Value row_id,
+                                            Arena* arena) {
+  const uint32_t correct = SelectedStoreOf(row);
+  if (WriterOf(correct).Contains(row, row_id, arena)) return correct;
+  uint32_t actual = 0;
+  while (actual + 1 < writers_.size() &&
+         (actual == correct || !WriterOf(actual).Contains(row, row_id, arena)))
+    ++actual;
+  std::string text = fmt::format("{}. Correct is {}", actual, correct);
+  for (uint32_t c = 0; c < row.size(); ++c) {
+    const catalog::ColumnDef& column = table_->columns[c];
+    if (column.hidden || types::IsLargeObject(column.type)) continue;
+    catalog::IndexDef value;
+    value.parts.push_back({c, 0, false});
+    text += fmt::format(" {}:{}", column.name, DuplicateText(*table_, value, row));
+  }
+  throw MakeError(ErrorCode::kRowInWrongPartition, text);
+}
+
 WriteResult PartitionedWriter::Insert(std::span<const Value> row, Arena* arena) {
-  return WriterOf(StoreForNew(row)).Insert(row, arena);
+  return WriterOf(SelectedStoreOf(row)).Insert(row, arena);
 }
 
 WriteResult PartitionedWriter::Update(std::span<const Value> old_row,
                                       std::span<const Value> new_row, Value row_id, Arena* arena) {
-  const int from = catalog::StoreOf(*table_, old_row);
-  CHECK_GE(from, 0);
-  const uint32_t to = StoreForNew(new_row);
-  if (to == static_cast<uint32_t>(from)) {
-    return WriterOf(to).Update(old_row, new_row, row_id, arena);
-  }
+  const uint32_t from = StoreOfExisting(old_row, row_id, arena);
+  const uint32_t to = SelectedStoreOf(new_row);
+  if (to == from) return WriterOf(to).Update(old_row, new_row, row_id, arena);
   const WriteResult result = WriterOf(to).Insert(new_row, arena);
-  if (result.ok) WriterOf(static_cast<uint32_t>(from)).Delete(old_row, row_id, arena);
+  if (result.ok) WriterOf(from).Delete(old_row, row_id, arena);
   return result;
 }
 
 void PartitionedWriter::Delete(std::span<const Value> row, Value row_id, Arena* arena) {
-  const int store = catalog::StoreOf(*table_, row);
-  CHECK_GE(store, 0);
-  WriterOf(static_cast<uint32_t>(store)).Delete(row, row_id, arena);
+  WriterOf(StoreOfExisting(row, row_id, arena)).Delete(row, row_id, arena);
 }
 
 }  // namespace sixfold::txn

@@ -79,9 +79,13 @@ class PartitionedWriter final : public TableWriter {
 
  private:
   VolumeTableWriter& WriterOf(uint32_t store);
-  /// Returns RequireStoreOf() for a new row. Throws ER_ROW_DOES_NOT_MATCH_GIVEN_PARTITION_SET
+  /// Returns RequireStoreOf() for the row. Throws ER_ROW_DOES_NOT_MATCH_GIVEN_PARTITION_SET
   /// (1748) if that store is not selected.
-  uint32_t StoreForNew(std::span<const types::Value> row) const;
+  uint32_t SelectedStoreOf(std::span<const types::Value> row) const;
+  /// Returns SelectedStoreOf() for a row that has been read. Throws ER_ROW_IN_WRONG_PARTITION
+  /// (1863) if the row was read from another store, where EXCHANGE PARTITION ... WITHOUT VALIDATION
+  /// can put it. A change would otherwise hit the row that has the same key in the correct store.
+  uint32_t StoreOfExisting(std::span<const types::Value> row, types::Value row_id, Arena* arena);
 
   const TransactionParts& transaction_;
   const catalog::TablePtr table_;

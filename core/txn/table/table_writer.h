@@ -27,6 +27,29 @@ struct WriteResult {
   types::Value existing_row_id;  // Its implicit row id, or NULL if the table has none.
 };
 
+class TableWriter;
+
+/// The change of one child row that a foreign key action requires.
+struct CascadeAction {
+  const catalog::TablePtr& table;
+  TableWriter& writer;  // The writer through which the row must be changed.
+  std::span<const types::Value> row;
+  types::Value row_id;
+  /// The columns to update and their new values. Both are empty if the row is to be deleted.
+  std::span<const uint32_t> columns;
+  std::span<const types::Value> values;
+  Arena* arena;
+};
+
+/// Carries out foreign key actions. The executor implements it, so that child rows take the same
+/// path as all other rows and get their generated columns computed.
+class CascadeRunner {
+ public:
+  virtual ~CascadeRunner() = default;
+  /// Changes the row, or returns the duplicate that prevents it.
+  virtual WriteResult RunAction(const CascadeAction& action) = 0;
+};
+
 class TableWriter {
  public:
   virtual ~TableWriter() = default;
@@ -54,8 +77,12 @@ class TableWriter {
   /// Declares that the caller changes the conflicting row after a duplicate key, as REPLACE and ON
   /// DUPLICATE KEY UPDATE do. That row is then locked in exclusive rather than shared mode.
   void set_changes_duplicates(bool on) { changes_duplicates_ = on; }
+  /// Sets the object that carries out foreign key actions. Without one, the writer changes child
+  /// rows itself, which is correct only if they have no generated columns.
+  void set_cascade_runner(CascadeRunner* runner) { cascade_runner_ = runner; }
 
  protected:
+  CascadeRunner* cascade_runner_ = nullptr;
   bool changes_duplicates_ = false;
 };
 

@@ -224,6 +224,23 @@ bool VolumeTableWriter::Reread(std::span<types::Value> row, types::Value row_id,
   return true;
 }
 
+bool VolumeTableWriter::Contains(std::span<const types::Value> row, types::Value row_id,
+                                 Arena* arena) {
+  found_key_.clear();
+  AppendClusteredKey(&found_key_, *table_, row, table_->implicit_row_id ? row_id.uint_value() : 0);
+  std::string_view stored;
+  if (!StoredRow(found_key_, &stored)) return false;
+  value_.clear();
+  EncodeRow(&value_, *table_, row, {});
+  if (value_ == stored) return true;
+  // The stored form also differs if it has out-of-row values or predates a change of columns.
+  std::vector<types::Value> decoded(row.size());
+  DecodeRow(stored, decoded, arena);
+  std::string encoded;
+  EncodeRow(&encoded, *table_, decoded, {});
+  return value_ == encoded;
+}
+
 // ---- writing ----
 
 void VolumeTableWriter::RecordInChangeLog(std::string_view clustered_key) {
@@ -386,7 +403,8 @@ WriteResult VolumeTableWriter::Update(std::span<const types::Value> old_row,
   if (document_ids_ != nullptr) document_ids_->CheckAndRecord(new_row, old_row);
   if (foreign_keys_ != nullptr && foreign_key_checks_) {
     foreign_keys_->CheckParents(new_row, old_row, cause_);
-    foreign_keys_->ActOnChildren({cause_, table_->id, old_key_, old_row, new_row}, arena);
+    foreign_keys_->ActOnChildren({cause_, table_->id, old_key_, old_row, new_row, cascade_runner_},
+                                 arena);
   }
 
   AlignSnapshotEntries(transaction_, table_, old_key_);
@@ -432,7 +450,7 @@ void VolumeTableWriter::Delete(std::span<const types::Value> row, types::Value r
     row = current;
   }
   if (foreign_keys_ != nullptr && foreign_key_checks_)
-    foreign_keys_->ActOnChildren({cause_, table_->id, old_key_, row, {}}, arena);
+    foreign_keys_->ActOnChildren({cause_, table_->id, old_key_, row, {}, cascade_runner_}, arena);
   AlignSnapshotEntries(transaction_, table_, old_key_);
   RecordInChangeLog(old_key_);
   if (may_be_external_) {

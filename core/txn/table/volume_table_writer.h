@@ -35,6 +35,8 @@ class VolumeTableWriter final : public TableWriter {
   void Delete(std::span<const types::Value> row, types::Value row_id, Arena* arena) override;
   bool Reread(std::span<types::Value> row, types::Value row_id, Arena* arena) override;
   void set_foreign_key_checks(bool on) override { foreign_key_checks_ = on; }
+  /// Returns true if the table has a row with the key and all the values of `row`.
+  bool Contains(std::span<const types::Value> row, types::Value row_id, Arena* arena);
 
  private:
   /// Calls `lock` to lock a new key exclusively, and `find` to check whether a row already has it.

@@ -1,8 +1,8 @@
 #include "core/exec/ddl/alter/row_converter.h"
 #include "core/exec/ddl/ddl_internal.h"
+#include "core/exec/dml/pipeline/row_pipeline.h"
 #include "core/plan/session_context.h"
 #include "core/txn/table/table_reader.h"
-#include "core/txn/table/table_writer.h"
 #include "core/txn/transaction.h"
 
 namespace sixfold::exec {
@@ -12,10 +12,11 @@ uint64_t CopyRows(SessionContext& session, const catalog::TablePtr& from,
   RowConverter converter(session, from, to, options.by_name);
   txn::Transaction& transaction = session.transaction();
   const auto reader = transaction.NewReader(from);
-  const auto writer = transaction.NewWriter(to);
+  RowPipeline pipeline(session, to, nullptr,
+                       {.steps = kRebuildWriteSteps,
+                        .on_duplicate = OnDuplicate::kReport,
+                        .stores = options.to_stores});
   if (!options.from_stores.empty()) reader->SelectStores(options.from_stores);
-  if (!options.to_stores.empty()) writer->SelectStores(options.to_stores);
-  writer->set_foreign_key_checks(session.UnsignedVariable("foreign_key_checks") != 0);
 
   std::vector<uint32_t> columns;
   for (uint32_t i = 0; i < from->columns.size(); ++i) columns.push_back(i);
@@ -31,9 +32,9 @@ uint64_t CopyRows(SessionContext& session, const catalog::TablePtr& from,
     session.CheckInterrupted();
     for (uint32_t r = 0; r < batch.rows(); ++r, ++copied) {
       for (const uint32_t c : columns) row[c] = batch.at(c, r);
-      const txn::WriteResult written =
-          writer->Insert(converter.Convert(row, batch.arena()), batch.arena());
-      if (!written.ok) converter.ThrowDuplicate(written.duplicate_index);
+      const std::span<const types::Value> converted = converter.Convert(row, batch.arena());
+      if (pipeline.InsertPrepared(converted, batch.arena()) == RowOutcome::kDuplicate)
+        converter.ThrowDuplicate(pipeline.conflict().duplicate_index);
     }
   }
   return copied;

@@ -2,12 +2,8 @@
 
 #include <algorithm>
 
-#include "core/exec/dml/pipeline/row_program.h"
-#include "core/exec/functions/registry.h"
-#include "core/exec/subquery_run.h"
-#include "core/plan/bind/binder.h"
-#include "core/plan/expression/execution.h"
-#include "core/plan/query/plan_memory.h"
+#include "core/exec/dml/pipeline/row_pipeline.h"
+#include "core/exec/dml/pipeline/standalone_builder.h"
 
 namespace sixfold::exec {
 
@@ -15,10 +11,12 @@ using catalog::ColumnDef;
 using types::Value;
 
 struct RowCompletion::Evaluator {
-  PlanMemory memory;
-  RowProgram* program = nullptr;
-  std::unique_ptr<Execution> execution;
-  std::unique_ptr<RowBuilder> row;
+  Evaluator(SessionContext& session, const catalog::TablePtr& table)
+      : row(session, table, /*ignore=*/false),
+        pipeline(session, table, &row.builder(), {.steps = kRebuildPrepareSteps}) {}
+
+  StandaloneBuilder row;
+  RowPipeline pipeline;
 };
 
 bool HasComputedDefault(const ColumnDef& column) {
@@ -30,29 +28,19 @@ RowCompletion::RowCompletion(SessionContext& session, const catalog::TablePtr& t
             std::any_of(table->columns.begin(), table->columns.end(), [](const ColumnDef& column) {
               return column.generated.has_value() || HasComputedDefault(column);
             });
-  if (!needed_) return;
-  evaluator_ = std::make_unique<Evaluator>();
-  Binder binder(session, BuiltinFunctions(), evaluator_->memory, {}, {});
-  evaluator_->program = NewRowProgram(binder, table, table->name);
-  AssignRowSlots(evaluator_->program);
-  evaluator_->execution = std::make_unique<Execution>(
-      session, Subqueries(), std::span<const Parameter>(), evaluator_->memory.constant_count,
-      evaluator_->memory.state_count);
-  evaluator_->row =
-      std::make_unique<RowBuilder>(*evaluator_->program, *evaluator_->execution, false);
+  if (needed_) evaluator_ = std::make_unique<Evaluator>(session, table);
 }
 
 RowCompletion::~RowCompletion() = default;
 
 void RowCompletion::Complete(std::span<Value> row, const std::vector<bool>& defaulted) {
-  RowBuilder& work = *evaluator_->row;
-  work.NextRow(++rows_);
+  RowBuilder& work = evaluator_->row.builder();
+  evaluator_->pipeline.BeginInsert(++rows_);
   for (uint32_t c = 0; c < row.size(); ++c) work.column(c) = row[c];
   for (uint32_t c = 0; c < row.size(); ++c) {
-    if (defaulted[c]) work.column(c) = work.DefaultValue(c);
+    if (defaulted[c]) work.AssignDefault(c);
   }
-  work.ComputeGenerated();
-  work.Check();
+  evaluator_->pipeline.Insert();
   for (uint32_t c = 0; c < row.size(); ++c) row[c] = work.column(c);
 }
 

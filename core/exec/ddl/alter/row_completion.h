@@ -1,5 +1,5 @@
-// Evaluates the expressions of a table definition for the rows that a DDL statement writes: DEFAULT
-// expressions, generated columns and CHECK constraints.
+// Takes the rows of a table rebuild through the steps of the row pipeline that precede the write
+// (see core/exec/dml/pipeline/row_pipeline.h): generated columns and CHECK constraints.
 #pragma once
 
 #include <memory>

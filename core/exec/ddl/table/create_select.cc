@@ -1,17 +1,15 @@
 // Implements CREATE TABLE ... SELECT. Each column of the query is matched by name with a declared
 // column, or else appended to the table. The query's rows are then inserted in the same
 // transaction.
-#include "core/exec/ddl/alter/row_completion.h"
 #include "core/exec/ddl/ddl_internal.h"
 #include "core/exec/ddl/table/check_names.h"
-#include "core/exec/ddl/table/default_value.h"
 #include "core/exec/ddl/table/table_builder.h"
+#include "core/exec/dml/insert_run.h"
+#include "core/exec/dml/pipeline/standalone_builder.h"
 #include "core/exec/statement.h"
 #include "core/plan/session_context.h"
 #include "core/txn/catalog/catalog_view.h"
 #include "core/txn/catalog/catalog_writer.h"
-#include "core/txn/encoding/duplicate_text.h"
-#include "core/txn/table/table_writer.h"
 #include "core/txn/transaction.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
@@ -20,7 +18,6 @@
 #include "core/types/result_type.h"
 #include "core/types/sql_mode.h"
 #include "core/types/store.h"
-#include "core/types/temporal/time_zone.h"
 #include "core/types/text/collation.h"
 
 namespace sixfold::exec {
@@ -82,98 +79,55 @@ void InheritColumnAttributes(SessionContext& session, const ResultColumn& result
   column->on_update = original->on_update;
 }
 
-/// Inserts the query's rows into the new table.
+InsertTarget InsertTargetOf(const catalog::TablePtr& table, std::span<const int> columns,
+                            sql::DuplicateHandling duplicates) {
+  InsertTarget target;
+  target.table = table;
+  target.replace = duplicates == sql::DuplicateHandling::kReplace;
+  target.ignore = duplicates == sql::DuplicateHandling::kIgnore;
+  target.assigned.resize(table->columns.size());
+  for (const int c : columns) {
+    if (table->columns[c].generated)
+      throw MakeError(ErrorCode::kNonDefaultValueForGeneratedColumn, table->columns[c].name,
+                      table->name);
+    target.assigned[c] = true;
+  }
+  return target;
+}
+
+/// Inserts the query's rows into the new table, as INSERT ... SELECT does.
 class FillSink final : public ResultSink {
  public:
-  FillSink(SessionContext& session, const catalog::TablePtr& table, std::vector<int> targets,
+  /// `columns` holds the ordinal of the table column for each column of the query.
+  FillSink(SessionContext& session, const catalog::TablePtr& table, std::vector<int> columns,
            sql::DuplicateHandling duplicates)
-      : session_(session),
-        table_(table),
-        targets_(std::move(targets)),
-        duplicates_(duplicates),
-        writer_(session.transaction().NewWriter(table)),
-        completion_(session, table),
-        row_(table->columns.size()) {
-    for (const catalog::ColumnDef& column : table->columns)
-      computed_.push_back(HasComputedDefault(column));
-    for (const int target : targets_) computed_[target] = false;
-  }
+      : columns_(std::move(columns)),
+        target_(InsertTargetOf(table, columns_, duplicates)),
+        row_(session, table, target_.ignore),
+        run_(target_, row_.builder(), /*expected_rows=*/0) {}
 
   void BeginRows(std::span<const ResultColumn> columns) override {
-    types_.assign(columns.begin(), columns.end());
+    for (const ResultColumn& column : columns) types_.push_back(column.type);
   }
 
   void AddRows(const types::RowBatch& batch) override {
-    Arena arena;
-    types::StoreContext store;
-    store.conversion.sql_mode = session_.sql_mode();
-    store.conversion.time_zone = types::TimeZone::Find(session_.time_zone());
-    if (store.conversion.time_zone == nullptr)
-      store.conversion.time_zone = &types::TimeZone::System();
-    store.conversion.statement_time_us = session_.statement_time_us();
-    store.conversion.diagnostics = &session_.diagnostics();
-    store.conversion.arena = &arena;
-    store.ignore = duplicates_ == sql::DuplicateHandling::kIgnore;
     for (uint32_t r = 0; r < batch.rows(); ++r) {
-      session_.diagnostics().set_row(++rows_);
-      for (size_t c = 0; c < row_.size(); ++c) {
-        const catalog::ColumnDef& column = table_->columns[c];
-        if (column.auto_increment)
-          row_[c] = Value::Uint(session_.transaction().ReserveAutoIncrement(*table_, 1, 1, 1));
-        else if (!computed_[c] && !column.generated)
-          row_[c] = ValueForExistingRows(session_, column, &arena);
-      }
-      for (size_t c = 0; c < targets_.size(); ++c)
-        Store(batch.at(static_cast<uint32_t>(c), r), c, store);
-      if (completion_.needed()) completion_.Complete(row_, computed_);
-      Insert(&arena);
+      run_.BeginRow();
+      for (uint32_t i = 0; i < columns_.size(); ++i)
+        row_.builder().AssignValue(columns_[i], batch.at(i, r), types_[i], /*several_rows=*/true);
+      run_.WriteRow();
     }
   }
 
   void EndRows() override {}
-  uint64_t rows() const { return inserted_; }
+  StatementResult Finish() { return run_.Finish(/*with_info=*/true); }
 
  private:
-  void Store(const Value& value, size_t from, const types::StoreContext& store) {
-    const int to = targets_[from];
-    const catalog::ColumnDef& column = table_->columns[to];
-    if (value.is_null()) {
-      if (!column.type.nullable && !column.auto_increment)
-        throw MakeError(ErrorCode::kBadNullError, column.name);
-      if (!column.auto_increment) row_[to] = value;
-      return;
-    }
-    row_[to] = types::StoreValue(value, types_[from].type, column.type, column.name, store);
-  }
-
-  void Insert(Arena* arena) {
-    const txn::WriteResult written = writer_->Insert(row_, arena);
-    if (written.ok) {
-      ++inserted_;
-      return;
-    }
-    if (duplicates_ == sql::DuplicateHandling::kReplace) {
-      writer_->Delete(written.existing, written.existing_row_id, arena);
-      return Insert(arena);
-    }
-    const catalog::IndexDef& index = table_->indexes[written.duplicate_index];
-    const std::string text =
-        txn::DuplicateText(*table_, index, row_, types::TimeZone::Find(session_.time_zone()));
-    if (duplicates_ != sql::DuplicateHandling::kIgnore)
-      throw MakeError(ErrorCode::kDupEntry, text, table_->name + "." + index.name);
-    session_.diagnostics().Warn(ErrorCode::kDupEntry, text, table_->name + "." + index.name);
-  }
-
-  SessionContext& session_;
-  catalog::TablePtr table_;
-  std::vector<int> targets_;
-  sql::DuplicateHandling duplicates_;
-  std::unique_ptr<txn::TableWriter> writer_;
-  RowCompletion completion_;
-  std::vector<bool> computed_;  // By ordinal, true if the DEFAULT expression supplies the value.
-  std::vector<Value> row_;
-  std::vector<ResultColumn> types_;
-  uint64_t rows_ = 0, inserted_ = 0;
+  const std::vector<int> columns_;
+  const InsertTarget target_;
+  StandaloneBuilder row_;
+  InsertRun run_;
+  std::vector<DataType> types_;
 };
 
 }  // namespace
@@ -226,19 +180,17 @@ StatementResult CreateTableFromQuery(SessionContext& session, const sql::CreateT
   const bool strict = (session.sql_mode() & types::kSqlModeStrict) != 0 &&
                       tree.duplicates != sql::DuplicateHandling::kIgnore;
   const types::StrictScope scope(&session.diagnostics(), strict);
-  uint64_t rows = 0;
   try {
     FillSink sink(session, created, std::move(targets), tree.duplicates);
     session.transaction().MarkReadsForChanges();
     prepared->Execute(session, parameters, sink);
-    rows = sink.rows();
+    return sink.Finish();
   } catch (const SqlError& error) {
     // Rollback removes a permanent table, but a temporary one must be dropped here.
     if (created->temporary && error.code() != ErrorCode::kLockDeadlock)
       session.transaction().catalog_writer().DropTable(*created);
     throw;
   }
-  return {.affected_rows = rows, .info = FormatError(ErrorCode::kInsertInfo, rows, 0, 0)};
 }
 
 }  // namespace sixfold::exec

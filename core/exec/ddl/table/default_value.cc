@@ -190,6 +190,8 @@ Value ValueForExistingRows(SessionContext& session, const ColumnDef& column, Are
     now.scale = 6;
     const int64_t utc = types::DatetimeFromUnixMicros(session.statement_time_us());
     store.conversion.sql_mode |= types::kSqlModeTimeTruncateFractional;  // NOW() truncates.
+    // A TIMESTAMP is stored in UTC. Local time would be ambiguous when daylight saving time ends.
+    if (column.type.id == TypeId::kTimestamp) store.conversion.time_zone = &types::TimeZone::Utc();
     return types::StoreValue(Value::Datetime(store.conversion.time_zone->TimestampToLocal(utc)),
                              now, column.type, column.name, store);
   }

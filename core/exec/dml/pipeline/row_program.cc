@@ -4,7 +4,6 @@
 
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
-#include "core/txn/encoding/duplicate_text.h"
 #include "core/types/compare_values.h"
 #include "core/types/enum_members.h"
 #include "core/types/error/diagnostics.h"
@@ -13,7 +12,6 @@
 #include "core/types/numeric/decimal.h"
 #include "core/types/sql_mode.h"
 #include "core/types/temporal/temporal.h"
-#include "core/types/temporal/time_zone.h"
 
 namespace sixfold::exec {
 
@@ -57,6 +55,8 @@ RowProgram::Default BindDefaultOf(Binder& binder, const RowProgram& program,
     result.expression =
         binder.BindText(*column.default_expression, program.scope, plan::Clause::kValues);
     result.reads_row = program.ref->references.size() > read_before;
+    result.is_current_timestamp = column.type.id == types::TypeId::kTimestamp &&
+                                  column.default_expression->starts_with("CURRENT_TIMESTAMP");
     return result;
   }
   result.constant = true;
@@ -74,6 +74,20 @@ RowProgram::Default BindDefaultOf(Binder& binder, const RowProgram& program,
                             : binder.Utf8StringLiteral(types::MemberNames(column.type)[0]);
   }
   return result;
+}
+
+void AddGeneratedColumn(Binder& binder, uint32_t c, RowProgram* program) {
+  const catalog::TableDef& table = *program->table;
+  const std::vector<ColumnExpr*>& references = program->ref->references;
+  const size_t read_before = references.size();
+  RowProgram::Computed computed{
+      c, binder.BindGenerated(table, table.columns[c], program->scope, plan::Clause::kValues)};
+  for (size_t i = read_before; i < references.size(); i++)
+    computed.inputs.push_back(references[i]->ordinal());
+  const bool partitions =
+      table.columns[c].hidden && (std::ranges::count(table.partitioning.by.columns, c) > 0 ||
+                                  std::ranges::count(table.partitioning.sub_by.columns, c) > 0);
+  (partitions ? program->partitioning : program->generated).push_back(std::move(computed));
 }
 
 /// Returns true for a NOT NULL geometry type, which has no value that could replace a missing one.
@@ -115,10 +129,7 @@ RowProgram* NewRowProgram(Binder& binder, const catalog::TablePtr& table, std::s
   for (uint32_t c = 0; c < table->columns.size(); c++) {
     const catalog::ColumnDef& column = table->columns[c];
     program->defaults.push_back(BindDefaultOf(binder, *program, column));
-    if (column.generated) {
-      program->generated.push_back(
-          {c, binder.BindGenerated(*table, column, program->scope, plan::Clause::kValues)});
-    }
+    if (column.generated) AddGeneratedColumn(binder, c, program);
     if (column.on_update) {
       program->on_update.push_back(
           {c, binder.BindText(*column.on_update, program->scope, plan::Clause::kValues)});
@@ -144,6 +155,7 @@ RowBuilder::RowBuilder(const RowProgram& program, Execution& execution, bool ign
     : program_(program),
       execution_(execution),
       ignore_(ignore),
+      assigned_(program.width()),
       batch_(program.extra_begin() + program.extra_values, 1),
       row_(program.width()),
       default_values_(program.width()),
@@ -156,7 +168,7 @@ RowBuilder::RowBuilder(const RowProgram& program, Execution& execution, bool ign
   store_.ignore = ignore;
 }
 
-std::span<const Value> RowBuilder::Row() {
+std::span<Value> RowBuilder::Row() {
   for (uint32_t c = 0; c < row_.size(); c++) row_[c] = batch_.at(c, 0);
   return row_;
 }
@@ -165,6 +177,18 @@ void RowBuilder::NextRow(uint64_t row_number) {
   arena_.Reset();
   auto_increment_assigned_ = false;
   execution_.session().diagnostics().set_row(row_number);
+  row_number_ = row_number;
+}
+
+void RowBuilder::BeginNewRow() {
+  is_new_row_ = true;
+  std::fill(assigned_.begin(), assigned_.end(), true);
+}
+
+void RowBuilder::LoadRow(std::span<const Value> row) {
+  is_new_row_ = false;
+  std::fill(assigned_.begin(), assigned_.end(), false);
+  for (uint32_t c = 0; c < row.size(); c++) column(c) = row[c];
 }
 
 Value RowBuilder::MissingDefault(uint32_t c) {
@@ -189,6 +213,7 @@ Value RowBuilder::DefaultValue(uint32_t c) {
   const RowProgram::Default& def = program_.defaults[c];
   const catalog::ColumnDef& column = program_.table->columns[c];
   if (def.expression == nullptr) return MissingDefault(c);
+  if (def.is_current_timestamp) return StatementTimestamp(execution_.session(), column.type);
   if (def.constant && default_known_[c]) return default_values_[c];
   const Value value = def.expression->Eval(context_);
   if (value.is_null()) {
@@ -207,26 +232,50 @@ Value RowBuilder::DefaultValue(uint32_t c) {
   return stored;
 }
 
-void RowBuilder::SetDefaults(const std::vector<bool>& assigned, bool fill) {
+void RowBuilder::AssignDefault(uint32_t c) {
+  Set(c, program_.table->columns[c].generated ? column(c) : DefaultValue(c));
+}
+
+void RowBuilder::AssignCurrentTimestamp(uint32_t c) {
+  Set(c, StatementTimestamp(execution_.session(), program_.table->columns[c].type));
+}
+
+Value RowBuilder::InitialValue(uint32_t c) {
+  const catalog::ColumnDef& def = program_.table->columns[c];
+  if (def.type.nullable && !def.default_literal) return Value::Null();
+  const bool has_default =
+      program_.defaults[c].expression != nullptr && !def.auto_increment && !def.generated;
+  return has_default ? DefaultValue(c) : types::ImplicitDefault(def.type, &arena_);
+}
+
+void RowBuilder::SetDefaults(const std::vector<bool>& supplied, bool fill) {
+  supplied_ = &supplied;
   for (uint32_t c = 0; c < program_.width(); c++) {
     const catalog::ColumnDef& def = program_.table->columns[c];
-    if (def.generated) {
-      column(c) = Value::Null();
-    } else if (!assigned[c]) {
-      column(c) = program_.defaults[c].reads_row ? Value::Null() : OmittedValue(c);
-    } else if (!fill || (def.type.nullable && !def.default_literal)) {
-      column(c) = Value::Null();
+    if (supplied[c] || def.generated || def.auto_increment) {
+      column(c) = fill ? InitialValue(c) : Value::Null();
     } else {
-      column(c) = program_.defaults[c].expression != nullptr && !def.auto_increment
-                      ? DefaultValue(c)
-                      : types::ImplicitDefault(def.type, &arena_);
+      const bool later = program_.defaults[c].reads_row || std::ranges::count(expected_, c) > 0;
+      column(c) = later ? Value::Null() : OmittedValue(c);
     }
   }
 }
 
-void RowBuilder::SetDependentDefaults(const std::vector<bool>& assigned) {
+void RowBuilder::SetDependentDefaults() {
   for (uint32_t c = 0; c < program_.width(); c++) {
-    if (program_.defaults[c].reads_row && !assigned[c]) column(c) = OmittedValue(c);
+    if (program_.defaults[c].reads_row && !is_supplied(c)) Set(c, OmittedValue(c));
+  }
+}
+
+void RowBuilder::SetOnUpdateValues(std::span<const Value> old_row) {
+  if (program_.on_update.empty() || Equals(old_row)) return;
+  for (const RowProgram::Computed& on_update : program_.on_update) {
+    if (assigned_[on_update.column]) continue;
+    if (program_.table->columns[on_update.column].type.id == types::TypeId::kTimestamp) {
+      AssignCurrentTimestamp(on_update.column);
+    } else {
+      Assign(on_update.column, on_update.expression, several_rows_);
+    }
   }
 }
 
@@ -237,9 +286,9 @@ void RowBuilder::DisableStrictMode() {
 
 Value RowBuilder::NullFor(uint32_t c, bool several_rows) {
   const catalog::ColumnDef& def = program_.table->columns[c];
-  if (def.type.nullable || def.generated || nulls_allowed_) return Value::Null();
+  if (def.type.nullable || nulls_allowed_) return Value::Null();
   if (def.auto_increment && !auto_increment_assigned_) return Value::Null();
-  if (def.type.id == types::TypeId::kTimestamp &&
+  if (def.type.id == types::TypeId::kTimestamp && !def.generated &&
       execution_.session().UnsignedVariable("explicit_defaults_for_timestamp") == 0)
     return StatementTimestamp(execution_.session(), def.type);
   const bool strict =
@@ -260,39 +309,57 @@ Value RowBuilder::EmptyValue(uint32_t c) {
 }
 
 void RowBuilder::CheckNulls(bool several_rows) {
-  const bool allowed = std::exchange(nulls_allowed_, false);
+  nulls_allowed_ = false;
   for (uint32_t c = 0; c < program_.width(); c++) {
     if (!column(c).is_null()) continue;
-    const bool expected = std::find(expected_.begin(), expected_.end(), c) != expected_.end();
-    column(c) = expected ? MissingDefault(c) : NullFor(c, several_rows);
+    const catalog::ColumnDef& def = program_.table->columns[c];
+    if (is_new_row_ && std::ranges::count(expected_, c) > 0) {
+      Set(c, MissingDefault(c));
+    } else if (!def.type.nullable) {
+      // A generated column is checked when it is computed again.
+      Set(c, def.generated ? Value::Null() : NullFor(c, several_rows));
+    }
   }
-  nulls_allowed_ = allowed;
 }
 
 void RowBuilder::AssignValue(uint32_t c, const Value& value, const types::DataType& from,
                              bool several_rows) {
   const catalog::ColumnDef& def = program_.table->columns[c];
-  column(c) = value.is_null() ? NullFor(c, several_rows)
-                              : types::StoreValue(value, from, def.type, def.name, store_);
+  if (!value.is_null()) return Set(c, types::StoreValue(value, from, def.type, def.name, store_));
+  Set(c, def.generated ? value : NullFor(c, several_rows));
 }
 
 void RowBuilder::Assign(uint32_t c, Expression* expression, bool several_rows) {
   AssignValue(c, expression->Eval(context_), expression->type(), several_rows);
 }
 
+void RowBuilder::Compute(const RowProgram::Computed& computed) {
+  const Value value = computed.expression->Eval(context_);
+  if (value.is_null()) return Set(computed.column, NullFor(computed.column, several_rows_));
+  AssignValue(computed.column, value, computed.expression->type(), several_rows_);
+}
+
 void RowBuilder::ComputeGenerated() {
+  if (program_.generated.empty()) return;
+  const auto is_assigned = [this](uint32_t c) -> bool { return assigned_[c]; };
   for (const RowProgram::Computed& computed : program_.generated) {
-    const catalog::ColumnDef& def = program_.table->columns[computed.column];
-    const Value value = computed.expression->Eval(context_);
-    if (value.is_null() && !def.type.nullable) throw MakeError(ErrorCode::kBadNullError, def.name);
-    column(computed.column) =
-        value.is_null()
-            ? value
-            : types::StoreValue(value, computed.expression->type(), def.type, def.name, store_);
+    if (is_assigned(computed.column) || std::ranges::any_of(computed.inputs, is_assigned))
+      Compute(computed);
   }
+  std::fill(assigned_.begin(), assigned_.end(), false);
+}
+
+void RowBuilder::ComputePartitioning() {
+  for (const RowProgram::Computed& computed : program_.partitioning) Compute(computed);
 }
 
 bool RowBuilder::Check() {
+  for (const RowProgram::Check& check : program_.view_checks) {
+    if (IsTrue(check.expression->Eval(context_))) continue;
+    if (!ignore_) throw MakeError(ErrorCode::kViewCheckFailed, check.schema, check.name);
+    execution_.session().diagnostics().Warn(ErrorCode::kViewCheckFailed, check.schema, check.name);
+    return false;
+  }
   for (const RowProgram::Check& check : program_.checks) {
     const Value value = check.expression->Eval(context_);
     if (value.is_null() || IsTrue(value)) continue;
@@ -300,33 +367,7 @@ bool RowBuilder::Check() {
     execution_.session().diagnostics().Warn(ErrorCode::kCheckConstraintViolated, check.name);
     return false;
   }
-  for (const RowProgram::Check& check : program_.view_checks) {
-    if (IsTrue(check.expression->Eval(context_))) continue;
-    if (!ignore_) throw MakeError(ErrorCode::kViewCheckFailed, check.schema, check.name);
-    execution_.session().diagnostics().Warn(ErrorCode::kViewCheckFailed, check.schema, check.name);
-    return false;
-  }
   return true;
-}
-
-bool TryChange(bool ignore, SessionContext& session, const std::function<void()>& change) {
-  if (!ignore) {
-    change();
-    return true;
-  }
-  try {
-    change();
-    return true;
-  } catch (const SqlError& error) {
-    const ErrorCode code = error.code();
-    // IGNORE covers only foreign key violations and rows without a matching partition.
-    if (code != ErrorCode::kRowIsReferenced2 && code != ErrorCode::kNoReferencedRow2 &&
-        code != ErrorCode::kNoPartitionForGivenValue &&
-        code != ErrorCode::kRowDoesNotMatchGivenPartitionSet)
-      throw;
-    session.diagnostics().Add(types::Severity::kWarning, error.code(), error.message());
-    return false;
-  }
 }
 
 bool SameRow(std::span<const Value> a, std::span<const Value> b) {
@@ -347,23 +388,6 @@ bool SameRow(std::span<const Value> a, std::span<const Value> b) {
     }
   }
   return true;
-}
-
-std::string DuplicateMessage(SessionContext& session, const catalog::TableDef& table, int index,
-                             std::span<const Value> row) {
-  const catalog::IndexDef& def = table.indexes[static_cast<size_t>(index)];
-  return FormatError(
-      ErrorCode::kDupEntry,
-      txn::DuplicateText(table, def, row, types::TimeZone::Find(session.time_zone())),
-      table.name + "." + def.name);
-}
-
-void RaiseDuplicate(SessionContext& session, const catalog::TableDef& table, int index,
-                    std::span<const Value> row) {
-  const catalog::IndexDef& def = table.indexes[static_cast<size_t>(index)];
-  throw MakeError(ErrorCode::kDupEntry,
-                  txn::DuplicateText(table, def, row, types::TimeZone::Find(session.time_zone())),
-                  table.name + "." + def.name);
 }
 
 }  // namespace sixfold::exec

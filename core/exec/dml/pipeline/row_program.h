@@ -1,5 +1,6 @@
-// Builds complete, valid rows for INSERT, UPDATE and LOAD DATA. This covers defaults, conversion to
-// the column types, generated columns, CHECK constraints and ON UPDATE values.
+// Holds the row that passes through the pipeline (see row_pipeline.h), and implements the steps
+// that evaluate expressions on it: defaults, conversion to the column types, ON UPDATE values,
+// generated columns and CHECK constraints.
 //
 // RowProgram is the immutable part, which belongs to a plan. RowBuilder is its state during one
 // execution, and holds a RowBatch with a single row. The expressions of assignments, generated
@@ -38,13 +39,18 @@ struct RowProgram {
     /// True if the default refers to other columns, as in DEFAULT (other_column + 1), and must be
     /// evaluated after they are set.
     bool reads_row = false;
+    bool is_current_timestamp = false;
   };
   std::vector<Default> defaults;  // Indexed by column ordinal.
   struct Computed {
     uint32_t column = 0;
     Expression* expression = nullptr;
+    std::vector<uint32_t> inputs = {};  // The columns that a generated column reads.
   };
   std::vector<Computed> generated;  // The generated columns, in column order.
+  /// The hidden columns that hold the values of partitioning expressions. They are not in
+  /// `generated`, because they alone may read the AUTO_INCREMENT column.
+  std::vector<Computed> partitioning;
   std::vector<Computed> on_update;
   struct Check {
     std::string schema, name;
@@ -72,52 +78,71 @@ RowProgram* NewRowProgram(Binder& binder, const catalog::TablePtr& table, std::s
 /// program's scope have been bound.
 void AssignRowSlots(RowProgram* program);
 
+/// Returns true if the rows have identical values in all columns. Strings are compared as bytes.
+bool SameRow(std::span<const types::Value> a, std::span<const types::Value> b);
+
 /// Builds one row at a time according to a RowProgram. If `ignore` is true, most invalid values
 /// produce warnings instead of errors, as the IGNORE keyword requires.
 class RowBuilder {
  public:
   RowBuilder(const RowProgram& program, Execution& execution, bool ignore);
 
-  types::RowBatch& batch() { return batch_; }
+  const RowProgram& program() const { return program_; }
+  /// Returns a slot of the row. Writing to it does not count as an assignment; see Set().
   types::Value& column(uint32_t c) { return batch_.at(c, 0); }
-  /// Returns a mutable pointer to the copy that Row() made last.
-  types::Value* row() { return row_.data(); }
   /// Copies the row into a contiguous array and returns it. The next call overwrites the array.
-  std::span<const types::Value> Row();
+  std::span<types::Value> Row();
+  /// Returns true if the row has the same values as `other` (see SameRow()).
+  bool Equals(std::span<const types::Value> other) { return SameRow(Row(), other); }
   Arena* arena() { return &arena_; }
   EvalContext& context() { return context_; }
-  bool ignore() const { return ignore_; }
-  /// Allows NULL in any column until CheckNulls() is called, because a BEFORE trigger may still
-  /// replace it.
-  void AllowNulls() { nulls_allowed_ = true; }
-  bool nulls_allowed() const { return nulls_allowed_; }
-  /// Marks the current row as already having its AUTO_INCREMENT value, so that assigning NULL to
-  /// that column does not request a new one.
-  void MarkAutoIncrementAssigned() { auto_increment_assigned_ = true; }
+  uint64_t row_number() const { return row_number_; }
+
+  // The rules of the statement.
+
+  /// Declares whether the statement can write several rows. See Assign() for the effect.
+  void set_several_rows(bool several) { several_rows_ = several; }
+  bool several_rows() const { return several_rows_; }
   /// Limits the warnings about NULL in a NOT NULL column to one per column, as INSERT requires.
   void WarnOfNullsOnce() { null_warned_.assign(program_.width(), false); }
-  /// Applies the NOT NULL rules that AllowNulls() deferred. See Assign() for `several_rows`.
-  void CheckNulls(bool several_rows);
-  /// Declares the omitted columns that have no default but may be set by a BEFORE trigger. If one
-  /// is still NULL in CheckNulls(), it is reported as lacking a default.
+  /// Declares the omitted columns that have no default but may be set by a BEFORE INSERT trigger.
+  /// If one is still NULL in CheckNulls(), it is reported as lacking a default.
   void ExpectFromTriggers(std::vector<uint32_t> columns) { expected_ = std::move(columns); }
-
   /// Disables strict mode for the remaining rows, so that invalid values are adjusted with a
   /// warning.
   void DisableStrictMode();
 
-  /// Starts a new row and frees the memory of the previous one. `row_number` is the number that
-  /// errors and warnings report.
+  // Beginning a row.
+
+  /// Frees the memory of the previous row. `row_number` is the number that errors and warnings
+  /// report.
   void NextRow(uint64_t row_number);
-  /// Sets each column that is not `assigned` to its default. If `fill` is true, assigned columns
-  /// also get an initial value, for expressions that read them before they are set.
-  void SetDefaults(const std::vector<bool>& assigned, bool fill);
-  /// Returns the value of the DEFAULT keyword for column `c`. If the column has no default, throws
-  /// ER_NO_DEFAULT_FOR_FIELD (1364), or ER_NO_DEFAULT_FOR_VIEW_FIELD (1423) through a view. Outside
-  /// strict mode, each call adds that error as a warning instead.
-  types::Value DefaultValue(uint32_t c);
-  /// Sets the defaults that SetDefaults() skipped because they refer to other columns.
-  void SetDependentDefaults(const std::vector<bool>& assigned);
+  /// Begins a row that is to be inserted. All its generated columns will be computed.
+  void BeginNewRow();
+  /// Begins a row that is to be updated. A generated column will be computed only if it or one of
+  /// its inputs is assigned.
+  void LoadRow(std::span<const types::Value> row);
+  /// Marks the current row as already having its AUTO_INCREMENT value, so that assigning NULL to
+  /// that column does not request a new one.
+  void MarkAutoIncrementAssigned() { auto_increment_assigned_ = true; }
+  /// Allows NULL in any column until CheckNulls() is called, because a BEFORE trigger may still
+  /// replace it.
+  void set_nulls_allowed(bool allowed) { nulls_allowed_ = allowed; }
+  bool nulls_allowed() const { return nulls_allowed_; }
+  /// Sets each column of a new row that is not `supplied` to its default. If `fill` is true, the
+  /// other columns also get an initial value, for expressions that read them before they are set.
+  /// `supplied` must remain valid until the row is written.
+  void SetDefaults(const std::vector<bool>& supplied, bool fill);
+  /// Returns true if the statement supplies a value for column `c` of the new row.
+  bool is_supplied(uint32_t c) const { return (*supplied_)[c]; }
+
+  // Assignments.
+
+  /// Stores a value that already has the type of column `c`.
+  void Set(uint32_t c, const types::Value& value) {
+    column(c) = value;
+    assigned_[c] = true;
+  }
   /// Evaluates `expression`, converts the result to the type of column `c` and stores it. A NULL
   /// for a NOT NULL column throws ER_BAD_NULL_ERROR (1048). As in MySQL, this is only a warning
   /// under IGNORE, or if `several_rows` is true and strict mode is off.
@@ -126,30 +151,59 @@ class RowBuilder {
   /// Assign().
   void AssignValue(uint32_t c, const types::Value& value, const types::DataType& from,
                    bool several_rows);
+  /// Assigns the DEFAULT keyword to column `c`. If the column has no default, throws
+  /// ER_NO_DEFAULT_FOR_FIELD (1364), or ER_NO_DEFAULT_FOR_VIEW_FIELD (1423) through a view. Outside
+  /// strict mode, each call adds that error as a warning instead.
+  void AssignDefault(uint32_t c);
+  /// Assigns the time of the statement to the TIMESTAMP column `c`. The time is not converted to
+  /// the session's time zone and back, which is ambiguous when daylight saving time ends.
+  void AssignCurrentTimestamp(uint32_t c);
   /// Returns the value that replaces NULL in the NOT NULL column `c`, such as 0 or ''. For an ENUM,
   /// this is the error value with index 0.
   types::Value EmptyValue(uint32_t c);
-  /// Computes the generated columns from the current values of the row.
+
+  // The steps, which only RowPipeline calls.
+
+  /// Sets the defaults that SetDefaults() skipped because they refer to other columns.
+  void SetDependentDefaults();
+  /// Sets the ON UPDATE columns that were not assigned, if the row differs from `old_row`.
+  void SetOnUpdateValues(std::span<const types::Value> old_row);
+  /// Applies the NOT NULL rules that set_nulls_allowed() deferred. See Assign() for `several_rows`.
+  void CheckNulls(bool several_rows);
+  /// Computes the generated columns whose inputs were assigned since the last call.
   void ComputeGenerated();
-  /// Evaluates the CHECK constraints and WITH CHECK OPTION conditions, and returns true if the row
+  /// Computes the values of the partitioning expressions.
+  void ComputePartitioning();
+  /// Evaluates the WITH CHECK OPTION conditions and CHECK constraints, and returns true if the row
   /// satisfies them. Otherwise throws ER_CHECK_CONSTRAINT_VIOLATED (3819) or ER_VIEW_CHECK_FAILED
   /// (1369). Under IGNORE, adds a warning and returns false instead.
   bool Check();
 
  private:
+  void Compute(const RowProgram::Computed& computed);
+  /// Returns the default of column `c`, under the rules of AssignDefault().
+  types::Value DefaultValue(uint32_t c);
+  /// Returns the value that column `c` of a new row has before it is assigned or computed.
+  types::Value InitialValue(uint32_t c);
   /// Returns the value to store when NULL is assigned to column `c`, under the rules of Assign().
   types::Value NullFor(uint32_t c, bool several_rows);
   /// Returns the value for a column that the statement omits. A missing default is reported once
   /// per statement rather than once per row.
   types::Value OmittedValue(uint32_t c);
-  /// Reports that column `c` has no default, as DefaultValue() describes. If that is only a
+  /// Reports that column `c` has no default, as AssignDefault() describes. If that is only a
   /// warning, returns a substitute value.
   types::Value MissingDefault(uint32_t c);
 
   const RowProgram& program_;
   Execution& execution_;
   bool ignore_;
+  bool several_rows_ = false;
+  uint64_t row_number_ = 0;
+  bool is_new_row_ = false;
   bool nulls_allowed_ = false;
+  const std::vector<bool>* supplied_ = nullptr;
+  /// By ordinal, true if the column was assigned since the last ComputeGenerated().
+  std::vector<bool> assigned_;
   /// The columns passed to ExpectFromTriggers().
   std::vector<uint32_t> expected_;
   bool auto_increment_assigned_ = false;
@@ -163,19 +217,5 @@ class RowBuilder {
   /// The columns that have had a NULL warning. If empty, every NULL produces one.
   std::vector<bool> null_warned_;
 };
-
-/// Calls `change` and returns true if it succeeds. If `ignore` is true, a foreign key violation or
-/// a row without a matching partition becomes a warning, and the result is false. Other errors
-/// propagate.
-bool TryChange(bool ignore, SessionContext& session, const std::function<void()>& change);
-
-/// Returns true if the rows have identical values in all columns. Strings are compared as bytes.
-bool SameRow(std::span<const types::Value> a, std::span<const types::Value> b);
-/// Throws ER_DUP_ENTRY (1062) for the key of `row` in the index with ordinal `index`.
-[[noreturn]] void RaiseDuplicate(SessionContext& session, const catalog::TableDef& table, int index,
-                                 std::span<const types::Value> row);
-/// Returns the ER_DUP_ENTRY (1062) message for the key of `row` in the index with ordinal `index`.
-std::string DuplicateMessage(SessionContext& session, const catalog::TableDef& table, int index,
-                             std::span<const types::Value> row);
 
 }  // namespace sixfold::exec
