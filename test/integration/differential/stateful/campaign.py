@@ -7,7 +7,7 @@ import multiprocessing
 import os
 import time
 
-from .comparison import Comparison
+from .comparison import Comparison, MySqlCrash
 from .script_generator import ScriptGenerator
 from .shrinker import Failure, Shrinker
 from .tolerated import TOLERANCES
@@ -32,11 +32,13 @@ class Report:
     counts: collections.Counter = dataclasses.field(default_factory=collections.Counter)
     tolerated: collections.Counter = dataclasses.field(default_factory=collections.Counter)
     failures: list = dataclasses.field(default_factory=list)
+    abandoned_seeds: list = dataclasses.field(default_factory=list)
 
     def add(self, other):
         self.counts += other.counts
         self.tolerated += other.tolerated
         self.failures += other.failures
+        self.abandoned_seeds += other.abandoned_seeds
 
     def count(self, step, result):
         is_change = step.sql.startswith(CHANGE_VERBS) and step.kind != "cleanup"
@@ -56,6 +58,7 @@ class Report:
                  f"{counts['prepared'] / statements:.0%} used the binary protocol",
                  f"{counts['changes']} of them were DML, of which {counts['effective'] / changes:.0%} changed rows"]
         lines += [f"tolerated {self.tolerated[tolerance.name]} times: {tolerance.name}" for tolerance in TOLERANCES]
+        lines += [f"seed {seed} was abandoned because MySQL crashed" for seed in self.abandoned_seeds]
         lines += [f"{len(group)} differences: {symptom}" for symptom, group in self.failures_by_symptom().items()]
         return "\n".join([*lines, f"{len(self.failures)} differences in total"])
 
@@ -64,20 +67,28 @@ def database_name():
     return f"fuzz_{os.getpid()}"
 
 
-def run_script(servers, length, seed):
+def compare_script(comparison, seed, length, report):
     """Runs the script of one seed until it ends or the states of the servers differ."""
-    report, generator, history = Report(collections.Counter(scripts=1)), ScriptGenerator(seed), []
-    with Comparison(servers, database_name()) as comparison:
-        for step in generator.steps(length):
-            outcome = comparison.run(step)
-            history.append(step)
-            report.count(step, outcome.result)
-            if outcome.difference and all(outcome.difference.symptom != failure.difference.symptom for failure in report.failures):
-                report.failures.append(Failure(seed, list(history), outcome.difference))
-            if outcome.diverged:
-                break
-            generator.observe(step, outcome.result, outcome.contents)
-        report.tolerated = comparison.tolerated
+    generator, history = ScriptGenerator(seed), []
+    for step in generator.steps(length):
+        outcome = comparison.run(step)
+        history.append(step)
+        report.count(step, outcome.result)
+        if outcome.difference and all(outcome.difference.symptom != failure.difference.symptom for failure in report.failures):
+            report.failures.append(Failure(seed, list(history), outcome.difference))
+        if outcome.diverged:
+            return
+        generator.observe(step, outcome.result, outcome.contents)
+
+
+def run_script(servers, length, seed):
+    report = Report(collections.Counter(scripts=1))
+    try:
+        with Comparison(servers, database_name()) as comparison:
+            report.tolerated = comparison.tolerated
+            compare_script(comparison, seed, length, report)
+    except MySqlCrash:
+        report.abandoned_seeds.append(seed)
     return report
 
 

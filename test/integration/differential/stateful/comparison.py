@@ -1,5 +1,6 @@
 """Runs steps on Sixfold and on MySQL, and classifies the differences between their results."""
 import collections
+import contextlib
 import dataclasses
 import time
 
@@ -11,6 +12,10 @@ from .steps import Step, render, render_prepared
 from .tolerated import find_tolerance
 
 RESTART_TIMEOUT_S = 60
+
+
+class MySqlCrash(Exception):
+    """MySQL closed the connection, so the script has no reference to be compared with."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -95,14 +100,21 @@ class Comparison:
         return self
 
     def __exit__(self, *_):
-        self.query(f"ROLLBACK; DROP DATABASE {self.database}")
+        with contextlib.suppress(MySqlCrash):
+            self.query(f"ROLLBACK; DROP DATABASE {self.database}")
         for client in self.clients:
             client.close()
 
     def query(self, sql, file=""):
         for client in self.clients:
             client.send_query(sql, file)
-        return [client.receive() for client in self.clients]
+        return self.receive()
+
+    def receive(self):
+        sixfold, mysql = (client.receive() for client in self.clients)
+        if mysql[-1].error == CR.CR_SERVER_LOST:
+            raise MySqlCrash(mysql[-1].message)
+        return sixfold, mysql
 
     def execute(self, step):
         """Returns Sixfold's result and MySQL's result."""
@@ -111,13 +123,11 @@ class Comparison:
         sql, literals = render_prepared(step.sql)
         for client in self.clients:
             client.send_prepared(sql, literals)
-        return [client.receive()[0] for client in self.clients]
+        return [results[0] for results in self.receive()]
 
     def run(self, step, with_checks=True):
         """Runs a step on both servers. A difference in the error takes precedence over one in the contents, and that over the others."""
         sixfold, mysql = self.execute(step)
-        if mysql.error == CR.CR_SERVER_LOST:
-            raise RuntimeError(f"lost the connection to MySQL in: {render(step.sql)}")
         difference = self.find_difference(step, sixfold, mysql)
         if difference and difference.category == "error" and not difference.both_failed:
             return Outcome(mysql, [], difference, diverged=difference.connection_lost or not step.sql.startswith("SELECT"))

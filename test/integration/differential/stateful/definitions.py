@@ -47,8 +47,8 @@ class Definitions:
         name = self.schema.new_name("c")
         return self.generated_column(name, table) if self.form.chance(0.2) else self.plain_column(name, self.schema.random_type())
 
-    def key_part(self, column):
-        if column.family == "json" or (self.form.chance(0.12) and usable_in_definitions([column])):
+    def key_part(self, column, may_be_functional):
+        if column.family == "json" or (may_be_functional and self.form.chance(0.15) and usable_in_definitions([column])):
             return f"({measure(column.name, column)})"
         has_prefix = column.type.is_large_object or (column.family in ("text", "binary") and self.form.chance(0.3))
         return column.name + "(2)" * has_prefix + self.form.clause(0.15, " DESC")
@@ -56,8 +56,10 @@ class Definitions:
     def index(self, table):
         """Adds an index to the table and returns its definition."""
         name, unique = self.schema.new_name("k"), self.form.chance(0.25)
-        columns = self.form.some_of(table.columns, 3 if unique else 2)
-        parts = [removable(self.key_part(column)) for column in columns]
+        # A foreign key action can crash MySQL, or corrupt the index, if the child table has an index on a computed value.
+        candidates = [column for column in table.writable_columns if column.family != "json"] if table.parents else table.columns
+        columns = self.form.some_of(candidates, 3 if unique else 2)
+        parts = [removable(self.key_part(column, not table.parents)) for column in columns]
         if unique:
             if table.partitioning and table.partitioning.column not in [column.name for column in columns]:
                 columns.append(table.column(table.partitioning.column))

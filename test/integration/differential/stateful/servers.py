@@ -1,7 +1,9 @@
 """Starts a Sixfold cluster and a MySQL server for a run of the fuzzer."""
 import contextlib
 import pathlib
+import subprocess
 import sys
+import threading
 
 from lib.cluster import Cluster
 
@@ -12,7 +14,9 @@ from mysql_server import Missing, MySqlServer, programs
 
 __all__ = ["Missing", "start_servers"]
 
-MYSQL_OPTIONS = ["--innodb-flush-log-at-trx-commit=0", "--skip-innodb-doublewrite", "--innodb-stats-persistent=0"]
+# These options save CPU time and do not affect results.
+MYSQL_OPTIONS = ["--innodb-flush-log-at-trx-commit=0", "--skip-innodb-doublewrite", "--innodb-stats-persistent=0", "--performance-schema=0",
+                 "--innodb-log-writer-threads=0", "--innodb-sync-spin-loops=0", "--innodb-adaptive-hash-index=0"]
 
 
 def keep_only_writer(config):
@@ -21,8 +25,28 @@ def keep_only_writer(config):
 
 
 @contextlib.contextmanager
+def start_mysql():
+    """Yields a MySQL server that is restarted whenever it crashes, which random statements occasionally make it do."""
+    stopping = threading.Event()
+
+    def restart_after_crashes():
+        while not stopping.wait(0.5):
+            if mysql.process.poll() is not None:
+                mysql.process = subprocess.Popen(mysql.process.args, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+
+    with MySqlServer(programs(), MYSQL_OPTIONS) as mysql:
+        mysql.query("CREATE USER admin IDENTIFIED BY 'secret'; GRANT ALL ON *.* TO admin").check_returncode()
+        watcher = threading.Thread(target=restart_after_crashes)
+        watcher.start()
+        try:
+            yield mysql
+        finally:
+            stopping.set()
+            watcher.join()
+
+
+@contextlib.contextmanager
 def start_servers(build):
     """Yields the addresses of both servers. Raises Missing if MySQL is not available."""
-    with MySqlServer(programs(), MYSQL_OPTIONS) as mysql, Cluster(build, settings={"hang_after_ms": 60000}, change=keep_only_writer) as cluster:
-        mysql.query("CREATE USER admin IDENTIFIED BY 'secret'; GRANT ALL ON *.* TO admin").check_returncode()
+    with start_mysql() as mysql, Cluster(build, settings={"hang_after_ms": 60000}, change=keep_only_writer) as cluster:
         yield Servers(cluster.port(), mysql.port)

@@ -1,9 +1,10 @@
 """Reduces a failing script by removing statements, columns and clauses for as long as the symptom stays the same."""
+import contextlib
 import dataclasses
 import re
 import time
 
-from .comparison import Comparison
+from .comparison import Comparison, MySqlCrash
 from .steps import find_parts, remove_parts, render, replay_text
 
 OBJECT_NAME = re.compile(r"\b(?:[tvx]\d+|log)\b")
@@ -71,7 +72,8 @@ class Shrinker:
         """Keeps `steps` and returns true if only their last step differs, and with the same symptom as before."""
         if time.monotonic() > self.deadline or (only_if_changed and steps == self.steps):
             return False
-        with Comparison(self.servers, self.database) as comparison:
+        difference = None
+        with contextlib.suppress(MySqlCrash), Comparison(self.servers, self.database) as comparison:
             if any(comparison.run(step, with_checks=False).diverged for step in steps[:-1]):
                 return False
             difference = comparison.run(steps[-1]).difference
