@@ -31,6 +31,7 @@ def parse_arguments():
     parser.add_argument("--script-length", type=int, default=Options.script_length, help="statements in a script (default: %(default)s)")
     parser.add_argument("--jobs", type=int, default=Options.jobs, help="scripts to run at the same time (default: %(default)s)")
     parser.add_argument("--examples", type=int, default=Options.examples, help="failures to shrink for each symptom (default: %(default)s)")
+    parser.add_argument("--only", default=Options.only, help="shrink only the symptoms that match this regular expression")
     parser.add_argument("--shrink-seconds", type=float, default=Options.shrink_seconds, help="time limit for shrinking a failure (default: %(default)s)")
     parser.add_argument("--output", type=pathlib.Path, help="also write each shrunk script to a file in this directory")
     arguments = parser.parse_args()

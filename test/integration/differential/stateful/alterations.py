@@ -46,7 +46,7 @@ class Alterations:
     def redefine(self, table, old, column_type):
         """Replaces a column by one of the same name, and returns the new definition."""
         column, definition = self.definitions.plain_column(old.name, column_type)
-        column.pinned, column.affects_unique_key = old.pinned, old.affects_unique_key
+        column.pinned, column.keeps_family, column.affects_unique_key = old.pinned, old.keeps_family, old.affects_unique_key
         table.columns[table.columns.index(old)] = column
         return definition + self.position(table, column)
 
@@ -54,8 +54,7 @@ class Alterations:
         old = self.take_column(column for column in table.writable_columns if column.name not in table.primary_key)
         if not old:
             return ""
-        # The conditions of views and triggers would raise warnings for a column of another family.
-        keep_family = old.pinned or self.form.chance(0.35)
+        keep_family = old.pinned or old.keeps_family or self.form.chance(0.35)
         column_type = self.form.choice(FAMILIES[old.family]) if keep_family else self.schema.random_type()
         return old.part(f"MODIFY {self.redefine(table, old, column_type)}")
 
@@ -117,6 +116,8 @@ class Alterations:
     def change_explicit_partitions(self, partitioning):
         names, is_range = partitioning.names, partitioning.method == "RANGE"
         action = self.form.one_of("DROP", "ADD", "REORGANIZE")
+        if action == "REORGANIZE" and not is_range and names[-2:] != ["p1", "p2"]:
+            action = "DROP"  # MySQL silently loses the rows whose values are missing from the new list.
         if action == "DROP":
             return f"DROP PARTITION {names.pop(self.form.randrange(len(names) - 1))}"
         new_name = self.schema.new_name("q")

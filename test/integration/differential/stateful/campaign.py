@@ -5,9 +5,10 @@ import functools
 import itertools
 import multiprocessing
 import os
+import re
 import time
 
-from .comparison import Comparison, MySqlCrash
+from .comparison import CATEGORIES, Comparison, MySqlCrash
 from .script_generator import ScriptGenerator
 from .shrinker import Failure, Shrinker
 from .tolerated import TOLERANCES
@@ -24,6 +25,7 @@ class Options:
     script_length: int = 250
     jobs: int = 1
     examples: int = 2  # The number of failures to shrink for each symptom.
+    only: str = ""  # A regular expression for the symptoms whose failures are shrunk.
     shrink_seconds: float = 30  # The time limit for shrinking one failure.
 
 
@@ -59,8 +61,9 @@ class Report:
                  f"{counts['changes']} of them were DML, of which {counts['effective'] / changes:.0%} changed rows"]
         lines += [f"tolerated {self.tolerated[tolerance.name]} times: {tolerance.name}" for tolerance in TOLERANCES]
         lines += [f"seed {seed} was abandoned because MySQL crashed" for seed in self.abandoned_seeds]
+        categories = collections.Counter(failure.difference.category for failure in self.failures)
         lines += [f"{len(group)} differences: {symptom}" for symptom, group in self.failures_by_symptom().items()]
-        return "\n".join([*lines, f"{len(self.failures)} differences in total"])
+        return "\n".join([*lines, f"{len(self.failures)} differences in total: " + ", ".join(f"{categories[name]} {name}" for name in CATEGORIES)])
 
 
 def database_name():
@@ -117,7 +120,9 @@ def shrink(servers, seconds, failure):
 
 def distinct_failures(servers, options, report):
     """Shrinks the shortest failures of each symptom, and yields one failure for each signature."""
-    examples = [failure for group in report.failures_by_symptom().values() for failure in group[:options.examples]]
+    examples = [failure for symptom, group in report.failures_by_symptom().items() if re.search(options.only, symptom)
+                for failure in group[:options.examples]]
+    examples.sort(key=lambda failure: CATEGORIES.index(failure.difference.category))
     signatures = set()
     with multiprocessing.Pool(options.jobs) as pool:
         for failure in pool.imap(functools.partial(shrink, servers, options.shrink_seconds), examples):

@@ -110,10 +110,14 @@ class Changes:
         sql = f"CREATE TABLE {name} ({comma_list(items)}){duplicates} SELECT {comma_list(values)} {self.source_clauses(source)}"
         return Step("CREATE SELECT", sql, ((name, f"SELECT id, {name}.* FROM {name}"),))
 
+    def loaded_value(self, column, table):
+        literal = self.expressions.literal(column, table, 0.2)
+        # MySQL remembers a NULL that it loaded into a NOT NULL column, and rejects a valid value in the next statement.
+        return without_type_prefix(column.type.values[0] if literal == "NULL" and column.not_null else literal)
+
     def load_data(self, table):
         columns = self.inserted_columns(table.columns)
-        lines = [comma_list(column.part(without_type_prefix(self.expressions.literal(column, table, 0.2))) for column in columns)
-                 for _ in range(self.form.randint(1, 3))]
+        lines = [comma_list(column.part(self.loaded_value(column, table)) for column in columns) for _ in range(self.form.randint(1, 3))]
         sql = (f"LOAD DATA LOCAL INFILE 'rows.txt'{self.form.clause(0.3, ' REPLACE')} INTO TABLE {table.name} CHARACTER SET utf8mb4 "
                f"FIELDS TERMINATED BY ', ' OPTIONALLY ENCLOSED BY '''' ({column_list(columns)})")
         return self.step("LOAD DATA", table, sql, file="".join(removable(line + "\n") for line in lines))

@@ -12,6 +12,7 @@ from .steps import Step, render, render_prepared
 from .tolerated import find_tolerance
 
 RESTART_TIMEOUT_S = 60
+CATEGORIES = ("rows", "contents", "error", "affected rows", "insert id")
 
 
 class MySqlCrash(Exception):
@@ -29,7 +30,7 @@ class Servers:
 
 @dataclasses.dataclass(frozen=True)
 class Difference:
-    category: str  # "rows", "contents", "error", "affected rows" or "insert id"
+    category: str  # One of CATEGORIES.
     step: Step
     sixfold: Result
     mysql: Result
@@ -44,10 +45,14 @@ class Difference:
         return self.sixfold.error and self.mysql.error and not self.connection_lost
 
     @property
-    def symptom(self):
-        """Returns a description that stays the same while the script is shrunk."""
+    def description(self):
         errors = f" (Sixfold {self.sixfold.error}, MySQL {self.mysql.error})" if self.sixfold.error != self.mysql.error else ""
-        return f"{self.category}{errors} in {self.step.kind}"
+        return self.category + errors
+
+    @property
+    def symptom(self):
+        """Returns a summary that stays the same while the script is shrunk."""
+        return f"{self.description} in {self.step.kind}"
 
 
 @dataclasses.dataclass

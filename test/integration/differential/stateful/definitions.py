@@ -5,6 +5,11 @@ from .schema import LOG_TABLE, Column, Partitioning, Table, View
 from .steps import Step, comma_list, removable, with_literals
 
 ACTIONS = ("CASCADE", "CASCADE", "CASCADE", "SET NULL", "SET NULL", "RESTRICT")
+VIRTUAL_COLUMNS = {
+    "integer": [(FAMILIES["integer"][0], "{0} % 5"), (FAMILIES["integer"][0], "NULLIF({0} % 100, 1)")],
+    "text": [(FAMILIES["text"][0], "UPPER(LEFT({0}, 2))")],
+    "json": [(FAMILIES["json"][0], "JSON_EXTRACT({0}, '$.a')")],
+}
 CREATE_LOG_TABLE = f"CREATE TABLE {LOG_TABLE} (event VARCHAR(20), id VARCHAR(20), value VARBINARY(400))"
 
 
@@ -36,12 +41,16 @@ class Definitions:
         if not sources:
             return self.plain_column(name, self.schema.random_type())
         source = self.form.choice(sources)
-        if self.form.chance(0.3):
-            column_type, expression = FAMILIES["integer"][0], measure(source.name, source)
+        source.keeps_family = True
+        if self.form.chance(0.5):
+            column_type, expression, storage = self.form.choice(FAMILIES[source.family]), self.expressions.function_of(source.name, source), " STORED"
         else:
-            column_type, expression = self.form.choice(FAMILIES[source.family]), self.expressions.function_of(source.name, source)
-        attributes = self.form.clause(0.5, " STORED") + self.form.clause(0.12, " NOT NULL")
-        return Column(name, column_type, generated=True), f"{name} {column_type.sql} AS ({with_literals(expression)}){attributes}"
+            # These cannot fail. MySQL computes a virtual column whenever it reads it, so a failure would depend on the plan.
+            choices = [(FAMILIES["integer"][0], measure("{0}", source)), *VIRTUAL_COLUMNS.get(source.family, ())]
+            column_type, template = self.form.choice(choices)
+            expression, storage = template.format(source.name), self.form.clause(0.15, " STORED")
+        definition = f"{name} {column_type.sql} AS ({with_literals(expression)}){storage}{self.form.clause(0.12, ' NOT NULL')}"
+        return Column(name, column_type, generated=True), definition
 
     def new_column(self, table):
         name = self.schema.new_name("c")
@@ -49,6 +58,7 @@ class Definitions:
 
     def key_part(self, column, may_be_functional):
         if column.family == "json" or (may_be_functional and self.form.chance(0.15) and usable_in_definitions([column])):
+            column.keeps_family = True
             return f"({measure(column.name, column)})"
         has_prefix = column.type.is_large_object or (column.family in ("text", "binary") and self.form.chance(0.3))
         return column.name + "(2)" * has_prefix + self.form.clause(0.15, " DESC")
@@ -70,7 +80,9 @@ class Definitions:
         return f"{removable('UNIQUE ' * unique)}KEY {name} ({comma_list(parts)})"
 
     def check_constraint(self, table):
-        scope = scope_of(usable_in_definitions(table.columns))
+        scope = scope_of(self.form.some_of(usable_in_definitions(table.columns), 3))
+        for _, column in scope:
+            column.keeps_family = True
         condition = " OR ".join(self.expressions.predicate(scope) for _ in range(3)) if scope else "1 = 1"
         return f"CONSTRAINT {self.schema.new_name('ck')} CHECK (({with_literals(condition)}) IS NOT FALSE)"
 
@@ -91,6 +103,7 @@ class Definitions:
         dates = [column for column in candidates if column.family in DATES]
         column = self.form.choice(dates or [column for column in candidates if column.family == "integer"] or [table.id])
         method = "KEY" if column.family == "text" else "RANGE" if dates else self.form.one_of("RANGE", "RANGE", "LIST", "HASH", "KEY")
+        column.keeps_family = True
         table.partitioning = Partitioning(method, column.name, ["p0", "p1", "p2"], next_bound=MAX_ID + 10)
         if method in ("HASH", "KEY"):
             return f" PARTITION BY {self.form.clause(0.2, 'LINEAR ')}{method} ({column.name}) PARTITIONS 3"

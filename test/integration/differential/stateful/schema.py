@@ -43,6 +43,7 @@ class Column:
     generated: bool = False
     parent: str = ""  # The table whose `id` this column references.
     affects_unique_key: bool = False  # Stays true after the key is dropped.
+    keeps_family: bool = False  # Whether a stored expression would raise warnings if the column had a type of another family.
     pinned: bool = False  # Whether a trigger, a view or the primary key needs the column to keep its name.
 
     @property

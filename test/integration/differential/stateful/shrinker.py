@@ -22,9 +22,9 @@ class Failure:
     @property
     def signature(self):
         """Returns the symptom with the types and features that the script uses. After shrinking, it identifies the fault."""
-        text = " ".join(render(step.sql) for step in self.steps)
+        text = " ".join(render(step.sql) for step in self.steps[1:])
         words = sorted({*TYPE_FAMILY.findall(text), *FEATURE.findall(text), *(["prepared"] * self.steps[-1].binary)})
-        return f"{self.difference.symptom}: {', '.join(words)}"
+        return f"{self.difference.description} in {render(self.steps[-1].sql).split()[0]}: {', '.join(words)}"
 
     def script(self):
         """Returns a script for `mysql --force --local-infile`, with the answers of both servers in comments."""
