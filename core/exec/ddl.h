@@ -23,7 +23,8 @@ struct TriggerDef;
 }  // namespace sixfold::catalog
 namespace sixfold::sql {
 struct Statement;
-}
+struct TableName;
+}  // namespace sixfold::sql
 namespace sixfold::txn {
 class CatalogView;
 }
@@ -41,6 +42,10 @@ bool IsTemporaryDdl(const sql::Statement& tree);
 StatementResult ExecuteDdl(SessionContext& session, const sql::Statement& tree,
                            std::string_view text, ResultSink& sink,
                            std::span<const Parameter> parameters = {});
+
+/// Rebuilds a table as ALTER TABLE ... FORCE does, for OPTIMIZE TABLE. The caller checks the
+/// privileges.
+StatementResult RebuildTable(SessionContext& session, const sql::TableName& table);
 
 /// Returns true if `tree` is a statement that ExecuteAccountStatement() accepts, such as CREATE
 /// USER, GRANT, REVOKE, SET PASSWORD or SET DEFAULT ROLE.

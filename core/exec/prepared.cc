@@ -100,6 +100,7 @@ class PreparedPlan final : public PreparedStatement {
       reads_past_ = true;
     }
     plans_made_ = 1;
+    statistics_version_ = StatisticsVersion(session);
     parameter_count_ = plan_->memory.parameter_count;
     columns_ = plan_->columns;
     contexts_ = plan_->memory.parameter_contexts;
@@ -216,7 +217,8 @@ class PreparedPlan final : public PreparedStatement {
                              bool outdated, ResultSink& sink) {
     const PlanMemory& memory = plan_->memory;
     if (outdated || !types_known_ || memory.volatile_plan || !memory.optimized ||
-        !TypesMatch(parameters) || !plan::IsOptimizerEnabled(session)) {
+        !TypesMatch(parameters) || !plan::IsOptimizerEnabled(session) ||
+        StatisticsVersion(session) != statistics_version_) {
       Replan(session, parameters);
       if (outdated) ++outdated_plans_;
       AcquireDefinitionLocks(session);
@@ -283,6 +285,11 @@ class PreparedPlan final : public PreparedStatement {
       transaction.LockStatementTables(tables());
   }
 
+  uint64_t StatisticsVersion(SessionContext& session) const {
+    if (plan_->memory.used_tables.empty()) return 0;
+    return session.transaction().catalog().StatisticsVersion();
+  }
+
   bool TypesMatch(std::span<const Parameter> parameters) const {
     for (size_t i = 0; i < types_.size() && i < parameters.size(); i++) {
       if (!SameParameterType(types_[i], parameters[i])) return false;
@@ -317,6 +324,7 @@ class PreparedPlan final : public PreparedStatement {
     earliest_as_of_us_ = times.earliest_us();
     reads_past_ |= earliest_as_of_us_.has_value();
     ++plans_made_;
+    statistics_version_ = StatisticsVersion(session);
     types_ = std::move(types);
     types_known_ = true;
     columns_ = plan_->columns;
@@ -327,6 +335,7 @@ class PreparedPlan final : public PreparedStatement {
   std::shared_ptr<const Plan> plan_;
   uint32_t plans_made_ = 0;
   uint32_t outdated_plans_ = 0;
+  uint64_t statistics_version_ = 0;  // The version of the statistics that the plan is based on.
   std::vector<ResultColumn> columns_;
   std::vector<types::DataType> types_;
   plan::ParameterContexts contexts_;

@@ -33,6 +33,7 @@
 
 #include "core/base/ids.h"
 #include "core/catalog/definitions.h"
+#include "core/txn/check/table_problems.h"
 #include "storage/client/volume.h"
 
 namespace sixfold {
@@ -240,6 +241,12 @@ class Transaction {
   virtual std::unique_ptr<FulltextIndex> NewFulltextIndex(const catalog::TablePtr& table,
                                                           const catalog::IndexDef& index,
                                                           bool newest) = 0;
+
+  /// Checks the rows and indexes of a table or partition. See core/txn/check/store_check.h.
+  virtual void CheckStore(const catalog::TablePtr& table, uint32_t ordinal,
+                          const RowInspector& inspect, TableProblems* problems) = 0;
+  /// Refreshes the statistics of a table or partition. See core/txn/stats/refresh_statistics.h.
+  virtual void RefreshStatistics(const catalog::TableDef& store, bool persist) = 0;
 
   /// Reserves `count` consecutive AUTO_INCREMENT values of the form offset + n * increment, and
   /// returns the first.

@@ -204,6 +204,10 @@ std::shared_ptr<const catalog::Histogram> VolumeCatalogView::Histogram(
   return std::make_shared<const catalog::Histogram>(std::move(*histogram));
 }
 
+uint64_t VolumeCatalogView::StatisticsVersion() {
+  return context_.manager().index_statistics().version();
+}
+
 uint64_t VolumeCatalogView::EstimatedRows(const catalog::TableDef& table) {
   if (table.temporary) return 1000;
   uint64_t rows = 0;

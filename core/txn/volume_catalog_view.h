@@ -43,6 +43,7 @@ class VolumeCatalogView final : public CatalogView {
   std::vector<catalog::TablespacePtr> ListTablespaces() override;
   catalog::AccountSetPtr Accounts() override;
   uint64_t EstimatedRows(const catalog::TableDef& table) override;
+  uint64_t StatisticsVersion() override;
   double RowsPerKey(const catalog::TableDef& table, const catalog::IndexDef& index,
                     size_t parts) override;
   std::optional<double> RowsInRange(const catalog::TableDef& table, uint32_t index,

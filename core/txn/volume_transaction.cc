@@ -5,10 +5,12 @@
 #include "core/base/check.h"
 #include "core/base/work_monitor.h"
 #include "core/txn/catalog/catalog_store.h"
+#include "core/txn/check/store_check.h"
 #include "core/txn/lock/definition_hold.h"
 #include "core/txn/online_ddl/unfinished_keys.h"
 #include "core/txn/state/past_views.h"
 #include "core/txn/state/temporary_tables.h"
+#include "core/txn/stats/refresh_statistics.h"
 #include "core/txn/table/fulltext_index.h"
 #include "core/txn/table/grouped_auto_increment.h"
 #include "core/txn/table/merge_table.h"
@@ -236,6 +238,17 @@ std::unique_ptr<FulltextIndex> VolumeTransaction::NewFulltextIndex(const catalog
                                                                    bool newest) {
   context_.CheckOpen();
   return std::make_unique<FulltextIndex>(parts_, table, index, newest);
+}
+
+void VolumeTransaction::CheckStore(const catalog::TablePtr& table, uint32_t ordinal,
+                                   const RowInspector& inspect, TableProblems* problems) {
+  context_.CheckOpen();
+  txn::CheckStore(parts_, table, ordinal, inspect, problems);
+}
+
+void VolumeTransaction::RefreshStatistics(const catalog::TableDef& store, bool persist) {
+  context_.CheckOpen();
+  txn::RefreshStatistics(parts_, store, persist);
 }
 
 // ---- AUTO_INCREMENT ----

@@ -85,6 +85,9 @@ class VolumeTransaction final : public Transaction {
   std::unique_ptr<FulltextIndex> NewFulltextIndex(const catalog::TablePtr& table,
                                                   const catalog::IndexDef& index,
                                                   bool newest) override;
+  void CheckStore(const catalog::TablePtr& table, uint32_t ordinal, const RowInspector& inspect,
+                  TableProblems* problems) override;
+  void RefreshStatistics(const catalog::TableDef& store, bool persist) override;
 
   uint64_t ReserveAutoIncrement(const catalog::TableDef& table, uint64_t count, uint64_t increment,
                                 uint64_t offset) override;

@@ -67,7 +67,7 @@ StatementResult DropDatabase(SessionContext& session, const sql::DropDatabaseSta
 StatementResult CreateTable(SessionContext& session, const sql::CreateTableStatement& tree,
                             std::string_view text, std::span<const Parameter> parameters);
 StatementResult AlterTable(SessionContext& session, const sql::AlterTableStatement& tree,
-                           std::string_view text, ResultSink& sink);
+                           std::string_view text);
 StatementResult DropTable(SessionContext& session, const sql::DropTableStatement& tree);
 StatementResult TruncateTable(SessionContext& session, const sql::TruncateTableStatement& tree);
 StatementResult RenameTable(SessionContext& session, const sql::RenameTableStatement& tree);

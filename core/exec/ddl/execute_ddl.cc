@@ -43,7 +43,7 @@ StatementResult ExecuteDdl(SessionContext& session, const sql::Statement& tree,
     case Kind::kCreateTable:
       return CreateTable(session, sql::As<sql::CreateTableStatement>(tree), text, parameters);
     case Kind::kAlterTable:
-      return AlterTable(session, sql::As<sql::AlterTableStatement>(tree), text, sink);
+      return AlterTable(session, sql::As<sql::AlterTableStatement>(tree), text);
     case Kind::kDropTable:
       return DropTable(session, sql::As<sql::DropTableStatement>(tree));
     case Kind::kTruncateTable:

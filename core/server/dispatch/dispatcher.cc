@@ -1,5 +1,7 @@
 #include "core/server/dispatch/dispatcher.h"
 
+#include <absl/cleanup/cleanup.h>
+
 #include <vector>
 
 #include "core/base/work_monitor.h"
@@ -94,6 +96,8 @@ exec::StatementResult ExecuteServerStatement(StatementContext& context, const St
       return Kill(context, sql::As<sql::KillStatement>(tree));
     case Kind::kMaintainTable:
       return MaintainTables(context, sql::As<sql::MaintainTableStatement>(tree));
+    case Kind::kAlterTable:
+      return MaintainPartitions(context, sql::As<sql::AlterTableStatement>(tree));
     case Kind::kGetDiagnostics:
       return GetDiagnostics(context, sql::As<sql::GetDiagnosticsStatement>(tree));
     case Kind::kPrepare:
@@ -177,6 +181,9 @@ ExecutedStatement Dispatcher::Dispatch(const StatementRequest& request, exec::Re
       return RunHandler(request, sink);
     case Kind::kCommit:
       return RunCommit(request);
+    case Kind::kAlterTable:
+      if (!IsPartitionMaintenance(sql::As<sql::AlterTableStatement>(tree))) break;
+      return RunServerStatement(request, sink);
     case Kind::kTruncateTable:
       if (TruncateSummaryTable(runner_, sql::As<sql::TruncateTableStatement>(tree))) return {};
       break;
@@ -240,13 +247,26 @@ ExecutedStatement Dispatcher::RunCommit(const StatementRequest& request) {
 }
 
 ExecutedStatement Dispatcher::RunDdl(const StatementRequest& request, exec::ResultSink& sink) {
-  const Statement& tree = *request.tree;
   runner_.programs().ReleaseProcedureHolds();
-  if (exec::IsTemporaryDdl(tree)) return RunTemporaryDdl(request, sink);
+  if (exec::IsTemporaryDdl(*request.tree)) return RunTemporaryDdl(request, sink);
+  return RunAsDdl(*request.tree, [&] { return ExecuteDdl(request, sink); });
+}
+
+void Dispatcher::RebuildTable(const sql::AlterTableStatement& alter) {
+  runner_.programs().ReleaseProcedureHolds();
+  const absl::Cleanup release = [this] { committer_.ReleaseDdlLock(); };
+  RunAsDdl(alter, [&] {
+    RequireReadWriteTransaction();
+    return exec::RebuildTable(session_, alter.name);
+  });
+  committer_.CommitAndWait();
+}
+
+ExecutedStatement Dispatcher::RunAsDdl(const Statement& tree, TransactionBracket::Body body) {
   committer_.CommitAndWait();
   const bool temporary_only = ChangesTemporaryTablesOnly(session_, tree);
   if (!server_.instance().is_writer() || session_.statement().changes_refused()) {
-    if (temporary_only) return bracket_.Run([&] { return ExecuteDdl(request, sink); });
+    if (temporary_only) return bracket_.Run(body);
     throw MakeError(ErrorCode::kOptionPreventsStatement, "--read-only");
   }
   committer_.AcquireDdlLock();
@@ -254,7 +274,7 @@ ExecutedStatement Dispatcher::RunDdl(const StatementRequest& request, exec::Resu
   session_.OpenTransaction(/*explicitly=*/false);  // DDL commits even if autocommit is off.
   ExecutedStatement executed = bracket_.Run([&] {
     if (!temporary_only) session_.transaction().LockChangeIntention();
-    return ExecuteDdl(request, sink);
+    return body();
   });
   monitor_.AuditDdl(tree);
   executed.needs_commit = !locked.needs_lock_update();
@@ -280,10 +300,14 @@ ExecutedStatement Dispatcher::RunTemporaryDdl(const StatementRequest& request,
   return executed;
 }
 
-exec::StatementResult Dispatcher::ExecuteDdl(const StatementRequest& request,
-                                             exec::ResultSink& sink) {
+void Dispatcher::RequireReadWriteTransaction() const {
   if (session_.transaction_state().read_only())
     throw MakeError(ErrorCode::kCantExecuteInReadOnlyTransaction);
+}
+
+exec::StatementResult Dispatcher::ExecuteDdl(const StatementRequest& request,
+                                             exec::ResultSink& sink) {
+  RequireReadWriteTransaction();
   return exec::IsDdl(*request.tree)
              ? exec::ExecuteDdl(session_, *request.tree, request.text, sink, request.parameters)
              : exec::ExecuteAccountStatement(session_, *request.tree, sink);

@@ -9,6 +9,11 @@
 #pragma once
 
 #include "core/server/dispatch/statement_request.h"
+#include "core/server/dispatch/transaction_bracket.h"
+
+namespace sixfold::sql {
+struct AlterTableStatement;
+}
 
 namespace sixfold::server {
 
@@ -18,7 +23,6 @@ class Server;
 class Session;
 class StatementMonitor;
 class StatementRunner;
-class TransactionBracket;
 
 class Dispatcher {
  public:
@@ -28,13 +32,20 @@ class Dispatcher {
   /// ER_NOT_SUPPORTED_YET (1235) for a statement that MySQL has and Sixfold does not.
   ExecutedStatement Dispatch(const StatementRequest& request, exec::ResultSink& sink);
 
+  /// Rebuilds the table that `alter` names and commits, with the locks and checks of a DDL
+  /// statement. The caller checks the privileges. Throws SqlError.
+  void RebuildTable(const sql::AlterTableStatement& alter);
+
  private:
   ExecutedStatement RunQueryOrChange(const StatementRequest& request, exec::ResultSink& sink);
   ExecutedStatement RunExecute(const StatementRequest& request, exec::ResultSink& sink);
   ExecutedStatement RunHandler(const StatementRequest& request, exec::ResultSink& sink);
   ExecutedStatement RunCommit(const StatementRequest& request);
   ExecutedStatement RunDdl(const StatementRequest& request, exec::ResultSink& sink);
+  /// Runs `body`, which executes the DDL statement `tree`, after the implicit commit.
+  ExecutedStatement RunAsDdl(const sql::Statement& tree, TransactionBracket::Body body);
   ExecutedStatement RunTemporaryDdl(const StatementRequest& request, exec::ResultSink& sink);
+  void RequireReadWriteTransaction() const;
   exec::StatementResult ExecuteDdl(const StatementRequest& request, exec::ResultSink& sink);
   ExecutedStatement RunServerStatement(const StatementRequest& request, exec::ResultSink& sink);
 

@@ -103,6 +103,7 @@ class StatementRunner {
   Session& session() { return session_; }
   TransactionBracket& bracket() { return bracket_; }
   Committer& committer() { return committer_; }
+  Dispatcher& dispatcher() { return dispatcher_; }
   SessionPrograms& programs() { return *programs_; }
   PreparedStatements& prepared_statements() { return *prepared_statements_; }
   ReplyWriter& reply() { return *reply_; }

@@ -78,6 +78,16 @@ exec::StatementResult Show(StatementContext& context, const sql::ShowStatement& 
 // show/show_table.cc
 exec::StatementResult Describe(StatementContext& context, const sql::DescribeStatement& statement);
 
+// maintenance/maintenance_statements.cc
+/// Executes a table maintenance statement, such as CHECK TABLE or ANALYZE TABLE.
+exec::StatementResult MaintainTables(StatementContext& context,
+                                     const sql::MaintainTableStatement& statement);
+/// Returns true for ALTER TABLE with CHECK, ANALYZE, OPTIMIZE or REPAIR PARTITION.
+bool IsPartitionMaintenance(const sql::AlterTableStatement& statement);
+/// Executes a statement for which IsPartitionMaintenance() is true.
+exec::StatementResult MaintainPartitions(StatementContext& context,
+                                         const sql::AlterTableStatement& statement);
+
 // admin_statements.cc
 /// Changes the current database. Throws ER_NO_DB_ERROR (1046) for an empty name,
 /// ER_DBACCESS_DENIED_ERROR (1044) if access is denied, and ER_BAD_DB_ERROR (1049) if the database
@@ -86,9 +96,6 @@ void UseSchema(Session& session, std::string_view schema);
 /// Executes SAVEPOINT, ROLLBACK TO SAVEPOINT or RELEASE SAVEPOINT.
 exec::StatementResult Savepoints(StatementContext& context, const sql::Statement& tree);
 exec::StatementResult Kill(StatementContext& context, const sql::KillStatement& statement);
-/// Executes a table maintenance statement, such as CHECK TABLE or ANALYZE TABLE.
-exec::StatementResult MaintainTables(StatementContext& context,
-                                     const sql::MaintainTableStatement& statement);
 exec::StatementResult SetRole(StatementContext& context, const sql::SetRoleStatement& statement);
 exec::StatementResult GetDiagnostics(StatementContext& context,
                                      const sql::GetDiagnosticsStatement& statement);

@@ -1,11 +1,10 @@
-// Executes USE, KILL, savepoint statements, table maintenance statements and SET ROLE.
+// Executes USE, KILL, savepoint statements and SET ROLE.
 #include "core/base/log.h"
 #include "core/exec/statement.h"
 #include "core/plan/virtual_table.h"
 #include "core/server/auth/accounts.h"
 #include "core/server/connection_registry.h"
 #include "core/server/dispatch/constant_expression.h"
-#include "core/server/dispatch/result_rows.h"
 #include "core/server/dispatch/statement_runner.h"
 #include "core/server/dispatch/statements.h"
 #include "core/server/dispatch/with_catalog.h"
@@ -16,9 +15,7 @@
 #include "core/server/session/session.h"
 #include "core/server/system_tables/virtual_table_registry.h"
 #include "core/server/system_tables/visible_tables.h"
-#include "core/txn/lock/table_locks.h"
 #include "core/txn/transaction.h"
-#include "core/types/error/error_classes.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/text/collation.h"
@@ -30,82 +27,6 @@ using sql::Statement;
 
 bool EqualsIgnoringCase(std::string_view a, std::string_view b) {
   return types::EqualsIgnoreAsciiCase(a, b);
-}
-
-std::string_view MaintenanceName(sql::MaintainKind kind) {
-  switch (kind) {
-    case sql::MaintainKind::kAnalyze:
-      return "analyze";
-    case sql::MaintainKind::kCheck:
-      return "check";
-    case sql::MaintainKind::kChecksum:
-      return "checksum";
-    case sql::MaintainKind::kOptimize:
-      return "optimize";
-    case sql::MaintainKind::kRepair:
-      return "repair";
-  }
-  return "";
-}
-
-/// Returns true if the view's query can no longer be planned, for example because a table is
-/// missing.
-bool IsInvalidView(Session& session, const catalog::ViewDef& view) {
-  try {
-    WithPlan(session, QueryOver(view.schema, view.name), [](const exec::PreparedStatement&) {});
-  } catch (const SqlError& error) {
-    if (!IsStatementError(error.code()) || IsAccessDenied(error.code())) throw;
-    return true;
-  }
-  return false;
-}
-
-/// The object that a table maintenance statement names.
-struct MaintenanceTarget {
-  bool exists = false;
-  bool is_view = false;
-  bool is_myisam = false;        // Declared as MyISAM, for which MySQL gives different results.
-  bool is_invalid_view = false;  // A view whose definition is no longer valid.
-};
-
-MaintenanceTarget FindMaintenanceTarget(Session& session, txn::CatalogView& catalog,
-                                        const std::string& schema, std::string_view name) {
-  if (const catalog::TablePtr table = catalog.FindTable(schema, name); table != nullptr)
-    return {.exists = true, .is_myisam = table->engine == "MyISAM"};
-  if (const catalog::ViewPtr view = catalog.FindView(schema, name); view != nullptr)
-    return {.exists = true, .is_view = true, .is_invalid_view = IsInvalidView(session, *view)};
-  return {.exists = session.virtual_tables().Has(schema, name)};
-}
-
-void RequireMaintenancePrivileges(Session& session, sql::MaintainKind kind, std::string_view schema,
-                                  std::string_view table) {
-  if (session.resources().HasTemporaryTable(schema, table)) return;
-  if (kind == sql::MaintainKind::kCheck)
-    return session.server().accounts().RequireOnTable(session, "SELECT", schema, table);
-  session.RequirePrivilege("SELECT", schema, table, "");
-  if (!IsVirtualSchema(schema)) session.RequirePrivilege("INSERT", schema, table, "");
-}
-
-/// Returns the error message if the session's table locks forbid maintenance of the table, or an
-/// empty string if they allow it.
-std::string TableLockError(Session& session, std::string_view schema, std::string_view table,
-                           sql::MaintainKind kind) {
-  if (!session.resources().HasLockedTables() ||
-      session.resources().HasTemporaryTable(schema, table))
-    return {};
-  const txn::Transaction::NamedTable named{schema, table, table};
-  const bool reads = kind == sql::MaintainKind::kCheck || kind == sql::MaintainKind::kAnalyze;
-  try {
-    if (reads) session.resources().table_locks()->CheckNamed(std::span(&named, 1));
-    if (!reads) session.resources().table_locks()->CheckChanged(schema, table);
-  } catch (const SqlError& error) {
-    const ErrorCode code = error.code();
-    if (code != ErrorCode::kTableNotLocked && code != ErrorCode::kTableNotLockedForWrite &&
-        code != ErrorCode::kCantUpdateWithReadlock)
-      throw;
-    return error.message();
-  }
-  return {};
 }
 
 }  // namespace
@@ -180,61 +101,6 @@ exec::StatementResult Kill(StatementContext& context, const sql::KillStatement& 
   context.server.connections().Kill(id, kind);
   if (id == context.session.connection_id()) throw MakeError(ErrorCode::kQueryInterrupted);
   return {};
-}
-
-exec::StatementResult MaintainTables(StatementContext& context,
-                                     const sql::MaintainTableStatement& statement) {
-  Session& session = context.session;
-  if (statement.maintain == sql::MaintainKind::kChecksum) return ChecksumTables(context, statement);
-  constexpr uint64_t kMaxMessageLength = 98304;
-  ResultRows rows(context.sink,
-                  {{"Table", 128, ResultType::kText, Nulls::kNullable},
-                   {"Op", 10, ResultType::kText, Nulls::kNullable},
-                   {"Msg_type", 10, ResultType::kText, Nulls::kNullable},
-                   {"Msg_text", kMaxMessageLength, ResultType::kText, Nulls::kNullable}});
-  for (const sql::TableName& name : statement.tables) {
-    const std::string schema(name.schema.empty() ? session.current_schema() : name.schema);
-    if (schema.empty()) throw MakeError(ErrorCode::kNoDbError);
-    RequireMaintenancePrivileges(session, statement.maintain, schema, name.table);
-    const std::string full = fmt::format("{}.{}", schema, name.table);
-    const std::string_view op = MaintenanceName(statement.maintain);
-    const MaintenanceTarget target = WithCatalog(session, [&](txn::CatalogView& catalog) {
-      return FindMaintenanceTarget(session, catalog, schema, name.table);
-    });
-    if (!target.exists) {
-      rows.Add({full, op, "Error", FormatError(ErrorCode::kNoSuchTable, schema, name.table)});
-      rows.Add({full, op, "status", "Operation failed"});
-      continue;
-    }
-    if (const std::string lock_error =
-            TableLockError(session, schema, name.table, statement.maintain);
-        !lock_error.empty()) {
-      rows.Add({full, op, "Error", lock_error});
-      rows.Add({full, op, "status", "Operation failed"});
-      continue;
-    }
-    if (target.is_view && statement.maintain != sql::MaintainKind::kCheck) {
-      rows.Add({full, op, "Error",
-                FormatError(ErrorCode::kWrongObject, schema, name.table, "BASE TABLE")});
-      rows.Add({full, op, "status", "Operation failed"});
-      continue;
-    }
-    if (target.is_invalid_view) {
-      rows.Add({full, op, "Error", FormatError(ErrorCode::kViewInvalid, schema, name.table)});
-      rows.Add({full, op, "error", "Corrupt"});
-      continue;
-    }
-    if (statement.maintain == sql::MaintainKind::kOptimize && !target.is_myisam) {
-      rows.Add(
-          {full, op, "note", "Table does not support optimize, doing recreate + analyze instead"});
-    }
-    if (statement.maintain == sql::MaintainKind::kRepair && !target.is_myisam) {
-      rows.Add({full, op, "note", "The storage engine for the table doesn't support repair"});
-      continue;
-    }
-    rows.Add({full, op, "status", "OK"});
-  }
-  return rows.Finish();
 }
 
 exec::StatementResult SetRole(StatementContext& context, const sql::SetRoleStatement& statement) {

@@ -66,6 +66,8 @@ class CatalogView {
   /// or nullopt if it is unknown.
   virtual std::optional<double> RowsInRange(const catalog::TableDef& table, uint32_t index,
                                             const KeyBound& lower, const KeyBound& upper) = 0;
+  /// Returns a number that changes whenever ANALYZE TABLE runs on this instance.
+  virtual uint64_t StatisticsVersion() = 0;
   /// Returns the column's histogram. Returns null if it has none, or if the column's type or
   /// collation has changed since the histogram was built.
   virtual std::shared_ptr<const catalog::Histogram> Histogram(const catalog::TableDef& table,

@@ -137,6 +137,13 @@ bool IndexStatistics::IsFresh(const Sampled& sampled, uint64_t now_ms, double ta
          sampled.table_rows <= 2 * table_rows;
 }
 
+void IndexStatistics::Discard(TableId store) {
+  MutexLock lock(mutex_);
+  auto entry = sampled_.lower_bound({store, IndexId(0)});
+  while (entry != sampled_.end() && entry->first.first == store) entry = sampled_.erase(entry);
+  ++version_;
+}
+
 double IndexStatistics::KeysBetween(std::string_view begin, std::string_view end) {
   const auto view = reader_.OpenView(newest_());
   if (!view.ok()) ThrowStorageError(view.status());

@@ -8,6 +8,7 @@
 // Threads: all members are thread-safe.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -47,6 +48,10 @@ class IndexStatistics {
   /// assumes the same density up to the last key.
   double KeysBetween(std::string_view begin, std::string_view end);
 
+  /// Discards the samples of the indexes of a table or partition, and changes version().
+  void Discard(TableId store);
+  uint64_t version() const { return version_.load(std::memory_order_relaxed); }
+
  private:
   struct Sampled {
     std::vector<double> rows;  // Rows per value, indexed by the number of key parts minus 1.
@@ -60,6 +65,7 @@ class IndexStatistics {
   storage::VolumeReader& reader_;
   Clock& clock_;
   std::function<Lsn()> newest_;
+  std::atomic<uint64_t> version_ = 0;
   Mutex mutex_;
   std::map<std::pair<TableId, IndexId>, Sampled> sampled_ ABSL_GUARDED_BY(mutex_);
 };

@@ -238,6 +238,23 @@ void RequireItemPrivileges(SessionContext& session, const DdlName& name,
   }
 }
 
+StatementResult ForceRebuild(SessionContext& session, const TablePtr& table) {
+  sql::AlterItem force;
+  force.action = AlterAction::kForce;
+  const sql::AlterItem* const item = &force;
+  return ExecuteAlterItems(session, table, AlterItems(&item, 1), sql::DdlAlgorithm::kNotWritten,
+                           sql::DdlLock::kNotWritten);
+}
+
+/// Executes REBUILD PARTITION, which rebuilds the whole table because a row may have to move to
+/// another partition. DISCARD and IMPORT PARTITION have no effect.
+StatementResult RebuildPartitions(SessionContext& session, const TablePtr& table,
+                                  const sql::AlterItem& item) {
+  RequireNamedPartitions(*table, item);
+  if (catalog::SameName(item.new_name, "REBUILD")) return ForceRebuild(session, table);
+  return {.info = FormatError(ErrorCode::kInsertInfo, 0, 0, 0)};
+}
+
 StatementResult AlterIndex(SessionContext& session, const sql::TableName& table,
                            const sql::AlterItem* item, sql::DdlAlgorithm algorithm,
                            sql::DdlLock lock) {
@@ -251,7 +268,7 @@ StatementResult AlterIndex(SessionContext& session, const sql::TableName& table,
 }  // namespace
 
 StatementResult AlterTable(SessionContext& session, const sql::AlterTableStatement& tree,
-                           std::string_view, ResultSink& sink) {
+                           std::string_view) {
   const DdlName name = ResolveDdlName(session, tree.name);
   RequireTablePrivilege(session, "ALTER", name);
   for (const sql::AlterItem* item : tree.items) RequireItemPrivileges(session, name, *item);
@@ -259,7 +276,7 @@ StatementResult AlterTable(SessionContext& session, const sql::AlterTableStateme
   const TablePtr table = RequireTable(session, name);
   for (const sql::AlterItem* item : tree.items) {
     if (item->action == AlterAction::kMaintainPartition)
-      return MaintainPartitions(*table, *item, sink);
+      return RebuildPartitions(session, table, *item);
     if (item->action == AlterAction::kExchangePartition) {
       CheckExchangeClauses(tree.algorithm, tree.lock);
       return ExchangePartition(session, table, *item);
@@ -267,6 +284,12 @@ StatementResult AlterTable(SessionContext& session, const sql::AlterTableStateme
   }
   const std::vector<const sql::AlterItem*> items(tree.items.begin(), tree.items.end());
   return ExecuteAlterItems(session, table, items, tree.algorithm, tree.lock);
+}
+
+StatementResult RebuildTable(SessionContext& session, const sql::TableName& table) {
+  const DdlName name = ResolveDdlName(session, table);
+  LockTableForDdl(session, name);
+  return ForceRebuild(session, RequireTable(session, name));
 }
 
 StatementResult CreateIndex(SessionContext& session, const sql::CreateIndexStatement& tree,

@@ -128,13 +128,6 @@ void ReorganizePartitions(SessionContext& session, const TableDef& table,
                                  std::make_move_iterator(created.end()));
 }
 
-void AddMessage(types::RowBatch* batch, std::initializer_list<std::string_view> cells) {
-  const uint32_t row = batch->AddRow();
-  uint32_t column = 0;
-  for (const std::string_view cell : cells)
-    batch->at(column++, row) = types::Value::String(batch->arena()->Copy(cell));
-}
-
 /// Returns true if the tables have the same columns and indexes, ignoring ids, as EXCHANGE
 /// PARTITION requires.
 bool SameColumnsAndKeys(const TableDef& a, const TableDef& b) {
@@ -231,51 +224,9 @@ void AlterPartitions(SessionContext& session, const TableDef& table, const sql::
   }
 }
 
-StatementResult MaintainPartitions(const TableDef& table, const sql::AlterItem& item,
-                                   ResultSink& sink) {
+void RequireNamedPartitions(const TableDef& table, const sql::AlterItem& item) {
   if (!table.partitioning.active()) throw MakeError(ErrorCode::kPartitionMgmtOnNonpartitioned);
-  std::string op(item.new_name);
-  std::transform(op.begin(), op.end(), op.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  const bool returns_rows = op == "analyze" || op == "check" || op == "optimize" || op == "repair";
-  if (!returns_rows) {
-    if (!item.all_partitions) FindPartitions(table.partitioning, item, item.new_name);
-    return {.info = FormatError(ErrorCode::kInsertInfo, 0, 0, 0)};
-  }
-  std::vector<ResultColumn> columns;
-  for (const char* name : {"Table", "Op", "Msg_type", "Msg_text"}) {
-    ResultColumn& column = columns.emplace_back();
-    column.name = name;
-    column.type.id = types::TypeId::kVarchar;
-    column.type.length = 1024;
-    column.type.collation = &types::kUtf8mb4Collation;
-  }
-  const std::string full = table.schema + "." + table.name;
-  types::RowBatch batch(4, 8);
-  const bool known =
-      item.all_partitions ||
-      std::all_of(item.partitions.begin(), item.partitions.end(), [&](auto name) {
-        const Partitioning& partitioning = table.partitioning;
-        for (uint32_t i = 0; i < partitioning.store_count(); ++i) {
-          if (SameName(partitioning.store(i).name, name)) return true;
-        }
-        return std::any_of(partitioning.partitions.begin(), partitioning.partitions.end(),
-                           [&](const PartitionDef& p) { return SameName(p.name, name); });
-      });
-  if (!known) {
-    AddMessage(&batch,
-               {full, op, "Error", FormatError(ErrorCode::kDropPartitionNonExistent, full)});
-    AddMessage(&batch, {full, op, "status", "Operation failed"});
-  } else if (op == "optimize") {
-    AddMessage(&batch, {full, op, "note",
-                        "Table does not support optimize on partitions. All partitions will be "
-                        "rebuilt and analyzed."});
-  }
-  if (known) AddMessage(&batch, {full, op, "status", "OK"});
-  sink.BeginRows(columns);
-  sink.AddRows(batch);
-  sink.EndRows();
-  return {.has_rows = true};
+  if (!item.all_partitions) FindPartitions(table.partitioning, item, item.new_name);
 }
 
 StatementResult ExchangePartition(SessionContext& session, const catalog::TablePtr& table,

@@ -29,11 +29,8 @@ void AlterPartitions(SessionContext& session, const catalog::TableDef& table,
                      const sql::AlterItem& item, PartitionBuilder* builder,
                      PartitionChange* change);
 
-/// Answers a partition maintenance statement. Only the partition names are validated; no rows are
-/// read or changed. ANALYZE, CHECK, OPTIMIZE and REPAIR PARTITION send status rows to `sink`. The
-/// other operations return no result set.
-StatementResult MaintainPartitions(const catalog::TableDef& table, const sql::AlterItem& item,
-                                   ResultSink& sink);
+/// Throws SqlError unless the table is partitioned and has all the partitions that `item` names.
+void RequireNamedPartitions(const catalog::TableDef& table, const sql::AlterItem& item);
 
 /// Swaps the rows of one partition with those of a nonpartitioned table, by copying both. Throws
 /// ER_ROW_DOES_NOT_MATCH_PARTITION (1737) if validation is on and a row does not belong in the
