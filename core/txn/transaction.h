@@ -135,9 +135,6 @@ struct TransactionOptions {
   std::vector<TableUse>* uses = nullptr;
   /// The session's temporary tables. If null, creating one fails with ER_NOT_SUPPORTED_YET (1235).
   TemporaryTables* temporary = nullptr;
-  /// Computes the generated columns of a row that a foreign key action has changed. May be null if
-  /// the transaction changes no parent rows.
-  std::function<void(const catalog::TablePtr&, std::span<types::Value>, Arena*)> complete_row;
   /// The locks that the session holds through LOCK TABLES or FLUSH TABLES WITH READ LOCK, or null.
   std::shared_ptr<TableLocks> table_locks;
 };

@@ -10,6 +10,7 @@
 #include "core/exec/functions/arguments.h"
 #include "core/exec/functions/tables.h"
 #include "core/exec/server_files.h"
+#include "core/plan/expression/execution.h"
 #include "core/plan/session_context.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_classes.h"
@@ -71,6 +72,7 @@ Value EvalLastInsertId(const FunctionCall& call, EvalContext& context) {
   int64_t id;
   const bool is_null = !IntArg(call, 0, context, &id);
   context.session->set_last_insert_id(is_null ? 0 : static_cast<uint64_t>(id));
+  if (context.execution != nullptr) context.execution->sets_insert_id = true;
   if (is_null) return Value::Null();
   return Value::Uint(static_cast<uint64_t>(id));
 }

@@ -116,6 +116,8 @@ class Execution {
   std::unordered_map<const Aggregate*, uint64_t> concatenated;
   /// True for a statement with IGNORE, which turns certain errors into warnings.
   bool ignores_errors = false;
+  /// True once LAST_INSERT_ID() was called with an argument, which the OK packet then reports.
+  bool sets_insert_id = false;
 
  private:
   SessionContext& session_;

@@ -606,6 +606,7 @@ enum class ErrorCode : uint16_t {
   kStdBadAllocError = 3044,
   kUserLockWrongName = 3057,
   kUserLockDeadlock = 3058,
+  kReplaceInaccessibleRows = 3059,
   kIllegalUserVar = 3061,
   kGtidModeOff = 3062,
   kIncorrectType = 3064,

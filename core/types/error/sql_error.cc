@@ -604,6 +604,7 @@ constexpr ErrorInfo kErrorTable[] = {
     {ErrorCode::kStdBadAllocError, "ER_STD_BAD_ALLOC_ERROR", "HY000", "Memory allocation error: {} in function {}."},
     {ErrorCode::kUserLockWrongName, "ER_USER_LOCK_WRONG_NAME", "42000", "Incorrect user-level lock name '{}'."},
     {ErrorCode::kUserLockDeadlock, "ER_USER_LOCK_DEADLOCK", "HY000", "Deadlock found when trying to get user-level lock; try rolling back transaction/releasing locks and restarting lock acquisition."},
+    {ErrorCode::kReplaceInaccessibleRows, "ER_REPLACE_INACCESSIBLE_ROWS", "HY000", "REPLACE cannot be executed as it requires deleting rows that are not in the view"},
     {ErrorCode::kIllegalUserVar, "ER_ILLEGAL_USER_VAR", "42000", "User variable name '{}' is illegal"},
     {ErrorCode::kGtidModeOff, "ER_GTID_MODE_OFF", "HY000", "Cannot {} when GTID_MODE = OFF."},
     {ErrorCode::kIncorrectType, "ER_INCORRECT_TYPE", "HY000", "Incorrect type for argument {} in function {}."},
