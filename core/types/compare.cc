@@ -3,6 +3,7 @@
 #include "core/base/arena.h"
 #include "core/types/enum_members.h"
 #include "core/types/error/error_codes.h"
+#include "core/types/error/message_text.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/json/json_compare.h"
 #include "core/types/numeric/decimal.h"
@@ -46,7 +47,7 @@ int64_t ComparableDatetime(const Value& value, const DataType& type, const DataT
     const char* name = other.id == TypeId::kDate        ? "DATE"
                        : other.id == TypeId::kTimestamp ? "TIMESTAMP"
                                                         : "DATETIME";
-    throw MakeError(ErrorCode::kWrongValue, name, value.bytes());
+    throw MakeError(ErrorCode::kWrongValue, name, ValueInMessage(value.bytes(), type.collation));
   }
   return -1;
 }

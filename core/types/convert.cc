@@ -35,11 +35,15 @@ size_t SkipSpaceBytes(std::string_view text) {
   return at;
 }
 
-// Returns a string value in an ASCII-based character set, so that it can be parsed as a number or a
-// date.
+// Returns a string value in UTF-8, unless it is binary, so that it can be parsed as a number or a
+// date and quoted in a warning.
 std::string_view AsciiBasedText(const Value& value, const DataType& type,
                                 const ConversionContext& context) {
-  if (type.collation == nullptr || type.collation->charset->IsAsciiBased()) return value.bytes();
+  if (type.collation == nullptr || type.collation->IsBinary()) return value.bytes();
+  const Charset& charset = *type.collation->charset;
+  if (charset.IsUtf8()) return value.bytes();
+  if (charset.IsAsciiBased() && (context.arena == nullptr || IsAscii(value.bytes())))
+    return value.bytes();
   std::string text;
   ConvertCharset(value.bytes(), *type.collation->charset, kUtf8mb4Charset, &text);
   CHECK(context.arena != nullptr);

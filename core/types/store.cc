@@ -11,6 +11,7 @@
 #include "core/types/enum_members.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
+#include "core/types/error/message_text.h"
 #include "core/types/format.h"
 #include "core/types/geometry/column_type.h"
 #include "core/types/geometry/wkb.h"
@@ -77,8 +78,8 @@ struct StoreOperation {
   void AddPartialValueNote(std::string_view kind) const {
     if (!context.IsStrict()) return AddTruncationNote();
     diagnostics().Add(Severity::kNote, ErrorCode::kTruncatedWrongValue,
-                      FormatError(ErrorCode::kTruncatedWrongValueForField, kind,
-                                  Text().substr(0, kShownValueBytes), column, diagnostics().row()));
+                      FormatError(ErrorCode::kTruncatedWrongValueForField, kind, ShownText(),
+                                  column, diagnostics().row()));
   }
   void ReportTooLong() const {
     if (context.ignore || (!context.IsStrict() && !context.adjusts_invalid_values))
@@ -92,6 +93,11 @@ struct StoreOperation {
                        shown.substr(0, kShownValueBytes), column, diagnostics().row()));
   }
   std::string_view Text() const { return ToTextIn(value, from, kUtf8mb4Charset, Quiet()); }
+  /// Returns the start of the value as a message quotes it.
+  std::string ShownText() const {
+    const Collation* collation = from.IsString() ? from.collation : nullptr;
+    return ValueInMessage(ToText(value, from, Quiet()), collation).substr(0, kShownValueBytes);
+  }
 };
 
 bool IsPlainText(const StoreOperation& s) {
@@ -156,7 +162,7 @@ Integer IntegerOfText(const StoreOperation& s, std::string_view text) {
     if (s.to.id == TypeId::kBigInt && negative != s.to.is_unsigned) s.ReportOutOfRange();
   }
   if (consumed == 0) {
-    s.ReportIncorrect("integer", text);
+    s.ReportIncorrect("integer", s.ShownText());
   } else if (!OnlySpaces(text.substr(consumed))) {
     s.ReportTruncated();
   }
@@ -286,9 +292,9 @@ Decimal ReadDecimal(const StoreOperation& s) {
   size_t consumed;
   Decimal::FromString(text.substr(start), &result, &consumed);
   if (consumed == 0) {
-    s.ReportIncorrect("decimal", text);
+    s.ReportIncorrect("decimal", s.ShownText());
   } else if (!OnlySpaces(text.substr(start + consumed))) {
-    s.context.IsStrict() ? s.ReportIncorrect("decimal", text) : s.AddTruncationNote();
+    s.context.IsStrict() ? s.ReportIncorrect("decimal", s.ShownText()) : s.AddTruncationNote();
   }
   return result;
 }
@@ -317,8 +323,7 @@ void ReportTemporal(const StoreOperation& s, std::string_view kind, bool truncat
   if (s.context.IsStrict()) {
     throw SqlError(ErrorCode::kTruncatedWrongValue,
                    LookUpError(ErrorCode::kTruncatedWrongValue).sqlstate,
-                   FormatError(ErrorCode::kTruncatedWrongValueForField, kind,
-                               ToText(s.value, s.from, s.conversion()).substr(0, kShownValueBytes),
+                   FormatError(ErrorCode::kTruncatedWrongValueForField, kind, s.ShownText(),
                                s.column, s.diagnostics().row()));
   }
   truncated ? s.ReportTruncated() : s.ReportOutOfRange();

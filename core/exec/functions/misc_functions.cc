@@ -15,6 +15,7 @@
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_classes.h"
 #include "core/types/error/error_codes.h"
+#include "core/types/error/message_text.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/text/charset.h"
 
@@ -160,7 +161,12 @@ Value EvalUuidToBin(const FunctionCall& call, EvalContext& context) {
   if (!Utf8Arg(call, 0, context, &text)) return Value::Null();
   if (call.args().size() > 1 && !IntArg(call, 1, context, &swap)) return Value::Null();
   const auto uuid = ParseUuid(text);
-  if (!uuid) throw MakeError(ErrorCode::kWrongValueForType, "string", text, "uuid_to_bin");
+  if (!uuid) {
+    const types::Collation* collation = call.arg(0).type().collation;
+    const bool binary = collation != nullptr && collation->IsBinary();
+    throw MakeError(ErrorCode::kWrongValueForType, "string",
+                    types::ValueInMessage(text, binary ? collation : nullptr), "uuid_to_bin");
+  }
   return TextResult(context, swap ? SwapUuid(uuid->view(), true) : std::string(uuid->view()));
 }
 
@@ -170,7 +176,8 @@ Value EvalBinToUuid(const FunctionCall& call, EvalContext& context) {
   if (!BytesArg(call, 0, context, &bytes)) return Value::Null();
   if (call.args().size() > 1 && !IntArg(call, 1, context, &swap)) return Value::Null();
   if (bytes.size() != 16)
-    throw MakeError(ErrorCode::kWrongValueForType, "string", bytes, "bin_to_uuid");
+    throw MakeError(ErrorCode::kWrongValueForType, "string",
+                    types::ValueInMessage(bytes, call.arg(0).type().collation), "bin_to_uuid");
   Uuid uuid;
   const std::string plain = swap ? SwapUuid(bytes, false) : std::string(bytes);
   std::copy(plain.begin(), plain.end(), uuid.bytes.begin());

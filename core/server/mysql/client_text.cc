@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <utility>
+
+#include "core/types/error/message_text.h"
 #include "core/types/text/charset.h"
 #include "core/types/text/collation.h"
 
@@ -15,6 +18,15 @@ bool NeedsNoConversion(std::string_view text, const types::Collation* results) {
 
 }  // namespace
 
+void CopyStatementText(std::string_view sent, const types::Collation& client, std::string* text) {
+  if (client.charset->IsUtf8() || types::IsAscii(sent)) {
+    text->assign(sent);
+  } else {
+    text->clear();
+    types::ConvertCharset(sent, *client.charset, types::kUtf8mb4Charset, text);
+  }
+}
+
 std::string_view NameForClient(std::string_view name, const types::Collation* results,
                                std::string* scratch) {
   if (NeedsNoConversion(name, results)) return name;
@@ -25,10 +37,11 @@ std::string_view NameForClient(std::string_view name, const types::Collation* re
 
 std::string_view MessageForClient(std::string_view message, const types::Collation* results,
                                   std::string* scratch) {
-  if (NeedsNoConversion(message, results)) return message;
-  scratch->clear();
-  const char* at = message.data();
-  const char* const end = at + message.size();
+  *scratch = types::WellFormedMessage(message);
+  if (NeedsNoConversion(*scratch, results)) return *scratch;
+  const std::string text = std::exchange(*scratch, {});
+  const char* at = text.data();
+  const char* const end = at + text.size();
   while (at < end) {
     const uint32_t code_point = types::DecodeChar(types::kUtf8mb4Charset, &at, end);
     if (code_point < types::kInvalidBase &&

@@ -1,4 +1,5 @@
-// Converts names and error messages from utf8mb4 to the client's character_set_results.
+// Converts statements from character_set_client to utf8mb4, and names and error messages from
+// utf8mb4 to character_set_results.
 #pragma once
 
 #include <string>
@@ -9,6 +10,9 @@ struct Collation;
 }
 
 namespace sixfold::server {
+
+/// Sets `*text` to the statement `sent`, converted to utf8mb4, which the parser expects.
+void CopyStatementText(std::string_view sent, const types::Collation& client, std::string* text);
 
 /// Returns `name` in the character set of `results`, or unchanged if `results` is null. If a
 /// conversion is needed, the result points into `*scratch`.

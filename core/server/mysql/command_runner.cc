@@ -15,6 +15,7 @@
 #include "core/server/monitor/status_counters.h"
 #include "core/server/monitoring.h"
 #include "core/server/mysql/channel.h"
+#include "core/server/mysql/client_text.h"
 #include "core/server/mysql/wire_sink.h"
 #include "core/server/server.h"
 #include "core/server/session/plan_cache.h"
@@ -274,14 +275,7 @@ CommandRunner::Outcome CommandRunner::Query(std::string_view body) {
 CommandRunner::Outcome CommandRunner::QueryText(std::string_view text) {
   StatusCounters::Add(server_.monitoring().counters().queries);
   // Copy the text, because LOAD DATA LOCAL reads further packets while syntax trees point into it.
-  // The parser expects utf8mb4.
-  const types::Collation* client = session_.client_collation();
-  if (client->charset->IsUtf8() || types::IsAscii(text)) {
-    text_.assign(text);
-  } else {
-    text_.clear();
-    types::ConvertCharset(text, *client->charset, types::kUtf8mb4Charset, &text_);
-  }
+  CopyStatementText(text, *session_.client_collation(), &text_);
   rest_ = text_;
   may_have_hints_.reset();
   session_.activity().SetCommand(CommandName(Command::kQuery), text_, true);

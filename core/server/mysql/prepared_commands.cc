@@ -7,6 +7,7 @@
 #include "core/server/monitor/status_counters.h"
 #include "core/server/monitoring.h"
 #include "core/server/mysql/channel.h"
+#include "core/server/mysql/client_text.h"
 #include "core/server/mysql/packet_reply_writer.h"
 #include "core/server/mysql/wire_sink.h"
 #include "core/server/server.h"
@@ -62,7 +63,9 @@ void PreparedCommands::Complete(Prepared* prepared) {
 
 // ---- COM_STMT_PREPARE ----
 
-void PreparedCommands::Prepare(std::string_view text) {
+void PreparedCommands::Prepare(std::string_view sent) {
+  std::string text;
+  CopyStatementText(sent, *session_.client_collation(), &text);
   session_.counters().Add(Counted::kPrepares);
   session_.activity().SetCommand("Prepare", text, true);
   session_.BeginStatement(text, /*keep_diagnostics=*/false);

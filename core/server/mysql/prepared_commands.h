@@ -33,7 +33,7 @@ class PreparedCommands {
   void Complete(Prepared* prepared);
 
   /// Executes COM_STMT_PREPARE.
-  void Prepare(std::string_view text);
+  void Prepare(std::string_view sent);
   /// Executes COM_STMT_EXECUTE, which opens a cursor if the client requests one.
   StatementRunner::Outcome Execute(std::string_view body);
   /// Executes COM_STMT_FETCH. Closes the cursor after its last row.

@@ -8,6 +8,7 @@
 #include "core/server/session/session.h"
 #include "core/sql/printer.h"
 #include "core/types/error/error_codes.h"
+#include "core/types/error/message_text.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/sql_mode.h"
 #include "core/types/text/collation.h"
@@ -61,7 +62,7 @@ void StoreItem(StatementContext& context, const sql::DiagnosticsItem& item,
   if (NameIs(item.name, "RETURNED_SQLSTATE")) {
     text = condition.sqlstate;
   } else if (NameIs(item.name, "MESSAGE_TEXT")) {
-    text = condition.message;
+    text = types::WellFormedMessage(condition.message);
   } else if (text.empty() &&
              (NameIs(item.name, "CLASS_ORIGIN") || NameIs(item.name, "SUBCLASS_ORIGIN"))) {
     text = "ISO 9075";

@@ -1,10 +1,9 @@
 #include "core/txn/encoding/duplicate_text.h"
 
-#include <fmt/format.h>
-
 #include "core/base/arena.h"
 #include "core/types/convert.h"
 #include "core/types/data_type.h"
+#include "core/types/error/message_text.h"
 #include "core/types/key_array.h"
 #include "core/types/temporal/time_zone.h"
 #include "core/types/text/charset.h"
@@ -12,18 +11,6 @@
 
 namespace sixfold::txn {
 namespace {
-
-// Appends `bytes`, writing non-printable bytes as \xNN.
-void AppendBytes(std::string_view bytes, std::string* out) {
-  for (const char byte : bytes) {
-    const auto c = static_cast<unsigned char>(byte);
-    if (c >= 0x20 && c < 0x7F) {
-      out->push_back(byte);
-    } else {
-      out->append(fmt::format("\\x{:02X}", c));
-    }
-  }
-}
 
 std::string BitBytes(uint64_t bits, uint32_t length) {
   std::string bytes;
@@ -39,21 +26,20 @@ void AppendDuplicateValue(const types::Value& value, const types::DataType& type
     out->append("NULL");
     return;
   }
-  if (type.id == types::TypeId::kBit)
-    return AppendBytes(BitBytes(value.uint_value(), type.length), out);
+  if (type.id == types::TypeId::kBit) {
+    *out +=
+        types::ValueInMessage(BitBytes(value.uint_value(), type.length), &types::kBinaryCollation);
+    return;
+  }
   std::string_view text = types::ToText(value, type, context);
   const bool binary = type.collation != nullptr && type.collation->IsBinary();
   if (prefix_length != 0) {
     const types::Charset& charset = binary ? types::kBinaryCharset : *type.collation->charset;
     text = text.substr(0, types::PrefixBytes(charset, text, prefix_length));
   }
-  if (!binary) {
-    out->append(text);
-    return;
-  }
   // Omit the zero bytes with which BINARY values are padded.
   if (type.id == types::TypeId::kBinary) text = text.substr(0, text.find_last_not_of('\0') + 1);
-  AppendBytes(text, out);
+  *out += types::ValueInMessage(text, type.collation);
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include "core/server/session/session.h"
 #include "core/server/statements/show/show_statements.h"
 #include "core/types/error/diagnostics.h"
+#include "core/types/error/message_text.h"
 
 namespace sixfold::server {
 
@@ -31,7 +32,8 @@ exec::StatementResult ShowWarnings(StatementContext& context, const sql::ShowSta
     const char* level = condition.severity == types::Severity::kNote      ? "Note"
                         : condition.severity == types::Severity::kWarning ? "Warning"
                                                                           : "Error";
-    rows.Add({level, static_cast<uint64_t>(condition.code), condition.message});
+    rows.Add({level, static_cast<uint64_t>(condition.code),
+              types::WellFormedMessage(condition.message)});
   }
   return rows.Finish();
 }

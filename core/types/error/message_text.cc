@@ -1,0 +1,34 @@
+#include "core/types/error/message_text.h"
+
+#include <fmt/format.h>
+
+#include "core/types/text/charset.h"
+#include "core/types/text/collation.h"
+
+namespace sixfold::types {
+
+std::string ValueInMessage(std::string_view value, const Collation* collation) {
+  if (collation == nullptr) return std::string(value);
+  std::string shown;
+  if (!collation->IsBinary()) {
+    ConvertCharset(value, *collation->charset, kUtf8mb4Charset, &shown);
+    return shown;
+  }
+  for (const char byte : value) {
+    const auto c = static_cast<unsigned char>(byte);
+    if (c >= 0x20 && c < 0x7F) {
+      shown += byte;
+    } else {
+      shown += fmt::format("\\x{:02X}", c);
+    }
+  }
+  return shown;
+}
+
+std::string WellFormedMessage(std::string_view message) {
+  std::string text;
+  ConvertCharset(message, kUtf8mb4Charset, *FindCharset("utf8mb3"), &text);
+  return text;
+}
+
+}  // namespace sixfold::types
