@@ -78,9 +78,9 @@ types::DataType TypeOf(const VirtualColumn& column) {
 /// MySQL implements these information_schema tables, and the INNODB_* tables other than
 /// kInnodbViews, as computed tables. All others are views over its data dictionary.
 constexpr std::string_view kComputedTables[] = {
-    "COLUMN_PRIVILEGES", "ENGINES",        "OPTIMIZER_TRACE",   "PLUGINS",
-    "PROCESSLIST",       "PROFILING",      "SCHEMA_PRIVILEGES", "TABLESPACES",
-    "TABLE_PRIVILEGES",  "USER_PRIVILEGES"};
+    "COLUMN_PRIVILEGES", "ENGINES",         "OPTIMIZER_TRACE",    "PLUGINS",
+    "PROCESSLIST",       "PROFILING",       "SCHEMA_PRIVILEGES",  "TABLESPACES",
+    "TABLE_PRIVILEGES",  "USER_PRIVILEGES", "REPLICA_HOST_STATUS"};
 constexpr std::string_view kInnodbViews[] = {"INNODB_DATAFILES", "INNODB_FIELDS", "INNODB_FOREIGN",
                                              "INNODB_FOREIGN_COLS", "INNODB_TABLESPACES_BRIEF"};
 
