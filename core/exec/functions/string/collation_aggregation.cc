@@ -44,9 +44,10 @@ bool IsUnicode(const Collation& collation) {
   return collation.charset->kind >= types::CharsetKind::kUtf8mb3;
 }
 
-bool HoldsSupplementary(const Collation& collation) {
-  return IsUnicode(collation) && collation.charset->kind != types::CharsetKind::kUtf8mb3 &&
-         collation.charset->kind != types::CharsetKind::kUcs2;
+// Returns true for the character sets to which MySQL converts the other Unicode character sets.
+bool IsPreferredUnicode(const Collation& collation) {
+  return collation.charset->kind == types::CharsetKind::kUtf8mb4 ||
+         collation.charset->kind == types::CharsetKind::kUtf32;
 }
 
 // Returns true if `expression` is treated as pure ASCII at bind time. This covers ASCII literals,
@@ -107,10 +108,7 @@ Operand OperandOf(const Expression& expression, BindContext& context) {
 bool Covers(const Operand& a, const Operand& b) {
   if (a.strength > b.strength) return false;
   const bool stronger = a.strength < b.strength;
-  const bool wider = !IsUnicode(*b.collation) ||
-                     (HoldsSupplementary(*a.collation) && !HoldsSupplementary(*b.collation) &&
-                      a.collation->charset->mbmaxlen > b.collation->charset->mbmaxlen &&
-                      a.collation->charset->mbminlen == b.collation->charset->mbminlen);
+  const bool wider = !IsUnicode(*b.collation) || IsPreferredUnicode(*a.collation);
   if (IsUnicode(*a.collation) && (stronger || wider)) return true;
   return b.ascii && (stronger || !a.ascii);
 }
