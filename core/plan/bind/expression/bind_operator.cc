@@ -5,6 +5,7 @@
 #include "core/plan/bind/binder.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
+#include "core/plan/expression/shared_operands.h"
 #include "core/plan/session_context.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
@@ -147,18 +148,16 @@ Expression* Binder::CompareRows(BinaryOperator op, const std::vector<Expression*
   // (a, b) < (c, d) is equivalent to a < c OR (a = c AND b < d).
   const bool less = op == BinaryOperator::kLess || op == BinaryOperator::kLessEqual;
   const BinaryOperator strict = less ? BinaryOperator::kLess : BinaryOperator::kGreater;
-  Expression* result = nullptr;
-  for (size_t i = left.size(); i-- > 0;) {
-    if (result == nullptr) {
-      result = Compare(op, left[i], right[i]);
-      continue;
-    }
+  auto* shared = arena()->New<SharedOperands>(SharedOperands::Evaluation::kOnFirstRead);
+  Expression* result = Compare(op, left.back(), right.back());
+  for (size_t i = left.size() - 1; i-- > 0;) {
     depth_.AddParents(2);
-    Expression* equal = Compare(BinaryOperator::kEqual, left[i], right[i]);
-    Expression* tail = Call("and", {equal, result});
-    result = Call("or", {Compare(strict, left[i], right[i]), tail});
+    Expression* a = shared->Share(left[i], arena());
+    Expression* b = shared->Share(right[i], arena());
+    Expression* tail = Call("and", {Compare(BinaryOperator::kEqual, a, b), result});
+    result = Call("or", {Compare(strict, a, b), tail});
   }
-  return result;
+  return shared->Around(result);
 }
 
 Expression* Binder::BindLogical(const sql::Logical& logical) {
@@ -215,23 +214,27 @@ Expression* Binder::BindBetween(const sql::Between& between) {
 
 Expression* Binder::BindInList(const sql::InList& in) {
   Expression* operand = Bind(*in.operand);
-  const std::vector<Expression*> left = RowItems(operand);
+  std::vector<Expression*> left = RowItems(operand);
   Expression* result = nullptr;
   if (left.empty()) {
     std::vector<Expression*> args{operand};
     for (const sql::Expression* item : in.items) args.push_back(BindScalar(*item));
     result = args.size() == 2 ? Call("=", std::move(args)) : Call("in", std::move(args));
   } else {
+    auto* shared = arena()->New<SharedOperands>(SharedOperands::Evaluation::kBeforeBody);
+    for (Expression*& item : left) item = shared->Share(item, arena());
     std::vector<Expression*> alternatives;
     for (const sql::Expression* item : in.items) {
       const std::vector<Expression*> right = RowItems(Bind(*item));
       if (right.size() != left.size()) throw MakeError(ErrorCode::kOperandColumns, left.size());
-      // Bind the operand again for each alternative, because nodes are never shared.
-      const std::vector<Expression*> fresh =
-          alternatives.empty() ? left : RowItems(Bind(*in.operand));
+      // Each alternative gets its own nodes, which the optimizer may rewrite, unless they are
+      // shared.
+      const bool reuses = alternatives.empty() || !shared->operands().empty();
+      const std::vector<Expression*> fresh = reuses ? left : RowItems(Bind(*in.operand));
       alternatives.push_back(CompareRows(BinaryOperator::kEqual, fresh, right));
     }
     result = alternatives.size() == 1 ? alternatives[0] : Call("or", std::move(alternatives));
+    result = shared->Around(result);
   }
   return in.negated ? Call("not", {result}) : result;
 }
@@ -261,14 +264,18 @@ Expression* Binder::CompareCase(Expression* operand, Expression* when) {
 
 Expression* Binder::BindCase(const sql::Case& node) {
   std::vector<Expression*> args;
+  auto* shared = arena()->New<SharedOperands>(SharedOperands::Evaluation::kBeforeBody);
+  Expression* operand = nullptr;
   for (const sql::CaseBranch& branch : node.branches) {
+    if (node.operand != nullptr && shared->operands().empty())
+      operand = shared->Share(Bind(*node.operand), arena());
     Expression* when = Bind(*branch.when);
-    if (node.operand != nullptr) {
-      Expression* operand = Bind(*node.operand);
+    if (operand != nullptr) {
       const size_t date_literals = memory_.date_literals.size();
       when = CompareCase(operand, when);
       memory_.date_literals.resize(date_literals);  // CASE does not check its values in advance.
     }
+    if (args.empty()) when = shared->Around(when);  // The first WHEN is always evaluated.
     args.push_back(Scalar(when));
     args.push_back(BindScalar(*branch.then));
   }
