@@ -6,6 +6,7 @@
 #include "core/exec/dml/change_privileges.h"
 #include "core/exec/dml/inner_statement.h"
 #include "core/exec/dml/pipeline/row_pipeline.h"
+#include "core/exec/dml/safe_updates.h"
 #include "core/exec/dml/target.h"
 #include "core/exec/dml/view_target.h"
 #include "core/exec/functions/registry.h"
@@ -30,7 +31,7 @@ class DeletePlan final : public Plan {
 
   StatementResult Run(Execution& execution, ResultSink&) const override {
     execution.ignores_errors = ignore_;
-    if (single_) RequireKeyInSafeMode(execution.session(), block_);
+    RequireKeyInSafeMode(execution, block_);
     CheckLimitWithoutKey(execution.session(), view_without_key_, "DELETE");
     StatementResult result;
     result.affected_rows =
@@ -174,6 +175,10 @@ void BindDelete(SessionContext& session, const sql::DeleteStatement& statement, 
   binder.set_scope(scope);
   if (!statement.with.empty())
     scope->ctes = binder.AddCtes(statement.with, statement.recursive, nullptr, nullptr);
+  binder.may_modify = [&statement](std::string_view alias, std::string_view) {
+    return std::any_of(statement.targets.begin(), statement.targets.end(),
+                       [&](const sql::TableName& target) { return target.table == alias; });
+  };
   binder.BindTargetTables(*statement.tables, statement.hints, "DELETE", scope, &block->joins);
   plan->single_ = statement.targets.empty();
   plan->ignore_ = statement.ignore;
@@ -215,6 +220,7 @@ void BindDelete(SessionContext& session, const sql::DeleteStatement& statement, 
     block->order_by.push_back({static_cast<uint32_t>(block->output.size()), item.descending});
     block->output.push_back(key);
   }
+  if (statement.targets.empty() && statement.order_by.empty()) binder.InheritOrder(scope, block);
   if (statement.limit != nullptr) {
     block->limit = binder.BindScalarIn(*statement.limit, scope, plan::Clause::kLimit);
     if (LacksKey(binder, scope->tables[0], *plan->targets_[0].table))

@@ -20,12 +20,7 @@ void MakeTarget(Binder& binder, TableRef* ref) {
     if (named && used.schema == ref->schema && used.name == ref->name) used.writes = true;
   }
   ref->lock = txn::LockMode::kExclusive;
-  ref->read_all = true;
-  if (!ref->table->implicit_row_id || ref->columns.size() > ref->table->columns.size()) return;
-  OutputColumn row_id;
-  row_id.type.id = types::TypeId::kBigInt;
-  row_id.type.is_unsigned = true;
-  ref->columns.push_back(std::move(row_id));
+  plan::ReadWithRowKey(ref);
 }
 
 void OutputTarget(Binder& binder, QueryBlock* block, ChangeTarget* target) {
@@ -69,13 +64,6 @@ void RejectReadsOfTarget(const Binder& binder, const catalog::TableDef& table,
                     read.view != nullptr ? read.called : target.called, target.operation,
                     target.called);
   }
-}
-
-void RequireKeyInSafeMode(SessionContext& session, const QueryBlock& block) {
-  if (block.limit != nullptr || session.UnsignedVariable("sql_safe_updates") == 0) return;
-  const bool keyless = std::any_of(block.steps.begin(), block.steps.end(),
-                                   [](const auto& step) { return step.possible_keys.empty(); });
-  if (keyless) throw MakeError(ErrorCode::kUpdateWithoutKeyInSafeMode, "");
 }
 
 void CheckLimitWithoutKey(SessionContext& session, std::string_view view,

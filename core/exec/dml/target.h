@@ -51,10 +51,6 @@ struct NamedTarget {
 void RejectReadsOfTarget(const Binder& binder, const catalog::TableDef& table,
                          const NamedTarget& target);
 
-/// Throws ER_UPDATE_WITHOUT_KEY_IN_SAFE_MODE (1175) if sql_safe_updates is enabled and a
-/// single-table statement has neither a LIMIT nor a condition that can use an index.
-void RequireKeyInSafeMode(SessionContext& session, const QueryBlock& block);
-
 /// Handles a statement with LIMIT whose target view omits the table's key. Throws
 /// ER_NON_UPDATABLE_TABLE (1288) if updatable_views_with_limit is off, and adds a note otherwise.
 /// `view` is the view's name in the statement. Does nothing if it is empty.

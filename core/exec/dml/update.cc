@@ -20,6 +20,7 @@
 #include "core/exec/dml/change_privileges.h"
 #include "core/exec/dml/joined_row_binder.h"
 #include "core/exec/dml/pipeline/row_pipeline.h"
+#include "core/exec/dml/safe_updates.h"
 #include "core/exec/dml/target.h"
 #include "core/exec/dml/view_target.h"
 #include "core/exec/functions/json/json_changes.h"
@@ -184,7 +185,7 @@ class UpdatePlan final : public Plan {
 
   StatementResult Run(Execution& execution, ResultSink&) const override {
     execution.ignores_errors = ignore_;
-    if (single_) RequireKeyInSafeMode(execution.session(), block_);
+    RequireKeyInSafeMode(execution, block_);
     CheckLimitWithoutKey(execution.session(), view_without_key_, "UPDATE");
     const uint64_t insert_id_before = execution.session().last_insert_id();
     StatementResult result;
@@ -297,10 +298,10 @@ class UpdateBinder {
     binder_.set_scope(scope);
     if (!update_.with.empty())
       scope->ctes = binder_.AddCtes(update_.with, update_.recursive, nullptr, nullptr);
+    binder_.may_modify = std::bind_front(AssignsTo, std::cref(update_));
     binder_.BindTargetTables(*update_.tables, update_.hints, "UPDATE", scope, &block->joins);
-    plan_->single_ = update_.tables->kind == sql::TableReference::Kind::kBase &&
-                     scope->tables.size() == 1 && scope->tables[0].merged == nullptr &&
-                     block->tables.size() == 1;
+    plan_->single_ =
+        update_.tables->kind == sql::TableReference::Kind::kBase && block->tables.size() == 1;
     FindTargets(scope);
     if (update_.where != nullptr)
       binder_.BindConjuncts(*update_.where, scope, plan::Clause::kWhere, &block->conditions);
@@ -401,8 +402,7 @@ class UpdateBinder {
                              &target.joined_columns)
           .Bind(value, scope, plan::Clause::kSelect);
     }
-    target.program->scope->ctes = scope->ctes;
-    return binder_.BindScalarIn(value, target.program->scope, plan::Clause::kSelect);
+    return BindToUpdatedRow(binder_, value, scope, target.program);
   }
 
   void BindAssignments(Scope* scope, QueryBlock* block) {
@@ -452,6 +452,7 @@ class UpdateBinder {
       block->order_by.push_back({static_cast<uint32_t>(block->output.size()), item.descending});
       block->output.push_back(key);
     }
+    if (plan_->single_ && update_.order_by.empty()) binder_.InheritOrder(scope, block);
     if (update_.limit == nullptr) return;
     block->limit = binder_.BindScalarIn(*update_.limit, scope, plan::Clause::kLimit);
     if (scope->tables.size() == 1 &&

@@ -9,6 +9,7 @@
 #include "core/plan/bind/named_partitions.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
+#include "core/sql/ast/ast.h"
 #include "core/sql/parser.h"
 #include "core/txn/catalog/catalog_view.h"
 #include "core/types/error/error_codes.h"
@@ -227,6 +228,27 @@ bool FollowToTable(Binder& binder, FromColumn* column) {
     if (!FollowOneLevel(binder, column)) return false;
   }
   return true;
+}
+
+Expression* BindToUpdatedRow(Binder& binder, const sql::Expression& value, Scope* scope,
+                             RowProgram* program) {
+  std::vector<ColumnExpr*>& references = scope->block->tables[0].references;
+  const auto known = static_cast<ptrdiff_t>(references.size());
+  Expression* bound = binder.BindScalarIn(value, scope, plan::Clause::kSelect);
+  // AssignRowSlots() then sets the slots of the new references, instead of the optimizer.
+  std::vector<ColumnExpr*>& of_program = program->ref->references;
+  of_program.insert(of_program.end(), references.begin() + known, references.end());
+  references.erase(references.begin() + known, references.end());
+  return bound;
+}
+
+bool AssignsTo(const sql::UpdateStatement& update, std::string_view alias,
+               std::string_view column) {
+  for (const sql::Assignment& assignment : update.assignments) {
+    const sql::ColumnReference& name = *assignment.column;
+    if ((name.table.empty() || name.table == alias) && EqualNames(name.column, column)) return true;
+  }
+  return false;
 }
 
 bool LacksKey(Binder& binder, const FromTable& written, const catalog::TableDef& table) {

@@ -8,6 +8,10 @@
 #include "core/exec/plan_names.h"
 #include "core/plan/bind/binder.h"
 
+namespace sixfold::sql {
+struct UpdateStatement;
+}
+
 namespace sixfold::exec {
 
 /// Describes how a view maps to the base table that rows are inserted into.
@@ -89,6 +93,12 @@ ViewTarget FindJoinViewTarget(Binder& binder, const catalog::ViewPtr& view,
 /// its output position is appended to `read`.
 void AddUpdateChecks(Binder& binder, const Scope& scope, QueryBlock* block, const TableRef& target,
                      RowProgram* program, std::vector<uint32_t>* read);
+/// Binds the assigned `value` of a single-table UPDATE, whose table or view is in `scope`. The
+/// value reads the program's row, so it sees the results of earlier assignments.
+Expression* BindToUpdatedRow(Binder& binder, const sql::Expression& value, Scope* scope,
+                             RowProgram* program);
+/// Returns true if the name on the left of an assignment matches `column` of the table `alias`.
+bool AssignsTo(const sql::UpdateStatement& update, std::string_view alias, std::string_view column);
 /// Returns true if `written` is a view that exposes neither a NOT NULL unique key of `table` nor
 /// all of its columns. The view's columns then cannot identify the rows that a LIMIT selects.
 bool LacksKey(Binder& binder, const FromTable& written, const catalog::TableDef& table);

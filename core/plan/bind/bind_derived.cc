@@ -52,6 +52,22 @@ bool HasSubqueryOperand(const sql::Expression& expression) {
   return has;
 }
 
+bool HasComputedItem(const sql::QuerySpecification& select) {
+  return std::any_of(select.items.begin(), select.items.end(), [](const sql::SelectItem& item) {
+    return item.expression->kind != sql::Expression::Kind::kColumnReference &&
+           item.expression->kind != sql::Expression::Kind::kWildcard;
+  });
+}
+
+/// Sets MergedView::key_table from the view's own tables. Returns false if none is a base table.
+bool ChooseKeyTable(const JoinNest& own, MergedView* merged) {
+  const auto base = std::ranges::find(own.tables, TableKind::kBase, &TableRef::kind);
+  if (base == own.tables.end()) return false;
+  merged->key_table = *base;
+  merged->key_column = ReadWithRowKey(*base);
+  return true;
+}
+
 }  // namespace
 
 void Binder::AddDerived(std::shared_ptr<BoundQuery> query, std::string_view schema,
@@ -159,6 +175,17 @@ bool Binder::MergesEagerly(const catalog::ViewDef& view, const sql::QueryExpress
   return !trial.has_dependent_item_;
 }
 
+bool Binder::IsModifiedView(const catalog::ViewDef& view, const sql::QueryExpression& query,
+                            std::string_view alias) const {
+  const auto* select = sql::TryAs<sql::QuerySpecification>(query.body);
+  if (!may_modify || select == nullptr || subquery_depth_ > 0 || derived_depth_ > 0) return false;
+  for (size_t i = 0; i < select->items.size(); i++) {
+    const bool renamed = i < view.column_names.size();
+    if (may_modify(alias, renamed ? view.column_names[i] : ItemName(select->items[i]))) return true;
+  }
+  return false;
+}
+
 void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scope* scope,
                       JoinNest* nest) {
   RequireColumns("SELECT", view->schema, view->name);
@@ -168,6 +195,7 @@ void Binder::BindView(const catalog::ViewPtr& view, std::string_view alias, Scop
   if (open_views_.empty()) {
     named_view_ = view.get();
     named_view_alias_ = arena()->Copy(alias);
+    named_view_is_inner_target_ = outer_join_depth_ > 0 && IsModifiedView(*view, *query, alias);
   }
   const std::pair name(view->schema, view->name);
   if (std::ranges::count(open_views_, name) > 0)
@@ -223,11 +251,10 @@ bool Binder::TryMerge(const sql::QueryExpression& query, std::string_view schema
   if (!memory_.optimized && !is_target && !locked_views_.contains(query.body)) return false;
   for (const sql::SelectItem& item : select->items) {
     if (!IsMergeable(*item.expression, functions_, eagerly)) return false;
-    if (outer_join_depth_ > 0 && item.expression->kind != sql::Expression::Kind::kColumnReference &&
-        item.expression->kind != sql::Expression::Kind::kWildcard) {
-      return false;
-    }
   }
+  const bool needs_key = outer_join_depth_ > 0 && HasComputedItem(*select);
+  if (needs_key && !(is_target && named_view_ != nullptr && named_view_is_inner_target_))
+    return false;
   auto* inner = arena()->New<Scope>();
   inner->parent = inner_parent;
   inner->block = scope->block;
@@ -237,6 +264,8 @@ bool Binder::TryMerge(const sql::QueryExpression& query, std::string_view schema
   BindTables(*select->from, select->hints, inner, &own);
   auto* merged = arena()->New<MergedView>();
   merged->scope = inner;
+  if (needs_key && !ChooseKeyTable(own, merged))
+    throw MakeError(ErrorCode::kNonUpdatableTable, named_view_alias_, "UPDATE");
   if (!query.order_by.empty()) merged->order_by = &query.order_by;
   for (const sql::SelectItem& item : select->items) {
     if (const auto* wildcard = sql::TryAs<sql::Wildcard>(item.expression)) {

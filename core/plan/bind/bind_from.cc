@@ -10,7 +10,6 @@
 #include "core/txn/catalog/missing_table.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
-#include "core/types/names.h"
 
 namespace sixfold::plan {
 
@@ -47,6 +46,18 @@ OutputColumn ColumnOf(const catalog::TableDef& table, const TableRef& ref, uint3
 }
 
 }  // namespace
+
+uint32_t ReadWithRowKey(TableRef* ref) {
+  const catalog::TableDef& table = *ref->table;
+  ref->read_all = true;
+  if (!table.implicit_row_id) return table.indexes[0].parts[0].column;
+  if (ref->columns.size() == table.columns.size()) {
+    OutputColumn& row_id = ref->columns.emplace_back();
+    row_id.type.id = types::TypeId::kBigInt;
+    row_id.type.is_unsigned = true;
+  }
+  return static_cast<uint32_t>(table.columns.size());
+}
 
 TableRef* Binder::NewTableRef(Scope* scope, TableKind kind) {
   QueryBlock* block = scope->block;
@@ -174,7 +185,7 @@ void Binder::BindBaseTable(const sql::BaseTable& base, Scope* scope, JoinNest* n
   if (base.name.schema.empty()) {
     for (const CteEntry* entry = scope->ctes; entry != nullptr; entry = entry->outer) {
       CountWork();
-      if (entry->cte != nullptr && EqualNames(entry->cte->name, base.name.table)) {
+      if (entry->cte != nullptr && entry->cte->name == base.name.table) {
         if (base.as_of != nullptr)
           throw MakeError(ErrorCode::kWrongUsage, "AS OF TIMESTAMP", "a common table expression");
         return BindCte(const_cast<CteEntry*>(entry),

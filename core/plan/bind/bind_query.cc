@@ -12,44 +12,12 @@
 #include "core/types/compare_values.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
-#include "core/types/names.h"
 #include "core/types/result_type.h"
 #include "core/types/text/collation.h"
 
 namespace sixfold::plan {
 
 namespace {
-
-bool RefersTo(const sql::TableReference& from, std::string_view name);
-
-bool BodyRefersTo(const sql::QueryBody& body, std::string_view name) {
-  CountWork();
-  switch (body.kind) {
-    case sql::QueryBody::Kind::kSpecification: {
-      const auto& select = sql::As<sql::QuerySpecification>(body);
-      return select.from != nullptr && RefersTo(*select.from, name);
-    }
-    case sql::QueryBody::Kind::kSetOperation: {
-      const auto& operation = sql::As<sql::SetOperation>(body);
-      return BodyRefersTo(*operation.left, name) || BodyRefersTo(*operation.right, name);
-    }
-    case sql::QueryBody::Kind::kParenthesized:
-      return BodyRefersTo(*sql::As<sql::ParenthesizedQuery>(body).query->body, name);
-    case sql::QueryBody::Kind::kTable: {
-      const auto& table = sql::As<sql::TableStatementBody>(body);
-      return table.name.schema.empty() && EqualNames(table.name.table, name);
-    }
-    case sql::QueryBody::Kind::kValues:
-      return false;
-  }
-  return false;
-}
-
-/// Returns `body` if it is a UNION without parentheses, and otherwise null.
-const sql::SetOperation* AsUnion(const sql::QueryBody* body) {
-  const auto* operation = sql::TryAs<sql::SetOperation>(body);
-  return operation != nullptr && operation->op == sql::SetOperator::kUnion ? operation : nullptr;
-}
 
 /// Returns `root`, which is the plan of `body`, and updates `types` to its column types. If `body`
 /// is a part of a longer chain of UNION operators, its members are converted directly to `common`,
@@ -69,18 +37,6 @@ const PlanNode* WithCommonTypes(Arena* arena, const sql::QueryBody* body, const 
   node->right = WithCommonTypes(arena, syntax->right, node->right, common, &node->right_types);
   *types = node->types = common;
   return node;
-}
-
-/// Returns an equivalent chain whose right operand is its last member. The parser balances long
-/// chains of UNION operators, so the right operand may be a chain itself.
-const sql::SetOperation& WithLastMemberAtRight(Arena* arena, const sql::SetOperation& chain) {
-  const sql::SetOperation* right = AsUnion(chain.right);
-  if (right == nullptr) return chain;
-  auto* left = arena->New<sql::SetOperation>(chain);
-  left->right = right->left;
-  auto* rotated = arena->New<sql::SetOperation>(*right);
-  rotated->left = left;
-  return WithLastMemberAtRight(arena, *rotated);
 }
 
 /// Returns true if the first SELECT of `body` has SQL_CALC_FOUND_ROWS.
@@ -106,16 +62,12 @@ void CheckRecursivePart(const BoundQuery& part, std::string_view name) {
   }
 }
 
-bool RefersTo(const sql::TableReference& from, std::string_view name) {
-  if (const auto* base = sql::TryAs<sql::BaseTable>(&from)) {
-    return base->name.schema.empty() && EqualNames(base->name.table, name);
-  }
-  if (const auto* join = sql::TryAs<sql::JoinTable>(&from)) {
-    return RefersTo(*join->left, name) || RefersTo(*join->right, name);
-  }
-  if (const auto* derived = sql::TryAs<sql::DerivedTable>(&from))
-    return BodyRefersTo(*derived->query->body, name);
-  return false;
+/// Returns the list of the tables that the query of `entry` can refer to. With RECURSIVE, it starts
+/// with an entry for the table itself, which stands for the working table.
+const CteEntry* VisibleInDefinition(Arena* arena, const CteEntry& entry) {
+  if (!entry.recursive) return entry.outer;
+  return arena->New<CteEntry>(
+      CteEntry{.cte = entry.cte, .outer = entry.outer, .working = arena->New<RecursiveTable>()});
 }
 
 /// The coercibility of a string that combines different collations of equal precedence.
@@ -403,6 +355,10 @@ const CteEntry* Binder::AddCtes(const sql::List<sql::CommonTableExpression*>& wi
 
 void Binder::BindCte(CteEntry* entry, std::string_view alias, Scope* scope, JoinNest* nest) {
   if (entry->working != nullptr) {
+    if (entry->working->nesting != subquery_depth_ + derived_depth_)
+      throw MakeError(ErrorCode::kCteRecursiveRequiresSingleReference, entry->cte->name);
+    if (outer_join_depth_ > 0)
+      throw MakeError(ErrorCode::kCteRecursiveForbiddenJoinOrder, entry->cte->name);
     TableRef* ref = NewTableRef(scope, TableKind::kRecursive);
     ref->name = std::string(entry->cte->name);
     ref->alias = std::string(alias);
@@ -415,13 +371,10 @@ void Binder::BindCte(CteEntry* entry, std::string_view alias, Scope* scope, Join
   const ScopedIncrement within(&derived_depth_);
   std::vector<std::string> names;
   for (std::string_view name : entry->cte->columns) names.push_back(std::string(name));
-  const auto* operation = sql::TryAs<sql::SetOperation>(entry->cte->query->body);
-  const bool recursive =
-      entry->recursive && BodyRefersTo(*entry->cte->query->body, entry->cte->name);
-  if (recursive && operation == nullptr)
-    throw MakeError(ErrorCode::kCteRecursiveRequiresUnion, std::string(entry->cte->name));
+  const bool recursive = entry->recursive && ReadsItself(*entry->cte);
+  const CteEntry* visible = VisibleInDefinition(arena(), *entry);
   if (!recursive &&
-      TryMerge(*entry->cte->query, "", alias, names, scope, entry->scope, entry->outer, nest))
+      TryMerge(*entry->cte->query, "", alias, names, scope, entry->scope, visible, nest))
     return;
   // The first reference may already have pushed its conditions into the plan, which then cannot be
   // shared with this reference.
@@ -430,8 +383,8 @@ void Binder::BindCte(CteEntry* entry, std::string_view alias, Scope* scope, Join
     const TreeDepth::Scope subtree(&depth_, recursive ? kLevelsPerQuery : 0);
     const uint32_t saved_level = level_;
     level_ = scope->block->level;
-    entry->bound = recursive ? BindRecursive(entry, *operation, level_)
-                             : BindQuery(*entry->cte->query, entry->scope, level_, entry->outer);
+    entry->bound = recursive ? BindRecursive(entry, visible, level_)
+                             : BindQuery(*entry->cte->query, entry->scope, level_, visible);
     level_ = saved_level;
     entry->height = subtree.height();
     entry->temporary_id = NewState();
@@ -446,29 +399,17 @@ void Binder::BindCte(CteEntry* entry, std::string_view alias, Scope* scope, Join
   scope->tables.back().defines_result_names = HasMergeableForm(*entry->cte->query);
 }
 
-std::shared_ptr<BoundQuery> Binder::BindRecursive(CteEntry* entry,
-                                                  const sql::SetOperation& operation,
+std::shared_ptr<BoundQuery> Binder::BindRecursive(const CteEntry* entry, const CteEntry* self,
                                                   uint32_t level) {
-  if (BodyRefersTo(*operation.left, entry->cte->name)) {
-    // With several recursive parts, the left operand is a set operation that contains some of them.
-    if (operation.left->kind != sql::QueryBody::Kind::kSetOperation)
-      throw MakeError(ErrorCode::kCteRecursiveRequiresNonrecursiveFirst,
-                      std::string(entry->cte->name));
-  }
+  const sql::QueryExpression& query = *entry->cte->query;
+  const RecursiveParts parts = SplitRecursive(*entry->cte, arena());
+  const bool distinct = !sql::As<sql::SetOperation>(*query.body).all;
   auto bound = std::make_shared<BoundQuery>();
   bound->level = level;
   open_queries_.push_back({level, bound.get()});
-  std::vector<const sql::QueryBody*> seeds, parts;
-  bool distinct = !operation.all;
-  const sql::QueryBody* rest = &operation;
-  while (rest->kind == sql::QueryBody::Kind::kSetOperation &&
-         BodyRefersTo(*rest, entry->cte->name)) {
-    const auto& step = WithLastMemberAtRight(arena(), sql::As<sql::SetOperation>(*rest));
-    parts.insert(parts.begin(), step.right);
-    rest = step.left;
-  }
+  const CteEntry* ctes = AddCtes(query.with, query.recursive, self, entry->scope);
   BoundQuery seed;
-  BindBody(*rest, nullptr, entry->scope, level, entry->outer, &seed);
+  BindBody(*parts.seed, nullptr, entry->scope, level, ctes, &seed);
   bound->columns = seed.columns;
   for (size_t c = 0; c < bound->columns.size(); c++) {
     bound->columns[c].type.nullable = true;
@@ -476,17 +417,15 @@ std::shared_ptr<BoundQuery> Binder::BindRecursive(CteEntry* entry,
       bound->columns[c].info.name = std::string(entry->cte->columns[c]);
   }
   bound->side_blocks.push_back(arena()->New<std::deque<QueryBlock>>(std::move(seed.blocks)));
-  auto* working = arena()->New<RecursiveTable>();
+  RecursiveTable* working = self->working;
   working->columns = bound->columns;
   working->state_id = NewState();
-  entry->working = working;
-  auto* self = arena()->New<CteEntry>(*entry);
-  self->outer = entry->outer;
+  working->nesting = subquery_depth_ + derived_depth_;
   std::vector<const PlanNode*> recursive_roots;
   std::vector<std::vector<types::DataType>> part_types;
-  for (const sql::QueryBody* part : parts) {
+  for (const sql::QueryBody* part : parts.recursive) {
     BoundQuery recursive;
-    BindBody(*part, nullptr, entry->scope, level, self, &recursive);
+    BindBody(*part, nullptr, entry->scope, level, ctes, &recursive);
     if (recursive.columns.size() != bound->columns.size())
       throw MakeError(ErrorCode::kWrongNumberOfColumnsInSelect);
     CheckRecursivePart(recursive, entry->cte->name);
@@ -496,7 +435,6 @@ std::shared_ptr<BoundQuery> Binder::BindRecursive(CteEntry* entry,
     part_types.push_back(std::move(list));
     bound->side_blocks.push_back(arena()->New<std::deque<QueryBlock>>(std::move(recursive.blocks)));
   }
-  entry->working = nullptr;
   std::vector<types::DataType> types;
   for (const OutputColumn& column : bound->columns) types.push_back(column.type);
   auto* root =
@@ -510,6 +448,7 @@ std::shared_ptr<BoundQuery> Binder::BindRecursive(CteEntry* entry,
     auto wrapped = std::make_shared<BoundQuery>();
     wrapped->level = level;
     wrapped->outer_references = bound->outer_references;
+    wrapped->volatile_result = bound->volatile_result;
     WrapQuery(std::move(bound), *entry->cte->query, entry->scope, level, wrapped.get());
     return wrapped;
   }

@@ -112,14 +112,6 @@ void UseAliasInWarnings(const SelectAlias& alias, Expression* bound) {
   call->set_state(std::make_unique<WrittenCall>(alias.name));
 }
 
-/// Returns the column of this query's FROM clause that `item` names, or null if it is not one.
-const FromColumn* ColumnNamedBy(Binder& binder, const Scope& scope, const SelectAlias& item,
-                                FromColumn* storage) {
-  if (item.expression == nullptr) return &item.column;
-  const auto* name = sql::TryAs<sql::ColumnReference>(item.expression);
-  return name == nullptr ? nullptr : binder.FindColumn(scope, *name, storage);
-}
-
 /// Returns true if other clauses may depend on the select list, so that EXISTS cannot ignore it.
 bool MayUseSelectList(const sql::QuerySpecification& select, const sql::QueryExpression& owner) {
   return !select.group_by.empty() || select.having != nullptr || !owner.order_by.empty() ||
@@ -200,7 +192,7 @@ void Binder::BindOutput(const sql::QuerySpecification& select, const sql::QueryE
     if (IsWindowCall(alias.expression)) column.info.source = ColumnSource::kWindow;
     if (IsAnyValue(alias.expression)) ClearColumnOrigin(&column.info);
     FromColumn storage;
-    if (const FromColumn* named = ColumnNamedBy(*this, *scope, alias, &storage))
+    if (const FromColumn* named = ColumnOfItem(*scope, alias, &storage))
       SetColumnOrigin(*named, &column.info);
     column.info.name = alias.name;
     column.type = bound->type();
@@ -264,7 +256,7 @@ Expression* Binder::BindGroupKey(const sql::Expression& written, Scope* scope, i
     alias = &(*scope->aliases)[literal->integer - 1];
   } else if (const auto* name = sql::TryAs<sql::ColumnReference>(&written);
              name != nullptr && name->table.empty()) {
-    alias = FindAlias(*scope, name->column);
+    alias = FindAlias(*scope, name->column, Clause::kGroupBy);
     for (const FromColumn& column : scope->columns) {
       if (alias == nullptr || !EqualNames(column.name, name->column)) continue;
       // The table column takes precedence. The select list may contain it under the same name.
@@ -326,15 +318,8 @@ void Binder::BindOrderBy(const sql::List<sql::OrderItem>& order_by, Scope* scope
       output = static_cast<int>(literal->integer) - 1;
     } else if (const auto* name = sql::TryAs<sql::ColumnReference>(item.expression);
                name != nullptr && name->table.empty()) {
-      CountWork(scope->aliases->size());
-      for (uint32_t i = 0; i < scope->aliases->size(); i++) {
-        if (!EqualNames((*scope->aliases)[i].name, name->column)) continue;
-        if (output < 0) {
-          output = static_cast<int>(i);
-        } else if (!SameExpression(block->output[output], block->output[i])) {
-          throw MakeError(ErrorCode::kNonUniqError, std::string(name->column), "order clause");
-        }
-      }
+      if (const SelectAlias* alias = FindAlias(*scope, name->column, Clause::kOrderBy))
+        output = static_cast<int>(alias - scope->aliases->data());
     }
     if (output >= 0) {
       block->order_by.push_back({static_cast<uint32_t>(output), item.descending});
@@ -345,27 +330,33 @@ void Binder::BindOrderBy(const sql::List<sql::OrderItem>& order_by, Scope* scope
   }
 }
 
+Expression* Binder::BindViewOrderKey(const FromTable& table, const sql::Expression& written) {
+  const MergedView& view = *table.merged;
+  if (const sql::Literal* literal = IntegerLiteral(written)) {
+    if (literal->integer == 0 || literal->integer > view.items.size())
+      throw MakeError(ErrorCode::kBadFieldError, std::to_string(literal->integer), "order clause");
+    return BindFromColumn({"", &table, static_cast<uint32_t>(literal->integer - 1)});
+  }
+  const ScopedViewContext view_context(this, view.view);
+  const auto* name = sql::TryAs<sql::ColumnReference>(&written);
+  const SelectAlias* alias = name != nullptr && name->table.empty()
+                                 ? FindAlias(*view.scope, name->column, Clause::kOrderBy)
+                                 : nullptr;
+  if (alias == nullptr) return BindScalarIn(written, view.scope, Clause::kOrderBy);
+  if (alias->expression == nullptr) return BindFromColumn(alias->column);
+  return BindScalarIn(*alias->expression, view.scope, Clause::kSelect);
+}
+
 void Binder::InheritOrder(Scope* scope, QueryBlock* block) {
   if (scope->tables.size() != 1 || scope->tables[0].merged == nullptr) return;
+  if (block->distinct || block->grouped_syntax || !block->windows.empty()) return;
   const MergedView& view = *scope->tables[0].merged;
-  if (view.order_by == nullptr || block->distinct || block->grouped_syntax ||
-      !block->windows.empty()) {
-    return;
+  if (view.order_by == nullptr) {
+    const ScopedViewContext view_context(this, view.view);
+    return InheritOrder(view.scope, block);
   }
-  for (const sql::OrderItem& item : *view.order_by) {
-    Expression* key = nullptr;
-    if (const sql::Literal* literal = IntegerLiteral(*item.expression)) {
-      if (literal->integer == 0 || literal->integer > view.items.size())
-        throw MakeError(ErrorCode::kBadFieldError, std::to_string(literal->integer),
-                        "order clause");
-      const auto ordinal = static_cast<uint32_t>(literal->integer - 1);
-      key = BindFromColumn({"", &scope->tables[0], ordinal});
-    } else {
-      const ScopedViewContext view_context(this, view.view);
-      key = Scalar(BindIn(*item.expression, view.scope, Clause::kOrderBy));
-    }
-    AddOrderKey(key, item.descending, block);
-  }
+  for (const sql::OrderItem& item : *view.order_by)
+    AddOrderKey(BindViewOrderKey(scope->tables[0], *item.expression), item.descending, block);
 }
 
 void Binder::BindLimit(const sql::Limit& limit, Scope* scope, QueryBlock* block) {

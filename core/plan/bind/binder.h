@@ -174,6 +174,9 @@ class Binder final : public OptimizerContext {
   /// Returns a new expression that reads `column`, and records the SELECT privilege that it needs.
   /// The column of a merged view is replaced by the expression that defines it.
   Expression* BindFromColumn(const FromColumn& column);
+  /// Adopts the ORDER BY of a merged view or derived table if that is the only table of a block
+  /// without grouping, DISTINCT or window functions.
+  void InheritOrder(Scope* scope, QueryBlock* block);
   /// Returns the name of the result column for a select item.
   std::string ResultName(const Scope& scope, const sql::SelectItem& item);
   /// Returns the column that `name` refers to in `scope`, or null if there is none. Enclosing
@@ -239,6 +242,9 @@ class Binder final : public OptimizerContext {
   std::function<Expression*(const sql::ColumnReference&)> values_column;
   /// Resolves the names that no scope contains, such as source columns in ON DUPLICATE KEY UPDATE.
   std::function<Expression*(const sql::ColumnReference&)> fallback_column;
+  /// Returns true if UPDATE or DELETE may modify `column` of the table or view that it calls
+  /// `alias`.
+  std::function<bool(std::string_view alias, std::string_view column)> may_modify;
   /// If not null, receives the resolution of every name outside of view definitions.
   ResolvedNames* resolved = nullptr;
   /// The lock mode with which UPDATE and DELETE read the tables of their FROM clause.
@@ -370,7 +376,14 @@ class Binder final : public OptimizerContext {
   /// Returns other expressions unchanged.
   Expression* PadCharIfEnabled(Expression* stored);
   Expression* BindAlias(const Scope& scope, const SelectAlias& alias);
-  bool IsGroupColumn(const Scope& scope, const sql::ColumnReference& name);
+  /// Returns the column of `scope` that `item` names, or null if it is not one. The result may
+  /// point to `*storage`.
+  const FromColumn* ColumnOfItem(const Scope& scope, const SelectAlias& item, FromColumn* storage);
+  bool IsGroupKey(const Scope& scope, const FromColumn& column);
+  bool ColumnHidesAlias(const Scope& scope, std::string_view name);
+  /// Works like FindColumn(), but considers only the columns of GROUP BY and the select list.
+  const FromColumn* FindHavingColumn(const Scope& scope, const sql::ColumnReference& name,
+                                     FromColumn* storage);
   bool IsVisibleInHaving(const Scope& scope, const FromColumn& column);
   /// If `name` refers to a select item that is a column without an explicit alias, records that
   /// column in `resolved`.
@@ -379,7 +392,9 @@ class Binder final : public OptimizerContext {
   /// Returns a reference to the group key that GROUP BY named through `alias`. Returns null if
   /// there is none, or if the item can be bound as a plain column.
   Expression* GroupKeyOf(const Scope& scope, const SelectAlias& alias);
-  const SelectAlias* FindAlias(const Scope& scope, std::string_view name);
+  /// Returns the select item with this name, or null. Throws ER_NON_UNIQ_ERROR (1052), which names
+  /// `clause`, if the name is ambiguous.
+  const SelectAlias* FindAlias(const Scope& scope, std::string_view name, Clause clause);
 
   // Subqueries (subquery/bind_subquery.cc).
   Expression* BindExists(const sql::Exists& exists);
@@ -479,6 +494,9 @@ class Binder final : public OptimizerContext {
   /// Returns true if the view must be merged despite subqueries or nondeterministic functions in
   /// its select list, so that the statement modifies or locks only the rows that it selects.
   bool MergesEagerly(const catalog::ViewDef& view, const sql::QueryExpression& query);
+  /// Returns true if the statement names this view as a table that it may modify.
+  bool IsModifiedView(const catalog::ViewDef& view, const sql::QueryExpression& query,
+                      std::string_view alias) const;
   TableRef* NewTableRef(Scope* scope, TableKind kind);
 
   // FOR UPDATE and FOR SHARE (locking_clauses.cc).
@@ -505,9 +523,8 @@ class Binder final : public OptimizerContext {
   void BindOrderBy(const sql::List<sql::OrderItem>& order_by, Scope* scope, QueryBlock* block);
   /// Adds an ORDER BY key. It reuses an equal output column, or else becomes a hidden one.
   void AddOrderKey(Expression* key, bool descending, QueryBlock* block);
-  /// Adopts the ORDER BY of a merged view or derived table if that is the only table of a SELECT
-  /// without grouping, DISTINCT or window functions.
-  void InheritOrder(Scope* scope, QueryBlock* block);
+  /// Binds one item of the ORDER BY of the merged view `table`.
+  Expression* BindViewOrderKey(const FromTable& table, const sql::Expression& written);
   /// Binds the select list and fills in the result columns of `query`.
   void BindOutput(const sql::QuerySpecification& select, const sql::QueryExpression* owner,
                   Scope* scope, BoundQuery* query);
@@ -527,7 +544,7 @@ class Binder final : public OptimizerContext {
                         const CteEntry* ctes, BoundQuery* query);
   void BindValues(const sql::ValuesBody& values, Scope* parent, uint32_t level,
                   const CteEntry* ctes, BoundQuery* query);
-  std::shared_ptr<BoundQuery> BindRecursive(CteEntry* entry, const sql::SetOperation& operation,
+  std::shared_ptr<BoundQuery> BindRecursive(const CteEntry* entry, const CteEntry* self,
                                             uint32_t level);
   /// Plans `query` as SELECT * FROM (inner) with the ORDER BY and LIMIT of `owner`.
   void WrapQuery(std::shared_ptr<BoundQuery> inner, const sql::QueryExpression& owner,
@@ -590,6 +607,8 @@ class Binder final : public OptimizerContext {
   std::vector<std::pair<std::string, std::string>> open_views_;
   const catalog::ViewDef* named_view_ = nullptr;  // The outermost open view.
   std::string_view named_view_alias_;
+  /// True if that view is modified on the inner side of an outer join, and must be merged there.
+  bool named_view_is_inner_target_ = false;
   /// The number of subqueries that enclose the current position.
   uint32_t subquery_depth_ = 0;
   /// The number of enclosing derived tables, including materialized views and common table
@@ -632,7 +651,7 @@ const sql::QueryExpression* JoinCandidate(const sql::Expression& condition);
 /// Checks the WINDOW clause of `select`. Throws an error such as ER_WINDOW_NO_SUCH_WINDOW (3579)
 /// for unknown or duplicate names, circular references and invalid frames.
 void CheckNamedWindows(const sql::QuerySpecification& select);
-/// Throws ER_WRONG_FIELD_WITH_GROUP (1055) if the block uses a column of a base table that is not
+/// Throws ER_WRONG_FIELD_WITH_GROUP (1055) if the block uses a column that is not
 /// functionally dependent on the GROUP BY columns. Without GROUP BY, the error is
 /// ER_MIX_OF_GROUP_FUNC_AND_FIELDS (1140).
 void CheckOnlyFullGroupBy(const QueryBlock& block);
@@ -641,6 +660,10 @@ void CheckOnlyFullGroupBy(const QueryBlock& block);
 void CheckDistinctOrder(const QueryBlock& block);
 /// Rewrites the expressions that are evaluated after grouping to read the grouped row layout.
 void RewriteGrouped(Binder& binder, QueryBlock* block);
+
+/// Makes the scans of base table `ref` read whole rows, and adds the row ID as a last column if the
+/// table has no primary key. Returns the ordinal of a column that no stored row has as NULL.
+uint32_t ReadWithRowKey(TableRef* ref);
 
 /// Throws ER_WRONG_PARAMCOUNT_TO_NATIVE_FCT (1582) if `def` does not accept `count` arguments.
 void CheckArgumentCount(const FunctionDef& def, size_t count, std::string_view written_name);

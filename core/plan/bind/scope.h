@@ -38,6 +38,10 @@ struct MergedView {
   catalog::ViewPtr view;  // Null for a derived table.
   /// The view's ORDER BY, which a SELECT inherits if it reads no other table.
   const sql::List<sql::OrderItem>* order_by = nullptr;
+  /// Set if the view has computed columns and is on the inner side of an outer join. This column of
+  /// `key_table` is NULL only in a NULL-complemented row, where those columns must be NULL too.
+  TableRef* key_table = nullptr;
+  uint32_t key_column = 0;
 };
 
 /// A named table in a FROM clause. Either `ref` or `merged` is set.
@@ -66,9 +70,9 @@ struct CteEntry {
   const CteEntry* outer = nullptr;  // The entries that this one may refer to.
   Scope* scope = nullptr;           // The scope that encloses its definition.
   bool recursive = false;
-  // `working` holds the rows of the previous iteration, and is set while the recursive part is
-  // being bound. `bound` is the planned query, and `temporary_id` is the ID of the execution state
-  // for its rows. Both are set after the first reference has been bound.
+  // `working` holds the rows of the previous iteration, and is set in the entry that the table's
+  // own query sees. `bound` is the planned query, and `temporary_id` is the ID of the execution
+  // state for its rows. Both are set after the first reference has been bound.
   struct RecursiveTable* working = nullptr;
   std::shared_ptr<BoundQuery> bound;
   uint32_t temporary_id = UINT32_MAX;
@@ -81,7 +85,7 @@ struct SelectAlias {
   std::string name;
   const sql::Expression* expression = nullptr;  // Null for a column that `*` expanded to.
   FromColumn column;
-  /// True for an explicit alias, which takes precedence over column names.
+  /// True if the statement gives the item an alias.
   bool is_explicit = false;
 };
 

@@ -171,7 +171,9 @@ const PlanNode* JoinPlanner::BuildLeaf(const Step& step, std::vector<Expression*
                                      std::move(hints));
     }
     case TableKind::kDerived: {
-      const bool again = block_->level > 0 && !table.derived->volatile_result;
+      // A recursion must be read row by row, so that its own LIMIT can end it.
+      const bool again = block_->level > 0 && !table.derived->volatile_result &&
+                         table.derived->root->kind != NodeKind::kRecursiveUnion;
       const bool keep = table.derived->outer_references.empty() && (again || table.shared);
       DerivedScan* scan =
           BuildDerivedScan(table, std::move(filters), keep ? table.temporary_id : UINT32_MAX);

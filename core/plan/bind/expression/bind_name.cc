@@ -1,4 +1,6 @@
 // Resolves column names and select list aliases.
+#include <algorithm>
+
 #include "core/base/work_monitor.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/bind/resolved_names.h"
@@ -30,6 +32,24 @@ int CountColumns(const Scope& scope, std::string_view name) {
   int matches = 0;
   for (const FromColumn& column : scope.columns) matches += EqualNames(column.name, name) ? 1 : 0;
   return matches;
+}
+
+bool SameFromColumn(const FromColumn* a, const FromColumn* b) {
+  if (a == nullptr || b == nullptr) return a == b;
+  return a->table == b->table && a->ordinal == b->ordinal;
+}
+
+/// Returns the column with this name for which `matches` is true, or null if there is none. Throws
+/// ER_NON_UNIQ_ERROR (1052) if there are several.
+const FromColumn* FindHavingMatch(const Scope& scope, std::string_view name,
+                                  const std::function<bool(const FromColumn&)>& matches) {
+  const FromColumn* found = nullptr;
+  for (const FromColumn& column : scope.columns) {
+    if (!EqualNames(column.name, name) || !matches(column)) continue;
+    if (found != nullptr) throw MakeError(ErrorCode::kNonUniqError, name, "having clause");
+    found = &column;
+  }
+  return found;
 }
 
 /// Resolves `_rowid`, which is a synonym for a primary key that consists of one integer column.
@@ -117,16 +137,33 @@ const FromColumn* Binder::FindColumn(const Scope& scope, const sql::ColumnRefere
   return found || FindRowId(scope, name, storage) ? storage : nullptr;
 }
 
-const SelectAlias* Binder::FindAlias(const Scope& scope, std::string_view name) {
+const FromColumn* Binder::ColumnOfItem(const Scope& scope, const SelectAlias& item,
+                                       FromColumn* storage) {
+  if (item.expression == nullptr) return &item.column;
+  const auto* name = sql::TryAs<sql::ColumnReference>(item.expression);
+  return name == nullptr ? nullptr : FindColumn(scope, *name, storage);
+}
+
+/// As in MySQL, the search ends at the first item with that name that is not a plain column. Only
+/// different columns before it make the name ambiguous.
+const SelectAlias* Binder::FindAlias(const Scope& scope, std::string_view name, Clause clause) {
   if (scope.aliases == nullptr) return nullptr;
   CountWork(scope.aliases->size());
-  const SelectAlias* unaliased = nullptr;
+  const SelectAlias* found = nullptr;
   for (const SelectAlias& alias : *scope.aliases) {
     if (!EqualNames(alias.name, name)) continue;
-    if (alias.is_explicit) return &alias;
-    if (unaliased == nullptr) unaliased = &alias;
+    if (alias.expression != nullptr &&
+        alias.expression->kind != sql::Expression::Kind::kColumnReference)
+      return &alias;
+    FromColumn first, second;
+    if (found == nullptr) {
+      found = &alias;
+    } else if (!SameFromColumn(ColumnOfItem(scope, *found, &first),
+                               ColumnOfItem(scope, alias, &second))) {
+      throw MakeError(ErrorCode::kNonUniqError, name, ClauseName(clause));
+    }
   }
-  return unaliased;
+  return found;
 }
 
 Expression* Binder::BindAlias(const Scope& scope, const SelectAlias& alias) {
@@ -146,20 +183,18 @@ Expression* Binder::BindAlias(const Scope& scope, const SelectAlias& alias) {
   return bound;
 }
 
-/// Returns true if `name` is a table column that is listed in GROUP BY. In HAVING, such a column
-/// takes precedence over an alias with the same name.
-bool Binder::IsGroupColumn(const Scope& scope, const sql::ColumnReference& name) {
-  FromColumn storage;
-  if (CountColumns(scope, name.column) != 1) return false;
-  const FromColumn* column = FindColumn(scope, name, &storage);
-  if (column == nullptr || column->table->ref == nullptr) return false;
-  for (const Expression* key : scope.block->group_by) {
-    const auto* bound = dynamic_cast<const ColumnExpr*>(Unpadded(key));
-    if (bound != nullptr && bound->table() == column->table->ref &&
-        bound->ordinal() == column->ordinal)
-      return true;
+bool Binder::IsGroupKey(const Scope& scope, const FromColumn& column) {
+  const std::vector<Expression*>& keys = scope.block->group_by;
+  if (keys.empty()) return false;
+  if (column.table->merged != nullptr) {
+    const Expression* bound = BindFromColumn(column);
+    return std::ranges::any_of(keys, [&](const auto* key) { return SameExpression(key, bound); });
   }
-  return false;
+  return std::ranges::any_of(keys, [&](const Expression* key) {
+    const auto* bound = dynamic_cast<const ColumnExpr*>(Unpadded(key));
+    return bound != nullptr && bound->table() == column.table->ref &&
+           bound->ordinal() == column.ordinal;
+  });
 }
 
 /// Returns true if `column` is in the select list or in GROUP BY. Any other name in HAVING is
@@ -168,20 +203,34 @@ bool Binder::IsVisibleInHaving(const Scope& scope, const FromColumn& column) {
   if (scope.aliases == nullptr) return true;
   for (const SelectAlias& alias : *scope.aliases) {
     FromColumn storage;
-    const FromColumn* item = &alias.column;
-    if (alias.expression != nullptr) {
-      const auto* name = sql::TryAs<sql::ColumnReference>(alias.expression);
-      item = name == nullptr ? nullptr : FindColumn(scope, *name, &storage);
-    }
-    if (item != nullptr && item->table == column.table && item->ordinal == column.ordinal)
-      return true;
+    if (SameFromColumn(ColumnOfItem(scope, alias, &storage), &column)) return true;
   }
-  if (scope.block->group_by.empty()) return false;
-  const Expression* bound = BindFromColumn(column);
-  for (const Expression* key : scope.block->group_by) {
-    if (SameExpression(key, bound)) return true;
+  return IsGroupKey(scope, column);
+}
+
+const FromColumn* Binder::FindHavingColumn(const Scope& scope, const sql::ColumnReference& name,
+                                           FromColumn* storage) {
+  const auto is_visible = [&](const FromColumn& c) { return IsVisibleInHaving(scope, c); };
+  if (name.table.empty() && CountColumns(scope, name.column) > 1) {
+    const auto is_key = [&](const FromColumn& c) { return IsGroupKey(scope, c); };
+    const FromColumn* key = FindHavingMatch(scope, name.column, is_key);
+    return key != nullptr ? key : FindHavingMatch(scope, name.column, is_visible);
   }
-  return false;
+  const FromColumn* column = FindColumn(scope, name, storage);
+  return column != nullptr && is_visible(*column) ? column : nullptr;
+}
+
+/// A column that GROUP BY lists hides an alias in HAVING. Inside an ORDER BY expression, any table
+/// column hides an alias. A name that is a whole ORDER BY item does not get here.
+bool Binder::ColumnHidesAlias(const Scope& scope, std::string_view name) {
+  if (clause_ == Clause::kHaving) {
+    const auto is_key = [&](const FromColumn& column) { return IsGroupKey(scope, column); };
+    return FindHavingMatch(scope, name, is_key) != nullptr;
+  }
+  return CountColumns(scope, name) == 1 &&
+         std::ranges::any_of(*scope.aliases, [&](const SelectAlias& alias) {
+           return alias.is_explicit && EqualNames(alias.name, name);
+         });
 }
 
 /// Returns a reference to the group key that GROUP BY named through `alias`. Reading the key avoids
@@ -218,11 +267,7 @@ void Binder::RecordItemColumn(const Scope& scope, const sql::ColumnReference& na
                               const SelectAlias& alias) {
   if (resolved == nullptr || InView() || alias.is_explicit) return;
   FromColumn storage;
-  const FromColumn* column = &alias.column;
-  if (alias.expression != nullptr) {
-    const auto* written = sql::TryAs<sql::ColumnReference>(alias.expression);
-    column = written == nullptr ? nullptr : FindColumn(scope, *written, &storage);
-  }
+  const FromColumn* column = ColumnOfItem(scope, alias, &storage);
   if (column != nullptr) resolved->AddColumn(name, *column);
 }
 
@@ -239,9 +284,8 @@ Expression* Binder::BindColumn(const sql::ColumnReference& name) {
         name.table.empty() && (here ? aliases_visible_ : true) && scope->aliases != nullptr;
     const bool alias_first = here && aliases && !inside_aggregate_ &&
                              (clause_ == Clause::kOrderBy || clause_ == Clause::kHaving);
-    if (alias_first) {
-      const SelectAlias* alias = FindAlias(*scope, name.column);
-      if (alias != nullptr && !(clause_ == Clause::kHaving && IsGroupColumn(*scope, name))) {
+    if (alias_first && !ColumnHidesAlias(*scope, name.column)) {
+      if (const SelectAlias* alias = FindAlias(*scope, name.column, clause_)) {
         RecordItemColumn(*scope, name, *alias);
         if (Expression* key = GroupKeyOf(*scope, *alias)) return key;
         return BindAlias(*scope, *alias);
@@ -250,19 +294,20 @@ Expression* Binder::BindColumn(const sql::ColumnReference& name) {
     if (here && aliases && clause_ == Clause::kGroupBy && !inside_aggregate_ &&
         CountColumns(*scope, name.column) > 1) {
       // The name is ambiguous among the tables, so the select list decides.
-      const SelectAlias* alias = FindAlias(*scope, name.column);
+      const SelectAlias* alias = FindAlias(*scope, name.column, clause_);
       if (alias != nullptr) return BindAlias(*scope, *alias);
     }
-    const FromColumn* column = FindColumn(*scope, name, &storage);
     const bool groups_only = here && clause_ == Clause::kHaving && !inside_aggregate_ &&
                              !inside_any_value_ && binding_alias_ == 0;
-    if (column != nullptr && (!groups_only || IsVisibleInHaving(*scope, *column))) {
+    const FromColumn* column =
+        groups_only ? FindHavingColumn(*scope, name, &storage) : FindColumn(*scope, name, &storage);
+    if (column != nullptr) {
       if (resolved != nullptr && !InView()) resolved->AddColumn(name, *column);
       return BindFromColumn(*column);
     }
     if (aliases && !alias_first &&
         (here || clause_ != Clause::kWhere || scope->aliases != nullptr)) {
-      const SelectAlias* alias = FindAlias(*scope, name.column);
+      const SelectAlias* alias = FindAlias(*scope, name.column, clause_);
       if (alias != nullptr && here) return BindAlias(*scope, *alias);
       if (alias != nullptr) {
         // The alias belongs to an enclosing query. Bind it in that scope, but at the current level.
@@ -330,7 +375,11 @@ Expression* Binder::BindFromColumn(const FromColumn& column) {
   scope_ = saved_scope;
   aliases_visible_ = saved_aliases;
   clause_ = saved_clause;
-  return bound;
+  if (table.merged->key_table == nullptr ||
+      item.expression->kind == sql::Expression::Kind::kColumnReference)
+    return bound;
+  Expression* key = NewColumn(table.merged->key_table, table.merged->key_column);
+  return Call("if", {Call("is null", {key}), NullLiteral(), bound});
 }
 
 const Expression* Unpadded(const Expression* expression) {
