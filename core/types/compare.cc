@@ -3,12 +3,12 @@
 #include "core/base/arena.h"
 #include "core/types/enum_members.h"
 #include "core/types/error/error_codes.h"
-#include "core/types/error/message_text.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/json/json_compare.h"
 #include "core/types/numeric/decimal.h"
 #include "core/types/temporal/time_zone.h"
 #include "core/types/text/collation.h"
+#include "core/types/text/message_text.h"
 
 namespace sixfold::types {
 namespace {

@@ -11,7 +11,6 @@
 #include "core/types/enum_members.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
-#include "core/types/error/message_text.h"
 #include "core/types/format.h"
 #include "core/types/geometry/column_type.h"
 #include "core/types/geometry/wkb.h"
@@ -22,6 +21,7 @@
 #include "core/types/sql_mode.h"
 #include "core/types/temporal/time_zone.h"
 #include "core/types/text/collation.h"
+#include "core/types/text/message_text.h"
 
 namespace sixfold::types {
 

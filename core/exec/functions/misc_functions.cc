@@ -15,9 +15,9 @@
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_classes.h"
 #include "core/types/error/error_codes.h"
-#include "core/types/error/message_text.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/text/charset.h"
+#include "core/types/text/message_text.h"
 
 namespace sixfold::exec {
 namespace {

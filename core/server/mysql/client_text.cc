@@ -4,9 +4,9 @@
 
 #include <utility>
 
-#include "core/types/error/message_text.h"
 #include "core/types/text/charset.h"
 #include "core/types/text/collation.h"
+#include "core/types/text/message_text.h"
 
 namespace sixfold::server {
 namespace {

@@ -8,10 +8,10 @@
 #include "core/server/session/session.h"
 #include "core/sql/printer.h"
 #include "core/types/error/error_codes.h"
-#include "core/types/error/message_text.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/sql_mode.h"
 #include "core/types/text/collation.h"
+#include "core/types/text/message_text.h"
 
 namespace sixfold::server {
 namespace {

@@ -3,11 +3,11 @@
 #include "core/base/arena.h"
 #include "core/types/convert.h"
 #include "core/types/data_type.h"
-#include "core/types/error/message_text.h"
 #include "core/types/key_array.h"
 #include "core/types/temporal/time_zone.h"
 #include "core/types/text/charset.h"
 #include "core/types/text/collation.h"
+#include "core/types/text/message_text.h"
 
 namespace sixfold::txn {
 namespace {

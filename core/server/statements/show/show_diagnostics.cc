@@ -4,7 +4,7 @@
 #include "core/server/session/session.h"
 #include "core/server/statements/show/show_statements.h"
 #include "core/types/error/diagnostics.h"
-#include "core/types/error/message_text.h"
+#include "core/types/text/message_text.h"
 
 namespace sixfold::server {
 

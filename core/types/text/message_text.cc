@@ -1,4 +1,4 @@
-#include "core/types/error/message_text.h"
+#include "core/types/text/message_text.h"
 
 #include <fmt/format.h>
 
