@@ -30,11 +30,11 @@ class StatefulFuzzing(IntegrationTest):
         self.assertGreater(report.counts["effective"], report.counts["changes"] / 2, "most DML must change rows")
 
     def test_a_few_scripts_agree_with_mysql(self):
-        self.assert_no_differences(Options(first_seed=1, seeds=12, jobs=2, examples=1, shrink_seconds=10))
+        self.assert_no_differences(Options(first_seed=1, seeds=8, jobs=2, examples=1, shrink_seconds=10))
 
     @slow
     def test_many_scripts_agree_with_mysql(self):
-        self.assert_no_differences(Options(first_seed=1001, seeds=300, jobs=2, examples=1, shrink_seconds=10))
+        self.assert_no_differences(Options(first_seed=1001, seeds=200, jobs=2, examples=1, shrink_seconds=10))
 
     def test_a_difference_in_contents_is_found_and_shrunk(self):
         # The servers have different versions, so storing the version is a difference that is always there.

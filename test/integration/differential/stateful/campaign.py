@@ -22,7 +22,7 @@ class Options:
     seeds: int = None  # The run ends when it reaches one of the limits `seeds`, `statements` and `seconds`.
     statements: int = None
     seconds: float = None
-    script_length: int = 250
+    script_length: int = 400
     jobs: int = 1
     examples: int = 2  # The number of failures to shrink for each symptom.
     only: str = ""  # A regular expression for the symptoms whose failures are shrunk.

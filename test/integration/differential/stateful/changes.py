@@ -66,7 +66,9 @@ class Changes:
             return kind, "REPLACE", ""
         if kind == "INSERT":
             return kind, f"INSERT{self.ignore(0.4)}", ""
-        scope = scope_of(columns, f"{name}.") + [(f"VALUES({name}.{column.name})", column) for column in columns if not column.generated]
+        # In MySQL, an assignment to a large object can overwrite what VALUES() returns for it.
+        inserted = [column for column in columns if not column.generated and not column.type.is_large_object]
+        scope = scope_of(columns, f"{name}.") + [(f"VALUES({name}.{column.name})", column) for column in inserted]
         return kind, f"INSERT{self.ignore()}", removable(f" ON DUPLICATE KEY UPDATE {self.assignments(table, columns, [*scope, *extra_scope])}")
 
     def insert(self, table):
@@ -90,6 +92,8 @@ class Changes:
 
     def insert_select(self, table):
         source = self.schema.random_table()
+        if source.name in self.schema.tables_with_zero_dates:
+            return self.insert(table)
         scope = scope_of(sorted(source.columns, key=lambda column: column.name != "id"), "a.")
         kind, verb, ending = self.insert_form(table, table.name, table.columns, scope if source is not table else ())
         columns = self.inserted_columns(table.columns)

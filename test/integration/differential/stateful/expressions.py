@@ -4,7 +4,7 @@ A scope is a list of (reference, column) pairs, such as ("a.c1", column). Condit
 because the rows for which a condition is evaluated depend on the plan, and strict mode turns warnings into errors.
 """
 from .column_types import DATES, EXACT_NUMBERS, NUMBERS
-from .steps import comma_list, parameter, removable
+from .steps import comma_list, parameter, removable, with_literals
 
 MAX_ID = 40
 COMPARISONS = ("=", "<>", "<>", "<", "<=", ">", ">=", "<=>")
@@ -118,7 +118,9 @@ class Expressions:
         if draw < 0.15 and similar:
             return f"{reference} {operator} {form.choice(similar)}"
         if draw < 0.3:
-            return f"{reference} {form.one_of('IN', 'NOT IN')} ({comma_list(removable(self.operand(column)) for _ in range(3))})"
+            items = comma_list(removable(self.operand(column)) for _ in range(3))
+            # MySQL does not find a TIME with fractional seconds in a list of parameters.
+            return f"{reference} {form.one_of('IN', 'NOT IN')} ({with_literals(items) if column.family == 'time' else items})"
         if draw < 0.38 and column.family not in ("enum", "set"):
             return f"{reference} {form.one_of('', 'NOT ')}BETWEEN {self.operand(column)} AND {self.operand(column)}"
         return f"{reference} {operator} {self.operand(column)}"

@@ -50,17 +50,19 @@ class Queries:
             scope = scope + added
         return Step("joined SELECT", f"SELECT {self.select_list(scope)} FROM {tables}{self.where(scope, 0.4)}")
 
-    def aggregate(self, reference, column):
+    def aggregate(self, reference, column, grouping):
         functions = ["COUNT({})", "COUNT(DISTINCT {})"]
         if column.family in EXACT_NUMBERS:
             functions += ["SUM({})", "AVG({})", "SUM(DISTINCT {})"]
         if column.family not in ("text", "json"):
             functions += ["MIN({})", "MAX({})"]
-        return self.form.choice(functions).format(reference) + self.form.clause(0.2, self.form.one_of(" + 0", " * 100"))
+        # In a group, the plan decides whether arithmetic on the minimum of an ENUM or SET uses its number or its text.
+        arithmetic = 0 if grouping and column.family in ("enum", "set") else 0.2
+        return self.form.choice(functions).format(reference) + self.form.clause(arithmetic, self.form.one_of(" + 0", " * 100"))
 
     def aggregation(self, table):
         reference, scope = self.source(table, "a")
-        aggregates = comma_list(removable(self.aggregate(*entry)) for entry in self.form.some_of(scope, 3))
         key = self.form.choice(scope)
         grouping = self.form.clause(0.5, f" GROUP BY {measure(*key) if key[1].family == 'json' else key[0]}")
+        aggregates = comma_list(removable(self.aggregate(*entry, grouping)) for entry in self.form.some_of(scope, 3))
         return Step("aggregation", f"SELECT {aggregates} FROM {reference}{self.where(scope, 0.4)}{grouping}")

@@ -122,6 +122,7 @@ class Schema:
         self.families = ["integer", *self.form.sample(list(FAMILIES), self.form.randint(2, 5))]
         self.tables, self.views = {}, []
         self.ids = {}  # Maps a table name to the values of `id` that MySQL last returned.
+        self.tables_with_zero_dates = set()  # Strict mode rejects these dates if the plan copies them to a temporary table.
         self.numbers = itertools.count(1)
 
     def new_name(self, prefix):

@@ -37,17 +37,21 @@ class ScriptGenerator:
         """Takes note of MySQL's result for a step, and of its results for the step's checks."""
         self.succeeded = not result.error
         self.count += 1
-        ids = {}
+        rows = {}
         for (table, _), content in zip(step.checks, contents):
             if table in self.schema.tables and not content.error:
-                ids.setdefault(table, []).extend(value.decode() for value in map(first_value, content.rows) if value)
-        self.schema.ids.update((table, sorted(values)) for table, values in ids.items())
+                rows.setdefault(table, []).extend(content.rows)
+        for table, table_rows in rows.items():
+            self.schema.ids[table] = sorted(value.decode() for value in map(first_value, table_rows) if value)
+            self.schema.tables_with_zero_dates.discard(table)
+            if any(b"-00" in row for row in table_rows):
+                self.schema.tables_with_zero_dates.add(table)
 
     def steps(self, count):
         yield from self.create_schema()
         next_check = STEPS_BETWEEN_TABLE_CHECKS
         while self.count < count:
-            yield from self.form.weighted({self.use_rows: 88, self.change_session: 4, self.control_transaction: 4, self.change_schema: 4})()
+            yield from self.form.weighted({self.use_rows: 89, self.change_session: 4, self.control_transaction: 4, self.change_schema: 3})()
             if self.count >= next_check:
                 next_check += STEPS_BETWEEN_TABLE_CHECKS
                 yield from self.check_tables()
@@ -114,7 +118,7 @@ class ScriptGenerator:
 
     def change_schema(self):
         table, draw = self.schema.random_table(), self.form.random()
-        if draw < 0.12:
+        if draw < 0.12 and table.name not in self.schema.tables_with_zero_dates:
             yield self.changes.create_select(table)
         elif draw < 0.16:
             yield Step("OPTIMIZE", f"{self.form.one_of('OPTIMIZE', 'OPTIMIZE', 'ANALYZE', 'TRUNCATE')} TABLE {table.name}", self.schema.checks(table))
