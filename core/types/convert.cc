@@ -600,6 +600,7 @@ bool TextToTime(std::string_view text, const ConversionContext& context, int64_t
   if (parsed.value.kind != TemporalKind::kTime) {
     WarnDeprecatedDelimiter(parsed, text, context.diagnostics);
     ApplyOffset(parsed, context, &parsed.value);
+    RoundDatetime(&parsed.value, parsed.nanoseconds, 6, TruncatesFractions(context));
     return TimeOfDayOnly(parsed.value, micros);
   }
   *micros = TimeMicros(parsed.value);

@@ -67,7 +67,8 @@ uint16_t FindMemberIndex(const DataType& type, std::string_view text) {
 uint64_t SetBits(const DataType& type, std::string_view text, bool* unknown) {
   const Charset& charset = *MemberCollation(type).charset;
   uint64_t bits = 0;
-  while (!text.empty()) {
+  if (text.empty()) return bits;
+  while (true) {
     const size_t comma = FindComma(charset, text);
     const uint16_t index = FindMemberIndex(type, text.substr(0, comma));
     if (index > 0) {

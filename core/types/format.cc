@@ -15,13 +15,13 @@ namespace {
 constexpr int kFloatDigits = 6;
 constexpr int kMaxPointPosition = 15;
 
-// Appends a number given as "d.ddde[+-]xx" in plain or exponent form, whichever MySQL would choose.
-// If `forced` is true, always uses the exponent form.
-void AppendScientific(std::string_view scientific, std::string* out, bool forced = false) {
-  if (scientific.front() == '-') {
-    out->push_back('-');
-    scientific.remove_prefix(1);
-  }
+struct SignificantDigits {
+  std::string digits;  // Without trailing zeros.
+  int point;           // The number of digits before the decimal point, which can be negative.
+};
+
+// Splits a number without a sign that is given as "d.ddde[+-]xx".
+SignificantDigits SplitScientific(std::string_view scientific) {
   const size_t e = scientific.find('e');
   int exponent = 0;
   const char* exponent_start = scientific.data() + e + (scientific[e + 1] == '+' ? 2 : 1);
@@ -29,11 +29,22 @@ void AppendScientific(std::string_view scientific, std::string* out, bool forced
   std::string digits(1, scientific[0]);
   if (e > 2) digits += scientific.substr(2, e - 2);
   while (digits.size() > 1 && digits.back() == '0') digits.pop_back();
-  const int point = exponent + 1;
-  if (forced || point < 1 - kMaxPointPosition || point > kMaxPointPosition) {
+  return {std::move(digits), exponent + 1};
+}
+
+// Appends a number given as "d.ddde[+-]xx" in plain or exponent form, whichever MySQL would choose.
+// If `forced` is true, always uses the exponent form.
+void AppendScientific(std::string_view scientific, std::string* out, bool forced = false) {
+  if (scientific.front() == '-') {
+    out->push_back('-');
+    scientific.remove_prefix(1);
+  }
+  const auto [digits, point] = SplitScientific(scientific);
+  const bool has_fraction = static_cast<int>(digits.size()) > point;
+  if (forced || point < 1 - kMaxPointPosition || (point > kMaxPointPosition && !has_fraction)) {
     out->push_back(digits[0]);
     if (digits.size() > 1) out->append(".").append(digits, 1);
-    out->append("e").append(std::to_string(exponent));
+    out->append("e").append(std::to_string(point - 1));
   } else if (point <= 0) {
     out->append("0.").append(-point, '0').append(digits);
   } else if (static_cast<size_t>(point) >= digits.size()) {
@@ -43,30 +54,28 @@ void AppendScientific(std::string_view scientific, std::string* out, bool forced
   }
 }
 
-// Appends a double with `scale` decimal places. A large number is padded with zeros after 17
-// significant digits, instead of showing its exact binary value.
+// Appends a double with `scale` decimal places. If the shortest digits that identify the value fit,
+// they are padded with zeros, instead of showing its exact binary value.
 void AppendFixed(double value, int scale, std::string* out) {
-  constexpr double kAllDigits = 1e17;
   char text[400];
-  if (std::abs(value) >= kAllDigits && std::isfinite(value)) {
-    const auto scientific_end =
-        std::to_chars(text, text + sizeof(text), value, std::chars_format::scientific, 16).ptr;
-    const std::string_view scientific(text, scientific_end - text);
-    const size_t e = scientific.find('e');
-    int exponent = 0;
-    std::from_chars(scientific.data() + e + 2, scientific_end, exponent);
-    std::string digits;
-    for (const char c : scientific.substr(0, e)) {
-      if (c != '.') digits += c;
-    }
-    digits.append(exponent - 16, '0');
-    if (scale > 0) digits.append(".").append(scale, '0');
-    out->append(digits);
+  const auto print = [&](auto... format) {
+    return std::string_view(text, std::to_chars(text, text + sizeof(text), format...).ptr);
+  };
+  if (!std::isfinite(value)) {
+    out->append(print(value));
     return;
   }
-  const auto end =
-      std::to_chars(text, text + sizeof(text), value, std::chars_format::fixed, scale).ptr;
-  out->append(text, end - text);
+  const auto [digits, point] =
+      SplitScientific(print(std::abs(value), std::chars_format::scientific));
+  const int decimals = static_cast<int>(digits.size()) - point;
+  if (decimals > scale) {
+    out->append(print(value, std::chars_format::fixed, scale));
+    return;
+  }
+  std::string padded(std::max(0, 1 - point), '0');
+  padded.append(digits).append(scale - decimals, '0');
+  if (scale > 0) padded.insert(padded.size() - scale, ".");
+  out->append(std::signbit(value) ? "-" : "").append(padded);
 }
 
 void AppendBits(uint64_t bits, uint32_t length, std::string* out) {
@@ -95,7 +104,9 @@ void AppendInteger(Integer value, const DataType& type, std::string* out) {
 
 void AppendDecimal(const Decimal& value, const DataType& type, std::string* out) {
   const size_t start = out->size();
-  if (type.id == TypeId::kDecimal && value.scale() != type.scale) {
+  // A literal can have more decimal places than any type, and is shown with all of them.
+  const bool is_long = type.scale == Decimal::kMaxScale && value.scale() > type.scale;
+  if (type.id == TypeId::kDecimal && value.scale() != type.scale && !is_long) {
     value.Rounded(type.scale).AppendTo(out);
   } else {
     value.AppendTo(out);

@@ -165,7 +165,8 @@ Value ToTemporalType(const Value& value, const DataType& from, const DataType& t
     return Value::Time(RoundTimeMicros(micros, 0, to.scale, false));
   }
   DateTime t;
-  if (!ToDatetime(value, from, DateRules{}, context, &t)) return Value::Null();
+  const DateRules rules{.allow_invalid_dates = from.IsTemporal() && to.id != TypeId::kTimestamp};
+  if (!ToDatetime(value, from, rules, context, &t)) return Value::Null();
   if (to.id == TypeId::kDate) return Value::Date(PackDate(t));
   if (!RoundDatetime(&t, 0, to.scale, false)) return Value::Null();
   int64_t packed = PackDatetime(t);

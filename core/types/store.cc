@@ -497,6 +497,13 @@ std::string_view TextForColumn(const StoreOperation& s, const Charset& target) {
   return s.arena()->Copy(converted);
 }
 
+/// Returns true if `text` consists of characters that may be cut off the end of a value without an
+/// error: spaces and, in ASCII-based character sets, tabs and line breaks.
+bool IsInsignificantSuffix(const Charset& charset, std::string_view text) {
+  if (charset.kind == CharsetKind::kBinary) return false;
+  return charset.IsAsciiBased() ? OnlySpaces(text) : TrimTrailingSpaces(charset, text).empty();
+}
+
 std::string_view TruncateToLength(const StoreOperation& s, const Charset& charset,
                                   std::string_view text) {
   size_t fits;
@@ -507,9 +514,7 @@ std::string_view TruncateToLength(const StoreOperation& s, const Charset& charse
     fits = text.size() <= s.to.length ? text.size() : PrefixBytes(charset, text, s.to.length);
   }
   if (fits == text.size()) return text;
-  const bool only_spaces = charset.kind != CharsetKind::kBinary &&
-                           TrimTrailingSpaces(charset, text.substr(fits)).empty();
-  if (!only_spaces) {
+  if (!IsInsignificantSuffix(charset, text.substr(fits))) {
     s.ReportTooLong();
   } else if (s.to.id != TypeId::kChar) {
     s.AddTruncationNote();

@@ -13,6 +13,7 @@
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/json/json.h"
+#include "core/types/json/json_view.h"
 #include "core/types/result_type.h"
 #include "core/types/sql_mode.h"
 #include "core/types/temporal/time_zone.h"
@@ -119,6 +120,9 @@ Value CastToInteger(const FunctionCall& call, const Value& value, EvalContext& c
     if (!call.type().is_unsigned && number.is_unsigned && number.bits < 0)
       number = {INT64_MAX, false};
     WarnIfIntegerOverflow(value, from, number, conversion);
+  } else if (value.kind() == types::ValueKind::kJson && number.is_unsigned &&
+             types::JsonView(value.bytes()).type() == types::Json::Type::kDouble) {
+    number = {INT64_MAX, false};
   }
   if (call.type().is_unsigned) {
     if (value.is_string() && number.IsNegative()) {
@@ -166,8 +170,10 @@ Value CastToTemporal(const FunctionCall& call, const Value& value, EvalContext& 
     return Value::Time(types::RoundTimeMicros(micros, 0, to.scale, truncates));
   }
   types::DateTime t;
-  if (!types::ToDatetime(value, from, types::DateRulesOf(conversion.sql_mode), conversion, &t))
-    return Value::Null();
+  // The SQL mode does not apply to a date that is already stored.
+  const types::DateRules rules = from.IsTemporal() ? types::DateRules{.allow_invalid_dates = true}
+                                                   : types::DateRulesOf(conversion.sql_mode);
+  if (!types::ToDatetime(value, from, rules, conversion, &t)) return Value::Null();
   if (to.id == TypeId::kDate) return Value::Date(types::PackDate(t));
   if (!types::RoundDatetime(&t, 0, to.scale, truncates)) return Value::Null();
   return Value::Datetime(types::PackDatetime(t));
@@ -183,9 +189,11 @@ bool HasDigits(std::string_view text) {
 Value CastToYear(const FunctionCall& call, const Value& value, EvalContext& context) {
   const types::ConversionContext conversion = ConversionOf(context);
   int64_t year;
-  if (value.kind() == types::ValueKind::kDate || value.kind() == types::ValueKind::kDatetime) {
+  if (call.arg(0).type().IsTemporal()) {
     types::DateTime t;
-    if (!types::ToDatetime(value, call.arg(0).type(), {}, conversion, &t)) return Value::Null();
+    if (!types::ToDatetime(value, call.arg(0).type(), {.allow_invalid_dates = true}, conversion,
+                           &t))
+      return Value::Null();
     year = t.year;
   } else {
     year = types::ToInteger(value, call.arg(0).type(), conversion).bits;

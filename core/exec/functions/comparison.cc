@@ -54,14 +54,15 @@ std::optional<int64_t> YearOf(const Value& value, const DataType& type,
   return number + (number < 70 ? 2000 : 1900);
 }
 
-/// Returns the scale of an exact number or of a column such as FLOAT(5,4). Returns -1 if the number
-/// of decimals is not fixed.
+/// Returns the scale of an exact number, of a column such as FLOAT(5,4) or of an aggregate of such
+/// a column. Returns -1 if the number of decimals is not fixed.
 int FixedDecimals(const Expression& expression) {
   const DataType& type = expression.type();
   if (type.IsInteger() || type.id == TypeId::kDecimal) return type.scale;
   const bool real = type.id == TypeId::kFloat || type.id == TypeId::kDouble;
   const bool fixed = real && type.length > 0 && type.scale < types::kNotFixedDecimals &&
-                     dynamic_cast<const ColumnExpr*>(&expression) != nullptr;
+                     (dynamic_cast<const ColumnExpr*>(&expression) != nullptr ||
+                      dynamic_cast<const plan::SlotExpr*>(&expression) != nullptr);
   return fixed ? type.scale : -1;
 }
 

@@ -261,7 +261,8 @@ Value ExtremeByDate(const FunctionCall& call, int direction, EvalContext& contex
     const Value x = call.EvalArg(i, context);
     if (x.is_null()) return x;
     types::DateTime t;
-    const bool is_date = types::ToDatetime(x, call.arg(i).type(), {}, conversion, &t);
+    const types::DateRules rules{.allow_invalid_dates = call.arg(i).type().IsTemporal()};
+    const bool is_date = types::ToDatetime(x, call.arg(i).type(), rules, conversion, &t);
     const int64_t packed = is_date ? types::PackDatetime(t) : 0;
     if (i == 0 || (packed > best ? 1 : packed < best ? -1 : 0) * direction > 0) best = packed;
   }

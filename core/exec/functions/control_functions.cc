@@ -3,6 +3,7 @@
 #include "core/exec/functions/comparison.h"
 #include "core/exec/functions/tables.h"
 #include "core/types/metadata.h"
+#include "core/types/numeric/decimal.h"
 #include "core/types/result_type.h"
 
 namespace sixfold::exec {
@@ -49,6 +50,10 @@ Value EvalBranch(const FunctionCall& call, size_t i, EvalContext& context) {
   const Value value = call.EvalArg(i, context);
   const types::DataType& from = call.arg(i).type();
   if (value.is_null() || !types::NeedsConversion(from, call.type())) return value;
+  // A quotient keeps the decimal places that it has beyond the scale of its type.
+  if (value.kind() == types::ValueKind::kDecimal && call.type().id == types::TypeId::kDecimal &&
+      value.decimal().scale() >= call.type().scale)
+    return value;
   return types::ConvertToType(value, from, call.type(), ConversionOf(context));
 }
 

@@ -159,7 +159,7 @@ Value EvalUuidToBin(const FunctionCall& call, EvalContext& context) {
   string_view text;
   int64_t swap = 0;
   if (!Utf8Arg(call, 0, context, &text)) return Value::Null();
-  if (call.args().size() > 1 && !IntArg(call, 1, context, &swap)) return Value::Null();
+  if (call.args().size() > 1 && !IntArg(call, 1, context, &swap)) swap = 0;
   const auto uuid = ParseUuid(text);
   if (!uuid) {
     const types::Collation* collation = call.arg(0).type().collation;
@@ -174,7 +174,7 @@ Value EvalBinToUuid(const FunctionCall& call, EvalContext& context) {
   string_view bytes;
   int64_t swap = 0;
   if (!BytesArg(call, 0, context, &bytes)) return Value::Null();
-  if (call.args().size() > 1 && !IntArg(call, 1, context, &swap)) return Value::Null();
+  if (call.args().size() > 1 && !IntArg(call, 1, context, &swap)) swap = 0;
   if (bytes.size() != 16)
     throw MakeError(ErrorCode::kWrongValueForType, "string",
                     types::ValueInMessage(bytes, call.arg(0).type().collation), "bin_to_uuid");

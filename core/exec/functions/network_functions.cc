@@ -72,13 +72,14 @@ bool EmbedsIpv4(std::string_view bytes, std::string_view marker) {
 
 Value EvalIsIpv4Mapped(const FunctionCall& call, EvalContext& context) {
   std::string_view bytes;
-  return Value::Bool(BytesArg(call, 0, context, &bytes) && EmbedsIpv4(bytes, "\xFF\xFF"));
+  if (!BytesArg(call, 0, context, &bytes)) return Value::Null();
+  return Value::Bool(EmbedsIpv4(bytes, "\xFF\xFF"));
 }
 
 Value EvalIsIpv4Compat(const FunctionCall& call, EvalContext& context) {
   std::string_view bytes;
-  if (!BytesArg(call, 0, context, &bytes) || !EmbedsIpv4(bytes, std::string_view("\0\0", 2)))
-    return Value::Bool(false);
+  if (!BytesArg(call, 0, context, &bytes)) return Value::Null();
+  if (!EmbedsIpv4(bytes, std::string_view("\0\0", 2))) return Value::Bool(false);
   // The addresses :: and ::1 are not IPv4-compatible addresses.
   return Value::Bool(bytes.substr(12, 3) != std::string_view("\0\0\0", 3) ||
                      static_cast<unsigned char>(bytes[15]) > 1);

@@ -94,10 +94,14 @@ class SlotExpr final : public Expression {
   uint32_t slot() const { return slot_; }
   void set_slot(uint32_t slot) { slot_ = slot; }
   uint32_t depth() const { return depth_; }
+  /// Returns true if the slot holds the result of an aggregate or window function.
+  bool is_function_result() const { return is_function_result_; }
+  void set_function_result() { is_function_result_ = true; }
 
  private:
   uint32_t slot_;
   uint32_t depth_;
+  bool is_function_result_ = false;
 };
 
 /// A constant subexpression, which is evaluated at most once per execution. If `warns_each_row` is

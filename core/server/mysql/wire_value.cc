@@ -88,6 +88,13 @@ void PadWithZeros(const WireColumn& column, std::string* text) {
   if (text->size() < column.zerofill) text->insert(0, column.zerofill - text->size(), '0');
 }
 
+// Appends a decimal, rounded to the scale of the column if it is a quotient with more places. A
+// literal with more places than any column can have is sent with all of them.
+void AppendWireDecimal(const WireColumn& column, const types::Decimal& number, std::string* text) {
+  const bool rounds = number.scale() > column.scale && column.scale < types::Decimal::kMaxScale;
+  (rounds ? number.Rounded(column.scale) : number).AppendTo(text);
+}
+
 void WriteReal(protocol::TextRow* row, const WireColumn& column, double number,
                std::string* scratch) {
   scratch->clear();
@@ -149,7 +156,7 @@ std::string_view AsText(const WireColumn& column, const Value& value, std::strin
       types::AppendDouble(value.double_value(), types::kNotFixedScale, scratch);
       break;
     case ValueKind::kDecimal:
-      value.decimal().AppendTo(scratch);
+      AppendWireDecimal(column, value.decimal(), scratch);
       break;
     case ValueKind::kDate:
       types::AppendDate(value.int_value(), scratch);
@@ -234,7 +241,7 @@ void WriteTextValue(protocol::TextRow* row, const WireColumn& column, const Valu
       return WriteReal(row, column, value.double_value(), scratch);
     case ValueKind::kDecimal:
       scratch->clear();
-      value.decimal().AppendTo(scratch);
+      AppendWireDecimal(column, value.decimal(), scratch);
       PadWithZeros(column, scratch);
       return row->Bytes(*scratch);
     case ValueKind::kString:

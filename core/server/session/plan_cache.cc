@@ -37,12 +37,10 @@ void BindLiteral(const sql::TextLiteral& literal, const types::Collation* collat
       }
       return;
     case sql::LiteralType::kDecimal: {
-      auto* decimal = arena->New<types::Decimal>();
-      size_t consumed = 0;
-      types::Decimal::FromString(literal.text, decimal, &consumed);
+      auto* decimal = arena->New<types::Decimal>(types::Decimal::FromLiteral(literal.text));
       out->type.id = types::TypeId::kDecimal;
       out->type.precision = static_cast<uint8_t>(std::min(decimal->Precision(), 65));
-      out->type.scale = static_cast<uint8_t>(decimal->scale());
+      out->type.scale = static_cast<uint8_t>(std::min(decimal->scale(), types::Decimal::kMaxScale));
       out->value = types::Value::DecimalRef(decimal);
       return;
     }

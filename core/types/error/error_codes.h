@@ -870,6 +870,7 @@ enum class ErrorCode : uint16_t {
   kInvalidUserAttributeJson = 3982,
   kImpossibleStringConversion = 3988,
   kSchemaReadOnly = 3989,
+  kCharacterSetMismatch = 3995,
   kInvalidCast = 3998,
   kUserReferencedAsDefiner = 4005,
   kCannotUserReferencedAsDefiner = 4006,

@@ -867,6 +867,7 @@ constexpr ErrorInfo kErrorTable[] = {
     {ErrorCode::kInvalidUserAttributeJson, "ER_INVALID_USER_ATTRIBUTE_JSON", "HY000", "The user attribute must be a valid JSON object"},
     {ErrorCode::kImpossibleStringConversion, "ER_IMPOSSIBLE_STRING_CONVERSION", "HY000", "Conversion from collation {} into {} impossible for {}"},
     {ErrorCode::kSchemaReadOnly, "ER_SCHEMA_READ_ONLY", "HY000", "Schema '{}' is in read only mode."},
+    {ErrorCode::kCharacterSetMismatch, "ER_CHARACTER_SET_MISMATCH", "HY000", "Character set '{}' cannot be used in conjunction with '{}' in call to {}."},
     {ErrorCode::kInvalidCast, "ER_INVALID_CAST", "HY000", "Cannot cast value to {}."},
     {ErrorCode::kUserReferencedAsDefiner, "ER_USER_REFERENCED_AS_DEFINER", "HY000", "User {} is referenced as a definer account in {}."},
     {ErrorCode::kCannotUserReferencedAsDefiner, "ER_CANNOT_USER_REFERENCED_AS_DEFINER", "HY000", "Operation {} failed for {} as it is referenced as a definer account in {}."},

@@ -142,7 +142,15 @@ DecimalStatus Decimal::FromDouble(double value, Decimal* out) {
   return FromString({text, static_cast<size_t>(end - text)}, out, &consumed);
 }
 
-DecimalStatus Decimal::FromString(std::string_view text, Decimal* out, size_t* consumed) {
+Decimal Decimal::FromLiteral(std::string_view text) {
+  Decimal value;
+  size_t consumed;
+  FromString(text, &value, &consumed, kFractionDigits);
+  return value;
+}
+
+DecimalStatus Decimal::FromString(std::string_view text, Decimal* out, size_t* consumed,
+                                  int max_scale) {
   *out = Decimal();
   *consumed = 0;
   size_t at = 0;
@@ -187,13 +195,12 @@ DecimalStatus Decimal::FromString(std::string_view text, Decimal* out, size_t* c
     *out = Max(kMaxPrecision, 0, negative);
     return DecimalStatus::kOverflow;
   }
-  if (scale > kMaxScale) {
+  if (scale > max_scale) {
     const Decimal exact = *out;
-    Round(exact, kMaxScale, DecimalRounding::kHalfUp, out);
+    Round(exact, max_scale, DecimalRounding::kHalfUp, out);
     if (exact.Compare(*out) != 0) status = DecimalStatus::kTruncated;
-  } else {
-    out->scale_ = static_cast<uint8_t>(scale);
   }
+  out->scale_ = static_cast<uint8_t>(std::min(scale, max_scale));
   out->Normalize();
   return status;
 }
@@ -350,7 +357,7 @@ DecimalStatus Decimal::Divide(const Decimal& a, const Decimal& b, int increment,
     return DecimalStatus::kOverflow;
   }
   for (int i = 0; i + shift < kWords; ++i) result.words_[i + shift] = quotient[i];
-  result.scale_ = static_cast<uint8_t>(std::min(a.scale_ + increment, kMaxScale));
+  result.scale_ = static_cast<uint8_t>(std::min(fraction_words * kDigitsPerWord, kMaxScale));
   result.Normalize();
   *out = result;
   return DecimalStatus::kOk;

@@ -9,8 +9,8 @@
 //
 // Invariants:
 // 1. Every word is less than 1e9.
-// 2. Digits beyond the scale are zero, except in values derived from Divide(), which computes whole
-//    words as MySQL does.
+// 2. Digits beyond the scale are zero, except in values derived from Divide(), which can compute 36
+//    digits while the scale is limited to 30.
 // 3. Zero is never negative.
 #pragma once
 
@@ -42,9 +42,12 @@ class Decimal {
   static DecimalStatus FromDouble(double value, Decimal* out);
   /// Parses `[sign] digits [. digits] [e exponent]` at the start of `text`. Sets `*consumed` to the
   /// length of the number in bytes. If there is no number, both `*consumed` and the result are 0.
-  /// Returns kTruncated if digits beyond 30 decimal places were rounded away, and kOverflow if the
-  /// result was clamped to 65 nines.
-  static DecimalStatus FromString(std::string_view text, Decimal* out, size_t* consumed);
+  /// Returns kTruncated if digits beyond `max_scale` decimal places were rounded away, and
+  /// kOverflow if the result was clamped to 65 nines.
+  static DecimalStatus FromString(std::string_view text, Decimal* out, size_t* consumed,
+                                  int max_scale = kMaxScale);
+  /// Parses a numeric literal of a statement, which keeps up to 36 decimal places.
+  static Decimal FromLiteral(std::string_view text);
   /// Returns the largest value of DECIMAL(precision, scale), negated if `negative` is true.
   static Decimal Max(int precision, int scale, bool negative);
 
@@ -65,8 +68,8 @@ class Decimal {
   static DecimalStatus Add(const Decimal& a, const Decimal& b, Decimal* out);
   static DecimalStatus Subtract(const Decimal& a, const Decimal& b, Decimal* out);
   static DecimalStatus Multiply(const Decimal& a, const Decimal& b, Decimal* out);
-  /// Computes a / b. The scale of the result is the scale of `a` plus `increment`, at most 30. As
-  /// in MySQL, the quotient is computed to a whole number of words and then truncated. Returns
+  /// Computes a / b to at least `increment` more decimal places than `a` has. As in MySQL, the
+  /// quotient is truncated to a whole number of words, which is its scale (at most 30). Returns
   /// kDivisionByZero or kOverflow on failure.
   static DecimalStatus Divide(const Decimal& a, const Decimal& b, int increment, Decimal* out);
   /// Computes a % b. The result has the sign of `a` and the larger of the two scales. Returns

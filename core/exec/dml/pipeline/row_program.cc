@@ -5,6 +5,7 @@
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
 #include "core/types/compare_values.h"
+#include "core/types/convert.h"
 #include "core/types/enum_members.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
@@ -12,6 +13,7 @@
 #include "core/types/numeric/decimal.h"
 #include "core/types/sql_mode.h"
 #include "core/types/temporal/temporal.h"
+#include "core/types/temporal/time_zone.h"
 
 namespace sixfold::exec {
 
@@ -355,7 +357,8 @@ void RowBuilder::ComputePartitioning() {
 
 bool RowBuilder::Check() {
   for (const RowProgram::Check& check : program_.view_checks) {
-    if (IsTrue(check.expression->Eval(context_))) continue;
+    const Value value = check.expression->Eval(context_);
+    if (types::ToBool(value, check.expression->type(), {.arena = context_.arena})) continue;
     if (!ignore_) throw MakeError(ErrorCode::kViewCheckFailed, check.schema, check.name);
     execution_.session().diagnostics().Warn(ErrorCode::kViewCheckFailed, check.schema, check.name);
     return false;

@@ -161,7 +161,7 @@ void BindTimes(FunctionCall& call, BindContext&) {
     case NumberKind::kInteger:
       return SetNumberType(call, IntegerOfDigits(integer_digits, EitherUnsigned(call)));
     case NumberKind::kReal:
-      return SetNumberType(call, RealType(std::min(31, types::ScaleOf(a) + types::ScaleOf(b))));
+      return SetNumberType(call, RealType(RealScale(a, b)));
     case NumberKind::kDecimal:
       break;
   }

@@ -44,7 +44,7 @@ Value EvalReal(const FunctionCall& call, EvalContext& context) {
   return FiniteResult(call, context, function(x));
 }
 
-double ToDegrees(double x) { return x * 180 / std::numbers::pi; }
+double ToDegrees(double x) { return x * (180 / std::numbers::pi); }
 double ToRadians(double x) { return x * (std::numbers::pi / 180); }
 double Cotangent(double x) { return 1 / std::tan(x); }
 double Sine(double x) { return std::sin(x); }

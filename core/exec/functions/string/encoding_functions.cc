@@ -105,20 +105,28 @@ uint64_t ParseBase(string_view text, unsigned base, bool* negative, bool* found)
   return value;
 }
 
-// Reads argument 0 as the string of digits to convert. A BIT value yields its decimal digits.
+// Returns true for BIT and for hexadecimal literals, whose number does not depend on a base.
+bool IsBitPattern(const types::DataType& type) {
+  return type.id == types::TypeId::kBit ||
+         (type.IsHexLiteral() && type.length > 0 && type.length <= sizeof(uint64_t));
+}
+
+// Reads argument 0 as the string of digits to convert. A bit pattern yields its decimal digits.
 // Returns false if the argument is NULL.
 bool DigitsArg(const FunctionCall& call, EvalContext& context, string_view* text) {
-  if (call.arg(0).type().id != types::TypeId::kBit) return Utf8Arg(call, 0, context, text);
+  if (!IsBitPattern(call.arg(0).type())) return Utf8Arg(call, 0, context, text);
   int64_t bits;
   if (!IntArg(call, 0, context, &bits)) return false;
   *text = context.arena->Copy(std::to_string(static_cast<uint64_t>(bits)));
   return true;
 }
 
-// Returns the number at the start of `text`. Adds a warning if there is none.
-uint64_t ReadDigits(string_view text, unsigned base, EvalContext& context) {
+// Returns the number at the start of `text`. Adds a warning if there is none. If `base` is
+// negative, the number is clamped to the signed range.
+uint64_t ReadDigits(string_view text, int64_t base, EvalContext& context) {
   bool negative, found;
-  const uint64_t value = ParseBase(text, base, &negative, &found);
+  uint64_t value = ParseBase(text, static_cast<unsigned>(std::abs(base)), &negative, &found);
+  if (base < 0) value = std::min(value, uint64_t{INT64_MAX} + (negative ? 1 : 0));
   if (!found) context.diagnostics->Warn(ErrorCode::kTruncatedWrongValue, "DECIMAL", text);
   return negative ? 0 - value : value;
 }
@@ -130,8 +138,8 @@ Value EvalConv(const FunctionCall& call, EvalContext& context) {
   if (!IntArg(call, 1, context, &from) || !IntArg(call, 2, context, &to)) return Value::Null();
   const auto is_base = [](int64_t n) { return (n >= 2 && n <= 36) || (n >= -36 && n <= -2); };
   if (!is_base(from) || !is_base(to) || text.empty()) return Value::Null();
-  const int64_t from_base = std::abs(from), to_base = std::abs(to);
-  const uint64_t value = ReadDigits(text, static_cast<unsigned>(from_base), context);
+  const int64_t to_base = std::abs(to);
+  const uint64_t value = ReadDigits(text, IsBitPattern(call.arg(0).type()) ? 10 : from, context);
   if (to < 0 && static_cast<int64_t>(value) < 0) {
     return TextResult(context, "-" + InBase(0 - value, static_cast<unsigned>(to_base)));
   }

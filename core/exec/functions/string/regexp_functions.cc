@@ -9,6 +9,7 @@
 #include "core/base/work_monitor.h"
 #include "core/exec/functions/arguments.h"
 #include "core/exec/functions/tables.h"
+#include "core/plan/expression/nodes.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/text/charset.h"
@@ -28,7 +29,30 @@ struct RegexpState : CallState {
 // A fixed limit that takes the place of both regexp_time_limit and regexp_stack_limit.
 constexpr int kMaxBacktracking = 8'000'000;
 
+/// Throws ER_CHARACTER_SET_MISMATCH (3995) if the subject, the pattern and the replacement include
+/// both a binary string and text.
+void RejectBinaryWithText(const FunctionCall& call) {
+  const string_view name = call.def().name == "regexp" ? "regexp_like" : call.def().name;
+  const size_t strings = name == "regexp_replace" ? 3 : 2;
+  const types::Collation* first = nullptr;
+  for (size_t i = 0; i < strings; ++i) {
+    const types::DataType& type = call.arg(i).type();
+    const bool is_string =
+        type.IsString() || type.id == types::TypeId::kEnum || type.id == types::TypeId::kSet;
+    if (!is_string || type.collation == nullptr) continue;
+    // The type of a parameter follows that of the other operands.
+    if (dynamic_cast<const plan::ParameterExpr*>(&call.arg(i)) != nullptr &&
+        static_cast<const plan::ParameterExpr&>(call.arg(i)).example() == nullptr)
+      continue;
+    if (first == nullptr) first = type.collation;
+    if (first->IsBinary() != type.collation->IsBinary())
+      throw MakeError(ErrorCode::kCharacterSetMismatch, first->name, type.collation->name, name);
+  }
+}
+
 void BindPattern(FunctionCall& call, BindContext& context) {
+  // A table whose definition has such a call must remain usable.
+  if (!context.in_table_definition) RejectBinaryWithText(call);
   uint8_t coercibility;
   auto state = std::make_unique<RegexpState>();
   state->collation =

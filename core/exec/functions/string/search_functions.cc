@@ -1,10 +1,15 @@
-// Implements the functions that search for one string in another. LOCATE, INSTR, FIND_IN_SET and
-// STRCMP use the common collation of their arguments. REPLACE and SUBSTRING_INDEX compare bytes.
+// Implements the functions that search for one string in another. LOCATE and INSTR use the
+// collation of the string that is searched, and FIND_IN_SET and STRCMP the common collation of
+// their arguments. REPLACE and SUBSTRING_INDEX compare bytes.
 #include "core/exec/functions/arguments.h"
 #include "core/exec/functions/string/find_text.h"
 #include "core/exec/functions/string/text_types.h"
 #include "core/exec/functions/tables.h"
 #include "core/types/convert.h"
+#include "core/types/enum_members.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
+#include "core/types/store.h"
 #include "core/types/text/charset.h"
 
 namespace sixfold::exec {
@@ -29,6 +34,17 @@ void BindSearch(FunctionCall& call, BindContext& context) {
   BindInt(call, 11);
 }
 
+/// Binds LOCATE or INSTR. Argument `text` is the string that is searched.
+template <size_t text>
+void BindLocate(FunctionCall& call, BindContext& context) {
+  const types::Collation* collation = call.arg(text).type().collation;
+  if (collation == nullptr) return BindSearch(call, context);
+  auto state = std::make_unique<SearchState>();
+  state->collation = collation;
+  call.set_state(std::move(state));
+  BindInt(call, 11);
+}
+
 const types::Collation& SearchCollation(const FunctionCall& call) {
   return *static_cast<const SearchState*>(call.state())->collation;
 }
@@ -39,6 +55,23 @@ bool SearchArg(const FunctionCall& call, size_t i, EvalContext& context, string_
   if (value.is_null()) return false;
   *out = types::ToTextIn(value, call.arg(i).type(), *SearchCollation(call).charset,
                          ConversionOf(context));
+  return true;
+}
+
+/// Reads the string to search for like SearchArg(). Throws ER_CANNOT_CONVERT_STRING (3854) if the
+/// character set of the search collation cannot represent it.
+bool NeedleArg(const FunctionCall& call, size_t i, EvalContext& context, string_view* out) {
+  const Charset& from = CharsetOfArg(call, i);
+  const Charset& to = *SearchCollation(call).charset;
+  if (&from == &to || SearchCollation(call).IsBinary()) return SearchArg(call, i, context, out);
+  string_view bytes;
+  if (!BytesArg(call, i, context, &bytes)) return false;
+  std::string converted;
+  const bool is_binary = from.kind == types::CharsetKind::kBinary;
+  if (is_binary ? types::WellFormedBytes(to, bytes) != bytes.size()
+                : types::ConvertCharset(bytes, from, to, &converted) > 0)
+    throw MakeError(ErrorCode::kCannotConvertString, types::HexEscaped(bytes), from.name, to.name);
+  *out = is_binary ? bytes : context.arena->Copy(converted);
   return true;
 }
 
@@ -60,7 +93,7 @@ Value Locate(const types::Collation& collation, string_view text, string_view ne
 Value EvalLocate(const FunctionCall& call, EvalContext& context) {
   string_view needle, text;
   int64_t from = 1;
-  if (!SearchArg(call, 0, context, &needle) || !SearchArg(call, 1, context, &text))
+  if (!NeedleArg(call, 0, context, &needle) || !SearchArg(call, 1, context, &text))
     return Value::Null();
   if (call.args().size() > 2 && !IntArg(call, 2, context, &from)) return Value::Null();
   return Locate(SearchCollation(call), text, needle, from);
@@ -68,7 +101,7 @@ Value EvalLocate(const FunctionCall& call, EvalContext& context) {
 
 Value EvalInstr(const FunctionCall& call, EvalContext& context) {
   string_view text, needle;
-  if (!SearchArg(call, 0, context, &text) || !SearchArg(call, 1, context, &needle))
+  if (!SearchArg(call, 0, context, &text) || !NeedleArg(call, 1, context, &needle))
     return Value::Null();
   return Locate(SearchCollation(call), text, needle, 1);
 }
@@ -83,6 +116,24 @@ void BindFindInSet(FunctionCall& call, BindContext& context) {
   BindInt(call, 3);
 }
 
+/// Returns true if two strings are equal. Trailing spaces count even under PAD SPACE.
+bool EqualWithoutPadding(const types::Collation& collation, string_view a, string_view b) {
+  const auto spaces = [&](string_view text) {
+    return text.size() - types::TrimTrailingSpaces(*collation.charset, text).size();
+  };
+  return collation.Equal(a, b) && (!collation.pad_space || spaces(a) == spaces(b));
+}
+
+/// Returns the result of FIND_IN_SET for `element`, which is at `position` of the list. For a
+/// constant in a SET column, it is the position in the column's definition.
+Value PositionInSet(const FunctionCall& call, string_view element, int64_t position) {
+  const types::DataType& list = call.arg(1).type();
+  const bool by_definition = list.id == types::TypeId::kSet && list.members != nullptr &&
+                             call.arg(0).IsConstant() &&
+                             &CharsetOfArg(call, 1) == SearchCollation(call).charset;
+  return Value::Int(by_definition ? types::FindMemberIndex(list, element) : position);
+}
+
 Value EvalFindInSet(const FunctionCall& call, EvalContext& context) {
   string_view needle, list;
   if (!SearchArg(call, 0, context, &needle) || !SearchArg(call, 1, context, &list))
@@ -94,7 +145,8 @@ Value EvalFindInSet(const FunctionCall& call, EvalContext& context) {
     return Value::Int(0);
   for (int64_t index = 1;; ++index) {
     const size_t comma = FindText(charset, list, separator, 0);
-    if (collation.Equal(list.substr(0, comma), needle)) return Value::Int(index);
+    const string_view element = list.substr(0, comma);
+    if (EqualWithoutPadding(collation, element, needle)) return PositionInSet(call, element, index);
     if (comma == string_view::npos) return Value::Int(0);
     list.remove_prefix(comma + separator.size());
   }
@@ -160,8 +212,8 @@ Value EvalSubstringIndex(const FunctionCall& call, EvalContext& context) {
 
 constexpr FunctionDef kSearchTable[] = {
     {"find_in_set", 2, 2, BindFindInSet, EvalFindInSet},
-    {"instr", 2, 2, BindSearch, EvalInstr},
-    {"locate", 2, 3, BindSearch, EvalLocate},
+    {"instr", 2, 2, BindLocate<0>, EvalInstr},
+    {"locate", 2, 3, BindLocate<1>, EvalLocate},
     {"replace", 3, 3, BindReplace, EvalReplace},
     {"strcmp", 2, 2, BindStrcmp, EvalStrcmp},
     {"substring_index", 3, 3, BindSubstringIndex, EvalSubstringIndex},

@@ -11,6 +11,7 @@
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
+#include "core/types/numeric/decimal.h"
 #include "core/types/result_type.h"
 
 namespace sixfold::exec {
@@ -87,6 +88,14 @@ Value EvalUtcTime(const FunctionCall& call, EvalContext& context) {
   return Value::Time(types::TimeMicros(UtcNow(call, context)));
 }
 
+/// Converts `seconds` to microseconds. Returns false if they do not fit in 64 bits.
+bool SecondsToMicros(types::Decimal seconds, types::DecimalRounding rounding, int64_t* micros) {
+  using types::Decimal;
+  Decimal::Multiply(seconds, Decimal::FromInt(types::kMicrosPerSecond), &seconds);
+  Decimal::Round(seconds, 0, rounding, &seconds);
+  return seconds.ToInt64(micros) == types::DecimalStatus::kOk;
+}
+
 /// Reads argument `i` as the amount of an INTERVAL in `unit`. Returns false if it is NULL or
 /// invalid.
 bool IntervalArg(const FunctionCall& call, size_t i, IntervalUnit unit, EvalContext& context,
@@ -98,13 +107,12 @@ bool IntervalArg(const FunctionCall& call, size_t i, IntervalUnit unit, EvalCont
   }
   if (unit == IntervalUnit::kSecond && !call.arg(i).type().IsInteger()) {
     // SECOND is the only simple unit that accepts a fraction.
-    double seconds;
-    if (!DoubleArg(call, i, context, &seconds) || std::fabs(seconds) > 9e15) return false;
-    interval->negative = seconds < 0;
-    const double magnitude = std::fabs(seconds);
-    interval->second = static_cast<uint64_t>(magnitude);
-    interval->microsecond =
-        static_cast<uint64_t>(std::llround((magnitude - std::floor(magnitude)) * 1e6));
+    types::Decimal seconds;
+    if (!DecimalArg(call, i, context, &seconds)) return false;
+    int64_t micros;
+    if (!SecondsToMicros(seconds, types::DecimalRounding::kTruncate, &micros))
+      micros = INT64_MAX;  // Out of range for any date.
+    *interval = types::IntervalOf(micros, IntervalUnit::kMicrosecond);
     return true;
   }
   int64_t amount;
@@ -134,8 +142,9 @@ void BindDateAdd(FunctionCall& call, BindContext& context) {
   const TypeId id = call.arg(0).type().id;
   const int fsp = std::max(FspOf(call, 0), IntervalFsp(call, unit));
   if (id == TypeId::kDate && !types::UnitHasTime(unit)) return BindDate(call);
-  if (id == TypeId::kTime)
-    return types::UnitHasDate(unit) ? BindDatetime(call, fsp) : BindTime(call, fsp);
+  // MySQL counts DAY_MICROSECOND as a unit of time, unlike DAY_SECOND.
+  if (id == TypeId::kTime && (!types::UnitHasDate(unit) || unit == IntervalUnit::kDayMicrosecond))
+    return BindTime(call, fsp);
   if (call.arg(0).type().IsTemporal()) return BindDatetime(call, fsp);
   // It is not known until execution whether a string holds a date or a datetime, so the result is a
   // string.
@@ -236,6 +245,8 @@ Value EvalAddTime(const FunctionCall& call, EvalContext& context) {
     has_date =
         types::ParseTime(text, &parsed) && parsed.value.kind == types::TemporalKind::kDatetime;
     t = parsed.value;
+    const bool needs_conversion = parsed.has_offset || parsed.nanoseconds > 0;
+    if (has_date && needs_conversion && !DatetimeArg(call, 0, context, &t)) return Value::Null();
   } else if (has_date && !DatetimeArg(call, 0, context, &t)) {
     return Value::Null();
   }
@@ -276,6 +287,7 @@ Value EvalTimeDiff(const FunctionCall& call, EvalContext& context) {
     DateTime from, to;
     if (!DatetimeArg(call, 0, context, &from) || !DatetimeArg(call, 1, context, &to))
       return Value::Null();
+    if (from.kind != to.kind) return Value::Null();  // One is a date and the other a datetime.
     a = types::DatetimeMicros(from);
     b = types::DatetimeMicros(to);
   }
@@ -331,8 +343,9 @@ Value EvalUnixTimestamp(const FunctionCall& call, EvalContext& context) {
   }
   const Value value = call.EvalArg(0, context);
   if (value.is_null()) return value;
-  const bool has_date = ReadDatetime(value, call.arg(0).type(), context, &t);
-  if (!has_date || !HasCompleteDate(t) || !ToUnixMicros(t, context, &micros)) micros = 0;
+  const bool is_valid = ReadDatetime(value, call.arg(0).type(), context, &t) &&
+                        HasCompleteDate(t) && t.day <= types::DaysInMonth(t.year, t.month);
+  if (!is_valid || !ToUnixMicros(t, context, &micros)) micros = 0;
   if (call.type().id != TypeId::kDecimal) return Value::Int(micros / 1'000'000);
   return DecimalResult(context, micros, 6, call.type().scale);
 }
@@ -343,11 +356,12 @@ void BindFromUnixtime(FunctionCall& call, BindContext& context) {
 }
 
 Value EvalFromUnixtime(const FunctionCall& call, EvalContext& context) {
-  double seconds;
-  if (!DoubleArg(call, 0, context, &seconds) || seconds < 0 ||
-      seconds > static_cast<double>(types::TimeZone::kLastSecond))
+  types::Decimal seconds;
+  int64_t micros;
+  if (!DecimalArg(call, 0, context, &seconds) || seconds.is_negative() ||
+      !SecondsToMicros(seconds, types::DecimalRounding::kHalfUp, &micros) ||
+      micros / types::kMicrosPerSecond > types::TimeZone::kLastSecond)
     return Value::Null();
-  const auto micros = static_cast<int64_t>(std::llround(seconds * 1e6));
   const int64_t local =
       SessionZone(context).TimestampToLocal(types::DatetimeFromUnixMicros(micros));
   if (call.args().size() == 1) return Value::Datetime(local);

@@ -484,14 +484,13 @@ Value EvalStrToDate(const FunctionCall& call, EvalContext& context) {
   FormatReader reader(text, format);
   types::TemporalWarnings warnings;
   const types::TypeId type = call.type().id;
-  types::DateRules rules;
-  // NO_ZERO_DATE and NO_ZERO_IN_DATE apply here as they do to any other date string.
-  rules.allow_zero_date = rules.allow_zero_in_date =
-      (context.session->sql_mode() & (3ull << 23)) == 0;
-  // A time without a date is not a valid datetime if zero dates are forbidden.
+  // Here NO_ZERO_DATE rejects a zero year, month or day, and NO_ZERO_IN_DATE has no effect.
+  types::DateRules rules = types::DateRulesOf(context.session->sql_mode());
+  rules.allow_zero_in_date = rules.allow_zero_date;
   const bool ok =
-      reader.Read(&t) && (type == types::TypeId::kTime || types::CheckDate(t, rules, &warnings));
-  if (!ok || warnings.zero_date || warnings.zero_in_date || warnings.out_of_range) {
+      reader.Read(&t) && (type == types::TypeId::kTime || (types::CheckDate(t, rules, &warnings) &&
+                                                           (t.year != 0 || rules.allow_zero_date)));
+  if (!ok) {
     const string_view time = reader.time();  // A failed %T or %r field is reported separately.
     context.diagnostics->Warn(ErrorCode::kWrongValueForType, time.empty() ? "datetime" : "time",
                               time.empty() ? text : time, "str_to_date");

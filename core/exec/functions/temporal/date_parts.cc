@@ -9,6 +9,7 @@
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
+#include "core/types/result_type.h"
 #include "core/types/temporal/locale.h"
 
 namespace sixfold::exec {
@@ -346,6 +347,11 @@ void BindLocalName(FunctionCall& call, BindContext& context) { BindPlainText(cal
 void BindTimeLike(FunctionCall& call, BindContext&) {
   BindTime(call, FspOf(call, call.args().size() - 1));
 }
+// Binds a function whose last argument is a number of seconds.
+void BindTimeOfSeconds(FunctionCall& call, BindContext&) {
+  const types::DataType& seconds = call.arg(call.args().size() - 1).type();
+  BindTime(call, seconds.IsHexLiteral() ? 0 : std::min(types::ScaleOf(seconds), 6));
+}
 void BindTimestamp(FunctionCall& call, BindContext&) {
   int fsp = FspOf(call, 0);
   if (call.args().size() > 1) fsp = std::max(fsp, FspOf(call, 1));
@@ -365,7 +371,7 @@ constexpr FunctionDef kDatePartTable[] = {
     {"hour", 1, 1, BindNumber<4>, EvalTimePart<HourOf>},
     {"last_day", 1, 1, BindDateOnly, EvalLastDay},
     {"makedate", 2, 2, BindDateOnly, EvalMakeDate},
-    {"maketime", 3, 3, BindTimeLike, EvalMakeTime},
+    {"maketime", 3, 3, BindTimeOfSeconds, EvalMakeTime},
     {"microsecond", 1, 1, BindNumber<21>, EvalTimePart<MicrosecondOf>},
     {"minute", 1, 1, BindNumber<3>, EvalTimePart<MinuteOf>},
     {"month", 1, 1, BindNumber<3>, EvalPart<MonthOf, false>},
@@ -373,7 +379,7 @@ constexpr FunctionDef kDatePartTable[] = {
     {"period_add", 2, 2, BindPeriod<21>, EvalPeriodAdd},
     {"period_diff", 2, 2, BindPeriod<21>, EvalPeriodDiff},
     {"quarter", 1, 1, BindNumber<2>, EvalPart<QuarterOf, false>},
-    {"sec_to_time", 1, 1, BindTimeLike, EvalSecToTime},
+    {"sec_to_time", 1, 1, BindTimeOfSeconds, EvalSecToTime},
     {"second", 1, 1, BindNumber<3>, EvalTimePart<SecondOf>},
     {"time", 1, 1, BindTimeLike, EvalTime},
     {"time_to_sec", 1, 1, BindNumber<10>, EvalTimeToSec},

@@ -17,6 +17,17 @@ using types::DataType;
 using types::TypeId;
 using types::Value;
 
+namespace {
+
+/// Returns true if a date such as February 30 is accepted. A stored date always is, and a string
+/// is under ALLOW_INVALID_DATES.
+bool AcceptsInvalidDate(const DataType& type, EvalContext& context) {
+  return type.IsTemporal() ||
+         (type.IsString() && (context.session->sql_mode() & types::kSqlModeAllowInvalidDates) != 0);
+}
+
+}  // namespace
+
 bool DatetimeArg(const FunctionCall& call, size_t i, EvalContext& context, types::DateTime* out) {
   const Value value = call.EvalArg(i, context);
   return !value.is_null() && !RejectNonTemporalJson(value, call.arg(i), context) &&
@@ -26,6 +37,7 @@ bool DatetimeArg(const FunctionCall& call, size_t i, EvalContext& context, types
 bool ReadDatetime(const Value& value, const DataType& type, EvalContext& context,
                   types::DateTime* out) {
   types::DateRules rules;
+  rules.allow_invalid_dates = AcceptsInvalidDate(type, context);
   // Zero dates and zero parts are accepted here, and functions that cannot use them return NULL.
   // NO_ZERO_DATE rejects a zero date only if it is given as a string.
   rules.allow_zero_date =
@@ -53,6 +65,7 @@ bool CompleteDateArg(const FunctionCall& call, size_t i, EvalContext& context,
   const types::DataType& type = call.arg(i).type();
   types::DateRules rules;
   rules.allow_zero_date = rules.allow_zero_in_date = type.IsTemporal();
+  rules.allow_invalid_dates = AcceptsInvalidDate(type, context);
   return types::ToDatetime(value, type, rules, ConversionOf(context), out) && HasCompleteDate(*out);
 }
 
@@ -129,7 +142,8 @@ int FspOf(const FunctionCall& call, size_t i) {
     return kMax;
   const size_t point = value.bytes().rfind('.');
   if (point == std::string_view::npos) return 0;
-  return static_cast<int>(std::min<size_t>(value.bytes().size() - point - 1, kMax));
+  const std::string_view fraction = value.bytes().substr(point + 1, kMax);
+  return static_cast<int>(std::min(fraction.find_first_not_of("0123456789"), fraction.size()));
 }
 
 Value DateResult(const types::DateTime& t) { return Value::Date(types::PackDate(t)); }

@@ -68,10 +68,14 @@ double RoundToScale(double value, int scale) {
 }
 
 /// Computes SUM and AVG. Integers are summed exactly in 128 bits, decimals exactly, and other
-/// values as doubles.
+/// values as doubles. A DECIMAL result can have more decimal places than its type; it is rounded
+/// only when it is shown, stored or materialized.
 class SumAccumulator final : public Accumulator {
  public:
-  SumAccumulator(const types::DataType& type, bool average) : type_(type), average_(average) {}
+  explicit SumAccumulator(const Aggregate& aggregate)
+      : type_(aggregate.type),
+        average_(aggregate.kind == plan::AggregateKind::kAvg),
+        increment_(std::max(0, type_.scale - aggregate.args[0]->type().scale)) {}
 
   void Reset() override {
     count_ = 0;
@@ -131,24 +135,19 @@ class SumAccumulator final : public Accumulator {
     if (type_.id != types::TypeId::kDecimal) {
       double sum = double_ + static_cast<double>(integers_);
       if (has_decimal_) sum += decimal_.ToDouble();
-      if (average_) sum /= static_cast<double>(count_);
-      return Value::Double(RoundToScale(sum, type_.scale));
+      return Value::Double(average_ ? sum / static_cast<double>(count_)
+                                    : RoundToScale(sum, type_.scale));
     }
     Decimal sum = DecimalOf128(integers_);
     if (has_decimal_) Decimal::Add(sum, decimal_, &sum);
-    if (average_) {
-      Decimal quotient;
-      Decimal::Divide(sum, Decimal::FromInt(count_), type_.scale, &quotient);
-      sum = quotient.Rounded(type_.scale);
-    } else {
-      sum = sum.Rounded(type_.scale);
-    }
+    if (average_) Decimal::Divide(sum, Decimal::FromInt(count_), increment_, &sum);
     return Value::DecimalRef(arena->New<Decimal>(sum));
   }
 
  private:
   types::DataType type_;
   bool average_;
+  int increment_;  // The number of decimal places that AVG adds to those of its argument.
   int64_t count_ = 0;
   __int128 integers_ = 0;
   bool has_decimal_ = false;
@@ -473,6 +472,7 @@ class DistinctAccumulator final : public Accumulator {
  public:
   DistinctAccumulator(Accumulator* inner, const Aggregate& aggregate, Execution& execution)
       : inner_(inner),
+        type_(aggregate.args[0]->type()),
         seen_(static_cast<uint32_t>(aggregate.args.size())),
         index_(&seen_, Ordinals(aggregate), Types(aggregate)) {}
   void Reset() override {
@@ -484,15 +484,22 @@ class DistinctAccumulator final : public Accumulator {
     for (uint32_t i = 0; i < seen_.width(); i++) {
       if (args[i].is_null()) return;
     }
+    if (seen_.width() > 1 || args[0].kind() != ValueKind::kDecimal) return AddIfNew(args);
+    // Quotients are distinct only if they differ within the scale of their type.
+    const Decimal rounded = args[0].decimal().Rounded(type_.scale);
+    const Value value = Value::DecimalRef(&rounded);
+    AddIfNew(&value);
+  }
+  Value Result(Arena* arena) override { return inner_->Result(arena); }
+
+ private:
+  void AddIfNew(const Value* args) {
     const uint64_t hash = index_.Hash(args);
     if (index_.Find(args, hash) != HashIndex::kNone) return;
     seen_.Append(args);
     index_.Add(args, hash);
     inner_->Add(args);
   }
-  Value Result(Arena* arena) override { return inner_->Result(arena); }
-
- private:
   static std::vector<uint32_t> Ordinals(const Aggregate& aggregate) {
     std::vector<uint32_t> ordinals(aggregate.args.size());
     std::iota(ordinals.begin(), ordinals.end(), 0);
@@ -505,6 +512,7 @@ class DistinctAccumulator final : public Accumulator {
   }
 
   Accumulator* inner_;
+  const types::DataType& type_;  // The type of the first argument.
   RowStore seen_;
   HashIndex index_;
 };
@@ -516,9 +524,8 @@ Accumulator* NewPlain(const Aggregate& aggregate, Execution& execution, Arena* a
     case plan::AggregateKind::kCount:
       return arena->New<CountAccumulator>(aggregate.args.size());
     case plan::AggregateKind::kSum:
-      return arena->New<SumAccumulator>(aggregate.type, false);
     case plan::AggregateKind::kAvg:
-      return arena->New<SumAccumulator>(aggregate.type, true);
+      return arena->New<SumAccumulator>(aggregate);
     case plan::AggregateKind::kMin:
       return arena->New<MinMaxAccumulator>(aggregate.args[0]->type(), false);
     case plan::AggregateKind::kMax:

@@ -1,6 +1,7 @@
 #include "core/exec/operators/window/window_function.h"
 
 #include "core/plan/session_context.h"
+#include "core/types/compare_values.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/result_type.h"
@@ -114,7 +115,9 @@ Value WindowFunction::Aggregated(size_t row) {
   const RowRange frame = frame_.FrameOf(row);
   if (frame.empty() || frame != accumulated_) {
     Accumulate(frame);
-    result_ = accumulator_->Result(ResultArena());
+    // MySQL materializes the results of window functions, which rounds them to their type.
+    Arena* arena = ResultArena();
+    result_ = types::AsKey(accumulator_->Result(arena), call_.type, arena);
   }
   return result_;
 }

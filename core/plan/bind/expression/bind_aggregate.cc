@@ -161,6 +161,7 @@ SlotExpr* Binder::AddAggregate(Aggregate aggregate, QueryBlock* block) {
   Aggregate& stored = block->aggregates[index];
   auto* slot = arena()->New<SlotExpr>(index, level_ - block->level, stored.type);
   slot->set_coercibility(stored.type.collation != nullptr ? 2 : 5);
+  slot->set_function_result();
   stored.references.push_back(slot);
   return slot;
 }

@@ -4,6 +4,7 @@
 
 #include "core/base/work_monitor.h"
 #include "core/plan/bind/binder.h"
+#include "core/plan/bind/expression/numeric_operands.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/expression/subquery.h"
@@ -196,7 +197,7 @@ void Binder::BindConjuncts(const sql::Expression& expression, Scope* scope, Clau
       pending.insert(pending.end(), args.rbegin(), args.rend());
       continue;
     }
-    out->push_back(CacheConstant(next));
+    out->push_back(CacheConstant(AsCondition(*this, next)));
   }
 }
 

@@ -132,6 +132,7 @@ Expression* Binder::BindWindow(const sql::AggregateCall& call) {
                                     : WindowType(call.function, window.args);
   auto* slot = arena()->New<SlotExpr>(index, 0, window.type);
   slot->set_coercibility(window.type.collation != nullptr ? 2 : 5);
+  slot->set_function_result();
   window.references.push_back(slot);
   block->windows.push_back(std::move(window));
   return slot;

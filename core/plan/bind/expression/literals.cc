@@ -37,7 +37,7 @@ DataType LiteralInteger(size_t digits, bool is_unsigned) {
 DataType LiteralDecimal(const Decimal& value) {
   DataType type;
   type.id = TypeId::kDecimal;
-  type.scale = static_cast<uint8_t>(value.scale());
+  type.scale = static_cast<uint8_t>(std::min(value.scale(), Decimal::kMaxScale));
   type.precision = static_cast<uint8_t>(std::min(65, std::max(value.Precision(), 1)));
   type.length = type.precision + (type.scale > 0 ? 1u : 0u) + (value.is_negative() ? 1u : 0u);
   type.nullable = false;
@@ -133,9 +133,7 @@ Expression* Binder::NumberLiteral(const sql::Literal& literal, bool negative) {
       break;
     }
     case sql::LiteralType::kDecimal: {
-      Decimal value;
-      size_t consumed = 0;
-      Decimal::FromString(literal.text, &value, &consumed);
+      const Decimal value = Decimal::FromLiteral(literal.text);
       auto* stored = arena()->New<Decimal>(negative ? value.Negated() : value);
       made = arena()->New<LiteralExpr>(Value::DecimalRef(stored), LiteralDecimal(*stored));
       break;
@@ -292,8 +290,9 @@ Expression* Binder::TemporalLiteral(const sql::Literal& literal) {
       const types::ConversionContext conversion{.time_zone = zone, .arena = arena()};
       const DataType text{.id = TypeId::kVarchar, .collation = &types::kUtf8mb4Collation};
       types::ToDatetime(Value::String(literal.text), text, rules, conversion, &parsed.value);
+    } else if (parsed.nanoseconds > 0) {
+      types::RoundDatetime(&parsed.value, parsed.nanoseconds, 6, false);
     }
-    if (parsed.nanoseconds > 0) types::RoundDatetime(&parsed.value, parsed.nanoseconds, 6, false);
     value = date ? Value::Date(types::PackDate(parsed.value))
                  : Value::Datetime(types::PackDatetime(parsed.value));
   }

@@ -5,6 +5,7 @@
 #include "core/base/work_monitor.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/bind/expression/parameter_context.h"
+#include "core/plan/bind/expression/numeric_operands.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
@@ -70,6 +71,7 @@ Expression* Binder::CallDef(const FunctionDef* def, std::vector<Expression*> arg
   CheckArgumentCount(*def, args.size(), def->name);
   if (memory_.parameter_count > 0 && parameter_types_.empty())
     DeriveParameterTypes(def->name, args, &memory_);
+  AdaptNumericOperands(*this, def->name, type, &args);
   const bool wants_numbers =
       IsArithmetic(def->name) || (def->name == "cast" && type != nullptr && type->IsNumeric());
   for (Expression*& arg : args) {
