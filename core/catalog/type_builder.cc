@@ -324,6 +324,8 @@ types::DataType BuildType(const sql::TypeSyntax& syntax, const TypeContext& cont
 void ConvertTextType(const types::Collation* to, DataType* type) {
   const uint64_t chars = type->length / type->collation->charset->mbmaxlen;
   type->collation = to;
+  if (type->id == TypeId::kChar || type->id == TypeId::kVarchar)
+    type->id = StringTypeId(type->id, to->IsBinary());
   if (type->id >= TypeId::kTinyText && type->id <= TypeId::kLongText)
     SetTextSize(TextSizeFor(std::max<uint64_t>(chars * to->charset->mbmaxlen, type->length)), type);
 }

@@ -13,6 +13,7 @@
 
 #include "core/exec/plan_names.h"
 #include "core/exec/result_sink.h"
+#include "core/types/temporal/time_zone.h"
 
 namespace sixfold::catalog {
 struct TableDef;
@@ -67,6 +68,7 @@ std::vector<std::pair<std::string, std::string>> ParseRoleNames(std::string_view
 struct ShowStyle {
   uint64_t sql_mode = 0;
   bool always_quoted = true;  // If false, identifiers are quoted only where necessary.
+  const types::TimeZone* time_zone = nullptr;  // For TIMESTAMP defaults. Null means SYSTEM.
 };
 
 /// Returns the CREATE TABLE statement that SHOW CREATE TABLE displays.

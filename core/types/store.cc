@@ -52,6 +52,11 @@ struct StoreOperation {
   const ConversionContext& conversion() const { return context.conversion; }
   Arena* arena() const { return context.conversion.arena; }
   Diagnostics& diagnostics() const { return *context.conversion.diagnostics; }
+  /// Returns the context for reading the value as a number. RequireNumberInDocument() reports a
+  /// JSON value that is not one.
+  ConversionContext Numeric() const {
+    return value.kind() == ValueKind::kJson ? Quiet() : conversion();
+  }
   ConversionContext Quiet() const {
     ConversionContext quiet = context.conversion;
     quiet.diagnostics = nullptr;
@@ -111,10 +116,14 @@ Value IntegerOfType(uint64_t bits, const DataType& type) {
   return type.is_unsigned ? Value::Uint(bits) : Value::Int(static_cast<int64_t>(bits));
 }
 
+bool IsOutsideRange(Integer number, const IntegerRange& range) {
+  return number.IsNegative() ? number.bits < range.low
+                             : static_cast<uint64_t>(number.bits) > range.high;
+}
+
 Value StoreRange(const StoreOperation& s, Integer number) {
   const IntegerRange range = RangeOf(s.to);
-  if (number.IsNegative() ? number.bits < range.low
-                          : static_cast<uint64_t>(number.bits) > range.high) {
+  if (IsOutsideRange(number, range)) {
     s.ReportOutOfRange();
     return IntegerOfType(number.IsNegative() ? static_cast<uint64_t>(range.low) : range.high, s.to);
   }
@@ -127,6 +136,19 @@ bool FitsInteger(const Decimal& decimal) {
   uint64_t high;
   return (decimal.is_negative() ? decimal.ToInt64(&low) : decimal.ToUint64(&high)) !=
          DecimalStatus::kOverflow;
+}
+
+/// Returns true for a decimal that an unsigned column cannot store. The sign counts even if the
+/// value rounds to zero.
+bool IsNegativeDecimal(const Value& value) {
+  return value.kind() == ValueKind::kDecimal && value.decimal().is_negative();
+}
+
+/// Returns the value as an integer for a BIT, YEAR, ENUM or SET column. These discard the fraction
+/// of a floating-point number instead of rounding it.
+int64_t TruncatedInteger(double number) {
+  if (number >= 0x1p63) return INT64_MAX;
+  return number > -0x1p63 ? static_cast<int64_t>(number) : INT64_MIN;
 }
 
 // Parses a string as an integer, rounding a number such as "12.5e1". Parsing stops at the first
@@ -164,18 +186,20 @@ Integer IntegerOfText(const StoreOperation& s, std::string_view text) {
   if (consumed == 0) {
     s.ReportIncorrect("integer", s.ShownText());
   } else if (!OnlySpaces(text.substr(consumed))) {
-    s.ReportTruncated();
+    // A number that is out of range is reported only as that.
+    if (!s.to.IsInteger() || !IsOutsideRange(result, RangeOf(s.to))) s.ReportTruncated();
   }
   return result;
 }
 
 Integer ReadInteger(const StoreOperation& s) {
   if (IsPlainText(s)) return IntegerOfText(s, s.Text());
-  return ToInteger(s.value, s.from, s.conversion());
+  return ToInteger(s.value, s.from, s.Numeric());
 }
 
 Value StoreInteger(const StoreOperation& s) {
-  if (s.value.kind() == ValueKind::kDecimal && !FitsInteger(s.value.decimal())) {
+  if ((s.value.kind() == ValueKind::kDecimal && !FitsInteger(s.value.decimal())) ||
+      (s.to.is_unsigned && IsNegativeDecimal(s.value))) {
     s.ReportOutOfRange();
     const IntegerRange limits = RangeOf(s.to);
     return IntegerOfType(
@@ -217,7 +241,9 @@ Value StoreYear(const StoreOperation& s) {
   if (s.value.kind() == ValueKind::kTime) return Value::Int(LocalNow(s.conversion()).year);
   if (s.value.kind() == ValueKind::kDate || s.value.kind() == ValueKind::kDatetime)
     year = year > 99999999 ? year / 10000000000 : year / 10000;
-  if (year < 0 || (year > 99 && year < 1901) || year > 2155) {
+  if (s.value.kind() == ValueKind::kDouble)
+    year = s.value.double_value() < 0 ? -1 : TruncatedInteger(s.value.double_value());
+  if (year < 0 || (year > 99 && year < 1901) || year > 2155 || IsNegativeDecimal(s.value)) {
     s.ReportOutOfRange();
     return Value::Int(0);
   }
@@ -237,6 +263,12 @@ Value StoreBit(const StoreOperation& s) {
     while (!bytes.empty() && bytes.front() == '\0') bytes.remove_prefix(1);
     too_long = bytes.size() > 8;
     for (const char byte : bytes.substr(0, 8)) bits = bits << 8 | static_cast<unsigned char>(byte);
+  } else if (s.value.kind() == ValueKind::kDouble) {
+    bits = static_cast<uint64_t>(TruncatedInteger(s.value.double_value()));
+  } else if (s.value.kind() == ValueKind::kDecimal &&
+             (IsNegativeDecimal(s.value) || !FitsInteger(s.value.decimal()))) {
+    s.ReportOutOfRange();
+    return Value::Uint(IsNegativeDecimal(s.value) ? 0 : limit);
   } else {
     bits = static_cast<uint64_t>(ToInteger(s.value, s.from, s.conversion()).bits);
   }
@@ -259,8 +291,7 @@ double RealOfText(const StoreOperation& s, std::string_view text) {
 }
 
 Value StoreReal(const StoreOperation& s) {
-  double number =
-      IsPlainText(s) ? RealOfText(s, s.Text()) : ToDouble(s.value, s.from, s.conversion());
+  double number = IsPlainText(s) ? RealOfText(s, s.Text()) : ToDouble(s.value, s.from, s.Numeric());
   if (s.to.is_unsigned && number < 0) {  // The sign is checked before rounding.
     s.ReportOutOfRange();
     return Value::Double(0);
@@ -284,7 +315,7 @@ Value StoreReal(const StoreOperation& s) {
 // Decimals.
 
 Decimal ReadDecimal(const StoreOperation& s) {
-  if (!IsPlainText(s)) return ToDecimal(s.value, s.from, s.conversion());
+  if (!IsPlainText(s)) return ToDecimal(s.value, s.from, s.Numeric());
   const std::string_view text = s.Text();
   size_t start = 0;
   while (start < text.size() && text[start] == ' ') ++start;
@@ -309,7 +340,7 @@ Value StoreDecimal(const StoreOperation& s) {
   } else if (rounded.IntegerDigits() > s.to.precision - s.to.scale) {
     s.ReportOutOfRange();
     rounded = Decimal::Max(s.to.precision, s.to.scale, rounded.is_negative());
-  } else if (rounded != exact && s.value.kind() != ValueKind::kDouble) {
+  } else if (rounded != exact) {
     s.AddTruncationNote();
   }
   return Value::DecimalRef(s.arena()->New<Decimal>(rounded));
@@ -341,17 +372,21 @@ bool ReadDatetime(const StoreOperation& s, std::string_view kind, DateTime* out)
   const bool ok = ToDatetime(s.value, s.from, rules, conversion, out);
   if (ok && !conditions.HasValueCondition(Severity::kNote)) {
     s.diagnostics().Append(conditions, 0);
-    const int fsp = s.to.id == TypeId::kDate ? 6 : s.to.scale;
+    const int fsp = s.to.id == TypeId::kDate ? 0 : s.to.scale;
     if (RoundDatetime(out, 0, fsp, truncates)) return true;
     ReportTemporal(s, kind, false);
     *out = DateTime();
     return false;
   }
   bool truncated = true;
-  if (IsPlainText(s)) {
+  if (s.value.is_string() && !s.from.IsHexLiteral()) {
     ParsedTemporal parsed;
     ParseDatetime(s.Text(), rules, &parsed);
     truncated = parsed.warnings.truncated;
+  } else if (s.from.IsNumeric()) {
+    constexpr double kLargestDatetimeNumber = 99999999999999;
+    const double number = ToDouble(s.value, s.from, s.Quiet());
+    truncated = number >= 0 && number <= kLargestDatetimeNumber;
   }
   ReportTemporal(s, kind, truncated);
   return ok;
@@ -425,6 +460,20 @@ bool HasDate(const StoreOperation& s) {
   return s.from.IsNumeric() && ToInteger(s.value, s.from, s.Quiet()).bits >= kFirstDatetimeNumber;
 }
 
+/// Reports a value that is not a valid time, and returns the time to store instead.
+int64_t ReplaceInvalidTime(const StoreOperation& s) {
+  if (s.value.is_string()) {
+    if (s.value.bytes().empty()) return 0;
+    ParsedTemporal parsed;
+    ParseTime(s.Text(), &parsed);
+    ReportTemporal(s, "time", !parsed.warnings.out_of_range);
+    return 0;
+  }
+  ReportTemporal(s, "time", false);
+  const double number = s.from.IsNumeric() ? ToDouble(s.value, s.from, s.Quiet()) : 0;
+  return std::abs(number) < 0x1p63 ? 0 : number < 0 ? -kMaxTimeMicros : kMaxTimeMicros;
+}
+
 Value StoreTime(const StoreOperation& s) {
   Diagnostics conditions;
   conditions.set_row(s.diagnostics().row());
@@ -432,13 +481,13 @@ Value StoreTime(const StoreOperation& s) {
   conversion.diagnostics = &conditions;
   int64_t micros;
   const bool ok = ToTime(s.value, s.from, conversion, &micros);
-  if (ok && !conditions.HasValueCondition(Severity::kNote)) {
-    s.diagnostics().Append(conditions, 0);
+  if (!ok) return Value::Time(ReplaceInvalidTime(s));
+  if (conditions.HasValueCondition(Severity::kNote)) {
+    ReportTemporal(s, "time", std::abs(micros) != kMaxTimeMicros);
   } else {
-    const bool clamped = std::abs(micros) == kMaxTimeMicros;
-    ReportTemporal(s, "time", ok && !clamped);
+    s.diagnostics().Append(conditions, 0);
   }
-  if (ok && HasDate(s)) s.AddPartialValueNote("time");
+  if (HasDate(s)) s.AddPartialValueNote("time");
   const bool truncates = s.conversion().sql_mode & kSqlModeTimeTruncateFractional;
   return Value::Time(RoundTimeMicros(micros, 0, s.to.scale, truncates));
 }
@@ -453,16 +502,33 @@ std::string_view ShortenRealToFit(const StoreOperation& s, std::string_view text
   for (int digits = 17; digits >= 1; --digits) {
     shorter.clear();
     AppendDoubleWithDigits(s.value.double_value(), digits, s.to.length, &shorter);
-    if (shorter.size() <= s.to.length) return s.arena()->Copy(shorter);
+    if (shorter.size() > s.to.length) continue;
+    // Rounding to a single digit and an exponent counts as truncation.
+    const double number = s.value.double_value();
+    if (shorter.size() == s.to.length && shorter.find('.') == shorter.npos &&
+        shorter.find('e') != shorter.npos && std::strtod(shorter.c_str(), nullptr) != number)
+      s.ReportTooLong();
+    return s.arena()->Copy(shorter);
   }
-  return text;
+  if (std::abs(s.value.double_value()) < 0.5) return "0";
+  return text.find('e') == text.npos ? text : s.arena()->Copy(shorter);
+}
+
+/// Returns a numeric type that prints the value with all its digits and without padding.
+DataType UnformattedType(const StoreOperation& s) {
+  if (s.from.id == TypeId::kDecimal) return {.id = TypeId::kDecimal, .scale = s.from.scale};
+  if (s.value.kind() == ValueKind::kDouble) return {.id = TypeId::kDouble, .scale = kNotFixedScale};
+  return {.id = TypeId::kBigInt};
 }
 
 // Returns the value as text in the column's character set, and reports invalid characters. A
 // character that cannot be converted becomes '?'. A malformed string that needs no conversion is
 // truncated at the first invalid byte.
 std::string_view TextForColumn(const StoreOperation& s, const Charset& target) {
-  std::string_view text = ToText(s.value, s.from, s.Quiet());
+  // A number loses the display format of its type, except in a TEXT or BLOB column.
+  const bool plain_number = s.from.IsNumeric() && !IsLargeObject(s.to.id);
+  std::string_view text = plain_number ? ToText(s.value, UnformattedType(s), s.Quiet())
+                                       : ToText(s.value, s.from, s.Quiet());
   if (s.value.kind() == ValueKind::kDouble) text = ShortenRealToFit(s, text);
   if (target.kind == CharsetKind::kBinary) return text;
   const Charset* source = &kUtf8mb4Charset;
@@ -478,6 +544,9 @@ std::string_view TextForColumn(const StoreOperation& s, const Charset& target) {
   if (source == &target || source->kind == CharsetKind::kBinary) {
     const size_t well_formed = WellFormedBytes(target, text);
     if (well_formed == text.size()) return text;
+    // An invalid byte beyond the column's length is cut off with the rest of the string.
+    if (!IsLargeObject(s.to.id) && CharLength(target, text.substr(0, well_formed)) >= s.to.length)
+      return text;
     s.ReportIncorrect("string", HexEscaped(text.substr(well_formed)));
     return text.substr(0, well_formed);
   }
@@ -540,10 +609,27 @@ std::string_view MemberText(const StoreOperation& s) {
                                    : ToTextIn(s.value, s.from, *s.to.collation->charset, s.Quiet());
 }
 
+/// Returns the value as the number of an ENUM member or the bits of a SET.
+Integer MemberNumber(const StoreOperation& s) {
+  if (s.value.kind() != ValueKind::kDouble && s.value.kind() != ValueKind::kDecimal)
+    return ToInteger(s.value, s.from, s.conversion());
+  return {TruncatedInteger(ToDouble(s.value, s.from, s.conversion())), false};
+}
+
+/// Returns the text in which a string that names no member may spell a number.
+std::string_view MemberNumberText(const StoreOperation& s) {
+  const std::string_view text = s.Text();
+  return text.substr(std::min(text.find_first_not_of(' '), text.size()));
+}
+
 Value StoreEnum(const StoreOperation& s) {
   const size_t count = s.to.members->size();
-  if (!s.value.is_string()) {
-    const Integer number = ToInteger(s.value, s.from, s.conversion());
+  // The error value of another ENUM column stays the error value, even if '' is a member.
+  if (s.from.id == TypeId::kEnum && s.value.is_string() && s.value.bytes().empty() &&
+      s.value.enum_index() == 0)
+    return EnumValue(s.to, 0);
+  if (!s.value.is_string() && !s.from.IsTemporal()) {
+    const Integer number = MemberNumber(s);
     const auto index = static_cast<uint64_t>(number.bits);
     if (!number.IsNegative() && index >= 1 && index <= count)
       return EnumValue(s.to, static_cast<uint16_t>(index));
@@ -552,15 +638,14 @@ Value StoreEnum(const StoreOperation& s) {
   }
   if (const uint16_t index = FindMemberIndex(s.to, MemberText(s)); index > 0)
     return EnumValue(s.to, index);
-  const std::string_view text = s.Text();
+  const std::string_view text = MemberNumberText(s);
   unsigned index = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), index);
   const bool is_number =
       error == std::errc() && end == text.data() + text.size() && text.size() < 6;
   if (is_number && index <= count)  // The string '0' selects the empty value without an error.
     return EnumValue(s.to, static_cast<uint16_t>(index));
-  // The error value '' of another ENUM column is copied without a warning.
-  if (!(text.empty() && s.from.id == TypeId::kEnum)) s.ReportTruncated();
+  s.ReportTruncated();
   return EnumValue(s.to, 0);
 }
 
@@ -569,9 +654,9 @@ Value StoreSet(const StoreOperation& s) {
   const uint64_t all = count >= 64 ? UINT64_MAX : (uint64_t{1} << count) - 1;
   uint64_t bits;
   bool unknown = false;
-  if (s.value.is_string()) {
+  if (s.value.is_string() || s.from.IsTemporal()) {
     bits = SetBits(s.to, MemberText(s), &unknown);
-    const std::string_view text = s.Text();
+    const std::string_view text = MemberNumberText(s);
     uint64_t number = 0;
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
     if (unknown && bits == 0 && error == std::errc() && end == text.data() + text.size() &&
@@ -580,7 +665,7 @@ Value StoreSet(const StoreOperation& s) {
       unknown = false;
     }
   } else {
-    bits = static_cast<uint64_t>(ToInteger(s.value, s.from, s.conversion()).bits);
+    bits = static_cast<uint64_t>(MemberNumber(s).bits);
     unknown = (bits & ~all) != 0;
     bits &= all;
   }
@@ -645,6 +730,9 @@ Value StoreValue(const Value& value, const DataType& from, const DataType& to,
   const StoreOperation s{value, from, to, column, context};
   if ((to.IsNumeric() || to.id == TypeId::kYear) && IsLongHexLiteral(s))
     return StoreLongHexLiteral(s);
+  // A BIT value is a number, except that TEXT and BLOB columns store its bytes.
+  if (from.id == TypeId::kBit && !value.is_string() && !IsLargeObject(to.id))
+    return StoreValue(value, {.id = TypeId::kBigInt, .is_unsigned = true}, to, column, context);
   if (value.kind() == ValueKind::kJson) {
     if (to.IsNumeric()) RequireNumberInDocument(s);
     if (to.id == TypeId::kEnum || to.id == TypeId::kSet || to.id == TypeId::kBit) {

@@ -102,6 +102,8 @@ void CheckProgramName(std::string_view name);
 /// Naming another account requires SUPER or SET_USER_ID, and also SYSTEM_USER if that account has
 /// it.
 std::string ResolveDefiner(SessionContext& session, bool written, const sql::AccountName& account);
+/// Throws ER_WRONG_STRING_LENGTH (1470) if the user name or the host name is too long.
+void CheckAccountNameLength(const sql::AccountName& name);
 /// Throws ER_SPECIFIC_ACCESS_DENIED_ERROR if `definer` (user@host) has SYSTEM_USER and the session
 /// does not. Such a session may not alter or drop that account's routines and events.
 void RequireSystemUserForDefiner(SessionContext& session, std::string_view definer);
@@ -164,6 +166,7 @@ struct CopyOptions {
   std::span<const uint32_t> from_stores, to_stores;
   /// True to match columns by name rather than by ColumnDef::storage_id, for two unrelated tables.
   bool by_name = false;
+  bool validates_dates = false;  // See RowConverter::ValidateDates().
 };
 /// Copies rows from `from` to `to` in the statement's transaction, converting them with
 /// RowConverter. Checks foreign keys if foreign_key_checks is on. Returns the number of rows

@@ -104,8 +104,13 @@ class InsertPlan final : public Plan {
       for (uint32_t r = 0; r < batch->rows(); r++) {
         run.BeginRow();
         for (size_t i = 0; i < columns_.size(); i++) {
-          run.row_builder().AssignValue(columns_[i], batch->at(static_cast<uint32_t>(i), r),
-                                        query_->columns[i].type, true);
+          const OutputColumn& source = query_->columns[i];
+          const types::Value& value = batch->at(static_cast<uint32_t>(i), r);
+          if (source.info.source == plan::ColumnSource::kStored) {
+            run.row_builder().AssignColumnValue(columns_[i], value, source.type, true);
+          } else {
+            run.row_builder().AssignValue(columns_[i], value, source.type, true);
+          }
         }
         for (uint32_t i = 0; i < target_.program->extra_values; i++) {
           run.row_builder().column(target_.program->extra_begin() + i) = RetainValue(

@@ -4,6 +4,7 @@
 #include "core/base/clock.h"
 #include "core/exec/ddl/account/account_editor.h"
 #include "core/exec/ddl/account/definer_uses.h"
+#include "core/exec/ddl/ddl_internal.h"
 #include "core/plan/session_context.h"
 #include "core/txn/catalog/catalog_view.h"
 #include "core/txn/catalog/catalog_writer.h"
@@ -20,17 +21,6 @@ using catalog::PasswordPolicy;
 constexpr int64_t kMaxLifetimeDays = 65'535;
 constexpr size_t kMaxUserCharacters = 32;
 constexpr size_t kMaxHostBytes = 255;
-
-void CheckAccountNameLength(const sql::AccountName& name) {
-  const auto characters =
-      std::count_if(name.user.begin(), name.user.end(), [](char c) { return (c & 0xC0) != 0x80; });
-  if (static_cast<size_t>(characters) > kMaxUserCharacters) {
-    throw MakeError(ErrorCode::kWrongStringLength, name.user, "user name", kMaxUserCharacters);
-  }
-  if (name.host.size() > kMaxHostBytes) {
-    throw MakeError(ErrorCode::kWrongStringLength, name.host, "host name", kMaxHostBytes);
-  }
-}
 
 void ApplyExpiry(const sql::UserOptions& options, Account* account) {
   switch (options.expiry) {
@@ -98,6 +88,17 @@ void ApplyLimits(const sql::UserOptions& options, catalog::ResourceLimits* limit
 }
 
 }  // namespace
+
+void CheckAccountNameLength(const sql::AccountName& name) {
+  const auto characters =
+      std::count_if(name.user.begin(), name.user.end(), [](char c) { return (c & 0xC0) != 0x80; });
+  if (static_cast<size_t>(characters) > kMaxUserCharacters) {
+    throw MakeError(ErrorCode::kWrongStringLength, name.user, "user name", kMaxUserCharacters);
+  }
+  if (name.host.size() > kMaxHostBytes) {
+    throw MakeError(ErrorCode::kWrongStringLength, name.host, "host name", kMaxHostBytes);
+  }
+}
 
 void FailedAccounts::Add(std::string_view user, std::string_view host) {
   names_.push_back(fmt::format("'{}'@'{}'", user, host));

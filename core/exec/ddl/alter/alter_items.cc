@@ -9,6 +9,8 @@
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
+#include "core/types/metadata.h"
+#include "core/types/sql_mode.h"
 #include "core/types/text/charset.h"
 #include "core/types/text/collation.h"
 
@@ -34,12 +36,22 @@ class AlterItemApplier {
   int Position(const sql::AlterItem& item) const;
   bool IsAdded(std::string_view column) const;
   void RenameKeys(AlterItems items);
-  void ConvertCharset(const sql::AlterItem& item);
+  /// Makes the collation that CONVERT TO CHARACTER SET names the table's default.
+  void SetConvertedCollation(const sql::AlterItem& item);
+  /// Converts the column to that collation, if it holds text.
+  void ConvertCharset(ColumnDef* column);
+  /// Turns a VARCHAR that is too long for its character set into a MEDIUMTEXT. Throws
+  /// ER_TOO_BIG_FIELDLENGTH (1074) in strict mode.
+  void FitVarchar(ColumnDef* column);
+  /// Applies the items other than drops, options and changes to existing columns.
+  void ApplyAdditions(AlterItems items);
   /// Replaces earlier versions of the table's and the columns' collations with the current ones.
   void UpgradeCollations();
   /// Records that the column is changed. Throws ER_BAD_FIELD_ERROR (1054) if the statement has
   /// already changed it.
   void RecordColumnChange(std::string_view column);
+  /// Records a change of the column's name or definition.
+  void RecordRedefinition(std::string_view column);
   /// Applies the item if it changes an existing column. Returns false for any other item.
   bool ChangeColumn(const sql::AlterItem& item);
 
@@ -49,6 +61,7 @@ class AlterItemApplier {
   Alteration change_;
   std::vector<std::string_view> added_;  // The names of the columns that the statement adds.
   std::vector<std::string_view> changed_;
+  const types::Collation* converted_collation_ = nullptr;  // Set by CONVERT TO CHARACTER SET.
 };
 
 int AlterItemApplier::Position(const sql::AlterItem& item) const {
@@ -81,22 +94,42 @@ void AlterItemApplier::RenameKeys(AlterItems items) {
   }
 }
 
-void AlterItemApplier::ConvertCharset(const sql::AlterItem& item) {
+void AlterItemApplier::SetConvertedCollation(const sql::AlterItem& item) {
   const catalog::SchemaPtr schema = RequireSchema(session_, table_->schema);
   const types::Collation* collation =
       catalog::ResolveCollation(item.charset, item.collation, schema->collation);
   const bool names_collation = !item.collation.empty() || item.charset.empty();
   builder_.SetCollation(collation->charset->name, names_collation ? collation->name : "");
-  for (ColumnDef& column : builder_.table().columns) {
-    const TypeId id = column.type.id;
-    const bool text = (id >= TypeId::kChar && id <= TypeId::kLongText) || id == TypeId::kEnum ||
-                      id == TypeId::kSet;
-    if (!text) continue;
-    std::vector<std::string> members;
-    if (column.type.members) members = types::MemberNames(column.type);
-    catalog::ConvertTextType(collation, &column.type);
-    if (column.type.members) types::AssignMembers(members, &column.type);
-  }
+  converted_collation_ = collation;
+}
+
+void AlterItemApplier::ConvertCharset(ColumnDef* column) {
+  types::DataType& type = column->type;
+  const bool text = (type.id >= TypeId::kChar && type.id <= TypeId::kLongText) ||
+                    type.id == TypeId::kEnum || type.id == TypeId::kSet;
+  if (!text) return;
+  std::vector<std::string> members;
+  if (type.members) members = types::MemberNames(type);
+  // A new TEXT column has no values yet, so it is not widened.
+  if (column->storage_id == 0) type.collation = converted_collation_;
+  catalog::ConvertTextType(converted_collation_, &type);
+  if (type.members) types::AssignMembers(members, &type);
+  std::string converted;
+  if (column->default_literal && !type.collation->IsBinary() &&
+      types::ConvertCharset(*column->default_literal, types::kUtf8mb4Charset,
+                            *type.collation->charset, &converted) > 0)
+    throw MakeError(ErrorCode::kInvalidDefault, column->name);
+  if (type.id == TypeId::kVarchar) FitVarchar(column);
+}
+
+void AlterItemApplier::FitVarchar(ColumnDef* column) {
+  const uint32_t limit = UINT16_MAX / column->type.collation->charset->mbmaxlen;
+  if (column->type.length <= limit) return;
+  if ((session_.sql_mode() & types::kSqlModeStrict) != 0 || column->default_literal)
+    throw MakeError(ErrorCode::kTooBigFieldlength, column->name, limit);
+  session_.diagnostics().Note(ErrorCode::kAutoConvert, column->name, "VARCHAR", "TEXT");
+  column->type.id = TypeId::kMediumText;
+  column->type.length = static_cast<uint32_t>(types::LargeObjectBytes(TypeId::kMediumText));
 }
 
 void AlterItemApplier::UpgradeCollations() {
@@ -135,19 +168,31 @@ Alteration AlterItemApplier::ApplyAll(AlterItems items) {
   RenameKeys(items);
   std::vector<const sql::AlterItem*> rest;
   for (const sql::AlterItem* item : items) {
-    if (!is_applied_first(*item) && !drops_foreign_key(*item) && !ChangeColumn(*item))
-      rest.push_back(item);
+    if (is_applied_first(*item) || drops_foreign_key(*item)) continue;
+    if (!ChangeColumn(*item) || item->first || !item->after.empty()) rest.push_back(item);
   }
   builder_.FinishRenames();
-  for (const sql::AlterItem* item : items) {
-    if (item->action != AlterAction::kChangeColumn && item->action != AlterAction::kModifyColumn)
-      continue;
-    builder_.MoveColumn(item->column->name, item->first, item->after);
-  }
-  for (const sql::AlterItem* item : rest) Apply(*item);
+  ApplyAdditions(rest);
   if (builder_.table().columns.empty()) throw MakeError(ErrorCode::kCantRemoveAllFields);
   change_.next = builder_.Finish();
   return std::move(change_);
+}
+
+void AlterItemApplier::ApplyAdditions(AlterItems items) {
+  for (const sql::AlterItem* item : items) {
+    if (item->action == AlterAction::kConvertCharset) SetConvertedCollation(*item);
+  }
+  for (const sql::AlterItem* item : items) Apply(*item);
+  if (converted_collation_ == nullptr) return;
+  for (ColumnDef& column : builder_.table().columns) {
+    if (!column.hidden) ConvertCharset(&column);
+  }
+}
+
+void AlterItemApplier::RecordRedefinition(std::string_view column) {
+  RecordColumnChange(column);
+  if (const ColumnDef* old = table_->FindColumn(column))
+    change_.redefined_columns.push_back(old->storage_id);
 }
 
 void AlterItemApplier::RecordColumnChange(std::string_view column) {
@@ -160,26 +205,23 @@ void AlterItemApplier::RecordColumnChange(std::string_view column) {
 bool AlterItemApplier::ChangeColumn(const sql::AlterItem& item) {
   switch (item.action) {
     case AlterAction::kChangeColumn:
-      RecordColumnChange(item.old_name);
+      RecordRedefinition(item.old_name);
       builder_.ChangeColumn(item.old_name, *item.column);
       return true;
     case AlterAction::kModifyColumn:
-      RecordColumnChange(item.column->name);
+      RecordRedefinition(item.column->name);
       builder_.ChangeColumn(item.column->name, *item.column);
       return true;
     case AlterAction::kAlterColumnDefault:
       RecordColumnChange(item.old_name);
-      if (item.default_value != nullptr && builder_.OriginalColumn(item.old_name).generated)
-        throw MakeError(ErrorCode::kWrongUsage, "DEFAULT", "generated column");
-      SetColumnDefault(session_, item.default_value, item.default_is_expression,
-                       &builder_.OriginalColumn(item.old_name));
+      builder_.ChangeDefault(item.old_name, item.default_value, item.default_is_expression);
       return true;
     case AlterAction::kAlterColumnVisibility:
       RecordColumnChange(item.old_name);
       builder_.OriginalColumn(item.old_name).invisible = !item.flag;
       return true;
     case AlterAction::kRenameColumn:
-      RecordColumnChange(item.old_name);
+      RecordRedefinition(item.old_name);
       if (types::CharLength(types::kUtf8mb4Charset, item.new_name) > kMaxNameChars)
         throw MakeError(ErrorCode::kWrongColumnName, item.new_name);
       builder_.RenameColumn(item.old_name, item.new_name);
@@ -198,6 +240,9 @@ void AlterItemApplier::Apply(const sql::AlterItem& item) {
       for (const auto* key : item.keys) builder_.AddKey(*key);
       for (const auto* check : item.checks) builder_.AddCheck(*check);
       return;
+    case AlterAction::kChangeColumn:
+    case AlterAction::kModifyColumn:  // ChangeColumn() has applied everything but the position.
+      return builder_.MoveColumn(item.column->name, item.first, item.after);
     case AlterAction::kDropColumn:
       return builder_.DropColumn(item.old_name, IsAdded(item.old_name));
     case AlterAction::kAddKey:
@@ -226,7 +271,8 @@ void AlterItemApplier::Apply(const sql::AlterItem& item) {
       }
       throw MakeError(ErrorCode::kKeyDoesNotExist, item.old_name, table_->name);
     case AlterAction::kRenameKey:
-      return;  // Already handled by RenameKeys().
+    case AlterAction::kConvertCharset:
+      return;  // RenameKeys() and ApplyAdditions() handle these.
     case AlterAction::kRenameTable:
       change_.new_name = ResolveDdlName(session_, item.table);
       return;
@@ -234,8 +280,6 @@ void AlterItemApplier::Apply(const sql::AlterItem& item) {
       if (item.option.kind == sql::TableOptionKind::kAutoIncrement)
         change_.sets_auto_increment = true;
       return builder_.ApplyOption(item.option);
-    case AlterAction::kConvertCharset:
-      return ConvertCharset(item);
     case AlterAction::kForce:
       change_.force = true;
       return UpgradeCollations();

@@ -20,6 +20,8 @@ struct Alteration {
   bool force = false;
   bool sets_auto_increment =
       false;  // True for AUTO_INCREMENT = n, which may also lower the counter.
+  /// The storage ids of the columns that CHANGE, MODIFY or RENAME COLUMN names.
+  std::vector<uint32_t> redefined_columns;
   PartitionChange partitions;
   sql::DdlAlgorithm algorithm = sql::DdlAlgorithm::kNotWritten;
   sql::DdlLock lock = sql::DdlLock::kNotWritten;
@@ -33,7 +35,8 @@ using AlterItems = std::span<const sql::AlterItem* const>;
 /// Items are applied in MySQL's order, regardless of their order in the statement:
 /// 1. Drops and table options.
 /// 2. Changes to existing columns, which are identified by their names before the statement.
-/// 3. New columns, new keys and all other items.
+/// 3. New columns, the positions of changed columns, new keys and all other items.
+/// 4. CONVERT TO CHARACTER SET.
 Alteration ApplyAlterItems(SessionContext& session, const catalog::TablePtr& table,
                            AlterItems items);
 

@@ -22,11 +22,11 @@ using sql::DdlLock;
 constexpr std::string_view kCopyLocks = "COPY algorithm requires a lock";
 
 /// Returns true if existing rows yield the correct value for `column` without being rewritten.
-bool IsReadAsStored(const TableDef& from, const ColumnDef& column) {
+bool IsReadAsStored(const TableDef& from, const TableDef& to, const ColumnDef& column) {
   const ColumnDef* old = FindColumnByStorageId(from, column.storage_id);
   if (old == nullptr)
     return !HasComputedDefault(column) && !column.auto_increment && !column.generated;
-  return PreservesValues(*old, column) && old->generated == column.generated &&
+  return PreservesValues(*old, column) && SameGeneratedValues(from, *old, to, column) &&
          (column.type.nullable || !old->type.nullable);
 }
 
@@ -89,7 +89,7 @@ class AlterPlanner {
     if (session_.UnsignedVariable("foreign_key_checks") != 0 && !NewForeignKeys(from_, to_).empty())
       return true;
     return !std::ranges::all_of(to_.columns, [this](const ColumnDef& column) {
-      return IsNewVirtual(column) || IsReadAsStored(from_, column);
+      return IsNewVirtual(column) || IsReadAsStored(from_, to_, column);
     });
   }
 

@@ -63,6 +63,8 @@ class AlterExecutor {
   std::string HiddenName() const {
     return fmt::format("#sql-{}", session_.connection_id().value());
   }
+  bool KeepsHistogram(const ColumnDef& old) const;
+  void DropObsoleteHistograms();
   void CopyHistograms(const TableDef& created);
   void Redefine(TableDef next);
 
@@ -96,22 +98,44 @@ uint64_t AlterExecutor::Fill(const TablePtr& created) {
   txn::CatalogWriter& writer = session_.transaction().catalog_writer();
   if (plan_.strategy == AlterStrategy::kRebuild) {
     RowConverter converter(session_, table_, created, /*by_name=*/false);
+    if (plan_.reports_row_count) converter.ValidateDates();
     return writer.Rebuild(table_, created, converter, plan_.build_options);
   }
   if (created->merge.active) return 0;  // A MERGE table stores no rows of its own.
   uint64_t copied = 0;
-  RunWithUndo([&] { copied = Copy(created, {}); }, [&] { writer.DropTable(*created); });
+  RunWithUndo([&] { copied = Copy(created, {.validates_dates = plan_.reports_row_count}); },
+              [&] { writer.DropTable(*created); });
   return copied;
 }
 
-/// Copies to the new table the histograms of the columns whose values do not change.
+/// Returns true if a histogram of the existing column remains valid. As in MySQL, it is dropped if
+/// the column is redefined or gets a unique index of its own.
+bool AlterExecutor::KeepsHistogram(const ColumnDef& old) const {
+  const TableDef& next = change_.next;
+  const ColumnDef* column = FindColumnByStorageId(next, old.storage_id);
+  const auto makes_unique = [&](const catalog::IndexDef& index) {
+    return index.unique() && index.parts.size() == 1 &&
+           &next.columns[index.parts[0].column] == column;
+  };
+  return column != nullptr && SameStoredValues(old.type, column->type) &&
+         std::ranges::count(change_.redefined_columns, old.storage_id) == 0 &&
+         std::ranges::none_of(next.indexes, makes_unique);
+}
+
+void AlterExecutor::DropObsoleteHistograms() {
+  txn::Transaction& transaction = session_.transaction();
+  for (const ColumnDef& old : table_->columns) {
+    if (!KeepsHistogram(old) && transaction.catalog().Histogram(*table_, old))
+      transaction.catalog_writer().PutHistogram(*table_, old, "");
+  }
+}
+
+/// Copies the histograms that remain valid to the new table.
 void AlterExecutor::CopyHistograms(const TableDef& created) {
   txn::Transaction& transaction = session_.transaction();
   for (const ColumnDef& column : created.columns) {
     const ColumnDef* old = FindColumnByStorageId(*table_, column.storage_id);
-    if (old == nullptr || !SameStoredValues(old->type, column.type) ||
-        old->generated != column.generated)
-      continue;
+    if (old == nullptr || !KeepsHistogram(*old)) continue;
     if (const auto histogram = transaction.catalog().Histogram(*table_, *old))
       transaction.catalog_writer().PutHistogram(created, column,
                                                 catalog::EncodeHistogram(*histogram));
@@ -160,6 +184,7 @@ void AlterExecutor::Redefine(TableDef next) {
   txn::CatalogWriter& writer = session_.transaction().catalog_writer();
   const std::vector<uint32_t> to_build = IndexesToBuild(next);
   SetInstantDefaults(&next);
+  if (!table_->temporary) DropObsoleteHistograms();
   const TablePtr replaced = writer.ReplaceTable(*table_, std::move(next));
   if (!to_build.empty()) {
     RunWithUndo([&] { writer.BuildIndexes(replaced, to_build, plan_.build_options); },

@@ -75,7 +75,8 @@ CopyReason FindColumnCopyReason(const Alteration& change, const ColumnDef& colum
     const bool computed = column.generated_stored || HasComputedDefault(column);
     return computed ? CopyReason::kComputedValues : CopyReason::kNone;
   }
-  if (old->generated != column.generated) return CopyReason::kComputedValues;
+  if (!SameGeneratedValues(*change.table, *old, change.next, column))
+    return CopyReason::kComputedValues;
   if (!IsInPlaceTypeChange(change.next, *old, column))
     return column.generated ? CopyReason::kComputedValues : CopyReason::kColumnType;
   if (!old->type.nullable || column.type.nullable) return CopyReason::kNone;

@@ -6,6 +6,7 @@
 #include "core/plan/session_context.h"
 #include "core/txn/encoding/duplicate_text.h"
 #include "core/txn/transaction.h"
+#include "core/types/column_conversion.h"
 #include "core/types/compare_values.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
@@ -46,6 +47,12 @@ RowConverter::RowConverter(SessionContext& session, catalog::TablePtr from, cata
   store_.conversion.time_zone = zone != nullptr ? zone : &types::TimeZone::System();
   store_.conversion.statement_time_us = session.statement_time_us();
   store_.conversion.diagnostics = &session.diagnostics();
+}
+
+void RowConverter::ValidateDates() {
+  for (size_t c = 0; c < sources_.size(); ++c) {
+    if (to_->columns[c].type.IsTemporal()) sources_[c].same_type = false;
+  }
 }
 
 RowConverter::Source RowConverter::SourceOf(const ColumnDef& column, bool by_name) {
@@ -99,8 +106,8 @@ Value RowConverter::ValueOf(size_t ordinal, std::span<const Value> old_row) {
   if (column.generated || computed_[ordinal]) return value;
   if (value.is_null()) return ReplaceNull(column);
   if (source.old_ordinal >= 0 && !source.same_type) {
-    value = types::StoreValue(value, from_->columns[source.old_ordinal].type, column.type,
-                              column.name, store_);
+    value = types::ConvertAlteredValue(value, from_->columns[source.old_ordinal].type, column.type,
+                                       column.name, store_);
   }
   if (column.auto_increment && !value.is_null())
     session_.transaction().AdvanceAutoIncrement(*to_, types::ToCount(value));

@@ -10,13 +10,17 @@
 
 namespace sixfold::exec {
 
-/// Converts the values of matching columns as INSERT does. Columns that exist only in the target
-/// table get their default, an AUTO_INCREMENT value or their generated value.
+/// Converts the values of matching columns with types::ConvertAlteredValue(). Columns that exist
+/// only in the target table get their default, an AUTO_INCREMENT value or their generated value.
 class RowConverter final : public txn::RowConversion {
  public:
   /// Matches columns by ColumnDef::storage_id, or by name if `by_name` is set because the tables
   /// are unrelated.
   RowConverter(SessionContext& session, catalog::TablePtr from, catalog::TablePtr to, bool by_name);
+
+  /// Checks the dates in unchanged columns against the SQL mode too, as MySQL does when it copies a
+  /// table.
+  void ValidateDates();
 
   /// Returns the converted row, which is valid until the next call. Throws ER_INVALID_USE_OF_NULL
   /// (1138) for a NULL in a NOT NULL column in strict mode, ER_CHECK_CONSTRAINT_VIOLATED (3819) if

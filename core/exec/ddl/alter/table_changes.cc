@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/exec/ddl/table/definition_scope.h"
+
 namespace sixfold::exec {
 
 using catalog::ColumnDef;
@@ -56,6 +58,19 @@ bool SameStoredValues(const DataType& from, const DataType& to) {
 
 bool PreservesValues(const ColumnDef& old, const ColumnDef& column) {
   return SameStoredValues(old.type, column.type) && (old.auto_increment || !column.auto_increment);
+}
+
+bool ReadsSameColumns(const TableDef& from, const TableDef& to, std::string_view expression) {
+  return std::ranges::all_of(ColumnsIn(expression), [&](const std::string& name) {
+    const ColumnDef *old = from.FindColumn(name), *column = to.FindColumn(name);
+    return old != nullptr && column != nullptr && old->storage_id == column->storage_id;
+  });
+}
+
+bool SameGeneratedValues(const TableDef& from, const ColumnDef& old, const TableDef& to,
+                         const ColumnDef& column) {
+  return old.generated == column.generated &&
+         (!column.generated || ReadsSameColumns(from, to, *column.generated));
 }
 
 bool IsNewVirtual(const ColumnDef& column) {

@@ -16,6 +16,14 @@ bool SameStoredValues(const types::DataType& from, const types::DataType& to);
 /// Returns true if changing `old` to `column` leaves all stored values unchanged. Adding
 /// AUTO_INCREMENT counts as a change, because it replaces zeros.
 bool PreservesValues(const catalog::ColumnDef& old, const catalog::ColumnDef& column);
+/// Returns true if each name in `expression` refers to the same column in both definitions. That is
+/// not so if a column is dropped or renamed and another one takes its name.
+bool ReadsSameColumns(const catalog::TableDef& from, const catalog::TableDef& to,
+                      std::string_view expression);
+/// Returns true if the column is generated in neither definition, or in both by the same expression
+/// on the same columns.
+bool SameGeneratedValues(const catalog::TableDef& from, const catalog::ColumnDef& old,
+                         const catalog::TableDef& to, const catalog::ColumnDef& column);
 /// Returns true if `column` is a newly added VIRTUAL column. This includes the hidden column of a
 /// functional index.
 bool IsNewVirtual(const catalog::ColumnDef& column);

@@ -92,6 +92,7 @@ void CheckProgramName(std::string_view name) { CheckNameLength(name); }
 
 std::string ResolveDefiner(SessionContext& session, bool written, const sql::AccountName& account) {
   if (!written || account.is_current) return session.account();
+  CheckAccountNameLength(account);
   std::string definer = fmt::format("{}@{}", account.user, account.host);
   if (definer == session.account()) return definer;
   session.RequirePrivilege("SET_USER_ID", "", "", "");

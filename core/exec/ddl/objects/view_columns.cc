@@ -89,6 +89,7 @@ void MakeNamesUnique(std::vector<ViewColumn>* columns) {
 std::vector<std::string> WrittenNames(const sql::CreateViewStatement& tree) {
   std::vector<std::string> names;
   for (const std::string_view name : tree.columns) {
+    if (!IsValidName(name)) throw MakeError(ErrorCode::kWrongColumnName, name);
     for (const std::string& other : names) {
       if (EqualNames(name, other)) throw MakeError(ErrorCode::kDupFieldname, std::string(name));
     }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/exec/ddl/alter/table_changes.h"
 #include "core/exec/ddl/partition/partition_rules.h"
 #include "core/exec/ddl/table/table_builder.h"
 #include "core/plan/bind/named_partitions.h"
@@ -142,9 +143,9 @@ bool SameColumnsAndKeys(const TableDef& a, const TableDef& b) {
   if (columns_a.size() != columns_b.size() || a.indexes.size() != b.indexes.size()) return false;
   for (size_t i = 0; i < columns_a.size(); ++i) {
     const catalog::ColumnDef &x = *columns_a[i], &y = *columns_b[i];
-    if (!SameName(x.name, y.name) || x.type.id != y.type.id || x.type.length != y.type.length ||
-        x.type.is_unsigned != y.type.is_unsigned || x.type.nullable != y.type.nullable ||
-        x.type.collation != y.type.collation || x.generated != y.generated) {
+    if (!SameName(x.name, y.name) || !SameStoredValues(x.type, y.type) ||
+        !SameStoredValues(y.type, x.type) || x.type.nullable != y.type.nullable ||
+        x.auto_increment != y.auto_increment || x.generated != y.generated || x.generated_stored != y.generated_stored) {
       return false;
     }
   }

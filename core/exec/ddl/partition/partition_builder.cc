@@ -99,6 +99,7 @@ std::string ValueText(SessionContext& session, const sql::Expression& value, boo
 PartitionBuilder::PartitionBuilder(const TableDef& existing)
     : partitioning_(existing.partitioning) {
   if (!partitioning_.active()) return;
+  existing_ = true;
   by_ = {NamesOf(existing, partitioning_.by), HiddenOf(existing, partitioning_.by)};
   if (partitioning_.sub_by.method == PartitionMethod::kNone) return;
   sub_by_ = {NamesOf(existing, partitioning_.sub_by), HiddenOf(existing, partitioning_.sub_by)};
@@ -119,7 +120,7 @@ void PartitionBuilder::DefineFunction(PartitionFunction* function, Names* names,
     function->primary_key = columns.empty();
     return;
   }
-  function->expression = sql::PrintExpression(*expression);
+  function->expression = UnqualifiedText(*expression);
   CheckPartitionFunction(*expression);
   names->columns = ColumnsIn(function->expression);
   if (names->columns.empty()) throw MakeError(ErrorCode::kWrongExprInPartitionFuncError);
@@ -228,20 +229,12 @@ void PartitionBuilder::AddDefaultPartitions(uint64_t count) {
 
 // ---- Columns ----
 
-void PartitionBuilder::RenameColumn(std::string_view from, std::string_view to) {
-  for (Names* names : {&by_, &sub_by_}) {
-    for (std::string& column : names->columns) {
-      if (SameName(column, from)) column = to;
-    }
-  }
-}
-
-bool PartitionBuilder::ExpressionReads(std::string_view column) const {
-  for (const PartitionFunction* function : {&partitioning_.by, &partitioning_.sub_by}) {
-    if (!function->expression.empty() && ReferencesColumn(function->expression, column))
-      return true;
-  }
-  return false;
+bool PartitionBuilder::DependsOn(std::string_view column) const {
+  const auto reads = [column](const PartitionFunction& function, const Names& names) {
+    const auto is_match = [column](const std::string& name) { return SameName(name, column); };
+    return !function.primary_key && std::ranges::any_of(names.columns, is_match);
+  };
+  return existing_ && (reads(partitioning_.by, by_) || reads(partitioning_.sub_by, sub_by_));
 }
 
 bool PartitionBuilder::UsesHidden(std::string_view column) const {

@@ -44,10 +44,10 @@ class PartitionBuilder {
   /// Appends `count` HASH or KEY partitions with MySQL's default names (p0, p1 and so on).
   void AddDefaultPartitions(uint64_t count);
 
-  void RenameColumn(std::string_view from, std::string_view to);
-  /// Returns true if the partitioning or subpartitioning expression references `column`.
-  bool ExpressionReads(std::string_view column) const;
-  /// Returns true if `column` is a hidden column that holds the value of one of those expressions.
+  /// Returns true if the statement keeps the table's partitioning, and its expressions or column
+  /// lists name `column`.
+  bool DependsOn(std::string_view column) const;
+  /// Returns true if `column` is a hidden column that holds the value of a partitioning expression.
   bool UsesHidden(std::string_view column) const;
 
   /// Adds the hidden columns to `table`, without types. Call this before the table's keys are
@@ -79,6 +79,7 @@ class PartitionBuilder {
   catalog::Partitioning partitioning_;
   /// The columns of PARTITION BY and of SUBPARTITION BY.
   Names by_, sub_by_;
+  bool existing_ = false;  // True if the functions are those from before the statement.
   bool range_end_changed_ = false;
   std::optional<catalog::PartitionValue> min_end_;
 };

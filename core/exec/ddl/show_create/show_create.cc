@@ -2,6 +2,7 @@
 #include "core/base/arena.h"
 #include "core/base/bytes.h"
 #include "core/catalog/definitions.h"
+#include "core/catalog/timestamp_default.h"
 #include "core/exec/ddl.h"
 #include "core/exec/ddl/show_create/show_partitions.h"
 #include "core/sql/parser.h"
@@ -98,6 +99,7 @@ class TableText {
       out_ += now ? fmt::format(" DEFAULT {}", *column.default_expression)
                   : fmt::format(" DEFAULT ({})", *column.default_expression);
     } else if (column.default_literal) {
+      if (types::IsLargeObject(column.type) && column.default_literal->empty()) return;
       out_ += " DEFAULT ";
       if (column.type.id == TypeId::kBit) {
         out_ += *column.default_literal;
@@ -105,7 +107,8 @@ class TableText {
                  column.default_literal->size()) {
         out_ += "0x" + ToUpperHex(*column.default_literal);  // The bytes are not valid UTF-8.
       } else {
-        Text(*column.default_literal);
+        Text(catalog::DefaultInTimeZone(
+            column, style_.time_zone != nullptr ? *style_.time_zone : types::TimeZone::System()));
       }
     } else if (column.defaults_to_null() &&
                (!types::IsLargeObject(column.type) || column.type.id == TypeId::kJson ||

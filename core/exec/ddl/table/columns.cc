@@ -88,7 +88,37 @@ void RejectValueAttributes(const sql::ColumnDefinition& syntax) {
   if (syntax.auto_increment) refuse("AUTO_INCREMENT");
 }
 
+/// Applies DEFAULT '' to a TEXT, BLOB or JSON column, which is only a warning outside strict mode.
+/// Returns false if the definition is not of that kind.
+bool ApplyEmptyLargeDefault(SessionContext& session, const sql::ColumnDefinition& syntax,
+                            ColumnDef* column) {
+  const TypeId id = column->type.id;
+  const auto* literal = sql::TryAs<sql::Literal>(syntax.default_value);
+  const bool empty =
+      literal != nullptr && !syntax.default_is_expression && literal->text.empty() &&
+      (literal->type == sql::LiteralType::kString || literal->type == sql::LiteralType::kHex);
+  const bool large = (types::IsLargeObject(id) && id != TypeId::kGeometry) || id == TypeId::kJson;
+  if (!empty || !large || (session.sql_mode() & types::kSqlModeStrict) != 0) return false;
+  session.diagnostics().Warn(ErrorCode::kBlobCantHaveDefault, column->name);
+  if (!column->type.nullable) column->default_literal = id == TypeId::kJson ? "null" : "";
+  return true;
+}
+
+/// Prints column names without their table and schema.
+class UnqualifiedNames final : public sql::PrintNames {
+ public:
+  sql::PrintedColumn Column(const sql::ColumnReference& column) const override {
+    return {"", "", column.column};
+  }
+};
+
 }  // namespace
+
+std::string UnqualifiedText(const sql::Expression& expression, std::string_view charset) {
+  const UnqualifiedNames names;
+  return sql::PrintExpression(
+      expression, {.names = &names, .string_introducer = charset, .cast_charset = charset});
+}
 
 void CheckNameLength(std::string_view name) {
   if (types::CharLength(types::kUtf8mb4Charset, name) > kMaxNameChars)
@@ -121,8 +151,7 @@ void CheckTableName(std::string_view name) {
 }
 
 std::string StoredText(SessionContext& session, const sql::Expression& expression) {
-  const std::string_view charset = session.connection_collation()->charset->name;
-  return sql::PrintExpression(expression, {.string_introducer = charset, .cast_charset = charset});
+  return UnqualifiedText(expression, session.connection_collation()->charset->name);
 }
 
 void SetColumnDefault(SessionContext& session, const sql::Expression* value, bool is_expression,
@@ -183,7 +212,8 @@ ColumnDef BuildColumn(SessionContext& session, const sql::ColumnDefinition& synt
     column.generated_stored = syntax.generated == sql::GeneratedKind::kStored;
   }
   // An AUTO_INCREMENT column can only have DEFAULT NULL here, which means no default.
-  if (syntax.default_value != nullptr && !column.auto_increment)
+  if (syntax.default_value != nullptr && !column.auto_increment &&
+      !ApplyEmptyLargeDefault(session, syntax, &column))
     SetColumnDefault(session, syntax.default_value, syntax.default_is_expression, &column);
   if (syntax.on_update != nullptr)
     column.on_update = NowText(*syntax.on_update, column, ErrorCode::kInvalidOnUpdate);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/arena.h"
+#include "core/catalog/timestamp_default.h"
 #include "core/exec/functions/registry.h"
 #include "core/plan/bind/binder.h"
 #include "core/plan/session_context.h"
@@ -164,6 +165,10 @@ std::string CanonicalDefault(SessionContext& session, const sql::Expression& exp
       session.diagnostics().Add(condition.severity, condition.AsError());
   }
   if (column.type.id == TypeId::kBit) return BitText(stored.uint_value());
+  if (column.type.id == TypeId::kTimestamp) {
+    return catalog::EncodeTimestampDefault(stored.int_value(), column.type.scale,
+                                           *store.conversion.time_zone);
+  }
   // The catalog stores text as utf8mb4. The bytes of a binary default are left unchanged.
   return std::string(
       types::ToTextIn(stored, column.type, types::kUtf8mb4Charset, store.conversion));

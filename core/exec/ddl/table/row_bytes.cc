@@ -1,40 +1,44 @@
 #include "core/exec/ddl/table/row_bytes.h"
 
 #include "core/types/metadata.h"
+#include "core/types/numeric/decimal.h"
 #include "core/types/text/charset.h"
 #include "core/types/text/collation.h"
 
 namespace sixfold::exec {
-namespace {
 
 using catalog::ColumnDef;
 using types::TypeId;
 
-/// Returns the bytes that a column counts toward MySQL's row size. A large object counts only its
-/// length and a pointer.
 uint64_t ColumnBytes(const types::DataType& type) {
   constexpr uint64_t kPointerBytes = 8;
+  const uint64_t fraction_bytes = type.IsTemporal() ? (type.scale + 1) / 2 : 0;
+  const uint64_t members = type.members ? type.members->size() : 1;
   switch (type.id) {
     case TypeId::kTinyInt:
     case TypeId::kYear:
-    case TypeId::kEnum:
-    case TypeId::kSet:
       return 1;
+    case TypeId::kEnum:
+      return members > UINT8_MAX ? 2 : 1;
+    case TypeId::kSet:
+      return members > 32 ? 8 : (members + 7) / 8;
+    case TypeId::kDecimal:
+      return types::Decimal::EncodedBytes(type.precision, type.scale);
     case TypeId::kSmallInt:
       return 2;
     case TypeId::kMediumInt:
     case TypeId::kDate:
     case TypeId::kTime:
-      return 3;
+      return 3 + fraction_bytes;
     case TypeId::kInt:
     case TypeId::kFloat:
     case TypeId::kTimestamp:
-      return 4;
+      return 4 + fraction_bytes;
     case TypeId::kBigInt:
     case TypeId::kDouble:
       return 8;
     case TypeId::kDatetime:
-      return 5;
+      return 5 + fraction_bytes;
     case TypeId::kJson:
     case TypeId::kGeometry:
       return kPointerBytes + 4;
@@ -52,8 +56,6 @@ uint64_t ColumnBytes(const types::DataType& type) {
   const bool fixed = type.id == TypeId::kChar || type.id == TypeId::kBinary;
   return bytes + (fixed ? 0 : bytes > 255 ? 2 : 1);
 }
-
-}  // namespace
 
 uint32_t BytesPerCharacter(const types::DataType& type) {
   return type.collation != nullptr ? type.collation->charset->mbmaxlen : 1;

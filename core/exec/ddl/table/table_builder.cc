@@ -61,6 +61,7 @@ TableBuilder::TableBuilder(SessionContext& session, const TableDef& existing)
   for (const ColumnDef& column : existing.columns) {
     if (!column.hidden) originals_.emplace_back(column.name, column.storage_id);
   }
+  for (const catalog::CheckDef& check : existing.checks) existing_checks_.push_back(check.name);
   for (const catalog::IndexDef& index : existing.indexes) {
     if (existing.implicit_row_id && &index == &existing.indexes.front()) continue;
     PendingKey key{index, {}};
@@ -144,6 +145,7 @@ void TableBuilder::ChangeColumn(std::string_view old_name, const sql::ColumnDefi
     throw MakeError(ErrorCode::kUnsupportedActionOnGeneratedColumn, "Changing the STORED status");
   }
   CheckSpatialKeysOf(column, changed);
+  redefined_.push_back(column.storage_id);
   changed.storage_id = column.storage_id;
   changed.instant_default = column.instant_default;
   changed.name = column.name;
@@ -155,6 +157,17 @@ void TableBuilder::ChangeColumn(std::string_view old_name, const sql::ColumnDefi
     column.name = syntax.name;
   }
   AddColumnExtras(syntax, std::string(column.name));
+}
+
+void TableBuilder::ChangeDefault(std::string_view old_name, const sql::Expression* value,
+                                 bool is_expression) {
+  ColumnDef& column = OriginalColumn(old_name);
+  if (column.generated) {
+    if (value != nullptr) throw MakeError(ErrorCode::kWrongUsage, "DEFAULT", "generated column");
+  } else {
+    redefined_.push_back(column.storage_id);
+  }
+  SetColumnDefault(session_, value, is_expression, &column);
 }
 
 void TableBuilder::MoveColumn(std::string_view name, bool first, std::string_view after) {
@@ -175,7 +188,7 @@ void TableBuilder::DropColumn(std::string_view name, bool readded) {
   const int ordinal = FindColumn(name);
   if (ordinal < 0 || table_.columns[ordinal].hidden)
     throw MakeError(ErrorCode::kCantDropFieldOrKey, name);
-  if (!readded) removed_.push_back({std::string(name), true});
+  removed_.push_back({std::string(name), true});
   for (const PendingForeignKey& foreign_key : foreign_keys_) {
     for (const std::string& used : foreign_key.columns) {
       if (SameName(used, name))
@@ -221,7 +234,6 @@ void TableBuilder::ReplaceName(std::string_view from, std::string_view to) {
       if (SameName(used, from)) used = to;
     }
   }
-  partitions_.RenameColumn(from, to);
 }
 
 void TableBuilder::FinishRenames() {

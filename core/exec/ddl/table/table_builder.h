@@ -73,6 +73,8 @@ class TableBuilder {
   void AddColumn(const sql::ColumnDefinition& syntax, int position);
   /// Redefines a column for CHANGE or MODIFY, without changing its position.
   void ChangeColumn(std::string_view old_name, const sql::ColumnDefinition& syntax);
+  /// Sets or drops the default of an existing column. See SetColumnDefault() for the arguments.
+  void ChangeDefault(std::string_view old_name, const sql::Expression* value, bool is_expression);
   /// Moves a column to the front if `first` is set, or else after the column `after`. Does nothing
   /// if neither is given.
   void MoveColumn(std::string_view name, bool first, std::string_view after);
@@ -123,7 +125,7 @@ class TableBuilder {
   /// current name in the builder.
   void AddColumnExtras(const sql::ColumnDefinition& syntax, std::string_view name);
   void AddColumnCheck(const sql::CheckConstraint& syntax, std::string_view column);
-  /// Renames a column, and updates the keys, foreign keys and partitioning that refer to it.
+  /// Renames a column, and updates the keys and foreign keys that refer to it.
   void ReplaceName(std::string_view from, std::string_view to);
   /// Returns `wanted`, with a suffix such as "_2" if a key already has that name.
   std::string UnusedKeyName(const std::string& wanted) const;
@@ -132,8 +134,11 @@ class TableBuilder {
   void DropUnusedHiddenColumns();
   std::string_view FindKeyNameForColumn(std::string_view column) const;
   void ResolveHiddenColumns();
-  /// Throws if an expression references a column that was dropped or renamed.
+  /// Throws if an existing expression or the partitioning references a column that was dropped or
+  /// renamed.
   void CheckRemovedColumns();
+  void CheckDependentConstraints(std::string_view column, bool dropped);
+  void CheckDependentColumns(std::string_view column) const;
   void ValidateCheckConstraints();
   /// Validates the expressions of generated columns and defaults.
   void CheckExpressions();
@@ -141,6 +146,7 @@ class TableBuilder {
   void WarnAboutDuplicateKeys();
   void NameChecks();
   void NameForeignKeys();
+  void RequireDistinctForeignKeyNames() const;
   /// Throws if the SRID of a column that has a SPATIAL index changes.
   void CheckSpatialKeysOf(const catalog::ColumnDef& old, const catalog::ColumnDef& changed) const;
   void CheckKey(PendingKey& key);
@@ -178,6 +184,10 @@ class TableBuilder {
     bool dropped = false;  // False if the column was renamed.
   };
   std::vector<RemovedColumn> removed_;
+  /// The storage ids of the existing columns that get a new definition or a new default.
+  std::vector<uint32_t> redefined_;
+  /// The names of the CHECK constraints that existed before the statement and are not dropped.
+  std::vector<std::string> existing_checks_;
   /// The expression of the first column-level CHECK that references another column. It is rejected
   /// only after the constraint has been named, because the error includes the name.
   std::string misplaced_check_;
@@ -197,6 +207,10 @@ catalog::ColumnDef BuildColumn(SessionContext& session, const sql::ColumnDefinit
 /// Returns true if the column is declared NULL or DEFAULT NULL, which is not allowed in a primary
 /// key.
 bool IsDeclaredNullable(const sql::ColumnDefinition& syntax);
+/// Returns the text of an expression without table and schema names, so that it remains valid when
+/// the table is renamed. Plain string literals get `charset` as their introducer, unless it is
+/// empty.
+std::string UnqualifiedText(const sql::Expression& expression, std::string_view charset = "");
 /// Returns the text of an expression as the catalog stores it. Plain string literals get the
 /// connection's character set as their introducer.
 std::string StoredText(SessionContext& session, const sql::Expression& expression);

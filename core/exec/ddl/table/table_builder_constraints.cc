@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "core/exec/ddl/alter/table_changes.h"
 #include "core/exec/ddl/table/definition_scope.h"
 #include "core/exec/ddl/table/table_builder.h"
 #include "core/types/error/error_codes.h"
@@ -56,9 +57,10 @@ void RegenerateCheckNames(TableDef* table) {
 }
 
 bool HasNewChecks(const TableDef& from, const TableDef& to) {
-  return std::ranges::any_of(to.checks, [&from](const CheckDef& check) {
-    return check.enforced && std::ranges::none_of(from.checks, [&check](const CheckDef& old) {
-             return old.enforced && old.expression == check.expression;
+  return std::ranges::any_of(to.checks, [&](const CheckDef& check) {
+    return check.enforced && std::ranges::none_of(from.checks, [&](const CheckDef& old) {
+             return old.enforced && old.expression == check.expression &&
+                    ReadsSameColumns(from, to, check.expression);
            });
   });
 }
@@ -95,6 +97,7 @@ void TableBuilder::DropCheck(std::string_view name) {
   const auto named = [name](const CheckDef& check) { return SameName(check.name, name); };
   if (std::erase_if(table_.checks, named) == 0)
     throw MakeError(ErrorCode::kCheckConstraintNotFound, name);
+  std::erase_if(existing_checks_, [name](const std::string& old) { return SameName(old, name); });
 }
 
 void TableBuilder::EnforceCheck(std::string_view name, bool enforced) {
@@ -143,6 +146,16 @@ void TableBuilder::NameForeignKeys() {
       };
       if (std::ranges::none_of(foreign_keys_, has_same_name)) key.definition.name = name;
     }
+  }
+}
+
+void TableBuilder::RequireDistinctForeignKeyNames() const {
+  for (auto key = foreign_keys_.begin(); key != foreign_keys_.end(); ++key) {
+    const std::string& name = key->definition.name;
+    const auto same = [&](const auto& other) { return SameName(other.definition.name, name); };
+    // A table from an earlier release may already have duplicates, and can still be altered.
+    if (key->key_name && std::any_of(foreign_keys_.begin(), key, same))
+      throw MakeError(ErrorCode::kFkDupName, name);
   }
 }
 

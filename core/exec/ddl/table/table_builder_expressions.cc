@@ -75,28 +75,41 @@ void TableBuilder::ResolveHiddenColumns() {
   }
 }
 
-/// Throws if an expression references a dropped or renamed column. Expressions are stored as text
-/// and would keep the old name.
+/// Drops the existing CHECK constraints that reference only a dropped column, and throws if another
+/// one references the column.
+void TableBuilder::CheckDependentConstraints(std::string_view column, bool dropped) {
+  const auto depends = [&](const catalog::CheckDef& check) {
+    return std::ranges::count(existing_checks_, check.name) > 0 &&
+           ReferencesColumn(check.expression, column);
+  };
+  std::erase_if(table_.checks, [&](const catalog::CheckDef& check) {
+    return dropped && depends(check) && ColumnsIn(check.expression).size() == 1;
+  });
+  const auto check = std::ranges::find_if(table_.checks, depends);
+  if (check != table_.checks.end())
+    throw MakeError(ErrorCode::kDependentByCheckConstraint, check->name, column);
+}
+
+/// Throws if an existing default, generated column or functional key part references the column.
+void TableBuilder::CheckDependentColumns(std::string_view column) const {
+  for (const ColumnDef& other : table_.columns) {
+    if (other.storage_id == 0 || std::ranges::count(redefined_, other.storage_id) > 0) continue;
+    if (other.default_expression && ReferencesColumn(*other.default_expression, column))
+      throw MakeError(ErrorCode::kDependentByDefaultGeneratedValue, column, table_.name);
+    if (!other.generated || !ReferencesColumn(*other.generated, column)) continue;
+    if (!other.hidden) throw MakeError(ErrorCode::kDependentByGeneratedColumn, column);
+    if (!partitions_.UsesHidden(other.name))
+      throw MakeError(ErrorCode::kDependentByFunctionalIndex, column);
+  }
+}
+
+/// Expressions are stored as text, so an existing one would keep the old name, and would read
+/// whichever column takes that name. The statement's own expressions refer to the new definition.
 void TableBuilder::CheckRemovedColumns() {
   for (const RemovedColumn& removed : removed_) {
-    // A CHECK constraint that references only the dropped column is dropped with it.
-    std::erase_if(table_.checks, [&removed](const catalog::CheckDef& check) {
-      const std::vector<std::string> names = ColumnsIn(check.expression);
-      return removed.dropped && names.size() == 1 && SameName(names[0], removed.name);
-    });
-    for (const catalog::CheckDef& check : table_.checks) {
-      if (ReferencesColumn(check.expression, removed.name))
-        throw MakeError(ErrorCode::kDependentByCheckConstraint, check.name, removed.name);
-    }
-    for (const ColumnDef& column : table_.columns) {
-      if (column.default_expression && ReferencesColumn(*column.default_expression, removed.name))
-        throw MakeError(ErrorCode::kDependentByDefaultGeneratedValue, removed.name, table_.name);
-      if (!column.generated || !ReferencesColumn(*column.generated, removed.name)) continue;
-      if (!column.hidden) throw MakeError(ErrorCode::kDependentByGeneratedColumn, removed.name);
-      if (!partitions_.UsesHidden(column.name))
-        throw MakeError(ErrorCode::kDependentByFunctionalIndex, removed.name);
-    }
-    if (partitions_.ExpressionReads(removed.name))
+    CheckDependentConstraints(removed.name, removed.dropped);
+    CheckDependentColumns(removed.name);
+    if (partitions_.DependsOn(removed.name))
       throw MakeError(ErrorCode::kDependentByPartitionFunc, removed.name);
   }
 }

@@ -33,7 +33,7 @@ constexpr uint32_t kMaxKeyBytes = 3072;
 uint32_t KeyPartBytes(const types::DataType& type, uint32_t prefix_length) {
   if (type.IsString())
     return (prefix_length != 0 ? prefix_length : type.length) * BytesPerCharacter(type);
-  return 8;
+  return static_cast<uint32_t>(ColumnBytes(type));
 }
 
 /// Returns the size limit for one key part in bytes. It is lower for InnoDB's older row formats.
@@ -301,6 +301,7 @@ TableDef TableBuilder::Finish() {
   // As in MySQL, CREATE TABLE ignores foreign keys if the engine does not support them.
   if (!SupportsForeignKeys() && table_.id == TableId()) foreign_keys_.clear();
   NameKeys();
+  RequireDistinctForeignKeyNames();
   WarnAboutDuplicateKeys();
   CheckExpressions();
   CheckAutoIncrement();

@@ -2,6 +2,7 @@
 // implicit index remains, even after its foreign key is dropped, until another index starts with
 // the same columns.
 #include <algorithm>
+#include <span>
 
 #include "core/exec/ddl/table/table_builder.h"
 #include "core/plan/session_context.h"
@@ -96,15 +97,18 @@ void TableBuilder::AddForeignKeyIndexes() {
 }
 
 /// Removes the implicit indexes that another index makes redundant. If two implicit indexes have
-/// the same columns, the later one is retained.
+/// the same columns, the later one is retained. A descending index does not replace one.
 void TableBuilder::DropReplacedIndexes() {
   const auto is_replaced = [this](const PendingKey& key) {
     if (!key.index.for_foreign_key) return false;
     std::vector<std::string> columns;
     columns.reserve(key.parts.size());
     for (const PendingKeyPart& part : key.parts) columns.push_back(part.column);
-    return std::ranges::any_of(
-        keys_, [&](const PendingKey& other) { return &other != &key && Covers(other, columns); });
+    return std::ranges::any_of(keys_, [&](const PendingKey& other) {
+      return &other != &key && Covers(other, columns) &&
+             std::ranges::none_of(std::span(other.parts).first(columns.size()),
+                                  &PendingKeyPart::descending);
+    });
   };
   for (auto key = keys_.begin(); key != keys_.end();)
     key = is_replaced(*key) ? keys_.erase(key) : key + 1;

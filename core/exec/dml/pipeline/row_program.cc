@@ -4,6 +4,7 @@
 
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
+#include "core/types/column_conversion.h"
 #include "core/types/compare_values.h"
 #include "core/types/convert.h"
 #include "core/types/enum_members.h"
@@ -332,7 +333,17 @@ void RowBuilder::AssignValue(uint32_t c, const Value& value, const types::DataTy
 }
 
 void RowBuilder::Assign(uint32_t c, Expression* expression, bool several_rows) {
-  AssignValue(c, expression->Eval(context_), expression->type(), several_rows);
+  const Value value = expression->Eval(context_);
+  if (typeid(*expression) == typeid(ColumnExpr))
+    return AssignColumnValue(c, value, expression->type(), several_rows);
+  AssignValue(c, value, expression->type(), several_rows);
+}
+
+void RowBuilder::AssignColumnValue(uint32_t c, const Value& value, const types::DataType& from,
+                                   bool several_rows) {
+  if (value.is_null()) return AssignValue(c, value, from, several_rows);
+  const catalog::ColumnDef& def = program_.table->columns[c];
+  Set(c, types::StoreColumnValue(value, from, def.type, def.name, store_));
 }
 
 void RowBuilder::Compute(const RowProgram::Computed& computed) {

@@ -151,6 +151,10 @@ class RowBuilder {
   /// Assign().
   void AssignValue(uint32_t c, const types::Value& value, const types::DataType& from,
                    bool several_rows);
+  /// Works like AssignValue() for the value of another column, which a few types convert
+  /// differently (see core/types/column_conversion.h).
+  void AssignColumnValue(uint32_t c, const types::Value& value, const types::DataType& from,
+                         bool several_rows);
   /// Assigns the DEFAULT keyword to column `c`. If the column has no default, throws
   /// ER_NO_DEFAULT_FOR_FIELD (1364), or ER_NO_DEFAULT_FOR_VIEW_FIELD (1423) through a view. Outside
   /// strict mode, each call adds that error as a warning instead.

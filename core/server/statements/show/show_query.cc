@@ -46,7 +46,8 @@ void RequireVisibleSchema(StatementContext& context, std::string_view schema) {
 }
 
 exec::ShowStyle ShowStyleOf(Session& session) {
-  return {session.sql_mode(), session.UnsignedVariable("sql_quote_show_create") != 0};
+  return {session.sql_mode(), session.UnsignedVariable("sql_quote_show_create") != 0,
+          types::TimeZone::Find(session.time_zone())};
 }
 
 }  // namespace sixfold::server

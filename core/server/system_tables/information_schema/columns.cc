@@ -2,6 +2,7 @@
 #include "core/server/system_tables/information_schema/columns.h"
 
 #include "core/base/bytes.h"
+#include "core/catalog/timestamp_default.h"
 #include "core/exec/statement.h"
 #include "core/server/system_tables/visible_tables.h"
 #include "core/types/error/error_classes.h"
@@ -128,15 +129,22 @@ std::string ColumnPrivileges(Session& session, std::string_view schema, std::str
   return names;
 }
 
+/// Returns the column's literal default. MySQL shows a binary one in hexadecimal, up to its first
+/// zero byte.
+std::string LiteralDefaultText(const catalog::ColumnDef& column) {
+  const std::string_view text = catalog::DefaultAsDefined(column);
+  const bool binary = column.type.IsString() &&
+                      (column.type.collation == nullptr || column.type.collation->IsBinary());
+  if (!binary || text.empty()) return std::string(text);
+  return "0x" + ToUpperHex(text.substr(0, text.find('\0')));
+}
+
 void FillColumn(const TableDef& table, uint32_t ordinal, std::string_view privileges,
                 VirtualRow& row) {
   const catalog::ColumnDef& column = table.columns[ordinal];
   row.Text("def").Text(table.schema).Text(table.name).Text(column.name).Uint(ordinal + 1);
-  if (column.default_literal) {
-    // MySQL shows a binary default as a hexadecimal literal.
-    const bool binary = column.type.IsString() &&
-                        (column.type.collation == nullptr || column.type.collation->IsBinary());
-    row.Text(binary ? "0x" + ToUpperHex(*column.default_literal) : *column.default_literal);
+  if (column.default_literal && !types::IsLargeObject(column.type)) {
+    row.Text(LiteralDefaultText(column));
   } else if (column.default_expression) {
     row.Text(ExpressionText(*column.default_expression));
   } else {
