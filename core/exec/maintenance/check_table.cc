@@ -7,6 +7,7 @@
 #include "core/txn/check/table_problems.h"
 #include "core/txn/encoding/row_values.h"
 #include "core/txn/transaction.h"
+#include "core/types/compare_values.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_classes.h"
 
