@@ -10,6 +10,7 @@
 #include "core/base/clock.h"
 #include "core/base/work_monitor.h"
 #include "core/txn/encoding/keyspace.h"
+#include "core/txn/lock/key_intervals.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 
@@ -72,25 +73,30 @@ struct LockTable::RecordLock {
   LockMode weaker = LockMode::kNone;  // The mode before the last upgrade.
 };
 
-/// Locks the interval (low, high), or (low, high] if it is closed. Mode kNone locks only the gap.
-struct LockTable::RangeLock {
+/// Holds the range locks of one owner in one index and mode. Mode kNone locks only the gaps.
+struct LockTable::RangeLocks {
   LockOwner* owner;
   IndexLocks* index;
-  std::string low;
-  std::string high;
-  bool closed;
   LockMode mode;
-  std::list<std::unique_ptr<RangeLock>>::iterator self;
+  KeyIntervals intervals{};
+  std::list<RangeLocks>::iterator self{};
 
-  bool InGap(std::string_view key) const {
-    return (low.empty() || low < key) && (high.empty() || key < high || (closed && key == high));
-  }
+  bool InGap(std::string_view key) const { return intervals.Find(key).has_value(); }
   bool HasRecord(std::string_view key) const { return mode != LockMode::kNone && InGap(key); }
+  HeldLock Describe(const KeyInterval& interval, std::string_view prefix) const {
+    return {true,
+            interval.closed,
+            mode,
+            std::string(prefix),
+            std::string(interval.low),
+            std::string(interval.high)};
+  }
 };
 
 struct LockTable::IndexLocks {
+  std::string prefix;
   Queues queues;
-  std::list<std::unique_ptr<RangeLock>> ranges;
+  std::list<RangeLocks> ranges;
   std::list<Request*> waiters;  // oldest first
 };
 
@@ -109,7 +115,42 @@ struct LockTable::Request {
 
   bool WantsRecord() const { return kind != Kind::kGap; }
   bool IsRange() const { return kind == Kind::kNextKey || kind == Kind::kGap; }
+
+  /// Returns an interval of the owner that locks `record` in at least the requested mode.
+  std::optional<KeyInterval> OwnRangeAround(std::string_view record) const {
+    for (const RangeLocks& ranges : index->ranges) {
+      if (ranges.owner != owner || !Covers(ranges.mode, mode)) continue;
+      if (const auto found = ranges.intervals.Find(record)) return found;
+    }
+    return std::nullopt;
+  }
+
+  /// Calls `visit` with the owner of each conflicting record lock between `low` and `key`, until a
+  /// call returns true. Skips the owner's own intervals, which cannot contain such a lock.
+  template <typename Visit>
+  bool AnyBlockerInside(Visit& visit) const {
+    const Queues& queues = index->queues;
+    auto it = queues.upper_bound(low);
+    while (it != queues.end() && (key.empty() || key.compare(it->first) > 0)) {
+      if (const std::optional<KeyInterval> own = OwnRangeAround(it->first)) {
+        if (own->high.empty()) break;
+        it = own->closed ? queues.upper_bound(own->high) : queues.lower_bound(own->high);
+        continue;
+      }
+      for (const RecordLock* l = it->second; l != nullptr; l = l->next_in_queue) {
+        if (l->owner != owner && Conflict(l->mode, mode) && visit(l->owner)) return true;
+      }
+      ++it;
+    }
+    return false;
+  }
 };
+
+size_t LockOwner::lock_count() const {
+  size_t count = record_count_;
+  for (const LockTable::RangeLocks* ranges : ranges_) count += ranges->intervals.size();
+  return count;
+}
 
 LockOwner::~LockOwner() { DCHECK(records_ == nullptr && ranges_.empty() && waiting_ == nullptr); }
 
@@ -125,6 +166,7 @@ LockTable::IndexLocks& LockTable::IndexOf(std::string_view prefix) {
   auto it = indexes_.find(prefix);
   if (it == indexes_.end()) {
     it = indexes_.emplace(std::string(prefix), std::make_unique<IndexLocks>()).first;
+    it->second->prefix = prefix;
   }
   return *it->second;
 }
@@ -229,24 +271,15 @@ LockOutcome LockTable::Wait(Request& request, const LockWaitOptions& wait_option
 
 bool LockTable::HeldAlready(const Request& request) const {
   if (request.kind == Request::Kind::kInsert) return false;  // An insert must always check its gap.
-  for (const RangeLock* range : request.owner->ranges_) {
-    if (range->index != request.index) continue;
-    if (!request.IsRange()) {
-      if (range->HasRecord(request.key) && Covers(range->mode, request.mode)) return true;
-      continue;
-    }
-    const bool low_in = range->low.empty() || (!request.low.empty() && range->low <= request.low);
-    const bool high_in =
-        range->high.empty() ||
-        (!request.key.empty() &&
-         (request.key < range->high ||
-          (request.key == range->high && (range->closed || request.kind == Request::Kind::kGap))));
-    if (low_in && high_in &&
-        (request.mode == LockMode::kNone || Covers(range->mode, request.mode))) {
-      return true;
-    }
+  if (request.IsRange()) {
+    const KeyInterval wanted{request.low, request.key, request.kind == Request::Kind::kNextKey};
+    return std::ranges::any_of(request.index->ranges, [&](const RangeLocks& ranges) {
+      return ranges.owner == request.owner &&
+             (request.mode == LockMode::kNone || Covers(ranges.mode, request.mode)) &&
+             ranges.intervals.Covers(wanted);
+    });
   }
-  if (request.IsRange()) return false;
+  if (request.OwnRangeAround(request.key)) return true;
   const auto queue = request.index->queues.find(request.key);
   if (queue == request.index->queues.end()) return false;
   for (const RecordLock* l = queue->second; l != nullptr; l = l->next_in_queue) {
@@ -280,27 +313,17 @@ bool LockTable::AnyBlocker(const Request& request, Visit visit) const {
       if (visit_queue(queue->second)) return true;
     }
   }
-  if (request.IsRange() && request.mode != LockMode::kNone) {
-    auto it = request.low.empty() ? index.queues.begin() : index.queues.upper_bound(request.low);
-    for (; it != index.queues.end() &&
-           (request.key.empty() || std::string_view(it->first) < request.key);
-         ++it) {
-      for (const RecordLock* l = it->second; l != nullptr; l = l->next_in_queue) {
-        if (l->owner != request.owner && Conflict(l->mode, request.mode) && visit(l->owner)) {
-          return true;
-        }
-      }
-    }
-  }
-  for (const auto& range : index.ranges) {
-    if (range->owner == request.owner) {
-      if (request.WantsRecord() && range->HasRecord(request.key)) record_own(range->mode);
+  if (request.IsRange() && request.mode != LockMode::kNone && request.AnyBlockerInside(visit))
+    return true;
+  for (const RangeLocks& ranges : index.ranges) {
+    if (!request.WantsRecord()) break;
+    if (ranges.owner == request.owner) {
+      if (ranges.HasRecord(request.key)) record_own(ranges.mode);
       continue;
     }
-    const bool blocks = request.WantsRecord() &&
-                        ((range->HasRecord(request.key) && Conflict(range->mode, request.mode)) ||
-                         (request.kind == Request::Kind::kInsert && range->InGap(request.key)));
-    if (blocks && visit(range->owner)) return true;
+    const bool conflicts =
+        request.kind == Request::Kind::kInsert || Conflict(ranges.mode, request.mode);
+    if (conflicts && ranges.InGap(request.key) && visit(ranges.owner)) return true;
   }
   if (!request.WantsRecord() || holds_record) return false;
   const bool passes = !IsMetadataLockPrefix(request.prefix);
@@ -359,24 +382,15 @@ bool LockTable::AddRecord(LockOwner& owner, IndexLocks& index, std::string_view 
 
 void LockTable::AddRange(LockOwner& owner, IndexLocks& index, std::string_view low,
                          std::string_view high, bool closed, LockMode mode) {
-  for (RangeLock* range : owner.ranges_) {
-    if (range->index != &index || range->mode != mode) continue;
-    // In a forward scan, the new interval starts at the record that ends this one.
-    if (range->closed && !low.empty() && range->high == low) {
-      range->high = high;
-      range->closed = closed;
-      return;
-    }
-    // In a backward scan, the new interval ends at the record after which this one starts.
-    if (closed && !range->low.empty() && range->low == high) {
-      range->low = low;
-      return;
-    }
+  auto ranges = std::ranges::find_if(index.ranges, [&](const RangeLocks& other) {
+    return other.owner == &owner && other.mode == mode;
+  });
+  if (ranges == index.ranges.end()) {
+    ranges = index.ranges.insert(ranges, RangeLocks{&owner, &index, mode});
+    ranges->self = ranges;
+    owner.ranges_.push_back(&*ranges);
   }
-  index.ranges.push_back(std::make_unique<RangeLock>(
-      RangeLock{&owner, &index, std::string(low), std::string(high), closed, mode, {}}));
-  index.ranges.back()->self = std::prev(index.ranges.end());
-  owner.ranges_.push_back(index.ranges.back().get());
+  ranges->intervals.Add({low, high, closed});
 }
 
 void LockTable::RemoveRecord(RecordLock* lock) {
@@ -418,7 +432,7 @@ std::vector<Deadlock> LockTable::BreakDeadlocks(Request& request) {
     if (!FindCycle(request.owner, request.owner, &path, &visited)) break;
     deadlocks_.fetch_add(1, std::memory_order_relaxed);
     const auto weight = [](const LockOwner* o) {
-      return o->weight_.load(std::memory_order_relaxed) + o->record_count_ + o->ranges_.size();
+      return o->weight_.load(std::memory_order_relaxed) + o->lock_count();
     };
     LockOwner* victim = request.owner;
     for (LockOwner* o : path) {
@@ -437,8 +451,8 @@ Deadlock LockTable::Describe(const std::vector<LockOwner*>& cycle, const LockOwn
   const LockOwner* before = cycle.back();
   for (const LockOwner* member : cycle) {
     deadlock.members.push_back({DescribeRequest(*member->waiting_),
-                                FindBlockingLock(*before->waiting_, *member),
-                                member->record_count_ + member->ranges_.size(), member == victim});
+                                FindBlockingLock(*before->waiting_, *member), member->lock_count(),
+                                member == victim});
     before = member;
   }
   return deadlock;
@@ -459,9 +473,10 @@ HeldLock LockTable::FindBlockingLock(const Request& request, const LockOwner& ho
         return {false, false, l->mode, prefix, it->first, {}};
     if (!is_range) break;
   }
-  for (const auto& range : index.ranges) {
-    if (belongs_to_holder(range->owner) && range->InGap(request.key))
-      return {true, range->closed, range->mode, prefix, range->low, range->high};
+  for (const RangeLocks& ranges : index.ranges) {
+    if (!belongs_to_holder(ranges.owner)) continue;
+    if (const auto found = ranges.intervals.Find(request.key))
+      return ranges.Describe(*found, prefix);
   }
   return {};
 }
@@ -524,9 +539,9 @@ void LockTable::ReleaseAll(LockOwner& owner) {
     record_waiters(owner.records_->index);
     RemoveRecord(owner.records_);
   }
-  for (RangeLock* range : owner.ranges_) {
-    record_waiters(range->index);
-    range->index->ranges.erase(range->self);
+  for (RangeLocks* ranges : owner.ranges_) {
+    record_waiters(ranges->index);
+    ranges->index->ranges.erase(ranges->self);
   }
   CHECK_EQ(owner.record_count_, size_t{0});
   owner.ranges_.clear();
@@ -553,10 +568,10 @@ std::vector<HeldLock> LockTable::HeldBy(const LockOwner& owner) const {
     const std::string& key = l->queue->first;
     held.push_back({false, false, l->mode, std::string(IndexPrefixOf(key)), key, {}});
   }
-  for (const RangeLock* range : owner.ranges_) {
-    const std::string& key = range->high.empty() ? range->low : range->high;
-    held.push_back(
-        {true, range->closed, range->mode, PrefixOf(*range->index, key), range->low, range->high});
+  for (const RangeLocks* ranges : owner.ranges_) {
+    ranges->intervals.ForEach([&](const KeyInterval& interval) {
+      held.push_back(ranges->Describe(interval, ranges->index->prefix));
+    });
   }
   return held;
 }
@@ -570,10 +585,11 @@ std::vector<LockInfo> LockTable::All() const {
         all.push_back(
             {{false, false, l->mode, prefix, key, {}}, l->owner->id_, l->owner->connection_});
     }
-    for (const auto& range : index->ranges) {
-      all.push_back({{true, range->closed, range->mode, prefix, range->low, range->high},
-                     range->owner->id_,
-                     range->owner->connection_});
+    for (const RangeLocks& ranges : index->ranges) {
+      ranges.intervals.ForEach([&](const KeyInterval& interval) {
+        all.push_back({ranges.Describe(interval, ranges.index->prefix), ranges.owner->id_,
+                       ranges.owner->connection_});
+      });
     }
     for (const Request* request : index->waiters)
       if (request->state == Request::State::kWaiting) all.push_back(DescribeRequest(*request));
@@ -599,16 +615,6 @@ LockInfo LockTable::DescribeRequest(const Request& request) const {
   return shown;
 }
 
-/// Returns the key prefix of `index`. `key` is one end of a range in it, or empty if the range is
-/// unbounded, in which case the prefix has to be searched for.
-std::string LockTable::PrefixOf(const IndexLocks& index, std::string_view key) const {
-  if (!key.empty()) return std::string(IndexPrefixOf(key));
-  for (const auto& [prefix, locks] : indexes_) {
-    if (locks.get() == &index) return prefix;
-  }
-  return {};
-}
-
 void LockTable::Restore(LockOwner& owner, const HeldLock& held) {
   owner.touched_ = true;
   MutexLock lock(mutex_);
@@ -627,7 +633,7 @@ size_t LockTable::held_locks() const {
     for (const auto& [key, queue] : index->queues) {
       for (const RecordLock* l = queue; l != nullptr; l = l->next_in_queue) ++count;
     }
-    count += index->ranges.size();
+    for (const RangeLocks& ranges : index->ranges) count += ranges.intervals.size();
   }
   return count;
 }

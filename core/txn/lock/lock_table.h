@@ -9,8 +9,10 @@
 //                      then held as that record lock
 //
 // Intervals are stored as key bytes and are not attached to rows, so locks do not have to be
-// inherited when rows are inserted or deleted. Adjacent intervals with the same owner and mode are
-// merged, so a scan of any length holds one interval.
+// inherited when rows are inserted or deleted. The intervals of one owner, index and mode are kept
+// in key order and merged where they touch (see key_intervals.h). A scan of any length therefore
+// holds one interval, and a request takes logarithmic time for each owner of intervals in the
+// index.
 //
 // A next-key request waits for the record locks that other owners hold inside its interval, because
 // they may stand for uncommitted inserts and deletes.
@@ -201,14 +203,12 @@ class LockTable {
  private:
   friend class LockOwner;
   struct RecordLock;
-  struct RangeLock;
+  struct RangeLocks;
   struct IndexLocks;
   struct Request;
   using Queues = std::map<std::string, RecordLock*, std::less<>>;
 
   IndexLocks& IndexOf(std::string_view prefix) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  std::string PrefixOf(const IndexLocks& index, std::string_view key) const
-      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   LockOutcome Acquire(Request& request, const LockWaitOptions& wait_options);
   LockOutcome Wait(Request& request, const LockWaitOptions& wait_options)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
@@ -280,6 +280,9 @@ class LockOwner {
  private:
   friend class LockTable;
 
+  /// Returns the number of record locks and intervals.
+  size_t lock_count() const;
+
   const TxnId id_;
   ConnectionId connection_;
   LockOwner* const table_locks_;
@@ -288,7 +291,7 @@ class LockOwner {
   std::atomic<uint64_t> weight_{0};
   bool touched_ = false;  // Used only by the owner's thread.
   LockTable::RecordLock* records_ = nullptr;
-  std::vector<LockTable::RangeLock*> ranges_;
+  std::vector<LockTable::RangeLocks*> ranges_;
   size_t record_count_ = 0;
   LockTable::Request* waiting_ = nullptr;
   ConditionVariable wake_;
