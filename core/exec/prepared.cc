@@ -233,6 +233,8 @@ class PreparedPlan final : public PreparedStatement {
     for (const std::string& text : plan_->memory.unresolved_hints)
       session.diagnostics().Add(types::Severity::kWarning, ErrorCode::kUnresolvedHintName, text);
     if (ChangesRows(tree_)) session.transaction().MarkReadsForChanges();
+    if (tree_.kind == sql::Statement::Kind::kDo && needs_transaction())
+      session.transaction().MarkLockingReads();
     Execution execution(session, Subqueries(), parameters, plan_->memory.constant_count,
                         plan_->memory.state_count);
     const bool strict = IsStrict(session);

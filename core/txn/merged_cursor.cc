@@ -1,5 +1,7 @@
 #include "core/txn/merged_cursor.h"
 
+#include <algorithm>
+
 #include "core/base/check.h"
 #include "core/txn/encoding/keyspace.h"
 #include "core/types/error/error_codes.h"
@@ -27,7 +29,8 @@ std::string ShortBound(std::string_view bound) {
 
 MergedCursor::MergedCursor(storage::ReadView& view, const WriteSet* changes,
                            uint32_t statement_limit, std::string_view begin, std::string_view end)
-    : changes_(changes),
+    : view_(view),
+      changes_(changes),
       statement_limit_(statement_limit),
       begin_(ShortBound(begin)),
       end_(ShortBound(end)),
@@ -49,8 +52,28 @@ void MergedCursor::UseBase() {
   value_ = base_->row().value;
 }
 
+void MergedCursor::NotePassed() {
+  const WriteSet::Version* newest = entry_->newest;
+  if (newest == nullptr) return;
+  passed_.has_hidden_row |= newest->kind != storage::MutationKind::kDelete;
+  passed_.statement = std::max(passed_.statement, newest->statement);
+}
+
+const WriteSet::DeletedRun* MergedCursor::UsableRun() const {
+  const WriteSet::DeletedRun* run = changes_ == nullptr ? nullptr : changes_->deleted_run();
+  const bool usable =
+      run != nullptr && run->statement < statement_limit_ && run->lsn == view_.lsn();
+  return usable ? run : nullptr;
+}
+
+bool MergedCursor::PassedLongRun() const {
+  constexpr size_t kMinRunRows = 16;
+  return passed_.deleted_rows >= kMinRunRows && !passed_.has_hidden_row;
+}
+
 void MergedCursor::SkipForward() {
   while (entry_ != nullptr && InRange(entry_) && entry_->Visible(statement_limit_) == nullptr) {
+    NotePassed();
     entry_ = WriteSet::Next(entry_);
   }
   if (entry_ != nullptr && !InRange(entry_)) entry_ = nullptr;
@@ -58,6 +81,7 @@ void MergedCursor::SkipForward() {
 
 void MergedCursor::SkipBackward() {
   while (entry_ != nullptr && InRange(entry_) && entry_->Visible(statement_limit_) == nullptr) {
+    NotePassed();
     entry_ = changes_->Before(entry_->key);
   }
   if (entry_ != nullptr && !InRange(entry_)) entry_ = nullptr;
@@ -78,6 +102,9 @@ void MergedCursor::SettleForward() {
     if (order < 0) return UseBase();
     const WriteSet::Version* version = entry_->Visible(statement_limit_);
     if (version->kind != storage::MutationKind::kDelete) return Use(version);
+    NotePassed();
+    ++passed_.deleted_rows;
+    passed_.last_deleted = entry_->key;
     if (order == 0) MustRead(base_->Next());
     entry_ = WriteSet::Next(entry_);
   }
@@ -98,6 +125,9 @@ void MergedCursor::SettleBackward() {
     if (order > 0) return UseBase();
     const WriteSet::Version* version = entry_->Visible(statement_limit_);
     if (version->kind != storage::MutationKind::kDelete) return Use(version);
+    NotePassed();
+    ++passed_.deleted_rows;
+    passed_.last_deleted = entry_->key;
     if (order == 0) MustRead(base_->Prev());
     entry_ = changes_->Before(entry_->key);
   }
@@ -106,17 +136,41 @@ void MergedCursor::SettleBackward() {
 void MergedCursor::SeekForward(std::string_view target) {
   if (target.size() > kMaxKeyBytes) return SeekForward(ShortBound(target));
   if (target < begin_) target = begin_;
+  std::string_view run_begin = target;
+  passed_ = {};
+  if (const auto* run = UsableRun(); run != nullptr && run->begin <= target && target < run->end) {
+    valid_ = false;
+    if (!end_.empty() && run->end >= end_) return;
+    run_begin = run->begin;
+    target = run->end;
+    passed_.statement = run->statement;
+  }
   MustRead(base_->SeekForward(target));
   entry_ = changes_ == nullptr ? nullptr : changes_->LowerBound(target);
   SettleForward();
+  if (!PassedLongRun()) return;
+  changes_->RecordDeletedRun(
+      {std::string(run_begin), std::string(passed_.last_deleted), view_.lsn(), passed_.statement});
 }
 
 void MergedCursor::SeekBackward(std::string_view target) {
   if (target.size() > kMaxKeyBytes) return SeekBackward(ShortBound(target));
   if (target.empty() || (!end_.empty() && target > end_)) target = end_;
+  std::string_view run_end = target;
+  passed_ = {};
+  if (const auto* run = UsableRun(); run != nullptr && run->begin < target && target <= run->end) {
+    valid_ = false;
+    if (run->begin <= begin_) return;
+    run_end = run->end;
+    target = run->begin;
+    passed_.statement = run->statement;
+  }
   MustRead(base_->SeekBackward(target));
   entry_ = changes_ == nullptr ? nullptr : changes_->Before(target);
   SettleBackward();
+  if (!PassedLongRun()) return;
+  changes_->RecordDeletedRun(
+      {std::string(passed_.last_deleted), std::string(run_end), view_.lsn(), passed_.statement});
 }
 
 void MergedCursor::Next() {

@@ -3,6 +3,9 @@
 // the write set. They are valid until the ReadView is renewed or released; after that, the caller
 // must seek again.
 //
+// A seek that passes over many deleted rows records them in the write set as a DeletedRun. A
+// transaction that repeatedly deletes the first row of a range then does not read them all again.
+//
 // Storage errors are thrown as SqlError (see ThrowStorageError()).
 #pragma once
 
@@ -50,7 +53,22 @@ class MergedCursor {
   void SkipBackward();
   void Use(const WriteSet::Version* version);
   void UseBase();
+  /// Records in `passed_` that the cursor has moved past `entry_` without returning it.
+  void NotePassed();
+  /// Returns the write set's run of deleted rows if it is true for this cursor, or null.
+  const WriteSet::DeletedRun* UsableRun() const;
+  /// Returns true if the rows that the last seek passed should be recorded as a run.
+  bool PassedLongRun() const;
 
+  /// Describes the entries that the cursor has passed since the last seek.
+  struct Passed {
+    size_t deleted_rows = 0;
+    std::string_view last_deleted;
+    uint32_t statement = 0;       // The highest statement number of their newest versions.
+    bool has_hidden_row = false;  // True if a later statement would see a row among them.
+  };
+
+  const storage::ReadView& view_;
   const WriteSet* changes_;  // may be null
   uint32_t statement_limit_;
   std::string begin_, end_;
@@ -60,6 +78,7 @@ class MergedCursor {
   bool valid_ = false;
   bool from_changes_ = false;
   std::string_view value_;
+  Passed passed_;
 };
 
 /// Looks up `key` with `changes` (which may be null) applied on top of `view`, and sets `*value`.

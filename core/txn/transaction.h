@@ -299,6 +299,10 @@ class Transaction {
   /// Declares that this statement's changes depend on the rows it reads. Under REPEATABLE READ and
   /// SERIALIZABLE, its plain reads then see the latest rows and take shared locks.
   virtual void MarkReadsForChanges() = 0;
+  /// Makes the statement read the latest rows with shared locks at every isolation level, as SET
+  /// and DO do in MySQL. Has no effect in a stored function or trigger, which reads as its caller
+  /// does.
+  virtual void MarkLockingReads() = 0;
 
   /// Ends the LMDB read transactions of the read views before a wait. The snapshot is first
   /// registered with storage, which then retains its row versions. The statement can therefore

@@ -61,6 +61,7 @@ class VolumeTransaction final : public Transaction {
   void RollbackInnerStatement() override;
   void MarkPlanOnly() override { statements_.set_only_plans(); }
   void MarkReadsForChanges() override { statements_.set_reads_for_changes(); }
+  void MarkLockingReads() override { statements_.set_locks_reads(); }
 
   void Savepoint(std::string_view name) override;
   void RollbackToSavepoint(std::string_view name) override;

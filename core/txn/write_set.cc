@@ -69,6 +69,10 @@ void WriteSet::Push(Entry* entry, storage::MutationKind kind, std::string_view v
   version->statement = statement;
   version->kind = kind;
   version->value = arena_.Copy(value);
+  if (deleted_run_ && kind != storage::MutationKind::kDelete && entry->key >= deleted_run_->begin &&
+      entry->key < deleted_run_->end) {
+    deleted_run_.reset();
+  }
   undo_.push_back({entry});
   entry->newest = version;
 }
@@ -97,6 +101,7 @@ void WriteSet::DropPrefix(std::string_view prefix) {
 
 void WriteSet::Undo(size_t mark) {
   CHECK_LE(mark, undo_.size());
+  if (mark < undo_.size()) deleted_run_.reset();
   while (undo_.size() > mark) {
     if (Entry* entry = undo_.back().entry; entry != nullptr) {
       CHECK(entry->newest != nullptr);
@@ -144,6 +149,7 @@ void WriteSet::Clear() {
   bytes_ = 0;
   undo_.clear();
   dropped_.clear();
+  deleted_run_.reset();
   arena_.Reset();
 }
 

@@ -13,6 +13,8 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -46,6 +48,14 @@ class WriteSet {
     }
   };
 
+  /// A key range [begin, end) in which the transaction has deleted every row of the view at `lsn`,
+  /// and has added none. It lets a cursor pass over those rows in one step.
+  struct DeletedRun {
+    std::string begin, end;
+    Lsn lsn;
+    uint32_t statement = 0;  // The highest number of the statements that deleted the rows.
+  };
+
   explicit WriteSet(uint64_t limit_bytes);
   WriteSet(const WriteSet&) = delete;
   WriteSet& operator=(const WriteSet&) = delete;
@@ -77,6 +87,10 @@ class WriteSet {
   const Entry* First() const { return head_next_[0]; }
   static const Entry* Next(const Entry* entry) { return entry->next[0]; }
 
+  /// Returns the run that was recorded last, or null if a change may have made it untrue.
+  const DeletedRun* deleted_run() const { return deleted_run_ ? &*deleted_run_ : nullptr; }
+  void RecordDeletedRun(DeletedRun run) const { deleted_run_ = std::move(run); }
+
   /// Appends the newest version of every entry to `request`, and sets its dropped prefixes. The
   /// mutations point into this set.
   void Collect(storage::CommitRequest* request) const;
@@ -106,6 +120,7 @@ class WriteSet {
   Entry** links_after_latest_[kMaxHeight] = {};
   std::vector<UndoRecord> undo_;
   std::vector<std::string> dropped_;
+  mutable std::optional<DeletedRun> deleted_run_;
 };
 
 }  // namespace sixfold::txn

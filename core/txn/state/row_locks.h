@@ -28,6 +28,7 @@ class RowLocks {
 
   /// Returns true if plain reads of the running statement take shared locks.
   bool LocksPlainReads() const {
+    if (statements_.locks_reads()) return true;
     if (statements_.reads_for_changes()) return context_.LocksGaps();
     const TransactionOptions& options = context_.options();
     return options.isolation == Isolation::kSerializable && !options.autocommit;

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstddef>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -39,14 +40,20 @@ class SavepointStack {
 
  private:
   struct Savepoint {
-    std::string name;
+    std::string name;  // in lowercase
     Position position;
+  };
+  struct Level {
+    std::vector<Savepoint> savepoints;  // oldest first
+    std::set<std::string> names;
   };
 
   size_t IndexOf(std::string_view name) const;
+  /// Removes all savepoints of the current level but the oldest `count`.
+  void KeepFirst(size_t count);
 
-  std::vector<Savepoint> savepoints_;  // of the current level, oldest first
-  std::vector<std::vector<Savepoint>> outer_levels_;
+  Level level_;
+  std::vector<Level> outer_levels_;
 };
 
 }  // namespace sixfold::txn

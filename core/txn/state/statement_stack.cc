@@ -8,14 +8,11 @@
 namespace sixfold::txn {
 namespace {
 
+/// Keeps `deltas` ordered by table, because a statement can change thousands of partitions.
 void AddDelta(RowCountDeltas* deltas, TableId table, int64_t delta) {
-  for (auto& [id, sum] : *deltas) {
-    if (id == table) {
-      sum += delta;
-      return;
-    }
-  }
-  deltas->emplace_back(table, delta);
+  auto at = std::ranges::lower_bound(*deltas, table, {}, &RowCountDeltas::value_type::first);
+  if (at == deltas->end() || at->first != table) at = deltas->emplace(at, table, 0);
+  at->second += delta;
 }
 
 }  // namespace
@@ -24,6 +21,7 @@ void StatementStack::Begin(ChangeMark start) {
   CHECK(callers_.empty());
   only_plans_ = false;
   reads_for_changes_ = false;
+  locks_reads_ = false;
   number_ = ++highest_number_;
   rollback_mark_ = start;
   row_deltas_.clear();

@@ -50,6 +50,9 @@ class StatementStack {
   /// Returns true after Transaction::MarkReadsForChanges() was called for this statement.
   bool reads_for_changes() const { return reads_for_changes_; }
   void set_reads_for_changes() { reads_for_changes_ = true; }
+  /// Returns true after Transaction::MarkLockingReads() was called for the top-level statement.
+  bool locks_reads() const { return locks_reads_; }
+  void set_locks_reads() { locks_reads_ |= !in_inner_statement(); }
 
   /// Records that the statement changed the number of rows of `table` by `delta`.
   void AddRowDelta(TableId table, int64_t delta);
@@ -74,6 +77,7 @@ class StatementStack {
   ChangeMark rollback_mark_;
   bool only_plans_ = false;
   bool reads_for_changes_ = false;
+  bool locks_reads_ = false;
   RowCountDeltas row_deltas_;
   std::vector<Caller> callers_;  // outermost first
 };

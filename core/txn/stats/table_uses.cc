@@ -1,5 +1,7 @@
 #include "core/txn/stats/table_uses.h"
 
+#include <algorithm>
+
 namespace sixfold::txn {
 namespace {
 
@@ -16,9 +18,11 @@ void TableUse::Add(const TableUse& other) {
 }
 
 TableUse& UseOf(std::vector<TableUse>* uses, TableId table, IndexId index) {
-  for (TableUse& use : *uses)
-    if (use.table == table && use.index == index) return use;
-  return uses->emplace_back(TableUse{table, index});
+  // The list is ordered, because a statement can use thousands of partitions.
+  const auto key_of = [](const TableUse& use) { return TableUses::Key(use.table, use.index); };
+  const TableUses::Key key(table, index);
+  const auto at = std::ranges::lower_bound(*uses, key, {}, key_of);
+  return at != uses->end() && key_of(*at) == key ? *at : *uses->insert(at, TableUse{table, index});
 }
 
 void TableUses::Add(ConnectionId connection, std::span<const TableUse> uses) {

@@ -260,12 +260,10 @@ bool VolumeTableReader::NextConsistent(types::RowBatch* batch) {
 // ---- locking scans ----
 
 void VolumeTableReader::SeekLocking() {
-  // The cursor covers the whole index, so that it can see the rows next to the range.
-  const std::string_view prefix = IndexPrefixOf(begin_);
   storage::ReadView& view = store_.LatestView();
   if (cursor_ == nullptr) {
-    cursor_ = std::make_unique<MergedCursor>(view, &store_.changes(), statement_limit_, prefix,
-                                             PrefixEnd(prefix));
+    cursor_ =
+        std::make_unique<MergedCursor>(view, &store_.changes(), statement_limit_, begin_, end_);
   }
   generation_ = store_.Latest().generation();
   if (started_)
@@ -276,12 +274,31 @@ void VolumeTableReader::SeekLocking() {
     cursor_->SeekForward(begin_);
 }
 
+// A key that the transaction has deleted still bounds a gap, like a delete-marked record in InnoDB.
+// Looking beyond it would take time in proportion to the number of deleted rows.
 std::string VolumeTableReader::NeighbourBelow(std::string_view key) {
-  const std::string_view prefix = IndexPrefixOf(begin_);
-  MergedCursor cursor(store_.LatestView(), &store_.changes(), kSeeAllStatements, prefix,
-                      PrefixEnd(prefix));
-  cursor.SeekBackward(key);
-  return cursor.Valid() ? std::string(cursor.key()) : std::string();
+  const std::string_view prefix = IndexPrefixOf(key);
+  MergedCursor committed(store_.LatestView(), nullptr, kSeeAllStatements, prefix,
+                         PrefixEnd(prefix));
+  committed.SeekBackward(key);
+  std::string_view below = committed.Valid() ? committed.key() : std::string_view();
+  const WriteSet::Entry* changed = store_.changes().Before(key);
+  if (changed != nullptr && changed->key.starts_with(prefix)) below = std::max(below, changed->key);
+  return std::string(below);
+}
+
+std::string VolumeTableReader::NeighbourAbove(std::string_view key) {
+  const std::string_view prefix = IndexPrefixOf(key);
+  const std::string after = PrefixEnd(key);
+  if (!after.starts_with(prefix)) return "";
+  MergedCursor committed(store_.LatestView(), nullptr, kSeeAllStatements, prefix,
+                         PrefixEnd(prefix));
+  committed.SeekForward(after);
+  const std::string_view above = committed.Valid() ? committed.key() : std::string_view();
+  const WriteSet::Entry* changed = store_.changes().LowerBound(after);
+  const bool is_nearer = changed != nullptr && changed->key.starts_with(prefix) &&
+                         (above.empty() || changed->key < above);
+  return std::string(is_nearer ? changed->key : above);
 }
 
 /// Returns the lower end of the gap before the range's first record, or an empty string for the
@@ -593,13 +610,9 @@ bool VolumeTableReader::GetConsistent(std::string_view key, bool clustered,
 }
 
 void VolumeTableReader::LockMissingGap(std::string_view key) {
-  const std::string_view prefix = IndexPrefixOf(key);
-  MergedCursor above(store_.LatestView(), &store_.changes(), kSeeAllStatements, prefix,
-                     PrefixEnd(prefix));
-  above.SeekForward(key);
-  const std::string high = above.Valid() ? std::string(above.key()) : std::string();
   const std::string low = NeighbourBelow(key);
-  transaction_.row_locks.LockGap(prefix, low, high, LockMode::kNone, wait_);
+  const std::string high = NeighbourAbove(key);
+  transaction_.row_locks.LockGap(IndexPrefixOf(key), low, high, LockMode::kNone, wait_);
 }
 
 bool VolumeTableReader::GetLocking(std::string_view key, bool clustered,

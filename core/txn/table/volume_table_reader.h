@@ -94,6 +94,9 @@ class VolumeTableReader final : public TableReader {
   void LockEnd();
   /// Returns the last key of the index below `key`, or an empty string if there is none.
   std::string NeighbourBelow(std::string_view key);
+  /// Returns the first key of the index above all keys that start with `key`, or an empty string if
+  /// there is none.
+  std::string NeighbourAbove(std::string_view key);
 
   bool GetConsistent(std::string_view key, bool clustered, std::span<const uint32_t> columns,
                      types::Value* row, Arena* arena);
