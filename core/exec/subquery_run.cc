@@ -3,11 +3,15 @@
 #include <numeric>
 #include <optional>
 
+#include "core/exec/functions/search/argument_search.h"
+#include "core/exec/functions/search/equality_index.h"
 #include "core/exec/operators/cursor.h"
 #include "core/exec/operators/rows/hash_index.h"
+#include "core/exec/operators/rows/owned_value.h"
 #include "core/exec/subquery_lookups.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
+#include "core/plan/optimizer_switch.h"
 #include "core/plan/physical/plan_node.h"
 #include "core/plan/query/block.h"
 #include "core/plan/session_context.h"
@@ -35,17 +39,68 @@ struct SubqueryResult {
   std::unique_ptr<RowStore> rows;
   std::unique_ptr<HashIndex> index;
   bool has_null_row = false;
+  // Narrows down the rows of IN when `index` is missing or cannot decide because of NULL values.
+  uint32_t scans = 0;
+  std::unique_ptr<EqualityIndex> equalities;
 };
+
+/// Returns true if comparisons with `left` follow the order of the values of type `column`.
+bool ComparesInColumnOrder(const types::DataType& left, const types::DataType& column) {
+  const auto is_timestamp = [](const auto& type) { return type.id == types::TypeId::kTimestamp; };
+  return HashComparable(left, column) && (is_timestamp(left) || !is_timestamp(column));
+}
+
+/// Returns the least value, the greatest value and one NULL of `rows`, as far as they exist. These
+/// decide a comparison with ANY or ALL.
+std::unique_ptr<RowStore> ExtremesOf(const RowStore& rows, const types::DataType& type) {
+  const Value *least = nullptr, *greatest = nullptr, *null = nullptr;
+  for (size_t r = 0; r < rows.size(); r++) {
+    const Value* value = rows.row(r);
+    if (value->is_null()) {
+      null = value;
+      continue;
+    }
+    if (least == nullptr || CompareValues(*value, *least, type) < 0) least = value;
+    if (greatest == nullptr || CompareValues(*value, *greatest, type) > 0) greatest = value;
+  }
+  auto extremes = std::make_unique<RowStore>(1);
+  for (const Value* value : {least, greatest, null}) {
+    if (value != nullptr) extremes->Append(value);
+  }
+  return extremes;
+}
+
+bool IsSameVariableValue(const Value& a, const Value& b) {
+  if (a.kind() != b.kind()) return false;
+  if (a.kind() == types::ValueKind::kDecimal) return (a.decimal() <=> b.decimal()) == 0;
+  return a.is_null() || (HasBytes(a) ? a.bytes() == b.bytes() : a.int_value() == b.int_value());
+}
 
 class SubqueryRun final : public RunState {
  public:
   SubqueryRun(const SubqueryExpr& node, Execution& execution)
-      : node_(node), execution_(execution), cursor_(NewCursor(*node.query().root, execution)) {}
+      : node_(node), execution_(execution), cursor_(NewCursor(*node.query().root, execution)) {
+    types::DataType type;
+    for (const std::string& name : node.query().variables)
+      variables_.emplace_back(execution.session().UserVariable(name, &type));
+  }
+
+  /// Returns true if a user variable that the cached results depend on has changed.
+  bool IsOutdated() const {
+    if (variables_.empty() || node_.RunsForEachRow()) return false;
+    types::DataType type;
+    auto before = variables_.begin();
+    for (const std::string& name : node_.query().variables) {
+      if (!IsSameVariableValue((before++)->get(), execution_.session().UserVariable(name, &type)))
+        return true;
+    }
+    return false;
+  }
 
   /// Returns the result for the current outer row, from the cache if possible.
   SubqueryResult& Result(EvalContext& context) {
     const BoundQuery& query = node_.query();
-    if (query.volatile_result) {
+    if (node_.RunsForEachRow()) {
       volatile_ = SubqueryResult();
       Compute(context, &volatile_);
       return volatile_;
@@ -185,9 +240,17 @@ class SubqueryRun final : public RunState {
         ReadRow(result);
         break;
       case plan::SubqueryKind::kIn:
-      case plan::SubqueryKind::kQuantified:
         ReadAll(result);
         break;
+      case plan::SubqueryKind::kQuantified: {
+        ReadAll(result);
+        const types::DataType& type = node_.query().columns[0].type;
+        if (ComparesInColumnOrder(node_.left()[0]->type(), type) &&
+            plan::IsOptimizerEnabled(execution_.session())) {
+          result->rows = ExtremesOf(*result->rows, type);
+        }
+        break;
+      }
     }
     result->known = true;
   }
@@ -253,6 +316,7 @@ class SubqueryRun final : public RunState {
   const SubqueryExpr& node_;
   Execution& execution_;
   std::unique_ptr<Cursor> cursor_;
+  std::vector<OwnedValue> variables_;  // The values of BoundQuery::variables at the start.
   SubqueryResult single_, volatile_;
   std::unordered_map<std::string, SubqueryResult> memo_;
   std::string key_;
@@ -265,12 +329,52 @@ class SubqueryRun final : public RunState {
 
 SubqueryRun& RunOf(const SubqueryExpr& node, Execution& execution) {
   auto* run = execution.state<SubqueryRun>(node.state_id());
-  if (run == nullptr) {
+  if (run == nullptr || run->IsOutdated()) {
     auto made = std::make_unique<SubqueryRun>(node, execution);
     run = made.get();
     execution.set_state(node.state_id(), std::move(made));
   }
   return *run;
+}
+
+/// Indexes the rows of an IN subquery that is not hashable by the comparisons that it uses.
+std::unique_ptr<EqualityIndex> IndexRows(const SubqueryExpr& node, const RowStore& rows,
+                                         EvalContext& context) {
+  std::vector<EqualityIndex::Equality> row;
+  for (const Expression* compare : node.compares()) {
+    if (!IsCallOf(compare, "=")) return nullptr;
+    const CallState* state = static_cast<const FunctionCall*>(compare)->state();
+    row.push_back({&static_cast<const ComparisonState*>(state)->comparisons[0], Value::Null()});
+  }
+  auto index = std::make_unique<EqualityIndex>();
+  for (size_t r = 0; r < rows.size(); r++) {
+    for (size_t i = 0; i < row.size(); i++) row[i].constant = rows.row(r)[i];
+    index->Add(row, context);
+  }
+  return index;
+}
+
+/// Returns true if the rows of an IN subquery are stored in the types that its comparisons expect.
+bool StoresComparedValues(const SubqueryExpr& node) {
+  for (size_t i = 0; node.hashable() && i < node.left().size(); i++) {
+    const types::DataType& column = node.query().columns[i].type;
+    const types::DataType stored = HashType(node.left()[i]->type(), column);
+    if (stored.id != column.id && !(stored.IsInteger() && column.IsInteger()) && !stored.IsString())
+      return false;
+  }
+  return true;
+}
+
+/// Returns the rows of an IN subquery that `values` must be compared with.
+Candidates SearchRows(const SubqueryExpr& node, std::span<const Value> values,
+                      SubqueryResult* result, EvalContext& context) {
+  const size_t count = result->rows->size();
+  if (count >= kMinIndexedAlternatives && result->scans++ == kScansBeforeIndexing &&
+      StoresComparedValues(node) && plan::IsOptimizerEnabled(context.execution->session())) {
+    result->equalities = IndexRows(node, *result->rows, context);
+  }
+  if (result->equalities == nullptr) return Candidates(count);
+  return Candidates(result->equalities->Search(values, context));
 }
 
 Value EvalIn(const SubqueryExpr& node, SubqueryRun& run, EvalContext& context) {
@@ -300,8 +404,9 @@ Value EvalIn(const SubqueryExpr& node, SubqueryRun& run, EvalContext& context) {
   }
   if (left.size() == 1 && (has_null || result.index != nullptr)) return Value::Null();
   bool unknown = false;
-  for (size_t r = 0; r < result.rows->size(); r++) {
-    const Value* row = result.rows->row(r);
+  const Candidates candidates = SearchRows(node, values, &result, context);
+  for (size_t c = 0; c < candidates.size(); c++) {
+    const Value* row = result.rows->row(candidates[c]);
     bool differs = false, null = false;
     for (size_t i = 0; i < left.size() && !differs; i++) {
       if (result.index != nullptr) {

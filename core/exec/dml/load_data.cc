@@ -339,6 +339,7 @@ std::unique_ptr<Plan> PlanLoadData(SessionContext& session, const sql::Statement
                                    std::string_view text, const plan::KnownParameters& known) {
   auto plan = std::make_unique<LoadDataPlan>();
   Binder binder(session, BuiltinFunctions(), plan->memory, known, text);
+  binder.assigned_variables = plan::AssignedVariables::All();  // Fields can be read into variables.
   const auto& load = sql::As<sql::LoadDataStatement>(tree);
   if (load.from_s3) throw MakeError(ErrorCode::kNotSupportedYet, "LOAD DATA FROM S3");
   const std::vector<ViewTarget::Column> columns = BindLoadTarget(session, load, plan.get(), binder);

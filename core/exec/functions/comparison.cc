@@ -5,7 +5,9 @@
 
 #include "core/plan/expression/nodes.h"
 #include "core/types/convert.h"
+#include "core/types/json/json.h"
 #include "core/types/metadata.h"
+#include "core/types/numeric/decimal.h"
 #include "core/types/text/collation.h"
 
 namespace sixfold::exec {
@@ -66,7 +68,48 @@ int FixedDecimals(const Expression& expression) {
   return fixed ? type.scale : -1;
 }
 
+/// Returns the packed datetime as which `value` is compared, or nullopt if it is not a valid date.
+std::optional<uint64_t> ComparedDatetime(const Value& value, const DataType& type,
+                                         bool strict_dates,
+                                         const types::ConversionContext& conversion) {
+  if (type.id == TypeId::kYear)
+    return types::DatetimeFromDate(types::PackDate(static_cast<int>(value.int_value()), 0, 0));
+  types::DateRules rules = types::DateRulesOf(conversion.sql_mode);
+  if (!strict_dates || !value.is_string()) rules.allow_zero_date = rules.allow_zero_in_date = true;
+  if (!value.is_string()) rules.allow_invalid_dates = true;
+  types::DateTime datetime;
+  if (!types::ToDatetime(value, type, rules, conversion, &datetime)) return std::nullopt;
+  return types::PackDatetime(datetime);
+}
+
 }  // namespace
+
+std::optional<uint64_t> Comparison::Hash(const Value& value, const DataType& type,
+                                         const types::ConversionContext& conversion) const {
+  if (tolerance_ > 0 || x_is_year_constant_ || y_is_year_constant_) return std::nullopt;
+  switch (kind_) {
+    case CompareKind::kInteger:
+      return types::ToInteger(value, type, conversion).bits;
+    case CompareKind::kDecimal:
+      return types::ToDecimal(value, type, conversion).Hash();
+    case CompareKind::kDouble:
+      return types::HashOf(Value::Double(types::ToDouble(value, type, conversion)), type);
+    case CompareKind::kString:
+      if (collation_ == nullptr) return std::nullopt;
+      if (same_charset_ && value.is_string()) return collation_->Hash(value.bytes());
+      return collation_->Hash(types::ToTextIn(value, type, *collation_->charset, conversion));
+    case CompareKind::kDatetime:
+      return ComparedDatetime(value, type, strict_dates_, conversion);
+    case CompareKind::kTime: {
+      int64_t micros = 0;
+      types::ToTime(value, type, conversion, &micros);
+      return micros;
+    }
+    case CompareKind::kJson:
+      return types::HashOf(types::ToJsonValue(value, type, conversion), type);
+  }
+  return std::nullopt;
+}
 
 const types::Collation* Comparison::SharedCollation(const FunctionCall& call, BindContext& context,
                                                     const types::Collation** all) {

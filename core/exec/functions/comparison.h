@@ -42,6 +42,22 @@ class Comparison {
       return collation_->Equal(x.bytes(), y.bytes());
     return Compare(x, y, context) == 0;
   }
+  /// HashLeft() and HashRight() return the same number for an `x` and a `y` that are equal. They
+  /// return nullopt for an invalid date, and for a comparison that a hash cannot reproduce. The
+  /// value must not be NULL.
+  std::optional<uint64_t> HashLeft(const types::Value& x,
+                                   const types::ConversionContext& conversion) const {
+    return Hash(x, *x_type_, conversion);
+  }
+  std::optional<uint64_t> HashRight(const types::Value& y,
+                                    const types::ConversionContext& conversion) const {
+    return Hash(y, *y_type_, conversion);
+  }
+  /// Returns true if `other`, which has the same left operand, hashes that operand in the same way.
+  bool HashesLike(const Comparison& other) const {
+    return kind_ == other.kind_ && collation_ == other.collation_ &&
+           same_charset_ == other.same_charset_ && strict_dates_ == other.strict_dates_;
+  }
   /// Forces the values to be compared as datetimes, regardless of their types.
   void ForceDatetimeComparison() {
     kind_ = types::CompareKind::kDatetime;
@@ -68,6 +84,8 @@ class Comparison {
   static const types::Collation* SharedCollation(const FunctionCall& call, BindContext& context,
                                                  const types::Collation** all);
   int CompareMixed(const types::Value& x, const types::Value& y, EvalContext& context) const;
+  std::optional<uint64_t> Hash(const types::Value& value, const types::DataType& type,
+                               const types::ConversionContext& conversion) const;
 
   types::CompareKind kind_ = types::CompareKind::kString;
   const types::Collation* collation_ = nullptr;

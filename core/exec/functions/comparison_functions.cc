@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/exec/functions/comparison.h"
+#include "core/exec/functions/search/argument_search.h"
 #include "core/exec/functions/string/like_prefix.h"
 #include "core/exec/functions/tables.h"
 #include "core/exec/functions/temporal/temporal_arguments.h"
@@ -156,7 +157,9 @@ Value EvalIn(const FunctionCall& call, EvalContext& context) {
   const Value x = call.EvalArg(0, context);
   if (x.is_null()) return Value::Null();
   bool saw_null = false;
-  for (size_t i = 1; i < call.args().size(); ++i) {
+  const Candidates items = SearchItems(call, x, context);
+  for (size_t c = 0; c < items.size(); ++c) {
+    const size_t i = items[c] + 1;
     const Value y = call.EvalArg(i, context);
     if (y.is_null()) {
       saw_null = true;
@@ -307,10 +310,9 @@ Value EvalInterval(const FunctionCall& call, EvalContext& context) {
 // if there is none. The values compare as strings if all are strings, as numbers if all are
 // numbers, and as doubles otherwise.
 
-void BindField(FunctionCall& call, BindContext& context) {
-  call.set_state(CompareFirst(call, context));
-  BindNotNullInt(call, 3);
-}
+struct FieldState : ComparisonState {
+  bool by_type = false;  // False if the values compare as doubles.
+};
 
 bool AllText(const FunctionCall& call) {
   return std::all_of(call.args().begin(), call.args().end(), [](const Expression* arg) {
@@ -323,12 +325,24 @@ bool AllNumbers(const FunctionCall& call) {
                      [](const Expression* arg) { return arg->type().IsNumeric(); });
 }
 
+void BindField(FunctionCall& call, BindContext& context) {
+  auto state = std::make_unique<FieldState>();
+  state->comparisons = std::move(CompareFirst(call, context)->comparisons);
+  state->by_type = AllText(call) || AllNumbers(call);
+  call.set_state(std::move(state));
+  BindBool(call);
+  BindNotNullInt(call, 3);
+}
+
 Value EvalField(const FunctionCall& call, EvalContext& context) {
   const Value x = call.EvalArg(0, context);
   if (x.is_null()) return Value::Int(0);
-  const bool by_type = AllText(call) || AllNumbers(call);
+  const bool by_type = static_cast<const FieldState*>(call.state())->by_type;
   const types::ConversionContext conversion = ConversionOf(context);
-  for (size_t i = 1; i < call.args().size(); ++i) {
+  const Candidates items =
+      by_type ? SearchItems(call, x, context) : Candidates(call.args().size() - 1);
+  for (size_t c = 0; c < items.size(); ++c) {
+    const size_t i = items[c] + 1;
     const Value y = call.EvalArg(i, context);
     if (y.is_null()) continue;
     const bool equal = by_type ? ComparisonOf(call, i - 1).Equal(x, y, context)

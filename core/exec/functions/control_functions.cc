@@ -1,6 +1,7 @@
 // Implements CASE, IF, IFNULL, NULLIF and COALESCE. They evaluate only the arguments that they
 // need, and convert the chosen value to the common type of all possible results.
 #include "core/exec/functions/comparison.h"
+#include "core/exec/functions/search/argument_search.h"
 #include "core/exec/functions/tables.h"
 #include "core/types/metadata.h"
 #include "core/types/numeric/decimal.h"
@@ -79,7 +80,9 @@ void BindCaseWhen(FunctionCall& call, BindContext& context) {
 
 Value EvalCaseWhen(const FunctionCall& call, EvalContext& context) {
   const size_t count = call.args().size();
-  for (size_t i = 0; i + 1 < count; i += 2) {
+  const Candidates branches = SearchConditions(call, 2, context);
+  for (size_t c = 0; c < branches.size(); ++c) {
+    const size_t i = 2 * branches[c];
     if (IsConditionTrue(call, i, context)) return EvalBranch(call, i + 1, context);
   }
   return count % 2 == 1 ? EvalBranch(call, count - 1, context) : Value::Null();

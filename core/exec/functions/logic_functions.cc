@@ -1,5 +1,6 @@
 // Implements AND, OR, XOR and NOT with three-valued logic.
 #include "core/exec/functions/arguments.h"
+#include "core/exec/functions/search/argument_search.h"
 #include "core/exec/functions/tables.h"
 #include "core/types/convert.h"
 
@@ -32,8 +33,11 @@ void BindLogic(FunctionCall& call, BindContext&) {
 template <Truth decisive>
 Value EvalJunction(const FunctionCall& call, EvalContext& context) {
   bool unknown = false;
-  for (size_t i = 0; i < call.args().size(); ++i) {
-    const Truth truth = TruthOf(call, i, context);
+  const size_t count = call.args().size();
+  const bool searches = decisive == Truth::kTrue && count >= kMinIndexedAlternatives;
+  const Candidates operands = searches ? SearchConditions(call, 1, context) : Candidates(count);
+  for (size_t c = 0; c < operands.size(); ++c) {
+    const Truth truth = TruthOf(call, operands[c], context);
     if (truth == decisive) return ToValue(decisive);
     unknown |= truth == Truth::kUnknown;
   }

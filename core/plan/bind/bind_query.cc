@@ -449,6 +449,8 @@ std::shared_ptr<BoundQuery> Binder::BindRecursive(const CteEntry* entry, const C
     wrapped->level = level;
     wrapped->outer_references = bound->outer_references;
     wrapped->volatile_result = bound->volatile_result;
+    wrapped->variables = bound->variables;
+    wrapped->calls_stored_function = bound->calls_stored_function;
     WrapQuery(std::move(bound), *entry->cte->query, entry->scope, level, wrapped.get());
     return wrapped;
   }

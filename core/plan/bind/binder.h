@@ -31,6 +31,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/plan/bind/assigned_variables.h"
 #include "core/plan/bind/scope.h"
 #include "core/plan/known_parameters.h"
 #include "core/plan/optimize/optimizer_context.h"
@@ -249,6 +250,8 @@ class Binder final : public OptimizerContext {
   ResolvedNames* resolved = nullptr;
   /// The lock mode with which UPDATE and DELETE read the tables of their FROM clause.
   txn::LockMode forced_lock = txn::LockMode::kNone;
+  /// The user variables that the statement assigns. If unset, they are found in its text.
+  std::optional<AssignedVariables> assigned_variables;
 
   /// Binds and plans one SELECT, and stores the result in `query`. `owner` is the query expression
   /// whose ORDER BY and LIMIT apply to this SELECT, or null if there is none. Only the files of

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/plan/bind/column_name_index.h"
 #include "core/plan/expression/expression.h"
 #include "core/plan/query/block.h"
 
@@ -57,6 +58,7 @@ struct FromTable {
   // True if result columns take their names from `column_names` rather than from the spelling in
   // the query (see result_names.cc).
   bool defines_result_names = false;
+  mutable ColumnNameIndex name_index{};  // An index of `column_names`.
 };
 
 /// Returns the merged view that `table` stands for, or null if it is not a merged view.

@@ -175,6 +175,12 @@ types::DataType WindowType(sql::AggregateFunction function, std::span<Expression
   }
 }
 
+uint64_t HashAggregate(const Aggregate& aggregate) {
+  auto hash = static_cast<uint64_t>(aggregate.kind);
+  for (const Expression* arg : aggregate.args) hash = hash * 1'000'003 + HashExpression(arg);
+  return hash;
+}
+
 bool SameAggregate(const Aggregate& a, const Aggregate& b) {
   if (a.kind != b.kind || a.distinct != b.distinct || a.args.size() != b.args.size() ||
       a.separator != b.separator || !a.order_by.empty() || !b.order_by.empty()) {

@@ -22,5 +22,7 @@ types::DataType WindowType(sql::AggregateFunction function, std::span<Expression
 /// Returns true if both aggregates always have the same result, so that one can be computed for
 /// both. Aggregates with ORDER BY are never considered equal.
 bool SameAggregate(const Aggregate& a, const Aggregate& b);
+/// Returns a number that is the same for two aggregates if SameAggregate() is true for them.
+uint64_t HashAggregate(const Aggregate& aggregate);
 
 }  // namespace sixfold::plan

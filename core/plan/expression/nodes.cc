@@ -1,5 +1,7 @@
 #include "core/plan/expression/nodes.h"
 
+#include <algorithm>
+
 #include "core/base/work_monitor.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/shared_operands.h"
@@ -7,6 +9,7 @@
 #include "core/plan/expression/subquery.h"
 #include "core/plan/query/block.h"
 #include "core/plan/session_context.h"
+#include "core/types/compare.h"
 #include "core/types/compare_values.h"
 #include "core/types/convert.h"
 #include "core/types/error/diagnostics.h"
@@ -165,6 +168,33 @@ bool SameExpression(const Expression* a, const Expression* b) {
   if (const auto* x = dynamic_cast<const SharedOperandRef*>(a))
     return SameExpression(x->operand(), static_cast<const SharedOperandRef*>(b)->operand());
   return false;
+}
+
+uint64_t HashExpression(const Expression* expression) {
+  CountWork();
+  if (const auto* constant = dynamic_cast<const ConstantExpr*>(expression))
+    return HashExpression(constant->inner());
+  if (const auto* column = dynamic_cast<const ColumnExpr*>(expression)) return column->ordinal();
+  if (const auto* parameter = dynamic_cast<const ParameterExpr*>(expression))
+    return parameter->ordinal();
+  if (const auto* literal = dynamic_cast<const LiteralExpr*>(expression))
+    return types::HashOf(literal->value(), types::DataType{});
+  const auto* call = dynamic_cast<const FunctionCall*>(expression);
+  if (call == nullptr) return 0;
+  uint64_t hash = std::hash<std::string_view>()(call->def().name);
+  for (const Expression* arg : call->args()) hash = hash * 1'000'003 + HashExpression(arg);
+  return hash;
+}
+
+bool ReadsSessionState(const Expression& expression) {
+  static constexpr std::string_view kNames[] = {
+      "aurora_version", "connection_id",  "current_user",         "database",
+      "found_rows",     "last_insert_id", "ps_current_thread_id", "row_count",
+      "schema",         "session_user",   "system_user",          "user",
+      "version"};
+  const auto* call = dynamic_cast<const FunctionCall*>(&expression);
+  return call != nullptr && call->args().empty() &&
+         std::ranges::count(kNames, call->def().name) > 0;
 }
 
 void WalkExpression(Expression* root, const std::function<void(Expression*)>& visit) {

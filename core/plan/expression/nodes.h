@@ -188,4 +188,11 @@ void WalkExpression(Expression* root, const std::function<void(Expression*)>& vi
 /// Returns true if `expression` is a call of the built-in function or operator `name`.
 bool IsCallOf(const Expression* expression, std::string_view name);
 
+/// Returns a number that is the same for two expressions if SameExpression() is true for them.
+uint64_t HashExpression(const Expression* expression);
+
+/// Returns true if `expression` calls a function such as DATABASE(), whose result can differ
+/// between executions but is the same for all rows of one execution.
+bool ReadsSessionState(const Expression& expression);
+
 }  // namespace sixfold::plan

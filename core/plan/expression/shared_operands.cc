@@ -21,7 +21,7 @@ bool MustRunOnce(Expression* operand) {
     if (const auto* call = dynamic_cast<FunctionCall*>(node)) {
       once |= !call->def().deterministic;
     } else if (const auto* subquery = dynamic_cast<SubqueryExpr*>(node)) {
-      once |= subquery->query().volatile_result;
+      once |= subquery->query().HasSideEffects();
     } else {
       once |= dynamic_cast<StoredCallExpr*>(node) != nullptr ||
               dynamic_cast<AssignVariableExpr*>(node) != nullptr;

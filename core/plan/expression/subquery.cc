@@ -5,11 +5,18 @@
 namespace sixfold::plan {
 
 bool SubqueryExpr::IsConstant() const {
-  if (!query_->outer_references.empty() || query_->volatile_result) return false;
+  if (!query_->outer_references.empty() || query_->HasSideEffects()) return false;
+  if (!query_->variables.empty()) return false;
   for (const Expression* item : left_) {
     if (!item->IsConstant()) return false;
   }
   return true;
+}
+
+bool SubqueryExpr::RunsForEachRow() const {
+  if (query_->volatile_result) return true;
+  return query_->calls_stored_function &&
+         (!query_->outer_references.empty() || IsSingleExpression());
 }
 
 bool SubqueryExpr::is_row() const {

@@ -53,6 +53,11 @@ class SubqueryExpr final : public Expression {
     for (Expression*& key : batch_.keys) visit(key);
   }
 
+  /// Returns true if the result must be computed again for each row of the enclosing query, even if
+  /// the outer values are the same. As in MySQL, a stored function does not require that in an
+  /// uncorrelated subquery, unless the subquery is a single expression.
+  bool RunsForEachRow() const;
+
   SubqueryKind kind() const { return kind_; }
   BoundQuery& query() const { return *query_; }
   const std::vector<Expression*>& left() const { return left_; }

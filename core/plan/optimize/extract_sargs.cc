@@ -275,7 +275,7 @@ class SargExtractor {
     ColumnExpr* column = ColumnOf(subquery.left()[0], block_);
     if (column == nullptr || column->table()->kind != TableKind::kBase) return;
     const BoundQuery& query = subquery.query();
-    if (query.volatile_result || !query.outer_references.empty()) return;
+    if (subquery.RunsForEachRow() || !query.outer_references.empty()) return;
     if (!HashComparable(column->type(), query.columns[0].type)) return;
     if (column->type().IsString() && column->type().collation != query.columns[0].type.collation)
       return;

@@ -1,25 +1,10 @@
 #include "core/plan/optimize/sargs.h"
 
-#include <algorithm>
-
 #include "core/base/work_monitor.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 
 namespace sixfold::plan {
-
-namespace {
-
-/// Returns true if the call returns session information, which can differ between executions but is
-/// the same for all rows of one execution.
-bool ReadsSessionState(const FunctionCall& call) {
-  static constexpr std::string_view kNames[] = {
-      "connection_id", "current_user", "database",    "last_insert_id", "ps_current_thread_id",
-      "schema",        "session_user", "system_user", "user",           "version"};
-  return call.args().empty() && std::ranges::count(kNames, call.def().name) > 0;
-}
-
-}  // namespace
 
 Expression* Unwrap(Expression* expression) {
   if (auto* constant = dynamic_cast<ConstantExpr*>(expression)) return constant->inner();

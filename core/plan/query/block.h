@@ -19,7 +19,9 @@
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -77,6 +79,12 @@ struct BoundQuery {
   /// True if the result must never be cached, for example because the query calls RAND() or assigns
   /// variables.
   bool volatile_result = false;
+  bool calls_stored_function = false;
+  /// The user variables that the query reads. A cached result is valid until one of them changes,
+  /// which a trigger or a stored function can cause.
+  std::set<std::string> variables;
+  /// Returns true if a rewrite must not change the rows for which the query's expressions run.
+  bool HasSideEffects() const { return volatile_result || calls_stored_function; }
   bool at_most_one_row = false;
   std::deque<QueryBlock> blocks;                     // The blocks of this query, for EXPLAIN.
   std::vector<std::deque<QueryBlock>*> side_blocks;  // The blocks of set operation operands.
@@ -257,6 +265,8 @@ struct QueryBlock {
   std::vector<int> group_outputs;  // For each key, the output column that GROUP BY named, or -1.
   bool sorted_groups = false;      // True if groups are returned in key order.
   std::deque<Aggregate> aggregates;
+  /// The positions in `aggregates`, by HashAggregate().
+  std::multimap<uint64_t, uint32_t> aggregates_by_hash;
   /// The columns whose first value in each group is stored in the slots after the aggregates.
   std::vector<ColumnExpr*> first_values;
   std::vector<Expression*> having;  // The conjuncts of HAVING.

@@ -1,11 +1,11 @@
 #include "core/exec/operators/aggregate/accumulator.h"
 
 #include <cmath>
-#include <numeric>
 
 #include "core/exec/operators/aggregate/collect_geometries.h"
+#include "core/exec/operators/aggregate/distinct_rows.h"
 #include "core/exec/operators/rows/compare_rows.h"
-#include "core/exec/operators/rows/hash_index.h"
+#include "core/exec/operators/rows/row_store.h"
 #include "core/plan/session_context.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
@@ -470,21 +470,17 @@ class JsonObjectAccumulator final : public Accumulator {
 
 class DistinctAccumulator final : public Accumulator {
  public:
-  DistinctAccumulator(Accumulator* inner, const Aggregate& aggregate, Execution& execution)
-      : inner_(inner),
-        type_(aggregate.args[0]->type()),
-        seen_(static_cast<uint32_t>(aggregate.args.size())),
-        index_(&seen_, Ordinals(aggregate), Types(aggregate)) {}
+  DistinctAccumulator(Accumulator* inner, const Aggregate& aggregate)
+      : inner_(inner), type_(aggregate.args[0]->type()), width_(aggregate.args.size()), seen_(aggregate.args) {}
   void Reset() override {
     inner_->Reset();
     seen_.Clear();
-    index_.Clear();
   }
   void Add(const Value* args) override {
-    for (uint32_t i = 0; i < seen_.width(); i++) {
+    for (size_t i = 0; i < width_; i++) {
       if (args[i].is_null()) return;
     }
-    if (seen_.width() > 1 || args[0].kind() != ValueKind::kDecimal) return AddIfNew(args);
+    if (width_ > 1 || args[0].kind() != ValueKind::kDecimal) return AddIfNew(args);
     // Quotients are distinct only if they differ within the scale of their type.
     const Decimal rounded = args[0].decimal().Rounded(type_.scale);
     const Value value = Value::DecimalRef(&rounded);
@@ -494,27 +490,13 @@ class DistinctAccumulator final : public Accumulator {
 
  private:
   void AddIfNew(const Value* args) {
-    const uint64_t hash = index_.Hash(args);
-    if (index_.Find(args, hash) != HashIndex::kNone) return;
-    seen_.Append(args);
-    index_.Add(args, hash);
-    inner_->Add(args);
-  }
-  static std::vector<uint32_t> Ordinals(const Aggregate& aggregate) {
-    std::vector<uint32_t> ordinals(aggregate.args.size());
-    std::iota(ordinals.begin(), ordinals.end(), 0);
-    return ordinals;
-  }
-  static std::vector<types::DataType> Types(const Aggregate& aggregate) {
-    std::vector<types::DataType> list;
-    for (const Expression* arg : aggregate.args) list.push_back(arg->type());
-    return list;
+    if (seen_.Insert(args)) inner_->Add(args);
   }
 
   Accumulator* inner_;
   const types::DataType& type_;  // The type of the first argument.
-  RowStore seen_;
-  HashIndex index_;
+  size_t width_;
+  DistinctRows seen_;
 };
 
 Accumulator* NewPlain(const Aggregate& aggregate, Execution& execution, Arena* arena) {
@@ -564,7 +546,7 @@ Accumulator* NewAccumulator(const Aggregate& aggregate, Execution& execution, Ar
   if (!aggregate.distinct || aggregate.kind == plan::AggregateKind::kMin ||
       aggregate.kind == plan::AggregateKind::kMax)
     return plain;
-  return arena->New<DistinctAccumulator>(plain, aggregate, execution);
+  return arena->New<DistinctAccumulator>(plain, aggregate);
 }
 
 }  // namespace sixfold::exec

@@ -1,5 +1,6 @@
 #include "core/exec/operators/window/window_function.h"
 
+#include "core/exec/operators/window/sliding_extreme.h"
 #include "core/plan/session_context.h"
 #include "core/types/compare_values.h"
 #include "core/types/error/error_codes.h"
@@ -19,7 +20,14 @@ WindowFunction::WindowFunction(const WindowSlots& slots, const WindowPass& pass,
   aggregate_.kind = call_.aggregate;
   aggregate_.args = call_.args;
   aggregate_.type = call_.type;
-  accumulator_ = NewAccumulator(aggregate_, execution, &accumulator_arena_);
+  const bool maximum = aggregate_.kind == plan::AggregateKind::kMax;
+  const bool slides = call_.frame_source != nullptr && call_.frame_source->frame_start.kind !=
+                                                           sql::FrameBoundKind::kUnboundedPreceding;
+  if (slides && (maximum || aggregate_.kind == plan::AggregateKind::kMin)) {
+    accumulator_ = accumulator_arena_.New<SlidingExtreme>(call_.args[0]->type(), maximum);
+  } else {
+    accumulator_ = NewAccumulator(aggregate_, execution, &accumulator_arena_);
+  }
 }
 
 void WindowFunction::Begin(RowRange partition) {

@@ -43,6 +43,18 @@ Scope* EnclosingScope(const Scope& scope, const auto& test) {
   return outer;
 }
 
+/// Returns the position of `aggregate` in the block. An aggregate that is repeated is stored once.
+uint32_t FindOrAddAggregate(Aggregate aggregate, QueryBlock* block) {
+  const uint64_t hash = HashAggregate(aggregate);
+  for (auto [entry, last] = block->aggregates_by_hash.equal_range(hash); entry != last; ++entry) {
+    if (SameAggregate(block->aggregates[entry->second], aggregate)) return entry->second;
+  }
+  const auto index = static_cast<uint32_t>(block->aggregates.size());
+  block->aggregates.push_back(std::move(aggregate));
+  block->aggregates_by_hash.emplace(hash, index);
+  return index;
+}
+
 }  // namespace
 
 AggregateKind AggregateKindOf(sql::AggregateFunction function, bool star) {
@@ -154,10 +166,7 @@ SlotExpr* Binder::BindEnclosingAggregate(const sql::AggregateCall& call, Scope* 
 
 SlotExpr* Binder::AddAggregate(Aggregate aggregate, QueryBlock* block) {
   aggregate.type = AggregateType(aggregate.kind, aggregate.args, session_);
-  uint32_t index = 0;
-  while (index < block->aggregates.size() && !SameAggregate(block->aggregates[index], aggregate))
-    index++;
-  if (index == block->aggregates.size()) block->aggregates.push_back(std::move(aggregate));
+  const uint32_t index = FindOrAddAggregate(std::move(aggregate), block);
   Aggregate& stored = block->aggregates[index];
   auto* slot = arena()->New<SlotExpr>(index, level_ - block->level, stored.type);
   slot->set_coercibility(stored.type.collation != nullptr ? 2 : 5);

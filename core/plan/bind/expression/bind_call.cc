@@ -102,7 +102,7 @@ Expression* Binder::BindStoredFunction(const sql::FunctionCall& call) {
   }
   memory_.used_functions.push_back({function->schema, function->name, function->version, view});
   memory_.session_only = true;  // Another account may not be allowed to execute it.
-  for (OpenQuery& open : open_queries_) open.query->volatile_result = true;
+  for (OpenQuery& open : open_queries_) open.query->calls_stored_function = true;
   auto* bound = arena()->New<StoredCallExpr>(std::move(function), std::move(args));
   bound->set_coercibility(bound->type().collation != nullptr ? 4 : 5);
   return bound;

@@ -73,6 +73,17 @@ bool AnyTables(const Scope* scope) {
   return false;
 }
 
+/// Looks up an unqualified name in the index of the scope's only table. Returns null if the caller
+/// must search the columns of the scope.
+const FromColumn* FindInOnlyTable(const Scope& scope, std::string_view name) {
+  if (scope.tables.size() != 1) return nullptr;
+  const FromTable& table = scope.tables.front();
+  if (scope.columns.size() != table.column_names.size()) return nullptr;
+  const std::optional<uint32_t> ordinal = table.name_index.Find(table.column_names, name);
+  if (!ordinal || !EqualNames(scope.columns[*ordinal].name, name)) return nullptr;
+  return &scope.columns[*ordinal];
+}
+
 }  // namespace
 
 std::string_view ClauseName(Clause clause) {
@@ -105,6 +116,7 @@ const FromColumn* Binder::FindColumn(const Scope& scope, const sql::ColumnRefere
                                      FromColumn* storage) {
   CountWork(scope.columns.size());
   if (name.table.empty()) {
+    if (const FromColumn* column = FindInOnlyTable(scope, name.column)) return column;
     const FromColumn* found = nullptr;
     for (const FromColumn& column : scope.columns) {
       if (!EqualNames(column.name, name.column)) continue;
@@ -127,7 +139,9 @@ const FromColumn* Binder::FindColumn(const Scope& scope, const sql::ColumnRefere
   for (size_t t = scope.tables_begin; t < scope.tables.size(); t++) {
     const FromTable& table = scope.tables[t];
     if (!NameMatchesTable(table, name)) continue;
-    for (uint32_t c = 0; c < table.column_names.size(); c++) {
+    const std::optional<uint32_t> only = table.name_index.Find(table.column_names, name.column);
+    const size_t end = only ? *only + 1 : table.column_names.size();
+    for (uint32_t c = only.value_or(0); c < end; c++) {
       if (!EqualNames(table.column_names[c], name.column)) continue;
       if (found) throw MakeError(ErrorCode::kNonUniqError, FullName(name), ClauseName(clause_));
       *storage = {table.column_names[c], &table, c};

@@ -21,7 +21,11 @@ Expression* Binder::BindUserVariable(const sql::UserVariable& variable) {
   if (type.id == types::TypeId::kNull) type.collation = session_.connection_collation();
   auto* node = arena()->New<UserVariableExpr>(LowerName(variable.name), type);
   node->set_coercibility(2);
-  for (OpenQuery& open : open_queries_) open.query->volatile_result = true;
+  if (!assigned_variables) assigned_variables.emplace(text_);
+  for (OpenQuery& open : open_queries_) {
+    open.query->variables.insert(node->name());
+    open.query->volatile_result |= assigned_variables->Contains(node->name());
+  }
   memory_.volatile_plan = true;  // The variable may have another type in the next execution.
   return node;
 }

@@ -91,7 +91,7 @@ Expression* Binder::CallDef(const FunctionDef* def, std::vector<Expression*> arg
   context.memory = &memory_;
   context.in_table_definition = definition_depth_ > 0;
   def->bind(*call, context);
-  if (!def->deterministic) {
+  if (!def->deterministic && !ReadsSessionState(*call)) {
     for (OpenQuery& open : open_queries_) open.query->volatile_result = true;
   }
   if (context.converted_to == nullptr) return call;

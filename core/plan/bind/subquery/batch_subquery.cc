@@ -17,7 +17,7 @@ namespace sixfold::plan {
 void Binder::AddBatch(const sql::QueryExpression& query, SubqueryExpr* node) {
   const BoundQuery& plain = node->query();
   const bool scalar = node->kind() == SubqueryKind::kScalar;
-  if (plain.outer_references.empty() || plain.volatile_result || batch_ != nullptr ||
+  if (plain.outer_references.empty() || plain.HasSideEffects() || batch_ != nullptr ||
       !MayRebind() || !HasPlainSelect(query) || plain.blocks.size() != 1 ||
       plain.blocks.front().grouped != scalar || !plain.blocks.front().windows.empty() ||
       (scalar && plain.columns.size() != 1)) {

@@ -49,7 +49,7 @@ bool IsSimple(const sql::QueryExpression& query) {
 /// Returns true if the bound form of the subquery allows the conversion to a join.
 bool CanJoin(const SubqueryExpr& subquery) {
   const BoundQuery& query = subquery.query();
-  if (query.volatile_result || query.outer_references.empty() || query.blocks.size() != 1)
+  if (query.HasSideEffects() || query.outer_references.empty() || query.blocks.size() != 1)
     return false;
   const QueryBlock& block = query.blocks.front();
   if (block.tables.size() != 1 || block.tables[0].kind != TableKind::kBase || block.grouped ||

@@ -61,7 +61,7 @@ void Binder::AddImplied(const sql::Expression& condition, Expression* bound, Sco
   const auto* subquery = dynamic_cast<const SubqueryExpr*>(bound);
   const sql::QueryExpression* syntax = PredicateSubquery(condition);
   if (subquery == nullptr || syntax == nullptr || subquery->kind() == SubqueryKind::kQuantified ||
-      subquery->query().volatile_result) {
+      subquery->query().HasSideEffects()) {
     return;
   }
   const auto* select = sql::TryAs<sql::QuerySpecification>(syntax->body);

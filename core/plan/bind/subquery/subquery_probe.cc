@@ -29,7 +29,7 @@ constexpr double kMinProbes = 8;
 void Binder::AddProbe(const sql::QueryExpression& query, SubqueryExpr* node) {
   BoundQuery& whole = node->query();
   const double max_cost = whole.root->estimated_cost / kMinProbes;
-  if (!node->hashable() || whole.volatile_result || max_cost <= kProbeStartCost ||
+  if (!node->hashable() || whole.HasSideEffects() || max_cost <= kProbeStartCost ||
       !query.locking.empty() || !MayRebind()) {
     return;
   }
