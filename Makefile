@@ -2,7 +2,7 @@
 .DEFAULT_GOAL := help
 .PHONY: help deps deps-test deps-drivers deps-clang build programs build-single run check test test-full test-slow test-browser \
   test-sim test-asan test-tsan test-fuzz model sim soak fuzz fuzz-short fuzz-sql fuzz-differential sanitize lint tidy format bench \
-  bench-insights bench-recovery bench-storage deb test-deb test-systemd rpm test-rpm reproducible clean
+  bench-insights bench-recovery bench-scaling bench-storage deb test-deb test-systemd rpm test-rpm reproducible clean
 
 JOBS ?= $(shell nproc)
 CONFIG ?= conf/sixfold.yaml
@@ -141,6 +141,9 @@ bench-insights: deps-test build ## Measure the overhead of Performance Insights 
 
 bench-recovery: deps-test build ## Measure backups, restores, clones and backtracks (SECONDS=n per run)
 	@$(PYTHON) test/bench/bench_recovery.py --bin $(RELEASE)/bin $(if $(SECONDS),--seconds $(SECONDS))
+
+bench-scaling: deps-test build ## Find statements whose cost grows faster than their size
+	@$(PYTHON) test/bench/bench_scaling.py --build $(RELEASE)
 
 bench-storage: deps-test build ## Compare the storage volume with raw disk writes and bare LMDB (SECONDS=n per run)
 	@$(PYTHON) test/bench/bench_storage.py --bin $(RELEASE)/bin $(if $(SECONDS),--seconds $(SECONDS))
