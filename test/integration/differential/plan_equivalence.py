@@ -16,7 +16,7 @@ from lib.test_case import IntegrationTest
 
 SEEDS = range(int(os.environ.get("SIXFOLD_FIRST_SEED", 1)), int(os.environ.get("SIXFOLD_LAST_SEED", 40)) + 1)
 STATEMENTS = 120
-NESTED_STATEMENTS = 20
+NESTED_STATEMENTS = 50
 
 
 def fetch_rows(cursor, sql, ordered):
@@ -51,11 +51,11 @@ def executions(queries, template):
     The plan cache stores a plan when it sees a statement for the second time, and reuses it from the third time.
     """
     values = queries.values(template)
-    for _ in range(3):
+    for _ in range(3 if values and queries.chance(0.3) else 1):
         remaining = iter(values)
         yield [], MARKER.sub(lambda _: next(remaining), template)
         values = [new if queries.chance(0.3) else old for old, new in zip(values, queries.values(template))]
-    if not values or not queries.chance(0.4):
+    if not values or not queries.chance(0.15):
         return
     names = [f"@p{number}" for number in range(len(values))]
     setup = [f'PREPARE statement FROM "{MARKER.sub("?", template)}"']

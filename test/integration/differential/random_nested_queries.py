@@ -45,8 +45,8 @@ EXPRESSIONS = {
     "s": ["UPPER({})", "CONCAT({}, '')", "IFNULL({}, 'a')", "'a'", "BINARY {}"],
     "e": ["CONCAT({})"],
 }
-COMPARISONS = ["=", "=", "=", "=", "<", "<=", ">", ">=", "<>", "<=>"]
-JOINS = ["JOIN", "JOIN", "LEFT JOIN", "LEFT JOIN", "LEFT JOIN", "RIGHT JOIN"]
+COMPARISONS = ["=", "=", "<", "<=", ">", ">=", ">=", "<>", "<>", "<>", "<=>"]
+JOINS = ["JOIN", "JOIN", "LEFT JOIN", "LEFT JOIN", "LEFT JOIN", "LEFT JOIN", "RIGHT JOIN"]
 SMALL_TABLES = ["t0", "t1", "t2"]
 LARGE_TABLE = "large"  # Has enough rows for the strategies that only pay off on larger tables.
 MARKER = re.compile(r"<(id|n|x|d|s|e)>")
@@ -63,7 +63,7 @@ class NestedQueries:
         return self.random.random() < probability
 
     def value(self, column):
-        return self.random.choice((OTHER_VALUES if self.chance(0.3) else STORED_VALUES)[column])
+        return self.random.choice((OTHER_VALUES if self.chance(0.5 if column == "s" else 0.3) else STORED_VALUES)[column])
 
     def values(self, template):
         """Returns a value for each marker of `template`."""
@@ -74,7 +74,7 @@ class NestedQueries:
         statements = []
         shared_types = {column: self.random.choice(types) for column, types in TYPES.items()}
         for name in SMALL_TABLES:
-            statements += self.table(name, self.random.choice([0, 3, 5, 5, 7, 7]), shared_types)
+            statements += self.table(name, self.random.choice([0, *range(3, 9), *range(5, 9)]), shared_types)
         statements += self.table(LARGE_TABLE, 100, shared_types)
         for number in range(5):
             query = MARKER.sub(lambda marker: self.random.choice(STORED_VALUES[marker[1]]), self.query(1))
@@ -125,7 +125,7 @@ class NestedQueries:
         left, right = self.column_pair()
         operand = f"{self.random.choice(left_aliases)}.{left}"
         link = f"{operand} {self.random.choice(['='] * 8 + ['<=>', '<'])} {self.random.choice(right_aliases)}.{right}"
-        return f"{link} AND {operand} = <{left}>" if self.chance(0.15) else link
+        return f"{link} AND {operand} = <{left}>" if self.chance(0.3 if left == "s" else 0.08) else link
 
     def condition(self, aliases, depth):
         if self.chance(0.3):
@@ -133,7 +133,7 @@ class NestedQueries:
             if self.chance(0.2):
                 common = self.link(aliases, aliases)
                 return f"({common} AND {parts[0]} OR {common} AND {parts[1]})"
-            return f"{self.random.choice(['', '', '', 'NOT '])}({self.random.choice([' AND ', ' OR ']).join(parts)})"
+            return f"{self.random.choice(['', '', '', 'NOT '])}({self.random.choice([' AND ', ' OR ', ' OR ']).join(parts)})"
         if depth > 0 and self.chance(0.35):
             return self.subquery_condition(aliases, depth - 1)
         column = self.random.choice(COLUMNS)
@@ -164,7 +164,7 @@ class NestedQueries:
         return self.random.choice(EXPRESSIONS[column]).format(name) if computed and self.chance(0.4) else name
 
     def where(self, aliases, depth):
-        return f" WHERE {self.condition(aliases, depth)}" if self.chance(0.65) else ""
+        return f" WHERE {self.condition(aliases, depth)}" if self.chance(0.5) else ""
 
     def query(self, depth):
         """Returns a query with the columns of COLUMNS."""
@@ -194,6 +194,11 @@ class NestedQueries:
         alias = self.alias()
         large = f"FROM {LARGE_TABLE} {alias} WHERE {self.condition([alias], 1)}"
         column = f"{alias}.{self.random.choice(['id', 'n', 'd'])}"
+        if self.chance(0.25):
+            # Deeply nested queries often return no rows, so some queries only test one join.
+            other, aliases = self.source(0)
+            on, where = self.link([alias], aliases), self.where([alias, *aliases], 0)
+            return f"SELECT {alias}.id, {aliases[0]}.* FROM {self.random.choice(SMALL_TABLES)} {alias} {self.random.choice(JOINS)} {other} ON {on}{where}"
         if self.chance(0.2):
             return self.random.choice([f"SELECT {alias}.id {large}", f"SELECT {self.random.choice(['MIN', 'MAX', 'COUNT'])}({column}) {large}",
                                        f"SELECT {alias}.id {large} ORDER BY {column} DESC, {alias}.id DESC LIMIT 3",
