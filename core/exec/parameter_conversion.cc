@@ -3,8 +3,6 @@
 #include <algorithm>
 
 #include "core/types/convert.h"
-#include "core/types/error/diagnostics.h"
-#include "core/types/error/error_codes.h"
 #include "core/types/format.h"
 #include "core/types/numeric/decimal.h"
 #include "core/types/text/collation.h"
@@ -27,10 +25,6 @@ Parameter DecimalParameter(const types::Decimal& value, Arena* arena) {
 
 Parameter NumberFromText(const Parameter& given, ParameterContext context,
                          const types::ConversionContext& conversion) {
-  if (context == ParameterContext::kDouble) {
-    return {types::Value::Double(types::ToDouble(given.value, given.type, conversion)),
-            {.id = types::TypeId::kDouble, .scale = types::kNotFixedScale}};
-  }
   constexpr std::string_view kSpace = " \t\n\r";
   std::string_view text =
       types::ToTextIn(given.value, given.type, types::kUtf8mb4Charset, conversion);
@@ -38,12 +32,15 @@ Parameter NumberFromText(const Parameter& given, ParameterContext context,
   types::Decimal number;
   size_t consumed = 0;
   const types::DecimalStatus status = types::Decimal::FromString(text, &number, &consumed);
-  const bool is_integer_context = context == ParameterContext::kInteger;
   if (consumed == 0 || status == types::DecimalStatus::kOverflow ||
       text.find_first_not_of(kSpace, consumed) != std::string_view::npos) {
-    conversion.diagnostics->Warn(ErrorCode::kTruncatedWrongValue,
-                                 is_integer_context ? "INTEGER" : "DECIMAL", text);
+    return given;
   }
+  if (context == ParameterContext::kDouble) {
+    return {types::Value::Double(types::ToDouble(given.value, given.type, conversion)),
+            {.id = types::TypeId::kDouble, .scale = types::kNotFixedScale}};
+  }
+  const bool is_integer_context = context == ParameterContext::kInteger;
   int64_t integer = 0;
   if (is_integer_context && text.substr(0, consumed).find_first_of(".eE") == text.npos &&
       number.ToInt64(&integer) == types::DecimalStatus::kOk) {
@@ -65,10 +62,8 @@ Parameter InContext(const Parameter& given, ParameterContext context,
 }  // namespace
 
 std::vector<Parameter> ConvertParameters(std::span<const Parameter> parameters,
-                                         const plan::ParameterContexts& contexts,
-                                         types::Diagnostics* diagnostics, Arena* arena) {
-  types::ConversionContext conversion{.arena = arena};
-  conversion.diagnostics = diagnostics;
+                                         const plan::ParameterContexts& contexts, Arena* arena) {
+  const types::ConversionContext conversion{.arena = arena};
   std::vector<Parameter> converted(parameters.begin(), parameters.end());
   for (const auto& [ordinal, context] : contexts) {
     if (ordinal < converted.size())

@@ -15,10 +15,10 @@ class PreparedStatement;
 
 /// Returns `parameters` with each value converted for its context. No digits are lost: a fraction
 /// in an integer context becomes a DECIMAL, and a DOUBLE stays one. A string that is not a number
-/// raises ER_TRUNCATED_WRONG_VALUE (1292) as a warning. The results may point into `arena`.
+/// stays a string, so that it causes a warning only if it is evaluated. The results may point into
+/// `arena`.
 std::vector<Parameter> ConvertParameters(std::span<const Parameter> parameters,
-                                         const plan::ParameterContexts& contexts,
-                                         types::Diagnostics* diagnostics, Arena* arena);
+                                         const plan::ParameterContexts& contexts, Arena* arena);
 
 /// Returns true if parameter `ordinal` of `statement` is an operand of LIMIT or OFFSET.
 bool IsRowCountParameter(const PreparedStatement& statement, uint32_t ordinal);

@@ -128,7 +128,7 @@ class PreparedPlan final : public PreparedStatement {
     if (outdated && derives_types_) DeriveContexts(session, parameters);
     if (contexts_.empty()) return PlanAndRun(session, parameters, outdated, sink);
     Arena arena;
-    return PlanAndRun(session, Converted(session, parameters, &arena), outdated, sink);
+    return PlanAndRun(session, ConvertParameters(parameters, contexts_, &arena), outdated, sink);
   }
 
   bool IsRowCount(uint32_t ordinal) const {
@@ -196,20 +196,10 @@ class PreparedPlan final : public PreparedStatement {
  private:
   PreparedPlan(const PreparedPlan&) = default;
 
-  bool IsStrict(const SessionContext& session) const {
-    return plan_->strict && (session.sql_mode() & types::kSqlModeStrict) != 0;
-  }
-
   /// Derives the contexts of the parameters from the current definitions.
   void DeriveContexts(SessionContext& session, std::span<const Parameter> parameters) {
     AsOfTimes times(session, text_, parameters);
     contexts_ = NewPlan(session, {}, {}, &times)->memory.parameter_contexts;
-  }
-
-  std::vector<Parameter> Converted(SessionContext& session, std::span<const Parameter> parameters,
-                                   Arena* arena) const {
-    const types::StrictScope scope(&session.diagnostics(), IsStrict(session));
-    return ConvertParameters(parameters, contexts_, &session.diagnostics(), arena);
   }
 
   /// Runs the statement, and first rebuilds the plan unless it can be reused.
@@ -237,7 +227,7 @@ class PreparedPlan final : public PreparedStatement {
       session.transaction().MarkLockingReads();
     Execution execution(session, Subqueries(), parameters, plan_->memory.constant_count,
                         plan_->memory.state_count);
-    const bool strict = IsStrict(session);
+    const bool strict = plan_->strict && (session.sql_mode() & types::kSqlModeStrict) != 0;
     const types::StrictScope scope(&session.diagnostics(), strict);
     RequireValidDates(plan_->memory, strict, execution);
     return plan_->Run(execution, sink);

@@ -18,6 +18,7 @@
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/names.h"
+#include "core/types/numeric/decimal.h"
 
 namespace sixfold::exec {
 
@@ -28,6 +29,21 @@ void SetFoundRows(const BoundQuery& query, uint64_t rows, Execution& execution) 
   execution.session().set_found_rows(execution.found_rows_known
                                          ? execution.found_rows
                                          : rows + RowsSkippedByOffset(*query.root, execution));
+}
+
+/// The scale of a DECIMAL that is computed from a parameter (core/exec/parameter_conversion.h).
+constexpr int kParameterScale = 30;
+
+/// Pads the values of a DECIMAL column with zeros to kParameterScale, as MySQL sends them.
+void PadToParameterScale(uint32_t column, RowBatch* batch) {
+  for (uint32_t row = 0; row < batch->rows(); row++) {
+    Value& value = batch->at(column, row);
+    if (value.kind() != types::ValueKind::kDecimal) continue;
+    auto* padded = batch->arena()->New<types::Decimal>();
+    const types::DecimalStatus status = types::Decimal::Round(
+        value.decimal(), kParameterScale, types::DecimalRounding::kHalfUp, padded);
+    if (status == types::DecimalStatus::kOk) value = Value::DecimalRef(padded);
+  }
 }
 
 class SelectPlan final : public Plan {
@@ -58,6 +74,7 @@ class SelectPlan final : public Plan {
   std::shared_ptr<BoundQuery> query_;
   bool limited_ = false;  // True if the query has a LIMIT clause, which overrides sql_select_limit.
   double examined_ = 0;   // The estimated number of rows that the largest join examines.
+  std::vector<uint32_t> padded_columns_;  // The columns for PadToParameterScale().
 
  private:
   StatementResult RunPoint(Execution& execution, ResultSink& sink) const {
@@ -108,6 +125,7 @@ class SelectPlan final : public Plan {
       batch->set_rows(static_cast<uint32_t>(std::min<uint64_t>(batch->rows(), left)));
       left -= batch->rows();
       result.affected_rows += batch->rows();
+      for (const uint32_t column : padded_columns_) PadToParameterScale(column, batch);
       sink.AddRows(*batch);
       execution.session().CheckInterrupted();
     }
@@ -242,6 +260,10 @@ std::unique_ptr<Plan> PlanSelect(SessionContext& session, const sql::Statement& 
   plan->limited_ = query.has_limit;
   plan->examined_ = RowsExamined(*plan->query_);
   for (const OutputColumn& column : plan->query_->columns) {
+    if (plan->memory.parameter_count > 0 && column.has_unknown_size &&
+        column.type.id == types::TypeId::kDecimal && column.type.scale == kParameterScale) {
+      plan->padded_columns_.push_back(static_cast<uint32_t>(plan->columns.size()));
+    }
     plan->columns.push_back(column.info);
     plan->columns.back().type.nullable |= column.type.nullable;
   }

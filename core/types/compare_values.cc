@@ -22,6 +22,11 @@ int CompareValues(const Value& a, const Value& b, const DataType& type) {
 
 bool HashComparable(const DataType& a, const DataType& b) {
   if (a.id == TypeId::kNull || b.id == TypeId::kNull) return false;
+  // FLOAT(M,D) is compared with other types only to D decimals.
+  const auto is_rounded = [](const DataType& type) {
+    return type.id == TypeId::kFloat && type.length > 0 && type.scale < kNotFixedDecimals;
+  };
+  if (a.id != b.id && (is_rounded(a) || is_rounded(b))) return false;
   switch (CompareKindOf(a, b)) {
     case CompareKind::kInteger:
     case CompareKind::kDecimal:

@@ -42,6 +42,7 @@ bool ComparesInOrder(const DataType& column, const Expression& other) {
   const DataType& type = other.type();
   if (type.id == TypeId::kNull) return true;
   if (column.IsNumeric() || column.id == TypeId::kBit) {
+    if (type.id == TypeId::kFloat) return types::HashComparable(column, type);
     if (type.IsNumeric() || type.id == TypeId::kBit) return true;
     return type.IsString() && other.IsConstant();
   }

@@ -218,10 +218,13 @@ const Collation* AggregateCollations(const FunctionCall& call, size_t from, size
       const bool other = parameter != nullptr && operands[i].collation != nullptr &&
                          operands[i].collation->charset != &charset;
       if (other && context.memory != nullptr) {
+        // A literal that the plan cache has replaced fails with the same error as other literals.
         context.memory->narrow_parameters.push_back(
             {parameter->ordinal(), &charset,
-             MakeError(ErrorCode::kImpossibleStringConversion, operands[i].collation->name,
-                       all.collation->name, "parameter")});
+             parameter->example() != nullptr
+                 ? IllegalMix(operands, call.def().name)
+                 : MakeError(ErrorCode::kImpossibleStringConversion, operands[i].collation->name,
+                             all.collation->name, "parameter")});
       }
     }
   }
