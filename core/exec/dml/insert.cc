@@ -148,6 +148,7 @@ class InsertBinder {
     if (view_def_ != nullptr) {
       target.program->through = view_def_;
       AddViewChecks(binder_, *view_def_, view_, target.program);
+      if (insert_.replace) AddReplaceFilters(binder_, view_def_, target.program);
       ExposeViewColumns(binder_, view_, target.program);
     }
     BindColumns(*table);
@@ -205,6 +206,8 @@ class InsertBinder {
         std::vector<std::string_view> wanted;
         for (const sql::ColumnReference* name : insert_.columns) wanted.push_back(name->column);
         view_ = FindJoinViewTarget(binder_, view, wanted, 0);
+        if (view_.table != nullptr && insert_.replace)
+          throw MakeError(ErrorCode::kViewDeleteMergeView, view->schema, view->name);
       }
       for (const sql::ColumnReference* name : insert_.columns) view_.RequireStored(name->column);
       if (insert_.columns.empty() && !view_.computed.empty())

@@ -1,7 +1,6 @@
 #include "core/exec/dml/insert_run.h"
 
 #include "core/plan/session_context.h"
-#include "core/types/compare_values.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
@@ -25,8 +24,7 @@ InsertRun::InsertRun(const InsertTarget& target, RowBuilder& row_builder, uint64
                 {.on_duplicate = OnDuplicateOf(target),
                  .ignore = target.ignore,
                  .stores = target.stores}),
-      expected_rows_(expected_rows),
-      last_insert_id_before_(session_.last_insert_id()) {
+      expected_rows_(expected_rows) {
   for (uint32_t i = 0; i < target.values_functions; i++) {
     session_.diagnostics().Warn(
         ErrorCode::kWarnDeprecatedSyntax, "VALUES function",
@@ -37,6 +35,10 @@ InsertRun::InsertRun(const InsertTarget& target, RowBuilder& row_builder, uint64
   pipeline_.auto_increment().ExpectRows(expected_rows);
   row_builder_.set_several_rows(expected_rows != 1);
   row_builder_.WarnOfNullsOnce();
+}
+
+InsertRun::~InsertRun() {
+  if (target_.table->partitioning.active()) pipeline_.auto_increment().ReturnUnusedValues();
 }
 
 /// Finds the omitted columns that have no default but are set by a BEFORE INSERT trigger.
@@ -62,17 +64,11 @@ void InsertRun::BeginRow() {
 }
 
 void InsertRun::WriteRow() {
-  switch (pipeline_.Insert()) {
-    case RowOutcome::kDone:
-      return;
-    case RowOutcome::kUnchanged:
-      unchanged_++;
-      return;
-    case RowOutcome::kSkipped:
-      return pipeline_.auto_increment().ReleaseGeneratedValue();
-    case RowOutcome::kDuplicate:
-      return UpdateExisting(pipeline_.conflict());
-  }
+  const RowOutcome outcome = pipeline_.Insert();
+  if (outcome == RowOutcome::kUnchanged) unchanged_++;
+  if (outcome == RowOutcome::kSkipped) pipeline_.auto_increment().ReleaseGeneratedValue();
+  if (outcome == RowOutcome::kDuplicate) UpdateExisting(pipeline_.conflict());
+  last_value_ = pipeline_.auto_increment().ValueIn(row_builder_);
 }
 
 void InsertRun::UpdateExisting(txn::WriteResult conflict) {
@@ -88,12 +84,9 @@ void InsertRun::UpdateExisting(txn::WriteResult conflict) {
     }
   }
   AutoIncrement& auto_increment = pipeline_.auto_increment();
-  if (program.auto_increment >= 0) {
-    auto_increment.ReplaceNullWithZero(row_builder_);
-    const types::Value& value = row_builder_.column(program.auto_increment);
-    updated_value_ = value.is_null() ? 0 : ToCount(value);
-    if (updated_value_ != auto_increment.generated()) auto_increment.ReleaseGeneratedValue();
-  }
+  auto_increment.ReplaceNullWithZero(row_builder_);
+  if (auto_increment.ValueIn(row_builder_) != auto_increment.generated())
+    auto_increment.ReleaseGeneratedValue();
   const RowOutcome outcome = pipeline_.Update(conflict.existing, conflict.existing_row_id);
   if (outcome == RowOutcome::kUnchanged) unchanged_++;
   if (outcome == RowOutcome::kSkipped) auto_increment.ReleaseGeneratedValue();
@@ -105,10 +98,10 @@ uint64_t InsertRun::InsertId() {
     session_.set_last_insert_id(auto_increment.first_generated());
     return auto_increment.first_generated();
   }
-  if (session_.last_insert_id() != last_insert_id_before_) return session_.last_insert_id();
-  if (pipeline_.counts().updated > 0 && updated_value_ != 0) return updated_value_;
-  const bool inserted = pipeline_.counts().inserted > 0 || (target_.replace && unchanged_ > 0);
-  return inserted ? auto_increment.last_explicit() : 0;
+  if (row_builder_.context().execution->sets_insert_id) return session_.last_insert_id();
+  const RowCounts& counts = pipeline_.counts();
+  const bool wrote = counts.inserted + counts.updated > 0 || (target_.replace && unchanged_ > 0);
+  return wrote ? last_value_ : 0;
 }
 
 StatementResult InsertRun::Finish(bool with_info) {

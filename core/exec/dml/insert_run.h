@@ -39,8 +39,12 @@ class InsertRun {
   /// `row_builder` builds rows of the target's table. `expected_rows` is the number of rows that
   /// the statement will insert, or 0 if it is unknown.
   InsertRun(const InsertTarget& target, RowBuilder& row_builder, uint64_t expected_rows);
+  /// Gives back the unused AUTO_INCREMENT values where MySQL does, also after an error.
+  ~InsertRun();
 
   RowBuilder& row_builder() { return row_builder_; }
+  /// Returns the number of existing rows that REPLACE has deleted.
+  uint64_t deleted() const { return pipeline_.counts().deleted; }
   /// Starts a new row and fills in the defaults of the columns that the statement omits.
   void BeginRow();
   /// Completes the current row, runs its triggers and inserts it, handling a duplicate key as the
@@ -64,10 +68,8 @@ class InsertRun {
   RowPipeline pipeline_;
   const uint64_t expected_rows_;
   uint64_t rows_ = 0;
-  uint64_t unchanged_ = 0;  // The rows that REPLACE or ON DUPLICATE KEY UPDATE left as they were.
-  /// The AUTO_INCREMENT value of the last row that ON DUPLICATE KEY UPDATE found.
-  uint64_t updated_value_ = 0;
-  uint64_t last_insert_id_before_ = 0;
+  uint64_t unchanged_ = 0;   // The rows that REPLACE or ON DUPLICATE KEY UPDATE left as they were.
+  uint64_t last_value_ = 0;  // The AUTO_INCREMENT value of the last row, even if it was skipped.
 };
 
 }  // namespace sixfold::exec

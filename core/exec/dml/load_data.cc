@@ -95,8 +95,9 @@ class LoadDataPlan final : public Plan {
       run.WriteRow();
     }
     StatementResult result = run.Finish(false);
-    const uint64_t skipped = target_.replace ? 0 : records - result.affected_rows;
-    const uint64_t deleted = target_.replace ? result.affected_rows - records : 0;
+    result.insert_id = 0;  // MySQL reports none, although it sets LAST_INSERT_ID().
+    const uint64_t deleted = run.deleted();
+    const uint64_t skipped = records - (result.affected_rows - deleted);
     result.info = fmt::format("Records: {}  Deleted: {}  Skipped: {}  Warnings: {}", records,
                               deleted, skipped, session.diagnostics().total());
     return result;
@@ -265,6 +266,7 @@ std::vector<ViewTarget::Column> BindLoadTarget(SessionContext& session,
     RejectComputedColumns(load, found);
     plan->target_.program->through = view;
     AddViewChecks(binder, *view, found, plan->target_.program);
+    if (plan->target_.replace) AddReplaceFilters(binder, view, plan->target_.program);
     ExposeViewColumns(binder, found, plan->target_.program);
   }
   return found.columns;

@@ -187,7 +187,6 @@ class UpdatePlan final : public Plan {
     execution.ignores_errors = ignore_;
     RequireKeyInSafeMode(execution, block_);
     CheckLimitWithoutKey(execution.session(), view_without_key_, "UPDATE");
-    const uint64_t insert_id_before = execution.session().last_insert_id();
     StatementResult result;
     if (targets_.size() == 1 && single_) {
       RunSingle(execution, &result);
@@ -196,8 +195,7 @@ class UpdatePlan final : public Plan {
     }
     result.info = fmt::format("Rows matched: {}  Changed: {}  Warnings: {}", result.matched_rows,
                               result.affected_rows, execution.session().diagnostics().total());
-    if (execution.session().last_insert_id() != insert_id_before)
-      result.insert_id = execution.session().last_insert_id();
+    if (execution.sets_insert_id) result.insert_id = execution.session().last_insert_id();
     execution.session().diagnostics().set_row(1);
     return result;
   }

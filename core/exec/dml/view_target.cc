@@ -393,4 +393,12 @@ void AddViewChecks(Binder& binder, const catalog::ViewDef& view, const ViewTarge
   }
 }
 
+void AddReplaceFilters(Binder& binder, const catalog::ViewPtr& view, RowProgram* program) {
+  // A cascaded check consists of the conditions of all levels.
+  const ViewTarget resolved = FindViewTarget(binder, view, /*outer_check=*/true, /*depth=*/0);
+  std::vector<RowProgram::Check> checks = std::exchange(program->view_checks, {});
+  AddViewChecks(binder, *view, resolved, program);
+  program->view_filters = std::exchange(program->view_checks, std::move(checks));
+}
+
 }  // namespace sixfold::exec

@@ -109,5 +109,8 @@ void ExposeViewColumns(Binder& binder, const ViewTarget& resolved, RowProgram* p
 /// the program's row.
 void AddViewChecks(Binder& binder, const catalog::ViewDef& view, const ViewTarget& resolved,
                    RowProgram* program);
+/// Binds the WHERE conditions of `view` and its underlying views as RowProgram::view_filters, so
+/// that REPLACE cannot delete a row that the view does not show.
+void AddReplaceFilters(Binder& binder, const catalog::ViewPtr& view, RowProgram* program);
 
 }  // namespace sixfold::exec

@@ -43,7 +43,6 @@ void AutoIncrement::Assign(RowBuilder& row) {
       (session_.sql_mode() & types::kSqlModeNoAutoValueOnZero) == 0 || !row.is_supplied(column_);
   if (value.is_null() || (!IsTrue(value) && zero_generates)) return Generate(row);
   supplied_ = CounterValueOf(value);
-  if (supplied_ != 0 || !IsTrue(value)) last_explicit_ = supplied_;
 }
 
 void AutoIncrement::Generate(RowBuilder& row) {
@@ -134,6 +133,10 @@ void AutoIncrement::ReturnUnusedValues() {
   session_.transaction().ReturnAutoIncrement(*table_, reserved_next_,
                                              reserved_next_ + (reserved_left_ - 1) * increment_);
   reserved_left_ = 0;
+}
+
+uint64_t AutoIncrement::ValueIn(RowBuilder& row) const {
+  return column_ < 0 ? 0 : CounterValueOf(row.column(column_));
 }
 
 bool AutoIncrement::GeneratedKeyOf(const catalog::IndexDef& index) const {

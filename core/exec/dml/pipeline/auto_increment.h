@@ -44,8 +44,8 @@ class AutoIncrement {
   bool GeneratedKeyOf(const catalog::IndexDef& index) const;
   /// Returns the first generated value of an inserted row, or 0 if there is none.
   uint64_t first_generated() const { return first_generated_; }
-  /// Returns the last explicit value, or 0 if there is none.
-  uint64_t last_explicit() const { return last_explicit_; }
+  /// Returns the value of the column in `row`, or 0 if it is NULL or negative.
+  uint64_t ValueIn(RowBuilder& row) const;
 
  private:
   void Generate(RowBuilder& row);
@@ -67,7 +67,7 @@ class AutoIncrement {
   bool forced_ = false;  // True if the generated values start at the session's insert_id.
   /// True if the table numbers rows per group (see core/txn/table/grouped_auto_increment.h).
   bool grouped_ = false;
-  uint64_t first_generated_ = 0, last_explicit_ = 0;
+  uint64_t first_generated_ = 0;
 
   // The current row.
   bool has_placeholder_ = false;

@@ -149,6 +149,8 @@ RowOutcome RowPipeline::Write(const RowChange& change) {
     if (on_duplicate_ == OnDuplicate::kReport || (on_duplicate_ == OnDuplicate::kUpdate && inserts))
       return RowOutcome::kDuplicate;
     if (!MayReplaceConflict()) return RejectDuplicate(change.new_row);
+    if (!builder_->ViewShows(conflict_.existing))
+      throw MakeError(ErrorCode::kReplaceInaccessibleRows);
     if (ReplacesInPlace() && SameRow(change.new_row, conflict_.existing))
       return RowOutcome::kUnchanged;
     if (Delete(conflict_.existing, conflict_.existing_row_id, change.arena) != RowOutcome::kDone)

@@ -247,7 +247,8 @@ Value RowBuilder::InitialValue(uint32_t c) {
   const catalog::ColumnDef& def = program_.table->columns[c];
   if (def.type.nullable && !def.default_literal) return Value::Null();
   const bool has_default =
-      program_.defaults[c].expression != nullptr && !def.auto_increment && !def.generated;
+      program_.defaults[c].expression != nullptr && !def.auto_increment && !def.generated &&
+      (!def.default_expression || def.default_expression->starts_with("CURRENT_TIMESTAMP"));
   return has_default ? DefaultValue(c) : types::ImplicitDefault(def.type, &arena_);
 }
 
@@ -382,6 +383,17 @@ bool RowBuilder::Check() {
     return false;
   }
   return true;
+}
+
+bool RowBuilder::ViewShows(std::span<const Value> other) {
+  if (program_.view_filters.empty()) return true;
+  const std::span<const Value> own = Row();
+  for (uint32_t c = 0; c < own.size(); c++) column(c) = other[c];
+  const bool shown = std::ranges::all_of(program_.view_filters, [this](const auto& filter) {
+    return IsTrue(filter.expression->Eval(context_));
+  });
+  for (uint32_t c = 0; c < own.size(); c++) column(c) = own[c];
+  return shown;
 }
 
 bool SameRow(std::span<const Value> a, std::span<const Value> b) {

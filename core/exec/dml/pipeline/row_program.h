@@ -59,6 +59,8 @@ struct RowProgram {
   std::vector<Check> checks;
   /// The WITH CHECK OPTION conditions, which must be true rather than NULL.
   std::vector<Check> view_checks;
+  /// For REPLACE, the conditions under which the view shows a row.
+  std::vector<Check> view_filters;
   catalog::ViewPtr through;  // The view that rows are inserted through, or null.
   /// The ordinal of the AUTO_INCREMENT column, or -1.
   int auto_increment = -1;
@@ -166,7 +168,7 @@ class RowBuilder {
   /// this is the error value with index 0.
   types::Value EmptyValue(uint32_t c);
 
-  // The steps, which only RowPipeline calls.
+  // The steps. RowPipeline determines their order.
 
   /// Sets the defaults that SetDefaults() skipped because they refer to other columns.
   void SetDependentDefaults();
@@ -182,6 +184,8 @@ class RowBuilder {
   /// satisfies them. Otherwise throws ER_CHECK_CONSTRAINT_VIOLATED (3819) or ER_VIEW_CHECK_FAILED
   /// (1369). Under IGNORE, adds a warning and returns false instead.
   bool Check();
+  /// Returns true if `other` satisfies RowProgram::view_filters. The builder's row is preserved.
+  bool ViewShows(std::span<const types::Value> other);
 
  private:
   void Compute(const RowProgram::Computed& computed);
