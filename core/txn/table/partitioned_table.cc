@@ -110,17 +110,15 @@ bool PartitionedReader::NextMerged(types::RowBatch* batch) {
     return request_.backward ? a->key() < b->key() : a->key() > b->key();
   };
   // Exhausted batches are refilled only now, so that UnlockLast() could still apply to their last
-  // row.
-  bool changed = false;
-  for (auto& ahead : ahead_) {
-    if (ahead->at < ahead->batch.rows()) continue;
-    Refill(ahead.get());
-    changed = true;
-  }
-  if (changed) {
-    std::erase_if(ahead_, [](const auto& ahead) { return ahead->batch.rows() == 0; });
-    std::make_heap(ahead_.begin(), ahead_.end(), later);
-  }
+  // row. They are at the end of `ahead_`, after the heap of the others.
+  const auto is_exhausted = [](const auto& ahead) { return ahead->at >= ahead->batch.rows(); };
+  auto heap_size = std::ssize(ahead_);
+  while (heap_size > 0 && is_exhausted(*(ahead_.begin() + heap_size - 1))) --heap_size;
+  for (auto it = ahead_.begin() + heap_size; it != ahead_.end(); ++it) Refill(it->get());
+  ahead_.erase(std::remove_if(ahead_.begin() + heap_size, ahead_.end(), is_exhausted),
+               ahead_.end());
+  while (heap_size < std::ssize(ahead_))
+    std::push_heap(ahead_.begin(), ahead_.begin() + ++heap_size, later);
   while (!batch->full() && !ahead_.empty()) {
     std::pop_heap(ahead_.begin(), ahead_.end(), later);
     ReadAhead& first = *ahead_.back();

@@ -51,12 +51,23 @@ class PartitionPruner {
   void AddOfList(const KeyRange& range) {
     const std::string lower = range.lower.empty() ? "" : KeyOf(range.lower);
     const std::string upper = range.upper.empty() ? "" : KeyOf(range.upper);
+    if (listed_.empty()) CollectListedValues();
+    // One range is the usual case, and does not repay a sort.
+    if (++list_ranges_ == 2) std::sort(listed_.begin(), listed_.end());
+    const bool sorted = list_ranges_ >= 2;
+    auto value = listed_.begin();
+    if (sorted) value = std::lower_bound(value, listed_.end(), ListedValue(lower, 0));
+    for (; value != listed_.end(); ++value) {
+      const bool above =
+          !range.upper.empty() && value->first.substr(0, upper.size()).compare(upper) > 0;
+      if (above && sorted) break;
+      if (!above && value->first.compare(lower) >= 0) selected_[value->second] = true;
+    }
+  }
+  void CollectListedValues() {
     for (size_t p = 0; p < selected_.size(); ++p) {
-      for (const catalog::PartitionValue& value : table_.partitioning.partitions[p].values) {
-        if (value.key < lower) continue;
-        if (!range.upper.empty() && value.key.substr(0, upper.size()) > upper) continue;
-        selected_[p] = true;
-      }
+      for (const catalog::PartitionValue& value : table_.partitioning.partitions[p].values)
+        listed_.emplace_back(value.key, p);
     }
   }
 
@@ -83,6 +94,9 @@ class PartitionPruner {
 
   const TableDef& table_;
   std::vector<bool> selected_;
+  using ListedValue = std::pair<std::string_view, size_t>;  // A key and its LIST partition.
+  std::vector<ListedValue> listed_;
+  size_t list_ranges_ = 0;
 };
 
 }  // namespace
