@@ -33,7 +33,7 @@
 
 #include "core/base/ids.h"
 #include "core/catalog/definitions.h"
-#include "core/txn/check/table_problems.h"
+#include "core/txn/maintenance/table_problems.h"
 #include "storage/client/volume.h"
 
 namespace sixfold {
@@ -239,10 +239,11 @@ class Transaction {
                                                           const catalog::IndexDef& index,
                                                           bool newest) = 0;
 
-  /// Checks the rows and indexes of a table or partition. See core/txn/check/store_check.h.
+  /// Checks the rows and indexes of a table or partition. See core/txn/maintenance/store_check.h.
   virtual void CheckStore(const catalog::TablePtr& table, uint32_t ordinal,
                           const RowInspector& inspect, TableProblems* problems) = 0;
-  /// Refreshes the statistics of a table or partition. See core/txn/stats/refresh_statistics.h.
+  /// Refreshes the statistics of a table or partition. See
+  /// core/txn/maintenance/refresh_statistics.h.
   virtual void RefreshStatistics(const catalog::TableDef& store, bool persist) = 0;
 
   /// Reserves `count` consecutive AUTO_INCREMENT values of the form offset + n * increment, and

@@ -32,9 +32,9 @@ LAYERS = {
     "core/base": "os runtime disk net",
     "core/types": "error numeric weights text temporal geometry json xml",
     "core/sql": "ast print parse",
-    "core/txn": "encoding stats catalog lock state table online_ddl xa backtrack",
+    "core/txn": "encoding stats catalog lock state table maintenance online_ddl xa backtrack",
     "core/plan": ". query expression physical optimize bind bind/expression bind/subquery",
-    "core/exec": "functions operators dml ddl",
+    "core/exec": "functions operators dml ddl maintenance",
     "core/server": "limits variables monitor logs backtrack admin session auth dispatch programs mysql handoff system_tables statements",
     "core/control": "state supervisor operations access health hosts failover reconfigure disks scaling monitor "
                     "backtrack backup view lifecycle service console api .",

@@ -4,8 +4,8 @@
 
 #include "core/exec/dml/pipeline/standalone_builder.h"
 #include "core/plan/session_context.h"
-#include "core/txn/check/table_problems.h"
 #include "core/txn/encoding/row_values.h"
+#include "core/txn/maintenance/table_problems.h"
 #include "core/txn/transaction.h"
 #include "core/types/compare_values.h"
 #include "core/types/error/diagnostics.h"
@@ -64,7 +64,8 @@ class ExpressionCheck {
     builder_.ComputeGenerated();
     builder_.ComputePartitioning();
     for (uint32_t c = 0; c < row.size(); ++c) {
-      if (!program_.table->columns[c].generated || txn::IdenticalValues(builder_.column(c), row[c])) continue;
+      if (!program_.table->columns[c].generated || txn::IdenticalValues(builder_.column(c), row[c]))
+        continue;
       problems->push_back(fmt::format("The stored value of the {} differs from the computed value",
                                       GeneratedColumnText(*program_.table, c)));
     }

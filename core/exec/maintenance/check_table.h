@@ -12,7 +12,7 @@
 namespace sixfold::exec {
 
 /// Checks the stores with these ordinals in catalog::PhysicalTables(table), and returns one message
-/// for each kind of problem. In addition to the checks of core/txn/check/store_check.h, it
+/// for each kind of problem. In addition to the checks of core/txn/maintenance/store_check.h, it
 /// recomputes the generated columns of each row and evaluates the enforced CHECK constraints.
 ///
 /// Runs in the session's current statement. Throws SqlError if that is interrupted or storage

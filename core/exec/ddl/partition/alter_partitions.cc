@@ -145,7 +145,8 @@ bool SameColumnsAndKeys(const TableDef& a, const TableDef& b) {
     const catalog::ColumnDef &x = *columns_a[i], &y = *columns_b[i];
     if (!SameName(x.name, y.name) || !SameStoredValues(x.type, y.type) ||
         !SameStoredValues(y.type, x.type) || x.type.nullable != y.type.nullable ||
-        x.auto_increment != y.auto_increment || x.generated != y.generated || x.generated_stored != y.generated_stored) {
+        x.auto_increment != y.auto_increment || x.generated != y.generated ||
+        x.generated_stored != y.generated_stored) {
       return false;
     }
   }

@@ -4,8 +4,8 @@
 
 #include "core/base/work_monitor.h"
 #include "core/plan/bind/binder.h"
-#include "core/plan/bind/expression/parameter_context.h"
 #include "core/plan/bind/expression/numeric_operands.h"
+#include "core/plan/bind/expression/parameter_context.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"

@@ -1,7 +1,7 @@
-#include "core/txn/stats/refresh_statistics.h"
+#include "core/txn/maintenance/refresh_statistics.h"
 
 #include "core/txn/catalog/catalog_store.h"
-#include "core/txn/check/index_scan.h"
+#include "core/txn/maintenance/index_scan.h"
 #include "core/txn/state/transaction_parts.h"
 #include "core/txn/transaction_manager.h"
 

@@ -1,4 +1,4 @@
-#include "core/txn/check/table_problems.h"
+#include "core/txn/maintenance/table_problems.h"
 
 #include <fmt/format.h>
 

@@ -8,7 +8,7 @@
 #include <cstdint>
 
 #include "core/catalog/definitions.h"
-#include "core/txn/check/table_problems.h"
+#include "core/txn/maintenance/table_problems.h"
 
 namespace sixfold::txn {
 

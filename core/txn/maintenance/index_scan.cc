@@ -1,4 +1,4 @@
-#include "core/txn/check/index_scan.h"
+#include "core/txn/maintenance/index_scan.h"
 
 #include "core/txn/encoding/keyspace.h"
 #include "core/txn/merged_cursor.h"

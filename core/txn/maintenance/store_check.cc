@@ -1,13 +1,13 @@
-#include "core/txn/check/store_check.h"
+#include "core/txn/maintenance/store_check.h"
 
 #include <algorithm>
 
 #include "core/base/arena.h"
 #include "core/catalog/partitioning.h"
-#include "core/txn/check/index_scan.h"
 #include "core/txn/encoding/duplicate_text.h"
 #include "core/txn/encoding/row_values.h"
 #include "core/txn/encoding/secondary_entry.h"
+#include "core/txn/maintenance/index_scan.h"
 #include "core/txn/merged_cursor.h"
 #include "core/txn/table/multi_entry_index.h"
 #include "core/txn/table/table_store.h"
@@ -134,7 +134,8 @@ class StoreCheck {
     std::string clustered_key;
     try {
       clustered_key = ClusteredKeyOf(store_, key, value);
-    } catch (const SqlError&) {
+    } catch (const SqlError& error) {
+      if (error.code() != ErrorCode::kNotKeyfile) throw;
       return false;
     }
     std::string_view stored;
