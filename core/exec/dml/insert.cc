@@ -136,6 +136,7 @@ class InsertBinder {
     target.stores = view_.stores;
     if (!insert_.partitions.empty()) target.stores = plan::StoresOf(*table, insert_.partitions);
     target.ignore = insert_.ignore;
+    target.from_query = insert_.query != nullptr;
     plan_->strict = !insert_.ignore;
     target.program =
         NewRowProgram(binder_, table, view_.table != nullptr ? view_.alias : table->name);

@@ -33,12 +33,15 @@ InsertRun::InsertRun(const InsertTarget& target, RowBuilder& row_builder, uint64
   }
   if (pipeline_.triggers().any()) ExpectValuesFromTriggers();
   pipeline_.auto_increment().ExpectRows(expected_rows);
+  pipeline_.auto_increment().set_from_query(target.from_query);
   row_builder_.set_several_rows(expected_rows != 1);
   row_builder_.WarnOfNullsOnce();
 }
 
 InsertRun::~InsertRun() {
-  if (target_.table->partitioning.active()) pipeline_.auto_increment().ReturnUnusedValues();
+  if (!target_.table->partitioning.active()) return;
+  if (writing_) pipeline_.auto_increment().RestoreNextValue();  // The row has failed.
+  pipeline_.auto_increment().ReturnUnusedValues();
 }
 
 /// Finds the omitted columns that have no default but are set by a BEFORE INSERT trigger.
@@ -64,10 +67,22 @@ void InsertRun::BeginRow() {
 }
 
 void InsertRun::WriteRow() {
+  writing_ = true;
   const RowOutcome outcome = pipeline_.Insert();
   if (outcome == RowOutcome::kUnchanged) unchanged_++;
-  if (outcome == RowOutcome::kSkipped) pipeline_.auto_increment().ReleaseGeneratedValue();
+  if (outcome == RowOutcome::kSkipped) pipeline_.auto_increment().RestoreNextValue();
   if (outcome == RowOutcome::kDuplicate) UpdateExisting(pipeline_.conflict());
+  writing_ = false;
+  RecordLastValue();
+}
+
+void InsertRun::RecordLastValue() {
+  if (target_.from_query) {
+    // MySQL reports no explicit value after triggers or ON DUPLICATE KEY UPDATE, and it passes over
+    // the rows that fail a check.
+    if (pipeline_.triggers().any() || !target_.updates.empty()) return;
+    if (!pipeline_.auto_increment().assigned()) return;
+  }
   last_value_ = pipeline_.auto_increment().ValueIn(row_builder_);
 }
 
@@ -85,11 +100,11 @@ void InsertRun::UpdateExisting(txn::WriteResult conflict) {
   }
   AutoIncrement& auto_increment = pipeline_.auto_increment();
   auto_increment.ReplaceNullWithZero(row_builder_);
-  if (auto_increment.ValueIn(row_builder_) != auto_increment.generated())
-    auto_increment.ReleaseGeneratedValue();
+  const uint64_t generated = auto_increment.generated();
+  if (generated == 0 || auto_increment.ValueIn(row_builder_) != generated)
+    auto_increment.RestoreNextValue();
   const RowOutcome outcome = pipeline_.Update(conflict.existing, conflict.existing_row_id);
   if (outcome == RowOutcome::kUnchanged) unchanged_++;
-  if (outcome == RowOutcome::kSkipped) auto_increment.ReleaseGeneratedValue();
 }
 
 uint64_t InsertRun::InsertId() {
@@ -107,6 +122,7 @@ uint64_t InsertRun::InsertId() {
 StatementResult InsertRun::Finish(bool with_info) {
   // A column that lacks a default is reported even if there are no rows.
   if (rows_ == 0) row_builder_.SetDefaults(target_.assigned, /*fill=*/false);
+  row_builder_.ReportMissingDefaults();
   pipeline_.auto_increment().ReturnUnusedValues();
   const RowCounts& counts = pipeline_.counts();
   StatementResult result;

@@ -16,6 +16,7 @@ struct InsertTarget {
   RowProgram* program = nullptr;  // Null if the rows come from a StandaloneBuilder.
   bool replace = false;
   bool ignore = false;
+  bool from_query = false;           // True for INSERT ... SELECT and REPLACE ... SELECT.
   bool values_read_columns = false;  // True if a value refers to a column, as in VALUES (1, a + 1).
   /// False if the target is a view that omits the AUTO_INCREMENT column. Generated values then do
   /// not affect LAST_INSERT_ID().
@@ -59,6 +60,8 @@ class InsertRun {
   void ExpectValuesFromTriggers();
   /// Runs ON DUPLICATE KEY UPDATE on the row that the new row conflicts with.
   void UpdateExisting(txn::WriteResult conflict);
+  /// Remembers the AUTO_INCREMENT value of the current row for InsertId().
+  void RecordLastValue();
   /// Returns the insert id that the client receives.
   uint64_t InsertId();
 
@@ -68,6 +71,7 @@ class InsertRun {
   RowPipeline pipeline_;
   const uint64_t expected_rows_;
   uint64_t rows_ = 0;
+  bool writing_ = false;     // True during WriteRow(), and after it has thrown.
   uint64_t unchanged_ = 0;   // The rows that REPLACE or ON DUPLICATE KEY UPDATE left as they were.
   uint64_t last_value_ = 0;  // The AUTO_INCREMENT value of the last row, even if it was skipped.
 };

@@ -79,6 +79,7 @@ class LoadDataPlan final : public Plan {
     for (uint64_t i = 0; i < ignore_lines_; i++) reader->SkipRecord();
     RowBuilder row_builder(*target_.program, execution, target_.ignore);
     InsertRun run(target_, row_builder, /*expected_rows=*/0);
+    row_builder.AllowMissingDefaults();
     std::vector<LoadField> fields;
     uint64_t records = 0;
     while (reader->NextRecord(&fields)) {

@@ -18,6 +18,9 @@ STEPS = [
     ("UPDATE counters SET n = LAST_INSERT_ID() + 1", 0),
     ("INSERT INTO counters VALUES ('c', LAST_INSERT_ID(5))", 5),
     ("INSERT INTO tags VALUES (7, 'b'), (7, 'c'), (24, 'd') ON DUPLICATE KEY UPDATE name = 'e'", 24),
+    ("INSERT INTO tags VALUES (-2, 'f')", 2**64 - 2),
+    ("INSERT INTO tags SELECT 30, 'g'", 30),
+    ("INSERT INTO tags SELECT 31, 'h' ON DUPLICATE KEY UPDATE name = 'i'", 0),
     ("CREATE TABLE copied (id INT AUTO_INCREMENT PRIMARY KEY) SELECT name FROM counters", 1),
 ]
 

@@ -113,6 +113,8 @@ class FillSink final : public ResultSink {
   void AddRows(const types::RowBatch& batch) override {
     for (uint32_t r = 0; r < batch.rows(); ++r) {
       run_.BeginRow();
+      // Unlike INSERT, this statement reports them before it converts the values.
+      row_.builder().ReportMissingDefaults();
       for (uint32_t i = 0; i < columns_.size(); ++i)
         row_.builder().AssignValue(columns_[i], batch.at(i, r), types_[i], /*several_rows=*/true);
       run_.WriteRow();

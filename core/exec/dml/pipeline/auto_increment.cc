@@ -22,10 +22,14 @@ uint64_t CounterValueOf(const Value& value) {
   return negative || value.is_null() ? 0 : ToCount(value);
 }
 
+uint64_t SaturatedSum(uint64_t a, uint64_t b) { return a + std::min(b, UINT64_MAX - a); }
+
 }  // namespace
 
 void AutoIncrement::SetPlaceholder(RowBuilder& row) {
   generated_ = supplied_ = 0;
+  assigned_ = false;
+  next_before_row_ = next_;
   has_placeholder_ = column_ >= 0 && row.column(column_).is_null();
   if (has_placeholder_) row.column(column_) = row.EmptyValue(column_);
 }
@@ -37,28 +41,34 @@ void AutoIncrement::ReplaceNullWithZero(RowBuilder& row) const {
 
 void AutoIncrement::Assign(RowBuilder& row) {
   if (column_ < 0) return;
+  assigned_ = true;
   Value& value = row.column(column_);
   if (has_placeholder_ && !IsTrue(value)) value = Value::Null();
   const bool zero_generates =
       (session_.sql_mode() & types::kSqlModeNoAutoValueOnZero) == 0 || !row.is_supplied(column_);
   if (value.is_null() || (!IsTrue(value) && zero_generates)) return Generate(row);
   supplied_ = CounterValueOf(value);
+  SkipReservedValuesThrough(supplied_);
 }
 
 void AutoIncrement::Generate(RowBuilder& row) {
   const types::DataType& type = definition().type;
-  const uint64_t number = NextValue(row);
-  if (number == UINT64_MAX) throw MakeError(ErrorCode::kAutoincReadFailed);
   const uint64_t largest = types::RangeOf(type).high;
+  if (next_ > largest) throw MakeError(ErrorCode::kAutoincReadFailed);
+  uint64_t number = NextValue(row);
+  if (number == UINT64_MAX) throw MakeError(ErrorCode::kAutoincReadFailed);
   if (offset_ <= increment_ && offset_ > largest)  // Even the first value is out of range.
     throw MakeError(ErrorCode::kWarnDataOutOfRange, definition().name, row.row_number());
-  // Once the range is exhausted, the largest value is reused, which a unique key rejects.
+  // Once the range is exhausted, the largest value is reused, which a unique key rejects. In a
+  // partitioned table, the value is first reported as out of range.
+  if (!table_->partitioning.active()) number = std::min(number, largest);
+  // A NULL in a nullable column stays, but still consumes the value.
+  if (!row.column(column_).is_null() || !type.nullable) {
+    const types::DataType number_type{.id = types::TypeId::kBigInt, .is_unsigned = true};
+    row.AssignValue(column_, Value::Uint(number), number_type, false);
+  }
   generated_ = std::min(number, largest);
-  if (row.column(column_).is_null() && type.nullable) return;  // The value is still consumed.
-  if (!type.IsInteger()) return row.Set(column_, Value::Double(static_cast<double>(generated_)));
-  const Value value =
-      type.is_unsigned ? Value::Uint(generated_) : Value::Int(static_cast<int64_t>(generated_));
-  row.AssignValue(column_, value, type, false);
+  if (!grouped_) next_ = SaturatedSum(generated_, increment_);
 }
 
 uint64_t AutoIncrement::NextValue(RowBuilder& row) {
@@ -69,38 +79,45 @@ uint64_t AutoIncrement::NextValue(RowBuilder& row) {
   }
   if (grouped_)
     return session_.transaction().NextAutoIncrementInGroup(table_, row.Row(), increment_, offset_);
-  if (reserved_left_ == 0) Reserve(row.row_number());
-  const uint64_t value = reserved_next_;
+  const uint64_t value = next_ != 0 && next_ <= last_reserved_ ? next_ : Reserve();
   if (forced_) session_.transaction().AdvanceAutoIncrement(*table_, value);
-  reserved_left_--;
-  reserved_next_ += increment_;
   return value;
 }
 
-void AutoIncrement::Reserve(uint64_t row_number) {
-  const uint64_t wanted = reserved_next_ == 0 ? session_.UnsignedVariable("insert_id") : 0;
+uint64_t AutoIncrement::Reserve() {
+  const uint64_t wanted = reservations_ == 0 ? session_.UnsignedVariable("insert_id") : 0;
   if (wanted != 0) {
-    reserved_next_ = wanted;
-    reserved_left_ = UINT64_MAX;
+    last_reserved_ = UINT64_MAX;
     forced_ = true;
-    return;
+    return wanted;
   }
-  // InnoDB reserves as many values as the statement has rows, even if some of those rows have
-  // already been written.
-  if (first_reserving_row_ == 0) first_reserving_row_ = row_number;
-  const uint64_t known =
-      expected_rows_ >= row_number ? expected_rows_ - (row_number - first_reserving_row_) : 0;
-  const uint64_t count = std::max(known, reserve_size_);
-  reserved_next_ = session_.transaction().ReserveAutoIncrement(*table_, count, increment_, offset_);
-  reserved_left_ = count;
-  if (known == 0) reserve_size_ = std::min<uint64_t>(reserve_size_ * 2, 65'535);
+  // The first reservation covers all rows of the statement, even those already written. If the
+  // number of rows is unknown, each reservation is twice as large as the one before.
+  uint64_t count = reservations_ < 16 ? uint64_t{1} << reservations_ : 65'535;
+  if (reservations_ == 0 && expected_rows_ != 0) count = expected_rows_;
+  if (rows_to_cover_ != 0 && !table_->partitioning.active()) count = rows_to_cover_;
+  rows_to_cover_ = count;
+  reservations_++;
+  const uint64_t first =
+      session_.transaction().ReserveAutoIncrement(*table_, count, increment_, offset_);
+  last_reserved_ = SaturatedSum(first, (count - 1) * increment_);
+  return first;
 }
 
 void AutoIncrement::RecordInsert() {
   if (first_generated_ == 0) first_generated_ = generated_;
-  if (supplied_ == 0) return;
-  SkipReservedValuesThrough(supplied_);
-  session_.transaction().AdvanceAutoIncrement(*table_, supplied_);
+  generated_ = 0;  // The value is used, even if an AFTER trigger fails.
+  next_before_row_ = next_;
+  if (rows_to_cover_ != 0) rows_to_cover_--;
+  if (supplied_ != 0) session_.transaction().AdvanceAutoIncrement(*table_, supplied_);
+}
+
+void AutoIncrement::RecordRejectedInsert(bool duplicate) {
+  if (rows_to_cover_ != 0) rows_to_cover_--;
+  const bool advances =
+      table_->partitioning.active() || (from_query_ && table_->engine == "InnoDB");
+  if (duplicate && advances && supplied_ != 0)
+    session_.transaction().AdvanceAutoIncrement(*table_, supplied_);
 }
 
 void AutoIncrement::RecordUpdate(std::span<const Value> old_row, std::span<const Value> new_row) {
@@ -113,30 +130,26 @@ void AutoIncrement::RecordUpdate(std::span<const Value> old_row, std::span<const
 /// Discards the reserved values up to and including an explicit `value`. With VALUES (NULL), (7),
 /// (NULL), the last row gets 8.
 void AutoIncrement::SkipReservedValuesThrough(uint64_t value) {
-  if (reserved_left_ == 0 || value < reserved_next_) return;
-  const uint64_t skipped = std::min(reserved_left_, (value - reserved_next_) / increment_ + 1);
-  reserved_left_ -= skipped;
-  reserved_next_ += skipped * increment_;
+  if (next_ == 0 || value < next_) return;
+  next_ = SaturatedSum(value - (value - next_) % increment_, increment_);
 }
 
-void AutoIncrement::ReleaseGeneratedValue() {
-  if (generated_ == 0) return;
-  generated_ = 0;
-  if (grouped_) return;
-  reserved_next_ -= increment_;
-  reserved_left_++;
+void AutoIncrement::RestoreNextValue() {
+  if (!grouped_) next_ = generated_ != 0 ? generated_ : next_before_row_;
 }
 
 void AutoIncrement::ReturnUnusedValues() {
-  if (reserved_left_ == 0 || forced_) return;
+  if (next_ == 0 || next_ > last_reserved_ || forced_) return;
   if (table_->engine == "InnoDB" && !table_->partitioning.active()) return;
-  session_.transaction().ReturnAutoIncrement(*table_, reserved_next_,
-                                             reserved_next_ + (reserved_left_ - 1) * increment_);
-  reserved_left_ = 0;
+  session_.transaction().ReturnAutoIncrement(*table_, next_, last_reserved_);
+  last_reserved_ = 0;
 }
 
 uint64_t AutoIncrement::ValueIn(RowBuilder& row) const {
-  return column_ < 0 ? 0 : CounterValueOf(row.column(column_));
+  if (column_ < 0) return 0;
+  const Value& value = row.column(column_);
+  return value.kind() == types::ValueKind::kInt ? static_cast<uint64_t>(value.int_value())
+                                                : CounterValueOf(value);
 }
 
 bool AutoIncrement::GeneratedKeyOf(const catalog::IndexDef& index) const {

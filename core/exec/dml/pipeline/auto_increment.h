@@ -19,6 +19,8 @@ class AutoIncrement {
   /// Sets the number of rows that the statement will insert, or 0 if it is unknown. This determines
   /// how many values are reserved at a time.
   void ExpectRows(uint64_t rows) { expected_rows_ = rows; }
+  /// Declares that the statement is an INSERT ... SELECT. See RecordRejectedInsert().
+  void set_from_query(bool from_query) { from_query_ = from_query; }
 
   /// Puts 0 in the column of a new row that has NULL there. Triggers and checks see this value.
   void SetPlaceholder(RowBuilder& row);
@@ -27,30 +29,36 @@ class AutoIncrement {
   /// Puts 0 in the column if an update has set it to NULL.
   void ReplaceNullWithZero(RowBuilder& row) const;
 
-  /// Records that the current row was inserted. An explicit value advances the counter only here,
-  /// so that a rejected row does not affect it.
+  /// Records that the current row was inserted, and advances the counter past an explicit value.
   void RecordInsert();
+  /// Records that the table did not accept the current row. As in MySQL, an explicit value advances
+  /// the counter only if the row is a `duplicate`, in a partitioned table or in INSERT ... SELECT.
+  void RecordRejectedInsert(bool duplicate);
   /// Advances the counter past a value that an update has assigned.
   void RecordUpdate(std::span<const types::Value> old_row, std::span<const types::Value> new_row);
-  /// Lets the next row use the value that was generated for the current row.
-  void ReleaseGeneratedValue();
+  /// Lets the next row use the values that the current row generated or skipped.
+  void RestoreNextValue();
   /// Gives the unused reserved values back to the table's counter. MySQL does this for MyISAM and
   /// partitioned tables; other InnoDB tables are left with a gap.
   void ReturnUnusedValues();
 
+  /// Returns true if the current row has reached Assign().
+  bool assigned() const { return assigned_; }
   /// Returns the value generated for the current row, or 0 if there is none.
   uint64_t generated() const { return generated_; }
   /// Returns true if the first part of `index` holds a value generated for the current row.
   bool GeneratedKeyOf(const catalog::IndexDef& index) const;
   /// Returns the first generated value of an inserted row, or 0 if there is none.
   uint64_t first_generated() const { return first_generated_; }
-  /// Returns the value of the column in `row`, or 0 if it is NULL or negative.
+  /// Returns the value of the column in `row` as an insert id: 0 for NULL, and the two's complement
+  /// of a negative value.
   uint64_t ValueIn(RowBuilder& row) const;
 
  private:
   void Generate(RowBuilder& row);
   uint64_t NextValue(RowBuilder& row);
-  void Reserve(uint64_t row_number);
+  /// Reserves more values and returns the first.
+  uint64_t Reserve();
   void SkipReservedValuesThrough(uint64_t value);
   const catalog::ColumnDef& definition() const { return table_->columns[column_]; }
 
@@ -60,10 +68,15 @@ class AutoIncrement {
   uint64_t expected_rows_ = 1;
   /// The session's auto_increment_increment and auto_increment_offset, or 0 until they are needed.
   uint64_t increment_ = 0, offset_ = 0;
-  /// The next reserved value, the number of reserved values left, and the minimum size of the next
-  /// reservation.
-  uint64_t reserved_next_ = 0, reserved_left_ = 0, reserve_size_ = 1;
-  uint64_t first_reserving_row_ = 0;
+  bool from_query_ = false;
+  /// The value after the last one that the statement used, or 0 until it generates one. It is
+  /// available only if it does not exceed `last_reserved_`.
+  uint64_t next_ = 0;
+  uint64_t last_reserved_ = 0;
+  uint64_t reservations_ = 0;
+  /// The size of the last reservation minus the attempts to insert a row since. If explicit values
+  /// have used up the reservation, InnoDB makes the next one this large.
+  uint64_t rows_to_cover_ = 0;
   bool forced_ = false;  // True if the generated values start at the session's insert_id.
   /// True if the table numbers rows per group (see core/txn/table/grouped_auto_increment.h).
   bool grouped_ = false;
@@ -71,6 +84,8 @@ class AutoIncrement {
 
   // The current row.
   bool has_placeholder_ = false;
+  bool assigned_ = false;
+  uint64_t next_before_row_ = 0;
   uint64_t generated_ = 0;
   uint64_t supplied_ = 0;  // The explicit value, or 0 if there is none or it is negative.
 };

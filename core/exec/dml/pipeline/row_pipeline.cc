@@ -36,6 +36,7 @@ RowOutcome RowPipeline::Run(RowChange change) {
   if (triggers_.HasBefore(change.event)) RunBeforeTriggers(change);
   if (builds) {
     builder_->ComputeGenerated();
+    builder_->ReportMissingDefaults();
     if (change.event == TriggerEvent::kUpdate && builder_->Equals(change.old_row)) {
       outcome = RowOutcome::kUnchanged;
     } else {
@@ -143,9 +144,10 @@ void RowPipeline::RunBeforeTriggers(const RowChange& change) {
 }
 
 RowOutcome RowPipeline::Write(const RowChange& change) {
+  const bool inserts = change.event == TriggerEvent::kInsert;
   while (TryWrite(change)) {
     if (conflict_.ok) return RowOutcome::kDone;
-    const bool inserts = change.event == TriggerEvent::kInsert;
+    if (inserts) auto_increment_.RecordRejectedInsert(/*duplicate=*/true);
     if (on_duplicate_ == OnDuplicate::kReport || (on_duplicate_ == OnDuplicate::kUpdate && inserts))
       return RowOutcome::kDuplicate;
     if (!MayReplaceConflict()) return RejectDuplicate(change.new_row);
@@ -154,8 +156,9 @@ RowOutcome RowPipeline::Write(const RowChange& change) {
     if (ReplacesInPlace() && SameRow(change.new_row, conflict_.existing))
       return RowOutcome::kUnchanged;
     if (Delete(conflict_.existing, conflict_.existing_row_id, change.arena) != RowOutcome::kDone)
-      break;
+      return RowOutcome::kSkipped;
   }
+  if (inserts) auto_increment_.RecordRejectedInsert(/*duplicate=*/false);
   return RowOutcome::kSkipped;
 }
 

@@ -103,15 +103,14 @@ Value FallbackDefault(const types::DataType& type, Arena* arena) {
   return type.nullable ? Value::Null() : types::ImplicitDefault(type, arena);
 }
 
-/// Returns NOW(), truncated to the fractional precision of a TIMESTAMP column.
+}  // namespace
+
 Value StatementTimestamp(const SessionContext& session, const types::DataType& type) {
   int64_t step_us = 1;
   for (int digits = type.scale; digits < 6; digits++) step_us *= 10;
   const int64_t now_us = session.statement_time_us();
   return Value::Datetime(types::DatetimeFromUnixMicros(now_us - now_us % step_us));
 }
-
-}  // namespace
 
 RowProgram* NewRowProgram(Binder& binder, const catalog::TablePtr& table, std::string_view alias) {
   auto* program = binder.arena()->New<RowProgram>();
@@ -194,9 +193,8 @@ void RowBuilder::LoadRow(std::span<const Value> row) {
   for (uint32_t c = 0; c < row.size(); c++) column(c) = row[c];
 }
 
-Value RowBuilder::MissingDefault(uint32_t c) {
+Value RowBuilder::MissingDefault(uint32_t c, const catalog::ViewDef* view) {
   const catalog::ColumnDef& column = program_.table->columns[c];
-  const catalog::ViewDef* view = program_.through.get();
   const SqlError missing =
       view == nullptr ? MakeError(ErrorCode::kNoDefaultForField, column.name)
                       : MakeError(ErrorCode::kNoDefaultForViewField, view->schema, view->name);
@@ -207,15 +205,29 @@ Value RowBuilder::MissingDefault(uint32_t c) {
 
 Value RowBuilder::OmittedValue(uint32_t c) {
   if (program_.defaults[c].expression != nullptr) return DefaultValue(c);
-  if (default_known_[c]) return FallbackDefault(program_.table->columns[c].type, &arena_);
+  const types::DataType& type = program_.table->columns[c].type;
+  if (HasNoEmptyValue(type)) return MissingDefault(c, program_.through.get());
+  if (!default_known_[c]) missing_defaults_.push_back(c);
   default_known_[c] = true;
-  return MissingDefault(c);
+  return FallbackDefault(type, &arena_);
+}
+
+void RowBuilder::ReportMissingDefaults() {
+  for (const uint32_t c : missing_defaults_) MissingDefault(c, program_.through.get());
+  missing_defaults_.clear();
+}
+
+void RowBuilder::AllowMissingDefaults() {
+  expected_.clear();
+  for (uint32_t c = 0; c < program_.width(); c++) {
+    if (program_.defaults[c].expression == nullptr) default_known_[c] = true;
+  }
 }
 
 Value RowBuilder::DefaultValue(uint32_t c) {
   const RowProgram::Default& def = program_.defaults[c];
   const catalog::ColumnDef& column = program_.table->columns[c];
-  if (def.expression == nullptr) return MissingDefault(c);
+  if (def.expression == nullptr) return MissingDefault(c, nullptr);
   if (def.is_current_timestamp) return StatementTimestamp(execution_.session(), column.type);
   if (def.constant && default_known_[c]) return default_values_[c];
   const Value value = def.expression->Eval(context_);
@@ -318,7 +330,7 @@ void RowBuilder::CheckNulls(bool several_rows) {
     if (!column(c).is_null()) continue;
     const catalog::ColumnDef& def = program_.table->columns[c];
     if (is_new_row_ && std::ranges::count(expected_, c) > 0) {
-      Set(c, MissingDefault(c));
+      Set(c, MissingDefault(c, program_.through.get()));
     } else if (!def.type.nullable) {
       // A generated column is checked when it is computed again.
       Set(c, def.generated ? Value::Null() : NullFor(c, several_rows));
@@ -335,9 +347,12 @@ void RowBuilder::AssignValue(uint32_t c, const Value& value, const types::DataTy
 
 void RowBuilder::Assign(uint32_t c, Expression* expression, bool several_rows) {
   const Value value = expression->Eval(context_);
-  if (typeid(*expression) == typeid(ColumnExpr))
-    return AssignColumnValue(c, value, expression->type(), several_rows);
-  AssignValue(c, value, expression->type(), several_rows);
+  if (typeid(*expression) != typeid(ColumnExpr))
+    return AssignValue(c, value, expression->type(), several_rows);
+  // SET a = a keeps even a value that the SQL mode rejects, such as a zero date.
+  if (static_cast<const ColumnExpr*>(expression)->slot() == c && !value.is_null())
+    return Set(c, value);
+  AssignColumnValue(c, value, expression->type(), several_rows);
 }
 
 void RowBuilder::AssignColumnValue(uint32_t c, const Value& value, const types::DataType& from,

@@ -80,6 +80,9 @@ RowProgram* NewRowProgram(Binder& binder, const catalog::TablePtr& table, std::s
 /// program's scope have been bound.
 void AssignRowSlots(RowProgram* program);
 
+/// Returns NOW(), truncated to the fractional precision of a TIMESTAMP column.
+types::Value StatementTimestamp(const SessionContext& session, const types::DataType& type);
+
 /// Returns true if the rows have identical values in all columns. Strings are compared as bytes.
 bool SameRow(std::span<const types::Value> a, std::span<const types::Value> b);
 
@@ -110,6 +113,9 @@ class RowBuilder {
   /// Declares the omitted columns that have no default but may be set by a BEFORE INSERT trigger.
   /// If one is still NULL in CheckNulls(), it is reported as lacking a default.
   void ExpectFromTriggers(std::vector<uint32_t> columns) { expected_ = std::move(columns); }
+  /// Gives omitted columns that have no default their implicit default without an error or a
+  /// warning, as LOAD DATA requires.
+  void AllowMissingDefaults();
   /// Disables strict mode for the remaining rows, so that invalid values are adjusted with a
   /// warning.
   void DisableStrictMode();
@@ -158,8 +164,7 @@ class RowBuilder {
   void AssignColumnValue(uint32_t c, const types::Value& value, const types::DataType& from,
                          bool several_rows);
   /// Assigns the DEFAULT keyword to column `c`. If the column has no default, throws
-  /// ER_NO_DEFAULT_FOR_FIELD (1364), or ER_NO_DEFAULT_FOR_VIEW_FIELD (1423) through a view. Outside
-  /// strict mode, each call adds that error as a warning instead.
+  /// ER_NO_DEFAULT_FOR_FIELD (1364). Outside strict mode, each call adds it as a warning instead.
   void AssignDefault(uint32_t c);
   /// Assigns the time of the statement to the TIMESTAMP column `c`. The time is not converted to
   /// the session's time zone and back, which is ambiguous when daylight saving time ends.
@@ -178,6 +183,9 @@ class RowBuilder {
   void CheckNulls(bool several_rows);
   /// Computes the generated columns whose inputs were assigned since the last call.
   void ComputeGenerated();
+  /// Reports the omitted columns that have no default, once per statement, as AssignDefault() does.
+  /// Through a view, the error is ER_NO_DEFAULT_FOR_VIEW_FIELD (1423).
+  void ReportMissingDefaults();
   /// Computes the values of the partitioning expressions.
   void ComputePartitioning();
   /// Evaluates the WITH CHECK OPTION conditions and CHECK constraints, and returns true if the row
@@ -195,12 +203,12 @@ class RowBuilder {
   types::Value InitialValue(uint32_t c);
   /// Returns the value to store when NULL is assigned to column `c`, under the rules of Assign().
   types::Value NullFor(uint32_t c, bool several_rows);
-  /// Returns the value for a column that the statement omits. A missing default is reported once
-  /// per statement rather than once per row.
+  /// Returns the value for a column that the statement omits. A missing default is left for
+  /// ReportMissingDefaults().
   types::Value OmittedValue(uint32_t c);
   /// Reports that column `c` has no default, as AssignDefault() describes. If that is only a
-  /// warning, returns a substitute value.
-  types::Value MissingDefault(uint32_t c);
+  /// warning, returns a substitute value. `view` is the view to name in the error, or null.
+  types::Value MissingDefault(uint32_t c, const catalog::ViewDef* view);
 
   const RowProgram& program_;
   Execution& execution_;
@@ -214,6 +222,7 @@ class RowBuilder {
   std::vector<bool> assigned_;
   /// The columns passed to ExpectFromTriggers().
   std::vector<uint32_t> expected_;
+  std::vector<uint32_t> missing_defaults_;  // The columns for ReportMissingDefaults().
   bool auto_increment_assigned_ = false;
   types::RowBatch batch_;
   std::vector<types::Value> row_;
