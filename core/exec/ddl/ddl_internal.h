@@ -166,7 +166,7 @@ struct CopyOptions {
   std::span<const uint32_t> from_stores, to_stores;
   /// True to match columns by name rather than by ColumnDef::storage_id, for two unrelated tables.
   bool by_name = false;
-  bool validates_dates = false;  // See RowConverter::ValidateDates().
+  bool uses_copy_rules = false;  // See RowConverter::UseCopyRules().
 };
 /// Copies rows from `from` to `to` in the statement's transaction, converting them with
 /// RowConverter. Checks foreign keys if foreign_key_checks is on. Returns the number of rows

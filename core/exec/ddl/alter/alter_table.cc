@@ -98,12 +98,12 @@ uint64_t AlterExecutor::Fill(const TablePtr& created) {
   txn::CatalogWriter& writer = session_.transaction().catalog_writer();
   if (plan_.strategy == AlterStrategy::kRebuild) {
     RowConverter converter(session_, table_, created, /*by_name=*/false);
-    if (plan_.reports_row_count) converter.ValidateDates();
+    if (plan_.reports_row_count) converter.UseCopyRules();
     return writer.Rebuild(table_, created, converter, plan_.build_options);
   }
   if (created->merge.active) return 0;  // A MERGE table stores no rows of its own.
   uint64_t copied = 0;
-  RunWithUndo([&] { copied = Copy(created, {.validates_dates = plan_.reports_row_count}); },
+  RunWithUndo([&] { copied = Copy(created, {.uses_copy_rules = plan_.reports_row_count}); },
               [&] { writer.DropTable(*created); });
   return copied;
 }

@@ -10,7 +10,7 @@ namespace sixfold::exec {
 uint64_t CopyRows(SessionContext& session, const catalog::TablePtr& from,
                   const catalog::TablePtr& to, const CopyOptions& options) {
   RowConverter converter(session, from, to, options.by_name);
-  if (options.validates_dates) converter.ValidateDates();
+  if (options.uses_copy_rules) converter.UseCopyRules();
   txn::Transaction& transaction = session.transaction();
   const auto reader = transaction.NewReader(from);
   RowPipeline pipeline(session, to, nullptr,

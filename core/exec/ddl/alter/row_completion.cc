@@ -1,9 +1,12 @@
 #include "core/exec/ddl/alter/row_completion.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "core/exec/dml/pipeline/row_pipeline.h"
 #include "core/exec/dml/pipeline/standalone_builder.h"
+#include "core/plan/session_context.h"
+#include "core/types/error/diagnostics.h"
 
 namespace sixfold::exec {
 
@@ -13,10 +16,14 @@ using types::Value;
 struct RowCompletion::Evaluator {
   Evaluator(SessionContext& session, const catalog::TablePtr& table)
       : row(session, table, /*ignore=*/false),
-        pipeline(session, table, &row.builder(), {.steps = kRebuildPrepareSteps}) {}
+        pipeline(session, table, &row.builder(), {.steps = kRebuildPrepareSteps}) {
+    row.builder().set_several_rows(true);
+  }
 
   StandaloneBuilder row;
   RowPipeline pipeline;
+  /// The diagnostics to restore after a row has raised warnings, if invalid values are adjusted.
+  std::optional<types::Diagnostics> earlier_conditions;
 };
 
 bool HasComputedDefault(const ColumnDef& column) {
@@ -33,6 +40,12 @@ RowCompletion::RowCompletion(SessionContext& session, const catalog::TablePtr& t
 
 RowCompletion::~RowCompletion() = default;
 
+void RowCompletion::AdjustInvalidValues() {
+  RowBuilder& work = evaluator_->row.builder();
+  work.DisableStrictMode();
+  evaluator_->earlier_conditions = work.context().session->diagnostics();
+}
+
 void RowCompletion::Complete(std::span<Value> row, const std::vector<bool>& defaulted) {
   RowBuilder& work = evaluator_->row.builder();
   evaluator_->pipeline.BeginInsert(++rows_);
@@ -41,6 +54,10 @@ void RowCompletion::Complete(std::span<Value> row, const std::vector<bool>& defa
     if (defaulted[c]) work.AssignDefault(c);
   }
   evaluator_->pipeline.Insert();
+  // The adjusted values were reported when the rows were written.
+  types::Diagnostics& diagnostics = work.context().session->diagnostics();
+  const auto& earlier = evaluator_->earlier_conditions;
+  if (earlier && diagnostics.total() != earlier->total()) diagnostics = *earlier;
   for (uint32_t c = 0; c < row.size(); ++c) row[c] = work.column(c);
 }
 

@@ -21,6 +21,8 @@ class RowCompletion {
   /// Returns true if the table has anything to compute or check. Complete() may be called only
   /// then.
   bool needed() const { return needed_; }
+  /// Makes Complete() adjust values that do not fit their columns, as it does outside strict mode.
+  void AdjustInvalidValues();
   /// Computes the generated columns and the defaults of the columns marked in `defaulted`, in
   /// place. The new values are valid until the next call. Throws ER_CHECK_CONSTRAINT_VIOLATED
   /// (3819) if the row violates a CHECK constraint.

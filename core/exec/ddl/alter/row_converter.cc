@@ -2,7 +2,10 @@
 
 #include <algorithm>
 
+#include "core/exec/ddl/alter/table_changes.h"
 #include "core/exec/ddl/table/default_value.h"
+#include "core/exec/ddl/table/table_builder.h"
+#include "core/exec/dml/pipeline/row_program.h"
 #include "core/plan/session_context.h"
 #include "core/txn/encoding/duplicate_text.h"
 #include "core/txn/transaction.h"
@@ -27,6 +30,23 @@ bool SameType(const types::DataType& a, const types::DataType& b) {
          a.members == b.members;
 }
 
+/// Returns true if MySQL checks generated values when it rebuilds `from` as `to` in place. It does
+/// so for an indexed VIRTUAL column and for a column that becomes NOT NULL. Other values may have
+/// been stored with IGNORE or outside strict mode, and must not prevent the rebuild.
+bool ChecksGeneratedValuesInPlace(const catalog::TableDef& from, const catalog::TableDef& to) {
+  for (const catalog::IndexDef& index : to.indexes) {
+    for (const catalog::KeyPart& part : index.parts) {
+      const ColumnDef& column = to.columns[part.column];
+      if (column.generated && !column.generated_stored) return true;
+    }
+  }
+  return std::ranges::any_of(to.columns, [&](const ColumnDef& column) {
+    if (!column.generated || column.type.nullable) return false;
+    const ColumnDef* old = FindColumnByStorageId(from, column.storage_id);
+    return old != nullptr && old->type.nullable;
+  });
+}
+
 }  // namespace
 
 RowConverter::RowConverter(SessionContext& session, catalog::TablePtr from, catalog::TablePtr to,
@@ -37,7 +57,8 @@ RowConverter::RowConverter(SessionContext& session, catalog::TablePtr from, cata
       completion_(session, to_),
       increment_(std::max<uint64_t>(1, session.UnsignedVariable("auto_increment_increment"))),
       offset_(std::max<uint64_t>(1, session.UnsignedVariable("auto_increment_offset"))),
-      row_(to_->columns.size()) {
+      row_(to_->columns.size()),
+      adjusts_generated_values_(!ChecksGeneratedValuesInPlace(*from_, *to_)) {
   for (const ColumnDef& column : to_->columns) {
     sources_.push_back(SourceOf(column, by_name));
     computed_.push_back(sources_.back().old_ordinal < 0 && HasComputedDefault(column));
@@ -49,7 +70,9 @@ RowConverter::RowConverter(SessionContext& session, catalog::TablePtr from, cata
   store_.conversion.diagnostics = &session.diagnostics();
 }
 
-void RowConverter::ValidateDates() {
+void RowConverter::UseCopyRules() {
+  uses_copy_rules_ = true;
+  adjusts_generated_values_ = false;
   for (size_t c = 0; c < sources_.size(); ++c) {
     if (to_->columns[c].type.IsTemporal()) sources_[c].same_type = false;
   }
@@ -92,8 +115,13 @@ Value RowConverter::NextAutoIncrementValue(const ColumnDef& column) {
 
 Value RowConverter::ReplaceNull(const ColumnDef& column) {
   if (column.type.nullable) return Value::Null();
-  if ((session_.sql_mode() & types::kSqlModeStrict) != 0)
-    throw MakeError(ErrorCode::kInvalidUseOfNull);
+  if (uses_copy_rules_ && column.type.id == types::TypeId::kTimestamp) {
+    return StatementTimestamp(session_, column.type);
+  }
+  if ((session_.sql_mode() & types::kSqlModeStrict) != 0) {
+    if (!uses_copy_rules_) throw MakeError(ErrorCode::kInvalidUseOfNull);
+    throw MakeError(ErrorCode::kWarnDataTruncated, column.name, rows_);
+  }
   session_.diagnostics().Warn(ErrorCode::kWarnDataTruncated, column.name, rows_);
   return types::ImplicitDefault(column.type, store_.conversion.arena);
 }
@@ -118,7 +146,9 @@ std::span<const Value> RowConverter::Convert(std::span<const Value> old_row, Are
   session_.diagnostics().set_row(++rows_);
   store_.conversion.arena = arena;
   for (size_t c = 0; c < row_.size(); ++c) row_[c] = ValueOf(c, old_row);
-  if (completion_.needed()) completion_.Complete(row_, computed_);
+  if (!completion_.needed()) return row_;
+  if (rows_ == 1 && adjusts_generated_values_) completion_.AdjustInvalidValues();
+  completion_.Complete(row_, computed_);
   return row_;
 }
 

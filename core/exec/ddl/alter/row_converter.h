@@ -18,9 +18,10 @@ class RowConverter final : public txn::RowConversion {
   /// are unrelated.
   RowConverter(SessionContext& session, catalog::TablePtr from, catalog::TablePtr to, bool by_name);
 
-  /// Checks the dates in unchanged columns against the SQL mode too, as MySQL does when it copies a
-  /// table.
-  void ValidateDates();
+  /// Applies the rules of MySQL's COPY algorithm rather than those of an in-place rebuild. The
+  /// dates in unchanged columns and all generated values are then checked against the SQL mode, and
+  /// a NULL in a NOT NULL column is reported as WARN_DATA_TRUNCATED (1265).
+  void UseCopyRules();
 
   /// Returns the converted row, which is valid until the next call. Throws ER_INVALID_USE_OF_NULL
   /// (1138) for a NULL in a NOT NULL column in strict mode, ER_CHECK_CONSTRAINT_VIOLATED (3819) if
@@ -56,6 +57,9 @@ class RowConverter final : public txn::RowConversion {
   const uint64_t increment_, offset_;
   std::vector<types::Value> row_;
   uint64_t rows_ = 0;
+  bool uses_copy_rules_ = false;
+  /// True if a generated value that does not fit its column is adjusted even in strict mode.
+  bool adjusts_generated_values_;
 };
 
 }  // namespace sixfold::exec
