@@ -16,7 +16,8 @@ class Changes:
         self.schema, self.form, self.expressions, self.definitions = schema, schema.form, expressions, definitions
 
     def step(self, kind, table, sql, **options):
-        return Step(kind, sql, self.schema.checks(table), **options)
+        may_overcount = kind.startswith("upsert") and (table.has_triggers or any(column.has_default and not column.not_null for column in table.columns))
+        return Step(kind, sql, self.schema.checks(table), may_overcount=may_overcount, **options)
 
     def ignore(self, probability=0.25):
         return self.form.clause(probability, " IGNORE")
@@ -36,12 +37,12 @@ class Changes:
         writable = [column for column in columns if not column.generated]
         return [column for column in writable if not self.form.chance(omission_probability(column))] or writable
 
-    def inserted_value(self, column, table, existing_id):
+    def inserted_value(self, column, table, existing_id, earlier_columns):
         draw = self.form.random()
         if draw < 0.03 and column.name != "id":
             return "DEFAULT"
-        if 0.03 <= draw < 0.045:
-            return self.expressions.value_for(column, table, scope_of(table.writable_columns))
+        if 0.03 <= draw < 0.045 and earlier_columns:  # The manual defines only the values of columns that are already set.
+            return self.expressions.value_for(column, table, scope_of(earlier_columns))
         if 0.045 <= draw < 0.06 and column.family == "integer":
             source = self.schema.random_table()
             return f"(SELECT {self.form.one_of('COUNT(*)', 'MAX(s.id) + 1') if source.id.family == 'integer' else 'COUNT(*)'} FROM {source.name} s)"
@@ -55,7 +56,8 @@ class Changes:
     def assigned_value(self, column, table, scope):
         if self.form.chance(0.03):
             return "DEFAULT"
-        if column.family == "integer" and self.form.chance(0.03):
+        # After a trigger has run, MySQL no longer reports the argument of LAST_INSERT_ID() as the insert id.
+        if column.family == "integer" and not table.has_triggers and self.form.chance(0.03):
             return f"LAST_INSERT_ID({self.form.randint(1, 3)})"
         return self.expressions.value_for(column, table, scope)
 
@@ -75,7 +77,7 @@ class Changes:
         name, visible, _ = self.target(table)
         kind, verb, ending = self.insert_form(table, name, visible)
         columns, existing_id = self.inserted_columns(visible), 0.04 if kind == "INSERT" else 0.5
-        rows = [removable(f"({comma_list(column.part(self.inserted_value(column, table, existing_id)) for column in columns)})")
+        rows = [removable(f"({comma_list(column.part(self.inserted_value(column, table, existing_id, columns[:n])) for n, column in enumerate(columns))})")
                 for _ in range(self.form.one_of(1, 1, 2, 3))]
         return self.step(kind, table, f"{verb} INTO {name} ({column_list(columns)}) VALUES {comma_list(rows)}{ending}")
 

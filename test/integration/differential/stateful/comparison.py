@@ -5,7 +5,7 @@ import dataclasses
 import time
 
 import pymysql
-from pymysql.constants import CR
+from pymysql.constants import CR, ER
 
 from .client import Client, Result, split_row
 from .steps import Step, render, render_prepared
@@ -35,6 +35,7 @@ class Difference:
     sixfold: Result
     mysql: Result
     check: str = ""  # For "contents", the query whose results differ.
+    mysql_repeated: Result = None  # If only MySQL reported a NULL, its result for the same statement after it reopened the tables.
 
     @property
     def connection_lost(self):
@@ -90,6 +91,13 @@ def connect(port, servers):
             time.sleep(0.2)
 
 
+def send(client, step):
+    if step.binary:
+        client.send_prepared(*render_prepared(step.sql))
+    else:
+        client.send_query(render(step.sql), render(step.file))
+
+
 class Comparison:
     """A context manager with a session on each server, in a new database of the given name."""
 
@@ -123,19 +131,26 @@ class Comparison:
 
     def execute(self, step):
         """Returns Sixfold's result and MySQL's result."""
-        if not step.binary:
-            return [results[0] for results in self.query(render(step.sql), render(step.file))]
-        sql, literals = render_prepared(step.sql)
         for client in self.clients:
-            client.send_prepared(sql, literals)
+            send(client, step)
         return [results[0] for results in self.receive()]
+
+    def repeat_on_mysql(self, step):
+        """Makes MySQL reopen the tables of a step, which commits, and returns its result for the step."""
+        mysql = self.clients[1]
+        mysql.send_query("".join(f"FLUSH LOCAL TABLES {name};" for name in {name for name, _ in step.checks if name}) + "DO 0")
+        mysql.receive()
+        send(mysql, step)
+        return mysql.receive()[0]
 
     def run(self, step, with_checks=True):
         """Runs a step on both servers. A difference in the error takes precedence over one in the contents, and that over the others."""
         sixfold, mysql = self.execute(step)
         difference = self.find_difference(step, sixfold, mysql)
-        if difference and difference.category == "error" and not difference.both_failed:
-            return Outcome(mysql, [], difference, diverged=difference.connection_lost or not step.sql.startswith("SELECT"))
+        if difference and difference.category == "error" and (difference.mysql_repeated or not difference.both_failed):
+            diverged = difference.connection_lost or not step.sql.startswith("SELECT")
+            return Outcome(mysql, [], self.unless_tolerated(difference), diverged)
+        difference = self.unless_tolerated(difference)
         contents, content_difference = self.compare_contents(step) if with_checks and step.checks else ([], None)
         return Outcome(mysql, contents, content_difference or difference, diverged=bool(content_difference))
 
@@ -143,8 +158,11 @@ class Comparison:
         category = classify(step, sixfold, mysql)
         if not category:
             return None
-        difference = Difference(category, step, sixfold, mysql)
-        if tolerance := find_tolerance(difference):
+        only_mysql_saw_null = category == "error" and mysql.error == ER.BAD_NULL_ERROR
+        return Difference(category, step, sixfold, mysql, mysql_repeated=self.repeat_on_mysql(step) if only_mysql_saw_null else None)
+
+    def unless_tolerated(self, difference):
+        if tolerance := difference and find_tolerance(difference):
             self.tolerated[tolerance.name] += 1
             return None
         return difference

@@ -25,6 +25,7 @@ class Step:
     binary: bool = False  # Whether to use COM_STMT_PREPARE and COM_STMT_EXECUTE.
     ordered: bool = False  # Whether the order of the result's rows is defined.
     plan_dependent: bool = False  # Whether the plan decides the order in which rows are changed.
+    may_overcount: bool = False  # Whether MySQL may count a row that ON DUPLICATE KEY UPDATE leaves unchanged.
     file: str = ""  # The contents of the file that LOAD DATA reads.
 
 
