@@ -91,7 +91,12 @@ Expression* Binder::CallDef(const FunctionDef* def, std::vector<Expression*> arg
   context.memory = &memory_;
   context.in_table_definition = definition_depth_ > 0;
   def->bind(*call, context);
-  if (!def->deterministic && !ReadsSessionState(*call)) {
+  bool is_volatile = !def->deterministic && !ReadsSessionState(*call);
+  if (!is_volatile && !open_queries_.empty() && def->name == "last_insert_id") {
+    if (!assigned_variables) assigned_variables.emplace(text_);
+    is_volatile = assigned_variables->Contains("last_insert_id()");
+  }
+  if (is_volatile) {
     for (OpenQuery& open : open_queries_) open.query->volatile_result = true;
   }
   if (context.converted_to == nullptr) return call;
