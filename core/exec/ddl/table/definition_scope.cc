@@ -9,9 +9,12 @@
 #include "core/plan/bind/binder.h"
 #include "core/plan/bind/expression/type_syntax.h"
 #include "core/plan/expression/execution.h"
+#include "core/plan/expression/function.h"
+#include "core/plan/expression/nodes.h"
 #include "core/plan/query/plan_memory.h"
 #include "core/plan/session_context.h"
 #include "core/sql/parser.h"
+#include "core/sql/printer.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 
@@ -173,18 +176,33 @@ struct DefinitionScope::Binding {
   Binder binder;
   RowProgram* program = nullptr;
 
-  Expression* Bind(const sql::Expression& tree, std::string_view what) {
+  /// Binds stored text as the statements that write rows do, independently of the session.
+  Expression* Bind(std::string_view text, std::string_view what) {
     try {
-      return binder.BindScalarIn(tree, program->scope, plan::Clause::kValues);
+      Expression* bound = binder.BindText(text, program->scope, plan::Clause::kValues);
+      CheckRegexpOperands(bound);
+      return bound;
     } catch (const SqlError& error) {
       if (error.code() != ErrorCode::kBadFieldError) throw;
-      const std::vector<std::string> names = Examine(tree).columns;
+      const std::vector<std::string> names = Examine(Parse(text)).columns;
       for (const std::string& name : names) {
         if (program->table->ColumnOrdinal(name) >= 0) continue;
         throw MakeError(ErrorCode::kBadFieldError, name, std::string(what));
       }
       throw;
     }
+  }
+  /// Throws if a regular expression function mixes binary strings and text. BindText() tolerates
+  /// that, so that existing tables remain usable.
+  void CheckRegexpOperands(Expression* root) {
+    plan::WalkExpression(root, [this](Expression* node) {
+      auto* call = dynamic_cast<plan::FunctionCall*>(node);
+      if (call == nullptr || !call->def().name.starts_with("regexp")) return;
+      const types::DataType type = call->type();
+      plan::BindContext context{&session, &session.diagnostics()};
+      call->def().bind(*call, context);
+      call->set_type(type);
+    });
   }
   const sql::Expression& Parse(std::string_view text) {
     return *sql::ParseExpression(memory.arena.Copy(text), {}, &memory.arena);
@@ -199,14 +217,14 @@ DefinitionScope::DefinitionScope(SessionContext& session, const TableDef& table)
 DefinitionScope::~DefinitionScope() = default;
 
 types::DataType DefinitionScope::TypeOf(std::string_view expression, std::string_view what) {
-  return binding_->Bind(binding_->Parse(expression), what)->type();
+  return binding_->Bind(expression, what)->type();
 }
 
 std::optional<types::DataType> DefinitionScope::ArrayElementType(std::string_view expression) {
   const auto* cast = sql::TryAs<sql::Cast>(&binding_->Parse(expression));
   if (cast == nullptr || !cast->type.array) return std::nullopt;
   types::DataType type = plan::ElementType(cast->type, binding_->session);
-  binding_->Bind(*cast->operand, "functional index");
+  binding_->Bind(sql::PrintExpression(*cast->operand), "functional index");
   return type;
 }
 
@@ -229,7 +247,7 @@ void DefinitionScope::CheckGenerated(const TableDef& table, const ColumnDef& col
   if (found.variable) throw MakeError(ErrorCode::kDefaultValGeneratedVariables, column.name);
   if (found.row && tree.kind == NodeKind::kRow)
     throw MakeError(ErrorCode::kGeneratedColumnRowValue, column.name);
-  binding_->Bind(tree, "generated column function");
+  binding_->Bind(*column.generated, "generated column function");
   const auto self = static_cast<int>(&column - table.columns.data());
   for (const std::string& name : found.columns) {
     const int read = table.ColumnOrdinal(name);
@@ -253,7 +271,7 @@ void DefinitionScope::CheckDefault(const TableDef& table, const ColumnDef& colum
   if (found.variable) throw MakeError(ErrorCode::kDefaultValGeneratedVariables, column.name);
   if (tree.kind == NodeKind::kRow)
     throw MakeError(ErrorCode::kDefaultValGeneratedRowValue, column.name);
-  binding_->Bind(tree, "default value expression");
+  binding_->Bind(*column.default_expression, "default value expression");
   const auto self = static_cast<int>(&column - table.columns.data());
   for (const std::string& name : found.columns) {
     const int read = table.ColumnOrdinal(name);
@@ -287,7 +305,7 @@ void DefinitionScope::CheckConstraint(const TableDef& table, const catalog::Chec
       throw MakeError(ErrorCode::kCheckConstraintRefersAutoIncrementColumn, check.name);
   }
   if (IsNonBoolean(tree)) throw MakeError(ErrorCode::kCheckConstraintNotBooleanExpr, check.name);
-  binding_->Bind(tree, "check constraint expression");
+  binding_->Bind(check.expression, "check constraint expression");
 }
 
 std::vector<std::string> ColumnsIn(std::string_view expression) {

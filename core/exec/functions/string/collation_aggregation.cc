@@ -183,6 +183,8 @@ SqlError IllegalMix(const std::vector<Operand>& operands, std::string_view name)
 }  // namespace
 
 const Collation* ConnectionCollation(BindContext& context) {
+  // A table definition means the same in every session.
+  if (context.in_table_definition) return &types::kUtf8mb4Collation;
   const Collation* collation =
       context.session != nullptr ? context.session->connection_collation() : nullptr;
   return collation != nullptr ? collation : &types::kUtf8mb4Collation;

@@ -108,8 +108,20 @@ Expression* Binder::BindStoredFunction(const sql::FunctionCall& call) {
   return bound;
 }
 
+namespace {
+
+/// Returns the target type of a conversion. In a table definition, CHAR without a character set
+/// means utf8mb4 rather than the character set of the connection.
+types::DataType ConversionTargetType(sql::TypeSyntax syntax, SessionContext& session,
+                                     bool in_table_definition) {
+  if (in_table_definition && syntax.charset.empty() && !syntax.national) syntax.charset = "utf8mb4";
+  return CastType(syntax, session);
+}
+
+}  // namespace
+
 Expression* Binder::BindCast(const sql::Cast& cast) {
-  const types::DataType type = CastType(cast.type, session_);
+  const types::DataType type = ConversionTargetType(cast.type, session_, definition_depth_ > 0);
   const FunctionDef* def = functions_.Find("cast");
   if (def == nullptr) throw MakeError(ErrorCode::kNotSupportedYet, "CAST");
   Expression* operand = BindScalar(*cast.operand);
@@ -210,7 +222,7 @@ Expression* Binder::BindJsonValue(const sql::JsonValue& node) {
     args.push_back(fallback->value != nullptr ? BindScalar(*fallback->value) : NullLiteral());
   }
   types::DataType type;
-  if (node.has_type) type = CastType(node.type, session_);
+  if (node.has_type) type = ConversionTargetType(node.type, session_, definition_depth_ > 0);
   const FunctionDef* def = functions_.Find("json_value");
   if (def == nullptr) throw MakeError(ErrorCode::kNotSupportedYet, "JSON_VALUE");
   return CallDef(def, std::move(args), &type);

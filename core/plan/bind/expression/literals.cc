@@ -106,8 +106,10 @@ Expression* Binder::NullLiteral() {
 }
 
 Expression* Binder::StringLiteral(std::string_view text) {
+  const types::Collation* collation =
+      definition_depth_ > 0 ? &types::kUtf8mb4Collation : session_.connection_collation();
   return arena()->New<LiteralExpr>(Value::String(arena()->Copy(text)),
-                                   LiteralText(session_.connection_collation(), text));
+                                   LiteralText(collation, text));
 }
 
 Expression* Binder::NumberLiteral(const sql::Literal& literal, bool negative) {
@@ -226,7 +228,9 @@ Expression* Binder::DateTextToNumber(Expression* expression) {
 }
 
 Expression* Binder::TextLiteral(const sql::Literal& literal) {
-  const types::Collation* collation = session_.connection_collation();
+  // A table definition means the same in every session.
+  const types::Collation* collation =
+      definition_depth_ > 0 ? &types::kUtf8mb4Collation : session_.connection_collation();
   if (!literal.introducer.empty()) {
     const types::Charset* charset = types::FindCharset(literal.introducer);
     if (charset == nullptr)

@@ -103,6 +103,7 @@ types::DataType ElementType(const sql::TypeSyntax& syntax, SessionContext& sessi
   constexpr uint32_t kMaxCharacters = 512;
   sql::TypeSyntax plain = syntax;
   plain.array = false;
+  if (plain.charset.empty()) plain.charset = "utf8mb4";  // The connection has no influence.
   types::DataType type = CastType(plain, session);
   if (type.id == TypeId::kYear || type.id == TypeId::kFloat || type.id == TypeId::kDouble ||
       type.id == TypeId::kJson || type.id == TypeId::kGeometry) {
