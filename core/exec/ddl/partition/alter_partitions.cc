@@ -115,8 +115,7 @@ void ReorganizePartitions(SessionContext& session, const TableDef& table,
   const bool last = old.back() + 1 == partitioning.partitions.size();
   const auto& old_bound = partitioning.partitions[old.back()].values;
   if (range && last) builder->SetMinimumEnd(old_bound[0]);
-  if (range && !last && created.back().values[0].texts != old_bound[0].texts)
-    builder->RecordRangeEndChanged();
+  if (range && !last) builder->SetExactEnd(created.back().name, old_bound[0]);
   for (const uint32_t p : old) {
     for (uint32_t i = 0; i < partitioning.stores_per_partition(); ++i)
       change->moved.push_back(p * table.partitioning.stores_per_partition() + i);

@@ -4,7 +4,9 @@
 #include <set>
 
 #include "core/base/arena.h"
+#include "core/base/bytes.h"
 #include "core/catalog/partitioning.h"
+#include "core/exec/ddl/alter/table_changes.h"
 #include "core/exec/ddl/objects/tablespaces.h"
 #include "core/exec/ddl/partition/partition_rules.h"
 #include "core/exec/ddl/table/default_value.h"
@@ -12,13 +14,18 @@
 #include "core/exec/ddl/table/fulltext_keys.h"
 #include "core/exec/ddl/table/table_builder.h"
 #include "core/plan/session_context.h"
+#include "core/sql/parser.h"
 #include "core/sql/printer.h"
+#include "core/types/convert.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_classes.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 #include "core/types/sql_mode.h"
 #include "core/types/store.h"
+#include "core/types/temporal/temporal.h"
+#include "core/types/temporal/time_zone.h"
+#include "core/types/text/collation.h"
 
 namespace sixfold::exec {
 
@@ -100,6 +107,8 @@ PartitionBuilder::PartitionBuilder(const TableDef& existing)
     : partitioning_(existing.partitioning) {
   if (!partitioning_.active()) return;
   existing_ = true;
+  for (const uint32_t column : partitioning_.by.columns)
+    key_types_.push_back(existing.columns[column].type);
   by_ = {NamesOf(existing, partitioning_.by), HiddenOf(existing, partitioning_.by)};
   if (partitioning_.sub_by.method == PartitionMethod::kNone) return;
   sub_by_ = {NamesOf(existing, partitioning_.sub_by), HiddenOf(existing, partitioning_.sub_by)};
@@ -336,6 +345,7 @@ bool IsAbove(const PartitionValue& bound, const PartitionValue& previous) {
 void PartitionBuilder::CheckValues() const {
   std::set<std::string> names, keys;
   const PartitionValue* previous = nullptr;
+  bool range_end_changed = false;
   for (const PartitionDef& partition : partitioning_.partitions) {
     if (!names.insert(LowerPartitionName(partition.name)).second)
       throw MakeError(ErrorCode::kSameNamePartition, partition.name);
@@ -358,15 +368,18 @@ void PartitionBuilder::CheckValues() const {
     }
     if (previous != nullptr && !IsAbove(bound, *previous))
       throw MakeError(ErrorCode::kRangeNotIncreasingError);
+    if (exact_end_ && partition.name == exact_end_partition_)
+      range_end_changed = bound.key != exact_end_->key || bound.open != exact_end_->open;
     previous = &bound;
   }
   const bool ends_below = min_end_ && IsAbove(*min_end_, *previous);
-  if (range_end_changed_ || ends_below) throw MakeError(ErrorCode::kReorgOutsideRange);
+  if (range_end_changed || ends_below) throw MakeError(ErrorCode::kReorgOutsideRange);
 }
 
 namespace {
 
-/// Computes PartitionValue::key from the value's literals.
+/// Computes PartitionValue::key from the value's literals. The session affects only a new value,
+/// whose text is then rewritten if necessary, so that it means the same in every session.
 class ValueKeys {
  public:
   ValueKeys(SessionContext& session, const TableDef& table, const PartitionFunction& function)
@@ -375,19 +388,59 @@ class ValueKeys {
   void Fill(PartitionValue* value) {
     Arena arena;
     std::vector<Value> values;
+    const bool is_new = value->key.empty();
     value->open = false;
     for (size_t i = 0; i < value->texts.size(); ++i) {
       if (value->texts[i] == kMaxValue) {
         value->open = true;
         break;
       }
-      values.push_back(ValueOf(value->texts[i], table_.columns[function_.columns[i]], &arena));
+      const catalog::ColumnDef& column = table_.columns[function_.columns[i]];
+      std::string& text = value->texts[i];
+      if (is_new && column.type.IsString()) ApplyConnectionCharset(column.type, &text, &arena);
+      values.push_back(ValueOf(text, column, is_new, &arena));
+      if (is_new && function_.by_columns && column.type.IsTemporal() && !values.back().is_null())
+        ApplyTimeZone(values.back(), column.type, &text, &arena);
     }
     value->key = values.empty() ? "" : catalog::PartitionKey(table_, function_, values);
   }
 
  private:
-  Value ValueOf(const std::string& text, const catalog::ColumnDef& column, Arena* arena) {
+  /// Replaces a string with its bytes in the connection's character set if it is stored without
+  /// conversion, which is the case if the column or the connection is binary.
+  void ApplyConnectionCharset(const types::DataType& type, std::string* text, Arena* arena) const {
+    const types::Collation& connection = *session_.connection_collation();
+    if (connection.charset->IsUtf8() || (!connection.IsBinary() && !type.collation->IsBinary()))
+      return;
+    const auto* literal = sql::TryAs<sql::Literal>(sql::ParseExpression(*text, {}, arena));
+    if (literal == nullptr || literal->type != sql::LiteralType::kString ||
+        !literal->introducer.empty() || types::IsAscii(literal->text)) {
+      return;
+    }
+    std::string bytes;
+    if (connection.IsBinary()) {
+      bytes = literal->text;
+    } else {
+      types::ConvertCharset(literal->text, types::kUtf8mb4Charset, *connection.charset, &bytes);
+    }
+    *text = "0x" + ToHex(bytes);
+  }
+
+  /// Replaces an expression, or a literal with a time zone offset, with the resulting local time.
+  void ApplyTimeZone(const Value& value, const types::DataType& type, std::string* text,
+                     Arena* arena) const {
+    const auto* literal = sql::TryAs<sql::Literal>(sql::ParseExpression(*text, {}, arena));
+    types::ParsedTemporal parsed;
+    if (literal != nullptr &&
+        !(types::ParseDatetime(literal->text, {}, &parsed) && parsed.has_offset)) {
+      return;
+    }
+    *text =
+        fmt::format("'{}'", types::ToTextIn(value, type, types::kUtf8mb4Charset, {.arena = arena}));
+  }
+
+  Value ValueOf(const std::string& text, const catalog::ColumnDef& column, bool is_new,
+                Arena* arena) {
     types::DataType type;
     const Value constant = EvaluateConstantText(session_, text, arena, &type);
     if (constant.is_null()) return constant;
@@ -405,6 +458,7 @@ class ValueKeys {
     types::StoreContext store = StoreContextForDefinition(session_, &warnings, arena);
     // A bound may be a zero date even if the SQL mode forbids one in rows.
     store.conversion.sql_mode &= ~(types::kSqlModeNoZeroDate | types::kSqlModeNoZeroInDate);
+    if (!is_new) store.conversion.sql_mode = types::kSqlModeAllowInvalidDates;
     try {
       const Value stored = types::StoreValue(constant, type, column.type, column.name, store);
       if (!warnings.HasValueCondition(types::Severity::kNote))
@@ -422,6 +476,24 @@ class ValueKeys {
 
 }  // namespace
 
+void PartitionBuilder::ResolveValues(SessionContext& session, const TableDef& table) {
+  const PartitionFunction& by = partitioning_.by;
+  const bool same_types =
+      std::ranges::equal(key_types_, by.columns, [&](const types::DataType& type, uint32_t column) {
+        return SameStoredValues(type, table.columns[column].type);
+      });
+  ValueKeys keys(session, table, by);
+  const auto resolve = [&](PartitionValue* value) {
+    // The rows were placed by the existing keys, which must therefore stay as they are.
+    if (!same_types || value->key.empty()) keys.Fill(value);
+  };
+  for (PartitionDef& partition : partitioning_.partitions) {
+    for (PartitionValue& value : partition.values) resolve(&value);
+  }
+  if (min_end_) resolve(&*min_end_);
+  if (exact_end_) resolve(&*exact_end_);
+}
+
 void PartitionBuilder::Resolve(SessionContext& session, TableDef* table) {
   table->partitioning = {};
   if (!partitioning_.active()) return;
@@ -437,11 +509,7 @@ void PartitionBuilder::Resolve(SessionContext& session, TableDef* table) {
   ResolveFunction(session, *table, &partitioning_.sub_by, sub_by_);
   CheckUniqueKeys(*table);
   CheckPartitionedTable(*table);
-  ValueKeys keys(session, *table, partitioning_.by);
-  for (PartitionDef& partition : partitioning_.partitions) {
-    for (PartitionValue& value : partition.values) keys.Fill(&value);
-  }
-  if (min_end_) keys.Fill(&*min_end_);
+  ResolveValues(session, *table);
   CheckValues();
   table->partitioning = partitioning_;
   table->partition_text.clear();

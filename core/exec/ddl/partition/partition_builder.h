@@ -35,9 +35,12 @@ class PartitionBuilder {
   /// for PARTITION BY, ADD PARTITION and REORGANIZE PARTITION.
   std::vector<catalog::PartitionDef> Build(
       SessionContext& session, const sql::List<sql::PartitionDefinition*>& syntax) const;
-  /// Records that REORGANIZE PARTITION changed the upper bound of a range other than the last.
-  /// Resolve() rejects this, but only after it has checked that the bounds increase.
-  void RecordRangeEndChanged() { range_end_changed_ = true; }
+  /// Records that ranges other than the last were reorganized. Resolve() then requires `partition`
+  /// to end at `bound`.
+  void SetExactEnd(std::string_view partition, const catalog::PartitionValue& bound) {
+    exact_end_partition_ = partition;
+    exact_end_ = bound;
+  }
   /// Records that the last partition was reorganized. Resolve() then requires the new last
   /// partition to end at or above `bound`.
   void SetMinimumEnd(const catalog::PartitionValue& bound) { min_end_ = bound; }
@@ -71,6 +74,8 @@ class PartitionBuilder {
                       const sql::List<std::string_view>& columns);
   void ResolveFunction(SessionContext& session, const catalog::TableDef& table,
                        catalog::PartitionFunction* function, const Names& names) const;
+  /// Computes the keys of new bounds, and of existing ones if a column's type has changed.
+  void ResolveValues(SessionContext& session, const catalog::TableDef& table);
   void CheckCounts() const;
   void CheckUniqueKeys(const catalog::TableDef& table) const;
   /// Checks that partition names and LIST values are unique, and that RANGE bounds increase.
@@ -80,8 +85,10 @@ class PartitionBuilder {
   /// The columns of PARTITION BY and of SUBPARTITION BY.
   Names by_, sub_by_;
   bool existing_ = false;  // True if the functions are those from before the statement.
-  bool range_end_changed_ = false;
-  std::optional<catalog::PartitionValue> min_end_;
+  /// The column types for which the keys of the existing bounds were computed.
+  std::vector<types::DataType> key_types_;
+  std::string exact_end_partition_;
+  std::optional<catalog::PartitionValue> exact_end_, min_end_;
 };
 
 /// Clears the ids of the table, its indexes, and its partitions or subpartitions, so that new ones
