@@ -54,7 +54,8 @@ void HashText(std::string_view text, const types::Collation& collation, KeyHash*
 /// weights, and other types by the bytes of their key part.
 void HashColumn(const Value& value, const types::DataType& type, KeyHash* hash) {
   if (value.is_null()) return hash->AddNull();
-  if (value.is_string() && value.enum_index() == 0 && type.collation != nullptr)
+  const bool is_enum_member = value.enum_index() != 0 && type.id != types::TypeId::kSet;
+  if (value.is_string() && !is_enum_member && type.collation != nullptr)
     return HashText(value.bytes(), *type.collation, hash);
   std::string bytes;
   if (type.id >= types::TypeId::kTinyInt && type.id <= types::TypeId::kBigInt) {

@@ -30,6 +30,8 @@ class ColumnConversion {
     if (IsLargeObject(to_) || to_.id == TypeId::kJson || to_.id == TypeId::kGeometry)
       return from_.id == to_.id ? Store() : StoreAsText();
     if (from_.id == TypeId::kBit) return Store();
+    if (from_.id == TypeId::kSet && to_.id == TypeId::kSet && *from_.members == *to_.members)
+      return StoreNumber(ToInteger(value_, from_, Quiet()));
     if (to_.id == TypeId::kBit) return StoreAsInteger();
     if (to_.id == TypeId::kDecimal) return StoreAsDecimal();
     if (from_.id == TypeId::kJson) return StoreAsText();

@@ -6,6 +6,7 @@
 #include "core/types/error/sql_error.h"
 #include "core/types/json/json_compare.h"
 #include "core/types/numeric/decimal.h"
+#include "core/types/set_value.h"
 #include "core/types/temporal/time_zone.h"
 #include "core/types/text/collation.h"
 #include "core/types/text/message_text.h"
@@ -160,7 +161,7 @@ int CompareSameType(const Value& a, const Value& b, const DataType& type) {
       if (!b.is_string()) break;
       if (type.id == TypeId::kEnum) return ThreeWay(a.enum_index(), b.enum_index());
       if (type.id == TypeId::kSet && type.members)
-        return ThreeWay(SetBits(type, a.bytes()), SetBits(type, b.bytes()));
+        return ThreeWay(BitsOfSet(type, a), BitsOfSet(type, b));
       return (type.collation != nullptr ? *type.collation : kBinaryCollation)
           .Compare(a.bytes(), b.bytes());
     case ValueKind::kDate:

@@ -15,6 +15,7 @@
 #include "core/types/json/json_print.h"
 #include "core/types/metadata.h"
 #include "core/types/numeric/decimal.h"
+#include "core/types/set_value.h"
 #include "core/types/sql_mode.h"
 #include "core/types/temporal/time_zone.h"
 #include "core/types/text/collation.h"
@@ -160,7 +161,7 @@ Integer ParseIntegerText(std::string_view text, const ConversionContext& context
 
 // Returns the numeric value of an ENUM (its index) or a SET (its bits).
 uint64_t EnumOrSetNumber(const Value& value, const DataType& type) {
-  return type.id == TypeId::kEnum ? value.enum_index() : SetBits(type, value.bytes());
+  return type.id == TypeId::kEnum ? value.enum_index() : BitsOfSet(type, value);
 }
 
 // Interprets the bytes of a hexadecimal literal as a big-endian number. Only the last eight bytes

@@ -9,6 +9,7 @@
 #include "core/types/enum_members.h"
 #include "core/types/geometry/cells.h"
 #include "core/types/numeric/decimal.h"
+#include "core/types/set_value.h"
 #include "core/types/text/collation.h"
 #include "core/types/text/collation_ops.h"
 #include "core/types/text/sort_key_prefix.h"
@@ -169,7 +170,7 @@ void PutPayload(const Value& value, const DataType& type, uint32_t prefix_length
     case TypeId::kEnum:
       return PutBytes(value.enum_index(), 2, out);
     case TypeId::kSet:
-      return PutBytes(SetBits(type, value.bytes()), 8, out);
+      return PutBytes(BitsOfSet(type, value), 8, out);
     case TypeId::kGeometry:
       return prefix_length == 0 ? PutCell(value.bytes(), out)
                                 : PutString(value.bytes(), type, prefix_length, out);
@@ -300,7 +301,7 @@ Value DecodeFixed(std::string_view part, const DataType& type, Arena* arena) {
     case TypeId::kEnum:
       return EnumValue(type, static_cast<uint16_t>(GetBytes(part, 2)));
     case TypeId::kSet:
-      return Value::String(SetText(type, GetBytes(part, 8), arena));
+      return SetValue(type, GetBytes(part, 8), arena);
     default:
       return DecodeInteger(part, type);
   }

@@ -18,6 +18,7 @@
 #include "core/types/metadata.h"
 #include "core/types/numeric/decimal.h"
 #include "core/types/numeric/integer_range.h"
+#include "core/types/set_value.h"
 #include "core/types/sql_mode.h"
 #include "core/types/temporal/time_zone.h"
 #include "core/types/text/collation.h"
@@ -670,7 +671,7 @@ Value StoreSet(const StoreOperation& s) {
     bits &= all;
   }
   if (unknown) s.ReportTruncated();
-  return Value::String(SetText(s.to, bits, s.arena()));
+  return SetValue(s.to, bits, s.arena());
 }
 
 Value StoreJson(const StoreOperation& s) {

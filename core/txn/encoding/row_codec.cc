@@ -9,6 +9,7 @@
 #include "core/types/error/sql_error.h"
 #include "core/types/json/json_view.h"
 #include "core/types/numeric/decimal.h"
+#include "core/types/set_value.h"
 
 namespace sixfold::txn {
 namespace {
@@ -139,7 +140,7 @@ types::Value DecodeCell(std::string_view cell, const types::DataType& type, Aren
       if (LoadUnsigned(cell) > type.members->size()) ThrowCorruptRow();
       return types::EnumValue(type, static_cast<uint16_t>(LoadUnsigned(cell)));
     case TypeId::kSet:
-      return Value::String(types::SetText(type, LoadUnsigned(cell), arena));
+      return types::SetValue(type, LoadUnsigned(cell), arena);
     case TypeId::kJson:
       if (types::IsBinaryJson(cell)) return Value::Json(cell);
       return types::JsonValue(types::ParsePrintedJson(cell), arena);
@@ -166,7 +167,7 @@ void AppendCell(std::string* out, const types::Value& value, const types::DataTy
       return;
     case TypeId::kSet:
       DCHECK(value.is_string());
-      AppendUnsigned(out, types::SetBits(type, value.bytes()));
+      AppendUnsigned(out, types::BitsOfSet(type, value));
       return;
     default:
       break;

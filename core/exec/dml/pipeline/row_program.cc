@@ -418,6 +418,9 @@ bool SameRow(std::span<const Value> a, std::span<const Value> b) {
       case types::ValueKind::kNull:
         break;
       case types::ValueKind::kString:
+        // Different ENUM or SET values have the same text if the empty string is a member.
+        if (a[i].enum_index() != b[i].enum_index()) return false;
+        [[fallthrough]];
       case types::ValueKind::kJson:
         if (a[i].bytes() != b[i].bytes()) return false;
         break;
