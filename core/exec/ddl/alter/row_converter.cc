@@ -11,6 +11,7 @@
 #include "core/txn/transaction.h"
 #include "core/types/column_conversion.h"
 #include "core/types/compare_values.h"
+#include "core/types/enum_members.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
@@ -123,6 +124,8 @@ Value RowConverter::ReplaceNull(const ColumnDef& column) {
     throw MakeError(ErrorCode::kWarnDataTruncated, column.name, rows_);
   }
   session_.diagnostics().Warn(ErrorCode::kWarnDataTruncated, column.name, rows_);
+  // The implicit default of an ENUM is its first member, which applies only to omitted columns.
+  if (column.type.id == types::TypeId::kEnum) return types::EnumValue(column.type, 0);
   return types::ImplicitDefault(column.type, store_.conversion.arena);
 }
 
