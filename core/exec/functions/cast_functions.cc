@@ -170,9 +170,10 @@ Value CastToTemporal(const FunctionCall& call, const Value& value, EvalContext& 
     return Value::Time(types::RoundTimeMicros(micros, 0, to.scale, truncates));
   }
   types::DateTime t;
-  // The SQL mode does not apply to a date that is already stored.
-  const types::DateRules rules = from.IsTemporal() ? types::DateRules{.allow_invalid_dates = true}
-                                                   : types::DateRulesOf(conversion.sql_mode);
+  // The SQL mode does not apply to a DATE or DATETIME that is already stored.
+  const bool is_stored = from.IsTemporal() && from.id != TypeId::kTimestamp;
+  const types::DateRules rules = is_stored ? types::DateRules{.allow_invalid_dates = true}
+                                           : types::DateRulesOf(conversion.sql_mode);
   if (!types::ToDatetime(value, from, rules, conversion, &t)) return Value::Null();
   if (to.id == TypeId::kDate) return Value::Date(types::PackDate(t));
   if (!types::RoundDatetime(&t, 0, to.scale, truncates)) return Value::Null();

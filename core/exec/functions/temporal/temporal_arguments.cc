@@ -49,7 +49,7 @@ bool StrictDateArg(const FunctionCall& call, size_t i, EvalContext& context, typ
   if (!DatetimeArg(call, i, context, out)) return false;
   const types::DataType& type = call.arg(i).type();
   const bool is_zero = out->year == 0 && out->month == 0 && out->day == 0;
-  if (!is_zero || !type.IsNumeric() ||
+  if (!is_zero || !(type.IsNumeric() || type.id == TypeId::kTimestamp) ||
       (context.session->sql_mode() & types::kSqlModeNoZeroDate) == 0)
     return true;
   const types::ConversionContext conversion = ConversionOf(context);

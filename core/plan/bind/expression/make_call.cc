@@ -71,6 +71,7 @@ Expression* Binder::CallDef(const FunctionDef* def, std::vector<Expression*> arg
   CheckArgumentCount(*def, args.size(), def->name);
   if (memory_.parameter_count > 0 && parameter_types_.empty())
     DeriveParameterTypes(def->name, args, &memory_);
+  if (memory_.parameter_count > 0) CastTemporalParameters(*this, def->name, &args);
   AdaptNumericOperands(*this, def->name, type, &args);
   const bool wants_numbers =
       IsArithmetic(def->name) || (def->name == "cast" && type != nullptr && type->IsNumeric());

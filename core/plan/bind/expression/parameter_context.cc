@@ -4,6 +4,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/plan/bind/binder.h"
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/optimize/sargs.h"
@@ -69,6 +70,29 @@ bool ApplyContext(Expression* expression, ParameterContext context, PlanMemory* 
   return has_parameter;
 }
 
+/// Returns true for a `?` whose value is a string or is temporal. Variables of stored programs and
+/// the literals of cached plans are parameters too, but their types are fixed.
+bool IsTemporalMarker(const Expression* expression) {
+  constexpr uint8_t kCoercibilityOfVariables = 2;
+  const auto* parameter = dynamic_cast<const ParameterExpr*>(expression);
+  return parameter != nullptr && parameter->example() == nullptr &&
+         parameter->coercibility() != kCoercibilityOfVariables &&
+         (parameter->type().IsString() || parameter->type().IsTemporal());
+}
+
+/// Returns DATETIME or TIME if that is the common type of the `values` that are not parameters.
+std::optional<types::TypeId> TemporalContext(std::span<Expression* const> values) {
+  using types::TypeId;
+  std::optional<TypeId> common;
+  for (const Expression* value : values) {
+    if (IsTemporalMarker(value) || value->type().id == TypeId::kNull) continue;
+    if (!value->type().IsTemporal()) return std::nullopt;
+    const TypeId id = value->type().id;
+    common = id == TypeId::kTimestamp || (common && *common != id) ? TypeId::kDatetime : id;
+  }
+  return common == TypeId::kDate ? std::nullopt : common;
+}
+
 }  // namespace
 
 void DeriveParameterTypes(std::string_view function, std::span<Expression* const> args,
@@ -88,6 +112,20 @@ void DeriveParameterTypes(std::string_view function, std::span<Expression* const
   }
   if (!widest) return;
   for (Expression* value : untyped) ApplyContext(value, *widest, memory);
+}
+
+void CastTemporalParameters(Binder& binder, std::string_view function,
+                            std::vector<Expression*>* args) {
+  static constexpr std::string_view kChoices[] = {"coalesce", "ifnull",   "if",
+                                                  "case",     "greatest", "least"};
+  if (std::ranges::count(kChoices, function) == 0) return;
+  const std::vector<Expression*> values = ValueArguments(function, *args);
+  const std::optional<types::TypeId> context = TemporalContext(values);
+  if (!context) return;
+  const types::DataType type{.id = *context, .scale = 6};
+  for (Expression* value : values) {
+    if (IsTemporalMarker(value)) *std::ranges::find(*args, value) = binder.CastTo(value, type);
+  }
 }
 
 }  // namespace sixfold::plan

@@ -8,9 +8,11 @@
 
 #include <span>
 #include <string_view>
+#include <vector>
 
 namespace sixfold::plan {
 
+class Binder;
 class Expression;
 struct PlanMemory;
 
@@ -19,5 +21,11 @@ struct PlanMemory;
 /// arguments do not share a type.
 void DeriveParameterTypes(std::string_view function, std::span<Expression* const> args,
                           PlanMemory* memory);
+
+/// Casts the parameters among the arguments of `function` to DATETIME(6) or TIME(6) if the other
+/// arguments have that kind of type, as in COALESCE(?, datetime_column). Beside a DATE, a parameter
+/// keeps its type, because its value may include a time.
+void CastTemporalParameters(Binder& binder, std::string_view function,
+                            std::vector<Expression*>* args);
 
 }  // namespace sixfold::plan
