@@ -77,7 +77,7 @@ class Alterations:
         return f"RENAME COLUMN {old_name} TO {column.name}"
 
     def change_default(self, table):
-        column = self.take_column(column for column in table.writable_columns if not column.type.is_large_object)
+        column = self.take_column(column for column in table.writable_columns if not column.type.is_large_object and self.schema.may_have_default(column))
         return column and column.part(f"ALTER {column.name} SET DEFAULT {without_type_prefix(self.form.choice(column.type.values))}")
 
     def add_index(self, table):
@@ -102,7 +102,7 @@ class Alterations:
             table.partitioning = None
             return f"ALTER TABLE {table.name} REMOVE PARTITIONING"
         if self.form.chance(0.3) or len(table.partitioning.names) == 1:
-            return f"ALTER TABLE {table.name} {self.form.one_of('TRUNCATE', 'REBUILD')} PARTITION {self.form.choice(table.partitioning.names)}"
+            return f"ALTER TABLE {table.name} {self.form.one_of('TRUNCATE', 'REBUILD') if table.has_comparable_partitions else 'REBUILD'} PARTITION {self.form.choice(table.partitioning.names)}"
         change = self.change_hash_partitions if table.partitioning.method in ("HASH", "KEY") else self.change_explicit_partitions
         return f"ALTER TABLE {table.name} {change(table.partitioning)}"
 
@@ -117,7 +117,7 @@ class Alterations:
         names, is_range = partitioning.names, partitioning.method == "RANGE"
         action = self.form.one_of("DROP", "ADD", "REORGANIZE")
         if action == "REORGANIZE" and not is_range and names[-2:] != ["p1", "p2"]:
-            action = "DROP"  # MySQL silently loses the rows whose values are missing from the new list.
+            action = "DROP"  # Avoids "REORGANIZE PARTITION that drops values".
         if action == "DROP":
             return f"DROP PARTITION {names.pop(self.form.randrange(len(names) - 1))}"
         new_name = self.schema.new_name("q")

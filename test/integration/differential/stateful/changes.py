@@ -1,10 +1,7 @@
 """Generates the statements that change rows.
 
-Their effects must not depend on the plan:
-
-1. A statement over one table has a total ORDER BY, unless it changes at most one row.
-2. Joins and subqueries read only tables that the statement does not change, even through a foreign key action.
-3. A joined UPDATE assigns one column that is in no unique key, and a value that is the same for every matching row.
+Avoids "undefined order of changes", "reading a table that is being changed" and "joined UPDATE with several matches"
+(see tolerated.py).
 """
 from .column_types import INTEGER_IDS, without_type_prefix
 from .expressions import scope_of
@@ -68,7 +65,7 @@ class Changes:
             return kind, "REPLACE", ""
         if kind == "INSERT":
             return kind, f"INSERT{self.ignore(0.4)}", ""
-        # In MySQL, an assignment to a large object can overwrite what VALUES() returns for it.
+        # Avoids "VALUES() of a large object".
         inserted = [column for column in columns if not column.generated and not column.type.is_large_object]
         scope = scope_of(columns, f"{name}.") + [(f"VALUES({name}.{column.name})", column) for column in inserted]
         return kind, f"INSERT{self.ignore()}", removable(f" ON DUPLICATE KEY UPDATE {self.assignments(table, columns, [*scope, *extra_scope])}")
@@ -94,7 +91,8 @@ class Changes:
 
     def insert_select(self, table):
         source = self.schema.random_table()
-        if source.name in self.schema.tables_with_zero_dates:
+        # Avoids "copying a zero date" and "reading a table that is being changed". A source that is also the target is read in advance.
+        if source.name in self.schema.tables_with_zero_dates or source in self.schema.affected_tables(table)[1:]:
             return self.insert(table)
         scope = scope_of(sorted(source.columns, key=lambda column: column.name != "id"), "a.")
         kind, verb, ending = self.insert_form(table, table.name, table.columns, scope if source is not table else ())
@@ -118,7 +116,7 @@ class Changes:
 
     def loaded_value(self, column, table):
         literal = self.expressions.literal(column, table, 0.2)
-        # MySQL remembers a NULL that it loaded into a NOT NULL column, and rejects a valid value in the next statement.
+        # Avoids "NULL loaded into a NOT NULL column".
         return without_type_prefix(column.type.values[0] if literal == "NULL" and column.not_null else literal)
 
     def load_data(self, table):
@@ -147,7 +145,7 @@ class Changes:
 
     def delete(self, table):
         if table.name in table.parents:
-            # If MySQL has to sort the rows, it stops at the first one that a cascade has already deleted.
+            # Avoids "sorted DELETE with a cascade into the same table".
             by_id = f"WHERE id = {parameter(self.expressions.id_literal(table, 0.97))}"
             selection = by_id if table.primary_key == ["id"] and self.form.chance(0.7) else "ORDER BY id LIMIT 2"
             return self.step("DELETE", table, f"DELETE{self.ignore(0.15)} FROM {table.name} {selection}")

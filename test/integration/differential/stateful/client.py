@@ -16,7 +16,6 @@ UNSIGNED_PARAMETER = 0x8000
 LENGTH_BYTES = {0xFC: 2, 0xFD: 3, 0xFE: 8}
 NUMBER_FORMATS = {FIELD_TYPE.TINY: "b", FIELD_TYPE.SHORT: "h", FIELD_TYPE.YEAR: "h", FIELD_TYPE.INT24: "i", FIELD_TYPE.LONG: "i",
                   FIELD_TYPE.LONGLONG: "q", FIELD_TYPE.FLOAT: "f", FIELD_TYPE.DOUBLE: "d"}
-DATE_TYPES = (FIELD_TYPE.DATE, FIELD_TYPE.DATETIME, FIELD_TYPE.TIMESTAMP)
 
 
 @dataclasses.dataclass
@@ -108,7 +107,9 @@ def decode_binary_value(packet, position, column):
         return str(struct.unpack_from(code, packet, position)[0]).encode(), position + struct.calcsize(code)
     length, position = read_length(packet, position)
     value = packet[position:position + length]
-    if kind in DATE_TYPES:
+    if kind == FIELD_TYPE.DATE:
+        value = b"%04d-%02d-%02d" % struct.unpack_from("<H2B", value.ljust(4, b"\0"))
+    elif kind in (FIELD_TYPE.DATETIME, FIELD_TYPE.TIMESTAMP):
         value = b"%04d-%02d-%02d %02d:%02d:%02d.%06d" % struct.unpack("<H5BI", value.ljust(11, b"\0"))
     elif kind == FIELD_TYPE.TIME:
         value = b"sign %d, %d days %02d:%02d:%02d.%06d" % struct.unpack("<BI3BI", value.ljust(12, b"\0"))
@@ -134,7 +135,8 @@ def error_result(packet):
 class Client:
     """One session. A lost connection or a timeout is reported as the error CR_SERVER_LOST."""
 
-    def __init__(self, port, user, password):
+    def __init__(self, port, user, password, prepares_for_each_type=False):
+        self.prepares_for_each_type = prepares_for_each_type  # Whether other types of parameters get another prepared statement.
         self.connection = pymysql.connect(host="127.0.0.1", port=port, user=user, password=password, charset="utf8mb4", autocommit=True,
                                           local_infile=True, client_flag=CLIENT.MULTI_STATEMENTS)
         self.socket = self.connection._sock
@@ -153,14 +155,15 @@ class Client:
 
     def send_prepared(self, sql, literals):
         self.binary = True
-        if sql not in self.statement_ids:
+        key = (sql, *(encode_parameter(literal)[0] for literal in literals if self.prepares_for_each_type))
+        if key not in self.statement_ids:
             self.send_command(COMMAND.COM_STMT_PREPARE, sql.encode())
             try:
-                self.read_prepare_response(sql)
+                self.read_prepare_response(key)
             except OSError as error:
                 self.early_result = Result(CR.CR_SERVER_LOST, str(error))
         if not self.early_result:
-            self.send_command(COMMAND.COM_STMT_EXECUTE, encode_execute(self.statement_ids[sql], literals))
+            self.send_command(COMMAND.COM_STMT_EXECUTE, encode_execute(self.statement_ids[key], literals))
 
     def receive(self):
         """Returns the results of the last request, one for each statement up to the first error."""
@@ -197,12 +200,12 @@ class Client:
         """Reads `count` column definitions and the EOF packet that follows them."""
         return [self.read_packet() for _ in range(count + 1)][:-1] if count else []
 
-    def read_prepare_response(self, sql):
+    def read_prepare_response(self, key):
         packet = self.read_packet()
         if packet[0] == ERROR:
             self.early_result = error_result(packet)
             return
-        self.statement_ids[sql], columns, parameters = struct.unpack_from("<IHH", packet, 1)
+        self.statement_ids[key], columns, parameters = struct.unpack_from("<IHH", packet, 1)
         self.read_definitions(parameters)
         self.read_definitions(columns)
 

@@ -56,7 +56,7 @@ TYPES = [
     *family("set", ["SET('2','1','4')"], "'1'|'2'|'2,1'|''", UNUSUAL_MEMBERS),
     *family("bit", ["BIT(1)"], "0|1", "2|'1'|x'01'|''|-1"),
     *family("bit", ["BIT(8)", "BIT(12)", "BIT(64)"], SMALL + "|49|255", "256|70000|'1'|'ab'|x'0f'|1.5|-1"),
-    *family("json", ["JSON"], """'1'|'"a"'|'null'|'true'|'[]'|'[1, 2]'|'[2, 3, 3]'|'{"a": 1}'|'{"a": 2, "b": [1]}'|'1.5'""", "'{'|''|'1e2'|'[1,2.0]'"),
+    *family("json", ["JSON"], """'1'|'"a"'|'null'|'true'|'[]'|'[1, 2]'|'[2, 3, 3]'|'{"a": 1}'|'{"a": 2, "b": [1]}'|'1.5'""", "'{'|''|'1e2'|'[1,4.0]'"),
     *family("date", ["DATE"], DAYS, UNUSUAL_MOMENTS),
     *family("datetime", ["DATETIME", "DATETIME(3)", "DATETIME(6)"], MOMENTS, UNUSUAL_MOMENTS),
     *family("timestamp", ["TIMESTAMP", "TIMESTAMP(3)"], MOMENTS, UNUSUAL_MOMENTS),

@@ -79,12 +79,12 @@ def classify(step, sixfold, mysql):
     return "insert id" if sixfold.insert_id != mysql.insert_id else None
 
 
-def connect(port, servers):
+def connect(port, servers, **options):
     """Returns a client. It waits for the server, which may be restarting after a crash."""
     deadline = time.monotonic() + RESTART_TIMEOUT_S
     while True:
         try:
-            return Client(port, servers.user, servers.password)
+            return Client(port, servers.user, servers.password, **options)
         except pymysql.OperationalError:
             if time.monotonic() > deadline:
                 raise
@@ -103,7 +103,8 @@ class Comparison:
 
     def __init__(self, servers, database):
         self.database = database
-        self.clients = [connect(port, servers) for port in (servers.sixfold_port, servers.mysql_port)]
+        # Avoids "parameter types of an earlier execution".
+        self.clients = [connect(servers.sixfold_port, servers), connect(servers.mysql_port, servers, prepares_for_each_type=True)]
         self.tolerated = collections.Counter()
 
     def __enter__(self):

@@ -14,7 +14,7 @@ CREATE_LOG_TABLE = f"CREATE TABLE {LOG_TABLE} (event VARCHAR(20), id VARCHAR(20)
 
 
 def usable_in_definitions(columns):
-    """Returns the columns that stored expressions may read. The value of a TIMESTAMP depends on the session's time zone."""
+    """Returns the columns that stored expressions may read. Avoids "TIMESTAMP in a stored expression"."""
     return [column for column in columns if not column.auto_increment and not column.parent and column.family != "timestamp"]
 
 
@@ -24,13 +24,14 @@ class Definitions:
 
     def plain_column(self, name, column_type):
         """Returns a column and its definition."""
-        column = Column(name, column_type, not_null=self.form.chance(0.25), has_default=self.form.chance(0.45))
+        column = Column(name, column_type, not_null=self.form.chance(0.25))
+        column.has_default = self.form.chance(0.45) and self.schema.may_have_default(column)
         default = without_type_prefix(self.form.choice(column_type.values))
         on_update = ""
         if column.family in ("datetime", "timestamp"):
             now = "CURRENT_TIMESTAMP" + column_type.sql.lstrip("ADEIMPST")
             default = self.form.one_of(default, now)
-            on_update = self.form.clause(0.5, f" ON UPDATE {now}")
+            on_update = self.form.clause(0.8 * self.schema.uses_on_update, f" ON UPDATE {now}")
         elif column_type.is_large_object or self.form.chance(0.1):
             default = f"({default})"
         attributes = removable(" NOT NULL" * column.not_null) + removable(f" DEFAULT {default}" * column.has_default)
@@ -45,7 +46,7 @@ class Definitions:
         if self.form.chance(0.5):
             column_type, expression, storage = self.form.choice(FAMILIES[source.family]), self.expressions.function_of(source.name, source), " STORED"
         else:
-            # These cannot fail. MySQL computes a virtual column whenever it reads it, so a failure would depend on the plan.
+            # Avoids "virtual column that can fail".
             choices = [(FAMILIES["integer"][0], measure("{0}", source)), *VIRTUAL_COLUMNS.get(source.family, ())]
             column_type, template = self.form.choice(choices)
             expression, storage = template.format(source.name), self.form.clause(0.15, " STORED")
@@ -66,7 +67,7 @@ class Definitions:
     def index(self, table):
         """Adds an index to the table and returns its definition."""
         name, unique = self.schema.new_name("k"), self.form.chance(0.25)
-        # A foreign key action can crash MySQL, or corrupt the index, if the child table has an index on a computed value.
+        # Avoids "computed index in a child table".
         candidates = [column for column in table.writable_columns if column.family != "json"] if table.parents else table.columns
         columns = self.form.some_of(candidates, 3 if unique else 2)
         parts = [removable(self.key_part(column, not table.parents)) for column in columns]
@@ -157,7 +158,7 @@ class Definitions:
     def create_trigger(self, table):
         """Returns a trigger that assigns a column or writes to the log. Its effect does not depend on the order of the rows."""
         form = self.form
-        # With a BEFORE trigger, MySQL remembers a NULL that it rejected for a TIMESTAMP column, and fails a later statement.
+        # Avoids "BEFORE trigger with a TIMESTAMP column".
         timing = "AFTER" if "timestamp" in self.schema.families else form.one_of("BEFORE", "AFTER")
         event = form.one_of("INSERT", "UPDATE", "UPDATE", "DELETE")
         row = {"INSERT": "NEW.", "DELETE": "OLD."}.get(event) or form.one_of("NEW.", "OLD.")

@@ -1,7 +1,8 @@
 """Generates values, expressions and conditions.
 
-A scope is a list of (reference, column) pairs, such as ("a.c1", column). Conditions raise no warnings and no errors,
-because the rows for which a condition is evaluated depend on the plan, and strict mode turns warnings into errors.
+A scope is a list of (reference, column) pairs, such as ("a.c1", column).
+
+Avoids "conditions that raise warnings" (see tolerated.py).
 """
 from .column_types import DATES, EXACT_NUMBERS, NUMBERS
 from .steps import comma_list, parameter, removable, with_literals
@@ -77,6 +78,8 @@ class Expressions:
     def function_of(self, reference, column, scope=()):
         """Returns an expression over the column whose result is usually of the column's family."""
         template = self.form.choice(FUNCTIONS[column.family] if self.form.chance(0.7) else GENERAL_FUNCTIONS)
+        if column.family == "bit" and template in GENERAL_FUNCTIONS[1:]:
+            template += " + 0"  # Avoids "BIT value chosen by a function".
         similar = [name for name, other in scope if other.family == column.family and name != reference]
         return template.format(reference, self.form.choice(similar) if similar and self.form.chance(0.4) else self.operand(column))
 
@@ -111,7 +114,7 @@ class Expressions:
 
     def comparison(self, reference, column, scope):
         form = self.form
-        # Whether MySQL compares these with a constant by number or by text depends on the use of an index.
+        # Avoids "range of an ENUM or SET".
         operator = form.one_of("=", "<>") if column.family in ("enum", "set") else form.choice(COMPARISONS)
         similar = [name for name, other in scope if other.family == column.family and name != reference]
         draw = form.random()
@@ -119,7 +122,7 @@ class Expressions:
             return f"{reference} {operator} {form.choice(similar)}"
         if draw < 0.3:
             items = comma_list(removable(self.operand(column)) for _ in range(3))
-            # MySQL does not find a TIME with fractional seconds in a list of parameters.
+            # Avoids "TIME in a list of parameters".
             return f"{reference} {form.one_of('IN', 'NOT IN')} ({with_literals(items) if column.family == 'time' else items})"
         if draw < 0.38 and column.family not in ("enum", "set"):
             return f"{reference} {form.one_of('', 'NOT ')}BETWEEN {self.operand(column)} AND {self.operand(column)}"

@@ -1,7 +1,6 @@
 """Generates SELECT statements over tables, views and derived tables.
 
-No query returns one of several strings that are equal under their collation, or a sum of floating-point numbers,
-because those results depend on the order in which rows are read.
+Avoids "results that depend on the order of reading" (see tolerated.py).
 """
 from .column_types import EXACT_NUMBERS
 from .expressions import measure, scope_of
@@ -56,8 +55,10 @@ class Queries:
             functions += ["SUM({})", "AVG({})", "SUM(DISTINCT {})"]
         if column.family not in ("text", "json"):
             functions += ["MIN({})", "MAX({})"]
-        # In a group, the plan decides whether arithmetic on the minimum of an ENUM or SET uses its number or its text.
+        # Avoids "arithmetic on a grouped ENUM or SET".
         arithmetic = 0 if grouping and column.family in ("enum", "set") else 0.2
+        if column.family == "bit":
+            return f"{self.form.choice(functions).format(reference)} + 0"  # Avoids "BIT value chosen by a function".
         return self.form.choice(functions).format(reference) + self.form.clause(arithmetic, self.form.one_of(" + 0", " * 100"))
 
     def aggregation(self, table):

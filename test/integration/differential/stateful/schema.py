@@ -84,6 +84,14 @@ class Table:
     def parents(self):
         return {column.parent for column in self.columns if column.parent}
 
+    @property
+    def has_comparable_partitions(self):
+        """Returns whether both servers put each row into the same partition. Avoids "placement by HASH and KEY"."""
+        columns = [column for column in self.columns if column.name == self.partitioning.column]  # An ALTER TABLE may try to drop it.
+        if self.partitioning.method == "HASH":
+            return all(column.not_null for column in columns)
+        return self.partitioning.method != "KEY" or all("_general_ci" not in column.type.sql for column in columns)
+
     def column(self, name):
         return next(column for column in self.columns if column.name == name)
 
@@ -98,7 +106,7 @@ class Table:
         """Returns (table name, query) pairs that read all rows, partition by partition, with the numbers of ENUM and SET values."""
         numbers = "".join(column.part(f", {column.name} + 0") for column in self.columns if column.family in ("enum", "set"))
         query = f"SELECT id, {self.name}.*{numbers} FROM {self.name}"
-        if not self.partitioning:
+        if not self.partitioning or not self.has_comparable_partitions:
             return [(self.name, query)]
         return [(self.name, query + removable(f" PARTITION ({name})", f"{self.name} partitions")) for name in self.partitioning.names]
 
@@ -120,9 +128,10 @@ class Schema:
         self.form, self.values = Choices(f"form {seed}"), Choices(f"values {seed}")
         # Each script uses only a few type families, so that they meet often and a fault in one does not hide the others.
         self.families = ["integer", *self.form.sample(list(FAMILIES), self.form.randint(2, 5))]
+        self.uses_on_update = not {"datetime", "timestamp"}.isdisjoint(self.families) and self.form.chance(0.6)
         self.tables, self.views = {}, []
         self.ids = {}  # Maps a table name to the values of `id` that MySQL last returned.
-        self.tables_with_zero_dates = set()  # Strict mode rejects these dates if the plan copies them to a temporary table.
+        self.tables_with_zero_dates = set()
         self.numbers = itertools.count(1)
 
     def new_name(self, prefix):
@@ -130,6 +139,9 @@ class Schema:
 
     def random_type(self):
         return self.form.choice(FAMILIES[self.form.choice(self.families)])
+
+    def may_have_default(self, column):
+        return column.not_null or not self.uses_on_update  # Avoids "NULL assigned to NULL".
 
     def random_table(self):
         return self.form.choice(list(self.tables.values()))

@@ -122,7 +122,7 @@ class ScriptGenerator:
             yield self.changes.create_select(table)
         elif draw < 0.16:
             yield Step("OPTIMIZE", f"{self.form.one_of('OPTIMIZE', 'OPTIMIZE', 'ANALYZE', 'TRUNCATE')} TABLE {table.name}", self.schema.checks(table))
-        elif draw < 0.2 and table.partitioning:
+        elif draw < 0.2 and table.partitioning and table.has_comparable_partitions:
             yield from self.alterations.exchange_partition(table)
         elif draw < (0.45 if table.partitioning else 0.2) or len(table.columns) > MAX_COLUMNS:
             yield from self.alter(table, "ALTER PARTITION", self.alterations.change_partitions)

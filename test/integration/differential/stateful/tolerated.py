@@ -1,13 +1,16 @@
-"""Lists the differences that are not faults of Sixfold. There are no others, and each run reports how often each occurred.
+"""Lists the differences that are tolerated (TOLERANCES) and the statements that are not generated (AVOIDANCES).
 
-An entry is allowed only where MySQL's result is unspecified or is a documented bug. It is better not to generate such a
-statement at all. The contents of the tables are still compared after a tolerated difference.
+An entry is allowed only where MySQL's result is unspecified or contradicts its manual, or where Sixfold documents a
+deliberate difference. Each run reports how often each tolerance applied. The contents of the tables are still compared
+after a tolerated difference, and a difference in the contents is never tolerated.
 """
 import dataclasses
 import re
 import typing
 
 from pymysql.constants import ER
+
+from .client import split_row
 
 ER_FOREIGN_DUPLICATE_KEY_WITH_CHILD_INFO, ER_FOREIGN_DUPLICATE_KEY_WITHOUT_CHILD_INFO = 1761, 1762
 KEY_ERRORS = {ER.DUP_ENTRY, ER.ROW_IS_REFERENCED_2, ER.NO_REFERENCED_ROW_2, ER_FOREIGN_DUPLICATE_KEY_WITH_CHILD_INFO,
@@ -34,6 +37,18 @@ def counts_unchanged_rows(difference):
     return difference.category == "affected rows" and difference.step.may_overcount and surplus > 0
 
 
+def without_trailing_zeros(rows):
+    return [[re.sub(rb"^(-?\d+)(?:\.0*|(\.\d*?)0*)$", rb"\1\2", value) if value else value for value in split_row(row)] for row in rows]
+
+
+def differs_in_unspecified_scale(difference):
+    select_list = difference.step.sql.partition(" FROM ")[0]
+    if difference.category != "rows" or not ((difference.step.binary and "«" in select_list) or re.search(r"\bIF\(", select_list)):
+        return False
+    ours, theirs = (without_trailing_zeros(result.rows) for result in (difference.sixfold, difference.mysql))
+    return ours == theirs if difference.step.ordered else sorted(ours, key=repr) == sorted(theirs, key=repr)
+
+
 @dataclasses.dataclass(frozen=True)
 class Tolerance:
     name: str
@@ -42,6 +57,11 @@ class Tolerance:
 
 
 TOLERANCES = (
+    Tolerance("scale of IF() or of a result with a parameter",
+              "The numbers are equal and differ in trailing zeros. MySQL pads the result of IF() only if the plan uses a temporary "
+              "table. The scale of a parameter depends on the other parameters: if any has an unexpected type, MySQL prepares the "
+              "statement again, and all take the types of their values.",
+              differs_in_unspecified_scale),
     Tolerance("first error of a joined change",
               "Both servers reject the statement. The plan decides which row is changed first, and therefore which error is reported.",
               lambda difference: difference.step.plan_dependent and difference.both_failed),
@@ -66,6 +86,54 @@ TOLERANCES = (
               "The count is 0 or the number of rows, depending on the algorithm, which the server is free to choose.",
               lambda difference: difference.category == "affected rows" and difference.step.sql.startswith("ALTER TABLE")),
 )
+
+
+# The statements that the generators do not write, with the reasons. The generators refer to these names in comments.
+AVOIDANCES = {
+    # MySQL's result is unspecified.
+    "undefined order of changes":
+        "The plan decides which rows a LIMIT selects and which row fails first. A change of several rows has a total ORDER BY.",
+    "reading a table that is being changed":
+        "The plan decides whether a join or subquery sees the effects of the statement's foreign key actions.",
+    "joined UPDATE with several matches":
+        "The plan decides the order of the assignments and the row that supplies the value. A joined UPDATE assigns one column "
+        "that is in no unique key, and a value that is the same for every match.",
+    "results that depend on the order of reading":
+        "These are sums of floating-point numbers, and the choice among strings that are equal under their collation.",
+    "conditions that raise warnings":
+        "The plan decides for which rows a condition is evaluated, and strict mode turns its warnings into errors.",
+    "virtual column that can fail": "MySQL computes a virtual column whenever it reads it, so the failure depends on the plan.",
+    "copying a zero date": "Strict mode rejects the date only if the plan copies it to a temporary table.",
+    "range of an ENUM or SET": "MySQL compares the column with a constant by number if it uses an index, and otherwise by text.",
+    "arithmetic on a grouped ENUM or SET": "The plan decides whether MySQL uses the number or the text of MIN() and MAX().",
+    "BIT value chosen by a function":
+        "IF(), CASE, MIN() and MAX() return the bytes of the value, or its digits if the plan uses a temporary table. COALESCE() returns "
+        "digits in a column of type BIT. The generators add 0 to the result.",
+    "TIMESTAMP in a stored expression":
+        "The value depends on the time zone of the session that computes it, and the plan decides when that happens.",
+
+    # MySQL has a bug.
+    "NULL assigned to NULL":
+        "If the column has a default, MySQL counts the row as changed and sets its ON UPDATE columns. The manual says that they stay "
+        "unchanged if all other columns are set to their current values. A script has either such defaults or ON UPDATE columns.",
+    "parameter types of an earlier execution":
+        "Once a parameter has been an integer, MySQL converts a later string to an integer, so that '1' selects another ENUM member "
+        "than it does in a new statement. MySQL gets a statement for each combination of types, whereas Sixfold reuses one.",
+    "equal JSON documents":
+        "MySQL skips an update that replaces [1, 2.0] with [1, 2], unless another column changes too. No two literals are equal in this way.",
+    "VALUES() of a large object": "An assignment to the column can overwrite what VALUES() returns for it.",
+    "NULL loaded into a NOT NULL column": "MySQL remembers the NULL, and rejects a valid value in the next statement.",
+    "BEFORE trigger with a TIMESTAMP column": "MySQL remembers a NULL that it rejected for the column, and fails a later statement.",
+    "sorted DELETE with a cascade into the same table": "MySQL stops at the first row that the cascade has already deleted.",
+    "TIME in a list of parameters": "IN (?, ?) does not find a TIME with fractional seconds.",
+    "computed index in a child table": "A foreign key action can crash MySQL or corrupt the index.",
+    "REORGANIZE PARTITION that drops values": "MySQL silently loses the rows whose values are missing from the new list.",
+
+    # Sixfold differs on purpose (see docs/reference/compatibility.md).
+    "placement by HASH and KEY":
+        "Sixfold chooses another partition for NULL under HASH, where MySQL contradicts its manual, and for text under KEY unless "
+        "the collation is based on Unicode 9.0. Such a table is compared as a whole, and its partitions are not truncated or exchanged.",
+}
 
 
 def find_tolerance(difference):
