@@ -85,15 +85,28 @@ class InsertPlan final : public Plan {
       std::optional<ScopedInnerStatement> sees_earlier_rows;
       if (several && reads_target_) sees_earlier_rows.emplace(session.transaction());
       run.BeginRow();
-      for (size_t i = 0; i < columns_.size(); i++) {
-        if (row[i] == nullptr) {
-          run.row_builder().AssignDefault(columns_[i]);
-        } else {
-          run.row_builder().Assign(columns_[i], row[i], several);
-        }
-      }
+      AssignValues(run.row_builder(), row);
       run.WriteRow();
     }
+  }
+
+  void AssignValues(RowBuilder& builder, const std::vector<Expression*>& row) const {
+    const int id = target_.program->auto_increment;
+    bool requests_id = false;
+    for (size_t i = 0; i < columns_.size(); i++) {
+      if (row[i] == nullptr) {
+        builder.AssignDefault(columns_[i]);
+      } else {
+        builder.Assign(columns_[i], row[i], rows_.size() > 1);
+      }
+      // Later values of the row read 0 from an AUTO_INCREMENT column that was set to NULL.
+      if (target_.values_read_columns && static_cast<int>(columns_[i]) == id &&
+          builder.column(id).is_null()) {
+        builder.Set(id, builder.EmptyValue(id));
+        requests_id = true;
+      }
+    }
+    if (requests_id) builder.Set(id, types::Value::Null());
   }
 
   void RunQuery(InsertRun& run, Execution& execution) const {

@@ -1,5 +1,7 @@
 #include "core/exec/dml/insert_run.h"
 
+#include <algorithm>
+
 #include "core/plan/session_context.h"
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
@@ -70,7 +72,9 @@ void InsertRun::WriteRow() {
   writing_ = true;
   const RowOutcome outcome = pipeline_.Insert();
   if (outcome == RowOutcome::kUnchanged) unchanged_++;
-  if (outcome == RowOutcome::kSkipped) pipeline_.auto_increment().RestoreNextValue();
+  // With ON DUPLICATE KEY UPDATE, a row that lacks a parent or a partition uses up its value.
+  if (outcome == RowOutcome::kSkipped && target_.updates.empty())
+    pipeline_.auto_increment().RestoreNextValue();
   if (outcome == RowOutcome::kDuplicate) UpdateExisting(pipeline_.conflict());
   writing_ = false;
   RecordLastValue();
@@ -101,7 +105,10 @@ void InsertRun::UpdateExisting(txn::WriteResult conflict) {
   AutoIncrement& auto_increment = pipeline_.auto_increment();
   auto_increment.ReplaceNullWithZero(row_builder_);
   const uint64_t generated = auto_increment.generated();
-  if (generated == 0 || auto_increment.ValueIn(row_builder_) != generated)
+  const bool assigns_id = std::ranges::any_of(target_.updates, [&](const auto& update) {
+    return static_cast<int>(update.column) == program.auto_increment;
+  });
+  if (!assigns_id || generated == 0 || auto_increment.ValueIn(row_builder_) != generated)
     auto_increment.RestoreNextValue();
   const RowOutcome outcome = pipeline_.Update(conflict.existing, conflict.existing_row_id);
   if (outcome == RowOutcome::kUnchanged) unchanged_++;

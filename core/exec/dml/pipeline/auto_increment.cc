@@ -101,6 +101,12 @@ uint64_t AutoIncrement::Reserve() {
   const uint64_t first =
       session_.transaction().ReserveAutoIncrement(*table_, count, increment_, offset_);
   last_reserved_ = SaturatedSum(first, (count - 1) * increment_);
+  // Close to the end of the range, InnoDB's counter jumps to the largest value.
+  const uint64_t largest = types::RangeOf(definition().type).high;
+  if (SaturatedSum(last_reserved_, increment_ + offset_) >= largest && table_->engine == "InnoDB" &&
+      !table_->partitioning.active()) {
+    session_.transaction().AdvanceAutoIncrement(*table_, largest - 1);
+  }
   return first;
 }
 
