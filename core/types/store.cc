@@ -812,7 +812,8 @@ Value ImplicitDefault(const DataType& type, Arena* arena) {
     default:
       break;
   }
-  if (type.IsInteger() || type.id == TypeId::kYear) return IntegerOfType(0, type);
+  if (type.id == TypeId::kYear) return Value::Int(0);
+  if (type.IsInteger()) return IntegerOfType(0, type);
   return Value::String("");
 }
 

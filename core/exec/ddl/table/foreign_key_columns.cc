@@ -46,7 +46,7 @@ void CheckReadersOfKey(const catalog::TableDef& table, const ForeignKeyDef& key,
   }
   if (!writes && key.on_delete != ReferentialAction::kCascade) return;
   for (const ColumnDef& other : table.columns) {
-    if (other.generated && other.generated_stored &&
+    if (other.generated && other.generated_stored && !other.hidden &&
         ReferencesColumn(*other.generated, column.name))
       throw MakeError(ErrorCode::kCannotAddForeign);
   }
