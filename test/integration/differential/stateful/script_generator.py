@@ -59,7 +59,7 @@ class ScriptGenerator:
 
     def create_schema(self):
         yield Step("SET", f"SET timestamp = {self.timestamp}, time_zone = '+00:00'")
-        yield Step("SET", f"SET sql_mode = {self.form.choice(SQL_MODES)}")
+        yield Step("SET", f"SET sql_mode = {self.form.choice(SQL_MODES)}, auto_increment_increment = {self.form.one_of(1, 1, 1, 3)}")
         yield Step("CREATE TABLE", CREATE_LOG_TABLE)
         table_count = self.form.one_of(2, 2, 3)
         while len(self.schema.tables) < table_count:
@@ -93,14 +93,15 @@ class ScriptGenerator:
         for _ in range(4 if self.form.chance(0.08) else 1):
             self.form.seed(form_seed)
             yield dataclasses.replace(generate(table), binary=binary)
+            if not self.succeeded and generate == changes.insert and table.partitioning and table.id.auto_increment:
+                yield Step("ALTER TABLE", f"ALTER TABLE {table.name} AUTO_INCREMENT = 1")
 
     def change_session(self):
         form = self.form
         self.timestamp += form.one_of(1, 3600, 86400 * 40, 86400 * 200) if self.timestamp < 2000000000 else 1
         yield Step("SET", f"SET timestamp = {self.timestamp}{form.one_of('', '.25', '.999999')}")
         if form.chance(0.4):
-            yield Step("SET", "SET " + form.one_of(*[f"sql_mode = {form.choice(SQL_MODES)}"] * 4, f"time_zone = '{form.one_of('+00:00', '+05:30', '-08:00')}'",
-                                                   f"auto_increment_increment = {form.one_of(1, 1, 3)}"))
+            yield Step("SET", "SET " + form.one_of(*[f"sql_mode = {form.choice(SQL_MODES)}"] * 4, f"time_zone = '{form.one_of('+00:00', '+05:30', '-08:00')}'"))
 
     def control_transaction(self):
         """Yields a transaction with a few statements and perhaps a savepoint."""

@@ -109,6 +109,12 @@ AVOIDANCES = {
     "BIT value chosen by a function":
         "IF(), CASE, MIN() and MAX() return the bytes of the value, or its digits if the plan uses a temporary table. COALESCE() returns "
         "digits in a column of type BIT. The generators add 0 to the result.",
+    "AUTO_INCREMENT after a failed INSERT into partitions":
+        "MySQL may convert the partitioning columns of all rows before it inserts the first, which decides how many values a "
+        "failed statement loses. The script then resets the counter.",
+    "changing auto_increment_increment":
+        "The gap that follows depends on the increment that MySQL's cached table handle last used. A script keeps one increment.",
+    "VALUES that read an unset column": "The manual defines only the values of the columns that were set earlier in the row.",
     "TIMESTAMP in a stored expression":
         "The value depends on the time zone of the session that computes it, and the plan decides when that happens.",
 
@@ -125,6 +131,7 @@ AVOIDANCES = {
     "NULL loaded into a NOT NULL column": "MySQL remembers the NULL, and rejects a valid value in the next statement.",
     "BEFORE trigger with a TIMESTAMP column": "MySQL remembers a NULL that it rejected for the column, and fails a later statement.",
     "sorted DELETE with a cascade into the same table": "MySQL stops at the first row that the cascade has already deleted.",
+    "LAST_INSERT_ID(n) in a table with triggers": "After a trigger has run, MySQL no longer reports the argument as the insert id.",
     "TIME in a list of parameters": "IN (?, ?) does not find a TIME with fractional seconds.",
     "computed index in a child table": "A foreign key action can crash MySQL or corrupt the index.",
     "REORGANIZE PARTITION that drops values": "MySQL silently loses the rows whose values are missing from the new list.",
