@@ -50,7 +50,8 @@ class Definitions:
             choices = [(FAMILIES["integer"][0], measure("{0}", source)), *VIRTUAL_COLUMNS.get(source.family, ())]
             column_type, template = self.form.choice(choices)
             expression, storage = template.format(source.name), self.form.clause(0.15, " STORED")
-        definition = f"{name} {column_type.sql} AS ({with_literals(expression)}){storage}{self.form.clause(0.12, ' NOT NULL')}"
+        not_null = self.form.clause(0.2, " NOT NULL")  # This can make a virtual column fail too.
+        definition = f"{name} {column_type.sql} AS ({with_literals(expression)}){storage}{not_null if storage else ''}"
         return Column(name, column_type, generated=True), definition
 
     def new_column(self, table):
