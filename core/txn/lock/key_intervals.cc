@@ -49,6 +49,14 @@ std::optional<KeyInterval> KeyIntervals::Find(std::string_view key) const {
   return ReachesKey(interval, key) ? std::optional(interval) : std::nullopt;
 }
 
+std::optional<KeyInterval> KeyIntervals::FindOverlap(std::string_view low,
+                                                     std::string_view high) const {
+  const auto next = ends_.lower_bound(high);
+  if (next == ends_.begin()) return std::nullopt;
+  const KeyInterval interval = IntervalOf(*std::prev(next));
+  return interval.high.empty() || interval.high > low ? std::optional(interval) : std::nullopt;
+}
+
 bool KeyIntervals::Covers(KeyInterval interval) const {
   const auto next = ends_.upper_bound(interval.low);
   return next != ends_.begin() && ReachesEndOf(IntervalOf(*std::prev(next)), interval);

@@ -28,6 +28,10 @@ class KeyIntervals {
   /// Returns true if the set contains all of `interval`.
   bool Covers(KeyInterval interval) const;
 
+  /// Returns the last interval that has keys in common with (low, high), if any. `high` must not be
+  /// empty.
+  std::optional<KeyInterval> FindOverlap(std::string_view low, std::string_view high) const;
+
   size_t size() const { return ends_.size(); }
   /// Calls `visit` with each interval, in key order.
   template <typename Visit>

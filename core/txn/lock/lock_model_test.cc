@@ -34,8 +34,9 @@ bool ModelBlocks(const ModelLock& held, const ModelLock& wanted) {
   const bool conflict = std::min(held.mode, wanted.mode) != LockMode::kNone &&
                         (held.mode == LockMode::kExclusive || wanted.mode == LockMode::kExclusive);
   if (!held.IsRange()) return conflict && wanted.Contains(held.high);
-  return wanted.kind != ModelLock::Kind::kGap && held.Contains(wanted.high) &&
-         (conflict || wanted.kind == ModelLock::Kind::kInsert);
+  if (wanted.kind == ModelLock::Kind::kInsert) return held.Contains(wanted.high);
+  if (held.kind == ModelLock::Kind::kGap || wanted.kind == ModelLock::Kind::kGap) return false;
+  return conflict && (held.Contains(wanted.high) || wanted.Contains(held.high));
 }
 
 class LockModelTest : public testing::Test {
@@ -74,16 +75,19 @@ class LockModelTest : public testing::Test {
     }
   }
 
-  bool ModelHolds(size_t owner, int key, LockMode mode) const {
+  /// A gap lock counts only if `as_gap` is true, because it locks no record.
+  bool ModelHolds(size_t owner, int key, LockMode mode, bool as_gap = false) const {
     return std::ranges::any_of(model_, [&](const ModelLock& held) {
+      if (held.kind == ModelLock::Kind::kGap && !as_gap) return false;
       return held.owner == owner && held.Contains(key) &&
              (mode == LockMode::kNone || held.mode == mode || held.mode == LockMode::kExclusive);
     });
   }
 
   bool ModelHoldsAll(const ModelLock& wanted) const {
+    const bool as_gap = wanted.kind == ModelLock::Kind::kGap;
     for (int key = kModelBelowAll + 1; key < kModelAboveAll; ++key) {
-      if (wanted.Contains(key) && !ModelHolds(wanted.owner, key, wanted.mode)) return false;
+      if (wanted.Contains(key) && !ModelHolds(wanted.owner, key, wanted.mode, as_gap)) return false;
     }
     return true;
   }
@@ -105,6 +109,17 @@ class LockModelTest : public testing::Test {
       for (const LockMode mode : {LockMode::kShared, LockMode::kExclusive})
         ASSERT_EQ(locks_.HoldsRecord(owners_[owner], Key(key), mode), ModelHolds(owner, key, mode))
             << key;
+    }
+  }
+
+  /// Checks the property that isolation depends on, without reference to the model.
+  void RequireExclusiveRecordsAreNotShared() {
+    for (int key = kModelBelowAll + 1; key < kModelAboveAll; ++key) {
+      const auto holders = [&](LockMode mode) {
+        return std::ranges::count_if(
+            owners_, [&](LockOwner& owner) { return locks_.HoldsRecord(owner, Key(key), mode); });
+      };
+      ASSERT_TRUE(holders(LockMode::kExclusive) == 0 || holders(LockMode::kShared) == 1) << key;
     }
   }
 
@@ -132,6 +147,7 @@ TEST_F(LockModelTest, GrantsAndRefusesLikeTheModel) {
     ASSERT_NO_FATAL_FAILURE(RequestAndCompare(wanted));
     if (step % 8 == 0) {
       ASSERT_NO_FATAL_FAILURE(CompareHeldRecords(wanted.owner));
+      ASSERT_NO_FATAL_FAILURE(RequireExclusiveRecordsAreNotShared());
     }
   }
 }

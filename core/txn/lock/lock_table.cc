@@ -73,16 +73,18 @@ struct LockTable::RecordLock {
   LockMode weaker = LockMode::kNone;  // The mode before the last upgrade.
 };
 
-/// Holds the range locks of one owner in one index and mode. Mode kNone locks only the gaps.
+/// Holds either the next-key locks or the gap locks of one owner in one index and mode. The mode of
+/// a gap lock only records which record locks it has waited for.
 struct LockTable::RangeLocks {
   LockOwner* owner;
   IndexLocks* index;
   LockMode mode;
+  bool gaps_only;
   KeyIntervals intervals{};
   std::list<RangeLocks>::iterator self{};
 
   bool InGap(std::string_view key) const { return intervals.Find(key).has_value(); }
-  bool HasRecord(std::string_view key) const { return mode != LockMode::kNone && InGap(key); }
+  bool HasRecord(std::string_view key) const { return !gaps_only && InGap(key); }
   HeldLock Describe(const KeyInterval& interval, std::string_view prefix) const {
     return {true,
             interval.closed,
@@ -119,10 +121,18 @@ struct LockTable::Request {
   /// Returns an interval of the owner that locks `record` in at least the requested mode.
   std::optional<KeyInterval> OwnRangeAround(std::string_view record) const {
     for (const RangeLocks& ranges : index->ranges) {
-      if (ranges.owner != owner || !Covers(ranges.mode, mode)) continue;
+      if (ranges.owner != owner || ranges.gaps_only || !Covers(ranges.mode, mode)) continue;
       if (const auto found = ranges.intervals.Find(record)) return found;
     }
     return std::nullopt;
+  }
+
+  /// Returns an interval of `ranges`, which belong to another owner, that blocks this request.
+  std::optional<KeyInterval> BlockingInterval(const RangeLocks& ranges) const {
+    if (kind == Kind::kInsert) return ranges.intervals.Find(key);
+    if (kind == Kind::kGap || ranges.gaps_only || !Conflict(ranges.mode, mode)) return std::nullopt;
+    return kind == Kind::kNextKey ? ranges.intervals.FindOverlap(low, key)
+                                  : ranges.intervals.Find(key);
   }
 
   /// Calls `visit` with the owner of each conflicting record lock between `low` and `key`, until a
@@ -274,7 +284,7 @@ bool LockTable::HeldAlready(const Request& request) const {
   if (request.IsRange()) {
     const KeyInterval wanted{request.low, request.key, request.kind == Request::Kind::kNextKey};
     return std::ranges::any_of(request.index->ranges, [&](const RangeLocks& ranges) {
-      return ranges.owner == request.owner &&
+      return ranges.owner == request.owner && !(ranges.gaps_only && request.WantsRecord()) &&
              (request.mode == LockMode::kNone || Covers(ranges.mode, request.mode)) &&
              ranges.intervals.Covers(wanted);
     });
@@ -321,9 +331,7 @@ bool LockTable::AnyBlocker(const Request& request, Visit visit) const {
       if (ranges.HasRecord(request.key)) record_own(ranges.mode);
       continue;
     }
-    const bool conflicts =
-        request.kind == Request::Kind::kInsert || Conflict(ranges.mode, request.mode);
-    if (conflicts && ranges.InGap(request.key) && visit(ranges.owner)) return true;
+    if (request.BlockingInterval(ranges) && visit(ranges.owner)) return true;
   }
   if (!request.WantsRecord() || holds_record) return false;
   const bool passes = !IsMetadataLockPrefix(request.prefix);
@@ -350,10 +358,9 @@ bool LockTable::Grant(Request& request) {
     case Request::Kind::kInsert:
       return AddRecord(*request.owner, *request.index, request.key, request.mode);
     case Request::Kind::kNextKey:
-      AddRange(*request.owner, *request.index, request.low, request.key, true, request.mode);
-      break;
     case Request::Kind::kGap:
-      AddRange(*request.owner, *request.index, request.low, request.key, false, request.mode);
+      RangesOf(*request.owner, *request.index, request.mode, !request.WantsRecord())
+          .intervals.Add({request.low, request.key, request.WantsRecord()});
       break;
   }
   return true;
@@ -380,17 +387,17 @@ bool LockTable::AddRecord(LockOwner& owner, IndexLocks& index, std::string_view 
   return true;
 }
 
-void LockTable::AddRange(LockOwner& owner, IndexLocks& index, std::string_view low,
-                         std::string_view high, bool closed, LockMode mode) {
+LockTable::RangeLocks& LockTable::RangesOf(LockOwner& owner, IndexLocks& index, LockMode mode,
+                                           bool gaps_only) {
   auto ranges = std::ranges::find_if(index.ranges, [&](const RangeLocks& other) {
-    return other.owner == &owner && other.mode == mode;
+    return other.owner == &owner && other.mode == mode && other.gaps_only == gaps_only;
   });
   if (ranges == index.ranges.end()) {
-    ranges = index.ranges.insert(ranges, RangeLocks{&owner, &index, mode});
+    ranges = index.ranges.insert(ranges, RangeLocks{&owner, &index, mode, gaps_only});
     ranges->self = ranges;
     owner.ranges_.push_back(&*ranges);
   }
-  ranges->intervals.Add({low, high, closed});
+  return *ranges;
 }
 
 void LockTable::RemoveRecord(RecordLock* lock) {
@@ -475,8 +482,7 @@ HeldLock LockTable::FindBlockingLock(const Request& request, const LockOwner& ho
   }
   for (const RangeLocks& ranges : index.ranges) {
     if (!belongs_to_holder(ranges.owner)) continue;
-    if (const auto found = ranges.intervals.Find(request.key))
-      return ranges.Describe(*found, prefix);
+    if (const auto found = request.BlockingInterval(ranges)) return ranges.Describe(*found, prefix);
   }
   return {};
 }
@@ -620,7 +626,10 @@ void LockTable::Restore(LockOwner& owner, const HeldLock& held) {
   MutexLock lock(mutex_);
   IndexLocks& index = IndexOf(held.index);
   if (held.range) {
-    AddRange(owner, index, held.low, held.high, held.closed, held.mode);
+    // Earlier releases merged a gap with the next-key locks before it, so any interval with a mode
+    // may contain locked records.
+    RangesOf(owner, index, held.mode, /*gaps_only=*/held.mode == LockMode::kNone)
+        .intervals.Add({held.low, held.high, held.closed});
   } else {
     AddRecord(owner, index, held.low, held.mode);
   }

@@ -11,11 +11,14 @@
 // Intervals are stored as key bytes and are not attached to rows, so locks do not have to be
 // inherited when rows are inserted or deleted. The intervals of one owner, index and mode are kept
 // in key order and merged where they touch (see key_intervals.h). A scan of any length therefore
-// holds one interval, and a request takes logarithmic time for each owner of intervals in the
-// index.
+// holds one next-key interval and one gap, and a request takes logarithmic time for each owner of
+// intervals in the index.
 //
 // A next-key request waits for the record locks that other owners hold inside its interval, because
-// they may stand for uncommitted inserts and deletes.
+// they may stand for uncommitted inserts and deletes. It also waits for their next-key locks that
+// overlap it, because it locks every record in the interval, including rows that were committed
+// after the requester last read the index. A gap lock never locks a record: gap locks of different
+// owners are compatible, so a row that appears in a gap must be locked separately.
 //
 // Requests for one record are granted in arrival order, with two exceptions. For a row lock, a
 // request overtakes the waiters that its owner's existing lock on the record blocks; an upgrade
@@ -227,8 +230,9 @@ class LockTable {
   /// Adds or strengthens the owner's lock on the record. Returns false if that changed nothing.
   bool AddRecord(LockOwner& owner, IndexLocks& index, std::string_view key, LockMode mode)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  void AddRange(LockOwner& owner, IndexLocks& index, std::string_view low, std::string_view high,
-                bool closed, LockMode mode) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  /// Returns the owner's range locks of this index, mode and kind, and creates them if necessary.
+  RangeLocks& RangesOf(LockOwner& owner, IndexLocks& index, LockMode mode, bool gaps_only)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void RemoveRecord(RecordLock* lock) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void GrantWaiters(IndexLocks& index) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   /// Chooses a victim in each cycle that `request` is part of, and returns the cycles.

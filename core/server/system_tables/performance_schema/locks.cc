@@ -129,7 +129,7 @@ bool Overlaps(const txn::HeldLock& a, const txn::HeldLock& b) {
   if (!a.range && !b.range) return a.low == b.low;
   const auto ends_before = [](const txn::HeldLock& x, const txn::HeldLock& y) {
     const std::string& end = x.range ? x.high : x.low;
-    return !end.empty() && end < y.low;
+    return !end.empty() && (y.range ? end <= y.low : end < y.low);  // A range excludes its start.
   };
   return !ends_before(a, b) && !ends_before(b, a);
 }
