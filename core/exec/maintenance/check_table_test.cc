@@ -73,8 +73,8 @@ TEST_F(CheckTableTest, FindsMissingIndexEntriesBeyondTheFirstRoundOfTheScan) {
   EXPECT_THAT(Check(), IsEmpty());
   Insert(WithoutIndexes, {Value::Int(700), Value::Int(1)});
   Insert(WithoutIndexes, {Value::Int(701), Value::Null()});
-  EXPECT_THAT(Check(), ElementsAre("Index 'k' lacks the entry of a row (2 times, first in the row "
-                                   "with the key '700')"));
+  EXPECT_THAT(Check(),
+              ElementsAre("Index 'k' lacks the entry of a row (2 occurrences; first: key '700')"));
   ExpectRebuildRepairs();
 }
 
@@ -87,8 +87,8 @@ TEST_F(CheckTableTest, FindsEntriesOfDeletedAndChangedRows) {
                   std::vector{Value::Int(2), Value::Int(21)}, {}, arena);
   });
   EXPECT_THAT(Check(),
-              ElementsAre("Index 'k' lacks the entry of a row (once, in the row with the key '2')",
-                          StartsWith("Index 'k' has an entry that matches no row (2 times")));
+              ElementsAre("Index 'k' lacks the entry of a row (key '2')",
+                          StartsWith("Index 'k' has an entry that matches no row (2 occurrences")));
   ExpectRebuildRepairs();
 }
 
@@ -96,7 +96,8 @@ TEST_F(CheckTableTest, FindsMissingWordsOfAFulltextIndex) {
   session_.unsigned_variables["innodb_ft_max_token_size"] = 84;
   Succeed("CREATE TABLE t (id INT PRIMARY KEY, s VARCHAR(50), FULLTEXT (s))");
   Insert(WithoutIndexes, {Value::Int(1), Value::String("hidden words")});
-  EXPECT_THAT(Check(), ElementsAre(StartsWith("Index 's' lacks the entry of a row (2 times")));
+  EXPECT_THAT(Check(),
+              ElementsAre(StartsWith("Index 's' lacks the entry of a row (2 occurrences")));
   ExpectRebuildRepairs();
 }
 
@@ -105,8 +106,7 @@ TEST_F(CheckTableTest, FindsDuplicatesButAllowsNulls) {
   Succeed("INSERT INTO t VALUES (1, 5), (2, NULL), (3, NULL)");
   Insert([](auto* table) { table->indexes[1].kind = catalog::IndexKind::kSecondary; },
          {Value::Int(4), Value::Int(5)});
-  EXPECT_THAT(Check(), ElementsAre("The unique index 'u' contains a duplicate (once, in the row "
-                                   "with the key '4')"));
+  EXPECT_THAT(Check(), ElementsAre("The unique index 'u' contains a duplicate (key '4')"));
 }
 
 TEST_F(CheckTableTest, FindsARowUnderTheWrongKey) {
@@ -122,8 +122,8 @@ TEST_F(CheckTableTest, FindsARowInTheWrongPartition) {
       "CREATE TABLE t (id INT PRIMARY KEY) PARTITION BY RANGE COLUMNS (id) "
       "(PARTITION low VALUES LESS THAN (10), PARTITION high VALUES LESS THAN (20))");
   Insert([](auto* table) { std::swap(table->stores[0], table->stores[1]); }, {Value::Int(15)});
-  EXPECT_THAT(Check(), ElementsAre("A row is stored in the wrong partition (once, in the row with "
-                                   "the key '15' in partition 'low')"));
+  EXPECT_THAT(Check(),
+              ElementsAre("A row is stored in the wrong partition (key '15', partition 'low')"));
   ExpectRebuildRepairs();
   EXPECT_EQ(Run("SELECT id FROM t PARTITION (high)"), "15\n");
 }
@@ -132,7 +132,8 @@ TEST_F(CheckTableTest, FindsStaleGeneratedValues) {
   Succeed("CREATE TABLE t (a INT, g INT AS (a + 1) STORED, KEY doubled ((a * 2)))");
   Insert(Unchanged, {Value::Int(1), Value::Int(7), Value::Int(9)});
   EXPECT_THAT(Check(),
-              ElementsAre(StartsWith("The stored value of the generated column 'g' differs"),
+              ElementsAre(StartsWith("The stored value of the generated column 'g' differs from "
+                                     "the computed value (values '1-7')"),
                           StartsWith("The stored value of the expression of index 'doubled'")));
   ExpectRebuildRepairs();
   EXPECT_EQ(Run("SELECT g FROM t WHERE a * 2 = 2"), "2\n");

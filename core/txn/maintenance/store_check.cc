@@ -147,22 +147,31 @@ class StoreCheck {
   }
 
   void ReportRow(std::string description) {
-    std::string location = store_.implicit_row_id
-                               ? fmt::format("in the row with the row ID {}", RowIdAtEnd(suffix_))
-                               : fmt::format("in the row with the key '{}'",
-                                             DuplicateText(store_, store_.indexes[0], row_));
-    problems_.Add(std::move(description), location + InPartition());
+    problems_.Add(std::move(description), DescribeRow() + InPartition());
+  }
+
+  /// Identifies the current row by its clustered key, or by its first columns if that key is
+  /// hidden.
+  std::string DescribeRow() const {
+    if (!store_.implicit_row_id)
+      return fmt::format("key '{}'", DuplicateText(store_, store_.indexes[0], row_));
+    constexpr size_t kColumnsShown = 3;
+    catalog::IndexDef shown;
+    for (uint32_t c = 0; c < row_.size() && shown.parts.size() < kColumnsShown; ++c) {
+      const catalog::ColumnDef& column = store_.columns[c];
+      if (!column.hidden && !CanBeExternal(column.type)) shown.parts.push_back({c});
+    }
+    return fmt::format("values '{}'", DuplicateText(store_, shown, row_));
   }
 
   std::string AtKey(std::string_view key) const {
     constexpr size_t kBytesShown = 32;
-    return fmt::format("at the stored key 0x{}{}", ToHex(key.substr(0, kBytesShown)),
-                       InPartition());
+    return fmt::format("stored key 0x{}{}", ToHex(key.substr(0, kBytesShown)), InPartition());
   }
 
   std::string InPartition() const {
     if (table_.stores.empty()) return "";
-    return fmt::format(" in partition '{}'", table_.partitioning.store(ordinal_).name);
+    return fmt::format(", partition '{}'", table_.partitioning.store(ordinal_).name);
   }
 
   const TransactionParts& transaction_;

@@ -18,9 +18,9 @@ void TableProblems::Add(std::string description, std::string location) {
 std::vector<std::string> TableProblems::Messages() const {
   std::vector<std::string> messages;
   for (const auto& [description, location, count] : problems_) {
-    messages.push_back(count == 1
-                           ? fmt::format("{} (once, {})", description, location)
-                           : fmt::format("{} ({} times, first {})", description, count, location));
+    messages.push_back(
+        count == 1 ? fmt::format("{} ({})", description, location)
+                   : fmt::format("{} ({} occurrences; first: {})", description, count, location));
   }
   return messages;
 }

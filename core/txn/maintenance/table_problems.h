@@ -15,7 +15,7 @@ namespace sixfold::txn {
 class TableProblems {
  public:
   /// Counts one occurrence of the problem `description`, a sentence without a final period.
-  /// `location` says where it occurs, such as "in the row with the primary key '17'". Only the
+  /// `location` says where it occurs, such as "key '17', partition 'p0'". Only the
   /// first location of each problem is kept.
   void Add(std::string description, std::string location);
 

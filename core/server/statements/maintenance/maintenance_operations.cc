@@ -131,8 +131,9 @@ MaintenanceMessages CheckBaseTable(StatementRunner& runner, const MaintenanceTar
       messages.push_back({"error", std::move(problem)});
   });
   if (!messages.empty()) {
-    messages.push_back(
-        {"note", "OPTIMIZE TABLE repairs indexes, generated values and the placement of rows"});
+    messages.push_back({"note",
+                        "OPTIMIZE TABLE repairs indexes, generated values and the placement of "
+                        "rows. Update or delete the rows that violate a constraint first."});
     messages.push_back({"error", "Corrupt"});
     return messages;
   }

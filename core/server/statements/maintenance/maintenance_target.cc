@@ -2,10 +2,8 @@
 
 #include "core/exec/statement.h"
 #include "core/plan/virtual_table.h"
-#include "core/server/auth/accounts.h"
 #include "core/server/dispatch/statements.h"
 #include "core/server/dispatch/with_catalog.h"
-#include "core/server/server.h"
 #include "core/server/system_tables/virtual_table_registry.h"
 #include "core/server/system_tables/visible_tables.h"
 #include "core/txn/lock/table_locks.h"
@@ -31,10 +29,10 @@ bool IsInvalidView(Session& session, const catalog::ViewDef& view) {
 void RequireMaintenancePrivileges(Session& session, sql::MaintainKind kind, std::string_view schema,
                                   std::string_view table) {
   if (session.resources().HasTemporaryTable(schema, table)) return;
-  if (kind == sql::MaintainKind::kCheck)
-    return session.server().accounts().RequireOnTable(session, "SELECT", schema, table);
+  // MySQL accepts any privilege for CHECK TABLE, but here its messages show the values of rows.
   session.RequirePrivilege("SELECT", schema, table, "");
-  if (!IsVirtualSchema(schema)) session.RequirePrivilege("INSERT", schema, table, "");
+  if (kind != sql::MaintainKind::kCheck && !IsVirtualSchema(schema))
+    session.RequirePrivilege("INSERT", schema, table, "");
 }
 
 void RequireLockedIfNecessary(Session& session, const MaintenanceTarget& target,
