@@ -471,7 +471,10 @@ class JsonObjectAccumulator final : public Accumulator {
 class DistinctAccumulator final : public Accumulator {
  public:
   DistinctAccumulator(Accumulator* inner, const Aggregate& aggregate)
-      : inner_(inner), type_(aggregate.args[0]->type()), width_(aggregate.args.size()), seen_(aggregate.args) {}
+      : inner_(inner),
+        type_(aggregate.args[0]->type()),
+        width_(aggregate.args.size()),
+        seen_(aggregate.args) {}
   void Reset() override {
     inner_->Reset();
     seen_.Clear();
