@@ -95,6 +95,9 @@ void InsertRun::UpdateExisting(txn::WriteResult conflict) {
   for (uint32_t c = 0; c < program.width(); c++)
     row_builder_.column(program.inserted_begin() + c) = row_builder_.column(c);
   pipeline_.BeginUpdate(conflict.existing);
+  // Unlike UPDATE, this clause computes all generated columns again.
+  for (const RowProgram::Computed& generated : program.generated)
+    row_builder_.AssignDefault(generated.column);
   for (const InsertTarget::Update& update : target_.updates) {
     if (update.value == nullptr) {
       row_builder_.AssignDefault(update.column);

@@ -98,6 +98,13 @@ bool HasNoEmptyValue(const types::DataType& type) {
   return type.id == types::TypeId::kGeometry && !type.nullable;
 }
 
+/// Returns true if MySQL reports a NULL from `expression` as truncated data. It does so when a JSON
+/// function is assigned to a NOT NULL JSON column.
+bool TruncatesNull(const Expression& expression, const catalog::ColumnDef& column) {
+  return column.type.id == types::TypeId::kJson && !column.type.nullable &&
+         expression.type().id == types::TypeId::kJson && typeid(expression) != typeid(ColumnExpr);
+}
+
 /// Returns the value that a column without a default gets when the omission is only a warning.
 Value FallbackDefault(const types::DataType& type, Arena* arena) {
   return type.nullable ? Value::Null() : types::ImplicitDefault(type, arena);
@@ -347,6 +354,13 @@ void RowBuilder::AssignValue(uint32_t c, const Value& value, const types::DataTy
 
 void RowBuilder::Assign(uint32_t c, Expression* expression, bool several_rows) {
   const Value value = expression->Eval(context_);
+  const catalog::ColumnDef& def = program_.table->columns[c];
+  if (value.is_null() && several_rows && !nulls_allowed_ && TruncatesNull(*expression, def)) {
+    const SqlError truncated = MakeError(ErrorCode::kWarnDataTruncated, def.name, row_number_);
+    if (store_.IsStrict()) throw SqlError(truncated);
+    execution_.session().diagnostics().Add(types::Severity::kWarning, truncated);
+    return Set(c, EmptyValue(c));
+  }
   if (typeid(*expression) != typeid(ColumnExpr))
     return AssignValue(c, value, expression->type(), several_rows);
   // SET a = a keeps even a value that the SQL mode rejects, such as a zero date.
