@@ -302,7 +302,9 @@ Value StoreReal(const StoreOperation& s) {
     const double step = std::pow(10.0, s.to.scale);
     if (s.to.length > 0)
       limit = std::pow(10.0, static_cast<int>(s.to.length) - s.to.scale) - 1 / step;
-    const double scaled = std::rint(number * step) / step;
+    // Only the fraction is scaled, because the product of a large number would lose digits.
+    const double whole = std::floor(number);
+    const double scaled = whole + std::rint((number - whole) * step) / step;
     if (std::isfinite(scaled)) number = scaled == 0 ? 0 : scaled;  // Avoid -0.
   }
   if (std::isnan(number)) number = 0;
