@@ -131,10 +131,17 @@ void RowPipeline::RunBeforeTriggers(const RowChange& change) {
     return triggers_.Before(change.event, change.old_row, {}, change.arena);
   builder_->ComputeGenerated();  // The triggers can read them.
   const std::span<Value> row = builder_->Row();
+  const auto reads_as_null = [&](uint32_t c) {
+    return change.event == TriggerEvent::kInsert && builder_->LacksValue(c) &&
+           !triggers_.Sets(change.event, c);
+  };
+  for (uint32_t c = 0; c < row.size(); ++c) {
+    if (reads_as_null(c)) row[c] = Value::Null();
+  }
   triggers_.Before(change.event, change.old_row, row, change.arena);
   bool sets_null = false;
   for (uint32_t c = 0; c < row.size(); ++c) {
-    if (SameRow(row.subspan(c, 1), {&builder_->column(c), 1})) continue;
+    if (reads_as_null(c) || SameRow(row.subspan(c, 1), {&builder_->column(c), 1})) continue;
     sets_null |= row[c].is_null() && !table_->columns[c].type.nullable;
     builder_->Set(c, row[c]);
   }

@@ -225,6 +225,7 @@ void RowBuilder::ReportMissingDefaults() {
 }
 
 void RowBuilder::AllowMissingDefaults() {
+  allows_missing_defaults_ = true;
   expected_.clear();
   for (uint32_t c = 0; c < program_.width(); c++) {
     if (program_.defaults[c].expression == nullptr) default_known_[c] = true;

@@ -143,6 +143,12 @@ class RowBuilder {
   void SetDefaults(const std::vector<bool>& supplied, bool fill);
   /// Returns true if the statement supplies a value for column `c` of the new row.
   bool is_supplied(uint32_t c) const { return (*supplied_)[c]; }
+  /// Returns true if the new row holds a substitute in column `c`, which has no default and was
+  /// omitted. After AllowMissingDefaults(), the substitute counts as the column's default.
+  bool LacksValue(uint32_t c) const {
+    return !allows_missing_defaults_ && program_.defaults[c].expression == nullptr &&
+           !is_supplied(c);
+  }
 
   // Assignments.
 
@@ -217,6 +223,7 @@ class RowBuilder {
   uint64_t row_number_ = 0;
   bool is_new_row_ = false;
   bool nulls_allowed_ = false;
+  bool allows_missing_defaults_ = false;
   const std::vector<bool>* supplied_ = nullptr;
   /// By ordinal, true if the column was assigned since the last ComputeGenerated().
   std::vector<bool> assigned_;
