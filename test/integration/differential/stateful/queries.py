@@ -57,8 +57,8 @@ class Queries:
             functions += ["MIN({})", "MAX({})"]
         # Avoids "arithmetic on a grouped ENUM or SET".
         arithmetic = 0 if grouping and column.family in ("enum", "set") else 0.2
-        if column.family == "bit":
-            return f"{self.form.choice(functions).format(reference)} + 0"  # Avoids "BIT value chosen by a function".
+        if column.family in ("bit", "year", "float"):  # Avoids "BIT value chosen by a function" and "minimum of a YEAR or FLOAT".
+            return f"{self.form.choice(functions).format(reference)} + 0"
         return self.form.choice(functions).format(reference) + self.form.clause(arithmetic, self.form.one_of(" + 0", " * 100"))
 
     def aggregation(self, table):

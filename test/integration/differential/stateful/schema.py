@@ -87,10 +87,9 @@ class Table:
     @property
     def has_comparable_partitions(self):
         """Returns whether both servers put each row into the same partition. Avoids "placement by HASH and KEY"."""
-        columns = [column for column in self.columns if column.name == self.partitioning.column]  # An ALTER TABLE may try to drop it.
         if self.partitioning.method == "HASH":
-            return all(column.not_null for column in columns)
-        return self.partitioning.method != "KEY" or all("_general_ci" not in column.type.sql for column in columns)
+            return all(column.not_null for column in self.columns if column.name == self.partitioning.column)
+        return self.partitioning.method != "KEY"
 
     def column(self, name):
         return next(column for column in self.columns if column.name == name)

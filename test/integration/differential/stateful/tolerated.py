@@ -115,6 +115,8 @@ AVOIDANCES = {
     "changing auto_increment_increment":
         "The gap that follows depends on the increment that MySQL's cached table handle last used. A script keeps one increment.",
     "VALUES that read an unset column": "The manual defines only the values of the columns that were set earlier in the row.",
+    "minimum of a YEAR or FLOAT":
+        "The plan decides whether MIN() and MAX() return the zero year as 0 or 0000, and a FLOAT with the digits of a DOUBLE.",
     "TIMESTAMP in a stored expression":
         "The value depends on the time zone of the session that computes it, and the plan decides when that happens.",
 
@@ -138,8 +140,8 @@ AVOIDANCES = {
 
     # Sixfold differs on purpose (see docs/reference/compatibility.md).
     "placement by HASH and KEY":
-        "Sixfold chooses another partition for NULL under HASH, where MySQL contradicts its manual, and for text under KEY unless "
-        "the collation is based on Unicode 9.0. Such a table is compared as a whole, and its partitions are not truncated or exchanged.",
+        "Sixfold chooses another partition for NULL under HASH, where MySQL contradicts its manual, and its hash function for KEY "
+        "differs for some strings and numbers. Such a table is compared as a whole, and its partitions are not truncated or exchanged.",
 }
 
 
