@@ -102,7 +102,8 @@ class Alterations:
             table.partitioning = None
             return f"ALTER TABLE {table.name} REMOVE PARTITIONING"
         if self.form.chance(0.3) or len(table.partitioning.names) == 1:
-            return f"ALTER TABLE {table.name} {self.form.one_of('TRUNCATE', 'REBUILD') if table.has_comparable_partitions else 'REBUILD'} PARTITION {self.form.choice(table.partitioning.names)}"
+            action = self.form.one_of("TRUNCATE", "REBUILD") if table.has_comparable_partitions else "REBUILD"
+            return f"ALTER TABLE {table.name} {action} PARTITION {self.form.choice(table.partitioning.names)}"
         change = self.change_hash_partitions if table.partitioning.method in ("HASH", "KEY") else self.change_explicit_partitions
         return f"ALTER TABLE {table.name} {change(table.partitioning)}"
 

@@ -53,7 +53,9 @@ class Queries:
         functions = ["COUNT({})", "COUNT(DISTINCT {})"]
         if column.family in EXACT_NUMBERS:
             functions += ["SUM({})", "AVG({})", "SUM(DISTINCT {})"]
-        if column.family not in ("text", "json"):
+        if column.family in ("enum", "set") and not grouping:
+            functions += ["MIN(CONCAT({}))", "MAX(CONCAT({}))"]  # Avoids "minimum of an ENUM or SET".
+        elif column.family not in ("text", "json"):
             functions += ["MIN({})", "MAX({})"]
         # Avoids "arithmetic on a grouped ENUM or SET".
         arithmetic = 0 if grouping and column.family in ("enum", "set") else 0.2

@@ -127,6 +127,7 @@ AVOIDANCES = {
     "parameter types of an earlier execution":
         "Once a parameter has been an integer, MySQL converts a later string to an integer, so that '1' selects another ENUM member "
         "than it does in a new statement. MySQL gets a statement for each combination of types, whereas Sixfold reuses one.",
+    "minimum of an ENUM or SET": "The manual says that MIN() and MAX() compare the text, but MySQL compares the numbers if it uses an index.",
     "equal JSON documents":
         "MySQL skips an update that replaces [1, 2.0] with [1, 2], unless another column changes too. No two literals are equal in this way.",
     "VALUES() of a large object": "An assignment to the column can overwrite what VALUES() returns for it.",
