@@ -163,7 +163,11 @@ Alteration AlterItemApplier::ApplyAll(AlterItems items) {
     if (drops_foreign_key(*item)) Apply(*item);
   }
   for (const sql::AlterItem* item : items) {
-    if (is_applied_first(*item)) Apply(*item);
+    if (is_applied_first(*item) && item->action != AlterAction::kDropColumn) Apply(*item);
+  }
+  // Columns follow keys and constraints, which would otherwise disappear with their columns.
+  for (const sql::AlterItem* item : items) {
+    if (item->action == AlterAction::kDropColumn) Apply(*item);
   }
   RenameKeys(items);
   std::vector<const sql::AlterItem*> rest;
