@@ -124,14 +124,15 @@ TEST_F(LockTableTest, NextKeyLocksCoverTheirRecord) {
   EXPECT_EQ(Record(a_, "20", LockMode::kShared), kAlreadyHeld);
 }
 
-TEST_F(LockTableTest, AScanHoldsOneInterval) {
+TEST_F(LockTableTest, AScanHoldsOneIntervalAndOneGap) {
   std::string last;
   for (int i = 100; i < 200; ++i) {
     EXPECT_EQ(NextKey(a_, last, std::to_string(i), LockMode::kExclusive), kGranted);
     last = std::to_string(i);
   }
-  EXPECT_EQ(Gap(a_, last, "", LockMode::kExclusive), kGranted);
   EXPECT_EQ(locks_.held_locks(), 1u);
+  EXPECT_EQ(Gap(a_, last, "", LockMode::kExclusive), kGranted);
+  EXPECT_EQ(locks_.held_locks(), 2u);
   EXPECT_EQ(Record(b_, "150", LockMode::kShared), kUnavailable);
   EXPECT_EQ(Insert(b_, "1505"), kUnavailable);
   EXPECT_EQ(Insert(b_, "999"), kUnavailable);
