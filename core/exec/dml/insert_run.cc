@@ -36,6 +36,7 @@ InsertRun::InsertRun(const InsertTarget& target, RowBuilder& row_builder, uint64
   if (pipeline_.triggers().any()) ExpectValuesFromTriggers();
   pipeline_.auto_increment().ExpectRows(expected_rows);
   pipeline_.auto_increment().set_from_query(target.from_query);
+  pipeline_.auto_increment().set_replaces(target.replace);
   row_builder_.set_several_rows(expected_rows != 1);
   row_builder_.WarnOfNullsOnce();
 }
@@ -95,6 +96,8 @@ void InsertRun::UpdateExisting(txn::WriteResult conflict) {
   for (uint32_t c = 0; c < program.width(); c++)
     row_builder_.column(program.inserted_begin() + c) = row_builder_.column(c);
   pipeline_.BeginUpdate(conflict.existing);
+  // In INSERT ... SELECT, MySQL applies the NOT NULL rules of a single row to the update.
+  row_builder_.set_several_rows(expected_rows_ > 1);
   // Unlike UPDATE, this clause computes all generated columns again.
   for (const RowProgram::Computed& generated : program.generated)
     row_builder_.AssignDefault(generated.column);
@@ -102,7 +105,7 @@ void InsertRun::UpdateExisting(txn::WriteResult conflict) {
     if (update.value == nullptr) {
       row_builder_.AssignDefault(update.column);
     } else {
-      row_builder_.Assign(update.column, update.value, expected_rows_ > 1);
+      row_builder_.Assign(update.column, update.value, row_builder_.several_rows());
     }
   }
   AutoIncrement& auto_increment = pipeline_.auto_increment();
@@ -114,6 +117,7 @@ void InsertRun::UpdateExisting(txn::WriteResult conflict) {
   if (!assigns_id || generated == 0 || auto_increment.ValueIn(row_builder_) != generated)
     auto_increment.RestoreNextValue();
   const RowOutcome outcome = pipeline_.Update(conflict.existing, conflict.existing_row_id);
+  row_builder_.set_several_rows(expected_rows_ != 1);
   if (outcome == RowOutcome::kUnchanged) unchanged_++;
 }
 

@@ -121,7 +121,7 @@ void AutoIncrement::RecordInsert() {
 void AutoIncrement::RecordRejectedInsert(bool duplicate) {
   if (rows_to_cover_ != 0) rows_to_cover_--;
   const bool advances =
-      table_->partitioning.active() || (from_query_ && table_->engine == "InnoDB");
+      table_->partitioning.active() || ((from_query_ || replaces_) && table_->engine == "InnoDB");
   if (duplicate && advances && supplied_ != 0)
     session_.transaction().AdvanceAutoIncrement(*table_, supplied_);
 }

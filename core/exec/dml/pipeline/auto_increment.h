@@ -21,6 +21,8 @@ class AutoIncrement {
   void ExpectRows(uint64_t rows) { expected_rows_ = rows; }
   /// Declares that the statement is an INSERT ... SELECT. See RecordRejectedInsert().
   void set_from_query(bool from_query) { from_query_ = from_query; }
+  /// Declares that the statement replaces conflicting rows. See RecordRejectedInsert().
+  void set_replaces(bool replaces) { replaces_ = replaces; }
 
   /// Puts 0 in the column of a new row that has NULL there. Triggers and checks see this value.
   void SetPlaceholder(RowBuilder& row);
@@ -32,7 +34,8 @@ class AutoIncrement {
   /// Records that the current row was inserted, and advances the counter past an explicit value.
   void RecordInsert();
   /// Records that the table did not accept the current row. As in MySQL, an explicit value advances
-  /// the counter only if the row is a `duplicate`, in a partitioned table or in INSERT ... SELECT.
+  /// the counter only if the row is a `duplicate`, in a partitioned table, in INSERT ... SELECT
+  /// or in REPLACE.
   void RecordRejectedInsert(bool duplicate);
   /// Advances the counter past a value that an update has assigned.
   void RecordUpdate(std::span<const types::Value> old_row, std::span<const types::Value> new_row);
@@ -69,6 +72,7 @@ class AutoIncrement {
   /// The session's auto_increment_increment and auto_increment_offset, or 0 until they are needed.
   uint64_t increment_ = 0, offset_ = 0;
   bool from_query_ = false;
+  bool replaces_ = false;
   /// The value after the last one that the statement used, or 0 until it generates one. It is
   /// available only if it does not exceed `last_reserved_`.
   uint64_t next_ = 0;
