@@ -19,6 +19,9 @@ class Alterations:
         self.unchanged = {column.name for column in table.columns if column.name != "id" and not column.parent}
         clauses = [self.form.weighted(weights)(table) for _ in range(self.form.one_of(1, 1, 1, 2, 2, 3))]
         clauses = [removable(clause) for clause in clauses if clause] or ["FORCE"]
+        table.was_converted |= any("CONVERT TO" in clause for clause in clauses)
+        for column in table.columns:
+            column.may_be_converted = table.was_converted
         return f"ALTER TABLE {table.name} {comma_list(clauses)}{self.form.clause(0.15, ', ALGORITHM = COPY')}"
 
     def position(self, table, column):
@@ -47,6 +50,7 @@ class Alterations:
         """Replaces a column by one of the same name, and returns the new definition."""
         column, definition = self.definitions.plain_column(old.name, column_type)
         column.pinned, column.keeps_family, column.affects_unique_key = old.pinned, old.keeps_family, old.affects_unique_key
+        column.is_input = old.is_input
         table.columns[table.columns.index(old)] = column
         return definition + self.position(table, column)
 

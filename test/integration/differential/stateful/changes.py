@@ -96,6 +96,8 @@ class Changes:
             return self.insert(table)
         scope = scope_of(sorted(source.columns, key=lambda column: column.name != "id"), "a.")
         kind, verb, ending = self.insert_form(table, table.name, table.columns, scope if source is not table else ())
+        if ending and "UPDATE" in table.before_events:
+            verb = "INSERT"  # Avoids "ignored NULL in the update of INSERT ... SELECT".
         columns = self.inserted_columns(table.columns)
         values = comma_list(column.part(self.selected_value(column, table, scope)) for column in columns)
         return self.step(f"{kind} SELECT", table, f"{verb} INTO {table.name} ({column_list(columns)}) SELECT {values} {self.source_clauses(source)}{ending}")
@@ -168,7 +170,9 @@ class Changes:
     def joined_update(self, table):
         source = self.schema.unaffected_table(table)
         columns = [column for column in table.writable_columns if not column.affects_unique_key]
-        if not source or not columns:
+        # Avoids "ON UPDATE and a BEFORE trigger in a joined UPDATE".
+        has_undefined_order = "UPDATE" in table.before_events and any(column.on_update for column in table.columns)
+        if not source or not columns or has_undefined_order:
             return self.update(table)
         join, where, scope = self.join(table, source)
         column = self.form.choice(columns)

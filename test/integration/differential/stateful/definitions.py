@@ -32,6 +32,7 @@ class Definitions:
             now = "CURRENT_TIMESTAMP" + column_type.sql.lstrip("ADEIMPST")
             default = self.form.one_of(default, now)
             on_update = self.form.clause(0.8 * self.schema.uses_on_update, f" ON UPDATE {now}")
+            column.on_update = bool(on_update)
         elif column_type.is_large_object or self.form.chance(0.1):
             default = f"({default})"
         attributes = removable(" NOT NULL" * column.not_null) + removable(f" DEFAULT {default}" * column.has_default)
@@ -42,7 +43,7 @@ class Definitions:
         if not sources:
             return self.plain_column(name, self.schema.random_type())
         source = self.form.choice(sources)
-        source.keeps_family = True
+        source.keeps_family = source.is_input = True
         if self.form.chance(0.5):
             column_type, expression, storage = self.form.choice(FAMILIES[source.family]), self.expressions.function_of(source.name, source), " STORED"
         else:
@@ -52,7 +53,8 @@ class Definitions:
             expression, storage = template.format(source.name), self.form.clause(0.15, " STORED")
         not_null = self.form.clause(0.2, " NOT NULL")  # This can make a virtual column fail too.
         definition = f"{name} {column_type.sql} AS ({with_literals(expression)}){storage}{not_null if storage else ''}"
-        return Column(name, column_type, generated=True), definition
+        virtual_depth = 0 if storage else source.virtual_depth + 1
+        return Column(name, column_type, not_null=bool(storage and not_null), generated=True, virtual_depth=virtual_depth), definition
 
     def new_column(self, table):
         name = self.schema.new_name("c")
@@ -60,7 +62,7 @@ class Definitions:
 
     def key_part(self, column, may_be_functional):
         if column.family == "json" or (may_be_functional and self.form.chance(0.15) and usable_in_definitions([column])):
-            column.keeps_family = True
+            column.keeps_family = column.is_input = True
             return f"({measure(column.name, column)})"
         has_prefix = column.type.is_large_object or (column.family in ("text", "binary") and self.form.chance(0.3))
         return column.name + "(2)" * has_prefix + self.form.clause(0.15, " DESC")
@@ -162,8 +164,13 @@ class Definitions:
         # Avoids "BEFORE trigger with a TIMESTAMP column".
         timing = "AFTER" if "timestamp" in self.schema.families else form.one_of("BEFORE", "AFTER")
         event = form.one_of("INSERT", "UPDATE", "UPDATE", "DELETE")
+        if event != "DELETE" and table.has_not_null_input:
+            timing = "AFTER"  # Avoids "value computed from a replaced NULL".
+        if timing == "BEFORE":
+            table.before_events.add(event)
         row = {"INSERT": "NEW.", "DELETE": "OLD."}.get(event) or form.one_of("NEW.", "OLD.")
-        source = form.choice(table.writable_columns if timing == "BEFORE" else table.columns)
+        # Avoids "nested virtual column in a trigger".
+        source = form.choice(table.writable_columns if timing == "BEFORE" else [column for column in table.columns if column.virtual_depth < 2])
         targets = [column for column in table.writable_columns if not column.affects_unique_key and not column.parent]
         if timing == "BEFORE" and event != "DELETE" and targets and form.chance(0.6):
             target = form.choice(targets)

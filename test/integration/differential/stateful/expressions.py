@@ -43,6 +43,12 @@ def measure(reference, column):
     return MEASURES.get(column.family, "SIGN({0})" if column.family in NUMBERS else "({0} IS NULL)").format(reference)
 
 
+def are_comparable(first, second):
+    """Returns whether a condition may compare the columns. Avoids "utf8mb4_bin joined with a NO PAD collation"."""
+    mixes_padding = (first.may_be_utf8mb4_bin and second.may_be_no_pad) or (first.may_be_no_pad and second.may_be_utf8mb4_bin)
+    return first.family == second.family != "json" and not mixes_padding
+
+
 class Expressions:
     def __init__(self, schema):
         self.schema, self.form, self.values = schema, schema.form, schema.values
@@ -116,7 +122,7 @@ class Expressions:
         form = self.form
         # Avoids "range of an ENUM or SET".
         operator = form.one_of("=", "<>") if column.family in ("enum", "set") else form.choice(COMPARISONS)
-        similar = [name for name, other in scope if other.family == column.family and name != reference]
+        similar = [name for name, other in scope if are_comparable(other, column) and name != reference]
         draw = form.random()
         if draw < 0.15 and similar:
             return f"{reference} {operator} {form.choice(similar)}"
@@ -146,5 +152,5 @@ class Expressions:
 
     def comparable_pair(self, left, right):
         """Returns an expression from each scope, both of the same family."""
-        pairs = [(a, b) for a, first in left for b, second in right if first.family == second.family != "json"]
+        pairs = [(a, b) for a, first in left for b, second in right if are_comparable(first, second)]
         return self.form.choice(pairs) if pairs else (measure(*left[0]), measure(*right[0]))

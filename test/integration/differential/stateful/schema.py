@@ -39,16 +39,28 @@ class Column:
     type: ColumnType
     not_null: bool = False
     has_default: bool = False
+    on_update: bool = False
     auto_increment: bool = False
     generated: bool = False
     parent: str = ""  # The table whose `id` this column references.
     affects_unique_key: bool = False  # Stays true after the key is dropped.
     keeps_family: bool = False  # Whether a stored expression would raise warnings if the column had a type of another family.
+    is_input: bool = False  # Whether a generated column or a functional index reads the column. Stays true after that is dropped.
+    virtual_depth: int = 0  # 1 for a virtual column, and more if it reads another virtual column.
+    may_be_converted: bool = False  # Whether CONVERT TO CHARACTER SET may have given the column another collation than its type has.
     pinned: bool = False  # Whether a trigger, a view or the primary key needs the column to keep its name.
 
     @property
     def family(self):
         return self.type.family
+
+    @property
+    def may_be_utf8mb4_bin(self):
+        return self.family == "text" and (self.may_be_converted or self.type.sql.endswith("utf8mb4_bin"))
+
+    @property
+    def may_be_no_pad(self):
+        return self.family == "text" and (self.may_be_converted or " " not in self.type.sql or "_0900_" in self.type.sql)
 
     def part(self, text):
         """Marks `text` to be removed whenever the shrinker removes this column."""
@@ -71,6 +83,8 @@ class Table:
     indexes: list = dataclasses.field(default_factory=list)
     partitioning: Partitioning = None
     has_triggers: bool = False
+    was_converted: bool = False  # Whether CONVERT TO CHARACTER SET has changed the default collation.
+    before_events: set = dataclasses.field(default_factory=set)  # The events that have a BEFORE trigger.
 
     @property
     def id(self):
@@ -83,6 +97,15 @@ class Table:
     @property
     def parents(self):
         return {column.parent for column in self.columns if column.parent}
+
+    @property
+    def has_not_null_input(self):
+        return any(column.is_input and column.not_null for column in self.columns)
+
+    @property
+    def defers_null_checks(self):
+        """Returns whether NOT NULL is checked only after a BEFORE trigger has run."""
+        return not self.before_events.isdisjoint(("INSERT", "UPDATE"))
 
     @property
     def has_comparable_partitions(self):

@@ -95,6 +95,8 @@ class ScriptGenerator:
             yield dataclasses.replace(generate(table), binary=binary)
             if not self.succeeded and generate == changes.insert and table.partitioning and table.id.auto_increment:
                 yield Step("ALTER TABLE", f"ALTER TABLE {table.name} AUTO_INCREMENT = 1")
+            elif not self.succeeded and table.defers_null_checks:
+                yield Step("FLUSH", f"FLUSH LOCAL TABLES {table.name}")  # Avoids "NULL left over in a trigger's row".
 
     def change_session(self):
         form = self.form
@@ -133,6 +135,8 @@ class ScriptGenerator:
     def alter(self, table, kind, generate):
         altered = copy.deepcopy(table)
         sql = generate(altered)
+        if altered.defers_null_checks and altered.has_not_null_input:
+            return  # Avoids "value computed from a replaced NULL".
         # The first check is valid whether or not the statement succeeds. Its name is empty because its rows would be counted twice.
         yield Step(kind, sql, (("", f"SELECT * FROM {table.name}"), *altered.content_queries()))
         if self.succeeded:

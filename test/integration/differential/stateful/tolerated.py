@@ -98,6 +98,9 @@ AVOIDANCES = {
     "joined UPDATE with several matches":
         "The plan decides the order of the assignments and the row that supplies the value. A joined UPDATE assigns one column "
         "that is in no unique key, and a value that is the same for every match.",
+    "ON UPDATE and a BEFORE trigger in a joined UPDATE":
+        "MySQL sets the ON UPDATE columns before the trigger if the plan updates the table while reading it, and otherwise after "
+        "the trigger. The plan therefore decides what the trigger sees, and whether a change made only by the trigger sets them.",
     "results that depend on the order of reading":
         "These are sums of floating-point numbers, and the choice among strings that are equal under their collation.",
     "conditions that raise warnings":
@@ -133,6 +136,20 @@ AVOIDANCES = {
     "VALUES() of a large object": "An assignment to the column can overwrite what VALUES() returns for it.",
     "NULL loaded into a NOT NULL column": "MySQL remembers the NULL, and rejects a valid value in the next statement.",
     "BEFORE trigger with a TIMESTAMP column": "MySQL remembers a NULL that it rejected for the column, and fails a later statement.",
+    "NULL left over in a trigger's row":
+        "After a failed statement, a BEFORE trigger of a later one reads the rejected NULL from a column that the later statement "
+        "omits. The script runs FLUSH TABLES after a failure in such a table.",
+    "value computed from a replaced NULL":
+        "If NULL becomes 0 in a NOT NULL column `a` after a BEFORE trigger, MySQL stores NULL in a column that is defined as a + 1. "
+        "A table has either a BEFORE INSERT or UPDATE trigger, or generated columns and functional indexes that read NOT NULL columns.",
+    "nested virtual column in a trigger":
+        "OLD and NEW can return NULL for a virtual column that reads another virtual column, although SELECT returns its value.",
+    "ignored NULL in the update of INSERT ... SELECT":
+        "The manual says that IGNORE replaces NULL in a NOT NULL column with the implicit default. ON DUPLICATE KEY UPDATE skips "
+        "the row instead if the statement has a SELECT and the table has a BEFORE UPDATE trigger. Such a statement has no IGNORE.",
+    "utf8mb4_bin joined with a NO PAD collation":
+        "The comparison ignores trailing spaces, but MySQL searches the index of the NO PAD column, which does not. It loses the "
+        "match of 'a ' and 'a', and finds it with IGNORE INDEX. No condition compares two such columns.",
     "sorted DELETE with a cascade into the same table": "MySQL stops at the first row that the cascade has already deleted.",
     "LAST_INSERT_ID(n) in a table with triggers": "After a trigger has run, MySQL no longer reports the argument as the insert id.",
     "TIME in a list of parameters": "IN (?, ?) does not find a TIME with fractional seconds.",
