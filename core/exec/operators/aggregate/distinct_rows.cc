@@ -33,7 +33,7 @@ bool DistinctRows::IsListed(const types::Value* row) const {
   for (size_t first = 0; first < listed_.size(); first += columns_.size()) {
     size_t c = 0;
     while (c < columns_.size() &&
-           CompareValues(listed_[first + c].get(), row[c], columns_[c]->type()) == 0) {
+           IsSameKeyValue(listed_[first + c].get(), row[c], columns_[c]->type())) {
       ++c;
     }
     if (c == columns_.size()) return true;

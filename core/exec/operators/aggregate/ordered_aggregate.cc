@@ -2,6 +2,7 @@
 // memory, and it is returned when the next one begins.
 #include "core/exec/operators/aggregate/accumulator.h"
 #include "core/exec/operators/node_cursors.h"
+#include "core/exec/operators/rows/hash_index.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/session_context.h"
 #include "core/types/compare_values.h"
@@ -72,7 +73,7 @@ class OrderedAggregateCursor final : public Cursor {
   bool IsOfGroup(EvalContext& context) const {
     for (size_t k = 0; k < key_.size(); ++k) {
       const Expression& key = *block_.group_by[k];
-      if (CompareValues(key.Eval(context), key_[k], key.type()) != 0) return false;
+      if (!IsSameKeyValue(key.Eval(context), key_[k], key.type())) return false;
     }
     return true;
   }

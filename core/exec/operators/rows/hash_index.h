@@ -10,6 +10,14 @@
 
 namespace sixfold::exec {
 
+/// Returns true if two values belong to the same group. Unlike sorting, this compares SET values by
+/// their text, which does not show a leading empty member.
+inline bool IsSameKeyValue(const types::Value& a, const types::Value& b,
+                           const types::DataType& type) {
+  if (CompareValues(a, b, type) == 0) return true;
+  return type.id == types::TypeId::kSet && a.is_string() && b.is_string() && a.bytes() == b.bytes();
+}
+
 /// Finds the rows of a RowStore by the values of its key columns. The table uses open addressing
 /// and stores row numbers. Rows with equal keys are chained in insertion order. NULL equals NULL.
 class HashIndex {
@@ -74,7 +82,7 @@ class HashIndex {
     for (size_t i = 0; i < columns_.size(); i++) {
       const types::Value& mine = values[columns_[i]];
       if (mine.is_null() != key[i].is_null()) return false;
-      if (!mine.is_null() && CompareValues(mine, key[i], types_[i]) != 0) return false;
+      if (!mine.is_null() && !IsSameKeyValue(mine, key[i], types_[i])) return false;
     }
     return true;
   }
