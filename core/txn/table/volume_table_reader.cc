@@ -23,6 +23,11 @@ LockMode IntentionOf(LockMode rows) {
   return rows == LockMode::kExclusive ? LockMode::kIntendExclusive : LockMode::kIntendShared;
 }
 
+/// Returns true for 0 and -0. They have the same key, so only the row holds the sign.
+bool IsFloatingPointZero(const types::Value& value) {
+  return value.kind() == types::ValueKind::kDouble && value.double_value() == 0;
+}
+
 }  // namespace
 
 VolumeTableReader::VolumeTableReader(const TransactionParts& transaction, catalog::TablePtr table)
@@ -234,9 +239,8 @@ bool VolumeTableReader::NextConsistent(types::RowBatch* batch) {
   while (!batch->full() && cursor_->Valid()) {
     std::string_view stored = cursor_->value();
     std::string_view key = cursor_->key();
-    if (is_covering_) {
-      DecodeCovering(key, row_.data(), batch->arena());
-    } else {
+    if (is_covering_) DecodeCovering(key, row_.data(), batch->arena());
+    if (!is_covering_ || std::ranges::any_of(row_, IsFloatingPointZero)) {
       if (!clustered) {
         if (!FollowSecondary(view, key, stored, &stored) || !IsNew()) {
           Advance();
