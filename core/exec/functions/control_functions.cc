@@ -3,6 +3,7 @@
 #include "core/exec/functions/comparison.h"
 #include "core/exec/functions/search/argument_search.h"
 #include "core/exec/functions/tables.h"
+#include "core/plan/expression/nodes.h"
 #include "core/types/metadata.h"
 #include "core/types/numeric/decimal.h"
 #include "core/types/result_type.h"
@@ -121,6 +122,12 @@ void BindNullIf(FunctionCall& call, BindContext& context) {
                    .length = types::DisplayLength(call.type()),
                    .collation = types::FindCollation("latin1_swedish_ci")});
     call.set_coercibility(4);
+  } else if (call.type().id == types::TypeId::kYear &&
+             dynamic_cast<const plan::ColumnExpr*>(&call.arg(0)) != nullptr) {
+    // The result is an integer that keeps the four digits of the column.
+    types::DataType type{.id = types::TypeId::kSmallInt, .length = 4};
+    type.is_unsigned = type.zerofill = true;
+    call.set_type(type);
   }
   auto state = std::make_unique<ComparisonState>();
   state->comparisons.emplace_back(call, 0, 1, context);
