@@ -165,7 +165,10 @@ class Changes:
         is_unique = name == source.name and source.primary_key == ["id"] and table.id.family == source.id.family == "integer" and self.form.chance(0.5)
         on = "b.id = a.id" if is_unique else " = ".join(self.expressions.comparable_pair(left, right))
         where = self.form.clause(0.6, f" WHERE {self.expressions.condition(left + right)}")
-        return f"{table.name} a {self.form.one_of('', 'LEFT ')}JOIN {name} b ON {on}", where, left + right if is_unique else left
+        kind = self.form.one_of("", "LEFT ")
+        if name != source.name and source.partitioning:
+            kind = ""  # Avoids "outer join with a view of partitions".
+        return f"{table.name} a {kind}JOIN {name} b ON {on}", where, left + right if is_unique else left
 
     def joined_update(self, table):
         source = self.schema.unaffected_table(table)

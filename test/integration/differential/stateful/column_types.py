@@ -16,6 +16,10 @@ class ColumnType:
     def is_large_object(self):
         return self.sql.startswith(("TEXT", "TINYTEXT", "BLOB", "JSON"))
 
+    @property
+    def has_empty_member(self):
+        return self.family in ("enum", "set") and "''" in self.sql
+
 
 def literals(text):
     return tuple(text.split("|"))

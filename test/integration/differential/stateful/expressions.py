@@ -49,6 +49,12 @@ def are_comparable(first, second):
     return first.family == second.family != "json" and not mixes_padding
 
 
+def comparable(*entries):
+    """Returns the expressions by which the entries of a scope are compared. Avoids "lookup of an empty member"."""
+    by_text = any(column.type.has_empty_member for _, column in entries)
+    return tuple(f"CONCAT({reference})" if by_text else reference for reference, _ in entries)
+
+
 class Expressions:
     def __init__(self, schema):
         self.schema, self.form, self.values = schema, schema.form, schema.values
@@ -86,6 +92,8 @@ class Expressions:
         template = self.form.choice(FUNCTIONS[column.family] if self.form.chance(0.7) else GENERAL_FUNCTIONS)
         if column.family == "bit" and template in GENERAL_FUNCTIONS[1:]:
             template += " + 0"  # Avoids "BIT value chosen by a function".
+        if column.family == "year" and template.startswith("NULLIF"):
+            template += " + 0"  # Avoids "NULLIF() of a YEAR".
         similar = [name for name, other in scope if other.family == column.family and name != reference]
         return template.format(reference, self.form.choice(similar) if similar and self.form.chance(0.4) else self.operand(column))
 
@@ -122,10 +130,12 @@ class Expressions:
         form = self.form
         # Avoids "range of an ENUM or SET".
         operator = form.one_of("=", "<>") if column.family in ("enum", "set") else form.choice(COMPARISONS)
-        similar = [name for name, other in scope if are_comparable(other, column) and name != reference]
+        similar = [(name, other) for name, other in scope if are_comparable(other, column) and name != reference]
         draw = form.random()
         if draw < 0.15 and similar:
-            return f"{reference} {operator} {form.choice(similar)}"
+            return f" {operator} ".join(comparable((reference, column), form.choice(similar)))
+        if column.family == "set":  # No operand of an ENUM is empty.
+            reference, = comparable((reference, column))
         if draw < 0.3:
             items = comma_list(removable(self.operand(column)) for _ in range(3))
             # Avoids "TIME in a list of parameters".
@@ -152,5 +162,5 @@ class Expressions:
 
     def comparable_pair(self, left, right):
         """Returns an expression from each scope, both of the same family."""
-        pairs = [(a, b) for a, first in left for b, second in right if are_comparable(first, second)]
+        pairs = [comparable((a, first), (b, second)) for a, first in left for b, second in right if are_comparable(first, second)]
         return self.form.choice(pairs) if pairs else (measure(*left[0]), measure(*right[0]))

@@ -7,6 +7,13 @@ from .expressions import measure, scope_of
 from .steps import Step, comma_list, removable
 
 
+def grouping_key(reference, column):
+    """Returns the expression by which GROUP BY and DISTINCT read the column. Avoids "groups of equal values that differ"."""
+    if column.family == "set" and column.type.has_empty_member:
+        return f"CONCAT({reference})"
+    return f"{reference} + 0" if column.family == "float" else reference
+
+
 class Queries:
     def __init__(self, schema, expressions):
         self.schema, self.form, self.expressions = schema, schema.form, expressions
@@ -50,7 +57,7 @@ class Queries:
         return Step("joined SELECT", f"SELECT {self.select_list(scope)} FROM {tables}{self.where(scope, 0.4)}")
 
     def aggregate(self, reference, column, grouping):
-        functions = ["COUNT({})", "COUNT(DISTINCT {})"]
+        functions = ["COUNT({})", f"COUNT(DISTINCT {grouping_key('{}', column)})"]
         if column.family in EXACT_NUMBERS:
             functions += ["SUM({})", "AVG({})", "SUM(DISTINCT {})"]
         if column.family in ("enum", "set") and not grouping:
@@ -66,6 +73,6 @@ class Queries:
     def aggregation(self, table):
         reference, scope = self.source(table, "a")
         key = self.form.choice(scope)
-        grouping = self.form.clause(0.5, f" GROUP BY {measure(*key) if key[1].family == 'json' else key[0]}")
+        grouping = self.form.clause(0.5, f" GROUP BY {measure(*key) if key[1].family == 'json' else grouping_key(*key)}")
         aggregates = comma_list(removable(self.aggregate(*entry, grouping)) for entry in self.form.some_of(scope, 3))
         return Step("aggregation", f"SELECT {aggregates} FROM {reference}{self.where(scope, 0.4)}{grouping}")

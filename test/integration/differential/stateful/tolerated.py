@@ -120,6 +120,10 @@ AVOIDANCES = {
     "VALUES that read an unset column": "The manual defines only the values of the columns that were set earlier in the row.",
     "minimum of a YEAR or FLOAT":
         "The plan decides whether MIN() and MAX() return the zero year as 0 or 0000, and a FLOAT with the digits of a DOUBLE.",
+    "NULLIF() of a YEAR": "MySQL returns the zero year as 0000, or as 0 if the plan uses a temporary table. The generators add 0.",
+    "groups of equal values that differ":
+        "MySQL separates 0 from -0 if it groups in a temporary table, but not if it sorts. It merges SET values that differ only in a "
+        "leading empty member if it uses a temporary table, but not always if it sorts. The generators group by x + 0 and CONCAT(x).",
     "TIMESTAMP in a stored expression":
         "The value depends on the time zone of the session that computes it, and the plan decides when that happens.",
 
@@ -131,6 +135,12 @@ AVOIDANCES = {
         "Once a parameter has been an integer, MySQL converts a later string to an integer, so that '1' selects another ENUM member "
         "than it does in a new statement. MySQL gets a statement for each combination of types, whereas Sixfold reuses one.",
     "minimum of an ENUM or SET": "The manual says that MIN() and MAX() compare the text, but MySQL compares the numbers if it uses an index.",
+    "lookup of an empty member":
+        "If the empty string is a member of an ENUM or SET, two values can have the same text. MySQL finds both in a table scan, but "
+        "only one through an index. The generators compare CONCAT() of such a column.",
+    "outer join with a view of partitions":
+        "In UPDATE or DELETE a FROM a LEFT JOIN v, MySQL reads no rows from the view v if its table is partitioned. It finds them "
+        "in a SELECT with the same join, or if the statement names the table.",
     "equal JSON documents":
         "MySQL skips an update that replaces [1, 2.0] with [1, 2], unless another column changes too. No two literals are equal in this way.",
     "VALUES() of a large object": "An assignment to the column can overwrite what VALUES() returns for it.",
