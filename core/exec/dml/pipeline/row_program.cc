@@ -11,6 +11,9 @@
 #include "core/types/error/diagnostics.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
+#include "core/types/json/json.h"
+#include "core/types/json/json_compare.h"
+#include "core/types/json/json_view.h"
 #include "core/types/numeric/decimal.h"
 #include "core/types/sql_mode.h"
 #include "core/types/temporal/temporal.h"
@@ -426,6 +429,19 @@ bool RowBuilder::ViewShows(std::span<const Value> other) {
   return shown;
 }
 
+namespace {
+
+/// Returns true if the documents have the same values of the same types. Their bytes can still
+/// differ, because a partial update leaves unused space behind.
+bool SameJsonDocument(std::string_view a, std::string_view b) {
+  if (a == b) return true;
+  const types::JsonView left(a), right(b);
+  return types::CompareJson(left, right) == 0 &&
+         types::EncodeJson(left.ToTree()) == types::EncodeJson(right.ToTree());
+}
+
+}  // namespace
+
 bool SameRow(std::span<const Value> a, std::span<const Value> b) {
   for (size_t i = 0; i < a.size(); i++) {
     if (a[i].kind() != b[i].kind()) return false;
@@ -435,9 +451,10 @@ bool SameRow(std::span<const Value> a, std::span<const Value> b) {
       case types::ValueKind::kString:
         // Different ENUM or SET values have the same text if the empty string is a member.
         if (a[i].enum_index() != b[i].enum_index()) return false;
-        [[fallthrough]];
-      case types::ValueKind::kJson:
         if (a[i].bytes() != b[i].bytes()) return false;
+        break;
+      case types::ValueKind::kJson:
+        if (!SameJsonDocument(a[i].bytes(), b[i].bytes())) return false;
         break;
       case types::ValueKind::kDecimal:
         if (!(a[i].decimal() == b[i].decimal())) return false;
