@@ -67,6 +67,7 @@ class AlterExecutor {
   void DropObsoleteHistograms();
   void CopyHistograms(const TableDef& created);
   void Redefine(TableDef next);
+  void Truncate(TableDef next);
 
   SessionContext& session_;
   const Alteration& change_;
@@ -194,6 +195,25 @@ void AlterExecutor::Redefine(TableDef next) {
     writer.SetAutoIncrement(*replaced, change_.next.initial_auto_increment);
 }
 
+/// Returns true if the statement drops or truncates every partition and subpartition.
+bool DropsAllRows(const Alteration& change) {
+  const auto keeps_rows = [](const catalog::PartitionDef& partition) {
+    return std::ranges::any_of(partition.stores,
+                               [](const auto& store) { return store.id != TableId(); });
+  };
+  return change.partitions.drops_rows &&
+         std::ranges::none_of(change.next.partitioning.partitions, keeps_rows);
+}
+
+/// Replaces the table with an empty one, which restarts AUTO_INCREMENT as TRUNCATE TABLE does.
+void AlterExecutor::Truncate(TableDef next) {
+  txn::CatalogWriter& writer = session_.transaction().catalog_writer();
+  ResetIds(&next);
+  next.initial_auto_increment = 1;
+  writer.DropTable(*table_);
+  writer.CreateTable(std::move(next));
+}
+
 bool Renames(const Alteration& change) {
   return change.new_name.schema != change.table->schema ||
          change.new_name.table != change.table->name;
@@ -222,6 +242,8 @@ StatementResult AlterExecutor::Run() {
     rows = Replace(change_.next);
   } else if (plan_.strategy == AlterStrategy::kMove) {
     rows = Move(change_.next);
+  } else if (DropsAllRows(change_) && table_->AutoIncrementColumn() >= 0) {
+    Truncate(change_.next);
   } else {
     Redefine(change_.next);
   }

@@ -256,11 +256,14 @@ StatementResult ExchangePartition(SessionContext& session, const catalog::TableP
   swapped.name = fmt::format("#sql-{}", session.connection_id().value());
   const catalog::TablePtr created = writer.CreateTable(std::move(swapped));
   CopyRows(session, table, created, {.from_stores = stores, .by_name = true});
-  writer.ReplaceTable(*table, *partitioned);
+  // The incoming rows bring their counter along, and neither table's counter goes back.
+  const uint64_t other_next = writer.PeekAutoIncrement(*other);
+  const uint64_t table_next = std::max(writer.PeekAutoIncrement(*table), other_next);
+  writer.SetAutoIncrement(*writer.ReplaceTable(*table, *partitioned), table_next);
   writer.DropTable(*other);
   TableDef named = *created;
   named.name = other->name;
-  writer.ReplaceTable(*created, std::move(named));
+  writer.SetAutoIncrement(*writer.ReplaceTable(*created, std::move(named)), other_next);
   return {.info = FormatError(ErrorCode::kInsertInfo, 0, 0, 0)};
 }
 
