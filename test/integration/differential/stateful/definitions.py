@@ -31,6 +31,7 @@ class Definitions:
         if column.family in ("datetime", "timestamp"):
             now = "CURRENT_TIMESTAMP" + column_type.sql.lstrip("ADEIMPST")
             default = self.form.one_of(default, now)
+            column.defaults_to_now = column.has_default and default == now
             on_update = self.form.clause(0.8 * self.schema.uses_on_update, f" ON UPDATE {now}")
             column.on_update = bool(on_update)
         elif column_type.is_large_object or self.form.chance(0.1):
@@ -44,7 +45,8 @@ class Definitions:
             return self.plain_column(name, self.schema.random_type())
         source = self.form.choice(sources)
         source.keeps_family = source.is_input = True
-        if self.form.chance(0.5):
+        # Avoids "date computed before DEFAULT CURRENT_TIMESTAMP".
+        if self.form.chance(0.5) and not (source.not_null and source.defaults_to_now):
             column_type, expression, storage = self.form.choice(FAMILIES[source.family]), self.expressions.function_of(source.name, source), " STORED"
         else:
             # Avoids "virtual column that can fail".

@@ -72,6 +72,12 @@ class Expressions:
 
     def literal(self, column, table, existing_id=0.05):
         """Returns a literal to store in the column. Most of them are valid."""
+        literal = self.choose_literal(column, table, existing_id)
+        if column.auto_increment and literal.isdigit():
+            self.schema.explicit_ids.append(int(literal))
+        return literal
+
+    def choose_literal(self, column, table, existing_id):
         values = self.values
         if values.chance(0.3 if column.auto_increment else 0.01 if column.not_null or column.name == "id" else 0.12):
             return "NULL"

@@ -40,6 +40,7 @@ class Column:
     not_null: bool = False
     has_default: bool = False
     on_update: bool = False
+    defaults_to_now: bool = False
     auto_increment: bool = False
     generated: bool = False
     parent: str = ""  # The table whose `id` this column references.
@@ -153,6 +154,7 @@ class Schema:
         self.uses_on_update = not {"datetime", "timestamp"}.isdisjoint(self.families) and self.form.chance(0.6)
         self.tables, self.views = {}, []
         self.ids = {}  # Maps a table name to the values of `id` that MySQL last returned.
+        self.explicit_ids = []  # The integers that the current statement stores in an AUTO_INCREMENT column.
         self.tables_with_zero_dates = set()
         self.numbers = itertools.count(1)
 

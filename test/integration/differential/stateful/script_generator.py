@@ -92,11 +92,22 @@ class ScriptGenerator:
         binary, form_seed = self.form.chance(0.35) and generate != changes.load_data, self.form.getrandbits(64)
         for _ in range(4 if self.form.chance(0.08) else 1):
             self.form.seed(form_seed)
+            self.schema.explicit_ids.clear()
             yield dataclasses.replace(generate(table), binary=binary)
-            if not self.succeeded and generate == changes.insert and table.partitioning and table.id.auto_increment:
-                yield Step("ALTER TABLE", f"ALTER TABLE {table.name} AUTO_INCREMENT = 1")
-            elif not self.succeeded and table.defers_null_checks:
+            failed, has_lost_id = not self.succeeded, self.has_lost_highest_id(table)
+            if failed and table.defers_null_checks:
                 yield Step("FLUSH", f"FLUSH LOCAL TABLES {table.name}")  # Avoids "NULL left over in a trigger's row".
+            # Avoids "rejected AUTO_INCREMENT value" and "AUTO_INCREMENT after a failed INSERT into partitions".
+            if has_lost_id or (failed and table.partitioning and (generate == changes.insert or table.defers_null_checks)):
+                yield from self.reset_counter(table)
+
+    def has_lost_highest_id(self, table):
+        """Returns whether the last statement had an explicit AUTO_INCREMENT value that is higher than all values in the table."""
+        return any(value > max(map(int, self.schema.ids.get(table.name, ())), default=0) for value in self.schema.explicit_ids)
+
+    def reset_counter(self, table):
+        if table.id.auto_increment:
+            yield Step("ALTER TABLE", f"ALTER TABLE {table.name} AUTO_INCREMENT = 1")
 
     def change_session(self):
         form = self.form
@@ -131,6 +142,8 @@ class ScriptGenerator:
             yield from self.alter(table, "ALTER PARTITION", self.alterations.change_partitions)
         else:
             yield from self.alter(table, "ALTER TABLE", self.alterations.alter_table)
+        if table.partitioning:
+            yield from self.reset_counter(table)  # Avoids "AUTO_INCREMENT after DDL on partitions".
 
     def alter(self, table, kind, generate):
         altered = copy.deepcopy(table)

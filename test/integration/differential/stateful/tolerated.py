@@ -115,6 +115,12 @@ AVOIDANCES = {
     "AUTO_INCREMENT after a failed INSERT into partitions":
         "MySQL may convert the partitioning columns of all rows before it inserts the first, which decides how many values a "
         "failed statement loses. The script then resets the counter.",
+    "AUTO_INCREMENT after DDL on partitions":
+        "Whenever MySQL reopens the table, it derives the counter from a separate counter in each partition. The next value can rise "
+        "after a failed ALTER TABLE and fall after EXCHANGE PARTITION. The script resets the counter after DDL on a partitioned table.",
+    "rejected AUTO_INCREMENT value":
+        "If a foreign key rejects a row with the explicit value 2, MySQL later generates 2, unless it opens the table again at that "
+        "point, as for FLUSH TABLES or a self-join. The script resets the counter if a value above all others was not stored.",
     "changing auto_increment_increment":
         "The gap that follows depends on the increment that MySQL's cached table handle last used. A script keeps one increment.",
     "VALUES that read an unset column": "The manual defines only the values of the columns that were set earlier in the row.",
@@ -162,6 +168,9 @@ AVOIDANCES = {
         "match of 'a ' and 'a', and finds it with IGNORE INDEX. No condition compares two such columns.",
     "sorted DELETE with a cascade into the same table": "MySQL stops at the first row that the cascade has already deleted.",
     "LAST_INSERT_ID(n) in a table with triggers": "After a trigger has run, MySQL no longer reports the argument as the insert id.",
+    "date computed before DEFAULT CURRENT_TIMESTAMP":
+        "If an INSERT omits a NOT NULL column with this default, MySQL first computes the generated columns from a zero date, and "
+        "strict mode rejects the valid row. No generated date reads such a column.",
     "TIME in a list of parameters": "IN (?, ?) does not find a TIME with fractional seconds.",
     "computed index in a child table": "A foreign key action can crash MySQL or corrupt the index.",
     "REORGANIZE PARTITION that drops values": "MySQL silently loses the rows whose values are missing from the new list.",
