@@ -19,6 +19,7 @@
 #include "core/types/sql_mode.h"
 #include "core/types/temporal/time_zone.h"
 #include "core/types/text/collation.h"
+#include "core/types/text/message_text.h"
 
 namespace sixfold::types {
 namespace {
@@ -59,16 +60,7 @@ std::string WarningText(std::string_view text) {
                         std::none_of(text.begin(), text.end(), is_control);
   text = text.substr(0, kWarningTextBytes);
   if (readable) return std::string(text.substr(0, WellFormedBytes(kUtf8mb4Charset, text)));
-  std::string shown;
-  for (const char byte : text) {
-    const auto c = static_cast<unsigned char>(byte);
-    if (c >= 0x20 && c < 0x7F) {
-      shown += byte;
-    } else {
-      shown += fmt::format("\\x{:02X}", c);
-    }
-  }
-  return shown;
+  return EscapeUnprintableBytes(text);
 }
 
 // Returns the text from which a JSON value is converted to a number. Strings are unquoted, true is

@@ -7,14 +7,9 @@
 
 namespace sixfold::types {
 
-std::string ValueInMessage(std::string_view value, const Collation* collation) {
-  if (collation == nullptr) return std::string(value);
+std::string EscapeUnprintableBytes(std::string_view bytes) {
   std::string shown;
-  if (!collation->IsBinary()) {
-    ConvertCharset(value, *collation->charset, kUtf8mb4Charset, &shown);
-    return shown;
-  }
-  for (const char byte : value) {
+  for (const char byte : bytes) {
     const auto c = static_cast<unsigned char>(byte);
     if (c >= 0x20 && c < 0x7F) {
       shown += byte;
@@ -22,6 +17,14 @@ std::string ValueInMessage(std::string_view value, const Collation* collation) {
       shown += fmt::format("\\x{:02X}", c);
     }
   }
+  return shown;
+}
+
+std::string ValueInMessage(std::string_view value, const Collation* collation) {
+  if (collation == nullptr) return std::string(value);
+  if (collation->IsBinary()) return EscapeUnprintableBytes(value);
+  std::string shown;
+  ConvertCharset(value, *collation->charset, kUtf8mb4Charset, &shown);
   return shown;
 }
 

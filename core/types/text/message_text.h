@@ -9,6 +9,9 @@ namespace sixfold::types {
 
 struct Collation;
 
+/// Returns `bytes` with each byte that is not printable ASCII written as \xHH.
+std::string EscapeUnprintableBytes(std::string_view bytes);
+
 /// Returns a string value as a message quotes it. Text is converted from the character set of
 /// `collation`, which is null for numbers and dates. The bytes of a binary string that are not
 /// printable ASCII are written as \xHH.
