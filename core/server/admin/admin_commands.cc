@@ -52,7 +52,7 @@ std::string MaskedStatement(std::string_view text) {
     end = token.end;
   const bool truncated =
       token.type == sql::TokenType::kInvalid || text.size() >= kListedStatementBytes;
-  return LoggedText(text.substr(0, end), {}, /*sql_mode=*/0) + (truncated ? " ..." : "");
+  return LoggedTextInUnknownMode(text.substr(0, end)) + (truncated ? " ..." : "");
 }
 
 std::vector<ListedSession> SessionsAfter(const ConnectionRegistry& connections, uint64_t after) {

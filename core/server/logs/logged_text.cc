@@ -5,6 +5,7 @@
 #include "core/sql/lexer.h"
 #include "core/types/format.h"
 #include "core/types/names.h"
+#include "core/types/sql_mode.h"
 #include "core/types/temporal/time_zone.h"
 
 namespace sixfold::server {
@@ -146,6 +147,14 @@ std::string LoggedText(std::string_view text, std::span<const plan::Parameter> p
   }
   copy_to(static_cast<uint32_t>(text.size()));
   return out;
+}
+
+std::string LoggedTextInUnknownMode(std::string_view text) {
+  std::string escaped = LoggedText(text, {}, /*sql_mode=*/0);
+  if (text.find('\\') == std::string_view::npos) return escaped;
+  const std::string verbatim = LoggedText(text, {}, types::kSqlModeNoBackslashEscapes);
+  if (escaped == verbatim) return escaped;
+  return std::string(escaped.begin(), std::ranges::mismatch(escaped, verbatim).in1) + "...";
 }
 
 }  // namespace sixfold::server

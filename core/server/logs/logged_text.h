@@ -17,4 +17,8 @@ namespace sixfold::server {
 std::string LoggedText(std::string_view text, std::span<const plan::Parameter> parameters,
                        uint64_t sql_mode);
 
+/// Returns LoggedText() for a statement whose SQL mode is not known. NO_BACKSLASH_ESCAPES decides
+/// where a string ends, so the result ends with "..." where the two readings begin to differ.
+std::string LoggedTextInUnknownMode(std::string_view text);
+
 }  // namespace sixfold::server

@@ -39,6 +39,18 @@ TEST(LoggedText, OmitsTextFromFirstInvalidToken) {
   EXPECT_EQ(Logged("/*!50000 DO 1"), "/*!50000 DO 1");
 }
 
+TEST(LoggedText, RedactsPasswordsWhetherOrNotBackslashesEscape) {
+  for (const std::string_view text : {
+           R"(CREATE USER a IDENTIFIED BY 'x\', b IDENTIFIED BY 'hush')",
+           R"(CREATE USER a IDENTIFIED BY 'x\' hush')",
+       }) {
+    const std::string logged = LoggedTextInUnknownMode(text);
+    EXPECT_TRUE(logged.starts_with("CREATE USER a IDENTIFIED BY <secret>")) << logged;
+    EXPECT_EQ(logged.find("hush"), logged.npos) << logged;
+  }
+  EXPECT_EQ(LoggedTextInUnknownMode(R"(SELECT 'a\nb')"), R"(SELECT 'a\nb')");
+}
+
 TEST(LoggedText, PreservesOtherLiterals) {
   for (const std::string_view text : {
            "UPDATE account SET password = 'column' WHERE password = 'other'",

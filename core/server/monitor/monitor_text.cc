@@ -28,7 +28,7 @@ namespace {
 constexpr size_t kMaxShownBytes = 3000;  // InnoDB has the same limit.
 
 std::string ShownStatement(std::string_view text) {
-  return LoggedText(text, {}, /*sql_mode=*/0).substr(0, kMaxShownBytes);
+  return LoggedTextInUnknownMode(text).substr(0, kMaxShownBytes);
 }
 
 std::string_view ModeName(txn::LockMode mode) {
