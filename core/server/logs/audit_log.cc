@@ -1,5 +1,6 @@
 #include "core/server/logs/audit_log.h"
 
+#include <absl/strings/str_replace.h>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -40,6 +41,12 @@ std::string Quoted(std::string_view text) {
     quoted += c;
   }
   return quoted + "'";
+}
+
+// Returns a name as one field of a line. Clients choose names, and must not be able to shift the
+// following fields with a comma.
+std::string NameField(std::string_view name) {
+  return absl::StrReplaceAll(std::string(name), {{",", "\\x2C"}});
 }
 
 }  // namespace
@@ -96,15 +103,16 @@ void AuditLog::RecordQuery(const Session& session, uint64_t query, std::string_v
 void AuditLog::RecordTableEvent(const Session& session, uint64_t query, std::string_view operation,
                                 std::string_view schema, std::string_view object) {
   MutexLock lock(mutex_);
-  if (IsAudited(session.user())) Write(session, query, operation, schema, object, 0);
+  if (IsAudited(session.user())) Write(session, query, operation, schema, NameField(object), 0);
 }
 
 void AuditLog::Write(const Session& session, uint64_t query, std::string_view operation,
                      std::string_view schema, std::string_view object, uint16_t error) {
   if (file_ == nullptr && journal_ == nullptr) return;
-  std::string line = fmt::format("{},{},{},{},{},{},{},{},{},{}", clock_.WallMicros(), host_,
-                                 session.user(), session.host(), session.connection_id().value(),
-                                 query, operation, schema, object, error);
+  std::string line =
+      fmt::format("{},{},{},{},{},{},{},{},{},{}", clock_.WallMicros(), host_,
+                  NameField(session.user()), session.host(), session.connection_id().value(), query,
+                  operation, NameField(schema), object, error);
   // An unauthenticated client chooses the user name and must not be able to forge log lines with
   // it.
   std::replace_if(

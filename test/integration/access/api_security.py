@@ -114,6 +114,16 @@ class Secrets(IntegrationTest):
                 for secret in ("hush", token[:-1]):
                     self.assertNotIn(secret, text, name)
 
+    def test_a_user_name_cannot_add_fields_to_the_audit_log(self):
+        with self.cluster() as cluster:
+            cluster.query("SET GLOBAL server_audit_events = 'CONNECT', GLOBAL server_audit_logging = ON")
+            with self.assertRaises(pymysql.MySQLError):
+                cluster.connect(user="intruder,10.0.0.9")
+            log = cluster.directory / "var/log/db-1-audit.log"
+            line = eventually(lambda: next(line for line in log.read_text().splitlines() if "intruder" in line), what="the entry")
+            self.assertEqual(line.split(",")[2], r"intruder\x2C10.0.0.9")
+            self.assertEqual(len(line.split(",")), 10)
+
 
 class Certificates(IntegrationTest):
     def test_renewed_certificates_are_served_without_dropping_connections(self):
