@@ -101,15 +101,15 @@ void InsertRun::UpdateExisting(txn::WriteResult conflict) {
   // Unlike UPDATE, this clause computes all generated columns again.
   for (const RowProgram::Computed& generated : program.generated)
     row_builder_.AssignDefault(generated.column);
+  AutoIncrement& auto_increment = pipeline_.auto_increment();
   for (const InsertTarget::Update& update : target_.updates) {
     if (update.value == nullptr) {
       row_builder_.AssignDefault(update.column);
     } else {
       row_builder_.Assign(update.column, update.value, row_builder_.several_rows());
     }
+    auto_increment.ReplaceNullWithZero(row_builder_);  // The next assignment can read it.
   }
-  AutoIncrement& auto_increment = pipeline_.auto_increment();
-  auto_increment.ReplaceNullWithZero(row_builder_);
   const uint64_t generated = auto_increment.generated();
   const bool assigns_id = std::ranges::any_of(target_.updates, [&](const auto& update) {
     return static_cast<int>(update.column) == program.auto_increment;
