@@ -107,7 +107,7 @@ class FillSink final : public ResultSink {
         run_(target_, row_.builder(), /*expected_rows=*/0) {}
 
   void BeginRows(std::span<const ResultColumn> columns) override {
-    for (const ResultColumn& column : columns) types_.push_back(column.type);
+    sources_.assign(columns.begin(), columns.end());
   }
 
   void AddRows(const types::RowBatch& batch) override {
@@ -116,7 +116,7 @@ class FillSink final : public ResultSink {
       // Unlike INSERT, this statement reports them before it converts the values.
       row_.builder().ReportMissingDefaults();
       for (uint32_t i = 0; i < columns_.size(); ++i)
-        row_.builder().AssignValue(columns_[i], batch.at(i, r), types_[i], /*several_rows=*/true);
+        Assign(columns_[i], batch.at(i, r), sources_[i]);
       run_.WriteRow();
     }
   }
@@ -125,11 +125,17 @@ class FillSink final : public ResultSink {
   StatementResult Finish() { return run_.Finish(/*with_info=*/true); }
 
  private:
+  void Assign(uint32_t column, const Value& value, const ResultColumn& source) {
+    if (source.source == plan::ColumnSource::kStored)
+      return row_.builder().AssignColumnValue(column, value, source.type, /*several_rows=*/true);
+    row_.builder().AssignValue(column, value, source.type, /*several_rows=*/true);
+  }
+
   const std::vector<int> columns_;
   const InsertTarget target_;
   StandaloneBuilder row_;
   InsertRun run_;
-  std::vector<DataType> types_;
+  std::vector<ResultColumn> sources_;
 };
 
 }  // namespace
