@@ -127,10 +127,12 @@ Comparison::Comparison(const FunctionCall& call, size_t a, size_t b, BindContext
     const Expression& text = x_type_->IsString() ? call.arg(a) : call.arg(b);
     strict_dates_ = text.type().IsString() && ConsistsOfLiterals(text);
   }
-  // A computed TIME is compared with a string as a string. A TIME column is too, unless the string
-  // is a constant.
+  // A computed TIME, or a variable of a stored program, is compared with a string as a string. A
+  // TIME column is too, unless the string is a constant.
   auto is_computed_time = [](const Expression& e) {
-    return e.type().id == TypeId::kTime && dynamic_cast<const FunctionCall*>(&e) != nullptr;
+    return e.type().id == TypeId::kTime &&
+           (dynamic_cast<const FunctionCall*>(&e) != nullptr ||
+            dynamic_cast<const plan::ParameterExpr*>(&e) != nullptr);
   };
   auto is_varying_text = [](const Expression& e) { return e.type().IsString() && !e.IsConstant(); };
   if (kind_ == CompareKind::kTime &&

@@ -249,7 +249,10 @@ Value ExtremeOfType(const FunctionCall& call, int direction, EvalContext& contex
     const Value x =
         types::ConvertToType(call.EvalArg(i, context), call.arg(i).type(), call.type(), conversion);
     if (x.is_null()) return Value::Null();
-    if (i == 0 || types::CompareSameType(x, best, call.type()) * direction > 0) best = x;
+    const int order = i == 0 ? 1 : types::CompareSameType(x, best, call.type()) * direction;
+    // As in MySQL, GREATEST returns the later of 0 and -0, and LEAST returns the earlier.
+    if (order > 0 || (order == 0 && direction > 0 && x.kind() == types::ValueKind::kDouble))
+      best = x;
   }
   return best;
 }
