@@ -48,9 +48,10 @@ class Alterations:
 
     def redefine(self, table, old, column_type):
         """Replaces a column by one of the same name, and returns the new definition."""
-        column, definition = self.definitions.plain_column(old.name, column_type)
+        # Avoids "functional index of a column that becomes nullable".
+        column, definition = self.definitions.plain_column(old.name, column_type, old.not_null and old.in_functional_index)
         column.pinned, column.keeps_family, column.affects_unique_key = old.pinned, old.keeps_family, old.affects_unique_key
-        column.is_input = old.is_input
+        column.is_input, column.in_functional_index, column.assigned_by_trigger = old.is_input, old.in_functional_index, old.assigned_by_trigger
         table.columns[table.columns.index(old)] = column
         return definition + self.position(table, column)
 

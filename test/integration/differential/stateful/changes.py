@@ -42,6 +42,8 @@ class Changes:
             return self.expressions.value_for(column, table, scope_of(earlier_columns))
         if 0.045 <= draw < 0.06 and column.family == "integer":
             source = self.schema.random_table()
+            if source in self.schema.affected_tables(table)[1:]:
+                source = table  # Avoids "reading a table that is being changed".
             return f"(SELECT {self.form.one_of('COUNT(*)', 'MAX(s.id) + 1') if source.id.family == 'integer' else 'COUNT(*)'} FROM {source.name} s)"
         return parameter(self.expressions.literal(column, table, existing_id))
 
@@ -142,7 +144,9 @@ class Changes:
 
     def update(self, table):
         name, columns, view = self.target(table)
-        sql = f"UPDATE{self.ignore()} {name} SET {self.assignments(table, columns, scope_of(columns))}{self.row_selection(table, name, columns, view)}"
+        # Avoids "UPDATE IGNORE with a trigger that assigns NULL".
+        may_stop = "UPDATE" in table.before_events and any(column.assigned_by_trigger and column.not_null for column in table.columns)
+        sql = f"UPDATE{self.ignore(0 if may_stop else 0.25)} {name} SET {self.assignments(table, columns, scope_of(columns))}{self.row_selection(table, name, columns, view)}"
         return self.step("view UPDATE" if view else "UPDATE", table, sql)
 
     def delete(self, table):

@@ -132,6 +132,8 @@ class Comparison:
 
     def execute(self, step):
         """Returns Sixfold's result and MySQL's result."""
+        if step.sql.startswith("ALTER TABLE"):
+            self.clients[1].statement_ids.clear()  # Avoids "parameter types of an earlier definition".
         for client in self.clients:
             send(client, step)
         return [results[0] for results in self.receive()]
@@ -173,5 +175,6 @@ class Comparison:
         ours, theirs = self.query(render(";".join(query for _, query in step.checks)))
         for (_, query), sixfold, mysql in zip(step.checks, ours, theirs):
             if sixfold.error != mysql.error or sorted(sixfold.rows) != sorted(mysql.rows):
-                return theirs, Difference("contents", step, sixfold, mysql, query)
+                if difference := self.unless_tolerated(Difference("contents", step, sixfold, mysql, query)):
+                    return theirs, difference
         return theirs, None

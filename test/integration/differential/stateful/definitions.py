@@ -22,9 +22,9 @@ class Definitions:
     def __init__(self, schema, expressions):
         self.schema, self.form, self.expressions = schema, schema.form, expressions
 
-    def plain_column(self, name, column_type):
-        """Returns a column and its definition."""
-        column = Column(name, column_type, not_null=self.form.chance(0.25))
+    def plain_column(self, name, column_type, not_null=False):
+        """Returns a column and its definition. If `not_null` is false, the column may still be NOT NULL by chance."""
+        column = Column(name, column_type, not_null=self.form.chance(0.25) or not_null)
         column.has_default = self.form.chance(0.45) and self.schema.may_have_default(column)
         default = without_type_prefix(self.form.choice(column_type.values))
         on_update = ""
@@ -64,7 +64,7 @@ class Definitions:
 
     def key_part(self, column, may_be_functional):
         if column.family == "json" or (may_be_functional and self.form.chance(0.15) and usable_in_definitions([column])):
-            column.keeps_family = column.is_input = True
+            column.keeps_family = column.is_input = column.in_functional_index = True
             return f"({measure(column.name, column)})"
         has_prefix = column.type.is_large_object or (column.family in ("text", "binary") and self.form.chance(0.3))
         return column.name + "(2)" * has_prefix + self.form.clause(0.15, " DESC")
@@ -176,7 +176,7 @@ class Definitions:
         targets = [column for column in table.writable_columns if not column.affects_unique_key and not column.parent]
         if timing == "BEFORE" and event != "DELETE" and targets and form.chance(0.6):
             target = form.choice(targets)
-            target.pinned = True
+            target.pinned = target.assigned_by_trigger = True
             body = f"SET NEW.{target.name} = {self.expressions.value_for(target, table, scope_of([source, target], row))}"
         else:
             body = f"INSERT INTO {LOG_TABLE} VALUES ('{timing} {event}', {row}id, LEFT(CONCAT({row}{source.name}), 50))"

@@ -9,7 +9,7 @@ from .steps import Step, comma_list, removable
 
 def grouping_key(reference, column):
     """Returns the expression by which GROUP BY and DISTINCT read the column. Avoids "groups of equal values that differ"."""
-    if column.family == "set" and column.type.has_empty_member:
+    if column.type.has_empty_member:
         return f"CONCAT({reference})"
     return f"{reference} + 0" if column.family == "float" else reference
 

@@ -47,6 +47,8 @@ class Column:
     affects_unique_key: bool = False  # Stays true after the key is dropped.
     keeps_family: bool = False  # Whether a stored expression would raise warnings if the column had a type of another family.
     is_input: bool = False  # Whether a generated column or a functional index reads the column. Stays true after that is dropped.
+    in_functional_index: bool = False  # Stays true after the index is dropped.
+    assigned_by_trigger: bool = False
     virtual_depth: int = 0  # 1 for a virtual column, and more if it reads another virtual column.
     may_be_converted: bool = False  # Whether CONVERT TO CHARACTER SET may have given the column another collation than its type has.
     pinned: bool = False  # Whether a trigger, a view or the primary key needs the column to keep its name.

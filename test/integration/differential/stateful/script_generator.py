@@ -97,8 +97,10 @@ class ScriptGenerator:
             failed, has_lost_id = not self.succeeded, self.has_lost_highest_id(table)
             if failed and table.defers_null_checks:
                 yield Step("FLUSH", f"FLUSH LOCAL TABLES {table.name}")  # Avoids "NULL left over in a trigger's row".
-            # Avoids "rejected AUTO_INCREMENT value" and "AUTO_INCREMENT after a failed INSERT into partitions".
-            if has_lost_id or (failed and table.partitioning and (generate == changes.insert or table.defers_null_checks)):
+            # Avoids "rejected AUTO_INCREMENT value", "AUTO_INCREMENT after a failed INSERT into partitions" and
+            # "AUTO_INCREMENT after a mixed-mode INSERT with triggers".
+            may_leave_gap = generate == changes.insert and table.has_triggers and self.schema.explicit_ids
+            if has_lost_id or may_leave_gap or (failed and table.partitioning and (generate == changes.insert or table.defers_null_checks)):
                 yield from self.reset_counter(table)
 
     def has_lost_highest_id(self, table):

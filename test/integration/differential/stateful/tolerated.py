@@ -2,7 +2,7 @@
 
 An entry is allowed only where MySQL's result is unspecified or contradicts its manual, or where Sixfold documents a
 deliberate difference. Each run reports how often each tolerance applied. The contents of the tables are still compared
-after a tolerated difference, and a difference in the contents is never tolerated.
+after a tolerated difference. Only CONTENT_TOLERANCES apply to them.
 """
 import dataclasses
 import re
@@ -49,6 +49,14 @@ def differs_in_unspecified_scale(difference):
     return ours == theirs if difference.step.ordered else sorted(ours, key=repr) == sorted(theirs, key=repr)
 
 
+def differs_in_sign_of_fixed_zero(difference):
+    def unsigned(result):
+        return sorted(([re.sub(rb"^-(0\.0+)$", rb"\1", value) if value else value for value in split_row(row)] for row in result.rows), key=repr)
+
+    is_text = difference.category == "contents" or (difference.category == "rows" and not difference.step.binary and not difference.step.ordered)
+    return is_text and difference.sixfold.error == difference.mysql.error and unsigned(difference.sixfold) == unsigned(difference.mysql)
+
+
 @dataclasses.dataclass(frozen=True)
 class Tolerance:
     name: str
@@ -56,7 +64,15 @@ class Tolerance:
     applies: typing.Callable  # Takes a Difference.
 
 
+CONTENT_TOLERANCES = (
+    Tolerance("sign of a zero in DOUBLE(M,D)",
+              "The values are equal. MySQL drops the sign of -0 if it converts the value for the column, and keeps it if the plan or "
+              "the algorithm of ALTER TABLE copies the bytes.",
+              differs_in_sign_of_fixed_zero),
+)
+
 TOLERANCES = (
+    *CONTENT_TOLERANCES,
     Tolerance("scale of IF() or of a result with a parameter",
               "The numbers are equal and differ in trailing zeros. MySQL pads the result of IF() only if the plan uses a temporary "
               "table. The scale of a parameter depends on the other parameters: if any has an unexpected type, MySQL prepares the "
@@ -129,7 +145,11 @@ AVOIDANCES = {
     "NULLIF() of a YEAR": "MySQL returns the zero year as 0000, or as 0 if the plan uses a temporary table. The generators add 0.",
     "groups of equal values that differ":
         "MySQL separates 0 from -0 if it groups in a temporary table, but not if it sorts. It merges SET values that differ only in a "
-        "leading empty member if it uses a temporary table, but not always if it sorts. The generators group by x + 0 and CONCAT(x).",
+        "leading empty member if it uses a temporary table, but not always if it sorts. An ENUM's empty member and its "
+        "error value behave likewise. The generators group by x + 0 and CONCAT(x).",
+    "AUTO_INCREMENT after a mixed-mode INSERT with triggers":
+        "The manual allows such a statement to lose values. MySQL loses more of them if a trigger accesses another table. The script "
+        "then resets the counter.",
     "TIMESTAMP in a stored expression":
         "The value depends on the time zone of the session that computes it, and the plan decides when that happens.",
 
@@ -140,6 +160,14 @@ AVOIDANCES = {
     "parameter types of an earlier execution":
         "Once a parameter has been an integer, MySQL converts a later string to an integer, so that '1' selects another ENUM member "
         "than it does in a new statement. MySQL gets a statement for each combination of types, whereas Sixfold reuses one.",
+    "parameter types of an earlier definition":
+        "After a TIMESTAMP column has become a TIME column, a statement that was prepared earlier stores '01:02:03' as 00:00:00. MySQL "
+        "gets new statements after ALTER TABLE, whereas Sixfold keeps the old ones.",
+    "UPDATE IGNORE with a trigger that assigns NULL":
+        "If the column is NOT NULL, MySQL ends the statement at that row and reports success. The manual says that IGNORE adjusts the "
+        "value and continues.",
+    "functional index of a column that becomes nullable":
+        "MySQL leaves the hidden column of the index NOT NULL, and rejects NULL or indexes it as 0.",
     "minimum of an ENUM or SET": "The manual says that MIN() and MAX() compare the text, but MySQL compares the numbers if it uses an index.",
     "lookup of an empty member":
         "If the empty string is a member of an ENUM or SET, two values can have the same text. MySQL finds both in a table scan, but "
@@ -183,4 +211,5 @@ AVOIDANCES = {
 
 
 def find_tolerance(difference):
-    return next((tolerance for tolerance in TOLERANCES if tolerance.applies(difference)), None)
+    tolerances = CONTENT_TOLERANCES if difference.category == "contents" else TOLERANCES
+    return next((tolerance for tolerance in tolerances if tolerance.applies(difference)), None)
