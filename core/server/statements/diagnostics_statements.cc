@@ -58,7 +58,7 @@ void StoreItem(StatementContext& context, const sql::DiagnosticsItem& item,
   if (NameIs(item.name, "MYSQL_ERRNO")) {
     return StoreNumber(context, *item.target, static_cast<int64_t>(condition.code));
   }
-  std::string_view text = SignalledItem(condition, item.name);
+  std::string text(SignalledItem(condition, item.name));
   if (NameIs(item.name, "RETURNED_SQLSTATE")) {
     text = condition.sqlstate;
   } else if (NameIs(item.name, "MESSAGE_TEXT")) {
