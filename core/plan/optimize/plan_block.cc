@@ -84,15 +84,27 @@ bool HasEffects(Expression* expression) {
   return HasNode<AssignVariableExpr, StoredCallExpr>(expression);
 }
 
+/// Returns true if the select list computes a value that the sort does not need.
+bool ComputesMoreThanSortKeys(const QueryBlock& block) {
+  for (uint32_t i = 0; i < block.output.size(); i++) {
+    const auto is_this_item = [&](const auto& order) { return order.output == i; };
+    if (dynamic_cast<const ColumnExpr*>(block.output[i]) == nullptr &&
+        std::ranges::none_of(block.order_by, is_this_item))
+      return true;
+  }
+  return false;
+}
+
 /// Returns true if the rows must be sorted before the select list is evaluated. MySQL does this,
-/// and `SELECT @n := @n + 1 ... ORDER BY ...` relies on it. Without side effects, it is cheaper to
-/// sort only the output columns.
+/// and `SELECT @n := @n + 1 ... ORDER BY ...` relies on it. A row that LIMIT discards must not
+/// raise errors or warnings either. In other cases, it is cheaper to sort only the output columns.
 bool SortsBeforeOutput(const QueryBlock& block) {
   if (block.grouped || block.distinct || !block.windows.empty()) return false;
   const auto uses_variables = [&](const QueryBlock::OrderColumn& order) {
     return HasNode<AssignVariableExpr, UserVariableExpr>(block.output[order.output]);
   };
-  return std::ranges::any_of(block.output, HasEffects) &&
+  const bool discards_results = block.limit != nullptr && ComputesMoreThanSortKeys(block);
+  return (discards_results || std::ranges::any_of(block.output, HasEffects)) &&
          std::ranges::none_of(block.order_by, uses_variables);
 }
 
