@@ -61,6 +61,8 @@ class Alterations:
             return ""
         keep_family = old.pinned or old.keeps_family or self.form.chance(0.35)
         column_type = self.form.choice(FAMILIES[old.family]) if keep_family else self.schema.random_type()
+        if column_type.skips_rounding_of(old.type):
+            column_type = old.type  # Avoids "copy to FLOAT(M,D) or DOUBLE(M,D)".
         return old.part(f"MODIFY {self.redefine(table, old, column_type)}")
 
     def drop_column(self, table):

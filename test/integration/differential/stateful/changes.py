@@ -4,7 +4,7 @@ Avoids "undefined order of changes", "reading a table that is being changed" and
 (see tolerated.py).
 """
 from .column_types import INTEGER_IDS, without_type_prefix
-from .expressions import scope_of
+from .expressions import rounded_copy, scope_of
 from .steps import Step, comma_list, parameter, removable
 
 
@@ -111,8 +111,9 @@ class Changes:
         values = ["a.id"]
         for reference, column in form.some_of([entry for entry in scope if entry[1].name != "id"], 3):
             value = self.expressions.function_of(reference, column, scope) if form.chance(0.4) else reference
-            values.append(column.part(f"{value} AS {column.name}"))
-            definition = self.definitions.plain_column(column.name, column.type if form.chance(0.7) else self.schema.random_type())[1]
+            column_type = column.type if form.chance(0.7) else self.schema.random_type()
+            values.append(column.part(f"{rounded_copy(value, column_type, scope)} AS {column.name}"))
+            definition = self.definitions.plain_column(column.name, column_type)[1]
             items.append(column.part(form.clause(0.4, definition)))
         duplicates = form.clause(0.4, form.one_of(" IGNORE", " REPLACE"))
         sql = f"CREATE TABLE {name} ({comma_list(items)}){duplicates} SELECT {comma_list(values)} {self.source_clauses(source)}"

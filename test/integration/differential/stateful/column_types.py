@@ -20,6 +20,10 @@ class ColumnType:
     def has_empty_member(self):
         return self.family in ("enum", "set") and "''" in self.sql
 
+    def skips_rounding_of(self, source):
+        """Returns whether MySQL copies a column of the type `source` to this type without rounding it or checking its range."""
+        return self.family == "float" and self.sql.startswith(f"{source.sql}(")
+
 
 def literals(text):
     return tuple(text.split("|"))

@@ -1,6 +1,6 @@
 """Generates the definitions of columns, keys, partitions, tables, triggers and views."""
 from .column_types import DATES, FAMILIES, INTEGER_IDS, TEXT_IDS, without_type_prefix
-from .expressions import MAX_ID, measure, scope_of
+from .expressions import MAX_ID, measure, rounded_copy, scope_of
 from .schema import LOG_TABLE, Column, Partitioning, Table, View
 from .steps import Step, comma_list, removable, with_literals
 
@@ -48,6 +48,7 @@ class Definitions:
         # Avoids "date computed before DEFAULT CURRENT_TIMESTAMP".
         if self.form.chance(0.5) and not (source.not_null and source.defaults_to_now):
             column_type, expression, storage = self.form.choice(FAMILIES[source.family]), self.expressions.function_of(source.name, source), " STORED"
+            expression = rounded_copy(expression, column_type, scope_of([source]))
         else:
             # Avoids "virtual column that can fail".
             choices = [(FAMILIES["integer"][0], measure("{0}", source)), *VIRTUAL_COLUMNS.get(source.family, ())]

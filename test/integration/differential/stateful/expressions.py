@@ -55,6 +55,12 @@ def comparable(*entries):
     return tuple(f"CONCAT({reference})" if by_text else reference for reference, _ in entries)
 
 
+def rounded_copy(expression, column_type, scope):
+    """Returns the expression in a form that MySQL rounds for a column of the type. Avoids "copy to FLOAT(M,D) or DOUBLE(M,D)"."""
+    is_plain_copy = any(reference == expression and column_type.skips_rounding_of(source.type) for reference, source in scope)
+    return f"COALESCE({expression})" if is_plain_copy else expression
+
+
 class Expressions:
     def __init__(self, schema):
         self.schema, self.form, self.values = schema, schema.form, schema.values
@@ -105,6 +111,9 @@ class Expressions:
 
     def value_for(self, column, table, scope):
         """Returns an expression to store in the column."""
+        return rounded_copy(self.choose_value(column, table, scope), column.type, scope)
+
+    def choose_value(self, column, table, scope):
         similar = [entry for entry in scope if entry[1].family == column.family]
         draw = self.form.random()
         if draw < 0.4 and similar and not column.parent:

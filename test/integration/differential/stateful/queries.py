@@ -14,6 +14,20 @@ def grouping_key(reference, column):
     return f"{reference} + 0" if column.family == "float" else reference
 
 
+def nested_partitioning_columns(sources, kinds):
+    """Returns the partitioning columns of the views, derived tables and joins that an outer join can replace with NULL.
+
+    `sources` has the table, the table reference and the alias of each operand. `kinds` has the kind of each join.
+    """
+    columns = set()
+    for position, (table, reference, alias) in enumerate(sources):
+        is_inner = (position > 0 and kinds[position - 1] == "LEFT ") or "RIGHT " in kinds[position:]
+        is_nested = reference != f"{table.name} {alias}" or (position < 2 and kinds[1:] == ["RIGHT "])
+        if table.partitioning and is_inner and is_nested:
+            columns.add(f"{alias}.{table.partitioning.column}")
+    return columns
+
+
 class Queries:
     def __init__(self, schema, expressions):
         self.schema, self.form, self.expressions = schema, schema.form, expressions
@@ -49,12 +63,18 @@ class Queries:
 
     def joined_select(self, table):
         tables, scope = self.source(table, "a")
+        sources, kinds = [(table, tables, "a")], []
         for alias in "bc"[:self.form.one_of(1, 1, 2)]:
-            reference, added = self.source(self.schema.random_table(), alias)
+            joined = self.schema.random_table()
+            reference, added = self.source(joined, alias)
             on = " = ".join(self.expressions.comparable_pair(scope, added)) + self.form.clause(0.2, f" AND {self.expressions.predicate(added)}")
-            tables += removable(f" {self.form.one_of('', 'LEFT ', 'LEFT ', 'RIGHT ')}JOIN {reference} ON {on}")
+            sources.append((joined, reference, alias))
+            kinds.append(self.form.one_of("", "LEFT ", "LEFT ", "RIGHT "))
+            tables += removable(f" {kinds[-1]}JOIN {reference} ON {on}")
             scope = scope + added
-        return Step("joined SELECT", f"SELECT {self.select_list(scope)} FROM {tables}{self.where(scope, 0.4)}")
+        avoided = nested_partitioning_columns(sources, kinds)  # Avoids "pruning inside a nested outer join".
+        where = self.where([entry for entry in scope if entry[0] not in avoided], 0.4)
+        return Step("joined SELECT", f"SELECT {self.select_list(scope)} FROM {tables}{where}")
 
     def aggregate(self, reference, column, grouping):
         functions = ["COUNT({})", f"COUNT(DISTINCT {grouping_key('{}', column)})"]

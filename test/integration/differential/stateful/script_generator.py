@@ -16,6 +16,8 @@ MAX_ROWS = 14  # A larger table gets more deletions, because its contents are re
 MAX_COLUMNS = 9
 STEPS_BETWEEN_TABLE_CHECKS = 50
 SQL_MODES = ("DEFAULT", "DEFAULT", "''", "''", "'STRICT_ALL_TABLES'", "'NO_AUTO_VALUE_ON_ZERO'", "'TRADITIONAL'")
+# ER_TRUNCATED_WRONG_VALUE, ER_DIVISION_BY_ZERO, ER_DATETIME_FUNCTION_OVERFLOW and ER_DATA_OUT_OF_RANGE
+EXPRESSION_ERRORS = {1292, 1365, 1441, 1690}
 
 
 class ScriptGenerator:
@@ -31,11 +33,13 @@ class ScriptGenerator:
         self.queries = Queries(self.schema, expressions)
         self.timestamp = START_TIMESTAMP
         self.succeeded = True  # Whether MySQL accepted the last step.
+        self.expression_failed = False  # Whether an expression of the last step raised an error.
         self.count = 0
 
     def observe(self, step, result, contents):
         """Takes note of MySQL's result for a step, and of its results for the step's checks."""
         self.succeeded = not result.error
+        self.expression_failed = result.error in EXPRESSION_ERRORS
         self.count += 1
         rows = {}
         for (table, _), content in zip(step.checks, contents):
@@ -95,6 +99,7 @@ class ScriptGenerator:
             self.schema.explicit_ids.clear()
             yield dataclasses.replace(generate(table), binary=binary)
             failed, has_lost_id = not self.succeeded, self.has_lost_highest_id(table)
+            has_lost_id |= generate == changes.insert_select and self.expression_failed  # Avoids "AUTO_INCREMENT after a failed SELECT".
             if failed and table.defers_null_checks:
                 yield Step("FLUSH", f"FLUSH LOCAL TABLES {table.name}")  # Avoids "NULL left over in a trigger's row".
             # Avoids "rejected AUTO_INCREMENT value", "AUTO_INCREMENT after a failed INSERT into partitions" and

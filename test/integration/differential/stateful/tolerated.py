@@ -131,6 +131,9 @@ AVOIDANCES = {
     "AUTO_INCREMENT after a failed INSERT into partitions":
         "MySQL may convert the partitioning columns of all rows before it inserts the first, which decides how many values a "
         "failed statement loses. The script then resets the counter.",
+    "AUTO_INCREMENT after a failed SELECT":
+        "If the select list of INSERT ... SELECT fails, the plan decides whether the earlier rows have already taken values. They have "
+        "not with SQL_BUFFER_RESULT. The script then resets the counter.",
     "AUTO_INCREMENT after DDL on partitions":
         "Whenever MySQL reopens the table, it derives the counter from a separate counter in each partition. The next value can rise "
         "after a failed ALTER TABLE and fall after EXCHANGE PARTITION. The script resets the counter after DDL on a partitioned table.",
@@ -175,6 +178,12 @@ AVOIDANCES = {
     "outer join with a view of partitions":
         "In UPDATE or DELETE a FROM a LEFT JOIN v, MySQL reads no rows from the view v if its table is partitioned. It finds them "
         "in a SELECT with the same join, or if the statement names the table.",
+    "pruning inside a nested outer join":
+        "In a LEFT JOIN v ... WHERE v.id IS NULL, MySQL prunes the partitions of v by the WHERE clause if v is a view, a derived table "
+        "or a join. It then reports rows as unmatched that it matches without WHERE. WHERE does not read such a partitioning column.",
+    "copy to FLOAT(M,D) or DOUBLE(M,D)":
+        "The manual says that the value is rounded and its range is checked. MySQL does neither if it copies a FLOAT column to FLOAT(M,D) "
+        "or a DOUBLE column to DOUBLE(M,D), so that DOUBLE(5,2) holds 1e10. The generators copy COALESCE(x), and omit such a MODIFY.",
     "equal JSON documents":
         "MySQL skips an update that replaces [1, 2.0] with [1, 2], unless another column changes too. No two literals are equal in this way.",
     "VALUES() of a large object": "An assignment to the column can overwrite what VALUES() returns for it.",
