@@ -65,10 +65,15 @@ std::string_view OperatorName(BinaryOperator op) {
   return "=";
 }
 
-bool IsNotNullDate(const Expression& expression) {
+/// Returns true for a NOT NULL date column. As in MySQL, the column of a merged view does not
+/// count.
+bool IsNotNullDate(const Expression& expression, const Scope& scope) {
   const auto* column = dynamic_cast<const ColumnExpr*>(&expression);
-  if (column == nullptr || column->table() == nullptr || column->table()->kind != TableKind::kBase)
-    return false;
+  if (column == nullptr || column->table() == nullptr) return false;
+  const auto is_its_table = [column](const FromTable& table) {
+    return table.merged == nullptr && table.ref == column->table();
+  };
+  if (column->depth() == 0 && std::ranges::none_of(scope.tables, is_its_table)) return false;
   const types::DataType& type = column->table()->columns[column->ordinal()].type;
   return !type.nullable && (type.id == types::TypeId::kDate || type.id == types::TypeId::kDatetime);
 }
@@ -194,7 +199,7 @@ Expression* Binder::BindIsTest(const sql::IsTest& test) {
       return Call("=", {operand, literal});
     }
   }
-  if (filters && IsNotNullDate(*operand)) {
+  if (filters && IsNotNullDate(*operand, *scope_)) {
     // As a condition of WHERE, IS NULL on a NOT NULL date column also matches the zero date.
     const types::Value zero = operand->type().id == types::TypeId::kDate
                                   ? types::Value::Date(0)
