@@ -177,7 +177,9 @@ class Changes:
 
     def joined_update(self, table):
         source = self.schema.unaffected_table(table)
-        columns = [column for column in table.writable_columns if not column.affects_unique_key]
+        # Avoids "joined UPDATE of a computed index" and "value computed from a replaced NULL".
+        columns = [column for column in table.writable_columns if not column.affects_unique_key and not column.in_functional_index
+                   and not (column.is_input and column.not_null and table.has_triggers)]
         # Avoids "ON UPDATE and a BEFORE trigger in a joined UPDATE".
         has_undefined_order = "UPDATE" in table.before_events and any(column.on_update for column in table.columns)
         if not source or not columns or has_undefined_order:

@@ -76,7 +76,11 @@ class Definitions:
         # Avoids "computed index in a child table".
         candidates = [column for column in table.writable_columns if column.family != "json"] if table.parents else table.columns
         columns = self.form.some_of(candidates, 3 if unique else 2)
-        parts = [removable(self.key_part(column, not table.parents)) for column in columns]
+        # Avoids "virtual string beside another computed key part".
+        virtual_string = next((column for column in columns if column.virtual_depth and column.family == "text"), None)
+        if virtual_string:
+            columns = [column for column in columns if column is virtual_string or not (column.virtual_depth or column.family == "json")]
+        parts = [removable(self.key_part(column, not table.parents and not virtual_string)) for column in columns]
         if unique:
             if table.partitioning and table.partitioning.column not in [column.name for column in columns]:
                 columns.append(table.column(table.partitioning.column))

@@ -166,6 +166,11 @@ AVOIDANCES = {
     "parameter types of an earlier definition":
         "After a TIMESTAMP column has become a TIME column, a statement that was prepared earlier stores '01:02:03' as 00:00:00. MySQL "
         "gets new statements after ALTER TABLE, whereas Sixfold keeps the old ones.",
+    "joined UPDATE of a computed index":
+        "If MySQL scans a functional index that the statement changes, it meets the row again and updates it twice. IGNORE INDEX "
+        "gives Sixfold's result.",
+    "virtual string beside another computed key part":
+        "Changing 'e' to 'é' corrupts MySQL's index, which then returns a zero byte and extra rows. IGNORE INDEX gives Sixfold's result.",
     "UPDATE IGNORE with a trigger that assigns NULL":
         "If the column is NOT NULL, MySQL ends the statement at that row and reports success. The manual says that IGNORE adjusts the "
         "value and continues.",
