@@ -25,6 +25,8 @@ namespace sixfold::types {
 namespace {
 
 constexpr size_t kWarningTextBytes = 128;
+constexpr int kFloatTextDigits = 6;
+constexpr size_t kFloatTextWidth = 12;
 constexpr double kInt64Limit = 9223372036854775808.0;
 constexpr double kUint64Limit = 18446744073709551616.0;
 
@@ -509,8 +511,14 @@ std::string_view ToText(const Value& value, const DataType& type,
                         const ConversionContext& context) {
   if (value.is_string()) return value.bytes();
   std::string text;
-  AppendText(value, type, context.time_zone != nullptr ? *context.time_zone : TimeZone::Utc(),
-             &text);
+  if (value.kind() == ValueKind::kDouble && type.id == TypeId::kFloat &&
+      type.scale >= kNotFixedScale && !type.zerofill) {
+    // Unlike in a result set, MySQL limits the text to the display width of a FLOAT.
+    AppendDoubleWithDigits(value.double_value(), kFloatTextDigits, kFloatTextWidth, &text);
+  } else {
+    AppendText(value, type, context.time_zone != nullptr ? *context.time_zone : TimeZone::Utc(),
+               &text);
+  }
   CHECK(context.arena != nullptr);
   return context.arena->Copy(text);
 }
