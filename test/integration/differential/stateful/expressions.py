@@ -170,6 +170,8 @@ class Expressions:
     def subquery_predicate(self, scope, table):
         inner = scope_of(table.columns, "s.")
         outer_name, inner_name = self.comparable_pair(scope, inner)
+        if any(name == inner_name and column.family == "float" for name, column in inner):
+            outer_name, inner_name = f"({outer_name} + 0)", f"({inner_name} + 0)"  # Avoids "negative zero in a materialized subquery".
         negation, restriction = self.form.one_of("", "NOT "), self.form.clause(0.5, f" AND {self.predicate(inner)}")
         if self.form.chance(0.5):
             return f"{negation}EXISTS (SELECT 1 FROM {table.name} s WHERE {inner_name} = {outer_name}{restriction})"

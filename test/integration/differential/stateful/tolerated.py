@@ -171,6 +171,8 @@ AVOIDANCES = {
         "gives Sixfold's result.",
     "virtual string beside another computed key part":
         "Changing 'e' to 'é' corrupts MySQL's index, which then returns a zero byte and extra rows. IGNORE INDEX gives Sixfold's result.",
+    "negative zero in a materialized subquery":
+        "MySQL does not find 0 in a result that contains -0. With materialization=off it gives Sixfold's result. The generators add 0.",
     "UPDATE IGNORE with a trigger that assigns NULL":
         "If the column is NOT NULL, MySQL ends the statement at that row and reports success. The manual says that IGNORE adjusts the "
         "value and continues.",
