@@ -59,15 +59,19 @@ void AutoIncrement::Generate(RowBuilder& row) {
   if (number == UINT64_MAX) throw MakeError(ErrorCode::kAutoincReadFailed);
   if (offset_ <= increment_ && offset_ > largest)  // Even the first value is out of range.
     throw MakeError(ErrorCode::kWarnDataOutOfRange, definition().name, row.row_number());
-  // Once the range is exhausted, the largest value is reused, which a unique key rejects. In a
-  // partitioned table, the value is first reported as out of range.
-  if (!table_->partitioning.active()) number = std::min(number, largest);
+  // Once the range is exhausted, the last value of the sequence is reused, which a unique key
+  // rejects. If that is not the largest value of the type, or if the table is partitioned, the
+  // value is first reported as out of range.
+  const uint64_t last = offset_ > increment_ ? largest : largest - (largest - offset_) % increment_;
+  if (last == largest && !table_->partitioning.active()) number = std::min(number, largest);
+  const uint64_t stored = number > largest ? last : number;
   // A NULL in a nullable column stays, but still consumes the value.
   if (!row.column(column_).is_null() || !type.nullable) {
     const types::DataType number_type{.id = types::TypeId::kBigInt, .is_unsigned = true};
     row.AssignValue(column_, Value::Uint(number), number_type, false);
+    if (stored != number) row.AssignValue(column_, Value::Uint(stored), number_type, false);
   }
-  generated_ = std::min(number, largest);
+  generated_ = stored;
   if (!grouped_) next_ = SaturatedSum(generated_, increment_);
 }
 
