@@ -147,7 +147,8 @@ class Changes:
         name, columns, view = self.target(table)
         # Avoids "UPDATE IGNORE with a trigger that assigns NULL".
         may_stop = "UPDATE" in table.before_events and any(column.assigned_by_trigger and column.not_null for column in table.columns)
-        sql = f"UPDATE{self.ignore(0 if may_stop else 0.25)} {name} SET {self.assignments(table, columns, scope_of(columns))}{self.row_selection(table, name, columns, view)}"
+        verb = f"UPDATE{self.ignore(0 if may_stop else 0.25)}"
+        sql = f"{verb} {name} SET {self.assignments(table, columns, scope_of(columns))}{self.row_selection(table, name, columns, view)}"
         return self.step("view UPDATE" if view else "UPDATE", table, sql)
 
     def delete(self, table):
