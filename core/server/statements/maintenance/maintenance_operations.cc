@@ -81,6 +81,26 @@ std::vector<std::string> FindProblems(Session& session, const catalog::TablePtr&
   return problems;
 }
 
+constexpr uint64_t kZeroDateModes = types::kSqlModeNoZeroInDate | types::kSqlModeNoZeroDate;
+
+/// Returns FindProblems(), unless the table is consistent under the other rule for zero dates. Its
+/// generated values may have been computed by sessions that had another SQL mode.
+std::vector<std::string> FindProblemsInBothDateModes(Session& session,
+                                                     const catalog::TablePtr& table,
+                                                     std::span<const uint32_t> stores) {
+  std::vector<std::string> problems = FindProblems(session, table, stores);
+  const auto is_generated = [](const catalog::ColumnDef& column) { return bool(column.generated); };
+  if (problems.empty() || std::ranges::none_of(table->columns, is_generated)) return problems;
+  const uint64_t mode = session.sql_mode();
+  SessionSettings::Environment other{session.current_schema(), (mode & kZeroDateModes) != 0
+                                                                   ? mode & ~kZeroDateModes
+                                                                   : mode | kZeroDateModes};
+  session.settings().SwapEnvironment(&other);
+  const absl::Cleanup restore = [&] { session.settings().SwapEnvironment(&other); };
+  if (FindProblems(session, table, stores).empty()) problems.clear();
+  return problems;
+}
+
 /// Returns a query that counts the rows of `child` that have no parent row under `key`.
 std::string OrphanQuery(const catalog::TableDef& child, const catalog::ForeignKeyDef& key) {
   using sql::PrintIdentifier;
@@ -127,7 +147,7 @@ MaintenanceMessages CheckBaseTable(StatementRunner& runner, const MaintenanceTar
   catalog::TablePtr checked;
   WithTable(runner, target, [&](const catalog::TablePtr& table, std::span<const uint32_t> stores) {
     checked = table;
-    for (std::string& problem : FindProblems(runner.session(), table, stores))
+    for (std::string& problem : FindProblemsInBothDateModes(runner.session(), table, stores))
       messages.push_back({"error", std::move(problem)});
   });
   if (!messages.empty()) {
@@ -157,10 +177,12 @@ void AnalyzeBaseTable(StatementRunner& runner, const MaintenanceTarget& target) 
 
 void RebuildBaseTable(StatementRunner& runner, const MaintenanceTarget& target) {
   WithTable(runner, target, [](auto&&...) {});  // This rejects unknown partitions.
-  // Rows that were accepted without strict mode must not make the rebuild fail.
+  // Rows that were accepted without strict mode must not make the rebuild fail, and must keep the
+  // generated values that come from their zero dates.
   SessionSettings& settings = runner.session().settings();
-  SessionSettings::Environment environment{runner.session().current_schema(),
-                                           settings.sql_mode() & ~types::kSqlModeStrict};
+  SessionSettings::Environment environment{
+      runner.session().current_schema(),
+      settings.sql_mode() & ~(types::kSqlModeStrict | kZeroDateModes)};
   settings.SwapEnvironment(&environment);
   const absl::Cleanup restore = [&] { settings.SwapEnvironment(&environment); };
   sql::AlterTableStatement alter;
