@@ -51,7 +51,7 @@ endif()
 if(SIXFOLD_SANITIZE AND NOT SIXFOLD_FUZZ)
   # Optimizing instrumented code takes three times as long as compiling it, which the tests of these modules would not
   # recover. The first module in the list provides the precompiled header for all of them.
-  set(unoptimized core_sql core_catalog core_plan core_exec core_server core_control)
+  set(unoptimized core_sql core_catalog core_plan core_exec core_server core_control core_rds)
 endif()
 if(SIXFOLD_SANITIZE)
   add_compile_options(-fsanitize=${SIXFOLD_SANITIZE} -O1 -g1 -fno-omit-frame-pointer)
@@ -132,6 +132,17 @@ function(sixfold_precompile name)
   endif()
 endfunction()
 
+# Makes each directory of a target one unit of a unity build, so that a new file changes only the unit of its directory.
+function(sixfold_unity_by_directory name)
+  set_target_properties(${name} PROPERTIES UNITY_BUILD_MODE GROUP)
+  get_target_property(sources ${name} SOURCES)
+  foreach(source ${sources})
+    cmake_path(GET source PARENT_PATH directory)
+    cmake_path(GET directory FILENAME group)
+    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
+  endforeach()
+endfunction()
+
 # sixfold_module(<directory> DEPS <module or library> ...) defines a module's library and its unit test program.
 function(sixfold_module directory)
   cmake_parse_arguments(ARG "" "" "DEPS" ${ARGN})
@@ -202,12 +213,16 @@ sixfold_module(core/plan DEPS core_txn)
 sixfold_module(core/exec DEPS core_plan core_protocol OpenSSL::Crypto ZLIB::ZLIB)
 sixfold_module(core/server DEPS core_exec core_protocol core_topology)
 sixfold_module(core/control DEPS core_topology core_protocol nlohmann_json::nlohmann_json PkgConfig::LMDB)
+sixfold_unity_by_directory(core_control)
 set(directory ${CMAKE_SOURCE_DIR}/core/control/console)
 set(target ${CMAKE_BINARY_DIR}/console_files.cc)
 include(core/control/console/embed.cmake)
 target_sources(core_control PRIVATE ${target})
 # The control plane mostly waits for users and other processes, so it needs little optimization.
 target_compile_options(core_control PRIVATE $<$<CONFIG:Release>:-O1>)
+sixfold_module(core/rds DEPS core_control core_cloud)
+sixfold_unity_by_directory(core_rds)
+target_compile_options(core_rds PRIVATE $<$<CONFIG:Release>:-O1>)
 sixfold_module(proxy DEPS core_protocol core_topology nlohmann_json::nlohmann_json)
 
 # Each directory under cmd/ is one program. The target `programs` builds all of them, without the tests.
@@ -231,7 +246,9 @@ sixfold_program(sixfold-storage storage_node)
 sixfold_program(sixfold-backup storage_backup core_cloud)
 sixfold_program(sixfold-compute core_server)
 sixfold_program(sixfold-proxy proxy)
+sixfold_program(sixfold-rds-api core_rds)
 sixfold_program(sixfoldctl core_control)
+sixfold_unity_by_directory(sixfoldctl)
 
 if(NOT SIXFOLD_TESTS AND with_fuzzers)
   include(test/fuzz/targets.cmake)
