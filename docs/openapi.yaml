@@ -1491,7 +1491,7 @@ components:
           type: string
           nullable: true
           description: The size class, which limits CPU and memory from the next start. Without a class, `settings` applies.
-          enum: [db.t.small, db.t.medium, db.t.large, db.r.large, db.r.xlarge, db.r.2xlarge, db.r.4xlarge, db.r.8xlarge, db.r.16xlarge, null]
+          pattern: "^db\\.(serverless|t[0-9a-z]*\\.(small|medium|large)|r[0-9a-z]*\\.(2|4|8|12|16)?x?large)$"
         parameters: {$ref: "#/components/schemas/StringMap"}
         tags: {$ref: "#/components/schemas/StringMap"}
 

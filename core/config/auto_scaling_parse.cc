@@ -23,11 +23,11 @@ StatusOr<ScalingMetric> ParseMetric(const YamlReader& yaml, const YamlReader::Lo
 StatusOr<std::string> ParseSizeClass(const YamlReader& yaml, const YamlReader::Location& parent) {
   const auto size = yaml.Key(parent, "class");
   if (!size.node.IsDefined()) return std::string();
-  if (size.node.IsScalar() && FindSizeClass(size.node.Scalar()) != nullptr)
-    return size.node.Scalar();
-  std::vector<std::string_view> names;
-  for (const SizeClass& known : SizeClasses()) names.push_back(known.name);
-  return yaml.Expected(size, fmt::format("one of {}", fmt::join(names, ", ")));
+  const std::string name = size.node.IsScalar() ? size.node.Scalar() : "";
+  if (name == kServerlessClass || FindSizeClass(name) != nullptr) return name;
+  return yaml.Expected(size,
+                       "db.serverless, or a class from db.t3.small to db.t3.large or from "
+                       "db.r6g.large to db.r6g.16xlarge");
 }
 
 StatusOr<AutoScalingConfig> ParseAutoScaling(const YamlReader& yaml,

@@ -53,6 +53,23 @@ std::string_view ToString(ScalingMetric metric) {
   return metric == ScalingMetric::kCpu ? "cpu" : "connections";
 }
 
+std::string_view ToString(UpgradePolicy policy) {
+  switch (policy) {
+    case UpgradePolicy::kImmediate:
+      return "immediate";
+    case UpgradePolicy::kMaintenanceWindow:
+      return "maintenance_window";
+    case UpgradePolicy::kManual:
+      return "manual";
+  }
+  return "";
+}
+
+bool ListenAddress::IsLoopback() const {
+  return host == "localhost" || host == "::1" ||
+         (host.starts_with("127.") && NetworkRange::Parse(host));
+}
+
 std::string ListenAddress::ToString() const {
   if (!unix_path.empty()) return "unix:" + unix_path;
   return HostAndPort(host, port);
@@ -121,6 +138,12 @@ ClusterSettings ClusterConfig::SettingsOf(const InstanceConfig& instance) const 
     own.max_connections = size->max_connections;
   }
   return own;
+}
+
+std::optional<ServerlessConfig> ClusterConfig::CapacityRangeOf(
+    const InstanceConfig& instance) const {
+  if (instance.size_class == kServerlessClass) return serverless.value_or(ServerlessConfig());
+  return instance.size_class.empty() ? serverless : std::nullopt;
 }
 
 std::string ClusterConfig::StorageAddress(const AzConfig& az) const {

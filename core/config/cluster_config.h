@@ -22,7 +22,11 @@
 #include "core/base/net/tls_identity.h"
 #include "core/base/status.h"
 #include "core/config/backup_config.h"
+#include "core/config/listen_address.h"
 #include "core/config/maintenance_window.h"
+#include "core/config/network_range.h"
+#include "core/config/rds_api_config.h"
+#include "core/config/serverless_config.h"
 
 namespace sixfold {
 
@@ -57,9 +61,13 @@ struct InstanceConfig {
   uint32_t tier = 1;  // The failover priority: 0 is promoted first, 15 last.
   /// The port to which the proxies of other hosts relay clients; 0 in a single-host cluster.
   uint16_t port = 0;
-  std::string size_class;  // A name from size_class.h, or empty to use the cluster's settings.
-  TextMap parameters;      // System variables, which override those of the cluster.
+  /// A name from size_class.h, kServerlessClass, or empty to use the cluster's `serverless` range
+  /// if it has one and its settings otherwise.
+  std::string size_class;
+  TextMap parameters;           // System variables, which override those of the cluster.
+  std::string parameter_group;  // The group that `parameters` follows; empty if there is none.
   TextMap tags;
+  TextMap annotations;  // Values that an API stores and returns. They have no effect.
 
   bool operator==(const InstanceConfig&) const = default;
 };
@@ -104,17 +112,6 @@ std::string_view ToString(EndpointRole role);
 enum class Balancing { kLeastConnections, kRoundRobin, kWeighted };
 std::string_view ToString(Balancing balancing);
 
-/// Holds an address of the form "host:port" or "unix:/path". With port 0 the system picks a free
-/// port, which `sixfoldctl status` shows.
-struct ListenAddress {
-  std::string host;
-  uint16_t port = 0;
-  std::string unix_path;  // If set, the address is a Unix socket and `host` and `port` are unused.
-
-  std::string ToString() const;
-  bool operator==(const ListenAddress&) const = default;
-};
-
 /// Describes an address that clients connect to, and the instances that it routes them to.
 struct EndpointConfig {
   std::string name;
@@ -131,6 +128,8 @@ struct EndpointConfig {
   /// If true, an instance on this host receives the client's socket. If false, the proxy relays the
   /// bytes, as it does for instances on other hosts.
   bool handoff = true;
+  /// The client addresses that may connect. Without a list, all may; with an empty list, none.
+  std::optional<std::vector<NetworkRange>> allow;
   TextMap tags;
 
   bool operator==(const EndpointConfig&) const = default;
@@ -153,7 +152,6 @@ struct ClusterSettings {
   uint64_t keep_log_bytes = 256ull << 20;
   /// The maximum amount of log that is retained for absent copies.
   uint64_t retain_log_bytes = 4ull << 30;
-  uint64_t history_seconds = 0;  // How far back in time rows can be read.
   /// The number of protection groups that a process keeps open for each copy.
   uint64_t open_groups_max = 512;
   /// The rate at which a storage daemon moves protection groups between disks.
@@ -208,6 +206,8 @@ struct ClusterSettings {
   /// A host that does not respond for this long is considered unreachable.
   uint64_t host_timeout_ms = 3'000;
   uint64_t promote_timeout_ms = 20'000;
+  /// During an upgrade, sessions that are still in a transaction after this long are closed.
+  uint64_t upgrade_session_timeout_ms = 5'000;
   uint64_t stop_timeout_ms = 10'000;   // The time between SIGTERM and SIGKILL.
   uint64_t restart_delay_ms_min = 50;  // The first restart delay, which then doubles.
   uint64_t restart_delay_ms_max = 5'000;
@@ -228,6 +228,10 @@ struct SettingChange {
 /// Returns the settings that differ between `from` and `to`.
 std::vector<SettingChange> ChangedSettings(const ClusterSettings& from, const ClusterSettings& to);
 
+/// Selects when the processes of a cluster are replaced after newer programs have been installed.
+enum class UpgradePolicy { kImmediate, kMaintenanceWindow, kManual };
+std::string_view ToString(UpgradePolicy policy);
+
 /// Holds the validated configuration of one cluster.
 struct ClusterConfig {
   std::string id;
@@ -236,6 +240,7 @@ struct ClusterConfig {
   /// The master user's authentication plugin: mysql_native_password, which Aurora uses and every
   /// client supports, or caching_sha2_password.
   std::string master_auth_plugin = "mysql_native_password";
+  std::string database_name;  // A database that is created together with the master user.
   std::string data_dir;
   std::string log_dir;            // Empty means <data_dir>/log.
   std::vector<HostConfig> hosts;  // Empty for a single-host cluster.
@@ -248,8 +253,14 @@ struct ClusterConfig {
   std::vector<AzConfig> azs;  // Exactly three.
   std::vector<InstanceConfig> instances;
   std::vector<EndpointConfig> endpoints;
-  TextMap parameters;  // System variables for all instances.
+  TextMap parameters;           // System variables for all instances.
+  std::string parameter_group;  // The group that `parameters` follows; empty if there is none.
   TextMap tags;
+  TextMap annotations;  // Values that an API stores and returns. They have no effect.
+  std::optional<ServerlessConfig> serverless;
+  bool iam_authentication = true;  // If false, IAM authentication tokens are refused.
+  bool data_api = false;           // If true, the Data API executes statements in this cluster.
+  UpgradePolicy upgrade = UpgradePolicy::kImmediate;
   std::optional<AutoScalingConfig> auto_scaling;
   std::optional<MaintenanceWindow> maintenance_window;
   BackupConfig backup;
@@ -273,6 +284,8 @@ struct ClusterConfig {
   std::string HostOf(const InstanceConfig& instance) const;
   /// Returns the cluster's settings with the limits of the instance's size class applied.
   ClusterSettings SettingsOf(const InstanceConfig& instance) const;
+  /// Returns the capacity range of a serverless instance, and nothing for a provisioned one.
+  std::optional<ServerlessConfig> CapacityRangeOf(const InstanceConfig& instance) const;
   bool IsLocal(const AzConfig& az) const { return az.host == this_host; }
   bool IsLocal(const InstanceConfig& instance) const { return HostOf(instance) == this_host; }
   std::vector<std::string> HostNames() const;
@@ -318,6 +331,7 @@ struct Config {
   std::string path;  // Absolute if the file was read by LoadConfig().
   std::string text;
   std::vector<ClusterConfig> clusters;
+  std::optional<RdsApiConfig> rds_api;
   std::vector<std::string> warnings;
 
   /// Returns the cluster with this ID, or NotFound. An empty ID selects the only cluster, and

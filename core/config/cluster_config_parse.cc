@@ -1,5 +1,7 @@
 // Parses and validates the configuration file (see cluster_config.h). Every error names the file,
 // the line and the key.
+#include <absl/strings/ascii.h>
+#include <absl/strings/match.h>
 #include <yaml-cpp/yaml.h>
 
 #include <charconv>
@@ -24,6 +26,18 @@ constexpr size_t kRelayPortOffset = 11;
 constexpr uint64_t kMaxFirstPort = 65'435;
 constexpr size_t kMaxParameterBytes = 4096;
 constexpr size_t kMaxTagBytes = 256;
+constexpr size_t kMaxDatabaseNameBytes = 64;
+constexpr std::string_view kDatabaseName =
+    "a letter followed by at most 63 letters, digits and underscores, and not the name of a system "
+    "database";
+
+bool IsDatabaseName(const std::string& name) {
+  const auto belongs = [](char c) { return absl::ascii_isalnum(c) || c == '_'; };
+  for (const char* reserved : {"mysql", "sys", "information_schema", "performance_schema"})
+    if (absl::EqualsIgnoreCase(name, reserved)) return false;
+  return name.size() <= kMaxDatabaseNameBytes && absl::ascii_isalpha(name.front()) &&
+         std::ranges::all_of(name, belongs);
+}
 
 /// Converts a parsed document into a Config, with one method for each section.
 class ConfigParser : private YamlReader {
@@ -42,7 +56,13 @@ class ConfigParser : private YamlReader {
     return full;
   }
 
+  StatusOr<RdsApiConfig> RdsApi(const Location& location);
   StatusOr<ClusterConfig> Cluster(const Location& location);
+  Status Features(const Location& location, ClusterConfig* cluster);
+  StatusOr<std::string> OptionalText(const Location& parent, const char* key,
+                                     std::string_view what);
+  StatusOr<UpgradePolicy> Upgrade(const Location& location, const ClusterConfig& cluster);
+  StatusOr<std::vector<NetworkRange>> AllowList(const Location& parent);
   Status MasterPassword(const Location& location, ClusterConfig* cluster);
   Status MasterAuthPlugin(const Location& location, ClusterConfig* cluster);
   Status Hosts(const Location& location, ClusterConfig* cluster);
@@ -92,7 +112,7 @@ StatusOr<std::vector<std::string>> ConfigParser::InstanceIds(const Location& par
 StatusOr<Config> ConfigParser::Parse(const YAML::Node& root) {
   const Location top{root, ""};
   if (!root.IsMap()) return Expected(Location{root, "document"}, "a mapping with the key clusters");
-  RETURN_IF_ERROR(CheckMap(top, {"clusters"}));
+  RETURN_IF_ERROR(CheckMap(top, {"clusters", "rds_api"}));
   ASSIGN_OR_RETURN(const auto entries, List(top, "clusters", "a list of clusters"));
   if (entries.empty()) return Expected(Key(top, "clusters"), "at least one cluster");
   Config config;
@@ -106,18 +126,32 @@ StatusOr<Config> ConfigParser::Parse(const YAML::Node& root) {
     }
     config.clusters.push_back(std::move(cluster));
   }
+  if (const Location api = Key(top, "rds_api"); api.node.IsDefined()) {
+    ASSIGN_OR_RETURN(config.rds_api, RdsApi(api));
+  }
   config.warnings = std::move(warnings_);
   return config;
 }
 
+StatusOr<RdsApiConfig> ConfigParser::RdsApi(const Location& location) {
+  RETURN_IF_ERROR(CheckMap(location, {"listen", "credentials", "tls", "region", "account_id"}));
+  ASSIGN_OR_RETURN(const ListenAddress listen, Listen(location));
+  ASSIGN_OR_RETURN(RdsApiConfig api, ParseRdsApi(*this, location, listen));
+  for (std::string* const file : {&api.tls_cert, &api.tls_key})
+    if (!file->empty()) *file = Absolute(*file);
+  return api;
+}
+
 StatusOr<ClusterConfig> ConfigParser::Cluster(const Location& location) {
-  RETURN_IF_ERROR(CheckMap(
-      location, {"id", "master_user", "master_password", "master_password_file",
-                 "master_auth_plugin", "data_dir", "log_dir", "metrics", "console", "hosts", "tls",
-                 "etcd", "first_port", "azs", "instances", "endpoints", "parameters", "tags",
-                 "settings", "backup", "aws", "runtime_clusters", "deletion_protection",
-                 // Changes that sixfoldd makes automatically.
-                 "auto_scaling", "maintenance_window"}));
+  RETURN_IF_ERROR(
+      CheckMap(location,
+               {"id", "master_user", "master_password", "master_password_file",
+                "master_auth_plugin", "data_dir", "log_dir", "metrics", "console", "hosts", "tls",
+                "etcd", "first_port", "azs", "instances", "endpoints", "parameters", "tags",
+                "settings", "backup", "aws", "runtime_clusters", "deletion_protection",
+                "database_name", "parameter_group", "annotations", "iam_authentication", "data_api",
+                // Changes that sixfoldd makes automatically.
+                "auto_scaling", "maintenance_window", "serverless", "upgrade"}));
   ClusterConfig cluster;
   ASSIGN_OR_RETURN(cluster.id, Id(location, "id", "the cluster's id"));
   ASSIGN_OR_RETURN(cluster.master_user, Text(location, "master_user", "the master user's name"));
@@ -146,6 +180,7 @@ StatusOr<ClusterConfig> ConfigParser::Cluster(const Location& location) {
   ASSIGN_OR_RETURN(cluster.parameters, Parameters(location));
   ASSIGN_OR_RETURN(cluster.tags, StringMap(location, "tags", kMaxTagBytes));
   RETURN_IF_ERROR(ScalingAndMaintenance(location, &cluster));
+  RETURN_IF_ERROR(Features(location, &cluster));
   RETURN_IF_ERROR(ParseBackupSections(*this, location, &cluster));
   if (const Location settings = Key(location, "settings"); settings.node.IsDefined()) {
     RETURN_IF_ERROR(ParseSettings(*this, settings, &cluster.settings));
@@ -156,6 +191,44 @@ StatusOr<ClusterConfig> ConfigParser::Cluster(const Location& location) {
   RETURN_IF_ERROR(CheckCustomEndpoints(*this, location, cluster));
   RETURN_IF_ERROR(SocketPaths(location, cluster));
   return cluster;
+}
+
+StatusOr<std::string> ConfigParser::OptionalText(const Location& parent, const char* key,
+                                                 std::string_view what) {
+  if (!Key(parent, key).node.IsDefined()) return std::string();
+  return Text(parent, key, what);
+}
+
+/// Parses the keys that enable optional features of a cluster.
+Status ConfigParser::Features(const Location& location, ClusterConfig* cluster) {
+  ASSIGN_OR_RETURN(cluster->database_name, OptionalText(location, "database_name", kDatabaseName));
+  if (!cluster->database_name.empty() && !IsDatabaseName(cluster->database_name))
+    return Expected(Key(location, "database_name"), kDatabaseName);
+  ASSIGN_OR_RETURN(cluster->parameter_group, OptionalText(location, "parameter_group", "a name"));
+  ASSIGN_OR_RETURN(cluster->annotations, StringMap(location, "annotations", kMaxParameterBytes));
+  for (const auto& [key, enabled] : {std::pair("iam_authentication", &cluster->iam_authentication),
+                                     std::pair("data_api", &cluster->data_api)}) {
+    if (!Key(location, key).node.IsDefined()) continue;
+    ASSIGN_OR_RETURN(*enabled, Bool(Key(location, key)));
+  }
+  if (const Location range = Key(location, "serverless"); range.node.IsDefined()) {
+    ASSIGN_OR_RETURN(cluster->serverless, ParseServerless(*this, range));
+  }
+  ASSIGN_OR_RETURN(cluster->upgrade, Upgrade(Key(location, "upgrade"), *cluster));
+  return OkStatus();
+}
+
+StatusOr<UpgradePolicy> ConfigParser::Upgrade(const Location& location,
+                                              const ClusterConfig& cluster) {
+  if (!location.node.IsDefined()) return UpgradePolicy::kImmediate;
+  for (const auto policy :
+       {UpgradePolicy::kImmediate, UpgradePolicy::kMaintenanceWindow, UpgradePolicy::kManual}) {
+    if (!location.node.IsScalar() || location.node.Scalar() != ToString(policy)) continue;
+    if (policy == UpgradePolicy::kMaintenanceWindow && !cluster.maintenance_window)
+      return Error(location, "the cluster has no maintenance_window; add one");
+    return policy;
+  }
+  return Expected(location, "immediate, maintenance_window or manual");
 }
 
 Status ConfigParser::MasterPassword(const Location& location, ClusterConfig* cluster) {
@@ -399,10 +472,10 @@ StatusOr<TextMap> ConfigParser::Parameters(const Location& parent) {
 }
 
 Status ConfigParser::Instances(const Location& location, ClusterConfig* cluster) {
-  ASSIGN_OR_RETURN(const auto entries, List(location, "instances", "a list of 1 to 16 instances"));
-  if (entries.empty() || entries.size() > kMaxInstances)
+  ASSIGN_OR_RETURN(const auto entries, List(location, "instances", "a list of instances"));
+  if (entries.size() > kMaxInstances)
     return Error(Key(location, "instances"),
-                 "expected 1 to {} instances (a writer and up to 15 readers), found {}",
+                 "expected at most {} instances (a writer and up to 15 readers), found {}",
                  kMaxInstances, entries.size());
   for (const Location& entry : entries) {
     ASSIGN_OR_RETURN(InstanceConfig instance, Instance(entry, *cluster));
@@ -413,7 +486,8 @@ Status ConfigParser::Instances(const Location& location, ClusterConfig* cluster)
 
 StatusOr<InstanceConfig> ConfigParser::Instance(const Location& location,
                                                 const ClusterConfig& cluster) {
-  RETURN_IF_ERROR(CheckMap(location, {"id", "az", "tier", "port", "class", "parameters", "tags"}));
+  RETURN_IF_ERROR(CheckMap(location, {"id", "az", "tier", "port", "class", "parameters",
+                                      "parameter_group", "tags", "annotations"}));
   InstanceConfig instance;
   ASSIGN_OR_RETURN(instance.id, Id(location, "id", "the instance's id"));
   if (cluster.FindInstance(instance.id) != nullptr || instance.id == "proxy")
@@ -430,6 +504,8 @@ StatusOr<InstanceConfig> ConfigParser::Instance(const Location& location,
   ASSIGN_OR_RETURN(instance.size_class, ParseSizeClass(*this, location));
   ASSIGN_OR_RETURN(instance.parameters, Parameters(location));
   ASSIGN_OR_RETURN(instance.tags, StringMap(location, "tags", kMaxTagBytes));
+  ASSIGN_OR_RETURN(instance.parameter_group, OptionalText(location, "parameter_group", "a name"));
+  ASSIGN_OR_RETURN(instance.annotations, StringMap(location, "annotations", kMaxParameterBytes));
   return instance;
 }
 
@@ -458,7 +534,7 @@ StatusOr<EndpointConfig> ConfigParser::Endpoint(const Location& location,
                                                 const ClusterConfig& cluster) {
   RETURN_IF_ERROR(
       CheckMap(location, {"name", "type", "listen", "members", "exclude", "role", "instance",
-                          "balancing", "weights", "max_lag_ms", "handoff", "tags"}));
+                          "balancing", "weights", "max_lag_ms", "handoff", "allow", "tags"}));
   EndpointConfig endpoint;
   ASSIGN_OR_RETURN(endpoint.name, Id(location, "name", "the endpoint's name"));
   ASSIGN_OR_RETURN(endpoint.type, Type(location));
@@ -472,7 +548,25 @@ StatusOr<EndpointConfig> ConfigParser::Endpoint(const Location& location,
     ASSIGN_OR_RETURN(endpoint.handoff, Bool(handoff));
   }
   ASSIGN_OR_RETURN(endpoint.tags, StringMap(location, "tags", kMaxTagBytes));
+  if (const Location allow = Key(location, "allow"); allow.node.IsDefined()) {
+    if (!endpoint.listen.unix_path.empty())
+      return Error(allow, "not allowed for a Unix socket, which file permissions protect");
+    ASSIGN_OR_RETURN(endpoint.allow, AllowList(location));
+  }
   return endpoint;
+}
+
+StatusOr<std::vector<NetworkRange>> ConfigParser::AllowList(const Location& parent) {
+  ASSIGN_OR_RETURN(const auto entries, List(parent, "allow", "a list of CIDR ranges"));
+  std::vector<NetworkRange> ranges;
+  for (const Location& entry : entries) {
+    auto range = NetworkRange::Parse(entry.node.IsScalar() ? entry.node.Scalar() : "");
+    if (!range)
+      return Expected(
+          entry, "an IP address, or a CIDR range such as 10.1.0.0/16 whose host bits are zero");
+    ranges.push_back(*std::move(range));
+  }
+  return ranges;
 }
 
 StatusOr<EndpointType> ConfigParser::Type(const Location& parent) {

@@ -181,7 +181,8 @@ TEST(ClusterConfig, RefusesParametersAndClassesOfAWrongForm) {
   EXPECT_THAT(error("parameters: {back_log: }"), HasSubstr("found nothing"));
   EXPECT_THAT(error("parameters: {back_log: 1, back_log: 2}"), HasSubstr("duplicate key"));
   EXPECT_THAT(error("parameters: {Back-Log: 1}"), HasSubstr("found \"Back-Log\""));
-  EXPECT_THAT(error("class: db.huge"), HasSubstr("expected one of db.t.small, db.t.medium"));
+  EXPECT_THAT(error("class: db.huge"),
+              HasSubstr("expected db.serverless, or a class from db.t3.small"));
   EXPECT_THAT(error("class: [db.t.small]"), HasSubstr("found a list"));
   EXPECT_THAT(error("tags: {team: {a: b}}"), HasSubstr("tags.team: expected a value"));
 }
@@ -217,7 +218,7 @@ TEST(ClusterConfig, RejectsInvalidAutoScalingAndMaintenanceWindow) {
   EXPECT_THAT(error("auto_scaling: {min: 3, max: 2, metric: cpu, target: 60}"),
               HasSubstr("max: expected at least the value of min (3), found 2"));
   EXPECT_THAT(error("auto_scaling: {max: 2, metric: cpu, target: 60, class: db.huge}"),
-              HasSubstr("class: expected one of db.t.small"));
+              HasSubstr("class: expected db.serverless"));
   EXPECT_THAT(error("auto_scaling: on"), HasSubstr("expected a mapping, found \"on\""));
   EXPECT_THAT(
       error("maintenance_window: sun:03:00-sun:03:10"),

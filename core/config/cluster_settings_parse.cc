@@ -48,6 +48,8 @@ constexpr NumberSetting kNumberSettings[] = {
     {"hang_after_ms", &ClusterSettings::hang_after_ms, 10, UINT64_MAX, true},
     {"host_timeout_ms", &ClusterSettings::host_timeout_ms, 100, UINT64_MAX, true},
     {"promote_timeout_ms", &ClusterSettings::promote_timeout_ms, 1, UINT64_MAX, true},
+    {"upgrade_session_timeout_ms", &ClusterSettings::upgrade_session_timeout_ms, 0, 3'600'000,
+     true},
     {"stop_timeout_ms", &ClusterSettings::stop_timeout_ms, 1, UINT64_MAX, true},
     {"restart_delay_ms_min", &ClusterSettings::restart_delay_ms_min, 1, UINT64_MAX, true},
     {"restart_delay_ms_max", &ClusterSettings::restart_delay_ms_max, 1, UINT64_MAX, true},

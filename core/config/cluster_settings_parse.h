@@ -1,6 +1,5 @@
-// Declares the parsers of the configuration sections that have their own source files: `settings`
-// (cluster_settings_parse.cc), and `auto_scaling` and size classes (auto_scaling_parse.cc). All of
-// them return InvalidArgument with the file, line and key of the first error.
+// Declares the parsers of the configuration sections that have their own source files. All of them
+// return InvalidArgument with the file, line and key of the first error.
 #pragma once
 
 #include <string>
@@ -25,6 +24,15 @@ StatusOr<std::string> ParseSizeClass(const YamlReader& yaml, const YamlReader::L
 /// Parses the `auto_scaling` mapping at `location`.
 StatusOr<AutoScalingConfig> ParseAutoScaling(const YamlReader& yaml,
                                              const YamlReader::Location& location);
+
+/// Parses the `serverless` mapping at `location`.
+StatusOr<ServerlessConfig> ParseServerless(const YamlReader& yaml,
+                                           const YamlReader::Location& location);
+
+/// Parses the `rds_api` mapping at `location`, whose address is `listen`. File names are returned
+/// as they are written.
+StatusOr<RdsApiConfig> ParseRdsApi(const YamlReader& yaml, const YamlReader::Location& location,
+                                   const ListenAddress& listen);
 
 /// Parses `backup`, `aws`, `runtime_clusters` and `deletion_protection` of the cluster at
 /// `location`, whose `data_dir` and `hosts` must have been parsed.

@@ -1,23 +1,52 @@
 #include "core/config/size_class.h"
 
+#include <fmt/format.h>
+
+#include <vector>
+
 namespace sixfold {
 namespace {
 
 constexpr uint64_t kGiB = 1ull << 30;
-/// The values are the vCPUs, memory and connection limits of Aurora's db.t3 and db.r6g classes.
-constexpr SizeClass kSizeClasses[] = {
-    {"db.t.small", 2, 2 * kGiB, 45},         {"db.t.medium", 2, 4 * kGiB, 90},
-    {"db.t.large", 2, 8 * kGiB, 135},        {"db.r.large", 2, 16 * kGiB, 1'000},
-    {"db.r.xlarge", 4, 32 * kGiB, 2'000},    {"db.r.2xlarge", 8, 64 * kGiB, 3'000},
-    {"db.r.4xlarge", 16, 128 * kGiB, 4'000}, {"db.r.8xlarge", 32, 256 * kGiB, 5'000},
-    {"db.r.16xlarge", 64, 512 * kGiB, 6'000}};
+
+struct InstanceSize {
+  std::string_view name;
+  uint64_t vcpus;
+  uint64_t memory_gib;
+  uint64_t max_connections;
+};
+// The values are those of Aurora's burstable and memory-optimized classes.
+constexpr InstanceSize kBurstableSizes[] = {
+    {"small", 2, 2, 45}, {"medium", 2, 4, 90}, {"large", 2, 8, 135}};
+constexpr InstanceSize kMemoryOptimizedSizes[] = {
+    {"large", 2, 16, 1'000},     {"xlarge", 4, 32, 2'000},    {"2xlarge", 8, 64, 3'000},
+    {"4xlarge", 16, 128, 4'000}, {"8xlarge", 32, 256, 5'000}, {"12xlarge", 48, 384, 6'000},
+    {"16xlarge", 64, 512, 6'000}};
+
+void AddFamily(std::string_view family, std::span<const InstanceSize> sizes,
+               std::vector<SizeClass>* classes) {
+  for (const InstanceSize& size : sizes)
+    classes->push_back({fmt::format("db.{}.{}", family, size.name), size.vcpus,
+                        size.memory_gib * kGiB, size.max_connections});
+}
+
+std::vector<SizeClass> MakeSizeClasses() {
+  std::vector<SizeClass> classes;
+  for (const char* family : {"t", "t3", "t4g"}) AddFamily(family, kBurstableSizes, &classes);
+  for (const char* family : {"r", "r5", "r6g", "r6i", "r7g", "r7i", "r8g"})
+    AddFamily(family, kMemoryOptimizedSizes, &classes);
+  return classes;
+}
 
 }  // namespace
 
-std::span<const SizeClass> SizeClasses() { return kSizeClasses; }
+std::span<const SizeClass> SizeClasses() {
+  static const std::vector<SizeClass> kClasses = MakeSizeClasses();
+  return kClasses;
+}
 
 const SizeClass* FindSizeClass(std::string_view name) {
-  for (const SizeClass& size : kSizeClasses)
+  for (const SizeClass& size : SizeClasses())
     if (size.name == name) return &size;
   return nullptr;
 }

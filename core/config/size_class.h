@@ -4,19 +4,21 @@
 
 #include <cstdint>
 #include <span>
+#include <string>
 #include <string_view>
 
 namespace sixfold {
 
 /// Holds the limits that replace the cluster's settings of the same names for one instance.
 struct SizeClass {
-  std::string_view name;
+  std::string name;
   uint64_t workers;
   uint64_t memory_bytes;
   uint64_t max_connections;
 };
 
-/// Returns all size classes.
+/// Returns all provisioned size classes. The families of one type, such as db.r5 and db.r6g, have
+/// the same limits, because the hardware is that of the host.
 std::span<const SizeClass> SizeClasses();
 /// Returns the size class with this name, or null if there is none.
 const SizeClass* FindSizeClass(std::string_view name);

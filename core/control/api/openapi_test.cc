@@ -35,14 +35,14 @@ TEST(OpenApi, DescribesExactlyTheServedRoutes) {
   EXPECT_GT(served.size(), 20u);
 }
 
-TEST(OpenApi, ListsAllSizeClasses) {
+TEST(OpenApi, AcceptsAllSizeClasses) {
   const YAML::Node document = YAML::Load(std::string(OpenApiText()));
-  std::set<std::string> known, described;
-  for (const SizeClass& size : SizeClasses()) known.emplace(size.name);
-  for (const auto& name :
-       document["components"]["schemas"]["Instance"]["properties"]["class"]["enum"])
-    if (!name.IsNull()) described.insert(name.Scalar());
-  EXPECT_THAT(described, testing::ContainerEq(known));
+  const std::string pattern =
+      document["components"]["schemas"]["Instance"]["properties"]["class"]["pattern"].Scalar();
+  for (const SizeClass& size : SizeClasses())
+    EXPECT_THAT(size.name, testing::MatchesRegex(pattern));
+  EXPECT_THAT(std::string(kServerlessClass), testing::MatchesRegex(pattern));
+  EXPECT_THAT("db.r6g.small", testing::Not(testing::MatchesRegex(pattern)));
 }
 
 }  // namespace

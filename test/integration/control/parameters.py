@@ -177,7 +177,7 @@ class SizeClasses(IntegrationTest):
             self.assertEqual(cluster.instance("db-2")["pending_reboot"], [])
             cluster.ctl("instance", "change", "db-2", "--class", "none")
             self.assertEqual(cluster.instance("db-2")["class"], "")
-            self.assertIn("one of db.t.small", cluster.ctl("instance", "change", "db-2", "--class", "db.x", check=False).stderr)
+            self.assertIn("a class from db.t3.small", cluster.ctl("instance", "change", "db-2", "--class", "db.x", check=False).stderr)
 
     def test_memory_bytes_bounds_a_statement(self):
         numbers = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 40000) "
