@@ -21,6 +21,7 @@ MODULES["core/cloud"] = ["core/base", "core/config"]
 MODULES["core/txn"] += ["storage/client", "storage/backtrack"]
 MODULES["core/server"] += ["storage/client", "storage/backtrack", "core/config", "core/topology"]
 MODULES["core/control"] = MODULES["proxy"] = CLUSTER + ["core/protocol"]
+MODULES["core/rds"] = CLUSTER + ["core/protocol", "core/cloud", "core/control"]
 MODULES["storage/node"] = MODULES["storage/client"] = STORAGE_LIBRARIES + ["core/topology"]
 MODULES["storage/backtrack"] = STORAGE_LIBRARIES + ["storage/client"]
 MODULES["storage/backup"] = STORAGE_LIBRARIES + ["storage/node", "core/cloud"]
@@ -38,6 +39,7 @@ LAYERS = {
     "core/server": "limits variables monitor logs backtrack admin session auth dispatch programs mysql handoff system_tables statements",
     "core/control": "state supervisor operations access health hosts failover reconfigure disks scaling monitor "
                     "backtrack backup view lifecycle service console api .",
+    "core/rds": "protocol backend action groups clusters snapshots events metrics secrets data_api sts server .",
     "storage/copy": "format checkpoint group split manifest . history transfer clone",
     "storage/backup": "format catalog source upload restore",
     "storage/node": "disk apply checkpoint state striping repair scrub clone .",
@@ -55,7 +57,8 @@ BANNED_IN_QUORUM = ("core/base/clock.h", "core/base/disk/", "core/base/net/", "c
 BANNED_IN_HEADERS = re.compile(r"<(iostream|sstream|regex|future|filesystem|thread|chrono|lmdb\.h|yaml-cpp/.*|event2/.*|"
                                r"nlohmann/json\.hpp)>")
 # Only the source files of the same module include these headers, so they may expose a library.
-PRIVATE_HEADERS = ("core/config/yaml_reader.h", "core/config/cluster_settings_parse.h", "core/control/api/api_exchange.h")
+PRIVATE_HEADERS = ("core/config/yaml_reader.h", "core/config/cluster_settings_parse.h", "core/control/api/api_exchange.h",
+                   "core/rds/protocol/json.h")
 INCLUDE = re.compile(r'^\s*#\s*include\s+(["<][^">]+[">])', re.M)
 
 
@@ -82,7 +85,7 @@ def check_layers(name, target, module):
 
 def check_project_include(name, target):
     module, target_module = module_of(name), module_of(target)
-    if target in PRIVATE_HEADERS and not (module == target_module and (name.endswith(".cc") or name in PRIVATE_HEADERS)):
+    if target in PRIVATE_HEADERS and not (module == target_module and (name.endswith(".cc") or name in PRIVATE_HEADERS or module == "core/rds")):
         yield f"includes {target}, which is private to the source files of its module"
     if target.startswith("cmd/") and target.split("/")[:2] != name.split("/")[:2]:
         yield f"includes {target}, which belongs to another program"

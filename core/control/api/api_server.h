@@ -37,6 +37,8 @@ struct ApiRequest {
   /// the Unix socket because file permissions protect it. A handler that serves the API over TCP
   /// must derive the role from `token`, as HttpServers does.
   ApiRole role = ApiRole::kAdmin;
+  /// Identifies the caller in the audit log. CallApi() sends it to say on whose behalf it calls.
+  std::string caller = {};
 };
 // Paths whose successful responses are not JSON.
 inline constexpr char kMetricsPath[] = "/metrics";

@@ -1,0 +1,13 @@
+#include "core/rds/all_actions.h"
+
+#include "core/rds/sts/sts_actions.h"
+
+namespace sixfold::rds {
+
+ActionTable AllActions() {
+  ActionTable table;
+  AddStsActions(table);
+  return table;
+}
+
+}  // namespace sixfold::rds

@@ -1,0 +1,65 @@
+// ControlClient calls the native API of sixfoldd (docs/openapi.yaml) on behalf of one request. The
+// actions have no other access to clusters, so they share the validation of the native API.
+//
+// The methods block. They throw AwsError, with the message of the native API if it refused.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "core/config/cluster_config.h"
+#include "core/rds/protocol/aws_error.h"
+#include "core/rds/protocol/json.h"
+
+namespace sixfold::rds {
+
+struct ControlRequest {
+  std::string method = "GET";
+  std::string path;
+  Json body = nullptr;
+  std::map<std::string, std::string> query = {};
+  /// The errors that stand for the HTTP statuses 400, 404 and 409 of the native API.
+  ErrorCode invalid = kInvalidParameterValue;
+  ErrorCode not_found = kClusterNotFound;
+  ErrorCode conflict = kInvalidClusterState;
+  uint64_t timeout_ms = 55'000;  // AWS SDKs wait 60 seconds by default.
+};
+
+/// Returns `name` if it can be a segment of a path. Otherwise no resource has this name, and the
+/// function throws `not_found`. Use it for every name from a request that becomes part of a path.
+const std::string& PathSegment(const std::string& name, ErrorCode not_found);
+
+class ControlClient {
+ public:
+  /// `config` must outlive the object. `caller` identifies the client in the audit log.
+  ControlClient(const Config& config, std::string caller)
+      : config_(config), caller_(std::move(caller)) {}
+
+  /// Returns the ID of the first cluster in the configuration file. It owns the clusters that this
+  /// API creates, and stores the resources that belong to no cluster.
+  const std::string& default_owner() const { return config_.clusters.front().id; }
+  /// Returns the ID of the file-defined cluster whose API has the routes /v1/clusters/<cluster>.
+  /// That is `cluster` itself if the file defines it. Throws kClusterNotFound.
+  std::string OwnerOf(const std::string& cluster) const;
+  /// Returns the directory of a cluster's Unix sockets. Throws kClusterNotFound.
+  std::string RunDir(const std::string& cluster) const;
+
+  /// Returns the elements of GET /v1/clusters of all file-defined clusters.
+  std::vector<Json> ListClusters() const;
+  /// Sends a request to the API of a cluster and returns the JSON response. Throws
+  /// kClusterNotFound if there is no such cluster, and `request.conflict` if it is not running.
+  Json Send(const std::string& cluster, const ControlRequest& request) const;
+  /// Works like Send(), for a response that is not JSON.
+  std::string SendForText(const std::string& cluster, const ControlRequest& request) const;
+
+ private:
+  const ClusterConfig& OwnerConfig(const std::string& cluster) const;
+  Json ClustersOf(const ClusterConfig& owner) const;
+
+  const Config& config_;
+  const std::string caller_;
+};
+
+}  // namespace sixfold::rds
