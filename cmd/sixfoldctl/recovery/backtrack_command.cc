@@ -5,10 +5,10 @@
 #include <iostream>
 #include <nlohmann/json.hpp>
 
-#include "cmd/sixfoldctl/apply_config.h"
-#include "cmd/sixfoldctl/outcome.h"
-#include "cmd/sixfoldctl/recovery/follow_operation.h"
-#include "cmd/sixfoldctl/table.h"
+#include "cmd/sixfoldctl/command/api_request.h"
+#include "cmd/sixfoldctl/command/follow_operation.h"
+#include "cmd/sixfoldctl/command/outcome.h"
+#include "cmd/sixfoldctl/command/table.h"
 #include "core/base/utc_time.h"
 
 namespace sixfold::control {
@@ -89,16 +89,16 @@ BacktrackCommand::BacktrackCommand(CLI::App& app)
   AddNoWaitFlag(*command_, no_wait_);
 }
 
-int BacktrackCommand::Run(const ClusterConfig& cluster, bool as_json) const {
-  if (command_->count("--to") == 0) return ShowBacktracks(cluster, as_json);
+int BacktrackCommand::Run(const Invocation& call) {
+  if (command_->count("--to") == 0) return ShowBacktracks(call.cluster, call.as_json);
   const StatusOr<int64_t> target_us = ParseUtcTime(to_);
   if (!target_us.ok()) return ReportFailure(MessageOf(target_us.status()));
   const std::string to = FormatUtcTime(*target_us);
-  if (const Status confirmed = confirmed_ ? OkStatus() : ConfirmBacktrack(cluster, to);
+  if (const Status confirmed = confirmed_ ? OkStatus() : ConfirmBacktrack(call.cluster, to);
       !confirmed.ok())
     return ReportFailure(MessageOf(confirmed));
-  return RunOperation(cluster, {"POST", "/v1/backtracks", nlohmann::json{{"to", to}}.dump()},
-                      {as_json, no_wait_}, DescribeBacktrackResult);
+  return RunOperation(call.cluster, {"POST", "/v1/backtracks", nlohmann::json{{"to", to}}.dump()},
+                      {call.as_json, no_wait_}, DescribeBacktrackResult);
 }
 
 std::string BacktrackText(const std::string& response) {

@@ -4,17 +4,16 @@
 #include <CLI/CLI.hpp>
 #include <string>
 
-#include "core/config/cluster_config.h"
+#include "cmd/sixfoldctl/command/command.h"
 
 namespace sixfold::control {
 
-class BacktrackCommand {
+class BacktrackCommand final : public Command {
  public:
   explicit BacktrackCommand(CLI::App& app);
 
-  bool parsed() const { return command_->parsed(); }
-  /// Runs the command and returns the exit status.
-  int Run(const ClusterConfig& cluster, bool as_json) const;
+  bool parsed() const override { return command_->parsed(); }
+  int Run(const Invocation& call) override;
 
  private:
   CLI::App* const command_;

@@ -3,10 +3,10 @@
 #include <cctype>
 #include <nlohmann/json.hpp>
 
-#include "cmd/sixfoldctl/apply_config.h"
-#include "cmd/sixfoldctl/outcome.h"
+#include "cmd/sixfoldctl/command/api_request.h"
+#include "cmd/sixfoldctl/command/follow_operation.h"
+#include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/recovery/backup_report.h"
-#include "cmd/sixfoldctl/recovery/follow_operation.h"
 #include "core/base/utc_time.h"
 #include "core/control/backup/backup_service.h"
 
@@ -81,9 +81,9 @@ BackupCommands::BackupCommands(CLI::App& app)
   for (CLI::App* const command : {verify, create, copy, remove}) AddNoWaitFlag(*command, no_wait_);
 }
 
-int BackupCommands::Run(const ClusterConfig& cluster, bool as_json) const {
-  return backup_->parsed() ? RunBackupCommand(cluster, as_json)
-                           : RunSnapshotCommand(cluster, as_json);
+int BackupCommands::Run(const Invocation& call) {
+  return backup_->parsed() ? RunBackupCommand(call.cluster, call.as_json)
+                           : RunSnapshotCommand(call.cluster, call.as_json);
 }
 
 int BackupCommands::RunBackupCommand(const ClusterConfig& cluster, bool as_json) const {

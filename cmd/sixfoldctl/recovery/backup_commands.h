@@ -5,17 +5,16 @@
 #include <CLI/CLI.hpp>
 #include <string>
 
-#include "core/config/cluster_config.h"
+#include "cmd/sixfoldctl/command/command.h"
 
 namespace sixfold::control {
 
-class BackupCommands {
+class BackupCommands final : public Command {
  public:
   explicit BackupCommands(CLI::App& app);
 
-  bool parsed() const { return backup_->parsed() || snapshot_->parsed(); }
-  /// Runs the command that was parsed and returns the exit status.
-  int Run(const ClusterConfig& cluster, bool as_json) const;
+  bool parsed() const override { return backup_->parsed() || snapshot_->parsed(); }
+  int Run(const Invocation& call) override;
 
  private:
   int RunBackupCommand(const ClusterConfig& cluster, bool as_json) const;

@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "cmd/sixfoldctl/table.h"
+#include "cmd/sixfoldctl/command/table.h"
 #include "core/base/utc_time.h"
 #include "core/control/backup/backup_status.h"
 

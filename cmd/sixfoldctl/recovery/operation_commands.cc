@@ -2,10 +2,10 @@
 
 #include <nlohmann/json.hpp>
 
-#include "cmd/sixfoldctl/apply_config.h"
-#include "cmd/sixfoldctl/outcome.h"
-#include "cmd/sixfoldctl/recovery/follow_operation.h"
-#include "cmd/sixfoldctl/table.h"
+#include "cmd/sixfoldctl/command/api_request.h"
+#include "cmd/sixfoldctl/command/follow_operation.h"
+#include "cmd/sixfoldctl/command/outcome.h"
+#include "cmd/sixfoldctl/command/table.h"
 #include "core/base/utc_time.h"
 
 namespace sixfold::control {
@@ -77,14 +77,14 @@ OperationCommands::OperationCommands(CLI::App& app)
   AddNoWaitFlag(*cancel_, no_wait_);
 }
 
-int OperationCommands::Run(const SelectedCluster& selected, bool as_json) const {
-  if (list_->parsed()) return PrintOperations(selected.cluster, as_json);
+int OperationCommands::Run(const Invocation& call) {
+  if (list_->parsed()) return PrintOperations(call.cluster, call.as_json);
   // Operations that create or delete clusters belong to the cluster of the configuration file.
-  const bool in_owner = selected.owner.id != selected.cluster.id &&
-                        RequestOperation(selected.owner, {"GET", "/v1/operations/" + id_}).ok();
-  const ClusterConfig& cluster = in_owner ? selected.owner : selected.cluster;
-  if (cancel_->parsed()) return CancelAndFollow(cluster, id_, {as_json, no_wait_});
-  return RunOperation(cluster, {"GET", "/v1/operations/" + id_}, {as_json},
+  const bool in_owner = call.owner.id != call.cluster.id &&
+                        RequestOperation(call.owner, {"GET", "/v1/operations/" + id_}).ok();
+  const ClusterConfig& cluster = in_owner ? call.owner : call.cluster;
+  if (cancel_->parsed()) return CancelAndFollow(call.cluster, id_, {call.as_json, no_wait_});
+  return RunOperation(call.cluster, {"GET", "/v1/operations/" + id_}, {call.as_json},
                       [this](const std::string&) { return "operation " + id_ + " succeeded"; });
 }
 

@@ -4,17 +4,16 @@
 #include <CLI/CLI.hpp>
 #include <string>
 
-#include "cmd/sixfoldctl/recovery/selected_cluster.h"
+#include "cmd/sixfoldctl/command/command.h"
 
 namespace sixfold::control {
 
-class OperationCommands {
+class OperationCommands final : public Command {
  public:
   explicit OperationCommands(CLI::App& app);
 
-  bool parsed() const { return operation_->parsed(); }
-  /// Runs the command that was parsed and returns the exit status.
-  int Run(const SelectedCluster& selected, bool as_json) const;
+  bool parsed() const override { return operation_->parsed(); }
+  int Run(const Invocation& call) override;
 
  private:
   CLI::App* const operation_;

@@ -3,10 +3,10 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "cmd/sixfoldctl/apply_config.h"
-#include "cmd/sixfoldctl/outcome.h"
-#include "cmd/sixfoldctl/recovery/follow_operation.h"
-#include "cmd/sixfoldctl/table.h"
+#include "cmd/sixfoldctl/command/api_request.h"
+#include "cmd/sixfoldctl/command/follow_operation.h"
+#include "cmd/sixfoldctl/command/outcome.h"
+#include "cmd/sixfoldctl/command/table.h"
 
 namespace sixfold::control {
 namespace {
@@ -73,17 +73,17 @@ DiskCommands::DiskCommands(CLI::App& app)
                     "Remove a failed disk without moving its data, and rebuild its copy");
 }
 
-int DiskCommands::Run(const ClusterConfig& cluster, bool as_json) const {
-  if (list_->parsed()) return PrintDisks(cluster, as_json);
+int DiskCommands::Run(const Invocation& call) {
+  if (list_->parsed()) return PrintDisks(call.cluster, call.as_json);
   if (path_.empty()) return ReportFailure("the path of the disk is empty");
   std::string path = std::filesystem::absolute(path_).lexically_normal();
   if (path.size() > 1 && path.ends_with('/')) path.pop_back();
   nlohmann::json body = {{"az", az_}, {"path", path}};
   if (force_) body["force"] = true;
-  return RunOperation(cluster,
+  return RunOperation(call.cluster,
                       {"POST", add_->parsed() ? "/v1/disks" : "/v1/disks/remove",
                        body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)},
-                      {as_json, no_wait_}, DescribeDiskResult);
+                      {call.as_json, no_wait_}, DescribeDiskResult);
 }
 
 }  // namespace sixfold::control

@@ -4,17 +4,16 @@
 #include <CLI/CLI.hpp>
 #include <string>
 
-#include "core/config/cluster_config.h"
+#include "cmd/sixfoldctl/command/command.h"
 
 namespace sixfold::control {
 
-class DiskCommands {
+class DiskCommands final : public Command {
  public:
   explicit DiskCommands(CLI::App& app);
 
-  bool parsed() const { return disk_->parsed(); }
-  /// Runs the command that was parsed and returns the exit status.
-  int Run(const ClusterConfig& cluster, bool as_json) const;
+  bool parsed() const override { return disk_->parsed(); }
+  int Run(const Invocation& call) override;
 
  private:
   CLI::App* const disk_;

@@ -1,0 +1,31 @@
+#include "cmd/sixfoldctl/access/console_command.h"
+
+#include "cmd/sixfoldctl/command/api_request.h"
+#include "cmd/sixfoldctl/command/outcome.h"
+
+namespace sixfold::control {
+
+ConsoleCommand::ConsoleCommand(CLI::App& app)
+    : command_(app.add_subcommand(
+          "console", "Print a login link for the web console; the API token follows the #")) {
+  command_->add_option("--role", role_,
+                       "Set the token's role: viewer, operator or admin (default: admin)");
+  command_->add_option("--hours", hours_, "Expire the token after this many hours (default: 24)");
+}
+
+int ConsoleCommand::Run(const Invocation& call) {
+  const auto status = RequestJson(call.cluster, "GET", "/v1/status");
+  if (!status.ok()) return ReportFailure(status.status());
+  const std::string address = status->value("console", "");
+  if (address.empty())
+    return ReportFailure(
+        "the console is not enabled for this cluster. Set `console: \"127.0.0.1:8306\"` in the "
+        "configuration file and restart sixfoldd");
+  auto token =
+      RequestJson(call.cluster, "POST", "/v1/tokens", {{"role", role_}, {"hours", hours_}});
+  if (!token.ok()) return ReportFailure(token.status());
+  (*token)["link"] = fmt::format("{}/#{}", address, token->value("token", ""));
+  return ReportSuccess(call.as_json, *token, token->value("link", ""));
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,45 @@
+#include "cmd/sixfoldctl/all_commands.h"
+
+#include "cmd/sixfoldctl/access/access_commands.h"
+#include "cmd/sixfoldctl/access/console_command.h"
+#include "cmd/sixfoldctl/cluster/change_commands.h"
+#include "cmd/sixfoldctl/cluster/cluster_commands.h"
+#include "cmd/sixfoldctl/cluster/failover_command.h"
+#include "cmd/sixfoldctl/cluster/maintenance_commands.h"
+#include "cmd/sixfoldctl/cluster/parameter_commands.h"
+#include "cmd/sixfoldctl/cluster/scaling_commands.h"
+#include "cmd/sixfoldctl/cluster/status_commands.h"
+#include "cmd/sixfoldctl/monitoring/load_command.h"
+#include "cmd/sixfoldctl/monitoring/log_commands.h"
+#include "cmd/sixfoldctl/monitoring/os_metrics.h"
+#include "cmd/sixfoldctl/recovery/backtrack_command.h"
+#include "cmd/sixfoldctl/recovery/backup_commands.h"
+#include "cmd/sixfoldctl/recovery/operation_commands.h"
+#include "cmd/sixfoldctl/storage/copy_commands.h"
+#include "cmd/sixfoldctl/storage/disk_commands.h"
+
+namespace sixfold::control {
+
+std::vector<std::unique_ptr<Command>> AddAllCommands(CLI::App& app) {
+  std::vector<std::unique_ptr<Command>> commands;
+  commands.push_back(std::make_unique<StatusCommands>(app));
+  commands.push_back(std::make_unique<ClusterCommands>(app));
+  commands.push_back(std::make_unique<ChangeCommands>(app));
+  commands.push_back(std::make_unique<FailoverCommand>(app));
+  commands.push_back(std::make_unique<ParameterCommands>(app));
+  commands.push_back(std::make_unique<ScalingCommands>(app));
+  commands.push_back(std::make_unique<MaintenanceCommands>(app));
+  commands.push_back(std::make_unique<ConsoleCommand>(app));
+  commands.push_back(std::make_unique<AccessCommands>(app));
+  commands.push_back(std::make_unique<LogCommands>(app));
+  commands.push_back(std::make_unique<LoadCommand>(app));
+  commands.push_back(std::make_unique<OsMetricsCommand>(app));
+  commands.push_back(std::make_unique<BackupCommands>(app));
+  commands.push_back(std::make_unique<BacktrackCommand>(app));
+  commands.push_back(std::make_unique<OperationCommands>(app));
+  commands.push_back(std::make_unique<DiskCommands>(app));
+  commands.push_back(std::make_unique<CopyCommands>(app));
+  return commands;
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,145 @@
+#include "cmd/sixfoldctl/cluster/change_commands.h"
+
+#include <nlohmann/json.hpp>
+
+#include "cmd/sixfoldctl/command/apply_config.h"
+#include "cmd/sixfoldctl/command/outcome.h"
+#include "cmd/sixfoldctl/command/progress.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kStatusTimeoutMs = 10'000;
+constexpr uint64_t kRebootTimeoutMs = 70'000;  // In addition to the drain timeout.
+constexpr char kForceHelp[] = "Proceed even if no cluster endpoint would remain";
+
+struct Option {
+  const char* list;
+  const char* flag;
+  const char* key;  // The key in the configuration file.
+  const char* help;
+  enum Kind { kText, kNames } kind = kText;
+};
+constexpr Option kOptions[] = {
+    {"instances", "--az", "az", "Place the instance in this AZ"},
+    {"instances", "--tier", "tier", "Set the promotion tier: 0 is promoted first, 15 last"},
+    {"instances", "--class", "class", "Set the size class, or remove it with `none`"},
+    {"endpoints", "--type", "type", "Set the type: cluster, reader, custom or instance"},
+    {"endpoints", "--listen", "listen",
+     "Listen on host:port (port 0 picks a free port) or unix:/path"},
+    {"endpoints", "--members", "members", "Route a custom endpoint to these instances",
+     Option::kNames},
+    {"endpoints", "--exclude", "exclude", "Route a custom endpoint to all instances except these",
+     Option::kNames},
+    {"endpoints", "--role", "role",
+     "Set the role of a custom endpoint: reader (excludes the current writer) or any"},
+    {"endpoints", "--instance", "instance", "Route an instance endpoint to this instance"},
+    {"endpoints", "--balancing", "balancing",
+     "Set the load balancing policy: least_connections, round_robin or weighted"},
+    {"endpoints", "--max-lag-ms", "max_lag_ms",
+     "Skip readers whose replica lag exceeds this many milliseconds"},
+};
+
+}  // namespace
+
+ChangeCommands::ChangeCommands(CLI::App& app) {
+  apply_ = app.add_subcommand("apply", "Apply the configuration file to the running cluster");
+  apply_->add_option("file", file_, "Replace sixfoldd's configuration file with this file first");
+  apply_->add_flag("--check", check_, "Show what would change without changing it");
+  apply_->add_flag("--force", force_, kForceHelp);
+  AddListCommand(app, "instance", "instances");
+  AddListCommand(app, "endpoint", "endpoints");
+  reboot_ = app.add_subcommand("reboot", "Restart an instance; a writer fails over first");
+  reboot_->add_option("id", edit_.name, "Instance id");
+  reboot_->add_flag("--all", all_, "Restart all instances one at a time, the writer last");
+  reboot_
+      ->add_option("--drain-timeout", drain_timeout_s_,
+                   "Wait this many seconds for open transactions to finish (default: 5)")
+      ->check(CLI::Range(0, 600));
+}
+
+void ChangeCommands::AddListCommand(CLI::App& app, const std::string& command,
+                                    const std::string& list) {
+  CLI::App* const group =
+      app.add_subcommand(command, fmt::format("Add, change or remove an {}", command));
+  group->require_subcommand(1);
+  lists_.push_back(group);
+  const std::tuple<const char*, ConfigEdit::Action, const char*> actions[] = {
+      {"add", ConfigEdit::Action::kAdd, "Add an entry to the configuration file and apply it"},
+      {"change", ConfigEdit::Action::kChange, "Change the given options and keep the others"},
+      {"remove", ConfigEdit::Action::kRemove,
+       "Remove an entry from the configuration file and the cluster"}};
+  for (const auto& [verb, action, help] : actions) {
+    CLI::App* const sub = group->add_subcommand(verb, help);
+    sub->callback([this, list, action = action] {
+      edit_.list = list;
+      edit_.action = action;
+    });
+    sub->add_option("name", edit_.name, fmt::format("Name of the {}", command))->required();
+    if (list == "endpoints" && action != ConfigEdit::Action::kAdd)
+      sub->add_flag("--force", force_, kForceHelp);
+    if (action == ConfigEdit::Action::kRemove) continue;
+    for (const Option& option : kOptions) {
+      if (option.list != list) continue;
+      if (option.kind == Option::kNames)
+        sub->add_option(option.flag, list_values_[option.key], option.help)->delimiter(',');
+      else
+        sub->add_option(option.flag, scalar_values_[option.key], option.help);
+    }
+  }
+}
+
+bool ChangeCommands::parsed() const {
+  return apply_->parsed() || reboot_->parsed() || lists_[0]->parsed() || lists_[1]->parsed();
+}
+
+int ChangeCommands::Run(const Invocation& call) {
+  const ApplyOptions options{.as_json = call.as_json, .check_only = check_, .force = force_};
+  if (apply_->parsed())
+    return file_.empty() ? ApplyConfig(call.cluster, call.config_path, options)
+                         : ApplyFile(call.cluster, call.config_path, file_, options);
+  return reboot_->parsed() ? Reboot(call.cluster, call.as_json)
+                           : Edit(call.cluster, call.config_path, call.as_json);
+}
+
+int ChangeCommands::Edit(const ClusterConfig& cluster, const std::string& config_path,
+                         bool as_json) {
+  edit_.cluster = cluster.id;
+  for (const auto& [key, text] : scalar_values_) {
+    const bool remove_key = key == "class" && text == "none";
+    if (!text.empty()) edit_.values.emplace_back(key, remove_key ? "" : ToYamlScalar(text));
+  }
+  for (const auto& [key, names] : list_values_)
+    if (!names.empty()) edit_.values.emplace_back(key, Json(names).dump());
+  // A custom endpoint has either `members` or `exclude`, so setting one removes the other.
+  if (edit_.action == ConfigEdit::Action::kChange &&
+      list_values_["members"].empty() != list_values_["exclude"].empty())
+    edit_.values.emplace_back(list_values_["members"].empty() ? "members" : "exclude", "");
+  return EditAndApply(cluster, config_path, edit_, as_json, force_);
+}
+
+int ChangeCommands::Reboot(const ClusterConfig& cluster, bool as_json) {
+  if (all_ != edit_.name.empty())
+    return ReportFailure("reboot: specify either an instance id or --all");
+  std::vector<std::string> ids = {edit_.name};
+  if (all_) {
+    const auto status = SendApiRequest(cluster, "GET", "/v1/status", "", kStatusTimeoutMs);
+    if (!status.ok()) return ReportFailure(MessageOf(status.status()));
+    ids.clear();
+    const Json result = Json::parse(*status);
+    for (const Json& instance : result.at("instances"))
+      ids.insert(instance.at("role") == "writer" ? ids.end() : ids.begin(), instance.at("id"));
+  }
+  Progress progress(cluster);
+  for (const std::string& id : ids) {
+    const auto response =
+        SendApiRequest(cluster, "POST", fmt::format("/v1/instances/{}/reboot", id),
+                       Json{{"drain_timeout_s", drain_timeout_s_}}.dump(),
+                       drain_timeout_s_ * 1000 + kRebootTimeoutMs, std::ref(progress));
+    if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+    if (!as_json) fmt::print("{} is ready\n", id);
+  }
+  return ReportSuccess(as_json, Json{{"ok", true}, {"instances", ids}}, "");
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,46 @@
+// The commands that change a running cluster. `instance` and `endpoint` edit one entry of the
+// configuration file and apply it, `apply` applies the whole file, and `reboot` restarts instances.
+#pragma once
+
+#include <CLI/CLI.hpp>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "cmd/sixfoldctl/command/command.h"
+#include "core/control/reconfigure/config_file.h"
+
+namespace sixfold::control {
+
+class ChangeCommands final : public Command {
+ public:
+  explicit ChangeCommands(CLI::App& app);
+
+  bool parsed() const override;
+  int Run(const Invocation& call) override;
+
+ private:
+  /// Adds `command`, whose subcommands add, change and remove entries of a list in the
+  /// configuration file. `list` is the key of that list: "instances" or "endpoints".
+  void AddListCommand(CLI::App& app, const std::string& command, const std::string& list);
+  int Edit(const ClusterConfig& cluster, const std::string& config_path, bool as_json);
+  int Reboot(const ClusterConfig& cluster, bool as_json);
+
+  CLI::App* apply_;
+  CLI::App* reboot_;
+  std::vector<CLI::App*> lists_;
+  ConfigEdit edit_;
+  std::map<std::string, std::string> scalar_values_;  // Scalar option values by configuration key.
+  /// List option values by configuration key.
+  std::map<std::string, std::vector<std::string>> list_values_;
+  std::string file_;
+  /// Shows the changes without making them.
+  bool check_ = false;
+  /// Allows the removal of the last cluster endpoint.
+  bool force_ = false;
+  /// Reboots all instances.
+  bool all_ = false;
+  uint64_t drain_timeout_s_ = 5;
+};
+
+}  // namespace sixfold::control

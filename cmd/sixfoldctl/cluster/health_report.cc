@@ -1,0 +1,54 @@
+#include "cmd/sixfoldctl/cluster/health_report.h"
+
+#include <fmt/ranges.h>
+#include <unistd.h>
+
+#include <nlohmann/json.hpp>
+#include <vector>
+
+#include "cmd/sixfoldctl/command/api_request.h"
+#include "cmd/sixfoldctl/command/outcome.h"
+#include "core/base/clock.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kHealthTimeoutMs = 5'000;
+constexpr unsigned kWaitStepUs = 25'000;
+
+std::vector<std::string> StringsOf(const nlohmann::ordered_json& health, const char* key) {
+  return health.value(key, std::vector<std::string>());
+}
+
+}  // namespace
+
+std::string HealthText(const std::string& health_json) {
+  const auto health = nlohmann::ordered_json::parse(health_json);
+  std::string text = fmt::format("health: {}, {}", health.value("ok", false) ? "ok" : "DEGRADED",
+                                 health.value("writable", false) ? "writable" : "NOT WRITABLE");
+  for (const std::string& reason : StringsOf(health, "reasons")) text += "\n  - " + reason;
+  for (const std::string& warning : StringsOf(health, "warnings")) text += "\nwarning: " + warning;
+  return text;
+}
+
+int WaitForCluster(const ClusterConfig& cluster, double timeout_s, bool healthy, bool as_json) {
+  const SystemClock clock;
+  const uint64_t deadline_ms = clock.MonotonicMillis() + static_cast<uint64_t>(timeout_s * 1000);
+  while (true) {
+    // If the cluster is degraded, the error message is the body of the response.
+    const auto response = SendApiRequest(cluster, "GET", "/v1/health", "", kHealthTimeoutMs);
+    std::string text = response.ok() ? *response : std::string(MessageOf(response.status()));
+    const auto health = nlohmann::ordered_json::parse(text, nullptr, /*allow_exceptions=*/false);
+    if (response.ok()) return ReportSuccess(as_json, health, "");
+    if (health.is_object()) {
+      if (!healthy && health.value("writable", false) && StringsOf(health, "missing").empty())
+        return ReportSuccess(as_json, health, HealthText(text));
+      text = fmt::format("{}", fmt::join(StringsOf(health, "reasons"), "; "));
+    }
+    if (clock.MonotonicMillis() >= deadline_ms)
+      return ReportFailure(fmt::format("not ready after {} s: {}", timeout_s, text));
+    ::usleep(kWaitStepUs);
+  }
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,46 @@
+#include "cmd/sixfoldctl/cluster/maintenance_commands.h"
+
+#include <nlohmann/json.hpp>
+
+#include "cmd/sixfoldctl/command/apply_config.h"
+#include "cmd/sixfoldctl/command/outcome.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kShowWindowTimeoutMs = 10'000;
+
+int ShowMaintenanceWindow(const ClusterConfig& cluster, bool as_json) {
+  const auto response = SendApiRequest(cluster, "GET", "/v1/status", "", kShowWindowTimeoutMs);
+  if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+  const std::string text = MaintenanceWindowText(*response);
+  return ReportSuccess(as_json, Json::parse(*response).value("maintenance_window", Json()),
+                       text.empty() ? "no maintenance window" : text);
+}
+
+}  // namespace
+
+std::string MaintenanceWindowText(const std::string& status) {
+  const std::string window = Json::parse(status).value("maintenance_window", "");
+  return window.empty() ? "" : fmt::format("maintenance window: {}, UTC", window);
+}
+
+MaintenanceCommands::MaintenanceCommands(CLI::App& app)
+    : maintenance_(app.add_subcommand(
+          "maintenance", "Show or set the weekly window for applying pending restarts")),
+      show_(maintenance_->add_subcommand("show", "Show the maintenance window")),
+      set_(maintenance_->add_subcommand("set", "Set the maintenance window")) {
+  maintenance_->require_subcommand(1);
+  maintenance_->add_subcommand("off", "Remove the maintenance window");
+  set_->add_option("window", window_, "Start and end in UTC, such as sun:03:00-sun:04:00")
+      ->required();
+}
+
+int MaintenanceCommands::Run(const Invocation& call) {
+  if (show_->parsed()) return ShowMaintenanceWindow(call.cluster, call.as_json);
+  ConfigEdit edit{.action = ConfigEdit::Action::kSetNames, .cluster = call.cluster.id};
+  edit.values.emplace_back("maintenance_window", set_->parsed() ? ToYamlScalar(window_) : "");
+  return EditAndApply(call.cluster, call.config_path, edit, call.as_json);
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,74 @@
+#include "cmd/sixfoldctl/cluster/scaling_commands.h"
+
+#include <nlohmann/json.hpp>
+
+#include "cmd/sixfoldctl/command/apply_config.h"
+#include "cmd/sixfoldctl/command/outcome.h"
+#include "core/control/reconfigure/config_change.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kShowScalingTimeoutMs = 10'000;
+
+struct ScalingOption {
+  const char* flag;
+  const char* key;  // The key in the configuration file.
+  const char* help;
+};
+constexpr ScalingOption kScalingOptions[] = {
+    {"--min", "min", "Keep at least this many readers, including configured ones (default: 1)"},
+    {"--max", "max", "Allow at most this many readers, including configured ones"},
+    {"--metric", "metric", "Track this metric: cpu or connections"},
+    {"--target", "target", "Aim for this average per reader, in percent CPU or connections"},
+    {"--out-cooldown", "scale_out_cooldown_s",
+     "Wait this many seconds after adding readers before adding more (default: 300)"},
+    {"--in-cooldown", "scale_in_cooldown_s",
+     "Remove a reader after this many seconds of low load (default: 300)"},
+    {"--class", "class", "Set the size class of added readers, or remove it with `none`"},
+};
+
+int ShowScaling(const ClusterConfig& cluster, bool as_json) {
+  const auto response = SendApiRequest(cluster, "GET", "/v1/status", "", kShowScalingTimeoutMs);
+  if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+  const std::string text = ScalingText(*response);
+  return ReportSuccess(as_json, Json::parse(*response).value("auto_scaling", Json()),
+                       text.empty() ? "auto scaling is disabled" : text);
+}
+
+}  // namespace
+
+std::string ScalingText(const std::string& status) {
+  const Json scaling = Json::parse(status).value("auto_scaling", Json::object());
+  if (scaling.empty()) return "";
+  return fmt::format("auto scaling: {} to {} readers, target {} {} per reader; current average {}",
+                     scaling.value("min", 0), scaling.value("max", 0), scaling.value("target", 0),
+                     UnitOf(scaling.value("metric", "")), scaling.value("average", 0.0));
+}
+
+ScalingCommands::ScalingCommands(CLI::App& app)
+    : scaling_(app.add_subcommand("scaling", "Show or configure the auto scaling of readers")),
+      show_(scaling_->add_subcommand("show", "Show the policy and the current average load")),
+      set_(scaling_->add_subcommand("set", "Enable auto scaling or change its policy")) {
+  scaling_->require_subcommand(1);
+  scaling_->add_subcommand("off", "Disable auto scaling and remove the readers that it added");
+  for (const ScalingOption& option : kScalingOptions)
+    set_->add_option(option.flag, values_[option.key], option.help);
+}
+
+int ScalingCommands::Run(const Invocation& call) {
+  if (show_->parsed()) return ShowScaling(call.cluster, call.as_json);
+  ConfigEdit edit{.action = ConfigEdit::Action::kSetNames, .cluster = call.cluster.id};
+  if (set_->parsed()) {
+    edit.mapping = "auto_scaling";
+    for (const auto& [key, text] : values_)
+      if (!text.empty()) edit.values.emplace_back(key, text == "none" ? "" : ToYamlScalar(text));
+    if (edit.values.empty())
+      return ReportFailure("scaling set: specify an option, for example --max 5");
+  } else {
+    edit.values.emplace_back("auto_scaling", "");
+  }
+  return EditAndApply(call.cluster, call.config_path, edit, call.as_json);
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,68 @@
+#include "cmd/sixfoldctl/command/api_request.h"
+
+#include <unistd.h>
+
+#include <cctype>
+#include <cerrno>
+#include <nlohmann/json.hpp>
+
+#include "core/config/runtime_mounts.h"
+#include "core/control/api/api_server.h"
+
+namespace sixfold::control {
+
+StatusOr<std::string> SendApiRequest(const ClusterConfig& cluster, const std::string& method,
+                                     const std::string& path, const std::string& body,
+                                     uint64_t timeout_ms, const std::function<void()>& on_wait) {
+  const auto response = CallApi(cluster.ApiSocket(), {method, path, body}, timeout_ms, on_wait);
+  if (!response.ok() && ::access(cluster.ApiSocket().c_str(), W_OK) != 0 && errno == EACCES)
+    return FailedPrecondition(
+        "permission denied for {}. Run sixfoldctl as root or as the user that runs sixfoldd",
+        cluster.ApiSocket());
+  if (!response.ok() && cluster.data_dir.ends_with(RuntimeClusterSuffix(cluster.id)))
+    return Unavailable(
+        "cluster {} is not running: {}. `sixfoldctl cluster list` shows its state, and `sixfoldctl "
+        "cluster start` starts it",
+        cluster.id, MessageOf(response.status()));
+  if (!response.ok())
+    return Unavailable(
+        "cannot reach sixfoldd of cluster {}: {}. Is it running? Start it with `sixfoldd --config "
+        "FILE`",
+        cluster.id, MessageOf(response.status()));
+  const Json json = Json::parse(response->body, nullptr, /*allow_exceptions=*/false);
+  if (!json.is_object())
+    return Internal("sixfoldd sent a malformed response: \"{}\"", response->body);
+  if (response->http_status != 200)
+    return FailedPrecondition("{}", json.value("error", response->body));
+  return response->body;
+}
+
+StatusOr<Json> RequestJson(const ClusterConfig& cluster, const std::string& method,
+                           const std::string& path, const Json& body, uint64_t timeout_ms,
+                           const std::function<void()>& on_wait) {
+  ASSIGN_OR_RETURN(const std::string response,
+                   SendApiRequest(cluster, method, path, body.is_null() ? "" : SerializeJson(body),
+                                  timeout_ms, on_wait));
+  return Json::parse(response);
+}
+
+StatusOr<Json> RequestJson(const ClusterConfig& cluster, const std::string& method,
+                           const std::string& path) {
+  return RequestJson(cluster, method, path, nullptr);
+}
+
+std::string SerializeJson(const Json& json) {
+  return json.dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+std::string PercentEncode(std::string_view text) {
+  std::string escaped;
+  for (const char c : text) {
+    const auto byte = static_cast<unsigned char>(c);
+    const bool unreserved = std::isalnum(byte) != 0 || c == '-' || c == '_' || c == '.';
+    escaped += unreserved ? std::string(1, c) : fmt::format("%{:02X}", byte);
+  }
+  return escaped;
+}
+
+}  // namespace sixfold::control

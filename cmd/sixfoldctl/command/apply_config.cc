@@ -1,0 +1,93 @@
+#include "cmd/sixfoldctl/command/apply_config.h"
+
+#include <nlohmann/json.hpp>
+
+#include "cmd/sixfoldctl/command/outcome.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kApplyTimeoutMs = 20'000;
+
+std::string FormatChanges(const Json& response, bool check_only) {
+  std::string text;
+  const auto add = [&text](std::string_view before, const Json& line) {
+    text += fmt::format("{}{}{}", text.empty() ? "" : "\n", before, line.get<std::string>());
+  };
+  for (const Json& line : response.at("changes")) add(check_only ? "would apply: " : "", line);
+  for (const Json& line : response.at("pending")) add("pending: ", line);
+  for (const Json& line : response.value("warnings", Json::array())) add("warning: ", line);
+  return text.empty() ? "no changes" : text;
+}
+
+}  // namespace
+
+std::string ToYamlScalar(const std::string& text) {
+  const bool number = !text.empty() && text.find_first_not_of("0123456789.") == text.npos;
+  return number ? text : SerializeJson(text);
+}
+
+int ApplyConfig(const ClusterConfig& cluster, const std::string& config_path,
+                const ApplyOptions& options) {
+  const auto response = SendApiRequest(
+      cluster, "POST", "/v1/apply",
+      SerializeJson(
+          {{"config", config_path}, {"check", options.check_only}, {"force", options.force}}),
+      kApplyTimeoutMs);
+  if (!response.ok()) return ReportFailure(MessageOf(response.status()));
+  const Json changes = Json::parse(*response);
+  return ReportSuccess(options.as_json, changes, FormatChanges(changes, options.check_only));
+}
+
+namespace {
+
+/// Validates `text`, writes it to the configuration file and applies it. sixfoldctl writes the file
+/// itself because a packaged configuration file is writable only by root, and sixfoldd does not run
+/// as root.
+int ReplaceAndApply(const ClusterConfig& cluster, const Config& before, const std::string& text,
+                    const ApplyOptions& options) {
+  const auto dry_run = SendApiRequest(
+      cluster, "POST", "/v1/apply",
+      SerializeJson(
+          {{"config", before.path}, {"check", true}, {"force", options.force}, {"yaml", text}}),
+      kApplyTimeoutMs);
+  if (!dry_run.ok()) return ReportFailure(MessageOf(dry_run.status()));
+  if (options.check_only) {
+    const Json changes = Json::parse(*dry_run);
+    return ReportSuccess(options.as_json, changes, FormatChanges(changes, /*check_only=*/true));
+  }
+  if (const Status written = ReplaceConfig(before, text); !written.ok())
+    return ReportFailure(MessageOf(written));
+  if (ApplyConfig(cluster, before.path, options) == 0) return 0;
+  Config replaced = before;
+  replaced.text = text;
+  if (const Status restored = ReplaceConfig(replaced, before.text); !restored.ok())
+    return ReportFailure(MessageOf(restored));
+  return ReportFailure(fmt::format("restored the previous contents of {}", before.path));
+}
+
+}  // namespace
+
+int EditAndApply(const ClusterConfig& cluster, const std::string& config_path,
+                 const ConfigEdit& edit, bool as_json, bool force) {
+  const auto config_lock = LockConfigFile(config_path, /*wait=*/true);
+  const auto before = LoadConfig(config_path, MissingPassword::kIgnore);
+  const auto edited = before.ok() ? EditedConfig(*before, edit) : before;
+  if (!edited.ok()) return ReportFailure(MessageOf(edited.status()));
+  return ReplaceAndApply(cluster, *before, edited->text, {.as_json = as_json, .force = force});
+}
+
+int ApplyFile(const ClusterConfig& cluster, const std::string& config_path, const std::string& file,
+              const ApplyOptions& options) {
+  const auto config_lock = LockConfigFile(config_path, /*wait=*/true);
+  const auto before = LoadConfig(config_path, MissingPassword::kIgnore);
+  const auto replacement = LoadConfig(file, MissingPassword::kIgnore);
+  for (const auto* const config : {&before, &replacement})
+    if (!config->ok()) return ReportFailure(MessageOf(config->status()));
+  if (!options.check_only && replacement->text != before->text &&
+      !cluster.settings.api_writes_config)
+    return ReportFailure(ManuallyManagedMessage(*before));
+  return ReplaceAndApply(cluster, *before, replacement->text, options);
+}
+
+}  // namespace sixfold::control

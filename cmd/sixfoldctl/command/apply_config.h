@@ -1,0 +1,35 @@
+// Functions with which commands edit and apply the configuration file.
+#pragma once
+
+#include <string>
+
+#include "cmd/sixfoldctl/command/api_request.h"
+#include "core/control/reconfigure/config_file.h"
+
+namespace sixfold::control {
+
+/// Converts a command-line argument to a YAML scalar for ConfigEdit. Numbers are unchanged, and
+/// anything else is quoted.
+std::string ToYamlScalar(const std::string& text);
+
+struct ApplyOptions {
+  bool as_json = false;
+  bool check_only = false;  // Prints the changes without making them.
+  bool force = false;       // Allows the removal of the last cluster endpoint.
+};
+
+/// Applies the configuration file to the running cluster and prints the changes. Returns the exit
+/// status.
+int ApplyConfig(const ClusterConfig& cluster, const std::string& config_path,
+                const ApplyOptions& options);
+/// Edits the configuration file and applies it. The file is written only after sixfoldd has
+/// validated the new contents, and is restored if applying them fails. Returns the exit status.
+int EditAndApply(const ClusterConfig& cluster, const std::string& config_path,
+                 const ConfigEdit& edit, bool as_json, bool force = false);
+
+/// Replaces the contents of sixfoldd's configuration file with those of `file` and applies them.
+/// The previous contents are restored if that fails. Returns the exit status.
+int ApplyFile(const ClusterConfig& cluster, const std::string& config_path, const std::string& file,
+              const ApplyOptions& options);
+
+}  // namespace sixfold::control

@@ -1,0 +1,41 @@
+// Prints the result of a command. A result goes to standard output, as text or, with --json, as one
+// JSON value. An error always goes to standard error as text.
+#pragma once
+
+#include <fmt/format.h>
+
+#include <cstdio>
+#include <string_view>
+
+#include "core/base/status.h"
+
+namespace sixfold::control {
+
+/// Prints an error message and returns the exit status 1.
+inline int ReportFailure(std::string_view text) {
+  fmt::print(stderr, "sixfoldctl: {}\n", text);
+  return 1;
+}
+
+inline int ReportFailure(const Status& error) { return ReportFailure(MessageOf(error)); }
+
+/// Prints `json` with indentation.
+template <typename Json>
+void PrintJson(const Json& json) {
+  // Strings from the configuration file may be invalid UTF-8.
+  fmt::print("{}\n", json.dump(2, ' ', false, Json::error_handler_t::replace));
+}
+
+/// Prints `json` if `as_json` is set, and otherwise `text` unless it is empty. Returns the exit
+/// status 0.
+template <typename Json>
+int ReportSuccess(bool as_json, const Json& json, std::string_view text) {
+  if (as_json) {
+    PrintJson(json);
+  } else if (!text.empty()) {
+    fmt::print("{}\n", text);
+  }
+  return 0;
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,20 @@
+#include "cmd/sixfoldctl/storage/storage_call.h"
+
+#include "core/control/api/api_server.h"
+#include "core/topology/control_socket.h"
+
+namespace sixfold::control {
+
+StatusOr<std::string> StorageCall(const ClusterConfig& cluster, const AzConfig& az,
+                                  const std::string& request, uint64_t timeout_ms) {
+  if (!cluster.is_multi_host())
+    return topology::ControlCall(cluster.StorageControlSocket(az.name), request, timeout_ms);
+  ASSIGN_OR_RETURN(
+      const ApiResponse response,
+      CallApi(cluster.ApiSocket(), {"POST", "/v1/storage/" + az.name, request}, timeout_ms));
+  if (response.http_status != 200)
+    return Unavailable("storage daemon of {}: {}", az.name, response.body);
+  return response.body;
+}
+
+}  // namespace sixfold::control
