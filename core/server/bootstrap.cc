@@ -10,7 +10,8 @@ namespace sixfold::server {
 
 Status BootstrapCatalog(Instance& instance, Accounts& accounts) {
   try {
-    if (txn::BootstrapCatalog(*instance.transactions(), accounts.Master())) {
+    if (txn::BootstrapCatalog(*instance.transactions(), accounts.Master(),
+                              instance.cluster().database_name)) {
       log::Info("initialized the catalog of a new volume");
     }
   } catch (const SqlError& error) {

@@ -17,7 +17,8 @@ constexpr std::string_view kCatalogVersion = "1";
 
 }  // namespace
 
-bool BootstrapCatalog(TransactionManager& manager, const catalog::Account& master) {
+bool BootstrapCatalog(TransactionManager& manager, const catalog::Account& master,
+                      std::string_view database) {
   VolumeTransaction transaction(manager, {});
   transaction.BeginStatement();
   CatalogReader reader(transaction.parts().views.NewestView(), nullptr);
@@ -29,7 +30,8 @@ bool BootstrapCatalog(TransactionManager& manager, const catalog::Account& maste
                        std::string(kCatalogVersion));
   }
   CatalogWriter& writer = transaction.catalog_writer();
-  for (const char* name : {"mysql", "sys"}) {
+  for (const std::string_view name : {std::string_view("mysql"), {"sys"}, database}) {
+    if (name.empty()) continue;
     catalog::SchemaDef schema;
     schema.name = name;
     schema.collation = &types::kUtf8mb4Collation;

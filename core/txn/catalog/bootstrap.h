@@ -10,6 +10,8 @@ class TransactionManager;
 
 /// Writes the initial catalog and waits for the commit. Returns false, and does nothing, if the
 /// catalog already exists. Throws SqlError if its format is not supported or if the commit fails.
-bool BootstrapCatalog(TransactionManager& manager, const catalog::Account& master);
+/// A `database` that is not empty is created in the same transaction.
+bool BootstrapCatalog(TransactionManager& manager, const catalog::Account& master,
+                      std::string_view database = {});
 
 }  // namespace sixfold::txn
