@@ -88,7 +88,6 @@ class ConfigParser : private YamlReader {
   Status BalancingRule(const Location& location, const ClusterConfig& cluster,
                        EndpointConfig* endpoint);
   Status ScalingAndMaintenance(const Location& location, ClusterConfig* cluster);
-  Status SocketPaths(const Location& location, const ClusterConfig& cluster);
 
   std::string base_dir_;
   MissingPassword missing_password_;
@@ -189,7 +188,6 @@ StatusOr<ClusterConfig> ConfigParser::Cluster(const Location& location) {
                                       file(), old.node.Mark().line + 1, old.path));
   }
   RETURN_IF_ERROR(CheckCustomEndpoints(*this, location, cluster));
-  RETURN_IF_ERROR(SocketPaths(location, cluster));
   return cluster;
 }
 
@@ -678,24 +676,6 @@ Status ConfigParser::ScalingAndMaintenance(const Location& location, ClusterConf
   if (cluster->maintenance_window) return OkStatus();
   return Expected(
       window, "a weekly UTC time range of at least 30 minutes, such as \"sun:03:00-sun:04:00\"");
-}
-
-/// Verifies that `data_dir` is short enough for the paths of the Unix sockets in it.
-Status ConfigParser::SocketPaths(const Location& location, const ClusterConfig& cluster) {
-  std::string longest = cluster.ProxyControlSocket();
-  for (const AzConfig& az : cluster.azs) {
-    const std::string path = cluster.StorageControlSocket(az.name);
-    if (path.size() > longest.size()) longest = path;
-  }
-  for (const InstanceConfig& instance : cluster.instances) {
-    const std::string path = cluster.ControlSocket(instance.id);
-    if (path.size() > longest.size()) longest = path;
-  }
-  if (longest.size() <= kMaxUnixPath) return OkStatus();
-  return Error(Key(location, "data_dir"),
-               "expected a shorter path: the socket path {} would have {} characters, but the "
-               "system limit is {}",
-               longest, longest.size(), kMaxUnixPath);
 }
 
 }  // namespace

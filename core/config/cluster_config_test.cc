@@ -373,8 +373,6 @@ TEST(ClusterConfig, ValidatesMultiHostKeys) {
 TEST(ClusterConfig, ReportsDocumentErrors) {
   EXPECT_THAT(ErrorOf(With("[db-3]", "[db-3")), HasSubstr("c.yaml:"));
   EXPECT_THAT(ErrorOf(""), HasSubstr("expected a mapping with the key clusters"));
-  EXPECT_THAT(ErrorOf(With("./var\n", std::string("./") + std::string(100, 'x') + "\n")),
-              HasSubstr("shorter path"));
 }
 
 }  // namespace
