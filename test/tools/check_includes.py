@@ -39,7 +39,7 @@ LAYERS = {
     "core/server": "limits variables monitor logs backtrack admin session auth dispatch programs mysql handoff system_tables statements",
     "core/control": "state supervisor operations access health hosts failover reconfigure disks scaling monitor "
                     "backtrack backup view lifecycle service console api .",
-    "core/rds": "protocol backend action groups clusters snapshots events metrics secrets data_api sts server .",
+    "core/rds": "protocol backend action groups secrets snapshots clusters events metrics data_api sts server .",
     "storage/copy": "format checkpoint group split manifest . history transfer clone",
     "storage/backup": "format catalog source upload restore",
     "storage/node": "disk apply checkpoint state striping repair scrub clone .",

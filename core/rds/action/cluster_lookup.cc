@@ -1,0 +1,77 @@
+#include "core/rds/action/cluster_lookup.h"
+
+#include <absl/strings/ascii.h>
+#include <absl/strings/match.h>
+#include <fmt/ranges.h>
+
+#include "core/cloud/aws_signature.h"
+
+namespace sixfold::rds {
+namespace {
+
+/// Returns a resource ID that differs between clusters, even if one has the other's former ID.
+std::string DerivedResourceId(std::string_view prefix, const Json& cluster,
+                              const std::string& name) {
+  constexpr size_t kDigits = 26;
+  const std::string digest = cloud::Sha256Hex(ClusterResourceId(cluster) + "/" + name);
+  return fmt::format("{}-{}", prefix, absl::AsciiStrToUpper(digest.substr(0, kDigits)));
+}
+
+}  // namespace
+
+Json ReadCluster(const ControlClient& control, const std::string& id) {
+  return control.Send(control.OwnerOf(id), {.path = "/v1/clusters/" + id}).at("cluster");
+}
+
+Json FindCluster(const ControlClient& control, const Account& account,
+                 const std::string& identifier) {
+  const std::string name = account.NameOf("cluster", identifier);
+  try {
+    return ReadCluster(control, name);
+  } catch (const AwsError& error) {
+    if (error.code().name != kClusterNotFound.name) throw;
+  }
+  for (Json& cluster : control.ListClusters())
+    if (absl::EqualsIgnoreCase(cluster.at("id").get<std::string>(), name) ||
+        ClusterResourceId(cluster) == name)
+      return std::move(cluster);
+  throw AwsError(kClusterNotFound, "DBCluster {} not found.", name);
+}
+
+std::vector<InstanceInCluster> FindInstances(const ControlClient& control, const Account& account,
+                                             const std::string& identifier) {
+  const std::string name = account.NameOf("db", identifier);
+  std::vector<InstanceInCluster> found;
+  for (const Json& cluster : control.ListClusters())
+    for (const Json& instance : cluster.at("instances"))
+      if (absl::EqualsIgnoreCase(instance.at("id").get<std::string>(), name) ||
+          InstanceResourceId(cluster, instance) == name)
+        found.push_back({cluster, instance});
+  return found;
+}
+
+InstanceInCluster FindInstance(const ControlClient& control, const Account& account,
+                               const std::string& identifier) {
+  std::vector<InstanceInCluster> found = FindInstances(control, account, identifier);
+  if (found.empty()) throw AwsError(kInstanceNotFound, "DBInstance {} not found.", identifier);
+  if (found.size() == 1) return std::move(found.front());
+  std::vector<std::string> choices;
+  for (const auto& [cluster, instance] : found)
+    choices.push_back(fmt::format("{} in cluster {}", InstanceResourceId(cluster, instance),
+                                  cluster.at("id").get<std::string>()));
+  throw AwsError(kInvalidParameterValue,
+                 "Several clusters have an instance named {}. Use its resource ID instead: {}.",
+                 identifier, fmt::join(choices, ", "));
+}
+
+std::string ClusterResourceId(const Json& cluster) { return cluster.at("resource_id"); }
+
+std::string InstanceResourceId(const Json& cluster, const Json& instance) {
+  return DerivedResourceId("db", cluster, instance.at("id"));
+}
+
+std::string EndpointResourceId(const Json& cluster, const Json& endpoint) {
+  return DerivedResourceId("cluster-endpoint", cluster, endpoint.at("name"));
+}
+
+}  // namespace sixfold::rds

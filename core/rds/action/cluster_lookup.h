@@ -1,0 +1,42 @@
+// Finds clusters and instances by the names that AWS clients use: an identifier in any letter case,
+// an ARN or a resource ID. The results are the descriptions of GET /v1/clusters.
+//
+// RDS requires the identifiers of instances to be unique across clusters, but the native API does
+// not. An identifier that several instances share is therefore refused as ambiguous.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "core/rds/action/arn.h"
+#include "core/rds/backend/control_client.h"
+
+namespace sixfold::rds {
+
+struct InstanceInCluster {
+  Json cluster;
+  Json instance;  // An element of the cluster's `instances`.
+};
+
+/// Returns the cluster whose native ID is exactly `id`. Throws kClusterNotFound.
+Json ReadCluster(const ControlClient& control, const std::string& id);
+/// Returns the cluster with this identifier, ARN or resource ID. Throws kClusterNotFound.
+Json FindCluster(const ControlClient& control, const Account& account,
+                 const std::string& identifier);
+
+/// Returns all instances with this identifier, ARN or resource ID.
+std::vector<InstanceInCluster> FindInstances(const ControlClient& control, const Account& account,
+                                             const std::string& identifier);
+/// Returns the only such instance. Throws kInstanceNotFound if there is none, and
+/// InvalidParameterValue if there are several.
+InstanceInCluster FindInstance(const ControlClient& control, const Account& account,
+                               const std::string& identifier);
+
+/// Returns the `DbClusterResourceId` of a cluster.
+std::string ClusterResourceId(const Json& cluster);
+/// Returns the `DbiResourceId` of an instance.
+std::string InstanceResourceId(const Json& cluster, const Json& instance);
+/// Returns the `DBClusterEndpointResourceIdentifier` of an endpoint.
+std::string EndpointResourceId(const Json& cluster, const Json& endpoint);
+
+}  // namespace sixfold::rds
