@@ -15,8 +15,8 @@
 #include <cstdio>
 
 #include "core/base/disk/replace_file.h"
-#include "core/base/net/tls_renewal.h"
 #include "core/base/unique_fd.h"
+#include "core/protocol/server_tls_context.h"
 
 namespace sixfold::protocol {
 namespace {
@@ -157,45 +157,6 @@ StatusOr<std::string> PublicPem(EVP_PKEY* key) {
   return std::string(bytes, static_cast<size_t>(size));
 }
 
-/// Loads the server's certificate, its intermediate certificates and its key into a new context.
-StatusOr<TlsRenewal::Context> ReadCertificate(const std::string& directory) {
-  TlsRenewal::Context read(SSL_CTX_new(TLS_server_method()), SSL_CTX_free);
-  if (read == nullptr) return OpenSslError("create a TLS context");
-  if (SSL_CTX_use_certificate_chain_file(read.get(), (directory + kCertificateFile).c_str()) != 1 ||
-      SSL_CTX_use_PrivateKey_file(read.get(), (directory + kKeyFile).c_str(), SSL_FILETYPE_PEM) !=
-          1 ||
-      SSL_CTX_check_private_key(read.get()) != 1)
-    return OpenSslError("load server-cert.pem and server-key.pem");
-  return read;
-}
-
-/// Makes a handshake use the newest valid certificate. As SSL_CTX_set_cert_cb(3) specifies, it
-/// returns 1 to continue the handshake and 0 to abort it.
-int UseNewestCertificate(SSL* session, void* renewal) {
-  const TlsRenewal::Context newest = static_cast<TlsRenewal*>(renewal)->Newest();
-  if (newest == nullptr) return 1;  // The context's own certificate is current.
-  STACK_OF(X509)* chain = nullptr;
-  SSL_CTX_get0_chain_certs(newest.get(), &chain);
-  SSL_certs_clear(session);
-  return SSL_use_certificate(session, SSL_CTX_get0_certificate(newest.get())) == 1 &&
-         SSL_use_PrivateKey(session, SSL_CTX_get0_privatekey(newest.get())) == 1 &&
-         (chain == nullptr || SSL_set1_chain(session, chain) == 1);
-}
-
-/// Makes `context` reload the certificate when it is replaced. The context owns the TlsRenewal,
-/// because it may outlive its KeyPair.
-void EnableRenewal(SSL_CTX* context, const std::string& directory) {
-  static const int kExDataIndex = SSL_CTX_get_ex_new_index(
-      0, nullptr, nullptr, nullptr, [](void*, void* owned, CRYPTO_EX_DATA*, int, long, void*) {
-        delete static_cast<TlsRenewal*>(owned);
-      });
-  auto* const renewal =
-      new TlsRenewal({directory + kCertificateFile, directory + kKeyFile}, directory, "clients",
-                     [directory] { return ReadCertificate(directory); });
-  SSL_CTX_set_ex_data(context, kExDataIndex, renewal);
-  SSL_CTX_set_cert_cb(context, UseNewestCertificate, renewal);
-}
-
 /// Requests a certificate from clients if the CA file is readable. An invalid certificate does not
 /// abort the handshake, because the account's REQUIRE clause decides whether one is needed.
 Status RequestClientCertificates(SSL_CTX* context, const std::string& ca_path) {
@@ -229,16 +190,9 @@ StatusOr<std::unique_ptr<KeyPair>> KeyPair::LoadOrCreate(const std::string& dire
   pair->key_ = PEM_read_bio_PrivateKey(file.get(), nullptr, nullptr, nullptr);
   if (pair->key_ == nullptr) return OpenSslError("read " + key_path);
   ASSIGN_OR_RETURN(pair->public_key_pem_, PublicPem(pair->key_));
-  pair->tls_context_ = SSL_CTX_new(TLS_server_method());
-  if (pair->tls_context_ == nullptr) return OpenSslError("create a TLS context");
-  SSL_CTX_set_min_proto_version(pair->tls_context_, TLS1_2_VERSION);
-  SSL_CTX_set_mode(pair->tls_context_, SSL_MODE_RELEASE_BUFFERS);
-  // Do this before reading the files, so that no change is missed.
-  EnableRenewal(pair->tls_context_, directory);
-  if (SSL_CTX_use_certificate_chain_file(pair->tls_context_, certificate_path.c_str()) != 1 ||
-      SSL_CTX_use_PrivateKey(pair->tls_context_, pair->key_) != 1) {
-    return OpenSslError("load " + certificate_path);
-  }
+  ASSIGN_OR_RETURN(const auto context, LoadServerTlsContext(certificate_path, key_path));
+  SSL_CTX_up_ref(context.get());
+  pair->tls_context_ = context.get();
   RETURN_IF_ERROR(RequestClientCertificates(pair->tls_context_, directory + kCaFile));
   return pair;
 }
