@@ -1,3 +1,4 @@
+#include <event2/http.h>
 #include <poll.h>
 #include <sys/socket.h>
 
@@ -11,6 +12,37 @@
 #include "core/topology/unix_socket.h"
 
 namespace sixfold::control {
+namespace {
+
+std::string EncodeQueryText(const std::string& text) {
+  const std::unique_ptr<char, decltype(&std::free)> encoded(
+      evhttp_uriencode(text.data(), static_cast<ev_ssize_t>(text.size()), 0), &std::free);
+  return encoded.get();
+}
+
+std::string RequestTarget(const ApiRequest& request) {
+  std::string query;
+  for (const auto& [name, value] : request.query)
+    query += fmt::format("{}{}={}", query.empty() ? '?' : '&', EncodeQueryText(name),
+                         EncodeQueryText(value));
+  return request.path + query;
+}
+
+Status SendWholeRequest(int fd, std::string_view text, const std::string& socket) {
+  constexpr int kSendTimeoutMs = 10'000;
+  while (!text.empty()) {
+    const ssize_t sent = ::send(fd, text.data(), text.size(), MSG_NOSIGNAL);
+    if (sent < 0 && errno != EAGAIN) return ErrnoStatus(errno, "send to " + socket);
+    if (sent >= 0) {
+      text.remove_prefix(static_cast<size_t>(sent));
+    } else if (pollfd writable{fd, POLLOUT, 0}; ::poll(&writable, 1, kSendTimeoutMs) == 0) {
+      return DeadlineExceeded("{}: the server does not read the request", socket);
+    }
+  }
+  return OkStatus();
+}
+
+}  // namespace
 
 StatusOr<ApiResponse> CallApi(const std::string& socket, const ApiRequest& request,
                               uint64_t timeout_ms, const std::function<void()>& on_wait) {
@@ -18,11 +50,12 @@ StatusOr<ApiResponse> CallApi(const std::string& socket, const ApiRequest& reque
   // With HTTP/1.0 the response ends when the connection closes, so only the status line needs
   // parsing.
   const std::string text = fmt::format(
-      "{} {} HTTP/1.0\r\nHost: sixfold\r\nContent-Type: application/json\r\nContent-Length: "
+      "{} {} HTTP/1.0\r\nHost: sixfold\r\n{}Content-Type: application/json\r\nContent-Length: "
       "{}\r\n\r\n{}",
-      request.method, request.path, request.body.size(), request.body);
-  if (::send(fd.get(), text.data(), text.size(), MSG_NOSIGNAL) != static_cast<ssize_t>(text.size()))
-    return ErrnoStatus(errno, "send to " + socket);
+      request.method, RequestTarget(request),
+      request.caller.empty() ? "" : fmt::format("{}: {}\r\n", kCallerHeader, request.caller),
+      request.body.size(), request.body);
+  RETURN_IF_ERROR(SendWholeRequest(fd.get(), text, socket));
   const SystemClock clock;
   const uint64_t deadline_ms = clock.MonotonicMillis() + timeout_ms;
   std::string response;

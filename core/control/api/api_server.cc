@@ -1,6 +1,8 @@
 #include "core/control/api/api_server.h"
 
+#include <absl/strings/ascii.h>
 #include <event2/buffer.h>
+#include <event2/bufferevent.h>
 #include <event2/bufferevent_ssl.h>
 #include <event2/event.h>
 #include <event2/http.h>
@@ -51,7 +53,6 @@ std::string MethodName(evhttp_request* request) {
 /// disconnected.
 struct OpenRequest {
   evhttp_request* request = nullptr;
-  const char* type = nullptr;  // The content type of a successful response.
   ApiClients* clients = nullptr;
 };
 
@@ -70,17 +71,72 @@ std::map<std::string, std::string> QueryOf(const evhttp_uri* uri) {
   return query;
 }
 
+/// Returns the headers by lowercase name. The values of a repeated header are joined by commas.
+std::map<std::string, std::string> HeadersOf(evhttp_request* request) {
+  std::map<std::string, std::string> headers;
+  for (const evkeyval* header = evhttp_request_get_input_headers(request)->tqh_first;
+       header != nullptr; header = header->next.tqe_next) {
+    const auto [entry, added] = headers.emplace(absl::AsciiStrToLower(header->key), header->value);
+    if (!added) entry->second += fmt::format(",{}", header->value);
+  }
+  return headers;
+}
+
+/// Names the operating system user at the other end of a Unix socket. The numeric ID is used,
+/// because looking up a name could block on a directory service.
+std::string UnixCaller(int socket, const ApiRequest& request) {
+  ucred peer{};
+  socklen_t length = sizeof(peer);
+  if (::getsockopt(socket, SOL_SOCKET, SO_PEERCRED, &peer, &length) != 0) return "unknown";
+  const std::string process = fmt::format("uid {} (pid {})", peer.uid, peer.pid);
+  const auto claimed = request.headers.find(kCallerHeader);
+  if (claimed == request.headers.end()) return process;
+  return fmt::format("{} for {}", process, claimed->second);
+}
+
+bool IsUnixSocket(int socket) {
+  int domain = AF_UNIX;
+  socklen_t length = sizeof(domain);
+  ::getsockopt(socket, SOL_SOCKET, SO_DOMAIN, &domain, &length);
+  return domain == AF_UNIX;
+}
+
+ApiRequest ReadRequest(evhttp_request* raw, bool unix_socket) {
+  ApiRequest request{.method = MethodName(raw), .headers = HeadersOf(raw)};
+  const evhttp_uri* const uri = evhttp_request_get_evhttp_uri(raw);
+  const char* const path = uri != nullptr ? evhttp_uri_get_path(uri) : nullptr;
+  const char* const query = uri != nullptr ? evhttp_uri_get_query(uri) : nullptr;
+  request.path = path != nullptr ? path : "/";
+  request.query_text = query != nullptr ? query : "";
+  request.query = QueryOf(uri);
+  if (const auto header = request.headers.find("authorization");
+      header != request.headers.end() && header->second.starts_with(kBearer))
+    request.token = header->second.substr(kBearer.size());
+  if (unix_socket) {
+    request.caller = UnixCaller(bufferevent_getfd(ClientOf(raw)), request);
+  } else {
+    char* address = nullptr;
+    ev_uint16_t port = 0;
+    evhttp_connection_get_peer(evhttp_request_get_connection(raw), &address, &port);
+    if (address != nullptr) request.address = address;
+  }
+  evbuffer* const input = evhttp_request_get_input_buffer(raw);
+  request.body.resize(evbuffer_get_length(input));
+  evbuffer_remove(input, request.body.data(), request.body.size());
+  return request;
+}
+
 void ForgetRequest(evhttp_connection*, void* argument) {
   static_cast<OpenRequest*>(argument)->request = nullptr;
 }
 
-void SendResponse(OpenRequest* open, int http_status, const std::string& text) {
+void SendResponse(OpenRequest* open, const HttpResponse& response) {
   evhttp_request* const request = std::exchange(open->request, nullptr);
   if (request == nullptr) return;
   evhttp_connection_set_closecb(evhttp_request_get_connection(request), nullptr, nullptr);
   evkeyvalq* const headers = evhttp_request_get_output_headers(request);
-  evhttp_add_header(headers, "Content-Type",
-                    http_status == HTTP_OK ? open->type : "application/json");
+  for (const auto& [name, value] : response.headers)
+    evhttp_add_header(headers, name.c_str(), value.c_str());
   // These headers prevent caching, content sniffing and framing by other sites.
   evhttp_add_header(headers, "Cache-Control", "no-store");
   evhttp_add_header(headers, "X-Content-Type-Options", "nosniff");
@@ -88,7 +144,7 @@ void SendResponse(OpenRequest* open, int http_status, const std::string& text) {
                     "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; "
                     "frame-ancestors 'none'; base-uri 'none'; form-action 'none'");
   evbuffer* const body = evbuffer_new();
-  evbuffer_add(body, text.data(), text.size());
+  evbuffer_add(body, response.body.data(), response.body.size());
   open->clients->OnResponseStarted(ClientOf(request));
   evhttp_request_set_on_complete_cb(
       request,
@@ -96,7 +152,7 @@ void SendResponse(OpenRequest* open, int http_status, const std::string& text) {
         static_cast<ApiClients*>(clients)->OnResponseSent(ClientOf(sent));
       },
       open->clients);
-  evhttp_send_reply(request, http_status, nullptr, body);
+  evhttp_send_reply(request, response.http_status, nullptr, body);
   evbuffer_free(body);
 }
 
@@ -130,7 +186,8 @@ int HttpStatusOf(const Status& status) {
 }
 
 struct ApiServer::State {
-  ApiHandler handler;
+  HttpHandler handler;
+  bool unix_socket = false;
   SSL_CTX* tls = nullptr;
   evhttp* http = nullptr;
   std::unique_ptr<ApiClients> clients;
@@ -160,30 +217,11 @@ struct ApiServer::State {
     auto* state = static_cast<State*>(argument);
     std::erase_if(state->open, [](const auto& request) { return request->request == nullptr; });
     state->clients->OnRequest(ClientOf(raw));
-    auto open = std::make_shared<OpenRequest>(OpenRequest{raw, nullptr, state->clients.get()});
+    auto open = std::make_shared<OpenRequest>(OpenRequest{raw, state->clients.get()});
     state->open.insert(open);
     evhttp_connection_set_closecb(evhttp_request_get_connection(raw), ForgetRequest, open.get());
-    ApiRequest request;
-    request.method = MethodName(raw);
-    const evhttp_uri* uri = evhttp_request_get_evhttp_uri(raw);
-    const char* path = uri != nullptr ? evhttp_uri_get_path(uri) : nullptr;
-    request.path = path != nullptr ? path : "/";
-    request.query = QueryOf(uri);
-    open->type = ContentTypeOf(request.path);
-    const char* const header =
-        evhttp_find_header(evhttp_request_get_input_headers(raw), "Authorization");
-    if (header != nullptr && std::string_view(header).starts_with(kBearer))
-      request.token = header + kBearer.size();
-    char* address = nullptr;
-    ev_uint16_t port = 0;
-    evhttp_connection_get_peer(evhttp_request_get_connection(raw), &address, &port);
-    if (address != nullptr) request.address = address;
-    evbuffer* const input = evhttp_request_get_input_buffer(raw);
-    request.body.resize(evbuffer_get_length(input));
-    evbuffer_remove(input, request.body.data(), request.body.size());
-    state->handler(request, [open](int http_status, const std::string& body) {
-      SendResponse(open.get(), http_status, body);
-    });
+    state->handler(ReadRequest(raw, state->unix_socket),
+                   [open](const HttpResponse& response) { SendResponse(open.get(), response); });
   }
 };
 
@@ -201,7 +239,25 @@ StatusOr<std::unique_ptr<ApiServer>> ApiServer::Open(EventLoop& loop,
                                                      const ClusterSettings& settings,
                                                      UniqueFd socket, ApiHandler handler,
                                                      ssl_ctx_st* tls) {
+  const size_t max_body_bytes = IsUnixSocket(socket.get()) ? kMaxBodyBytes : kMaxTcpBodyBytes;
+  const auto with_content_type = [handler = std::move(handler)](const ApiRequest& request,
+                                                                HttpReply reply) {
+    handler(request, [type = ContentTypeOf(request.path), reply = std::move(reply)](
+                         int http_status, const std::string& body) {
+      reply({http_status,
+             body,
+             {{"Content-Type", http_status == HTTP_OK ? type : "application/json"}}});
+    });
+  };
+  return OpenHttp(loop, settings, std::move(socket), with_content_type, tls, max_body_bytes);
+}
+
+StatusOr<std::unique_ptr<ApiServer>> ApiServer::OpenHttp(EventLoop& loop,
+                                                         const ClusterSettings& settings,
+                                                         UniqueFd socket, HttpHandler handler,
+                                                         ssl_ctx_st* tls, size_t max_body_bytes) {
   auto state = std::make_unique<State>();
+  state->unix_socket = IsUnixSocket(socket.get());
   state->handler = std::move(handler);
   state->tls = tls;
   state->http = evhttp_new(loop.base());
@@ -209,14 +265,11 @@ StatusOr<std::unique_ptr<ApiServer>> ApiServer::Open(EventLoop& loop,
       state->http == nullptr ? nullptr
                              : evhttp_accept_socket_with_handle(state->http, socket.get());
   if (bound == nullptr) return Internal("cannot start the HTTP server");
-  int domain = AF_UNIX;
-  socklen_t length = sizeof(domain);
-  ::getsockopt(socket.get(), SOL_SOCKET, SO_DOMAIN, &domain, &length);
   socket.Release();  // evhttp owns the socket now.
   state->clients =
       std::make_unique<ApiClients>(loop, evhttp_bound_socket_get_listener(bound), settings);
   evhttp_set_bevcb(state->http, State::OnClient, state.get());
-  evhttp_set_max_body_size(state->http, domain == AF_UNIX ? kMaxBodyBytes : kMaxTcpBodyBytes);
+  evhttp_set_max_body_size(state->http, static_cast<ev_ssize_t>(max_body_bytes));
   evhttp_set_max_headers_size(state->http, kMaxHeaderBytes);
   evhttp_set_timeout(state->http, kIdleTimeoutS);
   evhttp_set_gencb(state->http, State::OnRequest, state.get());

@@ -39,7 +39,11 @@ struct ApiRequest {
   ApiRole role = ApiRole::kAdmin;
   /// Identifies the caller in the audit log. CallApi() sends it to say on whose behalf it calls.
   std::string caller = {};
+  std::string query_text = {};                      // The query string as it was sent.
+  std::map<std::string, std::string> headers = {};  // By lowercase name.
 };
+/// The header in which a client of the Unix socket says on whose behalf it calls.
+inline constexpr char kCallerHeader[] = "x-sixfold-caller";
 // Paths whose successful responses are not JSON.
 inline constexpr char kMetricsPath[] = "/metrics";
 inline constexpr char kOpenApiPath[] = "/v1/openapi";
@@ -55,6 +59,16 @@ using ApiReply = std::function<void(int http_status, const std::string& body)>;
 /// Handles one request. It may store the ApiReply and call it later.
 using ApiHandler = std::function<void(const ApiRequest&, ApiReply)>;
 
+/// Holds a response whose headers the handler chooses.
+struct HttpResponse {
+  int http_status = 0;
+  std::string body;
+  std::map<std::string, std::string> headers;
+};
+/// These two work like ApiReply and ApiHandler.
+using HttpReply = std::function<void(const HttpResponse&)>;
+using HttpHandler = std::function<void(const ApiRequest&, HttpReply)>;
+
 class ApiServer {
  public:
   /// Listens on the Unix socket `path`. `settings` must outlive the server. Its
@@ -67,6 +81,11 @@ class ApiServer {
   static StatusOr<std::unique_ptr<ApiServer>> Open(EventLoop& loop, const ClusterSettings& settings,
                                                    UniqueFd socket, ApiHandler handler,
                                                    ssl_ctx_st* tls = nullptr);
+  /// Works like the previous function, for an API with other content types and larger requests.
+  static StatusOr<std::unique_ptr<ApiServer>> OpenHttp(EventLoop& loop,
+                                                       const ClusterSettings& settings,
+                                                       UniqueFd socket, HttpHandler handler,
+                                                       ssl_ctx_st* tls, size_t max_body_bytes);
   ~ApiServer();
 
  private:

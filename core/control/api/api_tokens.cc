@@ -1,5 +1,6 @@
 #include "core/control/api/api_tokens.h"
 
+#include <absl/strings/str_split.h>
 #include <openssl/crypto.h>
 #include <openssl/hmac.h>
 #include <openssl/rand.h>
@@ -36,6 +37,11 @@ StatusOr<std::string> SecureRandomBytes(size_t count) {
 std::string_view NameOf(ApiRole role) {
   constexpr std::string_view kNames[] = {"none", "viewer", "operator", "admin"};
   return kNames[static_cast<size_t>(role)];
+}
+
+std::string TokenIdOf(std::string_view token) {
+  const std::vector<std::string> fields = absl::StrSplit(std::string(token), '-');
+  return fields.size() == 5 ? fields[3] : "without an id";
 }
 
 std::optional<ApiRole> ParseApiRole(std::string_view name) {

@@ -31,6 +31,9 @@ std::string_view NameOf(ApiRole role);
 /// Parses "viewer", "operator" or "admin". Returns nothing for any other name.
 std::optional<ApiRole> ParseApiRole(std::string_view name);
 
+/// Returns the id in a valid token, or "without an id" for a token of release 0.1.0.
+std::string TokenIdOf(std::string_view token);
+
 /// Issues, verifies and revokes tokens.
 class ApiTokens {
  public:

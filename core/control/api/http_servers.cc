@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/control/access/admin_audit_log.h"
 #include "core/control/console/console_files.h"
 #include "core/protocol/key_pair.h"
 #include "core/topology/listeners.h"
@@ -9,22 +10,47 @@
 namespace sixfold::control {
 namespace {
 
-bool IsLoopback(const ListenAddress& listen) {
-  return !listen.unix_path.empty() || listen.host == "localhost" || listen.host == "::1" ||
-         listen.host.starts_with("127.");
+std::string ErrorTextOf(int http_status, const std::string& body) {
+  if (http_status < 400) return "";
+  const auto json = nlohmann::json::parse(body, nullptr, /*allow_exceptions=*/false);
+  return json.contains("error") && json["error"].is_string() ? json["error"].get<std::string>()
+                                                             : "";
+}
+
+/// Returns a handler that records every request other than GET before it passes it to `api`.
+ApiHandler WithAuditLog(const AdminAuditLog& audit, const std::string& cluster, ApiHandler api) {
+  return [audit, cluster, api = std::move(api)](const ApiRequest& request, const ApiReply& reply) {
+    if (request.method == "GET") return api(request, reply);
+    const std::string id = NewRequestId();
+    audit.RecordRequest(id, {.caller = request.caller,
+                             .address = request.address,
+                             .action = request.method + " " + request.path,
+                             .cluster = cluster,
+                             .parameters = request.body});
+    api(request, [audit, id, reply](int http_status, const std::string& body) {
+      audit.RecordResult(id, http_status, ErrorTextOf(http_status, body));
+      reply(http_status, body);
+    });
+  };
 }
 
 }  // namespace
 
 HttpServers::HttpServers(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
-                         ApiHandler api)
-    : loop_(loop), clock_(clock), config_(config), api_(std::move(api)) {}
+                         const std::string& audit_file, ApiHandler api)
+    : loop_(loop),
+      clock_(clock),
+      config_(config),
+      api_(WithAuditLog(AdminAuditLog(clock, audit_file), config.id, std::move(api))) {}
 HttpServers::~HttpServers() = default;
 
 StatusOr<std::unique_ptr<HttpServers>> HttpServers::Open(EventLoop& loop, const Clock& clock,
                                                          const ClusterConfig& config,
-                                                         ControlState& state, ApiHandler api) {
-  std::unique_ptr<HttpServers> servers(new HttpServers(loop, clock, config, std::move(api)));
+                                                         ControlState& state,
+                                                         const std::string& audit_file,
+                                                         ApiHandler api) {
+  std::unique_ptr<HttpServers> servers(
+      new HttpServers(loop, clock, config, audit_file, std::move(api)));
   ASSIGN_OR_RETURN(servers->tokens_, ApiTokens::Open(state));
   ASSIGN_OR_RETURN(servers->socket_,
                    ApiServer::Open(loop, config.settings, config.ApiSocket(), servers->api_));
@@ -46,7 +72,7 @@ StatusOr<std::unique_ptr<ApiServer>> HttpServers::ServeAt(const ListenAddress& l
 /// Opens the metrics server, which serves no other path.
 Status HttpServers::ServeMetrics() {
   const auto serve = [this](const ApiRequest& request, const ApiReply& reply) {
-    if (request.path == kMetricsPath) return api_(request, reply);
+    if (request.method == "GET" && request.path == kMetricsPath) return api_(request, reply);
     reply(404, R"({"error": "not found; this address serves only GET /metrics"})");
   };
   ASSIGN_OR_RETURN(metrics_,
@@ -57,7 +83,7 @@ Status HttpServers::ServeMetrics() {
 /// Opens the console's server. Unless its address is local, it uses TLS with the same certificate
 /// as the instances.
 Status HttpServers::ServeConsole() {
-  const bool tls = !IsLoopback(config_.console) && !config_.console.host.empty();
+  const bool tls = !config_.console.IsLoopback() && !config_.console.host.empty();
   if (tls) {
     ASSIGN_OR_RETURN(console_keys_, protocol::KeyPair::LoadOrCreate(config_.ControlDir() + "-tls"));
   }
@@ -79,7 +105,10 @@ void HttpServers::OnConsole(ApiRequest request, const ApiReply& reply) {
     reply(http_status, nlohmann::json{{"ok", false}, {"error", text}}.dump());
   };
   request.role = tokens_->Check(request.token, clock_.WallMicros() / 1'000'000);
-  if (request.role != ApiRole::kUnauthenticated) return api_(request, reply);
+  if (request.role != ApiRole::kUnauthenticated) {
+    request.caller = fmt::format("token {} ({})", TokenIdOf(request.token), NameOf(request.role));
+    return api_(request, reply);
+  }
   if (invalid_tokens_.Exceeded(request.address, clock_.MonotonicMillis()))
     return refuse(429,
                   "too many invalid tokens from this address; `sixfoldctl console` issues one");

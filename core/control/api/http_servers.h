@@ -22,11 +22,13 @@ namespace sixfold::control {
 
 class HttpServers {
  public:
-  /// Opens the servers and passes authenticated requests to `api`. The reference arguments must
-  /// outlive the result.
+  /// Opens the servers and passes authenticated requests to `api`. Requests that can change
+  /// something are recorded in `audit_file`. The loop, clock, configuration and state must outlive
+  /// the result.
   static StatusOr<std::unique_ptr<HttpServers>> Open(EventLoop& loop, const Clock& clock,
                                                      const ClusterConfig& config,
-                                                     ControlState& state, ApiHandler api);
+                                                     ControlState& state,
+                                                     const std::string& audit_file, ApiHandler api);
   ~HttpServers();
 
   ApiTokens& tokens() { return *tokens_; }
@@ -36,7 +38,8 @@ class HttpServers {
   const std::string& console_address() const { return console_address_; }
 
  private:
-  HttpServers(EventLoop& loop, const Clock& clock, const ClusterConfig& config, ApiHandler api);
+  HttpServers(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
+              const std::string& audit_file, ApiHandler api);
 
   /// Opens a server and stores its actual address in `address`. Returns null if `listen` is empty.
   StatusOr<std::unique_ptr<ApiServer>> ServeAt(const ListenAddress& listen, const char* name,
