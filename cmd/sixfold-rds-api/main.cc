@@ -1,1 +1,69 @@
-int main() { return 1; }
+// sixfold-rds-api serves the RDS API and the other AWS-compatible APIs. sixfoldd starts it with the
+// listening socket as descriptor 3. It exits when sixfoldd does.
+#include <sys/prctl.h>
+#include <sys/socket.h>
+
+#include <CLI/CLI.hpp>
+#include <csignal>
+
+#include "core/base/disk/open_files.h"
+#include "core/base/disk/private_files.h"
+#include "core/base/log.h"
+#include "core/base/os/crash_handler.h"
+#include "core/base/version.h"
+#include "core/rds/all_actions.h"
+#include "core/rds/server/aws_server.h"
+
+namespace sixfold::rds {
+namespace {
+
+constexpr int kInheritedSocket = 3;
+
+bool IsListening(int socket) {
+  int listening = 0;
+  socklen_t length = sizeof(listening);
+  return ::getsockopt(socket, SOL_SOCKET, SO_ACCEPTCONN, &listening, &length) == 0 && listening;
+}
+
+KeySource KeysOf(const Config& config) {
+  return [keys = config.rds_api->credentials](const std::string& id) -> std::optional<AccessKey> {
+    const auto key = std::ranges::find(keys, id, &AccessKey::access_key);
+    return key == keys.end() ? std::nullopt : std::optional(*key);
+  };
+}
+
+/// Returns only if the server cannot start. SIGTERM ends the process without any cleanup: it has no
+/// durable state, and the instances roll back the transactions of closed connections.
+Status Serve(const std::string& config_path) {
+  ASSIGN_OR_RETURN(const Config config, LoadConfig(config_path, MissingPassword::kIgnore));
+  if (!config.rds_api) return InvalidArgument("{} has no section rds_api", config_path);
+  if (!IsListening(kInheritedSocket))
+    return FailedPrecondition("no listening socket was inherited; sixfoldd starts this program");
+  ::prctl(PR_SET_PDEATHSIG, SIGTERM);
+  log::Init("rds-api", log::LevelOf(config.clusters.front().settings.log_level));
+  InstallCrashHandler("rds-api");
+  std::signal(SIGPIPE, SIG_IGN);
+  RaiseOpenFileLimit();
+  const SystemClock clock;
+  EventLoop loop;
+  Dispatcher dispatcher(config, AllActions(), KeysOf(config), clock);
+  ASSIGN_OR_RETURN(const auto server,
+                   AwsServer::Open(loop, config, dispatcher, UniqueFd(kInheritedSocket)));
+  log::Info("serving the AWS-compatible APIs");
+  loop.Run();
+  return Internal("the event loop has stopped");
+}
+
+}  // namespace
+}  // namespace sixfold::rds
+
+int main(int argc, char** argv) {
+  sixfold::UsePrivateUmask();
+  CLI::App app("Serve the RDS API and the other AWS-compatible APIs of Sixfold");
+  app.set_version_flag("--version", sixfold::kVersion);
+  std::string config_path;
+  app.add_option("--config", config_path, "Path of the configuration file")->required();
+  CLI11_PARSE(app, argc, argv);
+  fmt::print(stderr, "sixfold-rds-api: {}\n", sixfold::MessageOf(sixfold::rds::Serve(config_path)));
+  return 1;
+}
