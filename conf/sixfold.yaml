@@ -1,6 +1,10 @@
 # A cluster with three availability zones (AZs) on one host. `make run` starts it.
 # docs/reference/configuration.md describes every key.
 # Relative paths are resolved against the directory in which sixfoldd is started.
+rds_api:                              # Lets awscli, boto3 and Terraform manage clusters; see docs/how-to/rds-api.md.
+  listen: "127.0.0.1:8307"
+  credentials:
+    - {access_key: sixfold, secret_key: sixfold-secret, role: admin}
 clusters:
   - id: demo
     master_user: admin

@@ -98,6 +98,17 @@ class Daemon {
     for (const Cluster& cluster : clusters_) cluster.control->ReloadConfig();
   }
 
+  void PrintEndpoints(const ClusterControl& cluster) const {
+    // Secrets are printed only to a terminal, so that they stay out of logs and the journal.
+    const bool with_secrets = ::isatty(STDOUT_FILENO) != 0;
+    const ClusterDescription description = cluster.view().Describe();
+    fmt::print("{}\n",
+               FormatEndpointTable(description, cluster.config(), config_.path, with_secrets));
+    if (config_.rds_api && !description.rds_api_url.empty())
+      fmt::print("{}\n", FormatAwsCommand(*config_.rds_api, description.rds_api_url, with_secrets));
+    std::fflush(stdout);
+  }
+
   // Follows the startup: prints each cluster's endpoints once it is up, logs what is still missing,
   // and notifies the service manager when all clusters are up.
   void Watch() {
@@ -110,11 +121,7 @@ class Daemon {
       }
       const auto health = cluster.control->view().CheckHealth();
       if (health.missing.empty()) {
-        // The password is printed only to a terminal, so that it stays out of logs and the journal.
-        fmt::print("{}\n", FormatEndpointTable(cluster.control->view().Describe(),
-                                               cluster.control->config(), config_.path,
-                                               ::isatty(STDOUT_FILENO) != 0));
-        std::fflush(stdout);
+        PrintEndpoints(*cluster.control);
         cluster.announced = true;
         continue;
       }

@@ -4,6 +4,7 @@
 
 #include "core/base/disk/replace_file.h"
 #include "core/base/log.h"
+#include "core/control/access/admin_audit_log.h"
 #include "core/control/access/private_directories.h"
 #include "core/control/access/process_ownership.h"
 #include "core/control/api/http_servers.h"
@@ -20,6 +21,7 @@
 #include "core/control/lifecycle/cluster_lifecycle.h"
 #include "core/control/monitor/monitoring.h"
 #include "core/control/operations/backup_jobs.h"
+#include "core/control/rds_api_process.h"
 #include "core/control/reconfigure/reconfigurer.h"
 #include "core/control/reconfigure/scaled_readers.h"
 #include "core/control/scaling/reader_scaling.h"
@@ -34,6 +36,14 @@ namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kPollUs = 20'000;
+
+std::string AuditFile(const ClusterConfig& config, const ControlOptions& options) {
+  return options.audit_file.empty() ? config.LogFile(kAdminAuditProgram, "") : options.audit_file;
+}
+
+bool RunsRdsApi(const ClusterConfig& config, const ControlOptions& options) {
+  return !options.file_clusters.empty() && options.file_clusters.front().id == config.id;
+}
 
 }  // namespace
 
@@ -55,7 +65,7 @@ StatusOr<std::unique_ptr<ClusterControl>> ClusterControl::Start(EventLoop& loop,
 Status ClusterControl::Open(const ControlOptions& options) {
   RETURN_IF_ERROR(SecureDataDirectory(config_));
   ASSIGN_OR_RETURN(data_dir_, DataDirectory::Open(config_, clock_.MonotonicMillis()));
-  ASSIGN_OR_RETURN(const auto recorded, ClaimProcesses(config_, data_dir_->state()));
+  ASSIGN_OR_RETURN(auto recorded, ClaimProcesses(config_, data_dir_->state()));
   const bool resumed = ResumeAppliedConfig(recorded);
   if (!resumed) {
     RETURN_IF_ERROR(CheckReservedNames(config_));
@@ -63,16 +73,20 @@ Status ClusterControl::Open(const ControlOptions& options) {
   }
   RETURN_IF_ERROR(CheckStorageDirectories(recorded));
   RETURN_IF_ERROR(OpenSockets(recorded));
+  rds_api_ = std::make_unique<RdsApiProcess>(loop_, clock_, config_, data_dir_->state(),
+                                             options.program_dir);
+  if (RunsRdsApi(config_, options)) RETURN_IF_ERROR(rds_api_->Open(&recorded));
   RETURN_IF_ERROR(JoinCluster(options));
   backup_jobs_ = std::make_unique<BackupJobs>(loop_, config_, options.program_dir);
   ASSIGN_OR_RETURN(operations_, Operations::Open(loop_, clock_, data_dir_->state()));
 
   // The event loop does not run again in this function, so no request arrives before api_ is set.
-  ASSIGN_OR_RETURN(http_,
-                   HttpServers::Open(loop_, clock_, config_, data_dir_->state(),
-                                     [this](const ApiRequest& request, const ApiReply& reply) {
-                                       api_->Handle(request, reply);
-                                     }));
+  ASSIGN_OR_RETURN(
+      http_,
+      HttpServers::Open(loop_, clock_, config_, data_dir_->state(), AuditFile(config_, options),
+                        [this](const ApiRequest& request, const ApiReply& reply) {
+                          api_->Handle(request, reply);
+                        }));
   storage_ = std::make_unique<StorageDaemons>(loop_, clock_, config_, *peers_);
   CreateSupervisor(options);
   ASSIGN_OR_RETURN(monitoring_, Monitoring::Open(loop_, clock_, config_, *supervisor_));
@@ -86,6 +100,9 @@ Status ClusterControl::Open(const ControlOptions& options) {
   CreateBackupControl();
   CreateServices(options);
   if (!options.runtime) CreateLifecycle(options);
+  if (RunsRdsApi(config_, options))
+    reconfigurer_->AddFileObserver(std::bind_front(&RdsApiProcess::Apply, rds_api_.get()));
+  rds_api_->Start();
   if (!volume_->in_progress()) failover_->election().AllowPromotion();
   supervisor_->StartInstancesWhenStorageAnswers();
   failover_->election().Begin();
@@ -187,10 +204,11 @@ void ClusterControl::CreateBackupControl() {
 
 /// Creates the parts that answer the requests of users and of other hosts.
 void ClusterControl::CreateServices(const ControlOptions& options) {
-  view_ = std::make_unique<ClusterView>(ClusterView::Sources{
-      config_, *supervisor_, *options.groups, *sockets_, *storage_, *volume_, *peers_,
-      topology_->store(), failover_->election(), *backtracks_, reconfigurer_->maintenance(),
-      *scaling_, *backup_monitor_, http_->metrics_address(), http_->console_address()});
+  view_ = std::make_unique<ClusterView>(
+      ClusterView::Sources{config_, *supervisor_, *options.groups, *sockets_, *storage_, *volume_,
+                           *peers_, topology_->store(), failover_->election(), *backtracks_,
+                           reconfigurer_->maintenance(), *scaling_, *backup_monitor_,
+                           http_->metrics_address(), http_->console_address(), rds_api_->url()});
   peer_requests_ = std::make_unique<PeerRequestHandler>(
       loop_, clock_, config_, *supervisor_, *topology_, *failover_, reconfigurer_->maintenance(),
       *backup_monitor_);
@@ -210,7 +228,13 @@ void ClusterControl::CreateLifecycle(const ControlOptions& options) {
   const auto start = [this, options](const Config& file, const ClusterConfig& cluster,
                                      const RuntimeStart& runtime) {
     return Start(loop_, clock_, cluster,
-                 {file.path, file.text, options.program_dir, options.groups, {}, runtime});
+                 {file.path,
+                  file.text,
+                  options.program_dir,
+                  options.groups,
+                  {},
+                  runtime,
+                  AuditFile(config_, options)});
   };
   runtime_clusters_ = std::make_unique<RuntimeClusters>(loop_, clock_, *this, data_dir_->state(),
                                                         options.program_dir, start);
@@ -261,15 +285,17 @@ void ClusterControl::Stop(std::function<void()> done) {
   failover_->election().Stop();
   topology_->store().Resign();
   if (runtime_clusters_ == nullptr) return supervisor_->Stop(std::move(done));
-  const auto one_stopped = [left = std::make_shared<int>(2), done = std::move(done)] {
+  const auto one_stopped = [left = std::make_shared<int>(3), done = std::move(done)] {
     if (--*left == 0) done();
   };
+  rds_api_->Stop(one_stopped);
   runtime_clusters_->Stop(one_stopped);
   supervisor_->Stop(one_stopped);
 }
 
 void ClusterControl::KillAll() {
   if (runtime_clusters_ != nullptr) runtime_clusters_->KillAll();
+  rds_api_->Kill();
   supervisor_->KillAll();
 }
 

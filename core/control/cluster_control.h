@@ -68,6 +68,7 @@ class NativeApi;
 class Operations;
 class PeerHosts;
 class PeerRequestHandler;
+class RdsApiProcess;
 class ReaderScaling;
 class Reconfigurer;
 class RuntimeClusters;
@@ -83,6 +84,7 @@ struct ControlOptions {
   const ControlGroups* groups = nullptr;
   std::vector<ClusterConfig> file_clusters;  // All clusters of sixfoldd's configuration file.
   std::optional<RuntimeStart> runtime;       // Set for a run-time cluster.
+  std::string audit_file;  // The administrative audit log. Default: in the cluster's own log_dir.
 };
 
 class ClusterControl final : public ManagedCluster {
@@ -128,6 +130,7 @@ class ClusterControl final : public ManagedCluster {
   // A part holds references only to the parts above it. Its callbacks may reach later ones.
   std::unique_ptr<DataDirectory> data_dir_;
   std::unique_ptr<EndpointSockets> sockets_;
+  std::unique_ptr<RdsApiProcess> rds_api_;  // Runs a process only in the file's first cluster.
   std::unique_ptr<PeerHosts> peers_;
   std::unique_ptr<TopologyPublisher> topology_;
   std::unique_ptr<VolumeCreation> volume_;

@@ -96,7 +96,7 @@ def main():
     spec.loader.exec_module(module)
     suite = unittest.TestSuite()
     for case in flatten_suite(unittest.defaultTestLoader.loadTestsFromModule(module)):
-        case.build = options.build.resolve()
+        type(case).build = options.build.resolve()
         if is_selected(case, options):
             suite.addTest(case)
     report = Report()

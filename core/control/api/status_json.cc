@@ -109,6 +109,7 @@ std::string StatusJson(const ClusterDescription& cluster) {
     json["endpoints"].push_back(EndpointJson(endpoint));
   if (!cluster.metrics_address.empty()) json["metrics"] = cluster.metrics_address;
   if (!cluster.console_address.empty()) json["console"] = cluster.console_address;
+  if (!cluster.rds_api_url.empty()) json["rds_api"] = cluster.rds_api_url;
   json["instances"] = OrderedJson::array();
   for (const auto& instance : cluster.instances)
     json["instances"].push_back(InstanceJson(instance));

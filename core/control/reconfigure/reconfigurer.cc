@@ -114,8 +114,24 @@ void Reconfigurer::Execute(ChangeRequest request) {
   }
   change.DescribeParameters(request.findings);
   if (own->text != before->text) prepared->edited = PreparedChange::Edited{*before, *own};
-  if (change.empty() && !prepared->edited) return request.done(SummaryOf(change));
-  CommitChange(*prepared, request.done);
+  const auto done = [this, done = request.done](StatusOr<ChangeSummary> summary) {
+    if (summary.ok()) NotifyFileObservers(&*summary);
+    done(std::move(summary));
+  };
+  if (change.empty() && !prepared->edited && IsRdsApiApplied(*own)) return done(SummaryOf(change));
+  CommitChange(*prepared, done);
+}
+
+bool Reconfigurer::IsRdsApiApplied(const Config& file) const {
+  const auto applied = LoadConfig(config_.AppliedConfigFile(), MissingPassword::kIgnore);
+  return applied.ok() && applied->rds_api == file.rds_api;
+}
+
+void Reconfigurer::NotifyFileObservers(ChangeSummary* summary) const {
+  if (file_observers_.empty() || supervisor_.stopping()) return;
+  const auto applied = LoadConfig(config_.AppliedConfigFile(), MissingPassword::kIgnore);
+  if (!applied.ok()) return summary->warnings.push_back(std::string(MessageOf(applied.status())));
+  for (const FileObserver& observer : file_observers_) observer(*applied, summary);
 }
 
 StatusOr<Reconfigurer::PreparedChange> Reconfigurer::PrepareChange(const StatusOr<Config>& own,
@@ -181,6 +197,12 @@ void Reconfigurer::CommitChange(const PreparedChange& prepared, const ChangeCall
   config_.maintenance_window = prepared.wanted.maintenance_window;
   config_.runtime_clusters = prepared.wanted.runtime_clusters;
   config_.deletion_protection = prepared.wanted.deletion_protection;
+  config_.parameter_group = prepared.wanted.parameter_group;
+  config_.annotations = prepared.wanted.annotations;
+  config_.serverless = prepared.wanted.serverless;
+  config_.iam_authentication = prepared.wanted.iam_authentication;
+  config_.data_api = prepared.wanted.data_api;
+  config_.upgrade = prepared.wanted.upgrade;
   ChangeInstances(change);
   parameters_.Deliver([this, done, summary = SummaryOf(change), proxy = change.proxy] {
     if (!proxy) return done(summary);

@@ -76,6 +76,11 @@ class Reconfigurer {
   using MountCheck = std::function<Status(const AzConfig& running, const AzConfig& wanted)>;
   void set_check_mounts(MountCheck check) { check_mounts_ = std::move(check); }
 
+  /// Follows the parts of the configuration file that belong to no cluster. It runs after each
+  /// successful change with the file as applied, and may add to the summary of the change.
+  using FileObserver = std::function<void(const Config& file, ChangeSummary* summary)>;
+  void AddFileObserver(FileObserver observer) { file_observers_.push_back(std::move(observer)); }
+
   const std::string& config_path() const { return config_path_; }
   Maintenance& maintenance() { return maintenance_; }
 
@@ -100,6 +105,9 @@ class Reconfigurer {
   void CommitChange(const PreparedChange& prepared, const ChangeCallback& done);
   /// Writes both the configuration file and its applied copy, or neither.
   Status WriteConfigFiles(const PreparedChange& prepared) const;
+  /// Returns true if the applied copy has the same `rds_api` section as `file`.
+  bool IsRdsApiApplied(const Config& file) const;
+  void NotifyFileObservers(ChangeSummary* summary) const;
   void ChangeInstances(const ConfigChange& change);
   void RemoveInstance(const std::string& id);
   /// Replaces the scaled readers on this host and leaves the rest as it was last applied.
@@ -117,6 +125,7 @@ class Reconfigurer {
   const std::string config_path_;
 
   MountCheck check_mounts_;
+  std::vector<FileObserver> file_observers_;
   InstanceParameters parameters_;
   Maintenance maintenance_;
   std::deque<ChangeRequest> edits_;  // Bounded by the number of API clients.

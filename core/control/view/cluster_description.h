@@ -88,6 +88,7 @@ struct ClusterDescription {
   std::vector<EndpointDescription> endpoints;
   std::string metrics_address;  // Empty if not configured.
   std::string console_address;  // Empty if not configured.
+  std::string rds_api_url;      // Empty unless this cluster runs the RDS API.
   std::vector<InstanceDescription> instances;
   std::optional<AutoScalingConfig> auto_scaling;
   double average_reader_load = 0;  // In the unit of the auto scaling target.

@@ -93,6 +93,7 @@ ClusterDescription ClusterView::Describe() const {
         {endpoint, sources_.sockets.Address(endpoint), TargetsOf(endpoint)});
   cluster.metrics_address = sources_.metrics_address;
   cluster.console_address = sources_.console_address;
+  cluster.rds_api_url = sources_.rds_api_url;
   for (const auto& instance : sources_.supervisor.instances())
     cluster.instances.push_back(DescribeInstance(*instance));
   cluster.auto_scaling = config.auto_scaling;

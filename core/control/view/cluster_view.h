@@ -45,6 +45,7 @@ class ClusterView {
     const BackupMonitor& backup;
     std::string metrics_address;
     std::string console_address;
+    const std::string& rds_api_url;
   };
 
   /// The sources must outlive the view.

@@ -24,6 +24,17 @@ std::string ClientLine(const ClusterConfig& config, const std::string& address,
 
 }  // namespace
 
+std::string FormatAwsCommand(const RdsApiConfig& api, const std::string& url, bool with_secret) {
+  const auto key = std::ranges::find(api.credentials, "admin", &AccessKey::role);
+  const bool has_key = key != api.credentials.end();
+  return fmt::format(
+      "  AWS_ACCESS_KEY_ID={} AWS_SECRET_ACCESS_KEY={} aws --endpoint-url {} --region {} rds "
+      "describe-db-clusters\n",
+      has_key ? key->access_key : "KEY",
+      has_key && with_secret ? fmt::format("'{}'", key->secret_key) : "SECRET", url,
+      api.region.empty() ? "us-east-1" : api.region);
+}
+
 std::string FormatEndpointTable(const ClusterDescription& cluster, const ClusterConfig& config,
                                 const std::string& config_path, bool with_password) {
   std::vector<std::array<std::string, 3>> rows = {{"endpoint", "address", "targets"}};

@@ -13,4 +13,7 @@ namespace sixfold::control {
 std::string FormatEndpointTable(const ClusterDescription& cluster, const ClusterConfig& config,
                                 const std::string& config_path, bool with_password);
 
+/// Returns a line with an `aws` command for the RDS API at `url`, signed with the first admin key.
+std::string FormatAwsCommand(const RdsApiConfig& api, const std::string& url, bool with_secret);
+
 }  // namespace sixfold::control
