@@ -5,6 +5,7 @@ Commits must continue in every case. The status must name the problem, and the b
 import contextlib
 import json
 import os
+import signal
 import socket
 
 from lib.backups import (FREQUENT_UPLOADS, backup_metrics, backup_status, create_filler_table, fill_disk, now_us, one_instance, small_disk,
@@ -132,7 +133,9 @@ class BackupFaults(IntegrationTest):
             mount.rename(unmounted)
             self.check_outage(cluster, "does not exist")
 
-            # The backup process holds in memory what it had fetched before its first failed upload.
+            # The backup process holds up to one log object in memory, which it may fetch at any retry. It is suspended
+            # so that it has nothing beyond the present end of the log.
+            backup_pid = cluster.kill("backup", signal.SIGSTOP)
             fetched_lsn = cluster.status()["volume"]["vdl"] + (1 << 20)
 
             def released():
@@ -142,6 +145,7 @@ class BackupFaults(IntegrationTest):
                     earliest_log_lsn(cluster) > fetched_lsn
             eventually(released, 120, "all copies to release the log")
             lost_us = now_us()
+            os.kill(backup_pid, signal.SIGCONT)
             unmounted.rename(mount)
             self.check_recovery(cluster, intervals=2)
             status = backup_status(cluster)
