@@ -27,7 +27,7 @@ class ManPages(IntegrationTest):
         return re.sub(r"\\f[BIR]", "", page.read_text()).replace("\\-", "-")
 
     def test_every_option_is_in_the_manual(self):
-        for program in ("sixfoldd", "sixfold-storage", "sixfold-compute", "sixfold-proxy", "sixfold-backup"):
+        for program in ("sixfoldd", "sixfold-storage", "sixfold-compute", "sixfold-proxy", "sixfold-backup", "sixfold-rds-api"):
             options, _ = self.help(program)
             self.assertTrue(options, program)
             manual = self.manual(program)
