@@ -1751,6 +1751,7 @@ components:
         backtrack: {$ref: "#/components/schemas/BacktrackStatus"}
         metrics: {type: string, description: "The address for Prometheus, if configured."}
         console: {type: string, description: "The console's URL, if configured."}
+        rds_api: {type: string, description: "The URL of the AWS-compatible APIs, if this cluster serves them."}
         endpoints:
           type: array
           items:
