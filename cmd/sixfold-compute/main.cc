@@ -51,12 +51,11 @@ int Run(const std::string& config_path, const std::string& cluster_id, const std
     return 2;
   }
   const sixfold::Status parameters =
-      sixfold::server::Parameters::Check({self->size_class, cluster->parameters, self->parameters});
+      sixfold::server::Parameters::Check({cluster->parameters, self->parameters});
   if (!parameters.ok()) {
     std::fprintf(stderr, "%s\n", std::string(sixfold::MessageOf(parameters)).c_str());
     return 2;
   }
-  cluster->settings = cluster->SettingsOf(*self);
   sixfold::log::Init("compute " + instance_id, LevelOf(cluster->settings.log_level));
   sixfold::InstallCrashHandler("compute " + instance_id);
   sixfold::UseStatementThreadStacks();

@@ -6,7 +6,6 @@
 
 #include <cstdlib>
 #include <optional>
-#include <thread>
 #include <vector>
 
 #include "core/base/disk/open_files.h"
@@ -16,6 +15,7 @@
 #include "core/protocol/server_auth.h"
 #include "core/server/admin/control_requests.h"
 #include "core/server/auth/accounts.h"
+#include "core/server/capacity/instance_capacity.h"
 #include "core/server/connection_registry.h"
 #include "core/server/handoff/graceful_shutdown.h"
 #include "core/server/handoff/handoff_port.h"
@@ -30,6 +30,7 @@
 #include "core/server/session/shared_plans.h"
 #include "core/server/system_tables/virtual_table_registry.h"
 #include "core/server/variables/server_variables.h"
+#include "core/server/variables/variable_ids.h"
 #include "core/server/worker_pool.h"
 #include "core/topology/control_socket.h"
 #include "core/topology/instance_status.h"
@@ -45,10 +46,8 @@ constexpr uint64_t kIdleCheckUs = 1'000'000;
 constexpr uint64_t kOpenReaderMs = 60'000;
 constexpr uint64_t kStopClientsMs = 3'000;
 
-size_t WorkerCount(const ClusterSettings& settings) {
-  return settings.workers != 0 ? settings.workers
-                               : std::max(1u, std::thread::hardware_concurrency());
-}
+/// Returns the number of event loops, which is enough for any class that the instance may get.
+size_t LoopCount(const ClusterSettings& settings) { return std::max(settings.workers, HostCpus()); }
 
 }  // namespace
 
@@ -70,12 +69,12 @@ struct Server::MainLoop {
 Server::Server(ClusterConfig cluster, InstanceConfig self)
     : cluster_(std::move(cluster)),
       self_(std::move(self)),
-      memory_limits_(MemoryLimits::ForInstance(cluster_.settings.memory_bytes)),
+      memory_limits_(ResourcesOf(cluster_, self_).memory_bytes),
       state_(std::make_unique<ServerState>(clock_)),
       instance_(std::make_unique<Instance>(cluster_, self_, clock_)),
       variables_(std::make_unique<ServerVariables>(clock_, *instance_)),
       connections_(std::make_unique<ConnectionRegistry>(globals(), OpenFileLimit(),
-                                                        WorkerCount(cluster_.settings))),
+                                                        LoopCount(cluster_.settings))),
       monitoring_(std::make_unique<Monitoring>(clock_, *instance_, globals(), *connections_)),
       shared_plans_(std::make_unique<SharedPlans>(memory_limits_.cache_bytes)),
       program_cache_(std::make_unique<ProgramCache>(memory_limits_.cache_bytes)),
@@ -117,8 +116,7 @@ Status Server::ApplyConfiguration() {
   variables_->SetStartupValues(cluster_, self_.id);
   // This must happen before the value becomes the parameter's default.
   connections_->limit().ClampVariable();
-  return variables_->parameters().Initialize(
-      {self_.size_class, cluster_.parameters, self_.parameters, self_.az});
+  return variables_->parameters().Initialize({cluster_.parameters, self_.parameters, self_.az});
 }
 
 Status Server::OpenControlSocket() {
@@ -141,8 +139,10 @@ Status Server::OpenVolume() {
 
 void Server::StartWorkers() {
   auto& page = state_->status_page().page();
-  pool_ = std::make_unique<WorkerPool>(WorkerCount(cluster_.settings),
+  pool_ = std::make_unique<WorkerPool>(LoopCount(cluster_.settings),
                                        WorkerGauges{&page.worker_progress, &page.busy});
+  capacity_ = std::make_unique<InstanceCapacity>(clock_, ResourcesOf(cluster_, self_),
+                                                 memory_limits_, *pool_, page);
   for (size_t i = 0; i < pool_->loop_count(); ++i) {
     LoopSlot& slot = pool_->slot(i);
     main_->idle_checks.push_back(slot.events().Every(kIdleCheckUs, [this, &slot] {
@@ -167,7 +167,10 @@ Status Server::OpenClientSockets() {
 void Server::WatchTimersAndSignals() {
   EventLoop& loop = main_->loop;
   main_->tick = loop.Every(kTickUs, [this] { Tick(); });
-  main_->sampling = loop.Every(kSampleUs, [this] { monitoring_->load_samples().TakeSample(); });
+  main_->sampling = loop.Every(kSampleUs, [this] {
+    monitoring_->load_samples().TakeSample();
+    capacity_->Sample();
+  });
   main_->terminate = loop.OnSignal(SIGTERM, [this] { RequestStop(); });
   main_->interrupt = loop.OnSignal(SIGINT, [this] { RequestStop(); });
 }
@@ -231,6 +234,19 @@ void Server::GlobalsChanged() {
   connections_->limit().ClampVariable();
   monitoring_->ConfigureLogs(globals());
   variables_->UpdateReadOnlyScope();
+}
+
+void Server::Resize(const std::string& size_class,
+                    const std::optional<ServerlessConfig>& serverless) {
+  ClusterConfig cluster = cluster_;
+  cluster.serverless = serverless;
+  const InstanceResources resources = ResourcesOf(cluster, {.size_class = size_class});
+  if (resources == capacity_->resources()) return;
+  capacity_->Resize(resources);
+  VariableValue connections = globals().Get(vars::MaxConnections());
+  connections.integer =
+      static_cast<int64_t>(std::min(resources.max_connections, connections_->limit().ceiling()));
+  variables_->parameters().ChangeDefault(vars::MaxConnections(), connections);
 }
 
 bool Server::refuses_changes(Session& session) {

@@ -7,6 +7,7 @@
 //   Monitoring          status counters, statement statistics and logs
 //   Accounts            logins and privilege checks
 //   WorkerPool          the event loops and threads that serve the connections
+//   InstanceCapacity    the limits on workers and memory, which follow the class or the load
 //
 // The main loop serves the sockets of docs/internals/formats/compute-sockets.md through
 // ClientAcceptor, HandoffPort and ControlRequests. Code that needs only some of the parts should
@@ -43,6 +44,7 @@ class EventScheduler;
 class GlobalVariables;
 class HandoffPort;
 class Instance;
+class InstanceCapacity;
 class Monitoring;
 class ProgramCache;
 class ServerState;
@@ -71,6 +73,9 @@ class Server {
 
   /// Updates the parts that cache global variables. Call it after changing any. Thread-safe.
   void GlobalsChanged();
+  /// Applies a new class and a new capacity range of the cluster. Call it after Start(), from one
+  /// thread at a time.
+  void Resize(const std::string& size_class, const std::optional<ServerlessConfig>& serverless);
   /// Returns true if read_only or super_read_only keeps this session from changing data.
   bool refuses_changes(Session& session);
 
@@ -93,6 +98,7 @@ class Server {
 
   // Start() creates the following parts.
   WorkerPool& pool() { return *pool_; }
+  InstanceCapacity& capacity() { return *capacity_; }
   HandoffPort& handoffs();
   GracefulShutdown& graceful_shutdown();
   const protocol::KeyPair* keys() const { return keys_.get(); }
@@ -115,7 +121,7 @@ class Server {
   SystemRandom random_;
   const ClusterConfig cluster_;
   const InstanceConfig self_;
-  const MemoryLimits memory_limits_;
+  MemoryLimits memory_limits_;
   plan::TemporarySpace temporary_space_;
   uint64_t started_ms_ = 0;
   bool restart_requested_ = false;
@@ -133,6 +139,7 @@ class Server {
   std::unique_ptr<Accounts> accounts_;
   std::unique_ptr<plan::VirtualTables> virtual_tables_;
   std::unique_ptr<WorkerPool> pool_;
+  std::unique_ptr<InstanceCapacity> capacity_;
   std::unique_ptr<MainLoop> main_;
   std::unique_ptr<EventScheduler> events_;
 };

@@ -47,6 +47,9 @@ struct WorkerPool::Worker final : BlockingHook {
 
   void BeginBlocking() override {
     if (depth++ > 0) return;
+    // The caller may hold a mutex in EndBlocking(), so only ReportLongWork() waits for a new
+    // permit.
+    pool.limit_.Release(permit);
     if (BlockingHook* const hook = task == nullptr ? nullptr : task->wait_hook())
       hook->BeginBlocking();
     if (pool.gauges_.busy != nullptr) pool.gauges_.busy->fetch_sub(1, std::memory_order_relaxed);
@@ -61,8 +64,14 @@ struct WorkerPool::Worker final : BlockingHook {
     if (pool.gauges_.busy != nullptr) pool.gauges_.busy->fetch_add(1, std::memory_order_relaxed);
   }
   void ReportLongWork() override {
+    if (depth > 0) return;
+    SendPendingReplies();
+    if (task != nullptr && pool.limit_.MustYield(permit))
+      pool.limit_.Yield(permit, WorkerLimit::Queue::kContinuing);
+  }
+  void SendPendingReplies() {
     // Do this only once per task, because the stall detector takes a new ticket for progress.
-    if (!std::exchange(replies_pending, false) || depth > 0) return;
+    if (!std::exchange(replies_pending, false)) return;
     // Take the loop away briefly, so that no other thread can take it while the replies are sent.
     if (!pool.TakeAway(*slot, ticket)) return;
     pool.FinishCompletedTasks(*slot);
@@ -76,6 +85,7 @@ struct WorkerPool::Worker final : BlockingHook {
   uint64_t ticket = 0;
   bool replies_pending = false;  // True if earlier tasks still need Finished().
   int depth = 0;
+  WorkerLimit::Permit permit;
 };
 
 WorkerPool::WorkerPool(size_t loops, WorkerGauges gauges)
@@ -116,8 +126,9 @@ void WorkerPool::Stop() {
 
 LoopSlot& WorkerPool::LeastLoaded() {
   LoopSlot* best = slots_[0].get();
-  for (auto& slot : slots_) {
-    if (slot->attached.load() < best->attached.load()) best = slot.get();
+  const size_t count = std::min(slots_.size(), loops_in_use_.load());
+  for (size_t i = 1; i < count; ++i) {
+    if (slots_[i]->attached.load() < best->attached.load()) best = slots_[i].get();
   }
   return *best;
 }
@@ -171,6 +182,7 @@ void WorkerPool::DriveLoops(Worker& worker) {
       shared_->orphans.pop_front();
     }
     Drive(worker, *slot);
+    limit_.Release(worker.permit);
   }
 }
 
@@ -183,6 +195,10 @@ void WorkerPool::Drive(Worker& worker, LoopSlot& slot) {
     // Run only the tasks that are queued now, so that a task that requeues itself cannot starve the
     // event loop.
     for (size_t round = ready.size(); round > 0; --round) {
+      if (limit_.MustYield(worker.permit)) {
+        FinishCompletedTasks(slot);
+        limit_.Yield(worker.permit, WorkerLimit::Queue::kStarting);
+      }
       Task* task = ready.front();
       ready.pop_front();
       RunTask(worker, slot, task);
@@ -190,6 +206,7 @@ void WorkerPool::Drive(Worker& worker, LoopSlot& slot) {
       worker.slot = nullptr;
       if (slot.queue_->completed.size() >= kReplyBatchSize) FinishCompletedTasks(slot);
     }
+    limit_.Release(worker.permit);
     FinishCompletedTasks(slot);
     if (!ready.empty()) slot.events().RunPending();
   }

@@ -13,6 +13,9 @@
 // up together, which is cheaper than a wakeup for each reply. A long task does not delay the batch:
 // the pending replies are sent as soon as it blocks or reports long-running work.
 //
+// A WorkerLimit can restrict how many threads run tasks at the same time. A long task then shares
+// its permit with the other tasks whenever it reports long-running work.
+//
 //   loop:  driven by thread T --(T's task blocks or stalls)--> orphaned --> driven by a spare
 //   task:  idle --Ready()--> queued --Run() on a driver--> completed --Finished()--> idle
 //
@@ -32,6 +35,7 @@
 #include <vector>
 
 #include "core/base/blocking.h"
+#include "core/server/capacity/worker_limit.h"
 
 namespace sixfold {
 class EventLoop;
@@ -76,8 +80,11 @@ class WorkerPool {
   /// Returns the number of event loops. Each is held by one LoopSlot, which slot() returns.
   size_t loop_count() const { return slots_.size(); }
   LoopSlot& slot(size_t index) { return *slots_[index]; }
-  /// Returns the loop with the fewest sessions.
+  /// Returns the loop with the fewest sessions among those in use.
   LoopSlot& LeastLoaded();
+  /// Makes LeastLoaded() choose among the first `count` loops. Thread-safe.
+  void UseLoops(size_t count) { loops_in_use_.store(count); }
+  WorkerLimit& limit() { return limit_; }
 
   /// Queues a task to be run. Call it only on the event loop of `slot`.
   void Ready(LoopSlot& slot, Task* task);
@@ -102,6 +109,8 @@ class WorkerPool {
   void StartThread();
 
   std::vector<std::unique_ptr<LoopSlot>> slots_;
+  std::atomic<size_t> loops_in_use_{SIZE_MAX};
+  WorkerLimit limit_;
   WorkerGauges gauges_;
   std::unique_ptr<Shared> shared_;
 };

@@ -10,6 +10,7 @@
 
 #include "core/base/check.h"
 #include "core/base/unique_fd.h"
+#include "core/config/serverless_config.h"
 
 namespace sixfold::topology {
 namespace {
@@ -187,6 +188,9 @@ StatusOr<InstanceStatus> InstanceStatusReader::Read() {
   status.durable_lsn = page_->durable_lsn.load();
   status.applied_lsn = page_->applied_lsn.load();
   status.updated_ns = page_->updated_ns.load();
+  status.capacity_acu = page_->capacity_steps.load() * kAcuStep;
+  status.workers = page_->workers.load();
+  status.memory_bytes = page_->memory_bytes.load();
   for (const EndpointSessions& entry : page_->endpoints) {
     if (entry.used.load(std::memory_order_acquire) == 0) break;
     status.endpoints.emplace_back(NameIn(entry.name, sizeof(entry.name)), entry.sessions.load());

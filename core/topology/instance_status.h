@@ -71,7 +71,11 @@ struct InstanceStatusPage {
   std::atomic<uint64_t> durable_lsn;
   std::atomic<uint64_t> applied_lsn;
   std::atomic<uint64_t> updated_ns;  // CLOCK_MONOTONIC at the last update of lag and LSNs.
-  uint64_t reserved[16];
+  /// The capacity of a serverless instance in steps of kAcuStep; 0 for a provisioned one.
+  std::atomic<uint32_t> capacity_steps;
+  std::atomic<uint32_t> workers;       // The workers of the current capacity or class.
+  std::atomic<uint64_t> memory_bytes;  // The memory of the current capacity or class.
+  uint64_t reserved[14];
   EndpointSessions endpoints[kMaxStatusEndpoints];
 };
 static_assert(sizeof(InstanceStatusPage) == 16 + 64 + 128 + 88 + 128 + kMaxStatusEndpoints * 72);
@@ -133,6 +137,9 @@ struct InstanceStatus {
   uint64_t durable_lsn = 0;
   uint64_t applied_lsn = 0;
   uint64_t updated_ns = 0;
+  double capacity_acu = 0;
+  uint32_t workers = 0;
+  uint64_t memory_bytes = 0;
   std::vector<std::pair<std::string, uint32_t>> endpoints;
 
   /// Returns the number of open sessions that came through `endpoint`.

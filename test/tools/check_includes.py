@@ -36,7 +36,7 @@ LAYERS = {
     "core/txn": "encoding stats catalog lock state table maintenance online_ddl xa backtrack",
     "core/plan": ". query expression physical optimize bind bind/expression bind/subquery",
     "core/exec": "functions operators dml ddl maintenance",
-    "core/server": "limits variables monitor logs backtrack admin session auth dispatch programs mysql handoff system_tables statements",
+    "core/server": "limits capacity variables monitor logs backtrack admin session auth dispatch programs mysql handoff system_tables statements",
     "core/control": "state supervisor operations access health hosts failover reconfigure disks scaling monitor "
                     "backtrack backup view lifecycle service console api .",
     "core/rds": "protocol backend action groups secrets snapshots clusters events metrics data_api sts server .",

@@ -29,6 +29,9 @@ Json EncodePage(const topology::InstanceStatus& page) {
               {"replica_lag_us", page.replica_lag_us},
               {"durable_lsn", page.durable_lsn},
               {"applied_lsn", page.applied_lsn},
+              {"capacity_acu", page.capacity_acu},
+              {"workers", page.workers},
+              {"memory_bytes", page.memory_bytes},
               {"endpoints", std::move(endpoints)}};
 }
 
@@ -45,6 +48,9 @@ topology::InstanceStatus ParsePage(const std::string& id, const Json& json) {
   page.replica_lag_us = json.at("replica_lag_us").get<uint64_t>();
   page.durable_lsn = json.at("durable_lsn").get<uint64_t>();
   page.applied_lsn = json.at("applied_lsn").get<uint64_t>();
+  page.capacity_acu = json.value("capacity_acu", 0.0);
+  page.workers = json.value("workers", uint32_t{0});
+  page.memory_bytes = json.value("memory_bytes", uint64_t{0});
   for (const auto& [name, count] : json.at("endpoints").items())
     page.endpoints.emplace_back(name, count.get<uint32_t>());
   return page;

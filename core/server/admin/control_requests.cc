@@ -5,10 +5,12 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/log.h"
+#include "core/base/os/process_memory.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/server/admin/admin_commands.h"
 #include "core/server/backtrack/backtrack_requests.h"
 #include "core/server/bootstrap.h"
+#include "core/server/capacity/instance_capacity.h"
 #include "core/server/connection_registry.h"
 #include "core/server/handoff/graceful_shutdown.h"
 #include "core/server/instance.h"
@@ -26,6 +28,7 @@
 #include "core/server/variables/server_variables.h"
 #include "core/server/variables/session_variables.h"
 #include "core/server/variables/variable_effects.h"
+#include "core/server/worker_pool.h"
 #include "core/topology/control_socket.h"
 #include "core/txn/lock/lock_table.h"
 #include "core/txn/transaction_manager.h"
@@ -86,6 +89,24 @@ std::string AnswerOrFailure(Answer answer) {
   }
 }
 
+std::optional<ServerlessConfig> CapacityRangeIn(const json& request) {
+  const auto range = request.find("serverless");
+  if (range == request.end()) return std::nullopt;
+  return ServerlessConfig{range->at("min_acu").get<double>(), range->at("max_acu").get<double>()};
+}
+
+/// Adds the resources that the process has and those that it has used to a reply to "counters".
+void AddResourceCounters(const InstanceCapacity& capacity, json& counted) {
+  const ProcessConsumption consumption = ProcessConsumption::Measure();
+  counted["cpu_us"] = consumption.cpu_us;
+  counted["read_bytes"] = consumption.read_bytes;
+  counted["memory_used_bytes"] = PrivateMemoryBytes(static_cast<uint64_t>(::getpid()));
+  const InstanceResources resources = capacity.resources();
+  counted["max_memory_bytes"] = MemoryLimits::EffectiveBytes(resources.memory_bytes);
+  counted["max_cpus"] =
+      resources.workers == 0 ? HostCpus() : std::min(resources.workers, HostCpus());
+}
+
 /// Serves the commands "backtrack" and "cancel_backtrack".
 void ChangeBacktrack(Instance& instance, const json& request, ControlRequests::Reply reply) {
   const auto answer = [reply](const StatusOr<std::string>& result) {
@@ -125,6 +146,11 @@ void ControlRequests::Serve(const std::string& request, Reply reply) {
   const std::string command = parsed["cmd"];
   if (command == "status") return reply(Status());
   if (command == "counters") return reply(Counters());
+  if (command == "follow_capacity")
+    return reply(AnswerOrFailure([&] {
+      server_.capacity().Follow(parsed.at("acu").get<double>());
+      return json{{"ok", true}}.dump();
+    }));
   if (command == "promote") return Promote(std::move(reply));
   if (command == "demote" || command == "shutdown") return EndProcess(std::move(reply));
   if (command == "load") {
@@ -230,6 +256,8 @@ std::string ControlRequests::Counters() const {
     open += connection.session().activity().transaction_since_us() != 0 ? 1 : 0;
     blocked += connection.session().activity().waits_for() == txn::WaitFor::kRow ? 1 : 0;
   });
+  AddResourceCounters(server_.capacity(), counted);
+  counted["worker_wait_ms"] = server_.pool().limit().waited_ns() / 1'000'000;
   counted["active_transactions"] = open;
   counted["blocked_transactions"] = blocked;
   const WaitStats rows = AllWaits(server_.monitoring().past_waits(),
@@ -272,11 +300,11 @@ std::string ControlRequests::ShowParameters() const {
 std::string ControlRequests::Configure(const std::string& request) {
   const json parsed = json::parse(request);
   const sixfold::Status changed = server_.variables().parameters().Change(
-      {parsed.at("class").get<std::string>(),
-       parsed.at("cluster").get<std::map<std::string, std::string>>(),
+      {parsed.at("cluster").get<std::map<std::string, std::string>>(),
        parsed.at("instance").get<std::map<std::string, std::string>>(),
        parsed.at("az").get<std::string>()});
   if (!changed.ok()) return Failure(MessageOf(changed));
+  server_.Resize(parsed.at("class").get<std::string>(), CapacityRangeIn(parsed));
   server_.GlobalsChanged();
   return json{{"ok", true}, {"pending", server_.variables().parameters().Pending()}}.dump();
 }

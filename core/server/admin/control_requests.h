@@ -7,8 +7,9 @@
 //   load              Returns the load samples taken after the second given in "after".
 //   check_parameters  Validates "parameters", a list of {"name", "value"}. Returns the names of
 //                     the static ones in "static", and "warnings".
-//   configure         Applies "class", "az" and the "cluster" and "instance" parameters. Returns
-//                     the names of those that need a restart in "pending".
+//   configure         Applies "class", "serverless", "az" and the "cluster" and "instance"
+//                     parameters. Returns the names of those that need a restart in "pending".
+//   follow_capacity   Keeps a serverless instance at or above the capacity "acu".
 //   parameters        Returns the name, value and source of each parameter.
 //   sessions, kill, reset_password
 //                     See admin_commands.h.

@@ -24,6 +24,17 @@ uint64_t DefaultMemoryBytes() {
   return std::min(machine_bytes, kMaxDefaultMemoryBytes);
 }
 
+int64_t ShareOfOneSession(uint64_t memory_bytes) {
+  return static_cast<int64_t>(
+      std::max(MemoryLimits::EffectiveBytes(memory_bytes) / 4, kMinSessionBytes));
+}
+
+/// The last quarter is for the catalog cache, statistics and commits in flight.
+int64_t ShareOfAllSessions(uint64_t memory_bytes) {
+  return static_cast<int64_t>(
+      std::max(MemoryLimits::EffectiveBytes(memory_bytes) / 4 * 3, kMinSessionBytes));
+}
+
 bool ReleasesMemory(const sql::Statement& statement) {
   using enum sql::Statement::Kind;
   switch (statement.kind) {
@@ -49,15 +60,24 @@ bool RetainsLittleMemory(const sql::Statement& statement) {
 
 }  // namespace
 
-MemoryLimits MemoryLimits::ForInstance(uint64_t memory_bytes) {
-  memory_bytes = memory_bytes == 0 ? DefaultMemoryBytes() : std::min(memory_bytes, kMaxMemoryBytes);
-  const uint64_t session_bytes = std::max(memory_bytes / 4, kMinSessionBytes);
-  // The last quarter is for the catalog cache, statistics and commits in flight.
-  const uint64_t total_bytes = std::max(memory_bytes / 4 * 3, kMinSessionBytes);
-  return {.session_bytes = static_cast<int64_t>(session_bytes),
-          .total_bytes = static_cast<int64_t>(total_bytes),
-          .cache_bytes = session_bytes / 8,
-          .pool = std::make_shared<MemoryPool>()};
+uint64_t MemoryLimits::EffectiveBytes(uint64_t memory_bytes) {
+  return memory_bytes == 0 ? DefaultMemoryBytes() : std::min(memory_bytes, kMaxMemoryBytes);
+}
+
+MemoryLimits::MemoryLimits(uint64_t memory_bytes) {
+  SetMaximum(memory_bytes);
+  SetCurrent(memory_bytes);
+}
+
+void MemoryLimits::SetMaximum(uint64_t memory_bytes) {
+  session_bytes = ShareOfOneSession(memory_bytes);
+  total_bytes = ShareOfAllSessions(memory_bytes);
+  cache_bytes = static_cast<size_t>(session_bytes / 8);
+}
+
+void MemoryLimits::SetCurrent(uint64_t memory_bytes) {
+  current_session_bytes = ShareOfOneSession(memory_bytes);
+  current_total_bytes = ShareOfAllSessions(memory_bytes);
 }
 
 SessionLimits::SessionLimits(Session& session, const MemoryLimits& limits)
@@ -66,7 +86,11 @@ SessionLimits::SessionLimits(Session& session, const MemoryLimits& limits)
 bool SessionLimits::IsWithin(int64_t more_bytes, int64_t session_bytes, int64_t total_bytes) const {
   const int64_t bytes = account_->bytes() + more_bytes;
   if (bytes <= kGuaranteedSessionBytes) return true;
-  return bytes <= session_bytes && limits_.pool->bytes() + more_bytes <= total_bytes;
+  const int64_t pool_bytes = limits_.pool->bytes() + more_bytes;
+  if (bytes > session_bytes || pool_bytes > total_bytes) return false;
+  if (pool_bytes > limits_.current_total_bytes && limits_.provider != nullptr)
+    limits_.provider->ProvideMemory(pool_bytes);
+  return true;
 }
 
 bool SessionLimits::HasRoom(size_t bytes) const {
@@ -92,8 +116,8 @@ SqlError SessionLimits::OutOfMemoryError() const {
   return {ErrorCode::kOutOfResources, "HY000",
           fmt::format("Out of memory; a session may use {} bytes, and all sessions together {} "
                       "bytes. Use smaller statements or transactions, close prepared statements, "
-                      "or raise memory_bytes or the instance class",
-                      limits_.session_bytes, limits_.total_bytes)};
+                      "or raise memory_bytes, the instance class or max_acu",
+                      limits_.session_bytes.load(), limits_.total_bytes.load())};
 }
 
 }  // namespace sixfold::server

@@ -12,6 +12,7 @@
 // One thread at a time uses an object: the one that runs the session.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 
@@ -29,17 +30,40 @@ namespace sixfold::server {
 
 class Session;
 
-/// Holds the memory limits of an instance's sessions and caches.
-struct MemoryLimits {
-  /// Derives the limits from the `memory_bytes` setting. 0 means physical RAM, capped at 16 GiB.
-  static MemoryLimits ForInstance(uint64_t memory_bytes);
+/// Raises the capacity of a serverless instance on demand.
+class MemoryProvider {
+ public:
+  /// Makes room for all sessions together to hold `session_bytes`. It must not allocate.
+  virtual void ProvideMemory(int64_t session_bytes) = 0;
 
-  /// The limit for one session.
-  int64_t session_bytes = 0;
-  int64_t total_bytes = 0;  // The limit for all sessions together.
-  size_t cache_bytes = 0;   // The limit for each cache of plans or stored programs.
+ protected:
+  ~MemoryProvider() = default;
+};
+
+/// Holds the memory limits of an instance's sessions and caches, which change with its class and
+/// its capacity. The memory of a provisioned instance is always at its maximum.
+struct MemoryLimits {
+  /// Returns the memory that a value of the setting `memory_bytes` stands for. 0 means physical
+  /// RAM, capped at 16 GiB.
+  static uint64_t EffectiveBytes(uint64_t memory_bytes);
+
+  explicit MemoryLimits(uint64_t memory_bytes);
+  /// Derives the limits beyond which statements fail from the most memory that the instance can
+  /// have.
+  void SetMaximum(uint64_t memory_bytes);
+  /// Derives the other limits from the memory that the instance has now.
+  void SetCurrent(uint64_t memory_bytes);
+
+  std::atomic<int64_t> session_bytes;  // The limit for one session.
+  std::atomic<int64_t> total_bytes;    // The limit for all sessions together.
+  std::atomic<size_t> cache_bytes;     // The limit for each new cache of plans or stored programs.
+  /// The share of one session at the current capacity. It decides when operators spill to disk.
+  std::atomic<int64_t> current_session_bytes;
+  /// If all sessions together need more than this, `provider` must raise it.
+  std::atomic<int64_t> current_total_bytes;
+  MemoryProvider* provider = nullptr;  // It is set before the first session starts.
   /// Counts the memory that all sessions hold together.
-  std::shared_ptr<MemoryPool> pool;
+  const std::shared_ptr<MemoryPool> pool = std::make_shared<MemoryPool>();
 };
 
 class SessionLimits final : public WorkMonitor {
@@ -48,7 +72,8 @@ class SessionLimits final : public WorkMonitor {
 
   /// Returns the counter of the memory that this session holds.
   MemoryAccount& account() { return *account_; }
-  /// Returns true if the session would be within its limit with `bytes` more.
+  /// Returns true if the session would be within its limit with `bytes` more. Raises the capacity
+  /// of a serverless instance if that is necessary.
   bool HasRoom(size_t bytes = 0) const;
 
   /// Starts measuring the growth of a client's statement (rule 1).

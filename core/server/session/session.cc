@@ -181,7 +181,9 @@ uint16_t Session::StatusFlags() const {
 Clock& Session::clock() { return server_.clock(); }
 Random& Session::random() { return server_.random(); }
 plan::VirtualTables& Session::virtual_tables() { return server_.virtual_tables(); }
-uint64_t Session::memory_limit_bytes() const { return server_.memory_limits().session_bytes; }
+uint64_t Session::memory_limit_bytes() const {
+  return server_.memory_limits().current_session_bytes;
+}
 plan::TemporarySpace* Session::temporary_space() { return &server_.temporary_space(); }
 
 bool Session::IsConnected(ConnectionId connection) const {

@@ -50,7 +50,6 @@ Status Parameters::Initialize(const Configuration& configuration) {
   defaults_ = globals_.Snapshot();
   ASSIGN_OR_RETURN(settings_, Resolve(configuration));
   at_start_ = settings_;
-  class_at_start_ = configured_class_ = configuration.size_class;
   az_at_start_ = configured_az_ = configuration.az;
   for (const auto& [index, setting] : settings_) {
     globals_.Assign(index, setting.value);
@@ -74,7 +73,6 @@ Status Parameters::Change(const Configuration& configuration) {
       if (was != ConfiguredValue(index)) changed.insert(index);
     }
   }
-  configured_class_ = configuration.size_class;
   configured_az_ = configuration.az;
   // Setting a character set resets its collation, so a configured collation is applied again
   // afterward.
@@ -88,6 +86,17 @@ Status Parameters::Change(const Configuration& configuration) {
   return OkStatus();
 }
 
+void Parameters::ChangeDefault(VariableIndex index, const VariableValue& value) {
+  MutexLock lock(mutex_);
+  CHECK(defaults_ != nullptr);
+  if ((*defaults_)[index] == value) return;
+  auto defaults = std::make_shared<std::vector<VariableValue>>(*defaults_);
+  (*defaults)[index] = value;
+  defaults_ = std::move(defaults);
+  if (!settings_.contains(index) && !persisted_(AllVariables()[index].name))
+    globals_.Assign(index, value);
+}
+
 bool Parameters::IsPending(VariableIndex index) const {
   const VariableDef& def = AllVariables()[index];
   return def.read_only && ConfiguredValue(index) != globals_.Get(index) && !persisted_(def.name);
@@ -96,7 +105,6 @@ bool Parameters::IsPending(VariableIndex index) const {
 std::vector<std::string> Parameters::Pending() const {
   MutexLock lock(mutex_);
   std::vector<std::string> names;
-  if (configured_class_ != class_at_start_) names.push_back("class");
   if (configured_az_ != az_at_start_) names.push_back("az");
   const auto all = AllVariables();
   for (VariableIndex index = 0; index < all.size(); ++index)

@@ -1,6 +1,6 @@
 // Parameters applies the system variables that the cluster's configuration file sets for an
-// instance, like Aurora's parameter groups. It also tracks changes to the instance's size class and
-// AZ. In increasing order of precedence, a variable gets its value at startup from:
+// instance, like Aurora's parameter groups. It also tracks changes to the instance's AZ. In
+// increasing order of precedence, a variable gets its value at startup from:
 //
 //    default < cluster parameter < instance parameter < SET PERSIST
 //
@@ -9,7 +9,7 @@
 // An instance applies all parameters at startup. When it later receives a new configuration, it
 // applies only the parameters that changed, so a value from SET GLOBAL survives unless that
 // parameter changed. A dynamic variable changes immediately, unless it has a persisted value. A
-// change to a static variable, the size class or the AZ is pending until the next restart.
+// change to a static variable or the AZ is pending until the next restart.
 //
 // This class is thread-safe.
 #pragma once
@@ -31,7 +31,6 @@ class Parameters {
  public:
   /// The part of the configuration file that applies to one instance.
   struct Configuration {
-    std::string size_class;
     std::map<std::string, std::string> cluster, instance;  // Values by variable name.
     std::string az = {};
   };
@@ -51,8 +50,11 @@ class Parameters {
   /// Applies a new configuration to the running instance. Returns InvalidArgument and changes
   /// nothing if a parameter is invalid.
   Status Change(const Configuration& configuration);
+  /// Changes the default of a dynamic variable. A new default takes effect unless the variable is a
+  /// parameter or has a persisted value.
+  void ChangeDefault(VariableIndex index, const VariableValue& value);
   /// Returns the names of the static variables that will change at the next restart. The list
-  /// includes "class" and "az" if those will change.
+  /// includes "az" if that will change.
   std::vector<std::string> Pending() const;
 
   /// The state of one parameter.
@@ -90,8 +92,6 @@ class Parameters {
   VariableSnapshot defaults_ ABSL_GUARDED_BY(mutex_);
   Settings settings_ ABSL_GUARDED_BY(mutex_);
   Settings at_start_ ABSL_GUARDED_BY(mutex_);
-  std::string configured_class_ ABSL_GUARDED_BY(mutex_);
-  std::string class_at_start_ ABSL_GUARDED_BY(mutex_);
   std::string configured_az_ ABSL_GUARDED_BY(mutex_);
   std::string az_at_start_ ABSL_GUARDED_BY(mutex_);
 };

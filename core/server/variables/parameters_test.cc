@@ -85,8 +85,7 @@ TEST_F(ParametersTest, InstanceOverridesClusterAndDefault) {
   globals_.SetText("max_connections", "2000");
   ASSERT_TRUE(
       parameters_
-          .Initialize({"",
-                       {{"long_query_time", "3"}, {"wait_timeout", "60"}, {"back_log", "70"}},
+          .Initialize({{{"long_query_time", "3"}, {"wait_timeout", "60"}, {"back_log", "70"}},
                        {{"long_query_time", "4"}}})
           .ok());
   EXPECT_EQ(EffectiveValue("long_query_time"), "4.000000");
@@ -100,59 +99,73 @@ TEST_F(ParametersTest, InstanceOverridesClusterAndDefault) {
 }
 
 TEST_F(ParametersTest, AppliesOnlyChangedParameters) {
-  ASSERT_TRUE(parameters_.Initialize({"", {{"wait_timeout", "60"}}, {}}).ok());
+  ASSERT_TRUE(parameters_.Initialize({{{"wait_timeout", "60"}}, {}}).ok());
   globals_.SetText("wait_timeout", "61");  // SET GLOBAL
   globals_.SetText("net_read_timeout", "31");
-  ASSERT_TRUE(
-      parameters_.Change({"", {{"wait_timeout", "60"}, {"long_query_time", "2"}}, {}}).ok());
+  ASSERT_TRUE(parameters_.Change({{{"wait_timeout", "60"}, {"long_query_time", "2"}}, {}}).ok());
   EXPECT_EQ(EffectiveValue("long_query_time"), "2.000000");
   EXPECT_EQ(EffectiveValue("wait_timeout"), "61");
   EXPECT_EQ(Source("wait_timeout"), "global");
   EXPECT_EQ(Source("net_read_timeout"), "global");
-  ASSERT_TRUE(parameters_.Change({"", {}, {}}).ok());
+  ASSERT_TRUE(parameters_.Change({{}, {}}).ok());
   EXPECT_EQ(EffectiveValue("long_query_time"), "10.000000");
   EXPECT_EQ(EffectiveValue("wait_timeout"), "28800");
 }
 
 TEST_F(ParametersTest, PersistedValueOverridesParameter) {
-  ASSERT_TRUE(parameters_.Initialize({"", {{"wait_timeout", "60"}}, {}}).ok());
+  ASSERT_TRUE(parameters_.Initialize({{{"wait_timeout", "60"}}, {}}).ok());
   globals_.SetText("wait_timeout", "50");
   persisted_["wait_timeout"] = "50";
   EXPECT_EQ(Source("wait_timeout"), "persisted");
-  ASSERT_TRUE(parameters_.Change({"", {{"wait_timeout", "70"}}, {}}).ok());
+  ASSERT_TRUE(parameters_.Change({{{"wait_timeout", "70"}}, {}}).ok());
   EXPECT_EQ(EffectiveValue("wait_timeout"), "50");
 }
 
-TEST_F(ParametersTest, StaticParametersAndClassArePendingUntilRestart) {
-  ASSERT_TRUE(parameters_.Initialize({"db.t.small", {{"back_log", "70"}}, {}}).ok());
-  ASSERT_TRUE(parameters_.Change({"db.t.large", {{"back_log", "80"}}, {}}).ok());
+TEST_F(ParametersTest, StaticParametersAndAzArePendingUntilRestart) {
+  ASSERT_TRUE(parameters_.Initialize({{{"back_log", "70"}}, {}}).ok());
+  ASSERT_TRUE(parameters_.Change({{{"back_log", "80"}}, {}}).ok());
   EXPECT_EQ(EffectiveValue("back_log"), "70");
   EXPECT_EQ(Source("back_log"), "cluster, pending");
-  EXPECT_THAT(parameters_.Pending(), ElementsAre("class", "back_log"));
-  ASSERT_TRUE(parameters_.Change({"db.t.small", {{"back_log", "70"}}, {}}).ok());
-  EXPECT_THAT(parameters_.Pending(), IsEmpty());
-  ASSERT_TRUE(parameters_.Change({"db.t.small", {}, {}}).ok());
   EXPECT_THAT(parameters_.Pending(), ElementsAre("back_log"));
-  ASSERT_TRUE(parameters_.Change({"db.t.small", {{"back_log", "70"}}, {}, "az-b"}).ok());
+  ASSERT_TRUE(parameters_.Change({{{"back_log", "70"}}, {}}).ok());
+  EXPECT_THAT(parameters_.Pending(), IsEmpty());
+  ASSERT_TRUE(parameters_.Change({{}, {}}).ok());
+  EXPECT_THAT(parameters_.Pending(), ElementsAre("back_log"));
+  ASSERT_TRUE(parameters_.Change({{{"back_log", "70"}}, {}, "az-b"}).ok());
   EXPECT_THAT(parameters_.Pending(), ElementsAre("az"));
 }
 
+TEST_F(ParametersTest, NewDefaultAppliesUnlessAParameterOverridesIt) {
+  const VariableIndex index = FindVariable("max_connections");
+  VariableValue value = globals_.Get(index);
+  ASSERT_TRUE(parameters_.Initialize({}).ok());
+  value.integer = 45;
+  parameters_.ChangeDefault(index, value);
+  EXPECT_EQ(EffectiveValue("max_connections"), "45");
+  EXPECT_EQ(Source("max_connections"), "default");
+  ASSERT_TRUE(parameters_.Change({{{"max_connections", "70"}}, {}}).ok());
+  value.integer = 90;
+  parameters_.ChangeDefault(index, value);
+  EXPECT_EQ(EffectiveValue("max_connections"), "70");
+  ASSERT_TRUE(parameters_.Change({}).ok());
+  EXPECT_EQ(EffectiveValue("max_connections"), "90");
+}
+
 TEST_F(ParametersTest, CharacterSetImpliesCollationUnlessConfigured) {
-  ASSERT_TRUE(parameters_.Initialize({"", {{"character_set_server", "latin1"}}, {}}).ok());
+  ASSERT_TRUE(parameters_.Initialize({{{"character_set_server", "latin1"}}, {}}).ok());
   EXPECT_EQ(EffectiveValue("collation_server"), "latin1_swedish_ci");
   EXPECT_EQ(Source("collation_server"), "cluster");
   ASSERT_TRUE(
       parameters_
-          .Change(
-              {"", {{"character_set_server", "utf8mb4"}, {"collation_server", "utf8mb4_bin"}}, {}})
+          .Change({{{"character_set_server", "utf8mb4"}, {"collation_server", "utf8mb4_bin"}}, {}})
           .ok());
   EXPECT_EQ(EffectiveValue("character_set_server"), "utf8mb4");
   EXPECT_EQ(EffectiveValue("collation_server"), "utf8mb4_bin");
 }
 
 TEST_F(ParametersTest, InvalidParameterChangesNothing) {
-  ASSERT_TRUE(parameters_.Initialize({"", {{"wait_timeout", "60"}}, {}}).ok());
-  const Status changed = parameters_.Change({"", {{"wait_timeout", "70"}, {"port", "1"}}, {}});
+  ASSERT_TRUE(parameters_.Initialize({{{"wait_timeout", "60"}}, {}}).ok());
+  const Status changed = parameters_.Change({{{"wait_timeout", "70"}, {"port", "1"}}, {}});
   EXPECT_THAT(std::string(MessageOf(changed)), HasSubstr("parameter port cannot be set"));
   EXPECT_EQ(EffectiveValue("wait_timeout"), "60");
 }

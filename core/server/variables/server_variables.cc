@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "core/base/disk/open_files.h"
+#include "core/config/instance_resources.h"
 #include "core/server/variables/variable_ids.h"
 
 namespace sixfold::server {
@@ -32,7 +33,8 @@ void ServerVariables::SetStartupValues(const ClusterConfig& cluster,
   globals_.SetText("slow_query_log_file",
                    fmt::format("{}/{}-slow.log", cluster.LogDir(), instance_id));
   globals_.SetText("socket", cluster.MysqlSocket(instance_id));
-  globals_.SetText("max_connections", fmt::format("{}", cluster.settings.max_connections));
+  const InstanceResources resources = ResourcesOf(cluster, *cluster.FindInstance(instance_id));
+  globals_.SetText("max_connections", fmt::format("{}", resources.max_connections));
   globals_.SetText("open_files_limit", fmt::format("{}", OpenFileLimit()));
 }
 
