@@ -8,6 +8,7 @@
 #include <cstdio>
 #include <string>
 
+#include "cmd/sixfold-compute/parameter_jobs.h"
 #include "core/base/disk/open_files.h"
 #include "core/base/disk/private_files.h"
 #include "core/base/log.h"
@@ -17,6 +18,7 @@
 #include "core/config/cluster_config.h"
 #include "core/server/server.h"
 #include "core/server/variables/parameters.h"
+#include "core/topology/group_parameters.h"
 #include "storage/lmdb/map_guard.h"
 
 namespace {
@@ -44,6 +46,12 @@ int Run(const std::string& config_path, const std::string& cluster_id, const std
     std::fprintf(stderr, "%s\n", sixfold::ToString(selected).c_str());
     return 2;
   }
+  const auto from_groups = sixfold::topology::GroupParameters::Read(*cluster);
+  if (!from_groups.ok()) {
+    std::fprintf(stderr, "%s\n", sixfold::ToString(from_groups.status()).c_str());
+    return 2;
+  }
+  from_groups->AddTo(*cluster);
   const sixfold::InstanceConfig* self = cluster->FindInstance(instance_id);
   if (self == nullptr || !cluster->IsLocal(*self)) {
     std::fprintf(stderr, "%s: no instance \"%s\"%s\n", config_path.c_str(), instance_id.c_str(),
@@ -79,10 +87,19 @@ int main(int argc, char** argv) {
   CLI::App app{"Run one DB instance of a Sixfold cluster. Normally started by sixfoldd."};
   app.set_version_flag("--version", sixfold::kVersion);
   std::string config_path, cluster_id, host, instance_id;
-  app.add_option("--config", config_path, "Path of the configuration file")->required();
+  app.add_option("--config", config_path, "Path of the configuration file");
   app.add_option("--cluster", cluster_id, "Cluster ID, if the file defines several clusters");
   app.add_option("--host", host, "Name of this host, if the cluster has several hosts");
-  app.add_option("--instance", instance_id, "ID of the instance to run")->required();
+  app.add_option("--instance", instance_id, "ID of the instance to run");
+  const auto* const describe = app.add_flag(
+      "--describe-parameters", "Print the variables that can be parameters, then exit");
+  std::string values;
+  const auto* const check = app.add_option("--check-parameters", values,
+                                           "Validate a JSON object of parameters, then exit");
   CLI11_PARSE(app, argc, argv);
+  if (*describe) return sixfold::server::DescribeParametersJob();
+  if (*check) return sixfold::server::CheckParametersJob(values);
+  if (config_path.empty()) return app.exit(CLI::RequiredError("--config"));
+  if (instance_id.empty()) return app.exit(CLI::RequiredError("--instance"));
   return Run(config_path, cluster_id, host, instance_id);
 }
