@@ -6,6 +6,7 @@
 
 #include "core/base/text.h"
 #include "core/server/connection_registry.h"
+#include "core/server/logs/logged_text.h"
 #include "core/server/monitor/wait_meter.h"
 #include "core/server/mysql/connection.h"
 #include "core/server/session/session.h"
@@ -42,6 +43,7 @@ void LoadSamples::TakeSample() {
     if (second.load.size() < kMaxGroupsPerSample) {
       kind.statement = TruncateUtf8(
           sql::DigestText(process.info, /*sql_mode=*/0, kMaxStatementTokens), kMaxStatementBytes);
+      kind.text = TruncateUtf8(LoggedTextInUnknownMode(process.info), kMaxStatementBytes);
       kind.user = process.user;
       kind.host = process.host.substr(0, process.host.rfind(':'));
       kind.schema = process.schema;
@@ -66,7 +68,7 @@ std::string LoadSamples::Json(int64_t after_s) const {
     nlohmann::json load = nlohmann::json::array();
     for (const auto& [kind, count] : second.load)
       load.push_back({index_of(kind.wait), index_of(kind.statement), index_of(kind.user),
-                      index_of(kind.host), index_of(kind.schema), count});
+                      index_of(kind.host), index_of(kind.schema), count, index_of(kind.text)});
     seconds.push_back({{"at", second.at_s}, {"load", std::move(load)}});
   }
   const int64_t now_s = clock_.WallMicros() / 1'000'000;

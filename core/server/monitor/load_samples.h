@@ -24,6 +24,7 @@ struct LoadDimensions {
   std::string wait;       // Aurora's name for the wait event, or "CPU".
   std::string statement;  // The digest text of the running statement.
   std::string user, host, schema;
+  std::string text;  // The running statement with its literals, but without passwords.
 
   auto operator<=>(const LoadDimensions&) const = default;
 };
@@ -40,10 +41,10 @@ class LoadSamples {
   /// Returns the samples taken after `after_s` (seconds since the Unix epoch), as JSON:
   ///
   ///   {"ok": true, "now": S, "texts": ["CPU", ...],
-  ///    "seconds": [{"at": S, "load": [[wait, statement, user, host, schema, count], ...]}, ...]}
+  ///    "seconds": [{"at": S, "load": [[wait, statement, user, host, schema, count, text], ...]},
+  ///    ...]}
   ///
-  /// The first five elements of a load entry are indexes into "texts". The last is a number of
-  /// sessions.
+  /// `count` is a number of sessions. The other elements of an entry are indexes into "texts".
   std::string Json(int64_t after_s) const;
 
  private:
