@@ -8,6 +8,7 @@
 
 #include "core/base/disk/temporary_directory.h"
 #include "core/cloud/aws_signature.h"
+#include "core/signature/signature_v4.h"
 
 namespace sixfold::cloud {
 namespace {
@@ -59,7 +60,7 @@ TEST(AwsSignatureTest, MatchesThePublishedExample) {
   HttpRequest request{.method = "GET",
                       .origin = "https://examplebucket.s3.amazonaws.com",
                       .path = "/",
-                      .query = CanonicalQuery({{"prefix", "J"}, {"max-keys", "2"}})};
+                      .query = signature::CanonicalQuery({{"prefix", "J"}, {"max-keys", "2"}})};
   SignAwsRequest({"", "us-east-1", {"EXAMPLE", "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY"}}, "s3",
                  1369353600, &request);
   EXPECT_EQ(request.headers["authorization"],

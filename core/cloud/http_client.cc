@@ -218,18 +218,4 @@ void HttpClient::ReturnConnection(std::unique_ptr<Connection> connection) {
   if (idle_.size() < kMaxIdleConnections) idle_.push_back(std::move(connection));
 }
 
-std::string PercentEncode(std::string_view text, bool keep_slashes) {
-  const std::string_view unreserved = keep_slashes ? "-._~/" : "-._~";
-  std::string encoded;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if ((byte < 0x80 && std::isalnum(byte)) || unreserved.find(c) != std::string_view::npos) {
-      encoded += c;
-    } else {
-      encoded += fmt::format("%{:02X}", byte);
-    }
-  }
-  return encoded;
-}
-
 }  // namespace sixfold::cloud

@@ -85,7 +85,4 @@ class HttpClient {
   std::vector<std::unique_ptr<Connection>> idle_ ABSL_GUARDED_BY(mutex_);
 };
 
-/// Percent-encodes every byte that RFC 3986 reserves, except "/" if `keep_slashes` is true.
-std::string PercentEncode(std::string_view text, bool keep_slashes);
-
 }  // namespace sixfold::cloud

@@ -7,6 +7,7 @@
 #include "core/cloud/aws_signature.h"
 #include "core/cloud/object_name.h"
 #include "core/cloud/s3_response.h"
+#include "core/signature/signature_v4.h"
 
 namespace sixfold::cloud {
 namespace {
@@ -45,7 +46,7 @@ StatusOr<S3Location> ParseS3Url(std::string_view url) {
 
 HttpRequest AddressS3Object(const AwsSettings& settings, const std::string& bucket,
                             const std::string& key) {
-  const std::string path = "/" + PercentEncode(key, /*keep_slashes=*/true);
+  const std::string path = "/" + signature::PercentEncode(key, /*keep_slashes=*/true);
   std::string endpoint = settings.endpoint;
   if (endpoint.empty()) {
     const std::string host = fmt::format("s3.{}.amazonaws.com{}", settings.region,
@@ -140,7 +141,7 @@ StatusOr<std::string> S3Store::Send(const Call& call, bool* retried) {
     HttpRequest request = AddressS3Object(settings, location_.bucket,
                                           call.name.empty() ? "" : location_.prefix + call.name);
     request.method = call.method;
-    request.query = CanonicalQuery(call.query);
+    request.query = signature::CanonicalQuery(call.query);
     request.body = call.body;
     if (call.if_absent) request.headers["if-none-match"] = "*";
     SignAwsRequest(settings, "s3", std::time(nullptr), &request);

@@ -17,11 +17,13 @@ CLUSTER = ["core/base", "core/config", "core/topology"]
 
 # Maps each module to the other modules that it may include.
 MODULES = {module: order[:order.index(module)] for order in (PIPELINE, STORAGE_LIBRARIES, CLUSTER) for module in order}
-MODULES["core/cloud"] = ["core/base", "core/config"]
+MODULES["core/signature"] = ["core/base", "core/config"]
+MODULES["core/cloud"] = MODULES["core/signature"] + ["core/signature"]
 MODULES["core/txn"] += ["storage/client", "storage/backtrack"]
-MODULES["core/server"] += ["storage/client", "storage/backtrack", "core/config", "core/topology"]
-MODULES["core/control"] = MODULES["proxy"] = CLUSTER + ["core/protocol"]
-MODULES["core/rds"] = CLUSTER + ["core/protocol", "core/cloud", "core/control"]
+MODULES["core/server"] += ["storage/client", "storage/backtrack", "core/config", "core/topology", "core/signature"]
+MODULES["proxy"] = CLUSTER + ["core/protocol"]
+MODULES["core/control"] = CLUSTER + ["core/protocol", "core/signature"]
+MODULES["core/rds"] = MODULES["core/control"] + ["core/control"]
 MODULES["storage/node"] = MODULES["storage/client"] = STORAGE_LIBRARIES + ["core/topology"]
 MODULES["storage/backtrack"] = STORAGE_LIBRARIES + ["storage/client"]
 MODULES["storage/backup"] = STORAGE_LIBRARIES + ["storage/node", "core/cloud"]

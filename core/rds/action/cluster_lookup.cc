@@ -4,7 +4,7 @@
 #include <absl/strings/match.h>
 #include <fmt/ranges.h>
 
-#include "core/cloud/aws_signature.h"
+#include "core/signature/signature_v4.h"
 
 namespace sixfold::rds {
 namespace {
@@ -13,7 +13,7 @@ namespace {
 std::string DerivedResourceId(std::string_view prefix, const Json& cluster,
                               const std::string& name) {
   constexpr size_t kDigits = 26;
-  const std::string digest = cloud::Sha256Hex(ClusterResourceId(cluster) + "/" + name);
+  const std::string digest = signature::Sha256Hex(ClusterResourceId(cluster) + "/" + name);
   return fmt::format("{}-{}", prefix, absl::AsciiStrToUpper(digest.substr(0, kDigits)));
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/rds/protocol/aws_error.h"
+#include "core/signature/signature_v4.h"
 
 namespace sixfold::rds {
 namespace {
@@ -17,22 +18,9 @@ constexpr size_t kMaxFormFields = 10'000;
 constexpr size_t kMaxNameLevels = 16;
 constexpr size_t kMaxFieldNameBytes = 256;
 
-std::string PercentDecode(std::string_view text) {
-  std::string bytes;
-  for (size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '%') {
-      bytes += text[i] == '+' ? ' ' : text[i];
-      continue;
-    }
-    const std::string_view digits = text.substr(i + 1, 2);
-    unsigned char byte = 0;
-    if (digits.size() != 2 ||
-        std::from_chars(digits.begin(), digits.end(), byte, 16).ptr != digits.end())
-      throw AwsError(kMalformedQueryString, "A percent sign is not followed by two hex digits.");
-    bytes += static_cast<char>(byte);
-    i += digits.size();
-  }
-  return bytes;
+std::string DecodeFormText(std::string_view text) {
+  if (auto bytes = signature::PercentDecode(text)) return *std::move(bytes);
+  throw AwsError(kMalformedQueryString, "A percent sign is not followed by two hex digits.");
 }
 
 /// Returns true for UTF-8 text that an XML response can repeat.
@@ -102,7 +90,7 @@ std::map<std::string, std::string> DecodeForm(std::string_view text) {
     if (field.empty()) continue;
     const std::string_view name = field.substr(0, field.find('='));
     const std::string_view value = field.substr(std::min(field.size(), name.size() + 1));
-    if (!fields.emplace(PercentDecode(name), PercentDecode(value)).second)
+    if (!fields.emplace(DecodeFormText(name), DecodeFormText(value)).second)
       throw AwsError(kMalformedQueryString, "The parameter {} appears more than once.",
                      name.substr(0, kMaxFieldNameBytes));
     if (fields.size() > kMaxFormFields)

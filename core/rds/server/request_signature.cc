@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "core/base/utc_time.h"
-#include "core/cloud/aws_signature.h"
 #include "core/rds/protocol/aws_error.h"
 #include "core/rds/protocol/query_string.h"
+#include "core/signature/signature_v4.h"
 
 namespace sixfold::rds {
 namespace {
@@ -37,10 +37,10 @@ bool IsRegionName(const std::string& name) {
 
 /// Parses "AWS4-HMAC-SHA256 Credential=..., SignedHeaders=..., Signature=...".
 Authorization ParseAuthorization(const std::string& header) {
-  const std::string prefix = fmt::format("{} ", cloud::kSignatureAlgorithm);
+  const std::string prefix = fmt::format("{} ", signature::kSignatureAlgorithm);
   if (!header.starts_with(prefix))
     throw AwsError(kIncompleteSignature, "The request must be signed with {}.",
-                   cloud::kSignatureAlgorithm);
+                   signature::kSignatureAlgorithm);
   std::map<std::string, std::string> fields;
   const std::string list = header.substr(prefix.size());
   for (const auto field : absl::StrSplit(list, absl::ByAnyChar(", "), absl::SkipEmpty()))
@@ -79,7 +79,7 @@ std::map<std::string, std::string> CanonicalHeaders(const control::ApiRequest& r
 }
 
 void CheckSignatureTime(const std::string& timestamp, const std::string& date, int64_t now_s) {
-  const auto signed_s = cloud::ParseSignatureTimestamp(timestamp);
+  const auto signed_s = signature::ParseSignatureTimestamp(timestamp);
   if (!signed_s || !timestamp.starts_with(date + "T"))
     throw AwsError(
         kIncompleteSignature,
@@ -101,19 +101,20 @@ Signer VerifySignature(const control::ApiRequest& request, const KeySource& keys
     throw AwsError(kMissingAuthenticationToken,
                    "The request is not signed. Send it with an AWS SDK or the aws command.");
   const Authorization authorization = ParseAuthorization(header->second);
-  cloud::SignedContent content{.region = authorization.region,
-                               .service = authorization.service,
-                               .method = request.method,
-                               .path = request.path,
-                               .query = cloud::CanonicalQuery(DecodeForm(request.query_text)),
-                               .headers = CanonicalHeaders(request, authorization.signed_headers),
-                               .body_sha256 = cloud::Sha256Hex(request.body)};
+  signature::SignedContent content{
+      .region = authorization.region,
+      .service = authorization.service,
+      .method = request.method,
+      .path = request.path,
+      .query = signature::CanonicalQuery(DecodeForm(request.query_text)),
+      .headers = CanonicalHeaders(request, authorization.signed_headers),
+      .body_sha256 = signature::Sha256Hex(request.body)};
   content.timestamp = content.headers.at("x-amz-date");
   CheckSignatureTime(content.timestamp, authorization.date, now_s);
   std::optional<AccessKey> key = keys(authorization.access_key);
   if (!key)
     throw AwsError(kInvalidClientTokenId, "The access key does not exist or has been revoked.");
-  if (!cloud::SignatureMatches(key->secret_key, content, authorization.signature))
+  if (!signature::SignatureMatches(key->secret_key, content, authorization.signature))
     throw AwsError(kSignatureDoesNotMatch,
                    "The signature does not match the request. Check the secret access key.");
   return {*std::move(key), authorization.region, authorization.service};
