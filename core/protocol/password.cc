@@ -170,7 +170,8 @@ bool ValidAuthenticationString(std::string_view plugin, std::string_view stored)
 
 bool PasswordMatches(std::string_view plugin, std::string_view password, std::string_view stored) {
   if (plugin == kCachingSha2Plugin) return CheckSha2Password(password, stored);
-  return HashPassword(plugin, password, nullptr) == stored;  // The native hash has no salt.
+  // The native hash has no salt.
+  return plugin == kNativePlugin && HashPassword(plugin, password, nullptr) == stored;
 }
 
 bool CheckNativeScramble(std::string_view response, std::string_view challenge,

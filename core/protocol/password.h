@@ -26,6 +26,10 @@ namespace sixfold::protocol {
 
 inline constexpr std::string_view kNativePlugin = "mysql_native_password";
 inline constexpr std::string_view kCachingSha2Plugin = "caching_sha2_password";
+/// An account with this plugin has no password. Its clients send IAM authentication tokens.
+inline constexpr std::string_view kIamPlugin = "AWSAuthenticationPlugin";
+/// The client-side plugin that sends a token.
+inline constexpr std::string_view kClearPasswordPlugin = "mysql_clear_password";
 
 /// The maximum password length for caching_sha2_password, as in MySQL. The cost of hashing grows
 /// with the square of the length.

@@ -42,7 +42,7 @@ ServerAuth::ServerAuth(AuthAccount account, std::string challenge, bool secure, 
       keys_(keys),
       cache_(cache) {
   CHECK_EQ(challenge_.size(), kScrambleBytes);
-  if (!account_.exists || !KnownAuthPlugin(account_.plugin)) {
+  if (!account_.exists || !(KnownAuthPlugin(account_.plugin) || account_.plugin == kIamPlugin)) {
     account_.exists = false;
     account_.plugin = kCachingSha2Plugin;
     // No password has this hash, so a full exchange runs and then fails.
@@ -53,10 +53,21 @@ ServerAuth::ServerAuth(AuthAccount account, std::string challenge, bool secure, 
 ServerAuth::Step ServerAuth::Start(std::string_view client_plugin, std::string_view response,
                                    OutputBuffer* out) {
   CHECK(state_ == State::kStart);
+  if (account_.plugin == kIamPlugin) return StartTokenExchange(client_plugin, response, out);
   state_ = State::kScramble;
   const std::string_view plugin = client_plugin.empty() ? kNativePlugin : client_plugin;
   if (plugin == account_.plugin) return CheckScramble(response, out);
   WriteAuthSwitch(out, account_.plugin, challenge_);
+  return Step::kWrotePacket;
+}
+
+ServerAuth::Step ServerAuth::StartTokenExchange(std::string_view client_plugin,
+                                                std::string_view response, OutputBuffer* out) {
+  used_password_ = !WithoutNul(response).empty();
+  if (!account_.check_token) return Finish(false);
+  state_ = State::kToken;
+  if (client_plugin == kClearPasswordPlugin && used_password_) return Continue(response, out);
+  WriteAuthSwitch(out, kClearPasswordPlugin, challenge_);
   return Step::kWrotePacket;
 }
 
@@ -80,6 +91,9 @@ ServerAuth::Step ServerAuth::Continue(std::string_view payload, OutputBuffer* ou
       if (!password.ok()) return Finish(false);
       return CheckClearPassword(*password);
     }
+    case State::kToken:
+      used_password_ = !WithoutNul(payload).empty();
+      return Finish(account_.check_token(WithoutNul(payload)));
     case State::kStart:
     case State::kDone:
       break;

@@ -8,11 +8,13 @@
 //   kFull       Full caching_sha2_password exchange. Waiting for the cleartext password (TLS or
 //               Unix socket), a request for the public key, or the encrypted password.
 //   kEncrypted  Waiting for the RSA-encrypted password.
+//   kToken      Waiting for an IAM authentication token, after a switch to mysql_clear_password.
 //
 // An unknown user goes through a caching_sha2_password exchange and fails only at its end, so that
 // the exchange does not reveal that the user is unknown.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -46,6 +48,9 @@ class Sha2Cache {
   std::unordered_map<std::string, Entry> entries_ ABSL_GUARDED_BY(mutex_);
 };
 
+/// Returns true if an IAM authentication token authorizes the login.
+using TokenCheck = std::function<bool(std::string_view token)>;
+
 /// Holds an account's credentials from the catalog. `exists` is false for an unknown user.
 struct AuthAccount {
   bool exists = false;
@@ -53,6 +58,8 @@ struct AuthAccount {
   std::string plugin;
   std::string stored;  // The authentication_string.
   std::string second;  // The hash of the retained secondary password, or empty.
+  /// Used for kIamPlugin. If it is empty, the login fails without a request for the token.
+  TokenCheck check_token;
 };
 
 /// Runs one authentication exchange.
@@ -74,8 +81,10 @@ class ServerAuth {
   bool used_password() const { return used_password_; }
 
  private:
-  enum class State { kStart, kScramble, kFull, kEncrypted, kDone };
+  enum class State { kStart, kScramble, kFull, kEncrypted, kToken, kDone };
 
+  Step StartTokenExchange(std::string_view client_plugin, std::string_view response,
+                          OutputBuffer* out);
   Step CheckScramble(std::string_view response, OutputBuffer* out);
   Step CheckCachedDigests(std::string_view response, OutputBuffer* out);
   /// Returns the cache key for the account's secondary password.

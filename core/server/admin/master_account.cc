@@ -52,6 +52,10 @@ MasterAccountReset ResetMasterAccount(const catalog::AccountSet& accounts,
     RestorePrivileges(initial, &reset);
   }
   catalog::Account& account = reset.account;
+  if (account.plugin == protocol::kIamPlugin) {
+    account.plugin = credentials.default_plugin;
+    reset.notes.push_back("The account no longer uses IAM authentication.");
+  }
   account.authentication_string =
       protocol::HashPassword(account.plugin, credentials.password, &random);
   account.password_expired = false;

@@ -188,6 +188,7 @@ std::map<AccountName, bool> Accounts::GrantedRoles(const Account& account) const
 }
 
 bool Accounts::PasswordHasExpired(const Account& account) const {
+  if (account.plugin == protocol::kIamPlugin) return false;  // It has no password.
   const auto lifetime = globals_.Get(FindVariable("default_password_lifetime")).integer;
   return account.PasswordHasExpired(clock_.WallMicros() / 1'000'000, lifetime);
 }

@@ -14,10 +14,12 @@
 #include "core/protocol/tls_session.h"
 #include "core/server/admin/connection_limit.h"
 #include "core/server/auth/accounts.h"
+#include "core/server/auth/iam_authentication.h"
 #include "core/server/connection_registry.h"
 #include "core/server/handoff/handoff_port.h"
 #include "core/server/handoff/session_move.h"
 #include "core/server/handoff/session_state.h"
+#include "core/server/instance.h"
 #include "core/server/logs/audit_log.h"
 #include "core/server/logs/query_log.h"
 #include "core/server/monitor/status_counters.h"
@@ -471,6 +473,9 @@ void Connection::BeginAuthentication(std::string_view plugin, std::string_view r
     // Any error refuses the login and is sent to the client.
     return Fail(error.number(), error.sqlstate(), error.message());
   }
+  if (account.plugin == protocol::kIamPlugin)
+    account.check_token =
+        MakeIamTokenCheck(server_.instance().cluster(), server_.clock(), *session_);
   auth_ = std::make_unique<protocol::ServerAuth>(std::move(account), challenge_, IsSecure(),
                                                  server_.keys(), &server_.sha2_cache());
   switch (auth_->Start(plugin, response, &channel_.out())) {

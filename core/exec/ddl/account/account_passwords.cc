@@ -1,5 +1,7 @@
 // Implements account passwords: new and random passwords, retained secondary passwords, and the
 // password reuse policy.
+#include <absl/strings/match.h>
+
 #include <algorithm>
 
 #include "core/base/random.h"
@@ -39,6 +41,20 @@ ReuseRules RulesOf(SessionContext& session, const PasswordPolicy& policy) {
           : policy.reuse_days;
   if (days > 0) rules.oldest_s = session.statement_time_us() / 1'000'000 - days * kSecondsADay;
   return rules;
+}
+
+/// Makes an account use IAM authentication, which leaves it without passwords.
+void ApplyIamAuth(const sql::AuthOption& auth, Account* account) {
+  constexpr std::string_view kAuthenticationString = "RDS";
+  if (auth.has_password || auth.random_password || auth.retain_current)
+    throw MakeError(ErrorCode::kSetPasswordAuthPlugin);
+  if (auth.has_hash && auth.hash != kAuthenticationString)
+    throw MakeError(ErrorCode::kPasswordFormat);
+  account->plugin = protocol::kIamPlugin;
+  account->authentication_string = kAuthenticationString;
+  account->second_authentication_string.clear();
+  account->old_passwords.clear();
+  account->password_expired = false;
 }
 
 }  // namespace
@@ -121,6 +137,9 @@ void AccountEditor::ApplyAuth(const sql::AuthOption& auth, bool is_new, Account*
     account->second_authentication_string.clear();
     return;
   }
+  if (absl::EqualsIgnoreCase(auth.plugin.empty() ? account->plugin : std::string(auth.plugin),
+                             std::string(protocol::kIamPlugin)))
+    return ApplyIamAuth(auth, account);
   if (!auth.plugin.empty() && !protocol::KnownAuthPlugin(auth.plugin)) {
     throw SqlError(ErrorCode::kPluginIsNotLoaded, "HY000",
                    fmt::format("Plugin '{}' is not loaded", auth.plugin));

@@ -249,6 +249,7 @@ void FillPlugins(Session&, const VirtualHints&, VirtualRow& row) {
   const std::pair<std::string_view, std::string_view> plugins[] = {
       {"mysql_native_password", "AUTHENTICATION"},
       {"caching_sha2_password", "AUTHENTICATION"},
+      {"AWSAuthenticationPlugin", "AUTHENTICATION"},
       {"InnoDB", "STORAGE ENGINE"}};
   for (const auto& [name, type] : plugins) {
     row.Text(name).Text("1.0").Text("ACTIVE").Text(type).Text("80036.0").Nulls(2);
