@@ -9,7 +9,7 @@
 #include "core/base/disk/private_files.h"
 #include "core/base/log.h"
 #include "core/base/os/crash_handler.h"
-#include "core/base/version.h"
+#include "core/release/feature_level.h"
 #include "storage/lmdb/map_guard.h"
 
 namespace sixfold::storage::backup {
@@ -26,6 +26,7 @@ StatusOr<ClusterConfig> LoadCluster(const Arguments& arguments) {
   ASSIGN_OR_RETURN(const Config config, LoadConfig(arguments.config, MissingPassword::kIgnore));
   ASSIGN_OR_RETURN(ClusterConfig cluster, config.Cluster(arguments.cluster));
   RETURN_IF_ERROR(cluster.SelectHost(arguments.host));
+  RETURN_IF_ERROR(CheckThisRelease(cluster.id, cluster.data_dir));
   log::Init("backup", log::LevelOf(cluster.settings.log_level));
   return cluster;
 }
@@ -45,7 +46,7 @@ int Run(const Arguments& arguments) {
 int main(int argc, char** argv) {
   sixfold::UsePrivateUmask();
   CLI::App app("The backup process of a Sixfold cluster");
-  app.set_version_flag("--version", sixfold::kVersion);
+  app.set_version_flag("--version", sixfold::ThisRelease().ToString());
   sixfold::storage::backup::Arguments arguments;
   app.add_option("--config", arguments.config, "Path of the configuration file")->required();
   app.add_option("--cluster", arguments.cluster,

@@ -14,8 +14,8 @@
 #include "core/base/log.h"
 #include "core/base/os/crash_handler.h"
 #include "core/base/stack_guard.h"
-#include "core/base/version.h"
 #include "core/config/cluster_config.h"
+#include "core/release/feature_level.h"
 #include "core/server/server.h"
 #include "core/server/variables/parameters.h"
 #include "core/topology/group_parameters.h"
@@ -52,6 +52,11 @@ int Run(const std::string& config_path, const std::string& cluster_id, const std
     return 2;
   }
   from_groups->AddTo(*cluster);
+  if (const auto supported = sixfold::CheckThisRelease(cluster->id, cluster->data_dir);
+      !supported.ok()) {
+    std::fprintf(stderr, "%s\n", std::string(sixfold::MessageOf(supported)).c_str());
+    return 2;
+  }
   const sixfold::InstanceConfig* self = cluster->FindInstance(instance_id);
   if (self == nullptr || !cluster->IsLocal(*self)) {
     std::fprintf(stderr, "%s: no instance \"%s\"%s\n", config_path.c_str(), instance_id.c_str(),
@@ -85,7 +90,7 @@ int Run(const std::string& config_path, const std::string& cluster_id, const std
 int main(int argc, char** argv) {
   sixfold::UsePrivateUmask();
   CLI::App app{"Run one DB instance of a Sixfold cluster. Normally started by sixfoldd."};
-  app.set_version_flag("--version", sixfold::kVersion);
+  app.set_version_flag("--version", sixfold::ThisRelease().ToString());
   std::string config_path, cluster_id, host, instance_id;
   app.add_option("--config", config_path, "Path of the configuration file");
   app.add_option("--cluster", cluster_id, "Cluster ID, if the file defines several clusters");

@@ -17,9 +17,9 @@
 #include "core/base/net/posix_network.h"
 #include "core/base/os/crash_handler.h"
 #include "core/base/unique_fd.h"
-#include "core/base/version.h"
 #include "core/config/cluster_config.h"
 #include "core/config/runtime_mounts.h"
+#include "core/release/feature_level.h"
 #include "storage/lmdb/map_guard.h"
 #include "storage/node/storage_node.h"
 
@@ -145,6 +145,7 @@ Status Run(const Arguments& arguments) {
   ASSIGN_OR_RETURN(const Config config, LoadConfig(arguments.config));
   ASSIGN_OR_RETURN(ClusterConfig cluster, config.Cluster(arguments.cluster));
   RETURN_IF_ERROR(cluster.SelectHost(arguments.host));
+  RETURN_IF_ERROR(CheckThisRelease(cluster.id, cluster.data_dir));
   log::Init("storage " + arguments.az, LevelOf(cluster.settings.log_level));
   ASSIGN_OR_RETURN(const storage::NodeOptions options, OptionsFrom(cluster, arguments));
   EventLoop loop;
@@ -182,7 +183,7 @@ Status Run(const Arguments& arguments) {
 int main(int argc, char** argv) {
   sixfold::UsePrivateUmask();
   CLI::App app("The storage daemon of one AZ of a Sixfold cluster");
-  app.set_version_flag("--version", sixfold::kVersion);
+  app.set_version_flag("--version", sixfold::ThisRelease().ToString());
   sixfold::Arguments arguments;
   app.add_option("--config", arguments.config, "Path of the configuration file")->required();
   app.add_option("--cluster", arguments.cluster,

@@ -13,7 +13,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 PIPELINE = ["core/base", "core/protocol", "core/types", "core/sql", "core/catalog", "core/txn", "core/plan",
             "core/exec", "core/server"]
 STORAGE_LIBRARIES = ["core/base", "storage/log", "storage/quorum", "storage/lmdb", "storage/recent", "storage/copy"]
-CLUSTER = ["core/base", "core/config", "core/topology"]
+CLUSTER = ["core/base", "core/release", "core/config", "core/topology"]
 
 # Maps each module to the other modules that it may include.
 MODULES = {module: order[:order.index(module)] for order in (PIPELINE, STORAGE_LIBRARIES, CLUSTER) for module in order}
