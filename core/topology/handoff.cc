@@ -15,7 +15,7 @@ namespace {
 struct HandoffMessage {
   uint32_t magic;
   uint16_t version;
-  uint16_t flags;  // kExpectsWriter, kHasSession
+  uint16_t flags;  // kExpectsWriter, kHasSession, kSameInstance
   uint64_t id;
   char endpoint[64];
   char client_address[128];
@@ -23,6 +23,7 @@ struct HandoffMessage {
 static_assert(sizeof(HandoffMessage) == 208);
 constexpr uint16_t kExpectsWriter = 1;
 constexpr uint16_t kHasSession = 2;
+constexpr uint16_t kSameInstance = 4;
 
 struct HandoffReplyMessage {
   uint32_t magic;
@@ -70,6 +71,7 @@ StatusOr<Handoff> ToHandoff(const HandoffMessage& message, std::vector<UniqueFd>
   handoff.client_address.assign(message.client_address,
                                 ::strnlen(message.client_address, sizeof(message.client_address)));
   handoff.expects_writer = (message.flags & kExpectsWriter) != 0;
+  handoff.same_instance = (message.flags & kSameInstance) != 0;
   handoff.client = std::move(received[0]);
   if (expected == 2) handoff.session = std::move(received[1]);
   return handoff;
@@ -98,6 +100,7 @@ Status SendClient(int socket, const Handoff& handoff, int client, int session) {
   message.magic = kHandoffMagic;
   message.version = kHandoffVersion;
   message.flags = static_cast<uint16_t>((handoff.expects_writer ? kExpectsWriter : 0) |
+                                        (handoff.same_instance ? kSameInstance : 0) |
                                         (session >= 0 ? kHasSession : 0));
   message.id = handoff.id;
   PutText(message.endpoint, sizeof(message.endpoint), handoff.endpoint);

@@ -53,6 +53,9 @@ struct Handoff {
   std::string client_address;  // "127.0.0.1:54321", or "localhost" for a Unix socket.
   /// True if the client came through the cluster endpoint. A reader must refuse it with kNotReady.
   bool expects_writer = false;
+  /// True if a returned client should wait for the next process of the instance that returned it.
+  /// Its `endpoint` is empty if it was connected to one of the instance's own sockets.
+  bool same_instance = false;
   UniqueFd client;  // The client's socket. Set only on the receiving side.
   /// The file with the session's state. It is set only on the receiving side, and is invalid for a
   /// new client that has not been greeted yet.

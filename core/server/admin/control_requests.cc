@@ -13,6 +13,7 @@
 #include "core/server/capacity/instance_capacity.h"
 #include "core/server/connection_registry.h"
 #include "core/server/handoff/graceful_shutdown.h"
+#include "core/server/handoff/handoff_port.h"
 #include "core/server/instance.h"
 #include "core/server/monitor/load_samples.h"
 #include "core/server/monitor/past_waits.h"
@@ -121,6 +122,19 @@ void ChangeBacktrack(Instance& instance, const json& request, ControlRequests::R
   }
 }
 
+/// Serves the command "replace": ends the process and keeps its sessions for the next one.
+void ReplaceProcess(Server& server, uint64_t timeout_ms, const ControlRequests::Reply& reply) {
+  const auto stop = [&server, reply](size_t sessions) {
+    server.StopGracefully([&server, reply, sessions] {
+      const size_t kept = server.handoffs().returned();
+      reply(json{{"ok", true}, {"kept", kept}, {"closed", sessions - std::min(sessions, kept)}}
+                .dump());
+    });
+  };
+  if (!server.graceful_shutdown().HoldSessions(timeout_ms, stop))
+    reply(Failure("the process is already stopping"));
+}
+
 /// Makes the instance the writer. During a backtrack, it only continues the rewinding.
 Status TakeWriterRole(Server& server) {
   Instance& instance = server.instance();
@@ -202,6 +216,11 @@ void ControlRequests::Serve(const std::string& request, Reply reply) {
         timeout.is_number_unsigned() ? timeout.get<uint64_t>() : 0, [reply = std::move(reply)] {
           reply(json{{"ok", true}}.dump());
         });
+  }
+  if (command == "replace") {
+    const json timeout = parsed.value("timeout_ms", json(0));
+    return ReplaceProcess(server_, timeout.is_number_unsigned() ? timeout.get<uint64_t>() : 0,
+                          reply);
   }
   if (command == "undrain") {
     server_.graceful_shutdown().CancelConnectionDraining();

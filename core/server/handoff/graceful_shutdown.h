@@ -7,10 +7,21 @@
 // 2. StopGracefully() hands each client back to the proxy as soon as nothing prevents that (see
 //    HandoffBlocker). The server closes the connections that remain afterward.
 //
-// Each phase ends when no connection needs more time, or when its timeout expires. Call all methods
-// on the main loop. The callbacks run there too.
+// Each phase ends when no connection needs more time, or when its timeout expires.
+//
+// In an upgrade, HoldSessions() is the first phase. It brings all sessions to a transaction
+// boundary at the same moment, without letting a long transaction stall the others:
+//
+//   serving --no long transaction is open--> holding --all sessions are idle--> done
+//      ^---- the time limit has passed, and doubles --'
+//
+// While the sessions are held, the next command of an idle one stays in its socket.
+//
+// Call the methods on the main loop unless they are marked thread-safe. The callbacks run there
+// too.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <vector>
@@ -53,7 +64,26 @@ class GracefulShutdown {
   /// after three seconds.
   void StopGracefully(Done done);
 
+  /// Calls `done` with the number of sessions once all of them are held between two transactions.
+  /// After `timeout_ms`, it no longer waits for long transactions and statements. `done` must call
+  /// StopGracefully(). Returns false, and does nothing, if the process is stopping already.
+  bool HoldSessions(uint64_t timeout_ms, std::function<void(size_t sessions)> done);
+  /// Returns true while idle sessions must not start another command. Thread-safe.
+  bool holds_sessions() const { return holding_.load(std::memory_order_relaxed); }
+
  private:
+  /// Counts the sessions, and those that are in a transaction, a statement or a login.
+  struct Activity {
+    size_t sessions = 0;
+    size_t recent = 0;
+    size_t long_running = 0;
+  };
+
+  /// Returns for how long the connection has been in its transaction or command.
+  uint64_t BusyMillis(Connection& connection) const;
+  Activity CountActivity() const;
+  void PollHold();
+  void SetHolding(bool holding);
   void Poll();
   bool NeedsMoreTime(Connection& connection, uint64_t elapsed_ms) const;
   void Finish();
@@ -73,6 +103,13 @@ class GracefulShutdown {
   uint64_t phase_start_ms_ = 0;
   uint64_t timeout_ms_ = 0;
   bool handoff_finished_ = false;
+
+  EventLoop::Watch hold_watch_;  // Active from HoldSessions() until the sessions are held.
+  std::function<void(size_t)> held_;
+  std::atomic<bool> holding_{false};
+  uint64_t hold_deadline_ms_ = 0;
+  uint64_t hold_limit_ms_ = 0;    // The longest time for which the current attempt holds sessions.
+  uint64_t hold_changed_ms_ = 0;  // When `holding_` last changed.
 };
 
 }  // namespace sixfold::server

@@ -178,6 +178,7 @@ void HandoffPort::OfferOutgoingClients() {
     handoff.id = next_handoff_++;
     handoff.endpoint = connection.origin().endpoint;
     handoff.client_address = connection.origin().address;
+    handoff.same_instance = same_instance_;
     const Status sent = topology::SendClient(proxy.socket.get(), handoff, connection.socket_fd(),
                                              outgoing_.front().session.get());
     const bool full = sent.code() == StatusCode::kResourceExhausted;
@@ -199,6 +200,7 @@ void HandoffPort::OnReply(Proxy& proxy, const topology::HandoffReply& reply) {
   const auto offered = proxy.offered.extract(reply.id);
   if (offered.empty())
     return log::Warning("ignoring the proxy's reply to an unknown handoff (ID {})", reply.id);
+  if (reply.verdict == HandoffVerdict::kAccepted) ++returned_;
   PostToConnection(*offered.mapped(), reply.verdict == HandoffVerdict::kAccepted
                                           ? &Connection::CompleteHandoff
                                           : &Connection::CancelHandoff);

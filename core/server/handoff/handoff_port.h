@@ -43,6 +43,11 @@ class HandoffPort {
   void ReturnToProxy(Connection& connection, UniqueFd session);
   /// Closes the connections to the proxy. Clients that it has not taken yet stay in this process.
   void CancelPendingHandoffs();
+  /// Asks the proxy to keep the clients that are returned from now on for the next process of this
+  /// instance.
+  void ReturnToSameInstance() { same_instance_ = true; }
+  /// Returns the number of clients that the proxy has taken back.
+  size_t returned() const { return returned_; }
 
  private:
   /// Holds a reply to the proxy and the client to serve once it has been sent. That is either the
@@ -88,6 +93,8 @@ class HandoffPort {
   uint64_t next_proxy_ = 1;
   std::map<uint64_t, Proxy> proxies_;  // The last entry is the newest.
   uint64_t next_handoff_ = 1;
+  bool same_instance_ = false;
+  size_t returned_ = 0;
   std::deque<OutgoingClient> outgoing_;  // Clients that have not been offered yet.
 };
 

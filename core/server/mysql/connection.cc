@@ -16,6 +16,7 @@
 #include "core/server/auth/accounts.h"
 #include "core/server/auth/iam_authentication.h"
 #include "core/server/connection_registry.h"
+#include "core/server/handoff/graceful_shutdown.h"
 #include "core/server/handoff/handoff_port.h"
 #include "core/server/handoff/session_move.h"
 #include "core/server/handoff/session_state.h"
@@ -62,6 +63,7 @@ Connection::Connection(Server& server, LoopSlot& slot, ConnectionId id, UniqueFd
   session_ = std::make_unique<Session>(server, id, ClientAddress::Parse(origin_.address));
   commands_ = std::make_unique<CommandRunner>(server, *session_, channel_, *this);
   last_active_ms_ = server.clock().MonotonicMillis();
+  session_->activity().set_last_active_ms(last_active_ms_);
   slot_.attached.fetch_add(1);
 }
 
@@ -121,6 +123,13 @@ void Connection::OnReadable() {
     PauseReading();
     return;
   }
+  if (server_.graceful_shutdown().holds_sessions()) {
+    CheckHandoff();
+    if (handoff_blocker_ == HandoffBlocker::kNothing || handoff_blocker_ == HandoffBlocker::kPinned)
+      return PauseReading();
+  }
+  handoff_blocker_.store(HandoffBlocker::kUnknown, std::memory_order_relaxed);
+  session_->activity().set_last_active_ms(server_.clock().RecentNanos() / 1'000'000);
   const Channel::ReadResult result = [this] {
     const MemoryAccountScope account(session_->limits().account());
     return channel_.Read();
@@ -388,16 +397,24 @@ HandoffBlocker Connection::FindHandoffBlocker() const {
   if (session_->transaction_state().in_transaction() ||
       session_->transaction_state().current() != nullptr)
     return HandoffBlocker::kTransaction;
-  const bool pinned = handoff_failed_ || origin_.endpoint.empty() || IsPinnedToProcess(*session_) ||
+  // A client of the instance's own sockets can continue only in the instance's next process.
+  const bool routable = !origin_.endpoint.empty() || server_.graceful_shutdown().holds_sessions();
+  const bool pinned = handoff_failed_ || !routable || IsPinnedToProcess(*session_) ||
                       commands_->prepared().HasCursorOrLongData();
   return pinned ? HandoffBlocker::kPinned : HandoffBlocker::kNothing;
 }
 
 void Connection::CheckHandoff() {
   handoff_blocker_ = FindHandoffBlocker();
-  if (handoff_blocker_ == HandoffBlocker::kNothing && server_.state().shutting_down() &&
-      !in_transit_)
+  const bool held = server_.graceful_shutdown().holds_sessions();
+  const bool pinned = handoff_blocker_ == HandoffBlocker::kPinned;
+  if (!server_.state().shutting_down()) {
+    if (!held && (pinned || handoff_blocker_ == HandoffBlocker::kNothing)) ResumeReading();
+  } else if (handoff_blocker_ == HandoffBlocker::kNothing && !in_transit_) {
     ReturnToProxy();
+  } else if (held && pinned) {
+    Close();  // Between two commands, the client has no commit whose outcome is unknown.
+  }
 }
 
 void Connection::ReturnToProxy() {
