@@ -8,6 +8,7 @@
 #include "core/base/os/process_memory.h"
 #include "core/base/runtime/event_loop.h"
 #include "core/server/admin/admin_commands.h"
+#include "core/server/admin/scheduled_events.h"
 #include "core/server/backtrack/backtrack_requests.h"
 #include "core/server/bootstrap.h"
 #include "core/server/capacity/instance_capacity.h"
@@ -176,6 +177,10 @@ void ControlRequests::Serve(const std::string& request, Reply reply) {
     return RunInBackground([this, parsed, reply = std::move(reply)] {
       reply(AnswerOrFailure(
           [&] { return CheckParameters(parsed, server_.variables().persisted()); }));
+    });
+  if (command == "scheduled_events")
+    return RunInBackground([this, reply = std::move(reply)] {
+      reply(ReplyOrFailure(DescribeScheduledEvents(server_)));
     });
   if (command == "parameters")
     return RunInBackground([this, reply = std::move(reply)] { reply(ShowParameters()); });
