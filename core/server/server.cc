@@ -29,6 +29,7 @@
 #include "core/server/session/session.h"
 #include "core/server/session/shared_plans.h"
 #include "core/server/system_tables/virtual_table_registry.h"
+#include "core/server/tick_pace.h"
 #include "core/server/variables/server_variables.h"
 #include "core/server/variables/variable_ids.h"
 #include "core/server/worker_pool.h"
@@ -40,7 +41,6 @@
 namespace sixfold::server {
 namespace {
 
-constexpr uint64_t kTickUs = 10'000;
 constexpr uint64_t kSampleUs = 1'000'000;  // The interval between load samples.
 constexpr uint64_t kIdleCheckUs = 1'000'000;
 constexpr uint64_t kOpenReaderMs = 60'000;
@@ -57,6 +57,7 @@ struct Server::MainLoop {
   std::optional<ClientAcceptor> acceptor;
   std::optional<HandoffPort> handoffs;
   std::optional<GracefulShutdown> graceful_shutdown;
+  TickPace tick_pace;
   EventLoop::Watch tick;
   EventLoop::Watch sampling;
   EventLoop::Watch terminate;
@@ -166,7 +167,7 @@ Status Server::OpenClientSockets() {
 
 void Server::WatchTimersAndSignals() {
   EventLoop& loop = main_->loop;
-  main_->tick = loop.Every(kTickUs, [this] { Tick(); });
+  main_->tick = loop.After(TickPace::kBusyPeriodUs, [this] { Tick(); });
   main_->sampling = loop.Every(kSampleUs, [this] {
     monitoring_->load_samples().TakeSample();
     capacity_->Sample();
@@ -211,6 +212,8 @@ void Server::StopGracefully(std::function<void()> then) {
 
 void Server::Tick() {
   state_->Publish(*instance_);
+  const uint64_t period_us = main_->tick_pace.NextPeriodUs(state_->status_page().page());
+  main_->tick = main_->loop.After(period_us, [this] { Tick(); });
   WatchBacktracks();
   if (instance_->is_writer()) instance_->transactions()->ResolveUndecidedCommits();
   if (state_->fenced() || !instance_->fenced()) return;

@@ -14,6 +14,8 @@ namespace {
 
 constexpr int64_t kStallUs = 2'000;
 constexpr int64_t kIdleStallCheckUs = 20'000;
+constexpr int kIdleChecksBeforeSleep = 10;
+constexpr int64_t kStallDetectorSleepUs = 1'000'000;
 constexpr size_t kMaxThreads = 4096;
 constexpr size_t kReplyBatchSize = 8;
 
@@ -39,6 +41,8 @@ struct WorkerPool::Shared {
   size_t idle ABSL_GUARDED_BY(mutex) = 0;
   bool stop ABSL_GUARDED_BY(mutex) = false;
   std::atomic<bool> stop_flag{false};
+  /// True if the stall detector sleeps or is about to, so that the next task must wake it.
+  std::atomic<bool> detector_sleeps{false};
   std::thread stall_detector;
 };
 
@@ -219,6 +223,11 @@ void WorkerPool::RunTask(Worker& worker, LoopSlot& slot, Task* task) {
   worker.ticket = ticket;
   worker.replies_pending = !slot.queue_->completed.empty();
   slot.ticket_.store(ticket, std::memory_order_release);
+  if (shared_->detector_sleeps.load(std::memory_order_relaxed)) [[unlikely]] {
+    MutexLock lock(shared_->mutex);
+    shared_->detector_sleeps.store(false, std::memory_order_relaxed);
+    shared_->stopping.NotifyAll();
+  }
   worker.task = task;
   task->Run();
   worker.task = nullptr;
@@ -242,12 +251,19 @@ void WorkerPool::FinishCompletedTasks(LoopSlot& slot) {
 }
 
 /// Runs the stall detector, which takes a loop away from a driver that is still running the same
-/// task as at the previous check.
+/// task as at the previous check. It sleeps while no tasks run. It announces that one check in
+/// advance, so that a task that misses the announcement is seen by that check.
 void WorkerPool::DetectStalls() {
   bool active = false;
+  int idle_checks = 0;
   MutexLock lock(shared_->mutex);
   while (!shared_->stop) {
-    shared_->stopping.WaitFor(shared_->mutex, active ? kStallUs : kIdleStallCheckUs);
+    const bool announced = idle_checks >= kIdleChecksBeforeSleep;
+    if (active || (announced && !shared_->detector_sleeps)) idle_checks = 0;
+    const bool sleeps = idle_checks >= kIdleChecksBeforeSleep;
+    if (!sleeps) shared_->detector_sleeps = ++idle_checks == kIdleChecksBeforeSleep;
+    const int64_t idle_us = sleeps ? kStallDetectorSleepUs : kIdleStallCheckUs;
+    shared_->stopping.WaitFor(shared_->mutex, active ? kStallUs : idle_us);
     lock.Unlock();
     active = false;
     for (auto& slot : slots_) {
