@@ -9,6 +9,7 @@ namespace sixfold::storage::backup {
 namespace {
 
 constexpr uint64_t kBackupTickUs = 25'000;
+constexpr uint64_t kIdleBackupTickUs = 250'000;
 constexpr uint64_t kRetentionRetryFactor = 5;  // A multiple of BackupOptions::retry_delay_ms.
 
 }  // namespace
@@ -21,8 +22,19 @@ ContinuousBackup::ContinuousBackup(const Dependencies& dependencies, BackupOptio
       bulk_worker_(with_.make_worker()),
       source_(with_.network, with_.clock, options_.cluster_id, options_.storage_addresses),
       uploader_(with_.clock, with_.random, options_, source_, store_, *log_worker_),
-      jobs_(*bulk_worker_),
-      tick_(with_.loop.Every(kBackupTickUs, [this] { Tick(); })) {}
+      jobs_(*bulk_worker_) {
+  ScheduleTick();
+}
+
+void ContinuousBackup::ScheduleTick() {
+  const uint64_t now_ms = with_.clock.MonotonicMillis();
+  const bool busy = exporter_ != nullptr || flushed_ != nullptr || pass_.running;
+  const uint64_t idle_ms = busy ? 0 : std::max(uploader_.idle_until_ms(), now_ms) - now_ms;
+  tick_ = with_.loop.After(std::clamp(idle_ms * 1000, kBackupTickUs, kIdleBackupTickUs), [this] {
+    Tick();
+    ScheduleTick();
+  });
+}
 
 void ContinuousBackup::Tick() {
   source_.Tick();
@@ -176,6 +188,7 @@ void ContinuousBackup::Flush(std::function<void()> done) {
   flush_ns_ = with_.clock.MonotonicNanos();
   flushed_ = std::move(done);
   uploader_.UploadSoon();
+  ScheduleTick();
 }
 
 BackupStatus ContinuousBackup::status() const {

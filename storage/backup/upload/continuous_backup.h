@@ -55,6 +55,8 @@ class ContinuousBackup {
   void Flush(std::function<void()> done);
 
  private:
+  /// Schedules the next tick, which is later if there is nothing to do until the next upload.
+  void ScheduleTick();
   void Tick();
   bool ExportWaitsForLog() const;
   /// Returns true if the export cannot finish within the space limit, but a new timeline could.

@@ -67,6 +67,8 @@ class LogUploader {
   /// Returns the time at which the previous timeline broke off, or 0.
   int64_t gap_us() const { return next_head_.gap_us; }
 
+  /// Returns the monotonic time until which Tick() starts no round, or 0 while one is in progress.
+  uint64_t idle_until_ms() const { return busy_ ? 0 : next_round_ms_; }
   /// Starts the next round without waiting for the upload interval.
   void UploadSoon() { next_round_ms_ = 0; }
 
