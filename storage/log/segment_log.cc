@@ -391,7 +391,8 @@ uint64_t SegmentLog::NextSegmentBytes() const {
   for (const Segment& spare : spares_) largest = std::max(largest, spare.file->size());
   const StatusOr<DiskSpace> space = disk_.Space(directory_);
   const uint64_t share = (space.ok() ? space->available_bytes : UINT64_MAX) / kFreeSpaceShare;
-  return std::min({options_.segment_bytes, std::max(kFirstSegmentBytes, kSegmentGrowth * largest),
+  const uint64_t grown = compact_ ? 0 : kSegmentGrowth * largest;
+  return std::min({options_.segment_bytes, std::max(kFirstSegmentBytes, grown),
                    std::max(kSmallSegmentBytes, RoundUpToBlock(share))});
 }
 
@@ -404,6 +405,16 @@ void SegmentLog::SetLowOnSpace(bool low) {
   }
 }
 
+void SegmentLog::SetCompact(bool compact) {
+  compact_ = compact;
+  if (!compact || !waiting_.empty()) return;  // A waiting write may be about to use any spare.
+  std::erase_if(spares_, [this](const Segment& spare) {
+    if (spare.start == kMaxLsn && spare.file->size() <= kFirstSegmentBytes) return false;
+    disk_.RemoveInBackground(spare.path);
+    return true;
+  });
+}
+
 void SegmentLog::Retry() {
   if (!spare_requested_) FailWaiting();
   RunWaiting();
@@ -413,7 +424,8 @@ void SegmentLog::Retry() {
 }
 
 void SegmentLog::MakeRoom(uint64_t bytes) {
-  if (!low_on_space_ && bytes_on_disk() < bytes && spares_.size() < options_.max_spare_segments)
+  if (!low_on_space_ && !compact_ && bytes_on_disk() < bytes &&
+      spares_.size() < options_.max_spare_segments)
     RequestSpare(options_.segment_bytes);
 }
 
@@ -586,7 +598,7 @@ void SegmentLog::RecycleBefore(Lsn lsn) {
     const auto next = std::next(oldest);
     if (next->first > lsn) return;
     while (!index_.empty() && index_.front().first < next->first) index_.pop_front();
-    const bool keep = !low_on_space_ && spares_.size() < options_.max_spare_segments &&
+    const bool keep = !low_on_space_ && !compact_ && spares_.size() < options_.max_spare_segments &&
                       oldest->second.file->size() == options_.segment_bytes;
     if (keep) {
       spares_.push_back(std::move(oldest->second));

@@ -157,6 +157,9 @@ class SegmentLog {
   }
   /// While `low` is set, the log keeps only the minimum number of unused segment files.
   void SetLowOnSpace(bool low);
+  /// While `compact` is set, the log deletes the segments that it frees and has only a small, empty
+  /// spare file. That saves space, and the next Open() has little to read.
+  void SetCompact(bool compact);
   /// Returns the error that prevents the creation of new segment files, or OK if there is none.
   const Status& room() const { return room_; }
 
@@ -228,6 +231,7 @@ class SegmentLog {
   bool corrupt_at_tail_ = false;
   bool spare_requested_ = false;
   bool low_on_space_ = false;
+  bool compact_ = false;
   Status room_;  // The result of the last attempt to create a file.
   size_t writes_in_flight_ = 0;
   size_t unwritten_bytes_ = 0;

@@ -34,6 +34,7 @@ void ControlHandler::Answer(const std::string& request, topology::ControlReply r
   if (!serving_.started()) return reply(R"({"error":"this AZ has no usable copy yet"})");
   if (command == "checkpoint") {
     serving_.checkpointer().ForceCheckpoint();
+    if (ControlAction(request) == "release_log") serving_.checkpointer().ReleaseLog();
     return reply("{}");
   }
   if (command == "hash") return AnswerHash(std::move(reply));

@@ -436,13 +436,20 @@ void Checkpointer::FinishCheckpoint() {
   TrimRecentLayer();
 }
 
+void Checkpointer::ReleaseLog() {
+  constexpr uint64_t kNegligibleLogBytes = 256 << 10;
+  release_until_ = feeder_.recent().applied() + kNegligibleLogBytes;
+}
+
 void Checkpointer::RecycleLogs() {
+  const bool releases = feeder_.recent().applied() < release_until_;
+  const uint64_t keep_bytes = releases ? 0 : options_.keep_log_bytes;
   for (const auto& slot : slots_) {
     if (!slot->serves()) continue;
+    slot->host->log().SetCompact(releases);
     const Lsn unneeded = std::min({slot->host->base_applied(), feeder_.log_needed_from(), pin_});
     const Lsn end = std::min(slot->host->log().tail().end, slot->slowest_member);
-    const Lsn retained_for_peers =
-        end.value() > options_.keep_log_bytes ? end - options_.keep_log_bytes : Lsn();
+    const Lsn retained_for_peers = end.value() > keep_bytes ? end - keep_bytes : Lsn();
     slot->host->RecycleBefore(slot->space.low() ? unneeded
                                                 : std::min(unneeded, retained_for_peers));
   }

@@ -78,6 +78,9 @@ class Checkpointer {
   /// Forces a checkpoint of everything that is applied now. It starts when that is `age_min_ms`
   /// old, because younger transactions have not registered their snapshots yet.
   void ForceCheckpoint();
+  /// Prepares for a pause of the cluster: until more is written, the logs retain only what a copy,
+  /// a peer or the backup still needs, regardless of `keep_log_bytes`.
+  void ReleaseLog();
   /// Forces a checkpoint because a base store is about to be copied, unless one is pending or began
   /// in the last two seconds. The receiving copy may be unable to use an old image, and would
   /// otherwise wait for the next scheduled checkpoint.
@@ -136,6 +139,7 @@ class Checkpointer {
   std::deque<Sample> samples_;
   uint64_t last_checkpoint_ms_ = 0;
   bool busy_ = false;
+  Lsn release_until_;  // ReleaseLog() is in effect while the applied LSN is below this.
   std::deque<std::function<void()>> when_idle_;  // The waiting calls of RunExclusiveWhenIdle().
   bool ran_waiting_job_ = false;                 // The last idle tick ran one of them.
   /// When the first and the last request of ForceCheckpoint() are due.
