@@ -21,6 +21,7 @@ constexpr JobKind kJobKinds[] = {
     {"list", ListBackupsJob},
     {"create_snapshot", CreateSnapshotJob},
     {"copy_snapshot", CopySnapshotJob},
+    {"tag_snapshot", TagSnapshotJob},
     {"delete_snapshot", DeleteSnapshotJob},
     {"plan_restore", PlanRestoreJob},
     {"restore", RestoreJob},

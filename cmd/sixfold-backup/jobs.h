@@ -35,6 +35,7 @@ std::string DerivedHeadWarning(const ObjectStore& store, const Head& head);
 StatusOr<Json> ListBackupsJob(const JobContext& job);
 StatusOr<Json> CreateSnapshotJob(const JobContext& job);
 StatusOr<Json> CopySnapshotJob(const JobContext& job);
+StatusOr<Json> TagSnapshotJob(const JobContext& job);
 StatusOr<Json> DeleteSnapshotJob(const JobContext& job);
 StatusOr<Json> PurgeJob(const JobContext& job);
 StatusOr<Json> PlanRestoreJob(const JobContext& job);

@@ -5,6 +5,7 @@
 
 #include "cmd/sixfold-backup/jobs.h"
 #include "cmd/sixfold-backup/live_volume.h"
+#include "cmd/sixfold-backup/snapshot_attributes.h"
 #include "core/base/utc_time.h"
 #include "storage/backup/catalog/clock_jumps.h"
 #include "storage/backup/catalog/recovery_points.h"
@@ -197,7 +198,13 @@ StatusOr<RecoveryPoint> RestorePlanner::FindPoint() {
 StatusOr<Json> PlanRestoreJob(const JobContext& job) {
   RestorePlanner planner(job);
   ASSIGN_OR_RETURN(const RecoveryPoint point, planner.FindPoint());
-  Json plan = PlanJson(job.store.url(), point);
+  Json plan = Json::object();
+  if (job.request.contains("snapshot")) {
+    ASSIGN_OR_RETURN(const Snapshot snapshot,
+                     LoadSnapshot(job.store, TextOf(job.request, "snapshot")));
+    ASSIGN_OR_RETURN(plan, LoadAttributes(job.store, snapshot));
+  }
+  plan.update(PlanJson(job.store.url(), point));
   if (!planner.warnings().empty()) plan["warnings"] = planner.warnings();
   return plan;
 }

@@ -3,6 +3,7 @@
 
 #include "cmd/sixfold-backup/jobs.h"
 #include "cmd/sixfold-backup/live_volume.h"
+#include "cmd/sixfold-backup/snapshot_attributes.h"
 #include "core/base/log.h"
 #include "core/cloud/open_object_store.h"
 #include "storage/backup/catalog/garbage_collector.h"
@@ -20,6 +21,18 @@ Status CollectNow(const JobContext& job, const std::string& path) {
   return GarbageCollector(job.store, job.clock, path).Collect(0).status();
 }
 
+/// Stores the attributes of a new snapshot, with the tags of the request, and then calls `create`.
+StatusOr<Json> CreateWithAttributes(const JobContext& job, ObjectStore& store,
+                                    const Snapshot& snapshot, Json attributes,
+                                    const std::function<StatusOr<Snapshot>()>& create) {
+  attributes["tags"] = job.request.value("tags", Json::object());
+  RETURN_IF_ERROR(StoreAttributes(store, snapshot, attributes));
+  const StatusOr<Snapshot> created = create();
+  if (absl::IsAlreadyExists(created.status())) DeleteAttributes(store, snapshot).IgnoreError();
+  RETURN_IF_ERROR(created.status());
+  return DescribeSnapshot(store, *created);
+}
+
 }  // namespace
 
 StatusOr<Json> ListBackupsJob(const JobContext& job) {
@@ -35,8 +48,9 @@ StatusOr<Json> ListBackupsJob(const JobContext& job) {
                                  {"intervals", IntervalsJson(timelines)}});
   }
   ASSIGN_OR_RETURN(const SnapshotListing listing, ListSnapshots(job.store, kSnapshotsPrefix));
-  for (const Snapshot& snapshot : listing.snapshots)
-    result["snapshots"].push_back(SnapshotJson(snapshot));
+  for (const Snapshot& snapshot : listing.snapshots) {
+    ASSIGN_OR_RETURN(result["snapshots"].emplace_back(), DescribeSnapshot(job.store, snapshot));
+  }
   for (const Status& damage : listing.damaged) result["damaged"].push_back(MessageOf(damage));
   for (const Head& head : heads) {
     if (head.derived()) result["damaged"].push_back(DerivedHeadWarning(job.store, head));
@@ -48,7 +62,7 @@ StatusOr<Json> CreateSnapshotJob(const JobContext& job) {
   Snapshot snapshot{.name = TextOf(job.request, "name"), .token = TextOf(job.request, "token")};
   ASSIGN_OR_RETURN(const auto repeated,
                    FindRepeatedSnapshot(job.store, snapshot.name, snapshot.token));
-  if (repeated) return SnapshotJson(*repeated);
+  if (repeated) return DescribeSnapshot(job.store, *repeated);
   ASSIGN_OR_RETURN(const auto volume, LiveVolume::Connect(job.cluster));
   const Survey& survey = volume->survey();
   ASSIGN_OR_RETURN(const Head head, volume->WaitForSurveyedCommits(job.store, job.progress));
@@ -60,20 +74,22 @@ StatusOr<Json> CreateSnapshotJob(const JobContext& job) {
     RETURN_IF_ERROR(ReportIfDamaged(job.store, head.timeline, intact));
   }
   snapshot.point.time_us = std::max(snapshot.point.time_us, survey.time_us);
-  ASSIGN_OR_RETURN(const Snapshot created,
-                   CreateSnapshotOfRetainedPoint(job.store, job.clock, NewHoldName(), snapshot));
-  return SnapshotJson(created);
+  return CreateWithAttributes(job, job.store, snapshot, AttributesOfCluster(job.cluster), [&] {
+    return CreateSnapshotOfRetainedPoint(job.store, job.clock, NewHoldName(), snapshot);
+  });
 }
 
 StatusOr<Json> CopySnapshotJob(const JobContext& job) {
   ASSIGN_OR_RETURN(Snapshot snapshot, LoadSnapshot(job.store, TextOf(job.request, "name")));
+  ASSIGN_OR_RETURN(Json attributes, LoadAttributes(job.store, snapshot));
+  attributes.update({{"copied_from", snapshot.name}, {"created_us", job.clock.WallMicros()}});
   snapshot.name = TextOf(job.request, "new_name");
   snapshot.token = TextOf(job.request, "token");
   const std::string to_url = TextOf(job.request, "to_url");
   ASSIGN_OR_RETURN(const auto to, cloud::OpenObjectStore(to_url.empty() ? job.store.url() : to_url,
                                                          job.cluster.aws));
   ASSIGN_OR_RETURN(const auto repeated, FindRepeatedSnapshot(*to, snapshot.name, snapshot.token));
-  if (repeated) return SnapshotJson(*repeated);
+  if (repeated) return DescribeSnapshot(*to, *repeated);
   Hold source_hold(job.store, job.clock, NewHoldName(), snapshot.point);
   Hold target_hold(*to, job.clock, NewHoldName(), snapshot.point);
   const auto progress = [&](std::string_view phase, uint64_t done, uint64_t total) {
@@ -82,8 +98,19 @@ StatusOr<Json> CopySnapshotJob(const JobContext& job) {
     return job.progress(phase, done, total);
   };
   RETURN_IF_ERROR(CopyObjects(job.store, *to, snapshot.point, progress));
-  ASSIGN_OR_RETURN(const Snapshot created, CreateSnapshot(*to, snapshot));
-  return SnapshotJson(created);
+  return CreateWithAttributes(job, *to, snapshot, attributes,
+                              [&] { return CreateSnapshot(*to, snapshot); });
+}
+
+StatusOr<Json> TagSnapshotJob(const JobContext& job) {
+  ASSIGN_OR_RETURN(const Snapshot snapshot, LoadSnapshot(job.store, TextOf(job.request, "name")));
+  ASSIGN_OR_RETURN(Json attributes, LoadAttributes(job.store, snapshot));
+  Json changes = job.request.value("tags", Json::object());
+  for (const Json& name : job.request.value("remove", Json::array()))
+    if (name.is_string() && changes.is_object()) changes[name.get<std::string>()] = nullptr;
+  attributes["tags"].merge_patch(changes);
+  RETURN_IF_ERROR(StoreAttributes(job.store, snapshot, attributes));
+  return DescribeSnapshot(job.store, snapshot);
 }
 
 StatusOr<Json> DeleteSnapshotJob(const JobContext& job) {
@@ -93,6 +120,7 @@ StatusOr<Json> DeleteSnapshotJob(const JobContext& job) {
   if (!snapshot.ok() && !absl::IsDataLoss(snapshot.status())) return snapshot.status();
   RETURN_IF_ERROR(job.store.Delete(kSnapshotsPrefix + name));
   if (!snapshot.ok()) return Json::object();
+  DeleteAttributes(job.store, *snapshot).IgnoreError();  // Without its snapshot it has no effect.
   // While the timeline has a head, its backup process deletes the objects.
   const TimelineId& timeline = snapshot->point.timeline;
   const auto head = LoadHead(job.store, timeline);

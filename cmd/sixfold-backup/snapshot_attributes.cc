@@ -1,0 +1,50 @@
+#include "cmd/sixfold-backup/snapshot_attributes.h"
+
+#include <nlohmann/json.hpp>
+
+#include "core/base/checksum.h"
+
+namespace sixfold::storage::backup {
+
+namespace {
+
+std::string AttributesObjectName(const Snapshot& snapshot) {
+  return fmt::format("snapshot-attributes/{}-{:016x}", snapshot.name, Checksum64(snapshot.token));
+}
+
+}  // namespace
+
+Json AttributesOfCluster(const ClusterConfig& cluster) {
+  Json azs = Json::array();
+  for (const AzConfig& az : cluster.azs) azs.push_back(az.name);
+  return {{"master_user", cluster.master_user},
+          {"master_auth_plugin", cluster.master_auth_plugin},
+          {"database_name", cluster.database_name},
+          {"iam_authentication", cluster.iam_authentication},
+          {"azs", azs}};
+}
+
+StatusOr<Json> LoadAttributes(ObjectStore& store, const Snapshot& snapshot) {
+  const StatusOr<std::string> text = store.Get(AttributesObjectName(snapshot));
+  if (absl::IsNotFound(text.status())) return Json::object();
+  RETURN_IF_ERROR(text.status());
+  const Json attributes = Json::parse(*text, nullptr, /*allow_exceptions=*/false);
+  return attributes.is_object() ? attributes : Json::object();
+}
+
+Status StoreAttributes(ObjectStore& store, const Snapshot& snapshot, const Json& attributes) {
+  return store.Put(AttributesObjectName(snapshot), ToText(attributes));
+}
+
+Status DeleteAttributes(ObjectStore& store, const Snapshot& snapshot) {
+  return store.Delete(AttributesObjectName(snapshot));
+}
+
+StatusOr<Json> DescribeSnapshot(ObjectStore& store, const Snapshot& snapshot) {
+  ASSIGN_OR_RETURN(Json json, LoadAttributes(store, snapshot));
+  if (!json["tags"].is_object()) json["tags"] = Json::object();
+  json.update(SnapshotJson(snapshot));
+  return json;
+}
+
+}  // namespace sixfold::storage::backup
