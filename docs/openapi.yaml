@@ -370,9 +370,14 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [ok, instance, account, notes]
+                required: [ok]
                 properties:
                   ok: {type: boolean}
+                  pending:
+                    type: boolean
+                    description: |
+                      Replaces the other members if the cluster has no instances or an earlier password is pending. If true,
+                      the password takes effect when the cluster has a writer.
                   instance: {type: string}
                   account: {type: string}
                   notes:
@@ -606,6 +611,7 @@ paths:
               required: [name]
               properties:
                 name: {$ref: "#/components/schemas/SnapshotName"}
+                tags: {$ref: "#/components/schemas/StringMap"}
       responses:
         "200": {$ref: "#/components/responses/Operation"}
         default: {$ref: "#/components/responses/Error"}
@@ -613,6 +619,14 @@ paths:
   /v1/snapshots/{name}:
     parameters:
       - {name: name, in: path, required: true, schema: {$ref: "#/components/schemas/SnapshotName"}}
+    get:
+      tags: [backups]
+      operationId: showSnapshot
+      summary: Describe a snapshot of any cluster in the backup location
+      x-role: viewer
+      responses:
+        "200": {$ref: "#/components/responses/Snapshot"}
+        default: {$ref: "#/components/responses/Error"}
     delete:
       tags: [backups]
       operationId: deleteSnapshot
@@ -622,6 +636,24 @@ paths:
         - {$ref: "#/components/parameters/BackupLocation"}
       responses:
         "200": {$ref: "#/components/responses/Operation"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/snapshots/{name}/tags:
+    parameters:
+      - {name: name, in: path, required: true, schema: {$ref: "#/components/schemas/SnapshotName"}}
+    put:
+      tags: [backups]
+      operationId: tagSnapshot
+      summary: Set or remove tags of a snapshot
+      x-role: admin
+      requestBody:
+        required: true
+        description: Names and their new values. `null` removes a tag.
+        content:
+          application/json:
+            schema: {type: object, additionalProperties: {type: string, nullable: true}}
+      responses:
+        "200": {$ref: "#/components/responses/Snapshot"}
         default: {$ref: "#/components/responses/Error"}
 
   /v1/snapshots/{name}/copy:
@@ -642,6 +674,7 @@ paths:
               required: [new_name]
               properties:
                 new_name: {$ref: "#/components/schemas/SnapshotName"}
+                tags: {$ref: "#/components/schemas/StringMap"}
                 from: {type: string, description: "The location of the snapshot (default: `backup.url`)."}
                 to: {type: string, description: "The location of the copy (default: `backup.url`)."}
       responses:
@@ -671,7 +704,7 @@ paths:
       tags: [operations]
       operationId: createCluster
       summary: Create an empty run-time cluster
-      description: The result of the operation has the member `cluster`.
+      description: The cluster is listed when the request returns. The result of the operation has the member `cluster`.
       x-role: admin
       requestBody:
         required: true
@@ -684,17 +717,39 @@ paths:
                 id: {type: string, description: The ID of the new cluster.}
                 source: {type: string, description: "The cluster whose configuration is inherited. Default: this one."}
                 deletion_protection: {type: boolean, description: "Default: `deletion_protection` in the configuration file."}
+                inherit: {$ref: "#/components/schemas/Inherit"}
+                config: {$ref: "#/components/schemas/ClusterPatch"}
       responses:
         "200": {$ref: "#/components/responses/Operation"}
         default: {$ref: "#/components/responses/Error"}
 
   /v1/clusters/{id}:
     parameters:
-      - {name: id, in: path, required: true, description: The ID of a run-time cluster., schema: {type: string}}
+      - {name: id, in: path, required: true, description: The ID of a cluster., schema: {type: string}}
+    get:
+      tags: [monitoring]
+      operationId: showCluster
+      summary: Describe this cluster or one of its run-time clusters, in any state
+      x-role: viewer
+      responses:
+        "200":
+          description: The cluster.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, cluster]
+                properties:
+                  ok: {type: boolean}
+                  cluster: {$ref: "#/components/schemas/Cluster"}
+        default: {$ref: "#/components/responses/Error"}
     put:
       tags: [operations]
       operationId: modifyCluster
-      summary: Turn the deletion protection of a run-time cluster on or off
+      summary: Change the configuration of a running or stopped cluster
+      description: |
+        All changes are validated before any takes effect. On several hosts, `config` changes the file of this host only.
+        `deletion_protection` applies only to a run-time cluster.
       x-role: admin
       requestBody:
         required: true
@@ -702,9 +757,10 @@ paths:
           application/json:
             schema:
               type: object
-              required: [deletion_protection]
+              minProperties: 1
               properties:
                 deletion_protection: {type: boolean}
+                config: {$ref: "#/components/schemas/ClusterPatch"}
       responses:
         "200":
           description: The modified cluster.
@@ -716,6 +772,9 @@ paths:
                 properties:
                   ok: {type: boolean}
                   cluster: {$ref: "#/components/schemas/Cluster"}
+                  changes: {type: array, items: {type: string}}
+                  pending: {type: array, items: {type: string}}
+                  warnings: {type: array, items: {type: string}}
         default: {$ref: "#/components/responses/Error"}
     delete:
       tags: [operations]
@@ -776,6 +835,8 @@ paths:
                 id: {type: string, description: The ID of the new cluster.}
                 source: {type: string, description: "The cluster whose configuration is inherited. Default: this one."}
                 deletion_protection: {type: boolean, description: "Default: `deletion_protection` in the configuration file."}
+                inherit: {$ref: "#/components/schemas/Inherit"}
+                config: {$ref: "#/components/schemas/ClusterPatch"}
                 snapshot: {type: string}
                 time: {type: string, description: "Such as `2026-03-01T14:30:00Z`. A time without a zone is in UTC."}
                 latest: {type: boolean}
@@ -806,6 +867,8 @@ paths:
                 id: {type: string, description: The ID of the new cluster.}
                 source: {type: string, description: "The cluster to clone. Default: this one."}
                 deletion_protection: {type: boolean, description: "Default: `deletion_protection` in the configuration file."}
+                inherit: {$ref: "#/components/schemas/Inherit"}
+                config: {$ref: "#/components/schemas/ClusterPatch"}
       responses:
         "200": {$ref: "#/components/responses/Operation"}
         default: {$ref: "#/components/responses/Error"}
@@ -953,7 +1016,7 @@ paths:
     post:
       tags: [configuration]
       operationId: addInstance
-      summary: Add a reader
+      summary: Add an instance, which becomes the writer if there is none
       x-role: admin
       requestBody:
         required: true
@@ -962,7 +1025,10 @@ paths:
             schema:
               allOf:
                 - $ref: "#/components/schemas/Instance"
-                - {type: object, required: [id, az]}
+                - type: object
+                  required: [id]
+                  properties:
+                    endpoint: {type: boolean, description: Also add an instance endpoint with an address from the pool.}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
         default: {$ref: "#/components/responses/Error"}
@@ -987,8 +1053,15 @@ paths:
     delete:
       tags: [configuration]
       operationId: removeInstance
-      summary: Remove a reader and close its connections
+      summary: Remove an instance and close its connections
       x-role: admin
+      parameters:
+        - name: cascade
+          in: query
+          description: |
+            Also remove the instance's endpoints and its membership in custom endpoints, and allow the removal of the
+            writer, after a failover if a reader is ready. It may also be a member of the body.
+          schema: {type: boolean}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
         default: {$ref: "#/components/responses/Error"}
@@ -1157,7 +1230,7 @@ paths:
             schema:
               allOf:
                 - $ref: "#/components/schemas/Endpoint"
-                - {type: object, required: [name, type, listen]}
+                - {type: object, required: [name, type]}
       responses:
         "200": {$ref: "#/components/responses/Changed"}
         default: {$ref: "#/components/responses/Error"}
@@ -1323,6 +1396,16 @@ components:
           example: {long_query_time: 0.5, slow_query_log: "ON", sql_mode: null}
 
   responses:
+    Snapshot:
+      description: The snapshot.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [ok, snapshot]
+            properties:
+              ok: {type: boolean}
+              snapshot: {$ref: "#/components/schemas/Snapshot"}
     Operation:
       description: The long operation. `GET /v1/operations/{id}` shows its progress and outcome.
       content:
@@ -1401,12 +1484,77 @@ components:
               name: {type: string}
               type: {type: string}
               address: {type: string}
+              host: {type: string}
+              port: {type: integer}
+              role: {type: string}
+              members: {type: array, items: {type: string}}
+              exclude: {type: array, items: {type: string}}
+              instance: {type: string}
+              allow: {type: array, nullable: true, items: {type: string}, description: Null if all clients may connect.}
+              tags: {$ref: "#/components/schemas/StringMap"}
+        instances:
+          type: array
+          items:
+            type: object
+            properties:
+              id: {type: string}
+              role: {type: string, enum: [writer, reader]}
+              status: {type: string, description: "`creating`, `available`, `starting`, `stopped` or `deleting`."}
+              created_us: {type: integer}
+              az: {type: string}
+              tier: {type: integer}
+              class: {type: string}
+              scaled: {type: boolean}
+              address: {type: string, description: "The address of its instance endpoint, or an empty string."}
+              pending_reboot: {type: array, items: {type: string}}
+              parameters: {$ref: "#/components/schemas/StringMap"}
+              parameter_group: {type: string}
+              tags: {$ref: "#/components/schemas/StringMap"}
+              annotations: {$ref: "#/components/schemas/StringMap"}
+        config: {$ref: "#/components/schemas/ClusterConfig"}
+        state_reached: {type: boolean, description: False while this host is still starting or stopping the processes.}
+        resource_id: {type: string, description: An identifier that no other cluster has or had.}
+        clone_group: {type: string, description: It is shared by a cluster and its clones. It is empty if there are none.}
+        port: {type: integer, description: The port of the cluster endpoint.}
+        writer: {type: string, description: "The ID of the writer, or an empty string."}
+        pending_master_password: {type: boolean, description: A new master password is waiting for a writer.}
+        backtracking: {type: boolean}
+        volume_bytes: {type: integer}
+        earliest_restorable_us: {type: integer, description: This time and the next two are 0 if unknown or not running.}
+        latest_restorable_us: {type: integer}
+        earliest_backtrack_us: {type: integer}
         source: {type: string, description: The cluster whose configuration it inherited.}
         volume: {type: string}
         created_us: {type: integer, description: Unix time in microseconds.}
         config_file: {type: string, description: The generated configuration file on this host.}
         problem: {type: string, description: "The reason why a host cannot reach the state or the cluster is not writable, or an empty string."}
         pending_hosts: {type: array, items: {type: string}, description: The hosts that have not yet reached the state.}
+    ClusterConfig:
+      type: object
+      description: |
+        The keys of the configuration file, without passwords and access keys. `settings` has those that the file lists,
+        and `backtrack_window_s`.
+      required: [master_user, database_name, azs, parameters, tags, annotations, backup, settings]
+      additionalProperties: true
+    ClusterPatch:
+      type: object
+      description: |
+        Keys of the configuration file. Mappings are merged key by key, and null removes a key. The keys are
+        `master_password`, `parameters`, `parameter_group`, `tags`, `annotations`, `serverless`, `iam_authentication`,
+        `data_api`, `upgrade`, `maintenance_window`, `auto_scaling`, `settings`, `backup` (`retention_days` and
+        `verify_interval_s`), `instances` and `endpoints`. `port` and `allow` apply to all TCP endpoints.
+
+        For a new cluster, `instances` and `endpoints` are lists, whose endpoints have no `listen`. An empty cluster also
+        accepts `master_user`, `master_auth_plugin` and `database_name`; a restore or a clone accepts neither these nor
+        `master_password`. For an existing cluster, `instances` and `endpoints` map names to the changes of their entries.
+      additionalProperties: true
+      example: {tags: {team: shop, old: null}, backup: {retention_days: 7}}
+    Inherit:
+      type: string
+      enum: [all, storage]
+      description: |
+        With `storage`, only the AZs, the mounts, the backup, the settings and the master account are inherited, and the
+        cluster has the endpoints `cluster_writer` and `cluster_reader`. Default: `all`.
     Operation:
       type: object
       required: [id, kind, cluster, parameters, state, progress, started_us]
@@ -1484,7 +1632,8 @@ components:
       type: object
       properties:
         id: {type: string, description: Used only when adding.}
-        az: {type: string}
+        az: {type: string, description: "Default: the AZ with the fewest instances."}
+        annotations: {$ref: "#/components/schemas/StringMap"}
         tier: {type: integer, minimum: 0, maximum: 15, nullable: true, description: The promotion tier; 0 is promoted first.}
         port: {type: integer, description: "In a multi-host cluster, the port to which the proxies of other hosts connect."}
         class:
@@ -1500,7 +1649,9 @@ components:
       properties:
         name: {type: string, description: Used only when adding.}
         type: {type: string, enum: [cluster, reader, custom, instance]}
-        listen: {type: string, description: "`host:port` (port 0 picks a free port) or `unix:/path`."}
+        listen:
+          type: string
+          description: "`host:port` (port 0 picks a free port) or `unix:/path`. Default: an address from the pool, on the cluster's port."
         members: {type: array, nullable: true, items: {type: string}, description: "For type custom: the instances to route to."}
         exclude: {type: array, nullable: true, items: {type: string}, description: "For type custom: routes to all instances except these."}
         role: {type: string, nullable: true, enum: [reader, any, null], description: "For type custom: `reader` excludes the current writer. Default: `any`."}
@@ -1723,10 +1874,31 @@ components:
         time_us: {type: integer, format: int64, description: Unix time in microseconds.}
         lsn: {type: integer, format: int64}
         bytes: {type: integer, format: int64}
+        tags: {$ref: "#/components/schemas/StringMap"}
+        master_user: {type: string, description: This member and the next four describe the cluster when the snapshot was taken.}
+        master_auth_plugin: {type: string}
+        database_name: {type: string}
+        iam_authentication: {type: boolean}
+        azs: {type: array, items: {type: string}}
+        copied_from: {type: string, description: "For a copy, the name of the original."}
+        created_us: {type: integer, format: int64, description: "For a copy, the time at which it was made."}
+    UnfinishedSnapshot:
+      type: object
+      required: [name, cluster, state, created_us, tags]
+      properties:
+        name: {$ref: "#/components/schemas/SnapshotName"}
+        cluster: {type: string, description: The cluster whose operation is creating it.}
+        state: {type: string, enum: [creating, copying]}
+        created_us: {type: integer, format: int64}
+        tags: {$ref: "#/components/schemas/StringMap"}
     BackupListing:
       type: object
       required: [ok, url, snapshots]
       properties:
+        unfinished:
+          type: array
+          description: The snapshots that this host is creating. Only a cluster of the configuration file lists them.
+          items: {$ref: "#/components/schemas/UnfinishedSnapshot"}
         ok: {type: boolean}
         url: {type: string}
         volumes:

@@ -26,7 +26,9 @@
 #include "core/control/reconfigure/scaled_readers.h"
 #include "core/control/scaling/reader_scaling.h"
 #include "core/control/service/cluster_service.h"
+#include "core/control/service/membership.h"
 #include "core/control/service/peer_request_handler.h"
+#include "core/control/service/pending_password.h"
 #include "core/control/state/data_directory.h"
 #include "core/control/state/preflight.h"
 #include "core/control/supervisor/endpoint_sockets.h"
@@ -103,6 +105,7 @@ Status ClusterControl::Open(const ControlOptions& options) {
   if (RunsRdsApi(config_, options))
     reconfigurer_->AddFileObserver(std::bind_front(&RdsApiProcess::Apply, rds_api_.get()));
   rds_api_->Start();
+  CreateMembership(options.runtime ? *options.siblings : *runtime_clusters_);
   if (!volume_->in_progress()) failover_->election().AllowPromotion();
   supervisor_->StartInstancesWhenStorageAnswers();
   failover_->election().Begin();
@@ -234,13 +237,47 @@ void ClusterControl::CreateLifecycle(const ControlOptions& options) {
                   options.groups,
                   {},
                   runtime,
-                  AuditFile(config_, options)});
+                  AuditFile(config_, options),
+                  runtime_clusters_.get()});
   };
   runtime_clusters_ = std::make_unique<RuntimeClusters>(loop_, clock_, *this, data_dir_->state(),
                                                         options.program_dir, start);
   lifecycle_ =
       std::make_unique<ClusterLifecycle>(*runtime_clusters_, *operations_, options.file_clusters);
   api_->features().lifecycle = lifecycle_.get();
+}
+
+/// Creates the parts that let the instances come and go. `clusters` includes this cluster.
+void ClusterControl::CreateMembership(RuntimeClusters& clusters) {
+  const auto new_address = [this, &clusters](const ClusterConfig& cluster) {
+    const EndpointConfig* const writer = WriterEndpointOf(config_);
+    const std::string address = writer != nullptr ? sockets_->Address(*writer) : ":0";
+    const int port = std::atoi(&address[address.rfind(':') + 1]);
+    return clusters.NewEndpointAddress(cluster, static_cast<uint16_t>(port));
+  };
+  membership_ = std::make_unique<Membership>(Membership::Dependencies{
+      loop_, clock_, config_, supervisor_->instances(), *failover_, *reconfigurer_, new_address});
+  pending_password_ = std::make_unique<PendingPassword>(clock_, config_, supervisor_->instances(),
+                                                        failover_->election());
+  creation_times_ = CreationTimes::Load(config_);
+  reconfigurer_->parameters().set_substitute(
+      std::bind_front(&RuntimeClusters::CheckParameters, &clusters));
+  api_->features().membership = membership_.get();
+  api_->features().pending_password = pending_password_.get();
+}
+
+void ClusterControl::Edit(const EditPlan& plan, const ChangeCallback& done) {
+  reconfigurer_->Edit(plan, {}, done);
+}
+
+void ClusterControl::CheckParameters(const std::vector<ParameterChange>& changes,
+                                     const InstanceParameters::Checked& done) {
+  reconfigurer_->parameters().CheckHere(changes, done);
+}
+
+void ClusterControl::SetMasterPassword(const std::string& password,
+                                       const ResultCallback<bool>& done) {
+  pending_password_->Set(password, done);
 }
 
 void ClusterControl::Poll() {
@@ -260,6 +297,11 @@ void ClusterControl::Poll() {
   failover_->election().Tick();
   if (health_events_->Due(now_ms)) health_events_->Record(view_->CheckHealth(), now_ms);
   failover_->reboots().Poll(now_ms);
+  membership_->Poll();
+  pending_password_->Poll();
+  creation_times_.Update(config_, supervisor_->instances(),
+                         failover_->election().steady() && !pending_password_->pending(),
+                         clock_.WallMicros());
   backtracks_->Poll(now_ms);
   monitoring_->Poll(now_ms);
   reconfigurer_->Poll(now_ms);

@@ -44,6 +44,7 @@
 #include "core/base/status.h"
 #include "core/config/cluster_config.h"
 #include "core/control/lifecycle/managed_cluster.h"
+#include "core/control/supervisor/creation_times.h"
 #include "core/control/supervisor/open_calls.h"
 #include "core/control/supervisor/supervisor.h"
 
@@ -63,11 +64,13 @@ class EndpointSockets;
 class FailoverCoordinator;
 class HealthEvents;
 class HttpServers;
+class Membership;
 class Monitoring;
 class NativeApi;
 class Operations;
 class PeerHosts;
 class PeerRequestHandler;
+class PendingPassword;
 class RdsApiProcess;
 class ReaderScaling;
 class Reconfigurer;
@@ -85,6 +88,7 @@ struct ControlOptions {
   std::vector<ClusterConfig> file_clusters;  // All clusters of sixfoldd's configuration file.
   std::optional<RuntimeStart> runtime;       // Set for a run-time cluster.
   std::string audit_file;  // The administrative audit log. Default: in the cluster's own log_dir.
+  RuntimeClusters* siblings = nullptr;  // For a run-time cluster, those of its owner.
 };
 
 class ClusterControl final : public ManagedCluster {
@@ -100,9 +104,15 @@ class ClusterControl final : public ManagedCluster {
   void Stop(std::function<void()> done) override;
   void KillAll();
 
+  void Edit(const EditPlan& plan, const ChangeCallback& done) override;
+  void CheckParameters(const std::vector<ParameterChange>& changes,
+                       const InstanceParameters::Checked& done) override;
+  void SetMasterPassword(const std::string& password, const ResultCallback<bool>& done) override;
+
   const ClusterConfig& config() const override { return config_; }
   const Backtracks& backtracks() const override { return *backtracks_; }
   const ClusterView& view() const override { return *view_; }
+  const Operations& operations() const override { return *operations_; }
   StorageDaemons& storage() override { return *storage_; }
   Supervisor& supervisor() override { return *supervisor_; }
 
@@ -121,6 +131,7 @@ class ClusterControl final : public ManagedCluster {
   void CreateBackupControl();
   void CreateServices(const ControlOptions& options);
   void CreateLifecycle(const ControlOptions& options);
+  void CreateMembership(RuntimeClusters& clusters);
   void Poll();
 
   EventLoop& loop_;
@@ -153,6 +164,9 @@ class ClusterControl final : public ManagedCluster {
   std::unique_ptr<ClusterService> service_;
   std::unique_ptr<RuntimeClusters> runtime_clusters_;  // Null in a run-time cluster.
   std::unique_ptr<ClusterLifecycle> lifecycle_;        // Null in a run-time cluster.
+  std::unique_ptr<Membership> membership_;
+  std::unique_ptr<PendingPassword> pending_password_;
+  CreationTimes creation_times_;
   std::unique_ptr<HttpServers> http_;
   std::unique_ptr<NativeApi> api_;
   EventLoop::Watch poll_;

@@ -1,6 +1,8 @@
 // The routes for the continuous backup and for snapshots.
 #include "core/control/api/api_exchange.h"
 #include "core/control/backup/backup_service.h"
+#include "core/control/lifecycle/cluster_lifecycle.h"
+#include "core/control/service/unfinished_snapshots.h"
 
 namespace sixfold::control {
 namespace {
@@ -20,11 +22,16 @@ void SendBackupListing(Exchange& call, bool with_volumes) {
   // Another location is read with the server's credentials and file permissions.
   if (!url.empty() && call.request.role < ApiRole::kAdmin)
     return SendError(call.reply, 403, "listing another backup location requires the admin role");
+  // These are listed first, so that a snapshot that is finished meanwhile is in at least one list.
+  ClusterLifecycle* const lifecycle = url.empty() ? call.features.lifecycle : nullptr;
+  const std::string unfinished =
+      lifecycle != nullptr ? ListUnfinishedSnapshots(lifecycle->clusters()) : "[]";
   call.features.backup->ListBackups(
-      url, [reply = call.reply, with_volumes](const StatusOr<std::string>& listing) {
+      url, [reply = call.reply, with_volumes, unfinished](const StatusOr<std::string>& listing) {
         if (!listing.ok()) return SendError(reply, listing.status());
         OrderedJson json{{"ok", true}};
         json.update(OrderedJson::parse(*listing));
+        json["unfinished"] = OrderedJson::parse(unfinished);
         if (!with_volumes) json.erase("volumes");
         reply(200, Serialize(json));
       });
@@ -33,15 +40,45 @@ void SendBackupListing(Exchange& call, bool with_volumes) {
 void ListBackups(Exchange& call) { SendBackupListing(call, /*with_volumes=*/true); }
 void ListSnapshots(Exchange& call) { SendBackupListing(call, /*with_volumes=*/false); }
 
+void ShowSnapshot(Exchange& call) {
+  const auto send = [reply = call.reply, name = call.name](const StatusOr<std::string>& listing) {
+    if (!listing.ok()) return SendError(reply, listing.status());
+    OrderedJson json = OrderedJson::parse(*listing);
+    for (OrderedJson& snapshot : json["snapshots"])
+      if (snapshot["name"] == name)
+        return reply(200, Serialize({{"ok", true}, {"snapshot", snapshot}}));
+    SendError(reply, NotFound("snapshot {} does not exist; see `sixfoldctl snapshot list`", name));
+  };
+  call.features.backup->ListBackups("", send);
+}
+
 void CreateSnapshot(Exchange& call) {
-  SendOperation(call.reply, call.features.backup->CreateSnapshot(call.body.value("name", "")));
+  SendOperation(call.reply, call.features.backup->CreateSnapshot(
+                                call.body.value("name", ""), call.body.value("tags", TextMap())));
+}
+
+void TagSnapshot(Exchange& call) {
+  TextMap set;
+  std::vector<std::string> remove;
+  for (const auto& [name, value] : call.body.items()) {
+    if (value.is_null())
+      remove.push_back(name);
+    else
+      set[name] = value.get<std::string>();
+  }
+  call.features.backup->TagSnapshot(
+      call.name, set, remove, [reply = call.reply](const StatusOr<std::string>& snapshot) {
+        if (!snapshot.ok()) return SendError(reply, snapshot.status());
+        reply(200, fmt::format(R"({{"ok":true,"snapshot":{}}})", *snapshot));
+      });
 }
 
 void CopySnapshot(Exchange& call) {
   const CopySnapshotRequest request{.name = call.name,
                                     .new_name = call.body.value("new_name", ""),
                                     .url = call.body.value("from", ""),
-                                    .to_url = call.body.value("to", "")};
+                                    .to_url = call.body.value("to", ""),
+                                    .tags = call.body.value("tags", TextMap())};
   SendOperation(call.reply, call.features.backup->CopySnapshot(request));
 }
 
@@ -56,6 +93,8 @@ constexpr RouteHandler kBackupRoutes[] = {
     {{ApiRole::kOperator, "POST", "/v1/backup/verify"}, VerifyBackup},
     {{ApiRole::kViewer, "GET", "/v1/snapshots"}, ListSnapshots},
     {{ApiRole::kOperator, "POST", "/v1/snapshots"}, CreateSnapshot},
+    {{ApiRole::kViewer, "GET", "/v1/snapshots/*"}, ShowSnapshot},
+    {{ApiRole::kAdmin, "PUT", "/v1/snapshots/*/tags"}, TagSnapshot},
     {{ApiRole::kAdmin, "POST", "/v1/snapshots/*/copy"}, CopySnapshot},
     {{ApiRole::kAdmin, "DELETE", "/v1/snapshots/*"}, DeleteSnapshot},
 };

@@ -20,8 +20,21 @@ void ListClusters(Exchange& call) {
     lifecycle->List(MemberReply(call, "clusters"));
 }
 
-void CreateCluster(Exchange& call) {
+void ShowCluster(Exchange& call) {
   if (ClusterLifecycle* const lifecycle = LifecycleOrError(call))
+    lifecycle->Describe(call.name, MemberReply(call, "cluster"));
+}
+
+/// Returns the service for a request that creates a cluster, or sends an error and returns null.
+ClusterLifecycle* LifecycleForCreation(const Exchange& call) {
+  const std::string inherit = call.body.value("inherit", "all");
+  if (inherit == "all" || inherit == "storage") return LifecycleOrError(call);
+  SendError(call.reply, 400, R"("inherit" must be "all" or "storage")");
+  return nullptr;
+}
+
+void CreateCluster(Exchange& call) {
+  if (ClusterLifecycle* const lifecycle = LifecycleForCreation(call))
     lifecycle->Create(NewClusterOf(call), kEmptyOrigin, "{}", OperationReply(call));
 }
 
@@ -35,12 +48,12 @@ void RestoreCluster(Exchange& call) {
     if (!time_us.ok()) return SendError(call.reply, time_us.status());
     point.time_us = *time_us;
   }
-  if (ClusterLifecycle* const lifecycle = LifecycleOrError(call))
+  if (ClusterLifecycle* const lifecycle = LifecycleForCreation(call))
     lifecycle->Restore(NewClusterOf(call), point, OperationReply(call));
 }
 
 void CloneCluster(Exchange& call) {
-  if (ClusterLifecycle* const lifecycle = LifecycleOrError(call))
+  if (ClusterLifecycle* const lifecycle = LifecycleForCreation(call))
     StartClone(*lifecycle, NewClusterOf(call), OperationReply(call));
 }
 
@@ -55,11 +68,21 @@ void StartRuntimeCluster(Exchange& call) {
 }
 
 void ModifyCluster(Exchange& call) {
-  const OrderedJson& enabled = call.body["deletion_protection"];
-  if (!enabled.is_boolean())
-    return SendError(call.reply, 400, R"(expected {"deletion_protection": true or false})");
+  const size_t known = call.body.count("deletion_protection") + call.body.count("config");
+  if (known == 0 || known != call.body.size())
+    return SendError(call.reply, 400,
+                     R"(expected {"deletion_protection": true or false, "config": {...}})");
+  const NewClusterRequest values = NewClusterOf(call);
+  const auto send = [reply = call.reply](const StatusOr<ModifiedCluster>& result) {
+    if (!result.ok()) return SendError(reply, result.status());
+    reply(200, Serialize({{"ok", true},
+                          {"cluster", OrderedJson::parse(result->cluster)},
+                          {"changes", result->changes.applied},
+                          {"pending", result->changes.pending},
+                          {"warnings", result->changes.warnings}}));
+  };
   if (ClusterLifecycle* const lifecycle = LifecycleOrError(call))
-    lifecycle->SetDeletionProtection(call.name, enabled, MemberReply(call, "cluster"));
+    lifecycle->Modify({call.name, values.deletion_protection, values.config}, send);
 }
 
 /// Many HTTP clients cannot send a body with DELETE, so the arguments may also be in the query.
@@ -74,6 +97,7 @@ void DeleteCluster(Exchange& call) {
 constexpr RouteHandler kClusterRoutes[] = {
     {{ApiRole::kViewer, "GET", "/v1/clusters"}, ListClusters},
     {{ApiRole::kAdmin, "POST", "/v1/clusters"}, CreateCluster},
+    {{ApiRole::kViewer, "GET", "/v1/clusters/*"}, ShowCluster},
     {{ApiRole::kAdmin, "PUT", "/v1/clusters/*"}, ModifyCluster},
     {{ApiRole::kAdmin, "DELETE", "/v1/clusters/*"}, DeleteCluster},
     {{ApiRole::kAdmin, "POST", "/v1/clusters/*/stop"}, StopRuntimeCluster},
@@ -96,6 +120,8 @@ NewClusterRequest NewClusterOf(const Exchange& call) {
   NewClusterRequest request{call.body.value("id", ""), call.body.value("source", "")};
   if (call.body.contains("deletion_protection"))
     request.deletion_protection = call.body["deletion_protection"].get<bool>();
+  request.inherit_all = call.body.value("inherit", "all") == "all";
+  if (call.body.contains("config")) request.config = Serialize(call.body["config"]);
   return request;
 }
 

@@ -14,6 +14,8 @@
 #include "core/control/lifecycle/cluster_lifecycle.h"
 #include "core/control/lifecycle/cluster_summary.h"
 #include "core/control/service/cluster_service.h"
+#include "core/control/service/membership.h"
+#include "core/control/service/pending_password.h"
 
 namespace sixfold::control {
 
@@ -239,7 +241,12 @@ void ResetMasterPassword(Exchange& call) {
   const OrderedJson& password = call.body["password"];
   if (!password.is_string())
     return SendError(call.reply, 400, R"(expected {"password": "<string>"})");
-  call.service.ResetMasterPassword(password.get<std::string>(), DocumentReply(call));
+  if (!call.features.pending_password->must_wait())
+    return call.service.ResetMasterPassword(password.get<std::string>(), DocumentReply(call));
+  call.features.pending_password->Set(password, [reply = call.reply](const StatusOr<bool>& set) {
+    if (!set.ok()) return SendError(reply, set.status());
+    reply(200, Serialize({{"ok", true}, {"pending", !*set}}));
+  });
 }
 
 // Failover and reboot.
@@ -275,11 +282,11 @@ void ApplyConfig(Exchange& call) {
   call.service.DryRunConfig(text, IsForced(call), ChangeReply(call));
 }
 
-using ResourceOperation = void (ClusterService::*)(const ResourceChange&, const ChangeCallback&);
-
 /// Calls an operation on an instance or an endpoint, whose name is the body's member `name_key` in
 /// a POST request and a part of the path otherwise.
-void ChangeResource(Exchange& call, const char* name_key, ResourceOperation operation) {
+template <typename Service>
+void ChangeResource(Exchange& call, const char* name_key, Service& service,
+                    void (Service::*operation)(const ResourceChange&, const ChangeCallback&)) {
   ResourceChange change{call.name};
   if (call.request.method == "POST") {
     if (!call.body.contains(name_key) || !call.body[name_key].is_string())
@@ -290,18 +297,28 @@ void ChangeResource(Exchange& call, const char* name_key, ResourceOperation oper
   for (const auto& [key, value] : call.body.items())
     if (key != name_key && key != "force") change.values.emplace_back(key, ConfigValueOf(value));
   change.force = IsForced(call);
-  (call.service.*operation)(change, ChangeReply(call));
+  (service.*operation)(change, ChangeReply(call));
 }
 
-void AddInstance(Exchange& call) { ChangeResource(call, "id", &ClusterService::CreateInstance); }
-void ChangeInstance(Exchange& call) { ChangeResource(call, "id", &ClusterService::ModifyInstance); }
-void RemoveInstance(Exchange& call) { ChangeResource(call, "id", &ClusterService::DeleteInstance); }
-void AddEndpoint(Exchange& call) { ChangeResource(call, "name", &ClusterService::CreateEndpoint); }
+void AddInstance(Exchange& call) {
+  ChangeResource(call, "id", *call.features.membership, &Membership::AddInstance);
+}
+void ChangeInstance(Exchange& call) {
+  ChangeResource(call, "id", call.service, &ClusterService::ModifyInstance);
+}
+void RemoveInstance(Exchange& call) {
+  if (call.body.value("cascade", QueryText(call, "cascade") == "true"))
+    return call.features.membership->RemoveInstance(call.name, ChangeReply(call));
+  ChangeResource(call, "id", call.service, &ClusterService::DeleteInstance);
+}
+void AddEndpoint(Exchange& call) {
+  ChangeResource(call, "name", *call.features.membership, &Membership::AddEndpoint);
+}
 void ChangeEndpoint(Exchange& call) {
-  ChangeResource(call, "name", &ClusterService::ModifyEndpoint);
+  ChangeResource(call, "name", call.service, &ClusterService::ModifyEndpoint);
 }
 void RemoveEndpoint(Exchange& call) {
-  ChangeResource(call, "name", &ClusterService::DeleteEndpoint);
+  ChangeResource(call, "name", call.service, &ClusterService::DeleteEndpoint);
 }
 
 void ShowParameters(Exchange& call) {

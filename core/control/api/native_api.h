@@ -21,13 +21,17 @@ class ClusterLifecycle;
 class BackupService;
 class ClusterService;
 class DiskService;
+class Membership;
 class Operations;
+class PendingPassword;
 
 /// Points to the services of the features that have routes of their own (api_exchange.h).
 struct ApiFeatures {
   Backtracks* backtracks = nullptr;
   BackupService* backup = nullptr;
   DiskService* disks = nullptr;
+  Membership* membership = nullptr;
+  PendingPassword* pending_password = nullptr;
   Operations* operations = nullptr;
   BackupJobs* backup_jobs = nullptr;
   ClusterLifecycle* lifecycle = nullptr;  // Null in a run-time cluster.

@@ -13,18 +13,29 @@ namespace {
 
 using JobRequest = nlohmann::ordered_json;
 
-constexpr const char* kCreateSnapshotKind = "create-snapshot";
-constexpr const char* kCopySnapshotKind = "copy-snapshot";
 constexpr const char* kDeleteSnapshotKind = "delete-snapshot";
 constexpr const char* kVerifyBackupKind = "verify-backup";
 constexpr size_t kMaxSnapshotNameLength = 200;
 constexpr size_t kMaxBackupUrlBytes = 1024;
+constexpr size_t kMaxSnapshotTags = 50;
+constexpr size_t kMaxSnapshotTagBytes = 256;
 constexpr uint64_t kListBackupsTimeoutMs = 60'000;
 constexpr uint64_t kScheduleCheckMs = 250;
 constexpr uint64_t kVerifyAfterFailureS = 3600;
 
 std::string DumpJobRequest(const JobRequest& json) {
   return json.dump(-1, ' ', false, JobRequest::error_handler_t::replace);
+}
+
+Status ValidateSnapshotTags(const TextMap& tags) {
+  const auto valid = [](const TextMap::value_type& tag) {
+    return !tag.first.empty() &&
+           std::max(tag.first.size(), tag.second.size()) <= kMaxSnapshotTagBytes;
+  };
+  if (tags.size() <= kMaxSnapshotTags && std::ranges::all_of(tags, valid)) return OkStatus();
+  return InvalidArgument(
+      "expected at most {} tags, with names of 1 to {} bytes and values of at most {}",
+      kMaxSnapshotTags, kMaxSnapshotTagBytes, kMaxSnapshotTagBytes);
 }
 
 }  // namespace
@@ -121,17 +132,32 @@ void BackupService::ListBackups(const std::string& url, const ResultCallback<std
                  });
 }
 
-StatusOr<OperationRecord> BackupService::CreateSnapshot(const std::string& name) {
+StatusOr<OperationRecord> BackupService::CreateSnapshot(const std::string& name,
+                                                        const TextMap& tags) {
+  RETURN_IF_ERROR(ValidateSnapshotTags(tags));
   RETURN_IF_ERROR(ValidateSnapshotName(name));
   ASSIGN_OR_RETURN(const std::string url, ResolveLocation(""));
   RETURN_IF_ERROR(CheckSnapshotIsIdle(name, url));
   return operations_.Start(kCreateSnapshotKind, config_.id,
-                           DumpJobRequest({{"name", name}, {"url", url}}));
+                           DumpJobRequest({{"name", name}, {"url", url}, {"tags", tags}}));
+}
+
+void BackupService::TagSnapshot(const std::string& name, const TextMap& set,
+                                const std::vector<std::string>& remove,
+                                const ResultCallback<std::string>& done) {
+  const StatusOr<std::string> url = ResolveLocation("");
+  for (const Status& check : {ValidateSnapshotName(name), ValidateSnapshotTags(set), url.status()})
+    if (!check.ok()) return done(check);
+  if (const Status idle = CheckSnapshotIsIdle(name, *url); !idle.ok()) return done(idle);
+  jobs_.RunShort(
+      DumpJobRequest({{"job", "tag_snapshot"}, {"name", name}, {"tags", set}, {"remove", remove}}),
+      kListBackupsTimeoutMs, done);
 }
 
 StatusOr<OperationRecord> BackupService::CopySnapshot(const CopySnapshotRequest& request) {
   RETURN_IF_ERROR(ValidateSnapshotName(request.name));
   RETURN_IF_ERROR(ValidateSnapshotName(request.new_name));
+  RETURN_IF_ERROR(ValidateSnapshotTags(request.tags));
   ASSIGN_OR_RETURN(const std::string url, ResolveLocation(request.url));
   ASSIGN_OR_RETURN(const std::string to_url, ResolveLocation(request.to_url));
   RETURN_IF_ERROR(CheckSnapshotIsIdle(request.name, url));
@@ -140,7 +166,8 @@ StatusOr<OperationRecord> BackupService::CopySnapshot(const CopySnapshotRequest&
                            DumpJobRequest({{"name", request.name},
                                            {"url", url},
                                            {"new_name", request.new_name},
-                                           {"to_url", to_url}}));
+                                           {"to_url", to_url},
+                                           {"tags", request.tags}}));
 }
 
 StatusOr<OperationRecord> BackupService::DeleteSnapshot(const std::string& name,

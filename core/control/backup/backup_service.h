@@ -17,11 +17,15 @@
 
 namespace sixfold::control {
 
+inline constexpr char kCreateSnapshotKind[] = "create-snapshot";
+inline constexpr char kCopySnapshotKind[] = "copy-snapshot";
+
 struct CopySnapshotRequest {
   std::string name;
   std::string new_name;
   std::string url;     // The location of the existing snapshot.
   std::string to_url;  // The location of the copy. Empty means the cluster's backup location.
+  TextMap tags = {};   // The tags of the copy.
 };
 
 /// Returns InvalidArgument unless `name` is allowed as the name of a snapshot.
@@ -46,7 +50,10 @@ class BackupService {
   /// the `list` job (docs/internals/formats/backup-jobs.md), with the key `url` added.
   void ListBackups(const std::string& url, const ResultCallback<std::string>& done);
 
-  StatusOr<OperationRecord> CreateSnapshot(const std::string& name);
+  StatusOr<OperationRecord> CreateSnapshot(const std::string& name, const TextMap& tags = {});
+  /// Sets the tags in `set` and removes those in `remove`. `done` receives the snapshot.
+  void TagSnapshot(const std::string& name, const TextMap& set,
+                   const std::vector<std::string>& remove, const ResultCallback<std::string>& done);
   StatusOr<OperationRecord> CopySnapshot(const CopySnapshotRequest& request);
   StatusOr<OperationRecord> DeleteSnapshot(const std::string& name, const std::string& url);
   /// Starts a verification. Fails with FailedPrecondition if one is running on this host.

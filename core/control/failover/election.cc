@@ -59,7 +59,15 @@ Instance* Election::Find(const std::string& id) {
 
 void Election::SetInstances(std::vector<Instance*> instances) {
   instances_ = std::move(instances);
-  if (is_leader_ && !stopped_) RefreshMembers();
+  if (!is_leader_ || stopped_) return;
+  if (phase_ == Phase::kSteady && Find(topology_.writer) == nullptr) {
+    log::Info("writer {} has been removed", topology_.writer);
+    topology_.writer.clear();
+    lost_ms_ = instances_.empty() ? 0 : clock_.MonotonicMillis();
+    first_ready_ms_ = 0;
+    phase_ = Phase::kNone;
+  }
+  RefreshMembers();
 }
 
 void Election::Begin() {

@@ -63,10 +63,15 @@ class Election {
   void Failover(const std::string& to, uint64_t drain_timeout_ms, Reply reply);
   /// Returns true if a reader is ready to be promoted.
   bool HasFailoverTarget() { return Choose(topology().writer).has_value(); }
-  /// Replaces the list of instances. An instance may be left out only if CanRemove() allows it.
+  /// Replaces the list of instances. No instance may be left out while changing_writer() is true.
+  /// If the writer is left out, another instance is promoted as soon as one is ready.
   void SetInstances(std::vector<Instance*> instances);
   /// Returns true if the cluster has a writer and it is not the instance `id`.
   bool CanRemove(const std::string& id) const { return steady() && id != topology().writer; }
+  /// Returns true while a planned failover or a promotion is in progress on this host.
+  bool changing_writer() const {
+    return planned_reply_ || phase_ == Phase::kDemoting || phase_ == Phase::kPromoting;
+  }
   /// Stops the election for good. A pending planned failover receives Aborted.
   void Stop();
 

@@ -1,21 +1,25 @@
-// Assigns the network addresses of a new run-time cluster.
+// Assigns the network addresses of endpoints.
 //
 // On a single host, each endpoint takes one address from `runtime_clusters.address_pool`, and all
-// use the same port. On several hosts the cluster takes a range of 100 ports, and each endpoint
-// listens on the same host address as the source's endpoint, so that it is reachable in the same
-// way. The offsets in the range are those of the default ports from 7400:
+// endpoints of a cluster use the same port. On several hosts a run-time cluster takes a range of
+// 100 ports, and each endpoint listens on the same host address as the source's endpoint, so that
+// it is reachable in the same way. The offsets in the range are those of the default ports from
+// 7400:
 //
 // clang-format off
 //   0, 4-10  sixfoldd      1-3  storage daemons      11-49  instances      50-99  endpoints
 // clang-format on
 //
-// An address is assigned only if no record has it and this host can listen on it now.
+// An address of the pool is assigned only if it can be claimed (AddressClaims).
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "core/base/unique_fd.h"
 #include "core/config/cluster_config.h"
 #include "core/control/lifecycle/cluster_record.h"
 
@@ -23,17 +27,42 @@ namespace sixfold::control {
 
 inline constexpr uint16_t kInstancePortOffset = 11;
 
+/// Reserves addresses against all other sixfoldd processes on this machine, also while nothing
+/// listens on them because their cluster is stopped or has not started yet. A claim is an abstract
+/// Unix socket that is named after the address, so it has the scope of the network namespace and
+/// ends with the process.
+class AddressClaims {
+ public:
+  /// Returns false if the address is claimed already or this host cannot listen on it.
+  bool Claim(const ListenAddress& address);
+  /// Releases all claims except those on `addresses`, and acquires these where possible.
+  void Retain(const std::set<std::string>& addresses);
+
+ private:
+  bool Acquire(const std::string& address);
+
+  std::map<std::string, UniqueFd> sockets_;  // By "host:port".
+};
+
+struct AddressRequest {
+  /// One entry for each endpoint: the host address that it gets if the cluster has several hosts.
+  std::vector<std::string> hosts;
+  bool multi_host = false;
+  uint16_t port = 0;  // The required port. With 0, the preferred port or one after it is used.
+};
+
 struct AssignedAddresses {
-  std::vector<std::string> endpoints;  // The "host:port" for each of the source's endpoints.
+  std::vector<std::string> endpoints;  // The "host:port" for each requested endpoint.
   uint16_t first_port = 0;             // The start of the range of ports; 0 on a single host.
 };
 
-/// Returns addresses for a cluster with the endpoints of `source`, or ResourceExhausted. `seed`
-/// selects where the search in the pool begins. With a random seed, two sixfoldd processes on one
-/// machine are unlikely to choose the same address before either of them listens on it.
+/// Returns addresses for endpoints, or ResourceExhausted. The search in the pool begins at a random
+/// address, which avoids the addresses of a sixfoldd that is not running with high probability.
 StatusOr<AssignedAddresses> AssignAddresses(const RuntimeClustersConfig& pool,
-                                            const ClusterConfig& source,
-                                            const ClusterRecords& records, uint64_t seed);
+                                            const AddressRequest& request,
+                                            const ClusterRecords& records, AddressClaims& claims);
+/// Returns the address for a further endpoint of a run-time cluster on several hosts.
+StatusOr<std::string> NextAddressInRange(const ClusterConfig& cluster, uint16_t first_port);
 
 /// Returns the port on which the sixfoldd of a host listens for the cluster's other hosts.
 uint16_t HostPortInRange(uint16_t first_port, size_t host_index);

@@ -4,6 +4,7 @@
 #include "core/control/backtrack/backtracks.h"
 #include "core/control/hosts/storage_daemons.h"
 #include "core/control/lifecycle/restored_volume.h"
+#include "core/control/view/cluster_view.h"
 #include "core/topology/fork_coordinator.h"
 
 namespace sixfold::control {
@@ -84,6 +85,15 @@ Status CheckCanClone(const RuntimeClusters& clusters, const NewClusterRequest& r
                              clone.settings.segment_bytes + kCloneCopyBytes);
 }
 
+/// Returns the clone group that a clone joins. Its source must be running.
+std::string CloneGroupOf(const RuntimeClusters& clusters, const NewClusterRequest& request) {
+  const ClusterRecords& records = clusters.catalog().records();
+  const auto source = records.find(request.source);
+  if (source == records.end())
+    return clusters.FindRunning(clusters.owner().id)->view().Describe().volume.id;
+  return source->second.clone_group.empty() ? source->second.volume : source->second.clone_group;
+}
+
 }  // namespace
 
 VolumeOrigin ClonedVolumeOrigin(RuntimeClusters& clusters) {
@@ -101,7 +111,9 @@ void StartClone(ClusterLifecycle& lifecycle, const NewClusterRequest& request,
                 const ClusterLifecycle::Started& done) {
   const Status possible = CheckCanClone(lifecycle.clusters(), request);
   if (!possible.ok()) return done(possible);
-  lifecycle.Create(request, kClonedOrigin, CloneParameters(lifecycle.clusters()), done);
+  NewClusterRequest clone = request;
+  clone.clone_group = CloneGroupOf(lifecycle.clusters(), request);
+  lifecycle.Create(clone, kClonedOrigin, CloneParameters(lifecycle.clusters()), done);
 }
 
 }  // namespace sixfold::control

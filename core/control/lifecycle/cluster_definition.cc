@@ -3,15 +3,16 @@
 #include <yaml-cpp/yaml.h>
 
 #include <filesystem>
+#include <nlohmann/json.hpp>
 
 #include "core/config/runtime_mounts.h"
 #include "core/control/lifecycle/cluster_directories.h"
-#include "core/control/reconfigure/scaled_readers.h"
+#include "core/control/lifecycle/cluster_members.h"
+#include "core/control/state/master_password_file.h"
 
 namespace sixfold::control {
 namespace {
 
-constexpr size_t kMaxEndpointNameBytes = 63;
 constexpr char kGeneratedFileHeader[] =
     "# sixfoldd generated this file for a run-time cluster. Change it with sixfoldctl, or edit it\n"
     "# and run `sixfoldctl --cluster {} apply`. Do not change the ID or data_dir.\n";
@@ -28,48 +29,6 @@ void CopyYamlKeys(const YAML::Node& from, std::initializer_list<const char*> key
     if (from[key].IsDefined()) to[key] = YAML::Clone(from[key]);
 }
 
-/// Appends an entry on a line of its own, which is the layout that ConfigEdit can change.
-void AppendYamlEntry(YAML::Node list, YAML::Node entry) {
-  entry.SetStyle(YAML::EmitterStyle::Flow);
-  list.push_back(entry);
-}
-
-YAML::Node InheritedInstances(const YAML::Node& node, const ClusterConfig& source,
-                              uint16_t first_port) {
-  YAML::Node list(YAML::NodeType::Sequence);
-  for (const YAML::Node& instance : node["instances"]) {
-    if (IsScaledReader(source, instance["id"].Scalar())) continue;
-    YAML::Node entry = YAML::Clone(instance);
-    if (first_port != 0) entry["port"] = first_port + kInstancePortOffset + list.size();
-    AppendYamlEntry(list, entry);
-  }
-  return list;
-}
-
-std::string InheritedEndpointName(const std::string& name, const ClusterConfig& source,
-                                  const std::string& id) {
-  if (name != source.id && !name.starts_with(source.id + "-")) return name;
-  const std::string renamed = id + name.substr(source.id.size());
-  return renamed.size() > kMaxEndpointNameBytes || source.FindEndpoint(renamed) ? name : renamed;
-}
-
-YAML::Node InheritedEndpoints(const YAML::Node& node, const ClusterConfig& source,
-                              const std::string& id, const std::vector<std::string>& addresses) {
-  YAML::Node list(YAML::NodeType::Sequence);
-  for (const YAML::Node& endpoint : node["endpoints"]) {
-    YAML::Node entry = YAML::Clone(endpoint);
-    // A key is removed first, because its value may be an alias that other keys share.
-    entry.remove("name");
-    entry.remove("listen");
-    YAML::Node renamed;
-    renamed["name"] = InheritedEndpointName(endpoint["name"].Scalar(), source, id);
-    for (const auto& member : entry) renamed[member.first.Scalar()] = member.second;
-    renamed["listen"] = addresses.at(list.size());
-    AppendYamlEntry(list, renamed);
-  }
-  return list;
-}
-
 /// Spells out the effective values, because the default location depends on data_dir.
 YAML::Node InheritedBackup(const BackupConfig& backup) {
   YAML::Node node;
@@ -80,6 +39,33 @@ YAML::Node InheritedBackup(const BackupConfig& backup) {
   node["max_disk_percent"] = backup.max_disk_percent;
   node["verify_interval_s"] = backup.verify_interval_s;
   return node;
+}
+
+/// Returns the keys that a new cluster takes from its source, except for its members.
+YAML::Node InheritedKeys(const YAML::Node& node, const ClusterConfig& source,
+                         const ClusterOverrides& overrides) {
+  YAML::Node definition(YAML::NodeType::Map);
+  CopyYamlKeys(node, {"master_user", "master_auth_plugin"}, definition);
+  if (overrides.inherit_all || overrides.has_data)
+    CopyYamlKeys(node, {"database_name"}, definition);
+  definition["backup"] = InheritedBackup(source.backup);
+  if (overrides.inherit_all)
+    CopyYamlKeys(node,
+                 {"parameters", "parameter_group", "tags", "annotations", "auto_scaling",
+                  "maintenance_window", "serverless", "iam_authentication", "data_api", "upgrade"},
+                 definition);
+  CopyYamlKeys(node, {"settings"}, definition);
+  // The generated file is not under the operator's configuration management.
+  if (node["settings"].IsDefined()) definition["settings"].remove("api_writes_config");
+  return definition;
+}
+
+/// Removes the position from a validation error, because the user never sees the rejected file.
+Status WithoutFilePosition(const Status& invalid) {
+  constexpr std::string_view kCluster = "clusters[0].";
+  const std::string text(MessageOf(invalid));
+  const size_t at = text.find(kCluster);
+  return at == text.npos ? invalid : InvalidArgument("{}", text.substr(at + kCluster.size()));
 }
 
 void AddHostsAndAzs(const ClusterRecord& record, const ClusterConfig& source, YAML::Node cluster) {
@@ -107,6 +93,10 @@ std::string GeneratedText(const ClusterRecord& record, const DefinedCluster& sou
   cluster["data_dir"] = RuntimeDataDir(owner, record.id);
   CopyYamlKeys(ClusterNodeOf(source),
                {"master_password", "master_password_file", "aws", "tls", "etcd"}, cluster);
+  if (const auto password = MasterPasswordFile::OfNewVolume(owner, record.volume).Read()) {
+    cluster.remove("master_password_file");
+    cluster["master_password"] = *password;
+  }
   if (record.first_port != 0) cluster["first_port"] = record.first_port;
   AddHostsAndAzs(record, source.config, cluster);
   for (const auto& member : YAML::Load(record.definition))
@@ -118,22 +108,22 @@ std::string GeneratedText(const ClusterRecord& record, const DefinedCluster& sou
 
 }  // namespace
 
-StatusOr<std::string> DefineCluster(const std::string& id, const DefinedCluster& source,
-                                    const AssignedAddresses& addresses) {
+StatusOr<ClusterDefinition> DefineCluster(const std::string& id, const DefinedCluster& source,
+                                          const ClusterOverrides& overrides,
+                                          const AssignEndpoints& assign) {
   try {
+    const ClusterPatch patch = ClusterPatch::parse(overrides.config);
     const YAML::Node node = ClusterNodeOf(source);
-    YAML::Node definition(YAML::NodeType::Map);
-    CopyYamlKeys(node, {"master_user", "master_auth_plugin"}, definition);
-    definition["instances"] = InheritedInstances(node, source.config, addresses.first_port);
-    definition["endpoints"] = InheritedEndpoints(node, source.config, id, addresses.endpoints);
-    definition["backup"] = InheritedBackup(source.config.backup);
-    CopyYamlKeys(node, {"parameters", "tags", "auto_scaling", "maintenance_window", "settings"},
-                 definition);
-    // The generated file is not under the operator's configuration management.
-    if (node["settings"].IsDefined()) definition["settings"].remove("api_writes_config");
-    return YAML::Dump(definition);
+    YAML::Node definition = InheritedKeys(node, source.config, overrides);
+    for (const auto& [key, value] : patch.items())
+      if (!ClusterMembers::IsMemberKey(key)) MergeYamlKey(definition, key, value);
+    ASSIGN_OR_RETURN(ClusterMembers members,
+                     ClusterMembers::Of(id, node, source.config, overrides));
+    ASSIGN_OR_RETURN(AssignedAddresses addresses, assign(members.RequestAddresses()));
+    members.WriteTo(definition, addresses);
+    return ClusterDefinition{YAML::Dump(definition), std::move(addresses)};
   } catch (const YAML::Exception& error) {
-    return Internal("cannot copy the configuration of cluster {}: {}", source.config.id, error.msg);
+    return InvalidArgument("cannot define cluster {}: {}", id, error.msg);
   }
 }
 
@@ -147,10 +137,10 @@ StatusOr<DefinedCluster> GenerateClusterConfig(const ClusterRecord& record,
     return Internal("cannot generate the configuration of cluster {}: {}", record.id, error.msg);
   }
   std::error_code error;
-  ASSIGN_OR_RETURN(const Config config,
-                   ParseConfig(generated.text, "the configuration of cluster " + record.id,
-                               std::filesystem::current_path(error), MissingPassword::kIgnore));
-  ASSIGN_OR_RETURN(generated.config, config.Cluster(record.id));
+  const auto config = ParseConfig(generated.text, "the configuration of cluster " + record.id,
+                                  std::filesystem::current_path(error), MissingPassword::kIgnore);
+  if (!config.ok()) return WithoutFilePosition(config.status());
+  ASSIGN_OR_RETURN(generated.config, config->Cluster(record.id));
   RETURN_IF_ERROR(generated.config.SelectHost(owner.this_host));
   return generated;
 }

@@ -6,6 +6,7 @@
 // password, and the sections `aws`, `hosts`, `tls` and `etcd`.
 #pragma once
 
+#include <functional>
 #include <string>
 
 #include "core/config/cluster_config.h"
@@ -19,13 +20,34 @@ struct DefinedCluster {
   ClusterConfig config;
 };
 
-/// Returns the definition of a new cluster. An endpoint whose name begins with the source's ID is
-/// renamed after `id`. The readers of auto scaling are not inherited.
-StatusOr<std::string> DefineCluster(const std::string& id, const DefinedCluster& source,
-                                    const AssignedAddresses& addresses);
+/// A new cluster without instances begins with this one, which is removed once it has opened the
+/// volume. The volume then has its master account, which every snapshot and clone must contain.
+inline constexpr char kBootstrapInstance[] = "sixfold_bootstrap";
+
+/// Describes how a new cluster differs from its source.
+struct ClusterOverrides {
+  /// If false, only the AZs, the mounts, the backup, the settings and the master account are
+  /// inherited. The cluster then has no instances, and one endpoint each for its writer and
+  /// readers.
+  bool inherit_all = true;
+  bool has_data = false;      // True for a restore or a clone.
+  std::string config = "{}";  // A checked patch (reconfigure/cluster_patch.h) without the password.
+};
+
+struct ClusterDefinition {
+  std::string text;
+  AssignedAddresses addresses;
+};
+
+using AssignEndpoints = std::function<StatusOr<AssignedAddresses>(const AddressRequest& request)>;
+
+/// Returns the definition of a new cluster. GenerateClusterConfig() validates it.
+StatusOr<ClusterDefinition> DefineCluster(const std::string& id, const DefinedCluster& source,
+                                          const ClusterOverrides& overrides,
+                                          const AssignEndpoints& assign);
 
 /// Returns this host's validated configuration of a run-time cluster. `owner` is the file-defined
-/// cluster. Returns InvalidArgument if, for example, the ID makes a socket path too long.
+/// cluster. Returns InvalidArgument if the definition is invalid.
 StatusOr<DefinedCluster> GenerateClusterConfig(const ClusterRecord& record,
                                                const DefinedCluster& source,
                                                const ClusterConfig& owner);

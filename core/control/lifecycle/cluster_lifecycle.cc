@@ -10,18 +10,20 @@
 #include "core/base/uuid.h"
 #include "core/control/lifecycle/cloned_volume.h"
 #include "core/control/lifecycle/cluster_directories.h"
+#include "core/control/lifecycle/cluster_modification.h"
 #include "core/control/lifecycle/cluster_summary.h"
 #include "core/control/lifecycle/create_cluster_task.h"
 #include "core/control/lifecycle/delete_cluster_task.h"
 #include "core/control/lifecycle/restored_volume.h"
 #include "core/control/lifecycle/switch_cluster_task.h"
+#include "core/control/reconfigure/cluster_patch.h"
+#include "core/control/state/master_password_file.h"
 
 namespace sixfold::control {
 namespace {
 
 constexpr char kStopClusterKind[] = "stop_cluster";
 constexpr char kStartClusterKind[] = "start_cluster";
-constexpr char kDeleteClusterKind[] = "delete_cluster";
 constexpr size_t kMaxIdentifierBytes = 63;
 constexpr uint64_t kValidationJobTimeoutMs = 100'000;
 
@@ -69,6 +71,33 @@ Status CheckSnapshotIsNew(const StatusOr<std::string>& listing, const std::strin
   return OkStatus();
 }
 
+/// Returns the checked overrides of a new cluster, without the master password.
+StatusOr<ClusterOverrides> OverridesOf(const NewClusterRequest& request, bool has_data) {
+  ClusterPatch patch = ClusterPatch::parse(request.config, nullptr, /*allow_exceptions=*/false);
+  RETURN_IF_ERROR(CheckClusterPatch(patch, kInitialDataKeys));
+  for (const auto& [key, value] : patch.items())
+    if (has_data && (key == "master_password" || std::ranges::count(kInitialDataKeys, key) != 0))
+      return InvalidArgument(
+          "{}: a restored or cloned cluster keeps the accounts and databases of its source; omit "
+          "this key, and change the password afterwards if you need to",
+          key);
+  patch.erase("master_password");
+  return ClusterOverrides{request.inherit_all, has_data, patch.dump()};
+}
+
+/// Returns the parameters of a new cluster that a request sets.
+std::vector<ParameterChange> RequestedParameters(const NewClusterRequest& request,
+                                                 const ClusterConfig& cluster) {
+  const ClusterPatch patch = ClusterPatch::parse(request.config);
+  std::vector<ParameterChange> changes;
+  for (const auto& [name, value] : cluster.parameters)
+    if (patch.contains("parameters")) changes.push_back({"", name, value});
+  for (const InstanceConfig& instance : cluster.instances)
+    for (const auto& [name, value] : instance.parameters)
+      if (patch.contains("instances")) changes.push_back({instance.id, name, value});
+  return changes;
+}
+
 }  // namespace
 
 ClusterLifecycle::ClusterLifecycle(RuntimeClusters& clusters, Operations& operations,
@@ -108,12 +137,39 @@ void ClusterLifecycle::List(const ResultCallback<std::string>& done) {
   });
 }
 
+void ClusterLifecycle::Describe(const std::string& id, const ResultCallback<std::string>& done) {
+  clusters_.catalog().Refresh(
+      [=, this](const Status& refreshed) { done(refreshed.ok() ? Summary(id) : refreshed); });
+}
+
+StatusOr<std::string> ClusterLifecycle::Summary(const std::string& id) const {
+  if (id == clusters_.owner().id) return SummarizeOwner(clusters_);
+  const ClusterRecords& records = clusters_.catalog().records();
+  if (records.contains(id)) return SummarizeCluster(clusters_, records.at(id));
+  return NotFound("cluster {} does not exist; see `sixfoldctl cluster list`", id);
+}
+
 void ClusterLifecycle::Create(const NewClusterRequest& request, const std::string& origin,
                               const std::string& origin_parameters, const Started& done) {
   clusters_.catalog().Refresh([=, this](const Status& refreshed) {
     if (!refreshed.ok()) return done(refreshed);
-    if (const auto checked = CheckNewCluster(request); !checked.ok()) return done(checked.status());
-    done(StartCreation(request, origin, origin_parameters));
+    CheckAndCreate(request, origin, origin_parameters, done);
+  });
+}
+
+void ClusterLifecycle::CheckAndCreate(const NewClusterRequest& request, const std::string& origin,
+                                      const std::string& origin_parameters, const Started& done) {
+  const auto cluster = CheckNewCluster(request, origin);
+  if (!cluster.ok()) return done(cluster.status());
+  clusters_.CheckParameters(RequestedParameters(request, *cluster), [=, this](const auto& found) {
+    if (!found.ok()) return done(found.status());
+    if (const Status free = CheckIdIsFree(request.id); !free.ok()) return done(free);
+    const auto operation = StartCreation(request, origin, origin_parameters);
+    if (!operation.ok()) return done(operation);
+    // The task queues the new record in the loop's next round, so the second refresh follows it.
+    clusters_.catalog().Refresh([=, this](const Status&) {
+      clusters_.catalog().Refresh([=](const Status&) { done(operation); });
+    });
   });
 }
 
@@ -125,35 +181,49 @@ void ClusterLifecycle::Restore(NewClusterRequest request, const RestorePoint& po
     if (!refreshed.ok()) return done(refreshed);
     if (point.url.empty() && clusters_.FindRunning(point.backup_source) != nullptr)
       request.source = point.backup_source;
-    if (const auto checked = CheckNewCluster(request); !checked.ok()) return done(checked.status());
+    if (const auto checked = CheckNewCluster(request, kRestoredOrigin); !checked.ok())
+      return done(checked.status());
     const std::string source = SourceOf(request);
     const bool live = point.url.empty() && clusters_.FindRunning(source) != nullptr &&
                       (point.backup_source.empty() || point.backup_source == source);
     RunJob(source, PlanRestoreRequest(point, live), [=, this](const StatusOr<std::string>& plan) {
-      done(plan.ok() ? StartRestore(request, *plan) : plan.status());
+      const auto parameters = plan.ok() ? RestoreParameters(request, *plan) : plan;
+      if (!parameters.ok()) return done(parameters.status());
+      CheckAndCreate(request, kRestoredOrigin, *parameters, done);
     });
   });
 }
 
-StatusOr<OperationRecord> ClusterLifecycle::StartRestore(const NewClusterRequest& request,
-                                                         const std::string& plan) {
-  ASSIGN_OR_RETURN(const ClusterConfig cluster, CheckNewCluster(request));
+StatusOr<std::string> ClusterLifecycle::RestoreParameters(const NewClusterRequest& request,
+                                                          const std::string& plan) const {
+  ASSIGN_OR_RETURN(const ClusterConfig cluster, CheckNewCluster(request, kRestoredOrigin));
   const auto json = nlohmann::json::parse(plan, nullptr, /*allow_exceptions=*/false);
   if (!json.contains("bytes") || !json["bytes"].is_number_unsigned())
     return Internal("sixfold-backup returned a malformed restore plan");
   RETURN_IF_ERROR(CheckSpaceForCopies(cluster, json["bytes"]));
-  return StartCreation(request, kRestoredOrigin, RequestText({{"plan", json}}));
+  // A snapshot knows the master user and the database of its cluster, which may have been deleted.
+  auto config = nlohmann::json::object();
+  for (const std::string_view key : kInitialDataKeys)
+    if (const auto value = json.find(key); value != json.end())
+      config[std::string(key)] = *value == "" ? nlohmann::json() : *value;
+  return RequestText({{"plan", json}, {"config", config}});
 }
 
-StatusOr<ClusterConfig> ClusterLifecycle::CheckNewCluster(const NewClusterRequest& request) const {
+StatusOr<ClusterConfig> ClusterLifecycle::CheckNewCluster(const NewClusterRequest& request,
+                                                          const std::string& origin) const {
   RETURN_IF_ERROR(CheckIdentifier("cluster ID", request.id));
+  ASSIGN_OR_RETURN(const ClusterOverrides overrides,
+                   OverridesOf(request, clusters_.origin(origin).has_data()));
   const ClusterRecords& records = clusters_.catalog().records();
   const ClusterConfig& owner = clusters_.owner();
   ClusterRecord record{.id = request.id, .source = SourceOf(request)};
   if (record.source != owner.id && !records.contains(record.source))
     return NotFound("cluster {} does not exist; see `sixfoldctl cluster list`", record.source);
   ASSIGN_OR_RETURN(const DefinedCluster source, clusters_.LoadCluster(record.source));
-  RETURN_IF_ERROR(PlaceNewCluster(owner.runtime_clusters, source, records, record));
+  const Status placed = PlaceNewCluster(owner.runtime_clusters, source, overrides, records,
+                                        clusters_.RefreshAddressClaims(), record);
+  clusters_.RefreshAddressClaims();  // The task assigns the addresses again.
+  RETURN_IF_ERROR(placed);
   RETURN_IF_ERROR(CheckIdIsFree(request.id));
   ASSIGN_OR_RETURN(const DefinedCluster generated, GenerateClusterConfig(record, source, owner));
   RETURN_IF_ERROR(CheckDirectoriesAreUnused(generated.config));
@@ -180,15 +250,26 @@ StatusOr<OperationRecord> ClusterLifecycle::StartCreation(const NewClusterReques
     return Unavailable("an empty cluster can be created only while all hosts are up, but {} is not",
                        *unreachable.begin());
   SystemRandom random;
+  const std::string volume = Uuid::Generate(random).ToString();
+  const auto password_file = MasterPasswordFile::OfNewVolume(clusters_.owner(), volume);
+  auto config = nlohmann::json::parse(request.config);
+  if (config.contains("master_password"))
+    RETURN_IF_ERROR(password_file.Write(config["master_password"]));
+  config.erase("master_password");
   const nlohmann::json parameters{
-      {"volume", Uuid::Generate(random).ToString()},
+      {"volume", volume},
+      {"inherit_all", request.inherit_all},
+      {"config", config},
+      {"clone_group", request.clone_group},
       {"source", SourceOf(request)},
       {"origin", origin},
       {"origin_parameters", nlohmann::json::parse(origin_parameters)},
       {"deletion_protection",
        request.deletion_protection.value_or(clusters_.owner().deletion_protection)}};
-  return operations_.Start(clusters_.origin(origin).operation_kind, request.id,
-                           RequestText(parameters));
+  auto operation = operations_.Start(clusters_.origin(origin).operation_kind, request.id,
+                                     RequestText(parameters));
+  if (!operation.ok()) password_file.Remove().IgnoreError();
+  return operation;
 }
 
 void ClusterLifecycle::Stop(const std::string& id, const Started& done) {
@@ -235,21 +316,47 @@ void ClusterLifecycle::CheckFinalSnapshot(const DeleteClusterRequest& request,
   });
 }
 
-void ClusterLifecycle::SetDeletionProtection(const std::string& id, bool enabled,
-                                             const ResultCallback<std::string>& done) {
-  const auto modify = [enabled](ClusterRecord& record) {
+void ClusterLifecycle::Modify(const ModifyClusterRequest& request,
+                              const ResultCallback<ModifiedCluster>& done) {
+  const auto edited = [=, this](const StatusOr<ChangeSummary>& changes) {
+    if (!changes.ok()) return done(changes.status());
+    SetDeletionProtection(request, [=, this](const Status& stored) {
+      const auto cluster = stored.ok() ? Summary(request.id) : stored;
+      if (!cluster.ok()) return done(cluster.status());
+      done(ModifiedCluster{*cluster, *changes});
+    });
+  };
+  CheckCanModify(request, [=, this](const Status& allowed) {
+    if (!allowed.ok()) return done(allowed);
+    ModifyClusterConfig(clusters_, request.id, request.config, edited);
+  });
+}
+
+void ClusterLifecycle::CheckCanModify(const ModifyClusterRequest& request,
+                                      const StatusCallback& done) {
+  if (request.id == clusters_.owner().id && !request.deletion_protection) return done(OkStatus());
+  WithRecord(request.id, [request, done](const StatusOr<ClusterRecord>& record) {
+    if (!record.ok()) return done(record.status());
+    if (request.config == "{}" || record->state == ClusterState::kAvailable ||
+        record->state == ClusterState::kStopped)
+      return done(OkStatus());
+    done(FailedPrecondition("cluster {} is {} (operation {}); wait for that or cancel it",
+                            record->id, ToString(record->state), record->operation));
+  });
+}
+
+void ClusterLifecycle::SetDeletionProtection(const ModifyClusterRequest& request,
+                                             const StatusCallback& done) {
+  if (!request.deletion_protection) return done(OkStatus());
+  const auto modify = [enabled = *request.deletion_protection](ClusterRecord& record) {
     if (record.state == ClusterState::kDeleting)
       return FailedPrecondition("cluster {} is already being deleted", record.id);
     record.deletion_protection = enabled;
     return OkStatus();
   };
-  WithRecord(id, [=, this](const StatusOr<ClusterRecord>& record) {
+  WithRecord(request.id, [=, this](const StatusOr<ClusterRecord>& record) {
     if (!record.ok()) return done(record.status());
-    clusters_.catalog().Update(
-        ChangeRecord(id, record->volume, modify), [=, this](const Status& stored) {
-          if (!stored.ok()) return done(stored);
-          done(SummarizeCluster(clusters_, clusters_.catalog().records().at(id)));
-        });
+    clusters_.catalog().Update(ChangeRecord(record->id, record->volume, modify), done);
   });
 }
 

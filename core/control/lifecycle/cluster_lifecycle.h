@@ -16,12 +16,27 @@
 namespace sixfold::control {
 
 inline constexpr char kEmptyOrigin[] = "empty";
+inline constexpr char kDeleteClusterKind[] = "delete_cluster";
 
 struct NewClusterRequest {
   std::string id;
   std::string source;  // The cluster to inherit from. Default: the file-defined cluster.
   /// Default: `deletion_protection` of the file-defined cluster.
   std::optional<bool> deletion_protection;
+  bool inherit_all = true;       // See ClusterOverrides.
+  std::string config = "{}";     // The overrides, as a patch (reconfigure/cluster_patch.h).
+  std::string clone_group = {};  // Set by StartClone().
+};
+
+struct ModifyClusterRequest {
+  std::string id;
+  std::optional<bool> deletion_protection;
+  std::string config = "{}";  // A patch (reconfigure/cluster_patch.h).
+};
+
+struct ModifiedCluster {
+  std::string cluster;  // A JSON object that describes it.
+  ChangeSummary changes;
 };
 
 /// Selects what to restore. Exactly one of the first three members must be set.
@@ -53,7 +68,10 @@ class ClusterLifecycle {
 
   /// Returns a JSON array that describes the file-defined cluster and its run-time clusters.
   void List(const ResultCallback<std::string>& done);
-  /// Creates a cluster. `origin_parameters` is a JSON object for the origin's step.
+  /// Returns a JSON object that describes the file-defined cluster or a run-time cluster.
+  void Describe(const std::string& id, const ResultCallback<std::string>& done);
+  /// Creates a cluster. `origin_parameters` is a JSON object for the origin's step. The cluster is
+  /// listed by the time that `done` runs.
   void Create(const NewClusterRequest& request, const std::string& origin,
               const std::string& origin_parameters, const Started& done);
   /// Creates a cluster from a backup, after checking the restore point and the disk space.
@@ -61,22 +79,31 @@ class ClusterLifecycle {
   void Stop(const std::string& id, const Started& done);
   void Start(const std::string& id, const Started& done);
   void Delete(const DeleteClusterRequest& request, const Started& done);
-  /// Changes the deletion protection, and returns a JSON object that describes the cluster.
-  void SetDeletionProtection(const std::string& id, bool enabled,
-                             const ResultCallback<std::string>& done);
+  /// Changes the configuration and the deletion protection of a cluster.
+  void Modify(const ModifyClusterRequest& request, const ResultCallback<ModifiedCluster>& done);
 
  private:
+  StatusOr<std::string> Summary(const std::string& id) const;
+  /// Runs `done` with the reason why the request does not apply to the cluster, or with OK.
+  void CheckCanModify(const ModifyClusterRequest& request, const StatusCallback& done);
+  void SetDeletionProtection(const ModifyClusterRequest& request, const StatusCallback& done);
   /// Runs `next` with the newest record of a run-time cluster, or with the reason why there is
   /// none.
   void WithRecord(const std::string& id, ResultCallback<ClusterRecord> next);
   void Switch(const std::string& id, const std::string& kind, const Started& done);
   /// Returns the configuration that a new cluster would have on this host, if it can be created.
-  StatusOr<ClusterConfig> CheckNewCluster(const NewClusterRequest& request) const;
+  StatusOr<ClusterConfig> CheckNewCluster(const NewClusterRequest& request,
+                                          const std::string& origin) const;
+  /// Checks a new cluster, including its parameters, and starts its creation.
+  void CheckAndCreate(const NewClusterRequest& request, const std::string& origin,
+                      const std::string& origin_parameters, const Started& done);
   Status CheckIdIsFree(const std::string& id) const;
   StatusOr<OperationRecord> StartCreation(const NewClusterRequest& request,
                                           const std::string& origin,
                                           const std::string& origin_parameters);
-  StatusOr<OperationRecord> StartRestore(const NewClusterRequest& request, const std::string& plan);
+  /// Checks that the copies of a restore fit, and returns the parameters for its origin.
+  StatusOr<std::string> RestoreParameters(const NewClusterRequest& request,
+                                          const std::string& plan) const;
   /// Checks that a snapshot with this name can be taken, before the cluster is closed for it.
   void CheckFinalSnapshot(const DeleteClusterRequest& request, StatusCallback done);
   /// Runs a short job with the configuration of a cluster, which need not be running.

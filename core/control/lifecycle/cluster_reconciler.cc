@@ -3,6 +3,7 @@
 #include "core/base/disk/file_system.h"
 #include "core/base/log.h"
 #include "core/control/lifecycle/cluster_directories.h"
+#include "core/control/state/master_password_file.h"
 
 namespace sixfold::control {
 namespace {
@@ -120,6 +121,10 @@ StatusOr<ClusterConfig> ClusterReconciler::EnsureConfigFile(const ClusterRecord&
     RETURN_IF_ERROR(CheckDisksAreMounted(source.config));
   }
   RETURN_IF_ERROR(CreateRuntimeDataDir(owner, generated.config, volume_, generated.text));
+  // Only this host knows the requested password, and another one may initialize the volume.
+  if (const auto password = MasterPasswordFile::OfNewVolume(owner, volume_).Read();
+      password && owner.is_multi_host())
+    RETURN_IF_ERROR(MasterPasswordFile::PendingIn(generated.config).Write(*password));
   return generated.config;
 }
 

@@ -42,6 +42,7 @@ struct ClusterRecord {
   std::string origin_parameters = "{}";  // A JSON object. It is cleared when the creation ends.
   int64_t created_us = 0;
   bool deletion_protection = false;
+  std::string clone_group;  // For a clone, the volume of its first ancestor that is not a clone.
 
   std::string definition;              // The part of the configuration that all hosts share.
   std::vector<std::string> addresses;  // The "host:port" of each endpoint at its creation.

@@ -1,30 +1,155 @@
 #include "core/control/lifecycle/cluster_summary.h"
 
+#include <absl/strings/ascii.h>
 #include <fmt/ranges.h>
 
 #include <nlohmann/json.hpp>
 
+#include "core/control/backtrack/backtracks.h"
 #include "core/control/lifecycle/cluster_directories.h"
 #include "core/control/lifecycle/runtime_clusters.h"
 #include "core/control/monitor/metrics_text.h"
+#include "core/control/reconfigure/member_edits.h"
+#include "core/control/reconfigure/scaled_readers.h"
+#include "core/control/state/master_password_file.h"
+#include "core/control/supervisor/creation_times.h"
 #include "core/control/view/cluster_view.h"
+#include "core/topology/instance_status.h"
 
 namespace sixfold::control {
 namespace {
 
-nlohmann::ordered_json EndpointSummaries(const RuntimeClusters& clusters, const std::string& id) {
-  auto list = nlohmann::ordered_json::array();
-  const auto add = [&list](const EndpointConfig& endpoint, const std::string& address) {
-    list.push_back(
-        {{"name", endpoint.name}, {"type", ToString(endpoint.type)}, {"address", address}});
-  };
+using SummaryJson = nlohmann::ordered_json;
+
+/// Holds what is known about one cluster on this host.
+struct ClusterFacts {
+  ConfigCache::Entry described;               // Null if its configuration cannot be read.
+  std::optional<ClusterDescription> running;  // Set if it is running on this host.
+  ClusterState state = ClusterState::kAvailable;
+  CreationTimes times;
+  bool password_pending = false;
+  bool backtracking = false;
+};
+
+ClusterFacts CollectFacts(const RuntimeClusters& clusters, const std::string& id,
+                          ClusterState state) {
+  ClusterFacts facts{.described = clusters.DescribeConfig(id).value_or(nullptr), .state = state};
   if (const ManagedCluster* const running = clusters.FindRunning(id)) {
-    const ClusterDescription description = running->view().Describe();
-    for (const EndpointDescription& each : description.endpoints) add(each.config, each.address);
-  } else if (const auto stopped = clusters.LoadCluster(id); stopped.ok()) {
-    for (const EndpointConfig& each : stopped->config.endpoints) add(each, each.listen.ToString());
+    facts.running = running->view().Describe();
+    facts.backtracking = !running->backtracks().CheckNoneInProgress().ok();
   }
-  return list;
+  if (facts.described == nullptr) return facts;
+  const ClusterConfig& config = facts.described->cluster.config;
+  facts.times = CreationTimes::Load(config);
+  facts.password_pending = MasterPasswordFile::PendingIn(config).Read().has_value();
+  return facts;
+}
+
+/// Returns the address on which an endpoint listens, with port 0 replaced by the actual port.
+ListenAddress ActualAddress(const ClusterFacts& facts, const EndpointConfig& endpoint) {
+  ListenAddress address = endpoint.listen;
+  if (!facts.running || address.port != 0 || !address.unix_path.empty()) return address;
+  for (const EndpointDescription& each : facts.running->endpoints)
+    if (each.config.name == endpoint.name)
+      address.port = static_cast<uint16_t>(std::atoi(&each.address[each.address.rfind(':') + 1]));
+  return address;
+}
+
+SummaryJson EndpointSummary(const ClusterFacts& facts, const EndpointConfig& endpoint) {
+  const ListenAddress address = ActualAddress(facts, endpoint);
+  SummaryJson allow = endpoint.allow ? SummaryJson::array() : SummaryJson();
+  if (endpoint.allow)
+    for (const NetworkRange& range : *endpoint.allow) allow.push_back(range.ToString());
+  return {{"name", endpoint.name},         {"type", ToString(endpoint.type)},
+          {"address", address.ToString()}, {"host", address.host},
+          {"port", address.port},          {"role", ToString(endpoint.role)},
+          {"members", endpoint.members},   {"exclude", endpoint.exclude},
+          {"instance", endpoint.instance}, {"allow", allow},
+          {"tags", endpoint.tags}};
+}
+
+/// Returns the writer. For a cluster that is not running, returns an empty string.
+std::string WriterOf(const ClusterFacts& facts) {
+  if (!facts.running) return "";
+  for (const InstanceDescription& instance : facts.running->instances)
+    if (instance.writer && instance.id != kBootstrapInstance) return instance.id;
+  return "";
+}
+
+/// `live` is null unless the cluster is running.
+std::string_view InstanceStatusName(const ClusterFacts& facts, const InstanceDescription* live,
+                                    bool has_served) {
+  if (facts.state == ClusterState::kStopped) return "stopped";
+  if (facts.state == ClusterState::kDeleting || facts.state == ClusterState::kClosed)
+    return "deleting";
+  if (!has_served) return "creating";
+  const std::string_view ready = topology::ToString(topology::InstanceState::kReady);
+  return live != nullptr && live->state == ready ? "available" : "starting";
+}
+
+SummaryJson InstanceSummary(const ClusterFacts& facts, const InstanceConfig& instance,
+                            int64_t now_us) {
+  const ClusterConfig& config = facts.described->cluster.config;
+  const InstanceDescription* live = nullptr;
+  if (facts.running)
+    for (const InstanceDescription& each : facts.running->instances)
+      if (each.id == instance.id) live = &each;
+  const auto known = facts.times.instances.find(instance.id);
+  const auto times =
+      known != facts.times.instances.end() ? known->second : CreationTimes::OfInstance{now_us};
+  const auto endpoint = std::ranges::find(config.endpoints, instance.id, &EndpointConfig::instance);
+  return {{"id", instance.id},
+          {"role", live != nullptr && live->writer ? "writer" : "reader"},
+          {"status", InstanceStatusName(facts, live, times.has_served)},
+          {"created_us", times.created_us},
+          {"az", instance.az},
+          {"tier", instance.tier},
+          {"class", instance.size_class},
+          {"scaled", IsScaledReader(config, instance.id)},
+          {"address",
+           endpoint == config.endpoints.end() ? "" : ActualAddress(facts, *endpoint).ToString()},
+          {"pending_reboot", live != nullptr ? live->pending_reboot : std::vector<std::string>()},
+          {"parameters", instance.parameters},
+          {"parameter_group", instance.parameter_group},
+          {"tags", instance.tags},
+          {"annotations", instance.annotations}};
+}
+
+/// Adds the members that come from the configuration.
+void AddConfigSummary(const ClusterFacts& facts, int64_t now_us, SummaryJson& json) {
+  static const DescribedConfig kUnreadable({});
+  const DescribedConfig& described = facts.described != nullptr ? *facts.described : kUnreadable;
+  const ClusterConfig& config = described.cluster.config;
+  const EndpointConfig* const writer = WriterEndpointOf(config);
+  json["port"] = writer != nullptr ? ActualAddress(facts, *writer).port : 0;
+  json["endpoints"] = json["instances"] = SummaryJson::array();
+  for (const EndpointConfig& endpoint : config.endpoints)
+    json["endpoints"].push_back(EndpointSummary(facts, endpoint));
+  for (const InstanceConfig& instance : config.instances)
+    if (instance.id != kBootstrapInstance)
+      json["instances"].push_back(InstanceSummary(facts, instance, now_us));
+  json["config"] = SummaryJson::parse(described.json);
+}
+
+/// Adds the members that are known only while the cluster is running.
+void AddLiveSummary(const ClusterFacts& facts, SummaryJson& json) {
+  static const ClusterDescription kNotRunning;
+  const ClusterDescription& live = facts.running ? *facts.running : kNotRunning;
+  json["writer"] = WriterOf(facts);
+  json["pending_master_password"] = facts.password_pending;
+  json["backtracking"] = facts.backtracking;
+  json["volume_bytes"] = live.volume.bytes;
+  json["earliest_restorable_us"] = live.backup.earliest_restorable_us();
+  json["latest_restorable_us"] = live.backup.latest_restorable_us();
+  json["earliest_backtrack_us"] =
+      live.backtrack && live.backtrack->window ? live.backtrack->window->earliest_us : 0;
+}
+
+/// Returns the clone group of a cluster that is not a clone: its volume, if it has been cloned.
+std::string CloneGroupOfOriginal(const RuntimeClusters& clusters, const std::string& volume) {
+  for (const auto& [id, record] : clusters.catalog().records())
+    if (record.clone_group == volume) return volume;
+  return "";
 }
 
 /// Returns why a host cannot reach the record's state or why an available cluster cannot commit.
@@ -33,40 +158,65 @@ std::string ClusterProblem(const RuntimeClusters& clusters, const ClusterRecord&
   if (!reported.empty() || record.state != ClusterState::kAvailable) return reported;
   const ManagedCluster* const running = clusters.FindRunning(record.id);
   if (running == nullptr) return "it has not started on this host yet";
+  if (running->config().instances.empty()) return "";
   const Health health = running->view().CheckHealth();
   return health.writable ? "" : "it is not writable: " + health.reasons.front().text;
 }
 
-std::string SummaryText(const nlohmann::ordered_json& json) {
-  return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
+/// Describes a cluster. `record` stands in for one if the file defines the cluster.
+SummaryJson Summarize(const RuntimeClusters& clusters, const ClusterRecord& record,
+                      const ClusterFacts& facts) {
+  SummaryJson json{
+      {"id", record.id},
+      {"origin", record.origin},
+      {"state", ToString(record.state)},
+      {"state_reached", true},
+      {"deletion_protection", record.deletion_protection},
+      {"source", record.source},
+      {"volume", record.volume},
+      {"resource_id", ResourceIdOf(record.volume)},
+      {"clone_group", record.clone_group.empty() ? CloneGroupOfOriginal(clusters, record.volume)
+                                                 : record.clone_group},
+      {"created_us", record.created_us},
+      {"problem", ClusterProblem(clusters, record)},
+      {"pending_hosts", SummaryJson::array()}};
+  AddLiveSummary(facts, json);
+  AddConfigSummary(facts, clusters.clock().WallMicros(), json);
+  return json;
+}
+
+std::string SummaryText(const SummaryJson& json) {
+  return json.dump(-1, ' ', false, SummaryJson::error_handler_t::replace);
 }
 
 }  // namespace
 
+std::string ResourceIdOf(std::string volume) {
+  constexpr size_t kResourceIdDigits = 26;
+  std::erase(volume, '-');
+  return "cluster-" + absl::AsciiStrToUpper(volume.substr(0, kResourceIdDigits));
+}
+
 std::string SummarizeOwner(const RuntimeClusters& clusters) {
-  const ClusterConfig& owner = clusters.owner();
-  return SummaryText({{"id", owner.id},
-                      {"origin", "file"},
-                      {"state", ToString(ClusterState::kAvailable)},
-                      {"deletion_protection", true},
-                      {"endpoints", EndpointSummaries(clusters, owner.id)}});
+  const std::string& id = clusters.owner().id;
+  const ClusterFacts facts = CollectFacts(clusters, id, ClusterState::kAvailable);
+  return SummaryText(Summarize(clusters,
+                               {.id = id,
+                                .volume = facts.running->volume.id,
+                                .origin = "file",
+                                .created_us = facts.times.cluster_us,
+                                .deletion_protection = true,
+                                .state = ClusterState::kAvailable},
+                               facts));
 }
 
 std::string SummarizeCluster(const RuntimeClusters& clusters, const ClusterRecord& record) {
-  std::vector<std::string> pending;
+  SummaryJson json = Summarize(clusters, record, CollectFacts(clusters, record.id, record.state));
+  json["state_reached"] = record.reports.contains(clusters.owner().this_host);
+  json["config_file"] = RuntimeConfigFile(clusters.owner(), record.id);
   for (const std::string& host : clusters.owner().HostNames())
-    if (!record.reports.contains(host)) pending.push_back(host);
-  return SummaryText({{"id", record.id},
-                      {"origin", record.origin},
-                      {"state", ToString(record.state)},
-                      {"deletion_protection", record.deletion_protection},
-                      {"endpoints", EndpointSummaries(clusters, record.id)},
-                      {"source", record.source},
-                      {"volume", record.volume},
-                      {"created_us", record.created_us},
-                      {"config_file", RuntimeConfigFile(clusters.owner(), record.id)},
-                      {"problem", ClusterProblem(clusters, record)},
-                      {"pending_hosts", pending}});
+    if (!record.reports.contains(host)) json["pending_hosts"].push_back(host);
+  return SummaryText(json);
 }
 
 std::string RuntimeClusterMetrics(const RuntimeClusters& clusters) {

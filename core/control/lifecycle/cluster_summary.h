@@ -10,6 +10,8 @@ namespace sixfold::control {
 
 class RuntimeClusters;
 
+/// Returns the resource ID of the cluster whose volume has this UUID.
+std::string ResourceIdOf(std::string volume);
 /// Describes the file-defined cluster.
 std::string SummarizeOwner(const RuntimeClusters& clusters);
 /// Describes a run-time cluster.

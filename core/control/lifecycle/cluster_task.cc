@@ -83,8 +83,10 @@ StatusOr<bool> ClusterTask::IsReady(const ClusterRecord& record) {
     return FailedPrecondition("{}", *problem);
   const Health health = cluster->view().CheckHealth();
   if (health.missing.empty()) return true;
-  const bool can_commit = std::ranges::none_of(health.reasons, [](const HealthReason& reason) {
-    return reason.kind == ReasonKind::kWriter || reason.kind == ReasonKind::kQuorum;
+  const bool needs_writer = !cluster->config().instances.empty();
+  const bool can_commit = std::ranges::none_of(health.reasons, [&](const HealthReason& reason) {
+    return (needs_writer && reason.kind == ReasonKind::kWriter) ||
+           reason.kind == ReasonKind::kQuorum;
   });
   if (can_commit && (record.state == ClusterState::kClosed || !SkippedHosts().empty())) return true;
   ShowPhase(can_commit ? "waiting for the readers and endpoints" : "waiting for the writer");

@@ -2,13 +2,17 @@
 
 #include <fmt/ranges.h>
 
+#include <nlohmann/json.hpp>
+
+#include "core/base/log.h"
 #include "core/control/lifecycle/cluster_directories.h"
 #include "core/control/lifecycle/cluster_summary.h"
+#include "core/control/state/master_password_file.h"
 
 namespace sixfold::control {
 namespace {
 
-constexpr size_t kMaxRuntimeClusters = 64;
+constexpr size_t kMaxRuntimeClusters = 256;
 constexpr size_t kAzsForWriteQuorum = 2;
 
 bool IsBeingCreated(const ClusterRecord& record) {
@@ -24,22 +28,34 @@ Status CheckBeingCreated(const ClusterRecord& record) {
   return IsBeingCreated(record) ? OkStatus() : Aborted("cluster {} has changed", record.id);
 }
 
+/// Returns the requested overrides together with those that the volume's origin supplies.
+std::string PatchOfOperation(const OperationRecord& operation) {
+  const auto parameters = nlohmann::ordered_json::parse(operation.parameters);
+  const auto none = nlohmann::ordered_json::object();
+  auto patch = parameters.value("config", none);
+  patch.update(parameters.value("origin_parameters", none).value("config", none));
+  return patch.dump();
+}
+
 }  // namespace
 
 Status PlaceNewCluster(const RuntimeClustersConfig& pool, const DefinedCluster& source,
-                       const ClusterRecords& records, ClusterRecord& record) {
+                       const ClusterOverrides& overrides, const ClusterRecords& records,
+                       AddressClaims& claims, ClusterRecord& record) {
   if (const auto other = records.find(record.id); other != records.end())
     return AlreadyExists("cluster {} already exists (its state is {}); choose another ID",
                          record.id, ToString(other->second.state));
   if (records.size() >= kMaxRuntimeClusters)
     return ResourceExhausted("there are already {} run-time clusters; delete one first",
                              records.size());
-  ASSIGN_OR_RETURN(
-      const AssignedAddresses addresses,
-      AssignAddresses(pool, source.config, records, std::hash<std::string>()(record.volume)));
-  ASSIGN_OR_RETURN(record.definition, DefineCluster(record.id, source, addresses));
-  record.addresses = addresses.endpoints;
-  record.first_port = addresses.first_port;
+  const auto assign = [&](const AddressRequest& request) {
+    return AssignAddresses(pool, request, records, claims);
+  };
+  ASSIGN_OR_RETURN(const ClusterDefinition definition,
+                   DefineCluster(record.id, source, overrides, assign));
+  record.definition = definition.text;
+  record.addresses = definition.addresses.endpoints;
+  record.first_port = definition.addresses.first_port;
   return OkStatus();
 }
 
@@ -51,6 +67,7 @@ Status CreateClusterTask::CheckCancellable() const {
 
 void CreateClusterTask::Advance(const ClusterRecord* record) {
   if (WasCreated(record)) {
+    RemovePasswordFile();
     if (HostsHaveReported(*record, "starting the instances")) FinishWithSummary(*record);
     return;
   }
@@ -73,15 +90,20 @@ void CreateClusterTask::AddRecord() {
                              .origin_parameters = Parameter("origin_parameters"),
                              .created_us = context_.record().started_us,
                              .deletion_protection = Parameter("deletion_protection") == "true",
+                             .clone_group = Parameter("clone_group"),
                              .operation = operation_id()};
+  ClusterOverrides overrides{.inherit_all = Parameter("inherit_all") != "false",
+                             .has_data = clusters_.origin(record.origin).has_data()};
+  overrides.config = PatchOfOperation(context_.record());
   const auto source = clusters_.LoadCluster(record.source);
   if (!source.ok()) return RecordFailure(source.status());
-  const auto add = [record, source = *source,
-                    pool = clusters_.owner().runtime_clusters](ClusterRecords& records) {
+  const auto add = [record, overrides, source = *source,
+                    &clusters = clusters_](ClusterRecords& records) {
     const auto found = records.find(record.id);
     if (found != records.end() && found->second.volume == record.volume) return OkStatus();
     ClusterRecord placed = record;
-    RETURN_IF_ERROR(PlaceNewCluster(pool, source, records, placed));
+    RETURN_IF_ERROR(PlaceNewCluster(clusters.owner().runtime_clusters, source, overrides, records,
+                                    clusters.RefreshAddressClaims(), placed));
     records[record.id] = std::move(placed);
     return OkStatus();
   };
@@ -133,13 +155,25 @@ void CreateClusterTask::AwaitStart(const ClusterRecord& record) {
   if (!HostsHaveReported(record, "starting the instances")) return;
   const StatusOr<bool> ready = IsReady(record);
   if (!ready.ok()) return RecordFailure(ready.status());
-  if (!*ready) return;
+  if (!*ready || !IsInitialized()) return;
   completing_ = true;
   Enter(ClusterState::kAvailable, CheckBeingCreated, nullptr);
 }
 
+bool CreateClusterTask::IsInitialized() const {
+  const ClusterConfig& cluster = clusters_.FindRunning(id())->config();
+  return cluster.FindInstance(kBootstrapInstance) == nullptr &&
+         (cluster.instances.empty() || !MasterPasswordFile::PendingIn(cluster).Read());
+}
+
+void CreateClusterTask::RemovePasswordFile() const {
+  const Status removed = MasterPasswordFile::OfNewVolume(clusters_.owner(), volume_).Remove();
+  if (!removed.ok()) log::Warning("cluster {}: {}", id(), MessageOf(removed));
+}
+
 void CreateClusterTask::Undo(const ClusterRecord* record) {
   step_.reset();
+  RemovePasswordFile();
   if (record != nullptr && record->state != ClusterState::kDeleting)
     return Enter(ClusterState::kDeleting, CheckBeingCreated, nullptr);
   if (record != nullptr && !HostsHaveReported(*record, "removing the unfinished cluster")) return;

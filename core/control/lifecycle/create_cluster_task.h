@@ -2,7 +2,8 @@
 // the hosts and the volume step, starts the cluster, and makes it available when it has a writer.
 // After a failure or a cancellation before that, it deletes the cluster and then reports the cause.
 //
-// The parameters are "volume", "source", "origin", "origin_parameters" and "deletion_protection".
+// The parameters are "volume", "source", "origin", "origin_parameters", "deletion_protection",
+// "clone_group", "inherit_all" and "config".
 #pragma once
 
 #include <memory>
@@ -15,7 +16,8 @@ namespace sixfold::control {
 /// Completes the record of a new cluster with its addresses and definition. Returns AlreadyExists
 /// or ResourceExhausted if `records` leaves no room for it.
 Status PlaceNewCluster(const RuntimeClustersConfig& pool, const DefinedCluster& source,
-                       const ClusterRecords& records, ClusterRecord& record);
+                       const ClusterOverrides& overrides, const ClusterRecords& records,
+                       AddressClaims& claims, ClusterRecord& record);
 
 class CreateClusterTask final : public ClusterTask {
  public:
@@ -31,6 +33,9 @@ class CreateClusterTask final : public ClusterTask {
   /// Runs a step of scope kOnce. Returns true once it has succeeded.
   bool PollStep(const ClusterRecord& record, const VolumeOrigin& origin);
   void AwaitStart(const ClusterRecord& record);
+  /// Returns true once the volume has its master account and the cluster only its own instances.
+  bool IsInitialized() const;
+  void RemovePasswordFile() const;
   void Undo(const ClusterRecord* record);
 
   std::unique_ptr<VolumeStep> step_;

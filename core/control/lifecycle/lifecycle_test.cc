@@ -33,9 +33,10 @@ TEST(ClusterDefinition, DescendantsAreSiblingsOnDiskAndRecordsHoldNoSecrets) {
   const DefinedCluster owner = ParseSource().value();
   DefinedCluster source = owner;
   ClusterRecords records;
+  AddressClaims claims;
   for (const char* id : {"child", "grandchild"}) {
     ClusterRecord record{.id = id, .volume = "4036be80-3773-49db-b7fb-9e1eeb1421a3"};
-    ASSERT_EQ(PlaceNewCluster({}, source, records, record), OkStatus());
+    ASSERT_EQ(PlaceNewCluster({}, source, {}, records, claims, record), OkStatus());
     source = GenerateClusterConfig(record, source, owner.config).value();
     records[id] = record;
   }
@@ -59,11 +60,26 @@ TEST(AddressAssignment, FallsBackToAnotherPort) {
   const UniqueFd socket = topology::OpenListener(blocker).value();
   const std::string taken = topology::ListenerAddress(blocker, socket.get());
   const RuntimeClustersConfig pool{"127.6.255.252/30", std::stoul(taken.substr(14))};
-  const auto assigned = AssignAddresses(pool, ParseSource()->config, {}, 0).value();
+  const AddressRequest two{.hosts = {"", ""}};
+  AddressClaims claims;
+  const auto assigned = AssignAddresses(pool, two, {}, claims).value();
   EXPECT_THAT(assigned.endpoints, testing::Each(testing::Not(testing::EndsWith(taken.substr(13)))));
   EXPECT_EQ(assigned.endpoints.size(), 2u);
-  EXPECT_TRUE(absl::IsResourceExhausted(
-      AssignAddresses({"127.6.0.1/32"}, ParseSource()->config, {}, 0).status()));
+  EXPECT_TRUE(
+      absl::IsResourceExhausted(AssignAddresses({"127.6.0.1/32"}, two, {}, claims).status()));
+}
+
+TEST(AddressAssignment, ClaimsExcludeEachOtherWithoutListening) {
+  const EndpointConfig probe{.listen = {"127.6.255.249", 0}};
+  const std::string text = topology::ListenerAddress(probe, topology::OpenListener(probe)->get());
+  const ListenAddress address{probe.listen.host,
+                              static_cast<uint16_t>(std::stoul(text.substr(14)))};
+  AddressClaims first, second;
+  ASSERT_TRUE(first.Claim(address));
+  EXPECT_FALSE(first.Claim(address));
+  EXPECT_FALSE(second.Claim(address));
+  first.Retain({});
+  EXPECT_TRUE(second.Claim(address));
 }
 
 TEST(AddressAssignment, PoolIsValidatedWithTheFile) {

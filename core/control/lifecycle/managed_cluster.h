@@ -7,11 +7,13 @@
 
 #include "core/base/status.h"
 #include "core/config/cluster_config.h"
+#include "core/control/reconfigure/reconfigurer.h"
 
 namespace sixfold::control {
 
 class Backtracks;
 class ClusterView;
+class Operations;
 class StorageDaemons;
 class Supervisor;
 
@@ -23,8 +25,16 @@ class ManagedCluster {
   virtual const ClusterConfig& config() const = 0;
   virtual const Backtracks& backtracks() const = 0;
   virtual const ClusterView& view() const = 0;
+  virtual const Operations& operations() const = 0;
   virtual Supervisor& supervisor() = 0;
   virtual StorageDaemons& storage() = 0;
+  /// Edits the configuration file and applies the result, or does neither.
+  virtual void Edit(const EditPlan& plan, const ChangeCallback& done) = 0;
+  /// Has one of the cluster's instances validate parameters.
+  virtual void CheckParameters(const std::vector<ParameterChange>& changes,
+                               const InstanceParameters::Checked& done) = 0;
+  /// Sets the master password. `done` receives false if it has to wait for a writer.
+  virtual void SetMasterPassword(const std::string& password, const ResultCallback<bool>& done) = 0;
   /// Applies the configuration file, and logs the error if that fails.
   virtual void ReloadConfig() = 0;
   /// Stops the cluster on this host. `done` runs when all its processes have exited.

@@ -34,7 +34,11 @@ RuntimeClusters::RuntimeClusters(EventLoop& loop, const Clock& clock, ManagedClu
                       const auto source = LoadCluster(record.source);
                       return source.ok() ? source : LoadCluster(owner_.config().id);
                     }} {
-  catalog_->OnChange([this] { SchedulePoll(0); });
+  catalog_->OnChange([this] {
+    RefreshAddressClaims();
+    SchedulePoll(0);
+  });
+  RefreshAddressClaims();
   SchedulePoll(0);
 }
 
@@ -63,8 +67,9 @@ void RuntimeClusters::Poll() {
 void RuntimeClusters::RetireReconcilers() {
   std::erase_if(reconcilers_, [this](const auto& entry) {
     const auto& [id, reconciler] = entry;
-    return (stopping_ || catalog_->Find(id, reconciler->volume()) == nullptr) &&
-           reconciler->PollShutdown();
+    if (!stopping_ && catalog_->Find(id, reconciler->volume()) != nullptr) return false;
+    configs_.Forget(id);
+    return reconciler->PollShutdown();
   });
 }
 
@@ -102,6 +107,66 @@ StatusOr<DefinedCluster> RuntimeClusters::LoadCluster(const std::string& id) con
   ASSIGN_OR_RETURN(ClusterConfig cluster, file.Cluster(id));
   RETURN_IF_ERROR(cluster.SelectHost(owner().this_host));
   return DefinedCluster{file.text, std::move(cluster)};
+}
+
+StatusOr<ConfigCache::Entry> RuntimeClusters::DescribeConfig(const std::string& id) const {
+  return configs_.Get(id, ConfigFileOf(id), [&]() -> StatusOr<DefinedCluster> {
+    auto loaded = LoadCluster(id);
+    const auto record = catalog_->records().find(id);
+    if (!absl::IsNotFound(loaded.status()) || record == catalog_->records().end()) return loaded;
+    ASSIGN_OR_RETURN(const DefinedCluster source, dependencies_.find_source(record->second));
+    return GenerateClusterConfig(record->second, source, owner());
+  });
+}
+
+AddressClaims& RuntimeClusters::RefreshAddressClaims() {
+  std::set<std::string> addresses;
+  const auto add = [&addresses](const ClusterConfig& cluster) {
+    for (const EndpointConfig& endpoint : cluster.endpoints)
+      if (endpoint.listen.port != 0) addresses.insert(endpoint.listen.ToString());
+  };
+  if (owner().is_multi_host()) return claims_;  // The records assign ranges of ports instead.
+  add(owner());
+  for (const auto& [id, record] : catalog_->records()) {
+    if (const ManagedCluster* const running = FindRunning(id)) {
+      add(running->config());
+    } else if (record.state == ClusterState::kCreating) {
+      addresses.insert(record.addresses.begin(), record.addresses.end());
+    } else if (const auto described = DescribeConfig(id); described.ok()) {
+      add((*described)->cluster.config);
+    }
+  }
+  claims_.Retain(addresses);
+  return claims_;
+}
+
+StatusOr<std::string> RuntimeClusters::NewEndpointAddress(const ClusterConfig& cluster,
+                                                          uint16_t port) {
+  if (cluster.is_multi_host()) {
+    const auto record = catalog_->records().find(cluster.id);
+    if (record != catalog_->records().end())
+      return NextAddressInRange(cluster, record->second.first_port);
+    return InvalidArgument("an endpoint of cluster {} needs an address; specify listen",
+                           cluster.id);
+  }
+  ASSIGN_OR_RETURN(const AssignedAddresses assigned,
+                   AssignAddresses(owner().runtime_clusters, {.hosts = {""}, .port = port},
+                                   catalog_->records(), RefreshAddressClaims()));
+  return assigned.endpoints.front();
+}
+
+void RuntimeClusters::CheckParameters(const std::vector<ParameterChange>& changes,
+                                      const InstanceParameters::Checked& done) const {
+  const auto has_writer = [](const ManagedCluster* cluster) {
+    return cluster != nullptr && !cluster->view().writer().empty();
+  };
+  ManagedCluster* cluster = &owner_;
+  for (const auto& [id, reconciler] : reconcilers_)
+    if (!has_writer(cluster) && has_writer(FindRunning(id))) cluster = FindRunning(id);
+  cluster->CheckParameters(changes, [done](StatusOr<ParameterFindings> findings) {
+    if (findings.ok()) findings->warnings.clear();  // They concern the other cluster.
+    done(std::move(findings));
+  });
 }
 
 OperationProgress RuntimeClusters::ProgressOf(const std::string& id) const {

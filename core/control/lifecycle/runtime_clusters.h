@@ -10,6 +10,7 @@
 #include <string>
 
 #include "core/control/lifecycle/cluster_reconciler.h"
+#include "core/control/lifecycle/config_cache.h"
 
 namespace sixfold::control {
 
@@ -37,6 +38,17 @@ class RuntimeClusters {
   std::string ConfigFileOf(const std::string& id) const;
   /// Reads that file. Returns NotFound if this host has none.
   StatusOr<DefinedCluster> LoadCluster(const std::string& id) const;
+  /// Works like LoadCluster(), but is cheap if the file has not changed. For a cluster whose file
+  /// does not exist at the moment, it returns the configuration that its record defines.
+  StatusOr<ConfigCache::Entry> DescribeConfig(const std::string& id) const;
+  /// Claims exactly the addresses that the clusters have now, and returns the claims. A further
+  /// claim lasts until the next call, so its address must be in a record or a file by then.
+  AddressClaims& RefreshAddressClaims();
+  /// Returns an address for a new endpoint of a cluster whose endpoints use `port`.
+  StatusOr<std::string> NewEndpointAddress(const ClusterConfig& cluster, uint16_t port);
+  /// Has an instance of any cluster validate parameters, for a cluster that has none running.
+  void CheckParameters(const std::vector<ParameterChange>& changes,
+                       const InstanceParameters::Checked& done) const;
   /// Returns the progress of this host's volume step for a cluster.
   OperationProgress ProgressOf(const std::string& id) const;
   /// Returns the warning from the removal of a volume on this host, and forgets it.
@@ -67,6 +79,8 @@ class RuntimeClusters {
   const int64_t started_us_ = dependencies_.clock.WallMicros();
   std::map<std::string, std::unique_ptr<ClusterReconciler>> reconcilers_;  // By cluster ID.
   std::map<std::string, std::string> removal_warnings_;                    // By volume.
+  mutable ConfigCache configs_;
+  AddressClaims claims_;
   bool stopping_ = false;
   std::function<void()> stopped_;
   EventLoop::Watch poll_;

@@ -42,6 +42,9 @@ struct VolumeOrigin {
     kOnce,      // The step runs on the host of the operation, when the reachable hosts are ready.
   };
 
+  /// Returns true if the volume begins with the data, and so the accounts, of another one.
+  bool has_data() const { return scope != Scope::kNone; }
+
   std::string name;            // For example "restored". It is stored in the record.
   std::string operation_kind;  // For example "restore".
   Scope scope = Scope::kNone;

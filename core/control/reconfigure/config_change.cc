@@ -60,6 +60,7 @@ void CompareInstance(const InstanceConfig& running, const InstanceConfig& wanted
   };
   if (running.tier != wanted.tier) describe(&change->applied, fmt::format("tier {}", wanted.tier));
   if (running.tags != wanted.tags) describe(&change->applied, "tags changed");
+  if (running.annotations != wanted.annotations) describe(&change->applied, "annotations changed");
   if (running.size_class != wanted.size_class)
     describe(&change->pending, fmt::format("class {}, effective at its next restart",
                                            wanted.size_class.empty() ? "none" : wanted.size_class));
@@ -210,6 +211,10 @@ StatusOr<ConfigChange> CompareClusters(const ClusterConfig& running, const Clust
   CompareScalingAndMaintenance(running, wanted, &change);
   CompareParameters("", running.parameters, wanted.parameters, &change);
   if (running.tags != wanted.tags) change.applied.push_back("tags changed");
+  if (running.annotations != wanted.annotations) change.applied.push_back("annotations changed");
+  if (running.database_name != wanted.database_name)
+    change.pending.push_back(
+        "database_name applies only at a cluster's first start; use CREATE DATABASE instead");
   if (running.runtime_clusters != wanted.runtime_clusters)
     change.applied.push_back("runtime_clusters changed, for clusters that are created from now on");
   if (running.deletion_protection != wanted.deletion_protection)

@@ -175,11 +175,44 @@ YAML::Node FindEntry(const YAML::Node& list, const char* name_key, const std::st
   return found;
 }
 
+/// Replaces the key `key` of a block-style mapping, and its value, with the key and `value`, and
+/// returns the extent of the result.
+Extent RewriteListKey(const YAML::Node& owner, const std::string& key, std::string_view value,
+                      Lines* lines) {
+  for (const auto& field : owner) {
+    if (field.first.Scalar() != key) continue;
+    const auto mark = field.first.Mark();
+    const Extent old =
+        ExtentFrom(*lines, static_cast<size_t>(mark.line), static_cast<size_t>(mark.column));
+    std::string& line = (*lines)[old.first];
+    line = fmt::format("{}{}:{}{}", line.substr(0, old.indent), key, value, CommentOf(line));
+    lines->erase(lines->begin() + static_cast<ptrdiff_t>(old.first) + 1,
+                 lines->begin() + static_cast<ptrdiff_t>(old.end));
+    return {old.first, old.first + 1, old.indent};
+  }
+  return {};
+}
+
+/// Returns the place after which a new entry of a list is inserted. An empty list is converted to
+/// block style first.
+StatusOr<Extent> EndOfList(const YAML::Node& cluster, const std::string& key, Lines* lines) {
+  const YAML::Node list = cluster[key];
+  if (list.size() != 0) return ExtentOf(*lines, list[list.size() - 1], key);
+  if (cluster.Style() == YAML::EmitterStyle::Flow)
+    return FailedPrecondition(
+        "the cluster is written as a single {{...}} mapping, which cannot be edited. Change its {} "
+        "manually, then run `sixfoldctl apply`",
+        key);
+  Extent extent = RewriteListKey(cluster, key, "", lines);
+  extent.indent += 2;
+  return extent;
+}
+
 StatusOr<std::string> EditedList(std::string_view text, const ConfigEdit& edit) {
   const YAML::Node root = YAML::Load(std::string(text));
   const YAML::Node cluster = FindEntry(root["clusters"], "id", edit.cluster);
   const YAML::Node list = cluster[edit.list];
-  if (!list || !list.IsSequence() || list.size() == 0)
+  if (!list || !list.IsSequence())
     return NotFound("there is no list of {} for cluster {}", edit.list, edit.cluster);
 
   const std::string name_key = NameKeyOf(edit.list);
@@ -189,12 +222,13 @@ StatusOr<std::string> EditedList(std::string_view text, const ConfigEdit& edit) 
   Lines lines = SplitLines(text);
   if (edit.action == ConfigEdit::Action::kRemove) {
     if (!exists) return std::string(text);
-    if (list.size() == 1)
+    if (list.size() == 1 && edit.list != "instances")
       return FailedPrecondition("cannot remove {}: it is the last entry in {}", edit.name,
                                 edit.list);
     ASSIGN_OR_RETURN(const Extent extent, ExtentOf(lines, entry, edit.list));
     lines.erase(lines.begin() + static_cast<ptrdiff_t>(extent.first),
                 lines.begin() + static_cast<ptrdiff_t>(extent.end));
+    if (list.size() == 1) RewriteListKey(cluster, edit.list, " []", &lines);
     return Joined(lines);
   }
 
@@ -209,7 +243,7 @@ StatusOr<std::string> EditedList(std::string_view text, const ConfigEdit& edit) 
         return std::string(text);
       return AlreadyExists("{} already exists in {}", edit.name, edit.list);
     }
-    ASSIGN_OR_RETURN(const Extent last, ExtentOf(lines, list[list.size() - 1], edit.list));
+    ASSIGN_OR_RETURN(const Extent last, EndOfList(cluster, edit.list, &lines));
     lines.insert(lines.begin() + static_cast<ptrdiff_t>(last.end),
                  std::string(last.indent, ' ') + "- " + EntryText(fields));
     return Joined(lines);
@@ -465,24 +499,26 @@ std::optional<size_t> TakeIndex(std::string_view list, std::string_view* place) 
   return index;
 }
 
-/// Returns the names of the entries of `list` after the edit, in order.
-std::vector<std::string> EntriesAfter(const ClusterConfig& cluster, const ConfigEdit& edit,
+/// Returns the names of the entries of `list` after the edits, in order.
+std::vector<std::string> EntriesAfter(const ClusterConfig& cluster, const ConfigEdits& edits,
                                       std::string_view list) {
   std::vector<std::string> names;
   if (list == "instances")
     for (const InstanceConfig& instance : cluster.instances) names.push_back(instance.id);
   else
     for (const EndpointConfig& endpoint : cluster.endpoints) names.push_back(endpoint.name);
-  if (list != edit.list) return names;
-  if (edit.action == ConfigEdit::Action::kRemove) std::erase(names, edit.name);
-  if (edit.action == ConfigEdit::Action::kAdd) names.push_back(edit.name);
+  for (const ConfigEdit& edit : edits) {
+    if (list != edit.list) continue;
+    if (edit.action == ConfigEdit::Action::kRemove) std::erase(names, edit.name);
+    if (edit.action == ConfigEdit::Action::kAdd) names.push_back(edit.name);
+  }
   return names;
 }
 
 /// Rewrites a validation error to name the entry instead of its position, because the user never
 /// sees the rejected file. For example, "c.yaml:12: clusters[0].instances[1].az: missing" becomes
 /// "instance db-4: az: missing".
-Status RefusedEdit(const Status& refused, const ClusterConfig& cluster, const ConfigEdit& edit) {
+Status RefusedEdit(const Status& refused, const ClusterConfig& cluster, const ConfigEdits& edits) {
   const std::string text(MessageOf(refused));
   std::string_view place = text;
   const auto next = [&place] {
@@ -496,7 +532,7 @@ Status RefusedEdit(const Status& refused, const ClusterConfig& cluster, const Co
     if (!index) continue;
     next();
     return InvalidArgument("{} {}: {}", list.substr(0, list.size() - 1),
-                           EntriesAfter(cluster, edit, list).at(*index), place);
+                           EntriesAfter(cluster, edits, list).at(*index), place);
   }
   return InvalidArgument("{}", place);
 }
@@ -524,21 +560,28 @@ std::string ManuallyManagedMessage(const Config& config) {
 }
 
 StatusOr<Config> EditedConfig(const Config& before, const ConfigEdit& edit) {
-  ASSIGN_OR_RETURN(const ClusterConfig cluster, before.Cluster(edit.cluster));
-  if (edit.list == "instances" && IsScaledReader(cluster, edit.name))
-    return FailedPrecondition(
-        "instance {}: readers with such names are managed by auto scaling. To control their "
-        "number, change its min and "
-        "max",
-        edit.name);
-  const auto text = EditedConfig(before.text, edit);
-  if (!text.ok()) return WithContext(text.status(), before.path);
+  return EditedConfig(before, edit.cluster, {edit});
+}
+
+StatusOr<Config> EditedConfig(const Config& before, const std::string& id,
+                              const ConfigEdits& edits) {
+  ASSIGN_OR_RETURN(const ClusterConfig cluster, before.Cluster(id));
+  StatusOr<std::string> text = before.text;
+  for (const ConfigEdit& edit : edits) {
+    if (edit.list == "instances" && IsScaledReader(cluster, edit.name))
+      return FailedPrecondition(
+          "instance {}: readers with such names are managed by auto scaling. To control their "
+          "number, change its min and max",
+          edit.name);
+    text = EditedConfig(*text, edit);
+    if (!text.ok()) return WithContext(text.status(), before.path);
+  }
   if (*text != before.text && !cluster.settings.api_writes_config)
     return FailedPrecondition("{}", ManuallyManagedMessage(before));
   std::error_code error;
   const std::string directory = std::filesystem::current_path(error).string();
   auto edited = ParseConfig(*text, before.path, directory, MissingPassword::kIgnore);
-  if (!edited.ok()) return RefusedEdit(edited.status(), cluster, edit);
+  if (!edited.ok()) return RefusedEdit(edited.status(), cluster, edits);
   return edited;
 }
 

@@ -25,6 +25,8 @@ struct ConfigEdit {
   /// The last two change the AZ `name` in the list "azs". Their only value is an absolute path.
   enum class Action { kAdd, kChange, kRemove, kSetNames, kAddMount, kRemoveMount };
 
+  using Values = std::vector<std::pair<std::string, std::string>>;
+
   Action action = Action::kAdd;
   std::string cluster;  // The id of the cluster.
   /// "instances" or "endpoints". For kSetNames, an empty string selects the cluster itself.
@@ -32,24 +34,28 @@ struct ConfigEdit {
   std::string name;  // The entry: an instance's `id` or an endpoint's `name`.
   /// The keys to set, with their values in YAML syntax, such as "az-b" or "[db-2, db-3]". An empty
   /// value removes the key.
-  std::vector<std::pair<std::string, std::string>> values;
+  Values values;
   /// For kSetNames, the mapping that contains the keys, such as "parameters" or "tags". If it is
   /// empty, they are keys of the cluster itself.
   std::string mapping = {};
 };
+using ConfigEdits = std::vector<ConfigEdit>;
 
 /// Returns `text` with the edit applied. Adding an identical entry or removing a missing one
 /// changes nothing. The result is not validated; use ParseConfig() for that.
 ///
 /// Returns NotFound if the cluster or the entry to change is missing, AlreadyExists if a different
 /// entry has the name to add, InvalidArgument for malformed YAML, and FailedPrecondition if the
-/// layout cannot be edited or the list would become empty.
+/// layout cannot be edited or the list of endpoints would become empty.
 StatusOr<std::string> EditedConfig(std::string_view text, const ConfigEdit& edit);
 
 /// Returns the edited and validated configuration without writing it. In addition to the errors
 /// above, returns FailedPrecondition if `api_writes_config` is false or the edit names an auto
 /// scaling reader, and InvalidArgument if the result is invalid.
 StatusOr<Config> EditedConfig(const Config& before, const ConfigEdit& edit);
+/// Applies several edits of the cluster `id` in order, and validates only the final result.
+StatusOr<Config> EditedConfig(const Config& before, const std::string& id,
+                              const ConfigEdits& edits);
 
 /// Returns the error message for an edit that is refused because `api_writes_config` is false.
 std::string ManuallyManagedMessage(const Config& config);

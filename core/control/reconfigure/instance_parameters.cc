@@ -27,6 +27,15 @@ void InstanceParameters::SendToAny(std::vector<std::string> ids, const std::stri
 
 void InstanceParameters::Check(const std::vector<ParameterChange>& changes,
                                const Checked& done) const {
+  if (substitute_ == nullptr || std::ranges::any_of(instances_.Pointers(), &Instance::ready))
+    return CheckHere(changes, done);
+  (*substitute_)(changes, [alive = std::weak_ptr(substitute_), done](auto findings) {
+    if (!alive.expired()) done(std::move(findings));
+  });
+}
+
+void InstanceParameters::CheckHere(const std::vector<ParameterChange>& changes,
+                                   const Checked& done) const {
   if (changes.empty()) return done(ParameterFindings());
   std::vector<std::string> ids;
   // The writer is asked first, because only it knows of every SET PERSIST.

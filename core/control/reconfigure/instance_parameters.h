@@ -23,7 +23,15 @@ class InstanceParameters {
   /// Has one instance validate the changes, preferably the writer. `done` receives InvalidArgument
   /// if a parameter is refused. If no instance responds, it receives Unavailable, unless the
   /// changes only unset parameters.
+  /// A cluster without a ready instance uses the substitute, if it has one.
   void Check(const std::vector<ParameterChange>& changes, const Checked& done) const;
+  /// Works like Check(), but never uses the substitute.
+  void CheckHere(const std::vector<ParameterChange>& changes, const Checked& done) const;
+  /// Validates changes in another cluster.
+  using Substitute = std::function<void(const std::vector<ParameterChange>&, const Checked&)>;
+  void set_substitute(Substitute check) {
+    substitute_ = std::make_shared<const Substitute>(std::move(check));
+  }
   /// Sends the current parameters to every ready local instance that lacks them, then runs `done`.
   /// Instances on other hosts get theirs from their own sixfoldd and its configuration file.
   void Deliver(std::function<void()> done);
@@ -40,6 +48,7 @@ class InstanceParameters {
 
   const ClusterConfig& config_;
   const InstanceList& instances_;
+  std::shared_ptr<const Substitute> substitute_;  // Its callbacks check that it still exists.
   size_t pending_deliveries_ = 0;
   uint64_t delivered_ms_ = 0;
 };

@@ -53,11 +53,11 @@ Reconfigurer::Reconfigurer(const Dependencies& dependencies, std::string config_
                    }) {}
 
 void Reconfigurer::Apply(bool force, const ChangeCallback& done) {
-  Execute({std::nullopt, done, force});
+  Execute({nullptr, done, {.force = force}});
 }
 
 void Reconfigurer::DryRun(const StatusOr<Config>& config, bool force, const ChangeCallback& done) {
-  auto prepared = PrepareChange(config, force);
+  auto prepared = PrepareChange(config, EditPermissions{.force = force});
   if (!prepared.ok()) return done(prepared.status());
   if (const auto opened = sockets_.OpenNew(prepared->wanted); !opened.ok())
     return done(opened.status());
@@ -70,7 +70,12 @@ void Reconfigurer::DryRun(const StatusOr<Config>& config, bool force, const Chan
 }
 
 void Reconfigurer::Edit(const ConfigEdit& edit, bool force, const ChangeCallback& done) {
-  edits_.push_back({edit, done, force});
+  Edit([edit](const ClusterConfig&) { return ConfigEdits{edit}; }, {.force = force}, done);
+}
+
+void Reconfigurer::Edit(const EditPlan& plan, EditPermissions permissions,
+                        const ChangeCallback& done) {
+  edits_.push_back({plan, done, permissions});
   StartNextEdit();
 }
 
@@ -100,8 +105,8 @@ void Reconfigurer::StartNextEdit() {
 /// reads the file again after that.
 void Reconfigurer::Execute(ChangeRequest request) {
   const auto before = LoadConfig(config_path_, MissingPassword::kIgnore);
-  const auto own = before.ok() && request.edit ? EditedConfig(*before, *request.edit) : before;
-  auto prepared = PrepareChange(own, request.force);
+  const auto own = before.ok() && request.plan ? EditedByPlan(*before, request.plan) : before;
+  auto prepared = PrepareChange(own, request.permissions);
   if (!prepared.ok()) return request.done(prepared.status());
   ConfigChange& change = prepared->change;
   if (!change.parameters.empty() && change.parameters != request.checked) {
@@ -134,24 +139,34 @@ void Reconfigurer::NotifyFileObservers(ChangeSummary* summary) const {
   for (const FileObserver& observer : file_observers_) observer(*applied, summary);
 }
 
-StatusOr<Reconfigurer::PreparedChange> Reconfigurer::PrepareChange(const StatusOr<Config>& own,
-                                                                   bool force) const {
+StatusOr<Config> Reconfigurer::EditedByPlan(const Config& before, const EditPlan& plan) const {
+  ASSIGN_OR_RETURN(const ClusterConfig cluster, before.Cluster(config_.id));
+  ASSIGN_OR_RETURN(const ConfigEdits edits, plan(cluster));
+  return EditedConfig(before, config_.id, edits);
+}
+
+StatusOr<Reconfigurer::PreparedChange> Reconfigurer::PrepareChange(
+    const StatusOr<Config>& own, EditPermissions permissions) const {
   ASSIGN_OR_RETURN(const Config config, WithReaders(own));
   ASSIGN_OR_RETURN(ClusterConfig wanted, config.Cluster(config_.id));
   RETURN_IF_ERROR(wanted.SelectHost(config_.this_host));
-  if (!force) RETURN_IF_ERROR(CheckClusterEndpointRemains(config_, wanted));
-  return PrepareChange(std::move(wanted), config.text);
+  if (!permissions.force) RETURN_IF_ERROR(CheckClusterEndpointRemains(config_, wanted));
+  const bool may_remove_writer =
+      permissions.may_remove_writer || (permissions.force && wanted.instances.empty());
+  return PrepareChange(std::move(wanted), config.text, may_remove_writer);
 }
 
 StatusOr<Reconfigurer::PreparedChange> Reconfigurer::PrepareChange(ClusterConfig wanted,
-                                                                   const std::string& text) const {
+                                                                   const std::string& text,
+                                                                   bool may_remove_writer) const {
   if (supervisor_.stopping()) return Unavailable("the cluster is being stopped");
   PreparedChange prepared{text, std::move(wanted), {}};
   ASSIGN_OR_RETURN(prepared.change, CompareClusters(config_, prepared.wanted));
   for (size_t i = 0; check_mounts_ && i < config_.azs.size(); ++i)
     RETURN_IF_ERROR(check_mounts_(config_.azs[i], prepared.wanted.azs[i]));
   for (const std::string& id : prepared.change.removed_instances) {
-    if (failover_.election().CanRemove(id)) continue;
+    const Election& election = failover_.election();
+    if (may_remove_writer ? !election.changing_writer() : election.CanRemove(id)) continue;
     return FailedPrecondition(
         "instance {} cannot be removed: {}", id,
         failover_.election().steady()

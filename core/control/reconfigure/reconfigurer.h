@@ -40,6 +40,15 @@ struct ChangeSummary {
 };
 using ChangeCallback = ResultCallback<ChangeSummary>;
 
+/// Returns the edits for the cluster as the configuration file defines it when their turn has come.
+/// It may be called several times.
+using EditPlan = std::function<StatusOr<ConfigEdits>(const ClusterConfig& cluster)>;
+
+struct EditPermissions {
+  bool force = false;  // Allows the removal of the last cluster endpoint or of all instances.
+  bool may_remove_writer = false;
+};
+
 class Reconfigurer {
  public:
   struct Dependencies {
@@ -63,6 +72,8 @@ class Reconfigurer {
   void DryRun(const StatusOr<Config>& config, bool force, const ChangeCallback& done);
   /// Queues an edit of the configuration file. The edited file is written and applied, or neither.
   void Edit(const ConfigEdit& edit, bool force, const ChangeCallback& done);
+  /// Queues several edits, which take effect together or not at all.
+  void Edit(const EditPlan& plan, EditPermissions permissions, const ChangeCallback& done);
   /// Delivers parameters to the instances that lack them, and starts the next queued edit.
   void Poll(uint64_t now_ms);
 
@@ -83,13 +94,14 @@ class Reconfigurer {
 
   const std::string& config_path() const { return config_path_; }
   Maintenance& maintenance() { return maintenance_; }
+  InstanceParameters& parameters() { return parameters_; }
 
  private:
   struct PreparedChange;
   struct ChangeRequest {
-    std::optional<ConfigEdit> edit;  // If empty, the file is applied as it is.
+    EditPlan plan;  // If empty, the file is applied as it is.
     ChangeCallback done;
-    bool force = false;
+    EditPermissions permissions;
     std::vector<ParameterChange> checked = {};  // The changes that an instance has validated.
     ParameterFindings findings = {};            // The result of that validation.
   };
@@ -98,8 +110,11 @@ class Reconfigurer {
   void Execute(ChangeRequest request);
   /// Validates a change. `own` is the configuration file that the operator edits, which does not
   /// list the readers created by auto scaling ("scaled readers").
-  StatusOr<PreparedChange> PrepareChange(const StatusOr<Config>& own, bool force) const;
-  StatusOr<PreparedChange> PrepareChange(ClusterConfig wanted, const std::string& text) const;
+  StatusOr<PreparedChange> PrepareChange(const StatusOr<Config>& own,
+                                         EditPermissions permissions) const;
+  StatusOr<PreparedChange> PrepareChange(ClusterConfig wanted, const std::string& text,
+                                         bool may_remove_writer = false) const;
+  StatusOr<Config> EditedByPlan(const Config& before, const EditPlan& plan) const;
   /// Adds the scaled readers to the configuration, as far as the limit on instances allows.
   StatusOr<Config> WithReaders(const StatusOr<Config>& own) const;
   void CommitChange(const PreparedChange& prepared, const ChangeCallback& done);

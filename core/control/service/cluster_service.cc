@@ -159,20 +159,12 @@ void ClusterService::EditResource(ConfigEdit::Action action, const std::string& 
   reconfigurer_.Edit({action, config_.id, list, change.name, change.values}, change.force, done);
 }
 
-void ClusterService::CreateInstance(const ResourceChange& change, const ChangeCallback& done) {
-  EditResource(ConfigEdit::Action::kAdd, "instances", change, done);
-}
-
 void ClusterService::ModifyInstance(const ResourceChange& change, const ChangeCallback& done) {
   EditResource(ConfigEdit::Action::kChange, "instances", change, done);
 }
 
 void ClusterService::DeleteInstance(const ResourceChange& change, const ChangeCallback& done) {
   EditResource(ConfigEdit::Action::kRemove, "instances", change, done);
-}
-
-void ClusterService::CreateEndpoint(const ResourceChange& change, const ChangeCallback& done) {
-  EditResource(ConfigEdit::Action::kAdd, "endpoints", change, done);
 }
 
 void ClusterService::ModifyEndpoint(const ResourceChange& change, const ChangeCallback& done) {

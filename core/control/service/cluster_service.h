@@ -101,13 +101,10 @@ class ClusterService {
   void DryRunConfig(const std::string& text, bool force, const ChangeCallback& done);
 
   // Single changes. Each one edits the configuration file and applies the result, or does neither.
-  // Creating a resource that exists with the same values, or deleting one that does not exist,
-  // succeeds without a change.
+  // Deleting a resource that does not exist succeeds without a change. Membership adds resources.
 
-  void CreateInstance(const ResourceChange& change, const ChangeCallback& done);
   void ModifyInstance(const ResourceChange& change, const ChangeCallback& done);
   void DeleteInstance(const ResourceChange& change, const ChangeCallback& done);
-  void CreateEndpoint(const ResourceChange& change, const ChangeCallback& done);
   void ModifyEndpoint(const ResourceChange& change, const ChangeCallback& done);
   void DeleteEndpoint(const ResourceChange& change, const ChangeCallback& done);
   void ModifyTags(const ConfigValues& tags, const ChangeCallback& done);

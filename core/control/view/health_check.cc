@@ -31,6 +31,12 @@ std::string WriterProblem(const HealthInputs& inputs) {
 /// Adds the writer's problems to `health`. Returns true if there is a writer that could commit,
 /// given a write quorum.
 bool ReportWriter(const HealthInputs& inputs, Health* health) {
+  if (inputs.instances.empty()) {
+    health->Add({ReasonKind::kWriter, "the writer",
+                 "there is no writer: the cluster has no instances; add one with `sixfoldctl "
+                 "instance add`"});
+    return false;
+  }
   if (!inputs.election.steady()) {
     health->AddMissing({ReasonKind::kWriter, "the writer",
                         "there is no writer: " + inputs.election.NoWriterReason()});
@@ -64,8 +70,9 @@ void ReportEndpoints(const HealthInputs& inputs, Health* health) {
   if (!inputs.proxy_running)
     health->AddMissing({ReasonKind::kEndpoint, "the proxy", "the proxy is not running"});
   for (const std::string& name : inputs.endpoints_without_target)
-    health->AddMissing({ReasonKind::kEndpoint, "endpoint " + name,
-                        fmt::format("endpoint {} has no available target", name)});
+    if (!inputs.instances.empty())
+      health->AddMissing({ReasonKind::kEndpoint, "endpoint " + name,
+                          fmt::format("endpoint {} has no available target", name)});
   if (std::ranges::count(inputs.config.endpoints, EndpointType::kCluster, &EndpointConfig::type) ==
       0)
     health->Add({ReasonKind::kEndpoint, "the cluster endpoint",

@@ -4,9 +4,12 @@
 and a hyphen, so that the test cluster's clean-up also removes its shared memory.
 """
 import contextlib
+import http.client
 import json
+import os
 import pathlib
 import shutil
+import socket
 
 from lib.cluster import alive, eventually
 
@@ -95,3 +98,70 @@ exec {real}/sixfold-backup "$@"
         self.pid_file.unlink()
         assert alive(pid)
         return pid
+
+
+class ClusterApi:
+    """Manages run-time clusters through the native API of a Cluster."""
+
+    def __init__(self, owner):
+        self.owner = owner
+
+    def request(self, method, path, body=None, at=None):
+        """Returns the HTTP status and the response of the owner's API, or of that of the run-time cluster `at`."""
+        run = self.owner.run if at is None else self.owner.directory / "var/clusters" / at / "run"
+        directory = os.open(run, os.O_PATH)  # The path of the socket may be too long for connect().
+        connection = http.client.HTTPConnection("sixfold", timeout=90)
+        connection.sock = socket.socket(socket.AF_UNIX)
+        with contextlib.closing(connection):
+            try:
+                connection.sock.connect(f"/proc/self/fd/{directory}/api.sock")
+            finally:
+                os.close(directory)
+            connection.request(method, path, None if body is None else json.dumps(body))
+            response = connection.getresponse()
+            return response.status, json.loads(response.read())
+
+    def call(self, method, path, body=None, at=None):
+        """Returns the response to a request that must succeed."""
+        status, response = self.request(method, path, body, at)
+        assert status == 200, f"{method} {path}: {response}"
+        return response
+
+    def run(self, method, path, body=None, at=None):
+        """Starts an operation and returns its result."""
+        started = self.call(method, path, body, at)["operation"]
+
+        def finished():
+            operation = self.call("GET", f"/v1/operations/{started['id']}", at=at)["operation"]
+            return "finished_us" in operation and operation
+        operation = eventually(finished, 120 * self.owner.slow, f"the end of {method} {path}")
+        assert operation["state"] == "succeeded", operation
+        return operation["result"]
+
+    def create(self, name, config=None, path="/v1/clusters", **more):
+        """Creates a cluster that inherits only the storage layout, and returns its ID."""
+        cluster_id = f"{self.owner.id}-{name}"
+        self.run("POST", path, {"id": cluster_id, "inherit": "storage", "config": config or {}, **more})
+        return cluster_id
+
+    def describe(self, cluster_id):
+        return self.call("GET", f"/v1/clusters/{cluster_id}")["cluster"]
+
+    def add_instance(self, cluster_id, instance_id, **keys):
+        """Adds an instance with its endpoint, and waits until it is available."""
+        self.call("POST", "/v1/instances", {"id": instance_id, "endpoint": True, **keys}, at=cluster_id)
+        eventually(lambda: any((entry["id"], entry["status"]) == (instance_id, "available") for entry in self.describe(cluster_id)["instances"]),
+                   60 * self.owner.slow, f"instance {instance_id}")
+
+    def query(self, cluster_id, *statements, **login):
+        """Runs statements on the writer and returns the rows of the last one."""
+        endpoint = next(entry for entry in self.describe(cluster_id)["endpoints"] if entry["type"] == "cluster")
+        return query_at((endpoint["host"], endpoint["port"]), *statements, **login)
+
+    def delete(self, cluster_id, final_snapshot=""):
+        self.run("DELETE", f"/v1/clusters/{cluster_id}", {"final_snapshot": final_snapshot, "skip_final_snapshot": not final_snapshot})
+
+    def delete_all(self):
+        for cluster in self.call("GET", "/v1/clusters")["clusters"]:
+            if cluster["origin"] != "file":
+                self.delete(cluster["id"])

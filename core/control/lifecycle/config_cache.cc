@@ -1,0 +1,93 @@
+#include "core/control/lifecycle/config_cache.h"
+
+#include <yaml-cpp/yaml.h>
+
+#include <fstream>
+#include <nlohmann/json.hpp>
+#include <sstream>
+
+namespace sixfold::control {
+namespace {
+
+using ConfigJson = nlohmann::ordered_json;
+
+/// Returns the settings that the file lists, and the backtrack window in any case.
+ConfigJson ListedSettings(const DefinedCluster& cluster) {
+  ConfigJson settings = ConfigJson::object();
+  const YAML::Node document = YAML::Load(cluster.text);
+  for (const YAML::Node& node : document.IsMap() ? document["clusters"] : YAML::Node()) {
+    if (node["id"].Scalar() != cluster.config.id || !node["settings"]) continue;
+    for (const auto& setting : node["settings"]) {
+      const std::string& text = setting.second.Scalar();
+      const auto value = ConfigJson::parse(text, nullptr, /*allow_exceptions=*/false);
+      settings[setting.first.Scalar()] = value.is_discarded() ? ConfigJson(text) : value;
+    }
+  }
+  settings["backtrack_window_s"] = cluster.config.settings.backtrack_window_s;
+  return settings;
+}
+
+ConfigJson CapacityRangeJson(const std::optional<ServerlessConfig>& range) {
+  if (!range) return nullptr;
+  return {{"min_acu", range->min_acu},
+          {"max_acu", range->max_acu},
+          {"pause_after_s", range->pause_after_s}};
+}
+
+ConfigJson AutoScalingJson(const std::optional<AutoScalingConfig>& scaling) {
+  if (!scaling) return nullptr;
+  return {{"min", scaling->min},
+          {"max", scaling->max},
+          {"metric", ToString(scaling->metric)},
+          {"target", scaling->target},
+          {"scale_out_cooldown_s", scaling->scale_out_cooldown_s},
+          {"scale_in_cooldown_s", scaling->scale_in_cooldown_s},
+          {"class", scaling->size_class}};
+}
+
+ConfigJson ClusterConfigJson(const DefinedCluster& cluster) {
+  const ClusterConfig& config = cluster.config;
+  ConfigJson azs = ConfigJson::array();
+  for (const AzConfig& az : config.azs) azs.push_back({{"name", az.name}, {"mounts", az.mounts}});
+  const auto& window = config.maintenance_window;
+  return {{"master_user", config.master_user},
+          {"master_auth_plugin", config.master_auth_plugin},
+          {"database_name", config.database_name},
+          {"azs", azs},
+          {"parameters", config.parameters},
+          {"parameter_group", config.parameter_group},
+          {"tags", config.tags},
+          {"annotations", config.annotations},
+          {"serverless", CapacityRangeJson(config.serverless)},
+          {"iam_authentication", config.iam_authentication},
+          {"data_api", config.data_api},
+          {"upgrade", ToString(config.upgrade)},
+          {"maintenance_window", window ? ConfigJson(window->ToString()) : ConfigJson()},
+          {"auto_scaling", AutoScalingJson(config.auto_scaling)},
+          {"backup",
+           {{"enabled", config.backup.enabled()},
+            {"url", config.backup.url},
+            {"retention_days", config.backup.retention_days},
+            {"verify_interval_s", config.backup.verify_interval_s}}},
+          {"settings", ListedSettings(cluster)}};
+}
+
+}  // namespace
+
+DescribedConfig::DescribedConfig(DefinedCluster defined)
+    : cluster(std::move(defined)),
+      json(ClusterConfigJson(cluster).dump(-1, ' ', false, ConfigJson::error_handler_t::replace)) {}
+
+StatusOr<ConfigCache::Entry> ConfigCache::Get(
+    const std::string& id, const std::string& file,
+    const std::function<StatusOr<DefinedCluster>()>& load) {
+  if (const auto found = entries_.find(id); found != entries_.end()) {
+    std::ostringstream text;
+    text << std::ifstream(file).rdbuf();
+    if (text.view() == found->second->cluster.text) return found->second;
+  }
+  ASSIGN_OR_RETURN(DefinedCluster cluster, load());
+  return entries_[id] = std::make_shared<const DescribedConfig>(std::move(cluster));
+}
+
+}  // namespace sixfold::control
