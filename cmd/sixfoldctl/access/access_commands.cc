@@ -88,6 +88,11 @@ int ResetPassword(const ClusterConfig& cluster, bool as_json) {
       SendApiRequest(cluster, "PUT", "/v1/master_password", body, kAccessTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
   const Json json = Json::parse(*response);
+  if (json.contains("pending"))
+    return ReportSuccess(as_json, json,
+                         json["pending"] == true
+                             ? "The new password takes effect when the cluster has a writer."
+                             : "The password was reset.");
   std::string text = fmt::format("The password of {} was reset.\n", json.value("account", ""));
   for (const Json& note : json.at("notes")) text += note.get<std::string>() + "\n";
   return ReportSuccess(

@@ -14,6 +14,7 @@ namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kClusterRequestTimeoutMs = 10'000;
+constexpr uint64_t kModifyClusterTimeoutMs = 90'000;  // Allows for a change of the password.
 
 std::string BodyText(const Json& body) {
   return body.dump(-1, ' ', false, Json::error_handler_t::replace);
@@ -61,6 +62,19 @@ std::string RestoredClusterText(const std::string& result) {
   return fmt::format("restored the data of cluster {} as of {}{}\n{}", plan.value("cluster", ""),
                      FormatUtcTime(plan.value("time_us", int64_t{0})), warnings,
                      AvailableClusterText(result));
+}
+
+std::string ModifiedClusterText(const Json& response, std::optional<bool> deletion_protection) {
+  auto lines = response.at("changes").get<std::vector<std::string>>();
+  if (deletion_protection)
+    lines.push_back(fmt::format("deletion protection of cluster {} is {}",
+                                response.at("cluster").value("id", ""),
+                                *deletion_protection ? "on" : "off"));
+  for (const Json& line : response.at("pending"))
+    lines.push_back("pending: " + line.get<std::string>());
+  for (const Json& line : response.at("warnings"))
+    lines.push_back("warning: " + line.get<std::string>());
+  return lines.empty() ? "no changes" : fmt::format("{}", fmt::join(lines, "\n"));
 }
 
 std::string PendingHostsText(const Json& json) {
@@ -113,7 +127,7 @@ ClusterCommands::ClusterCommands(CLI::App& app)
                                        "Create an empty cluster with the same configuration")),
       stop_(cluster_->add_subcommand("stop", "Stop a run-time cluster and keep its data")),
       start_(cluster_->add_subcommand("start", "Start a stopped run-time cluster")),
-      modify_(cluster_->add_subcommand("modify", "Turn deletion protection on or off")),
+      modify_(cluster_->add_subcommand("modify", "Change the configuration of a cluster")),
       delete_(cluster_->add_subcommand("delete", "Delete a run-time cluster and its data")),
       restore_(app.add_subcommand("restore", "Create a new cluster from a backup")),
       clone_(app.add_subcommand("clone", "Create a copy-on-write clone of the cluster")) {
@@ -126,8 +140,14 @@ ClusterCommands::ClusterCommands(CLI::App& app)
   delete_->add_option("--final-snapshot", snapshot_, "Take a snapshot with this name first")
       ->type_name("NAME");
   delete_->add_flag("--skip-final-snapshot", skip_final_snapshot_, "Take no final snapshot");
-  for (CLI::App* const command : {create_, restore_, clone_, modify_})
+  for (CLI::App* const command : {create_, restore_, clone_, modify_}) {
     AddDeletionProtectionFlags(*command, deletion_protection_);
+    if (command != modify_) options_.AddForNewCluster(*command);
+    if (command == create_) options_.AddInitialData(*command);
+    if (command == create_ || command == modify_) options_.AddPassword(*command);
+    options_.AddCommon(*command);
+  }
+  options_.AddRemovals(*modify_);
   for (CLI::App* const command : {create_, restore_, clone_, stop_, start_, delete_})
     AddNoWaitFlag(*command, no_wait_);
 }
@@ -172,6 +192,8 @@ int ClusterCommands::Run(const Invocation& call) {
 int ClusterCommands::Create(const SelectedCluster& selected, bool as_json) const {
   Json body{{"id", id_}, {"source", selected.cluster.id}};
   if (deletion_protection_) body["deletion_protection"] = *deletion_protection_;
+  if (const Status added = options_.AddToRequest(body); !added.ok())
+    return ReportFailure(MessageOf(added));
   if (!restore_->parsed())
     return RunOperation(selected.owner,
                         {"POST", clone_->parsed() ? "/v1/clones" : "/v1/clusters", BodyText(body)},
@@ -188,15 +210,17 @@ int ClusterCommands::Create(const SelectedCluster& selected, bool as_json) const
 }
 
 int ClusterCommands::Modify(const ClusterConfig& owner, bool as_json) const {
-  if (!deletion_protection_)
-    return ReportFailure("specify --deletion-protection or --no-deletion-protection");
-  const auto response = SendApiRequest(owner, "PUT", "/v1/clusters/" + id_,
-                                       BodyText({{"deletion_protection", *deletion_protection_}}),
-                                       kClusterRequestTimeoutMs);
+  Json body = Json::object();
+  if (deletion_protection_) body["deletion_protection"] = *deletion_protection_;
+  if (const Status added = options_.AddToRequest(body); !added.ok())
+    return ReportFailure(MessageOf(added));
+  if (body.empty())
+    return ReportFailure("specify what to change; see `sixfoldctl cluster modify --help`");
+  const auto response =
+      SendApiRequest(owner, "PUT", "/v1/clusters/" + id_, BodyText(body), kModifyClusterTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  return ReportSuccess(as_json, Json::parse(*response),
-                       fmt::format("deletion protection of cluster {} is {}", id_,
-                                   *deletion_protection_ ? "on" : "off"));
+  const Json json = Json::parse(*response);
+  return ReportSuccess(as_json, json, ModifiedClusterText(json, deletion_protection_));
 }
 
 int ClusterCommands::Delete(const ClusterConfig& owner, bool as_json) const {

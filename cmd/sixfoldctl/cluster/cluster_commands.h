@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "cmd/sixfoldctl/cluster/cluster_options.h"
 #include "cmd/sixfoldctl/command/command.h"
 
 namespace sixfold::control {
@@ -41,6 +42,7 @@ class ClusterCommands final : public Command {
   CLI::App* const clone_;
   std::string id_;
   std::optional<bool> deletion_protection_;
+  ClusterOptions options_;
   std::string snapshot_;
   bool skip_final_snapshot_ = false;
   std::string time_;
