@@ -1,11 +1,15 @@
 #include "core/rds/all_actions.h"
 
+#include "core/rds/snapshots/backtrack_actions.h"
+#include "core/rds/snapshots/snapshot_actions.h"
 #include "core/rds/sts/sts_actions.h"
 
 namespace sixfold::rds {
 
 ActionTable AllActions() {
   ActionTable table;
+  AddSnapshotActions(table);
+  AddBacktrackActions(table);
   AddStsActions(table);
   return table;
 }

@@ -1,0 +1,75 @@
+#include "core/rds/snapshots/snapshot_lookup.h"
+
+#include <absl/strings/match.h>
+
+#include <map>
+#include <optional>
+
+namespace sixfold::rds {
+namespace {
+
+/// Prefers an exact match, because the native API distinguishes letter case.
+std::optional<Snapshot> SnapshotNamed(const Call& call, const std::string& name) {
+  std::optional<Snapshot> found;
+  for (Snapshot& snapshot : ListSnapshots(call)) {
+    if (snapshot.name() == name) return std::move(snapshot);
+    if (absl::EqualsIgnoreCase(snapshot.name(), name)) found = std::move(snapshot);
+  }
+  return found;
+}
+
+}  // namespace
+
+std::vector<Snapshot> ListSnapshots(const Call& call) {
+  std::map<std::string, Snapshot> by_name;
+  for (const ClusterConfig& owner : call.config.clusters) {
+    const Json cluster = call.control.Send(owner.id, {.path = "/v1/clusters/" + owner.id});
+    if (cluster.at("cluster").at("config").at("backup").at("enabled") != true) continue;
+    const Json listing = call.control.Send(owner.id, {.path = "/v1/snapshots"});
+    for (const char* list : {"snapshots", "unfinished"}) {
+      for (Json snapshot : listing.at(list)) {
+        snapshot.emplace("state", "available");
+        by_name.try_emplace(snapshot.at("name").get<std::string>(), Snapshot{owner.id, snapshot});
+      }
+    }
+  }
+  std::vector<Snapshot> snapshots;
+  for (auto& [name, snapshot] : by_name) snapshots.push_back(std::move(snapshot));
+  return snapshots;
+}
+
+Snapshot FindSnapshotInAnyState(const Call& call, const std::string& identifier) {
+  const std::string name = call.account.NameOf(kSnapshotArnType, identifier);
+  auto snapshot = SnapshotNamed(call, PathSegment(name, kSnapshotNotFound));
+  if (!snapshot) throw AwsError(kSnapshotNotFound, "DBClusterSnapshot {} not found.", name);
+  return *std::move(snapshot);
+}
+
+Snapshot FindSnapshot(const Call& call, const std::string& identifier) {
+  Snapshot snapshot = FindSnapshotInAnyState(call, identifier);
+  if (snapshot.available()) return snapshot;
+  throw AwsError(kInvalidSnapshotState,
+                 "DBClusterSnapshot {} is not available yet. Wait until it is, and try again.",
+                 snapshot.name());
+}
+
+void CheckSnapshotNameIsFree(const Call& call, const std::string& name) {
+  if (SnapshotNamed(call, name))
+    throw AwsError(kSnapshotAlreadyExists,
+                   "DBClusterSnapshot {} already exists. Choose another identifier.", name);
+}
+
+Json SnapshotTags(const Call& call, const Arn& arn) {
+  return FindSnapshotInAnyState(call, arn.name).json.at("tags");
+}
+
+void SetSnapshotTags(const Call& call, const Arn& arn, const Json& changes) {
+  const Snapshot snapshot = FindSnapshot(call, arn.name);
+  call.control.Send(snapshot.owner, {.method = "PUT",
+                                     .path = "/v1/snapshots/" + snapshot.name() + "/tags",
+                                     .body = changes,
+                                     .not_found = kSnapshotNotFound,
+                                     .conflict = kInvalidSnapshotState});
+}
+
+}  // namespace sixfold::rds
