@@ -2,7 +2,7 @@
 .DEFAULT_GOAL := help
 .PHONY: help deps deps-test deps-drivers deps-clang build programs build-single run check test test-full test-slow test-browser \
   test-sim test-asan test-tsan test-fuzz model sim soak fuzz fuzz-short fuzz-sql fuzz-differential sanitize lint tidy format bench \
-  bench-insights bench-recovery bench-scaling bench-storage deb test-deb test-systemd rpm test-rpm reproducible clean
+  bench-control-plane bench-insights bench-recovery bench-scaling bench-storage deb test-deb test-systemd rpm test-rpm reproducible clean
 
 JOBS ?= $(shell nproc)
 CONFIG ?= conf/sixfold.yaml
@@ -135,6 +135,9 @@ format: ## Format every C++ file with clang-format
 
 bench: deps-test build ## Compare Sixfold with MariaDB using sysbench (SECONDS=n per run)
 	@$(PYTHON) test/bench/bench.py --bin $(RELEASE)/bin $(if $(SECONDS),--seconds $(SECONDS))
+
+bench-control-plane: deps-test build ## Measure the creation of clusters and other work of the control plane
+	@$(PYTHON) test/bench/bench_control_plane.py --bin $(RELEASE)/bin
 
 bench-insights: deps-test build ## Measure the overhead of Performance Insights (SECONDS=n per interval)
 	@$(PYTHON) test/bench/bench_insights.py --bin $(RELEASE)/bin $(if $(SECONDS),--seconds $(SECONDS))
