@@ -59,7 +59,8 @@ BANNED_IN_QUORUM = ("core/base/clock.h", "core/base/disk/", "core/base/net/", "c
 BANNED_IN_HEADERS = re.compile(r"<(iostream|sstream|regex|future|filesystem|thread|chrono|lmdb\.h|yaml-cpp/.*|event2/.*|"
                                r"nlohmann/json\.hpp)>")
 # Only the source files of the same module include these headers, so they may expose a library.
-PRIVATE_HEADERS = ("core/config/yaml_reader.h", "core/config/cluster_settings_parse.h", "core/control/api/api_exchange.h",
+PRIVATE_HEADERS = ("core/control/lifecycle/cluster_members.h",
+                   "core/config/yaml_reader.h", "core/config/cluster_settings_parse.h", "core/control/api/api_exchange.h",
                    "core/rds/protocol/json.h")
 INCLUDE = re.compile(r'^\s*#\s*include\s+(["<][^">]+[">])', re.M)
 

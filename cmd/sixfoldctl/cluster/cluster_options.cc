@@ -1,5 +1,7 @@
 #include "cmd/sixfoldctl/cluster/cluster_options.h"
 
+#include <nlohmann/json.hpp>
+
 #include "cmd/sixfoldctl/command/password_prompt.h"
 #include "core/config/cluster_config.h"
 #include "core/config/password_file.h"
@@ -22,11 +24,15 @@ Status CheckPasswordIsUtf8(const std::string& password) {
 
 }  // namespace
 
+ClusterOptions::ClusterOptions() : config_(std::make_unique<OptionsJson>(OptionsJson::object())) {}
+
+ClusterOptions::~ClusterOptions() = default;
+
 template <typename Value>
 CLI::Option* ClusterOptions::AddKey(CLI::App& command, const char* name, const char* pointer,
                                     const char* type, const char* help) {
   const auto set = [this, pointer](const Value& value) {
-    config_[OptionsJson::json_pointer(pointer)] = value;
+    (*config_)[OptionsJson::json_pointer(pointer)] = value;
   };
   return command.add_option_function<Value>(name, set, help)->type_name(type);
 }
@@ -34,10 +40,10 @@ CLI::Option* ClusterOptions::AddKey(CLI::App& command, const char* name, const c
 void ClusterOptions::AddSwitch(CLI::App& command, const std::string& name, const char* key,
                                const std::string& what) {
   CLI::Option* const on = command.add_flag_callback(
-      "--" + name, [this, key] { config_[key] = true; }, "Enable " + what);
+      "--" + name, [this, key] { (*config_)[key] = true; }, "Enable " + what);
   command
       .add_flag_callback(
-          "--no-" + name, [this, key] { config_[key] = false; }, "Disable " + what)
+          "--no-" + name, [this, key] { (*config_)[key] = false; }, "Disable " + what)
       ->excludes(on);
 }
 
@@ -47,7 +53,7 @@ void ClusterOptions::AddAssignments(CLI::App& command, const char* name, const c
     for (const std::string& text : assignments) {
       const size_t equals = text.find('=');
       if (equals == text.npos) throw CLI::ValidationError(name, "expected NAME=VALUE");
-      config_[key][text.substr(0, equals)] = text.substr(equals + 1);
+      (*config_)[key][text.substr(0, equals)] = text.substr(equals + 1);
     }
   };
   command.add_option_function<OptionValues>(name, set, help)
@@ -112,7 +118,7 @@ void ClusterOptions::AddRemovals(CLI::App& command) {
   for (const auto& [name, key] :
        {std::pair("--remove-tag", "tags"), std::pair("--remove-parameter", "parameters")}) {
     const auto remove = [this, key = key](const OptionValues& names) {
-      for (const std::string& each : names) config_[key][each] = nullptr;
+      for (const std::string& each : names) (*config_)[key][each] = nullptr;
     };
     command
         .add_option_function<OptionValues>(name, remove, fmt::format("Remove one of the {}", key))
@@ -120,11 +126,12 @@ void ClusterOptions::AddRemovals(CLI::App& command) {
         ->allow_extra_args(false);
   }
   command.add_flag_callback(
-      "--allow-all", [this] { config_["allow"] = nullptr; }, "Remove the endpoints' allow-lists");
+      "--allow-all", [this] { (*config_)["allow"] = nullptr; },
+      "Remove the endpoints' allow-lists");
 }
 
 Status ClusterOptions::AddToRequest(OptionsJson& body) const {
-  OptionsJson config = config_;
+  OptionsJson config = *config_;
   if (ask_password_ || !password_file_.empty()) {
     ASSIGN_OR_RETURN(const std::string password,
                      ask_password_ ? ReadNewPassword(config.value("master_user", "the master user"))

@@ -4,7 +4,8 @@
 #pragma once
 
 #include <CLI/CLI.hpp>
-#include <nlohmann/json.hpp>
+#include <memory>
+#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
 
@@ -14,6 +15,9 @@ namespace sixfold::control {
 
 class ClusterOptions {
  public:
+  ClusterOptions();
+  ~ClusterOptions();
+
   /// Adds the options that all four commands have.
   void AddCommon(CLI::App& command);
   /// Adds the options of a command that creates a cluster.
@@ -39,7 +43,7 @@ class ClusterOptions {
   /// Adds a repeatable option NAME=VALUE for a mapping.
   void AddAssignments(CLI::App& command, const char* name, const char* key, const char* help);
 
-  nlohmann::ordered_json config_ = nlohmann::ordered_json::object();
+  const std::unique_ptr<nlohmann::ordered_json> config_;
   bool minimal_ = false;
   std::optional<size_t> instances_;
   std::string instance_class_;
