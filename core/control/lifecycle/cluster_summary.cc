@@ -122,7 +122,8 @@ void AddConfigSummary(const ClusterFacts& facts, int64_t now_us, SummaryJson& js
   const ClusterConfig& config = described.cluster.config;
   const EndpointConfig* const writer = WriterEndpointOf(config);
   json["port"] = writer != nullptr ? ActualAddress(facts, *writer).port : 0;
-  json["endpoints"] = json["instances"] = SummaryJson::array();
+  json["endpoints"] = SummaryJson::array();
+  json["instances"] = SummaryJson::array();
   for (const EndpointConfig& endpoint : config.endpoints)
     json["endpoints"].push_back(EndpointSummary(facts, endpoint));
   for (const InstanceConfig& instance : config.instances)

@@ -10,7 +10,7 @@ using Json = nlohmann::json;
 
 namespace {
 
-constexpr uint64_t kStorageFastPollMs = 50;
+constexpr uint64_t kStorageFastPollMs = 20;
 constexpr uint64_t kStorageSlowPollMs = 1'000;
 constexpr uint64_t kRefreshTimeoutMs = 300;
 constexpr uint64_t kStatusTimeoutMs = 1'000;
