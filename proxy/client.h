@@ -24,6 +24,9 @@ struct Client {
   uint64_t deadline_ms = 0;  // The monotonic time until which it waits for an instance.
   /// The instances that did not accept it in the current pass over the eligible instances.
   std::vector<std::string> tried;
+  /// The instance whose next process a returned client waits for, until `same_instance_until_ms`.
+  std::string same_instance;
+  uint64_t same_instance_until_ms = 0;
   bool met_full_instance = false;  // True if a connection or open-file limit prevented delivery.
   bool stranded = false;           // True if waiting cannot help to resume its session.
 };

@@ -15,6 +15,9 @@ namespace {
 
 constexpr uint64_t kRetryUs = 10'000;
 constexpr size_t kMaxWaiting = 10'000;
+// After this time, a client that waits for the same instance may go to any instance of its
+// endpoint.
+constexpr uint64_t kSameInstanceWaitMs = 1'500;
 // The descriptors reserved for the control socket, the topology record and the links to instances.
 constexpr uint64_t kReservedFiles = 64;
 constexpr uint16_t kTooManyConnections = 1040;  // ER_CON_COUNT_ERROR, which clients retry.
@@ -67,11 +70,41 @@ void Dispatcher::Readmit(Client client) {
 
 HandoffChannel& Dispatcher::Channel(const std::string& instance) {
   auto& channel = channels_[instance];
-  if (!channel)
-    channel = std::make_unique<HandoffChannel>(
-        loop_, clock_, config_.HandoffSocket(instance), config_.settings.confirm_handoff_ms,
-        find_endpoint_, [this](Client client) { Readmit(std::move(client)); });
+  if (channel) return *channel;
+  channel = std::make_unique<HandoffChannel>(
+      loop_, clock_, config_.HandoffSocket(instance), config_.settings.confirm_handoff_ms,
+      [this, instance](std::string_view name) {
+        return name.empty() ? DirectEndpoint(instance) : find_endpoint_(name);
+      },
+      [this, instance](Client client, bool same_instance) {
+        if (same_instance) {
+          client.same_instance = instance;
+          client.same_instance_until_ms = clock_.MonotonicMillis() + kSameInstanceWaitMs;
+        }
+        Readmit(std::move(client));
+      });
   return *channel;
+}
+
+Endpoint* Dispatcher::DirectEndpoint(const std::string& instance) {
+  auto& endpoint = direct_endpoints_[instance];
+  if (endpoint) return endpoint.get();
+  endpoint = std::make_unique<Endpoint>();
+  endpoint->config.type = EndpointType::kInstance;
+  endpoint->config.instance = instance;
+  return endpoint.get();
+}
+
+bool Dispatcher::idle() const {
+  return waiting_.empty() &&
+         std::ranges::none_of(relays_, [](const auto& entry) { return entry.second.counted; }) &&
+         std::ranges::all_of(channels_,
+                             [](const auto& entry) { return entry.second->pending() == 0; });
+}
+
+void Dispatcher::Retire() {
+  retired_ = true;
+  channels_.clear();
 }
 
 std::vector<InstanceView::Target> Dispatcher::TargetsOf(Client* client) {
@@ -81,6 +114,8 @@ std::vector<InstanceView::Target> Dispatcher::TargetsOf(Client* client) {
     // A local reader may become available again, but a writer on another host will stay there.
     client->stranded |= targets.empty() && client->endpoint->config.type == EndpointType::kCluster;
   }
+  if (!client->same_instance.empty() && clock_.MonotonicMillis() < client->same_instance_until_ms)
+    std::erase_if(targets, [&](const auto& to) { return to.member->id != client->same_instance; });
   std::erase_if(targets, [&](const InstanceView::Target& target) {
     return std::find(client->tried.begin(), client->tried.end(), target.member->id) !=
            client->tried.end();
@@ -106,7 +141,10 @@ bool Dispatcher::Deliver(Client* client) {
 
 bool Dispatcher::HandOver(Client* client, const topology::Member& member) {
   const std::string instance = member.id;
-  const bool expects_writer = client->endpoint->config.type == EndpointType::kCluster;
+  // The next process of the writer starts as a reader, and must not get its sessions back yet.
+  const bool expects_writer =
+      client->endpoint->config.type == EndpointType::kCluster ||
+      (instance == client->same_instance && instance == view_.topology().writer);
   const Status offered = Channel(instance).Offer(
       client, expects_writer, [this, instance](Client back, topology::HandoffVerdict verdict) {
         OnHandoffDone(std::move(back), verdict, instance);
@@ -199,7 +237,7 @@ void Dispatcher::SetTopology(const topology::Topology& topology) {
               topology.epoch.value(), topology.writer.empty() ? "not known" : topology.writer,
               cut.size());
   for (const topology::Member& member : topology.members)
-    if (member.local && member.state == topology::MemberState::kUp)
+    if (member.local && member.state == topology::MemberState::kUp && !retired_)
       Channel(member.id).KeepConnected();
   RetryWaiting();
 }
@@ -228,8 +266,9 @@ void Dispatcher::Enqueue(Client client) {
                  client.endpoint->config.name, client.address);
     return;
   }
-  waiting_.push_back(Waiting{std::move(client), {}});
-  const auto self = std::prev(waiting_.end());
+  // Returned clients go first, so that no new client is given one of their connection IDs.
+  const auto place = client.session.valid() ? waiting_.begin() : waiting_.end();
+  const auto self = waiting_.insert(place, Waiting{std::move(client), {}});
   self->hangup = loop_.WatchFd(self->client.fd.get(), EventLoop::kRead,
                                [this, self](unsigned) { OnWaitingReadable(self); });
   if (!retry_.active()) retry_ = loop_.Every(kRetryUs, [this] { RetryWaiting(); });
@@ -264,7 +303,7 @@ void Dispatcher::RetryWaiting() {
     again.front().hangup.Cancel();
     again.pop_front();
     if (Deliver(&client)) continue;
-    no_target[endpoint] = true;
+    if (client.same_instance.empty()) no_target[endpoint] = true;
     Enqueue(std::move(client));
   }
   if (waiting_.empty()) retry_.Cancel();

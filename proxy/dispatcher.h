@@ -40,6 +40,12 @@ class Dispatcher {
   void Admit(Client client);
   /// Admits a client that an instance handed back, with a new deadline.
   void Readmit(Client client);
+  /// Returns true if no client is waiting for an instance or is being delivered to one.
+  bool idle() const;
+  /// Closes the connections to the instances for good, so that they return their clients to another
+  /// proxy. The relays continue. Call it only if idle().
+  void Retire();
+  size_t relay_count() const { return relays_.size(); }
   /// Applies a new topology record: closes the relays to a former writer and retries the waiting
   /// clients.
   void SetTopology(const topology::Topology& topology);
@@ -79,19 +85,23 @@ class Dispatcher {
   void OnWaitingReadable(std::list<Waiting>::iterator waiting);
   void RetryWaiting();
   HandoffChannel& Channel(const std::string& instance);
+  /// Returns the endpoint for returned clients that were connected to the instance's own sockets.
+  Endpoint* DirectEndpoint(const std::string& instance);
 
   EventLoop& loop_;
   const Clock& clock_;
   const ClusterConfig& config_;
   HandoffChannel::FindEndpoint find_endpoint_;
   InstanceView view_;
+  std::map<std::string, std::unique_ptr<Endpoint>> direct_endpoints_;  // By instance.
   std::map<std::string, std::unique_ptr<HandoffChannel>> channels_;
+  bool retired_ = false;
   std::map<uint64_t, OpenRelay> relays_;
   std::vector<std::unique_ptr<Relay>> ended_relays_;  // Freed outside their own callbacks.
   /// The timer that frees `ended_relays_`.
   EventLoop::Watch reaping_;
   uint64_t next_relay_ = 1;
-  std::list<Waiting> waiting_;  // In order of arrival.
+  std::list<Waiting> waiting_;  // Returned clients first, then new ones in order of arrival.
   EventLoop::Watch retry_;
   const uint64_t open_file_limit_;
   bool warned_of_file_limit_ = false;

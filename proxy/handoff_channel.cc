@@ -86,7 +86,7 @@ Status HandoffChannel::AcceptReturned(topology::Handoff handoff) {
   client.fd = std::move(handoff.client);
   client.session = std::move(handoff.session);
   client.address = std::move(handoff.client_address);
-  take_back_(std::move(client));
+  take_back_(std::move(client), handoff.same_instance);
   return OkStatus();
 }
 

@@ -26,8 +26,8 @@ class HandoffChannel {
   using Done = std::function<void(Client client, topology::HandoffVerdict verdict)>;
   /// Returns the endpoint with this name, or null if there is none.
   using FindEndpoint = std::function<Endpoint*(std::string_view name)>;
-  /// Receives a client that the instance handed back.
-  using TakeBack = std::function<void(Client client)>;
+  /// Receives a client that the instance handed back, and the flag Handoff::same_instance.
+  using TakeBack = std::function<void(Client client, bool same_instance)>;
 
   HandoffChannel(EventLoop& loop, const Clock& clock, std::string path, uint64_t confirm_timeout_ms,
                  FindEndpoint find_endpoint, TakeBack take_back);

@@ -14,6 +14,7 @@ using Json = nlohmann::json;
 namespace {
 
 constexpr uint64_t kFetchTimeoutMs = 1'000;
+constexpr uint64_t kRetirementPollUs = 100'000;
 
 }  // namespace
 
@@ -116,6 +117,24 @@ Status ProxyServer::Reconfigure(const ClusterConfig& wanted, topology::Listeners
   config_ = wanted;
   log::Info("serving {} endpoints", endpoints_.size());
   return OkStatus();
+}
+
+void ProxyServer::Retire(std::function<void()> done) {
+  if (retirement_.active()) return;
+  log::Info("another proxy has taken over; finishing {} relayed connections",
+            dispatcher_.relay_count());
+  control_.reset();
+  listener_server_.reset();
+  for (const auto& endpoint : endpoints_) {
+    endpoint->accepting.Cancel();
+    endpoint->pause.Cancel();
+  }
+  listeners_.clear();
+  retirement_ = loop_.Every(kRetirementPollUs, [this, done = std::move(done)] {
+    if (!dispatcher_.idle()) return;
+    dispatcher_.Retire();
+    if (dispatcher_.relay_count() == 0) done();
+  });
 }
 
 std::string ProxyServer::StatusJson() {

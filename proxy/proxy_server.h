@@ -38,6 +38,10 @@ class ProxyServer {
   /// NotFound, and changes nothing, if one is missing.
   Status Reconfigure(const ClusterConfig& wanted, topology::Listeners sockets);
 
+  /// Leaves new clients to another proxy that has the same listening sockets, and calls `done` once
+  /// the clients of this one have been delivered and its relays have ended. Later calls do nothing.
+  void Retire(std::function<void()> done);
+
   const topology::Listeners& listeners() const { return listeners_; }
   /// Returns the reply to the `status` command: each endpoint's address, targets and counters.
   std::string StatusJson();
@@ -62,6 +66,7 @@ class ProxyServer {
   topology::TopologyWatcher watcher_;
   std::unique_ptr<topology::ControlServer> control_;
   std::unique_ptr<topology::ListenerServer> listener_server_;
+  EventLoop::Watch retirement_;  // Active after Retire().
 };
 
 }  // namespace sixfold::proxy

@@ -1,5 +1,8 @@
 // sixfold-proxy serves the cluster's endpoints on one host. When sixfoldd starts it, it inherits
 // the listening sockets. When it is run on its own, it opens them itself.
+//
+// SIGTERM and SIGINT stop it. SIGUSR1 tells it that another proxy has taken over: it stops
+// accepting clients, and exits when the connections that it relays have ended.
 #include <CLI/CLI.hpp>
 #include <csignal>
 #include <cstdlib>
@@ -8,7 +11,7 @@
 #include "core/base/disk/private_files.h"
 #include "core/base/log.h"
 #include "core/base/os/crash_handler.h"
-#include "core/base/version.h"
+#include "core/release/feature_level.h"
 #include "proxy/proxy_server.h"
 
 namespace {
@@ -20,6 +23,7 @@ StatusOr<ClusterConfig> LoadCluster(const std::string& config_path, const std::s
   ASSIGN_OR_RETURN(const Config config, LoadConfig(config_path));
   ASSIGN_OR_RETURN(ClusterConfig cluster, config.Cluster(cluster_id));
   RETURN_IF_ERROR(cluster.SelectHost(host));
+  RETURN_IF_ERROR(CheckThisRelease(cluster.id, cluster.data_dir));
   return cluster;
 }
 
@@ -50,6 +54,7 @@ int Run(const std::string& config_path, const std::string& cluster_id, const std
   (*server)->SetLoader(load);
   const auto on_term = loop.OnSignal(SIGTERM, [&] { loop.Stop(); });
   const auto on_int = loop.OnSignal(SIGINT, [&] { loop.Stop(); });
+  const auto on_retire = loop.OnSignal(SIGUSR1, [&] { (*server)->Retire([&] { loop.Stop(); }); });
   log::Info("serving {} endpoints", cluster->endpoints.size());
   loop.Run();
   log::Info("stopping");
@@ -62,7 +67,7 @@ int main(int argc, char** argv) {
   sixfold::UsePrivateUmask();
   CLI::App app(
       "Sixfold proxy: routes client connections from the cluster's endpoints to its instances");
-  app.set_version_flag("--version", kVersion);
+  app.set_version_flag("--version", ThisRelease().ToString());
   std::string config_path, cluster_id, host;
   app.add_option("--config", config_path, "Path of the configuration file")->required();
   app.add_option("--cluster", cluster_id, "ID of the cluster, if the file defines several");
