@@ -873,6 +873,34 @@ paths:
         "200": {$ref: "#/components/responses/Operation"}
         default: {$ref: "#/components/responses/Error"}
 
+  /v1/upgrade:
+    get:
+      tags: [monitoring]
+      operationId: getUpgrade
+      summary: Show the upgrade of this host's processes
+      x-role: viewer
+      responses:
+        "200": {$ref: "#/components/responses/Upgrade"}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [operations]
+      operationId: startUpgrade
+      summary: Start to replace this host's processes with the installed programs
+      description: |
+        Returns at once, and does nothing if an upgrade is running or no process is outdated. Fails if the installed
+        programs are incomplete or do not support the feature level. The API is unavailable for a moment while `sixfoldd`
+        replaces itself.
+      x-role: admin
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                all: {type: boolean, default: false, description: Upgrade all clusters of this host. A run-time cluster refuses it.}
+      responses:
+        "200": {$ref: "#/components/responses/Upgrade"}
+        default: {$ref: "#/components/responses/Error"}
   /v1/disks:
     get:
       tags: [monitoring]
@@ -1406,6 +1434,55 @@ components:
             properties:
               ok: {type: boolean}
               snapshot: {$ref: "#/components/schemas/Snapshot"}
+    Upgrade:
+      description: The state of the upgrade on this host.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [ok, cluster, state, policy, feature_level, processes]
+            properties:
+              ok: {type: boolean}
+              cluster: {type: string}
+              state: {type: string, enum: [current, pending, running, failed]}
+              policy: {type: string, enum: [immediate, maintenance_window, manual]}
+              feature_level: {type: integer}
+              installed:
+                type: object
+                nullable: true
+                description: The release of the installed programs, or null if they are not one complete release.
+                properties:
+                  version: {type: string}
+                  min_feature_level: {type: integer}
+                  max_feature_level: {type: integer}
+              step: {type: string, description: What a running upgrade is doing or waiting for.}
+              problem: {type: string, description: Why the upgrade has failed or cannot start.}
+              done: {type: integer, description: The number of processes that run the installed programs.}
+              total: {type: integer}
+              sessions_kept: {type: integer, description: Counted since `sixfoldd` started.}
+              sessions_closed: {type: integer}
+              processes:
+                type: array
+                description: The running processes, in the order in which they are replaced.
+                items:
+                  type: object
+                  properties:
+                    name: {type: string}
+                    pid: {type: integer}
+                    outdated: {type: boolean}
+                    version: {type: string}
+                    min_feature_level: {type: integer}
+                    max_feature_level: {type: integer}
+              other_clusters:
+                type: array
+                description: The other running clusters of this host. The list is empty in the API of a run-time cluster.
+                items:
+                  type: object
+                  properties:
+                    cluster: {type: string}
+                    state: {type: string}
+                    policy: {type: string}
+                    feature_level: {type: integer}
     Operation:
       description: The long operation. `GET /v1/operations/{id}` shows its progress and outcome.
       content:

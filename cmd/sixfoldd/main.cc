@@ -2,7 +2,7 @@
 // them and performs failovers. It runs in the foreground.
 //
 // SIGTERM or SIGINT starts a graceful shutdown, and a second one kills all processes. SIGHUP
-// applies the configuration file.
+// applies the configuration file. SIGUSR2 announces that new programs have been installed.
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
@@ -11,18 +11,23 @@
 #include <cstdio>
 #include <filesystem>
 #include <functional>
+#include <nlohmann/json.hpp>
 
 #include "core/base/disk/open_files.h"
 #include "core/base/disk/private_files.h"
 #include "core/base/log.h"
 #include "core/base/os/crash_handler.h"
-#include "core/base/version.h"
 #include "core/control/cluster_control.h"
+#include "core/control/daemon_restart.h"
 #include "core/control/health/health.h"
 #include "core/control/service_manager.h"
 #include "core/control/supervisor/control_groups.h"
+#include "core/control/supervisor/endpoint_sockets.h"
+#include "core/control/upgrade/cluster_upgrade.h"
+#include "core/control/upgrade/host_upgrade.h"
 #include "core/control/view/cluster_view.h"
 #include "core/control/view/endpoint_table.h"
+#include "core/release/feature_level.h"
 
 namespace sixfold::control {
 namespace {
@@ -31,16 +36,34 @@ constexpr uint64_t kWatchUs = 50'000;
 constexpr uint64_t kStartupWarningIntervalMs = 10'000;
 constexpr size_t kRecentLines = 200;  // The number of log lines retained as events.
 
+// After a restart, sockets that no cluster has taken within this time are closed.
+constexpr uint64_t kInheritedSocketsUs = 60'000'000;
+
+/// Describes how sixfoldd was started.
+struct Launch {
+  std::string program_dir;
+  std::vector<std::string> arguments;  // Without the program.
+  /// Set if sixfoldd has replaced itself in an upgrade (daemon_restart.h).
+  std::optional<topology::Listeners> inherited_sockets;
+};
+
 class Daemon {
  public:
-  Daemon(Config config, const ServiceManager& service_manager)
-      : config_(std::move(config)), service_manager_(service_manager) {}
+  Daemon(Config config, const ServiceManager& service_manager, Launch& launch)
+      : config_(std::move(config)), service_manager_(service_manager), launch_(launch) {}
+
+  /// Returns the sockets to pass on if Run() has ended because sixfoldd is to be replaced.
+  std::optional<topology::Listeners> TakeSuccessorSockets() {
+    return std::move(successor_sockets_);
+  }
 
   int Run() {
     ControlOptions options;
     options.config_path = config_.path;
     options.config_text = config_.text;
-    options.program_dir = std::filesystem::read_symlink("/proc/self/exe").parent_path().string();
+    options.program_dir = launch_.program_dir;
+    options.host_upgrade = &upgrade_;
+    options.inherited_sockets = restarted_ ? &*launch_.inherited_sockets : nullptr;
     options.groups = &groups_;
     options.file_clusters = config_.clusters;
     for (const ClusterConfig& config : config_.clusters) {
@@ -49,11 +72,16 @@ class Daemon {
         Fail(std::string(MessageOf(cluster.status())));
         break;
       }
-      clusters_.push_back({std::move(*cluster)});
+      clusters_.push_back({.control = std::move(*cluster), .announced = restarted_});
     }
     const auto on_term = loop_.OnSignal(SIGTERM, [this] { Stop(); });
     const auto on_int = loop_.OnSignal(SIGINT, [this] { Stop(); });
     const auto on_hangup = loop_.OnSignal(SIGHUP, [this] { Apply(); });
+    const auto on_install = loop_.OnSignal(SIGUSR2, [this] { upgrade_.AnnouncePrograms(); });
+    UnblockStopSignals();
+    EventLoop::Watch leftovers;
+    if (restarted_)
+      leftovers = loop_.After(kInheritedSocketsUs, [this] { launch_.inherited_sockets->clear(); });
     const auto watch = loop_.Every(kWatchUs, [this] { Watch(); });
     EventLoop::Watch watchdog;
     if (const uint64_t us = service_manager_.watchdog_us(); us != 0)
@@ -63,6 +91,7 @@ class Daemon {
     if (clusters_.empty()) return status_;
     if (status_ != 0) Stop();
     loop_.Run();
+    if (successor_sockets_) BlockStopSignals();
     return status_;
   }
 
@@ -92,6 +121,23 @@ class Daemon {
       });
   }
 
+  /// Ends the loop and leaves all processes running, so that the installed sixfoldd can take over.
+  void GiveWayToSuccessor() {
+    if (stopping_) return;
+    log::Info("upgrade: replacing sixfoldd");
+    successor_sockets_.emplace();
+    for (const ClusterUpgrade* const cluster : upgrade_.clusters())
+      cluster->sockets().Export(&*successor_sockets_);
+    loop_.Stop();
+  }
+
+  /// Returns true if an upgrade is unfinished. A process that fails then must not stop the others.
+  bool IsUpgrading() const {
+    return std::ranges::any_of(upgrade_.clusters(), [](const ClusterUpgrade* cluster) {
+      return cluster->running() || cluster->failed();
+    });
+  }
+
   /// Applies the configuration file to every cluster.
   void Apply() {
     if (stopping_) return;
@@ -115,7 +161,8 @@ class Daemon {
     if (stopping_) return;
     for (Cluster& cluster : clusters_) {
       if (cluster.announced) continue;
-      if (const auto problem = cluster.control->supervisor().FatalProblem()) {
+      if (const auto problem = cluster.control->supervisor().FatalProblem();
+          problem && !IsUpgrading()) {
         Fail(*problem);
         return Stop();
       }
@@ -142,9 +189,14 @@ class Daemon {
 
   const Config config_;
   const ServiceManager service_manager_;
-  const ControlGroups groups_ = ControlGroups::OfThisProcess();
+  Launch& launch_;
+  const bool restarted_ = launch_.inherited_sockets.has_value();
+  const ControlGroups groups_ = ControlGroups::OfThisProcess(restarted_);
   const SystemClock clock_;
   EventLoop loop_;
+  HostUpgrade upgrade_{loop_, launch_.program_dir, launch_.arguments,
+                       [this] { GiveWayToSuccessor(); }};
+  std::optional<topology::Listeners> successor_sockets_;
   std::vector<Cluster> clusters_;
   size_t running_clusters_ = 0;
   bool notified_ready_ = false;
@@ -152,18 +204,36 @@ class Daemon {
   int status_ = 0;
 };
 
-int Main(const std::string& config_path, const std::string& host) {
+StatusOr<Config> LoadHostConfig(const std::string& path, const std::string& host,
+                                MissingPassword missing_password) {
+  ASSIGN_OR_RETURN(Config config, LoadConfig(path, missing_password));
+  for (ClusterConfig& cluster : config.clusters) RETURN_IF_ERROR(cluster.SelectHost(host));
+  return config;
+}
+
+/// Runs the daemon, and then the installed sixfoldd if an upgrade asks for that.
+int RunDaemon(Config config, const ServiceManager& service_manager, Launch launch) {
+  auto daemon = std::make_unique<Daemon>(std::move(config), service_manager, launch);
+  const int status = daemon->Run();
+  const auto sockets = daemon->TakeSuccessorSockets();
+  if (!sockets) return status;
+  daemon.reset();
+  service_manager.RestoreEnvironment();
+  launch.arguments.insert(launch.arguments.begin(), launch.program_dir + "/" + kDaemonProgram);
+  log::Error("{}; the clusters keep running", MessageOf(RestartDaemon(launch.arguments, *sockets)));
+  return 1;
+}
+
+int Main(const std::string& config_path, const std::string& host,
+         std::vector<std::string> arguments) {
+  std::signal(SIGUSR2, SIG_IGN);
   const ServiceManager service_manager = ServiceManager::FromEnvironment();
-  auto config = LoadConfig(config_path, MissingPassword::kCreate);
+  Launch launch{std::filesystem::read_symlink("/proc/self/exe").parent_path().string(),
+                std::move(arguments), TakeRestartSockets()};
+  auto config = LoadHostConfig(config_path, host, MissingPassword::kCreate);
   if (!config.ok()) {
     fmt::print(stderr, "sixfoldd: {}\n", MessageOf(config.status()));
     return 1;
-  }
-  for (ClusterConfig& cluster : config->clusters) {
-    if (const Status selected = cluster.SelectHost(host); !selected.ok()) {
-      fmt::print(stderr, "sixfoldd: {}\n", MessageOf(selected));
-      return 1;
-    }
   }
   log::Init("sixfoldd", log::LevelOf(config->clusters[0].settings.log_level));
   log::KeepRecent(kRecentLines);
@@ -172,7 +242,28 @@ int Main(const std::string& config_path, const std::string& host) {
   std::signal(SIGPIPE, SIG_IGN);
   std::signal(SIGHUP, SIG_IGN);
   for (const std::string& warning : config->warnings) log::Warning("{}", warning);
-  return Daemon(std::move(*config), service_manager).Run();
+  return RunDaemon(std::move(*config), service_manager, std::move(launch));
+}
+
+Status CheckConfig(const std::string& config_path, const std::string& host) {
+  ASSIGN_OR_RETURN(const Config config,
+                   LoadHostConfig(config_path, host, MissingPassword::kIgnore));
+  for (const ClusterConfig& cluster : config.clusters)
+    RETURN_IF_ERROR(CheckThisRelease(cluster.id, cluster.data_dir));
+  return OkStatus();
+}
+
+/// Prints the outcome of CheckConfig() in the format of a job (core/control/operations/job.h).
+int RunCheck(const std::string& config_path, const std::string& host) {
+  using Json = nlohmann::json;
+  const Status status = CheckConfig(config_path, host);
+  const Json outcome =
+      status.ok()
+          ? Json{{"result", Json::object()}}
+          : Json{{"error",
+                  {{"code", static_cast<int>(status.code())}, {"message", MessageOf(status)}}}};
+  fmt::print("{}\n", outcome.dump(-1, ' ', false, Json::error_handler_t::replace));
+  return status.ok() ? 0 : 1;
 }
 
 int RunLiftLimits() {
@@ -187,7 +278,7 @@ int RunLiftLimits() {
 int main(int argc, char** argv) {
   sixfold::UsePrivateUmask();
   CLI::App app("Start the Sixfold clusters of a configuration file and keep them running");
-  app.set_version_flag("--version", sixfold::kVersion);
+  app.set_version_flag("--version", sixfold::ThisRelease().ToString());
   std::string config_path = sixfold::kInstalledConfig, host;
   app.add_option("--config", config_path,
                  fmt::format("Use this configuration file (default: {})", config_path));
@@ -196,7 +287,12 @@ int main(int argc, char** argv) {
   bool lift_limits = false;
   app.add_flag("--lift-limits", lift_limits,
                "Reset the control group so that systemd can start sixfoldd again, then exit");
+  bool check = false;
+  app.add_flag("--check", check,
+               "Check that this program can run the configured clusters, print the result as JSON, "
+               "then exit");
   CLI11_PARSE(app, argc, argv);
+  if (check) return sixfold::control::RunCheck(config_path, host);
   if (lift_limits) return sixfold::control::RunLiftLimits();
-  return sixfold::control::Main(config_path, host);
+  return sixfold::control::Main(config_path, host, {argv + 1, argv + argc});
 }

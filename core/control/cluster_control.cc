@@ -32,6 +32,7 @@
 #include "core/control/state/data_directory.h"
 #include "core/control/state/preflight.h"
 #include "core/control/supervisor/endpoint_sockets.h"
+#include "core/control/upgrade/cluster_upgrade.h"
 #include "core/control/view/cluster_view.h"
 
 namespace sixfold::control {
@@ -67,6 +68,7 @@ StatusOr<std::unique_ptr<ClusterControl>> ClusterControl::Start(EventLoop& loop,
 Status ClusterControl::Open(const ControlOptions& options) {
   RETURN_IF_ERROR(SecureDataDirectory(config_));
   ASSIGN_OR_RETURN(data_dir_, DataDirectory::Open(config_, clock_.MonotonicMillis()));
+  ASSIGN_OR_RETURN(const uint32_t feature_level, OpenFeatureLevel(config_));
   ASSIGN_OR_RETURN(auto recorded, ClaimProcesses(config_, data_dir_->state()));
   const bool resumed = ResumeAppliedConfig(recorded);
   if (!resumed) {
@@ -74,7 +76,7 @@ Status ClusterControl::Open(const ControlOptions& options) {
     RETURN_IF_ERROR(ReplaceFile(config_.AppliedConfigFile(), options.config_text));
   }
   RETURN_IF_ERROR(CheckStorageDirectories(recorded));
-  RETURN_IF_ERROR(OpenSockets(recorded));
+  RETURN_IF_ERROR(OpenSockets(recorded, options));
   rds_api_ = std::make_unique<RdsApiProcess>(loop_, clock_, config_, data_dir_->state(),
                                              options.program_dir);
   if (RunsRdsApi(config_, options)) RETURN_IF_ERROR(rds_api_->Open(&recorded));
@@ -100,6 +102,7 @@ Status ClusterControl::Open(const ControlOptions& options) {
   supervisor_->Start(recorded, !options.runtime || options.runtime->accept_clients);
   CreateControllers(options);
   CreateBackupControl();
+  CreateUpgrade(options, feature_level, AnyProcessAlive(recorded));
   CreateServices(options);
   if (!options.runtime) CreateLifecycle(options);
   if (RunsRdsApi(config_, options))
@@ -139,11 +142,13 @@ Status ClusterControl::CheckStorageDirectories(const RecordedProcesses& recorded
   return AnyProcessAlive(recorded) ? OkStatus() : CheckCopiesAreFree(config_);
 }
 
-Status ClusterControl::OpenSockets(const RecordedProcesses& recorded) {
+Status ClusterControl::OpenSockets(const RecordedProcesses& recorded,
+                                   const ControlOptions& options) {
   const auto proxy = recorded.find("proxy");
   sockets_ = std::make_unique<EndpointSockets>(loop_, config_, data_dir_->state());
   return sockets_->Open(proxy != recorded.end() &&
-                        topology::ProcessAlive(proxy->second.pid, proxy->second.start_time));
+                            topology::ProcessAlive(proxy->second.pid, proxy->second.start_time),
+                        options.inherited_sockets);
 }
 
 /// Connects to the other hosts and the cluster store, and decides whether to create the volume.
@@ -205,6 +210,15 @@ void ClusterControl::CreateBackupControl() {
       loop_, clock_, config_, *operations_, *backup_jobs_, *backup_monitor_});
 }
 
+void ClusterControl::CreateUpgrade(const ControlOptions& options, uint32_t feature_level,
+                                   bool adopted) {
+  const ReplacementContext cluster{loop_, clock_, config_, *supervisor_, *storage_, *failover_};
+  upgrade_ = std::make_unique<ClusterUpgrade>(
+      ClusterUpgrade::Dependencies{cluster, *options.host_upgrade, data_dir_->state(), *peers_,
+                                   *sockets_, [](const UpgradeEvent&) {}},
+      feature_level, adopted);
+}
+
 /// Creates the parts that answer the requests of users and of other hosts.
 void ClusterControl::CreateServices(const ControlOptions& options) {
   view_ = std::make_unique<ClusterView>(
@@ -214,7 +228,7 @@ void ClusterControl::CreateServices(const ControlOptions& options) {
                            http_->metrics_address(), http_->console_address(), rds_api_->url()});
   peer_requests_ = std::make_unique<PeerRequestHandler>(
       loop_, clock_, config_, *supervisor_, *topology_, *failover_, reconfigurer_->maintenance(),
-      *backup_monitor_);
+      *backup_monitor_, *upgrade_);
   service_ = std::make_unique<ClusterService>(
       ClusterService::Dependencies{loop_, clock_, config_, *supervisor_, *storage_, *failover_,
                                    *reconfigurer_, *monitoring_, *view_, calls_});
@@ -222,6 +236,7 @@ void ClusterControl::CreateServices(const ControlOptions& options) {
   api_->features().backtracks = backtracks_.get();
   api_->features().backup = backup_service_.get();
   api_->features().disks = disks_.get();
+  api_->features().upgrade = upgrade_.get();
   api_->features().operations = operations_.get();
   api_->features().backup_jobs = backup_jobs_.get();
 }
@@ -238,7 +253,9 @@ void ClusterControl::CreateLifecycle(const ControlOptions& options) {
                   {},
                   runtime,
                   AuditFile(config_, options),
-                  runtime_clusters_.get()});
+                  runtime_clusters_.get(),
+                  options.host_upgrade,
+                  options.inherited_sockets});
   };
   runtime_clusters_ = std::make_unique<RuntimeClusters>(loop_, clock_, *this, data_dir_->state(),
                                                         options.program_dir, start);

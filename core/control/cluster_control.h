@@ -15,6 +15,7 @@
 //   monitor/      Monitoring: load history and operating system metrics
 //   backtrack/    Backtracks: starts and follows backtracks
 //   backup/       BackupMonitor and BackupService: the backup's status, snapshots, verification
+//   upgrade/      ClusterUpgrade and HostUpgrade: replace the processes with installed programs
 //   view/         ClusterView, the read model, and MetricsExporter
 //   lifecycle/    RuntimeClusters and ClusterLifecycle: the clusters that commands create
 //   service/      ClusterService for the APIs, PeerRequestHandler for the other hosts
@@ -47,6 +48,7 @@
 #include "core/control/supervisor/creation_times.h"
 #include "core/control/supervisor/open_calls.h"
 #include "core/control/supervisor/supervisor.h"
+#include "core/topology/listeners.h"
 
 namespace sixfold::control {
 
@@ -57,12 +59,14 @@ class BackupMonitor;
 class BackupService;
 class ClusterService;
 class ClusterView;
+class ClusterUpgrade;
 class ControlGroups;
 class DataDirectory;
 class DiskService;
 class EndpointSockets;
 class FailoverCoordinator;
 class HealthEvents;
+class HostUpgrade;
 class HttpServers;
 class Membership;
 class Monitoring;
@@ -89,6 +93,10 @@ struct ControlOptions {
   std::optional<RuntimeStart> runtime;       // Set for a run-time cluster.
   std::string audit_file;  // The administrative audit log. Default: in the cluster's own log_dir.
   RuntimeClusters* siblings = nullptr;  // For a run-time cluster, those of its owner.
+  /// These two are shared by all clusters and must outlive them. The sockets are those that
+  /// sixfoldd held before it replaced itself; each cluster takes its own.
+  HostUpgrade* host_upgrade = nullptr;
+  topology::Listeners* inherited_sockets = nullptr;
 };
 
 class ClusterControl final : public ManagedCluster {
@@ -124,11 +132,12 @@ class ClusterControl final : public ManagedCluster {
   /// running. Returns true if it did.
   bool ResumeAppliedConfig(const RecordedProcesses& recorded);
   Status CheckStorageDirectories(const RecordedProcesses& recorded) const;
-  Status OpenSockets(const RecordedProcesses& recorded);
+  Status OpenSockets(const RecordedProcesses& recorded, const ControlOptions& options);
   Status JoinCluster(const ControlOptions& options);
   void CreateSupervisor(const ControlOptions& options);
   void CreateControllers(const ControlOptions& options);
   void CreateBackupControl();
+  void CreateUpgrade(const ControlOptions& options, uint32_t feature_level, bool adopted);
   void CreateServices(const ControlOptions& options);
   void CreateLifecycle(const ControlOptions& options);
   void CreateMembership(RuntimeClusters& clusters);
@@ -159,6 +168,7 @@ class ClusterControl final : public ManagedCluster {
   std::unique_ptr<ReaderScaling> scaling_;
   std::unique_ptr<BackupMonitor> backup_monitor_;
   std::unique_ptr<BackupService> backup_service_;
+  std::unique_ptr<ClusterUpgrade> upgrade_;
   std::unique_ptr<ClusterView> view_;
   std::unique_ptr<PeerRequestHandler> peer_requests_;
   std::unique_ptr<ClusterService> service_;

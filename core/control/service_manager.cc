@@ -35,6 +35,12 @@ ServiceManager ServiceManager::FromEnvironment() {
   return manager;
 }
 
+void ServiceManager::RestoreEnvironment() const {
+  if (!socket_.empty()) ::setenv("NOTIFY_SOCKET", socket_.c_str(), /*overwrite=*/1);
+  if (watchdog_us_ != 0)
+    ::setenv("WATCHDOG_USEC", std::to_string(watchdog_us_).c_str(), /*overwrite=*/1);
+}
+
 bool ServiceManager::NotifyReady(std::string_view status) const {
   return Notify(fmt::format("READY=1\nSTATUS={}", status), 0);
 }

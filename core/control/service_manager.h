@@ -15,6 +15,9 @@ class ServiceManager {
   /// that no child process sends notifications. Must be called before other threads start.
   static ServiceManager FromEnvironment();
 
+  /// Puts the variables back into the environment, for the program that replaces this one.
+  void RestoreEnvironment() const;
+
   /// Reports that startup is complete, without blocking. Returns false if the manager's queue is
   /// full. The caller must then retry, or the start eventually times out.
   [[nodiscard]] bool NotifyReady(std::string_view status) const;

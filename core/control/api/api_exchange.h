@@ -53,5 +53,6 @@ std::span<const RouteHandler> ClusterRoutes();
 std::span<const RouteHandler> BackupRoutes();
 std::span<const RouteHandler> DiskRoutes();
 std::span<const RouteHandler> OperationRoutes();
+std::span<const RouteHandler> UpgradeRoutes();
 
 }  // namespace sixfold::control

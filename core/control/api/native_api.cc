@@ -16,6 +16,7 @@
 #include "core/control/service/cluster_service.h"
 #include "core/control/service/membership.h"
 #include "core/control/service/pending_password.h"
+#include "core/control/upgrade/cluster_upgrade.h"
 
 namespace sixfold::control {
 
@@ -111,7 +112,9 @@ void ShowHealth(Exchange& call) {
 
 void ShowMetrics(Exchange& call) {
   ClusterLifecycle* const lifecycle = call.features.lifecycle;
-  call.service.CollectMetrics([reply = call.reply, lifecycle](const std::string& text) {
+  const std::string upgrade = UpgradeMetrics(call.features.upgrade->Describe());
+  call.service.CollectMetrics([reply = call.reply, lifecycle, upgrade](std::string text) {
+    text += upgrade;
     reply(200, lifecycle == nullptr ? text : text + RuntimeClusterMetrics(lifecycle->clusters()));
   });
 }
@@ -439,7 +442,8 @@ constexpr RouteHandler kRoutes[] = {
 
 std::vector<RouteHandler> AllRoutes() {
   const std::span<const RouteHandler> tables[] = {
-      kRoutes, BacktrackRoutes(), BackupRoutes(), OperationRoutes(), ClusterRoutes(), DiskRoutes(),
+      kRoutes,         BacktrackRoutes(), BackupRoutes(),  OperationRoutes(),
+      ClusterRoutes(), DiskRoutes(),      UpgradeRoutes(),
   };
   std::vector<RouteHandler> routes;
   for (const auto table : tables) routes.insert(routes.end(), table.begin(), table.end());

@@ -20,6 +20,7 @@ class BackupJobs;
 class ClusterLifecycle;
 class BackupService;
 class ClusterService;
+class ClusterUpgrade;
 class DiskService;
 class Membership;
 class Operations;
@@ -32,6 +33,7 @@ struct ApiFeatures {
   DiskService* disks = nullptr;
   Membership* membership = nullptr;
   PendingPassword* pending_password = nullptr;
+  ClusterUpgrade* upgrade = nullptr;
   Operations* operations = nullptr;
   BackupJobs* backup_jobs = nullptr;
   ClusterLifecycle* lifecycle = nullptr;  // Null in a run-time cluster.

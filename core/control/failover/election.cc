@@ -19,6 +19,8 @@ namespace {
 /// When a cluster starts, its instances become ready one by one. The election waits this long for
 /// the instance with the best promotion tier.
 constexpr uint64_t kStartupWaitMs = 2'000;
+/// After this time, a reader is promoted instead of the next process of a replaced writer.
+constexpr uint64_t kWriterSuccessorWaitMs = 10'000;
 constexpr uint64_t kRetryPromotionMs = 100;
 constexpr uint64_t kDemoteTimeoutMs = 5'000;
 constexpr uint64_t kResendPromoteMs = 500;
@@ -60,7 +62,8 @@ Instance* Election::Find(const std::string& id) {
 void Election::SetInstances(std::vector<Instance*> instances) {
   instances_ = std::move(instances);
   if (!is_leader_ || stopped_) return;
-  if (phase_ == Phase::kSteady && Find(topology_.writer) == nullptr) {
+  const bool names_writer = phase_ == Phase::kSteady || phase_ == Phase::kReplacing;
+  if (names_writer && Find(topology_.writer) == nullptr) {
     log::Info("writer {} has been removed", topology_.writer);
     topology_.writer.clear();
     lost_ms_ = instances_.empty() ? 0 : clock_.MonotonicMillis();
@@ -113,6 +116,7 @@ void Election::StepDown() {
   promotion_retried_ = false;
   phase_ = Phase::kNone;
   topology_ = {};
+  replaced_writer_.reset();
   FinishPlannedFailover(Aborted("this host is no longer the leader; try again"));
 }
 
@@ -136,6 +140,9 @@ void Election::Tick() {
     case Phase::kNone:
       AdoptOrPromote();
       break;
+    case Phase::kReplacing:
+      AwaitWriterSuccessor();
+      break;
     case Phase::kPromoting:
       CheckCandidate();
       break;
@@ -150,6 +157,11 @@ void Election::CheckWriter() {
   Instance* const writer = Find(topology_.writer);
   if (writer->unknown() || !storage_.IsCutOff(writer->config()))
     writer_could_read_ms_ = clock_.MonotonicMillis();
+  if (replaced_writer_ && !writer->unknown() && writer->pid() != replaced_writer_->pid) {
+    phase_ = Phase::kReplacing;
+    lost_ms_ = clock_.MonotonicMillis();
+    return AwaitWriterSuccessor();
+  }
   if (!writer->running() && writer->unknown() && ReadersSeeWriter()) return;
   if (!writer->running())
     return LoseWriter(config_.IsLocal(writer->config())
@@ -165,6 +177,21 @@ void Election::CheckWriter() {
   if (!writer->writer()) return LoseWriter("it no longer has the writer role");
   if (AdoptNewerWriter()) return;  // For example, after a promotion whose reply was lost.
   FailOverIfCutOff(*writer);
+}
+
+Status Election::KeepWriter(const std::string& id) {
+  if (!is_leader_ || phase_ != Phase::kSteady || planned_reply_ || topology_.writer != id)
+    return Unavailable("this host is not the leader, or {} is not the settled writer", id);
+  replaced_writer_ = ReplacedWriter{Find(id)->pid(), Find(id)->restarts()};
+  return OkStatus();
+}
+
+void Election::AwaitWriterSuccessor() {
+  const Instance* const writer = Find(topology_.writer);
+  if (writer->ready()) return Promote(writer->id());
+  if (writer->restarts() > replaced_writer_->restarts) return LoseWriter("its process exited");
+  if (clock_.MonotonicMillis() - lost_ms_ >= kWriterSuccessorWaitMs)
+    LoseWriter("its new process is not ready");
 }
 
 /// Fails over if no AZ on the writer's host applies the log, because the writer's statements then
@@ -190,6 +217,7 @@ std::string Election::NoWriterReason() const {
                : fmt::format("the leader (host {}) has not promoted a reader yet", store_.leader());
   }
   if (!allowed_) return "the volume is being created";
+  if (phase_ == Phase::kReplacing) return "the writer is being upgraded";
   if (phase_ == Phase::kDemoting) return "a planned failover is in progress";
   if (std::ranges::none_of(instances_, &Instance::ready))
     return "no instance is ready to be promoted; see `sixfoldctl logs`";
@@ -329,6 +357,7 @@ void Election::PromotionFailed(const std::string& id, const Status& why) {
   last_failure_ = fmt::format("{} could not be promoted: {}", id, MessageOf(why));
   log::Warning("{}", last_failure_);
   ++failures_[id];
+  topology_.writer.clear();  // It is still set if the writer's process was being replaced.
   candidate_.clear();
   phase_ = Phase::kNone;
   const uint64_t now_ms = clock_.MonotonicMillis();
@@ -343,6 +372,7 @@ void Election::SetWriter(const std::string& id, Epoch epoch) {
   topology_.epoch = epoch;
   topology_.revision = 0;
   restarting_writer_.clear();
+  replaced_writer_.reset();
   candidate_.clear();
   call_ = {};
   promotion_retried_ = false;
@@ -437,6 +467,8 @@ void Election::RefreshMembers() {
     member.tier = instance->config().tier;
     member.state = instance->member_state();
     if (instance->id() == topology_.writer && instance->unknown()) member.state = MemberState::kUp;
+    if (instance->id() == topology_.writer && phase_ != Phase::kSteady)
+      member.state = MemberState::kDown;
     // An instance that acts as the writer without being the chosen one must not receive clients.
     if (instance->writer() && instance->id() != topology_.writer) member.state = MemberState::kDown;
     if (config_.is_multi_host()) {

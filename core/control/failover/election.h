@@ -5,6 +5,7 @@
 //
 //   none -> promoting -> steady -> none         (the writer exits, hangs or loses its role)
 //   steady -> demoting -> promoting -> steady   (planned failover)
+//   steady -> replacing -> promoting -> steady  (an upgrade replaces the writer's process)
 //
 // A planned failover first drains the writer's connections; the phase remains steady meanwhile. The
 // election starts a planned failover itself if the writer is "cut off": no AZ on its host applies
@@ -12,7 +13,8 @@
 //
 // Invariants
 // 1. While no writer is chosen, the published record names none. The old writer is removed from the
-//    record before a new one is promoted.
+//    record before another instance is promoted. A writer whose process is being replaced stays in
+//    the record, with the state "down".
 // 2. The record names a writer only after that instance has replied to `promote` with an epoch
 //    higher than the record's, or has been found to be the writer of such an epoch.
 // 3. Data safety does not depend on this class. If two instances both act as the writer, the copies
@@ -61,6 +63,10 @@ class Election {
   /// another failover is in progress, NotFound if there is no such instance, and FailedPrecondition
   /// if the target cannot take over.
   void Failover(const std::string& to, uint64_t drain_timeout_ms, Reply reply);
+  /// Announces that the process of the writer `id` is about to be replaced. When it has exited, the
+  /// election promotes its successor, unless that fails to start within a few seconds. Returns
+  /// Unavailable if this host is not the leader, `id` is not the writer or a failover is under way.
+  Status KeepWriter(const std::string& id);
   /// Returns true if a reader is ready to be promoted.
   bool HasFailoverTarget() { return Choose(topology().writer).has_value(); }
   /// Replaces the list of instances. No instance may be left out while changing_writer() is true.
@@ -85,12 +91,13 @@ class Election {
   std::string NoWriterReason() const;
 
  private:
-  enum class Phase { kNone, kDemoting, kPromoting, kSteady };
+  enum class Phase { kNone, kReplacing, kDemoting, kPromoting, kSteady };
 
   Instance* Find(const std::string& id);
   void BecomeLeader();
   void StepDown();
   void CheckWriter();
+  void AwaitWriterSuccessor();
   void FailOverIfCutOff(const Instance& writer);
   /// Returns true if a ready reader is in the writer's epoch and lags by less than `hang_after_ms`,
   /// which shows that the writer is still working.
@@ -140,9 +147,14 @@ class Election {
   std::string candidate_;  // The instance that is being promoted.
   /// The writer that a backtrack has restarted. It keeps its role if it is ready again soon.
   std::string restarting_writer_;
-  bool promotion_retried_ = false;            // The `promote` request had to be sent again.
-  std::map<std::string, uint32_t> failures_;  // Failed promotions since the last success.
-  std::string last_failure_;                  // A description of the most recent failure.
+  struct ReplacedWriter {
+    uint64_t pid = 0;
+    uint64_t restarts = 0;
+  };
+  std::optional<ReplacedWriter> replaced_writer_;  // Set by KeepWriter().
+  bool promotion_retried_ = false;                 // The `promote` request had to be sent again.
+  std::map<std::string, uint32_t> failures_;       // Failed promotions since the last success.
+  std::string last_failure_;                       // A description of the most recent failure.
   uint64_t lost_ms_ = 0;          // When the writer was lost or a promotion last failed.
   uint64_t writer_since_ms_ = 0;  // When the writer was chosen. Older status pages are ignored.
   /// The last time that the writer was not known to be cut off from the log.

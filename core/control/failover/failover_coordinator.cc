@@ -64,6 +64,15 @@ void FailoverCoordinator::FailoverLocally(const std::string& target, uint64_t dr
   });
 }
 
+void FailoverCoordinator::KeepWriter(const std::string& id, const StatusCallback& done) {
+  const std::string leader = store_.leader();
+  if (store_.is_leader() || leader == config_.this_host || config_.FindHost(leader) == nullptr)
+    return done(election_.KeepWriter(id));
+  peers_.CallHost(leader, Json{{"cmd", "keep_writer"}, {"instance", id}}.dump(),
+                  config_.settings.host_timeout_ms,
+                  [done](const StatusOr<std::string>& reply) { done(reply.status()); });
+}
+
 void FailoverCoordinator::Reboot(const std::string& id, uint64_t drain_timeout_ms,
                                  const StatusCallback& done, const std::string& maintenance_turn) {
   Instance* const instance = instances_.Find(id);

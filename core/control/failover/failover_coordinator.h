@@ -46,6 +46,10 @@ class FailoverCoordinator {
   void Reboot(const std::string& id, uint64_t drain_timeout_ms, const StatusCallback& done,
               const std::string& maintenance_turn = "");
 
+  /// Calls Election::KeepWriter() on whichever host is the leader.
+  void KeepWriter(const std::string& id, const StatusCallback& done);
+
+  bool is_leader() const { return store_.is_leader(); }
   Election& election() { return election_; }
   Reboots& reboots() { return reboots_; }
 

@@ -78,6 +78,9 @@ std::string EncodeHostReport(const HostReport& report) {
               {"instances", std::move(instances)},
               {"storage", std::move(storage)},
               {"proxy", EncodeProcess(report.proxy)},
+              {"claims_upgrade_turn", report.upgrade.claims_turn},
+              {"feature_level", report.upgrade.feature_level},
+              {"supported_level", report.upgrade.supported_level},
               {"backup", report.backup}}
       .dump();
 }
@@ -113,6 +116,8 @@ StatusOr<HostReport> ParseHostReport(std::string_view text) {
       report.storage[az] = ParseProcess(entry);
     report.proxy = ParseProcess(json.at("proxy"));
     report.backup = json.value("backup", "");
+    report.upgrade = {json.value("claims_upgrade_turn", false), json.value("feature_level", 1u),
+                      json.value("supported_level", 1u)};
     return report;
   } catch (const Json::exception& error) {
     return InvalidArgument("host report: {}", error.what());

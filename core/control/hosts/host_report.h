@@ -35,6 +35,13 @@ struct InstanceReport {
   bool backtracking = false;
 };
 
+/// Describes a host's part in upgrades (upgrade/cluster_upgrade.h).
+struct UpgradeReport {
+  bool claims_turn = false;  // The host is replacing its processes, or is about to.
+  uint32_t feature_level = 1;
+  uint32_t supported_level = 1;  // The highest level that all of its processes support.
+};
+
 /// Describes all processes of one host.
 struct HostReport {
   std::string host;
@@ -43,6 +50,7 @@ struct HostReport {
   std::map<std::string, ProcessReport> storage;  // By AZ name.
   ProcessReport proxy;
   std::string backup;  // The result of BackupMonitor::EncodeReport().
+  UpgradeReport upgrade;
 };
 
 /// Returns the report as JSON.

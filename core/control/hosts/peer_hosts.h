@@ -36,6 +36,9 @@ class PeerHosts {
   /// Returns the most recent report of another host, or null if that host is unreachable.
   const HostReport* report(const std::string& host) const { return watch_->report(host); }
 
+  /// Returns the monotonic time at which that report was requested, or 0 if there is none.
+  uint64_t report_requested_ms(const std::string& host) const { return watch_->seen_ms(host); }
+
   /// Sends a request to the sixfoldd of another host. `done` receives Unavailable if there is no
   /// connection.
   void CallHost(const std::string& host, std::string_view request, uint64_t timeout_ms,

@@ -135,6 +135,8 @@ void CompareScalingAndMaintenance(const ClusterConfig& running, const ClusterCon
                               scaling->max, scaling->target, UnitOf(ToString(scaling->metric)))
                 : "no auto scaling");
   }
+  if (running.upgrade != wanted.upgrade)
+    change->applied.push_back(fmt::format("upgrade policy: {}", ToString(wanted.upgrade)));
   if (running.maintenance_window != wanted.maintenance_window)
     change->applied.push_back(
         wanted.maintenance_window

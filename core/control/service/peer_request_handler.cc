@@ -9,6 +9,7 @@
 #include "core/control/hosts/topology_publisher.h"
 #include "core/control/reconfigure/maintenance.h"
 #include "core/control/supervisor/supervisor.h"
+#include "core/control/upgrade/cluster_upgrade.h"
 
 namespace sixfold::control {
 
@@ -62,6 +63,9 @@ void PeerRequestHandler::HandleCommand(const std::string& request, const Call::D
     if (command == "reboot")
       return Reboot(json.at("instance").get<std::string>(), json.value("turn", ""),
                     json.value("drain_timeout_ms", uint64_t{0}), answer);
+    if (command == "keep_writer")
+      return ReplyOnSuccess(
+          answer, "{}")(failover_.election().KeepWriter(json.at("instance").get<std::string>()));
     if (command != "look") return answer(InvalidArgument("unknown command \"{}\"", command));
     topology_.etcd()->ReadSoon();
     answer("{}");
@@ -90,6 +94,7 @@ HostReport PeerRequestHandler::MakeReport() const {
       report.storage[config_.azs[i].name] = ReportOf(*daemon);
   report.proxy = ReportOf(supervisor_.proxy());
   report.backup = backup_.EncodeReport();
+  report.upgrade = upgrade_.Report();
   return report;
 }
 

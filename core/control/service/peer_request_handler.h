@@ -16,6 +16,7 @@
 namespace sixfold::control {
 
 class BackupMonitor;
+class ClusterUpgrade;
 class FailoverCoordinator;
 class Maintenance;
 class Supervisor;
@@ -27,7 +28,7 @@ class PeerRequestHandler {
   PeerRequestHandler(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
                      Supervisor& supervisor, TopologyPublisher& topology,
                      FailoverCoordinator& failover, Maintenance& maintenance,
-                     const BackupMonitor& backup)
+                     const BackupMonitor& backup, const ClusterUpgrade& upgrade)
       : loop_(loop),
         clock_(clock),
         config_(config),
@@ -35,7 +36,8 @@ class PeerRequestHandler {
         topology_(topology),
         failover_(failover),
         maintenance_(maintenance),
-        backup_(backup) {}
+        backup_(backup),
+        upgrade_(upgrade) {}
 
   /// Handles one request for the recipient `to`. `answer` receives NotFound if the recipient is not
   /// on this host, and Unavailable if the cluster is stopping.
@@ -56,6 +58,7 @@ class PeerRequestHandler {
   FailoverCoordinator& failover_;
   Maintenance& maintenance_;
   const BackupMonitor& backup_;
+  const ClusterUpgrade& upgrade_;
   OpenCalls calls_;
 };
 

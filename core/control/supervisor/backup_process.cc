@@ -88,6 +88,10 @@ void BackupProcess::Stop(std::function<void()> done) {
   if (!retiring_) RetireChild();
 }
 
+void BackupProcess::Replace() {
+  if (child_ != nullptr && !retiring_) RetireChild();
+}
+
 void BackupProcess::Kill() {
   if (child_ != nullptr) child_->Kill();
 }

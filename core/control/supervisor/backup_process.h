@@ -34,6 +34,8 @@ class BackupProcess {
   /// Stops the process for good. `done` runs when it has exited.
   void Stop(std::function<void()> done);
   void Kill();
+  /// Stops the running process. Reconcile() then starts another one.
+  void Replace();
 
   /// Returns true if this host is responsible for the backup, even if the process is not running.
   bool wanted() const { return wanted_; }

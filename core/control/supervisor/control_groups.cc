@@ -62,8 +62,9 @@ Status CheckAlone(const std::string& directory) {
   return OkStatus();
 }
 
-StatusOr<std::string> FindOwnGroup() {
-  const std::string directory = OwnDirectory();
+StatusOr<std::string> FindOwnGroup(bool restarted) {
+  std::string directory = OwnDirectory();
+  if (restarted && directory.ends_with("/control")) directory.resize(directory.rfind('/'));
   if (directory.empty()) return NotFound("this system does not provide version 2 control groups");
   // Only the root group lacks the file cgroup.type.
   if (::access((directory + "/cgroup.type").c_str(), F_OK) != 0)
@@ -118,8 +119,8 @@ Status LiftLimits(const std::string& directory) {
   return disable_command.empty() ? OkStatus() : WriteRequest(path, disable_command);
 }
 
-ControlGroups ControlGroups::OfThisProcess() {
-  const auto directory = FindOwnGroup();
+ControlGroups ControlGroups::OfThisProcess(bool restarted) {
+  const auto directory = FindOwnGroup(restarted);
   ControlGroups groups =
       directory.ok() ? ControlGroups(*directory) : ControlGroups(directory.status());
   if (groups.last_error_.empty())

@@ -32,7 +32,8 @@ class ControlGroups {
  public:
   /// Sets up subgroups in this process's group, provided that it contains only Sixfold processes.
   /// Logs whether the limits can be enforced.
-  static ControlGroups OfThisProcess();
+  /// `restarted` is true if the previous program of this process has set the subgroups up already.
+  static ControlGroups OfThisProcess(bool restarted = false);
   /// Sets up subgroups in the group `directory`, and moves its processes to the subgroup `control`.
   explicit ControlGroups(const std::string& directory);
 

@@ -4,6 +4,7 @@
 
 #include <cstdlib>
 
+#include "core/base/checksum.h"
 #include "core/control/state/control_state.h"
 #include "core/control/supervisor/process.h"
 
@@ -12,10 +13,34 @@ namespace {
 
 constexpr uint64_t kFetchTimeoutMs = 1'000;
 
+/// Returns the name of an exported socket. It covers the address, which may have been edited since.
+std::string ExportedName(const ClusterConfig& config, const EndpointConfig& endpoint) {
+  return fmt::format("{}/{}/{}", config.id, endpoint.name, Checksum64(endpoint.listen.ToString()));
+}
+
+/// Removes the cluster's sockets from `exported`, and returns those that it still needs.
+topology::Listeners TakeExported(const ClusterConfig& config, topology::Listeners* exported) {
+  topology::Listeners taken;
+  for (const EndpointConfig& endpoint : config.endpoints)
+    if (auto socket = exported->extract(ExportedName(config, endpoint)))
+      taken[endpoint.name] = std::move(socket.mapped());
+  std::erase_if(*exported,
+                [&](const auto& entry) { return entry.first.starts_with(config.id + "/"); });
+  return taken;
+}
+
 }  // namespace
 
-Status EndpointSockets::Open(bool proxy_runs) {
+void EndpointSockets::Export(topology::Listeners* all) const {
+  for (const EndpointConfig& endpoint : config_.endpoints) {
+    UniqueFd copy(::fcntl(listeners_.at(endpoint.name).get(), F_DUPFD_CLOEXEC, 3));
+    if (copy.valid()) (*all)[ExportedName(config_, endpoint)] = std::move(copy);
+  }
+}
+
+Status EndpointSockets::Open(bool proxy_runs, topology::Listeners* inherited) {
   topology::Listeners held;
+  if (inherited != nullptr) held = TakeExported(config_, inherited);
   if (proxy_runs) {
     auto fetched = topology::FetchListeners(topology::ListenersSocket(config_), kFetchTimeoutMs);
     if (fetched.ok()) held = std::move(*fetched);

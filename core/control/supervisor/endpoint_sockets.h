@@ -23,8 +23,11 @@ class EndpointSockets {
       : loop_(loop), config_(config), state_(state) {}
 
   /// Obtains a socket for each endpoint. If the proxy is running, takes the sockets that it holds,
-  /// and opens only the missing ones.
-  Status Open(bool proxy_runs);
+  /// and opens only the missing ones. If `inherited` is not null, also removes this cluster's
+  /// sockets from that result of Export() and uses them.
+  Status Open(bool proxy_runs, topology::Listeners* inherited = nullptr);
+  /// Adds duplicates of the sockets to `all`, under names that are unique among all clusters.
+  void Export(topology::Listeners* all) const;
   /// Opens the additional sockets that the endpoints of `wanted` need. An endpoint that takes over
   /// the address of another also takes over its socket, so that no client is refused.
   StatusOr<topology::Listeners> OpenNew(const ClusterConfig& wanted) const;

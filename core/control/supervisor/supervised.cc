@@ -63,6 +63,7 @@ void Supervised::OnEnd(const ProcessEnd& end) {
   ended_process_ = std::move(process_);
   last_end_ = end;
   timer_.Cancel();
+  const bool expected = std::exchange(exit_expected_, false);
   if (stopping_) {
     log::Info("{}: process {} stopped ({})", name_, pid, end.ToString());
     (void)state_.ForgetProcess(name_);
@@ -70,8 +71,9 @@ void Supervised::OnEnd(const ProcessEnd& end) {
     if (stopped_) std::exchange(stopped_, nullptr)();
     return;
   }
-  if (end.exit_status == topology::kRestartExitStatus) {
-    log::Info("{}: process {} has asked to be restarted", name_, pid);
+  if (expected || end.exit_status == topology::kRestartExitStatus) {
+    log::Info("{}: process {} {}", name_, pid,
+              expected ? "has made way for a new one" : "has asked to be restarted");
     timer_ = loop_.After(0, [this] { Spawn(); });
     return events_.ended(end);
   }
@@ -85,7 +87,32 @@ void Supervised::OnEnd(const ProcessEnd& end) {
   events_.ended(end);
 }
 
+Status Supervised::StartSuccessor() {
+  CHECK(running());
+  const ProcessIdentity identity = process_->identity();
+  const std::string record = fmt::format("{}-retired-{}", name_, identity.pid);
+  const auto forget = [this, record, pid = identity.pid](const ProcessEnd&) {
+    (void)state_.ForgetProcess(record);
+    predecessors_.erase(pid);
+  };
+  auto predecessor = Process::Adopt(loop_, identity, forget);
+  if (!predecessor.ok()) {
+    ExpectExit();  // It has just exited.
+    return OkStatus();
+  }
+  RETURN_IF_ERROR(state_.RecordProcess(record, identity));
+  predecessors_[identity.pid] = *std::move(predecessor);
+  process_.reset();
+  Spawn();
+  return OkStatus();
+}
+
+void Supervised::SignalPredecessors(int signal_number) {
+  for (const auto& [pid, process] : predecessors_) process->Signal(signal_number);
+}
+
 void Supervised::Stop(std::function<void()> done) {
+  SignalPredecessors(SIGTERM);
   stopping_ = true;
   if (!process_) {
     timer_.Cancel();

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -43,6 +44,13 @@ class Supervised {
   void Kill();
   /// Sends SIGTERM to the process, which is then restarted.
   void Terminate();
+  /// Marks the exit of the current process as planned. The next process then starts at once, and
+  /// the exit does not count as a restart.
+  void ExpectExit() { exit_expected_ = running(); }
+  /// Starts the next process while the current one keeps running as a predecessor. A predecessor is
+  /// not restarted. It receives SIGTERM from Stop(), or from the next sixfoldd.
+  Status StartSuccessor();
+  void SignalPredecessors(int signal_number);
 
   const std::string& name() const { return name_; }
   bool running() const { return process_ != nullptr; }
@@ -65,6 +73,8 @@ class Supervised {
   Events events_;
   std::unique_ptr<Process> process_;
   std::unique_ptr<Process> ended_process_;  // Retained until its callback has returned.
+  std::map<uint64_t, std::unique_ptr<Process>> predecessors_;  // By pid.
+  bool exit_expected_ = false;
   bool stopping_ = false;
   std::function<void()> stopped_;
   uint64_t started_ms_ = 0;

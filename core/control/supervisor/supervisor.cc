@@ -229,6 +229,14 @@ void Supervisor::ReloadProxy(std::function<void()> done) {
       });
 }
 
+Supervised* Supervisor::FindProcess(const std::string& name) const {
+  for (const auto& daemon : storage_)
+    if (daemon != nullptr && daemon->name() == name) return daemon.get();
+  for (LocalInstance* const instance : instances_.local())
+    if (instance->id() == name) return &instance->process();
+  return proxy_->name() == name ? proxy_.get() : nullptr;
+}
+
 std::optional<std::string> Supervisor::FatalProblem() const {
   const auto describe = [](const Supervised& child, const std::string& log) {
     return fmt::format("{}: {} (log: {})", child.name(), LastLogLine(log), log);

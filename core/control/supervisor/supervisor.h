@@ -89,6 +89,9 @@ class Supervisor {
   /// Returns the names and pids of the processes that run on this host, including sixfoldd.
   std::vector<std::pair<std::string, uint64_t>> LocalProcesses() const;
 
+  /// Returns the storage daemon, local instance or proxy of that name, or null.
+  Supervised* FindProcess(const std::string& name) const;
+
   InstanceList& instances() { return instances_; }
   const InstanceList& instances() const { return instances_; }
   const Supervised& proxy() const { return *proxy_; }

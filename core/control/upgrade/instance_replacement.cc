@@ -1,0 +1,79 @@
+#include "core/control/upgrade/instance_replacement.h"
+
+#include <nlohmann/json.hpp>
+
+#include "core/control/failover/failover_coordinator.h"
+#include "core/control/supervisor/supervisor.h"
+#include "core/release/feature_level.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kReservationRetryMs = 200;
+
+}  // namespace
+
+Instance& InstanceReplacement::instance() const {
+  return *context_.supervisor.instances().Find(process_.name);
+}
+
+std::string InstanceReplacement::Prerequisite(uint64_t now_ms) {
+  const Election& election = context_.failover.election();
+  if (!election.steady()) return "the cluster to have a writer";
+  for (const LocalInstance* const each : context_.supervisor.instances().local())
+    if (!each->ready() || each->backtracking()) return fmt::format("{} to be ready", each->id());
+  if (election.topology().writer == process_.name && !ReserveWriterRole(now_ms))
+    return "the election to reserve the writer role";
+  return "";
+}
+
+bool InstanceReplacement::ReserveWriterRole(uint64_t now_ms) {
+  // Below this level, another host may not know the request. A reader then becomes the writer.
+  if (level_ < feature_level::kSessionPreservation && !context_.failover.is_leader()) return true;
+  if (reservation_ == nullptr && now_ms >= next_reservation_ms_) {
+    reservation_ = std::make_shared<std::optional<Status>>();
+    context_.failover.KeepWriter(
+        process_.name, [answer = reservation_](const Status& status) { *answer = status; });
+  }
+  if (reservation_ == nullptr || !reservation_->has_value()) return false;
+  next_reservation_ms_ = now_ms + kReservationRetryMs;
+  return (*std::exchange(reservation_, nullptr))->ok();
+}
+
+StatusOr<uint64_t> InstanceReplacement::StopOldProcess() {
+  const ClusterSettings& settings = context_.config.settings;
+  const uint64_t timeout_ms = settings.upgrade_session_timeout_ms;
+  const auto answered = [this](const StatusOr<std::string>& reply) { OnOldProcessReply(reply); };
+  child()->ExpectExit();
+  request_ = level_ >= feature_level::kSessionPreservation
+                 ? instance().SendRequest(
+                       fmt::format(R"({{"cmd":"replace","timeout_ms":{}}})", timeout_ms),
+                       timeout_ms + settings.stop_timeout_ms, answered)
+                 : instance().Drain(timeout_ms, answered);
+  return timeout_ms;
+}
+
+void InstanceReplacement::OnOldProcessReply(const StatusOr<std::string>& reply) {
+  auto json = nlohmann::json::parse(reply.value_or(""), nullptr, /*allow_exceptions=*/false);
+  if (json.is_object() && json["kept"].is_number_unsigned() &&
+      json["closed"].is_number_unsigned()) {
+    sessions_ = SessionCounts{json["kept"].get<uint64_t>(), json["closed"].get<uint64_t>()};
+  } else if (child() != nullptr && child()->identity().pid == process_.pid) {
+    child()->Terminate();
+  }
+}
+
+bool InstanceReplacement::HasStarted(uint64_t, uint64_t now_ms) {
+  // Clients are waiting, so the election should not wait for the next regular poll.
+  instance().Poll(now_ms);
+  context_.failover.election().Tick();
+  return instance().ready();
+}
+
+bool InstanceReplacement::HasCaughtUp(uint64_t) {
+  const Election& election = context_.failover.election();
+  const topology::Member* const member = election.topology().Find(process_.name);
+  return election.steady() && member != nullptr && member->state == topology::MemberState::kUp;
+}
+
+}  // namespace sixfold::control

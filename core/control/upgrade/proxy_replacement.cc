@@ -1,0 +1,36 @@
+#include "core/control/upgrade/proxy_replacement.h"
+
+#include <csignal>
+#include <nlohmann/json.hpp>
+
+#include "core/control/supervisor/supervised.h"
+#include "core/release/feature_level.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr uint64_t kNewProxyProbeMs = 1'000;
+
+}  // namespace
+
+StatusOr<uint64_t> ProxyReplacement::StopOldProcess() {
+  RETURN_IF_ERROR(child()->StartSuccessor());
+  return 0;
+}
+
+bool ProxyReplacement::HasStarted(uint64_t pid, uint64_t) {
+  if (answering_pid_ == pid) {
+    child()->SignalPredecessors(level_ >= feature_level::kSessionPreservation ? SIGUSR1 : SIGTERM);
+    return true;
+  }
+  if (probe_.active()) return false;
+  probe_ = Call::OnSocket(
+      context_.loop, context_.config.ProxyControlSocket(), R"({"cmd":"status"})", kNewProxyProbeMs,
+      [this](const StatusOr<std::string>& reply) {
+        auto json = nlohmann::json::parse(reply.value_or(""), nullptr, /*allow_exceptions=*/false);
+        if (json.is_object() && json["pid"].is_number_unsigned()) answering_pid_ = json["pid"];
+      });
+  return false;
+}
+
+}  // namespace sixfold::control
