@@ -9,6 +9,7 @@
 #include "cmd/sixfoldctl/cluster/parameter_commands.h"
 #include "cmd/sixfoldctl/cluster/scaling_commands.h"
 #include "cmd/sixfoldctl/cluster/status_commands.h"
+#include "cmd/sixfoldctl/cluster/upgrade_commands.h"
 #include "cmd/sixfoldctl/monitoring/load_command.h"
 #include "cmd/sixfoldctl/monitoring/log_commands.h"
 #include "cmd/sixfoldctl/monitoring/os_metrics.h"
@@ -29,6 +30,7 @@ std::vector<std::unique_ptr<Command>> AddAllCommands(CLI::App& app) {
   commands.push_back(std::make_unique<ParameterCommands>(app));
   commands.push_back(std::make_unique<ScalingCommands>(app));
   commands.push_back(std::make_unique<MaintenanceCommands>(app));
+  commands.push_back(std::make_unique<UpgradeCommands>(app));
   commands.push_back(std::make_unique<ConsoleCommand>(app));
   commands.push_back(std::make_unique<AccessCommands>(app));
   commands.push_back(std::make_unique<LogCommands>(app));

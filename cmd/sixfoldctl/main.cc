@@ -5,7 +5,7 @@
 #include "cmd/sixfoldctl/command/help.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "core/base/disk/private_files.h"
-#include "core/base/version.h"
+#include "core/release/release.h"
 
 namespace sixfold::control {
 namespace {
@@ -17,7 +17,7 @@ struct GlobalOptions {
 };
 
 void AddGlobalOptions(CLI::App& app, GlobalOptions& options) {
-  app.set_version_flag("--version", kVersion);
+  app.set_version_flag("--version", ThisRelease().ToString());
   app.add_option("--config", options.config_path,
                  fmt::format("Use this configuration file, the same as sixfoldd's (default: {})",
                              options.config_path))
