@@ -10,9 +10,9 @@
 #include "core/base/disk/private_files.h"
 #include "core/base/log.h"
 #include "core/base/os/crash_handler.h"
-#include "core/base/version.h"
 #include "core/rds/all_actions.h"
 #include "core/rds/server/aws_server.h"
+#include "core/release/release.h"
 
 namespace sixfold::rds {
 namespace {
@@ -60,7 +60,7 @@ Status Serve(const std::string& config_path) {
 int main(int argc, char** argv) {
   sixfold::UsePrivateUmask();
   CLI::App app("Serve the RDS API and the other AWS-compatible APIs of Sixfold");
-  app.set_version_flag("--version", sixfold::kVersion);
+  app.set_version_flag("--version", sixfold::ThisRelease().ToString());
   std::string config_path;
   app.add_option("--config", config_path, "Path of the configuration file")->required();
   CLI11_PARSE(app, argc, argv);

@@ -1,5 +1,6 @@
 #include "core/rds/all_actions.h"
 
+#include "core/rds/maintenance/maintenance_actions.h"
 #include "core/rds/snapshots/backtrack_actions.h"
 #include "core/rds/snapshots/snapshot_actions.h"
 #include "core/rds/sts/sts_actions.h"
@@ -10,6 +11,7 @@ ActionTable AllActions() {
   ActionTable table;
   AddSnapshotActions(table);
   AddBacktrackActions(table);
+  AddMaintenanceActions(table);
   AddStsActions(table);
   return table;
 }
