@@ -178,10 +178,17 @@ def data_survives_a_restart():
     assert execute("SELECT id FROM kept.t") == ((42,),)
 
 
-def an_upgrade_restarts_the_service():
+def upgrade_status():
+    return json.loads(run("sixfoldctl", "upgrade", "status", "--json"))
+
+
+def an_upgrade_replaces_the_processes():
+    old_pids = {process["pid"] for process in upgrade_status()["processes"]}
     before = unit("MainPID")
     run("dpkg", "--install", *map(str, pathlib.Path("/packages").glob("*.deb")))
-    assert unit("MainPID") != before and ready()
+    eventually(lambda: upgrade_status()["state"] == "current", "the upgrade")
+    assert unit("MainPID") == before and ready()
+    assert old_pids & {process["pid"] for process in upgrade_status()["processes"]} == {int(before)}
     assert execute("SELECT id FROM kept.t") == ((42,),)
 
 
@@ -204,7 +211,7 @@ CHECKS = (
     log_files_are_private,
     the_service_stops_cleanly,
     data_survives_a_restart,
-    an_upgrade_restarts_the_service,
+    an_upgrade_replaces_the_processes,
     the_journal_has_no_errors_or_passwords,
 )
 
