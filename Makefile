@@ -2,7 +2,8 @@
 .DEFAULT_GOAL := help
 .PHONY: help deps deps-test deps-drivers deps-clang build programs build-single run check test test-full test-slow test-browser \
   test-sim test-asan test-tsan test-fuzz model sim soak fuzz fuzz-short fuzz-sql fuzz-differential sanitize lint tidy format bench \
-  bench-control-plane bench-insights bench-recovery bench-scaling bench-storage deb test-deb test-systemd rpm test-rpm reproducible clean
+  bench-control-plane bench-insights bench-recovery bench-scaling bench-storage bench-upgrade \
+  deb test-deb test-systemd rpm test-rpm reproducible clean
 
 JOBS ?= $(shell nproc)
 CONFIG ?= conf/sixfold.yaml
@@ -144,6 +145,9 @@ bench-insights: deps-test build ## Measure the overhead of Performance Insights 
 
 bench-recovery: deps-test build ## Measure backups, restores, clones and backtracks (SECONDS=n per run)
 	@$(PYTHON) test/bench/bench_recovery.py --bin $(RELEASE)/bin $(if $(SECONDS),--seconds $(SECONDS))
+
+bench-upgrade: deps-test programs ## Measure the longest pause of a client during an upgrade
+	@$(PYTHON) test/bench/bench_upgrade.py --build $(RELEASE)
 
 bench-scaling: deps-test build ## Find statements whose cost grows faster than their size
 	@$(PYTHON) test/bench/bench_scaling.py --build $(RELEASE)

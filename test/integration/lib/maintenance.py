@@ -10,6 +10,12 @@ def current_maintenance_window():
     return f"{begin:%a:%H:%M}-{end:%a:%H:%M}".lower()
 
 
+def distant_maintenance_window():
+    """Returns a maintenance window that opens in three days."""
+    begin = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(days=3)
+    return f"{begin:%a:%H:%M}-{begin + datetime.timedelta(hours=1):%a:%H:%M}".lower()
+
+
 def find_in_daemon_logs(cluster, pattern):
     """Returns all matches of the regular expression in the sixfoldd logs of a Cluster or Host."""
     return [found for log in sorted(cluster.directory.glob("sixfoldd-*.log")) for found in re.findall(pattern, log.read_text())]

@@ -71,6 +71,7 @@ class Host:
         self.port = f"port{number}"  # The bridge's end of the veth pair.
         self.link = f"02:00:00:00:00:{number:02x}"
         self.directory = cluster.directory / name
+        self.programs = cluster.build / "bin"
         self.daemon = self.etcd = None
         self.starts = 0
         self.killed_at = []
@@ -115,7 +116,7 @@ class Host:
             "--peer-cert-file", tls / "host.pem", "--peer-key-file", tls / "host.key")
 
     def start_daemon(self):
-        self.daemon = self.spawn("sixfoldd", self.cluster.build / "bin/sixfoldd", "--config", self.cluster.config_path,
+        self.daemon = self.spawn("sixfoldd", self.programs / "sixfoldd", "--config", self.cluster.config_path,
                                  "--host", self.name)
 
     def start(self):
