@@ -45,6 +45,11 @@ void WorkerLimit::Release(Permit& permit) {
   Grant();
 }
 
+size_t WorkerLimit::waiting() const {
+  MutexLock lock(mutex_);
+  return queues_[0].size() + queues_[1].size();
+}
+
 void WorkerLimit::ReleaseLocked(Permit& permit) {
   if (permit.generation == generation_.load()) --holders_;
   permit = {};

@@ -48,6 +48,8 @@ class WorkerLimit {
   /// Gives up the thread's permit, if it has one.
   void Release(Permit& permit);
 
+  /// Returns the number of threads that are waiting for a permit.
+  size_t waiting() const;
   /// Returns the total time that threads have waited for permits.
   uint64_t waited_ns() const { return waited_ns_.load(std::memory_order_relaxed); }
 
@@ -70,7 +72,7 @@ class WorkerLimit {
   std::atomic<bool> contended_{false};  // True if a thread waits or there are too many holders.
   std::atomic<uint64_t> waited_ns_{0};
 
-  Mutex mutex_;
+  mutable Mutex mutex_;
   std::array<std::deque<Waiter*>, 2> queues_ ABSL_GUARDED_BY(mutex_);  // Indexed by Queue.
   size_t next_queue_ ABSL_GUARDED_BY(mutex_) = 0;
   uint64_t holders_ ABSL_GUARDED_BY(mutex_) = 0;
