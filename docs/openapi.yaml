@@ -139,6 +139,94 @@ paths:
               schema: {$ref: "#/components/schemas/Load"}
         default: {$ref: "#/components/responses/Error"}
 
+  /v1/usage:
+    get:
+      tags: [monitoring]
+      operationId: showUsage
+      summary: Report what each cluster has used in a period
+      description: Only a cluster of the configuration file serves this request. It includes its run-time clusters.
+      x-role: viewer
+      parameters:
+        - {name: cluster_id, in: query, schema: {type: string}, description: "Default: all clusters with usage in the period."}
+        - {name: from, in: query, schema: {type: integer, format: int64}, description: "A Unix time. Default: the start of the month."}
+        - {name: to, in: query, schema: {type: integer, format: int64}, description: "A Unix time, exclusive. Default and maximum: now."}
+      responses:
+        "200":
+          description: The usage, including that of stopped, paused and deleted clusters.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, from, to, clusters]
+                properties:
+                  ok: {type: boolean}
+                  from: {type: integer, format: int64}
+                  to: {type: integer, format: int64}
+                  clusters: {type: array, items: {$ref: "#/components/schemas/ClusterUsage"}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/history:
+    get:
+      tags: [monitoring]
+      operationId: showHistory
+      summary: Show the history of metrics
+      description: Only a cluster of the configuration file serves this request. A response has at most 100800 steps in all.
+      x-role: viewer
+      parameters:
+        - {name: metrics, in: query, required: true, schema: {type: string}, description: "Names of metrics, separated by commas."}
+        - {name: cluster_id, in: query, schema: {type: string}, description: "A run-time cluster, which may be deleted. Default: this cluster."}
+        - {name: instance, in: query, schema: {type: string}, description: Only this instance.}
+        - {name: role, in: query, schema: {type: string, enum: [writer, reader]}, description: Only the instances that had this role.}
+        - {name: by, in: query, schema: {type: string, enum: [instance]}, description: Returns one series for each instance.}
+        - {name: from, in: query, schema: {type: integer, format: int64}, description: "A Unix time, rounded down to a minute. Default: an hour before `to`."}
+        - {name: to, in: query, schema: {type: integer, format: int64}, description: "A Unix time, exclusive. Default: the end of this minute."}
+        - {name: step_s, in: query, schema: {type: integer, multipleOf: 60, default: 60}, description: Data older than 15 days needs whole hours.}
+      responses:
+        "200":
+          description: The series that have data.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, cluster, from, to, step_s, series]
+                properties:
+                  ok: {type: boolean}
+                  cluster: {type: string}
+                  from: {type: integer, format: int64}
+                  to: {type: integer, format: int64}
+                  step_s: {type: integer}
+                  series: {type: array, items: {$ref: "#/components/schemas/MetricSeries"}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/history/metrics:
+    get:
+      tags: [monitoring]
+      operationId: listHistoryMetrics
+      summary: List the metrics that have a history
+      description: Only a cluster of the configuration file serves this request. It includes its run-time clusters.
+      x-role: viewer
+      responses:
+        "200":
+          description: One entry for each instance in each role, and one with an empty instance and role for each volume.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, sources]
+                properties:
+                  ok: {type: boolean}
+                  sources:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        cluster: {type: string}
+                        instance: {type: string}
+                        role: {type: string}
+                        last: {type: integer, format: int64, description: The last minute with data as a Unix time.}
+                        metrics: {type: array, items: {type: string}}
+        default: {$ref: "#/components/responses/Error"}
+
   /v1/os-metrics:
     get:
       tags: [monitoring]
@@ -1194,6 +1282,59 @@ paths:
         "200": {$ref: "#/components/responses/Changed"}
         default: {$ref: "#/components/responses/Error"}
 
+  /v1/serverless:
+    get:
+      tags: [configuration]
+      operationId: showServerless
+      summary: Show the capacity range and the resources of each instance
+      x-role: viewer
+      responses:
+        "200":
+          description: The range, which is `null` if the cluster has none, and the instances.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, serverless, instances]
+                properties:
+                  ok: {type: boolean}
+                  serverless: {nullable: true, allOf: [{$ref: "#/components/schemas/Serverless"}]}
+                  instances:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        id: {type: string}
+                        role: {type: string, enum: [writer, reader]}
+                        class: {type: string}
+                        serverless: {type: boolean}
+                        capacity_acu: {type: number}
+                        workers: {type: integer}
+                        memory_bytes: {type: integer, format: int64}
+        default: {$ref: "#/components/responses/Error"}
+    put:
+      tags: [configuration]
+      operationId: changeServerless
+      summary: Set the capacity range, which makes the instances without a class serverless
+      description: Only the given keys change, and `null` removes a key. No instance restarts.
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Serverless"}
+      responses:
+        "200": {$ref: "#/components/responses/Changed"}
+        default: {$ref: "#/components/responses/Error"}
+    delete:
+      tags: [configuration]
+      operationId: disableServerless
+      summary: Remove the capacity range
+      x-role: admin
+      responses:
+        "200": {$ref: "#/components/responses/Changed"}
+        default: {$ref: "#/components/responses/Error"}
+
   /v1/auto_scaling:
     put:
       tags: [configuration]
@@ -1685,6 +1826,47 @@ components:
         scale_in_cooldown_s: {type: integer, minimum: 0, maximum: 86400, default: 300, nullable: true}
         class: {type: string, nullable: true, description: The size class of the readers that auto scaling adds.}
 
+    Serverless:
+      type: object
+      description: The capacity range of serverless instances, in ACUs.
+      properties:
+        min_acu: {type: number, minimum: 0, maximum: 256, multipleOf: 0.5, default: 0.5, nullable: true}
+        max_acu: {type: number, minimum: 0.5, maximum: 256, multipleOf: 0.5, default: 8, nullable: true}
+        pause_after_s: {type: integer, minimum: 1, maximum: 86400, default: 300, nullable: true}
+
+    ClusterUsage:
+      type: object
+      required: [id, state, acu_seconds, instance_seconds, storage_byte_seconds, backup_byte_seconds, written_bytes, read_bytes]
+      properties:
+        id: {type: string}
+        state: {type: string, description: "The state as in `GET /v1/clusters`, or `deleted`."}
+        acu_seconds: {type: number}
+        instance_seconds:
+          description: The running time of the instances by class. Instances without a class count as `none`.
+          type: object
+          additionalProperties: {type: integer, format: int64}
+        storage_byte_seconds: {type: number}
+        storage_bytes_average: {type: integer, format: int64, description: The average over the whole period.}
+        backup_byte_seconds: {type: number}
+        backup_bytes_average: {type: integer, format: int64, description: The average over the whole period.}
+        written_bytes: {type: integer, format: int64, description: "The log that was written, counted for one copy."}
+        read_bytes: {type: integer, format: int64, description: The bytes that the instances read from disks.}
+
+    MetricSeries:
+      type: object
+      description: The lists have one element for each step with data. Each instance contributes one value per minute.
+      required: [metric, unit, instance, times, average, minimum, maximum, sum, count]
+      properties:
+        metric: {type: string}
+        unit: {type: string}
+        instance: {type: string, description: Empty for the volume and for several instances together.}
+        times: {type: array, items: {type: integer, format: int64}, description: The start of each step as a Unix time.}
+        average: {type: array, items: {type: number}}
+        minimum: {type: array, items: {type: number}}
+        maximum: {type: array, items: {type: number}}
+        sum: {type: array, items: {type: number}}
+        count: {type: array, items: {type: integer}}
+
     Health:
       type: object
       required: [ok, state, writable, reasons, missing, warnings]
@@ -1716,7 +1898,7 @@ components:
         class:
           type: string
           nullable: true
-          description: The size class, which limits CPU and memory from the next start. Without a class, `settings` applies.
+          description: The size class, which limits CPU and memory at once. Without a class, `serverless` or else `settings` applies.
           pattern: "^db\\.(serverless|t[0-9a-z]*\\.(small|medium|large)|r[0-9a-z]*\\.(2|4|8|12|16)?x?large)$"
         parameters: {$ref: "#/components/schemas/StringMap"}
         tags: {$ref: "#/components/schemas/StringMap"}
@@ -2021,6 +2203,7 @@ components:
         instances:
           type: array
           items: {$ref: "#/components/schemas/InstanceStatus"}
+        serverless: {$ref: "#/components/schemas/Serverless"}
         auto_scaling:
           description: Present if auto scaling is enabled.
           allOf:
@@ -2099,8 +2282,12 @@ components:
         epoch: {type: integer, format: int64}
         restarts: {type: integer}
         class: {type: string, description: "The configured size class, or an empty string."}
+        serverless: {type: boolean}
+        capacity_acu: {type: number, description: The current capacity; 0 unless the instance is serverless and running.}
+        workers: {type: integer, description: The workers of the class or the current capacity; 0 unless it is running.}
+        memory_bytes: {type: integer, format: int64, description: The memory of the class or the current capacity.}
         pending_reboot:
-          description: "The changes that take effect at the next start: static parameters, `class`, `az` and `settings`."
+          description: "The changes that take effect at the next start: static parameters, `az` and `settings`."
           type: array
           items: {type: string}
         scaled: {type: boolean, description: True if auto scaling added this reader.}

@@ -108,9 +108,8 @@ def size_class_limits_are_enforced():
     assert status()["class_limits"] == {"memory": True, "cpu": True, "reason": ""}, status()["class_limits"]
     for size_class, gib in ("db.t.medium", 4), ("db.t.small", 2):
         run("sixfoldctl", "instance", "change", "db-2", "--class", size_class)
-        run("sixfoldctl", "reboot", "db-2")
-        assert limits("db-2") == {"memory.max": str((gib + 1) << 30), "cpu.max": "300000 100000",
-                                  "cgroup.procs": str(children()["db-2"])}, limits("db-2")
+        expected = {"memory.max": str((gib + 1) << 30), "cpu.max": "300000 100000", "cgroup.procs": str(children()["db-2"])}
+        eventually(lambda: (GROUP / "db-2@main").exists() and limits("db-2") == expected, f"the limits of {size_class}")
     assert not (GROUP / "db-1@main").exists()
 
 

@@ -2,6 +2,8 @@
 
 #include "cmd/sixfoldctl/access/access_commands.h"
 #include "cmd/sixfoldctl/access/console_command.h"
+#include "cmd/sixfoldctl/capacity/serverless_commands.h"
+#include "cmd/sixfoldctl/capacity/usage_command.h"
 #include "cmd/sixfoldctl/cluster/change_commands.h"
 #include "cmd/sixfoldctl/cluster/cluster_commands.h"
 #include "cmd/sixfoldctl/cluster/failover_command.h"
@@ -29,6 +31,8 @@ std::vector<std::unique_ptr<Command>> AddAllCommands(CLI::App& app) {
   commands.push_back(std::make_unique<FailoverCommand>(app));
   commands.push_back(std::make_unique<ParameterCommands>(app));
   commands.push_back(std::make_unique<ScalingCommands>(app));
+  commands.push_back(std::make_unique<ServerlessCommands>(app));
+  commands.push_back(std::make_unique<UsageCommand>(app));
   commands.push_back(std::make_unique<MaintenanceCommands>(app));
   commands.push_back(std::make_unique<UpgradeCommands>(app));
   commands.push_back(std::make_unique<ConsoleCommand>(app));

@@ -11,6 +11,7 @@
 #include "core/control/api/native_api.h"
 #include "core/control/backtrack/backtracks.h"
 #include "core/control/backup/backup_service.h"
+#include "core/control/capacity/capacity_control.h"
 #include "core/control/disks/disk_service.h"
 #include "core/control/failover/failover_coordinator.h"
 #include "core/control/health/health_events.h"
@@ -19,6 +20,7 @@
 #include "core/control/hosts/topology_publisher.h"
 #include "core/control/hosts/volume_creation.h"
 #include "core/control/lifecycle/cluster_lifecycle.h"
+#include "core/control/metering/metering.h"
 #include "core/control/monitor/monitoring.h"
 #include "core/control/operations/backup_jobs.h"
 #include "core/control/rds_api_process.h"
@@ -94,6 +96,9 @@ Status ClusterControl::Open(const ControlOptions& options) {
   storage_ = std::make_unique<StorageDaemons>(loop_, clock_, config_, *peers_);
   CreateSupervisor(options);
   ASSIGN_OR_RETURN(monitoring_, Monitoring::Open(loop_, clock_, config_, *supervisor_));
+  if (!options.runtime) {
+    ASSIGN_OR_RETURN(metering_, Metering::Open(loop_, clock_, config_));
+  }
   health_events_ = std::make_unique<HealthEvents>(config_.id, clock_.MonotonicMillis());
   supervisor_->StopUnconfiguredProcesses(recorded);
   RETURN_IF_ERROR(RecordDataFormat(config_));
@@ -195,6 +200,7 @@ void ClusterControl::CreateControllers(const ControlOptions& options) {
       options.config_path);
   disks_ = std::make_unique<DiskService>(
       DiskTask::Dependencies{loop_, config_, *storage_, *reconfigurer_}, *operations_);
+  capacity_ = std::make_unique<CapacityControl>(config_, *supervisor_);
   scaling_ = std::make_unique<ReaderScaling>(
       clock_, config_, supervisor_->instances(), failover_->election(), calls_,
       [this] { return storage_->UnreachableAzs(); },
@@ -262,6 +268,8 @@ void ClusterControl::CreateLifecycle(const ControlOptions& options) {
   lifecycle_ =
       std::make_unique<ClusterLifecycle>(*runtime_clusters_, *operations_, options.file_clusters);
   api_->features().lifecycle = lifecycle_.get();
+  metering_->Start(*runtime_clusters_);
+  api_->features().metering = metering_.get();
 }
 
 /// Creates the parts that let the instances come and go. `clusters` includes this cluster.
@@ -320,6 +328,7 @@ void ClusterControl::Poll() {
                          failover_->election().steady() && !pending_password_->pending(),
                          clock_.WallMicros());
   backtracks_->Poll(now_ms);
+  capacity_->Poll(now_ms, view_->writer());
   monitoring_->Poll(now_ms);
   reconfigurer_->Poll(now_ms);
   backup_monitor_->Poll(supervisor_->instances_started() && !volume_->in_progress(), now_ms);
@@ -347,6 +356,7 @@ void ClusterControl::Stop(std::function<void()> done) {
   const auto one_stopped = [left = std::make_shared<int>(3), done = std::move(done)] {
     if (--*left == 0) done();
   };
+  metering_->Stop();
   rds_api_->Stop(one_stopped);
   runtime_clusters_->Stop(one_stopped);
   supervisor_->Stop(one_stopped);

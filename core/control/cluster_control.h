@@ -12,12 +12,14 @@
 //   reconfigure/  Reconfigurer: configuration changes and the maintenance window
 //   disks/        DiskService: adds and removes disks
 //   scaling/      ReaderScaling: auto scaling of readers
+//   capacity/     CapacityControl: control groups and readers that follow the writer's capacity
 //   monitor/      Monitoring: load history and operating system metrics
 //   backtrack/    Backtracks: starts and follows backtracks
 //   backup/       BackupMonitor and BackupService: the backup's status, snapshots, verification
 //   upgrade/      ClusterUpgrade and HostUpgrade: replace the processes with installed programs
 //   view/         ClusterView, the read model, and MetricsExporter
 //   lifecycle/    RuntimeClusters and ClusterLifecycle: the clusters that commands create
+//   metering/     Metering: usage and the history of metrics
 //   service/      ClusterService for the APIs, PeerRequestHandler for the other hosts
 //   api/          NativeApi and its HTTP servers, which also serve the files in console/
 // clang-format on
@@ -54,6 +56,7 @@ namespace sixfold::control {
 
 class Backtracks;
 class BackupJobs;
+class CapacityControl;
 class ClusterLifecycle;
 class BackupMonitor;
 class BackupService;
@@ -69,6 +72,7 @@ class HealthEvents;
 class HostUpgrade;
 class HttpServers;
 class Membership;
+class Metering;
 class Monitoring;
 class NativeApi;
 class Operations;
@@ -166,6 +170,7 @@ class ClusterControl final : public ManagedCluster {
   std::unique_ptr<Reconfigurer> reconfigurer_;
   std::unique_ptr<DiskService> disks_;
   std::unique_ptr<ReaderScaling> scaling_;
+  std::unique_ptr<CapacityControl> capacity_;
   std::unique_ptr<BackupMonitor> backup_monitor_;
   std::unique_ptr<BackupService> backup_service_;
   std::unique_ptr<ClusterUpgrade> upgrade_;
@@ -177,6 +182,7 @@ class ClusterControl final : public ManagedCluster {
   std::unique_ptr<Membership> membership_;
   std::unique_ptr<PendingPassword> pending_password_;
   CreationTimes creation_times_;
+  std::unique_ptr<Metering> metering_;                 // Null in a run-time cluster.
   std::unique_ptr<HttpServers> http_;
   std::unique_ptr<NativeApi> api_;
   EventLoop::Watch poll_;

@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "cmd/sixfoldctl/capacity/serverless_commands.h"
 #include "cmd/sixfoldctl/cluster/health_report.h"
 #include "cmd/sixfoldctl/cluster/maintenance_commands.h"
 #include "cmd/sixfoldctl/cluster/scaling_commands.h"
@@ -48,8 +49,9 @@ int ShowStatus(const ClusterConfig& cluster, bool as_json) {
       pending += fmt::format("{0}: changes pending a restart (sixfoldctl reboot {0}): {1}\n",
                              Cell(instance, "id"), Cell(instance, "pending_reboot"));
   if (!pending.empty()) fmt::print("{}\n", pending);
-  for (const std::string& text : {BackupSummaryText(json.dump()), ScalingText(json.dump()),
-                                  MaintenanceWindowText(json.dump()), BacktrackText(json.dump())})
+  for (const std::string& text :
+       {BackupSummaryText(json.dump()), ServerlessText(json), ScalingText(json.dump()),
+        MaintenanceWindowText(json.dump()), BacktrackText(json.dump())})
     if (!text.empty()) fmt::print("{}\n\n", text);
   if (json.contains("hosts"))
     PrintList(json.at("hosts"),

@@ -29,7 +29,8 @@ Status SecureDataDirectory(const ClusterConfig& config) {
   for (const char* name : {"format", "reserve"}) SecureFile(config.data_dir + "/" + name);
   for (const LogFileInfo& file : ListLogFiles(config.LogDir()))
     if (file.name.find(".log") != std::string::npos) SecureFile(config.LogDir() + "/" + file.name);
-  for (const char* name : {"run", "control", "control-tls", "tmp", "load", "files", "backup"}) {
+  for (const char* name :
+       {"run", "control", "control-tls", "tmp", "load", "history", "files", "backup"}) {
     const Status secured = SecureDirectoryTree(config.data_dir + "/" + name);
     RETURN_IF_ERROR(WithContext(IgnoreNotFound(secured), "data_dir"));
   }

@@ -52,6 +52,7 @@ std::span<const RouteHandler> BacktrackRoutes();
 std::span<const RouteHandler> ClusterRoutes();
 std::span<const RouteHandler> BackupRoutes();
 std::span<const RouteHandler> DiskRoutes();
+std::span<const RouteHandler> MeteringRoutes();
 std::span<const RouteHandler> OperationRoutes();
 std::span<const RouteHandler> UpgradeRoutes();
 

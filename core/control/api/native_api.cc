@@ -358,6 +358,20 @@ void ChangeAutoScaling(Exchange& call) {
 
 void DisableAutoScaling(Exchange& call) { call.service.DisableAutoScaling(ChangeReply(call)); }
 
+void ShowServerless(Exchange& call) {
+  call.service.DescribeCluster([reply = call.reply](const ClusterDescription& cluster) {
+    reply(200, ServerlessJson(cluster));
+  });
+}
+
+void ChangeServerless(Exchange& call) {
+  const auto values = ScalarValues(call);
+  if (!values.ok()) return SendError(call.reply, values.status());
+  call.service.ModifyServerless(*values, ChangeReply(call));
+}
+
+void DisableServerless(Exchange& call) { call.service.DisableServerless(ChangeReply(call)); }
+
 void ChangeWindow(Exchange& call) {
   const OrderedJson& window = call.body["window"];
   if (!window.is_string())
@@ -431,6 +445,9 @@ constexpr RouteHandler kRoutes[] = {
     {{ApiRole::kAdmin, "PUT", "/v1/tags"}, ChangeTags},
     {{ApiRole::kAdmin, "PUT", "/v1/auto_scaling"}, ChangeAutoScaling},
     {{ApiRole::kAdmin, "DELETE", "/v1/auto_scaling"}, DisableAutoScaling},
+    {{ApiRole::kViewer, "GET", "/v1/serverless"}, ShowServerless},
+    {{ApiRole::kAdmin, "PUT", "/v1/serverless"}, ChangeServerless},
+    {{ApiRole::kAdmin, "DELETE", "/v1/serverless"}, DisableServerless},
     {{ApiRole::kAdmin, "PUT", "/v1/maintenance_window"}, ChangeWindow},
     {{ApiRole::kAdmin, "DELETE", "/v1/maintenance_window"}, RemoveWindow},
     {{ApiRole::kAdmin, "POST", "/v1/endpoints"}, AddEndpoint},
@@ -442,8 +459,8 @@ constexpr RouteHandler kRoutes[] = {
 
 std::vector<RouteHandler> AllRoutes() {
   const std::span<const RouteHandler> tables[] = {
-      kRoutes,         BacktrackRoutes(), BackupRoutes(),  OperationRoutes(),
-      ClusterRoutes(), DiskRoutes(),      UpgradeRoutes(),
+      kRoutes,         BacktrackRoutes(), BackupRoutes(),   OperationRoutes(),
+      ClusterRoutes(), DiskRoutes(),      MeteringRoutes(), UpgradeRoutes(),
   };
   std::vector<RouteHandler> routes;
   for (const auto table : tables) routes.insert(routes.end(), table.begin(), table.end());

@@ -23,6 +23,7 @@ class ClusterService;
 class ClusterUpgrade;
 class DiskService;
 class Membership;
+class Metering;
 class Operations;
 class PendingPassword;
 
@@ -34,6 +35,7 @@ struct ApiFeatures {
   Membership* membership = nullptr;
   PendingPassword* pending_password = nullptr;
   ClusterUpgrade* upgrade = nullptr;
+  Metering* metering = nullptr;  // Null in a run-time cluster.
   Operations* operations = nullptr;
   BackupJobs* backup_jobs = nullptr;
   ClusterLifecycle* lifecycle = nullptr;  // Null in a run-time cluster.

@@ -23,6 +23,22 @@ OrderedJson EndpointJson(const EndpointDescription& endpoint) {
   return json;
 }
 
+OrderedJson CapacityRangeJson(const ServerlessConfig& range) {
+  return OrderedJson{{"min_acu", range.min_acu},
+                     {"max_acu", range.max_acu},
+                     {"pause_after_s", range.pause_after_s}};
+}
+
+OrderedJson InstanceCapacityJson(const InstanceDescription& instance) {
+  return OrderedJson{{"id", instance.id},
+                     {"role", instance.writer ? "writer" : "reader"},
+                     {"class", instance.size_class},
+                     {"serverless", instance.serverless},
+                     {"capacity_acu", instance.capacity_acu},
+                     {"workers", instance.workers},
+                     {"memory_bytes", instance.memory_bytes}};
+}
+
 OrderedJson InstanceJson(const InstanceDescription& instance) {
   OrderedJson json{{"id", instance.id},
                    {"role", instance.writer ? "writer" : "reader"},
@@ -39,6 +55,7 @@ OrderedJson InstanceJson(const InstanceDescription& instance) {
                    {"pending_reboot", instance.pending_reboot},
                    {"scaled", instance.scaled},
                    {"tags", instance.tags}};
+  json.update(InstanceCapacityJson(instance));
   if (instance.host) json["host"] = *instance.host;
   OrderedJson by_endpoint = OrderedJson::object();
   for (const auto& [name, count] : instance.sessions_by_endpoint) by_endpoint[name] = count;
@@ -99,6 +116,14 @@ OrderedJson HostJson(const HostDescription& host) {
 
 }  // namespace
 
+std::string ServerlessJson(const ClusterDescription& cluster) {
+  OrderedJson json{{"ok", true}, {"serverless", nullptr}, {"instances", OrderedJson::array()}};
+  if (cluster.serverless) json["serverless"] = CapacityRangeJson(*cluster.serverless);
+  for (const auto& instance : cluster.instances)
+    json["instances"].push_back(InstanceCapacityJson(instance));
+  return json.dump();
+}
+
 std::string StatusJson(const ClusterDescription& cluster) {
   OrderedJson json{{"cluster", cluster.id},
                    {"health", OrderedJson::parse(cluster.health.ToJson())},
@@ -113,6 +138,7 @@ std::string StatusJson(const ClusterDescription& cluster) {
   json["instances"] = OrderedJson::array();
   for (const auto& instance : cluster.instances)
     json["instances"].push_back(InstanceJson(instance));
+  if (cluster.serverless) json["serverless"] = CapacityRangeJson(*cluster.serverless);
   if (cluster.auto_scaling)
     json["auto_scaling"] = ScalingJson(*cluster.auto_scaling, cluster.average_reader_load);
   if (cluster.maintenance_window)

@@ -9,5 +9,7 @@ namespace sixfold::control {
 
 /// Returns the response to `GET /v1/status` (docs/openapi.yaml).
 std::string StatusJson(const ClusterDescription& cluster);
+/// Renders the capacity range and the resources of each instance, for GET /v1/serverless.
+std::string ServerlessJson(const ClusterDescription& cluster);
 
 }  // namespace sixfold::control

@@ -62,8 +62,7 @@ void CompareInstance(const InstanceConfig& running, const InstanceConfig& wanted
   if (running.tags != wanted.tags) describe(&change->applied, "tags changed");
   if (running.annotations != wanted.annotations) describe(&change->applied, "annotations changed");
   if (running.size_class != wanted.size_class)
-    describe(&change->pending, fmt::format("class {}, effective at its next restart",
-                                           wanted.size_class.empty() ? "none" : wanted.size_class));
+    describe(&change->applied, "class " + (wanted.size_class.empty() ? "none" : wanted.size_class));
   if (running.az != wanted.az)
     describe(&change->pending, fmt::format("az {}, effective at its next restart", wanted.az));
   CompareParameters(wanted.id, running.parameters, wanted.parameters, change);
@@ -144,6 +143,17 @@ void CompareScalingAndMaintenance(const ClusterConfig& running, const ClusterCon
             : "no maintenance window");
 }
 
+std::string DescribeCapacityRange(const ClusterConfig& cluster) {
+  const ServerlessConfig range = cluster.serverless.value_or(ServerlessConfig());
+  const std::string limits = fmt::format("{} to {} ACU", range.min_acu, range.max_acu);
+  if (range.pauses())
+    return fmt::format("serverless: {}, pauses after {} s", limits, range.pause_after_s);
+  if (cluster.serverless) return "serverless: " + limits;
+  if (std::ranges::count(cluster.instances, kServerlessClass, &InstanceConfig::size_class) == 0)
+    return "no serverless range";
+  return fmt::format("no serverless range; instances of class {} use {}", kServerlessClass, limits);
+}
+
 void CompareBackups(const ClusterConfig& running, const ClusterConfig& wanted,
                     ConfigChange* change) {
   const BackupConfig& backup = wanted.backup;
@@ -209,6 +219,8 @@ StatusOr<ConfigChange> CompareClusters(const ClusterConfig& running, const Clust
   RETURN_IF_ERROR(CompareInstances(running, wanted, &change));
   CompareEndpoints(running, wanted, &change);
   CompareSettings(running, wanted, &change);
+  if (running.serverless != wanted.serverless)
+    change.applied.push_back(DescribeCapacityRange(wanted));
   CompareBackups(running, wanted, &change);
   CompareScalingAndMaintenance(running, wanted, &change);
   CompareParameters("", running.parameters, wanted.parameters, &change);

@@ -359,11 +359,11 @@ TEST(ConfigChange, StaticParametersNeedARestart) {
                                               ParameterChange{"", "wait_timeout", "60"}));
   change->DescribeParameters({.static_names = {"back_log"}});
   EXPECT_THAT(change->applied,
-              ElementsAre("instance db-1: tags changed", "parameter wait_timeout: 60"));
+              ElementsAre("instance db-1: tags changed", "instance db-1: class db.t.small",
+                          "parameter wait_timeout: 60"));
   EXPECT_THAT(
       change->pending,
-      ElementsAre("instance db-1: class db.t.small, effective at its next restart",
-                  "instance db-1: parameter back_log: unset, effective in each instance at its "
+      ElementsAre("instance db-1: parameter back_log: unset, effective in each instance at its "
                   "next restart",
                   "parameter back_log: 80, effective in each instance at its next restart"));
 }

@@ -45,11 +45,14 @@ StatusOr<ParameterFindings> ParseParameterFindings(std::string_view reply) {
 }
 
 std::string ConfigureRequest(const ClusterConfig& cluster, const InstanceConfig& instance) {
-  return RequestOf({{"cmd", "configure"},
-                    {"class", instance.size_class},
-                    {"az", instance.az},
-                    {"cluster", cluster.parameters},
-                    {"instance", instance.parameters}});
+  Json request{{"cmd", "configure"},
+               {"class", instance.size_class},
+               {"az", instance.az},
+               {"cluster", cluster.parameters},
+               {"instance", instance.parameters}};
+  if (const auto& range = cluster.serverless)
+    request["serverless"] = {{"min_acu", range->min_acu}, {"max_acu", range->max_acu}};
+  return RequestOf(request);
 }
 
 StatusOr<std::vector<std::string>> PendingParameters(std::string_view reply) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/config/instance_resources.h"
 #include "core/control/reconfigure/scaled_readers.h"
 #include "core/control/supervisor/instance.h"
 
@@ -13,7 +14,7 @@ constexpr uint64_t kCpuWindowMs = 10'000;
 
 /// Returns the number of CPUs that an instance can keep busy on a host that has `all` CPUs.
 double UsableCpus(const ClusterConfig& cluster, const std::string& id, uint64_t all) {
-  const uint64_t workers = cluster.SettingsOf(*cluster.FindInstance(id)).workers;
+  const uint64_t workers = ResourcesOf(cluster, *cluster.FindInstance(id)).workers;
   return static_cast<double>(workers == 0 ? all : std::min(all, workers));
 }
 

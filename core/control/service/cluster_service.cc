@@ -193,6 +193,15 @@ void ClusterService::DisableAutoScaling(const ChangeCallback& done) {
   SetClusterKeys("", {ConfigValues::value_type("auto_scaling", "")}, done);
 }
 
+void ClusterService::ModifyServerless(const ConfigValues& values, const ChangeCallback& done) {
+  if (values.empty()) return done(InvalidArgument("expected min_acu, max_acu or pause_after_s"));
+  SetClusterKeys("serverless", values, done);
+}
+
+void ClusterService::DisableServerless(const ChangeCallback& done) {
+  SetClusterKeys("", {ConfigValues::value_type("serverless", "")}, done);
+}
+
 void ClusterService::SetMaintenanceWindow(const std::optional<std::string>& window,
                                           const ChangeCallback& done) {
   SetClusterKeys("", {{"maintenance_window", window ? QuoteForYaml(*window) : ""}}, done);

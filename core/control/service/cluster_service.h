@@ -110,6 +110,9 @@ class ClusterService {
   void ModifyTags(const ConfigValues& tags, const ChangeCallback& done);
   void ModifyAutoScaling(const ConfigValues& values, const ChangeCallback& done);
   void DisableAutoScaling(const ChangeCallback& done);
+  /// Sets keys of the section `serverless`. The instances apply the new range without a restart.
+  void ModifyServerless(const ConfigValues& values, const ChangeCallback& done);
+  void DisableServerless(const ChangeCallback& done);
   /// Sets the weekly maintenance window, such as "sun:03:00-sun:04:00", or removes it if `window`
   /// has no value.
   void SetMaintenanceWindow(const std::optional<std::string>& window, const ChangeCallback& done);

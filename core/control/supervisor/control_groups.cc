@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdlib>
 #include <fstream>
@@ -32,9 +33,11 @@ std::string FileText(const std::string& path) {
   return {std::istreambuf_iterator<char>(stream), {}};
 }
 
-/// Writes to a cgroup file. The kernel treats each write() as one command.
+/// Writes to a cgroup file. The kernel treats each write() as one command. With O_NONBLOCK, Linux
+/// 6.16 and later do not make the writer reclaim the memory above a lowered limit.
 Status WriteRequest(const std::string& path, std::string_view text) {
-  const UniqueFd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644));
+  const UniqueFd file(
+      ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NONBLOCK, 0644));
   if (file.valid() && ::write(file.get(), text.data(), text.size()) >= 0) return OkStatus();
   return ErrnoStatus(errno, fmt::format("write \"{}\" to {}", text, path));
 }
@@ -177,9 +180,16 @@ std::string ControlGroups::Make(const std::string& name, const GroupLimits& limi
     log::Warning("{} runs without memory and CPU limits: {}", name, MessageOf(made));
     return control_;
   }
+  SetLimits(name, limits);
+  return group;
+}
+
+void ControlGroups::SetLimits(const std::string& name, const GroupLimits& limits) const {
+  const std::string group = directory_ + "/" + name;
   std::vector<std::pair<const char*, std::string>> values;
   if (limits_memory_) {
-    const uint64_t high = limits.memory_bytes - limits.memory_bytes / kMemoryHighDivisor;
+    const uint64_t high = std::min(limits.reclaim_above_bytes,
+                                   limits.memory_bytes - limits.memory_bytes / kMemoryHighDivisor);
     values.emplace_back("/memory.high", std::to_string(high));
     values.emplace_back("/memory.max", std::to_string(limits.memory_bytes));
   }
@@ -190,7 +200,6 @@ std::string ControlGroups::Make(const std::string& name, const GroupLimits& limi
     if (const Status written = WriteRequest(group + file, value); !written.ok())
       log::Warning("cannot set a resource limit for {}, which runs without it: {}", name,
                    MessageOf(written));
-  return group;
 }
 
 bool ControlGroups::Remove(const std::string& name) const {

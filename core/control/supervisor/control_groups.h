@@ -25,6 +25,10 @@ namespace sixfold::control {
 struct GroupLimits {
   uint64_t memory_bytes = 0;
   uint64_t cores = 0;
+  /// The kernel evicts cached pages above this size, and in any case just below `memory_bytes`.
+  uint64_t reclaim_above_bytes = UINT64_MAX;
+
+  bool operator==(const GroupLimits&) const = default;
 };
 
 /// Creates and removes the subgroups of the group in which sixfoldd started.
@@ -48,6 +52,8 @@ class ControlGroups {
   /// Creates the group `name` with the given limits and returns its directory. Returns control() if
   /// the group cannot be created.
   std::string Make(const std::string& name, const GroupLimits& limits) const;
+  /// Changes the limits of an existing group. Logs a warning for each one that cannot be set.
+  void SetLimits(const std::string& name, const GroupLimits& limits) const;
   /// Removes a group whose process has exited. Returns true if the kernel's OOM killer ended a
   /// process in it.
   bool Remove(const std::string& name) const;

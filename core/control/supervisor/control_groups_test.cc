@@ -9,6 +9,7 @@
 
 #include "core/base/disk/temporary_directory.h"
 #include "core/control/state/control_state.h"
+#include "core/control/supervisor/instance_groups.h"
 #include "core/control/supervisor/process.h"
 
 namespace sixfold::control {
@@ -59,6 +60,32 @@ TEST_F(ControlGroupsTest, MissingControllerIsNotLimited) {
   groups.Make("db-1@demo", {.memory_bytes = 64 << 20, .cores = 3});
   EXPECT_EQ(Read("db-1@demo/cpu.max"), "300000 100000");
   EXPECT_FALSE(std::filesystem::exists(directory_ / "db-1@demo/memory.max"));
+}
+
+TEST_F(ControlGroupsTest, FollowTheCapacityOfAServerlessInstance) {
+  const ControlGroups groups(directory_.path());
+  ClusterConfig config{.id = "demo", .instances = {{.id = "db-1"}}};
+  config.serverless = ServerlessConfig{.min_acu = 0.5, .max_acu = 16};
+  config.settings.recent_bytes = 0;
+  InstanceGroups instances(groups, config);
+  instances.CreateForInstance("db-1");
+  for (const auto& [acu, cpu_max] : {std::pair(0.5, "200000 100000"), {12, "400000 100000"}}) {
+    instances.Update("db-1", /*pid=*/0, acu);
+    EXPECT_EQ(Read("db-1@demo/cpu.max"), cpu_max);
+    EXPECT_EQ(Read("db-1@demo/memory.high"), std::to_string(MemoryBytesOfCapacity(acu)));
+    EXPECT_EQ(Read("db-1@demo/memory.max"), std::to_string(32ull << 30));
+  }
+}
+
+TEST(GroupLimits, AreNotLoweredIntoTheMemoryInUse) {
+  constexpr uint64_t kGib = 1 << 30;
+  InstanceResources resources{.workers = 2, .memory_bytes = 2 * kGib, .has_class = true};
+  EXPECT_EQ(GroupLimitsOf(resources, {0, 4 * kGib, 16 * kGib}, 0).memory_bytes, 5 * kGib);
+  EXPECT_EQ(GroupLimitsOf(resources, {0, 1 * kGib, 5 * kGib}, 0).memory_bytes, 2 * kGib);
+  // An instance cannot raise its limit by approaching it.
+  EXPECT_EQ(GroupLimitsOf(resources, {0, 2 * kGib, 2 * kGib}, 0).memory_bytes, 2 * kGib);
+  resources.range = ServerlessConfig();
+  EXPECT_GT(GroupLimitsOf(resources, {0.5, 1 * kGib, 2 * kGib}, 0).reclaim_above_bytes, kGib);
 }
 
 TEST_F(ControlGroupsTest, WorksWithoutControlGroups) {

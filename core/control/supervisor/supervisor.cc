@@ -65,7 +65,7 @@ Supervisor::Supervisor(const Dependencies& dependencies, std::string program_dir
       calls_(dependencies.calls),
       program_dir_(std::move(program_dir)),
       hooks_(std::move(hooks)),
-      groups_(dependencies.groups, config_, state_),
+      groups_(dependencies.groups, config_),
       instances_(loop_, calls_),
       backup_(loop_, clock_, config_, state_, BackupSpec()) {}
 

@@ -95,6 +95,7 @@ class Supervisor {
   InstanceList& instances() { return instances_; }
   const InstanceList& instances() const { return instances_; }
   const Supervised& proxy() const { return *proxy_; }
+  InstanceGroups& groups() { return groups_; }
   BackupProcess& backup() { return backup_; }
   /// Returns the storage daemon of an AZ, or null if it runs on another host.
   const Supervised* storage_daemon(size_t az_index) const { return storage_[az_index].get(); }

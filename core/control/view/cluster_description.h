@@ -29,6 +29,10 @@ struct InstanceDescription {
   std::optional<std::string> host;  // Set if the cluster has several hosts.
   uint32_t tier = 0;
   std::string size_class;
+  bool serverless = false;
+  double capacity_acu = 0;  // 0 unless it is serverless and running.
+  uint32_t workers = 0;     // This and the memory are 0 unless it is running.
+  uint64_t memory_bytes = 0;
   bool scaled = false;  // True if auto scaling created the instance.
   TextMap tags;
   std::string address;
@@ -90,6 +94,7 @@ struct ClusterDescription {
   std::string console_address;  // Empty if not configured.
   std::string rds_api_url;      // Empty unless this cluster runs the RDS API.
   std::vector<InstanceDescription> instances;
+  std::optional<ServerlessConfig> serverless;
   std::optional<AutoScalingConfig> auto_scaling;
   double average_reader_load = 0;  // In the unit of the auto scaling target.
   std::optional<MaintenanceWindow> maintenance_window;

@@ -96,6 +96,7 @@ ClusterDescription ClusterView::Describe() const {
   cluster.rds_api_url = sources_.rds_api_url;
   for (const auto& instance : sources_.supervisor.instances())
     cluster.instances.push_back(DescribeInstance(*instance));
+  cluster.serverless = config.serverless;
   cluster.auto_scaling = config.auto_scaling;
   cluster.average_reader_load = sources_.scaling.average();
   cluster.maintenance_window = config.maintenance_window;
@@ -124,6 +125,7 @@ InstanceDescription ClusterView::DescribeInstance(const Instance& instance) cons
   if (config.is_multi_host()) result.host = config.HostOf(running);
   result.tier = running.tier;
   result.size_class = wanted.size_class;
+  result.serverless = config.CapacityRangeOf(wanted).has_value();
   result.scaled = IsScaledReader(config, instance.id());
   result.tags = wanted.tags;
   result.address = config.IsLocal(running) ? "unix:" + config.MysqlSocket(instance.id())
@@ -135,6 +137,9 @@ InstanceDescription ClusterView::DescribeInstance(const Instance& instance) cons
   if (const auto& page = instance.page()) {
     result.epoch = page->epoch;
     result.replica_lag_us = result.writer ? 0 : page->replica_lag_us;
+    result.capacity_acu = page->capacity_acu;
+    result.workers = page->workers;
+    result.memory_bytes = page->memory_bytes;
     result.sessions = page->sessions;
     result.sessions_by_endpoint = page->endpoints;
   }

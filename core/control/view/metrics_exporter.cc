@@ -47,6 +47,8 @@ constexpr CounterMetric kInstanceMetrics[] = {
      "Number of transactions waiting for a row lock."},
     {"bytes_received", "sixfold_NetworkReceived_bytes_total", "Bytes received from clients."},
     {"bytes_sent", "sixfold_NetworkSent_bytes_total", "Bytes sent to clients."},
+    {"worker_wait_ms", "sixfold_worker_wait_milliseconds_total",
+     "Time that statements have waited for a worker, in milliseconds."},
     {"uptime_s", "sixfold_EngineUptime", "Time since the instance started, in seconds."},
 };
 
@@ -122,6 +124,7 @@ std::string MetricsExporter::Format(const Replies& replies) const {
   MetricsText text(config_.id);
   AddHealthMetrics(&text);
   AddInstanceMetrics(replies, &text);
+  AddCapacityMetrics(&text);
   if (view_.backtrack()) AddBacktrackMetrics(*view_.backtrack(), &text);
   AddVolumeMetrics(&text);
   AddBackupMetrics(view_.DescribeBackup(), &text);
@@ -171,6 +174,20 @@ void MetricsExporter::AddReplicaLagRange(MetricsText* text) const {
   text->Begin("sixfold_AuroraReplicaLagMaximum",
               "Highest replica lag of any reader, in milliseconds.");
   text->Add({}, static_cast<double>(*highest) / 1000);
+}
+
+void MetricsExporter::AddCapacityMetrics(MetricsText* text) const {
+  const auto add_each = [&](const auto& value_of) {
+    for (const auto& instance : instances_)
+      if (const auto range = config_.CapacityRangeOf(*config_.FindInstance(instance->id())))
+        text->Add({{"instance", instance->id()}},
+                  value_of(instance->page() ? instance->page()->capacity_acu : 0, *range));
+  };
+  text->Begin("sixfold_ServerlessDatabaseCapacity", "Capacity of a serverless instance, in ACUs.");
+  add_each([](double acu, const ServerlessConfig&) { return acu; });
+  text->Begin("sixfold_ACUUtilization",
+              "Capacity of a serverless instance, in percent of max_acu.");
+  add_each([](double acu, const ServerlessConfig& range) { return 100 * acu / range.max_acu; });
 }
 
 void MetricsExporter::AddInstanceMetrics(const Replies& replies, MetricsText* text) const {

@@ -36,6 +36,7 @@ class MetricsExporter {
   void AddHealthMetrics(MetricsText* text) const;
   void AddInstanceMetrics(const Replies& replies, MetricsText* text) const;
   void AddReplicaLagRange(MetricsText* text) const;
+  void AddCapacityMetrics(MetricsText* text) const;
   void AddVolumeMetrics(MetricsText* text) const;
   /// Adds the CPU time and memory of this host's processes. Each host exports only its own.
   void AddDiskMetrics(MetricsText* text) const;

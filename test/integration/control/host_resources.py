@@ -103,13 +103,12 @@ class ControlGroups(IntegrationTest):
             self.assertEqual(self.members(group / "control"),
                              {cluster.daemon.pid, *(pid for name, pid in before.items() if name != "db-2")})
 
-            # A class takes effect at the instance's next start, even if sixfoldd restarts in between.
+            # A running instance changes its group with its class, and its next process starts in the same group.
             cluster.ctl("instance", "change", "db-2", "--class", "none")
             cluster.ctl("instance", "change", "db-3", "--class", "db.t.small")
-            cluster.kill_daemon()
-            cluster.start()
-            self.assertEqual(self.members(own), {before["db-2"]})
-            self.assertIn(before["db-3"], self.members(group / "control"))
+            eventually(lambda: before["db-3"] not in self.members(group / "control") and not own.exists(), 20, "the instances to move")
+            self.assertEqual(self.members(group / f"db-3@{cluster.id}"), {before["db-3"]})
+            self.assertIn(before["db-2"], self.members(group / "control"))
             for name in ("db-2", "db-3"):
                 cluster.kill(name)
             eventually(lambda: not {before["db-2"], before["db-3"]} & set(cluster.pids().values()), 20, "new processes")

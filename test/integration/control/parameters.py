@@ -166,16 +166,16 @@ class SizeClasses(IntegrationTest):
     def limits(self, cluster):
         return [cluster.query("SELECT @@max_connections", f"db-{n}")[0][0] for n in (1, 2, 3)]
 
-    def test_a_class_takes_effect_at_the_next_start(self):
+    def test_a_class_takes_effect_without_a_restart(self):
         with self.cluster(change=lambda c: c["instances"][2].update({"class": "db.t.medium"})) as cluster:
             self.assertEqual(self.limits(cluster), [2000, 2000, 90])
             output = cluster.ctl("instance", "change", "db-2", "--class", "db.t.small").stdout
-            self.assertIn("pending: instance db-2: class db.t.small, effective at its next restart", output)
-            self.assertEqual(cluster.instance("db-2")["pending_reboot"], ["class"])
-            cluster.ctl("reboot", "db-2", "--drain-timeout", "0")
+            self.assertIn("instance db-2: class db.t.small", output)
+            self.assertNotIn("pending", output)
             self.assertEqual(self.limits(cluster), [2000, 45, 90])
-            self.assertEqual(cluster.instance("db-2")["pending_reboot"], [])
+            self.assertEqual((cluster.instance("db-2")["pending_reboot"], cluster.instance("db-2")["restarts"]), ([], 0))
             cluster.ctl("instance", "change", "db-2", "--class", "none")
+            self.assertEqual(self.limits(cluster), [2000, 2000, 90])
             self.assertEqual(cluster.instance("db-2")["class"], "")
             self.assertIn("a class from db.t3.small", cluster.ctl("instance", "change", "db-2", "--class", "db.x", check=False).stderr)
 
