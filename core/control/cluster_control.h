@@ -182,7 +182,7 @@ class ClusterControl final : public ManagedCluster {
   std::unique_ptr<Membership> membership_;
   std::unique_ptr<PendingPassword> pending_password_;
   CreationTimes creation_times_;
-  std::unique_ptr<Metering> metering_;                 // Null in a run-time cluster.
+  std::unique_ptr<Metering> metering_;  // Null in a run-time cluster.
   std::unique_ptr<HttpServers> http_;
   std::unique_ptr<NativeApi> api_;
   EventLoop::Watch poll_;

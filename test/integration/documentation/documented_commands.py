@@ -26,6 +26,7 @@ GUIDES = {
     "failover-and-reboot.md": 5,
     "parameters.md": 7,
     "scaling-and-maintenance.md": 9,
+    "serverless.md": 7,
     "monitor.md": 11,
     "logs.md": 6,
     "tls-and-access.md": 5,
