@@ -1,5 +1,11 @@
 #include "core/rds/all_actions.h"
 
+#include "core/rds/clusters/cluster_actions.h"
+#include "core/rds/clusters/creation_actions.h"
+#include "core/rds/clusters/endpoint_actions.h"
+#include "core/rds/clusters/engine_actions.h"
+#include "core/rds/clusters/instance_actions.h"
+#include "core/rds/clusters/tag_actions.h"
 #include "core/rds/maintenance/maintenance_actions.h"
 #include "core/rds/metrics/cloudwatch_actions.h"
 #include "core/rds/snapshots/backtrack_actions.h"
@@ -10,6 +16,12 @@ namespace sixfold::rds {
 
 ActionTable AllActions() {
   ActionTable table;
+  AddClusterCreationActions(table);
+  AddClusterActions(table);
+  AddInstanceActions(table);
+  AddEndpointActions(table);
+  AddTagActions(table);
+  AddEngineActions(table);
   AddSnapshotActions(table);
   AddBacktrackActions(table);
   AddMaintenanceActions(table);

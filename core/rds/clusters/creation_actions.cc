@@ -1,0 +1,199 @@
+#include "core/rds/clusters/creation_actions.h"
+
+#include <absl/strings/ascii.h>
+#include <absl/strings/match.h>
+
+#include <algorithm>
+
+#include "core/base/utc_time.h"
+#include "core/rds/action/cluster_lookup.h"
+#include "core/rds/action/identifier.h"
+#include "core/rds/action/tags.h"
+#include "core/rds/clusters/cluster_options.h"
+#include "core/rds/clusters/descriptions.h"
+#include "core/rds/clusters/master_password.h"
+#include "core/rds/snapshots/snapshot_lookup.h"
+
+namespace sixfold::rds {
+namespace {
+
+constexpr ErrorCode kClusterAlreadyExists{"DBClusterAlreadyExistsFault"};
+constexpr ErrorCode kInvalidRestore{"InvalidRestoreFault"};
+
+/// Reserves the identifier of a new cluster, and sends the request that creates it.
+class NewCluster {
+ public:
+  /// Throws if the identifier is invalid or in use.
+  explicit NewCluster(const Call& call)
+      : call_(call),
+        id_(NewIdentifier(call.parameters, "DBClusterIdentifier")),
+        subnet_group_(absl::AsciiStrToLower(
+            call.parameters.Text("DBSubnetGroupName").value_or(std::string(kDefaultSubnetGroup)))),
+        subnet_group_guard_(call.locks.Lock("subgrp", subnet_group_)),
+        guard_(call.locks.Lock("cluster", id_)) {
+    for (const Json& other : call.control.ListClusters())
+      if (absl::EqualsIgnoreCase(other.at("id").get<std::string>(), id_))
+        throw AwsError(kClusterAlreadyExists, "DBCluster {} already exists.", id_);
+  }
+
+  const std::string& id() const { return id_; }
+
+  /// Returns the configuration for the request's options, with the defaults of RDS.
+  Json Configuration(const DbCluster& source) const {
+    for (const std::string& az : call_.parameters.TextList("AvailabilityZones"))
+      source.CheckHasAz(az);
+    Json config{{"iam_authentication", false},
+                {"data_api", false},
+                {"settings", {{"backtrack_window_s", 0}}},
+                {"tags", ParseTags(call_.parameters)}};
+    config.merge_patch(ParseClusterOptions(call_, source));
+    config["annotations"][kSubnetGroupAnnotation] =
+        RequireGroup(call_, GroupType::kSubnets, subnet_group_);
+    return config;
+  }
+
+  /// Completes `request`, whose body selects the origin of the volume, and sends it to `owner`.
+  void Create(const std::string& owner, ControlRequest request, const Json& config) const {
+    request.method = "POST";
+    request.body["id"] = id_;
+    request.body["inherit"] = "storage";
+    request.body["deletion_protection"] =
+        call_.parameters.Bool("DeletionProtection").value_or(false);
+    request.body["config"] = config;
+    call_.control.Send(owner, request);
+  }
+
+  Json Result() const {
+    return ClusterResult(call_.account, DbCluster(ReadCluster(call_.control, id_)));
+  }
+
+ private:
+  const Call& call_;
+  const std::string id_;
+  const std::string subnet_group_;
+  const NamedLocks::Guard subnet_group_guard_;  // Prevents the deletion of the group.
+  const NamedLocks::Guard guard_;
+};
+
+std::string ParseMasterUsername(const Parameters& parameters) {
+  constexpr size_t kMaxBytes = 32;
+  std::string user = parameters.RequiredText("MasterUsername");
+  const auto belongs = [](char c) { return absl::ascii_isalnum(c) || c == '_'; };
+  if (user.size() > kMaxBytes || !absl::ascii_isalpha(user.front()) ||
+      !std::ranges::all_of(user, belongs))
+    throw AwsError(kInvalidParameterValue,
+                   "The parameter MasterUsername must be a letter followed by letters, digits and "
+                   "underscores, with at most {} characters.",
+                   kMaxBytes);
+  return user;
+}
+
+Json CreateDbCluster(const Call& call) {
+  call.parameters.RequiredText("Engine");
+  const NewCluster cluster(call);
+  const DbCluster owner(ReadCluster(call.control, call.control.default_owner()));
+  Json config = cluster.Configuration(owner);
+  const std::string user = ParseMasterUsername(call.parameters);
+  config["master_user"] = user;
+  if (const auto name = call.parameters.Text("DatabaseName"); name && !name->empty())
+    config["database_name"] = *name;
+  if (owner.has_backup()) config["backup"].emplace("retention_days", 1);
+  const MasterPasswordChange password(call, cluster.id(), user, /*has_secret=*/false);
+  if (!password.sets_password())
+    throw AwsError(kInvalidParameterValue,
+                   "Specify either MasterUserPassword or ManageMasterUserPassword.");
+  password.Apply(std::move(config), [&](const Json& complete) {
+    cluster.Create(owner.id(), {.path = "/v1/clusters", .not_found = kInvalidParameterValue},
+                   complete);
+  });
+  return cluster.Result();
+}
+
+Json RestoreDbClusterFromSnapshot(const Call& call) {
+  call.parameters.RequiredText("Engine");
+  const NewCluster cluster(call);
+  const Snapshot snapshot = FindSnapshot(call, call.parameters.RequiredText("SnapshotIdentifier"));
+  if (const auto name = call.parameters.Text("DatabaseName");
+      name && *name != snapshot.json.value("database_name", ""))
+    throw AwsError(kInvalidParameterCombination,
+                   "DatabaseName cannot be changed by a restore. Omit the parameter.");
+  const DbCluster owner(ReadCluster(call.control, snapshot.owner));
+  cluster.Create(owner.id(),
+                 {.path = "/v1/restore",
+                  .body = {{"snapshot", snapshot.name()}},
+                  .not_found = kSnapshotNotFound,
+                  .conflict = kInvalidRestore},
+                 cluster.Configuration(owner));
+  return cluster.Result();
+}
+
+DbCluster SourceOfRestore(const Call& call) {
+  const bool by_resource_id = call.parameters.Has("SourceDbClusterResourceId");
+  if (by_resource_id && call.parameters.Has("SourceDBClusterIdentifier"))
+    throw AwsError(kInvalidParameterCombination,
+                   "Specify only one of SourceDBClusterIdentifier and SourceDbClusterResourceId.");
+  const std::string source = call.parameters.RequiredText(
+      by_resource_id ? "SourceDbClusterResourceId" : "SourceDBClusterIdentifier");
+  return DbCluster(FindCluster(call.control, call.account, source));
+}
+
+ControlRequest CloneRequestFor(const Parameters& parameters, const DbCluster& source) {
+  if (parameters.Has("RestoreToTime"))
+    throw AwsError(kInvalidParameterCombination,
+                   "RestoreToTime cannot be specified if RestoreType is copy-on-write.");
+  source.CheckRunning();
+  return {.path = "/v1/clones", .body = {{"source", source.id()}}};
+}
+
+ControlRequest FullCopyRequestFor(const Parameters& parameters, const DbCluster& source) {
+  const auto time_us = parameters.Time("RestoreToTime");
+  if (time_us.has_value() == parameters.Bool("UseLatestRestorableTime").value_or(false))
+    throw AwsError(kInvalidParameterCombination,
+                   "Specify exactly one of RestoreToTime and UseLatestRestorableTime.");
+  ControlRequest request{.path = "/v1/restore",
+                         .body = {{"source", source.id()}},
+                         .not_found = kInvalidRestore,
+                         .conflict = kInvalidRestore};
+  if (time_us) request.body["time"] = FormatUtcTime(*time_us);
+  if (!time_us) request.body["latest"] = true;
+  return request;
+}
+
+Json RestoreDbClusterToPointInTime(const Call& call) {
+  const std::string type = call.parameters.Text("RestoreType").value_or("full-copy");
+  if (type != "full-copy" && type != "copy-on-write")
+    throw AwsError(kInvalidParameterValue,
+                   "The parameter RestoreType must be full-copy or copy-on-write.");
+  const NewCluster cluster(call);
+  const DbCluster source = SourceOfRestore(call);
+  const ControlRequest request = type == "full-copy" ? FullCopyRequestFor(call.parameters, source)
+                                                     : CloneRequestFor(call.parameters, source);
+  cluster.Create(call.control.OwnerOf(source.id()), request, cluster.Configuration(source));
+  return cluster.Result();
+}
+
+std::vector<std::string_view> NewClusterOptionsAnd(std::vector<std::string_view> others) {
+  others.insert(others.end(), {"AvailabilityZones", "DBSubnetGroupName",
+                               "EnableCloudwatchLogsExports", "Engine", "Tags"});
+  return ClusterOptionsAnd(std::move(others));
+}
+
+}  // namespace
+
+void AddClusterCreationActions(ActionTable& table) {
+  table.Add(
+      Service::kRds,
+      {{"CreateDBCluster", ApiRole::kAdmin,
+        NewClusterOptionsAnd({"ClusterScalabilityType", "DatabaseName", "ManageMasterUserPassword",
+                              "MasterUserAuthenticationType", "MasterUserPassword",
+                              "MasterUsername", "StorageEncrypted"}),
+        CreateDbCluster},
+       {"RestoreDBClusterFromSnapshot", ApiRole::kAdmin,
+        NewClusterOptionsAnd({"DatabaseName", "SnapshotIdentifier"}), RestoreDbClusterFromSnapshot},
+       {"RestoreDBClusterToPointInTime", ApiRole::kAdmin,
+        NewClusterOptionsAnd({"RestoreToTime", "RestoreType", "SourceDBClusterIdentifier",
+                              "SourceDbClusterResourceId", "UseLatestRestorableTime"}),
+        RestoreDbClusterToPointInTime}});
+}
+
+}  // namespace sixfold::rds

@@ -1,0 +1,86 @@
+#include "core/rds/clusters/db_cluster.h"
+
+#include <absl/strings/match.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "core/config/serverless_config.h"
+#include "core/rds/protocol/aws_error.h"
+
+namespace sixfold::rds {
+
+std::string DbCluster::Status() const {
+  if (is_being_created()) return "creating";
+  const bool reached = json_.at("state_reached");
+  if (state() == "available") return reached ? StatusWhileRunning() : "starting";
+  if (state() == "stopped") return reached ? "stopped" : "stopping";
+  return "deleting";
+}
+
+std::string DbCluster::StatusWhileRunning() const {
+  if (json_.at("backtracking")) return "backtracking";
+  bool any_available = false, any_starting = false, writer_available = false;
+  for (const Json& instance : instances()) {
+    const std::string status = StatusOf(instance);
+    if (status == "creating" || status == "deleting") continue;
+    (status == "available" ? any_available : any_starting) = true;
+    writer_available |= status == "available" && instance.at("role") == "writer";
+  }
+  if (writer_available)
+    return json_.at("pending_master_password") ? "resetting-master-credentials" : "available";
+  if (any_available) return "failing-over";
+  return any_starting ? "starting" : "available";
+}
+
+std::string DbCluster::StatusOf(const Json& instance) const {
+  if (state() == "stopped") return Status();
+  const std::string status = instance.at("status");
+  // As in Aurora, a paused instance is available, because a connection resumes it.
+  return status == "paused" ? "available" : status;
+}
+
+std::string DbCluster::ClassOf(const Json& instance) const {
+  const std::string size_class = instance.at("class");
+  if (!size_class.empty()) return size_class;
+  return std::string(has_capacity_range() ? kServerlessClass : kDefaultInstanceClass);
+}
+
+const Json* DbCluster::FindInstance(const std::string& instance_id) const {
+  const Json* similar = nullptr;
+  for (const Json& instance : instances()) {
+    const std::string other_id = instance.at("id");
+    if (other_id == instance_id) return &instance;
+    if (absl::EqualsIgnoreCase(other_id, instance_id)) similar = &instance;
+  }
+  return similar;
+}
+
+const Json* DbCluster::FindEndpoint(const std::string& name) const {
+  for (const Json& endpoint : endpoints())
+    if (endpoint.at("name") == name) return &endpoint;
+  return nullptr;
+}
+
+std::string DbCluster::NameInDescriptions(const Json& endpoint) const {
+  const bool on_cluster_port = endpoint.at("port") == json_.at("port") && endpoint.at("port") != 0;
+  return endpoint.at(on_cluster_port ? "host" : "address");
+}
+
+void DbCluster::CheckRunning() const {
+  if (state() != "available")
+    throw AwsError(kInvalidClusterState,
+                   "DBCluster {} is not currently in the available state. Its status is {}.", id(),
+                   Status());
+}
+
+void DbCluster::CheckHasAz(const std::string& name) const {
+  std::vector<std::string> names;
+  for (const Json& az : config().at("azs")) names.push_back(az.at("name"));
+  if (std::ranges::count(names, name) == 0)
+    throw AwsError(kInvalidParameterValue, "There is no Availability Zone {}. Choose from {}.",
+                   name, fmt::join(names, ", "));
+}
+
+}  // namespace sixfold::rds

@@ -1,0 +1,58 @@
+#include "core/rds/clusters/fixed_parameters.h"
+
+#include <absl/strings/match.h>
+
+#include "core/rds/action/engine.h"
+#include "core/rds/protocol/aws_error.h"
+
+namespace sixfold::rds {
+namespace {
+
+struct FixedParameter {
+  const char* name;
+  const char* value;
+  const char* reason;
+};
+
+constexpr FixedParameter kFixedParameters[] = {
+    {"ClusterScalabilityType", "standard", "Sixfold has no limitless databases"},
+    {"DatabaseInsightsMode", kDatabaseInsightsMode, "Sixfold has no other mode"},
+    {"DeleteAutomatedBackups", "true", "the continuous backup is deleted with its cluster"},
+    {"EnableGlobalWriteForwarding", "false", "Sixfold has no global databases"},
+    {"EnableLimitlessDatabase", "false", "Sixfold has no limitless databases"},
+    {"EnableLocalWriteForwarding", "false", "readers do not forward writes"},
+    {"Engine", kEngine, "Sixfold has no other engine"},
+    {"EngineMode", kEngineMode, "serverless instances belong to provisioned clusters"},
+    {"ForceFailover", "false", "a failover is requested with FailoverDBCluster"},
+    {"LicenseModel", kLicenseModel, "Sixfold has no other license model"},
+    {"MasterUserAuthenticationType", "password", "the master user always has a password"},
+    {"MonitoringInterval", "0", "Sixfold does not send metrics to CloudWatch Logs"},
+    {"MultiAZ", "false", "each instance of a cluster runs in one Availability Zone"},
+    {"NetworkType", kNetworkType, "each endpoint has one address"},
+    {"PerformanceInsightsRetentionPeriod", "7", "the load history is kept for seven days"},
+    {"StorageEncrypted", "false", "Sixfold does not encrypt volumes"},
+    {"StorageType", kStorageType, "Sixfold has no other storage type"},
+};
+
+}  // namespace
+
+bool IsEngineVersion(const std::string& version) {
+  return version == kEngineVersion || version == kMajorEngineVersion;
+}
+
+void CheckFixedParameters(const Parameters& parameters) {
+  for (const auto& [name, value, reason] : kFixedParameters)
+    if (!absl::EqualsIgnoreCase(parameters.Text(name).value_or(value), value))
+      throw AwsError(kInvalidParameterValue, "The parameter {} must be {}, because {}.", name,
+                     value, reason);
+  if (const auto version = parameters.Text("EngineVersion"); version && !IsEngineVersion(*version))
+    throw AwsError(kInvalidParameterCombination,
+                   "Cannot find version {} for {}. Specify {}, or omit EngineVersion.", *version,
+                   kEngine, kEngineVersion);
+  if (!parameters.TextList("EnableCloudwatchLogsExports").empty())
+    throw AwsError(kInvalidParameterValue,
+                   "Sixfold does not export logs to CloudWatch Logs. Omit "
+                   "EnableCloudwatchLogsExports, and read them with DownloadDBLogFilePortion.");
+}
+
+}  // namespace sixfold::rds

@@ -1,0 +1,24 @@
+// Checks the parameters for which Sixfold can honor only one value. Clients such as Terraform send
+// the default values of many options, so these parameters cannot simply be unsupported.
+#pragma once
+
+#include <string>
+
+#include "core/rds/protocol/parameters.h"
+
+namespace sixfold::rds {
+
+inline constexpr char kEngineMode[] = "provisioned";
+inline constexpr char kStorageType[] = "aurora";
+inline constexpr char kNetworkType[] = "IPV4";
+inline constexpr char kLicenseModel[] = "general-public-license";
+inline constexpr char kDatabaseInsightsMode[] = "standard";
+inline constexpr int kPerformanceInsightsRetentionDays = 7;
+
+/// Returns true if `version` is the engine's version or its major version.
+bool IsEngineVersion(const std::string& version);
+
+/// Throws InvalidParameterValue if the request has another value for one of these parameters.
+void CheckFixedParameters(const Parameters& parameters);
+
+}  // namespace sixfold::rds

@@ -1,0 +1,234 @@
+#include "core/rds/clusters/instance_actions.h"
+
+#include <absl/strings/match.h>
+
+#include "core/config/size_class.h"
+#include "core/rds/action/cluster_lookup.h"
+#include "core/rds/action/engine.h"
+#include "core/rds/action/identifier.h"
+#include "core/rds/action/tags.h"
+#include "core/rds/clusters/cluster_options.h"
+#include "core/rds/clusters/descriptions.h"
+#include "core/rds/clusters/fixed_parameters.h"
+#include "core/rds/clusters/locked_cluster.h"
+#include "core/rds/clusters/stored_parameters.h"
+#include "core/rds/protocol/pagination.h"
+
+namespace sixfold::rds {
+namespace {
+
+constexpr ErrorCode kInstanceAlreadyExists{"DBInstanceAlreadyExists"};
+constexpr ErrorCode kInstanceQuotaExceeded{"InstanceQuotaExceeded"};
+constexpr int64_t kMaxPromotionTier = 15;
+
+/// Returns an instance that was found before its cluster was locked, and may be gone by now.
+const Json& InstanceIn(const DbCluster& cluster, const std::string& id) {
+  const Json* const instance = cluster.FindInstance(id);
+  if (instance == nullptr) throw AwsError(kInstanceNotFound, "DBInstance {} not found.", id);
+  return *instance;
+}
+
+InstanceInCluster RequestedInstance(const Call& call) {
+  return FindInstance(call.control, call.account,
+                      call.parameters.RequiredText("DBInstanceIdentifier"));
+}
+
+Json InstanceResult(const Call& call, const DbCluster& cluster, const std::string& id) {
+  return {{"DBInstance", InstanceShape(call, cluster, InstanceIn(cluster, id))}};
+}
+
+void CheckInstanceCanChange(const DbCluster& cluster, const std::string& id) {
+  const std::string status = cluster.StatusOf(InstanceIn(cluster, id));
+  if (cluster.state() != "available" || status == "deleting")
+    throw AwsError(kInvalidInstanceState, "DBInstance {} is not available. Its status is {}.", id,
+                   status);
+}
+
+void CheckInstanceClass(const DbCluster& cluster, const std::string& name) {
+  if (name == kServerlessClass && !cluster.has_capacity_range())
+    throw AwsError(kInvalidClusterState,
+                   "Set the ServerlessV2ScalingConfiguration of DBCluster {} before using the "
+                   "class {}.",
+                   cluster.id(), name);
+  if (name != kServerlessClass && FindSizeClass(name) == nullptr)
+    throw AwsError(kInvalidParameterValue,
+                   "Invalid DB instance class: {}. DescribeOrderableDBInstanceOptions lists the "
+                   "classes.",
+                   name);
+}
+
+/// Refuses a value for an option of the cluster that differs from the cluster's own.
+void CheckSameAsInCluster(const Parameters& parameters, const char* name, const Json& in_cluster) {
+  const auto value = parameters.Text(name);
+  if (!value) return;
+  if (!in_cluster.is_string() || !absl::EqualsIgnoreCase(*value, in_cluster.get<std::string>()))
+    throw AwsError(kInvalidParameterCombination,
+                   "An instance has the {} of its cluster. Set it on the cluster instead.", name);
+}
+
+/// Validates the options that CreateDBInstance and ModifyDBInstance have in common, and returns the
+/// instance's configuration keys. `present_class` is empty for a new instance.
+Json ParseInstanceOptions(const Call& call, const DbCluster& cluster,
+                          const std::string& present_class) {
+  const Parameters& parameters = call.parameters;
+  CheckFixedParameters(parameters);
+  CheckSameAsInCluster(parameters, "DBSubnetGroupName",
+                       StoredParameters(cluster.config()).SubnetGroup());
+  CheckSameAsInCluster(parameters, "PreferredMaintenanceWindow",
+                       cluster.config().at("maintenance_window"));
+  Json keys = Json::object();
+  if (const auto name = parameters.Text("DBInstanceClass"); name && *name != present_class) {
+    CheckInstanceClass(cluster, *name);
+    keys["class"] = *name;
+  }
+  if (const auto tier = parameters.Integer("PromotionTier", 0, kMaxPromotionTier))
+    keys["tier"] = *tier;
+  if (const auto group = parameters.Text("DBParameterGroupName"))
+    keys["parameter_group"] = ParameterGroupValue(call, GroupType::kInstanceParameters, *group);
+  if (Json stored = ParseStoredParameters(parameters); !stored.empty())
+    keys["annotations"] = std::move(stored);
+  return keys;
+}
+
+/// Returns the body of the native request that adds an instance and its endpoint.
+Json ParseNewInstance(const Call& call, const DbCluster& cluster, const std::string& id) {
+  Json body{{"id", id}, {"endpoint", true}, {"tags", ParseTags(call.parameters)}};
+  body.merge_patch(ParseInstanceOptions(call, cluster, /*present_class=*/""));
+  if (const auto az = call.parameters.Text("AvailabilityZone")) {
+    cluster.CheckHasAz(*az);
+    body["az"] = *az;
+  }
+  return body;
+}
+
+Json CreateDbInstance(const Call& call) {
+  const std::string id = NewIdentifier(call.parameters, "DBInstanceIdentifier");
+  call.parameters.RequiredText("Engine");
+  call.parameters.RequiredText("DBInstanceClass");
+  // Scripts commonly add the first instance without waiting for the cluster, as AWS allows.
+  const std::string cluster_id = AwaitCreation(call, RequestedCluster(call)).id();
+  const auto identifier_guard = call.locks.Lock("db", id);
+  LockedCluster cluster(call, cluster_id);
+  if (!FindInstances(call.control, call.account, id).empty())
+    throw AwsError(kInstanceAlreadyExists, "DBInstance {} already exists.", id);
+  const Json body = ParseNewInstance(call, *cluster, id);
+  cluster->CheckRunning();
+  if (cluster->instances().size() >= kMaxInstances)
+    throw AwsError(kInstanceQuotaExceeded, "A cluster can have at most {} instances.",
+                   kMaxInstances);
+  cluster.Send({.method = "POST",
+                .path = "/v1/instances",
+                .body = body,
+                .not_found = kInvalidParameterValue});
+  return InstanceResult(call, *cluster, id);
+}
+
+bool InstanceMatches(const Filters& filters, const Account& account, const DbCluster& cluster,
+                     const Json& instance) {
+  const std::string id = instance.at("id");
+  return filters.Match("db-cluster-id", {cluster.id(), account.ArnOf("cluster", cluster.id())}) &&
+         filters.Match("db-instance-id", {id, account.ArnOf("db", id)}) &&
+         filters.Match("dbi-resource-id", {InstanceResourceId(cluster.json(), instance)}) &&
+         filters.Match("engine", {kEngine}) && filters.Match("domain", {});
+}
+
+Json DescribeDbInstances(const Call& call) {
+  const Filters filters(call.parameters,
+                        {"db-cluster-id", "db-instance-id", "dbi-resource-id", "domain", "engine"});
+  KeyedItems items;
+  const auto add = [&](const DbCluster& cluster, const Json& instance) {
+    if (InstanceMatches(filters, call.account, cluster, instance))
+      items[instance.at("id").get<std::string>() + " " + cluster.id()] =
+          InstanceShape(call, cluster, instance);
+  };
+  if (const std::string id = call.parameters.Text("DBInstanceIdentifier").value_or("");
+      id.empty()) {
+    for (Json& description : call.control.ListClusters()) {
+      const DbCluster cluster(std::move(description));
+      for (const Json& instance : cluster.instances()) add(cluster, instance);
+    }
+  } else {
+    const std::vector<InstanceInCluster> found = FindInstances(call.control, call.account, id);
+    if (found.empty()) throw AwsError(kInstanceNotFound, "DBInstance {} not found.", id);
+    for (const InstanceInCluster& each : found) add(DbCluster(each.cluster), each.instance);
+  }
+  return Paginate(call.parameters, items, "DBInstances", "DBInstance");
+}
+
+Json ModifyDbInstance(const Call& call) {
+  const InstanceInCluster found = RequestedInstance(call);
+  const std::string id = found.instance.at("id");
+  LockedCluster cluster(call, found.cluster.at("id"));
+  CheckInstanceCanChange(*cluster, id);
+  const Json keys =
+      ParseInstanceOptions(call, *cluster, cluster->ClassOf(InstanceIn(*cluster, id)));
+  if (!keys.empty()) cluster.Modify({{"config", {{"instances", {{id, keys}}}}}});
+  return InstanceResult(call, *cluster, id);
+}
+
+Json RebootDbInstance(const Call& call) {
+  CheckFixedParameters(call.parameters);
+  const InstanceInCluster found = RequestedInstance(call);
+  const std::string id = found.instance.at("id");
+  LockedCluster cluster(call, found.cluster.at("id"));
+  CheckInstanceCanChange(*cluster, id);
+  cluster.Send({.method = "POST",
+                .path = "/v1/instances/" + id + "/reboot",
+                .not_found = kInstanceNotFound,
+                .conflict = kInvalidInstanceState});
+  return InstanceResult(call, *cluster, id);
+}
+
+Json DeleteDbInstance(const Call& call) {
+  const InstanceInCluster found = RequestedInstance(call);
+  const std::string id = found.instance.at("id");
+  LockedCluster cluster(call, found.cluster.at("id"));
+  cluster->CheckRunning();
+  CheckInstanceCanChange(*cluster, id);
+  Json result = InstanceResult(call, *cluster, id);
+  cluster.Send({.method = "DELETE",
+                .path = "/v1/instances/" + id,
+                .body = {{"cascade", true}},
+                .not_found = kInstanceNotFound,
+                .conflict = kInvalidInstanceState});
+  result["DBInstance"]["DBInstanceStatus"] = "deleting";
+  return result;
+}
+
+std::vector<std::string_view> InstanceOptionsAnd(std::vector<std::string_view> others) {
+  others.insert(
+      others.end(),
+      {"AutoMinorVersionUpgrade", "CopyTagsToSnapshot", "DBInstanceClass", "DBInstanceIdentifier",
+       "DBParameterGroupName", "DBSubnetGroupName", "DatabaseInsightsMode",
+       "EnablePerformanceInsights", "Engine", "EngineVersion", "LicenseModel", "MonitoringInterval",
+       "MultiAZ", "NetworkType", "PerformanceInsightsRetentionPeriod", "PreferredMaintenanceWindow",
+       "PromotionTier", "PubliclyAccessible", "StorageType"});
+  return others;
+}
+
+}  // namespace
+
+void AddInstanceActions(ActionTable& table) {
+  table.Add(
+      Service::kRds,
+      {{"CreateDBInstance", ApiRole::kAdmin,
+        InstanceOptionsAnd({"AvailabilityZone", "DBClusterIdentifier", "StorageEncrypted", "Tags"}),
+        CreateDbInstance},
+       {"DescribeDBInstances",
+        ApiRole::kViewer,
+        {"DBInstanceIdentifier", "Filters", "Marker", "MaxRecords"},
+        DescribeDbInstances},
+       {"ModifyDBInstance", ApiRole::kAdmin,
+        InstanceOptionsAnd({"AllowMajorVersionUpgrade", "ApplyImmediately"}), ModifyDbInstance},
+       {"RebootDBInstance",
+        ApiRole::kOperator,
+        {"DBInstanceIdentifier", "ForceFailover"},
+        RebootDbInstance},
+       // As in Aurora, backups and snapshots belong to the cluster, so the options have no effect.
+       {"DeleteDBInstance",
+        ApiRole::kAdmin,
+        {"DBInstanceIdentifier", "DeleteAutomatedBackups", "SkipFinalSnapshot"},
+        DeleteDbInstance}});
+}
+
+}  // namespace sixfold::rds

@@ -1,0 +1,10 @@
+// The actions that create, describe, modify, reboot and delete the instances of clusters.
+#pragma once
+
+#include "core/rds/action/action.h"
+
+namespace sixfold::rds {
+
+void AddInstanceActions(ActionTable& table);
+
+}  // namespace sixfold::rds
