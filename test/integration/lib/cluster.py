@@ -87,7 +87,7 @@ class Cluster:
     def __init__(self, build, settings=None, mounts=2, fakes=False, change=None):
         self.build = pathlib.Path(build)
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="sixfold-t-"))
-        self.id = "t" + self.directory.name.rsplit("-", 1)[1]
+        self.id = "t" + self.directory.name.rsplit("-", 1)[1].replace("_", "x")  # The RDS API allows no underscores.
         self.slow = 4 if any(word in self.build.name for word in ("asan", "tsan")) else 1  # Scales timeouts.
         self.daemon, self.daemons, self.allowed = None, 0, []
         self.log_disk_fills_up = False  # If it does, check_logs() skips the lines that could not be written completely.
