@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "core/base/bytes.h"
 #include "core/base/disk/open_files.h"
 #include "core/base/log.h"
 #include "proxy/balance.h"
@@ -23,18 +22,6 @@ constexpr uint64_t kReservedFiles = 64;
 constexpr uint16_t kTooManyConnections = 1040;  // ER_CON_COUNT_ERROR, which clients retry.
 
 }  // namespace
-
-std::string RefusalPacket(uint16_t error_number, std::string_view text) {
-  // No capabilities have been negotiated before the handshake, so the packet has no SQLSTATE.
-  std::string body;
-  body.push_back(static_cast<char>(0xff));
-  PutFixed<uint16_t>(&body, error_number);
-  body.append(text);
-  std::string packet;
-  // A 3-byte length, then sequence number 0.
-  PutFixed<uint32_t>(&packet, static_cast<uint32_t>(body.size()));
-  return packet + body;
-}
 
 Dispatcher::Dispatcher(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
                        HandoffChannel::FindEndpoint find_endpoint)
@@ -250,9 +237,7 @@ void Dispatcher::Refuse(const Client& client, std::string_view text) {
     ::shutdown(client.fd.get(), SHUT_RDWR);
     return;
   }
-  const std::string packet = RefusalPacket(kTooManyConnections, text);
-  (void)::send(client.fd.get(), packet.data(), packet.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
-  ::shutdown(client.fd.get(), SHUT_WR);
+  topology::RefuseClient(client.fd.get(), kTooManyConnections, text);
 }
 
 void Dispatcher::Enqueue(Client client) {

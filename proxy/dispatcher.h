@@ -107,7 +107,4 @@ class Dispatcher {
   bool warned_of_file_limit_ = false;
 };
 
-/// Returns an ERR packet to send in place of the server's greeting.
-std::string RefusalPacket(uint16_t error_number, std::string_view text);
-
 }  // namespace sixfold::proxy

@@ -1,7 +1,5 @@
 #include "proxy/endpoint.h"
 
-#include <arpa/inet.h>
-#include <netinet/in.h>
 #include <sys/socket.h>
 
 #include <cerrno>
@@ -15,22 +13,21 @@ namespace {
 constexpr int kAcceptsPerTurn = 64;  // Keeps one busy endpoint from starving the loop.
 constexpr uint64_t kPauseUs = 100'000;
 
-std::string PeerName(const sockaddr_storage& address) {
-  char text[INET6_ADDRSTRLEN] = {};
-  if (address.ss_family == AF_INET) {
-    const auto& v4 = reinterpret_cast<const sockaddr_in&>(address);
-    ::inet_ntop(AF_INET, &v4.sin_addr, text, sizeof(text));
-    return fmt::format("{}:{}", text, ntohs(v4.sin_port));
-  }
-  if (address.ss_family == AF_INET6) {
-    const auto& v6 = reinterpret_cast<const sockaddr_in6&>(address);
-    ::inet_ntop(AF_INET6, &v6.sin6_addr, text, sizeof(text));
-    return fmt::format("[{}]:{}", text, ntohs(v6.sin6_port));
-  }
-  return "localhost";
-}
-
 }  // namespace
+
+std::optional<Client> MakeClient(const Clock& clock, const ClusterSettings& settings,
+                                 Endpoint* endpoint, UniqueFd socket,
+                                 const sockaddr_storage& peer) {
+  const uint64_t now_ms = clock.MonotonicMillis();
+  if (!endpoint->filter.Admit(endpoint->config, socket.get(), peer, now_ms)) return std::nullopt;
+  ++endpoint->accepted;
+  Client client;
+  client.fd = std::move(socket);
+  client.endpoint = endpoint;
+  client.address = topology::PeerName(peer);
+  client.deadline_ms = now_ms + settings.wait_for_writer_ms;
+  return client;
+}
 
 void StartAccepting(EventLoop& loop, const Clock& clock, const ClusterSettings& settings,
                     Endpoint* endpoint, std::function<void(Client)> admit) {
@@ -50,13 +47,8 @@ void StartAccepting(EventLoop& loop, const Clock& clock, const ClusterSettings& 
         });
         return;
       }
-      ++endpoint->accepted;
-      Client client;
-      client.fd = std::move(fd);
-      client.endpoint = endpoint;
-      client.address = PeerName(address);
-      client.deadline_ms = clock.MonotonicMillis() + settings.wait_for_writer_ms;
-      admit(std::move(client));
+      if (auto client = MakeClient(clock, settings, endpoint, std::move(fd), address))
+        admit(*std::move(client));
     }
   };
   endpoint->accepting = loop.WatchFd(endpoint->listener, EventLoop::kRead, accept);

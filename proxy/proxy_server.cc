@@ -1,5 +1,6 @@
 #include "proxy/proxy_server.h"
 
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -15,6 +16,7 @@ namespace {
 
 constexpr uint64_t kFetchTimeoutMs = 1'000;
 constexpr uint64_t kRetirementPollUs = 100'000;
+constexpr uint64_t kHoldUs = 5'000'000;  // A hold expires, because sixfoldd may crash during it.
 
 }  // namespace
 
@@ -37,7 +39,8 @@ StatusOr<std::unique_ptr<ProxyServer>> ProxyServer::Open(EventLoop& loop, const 
 }
 
 Status ProxyServer::OpenAll(topology::Listeners inherited) {
-  for (const EndpointConfig& config : config_.endpoints) {
+  const std::vector<EndpointConfig> served = topology::ServedEndpoints(config_);
+  for (const EndpointConfig& config : served) {
     if (const auto found = inherited.find(config.name); found != inherited.end()) {
       listeners_[config.name] = std::move(found->second);
     } else {
@@ -53,7 +56,7 @@ Status ProxyServer::OpenAll(topology::Listeners inherited) {
                        [this](const std::string& request, const topology::ControlReply& reply) {
                          OnControl(request, reply);
                        }));
-  for (const EndpointConfig& config : config_.endpoints)
+  for (const EndpointConfig& config : served)
     endpoints_.push_back(Serve(config, listeners_[config.name].get()));
   return OkStatus();
 }
@@ -68,9 +71,42 @@ std::unique_ptr<Endpoint> ProxyServer::Serve(const EndpointConfig& config, int l
   auto endpoint = std::make_unique<Endpoint>();
   endpoint->config = config;
   endpoint->listener = listener;
-  StartAccepting(loop_, clock_, config_.settings, endpoint.get(),
-                 [this](Client client) { dispatcher_.AdmitNew(std::move(client)); });
+  Accept(endpoint.get());
   return endpoint;
+}
+
+void ProxyServer::Accept(Endpoint* endpoint) {
+  StartAccepting(loop_, clock_, config_.settings, endpoint,
+                 [this](Client client) { dispatcher_.AdmitNew(std::move(client)); });
+}
+
+void ProxyServer::AdmitInherited(std::map<std::string, UniqueFd> clients) {
+  for (auto& [name, socket] : clients) {
+    Endpoint* const endpoint = FindEndpoint(name);
+    sockaddr_storage peer{};
+    socklen_t length = sizeof(peer);
+    if (endpoint == nullptr ||
+        ::getpeername(socket.get(), reinterpret_cast<sockaddr*>(&peer), &length) != 0)
+      continue;
+    if (auto client = MakeClient(clock_, config_.settings, endpoint, std::move(socket), peer))
+      dispatcher_.AdmitNew(*std::move(client));
+  }
+}
+
+Status ProxyServer::Hold() {
+  if (!dispatcher_.idle() || dispatcher_.relay_count() > 0)
+    return FailedPrecondition("the proxy has clients");
+  for (const auto& endpoint : endpoints_) {
+    endpoint->accepting.Cancel();
+    endpoint->pause.Cancel();
+  }
+  hold_expiry_ = loop_.After(kHoldUs, [this] { Release(); });
+  return OkStatus();
+}
+
+void ProxyServer::Release() {
+  hold_expiry_.Cancel();
+  for (const auto& endpoint : endpoints_) Accept(endpoint.get());
 }
 
 Status ProxyServer::Reload() {
@@ -90,13 +126,14 @@ Status ProxyServer::Reconfigure(const ClusterConfig& wanted, topology::Listeners
              endpoint->config.listen == config.listen;
     });
   };
-  for (const EndpointConfig& config : wanted.endpoints)
+  const std::vector<EndpointConfig> served = topology::ServedEndpoints(wanted);
+  for (const EndpointConfig& config : served)
     if (serving(config) == endpoints_.end() && !sockets.contains(config.name))
       return NotFound("cannot reconfigure: no listening socket was received for endpoint {}",
                       config.name);
   std::vector<std::unique_ptr<Endpoint>> endpoints;
   topology::Listeners listeners;
-  for (const EndpointConfig& config : wanted.endpoints) {
+  for (const EndpointConfig& config : served) {
     if (const auto found = serving(config); found != endpoints_.end()) {
       (*found)->config = config;
       listeners[config.name] = std::move(listeners_[config.name]);
@@ -115,7 +152,7 @@ Status ProxyServer::Reconfigure(const ClusterConfig& wanted, topology::Listeners
   endpoints_ = std::move(endpoints);
   listeners_ = std::move(listeners);  // This closes the sockets that are no longer used.
   config_ = wanted;
-  log::Info("serving {} endpoints", endpoints_.size());
+  log::Info("serving {} endpoints", config_.endpoints.size());
   return OkStatus();
 }
 
@@ -125,6 +162,7 @@ void ProxyServer::Retire(std::function<void()> done) {
             dispatcher_.relay_count());
   control_.reset();
   listener_server_.reset();
+  hold_expiry_.Cancel();
   for (const auto& endpoint : endpoints_) {
     endpoint->accepting.Cancel();
     endpoint->pause.Cancel();
@@ -140,6 +178,7 @@ void ProxyServer::Retire(std::function<void()> done) {
 std::string ProxyServer::StatusJson() {
   Json endpoints = Json::array();
   for (const auto& endpoint : endpoints_) {
+    if (endpoint->config.name == topology::kInternalEndpoint) continue;
     Json targets = Json::array();
     for (const auto& target : dispatcher_.view().Targets(endpoint->config))
       targets.push_back(target.member->id);
@@ -153,6 +192,7 @@ std::string ProxyServer::StatusJson() {
              {"returned", endpoint->returned},
              {"relays", dispatcher_.relays(endpoint.get())},
              {"waiting", dispatcher_.waiting(endpoint.get())},
+             {"denied", endpoint->filter.denied()},
              {"failed", endpoint->failed}});
   }
   return Json{{"ok", true},
@@ -162,15 +202,22 @@ std::string ProxyServer::StatusJson() {
       .dump();
 }
 
+Status ProxyServer::Execute(const std::string& command) {
+  if (command == "reload") return Reload();
+  if (command == "hold") return Hold();
+  if (command != "release")
+    return InvalidArgument("unknown command \"{}\"; expected status, reload, hold or release",
+                           command);
+  Release();
+  return OkStatus();
+}
+
 void ProxyServer::OnControl(const std::string& request, const topology::ControlReply& reply) {
   const Json json = Json::parse(request, nullptr, /*allow_exceptions=*/false);
   const std::string command =
       json.is_object() && json.contains("cmd") && json["cmd"].is_string() ? json["cmd"] : "";
   if (command == "status") return reply(StatusJson());
-  Status status =
-      command == "reload"
-          ? Reload()
-          : InvalidArgument("unknown command \"{}\"; expected status or reload", command);
+  const Status status = Execute(command);
   if (status.ok()) return reply(Json{{"ok", true}}.dump());
   reply(Json{{"ok", false}, {"error", MessageOf(status)}}.dump());
 }

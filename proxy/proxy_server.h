@@ -41,6 +41,8 @@ class ProxyServer {
   /// Leaves new clients to another proxy that has the same listening sockets, and calls `done` once
   /// the clients of this one have been delivered and its relays have ended. Later calls do nothing.
   void Retire(std::function<void()> done);
+  /// Admits the clients that sixfoldd accepted while the cluster was paused, by endpoint name.
+  void AdmitInherited(std::map<std::string, UniqueFd> clients);
 
   const topology::Listeners& listeners() const { return listeners_; }
   /// Returns the reply to the `status` command: each endpoint's address, targets and counters.
@@ -51,7 +53,14 @@ class ProxyServer {
   Status OpenAll(topology::Listeners inherited);
   Endpoint* FindEndpoint(std::string_view name);
   std::unique_ptr<Endpoint> Serve(const EndpointConfig& config, int listener);
+  void Accept(Endpoint* endpoint);
+  /// Stops accepting for a few seconds, during which sixfoldd may end the process without
+  /// disconnecting anyone. Returns FailedPrecondition if the proxy has a client.
+  Status Hold();
+  /// Accepts connections again after Hold().
+  void Release();
   Status Reload();
+  Status Execute(const std::string& command);
   void OnControl(const std::string& request, const topology::ControlReply& reply);
 
   EventLoop& loop_;
@@ -63,6 +72,7 @@ class ProxyServer {
   std::vector<std::unique_ptr<Endpoint>> endpoints_;
   /// Removed endpoints, which remaining clients may still refer to.
   std::vector<std::unique_ptr<Endpoint>> retired_;
+  EventLoop::Watch hold_expiry_;
   topology::TopologyWatcher watcher_;
   std::unique_ptr<topology::ControlServer> control_;
   std::unique_ptr<topology::ListenerServer> listener_server_;

@@ -27,6 +27,11 @@ StatusOr<ClusterConfig> LoadCluster(const std::string& config_path, const std::s
   return cluster;
 }
 
+StatusOr<topology::Listeners> InheritedSockets(const char* variable) {
+  const char* const value = std::getenv(variable);
+  return topology::ParseInheritedListeners(value != nullptr ? value : "");
+}
+
 int Run(const std::string& config_path, const std::string& cluster_id, const std::string& host) {
   const auto load = [&] { return LoadCluster(config_path, cluster_id, host); };
   const auto cluster = load();
@@ -38,10 +43,10 @@ int Run(const std::string& config_path, const std::string& cluster_id, const std
   InstallCrashHandler("proxy");
   std::signal(SIGPIPE, SIG_IGN);
   RaiseOpenFileLimit();
-  const char* inherited = std::getenv(topology::kListenFdsVariable);
-  auto listeners = topology::ParseInheritedListeners(inherited != nullptr ? inherited : "");
-  if (!listeners.ok()) {
-    log::Error("{}", MessageOf(listeners.status()));
+  auto listeners = InheritedSockets(topology::kListenFdsVariable);
+  auto clients = InheritedSockets(topology::kClientFdsVariable);
+  if (!listeners.ok() || !clients.ok()) {
+    log::Error("{}", MessageOf(listeners.ok() ? clients.status() : listeners.status()));
     return 2;
   }
   EventLoop loop;
@@ -52,6 +57,7 @@ int Run(const std::string& config_path, const std::string& cluster_id, const std
     return 1;
   }
   (*server)->SetLoader(load);
+  (*server)->AdmitInherited(*std::move(clients));
   const auto on_term = loop.OnSignal(SIGTERM, [&] { loop.Stop(); });
   const auto on_int = loop.OnSignal(SIGINT, [&] { loop.Stop(); });
   const auto on_retire = loop.OnSignal(SIGUSR1, [&] { (*server)->Retire([&] { loop.Stop(); }); });

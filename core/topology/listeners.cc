@@ -19,12 +19,14 @@
 namespace sixfold::topology {
 namespace {
 
-static_assert(kMaxEndpoints <= 253);  // SCM_MAX_FD
+constexpr size_t kMaxListeners = kMaxEndpoints + 1;  // This includes the internal endpoint.
+static_assert(kMaxListeners <= 253);                 // SCM_MAX_FD
 constexpr size_t kMaxListenerNames = 16 << 10;
 constexpr int kBacklog = 4096;
 // Like MySQL's socket or a loopback port, an endpoint's Unix socket is open to all local users, who
 // must still authenticate.
 constexpr mode_t kClientSocketMode = 0666;
+constexpr mode_t kInternalSocketMode = 0600;
 
 struct ResolvedAddress {
   sockaddr_storage address{};
@@ -81,7 +83,8 @@ StatusOr<UniqueFd> OpenUnixListener(const EndpointConfig& endpoint) {
   auto listener = ListenUnix(path, SOCK_STREAM);
   if (!listener.ok())
     return FailedPrecondition("endpoint {}: {}", endpoint.name, MessageOf(listener.status()));
-  if (::chmod(path.c_str(), kClientSocketMode) != 0) return ListenFailed(endpoint, errno);
+  const mode_t mode = endpoint.name == kInternalEndpoint ? kInternalSocketMode : kClientSocketMode;
+  if (::chmod(path.c_str(), mode) != 0) return ListenFailed(endpoint, errno);
   return listener;
 }
 
@@ -141,6 +144,19 @@ StatusOr<Listeners> ParseInheritedListeners(std::string_view text) {
   return listeners;
 }
 
+EndpointConfig InternalEndpoint(const ClusterConfig& config) {
+  EndpointConfig endpoint;
+  endpoint.name = kInternalEndpoint;
+  endpoint.listen.unix_path = config.RunDir() + "/writer.sock";
+  return endpoint;
+}
+
+std::vector<EndpointConfig> ServedEndpoints(const ClusterConfig& config) {
+  std::vector<EndpointConfig> endpoints = config.endpoints;
+  endpoints.push_back(InternalEndpoint(config));
+  return endpoints;
+}
+
 std::string ListenersSocket(const ClusterConfig& config) {
   return config.RunDir() + "/proxy.listeners.sock";
 }
@@ -151,7 +167,7 @@ std::string NewListenersSocket(const ClusterConfig& config) {
 StatusOr<std::unique_ptr<ListenerServer>> ListenerServer::Open(EventLoop& loop,
                                                                const std::string& path,
                                                                const Listeners& listeners) {
-  CHECK_LE(listeners.size(), kMaxEndpoints);
+  CHECK_LE(listeners.size(), kMaxListeners);
   std::unique_ptr<ListenerServer> server(new ListenerServer(listeners));
   ASSIGN_OR_RETURN(server->socket_, ListenUnix(path, SOCK_SEQPACKET));
   server->accepting_ = loop.WatchFd(server->socket_.get(), EventLoop::kRead,
@@ -190,7 +206,7 @@ StatusOr<Listeners> FetchListeners(const std::string& path, uint64_t timeout_ms)
     return Unavailable("{}: no answer within {} ms", path, timeout_ms);
   std::string names(kMaxListenerNames, '\0');
   iovec part{names.data(), names.size()};
-  std::string control(CMSG_SPACE(kMaxEndpoints * sizeof(int)), '\0');
+  std::string control(CMSG_SPACE(kMaxListeners * sizeof(int)), '\0');
   msghdr header{};
   header.msg_iov = &part;
   header.msg_iovlen = 1;

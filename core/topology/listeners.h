@@ -23,6 +23,14 @@ namespace sixfold::topology {
 /// Maps endpoint names to listening sockets.
 using Listeners = std::map<std::string, UniqueFd>;
 
+/// The name of the internal endpoint. No configured endpoint can have it.
+inline constexpr std::string_view kInternalEndpoint = "(internal)";
+/// Returns the cluster endpoint through which Sixfold's own programs reach the writer. It is the
+/// Unix socket <data_dir>/run/writer.sock, which no allow-list restricts.
+EndpointConfig InternalEndpoint(const ClusterConfig& config);
+/// Returns the configured endpoints, followed by the internal one.
+std::vector<EndpointConfig> ServedEndpoints(const ClusterConfig& config);
+
 /// Returns a non-blocking, close-on-exec socket that listens on the endpoint's address. Returns
 /// AlreadyExists if the address is in use. `replaced` lists sockets that will be closed once the
 /// new one is in service; the new socket may share a port with them until then. A Unix socket gets
@@ -35,7 +43,10 @@ std::string ListenerAddress(const EndpointConfig& endpoint, int fd);
 
 /// The environment variable that lists the proxy's inherited sockets as "name=fd,name=fd".
 inline constexpr char kListenFdsVariable[] = "SIXFOLD_LISTEN_FDS";
-/// Parses the value of kListenFdsVariable and takes ownership of the descriptors. Returns
+/// The environment variable that lists, in the same form, the clients that sixfoldd has accepted
+/// for the proxy. There is at most one for each endpoint.
+inline constexpr char kClientFdsVariable[] = "SIXFOLD_CLIENT_FDS";
+/// Parses the value of either variable and takes ownership of the descriptors. Returns
 /// InvalidArgument if an entry is malformed or its descriptor is not open.
 StatusOr<Listeners> ParseInheritedListeners(std::string_view text);
 
