@@ -551,6 +551,35 @@ paths:
                   until: {type: integer, format: int64, description: The Unix time at which the token expires.}
         default: {$ref: "#/components/responses/Error"}
 
+  /v1/pause:
+    post:
+      tags: [operations]
+      operationId: pauseCluster
+      summary: Pause an idle serverless cluster now
+      description: Fails with status 409 if the cluster does not have `min_acu` 0, or is still in use after five seconds.
+      x-role: operator
+      responses:
+        "200":
+          description: The cluster is paused.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/PauseResult"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/resume:
+    post:
+      tags: [operations]
+      operationId: resumeCluster
+      summary: Resume a paused cluster, or restart the idle time of a running one
+      x-role: operator
+      responses:
+        "200":
+          description: The cluster is running.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/PauseResult"}
+        default: {$ref: "#/components/responses/Error"}
+
   /v1/failover:
     post:
       tags: [operations]
@@ -1737,6 +1766,7 @@ components:
         writer: {type: string, description: "The ID of the writer, or an empty string."}
         pending_master_password: {type: boolean, description: A new master password is waiting for a writer.}
         backtracking: {type: boolean}
+        paused: {type: boolean, description: "True if the cluster is pausing, paused or resuming. Its state remains available."}
         volume_bytes: {type: integer}
         earliest_restorable_us: {type: integer, description: This time and the next two are 0 if unknown or not running.}
         latest_restorable_us: {type: integer}
@@ -1866,11 +1896,28 @@ components:
         maximum: {type: array, items: {type: number}}
         sum: {type: array, items: {type: number}}
         count: {type: array, items: {type: integer}}
+    PauseResult:
+      type: object
+      required: [ok, state]
+      properties:
+        ok: {type: boolean}
+        state: {type: string, enum: [paused, running]}
+
+    Pause:
+      type: object
+      required: [state, enabled, paused_us, resume_at_us, obstacle]
+      properties:
+        state: {type: string, enum: [running, pausing, paused, resuming]}
+        enabled: {type: boolean, description: True if `serverless.min_acu` is 0.}
+        paused_us: {type: integer, format: int64, description: "The start of the current pause in Unix microseconds, or 0."}
+        resume_at_us: {type: integer, format: int64, description: "The time at which a scheduled event ends the pause, or 0."}
+        obstacle: {type: string, description: Why an idle cluster has not paused. It is empty if nothing prevents that.}
 
     Health:
       type: object
       required: [ok, state, writable, reasons, missing, warnings]
       properties:
+        paused: {type: boolean, description: "True if the cluster is pausing, paused or resuming. It then counts as ok and writable."}
         ok: {type: boolean, description: True if the state is `ok`.}
         state: {type: string, enum: [ok, degraded]}
         writable: {type: boolean, description: True if a commit would currently succeed.}
@@ -1921,6 +1968,7 @@ components:
           nullable: true
           additionalProperties: {type: integer, minimum: 0, maximum: 1000}
         max_lag_ms: {type: integer, minimum: 1, nullable: true, description: Readers whose replica lag exceeds this are skipped.}
+        allow: {type: array, nullable: true, items: {type: string}, description: "The addresses and CIDR ranges that may connect. Default: all."}
         handoff: {type: boolean, nullable: true, description: "If false, the proxy relays connections even to instances on its own host."}
         tags: {$ref: "#/components/schemas/StringMap"}
 
@@ -2177,6 +2225,7 @@ components:
       properties:
         cluster: {type: string}
         health: {$ref: "#/components/schemas/Health"}
+        pause: {$ref: "#/components/schemas/Pause"}
         pid: {type: integer, description: The process id of sixfoldd.}
         tags: {$ref: "#/components/schemas/StringMap"}
         backtrack: {$ref: "#/components/schemas/BacktrackStatus"}
@@ -2194,6 +2243,7 @@ components:
               role: {type: string, enum: [reader, any], description: Present only for type custom.}
               members: {type: array, items: {type: string}, description: "For type custom: the instances to route to."}
               exclude: {type: array, items: {type: string}, description: "For type custom: the instances to leave out."}
+              allow: {type: array, items: {type: string}, description: The allow-list. It is absent if all addresses may connect.}
               address: {type: string}
               targets:
                 description: The instances that can currently receive new connections.
@@ -2261,7 +2311,7 @@ components:
       required: [pid, state, restarts]
       properties:
         pid: {type: integer}
-        state: {type: string, enum: [up, down]}
+        state: {type: string, enum: [up, down, paused]}
         restarts: {type: integer}
 
     InstanceStatus:
@@ -2276,7 +2326,7 @@ components:
         tier: {type: integer}
         pid: {type: integer}
         address: {type: string}
-        state: {type: string, enum: [starting, ready, draining, fenced, hung, down, unknown]}
+        state: {type: string, enum: [starting, ready, draining, fenced, hung, down, unknown, paused]}
         replica_lag_ms: {type: number}
         sessions: {type: integer}
         epoch: {type: integer, format: int64}

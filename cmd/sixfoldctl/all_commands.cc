@@ -9,6 +9,7 @@
 #include "cmd/sixfoldctl/cluster/failover_command.h"
 #include "cmd/sixfoldctl/cluster/maintenance_commands.h"
 #include "cmd/sixfoldctl/cluster/parameter_commands.h"
+#include "cmd/sixfoldctl/cluster/pause_commands.h"
 #include "cmd/sixfoldctl/cluster/scaling_commands.h"
 #include "cmd/sixfoldctl/cluster/status_commands.h"
 #include "cmd/sixfoldctl/cluster/upgrade_commands.h"
@@ -29,6 +30,7 @@ std::vector<std::unique_ptr<Command>> AddAllCommands(CLI::App& app) {
   commands.push_back(std::make_unique<ClusterCommands>(app));
   commands.push_back(std::make_unique<ChangeCommands>(app));
   commands.push_back(std::make_unique<FailoverCommand>(app));
+  commands.push_back(std::make_unique<PauseCommands>(app));
   commands.push_back(std::make_unique<ParameterCommands>(app));
   commands.push_back(std::make_unique<ScalingCommands>(app));
   commands.push_back(std::make_unique<ServerlessCommands>(app));

@@ -82,7 +82,7 @@ class Daemon {
     EventLoop::Watch leftovers;
     if (restarted_)
       leftovers = loop_.After(kInheritedSocketsUs, [this] { launch_.inherited_sockets->clear(); });
-    const auto watch = loop_.Every(kWatchUs, [this] { Watch(); });
+    startup_watch_ = loop_.Every(kWatchUs, [this] { Watch(); });
     EventLoop::Watch watchdog;
     if (const uint64_t us = service_manager_.watchdog_us(); us != 0)
       watchdog = loop_.Every(us / 2, [this] {
@@ -185,6 +185,7 @@ class Daemon {
     if (!notified_ready_ &&
         std::all_of(clusters_.begin(), clusters_.end(), std::mem_fn(&Cluster::announced)))
       notified_ready_ = service_manager_.NotifyReady("all endpoints are available");
+    if (notified_ready_) startup_watch_.Cancel();
   }
 
   const Config config_;
@@ -198,6 +199,7 @@ class Daemon {
                        [this] { GiveWayToSuccessor(); }};
   std::optional<topology::Listeners> successor_sockets_;
   std::vector<Cluster> clusters_;
+  EventLoop::Watch startup_watch_;
   size_t running_clusters_ = 0;
   bool notified_ready_ = false;
   bool stopping_ = false;

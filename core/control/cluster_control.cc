@@ -23,6 +23,8 @@
 #include "core/control/metering/metering.h"
 #include "core/control/monitor/monitoring.h"
 #include "core/control/operations/backup_jobs.h"
+#include "core/control/pause/pause_conditions.h"
+#include "core/control/pause/pause_controller.h"
 #include "core/control/rds_api_process.h"
 #include "core/control/reconfigure/reconfigurer.h"
 #include "core/control/reconfigure/scaled_readers.h"
@@ -40,7 +42,13 @@
 namespace sixfold::control {
 namespace {
 
-constexpr uint64_t kPollUs = 20'000;
+constexpr uint64_t kResumingPollUs = 3'000;  // A client is waiting for each step.
+constexpr uint64_t kIdlePollUs = 100'000;
+constexpr uint64_t kPausedPollUs = 1'000'000;
+
+bool AcceptsClients(const ControlOptions& options) {
+  return !options.runtime || options.runtime->accept_clients;
+}
 
 std::string AuditFile(const ClusterConfig& config, const ControlOptions& options) {
   return options.audit_file.empty() ? config.LogFile(kAdminAuditProgram, "") : options.audit_file;
@@ -91,6 +99,7 @@ Status ClusterControl::Open(const ControlOptions& options) {
       http_,
       HttpServers::Open(loop_, clock_, config_, data_dir_->state(), AuditFile(config_, options),
                         [this](const ApiRequest& request, const ApiReply& reply) {
+                          if (request.method != "GET") poll_.Hurry();
                           api_->Handle(request, reply);
                         }));
   storage_ = std::make_unique<StorageDaemons>(loop_, clock_, config_, *peers_);
@@ -104,10 +113,12 @@ Status ClusterControl::Open(const ControlOptions& options) {
   RETURN_IF_ERROR(RecordDataFormat(config_));
 
   // Nothing can fail from here on.
-  supervisor_->Start(recorded, !options.runtime || options.runtime->accept_clients);
+  const std::optional<PauseRecord> pause = RecoverPause(options, recorded);
+  pause ? supervisor_->StartSuspended() : supervisor_->Start(recorded, AcceptsClients(options));
   CreateControllers(options);
   CreateBackupControl();
   CreateUpgrade(options, feature_level, AnyProcessAlive(recorded));
+  CreatePauseControl(options, pause);
   CreateServices(options);
   if (!options.runtime) CreateLifecycle(options);
   if (RunsRdsApi(config_, options))
@@ -116,8 +127,8 @@ Status ClusterControl::Open(const ControlOptions& options) {
   CreateMembership(options.runtime ? *options.siblings : *runtime_clusters_);
   if (!volume_->in_progress()) failover_->election().AllowPromotion();
   supervisor_->StartInstancesWhenStorageAnswers();
-  failover_->election().Begin();
-  poll_ = loop_.Every(kPollUs, [this] { Poll(); });
+  if (!pause) failover_->election().Begin();
+  poll_.Start();
   if (resumed) first_reload_ = loop_.After(0, [this] { ReloadConfig(); });
   return OkStatus();
 }
@@ -180,7 +191,10 @@ void ClusterControl::CreateSupervisor(const ControlOptions& options) {
   hooks.make_remote_instance = [this](const InstanceConfig& instance) {
     return peers_->MakeRemoteInstance(instance);
   };
-  hooks.instance_exited = [this] { failover_->election().Tick(); };
+  hooks.instance_exited = [this] {
+    failover_->election().Tick();
+    poll_.Hurry();
+  };
   supervisor_ = std::make_unique<Supervisor>(
       Supervisor::Dependencies{loop_, clock_, config_, data_dir_->state(), *options.groups,
                                *sockets_, storage_->monitor(), calls_},
@@ -221,17 +235,44 @@ void ClusterControl::CreateUpgrade(const ControlOptions& options, uint32_t featu
   const ReplacementContext cluster{loop_, clock_, config_, *supervisor_, *storage_, *failover_};
   upgrade_ = std::make_unique<ClusterUpgrade>(
       ClusterUpgrade::Dependencies{cluster, *options.host_upgrade, data_dir_->state(), *peers_,
-                                   *sockets_, [](const UpgradeEvent&) {}},
+                                   *sockets_, [](const UpgradeEvent&) {},
+                                   [this] { return pause_->KeepRunning(); }},
       feature_level, adopted);
+}
+
+std::optional<PauseRecord> ClusterControl::RecoverPause(const ControlOptions& options,
+                                                        const RecordedProcesses& recorded) {
+  const std::optional<PauseRecord> record = LoadPauseRecord(data_dir_->state());
+  if (!record || (AcceptsClients(options) && !AnyProcessAlive(recorded) &&
+                  CheckConfigAllowsPause(config_).ok()))
+    return record;
+  if (const Status deleted = DeletePauseRecord(data_dir_->state()); !deleted.ok())
+    log::Warning("cannot record that cluster {} resumes: {}", config_.id, MessageOf(deleted));
+  return std::nullopt;
+}
+
+void ClusterControl::CreatePauseControl(const ControlOptions& options,
+                                        const std::optional<PauseRecord>& record) {
+  PauseController::Hooks hooks;
+  hooks.check_health = [this] { return view_->CheckProcesses(); };
+  hooks.hurry = [this] { poll_.Hurry(); };
+  hooks.record_event = [](std::string_view) {};
+  pause_ = std::make_unique<PauseController>(
+      PauseController::Dependencies{loop_, clock_, config_, data_dir_->state(), *sockets_,
+                                    *supervisor_, *storage_, failover_->election(),
+                                    *backup_monitor_, *operations_},
+      std::move(hooks), record);
+  if (!AcceptsClients(options)) closed_hold_ = pause_->KeepRunning();
+  reconfigurer_->set_check_pause(std::bind_front(&PauseController::DefersChange, pause_.get()));
 }
 
 /// Creates the parts that answer the requests of users and of other hosts.
 void ClusterControl::CreateServices(const ControlOptions& options) {
-  view_ = std::make_unique<ClusterView>(
-      ClusterView::Sources{config_, *supervisor_, *options.groups, *sockets_, *storage_, *volume_,
-                           *peers_, topology_->store(), failover_->election(), *backtracks_,
-                           reconfigurer_->maintenance(), *scaling_, *backup_monitor_,
-                           http_->metrics_address(), http_->console_address(), rds_api_->url()});
+  view_ = std::make_unique<ClusterView>(ClusterView::Sources{
+      config_, *supervisor_, *options.groups, *sockets_, *storage_, *volume_, *peers_,
+      topology_->store(), failover_->election(), *backtracks_, reconfigurer_->maintenance(),
+      *scaling_, *backup_monitor_, http_->metrics_address(), http_->console_address(),
+      rds_api_->url(), [this] { return pause_->Describe(); }});
   peer_requests_ = std::make_unique<PeerRequestHandler>(
       loop_, clock_, config_, *supervisor_, *topology_, *failover_, reconfigurer_->maintenance(),
       *backup_monitor_, *upgrade_);
@@ -243,6 +284,7 @@ void ClusterControl::CreateServices(const ControlOptions& options) {
   api_->features().backup = backup_service_.get();
   api_->features().disks = disks_.get();
   api_->features().upgrade = upgrade_.get();
+  api_->features().pause = pause_.get();
   api_->features().operations = operations_.get();
   api_->features().backup_jobs = backup_jobs_.get();
 }
@@ -292,21 +334,42 @@ void ClusterControl::CreateMembership(RuntimeClusters& clusters) {
 }
 
 void ClusterControl::Edit(const EditPlan& plan, const ChangeCallback& done) {
+  poll_.Hurry();
   reconfigurer_->Edit(plan, {}, done);
 }
 
 void ClusterControl::CheckParameters(const std::vector<ParameterChange>& changes,
                                      const InstanceParameters::Checked& done) {
-  reconfigurer_->parameters().CheckHere(changes, done);
+  pause_->WhenRunning("a check of parameters", [=, this](const Status& resumed) {
+    resumed.ok() ? reconfigurer_->parameters().CheckHere(changes, done) : done(resumed);
+  });
 }
 
 void ClusterControl::SetMasterPassword(const std::string& password,
                                        const ResultCallback<bool>& done) {
-  pending_password_->Set(password, done);
+  pause_->WhenRunning("a new master password", [=, this](const Status& resumed) {
+    resumed.ok() ? pending_password_->Set(password, done) : done(resumed);
+  });
 }
 
-void ClusterControl::Poll() {
-  if (supervisor_->stopping()) return;
+uint64_t ClusterControl::Poll() {
+  if (supervisor_->stopping()) return kPausedPollUs;
+  if (supervisor_->suspended()) {
+    reconfigurer_->Poll(clock_.MonotonicMillis());
+  } else {
+    PollProcesses();
+  }
+  pause_->Poll(clock_.MonotonicMillis());
+  if (supervisor_->suspended()) return kPausedPollUs;
+  if (pause_->state() == PauseState::kResuming && pause_->Describe().explains_missing_processes)
+    return kResumingPollUs;
+  // Other hosts report changes that only a poll discovers.
+  const bool idle =
+      !config_.is_multi_host() && failover_->election().steady() && !pause_->activity().working();
+  return idle ? kIdlePollUs : PollTimer::kBusyPeriodUs;
+}
+
+void ClusterControl::PollProcesses() {
   storage_->monitor().Poll();
   peers_->Poll();
   topology_->Poll();
@@ -320,10 +383,17 @@ void ClusterControl::Poll() {
   // This must run before the election publishes the members.
   reconfigurer_->SyncScaledReaders(now_ms);
   failover_->election().Tick();
-  if (health_events_->Due(now_ms)) health_events_->Record(view_->CheckHealth(), now_ms);
+  if (health_events_->Due(now_ms)) {
+    const Health health = view_->CheckHealth();
+    health_events_->Record(health, now_ms);
+    if (!health.missing.empty()) poll_.Hurry();
+  }
+  if (pause_->state() == PauseState::kResuming) return;  // The rest can wait.
   failover_->reboots().Poll(now_ms);
   membership_->Poll();
   pending_password_->Poll();
+  if (pending_password_->pending())
+    pause_->WhenRunning("a new master password", [](const auto&) {});
   creation_times_.Update(config_, supervisor_->instances(),
                          failover_->election().steady() && !pending_password_->pending(),
                          clock_.WallMicros());
@@ -348,7 +418,8 @@ void ClusterControl::ReloadConfig() {
 
 void ClusterControl::Stop(std::function<void()> done) {
   supervisor_->BeginStop();
-  poll_.Cancel();
+  poll_.Stop();
+  pause_->Stop();
   operations_->Suspend();
   failover_->election().Stop();
   topology_->store().Resign();

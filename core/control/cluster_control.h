@@ -1,5 +1,5 @@
 // ClusterControl is one cluster under sixfoldd. It creates the parts of the control plane, connects
-// them, and polls them every 20 ms. Each directory of parts includes only those listed above it:
+// them, and polls them periodically. Each directory of parts includes only those listed above it:
 //
 // clang-format off
 //   state/        DataDirectory: the lock, the durable control state, checks before the start
@@ -17,6 +17,7 @@
 //   backtrack/    Backtracks: starts and follows backtracks
 //   backup/       BackupMonitor and BackupService: the backup's status, snapshots, verification
 //   upgrade/      ClusterUpgrade and HostUpgrade: replace the processes with installed programs
+//   pause/        PauseController: pauses an idle serverless cluster and resumes it
 //   view/         ClusterView, the read model, and MetricsExporter
 //   lifecycle/    RuntimeClusters and ClusterLifecycle: the clusters that commands create
 //   metering/     Metering: usage and the history of metrics
@@ -47,6 +48,8 @@
 #include "core/base/status.h"
 #include "core/config/cluster_config.h"
 #include "core/control/lifecycle/managed_cluster.h"
+#include "core/control/pause/pause_record.h"
+#include "core/control/poll_timer.h"
 #include "core/control/supervisor/creation_times.h"
 #include "core/control/supervisor/open_calls.h"
 #include "core/control/supervisor/supervisor.h"
@@ -127,6 +130,7 @@ class ClusterControl final : public ManagedCluster {
   const Operations& operations() const override { return *operations_; }
   StorageDaemons& storage() override { return *storage_; }
   Supervisor& supervisor() override { return *supervisor_; }
+  PauseController& pause() override { return *pause_; }
 
  private:
   ClusterControl(EventLoop& loop, const Clock& clock, const ClusterConfig& config);
@@ -145,7 +149,13 @@ class ClusterControl final : public ManagedCluster {
   void CreateServices(const ControlOptions& options);
   void CreateLifecycle(const ControlOptions& options);
   void CreateMembership(RuntimeClusters& clusters);
-  void Poll();
+  /// Returns the record of a pause that outlasts the start of this sixfoldd, and deletes any other.
+  std::optional<PauseRecord> RecoverPause(const ControlOptions& options,
+                                          const RecordedProcesses& recorded);
+  void CreatePauseControl(const ControlOptions& options, const std::optional<PauseRecord>& record);
+  /// Polls the parts, and returns the time until the next poll in microseconds.
+  uint64_t Poll();
+  void PollProcesses();
 
   EventLoop& loop_;
   const Clock& clock_;
@@ -174,6 +184,8 @@ class ClusterControl final : public ManagedCluster {
   std::unique_ptr<BackupMonitor> backup_monitor_;
   std::unique_ptr<BackupService> backup_service_;
   std::unique_ptr<ClusterUpgrade> upgrade_;
+  std::unique_ptr<PauseController> pause_;
+  std::shared_ptr<const void> closed_hold_;  // Keeps a cluster without a proxy from pausing.
   std::unique_ptr<ClusterView> view_;
   std::unique_ptr<PeerRequestHandler> peer_requests_;
   std::unique_ptr<ClusterService> service_;
@@ -185,7 +197,7 @@ class ClusterControl final : public ManagedCluster {
   std::unique_ptr<Metering> metering_;  // Null in a run-time cluster.
   std::unique_ptr<HttpServers> http_;
   std::unique_ptr<NativeApi> api_;
-  EventLoop::Watch poll_;
+  PollTimer poll_{loop_, clock_, [this] { return Poll(); }};
   EventLoop::Watch first_reload_;
 };
 

@@ -36,9 +36,19 @@ constexpr Option kOptions[] = {
     {"endpoints", "--instance", "instance", "Route an instance endpoint to this instance"},
     {"endpoints", "--balancing", "balancing",
      "Set the load balancing policy: least_connections, round_robin or weighted"},
+    {"endpoints", "--allow", "allow",
+     "Accept clients only from these CIDR ranges, from `any` address or from `none`",
+     Option::kNames},
     {"endpoints", "--max-lag-ms", "max_lag_ms",
      "Skip readers whose replica lag exceeds this many milliseconds"},
 };
+
+/// Returns a list option's value in YAML syntax. An empty result removes the key.
+std::string ListValue(const std::string& key, const std::vector<std::string>& names) {
+  const bool keyword = key == "allow" && names.size() == 1;
+  if (keyword && names[0] == "any") return "";
+  return keyword && names[0] == "none" ? "[]" : Json(names).dump();
+}
 
 }  // namespace
 
@@ -110,7 +120,7 @@ int ChangeCommands::Edit(const ClusterConfig& cluster, const std::string& config
     if (!text.empty()) edit_.values.emplace_back(key, remove_key ? "" : ToYamlScalar(text));
   }
   for (const auto& [key, names] : list_values_)
-    if (!names.empty()) edit_.values.emplace_back(key, Json(names).dump());
+    if (!names.empty()) edit_.values.emplace_back(key, ListValue(key, names));
   // A custom endpoint has either `members` or `exclude`, so setting one removes the other.
   if (edit_.action == ConfigEdit::Action::kChange &&
       list_values_["members"].empty() != list_values_["exclude"].empty())

@@ -5,6 +5,7 @@
 #include "cmd/sixfoldctl/capacity/serverless_commands.h"
 #include "cmd/sixfoldctl/cluster/health_report.h"
 #include "cmd/sixfoldctl/cluster/maintenance_commands.h"
+#include "cmd/sixfoldctl/cluster/pause_commands.h"
 #include "cmd/sixfoldctl/cluster/scaling_commands.h"
 #include "cmd/sixfoldctl/command/api_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
@@ -50,8 +51,8 @@ int ShowStatus(const ClusterConfig& cluster, bool as_json) {
                              Cell(instance, "id"), Cell(instance, "pending_reboot"));
   if (!pending.empty()) fmt::print("{}\n", pending);
   for (const std::string& text :
-       {BackupSummaryText(json.dump()), ServerlessText(json), ScalingText(json.dump()),
-        MaintenanceWindowText(json.dump()), BacktrackText(json.dump())})
+       {PauseText(json), BackupSummaryText(json.dump()), ServerlessText(json),
+        ScalingText(json.dump()), MaintenanceWindowText(json.dump()), BacktrackText(json.dump())})
     if (!text.empty()) fmt::print("{}\n\n", text);
   if (json.contains("hosts"))
     PrintList(json.at("hosts"),

@@ -41,18 +41,21 @@ void Close(std::pair<bufferevent* const, uint64_t>& client) {
 }  // namespace
 
 ApiClients::ApiClients(EventLoop& loop, evconnlistener* listener, const ClusterSettings& settings)
-    : loop_(loop), listener_(listener), settings_(settings) {
-  check_timer_ = loop_.Every(kClientCheckIntervalUs, [this] {
-    ResumeAccepting();
-    CloseExpired();
-  });
-}
+    : loop_(loop), listener_(listener), settings_(settings) {}
 
 ApiClients::~ApiClients() {
   for (const auto& [client, until_ms] : deadlines_ms_) bufferevent_decref(client);
 }
 
+void ApiClients::Check() {
+  ResumeAccepting();
+  CloseExpired();
+  if (deadlines_ms_.empty()) check_timer_.Cancel();
+}
+
 void ApiClients::Add(bufferevent* client) {
+  if (!check_timer_.active())
+    check_timer_ = loop_.Every(kClientCheckIntervalUs, [this] { Check(); });
   RemoveClosed();
   if (deadlines_ms_.size() >= kMaxClients)
     if (const auto next = EarliestDeadline(); next != deadlines_ms_.end()) Close(*next);

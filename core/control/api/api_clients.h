@@ -46,6 +46,8 @@ class ApiClients {
   using Deadlines = std::map<bufferevent*, uint64_t>;
 
   void SetDeadline(bufferevent* client, uint64_t timeout_ms);
+  /// Runs periodically while there are connections.
+  void Check();
   void RemoveClosed();
   /// Returns the client with the earliest deadline, or the end iterator if no client has one.
   Deadlines::iterator EarliestDeadline();

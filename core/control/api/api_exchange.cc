@@ -26,6 +26,14 @@ ResultCallback<std::string> DocumentReply(const Exchange& call) {
   };
 }
 
+void CallHandler(Exchange& call, void (*handle)(Exchange& call)) {
+  try {
+    handle(call);
+  } catch (const OrderedJson::exception& error) {
+    SendError(call.reply, 400, error.what());
+  }
+}
+
 std::optional<std::string> QueryText(const Exchange& call, std::string_view key) {
   const auto found = call.request.query.find(std::string(key));
   if (found == call.request.query.end()) return std::nullopt;

@@ -48,6 +48,14 @@ ResultCallback<std::string> DocumentReply(const Exchange& call);
 /// Returns a query parameter.
 std::optional<std::string> QueryText(const Exchange& call, std::string_view key);
 
+/// Calls a handler, and sends status 400 if a member of the body has the wrong type.
+void CallHandler(Exchange& call, void (*handle)(Exchange& call));
+/// Returns true if a paused cluster must resume before the route's handler is called.
+bool NeedsRunningCluster(const ApiRoute& route);
+/// Resumes the cluster if it is paused, calls the handler, and prevents a pause until its response.
+void HandleWhenRunning(Exchange& call, void (*handle)(Exchange& call));
+
+std::span<const RouteHandler> PauseRoutes();
 std::span<const RouteHandler> BacktrackRoutes();
 std::span<const RouteHandler> ClusterRoutes();
 std::span<const RouteHandler> BackupRoutes();

@@ -2,11 +2,17 @@
 #include "core/base/utc_time.h"
 #include "core/control/api/api_exchange.h"
 #include "core/control/backtrack/backtracks.h"
+#include "core/control/pause/pause_controller.h"
 
 namespace sixfold::control {
 namespace {
 
-void ListBacktracks(Exchange& call) {
+void SendBacktrackStatus(const ApiReply& reply, const BacktrackStatus& status, uint64_t window_s) {
+  reply(200, fmt::format(R"({{"ok":true,"backtrack":{}}})",
+                         BacktrackStatusJson(status, window_s, /*with_history=*/true)));
+}
+
+void RequestBacktracks(Exchange& call) {
   std::optional<int64_t> target_us;
   if (const auto to = QueryText(call, "to")) {
     const StatusOr<int64_t> parsed = ParseUtcTime(*to);
@@ -17,9 +23,18 @@ void ListBacktracks(Exchange& call) {
   backtracks.Describe(target_us, [reply = call.reply, window_s = backtracks.window_s()](
                                      const StatusOr<BacktrackStatus>& status) {
     if (!status.ok()) return SendError(reply, status.status());
-    reply(200, fmt::format(R"({{"ok":true,"backtrack":{}}})",
-                           BacktrackStatusJson(*status, window_s, /*with_history=*/true)));
+    SendBacktrackStatus(reply, *status, window_s);
   });
+}
+
+/// A paused cluster answers with the writer's last report if that is enough.
+void ListBacktracks(Exchange& call) {
+  if (call.features.pause->state() == PauseState::kRunning) return RequestBacktracks(call);
+  const Backtracks& backtracks = *call.features.backtracks;
+  if (QueryText(call, "to") || (!backtracks.latest() && backtracks.window_s() != 0))
+    return HandleWhenRunning(call, RequestBacktracks);
+  SendBacktrackStatus(call.reply, backtracks.latest().value_or(BacktrackStatus()),
+                      backtracks.window_s());
 }
 
 void StartBacktrack(Exchange& call) {

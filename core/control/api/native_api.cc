@@ -459,8 +459,8 @@ constexpr RouteHandler kRoutes[] = {
 
 std::vector<RouteHandler> AllRoutes() {
   const std::span<const RouteHandler> tables[] = {
-      kRoutes,         BacktrackRoutes(), BackupRoutes(),   OperationRoutes(),
-      ClusterRoutes(), DiskRoutes(),      MeteringRoutes(), UpgradeRoutes(),
+      kRoutes,      BacktrackRoutes(), BackupRoutes(),  OperationRoutes(), ClusterRoutes(),
+      DiskRoutes(), MeteringRoutes(),  UpgradeRoutes(), PauseRoutes(),
   };
   std::vector<RouteHandler> routes;
   for (const auto table : tables) routes.insert(routes.end(), table.begin(), table.end());
@@ -509,11 +509,8 @@ void NativeApi::Handle(const ApiRequest& request, const ApiReply& reply) {
       return SendError(
           reply, 400,
           fmt::format("expected no body, or a JSON object with at most {} levels", kMaxBodyDepth));
-    try {
-      return route.handle(call);
-    } catch (const OrderedJson::exception& error) {  // A member of the body has the wrong type.
-      return SendError(reply, 400, error.what());
-    }
+    if (NeedsRunningCluster(route)) return HandleWhenRunning(call, route.handle);
+    return CallHandler(call, route.handle);
   }
   SendError(reply, 404, "unknown method or path; the supported requests are " + known_routes);
 }

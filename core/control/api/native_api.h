@@ -26,6 +26,7 @@ class Membership;
 class Metering;
 class Operations;
 class PendingPassword;
+class PauseController;
 
 /// Points to the services of the features that have routes of their own (api_exchange.h).
 struct ApiFeatures {
@@ -38,6 +39,7 @@ struct ApiFeatures {
   Metering* metering = nullptr;  // Null in a run-time cluster.
   Operations* operations = nullptr;
   BackupJobs* backup_jobs = nullptr;
+  PauseController* pause = nullptr;
   ClusterLifecycle* lifecycle = nullptr;  // Null in a run-time cluster.
 };
 

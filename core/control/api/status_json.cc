@@ -9,6 +9,10 @@ using OrderedJson = nlohmann::ordered_json;
 
 namespace {
 
+const char* ProcessStateName(const ProcessDescription& process) {
+  return process.up ? "up" : process.paused ? "paused" : "down";
+}
+
 OrderedJson EndpointJson(const EndpointDescription& endpoint) {
   const EndpointConfig& config = endpoint.config;
   OrderedJson json{{"name", config.name},
@@ -16,6 +20,10 @@ OrderedJson EndpointJson(const EndpointDescription& endpoint) {
                    {"address", endpoint.address},
                    {"targets", endpoint.targets},
                    {"tags", config.tags}};
+  if (config.allow) {
+    json["allow"] = OrderedJson::array();
+    for (const NetworkRange& range : *config.allow) json["allow"].push_back(range.ToString());
+  }
   if (config.type != EndpointType::kCustom) return json;
   json["role"] = ToString(config.role);
   json[config.exclude.empty() ? "members" : "exclude"] =
@@ -91,7 +99,7 @@ OrderedJson CopyJson(const CopyStatus& copy) {
 OrderedJson StorageDaemonJson(const StorageDescription& storage) {
   OrderedJson json{{"az", storage.az},
                    {"pid", storage.daemon.pid},
-                   {"state", storage.daemon.up ? "up" : "down"},
+                   {"state", ProcessStateName(storage.daemon)},
                    {"restarts", storage.daemon.restarts}};
   if (storage.apply_lag_ms) json["apply_lag_ms"] = *storage.apply_lag_ms;
   if (storage.host) json["host"] = *storage.host;
@@ -104,6 +112,14 @@ OrderedJson VolumeJson(const VolumeDescription& volume) {
                      {"vdl", volume.vdl},
                      {"bytes", volume.bytes},
                      {"groups", volume.groups}};
+}
+
+OrderedJson PauseJson(const PauseStatus& pause) {
+  return OrderedJson{{"state", ToString(pause.state)},
+                     {"enabled", pause.enabled},
+                     {"paused_us", pause.paused_us},
+                     {"resume_at_us", pause.resume_at_us},
+                     {"obstacle", pause.obstacle}};
 }
 
 OrderedJson HostJson(const HostDescription& host) {
@@ -129,6 +145,7 @@ std::string StatusJson(const ClusterDescription& cluster) {
                    {"health", OrderedJson::parse(cluster.health.ToJson())},
                    {"pid", cluster.pid},
                    {"tags", cluster.tags}};
+  json["pause"] = PauseJson(cluster.pause);
   json["endpoints"] = OrderedJson::array();
   for (const auto& endpoint : cluster.endpoints)
     json["endpoints"].push_back(EndpointJson(endpoint));
@@ -156,7 +173,7 @@ std::string StatusJson(const ClusterDescription& cluster) {
   json["volume"] = VolumeJson(cluster.volume);
   json["backup"] = OrderedJson::parse(EncodeBackupStatus(cluster.backup));
   json["proxy"] = OrderedJson{{"pid", cluster.proxy.pid},
-                              {"state", cluster.proxy.up ? "up" : "down"},
+                              {"state", ProcessStateName(cluster.proxy)},
                               {"restarts", cluster.proxy.restarts}};
   json["class_limits"] = OrderedJson{{"memory", cluster.class_limits.memory},
                                      {"cpu", cluster.class_limits.cpu},

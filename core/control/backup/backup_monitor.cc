@@ -48,6 +48,19 @@ void BackupMonitor::Poll(bool volume_ready, uint64_t now_ms) {
   LogChangedWarnings();
 }
 
+Status BackupMonitor::CheckCoversTime(int64_t time_us) {
+  if (!config_.backup.enabled()) return OkStatus();
+  ReadLocalStatus(clock_.MonotonicMillis());
+  if (status_.intervals.empty() || status_.confirmed_us < time_us)
+    return Unavailable("the backup does not have the last commits yet");
+  return OkStatus();
+}
+
+void BackupMonitor::SetPaused(bool paused) {
+  if (paused && status_.enabled()) ReadLocalStatus(clock_.MonotonicMillis());
+  unchanged_until_us_ = paused ? INT64_MAX : clock_.WallMicros();
+}
+
 void BackupMonitor::Refresh(uint64_t now_ms) {
   if (status_.url != config_.backup.url) {
     status_ = {.url = config_.backup.url};
@@ -116,6 +129,9 @@ BackupStatus BackupMonitor::Describe() const {
       status_.url == config_.backup.url ? status_ : BackupStatus{config_.backup.url};
   status.retention_days = config_.backup.retention_days;
   status.verify_interval_s = config_.backup.verify_interval_s;
+  if (!status.intervals.empty())
+    status.intervals.back().to_us =
+        std::max(status.latest_restorable_us(), std::min(unchanged_until_us_, clock_.WallMicros()));
   status.MeasureLag(clock_.WallMicros());
   const auto interval_us = static_cast<int64_t>(config_.settings.backup_interval_ms) * 1000;
   status.lagging = status.lag_us > kMaxBackupLagUs + interval_us;

@@ -55,6 +55,13 @@ class BackupMonitor {
   /// Returns true if this host is responsible for the backup.
   bool runs_here() const;
 
+  /// Reads the status that this host's backup process last wrote. Returns Unavailable unless the
+  /// backup is disabled or has all commits up to `time_us`, a Unix time.
+  Status CheckCoversTime(int64_t time_us);
+  /// Records the start or the end of a pause. The backup is complete when a pause starts, so it
+  /// covers the whole pause.
+  void SetPaused(bool paused);
+
  private:
   bool ShouldRunHere() const;
   void Refresh(uint64_t now_ms);
@@ -72,6 +79,7 @@ class BackupMonitor {
   const PeerHosts& peers_;
 
   BackupStatus status_;
+  int64_t unchanged_until_us_ = 0;  // The end of the last pause; INT64_MAX during a pause.
   std::optional<BackupVerification> verification_;
   uint64_t next_refresh_ms_ = 0;
   uint64_t heard_ms_ = 0;       // When the source of `status_` last showed a sign of life.

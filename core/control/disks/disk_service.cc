@@ -53,7 +53,7 @@ void DiskService::List(const ResultCallback<std::string>& done) {
     auto disks = nlohmann::ordered_json::array();
     for (size_t i = 0; i < config_.azs.size(); ++i) {
       const AzConfig& az = config_.azs[i];
-      if (monitor.answers(i)) {
+      if (monitor.answers(i) || (monitor.paused() && monitor.last(i))) {
         for (const DiskStatus& disk : monitor.last(i)->disks) disks.push_back(DiskJson(az, disk));
         continue;
       }

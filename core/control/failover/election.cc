@@ -79,6 +79,12 @@ void Election::Begin() {
   if (store_.is_leader()) BecomeLeader();
 }
 
+void Election::Resume() {
+  restarting_writer_ = topology().writer;
+  lost_ms_ = first_ready_ms_ = 0;
+  Begin();
+}
+
 /// Starts acting as the leader, from the stored record, which another host may have written.
 void Election::BecomeLeader() {
   is_leader_ = true;

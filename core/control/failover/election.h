@@ -51,6 +51,9 @@ class Election {
 
   /// Polls the instances and, if this host is the leader, resumes from the last published record.
   void Begin();
+  /// Starts over after a pause, during which all instances were stopped and Tick() was not called.
+  /// The previous writer keeps its role unless it is slow to start.
+  void Resume();
   /// Enables promotions. Call it once the volume exists; until then no instance is promoted.
   void AllowPromotion() { allowed_ = true; }
   /// Advances the state machine and restarts fenced or hung instances other than the writer. Call

@@ -21,7 +21,8 @@ std::string Health::ToJson() const {
   const nlohmann::ordered_json json{
       {"ok", !degraded()},    {"state", degraded() ? "degraded" : "ok"},
       {"writable", writable}, {"reasons", texts},
-      {"missing", missing},   {"warnings", warnings}};
+      {"missing", missing},   {"warnings", warnings},
+      {"paused", paused}};
   return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
 }
 

@@ -33,6 +33,7 @@ struct Health {
   /// Advice from the storage daemons and problems of the backup. They do not make the cluster
   /// degraded.
   std::vector<std::string> warnings;
+  bool paused = false;  // True if the cluster is pausing, paused or resuming.
 
   bool degraded() const { return !reasons.empty(); }
   /// Adds a reason, keeping the list ordered by kind.

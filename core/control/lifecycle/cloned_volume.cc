@@ -4,6 +4,7 @@
 #include "core/control/backtrack/backtracks.h"
 #include "core/control/hosts/storage_daemons.h"
 #include "core/control/lifecycle/restored_volume.h"
+#include "core/control/pause/pause_controller.h"
 #include "core/control/view/cluster_view.h"
 #include "core/topology/fork_coordinator.h"
 
@@ -51,11 +52,16 @@ class CloneStep final : public VolumeStep {
     const bool seeds = coordinator_.step() == topology::ForkStep::kSeed;
     arguments_.on_progress(
         {seeds ? "checkpointing the source and sharing its files" : "preparing the source"});
-    if (ManagedCluster* const source = clusters_.FindRunning(arguments_.record.source))
-      source->storage().Send(az_index, command, timeout_ms, std::move(answer));
+    ManagedCluster* const source = clusters_.FindRunning(arguments_.record.source);
+    if (source == nullptr) return;
+    source_hold_ = source->pause().KeepRunning();
+    source->pause().WhenRunning("a clone", [=](const Status& resumed) {
+      if (resumed.ok()) source->storage().Send(az_index, command, timeout_ms, answer);
+    });
   }
 
   void Finish(const StatusOr<topology::ForkResult>& result) {
+    source_hold_.reset();
     if (result.ok()) {
       const ClusterRecord& record = arguments_.record;
       log::Info("cluster {}: cloned {} copies of cluster {} at LSN {}", record.id, result->copies,
@@ -71,6 +77,7 @@ class CloneStep final : public VolumeStep {
 
   RuntimeClusters& clusters_;
   const VolumeStepArguments arguments_;
+  PauseController::Hold source_hold_;
   ForkCoordinator coordinator_;
 };
 

@@ -16,6 +16,7 @@
 #include "core/control/lifecycle/delete_cluster_task.h"
 #include "core/control/lifecycle/restored_volume.h"
 #include "core/control/lifecycle/switch_cluster_task.h"
+#include "core/control/pause/pause_controller.h"
 #include "core/control/reconfigure/cluster_patch.h"
 #include "core/control/state/master_password_file.h"
 
@@ -186,11 +187,24 @@ void ClusterLifecycle::Restore(NewClusterRequest request, const RestorePoint& po
     const std::string source = SourceOf(request);
     const bool live = point.url.empty() && clusters_.FindRunning(source) != nullptr &&
                       (point.backup_source.empty() || point.backup_source == source);
-    RunJob(source, PlanRestoreRequest(point, live), [=, this](const StatusOr<std::string>& plan) {
+    PlanRestore(source, point, live, [=, this](const StatusOr<std::string>& plan) {
       const auto parameters = plan.ok() ? RestoreParameters(request, *plan) : plan;
       if (!parameters.ok()) return done(parameters.status());
       CheckAndCreate(request, kRestoredOrigin, *parameters, done);
     });
+  });
+}
+
+/// The backup of a paused source ends where the pause began. Resuming it extends that to the
+/// present.
+void ClusterLifecycle::PlanRestore(const std::string& source, const RestorePoint& point, bool live,
+                                   const ResultCallback<std::string>& done) {
+  const std::string request = PlanRestoreRequest(point, live);
+  if (!live || point.snapshot) return RunJob(source, request, done);
+  PauseController& pause = clusters_.FindRunning(source)->pause();
+  pause.WhenRunning("a restore", [=, this, hold = pause.KeepRunning()](const Status& resumed) {
+    if (!resumed.ok()) return done(resumed);
+    RunJob(source, request, [hold, done](const StatusOr<std::string>& plan) { done(plan); });
   });
 }
 

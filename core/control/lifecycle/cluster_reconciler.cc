@@ -26,6 +26,7 @@ void ClusterReconciler::Poll(const ClusterRecord& record) {
     problem_.clear();
     retry_ms_ = 0;
   }
+  settled_ = false;
   if (updater_.busy()) return;
   const uint64_t now_ms = dependencies_.clock.MonotonicMillis();
   // A command removes the report of a failure to request another attempt.
@@ -33,6 +34,7 @@ void ClusterReconciler::Poll(const ClusterRecord& record) {
   const StatusOr<bool> reached = Advance(record);
   if (reached.ok()) {
     if (*reached) Report(record, problem_ = "");
+    settled_ = *reached && !updater_.busy();
     return;
   }
   retry_ms_ = now_ms + kReconcileRetryMs;
@@ -44,6 +46,7 @@ void ClusterReconciler::Poll(const ClusterRecord& record) {
 bool ClusterReconciler::PollShutdown() {
   step_.reset();
   removal_.reset();
+  settled_ = false;
   return processes_.PollStopped().value_or(true);
 }
 

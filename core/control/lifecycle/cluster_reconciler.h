@@ -50,6 +50,8 @@ class ClusterReconciler {
   bool PollShutdown();
 
   const std::string& volume() const { return volume_; }
+  /// Returns true if the last Poll() found the state reached and reported.
+  bool settled() const { return settled_; }
   ClusterProcesses& processes() { return processes_; }
   const ClusterProcesses& processes() const { return processes_; }
   /// Returns the progress of this host's volume step.
@@ -80,6 +82,7 @@ class ClusterReconciler {
   std::unique_ptr<ClusterRemoval> removal_;
   std::string problem_;  // The most recent failure, which has been logged.
   uint64_t retry_ms_ = 0;
+  bool settled_ = false;
 };
 
 }  // namespace sixfold::control

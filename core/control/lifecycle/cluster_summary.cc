@@ -84,7 +84,8 @@ std::string_view InstanceStatusName(const ClusterFacts& facts, const InstanceDes
     return "deleting";
   if (!has_served) return "creating";
   const std::string_view ready = topology::ToString(topology::InstanceState::kReady);
-  return live != nullptr && live->state == ready ? "available" : "starting";
+  const bool serves = live != nullptr && (live->state == ready || live->state == "paused");
+  return serves ? "available" : "starting";
 }
 
 SummaryJson InstanceSummary(const ClusterFacts& facts, const InstanceConfig& instance,
@@ -139,6 +140,7 @@ void AddLiveSummary(const ClusterFacts& facts, SummaryJson& json) {
   json["writer"] = WriterOf(facts);
   json["pending_master_password"] = facts.password_pending;
   json["backtracking"] = facts.backtracking;
+  json["paused"] = live.pause.state != PauseState::kRunning;
   json["volume_bytes"] = live.volume.bytes;
   json["earliest_restorable_us"] = live.backup.earliest_restorable_us();
   json["latest_restorable_us"] = live.backup.latest_restorable_us();

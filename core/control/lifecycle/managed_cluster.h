@@ -14,6 +14,7 @@ namespace sixfold::control {
 class Backtracks;
 class ClusterView;
 class Operations;
+class PauseController;
 class StorageDaemons;
 class Supervisor;
 
@@ -35,6 +36,7 @@ class ManagedCluster {
                                const InstanceParameters::Checked& done) = 0;
   /// Sets the master password. `done` receives false if it has to wait for a writer.
   virtual void SetMasterPassword(const std::string& password, const ResultCallback<bool>& done) = 0;
+  virtual PauseController& pause() = 0;
   /// Applies the configuration file, and logs the error if that fails.
   virtual void ReloadConfig() = 0;
   /// Stops the cluster on this host. `done` runs when all its processes have exited.

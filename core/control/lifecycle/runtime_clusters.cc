@@ -1,5 +1,7 @@
 #include "core/control/lifecycle/runtime_clusters.h"
 
+#include <algorithm>
+
 #include "core/control/lifecycle/cluster_directories.h"
 #include "core/control/lifecycle/etcd_catalog.h"
 #include "core/control/view/cluster_view.h"
@@ -8,6 +10,8 @@ namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kReconcileIntervalUs = 20'000;
+constexpr uint64_t kSettledIntervalUs =
+    1'000'000;  // A change of the catalog causes a poll at once.
 constexpr size_t kMaxRemovalWarnings = 100;
 
 std::unique_ptr<ClusterCatalog> OpenClusterCatalog(EventLoop& loop, const ClusterConfig& owner,
@@ -60,7 +64,10 @@ void RuntimeClusters::Poll() {
       removal_warnings_[record.volume] = warning;
     }
   }
-  if (!reconcilers_.empty()) return SchedulePoll(kReconcileIntervalUs);
+  const bool settled =
+      std::ranges::all_of(reconcilers_, [](const auto& entry) { return entry.second->settled(); });
+  if (!reconcilers_.empty())
+    return SchedulePoll(settled ? kSettledIntervalUs : kReconcileIntervalUs);
   if (stopped_) std::exchange(stopped_, nullptr)();
 }
 

@@ -61,6 +61,10 @@ void Reconfigurer::DryRun(const StatusOr<Config>& config, bool force, const Chan
   if (!prepared.ok()) return done(prepared.status());
   if (const auto opened = sockets_.OpenNew(prepared->wanted); !opened.ok())
     return done(opened.status());
+  const auto retry = [=, this](const Status& resumed) {
+    resumed.ok() ? DryRun(config, force, done) : done(resumed);
+  };
+  if (check_pause_ && check_pause_(!prepared->change.parameters.empty(), retry)) return;
   parameters_.Check(prepared->change.parameters,
                     [done, change = prepared->change](const auto& findings) mutable {
                       if (!findings.ok()) return done(findings.status());
@@ -108,6 +112,7 @@ void Reconfigurer::Execute(ChangeRequest request) {
   const auto own = before.ok() && request.plan ? EditedByPlan(*before, request.plan) : before;
   auto prepared = PrepareChange(own, request.permissions);
   if (!prepared.ok()) return request.done(prepared.status());
+  if (AwaitsResume(*prepared, request)) return;
   ConfigChange& change = prepared->change;
   if (!change.parameters.empty() && change.parameters != request.checked) {
     request.checked = change.parameters;
@@ -143,6 +148,17 @@ StatusOr<Config> Reconfigurer::EditedByPlan(const Config& before, const EditPlan
   ASSIGN_OR_RETURN(const ClusterConfig cluster, before.Cluster(config_.id));
   ASSIGN_OR_RETURN(const ConfigEdits edits, plan(cluster));
   return EditedConfig(before, config_.id, edits);
+}
+
+bool Reconfigurer::AwaitsResume(const PreparedChange& prepared, const ChangeRequest& request) {
+  const ConfigChange& change = prepared.change;
+  const bool needs_processes = !change.parameters.empty() || !change.new_instances.empty() ||
+                               !change.removed_instances.empty() ||
+                               prepared.wanted.azs != config_.azs ||
+                               prepared.wanted.backup != config_.backup;
+  return check_pause_ && check_pause_(needs_processes, [this, request](const Status& resumed) {
+           resumed.ok() ? Execute(request) : request.done(resumed);
+         });
 }
 
 StatusOr<Reconfigurer::PreparedChange> Reconfigurer::PrepareChange(

@@ -91,6 +91,10 @@ class Reconfigurer {
   /// successful change with the file as applied, and may add to the summary of the change.
   using FileObserver = std::function<void(const Config& file, ChangeSummary* summary)>;
   void AddFileObserver(FileObserver observer) { file_observers_.push_back(std::move(observer)); }
+  /// Decides whether a change must wait for a paused cluster to resume. If so, it returns true and
+  /// calls `resumed` later.
+  using PauseCheck = std::function<bool(bool needs_processes, StatusCallback resumed)>;
+  void set_check_pause(PauseCheck check) { check_pause_ = std::move(check); }
 
   const std::string& config_path() const { return config_path_; }
   Maintenance& maintenance() { return maintenance_; }
@@ -108,6 +112,8 @@ class Reconfigurer {
 
   void StartNextEdit();
   void Execute(ChangeRequest request);
+  /// Returns true if the request has been put off until the cluster has resumed.
+  bool AwaitsResume(const PreparedChange& prepared, const ChangeRequest& request);
   /// Validates a change. `own` is the configuration file that the operator edits, which does not
   /// list the readers created by auto scaling ("scaled readers").
   StatusOr<PreparedChange> PrepareChange(const StatusOr<Config>& own,
@@ -141,6 +147,7 @@ class Reconfigurer {
 
   MountCheck check_mounts_;
   std::vector<FileObserver> file_observers_;
+  PauseCheck check_pause_;
   InstanceParameters parameters_;
   Maintenance maintenance_;
   std::deque<ChangeRequest> edits_;  // Bounded by the number of API clients.

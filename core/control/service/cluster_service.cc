@@ -120,7 +120,12 @@ std::string ClusterService::InstanceOrWriter(const std::string& id) const {
 
 void ClusterService::ListSessions(const std::string& instance, uint64_t after,
                                   const ResultCallback<JsonDocument>& done) {
-  admin_.ListSessions(InstanceOrWriter(instance), after, done);
+  const std::string id = InstanceOrWriter(instance);
+  if (supervisor_.suspended() && config_.FindInstance(id) != nullptr)
+    return done(nlohmann::json{
+        {"ok", true}, {"instance", id}, {"sessions", nlohmann::json::array()}, {"more", false}}
+                    .dump());
+  admin_.ListSessions(id, after, done);
 }
 
 void ClusterService::KillSession(const KillSessionRequest& request,

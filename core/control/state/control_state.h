@@ -15,6 +15,7 @@
 //   clusters                the records of the run-time clusters (lifecycle/cluster_catalog.h)
 //   backup/settings         a checksum of the settings with which the backup process was started
 //   backup/verification     the result of the last verification of the backup
+//   pause                   present while the cluster is paused (pause/pause_record.h)
 //   operation/<id>          the record of a long operation (operations/operation_record.h)
 //
 // Every write is durable when the call returns.

@@ -83,6 +83,7 @@ void BackupProcess::OnExit(const ProcessEnd& end) {
 
 void BackupProcess::Stop(std::function<void()> done) {
   wanted_ = false;
+  failure_.clear();
   if (child_ == nullptr || (retiring_ && !child_->running())) return done();
   stopped_ = std::move(done);
   if (!retiring_) RetireChild();

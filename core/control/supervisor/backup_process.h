@@ -31,7 +31,7 @@ class BackupProcess {
   void Adopt(const std::optional<ProcessIdentity>& recorded);
   /// Starts, replaces or stops the process as necessary. Call it periodically.
   void Reconcile(bool wanted);
-  /// Stops the process for good. `done` runs when it has exited.
+  /// Stops the process until the next Reconcile(). `done` runs when it has exited.
   void Stop(std::function<void()> done);
   void Kill();
   /// Stops the running process. Reconcile() then starts another one.

@@ -1,10 +1,13 @@
 #include "core/control/supervisor/endpoint_sockets.h"
 
 #include <fcntl.h>
+#include <sys/socket.h>
 
+#include <cerrno>
 #include <cstdlib>
 
 #include "core/base/checksum.h"
+#include "core/base/clock.h"
 #include "core/control/state/control_state.h"
 #include "core/control/supervisor/process.h"
 
@@ -21,7 +24,7 @@ std::string ExportedName(const ClusterConfig& config, const EndpointConfig& endp
 /// Removes the cluster's sockets from `exported`, and returns those that it still needs.
 topology::Listeners TakeExported(const ClusterConfig& config, topology::Listeners* exported) {
   topology::Listeners taken;
-  for (const EndpointConfig& endpoint : config.endpoints)
+  for (const EndpointConfig& endpoint : topology::ServedEndpoints(config))
     if (auto socket = exported->extract(ExportedName(config, endpoint)))
       taken[endpoint.name] = std::move(socket.mapped());
   std::erase_if(*exported,
@@ -29,10 +32,21 @@ topology::Listeners TakeExported(const ClusterConfig& config, topology::Listener
   return taken;
 }
 
+/// Makes a process inherit the sockets, and lists them in its environment variable `variable`.
+void PassSockets(const char* variable, const std::map<std::string, UniqueFd>& sockets,
+                 ProcessSpec* process) {
+  std::string list;
+  for (const auto& [name, fd] : sockets) {
+    list += fmt::format("{}{}={}", list.empty() ? "" : ",", name, 3 + process->inherited.size());
+    process->inherited.push_back(fd.get());
+  }
+  process->environment.push_back(fmt::format("{}={}", variable, list));
+}
+
 }  // namespace
 
 void EndpointSockets::Export(topology::Listeners* all) const {
-  for (const EndpointConfig& endpoint : config_.endpoints) {
+  for (const EndpointConfig& endpoint : topology::ServedEndpoints(config_)) {
     UniqueFd copy(::fcntl(listeners_.at(endpoint.name).get(), F_DUPFD_CLOEXEC, 3));
     if (copy.valid()) (*all)[ExportedName(config_, endpoint)] = std::move(copy);
   }
@@ -45,7 +59,7 @@ Status EndpointSockets::Open(bool proxy_runs, topology::Listeners* inherited) {
     auto fetched = topology::FetchListeners(topology::ListenersSocket(config_), kFetchTimeoutMs);
     if (fetched.ok()) held = std::move(*fetched);
   }
-  for (const EndpointConfig& endpoint : config_.endpoints) {
+  for (const EndpointConfig& endpoint : topology::ServedEndpoints(config_)) {
     if (const auto found = held.find(endpoint.name); found != held.end()) {
       listeners_[endpoint.name] = std::move(found->second);
     } else {
@@ -104,9 +118,55 @@ StatusOr<topology::Listeners> EndpointSockets::OpenNew(const ClusterConfig& want
 }
 
 void EndpointSockets::Commit(const ClusterConfig& wanted, topology::Listeners& opened) {
+  watches_.clear();
   for (auto& [name, socket] : opened) listeners_[name] = std::move(socket);
-  std::erase_if(listeners_,
-                [&](const auto& entry) { return wanted.FindEndpoint(entry.first) == nullptr; });
+  std::erase_if(listeners_, [&](const auto& entry) {
+    return entry.first != topology::kInternalEndpoint &&
+           wanted.FindEndpoint(entry.first) == nullptr;
+  });
+  WatchListeners();
+}
+
+void EndpointSockets::AwaitClient(std::function<void(const std::string& endpoint)> arrived) {
+  arrived_ = std::move(arrived);
+  WatchListeners();
+}
+
+void EndpointSockets::WatchListeners() {
+  watches_.clear();
+  if (!arrived_) return;
+  for (const auto& [name, socket] : listeners_)
+    watches_.push_back(loop_.WatchFd(socket.get(), EventLoop::kRead,
+                                     [this, name = name](unsigned) { OnConnection(name); }));
+}
+
+void EndpointSockets::OnConnection(const std::string& name) {
+  const EndpointConfig* const endpoint = config_.FindEndpoint(name);
+  if (endpoint != nullptr && endpoint->allow && !AcceptIfAllowed(*endpoint)) return;
+  watches_.clear();
+  std::exchange(arrived_, nullptr)(name);
+}
+
+/// Accepts one connection, because only that reveals its address. Returns true if the proxy is
+/// needed.
+bool EndpointSockets::AcceptIfAllowed(const EndpointConfig& endpoint) {
+  if (clients_.contains(endpoint.name)) return true;
+  sockaddr_storage peer{};
+  socklen_t length = sizeof(peer);
+  UniqueFd client(::accept4(listeners_.at(endpoint.name).get(), reinterpret_cast<sockaddr*>(&peer),
+                            &length, SOCK_NONBLOCK | SOCK_CLOEXEC));
+  // If sixfoldd has no descriptor left, the connection stays in the queue for the proxy.
+  if (!client.valid()) return errno != EAGAIN && errno != ECONNABORTED && errno != EINTR;
+  if (!filters_[endpoint.name].Admit(endpoint, client.get(), peer, SystemClock().MonotonicMillis()))
+    return false;
+  clients_[endpoint.name] = std::move(client);
+  return true;
+}
+
+uint64_t EndpointSockets::denied() const {
+  uint64_t total = 0;
+  for (const auto& [name, filter] : filters_) total += filter.denied();
+  return total;
 }
 
 std::string EndpointSockets::Address(const EndpointConfig& endpoint) const {
@@ -114,13 +174,8 @@ std::string EndpointSockets::Address(const EndpointConfig& endpoint) const {
 }
 
 void EndpointSockets::PassTo(ProcessSpec* proxy) const {
-  std::string inherited;
-  for (const auto& [name, fd] : listeners_) {
-    inherited +=
-        fmt::format("{}{}={}", inherited.empty() ? "" : ",", name, 3 + proxy->inherited.size());
-    proxy->inherited.push_back(fd.get());
-  }
-  proxy->environment.push_back(std::string(topology::kListenFdsVariable) + "=" + inherited);
+  PassSockets(topology::kListenFdsVariable, listeners_, proxy);
+  PassSockets(topology::kClientFdsVariable, clients_, proxy);
 }
 
 }  // namespace sixfold::control

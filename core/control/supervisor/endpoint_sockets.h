@@ -1,14 +1,18 @@
 // EndpointSockets owns the listening sockets of a cluster's endpoints (core/topology/listeners.h).
 // A change has two steps: OpenNew() does everything that can fail, and Commit() puts the result
-// into effect. All methods run on the event loop's thread.
+// into effect. While the cluster is paused and has no proxy, this class watches the sockets for the
+// next client. All methods run on the event loop's thread.
 #pragma once
 
+#include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "core/base/runtime/event_loop.h"
 #include "core/config/cluster_config.h"
+#include "core/topology/client_refusal.h"
 #include "core/topology/listeners.h"
 
 namespace sixfold::control {
@@ -39,7 +43,19 @@ class EndpointSockets {
   /// Adds the sockets to the descriptors that a new proxy process inherits.
   void PassTo(ProcessSpec* proxy) const;
 
+  /// Calls `arrived` once, when a client connects that the endpoint's allow-list admits. That
+  /// client waits for the next proxy; the others are refused. A null function ends the wait. Use it
+  /// only while no proxy accepts connections.
+  void AwaitClient(std::function<void(const std::string& endpoint)> arrived);
+  /// Closes this process's descriptors of the waiting clients, once a proxy has inherited them.
+  void ReleaseClients() { clients_.clear(); }
+  /// Returns the number of clients that AwaitClient() has refused.
+  uint64_t denied() const;
+
  private:
+  void WatchListeners();
+  void OnConnection(const std::string& name);
+  bool AcceptIfAllowed(const EndpointConfig& endpoint);
   /// Opens the endpoint's socket. For port 0, prefers the port that was assigned at the previous
   /// start. `leaving` lists sockets that are about to be closed, whose port the new one may share.
   StatusOr<UniqueFd> OpenWithPreviousPort(const EndpointConfig& endpoint,
@@ -51,6 +67,11 @@ class EndpointSockets {
   topology::Listeners listeners_;
   /// Passes the sockets to the proxy after a change.
   std::unique_ptr<topology::ListenerServer> server_;
+
+  std::function<void(const std::string& endpoint)> arrived_;
+  std::vector<EventLoop::Watch> watches_;
+  std::map<std::string, topology::AllowListFilter> filters_;  // By endpoint.
+  std::map<std::string, UniqueFd> clients_;  // The clients accepted for the proxy, by endpoint.
 };
 
 }  // namespace sixfold::control

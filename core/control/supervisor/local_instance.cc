@@ -15,6 +15,7 @@ namespace {
 // A longer gap between polls means that sixfoldd or the host was paused.
 constexpr uint64_t kAsleepMs = 150;
 constexpr uint64_t kProbeEveryMs = 250;
+constexpr uint64_t kProbeIdleReaderEveryMs = 1'000;
 constexpr uint64_t kWorkingShare = 20;  // A process that uses 1/20 of a CPU is working.
 
 }  // namespace
@@ -127,7 +128,11 @@ void LocalInstance::CheckProgress(uint64_t now_ms, uint64_t asleep_ms) {
 }
 
 void LocalInstance::Probe(uint64_t now_ms) {
-  if (probe_.active() || now_ms - probed_ms_ < kProbeEveryMs ||
+  // An idle reader updates its page a few times a second, which shows that its main thread works.
+  const bool idle_reader = !writer() && page_->busy == 0 && !probe_failed_ && !backtracking_ &&
+                           now_ms < page_->updated_ns / 1'000'000 + kProbeEveryMs;
+  const uint64_t interval_ms = idle_reader ? kProbeIdleReaderEveryMs : kProbeEveryMs;
+  if (probe_.active() || now_ms - probed_ms_ < interval_ms ||
       page_->state == topology::InstanceState::kStarting)
     return;
   probed_ms_ = now_ms;

@@ -84,6 +84,7 @@ StatusOr<StorageStatus> ParseStorageStatus(std::string_view text) {
       copy.log_full = entry.value("log_full", false);
       copy.durable_lsn = NumberOf(entry.at("durable_lsn"));
       copy.applied_lsn = NumberOf(entry.at("applied_lsn"));
+      if (entry.contains("base_lsn")) copy.base_lsn = NumberOf(entry["base_lsn"]);
       if (entry.contains("corruptions_found"))
         copy.corruptions_found = NumberOf(entry["corruptions_found"]);
       if (entry.contains("corruptions_repaired"))
@@ -128,7 +129,10 @@ void StorageMonitor::RequestStatus(size_t az_index) {
                                                : StatusOr<StorageStatus>(reply.status());
                       answered.answers = status.ok();
                       observer_(az_index, status);
-                      if (status.ok()) answered.last = std::move(*status);
+                      if (status.ok()) {
+                        answered.last = std::move(*status);
+                        answered.last_reply = std::move(*reply);
+                      }
                       EndRefreshIfComplete();
                     });
 }
@@ -157,6 +161,18 @@ void StorageMonitor::Forget(size_t az_index) {
   azs_[az_index].answers = false;
   observer_(az_index, Unavailable("its process exited"));
   EndRefreshIfComplete();
+}
+
+std::vector<std::string> StorageMonitor::SaveReplies() const {
+  std::vector<std::string> replies;
+  for (const Az& az : azs_) replies.push_back(az.last_reply);
+  return replies;
+}
+
+void StorageMonitor::RestoreReplies(const std::vector<std::string>& replies) {
+  for (size_t i = 0; i < std::min(azs_.size(), replies.size()); ++i)
+    if (auto status = ParseStorageStatus(replies[i]); status.ok())
+      azs_[i].last = *std::move(status);
 }
 
 const StorageStatus* StorageMonitor::Newest() const {

@@ -31,6 +31,7 @@ struct CopyStatus {
   uint64_t corruptions_repaired = 0;
   uint64_t shared_bytes = 0;   // The part of its base store that a clone or its parent uses too.
   uint64_t private_bytes = 0;  // The rest of its base store.
+  uint64_t base_lsn = 0;       // The LSN of its last checkpoint.
 };
 
 /// Holds the status of one mount.
@@ -112,6 +113,14 @@ class StorageMonitor {
   void Refresh(std::function<void()> done);
   /// Marks the AZ as unreachable and cancels its pending request. Call it when its daemon exits.
   void Forget(size_t az_index);
+  /// Records whether the daemons are stopped because the cluster is paused. The last status of each
+  /// AZ remains valid meanwhile.
+  void set_paused(bool paused) { paused_ = paused; }
+  bool paused() const { return paused_; }
+  /// Returns the latest reply of each AZ, which is empty if there is none.
+  std::vector<std::string> SaveReplies() const;
+  /// Sets last() from the result of SaveReplies(), for a cluster whose daemons are not running.
+  void RestoreReplies(const std::vector<std::string>& replies);
   /// Returns true if the last status request to the AZ succeeded.
   bool answers(size_t az_index) const { return azs_[az_index].answers; }
   bool AllAnswer() const;
@@ -133,6 +142,7 @@ class StorageMonitor {
     uint64_t sent_ms = 0;
     bool answers = false;
     std::optional<StorageStatus> last;
+    std::string last_reply;  // The text from which `last` was parsed.
   };
 
   EventLoop& loop_;
@@ -141,6 +151,7 @@ class StorageMonitor {
   const Sender sender_;
   const Observer observer_;
   std::vector<Az> azs_;
+  bool paused_ = false;
   std::vector<std::function<void()>> refresh_callbacks_;
   EventLoop::Watch refresh_timeout_;
 };

@@ -27,7 +27,8 @@ Supervised::Supervised(EventLoop& loop, const Clock& clock, ControlState& state,
       delay_ms_(settings.restart_delay_ms_min) {}
 
 void Supervised::Start(std::optional<ProcessIdentity> recorded) {
-  CHECK(!process_ && !stopping_);
+  CHECK(!process_);
+  stopping_ = false;
   if (recorded) {
     auto adopted = Process::Adopt(loop_, *recorded, [this](const ProcessEnd& end) { OnEnd(end); });
     if (adopted.ok()) {
@@ -68,7 +69,7 @@ void Supervised::OnEnd(const ProcessEnd& end) {
     log::Info("{}: process {} stopped ({})", name_, pid, end.ToString());
     (void)state_.ForgetProcess(name_);
     events_.ended(end);
-    if (stopped_) std::exchange(stopped_, nullptr)();
+    for (const auto& done : std::exchange(stopped_, {})) done();
     return;
   }
   if (expected || end.exit_status == topology::kRestartExitStatus) {
@@ -118,7 +119,8 @@ void Supervised::Stop(std::function<void()> done) {
     timer_.Cancel();
     return done();
   }
-  stopped_ = std::move(done);
+  stopped_.push_back(std::move(done));
+  if (stopped_.size() > 1) return;
   process_->Signal(SIGTERM);
   process_->Signal(SIGCONT);  // A stopped process cannot handle SIGTERM until it resumes.
   timer_ = loop_.After(settings_.stop_timeout_ms * 1000, [this] {

@@ -14,6 +14,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "core/base/clock.h"
 #include "core/base/runtime/event_loop.h"
@@ -37,8 +38,9 @@ class Supervised {
 
   /// Adopts `recorded` if that process is still running, and otherwise starts a new one.
   void Start(std::optional<ProcessIdentity> recorded);
-  /// Stops the process for good with SIGTERM, followed by SIGKILL after `stop_timeout_ms`. `done`
-  /// runs when the process has exited, or immediately if it is not running.
+  /// Stops the process until the next Start() with SIGTERM, followed by SIGKILL after
+  /// `stop_timeout_ms`. `done` runs when the process has exited, or immediately if it is not
+  /// running.
   void Stop(std::function<void()> done);
   /// Sends SIGKILL to the process, which is then restarted.
   void Kill();
@@ -76,7 +78,7 @@ class Supervised {
   std::map<uint64_t, std::unique_ptr<Process>> predecessors_;  // By pid.
   bool exit_expected_ = false;
   bool stopping_ = false;
-  std::function<void()> stopped_;
+  std::vector<std::function<void()>> stopped_;
   uint64_t started_ms_ = 0;
   uint64_t delay_ms_ = 0;
   uint64_t restarts_ = 0;

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "core/base/check.h"
 #include "core/base/disk/shared_memory_directories.h"
 #include "core/base/log.h"
 #include "core/control/supervisor/endpoint_sockets.h"
@@ -120,8 +121,27 @@ void Supervisor::StopUnconfiguredProcesses(const RecordedProcesses& recorded) {
 }
 
 void Supervisor::Start(const RecordedProcesses& recorded, bool with_proxy) {
-  started_ms_ = clock_.MonotonicMillis();
   groups_.AdoptProcesses(recorded);
+  MakeStorageAndProxy();
+  StartStorage(recorded);
+  if (with_proxy) proxy_->Start(RecordedOf(recorded, "proxy"));
+  backup_.Adopt(RecordedOf(recorded, BackupProcess::kName));
+  MakeInstances(recorded);
+}
+
+void Supervisor::StartSuspended() {
+  suspended_ = true;
+  MakeStorageAndProxy();
+  MakeInstances({});
+}
+
+void Supervisor::StartStorage(const RecordedProcesses& recorded) {
+  started_ms_ = clock_.MonotonicMillis();
+  for (const auto& daemon : storage_)
+    if (daemon != nullptr) daemon->Start(RecordedOf(recorded, daemon->name()));
+}
+
+void Supervisor::MakeStorageAndProxy() {
   for (size_t i = 0; i < config_.azs.size(); ++i) {
     const AzConfig& az = config_.azs[i];
     storage_.push_back(nullptr);
@@ -131,14 +151,10 @@ void Supervisor::Start(const RecordedProcesses& recorded, bool with_proxy) {
         [this, &az] { return StorageSpec(az); },
         Supervised::Events{[](bool) {},
                            [this, i](const ProcessEnd&) { storage_monitor_.Forget(i); }});
-    storage_.back()->Start(RecordedOf(recorded, "storage-" + az.name));
   }
   proxy_ = std::make_unique<Supervised>(
       loop_, clock_, state_, config_.settings, "proxy", [this] { return ProxySpec(); },
-      Supervised::Events{[](bool) {}, [](const ProcessEnd&) {}});
-  if (with_proxy) proxy_->Start(RecordedOf(recorded, "proxy"));
-  backup_.Adopt(RecordedOf(recorded, BackupProcess::kName));
-  MakeInstances(recorded);
+      Supervised::Events{[this](bool) { sockets_.ReleaseClients(); }, [](const ProcessEnd&) {}});
 }
 
 LocalInstance* Supervisor::MakeInstance(const InstanceConfig& config) {
@@ -155,7 +171,7 @@ LocalInstance* Supervisor::MakeInstance(const InstanceConfig& config) {
         return spec;
       },
       [this, id = config.id] {
-        if (!stopping_) hooks_.instance_exited();
+        if (!stopping_ && !suspended_) hooks_.instance_exited();
         groups_.OnInstanceExit(id);
       }));
 }
@@ -175,7 +191,7 @@ void Supervisor::MakeInstances(const RecordedProcesses& recorded) {
 }
 
 void Supervisor::StartInstancesWhenStorageAnswers() {
-  if (instances_started_) return;
+  if (instances_started_ || suspended_) return;
   const bool ready =
       storage_monitor_.AllAnswer() ||
       (!hooks_.volume_to_create() && clock_.MonotonicMillis() - started_ms_ >= kStorageGraceMs);
@@ -210,6 +226,7 @@ void Supervisor::ProbeProxy(uint64_t now_ms) {
 }
 
 void Supervisor::ReloadProxy(std::function<void()> done) {
+  if (suspended_) return done();  // The next proxy reads the configuration when it starts.
   calls_.Keep(
       [&](Call::Done answered) {
         return Call::OnSocket(loop_, config_.ProxyControlSocket(), R"({"cmd":"reload"})",
@@ -273,24 +290,48 @@ std::vector<std::pair<std::string, uint64_t>> Supervisor::LocalProcesses() const
 void Supervisor::Stop(std::function<void()> done) {
   BeginStop();
   log::Info("cluster {}: stopping", config_.id);
-  StopEach({proxy_.get()}, [this, done = std::move(done)] { StopInstances(done); });
+  StopProcesses([] {},
+                [this, done = std::move(done)] {
+                  log::Info("cluster {}: stopped", config_.id);
+                  done();
+                });
 }
 
-void Supervisor::StopInstances(std::function<void()> done) {
-  StopEach(instances_.Processes(), [this, done = std::move(done)] {
-    // The backup still needs the storage daemons to upload the last commits.
-    backup_.Stop([this, done] { StopStorage(done); });
+void Supervisor::Suspend(std::function<void()> instances_stopped, std::function<void()> done) {
+  CHECK(!suspended_ && !stopping_);
+  suspended_ = true;
+  instances_started_ = false;
+  recorded_instances_.clear();
+  StopProcesses(std::move(instances_stopped), std::move(done));
+}
+
+void Supervisor::Resume() {
+  CHECK(suspended_ && !stopping_ && !after_stop_);
+  suspended_ = false;
+  StartStorage({});
+  proxy_->Start(std::nullopt);
+}
+
+/// If the processes are already being stopped, `done` replaces the earlier callback.
+void Supervisor::StopProcesses(std::function<void()> instances_stopped,
+                               std::function<void()> done) {
+  if (std::exchange(after_stop_, std::move(done))) return;
+  StopEach({proxy_.get()}, [this, instances_stopped = std::move(instances_stopped)] {
+    StopEach(instances_.Processes(), [this, instances_stopped] {
+      instances_stopped();
+      // The backup still needs the storage daemons to upload the last commits.
+      backup_.Stop([this] { StopStorage(); });
+    });
   });
 }
 
-void Supervisor::StopStorage(std::function<void()> done) {
+void Supervisor::StopStorage() {
   std::vector<Supervised*> children;
   for (const auto& child : storage_)
     if (child != nullptr) children.push_back(child.get());
-  StopEach(children, [this, done = std::move(done)] {
+  StopEach(children, [this] {
     RemoveSharedMemory(config_);
-    log::Info("cluster {}: stopped", config_.id);
-    done();
+    std::exchange(after_stop_, nullptr)();
   });
 }
 

@@ -42,7 +42,7 @@ class Supervisor {
     const ClusterConfig& config;
     ControlState& state;
     const ControlGroups& groups;
-    const EndpointSockets& sockets;
+    EndpointSockets& sockets;
     StorageMonitor& storage_monitor;
     OpenCalls& calls;
   };
@@ -64,6 +64,8 @@ class Supervisor {
   /// Starts or adopts the storage daemons and the proxy, and fills the list of instances. Call it
   /// once, before any of the methods below. Without the proxy, no client reaches an endpoint.
   void Start(const RecordedProcesses& recorded, bool with_proxy = true);
+  /// Replaces Start() for a paused cluster: fills the list of instances and starts no process.
+  void StartSuspended();
   /// Starts or adopts the local instances once all storage daemons answer or, if the volume exists,
   /// after a grace period. Does nothing after that.
   void StartInstancesWhenStorageAnswers();
@@ -76,6 +78,12 @@ class Supervisor {
   /// Tells the proxy to reload its endpoints, then runs `done`. A proxy that fails to do so is
   /// restarted, which closes the connections that it relays.
   void ReloadProxy(std::function<void()> done);
+
+  /// Stops all processes as Stop() does, but only until Resume(). `instances_stopped` runs when no
+  /// instance is left that could commit. `done` does not run if Stop() is called meanwhile.
+  void Suspend(std::function<void()> instances_stopped, std::function<void()> done);
+  /// Starts the storage daemons and the proxy again after Suspend() has finished.
+  void Resume();
 
   /// Makes stopping() true, so that no new work is accepted while the cluster prepares to stop.
   void BeginStop() { stopping_ = true; }
@@ -101,6 +109,8 @@ class Supervisor {
   const Supervised* storage_daemon(size_t az_index) const { return storage_[az_index].get(); }
   bool instances_started() const { return instances_started_; }
   bool stopping() const { return stopping_; }
+  /// Returns true from the start of Suspend() until Resume().
+  bool suspended() const { return suspended_; }
 
  private:
   ProcessSpec Spec(const std::string& program, const std::string& name,
@@ -108,17 +118,19 @@ class Supervisor {
   ProcessSpec StorageSpec(const AzConfig& az) const;
   ProcessSpec ProxySpec() const;
   ProcessSpec BackupSpec() const;
+  void MakeStorageAndProxy();
+  void StartStorage(const RecordedProcesses& recorded);
   void MakeInstances(const RecordedProcesses& recorded);
   /// Adds an instance to the list without starting it. Returns null if it runs on another host.
   LocalInstance* MakeInstance(const InstanceConfig& config);
-  void StopInstances(std::function<void()> done);
-  void StopStorage(std::function<void()> done);
+  void StopProcesses(std::function<void()> instances_stopped, std::function<void()> done);
+  void StopStorage();
 
   EventLoop& loop_;
   const Clock& clock_;
   const ClusterConfig& config_;
   ControlState& state_;
-  const EndpointSockets& sockets_;
+  EndpointSockets& sockets_;
   StorageMonitor& storage_monitor_;
   OpenCalls& calls_;
   const std::string program_dir_;
@@ -135,6 +147,8 @@ class Supervisor {
   uint64_t started_ms_ = 0;  // The start of the grace period; 0 if an instance was already running.
   bool instances_started_ = false;
   bool stopping_ = false;
+  bool suspended_ = false;
+  std::function<void()> after_stop_;  // Set while StopProcesses() is at work.
 };
 
 }  // namespace sixfold::control

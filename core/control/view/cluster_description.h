@@ -12,6 +12,7 @@
 #include "core/control/backtrack/backtrack_status.h"
 #include "core/control/backup/backup_status.h"
 #include "core/control/health/health.h"
+#include "core/control/pause/pause_status.h"
 #include "core/control/supervisor/storage_status.h"
 
 namespace sixfold::control {
@@ -36,7 +37,7 @@ struct InstanceDescription {
   bool scaled = false;  // True if auto scaling created the instance.
   TextMap tags;
   std::string address;
-  std::string state;  // "unknown", "down", "hung" or the name of a topology::InstanceState.
+  std::string state;  // "unknown", "down", "hung", "paused" or a topology::InstanceState.
   uint64_t pid = 0;
   uint64_t restarts = 0;
   uint64_t epoch = 0;
@@ -50,6 +51,7 @@ struct ProcessDescription {
   uint64_t pid = 0;  // 0 if no process is running.
   bool up = false;
   uint64_t restarts = 0;
+  bool paused = false;  // True if it is down because the cluster is paused.
 };
 
 struct StorageDescription {
@@ -87,6 +89,7 @@ struct ClassLimits {
 struct ClusterDescription {
   std::string id;
   Health health;
+  PauseStatus pause;
   uint64_t pid = 0;  // The process id of sixfoldd.
   TextMap tags;
   std::vector<EndpointDescription> endpoints;

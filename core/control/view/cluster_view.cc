@@ -29,6 +29,18 @@ std::string InstanceStateName(const Instance& instance) {
   return instance.unknown() ? "unknown" : instance.pid() == 0 ? "down" : "starting";
 }
 
+/// Gives the state "paused" to the parts that are not up.
+void MarkPaused(ClusterDescription* cluster) {
+  for (InstanceDescription& instance : cluster->instances)
+    if (instance.state != ToString(topology::InstanceState::kReady)) instance.state = "paused";
+  cluster->proxy.paused = !cluster->proxy.up;
+  for (StorageDescription& storage : cluster->storage) {
+    if (storage.daemon.up) continue;
+    storage.daemon.paused = true;
+    for (CopyStatus& copy : storage.copies) copy.state = "paused";
+  }
+}
+
 ProcessReport RemoteStorageProcess(const PeerHosts& peers, const AzConfig& az) {
   const HostReport* const report = peers.report(az.host);
   if (report == nullptr) return {};
@@ -61,6 +73,13 @@ std::vector<std::string> ClusterView::TargetsOf(const EndpointConfig& endpoint) 
 }
 
 Health ClusterView::CheckHealth() const {
+  if (!DescribePause().explains_missing_processes) return CheckProcesses();
+  Health health{.writable = true, .paused = true};
+  for (auto& [kind, text] : DescribeBackup().Warnings()) health.warnings.push_back(std::move(text));
+  return health;
+}
+
+Health ClusterView::CheckProcesses() const {
   std::vector<std::string> without_target;
   for (const EndpointConfig& endpoint : sources_.config.endpoints)
     if (TargetsOf(endpoint).empty() &&
@@ -111,6 +130,8 @@ ClusterDescription ClusterView::Describe() const {
   cluster.class_limits = {groups.limits_memory(), groups.limits_cpu(), groups.last_error()};
   if (config.is_multi_host())
     for (const HostConfig& host : config.hosts) cluster.hosts.push_back(DescribeHost(host));
+  cluster.pause = DescribePause();
+  if (cluster.pause.explains_missing_processes) MarkPaused(&cluster);
   return cluster;
 }
 

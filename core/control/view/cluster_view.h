@@ -4,6 +4,7 @@
 // All methods run on the event loop's thread.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -46,13 +47,18 @@ class ClusterView {
     std::string metrics_address;
     std::string console_address;
     const std::string& rds_api_url;
+    std::function<PauseStatus()> describe_pause = [] { return PauseStatus(); };
   };
 
   /// The sources must outlive the view.
   explicit ClusterView(Sources sources) : sources_(std::move(sources)) {}
 
   /// Evaluates the health from the most recent reports of all processes (docs/concepts/health.md).
+  /// A paused cluster is healthy and writable, because it resumes for the next client.
   Health CheckHealth() const;
+  /// Evaluates the health without regard to a pause.
+  Health CheckProcesses() const;
+  PauseStatus DescribePause() const { return sources_.describe_pause(); }
   /// Returns the state of the whole cluster.
   ClusterDescription Describe() const;
   /// Returns the backtrack window, if the writer has reported it recently.

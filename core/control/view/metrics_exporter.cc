@@ -8,6 +8,7 @@
 #include "core/control/hosts/storage_daemons.h"
 #include "core/control/monitor/metrics_text.h"
 #include "core/control/monitor/os_metrics.h"
+#include "core/control/pause/pause_metrics.h"
 #include "core/control/supervisor/process_usage.h"
 #include "core/control/supervisor/supervisor.h"
 #include "core/control/view/cluster_view.h"
@@ -64,6 +65,8 @@ constexpr EndpointMetric kEndpointMetrics[] = {
     {"relayed", "sixfold_endpoint_relayed_total", "Number of connections relayed by the proxy."},
     {"failed", "sixfold_endpoint_failed_total",
      "Number of connections that timed out waiting for a target."},
+    {"denied", "sixfold_endpoint_denied_total",
+     "Number of connections from addresses outside the allow-list."},
     {"waiting", "sixfold_endpoint_waiting",
      "Number of connections currently waiting for a target."},
 };
@@ -123,6 +126,7 @@ void MetricsExporter::Collect(const std::function<void(const std::string& text)>
 std::string MetricsExporter::Format(const Replies& replies) const {
   MetricsText text(config_.id);
   AddHealthMetrics(&text);
+  AddPauseMetrics(view_.DescribePause(), &text);
   AddInstanceMetrics(replies, &text);
   AddCapacityMetrics(&text);
   if (view_.backtrack()) AddBacktrackMetrics(*view_.backtrack(), &text);
@@ -191,14 +195,16 @@ void MetricsExporter::AddCapacityMetrics(MetricsText* text) const {
 }
 
 void MetricsExporter::AddInstanceMetrics(const Replies& replies, MetricsText* text) const {
+  const bool paused = view_.DescribePause().explains_missing_processes;
   text->Begin("sixfold_instance_ready",
               "1 if the instance is ready to serve clients, otherwise 0.");
   for (const auto& instance : instances_)
     text->Add({{"instance", instance->id()}, {"az", instance->config().az}},
-              instance->ready() ? 1 : 0);
+              paused || instance->ready() ? 1 : 0);
   text->Begin("sixfold_instance_writer", "1 if the instance is the writer, otherwise 0.");
   for (const auto& instance : instances_)
-    text->Add({{"instance", instance->id()}}, instance->writer() ? 1 : 0);
+    text->Add({{"instance", instance->id()}},
+              (paused ? instance->id() == view_.writer() : instance->writer()) ? 1 : 0);
   text->Begin("sixfold_DatabaseConnections", "Number of open client connections.");
   for (const auto& instance : instances_)
     if (instance->page())
@@ -237,12 +243,14 @@ void MetricsExporter::AddVolumeMetrics(MetricsText* text) const {
     text->Begin("sixfold_volume_groups", "Number of protection groups in the volume.");
     text->Add({}, static_cast<double>(sized->groups));
   }
+  // A cluster pauses only while all its copies are healthy.
+  const bool paused = view_.DescribePause().explains_missing_processes;
   text->Begin("sixfold_copy_healthy", "1 if the copy can acknowledge commits, otherwise 0.");
   for (size_t i = 0; i < config_.azs.size(); ++i) {
     const auto& last = storage_.monitor().last(i);
     for (size_t slot = 0; last && slot < last->copies.size(); ++slot)
       text->Add({{"az", config_.azs[i].name}, {"copy", fmt::format("{}", last->copies[slot].id)}},
-                storage_.health().CanAcknowledge(i, slot) ? 1 : 0);
+                paused || storage_.health().CanAcknowledge(i, slot) ? 1 : 0);
   }
   struct CopyMetric {
     const char* name;

@@ -1,0 +1,61 @@
+#include "core/control/pause/pause_conditions.h"
+
+#include <nlohmann/json.hpp>
+
+#include "core/control/backup/backup_status.h"
+#include "core/control/health/health.h"
+#include "core/control/operations/operations.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr int64_t kResumeBeforeEventUs = 2'000'000;
+/// A cluster does not pause for less than this before a scheduled event.
+constexpr int64_t kShortestPauseUs = 3'000'000;
+
+Status CheckBackupIsCurrent(const BackupStatus& backup, int64_t started_us) {
+  if (!backup.enabled()) return OkStatus();
+  if (backup.exporting) return FailedPrecondition("the backup is exporting the rows");
+  if (backup.state() != "ok") return FailedPrecondition("the backup is {}", backup.state());
+  if (backup.pid == 0 || backup.confirmed_us < started_us)
+    return FailedPrecondition("the backup is starting");
+  return OkStatus();
+}
+
+}  // namespace
+
+Status CheckConfigAllowsPause(const ClusterConfig& config) {
+  if (!config.serverless || !config.serverless->pauses())
+    return FailedPrecondition("serverless.min_acu is not 0");
+  if (config.is_multi_host()) return FailedPrecondition("clusters on several hosts do not pause");
+  if (config.instances.empty()) return FailedPrecondition("it has no instances");
+  for (const InstanceConfig& instance : config.instances)
+    if (!config.CapacityRangeOf(instance))
+      return FailedPrecondition("instance {} is not serverless", instance.id);
+  return OkStatus();
+}
+
+Status CheckNoBackgroundWork(const std::string& cluster, const Health& health,
+                             const BackupStatus& backup, const Operations& operations,
+                             int64_t started_us) {
+  if (health.degraded()) return FailedPrecondition("it is degraded: {}", health.reasons[0].text);
+  for (const OperationRecord& operation : operations.List())
+    if (operation.cluster == cluster && !operation.finished())
+      return FailedPrecondition("operation {} ({}) is running", operation.id, operation.kind);
+  return CheckBackupIsCurrent(backup, started_us);
+}
+
+StatusOr<int64_t> ResumeTimeForEvents(const StatusOr<std::string>& reply, int64_t now_us) {
+  auto json = nlohmann::json::parse(reply.value_or(""), nullptr, /*allow_exceptions=*/false);
+  if (!json.is_object() || !json["next_us"].is_number_integer())
+    return FailedPrecondition("the writer did not report its scheduled events: {}",
+                              reply.ok() ? *reply : std::string(MessageOf(reply.status())));
+  if (json["running"] != 0) return FailedPrecondition("a scheduled event is running");
+  const int64_t next_us = json["next_us"];
+  if (next_us == 0) return 0;
+  if (next_us - kResumeBeforeEventUs < now_us + kShortestPauseUs)
+    return FailedPrecondition("a scheduled event is due");
+  return next_us - kResumeBeforeEventUs;
+}
+
+}  // namespace sixfold::control
