@@ -94,7 +94,17 @@ paths:
         - name: by
           in: query
           description: The dimension by which to group the load.
-          schema: {type: string, enum: [wait, statement, user, host, database], default: wait}
+          schema: {type: string, enum: [wait, statement, user, host, database, text], default: wait}
+        - name: seconds
+          in: query
+          description: Selects a period of this many seconds, with a value for each second, instead of `minutes`. The last hour is available.
+          schema: {type: integer, minimum: 1, maximum: 3600}
+        - name: text
+          in: query
+          description: >-
+            Counts only the load of this statement text. Like `by=text`, which groups by the text with its literals, it requires
+            `seconds` and the role operator.
+          schema: {type: string}
         - name: minutes
           in: query
           description: The length of the period in minutes.
@@ -259,11 +269,47 @@ paths:
                     items: {$ref: "#/components/schemas/OsMetrics"}
         default: {$ref: "#/components/responses/Error"}
 
+  /v1/event_history:
+    get:
+      tags: [monitoring]
+      operationId: showEventHistory
+      summary: List the events of the last 14 days
+      description: Covers the file-defined cluster and its run-time clusters, including deleted ones, as this host has seen them.
+      x-role: viewer
+      parameters:
+        - {name: cluster_id, in: query, description: Lists only the events of this cluster., schema: {type: string}}
+        - {name: from_us, in: query, description: Omits the events before this Unix time in microseconds., schema: {type: integer, format: int64}}
+      responses:
+        "200":
+          description: The events, oldest first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, events]
+                properties:
+                  ok: {type: boolean}
+                  events:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        time_us: {type: integer, format: int64}
+                        cluster: {type: string, description: Empty for a parameter group.}
+                        source_type: {type: string, enum: [db-cluster, db-instance, db-cluster-snapshot, db-parameter-group, db-cluster-parameter-group]}
+                        source_id: {type: string}
+                        category:
+                          type: string
+                          enum: [availability, backtrack, backup, configuration change, creation, deletion, failover, failure, maintenance,
+                                 notification, restoration, serverless]
+                        message: {type: string}
+        default: {$ref: "#/components/responses/Error"}
+
   /v1/events:
     get:
       tags: [monitoring]
       operationId: showEvents
-      summary: List sixfoldd's recent events
+      summary: List the latest lines of sixfoldd's log
       x-role: viewer
       responses:
         "200":
@@ -1271,6 +1317,172 @@ paths:
         "200": {$ref: "#/components/responses/Changed"}
         default: {$ref: "#/components/responses/Error"}
 
+  /v1/annotations/{kind}:
+    description: Annotations are JSON objects that an API front end stores, such as the subnet groups of the RDS API. sixfoldd does not interpret them.
+    parameters:
+      - {name: kind, in: path, required: true, schema: {type: string}}
+    get:
+      tags: [monitoring]
+      operationId: listAnnotations
+      summary: List the annotations of one kind
+      x-role: viewer
+      responses:
+        "200":
+          description: The annotations, by name.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, annotations]
+                properties:
+                  ok: {type: boolean}
+                  annotations: {type: object, additionalProperties: {type: object}}
+        default: {$ref: "#/components/responses/Error"}
+    put:
+      tags: [configuration]
+      operationId: putAnnotation
+      summary: Add or replace an annotation
+      x-role: operator
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name, value]
+              properties:
+                name: {type: string}
+                value: {type: object}
+                if_absent: {type: boolean, description: Fail with status 409 if the annotation exists.}
+      responses:
+        "200": {description: The annotation is stored.}
+        default: {$ref: "#/components/responses/Error"}
+    delete:
+      tags: [configuration]
+      operationId: deleteAnnotation
+      summary: Delete an annotation
+      x-role: operator
+      parameters:
+        - {name: name, in: query, required: true, schema: {type: string}}
+      responses:
+        "200": {description: The annotation is deleted.}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/parameter_groups:
+    description: Only the API of a file-defined cluster serves the routes of parameter groups.
+    get:
+      tags: [monitoring]
+      operationId: listParameterGroups
+      summary: List the parameter groups of both types
+      x-role: viewer
+      responses:
+        "200":
+          description: The groups, including the default groups.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, groups]
+                properties:
+                  ok: {type: boolean}
+                  groups: {type: array, items: {$ref: "#/components/schemas/ParameterGroup"}}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [configuration]
+      operationId: createParameterGroup
+      summary: Create a parameter group
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              allOf:
+                - $ref: "#/components/schemas/ParameterGroupChange"
+                - type: object
+                  required: [name]
+                  properties:
+                    name: {type: string, pattern: "^[a-z][a-z0-9.-]*$", maxLength: 255}
+                    type: {type: string, enum: [cluster, instance], default: cluster}
+                    source: {type: string, description: A group of the same type whose parameters are copied.}
+      responses:
+        "200": {$ref: "#/components/responses/Changed"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/parameter_groups/{name}:
+    parameters:
+      - {name: name, in: path, required: true, schema: {type: string}}
+      - {name: type, in: query, schema: {type: string, enum: [cluster, instance], default: cluster}}
+    get:
+      tags: [monitoring]
+      operationId: showParameterGroup
+      summary: Show a parameter group
+      x-role: viewer
+      responses:
+        "200":
+          description: The group.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, group]
+                properties:
+                  ok: {type: boolean}
+                  group: {$ref: "#/components/schemas/ParameterGroup"}
+        default: {$ref: "#/components/responses/Error"}
+    put:
+      tags: [configuration]
+      operationId: changeParameterGroup
+      summary: Change a parameter group, and the clusters or instances that follow it
+      description: Responds when the running instances on this host have the new values. A default group cannot be changed.
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/ParameterGroupChange"}
+      responses:
+        "200": {$ref: "#/components/responses/Changed"}
+        default: {$ref: "#/components/responses/Error"}
+    delete:
+      tags: [configuration]
+      operationId: deleteParameterGroup
+      summary: Delete a parameter group
+      description: Fails with status 409 if the group is in use.
+      x-role: admin
+      responses:
+        "200": {description: The group is deleted.}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/engine_parameters:
+    get:
+      tags: [monitoring]
+      operationId: listEngineParameters
+      summary: List the system variables that a parameter group can set
+      x-role: viewer
+      responses:
+        "200":
+          description: The list is sorted by name.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, parameters]
+                properties:
+                  ok: {type: boolean}
+                  parameters:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        name: {type: string}
+                        default: {type: string, nullable: true}
+                        type: {type: string, enum: [boolean, integer, float, list, string]}
+                        dynamic: {type: boolean}
+                        allowed: {type: string}
+                        has_effect: {type: boolean}
+        default: {$ref: "#/components/responses/Error"}
+
   /v1/parameters:
     get:
       tags: [monitoring]
@@ -1987,6 +2199,26 @@ components:
         allowed: {type: string, description: A description of the allowed values.}
         has_effect: {type: boolean, description: "If false, the variable is accepted only for compatibility with MySQL."}
 
+    ParameterGroup:
+      type: object
+      properties:
+        name: {type: string}
+        type: {type: string, enum: [cluster, instance]}
+        description: {type: string}
+        used_by: {type: array, items: {type: string}, description: "Cluster IDs, or instances as <cluster>/<instance>."}
+        parameters: {$ref: "#/components/schemas/StringMap"}
+        apply_methods: {$ref: "#/components/schemas/StringMap"}
+        tags: {$ref: "#/components/schemas/StringMap"}
+
+    ParameterGroupChange:
+      type: object
+      properties:
+        description: {type: string}
+        reset_all: {type: boolean, description: Removes all parameters first.}
+        parameters: {type: object, description: Values by name. Null removes a parameter.}
+        apply_methods: {type: object, description: "The ApplyMethod of the RDS API for each parameter that is set. It is only stored."}
+        tags: {type: object, description: Values by name. Null removes a tag.}
+
     Load:
       type: object
       required: [ok, instance, by, from, step_s, series]
@@ -1996,6 +2228,10 @@ components:
         by: {type: string}
         from: {type: integer, format: int64, description: The Unix time at which the first step starts.}
         step_s: {type: integer}
+        coverage:
+          type: object
+          description: With `seconds`, the Unix times between which samples exist.
+          properties: {from: {type: integer, format: int64}, to: {type: integer, format: int64}}
         series:
           type: array
           items:

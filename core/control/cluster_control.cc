@@ -13,8 +13,11 @@
 #include "core/control/backup/backup_service.h"
 #include "core/control/capacity/capacity_control.h"
 #include "core/control/disks/disk_service.h"
+#include "core/control/events/event_history.h"
 #include "core/control/failover/failover_coordinator.h"
+#include "core/control/groups/parameter_groups.h"
 #include "core/control/health/health_events.h"
+#include "core/control/health/instance_events.h"
 #include "core/control/hosts/peer_hosts.h"
 #include "core/control/hosts/storage_daemons.h"
 #include "core/control/hosts/topology_publisher.h"
@@ -23,11 +26,13 @@
 #include "core/control/metering/metering.h"
 #include "core/control/monitor/monitoring.h"
 #include "core/control/operations/backup_jobs.h"
+#include "core/control/operations/operation_events.h"
 #include "core/control/pause/pause_conditions.h"
 #include "core/control/pause/pause_controller.h"
 #include "core/control/rds_api_process.h"
 #include "core/control/reconfigure/reconfigurer.h"
 #include "core/control/reconfigure/scaled_readers.h"
+#include "core/control/resources/resource_store.h"
 #include "core/control/scaling/reader_scaling.h"
 #include "core/control/service/cluster_service.h"
 #include "core/control/service/membership.h"
@@ -86,6 +91,7 @@ Status ClusterControl::Open(const ControlOptions& options) {
     RETURN_IF_ERROR(ReplaceFile(config_.AppliedConfigFile(), options.config_text));
   }
   RETURN_IF_ERROR(CheckStorageDirectories(recorded));
+  OpenSharedStores(options);
   RETURN_IF_ERROR(OpenSockets(recorded, options));
   rds_api_ = std::make_unique<RdsApiProcess>(loop_, clock_, config_, data_dir_->state(),
                                              options.program_dir);
@@ -108,13 +114,13 @@ Status ClusterControl::Open(const ControlOptions& options) {
   if (!options.runtime) {
     ASSIGN_OR_RETURN(metering_, Metering::Open(loop_, clock_, config_));
   }
-  health_events_ = std::make_unique<HealthEvents>(config_.id, clock_.MonotonicMillis());
   supervisor_->StopUnconfiguredProcesses(recorded);
   RETURN_IF_ERROR(RecordDataFormat(config_));
 
   // Nothing can fail from here on.
   const std::optional<PauseRecord> pause = RecoverPause(options, recorded);
   pause ? supervisor_->StartSuspended() : supervisor_->Start(recorded, AcceptsClients(options));
+  StartRecordingEvents(/*adopted=*/AnyProcessAlive(recorded));
   CreateControllers(options);
   CreateBackupControl();
   CreateUpgrade(options, feature_level, AnyProcessAlive(recorded));
@@ -156,6 +162,14 @@ Status ClusterControl::CheckStorageDirectories(const RecordedProcesses& recorded
     log::Error("{}", MessageOf(mounts));
   }
   return AnyProcessAlive(recorded) ? OkStatus() : CheckCopiesAreFree(config_);
+}
+
+void ClusterControl::OpenSharedStores(const ControlOptions& options) {
+  events_ = options.events;
+  resources_ = options.resources;
+  if (options.runtime) return;
+  events_ = std::make_shared<EventHistory>(loop_, clock_, config_.data_dir + "/events");
+  resources_ = std::make_shared<ResourceStore>(loop_, config_, data_dir_->state());
 }
 
 Status ClusterControl::OpenSockets(const RecordedProcesses& recorded,
@@ -201,6 +215,16 @@ void ClusterControl::CreateSupervisor(const ControlOptions& options) {
       options.program_dir, std::move(hooks));
 }
 
+void ClusterControl::StartRecordingEvents(bool adopted) {
+  health_events_ = std::make_unique<HealthEvents>(*events_, config_.id, clock_.MonotonicMillis());
+  instance_events_ = std::make_unique<InstanceEvents>(*events_, config_.id,
+                                                      supervisor_->instances(), kBootstrapInstance);
+  operations_->set_observer(
+      [this](const OperationRecord& operation) { RecordOperationEvent(*events_, operation); });
+  if (!adopted)
+    events_->RecordCluster(config_.id, EventCategory::kNotification, "DB cluster started.");
+}
+
 /// Creates the parts that make decisions about the running cluster.
 void ClusterControl::CreateControllers(const ControlOptions& options) {
   failover_ =
@@ -210,7 +234,7 @@ void ClusterControl::CreateControllers(const ControlOptions& options) {
       loop_, clock_, config_, supervisor_->instances(), failover_->election(), *operations_});
   reconfigurer_ = std::make_unique<Reconfigurer>(
       Reconfigurer::Dependencies{clock_, config_, data_dir_->state(), *sockets_, *supervisor_,
-                                 *failover_, topology_->etcd()},
+                                 *failover_, topology_->etcd(), *resources_, *events_},
       options.config_path);
   disks_ = std::make_unique<DiskService>(
       DiskTask::Dependencies{loop_, config_, *storage_, *reconfigurer_}, *operations_);
@@ -224,8 +248,9 @@ void ClusterControl::CreateControllers(const ControlOptions& options) {
 }
 
 void ClusterControl::CreateBackupControl() {
-  backup_monitor_ = std::make_unique<BackupMonitor>(BackupMonitor::Dependencies{
-      clock_, config_, data_dir_->state(), supervisor_->backup(), topology_->store(), *peers_});
+  backup_monitor_ = std::make_unique<BackupMonitor>(
+      BackupMonitor::Dependencies{clock_, config_, data_dir_->state(), supervisor_->backup(),
+                                  topology_->store(), *peers_, *events_});
   backup_service_ = std::make_unique<BackupService>(BackupService::Dependencies{
       loop_, clock_, config_, *operations_, *backup_jobs_, *backup_monitor_});
 }
@@ -278,10 +303,12 @@ void ClusterControl::CreateServices(const ControlOptions& options) {
       *backup_monitor_, *upgrade_);
   service_ = std::make_unique<ClusterService>(
       ClusterService::Dependencies{loop_, clock_, config_, *supervisor_, *storage_, *failover_,
-                                   *reconfigurer_, *monitoring_, *view_, calls_});
+                                   *reconfigurer_, *monitoring_, *view_, calls_, *events_});
   api_ = std::make_unique<NativeApi>(clock_, *service_, http_->tokens());
   api_->features().backtracks = backtracks_.get();
   api_->features().backup = backup_service_.get();
+  api_->features().events = events_.get();
+  api_->features().resources = resources_.get();
   api_->features().disks = disks_.get();
   api_->features().upgrade = upgrade_.get();
   api_->features().pause = pause_.get();
@@ -303,7 +330,9 @@ void ClusterControl::CreateLifecycle(const ControlOptions& options) {
                   AuditFile(config_, options),
                   runtime_clusters_.get(),
                   options.host_upgrade,
-                  options.inherited_sockets});
+                  options.inherited_sockets,
+                  events_,
+                  resources_});
   };
   runtime_clusters_ = std::make_unique<RuntimeClusters>(loop_, clock_, *this, data_dir_->state(),
                                                         options.program_dir, start);
@@ -312,6 +341,8 @@ void ClusterControl::CreateLifecycle(const ControlOptions& options) {
   api_->features().lifecycle = lifecycle_.get();
   metering_->Start(*runtime_clusters_);
   api_->features().metering = metering_.get();
+  parameter_groups_ = std::make_unique<ParameterGroups>(*runtime_clusters_);
+  api_->features().parameter_groups = parameter_groups_.get();
 }
 
 /// Creates the parts that let the instances come and go. `clusters` includes this cluster.
@@ -389,6 +420,7 @@ void ClusterControl::PollProcesses() {
     if (!health.missing.empty()) poll_.Hurry();
   }
   if (pause_->state() == PauseState::kResuming) return;  // The rest can wait.
+  instance_events_->Poll(view_->writer());
   failover_->reboots().Poll(now_ms);
   membership_->Poll();
   pending_password_->Poll();
@@ -416,7 +448,12 @@ void ClusterControl::ReloadConfig() {
   });
 }
 
+void ClusterControl::DeliverParameters(std::function<void()> done) {
+  reconfigurer_->parameters().Deliver(std::move(done));
+}
+
 void ClusterControl::Stop(std::function<void()> done) {
+  events_->RecordCluster(config_.id, EventCategory::kNotification, "DB cluster stopped.");
   supervisor_->BeginStop();
   poll_.Stop();
   pause_->Stop();

@@ -3,11 +3,13 @@
 //
 // clang-format off
 //   state/        DataDirectory: the lock, the durable control state, checks before the start
+//   events/       EventHistory: the durable events of the clusters
 //   supervisor/   Supervisor: this host's processes and the list of instances
 //   operations/   Operations, the durable long operations, and the jobs that they run
 //   access/       file permissions and the ownership of adopted processes
 //   health/       the health model and the health of the storage
 //   hosts/        PeerHosts, TopologyPublisher, VolumeCreation, StorageDaemons
+//   resources/    ResourceStore: the records that belong to no cluster
 //   failover/     FailoverCoordinator: the election of the writer, and reboots
 //   reconfigure/  Reconfigurer: configuration changes and the maintenance window
 //   disks/        DiskService: adds and removes disks
@@ -21,6 +23,7 @@
 //   view/         ClusterView, the read model, and MetricsExporter
 //   lifecycle/    RuntimeClusters and ClusterLifecycle: the clusters that commands create
 //   metering/     Metering: usage and the history of metrics
+//   groups/       ParameterGroups: the parameter groups that clusters and instances follow
 //   service/      ClusterService for the APIs, PeerRequestHandler for the other hosts
 //   api/          NativeApi and its HTTP servers, which also serve the files in console/
 // clang-format on
@@ -76,9 +79,11 @@ class HostUpgrade;
 class HttpServers;
 class Membership;
 class Metering;
+class InstanceEvents;
 class Monitoring;
 class NativeApi;
 class Operations;
+class ParameterGroups;
 class PeerHosts;
 class PeerRequestHandler;
 class PendingPassword;
@@ -104,6 +109,9 @@ struct ControlOptions {
   /// sixfoldd held before it replaced itself; each cluster takes its own.
   HostUpgrade* host_upgrade = nullptr;
   topology::Listeners* inherited_sockets = nullptr;
+  /// A run-time cluster uses these parts of its file-defined cluster.
+  std::shared_ptr<EventHistory> events = nullptr;
+  std::shared_ptr<ResourceStore> resources = nullptr;
 };
 
 class ClusterControl final : public ManagedCluster {
@@ -123,6 +131,7 @@ class ClusterControl final : public ManagedCluster {
   void CheckParameters(const std::vector<ParameterChange>& changes,
                        const InstanceParameters::Checked& done) override;
   void SetMasterPassword(const std::string& password, const ResultCallback<bool>& done) override;
+  void DeliverParameters(std::function<void()> done) override;
 
   const ClusterConfig& config() const override { return config_; }
   const Backtracks& backtracks() const override { return *backtracks_; }
@@ -131,6 +140,8 @@ class ClusterControl final : public ManagedCluster {
   StorageDaemons& storage() override { return *storage_; }
   Supervisor& supervisor() override { return *supervisor_; }
   PauseController& pause() override { return *pause_; }
+  EventHistory& events() override { return *events_; }
+  ResourceStore& resources() override { return *resources_; }
 
  private:
   ClusterControl(EventLoop& loop, const Clock& clock, const ClusterConfig& config);
@@ -141,8 +152,10 @@ class ClusterControl final : public ManagedCluster {
   bool ResumeAppliedConfig(const RecordedProcesses& recorded);
   Status CheckStorageDirectories(const RecordedProcesses& recorded) const;
   Status OpenSockets(const RecordedProcesses& recorded, const ControlOptions& options);
+  void OpenSharedStores(const ControlOptions& options);
   Status JoinCluster(const ControlOptions& options);
   void CreateSupervisor(const ControlOptions& options);
+  void StartRecordingEvents(bool adopted);
   void CreateControllers(const ControlOptions& options);
   void CreateBackupControl();
   void CreateUpgrade(const ControlOptions& options, uint32_t feature_level, bool adopted);
@@ -163,6 +176,8 @@ class ClusterControl final : public ManagedCluster {
 
   // A part holds references only to the parts above it. Its callbacks may reach later ones.
   std::unique_ptr<DataDirectory> data_dir_;
+  std::shared_ptr<EventHistory> events_;
+  std::shared_ptr<ResourceStore> resources_;
   std::unique_ptr<EndpointSockets> sockets_;
   std::unique_ptr<RdsApiProcess> rds_api_;  // Runs a process only in the file's first cluster.
   std::unique_ptr<PeerHosts> peers_;
@@ -175,6 +190,7 @@ class ClusterControl final : public ManagedCluster {
   std::unique_ptr<Supervisor> supervisor_;
   std::unique_ptr<Monitoring> monitoring_;
   std::unique_ptr<HealthEvents> health_events_;
+  std::unique_ptr<InstanceEvents> instance_events_;
   std::unique_ptr<FailoverCoordinator> failover_;
   std::unique_ptr<Backtracks> backtracks_;
   std::unique_ptr<Reconfigurer> reconfigurer_;
@@ -194,7 +210,8 @@ class ClusterControl final : public ManagedCluster {
   std::unique_ptr<Membership> membership_;
   std::unique_ptr<PendingPassword> pending_password_;
   CreationTimes creation_times_;
-  std::unique_ptr<Metering> metering_;  // Null in a run-time cluster.
+  std::unique_ptr<Metering> metering_;                 // Null in a run-time cluster.
+  std::unique_ptr<ParameterGroups> parameter_groups_;  // Null in a run-time cluster.
   std::unique_ptr<HttpServers> http_;
   std::unique_ptr<NativeApi> api_;
   PollTimer poll_{loop_, clock_, [this] { return Poll(); }};

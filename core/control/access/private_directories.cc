@@ -30,7 +30,7 @@ Status SecureDataDirectory(const ClusterConfig& config) {
   for (const LogFileInfo& file : ListLogFiles(config.LogDir()))
     if (file.name.find(".log") != std::string::npos) SecureFile(config.LogDir() + "/" + file.name);
   for (const char* name :
-       {"run", "control", "control-tls", "tmp", "load", "history", "files", "backup"}) {
+       {"run", "control", "control-tls", "tmp", "load", "events", "history", "files", "backup"}) {
     const Status secured = SecureDirectoryTree(config.data_dir + "/" + name);
     RETURN_IF_ERROR(WithContext(IgnoreNotFound(secured), "data_dir"));
   }

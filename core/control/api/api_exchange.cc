@@ -1,5 +1,7 @@
 #include "core/control/api/api_exchange.h"
 
+#include "core/control/reconfigure/reconfigurer.h"
+
 namespace sixfold::control {
 
 std::string Serialize(const OrderedJson& json) {
@@ -32,6 +34,22 @@ void CallHandler(Exchange& call, void (*handle)(Exchange& call)) {
   } catch (const OrderedJson::exception& error) {
     SendError(call.reply, 400, error.what());
   }
+}
+
+ResultCallback<ChangeSummary> ChangeReply(const Exchange& call) {
+  return [reply = call.reply](const StatusOr<ChangeSummary>& summary) {
+    if (!summary.ok()) return SendError(reply, summary.status());
+    OrderedJson json{{"ok", true}, {"changes", summary->applied}, {"pending", summary->pending}};
+    if (!summary->warnings.empty()) json["warnings"] = summary->warnings;
+    reply(200, Serialize(json));
+  };
+}
+
+StatusCallback StatusReply(const Exchange& call) {
+  return [reply = call.reply](const Status& status) {
+    if (!status.ok()) return SendError(reply, status);
+    reply(200, Serialize({{"ok", true}}));
+  };
 }
 
 std::optional<std::string> QueryText(const Exchange& call, std::string_view key) {

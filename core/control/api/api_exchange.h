@@ -18,6 +18,8 @@
 
 namespace sixfold::control {
 
+struct ChangeSummary;
+
 using OrderedJson = nlohmann::ordered_json;
 
 /// One request, and the objects that its handler works with.
@@ -45,6 +47,10 @@ void SendError(const ApiReply& reply, const Status& status);
 void SendOperation(const ApiReply& reply, const StatusOr<OperationRecord>& operation);
 /// Returns a callback that sends a JSON document or an error.
 ResultCallback<std::string> DocumentReply(const Exchange& call);
+/// Returns a callback that sends the outcome of a configuration change.
+ResultCallback<ChangeSummary> ChangeReply(const Exchange& call);
+/// Returns a callback that sends {"ok": true} or an error.
+StatusCallback StatusReply(const Exchange& call);
 /// Returns a query parameter.
 std::optional<std::string> QueryText(const Exchange& call, std::string_view key);
 
@@ -56,12 +62,15 @@ bool NeedsRunningCluster(const ApiRoute& route);
 void HandleWhenRunning(Exchange& call, void (*handle)(Exchange& call));
 
 std::span<const RouteHandler> PauseRoutes();
+std::span<const RouteHandler> AnnotationRoutes();
 std::span<const RouteHandler> BacktrackRoutes();
 std::span<const RouteHandler> ClusterRoutes();
 std::span<const RouteHandler> BackupRoutes();
 std::span<const RouteHandler> DiskRoutes();
 std::span<const RouteHandler> MeteringRoutes();
+std::span<const RouteHandler> EventRoutes();
 std::span<const RouteHandler> OperationRoutes();
 std::span<const RouteHandler> UpgradeRoutes();
+std::span<const RouteHandler> ParameterGroupRoutes();
 
 }  // namespace sixfold::control

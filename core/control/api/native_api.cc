@@ -86,17 +86,6 @@ StatusOr<ConfigValues> ScalarValues(const Exchange& call) {
   return values;
 }
 
-// Rendering of results.
-
-ChangeCallback ChangeReply(const Exchange& call) {
-  return [reply = call.reply](const StatusOr<ChangeSummary>& summary) {
-    if (!summary.ok()) return SendError(reply, summary.status());
-    OrderedJson json{{"ok", true}, {"changes", summary->applied}, {"pending", summary->pending}};
-    if (!summary->warnings.empty()) json["warnings"] = summary->warnings;
-    reply(200, Serialize(json));
-  };
-}
-
 // Status and monitoring.
 
 void ShowStatus(Exchange& call) {
@@ -120,8 +109,8 @@ void ShowMetrics(Exchange& call) {
 }
 
 void ShowLoad(Exchange& call) {
-  constexpr std::string_view kBy[kLoadDimensions] = {"wait", "statement", "user", "host",
-                                                     "database"};
+  constexpr std::string_view kBy[kLoadDimensions] = {"wait", "statement", "user",
+                                                     "host", "database",  "text"};
   const std::string by = QueryText(call, "by").value_or(std::string(kBy[0]));
   const auto place = std::find(std::begin(kBy), std::end(kBy), by);
   if (place == std::end(kBy))
@@ -131,14 +120,20 @@ void ShowLoad(Exchange& call) {
   request.by = static_cast<LoadDimension>(place - std::begin(kBy));
   request.minutes = QueryNumber(call, "minutes");
   request.step_minutes = QueryNumber(call, "step_minutes");
+  request.seconds = QueryNumber(call, "seconds");
   request.to_s = QueryNumber(call, "to");
   request.max_series = QueryNumber(call, "limit");
   for (size_t i = 0; i < kLoadDimensions; ++i) request.filters[i] = QueryText(call, kBy[i]);
+  if (request.UsesText() && call.request.role < ApiRole::kOperator)
+    return SendError(call.reply, 403,
+                     "permission denied: the texts of statements require the role operator");
   const auto load = call.service.GetLoad(request);
   if (!load.ok()) return SendError(call.reply, load.status());
   OrderedJson json{
       {"ok", true},           {"instance", load->instance}, {"by", by},
       {"from", load->from_s}, {"step_s", load->step_s},     {"series", OrderedJson::array()}};
+  if (load->coverage)
+    json["coverage"] = {{"from", load->coverage->from_s}, {"to", load->coverage->to_s}};
   for (const LoadSeries& one : load->series)
     json["series"].push_back(
         OrderedJson{{"name", one.name}, {"average", one.average}, {"values", one.values}});
@@ -459,8 +454,9 @@ constexpr RouteHandler kRoutes[] = {
 
 std::vector<RouteHandler> AllRoutes() {
   const std::span<const RouteHandler> tables[] = {
-      kRoutes,      BacktrackRoutes(), BackupRoutes(),  OperationRoutes(), ClusterRoutes(),
-      DiskRoutes(), MeteringRoutes(),  UpgradeRoutes(), PauseRoutes(),
+      kRoutes,           AnnotationRoutes(), EventRoutes(),     ParameterGroupRoutes(),
+      BacktrackRoutes(), BackupRoutes(),     OperationRoutes(), ClusterRoutes(),
+      DiskRoutes(),      MeteringRoutes(),   UpgradeRoutes(),   PauseRoutes(),
   };
   std::vector<RouteHandler> routes;
   for (const auto table : tables) routes.insert(routes.end(), table.begin(), table.end());

@@ -27,11 +27,16 @@ class Metering;
 class Operations;
 class PendingPassword;
 class PauseController;
+class EventHistory;
+class ParameterGroups;
+class ResourceStore;
 
 /// Points to the services of the features that have routes of their own (api_exchange.h).
 struct ApiFeatures {
   Backtracks* backtracks = nullptr;
   BackupService* backup = nullptr;
+  EventHistory* events = nullptr;
+  ResourceStore* resources = nullptr;
   DiskService* disks = nullptr;
   Membership* membership = nullptr;
   PendingPassword* pending_password = nullptr;
@@ -40,7 +45,8 @@ struct ApiFeatures {
   Operations* operations = nullptr;
   BackupJobs* backup_jobs = nullptr;
   PauseController* pause = nullptr;
-  ClusterLifecycle* lifecycle = nullptr;  // Null in a run-time cluster.
+  ClusterLifecycle* lifecycle = nullptr;        // Null in a run-time cluster.
+  ParameterGroups* parameter_groups = nullptr;  // Null in a run-time cluster.
 };
 
 struct ApiRoute {

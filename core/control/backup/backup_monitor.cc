@@ -5,6 +5,7 @@
 #include <iterator>
 
 #include "core/base/log.h"
+#include "core/control/events/event_history.h"
 #include "core/control/hosts/cluster_store.h"
 #include "core/control/hosts/peer_hosts.h"
 #include "core/control/supervisor/backup_process.h"
@@ -24,7 +25,8 @@ BackupMonitor::BackupMonitor(const Dependencies& dependencies)
       state_(dependencies.state),
       process_(dependencies.process),
       store_(dependencies.store),
-      peers_(dependencies.peers) {
+      peers_(dependencies.peers),
+      events_(dependencies.events) {
   if (const auto stored = state_.Get(kVerificationKey); stored.ok() && stored->has_value()) {
     if (auto parsed = ParseVerification(**stored); parsed.ok()) verification_ = *std::move(parsed);
   }
@@ -159,11 +161,15 @@ void BackupMonitor::LogChangedWarnings() {
   std::set<std::string> kinds;
   for (const auto& [kind, text] : status.Warnings()) {
     kinds.insert(kind);
-    if (!logged_warnings_.contains(kind)) log::Warning("{}", text);
+    if (logged_warnings_.contains(kind)) continue;
+    log::Warning("{}", text);
+    events_.RecordCluster(config_.id, EventCategory::kBackup, text);
   }
   if (status.state() == "ok" &&
-      (logged_warnings_.contains("error") || logged_warnings_.contains("lag")))
+      (logged_warnings_.contains("error") || logged_warnings_.contains("lag"))) {
     log::Info("the backup is up to date again");
+    events_.RecordCluster(config_.id, EventCategory::kBackup, "The backup is up to date again.");
+  }
   logged_warnings_ = std::move(kinds);
 }
 

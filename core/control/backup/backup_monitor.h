@@ -26,6 +26,7 @@ namespace sixfold::control {
 class BackupProcess;
 class ClusterStore;
 class ControlState;
+class EventHistory;
 class PeerHosts;
 
 class BackupMonitor {
@@ -37,6 +38,7 @@ class BackupMonitor {
     BackupProcess& process;
     const ClusterStore& store;
     const PeerHosts& peers;
+    EventHistory& events;
   };
 
   /// The dependencies must outlive the object.
@@ -77,6 +79,7 @@ class BackupMonitor {
   BackupProcess& process_;
   const ClusterStore& store_;
   const PeerHosts& peers_;
+  EventHistory& events_;
 
   BackupStatus status_;
   int64_t unchanged_until_us_ = 0;  // The end of the last pause; INT64_MAX during a pause.

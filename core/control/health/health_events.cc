@@ -25,6 +25,12 @@ void HealthEvents::Record(const Health& health, uint64_t now_ms) {
   LogState(health);
 }
 
+void HealthEvents::Report(bool is_problem, const std::string& text) {
+  log::Write(is_problem ? log::Level::kWarning : log::Level::kInfo, text);
+  events_.RecordCluster(cluster_,
+                        is_problem ? EventCategory::kFailure : EventCategory::kNotification, text);
+}
+
 void HealthEvents::LogNewReasons(const Health& health, uint64_t now_ms) {
   for (const HealthReason& reason : health.reasons) {
     TrackedReason& tracked =
@@ -34,7 +40,7 @@ void HealthEvents::LogNewReasons(const Health& health, uint64_t now_ms) {
     if (!due || (tracked.logged && tracked.state == reason.state)) continue;
     tracked.logged = true;
     tracked.state = reason.state;
-    log::Warning("{}", reason.text);
+    Report(/*is_problem=*/true, reason.text);
   }
 }
 
@@ -48,7 +54,7 @@ void HealthEvents::LogResolvedReasons(const Health& health) {
       ++tracked;
       continue;
     }
-    if (tracked->second.logged) log::Info("{} is healthy again", key.second);
+    if (tracked->second.logged) Report(/*is_problem=*/false, key.second + " is healthy again");
     tracked = tracked_.erase(tracked);
   }
 }
@@ -65,8 +71,7 @@ void HealthEvents::LogState(const Health& health) {
                                                   : "ok";
   if (state == logged_state_) return;
   logged_state_ = state;
-  log::Write(degraded ? log::Level::kWarning : log::Level::kInfo,
-             fmt::format("cluster {} is {}", cluster_, state));
+  Report(degraded, fmt::format("cluster {} is {}", cluster_, state));
 }
 
 }  // namespace sixfold::control

@@ -1,5 +1,5 @@
-// Writes a line to sixfoldd's log whenever the cluster's health changes. `sixfoldctl events` shows
-// these lines. A "reason" is one problem that makes the cluster degraded (HealthReason).
+// Records an event and writes a line to sixfoldd's log whenever the cluster's health changes. A
+// "reason" is one problem that makes the cluster degraded (HealthReason).
 //
 // A reason that concerns one of the volume's six copies (ReasonKind::kCopy) is logged at once.
 // Reasons of all other kinds are logged only after they have lasted for two seconds, so that a
@@ -12,14 +12,15 @@
 #include <string>
 #include <utility>
 
+#include "core/control/events/event_history.h"
 #include "core/control/health/health.h"
 
 namespace sixfold::control {
 
 class HealthEvents {
  public:
-  HealthEvents(std::string cluster, uint64_t started_ms)
-      : cluster_(std::move(cluster)), started_ms_(started_ms) {}
+  HealthEvents(EventHistory& events, std::string cluster, uint64_t started_ms)
+      : events_(events), cluster_(std::move(cluster)), started_ms_(started_ms) {}
 
   /// Returns true if it is time for the next periodic call of Record().
   bool Due(uint64_t now_ms) const { return now_ms >= recorded_ms_ + kIntervalMs; }
@@ -39,11 +40,13 @@ class HealthEvents {
     std::string state;
   };
 
+  void Report(bool is_problem, const std::string& text);
   void LogNewReasons(const Health& health, uint64_t now_ms);
   void LogResolvedReasons(const Health& health);
   /// Logs the overall state of the cluster, such as "ok" or "degraded", if it has changed.
   void LogState(const Health& health);
 
+  EventHistory& events_;
   const std::string cluster_;
   const uint64_t started_ms_;
   uint64_t recorded_ms_ = 0;

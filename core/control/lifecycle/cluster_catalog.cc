@@ -1,15 +1,13 @@
 #include "core/control/lifecycle/cluster_catalog.h"
 
 #include "core/base/check.h"
-#include "core/base/log.h"
-#include "core/control/state/control_state.h"
 
 namespace sixfold::control {
-namespace {
 
-constexpr char kClusterRecordsKey[] = "clusters";
-
-}  // namespace
+ClusterCatalog::ClusterCatalog(EventLoop& loop, const ClusterConfig& owner, ControlState& state)
+    : document_(StoredDocument::Open(loop, owner, state,
+                                     {"clusters", "the records of the run-time clusters",
+                                      [this](const std::string& text) { return Load(text); }})) {}
 
 const ClusterRecord* ClusterCatalog::Find(const std::string& id, const std::string& volume) const {
   const auto found = records_.find(id);
@@ -17,8 +15,13 @@ const ClusterRecord* ClusterCatalog::Find(const std::string& id, const std::stri
 }
 
 void ClusterCatalog::Update(Change change, StatusCallback done) {
-  queue_.push_back({std::move(change), std::move(done)});
-  Wake();
+  document_->Update(
+      [this, change = std::move(change)]() -> StatusOr<std::optional<StoredDocument::Write>> {
+        ClusterRecords changed = records_;
+        RETURN_IF_ERROR(change(changed));
+        return changed == records_ ? std::nullopt : std::optional(WriteOf(changed));
+      },
+      std::move(done));
 }
 
 void ClusterCatalog::Refresh(StatusCallback done) {
@@ -31,39 +34,20 @@ void ClusterCatalog::SetRecords(ClusterRecords records) {
   if (on_change_) on_change_();
 }
 
-void ClusterCatalog::CompleteFirst(const Status& status) {
-  const StatusCallback done = std::move(queue_.front().done);
-  queue_.pop_front();
-  done(status);
-}
-
-LocalCatalog::LocalCatalog(EventLoop& loop, ControlState& state) : loop_(loop), state_(state) {
-  loaded_ = Load();
-  if (!loaded_.ok()) log::Error("no run-time cluster is started: {}", MessageOf(loaded_));
-}
-
-Status LocalCatalog::Load() {
-  ASSIGN_OR_RETURN(const auto text, state_.Get(kClusterRecordsKey));
-  ASSIGN_OR_RETURN(ClusterRecords records, ParseClusterRecords(text.value_or("{}")));
+Status ClusterCatalog::Load(const std::string& text) {
+  ASSIGN_OR_RETURN(ClusterRecords records, ParseClusterRecords(text));
   SetRecords(std::move(records));
   return OkStatus();
 }
 
-void LocalCatalog::Wake() {
-  wake_ = loop_.After(0, [this] {
-    for (size_t left = queue_.size(); left > 0; --left) CompleteFirst(Apply(queue_.front().change));
-  });
-}
-
-Status LocalCatalog::Apply(const Change& change) {
-  RETURN_IF_ERROR(loaded_);
-  ClusterRecords changed = records();
-  RETURN_IF_ERROR(change(changed));
-  if (changed == records()) return OkStatus();
-  const Status stored = state_.Put(kClusterRecordsKey, EncodeClusterRecords(changed));
-  if (!stored.ok()) return Unavailable("{}", MessageOf(stored));
-  SetRecords(std::move(changed));
-  return OkStatus();
+StoredDocument::Write ClusterCatalog::WriteOf(const ClusterRecords& changed) {
+  StoredDocument::Write write{EncodeClusterRecords(changed),
+                              [this, changed] { SetRecords(changed); }};
+  for (const auto& [id, record] : changed)
+    if (!records_.contains(id)) write.claimed_clusters[id] = record.volume;
+  for (const auto& [id, record] : records_)
+    if (!changed.contains(id)) write.released_clusters.push_back(id);
+  return write;
 }
 
 void CatalogUpdater::Update(ClusterCatalog::Change change, StatusCallback done) {

@@ -1,6 +1,5 @@
 // ClusterCatalog stores the records of the run-time clusters of one file-defined cluster. They form
-// one document, so that IDs, addresses and ports are assigned atomically. LocalCatalog keeps it
-// under the key "clusters" of the control state, and EtcdCatalog in etcd.
+// one StoredDocument, "clusters", so that IDs, addresses and ports are assigned atomically.
 //
 // Invariants
 // 1. A change is applied to the newest records, and is durable when its callback receives OK.
@@ -10,24 +9,21 @@
 // All methods run on the event loop's thread.
 #pragma once
 
-#include <deque>
 #include <functional>
 #include <memory>
 
-#include "core/base/runtime/event_loop.h"
 #include "core/control/lifecycle/cluster_record.h"
-#include "core/control/supervisor/callbacks.h"
+#include "core/control/resources/stored_document.h"
 
 namespace sixfold::control {
-
-class ControlState;
 
 class ClusterCatalog {
  public:
   /// Modifies the records, or returns an error to leave them unchanged. It may run several times.
   using Change = std::function<Status(ClusterRecords& records)>;
 
-  virtual ~ClusterCatalog() = default;
+  /// `loop` and `state` must outlive the object. `owner` is the file-defined cluster.
+  ClusterCatalog(EventLoop& loop, const ClusterConfig& owner, ControlState& state);
 
   /// Returns true once the records have been read.
   bool known() const { return known_; }
@@ -43,40 +39,15 @@ class ClusterCatalog {
   /// Runs `done` when records() contains every change that any host has completed so far.
   void Refresh(StatusCallback done);
 
- protected:
-  struct PendingChange {
-    Change change;
-    StatusCallback done;
-  };
-
-  /// Arranges for the queue to be processed.
-  virtual void Wake() = 0;
-  void SetRecords(ClusterRecords records);
-  void CompleteFirst(const Status& status);
-
-  std::deque<PendingChange> queue_;
-
  private:
+  Status Load(const std::string& text);
+  StoredDocument::Write WriteOf(const ClusterRecords& changed);
+  void SetRecords(ClusterRecords records);
+
   bool known_ = false;
   ClusterRecords records_;
   std::function<void()> on_change_;
-};
-
-class LocalCatalog final : public ClusterCatalog {
- public:
-  /// Reads the records. If that fails, every change fails with the same error. The arguments must
-  /// outlive the object.
-  LocalCatalog(EventLoop& loop, ControlState& state);
-
- private:
-  void Wake() override;
-  Status Load();
-  Status Apply(const Change& change);
-
-  EventLoop& loop_;
-  ControlState& state_;
-  Status loaded_;
-  EventLoop::Watch wake_;
+  const std::unique_ptr<StoredDocument> document_;
 };
 
 /// Sends one change at a time for an owner that may be destroyed before the change completes.

@@ -18,6 +18,7 @@
 #include "core/control/lifecycle/switch_cluster_task.h"
 #include "core/control/pause/pause_controller.h"
 #include "core/control/reconfigure/cluster_patch.h"
+#include "core/control/resources/parameter_group.h"
 #include "core/control/state/master_password_file.h"
 
 namespace sixfold::control {
@@ -240,6 +241,8 @@ StatusOr<ClusterConfig> ClusterLifecycle::CheckNewCluster(const NewClusterReques
   RETURN_IF_ERROR(placed);
   RETURN_IF_ERROR(CheckIdIsFree(request.id));
   ASSIGN_OR_RETURN(const DefinedCluster generated, GenerateClusterConfig(record, source, owner));
+  RETURN_IF_ERROR(
+      CheckParameterGroupsExist(clusters_.resources(), generated.config, source.config));
   RETURN_IF_ERROR(CheckDirectoriesAreUnused(generated.config));
   RETURN_IF_ERROR(CheckDisksAreMounted(source.config));
   return generated.config;

@@ -3,8 +3,10 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/log.h"
+#include "core/control/events/event_history.h"
 #include "core/control/lifecycle/cluster_directories.h"
 #include "core/control/reconfigure/cluster_patch.h"
+#include "core/control/resources/parameter_group.h"
 #include "core/control/state/master_password_file.h"
 
 namespace sixfold::control {
@@ -71,6 +73,8 @@ class ClusterModification {
     const ClusterConfig& before = edit.before.clusters.front();
     ASSIGN_OR_RETURN(const ConfigEdits edits, Plan(before));
     ASSIGN_OR_RETURN(edit.after, EditedConfig(edit.before, id_, edits));
+    RETURN_IF_ERROR(
+        CheckParameterGroupsExist(clusters_.resources(), edit.after.clusters.front(), before));
     ASSIGN_OR_RETURN(edit.change, CompareClusters(before, edit.after.clusters.front()));
     return edit;
   }
@@ -79,7 +83,11 @@ class ClusterModification {
     RETURN_IF_ERROR(ReplaceConfig(edit.before, edit.after.text));
     edit.change.DescribeParameters({});
     ChangeSummary summary{edit.change.applied, edit.change.pending};
-    for (const std::string& line : summary.applied) log::Info("cluster {}: applied: {}", id_, line);
+    for (const std::string& line : summary.applied) {
+      log::Info("cluster {}: applied: {}", id_, line);
+      clusters_.events().RecordCluster(id_, EventCategory::kConfigurationChange,
+                                       fmt::format("Configuration change applied: {}.", line));
+    }
     if (patch_.contains("master_password")) {
       RETURN_IF_ERROR(MasterPasswordFile::PendingIn(edit.after.clusters.front())
                           .Write(patch_["master_password"]));

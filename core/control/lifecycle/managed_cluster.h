@@ -15,6 +15,8 @@ class Backtracks;
 class ClusterView;
 class Operations;
 class PauseController;
+class EventHistory;
+class ResourceStore;
 class StorageDaemons;
 class Supervisor;
 
@@ -37,8 +39,13 @@ class ManagedCluster {
   /// Sets the master password. `done` receives false if it has to wait for a writer.
   virtual void SetMasterPassword(const std::string& password, const ResultCallback<bool>& done) = 0;
   virtual PauseController& pause() = 0;
+  /// A run-time cluster shares these two with its file-defined cluster.
+  virtual EventHistory& events() = 0;
+  virtual ResourceStore& resources() = 0;
   /// Applies the configuration file, and logs the error if that fails.
   virtual void ReloadConfig() = 0;
+  /// Sends the current values of its parameter groups to this host's instances, then runs `done`.
+  virtual void DeliverParameters(std::function<void()> done) = 0;
   /// Stops the cluster on this host. `done` runs when all its processes have exited.
   virtual void Stop(std::function<void()> done) = 0;
 };

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/control/lifecycle/cluster_directories.h"
-#include "core/control/lifecycle/etcd_catalog.h"
 #include "core/control/view/cluster_view.h"
 
 namespace sixfold::control {
@@ -14,18 +13,12 @@ constexpr uint64_t kSettledIntervalUs =
     1'000'000;  // A change of the catalog causes a poll at once.
 constexpr size_t kMaxRemovalWarnings = 100;
 
-std::unique_ptr<ClusterCatalog> OpenClusterCatalog(EventLoop& loop, const ClusterConfig& owner,
-                                                   ControlState& state) {
-  if (owner.is_multi_host()) return std::make_unique<EtcdCatalog>(loop, owner);
-  return std::make_unique<LocalCatalog>(loop, state);
-}
-
 }  // namespace
 
 RuntimeClusters::RuntimeClusters(EventLoop& loop, const Clock& clock, ManagedCluster& owner,
                                  ControlState& state, std::string program_dir, StartCluster start)
     : owner_(owner),
-      catalog_(OpenClusterCatalog(loop, owner.config(), state)),
+      catalog_(std::make_unique<ClusterCatalog>(loop, owner.config(), state)),
       dependencies_{loop,
                     clock,
                     owner.config(),

@@ -64,6 +64,8 @@ class RuntimeClusters {
   const std::string& program_dir() const { return dependencies_.program_dir; }
   const ClusterConfig& owner() const { return owner_.config(); }
   ClusterCatalog& catalog() const { return *catalog_; }
+  EventHistory& events() const { return owner_.events(); }
+  ResourceStore& resources() const { return owner_.resources(); }
   const VolumeOrigin& origin(const std::string& name) const { return origins_.at(name); }
 
  private:

@@ -18,7 +18,7 @@ constexpr uint32_t kRetentionDays = 7;
 
 /// The stored form of one combination of dimensions, in the machine's byte order.
 struct LoadRow {
-  std::array<uint64_t, kLoadDimensions> dimensions;
+  std::array<uint64_t, kStoredLoadDimensions> dimensions;
   uint64_t seconds;
 };
 static_assert(sizeof(LoadRow) == 48);
@@ -43,6 +43,31 @@ std::string TextKey(uint64_t hash) {
   return key;
 }
 
+/// Returns the rows of an instance's reply, without those of the current second, which the next
+/// reply contains again. Throws if the reply is malformed.
+std::vector<RecentLoad::Row> RowsOfReply(const nlohmann::json& reply, int64_t now_s) {
+  std::vector<std::shared_ptr<const std::string>> texts;
+  for (const auto& text : reply.at("texts"))
+    texts.push_back(std::make_shared<const std::string>(text.get<std::string>()));
+  std::vector<RecentLoad::Row> rows;
+  for (const auto& second : reply.at("seconds")) {
+    const auto at_s = second.at("at").get<int64_t>();
+    if (at_s >= now_s) continue;
+    for (const auto& entry : second.at("load")) {
+      RecentLoad::Row& row = rows.emplace_back();
+      row.at_s = at_s;
+      for (size_t i = 0; i < kStoredLoadDimensions; ++i)
+        row.dimensions[i] = texts.at(entry.at(i).get<size_t>());
+      row.sessions = entry.at(kStoredLoadDimensions).get<uint32_t>();
+      // An instance of an older release sends only the digest of a statement.
+      row.dimensions.back() = entry.size() > kLoadDimensions
+                                  ? texts.at(entry.at(kLoadDimensions).get<size_t>())
+                                  : row.dimensions[static_cast<size_t>(LoadDimension::kStatement)];
+    }
+  }
+  return rows;
+}
+
 }  // namespace
 
 StatusOr<std::unique_ptr<LoadHistory>> LoadHistory::Open(const std::string& directory) {
@@ -53,29 +78,28 @@ StatusOr<std::unique_ptr<LoadHistory>> LoadHistory::Open(const std::string& dire
 StatusOr<int64_t> LoadHistory::Add(const std::string& instance, std::string_view answer) {
   const auto json = nlohmann::json::parse(answer, nullptr, /*allow_exceptions=*/false);
   try {
-    std::vector<uint64_t> hashes;
-    for (const auto& text : json.at("texts")) {
-      const std::string bytes = text.get<std::string>();
-      hashes.push_back(Checksum64(bytes));
-      strings_.try_emplace(hashes.back(), bytes);
-    }
-    for (const auto& second : json.at("seconds")) {
-      const auto number = static_cast<uint32_t>(second.at("at").get<int64_t>() / 60);
-      Minute& minute = current_minutes_[instance];
-      if (minute.number != number) RETURN_IF_ERROR(FlushMinute(instance, minute));
-      minute.number = number;
-      for (const auto& entry : second.at("load")) {
-        DimensionHashes dimensions;
-        for (size_t i = 0; i < dimensions.size(); ++i)
-          dimensions[i] = hashes.at(entry.at(i).get<size_t>());
-        minute.seconds[dimensions] += entry.at(dimensions.size()).get<uint32_t>();
-      }
-    }
-    // The current second is not complete yet.
-    return json.at("now").get<int64_t>() - 1;
+    const auto now_s = json.at("now").get<int64_t>();
+    const std::vector<RecentLoad::Row> rows = RowsOfReply(json, now_s);
+    for (const RecentLoad::Row& row : rows) RETURN_IF_ERROR(AddToMinute(instance, row));
+    recent_.Add(instance, rows, now_s);
+    return now_s - 1;
   } catch (const std::exception& error) {
     return InvalidArgument("instance {} sent malformed load samples: {}", instance, error.what());
   }
+}
+
+Status LoadHistory::AddToMinute(const std::string& instance, const RecentLoad::Row& row) {
+  const auto number = static_cast<uint32_t>(row.at_s / 60);
+  Minute& minute = current_minutes_[instance];
+  if (minute.number != number) RETURN_IF_ERROR(FlushMinute(instance, minute));
+  minute.number = number;
+  DimensionHashes hashes;
+  for (size_t i = 0; i < hashes.size(); ++i) {
+    hashes[i] = Checksum64(*row.dimensions[i]);
+    strings_.try_emplace(hashes[i], *row.dimensions[i]);
+  }
+  minute.seconds[hashes] += row.sessions;
+  return OkStatus();
 }
 
 Status LoadHistory::FlushMinute(const std::string& instance, Minute& minute) {
@@ -124,7 +148,7 @@ StatusOr<std::string> LoadHistory::TextOf(uint64_t hash) const {
 StatusOr<std::vector<LoadSeries>> LoadHistory::Query(const LoadQuery& query) const {
   const auto steps =
       static_cast<size_t>((query.to_s - query.from_s + query.step_s - 1) / query.step_s);
-  std::array<std::optional<uint64_t>, kLoadDimensions> filters;
+  std::array<std::optional<uint64_t>, kStoredLoadDimensions> filters;
   for (size_t i = 0; i < filters.size(); ++i)
     if (query.filters[i]) filters[i] = Checksum64(*query.filters[i]);
   std::map<uint64_t, std::vector<double>> totals;

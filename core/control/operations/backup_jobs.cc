@@ -67,8 +67,8 @@ void BackupJobs::RunShort(const std::string& request, uint64_t timeout_ms,
 
 void ShortJobs::Run(JobSpec spec, ResultCallback<std::string> done) {
   if (jobs_.size() >= kMaxShortJobs)
-    return done(ResourceExhausted(
-        "{} requests are already waiting for the backup location; retry later", kMaxShortJobs));
+    return done(ResourceExhausted("{} requests of this kind are already running; retry later",
+                                  kMaxShortJobs));
   const auto slot = jobs_.emplace(jobs_.end());
   *slot = std::make_unique<Job>(loop_, std::move(spec), nullptr,
                                 [this, slot, done = std::move(done)](StatusOr<std::string> result) {

@@ -47,6 +47,7 @@ class Operations::Entry final : public OperationContext {
       log::Info("{} {}", Name(), ToString(record_.state));
     if (const Status stored = owner_.Store(record_); !stored.ok())
       log::Error("{} will run again when sixfoldd restarts: {}", Name(), MessageOf(stored));
+    if (owner_.observer_) owner_.observer_(record_);
     owner_.ScheduleDispatch();
   }
 
@@ -131,6 +132,7 @@ StatusOr<OperationRecord> Operations::Start(const std::string& kind, const std::
   record.started_us = clock_.WallMicros();
   RETURN_IF_ERROR(Store(record));
   entries_[record.id] = std::make_unique<Entry>(*this, record);
+  if (observer_) observer_(record);
   ScheduleDispatch();
   return record;
 }

@@ -67,6 +67,10 @@ class Operations {
 
   /// Registers a kind of operation. Its unfinished operations resume in the loop's next round.
   void Register(const std::string& kind, Factory factory);
+  /// Sets the function that runs when an operation has been recorded, and when it has finished.
+  void set_observer(std::function<void(const OperationRecord&)> observer) {
+    observer_ = std::move(observer);
+  }
   /// Records an operation of a registered kind, which starts in the loop's next round. `parameters`
   /// is a JSON object. Returns ResourceExhausted if too many operations are unfinished.
   StatusOr<OperationRecord> Start(const std::string& kind, const std::string& cluster,
@@ -98,6 +102,7 @@ class Operations {
   ControlState& state_;
   std::map<std::string, Factory> factories_;
   std::map<std::string, std::unique_ptr<Entry>> entries_;  // By ID.
+  std::function<void(const OperationRecord&)> observer_;
   bool suspended_ = false;
   EventLoop::Watch dispatch_;
   EventLoop::Watch expiry_;

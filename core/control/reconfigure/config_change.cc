@@ -41,15 +41,8 @@ Status CheckImmutableKeys(const ClusterConfig& running, const ClusterConfig& wan
       running.id, fmt::join(changed, ", "));
 }
 
-void CompareParameters(const std::string& instance, const TextMap& running, const TextMap& wanted,
-                       ConfigChange* change) {
-  for (const auto& [name, value] : running)
-    if (!wanted.contains(name)) change->parameters.push_back({instance, name, std::nullopt});
-  for (const auto& [name, value] : wanted) {
-    const auto now = running.find(name);
-    if (now == running.end() || now->second != value)
-      change->parameters.push_back({instance, name, value});
-  }
+std::string DescribeParameterGroup(const std::string& name) {
+  return name.empty() ? "no parameter group" : "parameter group " + name;
 }
 
 /// Compares an instance that exists in both configurations.
@@ -61,6 +54,8 @@ void CompareInstance(const InstanceConfig& running, const InstanceConfig& wanted
   if (running.tier != wanted.tier) describe(&change->applied, fmt::format("tier {}", wanted.tier));
   if (running.tags != wanted.tags) describe(&change->applied, "tags changed");
   if (running.annotations != wanted.annotations) describe(&change->applied, "annotations changed");
+  if (running.parameter_group != wanted.parameter_group)
+    describe(&change->applied, DescribeParameterGroup(wanted.parameter_group));
   if (running.size_class != wanted.size_class)
     describe(&change->applied, "class " + (wanted.size_class.empty() ? "none" : wanted.size_class));
   if (running.az != wanted.az)
@@ -167,6 +162,17 @@ void CompareBackups(const ClusterConfig& running, const ClusterConfig& wanted,
 
 }  // namespace
 
+void CompareParameters(const std::string& instance, const TextMap& running, const TextMap& wanted,
+                       ConfigChange* change) {
+  for (const auto& [name, value] : running)
+    if (!wanted.contains(name)) change->parameters.push_back({instance, name, std::nullopt});
+  for (const auto& [name, value] : wanted) {
+    const auto now = running.find(name);
+    if (now == running.end() || now->second != value)
+      change->parameters.push_back({instance, name, value});
+  }
+}
+
 std::string_view UnitOf(std::string_view metric) {
   return metric == ToString(ScalingMetric::kCpu) ? "percent CPU" : "connections";
 }
@@ -226,6 +232,8 @@ StatusOr<ConfigChange> CompareClusters(const ClusterConfig& running, const Clust
   CompareParameters("", running.parameters, wanted.parameters, &change);
   if (running.tags != wanted.tags) change.applied.push_back("tags changed");
   if (running.annotations != wanted.annotations) change.applied.push_back("annotations changed");
+  if (running.parameter_group != wanted.parameter_group)
+    change.applied.push_back(DescribeParameterGroup(wanted.parameter_group));
   if (running.database_name != wanted.database_name)
     change.pending.push_back(
         "database_name applies only at a cluster's first start; use CREATE DATABASE instead");

@@ -45,6 +45,11 @@ struct ConfigChange {
   void DescribeParameters(const ParameterFindings& findings);
 };
 
+/// Adds the differences between two sets of parameters to `change`. `instance` is empty for those
+/// of a cluster.
+void CompareParameters(const std::string& instance, const TextMap& running, const TextMap& wanted,
+                       ConfigChange* change);
+
 /// Returns the unit of an auto scaling target, for messages. `metric` is the name that the
 /// configuration file uses.
 std::string_view UnitOf(std::string_view metric);

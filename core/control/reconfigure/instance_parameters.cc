@@ -58,13 +58,16 @@ void InstanceParameters::CheckHere(const std::vector<ParameterChange>& changes,
 }
 
 void InstanceParameters::Deliver(std::function<void()> done) {
+  groups_.Sync();
+  ClusterConfig with_groups = config_;
+  groups_.values().AddTo(with_groups);
   auto left = std::make_shared<size_t>(1);
   const auto one_less = [left, done = std::move(done)] {
     if (--*left == 0) done();
   };
   for (LocalInstance* const instance : instances_.local()) {
     const std::string configuration =
-        ConfigureRequest(config_, *config_.FindInstance(instance->id()));
+        ConfigureRequest(with_groups, *with_groups.FindInstance(instance->id()));
     if (!instance->ready() || instance->IsConfigured(configuration)) continue;
     ++*left;
     Configure(*instance, configuration, one_less);

@@ -1,6 +1,6 @@
-// InstanceParameters delivers the parameters in the configuration file to the instances. One
-// instance validates each change before it is written or applied, and the result is then sent to
-// all instances on this host. All methods run on the event loop's thread.
+// InstanceParameters delivers the parameters of the configuration file and of the parameter groups
+// to the instances. One instance validates each change before it is written or applied, and the
+// result is then sent to all instances on this host. All methods run on the event loop's thread.
 #pragma once
 
 #include <functional>
@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/control/reconfigure/config_change.h"
+#include "core/control/reconfigure/group_follower.h"
 #include "core/control/supervisor/instance_list.h"
 
 namespace sixfold::control {
@@ -15,8 +16,9 @@ namespace sixfold::control {
 class InstanceParameters {
  public:
   /// The arguments must outlive the object.
-  InstanceParameters(const ClusterConfig& config, const InstanceList& instances)
-      : config_(config), instances_(instances) {}
+  InstanceParameters(const ClusterConfig& config, const InstanceList& instances,
+                     const ResourceStore& resources)
+      : config_(config), instances_(instances), groups_(config, resources) {}
 
   /// Receives the findings, or the reason why a parameter is refused.
   using Checked = std::function<void(StatusOr<ParameterFindings> findings)>;
@@ -32,6 +34,8 @@ class InstanceParameters {
   void set_substitute(Substitute check) {
     substitute_ = std::make_shared<const Substitute>(std::move(check));
   }
+  /// Stores the current values of the parameter groups for the instances that start from now on.
+  void SyncGroups() { groups_.Sync(); }
   /// Sends the current parameters to every ready local instance that lacks them, then runs `done`.
   /// Instances on other hosts get theirs from their own sixfoldd and its configuration file.
   void Deliver(std::function<void()> done);
@@ -49,6 +53,7 @@ class InstanceParameters {
   const ClusterConfig& config_;
   const InstanceList& instances_;
   std::shared_ptr<const Substitute> substitute_;  // Its callbacks check that it still exists.
+  GroupFollower groups_;
   size_t pending_deliveries_ = 0;
   uint64_t delivered_ms_ = 0;
 };

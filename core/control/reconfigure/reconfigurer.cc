@@ -6,6 +6,7 @@
 
 #include "core/base/disk/replace_file.h"
 #include "core/base/log.h"
+#include "core/control/events/event_history.h"
 #include "core/control/failover/failover_coordinator.h"
 #include "core/control/hosts/etcd_store.h"
 #include "core/control/reconfigure/scaled_readers.h"
@@ -43,8 +44,10 @@ Reconfigurer::Reconfigurer(const Dependencies& dependencies, std::string config_
       supervisor_(dependencies.supervisor),
       failover_(dependencies.failover),
       etcd_(dependencies.etcd),
+      resources_(dependencies.resources),
+      events_(dependencies.events),
       config_path_(std::move(config_path)),
-      parameters_(config_, supervisor_.instances()),
+      parameters_(config_, supervisor_.instances(), resources_),
       maintenance_(clock_, config_, dependencies.state, supervisor_.instances(),
                    failover_.election(),
                    [this](const std::string& id, uint64_t drain_timeout_ms, const std::string& turn,
@@ -177,6 +180,7 @@ StatusOr<Reconfigurer::PreparedChange> Reconfigurer::PrepareChange(ClusterConfig
                                                                    bool may_remove_writer) const {
   if (supervisor_.stopping()) return Unavailable("the cluster is being stopped");
   PreparedChange prepared{text, std::move(wanted), {}};
+  RETURN_IF_ERROR(CheckParameterGroupsExist(resources_, prepared.wanted, config_));
   ASSIGN_OR_RETURN(prepared.change, CompareClusters(config_, prepared.wanted));
   for (size_t i = 0; check_mounts_ && i < config_.azs.size(); ++i)
     RETURN_IF_ERROR(check_mounts_(config_.azs[i], prepared.wanted.azs[i]));
@@ -211,8 +215,7 @@ void Reconfigurer::CommitChange(const PreparedChange& prepared, const ChangeCall
   auto listeners = sockets_.OpenNew(prepared.wanted);
   if (!listeners.ok()) return done(listeners.status());
   if (const Status written = WriteConfigFiles(prepared); !written.ok()) return done(written);
-  for (const std::string& line : change.applied) log::Info("applied: {}", line);
-  for (const std::string& line : change.pending) log::Info("pending: {}", line);
+  Announce(change);
   if (change.instance_settings) maintenance_.RecordOutdatedSettings();
   sockets_.Commit(prepared.wanted, *listeners);
   for (size_t i = 0; i < config_.azs.size(); ++i)
@@ -254,7 +257,18 @@ Status Reconfigurer::WriteConfigFiles(const PreparedChange& prepared) const {
   return applied;
 }
 
+void Reconfigurer::Announce(const ConfigChange& change) {
+  const auto announce = [this](std::string_view state, const std::string& line) {
+    log::Info("{}: {}", state, line);
+    events_.RecordCluster(config_.id, EventCategory::kConfigurationChange,
+                          fmt::format("Configuration change {}: {}.", state, line));
+  };
+  for (const std::string& line : change.applied) announce("applied", line);
+  for (const std::string& line : change.pending) announce("pending", line);
+}
+
 void Reconfigurer::ChangeInstances(const ConfigChange& change) {
+  parameters_.SyncGroups();
   for (const std::string& id : change.removed_instances) RemoveInstance(id);
   for (const InstanceConfig& config : change.new_instances) supervisor_.AddInstance(config);
   for (const auto& instance : supervisor_.instances())

@@ -29,6 +29,7 @@ namespace sixfold::control {
 
 class EndpointSockets;
 class EtcdStore;
+class EventHistory;
 class FailoverCoordinator;
 class Supervisor;
 
@@ -59,6 +60,8 @@ class Reconfigurer {
     Supervisor& supervisor;
     FailoverCoordinator& failover;
     EtcdStore* etcd;  // Null on a single host.
+    const ResourceStore& resources;
+    EventHistory& events;
   };
 
   /// The dependencies must outlive the object. `config_path` is the configuration file.
@@ -97,8 +100,8 @@ class Reconfigurer {
   void set_check_pause(PauseCheck check) { check_pause_ = std::move(check); }
 
   const std::string& config_path() const { return config_path_; }
-  Maintenance& maintenance() { return maintenance_; }
   InstanceParameters& parameters() { return parameters_; }
+  Maintenance& maintenance() { return maintenance_; }
 
  private:
   struct PreparedChange;
@@ -129,6 +132,8 @@ class Reconfigurer {
   /// Returns true if the applied copy has the same `rds_api` section as `file`.
   bool IsRdsApiApplied(const Config& file) const;
   void NotifyFileObservers(ChangeSummary* summary) const;
+  /// Logs a change and records it in the event history.
+  void Announce(const ConfigChange& change);
   void ChangeInstances(const ConfigChange& change);
   void RemoveInstance(const std::string& id);
   /// Replaces the scaled readers on this host and leaves the rest as it was last applied.
@@ -143,6 +148,8 @@ class Reconfigurer {
   Supervisor& supervisor_;
   FailoverCoordinator& failover_;
   EtcdStore* const etcd_;
+  const ResourceStore& resources_;
+  EventHistory& events_;
   const std::string config_path_;
 
   MountCheck check_mounts_;

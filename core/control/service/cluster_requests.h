@@ -58,17 +58,23 @@ struct LoadRequest {
   LoadDimension by = LoadDimension::kWait;
   std::optional<int64_t> minutes;       // Default: 60, maximum: seven days.
   std::optional<int64_t> step_minutes;  // Default: minutes / 120, maximum: one day.
-  std::optional<int64_t> to_s;          // Unix time. Default and maximum: now.
-  std::optional<int64_t> max_series;    // Default: 10, maximum: 100.
+  /// Selects this many seconds, at most an hour, with a value for each, instead of minutes.
+  std::optional<int64_t> seconds;
+  std::optional<int64_t> to_s;        // Unix time. Default and maximum: now.
+  std::optional<int64_t> max_series;  // Default: 10, maximum: 100.
   /// Restricts the load to one value in each dimension that is set.
   std::array<std::optional<std::string>, kLoadDimensions> filters;
+
+  /// Returns true if the result depends on the texts of statements, which may contain user data.
+  bool UsesText() const { return by == LoadDimension::kText || filters.back().has_value(); }
 };
 
 struct LoadReport {
   std::string instance;
   int64_t from_s = 0;  // Unix time.
   int64_t step_s = 0;
-  std::vector<LoadSeries> series;  // The heaviest series comes first.
+  std::vector<LoadSeries> series;                // The heaviest series comes first.
+  std::optional<RecentLoad::Coverage> coverage;  // Set for a report by the second.
 };
 
 /// Selects the samples between two Unix times, inclusive, or the newest sample if neither is set.

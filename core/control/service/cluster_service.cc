@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "core/control/events/event_history.h"
 #include "core/control/hosts/storage_daemons.h"
 #include "core/control/monitor/monitoring.h"
 #include "core/control/supervisor/supervisor.h"
@@ -46,6 +47,7 @@ ClusterService::ClusterService(const Dependencies& dependencies)
       reconfigurer_(dependencies.reconfigurer),
       monitoring_(dependencies.monitoring),
       view_(dependencies.view),
+      events_(dependencies.events),
       admin_(supervisor_.instances(), dependencies.calls),
       metrics_(dependencies.loop, config_, supervisor_, storage_, monitoring_.os_metrics(), view_) {
 }
@@ -78,9 +80,19 @@ StatusOr<LoadReport> ClusterService::GetLoad(const LoadRequest& request) const {
   query.from_s = query.to_s - minutes * 60;
   query.max_series = static_cast<size_t>(ClampedOrDefault(request.max_series, 10, 100));
   query.filters = request.filters;
-  auto series = monitoring_.load_history().Query(query);
+  const LoadHistory& history = monitoring_.load_history();
+  if (request.seconds) {
+    query.to_s = ClampedOrDefault(request.to_s, now_s, now_s);
+    query.from_s = query.to_s - ClampedOrDefault(request.seconds, 1, RecentLoad::kRetentionSeconds);
+    return LoadReport{query.instance, query.from_s, /*step_s=*/1, history.recent().Query(query),
+                      history.recent().CoverageOf(query.instance)};
+  }
+  if (request.UsesText())
+    return InvalidArgument(
+        "the texts of statements are kept only for the last hour; use \"seconds\"");
+  auto series = history.Query(query);
   if (!series.ok()) return Unavailable("{}", MessageOf(series.status()));
-  return LoadReport{query.instance, query.from_s, query.step_s, *std::move(series)};
+  return LoadReport{query.instance, query.from_s, query.step_s, *std::move(series), std::nullopt};
 }
 
 OsMetricsReport ClusterService::GetOsMetrics(const OsMetricsRequest& request) const {
@@ -135,7 +147,12 @@ void ClusterService::KillSession(const KillSessionRequest& request,
 
 void ClusterService::ResetMasterPassword(const std::string& password,
                                          const ResultCallback<JsonDocument>& done) {
-  admin_.ResetMasterPassword(view_.writer(), password, done);
+  admin_.ResetMasterPassword(view_.writer(), password, [this, done](const auto& reply) {
+    if (reply.ok())
+      events_.RecordCluster(config_.id, EventCategory::kConfigurationChange,
+                            "The master password was reset.");
+    done(reply);
+  });
 }
 
 Status ClusterService::CheckConfigPath(const std::optional<std::string>& expected) const {

@@ -44,6 +44,7 @@ class ClusterService {
     const Monitoring& monitoring;
     const ClusterView& view;
     OpenCalls& calls;
+    EventHistory& events;
   };
 
   /// The dependencies must outlive the service.
@@ -155,6 +156,7 @@ class ClusterService {
   Reconfigurer& reconfigurer_;
   const Monitoring& monitoring_;
   const ClusterView& view_;
+  EventHistory& events_;
   const AdminRequests admin_;
   MetricsExporter metrics_;
 };

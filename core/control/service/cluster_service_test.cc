@@ -8,6 +8,7 @@
 #include "core/base/disk/temporary_directory.h"
 #include "core/control/backtrack/backtracks.h"
 #include "core/control/backup/backup_monitor.h"
+#include "core/control/events/event_history.h"
 #include "core/control/hosts/peer_hosts.h"
 #include "core/control/hosts/storage_daemons.h"
 #include "core/control/hosts/topology_publisher.h"
@@ -63,12 +64,15 @@ class ClusterServiceTest : public testing::Test {
   FailoverCoordinator failover_{
       loop_,  clock_, config_, topology_.store(), storage_.health(), supervisor_.instances(),
       *peers_};
-  Reconfigurer reconfigurer_{{clock_, config_, *state_, sockets_, supervisor_, failover_, nullptr},
-                             directory_ / "cluster.yaml"};
+  EventHistory events_{loop_, clock_, directory_ / "events"};
+  ResourceStore resources_{loop_, config_, *state_};
+  Reconfigurer reconfigurer_{
+      {clock_, config_, *state_, sockets_, supervisor_, failover_, nullptr, resources_, events_},
+      directory_ / "cluster.yaml"};
   ReaderScaling scaling_{clock_, config_, supervisor_.instances(), failover_.election(), calls_,
                          {},     {}};
   BackupMonitor backup_{
-      {clock_, config_, *state_, supervisor_.backup(), topology_.store(), *peers_}};
+      {clock_, config_, *state_, supervisor_.backup(), topology_.store(), *peers_, events_}};
   std::unique_ptr<Operations> operations_ = Operations::Open(loop_, clock_, *state_).value();
   Backtracks backtracks_{
       {loop_, clock_, config_, supervisor_.instances(), failover_.election(), *operations_}};
@@ -76,7 +80,7 @@ class ClusterServiceTest : public testing::Test {
                      topology_.store(), failover_.election(), backtracks_,
                      reconfigurer_.maintenance(), scaling_, backup_, "", ""}};
   ClusterService service_{{loop_, clock_, config_, supervisor_, storage_, failover_, reconfigurer_,
-                           *monitoring_, view_, calls_}};
+                           *monitoring_, view_, calls_, events_}};
 };
 
 TEST_F(ClusterServiceTest, RejectsDrainTimeoutsAboveTenMinutes) {

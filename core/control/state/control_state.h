@@ -13,6 +13,7 @@
 //   maintenance/<instance>  start (Unix time) of the last maintenance window that restarted it
 //   class/<instance>        the size class with which the instance was started
 //   clusters                the records of the run-time clusters (lifecycle/cluster_catalog.h)
+//   resources               the records that belong to no cluster (resources/resource_store.h)
 //   backup/settings         a checksum of the settings with which the backup process was started
 //   backup/verification     the result of the last verification of the backup
 //   pause                   present while the cluster is paused (pause/pause_record.h)

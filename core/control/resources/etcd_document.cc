@@ -1,11 +1,11 @@
-#include "core/control/lifecycle/etcd_catalog.h"
+#include "core/control/resources/etcd_document.h"
 
 #include <nlohmann/json.hpp>
 
 namespace sixfold::control {
 namespace {
 
-constexpr uint64_t kCatalogReadIntervalUs = 200'000;
+constexpr uint64_t kDocumentReadIntervalUs = 200'000;
 
 /// Returns an integer field. etcd's JSON encodes integers as strings and omits zeros.
 int64_t EtcdInteger(const nlohmann::json& json, const char* key) {
@@ -23,17 +23,15 @@ nlohmann::json PutRequest(const std::string& key, const std::string& value) {
   return {{"request_put", {{"key", EncodeBase64(key)}, {"value", EncodeBase64(value)}}}};
 }
 
-std::string CatalogTransaction(const std::string& key, int64_t revision,
-                               const ClusterRecords& before, const ClusterRecords& after) {
+std::string DocumentTransaction(const std::string& key, int64_t revision,
+                                const StoredDocument::Write& write) {
   auto conditions = nlohmann::json::array({HasRevision(key, revision)});
-  auto requests = nlohmann::json::array({PutRequest(key, EncodeClusterRecords(after))});
-  for (const auto& [id, record] : after) {
-    if (before.contains(id)) continue;
+  auto requests = nlohmann::json::array({PutRequest(key, write.text)});
+  for (const auto& [id, volume] : write.claimed_clusters) {
     conditions.push_back(HasRevision("/sixfold/" + id + "/volume", 0));
-    requests.push_back(PutRequest("/sixfold/" + id + "/volume", record.volume));
+    requests.push_back(PutRequest("/sixfold/" + id + "/volume", volume));
   }
-  for (const auto& [id, record] : before) {
-    if (after.contains(id)) continue;
+  for (const std::string& id : write.released_clusters) {
     const nlohmann::json range{{"key", EncodeBase64("/sixfold/" + id + "/")},
                                {"range_end", EncodeBase64("/sixfold/" + id + "0")}};
     requests.push_back({{"request_delete_range", range}});
@@ -53,17 +51,19 @@ StatusOr<int64_t> WrittenRevision(const std::string& response) {
 
 }  // namespace
 
-EtcdCatalog::EtcdCatalog(EventLoop& loop, const ClusterConfig& owner)
-    : key_("/sixfold-clusters/" + owner.id), client_(loop, owner.etcd.endpoints) {
-  timer_ = loop.Every(kCatalogReadIntervalUs, [this] { Read(); });
+EtcdDocument::EtcdDocument(EventLoop& loop, const ClusterConfig& owner, Options options)
+    : options_(std::move(options)),
+      key_("/sixfold-" + options_.name + "/" + owner.id),
+      client_(loop, owner.etcd.endpoints) {
+  timer_ = loop.Every(kDocumentReadIntervalUs, [this] { Read(); });
   Read();
 }
 
-void EtcdCatalog::Wake() {
+void EtcdDocument::Wake() {
   if (!failing_ && !queue_.empty()) Read();
 }
 
-void EtcdCatalog::Read() {
+void EtcdDocument::Read() {
   if (client_.busy()) return;
   const nlohmann::json request{{"key", EncodeBase64(key_)},
                                {"min_mod_revision", std::to_string(revision_ + 1)}};
@@ -78,7 +78,7 @@ void EtcdCatalog::Read() {
                });
 }
 
-Status EtcdCatalog::OnRead(const std::string& response) {
+Status EtcdDocument::OnRead(const std::string& response) {
   try {
     const auto json = nlohmann::json::parse(response);
     // If etcd has lost the key or was restored to an older state, its revisions start over.
@@ -86,33 +86,32 @@ Status EtcdCatalog::OnRead(const std::string& response) {
       revision_ = 0;
     for (const auto& entry : json.value("kvs", nlohmann::json::array())) {
       ASSIGN_OR_RETURN(const std::string text, DecodeBase64(entry.value("value", "")));
-      ASSIGN_OR_RETURN(ClusterRecords records, ParseClusterRecords(text));
+      RETURN_IF_ERROR(options_.load(text));
       revision_ = EtcdInteger(entry, "mod_revision");
-      SetRecords(std::move(records));
+      loaded_ = true;
     }
-    if (!known()) SetRecords({});
+    if (!std::exchange(loaded_, true)) return options_.load("{}");
     return OkStatus();
   } catch (const nlohmann::json::exception& error) {
     return Unavailable("etcd sent a malformed response: {}", error.what());
   }
 }
 
-void EtcdCatalog::ApplyFirstChange() {
+void EtcdDocument::ApplyFirstChange() {
   if (std::exchange(refused_revision_, std::nullopt) == revision_)
     return CompleteFirst(AlreadyExists(
         "another cluster that uses the same etcd already has this ID; choose another ID"));
-  ClusterRecords changed = records();
-  const Status applied = queue_.front().change(changed);
-  if (!applied.ok() || changed == records()) return CompleteFirst(applied);
-  client_.Post("/v3/kv/txn", CatalogTransaction(key_, revision_, records(), changed),
-               [this, changed](const StatusOr<std::string>& response) {
+  const StatusOr<std::optional<Write>> write = queue_.front().change();
+  if (!write.ok() || !write->has_value()) return CompleteFirst(write.status());
+  client_.Post("/v3/kv/txn", DocumentTransaction(key_, revision_, **write),
+               [this, written = **write](const StatusOr<std::string>& response) {
                  if (!response.ok()) return FailQueuedChanges(response.status());
-                 OnWritten(*response, changed);
+                 OnWritten(*response, written);
                  Wake();
                });
 }
 
-void EtcdCatalog::OnWritten(const std::string& response, ClusterRecords written) {
+void EtcdDocument::OnWritten(const std::string& response, const Write& written) {
   const auto revision = WrittenRevision(response);
   if (!revision.ok()) return FailQueuedChanges(revision.status());
   if (*revision == 0) {
@@ -120,16 +119,15 @@ void EtcdCatalog::OnWritten(const std::string& response, ClusterRecords written)
     return;
   }
   revision_ = *revision;
-  SetRecords(std::move(written));
+  written.on_stored();
   CompleteFirst(OkStatus());
 }
 
-void EtcdCatalog::FailQueuedChanges(const Status& status) {
+void EtcdDocument::FailQueuedChanges(const Status& status) {
   failing_ = true;
   refused_revision_.reset();
   for (size_t left = queue_.size(); left > 0; --left)
-    CompleteFirst(
-        Unavailable("the records of the run-time clusters are unavailable: {}", MessageOf(status)));
+    CompleteFirst(Unavailable("{} are unavailable: {}", options_.description, MessageOf(status)));
 }
 
 }  // namespace sixfold::control

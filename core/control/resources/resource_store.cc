@@ -1,0 +1,102 @@
+#include "core/control/resources/resource_store.h"
+
+#include <nlohmann/json.hpp>
+
+namespace sixfold::control {
+
+ResourceStore::ResourceStore(EventLoop& loop, const ClusterConfig& owner, ControlState& state)
+    : document_(StoredDocument::Open(loop, owner, state,
+                                     {"resources", "the records that belong to no cluster",
+                                      [this](const std::string& text) { return Load(text); }})) {}
+
+const Resources& ResourceStore::List(const std::string& kind) const {
+  const auto found = kinds_.find(kind);
+  return found == kinds_.end() ? none_ : found->second;
+}
+
+const std::string* ResourceStore::Find(const std::string& kind, const std::string& name) const {
+  const Resources& records = List(kind);
+  const auto found = records.find(name);
+  return found == records.end() ? nullptr : &found->second;
+}
+
+void ResourceStore::Refresh(StatusCallback done) {
+  document_->Update([] { return std::optional<StoredDocument::Write>(); }, std::move(done));
+}
+
+void ResourceStore::Create(const std::string& kind, const std::string& name,
+                           const std::string& json, StatusCallback done) {
+  const auto create = [kind, name, json](Resources& records) {
+    if (records.emplace(name, json).second) return OkStatus();
+    return AlreadyExists("{} {} already exists", kind, name);
+  };
+  Update(kind, create, std::move(done));
+}
+
+void ResourceStore::Put(const std::string& kind, const std::string& name, const std::string& json,
+                        StatusCallback done) {
+  const auto put = [name, json](Resources& records) {
+    records[name] = json;
+    return OkStatus();
+  };
+  Update(kind, put, std::move(done));
+}
+
+void ResourceStore::Delete(const std::string& kind, const std::string& name, StatusCallback done) {
+  const auto erase = [kind, name](Resources& records) {
+    return records.erase(name) != 0 ? OkStatus() : NotFound("{} {} does not exist", kind, name);
+  };
+  Update(kind, erase, std::move(done));
+}
+
+void ResourceStore::Update(const std::string& kind,
+                           std::function<Status(Resources& records)> change, StatusCallback done) {
+  document_->Update(
+      [this, kind, change = std::move(change)]() -> StatusOr<std::optional<StoredDocument::Write>> {
+        Kinds changed = kinds_;
+        RETURN_IF_ERROR(change(changed[kind]));
+        if (changed[kind].empty()) changed.erase(kind);
+        return WriteOf(std::move(changed));
+      },
+      std::move(done));
+}
+
+StatusOr<std::optional<StoredDocument::Write>> ResourceStore::WriteOf(Kinds changed) {
+  if (changed == kinds_) return std::optional<StoredDocument::Write>();
+  std::string text;
+  try {
+    auto json = nlohmann::ordered_json::object();
+    for (const auto& [kind, records] : changed)
+      for (const auto& [name, record] : records)
+        json[kind][name] = nlohmann::ordered_json::parse(record);
+    text = json.dump();
+  } catch (const nlohmann::json::exception& error) {
+    return InvalidArgument("the record is not valid JSON: {}", error.what());
+  }
+  if (text.size() > kMaxBytes)
+    return FailedPrecondition(
+        "the records that belong to no cluster, such as parameter groups and secrets, would exceed "
+        "{} bytes; delete some of them first",
+        kMaxBytes);
+  return std::optional(StoredDocument::Write{
+      std::move(text), [this, changed = std::move(changed)] { SetKinds(changed); }});
+}
+
+Status ResourceStore::Load(const std::string& text) {
+  const auto json = nlohmann::ordered_json::parse(text, nullptr, /*allow_exceptions=*/false);
+  if (!json.is_object()) return Corrupt("the stored document is not a JSON object");
+  Kinds kinds;
+  for (const auto& [kind, records] : json.items())
+    for (const auto& [name, record] : records.items()) kinds[kind][name] = record.dump();
+  SetKinds(std::move(kinds));
+  return OkStatus();
+}
+
+void ResourceStore::SetKinds(Kinds kinds) {
+  known_ = true;
+  ++version_;
+  kinds_ = std::move(kinds);
+  for (const auto& callback : on_change_) callback();
+}
+
+}  // namespace sixfold::control

@@ -1,0 +1,77 @@
+// ResourceStore keeps the named records that belong to no cluster, such as parameter groups. A
+// file-defined cluster has one store, which its run-time clusters and all its hosts share.
+//
+// The records form one StoredDocument, "resources": {"<kind>": {"<name>": <record>}}. The store is
+// meant for a few hundred small records. It does not encrypt them. A change is durable when its
+// callback receives OK. After Unavailable, it may or may not have been stored.
+//
+// All methods run on the event loop's thread. Callbacks run later, possibly after the run-time
+// cluster that passed them has been destroyed.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "core/control/resources/stored_document.h"
+
+namespace sixfold::control {
+
+/// Maps the names of the records of one kind to their JSON text.
+using Resources = std::map<std::string, std::string>;
+
+class ResourceStore {
+ public:
+  /// The limit for all records together. etcd refuses much larger values.
+  static constexpr size_t kMaxBytes = 1 << 20;
+
+  /// `loop` and `state` must outlive the object. `owner` is the file-defined cluster.
+  ResourceStore(EventLoop& loop, const ClusterConfig& owner, ControlState& state);
+
+  /// Returns true once the records have been read. Until then the store appears to be empty.
+  bool known() const { return known_; }
+  /// Returns a number that grows whenever the records are read or changed.
+  uint64_t version() const { return version_; }
+  /// Returns the records of one kind as they were last read or written. The results of List() and
+  /// Find() are valid until control returns to the event loop.
+  const Resources& List(const std::string& kind) const;
+  /// Returns a record, or null if there is none.
+  const std::string* Find(const std::string& kind, const std::string& name) const;
+  /// Adds a function that runs whenever the records have changed. It must stay valid for as long as
+  /// the event loop runs; a part of a run-time cluster polls version() instead.
+  void OnChange(std::function<void()> callback) { on_change_.push_back(std::move(callback)); }
+
+  /// Runs `done` when List() contains every change that any host has completed so far.
+  void Refresh(StatusCallback done);
+  /// Adds a record. Fails with AlreadyExists if there is one with this name.
+  void Create(const std::string& kind, const std::string& name, const std::string& json,
+              StatusCallback done);
+  /// Adds or replaces a record.
+  void Put(const std::string& kind, const std::string& name, const std::string& json,
+           StatusCallback done);
+  /// Deletes a record. Fails with NotFound if there is none.
+  void Delete(const std::string& kind, const std::string& name, StatusCallback done);
+  /// Changes the newest records of one kind atomically. `change` may run several times, and returns
+  /// an error to leave them as they are. Fails with InvalidArgument if a name is not valid UTF-8 or
+  /// a record is not JSON, and with FailedPrecondition if the store would outgrow kMaxBytes.
+  void Update(const std::string& kind, std::function<Status(Resources& records)> change,
+              StatusCallback done);
+
+ private:
+  using Kinds = std::map<std::string, Resources>;
+
+  Status Load(const std::string& text);
+  StatusOr<std::optional<StoredDocument::Write>> WriteOf(Kinds changed);
+  void SetKinds(Kinds kinds);
+
+  bool known_ = false;
+  uint64_t version_ = 0;
+  Kinds kinds_;
+  const Resources none_;
+  std::vector<std::function<void()>> on_change_;
+  const std::unique_ptr<StoredDocument> document_;
+};
+
+}  // namespace sixfold::control

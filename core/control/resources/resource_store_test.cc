@@ -1,0 +1,60 @@
+#include "core/control/resources/resource_store.h"
+
+#include <gtest/gtest.h>
+
+#include "core/base/disk/temporary_directory.h"
+#include "core/control/state/control_state.h"
+
+namespace sixfold::control {
+namespace {
+
+class ResourceStoreTest : public testing::Test {
+ protected:
+  void Reopen() { store_.emplace(loop_, ClusterConfig(), *state_); }
+  void SetUp() override { Reopen(); }
+  /// Calls a method of the store for the kind "key", and returns the code of its outcome.
+  template <typename Method, typename... Arguments>
+  StatusCode Run(Method method, const Arguments&... arguments) {
+    std::optional<Status> outcome;
+    std::invoke(method, *store_, "key", arguments...,
+                [&](const Status& status) { outcome = status; });
+    while (!outcome) loop_.RunOnce();
+    return outcome->code();
+  }
+
+  const TemporaryDirectory directory_{"resources"};
+  const std::unique_ptr<ControlState> state_ = ControlState::Open(directory_ / "state").value();
+  EventLoop loop_;
+  std::optional<ResourceStore> store_;
+};
+
+TEST_F(ResourceStoreTest, RecordsSurviveARestart) {
+  EXPECT_EQ(Run(&ResourceStore::Create, "a", "1"), StatusCode::kOk);
+  EXPECT_EQ(Run(&ResourceStore::Create, "a", "2"), StatusCode::kAlreadyExists);
+  EXPECT_EQ(Run(&ResourceStore::Put, "b", "3"), StatusCode::kOk);
+  EXPECT_EQ(Run(&ResourceStore::Put, "b", R"({"x":4})"), StatusCode::kOk);
+  EXPECT_EQ(Run(&ResourceStore::Put, "c", "5"), StatusCode::kOk);
+  EXPECT_EQ(Run(&ResourceStore::Delete, "c"), StatusCode::kOk);
+  EXPECT_EQ(Run(&ResourceStore::Delete, "c"), StatusCode::kNotFound);
+  Reopen();
+  EXPECT_EQ(store_->List("key"), (Resources{{"a", "1"}, {"b", R"({"x":4})"}}));
+  EXPECT_TRUE(store_->List("other").empty());
+}
+
+TEST_F(ResourceStoreTest, RefusesMalformedAndOversizedRecords) {
+  const std::string huge = '"' + std::string(ResourceStore::kMaxBytes, 'x') + '"';
+  EXPECT_EQ(Run(&ResourceStore::Put, "a", "{"), StatusCode::kInvalidArgument);
+  EXPECT_EQ(Run(&ResourceStore::Put, "\xff", "1"), StatusCode::kInvalidArgument);
+  EXPECT_EQ(Run(&ResourceStore::Put, "a", huge), StatusCode::kFailedPrecondition);
+  EXPECT_TRUE(store_->List("key").empty());
+}
+
+TEST_F(ResourceStoreTest, DoesNotOverwriteACorruptDocument) {
+  ASSERT_TRUE(state_->Put("resources", "corrupt").ok());
+  Reopen();
+  EXPECT_FALSE(store_->known());
+  EXPECT_EQ(Run(&ResourceStore::Put, "a", "1"), StatusCode::kDataLoss);
+}
+
+}  // namespace
+}  // namespace sixfold::control
