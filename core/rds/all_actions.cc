@@ -8,6 +8,9 @@
 #include "core/rds/clusters/tag_actions.h"
 #include "core/rds/maintenance/maintenance_actions.h"
 #include "core/rds/metrics/cloudwatch_actions.h"
+#include "core/rds/events/event_actions.h"
+#include "core/rds/groups/group_actions.h"
+#include "core/rds/metrics/insights_actions.h"
 #include "core/rds/snapshots/backtrack_actions.h"
 #include "core/rds/snapshots/snapshot_actions.h"
 #include "core/rds/sts/sts_actions.h"
@@ -26,6 +29,12 @@ ActionTable AllActions() {
   AddBacktrackActions(table);
   AddMaintenanceActions(table);
   AddCloudWatchActions(table);
+  AddParameterGroupActions(table);
+  AddParameterActions(table);
+  AddSubnetGroupActions(table);
+  AddEventActions(table);
+  AddLogFileActions(table);
+  AddPerformanceInsightsActions(table);
   AddStsActions(table);
   return table;
 }

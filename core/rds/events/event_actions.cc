@@ -1,0 +1,137 @@
+// The actions that describe events, from the event histories of all file-defined clusters.
+#include "core/rds/events/event_actions.h"
+
+#include <absl/strings/match.h>
+
+#include <algorithm>
+
+#include "core/control/events/event.h"
+#include "core/rds/action/action.h"
+#include "core/rds/protocol/pagination.h"
+
+namespace sixfold::rds {
+namespace {
+
+constexpr int64_t kDefaultEventMinutes = 60;
+constexpr int64_t kMaxEventMinutes = 14 * 1440;
+
+struct SourceType {
+  std::string_view native;
+  std::string_view aws;
+  std::string_view arn_type;
+};
+constexpr SourceType kSourceTypes[] = {
+    {"db-cluster", "db-cluster", "cluster"},
+    {"db-instance", "db-instance", "db"},
+    {"db-cluster-snapshot", "db-cluster-snapshot", "cluster-snapshot"},
+    {"db-parameter-group", "db-parameter-group", "pg"},
+    {"db-cluster-parameter-group", "db-parameter-group", "cluster-pg"},
+};
+/// The source types of RDS that never have events here.
+constexpr std::string_view kAbsentSourceTypes[] = {
+    "blue-green-deployment", "custom-engine-version", "db-proxy", "db-security-group",
+    "db-shard-group",        "db-snapshot",           "zero-etl"};
+
+/// Returns the parameter `SourceType`, or an empty string.
+std::string RequestedSourceType(const Parameters& parameters) {
+  const std::string type = parameters.Text("SourceType").value_or("");
+  if (!type.empty() && std::ranges::count(kSourceTypes, type, &SourceType::aws) == 0 &&
+      std::ranges::count(kAbsentSourceTypes, type) == 0)
+    throw AwsError(kInvalidParameterValue,
+                   "Invalid SourceType {}. Use db-cluster, db-instance, db-cluster-snapshot or "
+                   "db-parameter-group.",
+                   type);
+  return type;
+}
+
+/// Holds the conditions of DescribeEvents.
+struct EventSelection {
+  explicit EventSelection(const Call& call);
+
+  bool Includes(const Json& event, const SourceType& source) const {
+    return event.at("time_us").get<int64_t>() <= to_us && (type.empty() || type == source.aws) &&
+           (id.empty() || absl::EqualsIgnoreCase(id, event.value("source_id", ""))) &&
+           (categories.empty() || std::ranges::count(categories, event.value("category", "")) != 0);
+  }
+
+  std::string type;
+  std::string id;
+  std::vector<std::string> categories;
+  int64_t from_us = 0;
+  int64_t to_us = 0;
+};
+
+EventSelection::EventSelection(const Call& call)
+    : type(RequestedSourceType(call.parameters)),
+      id(call.parameters.Text("SourceIdentifier").value_or("")),
+      categories(call.parameters.TextList("EventCategories")) {
+  const Parameters& parameters = call.parameters;
+  if (!id.empty() && type.empty())
+    throw AwsError(kInvalidParameterCombination, "SourceIdentifier requires SourceType.");
+  if (parameters.Has("Duration") && (parameters.Has("StartTime") || parameters.Has("EndTime")))
+    throw AwsError(kInvalidParameterCombination,
+                   "Duration cannot be combined with StartTime or EndTime.");
+  const int64_t minutes =
+      parameters.Integer("Duration", 0, kMaxEventMinutes).value_or(kDefaultEventMinutes);
+  const auto end_us = parameters.Time("EndTime");
+  to_us = end_us.value_or(INT64_MAX);
+  from_us = parameters.Time("StartTime")
+                .value_or(end_us.value_or(call.clock.WallMicros()) - minutes * 60'000'000);
+  if (from_us > to_us)
+    throw AwsError(kInvalidParameterCombination, "StartTime must not be later than EndTime.");
+}
+
+Json EventShape(const Call& call, const Json& event, const SourceType& source) {
+  return {{"SourceIdentifier", event.at("source_id")},
+          {"SourceType", source.aws},
+          {"Message", event.at("message")},
+          {"EventCategories", List("EventCategory", Json::array({event.at("category")}))},
+          {"Date", Timestamp(event.at("time_us"))},
+          {"SourceArn", call.account.ArnOf(source.arn_type, event.value("source_id", ""))}};
+}
+
+Json DescribeEvents(const Call& call) {
+  const Filters none(call.parameters, {});
+  const EventSelection selection(call);
+  KeyedItems items;
+  for (const ClusterConfig& owner : call.config.clusters) {
+    const Json history = call.control.Send(
+        owner.id,
+        {.path = "/v1/event_history", .query = {{"from_us", std::to_string(selection.from_us)}}});
+    for (const Json& event : history.at("events")) {
+      const auto* const source =
+          std::ranges::find(kSourceTypes, event.value("source_type", ""), &SourceType::native);
+      if (source == std::end(kSourceTypes) || !selection.Includes(event, *source)) continue;
+      items[fmt::format("{:020} {}", event.at("time_us").get<int64_t>(), owner.id)] =
+          EventShape(call, event, *source);
+    }
+  }
+  return Paginate(call.parameters, items, "Events", "Event");
+}
+
+Json DescribeEventCategories(const Call& call) {
+  const Filters none(call.parameters, {});
+  const std::string wanted = RequestedSourceType(call.parameters);
+  Json maps = Json::array();
+  for (const SourceType& source : kSourceTypes)
+    if (source.native == source.aws && (wanted.empty() || wanted == source.aws))
+      maps.push_back({{"SourceType", source.aws},
+                      {"EventCategories", List("EventCategory", control::kEventCategoryNames)}});
+  return {{"EventCategoriesMapList", List("EventCategoriesMap", std::move(maps))}};
+}
+
+}  // namespace
+
+void AddEventActions(ActionTable& table) {
+  table.Add(Service::kRds, {{"DescribeEvents",
+                             ApiRole::kViewer,
+                             {"SourceIdentifier", "SourceType", "StartTime", "EndTime", "Duration",
+                              "EventCategories", "Filters", "MaxRecords", "Marker"},
+                             DescribeEvents},
+                            {"DescribeEventCategories",
+                             ApiRole::kViewer,
+                             {"SourceType", "Filters"},
+                             DescribeEventCategories}});
+}
+
+}  // namespace sixfold::rds

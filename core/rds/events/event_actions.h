@@ -1,0 +1,11 @@
+// The RDS actions that read events and log files.
+#pragma once
+
+namespace sixfold::rds {
+
+class ActionTable;
+
+void AddEventActions(ActionTable& table);
+void AddLogFileActions(ActionTable& table);
+
+}  // namespace sixfold::rds
