@@ -13,6 +13,9 @@
 #include "cmd/sixfoldctl/cluster/scaling_commands.h"
 #include "cmd/sixfoldctl/cluster/status_commands.h"
 #include "cmd/sixfoldctl/cluster/upgrade_commands.h"
+#include "cmd/sixfoldctl/groups/parameter_group_commands.h"
+#include "cmd/sixfoldctl/groups/subnet_group_commands.h"
+#include "cmd/sixfoldctl/monitoring/event_commands.h"
 #include "cmd/sixfoldctl/monitoring/load_command.h"
 #include "cmd/sixfoldctl/monitoring/log_commands.h"
 #include "cmd/sixfoldctl/monitoring/os_metrics.h"
@@ -32,6 +35,8 @@ std::vector<std::unique_ptr<Command>> AddAllCommands(CLI::App& app) {
   commands.push_back(std::make_unique<FailoverCommand>(app));
   commands.push_back(std::make_unique<PauseCommands>(app));
   commands.push_back(std::make_unique<ParameterCommands>(app));
+  commands.push_back(std::make_unique<ParameterGroupCommands>(app));
+  commands.push_back(std::make_unique<SubnetGroupCommands>(app));
   commands.push_back(std::make_unique<ScalingCommands>(app));
   commands.push_back(std::make_unique<ServerlessCommands>(app));
   commands.push_back(std::make_unique<UsageCommand>(app));
@@ -40,6 +45,7 @@ std::vector<std::unique_ptr<Command>> AddAllCommands(CLI::App& app) {
   commands.push_back(std::make_unique<ConsoleCommand>(app));
   commands.push_back(std::make_unique<AccessCommands>(app));
   commands.push_back(std::make_unique<LogCommands>(app));
+  commands.push_back(std::make_unique<EventCommands>(app));
   commands.push_back(std::make_unique<LoadCommand>(app));
   commands.push_back(std::make_unique<OsMetricsCommand>(app));
   commands.push_back(std::make_unique<BackupCommands>(app));

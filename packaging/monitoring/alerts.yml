@@ -164,7 +164,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "cluster {{ $labels.cluster }}: instance {{ $labels.instance }} restarted {{ $value }} times in 15 minutes"
-          description: "Look for the cause in compute-{{ $labels.instance }}.log and in `sixfoldctl events`."
+          description: "Look for the cause in compute-{{ $labels.instance }}.log and in `sixfoldctl events --log`."
 
       - alert: SixfoldUnreachable
         expr: up{job="sixfold"} == 0

@@ -9,6 +9,8 @@ namespace {
 
 constexpr uint64_t kApplyTimeoutMs = 20'000;
 
+}  // namespace
+
 std::string FormatChanges(const Json& response, bool check_only) {
   std::string text;
   const auto add = [&text](std::string_view before, const Json& line) {
@@ -19,8 +21,6 @@ std::string FormatChanges(const Json& response, bool check_only) {
   for (const Json& line : response.value("warnings", Json::array())) add("warning: ", line);
   return text.empty() ? "no changes" : text;
 }
-
-}  // namespace
 
 std::string ToYamlScalar(const std::string& text) {
   const bool number = !text.empty() && text.find_first_not_of("0123456789.") == text.npos;

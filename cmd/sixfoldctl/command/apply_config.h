@@ -12,6 +12,9 @@ namespace sixfold::control {
 /// anything else is quoted.
 std::string ToYamlScalar(const std::string& text);
 
+/// Formats the response to a configuration change, with one line for each change or warning.
+std::string FormatChanges(const Json& response, bool check_only);
+
 struct ApplyOptions {
   bool as_json = false;
   bool check_only = false;  // Prints the changes without making them.

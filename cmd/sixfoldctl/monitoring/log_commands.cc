@@ -22,8 +22,7 @@ std::string LocalTime(int64_t ms) {
 }  // namespace
 
 LogCommands::LogCommands(CLI::App& app)
-    : logs_(app.add_subcommand("logs", "List the log files on this host, or print one")),
-      events_(app.add_subcommand("events", "Show sixfoldd's recent events")) {
+    : logs_(app.add_subcommand("logs", "List the log files on this host, or print one")) {
   logs_->add_option("name", name_, "Name of the log file to print");
   logs_->add_option("--bytes", bytes_, "Print this many bytes from the end (default: 16384)")
       ->check(CLI::Range(uint64_t{1}, kMaxBytes));
@@ -31,17 +30,7 @@ LogCommands::LogCommands(CLI::App& app)
 }
 
 int LogCommands::Run(const Invocation& call) {
-  if (logs_->parsed())
-    return name_.empty() ? List(call.cluster, call.as_json) : Read(call.cluster, call.as_json);
-  const auto response = SendApiRequest(call.cluster, "GET", "/v1/events", "", kLogRequestTimeoutMs);
-  if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  const Json result = Json::parse(*response);
-  std::string text;
-  for (const Json& event : result.at("events"))
-    text += fmt::format("{}{}  {:<7}  {}", text.empty() ? "" : "\n",
-                        LocalTime(event.value("at_ms", int64_t{0})), event.value("level", ""),
-                        event.value("text", ""));
-  return ReportSuccess(call.as_json, result, text);
+  return name_.empty() ? List(call.cluster, call.as_json) : Read(call.cluster, call.as_json);
 }
 
 int LogCommands::List(const ClusterConfig& cluster, bool as_json) const {

@@ -1,5 +1,4 @@
-// `sixfoldctl logs` lists and prints the log files of this host. `sixfoldctl events` prints the
-// most recent lines of sixfoldd's log.
+// `sixfoldctl logs` lists and prints the log files of this host.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -13,7 +12,7 @@ class LogCommands final : public Command {
  public:
   explicit LogCommands(CLI::App& app);
 
-  bool parsed() const override { return logs_->parsed() || events_->parsed(); }
+  bool parsed() const override { return logs_->parsed(); }
   int Run(const Invocation& call) override;
 
  private:
@@ -21,7 +20,6 @@ class LogCommands final : public Command {
   int Read(const ClusterConfig& cluster, bool as_json) const;
 
   CLI::App* logs_;
-  CLI::App* events_;
   std::string name_;
   /// The number of bytes to print from the end of the log.
   uint64_t bytes_ = 16 << 10;
