@@ -419,7 +419,10 @@ void ClusterControl::PollProcesses() {
     health_events_->Record(health, now_ms);
     if (!health.missing.empty()) poll_.Hurry();
   }
-  if (pause_->state() == PauseState::kResuming) return;  // The rest can wait.
+  if (pause_->state() == PauseState::kResuming) {
+    instance_events_->ForgetProcesses();
+    return reconfigurer_->parameters().SyncGroups();  // The rest can wait.
+  }
   instance_events_->Poll(view_->writer());
   failover_->reboots().Poll(now_ms);
   membership_->Poll();

@@ -25,16 +25,21 @@ void InstanceEvents::Poll(const std::string& writer) {
   });
 }
 
+void InstanceEvents::ForgetProcesses() {
+  for (auto& [id, seen] : seen_) seen.pid = 0;
+  last_writer_.clear();
+}
+
 void InstanceEvents::CheckInstance(const Instance& instance) {
   Seen& seen = seen_.try_emplace(instance.id(), Seen{.is_new = true}).first->second;
   if (!instance.ready()) return;
   if (seen.is_new)
     events_.RecordInstance(cluster_, instance.id(), EventCategory::kCreation,
                            "DB instance created.");
-  else if (instance.restarts() > seen.restarts)
+  else if (seen.pid != 0 && seen.pid != instance.pid())
     events_.RecordInstance(cluster_, instance.id(), EventCategory::kAvailability,
                            "DB instance restarted.");
-  seen = {.restarts = instance.restarts()};
+  seen = {.pid = instance.pid()};
 }
 
 void InstanceEvents::CheckWriter(const std::string& writer) {

@@ -21,11 +21,13 @@ class InstanceEvents {
 
   /// Records what has changed since the last call. `writer` is empty while there is none.
   void Poll(const std::string& writer);
+  /// Forgets the processes and the writer, so that a resume from a pause has no events of its own.
+  void ForgetProcesses();
 
  private:
   struct Seen {
-    bool is_new = false;    // The instance has been added and has not been ready yet.
-    uint64_t restarts = 0;  // The number of restarts when it was last ready.
+    bool is_new = false;  // The instance has been added and has not been ready yet.
+    uint64_t pid = 0;     // The process that was last ready, or 0.
   };
 
   void CheckInstance(const Instance& instance);
