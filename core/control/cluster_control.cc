@@ -258,9 +258,14 @@ void ClusterControl::CreateBackupControl() {
 void ClusterControl::CreateUpgrade(const ControlOptions& options, uint32_t feature_level,
                                    bool adopted) {
   const ReplacementContext cluster{loop_, clock_, config_, *supervisor_, *storage_, *failover_};
+  const auto record_event = [this](const UpgradeEvent& event) {
+    const auto category = event.failure ? EventCategory::kFailure : EventCategory::kMaintenance;
+    if (event.instance.empty()) return events_->RecordCluster(config_.id, category, event.message);
+    events_->RecordInstance(config_.id, event.instance, category, event.message);
+  };
   upgrade_ = std::make_unique<ClusterUpgrade>(
       ClusterUpgrade::Dependencies{cluster, *options.host_upgrade, data_dir_->state(), *peers_,
-                                   *sockets_, [](const UpgradeEvent&) {},
+                                   *sockets_, record_event,
                                    [this] { return pause_->KeepRunning(); }},
       feature_level, adopted);
 }

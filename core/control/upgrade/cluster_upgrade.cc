@@ -145,7 +145,8 @@ void ClusterUpgrade::SchedulePoll() {
 void ClusterUpgrade::Poll() {
   if (cluster_.supervisor.stopping()) return;
   // The instances of an earlier sixfoldd cannot be seen until they have been adopted.
-  if (!cluster_.supervisor.instances_started()) return SchedulePoll();
+  if (!cluster_.supervisor.instances_started() && !cluster_.supervisor.suspended())
+    return SchedulePoll();
   if (awaits_policy_ && !AnyOutdated()) awaits_policy_ = false;
   if (awaits_policy_ && IsDueByPolicy()) {
     awaits_policy_ = false;
@@ -167,6 +168,7 @@ bool ClusterUpgrade::IsDueByPolicy() const {
 
 void ClusterUpgrade::Advance(uint64_t now_ms) {
   if (pause_prevention_ == nullptr) pause_prevention_ = prevent_pause_();
+  if (cluster_.supervisor.suspended()) step_.reset();
   if (step_ == nullptr) return ChooseStep(now_ms);
   const StatusOr<bool> done = step_->Poll(now_ms);
   if (!done.ok()) return Fail(done.status());
@@ -179,6 +181,7 @@ void ClusterUpgrade::ChooseStep(uint64_t now_ms) {
   const auto next = std::ranges::find_if(processes, &UpgradedProcess::outdated);
   if (next == processes.end()) return Finish();
   if (next->program != kDaemonProgram) {
+    if (cluster_.supervisor.suspended()) return;  // A pause is stopping the process.
     activity_ = turn_.Acquire(ClaimsOfPeers(cluster_.config, peers_), now_ms);
     if (!activity_.empty()) return;
   }
