@@ -520,6 +520,185 @@ paths:
                     items: {type: string}
         default: {$ref: "#/components/responses/Error"}
 
+  /v1/keys:
+    get:
+      tags: [operations]
+      operationId: listAccessKeys
+      summary: List the access keys
+      description: Only the first cluster in the configuration file serves the requests for keys and secrets.
+      x-role: admin
+      responses:
+        "200":
+          description: The keys of the configuration file, and then the created ones.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, keys]
+                properties:
+                  ok: {type: boolean}
+                  keys: {type: array, items: {$ref: "#/components/schemas/AccessKey"}}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [operations]
+      operationId: createAccessKey
+      summary: Create an access key
+      x-role: admin
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                role: {type: string, enum: [viewer, operator, admin], default: viewer}
+                db_users: {type: array, items: {type: string}, description: The database users that the key can log in as.}
+      responses:
+        "200": {$ref: "#/components/responses/AccessKey"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/keys/{id}:
+    parameters:
+      - {name: id, in: path, required: true, description: The ID of an access key., schema: {type: string}}
+    get:
+      tags: [operations]
+      operationId: getAccessKey
+      summary: Describe an access key
+      x-role: admin
+      responses:
+        "200": {$ref: "#/components/responses/AccessKey"}
+        default: {$ref: "#/components/responses/Error"}
+    delete:
+      tags: [operations]
+      operationId: revokeAccessKey
+      summary: Revoke an access key
+      x-role: admin
+      responses:
+        "200": {$ref: "#/components/responses/Revoked"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/secrets:
+    get:
+      tags: [operations]
+      operationId: listSecrets
+      summary: List the secrets, without their values
+      x-role: viewer
+      parameters:
+        - {name: name, in: query, description: Return only the secret with this name., schema: {type: string}}
+      responses:
+        "200":
+          description: The secrets in the order of their names.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, secrets]
+                properties:
+                  ok: {type: boolean}
+                  secrets: {type: array, items: {$ref: "#/components/schemas/Secret"}}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [operations]
+      operationId: createSecret
+      summary: Create a secret
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name]
+              properties:
+                name: {type: string}
+                managed_by: {type: string, description: "`rds` for the password of a master user that the RDS API manages."}
+                description: {type: string}
+                tags: {type: object, additionalProperties: {type: string}}
+                secret_string: {type: string}
+                secret_binary: {type: string, format: byte}
+                version_id: {type: string, description: "Default: a random UUID."}
+      responses:
+        "200": {$ref: "#/components/responses/Secret"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/secrets/{id}:
+    parameters:
+      - {name: id, in: path, required: true, description: The ID of a secret., schema: {type: string}}
+    get:
+      tags: [operations]
+      operationId: getSecret
+      summary: Describe a secret, without its values
+      x-role: viewer
+      responses:
+        "200": {$ref: "#/components/responses/Secret"}
+        default: {$ref: "#/components/responses/Error"}
+    put:
+      tags: [operations]
+      operationId: modifySecret
+      summary: Add a version to a secret, or change its description, tags or stages
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                description: {type: string}
+                tags: {type: object, description: The tags to set. A null value removes a tag.}
+                secret_string: {type: string}
+                secret_binary: {type: string, format: byte}
+                version_id: {type: string, description: "The ID of the new version. Default: a random UUID."}
+                stages: {type: array, items: {type: string}, description: "The stages of the new version. Default: AWSCURRENT."}
+                move_stage:
+                  type: object
+                  required: [stage]
+                  properties:
+                    stage: {type: string}
+                    from: {type: string, description: The version that has the stage now.}
+                    to: {type: string, description: "The version that gets the stage. Default: none."}
+      responses:
+        "200": {$ref: "#/components/responses/Secret"}
+        default: {$ref: "#/components/responses/Error"}
+    delete:
+      tags: [operations]
+      operationId: deleteSecret
+      summary: Schedule the deletion of a secret
+      x-role: admin
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                recovery_days: {type: integer, default: 30, description: "7 to 30, or 0 to delete the secret at once."}
+      responses:
+        "200": {$ref: "#/components/responses/Secret"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/secrets/{id}/values:
+    parameters:
+      - {name: id, in: path, required: true, description: The ID of a secret., schema: {type: string}}
+    get:
+      tags: [operations]
+      operationId: getSecretValues
+      summary: Read a secret with its values
+      x-role: admin
+      responses:
+        "200": {$ref: "#/components/responses/Secret"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/secrets/{id}/restore:
+    parameters:
+      - {name: id, in: path, required: true, description: The ID of a secret., schema: {type: string}}
+    post:
+      tags: [operations]
+      operationId: restoreSecret
+      summary: Cancel the deletion of a secret
+      x-role: admin
+      responses:
+        "200": {$ref: "#/components/responses/Secret"}
+        default: {$ref: "#/components/responses/Error"}
+
   /v1/tokens/{id}:
     parameters:
       - name: id
@@ -1896,6 +2075,26 @@ components:
                 description: Present if a changed parameter has no effect in Sixfold or is overridden by SET PERSIST.
                 type: array
                 items: {type: string}
+    AccessKey:
+      description: The access key. Only the response that creates it has its secret.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [ok, key]
+            properties:
+              ok: {type: boolean}
+              key: {$ref: "#/components/schemas/AccessKey"}
+    Secret:
+      description: The secret.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [ok, secret]
+            properties:
+              ok: {type: boolean}
+              secret: {$ref: "#/components/schemas/Secret"}
     Revoked:
       description: The revocation is durable and applies from the next request.
       content:
@@ -2455,6 +2654,45 @@ components:
               intervals: {$ref: "#/components/schemas/RestorablePeriods"}
         snapshots: {type: array, items: {$ref: "#/components/schemas/Snapshot"}}
         damaged: {type: array, items: {type: string}, description: One message for each object that could not be read.}
+    AccessKey:
+      type: object
+      required: [access_key, role, db_users, source, state, created_us]
+      properties:
+        access_key: {type: string}
+        secret_key: {type: string}
+        role: {type: string, enum: [viewer, operator, admin]}
+        db_users:
+          type: array
+          nullable: true
+          items: {type: string}
+          description: Without a list, an admin key can log in as any user, and other keys as none.
+        source: {type: string, enum: [file, api]}
+        state: {type: string, enum: [valid, revoked]}
+        created_us: {type: integer, format: int64, description: 0 for a key of the configuration file.}
+    Secret:
+      type: object
+      required: [id, name, description, managed_by, tags, created_us, changed_us, deleted_us, purge_us, versions]
+      properties:
+        id: {type: string, description: The six characters at the end of its ARN.}
+        name: {type: string}
+        description: {type: string}
+        managed_by: {type: string}
+        tags: {type: object, additionalProperties: {type: string}}
+        created_us: {type: integer, format: int64}
+        changed_us: {type: integer, format: int64}
+        deleted_us: {type: integer, format: int64, description: "The time at which its deletion was requested, or 0."}
+        purge_us: {type: integer, format: int64, description: "The end of its recovery period, or 0."}
+        versions:
+          type: array
+          items:
+            type: object
+            required: [id, stages, created_us]
+            properties:
+              id: {type: string}
+              stages: {type: array, items: {type: string}}
+              created_us: {type: integer, format: int64}
+              secret_string: {type: string}
+              secret_binary: {type: string, format: byte}
     Status:
       type: object
       required: [cluster, health, pid, tags, endpoints, instances, copies, storage, volume, backup, proxy, class_limits]

@@ -13,6 +13,7 @@
 #include "core/rds/all_actions.h"
 #include "core/rds/server/aws_server.h"
 #include "core/release/release.h"
+#include "core/topology/access_files.h"
 
 namespace sixfold::rds {
 namespace {
@@ -25,10 +26,14 @@ bool IsListening(int socket) {
   return ::getsockopt(socket, SOL_SOCKET, SO_ACCEPTCONN, &listening, &length) == 0 && listening;
 }
 
+/// Reads the published keys for every request, so that a revocation takes effect at once.
 KeySource KeysOf(const Config& config) {
-  return [keys = config.rds_api->credentials](const std::string& id) -> std::optional<AccessKey> {
-    const auto key = std::ranges::find(keys, id, &AccessKey::access_key);
-    return key == keys.end() ? std::nullopt : std::optional(*key);
+  return [path = topology::AccessKeysFile(config.clusters.front())](const std::string& id) {
+    const auto valid = topology::ReadAccessKeys(path);
+    if (!valid.ok())
+      throw AwsError(kServiceUnavailable, "The access keys are unavailable. See sixfoldd's log.");
+    const auto key = std::ranges::find(valid->keys, id, &AccessKey::access_key);
+    return key == valid->keys.end() ? std::nullopt : std::optional(*key);
   };
 }
 

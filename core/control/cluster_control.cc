@@ -12,6 +12,7 @@
 #include "core/control/backtrack/backtracks.h"
 #include "core/control/backup/backup_service.h"
 #include "core/control/capacity/capacity_control.h"
+#include "core/control/credentials/credentials.h"
 #include "core/control/disks/disk_service.h"
 #include "core/control/events/event_history.h"
 #include "core/control/failover/failover_coordinator.h"
@@ -57,6 +58,12 @@ bool AcceptsClients(const ControlOptions& options) {
 
 std::string AuditFile(const ClusterConfig& config, const ControlOptions& options) {
   return options.audit_file.empty() ? config.LogFile(kAdminAuditProgram, "") : options.audit_file;
+}
+
+std::string AccessKeysFileOf(const ClusterConfig& config, const ControlOptions& options) {
+  if (options.runtime) return options.access_keys_file;
+  return topology::AccessKeysFile(options.file_clusters.empty() ? config
+                                                                : options.file_clusters.front());
 }
 
 bool RunsRdsApi(const ClusterConfig& config, const ControlOptions& options) {
@@ -126,6 +133,7 @@ Status ClusterControl::Open(const ControlOptions& options) {
   CreateUpgrade(options, feature_level, AnyProcessAlive(recorded));
   CreatePauseControl(options, pause);
   CreateServices(options);
+  CreateCredentials(options);
   if (!options.runtime) CreateLifecycle(options);
   if (RunsRdsApi(config_, options))
     reconfigurer_->AddFileObserver(std::bind_front(&RdsApiProcess::Apply, rds_api_.get()));
@@ -321,6 +329,15 @@ void ClusterControl::CreateServices(const ControlOptions& options) {
   api_->features().backup_jobs = backup_jobs_.get();
 }
 
+void ClusterControl::CreateCredentials(const ControlOptions& options) {
+  credentials_ = std::make_unique<Credentials>(
+      Credentials::Dependencies{loop_, clock_, config_, *sockets_, *resources_},
+      AccessKeysFileOf(config_, options));
+  reconfigurer_->AddFileObserver(std::bind_front(&Credentials::Apply, credentials_.get()));
+  api_->features().access_keys = credentials_->access_keys();
+  api_->features().secrets = credentials_->secrets();
+}
+
 /// Creates the parts that run and change the run-time clusters.
 void ClusterControl::CreateLifecycle(const ControlOptions& options) {
   const auto start = [this, options](const Config& file, const ClusterConfig& cluster,
@@ -337,7 +354,8 @@ void ClusterControl::CreateLifecycle(const ControlOptions& options) {
                   options.host_upgrade,
                   options.inherited_sockets,
                   events_,
-                  resources_});
+                  resources_,
+                  AccessKeysFileOf(config_, options)});
   };
   runtime_clusters_ = std::make_unique<RuntimeClusters>(loop_, clock_, *this, data_dir_->state(),
                                                         options.program_dir, start);

@@ -12,6 +12,7 @@
 //   resources/    ResourceStore: the records that belong to no cluster
 //   failover/     FailoverCoordinator: the election of the writer, and reboots
 //   reconfigure/  Reconfigurer: configuration changes and the maintenance window
+//   credentials/  Credentials: access keys, secrets and the settings of IAM authentication
 //   disks/        DiskService: adds and removes disks
 //   scaling/      ReaderScaling: auto scaling of readers
 //   capacity/     CapacityControl: control groups and readers that follow the writer's capacity
@@ -70,6 +71,7 @@ class ClusterService;
 class ClusterView;
 class ClusterUpgrade;
 class ControlGroups;
+class Credentials;
 class DataDirectory;
 class DiskService;
 class EndpointSockets;
@@ -112,6 +114,7 @@ struct ControlOptions {
   /// A run-time cluster uses these parts of its file-defined cluster.
   std::shared_ptr<EventHistory> events = nullptr;
   std::shared_ptr<ResourceStore> resources = nullptr;
+  std::string access_keys_file;  // Set for a run-time cluster.
 };
 
 class ClusterControl final : public ManagedCluster {
@@ -160,6 +163,7 @@ class ClusterControl final : public ManagedCluster {
   void CreateBackupControl();
   void CreateUpgrade(const ControlOptions& options, uint32_t feature_level, bool adopted);
   void CreateServices(const ControlOptions& options);
+  void CreateCredentials(const ControlOptions& options);
   void CreateLifecycle(const ControlOptions& options);
   void CreateMembership(RuntimeClusters& clusters);
   /// Returns the record of a pause that outlasts the start of this sixfoldd, and deletes any other.
@@ -194,6 +198,7 @@ class ClusterControl final : public ManagedCluster {
   std::unique_ptr<FailoverCoordinator> failover_;
   std::unique_ptr<Backtracks> backtracks_;
   std::unique_ptr<Reconfigurer> reconfigurer_;
+  std::unique_ptr<Credentials> credentials_;
   std::unique_ptr<DiskService> disks_;
   std::unique_ptr<ReaderScaling> scaling_;
   std::unique_ptr<CapacityControl> capacity_;

@@ -85,6 +85,8 @@ void RdsApiProcess::Start() {
 }
 
 void RdsApiProcess::Apply(const Config& file, ChangeSummary* summary) {
+  // The process reads the keys for every request, so it keeps its transactions when they change.
+  if (settings_ && file.rds_api) settings_->credentials = file.rds_api->credentials;
   if (file.rds_api == settings_) return;
   if (child_ != nullptr && child_->running()) KillAndWait(child_->identity());
   child_.reset();

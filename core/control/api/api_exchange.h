@@ -66,6 +66,7 @@ std::span<const RouteHandler> AnnotationRoutes();
 std::span<const RouteHandler> BacktrackRoutes();
 std::span<const RouteHandler> ClusterRoutes();
 std::span<const RouteHandler> BackupRoutes();
+std::span<const RouteHandler> CredentialRoutes();
 std::span<const RouteHandler> DiskRoutes();
 std::span<const RouteHandler> MeteringRoutes();
 std::span<const RouteHandler> EventRoutes();

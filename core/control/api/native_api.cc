@@ -457,6 +457,7 @@ std::vector<RouteHandler> AllRoutes() {
       kRoutes,           AnnotationRoutes(), EventRoutes(),     ParameterGroupRoutes(),
       BacktrackRoutes(), BackupRoutes(),     OperationRoutes(), ClusterRoutes(),
       DiskRoutes(),      MeteringRoutes(),   UpgradeRoutes(),   PauseRoutes(),
+      CredentialRoutes(),
   };
   std::vector<RouteHandler> routes;
   for (const auto table : tables) routes.insert(routes.end(), table.begin(), table.end());

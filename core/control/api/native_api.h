@@ -15,6 +15,7 @@
 
 namespace sixfold::control {
 
+class AccessKeys;
 class Backtracks;
 class BackupJobs;
 class ClusterLifecycle;
@@ -30,9 +31,12 @@ class PauseController;
 class EventHistory;
 class ParameterGroups;
 class ResourceStore;
+class Secrets;
 
 /// Points to the services of the features that have routes of their own (api_exchange.h).
 struct ApiFeatures {
+  AccessKeys* access_keys = nullptr;  // Null except in the first cluster of the file.
+  Secrets* secrets = nullptr;         // Null except in the first cluster of the file.
   Backtracks* backtracks = nullptr;
   BackupService* backup = nullptr;
   EventHistory* events = nullptr;

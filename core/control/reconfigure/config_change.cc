@@ -149,6 +149,16 @@ std::string DescribeCapacityRange(const ClusterConfig& cluster) {
   return fmt::format("no serverless range; instances of class {} use {}", kServerlessClass, limits);
 }
 
+void CompareAccess(const ClusterConfig& running, const ClusterConfig& wanted,
+                   ConfigChange* change) {
+  const auto describe = [change](std::string_view feature, bool before, bool after) {
+    if (before != after)
+      change->applied.push_back(fmt::format("{} {}", feature, after ? "enabled" : "disabled"));
+  };
+  describe("IAM authentication", running.iam_authentication, wanted.iam_authentication);
+  describe("Data API", running.data_api, wanted.data_api);
+}
+
 void CompareBackups(const ClusterConfig& running, const ClusterConfig& wanted,
                     ConfigChange* change) {
   const BackupConfig& backup = wanted.backup;
@@ -227,6 +237,7 @@ StatusOr<ConfigChange> CompareClusters(const ClusterConfig& running, const Clust
   CompareSettings(running, wanted, &change);
   if (running.serverless != wanted.serverless)
     change.applied.push_back(DescribeCapacityRange(wanted));
+  CompareAccess(running, wanted, &change);
   CompareBackups(running, wanted, &change);
   CompareScalingAndMaintenance(running, wanted, &change);
   CompareParameters("", running.parameters, wanted.parameters, &change);
