@@ -4,6 +4,8 @@
 #include "cmd/sixfoldctl/access/console_command.h"
 #include "cmd/sixfoldctl/capacity/serverless_commands.h"
 #include "cmd/sixfoldctl/capacity/usage_command.h"
+#include "cmd/sixfoldctl/access/key_commands.h"
+#include "cmd/sixfoldctl/access/secret_commands.h"
 #include "cmd/sixfoldctl/cluster/change_commands.h"
 #include "cmd/sixfoldctl/cluster/cluster_commands.h"
 #include "cmd/sixfoldctl/cluster/failover_command.h"
@@ -44,6 +46,8 @@ std::vector<std::unique_ptr<Command>> AddAllCommands(CLI::App& app) {
   commands.push_back(std::make_unique<UpgradeCommands>(app));
   commands.push_back(std::make_unique<ConsoleCommand>(app));
   commands.push_back(std::make_unique<AccessCommands>(app));
+  commands.push_back(std::make_unique<KeyCommands>(app));
+  commands.push_back(std::make_unique<SecretCommands>(app));
   commands.push_back(std::make_unique<LogCommands>(app));
   commands.push_back(std::make_unique<EventCommands>(app));
   commands.push_back(std::make_unique<LoadCommand>(app));
