@@ -9,7 +9,7 @@ packages="$(realpath "$1")"
 here="$(dirname "$(realpath "$0")")"
 . "$here/test_root.sh"
 new_debian
-apt_install default-mysql-client libcurl4 libssl3
+apt_install default-mysql-client libcurl4 libmariadb3 libssl3
 
 on_rpm() {
   rpm --force-debian --root "$root" --dbpath /var/lib/rpm "$@"

@@ -6,11 +6,13 @@
 #include "core/rds/clusters/engine_actions.h"
 #include "core/rds/clusters/instance_actions.h"
 #include "core/rds/clusters/tag_actions.h"
+#include "core/rds/data_api/data_api_actions.h"
 #include "core/rds/events/event_actions.h"
 #include "core/rds/groups/group_actions.h"
 #include "core/rds/maintenance/maintenance_actions.h"
 #include "core/rds/metrics/cloudwatch_actions.h"
 #include "core/rds/metrics/insights_actions.h"
+#include "core/rds/secrets/secret_actions.h"
 #include "core/rds/snapshots/backtrack_actions.h"
 #include "core/rds/snapshots/snapshot_actions.h"
 #include "core/rds/sts/sts_actions.h"
@@ -35,6 +37,9 @@ ActionTable AllActions() {
   AddEventActions(table);
   AddLogFileActions(table);
   AddPerformanceInsightsActions(table);
+  AddDataApiActions(table);
+  AddSecretChangeActions(table);
+  AddSecretReadActions(table);
   AddStsActions(table);
   return table;
 }

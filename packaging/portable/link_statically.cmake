@@ -1,6 +1,7 @@
-# Links all libraries statically except those of the system (glibc, libgcc_s, libstdc++, OpenSSL and libcurl). Only
-# linking differs from other builds, so their ccache entries are reused. If SIXFOLD_STATIC_DEPENDENCIES is on,
-# CMakeLists.txt searches for static archives and includes this file once all libraries are found.
+# Links all libraries statically except those of the system (glibc, libgcc_s, libstdc++, OpenSSL, libcurl and
+# libmariadb). Only linking differs from other builds, so their ccache entries are reused. If
+# SIXFOLD_STATIC_DEPENDENCIES is on, CMakeLists.txt searches for static archives and includes this file once all
+# libraries are found.
 
 # Abseil's CMake package names the shared libraries. The static archives are in the same directory.
 get_property(imported DIRECTORY PROPERTY IMPORTED_TARGETS)

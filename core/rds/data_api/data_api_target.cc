@@ -1,0 +1,84 @@
+#include "core/rds/data_api/data_api_target.h"
+
+#include "core/rds/data_api/data_api_errors.h"
+#include "core/rds/secrets/secret_lookup.h"
+#include "core/signature/iam_token.h"
+#include "core/topology/access_files.h"
+
+namespace sixfold::rds {
+namespace {
+
+constexpr size_t kMaxDatabaseNameBytes = 64 * 3;
+
+std::string ClusterOfRequest(const Call& call) {
+  const std::string text = call.parameters.RequiredText("resourceArn");
+  const auto arn = call.account.ParseArn(text);
+  if (!arn || arn->service != "rds" || arn->type != "cluster")
+    throw AwsError(kBadRequest, "The parameter resourceArn must have the form {}.",
+                   call.account.ArnOf("cluster", "<identifier>"));
+  return arn->name;
+}
+
+std::string RunDirOfCluster(const Call& call, const std::string& cluster) {
+  try {
+    return call.control.RunDir(cluster);
+  } catch (const AwsError& error) {
+    if (error.code().name != kClusterNotFound.name) throw;
+    throw AwsError(kBadRequest, "{}", error.what());
+  }
+}
+
+/// Returns the secret with its values.
+Json SecretOfRequest(const Call& call) {
+  try {
+    return ReadSecretValues(call, call.parameters.RequiredText("secretArn"));
+  } catch (const AwsError& error) {
+    if (error.code().name != kSecretNotFound.name &&
+        error.code().name != kInvalidSecretRequest.name)
+      throw;
+    throw AwsError(kSecretsError, "{}", error.what());
+  }
+}
+
+/// The client library would end a text at its first NUL.
+bool IsLoginText(const Json& value) {
+  return value.is_string() && value.get_ref<const std::string&>().find('\0') == std::string::npos;
+}
+
+DatabaseLogin LoginOfSecret(const Json& secret) {
+  const Json* const version = FindSecretVersion(secret, std::nullopt, kCurrentStage);
+  Json value = Json::parse(
+      version ? version->value("secret_string", "") : "",
+      [](int depth, Json::parse_event_t, Json&) { return depth <= 1; }, false);
+  if (!value.is_object() || !IsLoginText(value["username"]) || !IsLoginText(value["password"]))
+    throw AwsError(kInvalidSecret,
+                   "The secret must be a JSON object with the strings \"username\" and "
+                   "\"password\".");
+  return {.user = value["username"], .password = value["password"]};
+}
+
+}  // namespace
+
+DataApiTarget ResolveDataApiTarget(const Call& call) {
+  const std::string cluster = ClusterOfRequest(call);
+  const std::string run_dir = RunDirOfCluster(call, cluster);
+  const Json secret = SecretOfRequest(call);
+  DatabaseLogin login = LoginOfSecret(secret);
+  if (!signature::MayLogInAs(call.key, login.user))
+    throw AwsError(kAccessDenied,
+                   "The access key {} may not log in as the user of this secret. Use a key whose "
+                   "db_users lists that user, or an admin key without db_users.",
+                   call.key.access_key);
+  login.database = call.parameters.Text("database").value_or("");
+  if (login.database.size() > kMaxDatabaseNameBytes || !IsLoginText(login.database))
+    throw AwsError(kBadRequest, "The parameter database is not a valid database name.");
+  if (!call.parameters.Text("schema").value_or("").empty())
+    throw AwsError(kBadRequest, "The parameter schema is not supported. Use database instead.");
+
+  login.socket = run_dir + "/writer.sock";  // See topology::InternalEndpoint().
+  const auto access = topology::ReadClusterAccess(topology::ClusterAccessFile(run_dir));
+  if (!access.ok()) throw AwsError(kInvalidResourceState, "The DB cluster is not running.");
+  return {cluster + " " + SecretArn(call.account, secret), std::move(login), access->data_api};
+}
+
+}  // namespace sixfold::rds
