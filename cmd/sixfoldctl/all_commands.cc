@@ -2,10 +2,10 @@
 
 #include "cmd/sixfoldctl/access/access_commands.h"
 #include "cmd/sixfoldctl/access/console_command.h"
-#include "cmd/sixfoldctl/capacity/serverless_commands.h"
-#include "cmd/sixfoldctl/capacity/usage_command.h"
 #include "cmd/sixfoldctl/access/key_commands.h"
 #include "cmd/sixfoldctl/access/secret_commands.h"
+#include "cmd/sixfoldctl/capacity/serverless_commands.h"
+#include "cmd/sixfoldctl/capacity/usage_command.h"
 #include "cmd/sixfoldctl/cluster/change_commands.h"
 #include "cmd/sixfoldctl/cluster/cluster_commands.h"
 #include "cmd/sixfoldctl/cluster/failover_command.h"

@@ -454,9 +454,18 @@ constexpr RouteHandler kRoutes[] = {
 
 std::vector<RouteHandler> AllRoutes() {
   const std::span<const RouteHandler> tables[] = {
-      kRoutes,           AnnotationRoutes(), EventRoutes(),     ParameterGroupRoutes(),
-      BacktrackRoutes(), BackupRoutes(),     OperationRoutes(), ClusterRoutes(),
-      DiskRoutes(),      MeteringRoutes(),   UpgradeRoutes(),   PauseRoutes(),
+      kRoutes,
+      AnnotationRoutes(),
+      EventRoutes(),
+      ParameterGroupRoutes(),
+      BacktrackRoutes(),
+      BackupRoutes(),
+      OperationRoutes(),
+      ClusterRoutes(),
+      DiskRoutes(),
+      MeteringRoutes(),
+      UpgradeRoutes(),
+      PauseRoutes(),
       CredentialRoutes(),
   };
   std::vector<RouteHandler> routes;

@@ -4,6 +4,7 @@
 #include "core/rds/secrets/secret_lookup.h"
 #include "core/signature/iam_token.h"
 #include "core/topology/access_files.h"
+#include "core/topology/listeners.h"
 
 namespace sixfold::rds {
 namespace {
@@ -75,7 +76,8 @@ DataApiTarget ResolveDataApiTarget(const Call& call) {
   if (!call.parameters.Text("schema").value_or("").empty())
     throw AwsError(kBadRequest, "The parameter schema is not supported. Use database instead.");
 
-  login.socket = run_dir + "/writer.sock";  // See topology::InternalEndpoint().
+  const ClusterConfig paths{.data_dir = run_dir.substr(0, run_dir.rfind('/'))};
+  login.socket = topology::InternalEndpoint(paths).listen.unix_path;
   const auto access = topology::ReadClusterAccess(topology::ClusterAccessFile(run_dir));
   if (!access.ok()) throw AwsError(kInvalidResourceState, "The DB cluster is not running.");
   return {cluster + " " + SecretArn(call.account, secret), std::move(login), access->data_api};
