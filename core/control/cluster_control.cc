@@ -294,7 +294,13 @@ void ClusterControl::CreatePauseControl(const ControlOptions& options,
   PauseController::Hooks hooks;
   hooks.check_health = [this] { return view_->CheckProcesses(); };
   hooks.hurry = [this] { poll_.Hurry(); };
-  hooks.record_event = [](std::string_view) {};
+  hooks.record_event = [this](std::string_view verb) {
+    events_->RecordCluster(config_.id, EventCategory::kNotification,
+                           fmt::format("DB cluster {}.", verb));
+    for (const InstanceConfig& instance : config_.instances)
+      events_->RecordInstance(config_.id, instance.id, EventCategory::kNotification,
+                              fmt::format("Successfully {} the DB instance.", verb));
+  };
   pause_ = std::make_unique<PauseController>(
       PauseController::Dependencies{loop_, clock_, config_, data_dir_->state(), *sockets_,
                                     *supervisor_, *storage_, failover_->election(),
