@@ -6,6 +6,8 @@
 #include "cmd/sixfoldctl/access/secret_commands.h"
 #include "cmd/sixfoldctl/capacity/serverless_commands.h"
 #include "cmd/sixfoldctl/capacity/usage_command.h"
+#include "cmd/sixfoldctl/access/session_commands.h"
+#include "cmd/sixfoldctl/access/sql_command.h"
 #include "cmd/sixfoldctl/cluster/change_commands.h"
 #include "cmd/sixfoldctl/cluster/cluster_commands.h"
 #include "cmd/sixfoldctl/cluster/failover_command.h"
@@ -19,7 +21,7 @@
 #include "cmd/sixfoldctl/groups/subnet_group_commands.h"
 #include "cmd/sixfoldctl/monitoring/event_commands.h"
 #include "cmd/sixfoldctl/monitoring/load_command.h"
-#include "cmd/sixfoldctl/monitoring/log_commands.h"
+#include "cmd/sixfoldctl/monitoring/log_file_commands.h"
 #include "cmd/sixfoldctl/monitoring/os_metrics.h"
 #include "cmd/sixfoldctl/recovery/backtrack_command.h"
 #include "cmd/sixfoldctl/recovery/backup_commands.h"
@@ -44,11 +46,13 @@ std::vector<std::unique_ptr<Command>> AddAllCommands(CLI::App& app) {
   commands.push_back(std::make_unique<UsageCommand>(app));
   commands.push_back(std::make_unique<MaintenanceCommands>(app));
   commands.push_back(std::make_unique<UpgradeCommands>(app));
+  commands.push_back(std::make_unique<SqlCommand>(app));
   commands.push_back(std::make_unique<ConsoleCommand>(app));
+  commands.push_back(std::make_unique<SessionCommands>(app));
   commands.push_back(std::make_unique<AccessCommands>(app));
   commands.push_back(std::make_unique<KeyCommands>(app));
   commands.push_back(std::make_unique<SecretCommands>(app));
-  commands.push_back(std::make_unique<LogCommands>(app));
+  commands.push_back(std::make_unique<LogFileCommands>(app));
   commands.push_back(std::make_unique<EventCommands>(app));
   commands.push_back(std::make_unique<LoadCommand>(app));
   commands.push_back(std::make_unique<OsMetricsCommand>(app));

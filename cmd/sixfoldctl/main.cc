@@ -46,6 +46,7 @@ int RunCommandLine(int argc, char** argv) {
   GlobalOptions options;
   AddGlobalOptions(app, options);
   const auto commands = AddAllCommands(app);
+  AddSynonyms(app);
   std::vector<std::string> help_words;
   auto* const help = app.add_subcommand("help", "Show the commands, or the options of one command");
   help->add_option("command", help_words, "Command to describe, such as `snapshot copy`");

@@ -1,14 +1,12 @@
-// Implements four sixfoldctl commands. `sessions`, `kill` and `reset-password` list sessions, end a
-// session and set the master account's password. They go through sixfoldd and need no MySQL login,
-// so they work even if all connections are in use or the password is lost. `token` manages the
+// `sixfoldctl reset-password` sets the master account's password. It goes through sixfoldd and
+// needs no MySQL login, so it works even if the password is lost. `sixfoldctl token` manages the
 // access tokens of sixfoldd's HTTP API.
 #pragma once
 
 #include <CLI/CLI.hpp>
-#include <cstdint>
 #include <string>
 
-#include "cmd/sixfoldctl/command/command.h"
+#include "cmd/sixfoldctl/command/resource_commands.h"
 
 namespace sixfold::control {
 
@@ -20,18 +18,13 @@ class AccessCommands final : public Command {
   int Run(const Invocation& call) override;
 
  private:
-  int Kill(const ClusterConfig& cluster, bool as_json) const;
   int RevokeTokens(const ClusterConfig& cluster, bool as_json) const;
 
-  CLI::App* const sessions_;
-  CLI::App* const kill_;
   CLI::App* const reset_password_;
   CLI::App* const token_;
+  CLI::App* const list_;
+  ResourceCommands show_;
   CLI::App* const revoke_;
-  std::string instance_;
-  uint64_t session_ = 0;
-  /// Ends only the running statement, not the session.
-  bool query_only_ = false;
   std::string token_id_;
   bool all_tokens_ = false;
 };

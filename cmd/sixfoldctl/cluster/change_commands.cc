@@ -5,6 +5,7 @@
 #include "cmd/sixfoldctl/command/apply_config.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/progress.h"
+#include "core/control/reconfigure/scaled_readers.h"
 
 namespace sixfold::control {
 namespace {
@@ -50,15 +51,36 @@ std::string ListValue(const std::string& key, const std::vector<std::string>& na
   return keyword && names[0] == "none" ? "[]" : Json(names).dump();
 }
 
+/// Returns NotFound if the entry to edit is neither in the configuration file nor managed by auto
+/// scaling, which the edit itself explains.
+Status CheckExists(const ClusterConfig& cluster, const ConfigEdit& edit) {
+  const bool is_instance = edit.list == "instances";
+  if (is_instance ? cluster.FindInstance(edit.name) != nullptr || IsScaledReader(cluster, edit.name)
+                  : cluster.FindEndpoint(edit.name) != nullptr)
+    return OkStatus();
+  return NotFound("{0} {1} does not exist; `sixfoldctl {0} list` shows those that do",
+                  is_instance ? "instance" : "endpoint", edit.name);
+}
+
 }  // namespace
+
+Columns InstanceColumns() {
+  return {
+      {"INSTANCE", "id"}, {"ROLE", "role"}, {"STATE", "state"},           {"AZ", "az"},
+      {"CLASS", "class"}, {"TIER", "tier"}, {"LAG MS", "replica_lag_ms"}, {"SESSIONS", "sessions"}};
+}
 
 ChangeCommands::ChangeCommands(CLI::App& app) {
   apply_ = app.add_subcommand("apply", "Apply the configuration file to the running cluster");
   apply_->add_option("file", file_, "Replace sixfoldd's configuration file with this file first");
   apply_->add_flag("--check", check_, "Show what would change without changing it");
   apply_->add_flag("--force", force_, kForceHelp);
-  AddListCommand(app, "instance", "instances");
-  AddListCommand(app, "endpoint", "endpoints");
+  AddListCommand(app, {"instance", "/v1/status", "/instances", "id", InstanceColumns()},
+                 "instances");
+  const Columns endpoint_columns = {
+      {"ENDPOINT", "name"}, {"TYPE", "type"}, {"ADDRESS", "address"}, {"TARGETS", "targets"}};
+  AddListCommand(app, {"endpoint", "/v1/status", "/endpoints", "name", endpoint_columns},
+                 "endpoints");
   reboot_ = app.add_subcommand("reboot", "Restart an instance; a writer fails over first");
   reboot_->add_option("id", edit_.name, "Instance id");
   reboot_->add_flag("--all", all_, "Restart all instances one at a time, the writer last");
@@ -68,10 +90,12 @@ ChangeCommands::ChangeCommands(CLI::App& app) {
       ->check(CLI::Range(0, 600));
 }
 
-void ChangeCommands::AddListCommand(CLI::App& app, const std::string& command,
+void ChangeCommands::AddListCommand(CLI::App& app, const ResourceKind& kind,
                                     const std::string& list) {
+  const std::string& command = kind.noun;
   CLI::App* const group =
-      app.add_subcommand(command, fmt::format("Add, change or remove an {}", command));
+      app.add_subcommand(command, fmt::format("List, show, add, change or remove {}", list));
+  views_.emplace_back(*group, kind);
   group->require_subcommand(1);
   lists_.push_back(group);
   const std::tuple<const char*, ConfigEdit::Action, const char*> actions[] = {
@@ -104,6 +128,8 @@ bool ChangeCommands::parsed() const {
 }
 
 int ChangeCommands::Run(const Invocation& call) {
+  for (ResourceCommands& view : views_)
+    if (view.parsed()) return view.Run(call);
   const ApplyOptions options{.as_json = call.as_json, .check_only = check_, .force = force_};
   if (apply_->parsed())
     return file_.empty() ? ApplyConfig(call.cluster, call.config_path, options)
@@ -115,6 +141,9 @@ int ChangeCommands::Run(const Invocation& call) {
 int ChangeCommands::Edit(const ClusterConfig& cluster, const std::string& config_path,
                          bool as_json) {
   edit_.cluster = cluster.id;
+  if (edit_.action == ConfigEdit::Action::kRemove) {
+    if (const Status found = CheckExists(cluster, edit_); !found.ok()) return ReportFailure(found);
+  }
   for (const auto& [key, text] : scalar_values_) {
     const bool remove_key = key == "class" && text == "none";
     if (!text.empty()) edit_.values.emplace_back(key, remove_key ? "" : ToYamlScalar(text));

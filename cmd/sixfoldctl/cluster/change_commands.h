@@ -3,14 +3,18 @@
 #pragma once
 
 #include <CLI/CLI.hpp>
+#include <list>
 #include <map>
 #include <string>
 #include <vector>
 
-#include "cmd/sixfoldctl/command/command.h"
+#include "cmd/sixfoldctl/command/resource_commands.h"
 #include "core/control/reconfigure/config_file.h"
 
 namespace sixfold::control {
+
+/// Returns the columns of a table of instances.
+Columns InstanceColumns();
 
 class ChangeCommands final : public Command {
  public:
@@ -20,15 +24,16 @@ class ChangeCommands final : public Command {
   int Run(const Invocation& call) override;
 
  private:
-  /// Adds `command`, whose subcommands add, change and remove entries of a list in the
+  /// Adds a command whose subcommands list, show, add, change and remove entries of a list in the
   /// configuration file. `list` is the key of that list: "instances" or "endpoints".
-  void AddListCommand(CLI::App& app, const std::string& command, const std::string& list);
+  void AddListCommand(CLI::App& app, const ResourceKind& kind, const std::string& list);
   int Edit(const ClusterConfig& cluster, const std::string& config_path, bool as_json);
   int Reboot(const ClusterConfig& cluster, bool as_json);
 
   CLI::App* apply_;
   CLI::App* reboot_;
   std::vector<CLI::App*> lists_;
+  std::list<ResourceCommands> views_;  // The `list` and `show` of each of `lists_`.
   ConfigEdit edit_;
   std::map<std::string, std::string> scalar_values_;  // Scalar option values by configuration key.
   /// List option values by configuration key.

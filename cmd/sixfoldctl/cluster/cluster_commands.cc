@@ -120,9 +120,10 @@ void AddDeletionProtectionFlags(CLI::App& command, std::optional<bool>& enabled)
 }
 
 ClusterCommands::ClusterCommands(CLI::App& app)
-    : cluster_(
-          app.add_subcommand("cluster", "List, create, stop, start, modify or delete clusters")),
+    : cluster_(app.add_subcommand("cluster",
+                                  "List, show, create, stop, start, modify or delete clusters")),
       list_(cluster_->add_subcommand("list", "List the clusters")),
+      show_(*cluster_, {"cluster", "/v1/clusters", "/clusters", "id"}),
       create_(cluster_->add_subcommand("create",
                                        "Create an empty cluster with the same configuration")),
       stop_(cluster_->add_subcommand("stop", "Stop a run-time cluster and keep its data")),
@@ -172,6 +173,7 @@ void ClusterCommands::AddRestoreOptions() {
 
 int ClusterCommands::Run(const Invocation& call) {
   const ClusterConfig& owner = call.owner;
+  if (show_.parsed()) return show_.RunIn(owner, call.as_json);
   if (list_->parsed()) return PrintClusters(owner, call.as_json);
   if (create_->parsed() || restore_->parsed() || clone_->parsed())
     return Create(call, call.as_json);

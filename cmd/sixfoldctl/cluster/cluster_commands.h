@@ -6,7 +6,7 @@
 #include <string>
 
 #include "cmd/sixfoldctl/cluster/cluster_options.h"
-#include "cmd/sixfoldctl/command/command.h"
+#include "cmd/sixfoldctl/command/resource_commands.h"
 
 namespace sixfold::control {
 
@@ -33,6 +33,7 @@ class ClusterCommands final : public Command {
 
   CLI::App* const cluster_;
   CLI::App* const list_;
+  const ResourceCommands show_;
   CLI::App* const create_;
   CLI::App* const stop_;
   CLI::App* const start_;

@@ -4,12 +4,45 @@
 
 #include "cmd/sixfoldctl/command/apply_config.h"
 #include "cmd/sixfoldctl/command/outcome.h"
-#include "cmd/sixfoldctl/command/table.h"
+#include "cmd/sixfoldctl/command/resource_commands.h"
 
 namespace sixfold::control {
 namespace {
 
-constexpr uint64_t kListTimeoutMs = 10'000;
+/// Converts an object to a list of {"name", "value"}.
+Json NamedValues(const Json& object) {
+  Json list = Json::array();
+  for (const auto& [name, value] : object.items())
+    list.push_back({{"name", name}, {"value", value}});
+  return list;
+}
+
+/// Requests the parameters in effect on an instance, or on the writer if `instance` is empty.
+StatusOr<Json> InstanceParameterList(const ClusterConfig& cluster, std::string instance) {
+  if (instance.empty()) {
+    ASSIGN_OR_RETURN(const Json status, RequestJson(cluster, "GET", "/v1/status"));
+    for (const Json& each : status.at("instances"))
+      if (each.at("role") == "writer") instance = each.at("id");
+  }
+  if (instance.empty())
+    return Unavailable("cluster {} has no writer; select an instance with --instance", cluster.id);
+  return RequestJson(cluster, "GET",
+                     fmt::format("/v1/instances/{}/parameters", PercentEncode(instance)));
+}
+
+void PrintValuesInEffect(const Json& parameters, bool with_defaults) {
+  std::vector<std::vector<std::string>> rows = {
+      {"PARAMETER", "VALUE", "SOURCE", "PENDING", "NOTE"}};
+  for (const Json& row : parameters) {
+    const bool pending = row.value("pending", false);
+    const std::string source = row.value("source", "");
+    if (with_defaults || pending || source != "default")
+      rows.push_back({row.value("name", ""), row.value("value", ""), source,
+                      pending ? "restart required" : "",
+                      row.value("has_effect", true) ? "" : "no effect"});
+  }
+  PrintTable(rows);
+}
 
 }  // namespace
 
@@ -19,6 +52,8 @@ ParameterCommands::ParameterCommands(CLI::App& app)
       tags_(app.add_subcommand("tag", "Manage cluster tags")),
       list_(parameters_->add_subcommand(
           "list", "List the configured parameters, or the values in effect on an instance")),
+      show_(parameters_->add_subcommand("show",
+                                        "Show one parameter of the writer or of an instance")),
       set_(parameters_->add_subcommand("set",
                                        "Set parameters in the configuration file and apply them")),
       set_tags_(tags_->add_subcommand("set", "Set tags in the configuration file")) {
@@ -28,10 +63,13 @@ ParameterCommands::ParameterCommands(CLI::App& app)
       "unset", "Remove parameters from the configuration file and apply it");
   auto* const unset_tags =
       tags_->add_subcommand("unset", "Remove tags from the configuration file");
-  for (auto* const each : {list_, set_, unset})
+  tags_->add_subcommand("list", "List the tags");
+  for (auto* const each : {show_, tags_->add_subcommand("show", "Show one tag")})
+    each->add_option("name", name_, "The name, as shown by `list`")->required();
+  for (auto* const each : {list_, show_, set_, unset})
     each->add_option("--instance", instance_,
                      "Select one instance; its parameters override those of the cluster");
-  list_->add_flag("--all", all_, "Also list the instance's parameters that have default values");
+  list_->add_flag("--all", all_, "List all parameters of the instance (default: the writer)");
   set_->add_option("variables", arguments_, "Assignments as in my.cnf, such as long_query_time=0.5")
       ->required()
       ->type_name("NAME=VALUE");
@@ -43,7 +81,9 @@ ParameterCommands::ParameterCommands(CLI::App& app)
 }
 
 int ParameterCommands::Run(const Invocation& call) {
-  if (list_->parsed()) return List(call.cluster, call.as_json);
+  if (list_->parsed()) return List(call);
+  if (show_->parsed()) return Show(call);
+  if (tags_->got_subcommand("list") || tags_->got_subcommand("show")) return ListOrShowTags(call);
   const bool sets = set_->parsed() || set_tags_->parsed();
   ConfigEdit edit{.action = ConfigEdit::Action::kSetNames,
                   .cluster = call.cluster.id,
@@ -61,29 +101,33 @@ int ParameterCommands::Run(const Invocation& call) {
   return EditAndApply(call.cluster, call.config_path, edit, call.as_json);
 }
 
-int ParameterCommands::List(const ClusterConfig& cluster, bool as_json) const {
-  const std::string path =
-      instance_.empty() ? "/v1/parameters" : fmt::format("/v1/instances/{}/parameters", instance_);
-  const auto response = SendApiRequest(cluster, "GET", path, "", kListTimeoutMs);
-  if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  const Json parameters = Json::parse(*response).value("parameters", Json());
-  if (as_json) return ReportSuccess(as_json, parameters, "");
-  std::vector<std::vector<std::string>> rows = {{"PARAMETER", "VALUE"}};
-  if (instance_.empty()) {
-    for (const auto& [name, value] : parameters.items())
-      rows.push_back({name, value.get<std::string>()});
-  } else {
-    rows[0].insert(rows[0].end(), {"SOURCE", "PENDING", "NOTE"});
-    for (const Json& row : parameters) {
-      const bool pending = row.value("pending", false);
-      const std::string source = row.value("source", "");
-      if (all_ || pending || source != "default")
-        rows.push_back({row.value("name", ""), row.value("value", ""), source,
-                        pending ? "restart required" : "",
-                        row.value("has_effect", true) ? "" : "no effect"});
-    }
-  }
-  PrintTable(rows);
+int ParameterCommands::List(const Invocation& call) const {
+  const bool in_effect = all_ || !instance_.empty();
+  const auto parameters = in_effect ? InstanceParameterList(call.cluster, instance_)
+                                    : RequestJson(call.cluster, "GET", "/v1/parameters");
+  if (!parameters.ok()) return ReportFailure(parameters.status());
+  const Json& list = parameters->at("parameters");
+  if (call.as_json) return ReportSuccess(call.as_json, list, "");
+  in_effect ? PrintValuesInEffect(list, all_)
+            : PrintList(NamedValues(list), {{"PARAMETER", "name"}, {"VALUE", "value"}});
+  return 0;
+}
+
+int ParameterCommands::Show(const Invocation& call) const {
+  const auto parameters = InstanceParameterList(call.cluster, instance_);
+  if (!parameters.ok()) return ReportFailure(parameters.status());
+  return ShowResource({"parameter", "", "", "name"}, parameters->at("parameters"), name_,
+                      call.as_json);
+}
+
+int ParameterCommands::ListOrShowTags(const Invocation& call) const {
+  const auto status = RequestJson(call.cluster, "GET", "/v1/status");
+  if (!status.ok()) return ReportFailure(status.status());
+  const Json tags = NamedValues(status->at("tags"));
+  if (tags_->got_subcommand("show"))
+    return ShowResource({"tag", "", "", "name"}, tags, name_, call.as_json);
+  call.as_json ? PrintJson(Json{{"ok", true}, {"tags", status->at("tags")}})
+               : PrintList(tags, {{"TAG", "name"}, {"VALUE", "value"}});
   return 0;
 }
 

@@ -18,15 +18,19 @@ class ParameterCommands final : public Command {
   int Run(const Invocation& call) override;
 
  private:
-  int List(const ClusterConfig& cluster, bool as_json) const;
+  int List(const Invocation& call) const;
+  int Show(const Invocation& call) const;
+  int ListOrShowTags(const Invocation& call) const;
 
   CLI::App* parameters_;
   CLI::App* tags_;
   CLI::App* list_;
+  CLI::App* show_;
   CLI::App* set_;
   CLI::App* set_tags_;
   std::string instance_;                // Empty for all instances.
   std::vector<std::string> arguments_;  // NAME=VALUE for `set`, NAME for `unset`.
+  std::string name_;                    // The argument of `show`.
   /// Also lists the parameters that have their default values.
   bool all_ = false;
 };

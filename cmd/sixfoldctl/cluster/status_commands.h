@@ -18,6 +18,7 @@ class StatusCommands final : public Command {
  private:
   CLI::App* const wait_;
   CLI::App* const status_;
+  bool verbose_ = false;
   bool healthy_ = false;
   double timeout_s_ = 60;
 };

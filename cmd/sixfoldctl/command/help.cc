@@ -48,12 +48,27 @@ std::string UsageError(const CLI::App* app, const CLI::Error& error) {
 
 void SetHelpFormat(CLI::App& app) { app.formatter(std::make_shared<HelpFormatter>()); }
 
+void AddSynonyms(CLI::App& app) {
+  constexpr std::pair<const char*, const char*> kSynonyms[] = {
+      {"add", "create"}, {"change", "modify"}, {"remove", "delete"}};
+  for (CLI::App* const command : app.get_subcommands([](CLI::App*) { return true; })) {
+    for (const auto& [first, second] : kSynonyms) {
+      const std::vector<CLI::App*> verbs =
+          command->get_subcommands([one = first, other = second](CLI::App* verb) {
+            return verb->check_name(one) || verb->check_name(other);
+          });
+      if (verbs.size() == 1 && verbs[0]->get_aliases().empty())
+        verbs[0]->alias(verbs[0]->get_name() == first ? second : first);
+    }
+  }
+}
+
 int PrintHelp(const CLI::App& app, const std::vector<std::string>& words) {
   const CLI::App* command = &app;
   std::string name = app.get_name();
   for (const std::string& word : words) {
     const std::vector<const CLI::App*> found =
-        command->get_subcommands([&](const CLI::App* each) { return each->get_name() == word; });
+        command->get_subcommands([&](const CLI::App* each) { return each->check_name(word); });
     if (found.empty()) {
       fmt::print(
           stderr,

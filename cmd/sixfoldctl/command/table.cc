@@ -49,7 +49,8 @@ void PrintTable(const std::vector<std::vector<std::string>>& rows) {
 }
 
 std::string Cell(const nlohmann::ordered_json& object, const char* key) {
-  return object.contains(key) ? ValueText(object[key]) : "-";
+  const std::string text = object.contains(key) ? ValueText(object[key]) : "";
+  return text.empty() ? "-" : text;
 }
 
 void PrintList(const nlohmann::ordered_json& list, const Columns& columns) {

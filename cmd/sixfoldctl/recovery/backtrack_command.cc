@@ -81,7 +81,9 @@ std::string BacktrackWindowText(const nlohmann::json& json) {
 
 BacktrackCommand::BacktrackCommand(CLI::App& app)
     : command_(app.add_subcommand(
-          "backtrack", "Rewind the cluster in place, or show the window and past backtracks")) {
+          "backtrack", "Rewind the cluster in place, or show the window and past backtracks")),
+      list_(command_->add_subcommand("list", "Show the window and list the past backtracks")),
+      show_(*command_, {"backtrack", "/v1/backtracks", "/backtrack/history", "id"}) {
   CLI::Option* const to = command_->add_option(
       "--to", to_, "Rewind to this time, such as 2026-03-01T14:30:00Z (default zone: UTC)");
   to->type_name("TIMESTAMP");
@@ -90,6 +92,9 @@ BacktrackCommand::BacktrackCommand(CLI::App& app)
 }
 
 int BacktrackCommand::Run(const Invocation& call) {
+  if (command_->count("--to") != 0 && (list_->parsed() || show_.parsed()))
+    return ReportFailure("backtrack: --to cannot be combined with list or show");
+  if (show_.parsed()) return show_.Run(call);
   if (command_->count("--to") == 0) return ShowBacktracks(call.cluster, call.as_json);
   const StatusOr<int64_t> target_us = ParseUtcTime(to_);
   if (!target_us.ok()) return ReportFailure(MessageOf(target_us.status()));

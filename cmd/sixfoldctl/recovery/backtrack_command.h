@@ -4,7 +4,7 @@
 #include <CLI/CLI.hpp>
 #include <string>
 
-#include "cmd/sixfoldctl/command/command.h"
+#include "cmd/sixfoldctl/command/resource_commands.h"
 
 namespace sixfold::control {
 
@@ -17,6 +17,8 @@ class BacktrackCommand final : public Command {
 
  private:
   CLI::App* const command_;
+  CLI::App* const list_;
+  ResourceCommands show_;
   std::string to_;
   bool confirmed_ = false;
   bool no_wait_ = false;

@@ -1,11 +1,11 @@
 #include "cmd/sixfoldctl/recovery/backup_commands.h"
 
-#include <cctype>
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/command/api_request.h"
 #include "cmd/sixfoldctl/command/follow_operation.h"
 #include "cmd/sixfoldctl/command/outcome.h"
+#include "cmd/sixfoldctl/command/resource_commands.h"
 #include "cmd/sixfoldctl/recovery/backup_report.h"
 #include "core/base/utc_time.h"
 #include "core/control/backup/backup_service.h"
@@ -16,11 +16,8 @@ namespace {
 constexpr uint64_t kBackupRequestTimeoutMs = 70'000;  // sixfoldd waits 60 s for a list.
 
 /// Appends the query that selects a backup location, unless `url` is empty.
-std::string WithLocation(std::string path, const std::string& url) {
-  if (!url.empty()) path += "?from=";
-  for (const unsigned char c : url)
-    path += std::isalnum(c) ? std::string(1, static_cast<char>(c)) : fmt::format("%{:02X}", c);
-  return path;
+std::string WithLocation(const std::string& path, const std::string& url) {
+  return url.empty() ? path : path + "?from=" + PercentEncode(url);
 }
 
 /// Sends a GET request, and prints the response as JSON or with `print`.
@@ -55,9 +52,10 @@ std::string DescribeVerification(const std::string& result) {
 
 BackupCommands::BackupCommands(CLI::App& app)
     : backup_(app.add_subcommand("backup", "Show, list or verify the continuous backup")),
-      snapshot_(app.add_subcommand("snapshot", "Create, list, copy or delete snapshots")) {
+      snapshot_(app.add_subcommand("snapshot", "Create, list, show, copy or delete snapshots")) {
   backup_->require_subcommand(1);
-  backup_->add_subcommand("status", "Show the backup's state and the restorable times");
+  backup_->add_subcommand("show", "Show the backup's state and the restorable times")
+      ->alias("status");
   auto* const contents = backup_->add_subcommand("list", "List all backups in a backup location");
   auto* const verify = backup_->add_subcommand(
       "verify", "Restore the backup into scratch space and compare it with the volume");
@@ -65,15 +63,16 @@ BackupCommands::BackupCommands(CLI::App& app)
   snapshot_->require_subcommand(1);
   auto* const create = snapshot_->add_subcommand("create", "Take a snapshot that does not expire");
   auto* const list = snapshot_->add_subcommand("list", "List the snapshots");
+  auto* const show = snapshot_->add_subcommand("show", "Show the details of one snapshot");
   auto* const copy = snapshot_->add_subcommand(
       "copy", "Copy a snapshot within a backup location or to another one");
   auto* const remove = snapshot_->add_subcommand("delete", "Delete a snapshot");
-  for (CLI::App* const command : {create, copy, remove})
+  for (CLI::App* const command : {create, show, copy, remove})
     command->add_option("name", name_, "Name of the snapshot")->required();
   copy->add_option("new_name", new_name_, "Name of the copy")->required();
   copy->add_option("--to", to_url_, "Store the copy in this location (default: backup.url)")
       ->type_name("URL");
-  for (CLI::App* const command : {contents, list, copy, remove})
+  for (CLI::App* const command : {contents, list, show, copy, remove})
     command
         ->add_option("--from", from_url_,
                      "Backup location: a directory or s3://bucket/prefix (default: backup.url)")
@@ -87,7 +86,7 @@ int BackupCommands::Run(const Invocation& call) {
 }
 
 int BackupCommands::RunBackupCommand(const ClusterConfig& cluster, bool as_json) const {
-  if (backup_->got_subcommand("status"))
+  if (backup_->got_subcommand("show"))
     return ShowBackupDocument(cluster, "/v1/backup", as_json, PrintBackupDetails);
   if (backup_->got_subcommand("list"))
     return ShowBackupDocument(cluster, WithLocation("/v1/backup/contents", from_url_), as_json,
@@ -100,6 +99,12 @@ int BackupCommands::RunSnapshotCommand(const ClusterConfig& cluster, bool as_jso
   if (snapshot_->got_subcommand("list"))
     return ShowBackupDocument(cluster, WithLocation("/v1/snapshots", from_url_), as_json,
                               PrintBackupListing);
+  if (snapshot_->got_subcommand("show")) {
+    const auto list = RequestJson(cluster, "GET", WithLocation("/v1/snapshots", from_url_), nullptr,
+                                  kBackupRequestTimeoutMs);
+    if (!list.ok()) return ReportFailure(list.status());
+    return ShowResource({"snapshot", "", "", "name"}, list->at("snapshots"), name_, as_json);
+  }
   // The name becomes part of a path, so it is checked before the request is built.
   if (const Status valid = ValidateSnapshotName(name_); !valid.ok())
     return ReportFailure(MessageOf(valid));

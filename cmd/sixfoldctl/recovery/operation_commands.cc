@@ -52,6 +52,13 @@ int PrintOperations(const ClusterConfig& cluster, bool as_json) {
   return 0;
 }
 
+int ShowOperation(const ClusterConfig& cluster, const std::string& id, bool as_json) {
+  const auto response = RequestJson(cluster, "GET", "/v1/operations/" + PercentEncode(id));
+  if (!response.ok()) return ReportFailure(response.status());
+  as_json ? PrintJson(response->at("operation")) : PrintFields(response->at("operation"));
+  return 0;
+}
+
 int CancelAndFollow(const ClusterConfig& cluster, const std::string& id,
                     const FollowOptions& options) {
   auto record = RequestOperation(cluster, {"POST", "/v1/operations/" + id + "/cancel"});
@@ -67,12 +74,13 @@ int CancelAndFollow(const ClusterConfig& cluster, const std::string& id,
 }  // namespace
 
 OperationCommands::OperationCommands(CLI::App& app)
-    : operation_(app.add_subcommand("operation", "List, wait for or cancel long operations")),
+    : operation_(app.add_subcommand("operation", "List, show, wait for or cancel long operations")),
       list_(operation_->add_subcommand("list", "List the running and recent operations")),
+      show_(operation_->add_subcommand("show", "Show the details of one operation")),
       wait_(operation_->add_subcommand("wait", "Show an operation's progress until it ends")),
       cancel_(operation_->add_subcommand("cancel", "Cancel an operation")) {
   operation_->require_subcommand(1);
-  for (CLI::App* const command : {wait_, cancel_})
+  for (CLI::App* const command : {show_, wait_, cancel_})
     command->add_option("id", id_, "Operation ID, as shown by `operation list`")->required();
   AddNoWaitFlag(*cancel_, no_wait_);
 }
@@ -83,8 +91,9 @@ int OperationCommands::Run(const Invocation& call) {
   const bool in_owner = call.owner.id != call.cluster.id &&
                         RequestOperation(call.owner, {"GET", "/v1/operations/" + id_}).ok();
   const ClusterConfig& cluster = in_owner ? call.owner : call.cluster;
-  if (cancel_->parsed()) return CancelAndFollow(call.cluster, id_, {call.as_json, no_wait_});
-  return RunOperation(call.cluster, {"GET", "/v1/operations/" + id_}, {call.as_json},
+  if (show_->parsed()) return ShowOperation(cluster, id_, call.as_json);
+  if (cancel_->parsed()) return CancelAndFollow(cluster, id_, {call.as_json, no_wait_});
+  return RunOperation(cluster, {"GET", "/v1/operations/" + id_}, {call.as_json},
                       [this](const std::string&) { return "operation " + id_ + " succeeded"; });
 }
 

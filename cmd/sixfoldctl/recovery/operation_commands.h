@@ -18,6 +18,7 @@ class OperationCommands final : public Command {
  private:
   CLI::App* const operation_;
   CLI::App* const list_;
+  CLI::App* const show_;
   CLI::App* const wait_;
   CLI::App* const cancel_;
   std::string id_;

@@ -60,7 +60,18 @@ int Replace(const ClusterConfig& cluster, const std::string& az, const std::stri
 CopyCommands::CopyCommands(CLI::App& app)
     : compare_(app.add_subcommand("compare",
                                   "Checkpoint all six copies and check that they are identical")),
-      copy_(app.add_subcommand("copy", "Detach, attach or replace a copy, or declare copies lost")),
+      copy_(app.add_subcommand(
+          "copy", "List, show, detach, attach or replace copies, or declare them lost")),
+      view_(*copy_, {"copy",
+                     "/v1/status",
+                     "/copies",
+                     "id",
+                     {{"COPY", "id"},
+                      {"AZ", "az"},
+                      {"STATE", "state"},
+                      {"DURABLE LSN", "durable_lsn"},
+                      {"APPLIED LSN", "applied_lsn"},
+                      {"PATH", "path"}}}),
       detach_(copy_->add_subcommand(
           "detach", "Take a copy offline so that its disk can be unmounted or replaced")),
       attach_(
@@ -80,6 +91,7 @@ CopyCommands::CopyCommands(CLI::App& app)
 
 int CopyCommands::Run(const Invocation& call) {
   if (compare_->parsed()) return Compare(call.cluster, timeout_s_, call.as_json);
+  if (view_.parsed()) return view_.Run(call);
   if (declare_lost_.parsed()) return declare_lost_.Run(call);
   if (replace_->parsed()) return Replace(call.cluster, az_, mount_, call.as_json);
   return Switch(call.cluster, id_, attach_->parsed(), force_, call.as_json);

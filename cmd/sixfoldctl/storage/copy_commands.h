@@ -5,7 +5,7 @@
 #include <CLI/CLI.hpp>
 #include <string>
 
-#include "cmd/sixfoldctl/command/command.h"
+#include "cmd/sixfoldctl/command/resource_commands.h"
 #include "cmd/sixfoldctl/storage/declare_lost.h"
 
 namespace sixfold::control {
@@ -20,6 +20,7 @@ class CopyCommands final : public Command {
  private:
   CLI::App* const compare_;
   CLI::App* const copy_;
+  ResourceCommands view_;
   CLI::App* const detach_;
   CLI::App* const attach_;
   CLI::App* const replace_;

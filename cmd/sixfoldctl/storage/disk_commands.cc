@@ -58,8 +58,9 @@ std::string DescribeDiskResult(const std::string& text) {
 }  // namespace
 
 DiskCommands::DiskCommands(CLI::App& app)
-    : disk_(app.add_subcommand("disk", "List, add or remove the disks of an AZ")),
+    : disk_(app.add_subcommand("disk", "List, show, add or remove the disks of an AZ")),
       list_(disk_->add_subcommand("list", "List the disks and the data on each")),
+      show_(*disk_, {"disk", "/v1/disks", "/disks", "path"}),
       add_(disk_->add_subcommand("add", "Add a disk and move protection groups to it")),
       remove_(
           disk_->add_subcommand("remove", "Move the protection groups off a disk and remove it")) {
@@ -74,6 +75,7 @@ DiskCommands::DiskCommands(CLI::App& app)
 }
 
 int DiskCommands::Run(const Invocation& call) {
+  if (show_.parsed()) return show_.Run(call);
   if (list_->parsed()) return PrintDisks(call.cluster, call.as_json);
   if (path_.empty()) return ReportFailure("the path of the disk is empty");
   std::string path = std::filesystem::absolute(path_).lexically_normal();

@@ -4,7 +4,7 @@
 #include <CLI/CLI.hpp>
 #include <string>
 
-#include "cmd/sixfoldctl/command/command.h"
+#include "cmd/sixfoldctl/command/resource_commands.h"
 
 namespace sixfold::control {
 
@@ -18,6 +18,7 @@ class DiskCommands final : public Command {
  private:
   CLI::App* const disk_;
   CLI::App* const list_;
+  ResourceCommands show_;
   CLI::App* const add_;
   CLI::App* const remove_;
   std::string az_;

@@ -26,6 +26,17 @@ class ManPages(IntegrationTest):
         page = next((PACKAGING / "man").glob(f"{program}.[0-9]"))
         return re.sub(r"\\f[BIR]", "", page.read_text()).replace("\\-", "-")
 
+    def completed(self, line, cursor=""):
+        """Returns the completions that bash offers for the word `cursor` after the arguments in `line`."""
+        script = """
+            _init_completion() { words=($LINE "$CURSOR"); cword=$((${#words[@]} - 1)); cur=$CURSOR; prev=${words[cword - 1]}; }
+            _filedir() { :; }
+            sixfoldctl() { "$PROGRAM" "$@"; }
+            . "$COMPLETION" && _sixfoldctl && echo "${COMPREPLY[@]}" """
+        return subprocess.run(["bash", "-c", script], capture_output=True, text=True, timeout=60, check=True, env={
+            **os.environ, "LINE": f"sixfoldctl {line}", "CURSOR": cursor, "PROGRAM": str(self.build / "bin/sixfoldctl"),
+            "COMPLETION": str(PACKAGING / "completion/sixfoldctl")}).stdout.split()
+
     def test_every_option_is_in_the_manual(self):
         for program in ("sixfoldd", "sixfold-storage", "sixfold-compute", "sixfold-proxy", "sixfold-backup", "sixfold-rds-api"):
             options, _ = self.help(program)
@@ -34,34 +45,26 @@ class ManPages(IntegrationTest):
             self.assertEqual({option for option in options if option not in manual}, set(), program)
 
     def test_every_command_is_in_the_manual_and_the_completion(self):
-        completion = (PACKAGING / "completion/sixfoldctl").read_text()
         global_options, verbs = self.help("sixfoldctl")
         self.assertGreater(len(verbs), 10)
         entries = [re.sub(r"^\.\w+ \"?", "", entry) for entry in self.manual("sixfoldctl").split(".TP\n")[1:]]
         for verb in verbs:
             options, subcommands = self.help("sixfoldctl", verb)
+            self.assertEqual((options | set(subcommands)) - set(self.completed(verb, "-") + self.completed(verb)), set(), verb)
             for subcommand in subcommands:
-                options |= self.help("sixfoldctl", verb, subcommand)[0]
+                own = self.help("sixfoldctl", verb, subcommand)[0]
+                self.assertEqual(set(self.completed(f"{verb} {subcommand}", "-")), own | global_options | {"--help"}, f"{verb} {subcommand}")
+                options |= own
             entry = "".join(entry for entry in entries if entry.startswith(f"{verb} ") or entry.startswith(f"{verb}\n"))
             self.assertTrue(entry, f"{verb} has no entry in the manual")
-            choices = re.search(rf"^ +{verb}\)\s+choices\+=\" ?(.*?)\"", completion, re.M | re.S)
-            completed = set(choices.group(1).split()) if choices else set()
-            self.assertEqual((options | set(subcommands)) - global_options - completed, set(), f"{verb} is incomplete in the completion script")
             for word in options | set(subcommands):
                 self.assertIn(word, entry, f"{verb} {word} is not in the manual")
-            self.assertRegex(completion, rf"\"\"\) choices\+=\".*\b{verb}\b", verb)
+        self.assertEqual(set(verbs) - set(self.completed("")), set())
 
     def test_the_shell_completes_names_of_the_cluster(self):
-        script = """
-            _init_completion() { words=($LINE "$CURSOR"); cword=$((${#words[@]} - 1)); cur=$CURSOR; prev=${words[cword - 1]}; }
-            sixfoldctl() { "$PROGRAM" "$@"; }
-            . "$COMPLETION" && _sixfoldctl && echo "${COMPREPLY[@]}" """
         with self.cluster(fakes=True) as cluster:
             def completed(line, cursor=""):
-                line = f"sixfoldctl --config {cluster.config_path} {line}"
-                return subprocess.run(["bash", "-c", script], capture_output=True, text=True, timeout=60, check=True, env={
-                    **os.environ, "LINE": line, "CURSOR": cursor, "PROGRAM": str(self.build / "bin/sixfoldctl"),
-                    "COMPLETION": str(PACKAGING / "completion/sixfoldctl")}).stdout.split()
+                return self.completed(f"--config {cluster.config_path} {line}", cursor)
             self.assertEqual(completed("instance remove"), ["db-1", "db-2", "db-3"])
             self.assertEqual(completed("endpoint change", "main"), ["main", "main-ro"])
             self.assertEqual(completed("copy detach"), ["1", "2"])
@@ -82,7 +85,7 @@ class ManPages(IntegrationTest):
                 ("", "sixfoldctl: specify a command: wait, status, "),
                 ("sttaus", "sixfoldctl: unknown command sttaus\n"),
                 ("help snapshot move", "sixfoldctl help: unknown command snapshot move\n"),
-                ("endpoint", "sixfoldctl endpoint: specify a command: add, change, remove\n"),
+                ("endpoint", "sixfoldctl endpoint: specify a command: list, show, add, change, remove\n"),
                 ("endpoint romove x", "sixfoldctl endpoint: unknown command romove\n"),
                 ("instance add", "sixfoldctl instance add: name is required\n"),
                 ("instance add db-4 --zone az-b", "sixfoldctl instance add: "),

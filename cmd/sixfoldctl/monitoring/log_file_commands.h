@@ -1,0 +1,32 @@
+// `sixfoldctl log` lists, prints and follows the log files of this host; `logs` is its short form.
+// The commands read the files themselves, so they also work while sixfoldd is not running.
+#pragma once
+
+#include <CLI/CLI.hpp>
+#include <string>
+
+#include "cmd/sixfoldctl/command/command.h"
+
+namespace sixfold::control {
+
+class LogFileCommands final : public Command {
+ public:
+  explicit LogFileCommands(CLI::App& app);
+
+  bool parsed() const override { return log_->parsed() || logs_->parsed(); }
+  int Run(const Invocation& call) override;
+
+ private:
+  int Show(const Invocation& call) const;
+
+  CLI::App* const log_;
+  CLI::App* const logs_;
+  std::string name_;
+  /// The number of bytes to print from the end of the log.
+  uint64_t bytes_ = 16 << 10;
+  /// Prints the whole log.
+  bool all_ = false;
+  bool follow_ = false;
+};
+
+}  // namespace sixfold::control
