@@ -11,6 +11,9 @@ info:
     read logs, kill sessions, fail over, reboot instances, detach copies, create snapshots and verify the backup. An admin
     can do everything.
 
+    The API of a cluster in the configuration file also reaches its run-time clusters: add the query parameter
+    `target_cluster=ID` to any request. The same roles apply. The status is 404 if that cluster is not running.
+
     Configuration changes are idempotent: repeating a request is not an error.
   license:
     name: Apache-2.0
@@ -330,6 +333,53 @@ paths:
                         at_ms: {type: integer, format: int64, description: Unix time in milliseconds.}
                         level: {type: string, enum: [debug, info, warning, error]}
                         text: {type: string}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/instance_classes:
+    get:
+      tags: [configuration]
+      operationId: listInstanceClasses
+      summary: List the provisioned instance classes
+      x-role: viewer
+      responses:
+        "200":
+          description: The classes and their limits.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, classes]
+                properties:
+                  ok: {type: boolean}
+                  classes:
+                    type: array
+                    items:
+                      type: object
+                      required: [name, workers, memory_bytes, max_connections]
+                      properties:
+                        name: {type: string}
+                        workers: {type: integer}
+                        memory_bytes: {type: integer, format: int64}
+                        max_connections: {type: integer}
+        default: {$ref: "#/components/responses/Error"}
+
+  /v1/ca_certificate:
+    get:
+      tags: [monitoring]
+      operationId: showCaCertificate
+      summary: Get the certificate with which clients verify the instances on this host
+      x-role: viewer
+      responses:
+        "200":
+          description: The certificate of the certificate authority.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ok, certificate]
+                properties:
+                  ok: {type: boolean}
+                  certificate: {type: string, description: The certificate in PEM format.}
         default: {$ref: "#/components/responses/Error"}
 
   /v1/logs:

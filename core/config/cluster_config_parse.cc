@@ -491,8 +491,12 @@ StatusOr<InstanceConfig> ConfigParser::Instance(const Location& location,
   if (cluster.FindInstance(instance.id) != nullptr || instance.id == "proxy")
     return Expected(Key(location, "id"), "a unique instance id (\"proxy\" is reserved)");
   ASSIGN_OR_RETURN(instance.az, Text(location, "az", "the name of an AZ of this cluster"));
-  if (cluster.FindAz(instance.az) == nullptr)
-    return Expected(Key(location, "az"), "the name of an AZ of this cluster");
+  if (cluster.FindAz(instance.az) == nullptr) {
+    std::string names;
+    for (const AzConfig& az : cluster.azs) names += (names.empty() ? "" : ", ") + az.name;
+    return Expected(Key(location, "az"),
+                    fmt::format("the name of an AZ of this cluster ({})", names));
+  }
   if (const Location tier = Key(location, "tier"); tier.node.IsDefined()) {
     ASSIGN_OR_RETURN(const uint64_t value, Number(tier, 0, 15));
     instance.tier = static_cast<uint32_t>(value);

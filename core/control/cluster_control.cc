@@ -368,6 +368,10 @@ void ClusterControl::CreateLifecycle(const ControlOptions& options) {
   lifecycle_ =
       std::make_unique<ClusterLifecycle>(*runtime_clusters_, *operations_, options.file_clusters);
   api_->features().lifecycle = lifecycle_.get();
+  http_->ForwardTo([this](const std::string& id) -> const HttpServers* {
+    const auto* const control = dynamic_cast<ClusterControl*>(runtime_clusters_->FindRunning(id));
+    return control == nullptr ? nullptr : control->http_.get();
+  });
   metering_->Start(*runtime_clusters_);
   api_->features().metering = metering_.get();
   parameter_groups_ = std::make_unique<ParameterGroups>(*runtime_clusters_);

@@ -80,10 +80,10 @@ AccessCommands::AccessCommands(CLI::App& app)
 bool AccessCommands::parsed() const { return reset_password_->parsed() || token_->parsed(); }
 
 int AccessCommands::Run(const Invocation& call) {
-  if (show_.parsed()) return show_.Run(call);
+  if (show_.parsed()) return show_.RunIn(call.owner, call.as_json);
   if (reset_password_->parsed()) return ResetPassword(call.cluster, call.as_json);
-  return list_->parsed() ? ListTokens(call.cluster, call.as_json)
-                         : RevokeTokens(call.cluster, call.as_json);
+  return list_->parsed() ? ListTokens(call.owner, call.as_json)
+                         : RevokeTokens(call.owner, call.as_json);
 }
 
 int AccessCommands::RevokeTokens(const ClusterConfig& cluster, bool as_json) const {

@@ -14,17 +14,18 @@ ConsoleCommand::ConsoleCommand(CLI::App& app)
 }
 
 int ConsoleCommand::Run(const Invocation& call) {
-  const auto status = RequestJson(call.cluster, "GET", "/v1/status");
+  const auto status = RequestJson(call.owner, "GET", "/v1/status");
   if (!status.ok()) return ReportFailure(status.status());
   const std::string address = status->value("console", "");
   if (address.empty())
     return ReportFailure(
         "the console is not enabled for this cluster. Set `console: \"127.0.0.1:8306\"` in the "
         "configuration file and restart sixfoldd");
-  auto token =
-      RequestJson(call.cluster, "POST", "/v1/tokens", {{"role", role_}, {"hours", hours_}});
+  auto token = RequestJson(call.owner, "POST", "/v1/tokens", {{"role", role_}, {"hours", hours_}});
   if (!token.ok()) return ReportFailure(token.status());
-  (*token)["link"] = fmt::format("{}/#{}", address, token->value("token", ""));
+  // The console of the owner also serves its run-time clusters.
+  const std::string query = call.cluster.id == call.owner.id ? "" : "?cluster=" + call.cluster.id;
+  (*token)["link"] = fmt::format("{}/{}#{}", address, query, token->value("token", ""));
   return ReportSuccess(call.as_json, *token, token->value("link", ""));
 }
 

@@ -16,7 +16,7 @@ void PrintTable(const std::vector<std::vector<std::string>>& rows);
 /// The heading of each column, and the key of its value in a JSON object.
 using Columns = std::vector<std::pair<std::string, const char*>>;
 
-/// Formats the value of `key` in `object`. A list is joined with commas, and a missing or null
+/// Formats the value of `key` in `object`. A list is joined with commas, and a missing or empty
 /// value is "-".
 std::string Cell(const nlohmann::ordered_json& object, const char* key);
 /// Prints a table with one row for each object in `list`. `list` commands use it.

@@ -64,6 +64,7 @@ void HandleWhenRunning(Exchange& call, void (*handle)(Exchange& call));
 std::span<const RouteHandler> PauseRoutes();
 std::span<const RouteHandler> AnnotationRoutes();
 std::span<const RouteHandler> BacktrackRoutes();
+std::span<const RouteHandler> ReferenceRoutes();
 std::span<const RouteHandler> ClusterRoutes();
 std::span<const RouteHandler> BackupRoutes();
 std::span<const RouteHandler> CredentialRoutes();

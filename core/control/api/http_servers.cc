@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/control/access/admin_audit_log.h"
+#include "core/control/api/api_exchange.h"
 #include "core/control/console/console_files.h"
 #include "core/protocol/key_pair.h"
 #include "core/topology/listeners.h"
@@ -52,8 +53,9 @@ StatusOr<std::unique_ptr<HttpServers>> HttpServers::Open(EventLoop& loop, const 
   std::unique_ptr<HttpServers> servers(
       new HttpServers(loop, clock, config, audit_file, std::move(api)));
   ASSIGN_OR_RETURN(servers->tokens_, ApiTokens::Open(state));
+  const auto dispatch = std::bind_front(&HttpServers::Dispatch, servers.get());
   ASSIGN_OR_RETURN(servers->socket_,
-                   ApiServer::Open(loop, config.settings, config.ApiSocket(), servers->api_));
+                   ApiServer::Open(loop, config.settings, config.ApiSocket(), dispatch));
   RETURN_IF_ERROR(servers->ServeMetrics());
   RETURN_IF_ERROR(servers->ServeConsole());
   return servers;
@@ -98,6 +100,16 @@ Status HttpServers::ServeConsole() {
   return OkStatus();
 }
 
+void HttpServers::Dispatch(const ApiRequest& request, const ApiReply& reply) const {
+  const auto target = request.query.find("target_cluster");
+  if (target == request.query.end() || target->second == config_.id) return api_(request, reply);
+  const HttpServers* const servers = find_servers_ ? find_servers_(target->second) : nullptr;
+  if (servers != nullptr) return servers->api_(request, reply);
+  SendError(reply, NotFound("cluster {} does not exist or is not running; `sixfoldctl cluster "
+                            "list` shows the clusters and their states",
+                            target->second));
+}
+
 void HttpServers::OnConsole(ApiRequest request, const ApiReply& reply) {
   if (request.method == "GET")
     if (const auto file = ConsoleFile(request.path)) return reply(200, std::string(*file));
@@ -107,7 +119,7 @@ void HttpServers::OnConsole(ApiRequest request, const ApiReply& reply) {
   request.role = tokens_->Check(request.token, clock_.WallMicros() / 1'000'000);
   if (request.role != ApiRole::kUnauthenticated) {
     request.caller = fmt::format("token {} ({})", TokenIdOf(request.token), NameOf(request.role));
-    return api_(request, reply);
+    return Dispatch(request, reply);
   }
   if (invalid_tokens_.Exceeded(request.address, clock_.MonotonicMillis()))
     return refuse(429,

@@ -4,6 +4,9 @@
 // - The `metrics` address, if configured, serves only the Prometheus metrics.
 // - The `console` address, if configured, serves the console's files without authentication and the
 //   API to clients that have a token.
+//
+// A request with the query parameter `target_cluster` is passed to the API of that run-time
+// cluster, with the role and the identity that the caller has here.
 #pragma once
 
 #include <memory>
@@ -31,6 +34,11 @@ class HttpServers {
                                                      const std::string& audit_file, ApiHandler api);
   ~HttpServers();
 
+  /// Returns the servers of a run-time cluster if it is running, and otherwise null.
+  using FindServers = std::function<const HttpServers*(const std::string& cluster)>;
+  /// Lets requests reach the run-time clusters that `find` knows.
+  void ForwardTo(FindServers find) { find_servers_ = std::move(find); }
+
   ApiTokens& tokens() { return *tokens_; }
   /// Returns the address of the metrics server, or an empty string if it is not configured.
   const std::string& metrics_address() const { return metrics_address_; }
@@ -47,12 +55,15 @@ class HttpServers {
                                                std::string* address);
   Status ServeMetrics();
   Status ServeConsole();
+  /// Passes an authenticated request to the API of the cluster that it is meant for.
+  void Dispatch(const ApiRequest& request, const ApiReply& reply) const;
   void OnConsole(ApiRequest request, const ApiReply& reply);
 
   EventLoop& loop_;
   const Clock& clock_;
   const ClusterConfig& config_;
   const ApiHandler api_;
+  FindServers find_servers_;  // Empty in a run-time cluster.
   std::unique_ptr<ApiTokens> tokens_;
   InvalidTokenLimiter invalid_tokens_;
   std::string metrics_address_;

@@ -454,7 +454,7 @@ constexpr RouteHandler kRoutes[] = {
 
 std::vector<RouteHandler> AllRoutes() {
   const std::span<const RouteHandler> tables[] = {
-      kRoutes,
+      kRoutes, ReferenceRoutes(),
       AnnotationRoutes(),
       EventRoutes(),
       ParameterGroupRoutes(),

@@ -392,8 +392,9 @@ void Election::SetWriter(const std::string& id, Epoch epoch) {
   RefreshMembers();
   Publish();
   if (lost_ms_ != 0)
-    log::Info("{} is now the writer (epoch {}), {} ms after the previous writer was lost", id,
-              epoch.value(), clock_.MonotonicMillis() - lost_ms_);
+    log::Info("{} is now the writer (epoch {}), {} ms after the previous writer {}", id,
+              epoch.value(), clock_.MonotonicMillis() - lost_ms_,
+              planned_reply_ ? "stepped down" : "was lost");
   else
     log::Info("{} is now the writer (epoch {})", id, epoch.value());
   FinishPlannedFailover(OkStatus());

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <nlohmann/json.hpp>
 
 #include "core/control/events/event_history.h"
@@ -111,6 +112,13 @@ StatusOr<std::string> ClusterService::ReadLog(const ReadLogRequest& request) con
   const int64_t max_bytes = ClampedOrDefault(request.max_bytes, kMaxLogBytes, kMaxLogBytes);
   return ReadLogFile(config_.LogDir(), request.name, request.offset,
                      static_cast<size_t>(max_bytes));
+}
+
+StatusOr<std::string> ClusterService::ReadCaCertificate() const {
+  std::ifstream file(config_.ControlDir() + "-tls/ca.pem");
+  if (std::string text; std::getline(file, text, '\0')) return text;
+  return NotFound("cluster {} has no CA certificate yet; its first instance creates one",
+                  config_.id);
 }
 
 void ClusterService::Failover(const FailoverRequest& request,

@@ -71,6 +71,8 @@ class ClusterService {
   std::vector<LogFileInfo> ListLogs() const;
   /// Returns a part of a log file.
   StatusOr<std::string> ReadLog(const ReadLogRequest& request) const;
+  /// Returns the certificate of the CA that signed those of the instances on this host, as PEM.
+  StatusOr<std::string> ReadCaCertificate() const;
 
   // Failover and reboot.
 

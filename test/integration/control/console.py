@@ -41,6 +41,24 @@ class ConsoleAccess(IntegrationTest):
                 self.assertEqual(status, 200 if allowed else 403, text)
             self.assertNotEqual(cluster.ctl("console", "--role", "king", check=False).returncode, 0)
 
+    def test_requests_reach_run_time_clusters_with_the_same_roles(self):
+        with self.cluster(change=lambda c: (one_instance(c), c.update(console="127.0.0.1:0"))) as cluster:
+            other = f"{cluster.id}-o"
+            cluster.ctl("cluster", "create", other)
+            address, viewer = cluster.status()["console"], self.token(cluster, "viewer")
+            link, admin = cluster.ctl("--cluster", other, "console").stdout.strip().split("#")
+            self.assertEqual(link, f"{address}/?cluster={other}")
+            for token, expected in ((None, 401), (viewer, 403), (admin, 200)):
+                self.assertEqual(http_request(address, f"/v1/tags?target_cluster={other}", token, "PUT", {"team": "shop"})[0], expected)
+            for target, tags in ((other, {"team": "shop"}), (cluster.id, {})):
+                status = json.loads(http_request(address, f"/v1/status?target_cluster={target}", viewer)[2])
+                self.assertEqual((status["cluster"], status["tags"]), (target, tags))
+            certificate = json.loads(http_request(address, f"/v1/ca_certificate?target_cluster={other}", viewer)[2])["certificate"]
+            self.assertEqual(certificate, (cluster.directory / f"var/clusters/{other}/control-tls/ca.pem").read_text())
+            cluster.ctl("cluster", "stop", other)
+            for target in (other, "unknown", ""):
+                self.assertEqual(http_request(address, f"/v1/status?target_cluster={target}", admin)[0], 404, target)
+
     def test_a_deeply_nested_body_is_refused(self):
         with self.console() as cluster:
             address, operator = cluster.status()["console"], self.token(cluster, "operator")

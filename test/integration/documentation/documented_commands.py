@@ -29,6 +29,7 @@ GUIDES = {
     "serverless.md": 7,
     "monitor.md": 11,
     "logs.md": 6,
+    "command-line.md": 5,
     "tls-and-access.md": 5,
     "administrator-access.md": 4,
 }

@@ -1,0 +1,133 @@
+"""Tests the commands of sixfoldctl that list and show resources, open a client and follow logs."""
+import json
+import os
+import shutil
+import subprocess
+
+from lib.cluster import Cluster, eventually
+from lib.runtime_clusters import ctl_json
+from lib.test_case import IntegrationTest
+
+PASSWORD = "a \"b\" \\n # 'c'"  # It has every character that is special in an option file.
+
+
+class CommandLine(IntegrationTest):
+    @classmethod
+    def setUpClass(cls):
+        cls.shared = Cluster(cls.build, settings={"backtrack_window_s": 600},
+                             change=lambda c: c.update(console="127.0.0.1:0", tags={"team": "shop"}))
+        cls.enterClassContext(cls.shared)
+
+    def error(self, *arguments):
+        done = self.shared.ctl(*arguments, check=False)
+        self.assertEqual((done.returncode, done.stdout), (1, ""), arguments)
+        return done.stderr
+
+    def test_each_resource_can_be_listed_and_shown(self):
+        cluster = self.shared
+        cluster.ctl("console")
+        cluster.ctl("snapshot", "create", "first")
+        with cluster.connect():
+            for noun, member, key in (("cluster", "clusters", "id"), ("instance", "instances", "id"), ("endpoint", "endpoints", "name"),
+                                      ("copy", "copies", "id"), ("disk", "disks", "path"), ("token", "tokens", "id"),
+                                      ("snapshot", "snapshots", "name"), ("operation", "operations", "id"), ("session", "sessions", "id")):
+                with self.subTest(noun):
+                    first = ctl_json(cluster, noun, "list")[member][-1]
+                    name = str(first[key])
+                    self.assertIn(name, cluster.ctl(noun, "list").stdout)
+                    shown = ctl_json(cluster, noun, "show", name)
+                    self.assertEqual((shown[key], shown.keys()), (first[key], first.keys()))
+                    self.assertRegex(cluster.ctl(noun, "show", name).stdout, rf"(?m)^{key}: +{name}$")
+                    self.assertIn("99999", self.error(noun, "show", "99999"))
+        self.assertEqual(ctl_json(cluster, "tag", "list")["tags"], {"team": "shop"})
+        self.assertEqual(ctl_json(cluster, "tag", "show", "team"), {"name": "team", "value": "shop"})
+        self.assertEqual(ctl_json(cluster, "backtrack", "list")["backtrack"]["history"], [])
+        self.assertIn("backtrack op-1 does not exist", self.error("backtrack", "show", "op-1"))
+
+    def test_parameters_in_effect_default_to_the_writer(self):
+        self.shared.ctl("parameter", "set", "long_query_time=2")
+        self.assertEqual(float(ctl_json(self.shared, "parameter", "show", "long_query_time")["value"]), 2)
+        self.assertNotIn("wait_timeout", self.shared.ctl("parameter", "list").stdout)
+        self.assertIn("wait_timeout", self.shared.ctl("parameter", "list", "--all").stdout)
+
+    def test_verbs_have_synonyms(self):
+        cluster = self.shared
+        cluster.ctl("endpoint", "create", "extra", "--type", "reader", "--listen", "127.0.0.1:0")
+        cluster.ctl("endpoint", "modify", "extra", "--type", "cluster")
+        self.assertEqual(ctl_json(cluster, "endpoint", "show", "extra")["type"], "cluster")
+        cluster.ctl("endpoint", "delete", "extra")
+        self.assertIn("endpoint extra does not exist", self.error("endpoint", "remove", "extra"))
+        self.assertEqual(ctl_json(cluster, "backup", "status")["backup"]["url"], ctl_json(cluster, "backup", "show")["backup"]["url"])
+
+    def test_mistakes_are_explained(self):
+        self.assertIn("instance db-99 does not exist", self.error("instance", "remove", "db-99"))
+        self.assertIn("(az-a, az-b, az-c)", self.error("instance", "add", "db-4", "--az", "az-x"))
+
+    def test_status_shows_internals_only_on_request(self):
+        brief, verbose = self.shared.ctl("status").stdout, self.shared.ctl("status", "--verbose").stdout
+        self.assertRegex(brief, "CLASS +TIER")
+        for internal in ("LSN", "mysql.sock", "PID"):
+            self.assertNotIn(internal, brief)
+            self.assertIn(internal, verbose)
+
+    def test_sql_connects_to_endpoints_and_instances(self):
+        if not shutil.which("mysql"):
+            self.skipTest("the mysql client is not installed")
+
+        def connected(*options):
+            return self.shared.ctl("sql", *options, "-e", "SELECT @@aurora_server_id, @@innodb_read_only, DATABASE()", "--", "-N").stdout.split()
+        self.assertEqual(connected(), ["db-1", "0", "NULL"])
+        self.assertEqual(connected("--reader", "-D", "mysql")[1:], ["1", "mysql"])
+        self.assertEqual(connected("--instance", "db-3")[0], "db-3")
+        self.assertEqual(connected("--endpoint", "db-2")[0], "db-2")
+        self.assertIn("ERROR 1064", self.error("sql", "-e", "SELEKT", "--", "--silent").replace("\n", " "))
+        self.assertIn("has no endpoint none", self.error("sql", "--endpoint", "none"))
+        self.assertIn("cannot run no-such-client", self.error("sql", "--client", "no-such-client"))
+
+    def test_sql_does_not_expose_the_password(self):
+        if not shutil.which("mysql"):
+            self.skipTest("the mysql client is not installed")
+        cluster = self.shared
+        cluster.query(f"CREATE USER other IDENTIFIED BY '{PASSWORD.replace(chr(92), chr(92) * 2).replace(chr(39), chr(39) * 2)}'")
+        config = cluster.directory / "other.yaml"
+        config.write_text(json.dumps({"clusters": [{**cluster.config["clusters"][0], "master_user": "other", "master_password": PASSWORD}]}))
+        (cluster.directory / ".my.cnf").write_text("[mysql]\npassword=wrong\nskip-column-names\n")
+        client = cluster.directory / "client"
+        client.write_text('#!/bin/sh\nprintf "%s\\n" "$@" >&2\nenv >&2\nexec mysql "$@"\n')
+        client.chmod(0o700)
+        done = subprocess.run([cluster.programs / "sixfoldctl", "--config", config, "sql", "--client", client, "-e", "SELECT CURRENT_USER()"],
+                              capture_output=True, text=True, timeout=60, env={**os.environ, "HOME": str(cluster.directory)})
+        self.assertEqual(done.stdout, "other@%\n", done.stderr)
+        self.assertIn("--user=other", done.stderr)
+        self.assertNotIn("# 'c'", done.stderr)
+
+    def test_a_followed_log_survives_rotation(self):
+        cluster = self.shared
+        log, output = cluster.directory / "var/log/rotated.log", cluster.directory / "followed"
+        log.write_text("old\none\n")
+        with output.open("w") as file:
+            follower = subprocess.Popen([cluster.programs / "sixfoldctl", "--config", cluster.config_path, "logs", "rotated", "-f", "--bytes", "4"],
+                                        stdout=file)
+        self.addCleanup(follower.wait)
+        self.addCleanup(follower.kill)
+
+        def printed(text):
+            eventually(lambda: output.read_text() == text, 30, repr(text))
+        printed("one\n")
+        with log.open("a") as file:
+            log.rename(log.with_suffix(".1"))
+            file.write("two\n")
+        log.write_text("a longer line\n")
+        printed("one\ntwo\na longer line\n")
+        log.write_text("short\n")  # Truncates the file, as logrotate's copytruncate does.
+        printed("one\ntwo\na longer line\nshort\n")
+
+
+class StoppedCluster(IntegrationTest):
+    def test_logs_can_be_read_without_sixfoldd(self):
+        with self.cluster(fakes=True) as cluster:
+            cluster.kill_daemon()
+            self.assertIn("compute-db-1.log", cluster.ctl("log", "list").stdout)
+            for name, file in (("db-1", "compute-db-1.log"), ("az-a", "storage-az-a.log"), ("proxy", "proxy.log")):
+                self.assertEqual(ctl_json(cluster, "log", "show", name)["name"], file)
+            self.assertIn("there is no log ../sixfold.yaml", cluster.ctl("logs", "../sixfold.yaml", check=False).stderr)
