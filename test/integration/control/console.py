@@ -111,8 +111,8 @@ class ConsoleAccess(IntegrationTest):
     def test_the_page_is_served_and_cannot_be_framed(self):
         with self.console() as cluster:
             address = cluster.status()["console"]
-            for path, kind in (("/", "text/html"), ("/console.js", "text/javascript"), ("/backups.js", "text/javascript"),
-                               ("/timeline.js", "text/javascript"), ("/console.css", "text/css")):
+            for path, kind in (("/", "text/html"), ("/console.js", "text/javascript"), ("/pages/backups.js", "text/javascript"),
+                               ("/shared/api.js", "text/javascript"), ("/console.css", "text/css")):
                 status, headers, text = http_request(address, path)
                 self.assertEqual(status, 200)
                 self.assertTrue(headers["Content-Type"].startswith(kind))
@@ -211,13 +211,23 @@ class ConsoleInBrowser(IntegrationTest):
     def run_script(self, cluster, script, *arguments):
         screenshots = os.environ.get("SIXFOLD_PICTURES", str(cluster.directory))
         done = subprocess.run(["node", APPLICATIONS / script, *arguments, screenshots], capture_output=True, text=True,
-                              timeout=400, env=self.environment)
+                              timeout=600, env=self.environment)
         self.assertEqual(done.stdout.strip(), "ok", done.stderr)
 
-    def test_the_overview_page(self):
+    def test_the_pages_of_a_cluster(self):
         with self.cluster(settings={"os_metrics_interval_s": 1}, change=lambda c: c.update(console="127.0.0.1:0")) as cluster:
             cluster.query("SELECT SLEEP(6)")
-            self.run_script(cluster, "console_app.js", cluster.ctl("console").stdout.strip())
+            (cluster.directory / "var/log/markup.log").write_text("<img src=x onerror=alert(1)>\nthe second line\n")
+            self.run_script(cluster, "console_app.js", cluster.ctl("console").stdout.strip(), cluster.id)
+
+    def test_creating_and_managing_databases(self):
+        with self.cluster(change=lambda c: (one_instance(c), c.update(console="127.0.0.1:0"))) as cluster:
+            links = [cluster.ctl("console", "--role", role).stdout.strip() for role in ("admin", "viewer")]
+            self.run_script(cluster, "console_databases_app.js", *links, cluster.id)
+            self.assertEqual(sorted(listed(cluster)), [cluster.id, f"{cluster.id}-p"])
+            self.assertEqual(query_at(address_of(cluster, f"{cluster.id}-p"), "USE shop", "SELECT @@global.wait_timeout, @@long_query_time",
+                                      user="shopkeeper", password="console secret"), ((600, 3),))
+            self.assertNotEqual(cluster.query("SELECT @@global.wait_timeout"), ((600,),))
 
     def test_the_backups_page(self):
         cluster = self.cluster(settings={"backtrack_window_s": 3600}, change=lambda c: (one_instance(c), c.update(console="127.0.0.1:0")))

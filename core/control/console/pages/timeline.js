@@ -1,7 +1,7 @@
 // The timeline of the backups page, and the times that it shows. All times are Unix time in microseconds, and appear in UTC.
 // It is drawn as SVG, whose positions are attributes, because the content security policy forbids inline styles.
 
-import { show } from "./console.js";
+import { show } from "../shared/elements.js";
 
 export const kSecondUs = 1e6;
 const kMinuteUs = 60 * kSecondUs;

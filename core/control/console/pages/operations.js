@@ -1,0 +1,60 @@
+// The list of long operations, which the pages for databases and for backups both show.
+
+import { call, callOwner, clusterId, Polled, url } from "../shared/api.js";
+import { showDialog } from "../shared/dialog.js";
+import { actionButton, actionsCell, element, nowrapCell, showList } from "../shared/elements.js";
+import { state } from "../shared/state.js";
+import { formatTime } from "./timeline.js";
+
+const kMaxFinishedOperations = 8;
+
+/** Returns the operations, each with the function that reaches the API that runs it. */
+async function requestOperations() {
+  const listed = async (send) => (await send("GET", "/v1/operations")).operations.map((operation) => ({ ...operation, send }));
+  const ofOwner = await listed(callOwner);
+  if (clusterId === null || state.cluster.origin === "file") return ofOwner;
+  // The owner runs the operations that create, stop, start and delete clusters.
+  const related = ofOwner.filter(({ cluster, parameters }) => cluster === clusterId || parameters.source === clusterId);
+  return [...related, ...(await listed(call))].sort((a, b) => a.started_us - b.started_us);
+}
+const operations = new Polled(requestOperations, []);
+
+function isFinished(operation) {
+  return operation.state !== "running" && operation.state !== "cancelling";
+}
+
+/** Returns text that changes whenever an operation finishes. */
+export function finishedOperations() {
+  return operations.value.filter(isFinished).map((one) => one.id).join();
+}
+
+function operationName({ kind, parameters }) {
+  return [kind.replace(/[-_]/g, " "), parameters.name ?? parameters.path].filter(Boolean).join(" ");
+}
+
+function progressCell(operation) {
+  if (isFinished(operation))
+    return element("td", { class: operation.state === "failed" ? "text bad-text" : "text" }, operation.error?.message ?? operation.result?.warning ?? "");
+  const { phase = "", done, total } = operation.progress;
+  return element("td", { class: "text" }, element("progress", { "aria-label": "Progress", max: total || false, value: total ? done : false }),
+    ` ${phase}`, total ? `: ${Math.floor(100 * Math.min(1, done / total))} %` : undefined);
+}
+
+function cancelOperation(operation) {
+  showDialog({
+    title: `Cancel the operation "${operationName(operation)}" of ${operation.cluster}?`, ok: "Cancel the operation",
+    text: "The work that it has done so far is undone.",
+    act: () => operation.send("POST", url`/v1/operations/${operation.id}/cancel`, {}),
+  });
+}
+
+export async function refreshOperations(container) {
+  await operations.refresh();
+  const newestFirst = [...operations.value].reverse();
+  const shown = [...newestFirst.filter((one) => !isFinished(one)), ...newestFirst.filter(isFinished).slice(0, kMaxFinishedOperations)];
+  showList(container, operations, ["Operation", "Cluster", "Started (UTC)", "State", "Details", "Actions"], shown.map((operation) => [
+    operationName(operation), nowrapCell(operation.cluster), nowrapCell(formatTime(operation.started_us).slice(0, 19)),
+    nowrapCell(operation.state), progressCell(operation),
+    actionsCell(operation.state === "running" && actionButton("Cancel…", "admin", () => cancelOperation(operation), { key: operation.id })),
+  ]), "This host has no recent operations.");
+}

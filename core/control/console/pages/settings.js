@@ -1,0 +1,66 @@
+// The settings of the open cluster: its maintenance window, its security options and its tags.
+
+import { call, callOwner, clusterId, url } from "../shared/api.js";
+import { newPassword, passwordFields, showDialog } from "../shared/dialog.js";
+import { $, actionButton, actionsCell, definitionList, hint, show, table } from "../shared/elements.js";
+import { state } from "../shared/state.js";
+
+function changeWindow() {
+  showDialog({
+    title: "Maintenance window", ok: "Save", text: "Instances that have pending changes are restarted in this weekly window.",
+    fields: [{ name: "window", label: "Start and end (UTC)", value: state.status.maintenance_window, placeholder: "sun:03:00-sun:04:00",
+      hint: "Leave it empty to have no window." }],
+    act: (values) => (values.window ? call("PUT", "/v1/maintenance_window", values) : call("DELETE", "/v1/maintenance_window")),
+  });
+}
+
+function changeAccess() {
+  const { config } = state.cluster;
+  showDialog({
+    title: "Access to the data", ok: "Save", text: "The changes apply to new connections and requests.",
+    fields: [{ name: "iam", label: "Accept IAM authentication tokens", checkbox: true, value: config.iam_authentication },
+      { name: "data", label: "Execute statements from the Data API", checkbox: true, value: config.data_api }],
+    act: ({ iam, data }) => callOwner("PUT", url`/v1/clusters/${clusterId}`, { config: { iam_authentication: Boolean(iam), data_api: Boolean(data) } }),
+  });
+}
+
+function resetPassword() {
+  showDialog({
+    title: "Reset the master password", ok: "Reset", fields: passwordFields("New password"),
+    text: "This also unlocks the master account, restores its privileges, and creates it if it was dropped.",
+    act: async (values) => {
+      const { pending } = await call("PUT", "/v1/master_password", { password: newPassword(values) });
+      return { changes: [pending ? "The new password takes effect when the cluster has a writer." : "The master password was reset."] };
+    },
+  });
+}
+
+function setTag(name) {
+  showDialog({
+    title: name ? `Edit tag ${name}` : "Add a tag", ok: "Save", text: "Tags are labels for your own use.",
+    fields: [!name && { name: "name", label: "Tag name", required: true }, { name: "value", label: "Value", value: name && state.status.tags[name] }].filter(Boolean),
+    act: (values) => call("PUT", "/v1/tags", { [name ?? values.name]: values.value ?? "" }),
+  });
+}
+
+function removeTag(name) {
+  showDialog({ title: `Remove tag ${name}?`, ok: "Remove", text: "", act: () => call("PUT", "/v1/tags", { [name]: null }) });
+}
+
+function showTags() {
+  const rows = Object.entries(state.status.tags).map(([name, value]) => [name, value,
+    actionsCell(actionButton("Edit…", "admin", () => setTag(name), { key: name }), actionButton("Remove…", "admin", () => removeTag(name), { key: name }))]);
+  show($("tags"), rows.length > 0 ? table(["Tag", "Value", "Actions"], rows) : hint("The cluster has no tags."));
+  show($("tag-actions"), actionButton("Add a tag…", "admin", () => setTag()));
+}
+
+export function showSettings() {
+  const { config, deletion_protection: isProtected } = state.cluster;
+  const onOrOff = (enabled) => (enabled ? "on" : "off");
+  show($("maintenance"), state.status.maintenance_window ? `${state.status.maintenance_window}, UTC` : "The cluster has no maintenance window.");
+  show($("maintenance-actions"), actionButton("Change the window…", "admin", changeWindow));
+  show($("security"), definitionList([["Master user", config.master_user], ["IAM authentication", onOrOff(config.iam_authentication)],
+    ["Data API", onOrOff(config.data_api)], ["Deletion protection", onOrOff(isProtected)]]));
+  show($("security-actions"), actionButton("Reset the master password…", "admin", resetPassword), actionButton("Change the access…", "admin", changeAccess));
+  showTags();
+}
