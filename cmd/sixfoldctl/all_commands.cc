@@ -8,6 +8,8 @@
 #include "cmd/sixfoldctl/capacity/usage_command.h"
 #include "cmd/sixfoldctl/access/session_commands.h"
 #include "cmd/sixfoldctl/access/sql_command.h"
+#include "cmd/sixfoldctl/capacity/serverless_commands.h"
+#include "cmd/sixfoldctl/capacity/usage_command.h"
 #include "cmd/sixfoldctl/cluster/change_commands.h"
 #include "cmd/sixfoldctl/cluster/cluster_commands.h"
 #include "cmd/sixfoldctl/cluster/failover_command.h"
