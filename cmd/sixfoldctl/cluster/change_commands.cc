@@ -5,6 +5,7 @@
 #include "cmd/sixfoldctl/command/apply_config.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/progress.h"
+#include "core/control/reconfigure/member_edits.h"
 #include "core/control/reconfigure/scaled_readers.h"
 
 namespace sixfold::control {
@@ -49,6 +50,17 @@ std::string ListValue(const std::string& key, const std::vector<std::string>& na
   const bool keyword = key == "allow" && names.size() == 1;
   if (keyword && names[0] == "any") return "";
   return keyword && names[0] == "none" ? "[]" : Json(names).dump();
+}
+
+/// Returns the edit that adds an endpoint for the instance that `instance` adds.
+ConfigEdit InstanceEndpointEdit(const ConfigEdit& instance, const std::string& address) {
+  return {ConfigEdit::Action::kAdd,
+          instance.cluster,
+          "endpoints",
+          InstanceEndpointName(instance.name),
+          {{"type", "instance"},
+           {"instance", ToYamlScalar(instance.name)},
+           {"listen", ToYamlScalar(address)}}};
 }
 
 /// Returns NotFound if the entry to edit is neither in the configuration file nor managed by auto
@@ -112,6 +124,7 @@ void ChangeCommands::AddListCommand(CLI::App& app, const ResourceKind& kind,
     sub->add_option("name", edit_.name, fmt::format("Name of the {}", command))->required();
     if (list == "endpoints" && action != ConfigEdit::Action::kAdd)
       sub->add_flag("--force", force_, kForceHelp);
+    if (list == "instances") AddEndpointOptions(*sub, action);
     if (action == ConfigEdit::Action::kRemove) continue;
     for (const Option& option : kOptions) {
       if (option.list != list) continue;
@@ -121,6 +134,15 @@ void ChangeCommands::AddListCommand(CLI::App& app, const ResourceKind& kind,
         sub->add_option(option.flag, scalar_values_[option.key], option.help);
     }
   }
+}
+
+void ChangeCommands::AddEndpointOptions(CLI::App& command, ConfigEdit::Action action) {
+  if (action == ConfigEdit::Action::kAdd)
+    command.add_option("--listen", instance_address_,
+                       "Also add an instance endpoint at this address");
+  if (action == ConfigEdit::Action::kRemove)
+    command.add_flag("--cascade", cascade_,
+                     "Also remove its instance endpoints, and remove it from custom endpoints");
 }
 
 bool ChangeCommands::parsed() const {
@@ -154,7 +176,9 @@ int ChangeCommands::Edit(const ClusterConfig& cluster, const std::string& config
   if (edit_.action == ConfigEdit::Action::kChange &&
       list_values_["members"].empty() != list_values_["exclude"].empty())
     edit_.values.emplace_back(list_values_["members"].empty() ? "members" : "exclude", "");
-  return EditAndApply(cluster, config_path, edit_, as_json, force_);
+  ConfigEdits edits = cascade_ ? RemoveInstanceEdits(cluster, edit_.name) : ConfigEdits{edit_};
+  if (!instance_address_.empty()) edits.push_back(InstanceEndpointEdit(edit_, instance_address_));
+  return EditAndApply(cluster, config_path, edits, as_json, force_);
 }
 
 int ChangeCommands::Reboot(const ClusterConfig& cluster, bool as_json) {

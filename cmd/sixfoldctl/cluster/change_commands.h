@@ -27,6 +27,8 @@ class ChangeCommands final : public Command {
   /// Adds a command whose subcommands list, show, add, change and remove entries of a list in the
   /// configuration file. `list` is the key of that list: "instances" or "endpoints".
   void AddListCommand(CLI::App& app, const ResourceKind& kind, const std::string& list);
+  /// Adds the options with which a command for an instance also changes its endpoints.
+  void AddEndpointOptions(CLI::App& command, ConfigEdit::Action action);
   int Edit(const ClusterConfig& cluster, const std::string& config_path, bool as_json);
   int Reboot(const ClusterConfig& cluster, bool as_json);
 
@@ -39,6 +41,9 @@ class ChangeCommands final : public Command {
   /// List option values by configuration key.
   std::map<std::string, std::vector<std::string>> list_values_;
   std::string file_;
+  std::string instance_address_;  // The address of a new instance's endpoint, if it gets one.
+  /// Removes an instance from the endpoints that name it.
+  bool cascade_ = false;
   /// Shows the changes without making them.
   bool check_ = false;
   /// Allows the removal of the last cluster endpoint.

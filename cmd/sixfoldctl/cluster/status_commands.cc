@@ -72,8 +72,9 @@ int ShowStatus(const ClusterConfig& cluster, bool verbose, bool as_json) {
   PrintVolume(json, verbose);
   PrintEndpoints(json.at("endpoints"));
   PrintInstances(json.at("instances"), verbose);
-  for (const std::string& text : {PauseText(json), BackupSummaryText(json.dump()), ServerlessText(json), ScalingText(json.dump()),
-                                  MaintenanceWindowText(json.dump()), BacktrackText(json.dump())})
+  for (const std::string& text :
+       {PauseText(json), BackupSummaryText(json.dump()), ServerlessText(json),
+        ScalingText(json.dump()), MaintenanceWindowText(json.dump()), BacktrackText(json.dump())})
     if (!text.empty()) fmt::print("{}\n\n", text);
   if (json.contains("hosts"))
     PrintList(json.at("hosts"),

@@ -70,9 +70,14 @@ int ReplaceAndApply(const ClusterConfig& cluster, const Config& before, const st
 
 int EditAndApply(const ClusterConfig& cluster, const std::string& config_path,
                  const ConfigEdit& edit, bool as_json, bool force) {
+  return EditAndApply(cluster, config_path, ConfigEdits{edit}, as_json, force);
+}
+
+int EditAndApply(const ClusterConfig& cluster, const std::string& config_path,
+                 const ConfigEdits& edits, bool as_json, bool force) {
   const auto config_lock = LockConfigFile(config_path, /*wait=*/true);
   const auto before = LoadConfig(config_path, MissingPassword::kIgnore);
-  const auto edited = before.ok() ? EditedConfig(*before, edit) : before;
+  const auto edited = before.ok() ? EditedConfig(*before, cluster.id, edits) : before;
   if (!edited.ok()) return ReportFailure(MessageOf(edited.status()));
   return ReplaceAndApply(cluster, *before, edited->text, {.as_json = as_json, .force = force});
 }

@@ -29,6 +29,9 @@ int ApplyConfig(const ClusterConfig& cluster, const std::string& config_path,
 /// validated the new contents, and is restored if applying them fails. Returns the exit status.
 int EditAndApply(const ClusterConfig& cluster, const std::string& config_path,
                  const ConfigEdit& edit, bool as_json, bool force = false);
+/// Makes several edits as one change.
+int EditAndApply(const ClusterConfig& cluster, const std::string& config_path,
+                 const ConfigEdits& edits, bool as_json, bool force = false);
 
 /// Replaces the contents of sixfoldd's configuration file with those of `file` and applies them.
 /// The previous contents are restored if that fails. Returns the exit status.

@@ -1,5 +1,6 @@
 #include "core/control/reconfigure/config_file.h"
 
+#include <absl/strings/match.h>
 #include <fcntl.h>
 #include <sys/file.h>
 #include <yaml-cpp/yaml.h>
@@ -12,6 +13,7 @@
 
 #include "core/base/disk/replace_file.h"
 #include "core/config/cluster_config.h"
+#include "core/control/reconfigure/member_edits.h"
 #include "core/control/reconfigure/scaled_readers.h"
 
 namespace sixfold::control {
@@ -537,6 +539,31 @@ Status RefusedEdit(const Status& refused, const ClusterConfig& cluster, const Co
   return InvalidArgument("{}", place);
 }
 
+/// Refuses a new instance whose ID differs from another only in case, and the removal of an
+/// instance that an endpoint names, unless one of `edits` also changes that endpoint.
+Status CheckInstanceEdit(const ClusterConfig& cluster, const ConfigEdit& edit,
+                         const ConfigEdits& edits) {
+  if (edit.list != "instances") return OkStatus();
+  for (const InstanceConfig& other : cluster.instances)
+    if (edit.action == ConfigEdit::Action::kAdd && other.id != edit.name &&
+        absl::EqualsIgnoreCase(other.id, edit.name))
+      return AlreadyExists("instance {}: the ID differs only in case from {}; choose another",
+                           edit.name, other.id);
+  if (edit.action != ConfigEdit::Action::kRemove) return OkStatus();
+  std::vector<std::string> endpoints;
+  for (const ConfigEdit& needed : RemoveInstanceEdits(cluster, edit.name)) {
+    const auto same_entry = [&needed](const ConfigEdit& other) {
+      return other.list == needed.list && other.name == needed.name;
+    };
+    if (std::ranges::none_of(edits, same_entry)) endpoints.push_back(needed.name);
+  }
+  if (endpoints.empty()) return OkStatus();
+  return InvalidArgument(
+      "cannot remove instance {}: these endpoints name it: {}. Change or remove them first, or use "
+      "--cascade",
+      edit.name, fmt::join(endpoints, ", "));
+}
+
 }  // namespace
 
 StatusOr<std::string> EditedConfig(std::string_view text, const ConfigEdit& edit) {
@@ -568,6 +595,7 @@ StatusOr<Config> EditedConfig(const Config& before, const std::string& id,
   ASSIGN_OR_RETURN(const ClusterConfig cluster, before.Cluster(id));
   StatusOr<std::string> text = before.text;
   for (const ConfigEdit& edit : edits) {
+    RETURN_IF_ERROR(CheckInstanceEdit(cluster, edit, edits));
     if (edit.list == "instances" && IsScaledReader(cluster, edit.name))
       return FailedPrecondition(
           "instance {}: readers with such names are managed by auto scaling. To control their "

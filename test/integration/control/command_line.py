@@ -63,6 +63,15 @@ class CommandLine(IntegrationTest):
         self.assertIn("instance db-99 does not exist", self.error("instance", "remove", "db-99"))
         self.assertIn("(az-a, az-b, az-c)", self.error("instance", "add", "db-4", "--az", "az-x"))
 
+    def test_an_instance_comes_and_goes_with_its_endpoint(self):
+        cluster = self.shared
+        self.assertIn("differs only in case from db-1", self.error("instance", "add", "DB-1", "--az", "az-a"))
+        cluster.ctl("instance", "add", "db-5", "--az", "az-a", "--listen", "127.0.0.1:0")
+        self.assertEqual(cluster.query("SELECT @@aurora_server_id", "db-5_instance", timeout_s=60), (("db-5",),))
+        self.assertIn("these endpoints name it: db-5_instance", self.error("instance", "remove", "db-5"))
+        cluster.ctl("instance", "remove", "db-5", "--cascade")
+        self.assertNotIn("db-5", cluster.config_path.read_text())
+
     def test_status_shows_internals_only_on_request(self):
         brief, verbose = self.shared.ctl("status").stdout, self.shared.ctl("status", "--verbose").stdout
         self.assertRegex(brief, "CLASS +TIER")

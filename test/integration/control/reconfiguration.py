@@ -45,7 +45,7 @@ class Reconfiguration(IntegrationTest):
             text = cluster.config_path.read_text()
             for arguments, expected in (
                     (("instance", "remove", "db-1"), "it is the writer"),
-                    (("instance", "remove", "db-3"), "expected the id of an instance"),  # An endpoint refers to it.
+                    (("instance", "remove", "db-3"), "these endpoints name it: "),
                     (("instance", "add", "db-4", "--az", "az-x"), "the name of an AZ"),
                     (("endpoint", "change", "main", "--type", "reader", "--members", "db-2"), "only for an endpoint of type custom"),
                     (("endpoint", "change", "custom", "--role", "writer"), "expected reader or any"),
