@@ -4,8 +4,6 @@
 #include "cmd/sixfoldctl/access/console_command.h"
 #include "cmd/sixfoldctl/access/key_commands.h"
 #include "cmd/sixfoldctl/access/secret_commands.h"
-#include "cmd/sixfoldctl/capacity/serverless_commands.h"
-#include "cmd/sixfoldctl/capacity/usage_command.h"
 #include "cmd/sixfoldctl/access/session_commands.h"
 #include "cmd/sixfoldctl/access/sql_command.h"
 #include "cmd/sixfoldctl/capacity/serverless_commands.h"

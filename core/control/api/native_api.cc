@@ -454,19 +454,11 @@ constexpr RouteHandler kRoutes[] = {
 
 std::vector<RouteHandler> AllRoutes() {
   const std::span<const RouteHandler> tables[] = {
-      kRoutes, ReferenceRoutes(),
-      AnnotationRoutes(),
-      EventRoutes(),
-      ParameterGroupRoutes(),
-      BacktrackRoutes(),
-      BackupRoutes(),
-      OperationRoutes(),
-      ClusterRoutes(),
-      DiskRoutes(),
-      MeteringRoutes(),
-      UpgradeRoutes(),
-      PauseRoutes(),
-      CredentialRoutes(),
+      kRoutes,        ReferenceRoutes(),      AnnotationRoutes(),
+      EventRoutes(),  ParameterGroupRoutes(), BacktrackRoutes(),
+      BackupRoutes(), OperationRoutes(),      ClusterRoutes(),
+      DiskRoutes(),   MeteringRoutes(),       UpgradeRoutes(),
+      PauseRoutes(),  CredentialRoutes(),
   };
   std::vector<RouteHandler> routes;
   for (const auto table : tables) routes.insert(routes.end(), table.begin(), table.end());
