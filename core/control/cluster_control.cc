@@ -428,8 +428,8 @@ uint64_t ClusterControl::Poll() {
   if (pause_->state() == PauseState::kResuming && pause_->Describe().explains_missing_processes)
     return kResumingPollUs;
   // Other hosts report changes that only a poll discovers.
-  const bool idle =
-      !config_.is_multi_host() && failover_->election().steady() && !pause_->activity().working();
+  const bool settled = failover_->election().steady() || config_.instances.empty();
+  const bool idle = !config_.is_multi_host() && settled && !pause_->activity().working();
   return idle ? kIdlePollUs : PollTimer::kBusyPeriodUs;
 }
 

@@ -42,6 +42,19 @@ std::string DescribeNewSnapshot(const std::string& result, const std::string& or
                      FormatUtcTime(snapshot.value("time_us", int64_t{0})));
 }
 
+int TagSnapshot(const ClusterConfig& cluster, const std::string& name,
+                const std::vector<std::string>& tags, bool as_json) {
+  Json changes = Json::object();
+  for (const std::string& tag : tags) {
+    const size_t equals = tag.find('=');
+    changes[tag.substr(0, equals)] = equals == tag.npos ? Json() : Json(tag.substr(equals + 1));
+  }
+  const auto response = RequestJson(cluster, "PUT", "/v1/snapshots/" + name + "/tags", changes,
+                                    kBackupRequestTimeoutMs);
+  if (!response.ok()) return ReportFailure(response.status());
+  return ReportSuccess(as_json, *response, "changed the tags of snapshot " + name);
+}
+
 std::string DescribeVerification(const std::string& result) {
   const auto json = nlohmann::json::parse(result);
   return fmt::format("the backup is valid: it matches the cluster's data at LSN {}",
@@ -52,7 +65,8 @@ std::string DescribeVerification(const std::string& result) {
 
 BackupCommands::BackupCommands(CLI::App& app)
     : backup_(app.add_subcommand("backup", "Show, list or verify the continuous backup")),
-      snapshot_(app.add_subcommand("snapshot", "Create, list, show, copy or delete snapshots")) {
+      snapshot_(
+          app.add_subcommand("snapshot", "Create, list, show, copy, tag or delete snapshots")) {
   backup_->require_subcommand(1);
   backup_->add_subcommand("show", "Show the backup's state and the restorable times")
       ->alias("status");
@@ -67,8 +81,10 @@ BackupCommands::BackupCommands(CLI::App& app)
   auto* const copy = snapshot_->add_subcommand(
       "copy", "Copy a snapshot within a backup location or to another one");
   auto* const remove = snapshot_->add_subcommand("delete", "Delete a snapshot");
-  for (CLI::App* const command : {create, show, copy, remove})
+  auto* const tag = snapshot_->add_subcommand("tag", "Set or remove tags of a snapshot");
+  for (CLI::App* const command : {create, show, copy, tag, remove})
     command->add_option("name", name_, "Name of the snapshot")->required();
+  tag->add_option("tags", tags_, "KEY=VALUE sets a tag, and KEY alone removes it")->required();
   copy->add_option("new_name", new_name_, "Name of the copy")->required();
   copy->add_option("--to", to_url_, "Store the copy in this location (default: backup.url)")
       ->type_name("URL");
@@ -110,6 +126,7 @@ int BackupCommands::RunSnapshotCommand(const ClusterConfig& cluster, bool as_jso
     return ReportFailure(MessageOf(valid));
   const FollowOptions options{as_json, no_wait_};
   const std::string path = "/v1/snapshots/" + name_;
+  if (snapshot_->got_subcommand("tag")) return TagSnapshot(cluster, name_, tags_, as_json);
   if (snapshot_->got_subcommand("delete"))
     return RunOperation(cluster, {"DELETE", WithLocation(path, from_url_)}, options,
                         [this](const std::string&) { return "deleted snapshot " + name_; });

@@ -4,6 +4,7 @@
 
 #include <CLI/CLI.hpp>
 #include <string>
+#include <vector>
 
 #include "cmd/sixfoldctl/command/command.h"
 
@@ -24,6 +25,7 @@ class BackupCommands final : public Command {
   CLI::App* const snapshot_;
   std::string name_;
   std::string new_name_;
+  std::vector<std::string> tags_;
   std::string from_url_;
   std::string to_url_;
   bool no_wait_ = false;

@@ -51,7 +51,7 @@ class SnapshotsAndBacktracks(AwsTest):
         self.api.run("POST", f"/v1/clusters/{source}/stop")
         with self.assertAwsError("InvalidDBClusterStateFault"):
             self.rds.create_db_cluster_snapshot(DBClusterIdentifier=source, DBClusterSnapshotIdentifier="two")
-        self.api.call("PUT", "/v1/snapshots/one/tags", {"a": None, "b": "2"})
+        self.owner.ctl("snapshot", "tag", "one", "a", "b=2")
         self.api.delete(source, final_snapshot="final")
         self.rds.copy_db_cluster_snapshot(SourceDBClusterSnapshotIdentifier=one["DBClusterSnapshotArn"], TargetDBClusterSnapshotIdentifier="copy",
                                           CopyTags=True, Tags=[{"Key": "c", "Value": "3"}])
