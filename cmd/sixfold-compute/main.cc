@@ -96,8 +96,9 @@ int main(int argc, char** argv) {
   app.add_option("--cluster", cluster_id, "Cluster ID, if the file defines several clusters");
   app.add_option("--host", host, "Name of this host, if the cluster has several hosts");
   app.add_option("--instance", instance_id, "ID of the instance to run");
-  const auto* const describe = app.add_flag(
-      "--describe-parameters", "Print the variables that can be parameters, then exit");
+  const auto* const describe =
+      app.add_flag("--describe-parameters")
+          ->description("Print the variables that can be parameters, then exit");
   std::string values;
   const auto* const check = app.add_option("--check-parameters", values,
                                            "Validate a JSON object of parameters, then exit");
