@@ -2212,6 +2212,7 @@ components:
               az: {type: string}
               tier: {type: integer}
               class: {type: string}
+              capacity_acu: {type: number, description: The current capacity; 0 unless the instance is serverless and running.}
               scaled: {type: boolean}
               address: {type: string, description: "The address of its instance endpoint, or an empty string."}
               pending_reboot: {type: array, items: {type: string}}

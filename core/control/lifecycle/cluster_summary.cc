@@ -106,6 +106,7 @@ SummaryJson InstanceSummary(const ClusterFacts& facts, const InstanceConfig& ins
           {"az", instance.az},
           {"tier", instance.tier},
           {"class", instance.size_class},
+          {"capacity_acu", live != nullptr ? live->capacity_acu : 0},
           {"scaled", IsScaledReader(config, instance.id)},
           {"address",
            endpoint == config.endpoints.end() ? "" : ActualAddress(facts, *endpoint).ToString()},
