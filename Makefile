@@ -2,7 +2,7 @@
 .DEFAULT_GOAL := help
 .PHONY: help deps deps-test deps-drivers deps-clang build programs build-single run check test test-full test-slow test-browser \
   test-sim test-asan test-tsan test-fuzz model sim soak fuzz fuzz-short fuzz-sql fuzz-differential sanitize lint tidy format bench \
-  bench-control-plane bench-insights bench-recovery bench-scaling bench-storage bench-upgrade \
+  bench-control-plane bench-pause bench-insights bench-recovery bench-scaling bench-storage bench-upgrade \
   deb test-deb test-systemd rpm test-rpm reproducible clean
 
 JOBS ?= $(shell nproc)
@@ -139,6 +139,9 @@ bench: deps-test build ## Compare Sixfold with MariaDB using sysbench (SECONDS=n
 
 bench-control-plane: deps-test build ## Measure the creation of clusters and other work of the control plane
 	@$(PYTHON) test/bench/bench_control_plane.py --bin $(RELEASE)/bin
+
+bench-pause: deps-test build ## Measure the cost of idle and paused clusters, and the time to resume
+	@$(PYTHON) test/bench/bench_pause.py --build $(RELEASE)
 
 bench-insights: deps-test build ## Measure the overhead of Performance Insights (SECONDS=n per interval)
 	@$(PYTHON) test/bench/bench_insights.py --bin $(RELEASE)/bin $(if $(SECONDS),--seconds $(SECONDS))

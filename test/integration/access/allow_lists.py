@@ -1,10 +1,12 @@
 """Tests the allow-lists of endpoints. Clients choose their addresses within 127.0.0.0/8."""
 import contextlib
+import socket
 
 import pymysql
 
 from lib.cluster import eventually
-from lib.test_case import IntegrationTest, check
+from lib.test_case import IntegrationTest, check, slow
+from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason
 
 INSIDE, OUTSIDE = "127.0.1.5", "127.0.2.5"
 
@@ -80,3 +82,23 @@ class AllowLists(IntegrationTest):
             self.assertEqual(status, 400, ranges)
             self.assertIn("CIDR", body["error"])
         self.assertEqual(cluster.config_path.read_text(), before)
+
+
+@slow
+class OnThreeHosts(IntegrationTest):
+    def test_relay_ports_do_not_bypass_the_lists(self):
+        if reason := three_hosts_skip_reason():
+            self.skipTest(reason)
+
+        def close_writer_endpoint(config):
+            config["endpoints"][0]["allow"] = ["192.0.2.0/24"]
+            config["serverless"] = {"min_acu": 0, "max_acu": 1, "pause_after_s": 1}
+        with ThreeHosts(self.build, change=close_writer_endpoint) as cluster:
+            for relay_port, host in enumerate(cluster.hosts.values(), 7411):
+                with self.assertRaises(pymysql.MySQLError) as raised:
+                    cluster.connect(host, 3306)
+                self.assertEqual(raised.exception.args[0], 1130)
+                with socket.create_connection((host.address, relay_port), timeout=30) as direct:
+                    self.assertEqual(direct.recv(100), b"")
+                self.assertEqual(cluster.query("SELECT 1", host, 3311), ((1,),))
+                self.assertIn("several hosts do not pause", host.ctl("pause", check=False).stderr)
