@@ -23,8 +23,8 @@ class AdminAudit(AwsTest):
 
     def test_requests_are_recorded_with_their_callers_and_without_secrets(self):
         with self.cluster(change=lambda config: config.update(console="127.0.0.1:0")) as cluster:
-            self.assertEqual(cluster.api("POST", "/v1/master_password", {"password": "hidden-1"})[0], 200)
-            entry = self.find(cluster, "POST /v1/master_password", f"uid {os.getuid()} (pid {os.getpid()})")
+            self.assertEqual(cluster.api("PUT", "/v1/master_password", {"password": "hidden-1"})[0], 200)
+            entry = self.find(cluster, "PUT /v1/master_password", f"uid {os.getuid()} (pid {os.getpid()})")
             self.assertEqual((entry["cluster"], entry["parameters"], entry["status"]), (cluster.id, {"password": "(redacted)"}, 200))
 
             token = cluster.api("POST", "/v1/tokens", {"role": "viewer"})[1]
