@@ -74,7 +74,7 @@ class RuntimeClusters(IntegrationTest):
 
             for arguments, message in [
                     (("create", parent), "already exists"), (("create", cluster.id), "already exists"),
-                    (("create", "../up"), "invalid cluster ID"), (("create", "x" * 63), "socket path"),
+                    (("create", "../up"), "invalid cluster ID"), (("create", "x" * 64), "at most 63 characters"),
                     (("stop", "unknown"), "does not exist"), (("delete", child), "--skip-final-snapshot"),
                     (("delete", cluster.id, "--skip-final-snapshot"), "defined in the configuration file"),
                     (("delete", parent, "--skip-final-snapshot"), "deletion protection")]:
