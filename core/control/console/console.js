@@ -58,7 +58,7 @@ function showProblem(error) {
 async function requestState() {
   const { clusters } = await callOwner("GET", "/v1/clusters");
   const cluster = clusters.find(({ id }) => id === clusterId) ?? null;
-  return { clusters, cluster, status: cluster?.state === "available" ? await call("GET", "/v1/status") : null };
+  return { clusters, cluster, status: cluster?.state === "available" && cluster.state_reached ? await call("GET", "/v1/status") : null };
 }
 const polledState = new Polled(requestState, state);
 

@@ -10,14 +10,21 @@ import { createDatabase } from "./create_database.js";
 const kStateTexts = {
   creating: "The cluster is being created. This page continues when it is available.",
   starting: "The cluster is starting. This page continues when it is available.",
+  stopping: "The cluster is stopping.",
   stopped: "The cluster is stopped. It keeps its data and its addresses, and accepts no connections.",
   deleting: "The cluster is being deleted.",
 };
 
+/** The member `state` is the state that was requested. This returns the one that the cluster is in. */
+function currentState({ state: wanted, state_reached: reached, paused }) {
+  if (!reached) return { available: "starting", stopped: "stopping" }[wanted] ?? wanted;
+  return wanted === "available" && paused ? "paused" : wanted;
+}
+
 function stateBadge(cluster) {
-  if (cluster.problem && cluster.state === "available") return badge("failing", "bad");
-  if (cluster.state === "available" && cluster.paused) return badge("paused");
-  return badge(cluster.state, cluster.state === "available" ? "good" : "quiet");
+  const name = currentState(cluster);
+  if (name !== "available") return badge(name);
+  return cluster.problem ? badge("not ready", "bad") : badge(name, "good");
 }
 
 function capacityText({ instances, config }) {
@@ -55,7 +62,7 @@ function healthBadge() {
 function stateText() {
   if (state.cluster === null) return `Cluster ${clusterId} does not exist.`;
   if (isPaused()) return "The cluster has paused because it was idle. The next connection resumes it; looking at it here does not.";
-  return state.status === null && (kStateTexts[state.cluster.state] ?? `The cluster is in the state ${state.cluster.state}.`);
+  return state.status === null && (kStateTexts[currentState(state.cluster)] ?? `The cluster is in the state ${state.cluster.state}.`);
 }
 
 export function showClusterHeader() {

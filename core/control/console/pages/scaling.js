@@ -45,15 +45,31 @@ function removeRange() {
   });
 }
 
+function pauseNow() {
+  showDialog({
+    title: "Pause now?", ok: "Pause", text: "The cluster stops its processes until the next connection. This is refused if it is in use.",
+    act: () => call("POST", "/v1/pause", {}),
+  });
+}
+
+function resume() {
+  showDialog({
+    title: "Resume now?", ok: "Resume", text: "The cluster starts its processes, and pauses again if it stays idle.",
+    act: () => call("POST", "/v1/resume", {}),
+  });
+}
+
 function showServerless() {
   const { serverless, instances, pause } = state.status;
   show($("serverless"), !serverless ? hint("The cluster has no capacity range. With one, the capacity of an instance follows its load.") : definitionList([
     ["Range", `${capacityRange(serverless)} for each serverless instance`],
     ["Current capacity", `${instances.reduce((sum, instance) => sum + instance.capacity_acu, 0)} ACU in total`],
     ["Pausing", serverless.min_acu === 0 ? `after ${serverless.pause_after_s} s without connections` : "never, because the minimum is above 0"],
-    ["State", isPaused() ? pause.state : "running"],
+    ["State", pause.state],
+    pause.enabled && !isPaused() && pause.obstacle && ["Not pausing", pause.obstacle],
   ]));
   show($("serverless-actions"), actionButton(serverless ? "Change the range…" : "Set a range…", "admin", changeRange),
+    (pause.enabled || isPaused()) && actionButton(isPaused() ? "Resume…" : "Pause now…", "operator", isPaused() ? resume : pauseNow),
     Boolean(serverless) && actionButton("Turn off…", "admin", removeRange));
 }
 
