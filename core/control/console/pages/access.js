@@ -69,7 +69,8 @@ export async function refreshAccess() {
   show($("token-actions"), actionButton("Create a token…", "admin", createToken));
   if (!hasRole("admin")) return [$("keys"), $("tokens")].forEach((list) => show(list, hint("This list requires the role admin.")));
   await Promise.all([keys.refresh(), tokens.refresh()]);
-  showList($("keys"), keys, ["Access key ID", "Role", "Database users", "Origin", "State", "Actions"], keys.value.keys.map(keyRow), "There are no access keys.");
+  showList($("keys"), keys, ["Access key ID", "Role", "Database users", "Origin", "State", "Actions"], keys.value.keys.map(keyRow),
+    "There are no access keys.");
   showList($("tokens"), tokens, ["Token ID", "Role", "Expires", "Actions"], tokens.value.tokens.map(tokenRow), "There are no tokens.");
 }
 

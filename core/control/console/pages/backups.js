@@ -18,7 +18,8 @@ const backtracks = new Polled(() => call("GET", "/v1/backtracks"), { backtrack: 
 
 function backupWarnings(backup) {
   return [
-    backup.state === "disabled" && "The cluster has no backup, because backup.enabled is false or backup.url is not set. Edit the configuration file, and run sixfoldctl apply.",
+    backup.state === "disabled" &&
+      "The cluster has no backup, because backup.enabled is false or backup.url is not set. Edit the configuration file, and run sixfoldctl apply.",
     backup.error && `The backup is not advancing: ${backup.error}`,
     backup.state === "lagging" && `The backup is ${Math.round(backup.lag_us / kSecondUs)} s behind.`,
     backup.ahead_us && `Commit times are ahead of the clock, so new commits cannot be restored by time until ${utcText(backup.latest_restorable_us)}.`,
@@ -142,7 +143,8 @@ function showBacktracks() {
   const { window_s: seconds = 0, bytes: size = 0, shortened, error } = state.status.backtrack ?? {};
   $("backtrack-window").textContent = windowStart() !== null
     ? `The window of ${seconds} s begins at ${utcText(windowStart())} and takes ${bytes(size)} in each copy.`
-    : seconds === 0 ? "The cluster has no backtrack window. To create one, set backtrack_window_s and reboot the instances." : "The writer has not reported the window.";
+    : seconds === 0 ? "The cluster has no backtrack window. To create one, set backtrack_window_s and reboot the instances."
+      : "The writer has not reported the window.";
   showList($("backtracks"), backtracks, ["Started (UTC)", "Target (UTC)", "State", "Changed keys", "Actions"], [...backtrackHistory()].reverse().map((one) => {
     const undoUs = parseTime(one.undo_time);
     const undo = actionButton("Undo…", "admin", () => backtrack(undoUs), { key: one.id, obstacle: backtrackObstacle(undoUs) });

@@ -35,7 +35,8 @@ function groupSection(group) {
   const key = scope.label;
   return element("section", { "aria-label": scope.label },
     element("h2", {}, name),
-    element("div", { class: "facts" }, definitionList([["Type", type], description && ["Description", description], ["Used by", users.join(", ") || "nothing"]])),
+    element("div", { class: "facts" },
+      definitionList([["Type", type], description && ["Description", description], ["Used by", users.join(", ") || "nothing"]])),
     rows.length > 0 && table(["Parameter", "Value", "Actions"], rows),
     name.startsWith("default.") ? hint("A default group cannot be changed.") : element("p", { class: "actions" },
       actionButton("Set a parameter…", "admin", () => setParameter([scope]), { key }),

@@ -1,6 +1,6 @@
 // The parameters of the open cluster: those that are configured, its parameter groups, and the values in effect on an instance.
 
-import { call, callOwner, Polled, url } from "../shared/api.js";
+import { call, callOwner, clusterId, Polled, url } from "../shared/api.js";
 import { showDialog } from "../shared/dialog.js";
 import { $, actionButton, actionsCell, definitionList, element, hint, nowrapCell, setChoices, show, showList, table } from "../shared/elements.js";
 import { isPaused, state, writerId } from "../shared/state.js";
@@ -15,7 +15,8 @@ function scopes() {
   const { config, instances } = state.cluster;
   return [
     { label: "all instances", type: "cluster", parameters: config.parameters, group: config.parameter_group,
-      save: (values) => call("PUT", "/v1/parameters", values), attach: (name) => call("PUT", "/v1/parameter_group", { name }) },
+      save: (values) => call("PUT", "/v1/parameters", values),
+      attach: (name) => callOwner("PUT", url`/v1/clusters/${clusterId}`, { config: { parameter_group: name } }) },
     ...instances.filter(({ scaled }) => !scaled).map(({ id, parameters, parameter_group: group }) => ({
       label: id, type: "instance", parameters, group,
       save: (values) => call("PUT", url`/v1/instances/${id}/parameters`, values),
@@ -29,7 +30,7 @@ async function chooseGroup() {
   const places = scopes();
   const groupField = ({ type, group }, i) => ({
     name: `group${i}`, label: "Parameter group", value: group, when: ({ scope }) => Number(scope) === i,
-    choices: [["", "none"], ...groups.filter((one) => one.type === type).map(({ name }) => name)],
+    choices: [["", "the default group"], ...groups.filter((one) => one.type === type && !one.name.startsWith("default.")).map(({ name }) => name)],
   });
   showDialog({
     title: "Choose a parameter group", ok: "Use the group", text: "The group's values apply now, and whenever the group is changed.",

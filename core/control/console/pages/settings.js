@@ -38,7 +38,8 @@ function resetPassword() {
 function setTag(name) {
   showDialog({
     title: name ? `Edit tag ${name}` : "Add a tag", ok: "Save", text: "Tags are labels for your own use.",
-    fields: [!name && { name: "name", label: "Tag name", required: true }, { name: "value", label: "Value", value: name && state.status.tags[name] }].filter(Boolean),
+    fields: [!name && { name: "name", label: "Tag name", required: true },
+      { name: "value", label: "Value", value: name && state.status.tags[name] }].filter(Boolean),
     act: (values) => call("PUT", "/v1/tags", { [name ?? values.name]: values.value ?? "" }),
   });
 }

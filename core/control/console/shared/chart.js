@@ -1,5 +1,7 @@
 // Draws time series with uPlot, in the colors of the page and at the width of their container.
 
+import { bytes } from "./format.js";
+
 const kPalette = ["#3b82d6", "#d9682a", "#2f9e62", "#a05fd0", "#b8941f", "#1f9e9e", "#d4507c", "#7f8896"];
 const kDashes = [undefined, [7, 4]]; // With the palette, these distinguish 16 instances.
 const darkScheme = matchMedia("(prefers-color-scheme: dark)");
@@ -14,11 +16,12 @@ function dayAndTime(time) {
 }
 
 function axes(format) {
+  const incrs = format === bytes ? Array.from({ length: 50 }, (_, i) => 2 ** i) : undefined;
   const lines = { stroke: "rgb(128 128 128 / 22%)", width: 1 };
   const axis = { stroke: () => getComputedStyle(document.body).color, grid: lines, ticks: lines };
   const times = (_, splits, __, ___, step) => splits.map((time) => (step >= 21600 ? dayAndTime(time)
     : new Date(time * 1000).toLocaleTimeString("en-GB", { timeStyle: step < 60 ? "medium" : "short" })));
-  return [{ ...axis, values: times, space: 90, size: 32 }, { ...axis, size: 66, values: (_, splits) => splits.map(format) }];
+  return [{ ...axis, values: times, space: 90, size: 32 }, { ...axis, ...(incrs && { incrs }), size: 72, values: (_, splits) => splits.map(format) }];
 }
 
 export class Chart {
