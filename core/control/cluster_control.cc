@@ -404,6 +404,7 @@ void ClusterControl::Edit(const EditPlan& plan, const ChangeCallback& done) {
 
 void ClusterControl::CheckParameters(const std::vector<ParameterChange>& changes,
                                      const InstanceParameters::Checked& done) {
+  if (changes.empty()) return done(ParameterFindings());
   pause_->WhenRunning("a check of parameters", [=, this](const Status& resumed) {
     resumed.ok() ? reconfigurer_->parameters().CheckHere(changes, done) : done(resumed);
   });
