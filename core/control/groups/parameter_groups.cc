@@ -15,7 +15,8 @@ Status CheckIsNotDefaultGroup(const ParameterGroupId& id) {
                          id.Label());
 }
 
-/// Refuses to remove a name that neither the group nor the engine has, since it is a mistake.
+/// Refuses to remove a name that neither the group nor the engine has, since it is probably
+/// misspelled.
 Status CheckRemovedNames(const GroupChange& change, const ParameterGroup& group,
                          const EngineParameters::Description& engine) {
   for (const auto& [name, value] : change.parameters)

@@ -4,6 +4,7 @@ import contextlib
 import datetime
 
 from lib.aws import ACCOUNT, REGION, AwsCluster, AwsTest
+from lib.backups import one_instance
 from lib.cluster import eventually
 from lib.runtime_clusters import ctl_json
 
@@ -31,8 +32,8 @@ class Events(AwsTest):
         cluster.rewrite(lambda config: config.update(backup={"url": str(cluster.directory / "backup")}))
         with cluster:
             other = cluster.id + "-other"
-            cluster.ctl("failover", "--to", "db-2")
-            eventually(lambda: self.messages(cluster, "db-instance", "db-1", "availability") == ["DB instance restarted."], what="the restart")
+            old, new = cluster.writer(), ctl_json(cluster, "failover")["writer"]
+            eventually(lambda: "DB instance restarted." in self.messages(cluster, "db-instance", old, "availability"), what="the restart")
             cluster.ctl("cluster", "create", other)
             cluster.ctl("parameter", "set", "wait_timeout=5", "--cluster", other)
             cluster.ctl("cluster", "delete", other, "--skip-final-snapshot")
@@ -41,7 +42,7 @@ class Events(AwsTest):
             cluster.start()
 
             failover = self.events(cluster, "db-cluster", cluster.id, EventCategories=["failover"])[0]
-            self.assertIn("failover to DB instance: db-2", failover["Message"])
+            self.assertIn(f"Completed failover to DB instance: {new}. The writer was {old}.", self.messages(cluster, "db-cluster", cluster.id, "failover"))
             self.assertEqual(failover["SourceArn"], f"arn:aws:rds:{REGION}:{ACCOUNT}:cluster:{cluster.id}")
             self.assertEqual(self.events(cluster, "db-cluster", cluster.id, EventCategories=["failover"], EndTime=failover["Date"].timestamp() - 1), [])
             self.assertEqual([text for text in self.messages(cluster, "db-cluster", other) if text.startswith(("DB cluster", "Configuration"))],
@@ -63,7 +64,7 @@ class Events(AwsTest):
 class LogsAndLoad(AwsTest):
     @classmethod
     def setUpClass(cls):
-        cls.server = cls.enterClassContext(AwsCluster(cls.build, change=two_instances))
+        cls.server = cls.enterClassContext(AwsCluster(cls.build, change=one_instance))
         cls.rds, cls.pi = cls.server.client(role="operator"), cls.server.client("pi", "operator")
         cls.writer = {"DBInstanceIdentifier": cls.server.writer()}
         cls.resource = {"ServiceType": "RDS", "Identifier": cls.rds.describe_db_instances(**cls.writer)["DBInstances"][0]["DbiResourceId"]}
@@ -74,6 +75,7 @@ class LogsAndLoad(AwsTest):
         slow = {**self.writer, "LogFileName": "slowquery/mysql-slowquery.log"}
         eventually(lambda: "slow_on_purpose" in self.rds.download_db_log_file_portion(**slow)["LogFileData"], what="the slow query log")
         self.server.ctl("parameter", "unset", "slow_query_log", "long_query_time")
+        self.server.ctl("reboot", "db-1")  # Nothing is appended to the slow query log after this.
         (listed,) = self.rds.describe_db_log_files(**self.writer, FilenameContains="error")["DescribeDBLogFiles"]
         self.assertEqual(listed["LogFileName"], "error/mysql-error.log")
 

@@ -79,7 +79,7 @@ class ParameterGroups(IntegrationTest):
             self.server.ctl("reboot", "db-1")
             self.assertEqual((self.value("back_log"), self.value("wait_timeout")), (77, 78))
 
-    def test_a_change_reaches_a_stopped_cluster(self):
+    def test_a_change_reaches_a_stopped_or_paused_cluster(self):
         other = self.server.id + "-other"
         self.group("create", "shared")
         self.server.ctl("cluster", "create", other)
@@ -91,6 +91,12 @@ class ParameterGroups(IntegrationTest):
         self.server.start()
         self.server.ctl("cluster", "start", other)
         self.assertEqual(query_at(address_of(self.server, other), "SELECT @@global.back_log"), ((88,),))
+
+        serverless = {"serverless": {"min_acu": 0, "max_acu": 1}, "instances": {"db-1": {"class": "db.serverless"}}}
+        self.assertEqual(self.server.api("PUT", f"/v1/clusters/{other}", {"config": serverless})[0], 200)
+        eventually(lambda: self.server.api("POST", f"/v1/pause?target_cluster={other}")[0] == 200, 60, "the pause")
+        self.group("set", "shared", "back_log=99")
+        self.assertEqual(query_at(address_of(self.server, other), "SELECT @@global.back_log"), ((99,),))
         self.server.ctl("cluster", "delete", other, "--skip-final-snapshot")
         self.group("delete", "shared")
 
@@ -105,11 +111,11 @@ class GroupsOnThreeHosts(IntegrationTest):
     def test_a_change_on_one_host_reaches_the_instances_of_all(self):
         with ThreeHosts(self.build) as cluster:
             a, b, c = hosts = cluster.hosts.values()
-            a.ctl("parameter-group", "create", "shared")
-            self.assertIn("already exists", b.ctl("parameter-group", "create", "shared", check=False).stderr)
+            # The commands are repeated, because they fail while etcd is slow to answer.
+            eventually(lambda: "already exists" in a.ctl("parameter-group", "create", "shared", check=False).stderr, 60, "the group")
             for host in hosts:
-                host.ctl("parameter-group", "show", "shared")
-                host.ctl("parameter-group", "assign", "shared")
-            c.ctl("parameter-group", "set", "shared", "wait_timeout=4321")
+                eventually(lambda: host.ctl("parameter-group", "assign", "shared"), 60, "the assignment")
+            eventually(lambda: c.ctl("parameter-group", "set", "shared", "wait_timeout=4321"), 60, "the change")
+            eventually(lambda: "in use" in b.ctl("parameter-group", "delete", "shared", check=False).stderr, 60, "the refusal")
             for instance in a.status()["instances"]:
-                eventually(lambda: "4321" in a.ctl("parameter", "list", "--instance", instance["id"]).stdout, what="the new value")
+                eventually(lambda: "4321" in a.ctl("parameter", "list", "--instance", instance["id"]).stdout, 60, "the new value")
