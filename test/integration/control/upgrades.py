@@ -1,6 +1,7 @@
 """Tests upgrades of a running cluster between releases with different feature levels."""
 import contextlib
 import json
+import pathlib
 import signal
 import subprocess
 import tempfile
@@ -203,13 +204,34 @@ class OneHost(UpgradeTest):
             wait_for_upgrade(cluster, self.releases.next, "--cluster", other)
             self.assertEqual(query_at(address_of(cluster, other), "SHOW DATABASES LIKE 'kept'"), (("kept",),))
 
+    @slow
+    def test_paused_cluster_keeps_its_sockets(self):
+        def serverless(config):
+            config.update(serverless={"min_acu": 0, "max_acu": 1, "pause_after_s": 1}, endpoints=config["endpoints"][:1],
+                          instances=[{"id": "db-1", "az": "az-a", "class": "db.serverless"}])
+
+        def socket_inode(port):
+            rows = [line.split() for line in pathlib.Path("/proc/net/tcp").read_text().splitlines()]
+            return next(row[9] for row in rows if row[1] == f"0100007F:{port:04X}" and row[3] == "0A")
+
+        with self.releases.prepare(self.cluster(settings={"hang_after_ms": 10_000}, change=serverless), self.releases.current) as cluster:
+            wait_for_upgrade(cluster, self.releases.current)
+            eventually(lambda: cluster.status()["pause"]["state"] == "paused", 120, "the pause")
+            port = cluster.port()
+            inode = socket_inode(port)
+            self.releases.install(self.releases.next, cluster.programs)
+            cluster.daemon.send_signal(signal.SIGUSR2)
+            wait_for_upgrade(cluster, self.releases.next)
+            self.assertEqual((cluster.status()["pause"]["state"], socket_inode(port)), ("paused", inode))
+            self.assertEqual(cluster.query("SELECT 1", port=port, timeout_s=60), ((1,),))
+
 
 class SeveralHosts(UpgradeTest):
     @slow
     def test_hosts_take_turns(self):
         if reason := three_hosts_skip_reason():
             self.skipTest(reason)
-        cluster = ThreeHosts(self.build, settings={"hang_after_ms": 10_000, "upgrade_session_timeout_ms": 600_000})
+        cluster = ThreeHosts(self.build, settings={"hang_after_ms": 10_000, "host_timeout_ms": 10_000, "upgrade_session_timeout_ms": 600_000})
         hosts = list(cluster.hosts.values())
         for host in hosts:
             self.releases.prepare(host, self.releases.current)
