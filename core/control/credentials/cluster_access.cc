@@ -34,7 +34,7 @@ void AddInterfaceAddresses(std::set<std::string>* names) {
 /// Returns the names under which clients reach an endpoint that listens on `host`.
 std::set<std::string> NamesOfListenHost(const ClusterConfig& config, const std::string& host) {
   if (host == "localhost" || host == "127.0.0.1") return {"localhost", "127.0.0.1"};
-  if (host != "0.0.0.0" && host != "::") return {host};
+  if (host != "0.0.0.0" && host != "::" && host != "*") return {host};
   std::set<std::string> names{host, "localhost"};
   if (char own[NI_MAXHOST] = {}; ::gethostname(own, sizeof(own) - 1) == 0) names.insert(own);
   AddInterfaceAddresses(&names);

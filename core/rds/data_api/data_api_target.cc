@@ -1,5 +1,7 @@
 #include "core/rds/data_api/data_api_target.h"
 
+#include <algorithm>
+
 #include "core/rds/data_api/data_api_errors.h"
 #include "core/rds/secrets/secret_lookup.h"
 #include "core/signature/iam_token.h"
@@ -78,6 +80,7 @@ DataApiTarget ResolveDataApiTarget(const Call& call) {
 
   const ClusterConfig paths{.data_dir = run_dir.substr(0, run_dir.rfind('/'))};
   login.socket = topology::InternalEndpoint(paths).listen.unix_path;
+  login.tls = std::ranges::any_of(call.config.clusters, &ClusterConfig::is_multi_host);
   const auto access = topology::ReadClusterAccess(topology::ClusterAccessFile(run_dir));
   if (!access.ok()) throw AwsError(kInvalidResourceState, "The DB cluster is not running.");
   return {cluster + " " + SecretArn(call.account, secret), std::move(login), access->data_api};

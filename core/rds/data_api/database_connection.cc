@@ -72,6 +72,7 @@ DatabaseConnection::DatabaseConnection(DatabaseLogin login, const DatabaseTimeou
   SetOptions(timeouts);
   // The path of the socket may be longer than a socket address can hold.
   const std::filesystem::path path = login_.socket;
+  if (login_.tls) RequireTls(path.parent_path());
   const UniqueFd directory(::open(path.parent_path().c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
   const std::string socket =
       fmt::format("/proc/self/fd/{}/{}", directory.get(), path.filename().string());
@@ -98,6 +99,15 @@ void DatabaseConnection::SetOptions(const DatabaseTimeouts& timeouts) {
                      session_tag_.c_str()) != 0)
     throw AwsError(kInternalFailure, "Cannot configure the client library: {}",
                    mysql_error(connection));
+}
+
+/// The instances have self-signed certificates by default, so the certificate is not verified.
+/// Naming a directory keeps the library from parsing the system's authorities for every connection.
+void DatabaseConnection::RequireTls(const std::string& directory) {
+  const my_bool enforce = true;
+  if (mysql_options(connection_.get(), MYSQL_OPT_SSL_ENFORCE, &enforce) != 0 ||
+      mysql_options(connection_.get(), MYSQL_OPT_SSL_CAPATH, directory.c_str()) != 0)
+    throw AwsError(kInternalFailure, "Cannot enable TLS: {}", mysql_error(connection_.get()));
 }
 
 MysqlError DatabaseConnection::LastError() const {
@@ -179,7 +189,7 @@ bool DatabaseConnection::backslash_escapes() const {
 
 void DatabaseConnection::Interrupt() {
   try {
-    DatabaseConnection other({login_.socket, login_.user, login_.password},
+    DatabaseConnection other({login_.socket, login_.user, login_.password, "", login_.tls},
                              {kInterruptTimeoutS, kInterruptTimeoutS});
     FirstColumnSink sessions;
     other.Execute({"SELECT PROCESSLIST_ID FROM performance_schema.session_account_connect_attrs "

@@ -19,6 +19,7 @@ struct DatabaseLogin {
   std::string user;
   std::string password;
   std::string database;  // Empty if no database is selected.
+  bool tls = false;      // True if the proxy may relay the connection to another host.
 };
 
 struct DatabaseTimeouts {
@@ -59,6 +60,7 @@ class DatabaseConnection {
   };
 
   void SetOptions(const DatabaseTimeouts& timeouts);
+  void RequireTls(const std::string& directory);
   void ExecuteText(const std::string& sql, ResultSink& sink);
   void SendRows(ResultSink& sink);
   unsigned ServerStatus() const;

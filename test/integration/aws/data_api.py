@@ -2,11 +2,25 @@
 import concurrent.futures
 import contextlib
 import json
+import subprocess
+import sys
 import time
 
-from lib.aws import ACCOUNT, REGION, AwsCluster, AwsTest
+import yaml
+
+from lib.aws import ACCOUNT, REGION, AwsCluster, AwsTest, key_of
 from lib.cluster import eventually
 from lib.test_case import check, sanitize, slow
+from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason
+
+# Runs in the network namespace of a host. It prints the user and the cipher of a session of the Data API.
+CLIENT_ON_HOST = """
+import boto3, sys
+options = dict(endpoint_url="http://127.0.0.1:8307", region_name="us-east-1", aws_access_key_id="admin-key", aws_secret_access_key="admin-secret")
+result = boto3.client("rds-data", **options).execute_statement(resourceArn=sys.argv[1], secretArn="app", sql='''
+    SELECT CURRENT_USER(), variable_value FROM performance_schema.session_status WHERE variable_name = 'Ssl_cipher' ''')
+print(*(field["stringValue"] for field in result["records"][0]))
+"""
 
 
 def parameters(**values):
@@ -163,6 +177,15 @@ class Statements(DataApiTest):
         self.addCleanup(set_allow, ["127.0.0.0/8"])
         self.assertEqual(self.execute("SELECT 1")["records"], [[{"longValue": 1}]])
 
+    def test_a_request_resumes_a_paused_cluster(self):
+        self.server.rewrite(lambda cluster: cluster.update(serverless={"min_acu": 0, "max_acu": 1, "pause_after_s": 86400}))
+        self.server.ctl("apply")
+        self.addCleanup(self.server.wait, 60)
+        self.execute("INSERT INTO t (id) VALUES (1)")
+        eventually(lambda: self.server.ctl("pause"), 90, "a successful pause")
+        self.assertEqual(self.server.status()["pause"]["state"], "paused")
+        self.assertEqual(self.execute("SELECT id FROM t")["records"], [[{"longValue": 1}]])
+
     def test_commit_and_rollback(self):
         for end, expected in ((self.data.rollback_transaction, []), (self.data.commit_transaction, [1])):
             transaction = self.begin()
@@ -238,3 +261,23 @@ class Timeouts(DataApiTest):
         self.assertGreater(time.monotonic() - idle_since, 170)
         with self.assertAwsError("TransactionNotFoundException"):
             self.data.commit_transaction(**self.target, **idle)
+
+
+@slow
+class OnThreeHosts(AwsTest):
+    def test_every_host_reaches_the_writer_over_tls(self):
+        if reason := three_hosts_skip_reason():
+            self.skipTest(reason)
+        cluster = ThreeHosts(self.build, change=lambda cluster: cluster.update(data_api=True))
+        api = {"listen": "127.0.0.1:8307", "credentials": [key_of("admin")]}
+        cluster.config_path.write_text(yaml.safe_dump({**yaml.safe_load(cluster.config_path.read_text()), "rds_api": api}))
+        with cluster:
+            cluster.query("CREATE USER app IDENTIFIED WITH caching_sha2_password BY 'word'")
+            writer_host = cluster.host_of(next(iter(cluster.hosts.values())).writer())
+            subprocess.run([cluster.build / "bin/sixfoldctl", "--config", cluster.config_path, "secret", "set", "app", "--user", "app"],
+                           input=b"word\n", check=True, cwd=writer_host.directory)
+            for host in (*cluster.others(writer_host), writer_host):
+                eventually(lambda: host.ctl("secret", "show", "app"), 60, f"the secret on {host.name}")
+                done = subprocess.run(host.inside(sys.executable, "-c", CLIENT_ON_HOST, f"arn:aws:rds:{REGION}:{ACCOUNT}:cluster:{cluster.id}"),
+                                      capture_output=True, text=True, timeout=120)
+                self.assertRegex(done.stdout, r"^app@% \w+", done.stderr)
