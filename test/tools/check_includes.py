@@ -39,7 +39,7 @@ LAYERS = {
     "core/plan": ". query expression physical optimize bind bind/expression bind/subquery",
     "core/exec": "functions operators dml ddl maintenance",
     "core/server": "limits capacity variables monitor logs backtrack admin session auth dispatch programs mysql handoff system_tables statements",
-    "core/control": "state events supervisor operations access health hosts resources failover reconfigure credentials disks scaling capacity monitor "
+    "core/control": "state events supervisor operations access health hosts resources failover reconfigure disks scaling capacity monitor credentials "
                     "backtrack backup pause upgrade view lifecycle metering groups service console api .",
     "core/rds": "protocol backend action groups secrets snapshots clusters maintenance events metrics data_api sts server .",
     "storage/copy": "format checkpoint group split manifest . history transfer clone",

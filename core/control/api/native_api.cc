@@ -11,6 +11,7 @@
 #include "core/control/api/api_exchange.h"
 #include "core/control/api/openapi_text.h"
 #include "core/control/api/status_json.h"
+#include "core/control/credentials/credential_metrics.h"
 #include "core/control/lifecycle/cluster_lifecycle.h"
 #include "core/control/lifecycle/cluster_summary.h"
 #include "core/control/service/cluster_service.h"
@@ -101,9 +102,12 @@ void ShowHealth(Exchange& call) {
 
 void ShowMetrics(Exchange& call) {
   ClusterLifecycle* const lifecycle = call.features.lifecycle;
-  const std::string upgrade = UpgradeMetrics(call.features.upgrade->Describe());
-  call.service.CollectMetrics([reply = call.reply, lifecycle, upgrade](std::string text) {
-    text += upgrade;
+  const UpgradeStatus upgrade = call.features.upgrade->Describe();
+  const std::string of_features =
+      UpgradeMetrics(upgrade) +
+      CredentialMetrics(upgrade.cluster, call.features.access_keys, call.features.secrets);
+  call.service.CollectMetrics([reply = call.reply, lifecycle, of_features](std::string text) {
+    text += of_features;
     reply(200, lifecycle == nullptr ? text : text + RuntimeClusterMetrics(lifecycle->clusters()));
   });
 }

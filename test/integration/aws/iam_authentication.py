@@ -202,6 +202,7 @@ class IamAuthentication(AwsTest):
         listed = self.server.ctl("key", "list").stdout
         self.assertRegex(listed, rf"{name} +operator +jane +api +valid")
         self.assertRegex(listed, r"admin-key +admin +\(any\) +file +valid")
+        self.assertRegex(self.server.api_text("GET", "/metrics")[1], r'sixfold_access_keys\{.*role="operator"\} 2\n')
         shown = self.server.ctl("key", "show", name).stdout + self.server.ctl("key", "list", "--json").stdout
         self.assertNotIn(key["secret_key"], shown + "".join(log.read_text() for log in self.server.logs()))
         self.assertEqual(stat.S_IMODE((self.server.run / "access-keys.json").stat().st_mode), 0o600)
