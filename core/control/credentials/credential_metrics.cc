@@ -17,7 +17,9 @@ std::string CredentialMetrics(const std::string& cluster, const AccessKeys* keys
   MetricsText text(cluster);
   text.Begin("sixfold_access_keys", "Valid access keys.");
   for (const std::string_view role : {"viewer", "operator", "admin"}) {
-    const auto counts = [role](const auto& entry) { return !entry.revoked && entry.key.role == role; };
+    const auto counts = [role](const auto& entry) {
+      return !entry.revoked && entry.key.role == role;
+    };
     text.Add({{"role", role}}, static_cast<double>(std::ranges::count_if(*all_keys, counts)));
   }
   text.Begin("sixfold_secrets", "Secrets, including those that are scheduled for deletion.");

@@ -54,16 +54,6 @@ void BeginDatabaseTransaction(DatabaseConnection& connection) {
   connection.Execute("START TRANSACTION");
 }
 
-/// Returns true if the transaction has survived an error. An error packet does not tell.
-bool TransactionSurvived(DatabaseConnection& connection) {
-  try {
-    if (!connection.lost()) connection.Execute("DO 0");
-    return connection.in_transaction();
-  } catch (const AwsError&) {
-    return false;
-  }
-}
-
 /// Runs one statement of a transaction. If it commits implicitly, a new transaction follows it.
 UpdateResult ExecuteInTransaction(DatabaseConnection& connection, const SqlStatement& statement,
                                   ResultSink& sink) {
@@ -77,7 +67,7 @@ Json RunLeased(OpenTransactions::Lease& lease, const StatementWork& work) {
   try {
     return work(*lease.connection());
   } catch (const AwsError& error) {
-    if (TransactionSurvived(*lease.connection())) throw;
+    if (lease.connection()->TransactionSurvived()) throw;
     lease.End();
     throw AwsError(error.code(), "{} (The transaction has ended.)", error.what());
   } catch (...) {

@@ -126,8 +126,8 @@ UpdateResult DatabaseConnection::Execute(const SqlStatement& statement, ResultSi
       prepared_->Execute(statement.values, sink);
     }
   } catch (const MysqlError& error) {
+    rolled_back_ |= EndsConnection(error) || error.number == ER_LOCK_DEADLOCK;
     if (!EndsConnection(error)) throw DatabaseError(error);
-    lost_ = true;
     Disconnect();
     if (error.number == CR_NET_PACKET_TOO_LARGE)
       throw AwsError(kUnsupportedResult, "A row is larger than {} bytes.", kMaxRowBytes);
@@ -179,8 +179,15 @@ unsigned DatabaseConnection::ServerStatus() const {
   return status;
 }
 
+/// An error packet has no status flags, and with autocommit off most statements would begin a new
+/// transaction. This one begins none, and fails if one is open.
+bool DatabaseConnection::TransactionSurvived() {
+  return !rolled_back_ && mysql_query(connection_.get(), "SET TRANSACTION READ WRITE") != 0 &&
+         mysql_errno(connection_.get()) == ER_CANT_CHANGE_TX_CHARACTERISTICS;
+}
+
 bool DatabaseConnection::in_transaction() const {
-  return !lost_ && (ServerStatus() & SERVER_STATUS_IN_TRANS) != 0;
+  return (ServerStatus() & SERVER_STATUS_IN_TRANS) != 0;
 }
 
 bool DatabaseConnection::backslash_escapes() const {

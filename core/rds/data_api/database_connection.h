@@ -43,8 +43,9 @@ class DatabaseConnection {
   /// Runs a statement without parameters and ignores its result.
   void Execute(std::string sql);
 
-  /// Returns true once the connection has failed. The server then rolls back its transaction.
-  bool lost() const { return lost_; }
+  /// Returns true if the transaction is still open after a statement has failed. If it is not, the
+  /// connection must not be used again.
+  bool TransactionSurvived();
   /// These two describe the session after the last statement that succeeded.
   bool in_transaction() const;
   bool backslash_escapes() const;
@@ -73,7 +74,7 @@ class DatabaseConnection {
   const std::unique_ptr<st_mysql, Closer> connection_;
   UniqueFd socket_;  // A duplicate, which stays valid when the library closes its descriptor.
   std::optional<PreparedStatement> prepared_;  // The last one, which a batch uses again.
-  bool lost_ = false;
+  bool rolled_back_ = false;  // True after a deadlock or the loss of the connection.
 };
 
 }  // namespace sixfold::rds

@@ -40,6 +40,16 @@ struct ParameterBinder {
   }
 };
 
+/// The packet that ends a result set tells whether more results follow. The library ignores it
+/// unless it buffers all rows, and would then miss the outcome of a stored procedure.
+void ReadStatusOfLastPacket(MYSQL* connection) {
+  constexpr unsigned char kEofHeader = 0xfe;
+  constexpr size_t kStatusOffset = 3;
+  const unsigned char* const packet = connection->net.read_pos;
+  if (packet[0] == kEofHeader)
+    connection->server_status = packet[kStatusOffset] | packet[kStatusOffset + 1] << 8;
+}
+
 /// Receives the value of one column as text.
 struct ColumnBuffer {
   static constexpr size_t kBytes = kMaxRowBytes + 1;
@@ -126,6 +136,7 @@ void PreparedStatement::SendRows(ResultSink& sink) {
     std::ranges::transform(buffers, row.begin(), &ColumnBuffer::value);
     sink.Add(row);
   }
+  ReadStatusOfLastPacket(statement->mysql);
 }
 
 }  // namespace sixfold::rds

@@ -95,7 +95,7 @@ class Statements(DataApiTest):
             result = self.execute("SELECT s, ':s\\':s' AS `:s` FROM t WHERE id = :id LIMIT :id", parameters=parameters(id=inserted["generatedFields"][0]))
             self.assertEqual(result["records"], [[{"stringValue": text}, {"stringValue": ":s':s"}]])
         for values, message in ((parameters(a={"longValue": 1}), "Cannot find parameter: v"), (parameters(v=("DECIMAL", "1 OR 1")), "typeHint"),
-                                (parameters(v=("DATE", "2021-02-29")), "typeHint"), (parameters(v={}), "exactly one value"),
+                                (parameters(v=("DATE", "2021-02-29")), "typeHint"), (parameters(v={"isNull": False}), "exactly one value"),
                                 (parameters(v={"arrayValue": {"longValues": [1]}}), "Array"), (parameters(v={"longValue": 1}) * 2, "more than once")):
             with self.assertAwsError("BadRequestException", message):
                 self.execute("DELETE FROM t WHERE id = :v", parameters=values)
@@ -204,6 +204,15 @@ class Statements(DataApiTest):
             self.execute(sql, **transaction)
         self.data.rollback_transaction(**self.target, **transaction)
         self.assertEqual(self.ids(), [1])
+
+    def test_a_failed_statement_that_ends_the_transaction_invalidates_its_id(self):
+        self.execute("CREATE PROCEDURE gives_up() BEGIN ROLLBACK; SIGNAL SQLSTATE '45000'; END")
+        transaction = self.begin()
+        self.execute("INSERT INTO t (id) VALUES (1)", **transaction)
+        with self.assertAwsError("DatabaseErrorException", "The transaction has ended"):
+            self.execute("CALL gives_up()", **transaction)
+        with self.assertAwsError("TransactionNotFoundException"):
+            self.data.commit_transaction(**self.target, **transaction)
 
     def test_the_victim_of_a_deadlock_cannot_commit(self):
         first, second = self.begin(), self.begin()
