@@ -90,7 +90,8 @@ std::string ScalarText(const YAML::Node& node) {
   };
   const bool word = !text.empty() && std::all_of(text.begin(), text.end(), plain);
   const bool was_quoted = node.Tag() == "!";
-  return word && !(was_quoted && NeedsQuotes(text)) ? text : QuotedYaml(text);
+  const bool reads_as_null = text == "null" || text == "Null" || text == "NULL";
+  return word && !reads_as_null && !(was_quoted && NeedsQuotes(text)) ? text : QuotedYaml(text);
 }
 
 /// Returns the node in YAML's flow style, on one line.
