@@ -36,9 +36,7 @@ std::string DbCluster::StatusWhileRunning() const {
 
 std::string DbCluster::StatusOf(const Json& instance) const {
   if (state() == "stopped") return Status();
-  const std::string status = instance.at("status");
-  // As in Aurora, a paused instance is available, because a connection resumes it.
-  return status == "paused" ? "available" : status;
+  return instance.at("status");
 }
 
 std::string DbCluster::ClassOf(const Json& instance) const {

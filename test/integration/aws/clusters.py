@@ -6,7 +6,7 @@ import botocore.exceptions
 import pymysql
 
 from lib.aws import ACCOUNT, REGION
-from lib.rds_clusters import ENGINE, DbCluster, DbClusterTest, tags_of
+from lib.rds_clusters import ENGINE, PASSWORD, DbCluster, DbClusterTest, tags_of
 
 
 class Clusters(DbClusterTest):
@@ -74,18 +74,23 @@ class Clusters(DbClusterTest):
 
     def test_the_master_password_can_move_into_a_secret_and_back(self):
         secrets = self.server.client("secretsmanager")
-        arn = self.main.modify(ManageMasterUserPassword=True)["MasterUserSecret"]["SecretArn"]
+        arn = self.send_query("ModifyDBCluster", **self.main.key, ManageMasterUserPassword="true")["SecretArn"]
         password = json.loads(secrets.get_secret_value(SecretId=arn)["SecretString"])["password"]
         self.main.wait("db_cluster_available")
         self.assertEqual(self.main.query("SELECT 1", password=password), [1])
         with self.assertRaisesRegex(pymysql.OperationalError, "Access denied"):
             self.main.query("SELECT 1")
         with self.assertRefused("InvalidParameterCombination"):
-            self.main.modify(MasterUserPassword="first-password")
-        self.assertNotIn("MasterUserSecret", self.main.modify(ManageMasterUserPassword=False, MasterUserPassword="first-password"))
+            self.main.modify(MasterUserPassword=PASSWORD)
+        self.assertNotIn("SecretArn", self.send_query("ModifyDBCluster", **self.main.key, ManageMasterUserPassword="false", MasterUserPassword=PASSWORD))
         self.assertEqual(self.main.wait("db_cluster_available").query("SELECT 1"), [1])
         with self.assertAwsError("ResourceNotFoundException"):
             secrets.get_secret_value(SecretId=arn)
+
+    def test_the_http_endpoint_is_enabled_and_disabled(self):
+        for action, enabled in (("EnableHttpEndpoint", True), ("DisableHttpEndpoint", False)):
+            self.assertEqual(self.send_query(action, ResourceArn=self.created["DBClusterArn"])["HttpEndpointEnabled"], json.dumps(enabled))
+            self.assertEqual(self.main.describe()["HttpEndpointEnabled"], enabled)
 
     def test_a_stopped_cluster_refuses_clients_and_changes_until_it_is_started(self):
         self.main.query("CREATE TABLE app.kept (id INT PRIMARY KEY)", "INSERT INTO app.kept VALUES (7)")
@@ -139,7 +144,7 @@ class Clusters(DbClusterTest):
             DBClusterParameterGroupName="tagged", DBParameterGroupFamily="aurora-mysql8.0", Description="test")["DBClusterParameterGroup"]
         snapshot = self.rds.create_db_cluster_snapshot(**self.main.key, DBClusterSnapshotIdentifier="tagged")["DBClusterSnapshot"]
         self.main.wait("db_cluster_snapshot_available", DBClusterSnapshotIdentifier="tagged")
-        added = {"cost: center": "1+1=2 é #", "empty": "", "null": "null", "old": "x"}
+        added = {"cost: center": "1+1=2 é #", "empty": "", "null": "NULL", "old": "x"}
         for arn in (self.created["DBClusterArn"], self.main.instance("a")["DBInstanceArn"], endpoint["DBClusterEndpointArn"],
                     group["DBClusterParameterGroupArn"], snapshot["DBClusterSnapshotArn"], f"arn:aws:rds:{REGION}:{ACCOUNT}:subgrp:private"):
             with self.subTest(arn):

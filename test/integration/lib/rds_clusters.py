@@ -1,7 +1,14 @@
 """Creates and inspects clusters through the RDS API."""
 import contextlib
+import urllib.parse
+import urllib.request
+from xml.etree import ElementTree
 
-from lib.aws import AwsCluster, AwsTest
+import botocore.auth
+import botocore.awsrequest
+import botocore.credentials
+
+from lib.aws import REGION, AwsCluster, AwsTest, key_of
 from lib.cluster import eventually
 from lib.runtime_clusters import query_at
 
@@ -97,6 +104,15 @@ class DbClusterTest(AwsTest):
     @classmethod
     def db_cluster(cls, name):
         return DbCluster(cls.rds, f"{cls.server.id}-{name}")
+
+    def send_query(self, action, **parameters):
+        """Sends a request that older versions of boto3 cannot express, and maps the names of the response's elements to their text."""
+        key, body = key_of("admin"), urllib.parse.urlencode({"Action": action, "Version": "2014-10-31", **parameters}).encode()
+        request = botocore.awsrequest.AWSRequest("POST", self.server.url() + "/", {"Content-Type": "application/x-www-form-urlencoded"}, body)
+        botocore.auth.SigV4Auth(botocore.credentials.Credentials(key["access_key"], key["secret_key"]), "rds", REGION).add_auth(request)
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        with opener.open(urllib.request.Request(request.url, body, dict(request.headers)), timeout=TIMEOUT_S) as response:
+            return {element.tag.rpartition("}")[2]: element.text for element in ElementTree.parse(response).iter()}
 
     def assertHas(self, description, **expected):
         self.assertEqual({name: description.get(name) for name in expected}, expected)
