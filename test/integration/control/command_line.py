@@ -135,7 +135,7 @@ class CommandLine(IntegrationTest):
 class StoppedCluster(IntegrationTest):
     def test_logs_can_be_read_without_sixfoldd(self):
         with self.cluster(fakes=True) as cluster:
-            cluster.kill_daemon()
+            cluster.stop()
             self.assertIn("compute-db-1.log", cluster.ctl("log", "list").stdout)
             for name, file in (("db-1", "compute-db-1.log"), ("az-a", "storage-az-a.log"), ("proxy", "proxy.log")):
                 self.assertEqual(ctl_json(cluster, "log", "show", name)["name"], file)

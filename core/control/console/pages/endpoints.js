@@ -4,7 +4,7 @@ import { call, url } from "../shared/api.js";
 import { showDialog } from "../shared/dialog.js";
 import { $, actionButton, actionsCell, code, nowrapCell, show, table } from "../shared/elements.js";
 import { splitList } from "../shared/format.js";
-import { state } from "../shared/state.js";
+import { isPaused, state } from "../shared/state.js";
 
 const kConfigNote = "The change applies to new connections. Existing connections are not affected.";
 
@@ -78,7 +78,8 @@ function removeEndpoint(name) {
 function endpointRow({ name, type, role, address, targets, allow }) {
   const button = (label, act, obstacle) => actionButton(label, "admin", () => act(name), { key: name, obstacle });
   const isSocket = address.startsWith("unix:") && "File permissions protect a Unix socket.";
-  return [nowrapCell(name), nowrapCell(role === "reader" ? "custom (readers)" : type), nowrapCell(code(address)), targets.join(", ") || "none",
+  return [nowrapCell(name), nowrapCell(role === "reader" ? "custom (readers)" : type), nowrapCell(code(address)),
+    isPaused() ? "paused" : targets.join(", ") || "none",
     allow ? allow.join(", ") || "no address" : "any address",
     actionsCell(button("Change…", changeEndpoint), button("Allow-list…", changeAllowList, isSocket), button("Remove…", removeEndpoint))];
 }
