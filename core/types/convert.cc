@@ -25,7 +25,6 @@ namespace sixfold::types {
 namespace {
 
 constexpr size_t kWarningTextBytes = 128;
-constexpr int kFloatTextDigits = 6;
 constexpr size_t kFloatTextWidth = 12;
 constexpr double kInt64Limit = 9223372036854775808.0;
 constexpr double kUint64Limit = 18446744073709551616.0;
@@ -514,7 +513,7 @@ std::string_view ToText(const Value& value, const DataType& type,
   if (value.kind() == ValueKind::kDouble && type.id == TypeId::kFloat &&
       type.scale >= kNotFixedScale && !type.zerofill) {
     // Unlike in a result set, MySQL limits the text to the display width of a FLOAT.
-    AppendDoubleWithDigits(value.double_value(), kFloatTextDigits, kFloatTextWidth, &text);
+    AppendDoubleWithDigits(value.double_value(), kFloatDigits, kFloatTextWidth, &text);
   } else {
     AppendText(value, type, context.time_zone != nullptr ? *context.time_zone : TimeZone::Utc(),
                &text);

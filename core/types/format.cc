@@ -12,7 +12,6 @@
 namespace sixfold::types {
 namespace {
 
-constexpr int kFloatDigits = 6;
 constexpr int kMaxPointPosition = 15;
 
 struct SignificantDigits {

@@ -12,6 +12,8 @@ class TimeZone;
 
 /// The scale that selects as many decimal places as the value needs.
 inline constexpr int kNotFixedScale = 31;
+/// The number of significant digits in the text of a FLOAT.
+inline constexpr int kFloatDigits = 6;
 
 /// Appends a double. If `scale` is below kNotFixedScale, rounds to that many decimal places.
 /// Otherwise appends the shortest text that parses back to the same double, with an exponent if the

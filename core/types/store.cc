@@ -28,17 +28,9 @@ namespace sixfold::types {
 
 std::string HexEscaped(std::string_view bytes) {
   constexpr size_t kShown = 6;
-  std::string text;
-  for (const char byte : bytes.substr(0, kShown)) {
-    const auto c = static_cast<unsigned char>(byte);
-    if (c >= 0x20 && c < 0x7F) {
-      text += byte;
-    } else {
-      text += fmt::format("\\x{:02X}", c);
-    }
-  }
-  return bytes.size() > kShown ? text + "..." : text;
+  return EscapeUnprintableBytes(bytes.substr(0, kShown)) + (bytes.size() > kShown ? "..." : "");
 }
+
 namespace {
 
 constexpr size_t kShownValueBytes = 128;
