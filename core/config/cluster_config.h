@@ -65,7 +65,7 @@ struct InstanceConfig {
   /// if it has one and its settings otherwise.
   std::string size_class;
   TextMap parameters;           // System variables, which override those of the cluster.
-  std::string parameter_group;  // The group that `parameters` follows; empty if there is none.
+  std::string parameter_group;  // A group that `parameters` overrides; empty for the default.
   TextMap tags;
   TextMap annotations;  // Values that an API stores and returns. They have no effect.
 
@@ -254,7 +254,7 @@ struct ClusterConfig {
   std::vector<InstanceConfig> instances;
   std::vector<EndpointConfig> endpoints;
   TextMap parameters;           // System variables for all instances.
-  std::string parameter_group;  // The group that `parameters` follows; empty if there is none.
+  std::string parameter_group;  // A group that `parameters` overrides; empty for the default.
   TextMap tags;
   TextMap annotations;  // Values that an API stores and returns. They have no effect.
   std::optional<ServerlessConfig> serverless;
