@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "core/base/aligned_buffer.h"
 #include "core/control/hosts/storage_daemons.h"
 #include "core/control/lifecycle/managed_cluster.h"
 #include "core/control/supervisor/supervisor.h"
@@ -19,6 +20,9 @@ constexpr int64_t kCounterIntervalSeconds = 5;
 constexpr int64_t kMaxCapacityAgeSeconds = 5;
 /// Aurora counts the I/O of a volume in units of this size.
 constexpr double kIoUnitBytes = 4096;
+/// The opening of epoch n skips this many LSNs and n blocks, which are never written
+/// (docs/internals/quorum.md, rule 5).
+constexpr uint64_t kAnnulledLsns = 64 << 20;
 
 /// Returns the whole seconds since a local process started, given its start in clock ticks.
 int64_t ProcessAgeSeconds(uint64_t start_time) {
@@ -112,10 +116,20 @@ uint64_t ClusterMeter::ReadVolume(ManagedCluster& cluster, bool with_backup) {
   if (status == nullptr || status->vdl == 0) return 0;
   if (status->bytes != 0) cursor_.storage_bytes = status->bytes;
   // The log that a clone or a restored volume starts with was not written by this cluster.
-  if (std::exchange(cursor_.volume, status->volume_id) != status->volume_id)
+  if (std::exchange(cursor_.volume, status->volume_id) != status->volume_id) {
     cursor_.vdl = status->vdl;
-  const uint64_t written_bytes = status->vdl - std::min(status->vdl, cursor_.vdl);
-  cursor_.vdl += written_bytes;
+    cursor_.epoch =
+        status->epoch - std::min<uint64_t>(status->epoch, 1);  // It may not be open yet.
+  }
+  if (status->vdl <= cursor_.vdl) return 0;
+  uint64_t written_bytes = status->vdl - std::exchange(cursor_.vdl, status->vdl);
+  // An epoch is announced before it opens, and one that never opens skips nothing.
+  const uint64_t deducted = cursor_.epoch;
+  for (uint64_t epoch = status->epoch; epoch > deducted && written_bytes >= kAnnulledLsns;
+       --epoch) {
+    written_bytes -= std::min(written_bytes, kAnnulledLsns + epoch * kBlockBytes);
+    cursor_.epoch = status->epoch;
+  }
   return written_bytes;
 }
 

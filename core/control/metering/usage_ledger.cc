@@ -55,13 +55,18 @@ std::string EncodeUsageCursor(const UsageCursor& cursor) {
   PutFixed(&bytes, cursor.backup_bytes);
   PutFixed(&bytes, cursor.vdl);
   PutLengthPrefixed(&bytes, cursor.volume);
+  PutFixed(&bytes, cursor.epoch);
   return bytes;
 }
 
 UsageCursor DecodeUsageCursor(std::string_view bytes) {
   ByteReader reader(bytes);
-  return {reader.Fixed<int64_t>(), reader.Fixed<uint64_t>(), reader.Fixed<uint64_t>(),
-          reader.Fixed<uint64_t>(), std::string(reader.LengthPrefixed())};
+  return {reader.Fixed<int64_t>(),
+          reader.Fixed<uint64_t>(),
+          reader.Fixed<uint64_t>(),
+          reader.Fixed<uint64_t>(),
+          std::string(reader.LengthPrefixed()),
+          reader.Fixed<uint64_t>()};
 }
 
 /// Returns the integral of the runs over the seconds [begin, end) of their hour.

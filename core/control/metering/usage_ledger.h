@@ -36,6 +36,7 @@ struct UsageCursor {
   uint64_t backup_bytes = 0;
   uint64_t vdl = 0;  // The volume durable LSN up to which writes are metered.
   std::string volume = {};
+  uint64_t epoch = 0;  // The last epoch whose skipped LSNs have been deducted from the writes.
 };
 
 /// States that `item` had the rate `rate` from `from_s` until the time of the new cursor.

@@ -73,3 +73,18 @@ class Usage(IntegrationTest):
             self.assertEqual(listed["state"], "deleted")
             for key in ("instance_seconds", "storage_byte_seconds"):
                 self.assertEqual(listed[key], deleted[key])
+
+    def test_a_paused_cluster_uses_only_storage(self):
+        with self.cluster() as cluster:
+            cluster.ctl("failover")
+            eventually(lambda: usage_of(cluster, cluster.id)["storage_byte_seconds"] > 0, 30, "the size of the volume")
+            cluster.ctl("serverless", "set", "--min-acu", "0", "--pause-after", "1")
+            eventually(lambda: cluster.api("GET", "/v1/status")[1]["pause"]["state"] == "paused", 60, "the cluster to pause")
+            paused_s = int(time.time()) + 1
+            eventually(lambda: usage_of(cluster, cluster.id, paused_s)["storage_byte_seconds"] > 0, 30, "a paused second to be metered")
+            paused = usage_of(cluster, cluster.id, paused_s)
+            self.assertEqual((paused["acu_seconds"], paused["instance_seconds"]), (0, {}))
+            self.assertLess(usage_of(cluster, cluster.id)["written_bytes"], 1 << 20, "a failover and a pause write little")
+            (series,) = cluster.api("GET", "/v1/history?metrics=ServerlessDatabaseCapacity&role=writer")[1]["series"]
+            self.assertEqual(series["minimum"][-1], 0)
+            self.assertEqual(cluster.api("GET", "/v1/status")[1]["pause"]["state"], "paused", "metering does not resume the cluster")
