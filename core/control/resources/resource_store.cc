@@ -3,6 +3,22 @@
 #include <nlohmann/json.hpp>
 
 namespace sixfold::control {
+namespace {
+
+/// Operators may write annotations. They must not be able to fill the store, because it needs room
+/// to record the revocation of a key.
+constexpr size_t kMaxAnnotationBytes = ResourceStore::kMaxBytes / 4;
+
+/// Returns the number of bytes that the annotations of all kinds take in the stored document.
+size_t StoredAnnotationBytes(const nlohmann::ordered_json& document) {
+  size_t bytes = 0;
+  for (auto kind = document.begin(); kind != document.end(); ++kind)
+    if (kind.key().starts_with("annotation/"))
+      bytes += nlohmann::ordered_json(kind.key()).dump().size() + kind.value().dump().size();
+  return bytes;
+}
+
+}  // namespace
 
 ResourceStore::ResourceStore(EventLoop& loop, const ClusterConfig& owner, ControlState& state)
     : document_(StoredDocument::Open(loop, owner, state,
@@ -70,6 +86,11 @@ StatusOr<std::optional<StoredDocument::Write>> ResourceStore::WriteOf(Kinds chan
       for (const auto& [name, record] : records)
         json[kind][name] = nlohmann::ordered_json::parse(record);
     text = json.dump();
+    if (StoredAnnotationBytes(json) > kMaxAnnotationBytes)
+      return FailedPrecondition(
+          "all annotations together, such as subnet groups, may take at most {} bytes; delete some "
+          "of them first",
+          kMaxAnnotationBytes);
   } catch (const nlohmann::json::exception& error) {
     return InvalidArgument("the record is not valid JSON: {}", error.what());
   }

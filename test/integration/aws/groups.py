@@ -103,6 +103,14 @@ class Groups(AwsTest):
         self.assertEqual([(p["ParameterValue"], p["Source"], p["ApplyType"], p["DataType"]) for p in found],
                          [("28800", "engine-default", "dynamic", "integer")])
 
+    def test_annotations_cannot_fill_the_store_that_records_revoked_keys(self):
+        annotation = {"name": "large", "value": {"text": "x" * 200_000}}
+        self.assertEqual(self.server.api("PUT", "/v1/annotations/first", annotation)[0], 200)
+        status, body = self.server.api("PUT", "/v1/annotations/second", annotation)
+        self.assertEqual(status, 409, body)
+        self.assertIn("all annotations together", body["error"])
+        self.assertEqual(self.server.api("DELETE", "/v1/annotations/first?name=large")[0], 200)
+
     def test_subnet_groups_are_stored_and_returned(self):
         name = {"DBSubnetGroupName": "my net"}
         self.rds.create_db_subnet_group(**name, DBSubnetGroupDescription="first", SubnetIds=["subnet-a", "subnet-b"])
