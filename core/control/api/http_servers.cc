@@ -18,10 +18,19 @@ std::string ErrorTextOf(int http_status, const std::string& body) {
                                                              : "";
 }
 
-/// Returns a handler that records every request other than GET before it passes it to `api`.
+/// Returns true for a change, and for a request that reads the values of a secret. The RDS API,
+/// which names its caller on the Unix socket, records the latter itself.
+bool IsAuditedRequest(const ApiRequest& request) {
+  if (request.method != "GET") return true;
+  const bool from_rds_api = request.address.empty() && request.headers.contains(kCallerHeader);
+  return !from_rds_api && request.path.starts_with("/v1/secrets/") &&
+         request.path.ends_with("/values");
+}
+
+/// Returns a handler that records the audited requests before it passes them to `api`.
 ApiHandler WithAuditLog(const AdminAuditLog& audit, const std::string& cluster, ApiHandler api) {
   return [audit, cluster, api = std::move(api)](const ApiRequest& request, const ApiReply& reply) {
-    if (request.method == "GET") return api(request, reply);
+    if (!IsAuditedRequest(request)) return api(request, reply);
     const std::string id = NewRequestId();
     audit.RecordRequest(id, {.caller = request.caller,
                              .address = request.address,

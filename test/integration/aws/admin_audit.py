@@ -46,6 +46,9 @@ class AdminAudit(AwsTest):
             for absent in ("hidden-", token["token"], "DescribeDBClusters", "GET "):
                 self.assertNotIn(absent, text)
 
+            self.assertEqual(cluster.api("GET", "/v1/secrets/absent/values")[0], 404)
+            self.assertEqual(self.find(cluster, "GET /v1/secrets/absent/values", "uid")["status"], 404)
+
     def test_the_entries_of_a_run_time_cluster_outlive_it(self):
         with self.cluster() as cluster:
             cluster.ctl("cluster", "create", "brief")
