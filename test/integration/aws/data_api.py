@@ -17,7 +17,7 @@ from lib.three_hosts_cluster import ThreeHosts, three_hosts_skip_reason
 CLIENT_ON_HOST = """
 import boto3, sys
 options = dict(endpoint_url="http://127.0.0.1:8307", region_name="us-east-1", aws_access_key_id="admin-key", aws_secret_access_key="admin-secret")
-result = boto3.client("rds-data", **options).execute_statement(resourceArn=sys.argv[1], secretArn="app", sql='''
+result = boto3.client("rds-data", **options).execute_statement(resourceArn=sys.argv[1], secretArn=sys.argv[2], sql='''
     SELECT CURRENT_USER(), variable_value FROM performance_schema.session_status WHERE variable_name = 'Ssl_cipher' ''')
 print(*(field["stringValue"] for field in result["records"][0]))
 """
@@ -287,6 +287,7 @@ class OnThreeHosts(AwsTest):
                            input=b"word\n", check=True, cwd=writer_host.directory)
             for host in (*cluster.others(writer_host), writer_host):
                 eventually(lambda: host.ctl("secret", "show", "app"), 60, f"the secret on {host.name}")
-                done = subprocess.run(host.inside(sys.executable, "-c", CLIENT_ON_HOST, f"arn:aws:rds:{REGION}:{ACCOUNT}:cluster:{cluster.id}"),
+                done = subprocess.run(host.inside(sys.executable, "-c", CLIENT_ON_HOST, f"arn:aws:rds:{REGION}:{ACCOUNT}:cluster:{cluster.id}",
+                                                  f"arn:aws:secretsmanager:{REGION}:{ACCOUNT}:secret:app"),
                                       capture_output=True, text=True, timeout=120)
                 self.assertRegex(done.stdout, r"^app@% \w+", done.stderr)
