@@ -35,6 +35,12 @@ std::string InheritedEndpointName(const std::string& name, const ClusterConfig& 
   return renamed.size() > kMaxEndpointNameBytes || source.FindEndpoint(renamed) ? name : renamed;
 }
 
+ClusterPatch AllowListPatch(const std::vector<NetworkRange>& ranges) {
+  ClusterPatch list = ClusterPatch::array();
+  for (const NetworkRange& range : ranges) list.push_back(range.ToString());
+  return list;
+}
+
 Status CheckListOfMappings(std::string_view key, const ClusterPatch& list) {
   const auto is_mapping = [](const ClusterPatch& entry) { return entry.is_object(); };
   if (list.is_array() && std::all_of(list.begin(), list.end(), is_mapping)) return OkStatus();
@@ -124,8 +130,11 @@ Status ClusterMembers::AddInstances(const ClusterPatch& list) {
     if (with_endpoint != true) continue;
     YAML::Node entry =
         PatchAsYaml({{"name", InstanceEndpointName(id)}, {"type", "instance"}, {"instance", id}});
-    if (!endpoints_.empty() && std::as_const(endpoints_.front())["allow"])
-      entry["allow"] = YAML::Clone(endpoints_.front()["allow"]);
+    const auto writer = std::ranges::find_if(endpoints_, [](const YAML::Node& endpoint) {
+      return endpoint["type"].as<std::string>("") == "cluster";
+    });
+    if (writer != endpoints_.end() && std::as_const(*writer)["allow"])
+      entry["allow"] = YAML::Clone((*writer)["allow"]);
     AddEndpoint(entry);
   }
   return OkStatus();
@@ -134,7 +143,11 @@ Status ClusterMembers::AddInstances(const ClusterPatch& list) {
 Status ClusterMembers::AddEndpoints(const ClusterPatch& list) {
   RETURN_IF_ERROR(CheckListOfMappings("endpoints", list));
   bool has_writer = false;
-  for (const ClusterPatch& endpoint : list) {
+  const EndpointConfig* const source_writer = WriterEndpointOf(source_);
+  for (ClusterPatch endpoint : list) {
+    // A copy of the data must not be reachable from more machines than its source is.
+    if (!endpoint.contains("allow") && source_writer != nullptr && source_writer->allow)
+      endpoint["allow"] = AllowListPatch(*source_writer->allow);
     if (endpoint.contains("listen"))
       return InvalidArgument("endpoints: omit listen; a new cluster's addresses are assigned");
     has_writer |= endpoint.contains("type") && endpoint["type"] == "cluster";

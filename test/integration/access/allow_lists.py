@@ -41,6 +41,7 @@ class AllowLists(IntegrationTest):
                 self.assert_admitted(cluster, endpoint, INSIDE)
                 self.assert_denied(cluster, endpoint, OUTSIDE)
             self.check_counters_and_log(cluster)
+            self.check_inheritance(cluster)
             self.check_changes(cluster)
             self.check_invalid_ranges(cluster)
 
@@ -51,6 +52,14 @@ class AllowLists(IntegrationTest):
         log = cluster.directory / "var/log/proxy.log"
         lines = eventually(lambda: log.read_text().count(f"endpoint main: denied a connection from {OUTSIDE}"))
         self.assertLess(lines, 20)
+
+    def check_inheritance(self, cluster):
+        """Checks that the new endpoints of a clone are as restricted as the writer endpoint of its source."""
+        request = {"id": "copy", "inherit": "storage", "config": {"instances": [{"id": "copy-1", "endpoint": True}]}}
+        self.assertEqual(cluster.api("POST", "/v1/clones", request)[0], 200)
+        eventually(lambda: cluster.api("GET", "/v1/clusters/copy")[1]["cluster"]["state"] == "available", 60, "the clone")
+        endpoints = cluster.api("GET", "/v1/clusters/copy")[1]["cluster"]["endpoints"]
+        self.assertEqual([endpoint["allow"] for endpoint in endpoints], [cluster.status()["endpoints"][0]["allow"]] * 3)
 
     def check_changes(self, cluster):
         pids = cluster.pids()
