@@ -32,11 +32,12 @@ ApiHandler WithAuditLog(const AdminAuditLog& audit, const std::string& cluster, 
   return [audit, cluster, api = std::move(api)](const ApiRequest& request, const ApiReply& reply) {
     if (!IsAuditedRequest(request)) return api(request, reply);
     const std::string id = NewRequestId();
+    // A viewer's request is refused. Its body is left out, because it could flood the log.
     audit.RecordRequest(id, {.caller = request.caller,
                              .address = request.address,
                              .action = request.method + " " + request.path,
                              .cluster = cluster,
-                             .parameters = request.body});
+                             .parameters = request.role > ApiRole::kViewer ? request.body : ""});
     api(request, [audit, id, reply](int http_status, const std::string& body) {
       audit.RecordResult(id, http_status, ErrorTextOf(http_status, body));
       reply(http_status, body);

@@ -14,6 +14,10 @@ std::string CallerOf(const Signer& signer) {
   return fmt::format("access key {} ({})", signer.key.access_key, signer.key.role);
 }
 
+bool MayCall(const AccessKey& key, const Action& action) {
+  return control::ParseApiRole(key.role).value_or(ApiRole::kUnauthenticated) >= action.role;
+}
+
 /// Converts the exception that is being handled. Anything but an AwsError is a bug.
 AwsError CurrentError(const std::string& request_id) {
   try {
@@ -58,11 +62,13 @@ control::HttpResponse Dispatcher::Execute(const control::ApiRequest& request,
     DecodedRequest decoded = protocol.Decode();
     const Action& action = FindAction(service, decoded.action);
     audited = action.role > ApiRole::kViewer && service.service != Service::kDataApi;
+    // The parameters of a refused request are left out, because they could flood the log.
     if (audited)
-      audit_.RecordRequest(id, {.caller = CallerOf(signer),
-                                .address = request.address,
-                                .action = fmt::format("{}:{}", service.signing_name, action.name),
-                                .parameters = decoded.parameters.dump()});
+      audit_.RecordRequest(
+          id, {.caller = CallerOf(signer),
+               .address = request.address,
+               .action = fmt::format("{}:{}", service.signing_name, action.name),
+               .parameters = MayCall(signer.key, action) ? decoded.parameters.dump() : ""});
     const Json result = RunAction(action, Parameters(std::move(decoded.parameters)), signer);
     if (audited) audit_.RecordResult(id, 200, "");
     return protocol.EncodeResult(action.name, result);
@@ -85,7 +91,7 @@ const Action& Dispatcher::FindAction(const ServiceInfo& service, const std::stri
 
 Json Dispatcher::RunAction(const Action& action, const Parameters& parameters,
                            const Signer& signer) {
-  if (control::ParseApiRole(signer.key.role).value_or(ApiRole::kUnauthenticated) < action.role)
+  if (!MayCall(signer.key, action))
     throw AwsError(kAccessDenied, "The access key {} has the role {}, but {} requires {}.",
                    signer.key.access_key, signer.key.role, action.name, NameOf(action.role));
   parameters.CheckSupported(action.parameters);
