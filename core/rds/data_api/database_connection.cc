@@ -70,9 +70,9 @@ DatabaseConnection::DatabaseConnection(DatabaseLogin login, const DatabaseTimeou
       session_tag_(ToHex(SystemRandom().Bytes(kSessionTagBytes))),
       connection_(NewMysqlHandle()) {
   SetOptions(timeouts);
+  if (login_.tls) RequireTls();
   // The path of the socket may be longer than a socket address can hold.
   const std::filesystem::path path = login_.socket;
-  if (login_.tls) RequireTls(path.parent_path());
   const UniqueFd directory(::open(path.parent_path().c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
   const std::string socket =
       fmt::format("/proc/self/fd/{}/{}", directory.get(), path.filename().string());
@@ -102,11 +102,10 @@ void DatabaseConnection::SetOptions(const DatabaseTimeouts& timeouts) {
 }
 
 /// The instances have self-signed certificates by default, so the certificate is not verified.
-/// Naming a directory keeps the library from parsing the system's authorities for every connection.
-void DatabaseConnection::RequireTls(const std::string& directory) {
-  const my_bool enforce = true;
+void DatabaseConnection::RequireTls() {
+  const my_bool enforce = true, verify = false;
   if (mysql_options(connection_.get(), MYSQL_OPT_SSL_ENFORCE, &enforce) != 0 ||
-      mysql_options(connection_.get(), MYSQL_OPT_SSL_CAPATH, directory.c_str()) != 0)
+      mysql_options(connection_.get(), MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verify) != 0)
     throw AwsError(kInternalFailure, "Cannot enable TLS: {}", mysql_error(connection_.get()));
 }
 

@@ -61,7 +61,7 @@ class DatabaseConnection {
   };
 
   void SetOptions(const DatabaseTimeouts& timeouts);
-  void RequireTls(const std::string& directory);
+  void RequireTls();
   void ExecuteText(const std::string& sql, ResultSink& sink);
   void SendRows(ResultSink& sink);
   unsigned ServerStatus() const;
