@@ -166,6 +166,8 @@ void Election::CheckWriter() {
   if (replaced_writer_ && !writer->unknown() && writer->pid() != replaced_writer_->pid) {
     phase_ = Phase::kReplacing;
     lost_ms_ = clock_.MonotonicMillis();
+    // The writer keeps its role, so a planned failover that was draining it has not taken place.
+    FinishPlannedFailover(Unavailable("the writer is being upgraded; try again afterwards"));
     return AwaitWriterSuccessor();
   }
   if (!writer->running() && writer->unknown() && ReadersSeeWriter()) return;
