@@ -424,6 +424,10 @@ uint64_t ClusterControl::Poll() {
   } else {
     PollProcesses();
   }
+  // A cluster that was stopped during a pause starts paused, and may have a new password by then.
+  if (pending_password_->pending() &&
+      (pause_->state() == PauseState::kRunning || pause_->state() == PauseState::kPaused))
+    pause_->WhenRunning("a new master password", [](const auto&) {});
   pause_->Poll(clock_.MonotonicMillis());
   if (supervisor_->suspended()) return kPausedPollUs;
   if (pause_->state() == PauseState::kResuming && pause_->Describe().explains_missing_processes)
@@ -461,8 +465,6 @@ void ClusterControl::PollProcesses() {
   failover_->reboots().Poll(now_ms);
   membership_->Poll();
   pending_password_->Poll();
-  if (pending_password_->pending())
-    pause_->WhenRunning("a new master password", [](const auto&) {});
   creation_times_.Update(config_, supervisor_->instances(),
                          failover_->election().steady() && !pending_password_->pending(),
                          clock_.WallMicros());

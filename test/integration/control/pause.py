@@ -154,6 +154,16 @@ class Operations(PauseTest):
             cluster.ctl("cluster", "stop", clone)
             cluster.ctl("cluster", "start", clone)
             self.assertEqual(query_at(address_of(cluster, clone), "SELECT id FROM d.t"), ((1,),))
+
+            eventually(lambda: cluster.ctl("--cluster", clone, "pause"), 90, f"the pause of {clone}")
+            cluster.ctl("cluster", "stop", clone)
+            password = cluster.directory / "password"
+            password.write_text("changed\n")
+            cluster.ctl("cluster", "modify", clone, "--master-password-file", str(password))
+            cluster.ctl("cluster", "start", clone)
+            eventually(lambda: not listed(cluster)[clone]["pending_master_password"], 90, "the new password")
+            self.assertEqual(query_at(address_of(cluster, clone), "SELECT id FROM d.t", password="changed"), ((1,),))
+
             result = ctl_json(cluster, "cluster", "delete", restored, "--final-snapshot", "last")
             self.assertIn("last", str(result))
             self.assert_paused(cluster)
