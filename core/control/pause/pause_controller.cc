@@ -236,7 +236,9 @@ void PauseController::PollResuming(uint64_t now_ms) {
   if (!parts_.supervisor.instances_started()) parts_.storage.monitor().Refresh([] {});
   const uint64_t elapsed_ms = now_ms - std::min(now_ms, entered_ms_);
   const Health health = hooks_.check_health();
-  const bool ready = health.writable && (health.missing.empty() || elapsed_ms >= kSlowResumeMs);
+  // A cluster that is complete need not be writable: super_read_only may have been turned on.
+  const bool ready = elapsed_ms >= kSlowResumeMs ? health.writable || health.missing.empty()
+                                                 : health.writable && health.missing.empty();
   if (!ready && elapsed_ms < kResumeTimeoutMs) return;
   resume_cause_.clear();
   activity_.RecordUse(now_ms);
