@@ -122,7 +122,7 @@ class Daemon {
   }
 
   /// Ends the loop and leaves all processes running, so that the installed sixfoldd can take over.
-  void GiveWayToSuccessor() {
+  void StopForSuccessor() {
     if (stopping_) return;
     log::Info("upgrade: replacing sixfoldd");
     successor_sockets_.emplace();
@@ -196,7 +196,7 @@ class Daemon {
   const SystemClock clock_;
   EventLoop loop_;
   HostUpgrade upgrade_{loop_, launch_.program_dir, launch_.arguments,
-                       [this] { GiveWayToSuccessor(); }};
+                       [this] { StopForSuccessor(); }};
   std::optional<topology::Listeners> successor_sockets_;
   std::vector<Cluster> clusters_;
   EventLoop::Watch startup_watch_;

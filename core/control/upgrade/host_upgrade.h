@@ -1,7 +1,7 @@
 // HostUpgrade is the part of an upgrade that the clusters of one sixfoldd share: the installed
 // programs, and the replacement of sixfoldd itself. That replacement is the first step of whichever
 // cluster upgrades first. The new program must accept the configuration file and the feature level
-// of every running cluster before the old one gives way.
+// of every running cluster before it replaces the old one.
 //
 // All methods run on the event loop's thread.
 #pragma once

@@ -49,7 +49,7 @@ StatusOr<std::string> DescribeScheduledEvents(Server& server) {
     const size_t running = sessions - std::min(sessions, server.connections().connection_count());
     return nlohmann::json{{"ok", true}, {"next_us", next_us}, {"running", running}}.dump();
   } catch (const SqlError& error) {
-    // No error is specific to a client here, so each one means that the catalog is unreadable.
+    // Any error means that the catalog is unreadable, because none is specific to a client.
     return Unavailable("cannot read the scheduled events: {}", error.message());
   }
 }

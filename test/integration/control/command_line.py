@@ -59,7 +59,7 @@ class CommandLine(IntegrationTest):
         self.assertIn("endpoint extra does not exist", self.error("endpoint", "remove", "extra"))
         self.assertEqual(ctl_json(cluster, "backup", "status")["backup"]["url"], ctl_json(cluster, "backup", "show")["backup"]["url"])
 
-    def test_mistakes_are_explained(self):
+    def test_errors_are_explained(self):
         self.assertIn("instance db-99 does not exist", self.error("instance", "remove", "db-99"))
         self.assertIn("(az-a, az-b, az-c)", self.error("instance", "add", "db-4", "--az", "az-x"))
 

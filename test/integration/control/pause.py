@@ -36,7 +36,7 @@ def wait_until_paused(cluster):
 
 
 def pause(cluster):
-    """Pauses the cluster. On a busy machine, a starting backup can outlast the patience of one request."""
+    """Pauses the cluster. On a busy machine, a starting backup can outlast the timeout of one request."""
     eventually(lambda: cluster.ctl("pause"), 90, "a successful pause")
 
 
