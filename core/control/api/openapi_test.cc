@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "core/config/serverless_config.h"
 #include "core/config/size_class.h"
 #include "core/control/api/native_api.h"
 #include "core/control/api/openapi_text.h"

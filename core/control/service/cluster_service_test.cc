@@ -76,9 +76,10 @@ class ClusterServiceTest : public testing::Test {
   std::unique_ptr<Operations> operations_ = Operations::Open(loop_, clock_, *state_).value();
   Backtracks backtracks_{
       {loop_, clock_, config_, supervisor_.instances(), failover_.election(), *operations_}};
+  const std::string rds_api_url_;
   ClusterView view_{{config_, supervisor_, groups_, sockets_, storage_, volume_, *peers_,
                      topology_.store(), failover_.election(), backtracks_,
-                     reconfigurer_.maintenance(), scaling_, backup_, "", ""}};
+                     reconfigurer_.maintenance(), scaling_, backup_, "", "", rds_api_url_}};
   ClusterService service_{{loop_, clock_, config_, supervisor_, storage_, failover_, reconfigurer_,
                            *monitoring_, view_, calls_, events_}};
 };
