@@ -62,6 +62,18 @@ UpdateResult ExecuteInTransaction(DatabaseConnection& connection, const SqlState
   return update;
 }
 
+/// Runs a statement that must commit by itself. A transaction that it leaves open is rolled back
+/// when the connection closes, so that is an error.
+UpdateResult ExecuteAlone(DatabaseConnection& connection, const SqlStatement& statement,
+                          ResultSink& sink) {
+  const UpdateResult update = connection.Execute(statement, sink);
+  if (connection.in_transaction())
+    throw AwsError(kDatabaseError,
+                   "The statement left a transaction open, and its uncommitted changes were rolled "
+                   "back. Use BeginTransaction and CommitTransaction.");
+  return update;
+}
+
 /// Ends the transaction if an error has rolled it back, so that a later commit cannot succeed.
 Json RunLeased(OpenTransactions::Lease& lease, const StatementWork& work) {
   try {
@@ -86,7 +98,7 @@ class DataApi {
       const SqlStatement statement = BindNamedValues(sql, values, database.backslash_escapes());
       ResultEncoder encoder(options);
       return encoder.Finish(transaction ? ExecuteInTransaction(database, statement, encoder)
-                                        : database.Execute(statement, encoder));
+                                        : ExecuteAlone(database, statement, encoder));
     });
   }
 

@@ -83,7 +83,10 @@ DataApiTarget ResolveDataApiTarget(const Call& call) {
   login.tls = std::ranges::any_of(call.config.clusters, &ClusterConfig::is_multi_host);
   const auto access = topology::ReadClusterAccess(topology::ClusterAccessFile(run_dir));
   if (!access.ok()) throw AwsError(kInvalidResourceState, "The DB cluster is not running.");
-  return {cluster + " " + SecretArn(call.account, secret), std::move(login), access->data_api};
+  // The user is part of the identity, because a new version of the secret may name another one.
+  std::string identity =
+      fmt::format("{} {} {}", cluster, SecretArn(call.account, secret), login.user);
+  return {std::move(identity), std::move(login), access->data_api};
 }
 
 }  // namespace sixfold::rds

@@ -83,6 +83,8 @@ DatabaseConnection::DatabaseConnection(DatabaseLogin login, const DatabaseTimeou
     throw LoginError(LastError());
   socket_.Reset(::fcntl(mysql_get_socket(connection_.get()), F_DUPFD_CLOEXEC, 0));
   if (!socket_.valid()) throw AwsError(kServiceUnavailable, "The server has too many open files.");
+  // The global values or init_connect may have chosen otherwise.
+  Execute("SET NAMES utf8mb4, autocommit = 1");
 }
 
 void DatabaseConnection::SetOptions(const DatabaseTimeouts& timeouts) {

@@ -113,6 +113,22 @@ class Statements(DataApiTest):
         with self.assertAwsError("DatabaseErrorException", "Duplicate entry"):
             self.execute("CALL p(:n)", parameters=parameters(n={"longValue": 2}))
 
+    def test_a_statement_outside_of_a_transaction_commits_or_fails(self):
+        self.execute("CREATE PROCEDURE unfinished() BEGIN START TRANSACTION; INSERT INTO t VALUES (2, ''); END")
+        with self.assertAwsError("DatabaseErrorException", "left a transaction open"):
+            self.execute("CALL unfinished()")
+        self.execute("SET GLOBAL autocommit = 0")
+        self.addCleanup(self.server.query, "SET GLOBAL autocommit = 1")
+        self.execute("INSERT INTO t VALUES (1, '')")
+        self.assertEqual(self.ids(), [1])
+
+    def test_a_transaction_belongs_to_the_user_that_began_it(self):
+        secret = {"secretArn": self.secret("changing", "admin", "secret")}
+        transaction = self.data.begin_transaction(**{**self.target, **secret})["transactionId"]
+        self.server.client("secretsmanager").put_secret_value(SecretId="changing", SecretString='{"username": "other", "password": "x"}')
+        with self.assertAwsError("TransactionNotFoundException"):
+            self.execute("SELECT 1", transactionId=transaction, **secret)
+
     def test_a_batch_is_atomic(self):
         def insert(*ids):
             return self.data.batch_execute_statement(**self.target, database="app", sql="INSERT INTO t (id) VALUES (:id)",
