@@ -12,6 +12,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/log.h"
+#include "core/control/supervisor/fork_child.h"
 #include "core/control/supervisor/process.h"
 
 namespace sixfold::control {
@@ -27,10 +28,6 @@ constexpr int kCannotExecute = 127;
                              int output, int log) {
   if (::prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || ::getppid() != parent) ::_exit(kCannotExecute);
   ::setsid();  // Ctrl-C in sixfoldd's terminal must not count as a crash of the job.
-  sigset_t none;
-  sigemptyset(&none);
-  ::sigprocmask(SIG_SETMASK, &none, nullptr);
-  for (const int number : {SIGPIPE, SIGTERM, SIGINT, SIGHUP}) ::signal(number, SIG_DFL);
   ::dup2(::open("/dev/null", O_RDONLY), 0);
   ::dup2(output, 1);
   ::dup2(log, 2);
@@ -101,7 +98,7 @@ Status Job::Spawn() {
     arguments.push_back(const_cast<char*>(text.c_str()));
   arguments.push_back(nullptr);
 
-  const pid_t parent = ::getpid(), pid = ::fork();
+  const pid_t parent = ::getpid(), pid = ForkChild();
   if (pid < 0) return ErrnoStatus(errno, "fork for " + spec_.arguments[0]);
   if (pid == 0) ExecuteJob(arguments.data(), spec_.lock_file.c_str(), parent, ends[1], log.get());
   pid_ = pid;

@@ -16,6 +16,7 @@ extern "C" {
 
 #include "core/base/check.h"
 #include "core/base/log.h"
+#include "core/control/supervisor/fork_child.h"
 #include "core/topology/instance_status.h"
 
 namespace sixfold::control {
@@ -28,10 +29,6 @@ namespace {
   char go = 0;
   if (::read(gate, &go, 1) != 1) ::_exit(127);  // sixfoldd did not record this process.
   ::setsid();
-  sigset_t none;
-  sigemptyset(&none);
-  ::sigprocmask(SIG_SETMASK, &none, nullptr);
-  for (const int number : {SIGPIPE, SIGTERM, SIGINT, SIGHUP, SIGCHLD}) ::signal(number, SIG_DFL);
   const int null = ::open("/dev/null", O_RDONLY);
   ::dup2(null, 0);
   ::dup2(log, 1);
@@ -107,7 +104,7 @@ StatusOr<std::unique_ptr<Process>> Process::Spawn(EventLoop& loop, ControlState&
   for (char** entry = environ; *entry != nullptr; ++entry) environment.emplace_back(*entry);
   const std::vector<char*> arguments = Pointers(spec.arguments), variables = Pointers(environment);
   std::vector<int> inherited = spec.inherited;  // The child modifies it and must not allocate.
-  const pid_t pid = ::fork();
+  const pid_t pid = ForkChild();
   if (pid < 0) return ErrnoStatus(errno, "fork for " + spec.name);
   if (pid == 0) {
     ::close(gate_write.get());
