@@ -26,7 +26,8 @@ Status CheckBackupIsCurrent(const BackupStatus& backup, int64_t started_us) {
 
 Status CheckConfigAllowsPause(const ClusterConfig& config) {
   if (!config.serverless || !config.serverless->pauses())
-    return FailedPrecondition("serverless.min_acu is not 0");
+    return FailedPrecondition(
+        "serverless.min_acu is not 0; run `sixfoldctl serverless set --min-acu 0`");
   if (config.is_multi_host()) return FailedPrecondition("clusters on several hosts do not pause");
   if (config.instances.empty()) return FailedPrecondition("it has no instances");
   for (const InstanceConfig& instance : config.instances)
