@@ -11,10 +11,17 @@ constexpr size_t kMaxConcurrentRequests = 128;
 constexpr size_t kMaxRequestBytes = 4 << 20;  // The limit of AWS's Data API.
 constexpr uint64_t kRefusalLogIntervalMs = 1'000;
 
+bool RunsStatements(const control::ApiRequest& request, const Signer& signer) {
+  return signer.service == "rds-data" && request.path != "/CommitTransaction" &&
+         request.path != "/RollbackTransaction";
+}
+
 }  // namespace
 
 AwsServer::AwsServer(EventLoop& loop, Dispatcher& dispatcher)
-    : dispatcher_(dispatcher), threads_(loop, kMaxConcurrentRequests) {}
+    : dispatcher_(dispatcher),
+      threads_(loop, kMaxConcurrentRequests),
+      statement_threads_(loop, kMaxConcurrentRequests) {}
 
 StatusOr<std::unique_ptr<AwsServer>> AwsServer::Open(EventLoop& loop, const Config& config,
                                                      Dispatcher& dispatcher, UniqueFd socket) {
@@ -32,10 +39,12 @@ StatusOr<std::unique_ptr<AwsServer>> AwsServer::Open(EventLoop& loop, const Conf
 void AwsServer::Handle(const control::ApiRequest& request, const control::HttpReply& reply) {
   try {
     const auto response = std::make_shared<control::HttpResponse>();
-    const auto execute = [this, request, signer = dispatcher_.Authenticate(request), response] {
+    const Signer signer = dispatcher_.Authenticate(request);
+    const auto execute = [this, request, signer, response] {
       *response = dispatcher_.Execute(request, signer);
     };
-    if (!threads_.TryRun(execute, [response, reply] { reply(*response); }))
+    RequestThreads& threads = RunsStatements(request, signer) ? statement_threads_ : threads_;
+    if (!threads.TryRun(execute, [response, reply] { reply(*response); }))
       throw AwsError(kThrottling, "Rate exceeded: {} requests are in progress.",
                      kMaxConcurrentRequests);
   } catch (const AwsError& error) {

@@ -25,6 +25,8 @@ class AwsServer {
   const SystemClock clock_{};
   uint64_t next_refusal_log_ms_ = 0;
   RequestThreads threads_;
+  /// Slow statements of the Data API must not lock out administrators, or the ends of transactions.
+  RequestThreads statement_threads_;
   std::shared_ptr<ssl_ctx_st> tls_;
   std::unique_ptr<control::ApiServer> http_;
 };

@@ -267,6 +267,20 @@ class Statements(DataApiTest):
 
 @slow
 class Timeouts(DataApiTest):
+    def test_waiting_statements_do_not_lock_out_administrators(self):
+        limit = 128
+        data = self.server.client("rds-data", config={"max_pool_connections": limit})
+        with contextlib.closing(self.server.connect()) as holder, concurrent.futures.ThreadPoolExecutor(limit) as pool:
+            holder.cursor().execute("DO GET_LOCK('gate', 0)")
+            calls = [pool.submit(data.execute_statement, **self.target, sql="DO GET_LOCK('gate', 40)") for _ in range(limit)]
+            eventually(lambda: len(self.running("gate")) == limit, 35, "all statements to wait")
+            with self.assertAwsError("ThrottlingException"):
+                self.execute("SELECT 1")
+            self.assertEqual(len(self.server.client().describe_db_clusters()["DBClusters"]), 1)
+            holder.cursor().execute("DO RELEASE_LOCK('gate')")
+            for call in calls:
+                call.result()
+
     def test_statements_time_out_and_transactions_expire(self):
         idle = self.begin()
         self.execute("INSERT INTO t (id) VALUES (1)", **idle)
