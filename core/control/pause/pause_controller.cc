@@ -15,7 +15,7 @@ namespace {
 constexpr uint64_t kPauseRetryMs = 1'000;
 constexpr uint64_t kRequestedPauseRetryMs = 50;
 /// A requested pause outwaits brief obstacles, such as a connection that is being closed.
-constexpr uint64_t kPauseRequestTimeoutMs = 5'000;
+constexpr uint64_t kRequestedPauseTimeoutMs = 5'000;
 constexpr uint64_t kReleaseProxyTimeoutMs = 5'000;
 /// After this time, a resume is complete without its readers, and missing processes are reported.
 constexpr uint64_t kSlowResumeMs = 10'000;
@@ -85,7 +85,7 @@ void PauseController::Pause(StatusCallback done) {
   if (const Status allowed = CheckConfigAllowsPause(parts_.config); !allowed.ok())
     return done(WithContext(allowed, fmt::format("cluster {} cannot pause", parts_.config.id)));
   pause_requests_.push_back(std::move(done));
-  request_deadline_ms_ = parts_.clock.MonotonicMillis() + kPauseRequestTimeoutMs;
+  request_deadline_ms_ = parts_.clock.MonotonicMillis() + kRequestedPauseTimeoutMs;
   next_attempt_ms_ = 0;
 }
 
