@@ -15,7 +15,7 @@ from .client import split_row
 ER_FOREIGN_DUPLICATE_KEY_WITH_CHILD_INFO, ER_FOREIGN_DUPLICATE_KEY_WITHOUT_CHILD_INFO = 1761, 1762
 KEY_ERRORS = {ER.DUP_ENTRY, ER.ROW_IS_REFERENCED_2, ER.NO_REFERENCED_ROW_2, ER_FOREIGN_DUPLICATE_KEY_WITH_CHILD_INFO,
               ER_FOREIGN_DUPLICATE_KEY_WITHOUT_CHILD_INFO}
-ER_PARTITION_EXCHANGE_DIFFERENT_OPTION = 1731
+ER_UNDO_RECORD_TOO_BIG, ER_PARTITION_EXCHANGE_DIFFERENT_OPTION = 1713, 1731
 VALUE_ERRORS = {ER.BAD_NULL_ERROR, ER.WARN_DATA_OUT_OF_RANGE, ER.WARN_DATA_TRUNCATED, ER.TRUNCATED_WRONG_VALUE, ER.NO_DEFAULT_FOR_FIELD,
                 ER.TRUNCATED_WRONG_VALUE_FOR_FIELD, ER.DATA_TOO_LONG}
 COLUMN_IN_MESSAGE = re.compile(r"(?:[Cc]olumn|Field) '(\w+)'")
@@ -95,6 +95,10 @@ TOLERANCES = (
               "With a BEFORE trigger, MySQL remembers a NULL that it rejected, and fails later statements until it reopens the table. "
               "It then gives Sixfold's answer. The script ends here.",
               lambda difference: difference.mysql_repeated and difference.mysql_repeated.error == difference.sixfold.error),
+    Tolerance("undo record of a small row",
+              "MySQL sometimes reports that the undo record is too big for a row of a few bytes in a table with a functional index, and "
+              "does not when the script is repeated. The generated rows are far below that limit.",
+              lambda difference: difference.mysql.error == ER_UNDO_RECORD_TOO_BIG),
     Tolerance("EXCHANGE PARTITION after an instant change",
               "MySQL refuses because of the row format that its choice of ALGORITHM=INSTANT left behind. The script ends here.",
               lambda difference: difference.mysql.error == ER_PARTITION_EXCHANGE_DIFFERENT_OPTION and "INSTANT" in difference.mysql.message),
