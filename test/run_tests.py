@@ -263,8 +263,7 @@ def run_models(options):
 
 
 def has_cases(test_file):
-    text = test_file.read_text()
-    return "def test_" in text and ("unittest" in text or "(IntegrationTest)" in text)
+    return re.search(r"^    def test_", test_file.read_text(), re.M) is not None
 
 
 def sim_jobs(options):
