@@ -144,6 +144,7 @@ void FillDataLockWaits(Session& session, const VirtualHints&, VirtualRow& row) {
         row.Uint(waiting.connection.value()).Null().Uint(0);
         row.Text(LockId(other)).Uint(other.connection.value());
         row.Uint(other.connection.value()).Null().Uint(0).Send();
+        break;  // The blocker's gap and next-key intervals may overlap, but there is only one wait.
       }
     }
   }
