@@ -26,7 +26,8 @@ Status SecureDataDirectory(const ClusterConfig& config) {
   // The operator may keep other files in these two, so they are not changed recursively.
   RETURN_IF_ERROR(CreateAndSecure(config.data_dir, "data_dir"));
   RETURN_IF_ERROR(CreateAndSecure(config.LogDir(), "log_dir"));
-  for (const char* name : {"format", "reserve"}) SecureFile(config.data_dir + "/" + name);
+  for (const char* name : {"format", "feature_level", "reserve"})
+    SecureFile(config.data_dir + "/" + name);
   for (const LogFileInfo& file : ListLogFiles(config.LogDir()))
     if (file.name.find(".log") != std::string::npos) SecureFile(config.LogDir() + "/" + file.name);
   for (const char* name :
