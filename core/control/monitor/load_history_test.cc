@@ -88,7 +88,7 @@ TEST(LoadHistory, RejectsMalformedReplies) {
   EXPECT_FALSE(history->Add("db-1", "nonsense").ok());
   EXPECT_FALSE(history->Add("db-1", R"({"ok":false,"error":"unknown command"})").ok());
   EXPECT_FALSE(
-      history->Add("db-1", R"({"now":1,"texts":[],"seconds":[{"at":1,"load":[[7,7,7,7,7,1]]}]})")
+      history->Add("db-1", R"({"now":2,"texts":[],"seconds":[{"at":1,"load":[[7,7,7,7,7,1]]}]})")
           .ok());
 }
 

@@ -257,7 +257,7 @@ TEST_F(ConfigFileTest, ErrorsNameTheEntry) {
   EXPECT_THAT(refusal({Action::kChange, "shop", "instances", "db-2", {{"tier", "16"}}}),
               StartsWith("instance db-2: tier: expected"));
   EXPECT_THAT(refusal({Action::kRemove, "shop", "instances", "db-2", {}}),
-              StartsWith("endpoint reports: "));
+              StartsWith("cannot remove instance db-2: these endpoints name it: reports."));
   EXPECT_THAT(refusal({.action = Action::kSetNames,
                        .cluster = "shop",
                        .values = {{"maintenance_window", "x"}}}),
