@@ -57,6 +57,16 @@ uint32_t CopiesOnFileSystemOf(const ClusterConfig& cluster, const std::string& m
   return std::max(copies, 1u);
 }
 
+/// Returns the size of the log's segments. A daemon reads whole segments when it starts, and a
+/// client of a paused cluster waits for that.
+uint64_t SegmentBytesOf(const ClusterConfig& cluster) {
+  constexpr uint64_t kMaxBytesIfPausing = 4 << 20;
+  const bool pauses =
+      cluster.serverless && cluster.serverless->pauses() && !cluster.is_multi_host();
+  return pauses ? std::min(cluster.settings.segment_bytes, kMaxBytesIfPausing)
+                : cluster.settings.segment_bytes;
+}
+
 StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
                                            const Arguments& arguments) {
   const AzConfig* az = cluster.FindAz(arguments.az);
@@ -97,7 +107,7 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   }
   const ClusterSettings& settings = cluster.settings;
   options.allow_network_filesystem = settings.allow_network_filesystem;
-  options.log.segment_bytes = RoundUpToBlock(settings.segment_bytes);
+  options.log.segment_bytes = RoundUpToBlock(SegmentBytesOf(cluster));
   options.checkpoint.interval_ms = settings.checkpoint_interval_ms;
   options.checkpoint.bytes = settings.checkpoint_bytes;
   options.checkpoint.keep_log_bytes = settings.keep_log_bytes;
