@@ -354,7 +354,7 @@ class ThreeHosts:
                         leads_others |= "this host is now the leader" in line
                     elif "this host is now the leader" in line:
                         began = log_timestamp(line)
-                    elif "this host is no longer the leader" in line and began is not None:
+                    elif began is not None and ("this host is no longer the leader" in line or "upgrade: replacing sixfoldd" in line):
                         found.append((began, log_timestamp(line), host.name))
                         began = None
                     elif "] promoting " in line and began is None and not leads_others:
