@@ -80,6 +80,7 @@ Lsn TransactionManager::SnapshotLsn() const {
 void TransactionManager::WaitApplied(Lsn lsn, const std::atomic<int>* killed) {
   Lsn applied = reader_.Progress().applied;
   if (applied >= lsn) return;
+  if (storage::VolumeWriter* const volume = writer()) volume->ExpediteApply();
   BlockingScope blocking;
   uint64_t progress_ms = clock_.MonotonicMillis();
   while (!reader_.WaitApplied(lsn, kWaitSliceUs)) {

@@ -47,6 +47,7 @@ class DeferringWriter final : public VolumeWriter {
   void Commit(const CommitRequest& request, CommitCallback done) override;
   std::vector<DecidedCommit> TakeDecided() override { return writer_.TakeDecided(); }
   Lsn durable() const override { return writer_.durable(); }
+  void ExpediteApply() override { writer_.ExpediteApply(); }
   Epoch epoch() const override { return writer_.epoch(); }
   bool fenced() const override { return writer_.fenced(); }
   bool writable() const override { return writer_.writable(); }

@@ -72,6 +72,14 @@ void DaemonLink::Send(MessageType type, std::string_view head, std::string_view 
   if (connection_ != nullptr) connection_->Send(static_cast<uint16_t>(type), head, rest);
 }
 
+void DaemonLink::Enqueue(MessageType type, std::string_view head, std::string_view rest) {
+  if (connection_ != nullptr) connection_->Enqueue(static_cast<uint16_t>(type), head, rest);
+}
+
+void DaemonLink::Flush() {
+  if (connection_ != nullptr) connection_->Flush();
+}
+
 void DaemonLink::OnMessage(uint16_t type, std::string_view body) {
   const Status status = Handle(static_cast<MessageType>(type), body);
   if (!status.ok()) Disconnect(status);

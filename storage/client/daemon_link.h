@@ -64,11 +64,17 @@ class DaemonLink {
   void RequestPromise(const Promise& promise);
   /// Sends a message whose body is `head` followed by `rest`. Drops it if there is no connection.
   void Send(MessageType type, std::string_view head, std::string_view rest = {});
+  /// Sends a message like Send(), but may hold it back until the next Flush().
+  void Enqueue(MessageType type, std::string_view head, std::string_view rest = {});
+  /// Sends the messages that Enqueue() has held back.
+  void Flush();
 
   State state() const { return state_; }
   /// Returns true once a connection attempt has succeeded, failed or timed out.
   bool tried() const { return tried_; }
   const std::string& address() const { return address_; }
+  /// Returns true if the daemon runs on this host. Other hosts are always reached through TLS.
+  bool local() const { return !address_.starts_with("tls:"); }
   const std::string& az() const { return hello_.az; }
   const HelloReply& hello() const { return hello_; }
   const Status& down_reason() const { return down_reason_; }
@@ -78,6 +84,8 @@ class DaemonLink {
   /// The LSN from which the owner continues to send batches to this daemon; kMaxLsn if it has not
   /// chosen one. The link only resets it, when the connection is lost.
   Lsn cursor = kMaxLsn;
+  /// The highest VDL that the owner has sent to this daemon.
+  Lsn announced_vdl;
 
  private:
   void OnConnected(std::unique_ptr<Connection> connection);

@@ -23,11 +23,8 @@ namespace sixfold::storage {
 namespace {
 
 constexpr size_t kRecordBytesMax = kMaxAheadBytes - (2 << 20);  // A record must fit into one batch.
-constexpr size_t kMaxRetainedBytes = 32 << 20;   // Durable batches, for daemons that reconnect.
-constexpr size_t kLinkQueueBytesMax = 32 << 20;  // Above this, sending to a slow daemon pauses.
 constexpr uint64_t kStalledMs = 1'000;
 constexpr uint64_t kTickUs = 50'000;
-constexpr uint64_t kVdlSoonUs = 300;  // Longer than the group commit delay.
 constexpr uint64_t kRewindAgainMs = 200;
 
 }  // namespace
@@ -57,8 +54,7 @@ QuorumWriter::QuorumWriter(const VolumeOptions& options, const Seams& seams)
       random_(seams.random),
       network_(seams.network),
       inbox_(options.batch_bytes),
-      group_commit_timer_(loop_.MakeOneShot([this] { TakeQueued(); })),
-      vdl_timer_(loop_.MakeOneShot([this] { SendDueVdl(); })) {
+      group_commit_timer_(loop_.MakeOneShot([this] { TakeQueued(); })) {
   for (const std::string& address : options.storage_sockets) {
     links_.push_back(std::make_unique<DaemonLink>(loop_, network_, address, options.cluster_id,
                                                   fmt::format("writer in {}", options.az), *this));
@@ -113,8 +109,7 @@ QuorumWriter::~QuorumWriter() {
   inbox_.Close();
   // On a clean shutdown, send the final VDL to every AZ.
   const auto announce = [this] {
-    if (!tracker_.has_value() || fenced()) return;
-    for (const auto& link : links_) SendVdl(*link);
+    if (tracker_.has_value() && !fenced()) shipper_.SendHeartbeat();
   };
   if (home_ == nullptr) {
     announce();
@@ -146,8 +141,7 @@ void QuorumWriter::OnOpened(StatusOr<VolumeOpener::Opened> opened, const OpenedC
   sequence_.ContinueFrom(header.stamp());
   tracker_.emplace(opened->membership, header.end_lsn);
   durable_.store(header.end_lsn.value());
-  retained_bytes_ = opened->opening.padded.size();
-  retained_.push_back(std::move(opened->opening));
+  shipper_.Start(std::move(opened->opening));
   for (const auto& link : links_) {
     if (link->state() == DaemonLink::State::kReady) JoinStream(*link);
   }
@@ -333,44 +327,20 @@ void QuorumWriter::SendBatch(BatchBuilder& builder, uint16_t flags, size_t commi
     builder.Append(EncodeCommitTimeRecord(epoch_, batch.header.commit_time_us));
   batch.padded = builder.Finish(&batch.header);
   tail_ = {batch.header.end_lsn, epoch_, batch.header.first_lsn, batch.header.checksum};
-  CHECK_EQ(batch.header.prev_end, retained_.back().header.end_lsn);  // retained_ has no gaps.
   tracker_->OnSent(tail_.end);
   space_.Spend(batch.padded.size());
   if (open_batches_.empty()) progress_ms_ = clock_.MonotonicMillis();
   open_batches_.push_back({tail_.end, commits});
   pace_.OnSent();
-  retained_bytes_ += batch.padded.size();
-  retained_.push_back(std::move(batch));
-  vdl_due_ = false;
-  announced_ = tracker_->vdl();
-  for (const auto& link : links_) SendPendingBatches(*link);
+  shipper_.Ship(std::move(batch));
 }
 
 // ---- The stream of batches to each daemon ----
 
-/// Sends the retained batches from the link's cursor on, as far as its send queue allows.
-void QuorumWriter::SendPendingBatches(DaemonLink& link) {
-  if (link.state() != DaemonLink::State::kReady || link.cursor == kMaxLsn) return;
-  auto batch = retained_.end();
-  while (batch != retained_.begin() && std::prev(batch)->header.prev_end >= link.cursor) --batch;
-  const std::string head = AppendView::EncodeHead(epoch_);
-  for (; batch != retained_.end() && link.queued_bytes() < kLinkQueueBytesMax; ++batch) {
-    link.Send(MessageType::kAppend, head, batch->unpadded());
-    link.cursor = batch->header.end_lsn;
-  }
-}
-
-/// Moves the link's cursor back to `from`. Returns false if the batch that follows `from` is no
-/// longer retained, in which case the daemon must fetch it from its peers.
-bool QuorumWriter::Rewind(DaemonLink& link, Lsn from) {
-  if (from < retained_.front().header.prev_end) return false;
-  if (link.cursor == kMaxLsn || from < link.cursor) link.cursor = from;
-  return true;
-}
-
 /// Starts sending batches to a daemon that has replied to the promise request. Ends the epoch
 /// instead if the reply shows a newer epoch or a declaration of lost copies.
 void QuorumWriter::JoinStream(DaemonLink& link) {
+  std::vector<Lsn> positions;
   for (auto& [id, copy] : link.copies()) {
     const CopyReport& report = copy.report;
     if (DeclaresLoss(report.membership, tracker_->membership())) {
@@ -386,18 +356,9 @@ void QuorumWriter::JoinStream(DaemonLink& link) {
     // part up to its VDL is known to match.
     const bool ours = report.tail.epoch == epoch_;
     // The copy's last batch is sent again, which verifies its log (CopyState::verified).
-    Lsn from = ours ? std::min(report.tail.last_lsn, tail_.end) : report.vdl;
-    // The batch that opens an epoch chains to a position below its own start.
-    if (from == retained_.front().header.first_lsn) from = retained_.front().header.prev_end;
-    Rewind(link, from);
+    positions.push_back(ours ? std::min(report.tail.last_lsn, tail_.end) : report.vdl);
   }
-  // The daemon is too far behind, and fetches the durable batches from its peers. Peers do not
-  // serve batches that are not durable, and this daemon may be needed to make them durable. They
-  // are therefore sent now, and again once the daemon reports that it has reached them.
-  if (link.cursor == kMaxLsn)
-    link.cursor = std::max(tracker_->vdl(), retained_.front().header.prev_end);
-  SendPendingBatches(link);
-  SendVdl(link);
+  shipper_.Join(link, positions);
 }
 
 void QuorumWriter::OnLinkChanged(DaemonLink& link) {
@@ -437,7 +398,7 @@ void QuorumWriter::OnAck(DaemonLink& link, const Ack& ack) {
     if (copy.rewound_to == copy_ack.end && now_ms - copy.rewound_ms < kRewindAgainMs) continue;
     copy.rewound_to = copy_ack.end;
     copy.rewound_ms = now_ms;
-    if (Rewind(link, copy_ack.end)) SendPendingBatches(link);
+    shipper_.Resend(link, copy_ack.end);
   }
   if (states_changed) UpdateWritable();
   if (moved) OnDurable();
@@ -455,6 +416,7 @@ void QuorumWriter::OnDurable() {
   CHECK_GE(vdl, durable());
   CHECK_LE(vdl, tail_.end);
   durable_.store(vdl.value(), std::memory_order_release);
+  shipper_.OnDurable(vdl);
   size_t decided = 0;
   for (; !open_batches_.empty() && open_batches_.front().end <= vdl; open_batches_.pop_front())
     decided += open_batches_.front().commits;
@@ -463,9 +425,8 @@ void QuorumWriter::OnDurable() {
   progress_ms_ = clock_.MonotonicMillis();
   if (!writable()) UpdateWritable();
   SendReadyBatches();  // The next batch carries the VDL and is sent before the callbacks run.
-  if (announced_ < vdl) SendVdlSoon();
+  shipper_.AnnounceVdl();
   DecideInFlight();
-  TrimRetainedBatches();
 }
 
 void QuorumWriter::DecideInFlight() {
@@ -488,39 +449,6 @@ std::vector<DecidedCommit> QuorumWriter::TakeDecided() {
   return std::exchange(decided_, {});
 }
 
-void QuorumWriter::TrimRetainedBatches() {
-  while (retained_.size() > 1 && retained_bytes_ > kMaxRetainedBytes &&
-         retained_.front().header.end_lsn <= tracker_->vdl()) {
-    CHECK_GE(retained_bytes_, retained_.front().padded.size());
-    retained_bytes_ -= retained_.front().padded.size();
-    retained_.pop_front();
-  }
-}
-
-void QuorumWriter::SendVdl(DaemonLink& link) {
-  if (link.state() != DaemonLink::State::kReady) return;
-  const VdlNotice notice{epoch_, tracker_->vdl(), clock_.MonotonicNanos()};
-  link.Send(MessageType::kVdl, notice.Encode());
-}
-
-/// Sends the VDL to the writer's own AZ at once, because the writer's sessions read their own
-/// writes there. The other AZs get it with the next batch, or after kVdlSoonUs if there is none.
-void QuorumWriter::SendVdlSoon() {
-  announced_ = tracker_->vdl();
-  for (const auto& link : links_) {
-    if (link->az() == options_.az) SendVdl(*link);
-  }
-  vdl_due_ = true;
-  vdl_timer_->Arm(kVdlSoonUs);
-}
-
-void QuorumWriter::SendDueVdl() {
-  if (!std::exchange(vdl_due_, false)) return;
-  for (const auto& link : links_) {
-    if (link->az() != options_.az) SendVdl(*link);
-  }
-}
-
 // ---- Timeouts ----
 
 void QuorumWriter::Tick() {
@@ -528,11 +456,7 @@ void QuorumWriter::Tick() {
   room_bytes_.store(space_.QuorumRoom(tracker_->membership(), FollowingCopies()),
                     std::memory_order_relaxed);
   inbox_.TakeInto(&waiting_);
-  for (const auto& link : links_) {
-    SendVdl(*link);
-    SendPendingBatches(*link);
-  }
-  vdl_due_ = false;
+  shipper_.SendHeartbeat();
   UpdateWritable();
   AdvanceMembership();
   ExpireCommits(clock_.MonotonicMillis());
@@ -636,6 +560,7 @@ std::set<CopyId> QuorumWriter::FollowingCopies() const {
 
 void QuorumWriter::UpdateWritable() {
   const std::set<CopyId> following = FollowingCopies();
+  shipper_.OnCopiesChanged(tracker_->membership(), following);
   // A daemon that hangs keeps its connection, so only missing acknowledgements reveal it.
   const bool stalled =
       !open_batches_.empty() && clock_.MonotonicMillis() - progress_ms_ > kStalledMs;

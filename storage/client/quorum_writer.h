@@ -11,8 +11,7 @@
 // 3. Decided: its callback has been called.
 //
 // A single commit is sent at once. Under load, the commits that arrive while a batch is in flight
-// are sent together (batch_pace.h). Sent batches are retained until they are durable, and up to a
-// size limit after that, for daemons that reconnect. Daemons fetch older batches from each other.
+// are sent together (batch_pace.h). LogShipper delivers the batches to the daemons.
 //
 // LSNs are assigned at most kMaxAheadBytes ahead of the volume durable LSN (VDL). Beyond that,
 // commits wait.
@@ -29,6 +28,7 @@
 #include "storage/client/commit_inbox.h"
 #include "storage/client/commit_sequence.h"
 #include "storage/client/daemon_link.h"
+#include "storage/client/log_shipper.h"
 #include "storage/client/member_features.h"
 #include "storage/client/membership_changer.h"
 #include "storage/client/pending_commit.h"
@@ -75,6 +75,7 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   void Commit(const CommitRequest& request, CommitCallback done) override;
   std::vector<DecidedCommit> TakeDecided() override;
   Lsn durable() const override { return Lsn(durable_.load(std::memory_order_acquire)); }
+  void ExpediteApply() override { shipper_.ExpediteVdl(); }
   Epoch epoch() const override { return epoch_; }
   bool fenced() const override { return fenced_.load(std::memory_order_acquire); }
   bool writable() const override { return writable_.load(std::memory_order_acquire); }
@@ -132,18 +133,11 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   void BuildAndSendBatch();
   void SendBatch(BatchBuilder& builder, uint16_t flags, size_t commits);
   void SendMembership(Membership membership);
-  void SendPendingBatches(DaemonLink& link);
   /// Starts sending batches to a daemon that has replied to the promise request.
   void JoinStream(DaemonLink& link);
-  /// Makes the link resend the batches after `from`. Returns false if they are no longer retained.
-  bool Rewind(DaemonLink& link, Lsn from);
   void OnDurable();
   /// Reports the commits at or below the VDL as durable.
   void DecideInFlight();
-  void TrimRetainedBatches();
-  void SendVdl(DaemonLink& link);
-  void SendVdlSoon();
-  void SendDueVdl();
   void Tick();
   void ExpireCommits(uint64_t now_ms);
   void Fence(Epoch by);
@@ -167,17 +161,15 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   Uuid volume_;
   Epoch epoch_;
   std::optional<AppendTracker> tracker_;
-  LogTail tail_;                    // The end of the log that was sent.
-  std::deque<SentBatch> retained_;  // The most recent batches, without gaps, up to tail_.
-  size_t retained_bytes_ = 0;
+  LogTail tail_;  // The end of the log that was sent.
+  LogShipper shipper_{loop_, clock_, links_, options_.az};
   std::deque<PendingCommit> waiting_;
   std::deque<InFlight> in_flight_;  // In LSN order.
   /// The time at which the VDL last advanced, or the first of the open batches was sent.
   uint64_t progress_ms_ = 0;
   std::deque<OpenBatch> open_batches_;  // The batches above the VDL.
-  uint64_t contested_since_ms_ =
-      0;                   // The last time at which NeedsCopiesPromisedToRival() was false.
-  Lsn announced_;          // The highest VDL that was sent or scheduled for all daemons.
+  /// The last time at which NeedsCopiesPromisedToRival() was false.
+  uint64_t contested_since_ms_ = 0;
   Lsn last_group_change_;  // The LSN of the last group split or merge that was sent.
   CommitInbox inbox_;
   BatchPace pace_;
@@ -186,9 +178,6 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   MemberFeatures features_;
   MembershipChanger membership_changer_{links_};
   std::unique_ptr<TaskLoop::OneShot> group_commit_timer_;
-  /// True if the other AZs have not been sent the newest VDL yet.
-  bool vdl_due_ = false;
-  std::unique_ptr<TaskLoop::OneShot> vdl_timer_;
   TaskLoop::Timer tick_;
 
   std::atomic<uint64_t> durable_{0};

@@ -181,6 +181,9 @@ class VolumeWriter {
   virtual std::vector<DecidedCommit> TakeDecided() { return {}; }
   /// Returns the volume durable LSN (VDL): the LSN up to which the log is known to be durable.
   virtual Lsn durable() const = 0;
+  /// Reports that a session is about to wait until this instance's AZ has applied a durable commit.
+  /// Under load, that AZ may otherwise learn of the commit up to two milliseconds later.
+  virtual void ExpediteApply() {}
   virtual Epoch epoch() const = 0;
   /// Returns true once this writer's epoch has ended, for example because a copy reported a newer
   /// epoch. The process must then close its client connections.

@@ -78,8 +78,17 @@ uint64_t RequestHandler::SendTimeNs(const NodeSession& session, uint64_t sent_ns
 }
 
 void RequestHandler::OnMessage(NodeSession& session, uint16_t type, std::string_view body) {
+  const bool has_next = session.connection->has_next_message();
   const Status status = Dispatch(session, type, body);
   if (!status.ok()) sessions_.Close(session, status);
+  if (!has_next || !status.ok()) SubmitAndApply();
+}
+
+/// Batches that arrive together share one write to each log, and are applied together.
+void RequestHandler::SubmitAndApply() {
+  if (!std::exchange(log_changed_, false)) return;
+  seams_.disk.Flush();
+  serving_.AdvanceRecent();
 }
 
 Status RequestHandler::Dispatch(NodeSession& session, uint16_t type, std::string_view body) {
@@ -193,7 +202,7 @@ Status RequestHandler::OnAppend(NodeSession& session, std::string_view body) {
           {state.copy(), AckState::kFenced, std::max(state.promised(), state.tail().epoch), Lsn()});
     }
   }
-  seams_.disk.Flush();
+  log_changed_ = true;
   if (!refusal.copies.empty()) {
     log::Info(
         "refused an append of epoch {} from {}: the writer is fenced, because copy {} has promised "
@@ -206,7 +215,6 @@ Status RequestHandler::OnAppend(NodeSession& session, std::string_view body) {
   serving_.RecordWriterProgress(append.epoch, view.header().vdl,
                                 SendTimeNs(session, view.header().sent_ns));
   if (!writing) sessions_.SendAcks();
-  serving_.AdvanceRecent();
   return OkStatus();
 }
 
@@ -230,7 +238,7 @@ Status RequestHandler::OnVdl(NodeSession& session, std::string_view body) {
     return OkStatus();
   }
   serving_.RecordWriterProgress(notice.epoch, notice.vdl, SendTimeNs(session, notice.sent_ns));
-  serving_.AdvanceRecent();
+  log_changed_ = true;
   return OkStatus();
 }
 

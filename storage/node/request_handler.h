@@ -38,6 +38,7 @@ class RequestHandler {
 
  private:
   void OnMessage(NodeSession& session, uint16_t type, std::string_view body);
+  void SubmitAndApply();
   Status Dispatch(NodeSession& session, uint16_t type, std::string_view body);
 
   // Each of these handles one message type. An error closes the session.
@@ -63,6 +64,7 @@ class RequestHandler {
   ServingState& serving_;
   SessionSet& sessions_;
   const std::function<void(Lsn)> on_backup_position_;
+  bool log_changed_ = false;  // True if a batch or a VDL has arrived since SubmitAndApply().
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 

@@ -43,7 +43,7 @@ StorageNode::StorageNode(const Seams& seams, const NodeOptions& options)
                [this](const GroupChangeRequest& wanted) {
                  sessions_.RequestGroupChanges(wanted);
                }}),
-      sessions_(seams_.clock, copies_, serving_),
+      sessions_(seams_.loop, seams_.clock, copies_, serving_),
       requests_(seams_, options_, fault_disk_, copies_, serving_, sessions_,
                 [this](Lsn from) { retention_->OnBackupPosition(from); }) {}
 
@@ -60,7 +60,7 @@ StatusOr<std::unique_ptr<StorageNode>> StorageNode::Open(const Seams& seams,
   RETURN_IF_ERROR(node->copies_.Open(found));
   if (!node->copies_.volume().IsNil()) RETURN_IF_ERROR(node->serving_.Start());
   seams.disk.SetAfterCompletions([raw = node.get()] {
-    raw->sessions_.SendAcks();
+    raw->sessions_.AcknowledgeWrites();
     raw->serving_.AdvanceRecent();
   });
   node->CreateMaintenanceParts();

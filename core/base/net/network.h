@@ -28,6 +28,16 @@ class Connection {
   /// Sends one message whose body is `head` followed by `rest`. Never blocks: bytes that the kernel
   /// does not accept are queued. The message is silently dropped if the connection is broken.
   virtual void Send(uint16_t type, std::string_view head, std::string_view rest = {}) = 0;
+  /// Sends one message like Send(), but may hold it back until the next Send() or Flush(). Several
+  /// small messages then cost one system call, and wake the peer once.
+  virtual void Enqueue(uint16_t type, std::string_view head, std::string_view rest = {}) {
+    Send(type, head, rest);
+  }
+  /// Sends the messages that Enqueue() has held back.
+  virtual void Flush() {}
+  /// Returns true if another message has been received completely, and will be delivered directly
+  /// after the current one. Call it from within OnMessage.
+  virtual bool has_next_message() const { return false; }
   /// Returns the number of bytes that are queued and not yet accepted by the kernel.
   virtual size_t queued_bytes() const = 0;
 };

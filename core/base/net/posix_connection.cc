@@ -3,6 +3,7 @@
 #include <sys/socket.h>
 #include <sys/uio.h>
 
+#include <array>
 #include <cerrno>
 #include <vector>
 
@@ -18,6 +19,17 @@ constexpr size_t kFrameHeaderBytes = 8;
 constexpr size_t kReadChunkBytes = 64 << 10;
 constexpr size_t kReadBudgetBytes = 4 << 20;  // After this much, other sockets get their turn.
 constexpr size_t kMaxSingleRecordBytes = 16 << 10;
+constexpr size_t kMaxHeldBackBytes = 128 << 10;  // More is not worth copying.
+
+using FrameHeader = std::array<char, kFrameHeaderBytes>;
+
+FrameHeader EncodeFrameHeader(uint16_t type, uint64_t length) {
+  CHECK_LE(length, uint64_t{PosixNetwork::kMaxBodyBytes});
+  FrameHeader header = {};
+  StoreFixed(header.data(), static_cast<uint32_t>(length));
+  StoreFixed(header.data() + 4, type);
+  return header;
+}
 
 class PosixConnection final : public Connection {
  public:
@@ -39,13 +51,33 @@ class PosixConnection final : public Connection {
   }
 
   void Send(uint16_t type, std::string_view head, std::string_view rest) override {
+    Flush();
+    const FrameHeader frame = EncodeFrameHeader(type, head.size() + rest.size());
+    std::string_view parts[3] = {{frame.data(), frame.size()}, head, rest};
+    Transmit(parts);
+  }
+
+  void Enqueue(uint16_t type, std::string_view head, std::string_view rest) override {
+    const size_t length = head.size() + rest.size();
+    if (held_back_.size() + length > kMaxHeldBackBytes) return Send(type, head, rest);
+    const FrameHeader frame = EncodeFrameHeader(type, length);
+    held_back_.append(frame.data(), frame.size()).append(head).append(rest);
+  }
+
+  void Flush() override {
+    if (held_back_.empty()) return;
+    std::string_view parts[3] = {{}, {}, held_back_};
+    Transmit(parts);
+    held_back_.clear();
+  }
+
+  bool has_next_message() const override { return has_next_message_; }
+  size_t queued_bytes() const override { return unsent() + held_back_.size(); }
+
+ private:
+  /// Sends the concatenation of `parts`, and queues the bytes that the kernel does not accept.
+  void Transmit(std::string_view (&parts)[3]) {
     if (broken_) return;
-    const uint64_t length = head.size() + rest.size();
-    CHECK_LE(length, uint64_t{PosixNetwork::kMaxBodyBytes});
-    char frame[kFrameHeaderBytes] = {};
-    StoreFixed(frame, static_cast<uint32_t>(length));
-    StoreFixed(frame + 4, type);
-    std::string_view parts[3] = {{frame, sizeof(frame)}, head, rest};
     const bool was_empty = unsent() == 0;
     if (tls_ != nullptr) {
       Encrypt(parts);
@@ -57,9 +89,6 @@ class PosixConnection final : public Connection {
     if (unsent() > 0 && was_empty && on_message_) Watch();
   }
 
-  size_t queued_bytes() const override { return unsent(); }
-
- private:
   size_t unsent() const { return out_.size() - out_sent_; }
 
   void Watch() {
@@ -91,7 +120,9 @@ class PosixConnection final : public Connection {
   void Encrypt(const std::string_view (&parts)[3]) {
     const std::string front = std::string(parts[0]).append(parts[1]);
     const bool together = front.size() + parts[2].size() <= kMaxSingleRecordBytes;
-    Status sealed = tls_->Write(together ? front + std::string(parts[2]) : front);
+    Status sealed;
+    if (together || !front.empty())
+      sealed = tls_->Write(together ? front + std::string(parts[2]) : front);
     if (sealed.ok() && !together) sealed = tls_->Write(parts[2]);
     tls_->TakeCiphertext(&out_);
     if (!sealed.ok()) Break(std::move(sealed));
@@ -169,6 +200,12 @@ class PosixConnection final : public Connection {
     return OkStatus();
   }
 
+  bool HasWholeFrameAt(size_t at) const {
+    if (in_filled_ - at < kFrameHeaderBytes) return false;
+    const auto length = LoadFixed<uint32_t>(in_.data() + at);
+    return length <= PosixNetwork::kMaxBodyBytes && length <= in_filled_ - at - kFrameHeaderBytes;
+  }
+
   void Deliver(const bool& alive) {
     size_t at = 0;
     while (in_filled_ - at >= kFrameHeaderBytes) {
@@ -179,6 +216,7 @@ class PosixConnection final : public Connection {
       if (in_filled_ - at - kFrameHeaderBytes < length) break;
       const std::string_view body(in_.data() + at + kFrameHeaderBytes, length);
       at += kFrameHeaderBytes + length;
+      has_next_message_ = HasWholeFrameAt(at);
       on_message_(type, body);
       if (!alive) return;
     }
@@ -211,6 +249,8 @@ class PosixConnection final : public Connection {
   bool broken_ = false;
   std::vector<char> in_;
   size_t in_filled_ = 0;
+  bool has_next_message_ = false;
+  std::string held_back_;  // The frames from Enqueue(), not encrypted yet.
   std::string out_;
   size_t out_sent_ = 0;
   std::shared_ptr<bool> alive_;

@@ -55,6 +55,38 @@ TEST(PosixNetwork, EchoesOverUnixSocketsWithLongPaths) {
   RunEcho("unix:" + deep + "/s.sock");
 }
 
+TEST(PosixNetwork, EnqueuedMessagesArriveTogetherAndInOrder) {
+  const TemporaryDirectory directory("net");
+  EventLoop loop;
+  PosixNetwork network(loop);
+  Echo echo;
+  std::vector<std::pair<std::string, bool>> received;  // The body and has_next_message().
+  const auto on_message = [&](uint16_t, std::string_view body) {
+    received.emplace_back(body.substr(0, 2), echo.server->has_next_message());
+    if (received.size() == 3) {
+      echo.client->Enqueue(1, "d");
+      echo.client->Enqueue(1, "e", std::string(1 << 20, 'e'));  // Too large to be held back.
+    }
+    if (received.size() == 5) loop.Stop();
+  };
+  auto listener = network.Listen("unix:" + directory / "s.sock", [&](auto accepted) {
+    echo.server = std::move(accepted);
+    echo.server->Start(on_message, [](const Status&) { FAIL(); });
+  });
+  ASSERT_TRUE(listener.ok()) << listener.status();
+  network.Connect((*listener)->address(), [&](StatusOr<std::unique_ptr<Connection>> connected) {
+    ASSERT_TRUE(connected.ok()) << connected.status();
+    echo.client = std::move(*connected);
+    echo.client->Start([](uint16_t, std::string_view) { FAIL(); }, [](const Status&) { FAIL(); });
+    for (const char* body : {"a", "b", "c"}) echo.client->Enqueue(1, body);
+    echo.client->Flush();
+  });
+  loop.Run();
+  const std::vector<std::pair<std::string, bool>> expected = {
+      {"a", true}, {"b", true}, {"c", false}, {"d", false}, {"ee", false}};
+  EXPECT_EQ(received, expected);
+}
+
 TEST(PosixNetwork, RefusedConnectionIsReported) {
   EventLoop loop;
   PosixNetwork network(loop);

@@ -11,6 +11,7 @@ namespace sixfold::storage {
 
 namespace {
 
+constexpr uint64_t kMaxAckDelayUs = 1'000;
 constexpr uint64_t kPinMs = 10'000;
 constexpr uint64_t kComparedIdleMs = 5'000;
 constexpr uint64_t kComparedOnLowDiskMs = 30'000;
@@ -65,8 +66,22 @@ void SessionSet::SendAcks() {
     const AckState answer = healthy ? slot->answer : AckState::kFailed;
     ack.copies.push_back({state.copy(), answer, state.promised(), state.acknowledged()});
   }
-  if (!ack.copies.empty())
-    writer_->connection->Send(static_cast<uint16_t>(MessageType::kAck), ack.Encode());
+  if (ack.copies.empty()) return;
+  copies_were_level_ = ack.copies.size() == 2 && ack.copies[0].end == ack.copies[1].end;
+  writer_->connection->Send(static_cast<uint16_t>(MessageType::kAck), ack.Encode());
+}
+
+void SessionSet::AcknowledgeWrites() {
+  // A copy that stays behind, such as one on a slow disk, does not delay its sibling.
+  if (!copies_were_level_ || !IsOneCopyStillWriting()) return SendAcks();
+  ack_timer_->Arm(kMaxAckDelayUs);
+}
+
+bool SessionSet::IsOneCopyStillWriting() const {
+  const CopySlot &first = *copies_.slots()[0], &second = *copies_.slots()[1];
+  if (!first.serves() || !second.serves()) return false;
+  const CopyState &a = first.host->state(), &b = second.host->state();
+  return a.tail() == b.tail() && a.writes_in_flight() != b.writes_in_flight();
 }
 
 void SessionSet::SendSpaceReport(const SpaceReport& report) {

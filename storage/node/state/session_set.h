@@ -15,6 +15,7 @@
 
 #include "core/base/clock.h"
 #include "core/base/net/network.h"
+#include "core/base/runtime/task_loop.h"
 #include "storage/copy/transfer/base_image.h"
 #include "storage/node/state/compared_bases.h"
 #include "storage/node/state/copy_set.h"
@@ -53,8 +54,11 @@ struct NodeSession {
 class SessionSet {
  public:
   /// The references must outlive the set.
-  SessionSet(const Clock& clock, CopySet& copies, const ServingState& serving)
-      : clock_(clock), copies_(copies), serving_(serving) {}
+  SessionSet(TaskLoop& loop, const Clock& clock, CopySet& copies, const ServingState& serving)
+      : clock_(clock),
+        copies_(copies),
+        serving_(serving),
+        ack_timer_(loop.MakeOneShot([this] { SendAcks(); })) {}
 
   /// Adds a session for a connection that has not been started. It lives until Close().
   NodeSession& Add(std::unique_ptr<Connection> connection, bool remote);
@@ -71,6 +75,9 @@ class SessionSet {
   /// Sends the positions of the copies to the writer if they have changed. Sends nothing while the
   /// recent layer is full, which applies backpressure to the writer.
   void SendAcks();
+  /// Acknowledges completed writes like SendAcks(). If the other copy is about to complete the same
+  /// write, waits up to a millisecond for it, so that the writer is woken once for both.
+  void AcknowledgeWrites();
   /// Sends `report` to the writer if it has a limit, or if the previous report had one.
   void SendSpaceReport(const SpaceReport& report);
   /// Asks the writer, if there is one, to log splits and merges of protection groups.
@@ -89,11 +96,16 @@ class SessionSet {
   void ReleaseExpiredComparisons(uint64_t held_max_ms);
 
  private:
+  /// Returns true if both copies have the same log, but only one of them has written all of it.
+  bool IsOneCopyStillWriting() const;
+
   const Clock& clock_;
   CopySet& copies_;
   const ServingState& serving_;
   std::vector<std::unique_ptr<NodeSession>> sessions_;
   NodeSession* writer_ = nullptr;
+  bool copies_were_level_ = false;  // True if the last acknowledgement had the same LSN twice.
+  std::unique_ptr<TaskLoop::OneShot> ack_timer_;
 };
 
 }  // namespace sixfold::storage
