@@ -122,10 +122,10 @@ Status MappedVolumeReader::Attach(Az& az, uint64_t now_ns) const {
   return OkStatus();
 }
 
-void MappedVolumeReader::RefreshMaps() const {
-  const uint64_t now = clock_.RecentNanos();
+void MappedVolumeReader::RefreshMaps(uint64_t now_ns) const {
   uint64_t due = next_try_ns_.load(std::memory_order_relaxed);
-  if (now < due || !next_try_ns_.compare_exchange_strong(due, now + kRefreshMapsNs)) [[likely]]
+  if (now_ns < due || !next_try_ns_.compare_exchange_strong(due, now_ns + kRefreshMapsNs))
+      [[likely]]
     return;
   MutexLock lock(mutex_);
   for (const auto& az : azs_) {
@@ -142,13 +142,13 @@ bool MappedVolumeReader::ShouldLog(std::atomic<uint64_t>* next_log_ns) const {
 }
 
 void MappedVolumeReader::ReselectAz() const {
-  RefreshMaps();
+  const uint64_t now_ns = clock_.RecentNanos();
+  RefreshMaps(now_ns);
   size_t at = current_.load(std::memory_order_acquire);
   const ProgressPage& here = azs_[at]->maps.load()->page();
   uint64_t last_heartbeat_ns = here.heartbeat_ns.load(std::memory_order_relaxed);
   const uint64_t lag_us = here.lag_us.load(std::memory_order_relaxed);
-  if (at == 0 && lag_us < kLaggingUs && clock_.RecentNanos() < last_heartbeat_ns + kQuietNs)
-      [[likely]]
+  if (at == 0 && lag_us < kLaggingUs && now_ns < last_heartbeat_ns + kQuietNs) [[likely]]
     return;
   if (AzMaps* home = azs_[0]->maps.load(); at != 0 && home != nullptr) {
     bool avoided = clock_.MonotonicNanos() < azs_[0]->avoid_until_ns.load();

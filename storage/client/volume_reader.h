@@ -94,7 +94,7 @@ class MappedVolumeReader final : public VolumeReader {
   /// when possible. It is cheap while the home AZ is healthy.
   void ReselectAz() const;
   /// Opens the AZs that are not open yet or have new shared memory, and releases stale maps.
-  void RefreshMaps() const;
+  void RefreshMaps(uint64_t now_ns) const;
   /// Maps the current shared memory of `az`, and registers this process's snapshots in it.
   Status Attach(Az& az, uint64_t now_ns) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   Status AttachAll();

@@ -6,6 +6,8 @@
 // has only its text until CompletePrepared() is called. Nothing in this file is thread-safe.
 #pragma once
 
+#include <absl/container/btree_map.h>
+
 #include <atomic>
 #include <map>
 #include <memory>
@@ -155,7 +157,7 @@ class PreparedStatements {
   std::atomic<uint64_t>& open_;
   uint64_t last_instance_ = 0;
   uint32_t next_id_ = 1;
-  std::map<uint32_t, std::unique_ptr<Prepared>> by_id_;
+  absl::btree_map<uint32_t, std::unique_ptr<Prepared>> by_id_;
   std::map<std::string, std::unique_ptr<Prepared>, std::less<>> by_name_;
 };
 

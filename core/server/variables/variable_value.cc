@@ -1,14 +1,26 @@
+#include <absl/container/flat_hash_map.h>
+
 #include <algorithm>
 #include <charconv>
 #include <cmath>
 
 #include "core/base/check.h"
 #include "core/server/variables/variable_def.h"
+#include "core/types/names.h"
 
 namespace sixfold::server {
 namespace {
 
 char LowerAscii(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
+
+using VariableIndexes = absl::flat_hash_map<std::string_view, VariableIndex>;
+
+VariableIndexes IndexVariablesByName() {
+  VariableIndexes indexes;
+  for (const VariableDef& def : AllVariables())
+    indexes.emplace(def.name, static_cast<VariableIndex>(indexes.size()));
+  return indexes;
+}
 
 bool SameName(std::string_view a, std::string_view b) {
   return std::equal(a.begin(), a.end(), b.begin(), b.end(),
@@ -102,14 +114,11 @@ T ClampAndRound(const VariableDef& def, T wanted, T min_value, T max_value) {
 }  // namespace
 
 VariableIndex FindVariable(std::string_view name) {
-  const auto all = AllVariables();
-  std::string lower(name);
-  for (char& c : lower) c = LowerAscii(c);
-  const auto found = std::lower_bound(
-      all.begin(), all.end(), lower,
-      [](const VariableDef& def, const std::string& wanted) { return def.name < wanted; });
-  if (found == all.end() || found->name != lower) return kNoVariable;
-  return static_cast<VariableIndex>(found - all.begin());
+  static const auto& kIndexes = *new VariableIndexes(IndexVariablesByName());
+  // The executor looks up several variables for each statement, always in lowercase.
+  auto found = kIndexes.find(name);
+  if (found == kIndexes.end()) found = kIndexes.find(LowerName(name));
+  return found == kIndexes.end() ? kNoVariable : found->second;
 }
 
 std::string VariableText(const VariableDef& def, const VariableValue& value) {

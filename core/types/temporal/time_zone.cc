@@ -106,9 +106,7 @@ struct TimeZoneCache {
   std::map<std::string, std::unique_ptr<TimeZone>, std::less<>> zones ABSL_GUARDED_BY(mutex);
 };
 
-}  // namespace
-
-const TimeZone* TimeZone::Find(std::string_view name) {
+const TimeZone* FindOrLoadZone(std::string_view name) {
   static auto& cache = *new TimeZoneCache;
   MutexLock lock(cache.mutex);
   if (const auto found = cache.zones.find(name); found != cache.zones.end())
@@ -119,13 +117,20 @@ const TimeZone* TimeZone::Find(std::string_view name) {
   return cache.zones.emplace(std::string(name), std::move(zone)).first->second.get();
 }
 
+}  // namespace
+
+const TimeZone* TimeZone::Find(std::string_view name) {
+  // Most statements look up the default zone, which needs no lock.
+  return name == "SYSTEM" ? &System() : FindOrLoadZone(name);
+}
+
 const TimeZone& TimeZone::Utc() {
   static const FixedZone utc(0);
   return utc;
 }
 
 const TimeZone& TimeZone::System() {
-  static const TimeZone& system = *Find("SYSTEM");
+  static const TimeZone& system = *FindOrLoadZone("SYSTEM");
   return system;
 }
 
