@@ -30,6 +30,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/base/ids.h"
 #include "core/catalog/definitions.h"
@@ -54,6 +55,8 @@ class DefinitionHold;  // core/txn/lock/definition_hold.h
 class TableLocks;
 class TemporaryTables;  // core/txn/state/temporary_tables.h
 class FulltextIndex;
+struct KeySlice;     // core/txn/table/key_slice.h
+struct ScanRequest;  // core/txn/table/table_reader.h
 
 enum class Isolation : uint8_t { kReadUncommitted, kReadCommitted, kRepeatableRead, kSerializable };
 /// The mode of a lock. An intention mode on a table declares that the transaction locks individual
@@ -238,6 +241,18 @@ class Transaction {
   virtual std::unique_ptr<FulltextIndex> NewFulltextIndex(const catalog::TablePtr& table,
                                                           const catalog::IndexDef& index,
                                                           bool newest) = 0;
+
+  /// Returns true if another transaction with the same snapshot would read what the plain reads of
+  /// this statement do. That requires that they take no locks and that there are no changes.
+  virtual bool ReadsOnlySnapshot() const = 0;
+  /// Returns a read-only transaction with this statement's snapshot, which another thread may use
+  /// until this statement ends. It counts its work in `work` and `uses`. Returns null if the
+  /// snapshot cannot be registered with storage.
+  virtual std::unique_ptr<Transaction> ShareSnapshot(StatementWork* work,
+                                                     std::vector<TableUse>* uses) = 0;
+  /// Divides a scan of the snapshot into about `count` slices. See core/txn/table/key_slice.h.
+  virtual std::vector<KeySlice> SliceScan(const catalog::TableDef& table,
+                                          std::span<const ScanRequest> ranges, size_t count) = 0;
 
   /// Checks the rows and indexes of a table or partition. See core/txn/maintenance/store_check.h.
   virtual void CheckStore(const catalog::TablePtr& table, uint32_t ordinal,

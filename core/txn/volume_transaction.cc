@@ -13,6 +13,7 @@
 #include "core/txn/state/temporary_tables.h"
 #include "core/txn/table/fulltext_index.h"
 #include "core/txn/table/grouped_auto_increment.h"
+#include "core/txn/table/key_slice.h"
 #include "core/txn/table/merge_table.h"
 #include "core/txn/table/partitioned_table.h"
 #include "core/txn/table/volume_table_reader.h"
@@ -238,6 +239,28 @@ std::unique_ptr<FulltextIndex> VolumeTransaction::NewFulltextIndex(const catalog
                                                                    bool newest) {
   context_.CheckOpen();
   return std::make_unique<FulltextIndex>(parts_, table, index, newest);
+}
+
+std::unique_ptr<Transaction> VolumeTransaction::ShareSnapshot(StatementWork* work,
+                                                              std::vector<TableUse>* uses) {
+  const std::optional<Lsn> lsn = views_.RegisteredSnapshotLsn();
+  if (!lsn) return nullptr;
+  TransactionOptions shared;
+  shared.connection = options().connection;
+  shared.read_only = true;
+  shared.killed = options().killed;
+  shared.work = work;
+  shared.uses = uses;
+  auto reader = std::make_unique<VolumeTransaction>(context_.manager(), shared);
+  reader->BeginStatement();
+  reader->views_.AdoptSnapshot(*lsn);
+  return reader;
+}
+
+std::vector<KeySlice> VolumeTransaction::SliceScan(const catalog::TableDef& table,
+                                                   std::span<const ScanRequest> ranges,
+                                                   size_t count) {
+  return txn::SliceScan(views_.Snapshot().Use(), table, ranges, count);
 }
 
 void VolumeTransaction::CheckStore(const catalog::TablePtr& table, uint32_t ordinal,

@@ -86,6 +86,13 @@ class VolumeTransaction final : public Transaction {
   std::unique_ptr<FulltextIndex> NewFulltextIndex(const catalog::TablePtr& table,
                                                   const catalog::IndexDef& index,
                                                   bool newest) override;
+  bool ReadsOnlySnapshot() const override {
+    return changes_.permanent().empty() && !row_locks_.LocksPlainReads();
+  }
+  std::unique_ptr<Transaction> ShareSnapshot(StatementWork* work,
+                                             std::vector<TableUse>* uses) override;
+  std::vector<KeySlice> SliceScan(const catalog::TableDef& table,
+                                  std::span<const ScanRequest> ranges, size_t count) override;
   void CheckStore(const catalog::TablePtr& table, uint32_t ordinal, const RowInspector& inspect,
                   TableProblems* problems) override;
   void RefreshStatistics(const catalog::TableDef& store, bool persist) override;

@@ -101,6 +101,17 @@ void ReadViews::TakeSnapshot() {
   if (context_.options().isolation >= Isolation::kRepeatableRead) RegisterSnapshot();
 }
 
+std::optional<Lsn> ReadViews::RegisteredSnapshotLsn() {
+  const Lsn lsn = Snapshot().lsn();
+  return TryRegisterSnapshot() ? std::optional(lsn) : std::nullopt;
+}
+
+void ReadViews::AdoptSnapshot(Lsn lsn) {
+  CHECK(!snapshot_.has_lsn());
+  snapshot_.MoveTo(lsn);
+  snapshot_taken_ns_ = manager_.clock().RecentNanos();
+}
+
 void ReadViews::RegisterSnapshot() {
   if (hold_ != nullptr) return;
   auto hold = manager_.reader().Hold(snapshot_.lsn(), context_.options().connection);

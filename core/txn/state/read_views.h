@@ -26,6 +26,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "core/catalog/definitions.h"
@@ -66,6 +67,10 @@ class ReadViews final : public LockWaiter {
   ViewSlot& Snapshot();
   /// Takes the snapshot now, and registers it if the isolation level keeps it.
   void TakeSnapshot();
+  /// Takes and registers the snapshot, and returns its LSN. Returns nullopt if registration fails.
+  std::optional<Lsn> RegisteredSnapshotLsn();
+  /// Makes `lsn` the snapshot. Another transaction must keep it registered while it is in use.
+  void AdoptSnapshot(Lsn lsn);
 
   ViewSlot& latest() { return latest_; }
   /// Returns the latest view. If it was released, it opens at the newest applied LSN.

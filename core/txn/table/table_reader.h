@@ -59,6 +59,8 @@ struct ScanRequest {
   /// clustered index then waits for a locked row only if its last committed version satisfies this
   /// predicate.
   const RowTest* semi_consistent_filter = nullptr;
+  /// If not null, a consistent scan returns only the rows of the range that lie in this slice.
+  const KeySlice* slice = nullptr;
 };
 
 class TableReader {

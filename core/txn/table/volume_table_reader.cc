@@ -11,6 +11,7 @@
 #include "core/txn/freshness.h"
 #include "core/txn/state/transaction_parts.h"
 #include "core/txn/table/index_range.h"
+#include "core/txn/table/key_slice.h"
 #include "core/txn/transaction_manager.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
@@ -108,22 +109,26 @@ void VolumeTableReader::Open(const ScanRequest& request) {
     transaction_.counters.RecordFullScan();
     whole_table_ = index_ == 0;
   }
-  if (!done_) CountSeek(request);
+  const KeySlice::Overlap overlap = request.slice == nullptr
+                                        ? KeySlice::Overlap::kWithStart
+                                        : request.slice->Clip(table_->id, &begin_, &end_);
+  done_ |= overlap == KeySlice::Overlap::kNone;
+  if (!done_) CountSeek(request, overlap == KeySlice::Overlap::kWithStart ? 1 : 0);
   PlanCovering();
 }
 
-void VolumeTableReader::CountSeek(const ScanRequest& request) {
-  transaction_.counters.Add(&StatementWork::index_seeks);
+void VolumeTableReader::CountSeek(const ScanRequest& request, uint64_t seeks) {
+  transaction_.counters.Add(&StatementWork::index_seeks, seeks);
   if (request.lower.values.empty() && request.upper.values.empty())
-    transaction_.counters.Add(backward_ ? &StatementWork::seeks_to_last
-                                        : &StatementWork::seeks_to_first);
+    transaction_.counters.Add(
+        backward_ ? &StatementWork::seeks_to_last : &StatementWork::seeks_to_first, seeks);
   if (unique_point_) {
     row_counter_ = nullptr;
   } else if (backward_) {
     row_counter_ = &StatementWork::reads_backward;
   } else if (whole_table_ && !request.ordered) {
     row_counter_ = &StatementWork::reads_in_scan;
-    transaction_.counters.Add(row_counter_);  // MySQL also counts the read that finds the end
+    transaction_.counters.Add(row_counter_, seeks);  // MySQL counts the read that finds the end.
   } else {
     row_counter_ = &StatementWork::reads_forward;
   }

@@ -59,7 +59,8 @@ class VolumeTableReader final : public TableReader {
   /// instance.
   LockMode EffectiveLock(LockMode requested) const;
   /// Counts the start of a range scan and chooses row_counter_, as MySQL's Handler_read_* do.
-  void CountSeek(const ScanRequest& request);
+  /// `seeks` is 0 if another slice of the scan counts the start.
+  void CountSeek(const ScanRequest& request, uint64_t seeks);
   /// Sets `is_covering_` and fills `covering_` if the index contains all requested columns.
   void PlanCovering();
   void DecodeCovering(std::string_view key, types::Value* row, Arena* arena);
