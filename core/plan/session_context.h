@@ -32,6 +32,7 @@ struct StatementWork;
 
 namespace sixfold::plan {
 
+class ParallelWorkers;
 class StoredPrograms;
 class TemporarySpace;
 class VirtualTables;
@@ -92,6 +93,8 @@ class SessionContext {
   /// Returns the object that tracks the size of the instance's temporary files, or null if their
   /// size is not limited.
   virtual TemporarySpace* temporary_space() { return nullptr; }
+  /// Returns the source of threads for parallel query, or null if the session has none.
+  virtual ParallelWorkers* parallel_workers() { return nullptr; }
   /// Returns the value of a user variable, or NULL if it is not set. Stores its type in `*type`.
   virtual types::Value UserVariable(std::string_view name, types::DataType* type) = 0;
   virtual void SetUserVariable(std::string_view name, const types::Value& value,

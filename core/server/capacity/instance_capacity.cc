@@ -36,7 +36,7 @@ uint64_t HostCpus() { return std::max(1u, std::thread::hardware_concurrency()); 
 InstanceCapacity::InstanceCapacity(const Clock& clock, const InstanceResources& resources,
                                    MemoryLimits& memory, WorkerPool& pool,
                                    topology::InstanceStatusPage& page)
-    : clock_(clock), memory_(memory), pool_(pool), page_(page) {
+    : clock_(clock), memory_(memory), pool_(pool), page_(page), parallel_threads_(page.busy, 1) {
   memory_.provider = this;
   Resize(resources);
 }
@@ -111,6 +111,7 @@ void InstanceCapacity::Apply(double acu) {
   // The host itself enforces a limit that is not below its number of CPUs.
   const bool limited = resources_.has_class && state_.workers < host_cpus_;
   pool_.limit().SetLimit(limited ? state_.workers : WorkerLimit::kUnlimited);
+  parallel_threads_.set_cores(static_cast<uint32_t>(std::min(state_.workers, host_cpus_)));
   memory_.SetCurrent(state_.memory_bytes);
   page_.capacity_steps.store(static_cast<uint32_t>(state_.acu / kAcuStep));
   page_.workers.store(static_cast<uint32_t>(state_.workers));

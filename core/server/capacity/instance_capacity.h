@@ -16,6 +16,7 @@
 #include "core/base/mutex.h"
 #include "core/config/instance_resources.h"
 #include "core/server/capacity/capacity_policy.h"
+#include "core/server/capacity/parallel_threads.h"
 #include "core/server/limits/session_limits.h"
 
 namespace sixfold::topology {
@@ -62,6 +63,8 @@ class InstanceCapacity final : private MemoryProvider {
   InstanceResources resources() const;
   /// Returns true if Sample() changes nothing for as long as the instance is idle.
   bool settled() const;
+  /// Returns the threads for parallel query, whose number follows that of the workers.
+  ParallelThreads& parallel_threads() { return parallel_threads_; }
 
  private:
   void ProvideMemory(int64_t session_bytes) override;
@@ -77,6 +80,7 @@ class InstanceCapacity final : private MemoryProvider {
   WorkerPool& pool_;
   topology::InstanceStatusPage& page_;
   const uint64_t host_cpus_ = HostCpus();
+  ParallelThreads parallel_threads_;
 
   // Only Sample() uses these values of its previous call.
   uint64_t sampled_ns_ = clock_.MonotonicNanos();

@@ -9,7 +9,8 @@
 //  3. Queries, SHOW and SET are exempt from rule 2 up to an eighth above the limits.
 //  4. Statements that release memory, such as ROLLBACK, are always exempt from rule 2.
 //
-// One thread at a time uses an object: the one that runs the session.
+// One thread at a time uses an object: the one that runs the session. The workers of a parallel
+// query may call account() and the methods of WorkMonitor concurrently with it.
 #pragma once
 
 #include <atomic>

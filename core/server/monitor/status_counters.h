@@ -46,6 +46,11 @@ enum class Counted : uint16_t {
   kHandlerSavepointRollbacks,
   kTimeLimitsSet,
   kTimeLimitsExceeded,
+  kParallelAttempted,
+  kParallelExecuted,
+  kParallelFailed,
+  kParallelNotChosen,
+  kParallelThrottled,
   // These counters are added from txn::StatementWork when a statement finishes.
   kRowsRead,
   kRowsInserted,
@@ -108,6 +113,7 @@ class StatusCounters {
   Counter prepared_statements{0};
   /// Plans that sessions took from the shared plan cache.
   Counter adopted_plans{0};
+  Counter parallel_scans_in_progress{0};
   Counter errors{0};
   Counter flushes{0};
   Counter flushed_status_ms{0};  // The monotonic time of the last FLUSH STATUS, or 0.

@@ -12,7 +12,8 @@
 // plan::SessionContext, through which the planner and the executor see those parts.
 //
 // One thread at a time runs a session. Other threads may use only connection_id(), activity(),
-// settings().variables().Copy() and user_variables().CopyAsStrings().
+// settings().variables().Copy() and user_variables().CopyAsStrings(). While a parallel query runs,
+// the settings do not change, and its workers also read them and check the session's limits.
 #pragma once
 
 #include <functional>
@@ -28,6 +29,7 @@
 #include "core/server/session/session_activity.h"
 #include "core/server/session/session_resources.h"
 #include "core/server/session/session_settings.h"
+#include "core/server/session/session_workers.h"
 #include "core/server/session/statement_state.h"
 #include "core/server/session/transaction_state.h"
 #include "core/server/session/user_variables.h"
@@ -153,6 +155,7 @@ class Session final : public plan::SessionContext {
   }
   uint64_t memory_limit_bytes() const override;
   plan::TemporarySpace* temporary_space() override;
+  plan::ParallelWorkers* parallel_workers() override { return &workers_; }
   types::Value UserVariable(std::string_view name, types::DataType* type) override;
   void SetUserVariable(std::string_view name, const types::Value& value,
                        const types::DataType& type) override {
@@ -192,6 +195,7 @@ class Session final : public plan::SessionContext {
   const ConnectionId id_;
   SecurityContext security_;
   SessionLimits limits_;
+  SessionWorkers workers_{*this};
   const std::unique_ptr<SessionCounters> counters_;
   const std::unique_ptr<StatementProfiles> profiles_;
   const std::unique_ptr<OptimizerTraces> traces_;

@@ -12,6 +12,8 @@ namespace {
 
 constexpr std::string_view kEffectiveVariables[] = {
     "activate_all_roles_on_login",
+    "aurora_parallel_query",
+    "aurora_pq_force",
     "auto_increment_increment",
     "auto_increment_offset",
     "autocommit",

@@ -38,6 +38,7 @@ using NamedCount = std::pair<std::string_view, Counted>;
 constexpr NamedCounter kInstanceCounters[] = {
     {"Aborted_clients", &StatusCounters::aborted_clients},
     {"Aborted_connects", &StatusCounters::aborted_connects},
+    {"Aurora_pq_request_in_progress", &StatusCounters::parallel_scans_in_progress},
     {"Connection_errors_accept", &StatusCounters::accept_errors},
     {"Connection_errors_max_connections", &StatusCounters::max_connections_errors},
     {"Connection_errors_peer_address", &StatusCounters::peer_address_errors},
@@ -60,6 +61,11 @@ constexpr NamedCount kGlobalOnlyCounters[] = {
 };
 
 constexpr NamedCount kSessionAndGlobalCounters[] = {
+    {"Aurora_pq_request_attempted", Counted::kParallelAttempted},
+    {"Aurora_pq_request_executed", Counted::kParallelExecuted},
+    {"Aurora_pq_request_failed", Counted::kParallelFailed},
+    {"Aurora_pq_request_not_chosen", Counted::kParallelNotChosen},
+    {"Aurora_pq_request_throttled", Counted::kParallelThrottled},
     {"Bytes_received", Counted::kBytesReceived},
     {"Bytes_sent", Counted::kBytesSent},
     {"Com_begin", Counted::kBegins},
