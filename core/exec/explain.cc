@@ -3,6 +3,7 @@
 #include "core/base/clock.h"
 #include "core/exec/explain_json.h"
 #include "core/exec/operators/cursor.h"
+#include "core/exec/parallel/parallel_query.h"
 #include "core/exec/plan.h"
 #include "core/exec/subquery_run.h"
 #include "core/plan/physical/plan_node.h"
@@ -50,7 +51,7 @@ class ExplainPlan final : public Plan {
     result.has_rows = true;
     sink.BeginRows(columns);
     if (format_ == sql::ExplainFormat::kTraditional) {
-      SendTable(sink);
+      SendTable(sink, ParallelQueryOf(execution).get());
     } else {
       types::RowBatch batch(1, 1);
       const std::string text =
@@ -83,7 +84,13 @@ class ExplainPlan final : public Plan {
     return block.role == "SIMPLE" && count > 1 ? "PRIMARY" : block.role;
   }
 
-  void SendTable(ResultSink& sink) const {
+  std::unique_ptr<ParallelQuery> ParallelQueryOf(Execution& execution) const {
+    const BoundQuery* const query = inner_->parallel_candidate();
+    return query == nullptr ? nullptr : ParallelQuery::Create(*query, inner_->memory, execution);
+  }
+
+  /// `parallel` is null if the statement runs serially.
+  void SendTable(ResultSink& sink, const ParallelQuery* parallel) const {
     const auto blocks = Blocks();
     types::RowBatch batch(12, 1);
     bool any = false;
@@ -97,7 +104,9 @@ class ExplainPlan final : public Plan {
         SendRow(sink, &batch, *block, role, none);
         any = true;
       }
-      for (const ExplainStep& step : block->steps) {
+      for (ExplainStep step : block->steps) {
+        if (parallel != nullptr && parallel->ReadsInParallel(*block, step.table))
+          step.extra += step.extra.empty() ? "Using parallel query" : "; Using parallel query";
         SendRow(sink, &batch, *block, role, step);
         any = true;
       }

@@ -28,6 +28,8 @@ class Plan {
   virtual StatementResult Run(Execution& execution, ResultSink& sink) const = 0;
   /// Returns the operator tree for EXPLAIN, or null if there is none to show.
   virtual const PlanNode* root() const { return nullptr; }
+  /// Returns the query if this is a SELECT that may use parallel query, or null.
+  virtual const BoundQuery* parallel_candidate() const { return nullptr; }
 
   std::vector<ResultColumn> columns;
   PlanMemory memory;

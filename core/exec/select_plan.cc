@@ -5,6 +5,7 @@
 #include "core/exec/operators/cursor.h"
 #include "core/exec/operators/limit.h"
 #include "core/exec/operators/scan/key_ranges.h"
+#include "core/exec/parallel/parallel_query.h"
 #include "core/exec/plan.h"
 #include "core/exec/select_file.h"
 #include "core/plan/bind/binder.h"
@@ -49,6 +50,7 @@ void PadToParameterScale(uint32_t column, RowBatch* batch) {
 class SelectPlan final : public Plan {
  public:
   const PlanNode* root() const override { return query_->root; }
+  const BoundQuery* parallel_candidate() const override { return query_.get(); }
 
   StatementResult Run(Execution& execution, ResultSink& sink) const override {
     const bool by_point = point_ != nullptr && execution.profile == nullptr;
@@ -114,6 +116,8 @@ class SelectPlan final : public Plan {
     RequireSmallJoin(execution.session());
     StatementResult result;
     result.has_rows = true;
+    const auto parallel = ParallelQuery::Create(*query_, memory, execution);
+    const CursorFactoryScope factory(execution, parallel.get());
     auto cursor = NewCursor(*query_->root, execution);
     cursor->Open(nullptr);
     // Fetch first, so that an early error is reported before the result set starts.
@@ -144,6 +148,8 @@ class SelectIntoPlan final : public Plan {
  public:
   StatementResult Run(Execution& execution, ResultSink& sink) const override {
     StatementResult result;
+    const auto parallel = ParallelQuery::Create(*query_, memory, execution);
+    const CursorFactoryScope factory(execution, parallel.get());
     auto cursor = NewCursor(*query_->root, execution);
     cursor->Open(nullptr);
     RowBatch* batch = cursor->Next();

@@ -37,7 +37,7 @@ LAYERS = {
     "core/sql": "ast print parse",
     "core/txn": "encoding stats catalog lock state table maintenance online_ddl xa backtrack",
     "core/plan": ". query expression physical optimize bind bind/expression bind/subquery",
-    "core/exec": "functions operators dml ddl maintenance",
+    "core/exec": "functions operators parallel dml ddl maintenance",
     "core/server": "limits capacity variables monitor logs backtrack admin session auth dispatch programs mysql handoff system_tables statements",
     "core/control": "state events supervisor operations access health hosts resources failover reconfigure disks scaling capacity monitor credentials "
                     "backtrack backup pause upgrade view lifecycle metering groups service console api .",

@@ -1,6 +1,7 @@
 #include "core/exec/operators/cursor.h"
 
 #include "core/base/work_monitor.h"
+#include "core/exec/operators/cursor_factory.h"
 #include "core/exec/operators/node_cursors.h"
 #include "core/exec/operators/profiled_cursor.h"
 #include "core/types/compare_values.h"
@@ -9,6 +10,9 @@ namespace sixfold::exec {
 
 std::unique_ptr<Cursor> NewCursor(const PlanNode& node, Execution& execution) {
   CountWork();
+  if (execution.cursor_factory != nullptr) [[unlikely]] {
+    if (auto replacement = execution.cursor_factory->Make(node, execution)) return replacement;
+  }
   std::unique_ptr<Cursor> cursor = NewPlainCursor(node, execution);
   if (execution.profile == nullptr) [[likely]]
     return cursor;

@@ -20,7 +20,11 @@
 #include "core/types/temporal/locale.h"
 
 namespace sixfold::txn {
+struct KeySlice;
 struct StatementWork;
+}  // namespace sixfold::txn
+namespace sixfold::exec {
+class CursorFactory;
 }
 
 namespace sixfold::plan {
@@ -40,6 +44,7 @@ struct RunState {
 
 struct Aggregate;
 struct PlanNode;
+struct TableAccess;
 
 /// The statistics of a plan node for one execution. The times include those of its children.
 struct NodeProfile {
@@ -105,6 +110,14 @@ class Execution {
   bool found_rows_known = false;
   /// If not null, receives the statistics of each plan node, for EXPLAIN ANALYZE.
   RunProfile* profile = nullptr;
+  /// If not null, may replace the cursors of plan nodes (core/exec/operators/cursor_factory.h).
+  exec::CursorFactory* cursor_factory = nullptr;
+  /// Restricts the next reader that is created for `access`. Whenever it is opened, it reads only
+  /// the slice that `*current` points to, if any. The reader resets `access` to confirm this.
+  struct SlicedScan {
+    const TableAccess* access = nullptr;
+    const txn::KeySlice* const* current = nullptr;
+  } sliced_scan;
   /// The position, among all rows read, of each row in the latest batch of `scan`. UPDATE uses it
   /// for the row numbers in its warnings. If `scan` is null, rows are not numbered.
   struct ReadNumbers {

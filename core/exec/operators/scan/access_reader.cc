@@ -14,6 +14,8 @@ AccessReader::AccessReader(const TableAccess& access, Execution& execution)
   if (access.path.group_ends)
     one_row_ = std::make_unique<RowBatch>(static_cast<uint32_t>(access.columns.size()), 1);
   if (!access.stores.empty()) reader_->SelectStores(access.stores);
+  if (execution.sliced_scan.access == &access)
+    slice_ = std::exchange(execution.sliced_scan, {}).current;
 }
 
 AccessReader::~AccessReader() = default;
@@ -60,6 +62,7 @@ void AccessReader::OpenRange(const txn::KeyBound& lower, const txn::KeyBound& up
   request.lock = access_.lock;
   request.wait = access_.wait;
   if (worth_waiting_) request.semi_consistent_filter = &worth_waiting_;
+  if (slice_ != nullptr) request.slice = *slice_;
   request.lower = lower;
   request.upper = upper;
   reader_->Open(request);

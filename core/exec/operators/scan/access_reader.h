@@ -47,7 +47,8 @@ class AccessReader {
 
   const TableAccess& access_;
   std::unique_ptr<txn::TableReader> reader_;
-  txn::RowTest worth_waiting_;  // May be empty.
+  txn::RowTest worth_waiting_;                   // May be empty.
+  const txn::KeySlice* const* slice_ = nullptr;  // See Execution::sliced_scan.
   std::vector<KeyRange> ranges_;
   /// The full-text matches to read instead of a range.
   const std::vector<std::string>* rows_ = nullptr;
