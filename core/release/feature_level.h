@@ -23,10 +23,12 @@ inline constexpr uint32_t kInitial = 1;
 /// An instance has the command `replace` and returns sessions with the flag "same instance". A
 /// proxy finishes its relays after SIGUSR1.
 inline constexpr uint32_t kSessionPreservation = 2;
+/// Storage daemons write the recent layer as a trie instead of an LMDB environment.
+inline constexpr uint32_t kRecentTrie = 3;
 
 /// The range of levels at which this source tree can run.
-inline constexpr uint32_t kLowestSupported = kInitial;
-inline constexpr uint32_t kHighestSupported = kSessionPreservation;
+inline constexpr uint32_t kLowestSupported = kSessionPreservation;
+inline constexpr uint32_t kHighestSupported = kRecentTrie;
 static_assert(kLowestSupported + 1 == kHighestSupported);
 
 }  // namespace feature_level

@@ -22,14 +22,14 @@ constexpr uint64_t kRunningPollUs = 5'000;
 constexpr uint64_t kWaitingPollUs = 1'000'000;
 
 std::unique_ptr<Replacement> MakeReplacement(const ReplacementContext& cluster,
-                                             const UpgradedProcess& process, uint32_t level) {
+                                             const UpgradedProcess& process) {
   if (process.program == kStorageProgram)
     return std::make_unique<StorageReplacement>(cluster, process);
   if (process.program == kBackupProgram)
     return std::make_unique<BackupReplacement>(cluster, process);
   if (process.program == kComputeProgram)
-    return std::make_unique<InstanceReplacement>(cluster, process, level);
-  return std::make_unique<ProxyReplacement>(cluster, process, level);
+    return std::make_unique<InstanceReplacement>(cluster, process);
+  return std::make_unique<ProxyReplacement>(cluster, process);
 }
 
 std::vector<PeerClaim> ClaimsOfPeers(const ClusterConfig& config, const PeerHosts& peers) {
@@ -191,7 +191,7 @@ void ClusterUpgrade::ChooseStep(uint64_t now_ms) {
     activity_ = "sixfoldd: starting the new program";
     return host_.ReplaceDaemon(cluster_.config.LogFile("upgrade", ""));
   }
-  step_ = MakeReplacement(cluster_, *next, level_);
+  step_ = MakeReplacement(cluster_, *next);
 }
 
 void ClusterUpgrade::FinishStep() {

@@ -4,7 +4,6 @@
 
 #include "core/control/failover/failover_coordinator.h"
 #include "core/control/supervisor/supervisor.h"
-#include "core/release/feature_level.h"
 
 namespace sixfold::control {
 namespace {
@@ -28,8 +27,6 @@ std::string InstanceReplacement::Prerequisite(uint64_t now_ms) {
 }
 
 bool InstanceReplacement::ReserveWriterRole(uint64_t now_ms) {
-  // Below this level, another host may not know the request. A reader then becomes the writer.
-  if (level_ < feature_level::kSessionPreservation && !context_.failover.is_leader()) return true;
   if (reservation_ == nullptr && now_ms >= next_reservation_ms_) {
     reservation_ = std::make_shared<std::optional<Status>>();
     context_.failover.KeepWriter(
@@ -45,11 +42,9 @@ StatusOr<uint64_t> InstanceReplacement::StopOldProcess() {
   const uint64_t timeout_ms = settings.upgrade_session_timeout_ms;
   const auto answered = [this](const StatusOr<std::string>& reply) { OnOldProcessReply(reply); };
   child()->ExpectExit();
-  request_ = level_ >= feature_level::kSessionPreservation
-                 ? instance().SendRequest(
-                       fmt::format(R"({{"cmd":"replace","timeout_ms":{}}})", timeout_ms),
-                       timeout_ms + settings.stop_timeout_ms, answered)
-                 : instance().Drain(timeout_ms, answered);
+  request_ =
+      instance().SendRequest(fmt::format(R"({{"cmd":"replace","timeout_ms":{}}})", timeout_ms),
+                             timeout_ms + settings.stop_timeout_ms, answered);
   return timeout_ms;
 }
 

@@ -17,8 +17,8 @@ class Instance;
 
 class InstanceReplacement final : public Replacement {
  public:
-  InstanceReplacement(const ReplacementContext& context, UpgradedProcess process, uint32_t level)
-      : Replacement(context, std::move(process)), level_(level) {}
+  InstanceReplacement(const ReplacementContext& context, UpgradedProcess process)
+      : Replacement(context, std::move(process)) {}
 
  private:
   std::string Prerequisite(uint64_t now_ms) override;
@@ -31,7 +31,6 @@ class InstanceReplacement final : public Replacement {
   bool ReserveWriterRole(uint64_t now_ms);
   void OnOldProcessReply(const StatusOr<std::string>& reply);
 
-  const uint32_t level_;  // The cluster's feature level.
   /// The election's answer. It outlives the step if the request is still open.
   std::shared_ptr<std::optional<Status>> reservation_;
   uint64_t next_reservation_ms_ = 0;

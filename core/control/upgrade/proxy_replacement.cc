@@ -4,7 +4,6 @@
 #include <nlohmann/json.hpp>
 
 #include "core/control/supervisor/supervised.h"
-#include "core/release/feature_level.h"
 
 namespace sixfold::control {
 namespace {
@@ -20,7 +19,7 @@ StatusOr<uint64_t> ProxyReplacement::StopOldProcess() {
 
 bool ProxyReplacement::HasStarted(uint64_t pid, uint64_t) {
   if (answering_pid_ == pid) {
-    child()->SignalPredecessors(level_ >= feature_level::kSessionPreservation ? SIGUSR1 : SIGTERM);
+    child()->SignalPredecessors(SIGUSR1);
     return true;
   }
   if (probe_.active()) return false;

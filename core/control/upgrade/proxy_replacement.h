@@ -11,14 +11,13 @@ namespace sixfold::control {
 
 class ProxyReplacement final : public Replacement {
  public:
-  ProxyReplacement(const ReplacementContext& context, UpgradedProcess process, uint32_t level)
-      : Replacement(context, std::move(process)), level_(level) {}
+  ProxyReplacement(const ReplacementContext& context, UpgradedProcess process)
+      : Replacement(context, std::move(process)) {}
 
  private:
   StatusOr<uint64_t> StopOldProcess() override;
   bool HasStarted(uint64_t pid, uint64_t now_ms) override;
 
-  const uint32_t level_;        // The cluster's feature level.
   uint64_t answering_pid_ = 0;  // The process that last answered on the control socket.
   Call probe_;
 };
