@@ -120,6 +120,10 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   options.scrub.bytes_per_s = settings.scrub_bytes_per_s;
   options.archive.directory = settings.archive_dir;
   options.shared_memory.recent_bytes = settings.recent_bytes;
+  options.shared_memory.format = [data_dir = cluster.data_dir] {
+    const bool upgraded = ReadFeatureLevel(data_dir).value_or(0) >= feature_level::kRecentTrie;
+    return upgraded ? storage::RecentFormat::kTrie : storage::RecentFormat::kLmdb;
+  };
   options.shared_memory.local_azs = std::ranges::count_if(
       cluster.azs, [&](const AzConfig& each) { return cluster.IsLocal(each); });
   options.group_bytes = settings.group_bytes;

@@ -4,13 +4,14 @@
 #include <utility>
 
 #include "core/base/check.h"
-#include "storage/lmdb/lmdb_env.h"
+#include "storage/recent/recent_formats.h"
 
 namespace sixfold::storage {
 namespace {
 
 constexpr size_t kPooledStates = 256;
 constexpr size_t kSpareSlots = 64;
+constexpr int kOpenAttempts = 64;
 
 Status BeingRebuilt() {
   return Unavailable("the AZ's shared memory is being rebuilt from the log; try again");
@@ -23,23 +24,25 @@ bool ReadEnvironments::faulted() const { return recent->faulted() || base->fault
 Status ReadState::Renew(Lsn lsn) {
   if (envs->recent->faulted() || az->corrupt()) [[unlikely]]
     return BeingRebuilt();
-  if (const Lsn covered_from(az->page().covered_from.load()); lsn <= covered_from) {
+  covered_from = Lsn(az->page().covered_from.load());
+  reads_recent = lsn > covered_from;
+  if (!reads_recent) {
     recent->Release();
     base->Renew(lsn, covered_from);
     return OkStatus();
   }
   const uint64_t committed_txn = az->page().recent_txn.load(std::memory_order_acquire);
-  RETURN_IF_ERROR(recent->Renew().status());
-  // LMDB takes a transaction's id from the lock file, and its root from the meta pages.
-  const uint64_t visible_txn = std::min(recent->id(), recent->env().last_txn_id());
+  ASSIGN_OR_RETURN(const uint64_t visible_txn, recent->Renew());
   if (visible_txn < committed_txn && az->IsCurrent(*this)) [[unlikely]]
     return envs->recent->Failed(Corrupt("it was overwritten with an older state"));
   // The recent layer may have been trimmed in the meantime.
-  base->Renew(lsn, Lsn(az->page().covered_from.load()));
+  covered_from = Lsn(az->page().covered_from.load());
+  base->Renew(lsn, covered_from);
   return recent_cursor->Renew(lsn);
 }
 
 void ReadState::Release() {
+  reads_recent = false;
   recent->Release();
   base->Release();
 }
@@ -75,23 +78,26 @@ void AzMaps::Retire() {
   retired_ = true;
   pool_.clear();
   envs_.reset();
+  lasting_base_.reset();
   snapshots_.Detach();
 }
 
 void AzMaps::ReleaseStaleEnvironments() {
+  std::shared_ptr<const ReadEnvironments> stale;  // It is unmapped after the mutex is released.
   MutexLock lock(mutex_);
+  if (base_generation_ != page().base_generation.load()) lasting_base_.reset();
   if (envs_ == nullptr || envs_->generation == page().generation.load()) return;
   pool_.clear();
-  envs_.reset();
+  stale = std::exchange(envs_, nullptr);
 }
 
 StatusOr<std::shared_ptr<ReadEnvironments>> AzMaps::OpenEnvironments(
-    const Progress::ServedPaths& paths) const {
+    const Progress::ServedPaths& paths) {
   if (paths.base_directory.empty())
     return Unavailable("the storage daemon of this AZ does not serve a copy yet");
   // Once the AZ's directory has been removed, any user can create another one of the same name.
   if (Abandoned()) return BeingRebuilt();
-  auto recent = RecentEnv::OpenToRead(paths.recent_directory);
+  auto recent = OpenRecentEnv(paths.recent_directory);
   if (Abandoned()) return BeingRebuilt();
   const bool unusable =
       absl::IsDataLoss(recent.status()) || absl::IsFailedPrecondition(recent.status());
@@ -99,7 +105,14 @@ StatusOr<std::shared_ptr<ReadEnvironments>> AzMaps::OpenEnvironments(
   auto envs = std::make_shared<ReadEnvironments>();
   envs->generation = paths.generation;
   ASSIGN_OR_RETURN(envs->recent, std::move(recent));
-  ASSIGN_OR_RETURN(envs->base, BaseReader::Open(paths.base_directory, open_groups_max_));
+  envs->base = std::exchange(lasting_base_, nullptr);
+  if (envs->base == nullptr || envs->base->faulted() || base_generation_ != paths.base_generation) {
+    envs->base.reset();
+    ASSIGN_OR_RETURN(envs->base, BaseReader::Open(paths.base_directory, open_groups_max_));
+  }
+  base_generation_ = paths.base_generation;
+  // A daemon of the previous release, which writes the other format, does not set base_generation.
+  if (envs->recent->format() == RecentFormat::kTrie) lasting_base_ = envs->base;
   return envs;
 }
 
@@ -115,7 +128,8 @@ StatusOr<std::shared_ptr<const ReadEnvironments>> AzMaps::CurrentEnvironments() 
   ASSIGN_OR_RETURN(Progress::ServedPaths paths, progress_.AwaitPaths());
   auto envs = OpenEnvironments(paths);
   // The files of a generation may be removed as soon as there is a newer generation.
-  if (!envs.ok() && page().generation.load() != paths.generation) {
+  for (int attempt = 1; attempt < kOpenAttempts; ++attempt) {
+    if (envs.ok() || page().generation.load() == paths.generation) break;
     ASSIGN_OR_RETURN(paths, progress_.AwaitPaths());
     envs = OpenEnvironments(paths);
   }
@@ -136,8 +150,8 @@ StatusOr<std::unique_ptr<ReadState>> AzMaps::TakeState() {
   auto state = std::make_unique<ReadState>();
   state->az = this;
   state->envs = std::move(envs);
-  ASSIGN_OR_RETURN(state->recent, LmdbReadTxn::Begin(state->envs->recent->tree()));
-  ASSIGN_OR_RETURN(state->recent_cursor, RecentCursor::Open(*state->envs->recent, *state->recent));
+  ASSIGN_OR_RETURN(state->recent, state->envs->recent->BeginRead());
+  ASSIGN_OR_RETURN(state->recent_cursor, state->recent->NewCursor());
   state->base = std::make_unique<BaseView>(state->envs->base, *this);
   return state;
 }

@@ -1,5 +1,5 @@
 // Gives one process read access to the data of one AZ: the AZ's progress page (progress_page.h),
-// its snapshot table (snapshot_table.h), and the LMDB environments that its storage daemon
+// its snapshot table (snapshot_table.h), and the environments that its storage daemon
 // publishes on that page. These are the recent layer, which holds the newest row versions in shared
 // memory, and the base store, which holds the checkpointed rows on disk. Also pools the read
 // transactions on those environments. AzMaps is thread-safe.
@@ -12,11 +12,12 @@
 #include <vector>
 
 #include "core/base/mutex.h"
+#include "storage/client/deleted_ranges.h"
 #include "storage/copy/base_reader.h"
+#include "storage/recent/env/recent_env.h"
+#include "storage/recent/env/watched_file.h"
 #include "storage/recent/progress_page.h"
-#include "storage/recent/recent_cursor.h"
 #include "storage/recent/snapshot_table.h"
-#include "storage/recent/watched_file.h"
 
 namespace sixfold::storage {
 
@@ -26,6 +27,7 @@ struct ReadEnvironments {
   uint64_t generation = 0;
   std::unique_ptr<RecentEnv> recent;
   std::shared_ptr<BaseReader> base;
+  mutable DeletedRanges deleted_ranges;
 
   /// Returns true if a mapped page could not be read and now shows zeros (map_guard.h). These
   /// environments must not be read any more.
@@ -34,7 +36,7 @@ struct ReadEnvironments {
 
 class AzMaps;
 
-/// The LMDB read transactions of one ReadView. They are pooled, because opening one takes a lock
+/// The read transactions of one ReadView. They are pooled, because opening one takes a lock
 /// and an entry in LMDB's reader table.
 ///
 /// The transaction on the recent layer is renewed first, and the one on the base store when it is
@@ -44,16 +46,17 @@ class AzMaps;
 struct ReadState {
   AzMaps* az = nullptr;
   std::shared_ptr<const ReadEnvironments> envs;
-  std::unique_ptr<LmdbReadTxn> recent;
+  std::unique_ptr<RecentRead> recent;
   std::unique_ptr<RecentCursor> recent_cursor;  // Used for point lookups.
   std::unique_ptr<BaseView> base;
+  bool reads_recent = false;  // True while the transaction on the recent layer is active.
+  Lsn covered_from;           // The recent layer has all versions above this LSN.
 
   /// Starts reading at `lsn`. Fails with Unavailable while the AZ's shared memory is being rebuilt,
   /// and with DataLoss if it is found to be corrupt.
   Status Renew(Lsn lsn);
   /// Ends the read transactions, so that LMDB can reuse the pages that they pin.
   void Release();
-  bool reads_recent() const { return recent->active(); }
 };
 
 /// The memory maps of one AZ, and the snapshots that this process has registered there.
@@ -120,8 +123,8 @@ class AzMaps final : public SnapshotRegistry {
         snapshots_(std::move(snapshots)),
         snapshots_file_(std::move(snapshots_file)),
         open_groups_max_(open_groups_max) {}
-  StatusOr<std::shared_ptr<ReadEnvironments>> OpenEnvironments(
-      const Progress::ServedPaths& paths) const;
+  StatusOr<std::shared_ptr<ReadEnvironments>> OpenEnvironments(const Progress::ServedPaths& paths)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   StatusOr<std::shared_ptr<const ReadEnvironments>> CurrentEnvironments()
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
@@ -132,6 +135,10 @@ class AzMaps final : public SnapshotRegistry {
 
   mutable Mutex mutex_;
   std::shared_ptr<const ReadEnvironments> envs_ ABSL_GUARDED_BY(mutex_);
+  /// The base store of `envs_`, if later generations may keep it. Opening it again after every trim
+  /// would cost a page fault for all pages in use.
+  std::shared_ptr<BaseReader> lasting_base_ ABSL_GUARDED_BY(mutex_);
+  uint64_t base_generation_ ABSL_GUARDED_BY(mutex_) = 0;
   std::vector<std::unique_ptr<ReadState>> pool_ ABSL_GUARDED_BY(mutex_);
   std::map<Lsn, Registration> held_ ABSL_GUARDED_BY(mutex_);
   /// Slots that this process has claimed but does not use at present.

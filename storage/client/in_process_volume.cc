@@ -245,10 +245,8 @@ void InProcessVolume::Checkpoint() {
 
 size_t InProcessVolume::StaleReads() const {
   MutexLock lock(state_->store_mutex);
-  auto envs = state_->base->Envs();
-  envs.push_back(state_->recent->env().tree());
   size_t stale = 0;
-  for (const auto& env : envs) {
+  for (const auto& env : state_->base->Envs()) {
     const size_t newest = env->last_txn_id();
     for (const LmdbReader& reader : env->Readers()) stale += reader.txn_id < newest ? 1 : 0;
   }

@@ -30,9 +30,9 @@ StatusOr<CommitPoint> EarliestPoint(const AzWindow& window, CommitTimeIndex& ind
 /// Adds the keys of the recent layer to a slice that starts at `begin`, and may shorten the slice.
 Status AddRecentChanges(ReadState& state, Lsn since, Lsn now, std::string_view begin,
                         std::string_view end, ChangedKeySlice* slice) {
-  if (!state.reads_recent()) return OkStatus();
+  if (!state.reads_recent) return OkStatus();
   const std::string limit = slice->resume.value_or(std::string(end));
-  ASSIGN_OR_RETURN(const auto cursor, RecentCursor::Open(*state.envs->recent, *state.recent));
+  ASSIGN_OR_RETURN(const auto cursor, state.recent->NewCursor());
   cursor->set_range(begin, limit);
   RETURN_IF_ERROR(cursor->Renew(now));
   RETURN_IF_ERROR(cursor->SeekForward(begin));

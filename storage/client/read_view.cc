@@ -9,14 +9,21 @@
 #include "storage/lmdb/version_key.h"
 
 namespace sixfold::storage {
+namespace {
+
+// A scan looks for a way to jump after this many deleted rows in a row.
+constexpr size_t kDeletedRowsBeforeJump = 32;
+
+}  // namespace
 
 MappedReadView::~MappedReadView() {
   CHECK(cursors_.empty(), "a cursor outlives its view");
-  ReturnStateToPool();
+  DetachState();
 }
 
-void MappedReadView::ReturnStateToPool() {
+void MappedReadView::DetachState() {
   if (state_ == nullptr) return;
+  for (DetachableCursor* cursor : cursors_) cursor->Detach();
   state_->Release();
   AzMaps* az = state_->az;
   az->ReturnState(std::move(state_));
@@ -33,8 +40,7 @@ Status MappedReadView::RenewIn(AzMaps& az, Lsn lsn) {
   ++renewals_;
   active_ = false;
   if (state_ == nullptr || state_->az != &az || !az.IsCurrent(*state_)) {
-    for (DetachableCursor* cursor : cursors_) cursor->Detach();
-    ReturnStateToPool();
+    DetachState();
     auto state = az.TakeState();
     if (!state.ok()) reader_.RecordFailure(az, state.status());
     ASSIGN_OR_RETURN(state_, std::move(state));
@@ -52,22 +58,25 @@ void MappedReadView::RecordFailure(const Status& status) const {
 }
 
 Status MappedReadView::Verify() const {
-  if (state_ == nullptr || !state_->envs->faulted()) return OkStatus();
+  if (state_ == nullptr) return released_fault_;
+  if (!state_->envs->faulted()) return OkStatus();
   return Reported(
       MakeStatus(StatusCode::kDataLoss, "cannot read a page of the AZ's memory-mapped files"));
 }
 
+/// A released view may be idle for hours. It must not keep an environment of the recent layer open,
+/// because its memory could then not be freed.
 void MappedReadView::Release() {
-  if (!active_) return;
+  released_fault_ = Verify();
   active_ = false;
   ++renewals_;
-  state_->Release();
+  DetachState();
 }
 
 StatusOr<bool> MappedReadView::Get(std::string_view key, RowView* row) {
   if (key.size() > kMaxUserKeyBytes) return false;
   DCHECK(active_);
-  if (state_->reads_recent()) {
+  if (state_->reads_recent) {
     RecentVersion recent;
     const auto found = state_->recent_cursor->Get(key, &recent);
     if (!found.ok()) return Reported(found.status());
@@ -120,12 +129,13 @@ Status MergedCursor<Base>::Prepare() {
     if (base_ == nullptr) base_ = std::make_unique<PastCursor>(*state.base, begin_, end_);
   } else {
     if (base_ == nullptr) base_ = std::make_unique<BaseCursor>(*state.base);
+    base_->set_stops_in_gaps();
   }
-  if (!state.reads_recent()) {
+  if (!state.reads_recent) {
     recent_.reset();
   } else {
     if (recent_ == nullptr) {
-      ASSIGN_OR_RETURN(recent_, RecentCursor::Open(*state.envs->recent, *state.recent));
+      ASSIGN_OR_RETURN(recent_, state.recent->NewCursor());
       recent_->set_range(begin_, end_);
     }
     RETURN_IF_ERROR(recent_->Renew(view_.lsn_));
@@ -201,28 +211,50 @@ Status MergedCursor<Base>::Advance() {
 }
 
 template <typename Base>
-Status MergedCursor<Base>::FindLiveRow() {
+bool MergedCursor<Base>::SelectRow() {
   valid_ = false;
-  while (true) {
-    bool in_recent = RecentValid() && InRange(recent_->key());
-    bool in_base = base_->valid() && InRange(base_->key());
-    if (!in_recent && !in_base) return OkStatus();
-    int order = !in_base ? -1 : !in_recent ? 1 : recent_->key().compare(base_->key());
-    if (!forward_ && in_recent && in_base) order = -order;
-    if (order > 0) {
-      source_ = Source::kBase;
-      row_ = {base_->key(), base_->version().value, base_->version().lsn};
-      valid_ = true;
-      return OkStatus();
-    }
+  const bool in_recent = RecentValid() && InRange(recent_->key());
+  const bool in_base = base_->valid() && InRange(base_->key());
+  if (!in_recent && !in_base) return true;
+  int order = !in_base ? -1 : !in_recent ? 1 : recent_->key().compare(base_->key());
+  if (!forward_ && in_recent && in_base) order = -order;
+  if (order > 0) {
+    source_ = Source::kBase;
+    row_ = {base_->key(), base_->version().value, base_->version().lsn};
+    valid_ = !base_->version().tombstone;
+  } else {
     source_ = order == 0 ? Source::kBoth : Source::kRecent;
-    if (!recent_->version().tombstone) {
-      row_ = {recent_->key(), recent_->version().value, recent_->version().lsn};
-      valid_ = true;
-      return OkStatus();
-    }
+    row_ = {recent_->key(), recent_->version().value, recent_->version().lsn};
+    valid_ = !recent_->version().tombstone;
+  }
+  return valid_;
+}
+
+template <typename Base>
+Status MergedCursor<Base>::FindLiveRow() {
+  for (size_t deleted = 1; !SelectRow(); ++deleted) {
+    // The base store stops on a deleted row only after it has passed many.
+    const bool long_run = deleted >= kDeletedRowsBeforeJump || source_ == Source::kBase;
+    // A view at kMaxLsn is not a snapshot: its rows change while it is read.
+    if (long_run && std::is_same_v<Base, BaseCursor> && view_.lsn_ != kMaxLsn)
+      return CrossDeletedRun();
     RETURN_IF_ERROR(Advance());
   }
+  return OkStatus();
+}
+
+template <typename Base>
+Status MergedCursor<Base>::CrossDeletedRun() {
+  const ReadState& state = *view_.state_;
+  DeletedRun run(state.envs->deleted_ranges,
+                 {forward_, view_.lsn_, recent_.get(), state.covered_from}, row_.key);
+  do {
+    const size_t steps = source_ == Source::kBase ? BaseCursor::kRowsPerStop : 1;
+    ASSIGN_OR_RETURN(const bool jumps, run.Extend(row_.key, steps));
+    RETURN_IF_ERROR(jumps ? Position(forward_, run.frontier()) : Advance());
+  } while (!SelectRow());
+  if (!state.envs->faulted()) run.Finish();
+  return OkStatus();
 }
 
 }  // namespace sixfold::storage

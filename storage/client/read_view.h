@@ -14,7 +14,7 @@
 #include "storage/client/volume_reader.h"
 #include "storage/copy/base_reader.h"
 #include "storage/lmdb/lmdb_env.h"
-#include "storage/recent/recent_cursor.h"
+#include "storage/recent/env/recent_cursor.h"
 
 namespace sixfold::storage {
 
@@ -48,7 +48,7 @@ class MappedReadView final : public ReadView {
   /// Works like Renew(), but reads in `az`. At kMaxLsn, the view shows the newest version of each
   /// row that the AZ has, and may then include only a part of a transaction.
   Status RenewIn(AzMaps& az, Lsn lsn);
-  /// Returns the read transactions. Requires a successful renewal.
+  /// Returns the read transactions. Requires a successful renewal, and no Release() since.
   ReadState& state() const { return *state_; }
   /// Returns `status` unchanged. Reports a failure to the reader, which may then switch to another
   /// AZ.
@@ -61,12 +61,14 @@ class MappedReadView final : public ReadView {
  private:
   template <typename Base>
   friend class MergedCursor;
-  void ReturnStateToPool();
+  /// Closes the underlying cursors, and returns the read transactions to their pool.
+  void DetachState();
   void RecordFailure(const Status& status) const;
 
   MappedVolumeReader& reader_;
   const Mode mode_;
-  std::unique_ptr<ReadState> state_;
+  std::unique_ptr<ReadState> state_;  // Null while the view is released.
+  Status released_fault_;             // The result of Verify() when the view was released.
   Lsn lsn_;
   bool active_ = false;
   uint64_t renewals_ = 0;  // Cursors compare this count to detect that they must renew.
@@ -103,6 +105,11 @@ class MergedCursor final : public DetachableCursor {
   /// Finds the next live row within the range, starting at the positions of the underlying cursors
   /// and skipping tombstones.
   Status FindLiveRow();
+  /// Makes the nearer row of the underlying cursors the current one. Returns false if that row is
+  /// deleted, and true if it is live or the range has ended.
+  bool SelectRow();
+  /// Continues FindLiveRow() in a long run of deleted rows (deleted_ranges.h).
+  Status CrossDeletedRun();
   bool RecentValid() const { return recent_ != nullptr && recent_->valid(); }
   bool InRange(std::string_view key) const {
     return forward_ ? end_.empty() || key < end_ : key >= begin_;

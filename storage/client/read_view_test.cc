@@ -4,9 +4,11 @@
 
 #include <gtest/gtest.h>
 
+#include <deque>
 #include <future>
 #include <map>
 #include <optional>
+#include <set>
 
 #include "core/base/random.h"
 #include "storage/client/in_process_volume.h"
@@ -187,6 +189,80 @@ Lsn Commit(InProcessVolume& volume, std::vector<Mutation> mutations,
   request.dropped_prefixes = std::move(dropped);
   volume.Commit(request, [&](CommitOutcome, Lsn lsn) { decided.set_value(lsn); });
   return decided.get_future().get();
+}
+
+/// Compares scans that jump over runs of deleted rows with a model. Rows are deleted in long runs,
+/// and single rows reappear inside them.
+TEST(ReadViewTest, JumpsOverDeletedRowsWithoutMissingALiveOne) {
+  constexpr size_t kKeys = 1'500;
+  using Keys = std::set<std::string>;
+  const auto volume = *InProcessVolume::Create({"00700"});
+  SeededRandom random(7);
+  std::vector<std::string> keys;
+  for (size_t i = 0; i < kKeys; ++i)
+    keys.push_back(fmt::format("{:05}{:-<{}}", i, "", i % 97 == 0 ? 600 : 0));
+  Keys live;
+  const auto change = [&](MutationKind kind, size_t first, size_t count) {
+    std::vector<Mutation> mutations;
+    for (size_t i = first; i < std::min(first + count, kKeys); ++i) {
+      mutations.push_back({kind, keys[i], ""});
+      live.erase(keys[i]);
+      if (kind == MutationKind::kPut) live.insert(keys[i]);
+    }
+    return Commit(*volume, mutations);
+  };
+  const auto check = [&](Lsn lsn, const Keys& expected) {
+    const auto view = *volume->OpenView(lsn);
+    const std::string begin = random.Uniform(2) == 0 ? "" : keys[random.Uniform(kKeys)];
+    const auto cursor = view->NewCursor(begin, "");
+    const bool forward = random.Uniform(2) == 0;
+    Keys seen;
+    Status moved = forward ? cursor->SeekForward("") : cursor->SeekBackward("");
+    for (; moved.ok() && cursor->Valid(); moved = forward ? cursor->Next() : cursor->Prev())
+      ASSERT_TRUE(seen.emplace(cursor->row().key).second);
+    ASSERT_TRUE(moved.ok()) << moved;
+    ASSERT_EQ(seen, Keys(expected.lower_bound(begin), expected.end()));
+  };
+  std::deque<std::pair<std::unique_ptr<SnapshotHold>, Keys>> snapshots;
+  for (int step = 0; step < 600 && !HasFatalFailure(); ++step) {
+    const Lsn lsn = step % 100 == 0 ? change(MutationKind::kPut, 0, kKeys)
+                    : step % 2 == 0 ? change(MutationKind::kPut, random.Uniform(kKeys), 1)
+                                    : change(MutationKind::kDelete, random.Uniform(kKeys), 400);
+    if (step % 10 == 0) snapshots.emplace_back(*volume->Hold(lsn, ConnectionId(1)), live);
+    if (snapshots.size() > 4) snapshots.pop_front();
+    if (random.Uniform(25) == 0) volume->Checkpoint();
+    check(lsn, live);
+    check(lsn, live);
+    const auto& [hold, rows] = snapshots[random.Uniform(snapshots.size())];
+    check(hold->lsn(), rows);
+  }
+}
+
+TEST(ReadViewTest, AScanJumpsOverTheDeletedHeadOfAQueue) {
+  for (const bool in_base : {false, true}) {
+    const auto volume = *InProcessVolume::Create();
+    std::vector<std::string> keys;
+    for (int i = 0; i < 2'000; ++i) keys.push_back(fmt::format("{:05}", i));
+    std::vector<Mutation> rows;
+    for (const std::string& key : keys) rows.push_back({MutationKind::kPut, key, ""});
+    const auto hold = *volume->Hold(Commit(*volume, rows), ConnectionId(1));
+    rows.resize(1'000);
+    for (Mutation& row : rows) row.kind = MutationKind::kDelete;
+    Commit(*volume, rows);
+    if (in_base) volume->Checkpoint();
+    for (size_t head = 1'000; head < 1'003; ++head) {
+      const Lsn lsn = Commit(*volume, {{MutationKind::kDelete, keys[head], ""}});
+      const auto view = *volume->OpenView(lsn);
+      const ReadState& state = static_cast<MappedReadView&>(*view).state();
+      DeletedRun run(state.envs->deleted_ranges,
+                     {true, lsn, state.recent_cursor.get(), state.covered_from}, keys[100]);
+      ASSERT_EQ(*run.Extend(keys[100], 1), head > 1'000);
+      EXPECT_EQ(run.frontier(), keys[head > 1'000 ? head - 1 : 100] + '\0');
+      const auto cursor = view->NewCursor("", "");
+      ASSERT_TRUE(cursor->SeekForward("").ok());
+      EXPECT_EQ(cursor->row().key, keys[head + 1]);
+    }
+  }
 }
 
 TEST(ReadViewTest, AnUnregisteredSnapshotBelowACheckpointIsRefused) {

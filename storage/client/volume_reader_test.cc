@@ -58,8 +58,18 @@ class TwoAzTest : public testing::Test {
     RecentOptions recent;
     recent.directory = az.directory;
     recent.map_bytes = size_t{1} << 30;
+    recent.format = format_;
     az.recent = *RecentLayer::Open(recent);
     az.recent->ServeBase(base.directory);
+  }
+  /// Replaces the first AZ by an empty one whose recent layer has `format`.
+  void Restart(RecentFormat format) {
+    azs_[0] = {};
+    format_ = format;
+    Start(0);
+  }
+  std::string RecentFile(const char* name) const {
+    return azs_[0].recent->env().directory() + name;
   }
   void OpenReader() {
     auto reader = MappedVolumeReader::Open({azs_[0].directory, azs_[1].directory}, clock_);
@@ -89,6 +99,7 @@ class TwoAzTest : public testing::Test {
     return *found ? std::string(row.value) : "none";
   }
 
+  RecentFormat format_ = RecentFormat::kTrie;
   ManualClock clock_;
   std::string root_;
   TestAz azs_[2];
@@ -96,6 +107,7 @@ class TwoAzTest : public testing::Test {
 };
 
 TEST_F(TwoAzTest, AViewOfCheckpointedRowsDoesNotPinTheRecentLayer) {
+  Restart(RecentFormat::kLmdb);
   RecentLayer& recent = *azs_[0].recent;
   Put(0, Lsn(10), "1");
   const CheckpointFloors floors = PrepareCheckpoint(recent, Lsn(10));
@@ -113,7 +125,7 @@ TEST_F(TwoAzTest, AViewOfCheckpointedRowsDoesNotPinTheRecentLayer) {
     ASSERT_TRUE(cursor->SeekBackward("").ok() && cursor->Valid());
     EXPECT_EQ(cursor->row().value, lsn == Lsn(10) ? "1" : "2");
     EXPECT_EQ(Get(lsn), cursor->row().value);
-    EXPECT_EQ(recent.env().tree()->Readers().empty(), lsn == Lsn(10));
+    EXPECT_EQ(recent.env().lmdb()->Readers().empty(), lsn == Lsn(10));
   }
 }
 
@@ -284,21 +296,39 @@ TEST_F(TwoAzTest, AReaderThatFindsCorruptionTellsTheDaemonAndReadsElsewhere) {
   Put(0, Lsn(10), value);
   Put(1, Lsn(10), value);
   OpenReader();
-  azs_[0].recent->env().values().data()[500] = 'x';
+  static_cast<char*>(SharedMapping::Open(RecentFile("/versions"), 4096, false)->data())[500] = 'x';
   RowView row;
   EXPECT_EQ((*reader_->OpenView(Lsn(10)))->Get("k", &row).status().code(), StatusCode::kDataLoss);
   EXPECT_EQ(azs_[0].recent->Verify().code(), StatusCode::kDataLoss);
   EXPECT_EQ(Get(Lsn(10)), value);
 }
 
-TEST_F(TwoAzTest, OlderMetaPagesDoNotShowAnOlderRow) {
+TEST_F(TwoAzTest, OlderFirstPagesDoNotShowAnOlderRow) {
+  for (const RecentFormat format : {RecentFormat::kTrie, RecentFormat::kLmdb}) {
+    reader_.reset();
+    Restart(format);
+    Put(0, Lsn(10), "1");
+    OpenReader();
+    const SharedMapping map = *SharedMapping::Open(
+        RecentFile(format == RecentFormat::kTrie ? "/index" : "/data.mdb"), 8192, false);
+    const std::string first_pages(static_cast<const char*>(map.data()), 8192);
+    Put(0, Lsn(20), "2");
+    std::memcpy(map.data(), first_pages.data(), first_pages.size());
+    EXPECT_EQ(reader_->OpenView(Lsn(20)).status().code(), StatusCode::kDataLoss);
+  }
+}
+
+TEST_F(TwoAzTest, AReleasedViewDoesNotKeepAReplacedRecentLayerOpen) {
   Put(0, Lsn(10), "1");
   OpenReader();
-  char* const map = static_cast<char*>(const_cast<void*>(azs_[0].recent->env().tree()->map()));
-  const std::string meta_pages(map, 8192);
-  Put(0, Lsn(20), "2");
-  std::memcpy(map, meta_pages.data(), meta_pages.size());
-  EXPECT_EQ(reader_->OpenView(Lsn(20)).status().code(), StatusCode::kDataLoss);
+  const auto view = *reader_->OpenView(Lsn(10));
+  const std::weak_ptr<const ReadEnvironments> envs = (*reader_->Azs()[0]->TakeState())->envs;
+  const auto cursor = view->NewCursor("", "");
+  ASSERT_TRUE(cursor->SeekForward("").ok());
+  view->Release();
+  ASSERT_TRUE(azs_[0].recent->Trim(Lsn(10)).ok());
+  reader_->Azs()[0]->ReleaseStaleEnvironments();
+  EXPECT_TRUE(envs.expired());
 }
 
 TEST_F(TwoAzTest, AViewFollowsItsAzIntoANewGeneration) {
@@ -428,6 +458,7 @@ TEST_F(TwoAzTest, ATruncatedBaseStoreFileFailsOnlyTheCurrentRead) {
 }
 
 struct TruncatedFile {
+  RecentFormat format;
   const char* name;
   size_t value_bytes;  // The size of a value that is stored in this file.
 };
@@ -441,10 +472,11 @@ TEST_P(TruncatedRecentLayerTest, RowsAlreadyReadFailVerification) {
   GTEST_SKIP() << "ThreadSanitizer delivers signals itself and cannot be left by a jump";
 #endif
   InstallMapGuard();
+  Restart(GetParam().format);
   Put(0, Lsn(10), std::string(GetParam().value_bytes, 'v'));
   // A reader in another process maps the file read-only. In this process, the daemon's writable map
   // must be closed first.
-  const std::string directory = azs_[0].recent->env().tree()->directory();
+  const std::string directory = azs_[0].recent->env().directory();
   azs_[0].recent.reset();
   OpenReader();
   auto view = reader_->OpenView(Lsn(10));
@@ -460,9 +492,11 @@ TEST_P(TruncatedRecentLayerTest, RowsAlreadyReadFailVerification) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Files, TruncatedRecentLayerTest,
-                         testing::Values(TruncatedFile{"/values", 100'000},
-                                         TruncatedFile{"/data.mdb", 2'000'000}),
-                         [](const auto& each) { return each.index == 0 ? "Values" : "Tree"; });
+                         testing::Values(TruncatedFile{RecentFormat::kTrie, "/versions", 100'000},
+                                         TruncatedFile{RecentFormat::kLmdb, "/values", 100'000},
+                                         TruncatedFile{RecentFormat::kLmdb, "/data.mdb",
+                                                       2'000'000}),
+                         [](const auto& each) { return std::to_string(each.index); });
 
 }  // namespace
 }  // namespace sixfold::storage

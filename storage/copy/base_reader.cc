@@ -318,14 +318,24 @@ StatusOr<bool> BaseCursor::Emit(bool forward) {
   return true;
 }
 
+bool BaseCursor::StopInGap(size_t* passed) {
+  if (!stops_in_gaps_ || ++*passed < kRowsPerStop || IsBucketKey(stored_)) return false;
+  key_ = stored_;
+  version_ = {};
+  version_.tombstone = true;
+  valid_ = true;
+  return true;
+}
+
 Status BaseCursor::SettleForward(bool found) {
   valid_ = false;
   bucket_.clear();
+  size_t passed = 0;
   while (true) {
     // For some time after a split, a group still contains the rows that moved to the new group.
     while (found && (end_.empty() || stored_ < end_)) {
       ASSIGN_OR_RETURN(bool emitted, Emit(true));
-      if (emitted) return OkStatus();
+      if (emitted || StopInGap(&passed)) return OkStatus();
       ASSIGN_OR_RETURN(found, StepAhead());
     }
     if (end_.empty()) return OkStatus();
@@ -339,10 +349,11 @@ Status BaseCursor::SettleForward(bool found) {
 Status BaseCursor::SettleBackward(bool found) {
   valid_ = false;
   bucket_.clear();
+  size_t passed = 0;
   while (true) {
     while (found) {
       ASSIGN_OR_RETURN(bool emitted, Emit(false));
-      if (emitted) return OkStatus();
+      if (emitted || StopInGap(&passed)) return OkStatus();
       ASSIGN_OR_RETURN(found, Step(MDB_PREV, {}));
     }
     if (begin_.empty()) return OkStatus();

@@ -168,6 +168,12 @@ class BaseCursor {
   BaseCursor(const BaseCursor&) = delete;
   BaseCursor& operator=(const BaseCursor&) = delete;
 
+  /// The number of invisible rows in a row after which set_stops_in_gaps() stops the cursor.
+  static constexpr size_t kRowsPerStop = 32;
+  /// Makes the cursor stop now and then in a long run of rows that do not exist at the snapshot, so
+  /// that the caller can seek past the run. version() is then a tombstone.
+  void set_stops_in_gaps() { stops_in_gaps_ = true; }
+
   /// Moves to the first live row whose key is at or after `target`.
   Status SeekForward(std::string_view target);
   /// Moves to the last live row whose key is before `target`, or to the last row if `target` is
@@ -196,6 +202,8 @@ class BaseCursor {
   /// Makes the entry under the LMDB cursor the current row, and returns true if the snapshot sees
   /// it. For a bucket it takes the first or last visible row, depending on `forward`.
   StatusOr<bool> Emit(bool forward);
+  /// Counts an invisible entry in *passed. Returns true if the cursor has stopped on it.
+  bool StopInGap(size_t* passed);
   Status LoadBucket();
   void EmitBucket(size_t index);
 
@@ -206,6 +214,7 @@ class BaseCursor {
   BaseView::GroupView* cursor_group_ = nullptr;
   uint64_t renewal_ = 0;
   ScanAhead ahead_;
+  bool stops_in_gaps_ = false;
 
   /// The key of the entry under the LMDB cursor.
   std::string_view stored_;

@@ -14,7 +14,7 @@
 #include "storage/node/copy_switch.h"
 #include "storage/node/repair/peer_catch_up.h"
 #include "storage/quorum/messages.h"
-#include "storage/recent/recent_cursor.h"
+#include "storage/recent/recent_formats.h"
 #include "storage/recent/recent_layer.h"
 #include "test/lib/test_uuids.h"
 
@@ -583,9 +583,9 @@ TEST_F(StorageNodeTest, ACounterIsNotReadFromABaseStoreThatIsAhead) {
       << node_->StatusJson();
   const Progress progress = *Progress::Open(Directories().List().at(0));
   EXPECT_LT(Lsn(progress.page().covered_from.load()), first);
-  const auto env = *RecentEnv::OpenToRead(progress.ReadPaths()->recent_directory);
-  const auto read = LmdbReadTxn::Begin(env->tree());
-  const auto cursor = RecentCursor::Open(*env, **read);
+  const auto env = *OpenRecentEnv(progress.ReadPaths()->recent_directory);
+  const auto read = *env->BeginRead();
+  const auto cursor = read->NewCursor();
   RecentVersion version;
   ASSERT_TRUE((*cursor)->Renew(first).ok());
   ASSERT_TRUE((*cursor)->Get("n", &version).value());

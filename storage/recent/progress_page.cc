@@ -223,13 +223,15 @@ bool Progress::WaitApplied(Lsn lsn, uint64_t timeout_us) const {
   return reached;
 }
 
-void Progress::PublishPaths(std::string_view recent_directory, std::string_view base_directory) {
+void Progress::PublishPaths(std::string_view recent_directory, std::string_view base_directory,
+                            BaseChange base_change) {
   ProgressPage& p = page();
   uint64_t before = p.generation.load();
   p.generation.store(before | 1);  // It is already odd if a previous daemon died here.
   StorePath(p.recent_directory, recent_directory);
   StorePath(p.base_directory, base_directory);
   const uint64_t generation = (before | 1) + 1;
+  if (base_change == BaseChange::kReopen) p.base_generation.store(generation);
   p.paths_checksum.store(PathsChecksum(generation, recent_directory, base_directory));
   p.generation.store(generation);
 }
@@ -246,6 +248,7 @@ StatusOr<Progress::ServedPaths> Progress::ReadPaths() const {
   paths.recent_directory.assign(text, strnlen(text, sizeof(text)));
   std::memcpy(text, p.base_directory, sizeof(text));
   paths.base_directory.assign(text, strnlen(text, sizeof(text)));
+  paths.base_generation = p.base_generation.load();
   const uint64_t checksum = p.paths_checksum.load();
   std::atomic_thread_fence(std::memory_order_seq_cst);
   if (p.generation.load() != paths.generation) {

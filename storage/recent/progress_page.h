@@ -11,8 +11,8 @@
 // `waiters` and `corrupt`. Numbers are accessed atomically.
 //
 // Ordering: the daemon makes data readable before it publishes the LSN of that data. `generation`
-// is odd while the daemon switches to another LMDB environment of the recent layer or to another
-// served copy. Instances reopen both when the generation has changed. The file is never replaced
+// is odd while the daemon switches to another environment of the recent layer or to another
+// served copy. Instances reopen them when the generation has changed. The file is never replaced
 // while its directory exists.
 //
 // The page is not trusted. The numbers that determine the result of a read are stored twice. If the
@@ -30,7 +30,7 @@
 #include "core/base/ids.h"
 #include "core/base/status.h"
 #include "core/base/uuid.h"
-#include "storage/recent/mirrored_number.h"
+#include "storage/recent/env/mirrored_number.h"
 
 namespace sixfold::storage {
 
@@ -75,7 +75,7 @@ struct ProgressPage {
   // the versions that this AZ's read snapshots need. A base store that was offline may have
   // discarded such versions, so its floor must be raised first.
   std::atomic<uint64_t> keeps_snapshots[2];
-  // The id of the last LMDB transaction of the recent layer. An environment with a lower id is
+  // The number of the last commit of the recent layer. An environment with a lower number is
   // stale.
   MirroredNumber<Safer::kLower> recent_txn;
   // The LogFingerprint of the log batch that ends at `applied`, and the previous one. Both are
@@ -84,7 +84,9 @@ struct ProgressPage {
   std::atomic<uint64_t> paths_checksum;  // Covers the generation and the two paths.
   /// Nonzero if a process has found corruption. No process may read then.
   std::atomic<uint64_t> corrupt;
-  uint64_t reserved[24];
+  /// The generation in which readers last had to reopen the base store.
+  std::atomic<uint64_t> base_generation;
+  uint64_t reserved[23];
   char recent_directory[kPathBytes];  // The environment of this generation.
   char base_directory[kPathBytes];    // The base store of the served copy.
   char unused[1536];
@@ -143,11 +145,15 @@ class Progress {
   /// The directories that readers use in one generation.
   struct ServedPaths {
     uint64_t generation = 0;
+    uint64_t base_generation = 0;
     std::string recent_directory;
     std::string base_directory;  // Empty if no copy is served.
   };
+  /// Tells whether readers must reopen the base store in a new generation.
+  enum class BaseChange { kReopen, kNone };
   /// Publishes the directories of the next generation. Daemon only.
-  void PublishPaths(std::string_view recent_directory, std::string_view base_directory);
+  void PublishPaths(std::string_view recent_directory, std::string_view base_directory,
+                    BaseChange base_change = BaseChange::kReopen);
   /// Returns a consistent copy of the paths. Returns Unavailable while the daemon is changing them,
   /// and DataLoss if they are corrupt.
   StatusOr<ServedPaths> ReadPaths() const;

@@ -8,18 +8,15 @@
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "storage/lmdb/version_key.h"
+#include "storage/recent/recent_formats.h"
 
 namespace sixfold::storage {
 namespace {
 
 constexpr size_t kReserveBytes = size_t{4} << 20;
-constexpr size_t kSliceBytes = size_t{32} << 20;  // The most bytes in one LMDB transaction.
-constexpr size_t kEntryBytes = 48;  // The page space that a small entry needs besides its data.
-// A small entry can make LMDB copy a whole page, which is this many times larger.
-constexpr size_t kPageBytesPerEntryByte = 128;
 constexpr size_t kRoomCheckStepBytes = size_t{1} << 20;
-// Moving the layer back holds up commits, so it waits until little has to be copied.
-constexpr size_t kMaxBytesToMoveBack = size_t{32} << 20;
+// A move that frees no space is optional, so it waits until little has to be copied.
+constexpr size_t kMaxBytesToMove = size_t{32} << 20;
 
 Medium OtherThan(Medium medium) {
   return medium == Medium::kMemory ? Medium::kDisk : Medium::kMemory;
@@ -38,7 +35,7 @@ Status RemoveEnvironments(const std::string& directory, const std::string& to_ke
     if (entry.path().filename().string().starts_with("recent-") && entry.path() != to_keep)
       found.push_back(entry.path().string());
   }
-  for (const std::string& environment : found) RETURN_IF_ERROR(RecentEnv::Remove(environment));
+  for (const std::string& environment : found) RETURN_IF_ERROR(RemoveRecentEnv(environment));
   return OkStatus();
 }
 
@@ -86,6 +83,7 @@ StatusOr<std::unique_ptr<RecentLayer>> RecentLayer::Assemble(const RecentOptions
 }
 
 Status RecentLayer::Reset(Lsn from, std::string_view base_directory) {
+  DiscardSuccessor();
   Medium medium = options_.space.preferred;
   if (!HasRoom(medium, 0, kReserveBytes) && HasRoom(OtherThan(medium), 0, kReserveBytes))
     medium = OtherThan(medium);
@@ -95,8 +93,7 @@ Status RecentLayer::Reset(Lsn from, std::string_view base_directory) {
   applied_ = from.value();
   covered_from_ = from.value();
   catalog_ = from;
-  trim_target_ = Lsn(0);
-  trim_position_.clear();
+  trimming_ = false;
   ProgressPage& page = progress_.page();
   if (published_.inherited && from < published_.applied) {
     SIM_MARK("readers use an inherited recent layer");
@@ -109,7 +106,7 @@ Status RecentLayer::Reset(Lsn from, std::string_view base_directory) {
   page.applied.store(std::min(published_.applied, from).value());
   page.covered_from.store(from.value());
   published_.base_directory = base_directory;
-  SwitchReaders();
+  SwitchReaders(Progress::BaseChange::kReopen);
   if (page.catalog.load() < from.value()) page.catalog.store(from.value());
   page.applied.store(from.value());
   published_.applied = from;
@@ -127,7 +124,7 @@ Status RecentLayer::Apply(std::span<const DurableRecord> records, Lsn applied_to
   applied_.store(applied_to.value(), std::memory_order_release);
   if (published_.inherited) {
     if (applied_to < published_.applied) return OkStatus();
-    SwitchReaders();
+    SwitchReaders(Progress::BaseChange::kReopen);
   }
   published_.applied = applied_to;
   progress_.PublishApplied(applied_to, catalog_, fingerprint);
@@ -139,8 +136,7 @@ Status RecentLayer::ApplySlice(std::span<const DurableRecord> records) {
   if (records.empty()) return OkStatus();
   size_t bytes = 0;
   for (const DurableRecord& record : records) bytes += record.mutations.rest().size();
-  MakeRoom(kReserveBytes + 3 * bytes +
-           std::min(writer_->tree_bytes(), bytes * kPageBytesPerEntryByte));
+  MakeRoom(kReserveBytes + writer_->GrowthFor(bytes));
   RETURN_IF_ERROR(AfterWrite(WriteRecords(records, bytes)));
   for (const DurableRecord& record : records) {
     if (record.changes_catalog) catalog_ = std::max(catalog_, record.lsn);
@@ -149,27 +145,14 @@ Status RecentLayer::ApplySlice(std::span<const DurableRecord> records) {
 }
 
 Status RecentLayer::WriteRecords(std::span<const DurableRecord> records, size_t bytes) {
-  // Keys share pages with others, which are copied before they are written.
-  const size_t reserve_bytes = kReserveBytes + std::min(bytes, kSliceBytes) * 3;
-  RETURN_IF_ERROR(writer_->Begin(reserve_bytes));
-  size_t slice_bytes = 0;
+  RETURN_IF_ERROR(writer_->Begin(bytes));
   for (const DurableRecord& record : records) {
     MutationCursor mutations = record.mutations;
     Mutation mutation;
-    while (mutations.Next(&mutation)) {
-      if (slice_bytes > kSliceBytes) {
-        RETURN_IF_ERROR(writer_->Commit(&digests_));
-        RETURN_IF_ERROR(writer_->Begin(reserve_bytes));
-        slice_bytes = 0;
-      }
-      if (mutation.value.size() > kReserveBytes)
-        RETURN_IF_ERROR(env().tree()->Reserve(reserve_bytes + mutation.value.size()));
-      slice_bytes += mutation.key.size() + mutation.value.size() + kEntryBytes;
-      RETURN_IF_ERROR(WriteMutation(record.lsn, mutation));
-    }
+    while (mutations.Next(&mutation)) RETURN_IF_ERROR(WriteMutation(record.lsn, mutation));
     if (!mutations.ok()) return Corrupt("log record at LSN {} is corrupt", record.lsn);
   }
-  return writer_->Commit(&digests_);
+  return writer_->Commit();
 }
 
 Status RecentLayer::WriteMutation(Lsn lsn, const Mutation& mutation) {
@@ -204,8 +187,9 @@ Status RecentLayer::AfterWrite(const Status& status) {
     writer_->Abort();
     approved_bytes_ = 0;
   }
+  digests_.Add(writer_->TakeDigestChanges());
   bytes_ = writer_->live_bytes();
-  if (!published_.inherited) progress_.page().recent_txn.store(writer_->last_txn_id());
+  if (!published_.inherited) progress_.page().recent_txn.store(writer_->commits());
   if (status.ok() || !env().faulted()) return status;
   MarkCorrupt(status);
   return Corruption();
@@ -222,36 +206,37 @@ Status RecentLayer::Trim(Lsn up_to) {
 StatusOr<bool> RecentLayer::TrimStep(Lsn up_to, size_t entries) {
   CHECK_LE(up_to, applied());
   if (corrupt()) return Corruption();
-  if (up_to < covered_from() || (up_to == covered_from() && trim_target_ != up_to)) return true;
-  if (trim_target_ != up_to) {
-    trim_target_ = up_to;
-    trim_position_.clear();
+  if (up_to < covered_from() || (up_to == covered_from() && !trimming_)) return true;
+  if (up_to > covered_from()) {
+    // A successor must not get an older version of a key and then miss a newer one.
+    DiscardSuccessor();
+    trimming_ = true;
     covered_from_ = up_to.value();
     // Publish this before any version is removed.
     progress_.page().covered_from.store(up_to.value());
     digests_.ForgetUpTo(up_to);
-    env().tree()->ClearDeadReaders();
   }
-  MakeRoom(kReserveBytes);
-  bool done = false;
-  RETURN_IF_ERROR(AfterWrite(WriteTrimStep(up_to, entries, &done)));
-  if (!done) return false;
-  trim_target_ = Lsn(0);
-  ReleaseSpace();
-  return true;
+  if (!successor_.has_value()) {
+    if (env().format() == RecentFormat::kLmdb) MakeRoom(kReserveBytes);  // Deleting copies pages.
+    const StatusOr<bool> discarded = writer_->Trim(up_to, entries);
+    RETURN_IF_ERROR(AfterWrite(discarded.status()));
+    if (!*discarded) return false;
+  }
+  const auto medium = successor_.has_value() ? successor_->medium : ChooseSuccessor();
+  trimming_ = medium.has_value() && !MoveStep(*medium, entries);
+  if (corrupt()) return Corruption();
+  return !trimming_;
 }
 
-Status RecentLayer::WriteTrimStep(Lsn up_to, size_t entries, bool* done) {
-  RETURN_IF_ERROR(writer_->Begin(kReserveBytes));
-  std::string position = trim_position_;
-  ASSIGN_OR_RETURN(*done, writer_->Trim(up_to, entries, &position));
-  RETURN_IF_ERROR(writer_->Commit(nullptr));
-  trim_position_ = std::move(position);
-  if (*done) writer_->ReleaseValues(up_to);
-  return OkStatus();
+void RecentLayer::ChangeFormat(RecentFormat format) {
+  options_.format = format;
+  if (corrupt() || env().format() == format || writer_->live_bytes() > kMaxBytesToMove) return;
+  SIM_MARK("the recent layer is converted to another format");
+  DiscardSuccessor();
+  MoveStep(medium_, SIZE_MAX);
 }
 
-// ---- moving between shared memory and disk ----
+// ---- moving to another environment ----
 
 /// Returns true if files that take `held_bytes` on `medium` can grow by `more_bytes`.
 bool RecentLayer::HasRoom(Medium medium, uint64_t held_bytes, uint64_t more_bytes) const {
@@ -273,41 +258,67 @@ void RecentLayer::MakeRoom(uint64_t more_bytes) {
     approved_bytes_ = held_bytes + more_bytes;
   } else if (HasRoom(OtherThan(medium_), 0, writer_->live_bytes() + more_bytes)) {
     SIM_MARK("the recent layer moves for lack of room");
-    MoveTo(OtherThan(medium_));
+    DiscardSuccessor();
+    MoveStep(OtherThan(medium_), SIZE_MAX);
   }
 }
 
-/// Returns to the preferred location after a trim. LMDB's files never shrink, so this also copies
-/// the layer when a large transaction has left them much larger than it needs.
-void RecentLayer::ReleaseSpace() {
-  const Medium preferred = options_.space.preferred;
-  const bool oversized = writer_->file_bytes() > 3 * options_.full_bytes + kMaxBytesToMoveBack;
-  if (medium_ == preferred && !oversized) return;
+std::optional<Medium> RecentLayer::ChooseSuccessor() const {
   const size_t live_bytes = writer_->live_bytes();
-  if (live_bytes > kMaxBytesToMoveBack) return;
-  if (!HasRoom(preferred, 0, 2 * live_bytes + kReserveBytes + kRoomCheckStepBytes)) return;
-  SIM_MARK("the recent layer moves back");
-  MoveTo(preferred);
+  const bool wasteful = writer_->IsWasteful(options_.full_bytes);
+  if (!wasteful && live_bytes > kMaxBytesToMove) return std::nullopt;
+  const Medium preferred = options_.space.preferred;
+  // The margin keeps the layer from moving back and forth.
+  if (medium_ != preferred &&
+      HasRoom(preferred, 0, 2 * live_bytes + kReserveBytes + kRoomCheckStepBytes)) {
+    SIM_MARK("the recent layer moves back");
+    return preferred;
+  }
+  if (!wasteful && env().format() == options_.format) return std::nullopt;
+  const bool moves = !HasRoom(medium_, 0, live_bytes) && HasRoom(OtherThan(medium_), 0, live_bytes);
+  return moves ? OtherThan(medium_) : medium_;
 }
 
-void RecentLayer::MoveTo(Medium medium) {
-  auto target = NewEnvironment(medium);
-  const Status copied = target.ok() ? writer_->CopyTo(**target) : target.status();
-  if (!copied.ok()) {
-    if (target.ok()) RecentEnv::Remove((*target)->directory()).IgnoreError();
-    if (env().faulted()) return MarkCorrupt(copied);
-    log::Warning("cannot move the recent layer; it stays in {}: {}", writer_->directory(),
-                 MessageOf(copied));
-    // Try again only when the layer has grown, or when a write fails.
+bool RecentLayer::MoveStep(Medium medium, size_t entries) {
+  const StatusOr<bool> complete = CopyToSuccessor(medium, entries);
+  if (!complete.ok()) {
+    DiscardSuccessor();
+    if (env().faulted()) {
+      MarkCorrupt(complete.status());
+      return true;
+    }
+    log::Warning("cannot move the recent layer; it stays in {}: {}", env().directory(),
+                 MessageOf(complete.status()));
+    // Try again only when the layer has grown or is trimmed, or when a write fails.
     approved_bytes_ = 2 * writer_->file_bytes() + 2 * kReserveBytes;
-    return;
+    return true;
   }
+  if (!*complete) return false;
   if (medium != medium_) {
     log::Info("the recent layer ({} MiB) has moved to {}", writer_->live_bytes() >> 20,
               medium == Medium::kDisk ? "the data directory" : "shared memory");
   }
-  Install(*std::move(target), medium);
-  if (!published_.inherited) SwitchReaders();
+  Install(std::move(successor_->writer), medium);
+  successor_.reset();
+  if (!published_.inherited) SwitchReaders(Progress::BaseChange::kNone);
+  return true;
+}
+
+StatusOr<bool> RecentLayer::CopyToSuccessor(Medium medium, size_t entries) {
+  if (!successor_.has_value()) {
+    ASSIGN_OR_RETURN(auto writer, NewEnvironment(medium));
+    successor_ = Successor{std::move(writer), medium, {}};
+  }
+  RecentWriter& target = *successor_->writer;
+  auto complete = writer_->CopyTo(target, covered_from(), entries, &successor_->position);
+  target.TakeDigestChanges();  // The digests already include these versions.
+  return complete;
+}
+
+void RecentLayer::DiscardSuccessor() {
+  if (!successor_.has_value()) return;
+  RemoveRecentEnv(successor_->writer->env()->directory()).IgnoreError();
+  successor_.reset();
 }
 
 StatusOr<std::unique_ptr<RecentWriter>> RecentLayer::NewEnvironment(Medium medium) {
@@ -317,15 +328,16 @@ StatusOr<std::unique_ptr<RecentWriter>> RecentLayer::NewEnvironment(Medium mediu
   // The name includes the generation, so that a name that readers have seen is never reused.
   const std::string directory = fmt::format(
       "{}/recent-{}-{}", parent, progress_.page().generation.load() / 2, ++environments_);
-  auto writer = RecentWriter::Create(directory, options_.map_bytes);
-  if (!writer.ok()) RecentEnv::Remove(directory).IgnoreError();
+  auto writer = CreateRecentWriter(options_.format, directory, options_.map_bytes);
+  if (!writer.ok()) RemoveRecentEnv(directory).IgnoreError();
   return writer;
 }
 
 void RecentLayer::Install(std::unique_ptr<RecentWriter> writer, Medium medium) {
-  if (writer_ != nullptr && writer_->directory() != published_.recent_directory)
-    RecentEnv::Remove(writer_->directory()).IgnoreError();
-  writer_ = std::move(writer);
+  if (writer_ != nullptr && env().directory() != published_.recent_directory)
+    RemoveRecentEnv(env().directory()).IgnoreError();
+  const auto old = std::exchange(writer_, std::move(writer));
+  if (old != nullptr && retire_handler_) retire_handler_(old->env(), old->file_bytes());
   medium_ = medium;
   approved_bytes_ = 0;
   bytes_ = writer_->live_bytes();
@@ -337,15 +349,15 @@ void RecentLayer::Install(std::unique_ptr<RecentWriter> writer, Medium medium) {
 
 /// Sends readers to the writer's environment, and removes the one that they have used. Its memory
 /// is freed when the last of them has moved on.
-void RecentLayer::SwitchReaders() {
-  const std::string old = std::exchange(published_.recent_directory, writer_->directory());
+void RecentLayer::SwitchReaders(Progress::BaseChange base_change) {
+  const std::string old = std::exchange(published_.recent_directory, env().directory());
   published_.inherited = false;
   ProgressPage& page = progress_.page();
   page.recent_txn.store(0);
-  progress_.PublishPaths(published_.recent_directory, published_.base_directory);
-  page.recent_txn.store(writer_->last_txn_id());
+  progress_.PublishPaths(published_.recent_directory, published_.base_directory, base_change);
+  page.recent_txn.store(writer_->commits());
   if (old.empty()) return;
-  if (const Status removed = RecentEnv::Remove(old); !removed.ok())
+  if (const Status removed = RemoveRecentEnv(old); !removed.ok())
     log::Warning("cannot remove an old recent layer: {}", MessageOf(removed));
 }
 

@@ -7,9 +7,12 @@
 // fit (recent_space.h). Only the storage daemon of the AZ writes it, from one thread. Database
 // instances read it through RecentCursor.
 //
+// An environment only grows. After a checkpoint, TrimStep() copies the versions that are still
+// needed to a successor, sends the readers there, and removes the old files.
+//
 // Invariants:
 // 1. It holds every version with covered_from() < LSN <= applied(). Older versions are in the base
-//    store, which has applied at least covered_from().
+//    store, which has applied at least covered_from(). The newest of them may still be here too.
 // 2. applied() is published only after its versions are committed. A reader that reads the progress
 //    page and then renews its read transaction therefore finds them.
 // 3. Applying a record again changes nothing.
@@ -25,15 +28,17 @@
 #include <atomic>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 
 #include "core/base/mutex.h"
 #include "core/base/uuid.h"
 #include "storage/log/record.h"
+#include "storage/recent/env/recent_writer.h"
+#include "storage/recent/env/watched_file.h"
 #include "storage/recent/progress_page.h"
 #include "storage/recent/recent_space.h"
-#include "storage/recent/recent_writer.h"
 #include "storage/recent/snapshot_table.h"
 
 namespace sixfold::storage {
@@ -51,9 +56,10 @@ struct RecentOptions {
   std::string directory;
   Uuid volume;
   size_t full_bytes = size_t{512} << 20;  // full() returns true from this size on.
-  size_t map_bytes = size_t{16} << 30;
-  Lsn start;  // The base store holds everything up to this LSN.
+  size_t map_bytes = size_t{16} << 30;    // The size limit of the tree of RecentFormat::kLmdb.
+  Lsn start;                              // The base store holds everything up to this LSN.
   RecentSpace space;
+  RecentFormat format = RecentFormat::kTrie;
 };
 
 /// The storage daemon's handle on the recent layer.
@@ -82,8 +88,7 @@ class RecentLayer {
 
   /// Applies records, publishes `applied_to` and wakes waiting readers. The records ascend by LSN
   /// and are at or below `applied_to`, which is a durable commit boundary. `fingerprint` identifies
-  /// the log batch that ends there. It uses one LMDB transaction, or several if the records are
-  /// large.
+  /// the log batch that ends there.
   ///
   /// After a failure, any versions already written are above applied(). Readers do not see them,
   /// and the same records can be applied again.
@@ -92,12 +97,19 @@ class RecentLayer {
   /// that is too large to apply at once.
   Status ApplySlice(std::span<const DurableRecord> records);
 
-  /// Removes versions at or below `up_to`, which the base store must already have. It examines at
-  /// most `entries` entries, and the next call with the same `up_to` resumes there. Returns true
-  /// when it is done.
+  /// Discards the versions at or below `up_to`, which the base store must already have, and frees
+  /// their space if that is worthwhile. It handles about `entries` versions, and the next call with
+  /// the same `up_to` resumes there. Returns true when it is done.
   StatusOr<bool> TrimStep(Lsn up_to, size_t entries);
-  /// Calls TrimStep() until all versions at or below `up_to` are removed.
+  /// Calls TrimStep() until it is done.
   Status Trim(Lsn up_to);
+  /// Changes the format, which all readers must support. A small layer is converted at once, and a
+  /// large one when a trim has made it small.
+  void ChangeFormat(RecentFormat format);
+  /// Sets the function that receives each environment that the layer no longer uses. Releasing the
+  /// last reference frees the memory, which takes a while for a large environment.
+  using RetireHandler = std::function<void(std::shared_ptr<const RecentEnv> env, size_t bytes)>;
+  void set_retire_handler(RetireHandler handler) { retire_handler_ = std::move(handler); }
 
   /// Checks that the files still exist, that the progress page is intact, and that no process has
   /// reported corruption. If a check fails, marks the layer corrupt and returns DataLoss with the
@@ -112,6 +124,8 @@ class RecentLayer {
   SnapshotTable& snapshots() { return snapshots_; }
   /// Returns the environment. The reference is valid until the next call that changes the layer.
   const RecentEnv& env() const { return *writer_->env(); }
+  /// Returns the format of new environments.
+  RecentFormat format() const { return options_.format; }
   Medium medium() const { return medium_; }
   size_t full_bytes() const { return options_.full_bytes; }
 
@@ -128,6 +142,13 @@ class RecentLayer {
   void MarkCorrupt(const Status& cause);
 
  private:
+  /// An environment that is being filled with the versions of the current one.
+  struct Successor {
+    std::unique_ptr<RecentWriter> writer;
+    Medium medium;
+    RecentWriter::CopyPosition position;
+  };
+
   RecentLayer(RecentOptions options, Progress progress, SnapshotTable snapshots);
   /// Builds the layer around `progress`. This is the common part of Open() and Inherit().
   static StatusOr<std::unique_ptr<RecentLayer>> Assemble(const RecentOptions& options,
@@ -142,35 +163,40 @@ class RecentLayer {
   Status WriteMutation(Lsn lsn, const Mutation& mutation);
   /// Returns the value that results from a MutationKind::kMax mutation.
   StatusOr<std::string> ResolveMax(Lsn lsn, const Mutation& mutation);
-  Status WriteTrimStep(Lsn up_to, size_t entries, bool* done);
 
   bool HasRoom(Medium medium, uint64_t held_bytes, uint64_t more_bytes) const;
   /// Moves the layer between shared memory and disk if it cannot grow where it is.
   void MakeRoom(uint64_t more_bytes);
-  void ReleaseSpace();
-  void MoveTo(Medium medium);
+  /// Returns the location of the successor, or nullopt if the environment should be kept.
+  std::optional<Medium> ChooseSuccessor() const;
+  /// Copies about `entries` versions to the successor, which is created on `medium` if there is
+  /// none yet. Returns true when the successor has taken over, or has been given up.
+  bool MoveStep(Medium medium, size_t entries);
+  StatusOr<bool> CopyToSuccessor(Medium medium, size_t entries);
+  void DiscardSuccessor();
   StatusOr<std::unique_ptr<RecentWriter>> NewEnvironment(Medium medium);
   void Install(std::unique_ptr<RecentWriter> writer, Medium medium);
   /// Makes readers use the newest environment, and removes the one that they have used.
-  void SwitchReaders();
+  void SwitchReaders(Progress::BaseChange base_change);
 
-  const RecentOptions options_;
+  RecentOptions options_;
   Progress progress_;
   SnapshotTable snapshots_;
   std::vector<WatchedFile> files_;  // The files `progress` and `snapshots`.
   BaseLookup base_lookup_;
+  RetireHandler retire_handler_;
 
   std::unique_ptr<RecentWriter> writer_;
   Medium medium_ = Medium::kMemory;
+  std::optional<Successor> successor_;
   uint64_t environments_ = 0;    // The number of environments created so far.
   uint64_t approved_bytes_ = 0;  // The files can grow to this size without another check for space.
   VersionDigests digests_;
   std::atomic<uint64_t> applied_ = 0;
   std::atomic<uint64_t> covered_from_ = 0;
-  std::atomic<size_t> bytes_ = 0;  // The size of the tree and of the values in the value file.
+  std::atomic<size_t> bytes_ = 0;  // The size of the versions above covered_from().
   Lsn catalog_;
-  std::string trim_position_;
-  Lsn trim_target_;
+  bool trimming_ = false;  // True until the trim up to covered_from() is done.
 
   // The state that has been published to readers. It is ahead of applied() while they use an
   // inherited environment.

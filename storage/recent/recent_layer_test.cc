@@ -9,17 +9,23 @@
 
 #include "core/base/disk/temporary_directory.h"
 #include "core/base/random.h"
-#include "storage/recent/recent_cursor.h"
-#include "storage/recent/value_heap.h"
+#include "storage/recent/legacy/lmdb_recent_env.h"
+#include "storage/recent/legacy/value_heap.h"
+#include "storage/recent/recent_formats.h"
+#include "storage/recent/trie/trie_env.h"
 
 namespace sixfold::storage {
 namespace {
 
-class RecentLayerTest : public testing::Test {
+class RecentLayerFixture : public testing::TestWithParam<RecentFormat> {
  protected:
   void SetUp() override { Open(); }
   RecentOptions Options(Lsn start = Lsn()) const {
-    return {.directory = directory_, .map_bytes = size_t{1} << 30, .start = start, .space = space_};
+    return {.directory = directory_,
+            .map_bytes = size_t{1} << 30,
+            .start = start,
+            .space = space_,
+            .format = GetParam()};
   }
   void Open() {
     layer_.reset();
@@ -53,9 +59,9 @@ class RecentLayerTest : public testing::Test {
     Apply(lsn, {{MutationKind::kPut, key, value}});
   }
   std::string Get(Lsn lsn, std::string_view key) {
-    const auto env = *RecentEnv::OpenToRead(PublishedDirectory());
-    auto txn = LmdbReadTxn::Begin(env->tree());
-    auto cursor = RecentCursor::Open(*env, **txn);
+    const auto env = *OpenRecentEnv(PublishedDirectory());
+    const auto read = *env->BeginRead();
+    auto cursor = read->NewCursor();
     EXPECT_TRUE((*cursor)->Renew(lsn).ok());
     RecentVersion version;
     auto found = (*cursor)->Get(key, &version);
@@ -86,13 +92,20 @@ class RecentLayerTest : public testing::Test {
     return lsn;
   }
 
+  const LmdbRecentEnv& lmdb_env() const { return static_cast<const LmdbRecentEnv&>(layer_->env()); }
+  const TrieEnv& trie_env() const { return static_cast<const TrieEnv&>(layer_->env()); }
+  /// Returns the file that holds keys and small values, or the one that holds large values.
+  std::string_view FileOf(bool large_values) const {
+    if (GetParam() == RecentFormat::kTrie)
+      return {trie_env().log_file().data(), trie_env().log_file().size()};
+    if (large_values) return {lmdb_env().values().data(), lmdb_env().values().size()};
+    return {static_cast<const char*>(lmdb_env().tree()->map()), lmdb_env().tree()->used_bytes()};
+  }
+
   /// Changes one bit of every occurrence of `bytes` in a file of the environment.
   void FlipBitOf(std::string_view bytes, size_t index, bool in_value_file = false) {
-    const RecentEnv& env = layer_->env();
-    char* const map = in_value_file ? env.values().data()
-                                    : static_cast<char*>(const_cast<void*>(env.tree()->map()));
-    const std::string_view file(map,
-                                in_value_file ? env.values().size() : env.tree()->used_bytes());
+    const std::string_view file = FileOf(in_value_file);
+    char* const map = const_cast<char*>(file.data());
     ASSERT_NE(file.find(bytes), std::string_view::npos);
     for (size_t at = file.find(bytes); at != std::string_view::npos; at = file.find(bytes, at + 1))
       map[at + index] ^= 0x20;
@@ -104,7 +117,19 @@ class RecentLayerTest : public testing::Test {
   std::unique_ptr<RecentLayer> layer_;
 };
 
-TEST_F(RecentLayerTest, GivesTheNewestVersionNotNewerThanTheSnapshot) {
+class RecentLayerTest : public RecentLayerFixture {};
+class LmdbLayerTest : public RecentLayerFixture {};
+class TrieLayerTest : public RecentLayerFixture {};
+
+std::string FormatName(const testing::TestParamInfo<RecentFormat>& each) {
+  return each.param == RecentFormat::kTrie ? "Trie" : "Lmdb";
+}
+INSTANTIATE_TEST_SUITE_P(Formats, RecentLayerTest,
+                         testing::Values(RecentFormat::kLmdb, RecentFormat::kTrie), FormatName);
+INSTANTIATE_TEST_SUITE_P(Formats, LmdbLayerTest, testing::Values(RecentFormat::kLmdb), FormatName);
+INSTANTIATE_TEST_SUITE_P(Formats, TrieLayerTest, testing::Values(RecentFormat::kTrie), FormatName);
+
+TEST_P(RecentLayerTest, GivesTheNewestVersionNotNewerThanTheSnapshot) {
   Put(Lsn(10), "a", "1");
   Put(Lsn(20), "a", "2");
   Apply(Lsn(30), {{MutationKind::kDelete, "a", ""}});
@@ -117,7 +142,7 @@ TEST_F(RecentLayerTest, GivesTheNewestVersionNotNewerThanTheSnapshot) {
   EXPECT_EQ(Get(Lsn(40), "b"), "none");
 }
 
-TEST_F(RecentLayerTest, MaxKeepsTheLargerOfRecentAndBase) {
+TEST_P(RecentLayerTest, MaxKeepsTheLargerOfRecentAndBase) {
   layer_->set_base_lookup([](std::string_view key, std::string* value) -> StatusOr<bool> {
     if (key != "base") return false;
     *value = "5";
@@ -135,7 +160,7 @@ TEST_F(RecentLayerTest, MaxKeepsTheLargerOfRecentAndBase) {
   EXPECT_EQ(Get(Lsn(50), lng), "7");
 }
 
-TEST_F(RecentLayerTest, ReadersKeepAnInheritedEnvironmentUntilTheNewOneHasCaughtUp) {
+TEST_P(RecentLayerTest, ReadersKeepAnInheritedEnvironmentUntilTheNewOneHasCaughtUp) {
   Put(Lsn(10), "a", "1");
   Put(Lsn(20), "b", "2");
   const std::string inherited = PublishedDirectory();
@@ -155,11 +180,11 @@ TEST_F(RecentLayerTest, ReadersKeepAnInheritedEnvironmentUntilTheNewOneHasCaught
   EXPECT_TRUE(layer_->Verify().ok());
 }
 
-TEST_F(RecentLayerTest, KeepsValuesOfEverySizeWhenItMovesToDiskAndBack) {
+TEST_P(RecentLayerTest, KeepsValuesOfEverySizeWhenItMovesToDiskAndBack) {
   space_ = {.disk_directory = root_ / "disk", .memory_limit_bytes = 20 << 20};
   Open();
   const std::vector<size_t> sizes = {
-      0, 256, 257, 5'000, ValueHeap::kValueBytesMax, ValueHeap::kValueBytesMax + 1, 300};
+      0, 256, 257, 512, 513, 5'000, ValueHeap::kValueBytesMax, ValueHeap::kValueBytesMax + 1, 300};
   const auto value = [&](size_t i) { return std::string(sizes[i], static_cast<char>('a' + i)); };
   const std::string long_key(600, 'k');
   const auto put_all = [&](uint64_t lsn) {
@@ -185,7 +210,7 @@ TEST_F(RecentLayerTest, KeepsValuesOfEverySizeWhenItMovesToDiskAndBack) {
   EXPECT_TRUE(layer_->Verify().ok());
 }
 
-TEST_F(RecentLayerTest, ACorruptValueIsNotReturned) {
+TEST_P(RecentLayerTest, ACorruptValueIsNotReturned) {
   Put(Lsn(10), "small", "in the tree");
   Put(Lsn(20), "large", "in the value file" + std::string(1'000, '.'));
   FlipBitOf("in the tree", 3);
@@ -195,7 +220,7 @@ TEST_F(RecentLayerTest, ACorruptValueIsNotReturned) {
 }
 
 /// Otherwise the reader would fall back to the base store and return an older row.
-TEST_F(RecentLayerTest, ACorruptKeyDoesNotMakeAVersionAppearAbsent) {
+TEST_P(RecentLayerTest, ACorruptKeyDoesNotMakeAVersionAppearAbsent) {
   const auto key = [](int i) { return fmt::format("key {:04} end", i); };
   for (int i = 0; i < 600; ++i) Put(Lsn(10 + i), key(i), "value");
   // Make some keys lower and some higher.
@@ -208,10 +233,11 @@ TEST_F(RecentLayerTest, ACorruptKeyDoesNotMakeAVersionAppearAbsent) {
   }
 }
 
-TEST_F(RecentLayerTest, NoVersionIsStoredOutOfOrderBesideACorruptKey) {
+TEST_P(RecentLayerTest, NoVersionIsStoredOutOfOrderBesideACorruptKey) {
   Put(Lsn(10), "b key", "1");
-  FlipBitOf("b key", 0);  // The key now sorts before "a".
-  const Mutation mutation{MutationKind::kPut, "a", "2"};
+  Put(Lsn(11), "z key", "1");
+  FlipBitOf("b key", 0);  // The key now sorts before "b".
+  const Mutation mutation{MutationKind::kPut, "b", "2"};
   std::string bytes;
   EncodeRecord({}, std::span(&mutation, 1), {}, &bytes);
   std::string_view input = bytes;
@@ -220,7 +246,7 @@ TEST_F(RecentLayerTest, NoVersionIsStoredOutOfOrderBesideACorruptKey) {
   EXPECT_TRUE(layer_->corrupt());
 }
 
-TEST_F(RecentLayerTest, ATrimDoesNotDeleteTheEvidenceOfCorruption) {
+TEST_P(LmdbLayerTest, ATrimDoesNotDeleteTheEvidenceOfCorruption) {
   Put(Lsn(10), "a key", "1");
   FlipBitOf("a key", 0);
   EXPECT_EQ(layer_->Trim(Lsn(10)).code(), StatusCode::kUnavailable);
@@ -229,8 +255,11 @@ TEST_F(RecentLayerTest, ATrimDoesNotDeleteTheEvidenceOfCorruption) {
   EXPECT_FALSE(layer_->Apply({}, Lsn(20)).ok());
 }
 
-TEST_F(RecentLayerTest, NoticesThatAnyOfItsFilesWasDeleted) {
-  for (const char* name : {"../progress", "../snapshots", "data.mdb", "lock.mdb", "values"}) {
+TEST_P(RecentLayerTest, NoticesThatAnyOfItsFilesWasDeleted) {
+  using Names = std::vector<const char*>;
+  for (const char* name : GetParam() == RecentFormat::kTrie
+                              ? Names{"../progress", "../snapshots", "index", "versions"}
+                              : Names{"data.mdb", "lock.mdb", "values"}) {
     Open();
     EXPECT_TRUE(layer_->Verify().ok());
     ASSERT_TRUE(std::filesystem::remove(PublishedDirectory() + "/" + name));
@@ -238,12 +267,12 @@ TEST_F(RecentLayerTest, NoticesThatAnyOfItsFilesWasDeleted) {
   }
 }
 
-TEST_F(RecentLayerTest, AWriterMutexThatOnlyLooksTakenDoesNotBlockTheDaemon) {
+TEST_P(LmdbLayerTest, AWriterMutexThatOnlyLooksTakenDoesNotBlockTheDaemon) {
   MapOf(PublishedDirectory() + "/lock.mdb")[64] = 1;
   EXPECT_EQ(layer_->Verify().code(), StatusCode::kDataLoss);
 }
 
-TEST_F(RecentLayerTest, ACorruptProgressPageNeverPromisesMoreThanWasApplied) {
+TEST_P(RecentLayerTest, ACorruptProgressPageNeverPromisesMoreThanWasApplied) {
   for (size_t bit = 0; bit < 128; bit += 3) {
     Open();
     Put(Lsn(1000), "a", "1");
@@ -257,7 +286,7 @@ TEST_F(RecentLayerTest, ACorruptProgressPageNeverPromisesMoreThanWasApplied) {
   }
 }
 
-TEST_F(RecentLayerTest, TheDigestCountsAVersionThatIsAppliedAgainOnce) {
+TEST_P(RecentLayerTest, TheDigestCountsAVersionThatIsAppliedAgainOnce) {
   const std::string long_key(600, 'k');
   for (const char* value : {"first", "first", "last"})
     Apply(Lsn(10), {{MutationKind::kPut, "a", value}, {MutationKind::kPut, long_key, value}});
@@ -280,31 +309,31 @@ TEST(RecentSpace, TheLayerIsSizedFromTheSpaceThatExists) {
   EXPECT_EQ(size(8 * kMiB, 128 * kMiB), std::pair(8 * kMiB, Medium::kMemory));
 }
 
-TEST_F(RecentLayerTest, MaxComparesWithAValueInTheValueFile) {
+TEST_P(RecentLayerTest, MaxComparesWithAValueInTheValueFile) {
   const std::string larger(1'000, '7');
   Apply(Lsn(10), {{MutationKind::kMax, "n", larger}});
   Apply(Lsn(20), {{MutationKind::kMax, "n", std::string(1'000, '6')}});
   EXPECT_EQ(Get(Lsn(20), "n"), larger);
 }
 
-TEST_F(RecentLayerTest, ReusesTheSpaceOfTrimmedValues) {
+TEST_P(LmdbLayerTest, ReusesTheSpaceOfTrimmedValues) {
   PutLargeRows(Lsn(10), 'a');
   Lsn lsn = ReplaceLargeRows(Lsn(10), 3, 'b');
-  const size_t file_bytes = layer_->env().values().size();
+  const size_t file_bytes = lmdb_env().values().size();
   lsn = ReplaceLargeRows(lsn, 5, 'c');
   lsn = ReplaceLargeRows(lsn, 5, 'd');
-  EXPECT_EQ(layer_->env().values().size(), file_bytes);
-  EXPECT_LT(layer_->env().tree()->used_bytes(), size_t{256} << 10);
+  EXPECT_EQ(lmdb_env().values().size(), file_bytes);
+  EXPECT_LT(lmdb_env().tree()->used_bytes(), size_t{256} << 10);
   EXPECT_TRUE(Get(lsn, "q") == std::string(100'000, 'd'));
   ASSERT_TRUE(layer_->Trim(lsn).ok());
   EXPECT_LT(layer_->bytes(), size_t{64} << 10);
 }
 
-TEST_F(RecentLayerTest, ATrimmedValueStaysReadableAcrossARestart) {
+TEST_P(RecentLayerTest, ATrimmedValueStaysReadableAcrossARestart) {
   PutLargeRows(Lsn(10), 'a');
-  const auto env = *RecentEnv::OpenToRead(layer_->env().tree()->directory());
-  const auto txn = *LmdbReadTxn::Begin(env->tree());
-  const auto cursor = *RecentCursor::Open(*env, *txn);
+  const auto env = *OpenRecentEnv(layer_->env().directory());
+  const auto read = *env->BeginRead();
+  const auto cursor = *read->NewCursor();
   ASSERT_TRUE(cursor->Renew(Lsn(10)).ok());
   RecentVersion version;
   ASSERT_TRUE(*cursor->Get("m", &version));
@@ -314,7 +343,7 @@ TEST_F(RecentLayerTest, ATrimmedValueStaysReadableAcrossARestart) {
   EXPECT_TRUE(version.value == std::string(100'000, 'a'));
 }
 
-TEST_F(RecentLayerTest, AnUnfinishedTrimDoesNotFreeValues) {
+TEST_P(LmdbLayerTest, AnUnfinishedTrimDoesNotFreeValues) {
   PutLargeRows(Lsn(10), 'a');
   ASSERT_FALSE(*layer_->TrimStep(Lsn(10), 5));
   for (uint64_t lsn = 20; lsn < 50; ++lsn) Put(Lsn(lsn), "other", std::string(100'000, 'b'));
@@ -322,7 +351,7 @@ TEST_F(RecentLayerTest, AnUnfinishedTrimDoesNotFreeValues) {
 }
 
 /// A partly trimmed key must not show an older version than the base store has.
-TEST_F(RecentLayerTest, ATrimThatIsCutShortLeavesTheNewestVersions) {
+TEST_P(RecentLayerTest, ATrimThatIsCutShortLeavesTheNewestVersions) {
   Put(Lsn(10), "a", "1");
   Put(Lsn(20), "a", "2");
   Apply(Lsn(30), {{MutationKind::kDelete, "a", ""}});
@@ -341,7 +370,7 @@ TEST_F(RecentLayerTest, ATrimThatIsCutShortLeavesTheNewestVersions) {
   EXPECT_EQ(Get(Lsn(50), "b"), "none");
 }
 
-TEST_F(RecentLayerTest, AnotherVolumeStartsEmpty) {
+TEST_P(RecentLayerTest, AnotherVolumeStartsEmpty) {
   Put(Lsn(10), "a", "1");
   layer_->progress().page().durable.store(10);
   layer_->progress().page().catalog.store(10);
@@ -362,7 +391,7 @@ TEST_F(RecentLayerTest, AnotherVolumeStartsEmpty) {
   EXPECT_EQ(environments, 1u);
 }
 
-TEST_F(RecentLayerTest, ResetIsPublishedToReaders) {
+TEST_P(RecentLayerTest, ResetIsPublishedToReaders) {
   Put(Lsn(10), "a", "1");
   ProgressPage& page = layer_->progress().page();
   const uint64_t generation = page.generation.load();
@@ -377,7 +406,7 @@ TEST_F(RecentLayerTest, ResetIsPublishedToReaders) {
 }
 
 /// A reader on another thread never sees the new applied LSN with the old environment.
-TEST_F(RecentLayerTest, ANewPositionIsSeenAfterItsGenerationOnly) {
+TEST_P(RecentLayerTest, ANewPositionIsSeenAfterItsGenerationOnly) {
   ProgressPage& page = layer_->progress().page();
   std::atomic<bool> stop{false};
   std::atomic<uint64_t> wrong{0}, looks{0};
@@ -401,7 +430,7 @@ TEST_F(RecentLayerTest, ANewPositionIsSeenAfterItsGenerationOnly) {
   EXPECT_EQ(wrong, 0u);
 }
 
-TEST_F(RecentLayerTest, WaitAppliedWakesUp) {
+TEST_P(RecentLayerTest, WaitAppliedWakesUp) {
   std::thread waiter([&] { EXPECT_TRUE(layer_->progress().WaitApplied(Lsn(10), 10'000'000)); });
   while (layer_->progress().page().waiters.load() == 0) std::this_thread::yield();
   Put(Lsn(10), "a", "1");
@@ -409,7 +438,7 @@ TEST_F(RecentLayerTest, WaitAppliedWakesUp) {
   EXPECT_FALSE(layer_->progress().WaitApplied(Lsn(11), 1000));
 }
 
-TEST_F(RecentLayerTest, SnapshotsAreCollectedInOrder) {
+TEST_P(RecentLayerTest, SnapshotsAreCollectedInOrder) {
   auto second = layer_->snapshots().Publish(Lsn(20), ConnectionId(7), 1);
   auto first = layer_->snapshots().Publish(Lsn(10), ConnectionId(8), 2);
   ASSERT_TRUE(second.ok() && first.ok());
@@ -422,9 +451,132 @@ TEST_F(RecentLayerTest, SnapshotsAreCollectedInOrder) {
   EXPECT_TRUE(layer_->snapshots().Collect().empty());
 }
 
+TEST_P(RecentLayerTest, FindsEveryVersionOfAFrequentlyChangedKey) {
+  for (uint64_t lsn = 2; lsn <= 1'200; lsn += 2) Put(Lsn(lsn), "hot", std::to_string(lsn));
+  EXPECT_EQ(Get(Lsn(1), "hot"), "none");
+  for (uint64_t lsn = 2; lsn <= 1'201; ++lsn)
+    ASSERT_EQ(Get(Lsn(lsn), "hot"), std::to_string(lsn / 2 * 2));
+}
+
+TEST_P(RecentLayerTest, ASliceThatFailsAndIsRepeatedCountsOnce) {
+  bool has_base = false;
+  layer_->set_base_lookup([&](std::string_view, std::string*) -> StatusOr<bool> {
+    if (!has_base) return Unavailable("no base store");
+    return false;
+  });
+  const Mutation mutations[] = {{MutationKind::kPut, "a", "1"},
+                                {MutationKind::kPut, "a", "2"},
+                                {MutationKind::kMax, "n", "3"}};
+  std::string bytes[3];
+  std::vector<DurableRecord> records;
+  for (size_t i = 0; i < 3; ++i) {
+    EncodeRecord({}, std::span(&mutations[i], 1), {}, &bytes[i]);
+    std::string_view input = bytes[i];
+    records.push_back({Lsn(i + 1), false, RecordView::Parse(&input, Lsn())->mutations()});
+  }
+  EXPECT_FALSE(layer_->Apply(records, Lsn(3)).ok());
+  has_base = true;
+  ASSERT_TRUE(layer_->Apply(records, Lsn(3)).ok());
+  uint64_t digest = 0;
+  for (size_t i = 0; i < 3; ++i) {
+    EXPECT_EQ(Get(Lsn(i + 1), mutations[i].key), mutations[i].value);
+    digest += VersionDigest(mutations[i].key, Lsn(i + 1), false, mutations[i].value);
+  }
+  EXPECT_EQ(layer_->digests().Sum(Lsn(), Lsn(3)), digest);
+}
+
+TEST_P(LmdbLayerTest, IsConvertedToATrieWhenAnUpgradeHasFinished) {
+  const std::string long_key(600, 'k');
+  Put(Lsn(10), "a", "1");
+  Apply(Lsn(20), {{MutationKind::kDelete, "a", ""}, {MutationKind::kPut, long_key, "2"}});
+  const uint64_t digest = layer_->digests().Sum(Lsn(), Lsn(20));
+  layer_->ChangeFormat(RecentFormat::kTrie);
+  EXPECT_EQ(*RecentFormatOf(PublishedDirectory()), RecentFormat::kTrie);
+  EXPECT_EQ(Get(Lsn(10), "a"), "1");
+  EXPECT_EQ(Get(Lsn(20), "a"), "gone");
+  EXPECT_EQ(Get(Lsn(20), long_key), "2");
+  EXPECT_EQ(layer_->digests().Sum(Lsn(), Lsn(20)), digest);
+  EXPECT_TRUE(layer_->Verify().ok());
+}
+
+TEST_P(TrieLayerTest, ATrimFreesTheMemoryAndKeepsVersionsThatArriveMeanwhile) {
+  PutLargeRows(Lsn(10), 'x');
+  uint64_t lsn = 11;
+  for (; lsn < 100; ++lsn) Put(Lsn(lsn), std::to_string(lsn % 30), std::to_string(lsn));
+  const std::string old_directory = PublishedDirectory();
+  const uint64_t base_generation = layer_->progress().ReadPaths()->base_generation;
+  for (; !*layer_->TrimStep(Lsn(10), 5); ++lsn) {
+    ASSERT_LT(lsn, 200u);
+    Put(Lsn(lsn), std::to_string(lsn % 30), std::to_string(lsn));
+  }
+  EXPECT_GT(lsn, 100u);
+  for (uint64_t i = 11; i < lsn; ++i)
+    EXPECT_EQ(Get(Lsn(i), std::to_string(i % 30)), std::to_string(i));
+  EXPECT_FALSE(std::filesystem::exists(old_directory));
+  EXPECT_LT(trie_env().log_file().size(), size_t{128} << 10);
+  EXPECT_EQ(layer_->progress().ReadPaths()->base_generation, base_generation);
+  EXPECT_TRUE(layer_->Verify().ok());
+}
+
+TEST_P(TrieLayerTest, ATrimDoesNotDropACorruptVersionThatIsStillNeeded) {
+  PutLargeRows(Lsn(10), 'x');
+  Put(Lsn(20), "a key", "1");
+  FlipBitOf("a key", 0);
+  EXPECT_EQ(layer_->Trim(Lsn(10)).code(), StatusCode::kUnavailable);
+  EXPECT_EQ(layer_->Verify().code(), StatusCode::kDataLoss);
+}
+
+TEST_P(TrieLayerTest, NoFlippedBitOrZeroedSlotOfTheIndexHidesAVersion) {
+  const std::vector<std::string> keys = {"a", "ab", "ac", "b"};
+  for (size_t i = 0; i < keys.size(); ++i) Put(Lsn(10 + i), keys[i], "value");
+  size_t noticed = 0;
+  const auto expect_no_loss = [&] {
+    for (const std::string& key : keys) {
+      RecentVersion version;
+      const auto found = trie_env().Find(key, Lsn(20), &version);
+      noticed += found.ok() ? 0 : 1;
+      ASSERT_TRUE(!found.ok() || (*found && version.value == "value")) << key;
+    }
+  };
+  auto* const words = reinterpret_cast<uint64_t*>(trie_env().index_file().data());
+  for (size_t i = TrieIndex::kRoot.target; i < 100; ++i) {
+    const uint64_t intact = words[i];
+    for (int bit = 0; bit <= 64; ++bit) {
+      words[i] = bit == 64 ? 0 : intact ^ uint64_t { 1 } << bit;
+      expect_no_loss();
+    }
+    words[i] = intact;
+  }
+  EXPECT_GT(noticed, 65 * keys.size());
+}
+
+/// The writer takes no lock, so a reader sees every state in which a crash could leave the files.
+TEST_P(TrieLayerTest, AReaderSeesItsSnapshotWhileKeysAreAdded) {
+  constexpr uint64_t kKeys = 20'000;
+  const auto key_of = [](uint64_t lsn) { return std::to_string(lsn * 7'919 % 100'003); };
+  Put(Lsn(1), key_of(1), "");
+  const auto env = *OpenRecentEnv(PublishedDirectory());
+  std::thread writer([&] {
+    for (uint64_t lsn = 2; lsn <= kKeys; ++lsn) Put(Lsn(lsn), key_of(lsn), "");
+  });
+  const auto read = *env->BeginRead();
+  const auto cursor = *read->NewCursor();
+  for (int scan = 0; scan < 100; ++scan) {
+    const Lsn snapshot = layer_->applied();
+    uint64_t rows = 0;
+    EXPECT_TRUE(cursor->Renew(snapshot).ok() && cursor->SeekForward("0").ok());
+    for (std::string_view last; cursor->valid() && cursor->key() > last; ++rows) {
+      last = cursor->key();
+      EXPECT_TRUE(cursor->Next().ok());
+    }
+    EXPECT_EQ(rows, snapshot.value());
+  }
+  writer.join();
+}
+
 // Writes random versions of keys that share prefixes, some of them long, and compares the layer
 // with a map of key -> LSN -> value.
-TEST_F(RecentLayerTest, AgreesWithAModelInBothDirections) {
+TEST_P(RecentLayerTest, AgreesWithAModelInBothDirections) {
   SeededRandom random(20);
   std::vector<std::string> keys;
   std::string stem(485, 's');
@@ -445,7 +597,7 @@ TEST_F(RecentLayerTest, AgreesWithAModelInBothDirections) {
       changes[key] = {gone ? MutationKind::kDelete : MutationKind::kPut, key, "v"};
     }
     lsn += 1 + random.Uniform(3);
-    std::string value = "value " + std::to_string(lsn);
+    std::string value = "value " + std::to_string(lsn) + std::string(step % 7 * 100, '.');
     std::vector<Mutation> mutations;
     for (auto& [key, change] : changes) {
       if (change.kind == MutationKind::kPut) change.value = value;
@@ -459,7 +611,9 @@ TEST_F(RecentLayerTest, AgreesWithAModelInBothDirections) {
       ASSERT_TRUE(layer_->TrimStep(trimmed, 10).ok());
       ASSERT_TRUE(layer_->Trim(trimmed).ok());
       for (auto& [key, versions] : model) {
-        versions.erase(versions.begin(), versions.upper_bound(trimmed));
+        // A trimmed version may remain readable until its space is freed.
+        if (Get(trimmed, key) == "none")
+          versions.erase(versions.begin(), versions.upper_bound(trimmed));
       }
     }
     if (step % 20 != 0) continue;
@@ -471,8 +625,8 @@ TEST_F(RecentLayerTest, AgreesWithAModelInBothDirections) {
       if (after == versions.begin()) continue;
       expected.emplace_back(key, std::prev(after)->second);
     }
-    auto txn = LmdbReadTxn::Begin(layer_->env().tree());
-    auto opened = RecentCursor::Open(layer_->env(), **txn);
+    const auto read = *layer_->env().BeginRead();
+    auto opened = read->NewCursor();
     RecentCursor& cursor = **opened;
     ASSERT_TRUE(cursor.Renew(snapshot).ok());
     std::vector<std::pair<std::string, std::optional<std::string>>> seen;

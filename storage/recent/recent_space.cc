@@ -9,8 +9,8 @@
 namespace sixfold::storage {
 namespace {
 
-// The files take up to this many times the size of the versions: LMDB copies a page before it
-// changes it, and versions keep arriving while a checkpoint runs.
+// The files take up to this many times the size of the versions: they also hold as many trimmed
+// versions, and a copy of the others while the layer moves to a new environment.
 constexpr uint64_t kFileBytesPerVersionByte = 3;
 // A checkpoint takes only versions that are a second old, so the layer's size is also a limit on
 // the bytes written per second. Below this size a larger layer on disk is faster.

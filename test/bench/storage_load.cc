@@ -25,6 +25,7 @@
 #include "core/base/check.h"
 #include "core/base/log.h"
 #include "storage/copy/group/free_pages.h"
+#include "storage/lmdb/lmdb_env.h"
 #include "test/bench/raw_writes.h"
 #include "test/integration/lib/storage_cluster.h"
 
@@ -294,14 +295,6 @@ std::pair<size_t, size_t> FreePagesIn(const std::string& directory) {
   return {static_cast<size_t>(std::ranges::count(*free, true)), pages};
 }
 
-std::string RecentLayerDirectory(const StorageCluster& cluster) {
-  const std::string directory = cluster.SharedMemoryOf('a').List().at(0);
-  for (const auto& entry : std::filesystem::directory_iterator(directory)) {
-    if (entry.path().filename().string().starts_with("recent-")) return entry.path();
-  }
-  return directory;
-}
-
 /// Checks that LMDB keeps finding and reusing its free pages during a long series of updates.
 void Updates(uint64_t millions) {
   constexpr size_t kClients = 64;
@@ -315,13 +308,12 @@ void Updates(uint64_t millions) {
   for (uint64_t million = 0; million <= millions; ++million) {  // The first pass inserts the rows.
     Measurement measurement;
     CommitDuring(clients, nullptr, &measurement);
-    const auto [recent_free, recent] = FreePagesIn(RecentLayerDirectory(cluster));
     const auto [base_free, base] = FreePagesIn(cluster.CopyDirectory('a', 0) + "/base/pg-1");
     fmt::print(
         "{{\"millions\": {}, \"per_s\": {:.0f}, \"p50_ms\": {:.2f}, \"p99_ms\": {:.2f}, "
-        "\"recent_mib\": {}, \"recent_free_mib\": {}, \"base_mib\": {}, \"base_free_mib\": {}}}\n",
+        "\"base_mib\": {}, \"base_free_mib\": {}}}\n",
         million, measurement.per_s(), measurement.PercentileMs(50), measurement.PercentileMs(99),
-        recent >> 8, recent_free >> 8, base >> 8, base_free >> 8);
+        base >> 8, base_free >> 8);
     std::fflush(stdout);
   }
 }

@@ -4,7 +4,7 @@
 #include "core/base/checksum.h"
 #include "storage/copy/format/row_value.h"
 #include "storage/lmdb/version_key.h"
-#include "storage/recent/recent_cursor.h"
+#include "storage/recent/legacy/lmdb_recent_env.h"
 #include "test/fuzz/input.h"
 
 namespace sixfold::storage {

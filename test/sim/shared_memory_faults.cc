@@ -5,16 +5,15 @@
 #include <filesystem>
 
 #include "core/base/check.h"
-#include "storage/lmdb/version_key.h"
 #include "storage/recent/progress_page.h"
-#include "storage/recent/recent_entries.h"
+#include "storage/recent/trie/trie_path.h"
 
 namespace sixfold::sim {
 namespace {
 
 constexpr uint64_t kSharedMemoryStream = 0x73686d'6661756c;
 
-/// Returns the LMDB directory that the progress page names, or an empty string if there is none.
+/// Returns the directory that the progress page names, or an empty string if there is none.
 std::string PublishedEnvironment(const std::string& directory) {
   const auto progress = storage::Progress::OpenAbandoned(directory);
   if (!progress.ok()) return "";
@@ -106,28 +105,30 @@ void SharedMemoryFaults::Restore(size_t host) {
   }
 }
 
-/// Changes a bit of the key or the payload of one entry. LMDB's own structures are left alone: the
-/// crash that their corruption can cause would end the whole simulation.
+/// Changes a bit of the newest version of one key, or of the slot that leads to it.
 void SharedMemoryFaults::CorruptVersion(const std::string& directory) {
   const std::string environment = PublishedEnvironment(directory);
-  if (environment.empty() || !std::filesystem::exists(environment + "/data.mdb")) return;
-  const auto env = storage::RecentEnv::OpenToRead(environment);
+  if (environment.empty()) return;
+  const auto env = storage::TrieEnv::OpenToRead(environment);
   if (!env.ok()) return;
-  const auto txn = storage::LmdbReadTxn::Begin((*env)->tree());
-  storage::RecentEntries entries(**env);
-  if (!txn.ok() || !entries.Attach((*txn)->get()).ok()) return;
-  std::vector<std::string_view> parts;
-  for (auto found = entries.Last(); found.ok() && *found; found = entries.Prev()) {
-    parts.push_back(entries.key());
-    parts.push_back(entries.payload());
+  std::vector<std::pair<const storage::MappedFile*, std::string_view>> parts;
+  storage::TriePath path(**env);
+  for (Status moved = path.Seek("", storage::TriePath::kForward); moved.ok() && path.valid();
+       moved = path.Step(storage::TriePath::kForward)) {
+    const storage::LoggedVersion& head = path.head();
+    const char* const end = head.version.value.data() + head.version.value.size();
+    parts.emplace_back(&(*env)->log_file(),
+                       std::string_view((*env)->log().AddressOf(head.target), end));
+    const auto& slot = path.last().node->slots[path.last().digit];
+    parts.emplace_back(&(*env)->index_file(),
+                       std::string_view(reinterpret_cast<const char*>(&slot), sizeof(slot)));
   }
   if (parts.empty()) return;
-  const std::string_view part = parts[random_.Uniform(parts.size())];
+  const auto [file, part] = parts[random_.Uniform(parts.size())];
   const char* const byte = part.data() + random_.Uniform(part.size());
   harness_.world().Trace("  a bit of a row version changes");
   harness_.cluster().RecordCorruptVersion();
-  FlipBit(environment + "/data.mdb",
-          static_cast<uint64_t>(byte - static_cast<const char*>((*env)->tree()->map())));
+  FlipBit(file->path(), static_cast<uint64_t>(byte - file->data()));
 }
 
 void SharedMemoryFaults::CorruptProgressPage(const std::string& directory) {

@@ -42,6 +42,7 @@ LAYERS = {
     "core/control": "state events supervisor operations access health hosts resources failover reconfigure disks scaling capacity monitor credentials "
                     "backtrack backup pause upgrade view lifecycle metering groups service console api .",
     "core/rds": "protocol backend action groups secrets snapshots clusters maintenance events metrics data_api sts server .",
+    "storage/recent": "env trie legacy .",
     "storage/copy": "format checkpoint group split manifest . history transfer clone",
     "storage/backup": "format catalog source upload restore",
     "storage/node": "disk apply checkpoint state striping repair scrub clone .",

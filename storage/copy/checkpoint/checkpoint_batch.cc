@@ -5,123 +5,29 @@
 #include "core/base/check.h"
 #include "storage/copy/checkpoint/verified_checkpoint_batch.h"
 #include "storage/lmdb/version_key.h"
-#include "storage/recent/recent_entries.h"
 #include "storage/recent/recent_layer.h"
 
 namespace sixfold::storage {
 namespace {
 
-/// Iterates over the recent layer. While a read transaction is open, LMDB cannot reuse the pages
-/// that the writer frees, which is about one for each applied row. The iterator therefore renews
-/// its transaction every few hundred entries and releases it at the end. Every transaction sees all
-/// versions of the batch, because nothing above `from` is trimmed.
 class RecentKeyIterator final : public CheckpointKeyIterator {
  public:
-  RecentKeyIterator(const RecentEnv& env, std::unique_ptr<LmdbReadTxn> txn, Lsn from, Lsn to,
-                    std::string_view end)
-      : env_(env), txn_(std::move(txn)), entries_(env), from_(from), to_(to), end_(end) {}
-
-  Status BeginAt(std::string_view begin) {
-    KeyBuffer first;
-    first.SetRawVersioned(begin, kMaxLsn);
-    return Seek(first);
-  }
+  explicit RecentKeyIterator(std::unique_ptr<RecentHistory> history)
+      : history_(std::move(history)) {}
 
   StatusOr<bool> Next(std::string_view* key, std::vector<CheckpointVersion>* versions) override {
     versions->clear();
-    while (true) {
-      if (NextOfBucket(key, versions)) return true;
-      if (steps_ >= kStepsPerTransaction) RETURN_IF_ERROR(Renew());
-      if (!valid_ || (!end_.empty() && WithoutVersion(entries_.key()) >= end_)) return End();
-      std::string_view plain = WithoutVersion(entries_.key());
-      if (plain.empty()) {
-        RETURN_IF_ERROR(Step());
-        continue;
-      }
-      if (IsBucketKey(plain)) {
-        if (!ParseBucket(entries_.payload(), &bucket_))
-          return Corrupt("recent layer bucket is corrupt");
-        bucket_at_ = 0;
-        bucket_prefix_ = plain.substr(0, kMaxPlainKeyBytes);
-        RETURN_IF_ERROR(Step());
-        continue;
-      }
-      while (valid_ && WithoutVersion(entries_.key()) == plain) {
-        RecentVersion version;
-        RETURN_IF_ERROR(env_.Decode(entries_.payload(), VersionOf(entries_.key()), &version));
-        CollectVersion(version, versions);
-        RETURN_IF_ERROR(Step());
-      }
-      if (versions->empty()) continue;
-      std::reverse(versions->begin(), versions->end());
-      *key = plain;
-      return true;
+    ASSIGN_OR_RETURN(const bool found, history_->Next(key, &newest_first_));
+    for (auto each = newest_first_.rbegin(); each != newest_first_.rend(); ++each) {
+      const MutationKind kind = each->tombstone ? MutationKind::kDelete : MutationKind::kPut;
+      versions->push_back({each->lsn, kind, each->value});
     }
+    return found;
   }
 
  private:
-  static constexpr size_t kStepsPerTransaction = 256;
-
-  void CollectVersion(const RecentVersion& version, std::vector<CheckpointVersion>* versions) {
-    if (version.lsn <= from_ || version.lsn > to_) return;
-    versions->push_back({version.lsn,
-                         version.tombstone ? MutationKind::kDelete : MutationKind::kPut,
-                         version.value});
-  }
-
-  bool NextOfBucket(std::string_view* key, std::vector<CheckpointVersion>* versions) {
-    while (bucket_at_ < bucket_.size()) {
-      std::string_view suffix = bucket_[bucket_at_].suffix;
-      while (bucket_at_ < bucket_.size() && bucket_[bucket_at_].suffix == suffix) {
-        auto version = DecodeRecentBucketPayload(bucket_[bucket_at_++].payload);
-        if (version.ok()) CollectVersion(*version, versions);
-      }
-      if (versions->empty()) continue;
-      std::reverse(versions->begin(), versions->end());
-      long_key_.assign(bucket_prefix_).append(suffix);
-      *key = long_key_;
-      return true;
-    }
-    return false;
-  }
-
-  /// Renews the read transaction. The cursor must be on the first entry of a key.
-  Status Renew() {
-    steps_ = 0;
-    if (!valid_) return OkStatus();
-    KeyBuffer next;
-    next.SetRawVersioned(WithoutVersion(entries_.key()), kMaxLsn);
-    RETURN_IF_ERROR(txn_->Renew().status());
-    return Seek(next);
-  }
-  bool End() {
-    valid_ = false;
-    txn_->Release();
-    return false;
-  }
-  Status Seek(const KeyBuffer& stored) {
-    RETURN_IF_ERROR(entries_.Attach(txn_->get()));
-    ASSIGN_OR_RETURN(valid_, entries_.Seek(stored.view()));
-    return OkStatus();
-  }
-  Status Step() {
-    ++steps_;
-    ASSIGN_OR_RETURN(valid_, entries_.Next());
-    return OkStatus();
-  }
-
-  const RecentEnv& env_;
-  std::unique_ptr<LmdbReadTxn> txn_;
-  RecentEntries entries_;
-  Lsn from_;
-  Lsn to_;
-  const std::string end_;
-  size_t steps_ = 0;  // Steps since the transaction was renewed.
-  bool valid_ = false;
-  std::vector<BucketEntry> bucket_;
-  size_t bucket_at_ = 0;
-  std::string bucket_prefix_;
-  std::string long_key_;
+  const std::unique_ptr<RecentHistory> history_;
+  std::vector<RecentVersion> newest_first_;
 };
 
 class RecentCheckpointBatch final : public CheckpointBatch {
@@ -131,10 +37,9 @@ class RecentCheckpointBatch final : public CheckpointBatch {
 
   StatusOr<std::unique_ptr<CheckpointKeyIterator>> Keys(std::string_view begin,
                                                         std::string_view end) override {
-    ASSIGN_OR_RETURN(auto txn, LmdbReadTxn::Begin(env_->tree()));
-    auto keys = std::make_unique<RecentKeyIterator>(*env_, std::move(txn), from_, to_, end);
-    RETURN_IF_ERROR(keys->BeginAt(begin));
-    return keys;
+    ASSIGN_OR_RETURN(auto history,
+                     env_->ReadHistory({std::string(begin), std::string(end), from_, to_}));
+    return std::make_unique<RecentKeyIterator>(std::move(history));
   }
 
  private:

@@ -1,12 +1,13 @@
 #include "storage/copy/checkpoint/checkpoint_batch.h"
 
 #include <gtest/gtest.h>
-#include <lmdb.h>
+
+#include <functional>
 
 #include "core/base/disk/temporary_directory.h"
-#include "storage/lmdb/lmdb_val.h"
-#include "storage/lmdb/version_key.h"
+#include "storage/lmdb/lmdb_env.h"
 #include "storage/recent/recent_layer.h"
+#include "storage/recent/trie/trie_path.h"
 
 namespace sixfold::storage {
 namespace {
@@ -35,15 +36,16 @@ class RecentCheckpointBatchTest : public testing::Test {
     ASSERT_TRUE(layer_->Apply(std::span(&record, 1), lsn).ok());
   }
 
-  /// Removes a version without a trace: every entry that is left has a valid checksum.
-  void LoseVersion(size_t number, Lsn lsn) {
-    KeyBuffer stored;
-    stored.SetVersioned(KeyOf(number), lsn);
-    auto txn = LmdbWriteTxn::Begin(layer_->env().tree());
-    MDB_val key = ValOf(stored.view());
-    ASSERT_EQ(mdb_del(txn->get(), layer_->env().table(), &key, nullptr), MDB_SUCCESS);
-    ASSERT_TRUE(txn->Commit().ok());
+  /// Removes the versions of a key without a trace: everything that is left passes its checks.
+  void LoseVersions(size_t number) {
+    TriePath path(static_cast<const TrieEnv&>(layer_->env()));
+    ASSERT_TRUE(*path.DescendToward(KeyOf(number)));
+    ASSERT_EQ(path.head().key, KeyOf(number));
+    path.last().Store({});
   }
+  /// Checks that a batch yields its versions while the layer is written.
+  void ReadDuringWrites(const std::function<void()>& before_reading);
+
   static StatusOr<size_t> CountKeys(CheckpointBatch& batch, std::string_view begin,
                                     std::string_view end) {
     ASSIGN_OR_RETURN(const auto keys, batch.Keys(begin, end));
@@ -56,13 +58,13 @@ class RecentCheckpointBatchTest : public testing::Test {
   }
 
   const TemporaryDirectory directory_{"checkpoint-batch"};
-  const std::unique_ptr<RecentLayer> layer_ =
+  std::unique_ptr<RecentLayer> layer_ =
       *RecentLayer::Open({.directory = directory_ / "recent", .map_bytes = size_t{1} << 30});
 };
 
-TEST_F(RecentCheckpointBatchTest, ReadsDuringWritesWithoutPinningPages) {
+void RecentCheckpointBatchTest::ReadDuringWrites(const std::function<void()>& before_reading) {
   for (size_t i = 0; i < 2 * kKeys; ++i) Put(i % kKeys);
-  const size_t bytes_before = layer_->env().tree()->used_bytes();
+  before_reading();
   const auto batch = *CheckpointBatchFromRecent(*layer_, Lsn(), layer_->applied());
   const auto keys = *batch->Keys("", "");
   std::string_view key;
@@ -76,14 +78,26 @@ TEST_F(RecentCheckpointBatchTest, ReadsDuringWritesWithoutPinningPages) {
     EXPECT_EQ(versions[1].value, ValueOf(number, Lsn(kKeys + number + 1)));
   }
   EXPECT_FALSE(*keys->Next(&key, &versions));
-  EXPECT_TRUE(layer_->env().tree()->Readers().empty());
+}
+
+TEST_F(RecentCheckpointBatchTest, ReadsDuringWrites) {
+  ReadDuringWrites([] {});
+}
+
+TEST_F(RecentCheckpointBatchTest, ReadsTheLmdbFormatDuringWritesWithoutPinningPages) {
+  layer_ = *RecentLayer::Open({.directory = directory_ / "lmdb",
+                               .map_bytes = size_t{1} << 30,
+                               .format = RecentFormat::kLmdb});
+  size_t bytes_before = 0;
+  ReadDuringWrites([&] { bytes_before = layer_->env().lmdb()->used_bytes(); });
+  EXPECT_TRUE(layer_->env().lmdb()->Readers().empty());
   // Each Put() copies at least three pages, so a single read transaction would have pinned 60 MB.
-  EXPECT_LT(layer_->env().tree()->used_bytes(), bytes_before + (10 << 20));
+  EXPECT_LT(layer_->env().lmdb()->used_bytes(), bytes_before + (10 << 20));
 }
 
 TEST_F(RecentCheckpointBatchTest, AMissingVersionIsNoticedBeforeACheckpoint) {
   for (size_t i = 0; i < 100; ++i) Put(i);
-  LoseVersion(50, Lsn(51));
+  LoseVersions(50);
   EXPECT_TRUE(CheckpointBatchFromRecent(*layer_, Lsn(), Lsn(50)).ok());
   EXPECT_FALSE(layer_->corrupt());
   EXPECT_EQ(CheckpointBatchFromRecent(*layer_, Lsn(), Lsn(51)).status().code(),
@@ -96,7 +110,7 @@ TEST_F(RecentCheckpointBatchTest, AVersionThatIsLostDuringACheckpointFailsItsRan
   const auto batch = *CheckpointBatchFromRecent(*layer_, Lsn(), layer_->applied());
   EXPECT_EQ(*CountKeys(*batch, KeyOf(610), KeyOf(1'710)), 1'100u);
   EXPECT_EQ(*CountKeys(*batch, KeyOf(610), KeyOf(610)), 0u);
-  LoseVersion(1'650, Lsn(1'651));
+  LoseVersions(1'650);
   EXPECT_EQ(*CountKeys(*batch, "", KeyOf(610)), 610u);
   EXPECT_FALSE(layer_->corrupt());
   EXPECT_EQ(CountKeys(*batch, KeyOf(610), "").status().code(), StatusCode::kDataLoss);

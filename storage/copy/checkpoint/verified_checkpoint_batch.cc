@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "storage/lmdb/version_key.h"
-#include "storage/recent/version_digests.h"
+#include "storage/recent/env/version_digests.h"
 
 namespace sixfold::storage {
 namespace {

@@ -1,6 +1,6 @@
 // Keeps corrupt shared memory out of the base stores. This wraps the row versions that a checkpoint
 // reads from an untrusted source, and compares them with a digest that was computed from the log
-// (storage/recent/version_digests.h). It depends only on the CheckpointBatch interface.
+// (storage/recent/env/version_digests.h). It depends only on the CheckpointBatch interface.
 //
 // 1. Opening reads the source once and compares the sum of all versions with the expected digest.
 //    It also records the running sum every few hundred keys; these keys are the landmarks.

@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "storage/recent/recent_cursor.h"
+#include "storage/recent/env/recent_cursor.h"
 #include "test/lib/fed_layer_fixture.h"
 
 namespace sixfold::storage {
@@ -55,8 +55,8 @@ TEST_F(RecentFeederTest, AFailedSliceIsRetried) {
   base_is_there = true;
   for (int i = 0; i < 10 && feeder_->recent().applied() < end(); ++i) Advance();
   EXPECT_EQ(feeder_->recent().applied(), end());
-  auto txn = LmdbReadTxn::Begin(feeder_->recent().env().tree());
-  auto cursor = RecentCursor::Open(feeder_->recent().env(), **txn);
+  const auto read = *feeder_->recent().env().BeginRead();
+  auto cursor = read->NewCursor();
   ASSERT_TRUE((*cursor)->Renew(first_end).ok());
   RecentVersion version;
   EXPECT_TRUE(*(*cursor)->Get("key 000 of 001", &version));

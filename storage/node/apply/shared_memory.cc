@@ -6,6 +6,7 @@
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "storage/node/apply/recent_feeder.h"
+#include "storage/recent/recent_formats.h"
 
 namespace sixfold::storage {
 namespace {
@@ -43,7 +44,7 @@ Status CheckEnvironment(const Progress& progress, const RecentOptions& options) 
   const std::string parent = std::filesystem::path(places.recent_directory).parent_path().string();
   if (parent != options.directory && parent != options.space.disk_directory)
     return Corrupt("it is a copy of another directory");
-  return WatchedFile::At(places.recent_directory + "/data.mdb").status();
+  return RecentFormatOf(places.recent_directory).status();
 }
 
 }  // namespace
@@ -70,6 +71,7 @@ RecentOptions SharedMemory::LayerOptions(const std::string& directory, Lsn start
   options.volume = volume_;
   options.full_bytes = sizing_.full_bytes;
   options.start = start;
+  options.format = options_.format();
   options.space.disk_directory =
       fmt::format("{}/{}", directories_.disk_parent(), NameOfDirectory(directory));
   options.space.memory_limit_bytes = IsInMemory(directory) ? sizing_.memory_limit_bytes : 0;
@@ -140,6 +142,11 @@ Status SharedMemory::Verify(RecentLayer& layer) const {
   if (SharedMemoryDirectories::IsPrivate(directory_)) return OkStatus();
   layer.MarkCorrupt(Corrupt("other users were given access to {}", directory_));
   return layer.Verify();
+}
+
+void SharedMemory::UpgradeFormat(RecentLayer& layer) const {
+  if (layer.format() != RecentFormat::kTrie && options_.format() == RecentFormat::kTrie)
+    layer.ChangeFormat(RecentFormat::kTrie);
 }
 
 void SharedMemory::Discard() {

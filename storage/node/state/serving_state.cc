@@ -27,7 +27,8 @@ ServingState::ServingState(const NodeSeams& seams, const NodeOptions& options, C
       copies_(copies),
       callbacks_(std::move(callbacks)),
       apply_monitor_(seams.clock),
-      read_watch_(seams.clock, options.read_hold_max_ms) {}
+      read_watch_(seams.clock, options.read_hold_max_ms),
+      retired_(seams.clock, [this] { return MakeWorker(); }) {}
 
 Status ServingState::Start() {
   CHECK(!started());
@@ -45,6 +46,9 @@ Status ServingState::Start() {
   recent->progress().page().checkpoints_unfinished.store(unfinished);
   recent->set_base_lookup([this](std::string_view key, std::string* value) {
     return ReadCounterFromBaseStore(key, value);
+  });
+  recent->set_retire_handler([this](std::shared_ptr<const RecentEnv> env, size_t bytes) {
+    retired_.Add(std::move(env), bytes);
   });
   feeder_ = std::make_unique<RecentFeeder>(std::move(recent));
   CheckpointOptions checkpoint = options_.checkpoint;
@@ -270,6 +274,8 @@ void ServingState::AdvanceRecent() {
 void ServingState::TickBackgroundWork(Lsn log_pin) {
   if (archive_ != nullptr) log_pin = std::min(log_pin, archive_->LogPin(writer_vdl_));
   PreferCompleteWindow();
+  shared_memory_->UpgradeFormat(feeder_->recent());
+  retired_.Tick();
   checkpointer_->Tick(log_pin);
   growth_->Tick(served_, seams_.clock.MonotonicMillis());
   if (archive_ != nullptr) archive_->Tick(seams_.clock.MonotonicMillis());
@@ -279,7 +285,8 @@ void ServingState::WatchReaders() {
   const uint64_t now_ms = seams_.clock.MonotonicMillis();
   if (now_ms < watched_ms_ + kWatchMs) return;
   watched_ms_ = now_ms;
-  std::vector<std::shared_ptr<LmdbEnv>> envs = {feeder_->recent().env().tree()};
+  std::vector<std::shared_ptr<LmdbEnv>> envs;
+  if (auto recent = feeder_->recent().env().lmdb()) envs.push_back(std::move(recent));
   for (const auto& slot : copies_.slots()) {
     if (!slot->serves()) continue;
     const auto groups = slot->base->Envs();

@@ -28,6 +28,7 @@
 #include "storage/node/apply/apply_monitor.h"
 #include "storage/node/apply/read_watch.h"
 #include "storage/node/apply/recent_feeder.h"
+#include "storage/node/apply/retired_environments.h"
 #include "storage/node/apply/shared_memory.h"
 #include "storage/node/checkpoint/checkpointer.h"
 #include "storage/node/checkpoint/group_growth.h"
@@ -143,6 +144,7 @@ class ServingState {
   Lsn writer_vdl_;
   ApplyMonitor apply_monitor_;
   ReadWatch read_watch_;
+  RetiredEnvironments retired_;
   uint64_t watched_ms_ = 0;  // The time at which read_watch_ last ran.
   bool advance_posted_ = false;
   bool restart_requested_ = false;

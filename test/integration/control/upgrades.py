@@ -1,6 +1,7 @@
 """Tests upgrades of a running cluster between releases with different feature levels."""
 import contextlib
 import json
+import os
 import pathlib
 import signal
 import subprocess
@@ -116,22 +117,24 @@ class OneHost(UpgradeTest):
             sessions["relay"].close()
             eventually(lambda: not alive(old_pids["proxy"]), 30, "the old proxy to exit")
 
-    def test_first_feature_level_and_refusals(self):
+    def test_previous_feature_level_and_refusals(self):
         with self.running(self.releases.previous, policy="immediate", upgrade_session_timeout_ms=200) as cluster:
             self.releases.install(self.releases.next, cluster.programs)
             self.assertIn("is too new for cluster", cluster.ctl("upgrade", "start", check=False).stderr)
             self.releases.install(self.releases.current, cluster.programs, ["sixfoldd"])
             self.assertIn("belong to different releases", cluster.ctl("upgrade", "start", check=False).stderr)
 
+            def recent_layer_files():
+                return {name for path, _, names in os.walk("/dev/shm") if f"/sixfold-{cluster.id}-" in path for name in names}
             with prepare_load(cluster) as load:
+                self.assertEqual(recent_layer_files() & {"data.mdb", "index"}, {"data.mdb"})
                 self.releases.install(self.releases.current, cluster.programs)
                 cluster.daemon.send_signal(signal.SIGUSR2)
                 wait_for_upgrade(cluster, self.releases.current)
+                eventually(lambda: recent_layer_files() & {"data.mdb", "index"} == {"index"}, 30, "the conversion of the recent layers")
                 load.wait_for_progress(20)
             self.assert_no_commit_is_lost(cluster, load)
             self.assertEqual(cluster.writer(), "db-1")
-            # The command `replace` belongs to the next level, so no instance has reported its sessions.
-            self.assertEqual(upgrade_status(cluster)["sessions_kept"], 0)
 
             self.releases.install(self.releases.previous, cluster.programs)
             self.assertIn("is too old for cluster", cluster.ctl("upgrade", "start", check=False).stderr)
@@ -140,7 +143,7 @@ class OneHost(UpgradeTest):
                                       ["sixfold-compute", "--instance", "db-1"]):
                 done = subprocess.run([cluster.programs / program, "--config", cluster.config_path, *options], capture_output=True, text=True, timeout=60)
                 self.assertNotEqual(done.returncode, 0, program)
-                self.assertIn("Sixfold 0.0.1 (feature level 1) is too old for cluster", done.stderr, program)
+                self.assertIn("Sixfold 0.0.1 (feature levels 1 to 2) is too old for cluster", done.stderr, program)
 
     def test_failure_quorum_crash_and_timeout(self):
         with self.running(self.releases.current, upgrade_session_timeout_ms=200) as cluster, prepare_load(cluster, threads=2) as load:

@@ -20,6 +20,7 @@
 #include "core/base/disk/shared_memory_directories.h"
 #include "core/base/disk/temporary_directory.h"
 #include "core/config/cluster_config.h"
+#include "core/release/feature_level.h"
 #include "core/topology/control_socket.h"
 #include "storage/client/volume.h"
 #include "storage/recent/recent_layer.h"
@@ -50,6 +51,8 @@ class StorageCluster {
       for (char disk : {'1', '2'}) std::filesystem::create_directories(Mount(az, disk));
     }
     std::filesystem::create_directories(directory_ / "var/log");
+    // No sixfoldd runs here, which would raise the level.
+    std::ofstream(directory_ / "var/feature_level") << feature_level::kHighestSupported << "\n";
     std::ofstream yaml(config_path());
     yaml << "clusters:\n  - id: " << id_
          << "\n    master_user: admin\n    master_password: x\n    data_dir: " << directory_.path()

@@ -61,8 +61,8 @@ def kill_everything(cluster):
 
 
 def value_of(row):
-    """Returns the value for a row. Every third value is too large for the tree and is stored in the value file."""
-    return f"{MARKER.decode()}{row}" + "." * (400 if row % 3 == 0 else 0)
+    """Returns the value for a row. Every third value is large enough to have a checksum of its own."""
+    return f"{MARKER.decode()}{row}" + "." * (600 if row % 3 == 0 else 0)
 
 
 def insert(cluster, rows):
@@ -70,8 +70,10 @@ def insert(cluster, rows):
 
 
 def create_table(cluster):
+    # A new cluster converts its recent layers as soon as it has reached its feature level.
+    eventually(lambda: not files(cluster, "data.mdb"))
     cluster.query("CREATE DATABASE d")
-    cluster.query("CREATE TABLE d.t (id INT PRIMARY KEY, v VARCHAR(500))")
+    cluster.query("CREATE TABLE d.t (id INT PRIMARY KEY, v VARCHAR(700))")
 
 
 class SharedMemoryCase(IntegrationTest):
@@ -211,14 +213,16 @@ class TamperedSharedMemory(SharedMemoryCase):
             self.expect_rows_on_disk(cluster, range(rows))
 
     def test_corrupt_rows_reach_neither_a_client_nor_a_base_store(self):
-        def change_rows_in(name):
-            def change_rows(cluster):
-                for path in files(cluster, name):
-                    data, at = read_sparse_file(path), -1
-                    while (at := data.find(MARKER, at + 1)) >= 0:
-                        overwrite(path, at, b"R")
-            return change_rows
-        self.assert_survives(change_rows_in("data.mdb"), change_rows_in("values"))
+        def change_rows(cluster):
+            for path in files(cluster, "versions"):
+                data, at = read_sparse_file(path), -1
+                while (at := data.find(MARKER, at + 1)) >= 0:
+                    overwrite(path, at, b"R")
+
+        def clear_index_nodes(cluster):
+            for path in files(cluster, "index"):
+                overwrite(path, 128, bytes(4096))
+        self.assert_survives(change_rows, clear_index_nodes)
 
     def test_deleted_truncated_and_overwritten_files_are_rebuilt(self):
         def delete(cluster):
@@ -236,17 +240,17 @@ class TamperedSharedMemory(SharedMemoryCase):
                 overwrite(path, 0, noise.randbytes(4096 if path.name == "progress" else 65536))
         self.assert_survives(delete, truncate, fill_with_noise)
 
-    def test_old_meta_pages_and_a_corrupt_lock_file_lose_no_update(self):
+    def test_old_index_pages_and_a_corrupt_header_lose_no_update(self):
         increment = "UPDATE d.counter SET n = n + 1"
         with self.cluster() as cluster:
             cluster.allow_error(".")
             create_table(cluster)
             cluster.query("CREATE TABLE d.counter AS SELECT 0 AS n")
-            old = {path: read_sparse_file(path)[:8192] for path in files(cluster, "data.mdb")}
+            old = {path: read_sparse_file(path)[:8192] for path in files(cluster, "index")}
             acknowledged = 0
             for fault in (lambda: None,
                           lambda: [overwrite(path, 0, data) for path, data in old.items()],
-                          lambda: [overwrite(path, 0, random.Random(2).randbytes(4096)) for path in files(cluster, "lock.mdb")]):
+                          lambda: [overwrite(path, 0, random.Random(2).randbytes(32)) for path in files(cluster, "index")]):
                 with contextlib.closing(cluster.connect()) as connection, connection.cursor() as cursor:
                     fault()
                     with contextlib.suppress(pymysql.Error):

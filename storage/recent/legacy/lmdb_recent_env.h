@@ -1,11 +1,9 @@
-// The recent layer holds an AZ's newest row versions (recent_layer.h). An environment is one set of
-// its files, which the storage daemon writes and database instances read. The directory
-// `recent-<n>` holds an LMDB tree of row versions, and a file with the values that are too large
-// for the tree (docs/internals/formats/recent.md). Every entry has a checksum that is valid only in
-// this environment, and that also protects its value. Thread-safe.
+// An environment of the recent layer (recent_env.h) in the format of the previous release: an LMDB
+// tree of row versions, and a file with the values that are too large for the tree
+// (docs/internals/formats/recent-lmdb.md). The files of this directory are needed only while a
+// cluster is below the feature level kRecentTrie. Thread-safe.
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -14,16 +12,18 @@
 #include "core/base/ids.h"
 #include "core/base/status.h"
 #include "storage/lmdb/lmdb_env.h"
-#include "storage/recent/value_file.h"
+#include "storage/recent/env/mapped_file.h"
+#include "storage/recent/env/recent_env.h"
 
 namespace sixfold::storage {
 
-/// A decoded row version of the recent layer.
-struct RecentVersion {
-  std::string_view value;
-  Lsn lsn;
-  bool tombstone = false;
+/// The location and checksum of a value in the file `values`.
+struct [[gnu::packed]] ValueLocation {
+  uint64_t offset;
+  uint32_t bytes;
+  uint32_t checksum;  // The result of LmdbRecentEnv::ValueChecksum().
 };
+static_assert(sizeof(ValueLocation) == 16);
 
 /// The flags of a version. A version is stored as a u8 of flags followed by its bytes. In a bucket
 /// of long keys (version_key.h), a u64 LSN precedes it.
@@ -39,28 +39,24 @@ RecentVersion DecodeRecentValue(std::string_view payload, Lsn lsn);
 StatusOr<RecentVersion> DecodeRecentBucketPayload(std::string_view payload);
 
 /// The tree and the value file of one environment.
-class RecentEnv {
+class LmdbRecentEnv final : public RecentEnv {
  public:
   /// Creates an environment that holds only its state entry, a fixed entry whose checksum
-  /// identifies the environment. Replaces whatever is at `directory`.
-  static StatusOr<std::unique_ptr<RecentEnv>> Create(const std::string& directory,
-                                                     size_t map_bytes);
+  /// identifies the environment.
+  static StatusOr<std::unique_ptr<LmdbRecentEnv>> Create(const std::string& directory,
+                                                         size_t map_bytes);
   /// Opens an environment for reading. Returns DataLoss if the state entry is corrupt or belongs to
   /// another environment.
-  static StatusOr<std::unique_ptr<RecentEnv>> OpenToRead(const std::string& directory);
-  /// Removes the files. Processes that have them open can continue to read them.
-  static Status Remove(const std::string& directory);
+  static StatusOr<std::unique_ptr<LmdbRecentEnv>> OpenToRead(const std::string& directory);
+
+  RecentFormat format() const override { return RecentFormat::kLmdb; }
+  StatusOr<std::unique_ptr<RecentRead>> BeginRead() const override;
+  StatusOr<std::unique_ptr<RecentHistory>> ReadHistory(RecentRange range) const override;
+  std::shared_ptr<LmdbEnv> lmdb() const override { return tree_; }
 
   const std::shared_ptr<LmdbEnv>& tree() const { return tree_; }
   unsigned table() const { return table_; }
-  ValueFile& values() const { return *values_; }
-  /// Returns true if this process has found corruption, or a page that cannot be read.
-  bool faulted() const {
-    return corrupt_.load(std::memory_order_relaxed) || tree_->faulted() || values_->faulted();
-  }
-  /// Classifies an error of this environment. Lack of space is returned unchanged. Anything else
-  /// marks the environment as corrupt and becomes DataLoss.
-  Status Failed(const Status& error) const;
+  MappedFile& values() const { return *values_; }
 
   uint32_t EntryChecksum(std::string_view stored_key, std::string_view payload) const;
   uint32_t ValueChecksum(std::string_view value) const;
@@ -70,16 +66,17 @@ class RecentEnv {
   Status Decode(std::string_view payload, Lsn lsn, RecentVersion* version) const;
 
  private:
-  static StatusOr<std::unique_ptr<RecentEnv>> Open(const std::string& directory,
-                                                   LmdbOptions options);
+  explicit LmdbRecentEnv(const std::string& directory) : RecentEnv(directory) {}
+  bool HasUnreadablePage() const override { return tree_->faulted() || values_->faulted(); }
+  static StatusOr<std::unique_ptr<LmdbRecentEnv>> Open(const std::string& directory,
+                                                       LmdbOptions options);
   Status PutStateEntry() const;
   Status VerifyStateEntry() const;
 
   std::shared_ptr<LmdbEnv> tree_;
   unsigned table_ = 0;
-  std::unique_ptr<ValueFile> values_;
+  std::unique_ptr<MappedFile> values_;
   uint64_t checksum_seed_ = 0;
-  mutable std::atomic<bool> corrupt_ = false;
 };
 
 }  // namespace sixfold::storage

@@ -1,4 +1,4 @@
-#include "storage/recent/version_digests.h"
+#include "storage/recent/env/version_digests.h"
 
 #include <algorithm>
 

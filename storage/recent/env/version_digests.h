@@ -11,6 +11,7 @@
 #include <deque>
 #include <span>
 #include <string_view>
+#include <vector>
 
 #include "core/base/ids.h"
 #include "core/base/mutex.h"
@@ -25,6 +26,12 @@ struct DigestChange {
   Lsn lsn;
   uint64_t amount = 0;
 };
+
+/// Adds `amount` to the change of the commit at `lsn`, which is appended unless it is the last one.
+inline void AddDigestChange(std::vector<DigestChange>* changes, Lsn lsn, uint64_t amount) {
+  if (changes->empty() || changes->back().lsn != lsn) changes->push_back({lsn});
+  changes->back().amount += amount;
+}
 
 /// The digests of the commits in the recent layer.
 class VersionDigests {

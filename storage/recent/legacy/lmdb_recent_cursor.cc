@@ -1,4 +1,4 @@
-#include "storage/recent/recent_cursor.h"
+#include "storage/recent/legacy/lmdb_recent_cursor.h"
 
 #include "core/base/check.h"
 
@@ -9,20 +9,21 @@ constexpr int kStepsBeforeSeek = 4;
 
 }  // namespace
 
-StatusOr<std::unique_ptr<RecentCursor>> RecentCursor::Open(const RecentEnv& env, LmdbReadTxn& txn) {
-  std::unique_ptr<RecentCursor> cursor(new RecentCursor(env, txn));
+StatusOr<std::unique_ptr<RecentCursor>> LmdbRecentCursor::Open(const LmdbRecentEnv& env,
+                                                               LmdbReadTxn& txn) {
+  std::unique_ptr<LmdbRecentCursor> cursor(new LmdbRecentCursor(env, txn));
   RETURN_IF_ERROR(cursor->entries_.Attach(txn.get()));
   return cursor;
 }
 
-Status RecentCursor::Renew(Lsn snapshot) {
+Status LmdbRecentCursor::Renew(Lsn snapshot) {
   snapshot_ = snapshot;
   valid_ = false;
   bucket_.clear();
   return entries_.Attach(txn_.get());
 }
 
-StatusOr<bool> RecentCursor::Get(std::string_view user_key, RecentVersion* version) {
+StatusOr<bool> LmdbRecentCursor::Get(std::string_view user_key, RecentVersion* version) {
   DCHECK(txn_.active());
   DCHECK(!user_key.empty());
   valid_ = false;
@@ -49,7 +50,7 @@ StatusOr<bool> RecentCursor::Get(std::string_view user_key, RecentVersion* versi
   return false;
 }
 
-Status RecentCursor::LoadBucket() {
+Status LmdbRecentCursor::LoadBucket() {
   bucket_.clear();
   if (!ParseBucket(entries_.payload(), &parsed_))
     return env_.Failed(Corrupt("a bucket is malformed"));
@@ -62,14 +63,14 @@ Status RecentCursor::LoadBucket() {
   return OkStatus();
 }
 
-Status RecentCursor::EmitPlain() {
+Status LmdbRecentCursor::EmitPlain() {
   RETURN_IF_ERROR(env_.Decode(entries_.payload(), VersionOf(entries_.key()), &version_));
   valid_ = true;
   key_ = WithoutVersion(entries_.key());
   return OkStatus();
 }
 
-void RecentCursor::EmitBucket(size_t index) {
+void LmdbRecentCursor::EmitBucket(size_t index) {
   valid_ = true;
   bucket_index_ = index;
   const BucketEntry& entry = bucket_[index];
@@ -79,7 +80,7 @@ void RecentCursor::EmitBucket(size_t index) {
   version_ = *DecodeRecentBucketPayload(entry.payload);
 }
 
-Status RecentCursor::SeekForward(std::string_view target) {
+Status LmdbRecentCursor::SeekForward(std::string_view target) {
   DCHECK(txn_.active());
   valid_ = false;
   bucket_.clear();
@@ -99,7 +100,7 @@ Status RecentCursor::SeekForward(std::string_view target) {
   return SettleForward(found);
 }
 
-Status RecentCursor::SettleForward(bool found) {
+Status LmdbRecentCursor::SettleForward(bool found) {
   valid_ = false;
   while (found) {
     std::string_view key = WithoutVersion(entries_.key());
@@ -124,7 +125,7 @@ Status RecentCursor::SettleForward(bool found) {
   return OkStatus();
 }
 
-Status RecentCursor::Next() {
+Status LmdbRecentCursor::Next() {
   DCHECK(valid_);
   if (in_bucket()) {
     if (bucket_index_ + 1 < bucket_.size()) {
@@ -145,7 +146,7 @@ Status RecentCursor::Next() {
   return SettleForward(found);
 }
 
-Status RecentCursor::SeekBackward(std::string_view target) {
+Status LmdbRecentCursor::SeekBackward(std::string_view target) {
   DCHECK(txn_.active());
   valid_ = false;
   bucket_.clear();
@@ -170,7 +171,7 @@ Status RecentCursor::SeekBackward(std::string_view target) {
 }
 
 // On entry, the LMDB cursor is on the oldest version of a key, on a bucket, or on the state entry.
-Status RecentCursor::SettleBackward(bool found) {
+Status LmdbRecentCursor::SettleBackward(bool found) {
   valid_ = false;
   while (found) {
     std::string_view key = WithoutVersion(entries_.key());
@@ -198,7 +199,7 @@ Status RecentCursor::SettleBackward(bool found) {
   return OkStatus();
 }
 
-Status RecentCursor::Prev() {
+Status LmdbRecentCursor::Prev() {
   DCHECK(valid_);
   if (in_bucket()) {
     if (bucket_index_ > 0) {

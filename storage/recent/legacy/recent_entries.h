@@ -1,24 +1,24 @@
-// A cursor over the LMDB entries of a RecentEnv. They are in shared memory, so it trusts nothing
-// that it reads. Every read of the environment's tree goes through it.
+// A cursor over the LMDB entries of a LmdbRecentEnv. They are in shared memory, so it trusts
+// nothing that it reads. Every read of the environment's tree goes through it.
 //
 //  1. An entry is returned only if its checksum, which covers key and payload, matches.
 //  2. A seek also verifies the entry before its result. A corrupt key or branch page misleads the
 //     binary search, and would otherwise make a version appear to be absent.
 //
-// Every error marks the environment as corrupt (RecentEnv::faulted()). One thread at a time.
+// Every error marks the environment as corrupt (LmdbRecentEnv::faulted()). One thread at a time.
 #pragma once
 
 #include <string_view>
 
 #include "core/base/status.h"
-#include "storage/recent/recent_env.h"
+#include "storage/recent/legacy/lmdb_recent_env.h"
 
 namespace sixfold::storage {
 
 /// A cursor that verifies every entry that it returns.
 class RecentEntries {
  public:
-  explicit RecentEntries(const RecentEnv& env) : env_(env) {}
+  explicit RecentEntries(const LmdbRecentEnv& env) : env_(env) {}
   /// Must run before a write transaction that the cursor belongs to ends.
   ~RecentEntries();
   RecentEntries(const RecentEntries&) = delete;
@@ -47,7 +47,7 @@ class RecentEntries {
   /// Moves the LMDB cursor back to key() if a seek has left it on the preceding entry.
   Status ReturnToEntry();
 
-  const RecentEnv& env_;
+  const LmdbRecentEnv& env_;
   MDB_cursor* cursor_ = nullptr;
   bool on_predecessor_ = false;  // True if the LMDB cursor is one entry before key().
   std::string_view key_;

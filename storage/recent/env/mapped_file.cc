@@ -1,4 +1,4 @@
-#include "storage/recent/value_file.h"
+#include "storage/recent/env/mapped_file.h"
 
 #include <fcntl.h>
 #include <sys/mman.h>
@@ -10,33 +10,31 @@
 
 namespace sixfold::storage {
 
-StatusOr<std::unique_ptr<ValueFile>> ValueFile::Open(const std::string& directory, bool writable) {
-  std::unique_ptr<ValueFile> values(new ValueFile(PathIn(directory)));
-  const std::string& path = values->path_;
-  values->file_.Reset(
+StatusOr<std::unique_ptr<MappedFile>> MappedFile::Open(const std::string& path, bool writable) {
+  std::unique_ptr<MappedFile> mapped(new MappedFile(path));
+  mapped->file_.Reset(
       ::open(path.c_str(), O_CLOEXEC | (writable ? O_RDWR | O_CREAT : O_RDONLY), 0600));
   struct stat info;
-  if (!values->file_.valid() || ::fstat(values->file_.get(), &info) != 0)
+  if (!mapped->file_.valid() || ::fstat(mapped->file_.get(), &info) != 0)
     return ErrnoStatus(errno, "open " + path);
-  values->size_ = static_cast<size_t>(info.st_size);
-  if (values->size_ > kMapBytes) return Corrupt("{} is too large ({} bytes)", path, values->size_);
+  mapped->size_ = static_cast<size_t>(info.st_size);
+  if (mapped->size_ > kMapBytes) return Corrupt("{} is too large ({} bytes)", path, mapped->size_);
   void* const map = ::mmap(nullptr, kMapBytes, writable ? PROT_READ | PROT_WRITE : PROT_READ,
-                           MAP_SHARED, values->file_.get(), 0);
+                           MAP_SHARED, mapped->file_.get(), 0);
   if (map == MAP_FAILED) return ErrnoStatus(errno, "map " + path);
-  values->map_ = static_cast<char*>(map);
-  if (!writable) values->range_.Set(map, kMapBytes);
-  return values;
+  mapped->map_ = static_cast<char*>(map);
+  if (!writable) mapped->range_.Set(map, kMapBytes);
+  return mapped;
 }
 
-ValueFile::~ValueFile() {
+MappedFile::~MappedFile() {
   range_.Clear();
   if (map_ != nullptr) ::munmap(map_, kMapBytes);
 }
 
-Status ValueFile::Read(ValueLocation place, std::string_view* value) const {
-  if (place.offset > kMapBytes - place.bytes)
-    return Corrupt("a value is located beyond the end of {}", path_);
-  *value = {map_ + place.offset, place.bytes};
+Status MappedFile::Read(uint64_t offset, uint32_t bytes, std::string_view* value) const {
+  if (offset > kMapBytes - bytes) return Corrupt("a value is located beyond the end of {}", path_);
+  *value = {map_ + offset, bytes};
   if (range_.begin() == nullptr) return OkStatus();
   const int error = GuardedMapCall([value] {
     TouchPages(value->data(), value->size());
@@ -46,7 +44,7 @@ Status ValueFile::Read(ValueLocation place, std::string_view* value) const {
 }
 
 /// Allocates the memory now, so that a full /dev/shm causes an error here and not a signal later.
-Status ValueFile::Grow(size_t bytes) {
+Status MappedFile::Grow(size_t bytes) {
   if (bytes > kMapBytes - size_)
     return ResourceExhausted("cannot extend {}: the maximum map size would be exceeded", path_);
   // The simulator runs many short-lived daemons, which touch few of the pages.

@@ -1,4 +1,4 @@
-#include "storage/recent/recent_entries.h"
+#include "storage/recent/legacy/recent_entries.h"
 
 #include <lmdb.h>
 

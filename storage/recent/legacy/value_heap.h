@@ -1,5 +1,7 @@
-// Allocates the space of a ValueFile. Row versions arrive and are removed in LSN order, so values
-// are appended to extents of 1 MiB, and each extent is freed as a whole.
+// Allocates the space of the file `values`, which holds large row values outside the LMDB tree.
+// LMDB is faster when many entries share a page, and slow to find runs of free pages. Row versions
+// arrive and are removed in LSN order, so values are appended to extents of 1 MiB, and each extent
+// is freed as a whole.
 //
 //   free --Allocate()--> filled --Retire()--> retired --older readers have ended--> free
 //
@@ -8,7 +10,7 @@
 // 2. An extent is reused only after every read transaction that could see an entry pointing into it
 //    has ended. LMDB reuses its own pages by the same rule.
 //
-// All bookkeeping is in private memory. Only the thread of its RecentWriter may use it.
+// All bookkeeping is in private memory. Only the thread of its LmdbRecentWriter may use it.
 #pragma once
 
 #include <cstddef>
@@ -22,7 +24,7 @@
 namespace sixfold::storage {
 
 class LmdbEnv;
-class ValueFile;
+class MappedFile;
 
 /// An extent allocator for one value file.
 class ValueHeap {
@@ -32,7 +34,7 @@ class ValueHeap {
 
   /// The file must be empty. `tree` holds the entries that point into it. Both must outlive the
   /// heap.
-  ValueHeap(ValueFile& file, const LmdbEnv& tree) : file_(file), tree_(tree) {}
+  ValueHeap(MappedFile& file, const LmdbEnv& tree) : file_(file), tree_(tree) {}
 
   /// Allocates `bytes`, at most kValueBytesMax, for the value of a version at `lsn`. Returns the
   /// offset in the file, or ResourceExhausted if the file cannot grow.
@@ -58,7 +60,7 @@ class ValueHeap {
   StatusOr<uint64_t> AllocateExtent();
   void ReclaimRetired();
 
-  ValueFile& file_;
+  MappedFile& file_;
   const LmdbEnv& tree_;
   // Extents are identified by their offsets in the file.
   std::vector<Filled> filled_;   // Values are appended to the last one.

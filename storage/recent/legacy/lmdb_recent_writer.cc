@@ -1,4 +1,4 @@
-#include "storage/recent/recent_writer.h"
+#include "storage/recent/legacy/lmdb_recent_writer.h"
 
 #include <lmdb.h>
 
@@ -14,8 +14,14 @@ namespace {
 
 // Values up to this size stay in the tree, where reading them costs no additional cache miss.
 constexpr size_t kInTreeBytesMax = 256;
+constexpr size_t kLmdbReserveBytes = size_t{4} << 20;
+constexpr size_t kMaxTransactionBytes = size_t{32} << 20;
+constexpr size_t kEntryBytes = 48;  // The page space that a small entry needs besides its data.
+// A small entry can make LMDB copy a whole page, which is this many times larger.
+constexpr size_t kPageBytesPerEntryByte = 128;
 constexpr size_t kCopyTransactionBytes = size_t{1} << 20;
-constexpr size_t kCopyReserveBytes = 4 * kCopyTransactionBytes;
+// Copying holds up commits, so unused space is released only when little has to be copied.
+constexpr size_t kMaxBytesToCopy = size_t{32} << 20;
 
 size_t TableBytes(MDB_txn* txn, unsigned table) {
   MDB_stat stat;
@@ -50,18 +56,18 @@ StatusOr<bool> SeekLastUpTo(RecentEntries& entries, const std::string& position)
 
 }  // namespace
 
-RecentWriter::RecentWriter(std::shared_ptr<RecentEnv> env)
+LmdbRecentWriter::LmdbRecentWriter(std::shared_ptr<LmdbRecentEnv> env)
     : env_(std::move(env)),
       heap_(env_->values(), *env_->tree()),
       last_txn_id_(env_->tree()->last_txn_id()),
       used_bytes_(env_->tree()->used_bytes()) {}
 
-StatusOr<std::unique_ptr<RecentWriter>> RecentWriter::Create(const std::string& directory,
-                                                             size_t map_bytes) {
-  ASSIGN_OR_RETURN(auto env, RecentEnv::Create(directory, map_bytes));
-  std::unique_ptr<RecentWriter> writer(new RecentWriter(std::move(env)));
+StatusOr<std::unique_ptr<LmdbRecentWriter>> LmdbRecentWriter::Create(const std::string& directory,
+                                                                     size_t map_bytes) {
+  ASSIGN_OR_RETURN(auto env, LmdbRecentEnv::Create(directory, map_bytes));
+  std::unique_ptr<LmdbRecentWriter> writer(new LmdbRecentWriter(std::move(env)));
   for (const std::string& path :
-       {directory + "/data.mdb", directory + "/lock.mdb", ValueFile::PathIn(directory)}) {
+       {directory + "/data.mdb", directory + "/lock.mdb", directory + "/values"}) {
     ASSIGN_OR_RETURN(writer->files_.emplace_back(), WatchedFile::At(path));
   }
   // Finding a mapping is slow, and the simulator does not corrupt lock files.
@@ -70,12 +76,12 @@ StatusOr<std::unique_ptr<RecentWriter>> RecentWriter::Create(const std::string& 
   return writer;
 }
 
-Status RecentWriter::Verify() const {
+Status LmdbRecentWriter::Verify() const {
   for (const WatchedFile& file : files_) RETURN_IF_ERROR(file.Check());
   return VerifyHeaders();
 }
 
-Status RecentWriter::VerifyHeaders() const {
+Status LmdbRecentWriter::VerifyHeaders() const {
   const LmdbEnv& tree = *env_->tree();
   if (tree.last_txn_id() != last_txn_id_ || tree.used_bytes() != used_bytes_)
     return env_->Failed(Corrupt("its meta pages were overwritten"));
@@ -84,20 +90,36 @@ Status RecentWriter::VerifyHeaders() const {
   return OkStatus();
 }
 
-Status RecentWriter::Begin(size_t reserve_bytes) {
+size_t LmdbRecentWriter::GrowthFor(size_t log_bytes) const {
+  return 3 * log_bytes + std::min(tree_bytes_, log_bytes * kPageBytesPerEntryByte);
+}
+
+/// LMDB's files never shrink, and a large transaction can leave them much larger than needed.
+bool LmdbRecentWriter::IsWasteful(size_t full_bytes) const {
+  return file_bytes() > 3 * full_bytes + kMaxBytesToCopy && live_bytes() <= kMaxBytesToCopy;
+}
+
+Status LmdbRecentWriter::Begin(size_t log_bytes) {
+  // Keys share pages with others, which are copied before they are written.
+  reserve_bytes_ = kLmdbReserveBytes + std::min(log_bytes, kMaxTransactionBytes) * 3;
+  return BeginTransaction();
+}
+
+Status LmdbRecentWriter::BeginTransaction() {
   CHECK(!txn_.has_value());
   RETURN_IF_ERROR(VerifyHeaders());
-  RETURN_IF_ERROR(env_->tree()->Reserve(reserve_bytes));
+  RETURN_IF_ERROR(env_->tree()->Reserve(reserve_bytes_));
   auto txn = LmdbWriteTxn::Begin(env_->tree());
   if (!txn.ok()) return env_->Failed(txn.status());
   // LMDB takes the id, and with it the choice of the meta page, from the lock file.
   if (mdb_txn_id(txn->get()) != last_txn_id_ + 1)
     return env_->Failed(Corrupt("its lock file was overwritten"));
   txn_.emplace(*std::move(txn));
+  txn_bytes_ = 0;
   return OkStatus();
 }
 
-Status RecentWriter::Commit(VersionDigests* digests) {
+Status LmdbRecentWriter::Commit() {
   RETURN_IF_ERROR(FlushBuckets());
   const size_t tree_bytes = TableBytes(txn_->get(), env_->table());
   entries_.reset();
@@ -106,31 +128,36 @@ Status RecentWriter::Commit(VersionDigests* digests) {
   tree_bytes_ = tree_bytes;
   last_txn_id_ = env_->tree()->last_txn_id();
   used_bytes_ = env_->tree()->used_bytes();
-  if (digests != nullptr) digests->Add(digest_changes_);
+  std::ranges::copy(digest_changes_, std::back_inserter(committed_digest_changes_));
   digest_changes_.clear();
   return OkStatus();
 }
 
-void RecentWriter::Abort() {
+void LmdbRecentWriter::Abort() {
   entries_.reset();
   txn_.reset();
   buckets_.clear();
   digest_changes_.clear();
 }
 
-void RecentWriter::ChangeDigest(Lsn lsn, uint64_t amount) {
-  if (digest_changes_.empty() || digest_changes_.back().lsn != lsn)
-    digest_changes_.push_back({lsn});
-  digest_changes_.back().amount += amount;
+Status LmdbRecentWriter::ReserveFor(std::string_view key, std::string_view value) {
+  if (txn_bytes_ > kMaxTransactionBytes) {
+    RETURN_IF_ERROR(Commit());
+    RETURN_IF_ERROR(BeginTransaction());
+  }
+  txn_bytes_ += key.size() + value.size() + kEntryBytes;
+  if (value.size() <= kLmdbReserveBytes) return OkStatus();
+  return env_->tree()->Reserve(reserve_bytes_ + value.size());
 }
 
-StatusOr<bool> RecentWriter::SeekInTransaction(std::string_view stored_key) {
+StatusOr<bool> LmdbRecentWriter::SeekInTransaction(std::string_view stored_key) {
   if (!entries_.has_value()) RETURN_IF_ERROR(entries_.emplace(*env_).Attach(txn_->get()));
   return entries_->Seek(stored_key);
 }
 
-Status RecentWriter::Put(std::string_view key, const RecentVersion& version) {
-  ChangeDigest(version.lsn, DigestOf(key, version));
+Status LmdbRecentWriter::Put(std::string_view key, const RecentVersion& version) {
+  RETURN_IF_ERROR(ReserveFor(key, version.value));
+  AddDigestChange(&digest_changes_, version.lsn, DigestOf(key, version));
   if (IsLongKey(key)) [[unlikely]]
     return PutLongKey(key, version);
   KeyBuffer stored;
@@ -142,42 +169,41 @@ Status RecentWriter::Put(std::string_view key, const RecentVersion& version) {
     // A slice is applied again, or a later part of a large transaction changes the same key.
     RecentVersion replaced;
     RETURN_IF_ERROR(env_->Decode(entries_->payload(), version.lsn, &replaced));
-    ChangeDigest(version.lsn, -DigestOf(key, replaced));
+    AddDigestChange(&digest_changes_, version.lsn, -DigestOf(key, replaced));
   }
-  return PutPlainKey(stored.view(), version, 0);
+  return PutPlainKey(stored.view(), version);
 }
 
-Status RecentWriter::PutLongKey(std::string_view key, const RecentVersion& version) {
+Status LmdbRecentWriter::PutLongKey(std::string_view key, const RecentVersion& version) {
   ASSIGN_OR_RETURN(Bucket * bucket, LoadBucket(key));
   std::string& payload = (*bucket)[std::string(SuffixOf(key))][version.lsn];
   if (!payload.empty())
-    ChangeDigest(version.lsn, -DigestOf(key, DecodeRecentValue(payload, version.lsn)));
+    AddDigestChange(&digest_changes_, version.lsn,
+                    -DigestOf(key, DecodeRecentValue(payload, version.lsn)));
   payload.assign(1, FlagsOf(version)).append(version.value);
   return OkStatus();
 }
 
-Status RecentWriter::PutPlainKey(std::string_view stored_key, const RecentVersion& version,
-                                 unsigned put_flags) {
+Status LmdbRecentWriter::PutPlainKey(std::string_view stored_key, const RecentVersion& version) {
   const std::string_view value = version.value;
   char flags = FlagsOf(version);
   if (value.size() <= kInTreeBytesMax || value.size() > ValueHeap::kValueBytesMax)
-    return PutEntry(stored_key, {&flags, 1}, value, put_flags);
+    return PutEntry(stored_key, {&flags, 1}, value);
   ASSIGN_OR_RETURN(const uint64_t offset, heap_.Allocate(value.size(), version.lsn));
   txn_->OrderAfterReaders();
   std::memcpy(env_->values().data() + offset, value.data(), value.size());
   const ValueLocation place{offset, static_cast<uint32_t>(value.size()),
                             env_->ValueChecksum(value)};
   flags |= kRecentValueExternal;
-  return PutEntry(stored_key, {&flags, 1}, {reinterpret_cast<const char*>(&place), sizeof(place)},
-                  put_flags);
+  return PutEntry(stored_key, {&flags, 1}, {reinterpret_cast<const char*>(&place), sizeof(place)});
 }
 
 /// Stores `head`, `rest` and their checksum.
-Status RecentWriter::PutEntry(std::string_view stored_key, std::string_view head,
-                              std::string_view rest, unsigned put_flags) {
+Status LmdbRecentWriter::PutEntry(std::string_view stored_key, std::string_view head,
+                                  std::string_view rest) {
   const size_t payload_bytes = head.size() + rest.size();
   MDB_val key = ValOf(stored_key), room{payload_bytes + kEntryChecksumBytes, nullptr};
-  const int code = GuardedPut(txn_->get(), env_->table(), &key, &room, put_flags | MDB_RESERVE);
+  const int code = GuardedPut(txn_->get(), env_->table(), &key, &room, MDB_RESERVE);
   if (code != MDB_SUCCESS) return env_->Failed(LmdbStatus(code, "write an entry"));
   txn_->OrderAfterReaders();
   char* const to = static_cast<char*>(room.mv_data);
@@ -186,7 +212,7 @@ Status RecentWriter::PutEntry(std::string_view stored_key, std::string_view head
   return OkStatus();
 }
 
-StatusOr<RecentWriter::Bucket*> RecentWriter::LoadBucket(std::string_view key) {
+StatusOr<LmdbRecentWriter::Bucket*> LmdbRecentWriter::LoadBucket(std::string_view key) {
   const std::string_view prefix = key.substr(0, kMaxPlainKeyBytes);
   if (const auto known = buckets_.find(prefix); known != buckets_.end()) return &known->second;
   Bucket& bucket = buckets_[std::string(prefix)];
@@ -205,7 +231,7 @@ StatusOr<RecentWriter::Bucket*> RecentWriter::LoadBucket(std::string_view key) {
   return &bucket;
 }
 
-Status RecentWriter::FlushBuckets() {
+Status LmdbRecentWriter::FlushBuckets() {
   for (const auto& [prefix, bucket] : buckets_) {
     std::string value;
     for (const auto& [suffix, versions] : bucket) {
@@ -218,7 +244,7 @@ Status RecentWriter::FlushBuckets() {
     }
     const std::string stored_key = prefix + '\0' + std::string(kVersionBytes, '\0');
     if (!value.empty()) {
-      RETURN_IF_ERROR(PutEntry(stored_key, value, {}, 0));
+      RETURN_IF_ERROR(PutEntry(stored_key, value, {}));
       continue;
     }
     MDB_val key = ValOf(stored_key);
@@ -230,7 +256,8 @@ Status RecentWriter::FlushBuckets() {
   return OkStatus();
 }
 
-StatusOr<std::optional<RecentVersion>> RecentWriter::NewestBefore(std::string_view key, Lsn lsn) {
+StatusOr<std::optional<RecentVersion>> LmdbRecentWriter::NewestBefore(std::string_view key,
+                                                                      Lsn lsn) {
   std::optional<RecentVersion> version;
   if (IsLongKey(key)) {
     ASSIGN_OR_RETURN(const Bucket* bucket, LoadBucket(key));
@@ -250,9 +277,23 @@ StatusOr<std::optional<RecentVersion>> RecentWriter::NewestBefore(std::string_vi
   return version;
 }
 
+StatusOr<bool> LmdbRecentWriter::Trim(Lsn up_to, size_t entries) {
+  if (std::exchange(trim_target_, up_to) != up_to) {
+    trim_position_.clear();
+    env_->tree()->ClearDeadReaders();
+  }
+  RETURN_IF_ERROR(Begin(0));
+  std::string position = trim_position_;
+  ASSIGN_OR_RETURN(const bool done, TrimEntries(up_to, entries, &position));
+  RETURN_IF_ERROR(Commit());
+  trim_position_ = std::move(position);
+  if (done) heap_.Retire(up_to);
+  return done;
+}
+
 /// Works backward, so that the oldest versions of a key go first. What a step leaves of a key is
 /// then its newest version, which hides nothing that the base store has.
-StatusOr<bool> RecentWriter::Trim(Lsn up_to, size_t entries, std::string* position) {
+StatusOr<bool> LmdbRecentWriter::TrimEntries(Lsn up_to, size_t entries, std::string* position) {
   RecentEntries entry(*env_);
   RETURN_IF_ERROR(entry.Attach(txn_->get()));
   ASSIGN_OR_RETURN(bool found, SeekLastUpTo(entry, *position));
@@ -264,7 +305,7 @@ StatusOr<bool> RecentWriter::Trim(Lsn up_to, size_t entries, std::string* positi
   return !found;
 }
 
-Status RecentWriter::TrimEntry(RecentEntries& entry, Lsn up_to) {
+Status LmdbRecentWriter::TrimEntry(RecentEntries& entry, Lsn up_to) {
   const std::string_view key = WithoutVersion(entry.key());
   if (!IsBucketKey(key))
     return !key.empty() && VersionOf(entry.key()) <= up_to ? entry.Delete() : OkStatus();
@@ -276,36 +317,25 @@ Status RecentWriter::TrimEntry(RecentEntries& entry, Lsn up_to) {
   return OkStatus();
 }
 
-Status RecentWriter::CopyTo(RecentWriter& target) const {
-  ASSIGN_OR_RETURN(const auto txn, LmdbReadTxn::Begin(env_->tree()));
-  RecentEntries entry(*env_);
-  RETURN_IF_ERROR(entry.Attach(txn->get()));
-  KeyBuffer state_key;
-  state_key.SetVersioned("", kMaxLsn);
-  RETURN_IF_ERROR(entry.Seek(state_key.view()).status());
-  ASSIGN_OR_RETURN(bool found, entry.Next());
+/// Copies everything in one step, because the tree cannot tell which versions arrived in between.
+StatusOr<bool> LmdbRecentWriter::CopyTo(RecentWriter& target, Lsn above, size_t,
+                                        CopyPosition*) const {
+  ASSIGN_OR_RETURN(const auto history, env_->ReadHistory({.from = above}));
+  std::string_view key;
+  std::vector<RecentVersion> versions;
+  ASSIGN_OR_RETURN(bool found, history->Next(&key, &versions));
   while (found) {
-    RETURN_IF_ERROR(target.Begin(kCopyReserveBytes));
+    RETURN_IF_ERROR(target.Begin(kCopyTransactionBytes));
     for (size_t bytes = 0; found && bytes < kCopyTransactionBytes;) {
-      RETURN_IF_ERROR(target.AppendEntry(*env_, entry, &bytes));
-      ASSIGN_OR_RETURN(found, entry.Next());
+      for (auto version = versions.rbegin(); version != versions.rend(); ++version) {
+        RETURN_IF_ERROR(target.Put(key, *version));
+        bytes += key.size() + version->value.size() + kEntryBytes;
+      }
+      ASSIGN_OR_RETURN(found, history->Next(&key, &versions));
     }
-    RETURN_IF_ERROR(target.Commit(nullptr));
+    RETURN_IF_ERROR(target.Commit());
   }
-  return OkStatus();
-}
-
-/// Appends an entry of another environment, and adds its size to *bytes.
-Status RecentWriter::AppendEntry(const RecentEnv& source, const RecentEntries& entry,
-                                 size_t* bytes) {
-  *bytes += entry.key().size() + entry.payload().size();
-  if (entry.payload().size() > kCopyTransactionBytes)
-    RETURN_IF_ERROR(env_->tree()->Reserve(kCopyReserveBytes + entry.payload().size()));
-  if (IsBucketKey(WithoutVersion(entry.key())))
-    return PutEntry(entry.key(), entry.payload(), {}, MDB_APPEND);
-  RecentVersion version;
-  RETURN_IF_ERROR(source.Decode(entry.payload(), VersionOf(entry.key()), &version));
-  return PutPlainKey(entry.key(), version, MDB_APPEND);
+  return true;
 }
 
 }  // namespace sixfold::storage

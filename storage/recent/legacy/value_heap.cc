@@ -1,11 +1,11 @@
-#include "storage/recent/value_heap.h"
+#include "storage/recent/legacy/value_heap.h"
 
 #include <algorithm>
 
 #include "core/base/check.h"
 #include "core/base/sim_hooks.h"
 #include "storage/lmdb/lmdb_env.h"
-#include "storage/recent/value_file.h"
+#include "storage/recent/env/mapped_file.h"
 
 namespace sixfold::storage {
 

@@ -1,0 +1,66 @@
+// Reads the recent layer (the AZ's newest row versions, in shared memory) at the LSN of an MVCC
+// read snapshot. For each key it yields the newest version at or below the snapshot, which may be a
+// tombstone. Keys that have only newer versions are skipped.
+//
+// Not thread-safe. The returned views are valid until the RecentRead of the cursor is renewed or
+// released. The view of a long key (version_key.h) is valid only until the cursor moves.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "core/base/ids.h"
+#include "core/base/status.h"
+#include "storage/recent/env/recent_version.h"
+
+namespace sixfold::storage {
+
+/// A cursor for point reads and scans of the recent layer.
+class RecentCursor {
+ public:
+  virtual ~RecentCursor() = default;
+
+  /// Sets the snapshot and invalidates the position. Must also be called after the RecentRead has
+  /// been renewed.
+  virtual Status Renew(Lsn snapshot) = 0;
+
+  /// Lets the cursor become invalid as soon as it leaves [begin, end), instead of searching all
+  /// remaining keys for one that the snapshot sees. It may still return keys outside the range. An
+  /// empty `end` means no upper bound. The bounds must outlive the cursor.
+  void set_range(std::string_view begin, std::string_view end) {
+    begin_ = begin;
+    end_ = end;
+  }
+
+  /// Stores the version of a key that the snapshot sees in `*version`. Returns false if the recent
+  /// layer has none, in which case the caller consults the base store. Invalidates the position.
+  virtual StatusOr<bool> Get(std::string_view user_key, RecentVersion* version) = 0;
+
+  /// Moves to the first key at or after `target`.
+  virtual Status SeekForward(std::string_view target) = 0;
+  /// Moves to the last key before `target`, or to the last key if `target` is empty.
+  virtual Status SeekBackward(std::string_view target) = 0;
+  virtual Status Next() = 0;
+  virtual Status Prev() = 0;
+  bool valid() const { return valid_; }
+  std::string_view key() const { return key_; }
+  const RecentVersion& version() const { return version_; }
+
+  /// Returns a boundary between `from` and `to` such that no key between `from` and that boundary
+  /// has a version above `since`, whatever the snapshot. A boundary lies immediately before the key
+  /// of the same bytes. `to` may be lower than `from`, and neither may be empty. The position is
+  /// not changed. A format that cannot search for changes returns `from`.
+  virtual StatusOr<std::string> UnchangedUntil(std::string_view from, std::string_view to,
+                                               Lsn since) const = 0;
+
+ protected:
+  Lsn snapshot_;
+  std::string_view begin_;
+  std::string_view end_;
+
+  bool valid_ = false;
+  std::string_view key_;
+  RecentVersion version_;
+};
+
+}  // namespace sixfold::storage

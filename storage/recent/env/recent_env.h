@@ -1,0 +1,94 @@
+// The recent layer holds an AZ's newest row versions (recent_layer.h). An environment is one set of
+// its files, in a directory `recent-<n>`, which the storage daemon writes and database instances
+// read. This file defines how an environment is read, whatever its format
+// (docs/internals/formats/recent.md).
+//
+// The files are in shared memory and are not trusted. Every version that is returned has passed a
+// checksum that is valid only in its environment, and every failed check marks the environment as
+// corrupt.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/ids.h"
+#include "core/base/status.h"
+#include "storage/recent/env/recent_cursor.h"
+
+namespace sixfold::storage {
+
+class LmdbEnv;
+
+/// The data structure of an environment.
+enum class RecentFormat {
+  kLmdb,  // The format of the previous release, which is written until an upgrade has finished.
+  kTrie,
+};
+
+/// A read transaction on an environment, which must outlive it. One thread at a time.
+class RecentRead {
+ public:
+  virtual ~RecentRead() = default;
+  /// Makes all committed versions readable. Returns the number of the last commit, as
+  /// RecentWriter::commits() counts them.
+  virtual StatusOr<uint64_t> Renew() = 0;
+  /// Ends the transaction until the next Renew().
+  virtual void Release() = 0;
+  /// Returns an unpositioned cursor, which must not outlive the transaction. The transaction must
+  /// be active now and whenever the cursor is used.
+  virtual StatusOr<std::unique_ptr<RecentCursor>> NewCursor() = 0;
+};
+
+/// Selects the versions with from < LSN <= to of the keys in [begin, end).
+struct RecentRange {
+  std::string begin;
+  std::string end;  // Empty if there is no upper bound.
+  Lsn from;
+  Lsn to = kMaxLsn;
+};
+
+/// Iterates once over the keys that have versions in a RecentRange. One thread at a time.
+class RecentHistory {
+ public:
+  virtual ~RecentHistory() = default;
+  /// Stores the next key in `*key`, and its versions in `*versions` by descending LSN. Returns
+  /// false at the end. The views are valid until the next call.
+  virtual StatusOr<bool> Next(std::string_view* key, std::vector<RecentVersion>* versions) = 0;
+};
+
+/// The files of one environment. Thread-safe.
+class RecentEnv {
+ public:
+  virtual ~RecentEnv() = default;
+
+  const std::string& directory() const { return directory_; }
+  virtual RecentFormat format() const = 0;
+  /// Returns an active read transaction.
+  virtual StatusOr<std::unique_ptr<RecentRead>> BeginRead() const = 0;
+  /// Returns an iterator, which must not outlive the environment. The versions of the range must
+  /// not be trimmed while it is used.
+  virtual StatusOr<std::unique_ptr<RecentHistory>> ReadHistory(RecentRange range) const = 0;
+  /// Returns the LMDB environment, whose readers the daemon must watch, or null if there is none.
+  virtual std::shared_ptr<LmdbEnv> lmdb() const { return nullptr; }
+
+  /// Returns true if this process has found corruption, or a page that cannot be read.
+  bool faulted() const { return corrupt_.load(std::memory_order_relaxed) || HasUnreadablePage(); }
+  /// Classifies an error of this environment. Lack of space is returned unchanged. Anything else
+  /// marks the environment as corrupt and becomes DataLoss.
+  Status Failed(const Status& error) const;
+
+ protected:
+  explicit RecentEnv(std::string directory) : directory_(std::move(directory)) {}
+
+ private:
+  virtual bool HasUnreadablePage() const = 0;
+
+  const std::string directory_;
+  mutable std::atomic<bool> corrupt_ = false;
+};
+
+}  // namespace sixfold::storage
