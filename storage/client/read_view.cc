@@ -183,6 +183,46 @@ Status MergedCursor<Base>::Prev() {
   return view_.Reported(FindLiveRow());
 }
 
+// A long key is assembled in a buffer of its cursor, so it does not outlive a step.
+template <typename Base>
+StatusOr<size_t> MergedCursor<Base>::TakeRows(std::span<RowView> rows) {
+  DCHECK(valid_ && renewals_ == view_.renewals_);
+  size_t count = 0;
+  if constexpr (std::is_same_v<Base, BaseCursor>) {
+    while (forward_ && valid_ && count < rows.size() && !IsLongKey(row_.key)) {
+      const auto taken = source_ == Source::kBase ? TakeBaseRows(rows.subspan(count))
+                                                  : TakeRecentRows(rows.subspan(count));
+      if (!taken.ok()) return view_.Reported(taken.status());
+      count += *taken;
+      RETURN_IF_ERROR(view_.Reported(FindLiveRow()));
+    }
+  }
+  return count;
+}
+
+template <typename Base>
+StatusOr<size_t> MergedCursor<Base>::TakeBaseRows(std::span<RowView> rows) {
+  const bool recent_follows = RecentValid() && InRange(recent_->key());
+  return base_->TakeRows(recent_follows ? recent_->key() : std::string_view(end_), rows);
+}
+
+template <typename Base>
+StatusOr<size_t> MergedCursor<Base>::TakeRecentRows(std::span<RowView> rows) {
+  rows[0] = row_;
+  RETURN_IF_ERROR(Advance());
+  const bool base_follows = base_->valid() && InRange(base_->key());
+  const std::string_view limit = base_follows ? base_->key() : std::string_view(end_);
+  RecentCursor& recent = *recent_;
+  size_t count = 1;
+  for (; count < rows.size() && recent.valid(); ++count) {
+    const std::string_view key = recent.key();
+    if (recent.version().tombstone || IsLongKey(key) || !IsBelowLimit(key, limit)) break;
+    rows[count] = {key, recent.version().value, recent.version().lsn};
+    RETURN_IF_ERROR(recent.Next());
+  }
+  return count;
+}
+
 // Reverses the scan direction. Afterwards each underlying cursor is on the current key, or past it
 // in the new direction.
 template <typename Base>

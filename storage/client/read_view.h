@@ -90,6 +90,7 @@ class MergedCursor final : public DetachableCursor {
   Status Prev() override;
   bool Valid() const override { return valid_; }
   const RowView& row() const override { return row_; }
+  StatusOr<size_t> TakeRows(std::span<RowView> rows) override;
   void Detach() override;
 
  private:
@@ -110,6 +111,10 @@ class MergedCursor final : public DetachableCursor {
   bool SelectRow();
   /// Continues FindLiveRow() in a long run of deleted rows (deleted_ranges.h).
   Status CrossDeletedRun();
+  /// TakeBaseRows() and TakeRecentRows() take the current row, and the following rows that come
+  /// from the same source. `rows` must not be empty.
+  StatusOr<size_t> TakeBaseRows(std::span<RowView> rows);
+  StatusOr<size_t> TakeRecentRows(std::span<RowView> rows);
   bool RecentValid() const { return recent_ != nullptr && recent_->valid(); }
   bool InRange(std::string_view key) const {
     return forward_ ? end_.empty() || key < end_ : key >= begin_;

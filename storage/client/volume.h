@@ -17,6 +17,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,19 +25,13 @@
 #include "core/base/ids.h"
 #include "core/base/status.h"
 #include "storage/log/mutation.h"
+#include "storage/log/row_view.h"
 
 namespace sixfold {
 class TlsIdentity;
 }
 
 namespace sixfold::storage {
-
-/// One stored version of a row. It does not own its bytes.
-struct RowView {
-  std::string_view key;
-  std::string_view value;
-  Lsn lsn;  // The LSN of the commit that wrote this version.
-};
 
 /// Iterates in key order over the rows of one ReadView within a range [begin, end). Deleted rows
 /// are skipped. Seeks and steps fail with the same errors as ReadView::Get().
@@ -55,6 +50,10 @@ class RowCursor {
   virtual bool Valid() const = 0;
   /// Returns the current row, which is valid until the next call on this cursor or its view.
   virtual const RowView& row() const = 0;
+  /// Stores the current row and the rows after it in `rows`, moves past them, and returns their
+  /// number. It may return fewer than fit, or 0, in which case the caller uses row() and Next().
+  /// The rows are valid until the view is renewed or released. Requires Valid().
+  virtual StatusOr<size_t> TakeRows(std::span<RowView> rows) { return 0; }
 };
 
 /// A consistent view of the whole keyspace at one LSN.

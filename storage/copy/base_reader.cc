@@ -9,6 +9,7 @@
 
 #include "core/base/check.h"
 #include "storage/copy/group/history_lookup.h"
+#include "storage/copy/row_run.h"
 #include "storage/lmdb/lmdb_val.h"
 
 namespace sixfold::storage {
@@ -418,6 +419,20 @@ Status BaseCursor::Next() {
   }
   ASSIGN_OR_RETURN(bool found, StepAhead());
   return SettleForward(found);
+}
+
+StatusOr<size_t> BaseCursor::TakeRows(std::string_view limit, std::span<RowView> rows) {
+  DCHECK(valid_ && bucket_.empty());
+  rows[0] = {key_, version_.value, version_.lsn};
+  if (!end_.empty() && (limit.empty() || end_ < limit)) limit = end_;
+  ASSIGN_OR_RETURN(const RowRun run, ReadRowRun(cursor_, view_.snapshot_, limit, rows.subspan(1)));
+  for (const RowView& row : rows.subspan(1, run.rows))
+    ahead_.At(group_->txn->get(), "rows", row.key);
+  stored_ = run.next_key;
+  payload_ = run.next_value;
+  if (run.has_next) ahead_.At(group_->txn->get(), "rows", stored_);
+  RETURN_IF_ERROR(SettleForward(run.has_next));
+  return 1 + run.rows;
 }
 
 Status BaseCursor::Prev() {

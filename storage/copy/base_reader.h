@@ -19,6 +19,7 @@
 #pragma once
 
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -32,6 +33,7 @@
 #include "storage/copy/manifest/group_cache.h"
 #include "storage/lmdb/scan_ahead.h"
 #include "storage/lmdb/version_key.h"
+#include "storage/log/row_view.h"
 
 namespace sixfold::storage {
 
@@ -181,6 +183,10 @@ class BaseCursor {
   Status SeekBackward(std::string_view target);
   Status Next();
   Status Prev();
+  /// Stores the current row in `rows`, followed by some of the next rows whose keys are below
+  /// `limit`, moves past them, and returns their number. An empty `limit` means no bound. The
+  /// current key must not be long, and `rows` must not be empty.
+  StatusOr<size_t> TakeRows(std::string_view limit, std::span<RowView> rows);
   bool valid() const { return valid_; }
   std::string_view key() const { return key_; }
   const StoredVersion& version() const { return version_; }

@@ -1,9 +1,12 @@
 #include "storage/copy/format/row_value.h"
 
+// A scan verifies every row, and for a short row a call into the library costs as much as the hash.
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
 #include <cstring>
 
 #include "core/base/bytes.h"
-#include "core/base/checksum.h"
 
 namespace sixfold::storage {
 namespace {
@@ -15,7 +18,16 @@ constexpr size_t kSummedFrom = 5;
 constexpr size_t kHeaderBytes = 13;
 
 uint32_t RowChecksum(std::string_view user_key, uint8_t flags, std::string_view summed) {
-  return static_cast<uint32_t>(Checksum64(summed, Checksum64(user_key) + flags));
+  const uint64_t seed = XXH3_64bits(user_key.data(), user_key.size()) + flags;
+  return static_cast<uint32_t>(XXH3_64bits_withSeed(summed.data(), summed.size(), seed));
+}
+
+uint8_t RowFlagsOf(std::string_view bytes) {
+  return bytes.empty() ? 0xff : static_cast<uint8_t>(bytes[0]);
+}
+
+size_t RowHeaderBytes(uint8_t flags) {
+  return kHeaderBytes + ((flags & kHasPrevious) != 0 ? 8 : 0);
 }
 
 }  // namespace
@@ -45,25 +57,30 @@ std::string EncodeRowValue(std::string_view user_key, const StoredVersion& versi
   return bytes;
 }
 
-StatusOr<StoredVersion> DecodeRowValue(std::string_view user_key, std::string_view bytes) {
-  size_t header = kHeaderBytes;
-  uint8_t flags = bytes.empty() ? 0xff : static_cast<uint8_t>(bytes[0]);
-  if ((flags & ~kKnownFlags) != 0) return Corrupt("row {}: unknown format", ToHex(user_key));
-  if ((flags & kHasPrevious) != 0) header += 8;
-  if (bytes.size() < header)
-    return Corrupt("row {}: value is too short ({} bytes)", ToHex(user_key), bytes.size());
+[[gnu::flatten]] bool TryDecodeRowValue(std::string_view user_key, std::string_view bytes,
+                                        StoredVersion* version) {
+  const uint8_t flags = RowFlagsOf(bytes);
+  const size_t header = RowHeaderBytes(flags);
+  if ((flags & ~kKnownFlags) != 0 || bytes.size() < header) return false;
   if (LoadFixed<uint32_t>(bytes.data() + 1) !=
       RowChecksum(user_key, flags, bytes.substr(kSummedFrom))) {
-    return Corrupt("row {}: checksum mismatch", ToHex(user_key));
+    return false;
   }
-  StoredVersion version;
-  version.tombstone = (flags & kTombstone) != 0;
-  version.lsn = Lsn(LoadFixed<uint64_t>(bytes.data() + 5));
-  if ((flags & kHasPrevious) != 0) {
-    version.previous = Lsn(LoadFixed<uint64_t>(bytes.data() + kHeaderBytes));
-  }
-  version.value = bytes.substr(header);
-  return version;
+  const bool has_previous = (flags & kHasPrevious) != 0;
+  version->value = bytes.substr(header);
+  version->lsn = Lsn(LoadFixed<uint64_t>(bytes.data() + 5));
+  version->previous = Lsn(has_previous ? LoadFixed<uint64_t>(bytes.data() + kHeaderBytes) : 0);
+  version->tombstone = (flags & kTombstone) != 0;
+  return true;
+}
+
+StatusOr<StoredVersion> DecodeRowValue(std::string_view user_key, std::string_view bytes) {
+  if (StoredVersion version; TryDecodeRowValue(user_key, bytes, &version)) return version;
+  const uint8_t flags = RowFlagsOf(bytes);
+  if ((flags & ~kKnownFlags) != 0) return Corrupt("row {}: unknown format", ToHex(user_key));
+  if (bytes.size() < RowHeaderBytes(flags))
+    return Corrupt("row {}: value is too short ({} bytes)", ToHex(user_key), bytes.size());
+  return Corrupt("row {}: checksum mismatch", ToHex(user_key));
 }
 
 }  // namespace sixfold::storage

@@ -37,5 +37,7 @@ void EncodeRowValue(std::string_view user_key, const StoredVersion& version, cha
 std::string EncodeRowValue(std::string_view user_key, const StoredVersion& version);
 /// Decodes a row version. Returns DataLoss if it is malformed or its checksum does not match.
 StatusOr<StoredVersion> DecodeRowValue(std::string_view user_key, std::string_view bytes);
+/// Works like DecodeRowValue(), but returns false instead of describing the problem.
+bool TryDecodeRowValue(std::string_view user_key, std::string_view bytes, StoredVersion* version);
 
 }  // namespace sixfold::storage
