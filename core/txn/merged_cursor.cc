@@ -184,6 +184,15 @@ void MergedCursor::Next() {
   SettleForward();
 }
 
+size_t MergedCursor::TakeRows(std::span<storage::RowView> rows) {
+  DCHECK(valid_);
+  if (entry_ != nullptr) return 0;
+  const StatusOr<size_t> taken = base_->TakeRows(rows);
+  MustRead(taken.status());
+  SettleForward();
+  return *taken;
+}
+
 void MergedCursor::Prev() {
   DCHECK(valid_);
   if (from_changes_) {

@@ -35,6 +35,9 @@ class MergedCursor {
   void SeekBackward(std::string_view target);
   void Next();
   void Prev();
+  /// Takes several rows at once, or none, as storage::RowCursor::TakeRows() does. The last seek
+  /// must have been forward.
+  size_t TakeRows(std::span<storage::RowView> rows);
 
   bool Valid() const { return valid_; }
   std::string_view key() const { return from_changes_ ? entry_->key : base_->row().key; }

@@ -18,12 +18,6 @@ constexpr uint8_t kVersionMask = 0x0F;
 constexpr uint8_t kWideOffsets = 0x10;
 constexpr uint8_t kHasExternal = 0x20;
 
-[[noreturn]] void ThrowCorruptRow() {
-  throw MakeError(ErrorCode::kNotKeyfile, std::string_view("row"));
-}
-
-bool Bit(const uint8_t* bits, uint32_t i) { return (bits[i / 8] >> (i % 8)) & 1; }
-
 uint64_t LoadUnsigned(std::string_view cell) {
   if (cell.size() > 8) ThrowCorruptRow();
   uint64_t v = 0;
@@ -52,7 +46,9 @@ void AppendSigned(std::string* out, int64_t v) {
 
 }  // namespace
 
-RowDecoder::RowDecoder(std::string_view stored) {
+void ThrowCorruptRow() { throw MakeError(ErrorCode::kNotKeyfile, std::string_view("row")); }
+
+void RowDecoder::ParseAnyHeader(std::string_view stored) {
   ByteReader in(stored);
   const uint8_t flags = in.Fixed<uint8_t>();
   const uint8_t version = flags & kVersionMask;
@@ -66,29 +62,6 @@ RowDecoder::RowDecoder(std::string_view stored) {
   offsets_ = in.Bytes(size_t{cells_} * (wide_ ? 4 : 2)).data();
   data_ = in.rest();
   if (!in.ok()) ThrowCorruptRow();
-}
-
-RowDecoder::Cell RowDecoder::Find(uint32_t storage_id) const {
-  DCHECK(storage_id > 0);
-  const uint32_t i = storage_id - 1;
-  Cell cell;
-  if (i >= cells_) return cell;
-  cell.present = true;
-  cell.null = Bit(nulls_, i);
-  if (cell.null) return cell;
-  cell.external = external_ != nullptr && Bit(external_, i);
-  uint32_t begin = 0;
-  uint32_t end = 0;
-  if (wide_) {
-    begin = i == 0 ? 0 : LoadFixed<uint32_t>(offsets_ + 4 * (i - 1));
-    end = LoadFixed<uint32_t>(offsets_ + 4 * i);
-  } else {
-    begin = i == 0 ? 0 : LoadFixed<uint16_t>(offsets_ + 2 * (i - 1));
-    end = LoadFixed<uint16_t>(offsets_ + 2 * i);
-  }
-  if (begin > end || end > data_.size()) ThrowCorruptRow();
-  cell.bytes = data_.substr(begin, end - begin);
-  return cell;
 }
 
 ExternalCell ParseExternalCell(std::string_view cell) {

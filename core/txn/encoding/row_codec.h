@@ -32,6 +32,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/base/bytes.h"
 #include "core/base/ids.h"
 #include "core/types/value.h"
 
@@ -59,11 +60,18 @@ struct ExternalCell {
   uint64_t length = 0;
 };
 
+/// Throws ER_NOT_KEYFILE (1034), which reports a stored row that cannot be parsed.
+[[noreturn]] void ThrowCorruptRow();
+
 /// Parses the header of a stored row and locates its cells. It points into the stored bytes, which
 /// must outlive it.
 class RowDecoder {
  public:
-  explicit RowDecoder(std::string_view stored);
+  /// Creates the decoder of a row that has no cells.
+  RowDecoder() = default;
+  explicit RowDecoder(std::string_view stored) {
+    if (!ParseShortHeader(stored)) ParseAnyHeader(stored);
+  }
 
   struct Cell {
     bool present = false;  // False if the row was written before the column was added.
@@ -76,6 +84,17 @@ class RowDecoder {
   bool has_external() const { return external_ != nullptr; }
 
  private:
+  /// Parses the usual header, which has no flags and fewer than 128 cells. Returns false for any
+  /// other header.
+  bool ParseShortHeader(std::string_view stored);
+  void ParseAnyHeader(std::string_view stored);
+  static bool Bit(const uint8_t* bits, uint32_t i) { return (bits[i / 8] >> (i % 8)) & 1; }
+  /// Returns the offset at which cell `i` ends.
+  uint32_t EndOf(uint32_t i) const {
+    return wide_ ? LoadFixed<uint32_t>(offsets_ + size_t{4} * i)
+                 : LoadFixed<uint16_t>(offsets_ + size_t{2} * i);
+  }
+
   uint32_t cells_ = 0;
   bool wide_ = false;
   const uint8_t* nulls_ = nullptr;
@@ -83,6 +102,32 @@ class RowDecoder {
   const char* offsets_ = nullptr;
   std::string_view data_;
 };
+
+inline bool RowDecoder::ParseShortHeader(std::string_view stored) {
+  if (stored.size() < 2) return false;
+  const auto* bytes = reinterpret_cast<const uint8_t*>(stored.data());
+  const uint8_t version = bytes[0], cells = bytes[1];
+  const size_t offsets = 2 + (cells + 7) / 8, data = offsets + size_t{2} * cells;
+  const bool has_no_flags = version == kRowFormatVersion || version == kRowFormatWithBinaryJson;
+  if (!has_no_flags || cells >= 128 || data > stored.size()) return false;
+  cells_ = cells;
+  nulls_ = bytes + 2;
+  offsets_ = stored.data() + offsets;
+  data_ = {stored.data() + data, stored.size() - data};
+  return true;
+}
+
+inline RowDecoder::Cell RowDecoder::Find(uint32_t storage_id) const {
+  DCHECK(storage_id > 0);
+  const uint32_t i = storage_id - 1;
+  if (i >= cells_) return {};
+  if (Bit(nulls_, i)) return {.present = true, .null = true};
+  const uint32_t begin = i == 0 ? 0 : EndOf(i - 1), end = EndOf(i);
+  if (begin > end || end > data_.size()) ThrowCorruptRow();
+  return {.present = true,
+          .external = external_ != nullptr && Bit(external_, i),
+          .bytes = {data_.data() + begin, end - begin}};
+}
 
 ExternalCell ParseExternalCell(std::string_view cell);
 

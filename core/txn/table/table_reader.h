@@ -19,6 +19,8 @@
 
 namespace sixfold::txn {
 
+class ChunkFilter;
+
 /// One bound of an index range. `values` holds the values of the leading key parts (see
 /// EntryPart()), already converted to the column types. A NULL value matches NULL keys, and an
 /// empty span means no bound. Bounds are in value order, even if the last part is descending. On a
@@ -74,6 +76,10 @@ class TableReader {
   /// Appends rows to `batch`, up to its capacity. Returns false if it appended none, because the
   /// range is exhausted or the batch is full. The values are allocated in the batch's arena.
   virtual bool Next(types::RowBatch* batch) = 0;
+  /// Asks the open scan to omit the rows that fail `filter`, and returns false if it cannot. If it
+  /// can, Next() reads as many rows as before, and may return true without appending any. The
+  /// filter must outlive the scan.
+  virtual bool PushDown(const ChunkFilter& filter) { return false; }
   /// Reads one row by all parts of a unique index, and sets row[i] to the value of columns[i].
   /// Returns false if there is no such row; a locking read then locks the gap, as InnoDB does.
   virtual bool Get(uint32_t index, std::span<const types::Value> key,

@@ -10,8 +10,10 @@
 #include "core/txn/encoding/secondary_entry.h"
 #include "core/txn/freshness.h"
 #include "core/txn/state/transaction_parts.h"
+#include "core/txn/table/chunk_decoder.h"
 #include "core/txn/table/index_range.h"
 #include "core/txn/table/key_slice.h"
+#include "core/txn/table/row_chunk.h"
 #include "core/txn/transaction_manager.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
@@ -89,6 +91,7 @@ void VolumeTableReader::Open(const ScanRequest& request) {
     transaction_.metadata_locks.LockForRowAccess(table_, IntentionOf(lock_));
     transaction_.views.RefreshForLockingScan();
   }
+  filter_ = nullptr;
   rows_ = request.rows;
   whole_table_ = false;
   rows_found_ = request.rows_found;
@@ -190,13 +193,22 @@ bool VolumeTableReader::Next(types::RowBatch* batch) {
   transaction_.context.CheckInterrupted();
   transaction_.views.PauseExpired();
   const uint32_t before = batch->rows();
-  const bool any = rows_ != nullptr           ? NextByPosition(batch)
-                   : lock_ == LockMode::kNone ? NextConsistent(batch)
-                                              : NextLocking(batch);
-  transaction_.counters.RecordRowsExamined(*table_, whole_table_ ? IndexId(0) : index().id,
-                                           batch->rows() - before);
-  if (row_counter_ != nullptr) transaction_.counters.Add(row_counter_, batch->rows() - before);
-  return any;
+  uint32_t found = 0;
+  if (rows_ == nullptr && lock_ == LockMode::kNone) {
+    found = NextConsistent(batch);
+  } else if (rows_ != nullptr ? NextByPosition(batch) : NextLocking(batch)) {
+    found = batch->rows() - before;
+  }
+  transaction_.counters.RecordRowsExamined(*table_, whole_table_ ? IndexId(0) : index().id, found);
+  if (row_counter_ != nullptr) transaction_.counters.Add(row_counter_, found);
+  return found > 0;
+}
+
+bool VolumeTableReader::PushDown(const ChunkFilter& filter) {
+  if (index_ != 0 || lock_ != LockMode::kNone || rows_ != nullptr || row_keys_ != nullptr)
+    return false;
+  filter_ = &filter;
+  return true;
 }
 
 // ---- consistent scans ----
@@ -224,7 +236,8 @@ void VolumeTableReader::Advance() {
     cursor_->Next();
 }
 
-bool VolumeTableReader::NextConsistent(types::RowBatch* batch) {
+uint32_t VolumeTableReader::NextConsistent(types::RowBatch* batch) {
+  if (chunk_ == nullptr) chunk_ = std::make_unique<RowChunk>();
   ViewSlot& slot = Slot();
   storage::ReadView& view = latest_ ? store_.LatestView() : slot.Use();
   if (cursor_ == nullptr) {
@@ -239,31 +252,51 @@ bool VolumeTableReader::NextConsistent(types::RowBatch* batch) {
     else
       SeekStart();
   }
-  const bool clustered = index_ == 0;
+  // The rows that the filter rejects count too, so that a LIMIT does not read further than needed.
+  const uint32_t wanted = batch->capacity() - batch->rows();
+  uint32_t found = 0;
+  while (found < wanted && cursor_->Valid()) {
+    const auto rows = chunk_->Fill(*cursor_, backward_, wanted - found);
+    found += index_ == 0 ? AppendClusteredRows(view, batch) : AppendIndexEntries(view, batch);
+    if (found == wanted) last_key_ = rows.back().key;
+  }
+  started_ = true;
+  if (found < wanted) done_ = true;
+  return found;
+}
+
+uint32_t VolumeTableReader::AppendClusteredRows(storage::ReadView& view, types::RowBatch* batch) {
+  const auto read_external = [&](std::string_view cell, const types::DataType& type,
+                                 std::string_view key, Arena* arena) {
+    return DecodeExternal(cell, type, key, arena, view);
+  };
+  const std::span<const storage::RowView> rows = chunk_->rows();
+  if (decoder_ == nullptr) decoder_ = std::make_unique<ChunkDecoder>(*table_);
+  decoder_->Append(rows, columns_, filter_, read_external, batch);
+  if (row_keys_ != nullptr) {
+    for (const storage::RowView& row : rows) row_keys_->emplace_back(ClusteredSuffix(row.key));
+  }
+  return static_cast<uint32_t>(rows.size());
+}
+
+uint32_t VolumeTableReader::AppendIndexEntries(storage::ReadView& view, types::RowBatch* batch) {
   const uint32_t before = batch->rows();
-  while (!batch->full() && cursor_->Valid()) {
-    std::string_view stored = cursor_->value();
-    std::string_view key = cursor_->key();
-    if (is_covering_) DecodeCovering(key, row_.data(), batch->arena());
+  if (is_covering_ && columns_.empty() && row_keys_ == nullptr) {
+    batch->set_rows(before + static_cast<uint32_t>(chunk_->rows().size()));
+    return batch->rows() - before;
+  }
+  for (const storage::RowView& entry : chunk_->rows()) {
+    if (is_covering_) DecodeCovering(entry.key, row_.data(), batch->arena());
     if (!is_covering_ || std::ranges::any_of(row_, IsFloatingPointZero)) {
-      if (!clustered) {
-        if (!FollowSecondary(view, key, stored, &stored) || !IsNew()) {
-          Advance();
-          continue;
-        }
-        key = clustered_key_;
-      }
-      Decode(stored, key, columns_, row_.data(), batch->arena(), view);
+      std::string_view stored;
+      if (!FollowSecondary(view, entry.key, entry.value, &stored) || !IsNew()) continue;
+      Decode(stored, clustered_key_, columns_, row_.data(), batch->arena(), view);
     }
     const uint32_t at = batch->AddRow();
     for (size_t i = 0; i < row_.size(); ++i) batch->at(static_cast<uint32_t>(i), at) = row_[i];
-    if (row_keys_ != nullptr) row_keys_->emplace_back(ClusteredSuffix(cursor_->key()));
-    if (batch->full()) last_key_ = cursor_->key();
-    Advance();
+    if (row_keys_ != nullptr) row_keys_->emplace_back(ClusteredSuffix(entry.key));
   }
-  started_ = true;
-  if (!cursor_->Valid() && !batch->full()) done_ = true;
-  return batch->rows() > before;
+  return batch->rows() - before;
 }
 
 // ---- locking scans ----

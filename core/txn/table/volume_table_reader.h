@@ -24,7 +24,8 @@
 
 namespace sixfold::txn {
 
-class RowDecoder;
+class ChunkDecoder;
+class RowChunk;
 class ViewSlot;
 struct TransactionParts;
 
@@ -35,6 +36,7 @@ class VolumeTableReader final : public TableReader {
 
   void Open(const ScanRequest& request) override;
   bool Next(types::RowBatch* batch) override;
+  bool PushDown(const ChunkFilter& filter) override;
   bool Get(uint32_t index, std::span<const types::Value> key, std::span<const uint32_t> columns,
            LockMode lock, LockWait wait, types::Value* row, Arena* arena) override;
   void UnlockLast() override;
@@ -73,7 +75,12 @@ class VolumeTableReader final : public TableReader {
   void SeekAfter(std::string_view key);
   void Advance();
   bool InRange(std::string_view key) const;
-  bool NextConsistent(types::RowBatch* batch);
+  /// Returns the number of rows that it found, including those that the filter rejected.
+  uint32_t NextConsistent(types::RowBatch* batch);
+  /// AppendClusteredRows() and AppendIndexEntries() decode `chunk_` into `batch`, and return the
+  /// number of rows that they found.
+  uint32_t AppendClusteredRows(storage::ReadView& view, types::RowBatch* batch);
+  uint32_t AppendIndexEntries(storage::ReadView& view, types::RowBatch* batch);
   /// Reads, with a lock, a range that consists of one complete unique key.
   bool NextPoint(types::RowBatch* batch);
   /// Reads the rows that ScanRequest::rows lists.
@@ -165,6 +172,10 @@ class VolumeTableReader final : public TableReader {
   std::string begin_, end_;  // The key range [begin_, end_).
   uint32_t statement_limit_ = 0;
   std::unique_ptr<MergedCursor> cursor_;
+  const ChunkFilter* filter_ = nullptr;
+  /// The chunk and its decoder are created by the first consistent scan that needs them.
+  std::unique_ptr<RowChunk> chunk_;
+  std::unique_ptr<ChunkDecoder> decoder_;
   /// The ViewSlot::generation() at which the cursor was positioned.
   uint64_t generation_ = 0;
   std::string last_key_;       // The key of the row returned last.
