@@ -448,20 +448,6 @@ uint64_t Decimal::Hash() const {
   return Checksum64({reinterpret_cast<const char*>(words_.data()), sizeof(words_)}, negative_);
 }
 
-void Decimal::AppendTo(std::string* out) const {
-  char text[kIntegerDigits + kFractionDigits + 3];
-  char* at = text;
-  const Decimal value = scale_ < kFractionDigits ? Rounded(scale_) : *this;
-  if (value.negative_) *at++ = '-';
-  const int digits = std::max(1, value.IntegerDigits());
-  for (int power = digits - 1; power >= 0; --power)
-    *at++ = static_cast<char>('0' + value.DigitAt(power));
-  if (scale_ > 0) *at++ = '.';
-  for (int power = -1; power >= -scale_; --power)
-    *at++ = static_cast<char>('0' + value.DigitAt(power));
-  out->append(text, at - text);
-}
-
 std::string Decimal::ToString() const {
   std::string text;
   AppendTo(&text);

@@ -92,6 +92,13 @@ class Decimal {
 
   std::string ToString() const;
   void AppendTo(std::string* out) const;
+  /// The maximum length of the text of a decimal, with its sign and its point.
+  static constexpr int kMaxTextBytes = kWords * 9 + 2;
+  /// Writes the text to `to`, which must have room for kMaxTextBytes, and returns its end.
+  char* Print(char* to) const;
+  /// Returns a number that never decreases when the decimal increases. It tells decimals apart by
+  /// their first 6 fractional digits, provided that they have at most 12 integer digits.
+  int64_t OrderedPrefix() const;
   double ToDouble() const;
   /// Converts to an integer, rounding half away from zero. If the value is out of range, clamps it
   /// and returns kOverflow.

@@ -3,6 +3,7 @@
 
 #include <unicode/uchar.h>
 
+#include <algorithm>
 #include <array>
 #include <cstring>
 #include <iterator>
@@ -262,16 +263,17 @@ bool EncodeChar(const Charset& charset, uint32_t code_point, std::string* out) {
 }
 
 bool IsAscii(std::string_view text) {
-  size_t i = 0;
-  for (; i + 8 <= text.size(); i += 8) {
+  if (text.size() < 8)
+    return std::ranges::all_of(text, [](char c) { return static_cast<unsigned char>(c) < 0x80; });
+  const auto is_ascii_at = [&text](size_t at) {
     uint64_t word;
-    std::memcpy(&word, text.data() + i, 8);
-    if (word & 0x8080808080808080ull) return false;
+    std::memcpy(&word, text.data() + at, 8);
+    return (word & 0x8080808080808080ull) == 0;
+  };
+  for (size_t at = 0; at + 8 < text.size(); at += 8) {
+    if (!is_ascii_at(at)) return false;
   }
-  for (; i < text.size(); ++i) {
-    if (static_cast<unsigned char>(text[i]) >= 0x80) return false;
-  }
-  return true;
+  return is_ascii_at(text.size() - 8);
 }
 
 size_t CharLength(const Charset& charset, std::string_view text) {

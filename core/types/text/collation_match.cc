@@ -3,39 +3,10 @@
 #include "core/base/work_monitor.h"
 #include "core/types/text/collation.h"
 #include "core/types/text/collation_ops.h"
+#include "core/types/text/like_pattern.h"
 #include "core/types/text/sort_key_prefix.h"
 
 namespace sixfold::types {
-namespace {
-
-// Splits a LIKE pattern into literal characters and the unescaped wildcards '_' and '%'.
-class PatternCursor {
- public:
-  enum class Token { kEnd, kChar, kOne, kMany };
-
-  PatternCursor(const Charset& charset, std::string_view pattern, uint32_t escape)
-      : charset_(&charset), escape_(escape), at_(pattern.data()), end_(at_ + pattern.size()) {}
-
-  Token Next() {
-    if (at_ == end_) return Token::kEnd;
-    char_ = DecodeChar(*charset_, &at_, end_);
-    if (char_ == escape_ && escape_ != 0) {
-      if (at_ < end_) char_ = DecodeChar(*charset_, &at_, end_);
-      return Token::kChar;
-    }
-    return char_ == '%' ? Token::kMany : char_ == '_' ? Token::kOne : Token::kChar;
-  }
-  uint32_t character() const { return char_; }
-
- private:
-  const Charset* charset_;
-  uint32_t escape_;
-  uint32_t char_ = 0;
-  const char* at_;
-  const char* end_;
-};
-
-}  // namespace
 
 std::string LikeLiteralPrefix(const Charset& charset, std::string_view pattern, uint32_t escape) {
   std::string prefix;

@@ -193,6 +193,22 @@ uint64_t HashUca(const Collation& collation, const UcaWeights& weights, std::str
   return hash.Finish();
 }
 
+// Appends the primary weights of the leading ASCII characters, and returns their number.
+size_t AppendAsciiPrefixWeights(const UcaWeights& weights, std::string_view text,
+                                std::string* out) {
+  size_t end = out->size();
+  out->resize(end + 2 * text.size());
+  char* const to = out->data();
+  size_t i = 0;
+  for (; i < text.size() && static_cast<unsigned char>(text[i]) < 0x80; ++i) {
+    const uint16_t weight = weights.ascii(text[i]);
+    StoreFixed(to + end, __builtin_bswap16(weight));
+    end += weight != 0 ? 2 : 0;
+  }
+  out->resize(end);
+  return i;
+}
+
 template <typename Cursor>
 void AppendUcaKey(const Collation& collation, const UcaWeights& weights, std::string_view text,
                   std::string* out) {
@@ -202,11 +218,8 @@ void AppendUcaKey(const Collation& collation, const UcaWeights& weights, std::st
   }
   for (int level = 0; level < collation.levels; ++level) {
     size_t i = 0;
-    if (Cursor::kIsPlain && level == 0 && collation.charset->IsUtf8()) {
-      for (; i < text.size() && static_cast<unsigned char>(text[i]) < 0x80; ++i) {
-        if (const uint16_t weight = weights.ascii(text[i])) PutWeight<2>(weight, out);
-      }
-    }
+    if (Cursor::kIsPlain && level == 0 && collation.charset->IsUtf8())
+      i = AppendAsciiPrefixWeights(weights, text, out);
     Cursor cursor(collation, weights, text.substr(i), level);
     for (uint32_t weight; cursor.Next(&weight);) PutWeight<2>(weight, out);
     PutWeight<2>(0, out);
