@@ -20,7 +20,7 @@ using types::DataType;
 using types::TypeId;
 namespace flag = protocol::column_flag;
 
-constexpr size_t kFlushBytes = 32 * 1024;
+constexpr size_t kFlushBytes = 128 * 1024;
 constexpr size_t kMaxBytes = 32 * 1024 * 1024;
 
 bool IsText(const DataType& type) {
@@ -182,8 +182,9 @@ void WireSink::AddRows(const types::RowBatch& batch) {
       AddBinaryRow(batch, row);
     }
   }
-  if (out_.size() < kFlushBytes) return;
+  if (out_.size() < flush_at_) return;
   if (!flush_(/*wait=*/out_.size() > kMaxBytes)) throw MakeError(ErrorCode::kQueryInterrupted);
+  flush_at_ = out_.size() + kFlushBytes;
 }
 
 void CursorSink::BeginRows(std::span<const plan::ResultColumn> columns) {

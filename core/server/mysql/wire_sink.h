@@ -2,10 +2,10 @@
 // of MySQL's text or binary protocol. BeginRows() chooses the encoding of each column once, so that
 // writing a row needs no allocation.
 //
-// While the statement runs, the buffer is sent without blocking whenever it reaches kFlushBytes. If
-// the client does not read, the buffer grows to kMaxBytes, and then the statement waits for the
-// client. WireSink does not write the packet that ends the result set, because that must follow the
-// commit.
+// While the statement runs, the buffer is sent without blocking: first at 32 KiB, and then whenever
+// it has grown by kFlushBytes. If the client does not read, the buffer grows to kMaxBytes, and then
+// the statement waits for the client. WireSink does not write the packet that ends the result set,
+// because that must follow the commit.
 #pragma once
 
 #include <cstdint>
@@ -93,6 +93,7 @@ class WireSink final : public exec::ResultSink {
   std::function<bool(bool)> flush_;
   std::vector<WireColumn> columns_;
   std::string scratch_;
+  size_t flush_at_ = 32 * 1024;  // The size of the buffer at which it is sent next.
 };
 
 /// Stores the rows of a cursor for COM_STMT_FETCH, as consecutive payloads of the binary protocol.

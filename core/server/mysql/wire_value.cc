@@ -1,5 +1,6 @@
 #include "core/server/mysql/wire_value.h"
 
+#include <array>
 #include <cmath>
 
 #include "core/base/check.h"
@@ -17,9 +18,13 @@ using types::Value;
 using types::ValueKind;
 
 char* PutTwoDigits(char* to, int value) {
-  *to++ = static_cast<char>('0' + value / 10 % 10);
-  *to++ = static_cast<char>('0' + value % 10);
-  return to;
+  static constexpr auto kPairs = [] {
+    std::array<char, 200> pairs{};
+    for (int i = 0; i < 200; ++i) pairs[i] = static_cast<char>('0' + (i % 2 ? i / 2 % 10 : i / 20));
+    return pairs;
+  }();
+  std::memcpy(to, &kPairs[size_t{2} * (static_cast<uint32_t>(value) % 100)], 2);
+  return to + 2;
 }
 
 char* PutDate(char* to, const types::DateTime& t) {
@@ -88,11 +93,26 @@ void PadWithZeros(const WireColumn& column, std::string* text) {
   if (text->size() < column.zerofill) text->insert(0, column.zerofill - text->size(), '0');
 }
 
-// Appends a decimal, rounded to the scale of the column if it is a quotient with more places. A
+// Prints a decimal, rounded to the scale of the column if it is a quotient with more places. A
 // literal with more places than any column can have is sent with all of them.
-void AppendWireDecimal(const WireColumn& column, const types::Decimal& number, std::string* text) {
+char* PrintWireDecimal(const WireColumn& column, const types::Decimal& number, char* to) {
   const bool rounds = number.scale() > column.scale && column.scale < types::Decimal::kMaxScale;
-  (rounds ? number.Rounded(column.scale) : number).AppendTo(text);
+  return rounds ? number.Rounded(column.scale).Print(to) : number.Print(to);
+}
+
+void AppendWireDecimal(const WireColumn& column, const types::Decimal& number, std::string* text) {
+  char digits[types::Decimal::kMaxTextBytes];
+  text->append(digits, PrintWireDecimal(column, number, digits) - digits);
+}
+
+void WriteTextDecimal(protocol::TextRow* row, const WireColumn& column,
+                      const types::Decimal& number, std::string* scratch) {
+  if (column.zerofill == 0)
+    return row->Formatted([&](char* to, char*) { return PrintWireDecimal(column, number, to); });
+  scratch->clear();
+  AppendWireDecimal(column, number, scratch);
+  PadWithZeros(column, scratch);
+  row->Bytes(*scratch);
 }
 
 void WriteReal(protocol::TextRow* row, const WireColumn& column, double number,
@@ -240,10 +260,7 @@ void WriteTextValue(protocol::TextRow* row, const WireColumn& column, const Valu
     case ValueKind::kDouble:
       return WriteReal(row, column, value.double_value(), scratch);
     case ValueKind::kDecimal:
-      scratch->clear();
-      AppendWireDecimal(column, value.decimal(), scratch);
-      PadWithZeros(column, scratch);
-      return row->Bytes(*scratch);
+      return WriteTextDecimal(row, column, value.decimal(), scratch);
     case ValueKind::kString:
       return row->Bytes(Converted(column, value.bytes(), scratch));
     case ValueKind::kJson:
