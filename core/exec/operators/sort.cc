@@ -1,8 +1,7 @@
 // Implements sorting: in memory if the rows fit, and otherwise as an external merge sort.
 #include "core/exec/operators/node_cursors.h"
-#include "core/exec/operators/rows/compare_rows.h"
-#include "core/exec/operators/rows/row_store.h"
 #include "core/exec/operators/rows/run_merger.h"
+#include "core/exec/operators/rows/sort_buffer.h"
 #include "core/plan/session_context.h"
 #include "core/txn/transaction.h"
 
@@ -14,16 +13,16 @@ class SortCursor final : public Cursor {
       : op_(op),
         execution_(execution),
         child_(NewCursor(*op.child, execution)),
-        store_(op.width),
+        buffer_(op.width, op.columns),
         merger_(op.width, op.columns),
         batch_(op.width) {}
 
   void Open(const EvalContext* outer) override {
-    store_.Clear();
+    EvaluateLimit(outer);
+    buffer_.Reset(needed_rows_);
     merger_.Clear();
     next_ = 0;
-    loaded_ = sorted_ = false;
-    top_ = Top(outer);
+    loaded_ = false;
     child_->Open(outer);
   }
 
@@ -39,70 +38,66 @@ class SortCursor final : public Cursor {
   }
 
  private:
-  static constexpr uint64_t kTopMax = 10'000;
+  /// A sort that needs at most this many rows never spills.
+  static constexpr uint64_t kMaxUnspilledRows = 20'000;
 
-  /// Returns LIMIT plus OFFSET if a top-N sort applies, or 0 if all rows must be sorted.
-  uint64_t Top(const EvalContext* outer) {
-    if (op_.limit == nullptr) return 0;
+  void EvaluateLimit(const EvalContext* outer) {
+    needed_rows_ = SortBuffer::kAllRows;
+    skipped_rows_ = 0;
+    if (op_.limit == nullptr) return;
     Arena scratch;
     EvalContext context = execution_.Context(&scratch, outer);
     const uint64_t limit = ToCount(op_.limit->Eval(context));
-    const uint64_t offset = op_.offset == nullptr ? 0 : ToCount(op_.offset->Eval(context));
-    return limit > kTopMax || offset > kTopMax || limit + offset == 0 ? 0 : limit + offset;
+    if (op_.offset != nullptr) skipped_rows_ = ToCount(op_.offset->Eval(context));
+    if (limit > 0 && limit < SortBuffer::kAllRows - skipped_rows_)
+      needed_rows_ = limit + skipped_rows_;
   }
 
   bool TakeRow(uint32_t row) {
     next_++;
     if (!merger_.empty()) return merger_.Next(&batch_, row, op_.width);
-    if (next_ > store_.size()) return false;
-    store_.CopyTo(next_ - 1, &batch_, row);
+    const RowStore& rows = buffer_.rows();
+    if (next_ > rows.size()) return false;
+    rows.Prefetch(next_ - 1);
+    rows.CopyTo(next_ - 1, &batch_, row);
     return true;
   }
 
-  void SortStore() { SortRows(&store_.rows(), op_.columns); }
-  void SpillRun() { merger_.SpillRun(&store_, execution_); }
+  bool IsOverMemoryLimit() {
+    return needed_rows_ > kMaxUnspilledRows && buffer_.rows().bytes() > execution_.SpillBytes();
+  }
+
+  void SpillRun() {
+    merger_.SpillRun(&buffer_.rows(), execution_);
+    buffer_.Reset(needed_rows_);
+  }
 
   void Load() {
     loaded_ = true;
     txn::StatementWork& work = execution_.work();
     ++work.sorts;
-    std::vector<Value> probe(op_.width);
     while (RowBatch* batch = child_->Next()) {
       work.sorted_rows += batch->rows();
-      for (uint32_t row = 0; row < batch->rows(); row++) {
-        if (top_ > 0 && sorted_ && store_.size() >= top_) {
-          for (uint32_t c = 0; c < op_.width; c++) probe[c] = batch->at(c, row);
-          if (CompareRows(probe.data(), store_.row(top_ - 1), op_.columns) >= 0) continue;
-        }
-        store_.Append(*batch, row);
-      }
-      if (top_ > 0 && store_.size() >= std::max<uint64_t>(2 * top_, 1024)) Shrink();
-      if (top_ == 0 && store_.bytes() > execution_.SpillBytes()) SpillRun();
+      buffer_.Add(*batch);
+      if (IsOverMemoryLimit()) buffer_.Shrink();
+      if (IsOverMemoryLimit()) SpillRun();
       execution_.session().CheckInterrupted();
     }
-    if (!merger_.empty()) {
-      ++work.sorts_on_disk;
-      SpillRun();
-      return merger_.Start();
-    }
-    SortStore();
-    if (top_ > 0 && store_.size() > top_) store_.rows().resize(top_);
-  }
-
-  void Shrink() {
-    SortStore();
-    store_.rows().resize(top_);
-    sorted_ = true;
+    if (merger_.empty()) return buffer_.Sort(skipped_rows_);
+    ++work.sorts_on_disk;
+    SpillRun();
+    merger_.Start();
   }
 
   const plan::Sort& op_;
   Execution& execution_;
   std::unique_ptr<Cursor> child_;
-  RowStore store_;
+  SortBuffer buffer_;
   RunMerger merger_;
   RowBatch batch_;
-  uint64_t top_ = 0;
-  bool loaded_ = false, sorted_ = false;
+  uint64_t needed_rows_ = SortBuffer::kAllRows;  // LIMIT plus OFFSET.
+  uint64_t skipped_rows_ = 0;  // OFFSET. The Limit node discards these rows, in whatever order.
+  bool loaded_ = false;
   size_t next_ = 0;
 };
 

@@ -19,12 +19,9 @@ inline int CompareRows(const types::Value* a, const types::Value* b,
   return 0;
 }
 
-/// Sorts `rows` by `columns`. The sort is stable.
-inline void SortRows(std::vector<types::Value*>* rows,
-                     const std::vector<plan::SortColumn>& columns) {
-  std::stable_sort(rows->begin(), rows->end(), [&](const types::Value* a, const types::Value* b) {
-    return CompareRows(a, b, columns) < 0;
-  });
-}
+/// Sorts `rows` by `columns`, so that at least the positions [wanted_begin, wanted_end) hold their
+/// final rows. The other rows are on the correct side of these. Equal rows keep their order.
+void SortRows(std::vector<types::Value*>* rows, const std::vector<plan::SortColumn>& columns,
+              size_t wanted_begin = 0, size_t wanted_end = SIZE_MAX);
 
 }  // namespace sixfold::exec

@@ -43,6 +43,15 @@ class RowStore {
     rows_.push_back(values);
     return values;
   }
+  /// Starts to load a row that follows row `i` into the processor's cache. It speeds up a pass over
+  /// sorted rows, which are scattered in memory.
+  void Prefetch(size_t i) const {
+    constexpr size_t kRowsAhead = 12, kCacheLineBytes = 64;
+    if (i + kRowsAhead >= rows_.size()) return;
+    const auto address = reinterpret_cast<uintptr_t>(rows_[i + kRowsAhead]);
+    __builtin_prefetch(reinterpret_cast<const void*>(address));
+    __builtin_prefetch(reinterpret_cast<const void*>(address + kCacheLineBytes));
+  }
   /// Removes the last row. Its memory is not freed until Clear().
   void PopBack() { rows_.pop_back(); }
   void Clear() {

@@ -14,7 +14,10 @@ void RunMerger::AddRun(std::unique_ptr<SpillFile> file) {
 void RunMerger::SpillRun(RowStore* rows, Execution& execution) {
   SortRows(&rows->rows(), columns_);
   auto run = std::make_unique<SpillFile>(execution, width_);
-  for (const Value* row : rows->rows()) run->Append(row);
+  for (size_t i = 0; i < rows->size(); ++i) {
+    rows->Prefetch(i);
+    run->Append(rows->row(i));
+  }
   AddRun(std::move(run));
   rows->Clear();
 }
