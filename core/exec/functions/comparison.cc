@@ -68,21 +68,19 @@ int FixedDecimals(const Expression& expression) {
   return fixed ? type.scale : -1;
 }
 
-/// Returns the packed datetime as which `value` is compared, or nullopt if it is not a valid date.
-std::optional<uint64_t> ComparedDatetime(const Value& value, const DataType& type,
-                                         bool strict_dates,
-                                         const types::ConversionContext& conversion) {
+}  // namespace
+
+std::optional<uint64_t> Comparison::ComparedDatetime(
+    const Value& value, const DataType& type, const types::ConversionContext& conversion) const {
   if (type.id == TypeId::kYear)
     return types::DatetimeFromDate(types::PackDate(static_cast<int>(value.int_value()), 0, 0));
   types::DateRules rules = types::DateRulesOf(conversion.sql_mode);
-  if (!strict_dates || !value.is_string()) rules.allow_zero_date = rules.allow_zero_in_date = true;
+  if (!strict_dates_ || !value.is_string()) rules.allow_zero_date = rules.allow_zero_in_date = true;
   if (!value.is_string()) rules.allow_invalid_dates = true;
   types::DateTime datetime;
   if (!types::ToDatetime(value, type, rules, conversion, &datetime)) return std::nullopt;
   return types::PackDatetime(datetime);
 }
-
-}  // namespace
 
 std::optional<uint64_t> Comparison::Hash(const Value& value, const DataType& type,
                                          const types::ConversionContext& conversion) const {
@@ -99,7 +97,7 @@ std::optional<uint64_t> Comparison::Hash(const Value& value, const DataType& typ
       if (same_charset_ && value.is_string()) return collation_->Hash(value.bytes());
       return collation_->Hash(types::ToTextIn(value, type, *collation_->charset, conversion));
     case CompareKind::kDatetime:
-      return ComparedDatetime(value, type, strict_dates_, conversion);
+      return ComparedDatetime(value, type, conversion);
     case CompareKind::kTime: {
       int64_t micros = 0;
       types::ToTime(value, type, conversion, &micros);
@@ -184,12 +182,7 @@ Comparison::Comparison(const FunctionCall& call, size_t a, size_t b, BindContext
   if (kind_ != CompareKind::kString) return;
   const types::Collation* pair = nullptr;
   collation_ = SharedCollation(call, context, all != nullptr ? all : &pair);
-  auto is_native = [&](const DataType& type) {
-    const bool is_text = type.IsString() || type.id == TypeId::kEnum || type.id == TypeId::kSet;
-    if (!is_text || type.collation == nullptr) return false;
-    return type.collation->charset == collation_->charset || collation_->IsBinary();
-  };
-  same_charset_ = is_native(*x_type_) && is_native(*y_type_);
+  same_charset_ = IsTextIn(*x_type_, *collation_) && IsTextIn(*y_type_, *collation_);
 }
 
 int Comparison::CompareMixed(const Value& x, const Value& y, EvalContext& context) const {

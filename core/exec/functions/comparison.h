@@ -11,6 +11,9 @@
 
 namespace sixfold::exec {
 
+/// Returns true if `type` holds text that `collation` can compare without converting it.
+bool IsTextIn(const types::DataType& type, const types::Collation& collation);
+
 /// Compares the values of two arguments of a call. The comparison type and collation are chosen
 /// once at bind time and then applied to each row.
 class Comparison {
@@ -58,6 +61,15 @@ class Comparison {
     return kind_ == other.kind_ && collation_ == other.collation_ &&
            same_charset_ == other.same_charset_ && strict_dates_ == other.strict_dates_;
   }
+  /// Converts a constant operand, which is the left one if `is_left` is true, for comparisons with
+  /// a column. Depending on the column's type, the result is an integer, a double, a decimal, a
+  /// string in the character set of collation(), a time, or a local datetime. Returns nullopt if
+  /// the operands do not compare in that way, or if the conversion raises a warning, which is then
+  /// not reported. `constant` must not be NULL.
+  std::optional<types::Value> ConvertConstant(const types::Value& constant, bool is_left,
+                                              EvalContext& context) const;
+  /// Returns true if the values of two columns compare as their Value::int_value() do.
+  bool ComparesPackedValues() const;
   /// Forces the values to be compared as datetimes, regardless of their types.
   void ForceDatetimeComparison() {
     kind_ = types::CompareKind::kDatetime;
@@ -84,6 +96,19 @@ class Comparison {
   static const types::Collation* SharedCollation(const FunctionCall& call, BindContext& context,
                                                  const types::Collation** all);
   int CompareMixed(const types::Value& x, const types::Value& y, EvalContext& context) const;
+  /// Returns the packed datetime as which `value` is compared, or nullopt if it is not a valid
+  /// date.
+  std::optional<uint64_t> ComparedDatetime(const types::Value& value, const types::DataType& type,
+                                           const types::ConversionContext& conversion) const;
+  /// ConvertNumber() and ConvertTemporal() implement ConvertConstant() for those kinds of columns.
+  std::optional<types::Value> ConvertNumber(const types::Value& constant,
+                                            const types::DataType& type,
+                                            const types::DataType& column,
+                                            const types::ConversionContext& conversion) const;
+  std::optional<types::Value> ConvertTemporal(const types::Value& constant,
+                                              const types::DataType& type,
+                                              const types::DataType& column,
+                                              const types::ConversionContext& conversion) const;
   std::optional<uint64_t> Hash(const types::Value& value, const types::DataType& type,
                                const types::ConversionContext& conversion) const;
 

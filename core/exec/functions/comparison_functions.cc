@@ -475,6 +475,17 @@ std::optional<std::string> EvalLikePrefix(const FunctionCall& like, EvalContext&
       EscapeOf(like, state, context));
 }
 
+std::optional<types::LikePattern> PrepareLikePattern(const FunctionCall& like,
+                                                     EvalContext& context) {
+  const Value pattern = like.EvalArg(1, context);
+  const auto& state = *static_cast<const LikeState*>(like.state());
+  const Collation& collation = *state.collation;
+  if (pattern.is_null() || !IsTextIn(like.arg(0).type(), collation)) return std::nullopt;
+  const std::string_view text =
+      types::ToTextIn(pattern, like.arg(1).type(), *collation.charset, ConversionOf(context));
+  return types::LikePattern(collation, text, EscapeOf(like, state, context));
+}
+
 FunctionTable ComparisonFunctions() { return kComparisonTable; }
 
 }  // namespace sixfold::exec

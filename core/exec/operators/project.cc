@@ -1,3 +1,6 @@
+#include <algorithm>
+#include <typeinfo>
+
 #include "core/exec/operators/node_cursors.h"
 #include "core/plan/expression/nodes.h"
 #include "core/types/error/diagnostics.h"
@@ -10,7 +13,8 @@ class ProjectCursor final : public Cursor {
       : op_(op),
         execution_(execution),
         child_(op.child == nullptr ? nullptr : NewCursor(*op.child, execution)),
-        batch_(static_cast<uint32_t>(op.output.size()), 1) {}
+        batch_(static_cast<uint32_t>(op.output.size()), 1),
+        copies_slots_(std::ranges::all_of(op.output, IsOwnColumn)) {}
 
   void Open(const EvalContext* outer) override {
     outer_ = outer;
@@ -28,19 +32,36 @@ class ProjectCursor final : public Cursor {
       batch_.Reserve(std::max(input->rows(), NextBatchCapacity(batch_.capacity())));
     EvalContext context = execution_.Context(batch_.arena(), outer_);
     context.batch = input;
-    const uint32_t rows = input->rows();
-    for (uint32_t row = 0; row < rows; row++) {
+    copies_slots_ ? CopyColumns(context) : EvaluateRows(context);
+    batch_.set_rows(input->rows());
+    return &batch_;
+  }
+
+ private:
+  static bool IsOwnColumn(const Expression* output) {
+    return typeid(*output) == typeid(ColumnExpr) &&
+           static_cast<const ColumnExpr*>(output)->depth() == 0;
+  }
+
+  void CopyColumns(EvalContext& context) {
+    const RowBatch& input = *context.batch;
+    for (uint32_t c = 0; c < op_.output.size(); c++) {
+      const uint32_t slot = static_cast<const ColumnExpr*>(op_.output[c])->slot();
+      std::copy_n(input.column(slot), input.rows(), batch_.column(c));
+    }
+    if (outer_ == nullptr) context.diagnostics->set_row(rows_returned_ += input.rows());
+  }
+
+  void EvaluateRows(EvalContext& context) {
+    for (uint32_t row = 0; row < context.batch->rows(); row++) {
       context.row = row;
       // Warnings report this row number.
       if (outer_ == nullptr) context.diagnostics->set_row(++rows_returned_);
       for (uint32_t c = 0; c < op_.output.size(); c++)
         batch_.at(c, row) = op_.output[c]->Eval(context);
     }
-    batch_.set_rows(rows);
-    return &batch_;
   }
 
- private:
   RowBatch* Single() {
     if (done_) return nullptr;
     done_ = true;
@@ -55,6 +76,7 @@ class ProjectCursor final : public Cursor {
   Execution& execution_;
   std::unique_ptr<Cursor> child_;
   RowBatch batch_;
+  const bool copies_slots_;  // True if every output is a column of the input.
   const EvalContext* outer_ = nullptr;
   uint64_t rows_returned_ = 0;  // The number of rows returned so far.
   bool done_ = false;

@@ -117,6 +117,8 @@ class ConstantExpr final : public Expression {
   bool IsConstant() const override { return true; }
   void ForEachChild(const ChildVisitor& visit) override { visit(inner_); }
   Expression* inner() const { return inner_; }
+  /// Returns the position of the cached value in Execution::constant().
+  uint32_t id() const { return id_; }
 
  private:
   Expression* inner_;

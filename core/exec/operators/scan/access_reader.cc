@@ -87,10 +87,12 @@ bool AccessReader::NextPoint(RowBatch* batch) {
 }
 
 bool AccessReader::Next(RowBatch* batch) {
+  filtered_ = false;
   if (point_ != PointState::kRanges) return NextPoint(batch);
   if (access_.path.group_ends) return NextGroupEnds(batch);
   while (true) {
     if (!range_open_ && !OpenNextRange()) return false;
+    filtered_ = filter_ != nullptr && reader_->PushDown(*filter_);
     if (reader_->Next(batch)) {
       CountWork();
       return true;

@@ -28,6 +28,11 @@ class AccessReader {
   /// Sets the test that a semi-consistent read uses to decide whether to wait for a locked row. See
   /// txn::ScanRequest.
   void set_worth_waiting(txn::RowTest test) { worth_waiting_ = std::move(test); }
+  /// Lets the table reader omit the rows that fail `filter`, which must outlive this object. Next()
+  /// may then return true with an empty batch.
+  void set_filter(const txn::ChunkFilter& filter) { filter_ = &filter; }
+  /// Returns true if the filter has been applied to the last batch.
+  bool filtered() const { return filtered_; }
   txn::TableReader& reader() { return *reader_; }
 
  private:
@@ -49,6 +54,8 @@ class AccessReader {
   std::unique_ptr<txn::TableReader> reader_;
   txn::RowTest worth_waiting_;                   // May be empty.
   const txn::KeySlice* const* slice_ = nullptr;  // See Execution::sliced_scan.
+  const txn::ChunkFilter* filter_ = nullptr;
+  bool filtered_ = false;
   std::vector<KeyRange> ranges_;
   /// The full-text matches to read instead of a range.
   const std::vector<std::string>* rows_ = nullptr;

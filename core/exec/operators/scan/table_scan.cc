@@ -1,3 +1,4 @@
+#include "core/exec/operators/filter/scan_filter.h"
 #include "core/exec/operators/node_cursors.h"
 #include "core/exec/operators/scan/access_reader.h"
 #include "core/plan/session_context.h"
@@ -13,6 +14,7 @@ class TableScanCursor final : public Cursor {
       : scan_(scan),
         access_(scan.access),
         execution_(execution),
+        filter_(access_, scan.filters),
         reader_(access_, execution),
         batch_(access_.width, FirstCapacity()) {
     if (access_.slot_begin != 0)
@@ -33,14 +35,14 @@ class TableScanCursor final : public Cursor {
     while (true) {
       execution_.session().CheckInterrupted();
       Grow();
+      scratch_.Reset();
+      EvalContext context = execution_.Context(&scratch_, outer_);
+      if (!scan_.filters.empty()) PrepareFilter(context);
       if (!Read()) return nullptr;
       std::vector<uint64_t>* const numbers = NumberRows();
       if (scan_.filters.empty()) return &batch_;
-      scratch_.Reset();
-      EvalContext context = execution_.Context(&scratch_, outer_);
       const uint32_t before = batch_.rows();
-      FilterBatch(scan_.filters, context, &batch_, access_.slot_begin,
-                  access_.slot_begin + static_cast<uint32_t>(access_.columns.size()), numbers);
+      filter_.Apply(reader_.filtered(), context, &batch_, numbers);
       // Locking reads return one row at a time, so the rejected row is the last one locked.
       if (access_.lock != txn::LockMode::kNone && before == 1 && batch_.rows() == 0)
         reader_.reader().UnlockLast();
@@ -61,6 +63,13 @@ class TableScanCursor final : public Cursor {
     if (capacity == batch_.capacity()) return;
     batch_.Reserve(capacity);
     if (narrow_ != nullptr) narrow_->Reserve(capacity);
+  }
+
+  /// Rows that must be numbered are all read, whether or not they pass.
+  void PrepareFilter(EvalContext& context) {
+    filter_.Prepare(context);
+    if (filter_.has_leading() && execution_.read_numbers.scan != &scan_)
+      reader_.set_filter(filter_);
   }
 
   bool Matches(std::span<const Value> row) {
@@ -96,6 +105,7 @@ class TableScanCursor final : public Cursor {
   const plan::TableScan& scan_;
   const TableAccess& access_;
   Execution& execution_;
+  ScanFilter filter_;
   AccessReader reader_;
   RowBatch batch_;
   std::unique_ptr<RowBatch> narrow_;
