@@ -1,7 +1,5 @@
 #include "core/txn/write_set.h"
 
-#include <algorithm>
-
 #include "core/base/check.h"
 #include "core/base/work_monitor.h"
 #include "core/txn/encoding/keyspace.h"
@@ -12,50 +10,18 @@ namespace sixfold::txn {
 
 WriteSet::WriteSet(uint64_t limit_bytes) : limit_bytes_(limit_bytes) {}
 
-int WriteSet::RandomHeight() {
-  // This is xorshift64. A fixed seed is harmless, because the heights only need to be well
-  // distributed.
-  seed_ ^= seed_ << 13;
-  seed_ ^= seed_ >> 7;
-  seed_ ^= seed_ << 17;
-  int height = 1;
-  for (uint64_t bits = seed_; height < kMaxHeight && (bits & 3) == 0; bits >>= 2) ++height;
-  return height;
-}
-
-WriteSet::Entry** WriteSet::FindLinks(std::string_view key, Entry*** before) {
-  if (latest_ != nullptr && latest_->key < key &&
-      (latest_->next[0] == nullptr || latest_->next[0]->key >= key)) {
-    if (before != nullptr) std::copy_n(links_after_latest_, height_, before);
-    return links_after_latest_[0];
-  }
-  Entry** links = head_next_;
-  for (int level = height_ - 1; level >= 0; --level) {
-    while (links[level] != nullptr && links[level]->key < key) links = links[level]->next;
-    if (before != nullptr) before[level] = &links[level];
-  }
-  return &links[0];
-}
-
 WriteSet::Entry* WriteSet::FindOrInsert(std::string_view key) {
-  Entry** before[kMaxHeight];
-  Entry* found = *FindLinks(key, before);
-  if (found != nullptr && found->key == key) return found;
+  const KeyTree::Position position = tree_.Find(key);
+  auto* const next = static_cast<Entry*>(position.lower_bound);
+  if (position.found) return next;
 
   RequireStorableKey(key);
-  const int height = RandomHeight();
-  for (; height_ < height; ++height_) before[height_] = &head_next_[height_];
-  const size_t size = sizeof(Entry) + sizeof(Entry*) * static_cast<size_t>(height - 1);
-  bytes_ += size + key.size();
-  Entry* entry = new (arena_.Allocate(size, alignof(Entry))) Entry;
+  bytes_ += sizeof(Entry) + key.size();
+  Entry* entry = new (arena_.Allocate(sizeof(Entry), alignof(Entry))) Entry;
   entry->key = arena_.Copy(key);
-  for (int level = 0; level < height; ++level) {
-    entry->next[level] = *before[level];
-    *before[level] = entry;
-    before[level] = &entry->next[level];
-  }
-  latest_ = entry;
-  std::copy_n(before, height_, links_after_latest_);
+  entry->next = next;
+  (position.before == nullptr ? first_ : static_cast<Entry*>(position.before)->next) = entry;
+  tree_.Insert(position, entry);
   return entry;
 }
 
@@ -114,38 +80,34 @@ void WriteSet::Undo(size_t mark) {
 }
 
 const WriteSet::Entry* WriteSet::LowerBound(std::string_view target) const {
-  return *const_cast<WriteSet*>(this)->FindLinks(target, nullptr);
+  return static_cast<const Entry*>(tree_.Find(target).lower_bound);
 }
 
 const WriteSet::Entry* WriteSet::Find(std::string_view key) const {
-  const Entry* entry = LowerBound(key);
-  return entry != nullptr && entry->key == key ? entry : nullptr;
+  const KeyTree::Position position = tree_.Find(key);
+  return position.found ? static_cast<const Entry*>(position.lower_bound) : nullptr;
 }
 
 const WriteSet::Entry* WriteSet::Before(std::string_view target) const {
-  const Entry* last = nullptr;
-  Entry* const* links = head_next_;
-  for (int level = height_ - 1; level >= 0; --level) {
-    while (links[level] != nullptr && (target.empty() || links[level]->key < target)) {
-      last = links[level];
-      links = links[level]->next;
-    }
-  }
-  return last;
+  return static_cast<const Entry*>(target.empty() ? tree_.Last() : tree_.Find(target).before);
 }
 
 void WriteSet::Collect(storage::CommitRequest* request) const {
-  for (const Entry* entry = First(); entry != nullptr; entry = Next(entry)) {
-    if (entry->newest == nullptr) continue;
-    request->mutations.push_back({entry->newest->kind, entry->key, entry->newest->value});
-  }
+  // The caller adds a few mutations, which should not make a large vector grow.
+  constexpr size_t kSpareMutations = 8;
+  const size_t count = request->mutations.size() + tree_.size();
+  request->mutations.reserve(count + kSpareMutations + count / 64);
+  tree_.AnyFrom({}, [request](const KeyTree::Item& item) {
+    if (const Version* newest = static_cast<const Entry&>(item).newest; newest != nullptr)
+      request->mutations.push_back({newest->kind, item.key, newest->value});
+    return false;
+  });
   request->dropped_prefixes = dropped_;
 }
 
 void WriteSet::Clear() {
-  std::fill(std::begin(head_next_), std::end(head_next_), nullptr);
-  latest_ = nullptr;
-  height_ = 1;
+  tree_.Clear();
+  first_ = nullptr;
   bytes_ = 0;
   undo_.clear();
   dropped_.clear();

@@ -5,8 +5,8 @@
 // Constraint checks see the newest version. Undo() removes all versions added after a mark; it
 // leaves the entries in place, and readers skip those that have no version.
 //
-// Entries are stored in a skip list in an arena. They never move, so cursors stay valid while the
-// set grows. The arena only grows until the transaction ends. A change that would exceed the memory
+// Entries are stored in an arena, linked in key order and indexed by a KeyTree. They never move, so
+// cursors stay valid while the set grows. The arena only grows until the transaction ends. A change that would exceed the memory
 // limit throws ER_TRANS_CACHE_FULL (1197).
 //
 // Threads: one thread at a time.
@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "core/base/arena.h"
+#include "core/txn/key_tree.h"
 #include "storage/client/volume.h"
 
 namespace sixfold::txn {
@@ -34,11 +35,9 @@ class WriteSet {
     storage::MutationKind kind = storage::MutationKind::kPut;
     std::string_view value;
   };
-  static constexpr int kMaxHeight = 16;
-  struct Entry {
-    std::string_view key;
+  struct Entry : KeyTree::Item {
     Version* newest = nullptr;
-    Entry* next[1];  // Allocated with one link for each level of the entry.
+    Entry* next = nullptr;
 
     /// Returns the newest version written by a statement numbered below `limit`, or null.
     const Version* Visible(uint32_t limit) const {
@@ -84,8 +83,8 @@ class WriteSet {
   const Entry* LowerBound(std::string_view target) const;
   /// Returns the last entry with key < `target`, or null. An empty `target` means no upper bound.
   const Entry* Before(std::string_view target) const;
-  const Entry* First() const { return head_next_[0]; }
-  static const Entry* Next(const Entry* entry) { return entry->next[0]; }
+  const Entry* First() const { return first_; }
+  static const Entry* Next(const Entry* entry) { return entry->next; }
 
   /// Returns the run that was recorded last, or null if a change may have made it untrue.
   const DeletedRun* deleted_run() const { return deleted_run_ ? &*deleted_run_ : nullptr; }
@@ -103,21 +102,12 @@ class WriteSet {
 
   Entry* FindOrInsert(std::string_view key);
   void Push(Entry* entry, storage::MutationKind kind, std::string_view value, uint32_t statement);
-  int RandomHeight();
-  /// Returns the level-0 link to the first entry >= `key`. If `before` is not null, fills it with
-  /// the corresponding link of each level.
-  Entry** FindLinks(std::string_view key, Entry*** before);
 
   Arena arena_;
   uint64_t limit_bytes_;
   uint64_t bytes_ = 0;
-  uint64_t seed_ = 0x9E3779B97F4A7C15ull;
-  int height_ = 1;
-  Entry* head_next_[kMaxHeight] = {};
-  /// The most recently inserted entry, and the links that follow it at each level. Rows usually
-  /// arrive in key order, so these give the position of the next insert without a search.
-  Entry* latest_ = nullptr;
-  Entry** links_after_latest_[kMaxHeight] = {};
+  KeyTree tree_{arena_};
+  Entry* first_ = nullptr;
   std::vector<UndoRecord> undo_;
   std::vector<std::string> dropped_;
   mutable std::optional<DeletedRun> deleted_run_;
