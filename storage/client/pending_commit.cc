@@ -22,6 +22,38 @@ bool LeadsToPurge(std::span<const Mutation> sorted) {
   return false;
 }
 
+/// Returns the mutations of a request in key order. Usually they are already sorted, except for a
+/// few at the end, so only those are copied.
+class OrderedMutations {
+ public:
+  explicit OrderedMutations(std::span<const Mutation> mutations)
+      : sorted_(mutations.begin(), std::ranges::is_sorted_until(mutations, {}, &Mutation::key)),
+        others_(mutations.begin() + std::ssize(sorted_), mutations.end()) {
+    std::ranges::sort(others_, std::greater(), &Mutation::key);
+  }
+
+  bool empty() const { return sorted_.empty() && others_.empty(); }
+
+  /// Replaces `*part` with the next mutations, until they have at least `bytes` or none is left.
+  void Take(size_t bytes, std::vector<Mutation>* part) {
+    part->clear();
+    for (size_t taken = 0; !empty() && (part->empty() || taken < bytes);) {
+      if (others_.empty() || (!sorted_.empty() && sorted_.front().key < others_.back().key)) {
+        part->push_back(sorted_.front());
+        sorted_ = sorted_.subspan(1);
+      } else {
+        part->push_back(others_.back());
+        others_.pop_back();
+      }
+      taken += EncodedBytes(part->back());
+    }
+  }
+
+ private:
+  std::span<const Mutation> sorted_;
+  std::vector<Mutation> others_;  // In descending order.
+};
+
 }  // namespace
 
 size_t PendingCommit::bytes() const {
@@ -31,49 +63,26 @@ size_t PendingCommit::bytes() const {
 }
 
 PendingCommit EncodeCommit(const CommitRequest& request, Epoch epoch, size_t part_bytes) {
-  std::vector<Mutation> sorted = request.mutations;
-  const auto by_key = [](const Mutation& a, const Mutation& b) { return a.key < b.key; };
-  // Usually the rows are already sorted, and only a few keys at the end are out of order.
-  const auto rest = std::is_sorted_until(sorted.begin(), sorted.end(), by_key);
-  std::sort(rest, sorted.end(), by_key);
-  std::inplace_merge(sorted.begin(), rest, sorted.end(), by_key);
-  size_t bytes = 0;
-  for (const Mutation& m : sorted) bytes += EncodedBytes(m);
-
   PendingCommit commit;
   commit.txn = request.txn;
+  commit.drops_rows = !request.dropped_prefixes.empty();
+  if (commit.drops_rows) commit.batch_flags |= kBatchDrops;
   RecordHeader header{.txn = request.txn, .epoch = epoch};
   if (request.changes_catalog) header.flags |= kChangesCatalog;
-  if (!request.dropped_prefixes.empty()) commit.batch_flags |= kBatchDrops;
-  commit.drops_rows = !request.dropped_prefixes.empty() || LeadsToPurge(sorted);
-  if (bytes <= part_bytes) {
-    commit.records.emplace_back();
-    EncodeRecord(header, sorted, request.dropped_prefixes, &commit.records.back());
-    return commit;
-  }
-  commit.batch_flags |= kBatchParts;
-  header.flags |= kPart;
-  for (size_t at = 0; at < sorted.size();) {
-    size_t end = at;
-    for (size_t part = 0; end < sorted.size() && (end == at || part < part_bytes); ++end)
-      part += EncodedBytes(sorted[end]);
-    const bool last = end == sorted.size();
-    if (last) header.flags |= kLastPart;
-    header.part = static_cast<uint32_t>(commit.records.size());
-    commit.records.emplace_back();
-    EncodeRecord(header, std::span(sorted).subspan(at, end - at),
-                 last ? std::span<const std::string>(request.dropped_prefixes)
-                      : std::span<const std::string>(),
-                 &commit.records.back());
-    at = end;
-  }
-  // A request with one huge mutation yields a single part, which is encoded as an ordinary record.
-  if (commit.records.size() == 1) {
-    header.flags &= ~(kPart | kLastPart);
-    commit.batch_flags &= ~kBatchParts;
-    commit.records[0].clear();
-    EncodeRecord(header, sorted, request.dropped_prefixes, &commit.records[0]);
-  }
+  OrderedMutations rest(request.mutations);
+  std::vector<Mutation> part;
+  part.reserve(std::min(request.mutations.size(), part_bytes / EncodedBytes({}) + 1));
+  do {
+    rest.Take(part_bytes, &part);
+    commit.drops_rows |= LeadsToPurge(part);
+    if (!rest.empty()) header.flags |= kPart;
+    if (rest.empty() && header.part > 0) header.flags |= kLastPart;
+    const std::span<const std::string> dropped = request.dropped_prefixes;
+    EncodeRecord(header, part, rest.empty() ? dropped : dropped.first(0),
+                 &commit.records.emplace_back());
+    ++header.part;
+  } while (!rest.empty());
+  if (commit.records.size() > 1) commit.batch_flags |= kBatchParts;
   return commit;
 }
 
