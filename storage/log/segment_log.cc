@@ -14,6 +14,7 @@ constexpr std::string_view kSegmentPrefix = "segment-";
 constexpr uint64_t kFirstSegmentBytes = 2 << 20;
 constexpr uint64_t kSegmentGrowth = 2;
 constexpr uint64_t kSmallSegmentBytes = 512 << 10;
+constexpr uint64_t kAveragedBatches = 8;
 constexpr uint64_t kFreeSpaceShare = 32;  // A new segment takes at most 1/32 of the free space.
 
 std::string SegmentPath(const std::string& directory, uint64_t number) {
@@ -258,8 +259,12 @@ void SegmentLog::Append(std::shared_ptr<const AlignedBuffer> padded, const Batch
   tail_stamp_ = header.stamp();
   vdl_seen_ = std::max(vdl_seen_, header.vdl);
   unwritten_bytes_ += padded->size();
+  const bool had_large_batches = HasLargeBatches();
+  average_batch_bytes_ =
+      (average_batch_bytes_ * (kAveragedBatches - 1) + padded->size()) / kAveragedBatches;
   waiting_.push_back({std::move(padded), header.first_lsn, header.opens_epoch(), std::move(done)});
   RunWaiting();
+  if (had_large_batches && !HasLargeBatches()) RequestSpare();
 }
 
 /// Fails the waiting writes if a file could not be created for a reason other than a full disk.
@@ -288,6 +293,7 @@ SegmentLog::Done SegmentLog::TrackWrite(size_t bytes, Done done) {
 
 void SegmentLog::RunWaiting() {
   while (!waiting_.empty()) {
+    if (ShouldLeaveCurrent(waiting_.front())) StartSegment(waiting_.front());
     if (!FitsCurrent(waiting_.front()) && !StartSegment(waiting_.front())) return;
     Waiting write = std::move(waiting_.front());
     waiting_.pop_front();
@@ -304,21 +310,36 @@ bool SegmentLog::FitsCurrent(const Waiting& write) const {
   return write.first - current.start + write.padded->size() <= current.capacity();
 }
 
+bool SegmentLog::ShouldLeaveCurrent(const Waiting& write) {
+  if (!FitsCurrent(write) || HasLargeBatches()) return false;
+  const Segment& current = segments_.rbegin()->second;
+  if (!current.reserved || write.first == current.start) return false;
+  const auto spare = FindSpare(write);
+  if (spare == spares_.end() || spare->reserved) return false;
+  SIM_MARK("the log leaves a segment that was not filled with zeros");
+  return true;
+}
+
+std::vector<SegmentLog::Segment>::iterator SegmentLog::FindSpare(const Waiting& write) {
+  // A file that is still being read or repaired cannot be reused yet.
+  const auto fits = [&](const Segment& spare) {
+    return spare.capacity() >= write.padded->size() && spare.file.use_count() == 1;
+  };
+  const auto filled = std::ranges::find_if(
+      spares_, [&](const Segment& spare) { return fits(spare) && !spare.reserved; });
+  return filled != spares_.end() ? filled : std::ranges::find_if(spares_, fits);
+}
+
 /// Starts a new segment for `write`. Returns false if no file is ready, in which case one is
 /// created in the background.
 bool SegmentLog::StartSegment(const Waiting& write) {
   // An open file accepts writes after it has been deleted, but a restart would not find them.
   std::erase_if(spares_,
                 [&](const Segment& spare) { return !disk_.Exists(spare.path).value_or(true); });
-  const uint64_t bytes = write.padded->size() + kBlockBytes;
-  // A file that is still being read or repaired cannot be reused yet.
-  const auto fits = [&](const Segment& spare) {
-    return spare.file->size() >= bytes && spare.file.use_count() == 1;
-  };
-  const auto spare = std::find_if(spares_.begin(), spares_.end(), fits);
+  const auto spare = FindSpare(write);
   if (spare == spares_.end()) {
     SIM_MARK("a write waits for a segment");
-    RequestSpare(bytes);
+    RequestSpare(write.padded->size() + kBlockBytes);
     return false;
   }
   Segment segment = std::move(*spare);
@@ -336,6 +357,7 @@ void SegmentLog::WriteBatch(Waiting write) {
   const uint64_t offset = kBlockBytes + (write.first - segment.start);
   const std::string_view bytes = write.padded->view();
   CHECK_LE(offset + bytes.size(), segment.file->size());
+  if (offset + bytes.size() >= segment.file->size() / 16 * 15) segment.reserved = false;
   write.done = TrackWrite(bytes.size(), std::move(write.done));
   if (write.first != segment.start) {
     segment.file->SubmitWrite(offset, bytes,
@@ -364,22 +386,38 @@ void SegmentLog::WriteBatch(Waiting write) {
   segment.file->SubmitWrite(offset, bytes, one);
 }
 
+bool SegmentLog::HasEnoughSpares() const {
+  const auto suits = [this](const Segment& spare) { return !spare.reserved || HasLargeBatches(); };
+  return static_cast<size_t>(std::ranges::count_if(spares_, suits)) >= options_.spare_segments;
+}
+
+void SegmentLog::RemoveReservedSpares() {
+  std::erase_if(spares_, [this](const Segment& spare) {
+    if (!spare.reserved || spare.start != kMaxLsn) return false;
+    disk_.RemoveInBackground(spare.path);
+    return true;
+  });
+}
+
 void SegmentLog::RequestSpare(uint64_t needed) {
-  if (spare_requested_ || (needed == 0 && spares_.size() >= options_.spare_segments)) return;
+  if (spare_requested_ || (needed == 0 && HasEnoughSpares())) return;
   spare_requested_ = true;
   const std::string path = NewPath();
   const uint64_t bytes = std::max(NextSegmentBytes(), needed);
-  disk_.CreateZeroedInBackground(
-      path, bytes, [this, path, alive = alive_](StatusOr<std::unique_ptr<File>> file) {
-        if (!*alive) return;
-        spare_requested_ = false;
-        RecordCreationResult(file.status());
-        if (!file.ok()) return FailWaiting();
-        spares_.push_back({path, std::move(*file), kMaxLsn});
-        RunWaiting();
-        RequestSpare();
-        disk_.Flush();
-      });
+  const bool reserved = HasLargeBatches();
+  auto add = [this, path, reserved, alive = alive_](StatusOr<std::unique_ptr<File>> file) {
+    if (!*alive) return;
+    spare_requested_ = false;
+    RecordCreationResult(file.status());
+    if (!file.ok()) return FailWaiting();
+    spares_.push_back({path, std::move(*file), kMaxLsn, reserved});
+    RunWaiting();
+    if (!reserved && !HasLargeBatches()) RemoveReservedSpares();
+    RequestSpare();
+    disk_.Flush();
+  };
+  if (reserved) return disk_.AllocateInBackground(path, bytes, std::move(add));
+  disk_.CreateZeroedInBackground(path, bytes, std::move(add));
 }
 
 /// Returns the size of the next segment file. A new log starts with small files, so that each is
@@ -599,7 +637,8 @@ void SegmentLog::RecycleBefore(Lsn lsn) {
     if (next->first > lsn) return;
     while (!index_.empty() && index_.front().first < next->first) index_.pop_front();
     const bool keep = !low_on_space_ && !compact_ && spares_.size() < options_.max_spare_segments &&
-                      oldest->second.file->size() == options_.segment_bytes;
+                      oldest->second.file->size() == options_.segment_bytes &&
+                      !oldest->second.reserved;
     if (keep) {
       spares_.push_back(std::move(oldest->second));
     } else {

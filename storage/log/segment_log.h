@@ -7,6 +7,11 @@
 // holds. A new segment is started when the next batch does not fit or opens an epoch. A batch that
 // exceeds the usual segment size gets a larger file.
 //
+// Zero filling makes small writes faster, because they then change no metadata of the file system,
+// but it doubles the bytes written. While the batches are large, as in a bulk load, the blocks of
+// new files are therefore only reserved. When small batches resume, the log leaves such a segment
+// as soon as a zero-filled one is ready.
+//
 // Invariants
 // 1. The batches in the index form a chain without gaps, except where an epoch-opening batch annuls
 //    a range.
@@ -41,6 +46,8 @@ struct SegmentLogOptions {
   uint64_t segment_bytes = 32 << 20;
   size_t spare_segments = 1;      // The number of unused files that are prepared in advance.
   size_t max_spare_segments = 8;  // Recycled files beyond this number are deleted.
+  /// New files are not filled with zeros while the recent batches have at least this average size.
+  uint64_t bulk_batch_bytes = 256 << 10;
 };
 
 /// The end of a log, to which the next batch must chain. In an empty log, `end` is the log's start.
@@ -180,6 +187,7 @@ class SegmentLog {
     std::string path;
     std::shared_ptr<File> file;
     Lsn start;
+    bool reserved = false;  // True if many of its blocks have never been written.
     uint64_t capacity() const { return file->size() - kBlockBytes; }
   };
   /// A batch that has not been submitted to the disk yet.
@@ -198,6 +206,13 @@ class SegmentLog {
   void WriteBatch(Waiting write);
   bool FitsCurrent(const Waiting& write) const;
   bool StartSegment(const Waiting& write);
+  /// Returns the spare file that should receive `write`, or the end of `spares_` if none can.
+  std::vector<Segment>::iterator FindSpare(const Waiting& write);
+  bool HasLargeBatches() const { return average_batch_bytes_ >= options_.bulk_batch_bytes; }
+  /// Returns true if `write` should start a zero-filled segment although it fits the current one.
+  bool ShouldLeaveCurrent(const Waiting& write);
+  bool HasEnoughSpares() const;
+  void RemoveReservedSpares();
   /// Starts creating a spare file in the background. If `needed` is not 0, the file has at least
   /// that many bytes. If it is 0, a file is created only if there are too few spares.
   void RequestSpare(uint64_t needed = 0);
@@ -228,6 +243,7 @@ class SegmentLog {
   LogTail tail_;
   CommitStamp tail_stamp_;
   Lsn vdl_seen_;
+  uint64_t average_batch_bytes_ = 0;  // An exponential moving average.
   bool corrupt_at_tail_ = false;
   bool spare_requested_ = false;
   bool low_on_space_ = false;

@@ -42,10 +42,32 @@ class CountedFiles final : public ForwardingDisk {
   using ForwardingDisk::ForwardingDisk;
 
   void CreateZeroedInBackground(const std::string& path, uint64_t bytes, OpenDone done) override {
-    mib.push_back(bytes >> 20);
-    below().CreateZeroedInBackground(path, bytes, std::move(done));
+    below().CreateZeroedInBackground(path, bytes, Count(bytes, std::move(done)));
   }
+  void AllocateInBackground(const std::string& path, uint64_t bytes, OpenDone done) override {
+    ++only_reserved;
+    below().AllocateInBackground(path, bytes, Count(bytes, std::move(done)));
+  }
+  void WaitForFiles(EventLoop& loop) {
+    const auto timer = loop.Every(1'000, [&] {
+      if (completed_ == mib.size()) loop.Stop();
+    });
+    loop.Run();
+  }
+
   std::vector<uint64_t> mib;
+  size_t only_reserved = 0;  // The number of files that were not filled with zeros.
+
+ private:
+  OpenDone Count(uint64_t bytes, OpenDone done) {
+    mib.push_back(bytes >> 20);
+    return [this, done = std::move(done)](auto file) {
+      ++completed_;
+      done(std::move(file));
+    };
+  }
+
+  size_t completed_ = 0;
 };
 
 /// Creates no more files once `full` is set.
@@ -335,6 +357,31 @@ TEST_F(SegmentLogTest, ANewLogStartsWithSmallFiles) {
   for (int i = 0; i < 30; ++i) Append(1'000'000);
   EXPECT_EQ(disk.mib, (std::vector<uint64_t>{2, 4, 8, 16, 16}));
   log_.reset();
+}
+
+TEST_F(SegmentLogTest, FilesAreFilledWithZerosOnlyForSmallBatches) {
+  CountedFiles disk(*disk_);
+  const SegmentLogOptions options{.segment_bytes = 2 << 20, .bulk_batch_bytes = 64 << 10};
+  log_ = std::move(*SegmentLog::Open(disk, directory_ / "log2", kVolume, options, Lsn()));
+  for (int i = 0; i < 7; ++i) Append(600'000);  // The last one starts the third segment.
+  disk.WaitForFiles(loop_);
+  EXPECT_EQ(disk.only_reserved, 3u);  // The first file was requested before the first batch.
+
+  // The log leaves the third segment long before it is full, and deletes the reserved spare file.
+  const Lsn reserved_start = log_->newest_segment_start();
+  for (int i = 0; i < 30; ++i) Append(10);
+  disk.WaitForFiles(loop_);
+  Append(10);
+  disk.WaitForFiles(loop_);
+  EXPECT_GT(log_->newest_segment_start(), reserved_start);
+  EXPECT_EQ(disk.only_reserved, 3u);
+  EXPECT_EQ(log_->bytes_on_disk(), 5 * options.segment_bytes);
+
+  const LogTail tail = log_->tail();
+  log_.reset();
+  log_ = std::move(*SegmentLog::Open(*disk_, directory_ / "log2", kVolume, options, Lsn()));
+  EXPECT_EQ(log_->tail(), tail);
+  EXPECT_FALSE(log_->corrupt_at_tail());
 }
 
 TEST_F(SegmentLogTest, FilesArePreallocated) {

@@ -44,6 +44,7 @@ void TraceLogLine(log::Level, std::string_view text) {
 ClusterOptions RandomClusterOptions(Random& random) {
   ClusterOptions options;
   options.log.segment_bytes = (64 << 10) << random.Uniform(3);
+  options.log.bulk_batch_bytes = options.log.segment_bytes / 12;
   options.log.spare_segments = 1 + random.Uniform(2);
   options.log.max_spare_segments = 1 + random.Uniform(4);
   options.checkpoint.interval_ms = 100 + random.Uniform(900);

@@ -60,6 +60,12 @@ class Disk {
   virtual StatusOr<std::unique_ptr<File>> CreateZeroed(const std::string& path, uint64_t bytes) = 0;
   /// Creates a file as CreateZeroed() does, but in the background, and passes the result to `done`.
   virtual void CreateZeroedInBackground(const std::string& path, uint64_t bytes, OpenDone done) = 0;
+  /// Creates a file as CreateZeroedInBackground() does, but may only reserve its blocks instead of
+  /// writing them. The file reads as zeros. The first write to each block is slower, because it
+  /// also changes the metadata of the file system.
+  virtual void AllocateInBackground(const std::string& path, uint64_t bytes, OpenDone done) {
+    CreateZeroedInBackground(path, bytes, std::move(done));
+  }
   /// Stops throttling the file that is being created in the background, because a caller is waiting
   /// for it. This may slow down other writes.
   virtual void Expedite() {}

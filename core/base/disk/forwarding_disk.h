@@ -22,6 +22,9 @@ class ForwardingDisk : public Disk {
   void CreateZeroedInBackground(const std::string& path, uint64_t bytes, OpenDone done) override {
     below_.CreateZeroedInBackground(path, bytes, std::move(done));
   }
+  void AllocateInBackground(const std::string& path, uint64_t bytes, OpenDone done) override {
+    below_.AllocateInBackground(path, bytes, std::move(done));
+  }
   void Expedite() override { below_.Expedite(); }
   void Flush() override { below_.Flush(); }
   void SetAfterCompletions(std::function<void()> after) override {

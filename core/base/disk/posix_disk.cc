@@ -71,9 +71,12 @@ Status WriteZeros(int fd, uint64_t bytes, const PosixDisk::ForegroundActivity* f
   return OkStatus();
 }
 
+/// Says whether the blocks of a new file must be written, or need only be reserved.
+enum class NewBlocks : uint8_t { kWritten, kReserved };
+
 /// Creates the file under a temporary name and renames it, so that a crash cannot leave a partly
 /// zeroed file at `path`.
-Status WriteZeroFile(const std::string& path, uint64_t bytes,
+Status WriteZeroFile(const std::string& path, uint64_t bytes, NewBlocks blocks,
                      const PosixDisk::ForegroundActivity* foreground) {
   const std::string partial = path + ".partial";
   {
@@ -81,11 +84,13 @@ Status WriteZeroFile(const std::string& path, uint64_t bytes,
     if (!fd.valid())
       fd.Reset(open(partial.c_str(), O_CREAT | O_TRUNC | O_WRONLY | O_CLOEXEC, 0600));
     if (!fd.valid()) return ErrnoStatus(errno, fmt::format("create {}", partial));
-    if (posix_fallocate(fd.get(), 0, static_cast<off_t>(bytes)) == ENOSPC) {
+    const int allocation_error = posix_fallocate(fd.get(), 0, static_cast<off_t>(bytes));
+    if (allocation_error == ENOSPC) {
       unlink(partial.c_str());
       return ErrnoStatus(ENOSPC, fmt::format("create {} of {} bytes", path, bytes));
     }
-    RETURN_IF_ERROR(WithContext(WriteZeros(fd.get(), bytes, foreground), path));
+    if (blocks == NewBlocks::kWritten || allocation_error != 0)
+      RETURN_IF_ERROR(WithContext(WriteZeros(fd.get(), bytes, foreground), path));
     if (fsync(fd.get()) != 0) return ErrnoStatus(errno, fmt::format("sync {}", partial));
   }
   if (rename(partial.c_str(), path.c_str()) != 0)
@@ -190,15 +195,30 @@ StatusOr<std::unique_ptr<File>> PosixDisk::Open(const std::string& path) {
 }
 
 StatusOr<std::unique_ptr<File>> PosixDisk::CreateZeroed(const std::string& path, uint64_t bytes) {
-  RETURN_IF_ERROR(WriteZeroFile(path, bytes, nullptr));
+  RETURN_IF_ERROR(WriteZeroFile(path, bytes, NewBlocks::kWritten, nullptr));
   return Open(path);
 }
 
 void PosixDisk::CreateZeroedInBackground(const std::string& path, uint64_t bytes, OpenDone done) {
+  const auto create = [this, path, bytes] {
+    return WriteZeroFile(path, bytes, NewBlocks::kWritten, &foreground_);
+  };
+  CreateInBackground(path, create, std::move(done));
+}
+
+void PosixDisk::AllocateInBackground(const std::string& path, uint64_t bytes, OpenDone done) {
+  const auto create = [this, path, bytes] {
+    return WriteZeroFile(path, bytes, NewBlocks::kReserved, &foreground_);
+  };
+  CreateInBackground(path, create, std::move(done));
+}
+
+void PosixDisk::CreateInBackground(const std::string& path, std::function<Status()> create,
+                                   OpenDone done) {
   auto status = std::make_shared<Status>();
   background_->Run(
-      [this, path, bytes, status] {
-        *status = WriteZeroFile(path, bytes, &foreground_);
+      [this, create = std::move(create), status] {
+        *status = create();
         foreground_.expedited = false;  // A caller that still waits calls Expedite() again.
       },
       // This callback is posted to the loop, so it may run after the disk is destroyed.

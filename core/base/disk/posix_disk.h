@@ -29,6 +29,7 @@ class PosixDisk final : public Disk {
   StatusOr<std::unique_ptr<File>> Open(const std::string& path) override;
   StatusOr<std::unique_ptr<File>> CreateZeroed(const std::string& path, uint64_t bytes) override;
   void CreateZeroedInBackground(const std::string& path, uint64_t bytes, OpenDone done) override;
+  void AllocateInBackground(const std::string& path, uint64_t bytes, OpenDone done) override;
   void Expedite() override { foreground_.expedited = true; }
   void Flush() override;
   void SetAfterCompletions(std::function<void()> after) override;
@@ -55,6 +56,9 @@ class PosixDisk final : public Disk {
 
  private:
   class PosixFile;
+
+  /// Runs `create` on the background thread, and then passes the opened file to `done`.
+  void CreateInBackground(const std::string& path, std::function<Status()> create, OpenDone done);
 
   std::unique_ptr<WriteRing> ring_;
   ForegroundActivity foreground_;

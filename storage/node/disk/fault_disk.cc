@@ -124,13 +124,19 @@ StatusOr<std::unique_ptr<File>> FaultDisk::CreateZeroed(const std::string& path,
 }
 
 void FaultDisk::CreateZeroedInBackground(const std::string& path, uint64_t bytes, OpenDone done) {
-  below().CreateZeroedInBackground(
-      path, bytes,
-      [this, alive = alive_, path, done = std::move(done)](StatusOr<std::unique_ptr<File>> file) {
-        if (!*alive) return;
-        if (!file.ok()) return done(file.status());
-        done(std::make_unique<FaultFile>(*this, path, std::move(*file)));
-      });
+  below().CreateZeroedInBackground(path, bytes, WrapFile(path, std::move(done)));
+}
+
+void FaultDisk::AllocateInBackground(const std::string& path, uint64_t bytes, OpenDone done) {
+  below().AllocateInBackground(path, bytes, WrapFile(path, std::move(done)));
+}
+
+Disk::OpenDone FaultDisk::WrapFile(const std::string& path, OpenDone done) {
+  return [this, alive = alive_, path, done = std::move(done)](auto file) {
+    if (!*alive) return;
+    if (!file.ok()) return done(file.status());
+    done(std::make_unique<FaultFile>(*this, path, std::move(*file)));
+  };
 }
 
 }  // namespace sixfold::storage

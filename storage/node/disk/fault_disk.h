@@ -40,10 +40,14 @@ class FaultDisk final : public ForwardingDisk {
   StatusOr<std::unique_ptr<File>> Open(const std::string& path) override;
   StatusOr<std::unique_ptr<File>> CreateZeroed(const std::string& path, uint64_t bytes) override;
   void CreateZeroedInBackground(const std::string& path, uint64_t bytes, OpenDone done) override;
+  void AllocateInBackground(const std::string& path, uint64_t bytes, OpenDone done) override;
 
  private:
   class FaultFile;
   struct HeldWrite;
+
+  /// Returns a callback that makes a new file subject to faults, and then passes it to `done`.
+  OpenDone WrapFile(const std::string& path, OpenDone done);
 
   uint64_t NowUs() const { return clock_.MonotonicNanos() / 1000; }
   /// Returns the time for which a write to the file at `path` must be delayed.
