@@ -39,7 +39,8 @@ bool ModelBlocks(const ModelLock& held, const ModelLock& wanted) {
   return conflict && (held.Contains(wanted.high) || wanted.Contains(held.high));
 }
 
-class LockModelTest : public testing::Test {
+/// The parameter is the number of record locks after which an owner uses compact sets.
+class LockModelTest : public testing::TestWithParam<size_t> {
  protected:
   std::string Key(int number) const {
     const bool unbounded = number == kModelBelowAll || number == kModelAboveAll;
@@ -131,12 +132,14 @@ class LockModelTest : public testing::Test {
   const std::string prefix_ = IndexPrefix(TableId(1000), IndexId(1001));
   SeededRandom random_{24};
   SystemClock clock_;
-  LockTable locks_{clock_};
+  LockTable locks_{clock_, GetParam()};
   std::array<LockOwner, 3> owners_{LockOwner(TxnId(1)), LockOwner(TxnId(2)), LockOwner(TxnId(3))};
   std::vector<ModelLock> model_;
 };
 
-TEST_F(LockModelTest, GrantsAndRefusesLikeTheModel) {
+INSTANTIATE_TEST_SUITE_P(CompactAfter, LockModelTest, testing::Values(0, 2, 1000));
+
+TEST_P(LockModelTest, GrantsAndRefusesLikeTheModel) {
   for (int step = 0; step < 20'000; ++step) {
     SCOPED_TRACE(step);
     const ModelLock wanted = RandomLock();

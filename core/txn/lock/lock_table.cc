@@ -10,6 +10,7 @@
 #include "core/base/clock.h"
 #include "core/base/work_monitor.h"
 #include "core/txn/encoding/keyspace.h"
+#include "core/txn/lock/exclusive_keys.h"
 #include "core/txn/lock/key_intervals.h"
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
@@ -19,6 +20,7 @@ namespace {
 
 /// The interval at which a waiter checks whether it was killed.
 constexpr uint64_t kKillPollMs = 20;
+constexpr size_t kMaxCompactSetsPerIndex = 4;
 
 bool Conflict(LockMode a, LockMode b) {
   if (a == LockMode::kNone || b == LockMode::kNone) return false;
@@ -95,11 +97,36 @@ struct LockTable::RangeLocks {
   }
 };
 
+/// Holds exclusive record locks of one owner in one index. The owner has no RecordLock on these
+/// keys.
+struct LockTable::CompactLocks {
+  CompactLocks(LockOwner* holder, IndexLocks* locked_index) : owner(holder), index(locked_index) {}
+
+  LockOwner* const owner;
+  IndexLocks* const index;
+  ExclusiveKeys keys;
+  std::list<CompactLocks>::iterator self;
+
+  static HeldLock Describe(std::string_view key) {
+    return {false, false, LockMode::kExclusive, std::string(IndexPrefixOf(key)), std::string(key),
+            {}};
+  }
+};
+
 struct LockTable::IndexLocks {
   std::string prefix;
   Queues queues;
   std::list<RangeLocks> ranges;
+  std::list<CompactLocks> compact;
   std::list<Request*> waiters;  // oldest first
+
+  /// Returns the compact set in which `owner` has locked `key`, or null.
+  CompactLocks* CompactLocksWith(const LockOwner& owner, std::string_view key) {
+    for (CompactLocks& locks : compact) {
+      if (locks.owner == &owner && locks.keys.Contains(key)) return &locks;
+    }
+    return nullptr;
+  }
 };
 
 struct LockTable::Request {
@@ -135,6 +162,12 @@ struct LockTable::Request {
                                   : ranges.intervals.Find(key);
   }
 
+  /// Returns a key of `locks`, which belong to another owner, that blocks this request.
+  std::optional<std::string_view> BlockingKey(const CompactLocks& locks) const {
+    if (WantsRecord() && locks.keys.Contains(key)) return key;
+    return IsRange() && mode != LockMode::kNone ? locks.keys.FirstBetween(low, key) : std::nullopt;
+  }
+
   /// Calls `visit` with the owner of each conflicting record lock between `low` and `key`, until a
   /// call returns true. Skips the owner's own intervals, which cannot contain such a lock.
   template <typename Visit>
@@ -159,12 +192,16 @@ struct LockTable::Request {
 size_t LockOwner::lock_count() const {
   size_t count = record_count_;
   for (const LockTable::RangeLocks* ranges : ranges_) count += ranges->intervals.size();
+  for (const LockTable::CompactLocks* locks : compact_) count += locks->keys.size();
   return count;
 }
 
-LockOwner::~LockOwner() { DCHECK(records_ == nullptr && ranges_.empty() && waiting_ == nullptr); }
+LockOwner::~LockOwner() {
+  DCHECK(records_ == nullptr && ranges_.empty() && compact_.empty() && waiting_ == nullptr);
+}
 
-LockTable::LockTable(Clock& clock) : clock_(clock) {}
+LockTable::LockTable(Clock& clock, size_t compact_after)
+    : clock_(clock), compact_after_(compact_after) {}
 
 LockTable::~LockTable() {
   for (auto& [prefix, index] : indexes_) {
@@ -290,6 +327,7 @@ bool LockTable::HeldAlready(const Request& request) const {
     });
   }
   if (request.OwnRangeAround(request.key)) return true;
+  if (request.index->CompactLocksWith(*request.owner, request.key) != nullptr) return true;
   const auto queue = request.index->queues.find(request.key);
   if (queue == request.index->queues.end()) return false;
   for (const RecordLock* l = queue->second; l != nullptr; l = l->next_in_queue) {
@@ -325,6 +363,13 @@ bool LockTable::AnyBlocker(const Request& request, Visit visit) const {
   }
   if (request.IsRange() && request.mode != LockMode::kNone && request.AnyBlockerInside(visit))
     return true;
+  for (const CompactLocks& locks : index.compact) {
+    if (locks.owner != request.owner) {
+      if (request.BlockingKey(locks) && visit(locks.owner)) return true;
+    } else if (!index.waiters.empty() && locks.keys.Contains(request.key)) {
+      record_own(LockMode::kExclusive);
+    }
+  }
   for (const RangeLocks& ranges : index.ranges) {
     if (!request.WantsRecord()) break;
     if (ranges.owner == request.owner) {
@@ -356,6 +401,7 @@ bool LockTable::Grant(Request& request) {
   switch (request.kind) {
     case Request::Kind::kRecord:
     case Request::Kind::kInsert:
+      if (CompactLocks* locks = CompactLocksFor(request)) return locks->keys.Add(request.key);
       return AddRecord(*request.owner, *request.index, request.key, request.mode);
     case Request::Kind::kNextKey:
     case Request::Kind::kGap:
@@ -385,6 +431,30 @@ bool LockTable::AddRecord(LockOwner& owner, IndexLocks& index, std::string_view 
   ++owner.record_count_;
   queue->second = l;
   return true;
+}
+
+LockTable::CompactLocks* LockTable::CompactLocksFor(const Request& request) {
+  LockOwner& owner = *request.owner;
+  IndexLocks& index = *request.index;
+  if (owner.record_count_ < compact_after_ && owner.compact_.empty()) return nullptr;
+  if (request.mode != LockMode::kExclusive) return nullptr;
+  if (const auto queue = index.queues.find(request.key); queue != index.queues.end()) {
+    for (const RecordLock* l = queue->second; l != nullptr; l = l->next_in_queue) {
+      if (l->owner == &owner) return nullptr;
+    }
+  }
+  const auto own = std::ranges::find(index.compact, &owner, &CompactLocks::owner);
+  if (own != index.compact.end()) {
+    // A scan under READ COMMITTED unlocks the rows that do not match, and must not fill the set
+    // with their keys. Only an insert can get here with a key that the set contains.
+    return request.kind == Request::Kind::kRecord && own->keys.is_mostly_removed() ? nullptr
+                                                                                   : &*own;
+  }
+  if (index.compact.size() == kMaxCompactSetsPerIndex || IsMetadataLockPrefix(index.prefix))
+    return nullptr;
+  const auto added = index.compact.emplace(own, &owner, &index);
+  added->self = added;
+  return owner.compact_.emplace_back(&*added);
 }
 
 LockTable::RangeLocks& LockTable::RangesOf(LockOwner& owner, IndexLocks& index, LockMode mode,
@@ -480,6 +550,10 @@ HeldLock LockTable::FindBlockingLock(const Request& request, const LockOwner& ho
         return {false, false, l->mode, prefix, it->first, {}};
     if (!is_range) break;
   }
+  for (const CompactLocks& locks : index.compact) {
+    if (!belongs_to_holder(locks.owner)) continue;
+    if (const auto key = request.BlockingKey(locks)) return CompactLocks::Describe(*key);
+  }
   for (const RangeLocks& ranges : index.ranges) {
     if (!belongs_to_holder(ranges.owner)) continue;
     if (const auto found = request.BlockingInterval(ranges)) return ranges.Describe(*found, prefix);
@@ -508,6 +582,10 @@ template <typename ModeOf>
 void LockTable::LowerRecord(LockOwner& owner, std::string_view key, ModeOf mode_of) {
   MutexLock lock(mutex_);
   IndexLocks& index = IndexOf(IndexPrefixOf(key));
+  if (CompactLocks* locks = index.CompactLocksWith(owner, key)) {
+    locks->keys.Remove(key);
+    AddRecord(owner, index, key, LockMode::kExclusive);
+  }
   const auto queue = index.queues.find(key);
   if (queue == index.queues.end()) return;
   for (RecordLock* l = queue->second; l != nullptr; l = l->next_in_queue) {
@@ -533,6 +611,7 @@ void LockTable::UndoLastGrant(LockOwner& owner, std::string_view key) {
 
 void LockTable::ReleaseAll(LockOwner& owner) {
   if (!owner.touched_) return;
+  std::list<CompactLocks> released;  // It is freed after the mutex has been unlocked.
   MutexLock lock(mutex_);
   CHECK(owner.waiting_ == nullptr);
   std::vector<IndexLocks*> waited;
@@ -549,6 +628,10 @@ void LockTable::ReleaseAll(LockOwner& owner) {
     record_waiters(ranges->index);
     ranges->index->ranges.erase(ranges->self);
   }
+  for (CompactLocks* locks : std::exchange(owner.compact_, {})) {
+    record_waiters(locks->index);
+    released.splice(released.end(), locks->index->compact, locks->self);
+  }
   CHECK_EQ(owner.record_count_, size_t{0});
   owner.ranges_.clear();
   owner.touched_ = false;
@@ -557,14 +640,17 @@ void LockTable::ReleaseAll(LockOwner& owner) {
 
 bool LockTable::HasWaiters(const LockOwner& owner) const {
   MutexLock lock(mutex_);
+  const auto waits_for_owner = [&](const Request* request) {
+    mutex_.AssertHeld();
+    return request->state == Request::State::kWaiting &&
+           AnyBlocker(*request, [&](const LockOwner* blocker) { return blocker == &owner; });
+  };
   for (const RecordLock* l = owner.records_; l != nullptr; l = l->next_of_owner) {
-    for (const Request* request : l->index->waiters) {
-      if (request->state != Request::State::kWaiting) continue;
-      if (AnyBlocker(*request, [&](const LockOwner* blocker) { return blocker == &owner; }))
-        return true;
-    }
+    if (std::ranges::any_of(l->index->waiters, waits_for_owner)) return true;
   }
-  return false;
+  return std::ranges::any_of(owner.compact_, [&](const CompactLocks* locks) {
+    return std::ranges::any_of(locks->index->waiters, waits_for_owner);
+  });
 }
 
 std::vector<HeldLock> LockTable::HeldBy(const LockOwner& owner) const {
@@ -574,6 +660,8 @@ std::vector<HeldLock> LockTable::HeldBy(const LockOwner& owner) const {
     const std::string& key = l->queue->first;
     held.push_back({false, false, l->mode, std::string(IndexPrefixOf(key)), key, {}});
   }
+  for (const CompactLocks* locks : owner.compact_)
+    locks->keys.ForEach([&](std::string_view key) { held.push_back(CompactLocks::Describe(key)); });
   for (const RangeLocks* ranges : owner.ranges_) {
     ranges->intervals.ForEach([&](const KeyInterval& interval) {
       held.push_back(ranges->Describe(interval, ranges->index->prefix));
@@ -590,6 +678,11 @@ std::vector<LockInfo> LockTable::All() const {
       for (const RecordLock* l = queue; l != nullptr; l = l->next_in_queue)
         all.push_back(
             {{false, false, l->mode, prefix, key, {}}, l->owner->id_, l->owner->connection_});
+    }
+    for (const CompactLocks& locks : index->compact) {
+      locks.keys.ForEach([&](std::string_view key) {
+        all.push_back({CompactLocks::Describe(key), locks.owner->id_, locks.owner->connection_});
+      });
     }
     for (const RangeLocks& ranges : index->ranges) {
       ranges.intervals.ForEach([&](const KeyInterval& interval) {
@@ -643,6 +736,7 @@ size_t LockTable::held_locks() const {
       for (const RecordLock* l = queue; l != nullptr; l = l->next_in_queue) ++count;
     }
     for (const RangeLocks& ranges : index->ranges) count += ranges.intervals.size();
+    for (const CompactLocks& locks : index->compact) count += locks.keys.size();
   }
   return count;
 }

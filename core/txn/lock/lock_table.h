@@ -20,6 +20,10 @@
 // after the requester last read the index. A gap lock never locks a record: gap locks of different
 // owners are compatible, so a row that appears in a gap must be locked separately.
 //
+// Once an owner has many record locks, its further exclusive ones are stored in a compact set for
+// each index (see exclusive_keys.h). They behave like any other record lock. Every request searches
+// all such sets of its index, so an index has only a few; further owners use ordinary locks.
+//
 // Requests for one record are granted in arrival order, with two exceptions. For a row lock, a
 // request overtakes the waiters that its owner's existing lock on the record blocks; an upgrade
 // from shared to exclusive therefore goes first, as in InnoDB. For a metadata lock, only an upgrade
@@ -144,7 +148,8 @@ struct Deadlock {
 
 class LockTable {
  public:
-  explicit LockTable(Clock& clock);
+  /// `compact_after` is the number of record locks after which an owner uses compact sets.
+  explicit LockTable(Clock& clock, size_t compact_after = 128);
   ~LockTable();
   LockTable(const LockTable&) = delete;
   LockTable& operator=(const LockTable&) = delete;
@@ -207,6 +212,7 @@ class LockTable {
   friend class LockOwner;
   struct RecordLock;
   struct RangeLocks;
+  struct CompactLocks;
   struct IndexLocks;
   struct Request;
   using Queues = std::map<std::string, RecordLock*, std::less<>>;
@@ -230,6 +236,9 @@ class LockTable {
   /// Adds or strengthens the owner's lock on the record. Returns false if that changed nothing.
   bool AddRecord(LockOwner& owner, IndexLocks& index, std::string_view key, LockMode mode)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  /// Returns the compact set in which the lock of `request` should be stored, and creates it if
+  /// necessary. Returns null if it must be an ordinary lock.
+  CompactLocks* CompactLocksFor(const Request& request) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   /// Returns the owner's range locks of this index, mode and kind, and creates them if necessary.
   RangeLocks& RangesOf(LockOwner& owner, IndexLocks& index, LockMode mode, bool gaps_only)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
@@ -247,6 +256,7 @@ class LockTable {
                  std::vector<LockOwner*>* visited) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   Clock& clock_;
+  const size_t compact_after_;
   mutable Mutex mutex_;
   std::unordered_map<std::string, std::unique_ptr<IndexLocks>, StringHash, StringEq> indexes_
       ABSL_GUARDED_BY(mutex_);
@@ -296,7 +306,8 @@ class LockOwner {
   bool touched_ = false;  // Used only by the owner's thread.
   LockTable::RecordLock* records_ = nullptr;
   std::vector<LockTable::RangeLocks*> ranges_;
-  size_t record_count_ = 0;
+  std::vector<LockTable::CompactLocks*> compact_;
+  size_t record_count_ = 0;  // The number of locks in `records_`.
   LockTable::Request* waiting_ = nullptr;
   ConditionVariable wake_;
 };
