@@ -1,5 +1,7 @@
 #include "core/exec/dml/load_reader.h"
 
+#include <algorithm>
+
 #include "core/exec/file_format.h"
 
 namespace sixfold::exec {
@@ -13,9 +15,18 @@ char Unescaped(char letter) {
   return at == std::string_view::npos ? letter : kUnescaped[at];
 }
 
+/// Returns an empty field at `position`. It reuses the memory of the previous record's field.
+LoadField* ClearedField(std::vector<LoadField>* fields, size_t position) {
+  if (position == fields->size()) return &fields->emplace_back();
+  LoadField& field = (*fields)[position];
+  field.text.clear();
+  field.is_null = false;
+  return &field;
+}
+
 }  // namespace
 
-bool LoadReader::EnsureBuffered(size_t bytes) {
+bool LoadReader::ReadMore(size_t bytes) {
   while (text_.size() - at_ < bytes && !finished_) {
     if (at_ > 0) {
       text_.erase(0, at_);
@@ -29,7 +40,8 @@ bool LoadReader::EnsureBuffered(size_t bytes) {
 }
 
 bool LoadReader::At(std::string_view mark) {
-  return !mark.empty() && EnsureBuffered(mark.size()) && text_.compare(at_, mark.size(), mark) == 0;
+  if (mark.empty() || !EnsureBuffered(mark.size()) || text_[at_] != mark.front()) return false;
+  return mark.size() == 1 || text_.compare(at_, mark.size(), mark) == 0;
 }
 
 bool LoadReader::Skip(std::string_view mark) {
@@ -45,6 +57,12 @@ LoadDataReader::LoadDataReader(const sql::FileFormat& format, const types::Chars
   // As in CSV, a quote that is also the escape character escapes only itself. ReadEnclosed()
   // handles that.
   if (format_.fields_escaped == format_.fields_enclosed) format_.fields_escaped = {};
+  for (const std::string_view mark : {format_.fields_terminated, format_.lines_terminated,
+                                      format_.fields_enclosed, format_.fields_escaped}) {
+    if (!mark.empty()) special_[static_cast<uint8_t>(mark.front())] = true;
+  }
+  if (charset.kind == types::CharsetKind::kMultiByte)
+    std::fill(special_.begin() + 0x80, special_.end(), true);
 }
 
 void LoadDataReader::SkipRecord() {
@@ -74,8 +92,20 @@ bool LoadDataReader::ReadCharacter(std::string* to) {
   return false;
 }
 
+void LoadDataReader::ReadOrdinaryBytes(LoadField* field) {
+  const char* const begin = text_.data() + at_;
+  const char* const end = std::find_if(begin, begin + (text_.size() - at_), [this](char byte) {
+    return special_[static_cast<uint8_t>(byte)];
+  });
+  const auto bytes = static_cast<size_t>(end - begin);
+  if (bytes == 0) return;
+  field->text.append(begin, bytes);
+  field->is_null = false;
+  at_ += bytes;
+}
+
 bool LoadDataReader::ReadEnclosed(LoadField* field) {
-  while (!AtEnd()) {
+  for (ReadOrdinaryBytes(field); !AtEnd(); ReadOrdinaryBytes(field)) {
     if (!Skip(format_.fields_enclosed)) {
       field->is_null = ReadCharacter(&field->text) && field->text.size() == 1;
       continue;
@@ -95,7 +125,9 @@ bool LoadDataReader::ReadEnclosed(LoadField* field) {
 bool LoadDataReader::ReadField(LoadField* field) {
   if (Skip(format_.fields_enclosed)) return ReadEnclosed(field);
   bool last = true;
-  while (last && !AtEnd() && !Skip(format_.lines_terminated)) {
+  while (last) {
+    ReadOrdinaryBytes(field);
+    if (AtEnd() || Skip(format_.lines_terminated)) break;
     last = !Skip(format_.fields_terminated);
     if (last) field->is_null = ReadCharacter(&field->text) && field->text.size() == 1;
   }
@@ -117,17 +149,19 @@ void LoadDataReader::ReadFixedRecord(std::vector<LoadField>* fields) {
 }
 
 bool LoadDataReader::NextRecord(std::vector<LoadField>* fields) {
-  fields->clear();
   if (!FindLineStart()) return false;
   if (HasFixedRows(format_)) {
+    fields->clear();
     ReadFixedRecord(fields);
     return true;
   }
-  while (!ReadField(&fields->emplace_back())) {
-    if (fields->size() != widths_.size()) continue;
+  size_t count = 0;
+  while (!ReadField(ClearedField(fields, count++))) {
+    if (count != widths_.size()) continue;
     // A separator may follow the last field.
     if (format_.lines_terminated.empty() || AtEnd() || Skip(format_.lines_terminated)) break;
   }
+  fields->resize(count);
   return true;
 }
 

@@ -1,6 +1,7 @@
 // Splits the input of LOAD DATA into records and fields. See load_xml_reader.h for LOAD XML.
 #pragma once
 
+#include <array>
 #include <functional>
 #include <string>
 #include <vector>
@@ -31,7 +32,7 @@ class LoadReader {
  protected:
   /// Reads input until at least `bytes` unread bytes are buffered. Returns false if the input ends
   /// first.
-  bool EnsureBuffered(size_t bytes);
+  bool EnsureBuffered(size_t bytes) { return text_.size() - at_ >= bytes || ReadMore(bytes); }
   /// Returns true if `mark` is not empty and the unread input starts with it.
   bool At(std::string_view mark);
   /// Consumes `mark` and returns true if the unread input starts with it.
@@ -43,6 +44,8 @@ class LoadReader {
   size_t at_ = 0;
 
  private:
+  bool ReadMore(size_t bytes);
+
   std::function<std::string()> more_;
   bool finished_ = false;
 };
@@ -62,6 +65,8 @@ class LoadDataReader final : public LoadReader {
   /// Skips past the next LINES STARTING BY prefix, if the format has one. Returns false at the end
   /// of the input.
   bool FindLineStart();
+  /// Appends the buffered bytes up to the next one in `special_` to `field`.
+  void ReadOrdinaryBytes(LoadField* field);
   /// Reads one field. Returns true if it is the last field of the record.
   bool ReadField(LoadField* field);
   /// Reads the rest of a quoted field. Returns true if it is the last field of the record.
@@ -74,6 +79,9 @@ class LoadDataReader final : public LoadReader {
   sql::FileFormat format_;  // If `lines_terminated` is empty, a record ends after its last field.
   const types::Charset& charset_;
   const std::vector<size_t> widths_;
+  /// True for each byte that can start a delimiter, an escape sequence, or a character whose other
+  /// bytes can look like one.
+  std::array<bool, 256> special_ = {};
 };
 
 }  // namespace sixfold::exec
