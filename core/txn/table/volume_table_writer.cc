@@ -57,8 +57,12 @@ void VolumeTableWriter::LockInsert(std::string_view key) {
 
 void VolumeTableWriter::LockEntries(const catalog::IndexDef& index,
                                     std::span<const types::Value> row) {
-  if (HasOneEntry(index)) return LockInsert(EntryKey(index, row, key_));
   if (!row_locks_) return;
+  if (HasOneEntry(index)) {
+    entry_key_.clear();
+    AppendIndexColumns(&entry_key_, *table_, index, row);
+    return LockInsert(entry_key_.append(ClusteredSuffix(key_)));
+  }
   for (std::string& entry : EntriesOf(*table_, index, row))
     LockInsert(entry.append(ClusteredSuffix(key_)));
 }
@@ -255,26 +259,26 @@ std::string VolumeTableWriter::EntryKey(const catalog::IndexDef& index,
   return key.append(ClusteredSuffix(clustered_key));
 }
 
+std::string_view VolumeTableWriter::ChangedEntryKey(const catalog::IndexDef& index,
+                                                    std::span<const types::Value> row,
+                                                    std::string_view clustered_key) {
+  entry_key_.clear();
+  const bool has_null = AppendIndexColumns(&entry_key_, *table_, index, row);
+  if (index.unique() && !has_null) store_.RecordChangedKey(entry_key_);
+  store_.RecordChangedKey(IndexPrefixOf(entry_key_));
+  return entry_key_.append(ClusteredSuffix(clustered_key));
+}
+
 void VolumeTableWriter::PutEntry(const catalog::IndexDef& index, std::span<const types::Value> row,
                                  std::string_view clustered_key) {
-  std::string key;
-  const bool has_null = AppendIndexColumns(&key, *table_, index, row);
-  if (index.unique() && !has_null) store_.RecordChangedKey(key);
-  const std::string_view suffix = ClusteredSuffix(clustered_key);
-  key.append(suffix);
-  store_.Put(key, SecondaryValue(suffix.size()));
-  store_.RecordChangedKey(IndexPrefixOf(key));
+  const std::string_view key = ChangedEntryKey(index, row, clustered_key);
+  store_.Put(key, SecondaryValue(ClusteredSuffix(clustered_key).size()));
 }
 
 void VolumeTableWriter::DeleteEntry(const catalog::IndexDef& index,
                                     std::span<const types::Value> row,
                                     std::string_view clustered_key) {
-  std::string key;
-  const bool has_null = AppendIndexColumns(&key, *table_, index, row);
-  if (index.unique() && !has_null) store_.RecordChangedKey(key);
-  key.append(ClusteredSuffix(clustered_key));
-  store_.Delete(key);
-  store_.RecordChangedKey(IndexPrefixOf(key));
+  store_.Delete(ChangedEntryKey(index, row, clustered_key));
 }
 
 /// Updates the FULLTEXT and multi-valued indexes. `old_row` is empty for an insert, and `new_row`

@@ -74,6 +74,11 @@ class VolumeTableWriter final : public TableWriter {
   void RecordInChangeLog(std::string_view clustered_key);
   void PutRow(std::span<const types::Value> row, std::string_view clustered_key,
               std::string_view old_stored, std::span<const types::Value> old_row);
+  /// Returns the key of the row's entry in `index`, which is valid until the next call, and records
+  /// that the index and the unique value change.
+  std::string_view ChangedEntryKey(const catalog::IndexDef& index,
+                                   std::span<const types::Value> row,
+                                   std::string_view clustered_key);
   void PutEntry(const catalog::IndexDef& index, std::span<const types::Value> row,
                 std::string_view clustered_key);
   void DeleteEntry(const catalog::IndexDef& index, std::span<const types::Value> row,
@@ -113,7 +118,7 @@ class VolumeTableWriter final : public TableWriter {
   const std::shared_ptr<ChangeLog> change_log_;      // Null unless online DDL is running.
   const std::unique_ptr<DocumentIds> document_ids_;  // Null if there is no FTS_DOC_ID to check.
   std::unique_ptr<ForeignKeys> foreign_keys_;
-  std::string key_, old_key_, unique_key_, found_key_, value_;
+  std::string key_, old_key_, unique_key_, found_key_, entry_key_, value_;
 };
 
 }  // namespace sixfold::txn
