@@ -8,7 +8,6 @@
 #include "core/base/mutex.h"
 
 namespace sixfold::txn {
-namespace {
 
 /// Passes the result of one commit from its callback to the waiting thread.
 template <typename Result>
@@ -33,8 +32,6 @@ class CommitFuture {
   std::optional<Result> result_ ABSL_GUARDED_BY(mutex_);
 };
 
-}  // namespace
-
 CommitResult CommitAndWaitFor(Transaction& transaction) {
   CommitFuture<CommitResult> future;
   transaction.Commit([&future](CommitResult result) { future.Set(result); });
@@ -46,13 +43,20 @@ CommitResult CommitAndWaitFor(Transaction& transaction) {
 
 CommitDecision CommitAndWaitFor(storage::VolumeWriter& writer,
                                 const storage::CommitRequest& request) {
-  // The callback shares ownership, so that it stays valid if an exception ends this call early.
-  const auto future = std::make_shared<CommitFuture<CommitDecision>>();
-  writer.Commit(request, [future](storage::CommitOutcome outcome, Lsn lsn) {
+  return SubmittedCommit(writer, request).Wait();
+}
+
+SubmittedCommit::SubmittedCommit(storage::VolumeWriter& writer,
+                                 const storage::CommitRequest& request)
+    : future_(std::make_shared<CommitFuture<CommitDecision>>()) {
+  writer.Commit(request, [future = future_](storage::CommitOutcome outcome, Lsn lsn) {
     future->Set({outcome, lsn});
   });
+}
+
+CommitDecision SubmittedCommit::Wait() {
   BlockingScope blocking;
-  return future->Wait();
+  return future_->Wait();
 }
 
 }  // namespace sixfold::txn

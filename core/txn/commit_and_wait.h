@@ -2,6 +2,8 @@
 // own transactions, for the steps of online DDL and for XA. A client's COMMIT does not block.
 #pragma once
 
+#include <memory>
+
 #include "core/base/ids.h"
 #include "core/txn/transaction.h"
 #include "storage/client/volume.h"
@@ -22,5 +24,19 @@ CommitResult CommitAndWaitFor(Transaction& transaction);
 /// responsible for reporting a durable commit to the TransactionManager.
 CommitDecision CommitAndWaitFor(storage::VolumeWriter& writer,
                                 const storage::CommitRequest& request);
+
+template <typename Result>
+class CommitFuture;
+
+/// Splits CommitAndWaitFor() in two, so that the caller can work while the commit is in flight. The
+/// commit proceeds even if this object is destroyed without Wait().
+class SubmittedCommit {
+ public:
+  SubmittedCommit(storage::VolumeWriter& writer, const storage::CommitRequest& request);
+  CommitDecision Wait();
+
+ private:
+  std::shared_ptr<CommitFuture<CommitDecision>> future_;  // Shared with the callback.
+};
 
 }  // namespace sixfold::txn

@@ -6,8 +6,8 @@
 // leaves the entries in place, and readers skip those that have no version.
 //
 // Entries are stored in an arena, linked in key order and indexed by a KeyTree. They never move, so
-// cursors stay valid while the set grows. The arena only grows until the transaction ends. A change that would exceed the memory
-// limit throws ER_TRANS_CACHE_FULL (1197).
+// cursors stay valid while the set grows. The arena only grows until the transaction ends. A change
+// that would exceed the memory limit throws ER_TRANS_CACHE_FULL (1197).
 //
 // Threads: one thread at a time.
 #pragma once

@@ -9,13 +9,12 @@
 #include "core/base/arena.h"
 #include "core/base/check.h"
 #include "core/txn/catalog/catalog_writer.h"
-#include "core/txn/commit_and_wait.h"
-#include "core/txn/commit_refusal.h"
 #include "core/txn/encoding/duplicate_text.h"
 #include "core/txn/encoding/keyspace.h"
 #include "core/txn/encoding/secondary_entry.h"
 #include "core/txn/merged_cursor.h"
 #include "core/txn/online_ddl/build_log.h"
+#include "core/txn/online_ddl/entry_loader.h"
 #include "core/txn/online_ddl/unfinished_keys.h"
 #include "core/txn/state/transaction_parts.h"
 #include "core/txn/table/index_entry_builder.h"
@@ -27,75 +26,6 @@
 
 namespace sixfold::txn {
 namespace {
-
-constexpr size_t kChunkBytes = 4 << 20;
-
-/// Commits a request and waits for its outcome.
-Lsn CommitAndWait(TransactionManager& manager, storage::CommitRequest request) {
-  storage::VolumeWriter* writer = manager.writer();
-  if (writer == nullptr) throw MakeError(ErrorCode::kOptionPreventsStatement, "--read-only");
-  request.txn = manager.NewTransactionId();
-  const CommitDecision decision = CommitAndWaitFor(*writer, request);
-  // An unknown outcome is harmless for the entries of an unpublished index, so it is reported as a
-  // refusal. The statement can be retried.
-  if (decision.outcome != storage::CommitOutcome::kDurable) throw CommitRefusedError(writer);
-  return decision.lsn;
-}
-
-/// Buffers index entries and commits them in chunks. For a temporary table, it writes them to the
-/// transaction's write set instead.
-class Chunk {
- public:
-  Chunk(const TransactionParts& transaction, const catalog::TableDef& table)
-      : transaction_(transaction), table_(table) {}
-
-  void Put(std::string key, std::string_view clustered_key) {
-    RequireStorableKey(key);
-    std::string value = SecondaryValue(ClusteredSuffix(clustered_key).size());
-    if (table_.temporary) return TableStore(transaction_, table_).Put(key, value);
-    bytes_ += key.size() + value.size();
-    entries_.emplace_back(std::move(key), std::move(value));
-  }
-  void Delete(std::string key) {
-    CHECK(!table_.temporary);
-    RequireStorableKey(key);
-    bytes_ += key.size();
-    entries_.emplace_back(std::move(key), "");
-  }
-  /// FlushIfFull() and Flush() release the transaction's views when they commit.
-  void FlushIfFull() {
-    if (bytes_ >= kChunkBytes) Flush();
-  }
-  void Flush() {
-    if (entries_.empty()) return;
-    transaction_.views.Pause();
-    storage::CommitRequest request;
-    request.mutations.reserve(entries_.size());
-    for (const auto& [key, value] : entries_) {
-      const auto kind =
-          value.empty() ? storage::MutationKind::kDelete : storage::MutationKind::kPut;
-      request.mutations.push_back({kind, key, value});
-    }
-    TransactionManager& manager = transaction_.context.manager();
-    last_ = CommitAndWait(manager, std::move(request));
-    entries_.clear();
-    bytes_ = 0;
-  }
-  /// Commits the remaining entries, and makes all entries visible to ReadViews::NewestView().
-  void Finish() {
-    Flush();
-    if (last_ == Lsn()) return;
-    transaction_.context.manager().freshness().RecordAll(last_);
-    transaction_.context.manager().RecordCommit(last_);
-  }
-
- private:
-  const TransactionParts& transaction_;
-  const catalog::TableDef& table_;
-  std::vector<std::pair<std::string, std::string>> entries_;  // An empty value is a delete.
-  size_t bytes_ = 0;
-  Lsn last_;
-};
 
 /// Iterates over the keys that start with a prefix, in a view that includes all acknowledged
 /// commits. It periodically releases the LMDB read transaction.
@@ -181,16 +111,16 @@ class StoreBuild {
   StoreBuild& operator=(const StoreBuild&) = delete;
 
   void Fill() {
-    Chunk chunk(transaction_, table_);
+    EntryLoader loader(transaction_, table_);
     IndexWalk walk(transaction_, table_, IndexPrefix(table_.id, table_.indexes[0].id));
+    IndexEntryBuilder::Buffers buffers;
     while (walk.Next()) {
       log_->RequireNoOverflow();
-      for (std::string& key :
-           entries_.KeysOf(walk.view(), walk.changes(), walk.key(), walk.value()))
-        chunk.Put(std::move(key), walk.key());
-      chunk.FlushIfFull();
+      entries_.ForEachKey(walk.view(), walk.changes(), walk.key(), walk.value(), &buffers,
+                          [&](std::string_view key) { loader.Put(key, walk.key()); });
+      loader.SubmitIfDue();
     }
-    chunk.Finish();
+    loader.Finish();
     for (const uint32_t i : entries_.indexes()) {
       if (table_.indexes[i].unique()) CheckUnique(table_.indexes[i]);
     }
@@ -199,19 +129,19 @@ class StoreBuild {
   /// Corrects the entries of the logged rows. Other transactions must no longer be able to change
   /// rows.
   void CatchUp() {
-    Chunk chunk(transaction_, table_);
+    EntryLoader loader(transaction_, table_);
     std::map<std::string, const catalog::IndexDef*> unique_values;
     for (auto& [clustered_key, outdated] : log_->Take()) {
-      for (std::string& key : CurrentKeys(clustered_key)) {
+      for (const std::string& key : CurrentKeys(clustered_key)) {
         outdated.erase(key);
         if (const catalog::IndexDef& index = IndexOf(key); index.unique())
           unique_values.emplace(ValuesOf(key, clustered_key), &index);
-        chunk.Put(std::move(key), clustered_key);
+        loader.Put(key, clustered_key);
       }
-      for (const std::string& key : outdated) chunk.Delete(key);
-      chunk.FlushIfFull();
+      for (const std::string& key : outdated) loader.Delete(key);
+      loader.SubmitIfDue();
     }
-    chunk.Finish();
+    loader.Finish();
     for (const auto& [values, index] : unique_values) CheckValues(*index, values);
   }
 

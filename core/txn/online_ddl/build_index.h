@@ -4,8 +4,8 @@
 // 2. The lock is downgraded and the rows are scanned. Other transactions use the old definition.
 // 3. The lock is upgraded to exclusive again, and the entries of the logged rows are corrected.
 //
-// Entries are committed in separate chunks, before the definition that publishes the index. Until
-// then, no statement reads under the index's id (see unfinished_keys.h).
+// Entries are committed in separate chunks (see entry_loader.h), before the definition that
+// publishes the index. Until then, no statement reads under the index's id (see unfinished_keys.h).
 //
 // A unique index is scanned in order at the end of step 2. Equal values in two rows that are not in
 // the log are duplicates, and raise ER_DUP_ENTRY (1062). The values of logged rows are checked in

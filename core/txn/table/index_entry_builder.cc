@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "core/base/arena.h"
 #include "core/base/check.h"
 #include "core/txn/encoding/keyspace.h"
 #include "core/txn/encoding/row_values.h"
@@ -27,29 +26,48 @@ bool IndexEntryBuilder::Reads(uint32_t storage_id) const {
 std::vector<types::Value> IndexEntryBuilder::Decode(storage::ReadView& view,
                                                     const WriteSet& changes,
                                                     std::string_view stored, Arena* arena) const {
-  std::vector<types::Value> row(table_->columns.size());
+  std::vector<types::Value> row;
+  DecodeInto(view, changes, stored, arena, &row);
+  return row;
+}
+
+void IndexEntryBuilder::DecodeInto(storage::ReadView& view, const WriteSet& changes,
+                                   std::string_view stored, Arena* arena,
+                                   std::vector<types::Value>* row) const {
+  row->resize(table_->columns.size());
   const RowDecoder decoder(stored);
   for (const uint32_t c : columns_)
-    row[c] = DecodeColumn(view, changes, *table_, table_->columns[c], decoder, arena);
-  return row;
+    (*row)[c] = DecodeColumn(view, changes, *table_, table_->columns[c], decoder, arena);
 }
 
 std::vector<std::string> IndexEntryBuilder::KeysOf(storage::ReadView& view, const WriteSet& changes,
                                                    std::string_view clustered_key,
                                                    std::string_view stored) const {
-  Arena arena;
-  const std::vector<types::Value> row = Decode(view, changes, stored, &arena);
+  Buffers buffers;
   std::vector<std::string> keys;
+  ForEachKey(view, changes, clustered_key, stored, &buffers,
+             [&keys](std::string_view key) { keys.emplace_back(key); });
+  return keys;
+}
+
+void IndexEntryBuilder::ForEachKey(storage::ReadView& view, const WriteSet& changes,
+                                   std::string_view clustered_key, std::string_view stored,
+                                   Buffers* buffers,
+                                   absl::FunctionRef<void(std::string_view)> visit) const {
+  buffers->arena.Reset();
+  DecodeInto(view, changes, stored, &buffers->arena, &buffers->row);
+  const std::string_view suffix = ClusteredSuffix(clustered_key);
   for (const uint32_t i : indexes_) {
     const catalog::IndexDef& index = table_->indexes[i];
     if (IsMultiEntryIndex(*table_, index)) {
-      for (std::string& entry : EntriesOf(*table_, index, row)) keys.push_back(std::move(entry));
+      for (std::string& entry : EntriesOf(*table_, index, buffers->row))
+        visit(entry.append(suffix));
     } else {
-      AppendIndexColumns(&keys.emplace_back(), *table_, index, row);
+      buffers->key.clear();
+      AppendIndexColumns(&buffers->key, *table_, index, buffers->row);
+      visit(buffers->key.append(suffix));
     }
   }
-  for (std::string& key : keys) key.append(ClusteredSuffix(clustered_key));
-  return keys;
 }
 
 }  // namespace sixfold::txn
