@@ -16,6 +16,7 @@
 #include "core/base/log.h"
 #include "core/base/net/posix_network.h"
 #include "core/base/os/crash_handler.h"
+#include "core/base/os/process_memory.h"
 #include "core/base/unique_fd.h"
 #include "core/config/cluster_config.h"
 #include "core/config/runtime_mounts.h"
@@ -65,6 +66,14 @@ uint64_t SegmentBytesOf(const ClusterConfig& cluster) {
       cluster.serverless && cluster.serverless->pauses() && !cluster.is_multi_host();
   return pauses ? std::min(cluster.settings.segment_bytes, kMaxBytesIfPausing)
                 : cluster.settings.segment_bytes;
+}
+
+/// Returns the largest recent layer that leaves most of the memory to the page cache. The kernel
+/// cannot evict shared memory, and the size of /dev/shm does not reflect a control group's limit.
+uint64_t RecentBytesMax(uint64_t local_azs) {
+  constexpr uint64_t kMemoryDivisor = 4;
+  constexpr uint64_t kMinBytes = 16 << 20;
+  return std::max(kMinBytes, UsableMemoryBytes() / kMemoryDivisor / local_azs);
 }
 
 StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
@@ -119,13 +128,14 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   options.scrub.interval_ms = settings.scrub_interval_ms;
   options.scrub.bytes_per_s = settings.scrub_bytes_per_s;
   options.archive.directory = settings.archive_dir;
-  options.shared_memory.recent_bytes = settings.recent_bytes;
   options.shared_memory.format = [data_dir = cluster.data_dir] {
     const bool upgraded = ReadFeatureLevel(data_dir).value_or(0) >= feature_level::kRecentTrie;
     return upgraded ? storage::RecentFormat::kTrie : storage::RecentFormat::kLmdb;
   };
   options.shared_memory.local_azs = std::ranges::count_if(
       cluster.azs, [&](const AzConfig& each) { return cluster.IsLocal(each); });
+  options.shared_memory.recent_bytes =
+      std::min(settings.recent_bytes, RecentBytesMax(options.shared_memory.local_azs));
   options.group_bytes = settings.group_bytes;
   options.open_groups_max = settings.open_groups_max;
   options.move_bytes_per_s = settings.move_bytes_per_s;

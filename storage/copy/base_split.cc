@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "core/base/disk/file_system.h"
 #include "core/base/disk/replace_file.h"
 #include "core/base/sim_hooks.h"
 #include "storage/copy/base_store.h"
@@ -182,6 +183,16 @@ Status BaseStore::BeginMove(GroupId id, MountLabel to) {
   if (split_.has_value())
     return Unavailable("cannot move group {}: a split or merge is in progress", id);
   return mover_.Begin(id, to);
+}
+
+StatusOr<bool> BaseStore::BeginRewrite(size_t index, uint64_t space_factor) {
+  if (moving() || !group_changes().empty()) return false;
+  const GroupEntry entry = groups_->entry(index);
+  ASSIGN_OR_RETURN(const uint64_t available,
+                   AvailableBytesAt(manifest().DirectoryOf(directory(), index)));
+  if (available / space_factor < entry.bytes) return false;
+  RETURN_IF_ERROR(BeginMove(map_.group(index).id, entry.mount));
+  return true;
 }
 
 StatusOr<MoveStep> BaseStore::AdvanceMove(size_t bytes) {

@@ -144,6 +144,12 @@ class BaseStore {
   /// Starts to move a group to `to`, which may be its present mount. Returns Unavailable while a
   /// split or merge is in progress.
   Status BeginMove(GroupId id, MountLabel to);
+  /// Starts to move the group at `index` to a new file on its present mount. Returns false if it
+  /// must wait for another move, for a split or merge, or until the free space is `space_factor`
+  /// times its size.
+  StatusOr<bool> BeginRewrite(size_t index, uint64_t space_factor);
+  /// Abandons the move in progress, if there is one.
+  void AbortMove() { mover_.Abort(); }
   /// Advances the move in progress by about `bytes`, or starts the next move that the mounts call
   /// for. It does nothing while a split or merge is in progress. An error abandons the move.
   StatusOr<MoveStep> AdvanceMove(size_t bytes);

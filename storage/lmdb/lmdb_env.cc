@@ -96,17 +96,6 @@ int TouchValue(const MDB_val& value) {
   return MDB_SUCCESS;
 }
 
-/// LMDB reports a short write as EIO, although that is how a write ends on a disk that is filling
-/// up. Unlike a real I/O error, it leaves errno untouched.
-template <typename Call>
-int GuardedWrite(const Call& call) {
-  return GuardedMapCall([&call] {
-    errno = 0;
-    const int code = call();
-    return code == EIO && errno != EIO ? ENOSPC : code;
-  });
-}
-
 /// LMDB maps its reader table as a sparse file, and touching a hole on a full disk raises SIGBUS.
 Status AllocateReaderTable(int file, const std::string& directory, unsigned readers) {
   constexpr off_t kReaderBytes = 64, kHeaderBytes = 128;
@@ -194,7 +183,7 @@ StatusOr<std::shared_ptr<LmdbEnv>> LmdbEnv::Open(const std::string& directory,
   std::shared_ptr<LmdbEnv> env(new LmdbEnv(directory, options));
   if (int code = mdb_env_create(&env->env_)) return LmdbStatus(code, "create environment");
   mdb_env_set_mapsize(env->env_, options.map_bytes);
-  mdb_env_set_maxdbs(env->env_, options.max_tables);
+  mdb_env_set_maxdbs(env->env_, options.max_tables + 1);  // PageSpiller needs a temporary table.
   mdb_env_set_maxreaders(env->env_, options.max_readers);
   mdb_env_set_assert(env->env_, OnLmdbAssertion);
   mdb_env_set_userctx(env->env_, env.get());

@@ -40,6 +40,18 @@ namespace sixfold::storage {
 /// the operation for the message.
 Status LmdbStatus(int code, std::string_view attempted);
 
+/// Runs LMDB calls that write in GuardedMapCall(). LMDB reports a short write as EIO, although that
+/// is how a write ends on a disk that is filling up. Unlike a real I/O error, it leaves errno
+/// untouched, and it is returned as ENOSPC.
+template <typename Call>
+int GuardedWrite(const Call& call) {
+  return GuardedMapCall([&call] {
+    errno = 0;
+    const int code = call();
+    return code == EIO && errno != EIO ? ENOSPC : code;
+  });
+}
+
 /// These wrap the corresponding LMDB functions in GuardedMapCall() (see map_guard.h). They return
 /// EIO if a mapped page cannot be read; a write transaction must then be aborted. The two that
 /// return a value touch all its pages, so that the caller can read it safely.
@@ -122,6 +134,12 @@ class LmdbEnv {
   Status ReadPages(uint64_t first, uint64_t pages, char* to) const;
   /// Returns the address at which the data file is mapped, or null if it is not known.
   const void* map() const { return map_; }
+  /// Returns true if `address` is in the map. A key that a write transaction returns is outside the
+  /// map if LMDB holds a changed copy of its page in memory.
+  bool Maps(const void* address) const {
+    return reinterpret_cast<uintptr_t>(address) - reinterpret_cast<uintptr_t>(map_) <
+           options_.map_bytes;
+  }
   /// Touches the meta pages, with which every write transaction starts. Returns an error if they
   /// cannot be read or the environment has faulted.
   Status Probe() const;
@@ -160,6 +178,8 @@ class LmdbWriteTxn {
       : txn_(std::exchange(other.txn_, nullptr)), env_(std::move(other.env_)) {}
   ~LmdbWriteTxn();
   MDB_txn* get() const { return txn_; }
+  /// Returns the environment, or null after Commit().
+  const std::shared_ptr<LmdbEnv>& env() const { return env_; }
   /// Commits the transaction. If the environment has faulted, it aborts instead and returns an
   /// error, because the changes may be based on unreadable pages.
   Status Commit();

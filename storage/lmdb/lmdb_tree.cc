@@ -2,6 +2,7 @@
 
 #include <lmdb.h>
 
+#include <algorithm>
 #include <cstring>
 #include <memory>
 #include <vector>
@@ -26,6 +27,7 @@ struct TreeEntry {
   std::string_view key;
   uint64_t page = 0;         // In a branch, the child. In a leaf, the first overflow page or 0.
   uint64_t value_bytes = 0;  // Only in a leaf.
+  size_t page_bytes = 0;     // The space that the entry and its offset take in the page.
 };
 
 class TreeWalk {
@@ -73,6 +75,25 @@ class TreeWalk {
       if (IsWanted(entries, i))
         RETURN_IF_ERROR(FindLeaves(entries[i].page, levels_left - 1, max_leaves, leaves));
     return OkStatus();
+  }
+
+  /// Returns the number of pages that the entries of these leaves fill if they are packed.
+  StatusOr<size_t> CountPackedPages(const std::vector<uint64_t>& leaves) {
+    size_t pages = 0, room = 0;
+    for (const uint64_t number : leaves) {
+      char page[kTreePageBytes];
+      RETURN_IF_ERROR(Copy(number, kTreePageBytes, page));
+      std::vector<TreeEntry> entries;
+      RETURN_IF_ERROR(Parse(number, page, /*leaf=*/true, &entries));
+      for (const TreeEntry& entry : entries) {
+        if (entry.page_bytes > room) {
+          ++pages;
+          room = kTreePageBytes - kPageHeaderBytes;
+        }
+        room -= entry.page_bytes;
+      }
+    }
+    return pages;
   }
 
   /// A page and the lower bound of its keys.
@@ -128,6 +149,7 @@ class TreeWalk {
       const size_t first_compared = leaf ? 0 : 1;
       if (entries->size() > first_compared && entry.key <= entries->back().key)
         return Corrupt("page {}: keys are out of order", number);
+      entry.page_bytes = size + sizeof(uint16_t);
       entries->push_back(entry);
       bytes += size;
     }
@@ -221,6 +243,17 @@ StatusOr<std::vector<uint64_t>> FindLeafPages(const LmdbEnv& env, MDB_txn* txn,
   if (root.levels != 0)
     RETURN_IF_ERROR(TreeWalk(env, key, "").FindLeaves(root.page, root.levels, max_leaves, &leaves));
   return leaves;
+}
+
+StatusOr<uint64_t> EstimateLeafSlackBytes(const LmdbEnv& env, MDB_txn* txn,
+                                          std::string_view table) {
+  constexpr size_t kSampledLeaves = 512;
+  ASSIGN_OR_RETURN(const auto leaves, FindLeafPages(env, txn, table, "", SIZE_MAX));
+  std::vector<uint64_t> sample(std::min(leaves.size(), kSampledLeaves));
+  if (sample.empty()) return 0;
+  for (size_t i = 0; i < sample.size(); ++i) sample[i] = leaves[i * leaves.size() / sample.size()];
+  ASSIGN_OR_RETURN(const size_t packed, TreeWalk(env, "", "").CountPackedPages(sample));
+  return (sample.size() - packed) * leaves.size() / sample.size() * kTreePageBytes;
 }
 
 StatusOr<std::vector<std::string>> SampleKeys(const LmdbEnv& env, MDB_txn* txn,

@@ -45,6 +45,10 @@ StatusOr<std::vector<uint64_t>> FindLeafPages(const LmdbEnv& env, MDB_txn* txn,
                                               std::string_view table, std::string_view key,
                                               size_t max_leaves);
 
+/// Estimates the bytes of leaf pages that rewriting a table in key order would save. Reads the
+/// branch pages and a sample of the leaves.
+StatusOr<uint64_t> EstimateLeafSlackBytes(const LmdbEnv& env, MDB_txn* txn, std::string_view table);
+
 /// Returns ascending keys that divide a table into ranges with about equal numbers of pages.
 /// Returns at least `min_keys` keys if the table has enough entries. Unless the table is small, it
 /// reads only some of the branch pages.

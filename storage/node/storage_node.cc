@@ -20,6 +20,7 @@
 #include "storage/node/state/peer_links.h"
 #include "storage/node/status_json.h"
 #include "storage/node/striping/disk_commands.h"
+#include "storage/node/striping/group_compactor.h"
 
 namespace sixfold::storage {
 
@@ -90,6 +91,8 @@ void StorageNode::CreateMaintenanceParts() {
   loss_declarer_ = std::make_unique<LossDeclarer>(seams_, options_, copies_, sessions_, *switch_);
   balancer_ =
       std::make_unique<DiskBalancer>(seams_.clock, options_.move_bytes_per_s, copies_, serving_);
+  compactor_ = std::make_unique<GroupCompactor>(seams_.clock, options_.compaction_min_bytes,
+                                                copies_, serving_);
   disks_ = std::make_unique<DiskCommands>(seams_, options_, copies_, serving_, *balancer_);
   forker_ = std::make_unique<VolumeForker>(seams_, options_, copies_, serving_);
   layers_ = std::make_unique<LayerMonitor>(seams_.clock, copies_, serving_);
@@ -141,6 +144,7 @@ void StorageNode::Tick() {
   layers_->Tick();
   balancer_->Tick();
   serving_.TickBackgroundWork(std::min(catch_up_->LogPin(), sessions_.LogPin()));
+  compactor_->Tick();
   log_scrub_->Tick();
   base_scrub_->Tick();
   history_scrub_->Tick();

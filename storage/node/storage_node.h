@@ -8,6 +8,7 @@
 //   ControlHandler  the control socket
 //   CopySwitch      takes copies offline and brings them back
 //   DiskBalancer    moves protection groups between the mounts of a copy
+//   GroupCompactor  rewrites protection groups that waste space
 //   PeerCatchUp     fetches missing log and base stores from other copies
 //   VolumeForker    creates the copies of a clone
 //   LayerMonitor    measures and flattens the files that are shared with clones
@@ -50,6 +51,7 @@ class CopySwitch;
 class DiskBalancer;
 class DiskCommands;
 class DiskSpaceMonitor;
+class GroupCompactor;
 class HistoryScrub;
 class LayerMonitor;
 class LogRetention;
@@ -109,6 +111,7 @@ class StorageNode {
   std::unique_ptr<LayerMonitor> layers_;
   std::unique_ptr<DiskSpaceMonitor> disk_space_;
   std::unique_ptr<DiskBalancer> balancer_;
+  std::unique_ptr<GroupCompactor> compactor_;
   std::unique_ptr<DiskCommands> disks_;
 
   std::unique_ptr<ControlHandler> control_handler_;

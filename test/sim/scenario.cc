@@ -16,11 +16,19 @@ constexpr uint64_t kWaitForWritesNs = 50 * kUs;
 
 }  // namespace
 
+/// Makes short lulls count as idleness, in which the daemons checkpoint and compact their groups.
+static void BecomeIdleQuickly(ClusterOptions& options) {
+  options.checkpoint.idle_ms = 300;
+  options.checkpoint.idle_log_bytes = 64 << 10;
+  options.compaction_min_bytes = 8 << 10;
+}
+
 Scenario::Scenario(uint64_t seed, bool print)
     : harness_(seed, print,
                [seed](ClusterOptions& options) {
                  options.watches_disks = MissingFiles::IsOnFor(seed);
                  options.has_backup = SimBackup::IsOnFor(seed);
+                 if (seed % 5 == 4) BecomeIdleQuickly(options);
                  // Such histories are longer, so they commit less often.
                  if (options.has_backup) options.workload.think_ns += 15 * kMs;
                }),

@@ -141,6 +141,7 @@ storage::NodeOptions SimCluster::NodeOptionsOf(size_t host) const {
   for (size_t i = 0; i < options_.data_mounts; ++i) options.mounts.push_back(MountOf(host, 2 + i));
   options.open_groups_max = options_.volume.open_groups_max;
   options.move_bytes_per_s = options_.move_bytes_per_s;
+  options.compaction_min_bytes = options_.compaction_min_bytes;
   return options;
 }
 

@@ -37,6 +37,7 @@ struct ClusterOptions {
   uint64_t group_bytes = 1 << 20;
   size_t data_mounts = 0;  // The mounts of each AZ beyond the first two.
   uint64_t move_bytes_per_s = 1 << 20;
+  uint64_t compaction_min_bytes = 8 << 20;
   storage::VolumeOptions volume;  // The writer's timeouts and batch sizes, and open_groups_max.
   WorkloadOptions workload;
   size_t lanes = 4;

@@ -53,6 +53,8 @@ class CheckpointBatch {
   /// batch. Any thread.
   virtual StatusOr<std::unique_ptr<CheckpointKeyIterator>> Keys(std::string_view begin,
                                                                 std::string_view end) = 0;
+  /// Returns the number of keys, or 0 if it is not known.
+  virtual size_t key_count() const { return 0; }
   /// Returns the key prefixes that were dropped in the batch's range of the log.
   const std::vector<DroppedPrefix>& dropped() const { return dropped_; }
   void AddDropped(std::string_view prefix, Lsn lsn) {

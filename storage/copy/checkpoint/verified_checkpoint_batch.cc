@@ -102,6 +102,8 @@ class VerifiedCheckpointBatch final : public CheckpointBatch {
         *std::move(keys), begin, end, last.digest_before - first.digest_before, on_corruption_);
   }
 
+  size_t key_count() const override { return key_count_; }
+
  private:
   Status RecordLandmarks() {
     ASSIGN_OR_RETURN(const auto keys, source_->Keys("", ""));
@@ -116,6 +118,7 @@ class VerifiedCheckpointBatch final : public CheckpointBatch {
         since_landmark = 0;
       }
       total_digest_ += DigestOfKey(key, versions);
+      ++key_count_;
     }
   }
 
@@ -123,6 +126,7 @@ class VerifiedCheckpointBatch final : public CheckpointBatch {
   const CorruptionHandler on_corruption_;
   std::vector<Landmark> landmarks_ = {Landmark()};  // The first landmark precedes all keys.
   uint64_t total_digest_ = 0;
+  size_t key_count_ = 0;
 };
 
 }  // namespace

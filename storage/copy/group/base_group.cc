@@ -171,7 +171,7 @@ Status BaseGroup::ReserveSpace() {
   env->ClearDeadReaders();  // Readers of killed instances would prevent the reuse of freed pages.
   if (SIM_DISK_FULL(env->directory())) return ErrnoStatus(ENOSPC, "write " + env->directory());
   // The last free bytes are not preallocated: this transaction may need few of them, or none.
-  const size_t bytes = std::clamp(env->top_bytes() / 8, kReserveBytesMin, kReserveBytesMax);
+  const size_t bytes = std::clamp(env->top_bytes() / 32, kReserveBytesMin, kReserveBytesMax);
   const uint64_t available = AvailableBytesAt(env->directory()).value_or(UINT64_MAX);
   return available / kPreallocatedShare < bytes ? OkStatus() : env->Reserve(bytes);
 }
@@ -373,6 +373,16 @@ Status BaseGroup::Verify() {
 StatusOr<size_t> BaseGroup::Bytes() {
   ASSIGN_OR_RETURN(const auto read, BeginRead());
   return GroupBytes(read->get(), tables_);
+}
+
+StatusOr<uint64_t> BaseGroup::EstimateWastedBytes() {
+  ASSIGN_OR_RETURN(const auto read, BeginRead());
+  ASSIGN_OR_RETURN(const size_t used, GroupBytes(read->get(), tables_));
+  ASSIGN_OR_RETURN(const size_t allocated, AllocatedBytes(read->env()));
+  ASSIGN_OR_RETURN(const uint64_t slack, EstimateLeafSlackBytes(read->env(), read->get(), "rows"));
+  // A new file would have preallocated space too.
+  const size_t occupied = std::min(allocated, read->env().used_bytes());
+  return occupied - std::min(occupied, used) + slack;
 }
 
 StatusOr<size_t> GroupBytes(MDB_txn* txn, const GroupTables& tables) {

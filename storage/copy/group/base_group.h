@@ -218,6 +218,9 @@ class BaseGroup {
   Status Verify();
   /// Returns the bytes that the pages of the group's tables occupy.
   StatusOr<size_t> Bytes();
+  /// Estimates the disk space that rewriting the group would free, from free pages and from leaves
+  /// that are not full. Reads a sample of the pages.
+  StatusOr<uint64_t> EstimateWastedBytes();
 
   /// A row from another copy.
   struct ImportedRow {

@@ -1,5 +1,6 @@
 #include "storage/copy/group/group_checkpoint.h"
 
+#include <absl/container/inlined_vector.h>
 #include <lmdb.h>
 
 #include <algorithm>
@@ -34,6 +35,8 @@ GroupCheckpoint::GroupCheckpoint(BaseGroup& group, LmdbWriteTxn txn, Purpose pur
       purpose_(purpose),
       to_(to),
       floors_(floors),
+      run_(txn_.env(), txn_.get(), group.tables().rows),
+      spiller_(txn_.get()),
       changes_(txn_.get(), group.tables(), to) {
   floor_ = std::max(group.floor(), floors.SnapshotFloor(to));
   window_floor_ = std::max(group.window_floor(), floors.WindowFloor(to));
@@ -72,11 +75,9 @@ Status GroupCheckpoint::Apply(std::string_view user_key, std::vector<CheckpointV
   if (versions.empty()) return OkStatus();
   if (SIM_BROKEN(kRowLost) && Checksum64(user_key) % 8 == 0) return OkStatus();
   CHECK_LE(versions.back().lsn, to_);
-  RETURN_IF_ERROR(EnterBucket(user_key));
-
   StoredVersion old;
   Status corruption;
-  ASSIGN_OR_RETURN(const bool exists, ReadOld(user_key, &old, &corruption));
+  ASSIGN_OR_RETURN(const bool exists, AdvanceTo(user_key, &old, &corruption));
   if (!corruption.ok()) {
     if (versions[0].kind == MutationKind::kMax) return corruption;
     RETURN_IF_ERROR(DiscardHistory(user_key, corruption));
@@ -85,7 +86,7 @@ Status GroupCheckpoint::Apply(std::string_view user_key, std::vector<CheckpointV
   // No reader needs history at or below the floor, and it may have been trimmed already.
   Lsn older = has_old && old.previous > history_floor() ? old.previous : Lsn(0);
   std::string old_value;  // A copy is needed because puts may move the pages of this transaction.
-  std::vector<StoredVersion> chain;
+  absl::InlinedVector<StoredVersion, 8> chain;
   if (has_old) {
     bool needed = IsVisibleToReaders(user_key, old.lsn, versions.front().lsn) ||
                   versions[0].kind == MutationKind::kMax;
@@ -217,6 +218,18 @@ Status GroupCheckpoint::DiscardHistory(std::string_view user_key, const Status& 
   return OkStatus();
 }
 
+StatusOr<bool> GroupCheckpoint::AdvanceTo(std::string_view user_key, StoredVersion* old,
+                                          Status* corruption) {
+  RETURN_IF_ERROR(spiller_.SpillIfDue());
+  const bool plain = !IsLongKey(user_key);
+  if (plain && run_.Covers(user_key)) return false;
+  RETURN_IF_ERROR(run_.End());
+  RETURN_IF_ERROR(EnterBucket(user_key));
+  ASSIGN_OR_RETURN(const bool exists, ReadOld(user_key, old, corruption));
+  if (plain && !exists) run_.Begin(next_row_key_);
+  return exists;
+}
+
 StatusOr<bool> GroupCheckpoint::ReadOld(std::string_view user_key, StoredVersion* old,
                                         Status* corruption) {
   const auto decode = [&](std::string_view bytes) {
@@ -240,6 +253,10 @@ StatusOr<bool> GroupCheckpoint::ReadOld(std::string_view user_key, StoredVersion
   int code = GuardedCursorGet(rows_, &key, &value, MDB_SET_RANGE);
   if (code == MDB_NOTFOUND) return false;
   if (code != MDB_SUCCESS) return LmdbStatus(code, "checkpoint: read row");
+  if (txn_.env()->Maps(key.mv_data)) {
+    spiller_.CountPage();
+    ahead_.At(txn_.get(), "rows", ViewOf(key));
+  }
   if (ViewOf(key) != user_key) {
     next_row_key_ = ViewOf(key);
     return false;
@@ -251,6 +268,8 @@ StatusOr<bool> GroupCheckpoint::ReadOld(std::string_view user_key, StoredVersion
 
 Status GroupCheckpoint::WriteRow(std::string_view user_key, const StoredVersion& version) {
   ++result_.rows_written;
+  const size_t entry_bytes = user_key.size() + RowValueBytes(version);
+  spiller_.CountBytes(entry_bytes);
   if (IsLongKey(user_key)) {
     bucket_.rows.insert_or_assign(std::string(SuffixOf(user_key)),
                                   EncodeRowValue(user_key, version));
@@ -261,7 +280,7 @@ Status GroupCheckpoint::WriteRow(std::string_view user_key, const StoredVersion&
   MDB_val key = ValOf(user_key);
   MDB_val room{RowValueBytes(version), nullptr};
   // Appending leaves pages full, which halves the file size after a bulk load in key order.
-  unsigned flags = MDB_RESERVE | (append ? MDB_APPEND : 0);
+  const unsigned flags = MDB_RESERVE | (append ? MDB_APPEND : 0);
   if (int code = GuardedCursorPut(rows_, &key, &room, flags)) {
     return LmdbStatus(code, "checkpoint: put row");
   }
@@ -270,7 +289,7 @@ Status GroupCheckpoint::WriteRow(std::string_view user_key, const StoredVersion&
     rows_empty_ = false;
     last_row_key_ = user_key;
   }
-  return OkStatus();
+  return run_.CountInsert(entry_bytes);
 }
 
 Status GroupCheckpoint::RemoveRow(std::string_view user_key) {
@@ -290,6 +309,7 @@ Status GroupCheckpoint::WriteHistory(std::string_view user_key,
                                      const std::vector<StoredVersion>& newest_first) {
   result_.history_written += newest_first.size();
   for (const StoredVersion& version : newest_first) {
+    spiller_.CountBytes(user_key.size() + RowValueBytes(version));
     if (IsLongKey(user_key)) {
       bucket_.history[std::string(SuffixOf(user_key))].push_back(EncodeRowValue(user_key, version));
       bucket_.changed = true;
@@ -474,6 +494,7 @@ Status GroupCheckpoint::TrimDeadPrefixes() {
 }
 
 StatusOr<CheckpointResult> GroupCheckpoint::Finish() {
+  RETURN_IF_ERROR(run_.End());
   RETURN_IF_ERROR(FlushBucket());
   GroupState state = group_.state_;
   if (purpose_ == Purpose::kCheckpoint) {

@@ -16,6 +16,9 @@
 #include "storage/copy/group/base_group.h"
 #include "storage/copy/group/change_index.h"
 #include "storage/copy/group/retained_tombstones.h"
+#include "storage/lmdb/insert_run.h"
+#include "storage/lmdb/page_spiller.h"
+#include "storage/lmdb/scan_ahead.h"
 
 namespace sixfold::storage {
 
@@ -62,6 +65,8 @@ class GroupCheckpoint {
   /// Reads the stored version of a key, and returns false if there is none. If the row is corrupt,
   /// it sets `*corruption` instead of `*old`.
   StatusOr<bool> ReadOld(std::string_view user_key, StoredVersion* old, Status* corruption);
+  /// Moves on to the next key of Apply(), and then works as ReadOld() does.
+  StatusOr<bool> AdvanceTo(std::string_view user_key, StoredVersion* old, Status* corruption);
   /// Gives up the older versions of a corrupt row, by raising both floors to the checkpoint's LSN.
   Status DiscardHistory(std::string_view user_key, const Status& corruption);
   Status WriteRow(std::string_view user_key, const StoredVersion& version);
@@ -105,6 +110,9 @@ class GroupCheckpoint {
   std::string next_row_key_;
   /// The value of `next_row_key_` for the previous key, if that was inserted and indexed.
   std::optional<std::string> gap_end_;
+  InsertRun run_;
+  PageSpiller spiller_;
+  ScanAhead ahead_;
   RowBucket bucket_;
   ChangeIndexWriter changes_;
   CheckpointResult result_;

@@ -50,6 +50,14 @@ StatusOr<size_t> RunSplitStep(BaseStore& base) {
 
 }  // namespace
 
+struct Checkpointer::Pace {
+  Pace(const Clock& clock, size_t copies, const CheckpointTurn& its_turn)
+      : pacer(clock, copies), turn(its_turn) {}
+
+  CheckpointPacer pacer;
+  CheckpointTurn turn;  // Only the home thread uses it.
+};
+
 Checkpointer::Checkpointer(TaskLoop& loop, const Clock& clock,
                            std::unique_ptr<BackgroundWorker> worker, RecentFeeder& feeder,
                            const std::vector<std::unique_ptr<CopySlot>>& slots,
@@ -60,9 +68,13 @@ Checkpointer::Checkpointer(TaskLoop& loop, const Clock& clock,
       slots_(slots),
       options_(options),
       last_checkpoint_ms_(clock.MonotonicMillis()),
+      activity_(options.idle_ms, options.idle_log_bytes, last_checkpoint_ms_),
       worker_(std::move(worker)) {}
 
-Checkpointer::~Checkpointer() { *alive_ = false; }
+Checkpointer::~Checkpointer() {
+  *alive_ = false;
+  if (pace_ != nullptr) pace_->pacer.Hurry();
+}
 
 void Checkpointer::RunExclusive(std::function<void()> job, std::function<void()> done) {
   CHECK(!busy_);
@@ -147,6 +159,8 @@ void Checkpointer::Tick(Lsn pin) {
   pin_ = pin;
   const uint64_t now_ms = clock_.MonotonicMillis();
   RecordApplied(now_ms);
+  activity_.Observe(now_ms, feeder_.position());
+  UpdatePace();
   TrimRecentLayer();
   if (busy_) return;
   // Waiting jobs get every second turn, so that a stream of them cannot hold up checkpoints.
@@ -157,12 +171,13 @@ void Checkpointer::Tick(Lsn pin) {
   }
   RecycleLogs();  // Retained log is released between checkpoints, too.
   const Lsn target = std::min(OldEnoughLsn(now_ms), limit_);
-  if (forces_limit_ && target == limit_ && checkpointed() < limit_) return Start(target);
+  if (forces_limit_ && target == limit_ && checkpointed() < limit_)
+    return Start(target, /*paced=*/false);
   if (IsHeldForComparison(target)) return;
   const bool any = target != Lsn() && checkpointed() != kMaxLsn && target > checkpointed();
   const bool forced = !trim_posted_ && limit_ == kMaxLsn && TakeForcedRequests(now_ms, target);
   const bool due = any && !trim_posted_ && (forced || ShouldCheckpoint(now_ms, target));
-  if (due && (forced || maintenance_bytes_ == 0)) return Start(target);
+  if (due && (forced || maintenance_bytes_ == 0)) return Start(target, options_.paced && !forced);
   if (!StartMaintenanceStep(due)) maintenance_bytes_ = 0;
 }
 
@@ -180,7 +195,7 @@ bool Checkpointer::IsHeldForComparison(Lsn target) {
   if (feeder_.recent().full()) hold_lsn_ = Lsn();
   if (hold_lsn_ == Lsn()) return false;
   if (target < hold_lsn_ || checkpointed() >= hold_lsn_) return true;
-  Start(hold_lsn_);
+  Start(hold_lsn_, /*paced=*/false);
   return true;
 }
 
@@ -258,67 +273,47 @@ Lsn Checkpointer::OldEnoughLsn(uint64_t now_ms) {
 }
 
 bool Checkpointer::ShouldCheckpoint(uint64_t now_ms, Lsn target) const {
-  const CheckpointSchedule turns{.interval_ms = options_.interval_ms,
-                                 .phase_ms = options_.phase_ms};
-  return turns.IsDue(now_ms, last_checkpoint_ms_) || target >= NeededInRecent() + options_.bytes ||
-         feeder_.recent().full() || IsDueForSpace(now_ms, target);
+  const CheckpointSchedule by_time{options_.interval_ms,
+                                   options_.interval_ms * options_.turn / options_.turns};
+  const CheckpointSchedule by_log{LogInterval(), options_.bytes / options_.turns * options_.turn};
+  const Lsn last = NeededInRecent();
+  return by_time.IsDue(now_ms, last_checkpoint_ms_) || by_log.IsDue(target.value(), last.value()) ||
+         (idle() && target >= last + options_.idle_log_bytes) || feeder_.recent().full() ||
+         IsDueForSpace(now_ms, target);
 }
 
-/// Holds one copy's share of a checkpoint.
-struct Checkpointer::Work {
-  CopySlot* slot = nullptr;
-  Lsn to;
-  std::vector<DroppedPrefix> dropped;
-  std::vector<GroupChange> group_changes;
-  // The batches to apply, if the recent layer does not reach back to the base store.
-  std::string log;
-  Status status;
-  bool disk_failed = false;  // The error was caused by this copy's disk or base store.
-  size_t rows_lost = 0;
-
-  Status Run(RecentLayer& recent, const CheckpointFloors& floors, BackgroundWorker& worker);
-  StatusOr<std::unique_ptr<CheckpointBatch>> FromLog(std::vector<std::string>* buffers);
-};
-
-StatusOr<std::unique_ptr<CheckpointBatch>> Checkpointer::Work::FromLog(
-    std::vector<std::string>* buffers) {
-  auto changes = std::make_unique<LogCheckpointBatch>();
-  RecordAssembler assembler;
-  std::vector<RecordAssembler::Ready> ready;
-  for (std::string_view rest = log; !rest.empty();) {
-    ASSIGN_OR_RETURN(const BatchView batch, BatchView::Parse(rest));
-    rest.remove_prefix(batch.bytes().size());
-    RETURN_IF_ERROR(assembler.Add(batch, &ready, buffers));
-    to = batch.header().end_lsn;
-  }
-  // A large transaction that does not end in these batches is left for the next checkpoint.
-  to = std::min(to, assembler.oldest_open_part());
-  for (const RecordAssembler::Ready& each : ready) {
-    if (each.lsn <= to) RETURN_IF_ERROR(changes->Add(each.lsn, each.record));
-  }
-  for (const GroupChange& change : assembler.TakeGroupChanges()) changes->AddGroupChange(change);
-  return std::unique_ptr<CheckpointBatch>(std::move(changes));
+double Checkpointer::RecentFill() const {
+  const RecentLayer& recent = feeder_.recent();
+  return static_cast<double>(recent.bytes()) / static_cast<double>(recent.full_bytes());
 }
 
-Status Checkpointer::Work::Run(RecentLayer& recent, const CheckpointFloors& floors,
-                               BackgroundWorker& worker) {
-  std::vector<std::string> buffers;
-  auto changes = log.empty() ? CheckpointBatchFromRecent(recent, slot->base->applied_lsn(), to)
-                             : FromLog(&buffers);
-  if (!changes.ok()) return changes.status();
-  if (to <= slot->base->applied_lsn()) return OkStatus();
-  for (const DroppedPrefix& d : dropped) (*changes)->AddDropped(d.prefix, d.lsn);
-  for (const GroupChange& change : group_changes) (*changes)->AddGroupChange(change);
-  const auto checkpointed = slot->base->Checkpoint(**changes, to, floors, &worker);
-  if (checkpointed.ok()) rows_lost = checkpointed->rows_lost;
-  // After a full disk the checkpoint is retried. Other errors take the copy offline.
-  disk_failed = !checkpointed.ok() &&
-                checkpointed.status().code() != StatusCode::kResourceExhausted && !recent.corrupt();
-  return checkpointed.status();
+/// The layer's size says nothing about its log while a trim is under way.
+uint64_t Checkpointer::LogInterval() const {
+  const Lsn from = NeededInRecent();
+  if (trimmed_ < from || feeder_.position() <= from) return options_.bytes;
+  return CheckpointLogInterval(options_.bytes, feeder_.position() - from, RecentFill());
 }
 
-StatusOr<Checkpointer::Work> Checkpointer::Prepare(CopySlot& slot, Lsn target) {
-  Work work;
+CheckpointTurn::Position Checkpointer::TurnPosition() const {
+  return {clock_.MonotonicMillis(), feeder_.position(), RecentFill()};
+}
+
+/// Returns true if anything but the recent layer may be waiting for the running checkpoint.
+bool Checkpointer::IsAwaited() const {
+  const auto in_trouble = [](const auto& slot) {
+    return slot->host != nullptr && (!slot->serves() || slot->space.low() || slot->space.lagging);
+  };
+  return !forced_ms_.empty() || !when_idle_.empty() || hold_lsn_ != Lsn() || limit_ != kMaxLsn ||
+         std::ranges::any_of(slots_, in_trouble);
+}
+
+void Checkpointer::UpdatePace() {
+  if (pace_ != nullptr)
+    pace_->pacer.SetTurnUsed(IsAwaited() ? 1 : pace_->turn.Used(TurnPosition()));
+}
+
+StatusOr<CopyCheckpoint> Checkpointer::Prepare(CopySlot& slot, Lsn target) {
+  CopyCheckpoint work;
   work.slot = &slot;
   work.to = target;
   const Lsn from = slot.host->base_applied();
@@ -327,6 +322,7 @@ StatusOr<Checkpointer::Work> Checkpointer::Prepare(CopySlot& slot, Lsn target) {
       slot.space.full() && slot.host->log().start() <= std::max(from, kFirstLogLsn) &&
       std::min(target, slot.host->state().applicable()) > from + kFullDiskPieceBytes;
   if (feeder_.complete_from() <= from && !in_steps) {
+    work.range = std::make_shared<RecentRange>(feeder_.recent(), slot.base->applied_lsn(), target);
     work.dropped = feeder_.Dropped(from, target);
     work.group_changes = feeder_.GroupChanges(from, target);
     return work;
@@ -363,48 +359,66 @@ CheckpointFloors Checkpointer::PrepareFloors(Lsn target) {
   return PrepareCheckpoint(feeder_.recent(), target, now_ns, oldest_ns);
 }
 
-void Checkpointer::Start(Lsn target) {
-  busy_ = true;
-  checkpointing_ = true;
-  last_checkpoint_ms_ = clock_.MonotonicMillis();
-  RecentLayer& recent = feeder_.recent();
-  recent.progress().page().checkpoints_unfinished.fetch_add(1);
-  const CheckpointFloors floors = PrepareFloors(target);
-  auto work = std::make_shared<std::vector<Work>>();
+std::vector<CopyCheckpoint> Checkpointer::PrepareCopies(Lsn target) {
+  std::vector<CopyCheckpoint> copies;
   for (const auto& slot : slots_) {
     if (!slot->serves() || slot->host->base_applied() >= target) continue;
     if (last_checkpoint_ms_ < slot->space.retry_at_ms) continue;
     auto prepared = Prepare(*slot, target);
     if (prepared.ok()) {
-      work->push_back(std::move(*prepared));
+      copies.push_back(std::move(*prepared));
     } else if (prepared.status().code() != StatusCode::kOutOfRange) {
       slot->log_suspect = std::max(slot->host->base_applied(), kFirstLogLsn);
       Report(*slot, prepared.status());
     }
   }
+  if (copies.size() == 2 && copies[0].range != nullptr && copies[1].range != nullptr &&
+      copies[0].range->from() == copies[1].range->from())
+    copies[1].range = copies[0].range;
+  return copies;
+}
+
+void Checkpointer::Start(Lsn target, bool paced) {
+  busy_ = true;
+  checkpointing_ = true;
+  last_checkpoint_ms_ = clock_.MonotonicMillis();
+  feeder_.recent().progress().page().checkpoints_unfinished.fetch_add(1);
+  const CheckpointFloors floors = PrepareFloors(target);
+  const auto copies = std::make_shared<std::vector<CopyCheckpoint>>(PrepareCopies(target));
+  const CheckpointTurn turn(TurnPosition(), options_.interval_ms / options_.turns,
+                            LogInterval() / options_.turns);
+  pace_ = std::make_shared<Pace>(clock_, copies->size(), turn);
+  if (!paced) pace_->pacer.Hurry();
+  UpdatePace();
   RunInBackground(
-      [work, floors, &recent, worker = worker_.get()] {
-        worker->RunParts(work->size(), [&](size_t i) {
-          (*work)[i].status = (*work)[i].Run(recent, floors, *worker);
-        });
+      [copies, floors, pace = pace_, worker = worker_.get()] {
+        // The pacer protects the log. In the idle I/O class, a busy log would starve a checkpoint.
+        const NormalIoPriorityScope normal_priority(/*enabled=*/true);
+        worker->RunParts(copies->size(),
+                         [&](size_t i) { (*copies)[i].Run(floors, pace->pacer, i, *worker); });
       },
-      [this, work] {
+      [this, copies] {
         uint64_t bytes = 0;
-        for (Work& w : *work) {
-          const Lsn applied = w.slot->base->applied_lsn();
-          bytes = std::max(bytes, applied - w.slot->host->base_applied());
-          w.slot->host->set_base_applied(applied);
-          RecordLostRows(*w.slot, w.rows_lost);
-          if (w.disk_failed) {
-            w.slot->base_suspect = true;
-            w.slot->host->Fail(WithContext(w.status, "checkpoint failed"));
-          } else {
-            Report(*w.slot, w.status);
-          }
-        }
+        for (const CopyCheckpoint& copy : *copies) bytes = std::max(bytes, RecordResult(copy));
         maintenance_bytes_ = kMaintenanceBudgetFactor * bytes;
         FinishCheckpoint();
       });
+}
+
+/// After a full disk the checkpoint is retried. Other errors of the base store take the copy
+/// offline, unless corrupt shared memory has caused them.
+uint64_t Checkpointer::RecordResult(const CopyCheckpoint& copy) {
+  CopySlot& slot = *copy.slot;
+  const uint64_t bytes = slot.base->applied_lsn() - slot.host->base_applied();
+  slot.host->set_base_applied(slot.base->applied_lsn());
+  RecordLostRows(slot, copy.rows_lost);
+  if (copy.base_failed && !feeder_.recent().corrupt()) {
+    slot.base_suspect = true;
+    slot.host->Fail(WithContext(copy.status, "checkpoint failed"));
+  } else {
+    Report(slot, copy.status);
+  }
+  return bytes;
 }
 
 void Checkpointer::RecordLostRows(CopySlot& slot, size_t rows) {
@@ -429,6 +443,7 @@ void Checkpointer::Report(CopySlot& slot, const Status& status) {
 void Checkpointer::FinishCheckpoint() {
   busy_ = false;
   checkpointing_ = false;
+  pace_.reset();
   feeder_.recent().progress().page().checkpoints_unfinished.store(0);
   if (checkpointed() != kMaxLsn)
     feeder_.ForgetCheckpointed(checkpointed());  // Otherwise no copy serves.
@@ -442,7 +457,8 @@ void Checkpointer::ReleaseLog() {
 }
 
 void Checkpointer::RecycleLogs() {
-  const bool releases = feeder_.recent().applied() < release_until_;
+  const bool releases =
+      feeder_.recent().applied() < release_until_ || (idle() && options_.releases_idle_log);
   const uint64_t keep_bytes = releases ? 0 : options_.keep_log_bytes;
   for (const auto& slot : slots_) {
     if (!slot->serves()) continue;

@@ -2,11 +2,12 @@
 // shared memory) into the base stores of the AZ's copies (on disk), in bulk and on a background
 // thread (the checkpoint thread). Afterwards the recent layer is trimmed and the log is recycled.
 //
-// A checkpoint starts every `interval_ms` or after `bytes` of log, whichever comes first. It
-// includes only changes that are at least `age_min_ms` old, so that shorter statements need not
-// register their MVCC read snapshots. Before it starts, its target LSN is published and the
-// registered snapshots are read (snapshot_table.h). Both base stores, and several protection groups
-// of each, are written in parallel, because they spend most of their time waiting for syncs.
+// A checkpoint starts every `interval_ms` or after `bytes` of log, whichever comes first
+// (checkpoint_schedule.h), and when the volume has become idle. It includes only changes that are
+// at least `age_min_ms` old, so that shorter statements need not register their MVCC read
+// snapshots. Before it starts, its target LSN is published and the registered snapshots are read
+// (snapshot_table.h). While commits arrive, it is spread over the daemon's turn
+// (checkpoint_pacer.h). Otherwise both base stores are written in parallel.
 //
 // Maintenance runs between checkpoints: splitting and merging groups, and removing the rows of
 // dropped tables. Its budget is twice the size of the last checkpoint, which is enough to copy and
@@ -30,14 +31,24 @@
 #include "core/base/runtime/task_loop.h"
 #include "storage/node/apply/recent_feeder.h"
 #include "storage/node/checkpoint/checkpoint_errors.h"
+#include "storage/node/checkpoint/checkpoint_turn.h"
+#include "storage/node/checkpoint/copy_checkpoint.h"
+#include "storage/node/checkpoint/idle_detector.h"
 #include "storage/node/disk/copy_slot.h"
 
 namespace sixfold::storage {
 
 struct CheckpointOptions {
   uint64_t interval_ms = 300'000;  // With a longer interval, more changes share a page write.
-  uint64_t phase_ms = 0;           // The offset of this daemon's CheckpointSchedule.
   uint64_t bytes = 512 << 20;      // This much log starts a checkpoint early.
+  uint64_t turns = 1;              // The number of daemons that take turns within an interval.
+  uint64_t turn = 0;               // This daemon's place among them.
+  bool paced = false;              // Pacing needs a worker that has a thread of its own.
+  /// The volume is idle after `idle_ms` in which its log has grown by less than `idle_log_bytes`.
+  uint64_t idle_ms = 45'000;
+  uint64_t idle_log_bytes = 1 << 20;
+  /// If this is set, an idle volume's logs shrink as they do after Checkpointer::ReleaseLog().
+  bool releases_idle_log = false;
   /// Younger changes are left for a later checkpoint.
   uint64_t age_min_ms = 1'000;
   /// Older snapshots are no longer retained.
@@ -75,6 +86,8 @@ class Checkpointer {
   }
   /// Returns true while a checkpoint, maintenance or an exclusive job is running.
   bool busy() const { return busy_; }
+  /// Returns true if the volume is idle, as CheckpointOptions defines it.
+  bool idle() const { return activity_.idle(); }
   /// Forces a checkpoint of everything that is applied now. It starts when that is `age_min_ms`
   /// old, because younger transactions have not registered their snapshots yet.
   void ForceCheckpoint();
@@ -115,10 +128,19 @@ class Checkpointer {
   /// Returns true if a copy needs a checkpoint to recycle its log or to catch up with the other
   /// copy.
   bool IsDueForSpace(uint64_t now_ms, Lsn target) const;
-  void Start(Lsn target);
+  /// Returns the size of the recent layer as a fraction of its limit.
+  double RecentFill() const;
+  /// Returns the bytes of log between two checkpoints under the present load.
+  uint64_t LogInterval() const;
+  CheckpointTurn::Position TurnPosition() const;
+  bool IsAwaited() const;
+  void UpdatePace();
+  void Start(Lsn target, bool paced);
   bool IsHeldForComparison(Lsn target);
-  struct Work;
-  StatusOr<Work> Prepare(CopySlot& slot, Lsn target);
+  StatusOr<CopyCheckpoint> Prepare(CopySlot& slot, Lsn target);
+  std::vector<CopyCheckpoint> PrepareCopies(Lsn target);
+  /// Returns the bytes of log by which the copy's base store has advanced.
+  uint64_t RecordResult(const CopyCheckpoint& copy);
   CheckpointFloors PrepareFloors(Lsn target);
   /// Records and logs the result of a checkpoint or maintenance step of one copy.
   void Report(CopySlot& slot, const Status& status);
@@ -138,6 +160,9 @@ class Checkpointer {
   CheckpointOptions options_;
   std::deque<Sample> samples_;
   uint64_t last_checkpoint_ms_ = 0;
+  IdleDetector activity_;
+  struct Pace;
+  std::shared_ptr<Pace> pace_;  // Null unless a checkpoint is running.
   bool busy_ = false;
   Lsn release_until_;  // ReleaseLog() is in effect while the applied LSN is below this.
   std::deque<std::function<void()>> when_idle_;  // The waiting calls of RunExclusiveWhenIdle().

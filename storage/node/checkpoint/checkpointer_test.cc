@@ -153,6 +153,35 @@ TEST_F(CheckpointTest, AForcedCheckpointOfOldCommitsStartsAtOnce) {
   EXPECT_EQ(checkpointer_->checkpointed(), end());
 }
 
+TEST_F(CheckpointTest, AnIdleVolumeIsCheckpointed) {
+  Start({.idle_ms = 5'000, .idle_log_bytes = 4 * kBlockBytes});
+  for (int second = 0; second < 8; ++second) {
+    for (int i = 0; i < 4; ++i) Commit();
+    Pass(1'000);
+  }
+  Pass(3'000);
+  EXPECT_FALSE(checkpointer_->idle());
+  EXPECT_EQ(checkpointer_->checkpointed(), Lsn());
+  Pass(2'000);
+  EXPECT_EQ(checkpointer_->checkpointed(), end());
+  Commit();  // A trickle neither ends the idleness nor causes a checkpoint.
+  Pass(6'000);
+  EXPECT_TRUE(checkpointer_->idle());
+  EXPECT_LT(checkpointer_->checkpointed(), end());
+}
+
+TEST_F(CheckpointTest, ACheckpointStartsBeforeTheRecentLayerIsFull) {
+  OpenFeeder(size_t{16} << 20);
+  Start({.age_min_ms = 0});
+  for (int i = 0; i < 200 && checkpointer_->checkpointed() == Lsn(); ++i) {
+    Append(++txn_, 0, 0, 256 << 10);
+    ApplyAll();
+    ASSERT_FALSE(feeder_->recent().full());
+    Pass(50);
+  }
+  EXPECT_GT(checkpointer_->checkpointed(), Lsn());
+}
+
 TEST_F(CheckpointerTest, SplitsAGroupThoughACheckpointIsDueAtEveryTick) {
   std::vector<std::unique_ptr<CopySlot>> slots;
   CopySlot& slot = *slots.emplace_back(std::make_unique<CopySlot>());

@@ -1,6 +1,5 @@
 #include "storage/node/clone/layer_monitor.h"
 
-#include "core/base/disk/file_system.h"
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "storage/copy/clone/base_clone.h"
@@ -17,15 +16,9 @@ constexpr uint64_t kFlattenSpaceFactor = 3;  // The free space needed, relative 
 
 /// Returns false if the group must wait for another move, a split or free space.
 StatusOr<bool> BeginFlattening(BaseStore& base, size_t index) {
-  if (base.moving() || !base.group_changes().empty()) return false;
-  const Manifest manifest = base.manifest();
-  const GroupEntry& entry = manifest.groups[index];
-  ASSIGN_OR_RETURN(const uint64_t available,
-                   AvailableBytesAt(manifest.DirectoryOf(base.directory(), index)));
-  if (available / kFlattenSpaceFactor < entry.bytes) return false;
-  RETURN_IF_ERROR(base.BeginMove(manifest.map.group(index).id, entry.mount));
-  SIM_MARK("a group is flattened");
-  return true;
+  ASSIGN_OR_RETURN(const bool begun, base.BeginRewrite(index, kFlattenSpaceFactor));
+  if (begun) SIM_MARK("a group is flattened");
+  return begun;
 }
 
 }  // namespace

@@ -50,6 +50,7 @@ struct NodeOptions {
   uint64_t group_bytes = 10ull << 30;  // A larger protection group is split.
   size_t open_groups_max = 512;        // The number of groups that stay open in each base store.
   uint64_t move_bytes_per_s = 64 << 20;
+  uint64_t compaction_min_bytes = 8 << 20;  // No group is rewritten to free less than this.
   /// A process that holds a read transaction longer is killed.
   uint64_t read_hold_max_ms = 3'600'000;
   /// A copy that has been failed this long is replaced; 0 disables that.

@@ -52,11 +52,11 @@ Status ServingState::Start() {
   });
   feeder_ = std::make_unique<RecentFeeder>(std::move(recent));
   CheckpointOptions checkpoint = options_.checkpoint;
-  const size_t azs = options_.peers.size() + 1;
-  checkpoint.phase_ms = checkpoint.interval_ms * options_.az_index / azs;
-  // Under steady load the byte threshold starts the checkpoints, and all AZs see the same bytes.
-  // Stagger the thresholds too, by a sixth for three AZs.
-  checkpoint.bytes -= checkpoint.bytes * options_.az_index / (2 * azs);
+  checkpoint.turns = options_.peers.size() + 1;
+  checkpoint.turn = options_.az_index;
+  checkpoint.paced = !seams_.make_worker;
+  // Without LogRetention, only `keep_log_bytes` spares an absent copy a rebuild.
+  checkpoint.releases_idle_log = options_.retain_log_bytes != 0;
   checkpointer_ = std::make_unique<Checkpointer>(seams_.loop, seams_.clock, MakeWorker(), *feeder_,
                                                  copies_.slots(), checkpoint);
   checkpointer_->set_on_groups_changed([this](const CopySlot& slot) { OnGroupsChanged(slot); });
