@@ -1,5 +1,5 @@
 // Implements index dives, which estimate for the planner how many rows the key ranges of an index
-// contain by probing the index.
+// contain by probing the index, and the tests of conditions on sampled rows.
 #pragma once
 
 #include "core/exec/plan_names.h"
@@ -18,6 +18,10 @@ class IndexDives final : public plan::RangeCounter {
 
   std::optional<double> Rows(const catalog::TableDef& table, const AccessPath& path,
                              uint32_t constant_count) const override;
+  std::optional<plan::SampleOutcome> TestSample(const catalog::TableDef& table,
+                                                std::span<const uint32_t> columns,
+                                                Expression* condition,
+                                                uint32_t constant_count) const override;
 
  private:
   SessionContext& session_;

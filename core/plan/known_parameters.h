@@ -3,6 +3,7 @@
 // defines how the planner learns the times of AS OF TIMESTAMP clauses.
 #pragma once
 
+#include <bitset>
 #include <optional>
 #include <span>
 #include <string>
@@ -20,7 +21,14 @@ struct Expression;
 
 namespace sixfold::plan {
 
+class Expression;
 struct AccessPath;
+
+/// The outcome of a condition for each row of a sample of a table.
+struct SampleOutcome {
+  std::bitset<1024> matches;
+  uint32_t rows = 0;  // The size of the sample.
+};
 
 /// Estimates row counts by reading an index while a statement is planned. MySQL calls this an
 /// "index dive".
@@ -33,6 +41,13 @@ class RangeCounter {
   /// the table allow no estimate.
   virtual std::optional<double> Rows(const catalog::TableDef& table, const AccessPath& path,
                                      uint32_t constant_count) const = 0;
+  /// Evaluates `condition` for a sample of the rows of `table`. The condition must have no side
+  /// effects, and must read `columns[i]` from slot i. Returns nullopt if there is no sample, if a
+  /// parameter has no value yet, or if the evaluation fails.
+  virtual std::optional<SampleOutcome> TestSample(const catalog::TableDef& table,
+                                                  std::span<const uint32_t> columns,
+                                                  Expression* condition,
+                                                  uint32_t constant_count) const = 0;
 };
 
 /// The point in the backtrack window that an AS OF TIMESTAMP clause refers to.

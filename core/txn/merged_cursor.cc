@@ -36,6 +36,14 @@ MergedCursor::MergedCursor(storage::ReadView& view, const WriteSet* changes,
       end_(ShortBound(end)),
       base_(view.NewCursor(begin_, end_)) {}
 
+bool MergedCursor::SetRange(std::string_view begin, std::string_view end) {
+  if (std::max(begin.size(), end.size()) > kMaxKeyBytes) return false;
+  begin_ = begin;
+  end_ = end;
+  valid_ = false;
+  return base_->SetRange(begin_, end_);
+}
+
 bool MergedCursor::InRange(const WriteSet::Entry* entry) const {
   return entry->key >= begin_ && (end_.empty() || entry->key < end_);
 }

@@ -28,6 +28,10 @@ class MergedCursor {
   MergedCursor(storage::ReadView& view, const WriteSet* changes, uint32_t statement_limit,
                std::string_view begin, std::string_view end);
 
+  /// Replaces the range and leaves the cursor unpositioned, which is cheaper than creating another
+  /// cursor. Returns false if that is not possible, and the cursor must then be discarded.
+  bool SetRange(std::string_view begin, std::string_view end);
+
   /// Moves to the first row with key >= `target`.
   void SeekForward(std::string_view target);
   /// Moves to the last row with key < `target`, or to the last row of the range if `target` is

@@ -192,6 +192,12 @@ std::optional<double> VolumeCatalogView::RowsInRange(const catalog::TableDef& ta
   return rows;
 }
 
+std::shared_ptr<const RowSample> VolumeCatalogView::SampleRows(const catalog::TableDef& table) {
+  // The rows of one partition are not typical of the others.
+  if (table.temporary || table.merge.active || !table.stores.empty()) return nullptr;
+  return StatisticsOf(table).SampleRows(table, static_cast<double>(RowsOfStore(table)));
+}
+
 std::shared_ptr<const catalog::Histogram> VolumeCatalogView::Histogram(
     const catalog::TableDef& table, const catalog::ColumnDef& column) {
   if (table.temporary) return nullptr;

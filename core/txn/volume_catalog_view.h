@@ -48,6 +48,7 @@ class VolumeCatalogView final : public CatalogView {
                     size_t parts) override;
   std::optional<double> RowsInRange(const catalog::TableDef& table, uint32_t index,
                                     const KeyBound& lower, const KeyBound& upper) override;
+  std::shared_ptr<const RowSample> SampleRows(const catalog::TableDef& table) override;
   std::shared_ptr<const catalog::Histogram> Histogram(const catalog::TableDef& table,
                                                       const catalog::ColumnDef& column) override;
 

@@ -92,6 +92,7 @@ DataType UnionType(const DataType& a, const DataType& b) {
 
 Value AsKey(const Value& value, const DataType& type, Arena* arena) {
   if (value.kind() != ValueKind::kDecimal || type.id != TypeId::kDecimal) return value;
+  if (type.scale <= Decimal::kMaxScaledPlaces && value.decimal().ToScaled(type.scale)) return value;
   const Decimal rounded = value.decimal().Rounded(type.scale);
   return rounded == value.decimal() ? value : Value::DecimalRef(arena->New<Decimal>(rounded));
 }

@@ -113,6 +113,16 @@ MergedCursor<Base>::~MergedCursor() {
 }
 
 template <typename Base>
+bool MergedCursor<Base>::SetRange(std::string_view begin, std::string_view end) {
+  if (std::is_same_v<Base, PastCursor>) return false;  // Its range is fixed.
+  begin_ = begin;
+  end_ = end;
+  valid_ = false;
+  if (recent_ != nullptr) recent_->set_range(begin_, end_);
+  return true;
+}
+
+template <typename Base>
 void MergedCursor<Base>::Detach() {
   recent_.reset();
   base_.reset();

@@ -91,6 +91,7 @@ class MergedCursor final : public DetachableCursor {
   bool Valid() const override { return valid_; }
   const RowView& row() const override { return row_; }
   StatusOr<size_t> TakeRows(std::span<RowView> rows) override;
+  bool SetRange(std::string_view begin, std::string_view end) override;
   void Detach() override;
 
  private:

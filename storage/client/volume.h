@@ -46,6 +46,9 @@ class RowCursor {
   virtual Status Next() = 0;
   /// Moves to the previous row. Requires Valid().
   virtual Status Prev() = 0;
+  /// Replaces the key range and leaves the cursor unpositioned. Returns false, without any effect,
+  /// if the cursor does not support that.
+  virtual bool SetRange(std::string_view /*begin*/, std::string_view /*end*/) { return false; }
   /// Returns true if the cursor is positioned on a row.
   virtual bool Valid() const = 0;
   /// Returns the current row, which is valid until the next call on this cursor or its view.

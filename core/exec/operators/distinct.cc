@@ -93,7 +93,7 @@ class DistinctCursor final : public Cursor {
       return false;
     }
     seen_.Append(key_.data());
-    index_.Add(key_.data(), hash);
+    index_.AddDistinct(hash);
     return true;
   }
 

@@ -28,4 +28,22 @@ double ScanCost(double rows, double ranges, bool clustered_or_covering) {
 
 double FilterSelectivity(bool equality) { return equality ? 0.1 : 0.33; }
 
+double PairingCost(double left_rows, double right_rows) {
+  return right_rows + 0.2 * left_rows * right_rows;
+}
+
+double SearchCost(double entries) {
+  // Each comparison of the binary search is a cache miss, except in the top levels of the tree.
+  constexpr double kCachedEntries = 512;
+  return kNearbySearchCost + std::log2(std::max(1.0, entries / kCachedEntries));
+}
+
+double HashJoinCost(double stored_rows, double probing_rows) {
+  constexpr double kStoreCost = 2, kProbeCost = 0.3;
+  // With the default settings, more rows than this are partitioned to disk.
+  constexpr double kRowsInMemory = 400'000, kSpillCost = 16;
+  if (stored_rows > kRowsInMemory) return (stored_rows + probing_rows) * kSpillCost;
+  return stored_rows * kStoreCost + probing_rows * kProbeCost;
+}
+
 }  // namespace sixfold::plan

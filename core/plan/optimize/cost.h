@@ -19,4 +19,16 @@ double ScanCost(double rows, double ranges, bool clustered_or_covering);
 /// Returns the estimated fraction of rows that satisfy a condition for which no index is used.
 double FilterSelectivity(bool equality);
 
+/// Returns the cost of testing every pair of rows, in a join that has neither a key nor an index.
+double PairingCost(double left_rows, double right_rows);
+
+// The following costs apply only to large joins (large_joins.cc).
+
+/// Returns the cost of searching an index of `entries` entries for an arbitrary key.
+double SearchCost(double entries);
+/// The cost of searching an index for a key that closely follows the previous one.
+inline constexpr double kNearbySearchCost = 4;
+/// Returns the cost of storing and hashing `stored_rows` rows, and of probing with `probing_rows`.
+double HashJoinCost(double stored_rows, double probing_rows);
+
 }  // namespace sixfold::plan

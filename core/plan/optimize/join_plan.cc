@@ -178,6 +178,7 @@ const PlanNode* JoinPlanner::Plan(std::vector<Expression*>* rest) {
   if (optimized_) {
     if (std::ranges::all_of(*rest, &Expression::IsConstant)) UseMinMaxOrLooseScan(root_.get());
     UseIndexOrder(root_.get());
+    ReplanIfLarge(root_.get());
   }
   AdoptLookups(root_.get());
   CollectUnneededReferences(root_.get());
@@ -216,6 +217,10 @@ void JoinPlanner::Order(Nest* nest, TableMask outside) {
     }
     OrderInnerSide(&join);
   }
+  ChooseOrder(nest, outside);
+}
+
+void JoinPlanner::ChooseOrder(Nest* nest, TableMask outside) {
   if (nest->straight || outside != 0 || nest->tables.size() < 2 ||
       nest->tables.size() > kMaxStarts) {
     OrderFrom(nest, outside, nullptr);
@@ -262,12 +267,24 @@ double JoinPlanner::LocalSelectivity(std::span<const Sarg> sargs,
     }
   }
   double selectivity = 1;
+  std::optional<SampleOutcome> sampled;  // The rows that satisfy all the sampled conditions.
   for (size_t i = 0; i < conjuncts.size(); i++) {
     const Conjunct& conjunct = conjuncts[i];
     if (used.contains(i) || (conjunct.tables & table.mask()) == 0) continue;
     if ((conjunct.tables & ~(available | table.mask())) != 0) continue;
-    selectivity *= ConditionSelectivity(context_, block_, table, conjunct.expression);
+    const bool may_sample = samples_ && conjunct.tables == table.mask();
+    HashJoin::Key key;
+    if (const auto* outcome = may_sample ? samples_->Test(table, conjunct.expression) : nullptr) {
+      if (!sampled) sampled = *outcome;
+      sampled->matches &= outcome->matches;
+    } else if (samples_ &&
+               MatchHashKey(conjunct.expression, block_, available, table.mask(), &key)) {
+      selectivity /= std::max(DistinctValues(key.left), DistinctValues(key.right));
+    } else {
+      selectivity *= ConditionSelectivity(context_, block_, table, conjunct.expression);
+    }
   }
+  if (sampled) selectivity *= ConditionSamples::Selectivity(*sampled);
   return std::max(selectivity, 0.0005);
 }
 
@@ -291,25 +308,27 @@ double JoinPlanner::DistinctValues(Expression* side) const {
   return most;
 }
 
-JoinPlanner::Step JoinPlanner::EstimateStep(Nest* nest, TableRef* table,
-                                            std::span<const Sarg> sargs,
-                                            const std::vector<Conjunct>& conjuncts,
-                                            TableMask available, double rows, bool outer,
-                                            double* cost, double* fanout) {
-  Step step;
-  step.table = table;
-  step.outer = outer;
-  step.mask = table->mask();
-  const AccessRequest request = MakeAccessRequest(*table, sargs, available);
-  AccessChoice leaf;
-  leaf.rows = leaf.cost = request.table_rows;
-  if (table->kind == TableKind::kBase && !optimized_) {
-    leaf = AccessThrough(request, 0, false);
-  } else if (table->kind == TableKind::kBase) {
-    leaf = ChooseAccess(request, false);
-    ConsiderIndexMerge(request, conjuncts, block_, &leaf);
-    ConsiderMatch(*table, conjuncts, &leaf);
-  }
+AccessChoice JoinPlanner::ChooseIndependentAccess(const AccessRequest& request,
+                                                  const std::vector<Conjunct>& conjuncts) const {
+  AccessChoice access;
+  access.rows = access.cost = request.table_rows;
+  if (request.table->kind != TableKind::kBase) return access;
+  if (!optimized_) return AccessThrough(request, 0, false);
+  access = ChooseAccess(request, false);
+  ConsiderIndexMerge(request, conjuncts, block_, &access);
+  ConsiderMatch(*request.table, conjuncts, &access);
+  return access;
+}
+
+JoinPlanner::Step JoinPlanner::EstimateStep(const Nest& nest, const StepInput& input, double* cost,
+                                            double* fanout) {
+  TableRef* const table = input.table;
+  const std::vector<Conjunct>& conjuncts = input.conjuncts;
+  const TableMask available = input.available;
+  const double rows = input.rows;
+  Step step{.table = table, .outer = input.kind != JoinKind::kInner, .mask = table->mask()};
+  const AccessRequest request = MakeAccessRequest(*table, input.sargs, available);
+  const AccessChoice leaf = ChooseIndependentAccess(request, conjuncts);
   const bool first = available == 0;
   std::set<size_t> equalities;  // The conjuncts that become hash keys.
   step.access = leaf;
@@ -325,7 +344,8 @@ JoinPlanner::Step JoinPlanner::EstimateStep(Nest* nest, TableRef* table,
       matches /= std::max(DistinctValues(key.left), DistinctValues(key.right));
     }
     step.hash = true;
-    *cost = leaf.cost + leaf.rows + rows * (equalities.empty() ? 0.2 * leaf.rows : 0.5);
+    *cost =
+        leaf.cost + (equalities.empty() ? PairingCost(rows, leaf.rows) : leaf.rows + 0.5 * rows);
     *fanout = leaf.rows * matches;
     if (table->kind == TableKind::kBase) {
       AccessChoice dependent = ChooseAccess(request, true);
@@ -339,8 +359,9 @@ JoinPlanner::Step JoinPlanner::EstimateStep(Nest* nest, TableRef* table,
       }
     }
   }
-  *fanout *= LocalSelectivity(sargs, conjuncts, *table, step.access, available, equalities);
-  if (outer) *fanout = std::max(*fanout, 1.0);
+  *fanout *= LocalSelectivity(input.sargs, conjuncts, *table, step.access, available, equalities);
+  if (samples_) ReviseLargeStep(nest, input, &step, cost, fanout);
+  if (step.outer) *fanout = std::max(*fanout, 1.0);
   return step;
 }
 
@@ -377,8 +398,8 @@ double JoinPlanner::ChooseNext(Nest* nest, TableMask available, const TableRef* 
     if ((LateralTables(*table) & ~available) != 0 || IsDeferredByHint(*nest, available, *table))
       continue;
     double cost = 0, fanout = 1;
-    Step step = EstimateStep(nest, table, nest->sargs, nest->conjuncts, available, *rows, false,
-                             &cost, &fanout);
+    const StepInput input{table, nest->sargs, nest->conjuncts, available, *rows, JoinKind::kInner};
+    Step step = EstimateStep(*nest, input, &cost, &fanout);
     const double weight = cost + *rows * fanout;
     const bool pairs = IsCrossProduct(*nest, available, *table);
     if (!found || (pairs == best_pairs ? weight < best_cost : best_pairs)) {
@@ -401,8 +422,9 @@ double JoinPlanner::ChooseNext(Nest* nest, TableMask available, const TableRef* 
     double cost = 0, fanout = 1;
     Step step;
     if (join.inner->tables.size() == 1 && join.inner->outer_joins.empty()) {
-      step = EstimateStep(nest, join.inner->tables[0], join.sargs, join.on, available, *rows, true,
-                          &cost, &fanout);
+      const StepInput input{
+          join.inner->tables[0], join.sargs, join.on, available, *rows, join.kind};
+      step = EstimateStep(*nest, input, &cost, &fanout);
     } else {
       step = EstimateInnerSide(join, *rows, &cost, &fanout);
     }

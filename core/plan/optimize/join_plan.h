@@ -14,7 +14,8 @@
 //
 // The search is greedy: each step adds the table that increases the cost least. For small joins,
 // every table is tried as the first one, and the cheapest order is chosen. The planner then assigns
-// slots in that order and builds the plan nodes. Costs are in the units of cost.h.
+// slots in that order and builds the plan nodes. Costs are in the units of cost.h. An expensive
+// join is ordered a second time, with estimates from sampled rows (large_joins.cc).
 //
 // Each condition is evaluated as early as possible: in the scan if it uses one table, and otherwise
 // in the join that adds its last table. A WHERE condition on the inner side of an outer join is
@@ -28,6 +29,7 @@
 
 #include "core/plan/optimize/access_choice.h"
 #include "core/plan/optimize/sargs.h"
+#include "core/plan/optimize/selectivity.h"
 #include "core/plan/physical/joins.h"
 #include "core/plan/query/block.h"
 
@@ -77,6 +79,17 @@ class JoinPlanner {
     double joined_rows = 1;  // The estimated rows after this step.
     /// The tables that the step adds.
     TableMask mask = 0;
+    /// True if the rows of `table` are read in the order of its index. Set only in large joins.
+    bool in_key_order = false;
+  };
+  /// Describes a table that could be joined next, and the rows to which it would be joined.
+  struct StepInput {
+    TableRef* table;
+    std::span<const Sarg> sargs;
+    const std::vector<Conjunct>& conjuncts;
+    TableMask available;
+    double rows;  // The estimated rows of the available tables.
+    JoinKind kind;
   };
   /// An alternative join order for the inner side of an outer join. It starts with an index lookup
   /// and runs once for each row of the preceding tables. The members have the same meaning as those
@@ -134,6 +147,8 @@ class JoinPlanner {
   /// Extracts the sargs of `nest` and chooses its join order. `outside` holds the tables that are
   /// joined before the nest and do not belong to it. They are available from its first step on.
   void Order(Nest* nest, TableMask outside);
+  /// Chooses the order of a nest whose sargs are known, by trying each table as the first.
+  void ChooseOrder(Nest* nest, TableMask outside);
   /// Joins the tables of `nest` and of its inner sides in their written order, without indexes.
   void OrderAsWritten(Nest* nest);
   /// Replaces the order of `nest` with a greedy order that begins with the table `start`, or with
@@ -151,12 +166,25 @@ class JoinPlanner {
   /// Appends the cheapest next step, updates `*rows` and returns the added cost. If `only` is not
   /// null, no other inner-joined table is considered.
   double ChooseNext(Nest* nest, TableMask available, const TableRef* only, double* rows);
-  /// Returns the best step for joining `table` to the `rows` rows of the available tables. `outer`
-  /// is true for an outer join. Sets `*cost`, and sets `*fanout` to the number of output rows for
-  /// each input row.
-  Step EstimateStep(Nest* nest, TableRef* table, std::span<const Sarg> sargs,
-                    const std::vector<Conjunct>& conjuncts, TableMask available, double rows,
-                    bool outer, double* cost, double* fanout);
+  /// Returns the best step for joining a table. Sets `*cost`, and sets `*fanout` to the number of
+  /// output rows for each input row.
+  Step EstimateStep(const Nest& nest, const StepInput& input, double* cost, double* fanout);
+  /// Returns the cheapest way to read a table without the help of the other tables.
+  AccessChoice ChooseIndependentAccess(const AccessRequest& request,
+                                       const std::vector<Conjunct>& conjuncts) const;
+
+  // The second planning of expensive joins (large_joins.cc).
+
+  /// Chooses the order of `nest` again if its cost justifies the sampling of its tables.
+  void ReplanIfLarge(Nest* nest);
+  /// Revises the method, cost and fanout that EstimateStep() has found, with the costs of large
+  /// joins.
+  void ReviseLargeStep(const Nest& nest, const StepInput& input, Step* step, double* cost,
+                       double* fanout);
+  /// Returns the cost of a hash join with the rows of `scan`, without the cost of reading them.
+  double LargeHashJoinCost(const StepInput& input, const AccessChoice& scan) const;
+  /// Returns true if the preceding steps of `nest` supply the keys of `access` in index order.
+  bool LooksUpInKeyOrder(const Nest& nest, const AccessChoice& access) const;
 
   // Outer joins whose inner side has several tables (nest_lookup.cc).
 
@@ -274,6 +302,8 @@ class JoinPlanner {
   /// The column references that need no slot. See CollectUnneededReferences().
   std::set<const Expression*> unneeded_references_;
   std::map<const TableRef*, TableFacts> facts_;
+  /// Set while a large join is planned again. It is a cache, which estimates may fill.
+  mutable std::optional<ConditionSamples> samples_;
   bool ordered_ = false;
   bool groups_in_order_ = false;
   bool first_row_suffices_ = false;

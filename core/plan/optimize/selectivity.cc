@@ -1,8 +1,11 @@
 #include "core/plan/optimize/selectivity.h"
 
+#include <algorithm>
+
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/nodes.h"
 #include "core/plan/optimize/cost.h"
+#include "core/plan/optimize/has_node.h"
 #include "core/plan/optimize/optimizer_context.h"
 #include "core/plan/optimize/sargs.h"
 #include "core/plan/session_context.h"
@@ -114,7 +117,61 @@ class HistogramEstimator {
   std::shared_ptr<const catalog::Histogram> histogram_;
 };
 
+/// Returns true if `node` may be evaluated for sampled rows of `table` during planning: it is
+/// cheap, has no side effects and needs no state.
+bool CanEvaluateOnSample(const Expression* node, const TableRef& table) {
+  static constexpr std::string_view kFunctions[] = {
+      "=",        "<=>",       "<>",      "<",     "<=",       ">",           ">=",
+      "and",      "or",        "not",     "in",    "between",  "like",        "is null",
+      "is true",  "+",         "-",       "*",     "%",        "unary minus", "is not null",
+      "date_add", "date_sub",  "extract", "date",  "year",     "month",       "left",
+      "substr",   "substring", "lower",   "upper", "coalesce", "ifnull"};
+  if (const auto* column = dynamic_cast<const ColumnExpr*>(node)) {
+    return column->table() == &table && column->depth() == 0 &&
+           column->ordinal() < table.table->columns.size();
+  }
+  if (const auto* call = dynamic_cast<const FunctionCall*>(node))
+    return std::ranges::count(kFunctions, call->def().name) > 0;
+  return dynamic_cast<const LiteralExpr*>(node) != nullptr ||
+         dynamic_cast<const ParameterExpr*>(node) != nullptr ||
+         dynamic_cast<const ConstantExpr*>(node) != nullptr;
+}
+
 }  // namespace
+
+const SampleOutcome* ConditionSamples::Test(const TableRef& table, Expression* condition) {
+  const auto [entry, is_new] = outcomes_.try_emplace(condition);
+  if (is_new) entry->second = Evaluate(table, condition);
+  return entry->second ? &*entry->second : nullptr;
+}
+
+std::optional<SampleOutcome> ConditionSamples::Evaluate(const TableRef& table,
+                                                        Expression* condition) {
+  if (table.kind != TableKind::kBase || context_.range_counter() == nullptr) return std::nullopt;
+  bool can_evaluate = true;
+  std::vector<ColumnExpr*> references;
+  WalkExpression(condition, [&](Expression* node) {
+    can_evaluate = can_evaluate && CanEvaluateOnSample(node, table);
+    if (auto* column = dynamic_cast<ColumnExpr*>(node)) references.push_back(column);
+  });
+  if (!can_evaluate) return std::nullopt;
+  // These slots are provisional. JoinPlanner assigns the real ones once it has chosen the order.
+  std::vector<uint32_t> columns;
+  for (ColumnExpr* reference : references) {
+    const auto found = std::ranges::find(columns, reference->ordinal());
+    reference->set_slot(static_cast<uint32_t>(found - columns.begin()));
+    if (found == columns.end()) columns.push_back(reference->ordinal());
+  }
+  // Like an index dive, the outcome is valid only for the current values of the parameters.
+  context_.memory().volatile_plan |= HasNode<ParameterExpr>(condition);
+  return context_.range_counter()->TestSample(*table.table, columns, condition,
+                                              context_.memory().constant_count);
+}
+
+double ConditionSamples::Selectivity(const SampleOutcome& outcome) {
+  // Rows outside the sample may match even if none in it does.
+  return std::max(0.5, static_cast<double>(outcome.matches.count())) / outcome.rows;
+}
 
 double ConditionSelectivity(OptimizerContext& context, const QueryBlock* block,
                             const TableRef& table, Expression* condition) {

@@ -1,6 +1,11 @@
 // Estimates the selectivity of conditions.
 #pragma once
 
+#include <map>
+#include <optional>
+
+#include "core/plan/known_parameters.h"
+
 namespace sixfold::plan {
 
 class OptimizerContext;
@@ -13,5 +18,24 @@ struct TableRef;
 /// of cost.h.
 double ConditionSelectivity(OptimizerContext& context, const QueryBlock* block,
                             const TableRef& table, Expression* condition);
+
+/// Tests conditions on samples of the rows of their tables, and caches the outcomes. All conditions
+/// on a table see the same rows, so combining the outcomes accounts for their correlation.
+class ConditionSamples {
+ public:
+  explicit ConditionSamples(OptimizerContext& context) : context_(context) {}
+
+  /// Returns the outcome of `condition`, which reads no other table of the block than `table`.
+  /// Returns null if it cannot be tested. It must be called before slots are assigned.
+  const SampleOutcome* Test(const TableRef& table, Expression* condition);
+  /// Returns the estimated fraction of a table's rows for which `outcome` stands.
+  static double Selectivity(const SampleOutcome& outcome);
+
+ private:
+  std::optional<SampleOutcome> Evaluate(const TableRef& table, Expression* condition);
+
+  OptimizerContext& context_;
+  std::map<const Expression*, std::optional<SampleOutcome>> outcomes_;
+};
 
 }  // namespace sixfold::plan

@@ -17,6 +17,7 @@
 
 namespace sixfold::txn {
 
+class RowSample;
 struct KeyBound;
 
 class CatalogView {
@@ -66,6 +67,8 @@ class CatalogView {
   /// or nullopt if it is unknown.
   virtual std::optional<double> RowsInRange(const catalog::TableDef& table, uint32_t index,
                                             const KeyBound& lower, const KeyBound& upper) = 0;
+  /// Returns a recent sample of the table's rows, or null if the table cannot be sampled.
+  virtual std::shared_ptr<const RowSample> SampleRows(const catalog::TableDef& table) = 0;
   /// Returns a number that changes whenever ANALYZE TABLE runs on this instance.
   virtual uint64_t StatisticsVersion() = 0;
   /// Returns the column's histogram. Returns null if it has none, or if the column's type or

@@ -7,6 +7,8 @@
 #include "core/catalog/definitions.h"
 #include "core/txn/encoding/keyspace.h"
 #include "core/txn/merged_cursor.h"
+#include "core/txn/stats/key_scale.h"
+#include "core/txn/stats/row_sample.h"
 #include "core/txn/write_set.h"
 #include "core/types/key_codec.h"
 #include "storage/client/volume.h"
@@ -17,43 +19,13 @@ namespace {
 constexpr int kSamplePositions = 12;
 constexpr int kMaxNeighbours = 64;  // The most rows counted at one position.
 constexpr size_t kMaxParts = 4;     // Further columns rarely add selectivity.
-// The assumed share of the table for a group too large to count.
+// The largest share of the table that is assumed for a group too large to count.
 constexpr double kLargeGroup = 0.05;
 constexpr uint64_t kAgeMs = 60'000;
 constexpr size_t kMaxIndexes = 10'000;  // The cache is cleared at this size.
+constexpr size_t kMaxRowSamples = 32;   // The samples of rows are discarded at this number.
 
 constexpr int kMaxCountedInRange = 128;
-
-/// Maps the keys between `first` and `last` to numbers, using the eight bytes that follow their
-/// common prefix.
-class KeyScale {
- public:
-  KeyScale(std::string_view first, std::string_view last)
-      : common_(first.begin(), std::ranges::mismatch(first, last).in1),
-        low_(Word(first)),
-        width_(static_cast<double>(Word(last) - low_)) {}
-
-  /// Returns the position of `key` as a fraction of the range. KeyAt() is the inverse.
-  double FractionAt(std::string_view key) const {
-    return width_ == 0 ? 1 : static_cast<double>(Word(key) - low_) / width_;
-  }
-  std::string KeyAt(double part) const {
-    std::string key = common_;
-    PutBigEndian64(&key, low_ + static_cast<uint64_t>(width_ * part));
-    return key;
-  }
-
- private:
-  uint64_t Word(std::string_view key) const {
-    std::string word(key.substr(std::min(common_.size(), key.size()), 8));
-    word.resize(8, '\0');
-    return LoadBigEndian64(word.data());
-  }
-
-  const std::string common_;
-  const uint64_t low_;
-  const double width_;
-};
 
 /// Samples the keys of one index through a single cursor.
 class KeyWalk {
@@ -82,9 +54,10 @@ class KeyWalk {
     return before ? first_ : last_;
   }
 
-  /// Returns the number of rows that share the first `parts` columns of `key`, up to
-  /// kMaxNeighbours.
-  int CountEqual(std::string_view key, size_t parts) {
+  /// Returns the number of rows that share the first `parts` columns of `key`. It counts up to
+  /// kMaxNeighbours. For a larger group, it assumes the same density up to the group's last key,
+  /// but at most `most_rows` rows.
+  double CountEqual(std::string_view key, size_t parts, double most_rows) {
     std::string_view rest = key.substr(prefix_.size());
     for (size_t p = 0; p < parts; ++p) {
       const catalog::KeyPart& part = index_.parts[p];
@@ -94,10 +67,14 @@ class KeyWalk {
     const std::string_view group = key.substr(0, key.size() - rest.size());
     int count = 0;
     cursor_.SeekForward(group);
-    for (; count < kMaxNeighbours && cursor_.Valid(); ++count, cursor_.Next()) {
-      if (!cursor_.key().starts_with(group)) break;
-    }
-    return std::max(count, 1);
+    const auto in_group = [&] { return cursor_.Valid() && cursor_.key().starts_with(group); };
+    const std::string first(in_group() ? cursor_.key() : key);
+    for (; count < kMaxNeighbours && in_group(); ++count) cursor_.Next();
+    if (!in_group() || most_rows <= count) return std::max(count, 1);
+    const std::string reached(cursor_.key());
+    cursor_.SeekBackward(PrefixEnd(group));
+    const double part = KeyScale(first, cursor_.key()).FractionAt(reached);
+    return std::min(count / std::max(part, 1e-12), most_rows);
   }
 
  private:
@@ -122,25 +99,43 @@ std::vector<double> IndexStatistics::Sample(const catalog::TableDef& table,
     // With few distinct values, every position falls between two of them, so sample both sides in
     // turn.
     const std::string key = walk.KeyAt((place + 0.5) / kSamplePositions, place % 2 == 0);
-    for (size_t parts = 1; parts <= rows.size(); ++parts) {
-      const int count = walk.CountEqual(key, parts);
-      rows[parts - 1] +=
-          count < kMaxNeighbours ? count : std::max<double>(count, table_rows * kLargeGroup);
-    }
+    for (size_t parts = 1; parts <= rows.size(); ++parts)
+      rows[parts - 1] += walk.CountEqual(key, parts, table_rows * kLargeGroup);
   }
   for (double& sum : rows) sum /= kSamplePositions;
   return rows;
 }
 
-bool IndexStatistics::IsFresh(const Sampled& sampled, uint64_t now_ms, double table_rows) {
-  return now_ms - sampled.at_ms < kAgeMs && table_rows <= 2 * sampled.table_rows &&
-         sampled.table_rows <= 2 * table_rows;
+bool IndexStatistics::Origin::IsFresh(const Origin& now) const {
+  return now.at_ms - at_ms < kAgeMs && now.table_rows <= 2 * table_rows &&
+         table_rows <= 2 * now.table_rows;
+}
+
+std::shared_ptr<const RowSample> IndexStatistics::SampleRows(const catalog::TableDef& table,
+                                                             double table_rows) {
+  const Origin now{clock_.MonotonicMillis(), table_rows};
+  {
+    MutexLock lock(mutex_);
+    const auto found = row_samples_.find(table.id);
+    if (found != row_samples_.end() && found->second.table_version == table.version &&
+        found->second.origin.IsFresh(now)) {
+      return found->second.sample;
+    }
+  }
+  const auto view = reader_.OpenView(newest_());
+  if (!view.ok()) ThrowStorageError(view.status());
+  auto sample = std::make_shared<const RowSample>(**view, table, table_rows);
+  MutexLock lock(mutex_);
+  if (row_samples_.size() >= kMaxRowSamples) row_samples_.clear();
+  row_samples_[table.id] = {sample, now, table.version};
+  return sample;
 }
 
 void IndexStatistics::Discard(TableId store) {
   MutexLock lock(mutex_);
   auto entry = sampled_.lower_bound({store, IndexId(0)});
   while (entry != sampled_.end() && entry->first.first == store) entry = sampled_.erase(entry);
+  row_samples_.erase(store);
   ++version_;
 }
 
@@ -164,12 +159,12 @@ double IndexStatistics::RowsPerKey(const catalog::TableDef& table, const catalog
                                    size_t parts, double table_rows) {
   if (index.parts.empty()) return 1;
   const auto key = std::make_pair(table.id, index.id);
-  const uint64_t now_ms = clock_.MonotonicMillis();
+  const Origin now{clock_.MonotonicMillis(), table_rows};
   parts = std::clamp<size_t>(parts, 1, std::min(index.parts.size(), kMaxParts));
   {
     MutexLock lock(mutex_);
     const auto found = sampled_.find(key);
-    if (found != sampled_.end() && IsFresh(found->second, now_ms, table_rows)) {
+    if (found != sampled_.end() && found->second.origin.IsFresh(now)) {
       return found->second.rows[parts - 1];
     }
   }
@@ -177,7 +172,7 @@ double IndexStatistics::RowsPerKey(const catalog::TableDef& table, const catalog
   const double answer = rows[parts - 1];
   MutexLock lock(mutex_);
   if (sampled_.size() >= kMaxIndexes) sampled_.clear();
-  sampled_[key] = {std::move(rows), now_ms, table_rows};
+  sampled_[key] = {std::move(rows), now};
   return answer;
 }
 

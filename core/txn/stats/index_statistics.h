@@ -1,9 +1,9 @@
-// IndexStatistics gives the planner two estimates: the number of rows that share a value of an
-// index, and the number of keys in a range.
+// IndexStatistics gives the planner two estimates, the number of rows that share a value of an
+// index and the number of keys in a range, and a sample of the rows of a table (row_sample.h).
 //
 // Rows per value are estimated by sampling a few positions, spread evenly over the index's key
 // range, and counting the equal neighbours at each. Values between these positions are not seen.
-// The result is cached for a minute, or until the table has halved or doubled in size.
+// Results and samples are cached for a minute, or until the table has halved or doubled in size.
 //
 // Threads: all members are thread-safe.
 #pragma once
@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -32,6 +33,8 @@ class VolumeReader;
 
 namespace sixfold::txn {
 
+class RowSample;
+
 class IndexStatistics {
  public:
   /// `newest` returns an LSN that includes all acknowledged commits and that this instance can
@@ -48,17 +51,29 @@ class IndexStatistics {
   /// assumes the same density up to the last key.
   double KeysBetween(std::string_view begin, std::string_view end);
 
-  /// Discards the samples of the indexes of a table or partition, and changes version().
+  /// Returns a sample of the rows of `table`, which must not be temporary or partitioned.
+  std::shared_ptr<const RowSample> SampleRows(const catalog::TableDef& table, double table_rows);
+
+  /// Discards the samples of a table or partition, and changes version().
   void Discard(TableId store);
   uint64_t version() const { return version_.load(std::memory_order_relaxed); }
 
  private:
+  /// The time of a sample, and the size of the table at that time.
+  struct Origin {
+    uint64_t at_ms = 0;
+    double table_rows = 0;
+    bool IsFresh(const Origin& now) const;
+  };
+  struct SampledRows {
+    std::shared_ptr<const RowSample> sample;
+    Origin origin;
+    uint64_t table_version = 0;
+  };
   struct Sampled {
     std::vector<double> rows;  // Rows per value, indexed by the number of key parts minus 1.
-    uint64_t at_ms = 0;
-    double table_rows = 0;  // The size of the table when it was sampled.
+    Origin origin;
   };
-  static bool IsFresh(const Sampled& sampled, uint64_t now_ms, double table_rows);
   std::vector<double> Sample(const catalog::TableDef& table, const catalog::IndexDef& index,
                              double table_rows);
 
@@ -68,6 +83,7 @@ class IndexStatistics {
   std::atomic<uint64_t> version_ = 0;
   Mutex mutex_;
   std::map<std::pair<TableId, IndexId>, Sampled> sampled_ ABSL_GUARDED_BY(mutex_);
+  std::map<TableId, SampledRows> row_samples_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace sixfold::txn

@@ -51,6 +51,12 @@ TEST_F(IndexStatisticsTest, EstimatesGroupsTooLargeToCount) {
   EXPECT_GE(RowsPerKey(table, 2, 1), 64);
 }
 
+TEST_F(IndexStatisticsTest, ExtrapolatesWithinLargeGroups) {
+  const auto table = Fill(
+      "t", 4000, [](int id) { return id % 40; }, [](int) { return ""; });
+  EXPECT_NEAR(RowsPerKey(table, 1, 1), 100, 5);
+}
+
 TEST_F(IndexStatisticsTest, HandlesEmptyAndTinyTables) {
   const auto nothing = [](int) { return std::string(); };
   const auto empty = Fill(

@@ -22,6 +22,9 @@
 namespace sixfold::txn {
 namespace {
 
+/// A value of `generation_` that no view has, so that the next read seeks.
+constexpr uint64_t kUnpositioned = UINT64_MAX;
+
 LockMode IntentionOf(LockMode rows) {
   return rows == LockMode::kExclusive ? LockMode::kIntendExclusive : LockMode::kIntendShared;
 }
@@ -71,8 +74,17 @@ bool VolumeTableReader::InRange(std::string_view key) const {
   return key >= begin_ && (end_.empty() || key < end_);
 }
 
+bool VolumeTableReader::IsRepeatedScan(const ScanRequest& request) const {
+  return cursor_ != nullptr && !latest_ && lock_ == LockMode::kNone &&
+         EffectiveLock(request.lock) == LockMode::kNone && request.index == index_ &&
+         request.rows == nullptr && request.returned_keys == returned_keys_ &&
+         StatementLimit() == statement_limit_ && std::ranges::equal(request.columns, columns_);
+}
+
 void VolumeTableReader::Open(const ScanRequest& request) {
   CHECK_LT(request.index, table_->indexes.size());
+  // An index join opens a scan for each of its left rows, and keeps the cursor for all of them.
+  const bool is_repeated = IsRepeatedScan(request);
   index_ = request.index;
   columns_.assign(request.columns.begin(), request.columns.end());
   backward_ = request.backward;
@@ -82,7 +94,7 @@ void VolumeTableReader::Open(const ScanRequest& request) {
       index_ == 0 && !transaction_.context.LocksGaps() ? request.semi_consistent_filter : nullptr;
   done_ = false;
   started_ = false;
-  cursor_.reset();
+  if (!is_repeated) cursor_.reset();
   last_key_.clear();
   locked_clustered_.clear();
   statement_limit_ = StatementLimit();
@@ -117,7 +129,9 @@ void VolumeTableReader::Open(const ScanRequest& request) {
                                         : request.slice->Clip(table_->id, &begin_, &end_);
   done_ |= overlap == KeySlice::Overlap::kNone;
   if (!done_) CountSeek(request, overlap == KeySlice::Overlap::kWithStart ? 1 : 0);
-  PlanCovering();
+  if (!is_repeated) return PlanCovering();
+  if (!cursor_->SetRange(begin_, end_)) cursor_.reset();
+  generation_ = kUnpositioned;
 }
 
 void VolumeTableReader::CountSeek(const ScanRequest& request, uint64_t seeks) {

@@ -60,6 +60,8 @@ class VolumeTableReader final : public TableReader {
   /// Returns the lock mode to use, given the isolation level, the kind of table and the role of the
   /// instance.
   LockMode EffectiveLock(LockMode requested) const;
+  /// Returns true if `request` repeats the previous consistent scan, apart from its range.
+  bool IsRepeatedScan(const ScanRequest& request) const;
   /// Counts the start of a range scan and chooses row_counter_, as MySQL's Handler_read_* do.
   /// `seeks` is 0 if another slice of the scan counts the start.
   void CountSeek(const ScanRequest& request, uint64_t seeks);

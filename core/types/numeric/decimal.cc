@@ -131,6 +131,28 @@ Decimal Decimal::FromInt(int64_t value) {
   return result;
 }
 
+Decimal Decimal::FromScaled(__int128 units, int scale) {
+  DCHECK(scale >= 0 && scale <= kMaxScale);
+  Decimal result;
+  const auto fill = [&](auto magnitude) {
+    int word = kPointWord - scale / kDigitsPerWord;
+    if (const int digits = scale % kDigitsPerWord; digits > 0) {
+      result.words_[word - 1] =
+          static_cast<uint32_t>(magnitude % kPowers[digits]) * kPowers[kDigitsPerWord - digits];
+      magnitude /= kPowers[digits];
+    }
+    for (; magnitude != 0; magnitude /= kWordBase)
+      result.words_[word++] = static_cast<uint32_t>(magnitude % kWordBase);
+  };
+  const auto bits = static_cast<unsigned __int128>(units);
+  const unsigned __int128 magnitude = units < 0 ? 0 - bits : bits;
+  // Dividing 128-bit numbers is several times slower.
+  magnitude <= UINT64_MAX ? fill(static_cast<uint64_t>(magnitude)) : fill(magnitude);
+  result.scale_ = static_cast<uint8_t>(scale);
+  result.negative_ = units < 0;
+  return result;
+}
+
 DecimalStatus Decimal::FromDouble(double value, Decimal* out) {
   if (!std::isfinite(value)) {
     *out = Max(kMaxPrecision, 0, value < 0);
@@ -304,10 +326,12 @@ DecimalStatus Decimal::Multiply(const Decimal& a, const Decimal& b, Decimal* out
   uint32_t product[2 * kWords] = {};
   const int a_top = TopWord(a.words_.data(), kWords);
   const int b_top = TopWord(b.words_.data(), kWords);
+  int b_bottom = 0;
+  while (b_bottom < b_top && b.words_[b_bottom] == 0) ++b_bottom;
   for (int i = 0; i < a_top; ++i) {
     if (a.words_[i] == 0) continue;
     uint64_t carry = 0;
-    for (int j = 0; j < b_top; ++j) {
+    for (int j = b_bottom; j < b_top; ++j) {
       carry += uint64_t{a.words_[i]} * b.words_[j] + product[i + j];
       product[i + j] = static_cast<uint32_t>(carry % kWordBase);
       carry /= kWordBase;
@@ -316,7 +340,7 @@ DecimalStatus Decimal::Multiply(const Decimal& a, const Decimal& b, Decimal* out
   }
   Decimal result;
   result.negative_ = a.negative_ != b.negative_;
-  const bool overflows = TopWord(product, 2 * kWords) > kWords + kPointWord;
+  const bool overflows = TopWord(product, a_top + b_top) > kWords + kPointWord;
   if (overflows) {
     *out = Max(kMaxPrecision, 0, result.negative_);
     return DecimalStatus::kOverflow;

@@ -17,6 +17,7 @@
 #include <array>
 #include <compare>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -33,10 +34,14 @@ class Decimal {
   /// The index of the first word before the decimal point.
   static constexpr int kPointWord = 4;
   static constexpr uint32_t kBase = 1000000000;
+  /// The largest scale that ToScaled() accepts.
+  static constexpr int kMaxScaledPlaces = 9;
 
   constexpr Decimal() = default;
   static Decimal FromInt(int64_t value);
   static Decimal FromUint(uint64_t value);
+  /// Returns `units` / 10^scale with that scale, which must be between 0 and kMaxScale.
+  static Decimal FromScaled(__int128 units, int scale);
   /// Converts a double to the shortest decimal that parses back to the same double. If the value is
   /// too large, clamps it and returns kOverflow.
   static DecimalStatus FromDouble(double value, Decimal* out);
@@ -104,6 +109,9 @@ class Decimal {
   /// and returns kOverflow.
   DecimalStatus ToInt64(int64_t* out) const;
   DecimalStatus ToUint64(uint64_t* out) const;
+  /// Returns the value times 10^scale. Returns nullopt if that is not an integer, or if it has more
+  /// than 18 digits. `scale` must be between 0 and kMaxScaledPlaces.
+  std::optional<int64_t> ToScaled(int scale) const;
 
   /// Returns the size in bytes of the encoded form of a DECIMAL(precision, scale) value.
   static int EncodedBytes(int precision, int scale);
@@ -137,5 +145,19 @@ class Decimal {
   uint8_t scale_ = 0;
   bool negative_ = false;
 };
+
+inline std::optional<int64_t> Decimal::ToScaled(int scale) const {
+  static constexpr std::array<uint64_t, kMaxScaledPlaces + 1> kTens = {
+      1, 10, 100, 1000, 10000, 100000, 1000000, 10000000, 100000000, 1000000000};
+  uint32_t other_words = words_[0] | words_[1] | words_[2];
+  for (int i = kPointWord + 2; i < kWords; ++i) other_words |= words_[i];
+  // The divisor is a constant, so the compiler needs no division instruction.
+  const uint64_t fraction = words_[kPointWord - 1] * kTens[scale];
+  if (other_words != 0 || fraction % kBase != 0) return std::nullopt;
+  if (words_[kPointWord + 1] >= kTens[kMaxScaledPlaces - scale]) return std::nullopt;
+  const uint64_t whole = uint64_t{words_[kPointWord + 1]} * kBase + words_[kPointWord];
+  const auto units = static_cast<int64_t>(whole * kTens[scale] + fraction / kBase);
+  return negative_ ? -units : units;
+}
 
 }  // namespace sixfold::types

@@ -1,5 +1,6 @@
 // Implements the order-preserving binary encoding of decimals.
 #include <algorithm>
+#include <utility>
 
 #include "core/base/check.h"
 #include "core/types/numeric/decimal.h"
@@ -20,6 +21,30 @@ int BytesOfDigits(int digits) {
 void PutGroup(uint32_t group, int bytes, std::string* out) {
   for (int i = bytes - 1; i >= 0; --i) out->push_back(static_cast<char>(group >> (8 * i)));
 }
+
+/// Reads the groups of an encoded decimal in order, and undoes the inversion of its bits.
+class GroupReader {
+ public:
+  explicit GroupReader(const char* from)
+      : at_(reinterpret_cast<const uint8_t*>(from)), inverted_((*at_ & 0x80) == 0 ? ~0u : 0u) {}
+
+  bool is_negative() const { return inverted_ != 0; }
+  /// Returns the next group, which takes one to four bytes.
+  uint32_t Next(int bytes) {
+    uint32_t group = uint32_t{at_[0]} << 24;
+    if (bytes > 1) group |= uint32_t{at_[1]} << 16;
+    if (bytes > 2) group |= uint32_t{at_[2]} << 8;
+    if (bytes > 3) group |= at_[3];
+    at_ += bytes;
+    group ^= inverted_ ^ std::exchange(sign_bit_, 0);
+    return std::min(group >> (32 - 8 * bytes), Decimal::kBase - 1);
+  }
+
+ private:
+  const uint8_t* at_;
+  const uint32_t inverted_;
+  uint32_t sign_bit_ = 1u << 31;  // Only the first group has it.
+};
 
 }  // namespace
 
@@ -47,33 +72,21 @@ void Decimal::AppendEncoded(int precision, int scale, std::string* out) const {
 
 Decimal Decimal::Decode(const char* from, int precision, int scale) {
   Decimal result;
-  const auto* at = reinterpret_cast<const unsigned char*>(from);
-  const bool negative = (at[0] & 0x80) == 0;
-  const unsigned char flip = negative ? 0xFF : 0;
-  bool first = true;
-  auto get = [&](int bytes) {
-    uint32_t group = 0;
-    for (; bytes > 0; --bytes, ++at) {
-      const auto byte = static_cast<unsigned char>(*at ^ flip ^ (first ? 0x80 : 0));
-      first = false;
-      group = group << 8 | byte;
-    }
-    return std::min(group, kBase - 1);
-  };
+  GroupReader groups(from);
   const int integer_digits = precision - scale;
   int word = kPointWord + integer_digits / kGroupDigits;
   if (const int leading = integer_digits % kGroupDigits; leading > 0)
-    result.words_[word] = get(kGroupBytes[leading]);
-  for (--word; word >= kPointWord; --word) result.words_[word] = get(4);
+    result.words_[word] = groups.Next(kGroupBytes[leading]);
+  for (--word; word >= kPointWord; --word) result.words_[word] = groups.Next(4);
   int fraction = scale;
-  for (; fraction >= kGroupDigits; fraction -= kGroupDigits, --word) result.words_[word] = get(4);
+  for (; fraction >= kGroupDigits; fraction -= kGroupDigits, --word)
+    result.words_[word] = groups.Next(4);
   if (fraction > 0) {
-    const uint32_t group = std::min(get(kGroupBytes[fraction]), kGroupPowers[fraction] - 1);
+    const uint32_t group = std::min(groups.Next(kGroupBytes[fraction]), kGroupPowers[fraction] - 1);
     result.words_[word] = group * kGroupPowers[kGroupDigits - fraction];
   }
   result.scale_ = static_cast<uint8_t>(scale);
-  result.negative_ = negative;
-  result.Normalize();
+  result.negative_ = groups.is_negative() && !result.is_zero();
   return result;
 }
 

@@ -127,6 +127,22 @@ TEST(DecimalTest, Converts) {
   EXPECT_EQ(D("1.10").Hash(), D("1.1").Hash());
 }
 
+TEST(DecimalTest, ConvertsToAndFromScaledIntegers) {
+  EXPECT_EQ(D("-12.34").ToScaled(2), -1234);
+  EXPECT_EQ(D("12.3").ToScaled(9), 12'300'000'000);
+  EXPECT_EQ(D("9999999999999999.99").ToScaled(2), 999'999'999'999'999'999);
+  EXPECT_EQ(D("10000000000000000").ToScaled(2), std::nullopt);
+  EXPECT_EQ(D("1.234").ToScaled(2), std::nullopt);
+  EXPECT_EQ(D("1.0000000001").ToScaled(9), std::nullopt);
+  EXPECT_EQ(Decimal::FromScaled(0, 3).ToString(), "0.000");
+  for (int scale = 0; scale <= Decimal::kMaxScale; ++scale) {
+    const std::string exponent = "e-" + std::to_string(scale);
+    EXPECT_EQ(Decimal::FromScaled(-1234567890123, scale), D("-1234567890123" + exponent));
+    EXPECT_EQ(Decimal::FromScaled(__int128{1} << 100, scale),
+              D("1267650600228229401496703205376" + exponent));
+  }
+}
+
 TEST(DecimalTest, EncodedFormKeepsOrder) {
   std::mt19937 random(3);
   for (const auto& [precision, scale] :

@@ -136,6 +136,22 @@ TEST(CollationTest, KeysAndHashesAgreeWithCompare) {
   }
 }
 
+TEST(CollationTest, HashesAsciiRunsLikeOtherText) {
+  const std::string ascii = "the seven  eels    were never seen here";
+  for (const char* name : {"utf8mb4_0900_ai_ci", "utf8mb4_unicode_ci"}) {
+    const Collation& collation = *FindCollation(name);
+    for (size_t at = 0; at < ascii.size(); ++at) {
+      // An accented letter or an ignorable character ends the run of ASCII characters.
+      std::string other = ascii;
+      ascii[at] == 'e' ? other.replace(at, 1, "é") : other.insert(at, "\x01");
+      ASSERT_TRUE(collation.Equal(ascii, other)) << name << " " << at;
+      EXPECT_EQ(collation.Hash(ascii), collation.Hash(other)) << name << " " << at;
+      const std::string padded = ascii + std::string(at + 1, ' ');
+      EXPECT_EQ(collation.Hash(ascii) == collation.Hash(padded), collation.pad_space);
+    }
+  }
+}
+
 TEST(CollationTest, Like) {
   const Collation& ci = kUtf8mb4Collation;
   EXPECT_TRUE(ci.Like("Hello", "h%o"));

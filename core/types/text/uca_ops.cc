@@ -179,15 +179,28 @@ int CompareUca(const Collation& collation, const UcaWeights& weights, std::strin
   return order;
 }
 
+/// Adds the primary weights of the leading ASCII characters to `hash`, and returns their number.
+inline size_t HashAsciiPrefix(const UcaWeights& weights, std::string_view text, WeightHash* hash) {
+  const auto* bytes = reinterpret_cast<const uint8_t*>(text.data());
+  size_t i = 0;
+  for (; i + 4 <= text.size() && (LoadFixed<uint32_t>(&text[i]) & 0x80808080) == 0; i += 4) {
+    const uint16_t a = weights.ascii(bytes[i]), b = weights.ascii(bytes[i + 1]);
+    const uint16_t c = weights.ascii(bytes[i + 2]), d = weights.ascii(bytes[i + 3]);
+    if (a == 0 || b == 0 || c == 0 || d == 0) break;  // An ignorable character has no weight.
+    hash->AddFour(a, b, c, d);
+  }
+  for (; i < text.size() && bytes[i] < 0x80; ++i) {
+    if (const uint16_t weight = weights.ascii(bytes[i])) hash->Add(weight);
+  }
+  return i;
+}
+
 template <typename Cursor>
 uint64_t HashUca(const Collation& collation, const UcaWeights& weights, std::string_view text) {
   WeightHash hash(collation.pad_space, weights.space());
-  size_t i = 0;
-  if (Cursor::kIsPlain && collation.charset->IsUtf8()) {
-    for (; i < text.size() && static_cast<unsigned char>(text[i]) < 0x80; ++i) {
-      if (const uint16_t weight = weights.ascii(text[i])) hash.Add(weight);
-    }
-  }
+  const bool has_ascii_weights = Cursor::kIsPlain && collation.charset->IsUtf8();
+  const size_t i = has_ascii_weights ? HashAsciiPrefix(weights, text, &hash) : 0;
+  if (i == text.size()) return hash.Finish();
   Cursor cursor(collation, weights, text.substr(i), 0);
   for (uint32_t weight; cursor.Next(&weight);) hash.Add(weight);
   return hash.Finish();

@@ -15,6 +15,7 @@
 // endless run of spaces. Runs with the same flag are ordered by their length field.
 #pragma once
 
+#include <bit>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -43,7 +44,8 @@ int CompareCursors(Cursor a, Cursor b, bool pad_space, uint32_t space) {
   }
 }
 
-// Hashes a sequence of weights incrementally. If `pad_space` is true, it ignores trailing spaces.
+/// Hashes a sequence of weights incrementally. If `pad_space` is true, it ignores trailing spaces.
+/// Four weights are packed into one word before they are mixed, because mixing is the slow step.
 class WeightHash {
  public:
   WeightHash(bool pad_space, uint32_t space) : pad_space_(pad_space), space_(space) {}
@@ -52,25 +54,42 @@ class WeightHash {
       ++spaces_;
       return;
     }
-    for (; spaces_ > 0; --spaces_) Mix(space_);
-    Mix(weight);
+    for (; spaces_ > 0; --spaces_) Pack(space_);
+    Pack(weight);
+  }
+  /// Has the same effect as calling Add() for each of the four weights.
+  void AddFour(uint16_t a, uint16_t b, uint16_t c, uint16_t d) {
+    if (packed_ == 0 && spaces_ == 0 && !(pad_space_ && d == space_)) {
+      Mix(uint64_t{a} << 48 | uint64_t{b} << 32 | uint64_t{c} << 16 | d);
+      return;
+    }
+    for (const uint16_t weight : {a, b, c, d}) Add(weight);
   }
   uint64_t Finish() const {
-    uint64_t h = hash_ ^ hash_ >> 32;
-    h *= 0xD6E8FEB86659FD93ull;
+    uint64_t h = (hash_ ^ word_) * 0x9E3779B97F4A7C15ull + packed_;
+    h = (h ^ h >> 32) * 0xD6E8FEB86659FD93ull;
     return h ^ h >> 32;
   }
 
  private:
-  void Mix(uint32_t weight) {
-    hash_ = (hash_ ^ weight) * 0x9E3779B97F4A7C15ull;
-    hash_ ^= hash_ >> 29;
+  void Pack(uint32_t weight) {
+    word_ = std::rotl(word_, 16) ^ weight;
+    if (++packed_ < 4) return;
+    Mix(word_);
+    word_ = packed_ = 0;
+  }
+  void Mix(uint64_t word) {
+    // Fold the high half of the product back in, so that the first weight affects the low bits.
+    const auto product = static_cast<unsigned __int128>(hash_ ^ word) * 0x9E3779B97F4A7C15ull;
+    hash_ = static_cast<uint64_t>(product) ^ static_cast<uint64_t>(product >> 64);
   }
 
   const bool pad_space_;
   const uint32_t space_;
   uint64_t hash_ = 0x2545F4914F6CDD1Dull;
-  size_t spaces_ = 0;
+  uint64_t word_ = 0;    // The weights that have not been mixed yet.
+  uint32_t packed_ = 0;  // The number of those weights.
+  size_t spaces_ = 0;    // The spaces that count only if another weight follows.
 };
 
 /// Appends `weight` as kBytes big-endian bytes.

@@ -27,6 +27,7 @@ class CountAccumulator final : public Accumulator {
   explicit CountAccumulator(size_t args) : args_(args) {}
   void Reset() override { count_ = 0; }
   void Add(const Value* args) override { count_ += Counts(args) ? 1 : 0; }
+  void AddTotal(int64_t count, __int128, int) override { count_ += count; }
   bool Remove(const Value* args) override {
     count_ -= Counts(args) ? 1 : 0;
     return true;
@@ -44,18 +45,6 @@ class CountAccumulator final : public Accumulator {
   size_t args_;
   int64_t count_ = 0;
 };
-
-Decimal DecimalOf128(__int128 value) {
-  // Split the value into a high part and the low 18 digits, and combine them exactly.
-  constexpr int64_t kHalf = 1'000'000'000'000'000'000;
-  const Decimal low = Decimal::FromInt(static_cast<int64_t>(value % kHalf));
-  const Decimal high = Decimal::FromInt(static_cast<int64_t>(value / kHalf));
-  Decimal result;
-  Decimal::Multiply(high, Decimal::FromInt(kHalf), &result);
-  Decimal::Add(result, low, &result);
-  result.set_scale(0);
-  return result;
-}
 
 // Rounds to `scale` decimals. The values of a DOUBLE(m, d) column have d decimals, and so does
 // their sum.
@@ -79,7 +68,8 @@ class SumAccumulator final : public Accumulator {
 
   void Reset() override {
     count_ = 0;
-    integers_ = 0;
+    integers_ = units_ = 0;
+    units_scale_ = 0;
     has_decimal_ = false;
     decimal_ = Decimal();
     double_ = 0;
@@ -107,6 +97,12 @@ class SumAccumulator final : public Accumulator {
         return;
     }
     count_++;
+  }
+
+  void AddTotal(int64_t count, __int128 units, int scale) override {
+    count_ += count;
+    units_ += units;
+    units_scale_ = static_cast<uint8_t>(scale);
   }
 
   bool Remove(const Value* args) override {
@@ -138,17 +134,20 @@ class SumAccumulator final : public Accumulator {
       return Value::Double(average_ ? sum / static_cast<double>(count_)
                                     : RoundToScale(sum, type_.scale));
     }
-    Decimal sum = DecimalOf128(integers_);
+    Decimal sum = Decimal::FromScaled(units_, units_scale_);
+    if (integers_ != 0) Decimal::Add(sum, Decimal::FromScaled(integers_, 0), &sum);
     if (has_decimal_) Decimal::Add(sum, decimal_, &sum);
     if (average_) Decimal::Divide(sum, Decimal::FromInt(count_), increment_, &sum);
     return Value::DecimalRef(arena->New<Decimal>(sum));
   }
 
  private:
-  types::DataType type_;
+  const types::DataType& type_;
   bool average_;
+  uint8_t units_scale_ = 0;
   int increment_;  // The number of decimal places that AVG adds to those of its argument.
   int64_t count_ = 0;
+  __int128 units_ = 0;  // The sum of the totals from AddTotal(), in units of 10^-units_scale_.
   __int128 integers_ = 0;
   bool has_decimal_ = false;
   Decimal decimal_;

@@ -16,6 +16,11 @@ class Accumulator {
   /// Adds one row. `args` holds the aggregate's arguments, followed by the sort keys of
   /// GROUP_CONCAT. The values need not outlive the call.
   virtual void Add(const types::Value* args) = 0;
+  /// Adds `count` rows that are not NULL and whose arguments sum to `units` / 10^scale. The scale
+  /// must be the same in every call. Only COUNT, SUM and AVG without DISTINCT support this.
+  virtual void AddTotal(int64_t /*count*/, __int128 /*units*/, int /*scale*/) {
+    CHECK(false, "this aggregate cannot be computed from totals");
+  }
   /// Reverses an earlier Add() of `args`. Returns false if that cannot be done exactly, in which
   /// case the caller must reset the accumulator.
   virtual bool Remove(const types::Value* /*args*/) { return false; }

@@ -6,7 +6,7 @@
 // becomes a sorted run and the runs are merged.
 #include <numeric>
 
-#include "core/exec/operators/aggregate/accumulator.h"
+#include "core/exec/operators/aggregate/aggregate_inputs.h"
 #include "core/exec/operators/node_cursors.h"
 #include "core/exec/operators/rows/hash_index.h"
 #include "core/exec/operators/rows/run_merger.h"
@@ -27,13 +27,9 @@ class HashAggregateCursor final : public Cursor {
         keys_(static_cast<uint32_t>(block_.group_by.size()) + 1),
         index_(&keys_, Ordinals(), KeyTypes()),
         key_(keys_.width()),
+        inputs_(block_, execution),
         merger_(OutputWidth() + KeyCount(), run_order_),
-        batch_(OutputWidth()) {
-    size_t inputs = 0;
-    for (const Aggregate& aggregate : block_.aggregates) inputs += AccumulatorInputs(aggregate);
-    inputs_.resize(inputs + 1);
-    row_.resize(key_.size() + inputs_.size() + block_.first_values.size());
-  }
+        batch_(OutputWidth()) {}
 
   void Open(const EvalContext* outer) override {
     outer_ = outer;
@@ -75,9 +71,11 @@ class HashAggregateCursor final : public Cursor {
     groups_.clear();
     order_.clear();
     charged_ = 0;
-    arena_ = std::make_unique<Arena>();
+    arena_.Reset();
   }
 
+  /// Returns the width of a spilled row: the key, the aggregate inputs and the first values.
+  size_t SpillWidth() const { return key_.size() + inputs_.width() + block_.first_values.size(); }
   uint32_t KeyCount() const { return static_cast<uint32_t>(block_.group_by.size()); }
   uint32_t OutputWidth() const {
     return KeyCount() +
@@ -105,10 +103,7 @@ class HashAggregateCursor final : public Cursor {
       scratch_.Reset();
       EvalContext context = execution_.Context(&scratch_, outer_);
       context.batch = batch;
-      for (uint32_t row = 0; row < batch->rows(); row++) {
-        context.row = row;
-        AddRow(context);
-      }
+      AddBatch(context);
     }
     if (op_.single && groups_.empty()) {
       for (Value& v : key_) v = Value::Null();
@@ -166,13 +161,10 @@ class HashAggregateCursor final : public Cursor {
     depth_ = source.partitions->depth() + 1;
     SpillFile& part = source.partitions->part(source.part);
     part.Rewind();
-    std::vector<Value> row(row_.size());
+    std::vector<Value> row(SpillWidth());
     scratch_.Reset();
     for (uint64_t rows = 1; part.Next(row.data(), &scratch_); rows++) {
-      std::copy_n(row.begin(), key_.size(), key_.begin());
-      std::copy_n(row.begin() + static_cast<ptrdiff_t>(key_.size()), inputs_.size(),
-                  inputs_.begin());
-      AddTo(nullptr, &row[key_.size() + inputs_.size()]);
+      AddSpilledRow(row);
       if (rows % types::kMaxBatchRows != 0) continue;
       scratch_.Reset();
       execution_.session().CheckInterrupted();
@@ -186,65 +178,84 @@ class HashAggregateCursor final : public Cursor {
     if (IsOrdered()) SortGroups();
   }
 
-  void AddRow(EvalContext& context) {
-    const uint32_t keys = KeyCount();
-    for (uint32_t k = 0; k < keys; k++)
-      key_[k] = AsKey(block_.group_by[k]->Eval(context), block_.group_by[k]->type(), context.arena);
-    EvaluateInputs(context);
-    key_[keys] = Value::Int(keys);
-    AddTo(&context, nullptr);
-    if (!block_.rollup) return;
-    for (uint32_t level = keys; level-- > 0;) {
-      key_[level] = Value::Null();
-      key_[keys] = Value::Int(level);
-      AddTo(&context, nullptr);
-    }
-  }
-
-  void EvaluateInputs(EvalContext& context) {
-    size_t at = 0;
-    for (const Aggregate& aggregate : block_.aggregates) {
-      if (aggregate.kind != plan::AggregateKind::kGrouping)
-        EvaluateAccumulatorInputs(aggregate, context, &inputs_[at]);
-      at += AccumulatorInputs(aggregate);
-    }
-  }
-
-  /// Adds `inputs_` to the group identified by `key_`. A new group takes its first values from the
-  /// current row of `context` or, if that is null, from `firsts`.
-  void AddTo(EvalContext* context, const Value* firsts) {
-    uint32_t group = 0;
-    if (KeyCount() > 0 || groups_.empty()) {
-      const uint64_t hash = index_.Hash(key_.data());
-      group = index_.Find(key_.data(), hash);
-      if (group == HashIndex::kNone) {
-        if (IsFull()) return Spill(hash, context, firsts);
-        group = NewGroup(context, firsts);
-        index_.Add(key_.data(), hash);
+  void AddBatch(EvalContext& context) {
+    const uint32_t rows = context.batch->rows();
+    inputs_.StartBatch(context, !block_.rollup);
+    if (KeyCount() == 0 && !groups_.empty()) return AddToOnlyGroup(context);
+    row_groups_.resize(rows);
+    for (context.row = 0; context.row < rows; context.row++) {
+      for (uint32_t k = 0; k < KeyCount(); k++) {
+        const Expression& key = *block_.group_by[k];
+        key_[k] = AsKey(key.Eval(context), key.type(), context.arena);
+      }
+      inputs_.EvaluateRow(context);
+      row_groups_[context.row] = AddRow(context, KeyCount());
+      for (uint32_t level = block_.rollup ? KeyCount() : 0; level-- > 0;) {
+        key_[level] = Value::Null();
+        AddRow(context, level);
       }
     }
-    size_t at = 0;
-    for (size_t a = 0; a < block_.aggregates.size(); a++) {
-      groups_[group].accumulators[a]->Add(&inputs_[at]);
-      at += AccumulatorInputs(block_.aggregates[a]);
+    inputs_.AddBatched(row_groups_);
+  }
+
+  void AddToOnlyGroup(EvalContext& context) {
+    const uint32_t rows = context.batch->rows();
+    for (context.row = 0; inputs_.needs_rows() && context.row < rows; context.row++) {
+      inputs_.EvaluateRow(context);
+      inputs_.AddRow(groups_[0].accumulators);
     }
+    inputs_.AddBatched(0, rows, groups_[0].accumulators);
+  }
+
+  /// Adds the current row to the group that the first `level` values of `key_` identify, and
+  /// returns that group. Returns null if the row was spilled instead.
+  GroupAccumulators AddRow(EvalContext& context, uint32_t level) {
+    key_.back() = Value::Int(level);
+    const uint64_t hash = index_.Hash(key_.data());
+    const GroupAccumulators group = FindOrAddGroup(hash, &context, nullptr);
+    if (group != nullptr) {
+      inputs_.AddRow(group);
+      return group;
+    }
+    row_.assign(key_.begin(), key_.end());
+    std::ranges::copy(inputs_.CompleteRow(context), std::back_inserter(row_));
+    for (const Expression* first : block_.first_values) row_.push_back(first->Eval(context));
+    Spill(hash, row_.data());
+    return nullptr;
+  }
+
+  void AddSpilledRow(const std::vector<Value>& row) {
+    std::copy_n(row.begin(), key_.size(), key_.begin());
+    const Value* const inputs = &row[key_.size()];
+    const uint64_t hash = index_.Hash(key_.data());
+    const GroupAccumulators group = FindOrAddGroup(hash, nullptr, inputs + inputs_.width());
+    if (group == nullptr) return Spill(hash, row.data());
+    inputs_.AddCompleteRow(inputs, group);
+  }
+
+  /// Returns the group of `key_`, or null if it is new and the table is full. A new group takes its
+  /// first values from the current row of `context` or, if that is null, from `firsts`.
+  GroupAccumulators FindOrAddGroup(uint64_t hash, EvalContext* context, const Value* firsts) {
+    uint32_t group = index_.Find(key_.data(), hash);
+    if (group == HashIndex::kNone) {
+      if (IsFull()) return nullptr;
+      group = NewGroup(context, firsts);
+      index_.AddDistinct(hash);
+    }
+    return groups_[group].accumulators;
   }
 
   bool IsFull() {
     return spilled_ != nullptr || keys_.bytes() + charged_ > execution_.SpillBytes();
   }
 
-  void Spill(uint64_t hash, EvalContext* context, const Value* firsts) {
+  void Spill(uint64_t hash, const Value* row) {
     if (spilled_ == nullptr) {
       ++execution_.work().internal_tables_on_disk;
-      spilled_ =
-          std::make_shared<SpillPartitions>(execution_, static_cast<uint32_t>(row_.size()), depth_);
+      spilled_ = std::make_shared<SpillPartitions>(execution_, static_cast<uint32_t>(SpillWidth()),
+                                                   depth_);
     }
-    auto at = std::copy(key_.begin(), key_.end(), row_.begin());
-    at = std::copy(inputs_.begin(), inputs_.end(), at);
-    for (size_t i = 0; i < block_.first_values.size(); i++)
-      *at++ = context == nullptr ? firsts[i] : block_.first_values[i]->Eval(*context);
-    spilled_->Append(hash, row_.data());
+    spilled_->Append(hash, row);
   }
 
   uint32_t NewGroup(EvalContext* context, const Value* firsts) {
@@ -252,18 +263,18 @@ class HashAggregateCursor final : public Cursor {
     const uint64_t bytes = 128 * (1 + block_.aggregates.size());
     charged_ += bytes;
     Group group;
-    group.accumulators = static_cast<Accumulator**>(arena_->Allocate(
+    group.accumulators = static_cast<Accumulator**>(arena_.Allocate(
         sizeof(Accumulator*) * (block_.aggregates.size() + 1), alignof(Accumulator*)));
     for (size_t a = 0; a < block_.aggregates.size(); a++) {
-      group.accumulators[a] = NewAccumulator(block_.aggregates[a], execution_, arena_.get());
+      group.accumulators[a] = NewAccumulator(block_.aggregates[a], execution_, &arena_);
     }
     group.first_values = static_cast<Value*>(
-        arena_->Allocate(sizeof(Value) * (block_.first_values.size() + 1), alignof(Value)));
+        arena_.Allocate(sizeof(Value) * (block_.first_values.size() + 1), alignof(Value)));
     for (size_t i = 0; i < block_.first_values.size(); i++) {
       const Value first = context != nullptr  ? block_.first_values[i]->Eval(*context)
                           : firsts != nullptr ? firsts[i]
                                               : Value::Null();
-      group.first_values[i] = RetainValue(first, arena_.get());
+      group.first_values[i] = RetainValue(first, &arena_);
     }
     groups_.push_back(group);
     return static_cast<uint32_t>(groups_.size() - 1);
@@ -316,12 +327,13 @@ class HashAggregateCursor final : public Cursor {
   const QueryBlock& block_;
   Execution& execution_;
   std::unique_ptr<Cursor> child_;
-  std::unique_ptr<Arena> arena_ = std::make_unique<Arena>();
+  Arena arena_;
   RowStore keys_;
   HashIndex index_;
   std::vector<Value> key_;
-  std::vector<Value> inputs_;
-  std::vector<Value> row_;  // A row to spill: the key, the aggregate inputs and the first values.
+  AggregateInputs inputs_;
+  std::vector<GroupAccumulators> row_groups_;  // The group of each row of the current batch.
+  std::vector<Value> row_;                     // A row to spill.
   std::shared_ptr<SpillPartitions> spilled_;
   std::vector<PendingPart> pending_;
   uint32_t depth_ = 0;

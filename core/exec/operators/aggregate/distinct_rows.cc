@@ -11,7 +11,7 @@ bool DistinctRows::HashedRows::Insert(const types::Value* row) {
   const uint64_t hash = index.Hash(row);
   if (index.Find(row, hash) != HashIndex::kNone) return false;
   rows.Append(row);
-  index.Add(row, hash);
+  index.AddDistinct(hash);
   return true;
 }
 

@@ -1,6 +1,6 @@
 // Implements streaming aggregation for input that is ordered by group. Only one group is held in
 // memory, and it is returned when the next one begins.
-#include "core/exec/operators/aggregate/accumulator.h"
+#include "core/exec/operators/aggregate/aggregate_inputs.h"
 #include "core/exec/operators/node_cursors.h"
 #include "core/exec/operators/rows/hash_index.h"
 #include "core/plan/expression/nodes.h"
@@ -16,14 +16,13 @@ class OrderedAggregateCursor final : public Cursor {
       : block_(*op.block),
         execution_(execution),
         child_(NewCursor(*op.child, execution)),
+        inputs_(block_, execution),
         key_(block_.group_by.size()),
         first_values_(block_.first_values.size()),
         batch_(
             static_cast<uint32_t>(key_.size() + block_.aggregates.size() + first_values_.size())) {
-    for (const Aggregate& aggregate : block_.aggregates) {
+    for (const Aggregate& aggregate : block_.aggregates)
       accumulators_.push_back(NewAccumulator(aggregate, execution, &arena_));
-      inputs_.resize(std::max(inputs_.size(), AccumulatorInputs(aggregate)));
-    }
   }
 
   void Open(const EvalContext* outer) override {
@@ -41,10 +40,12 @@ class OrderedAggregateCursor final : public Cursor {
       scratch_.Reset();
       EvalContext context = execution_.Context(&scratch_, outer_);
       context.batch = input_;
+      if (next_ == 0) inputs_.StartBatch(context);
       for (; next_ < input_->rows() && !batch_.full(); ++next_) {
         context.row = next_;
         AddRow(context);
       }
+      AddBatchedRows();
     }
     if (ended_ && in_group_) EndGroup();
     return batch_.rows() > 0 ? &batch_ : nullptr;
@@ -55,19 +56,25 @@ class OrderedAggregateCursor final : public Cursor {
     if (!ended_ && (input_ == nullptr || next_ == input_->rows())) {
       execution_.session().CheckInterrupted();
       input_ = child_->Next();
-      next_ = 0;
+      next_ = next_batched_ = 0;
       ended_ = input_ == nullptr;
     }
     return !ended_;
   }
 
   void AddRow(EvalContext& context) {
-    if (in_group_ && !IsOfGroup(context)) EndGroup();
-    if (!in_group_) BeginGroup(context);
-    for (size_t a = 0; a < accumulators_.size(); ++a) {
-      EvaluateAccumulatorInputs(block_.aggregates[a], context, inputs_.data());
-      accumulators_[a]->Add(inputs_.data());
+    if (in_group_ && !IsOfGroup(context)) {
+      AddBatchedRows();
+      EndGroup();
     }
+    if (!in_group_) BeginGroup(context);
+    inputs_.EvaluateAndAddRow(context, accumulators_.data());
+  }
+
+  /// Adds the rows before `next_` to the batched aggregates of the current group.
+  void AddBatchedRows() {
+    inputs_.AddBatched(next_batched_, next_, accumulators_.data());
+    next_batched_ = next_;
   }
 
   bool IsOfGroup(EvalContext& context) const {
@@ -105,12 +112,13 @@ class OrderedAggregateCursor final : public Cursor {
   std::unique_ptr<Cursor> child_;
   const EvalContext* outer_ = nullptr;
   RowBatch* input_ = nullptr;
-  uint32_t next_ = 0;  // The next row of `input_`.
+  uint32_t next_ = 0;          // The next row of `input_`.
+  uint32_t next_batched_ = 0;  // The first row that the batched aggregates do not have yet.
   bool ended_ = false;
 
   Arena arena_;
   std::vector<Accumulator*> accumulators_;
-  std::vector<Value> inputs_;
+  AggregateInputs inputs_;
   bool in_group_ = false;
   Arena group_arena_;
   std::vector<Value> key_, first_values_;

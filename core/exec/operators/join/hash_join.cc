@@ -11,12 +11,11 @@
 #include <numeric>
 
 #include "core/exec/operators/join/join_cursor.h"
+#include "core/exec/operators/join/join_keys.h"
 #include "core/exec/operators/node_cursors.h"
 #include "core/exec/operators/rows/hash_index.h"
 #include "core/exec/operators/rows/spill_file.h"
-#include "core/plan/expression/nodes.h"
 #include "core/txn/transaction.h"
-#include "core/types/result_type.h"
 
 namespace sixfold::exec {
 
@@ -26,6 +25,8 @@ class HashJoinCursor final : public JoinCursor {
       : JoinCursor(*op.left, op.layout, op.join, op.conditions, execution),
         op_(op),
         right_(NewCursor(*op.right, execution)),
+        left_keys_(op.keys, &plan::HashJoin::Key::left),
+        right_keys_(op.keys, &plan::HashJoin::Key::right),
         left_store_(KeyCount() + LeftWidth()),
         left_index_(&left_store_, Ordinals(), KeyTypes()),
         right_store_(KeyCount() + RightWidth()),
@@ -70,18 +71,6 @@ class HashJoinCursor final : public JoinCursor {
     return list;
   }
 
-  /// Evaluates the join keys of a row into `row_`. Returns false if a NULL key prevents any match.
-  bool EvaluateKeys(EvalContext& context, bool left) {
-    for (uint32_t k = 0; k < KeyCount(); k++) {
-      const plan::HashJoin::Key& key = op_.keys[k];
-      Expression* side = left ? key.left : key.right;
-      const Value value = side->Eval(context);
-      if (value.is_null() && !key.null_safe) return false;
-      row_[k] = ConvertToType(value, side->type(), key.type, execution_.Conversion(context.arena));
-    }
-    return true;
-  }
-
   void SetSlots(const RowBatch& batch, uint32_t row, uint32_t begin, uint32_t end) {
     for (uint32_t s = begin; s < end; s++) row_[KeyCount() + s - begin] = batch.at(s, row);
   }
@@ -91,6 +80,7 @@ class HashJoinCursor final : public JoinCursor {
   void ChooseStrategy() {
     strategy_ = Strategy::kBuildRight;
     if (op_.keeps_left_order || !BufferLeftInput()) return;
+    if (KeyCount() > 0) left_index_.AddAll();
     left_fully_buffered_ = ShouldPreserveLeftOrder();
     if (left_fully_buffered_) return;
     strategy_ = Strategy::kBuildLeft;
@@ -108,7 +98,7 @@ class HashJoinCursor final : public JoinCursor {
            (KeyCount() > 0 || op_.right->estimated_rows <= kSmallInputRows);
   }
 
-  /// Stores and hashes the left rows, as long as they are few or fewer than the estimated right
+  /// Stores the left rows, as long as they are few or fewer than the estimated right
   /// rows and fit in memory. Returns false if it stopped early. A row whose keys cannot match is
   /// stored with NULL keys.
   bool BufferLeftInput() {
@@ -119,11 +109,10 @@ class HashJoinCursor final : public JoinCursor {
       context.batch = batch;
       for (uint32_t row = 0; row < batch->rows(); row++) {
         context.row = row;
-        const bool matches = EvaluateKeys(context, true);
+        const bool matches = left_keys_.Evaluate(context, row_.data());
         for (uint32_t k = 0; k < KeyCount() && !matches; k++) row_[k] = Value::Null();
         SetSlots(*batch, row, layout_.left_begin, layout_.left_end);
         left_store_.Append(row_.data());
-        if (KeyCount() > 0) left_index_.Add(row_.data(), left_index_.Hash(row_.data()));
       }
       const bool too_many = static_cast<double>(left_store_.size()) > max_rows;
       if (too_many || left_store_.bytes() > execution_.SpillBytes()) return false;
@@ -143,7 +132,7 @@ class HashJoinCursor final : public JoinCursor {
         right_batch_ = right_->Next();
         right_row_ = 0;
         right_done_ = right_batch_ == nullptr;
-        if (!right_done_) match_ = FirstLeftMatch();
+        if (!right_done_) SkipUnmatchedRightRows();
         continue;
       }
       PairRightRow();
@@ -153,11 +142,18 @@ class HashJoinCursor final : public JoinCursor {
     return output_.empty() ? nullptr : &output_.batch();
   }
 
-  uint32_t FirstLeftMatch() {
-    if (KeyCount() == 0) return 0;
+  /// Advances `right_row_` to the next row of its batch that has a match, and sets `match_`.
+  void SkipUnmatchedRightRows() {
+    match_ = 0;
+    if (KeyCount() == 0) return;
     EvalContext context = output_.ContextOf(*right_batch_, right_row_);
-    if (!EvaluateKeys(context, false)) return HashIndex::kNone;
-    return left_index_.Find(row_.data(), left_index_.Hash(row_.data()));
+    Value* const key = row_.data();
+    for (const uint32_t rows = right_batch_->rows(); context.row < rows; context.row++) {
+      if (!right_keys_.Evaluate(context, key)) continue;
+      match_ = left_index_.Find(key, left_index_.Hash(key));
+      if (match_ != HashIndex::kNone) break;
+    }
+    right_row_ = context.row;
   }
 
   void PairRightRow() {
@@ -175,7 +171,8 @@ class HashJoinCursor final : public JoinCursor {
       hits_[left] = true;
       if (once) output_.Drop();
     }
-    if (++right_row_ < right_batch_->rows()) match_ = FirstLeftMatch();
+    ++right_row_;
+    SkipUnmatchedRightRows();
   }
 
   void PutLeft(uint32_t left) {
@@ -251,12 +248,12 @@ class HashJoinCursor final : public JoinCursor {
       context.batch = batch;
       for (uint32_t row = 0; row < batch->rows(); row++) {
         context.row = row;
-        if (!EvaluateKeys(context, false) || MatchesNoLeft()) continue;
+        if (!right_keys_.Evaluate(context, row_.data()) || MatchesNoLeft()) continue;
         SetSlots(*batch, row, layout_.right_begin, layout_.right_end);
         if (right_parts_ != nullptr) {
           right_parts_->Append(right_index_.Hash(row_.data()), row_.data());
         } else {
-          AddRight();
+          right_store_.Append(row_.data());
         }
       }
       if (right_parts_ == nullptr && KeyCount() > 0 && !op_.keeps_left_order &&
@@ -264,6 +261,7 @@ class HashJoinCursor final : public JoinCursor {
         PartitionRightInput();
       }
     }
+    if (KeyCount() > 0) right_index_.AddAll();
     return right_parts_ == nullptr;
   }
 
@@ -271,11 +269,6 @@ class HashJoinCursor final : public JoinCursor {
   bool MatchesNoLeft() const {
     return left_fully_buffered_ && KeyCount() > 0 &&
            left_index_.Find(row_.data(), left_index_.Hash(row_.data())) == HashIndex::kNone;
-  }
-
-  void AddRight() {
-    right_store_.Append(row_.data());
-    if (KeyCount() > 0) right_index_.Add(row_.data(), right_index_.Hash(row_.data()));
   }
 
   void PartitionRightInput() {
@@ -296,7 +289,7 @@ class HashJoinCursor final : public JoinCursor {
       context.batch = batch;
       for (uint32_t row = 0; row < batch->rows(); row++) {
         context.row = row;
-        const bool matches = EvaluateKeys(context, true);
+        const bool matches = left_keys_.Evaluate(context, row_.data());
         if (!matches && !complements_nulls()) continue;
         const uint32_t part = matches ? left_parts_->PartOf(right_index_.Hash(row_.data())) : 0;
         SetSlots(*batch, row, layout_.left_begin, layout_.left_end);
@@ -334,9 +327,10 @@ class HashJoinCursor final : public JoinCursor {
     if (left_parts_->part(part_).rows() == 0) return;
     Arena arena;
     while (right.Next(row_.data(), &arena)) {
-      AddRight();
+      right_store_.Append(row_.data());
       arena.Reset();
     }
+    right_index_.AddAll();
   }
 
   uint32_t MatchAfter(const HashIndex& index, const RowStore& store, uint32_t row) const {
@@ -351,7 +345,7 @@ class HashJoinCursor final : public JoinCursor {
       return;
     }
     EvalContext context = output_.ContextOf(left_batch(), left_row());
-    if (EvaluateKeys(context, true))
+    if (left_keys_.Evaluate(context, row_.data()))
       match_ = right_index_.Find(row_.data(), right_index_.Hash(row_.data()));
   }
 
@@ -370,6 +364,7 @@ class HashJoinCursor final : public JoinCursor {
 
   const plan::HashJoin& op_;
   std::unique_ptr<Cursor> right_;
+  const JoinKeys left_keys_, right_keys_;
   Strategy strategy_ = Strategy::kUndecided;
   RowStore left_store_;
   HashIndex left_index_;

@@ -19,7 +19,7 @@ class JoinOutput {
              Execution& execution)
       : layout_(layout), conditions_(conditions), execution_(execution), batch_(layout.width) {}
 
-  void Start(const EvalContext* outer) { outer_ = outer; }
+  void Start(const EvalContext* outer) { context_ = execution_.Context(&scratch_, outer); }
   RowBatch& batch() { return batch_; }
   bool full() const { return batch_.full(); }
   bool empty() const { return batch_.rows() == 0; }
@@ -40,9 +40,7 @@ class JoinOutput {
   /// Adds the row started by Begin() and returns true if it satisfies the join conditions.
   bool Accept() {
     if (!conditions_.empty()) {
-      EvalContext context = execution_.Context(&scratch_, outer_);
-      context.batch = &batch_;
-      context.row = batch_.rows();
+      EvalContext context = ContextOf(batch_, batch_.rows());
       for (Expression* condition : conditions_) {
         if (!IsTrue(condition->Eval(context))) return false;
       }
@@ -61,7 +59,7 @@ class JoinOutput {
   }
   /// Returns a context for evaluating expressions on the given row.
   EvalContext ContextOf(const RowBatch& left, uint32_t row) {
-    EvalContext context = execution_.Context(&scratch_, outer_);
+    EvalContext context = context_;
     context.batch = &left;
     context.row = row;
     return context;
@@ -73,7 +71,7 @@ class JoinOutput {
   Execution& execution_;
   RowBatch batch_;
   Arena scratch_;
-  const EvalContext* outer_ = nullptr;
+  EvalContext context_;  // Has no current row.
 };
 
 /// The base class of the join cursors. It iterates over the left rows, and the subclass finds the

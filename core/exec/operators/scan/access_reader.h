@@ -36,6 +36,9 @@ class AccessReader {
   txn::TableReader& reader() { return *reader_; }
 
  private:
+  /// Evaluates the key of a path for which `is_equality_` is true. Returns false if the caller must
+  /// evaluate the ranges instead.
+  bool OpenEquality(EvalContext& context);
   bool OpenNextRange();
   void OpenRange(const txn::KeyBound& lower, const txn::KeyBound& upper, bool backward);
   bool NextPoint(RowBatch* batch);
@@ -61,6 +64,8 @@ class AccessReader {
   const std::vector<std::string>* rows_ = nullptr;
   /// The rows already returned, if the index can have several entries for one row.
   std::unordered_set<std::string> returned_rows_;
+  /// True if the path has one range, in which each key part equals a column of another row.
+  const bool is_equality_;
   std::vector<Value> key_;
   size_t next_range_ = 0;
   bool range_open_ = false;

@@ -27,7 +27,7 @@ void EvaluateRanges(const AccessPath& path, EvalContext& context, Arena* arena,
                     std::vector<KeyRange>* ranges);
 /// The result of EvaluatePoint().
 enum class PointState : uint8_t { kNoRow, kKey, kRanges };
-/// Evaluates the key of a `unique_point` path into `key` and returns kKey. Returns kNoRow if no row
+/// Evaluates the key of a path of equalities into `key` and returns kKey. Returns kNoRow if no row
 /// can match. Returns kRanges if the caller must use EvaluateRanges() instead, because a value does
 /// not compare in the order of its column. For example, many different strings equal the same
 /// number.
