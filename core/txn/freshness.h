@@ -9,6 +9,7 @@
 // Threads: all members are thread-safe.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <cstdint>
@@ -36,7 +37,17 @@ class Freshness {
     Raise((*slots_)[slot], lsn);
   }
   /// Records that any key may have been changed at or below `lsn`.
-  void RecordAll(Lsn lsn) { Raise(floor_, lsn); }
+  void RecordAll(Lsn lsn) {
+    RecordOutsideOverlay(lsn);
+    Raise(floor_, lsn);
+  }
+  /// Records that the commit at `lsn` is not in the CommitOverlay. Call this before Record().
+  void RecordOutsideOverlay(Lsn lsn) { Raise(outside_overlay_, lsn); }
+  /// Returns the LSN that storage must have applied so that it and the CommitOverlay together show
+  /// all commits up to `lsn`.
+  Lsn RequiredInStorage(Lsn lsn) const {
+    return std::min(lsn, Lsn(outside_overlay_.load(std::memory_order_acquire)));
+  }
   /// Returns the lowest LSN at which a view shows all recorded changes to the keys in `slot`.
   Lsn RequiredLsn(uint32_t slot) const {
     DCHECK(slot < kSlots);
@@ -57,6 +68,8 @@ class Freshness {
       std::make_unique<std::array<std::atomic<uint64_t>, kSlots>>();
   /// The highest LSN passed to RecordAll(). It applies to every slot.
   std::atomic<uint64_t> floor_{0};
+  /// The LSN of the last commit that can be read only from storage.
+  std::atomic<uint64_t> outside_overlay_{0};
 };
 
 }  // namespace sixfold::txn

@@ -319,6 +319,15 @@ class Transaction {
   /// and DO do in MySQL. Has no effect in a stored function or trigger, which reads as its caller
   /// does.
   virtual void MarkLockingReads() = 0;
+  /// Lets the statement take row locks from commits that are submitted but not yet durable, and
+  /// read their changes (see overlay/README.md). Its inner statements do not. The caller must not
+  /// reveal anything about the statement until Commit() has reported a result for changes to the
+  /// volume, or AwaitDependencies() has returned.
+  virtual void AllowDependencies() = 0;
+  /// Waits until the commits whose locks this transaction has taken are durable. May also be called
+  /// after a rollback. Throws ER_LOCK_DEADLOCK (1213) if one of them was refused, in which case the
+  /// transaction can only be rolled back. Otherwise fails like a wait for a row lock.
+  virtual void AwaitDependencies() = 0;
 
   /// Ends the LMDB read transactions of the read views before a wait. The snapshot is first
   /// registered with storage, which then retains its row versions. The statement can therefore

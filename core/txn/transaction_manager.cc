@@ -32,6 +32,7 @@ TransactionManager::TransactionManager(storage::VolumeReader& reader, Clock& clo
       limits_(limits),
       locks_(clock),
       catalog_(reader),
+      overlay_(reader, clock),
       index_statistics_(reader, clock,
                         [this] {
                           const Lsn newest = SnapshotLsn();
@@ -50,6 +51,7 @@ void TransactionManager::SetWriter(storage::VolumeWriter* writer) {
     // Everything that previous writers committed must be readable, in particular the definitions.
     WaitApplied(writer->durable(), nullptr);
     freshness_.RecordAll(writer->durable());
+    overlay_.AbandonUndecided();
     ReleaseUndecidedCommits();
     catalog_.RecordChange(reader_.Progress().catalog);
     ids_.Begin(writer->epoch());
@@ -73,7 +75,7 @@ Lsn TransactionManager::SnapshotLsn() const {
   const storage::VolumeWriter* writer = this->writer();
   const storage::VolumeProgress progress = reader_.Progress();
   Lsn lsn = std::max(writer == nullptr ? progress.durable : writer->durable(), progress.applied);
-  lsn = std::max(lsn, Lsn(last_commit_.load(std::memory_order_acquire)));
+  lsn = std::max(lsn, last_commit());
   return std::max(lsn, catalog_.CatalogLsn());
 }
 
@@ -247,20 +249,45 @@ void TransactionManager::RecordCommit(Lsn lsn) {
   }
 }
 
+void TransactionManager::Submit(storage::VolumeWriter& writer,
+                                std::shared_ptr<TransactionCore> core,
+                                const storage::CommitRequest& request,
+                                std::function<void(CommitResult)> done) {
+  writer.Commit(request,
+                [this, core, done = std::move(done)](storage::CommitOutcome outcome, Lsn lsn) {
+                  Finish(core, outcome, lsn);
+                  done(outcome == storage::CommitOutcome::kDurable   ? CommitResult::kOk
+                       : outcome == storage::CommitOutcome::kRefused ? CommitResult::kRefused
+                                                                     : CommitResult::kUnknown);
+                });
+  // The commit now has its place in the writer's queue, so every dependant will follow it there.
+  if (core->in_overlay == nullptr) return;
+  if (const uint64_t number = overlay_.MarkSubmitted(core->in_overlay); number != 0)
+    locks_.MarkSubmitted(core->owner, number);
+}
+
 void TransactionManager::Finish(const std::shared_ptr<TransactionCore>& core,
                                 storage::CommitOutcome outcome, Lsn lsn) {
+  // The overlay learns the LSN before any view can be asked to show it, and learns the outcome
+  // after the commit is recorded everywhere else.
+  OverlayCommit* const in_overlay = core->in_overlay.get();
+  if (in_overlay != nullptr && outcome != storage::CommitOutcome::kRefused)
+    in_overlay->set_lsn(lsn);
   if (outcome == storage::CommitOutcome::kUnknown) {
     MutexLock lock(undecided_mutex_);
     undecided_.push_back({core, lsn});
     return;
   }
   if (outcome == storage::CommitOutcome::kDurable) {
+    if (in_overlay == nullptr || in_overlay->abandoned()) freshness_.RecordOutsideOverlay(lsn);
     RecordCommit(lsn);
     if (core->everything_changed) freshness_.RecordAll(lsn);
     for (const uint32_t slot : core->slots) freshness_.Record(slot, lsn);
     if (core->changes_catalog) catalog_.RecordChange(lsn);
     for (const auto& [table, delta] : core->row_deltas) AddRows(table, delta);
   }
+  if (in_overlay != nullptr)
+    overlay_.Decide(*in_overlay, outcome == storage::CommitOutcome::kDurable);
   locks_.ReleaseAll(core->owner);
 }
 

@@ -26,6 +26,7 @@
 #include "core/txn/catalog/catalog_store.h"
 #include "core/txn/freshness.h"
 #include "core/txn/lock/lock_table.h"
+#include "core/txn/overlay/commit_overlay.h"
 #include "core/txn/stats/index_statistics.h"
 #include "core/txn/stats/table_uses.h"
 #include "core/txn/transaction.h"
@@ -88,6 +89,7 @@ class TransactionManager {
   std::atomic<uint32_t>& table_lockers() { return table_lockers_; }
   CatalogCache& catalog() { return catalog_; }
   Freshness& freshness() { return freshness_; }
+  CommitOverlay& overlay() { return overlay_; }
   IndexStatistics& index_statistics() { return index_statistics_; }
   TableUses& table_uses() { return table_uses_; }
   storage::VolumeReader& reader() { return reader_; }
@@ -120,6 +122,10 @@ class TransactionManager {
   /// releases their locks. The server calls this periodically while the instance is the writer.
   /// Commits that a writer leaves unresolved are resolved by the next epoch (see SetWriter()).
   void ResolveUndecidedCommits();
+  /// Submits the commit of a closed transaction, and calls Finish() and `done` with its outcome. If
+  /// the commit is in the overlay, other transactions may take its row locks from now on.
+  void Submit(storage::VolumeWriter& writer, std::shared_ptr<TransactionCore> core,
+              const storage::CommitRequest& request, std::function<void(CommitResult)> done);
   /// Completes a commit: publishes its effects if it is durable, and releases its locks. If the
   /// outcome is unknown, the locks stay held until it is resolved. Usually runs on the volume
   /// writer's thread.
@@ -128,6 +134,8 @@ class TransactionManager {
   /// Records that a commit is durable at `lsn`, so that new snapshots include it. Finish() does
   /// this for transactions; code that commits directly, such as an index build, calls it itself.
   void RecordCommit(Lsn lsn);
+  /// Returns the highest LSN that was passed to RecordCommit().
+  Lsn last_commit() const { return Lsn(last_commit_.load(std::memory_order_acquire)); }
   /// Adds `delta` to the cached row count of `table`, if there is one.
   void AddRows(TableId table, int64_t delta);
   /// Returns true if a commit that adds `delta` rows should also store the table's row count,
@@ -164,6 +172,7 @@ class TransactionManager {
   std::atomic<uint32_t> table_lockers_{0};
   CatalogCache catalog_;
   Freshness freshness_;
+  CommitOverlay overlay_;
   TableUses table_uses_;
   IndexStatistics index_statistics_;
 

@@ -25,8 +25,9 @@ namespace sixfold::txn {
 VolumeTransaction::VolumeTransaction(TransactionManager& manager, const TransactionOptions& options)
     : context_(manager, options),
       counters_(options),
+      dependency_(manager.overlay(), context_.lock_owner()),
       changes_(*context_.core(), statements_, manager.limits().write_set_bytes),
-      views_(context_),
+      views_(context_, dependency_),
       row_locks_(*this, context_, statements_, counters_, changes_.permanent(), views_),
       metadata_locks_(*this, context_, statements_, counters_, changes_, views_),
       sequences_(context_),
@@ -112,6 +113,7 @@ void VolumeTransaction::Commit(std::function<void(CommitResult)> done) {
   const UninterruptibleScope uninterruptible;
   context_.CheckOpen();
   if (changes_.permanent().empty()) {
+    views_.AwaitDependencies();
     Close();
     FinishWithoutCommit();
     done(CommitResult::kOk);
@@ -127,15 +129,24 @@ void VolumeTransaction::Commit(std::function<void(CommitResult)> done) {
   storage::CommitRequest request;
   std::vector<std::string> bytes;
   Collect(&request, &bytes);
+  // The mutations of sequences and row counts come last, and each has two strings in `bytes`.
+  const size_t changes = request.mutations.size() - bytes.size() / 2;
+  PrepareEarlyRelease(std::span(request.mutations).first(changes), &request);
   Close();
-  // This object may be destroyed as soon as done() has run, so nothing below may use it.
-  writer->Commit(request, [core = context_.core(), &manager = context_.manager(),
-                           done = std::move(done)](storage::CommitOutcome outcome, Lsn lsn) {
-    manager.Finish(core, outcome, lsn);
-    done(outcome == storage::CommitOutcome::kDurable   ? CommitResult::kOk
-         : outcome == storage::CommitOutcome::kRefused ? CommitResult::kRefused
-                                                       : CommitResult::kUnknown);
-  });
+  // This object may be destroyed as soon as done() has run.
+  context_.manager().Submit(*writer, context_.core(), request, std::move(done));
+}
+
+void VolumeTransaction::PrepareEarlyRelease(std::span<const storage::Mutation> changes,
+                                            storage::CommitRequest* request) {
+  TransactionCore& core = *context_.core();
+  dependency_.Update();
+  if (!request->changes_catalog && request->dropped_prefixes.empty())
+    core.in_overlay = context_.manager().overlay().Add(changes, dependency_.chain().get());
+  // A commit that is not in the overlay must never replace a row of an undecided one.
+  if (core.in_overlay == nullptr) return views_.AwaitDependencies();
+  request->chain = core.in_overlay->chain();
+  request->depends_on_chain = dependency_.outstanding();
 }
 
 void VolumeTransaction::CommitTemporaryTables() {

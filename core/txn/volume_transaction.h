@@ -3,6 +3,7 @@
 //
 //   TransactionContext   options, lock owner, and whether the transaction is open and may write
 //   StatementStack       the running statement and its callers
+//   CommitDependency     the submitted commits whose locks the transaction has taken
 //   PendingChanges       the write sets
 //   ReadViews            the snapshot and the latest view
 //   RowLocks             record and gap locks
@@ -14,6 +15,7 @@
 // victim, only Rollback() and the destructor may be called.
 //
 // While a commit is in flight, the TransactionCore keeps the locks, even if this object is gone.
+// Other transactions may take the row locks of a small commit meanwhile (see overlay/README.md).
 //
 // Threads: one thread at a time.
 #pragma once
@@ -62,6 +64,8 @@ class VolumeTransaction final : public Transaction {
   void MarkPlanOnly() override { statements_.set_only_plans(); }
   void MarkReadsForChanges() override { statements_.set_reads_for_changes(); }
   void MarkLockingReads() override { statements_.set_locks_reads(); }
+  void AllowDependencies() override { statements_.set_allows_dependencies(); }
+  void AwaitDependencies() override { views_.AwaitDependencies(); }
 
   void Savepoint(std::string_view name) override;
   void RollbackToSavepoint(std::string_view name) override;
@@ -137,6 +141,10 @@ class VolumeTransaction final : public Transaction {
 
  private:
   void CollectRowCounts(storage::CommitRequest* request, std::vector<std::string>* bytes);
+  /// Copies the changes into the CommitOverlay if they qualify, and links `request` to the commits
+  /// that it depends on. Otherwise waits for those commits.
+  void PrepareEarlyRelease(std::span<const storage::Mutation> changes,
+                           storage::CommitRequest* request);
   void Close();
   /// Ends a transaction that commits nothing. Drops the keys that online DDL has committed for it
   /// (see online_ddl/unfinished_keys.h), and releases its locks.
@@ -146,6 +154,7 @@ class VolumeTransaction final : public Transaction {
   TransactionContext context_;
   StatementStack statements_;
   StatementCounters counters_;
+  CommitDependency dependency_;
   PendingChanges changes_;
   ReadViews views_;
   RowLocks row_locks_;

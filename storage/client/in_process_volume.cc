@@ -12,6 +12,7 @@
 #include "core/base/clock.h"
 #include "core/base/disk/temporary_directory.h"
 #include "core/base/mutex.h"
+#include "storage/client/commit_chain.h"
 #include "storage/client/commit_time_index.h"
 #include "storage/client/volume_reader.h"
 #include "storage/copy/base_store.h"
@@ -27,6 +28,8 @@ constexpr uint64_t kFirstLsn = 4096;
 struct QueuedCommit {
   std::string record;  // The encoded commit record.
   CommitCallback done;
+  std::shared_ptr<CommitChain> chain;  // May be null.
+  bool depends_on_chain = false;
 };
 
 }  // namespace
@@ -116,7 +119,10 @@ Lsn InProcessVolume::State::Apply(std::string_view bytes) {
 }
 
 void InProcessVolume::State::Decide(QueuedCommit commit, CommitOutcome decided) {
+  if (commit.depends_on_chain && commit.chain->broken()) decided = CommitOutcome::kRefused;
   if (decided != CommitOutcome::kDurable) {
+    // A commit with an unknown outcome is never applied here, so its dependants must not be either.
+    if (commit.chain != nullptr) commit.chain->Break();
     commit.done(decided, Lsn(0));
     return;
   }
@@ -221,6 +227,8 @@ void InProcessVolume::Commit(const CommitRequest& request, CommitCallback done) 
   QueuedCommit commit;
   EncodeRecord(header, mutations, request.dropped_prefixes, &commit.record);
   commit.done = std::move(done);
+  commit.chain = request.chain;
+  commit.depends_on_chain = request.depends_on_chain;
   {
     MutexLock lock(state_->mutex);
     state_->queue.push_back(std::move(commit));

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "storage/client/commit_chain.h"
 #include "storage/client/volume.h"
 #include "storage/log/batch.h"
 
@@ -20,9 +21,18 @@ struct PendingCommit {
   bool drops_rows = false;           // It drops a prefix, or is a step toward purging one.
   uint64_t since_ms = 0;  // The time at which the commit was submitted, on the monotonic clock.
   CommitCallback done;
+  std::shared_ptr<CommitChain> chain;  // May be null.
+  bool depends_on_chain = false;
 
+  /// Returns true if the commit must be refused because it may have read a refused commit.
+  bool lost_dependency() const { return depends_on_chain && !handed_over() && chain->broken(); }
   /// Returns true if some of its records have an LSN, so that the commit can no longer be refused.
   bool handed_over() const { return next > 0; }
+  /// Breaks the commit's chain, if it has one, and reports the commit as refused.
+  void Refuse() const {
+    if (chain != nullptr) chain->Break();
+    if (done) done(CommitOutcome::kRefused, Lsn());
+  }
   /// Returns the total size of the records that are not in a batch yet.
   size_t bytes() const;
   /// Returns true for a small commit that drops a table or an index, or shortens the backtrack

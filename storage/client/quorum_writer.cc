@@ -166,6 +166,8 @@ void QuorumWriter::Commit(const CommitRequest& request, CommitCallback done) {
   PendingCommit commit = EncodeCommit(request, epoch_, options_.part_bytes);
   commit.done = std::move(done);
   commit.since_ms = clock_.MonotonicMillis();
+  commit.chain = request.chain;
+  commit.depends_on_chain = request.depends_on_chain;
   // Every durable record must be applied, so a record that cannot be applied would stop all copies.
   // Such commits are refused here.
   const auto is_record = [](const std::string& record) { return record.size() <= kRecordBytesMax; };
@@ -175,7 +177,7 @@ void QuorumWriter::Commit(const CommitRequest& request, CommitCallback done) {
   const bool fits = std::ranges::all_of(commit.records, is_record) &&
                     std::ranges::all_of(request.mutations, has_key);
   const auto verdict = fits ? inbox_.Put(commit) : CommitInbox::Verdict::kClosed;
-  if (verdict == CommitInbox::Verdict::kClosed) return commit.done(CommitOutcome::kRefused, Lsn());
+  if (verdict == CommitInbox::Verdict::kClosed) return commit.Refuse();
   if (verdict == CommitInbox::Verdict::kWake) loop_.Post([this] { TakeQueued(); });
 }
 
@@ -222,9 +224,15 @@ std::optional<std::string> QuorumWriter::FullDiskFor(const PendingCommit& commit
   return space_.FindFullDisk(bytes, tracker_->membership(), FollowingCopies());
 }
 
-/// Refuses commits from the front of the queue until one fits on the disks of a write quorum.
-void QuorumWriter::RefuseCommitsWithoutSpace() {
+/// Refuses commits from the front of the queue until one fits on the disks of a write quorum and
+/// does not depend on a refused commit.
+void QuorumWriter::RefuseCommitsThatCannotBeLogged() {
   while (!waiting_.empty() && !fenced()) {
+    if (waiting_.front().lost_dependency()) {
+      SIM_MARK("a commit is refused together with one that it depends on");
+      RefuseFirst(RefusingFullDisk());
+      continue;
+    }
     std::optional<std::string> full_disk = FullDiskFor(waiting_.front(), 0);
     if (!full_disk.has_value()) return;
     RefuseFirst(*std::move(full_disk));
@@ -239,7 +247,7 @@ void QuorumWriter::RefuseFirst(std::string full_disk) {
     MutexLock lock(mutex_);
     refusing_full_disk_ = std::move(full_disk);
   }
-  if (commit.done) commit.done(CommitOutcome::kRefused, Lsn());
+  commit.Refuse();
 }
 
 std::string QuorumWriter::RefusingFullDisk() {
@@ -253,7 +261,7 @@ void QuorumWriter::OnSpaceReport(const SpaceReport& report) {
 }
 
 bool QuorumWriter::MaySendBatch() {
-  RefuseCommitsWithoutSpace();
+  RefuseCommitsThatCannotBeLogged();
   if (waiting_.empty() || fenced()) return false;
   // Without a write quorum, only the remaining parts of a partly sent transaction get an LSN.
   if (!writable() && !waiting_.front().handed_over()) return false;
@@ -302,6 +310,7 @@ void QuorumWriter::BuildAndSendBatch() {
     const size_t bytes = builder.unpadded_bytes() + record.size() + kCommitTimeRecordBytesMax;
     if (!builder.empty() && bytes > options_.batch_bytes) break;
     if (!builder.empty() && FullDiskFor(commit, builder.unpadded_bytes()).has_value()) break;
+    if (!builder.empty() && commit.lost_dependency()) break;
     const Lsn lsn = builder.Append(record);
     flags |= commit.batch_flags;
     record = std::string();

@@ -124,7 +124,7 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   /// Refuses commits for which there is no disk space, and returns true if a batch may be sent now.
   bool MaySendBatch();
   std::optional<std::string> FullDiskFor(const PendingCommit& commit, uint64_t bytes_ahead) const;
-  void RefuseCommitsWithoutSpace();
+  void RefuseCommitsThatCannotBeLogged();
   /// Refuses the first waiting commit. `full_disk` is the directory that lacks space, or empty.
   void RefuseFirst(std::string full_disk);
   size_t WakeThreshold();

@@ -136,6 +136,7 @@ class VolumeReader {
   virtual VolumeHistory* history() { return nullptr; }
 };
 
+class CommitChain;   // Defined in commit_chain.h.
 struct VolumeFault;  // Defined in volume_fault.h.
 
 /// The changes of one transaction. The bytes of its mutations need to stay valid only until
@@ -146,6 +147,10 @@ struct CommitRequest {
   std::vector<Mutation> mutations;  // In any order, with at most one per key.
   /// Key prefixes whose rows are obsolete from this commit on. Checkpoints reclaim their space.
   std::vector<std::string> dropped_prefixes;
+  /// If not null, later members of this chain may read the commit's changes before it is durable.
+  std::shared_ptr<CommitChain> chain{};
+  /// If true, the commit is refused if an earlier member of `chain` is refused.
+  bool depends_on_chain = false;
 };
 
 /// The result of a commit.

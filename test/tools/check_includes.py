@@ -35,7 +35,7 @@ LAYERS = {
     "core/base": "os runtime disk net",
     "core/types": "error numeric weights text temporal geometry json xml",
     "core/sql": "ast print parse",
-    "core/txn": "encoding stats catalog lock state table maintenance online_ddl xa backtrack",
+    "core/txn": "encoding stats catalog lock overlay state table maintenance online_ddl xa backtrack",
     "core/plan": ". query expression physical optimize bind bind/expression bind/subquery",
     "core/exec": "functions operators parallel dml ddl maintenance",
     "core/server": "limits capacity variables monitor logs backtrack admin session auth dispatch programs mysql handoff system_tables statements",

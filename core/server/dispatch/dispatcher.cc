@@ -29,6 +29,11 @@
 namespace sixfold::server {
 namespace {
 
+bool IsRowChange(const sql::Statement& tree) {
+  using Kind = sql::Statement::Kind;
+  return tree.kind == Kind::kInsert || tree.kind == Kind::kUpdate || tree.kind == Kind::kDelete;
+}
+
 using sql::Statement;
 
 /// Updates the session's current database after a statement that may have dropped or altered it.
@@ -160,6 +165,10 @@ ExecutedStatement Dispatcher::Dispatch(const StatementRequest& request, exec::Re
   if (session_.transaction_state().xa() != nullptr) RequireAllowedInXa(session_, tree);
   if (session_.resources().handlers() != nullptr)
     ReleaseHandlerTables(*session_.resources().handlers(), tree);
+  // Any other statement could reveal what earlier statements have read from undecided commits.
+  const bool ends_transaction = tree.kind == Kind::kCommit || tree.kind == Kind::kRollback;
+  if (!IsRowChange(tree) && !ends_transaction && !bracket_.in_function())
+    bracket_.AwaitDependencies();
   switch (tree.kind) {
     case Kind::kSelect:
     case Kind::kInsert:
@@ -201,7 +210,11 @@ ExecutedStatement Dispatcher::RunQueryOrChange(const StatementRequest& request,
   const HintedVariables hinted(runner_, session_, *request.tree);
   if (request.tree->kind == Statement::Kind::kSelect && runner_.programs().running() == nullptr)
     session_.LimitTime(hinted.time_limit_ms());
-  ExecutedStatement executed = bracket_.Run([&] { return plans_.Run(request, sink); });
+  const auto run = [&] { return plans_.Run(request, sink); };
+  ExecutedStatement executed =
+      IsRowChange(*request.tree)
+          ? bracket_.RunChange(run, /*from_client=*/runner_.programs().running() == nullptr)
+          : bracket_.Run(run);
   // SET insert_id applies to one statement.
   if (request.tree->kind == Statement::Kind::kInsert &&
       session_.settings().Variable(vars::InsertId()).integer != 0) {

@@ -39,6 +39,42 @@ ExecutedStatement TransactionBracket::Run(Body body) {
   return executed;
 }
 
+ExecutedStatement TransactionBracket::RunChange(Body body, bool from_client) {
+  if (in_function() || session_.transaction_state().xa() != nullptr) return Run(body);
+  return Run([&] { return RunWithDependencies(body, from_client); });
+}
+
+exec::StatementResult TransactionBracket::RunWithDependencies(Body body, bool from_client) {
+  txn::Transaction& transaction = session_.transaction();
+  transaction.AllowDependencies();
+  exec::StatementResult result;
+  try {
+    result = body();
+  } catch (const SqlError& error) {
+    // A deadlock has ended the transaction, so no other error may replace it.
+    if (error.code() != ErrorCode::kLockDeadlock) transaction.AwaitDependencies();
+    throw;
+  }
+  // A commit with changes follows its dependencies in the log, and fails if they do.
+  const bool commits_now = !session_.transaction_state().in_transaction();
+  const bool is_plain_success = from_client && result.affected_rows > 0 && result.insert_id == 0 &&
+                                session_.diagnostics().total() == 0;
+  if (!transaction.has_permanent_changes() || !(commits_now || is_plain_success))
+    transaction.AwaitDependencies();
+  return result;
+}
+
+void TransactionBracket::AwaitDependencies() {
+  txn::Transaction* const transaction = session_.transaction_state().current();
+  if (transaction == nullptr) return;
+  try {
+    transaction->AwaitDependencies();
+  } catch (const SqlError& error) {
+    if (error.code() == ErrorCode::kLockDeadlock) session_.transaction_state().Rollback();
+    throw;
+  }
+}
+
 exec::StatementResult TransactionBracket::RunInCallersStatement(Body body) {
   txn::Transaction& transaction = session_.transaction();
   transaction.BeginInnerStatement();

@@ -2,6 +2,9 @@
 //
 // A statement that fails is rolled back alone, and the transaction stays open. The exceptions are a
 // deadlock and an autocommit statement, which roll back the whole transaction.
+//
+// INSERT, UPDATE and DELETE may read commits that are not durable yet. This class decides what must
+// wait for those commits; core/txn/overlay/README.md lists the cases.
 #pragma once
 
 #include <absl/functional/function_ref.h>
@@ -23,6 +26,14 @@ class TransactionBracket {
   /// Throws ER_OUT_OF_RESOURCES (1041) if `body` exceeds the memory limit.
   ExecutedStatement Run(Body body);
 
+  /// Works like Run() for an INSERT, UPDATE or DELETE, which may take row locks from submitted
+  /// commits. `from_client` is false for a statement of a stored program.
+  ExecutedStatement RunChange(Body body, bool from_client);
+
+  /// Waits until the commits that the open transaction depends on are durable. If one was refused,
+  /// ends the transaction and throws ER_LOCK_DEADLOCK (1213).
+  void AwaitDependencies();
+
   /// Marks the start of a stored function or trigger. Until LeaveFunction(), statements run inside
   /// the calling statement and never commit.
   void EnterFunction() { ++function_depth_; }
@@ -30,6 +41,7 @@ class TransactionBracket {
   bool in_function() const { return function_depth_ > 0; }
 
  private:
+  exec::StatementResult RunWithDependencies(Body body, bool from_client);
   exec::StatementResult RunInCallersStatement(Body body);
   exec::StatementResult RunWithinMemoryLimit(Body body);
 

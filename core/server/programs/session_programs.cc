@@ -198,8 +198,10 @@ void CallScope::CheckRecursion(const catalog::RoutineDef& routine) const {
   if (depth > limit) throw MakeError(ErrorCode::kSpRecursionLimit, limit, routine.name);
 }
 
-FunctionScope::FunctionScope(StatementRunner& runner)
-    : runner_(runner), caller_state_(runner.session().statement().BeginFunction()) {
+FunctionScope::FunctionScope(StatementRunner& runner) : runner_(runner) {
+  // A function or trigger can have effects that no rollback undoes, such as SET GLOBAL.
+  runner_.session().transaction().AwaitDependencies();
+  caller_state_ = runner_.session().statement().BeginFunction();
   runner_.bracket().EnterFunction();
   runner_.session().transaction().OpenSavepointLevel();
 }

@@ -89,12 +89,27 @@ exec::StatementResult StartTransaction(StatementContext& context,
   return {};
 }
 
+/// Rolls back, and then waits for the outcome of the commits that the transaction has read. The
+/// rollback has succeeded however that wait ends.
+static void RollBackAndAwaitDependencies(txn::Transaction& transaction) {
+  transaction.Rollback();
+  try {
+    transaction.AwaitDependencies();
+  } catch (const SqlError& error) {
+    const ErrorCode code = error.code();
+    if (code != ErrorCode::kLockDeadlock && code != ErrorCode::kLockWaitTimeout &&
+        code != ErrorCode::kQueryInterrupted) {
+      throw;
+    }
+  }
+}
+
 exec::StatementResult Rollback(StatementContext& context, const sql::RollbackStatement& statement) {
   Session& session = context.session;
   const bool chain = ChainsTransaction(session, statement.chain);
   context.release = ReleasesConnection(session, statement.release);
   if (session.transaction_state().current() != nullptr) {
-    session.transaction_state().current()->Rollback();
+    RollBackAndAwaitDependencies(*session.transaction_state().current());
     session.counters().Add(Counted::kHandlerRollbacks);
   }
   WarnAboutTemporaryTables(session);

@@ -1,6 +1,8 @@
 #include "core/txn/lock/lock_table.h"
 
 #include <algorithm>
+#include <array>
+#include <list>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -18,9 +20,16 @@
 namespace sixfold::txn {
 namespace {
 
-/// The interval at which a waiter checks whether it was killed.
+/// The interval at which a waiter checks whether it was killed. It grows by this much again for
+/// every kWaitersPerKillPoll waiters, which bounds the rate of these wake-ups.
 constexpr uint64_t kKillPollMs = 20;
 constexpr size_t kMaxCompactSetsPerIndex = 4;
+constexpr size_t kWaitersPerKillPoll = 64;
+/// The limits of a wait for an owner that holds its locks briefly: first spinning, then sleeping.
+constexpr int kBriefWaitSpins = 500;
+constexpr int64_t kBriefWaitUs = 500;
+/// An owner with more record locks is never treated as brief, nor examined for waiters one by one.
+constexpr size_t kFewLocks = 64;
 
 bool Conflict(LockMode a, LockMode b) {
   if (a == LockMode::kNone || b == LockMode::kNone) return false;
@@ -70,9 +79,39 @@ struct LockTable::RecordLock {
   IndexLocks* index;
   Queues::iterator queue;
   RecordLock* next_in_queue;
+  RecordLock* prev_in_queue;
   RecordLock* next_of_owner;
   RecordLock* prev_of_owner;
   LockMode weaker = LockMode::kNone;  // The mode before the last upgrade.
+};
+
+/// Holds the granted locks of one key, newest first.
+struct LockTable::RecordQueue {
+  RecordLock* newest = nullptr;
+  std::array<uint32_t, static_cast<size_t>(LockMode::kExclusive) + 1> counts{};  // By mode.
+
+  uint32_t& count(LockMode mode) { return counts[static_cast<size_t>(mode)]; }
+  void SetMode(RecordLock& lock, LockMode mode) {
+    --count(lock.mode);
+    lock.mode = mode;
+    ++count(mode);
+  }
+  bool HasConflictWith(LockMode wanted) const {
+    for (size_t mode = 0; mode < counts.size(); ++mode) {
+      if (counts[mode] != 0 && Conflict(static_cast<LockMode>(mode), wanted)) return true;
+    }
+    return false;
+  }
+  /// Returns the owner's lock in this queue, or null. Either list can be long, so both are searched
+  /// in step until the shorter one ends.
+  RecordLock* Find(const LockOwner& owner) const {
+    for (RecordLock *here = newest, *own = owner.records_; here != nullptr && own != nullptr;
+         here = here->next_in_queue, own = own->next_of_owner) {
+      if (here->owner == &owner) return here;
+      if (&own->queue->second == this) return own;
+    }
+    return nullptr;
+  }
 };
 
 /// Holds either the next-key locks or the gap locks of one owner in one index and mode. The mode of
@@ -115,10 +154,12 @@ struct LockTable::CompactLocks {
 
 struct LockTable::IndexLocks {
   std::string prefix;
+  bool is_metadata = false;
   Queues queues;
   std::list<RangeLocks> ranges;
   std::list<CompactLocks> compact;
-  std::list<Request*> waiters;  // oldest first
+  Waiters waiters;
+  size_t range_waiters = 0;  // The number of waiters that request an interval.
 
   /// Returns the compact set in which `owner` has locked `key`, or null.
   CompactLocks* CompactLocksWith(const LockOwner& owner, std::string_view key) {
@@ -140,10 +181,53 @@ struct LockTable::Request {
   std::string_view low;  // kNextKey, kGap
   std::string_view key;  // the record, or the interval's upper end
   LockMode mode;
-  State state = State::kNew;
+  std::atomic<State> state{State::kNew};  // A spinning waiter reads it without the mutex.
+  bool passes_submitted = false;
+  /// The highest submission number among the conflicting locks that the last check has passed.
+  mutable uint64_t passed = 0;
+  Waiters::iterator in_waiters{};
+  LockOwner* blocker = nullptr;  // The owner whose `blocked_` list has this request, or null.
 
+  bool waits() const { return state == State::kWaiting; }
   bool WantsRecord() const { return kind != Kind::kGap; }
   bool IsRange() const { return kind == Kind::kNextKey || kind == Kind::kGap; }
+
+  /// Returns true if a conflicting lock of `holder` does not block this request.
+  bool Passes(const LockOwner& holder) const {
+    if (!passes_submitted || holder.submission_ == 0) return false;
+    passed = std::max(passed, holder.submission_);
+    return true;
+  }
+
+  /// Calls `visit` with the owner of each lock in `queue` that blocks this request, until a call
+  /// returns true.
+  template <typename Visit>
+  bool AnyBlockerIn(const RecordQueue& queue, Visit& visit) const {
+    if (!queue.HasConflictWith(mode)) return false;
+    for (const RecordLock* l = queue.newest; l != nullptr; l = l->next_in_queue) {
+      if (l->owner == owner || !Conflict(l->mode, mode)) continue;
+      if (!Passes(*l->owner)) {
+        if (visit(l->owner)) return true;
+      } else if (l->mode == LockMode::kExclusive) {
+        break;  // That owner has passed all older locks itself.
+      }
+    }
+    return false;
+  }
+
+  /// Returns the mode in which the owner already holds the record, or kNone.
+  LockMode OwnMode() const {
+    if (index->CompactLocksWith(*owner, key) != nullptr) return LockMode::kExclusive;
+    LockMode held = LockMode::kNone;
+    if (const auto queue = index->queues.find(key); queue != index->queues.end()) {
+      if (const RecordLock* own = queue->second.Find(*owner)) held = own->mode;
+    }
+    for (const RangeLocks& ranges : index->ranges) {
+      if (ranges.owner != owner || !ranges.HasRecord(key)) continue;
+      held = held == LockMode::kNone ? ranges.mode : Join(held, ranges.mode);
+    }
+    return held;
+  }
 
   /// Returns an interval of the owner that locks `record` in at least the requested mode.
   std::optional<KeyInterval> OwnRangeAround(std::string_view record) const {
@@ -180,9 +264,7 @@ struct LockTable::Request {
         it = own->closed ? queues.upper_bound(own->high) : queues.lower_bound(own->high);
         continue;
       }
-      for (const RecordLock* l = it->second; l != nullptr; l = l->next_in_queue) {
-        if (l->owner != owner && Conflict(l->mode, mode) && visit(l->owner)) return true;
-      }
+      if (AnyBlockerIn(it->second, visit)) return true;
       ++it;
     }
     return false;
@@ -197,7 +279,8 @@ size_t LockOwner::lock_count() const {
 }
 
 LockOwner::~LockOwner() {
-  DCHECK(records_ == nullptr && ranges_.empty() && compact_.empty() && waiting_ == nullptr);
+  DCHECK(records_ == nullptr && ranges_.empty() && compact_.empty());
+  DCHECK(waiting_ == nullptr && blocked_.empty());
 }
 
 LockTable::LockTable(Clock& clock, size_t compact_after)
@@ -214,6 +297,7 @@ LockTable::IndexLocks& LockTable::IndexOf(std::string_view prefix) {
   if (it == indexes_.end()) {
     it = indexes_.emplace(std::string(prefix), std::make_unique<IndexLocks>()).first;
     it->second->prefix = prefix;
+    it->second->is_metadata = IsMetadataLockPrefix(prefix);
   }
   return *it->second;
 }
@@ -252,68 +336,101 @@ LockOutcome LockTable::Acquire(Request& request, const LockWaitOptions& wait_opt
   MutexLock lock(mutex_);
   request.index = &IndexOf(request.prefix);
   if (HeldAlready(request)) return LockOutcome::kAlreadyHeld;
-  if (!Blocked(request)) {
-    return Grant(request) ? LockOutcome::kGranted : LockOutcome::kAlreadyHeld;
-  }
+  request.passes_submitted = wait_options.passes_submitted && !request.index->is_metadata &&
+                             wait_options.wait == LockWait::kWait;
+  request.owner->holds_briefly_ = wait_options.holds_briefly;
+  LockOwner* const blocker = NearestBlocker(request);
+  if (blocker == nullptr) return Grant(request) ? LockOutcome::kGranted : LockOutcome::kAlreadyHeld;
   if (wait_options.wait != LockWait::kWait || wait_options.timeout_ms == 0) {
     return wait_options.wait == LockWait::kWait ? LockOutcome::kTimeout : LockOutcome::kUnavailable;
   }
-  return Wait(request, wait_options);
+  return Wait(request, *blocker, wait_options);
 }
 
-LockOutcome LockTable::Wait(Request& request, const LockWaitOptions& wait_options) {
-  CHECK(request.owner->waiting_ == nullptr, "an owner requests one lock at a time");
-  waits_.fetch_add(1, std::memory_order_relaxed);
-  request.state = Request::State::kWaiting;
-  request.index->waiters.push_back(&request);
-  request.owner->waiting_ = &request;
-  if (request.owner->table_locks_ != nullptr) {
-    request.owner->table_locks_->waiting_transaction_ = request.owner;
-  }
+LockOutcome LockTable::Wait(Request& request, LockOwner& blocker,
+                            const LockWaitOptions& wait_options) {
+  LockOwner& owner = *request.owner;
+  const bool is_brief =
+      request.passes_submitted && blocker.holds_briefly_ && blocker.record_count_ <= kFewLocks;
+  owner.holds_briefly_ &= is_brief;
+  Enqueue(request, blocker);
   const std::vector<Deadlock> deadlocks = BreakDeadlocks(request);
-
-  std::optional<BlockingScope> blocking;
   uint64_t began_ns = 0;
   {
     const MutexUnlock unlock(mutex_);
     if (deadlock_observer_)
       for (const Deadlock& deadlock : deadlocks) deadlock_observer_(deadlock);
     if (wait_options.waiter != nullptr) wait_options.waiter->BeforeWait();
+    began_ns = clock_.MonotonicNanos();
+    for (int spin = 0; is_brief && spin < kBriefWaitSpins && request.waits(); ++spin)
+      __builtin_ia32_pause();
+  }
+  // Telling the worker pool about a wait moves the thread's other sessions to a spare thread, where
+  // they queue for the same row. That costs far more than a brief wait.
+  if (is_brief && request.waits()) owner.wake_.WaitFor(mutex_, kBriefWaitUs);
+  LockOutcome outcome = LockOutcome::kWaited;
+  if (request.waits()) outcome = Sleep(request, wait_options, began_ns / 1'000'000);
+  if (wait_options.waited_us != nullptr)
+    *wait_options.waited_us += (clock_.MonotonicNanos() - began_ns) / 1'000;
+  owner.holds_briefly_ = wait_options.holds_briefly;
+  owner.waiting_ = nullptr;
+  if (owner.table_locks_ != nullptr) owner.table_locks_->waiting_transaction_ = nullptr;
+  if (request.state == Request::State::kGranted) return LockOutcome::kWaited;
+  Dequeue(request);
+  RecheckBlockedBy(owner);  // Requests that were queued behind this one may now be grantable.
+  return request.state == Request::State::kVictim ? LockOutcome::kDeadlock : outcome;
+}
+
+LockOutcome LockTable::Sleep(Request& request, const LockWaitOptions& wait_options,
+                             uint64_t began_ms) {
+  std::optional<BlockingScope> blocking;
+  {
+    const MutexUnlock unlock(mutex_);
     // Set this first, because the blocking hook reads it to learn the reason for the wait.
     if (wait_options.waiting != nullptr)
       wait_options.waiting->store(wait_options.what, std::memory_order_relaxed);
     blocking.emplace();
-    began_ns = clock_.MonotonicNanos();
   }
-  const uint64_t deadline_ms = began_ns / 1'000'000 + wait_options.timeout_ms;
+  const uint64_t deadline_ms = began_ms + wait_options.timeout_ms;
   LockOutcome outcome = LockOutcome::kWaited;
-  while (request.state == Request::State::kWaiting) {
+  while (request.waits() && outcome == LockOutcome::kWaited) {
     const uint64_t now_ms = clock_.MonotonicMillis();
     if (wait_options.killed != nullptr &&
         wait_options.killed->load(std::memory_order_relaxed) != 0) {
       outcome = LockOutcome::kKilled;
-      break;
-    }
-    if (now_ms >= deadline_ms) {
+    } else if (now_ms >= deadline_ms) {
       outcome = LockOutcome::kTimeout;
-      break;
+    } else {
+      const uint64_t poll_ms = kKillPollMs * (1 + waiter_count_ / kWaitersPerKillPoll);
+      const uint64_t sleep_ms = std::min(deadline_ms - now_ms, poll_ms);
+      request.owner->wake_.WaitFor(mutex_, static_cast<int64_t>(sleep_ms * 1000));
     }
-    const uint64_t sleep_ms = std::min(deadline_ms - now_ms, kKillPollMs);
-    request.owner->wake_.WaitFor(mutex_, static_cast<int64_t>(sleep_ms * 1000));
   }
   if (wait_options.waiting != nullptr)
     wait_options.waiting->store(WaitFor::kNothing, std::memory_order_relaxed);
-  if (wait_options.waited_us != nullptr)
-    *wait_options.waited_us += (clock_.MonotonicNanos() - began_ns) / 1'000;
-  request.owner->waiting_ = nullptr;
-  if (request.owner->table_locks_ != nullptr)
-    request.owner->table_locks_->waiting_transaction_ = nullptr;
-  if (request.state == Request::State::kGranted) return LockOutcome::kWaited;
-  if (request.state == Request::State::kVictim) outcome = LockOutcome::kDeadlock;
-  request.index->waiters.remove(&request);
-  // Requests that were queued behind this one may now be grantable.
-  GrantWaiters(*request.index);
   return outcome;
+}
+
+void LockTable::Enqueue(Request& request, LockOwner& blocker) {
+  const UninterruptibleScope keeps_table_consistent;
+  LockOwner& owner = *request.owner;
+  CHECK(owner.waiting_ == nullptr, "an owner requests one lock at a time");
+  waits_.fetch_add(1, std::memory_order_relaxed);
+  request.state = Request::State::kWaiting;
+  request.in_waiters = request.index->waiters.emplace(request.key, &request);
+  request.index->range_waiters += request.IsRange();
+  ++waiter_count_;
+  request.blocker = &blocker;
+  blocker.blocked_.push_back(&request);
+  owner.waiting_ = &request;
+  if (owner.table_locks_ != nullptr) owner.table_locks_->waiting_transaction_ = &owner;
+}
+
+void LockTable::Dequeue(Request& request) {
+  if (request.blocker != nullptr) std::erase(request.blocker->blocked_, &request);
+  request.index->waiters.erase(request.in_waiters);
+  request.index->range_waiters -= request.IsRange();
+  --waiter_count_;
 }
 
 bool LockTable::HeldAlready(const Request& request) const {
@@ -330,74 +447,71 @@ bool LockTable::HeldAlready(const Request& request) const {
   if (request.index->CompactLocksWith(*request.owner, request.key) != nullptr) return true;
   const auto queue = request.index->queues.find(request.key);
   if (queue == request.index->queues.end()) return false;
-  for (const RecordLock* l = queue->second; l != nullptr; l = l->next_in_queue) {
-    if (l->owner == request.owner) return Covers(l->mode, request.mode);
-  }
-  return false;
+  const RecordLock* own = queue->second.Find(*request.owner);
+  return own != nullptr && Covers(own->mode, request.mode);
 }
 
-/// Calls visit(owner) for each owner that blocks `request`, until a call returns true. Returns true
-/// if one did.
 template <typename Visit>
-bool LockTable::AnyBlocker(const Request& request, Visit visit) const {
+bool LockTable::AnyBlockingHolder(const Request& request, Visit visit) const {
   const IndexLocks& index = *request.index;
-  bool holds_record = false;        // The owner's own locks cover the request.
-  LockMode held = LockMode::kNone;  // The owner's own mode on the record.
-  const auto record_own = [&](LockMode mode) {
-    holds_record |= Covers(mode, request.mode);
-    held = held == LockMode::kNone ? mode : Join(held, mode);
-  };
-  const auto visit_queue = [&](const RecordLock* l) {
-    for (; l != nullptr; l = l->next_in_queue) {
-      if (l->owner == request.owner)
-        record_own(l->mode);
-      else if (Conflict(l->mode, request.mode) && visit(l->owner))
-        return true;
-    }
-    return false;
-  };
+  request.passed = 0;
   if (request.WantsRecord()) {
-    if (const auto queue = index.queues.find(request.key); queue != index.queues.end()) {
-      if (visit_queue(queue->second)) return true;
-    }
+    const auto queue = index.queues.find(request.key);
+    if (queue != index.queues.end() && request.AnyBlockerIn(queue->second, visit)) return true;
   }
   if (request.IsRange() && request.mode != LockMode::kNone && request.AnyBlockerInside(visit))
     return true;
   for (const CompactLocks& locks : index.compact) {
-    if (locks.owner != request.owner) {
-      if (request.BlockingKey(locks) && visit(locks.owner)) return true;
-    } else if (!index.waiters.empty() && locks.keys.Contains(request.key)) {
-      record_own(LockMode::kExclusive);
-    }
+    if (locks.owner == request.owner || !request.BlockingKey(locks)) continue;
+    if (!request.Passes(*locks.owner) && visit(locks.owner)) return true;
   }
-  for (const RangeLocks& ranges : index.ranges) {
-    if (!request.WantsRecord()) break;
-    if (ranges.owner == request.owner) {
-      if (ranges.HasRecord(request.key)) record_own(ranges.mode);
-      continue;
-    }
-    if (request.BlockingInterval(ranges) && visit(ranges.owner)) return true;
-  }
-  if (!request.WantsRecord() || holds_record) return false;
-  const bool passes = !IsMetadataLockPrefix(request.prefix);
-  if (!passes && held != LockMode::kNone && request.mode == LockMode::kExclusive) return false;
-  for (const Request* ahead : index.waiters) {
-    if (ahead == &request) break;
-    if (ahead->owner == request.owner || !ahead->WantsRecord()) continue;
-    if (ahead->state != Request::State::kWaiting || ahead->key != request.key) continue;
-    if (passes && Conflict(held, ahead->mode)) continue;
-    if (Conflict(ahead->mode, request.mode) && visit(ahead->owner)) return true;
+  if (!request.WantsRecord()) return false;
+  return std::ranges::any_of(index.ranges, [&](const RangeLocks& ranges) {
+    return ranges.owner != request.owner && request.BlockingInterval(ranges) &&
+           !request.Passes(*ranges.owner) && visit(ranges.owner);
+  });
+}
+
+template <typename Visit>
+bool LockTable::AnyBlockingWaiter(const Request& request, Visit visit) const {
+  const IndexLocks& index = *request.index;
+  if (!request.WantsRecord() || index.waiters.empty()) return false;
+  const auto first = index.waiters.lower_bound(request.key);
+  auto behind = request.state == Request::State::kNew ? index.waiters.upper_bound(request.key)
+                                                      : Waiters::const_iterator(request.in_waiters);
+  if (behind == first) return false;
+  const LockMode held = request.OwnMode();
+  if (Covers(held, request.mode)) return false;
+  if (index.is_metadata && held != LockMode::kNone && request.mode == LockMode::kExclusive)
+    return false;
+  while (behind != first) {
+    const Request& ahead = *(--behind)->second;
+    if (!ahead.waits() || !ahead.WantsRecord()) continue;
+    if (!index.is_metadata && Conflict(held, ahead.mode)) continue;
+    if (Conflict(ahead.mode, request.mode) && visit(ahead.owner)) return true;
   }
   return false;
 }
 
-bool LockTable::Blocked(const Request& request) const {
-  return AnyBlocker(request, [](LockOwner*) { return true; });
+template <typename Visit>
+bool LockTable::AnyBlocker(const Request& request, Visit visit) const {
+  return AnyBlockingHolder(request, visit) || AnyBlockingWaiter(request, visit);
+}
+
+LockOwner* LockTable::NearestBlocker(const Request& request) const {
+  LockOwner* nearest = nullptr;
+  const auto take = [&nearest](LockOwner* blocker) {
+    nearest = blocker;
+    return true;
+  };
+  if (!AnyBlockingWaiter(request, take)) AnyBlockingHolder(request, take);
+  return nearest;
 }
 
 bool LockTable::Grant(Request& request) {
   const UninterruptibleScope keeps_table_consistent;
   request.state = Request::State::kGranted;
+  request.owner->last_passed_ = std::max(request.owner->last_passed_, request.passed);
   switch (request.kind) {
     case Request::Kind::kRecord:
     case Request::Kind::kInsert:
@@ -416,20 +530,23 @@ bool LockTable::AddRecord(LockOwner& owner, IndexLocks& index, std::string_view 
                           LockMode mode) {
   auto queue = index.queues.lower_bound(key);
   if (queue == index.queues.end() || queue->first != key) {
-    queue = index.queues.emplace_hint(queue, std::string(key), nullptr);
+    queue = index.queues.emplace_hint(queue, std::string(key), RecordQueue());
   }
-  for (RecordLock* l = queue->second; l != nullptr; l = l->next_in_queue) {
-    if (l->owner != &owner) continue;
-    const LockMode before = std::exchange(l->mode, Join(l->mode, mode));
-    if (l->mode != before) l->weaker = before;
-    return l->mode != before;
+  RecordQueue& locks = queue->second;
+  if (RecordLock* own = locks.Find(owner)) {
+    if (Covers(own->mode, mode)) return false;
+    own->weaker = own->mode;
+    locks.SetMode(*own, Join(own->mode, mode));
+    return true;
   }
   RecordLock* l =
-      new RecordLock{&owner, mode, &index, queue, queue->second, owner.records_, nullptr};
+      new RecordLock{&owner, mode, &index, queue, locks.newest, nullptr, owner.records_, nullptr};
   if (owner.records_ != nullptr) owner.records_->prev_of_owner = l;
   owner.records_ = l;
   ++owner.record_count_;
-  queue->second = l;
+  if (locks.newest != nullptr) locks.newest->prev_in_queue = l;
+  locks.newest = l;
+  ++locks.count(mode);
   return true;
 }
 
@@ -438,11 +555,8 @@ LockTable::CompactLocks* LockTable::CompactLocksFor(const Request& request) {
   IndexLocks& index = *request.index;
   if (owner.record_count_ < compact_after_ && owner.compact_.empty()) return nullptr;
   if (request.mode != LockMode::kExclusive) return nullptr;
-  if (const auto queue = index.queues.find(request.key); queue != index.queues.end()) {
-    for (const RecordLock* l = queue->second; l != nullptr; l = l->next_in_queue) {
-      if (l->owner == &owner) return nullptr;
-    }
-  }
+  const auto queue = index.queues.find(request.key);
+  if (queue != index.queues.end() && queue->second.Find(owner) != nullptr) return nullptr;
   const auto own = std::ranges::find(index.compact, &owner, &CompactLocks::owner);
   if (own != index.compact.end()) {
     // A scan under READ COMMITTED unlocks the rows that do not match, and must not fill the set
@@ -471,10 +585,14 @@ LockTable::RangeLocks& LockTable::RangesOf(LockOwner& owner, IndexLocks& index, 
 }
 
 void LockTable::RemoveRecord(RecordLock* lock) {
-  RecordLock** link = &lock->queue->second;
-  while (*link != lock) link = &(*link)->next_in_queue;
-  *link = lock->next_in_queue;
-  if (lock->queue->second == nullptr) lock->index->queues.erase(lock->queue);
+  RecordQueue& locks = lock->queue->second;
+  --locks.count(lock->mode);
+  if (lock->prev_in_queue != nullptr)
+    lock->prev_in_queue->next_in_queue = lock->next_in_queue;
+  else
+    locks.newest = lock->next_in_queue;
+  if (lock->next_in_queue != nullptr) lock->next_in_queue->prev_in_queue = lock->prev_in_queue;
+  if (locks.newest == nullptr) lock->index->queues.erase(lock->queue);
 
   LockOwner& owner = *lock->owner;
   if (lock->prev_of_owner != nullptr)
@@ -487,26 +605,44 @@ void LockTable::RemoveRecord(RecordLock* lock) {
   delete lock;
 }
 
-void LockTable::GrantWaiters(IndexLocks& index) {
-  for (auto it = index.waiters.begin(); it != index.waiters.end();) {
-    Request& request = **it;
-    if (request.state == Request::State::kWaiting && !Blocked(request)) {
-      DCHECK(request.owner->waiting_ == &request);
-      it = index.waiters.erase(it);
-      Grant(request);
-      request.owner->wake_.NotifyAll();
-    } else {
-      ++it;
+void LockTable::RecheckBlockedBy(LockOwner& owner) {
+  if (owner.blocked_.empty()) return;
+  const UninterruptibleScope keeps_table_consistent;
+  for (Request* request : std::exchange(owner.blocked_, {})) {
+    request->blocker = request->waits() ? NearestBlocker(*request) : nullptr;
+    if (request->blocker != nullptr) {
+      request->blocker->blocked_.push_back(request);
+    } else if (request->waits()) {
+      Dequeue(*request);
+      Grant(*request);
+      request->owner->wake_.NotifyAll();
     }
   }
 }
 
+bool LockTable::MayBlockOthers(const LockOwner& owner) const {
+  if (owner.table_locks_ != nullptr || owner.record_count_ > kFewLocks || !owner.compact_.empty())
+    return true;
+  const auto has_other_waiters = [&owner](const IndexLocks& index) {
+    return index.waiters.size() > (owner.waiting_->index == &index ? 1 : 0);
+  };
+  for (const RecordLock* l = owner.records_; l != nullptr; l = l->next_of_owner) {
+    const IndexLocks& index = *l->index;
+    if (!has_other_waiters(index)) continue;
+    if (index.range_waiters > 0 || index.waiters.contains(l->queue->first)) return true;
+  }
+  return std::ranges::any_of(
+      owner.ranges_, [&](const RangeLocks* ranges) { return has_other_waiters(*ranges->index); });
+}
+
 std::vector<Deadlock> LockTable::BreakDeadlocks(Request& request) {
   std::vector<Deadlock> found;
-  while (request.state == Request::State::kWaiting) {
+  // The request is the last in its queue, so a cycle must pass through a lock that its owner holds.
+  if (!MayBlockOthers(*request.owner)) return found;
+  while (request.waits()) {
     std::vector<LockOwner*> path{request.owner};
-    std::vector<LockOwner*> visited;
-    if (!FindCycle(request.owner, request.owner, &path, &visited)) break;
+    ++searches_;
+    if (!FindCycle(request.owner, request.owner, &path)) break;
     deadlocks_.fetch_add(1, std::memory_order_relaxed);
     const auto weight = [](const LockOwner* o) {
       return o->weight_.load(std::memory_order_relaxed) + o->lock_count();
@@ -545,7 +681,7 @@ HeldLock LockTable::FindBlockingLock(const Request& request, const LockOwner& ho
   auto it = is_range ? index.queues.upper_bound(request.low) : index.queues.find(request.key);
   for (; it != index.queues.end(); ++it) {
     if (is_range && !request.key.empty() && it->first > request.key) break;
-    for (const RecordLock* l = it->second; l != nullptr; l = l->next_in_queue)
+    for (const RecordLock* l = it->second.newest; l != nullptr; l = l->next_in_queue)
       if (belongs_to_holder(l->owner) && Conflict(l->mode, request.mode))
         return {false, false, l->mode, prefix, it->first, {}};
     if (!is_range) break;
@@ -561,18 +697,16 @@ HeldLock LockTable::FindBlockingLock(const Request& request, const LockOwner& ho
   return {};
 }
 
-bool LockTable::FindCycle(LockOwner* from, LockOwner* target, std::vector<LockOwner*>* path,
-                          std::vector<LockOwner*>* visited) const {
+bool LockTable::FindCycle(LockOwner* from, LockOwner* target, std::vector<LockOwner*>* path) const {
   const Request* request = from->waiting_;
   if (request == nullptr || request->state != Request::State::kWaiting) return false;
   return AnyBlocker(*request, [&](LockOwner* blocker) {
     mutex_.AssertHeld();
     if (blocker->waiting_transaction_ != nullptr) blocker = blocker->waiting_transaction_;
     if (blocker == target) return true;
-    if (std::find(visited->begin(), visited->end(), blocker) != visited->end()) return false;
-    visited->push_back(blocker);
+    if (std::exchange(blocker->last_search_, searches_) == searches_) return false;
     path->push_back(blocker);
-    if (FindCycle(blocker, target, path, visited)) return true;
+    if (FindCycle(blocker, target, path)) return true;
     path->pop_back();
     return false;
   });
@@ -588,13 +722,11 @@ void LockTable::LowerRecord(LockOwner& owner, std::string_view key, ModeOf mode_
   }
   const auto queue = index.queues.find(key);
   if (queue == index.queues.end()) return;
-  for (RecordLock* l = queue->second; l != nullptr; l = l->next_in_queue) {
-    if (l->owner != &owner) continue;
-    l->mode = mode_of(*l);
-    if (l->mode == LockMode::kNone) RemoveRecord(l);
-    if (!index.waiters.empty()) GrantWaiters(index);
-    return;
-  }
+  RecordLock* const own = queue->second.Find(owner);
+  if (own == nullptr) return;
+  queue->second.SetMode(*own, mode_of(*own));
+  if (own->mode == LockMode::kNone) RemoveRecord(own);
+  RecheckBlockedBy(owner);
 }
 
 void LockTable::DowngradeRecord(LockOwner& owner, std::string_view key, LockMode mode) {
@@ -614,36 +746,30 @@ void LockTable::ReleaseAll(LockOwner& owner) {
   std::list<CompactLocks> released;  // It is freed after the mutex has been unlocked.
   MutexLock lock(mutex_);
   CHECK(owner.waiting_ == nullptr);
-  std::vector<IndexLocks*> waited;
-  const auto record_waiters = [&waited](IndexLocks* index) {
-    if (!index->waiters.empty() && std::find(waited.begin(), waited.end(), index) == waited.end()) {
-      waited.push_back(index);
-    }
-  };
-  while (owner.records_ != nullptr) {
-    record_waiters(owner.records_->index);
-    RemoveRecord(owner.records_);
-  }
-  for (RangeLocks* ranges : owner.ranges_) {
-    record_waiters(ranges->index);
-    ranges->index->ranges.erase(ranges->self);
-  }
-  for (CompactLocks* locks : std::exchange(owner.compact_, {})) {
-    record_waiters(locks->index);
+  while (owner.records_ != nullptr) RemoveRecord(owner.records_);
+  for (RangeLocks* ranges : owner.ranges_) ranges->index->ranges.erase(ranges->self);
+  for (CompactLocks* locks : std::exchange(owner.compact_, {}))
     released.splice(released.end(), locks->index->compact, locks->self);
-  }
   CHECK_EQ(owner.record_count_, size_t{0});
   owner.ranges_.clear();
   owner.touched_ = false;
-  for (IndexLocks* index : waited) GrantWaiters(*index);
+  RecheckBlockedBy(owner);
+}
+
+void LockTable::MarkSubmitted(LockOwner& owner, uint64_t number) {
+  MutexLock lock(mutex_);
+  CHECK(number != 0 && owner.waiting_ == nullptr);
+  owner.submission_ = number;
+  RecheckBlockedBy(owner);
 }
 
 bool LockTable::HasWaiters(const LockOwner& owner) const {
   MutexLock lock(mutex_);
-  const auto waits_for_owner = [&](const Request* request) {
+  const auto waits_for_owner = [&](const auto& waiter) {
     mutex_.AssertHeld();
-    return request->state == Request::State::kWaiting &&
-           AnyBlocker(*request, [&](const LockOwner* blocker) { return blocker == &owner; });
+    const Request& request = *waiter.second;
+    return request.waits() &&
+           AnyBlocker(request, [&](const LockOwner* blocker) { return blocker == &owner; });
   };
   for (const RecordLock* l = owner.records_; l != nullptr; l = l->next_of_owner) {
     if (std::ranges::any_of(l->index->waiters, waits_for_owner)) return true;
@@ -675,7 +801,7 @@ std::vector<LockInfo> LockTable::All() const {
   std::vector<LockInfo> all;
   for (const auto& [prefix, index] : indexes_) {
     for (const auto& [key, queue] : index->queues) {
-      for (const RecordLock* l = queue; l != nullptr; l = l->next_in_queue)
+      for (const RecordLock* l = queue.newest; l != nullptr; l = l->next_in_queue)
         all.push_back(
             {{false, false, l->mode, prefix, key, {}}, l->owner->id_, l->owner->connection_});
     }
@@ -690,7 +816,7 @@ std::vector<LockInfo> LockTable::All() const {
                        ranges.owner->connection_});
       });
     }
-    for (const Request* request : index->waiters)
+    for (const auto& [key, request] : index->waiters)
       if (request->state == Request::State::kWaiting) all.push_back(DescribeRequest(*request));
   }
   return all;
@@ -733,7 +859,7 @@ size_t LockTable::held_locks() const {
   size_t count = 0;
   for (const auto& [prefix, index] : indexes_) {
     for (const auto& [key, queue] : index->queues) {
-      for (const RecordLock* l = queue; l != nullptr; l = l->next_in_queue) ++count;
+      for (const RecordLock* l = queue.newest; l != nullptr; l = l->next_in_queue) ++count;
     }
     for (const RangeLocks& ranges : index->ranges) count += ranges.intervals.size();
     for (const CompactLocks& locks : index->compact) count += locks.keys.size();
@@ -751,9 +877,7 @@ bool LockTable::HoldsRecord(LockOwner& owner, std::string_view key, LockMode mod
 
 size_t LockTable::waiting() const {
   MutexLock lock(mutex_);
-  size_t count = 0;
-  for (const auto& [prefix, index] : indexes_) count += index->waiters.size();
-  return count;
+  return waiter_count_;
 }
 
 }  // namespace sixfold::txn

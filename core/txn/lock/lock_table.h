@@ -29,8 +29,16 @@
 // from shared to exclusive therefore goes first, as in InnoDB. For a metadata lock, only an upgrade
 // to exclusive overtakes, and it overtakes all waiters, as in MySQL.
 //
-// Whenever a request starts to wait, the wait-for graph is searched for cycles. The owner with the
-// lowest weight in a cycle becomes the deadlock victim.
+// A waiting request is attached to one owner that blocks it: the nearest waiter ahead of it, or
+// else a holder. It is examined again only when that owner gives something up, so the cost of
+// handing over a lock does not depend on the length of its queue.
+//
+// Whenever a request starts to wait while others may be waiting for its owner, the wait-for graph
+// is searched for cycles. The owner with the lowest weight in a cycle becomes the deadlock victim.
+//
+// An owner keeps its locks until its commit is decided. Once the commit is submitted, a request
+// for a row lock may be allowed to pass them. Its owner then depends on that commit (see
+// core/txn/overlay/README.md).
 //
 // Metadata locks are record locks under table id 0. A table's metadata lock also has intention
 // modes: a transaction takes one before it locks or changes rows, whereas LOCK TABLES and DDL lock
@@ -55,7 +63,6 @@
 
 #include <atomic>
 #include <cstdint>
-#include <list>
 #include <map>
 #include <string>
 #include <string_view>
@@ -109,6 +116,10 @@ struct LockWaitOptions {
   uint64_t* waited_us = nullptr;  // Incremented by the duration of the wait.
   /// The reason for the wait that the process list shows.
   WaitFor what = WaitFor::kTableMetadata;
+  /// If true, a request that would wait is not blocked by the row locks of submitted commits.
+  bool passes_submitted = false;
+  /// True if the owner will submit its commit or roll back without waiting for its client.
+  bool holds_briefly = false;
 };
 
 class LockOwner;
@@ -181,6 +192,9 @@ class LockTable {
   void UndoLastGrant(LockOwner& owner, std::string_view key);
   /// Releases all locks of `owner`, which must not be waiting.
   void ReleaseAll(LockOwner& owner);
+  /// Records that the owner's commit was submitted as `number`, which must exceed the numbers of
+  /// the commits that it has passed. The owner must request no more locks.
+  void MarkSubmitted(LockOwner& owner, uint64_t number);
 
   /// Returns true if another request is waiting for one of the owner's record locks.
   bool HasWaiters(const LockOwner& owner) const;
@@ -211,22 +225,39 @@ class LockTable {
  private:
   friend class LockOwner;
   struct RecordLock;
+  struct RecordQueue;
   struct RangeLocks;
   struct CompactLocks;
   struct IndexLocks;
   struct Request;
-  using Queues = std::map<std::string, RecordLock*, std::less<>>;
+  using Queues = std::map<std::string, RecordQueue, std::less<>>;
+  /// Holds waiting requests by their record or upper bound, and then in arrival order.
+  using Waiters = std::multimap<std::string_view, Request*>;
 
   IndexLocks& IndexOf(std::string_view prefix) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   LockOutcome Acquire(Request& request, const LockWaitOptions& wait_options);
-  LockOutcome Wait(Request& request, const LockWaitOptions& wait_options)
+  LockOutcome Wait(Request& request, LockOwner& blocker, const LockWaitOptions& wait_options)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  /// Sleeps inside a BlockingScope while the request waits. Returns kWaited, kTimeout or kKilled.
+  LockOutcome Sleep(Request& request, const LockWaitOptions& wait_options, uint64_t began_ms)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void Enqueue(Request& request, LockOwner& blocker) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void Dequeue(Request& request) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   bool HeldAlready(const Request& request) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   /// Calls `visit` with each owner that blocks `request`. Stops and returns true as soon as `visit`
   /// returns true.
   template <typename Visit>
   bool AnyBlocker(const Request& request, Visit visit) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  bool Blocked(const Request& request) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  /// Works like AnyBlocker(), but visits only the owners of granted locks.
+  template <typename Visit>
+  bool AnyBlockingHolder(const Request& request, Visit visit) const
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  /// Works like AnyBlocker(), but visits only the waiters ahead of `request`, nearest first.
+  template <typename Visit>
+  bool AnyBlockingWaiter(const Request& request, Visit visit) const
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  /// Returns the owner to which a waiting request is attached, or null if it can be granted.
+  LockOwner* NearestBlocker(const Request& request) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   /// Grants the request. Returns false if the owner already held an equal or stronger record lock.
   bool Grant(Request& request) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   /// Sets the owner's lock on the record to the mode that `mode_of` returns. kNone releases the
@@ -243,7 +274,10 @@ class LockTable {
   RangeLocks& RangesOf(LockOwner& owner, IndexLocks& index, LockMode mode, bool gaps_only)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void RemoveRecord(RecordLock* lock) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  void GrantWaiters(IndexLocks& index) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  /// Grants the requests that are attached to `owner`, or attaches them to their next blocker.
+  void RecheckBlockedBy(LockOwner& owner) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  /// Returns false if certainly no request waits for a lock of `owner`, which must be waiting.
+  bool MayBlockOthers(const LockOwner& owner) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   /// Chooses a victim in each cycle that `request` is part of, and returns the cycles.
   std::vector<Deadlock> BreakDeadlocks(Request& request) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   Deadlock Describe(const std::vector<LockOwner*>& cycle, const LockOwner* victim) const
@@ -252,14 +286,16 @@ class LockTable {
   HeldLock FindBlockingLock(const Request& request, const LockOwner& holder) const
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   LockInfo DescribeRequest(const Request& request) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  bool FindCycle(LockOwner* from, LockOwner* target, std::vector<LockOwner*>* path,
-                 std::vector<LockOwner*>* visited) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  bool FindCycle(LockOwner* from, LockOwner* target, std::vector<LockOwner*>* path) const
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   Clock& clock_;
   const size_t compact_after_;
   mutable Mutex mutex_;
   std::unordered_map<std::string, std::unique_ptr<IndexLocks>, StringHash, StringEq> indexes_
       ABSL_GUARDED_BY(mutex_);
+  size_t waiter_count_ ABSL_GUARDED_BY(mutex_) = 0;
+  uint64_t searches_ ABSL_GUARDED_BY(mutex_) = 0;  // The number of searches for a cycle so far.
   std::atomic<uint64_t> waits_{0};
   std::atomic<uint64_t> deadlocks_{0};
   std::function<void(const Deadlock&)> deadlock_observer_;
@@ -290,6 +326,9 @@ class LockOwner {
   /// Returns true if the owner has requested no lock since it was created or last released its
   /// locks.
   bool untouched() const { return !touched_; }
+  /// Returns the highest submission number of the commits whose locks this owner has passed, or 0.
+  /// Only the owner's thread may call it.
+  uint64_t last_passed() const { return last_passed_; }
 
  private:
   friend class LockTable;
@@ -309,6 +348,11 @@ class LockOwner {
   std::vector<LockTable::CompactLocks*> compact_;
   size_t record_count_ = 0;  // The number of locks in `records_`.
   LockTable::Request* waiting_ = nullptr;
+  std::vector<LockTable::Request*> blocked_;  // The waiting requests that are attached to it.
+  uint64_t last_search_ = 0;                  // The last search for a cycle that visited it.
+  uint64_t submission_ = 0;                   // The number from MarkSubmitted(), or 0.
+  uint64_t last_passed_ = 0;
+  bool holds_briefly_ = false;  // False while it waits for an owner that does not.
   ConditionVariable wake_;
 };
 

@@ -21,11 +21,13 @@ constexpr uint64_t kReadMaxNs = 90'000'000;
 
 }  // namespace
 
-ReadViews::ReadViews(const TransactionContext& context)
+ReadViews::ReadViews(const TransactionContext& context, CommitDependency& dependency)
     : context_(context),
       manager_(context.manager()),
+      dependency_(dependency),
+      overlay_view_(manager_.reader(), manager_.overlay()),
       snapshot_(manager_.reader(), manager_.clock()),
-      latest_(manager_.reader(), manager_.clock()) {}
+      latest_(manager_.reader(), manager_.clock(), &overlay_view_) {}
 
 ReadViews::~ReadViews() = default;
 
@@ -86,6 +88,7 @@ void ReadViews::PauseExpired() {
 ViewSlot& ReadViews::Snapshot() {
   context_.CheckOpen();
   if (!snapshot_.has_lsn()) {
+    AwaitDependencies();
     const Lsn lsn = manager_.SnapshotLsn();
     manager_.WaitApplied(lsn, context_.options().killed);
     snapshot_.MoveTo(lsn);
@@ -155,6 +158,7 @@ storage::ReadView& ReadViews::FreshCatalogView() {
 }
 
 storage::ReadView& ReadViews::NewestView() {
+  AwaitDependencies();
   const Lsn lsn = manager_.SnapshotLsn();
   manager_.WaitApplied(lsn, context_.options().killed);
   AdvanceLatest(std::max(lsn, latest_.lsn()));
@@ -162,11 +166,37 @@ storage::ReadView& ReadViews::NewestView() {
 }
 
 bool ReadViews::RefreshLatest(uint32_t freshness_slot) {
-  const Lsn needed = manager_.freshness().RequiredLsn(freshness_slot);
-  if (latest_.has_lsn() && latest_.lsn() >= needed) return false;
-  manager_.WaitApplied(needed, context_.options().killed);
-  AdvanceLatest(NewestApplied(needed));
+  dependency_.Update();
+  const OverlayScope& shown = overlay_view_.scope();
+  Lsn needed = manager_.freshness().RequiredLsn(freshness_slot);
+  // The row of a submitted commit hides a newer row in storage until the commit's LSN is known.
+  const Lsn fresh = shown.submitted != 0 ? shown.durable : std::max(shown.durable, latest_.lsn());
+  const bool has_new_dependency =
+      std::exchange(shown_dependency_, dependency_.number()) != dependency_.number();
+  if (latest_.has_lsn() && fresh >= needed && !has_new_dependency) return false;
+  // A submitted commit may be based on any durable commit.
+  if (shown_dependency_ != 0) needed = std::max(needed, manager_.last_commit());
+  const Lsn in_storage = manager_.freshness().RequiredInStorage(needed);
+  manager_.WaitApplied(in_storage, context_.options().killed);
+  overlay_view_.set_scope({std::max(needed, shown.durable),
+                           dependency_.outstanding() ? dependency_.number() : 0,
+                           dependency_.chain()});
+  AdvanceLatest(NewestApplied(in_storage));
+  latest_.Invalidate();
   return true;
+}
+
+void ReadViews::AwaitDependencies() {
+  dependency_.Update();
+  if (!dependency_.outstanding()) return;
+  const TransactionOptions& options = context_.options();
+  RequireHeld(dependency_.Await(
+      {.timeout_ms = options.lock_wait_timeout_ms,
+       .killed = options.killed,
+       .waiting = options.waiting,
+       .waiter = this,
+       .waited_us = options.work == nullptr ? nullptr : &options.work->lock_wait_us,
+       .what = WaitFor::kRow}));
 }
 
 void ReadViews::RefreshForLockingScan() {

@@ -2,7 +2,8 @@
 //
 //   snapshot    for consistent reads; taken at the first read of the transaction or, under READ
 //               COMMITTED and below, of each statement
-//   latest      for locking reads and for unique and foreign key checks
+//   latest      for locking reads and for unique and foreign key checks; it also shows commits that
+//               storage has not applied yet (see overlay/README.md)
 //   temporary   for the committed rows of the session's temporary tables
 //   past        for tables that the statement reads AS OF TIMESTAMP (see past_views.h)
 //
@@ -14,6 +15,7 @@
 //  3. A snapshot that will be read again is registered with storage before its view is released.
 //  4. A statement never reads the snapshot with a table definition that was replaced before the
 //     snapshot was taken. It fails with ER_TABLE_DEF_CHANGED (1412) instead.
+//  5. A snapshot is taken only when the commits that the transaction depends on are durable.
 //
 // A function that waits for this instance to apply the log throws ER_QUERY_INTERRUPTED (1317) if
 // the statement is killed. Any function that opens a view throws SqlError if storage fails.
@@ -31,6 +33,8 @@
 
 #include "core/catalog/definitions.h"
 #include "core/txn/lock/lock_table.h"
+#include "core/txn/overlay/commit_dependency.h"
+#include "core/txn/overlay/overlay_view.h"
 #include "core/txn/state/transaction_context.h"
 #include "core/txn/state/view_slot.h"
 
@@ -40,7 +44,7 @@ class PastViews;
 
 class ReadViews final : public LockWaiter {
  public:
-  explicit ReadViews(const TransactionContext& context);
+  ReadViews(const TransactionContext& context, CommitDependency& dependency);
   ~ReadViews();
 
   /// Resets the per-statement state. Under READ COMMITTED and below, also drops the snapshot.
@@ -81,8 +85,13 @@ class ReadViews final : public LockWaiter {
   /// Returns the latest view after advancing it to the last acknowledged commit.
   storage::ReadView& NewestView();
   /// Advances the latest view to the last commit recorded in a Freshness slot (see
-  /// core/txn/freshness.h). Returns true if the view moved.
+  /// core/txn/freshness.h), and to the submitted commits whose locks the transaction has taken.
+  /// Returns true if the view moved.
   bool RefreshLatest(uint32_t freshness_slot);
+  /// Returns true if the latest view shows commits that were undecided when it last moved.
+  bool shows_submitted_commits() const { return overlay_view_.scope().submitted != 0; }
+  /// Implements Transaction::AwaitDependencies(). It releases the views before it waits.
+  void AwaitDependencies();
   /// Prepares the latest view for a locking scan. Does nothing if the isolation level takes gap
   /// locks, because each of those refreshes the view. At lower levels, advances the view to the
   /// last acknowledged commit before the statement's first scan, so that the scan misses no
@@ -117,6 +126,9 @@ class ReadViews final : public LockWaiter {
 
   const TransactionContext& context_;
   TransactionManager& manager_;
+  CommitDependency& dependency_;
+  uint64_t shown_dependency_ = 0;  // CommitDependency::number() at the last RefreshLatest()
+  OverlayView overlay_view_;       // the view of `latest_`
   ViewSlot snapshot_;
   ViewSlot latest_;
   std::unique_ptr<ViewSlot> temporary_slot_;

@@ -26,7 +26,9 @@ LockWaitOptions RowLocks::WaitOptions(LockWait wait) const {
           .waiting = options.waiting,
           .waiter = &views_,
           .waited_us = counters_.lock_wait_us(),
-          .what = WaitFor::kRow};
+          .what = WaitFor::kRow,
+          .passes_submitted = statements_.allows_dependencies(),
+          .holds_briefly = statements_.allows_dependencies() && options.autocommit};
 }
 
 void RowLocks::RequireGranted(LockOutcome outcome, LockWait wait) {

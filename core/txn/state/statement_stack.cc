@@ -22,6 +22,7 @@ void StatementStack::Begin(ChangeMark start) {
   only_plans_ = false;
   reads_for_changes_ = false;
   locks_reads_ = false;
+  allows_dependencies_ = false;
   number_ = ++highest_number_;
   rollback_mark_ = start;
   row_deltas_.clear();

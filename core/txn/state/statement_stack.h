@@ -54,6 +54,10 @@ class StatementStack {
   bool locks_reads() const { return locks_reads_; }
   void set_locks_reads() { locks_reads_ |= !in_inner_statement(); }
 
+  /// Returns true after Transaction::AllowDependencies() was called for the running statement.
+  bool allows_dependencies() const { return allows_dependencies_ && !in_inner_statement(); }
+  void set_allows_dependencies() { allows_dependencies_ |= !in_inner_statement(); }
+
   /// Records that the statement changed the number of rows of `table` by `delta`.
   void AddRowDelta(TableId table, int64_t delta);
   /// Adds the recorded deltas to `totals` and clears them.
@@ -78,6 +82,7 @@ class StatementStack {
   bool only_plans_ = false;
   bool reads_for_changes_ = false;
   bool locks_reads_ = false;
+  bool allows_dependencies_ = false;
   RowCountDeltas row_deltas_;
   std::vector<Caller> callers_;  // outermost first
 };

@@ -1,8 +1,8 @@
 // TransactionCore is the part of a transaction that outlives the Transaction object while its
 // commit is in flight: its locks, and a summary of what the commit changes.
 //
-// Threads: the session's thread uses it until the commit is submitted. After that, only
-// TransactionManager::Finish() and the recovery of commits with an unknown outcome use it.
+// Threads: the session's thread uses it until the commit is submitted. After that, only the
+// TransactionManager uses it.
 #pragma once
 
 #include <cstdint>
@@ -19,6 +19,8 @@ namespace sixfold::txn {
 /// Lists, for each table, the number of rows inserted minus the number of rows deleted.
 using RowCountDeltas = std::vector<std::pair<TableId, int64_t>>;
 
+class OverlayCommit;
+
 struct TransactionCore {
   TransactionCore(TxnId id, std::shared_ptr<TableLocks> locks)
       : table_locks(std::move(locks)),
@@ -30,6 +32,7 @@ struct TransactionCore {
   bool everything_changed = false;  // too many keys changed to list them in `slots`
   bool changes_catalog = false;
   RowCountDeltas row_deltas;
+  std::shared_ptr<OverlayCommit> in_overlay;  // The commit's copy in the CommitOverlay, or null.
 };
 
 }  // namespace sixfold::txn

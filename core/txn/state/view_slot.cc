@@ -12,11 +12,12 @@ void ViewSlot::Open() {
   if (view_ == nullptr) {
     auto view = reader_.OpenView(lsn_);
     if (!view.ok()) ThrowStorageError(view.status());
-    view_ = std::move(view).value();
+    own_view_ = std::move(view).value();
+    view_ = own_view_.get();
   } else if (const Status renewed = view_->Renew(lsn_); !renewed.ok()) {
     ThrowStorageError(renewed);
   }
-  open_ = true;
+  open_ = needs_release_ = true;
   opened_ns_ = clock_.RecentNanos();
 }
 
@@ -36,14 +37,18 @@ void ViewSlot::Pause() {
 
 void ViewSlot::MoveTo(Lsn lsn) {
   if (lsn == lsn_ && open_) return;
-  RecordFault();
   lsn_ = lsn;
+  Invalidate();
+}
+
+void ViewSlot::Invalidate() {
+  RecordFault();
   ++generation_;
   open_ = false;
 }
 
 void ViewSlot::Release() {
-  if (!open_) return;
+  if (!std::exchange(needs_release_, false)) return;
   DCHECK(view_ != nullptr);
   view_->Release();
   open_ = false;

@@ -19,7 +19,9 @@ namespace sixfold::txn {
 
 class ViewSlot {
  public:
-  ViewSlot(storage::VolumeReader& reader, const Clock& clock) : reader_(reader), clock_(clock) {}
+  /// Reads through `view`, which must outlive the slot. If it is null, opens a view of `reader`.
+  ViewSlot(storage::VolumeReader& reader, const Clock& clock, storage::ReadView* view = nullptr)
+      : reader_(reader), clock_(clock), view_(view) {}
 
   bool has_lsn() const { return lsn_ != Lsn(0); }
   bool open() const { return open_; }
@@ -42,6 +44,8 @@ class ViewSlot {
 
   /// Sets the LSN of the next Use(). Invalidates the view unless it is already open at `lsn`.
   void MoveTo(Lsn lsn);
+  /// Makes the next Use() renew the view.
+  void Invalidate();
   /// Releases the view. The next Use() opens it again at the same LSN.
   void Release();
   /// Releases the view in the middle of a statement, and keeps any fault for a later Verify().
@@ -53,10 +57,12 @@ class ViewSlot {
 
   storage::VolumeReader& reader_;
   const Clock& clock_;
-  std::unique_ptr<storage::ReadView> view_;
+  std::unique_ptr<storage::ReadView> own_view_;
+  storage::ReadView* view_;
   Lsn lsn_{0};
   bool open_ = false;
-  uint64_t opened_ns_ = 0;  // Clock::RecentNanos()
+  bool needs_release_ = false;  // True from Open() until Release(), even if the view is invalid.
+  uint64_t opened_ns_ = 0;      // Clock::RecentNanos()
   uint64_t generation_ = 0;
   Status fault_;  // the first fault since ClearFault()
 };

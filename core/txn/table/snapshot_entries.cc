@@ -14,7 +14,8 @@ namespace sixfold::txn {
 namespace {
 
 bool MayBeNewerThanSnapshot(const TransactionParts& transaction, std::string_view key) {
-  return transaction.views.has_snapshot() &&
+  if (!transaction.views.has_snapshot()) return false;
+  return transaction.views.shows_submitted_commits() ||
          transaction.context.manager().freshness().RequiredLsn(Freshness::SlotOf(key)) >
              transaction.views.Snapshot().lsn();
 }

@@ -393,6 +393,8 @@ bool VolumeTableReader::LockAdjacentGap(std::string_view key, LockOutcome* outco
 }
 
 bool VolumeTableReader::CommittedVersionMatches() {
+  // The row is not locked, so only a view without undecided commits shows one version of it.
+  transaction_.views.AwaitDependencies();
   transaction_.views.RefreshLatest(Freshness::SlotOf(clustered_key_));
   storage::ReadView& view = store_.LatestView();
   std::string_view stored;
