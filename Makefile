@@ -2,7 +2,7 @@
 .DEFAULT_GOAL := help
 .PHONY: help deps deps-test deps-drivers deps-clang build programs build-single run check test test-full test-slow test-browser \
   test-sim test-asan test-tsan test-fuzz model sim soak fuzz fuzz-short fuzz-sql fuzz-differential sanitize lint tidy format bench \
-  bench-control-plane bench-pause bench-insights bench-recovery bench-scaling bench-storage bench-upgrade \
+  bench-control-plane bench-pause bench-insights bench-recovery bench-report bench-scaling bench-storage bench-upgrade \
   deb test-deb test-systemd rpm test-rpm reproducible clean
 
 JOBS ?= $(shell nproc)
@@ -134,8 +134,11 @@ tidy: deps-clang ## Run clang-tidy on the production code
 format: ## Format every C++ file with clang-format
 	@git ls-files '*.cc' '*.h' | xargs clang-format -i
 
-bench: deps-test build ## Compare Sixfold with MariaDB using sysbench (SECONDS=n per run)
-	@$(PYTHON) test/bench/bench.py --bin $(RELEASE)/bin $(if $(SECONDS),--seconds $(SECONDS))
+bench: deps-test programs ## Compare Sixfold with MariaDB and MySQL: PROFILE=short (default: full), SECTIONS=oltp,bulk, OPTIONS=...
+	@$(PYTHON) test/bench/bench.py run --bin $(RELEASE)/bin $(if $(PROFILE),--profile $(PROFILE)) $(if $(SECTIONS),--sections $(SECTIONS)) $(OPTIONS)
+
+bench-report: ## Copy the results of the last `make bench` into docs/benchmarks.md and its chart
+	@$(PYTHON) test/bench/bench.py report
 
 bench-control-plane: deps-test build ## Measure the creation of clusters and other work of the control plane
 	@$(PYTHON) test/bench/bench_control_plane.py --bin $(RELEASE)/bin

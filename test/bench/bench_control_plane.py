@@ -20,7 +20,7 @@ import time
 
 import pymysql
 
-import bench
+from comparison.sixfold import Sixfold
 
 POLL_S = 0.002
 TIMEOUT_S = 120
@@ -36,7 +36,7 @@ def poll(what, condition):
     raise TimeoutError(what)
 
 
-class Cluster(bench.Sixfold):
+class Cluster(Sixfold):
     def call(self, method, path, body=None, at=None):
         """Sends a request to the API of this cluster, or of its run-time cluster `at`."""
         connection = http.client.HTTPConnection("sixfold", timeout=TIMEOUT_S)
@@ -72,6 +72,7 @@ def running_cluster(options):
     shutil.rmtree(options.out, ignore_errors=True)
     cluster = Cluster(options.out, options.bin)
     try:
+        cluster.start()
         yield cluster
     finally:
         cluster.stop()

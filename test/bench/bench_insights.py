@@ -25,7 +25,9 @@ import subprocess
 import sys
 import time
 
-from bench import Sixfold, Target, cpu_seconds, sysbench
+from comparison import sysbench
+from comparison.host import cpu_seconds
+from comparison.sixfold import Sixfold
 
 SETTLE_S = 0.2  # The time for statements that started before a switch to finish.
 
@@ -78,15 +80,13 @@ def main():
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))  # Unwind, so that the cluster is stopped.
     cluster, load = Sixfold(options.out, options.bin), None
     try:
-        target = Target("sixfold", cluster, cluster.ports["bench"])
-        sysbench(options, target, options.workload, "prepare")
-        cluster.settle()
-        pids = [cluster.process.pid, next(entry["pid"] for entry in cluster.status()["instances"])]
-        load = subprocess.Popen(
-            ["sysbench", options.workload, "--db-driver=mysql", "--mysql-host=127.0.0.1", f"--mysql-port={target.port}",
-             "--mysql-user=admin", "--mysql-password=sixfold", "--mysql-db=sbtest", "--mysql-ssl=off", f"--tables={options.tables}",
-             f"--table-size={options.rows}", f"--threads={options.connections}", "--time=0", "--rand-type=uniform", "run"],
-            stdout=subprocess.DEVNULL)
+        cluster.start()
+        tables = {"database": "sbtest", "tables": options.tables, "table_size": options.rows}
+        sysbench.prepare(cluster, options.workload, **tables)
+        cluster.checkpoint()
+        pids = [cluster.processes[0].pid, next(entry["pid"] for entry in cluster.status()["instances"])]
+        load = subprocess.Popen(sysbench.command(cluster, options.workload, threads=options.connections, time=0, rand_type="uniform", **tables),
+                                stdout=subprocess.DEVNULL)
         measure_interval(cluster, pids, min(options.seconds, 2), on=True)  # warm-up
         throughput, cost = [], []
         for pair in range(options.pairs):

@@ -16,7 +16,6 @@ import contextlib
 import datetime
 import json
 import pathlib
-import re
 import shutil
 import statistics
 import subprocess
@@ -25,22 +24,22 @@ import time
 
 import pymysql
 
-import bench
+from comparison import sysbench
+from comparison.host import wait_until
+from comparison.peers import MySql, MySqlInstallation
+from comparison.sixfold import Sixfold
 
 ROW_BYTES = 358  # What one sysbench row and its index entry take in a base store.
 NO_BACKUP = "    backup: {enabled: false}\n"
 WINDOW = "    settings: {backtrack_window_s: 3600}\n"
 
 
-class Cluster(bench.Sixfold):
+class Cluster(Sixfold):
     def ctl(self, *arguments):
         done = subprocess.run([self.binaries / "sixfoldctl", "--config", self.config, *arguments, "--json"], capture_output=True, text=True)
         if done.returncode != 0:
             raise RuntimeError(f"sixfoldctl {' '.join(arguments)}: {done.stderr}")
         return json.loads(done.stdout)
-
-    def target(self):
-        return bench.Target("sixfold", self, self.ports["bench"])
 
     def create(self, *arguments):
         """Runs a command that creates a cluster, and returns the address of that cluster's writer."""
@@ -84,11 +83,15 @@ def sampling_lag(cluster, lags):
         thread.join()
 
 
+def tables(options):
+    return {"database": "sbtest", "tables": options.tables, "table_size": options.rows}
+
+
 def write_throughput(options, cluster):
     def run():
-        output = bench.sysbench(options, cluster.target(), "oltp_write_only", "run", 8, options.seconds)
-        cluster.settle()
-        return int(re.search(r"transactions:\s+(\d+)", output).group(1))
+        summary = sysbench.run(cluster, "oltp_write_only", threads=8, time=options.seconds, rand_type="uniform", **tables(options))
+        cluster.checkpoint()
+        return summary.transactions
     seconds, transactions = timed(run)
     return transactions / seconds
 
@@ -100,8 +103,9 @@ def measure_overhead(options):
         for name, extra in (("plain", NO_BACKUP), ("backup", ""), ("window", NO_BACKUP + WINDOW)):
             clusters[name] = Cluster(options.out / name, options.bin, extra)
             stack.callback(clusters[name].stop)
-            bench.sysbench(options, clusters[name].target(), "oltp_write_only", "prepare")
-            clusters[name].settle()
+            clusters[name].start()
+            sysbench.prepare(clusters[name], "oltp_write_only", **tables(options))
+            clusters[name].checkpoint()
         names, rates, lags = list(clusters), {name: [] for name in clusters}, []
         for turn in range(options.rounds):
             for name in names[turn % 3:] + names[:turn % 3]:
@@ -119,13 +123,15 @@ def load_dump_into_mysql(options, cluster):
     with open(dump, "w") as file:
         subprocess.run(["mariadb-dump", "-h127.0.0.1", f"-P{cluster.ports['bench']}", "-uadmin", "-psixfold", "--skip-ssl",
                         "--single-transaction", "sbtest"], stdout=file, check=True)
-    mysql = bench.MySql(options.out / "mysql")
+    mysql = MySql(options.out / "mysql", MySqlInstallation(options.out / "empty-mysql"))
     try:
+        mysql.start()
+        mysql.create_database("sbtest")
         with open(dump) as file:
             return timed(lambda: subprocess.run(["mariadb", "-h127.0.0.1", f"-P{mysql.port}", "-uadmin", "-psixfold", "--skip-ssl", "sbtest"],
                                                 stdin=file, check=True))[0]
     finally:
-        mysql.stop()
+        mysql.remove()
 
 
 def unshared_base_bytes(directory, name):
@@ -140,10 +146,11 @@ def measure_large(options):
     directory = options.out / "large"
     cluster = Cluster(directory, options.bin, WINDOW)
     try:
+        cluster.start()
         address = f"127.0.0.1:{cluster.ports['bench']}"
-        seconds, _ = timed(lambda: bench.sysbench(options, cluster.target(), "oltp_write_only", "prepare", threads=2))
-        cluster.settle()
-        bench.wait_until("the export", lambda: not cluster.status()["backup"]["exporting"], 600)
+        seconds, _ = timed(lambda: sysbench.prepare(cluster, "oltp_write_only", threads=2, **tables(options)))
+        cluster.checkpoint()
+        wait_until("the export", lambda: not cluster.status()["backup"]["exporting"], 600)
         cluster.ctl("snapshot", "create", "loaded")
         print(f"loaded 2 tables of {options.rows} rows in {seconds:.0f} s: {cluster.status()['volume']}", flush=True)
 
@@ -157,7 +164,7 @@ def measure_large(options):
         print(f"undoing the DROP of one table: {seconds:.2f} s", flush=True)
 
         restore_seconds, restored = timed(lambda: first_query(cluster.create("restore", "restored", "--snapshot", "loaded")))
-        seconds, _ = timed(lambda: bench.wait_until(
+        seconds, _ = timed(lambda: wait_until(
             "six copies", lambda: cluster.ctl("--cluster", "restored", "status")["health"]["state"] == "ok", 600))
         print(f"restore: {restore_seconds:.1f} s, and {seconds:.1f} s more until all six copies exist", flush=True)
         for each in (address, restored):

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Benchmarks the storage volume and prints the tables of docs/reference/benchmarks.md.
+"""Benchmarks the storage volume and prints the tables of docs/benchmarks.md.
 
     bench_storage.py --bin build/release/bin [--seconds 5]
 

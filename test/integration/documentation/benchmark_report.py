@@ -1,0 +1,102 @@
+"""Checks the statistics of `make bench` and the report that it renders. The numbers here are made up, and no server runs."""
+import dataclasses
+import pathlib
+import sys
+import tempfile
+import unittest
+from xml.etree import ElementTree
+
+ROOT = pathlib.Path(__file__).resolve().parents[3]
+sys.path.insert(0, str(ROOT / "test/bench"))
+from comparison import chart, report, stats, sysbench, targets  # noqa: E402
+from comparison.results import Results  # noqa: E402
+from comparison.sections import SECTIONS  # noqa: E402
+from comparison.settings import PROFILES  # noqa: E402
+
+
+def results_with(values, **changed_settings):
+    settings = dataclasses.asdict(dataclasses.replace(PROFILES["short"], **changed_settings))
+    return Results(runs=[{"date": "2000-01-01", "machine": "a test machine", "profile": "short", "sections": list(SECTIONS), "settings": settings}],
+                   values=values)
+
+
+def report_row(results, label):
+    """Returns the first row with this label as a dictionary by column heading."""
+    for block in report.render(results).split("\n\n"):
+        header, *rows = ([cell.strip() for cell in line.split("|")[1:-1]] for line in block.splitlines())
+        for row in rows:
+            if row[:1] == [label]:
+                return dict(zip(header, row))
+    raise AssertionError(f"the report has no row {label}")
+
+
+class Statistics(unittest.TestCase):
+    def test_a_percentile_is_the_nearest_rank(self):
+        values = list(range(50, 0, -1))
+        self.assertEqual([stats.percentile(values, percent) for percent in (0, 50, 90, 99, 100)], [1, 25, 45, 50, 50])
+
+    def test_the_worst_window_may_start_at_any_second(self):
+        rates = [100] * 25 + [20] * 10 + [100] * 45
+        self.assertEqual(stats.worst_and_median_window(rates, 10), (20, 100))
+        self.assertEqual(stats.worst_and_median_window([10, 30], 10), (20, 20))
+
+    def test_an_advantage_above_one_is_a_win_for_rates_and_for_times(self):
+        self.assertEqual(stats.advantage(30, 10, higher_is_better=True), 3)
+        self.assertEqual(stats.advantage(10, 30, higher_is_better=False), 3)
+        self.assertEqual(stats.advantage(0, 30, higher_is_better=True), 0)
+        self.assertIsNone(stats.advantage(10, None, higher_is_better=True))
+
+    def test_the_output_of_sysbench_is_parsed(self):
+        output = "[ 1s ] thds: 16 tps: 12.50 qps: 75.00\n[ 2s ] thds: 16 tps: 0.00 qps: 0.00\n    transactions:     13  (6.49 per sec.)\n"
+        self.assertEqual(sysbench.parse_rates(output), [12.5, 0])
+        self.assertEqual(sysbench.parse_summary(output), sysbench.Summary(13, 6.49, output))
+        with self.assertRaisesRegex(RuntimeError, "FATAL: lost"):
+            sysbench.parse_summary("FATAL: lost\n" + output)
+
+
+class Report(unittest.TestCase):
+    def test_a_loss_is_shown_against_the_best_single_server(self):
+        row = report_row(results_with({"bulk.dump": {"sixfold": 4, "mariadb": 2, "mysql": 8, "mysql_replicated": 1}}), "Dump")
+        self.assertEqual([row[column] for column in ("Compared with", "Ratio", "Floor", "Targets")], ["MariaDB", "**0.500** (loss)", "0.9", "Floor missed"])
+
+    def test_a_missing_peer_is_left_out(self):
+        results = results_with({"contention.hot_row": {"sixfold": 3000, "mariadb": 2000}, "oltp.update_index_1": {"sixfold": 5, "mariadb": 1}})
+        row = report_row(results, "One hot row, 32 connections")
+        self.assertEqual((row["Sixfold"], row["Ratio"], row["Targets"]), ("3,000", "1.50", "Goal met"))
+        self.assertNotIn("MySQL", row)
+        self.assertEqual(report_row(results, "update_index, 1 connection")["Targets"], "Not measured")
+
+    def test_the_targets_of_times_are_upper_limits(self):
+        for milliseconds, expected in ((50, "Goal met"), (150, "Floor met"), (151, "Floor missed")):
+            results = results_with({"failover.median": {"sixfold": milliseconds}}, kills=7)
+            self.assertEqual(report_row(results, "Failover, 7 kills: median")["Targets"], expected)
+        self.assertIn("`--kills 7`", report.render(results))
+
+    def test_the_worst_tpch_query_takes_a_peer_over_50_ms(self):
+        results = results_with({"tpch.q1": {"sixfold": 1, "mysql": 0.01, "mariadb": 0.04}, "tpch.q2": {"sixfold": 1, "mysql": 0.5, "mariadb": 2},
+                                "tpch.q3": {"sixfold": 1, "mysql": 0.9}})
+        self.assertEqual(targets.worst_tpch_query(results), 2)
+
+    def test_only_the_marked_region_of_the_page_is_replaced(self):
+        page = (ROOT / "docs/benchmarks.md").read_text()
+        replaced = report.replace_region(report.replace_region(page, "first\n"), "second\n")
+        self.assertEqual(replaced, f"{page.split(report.BEGIN)[0]}{report.BEGIN}\n\nsecond\n\n{report.END}{page.split(report.END)[1]}")
+        with self.assertRaises(ValueError):
+            report.replace_region("a page without markers", "text")
+
+    def test_results_survive_saving_and_a_section_can_be_forgotten(self):
+        results = results_with({"lag.p99": {"sixfold": 1.5}, "bulk.dump": {"sixfold": 2}})
+        with tempfile.TemporaryDirectory() as directory:
+            results.write(pathlib.Path(directory, "results.json"))
+            saved = Results.read(pathlib.Path(directory, "results.json"))
+        self.assertEqual(saved, results)
+        saved.forget("lag")
+        self.assertEqual(list(saved.values), ["bulk.dump"])
+
+    def test_a_win_and_a_loss_by_the_same_factor_have_opposite_bars_of_equal_length(self):
+        results = results_with({"bulk.count": {"sixfold": 1, "mysql": 4}, "bulk.dump": {"sixfold": 4, "mysql": 1}})
+        shapes = [shape for shape in ElementTree.fromstring(chart.render(results)) if shape.get("height") == str(chart.BAR_HEIGHT)]
+        win, loss = ({name: float(shape.get(name)) for name in ("x", "width")} for shape in shapes)
+        self.assertEqual([shape.get("class") for shape in shapes], ["win", "loss"])
+        self.assertAlmostEqual(win["width"], loss["width"], delta=0.2)
+        self.assertAlmostEqual(loss["x"] + loss["width"], win["x"], delta=0.2)
