@@ -20,7 +20,6 @@
 #include <atomic>
 #include <deque>
 #include <optional>
-#include <set>
 
 #include "core/base/mutex.h"
 #include "core/base/runtime/task_loop.h"

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/base/arena.h"
-#include "storage/log/mutation.h"
+#include "storage/client/volume.h"
 
 namespace sixfold::txn {
 

@@ -17,7 +17,7 @@
 
 #include "core/base/ids.h"
 #include "storage/client/commit_chain.h"
-#include "storage/log/mutation.h"
+#include "storage/client/volume.h"
 
 namespace sixfold::txn {
 

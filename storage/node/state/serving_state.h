@@ -22,7 +22,6 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <string_view>
 
 #include "core/base/check.h"
 #include "storage/node/apply/apply_monitor.h"
