@@ -322,7 +322,8 @@ StatusOr<CopyCheckpoint> Checkpointer::Prepare(CopySlot& slot, Lsn target) {
       slot.space.full() && slot.host->log().start() <= std::max(from, kFirstLogLsn) &&
       std::min(target, slot.host->state().applicable()) > from + kFullDiskPieceBytes;
   if (feeder_.complete_from() <= from && !in_steps) {
-    work.range = std::make_shared<RecentRange>(feeder_.recent(), slot.base->applied_lsn(), target);
+    work.range =
+        std::make_shared<SharedRecentBatch>(feeder_.recent(), slot.base->applied_lsn(), target);
     work.dropped = feeder_.Dropped(from, target);
     work.group_changes = feeder_.GroupChanges(from, target);
     return work;

@@ -6,7 +6,7 @@
 
 namespace sixfold::storage {
 
-StatusOr<CheckpointBatch*> RecentRange::Open() {
+StatusOr<CheckpointBatch*> SharedRecentBatch::Open() {
   std::call_once(opened_, [this] { batch_ = CheckpointBatchFromRecent(recent_, from_, to_); });
   RETURN_IF_ERROR(batch_.status());
   return batch_->get();

@@ -15,9 +15,10 @@ namespace sixfold::storage {
 
 /// The versions of the recent layer with from < LSN <= to. Opening them reads and verifies them
 /// all, so copies that need the same range share one object. Thread-safe.
-class RecentRange {
+class SharedRecentBatch {
  public:
-  RecentRange(RecentLayer& recent, Lsn from, Lsn to) : recent_(recent), from_(from), to_(to) {}
+  SharedRecentBatch(RecentLayer& recent, Lsn from, Lsn to)
+      : recent_(recent), from_(from), to_(to) {}
 
   Lsn from() const { return from_; }
   /// Returns the result of CheckpointBatchFromRecent(), which only the first call computes.
@@ -35,7 +36,7 @@ struct CopyCheckpoint {
   CopySlot* slot = nullptr;
   Lsn to;
   /// The source of the versions, or null if the recent layer does not reach back to the base store.
-  std::shared_ptr<RecentRange> range;
+  std::shared_ptr<SharedRecentBatch> range;
   std::vector<DroppedPrefix> dropped;
   std::vector<GroupChange> group_changes;
   std::string log;  // The batches to apply if `range` is null.
