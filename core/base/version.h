@@ -15,6 +15,6 @@ static_assert(std::string_view(kServerVersion).ends_with(kVersion));
 /// The version of all of a cluster's on-disk formats. Increase it with any format change that
 /// earlier releases would reject or misread. sixfoldd and the packages refuse data with a higher
 /// version.
-inline constexpr int kDataFormat = 3;
+inline constexpr int kDataFormat = 4;
 
 }  // namespace sixfold

@@ -25,6 +25,8 @@ inline constexpr uint32_t kInitial = 1;
 inline constexpr uint32_t kSessionPreservation = 2;
 /// Storage daemons write the recent layer as a trie instead of an LMDB environment.
 inline constexpr uint32_t kRecentTrie = 3;
+/// The writer compresses the parts of large transactions in the log.
+inline constexpr uint32_t kCompressedParts = 3;
 
 /// The range of levels at which this source tree can run.
 inline constexpr uint32_t kLowestSupported = kSessionPreservation;

@@ -5,6 +5,7 @@
 #include "core/base/check.h"
 #include "core/base/clock.h"
 #include "core/base/log.h"
+#include "core/release/feature_level.h"
 #include "core/server/backtrack/backtrack_thread.h"
 #include "core/topology/topology.h"
 #include "core/txn/transaction_manager.h"
@@ -38,6 +39,9 @@ storage::VolumeOptions Instance::Options() const {
   options.commit_timeout_ms = cluster_.settings.commit_timeout_ms;
   options.indexes_commit_times = cluster_.settings.backtrack_window_s > 0;
   options.open_groups_max = cluster_.settings.open_groups_max;
+  options.allows_compression = [data_dir = cluster_.data_dir] {
+    return ReadFeatureLevel(data_dir).value_or(0) >= feature_level::kCompressedParts;
+  };
   return options;
 }
 

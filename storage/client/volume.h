@@ -226,6 +226,9 @@ struct VolumeOptions {
   size_t open_groups_max = 512;  // The number of protection groups that stay open for each copy.
   size_t part_bytes = 1 << 20;   // A transaction that is larger than this is sent in parts.
   size_t batch_bytes = 1 << 20;  // The size limit of a batch, unless a single record is larger.
+  /// Returns true if every process that reads the log can expand compressed parts. It is called for
+  /// each large transaction, on the committing thread.
+  std::function<bool()> allows_compression = [] { return false; };
 };
 
 /// Opens the volume for reading through the AZs on this host. Fails, normally with Unavailable, if

@@ -30,11 +30,11 @@ void StoreRecordLength(std::string* out, size_t start) {
 }
 
 Status CheckRecordIsSupported(uint8_t kind, uint8_t version, Lsn start) {
-  if (version > kRecordVersion) {
+  if (version > kCompressedRecordVersion) {
     return FailedPrecondition(
         "the log record that starts at LSN {} has format version {}, but this program supports "
         "only up to {}; use a newer release",
-        start, version, kRecordVersion);
+        start, version, kCompressedRecordVersion);
   }
   if (kind == 0 || kind > static_cast<uint8_t>(kLastRecordKind)) {
     return FailedPrecondition(
@@ -178,7 +178,10 @@ StatusOr<RecordView> RecordView::Parse(std::string_view* input, Lsn start) {
   view.section_count_ = in.Fixed<uint32_t>();
   view.lsn_ = start + length;
   view.bytes_ = input->substr(0, length);
-  view.body_ = view.bytes_.substr(kRecordHeaderBytes);
+  view.compressed_ = version == kCompressedRecordVersion;
+  if (view.compressed_ && (view.kind() != RecordKind::kCommit || !view.is_part()))
+    return Corrupt("the log record that starts at LSN {} is compressed, but is not a part", start);
+  if (!view.compressed_) view.body_ = view.bytes_.substr(kRecordHeaderBytes);
   input->remove_prefix(length);
   return view;
 }

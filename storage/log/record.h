@@ -6,7 +6,7 @@
 //   offset  size  field           meaning
 //        0     4  length          size of the whole record
 //        4     1  kind            RecordKind
-//        5     1  version         kRecordVersion
+//        5     1  version         kRecordVersion, or kCompressedRecordVersion
 //        6     2  flags           RecordFlags
 //        8     8  txn             transaction id
 //       16     8  epoch           epoch of the writer that created the record
@@ -34,7 +34,7 @@
 //
 // The parts of a large transaction (kPart) are buffered by transaction id until the record with
 // kLastPart is durable. All parts then take the LSN of that record. An epoch-opening record
-// discards all buffered parts.
+// discards all buffered parts. The body of a part may be compressed (see record_compression.h).
 #pragma once
 
 #include <cstdint>
@@ -67,6 +67,7 @@ enum RecordFlags : uint16_t {
 };
 
 inline constexpr uint8_t kRecordVersion = 1;
+inline constexpr uint8_t kCompressedRecordVersion = 2;  // Only parts have this version.
 inline constexpr size_t kRecordHeaderBytes = 48;
 
 /// The header fields that the creator of a record chooses.
@@ -176,6 +177,8 @@ class RecordView {
   bool changes_catalog() const { return header_.flags & kChangesCatalog; }
   bool is_part() const { return header_.flags & kPart; }
   bool is_last_part() const { return header_.flags & kLastPart; }
+  /// Returns true for a part whose body can be read only after ExpandRecord().
+  bool is_compressed() const { return compressed_; }
   /// Returns the record's LSN, which is the log position just past its last byte.
   Lsn lsn() const { return lsn_; }
   uint32_t mutation_count() const { return mutation_count_; }
@@ -197,6 +200,7 @@ class RecordView {
   uint32_t mutation_count_ = 0;
   uint32_t dropped_count_ = 0;
   uint32_t section_count_ = 0;
+  bool compressed_ = false;
   std::string_view body_;
   std::string_view bytes_;
 };

@@ -505,8 +505,8 @@ TEST(SuperblockSlot, AnOverlongFieldIsRefused) {
 }
 
 /// A change to any of these formats must also increment kDataFormat, and then update these numbers.
-static_assert(kDataFormat == 3 && kSuperblockVersion == 1 && kLogFormatVersion == 1 &&
-              kRecordVersion == 1);
+static_assert(kDataFormat == 4 && kSuperblockVersion == 1 && kLogFormatVersion == 1 &&
+              kRecordVersion == 1 && kCompressedRecordVersion == 2);
 
 TEST(SuperblockSlot, ANewerFormatIsRefused) {
   std::string slot = Superblock{}.Encode();

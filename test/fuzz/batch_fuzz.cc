@@ -3,6 +3,7 @@
 // because the code after the checksum test would otherwise never run.
 #include "core/base/checksum.h"
 #include "storage/log/batch.h"
+#include "storage/log/record_compression.h"
 #include "storage/quorum/membership.h"
 #include "storage/quorum/messages.h"
 
@@ -14,6 +15,7 @@ Status WalkRecord(const RecordView& record) {
     return EpochOpening::Decode(record.payload()).status();
   if (record.kind() == RecordKind::kMembership)
     return Membership::Decode(record.payload()).status();
+  if (record.is_compressed()) return ExpandRecord(record).status();
   MutationCursor mutations = record.mutations();
   Mutation mutation;
   uint64_t sum = 0;

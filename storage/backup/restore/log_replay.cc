@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/sim_hooks.h"
+#include "storage/log/record_compression.h"
 #include "storage/log/system_keys.h"
 
 namespace sixfold::storage::backup {
@@ -86,7 +87,7 @@ Status LogReplay::AddBatch(const BatchView& batch) {
 Status LogReplay::AddCommit(const RecordView& record) {
   if (record.is_last_part()) return AddLargeTransaction(record);
   if (record.is_part()) {
-    parts_[record.header().txn].emplace_back(record.bytes());
+    ASSIGN_OR_RETURN(parts_[record.header().txn].emplace_back(), ExpandRecord(record));
     return OkStatus();
   }
   return record.lsn() <= lowest_chunk_lsn_ ? OkStatus() : changes_->Add(record.lsn(), record);
@@ -99,12 +100,13 @@ Status LogReplay::AddLargeTransaction(const RecordView& last) {
   if (last.lsn() <= lowest_chunk_lsn_) return OkStatus();
   if (parts.size() != last.header().part)
     return Corrupt("the large transaction at LSN {} lacks some of its parts", last.lsn());
+  ASSIGN_OR_RETURN(parts.emplace_back(), ExpandRecord(last));
   for (std::string& part : parts) {
     std::string_view bytes = buffers_.emplace_back(std::move(part));
     ASSIGN_OR_RETURN(const RecordView record, RecordView::Parse(&bytes, Lsn()));
     RETURN_IF_ERROR(changes_->Add(last.lsn(), record));
   }
-  return changes_->Add(last.lsn(), last);
+  return OkStatus();
 }
 
 Status LogReplay::Checkpoint(Lsn to) {

@@ -1,6 +1,7 @@
 #include "storage/node/apply/record_assembler.h"
 
 #include "core/base/sim_hooks.h"
+#include "storage/log/record_compression.h"
 
 namespace sixfold::storage {
 
@@ -37,7 +38,7 @@ Status RecordAssembler::Add(const BatchView& batch, std::vector<Ready>* out,
         SIM_MARK("a large transaction begins where another ends");
       parked.position = begin;
     }
-    parked.parts.emplace_back(record.bytes());
+    ASSIGN_OR_RETURN(parked.parts.emplace_back(), ExpandRecord(record));
     return OkStatus();
   });
 }
@@ -49,16 +50,15 @@ Status RecordAssembler::FinishLarge(const RecordView& last, std::vector<Ready>* 
     return Corrupt("large transaction {} at LSN {} is missing some of its parts", last.header().txn,
                    last.lsn());
   }
-  bool first = true;
-  for (std::string& part : node.mapped().parts) {
+  std::vector<std::string>& parts = node.mapped().parts;
+  ASSIGN_OR_RETURN(parts.emplace_back(), ExpandRecord(last));
+  for (size_t i = 0; i < parts.size(); ++i) {
     // Views into the moved string stay valid: parts are too long for the small-string buffer.
-    buffers->push_back(std::move(part));
+    buffers->push_back(std::move(parts[i]));
     std::string_view bytes = buffers->back();
     ASSIGN_OR_RETURN(RecordView record, RecordView::Parse(&bytes, Lsn()));
-    out->push_back({last.lsn(), record, first});
-    first = false;
+    out->push_back({last.lsn(), record, i == 0, i + 1 == parts.size()});
   }
-  out->push_back({last.lsn(), last, first, true});
   return OkStatus();
 }
 

@@ -1,6 +1,7 @@
 // Turns durable batches, in log order, into records that are ready to apply. The parts of a large
 // transaction are held until its last part arrives. Then all of them are released with the LSN of
-// the last part. A batch that opens an epoch discards the parts that are being held.
+// the last part. A batch that opens an epoch discards the parts that are being held. Compressed
+// parts are expanded as they arrive.
 #pragma once
 
 #include <map>

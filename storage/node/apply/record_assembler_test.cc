@@ -4,6 +4,8 @@
 
 #include <deque>
 
+#include "storage/log/record_compression.h"
+
 namespace sixfold::storage {
 namespace {
 
@@ -66,6 +68,27 @@ TEST(RecordAssembler, PartsComeOutWithTheLastOnesLsn) {
   for (const auto& ready : a.ready) EXPECT_EQ(ready.lsn, a.ready[2].lsn);
   EXPECT_TRUE(a.ready[0].first_of_large && a.ready[2].last_of_large);
   EXPECT_EQ(a.assembler.oldest_open_part(), kMaxLsn);
+}
+
+TEST(RecordAssembler, CompressedPartsComeOutExpanded) {
+  const std::string value(4000, 'v');
+  std::vector<std::string> parts(2);
+  const std::vector<Mutation> mutations = {{MutationKind::kPut, "key", value}};
+  EncodeRecord({.flags = kPart, .txn = TxnId(7)}, mutations, {}, &parts[0]);
+  EncodeRecord({.flags = kPart | kLastPart, .txn = TxnId(7), .part = 1}, mutations,
+               std::vector<std::string>{"dropped"}, &parts[1]);
+  CompressParts(parts);
+  ASSERT_LT(parts[0].size() + parts[1].size(), value.size());
+  Batches log;
+  Assembled a;
+  ASSERT_TRUE(a.Add(log.Add(parts)).ok());
+  ASSERT_EQ(a.ready.size(), 2u);
+  for (const auto& ready : a.ready) {
+    Mutation mutation;
+    ASSERT_TRUE(ready.record.mutations().Next(&mutation));
+    EXPECT_EQ(mutation.value, value);
+  }
+  EXPECT_EQ(*a.ready[1].record.DroppedPrefixes(), std::vector<std::string_view>{"dropped"});
 }
 
 /// A checkpoint at the start of the second transaction would lie inside the first one, and the log

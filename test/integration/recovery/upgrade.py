@@ -13,13 +13,19 @@ FIXTURES = pathlib.Path(__file__).parent / "fixtures"
 
 class Upgrade(IntegrationTest):
     def test_a_cluster_of_data_format_2_keeps_its_data_and_accepts_writes(self):
+        self.take_over(2)
+
+    def test_a_cluster_of_data_format_3_keeps_its_data_and_accepts_writes(self):
+        self.take_over(3)
+
+    def take_over(self, data_format):
         cluster = fixture_cluster(self.build)
-        with tarfile.open(FIXTURES / "data_format_2.tar.xz") as fixture:
+        with tarfile.open(FIXTURES / f"data_format_{data_format}.tar.xz") as fixture:
             fixture.extractall(cluster.directory)
         expected = json.loads((cluster.directory / CHECKSUMS).read_text())
         with cluster:
             self.assert_every_instance_has(cluster, expected)
-            self.assertGreater(int((cluster.directory / "var/format").read_text().split()[0]), 2)
+            self.assertGreater(int((cluster.directory / "var/format").read_text().split()[0]), data_format)
             self.assert_no_copy_was_rebuilt(cluster)
             self.write(cluster)
             expected = table_checksums(cluster)
