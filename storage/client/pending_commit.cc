@@ -1,8 +1,11 @@
 #include "storage/client/pending_commit.h"
 
 #include <algorithm>
+#include <optional>
+#include <utility>
 
 #include "core/base/check.h"
+#include "storage/log/record_compression.h"
 #include "storage/log/system_keys.h"
 
 namespace sixfold::storage {
@@ -62,7 +65,8 @@ size_t PendingCommit::bytes() const {
   return bytes;
 }
 
-PendingCommit EncodeCommit(const CommitRequest& request, Epoch epoch, size_t part_bytes) {
+PendingCommit EncodeCommit(const CommitRequest& request, Epoch epoch, size_t part_bytes,
+                           absl::FunctionRef<bool()> may_compress) {
   PendingCommit commit;
   commit.txn = request.txn;
   commit.drops_rows = !request.dropped_prefixes.empty();
@@ -72,14 +76,19 @@ PendingCommit EncodeCommit(const CommitRequest& request, Epoch epoch, size_t par
   OrderedMutations rest(request.mutations);
   std::vector<Mutation> part;
   part.reserve(std::min(request.mutations.size(), part_bytes / EncodedBytes({}) + 1));
+  std::optional<PartCompressor> compressor;
+  std::string record;
   do {
     rest.Take(part_bytes, &part);
     commit.drops_rows |= LeadsToPurge(part);
     if (!rest.empty()) header.flags |= kPart;
     if (rest.empty() && header.part > 0) header.flags |= kLastPart;
     const std::span<const std::string> dropped = request.dropped_prefixes;
-    EncodeRecord(header, part, rest.empty() ? dropped : dropped.first(0),
-                 &commit.records.emplace_back());
+    if (header.part == 0 && !rest.empty() && may_compress()) compressor.emplace();
+    record.clear();
+    EncodeRecord(header, part, rest.empty() ? dropped : dropped.first(0), &record);
+    commit.records.push_back(compressor ? std::string(compressor->Compress(record))
+                                        : std::exchange(record, {}));
     ++header.part;
   } while (!rest.empty());
   if (commit.records.size() > 1) commit.batch_flags |= kBatchParts;

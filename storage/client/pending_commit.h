@@ -2,6 +2,8 @@
 // the writer's thread only has to copy them into batches.
 #pragma once
 
+#include <absl/functional/function_ref.h>
+
 #include <functional>
 #include <string>
 #include <vector>
@@ -41,7 +43,9 @@ struct PendingCommit {
 };
 
 /// Encodes `request` with its mutations sorted by key. A request that is larger than `part_bytes`
-/// is split into records of about that size. The caller sets `done` and `since_ms`.
-PendingCommit EncodeCommit(const CommitRequest& request, Epoch epoch, size_t part_bytes);
+/// is split into records of about that size, which are compressed if `may_compress` returns true.
+/// The caller sets `done` and `since_ms`.
+PendingCommit EncodeCommit(const CommitRequest& request, Epoch epoch, size_t part_bytes,
+                           absl::FunctionRef<bool()> may_compress);
 
 }  // namespace sixfold::storage

@@ -16,7 +16,6 @@
 #include "storage/client/commit_time_index.h"
 #include "storage/client/volume_fault.h"
 #include "storage/lmdb/version_key.h"
-#include "storage/log/record_compression.h"
 #include "storage/quorum/loss_declaration.h"
 
 namespace sixfold::storage {
@@ -164,7 +163,11 @@ void QuorumWriter::OnOpened(StatusOr<VolumeOpener::Opened> opened, const OpenedC
 
 void QuorumWriter::Commit(const CommitRequest& request, CommitCallback done) {
   const SharedWorkScope for_instance;
-  PendingCommit commit = EncodeCommit(request, epoch_, options_.part_bytes);
+  // The storage daemons estimate the disk space for a checkpoint from the size of its log, so
+  // nothing is compressed while space is short.
+  PendingCommit commit = EncodeCommit(request, epoch_, options_.part_bytes, [this] {
+    return room_bytes() == UINT64_MAX && options_.allows_compression();
+  });
   commit.done = std::move(done);
   commit.since_ms = clock_.MonotonicMillis();
   commit.chain = request.chain;
@@ -177,10 +180,6 @@ void QuorumWriter::Commit(const CommitRequest& request, CommitCallback done) {
   };
   const bool fits = std::ranges::all_of(commit.records, is_record) &&
                     std::ranges::all_of(request.mutations, has_key);
-  // The storage daemons estimate the disk space for a checkpoint from the size of its log, so
-  // nothing is compressed while space is short.
-  if (commit.records.size() > 1 && room_bytes() == UINT64_MAX && options_.allows_compression())
-    CompressParts(commit.records);
   const auto verdict = fits ? inbox_.Put(commit) : CommitInbox::Verdict::kClosed;
   if (verdict == CommitInbox::Verdict::kClosed) return commit.Refuse();
   if (verdict == CommitInbox::Verdict::kWake) loop_.Post([this] { TakeQueued(); });

@@ -3,8 +3,6 @@
 #include <zstd.h>
 
 #include <algorithm>
-#include <memory>
-#include <utility>
 
 #include "core/base/check.h"
 #include "core/base/sim_hooks.h"
@@ -24,37 +22,29 @@ void CopyRecordHeader(std::string_view original, uint8_t version, std::string* r
   StoreFixed(record->data() + kPartVersionOffset, version);
 }
 
-/// Compresses `part` into `*out`. Returns false if that would save less than an eighth.
-bool CompressPart(ZSTD_CCtx* context, std::string_view part, std::string* out) {
-  CHECK_GE(part.size(), kRecordHeaderBytes);
-  const size_t max_bytes = part.size() - part.size() / 8;
-  if (max_bytes <= kPartFrameOffset) return false;
-  const std::string_view body = part.substr(kRecordHeaderBytes);
-  out->resize(max_bytes);
-  const size_t frame_bytes =
-      ZSTD_compressCCtx(context, out->data() + kPartFrameOffset, max_bytes - kPartFrameOffset,
-                        body.data(), body.size(), kPartCompressionLevel);
-  if (ZSTD_isError(frame_bytes) != 0) return false;
-  out->resize(kPartFrameOffset + frame_bytes);
-  out->resize(std::max(out->size(), (part.size() + kMaxRecordExpansion - 1) / kMaxRecordExpansion));
-  CopyRecordHeader(part, kCompressedRecordVersion, out);
-  StoreFixed(out->data() + kRecordHeaderBytes, static_cast<uint32_t>(body.size()));
-  StoreFixed(out->data() + kRecordHeaderBytes + sizeof(uint32_t),
-             static_cast<uint32_t>(frame_bytes));
-  return true;
-}
-
 }  // namespace
 
-void CompressParts(std::span<std::string> parts) {
-  const std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> context(ZSTD_createCCtx(),
-                                                                     &ZSTD_freeCCtx);
-  if (context == nullptr) return;
-  std::string buffer;
-  for (std::string& part : parts) {
-    // Swapping with a new string frees the memory of the original, which an assignment would keep.
-    if (CompressPart(context.get(), part, &buffer)) std::string(buffer).swap(part);
-  }
+PartCompressor::~PartCompressor() { ZSTD_freeCCtx(context_); }
+
+std::string_view PartCompressor::Compress(std::string_view part) {
+  CHECK_GE(part.size(), kRecordHeaderBytes);
+  const size_t max_bytes = part.size() - part.size() / 8;
+  if (context_ == nullptr) context_ = ZSTD_createCCtx();
+  if (context_ == nullptr || max_bytes <= kPartFrameOffset) return part;
+  const std::string_view body = part.substr(kRecordHeaderBytes);
+  buffer_.resize(max_bytes);
+  const size_t frame_bytes =
+      ZSTD_compressCCtx(context_, buffer_.data() + kPartFrameOffset, max_bytes - kPartFrameOffset,
+                        body.data(), body.size(), kPartCompressionLevel);
+  if (ZSTD_isError(frame_bytes) != 0) return part;
+  const size_t min_bytes = (part.size() + kMaxRecordExpansion - 1) / kMaxRecordExpansion;
+  buffer_.resize(kPartFrameOffset + frame_bytes);
+  buffer_.resize(std::max(buffer_.size(), min_bytes));
+  CopyRecordHeader(part, kCompressedRecordVersion, &buffer_);
+  char* const sizes = buffer_.data() + kRecordHeaderBytes;
+  StoreFixed(sizes, static_cast<uint32_t>(body.size()));
+  StoreFixed(sizes + sizeof(uint32_t), static_cast<uint32_t>(frame_bytes));
+  return buffer_;
 }
 
 StatusOr<std::string> ExpandRecord(const RecordView& record) {

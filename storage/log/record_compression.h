@@ -12,23 +12,36 @@
 // Invariant: a record expands to at most kMaxRecordExpansion times its size, and is padded with
 // zeros if necessary. The limits on unacknowledged log, on reads and on replay steps count bytes of
 // log, and rely on this to bound memory and time.
-//
-// All functions are thread-safe.
 #pragma once
 
-#include <span>
 #include <string>
+#include <string_view>
 
 #include "core/base/status.h"
 #include "storage/log/record.h"
+
+struct ZSTD_CCtx_s;
 
 namespace sixfold::storage {
 
 inline constexpr size_t kMaxRecordExpansion = 4;
 
-/// Replaces each of the encoded parts of a large transaction with its compressed form, unless that
-/// saves too little.
-void CompressParts(std::span<std::string> parts);
+/// Compresses one part after another with the same memory. It is not thread-safe.
+class PartCompressor {
+ public:
+  PartCompressor() = default;
+  ~PartCompressor();
+  PartCompressor(const PartCompressor&) = delete;
+  PartCompressor& operator=(const PartCompressor&) = delete;
+
+  /// Returns the compressed form of an encoded part, which is valid until the next call. Returns
+  /// `part` itself if compression would save less than an eighth.
+  std::string_view Compress(std::string_view part);
+
+ private:
+  ZSTD_CCtx_s* context_ = nullptr;  // It is created on first use.
+  std::string buffer_;
+};
 
 /// Returns a copy of the encoded record that is not compressed. Fails with DataLoss if the record
 /// is corrupt.

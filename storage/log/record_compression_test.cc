@@ -19,9 +19,8 @@ std::string PartOfAlphabet(unsigned alphabet, size_t value_bytes = 20'000) {
   return part;
 }
 
-std::string CompressedPart(std::string part) {
-  CompressParts({&part, 1});
-  return part;
+std::string CompressedPart(std::string_view part) {
+  return std::string(PartCompressor().Compress(part));
 }
 
 StatusOr<std::string> ParseAndExpand(std::string_view bytes) {

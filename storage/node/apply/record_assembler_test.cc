@@ -77,7 +77,8 @@ TEST(RecordAssembler, CompressedPartsComeOutExpanded) {
   EncodeRecord({.flags = kPart, .txn = TxnId(7)}, mutations, {}, &parts[0]);
   EncodeRecord({.flags = kPart | kLastPart, .txn = TxnId(7), .part = 1}, mutations,
                std::vector<std::string>{"dropped"}, &parts[1]);
-  CompressParts(parts);
+  PartCompressor compressor;
+  for (std::string& part : parts) part = compressor.Compress(part);
   ASSERT_LT(parts[0].size() + parts[1].size(), value.size());
   Batches log;
   Assembled a;
