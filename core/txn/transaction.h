@@ -55,8 +55,9 @@ class DefinitionHold;  // core/txn/lock/definition_hold.h
 class TableLocks;
 class TemporaryTables;  // core/txn/state/temporary_tables.h
 class FulltextIndex;
-struct KeySlice;     // core/txn/table/key_slice.h
-struct ScanRequest;  // core/txn/table/table_reader.h
+struct KeySlice;      // core/txn/table/key_slice.h
+struct SliceOptions;  // core/txn/table/key_slice.h
+struct ScanRequest;   // core/txn/table/table_reader.h
 
 enum class Isolation : uint8_t { kReadUncommitted, kReadCommitted, kRepeatableRead, kSerializable };
 /// The mode of a lock. An intention mode on a table declares that the transaction locks individual
@@ -250,9 +251,10 @@ class Transaction {
   /// snapshot cannot be registered with storage.
   virtual std::unique_ptr<Transaction> ShareSnapshot(StatementWork* work,
                                                      std::vector<TableUse>* uses) = 0;
-  /// Divides a scan of the snapshot into about `count` slices. See core/txn/table/key_slice.h.
+  /// Divides a scan of the snapshot into slices. See core/txn/table/key_slice.h.
   virtual std::vector<KeySlice> SliceScan(const catalog::TableDef& table,
-                                          std::span<const ScanRequest> ranges, size_t count) = 0;
+                                          std::span<const ScanRequest> ranges,
+                                          const SliceOptions& options) = 0;
 
   /// Checks the rows and indexes of a table or partition. See core/txn/maintenance/store_check.h.
   virtual void CheckStore(const catalog::TablePtr& table, uint32_t ordinal,

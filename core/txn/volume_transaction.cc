@@ -270,8 +270,8 @@ std::unique_ptr<Transaction> VolumeTransaction::ShareSnapshot(StatementWork* wor
 
 std::vector<KeySlice> VolumeTransaction::SliceScan(const catalog::TableDef& table,
                                                    std::span<const ScanRequest> ranges,
-                                                   size_t count) {
-  return txn::SliceScan(views_.Snapshot().Use(), table, ranges, count);
+                                                   const SliceOptions& options) {
+  return txn::SliceScan(views_.Snapshot().Use(), table, ranges, options);
 }
 
 void VolumeTransaction::CheckStore(const catalog::TablePtr& table, uint32_t ordinal,

@@ -96,7 +96,8 @@ class VolumeTransaction final : public Transaction {
   std::unique_ptr<Transaction> ShareSnapshot(StatementWork* work,
                                              std::vector<TableUse>* uses) override;
   std::vector<KeySlice> SliceScan(const catalog::TableDef& table,
-                                  std::span<const ScanRequest> ranges, size_t count) override;
+                                  std::span<const ScanRequest> ranges,
+                                  const SliceOptions& options) override;
   void CheckStore(const catalog::TablePtr& table, uint32_t ordinal, const RowInspector& inspect,
                   TableProblems* problems) override;
   void RefreshStatistics(const catalog::TableDef& store, bool persist) override;

@@ -19,7 +19,7 @@ constexpr double kMinSliceWork = 2048;
 constexpr double kMaxSlices = 16'384;
 /// Every slice evaluates all ranges of the scan.
 constexpr size_t kMaxSlicedRanges = 32;
-/// A fragment with this much work is divided even if no core is idle, as one may become idle.
+/// A fragment with this much work is divided even under load, as a core may become idle later.
 constexpr double kLongFragmentWork = 5'000'000;
 
 /// Returns the ranges of `path`, or none if evaluating them raises a warning or an error. Only the
@@ -40,6 +40,14 @@ std::vector<KeyRange> EvaluateRangesSilently(const AccessPath& path, Execution& 
   return ranges;
 }
 
+/// Returns the number of rows that the scan of `fragment` must really have to be divided. A cached
+/// plan may have been estimated for other values, and a short scan must not pay for threads.
+size_t MinSourceRows(const Fragment& fragment) {
+  constexpr double kMinVerifiedWork = kMinParallelWork / 4;
+  const double work_per_row = fragment.work / std::max(1.0, fragment.scan->estimated_rows);
+  return static_cast<size_t>(kMinVerifiedWork / std::max(1.0, work_per_row));
+}
+
 }  // namespace
 
 std::optional<plan::ParallelEvent> SlicePlanner::Refusal(const Fragment& fragment) const {
@@ -47,8 +55,9 @@ std::optional<plan::ParallelEvent> SlicePlanner::Refusal(const Fragment& fragmen
   if (has_failed_ || !session.transaction().ReadsOnlySnapshot())
     return plan::ParallelEvent::kNotChosen;
   const plan::ParallelWorkers& threads = *session.parallel_workers();
-  const bool may_wait = fragment.work >= kLongFragmentWork && threads.CoreLimit() > 1;
-  if (forced_ || threads.IdleCores() > 0 || may_wait) return std::nullopt;
+  // If the cores are just enough, one is often about to be released, as by the previous fragment.
+  const bool expects_core = threads.IdleCores() >= 0 || fragment.work >= kLongFragmentWork;
+  if (forced_ || (expects_core && threads.CoreLimit() > 1)) return std::nullopt;
   return plan::ParallelEvent::kThrottled;
 }
 
@@ -74,8 +83,10 @@ std::vector<txn::KeySlice> SlicePlanner::DivideScan(const Fragment& fragment,
                         .backward = access.path.backward,
                         .ordered = access.path.ordered});
   }
-  std::vector<txn::KeySlice> slices = execution_.session().transaction().SliceScan(
-      *access.table, requests, SliceCount(fragment.work, max_work));
+  const txn::SliceOptions options{.count = SliceCount(fragment.work, max_work),
+                                  .min_rows = forced_ ? 0 : MinSourceRows(fragment)};
+  std::vector<txn::KeySlice> slices =
+      execution_.session().transaction().SliceScan(*access.table, requests, options);
   if (slices.size() < 2) slices.clear();
   return slices;
 }

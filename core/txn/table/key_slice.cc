@@ -12,6 +12,7 @@
 #include "core/catalog/definitions.h"
 #include "core/txn/merged_cursor.h"
 #include "core/txn/table/index_range.h"
+#include "core/txn/table/row_chunk.h"
 
 namespace sixfold::txn {
 namespace {
@@ -80,6 +81,24 @@ std::optional<KeyPair> EnclosingKeyRange(const catalog::TableDef& store,
   return all;
 }
 
+/// Returns the number of rows of `store` in `ranges`, but stops counting at about `limit`.
+size_t CountRowsUpTo(size_t limit, storage::ReadView& view, const catalog::TableDef& store,
+                     std::span<const ScanRequest> ranges) {
+  size_t rows = 0;
+  KeyPair keys;
+  RowChunk chunk;
+  for (const ScanRequest& range : ranges) {
+    if (rows >= limit) break;
+    const RangeShape shape = EncodeRange(store, store.indexes[range.index], range.lower,
+                                         range.upper, &keys.low, &keys.high);
+    if (shape == RangeShape::kEmpty) continue;
+    MergedCursor cursor(view, nullptr, kSeeAllStatements, keys.low, keys.high);
+    for (cursor.SeekForward(keys.low); cursor.Valid() && rows < limit;)
+      rows += chunk.Fill(cursor, false, kChunkRows).size();
+  }
+  return rows;
+}
+
 /// Appends about `count` slices of `store`. Returns false if the scan cannot be divided.
 bool AppendSlicesOfStore(storage::ReadView& view, const catalog::TableDef& store,
                          std::span<const ScanRequest> ranges, size_t count,
@@ -108,20 +127,27 @@ KeySlice::Overlap KeySlice::Clip(TableId range_store, std::string* range_begin,
 }
 
 std::vector<KeySlice> SliceScan(storage::ReadView& view, const catalog::TableDef& table,
-                                std::span<const ScanRequest> ranges, size_t count) {
+                                std::span<const ScanRequest> ranges, const SliceOptions& options) {
+  if (ranges.empty()) return {};
+  std::vector<const catalog::TableDef*> stores;
+  if (table.partitioning.active()) {
+    // These scans alternate between the partitions.
+    if (ranges.size() > 1 || ranges[0].ordered || ranges[0].backward) return {};
+    if (table.stores.size() > kMaxSlicedStores) return {};
+    for (const catalog::TablePtr& store : table.stores) stores.push_back(store.get());
+  } else {
+    stores.push_back(&table);
+  }
+  size_t missing_rows = options.min_rows;
+  for (const catalog::TableDef* store : stores)
+    missing_rows -= std::min(missing_rows, CountRowsUpTo(missing_rows, view, *store, ranges));
+  if (missing_rows > 0) return {};
   std::vector<KeySlice> slices;
-  if (ranges.empty()) return slices;
-  if (!table.partitioning.active()) {
-    if (!AppendSlicesOfStore(view, table, ranges, count, &slices)) return {};
-    if (ranges[0].backward) std::ranges::reverse(slices);
-    return slices;
+  for (const catalog::TableDef* store : stores) {
+    if (!AppendSlicesOfStore(view, *store, ranges, options.count / stores.size(), &slices))
+      return {};
   }
-  // These scans alternate between the partitions.
-  if (ranges.size() > 1 || ranges[0].ordered || ranges[0].backward) return slices;
-  if (table.stores.size() > kMaxSlicedStores) return slices;
-  for (const catalog::TablePtr& store : table.stores) {
-    if (!AppendSlicesOfStore(view, *store, ranges, count / table.stores.size(), &slices)) return {};
-  }
+  if (ranges[0].backward) std::ranges::reverse(slices);
   return slices;
 }
 

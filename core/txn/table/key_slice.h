@@ -41,10 +41,15 @@ struct KeySlice {
   std::string end;  // Empty if there is no upper bound.
 };
 
-/// Divides the scan that consists of `ranges` into about `count` slices, in scan order. All ranges
-/// have the same index and direction, and are listed in ascending order. Returns no slices if the
-/// scan cannot be divided without changing its order. Throws SqlError if storage fails.
+struct SliceOptions {
+  size_t count = 1;     // The approximate number of slices.
+  size_t min_rows = 0;  // A scan with fewer rows is not divided.
+};
+
+/// Divides the scan that consists of `ranges` into slices, in scan order. All ranges have the same
+/// index and direction, and are listed in ascending order. Returns no slices if the scan is too
+/// short, or cannot be divided without changing its order. Throws SqlError if storage fails.
 std::vector<KeySlice> SliceScan(storage::ReadView& view, const catalog::TableDef& table,
-                                std::span<const ScanRequest> ranges, size_t count);
+                                std::span<const ScanRequest> ranges, const SliceOptions& options);
 
 }  // namespace sixfold::txn
