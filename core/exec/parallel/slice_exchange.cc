@@ -30,7 +30,7 @@ SliceExchange::SliceExchange(const SliceTask& task, std::vector<Slice> slices,
       threads_(*client.session().parallel_workers()),
       window_(WindowSlices(threads_)),
       max_output_bytes_(std::min<uint64_t>(
-          kMaxSliceOutputBytes, client.session().memory_limit_bytes() / 8 / window_.size())),
+          kMaxSliceOutputBytes, client.session().memory_limit_bytes() / 16 / window_.size())),
       own_worker_(task_, client, canceled_) {
   idle_workers_.reserve(kMaxLentThreads);  // A leaving thread must not allocate.
   threads_.Count(plan::ParallelEvent::kStarted);

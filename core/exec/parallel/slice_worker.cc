@@ -30,10 +30,16 @@ SliceOutcome SliceWorker::Run(const Slice& slice, uint64_t max_bytes,
   } catch (const std::exception&) {
     // The session's thread repeats the slice, and reports the error if it occurs again.
   }
+  if (session_.diagnostics().total() > 0) outcome = SliceOutcome::kFailed;
+  if (outcome != SliceOutcome::kDone) {
+    // The session's thread may need this memory to repeat the slice.
+    cursor_.reset();
+    *output = SliceOutput();
+  }
   session_.ReleaseViews();
   output->work = session_.TakeWork();
   RemoveRepeatedWork(output->rows(), &output->work.counters);
-  return session_.diagnostics().total() > 0 ? SliceOutcome::kFailed : outcome;
+  return outcome;
 }
 
 SliceOutcome SliceWorker::Compute(const Slice& slice, uint64_t max_bytes, SliceOutput* output) {

@@ -36,7 +36,7 @@ class WorkerSession final : public SessionContext, public WorkMonitor {
 
   // WorkMonitor
   void Check() override;
-  bool AllowsAllocation(size_t bytes) const override { return limits_.AllowsAllocation(bytes); }
+  bool AllowsAllocation(size_t bytes) const override;
 
   // The worker's own state.
   txn::Transaction& transaction() override;
@@ -93,8 +93,13 @@ class WorkerSession final : public SessionContext, public WorkMonitor {
   bool WaitFor(const std::function<bool()>&, uint64_t, bool) override { throw Stopped(); }
 
  private:
+  /// Returns true if the session, with `more_bytes`, is still far below its memory limit. Workers
+  /// stop otherwise, so that they do not take memory that the serial plan needs.
+  bool LeavesMemoryToSession(size_t more_bytes) const;
+
   SessionContext& client_;
   WorkMonitor& limits_;
+  const MemoryAccount& account_;
   const std::atomic<bool>& canceled_;
   types::Diagnostics diagnostics_;
   SliceWork work_;
