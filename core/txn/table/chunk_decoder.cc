@@ -102,9 +102,9 @@ void ChunkDecoder::CopyColumn(uint32_t position, RowMask rows, Value* to, Arena*
   });
 }
 
-void ChunkDecoder::Append(std::span<const storage::RowView> rows, std::span<const uint32_t> columns,
-                          const ChunkFilter* filter, ExternalReader read_external,
-                          types::RowBatch* batch) {
+void ChunkDecoder::BeginChunk(std::span<const storage::RowView> rows,
+                              std::span<const uint32_t> columns,
+                              const ExternalReader& read_external) {
   rows_ = rows;
   columns_ = columns;
   read_external_ = &read_external;
@@ -115,6 +115,18 @@ void ChunkDecoder::Append(std::span<const storage::RowView> rows, std::span<cons
     for (size_t row = 0; row < rows.size(); ++row)
       std::construct_at(&headers_[row], rows[row].value);
   }
+}
+
+bool ChunkDecoder::Passes(const storage::RowView& row, std::span<const uint32_t> columns,
+                          const ChunkFilter& filter, ExternalReader read_external) {
+  BeginChunk({&row, 1}, columns, read_external);
+  return Select(filter, FirstRows(1)) != 0;
+}
+
+void ChunkDecoder::Append(std::span<const storage::RowView> rows, std::span<const uint32_t> columns,
+                          const ChunkFilter* filter, ExternalReader read_external,
+                          types::RowBatch* batch) {
+  BeginChunk(rows, columns, read_external);
   RowMask selected = FirstRows(rows.size());
   if (filter != nullptr) selected = Select(*filter, selected);
   if (selected == 0) return;

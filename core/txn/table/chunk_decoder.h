@@ -35,6 +35,9 @@ class ChunkDecoder final : private ChunkColumns {
   /// do not point into `rows`. Throws ER_NOT_KEYFILE (1034) if a row is corrupt.
   void Append(std::span<const storage::RowView> rows, std::span<const uint32_t> columns,
               const ChunkFilter* filter, ExternalReader read_external, types::RowBatch* batch);
+  /// Returns true if `row` passes `filter`. It decodes only the columns that the filter asks for.
+  bool Passes(const storage::RowView& row, std::span<const uint32_t> columns,
+              const ChunkFilter& filter, ExternalReader read_external);
 
  private:
   /// The values of one column that the filter has asked for.
@@ -43,6 +46,9 @@ class ChunkDecoder final : private ChunkColumns {
     std::array<types::Value, kChunkRows> values;
   };
 
+  /// Makes `rows` the current chunk. The arguments must outlive its use.
+  void BeginChunk(std::span<const storage::RowView> rows, std::span<const uint32_t> columns,
+                  const ExternalReader& read_external);
   const types::Value* Column(uint32_t position, RowMask rows) override;
   RowMask Select(const ChunkFilter& filter, RowMask rows);
   /// Stores the values of `rows` in consecutive elements of `to`.
@@ -56,7 +62,7 @@ class ChunkDecoder final : private ChunkColumns {
                    Store store) const;
 
   const catalog::TableDef& table_;
-  // The arguments of the current call of Append().
+  // The arguments of the last call of BeginChunk().
   std::span<const storage::RowView> rows_;
   std::span<const uint32_t> columns_;
   const ExternalReader* read_external_ = nullptr;

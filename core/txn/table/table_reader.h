@@ -80,6 +80,9 @@ class TableReader {
   /// can, Next() reads as many rows as before, and may return true without appending any. The
   /// filter must outlive the scan.
   virtual bool PushDown(const ChunkFilter& filter) { return false; }
+  /// Lets an open locking scan lock and pass some of its next rows that fail `filter`, and returns
+  /// their number. This has the effect of reading each with Next() and calling UnlockLast().
+  virtual uint32_t SkipRejectedRows(const ChunkFilter& filter) { return 0; }
   /// Reads one row by all parts of a unique index, and sets row[i] to the value of columns[i].
   /// Returns false if there is no such row; a locking read then locks the gap, as InnoDB does.
   virtual bool Get(uint32_t index, std::span<const types::Value> key,

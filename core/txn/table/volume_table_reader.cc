@@ -109,6 +109,7 @@ void VolumeTableReader::Open(const ScanRequest& request) {
   rows_found_ = request.rows_found;
   returned_keys_ = request.returned_keys;
   next_row_ = 0;
+  rows_until_skip_ = 0;
   row_.resize(columns_.size());
   if (rows_ != nullptr) {
     row_counter_ = &StatementWork::reads_by_position;
@@ -536,6 +537,54 @@ bool VolumeTableReader::NextLocking(types::RowBatch* batch) {
     Advance();
     if (present) return true;
   }
+}
+
+/// The locks must be exclusive, because a shared one could overtake a request that waits for a row
+/// inside the run.
+bool VolumeTableReader::CanSkipRows() {
+  if (lock_ != LockMode::kExclusive || !transaction_.context.LocksGaps()) return false;
+  if (done_ || !started_ || index_ != 0 || backward_ || rows_ != nullptr) return false;
+  return cursor_ != nullptr && generation_ == store_.Latest().generation();
+}
+
+uint32_t VolumeTableReader::PassRejectedRows(const ChunkFilter& filter) {
+  constexpr uint32_t kMaxRunRows = 256;
+  storage::ReadView& view = store_.LatestView();
+  if (generation_ != store_.Latest().generation()) return 0;
+  const auto read_external = [&](std::string_view cell, const types::DataType& type,
+                                 std::string_view key, Arena* arena) {
+    return DecodeExternal(cell, type, key, arena, view);
+  };
+  if (decoder_ == nullptr) decoder_ = std::make_unique<ChunkDecoder>(*table_);
+  uint32_t rows = 0;
+  for (; rows < kMaxRunRows && cursor_->Valid(); ++rows, cursor_->Next()) {
+    const storage::RowView row{cursor_->key(), cursor_->value()};
+    if (decoder_->Passes(row, columns_, filter, read_external)) break;
+    candidate_ = row.key;
+  }
+  return rows;
+}
+
+uint32_t VolumeTableReader::SkipRejectedRows(const ChunkFilter& filter) {
+  if (rows_until_skip_ > 0) --rows_until_skip_;
+  if (rows_until_skip_ > 0 || !CanSkipRows()) return 0;
+  const uint32_t rows = PassRejectedRows(filter);
+  if (rows == 0) return 0;
+  const std::string_view prefix = IndexPrefixOf(begin_);
+  transaction_.row_locks.UpdateDeadlockWeight();
+  const LockOutcome outcome =
+      transaction_.row_locks.LockNextKey(prefix, last_key_, candidate_, lock_, LockWait::kNoWait);
+  if (!Holds(outcome) || (outcome != LockOutcome::kAlreadyHeld &&
+                          transaction_.views.RefreshLatest(Freshness::SlotOf(prefix)))) {
+    generation_ = kUnpositioned;
+    rows_until_skip_ = rows;
+    return 0;
+  }
+  last_key_.swap(candidate_);
+  locked_clustered_.clear();
+  transaction_.counters.RecordRowsExamined(*table_, whole_table_ ? IndexId(0) : index().id, rows);
+  if (row_counter_ != nullptr) transaction_.counters.Add(row_counter_, rows);
+  return rows;
 }
 
 void VolumeTableReader::UnlockLast() {

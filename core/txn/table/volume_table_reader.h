@@ -4,7 +4,8 @@
 // time. It finds the next key and locks it, together with the preceding gap under REPEATABLE READ
 // and above. If it had to wait, or if the view is older than the last commit to that key, it renews
 // the view and searches again. A locking Next() returns one row per call, so that a statement locks
-// no more rows than it consumes.
+// no more rows than it consumes. A run of rows that fail the scan's filter can be locked with one
+// request, if that needs no wait and the view turns out to be current.
 //
 // Gap locks end at the bounds of the range where possible, so that they do not block changes
 // outside it. A search by all columns of a unique index locks only the record or, if there is none,
@@ -37,6 +38,7 @@ class VolumeTableReader final : public TableReader {
   void Open(const ScanRequest& request) override;
   bool Next(types::RowBatch* batch) override;
   bool PushDown(const ChunkFilter& filter) override;
+  uint32_t SkipRejectedRows(const ChunkFilter& filter) override;
   bool Get(uint32_t index, std::span<const types::Value> key, std::span<const uint32_t> columns,
            LockMode lock, LockWait wait, types::Value* row, Arena* arena) override;
   void UnlockLast() override;
@@ -89,6 +91,11 @@ class VolumeTableReader final : public TableReader {
   bool NextByPosition(types::RowBatch* batch);
   bool NextLocking(types::RowBatch* batch);
   void SeekLocking();
+  /// Returns true if the scan is at a row from which SkipRejectedRows() may continue.
+  bool CanSkipRows();
+  /// Moves the cursor past rows that fail `filter` without locking them, and returns their number.
+  /// Leaves the last of their keys in `candidate_`.
+  uint32_t PassRejectedRows(const ChunkFilter& filter);
   /// Returns true if the last committed version of the current row, which another transaction has
   /// locked, satisfies the semi-consistent read predicate.
   bool CommittedVersionMatches();
@@ -167,6 +174,7 @@ class VolumeTableReader final : public TableReader {
   std::vector<uint32_t>* rows_found_ = nullptr;
   std::unordered_set<std::string>* returned_keys_ = nullptr;
   size_t next_row_ = 0;
+  uint32_t rows_until_skip_ = 0;  // The rows of a run that must be locked one at a time.
   bool done_ = true;
   bool whole_table_ = false;                        // The scan reads the whole table.
   uint64_t StatementWork::*row_counter_ = nullptr;  // Counts the rows read. Null for a point read.

@@ -31,6 +31,10 @@ class AccessReader {
   /// Lets the table reader omit the rows that fail `filter`, which must outlive this object. Next()
   /// may then return true with an empty batch.
   void set_filter(const txn::ChunkFilter& filter) { filter_ = &filter; }
+  /// Calls TableReader::SkipRejectedRows() if a range is being read row by row.
+  uint32_t SkipRejectedRows(const txn::ChunkFilter& filter) {
+    return range_open_ && !access_.path.group_ends ? reader_->SkipRejectedRows(filter) : 0;
+  }
   /// Returns true if the filter has been applied to the last batch.
   bool filtered() const { return filtered_; }
   txn::TableReader& reader() { return *reader_; }

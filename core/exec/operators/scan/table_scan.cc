@@ -65,11 +65,12 @@ class TableScanCursor final : public Cursor {
     if (narrow_ != nullptr) narrow_->Reserve(capacity);
   }
 
-  /// Rows that must be numbered are all read, whether or not they pass.
+  /// Rows that must be numbered are all read or counted, whether or not they pass.
   void PrepareFilter(EvalContext& context) {
     filter_.Prepare(context);
-    if (filter_.has_leading() && execution_.read_numbers.scan != &scan_)
-      reader_.set_filter(filter_);
+    if (!filter_.has_leading()) return;
+    if (execution_.read_numbers.scan != &scan_) reader_.set_filter(filter_);
+    if (access_.lock != txn::LockMode::kNone) rows_read_ += reader_.SkipRejectedRows(filter_);
   }
 
   bool Matches(std::span<const Value> row) {
