@@ -257,6 +257,7 @@ void CopySwitch::OnDiskProbed(CopySlot& slot, const Status& status) {
             slot.directory);
   auto verified = std::make_shared<Status>();
   const BaseOptions options = copies_.BaseOptionsOf(slot);
+  serving_.checkpointer().Hurry();
   serving_.checkpointer().RunInBackground(
       [options, verified] {
         auto base = BaseStore::Open(options);

@@ -51,9 +51,10 @@ StatusOr<size_t> RunSplitStep(BaseStore& base) {
 }  // namespace
 
 struct Checkpointer::Pace {
-  Pace(const Clock& clock, size_t copies, const CheckpointTurn& its_turn)
-      : pacer(clock, copies), turn(its_turn) {}
+  Pace(const Clock& clock, size_t copies, Lsn its_target, const CheckpointTurn& its_turn)
+      : target(its_target), pacer(clock, copies), turn(its_turn) {}
 
+  const Lsn target;
   CheckpointPacer pacer;
   CheckpointTurn turn;  // Only the home thread uses it.
 };
@@ -73,6 +74,10 @@ Checkpointer::Checkpointer(TaskLoop& loop, const Clock& clock,
 
 Checkpointer::~Checkpointer() {
   *alive_ = false;
+  Hurry();
+}
+
+void Checkpointer::Hurry() {
   if (pace_ != nullptr) pace_->pacer.Hurry();
 }
 
@@ -303,8 +308,9 @@ bool Checkpointer::IsAwaited() const {
   const auto in_trouble = [](const auto& slot) {
     return slot->host != nullptr && (!slot->serves() || slot->space.low() || slot->space.lagging);
   };
-  return !forced_ms_.empty() || !when_idle_.empty() || hold_lsn_ != Lsn() || limit_ != kMaxLsn ||
-         std::ranges::any_of(slots_, in_trouble);
+  // A comparison below the target of the checkpoint cannot take place in any case.
+  return !forced_ms_.empty() || !when_idle_.empty() || hold_lsn_ >= pace_->target ||
+         limit_ != kMaxLsn || std::ranges::any_of(slots_, in_trouble);
 }
 
 void Checkpointer::UpdatePace() {
@@ -388,8 +394,10 @@ void Checkpointer::Start(Lsn target, bool paced) {
   const auto copies = std::make_shared<std::vector<CopyCheckpoint>>(PrepareCopies(target));
   const CheckpointTurn turn(TurnPosition(), options_.interval_ms / options_.turns,
                             LogInterval() / options_.turns);
-  pace_ = std::make_shared<Pace>(clock_, copies->size(), turn);
-  if (!paced) pace_->pacer.Hurry();
+  pace_ = std::make_shared<Pace>(clock_, copies->size(), target, turn);
+  // A copy that catches up from its log needs many checkpoints, and each waits for its sibling.
+  const auto catches_up = [](const CopyCheckpoint& copy) { return copy.range == nullptr; };
+  if (!paced || std::ranges::any_of(*copies, catches_up)) Hurry();
   UpdatePace();
   RunInBackground(
       [copies, floors, pace = pace_, worker = worker_.get()] {

@@ -86,6 +86,9 @@ class Checkpointer {
   }
   /// Returns true while a checkpoint, maintenance or an exclusive job is running.
   bool busy() const { return busy_; }
+  /// Makes the running checkpoint, if there is one, continue without pauses. Call it when urgent
+  /// work has to wait for the checkpoint thread.
+  void Hurry();
   /// Returns true if the volume is idle, as CheckpointOptions defines it.
   bool idle() const { return activity_.idle(); }
   /// Forces a checkpoint of everything that is applied now. It starts when that is `age_min_ms`

@@ -291,6 +291,7 @@ void PeerCatchUp::BeginRebuild(CopySlot& slot, CatchUp& catch_up) {
     }
     return;
   }
+  serving_.checkpointer().Hurry();
   if (!slot.rebuilding) {
     // The base store is about to be discarded, so no reader or checkpoint may use it.
     if (serving_.checkpointer().busy()) return;
