@@ -77,7 +77,8 @@ TEST_F(BaseSpaceTest, RunsOfInsertsMixWithOtherChanges) {
     for (int run = 0; run < 30; ++run) {
       const int begin = static_cast<int>(random.Uniform(30'000));
       const uint64_t kind = random.Uniform(8);
-      for (auto [key, value] : Series("t", begin, begin + static_cast<int>(random.Uniform(300)))) {
+      for (const auto& row : Series("t", begin, begin + static_cast<int>(random.Uniform(300)))) {
+        std::string key = row.first, value = row.second;
         if (random.Uniform(200) == 0) key.append(600, 'k');
         if (random.Uniform(100) == 0) value.append(5'000, 'v');
         rows[key] = kind == 0 ? "" : value + std::to_string(round);

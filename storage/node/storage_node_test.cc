@@ -13,6 +13,7 @@
 #include "core/base/net/posix_network.h"
 #include "storage/node/copy_switch.h"
 #include "storage/node/repair/peer_catch_up.h"
+#include "storage/node/striping/disk_commands.h"
 #include "storage/quorum/messages.h"
 #include "storage/recent/recent_formats.h"
 #include "storage/recent/recent_layer.h"
@@ -63,8 +64,11 @@ struct TestWriter {
   }
   /// Appends a batch at `tail`, and advances `tail`.
   void Append(bool opens, const Mutation& mutation = {MutationKind::kPut, "k", "v"}) {
+    AppendAll(opens, {mutation});
+  }
+  void AppendAll(bool opens, const std::vector<Mutation>& mutations) {
     std::string record;
-    EncodeRecord({.txn = TxnId(1), .epoch = epoch}, std::vector<Mutation>{mutation}, {}, &record);
+    EncodeRecord({.txn = TxnId(1), .epoch = epoch}, mutations, {}, &record);
     AppendRecord(opens, record);
   }
   void AppendRecord(bool opens, std::string_view record) {
@@ -319,6 +323,82 @@ TEST_F(StorageNodeTest, TheFetchesOfABackupDoNotRetainLogBeyondTheLimit) {
     if (i > 40) PassTicks(1);
   }
   EXPECT_EQ(result, FetchResult::kRecycled);
+}
+
+/// Commits many rows, so that checkpoints run on their own threads beside the commits.
+class BusyStorageNodeTest : public StorageNodeTest {
+ protected:
+  static constexpr int kBatches = 60;
+  static constexpr int kRowsPerBatch = 200;
+
+  /// Gives every batch keys from the whole key range, so that each checkpoint changes all pages.
+  void CommitRows(TestWriter& writer) {
+    Promise(writer, 1);
+    for (int batch = 0; batch < kBatches; ++batch) {
+      std::vector<Mutation> mutations;
+      for (int row = 0; row < kRowsPerBatch; ++row) {
+        const auto& [key, value] =
+            *rows_.emplace(fmt::format("{:04}/{:04}", row, batch), fmt::format("{:80}", row)).first;
+        mutations.push_back({MutationKind::kPut, key, value});
+      }
+      writer.vdl = writer.tail.end;
+      writer.AppendAll(batch == 0, mutations);
+      ASSERT_TRUE(Until([&] { return writer.Acknowledged(); }));
+      if (batch % 4 == 0) PassTicks(1);
+    }
+    writer.Send(MessageType::kVdl, VdlNotice{writer.epoch, writer.tail.end, 0}.Encode());
+  }
+  /// Waits until `condition` holds for the status of the daemon, which may take many disk syncs.
+  bool UntilStatus(const std::function<bool(const nlohmann::json&)>& condition) {
+    const auto holds = [&] { return condition(nlohmann::json::parse(node_->StatusJson())); };
+    for (int ticks = 0; ticks < 1'000 && !holds(); ++ticks) PassTicks(1);
+    return holds();
+  }
+  bool UntilCheckpointed(Lsn lsn) {
+    return UntilStatus([lsn](const nlohmann::json& status) {
+      const auto& copies = status.at("copies");
+      return copies[0].at("base_lsn") == lsn.value() && copies[1].at("base_lsn") == lsn.value();
+    });
+  }
+  void StopAndExpectAllRows() {
+    writers_.clear();
+    node_.reset();
+    for (size_t copy = 0; copy < 2; ++copy) {
+      const auto base = BaseStore::Open(BaseOf(copy));
+      ASSERT_TRUE(base.ok()) << base.status();
+      EXPECT_TRUE((*base)->Verify().ok());
+      std::string found;
+      for (const auto& [key, value] : rows_)
+        ASSERT_TRUE((*base)->GetNewest(key, &found).value() && found == value) << key;
+    }
+  }
+
+  std::map<std::string, std::string> rows_;
+};
+
+TEST_F(BusyStorageNodeTest, PacedCheckpointsStoreEveryRow) {
+  options_.checkpoint = {.interval_ms = 1'000, .bytes = 256 << 10, .age_min_ms = 0};
+  Restart();
+  TestWriter& writer = Connect();
+  ASSERT_NO_FATAL_FAILURE(CommitRows(writer));
+  ASSERT_TRUE(UntilCheckpointed(writer.tail.end)) << node_->StatusJson();
+  StopAndExpectAllRows();
+}
+
+TEST_F(BusyStorageNodeTest, AnIdleDaemonCompactsBothCopies) {
+  // The daemon counts as idle despite the commits, so no pause between them abandons a rewrite.
+  options_.checkpoint = {
+      .interval_ms = 200, .idle_ms = 1, .idle_log_bytes = 1 << 30, .age_min_ms = 0};
+  options_.compaction_min_bytes = 64 << 10;
+  Restart();
+  TestWriter& writer = Connect();
+  ASSERT_NO_FATAL_FAILURE(CommitRows(writer));
+  ASSERT_TRUE(UntilCheckpointed(writer.tail.end)) << node_->StatusJson();
+  const DiskBalancer& balancer = node_->disks().balancer();
+  EXPECT_TRUE(UntilStatus([&](const nlohmann::json&) {
+    return balancer.moves(0).groups > 0 && balancer.moves(1).groups > 0;
+  }));
+  StopAndExpectAllRows();
 }
 
 TEST_F(StorageNodeTest, ACorruptSuperblockLeavesTheOtherCopyServing) {

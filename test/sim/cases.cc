@@ -688,6 +688,7 @@ constexpr std::array kCases = {
     Case{"full-disks", FillTheRecentLayerQuickly, FillOneDiskInTwoAzs},
     Case{"crashes-during-moves", UseDataMounts, CrashDuringMoves, Canary::kMoveMissesCheckpoint},
     Case{"data-mount-lost", UseDataMounts, LoseADataMount},
+    Case{"crashes-during-compaction", CompactContinually, CrashDuringCompactions},
 };
 
 }  // namespace

@@ -85,6 +85,32 @@ void CrashDuringMoves(Harness& harness) {
   }
 }
 
+void CompactContinually(ClusterOptions& options) {
+  options.checkpoint.interval_ms = 200;
+  options.checkpoint.idle_ms = 100;
+  options.checkpoint.idle_log_bytes = 1 << 30;
+  options.compaction_min_bytes = 8 << 10;
+  options.move_bytes_per_s = 64 << 10;
+  options.group_bytes = 16 << 20;
+  options.workload.think_ns = 200 * kMs;
+  options.workload.large_one_in = 4;
+}
+
+void CrashDuringCompactions(Harness& harness) {
+  const auto await = [&harness](uint64_t bytes, uint64_t groups) {
+    return AwaitDaemon(harness, "no group was compacted", [=](storage::StorageNode& daemon) {
+      const storage::DiskBalancer& balancer = daemon.disks().balancer();
+      return balancer.moves(0).bytes + balancer.moves(1).bytes >= bytes &&
+             balancer.moves(0).groups + balancer.moves(1).groups >= groups;
+    });
+  };
+  for (uint64_t round = 0; round < 4; ++round) {
+    if (!await(1 + round * (12 << 10), 0)) return;
+    round % 2 == 0 ? harness.PowerOff(kStripedHost) : harness.cluster().KillNode(kStripedHost);
+  }
+  await(0, 1);
+}
+
 void LoseADataMount(Harness& harness) {
   const std::string mount = harness.cluster().MountOf(kStripedHost, kFirstDataMount);
   const std::string disk = mount + ".unmounted";

@@ -14,4 +14,9 @@ void CrashDuringMoves(Harness& harness);
 /// Unmounts a data mount and mounts it again, and then replaces its disk by an empty one.
 void LoseADataMount(Harness& harness);
 
+/// Makes the volume count as idle despite its commits, so that groups are compacted beside them.
+void CompactContinually(ClusterOptions& options);
+/// Crashes the daemon of one AZ at several stages of a compaction, and then lets one finish.
+void CrashDuringCompactions(Harness& harness);
+
 }  // namespace sixfold::sim
