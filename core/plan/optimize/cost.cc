@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <cmath>
 
+#include "core/types/data_type.h"
+#include "core/types/metadata.h"
+
 namespace sixfold::plan {
 
 double EqualRows(double table_rows, uint32_t parts, bool unique_key) {
@@ -38,11 +41,22 @@ double SearchCost(double entries) {
   return kNearbySearchCost + std::log2(std::max(1.0, entries / kCachedEntries));
 }
 
-double HashJoinCost(double stored_rows, double probing_rows) {
+double StoredValueBytes(const types::DataType& type) {
+  constexpr double kValueBytes = 24, kDecimalBytes = 56, kLargeObjectBytes = 4096;
+  if (type.id == types::TypeId::kDecimal) return kValueBytes + kDecimalBytes;
+  if (types::IsLargeObject(type.id) || type.id == types::TypeId::kJson ||
+      type.id == types::TypeId::kGeometry) {
+    return kLargeObjectBytes;
+  }
+  return kValueBytes + (type.IsString() ? type.length / 2.0 : 0);
+}
+
+double HashJoinCost(double stored_rows, double stored_bytes, double probing_rows) {
   constexpr double kStoreCost = 2, kProbeCost = 0.3;
-  // With the default settings, more rows than this are partitioned to disk.
-  constexpr double kRowsInMemory = 400'000, kSpillCost = 16;
-  if (stored_rows > kRowsInMemory) return (stored_rows + probing_rows) * kSpillCost;
+  // With the default settings, a larger table is partitioned to disk, or cannot be built at all if
+  // the join must keep the order of its rows. Any index lookup is preferable to that.
+  constexpr double kBytesInMemory = 64 << 20, kSpillCost = 100;
+  if (stored_bytes > kBytesInMemory) return (stored_rows + probing_rows) * kSpillCost;
   return stored_rows * kStoreCost + probing_rows * kProbeCost;
 }
 

@@ -6,6 +6,10 @@
 #include <cstddef>
 #include <cstdint>
 
+namespace sixfold::types {
+struct DataType;
+}
+
 namespace sixfold::plan {
 
 /// Returns the estimated number of rows for an equality on the first `parts` columns of an index.
@@ -28,7 +32,10 @@ double PairingCost(double left_rows, double right_rows);
 double SearchCost(double entries);
 /// The cost of searching an index for a key that closely follows the previous one.
 inline constexpr double kNearbySearchCost = 4;
-/// Returns the cost of storing and hashing `stored_rows` rows, and of probing with `probing_rows`.
-double HashJoinCost(double stored_rows, double probing_rows);
+/// Returns the estimated memory that a value of `type` takes in a hash table.
+double StoredValueBytes(const types::DataType& type);
+/// Returns the cost of storing and hashing `stored_rows` rows that take `stored_bytes` in all, and
+/// of probing with `probing_rows` rows.
+double HashJoinCost(double stored_rows, double stored_bytes, double probing_rows);
 
 }  // namespace sixfold::plan

@@ -8,8 +8,13 @@
 // - A lookup is charged for its search of the index and the cache misses on the way (cost.h). A
 //   hash join with one scan of the table is then often cheaper.
 //
-// Locking reads keep the first plan, because a scan would lock rows that a lookup does not.
+// Two kinds of blocks keep the first plan:
+//
+// - A locking read, because a scan would lock rows that a lookup does not.
+// - A subquery of which only the first rows may be needed, as in EXISTS. Index lookups return those
+//   at once, whereas a hash join first reads a whole input.
 #include <algorithm>
+#include <set>
 
 #include "core/plan/expression/nodes.h"
 #include "core/plan/optimize/cost.h"
@@ -28,18 +33,35 @@ double RowLookups(const AccessChoice& access) {
   return access.path.index == 0 || access.path.covering ? 0 : access.rows;
 }
 
+bool KeepsFirstPlan(const QueryBlock& block) {
+  const auto is_locked = [](const TableRef& table) { return table.lock != txn::LockMode::kNone; };
+  const bool may_stop_early = block.level > 0 && !block.grouped && block.order_by.empty();
+  return may_stop_early || std::ranges::any_of(block.tables, is_locked);
+}
+
+/// Returns the estimated memory that the used columns of `tables` take in one row of a hash table.
+double StoredRowBytes(const QueryBlock& block, TableMask tables) {
+  double bytes = 0;
+  for (const TableRef& table : block.tables) {
+    if ((table.mask() & tables) == 0) continue;
+    std::set<uint32_t> seen;
+    for (const ColumnExpr* column : table.references) {
+      if (column->table() == &table && seen.insert(column->ordinal()).second)
+        bytes += StoredValueBytes(column->type());
+    }
+  }
+  return bytes;
+}
+
 }  // namespace
 
 void JoinPlanner::ReplanIfLarge(Nest* nest) {
-  const auto is_locked = [](const TableRef& table) { return table.lock != txn::LockMode::kNone; };
-  if (nest->steps.size() < 2 || nest->cost < kCostOfLargeJoin ||
-      std::ranges::any_of(block_->tables, is_locked)) {
-    return;
-  }
+  if (nest->steps.size() < 2 || nest->cost < kCostOfLargeJoin || KeepsFirstPlan(*block_)) return;
   samples_.emplace(context_);
   ordered_ = groups_in_order_ = false;
   ChooseOrder(nest, 0);
   UseIndexOrder(nest);
+  samples_.reset();
 }
 
 bool JoinPlanner::LooksUpInKeyOrder(const Nest& nest, const AccessChoice& access) const {
@@ -58,9 +80,11 @@ double JoinPlanner::LargeHashJoinCost(const StepInput& input, const AccessChoice
   const double right =
       scan.rows * LocalSelectivity(input.sargs, input.conjuncts, *input.table, scan, 0, {});
   const bool may_keep_order = !block_->grouped && !block_->order_by.empty();
-  double stored = left <= scan.rows ? left : scan.rows + right;
-  if (may_keep_order || input.kind == JoinKind::kLeft) stored = std::min(left, scan.rows) + right;
-  return HashJoinCost(stored, std::max(left, right));
+  const bool stores_right = left > scan.rows || may_keep_order || input.kind == JoinKind::kLeft;
+  const double stored_left = std::min(left, scan.rows), stored_right = stores_right ? right : 0;
+  const double bytes = stored_left * StoredRowBytes(*block_, input.available) +
+                       stored_right * StoredRowBytes(*block_, input.table->mask());
+  return HashJoinCost(stored_left + stored_right, bytes, std::max(left, right));
 }
 
 void JoinPlanner::ReviseLargeStep(const Nest& nest, const StepInput& input, Step* step,
