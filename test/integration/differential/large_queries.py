@@ -20,6 +20,19 @@ def random_amounts(rng, number):
     return [number, number // 7, rng.choice(["a", "A", "b", "é", "e", None])] + [None if rng.random() < 0.1 else v for v in values]
 
 
+def lookup_queries():
+    """Yields queries that read the table r through an index once for each row of the table l."""
+    for index, on in (("PRIMARY", "r.k = l.k"), ("PRIMARY", "r.k = l.k AND r.n + 0 > l.n"), ("PRIMARY", "r.k = l.k AND r.n = l.n"),
+                      ("PRIMARY", "r.k = l.k AND r.n < l.n AND label LIKE '%2%'"), ("by_n", "r.n = l.k"), ("by_n", "r.n = l.k AND r.k + 0 > l.n")):
+        table = f"r FORCE INDEX ({index})"
+        yield f"SELECT id, label FROM l LEFT JOIN {table} ON {on}"
+        yield f"SELECT id, r.k FROM l STRAIGHT_JOIN {table} ON {on}"
+        yield f"SELECT id FROM l WHERE EXISTS (SELECT 1 FROM {table} WHERE {on})"
+        yield f"SELECT id FROM l WHERE NOT EXISTS (SELECT 1 FROM {table} WHERE {on})"
+        yield f"SELECT id, (SELECT COUNT(label) FROM {table} WHERE {on}) FROM l"
+        yield f"SELECT id, (SELECT label FROM {table} WHERE {on} ORDER BY r.k DESC, r.n DESC LIMIT 1) FROM l"
+
+
 class LargeQueries(IntegrationTest):
     @contextlib.contextmanager
     def cursor(self):
@@ -62,20 +75,22 @@ class LargeQueries(IntegrationTest):
             cursor.execute("CREATE TABLE r (k INT, n INT, label VARCHAR(10), PRIMARY KEY (k, n), KEY by_n (n))")
             cursor.executemany("INSERT INTO l VALUES (%s, %s, %s)", left)
             cursor.executemany("INSERT INTO r VALUES (%s, %s, %s)", right[::2])
+            cursor.execute("DELETE FROM r WHERE k BETWEEN 20 AND 25")  # The lookups meet a long run of deleted rows.
+            self.compare_lookups(cursor)
             cursor.execute("BEGIN")
+            cursor.execute("DELETE FROM r WHERE k BETWEEN 10 AND 13")
             cursor.executemany("INSERT INTO r VALUES (%s, %s, %s)", right[1::2])
-            for index, on in (("PRIMARY", "r.k = l.k"), ("PRIMARY", "r.k = l.k AND r.n + 0 > l.n"), ("PRIMARY", "r.k = l.k AND r.n = l.n"),
-                              ("by_n", "r.n = l.k"), ("by_n", "r.n = l.k AND r.k + 0 > l.n")):
-                table = f"r FORCE INDEX ({index})"
-                for sql in (f"SELECT id, label FROM l LEFT JOIN {table} ON {on}", f"SELECT id, r.k FROM l STRAIGHT_JOIN {table} ON {on}",
-                            f"SELECT id FROM l WHERE EXISTS (SELECT 1 FROM {table} WHERE {on})",
-                            f"SELECT id FROM l WHERE NOT EXISTS (SELECT 1 FROM {table} WHERE {on})",
-                            f"SELECT id, (SELECT COUNT(label) FROM {table} WHERE {on}) FROM l"):
-                    with self.subTest(sql=sql):
-                        cursor.execute("SET sixfold_optimizer = OFF")
-                        expected = self.rows(cursor, sql)
-                        cursor.execute("SET sixfold_optimizer = ON")
-                        self.assertEqual(self.rows(cursor, sql), expected)
+            self.compare_lookups(cursor)
+
+    def compare_lookups(self, cursor):
+        """Checks that serial and parallel lookups in r find the rows that the plain plan finds."""
+        for sql in lookup_queries():
+            cursor.execute("SET sixfold_optimizer = OFF")
+            expected = self.rows(cursor, sql)
+            for parallel in ("OFF", "ON"):
+                with self.subTest(sql=sql, parallel=parallel):
+                    cursor.execute(f"SET sixfold_optimizer = ON, aurora_pq_force = {parallel}")
+                    self.assertEqual(self.rows(cursor, sql), expected)
 
     def test_large_join_follows_sampled_selectivity(self):
         rng = random.Random(3)
@@ -97,3 +112,8 @@ class LargeQueries(IntegrationTest):
                     self.assertEqual(self.rows(cursor, sql), [(str(totals[kind]),)])
                     [(plan,)] = self.rows(cursor, "EXPLAIN FORMAT=TREE " + sql)
                     self.assertEqual("hash join" in plan, is_hashed, plan)
+            # A query that needs only its first rows must not build a hash table.
+            common = "SELECT amount FROM owners JOIN items ON owner = owners.id WHERE kind LIKE 'common%'"
+            for sql in (f"{common} LIMIT 1", f"SELECT EXISTS ({common})"):
+                [(plan,)] = self.rows(cursor, "EXPLAIN FORMAT=TREE " + sql)
+                self.assertNotIn("hash join", plan)
