@@ -1,5 +1,6 @@
 #include "core/release/feature_level.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <fstream>
 
@@ -10,6 +11,12 @@ namespace {
 
 std::string FeatureLevelFile(const std::string& data_dir) { return data_dir + "/feature_level"; }
 
+/// Level 2 has added only messages between processes, and every release that has stored level 1
+/// also supports level 2. A release without level 1 therefore treats it as level 2.
+uint32_t EffectiveLevel(uint32_t stored) {
+  return std::max(stored, std::min(ThisRelease().min_level, feature_level::kSessionPreservation));
+}
+
 }  // namespace
 
 StatusOr<uint32_t> ReadFeatureLevel(const std::string& data_dir) {
@@ -18,7 +25,7 @@ StatusOr<uint32_t> ReadFeatureLevel(const std::string& data_dir) {
   if (!file.is_open() && errno == ENOENT) return ThisRelease().min_level;
   if (!file.is_open()) return ErrnoStatus(errno, "open " + path);
   uint32_t level = 0;
-  if (file >> level && level != 0) return level;
+  if (file >> level && level != 0) return EffectiveLevel(level);
   return FailedPrecondition(
       "{} is corrupt: it must contain the cluster's feature level. Write the highest level that "
       "the cluster's release supports to it; `sixfoldd --version` prints that level",

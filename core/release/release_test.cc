@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "core/base/disk/temporary_directory.h"
 #include "core/base/version.h"
 #include "core/release/feature_level.h"
 
@@ -37,6 +38,16 @@ TEST(FeatureLevel, OnlyAdjacentReleasesAreAccepted) {
   EXPECT_THAT(check(1, 2), HasSubstr("too old"));
   EXPECT_THAT(check(4, 5), HasSubstr("too new"));
   EXPECT_THAT(check(3, 5), HasSubstr("too new"));
+}
+
+TEST(FeatureLevel, AClusterThatWasStoppedAtTheFirstLevelStillOpens) {
+  const TemporaryDirectory directory("level");
+  const std::string data_dir = directory / ".";
+  ASSERT_TRUE(WriteFeatureLevel(data_dir, feature_level::kInitial).ok());
+  EXPECT_EQ(ReadFeatureLevel(data_dir).value(), feature_level::kSessionPreservation);
+  EXPECT_TRUE(CheckThisRelease("c", data_dir).ok());
+  ASSERT_TRUE(WriteFeatureLevel(data_dir, feature_level::kHighestSupported + 1).ok());
+  EXPECT_THAT(std::string(MessageOf(CheckThisRelease("c", data_dir))), HasSubstr("too old"));
 }
 
 }  // namespace
