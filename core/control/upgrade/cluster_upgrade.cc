@@ -5,6 +5,7 @@
 #include "core/base/log.h"
 #include "core/control/failover/failover_coordinator.h"
 #include "core/control/hosts/peer_hosts.h"
+#include "core/control/state/preflight.h"
 #include "core/control/supervisor/supervisor.h"
 #include "core/control/upgrade/backup_replacement.h"
 #include "core/control/upgrade/host_upgrade.h"
@@ -48,8 +49,11 @@ std::vector<PeerClaim> ClaimsOfPeers(const ClusterConfig& config, const PeerHost
 
 StatusOr<uint32_t> OpenFeatureLevel(const ClusterConfig& config) {
   RETURN_IF_ERROR(CheckThisRelease(config.id, config.data_dir));
-  ASSIGN_OR_RETURN(const uint32_t level, ReadFeatureLevel(config.data_dir));
-  if (!HasFeatureLevel(config.data_dir)) RETURN_IF_ERROR(WriteFeatureLevel(config.data_dir, level));
+  if (HasFeatureLevel(config.data_dir)) return ReadFeatureLevel(config.data_dir);
+  // No process of another release can belong to a new cluster on a single host.
+  const bool is_alone = !config.is_multi_host() && !AnyCopyExists(config).value_or(true);
+  const uint32_t level = is_alone ? ThisRelease().max_level : ThisRelease().min_level;
+  RETURN_IF_ERROR(WriteFeatureLevel(config.data_dir, level));
   return level;
 }
 
