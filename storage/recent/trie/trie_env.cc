@@ -27,7 +27,7 @@ class TrieRead final : public RecentRead {
 class TrieHistory final : public RecentHistory {
  public:
   TrieHistory(const TrieEnv& env, RecentRange range)
-      : env_(env), path_(env), range_(std::move(range)) {}
+      : env_(env), path_(env, /*changed_after=*/range.from), range_(std::move(range)) {}
 
   Status Start() { return path_.Seek(range_.begin, TriePath::kForward); }
 

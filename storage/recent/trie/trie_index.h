@@ -7,10 +7,9 @@
 //
 // A slot is one 64-bit word:
 //
-//   bits  0-31  target    the offset of a node or a version, divided by 8, or 0 if the slot is
-//   empty bits 32-47  position  the position at which the target node branches, or 0xffff for a
-//   version bits 48-63  check     makes the XOR of the four 16-bit parts equal to the tag of the
-//   slot's node
+//   bits  0-31  target    the offset of a node or a version, divided by 8, or 0 for none
+//   bits 32-47  position  the position at which the target branches, or 0xffff for a version
+//   bits 48-63  check     makes the XOR of the four 16-bit parts equal to the node's tag
 //
 // Invariants:
 // 1. All keys below a node have the same digits before its position, and each is in the slot of its
