@@ -70,8 +70,6 @@ def insert(cluster, rows):
 
 
 def create_table(cluster):
-    # A new cluster converts its recent layers as soon as it has reached its feature level.
-    eventually(lambda: not files(cluster, "data.mdb"))
     cluster.query("CREATE DATABASE d")
     cluster.query("CREATE TABLE d.t (id INT PRIMARY KEY, v VARCHAR(700))")
 
@@ -126,6 +124,29 @@ class StaleSharedMemory(SharedMemoryCase):
             self.assertEqual(directories(cluster), [])
             cluster.start()
             self.expect_rows(cluster, range(10))
+
+    def test_a_checkpoint_returns_the_memory_while_sessions_are_idle(self):
+        def allocated_bytes():
+            return sum(path.stat().st_blocks * 512 for path in files(cluster))
+
+        def removed_but_mapped():
+            maps = "".join(pathlib.Path(f"/proc/{pid}/maps").read_text() for pid in cluster.pids().values())
+            return [line for line in maps.splitlines() if f"{SHM}/sixfold-{cluster.id}-" in line and line.endswith("(deleted)")]
+        with self.cluster() as cluster, contextlib.ExitStack() as sessions:
+            create_table(cluster)
+            insert(cluster, range(1000))
+            before = eventually(allocated_bytes)
+            cluster.query("CREATE TABLE d.big AS SELECT a.id, RANDOM_BYTES(1000) AS b FROM d.t a, d.t b WHERE b.id < 10", timeout_s=120)
+            for endpoint in ENDPOINTS:
+                cursor = sessions.enter_context(contextlib.closing(cluster.connect(endpoint, timeout_s=120))).cursor()
+                eventually(lambda: cursor.execute("SELECT COUNT(b) FROM d.big") and cursor.fetchall() == ((10_000,),), 60, "the rows")
+            cursor.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT")
+            cursor.execute("SELECT COUNT(b) FROM d.big")
+            eventually(lambda: allocated_bytes() > before + 30_000_000, 60, "the rows in all three AZs")
+            eventually(lambda: cluster.ctl("compare") and allocated_bytes() < before + 1_000_000, 60, "the removal of the files")
+            eventually(lambda: not removed_but_mapped(), 60, "all processes to close the files")
+            cursor.execute("SELECT COUNT(b) FROM d.big")
+            self.assertEqual(cursor.fetchall(), ((10_000,),))
 
     def test_restored_directories_give_exactly_the_data_that_was_copied(self):
         with self.cluster() as cluster:
