@@ -65,6 +65,13 @@ size_t PendingCommit::bytes() const {
   return bytes;
 }
 
+bool HasRoomToCompress(const CommitRequest& request, uint64_t room_bytes) {
+  if (room_bytes == UINT64_MAX) return true;
+  uint64_t needed_bytes = uint64_t{1} << 30;  // This covers the changes in a full recent layer.
+  for (const Mutation& mutation : request.mutations) needed_bytes += EncodedBytes(mutation);
+  return needed_bytes <= room_bytes;
+}
+
 PendingCommit EncodeCommit(const CommitRequest& request, Epoch epoch, size_t part_bytes,
                            absl::FunctionRef<bool()> may_compress) {
   PendingCommit commit;

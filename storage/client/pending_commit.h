@@ -42,6 +42,11 @@ struct PendingCommit {
   bool frees_space() const { return drops_rows && records.size() == 1; }
 };
 
+/// Returns true if `room_bytes` of disk space are so ample that `request` may be compressed. The
+/// storage daemons estimate the space for a checkpoint from the size of its log, which is too low
+/// for compressed parts.
+bool HasRoomToCompress(const CommitRequest& request, uint64_t room_bytes);
+
 /// Encodes `request` with its mutations sorted by key. A request that is larger than `part_bytes`
 /// is split into records of about that size, which are compressed if `may_compress` returns true.
 /// The caller sets `done` and `since_ms`.

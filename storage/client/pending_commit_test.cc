@@ -56,6 +56,12 @@ TEST_F(EncodeCommitTest, SortsMutationsThatAreOutOfOrder) {
   ExpectAllKeys(Encode(1 << 20, /*compress=*/false));
 }
 
+TEST_F(EncodeCommitTest, CompressionNeedsRoomForTheUncompressedRequestAndAMargin) {
+  EXPECT_TRUE(HasRoomToCompress(request_, UINT64_MAX));
+  EXPECT_TRUE(HasRoomToCompress(request_, (1 << 30) + (1 << 20)));
+  EXPECT_FALSE(HasRoomToCompress(request_, (1 << 30) + 1000));
+}
+
 TEST_F(EncodeCommitTest, CompressesOnlyPartsAndOnlyIfAllowed) {
   const PendingCommit compressed = Encode(kPartBytes, /*compress=*/true);
   ExpectAllKeys(compressed);

@@ -163,10 +163,8 @@ void QuorumWriter::OnOpened(StatusOr<VolumeOpener::Opened> opened, const OpenedC
 
 void QuorumWriter::Commit(const CommitRequest& request, CommitCallback done) {
   const SharedWorkScope for_instance;
-  // The storage daemons estimate the disk space for a checkpoint from the size of its log, so
-  // nothing is compressed while space is short.
-  PendingCommit commit = EncodeCommit(request, epoch_, options_.part_bytes, [this] {
-    return room_bytes() == UINT64_MAX && options_.allows_compression();
+  PendingCommit commit = EncodeCommit(request, epoch_, options_.part_bytes, [&] {
+    return HasRoomToCompress(request, room_bytes()) && options_.allows_compression();
   });
   commit.done = std::move(done);
   commit.since_ms = clock_.MonotonicMillis();
