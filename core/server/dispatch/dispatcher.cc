@@ -211,10 +211,10 @@ ExecutedStatement Dispatcher::RunQueryOrChange(const StatementRequest& request,
   if (request.tree->kind == Statement::Kind::kSelect && runner_.programs().running() == nullptr)
     session_.LimitTime(hinted.time_limit_ms());
   const auto run = [&] { return plans_.Run(request, sink); };
+  const bool may_reply_early =
+      request.tree->kind != Statement::Kind::kInsert && runner_.programs().running() == nullptr;
   ExecutedStatement executed =
-      IsRowChange(*request.tree)
-          ? bracket_.RunChange(run, /*from_client=*/runner_.programs().running() == nullptr)
-          : bracket_.Run(run);
+      IsRowChange(*request.tree) ? bracket_.RunChange(run, may_reply_early) : bracket_.Run(run);
   // SET insert_id applies to one statement.
   if (request.tree->kind == Statement::Kind::kInsert &&
       session_.settings().Variable(vars::InsertId()).integer != 0) {

@@ -39,36 +39,50 @@ ExecutedStatement TransactionBracket::Run(Body body) {
   return executed;
 }
 
-ExecutedStatement TransactionBracket::RunChange(Body body, bool from_client) {
+ExecutedStatement TransactionBracket::RunChange(Body body, bool may_reply_early) {
   if (in_function() || session_.transaction_state().xa() != nullptr) return Run(body);
-  return Run([&] { return RunWithDependencies(body, from_client); });
+  return Run([&] { return RunWithDependencies(body, may_reply_early); });
 }
 
-exec::StatementResult TransactionBracket::RunWithDependencies(Body body, bool from_client) {
-  txn::Transaction& transaction = session_.transaction();
-  transaction.AllowDependencies();
+exec::StatementResult TransactionBracket::RunWithDependencies(Body body, bool may_reply_early) {
+  session_.transaction().AllowDependencies();
   exec::StatementResult result;
   try {
     result = body();
   } catch (const SqlError& error) {
-    // A deadlock has ended the transaction, so no other error may replace it.
-    if (error.code() != ErrorCode::kLockDeadlock) transaction.AwaitDependencies();
+    try {
+      ConfirmStatementReads();
+    } catch (const SqlError&) {
+      // A deadlock ends the transaction, so no other error may replace it.
+      if (error.code() != ErrorCode::kLockDeadlock) throw;
+    }
     throw;
   }
-  // A commit with changes follows its dependencies in the log, and fails if they do.
-  const bool commits_now = !session_.transaction_state().in_transaction();
-  const bool is_plain_success = from_client && result.affected_rows > 0 && result.insert_id == 0 &&
-                                session_.diagnostics().total() == 0;
-  if (!transaction.has_permanent_changes() || !(commits_now || is_plain_success))
-    transaction.AwaitDependencies();
+  if (MustAwaitDependencies(result, may_reply_early)) ConfirmStatementReads();
   return result;
 }
 
-void TransactionBracket::AwaitDependencies() {
-  txn::Transaction* const transaction = session_.transaction_state().current();
-  if (transaction == nullptr) return;
+bool TransactionBracket::MustAwaitDependencies(const exec::StatementResult& result,
+                                               bool may_reply_early) {
+  if (!session_.transaction().has_permanent_changes() || session_.diagnostics().total() != 0)
+    return true;
+  // The reply to an autocommit statement waits for its commit, which fails if its dependencies do.
+  if (!session_.transaction_state().in_transaction()) return false;
+  return !may_reply_early || result.affected_rows == 0 || result.insert_id != 0;
+}
+
+void TransactionBracket::ConfirmStatementReads() {
   try {
-    transaction->AwaitDependencies();
+    session_.transaction().AwaitDependencies();
+  } catch (const SqlError&) {
+    session_.diagnostics().Clear();
+    throw;
+  }
+}
+
+void TransactionBracket::AwaitDependencies() {
+  try {
+    session_.transaction_state().AwaitDependencies();
   } catch (const SqlError& error) {
     if (error.code() == ErrorCode::kLockDeadlock) session_.transaction_state().Rollback();
     throw;

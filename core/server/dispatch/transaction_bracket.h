@@ -27,8 +27,9 @@ class TransactionBracket {
   ExecutedStatement Run(Body body);
 
   /// Works like Run() for an INSERT, UPDATE or DELETE, which may take row locks from submitted
-  /// commits. `from_client` is false for a statement of a stored program.
-  ExecutedStatement RunChange(Body body, bool from_client);
+  /// commits. If `may_reply_early` is true, a plain success inside a transaction does not wait for
+  /// those commits.
+  ExecutedStatement RunChange(Body body, bool may_reply_early);
 
   /// Waits until the commits that the open transaction depends on are durable. If one was refused,
   /// ends the transaction and throws ER_LOCK_DEADLOCK (1213).
@@ -41,7 +42,11 @@ class TransactionBracket {
   bool in_function() const { return function_depth_ > 0; }
 
  private:
-  exec::StatementResult RunWithDependencies(Body body, bool from_client);
+  exec::StatementResult RunWithDependencies(Body body, bool may_reply_early);
+  bool MustAwaitDependencies(const exec::StatementResult& result, bool may_reply_early);
+  /// Waits for the commits that the statement has read. If that fails, discards the statement's
+  /// warnings, because they can quote the rows of those commits.
+  void ConfirmStatementReads();
   exec::StatementResult RunInCallersStatement(Body body);
   exec::StatementResult RunWithinMemoryLimit(Body body);
 

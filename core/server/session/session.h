@@ -159,10 +159,12 @@ class Session final : public plan::SessionContext {
   types::Value UserVariable(std::string_view name, types::DataType* type) override;
   void SetUserVariable(std::string_view name, const types::Value& value,
                        const types::DataType& type) override {
+    transaction_state().AwaitDependencies();
     user_variables_.Set(name, value, type);
   }
   uint64_t last_insert_id() const override { return statement_.last_insert_id(); }
   void set_last_insert_id(uint64_t value) override {
+    transaction_state().AwaitDependencies();
     statement_.set_last_insert_id(value);
     statement_.set_null_is_last_id(value != 0);
   }

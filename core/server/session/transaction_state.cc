@@ -54,6 +54,10 @@ void TransactionState::Rollback() {
   Detach().reset();
 }
 
+void TransactionState::AwaitDependencies() {
+  if (transaction_ != nullptr) transaction_->AwaitDependencies();
+}
+
 void TransactionState::set_xa(std::unique_ptr<XaBranch> branch) { xa_ = std::move(branch); }
 
 std::unique_ptr<XaBranch> TransactionState::DetachXa() { return std::move(xa_); }

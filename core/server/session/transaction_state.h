@@ -55,6 +55,9 @@ class TransactionState {
   std::unique_ptr<txn::Transaction> Detach();
   /// Rolls back and destroys the open transaction, if there is one.
   void Rollback();
+  /// Calls Transaction::AwaitDependencies() on the open transaction, if there is one. Call this
+  /// before a statement changes session state that a rollback does not restore.
+  void AwaitDependencies();
 
   NextTransaction& next_transaction() { return next_transaction_; }
   TemporaryChanges& temporary_changes() { return temporary_changes_; }
