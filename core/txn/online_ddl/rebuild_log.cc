@@ -13,8 +13,9 @@ constexpr uint64_t kEntryBytes = 256;
 
 void RebuildLog::BeforeChange(const TransactionParts& changer, std::string_view clustered_key) {
   if (overflowed()) return;
+  // An entry names one transaction, so the commit of the row's previous changer must be decided.
+  changer.views.AwaitDependencies();
   MutexLock lock(mutex_);
-  // The transaction that changed the row before has ended, because it held the row's lock.
   if (changers_.insert_or_assign(std::string(clustered_key), changer.context.core()).second)
     bytes_ += clustered_key.size() + kEntryBytes;
   if (bytes_ > bytes_max_) overflowed_.store(true, std::memory_order_relaxed);
