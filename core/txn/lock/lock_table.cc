@@ -408,6 +408,8 @@ LockOutcome LockTable::Sleep(Request& request, const LockWaitOptions& wait_optio
   }
   if (wait_options.waiting != nullptr)
     wait_options.waiting->store(WaitFor::kNothing, std::memory_order_relaxed);
+  const MutexUnlock unlock(mutex_);
+  blocking.reset();
   return outcome;
 }
 
@@ -714,6 +716,7 @@ bool LockTable::FindCycle(LockOwner* from, LockOwner* target, std::vector<LockOw
 
 template <typename ModeOf>
 void LockTable::LowerRecord(LockOwner& owner, std::string_view key, ModeOf mode_of) {
+  const UninterruptibleScope keeps_table_consistent;
   MutexLock lock(mutex_);
   IndexLocks& index = IndexOf(IndexPrefixOf(key));
   if (CompactLocks* locks = index.CompactLocksWith(owner, key)) {
