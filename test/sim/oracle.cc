@@ -140,6 +140,9 @@ void Oracle::OnOutcome(SimTxn& txn, Epoch epoch, storage::CommitOutcome outcome,
   if (!by_lsn_.emplace(lsn, &txn).second)
     Fail(fmt::format("two transactions were committed at LSN {}", lsn));
   for (const LaneStep& step : txn.steps) {
+    if (step.before->txn->state == State::kRefused)
+      Fail(fmt::format("transaction {} is durable, but it depends on the refused transaction {}",
+                       txn.id, step.before->txn->id));
     // A fenced writer may learn late of a commit that became durable before it was fenced.
     auto& acked = acked_[step.lane];
     const auto own = acked.emplace(lsn, &step).first;

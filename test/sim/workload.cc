@@ -16,6 +16,8 @@ namespace {
 constexpr size_t kAccounts = 4;
 constexpr size_t kRing = 5;
 constexpr size_t kJournal = 12;  // The number of recent steps that have a journal row.
+constexpr size_t kMaxStepsInFlight = 3;
+constexpr uint64_t kDependantOneIn = 4;
 constexpr int64_t kFirstBalance = 1000;
 constexpr uint64_t kDecidedPollIntervalUs = 100'000;
 
@@ -75,7 +77,7 @@ Workload::Workload(SimProcess& process, storage::VolumeWriter& writer, Oracle& o
 
 bool Workload::idle() const {
   return std::all_of(lanes_.begin(), lanes_.end(),
-                     [](const Lane& lane) { return lane.in_flight == nullptr; });
+                     [](const Lane& lane) { return lane.in_flight.empty(); });
 }
 
 void Workload::Think(size_t lane) {
@@ -84,34 +86,47 @@ void Workload::Think(size_t lane) {
 }
 
 void Workload::Run(size_t lane) {
-  if (stopped_ || lanes_[lane].in_flight != nullptr) return;
+  const bool depends = !lanes_[lane].in_flight.empty();
+  if (stopped_ || lanes_[lane].in_flight.size() >= kMaxStepsInFlight) return;
+  if (depends && lanes_[lane].chain->broken()) return;
   if (writer_.fenced()) {
     stopped_ = true;
     return;
   }
   std::vector<size_t> taken = {lane};
   const size_t other = process_.random().Uniform(lanes_.size());
-  if (other != lane && lanes_[other].in_flight == nullptr && process_.random().Uniform(3) == 0)
+  if (!depends && other != lane && lanes_[other].in_flight.empty() &&
+      process_.random().Uniform(3) == 0)
     taken.push_back(other);
   SimTxn& txn = oracle_.NewTxn();
   txn.highest_id = txn.id;
-  for (const size_t each : taken) {
-    LaneStep step;
-    step.txn = &txn;
-    step.lane = each;
-    step.before = lanes_[each].head;
-    step.number = step.before->number + 1;
-    step.rows = step.before->rows;
-    step.table = step.before->table;
-    Change(each, &step.rows, step.number);
-    if (options_.tables) ChangeTable(step);
-    step.rows[Oracle::Prefix(each) + "last"] = std::to_string(txn.id);
-    txn.highest_id = std::max(txn.highest_id, step.before->txn->highest_id);
-    txn.steps.push_back(std::move(step));
-    lanes_[each].in_flight = &txn;
-  }
+  for (const size_t each : taken) txn.steps.push_back(NextStep(each, txn));
   Transfer(taken.front(), taken.back(), &txn.steps.front().rows, &txn.steps.back().rows);
-  Write(txn);
+  const auto chain = depends ? lanes_[lane].chain : std::make_shared<storage::CommitChain>();
+  for (const LaneStep& step : txn.steps) {
+    lanes_[step.lane].in_flight.push_back(&step);
+    lanes_[step.lane].chain = chain;
+  }
+  if (process_.random().Uniform(kDependantOneIn) == 0) Think(lane);
+  Write(txn, chain, depends);
+}
+
+LaneStep Workload::NextStep(size_t lane, SimTxn& txn) {
+  const Lane& state = lanes_[lane];
+  LaneStep step;
+  step.txn = &txn;
+  step.lane = lane;
+  const bool follows =
+      !state.in_flight.empty() && state.in_flight.back()->number > state.head->number;
+  step.before = follows ? state.in_flight.back() : state.head;
+  step.number = step.before->number + 1;
+  step.rows = step.before->rows;
+  step.table = step.before->table;
+  Change(lane, &step.rows, step.number);
+  if (options_.tables) ChangeTable(step);
+  step.rows[Oracle::Prefix(lane) + "last"] = std::to_string(txn.id);
+  txn.highest_id = std::max(txn.highest_id, step.before->txn->highest_id);
+  return step;
 }
 
 void Workload::Change(size_t lane, Rows* rows, uint64_t number) {
@@ -167,10 +182,13 @@ void Workload::Transfer(size_t from, size_t to, Rows* from_rows, Rows* to_rows) 
   (*to_rows)[target] = std::to_string(Number(*to_rows, target) + amount);
 }
 
-void Workload::Write(SimTxn& txn) {
+void Workload::Write(SimTxn& txn, std::shared_ptr<storage::CommitChain> chain,
+                     bool depends_on_chain) {
   using storage::MutationKind;
   storage::CommitRequest request;
   request.txn = TxnId(txn.id);
+  request.chain = std::move(chain);
+  request.depends_on_chain = depends_on_chain;
   for (const LaneStep& step : txn.steps) {
     for (const auto& [key, value] : step.rows) {
       const auto old = step.before->rows.find(key);
@@ -204,17 +222,20 @@ void Workload::OnFinished(SimTxn& txn, storage::CommitOutcome outcome, Lsn) {
   durable_ += durable ? 1 : 0;
   for (const LaneStep& step : txn.steps) {
     Lane& lane = lanes_[step.lane];
-    lane.in_flight = nullptr;
-    if (durable) lane.head = &step;
-    Think(step.lane);
+    std::erase(lane.in_flight, &step);
+    // A step with an unknown outcome may be reported as durable after the step that follows it.
+    if (durable && step.number > lane.head->number) lane.head = &step;
+    if (lane.in_flight.empty()) Think(step.lane);
   }
 }
 
 void Workload::PollDecidedCommits() {
   for (const storage::DecidedCommit& decided : writer_.TakeDecided()) {
     for (Lane& lane : lanes_) {
-      if (lane.in_flight == nullptr || lane.in_flight->id != decided.txn.value()) continue;
-      SimTxn& txn = *lane.in_flight;
+      const auto step = std::ranges::find(lane.in_flight, decided.txn.value(),
+                                          [](const LaneStep* each) { return each->txn->id; });
+      if (step == lane.in_flight.end()) continue;
+      SimTxn& txn = *(*step)->txn;
       oracle_.OnOutcome(txn, writer_.epoch(), storage::CommitOutcome::kDurable, decided.lsn);
       OnFinished(txn, storage::CommitOutcome::kDurable, decided.lsn);
       break;

@@ -1,5 +1,6 @@
-// The clients of the writer instance. They run transactions over the oracle's lanes, one at a time
-// in each lane.
+// The clients of the writer instance. They run transactions over the oracle's lanes, normally one
+// at a time in each lane. Sometimes a transaction builds on the undecided ones before it, and is
+// tied to them by a CommitChain.
 //
 // The transactions transfer money between accounts (also across lanes), relink a ring, move a
 // unique key and increment a counter. Some are large enough to be logged in several parts. If
@@ -9,6 +10,7 @@
 #include <memory>
 #include <vector>
 
+#include "storage/client/commit_chain.h"
 #include "storage/client/volume.h"
 #include "test/sim/oracle.h"
 #include "test/sim/sim_world.h"
@@ -40,16 +42,20 @@ class Workload {
 
  private:
   struct Lane {
-    const LaneStep* head = nullptr;
-    SimTxn* in_flight = nullptr;  // Also set while the outcome is unknown.
+    const LaneStep* head = nullptr;  // The last durable step.
+    /// The steps that are undecided or have an unknown outcome, oldest first.
+    std::vector<const LaneStep*> in_flight;
+    std::shared_ptr<storage::CommitChain> chain;  // The chain of those steps.
     TaskLoop::Timer next;
   };
   void Think(size_t lane);
   void Run(size_t lane);
+  /// Returns the step that `txn` makes in a lane after the lane's last submitted step.
+  LaneStep NextStep(size_t lane, SimTxn& txn);
   void Change(size_t lane, Rows* rows, uint64_t number);
   void ChangeTable(LaneStep& step);
   void Transfer(size_t from, size_t to, Rows* from_rows, Rows* to_rows);
-  void Write(SimTxn& txn);
+  void Write(SimTxn& txn, std::shared_ptr<storage::CommitChain> chain, bool depends_on_chain);
   void OnFinished(SimTxn& txn, storage::CommitOutcome outcome, Lsn lsn);
   void PollDecidedCommits();
 
