@@ -69,7 +69,7 @@ void MergedCursor::NotePassed() {
 
 const WriteSet::DeletedRun* MergedCursor::UsableRun() const {
   const WriteSet::DeletedRun* run = changes_ == nullptr ? nullptr : changes_->deleted_run();
-  // Views that show undecided commits all report kMaxLsn, although their rows may differ.
+  // Views that show the CommitOverlay all report kMaxLsn, although their rows may differ.
   const bool usable = run != nullptr && run->statement < statement_limit_ &&
                       run->lsn == view_.lsn() && run->lsn != kMaxLsn;
   return usable ? run : nullptr;

@@ -71,6 +71,7 @@ void VolumeTransaction::RollbackStatement() {
   statements_.DiscardRowDeltas();
   changes_.Undo(statements_.rollback_mark());
   metadata_locks_.ReleaseChangeIntention();
+  views_.latest().Release();  // An idle client must not keep commits in the overlay.
 }
 
 void VolumeTransaction::BeginInnerStatement() {

@@ -43,6 +43,19 @@ class OverlayView::Cursor final : public storage::RowCursor {
     return forward_ ? SeekBackward(std::string(row().key)) : Step();
   }
 
+  bool SetRange(std::string_view begin, std::string_view end) override {
+    if (!stored_->SetRange(begin, end)) return false;
+    begin_ = begin;
+    end_ = end;
+    on_change_ = false;
+    return true;
+  }
+
+  StatusOr<size_t> TakeRows(std::span<storage::RowView> rows) override {
+    if (view_.uses_overlay()) return size_t{0};
+    return stored_->TakeRows(rows);
+  }
+
   bool Valid() const override { return on_change_ || stored_->Valid(); }
   const storage::RowView& row() const override { return on_change_ ? change_ : stored_->row(); }
 
@@ -84,7 +97,7 @@ class OverlayView::Cursor final : public storage::RowCursor {
   }
 
   OverlayView& view_;
-  const std::string begin_, end_;
+  std::string begin_, end_;
   const std::unique_ptr<storage::RowCursor> stored_;
   /// The lowest key that is still ahead of a forward scan, or the key that a backward scan has
   /// passed last.
@@ -94,9 +107,7 @@ class OverlayView::Cursor final : public storage::RowCursor {
   bool forward_ = true;
 };
 
-Lsn OverlayView::lsn() const {
-  return scope_.submitted != 0 ? kMaxLsn : std::max(scope_.durable, stored_->lsn());
-}
+Lsn OverlayView::lsn() const { return uses_overlay() ? kMaxLsn : stored_->lsn(); }
 
 StatusOr<bool> OverlayView::Get(std::string_view key, storage::RowView* row) {
   if (!uses_overlay() || key.empty()) return stored_->Get(key, row);

@@ -28,8 +28,7 @@ class OverlayView final : public storage::ReadView {
   void set_scope(OverlayScope scope) { next_scope_ = std::move(scope); }
   const OverlayScope& scope() const { return next_scope_; }
 
-  /// Returns the LSN at which storage has the same rows, or kMaxLsn if the scope includes submitted
-  /// commits.
+  /// Returns the LSN at which storage has the same rows, or kMaxLsn if the view uses the overlay.
   Lsn lsn() const override;
   StatusOr<bool> Get(std::string_view key, storage::RowView* row) override;
   std::unique_ptr<storage::RowCursor> NewCursor(std::string_view begin,

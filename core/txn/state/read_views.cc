@@ -134,6 +134,10 @@ bool ReadViews::TryRegisterSnapshot() {
 
 void ReadViews::AdvanceLatest(Lsn lsn) {
   DCHECK(lsn >= latest_.lsn());
+  if (lsn < required_in_storage_) {
+    manager_.WaitApplied(required_in_storage_, context_.options().killed);
+    lsn = NewestApplied(required_in_storage_);
+  }
   latest_.MoveTo(lsn);
 }
 
@@ -165,24 +169,31 @@ storage::ReadView& ReadViews::NewestView() {
   return latest_.Use();
 }
 
+bool ReadViews::LatestShows(Lsn lsn) const {
+  if (!latest_.has_lsn() || shown_dependency_ != dependency_.number()) return false;
+  if (shows_submitted_commits() != dependency_.outstanding()) return false;
+  // The row of a submitted commit hides a newer row in storage until the commit's LSN is known.
+  if (!shows_submitted_commits() && lsn <= latest_.lsn()) return true;
+  // A commit outside the overlay, such as that of an XA branch, can be recorded after later ones.
+  return lsn <= overlay_view_.scope().durable &&
+         manager_.freshness().RequiredInStorage(lsn) <= latest_.lsn();
+}
+
 bool ReadViews::RefreshLatest(uint32_t freshness_slot) {
   dependency_.Update();
-  const OverlayScope& shown = overlay_view_.scope();
   Lsn needed = manager_.freshness().RequiredLsn(freshness_slot);
-  // The row of a submitted commit hides a newer row in storage until the commit's LSN is known.
-  const Lsn fresh = shown.submitted != 0 ? shown.durable : std::max(shown.durable, latest_.lsn());
-  const bool has_new_dependency =
-      std::exchange(shown_dependency_, dependency_.number()) != dependency_.number();
-  if (latest_.has_lsn() && fresh >= needed && !has_new_dependency) return false;
+  if (LatestShows(needed)) return false;
+  shown_dependency_ = dependency_.number();
   // A submitted commit may be based on any durable commit.
   if (shown_dependency_ != 0) needed = std::max(needed, manager_.last_commit());
-  const Lsn in_storage = manager_.freshness().RequiredInStorage(needed);
-  manager_.WaitApplied(in_storage, context_.options().killed);
-  overlay_view_.set_scope({std::max(needed, shown.durable),
-                           dependency_.outstanding() ? dependency_.number() : 0,
-                           dependency_.chain()});
-  AdvanceLatest(NewestApplied(in_storage));
+  needed = std::max(needed, overlay_view_.scope().durable);
+  overlay_view_.set_scope(
+      {needed, dependency_.outstanding() ? dependency_.number() : 0, dependency_.chain()});
+  // If the wait for storage is interrupted, the next use of the view waits again. The transaction
+  // keeps its lock in that case, and will not refresh the view for it a second time.
+  required_in_storage_ = manager_.freshness().RequiredInStorage(needed);
   latest_.Invalidate();
+  AdvanceLatest(NewestApplied(Lsn()));
   return true;
 }
 

@@ -16,6 +16,7 @@
 //  4. A statement never reads the snapshot with a table definition that was replaced before the
 //     snapshot was taken. It fails with ER_TABLE_DEF_CHANGED (1412) instead.
 //  5. A snapshot is taken only when the commits that the transaction depends on are durable.
+//  6. The latest view never opens below `required_in_storage_`.
 //
 // A function that waits for this instance to apply the log throws ER_QUERY_INTERRUPTED (1317) if
 // the statement is killed. Any function that opens a view throws SqlError if storage fails.
@@ -119,7 +120,11 @@ class ReadViews final : public LockWaiter {
   bool TryRegisterSnapshot();
   void VerifyResolvedTables();
   void DropPastViews();
+  /// Moves the latest view to `lsn`, or to `required_in_storage_` if that is higher.
   void AdvanceLatest(Lsn lsn);
+  /// Returns true if the latest view shows the durable commits up to `lsn` and the transaction's
+  /// current dependencies.
+  bool LatestShows(Lsn lsn) const;
   /// Returns the newest LSN that is readable after a wait for `waited`. Progress() alone is not
   /// enough, because it may describe one AZ while another AZ ended the wait.
   Lsn NewestApplied(Lsn waited) const;
@@ -128,6 +133,7 @@ class ReadViews final : public LockWaiter {
   TransactionManager& manager_;
   CommitDependency& dependency_;
   uint64_t shown_dependency_ = 0;  // CommitDependency::number() at the last RefreshLatest()
+  Lsn required_in_storage_;        // the overlay lacks commits up to this LSN that the view needs
   OverlayView overlay_view_;       // the view of `latest_`
   ViewSlot snapshot_;
   ViewSlot latest_;
