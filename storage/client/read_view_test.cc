@@ -84,6 +84,7 @@ class ReadViewModel {
     auto cursor = view.NewCursor(begin, end);
     CheckScan(*cursor, expected, true);
     CheckScan(*cursor, expected, false);
+    CheckScanInRuns(*cursor, expected);
     for (int i = 0; i < 4; ++i) CheckWalk(*cursor, expected);
     for (const std::string& key : keys_) {
       RowView row;
@@ -108,6 +109,26 @@ class ReadViewModel {
     }
     if (!forward) std::reverse(seen.begin(), seen.end());
     ASSERT_EQ(seen.size(), expected.size());
+    ASSERT_EQ(seen, expected);
+  }
+
+  // Checks a scan with TakeRows(). The rows that it takes must stay valid while the cursor moves.
+  void CheckScanInRuns(RowCursor& cursor, const Rows& expected) {
+    std::vector<RowView> taken;
+    std::deque<std::string> keys;
+    ASSERT_TRUE(cursor.SeekForward("").ok());
+    while (cursor.Valid()) {
+      std::vector<RowView> run(1 + taken.size() % 13);
+      const auto count = cursor.TakeRows(run);
+      ASSERT_TRUE(count.ok()) << count.status();
+      taken.insert(taken.end(), run.begin(), run.begin() + *count);
+      if (*count > 0) continue;
+      ASSERT_TRUE(IsLongKey(cursor.row().key));
+      taken.push_back({keys.emplace_back(cursor.row().key), cursor.row().value});
+      ASSERT_TRUE(cursor.Next().ok());
+    }
+    Rows seen;
+    for (const RowView& row : taken) seen.emplace_back(row.key, row.value);
     ASSERT_EQ(seen, expected);
   }
 
