@@ -1,6 +1,6 @@
 // Kills processes that hold an LMDB read transaction of this AZ for too long. Such a transaction
-// prevents the reuse of all pages that were freed after it began, so the recent layer
-// (recent_layer.h) would grow in memory without limit.
+// prevents the reuse of all pages that were freed after it began, so a base store would grow
+// without limit. A reader of a trie (trie_env.h) holds up nothing, and is therefore not watched.
 //
 // The age of a transaction counts from the moment at which it is no longer the newest. The limit is
 // `held_max_ms`, and at most kStoppedMaxMs for a process that is stopped (by SIGSTOP or a

@@ -587,8 +587,8 @@ TEST(StorageTest, a_snapshot_beyond_the_age_limit_fails_and_is_named) {
             std::string::npos);
 }
 
-/// Forks a process that opens a read view, writes a byte to `ready`, raises `signal_number` unless
-/// it is 0, and then sleeps. Returns its pid.
+/// Forks a process that begins to read the base store, writes a byte to `ready`, raises
+/// `signal_number` unless it is 0, and then sleeps. Returns its pid.
 pid_t HoldARead(const VolumeOptions& options, int signal_number, int ready) {
   const pid_t child = fork();
   if (child != 0) return child;
@@ -597,13 +597,15 @@ pid_t HoldARead(const VolumeOptions& options, int signal_number, int ready) {
   const Lsn now = (*reader)->Progress().applied;
   auto view = (*reader)->OpenView(now);
   RowView row;
-  if (!view.ok() || !(*view)->Get("k0", &row).ok()) _exit(2);
+  if (!view.ok() || !(*view)->Get("not in the recent layer", &row).ok()) _exit(2);
   if (write(ready, "x", 1) != 1) _exit(3);
   if (signal_number != 0) raise(signal_number);
   for (;;) pause();
 }
 
 void ExpectKilledForItsRead(StorageCluster& cluster, VolumeWriter& writer, int signal_number) {
+  const Lsn last = WriteRows(writer, 5, "v1");
+  ASSERT_TRUE(WaitFor([&] { return cluster.CaughtUp('a', last); }));
   int ready[2];
   ASSERT_EQ(pipe(ready), 0);
   const pid_t child = HoldARead(cluster.Options(), signal_number, ready[1]);
@@ -611,7 +613,7 @@ void ExpectKilledForItsRead(StorageCluster& cluster, VolumeWriter& writer, int s
   ASSERT_EQ(read(ready[0], &byte, 1), 1);
   int status = 0;
   ASSERT_TRUE(WaitFor([&] {
-    WriteRows(writer, 5, "later");  // The child's transaction is then no longer the newest.
+    WriteRows(writer, 5, "later");  // Their checkpoint makes the child's transaction an old one.
     return waitpid(child, &status, WNOHANG) == child;
   }));
   EXPECT_TRUE(WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL) << status;
@@ -622,12 +624,10 @@ void ExpectKilledForItsRead(StorageCluster& cluster, VolumeWriter& writer, int s
 }
 
 TEST(StorageTest, a_process_that_holds_a_read_too_long_is_killed_a_stopped_one_too) {
-  StorageCluster cluster("read_hold_max_s: 2");
+  StorageCluster cluster("read_hold_max_s: 2, checkpoint_interval_ms: 100");
   cluster.StartAll();
   auto writer = OpenVolumeWriter(cluster.Options());
   ASSERT_TRUE(writer.ok()) << writer.status();
-  const Lsn last = WriteRows(**writer, 5, "v1");
-  ASSERT_TRUE(WaitFor([&] { return cluster.CaughtUp('a', last); }));
   ExpectKilledForItsRead(cluster, **writer, 0);
   ExpectKilledForItsRead(cluster, **writer, SIGSTOP);
 }
