@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/exec/operators/filter/filter_compiler.h"
+#include "core/plan/optimizer_switch.h"
 #include "core/plan/physical/table_access.h"
 
 namespace sixfold::exec {
@@ -29,6 +30,7 @@ uint32_t ScanFilter::slot_end() const {
 }
 
 void ScanFilter::Compile(EvalContext& context) {
+  if (!plan::IsOptimizerEnabled(*context.session)) return;
   FilterCompiler compiler(access_, context);
   typed_.resize(conditions_.size());
   for (size_t i = 0; i < typed_.size(); ++i) {
