@@ -101,7 +101,6 @@ void VolumeTableReader::Open(const ScanRequest& request) {
   if (lock_ != LockMode::kNone) {
     RequireMayLock();
     transaction_.metadata_locks.LockForRowAccess(table_, IntentionOf(lock_));
-    transaction_.views.RefreshForLockingScan();
   }
   filter_ = nullptr;
   rows_ = request.rows;
@@ -119,6 +118,8 @@ void VolumeTableReader::Open(const ScanRequest& request) {
       EncodeRange(*table_, index(), request.lower, request.upper, &begin_, &end_);
   done_ = shape == RangeShape::kEmpty;
   unique_point_ = shape == RangeShape::kUniquePoint;
+  // A single key is locked before it is read, which refreshes the view as far as necessary.
+  if (lock_ != LockMode::kNone && !unique_point_) transaction_.views.RefreshForLockingScan();
   bounds_rows_ =
       std::max(request.lower.values.size(), request.upper.values.size()) > index().parts.size();
   if (request.lower.values.empty() && request.upper.values.empty()) {
