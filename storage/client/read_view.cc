@@ -222,15 +222,8 @@ StatusOr<size_t> MergedCursor<Base>::TakeRecentRows(std::span<RowView> rows) {
   RETURN_IF_ERROR(Advance());
   const bool base_follows = base_->valid() && InRange(base_->key());
   const std::string_view limit = base_follows ? base_->key() : std::string_view(end_);
-  RecentCursor& recent = *recent_;
-  size_t count = 1;
-  for (; count < rows.size() && recent.valid(); ++count) {
-    const std::string_view key = recent.key();
-    if (recent.version().tombstone || IsLongKey(key) || !IsBelowLimit(key, limit)) break;
-    rows[count] = {key, recent.version().value, recent.version().lsn};
-    RETURN_IF_ERROR(recent.Next());
-  }
-  return count;
+  ASSIGN_OR_RETURN(const size_t following, recent_->TakeRows(limit, rows.subspan(1)));
+  return 1 + following;
 }
 
 // Reverses the scan direction. Afterwards each underlying cursor is on the current key, or past it

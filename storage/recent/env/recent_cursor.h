@@ -6,11 +6,14 @@
 // released. The view of a long key (version_key.h) is valid only until the cursor moves.
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 
 #include "core/base/ids.h"
 #include "core/base/status.h"
+#include "storage/lmdb/version_key.h"
+#include "storage/log/row_view.h"
 #include "storage/recent/env/recent_version.h"
 
 namespace sixfold::storage {
@@ -42,6 +45,12 @@ class RecentCursor {
   virtual Status SeekBackward(std::string_view target) = 0;
   virtual Status Next() = 0;
   virtual Status Prev() = 0;
+  /// Stores the current row and the rows after it in `rows`, moves past them, and returns their
+  /// number. It stops at a tombstone, at a long key, and at a key that is not below `limit`. An
+  /// empty `limit` means no bound.
+  virtual StatusOr<size_t> TakeRows(std::string_view limit, std::span<RowView> rows) {
+    return TakeRowsOf(*this, limit, rows);
+  }
   bool valid() const { return valid_; }
   std::string_view key() const { return key_; }
   const RecentVersion& version() const { return version_; }
@@ -54,6 +63,20 @@ class RecentCursor {
                                                Lsn since) const = 0;
 
  protected:
+  /// Implements TakeRows(). If `Cursor` is a final class, its steps are not virtual calls.
+  template <typename Cursor>
+  static StatusOr<size_t> TakeRowsOf(Cursor& cursor, std::string_view limit,
+                                     std::span<RowView> rows) {
+    size_t count = 0;
+    for (; count < rows.size() && cursor.valid(); ++count) {
+      const std::string_view key = cursor.key();
+      if (cursor.version().tombstone || IsLongKey(key) || !IsBelowLimit(key, limit)) break;
+      rows[count] = {key, cursor.version().value, cursor.version().lsn};
+      RETURN_IF_ERROR(cursor.Next());
+    }
+    return count;
+  }
+
   Lsn snapshot_;
   std::string_view begin_;
   std::string_view end_;

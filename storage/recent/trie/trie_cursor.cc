@@ -33,6 +33,11 @@ Status TrieCursor::Prev() {
   return Settle(path_.Step(TriePath::kBackward), TriePath::kBackward);
 }
 
+[[gnu::flatten]] StatusOr<size_t> TrieCursor::TakeRows(std::string_view limit,
+                                                       std::span<RowView> rows) {
+  return TakeRowsOf(*this, limit, rows);
+}
+
 Status TrieCursor::Settle(Status moved, TriePath::Direction direction) {
   valid_ = false;
   for (; moved.ok() && path_.valid(); moved = path_.Step(direction)) {

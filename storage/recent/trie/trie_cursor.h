@@ -18,6 +18,7 @@ class TrieCursor final : public RecentCursor {
   Status SeekBackward(std::string_view target) override;
   Status Next() override;
   Status Prev() override;
+  StatusOr<size_t> TakeRows(std::string_view limit, std::span<RowView> rows) override;
   StatusOr<std::string> UnchangedUntil(std::string_view from, std::string_view to,
                                        Lsn since) const override;
 

@@ -39,8 +39,8 @@ class TrieEnv final : public RecentEnv {
   MappedFile& log_file() const { return *log_file_; }
 
   // These mark the environment as corrupt, and return the error for a failed check.
-  Status CorruptSlot() const;
-  Status CorruptVersion() const;
+  [[gnu::cold, gnu::noinline]] Status CorruptSlot() const;
+  [[gnu::cold, gnu::noinline]] Status CorruptVersion() const;
 
  private:
   static StatusOr<std::unique_ptr<TrieEnv>> Open(const std::string& directory, bool writable);

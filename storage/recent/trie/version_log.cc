@@ -1,5 +1,9 @@
 #include "storage/recent/trie/version_log.h"
 
+// A scan verifies every version, so the hash of a head is computed inline.
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
 #include <algorithm>
 
 #include "core/base/checksum.h"
@@ -45,7 +49,8 @@ size_t VersionLog::MaxBytes(std::string_view key, std::string_view value) {
 /// The offset and the seed are included, so that a version is valid only in its own place.
 uint32_t VersionLog::HeadChecksum(const char* start, const char* end) const {
   const uint64_t place = (seed_ + static_cast<uint64_t>(start - map_)) * 0x9e3779b9'7f4a7c15;
-  return static_cast<uint32_t>(Checksum64({start + sizeof(uint32_t), end}) ^ place >> 32);
+  const std::string_view summed(start + sizeof(uint32_t), end);
+  return static_cast<uint32_t>(XXH3_64bits(summed.data(), summed.size()) ^ place >> 32);
 }
 
 size_t VersionLog::Write(size_t offset, std::string_view key, const RecentVersion& version,
