@@ -65,7 +65,7 @@ KeyTree::Position KeyTree::Find(std::string_view key) const {
   Node* node = root_;
   for (uint32_t level = 0; level < inner_levels_; ++level) {
     node = static_cast<Inner*>(node)->children[CountBelow(*node, key, &found)];
-    PrefetchBytes(node, sizeof(Node));
+    PrefetchBytes(node, level + 1 < inner_levels_ ? sizeof(Inner) : sizeof(Node));
   }
   const uint32_t slot = CountBelow(*node, key, &found);
   return PositionIn(node, slot, found);
