@@ -155,7 +155,7 @@ void MergedCursor::SeekForward(std::string_view target) {
     passed_.statement = run->statement;
   }
   MustRead(base_->SeekForward(target));
-  entry_ = changes_ == nullptr ? nullptr : changes_->LowerBound(target);
+  entry_ = changes_ == nullptr ? nullptr : changes_->LowerBound(target, end_);
   SettleForward();
   if (!PassedLongRun()) return;
   changes_->RecordDeletedRun(

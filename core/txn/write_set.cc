@@ -1,5 +1,8 @@
 #include "core/txn/write_set.h"
 
+#include <algorithm>
+#include <utility>
+
 #include "core/base/check.h"
 #include "core/base/work_monitor.h"
 #include "core/txn/encoding/keyspace.h"
@@ -10,19 +13,62 @@ namespace sixfold::txn {
 
 WriteSet::WriteSet(uint64_t limit_bytes) : limit_bytes_(limit_bytes) {}
 
-WriteSet::Entry* WriteSet::FindOrInsert(std::string_view key) {
-  const KeyTree::Position position = tree_.Find(key);
-  auto* const next = static_cast<Entry*>(position.lower_bound);
-  if (position.found) return next;
-
+WriteSet::Entry* WriteSet::NewEntry(std::string_view key) {
   RequireStorableKey(key);
   bytes_ += sizeof(Entry) + key.size();
   Entry* entry = new (arena_.Allocate(sizeof(Entry), alignof(Entry))) Entry;
   entry->key = arena_.Copy(key);
-  entry->next = next;
-  (position.before == nullptr ? first_ : static_cast<Entry*>(position.before)->next) = entry;
-  tree_.Insert(position, entry);
   return entry;
+}
+
+void WriteSet::Link(const KeyTree::Position& position, Entry* entry) {
+  entry->next = static_cast<Entry*>(position.lower_bound);
+  if (position.before != nullptr) static_cast<Entry*>(position.before)->next = entry;
+  tree_.Insert(position, entry);
+}
+
+WriteSet::Entry* WriteSet::FindOrInsert(std::string_view key) {
+  if (deferred_.HasIndexOf(key)) InsertDeferred();
+  const KeyTree::Position position = tree_.Find(key);
+  if (position.found) return static_cast<Entry*>(position.lower_bound);
+  Entry* const entry = NewEntry(key);
+  Link(position, entry);
+  return entry;
+}
+
+void WriteSet::ChangeDeferred(const storage::Mutation& change, uint32_t statement) {
+  constexpr size_t kCachedTreeKeys = 4096;  // Inserts into a tree of this size are cheap.
+  if (tree_.size() < kCachedTreeKeys || !deferred_.Accepts(change.key))
+    return Push(FindOrInsert(change.key), change.kind, change.value, statement);
+  if (deferred_.full()) InsertDeferred();
+  Entry* const entry = NewEntry(change.key);
+  deferred_.Add(entry, undo_.size());
+  Push(entry, change.kind, change.value, statement);
+}
+
+void WriteSet::InsertDeferred() const {
+  constexpr size_t kPrefetchDistance = 8;
+  if (deferred_.empty()) return;
+  const UninterruptibleScope keeps_set_consistent;
+  WriteSet& self = const_cast<WriteSet&>(*this);
+  const std::vector<DeferredKeys::Slot> slots = self.deferred_.TakeSorted();
+  for (size_t i = 0; i < slots.size(); ++i) {
+    const auto* ahead =
+        static_cast<const Entry*>(slots[std::min(i + kPrefetchDistance, slots.size() - 1)].item);
+    __builtin_prefetch(ahead);
+    __builtin_prefetch(ahead + 1);  // The key follows its entry.
+    self.InsertOrMerge(slots[i]);
+  }
+}
+
+void WriteSet::InsertOrMerge(const DeferredKeys::Slot& slot) {
+  auto* const entry = static_cast<Entry*>(slot.item);
+  if (entry->newest == nullptr) return;  // Push() has thrown.
+  const KeyTree::Position position = tree_.Find(entry->key);
+  if (!position.found) return Link(position, entry);
+  auto* const existing = static_cast<Entry*>(position.lower_bound);
+  entry->newest->older = std::exchange(existing->newest, entry->newest);
+  undo_[slot.change].entry = existing;
 }
 
 void WriteSet::Push(Entry* entry, storage::MutationKind kind, std::string_view value,
@@ -68,6 +114,7 @@ void WriteSet::DropPrefix(std::string_view prefix) {
 void WriteSet::Undo(size_t mark) {
   CHECK_LE(mark, undo_.size());
   if (mark < undo_.size()) deleted_run_.reset();
+  deferred_.RemoveFrom(mark);
   while (undo_.size() > mark) {
     if (Entry* entry = undo_.back().entry; entry != nullptr) {
       CHECK(entry->newest != nullptr);
@@ -79,20 +126,24 @@ void WriteSet::Undo(size_t mark) {
   }
 }
 
-const WriteSet::Entry* WriteSet::LowerBound(std::string_view target) const {
+const WriteSet::Entry* WriteSet::LowerBound(std::string_view target, std::string_view end) const {
+  if (!deferred_.empty() && deferred_.Overlaps(target, end)) InsertDeferred();
   return static_cast<const Entry*>(tree_.Find(target).lower_bound);
 }
 
 const WriteSet::Entry* WriteSet::Find(std::string_view key) const {
+  if (deferred_.HasIndexOf(key)) InsertDeferred();
   const KeyTree::Position position = tree_.Find(key);
   return position.found ? static_cast<const Entry*>(position.lower_bound) : nullptr;
 }
 
 const WriteSet::Entry* WriteSet::Before(std::string_view target) const {
+  if (!deferred_.empty() && deferred_.Overlaps({}, target)) InsertDeferred();
   return static_cast<const Entry*>(target.empty() ? tree_.Last() : tree_.Find(target).before);
 }
 
 void WriteSet::Collect(storage::CommitRequest* request) const {
+  InsertDeferred();
   // The caller adds a few mutations, which should not make a large vector grow.
   constexpr size_t kSpareMutations = 8;
   const size_t count = request->mutations.size() + tree_.size();
@@ -107,7 +158,7 @@ void WriteSet::Collect(storage::CommitRequest* request) const {
 
 void WriteSet::Clear() {
   tree_.Clear();
-  first_ = nullptr;
+  deferred_ = {};
   bytes_ = 0;
   undo_.clear();
   dropped_.clear();

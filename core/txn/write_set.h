@@ -9,7 +9,10 @@
 // cursors stay valid while the set grows. The arena only grows until the transaction ends. A change
 // that would exceed the memory limit throws ER_TRANS_CACHE_FULL (1197).
 //
-// Threads: one thread at a time.
+// A large set may defer the insertion of secondary index entries into the list and the tree (see
+// deferred_keys.h). Every search first inserts the deferred entries if it could find one of them.
+//
+// Threads: one thread at a time, even for the const members.
 #pragma once
 
 #include <cstdint>
@@ -19,6 +22,7 @@
 #include <vector>
 
 #include "core/base/arena.h"
+#include "core/txn/deferred_keys.h"
 #include "core/txn/key_tree.h"
 #include "storage/client/volume.h"
 
@@ -67,6 +71,9 @@ class WriteSet {
   /// (1071) if the key is too long to store.
   void Put(std::string_view key, std::string_view value, uint32_t statement);
   void Delete(std::string_view key, uint32_t statement);
+  /// Works like Put() or Delete() for an index entry that is unlikely to be read soon. Cursors that
+  /// are already positioned need not see the change.
+  void ChangeDeferred(const storage::Mutation& change, uint32_t statement);
   /// Makes the commit raise the value of `key` to at least `value`, in bytewise order.
   void Max(std::string_view key, std::string_view value, uint32_t statement);
   /// Makes the commit drop all keys that start with `prefix`.
@@ -79,11 +86,12 @@ class WriteSet {
 
   /// Returns the entry for `key`, or null. The entry may have no versions.
   const Entry* Find(std::string_view key) const;
-  /// Returns the first entry with key >= `target`, or null.
-  const Entry* LowerBound(std::string_view target) const;
+  /// Returns the first entry with key >= `target`, or null. If `end` is not empty, this and Next()
+  /// may omit entries with key >= `end`.
+  const Entry* LowerBound(std::string_view target, std::string_view end = {}) const;
   /// Returns the last entry with key < `target`, or null. An empty `target` means no upper bound.
   const Entry* Before(std::string_view target) const;
-  const Entry* First() const { return first_; }
+  const Entry* First() const { return LowerBound({}); }
   static const Entry* Next(const Entry* entry) { return entry->next; }
 
   /// Returns the run that was recorded last, or null if a change may have made it untrue.
@@ -100,14 +108,21 @@ class WriteSet {
     Entry* entry;  // Null for a DropPrefix() call.
   };
 
+  Entry* NewEntry(std::string_view key);
+  /// Adds `entry` to the list and the tree. `position` is the result of a search for its key.
+  void Link(const KeyTree::Position& position, Entry* entry);
   Entry* FindOrInsert(std::string_view key);
+  /// Inserts all deferred entries. It is const because no result depends on when it is called.
+  void InsertDeferred() const;
+  /// Inserts a deferred entry, or moves its version to the entry that already has its key.
+  void InsertOrMerge(const DeferredKeys::Slot& slot);
   void Push(Entry* entry, storage::MutationKind kind, std::string_view value, uint32_t statement);
 
   Arena arena_;
   uint64_t limit_bytes_;
   uint64_t bytes_ = 0;
   KeyTree tree_{arena_};
-  Entry* first_ = nullptr;
+  DeferredKeys deferred_;
   std::vector<UndoRecord> undo_;
   std::vector<std::string> dropped_;
   mutable std::optional<DeletedRun> deleted_run_;

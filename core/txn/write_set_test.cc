@@ -5,6 +5,8 @@
 #include <map>
 #include <random>
 
+#include "core/txn/encoding/keyspace.h"
+
 namespace sixfold::txn {
 namespace {
 
@@ -52,6 +54,57 @@ TEST(WriteSetTest, SortsKeysForAnyInsertionOrder) {
     EXPECT_EQ(set.First(), nullptr);
     EXPECT_EQ(set.Find(keys.front()), nullptr);
   }
+}
+
+/// Returns the versions of the entries in [begin, end) as text.
+std::string VersionsIn(const WriteSet& set, std::string_view begin, std::string_view end) {
+  std::string text;
+  for (auto* e = set.LowerBound(begin, end); e != nullptr && e->key < end; e = WriteSet::Next(e)) {
+    for (const WriteSet::Version* v = e->newest; v != nullptr; v = v->older)
+      text +=
+          fmt::format("{} {} {} {},", e->key, static_cast<int>(v->kind), v->value, v->statement);
+  }
+  return text;
+}
+
+/// Returns the newest value of `key`, or a dash if it has no version.
+std::string_view NewestValue(const WriteSet& set, std::string_view key) {
+  const WriteSet::Entry* entry = set.Find(key);
+  return entry == nullptr || entry->newest == nullptr ? "-" : entry->newest->value;
+}
+
+/// There are more indexes than can be deferred, and few keys, so that many changes are merged.
+TEST(WriteSetTest, DeferredChangesEqualImmediateOnes) {
+  std::mt19937 random(9);
+  WriteSet deferring(kPlenty), plain(kPlenty);
+  for (uint32_t step = 0; step < 40'000; ++step) {
+    const std::string prefix = IndexPrefix(TableId(1000), IndexId(1001 + random() % 20));
+    const std::string key = prefix + KeyOf(random() % (step < 6000 ? 100'000 : 30));
+    const std::string value = random() % 3 == 0 ? "" : std::to_string(step);
+    const auto kind = value.empty() ? storage::MutationKind::kDelete : storage::MutationKind::kPut;
+    value.empty() ? plain.Delete(key, step) : plain.Put(key, value, step);
+    deferring.ChangeDeferred({kind, key, value}, step);
+    const auto action = random() % 2000;
+    if (action == 0) {
+      const std::string end = PrefixEnd(prefix);
+      ASSERT_EQ(VersionsIn(deferring, key, end), VersionsIn(plain, key, end));
+    } else if (action == 1) {
+      ASSERT_EQ(NewestValue(deferring, key), NewestValue(plain, key));
+    } else if (action == 2) {
+      ASSERT_EQ(deferring.Before(key + '\0')->key, key);
+    } else if (action == 3) {
+      for (WriteSet* set : {&deferring, &plain}) set->Put(key, "direct", step);
+    } else if (action < 8) {
+      const size_t mark = plain.Mark() - random() % std::min<size_t>(plain.Mark(), 600);
+      for (WriteSet* set : {&deferring, &plain}) set->Undo(mark);
+    }
+  }
+  storage::CommitRequest from_deferring, from_plain;
+  deferring.Collect(&from_deferring);
+  plain.Collect(&from_plain);
+  EXPECT_GT(from_plain.mutations.size(), 1000u);
+  EXPECT_EQ(from_deferring.mutations.size(), from_plain.mutations.size());
+  EXPECT_EQ(VersionsIn(deferring, "", "\xFF"), VersionsIn(plain, "", "\xFF"));
 }
 
 TEST(WriteSetTest, UndoRemovesChangesAfterTheMark) {

@@ -4,8 +4,7 @@
 #include <span>
 
 #include "core/base/check.h"
-#include "core/base/work_monitor.h"
-#include "core/txn/key_head.h"
+#include "core/txn/key_sort.h"
 
 namespace sixfold::txn {
 
@@ -18,37 +17,7 @@ void EntryRun::Add(std::string_view key, std::string_view value) {
   bytes_ += slots_.back().bytes();
 }
 
-void EntryRun::Sort() {
-  std::vector<Unsorted> rest;
-  if (slots_.size() > 1) rest.push_back({0, slots_.size(), 0});
-  while (!rest.empty()) {
-    const Unsorted range = rest.back();
-    rest.pop_back();
-    CountWork(range.end - range.begin);
-    SortByHeads(range, &rest);
-  }
-}
-
-void EntryRun::SortByHeads(Unsorted range, std::vector<Unsorted>* rest) {
-  const std::span<Slot> slots(slots_.data() + range.begin, range.end - range.begin);
-  const auto tail = [&range](const Slot& slot) {
-    return slot.key().substr(std::min<size_t>(range.offset, slot.key_bytes));
-  };
-  // The heads of keys that have ended are all zero. Such keys differ only in their length.
-  if (std::ranges::all_of(slots, [&](const Slot& slot) { return tail(slot).empty(); })) {
-    std::ranges::sort(slots, {}, &Slot::key_bytes);
-    return;
-  }
-  std::string_view common = tail(slots.front());
-  for (const Slot& slot : slots) common = common.substr(0, CommonPrefixBytes(common, tail(slot)));
-  const size_t offset = range.offset + common.size();
-  for (Slot& slot : slots) slot.head = KeyHead(slot.key(), offset);
-  std::ranges::sort(slots, {}, &Slot::head);
-  for (size_t begin = range.begin, end = begin; begin < range.end; begin = end) {
-    while (end < range.end && slots_[end].head == slots_[begin].head) ++end;
-    if (end - begin > 1) rest->push_back({begin, end, offset + sizeof(Slot::head)});
-  }
-}
+void EntryRun::Sort() { SortByKey(std::span(slots_)); }
 
 void EntryRun::TakeInto(size_t bytes, std::vector<storage::Mutation>* mutations) {
   for (size_t freed = 0; freed < bytes && !empty();) {

@@ -30,22 +30,15 @@ class EntryRun {
 
  private:
   struct Slot {
-    uint64_t head;     // The part of the key by which the slot is being sorted (see key_head.h).
+    uint64_t head;     // The part of the key by which the slot is being sorted (see key_sort.h).
     const char* data;  // The key, followed by the value.
     uint32_t key_bytes;
     uint32_t value_bytes;
 
     std::string_view key() const { return {data, key_bytes}; }
+    int order() const { return 0; }  // No two keys are equal.
     size_t bytes() const { return sizeof(Slot) + key_bytes + value_bytes; }
   };
-  /// A range of slots that is not in order yet, and whose keys are equal before `offset`.
-  struct Unsorted {
-    size_t begin, end, offset;
-  };
-
-  /// Sorts `range` by the first eight bytes in which its keys differ, and appends the ranges in
-  /// which those are equal to `rest`.
-  void SortByHeads(Unsorted range, std::vector<Unsorted>* rest);
 
   Arena arena_;
   std::vector<Slot> slots_;

@@ -21,6 +21,11 @@ void PendingChanges::Delete(std::string_view key) {
   RecordChangedKey(key);
 }
 
+void PendingChanges::ChangeDeferred(const storage::Mutation& change) {
+  permanent_.ChangeDeferred(change, statements_.number());
+  RecordChangedKey(change.key);
+}
+
 void PendingChanges::DropPrefix(std::string_view prefix) {
   CHECK(!prefix.empty(), "an empty prefix would drop the whole volume");
   permanent_.DropPrefix(prefix);

@@ -35,6 +35,8 @@ class PendingChanges {
   void Put(std::string_view key, std::string_view value);
   /// Deletes a key of the volume. Throws ER_TRANS_CACHE_FULL (1197) if the write set is full.
   void Delete(std::string_view key);
+  /// Writes or deletes a secondary index entry of the volume with WriteSet::ChangeDeferred().
+  void ChangeDeferred(const storage::Mutation& change);
   /// Makes the commit drop all keys that start with `prefix`, which must not be empty.
   void DropPrefix(std::string_view prefix);
   /// Makes the commit advance the Freshness slot of `key`. Put() and Delete() do this for their own

@@ -42,6 +42,11 @@ void TableStore::Delete(std::string_view key) const {
   changes_->Delete(key, statements_.number());
 }
 
+void TableStore::ChangeDeferred(const storage::Mutation& change) const {
+  if (!temporary_) return pending_.ChangeDeferred(change);
+  changes_->ChangeDeferred(change, statements_.number());
+}
+
 void TableStore::RecordChangedKey(std::string_view key) const {
   if (!temporary_) pending_.RecordChangedKey(key);
 }

@@ -39,6 +39,8 @@ class TableStore {
 
   void Put(std::string_view key, std::string_view value) const;
   void Delete(std::string_view key) const;
+  /// Writes or deletes a secondary index entry with WriteSet::ChangeDeferred().
+  void ChangeDeferred(const storage::Mutation& change) const;
   /// Makes the commit record a change to an additional key that other transactions lock, such as a
   /// unique value (see core/txn/freshness.h). Does nothing for a temporary table.
   void RecordChangedKey(std::string_view key) const;

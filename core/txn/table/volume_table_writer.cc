@@ -269,16 +269,26 @@ std::string_view VolumeTableWriter::ChangedEntryKey(const catalog::IndexDef& ind
   return entry_key_.append(ClusteredSuffix(clustered_key));
 }
 
+/// A unique index is searched for every row, and a foreign key action has a cursor open on an index
+/// of the rows that it changes.
+bool VolumeTableWriter::DefersEntries(const catalog::IndexDef& index) const {
+  return !index.unique() && cause_ == nullptr;
+}
+
 void VolumeTableWriter::PutEntry(const catalog::IndexDef& index, std::span<const types::Value> row,
                                  std::string_view clustered_key) {
   const std::string_view key = ChangedEntryKey(index, row, clustered_key);
-  store_.Put(key, SecondaryValue(ClusteredSuffix(clustered_key).size()));
+  const std::string value = SecondaryValue(ClusteredSuffix(clustered_key).size());
+  if (!DefersEntries(index)) return store_.Put(key, value);
+  store_.ChangeDeferred({storage::MutationKind::kPut, key, value});
 }
 
 void VolumeTableWriter::DeleteEntry(const catalog::IndexDef& index,
                                     std::span<const types::Value> row,
                                     std::string_view clustered_key) {
-  store_.Delete(ChangedEntryKey(index, row, clustered_key));
+  const std::string_view key = ChangedEntryKey(index, row, clustered_key);
+  if (!DefersEntries(index)) return store_.Delete(key);
+  store_.ChangeDeferred({storage::MutationKind::kDelete, key, {}});
 }
 
 /// Updates the FULLTEXT and multi-valued indexes. `old_row` is empty for an insert, and `new_row`

@@ -79,6 +79,8 @@ class VolumeTableWriter final : public TableWriter {
   std::string_view ChangedEntryKey(const catalog::IndexDef& index,
                                    std::span<const types::Value> row,
                                    std::string_view clustered_key);
+  /// Returns true if the write set may defer the changes to the entries of `index`.
+  bool DefersEntries(const catalog::IndexDef& index) const;
   void PutEntry(const catalog::IndexDef& index, std::span<const types::Value> row,
                 std::string_view clustered_key);
   void DeleteEntry(const catalog::IndexDef& index, std::span<const types::Value> row,
