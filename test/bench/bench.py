@@ -5,8 +5,8 @@
     bench.py plan [--profile short] ...
     bench.py report
 
-`run` measures. It keeps results.json in the directory --out up to date, and ends by writing report.md and chart.svg
-there. `plan` only prints the sections and their estimated durations. `report` copies the results of the last run into
+`run` measures. It keeps results.json, report.md and chart.svg in the directory --out up to date, and leaves the logs of
+the servers there. `plan` only prints the sections and their estimated durations. `report` copies the results into
 docs/benchmarks.md and docs/benchmarks.svg. That page describes the method, and the package `comparison` implements it.
 """
 import argparse
@@ -21,9 +21,11 @@ import sys
 from comparison import chart, report
 from comparison.host import describe_machine
 from comparison.results import Results
-from comparison.runner import PEERS, Runner
+from comparison.runner import Runner
 from comparison.sections import SECTIONS
+from comparison.server_pool import PEERS, ServerPool
 from comparison.settings import PROFILES, Settings
+from comparison.sixfold import build_digest
 
 DOCS = pathlib.Path(__file__).resolve().parents[2] / "docs"
 START_S = 25
@@ -65,7 +67,7 @@ def print_plan(sections, settings, servers):
     total = START_S
     print(f"{'section':<13}{'minutes':>7}{'ends at':>9}  (estimates for two slow cores)")
     for section in sections:
-        seconds = section.estimate(settings, len(set(section.participants(settings)) & set(servers)))
+        seconds = section.seconds(settings, servers)
         total += seconds
         print(f"{section.name:<13}{seconds / 60:>7.1f}{total / 60:>9.1f}  {section.summary}", flush=True)
 
@@ -73,19 +75,18 @@ def print_plan(sections, settings, servers):
 def warn_about_disk(options, settings):
     needed, free = DISK_BYTES_PER_LARGE_ROW * settings.large_tables * settings.large_rows, shutil.disk_usage(options.out).free
     if "steady" in options.sections and free < needed:
-        print(f"Warning: the section steady may need {needed >> 30} GiB, but only {free >> 30} GiB are free. It ends early if the disk fills up.")
+        print(f"Warning: the section steady may need {needed >> 30} GiB, but only {free >> 30} GiB are free. It fails if the disk fills up.")
 
 
 def open_results(options, settings):
-    """Returns the results to which this run adds. Unless it appends, the earlier file is renamed."""
+    """Returns the results to which this run adds. The earlier file is kept as results-previous.json."""
     path = options.out / "results.json"
-    if path.exists() and not options.append:
-        path.replace(options.out / "results-previous.json")
-    results = Results.read(path) if path.exists() else Results()
-    for section in ("servers", *options.sections):
-        results.forget(section)
-    results.runs.append({"date": str(datetime.date.today()), "machine": describe_machine(), "profile": options.profile,
-                         "sections": options.sections, "settings": dataclasses.asdict(settings)})
+    if path.exists():
+        shutil.copyfile(path, options.out / "results-previous.json")
+    results = Results.read(path) if path.exists() and options.append else Results()
+    results.add_run({"date": f"{datetime.datetime.now(datetime.timezone.utc):%Y-%m-%d %H:%M} UTC", "machine": describe_machine(),
+                     "build": build_digest(options.bin), "profile": options.profile, "sections": options.sections,
+                     "settings": dataclasses.asdict(settings)})
     return results
 
 
@@ -95,13 +96,14 @@ def run(options, sections, settings, builds):
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))  # Unwind, so that the servers are stopped.
     results = open_results(options, settings)
-    Runner(settings, sections, builds, options.peers, options.out.resolve(), results).run()
-    (options.out / "report.md").write_text(report.render(results))
-    (options.out / "chart.svg").write_text(chart.render(results))
+    directory = options.out.resolve()
+    Runner(settings, sections, ServerPool(builds, options.peers, directory / "data", directory), directory, results).run()
     print("\n" + report.render(results))
 
 
 def publish(results):
+    if any(run["profile"] == "smoke" for run in results.runs):
+        sys.exit("The results include a run with the profile `smoke`, whose numbers mean nothing. Run `make bench` with another profile.")
     page = DOCS / "benchmarks.md"
     page.write_text(report.replace_region(page.read_text(), report.render(results)))
     (DOCS / "benchmarks.svg").write_text(chart.render(results))

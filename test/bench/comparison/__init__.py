@@ -1,7 +1,8 @@
 """Compares Sixfold with MariaDB and MySQL. test/bench/bench.py is the command, and docs/benchmarks.md gives the method.
 
     settings    the sizes and durations, and the profiles that select them
-    runner      starts the servers, runs the sections and saves the results
+    runner      runs the sections and saves the results; time_limit interrupts those that hang
+    server_pool starts and removes the servers
     sections    the measurements, one module for each subject
     datasets    the tables that the sections use; tpcc_data holds those of the TPC-C-style workload
     sixfold     the cluster; peers holds MariaDB and MySQL, and server what they have in common

@@ -88,7 +88,10 @@ def in_parallel(action, items):
 
 
 def files_under(paths):
-    return [file for path in paths for file in (path, *path.rglob("*")) if file.is_file()]
+    """Returns the regular files in or under the paths. A running server may remove directories meanwhile."""
+    paths = list(paths)
+    nested = [pathlib.Path(directory, name) for path in paths for directory, _, names in os.walk(path) for name in names]
+    return [file for file in paths + nested if file.is_file()]
 
 
 def allocated_bytes(paths):

@@ -58,22 +58,25 @@ def quantity_table(results, quantities):
 def describe_run(run):
     profile = dataclasses.asdict(PROFILES[run["profile"]])
     changes = [f"`--{name.replace('_', '-')} {value}`" for name, value in run["settings"].items() if profile.get(name) != value and name != "cgroup_parent"]
-    return f"{run['date']} on {run['machine']}, with the profile `{run['profile']}`" + (f" and {', '.join(changes)}" if changes else "")
+    options = f" and {', '.join(changes)}" if changes else ""
+    repeated = f". It replaces earlier results of {', '.join(run['repeated'])}" if run["repeated"] else ""
+    return f"{run['date']} on {run['machine']}, with the profile `{run['profile']}`{options}{repeated}"
 
 
 def introduction(results):
     if len(results.runs) == 1:
-        lines = [f"These results come from one run, of {describe_run(results.runs[0])}."]
+        lines = [f"These results come from one run, started on {describe_run(results.runs[0])}."]
     else:
-        lines = [f"These results come from {len(results.runs)} runs. A later run replaces the sections that it repeats.", "",
-                 *(f"- {describe_run(run)}: {', '.join(run['sections'])}." for run in results.runs), ""]
+        builds = "the same build" if len({run["build"] for run in results.runs}) == 1 else "different builds"
+        lines = [f"These results combine {len(results.runs)} separate runs, which measured {builds} of Sixfold. All values of a row come from one run.",
+                 "", *(f"- {describe_run(run)}. Sections: {', '.join(run['sections'])}." for run in results.runs), ""]
     versions = [f"{SERVER_NAMES[name]} {results.versions[name]}" for name in ("sixfold", "mariadb", "mysql") if name in results.versions]
     return lines + [f"The servers were {', '.join(versions)}."]
 
 
 def render(results):
     if not results.runs:
-        return "No run has been recorded yet.\n"
+        return "No run has been recorded yet. `make bench` and `make bench-report` fill in this section and the chart.\n"
     parts = {
         "Workloads": comparison_table(results, targets.workloads(results) + targets.READ_THROUGHPUT),
         "Steady load, failover and replica lag": quantity_table(results, targets.UNDER_LOAD),

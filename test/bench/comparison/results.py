@@ -5,7 +5,7 @@ import json
 
 @dataclasses.dataclass
 class Results:
-    runs: list = dataclasses.field(default_factory=list)  # The date, machine, profile and settings of each run that contributed.
+    runs: list = dataclasses.field(default_factory=list)  # The date, machine, build, profile, settings and sections of each run.
     versions: dict = dataclasses.field(default_factory=dict)  # By server.
     values: dict = dataclasses.field(default_factory=dict)  # By key and then by server. A key is "section.measurement".
     samples: dict = dataclasses.field(default_factory=dict)  # The individual measurements behind some values, by key.
@@ -24,6 +24,15 @@ class Results:
 
     def value(self, key, server="sixfold"):
         return self.values.get(key, {}).get(server)
+
+    def add_run(self, run):
+        """Starts a run. It replaces the earlier results of its sections, and any earlier run that has no other sections."""
+        run["repeated"] = [section for section in run["sections"] if any(key.startswith(f"{section}.") for key in self.values)]
+        for section in run["sections"]:
+            self.forget(section)
+        for earlier in self.runs:
+            earlier["sections"] = [section for section in earlier["sections"] if section not in run["sections"]]
+        self.runs = [earlier for earlier in self.runs if earlier["sections"]] + [run]
 
     def forget(self, section):
         """Removes everything that a section has recorded."""

@@ -1,13 +1,16 @@
-"""Starts the servers, runs the sections in order, and saves the results.
+"""Runs the sections in order, and saves the results.
 
 1. Only one server is measured at a time. If another one uses much CPU time meanwhile, the results get a note.
 2. A failure costs as little as possible. If a server fails in a measurement, only its value is missing. If a section
    fails, it keeps the values that it has recorded. Either way the results get a note, and the run continues.
-3. The results file is written after each measurement.
-4. A peer is removed as soon as no remaining section needs it.
+3. Each measurement, each section and optionally the whole run have a time limit, so a hang is a failure like any other.
+4. After Sixfold has failed, the next section gets a new cluster.
+5. The results, the report and the chart are written after each measurement.
+6. A peer is removed as soon as no remaining section needs it.
 """
 import collections
 import dataclasses
+import math
 import os
 import shutil
 import statistics
@@ -15,13 +18,14 @@ import time
 import traceback
 from typing import Callable
 
+from . import chart, report
 from .datasets import SHIPMENTS, Loader
 from .host import Unavailable, in_parallel
-from .peers import MariaDb, MySql, MySqlInstallation, ReplicatedMySql
-from .sixfold import Sixfold
+from .time_limit import time_limit
 
-PEERS = ("mariadb", "mysql", "mysql_replicated")
 INTERFERENCE_CORES = 0.25
+SECTION_LIMIT_FACTOR, SECTION_LIMIT_MARGIN_S = 3, 60  # The time limit of a section, in terms of its estimate.
+CLEANUP_S = 10
 
 
 @dataclasses.dataclass(frozen=True)
@@ -37,89 +41,90 @@ class Section:
         replicated = ("mysql_replicated",) if self.name in settings.replicated_sections.split(",") else ()
         return ("sixfold", *self.rivals, *replicated)
 
+    def seconds(self, settings, servers):
+        """Returns the estimated duration if the named servers are available."""
+        return self.estimate(settings, len(set(self.participants(settings)) & set(servers)))
+
 
 class Runner:
-    """`builds` maps "sixfold", and optionally "before", to directories of programs. `peers` is a subset of PEERS."""
+    """Adds the values of `sections` to `results`, and keeps the files in `directory` up to date."""
 
-    def __init__(self, settings, sections, builds, peers, directory, results):
-        self.settings, self.builds, self.peers, self.directory, self.results = settings, builds, peers, directory, results
-        self.data = directory / "data"
-        self.loader = Loader(self.data / "rows", settings)
+    def __init__(self, settings, sections, pool, directory, results):
+        self.settings, self.pool, self.directory, self.results = settings, pool, directory, results
+        self.loader = Loader(pool.data / "rows", settings)
         self.remaining = list(sections)  # The first one is running.
-        self.servers = {}
+        self.sixfold_has_failed = False
         self.started = time.monotonic()
+        self.deadline = self.started + (settings.time_limit_minutes * 60 or math.inf) - CLEANUP_S
 
     def run(self):
-        shutil.rmtree(self.data, ignore_errors=True)
+        shutil.rmtree(self.pool.data, ignore_errors=True)
         try:
             self.start_servers()
-            while self.remaining:
+            while self.remaining and time.monotonic() < self.deadline:
                 self.run_section(self.remaining[0])
                 self.remaining.pop(0)
-                self.remove_servers(keep=self.needed_servers())
+                self.pool.keep_only(self.needed_servers())
         finally:
-            self.remove_servers(keep=())
-            shutil.rmtree(self.data, ignore_errors=True)
+            for section in self.remaining:
+                self.note("The run ended before this section was complete.", section)
+            self.save()
+            self.pool.keep_only(())
+            shutil.rmtree(self.pool.data, ignore_errors=True)
+            self.log("finished")
 
     def run_section(self, section):
         self.log(f"== {section.name}: {section.summary}")
         start = time.monotonic()
         try:
-            section.measure(self)
+            with time_limit(min(SECTION_LIMIT_FACTOR * section.seconds(self.settings, self.pool.running) + SECTION_LIMIT_MARGIN_S, self.deadline - start)):
+                if self.sixfold_has_failed:
+                    self.pool.replace_cluster()
+                    self.sixfold_has_failed = False
+                section.measure(self)
         except Unavailable as reason:
             self.note(f"The section was skipped: {reason}.")
         except Exception as error:
             traceback.print_exc()
             self.note(f"The section failed: {error}")
+            self.sixfold_has_failed = True
         self.results.seconds[section.name] = round(time.monotonic() - start, 1)
         self.save()
+
+    def seconds_available(self):
+        """Returns the time that the current section may still use if the later ones are to fit into the run."""
+        return self.deadline - time.monotonic() - sum(section.seconds(self.settings, self.pool.running) for section in self.remaining[1:])
 
     # The servers.
 
     def needed_servers(self):
         return {name for section in self.remaining for name in section.participants(self.settings)}
 
-    def new_cluster(self, name):
-        return Sixfold(self.data / name, self.builds[name], readers=2, name=name)
-
     def start_servers(self):
-        installation = MySqlInstallation(self.data / "empty-mysql")
-        peers = [MariaDb(self.data / "mariadb"), MySql(self.data / "mysql", installation), ReplicatedMySql(self.data / "replicated", installation)]
-        candidates = [*map(self.new_cluster, self.builds), *(peer for peer in peers if peer.name in self.peers)]
-        self.servers = {server.name: server for server in candidates if server.name in self.needed_servers()}
-        self.log(f"starting {', '.join(self.servers)}")
-        steps = [lambda server=server: self.start_server(server) for server in self.servers.values()]
+        self.log("starting the servers")
+        errors = {}
+        steps = [lambda: errors.update(self.pool.start(self.needed_servers()))]
         if any(section.name in ("space", "bulk") for section in self.remaining):
             steps.append(lambda: self.loader.files(SHIPMENTS))
         in_parallel(lambda step: step(), steps)
-
-    def start_server(self, server):
-        try:
-            server.start()
-            self.results.versions[server.name] = server.version()
-        except Exception as error:
-            if server.name == "sixfold":
-                raise
-            self.note(f"The server {server.name} is left out: {error}", "servers")
-            self.servers.pop(server.name).remove()
-
-    def remove_servers(self, keep):
-        for name in [name for name in self.servers if name not in keep]:
-            self.servers.pop(name).remove()
-
-    def replace_cluster(self):
-        """Replaces Sixfold with an empty cluster."""
-        self.sixfold.remove()
-        self.servers["sixfold"] = self.new_cluster("sixfold")
-        self.sixfold.start()
+        if "sixfold" in errors:
+            raise errors["sixfold"]
+        for section in self.remaining:
+            for name in errors.keys() & section.participants(self.settings):
+                self.note(f"The server {name} is left out: {errors[name]}", section)
+        self.results.versions.update({name: server.version() for name, server in self.pool.running.items()})
 
     @property
     def sixfold(self):
-        return self.servers["sixfold"]
+        return self.pool.running["sixfold"]
 
     def participants(self, section=None):
         """Returns the running servers that take part in a section, by default in the current one."""
-        return [server for name, server in self.servers.items() if name in (section or self.remaining[0]).participants(self.settings)]
+        return [server for name, server in self.pool.running.items() if name in (section or self.remaining[0]).participants(self.settings)]
+
+    def note_failure(self, server, text, section=None):
+        self.note(text, section)
+        self.sixfold_has_failed |= server is self.sixfold
 
     # Loading, which is not timed.
 
@@ -137,6 +142,8 @@ class Runner:
         self.load_each(datasets)
 
     def load_each(self, datasets):
+        section = self.remaining[0]  # A thread can outlive a section that reaches its time limit.
+
         def load_server(server):
             try:
                 for dataset in datasets[server]:
@@ -144,7 +151,7 @@ class Runner:
                 server.finish_load()
                 server.settle(self.settings.settle_seconds)
             except Exception as error:
-                self.note(f"Loading data into {server.name} failed: {error}")
+                self.note_failure(server, f"Loading data into {server.name} failed: {error}", section)
         pending = [server for server in datasets if not all(self.loader.has_loaded(dataset, server) for dataset in datasets[server])]
         if pending:
             self.log(f"loading data into {', '.join(server.name for server in pending)}")
@@ -155,7 +162,7 @@ class Runner:
     # Measuring.
 
     def compare(self, key, measure, servers=None, rounds=1, settle=True):
-        """Calls measure(server) for each server in turn and records the median of the rounds.
+        """Calls measure(server) for each server in turn and records the median of the rounds so far.
 
         measure() returns a number, or a dictionary of numbers by the suffix that is appended to the key. Each round
         starts with another server. `settle` waits after each call until the server is idle.
@@ -167,20 +174,18 @@ class Runner:
             for server in servers[first:] + servers[:first]:
                 for suffix, value in self.measure_alone(key, measure, server, settle).items():
                     found[key + suffix, server.name].append(value)
-        for (name, server), values in found.items():
-            self.record(name, statistics.median(values), server)
+                    self.record(key + suffix, statistics.median(found[key + suffix, server.name]), server.name)
 
     def measure_alone(self, key, measure, server, settle):
-        def others_cpu_seconds():
-            return sum(other.cpu_seconds() for other in self.servers.values() if other is not server)
-        start, cpu_before = time.monotonic(), others_cpu_seconds()
+        start, cpu_before = time.monotonic(), self.pool.others_cpu_seconds(server)
         try:
-            value = measure(server)
-            cpu, elapsed = others_cpu_seconds() - cpu_before, time.monotonic() - start
+            with time_limit(self.settings.measurement_limit_seconds):
+                value = measure(server)
+            cpu, elapsed = self.pool.others_cpu_seconds(server) - cpu_before, time.monotonic() - start
             if settle:
                 server.settle(self.settings.settle_seconds)
         except Exception as error:
-            self.note(f"{key} failed on {server.name}: {error}")
+            self.note_failure(server, f"{key} failed on {server.name}: {error}")
             return {}
         if cpu > INTERFERENCE_CORES * max(elapsed, 1):
             self.note(f"The other servers used {cpu / elapsed:.1f} cores while {key} ran on {server.name}.")
@@ -192,12 +197,14 @@ class Runner:
         self.save()
 
     def note(self, text, section=None):
-        text = " ".join(text.replace(str(self.data), "").split())
-        self.results.notes.setdefault(section or self.remaining[0].name, []).append(text)
+        text = " ".join(text.replace(str(self.pool.data), "").split())
+        self.results.notes.setdefault((section or self.remaining[0]).name, []).append(text)
         self.log(f"! {text}")
 
     def save(self):
         self.results.write(self.directory / "results.json")
+        (self.directory / "report.md").write_text(report.render(self.results))
+        (self.directory / "chart.svg").write_text(chart.render(self.results))
 
     def log(self, text):
         minutes, seconds = divmod(round(time.monotonic() - self.started), 60)

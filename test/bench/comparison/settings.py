@@ -9,6 +9,8 @@ def setting(default, description):
 @dataclasses.dataclass(frozen=True)
 class Settings:
     """The defaults are the profile `full`."""
+    time_limit_minutes: float = setting(0.0, "time limit of the whole run, if any; the steady load is shortened if it does not fit")
+    measurement_limit_seconds: float = setting(600.0, "time limit of one measurement of one server")
     rounds: int = setting(3, "rounds of each throughput measurement, of which the median counts")
     query_runs: int = setting(5, "runs of each query, of which the median counts")
     query_seconds: float = setting(60.0, "total time after which a query is not repeated")
@@ -43,10 +45,11 @@ class Settings:
 
 PROFILES = {
     "full": Settings(),
-    # The tables of sysbench keep their sizes, and the others are smaller. Measurements are shorter and are not repeated.
-    "short": Settings(rounds=1, query_seconds=0.6, query_timeout_seconds=5.0, settle_seconds=10.0, replicated_sections="oltp,tpcc",
-                      bulk_rows=1_000_000, oltp_seconds=4, hot_row_seconds=3, queue_seconds=10, tpch_scale=50.0, tpcc_scale=0.1,
-                      tpcc_seconds=8, connections_seconds=8, lag_seconds=10, kill_interval_seconds=0.7, memory_seconds=6),
+    # The tables of sysbench keep their sizes, and the others are smaller. Only the steady load keeps its duration.
+    "short": Settings(time_limit_minutes=25.0, measurement_limit_seconds=90.0, rounds=1, query_seconds=0.3, query_timeout_seconds=5.0,
+                      settle_seconds=8.0, replicated_sections="oltp,tpcc", bulk_rows=1_000_000, oltp_seconds=4, hot_row_seconds=2,
+                      queue_seconds=6, tpch_scale=50.0, tpcc_scale=0.05, tpcc_seconds=6, connections_seconds=6, lag_seconds=8,
+                      kill_interval_seconds=0.5, memory_seconds=5),
     # This profile only shows that every section works. Its results mean nothing.
     "smoke": Settings(rounds=1, query_seconds=0.0, query_timeout_seconds=5.0, settle_seconds=1.0, replicated_sections="oltp,tpcc",
                       bulk_rows=20_000, idle_seconds=3.0, oltp_tables=2, oltp_rows=5000, oltp_seconds=1, hot_row_seconds=1,

@@ -1,5 +1,6 @@
 """A Sixfold cluster on this host, with six copies in three AZs and the default settings."""
 import contextlib
+import hashlib
 import json
 import pathlib
 import re
@@ -11,6 +12,14 @@ from .host import MIB, allocated_bytes, process_tree, wait_until
 from .server import PASSWORD, USER, Server
 
 ZONES = ("az-a", "az-b", "az-c")
+
+
+def build_digest(binaries):
+    """Returns a digest of the programs that serve queries, which tells builds of the same version apart."""
+    digest = hashlib.sha256()
+    for program in ("sixfold-compute", "sixfold-storage", "sixfold-proxy", "sixfoldd"):
+        digest.update((binaries / program).read_bytes())
+    return digest.hexdigest()[:12]
 
 
 class Sixfold(Server):

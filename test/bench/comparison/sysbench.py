@@ -7,7 +7,7 @@ import subprocess
 from .server import HOST, PASSWORD, USER
 
 SCRIPTS = pathlib.Path(__file__).resolve().parent / "lua"
-GRACE_S = 90  # The time that sysbench may need beyond its run, to connect and to finish its transactions.
+GRACE_S = 60  # The time that sysbench may need beyond its run, to connect and to finish its transactions.
 
 
 @dataclasses.dataclass(frozen=True)
@@ -21,7 +21,7 @@ def command(server, workload, database, action="run", **options):
     """Returns a command line. An option such as table_size=10 becomes --table-size=10."""
     script = SCRIPTS / f"{workload}.lua"
     return ["sysbench", str(script) if script.exists() else workload, "--db-driver=mysql", f"--mysql-host={HOST}", f"--mysql-port={server.port}",
-            f"--mysql-user={USER}", f"--mysql-password={PASSWORD}", f"--mysql-db={database}", "--mysql-ssl=off", f"--thread-init-timeout={GRACE_S}",
+            f"--mysql-user={USER}", f"--mysql-password={PASSWORD}", f"--mysql-db={database}", "--mysql-ssl=off",
             *(f"--{name.replace('_', '-')}={value}" for name, value in options.items()), action]
 
 
@@ -79,7 +79,7 @@ class BackgroundLoad:
 
     def check_running(self):
         if not self.is_running():
-            raise RuntimeError(f"sysbench exited: {first_error(self.log.read_text())}")
+            raise RuntimeError(f"sysbench exited with status {self.process.returncode}: {first_error(self.log.read_text())}")
 
     def rates(self):
         return parse_rates(self.log.read_text())

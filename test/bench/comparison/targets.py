@@ -99,7 +99,8 @@ READ_THROUGHPUT = [
 ]
 
 UNDER_LOAD = [
-    Quantity("steady.ratio", "Steady load for {steady_seconds} s: worst ten seconds, relative to the median", "", 0.7, 0.9, higher_is_better=True),
+    Quantity("steady.ratio", "Steady load: worst ten seconds, relative to the median", "", 0.7, 0.9, higher_is_better=True),
+    Quantity("steady.seconds", "Steady load: duration", "s"),
     Quantity("steady.median", "Steady load: median", "trx/s"),
     Quantity("steady.worst", "Steady load: worst ten seconds", "trx/s"),
     Quantity("steady.data", "Steady load: size of one base store at the start", "MiB"),
@@ -112,12 +113,15 @@ UNDER_LOAD = [
     Quantity("lag.p99", "Replica lag: 99th percentile", "ms", 10, 2),
     Quantity("lag.median", "Replica lag: median", "ms"),
     Quantity("lag.load", "Replica lag: load", "trx/s"),
+    Quantity("lag.peak_load", "Replica lag: peak throughput", "trx/s"),
 ]
 
 SPACE = [
     Quantity("space.ratio", "One base store, relative to InnoDB's file", "", 1.3),
     Quantity("space.table", "One base store with {bulk_rows:,} rows", "MiB"),
     Quantity("space.innodb", "InnoDB's file with the same rows", "MiB"),
+    Quantity("space.disk_loaded", "All files of the cluster and its backup, directly after the load", "MiB"),
+    Quantity("space.disk_idle", "All files {idle_seconds:g} s later", "MiB"),
     Quantity("space.log_empty", "Six logs before the load", "MiB"),
     Quantity("space.log_loaded", "Six logs directly after the load", "MiB"),
     Quantity("space.log_idle", "Six logs {idle_seconds:g} s later", "MiB"),

@@ -1,23 +1,41 @@
-"""Checks the statistics of `make bench` and the report that it renders. The numbers here are made up, and no server runs."""
+"""Checks the statistics of `make bench`, its handling of failures and its report. The numbers here are made up, and no server runs."""
+import contextlib
 import dataclasses
+import io
 import pathlib
 import sys
 import tempfile
+import threading
 import unittest
 from xml.etree import ElementTree
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT / "test/bench"))
+import bench  # noqa: E402
 from comparison import chart, report, stats, sysbench, targets  # noqa: E402
 from comparison.results import Results  # noqa: E402
+from comparison.runner import Runner, Section  # noqa: E402
 from comparison.sections import SECTIONS  # noqa: E402
+from comparison.server import Server  # noqa: E402
+from comparison.server_pool import ServerPool  # noqa: E402
 from comparison.settings import PROFILES  # noqa: E402
+from comparison.time_limit import time_limit  # noqa: E402
+
+
+def run_of(sections, profile="short", build="1", **changed_settings):
+    return {"date": "2000-01-01", "machine": "a test machine", "build": build, "profile": profile, "sections": list(sections),
+            "settings": dataclasses.asdict(dataclasses.replace(PROFILES[profile], **changed_settings))}
 
 
 def results_with(values, **changed_settings):
-    settings = dataclasses.asdict(dataclasses.replace(PROFILES["short"], **changed_settings))
-    return Results(runs=[{"date": "2000-01-01", "machine": "a test machine", "profile": "short", "sections": list(SECTIONS), "settings": settings}],
-                   values=values)
+    results = Results()
+    results.add_run(run_of(SECTIONS, **changed_settings))
+    results.values = values
+    return results
+
+
+def hang():
+    threading.Event().wait(600)
 
 
 def report_row(results, label):
@@ -54,7 +72,79 @@ class Statistics(unittest.TestCase):
             sysbench.parse_summary("FATAL: lost\n" + output)
 
 
+class IdleServer(Server):
+    """A server without processes."""
+
+    def start(self):
+        pass
+
+    def version(self):
+        return "1"
+
+
+class IdlePool(ServerPool):
+    def new_cluster(self, name):
+        return IdleServer(name, self.data / name)
+
+
+class Failures(unittest.TestCase):
+    def run_sections(self, **measures):
+        """Runs a section for each function on two idle servers, and returns the results that were saved."""
+        sections = [Section(name, "", measure, lambda settings, servers: 600, ("before",)) for name, measure in measures.items()]
+        results = Results()
+        results.add_run(run_of(measures))
+        with tempfile.TemporaryDirectory() as name, contextlib.redirect_stdout(io.StringIO()), contextlib.redirect_stderr(io.StringIO()):
+            directory = pathlib.Path(name)
+            pool = IdlePool({"sixfold": None, "before": None}, (), directory / "data", directory)
+            Runner(PROFILES["short"], sections, pool, directory, results).run()
+            return Results.read(directory / "results.json")
+
+    def test_a_failed_section_keeps_its_values_and_the_next_gets_a_new_cluster(self):
+        clusters = []
+
+        def fail(runner):
+            clusters.append(runner.sixfold)
+            runner.record("first.value", 1)
+            raise RuntimeError("broken")
+
+        def succeed(runner):
+            clusters.append(runner.sixfold)
+            runner.record("second.value", 2)
+        results = self.run_sections(first=fail, second=succeed)
+        self.assertEqual(results.values, {"first.value": {"sixfold": 1}, "second.value": {"sixfold": 2}})
+        self.assertEqual(results.notes, {"first": ["The section failed: broken"]})
+        self.assertIsNot(*clusters)
+
+    def test_a_server_that_fails_loses_only_its_own_value(self):
+        results = self.run_sections(only=lambda runner: runner.compare("only.value", lambda server: {"before": 5}[server.name], settle=False))
+        self.assertEqual(results.values, {"only.value": {"before": 5}})
+        self.assertIn("only.value failed on sixfold", results.notes["only"][0])
+
+    def test_an_inner_time_limit_leaves_the_outer_block_running(self):
+        with time_limit(600), self.assertRaisesRegex(TimeoutError, "after 0 s"), time_limit(0.05):
+            hang()
+
+    def test_no_handler_inside_a_block_can_swallow_its_time_limit(self):
+        with self.assertRaises(TimeoutError), time_limit(0.05), contextlib.suppress(Exception), time_limit(600):
+            hang()
+
+
 class Report(unittest.TestCase):
+    def test_combined_runs_are_listed_with_the_sections_that_they_supply(self):
+        results = results_with({"lag.p99": {"sixfold": 1.5}, "bulk.dump": {"sixfold": 2}})
+        self.assertIn("from one run", report.render(results))
+        results.add_run(run_of(["lag"], build="2"))
+        self.assertEqual(list(results.values), ["bulk.dump"])
+        self.assertEqual([run["sections"] for run in results.runs], [[name for name in SECTIONS if name != "lag"], ["lag"]])
+        self.assertIn("2 separate runs, which measured different builds", report.render(results))
+        self.assertIn("It replaces earlier results of lag", report.render(results))
+
+    def test_a_smoke_run_is_not_published(self):
+        results = results_with({})
+        results.add_run(run_of(["lag"], profile="smoke"))
+        with self.assertRaisesRegex(SystemExit, "smoke"):
+            bench.publish(results)
+
     def test_a_loss_is_shown_against_the_best_single_server(self):
         row = report_row(results_with({"bulk.dump": {"sixfold": 4, "mariadb": 2, "mysql": 8, "mysql_replicated": 1}}), "Dump")
         self.assertEqual([row[column] for column in ("Compared with", "Ratio", "Floor", "Targets")], ["MariaDB", "**0.500** (loss)", "0.9", "Floor missed"])

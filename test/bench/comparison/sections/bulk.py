@@ -4,7 +4,7 @@ import subprocess
 import threading
 
 from ..datasets import SHIPMENTS
-from ..host import MIB, timed
+from ..host import MIB, allocated_bytes, timed
 from ..queries import TimedQuery
 from ..runner import Section
 from ..server import HOST, PASSWORD, STATEMENT_TIMEOUT_S, USER
@@ -26,7 +26,9 @@ CHANGES = {
 def time_load(runner, servers, settle=True):
     """Loads the table into those of the servers that do not have it yet."""
     pending = [server for server in servers if not runner.loader.has_loaded(SHIPMENTS, server)]
-    runner.compare("bulk.load", lambda server: timed(runner.loader.load, SHIPMENTS, server), pending, settle=settle)
+    # The time belongs to `bulk`. Without that section, it must not replace the time from an earlier run.
+    key = "bulk.load" if BULK in runner.remaining else "space.load"
+    runner.compare(key, lambda server: timed(runner.loader.load, SHIPMENTS, server), pending, settle=settle)
 
 
 def measure_space(runner):
@@ -35,9 +37,12 @@ def measure_space(runner):
     sizes = {}
 
     def sample(moment):
-        sizes.update({f"space.log_{moment}": cluster.log_bytes(), f"space.shared_memory_{moment}": cluster.shared_memory_bytes()})
+        sizes.update({f"space.log_{moment}": cluster.log_bytes(), f"space.shared_memory_{moment}": cluster.shared_memory_bytes(),
+                      f"space.disk_{moment}": allocated_bytes([cluster.directory])})
     sample("empty")
     time_load(runner, [cluster], settle=False)
+    if not runner.loader.has_loaded(SHIPMENTS, cluster):
+        raise RuntimeError("Sixfold has not loaded the table")
     idle = threading.Timer(runner.settings.idle_seconds, sample, ["idle"])
     idle.daemon = True
     idle.start()
@@ -55,7 +60,7 @@ def measure_space(runner):
 def record_table_size(runner):
     base_store = runner.sixfold.base_store_bytes()
     runner.record("space.table", base_store / MIB)
-    if innodb := runner.servers.get("mysql") or runner.servers.get("mariadb"):
+    if innodb := runner.pool.running.get("mysql") or runner.pool.running.get("mariadb"):
         runner.record("space.innodb", innodb.table_bytes(DATABASE) / MIB)
         runner.record("space.ratio", base_store / innodb.table_bytes(DATABASE))
 
@@ -70,7 +75,7 @@ def compare_scan(runner, name, sql):
         answers[server.name] = runs.rows
         return statistics.median(seconds)
     runner.compare(f"bulk.{name}", scan, settle=False)
-    if "mysql" in answers and answers.get("sixfold") != answers["mysql"]:
+    if {"sixfold", "mysql"} <= answers.keys() and answers["sixfold"] != answers["mysql"]:
         runner.note(f"Sixfold and MySQL returned different rows in bulk.{name}.")
 
 

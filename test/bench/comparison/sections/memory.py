@@ -70,5 +70,5 @@ def measure(runner):
 
 
 MEMORY = Section("memory", "reads and writes with memory limited to a quarter of the data", measure,
-                 lambda settings, servers: 4e-6 * settings.large_tables * settings.large_rows + servers * (len(WORKLOADS) * settings.memory_seconds + 6),
+                 lambda settings, servers: 6e-6 * settings.large_tables * settings.large_rows + servers * (len(WORKLOADS) * settings.memory_seconds + 6),
                  ("mysql",), LARGE)

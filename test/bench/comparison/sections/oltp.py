@@ -21,7 +21,9 @@ def measure_oltp(runner):
     runner.load(SMALL)
     for workload, connections in READS + WRITES:
         is_write = (workload, connections) in WRITES
-        runner.compare(f"oltp.{workload}_{connections}", run, rounds=settings.rounds, settle=is_write)
+        # The source of the replicated MySQL reads like the single one.
+        servers = [server for server in runner.participants() if is_write or server.name != "mysql_replicated"]
+        runner.compare(f"oltp.{workload}_{connections}", run, servers, settings.rounds, settle=is_write)
 
 
 def measure_connections(runner):

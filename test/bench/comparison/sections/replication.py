@@ -106,8 +106,7 @@ def measure_failover(runner):
     runner.load(SMALL)
     create_probe_table(runner.sixfold)
     samples = runner.results.samples["failover.ms"] = []
-    # The clients reconnect after any error. Without prepared statements, they resume at once.
-    options = write_load(runner.settings, threads=FAILOVER_CONNECTIONS, mysql_ignore_errors="all", db_ps_mode="disable")
+    options = write_load(runner.settings, workload="reconnecting_write_only", threads=FAILOVER_CONNECTIONS)
     with sysbench.BackgroundLoad(runner.directory / "failover.log", runner.sixfold, **options) as load:
         kill_repeatedly(runner, load, samples)
     runner.record("failover.median", statistics.median(samples))

@@ -2,6 +2,7 @@
 import contextlib
 import math
 import statistics
+from collections import Counter
 
 from .. import datasets
 from ..queries import TimedQuery
@@ -30,6 +31,12 @@ class Queries:
             self.compare(number, math.inf)
             completed.add(number)
 
+    def check_answers(self, sixfold, mysql):
+        """Notes the queries whose rows differ. Their order is ignored, because rows with equal sort keys have none."""
+        answers = {number: [self.runs[number, server].rows for server in (sixfold, mysql)] for number in QUERIES}
+        if differing := [str(number) for number, pair in answers.items() if None not in pair and Counter(pair[0]) != Counter(pair[1])]:
+            self.runner.note(f"Sixfold and MySQL returned different rows in these queries: {', '.join(differing)}.")
+
     def summarize(self, server):
         seconds = [self.runner.results.value(tpch_key(number), server.name) for number in QUERIES]
         if None not in seconds:
@@ -50,10 +57,12 @@ def measure(runner):
         queries.confirm_worst()
     for server in connections:
         queries.summarize(server)
+        if server.name == "mysql":
+            queries.check_answers(runner.sixfold, server)
 
 
 def estimate(settings, servers):
-    one_run = 0.25 * settings.tpch_scale
+    one_run = 0.22 * settings.tpch_scale
     return one_run + servers * min(one_run * settings.query_runs, one_run + len(QUERIES) * settings.query_seconds / 2)
 
 
