@@ -56,6 +56,7 @@ void SessionSet::SendAcks() {
     return;
   }
   copies_.ClearChanged();
+  ack_due_us_.reset();
   if (writer_ == nullptr) return;
   Ack ack{writer_->epoch, {}};
   for (const auto& slot : copies_.slots()) {
@@ -72,9 +73,20 @@ void SessionSet::SendAcks() {
 }
 
 void SessionSet::AcknowledgeWrites() {
-  // A copy that stays behind, such as one on a slow disk, does not delay its sibling.
+  // A copy that stays behind under load, such as one on a slow disk, does not delay its sibling.
   if (!copies_were_level_ || !IsOneCopyStillWriting()) return SendAcks();
+  if (!ack_due_us_.has_value()) ack_due_us_ = clock_.MonotonicNanos() / 1'000 + kMaxAckDelayUs;
   ack_timer_->Arm(kMaxAckDelayUs);
+}
+
+/// The timer is not stopped when an acknowledgement is sent, because that would cost a system call
+/// for each batch. It may therefore have been armed for an earlier write.
+void SessionSet::OnAckTimer() {
+  if (!ack_due_us_.has_value()) return;
+  const uint64_t now_us = clock_.MonotonicNanos() / 1'000;
+  if (now_us < *ack_due_us_) return ack_timer_->Arm(*ack_due_us_ - now_us);
+  ack_due_us_.reset();
+  SendAcks();
 }
 
 bool SessionSet::IsOneCopyStillWriting() const {

@@ -58,7 +58,7 @@ class SessionSet {
       : clock_(clock),
         copies_(copies),
         serving_(serving),
-        ack_timer_(loop.MakeOneShot([this] { SendAcks(); })) {}
+        ack_timer_(loop.MakeOneShot([this] { OnAckTimer(); })) {}
 
   /// Adds a session for a connection that has not been started. It lives until Close().
   NodeSession& Add(std::unique_ptr<Connection> connection, bool remote);
@@ -98,13 +98,15 @@ class SessionSet {
  private:
   /// Returns true if both copies have the same log, but only one of them has written all of it.
   bool IsOneCopyStillWriting() const;
+  void OnAckTimer();
 
   const Clock& clock_;
   CopySet& copies_;
   const ServingState& serving_;
   std::vector<std::unique_ptr<NodeSession>> sessions_;
   NodeSession* writer_ = nullptr;
-  bool copies_were_level_ = false;  // True if the last acknowledgement had the same LSN twice.
+  bool copies_were_level_ = false;      // True if the last acknowledgement had the same LSN twice.
+  std::optional<uint64_t> ack_due_us_;  // The time at which a delayed acknowledgement is sent.
   std::unique_ptr<TaskLoop::OneShot> ack_timer_;
 };
 
