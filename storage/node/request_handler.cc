@@ -81,7 +81,8 @@ void RequestHandler::OnMessage(NodeSession& session, uint16_t type, std::string_
   const bool has_next = session.connection->has_next_message();
   const Status status = Dispatch(session, type, body);
   if (!status.ok()) sessions_.Close(session, status);
-  if (!has_next || !status.ok()) SubmitAndApply();
+  if (!has_next || !status.ok()) return SubmitAndApply();
+  if (log_changed_) SIM_MARK("a batch waits for the next message");
 }
 
 /// Batches that arrive together share one write to each log, and are applied together.

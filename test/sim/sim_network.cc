@@ -181,6 +181,11 @@ class SimConnection final : public Connection {
     pipe_->Send(1 - own_, std::move(message));
   }
 
+  bool has_next_message() const override {
+    const std::deque<SimPipe::Message>& inbox = pipe_->ends[own_].inbox;
+    return !inbox.empty() && !inbox.front().end;
+  }
+
   size_t queued_bytes() const override {
     const size_t bytes = pipe_->ends[1 - own_].bytes;
     return bytes > kSocketBytes ? bytes - kSocketBytes : 0;
