@@ -14,6 +14,8 @@ constexpr std::string_view kSegmentPrefix = "segment-";
 constexpr uint64_t kFirstSegmentBytes = 2 << 20;
 constexpr uint64_t kSegmentGrowth = 2;
 constexpr uint64_t kSmallSegmentBytes = 512 << 10;
+// A segment up to this size is soon used up, so it is not worth leaving early.
+constexpr uint64_t kQuicklyUsedBytes = 4 << 20;
 constexpr uint64_t kAveragedBatches = 8;
 constexpr uint64_t kFreeSpaceShare = 32;  // A new segment takes at most 1/32 of the free space.
 
@@ -410,9 +412,11 @@ void SegmentLog::RequestSpare(uint64_t needed) {
     spare_requested_ = false;
     RecordCreationResult(file.status());
     if (!file.ok()) return FailWaiting();
-    spares_.push_back({path, std::move(*file), kMaxLsn, reserved});
+    // A waiting batch makes the disk stop filling the file (Expedite()).
+    const bool filled = !reserved && (waiting_.empty() || (*file)->size() <= kQuicklyUsedBytes);
+    spares_.push_back({path, std::move(*file), kMaxLsn, !filled});
     RunWaiting();
-    if (!reserved && !HasLargeBatches()) RemoveReservedSpares();
+    if (filled && !HasLargeBatches()) RemoveReservedSpares();
     RequestSpare();
     disk_.Flush();
   };

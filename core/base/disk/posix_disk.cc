@@ -49,19 +49,30 @@ std::string ParentOf(const std::string& path) {
   return slash == 0 ? "/" : path.substr(0, slash);
 }
 
-/// Fills a file with zeros. If `foreground` is not null, the disk is shared, so this writes small
-/// chunks and pauses after each. It runs at full speed if a caller waits for the file, or if
-/// foreground writes are so fast that the file will be needed soon.
-Status WriteZeros(int fd, uint64_t bytes, const PosixDisk::ForegroundActivity* foreground) {
+/// Identifies a file that is created in the background, while other writes share the disk.
+struct BackgroundFile {
+  const PosixDisk::ForegroundActivity& foreground;
+  uint64_t number;
+
+  bool awaited() const { return number <= foreground.awaited_file; }
+};
+
+/// Fills a file with zeros. If `background` is not null, this writes small chunks and pauses after
+/// each, unless foreground writes are so fast that the file will be needed soon. Once a caller
+/// waits for the file, it stops if the blocks are `reserved`, and otherwise runs at full speed.
+Status WriteZeros(int fd, uint64_t bytes, bool reserved, const BackgroundFile* background) {
   AlignedBuffer zeros(std::min<uint64_t>(kZeroChunkBytes, bytes));
   std::memset(zeros.data(), 0, zeros.capacity());
   const SystemClock clock;
-  const uint64_t before = foreground == nullptr ? 0 : foreground->written_bytes.load();
+  const uint64_t before = background == nullptr ? 0 : background->foreground.written_bytes.load();
   uint64_t part = 0;
   for (uint64_t at = 0; at < bytes; at += part) {
     const uint64_t begin_ns = clock.MonotonicNanos();
-    const bool throttled = foreground != nullptr && !foreground->expedited &&
-                           at >= kZeroFillLeadFactor * (foreground->written_bytes - before);
+    const bool awaited = background != nullptr && background->awaited();
+    if (awaited && reserved) break;
+    const bool throttled =
+        background != nullptr && !awaited &&
+        at >= kZeroFillLeadFactor * (background->foreground.written_bytes - before);
     part = std::min<uint64_t>(throttled ? kThrottledChunkBytes : zeros.capacity(), bytes - at);
     RETURN_IF_ERROR(WriteFully(fd, at, {zeros.data(), part}));
     if (throttled)
@@ -77,7 +88,7 @@ enum class NewBlocks : uint8_t { kWritten, kReserved };
 /// Creates the file under a temporary name and renames it, so that a crash cannot leave a partly
 /// zeroed file at `path`.
 Status WriteZeroFile(const std::string& path, uint64_t bytes, NewBlocks blocks,
-                     const PosixDisk::ForegroundActivity* foreground) {
+                     const BackgroundFile* background) {
   const std::string partial = path + ".partial";
   {
     UniqueFd fd(open(partial.c_str(), O_CREAT | O_TRUNC | O_WRONLY | O_CLOEXEC | O_DIRECT, 0600));
@@ -89,8 +100,9 @@ Status WriteZeroFile(const std::string& path, uint64_t bytes, NewBlocks blocks,
       unlink(partial.c_str());
       return ErrnoStatus(ENOSPC, fmt::format("create {} of {} bytes", path, bytes));
     }
-    if (blocks == NewBlocks::kWritten || allocation_error != 0)
-      RETURN_IF_ERROR(WithContext(WriteZeros(fd.get(), bytes, foreground), path));
+    const bool reserved = allocation_error == 0;
+    if (blocks == NewBlocks::kWritten || !reserved)
+      RETURN_IF_ERROR(WithContext(WriteZeros(fd.get(), bytes, reserved, background), path));
     if (fsync(fd.get()) != 0) return ErrnoStatus(errno, fmt::format("sync {}", partial));
   }
   if (rename(partial.c_str(), path.c_str()) != 0)
@@ -200,15 +212,15 @@ StatusOr<std::unique_ptr<File>> PosixDisk::CreateZeroed(const std::string& path,
 }
 
 void PosixDisk::CreateZeroedInBackground(const std::string& path, uint64_t bytes, OpenDone done) {
-  const auto create = [this, path, bytes] {
-    return WriteZeroFile(path, bytes, NewBlocks::kWritten, &foreground_);
+  const auto create = [path, bytes, file = BackgroundFile{foreground_, ++files_requested_}] {
+    return WriteZeroFile(path, bytes, NewBlocks::kWritten, &file);
   };
   CreateInBackground(path, create, std::move(done));
 }
 
 void PosixDisk::AllocateInBackground(const std::string& path, uint64_t bytes, OpenDone done) {
-  const auto create = [this, path, bytes] {
-    return WriteZeroFile(path, bytes, NewBlocks::kReserved, &foreground_);
+  const auto create = [path, bytes, file = BackgroundFile{foreground_, ++files_requested_}] {
+    return WriteZeroFile(path, bytes, NewBlocks::kReserved, &file);
   };
   CreateInBackground(path, create, std::move(done));
 }
@@ -217,10 +229,7 @@ void PosixDisk::CreateInBackground(const std::string& path, std::function<Status
                                    OpenDone done) {
   auto status = std::make_shared<Status>();
   background_->Run(
-      [this, create = std::move(create), status] {
-        *status = create();
-        foreground_.expedited = false;  // A caller that still waits calls Expedite() again.
-      },
+      [create = std::move(create), status] { *status = create(); },
       // This callback is posted to the loop, so it may run after the disk is destroyed.
       [this, alive = std::weak_ptr<bool>(alive_), path, status, done = std::move(done)] {
         if (alive.expired()) return;

@@ -30,7 +30,9 @@ class PosixDisk final : public Disk {
   StatusOr<std::unique_ptr<File>> CreateZeroed(const std::string& path, uint64_t bytes) override;
   void CreateZeroedInBackground(const std::string& path, uint64_t bytes, OpenDone done) override;
   void AllocateInBackground(const std::string& path, uint64_t bytes, OpenDone done) override;
-  void Expedite() override { foreground_.expedited = true; }
+  /// Also stops filling the files that have been requested so far, if their blocks are reserved.
+  /// They then behave as those of AllocateInBackground() do.
+  void Expedite() override { foreground_.awaited_file = files_requested_; }
   void Flush() override;
   void SetAfterCompletions(std::function<void()> after) override;
   StatusOr<std::vector<std::string>> List(const std::string& directory) override;
@@ -51,7 +53,8 @@ class PosixDisk final : public Disk {
   /// Describes the foreground activity by which the background thread throttles its zero filling.
   struct ForegroundActivity {
     std::atomic<uint64_t> written_bytes = 0;
-    std::atomic<bool> expedited = false;  // True if a caller waits for the new file.
+    /// A caller waits for the requested files up to this number. They are numbered from 1.
+    std::atomic<uint64_t> awaited_file = 0;
   };
 
  private:
@@ -62,6 +65,7 @@ class PosixDisk final : public Disk {
 
   std::unique_ptr<WriteRing> ring_;
   ForegroundActivity foreground_;
+  uint64_t files_requested_ = 0;  // The number of calls that create a file in the background.
   /// Expires when the disk is destroyed.
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
   std::multiset<std::string> removing_;

@@ -103,6 +103,26 @@ TEST_P(PosixDiskTest, CreatesInBackground) {
   EXPECT_EQ(*disk.List(directory_.path()), std::vector<std::string>{"b"});
 }
 
+TEST_P(PosixDiskTest, AnAwaitedFileReadsAsZeros) {
+  constexpr size_t kBytes = 8 << 20;
+  PosixDisk disk(loop_, GetParam());
+  StatusOr<std::unique_ptr<File>> file;
+  disk.CreateZeroedInBackground(directory_ / "b", kBytes, [&](auto created) {
+    file = std::move(created);
+    loop_.Stop();
+  });
+  disk.Expedite();
+  loop_.Run();
+  ASSERT_TRUE(file.ok()) << file.status();
+  ASSERT_EQ((*file)->size(), kBytes);
+  const std::string block(kBlockBytes, 'x');
+  ASSERT_TRUE((*file)->WriteNow(kBytes - kBlockBytes, block).ok());
+  AlignedBuffer contents(kBytes);
+  contents.Resize(kBytes);
+  ASSERT_TRUE((*file)->Read(0, kBytes, contents.data()).ok());
+  EXPECT_TRUE(contents.view() == std::string(kBytes - kBlockBytes, '\0') + block);
+}
+
 TEST_P(PosixDiskTest, RemovesInBackground) {
   PosixDisk disk(loop_, GetParam());
   ASSERT_TRUE(disk.CreateZeroed(directory_ / "a", 4096).ok());
