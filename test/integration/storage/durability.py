@@ -109,6 +109,31 @@ class Durability(IntegrationTest):
             self.verify(cluster, load)
             eventually(lambda: all_copies_equal(cluster), 60, "six equal copies")
 
+    def test_each_az_killed_during_a_checkpoint(self):
+        """Kills each storage daemon once its checkpoint has begun to write pages, which is well before it commits."""
+        rows = 8_000
+        with self.cluster(settings={"checkpoint_bytes": 2 << 20}) as cluster:
+            load = prepare_load(cluster)
+            cluster.query("CREATE TABLE load_test.wide (id INT PRIMARY KEY, n INT, filler VARBINARY(1000))")
+            cluster.query("INSERT INTO load_test.wide WITH RECURSIVE s(i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM s WHERE i < 999) "
+                          f"SELECT a.i * 1000 + b.i, 0, '' FROM s a, s b WHERE a.i < {rows // 1000}", timeout_s=60)
+            with load:
+                for az in ("az-b", "az-c", "az-a"):
+                    paths = [pathlib.Path(copy["path"]) for copy in cluster.status()["copies"] if copy["az"] == az]
+
+                    def modified(paths=paths):
+                        return [data.stat().st_mtime_ns for path in paths for data in sorted(path.glob("base/*/data.mdb"))]
+                    before = modified()
+                    cluster.query("UPDATE load_test.wide SET n = n + 1, filler = RANDOM_BYTES(1000)", timeout_s=60)
+                    eventually(lambda modified=modified, before=before: modified() != before, 60, "a checkpoint")
+                    cluster.kill(az)
+                    load.wait_for_progress(30)
+                    cluster.wait()
+                    eventually(lambda: all(copy["state"] == "ok" for copy in cluster.status()["copies"]), 60, "six healthy copies")
+            self.verify(cluster, load)
+            self.assertEqual(cluster.query("SELECT n, COUNT(*) FROM load_test.wide GROUP BY n", timeout_s=60), ((3, rows),))
+            eventually(lambda: all_copies_equal(cluster), 60, "six equal copies")
+
     def test_three_copies_serve_reads_but_not_writes(self):
         """With one AZ killed and one more copy detached, writes are refused and reads continue.
 
