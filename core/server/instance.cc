@@ -12,7 +12,7 @@
 #include "core/types/error/error_codes.h"
 #include "core/types/error/sql_error.h"
 #include "storage/backtrack/backtrack_guard.h"
-#include "storage/client/quorum_writer.h"
+#include "storage/client/writer/quorum_writer.h"
 
 namespace sixfold::server {
 namespace {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "storage/client/quorum_writer.h"
 #include "storage/client/volume_reader.h"
+#include "storage/client/writer/quorum_writer.h"
 #include "storage/node/storage_node.h"
 #include "test/sim/base_store_faults.h"
 #include "test/sim/oracle.h"

@@ -44,6 +44,7 @@ LAYERS = {
     "core/rds": "protocol backend action groups secrets snapshots clusters maintenance events metrics data_api sts server .",
     "storage/recent": "env trie legacy .",
     "storage/copy": "format checkpoint group split manifest . history transfer clone",
+    "storage/client": ". writer",
     "storage/backup": "format catalog source upload restore",
     "storage/node": "disk apply checkpoint state striping repair scrub clone .",
 }

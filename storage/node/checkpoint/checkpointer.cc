@@ -305,12 +305,12 @@ CheckpointTurn::Position Checkpointer::TurnPosition() const {
 
 /// Returns true if anything but the recent layer may be waiting for the running checkpoint.
 bool Checkpointer::IsAwaited() const {
-  const auto in_trouble = [](const auto& slot) {
+  const auto needs_attention = [](const auto& slot) {
     return slot->host != nullptr && (!slot->serves() || slot->space.low() || slot->space.lagging);
   };
   // A comparison below the target of the checkpoint cannot take place in any case.
   return !forced_ms_.empty() || !when_idle_.empty() || hold_lsn_ >= pace_->target ||
-         limit_ != kMaxLsn || std::ranges::any_of(slots_, in_trouble);
+         limit_ != kMaxLsn || std::ranges::any_of(slots_, needs_attention);
 }
 
 void Checkpointer::UpdatePace() {

@@ -1,4 +1,4 @@
-#include "storage/client/batch_pace.h"
+#include "storage/client/writer/batch_pace.h"
 
 #include <gtest/gtest.h>
 

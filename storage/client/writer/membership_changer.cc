@@ -1,4 +1,4 @@
-#include "storage/client/membership_changer.h"
+#include "storage/client/writer/membership_changer.h"
 
 #include "core/base/check.h"
 #include "core/base/log.h"

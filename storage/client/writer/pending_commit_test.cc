@@ -1,4 +1,4 @@
-#include "storage/client/pending_commit.h"
+#include "storage/client/writer/pending_commit.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "storage/client/commit_sequence.h"
+#include "storage/client/writer/commit_sequence.h"
 
 #include <algorithm>
 #include <utility>

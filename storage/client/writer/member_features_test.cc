@@ -1,4 +1,4 @@
-#include "storage/client/member_features.h"
+#include "storage/client/writer/member_features.h"
 
 #include <gtest/gtest.h>
 

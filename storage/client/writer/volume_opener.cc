@@ -1,9 +1,9 @@
-#include "storage/client/volume_opener.h"
+#include "storage/client/writer/volume_opener.h"
 
 #include "core/base/check.h"
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
-#include "storage/client/commit_sequence.h"
+#include "storage/client/writer/commit_sequence.h"
 
 namespace sixfold::storage {
 

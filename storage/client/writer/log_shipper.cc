@@ -1,4 +1,4 @@
-#include "storage/client/log_shipper.h"
+#include "storage/client/writer/log_shipper.h"
 
 #include <algorithm>
 #include <utility>

@@ -26,9 +26,9 @@
 
 #include "core/base/clock.h"
 #include "core/base/runtime/task_loop.h"
-#include "storage/client/daemon_link.h"
-#include "storage/client/deferred_az.h"
-#include "storage/client/volume_opener.h"
+#include "storage/client/writer/daemon_link.h"
+#include "storage/client/writer/deferred_az.h"
+#include "storage/client/writer/volume_opener.h"
 
 namespace sixfold::storage {
 

@@ -11,7 +11,7 @@
 
 #include "core/base/clock.h"
 #include "core/base/random.h"
-#include "storage/client/daemon_link.h"
+#include "storage/client/writer/daemon_link.h"
 #include "storage/quorum/recovery_session.h"
 
 namespace sixfold::storage {

@@ -1,4 +1,4 @@
-#include "storage/client/commit_inbox.h"
+#include "storage/client/writer/commit_inbox.h"
 
 #include <iterator>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "storage/client/deferred_az.h"
+#include "storage/client/writer/deferred_az.h"
 
 #include <gtest/gtest.h>
 

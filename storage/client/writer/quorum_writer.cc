@@ -1,4 +1,4 @@
-#include "storage/client/quorum_writer.h"
+#include "storage/client/writer/quorum_writer.h"
 
 #include <pthread.h>
 

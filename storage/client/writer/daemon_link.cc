@@ -1,4 +1,4 @@
-#include "storage/client/daemon_link.h"
+#include "storage/client/writer/daemon_link.h"
 
 #include "core/base/log.h"
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "core/base/mutex.h"
-#include "storage/client/pending_commit.h"
+#include "storage/client/writer/pending_commit.h"
 
 namespace sixfold::storage {
 

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "core/base/ids.h"
-#include "storage/client/daemon_link.h"
+#include "storage/client/writer/daemon_link.h"
 #include "storage/quorum/membership.h"
 
 namespace sixfold::storage {
