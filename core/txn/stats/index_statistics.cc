@@ -68,13 +68,18 @@ class KeyWalk {
     int count = 0;
     cursor_.SeekForward(group);
     const auto in_group = [&] { return cursor_.Valid() && cursor_.key().starts_with(group); };
-    const std::string first(in_group() ? cursor_.key() : key);
-    for (; count < kMaxNeighbours && in_group(); ++count) cursor_.Next();
+    // The density is measured in the second half of the counted rows. The first rows may have NULL
+    // in the next column, which sorts far below all values.
+    constexpr int kHalf = kMaxNeighbours / 2;
+    std::string middle;
+    for (; count < kMaxNeighbours && in_group(); ++count, cursor_.Next()) {
+      if (count == kHalf) middle = cursor_.key();
+    }
     if (!in_group() || most_rows <= count) return std::max(count, 1);
     const std::string reached(cursor_.key());
     cursor_.SeekBackward(PrefixEnd(group));
-    const double part = KeyScale(first, cursor_.key()).FractionAt(reached);
-    return std::min(count / std::max(part, 1e-12), most_rows);
+    const double part = KeyScale(middle, cursor_.key()).FractionAt(reached);
+    return std::min(kHalf + kHalf / std::max(part, 1e-12), most_rows);
   }
 
  private:
