@@ -143,6 +143,7 @@ void StorageNode::Tick() {
   forker_->Tick();
   layers_->Tick();
   balancer_->Tick();
+  history_scrub_->StartOverdueStep();
   serving_.TickBackgroundWork(std::min(catch_up_->LogPin(), sessions_.LogPin()));
   compactor_->Tick();
   log_scrub_->Tick();
