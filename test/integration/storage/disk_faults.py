@@ -191,8 +191,8 @@ class DiskFaults(IntegrationTest):
             # After a lazy unmount, the old file system exists until the daemon has closed its files.
             eventually(lambda: self.log_of(cluster, "az-b").count("its files are closed") > 0, 20, "the daemon to close the files")
             disk.attach()
-        # The daemon notices in its periodic check, or when it creates the next segment file or manifest, whichever comes first.
-        reason = r"has disappeared|(\.partial|manifest\.new): No such file or directory"
+        # The daemon notices in its periodic check, or when the log or a checkpoint next uses a path, whichever comes first.
+        reason = r"has disappeared|/disk2/.*: No such file or directory"
         self.check_failure_and_recovery(cluster, lambda _: run("umount", "-l", disk.mount), reason, remount_when_closed)
 
     def test_files_without_write_permission(self):
