@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "core/base/check.h"
 #include "core/topology/control_socket.h"
+#include "storage/node/checkpoint/job_scheduler.h"
 #include "storage/node/clone/layer_monitor.h"
 #include "storage/node/clone/volume_forker.h"
 #include "storage/node/control_handler.h"
@@ -65,6 +67,7 @@ StatusOr<std::unique_ptr<StorageNode>> StorageNode::Open(const Seams& seams,
     raw->serving_.AdvanceRecent();
   });
   node->CreateMaintenanceParts();
+  node->CreateScheduler();
   RETURN_IF_ERROR(node->Listen());
   node->tick_ = seams.loop.Every(kTickUs, [raw = node.get()] { raw->Tick(); });
   return node;
@@ -99,6 +102,18 @@ void StorageNode::CreateMaintenanceParts() {
   disk_space_ =
       std::make_unique<DiskSpaceMonitor>(seams_.disk, copies_.slots(), options_.log.segment_bytes,
                                          options_.copies_on_file_system, options_.borrows_disks);
+}
+
+void StorageNode::CreateScheduler() {
+  std::vector<JobScheduler::TickFunction> jobs = {
+      [this] { serving_.TickGroupGrowth(); }, [this] { layers_->Tick(); },
+      [this] { balancer_->Tick(); },          [this] { compactor_->Tick(); },
+      [this] { base_scrub_->Tick(); },        [this] { history_scrub_->Tick(); },
+  };
+  scheduler_ = std::make_unique<JobScheduler>(
+      seams_.clock, [this] { return serving_.checkpointer().busy(); },
+      [this] { serving_.TickBackgroundWork(std::min(catch_up_->LogPin(), sessions_.LogPin())); },
+      std::move(jobs));
 }
 
 Status StorageNode::Listen() {
@@ -141,14 +156,8 @@ void StorageNode::Tick() {
   catch_up_->Tick();
   retention_->Tick(seams_.clock.MonotonicMillis());
   forker_->Tick();
-  layers_->Tick();
-  balancer_->Tick();
-  history_scrub_->StartOverdueStep();
-  serving_.TickBackgroundWork(std::min(catch_up_->LogPin(), sessions_.LogPin()));
-  compactor_->Tick();
-  log_scrub_->Tick();
-  base_scrub_->Tick();
-  history_scrub_->Tick();
+  scheduler_->Tick();
+  log_scrub_->Tick();  // Its reads are queued on the checkpoint thread, so it needs no turn.
   sessions_.ReleaseExpiredComparisons(options_.read_hold_max_ms);
   serving_.PublishCorruptionCounts();
   serving_.WatchReaders();

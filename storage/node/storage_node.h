@@ -14,6 +14,7 @@
 //   LayerMonitor    measures and flattens the files that are shared with clones
 //   LogScrub        finds and repairs corruption in the logs
 //   BaseScrub       finds and repairs corruption in the base stores
+//   JobScheduler    shares the checkpoint thread between checkpoints and background jobs
 //
 // The recent layer holds the newest row versions in shared memory, and a base store holds a copy's
 // checkpointed rows on disk. The writer sends each batch of commits once. It is appended to both
@@ -53,6 +54,7 @@ class DiskCommands;
 class DiskSpaceMonitor;
 class GroupCompactor;
 class HistoryScrub;
+class JobScheduler;
 class LayerMonitor;
 class LogRetention;
 class LogScrub;
@@ -88,6 +90,7 @@ class StorageNode {
  private:
   StorageNode(const Seams& seams, const NodeOptions& options);
   void CreateMaintenanceParts();
+  void CreateScheduler();
   Status Listen();
   void Tick();
   void WatchDiskSpace();
@@ -113,6 +116,7 @@ class StorageNode {
   std::unique_ptr<DiskBalancer> balancer_;
   std::unique_ptr<GroupCompactor> compactor_;
   std::unique_ptr<DiskCommands> disks_;
+  std::unique_ptr<JobScheduler> scheduler_;
 
   std::unique_ptr<ControlHandler> control_handler_;
   std::unique_ptr<topology::ControlServer> control_;  // Null if there is no control socket.

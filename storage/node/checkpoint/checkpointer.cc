@@ -207,6 +207,7 @@ bool Checkpointer::IsHeldForComparison(Lsn target) {
 /// Starts a step that removes rows of dropped tables and versions that no snapshot needs. Returns
 /// false if there is nothing to remove.
 bool Checkpointer::TrimBaseStores() {
+  may_trim_base_stores_ = true;
   for (const auto& slot : slots_) {
     if (!slot->serves() || !slot->base->HasUntrimmed({})) continue;
     if (clock_.MonotonicMillis() < slot->space.retry_at_ms) continue;
@@ -222,6 +223,7 @@ bool Checkpointer::TrimBaseStores() {
                  });
     return true;
   }
+  may_trim_base_stores_ = false;
   return false;
 }
 
@@ -388,6 +390,7 @@ std::vector<CopyCheckpoint> Checkpointer::PrepareCopies(Lsn target) {
 void Checkpointer::Start(Lsn target, bool paced) {
   busy_ = true;
   checkpointing_ = true;
+  may_trim_base_stores_ = true;
   last_checkpoint_ms_ = clock_.MonotonicMillis();
   feeder_.recent().progress().page().checkpoints_unfinished.fetch_add(1);
   const CheckpointFloors floors = PrepareFloors(target);

@@ -91,6 +91,9 @@ class Checkpointer {
   void Hurry();
   /// Returns true if the volume is idle, as CheckpointOptions defines it.
   bool idle() const { return activity_.idle(); }
+  /// Returns true from the start of a checkpoint until maintenance has removed the dropped rows and
+  /// the old versions that it can remove.
+  bool may_trim_base_stores() const { return may_trim_base_stores_; }
   /// Forces a checkpoint of everything that is applied now. It starts when that is `age_min_ms`
   /// old, because younger transactions have not registered their snapshots yet.
   void ForceCheckpoint();
@@ -176,6 +179,7 @@ class Checkpointer {
   uint64_t maintenance_bytes_ = 0;
   /// Alternates the two kinds of maintenance.
   bool trimmed_last_ = false;
+  bool may_trim_base_stores_ = true;
   bool checkpointing_ = false;  // The running job is a checkpoint.
   /// The LSN that HoldAt() has set, or 0.
   Lsn hold_lsn_;

@@ -117,6 +117,18 @@ TEST_F(CheckpointTest, ACopyThatReturnsTakesAForgottenDropFromItsLog) {
   EXPECT_FALSE(BaseHasFirstKey());
 }
 
+TEST_F(CheckpointTest, ReportsWhenTheBaseStoresHaveBeenTrimmed) {
+  Start({.bytes = 1, .age_min_ms = 0});
+  Commit();
+  Pass(500);
+  EXPECT_FALSE(checkpointer_->may_trim_base_stores());
+  DropFirstKey();
+  for (int i = 0; i < 10 && checkpointer_->checkpointed() < end(); ++i) Pass(50);
+  EXPECT_TRUE(checkpointer_->may_trim_base_stores());
+  Pass(500);
+  EXPECT_FALSE(checkpointer_->may_trim_base_stores());
+}
+
 TEST_F(CheckpointTest, AForcedCheckpointSparesYoungSnapshots) {
   Start({});
   Commit();

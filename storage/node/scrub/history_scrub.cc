@@ -8,7 +8,6 @@ namespace sixfold::storage {
 namespace {
 
 constexpr uint64_t kHistoryScrubRetryMs = 5'000;
-constexpr uint64_t kHistoryScrubOverdueMs = 250;
 
 }  // namespace
 
@@ -18,15 +17,13 @@ HistoryScrub::HistoryScrub(const Clock& clock, const ScrubOptions& options, cons
   for (Pass& pass : passes_) pass.next_ms = clock_.MonotonicMillis() + options_.FirstMs();
 }
 
-void HistoryScrub::StartOverdueStep() { StartDueStep(kHistoryScrubOverdueMs); }
-
 /// Only one step can run at a time, so the copy that has waited longest goes first.
-void HistoryScrub::StartDueStep(uint64_t min_delay_ms) {
+void HistoryScrub::Tick() {
   if (!serving_.started() || options_.interval_ms == 0 || serving_.checkpointer().busy()) return;
   CopySlot* due = nullptr;
   for (const auto& slot : copies_.slots()) {
     const uint64_t next_ms = passes_[slot->number].next_ms;
-    if (!slot->serves() || clock_.MonotonicMillis() < next_ms + min_delay_ms) continue;
+    if (!slot->serves() || clock_.MonotonicMillis() < next_ms) continue;
     if (due == nullptr || next_ms < passes_[due->number].next_ms) due = slot.get();
   }
   if (due != nullptr) StartStep(*due, passes_[due->number]);

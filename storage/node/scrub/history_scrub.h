@@ -22,10 +22,7 @@ class HistoryScrub {
   ~HistoryScrub() { *alive_ = false; }
 
   /// Advances the scrub. Call it about every 50 ms.
-  void Tick() { StartDueStep(0); }
-  /// Starts a step that other work has delayed for too long. Call it before that work is started.
-  /// A split fails on corrupt history and is retried until the scrub has discarded that history.
-  void StartOverdueStep();
+  void Tick();
 
  private:
   struct Pass {
@@ -33,7 +30,6 @@ class HistoryScrub {
     uint64_t next_ms = 0;  // The time of the next step.
   };
 
-  void StartDueStep(uint64_t min_delay_ms);
   void StartStep(CopySlot& slot, Pass& pass);
   void FinishStep(CopySlot& slot, Pass& pass, const StatusOr<HistoryScrubber::Step>& step);
 

@@ -277,9 +277,10 @@ void ServingState::TickBackgroundWork(Lsn log_pin) {
   shared_memory_->UpgradeFormat(feeder_->recent());
   retired_.Tick();
   checkpointer_->Tick(log_pin);
-  growth_->Tick(served_, seams_.clock.MonotonicMillis());
   if (archive_ != nullptr) archive_->Tick(seams_.clock.MonotonicMillis());
 }
+
+void ServingState::TickGroupGrowth() { growth_->Tick(served_, seams_.clock.MonotonicMillis()); }
 
 void ServingState::WatchReaders() {
   const uint64_t now_ms = seams_.clock.MonotonicMillis();

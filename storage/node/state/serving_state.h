@@ -81,9 +81,11 @@ class ServingState {
   void RecordWriterProgress(Epoch epoch, Lsn vdl, uint64_t sent_ns);
   /// Applies a slice of durable log to the recent layer, and posts a task for the rest.
   void AdvanceRecent();
-  /// Starts the checkpoints, group splits and archiving that are due. The log from `log_pin` on is
+  /// Starts the checkpoints, maintenance and archiving that are due. The log from `log_pin` on is
   /// not recycled. Needs Start().
   void TickBackgroundWork(Lsn log_pin);
+  /// Requests the splits and merges of protection groups that are due. Needs Start().
+  void TickGroupGrowth();
   /// Terminates processes that have held a read transaction for too long. Needs Start().
   void WatchReaders();
 

@@ -22,7 +22,7 @@ void DiskBalancer::Tick() {
     copies_.data_mounts().Refresh();
     for (const auto& slot : copies_.slots()) WatchMounts(*slot);
   }
-  if (serving_.checkpointer().busy() || std::exchange(had_last_turn_, false)) return;
+  if (serving_.checkpointer().busy()) return;
   const auto rebuilding = [](const auto& slot) { return slot->online() && slot->rebuilding; };
   if (now_ms < next_step_ms_ || std::ranges::any_of(copies_.slots(), rebuilding)) return;
   for (const uint32_t number : {1 - last_slot_, last_slot_}) {
@@ -66,7 +66,6 @@ bool DiskBalancer::IsDue(const CopySlot& slot, uint64_t now_ms) {
 }
 
 void DiskBalancer::StartStep(CopySlot& slot) {
-  had_last_turn_ = true;
   last_slot_ = slot.number;
   const size_t bytes =
       std::clamp<uint64_t>(move_bytes_per_s_ / kMoveStepsPerSecond, 1, kMoveStepBytesMax);

@@ -5,8 +5,8 @@
 // its open files could still succeed and be lost. The other copy does not use that mount.
 //
 // Groups are moved in steps between checkpoints, at no more than `move_bytes_per_s` for the AZ.
-// Checkpoints get every second turn, and nothing moves while a copy is being rebuilt. A failed move
-// is retried and does not fail the copy. Must be used only on the home thread.
+// Nothing moves while a copy is being rebuilt. A failed move is retried and does not fail the copy.
+// Must be used only on the home thread.
 #pragma once
 
 #include <array>
@@ -26,7 +26,7 @@ class DiskBalancer {
       : clock_(clock), move_bytes_per_s_(move_bytes_per_s), copies_(copies), serving_(serving) {}
 
   /// Watches the mounts, and starts a step of a move if one is due. Call it about every 50 ms, once
-  /// the volume is served and before the checkpointer's tick.
+  /// the volume is served.
   void Tick();
   /// Passes a change of the mounts to the base stores, and looks for moves again.
   void OnMountsChanged();
@@ -55,7 +55,6 @@ class DiskBalancer {
   uint64_t next_watch_ms_ = 0;
   uint64_t next_step_ms_ = 0;  // Enforces the rate.
   uint64_t mount_changes_ = 0;
-  bool had_last_turn_ = false;
   uint32_t last_slot_ = 0;
 };
 

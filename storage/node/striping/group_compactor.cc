@@ -29,6 +29,8 @@ void GroupCompactor::Tick() {
   if (serving_.checkpointer().busy()) return;
   if (rewrite_.has_value()) return WatchRewrite();
   if (!serving_.checkpointer().idle() || clock_.MonotonicMillis() < next_ms_) return;
+  // A group is examined once, so the rows that are about to be removed must be gone by then.
+  if (serving_.checkpointer().may_trim_base_stores()) return;
   for (const auto& slot : copies_.slots()) {
     if (const auto index = NextGroup(*slot)) return Examine(*slot, *index);
   }

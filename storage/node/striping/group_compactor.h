@@ -31,8 +31,7 @@ class GroupCompactor {
                  ServingState& serving)
       : clock_(clock), min_saving_bytes_(min_saving_bytes), copies_(copies), serving_(serving) {}
 
-  /// Examines a group or abandons a rewrite, if either is due. Call it after the checkpointer's
-  /// tick, so that checkpoints and their maintenance come first.
+  /// Examines a group or abandons a rewrite, if either is due.
   void Tick();
 
  private:
