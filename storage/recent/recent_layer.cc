@@ -228,6 +228,15 @@ StatusOr<bool> RecentLayer::TrimStep(Lsn up_to, size_t entries) {
   return !trimming_;
 }
 
+void RecentLayer::RetryFailedMove() {
+  if (!move_failed_) return;
+  const size_t live_bytes = writer_->live_bytes();
+  if (!HasRoom(medium_, 0, live_bytes) && !HasRoom(OtherThan(medium_), 0, live_bytes)) return;
+  move_failed_ = false;
+  approved_bytes_ = 0;
+  trimming_ = true;
+}
+
 void RecentLayer::ChangeFormat(RecentFormat format) {
   options_.format = format;
   if (corrupt() || env().format() == format || writer_->live_bytes() > kMaxBytesToMove) return;
@@ -289,7 +298,8 @@ bool RecentLayer::MoveStep(Medium medium, size_t entries) {
     }
     log::Warning("cannot move the recent layer; it stays in {}: {}", env().directory(),
                  MessageOf(complete.status()));
-    // Try again only when the layer has grown or is trimmed, or when a write fails.
+    move_failed_ = true;
+    // A commit tries again only when the layer has grown, or when a write fails.
     approved_bytes_ = 2 * writer_->file_bytes() + 2 * kReserveBytes;
     return true;
   }
@@ -339,6 +349,7 @@ void RecentLayer::Install(std::unique_ptr<RecentWriter> writer, Medium medium) {
   const auto old = std::exchange(writer_, std::move(writer));
   if (old != nullptr && retire_handler_) retire_handler_(old->env(), old->file_bytes());
   medium_ = medium;
+  move_failed_ = false;
   approved_bytes_ = 0;
   bytes_ = writer_->live_bytes();
   MutexLock lock(mutex_);

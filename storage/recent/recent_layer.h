@@ -103,6 +103,11 @@ class RecentLayer {
   StatusOr<bool> TrimStep(Lsn up_to, size_t entries);
   /// Calls TrimStep() until it is done.
   Status Trim(Lsn up_to);
+  /// Makes TrimStep() try again if the last move to another environment has failed and there is
+  /// room for one now.
+  void RetryFailedMove();
+  /// Returns true if TrimStep() has work left at covered_from().
+  bool trimming() const { return trimming_; }
   /// Changes the format, which all readers must support. A small layer is converted at once, and a
   /// large one when a trim has made it small.
   void ChangeFormat(RecentFormat format);
@@ -189,6 +194,7 @@ class RecentLayer {
   std::unique_ptr<RecentWriter> writer_;
   Medium medium_ = Medium::kMemory;
   std::optional<Successor> successor_;
+  bool move_failed_ = false;
   uint64_t environments_ = 0;    // The number of environments created so far.
   uint64_t approved_bytes_ = 0;  // The files can grow to this size without another check for space.
   VersionDigests digests_;

@@ -15,6 +15,7 @@ constexpr size_t kLogPieceBytes = 16 << 20;
 constexpr size_t kFullDiskPieceBytes = 2 << 20;  // The log in one checkpoint on a full disk.
 constexpr uint64_t kLowSpaceIntervalMs = 1'000;
 constexpr uint64_t kFullDiskRetryMs = 500;
+constexpr uint64_t kRecentMoveRetryMs = 5'000;
 constexpr size_t kMaintenanceStepBytes =
     32 << 20;  // The bytes that one maintenance step copies or removes.
 constexpr size_t kMinMaintenanceStepBytes =
@@ -166,6 +167,10 @@ void Checkpointer::Tick(Lsn pin) {
   RecordApplied(now_ms);
   activity_.Observe(now_ms, feeder_.position());
   UpdatePace();
+  if (now_ms >= next_move_retry_ms_) {
+    next_move_retry_ms_ = now_ms + kRecentMoveRetryMs;
+    feeder_.recent().RetryFailedMove();
+  }
   TrimRecentLayer();
   if (busy_) return;
   // Waiting jobs get every second turn, so that a stream of them cannot hold up checkpoints.
@@ -489,7 +494,7 @@ void Checkpointer::TrimRecentLayer() {
   if (checkpointing_ || checkpointed() == kMaxLsn) return;
   const Lsn up_to =
       std::min(SIM_BROKEN(kTrimmedEarly) ? kMaxLsn : NeededInRecent(), feeder_.recent().applied());
-  if (up_to <= trimmed_) return;
+  if (up_to < trimmed_ || (up_to == trimmed_ && !feeder_.recent().trimming())) return;
   auto done = feeder_.recent().TrimStep(up_to, kTrimEntriesAtOnce);
   if (!done.ok()) {
     log::Error("cannot trim the recent layer: {}; retrying", ToString(done.status()));

@@ -191,6 +191,7 @@ class Checkpointer {
   /// The recent layer has been trimmed up to this LSN.
   Lsn trimmed_;
   bool trim_posted_ = false;
+  uint64_t next_move_retry_ms_ = 0;  // For RecentLayer::RetryFailedMove().
   std::function<void(const CopySlot&)> on_groups_changed_;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
   /// The `pin` of the last Tick().

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <filesystem>
+
 #include "test/lib/fed_layer_fixture.h"
 
 namespace sixfold::storage {
@@ -127,6 +129,23 @@ TEST_F(CheckpointTest, ReportsWhenTheBaseStoresHaveBeenTrimmed) {
   EXPECT_TRUE(checkpointer_->may_trim_base_stores());
   Pass(500);
   EXPECT_FALSE(checkpointer_->may_trim_base_stores());
+}
+
+TEST_F(CheckpointTest, AFailedMoveOfTheRecentLayerIsRetriedWithoutAnotherCheckpoint) {
+  Start({.bytes = 1, .age_min_ms = 0});
+  RecentLayer& recent = feeder_->recent();
+  const std::string first = recent.env().directory();
+  // The move fails because the name of the second environment is taken by a non-empty directory.
+  ASSERT_TRUE(std::filesystem::create_directories(
+      fmt::format("{}-{}-2/other", directory_ / "recent/recent",
+                  recent.progress().page().generation.load() / 2)));
+  Commit();
+  Pass(200);
+  ASSERT_EQ(recent.covered_from(), end());
+  ASSERT_EQ(recent.env().directory(), first);
+  Pass(5'000);
+  EXPECT_NE(recent.env().directory(), first);
+  EXPECT_FALSE(std::filesystem::exists(first));
 }
 
 TEST_F(CheckpointTest, AForcedCheckpointSparesYoungSnapshots) {
