@@ -122,7 +122,7 @@ Status ClusterControl::Open(const ControlOptions& options) {
     ASSIGN_OR_RETURN(metering_, Metering::Open(loop_, clock_, config_));
   }
   supervisor_->StopUnconfiguredProcesses(recorded);
-  RETURN_IF_ERROR(RecordDataFormat(config_));
+  RETURN_IF_ERROR(RecordDataFormat(config_, feature_level));
 
   // Nothing can fail from here on.
   const std::optional<PauseRecord> pause = RecoverPause(options, recorded);

@@ -18,6 +18,7 @@
 #include "core/control/supervisor/process.h"
 #include "core/control/supervisor/storage_status.h"
 #include "core/control/supervisor/supervised.h"
+#include "core/release/feature_level.h"
 #include "core/topology/instance_status.h"
 
 namespace sixfold::control {
@@ -239,7 +240,7 @@ TEST_F(ControlTest, DataOfANewerReleaseIsRefused) {
     return CheckDataFormat(config);
   };
   EXPECT_TRUE(CheckDataFormat(config).ok());
-  EXPECT_TRUE(RecordDataFormat(config).ok());
+  EXPECT_TRUE(RecordDataFormat(config, feature_level::kLowestSupported).ok());
   EXPECT_TRUE(CheckDataFormat(config).ok());
   std::string recorded;
   std::getline(std::ifstream(directory_ / "format"), recorded);
@@ -251,6 +252,21 @@ TEST_F(ControlTest, DataOfANewerReleaseIsRefused) {
   // A corrupt file may have named a newer format.
   EXPECT_FALSE(write("").ok());
   EXPECT_FALSE(write("nonsense\n").ok());
+}
+
+TEST_F(ControlTest, TheDataFormatRisesWithTheFeatureLevel) {
+  ClusterConfig config;
+  config.data_dir = directory_.path();
+  const auto format_at = [&](uint32_t level) {
+    EXPECT_TRUE(RecordDataFormat(config, level).ok());
+    int number = 0;
+    std::ifstream(directory_ / "format") >> number;
+    return number;
+  };
+  std::ofstream(directory_ / "format") << "2 0.0.1\n";
+  EXPECT_EQ(format_at(feature_level::kSessionPreservation), 3);
+  EXPECT_EQ(format_at(feature_level::kCompressedParts), 4);
+  EXPECT_EQ(format_at(feature_level::kSessionPreservation), 4);
 }
 
 TEST(FailoverTargetTest, RanksByProximityThenTierThenLag) {

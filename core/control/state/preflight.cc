@@ -17,6 +17,7 @@
 #include "core/base/disk/private_files.h"
 #include "core/base/disk/replace_file.h"
 #include "core/base/version.h"
+#include "core/release/feature_level.h"
 
 namespace sixfold::control {
 namespace {
@@ -67,6 +68,12 @@ struct DataFormat {
   std::string release;  // The first release that wrote this format.
 };
 
+/// Returns the newest format that a cluster writes at a feature level.
+int DataFormatAt(uint32_t level) {
+  static_assert(kDataFormat == 4, "state the feature level at which the new format is written");
+  return level >= feature_level::kCompressedParts ? 4 : 3;
+}
+
 std::string DataFormatFile(const ClusterConfig& config) { return config.data_dir + "/format"; }
 
 StatusOr<DataFormat> ReadDataFormat(const ClusterConfig& config) {
@@ -115,10 +122,12 @@ Status CheckDataFormat(const ClusterConfig& config) {
       found.release);
 }
 
-Status RecordDataFormat(const ClusterConfig& config) {
+Status RecordDataFormat(const ClusterConfig& config, uint32_t level) {
   ASSIGN_OR_RETURN(const DataFormat found, ReadDataFormat(config));
-  if (found.number >= kDataFormat) return OkStatus();
-  return ReplaceFile(DataFormatFile(config), fmt::format("{} {}\n", kDataFormat, kVersion));
+  // A new cluster can be a clone or a restore, whose log was written at any level.
+  const int number = found.number == 0 ? kDataFormat : DataFormatAt(level);
+  if (found.number >= number) return OkStatus();
+  return ReplaceFile(DataFormatFile(config), fmt::format("{} {}\n", number, kVersion));
 }
 
 bool IsNetworkFilesystem(std::string_view type) {

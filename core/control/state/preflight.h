@@ -3,6 +3,7 @@
 // cluster's volume. Each error names the problem and a remedy.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -24,8 +25,10 @@ Status CheckMounts(const ClusterConfig& config);
 /// The file `format` in data_dir has one line with the format number (kDataFormat) and the first
 /// release that wrote that format here. The packages also read it before a downgrade.
 Status CheckDataFormat(const ClusterConfig& config);
-/// Raises the number in the file `format` to kDataFormat. Call it before writing any data.
-Status RecordDataFormat(const ClusterConfig& config);
+/// Raises the number in the file `format` to the format that a cluster writes at feature level
+/// `level`, or to kDataFormat if the file is missing. Call it before writing any data, and before
+/// raising the level.
+Status RecordDataFormat(const ClusterConfig& config, uint32_t level);
 
 /// Returns true if `type`, as /proc/self/mountinfo shows it, is a network or FUSE file system.
 bool IsNetworkFilesystem(std::string_view type);

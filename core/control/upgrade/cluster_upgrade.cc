@@ -236,8 +236,9 @@ void ClusterUpgrade::RaiseLevel() {
     level = std::min(level, report == nullptr ? level_ : report->upgrade.supported_level);
   }
   if (level <= level_) return;
-  if (const Status stored = WriteFeatureLevel(cluster_.config.data_dir, level); !stored.ok())
-    return log::Warning("cannot raise the feature level: {}", MessageOf(stored));
+  Status stored = RecordDataFormat(cluster_.config, level);
+  if (stored.ok()) stored = WriteFeatureLevel(cluster_.config.data_dir, level);
+  if (!stored.ok()) return log::Warning("cannot raise the feature level: {}", MessageOf(stored));
   level_ = level;
   log::Info("cluster {}: the feature level is now {}", cluster_id(), level);
 }

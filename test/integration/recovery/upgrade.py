@@ -25,7 +25,8 @@ class Upgrade(IntegrationTest):
         expected = json.loads((cluster.directory / CHECKSUMS).read_text())
         with cluster:
             self.assert_every_instance_has(cluster, expected)
-            self.assertGreater(int((cluster.directory / "var/format").read_text().split()[0]), data_format)
+            eventually(lambda: int((cluster.directory / "var/format").read_text().split()[0]) > data_format, 60,
+                       "the data format to rise")
             self.assert_no_copy_was_rebuilt(cluster)
             self.write(cluster)
             expected = table_checksums(cluster)
