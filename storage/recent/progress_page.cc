@@ -16,6 +16,7 @@
 
 #include "core/base/check.h"
 #include "core/base/checksum.h"
+#include "core/base/os/spin_pause.h"
 #include "core/base/unique_fd.h"
 
 namespace sixfold::storage {
@@ -204,7 +205,7 @@ bool Progress::WaitApplied(Lsn lsn, uint64_t timeout_us) const {
   ProgressPage& p = page();
   for (int spin = 0; spin < kSpins; ++spin) {
     if (p.applied.load(std::memory_order_acquire) >= lsn.value()) return true;
-    __builtin_ia32_pause();
+    SpinPause();
   }
   uint64_t deadline = NowMicros() + timeout_us;
   p.waiters.fetch_add(1);

@@ -10,6 +10,7 @@
 #include "core/base/blocking.h"
 #include "core/base/check.h"
 #include "core/base/clock.h"
+#include "core/base/os/spin_pause.h"
 #include "core/base/work_monitor.h"
 #include "core/txn/encoding/keyspace.h"
 #include "core/txn/lock/exclusive_keys.h"
@@ -362,8 +363,7 @@ LockOutcome LockTable::Wait(Request& request, LockOwner& blocker,
       for (const Deadlock& deadlock : deadlocks) deadlock_observer_(deadlock);
     if (wait_options.waiter != nullptr) wait_options.waiter->BeforeWait();
     began_ns = clock_.MonotonicNanos();
-    for (int spin = 0; is_brief && spin < kBriefWaitSpins && request.waits(); ++spin)
-      __builtin_ia32_pause();
+    for (int spin = 0; is_brief && spin < kBriefWaitSpins && request.waits(); ++spin) SpinPause();
   }
   // Telling the worker pool about a wait moves the thread's other sessions to a spare thread, where
   // they queue for the same row. That costs far more than a brief wait.
