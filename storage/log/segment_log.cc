@@ -388,8 +388,11 @@ void SegmentLog::WriteBatch(Waiting write) {
   segment.file->SubmitWrite(offset, bytes, one);
 }
 
+/// Small batches need a zero-filled spare to be fast. A reserved one also works, so it is not
+/// replaced while space is low.
 bool SegmentLog::HasEnoughSpares() const {
-  const auto suits = [this](const Segment& spare) { return !spare.reserved || HasLargeBatches(); };
+  const bool any_suits = HasLargeBatches() || low_on_space_;
+  const auto suits = [any_suits](const Segment& spare) { return any_suits || !spare.reserved; };
   return static_cast<size_t>(std::ranges::count_if(spares_, suits)) >= options_.spare_segments;
 }
 

@@ -359,6 +359,25 @@ TEST_F(SegmentLogTest, ANewLogStartsWithSmallFiles) {
   log_.reset();
 }
 
+TEST_F(SegmentLogTest, AReservedSpareIsNotReplacedWhileSpaceIsLow) {
+  CountedFiles disk(*disk_);
+  const SegmentLogOptions options{.segment_bytes = 2 << 20, .bulk_batch_bytes = 64 << 10};
+  log_ = std::move(*SegmentLog::Open(disk, directory_ / "log2", kVolume, options, Lsn()));
+  for (int i = 0; i < 7; ++i) Append(600'000);
+  disk.WaitForFiles(loop_);
+  const size_t files = disk.mib.size();
+
+  log_->SetLowOnSpace(true);
+  for (int i = 0; i < 30; ++i) Append(10);
+  log_->Retry();
+  EXPECT_EQ(disk.mib.size(), files);
+  log_->SetLowOnSpace(false);
+  log_->Retry();
+  EXPECT_EQ(disk.mib.size(), files + 1);
+  disk.WaitForFiles(loop_);
+  log_.reset();
+}
+
 TEST_F(SegmentLogTest, FilesAreFilledWithZerosOnlyForSmallBatches) {
   CountedFiles disk(*disk_);
   const SegmentLogOptions options{.segment_bytes = 2 << 20, .bulk_batch_bytes = 64 << 10};
