@@ -80,12 +80,12 @@ std::optional<plan::SampleOutcome> IndexDives::TestSample(const catalog::TableDe
   const auto sample = session_.transaction().catalog().SampleRows(table);
   if (sample == nullptr || sample->size() == 0) return std::nullopt;
   types::RowBatch rows(static_cast<uint32_t>(columns.size()));
+  if (!sample->Decode(table, columns, &rows)) return std::nullopt;
   Execution execution(session_, Subqueries(), parameters_, constant_count, 0);
   EvalContext context = execution.Context(execution.arena());
   context.batch = &rows;
   plan::SampleOutcome outcome{.rows = sample->size()};
   const bool succeeded = EvaluateQuietly(session_, [&] {
-    sample->Decode(table, columns, &rows);
     for (context.row = 0; context.row < outcome.rows; ++context.row)
       outcome.matches[context.row] = IsTrue(condition->Eval(context));
   });

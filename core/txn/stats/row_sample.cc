@@ -5,6 +5,8 @@
 #include "core/txn/encoding/row_codec.h"
 #include "core/txn/merged_cursor.h"
 #include "core/txn/stats/key_scale.h"
+#include "core/types/error/error_codes.h"
+#include "core/types/error/sql_error.h"
 #include "core/types/row_batch.h"
 
 namespace sixfold::txn {
@@ -46,15 +48,21 @@ RowSample::RowSample(storage::ReadView& view, const catalog::TableDef& table, do
   }
 }
 
-void RowSample::Decode(const catalog::TableDef& table, std::span<const uint32_t> columns,
+bool RowSample::Decode(const catalog::TableDef& table, std::span<const uint32_t> columns,
                        types::RowBatch* batch) const {
   batch->Reserve(size());
-  for (const std::string& stored : rows_) {
-    const RowDecoder decoder(stored);
-    const uint32_t row = batch->AddRow();
-    for (uint32_t c = 0; c < columns.size(); ++c)
-      batch->at(c, row) = DecodeSampledCell(decoder, table.columns[columns[c]], batch->arena());
+  try {
+    for (const std::string& stored : rows_) {
+      const RowDecoder decoder(stored);
+      const uint32_t row = batch->AddRow();
+      for (uint32_t c = 0; c < columns.size(); ++c)
+        batch->at(c, row) = DecodeSampledCell(decoder, table.columns[columns[c]], batch->arena());
+    }
+  } catch (const SqlError& error) {
+    if (error.code() != ErrorCode::kNotKeyfile) throw;
+    return false;
   }
+  return true;
 }
 
 }  // namespace sixfold::txn

@@ -33,8 +33,12 @@ class RowSample {
   uint32_t size() const { return static_cast<uint32_t>(rows_.size()); }
   /// Fills the empty `batch` with `columns` of all rows. `table` must be the sampled version of the
   /// table. A value that is stored out of row reads as NULL. The values may point into the sample.
-  void Decode(const catalog::TableDef& table, std::span<const uint32_t> columns,
-              types::RowBatch* batch) const;
+  ///
+  /// Returns false, and leaves `batch` unusable, if a row does not match `table`. That need not be
+  /// corruption: a reader instance samples the newest rows, and the writer may have added an ENUM
+  /// member and used it since the statement has read the definition.
+  [[nodiscard]] bool Decode(const catalog::TableDef& table, std::span<const uint32_t> columns,
+                            types::RowBatch* batch) const;
 
  private:
   std::vector<std::string> rows_;  // In their stored form.

@@ -28,7 +28,7 @@ class RowSampleTest : public TxnTest {
     const uint32_t columns[] = {1, 0};
     types::RowBatch batch(2);
     const auto sample = SampleOf(table);
-    sample->Decode(*table, columns, &batch);
+    EXPECT_TRUE(sample->Decode(*table, columns, &batch));
     std::vector<int64_t> ids;
     for (uint32_t row = 0; row < batch.rows(); ++row) {
       ids.push_back(batch.at(1, row).int_value());
@@ -50,6 +50,22 @@ TEST_F(RowSampleTest, SpreadsOverALargeTableWithoutRepeatingRows) {
   EXPECT_TRUE(std::ranges::adjacent_find(ids, std::greater_equal()) == ids.end());
   const auto in_last_fifth = std::ranges::count_if(ids, [](int64_t id) { return id >= 4000; });
   EXPECT_NEAR(static_cast<double>(in_last_fifth), RowSample::kMaxRows / 5.0, 16);
+}
+
+TEST_F(RowSampleTest, AnEnumMemberThatTheDefinitionLacksIsNotAnError) {
+  const catalog::TablePtr table = Fill("t", 2);
+  const auto decodes_with = [&](size_t members) {
+    // An ENUM is stored as an integer, so the values of k serve as the member indexes 0 and 10.
+    catalog::TableDef definition = *table;
+    types::DataType& type = definition.columns[1].type;
+    type.id = types::TypeId::kEnum;
+    type.members = std::make_shared<const std::vector<std::string>>(members, "member");
+    const uint32_t columns[] = {1};
+    types::RowBatch batch(1);
+    return SampleOf(table)->Decode(definition, columns, &batch);
+  };
+  EXPECT_TRUE(decodes_with(10));
+  EXPECT_FALSE(decodes_with(9));
 }
 
 TEST_F(RowSampleTest, IsReusedUntilTheTableHasGrown) {
