@@ -2,12 +2,12 @@
 
 #include <unistd.h>
 
-#include <cctype>
 #include <cerrno>
 #include <nlohmann/json.hpp>
 
 #include "core/config/runtime_mounts.h"
 #include "core/control/api/api_server.h"
+#include "core/signature/signature_v4.h"
 
 namespace sixfold::control {
 
@@ -56,13 +56,7 @@ std::string SerializeJson(const Json& json) {
 }
 
 std::string PercentEncode(std::string_view text) {
-  std::string escaped;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    const bool unreserved = std::isalnum(byte) != 0 || c == '-' || c == '_' || c == '.';
-    escaped += unreserved ? std::string(1, c) : fmt::format("%{:02X}", byte);
-  }
-  return escaped;
+  return signature::PercentEncode(text, /*keep_slashes=*/false);
 }
 
 }  // namespace sixfold::control
