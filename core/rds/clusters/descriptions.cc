@@ -65,7 +65,7 @@ void AddClusterEndpoints(const DbCluster& cluster, Json* shape) {
   for (const Json& endpoint : cluster.endpoints()) {
     if (endpoint.at("port") == 0) continue;  // RDS cannot describe a Unix socket.
     const std::string name = cluster.NameInDescriptions(endpoint);
-    // Of several endpoints of one type, emplace() keeps the first.
+    // If several endpoints have the same type, emplace() keeps the first one.
     if (endpoint.at("type") == "cluster") shape->emplace("Endpoint", name);
     if (endpoint.at("type") == "reader") shape->emplace("ReaderEndpoint", name);
     if (endpoint.at("type") == "custom") (*shape)["CustomEndpoints"].push_back(name);
