@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <span>
 
 #include "core/base/bytes.h"
 #include "core/base/check.h"
@@ -14,12 +15,21 @@
 #include "core/sql/parser.h"
 #include "core/types/convert.h"
 #include "core/types/numeric/decimal.h"
+#include "core/types/text/charset.h"
 #include "core/types/text/collation.h"
 
 namespace sixfold::server {
 namespace {
 
 constexpr size_t kMaxPlans = 64;
+
+/// Returns true unless the literals, which are extracted in utf8mb4, are valid as they are in the
+/// connection's character set.
+bool NeedConversion(std::span<const sql::TextLiteral> literals, const types::Charset& charset) {
+  if (&charset == &types::kUtf8mb4Charset) return false;
+  if (!charset.IsAsciiBased() || &charset == &types::kBinaryCharset) return true;
+  return !std::ranges::all_of(literals, types::IsAscii, &sql::TextLiteral::text);
+}
 
 void BindLiteral(const sql::TextLiteral& literal, const types::Collation* collation, Arena* arena,
                  plan::Parameter* out) {
@@ -72,12 +82,11 @@ void PlanCache::Clear() {
 CachedPlan* PlanCache::Find(Session& session, std::string_view text,
                             std::vector<plan::Parameter>* parameters) {
   arena_.Reset();
-  // Extracted string literals are in utf8mb4. Any other connection character set would require a
-  // conversion.
-  if (session.connection_collation()->charset != &types::kUtf8mb4Charset) return nullptr;
   if (!plan::IsOptimizerEnabled(session)) return nullptr;
   sql::Parameterize(text, session.sql_mode(), &arena_, &parameterized_);
   if (!parameterized_.cacheable) return nullptr;
+  if (NeedConversion(parameterized_.literals, *session.connection_collation()->charset))
+    return nullptr;
   key_.assign(session.settings().PlanVariables(session));
   PutLengthPrefixed(&key_, session.current_schema());
   key_ += parameterized_.key;

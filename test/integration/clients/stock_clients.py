@@ -475,6 +475,23 @@ class StockClients(IntegrationTest):
                 self.report(f"commit to visible on a reader of another AZ: p50 {delays[100] * 1000:.2f} ms, p99 {delays[197] * 1000:.2f} ms")
 
     @check
+    def test_plans_are_cached_for_clients_that_do_not_use_utf8mb4(self):
+        with self.cluster() as cluster:
+            for sql in ("CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY, s VARCHAR(9) COLLATE utf8mb4_bin)",
+                        "INSERT INTO d.t VALUES (1, 'e'), (2, _utf8mb4 x'C3A9')"):
+                cluster.query(sql)
+            shared = lambda: int(cluster.query("SHOW GLOBAL STATUS LIKE 'Sixfold_plans_shared'")[0][1])
+            for charset in ("latin1", "utf8mb3"):
+                before = shared()
+                with contextlib.closing(cluster.connect()) as connection, connection.cursor() as cursor:
+                    cursor.execute(f"SET NAMES {charset}")
+                    encoding = "latin1" if charset == "latin1" else "utf8"
+                    for text, row in [("e", 1), ("\u00e9", 2)] * 3:
+                        cursor.execute(f"SELECT id FROM d.t WHERE s = '{text}'".encode(encoding))
+                        self.assertEqual(cursor.fetchall(), ((row,),), f"{text} in {charset}")
+                self.assertEqual(shared(), before + 1, charset)
+
+    @check
     def test_sessions_share_plans_but_not_privileges(self):
         with self.cluster() as cluster:
             for sql in ("CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY, s VARCHAR(9))", "INSERT INTO d.t VALUES (1, 'x')",
