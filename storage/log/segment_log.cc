@@ -348,6 +348,7 @@ bool SegmentLog::StartSegment(const Waiting& write) {
   spares_.erase(spare);
   CHECK_EQ(segment.file.use_count(), 1);  // Invariant 2: a file that is reused has no readers.
   segment.start = write.first;
+  segment.opens_epoch = write.opens_epoch;
   segments_.insert_or_assign(write.first, std::move(segment));
   RequestSpare();
   return true;
@@ -431,14 +432,21 @@ void SegmentLog::RequestSpare(uint64_t needed) {
 /// ready before the previous one is full. Files also become small as the disk fills up, so that its
 /// last bytes can be used and recycled.
 uint64_t SegmentLog::NextSegmentBytes() const {
-  uint64_t largest = 0;
-  for (const auto& [start, segment] : segments_) largest = std::max(largest, segment.file->size());
-  for (const Segment& spare : spares_) largest = std::max(largest, spare.file->size());
   const StatusOr<DiskSpace> space = disk_.Space(directory_);
   const uint64_t share = (space.ok() ? space->available_bytes : UINT64_MAX) / kFreeSpaceShare;
-  const uint64_t grown = compact_ ? 0 : kSegmentGrowth * largest;
-  return std::min({options_.segment_bytes, std::max(kFirstSegmentBytes, grown),
+  return std::min({options_.segment_bytes, std::max(kFirstSegmentBytes, GrownSegmentBytes()),
                    std::max(kSmallSegmentBytes, RoundUpToBlock(share))});
+}
+
+/// Returns the size that follows the current segment's. Growth restarts with each epoch, because
+/// every failover abandons a segment. It also restarts after a bulk load, when filling a large file
+/// with zeros would slow down the commits that are waiting to use it.
+uint64_t SegmentLog::GrownSegmentBytes() const {
+  if (compact_ || segments_.empty()) return 0;
+  const Segment& current = segments_.rbegin()->second;
+  const uint64_t grown = kSegmentGrowth * current.file->size();
+  const bool restarts = !HasLargeBatches() && (current.opens_epoch || current.reserved);
+  return restarts ? std::min(grown, kQuicklyUsedBytes) : grown;
 }
 
 void SegmentLog::SetLowOnSpace(bool low) {

@@ -187,7 +187,8 @@ class SegmentLog {
     std::string path;
     std::shared_ptr<File> file;
     Lsn start;
-    bool reserved = false;  // True if many of its blocks have never been written.
+    bool reserved = false;     // True if many of its blocks have never been written.
+    bool opens_epoch = false;  // True if this process started it with the first batch of an epoch.
     uint64_t capacity() const { return file->size() - kBlockBytes; }
   };
   /// A batch that has not been submitted to the disk yet.
@@ -217,6 +218,7 @@ class SegmentLog {
   /// that many bytes. If it is 0, a file is created only if there are too few spares.
   void RequestSpare(uint64_t needed = 0);
   uint64_t NextSegmentBytes() const;
+  uint64_t GrownSegmentBytes() const;
   /// Stores the result of creating a file, and logs each change between success and failure.
   void RecordCreationResult(const Status& result);
   /// Submits the waiting batches in order, until one finds no segment file.

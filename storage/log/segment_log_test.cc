@@ -359,6 +359,17 @@ TEST_F(SegmentLogTest, ANewLogStartsWithSmallFiles) {
   log_.reset();
 }
 
+TEST_F(SegmentLogTest, RepeatedFailoversUseSmallFiles) {
+  CountedFiles disk(*disk_);
+  log_ = std::move(
+      *SegmentLog::Open(disk, directory_ / "new", kVolume, {.segment_bytes = 16 << 20}, Lsn()));
+  Append(10);
+  for (uint64_t epoch = 2; epoch <= 4; ++epoch) Append(10, Epoch(epoch), /*annul=*/1 << 20);
+  disk.WaitForFiles(loop_);
+  EXPECT_EQ(disk.mib, (std::vector<uint64_t>{2, 4, 4, 4, 4}));
+  log_.reset();
+}
+
 TEST_F(SegmentLogTest, AReservedSpareIsNotReplacedWhileSpaceIsLow) {
   CountedFiles disk(*disk_);
   const SegmentLogOptions options{.segment_bytes = 2 << 20, .bulk_batch_bytes = 64 << 10};
