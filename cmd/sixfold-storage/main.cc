@@ -131,6 +131,7 @@ StatusOr<storage::NodeOptions> OptionsFrom(const ClusterConfig& cluster,
   options.log.segment_bytes = RoundUpToBlock(SegmentBytesOf(cluster));
   options.checkpoint.interval_ms = settings.checkpoint_interval_ms;
   options.checkpoint.bytes = settings.checkpoint_bytes;
+  options.checkpoint.host_lock_file = cluster.RunDir() + "/checkpoint.lock";
   options.checkpoint.keep_log_bytes = settings.keep_log_bytes;
   options.retain_log_bytes = settings.retain_log_bytes;
   options.has_backup = cluster.backup.enabled();

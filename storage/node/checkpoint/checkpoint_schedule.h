@@ -16,10 +16,15 @@ struct CheckpointSchedule {
   uint64_t interval;
   uint64_t phase;
 
-  /// Returns true if a new interval has begun since the checkpoint at `last`, and at least half an
-  /// interval has passed since then.
+  /// Returns true if a new interval has begun since the checkpoint at `last`. A turn that begins
+  /// within an eighth of an interval after `last` is skipped. It is not postponed, because it would
+  /// then overlap the turn of another daemon.
   bool IsDue(uint64_t now, uint64_t last) const {
-    return now > last && IntervalNumber(now) != IntervalNumber(last) && now - last >= interval / 2;
+    return IntervalNumber(now) > IntervalNumber(last + interval / 8);
+  }
+  /// Returns the number of intervals, with its fraction, from `last` to `now`.
+  double IntervalsSince(uint64_t now, uint64_t last) const {
+    return now > last ? static_cast<double>(now - last) / static_cast<double>(interval) : 0;
   }
 
  private:

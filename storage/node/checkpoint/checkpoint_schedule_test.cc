@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <set>
+
 namespace sixfold::storage {
 namespace {
 
@@ -23,9 +25,24 @@ TEST(CheckpointScheduleTest, DaemonsAreStaggered) {
 TEST(CheckpointScheduleTest, AnUnscheduledCheckpointDoesNotShiftTheSchedule) {
   const CheckpointSchedule schedule{.interval = 100, .phase = 0};
   EXPECT_FALSE(schedule.IsDue(205, 190));  // The last checkpoint is too recent.
-  EXPECT_TRUE(schedule.IsDue(240, 190));
+  EXPECT_FALSE(schedule.IsDue(299, 190));
+  EXPECT_TRUE(schedule.IsDue(300, 190));
   EXPECT_FALSE(schedule.IsDue(299, 240));
   EXPECT_TRUE(schedule.IsDue(300, 240));
+}
+
+TEST(CheckpointScheduleTest, DaemonsStayStaggeredAfterACommonCheckpoint) {
+  for (uint64_t last = 0; last < 300; ++last) {
+    std::set<uint64_t> starts;
+    for (const uint64_t phase : {0, 100, 200}) {
+      const CheckpointSchedule schedule{.interval = 300, .phase = phase};
+      uint64_t now = last;
+      while (now < last + 600 && !schedule.IsDue(now, last)) ++now;
+      starts.insert(now);
+    }
+    const uint64_t first = *starts.begin();
+    ASSERT_EQ(starts, (std::set{first, first + 100, first + 200})) << last;
+  }
 }
 
 TEST(CheckpointScheduleTest, TheLogIntervalLeavesRoomInTheRecentLayer) {

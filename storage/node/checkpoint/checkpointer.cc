@@ -22,6 +22,9 @@ constexpr size_t kMinMaintenanceStepBytes =
     1 << 20;  // The least that a step is charged to the budget.
 // The maintenance budget, as a multiple of the last checkpoint's size.
 constexpr uint64_t kMaintenanceBudgetFactor = 2;
+// Beyond either limit, a checkpoint no longer waits for that of another daemon.
+constexpr double kOverdueIntervals = 1.4;
+constexpr double kOverdueRecentFill = 0.7;
 
 /// Returns true if nothing in these batches can be checkpointed yet, because they hold only the
 /// beginning of a large transaction.
@@ -188,6 +191,7 @@ void Checkpointer::Tick(Lsn pin) {
   const bool forced = !trim_posted_ && limit_ == kMaxLsn && TakeForcedRequests(now_ms, target);
   const bool due = any && !trim_posted_ && (forced || ShouldCheckpoint(now_ms, target));
   if (due && (forced || maintenance_bytes_ == 0)) return Start(target, options_.paced && !forced);
+  host_lock_.Release();
   if (!StartMaintenanceStep(due)) maintenance_bytes_ = 0;
 }
 
@@ -284,14 +288,25 @@ Lsn Checkpointer::OldEnoughLsn(uint64_t now_ms) {
   return std::min(samples_.front().applied, feeder_.checkpoint_limit());
 }
 
-bool Checkpointer::ShouldCheckpoint(uint64_t now_ms, Lsn target) const {
+bool Checkpointer::ShouldCheckpoint(uint64_t now_ms, Lsn target) {
+  return TakeScheduledTurn(now_ms, target) ||
+         (idle() && target >= NeededInRecent() + options_.idle_log_bytes) ||
+         feeder_.recent().full() || IsDueForSpace(now_ms, target);
+}
+
+bool Checkpointer::TakeScheduledTurn(uint64_t now_ms, Lsn target) {
   const CheckpointSchedule by_time{options_.interval_ms,
                                    options_.interval_ms * options_.turn / options_.turns};
   const CheckpointSchedule by_log{LogInterval(), options_.bytes / options_.turns * options_.turn};
   const Lsn last = NeededInRecent();
-  return by_time.IsDue(now_ms, last_checkpoint_ms_) || by_log.IsDue(target.value(), last.value()) ||
-         (idle() && target >= last + options_.idle_log_bytes) || feeder_.recent().full() ||
-         IsDueForSpace(now_ms, target);
+  const double time_intervals = by_time.IntervalsSince(now_ms, last_checkpoint_ms_);
+  const double log_intervals = by_log.IntervalsSince(target.value(), last.value());
+  // Only the faster schedule applies, because the turns of the two schedules are not aligned.
+  const bool due = log_intervals > time_intervals ? by_log.IsDue(target.value(), last.value())
+                                                  : by_time.IsDue(now_ms, last_checkpoint_ms_);
+  const bool overdue = std::max(time_intervals, log_intervals) >= kOverdueIntervals ||
+                       RecentFill() >= kOverdueRecentFill;
+  return due && (host_lock_.TryAcquire() || overdue);
 }
 
 double Checkpointer::RecentFill() const {
@@ -461,6 +476,7 @@ void Checkpointer::FinishCheckpoint() {
   busy_ = false;
   checkpointing_ = false;
   pace_.reset();
+  host_lock_.Release();
   feeder_.recent().progress().page().checkpoints_unfinished.store(0);
   if (checkpointed() != kMaxLsn)
     feeder_.ForgetCheckpointed(checkpointed());  // Otherwise no copy serves.

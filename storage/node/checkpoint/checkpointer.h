@@ -18,7 +18,6 @@
 // of the base stores.
 #pragma once
 
-#include <atomic>
 #include <deque>
 #include <functional>
 #include <memory>
@@ -33,6 +32,7 @@
 #include "storage/node/checkpoint/checkpoint_errors.h"
 #include "storage/node/checkpoint/checkpoint_turn.h"
 #include "storage/node/checkpoint/copy_checkpoint.h"
+#include "storage/node/checkpoint/host_checkpoint_lock.h"
 #include "storage/node/checkpoint/idle_detector.h"
 #include "storage/node/disk/copy_slot.h"
 
@@ -44,6 +44,7 @@ struct CheckpointOptions {
   uint64_t turns = 1;              // The number of daemons that take turns within an interval.
   uint64_t turn = 0;               // This daemon's place among them.
   bool paced = false;              // Pacing needs a worker that has a thread of its own.
+  std::string host_lock_file;      // The file of the HostCheckpointLock, or empty.
   /// The volume is idle after `idle_ms` in which its log has grown by less than `idle_log_bytes`.
   uint64_t idle_ms = 45'000;
   uint64_t idle_log_bytes = 1 << 20;
@@ -128,7 +129,10 @@ class Checkpointer {
   bool TakeForcedRequests(uint64_t now_ms, Lsn target);
   /// Returns the highest LSN that was applied at least `age_min_ms` ago, or 0 if there is none.
   Lsn OldEnoughLsn(uint64_t now_ms);
-  bool ShouldCheckpoint(uint64_t now_ms, Lsn target) const;
+  bool ShouldCheckpoint(uint64_t now_ms, Lsn target);
+  /// Returns true if a scheduled checkpoint may start. It waits for the checkpoint of another
+  /// daemon on this host, unless it is overdue.
+  bool TakeScheduledTurn(uint64_t now_ms, Lsn target);
   /// Returns the LSN above which the recent layer must retain its row versions.
   Lsn NeededInRecent() const;
   /// Returns true if a copy needs a checkpoint to recycle its log or to catch up with the other
@@ -167,6 +171,7 @@ class Checkpointer {
   std::deque<Sample> samples_;
   uint64_t last_checkpoint_ms_ = 0;
   IdleDetector activity_;
+  HostCheckpointLock host_lock_{options_.host_lock_file};
   struct Pace;
   std::shared_ptr<Pace> pace_;  // Null unless a checkpoint is running.
   bool busy_ = false;
