@@ -14,6 +14,9 @@ namespace {
 
 /// A storage daemon provides no rows during a checkpoint, so this many refusals are not an error.
 constexpr size_t kExpectedRefusals = 60;
+/// Clients count as writing if the newest commit in the backup is younger than this.
+constexpr int64_t kRecentCommitUs = 10'000'000;
+constexpr uint64_t kPauseFactorDuringWrites = 4;
 
 /// Returns the manifest of `head` with only those chunks marked reusable whose objects exist, or a
 /// manifest without rows if there is none.
@@ -52,6 +55,9 @@ void RowExporter::Tick(const Head& head) {
   if (covers_all_keys() && (measures_only_ || head.last_log.to < manifest_.HighestLsn())) return;
   busy_ = true;
   step_started_ms_ = now_ms;
+  const bool clients_write =
+      with_.clock.WallMicros() - kRecentCommitUs < head.last_log.last_commit_us;
+  pause_factor_ = clients_write ? kPauseFactorDuringWrites : 1;
   if (covers_all_keys()) return StoreManifest(head);
   previous_ ? HashNextRange() : LoadPrevious();
 }
@@ -159,7 +165,7 @@ void RowExporter::AddChunk(ExportManifest::Chunk chunk) {
     log::Warning("an export of {} MiB does not fit in {}", stored_bytes_ >> 20, with_.store.url());
   busy_ = false;
   const uint64_t now_ms = with_.clock.MonotonicMillis();
-  if (throttled_) next_step_ms_ = now_ms + (now_ms - step_started_ms_);
+  if (throttled_) next_step_ms_ = now_ms + pause_factor_ * (now_ms - step_started_ms_);
 }
 
 void RowExporter::StoreManifest(const Head& head) {

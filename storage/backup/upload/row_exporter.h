@@ -36,7 +36,7 @@ class RowExporter {
   };
 
   /// Starts an export in the timeline of `head`. A throttled export pauses after each chunk for as
-  /// long as the chunk took.
+  /// long as the chunk took, and four times as long while clients are writing.
   RowExporter(const Dependencies& dependencies, const Head& head, bool throttled);
 
   /// Starts the next step if one is due. `head` is the timeline's stored head.
@@ -78,6 +78,7 @@ class RowExporter {
   const Dependencies with_;
   const Head start_;
   const bool throttled_;
+  uint64_t pause_factor_ = 1;
   /// The previous export. A chunk whose object is lost has no LSN, and is not reused.
   std::optional<ExportManifest> previous_;
   ExportManifest manifest_;
