@@ -2,11 +2,14 @@
 
 #include <unistd.h>
 
+#include <fstream>
+
 #include "core/base/check.h"
 #include "core/base/clock.h"
 #include "core/base/log.h"
 #include "core/release/feature_level.h"
 #include "core/server/backtrack/backtrack_thread.h"
+#include "core/server/capacity/host_cpu_load.h"
 #include "core/topology/topology.h"
 #include "core/txn/transaction_manager.h"
 #include "core/types/error/error_codes.h"
@@ -41,6 +44,10 @@ storage::VolumeOptions Instance::Options() const {
   options.open_groups_max = cluster_.settings.open_groups_max;
   options.allows_compression = [data_dir = cluster_.data_dir] {
     return ReadFeatureLevel(data_dir).value_or(0) >= feature_level::kCompressedParts;
+  };
+  options.cpus_are_busy = [load = HostCpuLoad()]() mutable {
+    std::ifstream proc_stat("/proc/stat");
+    return load.IsBusy(proc_stat);
   };
   return options;
 }

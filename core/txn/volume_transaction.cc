@@ -34,7 +34,8 @@ VolumeTransaction::VolumeTransaction(TransactionManager& manager, const Transact
       catalog_view_(context_, changes_, views_),
       parts_{context_,   statements_,     counters_,  changes_,     views_,
              row_locks_, metadata_locks_, sequences_, catalog_view_},
-      catalog_writer_(parts_) {}
+      catalog_writer_(parts_),
+      began_ns_(manager.clock().MonotonicNanos()) {}
 
 VolumeTransaction::~VolumeTransaction() { Rollback(); }
 
@@ -133,9 +134,21 @@ void VolumeTransaction::Commit(std::function<void(CommitResult)> done) {
   // The mutations of sequences and row counts come last, and each has two strings in `bytes`.
   const size_t changes = request.mutations.size() - bytes.size() / 2;
   PrepareEarlyRelease(std::span(request.mutations).first(changes), &request);
+  request.duration_us = DurationForCommitDelayUs();
   Close();
   // This object may be destroyed as soon as done() has run.
   context_.manager().Submit(*writer, context_.core(), request, std::move(done));
+}
+
+/// A commit is urgent if others wait for its locks, because they could not join its batch. Very
+/// short transactions already share batches without a delay.
+uint64_t VolumeTransaction::DurationForCommitDelayUs() {
+  constexpr uint64_t kShortTransactionUs = 400;
+  TransactionManager& manager = context_.manager();
+  const uint64_t duration_us = (manager.clock().MonotonicNanos() - began_ns_) / 1000;
+  const bool urgent = duration_us < kShortTransactionUs ||
+                      manager.locks().HasAttachedWaiters(context_.lock_owner());
+  return urgent ? 0 : duration_us;
 }
 
 void VolumeTransaction::PrepareEarlyRelease(std::span<const storage::Mutation> changes,

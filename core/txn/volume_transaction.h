@@ -146,6 +146,8 @@ class VolumeTransaction final : public Transaction {
   /// that it depends on. Otherwise waits for those commits.
   void PrepareEarlyRelease(std::span<const storage::Mutation> changes,
                            storage::CommitRequest* request);
+  /// Returns the value for CommitRequest::duration_us.
+  uint64_t DurationForCommitDelayUs();
   void Close();
   /// Ends a transaction that commits nothing. Drops the keys that online DDL has committed for it
   /// (see online_ddl/unfinished_keys.h), and releases its locks.
@@ -165,6 +167,7 @@ class VolumeTransaction final : public Transaction {
   VolumeCatalogView catalog_view_;
   const TransactionParts parts_;
   VolumeCatalogWriter catalog_writer_;
+  const uint64_t began_ns_;
 };
 
 }  // namespace sixfold::txn

@@ -9,8 +9,8 @@
 //   VolumeWriter  One per writer process. Assigns each commit its LSN, sends commits to the
 //                 storage daemons in batches, and reports when each is durable. Thread-safe.
 //
-// Values are valid until the ReadView that returned them is renewed, released or destroyed. The key
-// of a cursor's row is valid only until the next call on the cursor or its view.
+// Values are valid until the ReadView that returned them is renewed, released or destroyed. A key
+// that a cursor returns is valid only until the next call on that cursor or its view.
 #pragma once
 
 #include <cstdint>
@@ -152,6 +152,9 @@ struct CommitRequest {
   std::shared_ptr<CommitChain> chain{};
   /// If true, the commit is refused if an earlier member of `chain` is refused.
   bool depends_on_chain = false;
+  /// The time for which the transaction has run. It limits how long the commit may wait for others
+  /// (writer/commit_delay.h). Leave it at 0 if the commit is urgent.
+  uint64_t duration_us = 0;
 };
 
 /// The result of a commit.
@@ -230,6 +233,9 @@ struct VolumeOptions {
   /// Returns true if every process that reads the log can expand compressed parts. It is called for
   /// each large transaction, on the committing thread.
   std::function<bool()> allows_compression = [] { return false; };
+  /// Returns true if the host's CPUs are nearly saturated. The writer's thread calls it up to 20
+  /// times a second.
+  std::function<bool()> cpus_are_busy = [] { return false; };
 };
 
 /// Opens the volume for reading through the AZs on this host. Fails, normally with Unavailable, if

@@ -149,6 +149,7 @@ storage::VolumeOptions SimCluster::VolumeOptionsOf(size_t host) const {
   storage::VolumeOptions options = options_.volume;
   options.cluster_id = kClusterId;
   options.indexes_commit_times |= options_.window_ns > 0;
+  options.cpus_are_busy = [host] { return host == 1; };
   options.az = AzName(host);
   options.runtime_dir = HostDirectory(host);
   for (size_t n = 0; n < kHosts; ++n) options.storage_sockets.push_back(AddressOf(n));

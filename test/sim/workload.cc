@@ -189,6 +189,7 @@ void Workload::Write(SimTxn& txn, std::shared_ptr<storage::CommitChain> chain,
   request.txn = TxnId(txn.id);
   request.chain = std::move(chain);
   request.depends_on_chain = depends_on_chain;
+  request.duration_us = txn.id % 4 * 3'000;  // A quarter of the commits are urgent.
   for (const LaneStep& step : txn.steps) {
     for (const auto& [key, value] : step.rows) {
       const auto old = step.before->rows.find(key);

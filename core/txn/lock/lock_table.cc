@@ -766,6 +766,11 @@ void LockTable::MarkSubmitted(LockOwner& owner, uint64_t number) {
   RecheckBlockedBy(owner);
 }
 
+bool LockTable::HasAttachedWaiters(const LockOwner& owner) const {
+  MutexLock lock(mutex_);
+  return !owner.blocked_.empty();
+}
+
 bool LockTable::HasWaiters(const LockOwner& owner) const {
   MutexLock lock(mutex_);
   const auto waits_for_owner = [&](const auto& waiter) {

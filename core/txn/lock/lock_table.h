@@ -198,6 +198,9 @@ class LockTable {
 
   /// Returns true if another request is waiting for one of the owner's record locks.
   bool HasWaiters(const LockOwner& owner) const;
+  /// Returns true if a waiting request is attached to the owner. Unlike HasWaiters(), this takes
+  /// constant time, and misses requests that are attached to another of their blockers.
+  bool HasAttachedWaiters(const LockOwner& owner) const;
 
   /// Returns the locks that `owner` holds.
   std::vector<HeldLock> HeldBy(const LockOwner& owner) const;

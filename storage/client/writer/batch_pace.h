@@ -15,11 +15,14 @@
 //    instead of 52,000 commits per second), because each commit used a quarter more CPU time.
 // 3. A full batch gains nothing by waiting, so it may be sent while another one is in flight. This
 //    keeps the disks busy during large transactions.
+// 4. Before these rules apply, commits may wait for more commits on a busy host (commit_delay.h).
 #pragma once
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+
+#include "storage/client/writer/commit_delay.h"
 
 namespace sixfold::storage {
 
@@ -56,7 +59,10 @@ class BatchPace {
     return std::max<size_t>((std::max(last_committers_, previous_committers_) + 1) / 2, 1);
   }
 
+  CommitDelay& commit_delay() { return commit_delay_; }
+
  private:
+  CommitDelay commit_delay_;
   size_t last_committers_ = 0;  // The commits decided or waiting at the last OnDurable().
   /// The value of last_committers_ before that call; 0 if it was not recent.
   size_t previous_committers_ = 0;

@@ -31,19 +31,22 @@ class CommitInbox {
   /// Sets the number of queued commits at which the writer's thread is woken. Returns true if a
   /// wake-up is already due. The caller must then arrange it, because Put() will not ask for it.
   [[nodiscard]] bool WakeAt(size_t commits);
+  /// Works like WakeAt(), but the thread is woken by the first commit that has no commit delay.
+  [[nodiscard]] bool WakeAtUrgentCommit();
   /// Makes all later calls of Put() return kClosed. Queued commits can still be taken.
   void Close();
 
  private:
-  bool IsWakeUpDue() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
-    return queued_.size() >= wake_at_ || bytes_ >= full_bytes_;
-  }
+  /// Returns true if a wake-up is due and no other caller has been told so.
+  bool ClaimWakeUp() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   const size_t full_bytes_;
   Mutex mutex_;
   std::vector<PendingCommit> queued_ ABSL_GUARDED_BY(mutex_);
   size_t bytes_ ABSL_GUARDED_BY(mutex_) = 0;
   size_t wake_at_ ABSL_GUARDED_BY(mutex_) = 1;
+  bool wakes_if_urgent_ ABSL_GUARDED_BY(mutex_) = false;
+  bool has_urgent_ ABSL_GUARDED_BY(mutex_) = false;
   bool woken_ ABSL_GUARDED_BY(mutex_) = false;  // True from a wake-up until the next TakeInto().
   bool closed_ ABSL_GUARDED_BY(mutex_) = false;
 };

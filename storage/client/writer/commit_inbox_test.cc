@@ -11,8 +11,9 @@ constexpr size_t kFullBytes = 1000;
 
 class CommitInboxTest : public testing::Test {
  protected:
-  Verdict Put(size_t bytes = 10) {
+  Verdict Put(size_t bytes = 10, uint64_t delayed_until_us = 0) {
     PendingCommit commit;
+    commit.delayed_until_us = delayed_until_us;
     commit.txn = TxnId(++last_);
     commit.records.emplace_back(bytes, 'r');
     return inbox_.Put(commit);
@@ -35,6 +36,17 @@ TEST_F(CommitInboxTest, WakesOnceUntilCommitsAreTaken) {
   EXPECT_EQ(Put(), Verdict::kQueued);
   EXPECT_EQ(Take(), (std::vector<uint64_t>{1, 2}));
   EXPECT_EQ(Put(), Verdict::kWake);
+}
+
+TEST_F(CommitInboxTest, OnlyAnUrgentCommitEndsACommitDelay) {
+  EXPECT_FALSE(inbox_.WakeAtUrgentCommit());
+  EXPECT_EQ(Put(10, /*delayed_until_us=*/1), Verdict::kQueued);
+  EXPECT_EQ(Put(), Verdict::kWake);
+  Take();
+
+  EXPECT_FALSE(inbox_.WakeAt(5));
+  EXPECT_EQ(Put(), Verdict::kQueued);
+  EXPECT_TRUE(inbox_.WakeAtUrgentCommit());
 }
 
 TEST_F(CommitInboxTest, WakesAtTheThreshold) {

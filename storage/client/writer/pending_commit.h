@@ -22,6 +22,7 @@ struct PendingCommit {
   uint16_t batch_flags = 0;          // The BatchFlags that its batches must have.
   bool drops_rows = false;           // It drops a prefix, or is a step toward purging one.
   uint64_t since_ms = 0;  // The time at which the commit was submitted, on the monotonic clock.
+  uint64_t delayed_until_us = 0;  // The end of its commit delay (commit_delay.h), or 0.
   CommitCallback done;
   std::shared_ptr<CommitChain> chain;  // May be null.
   bool depends_on_chain = false;

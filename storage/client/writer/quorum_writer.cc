@@ -54,7 +54,8 @@ QuorumWriter::QuorumWriter(const VolumeOptions& options, const Seams& seams)
       random_(seams.random),
       network_(seams.network),
       inbox_(options.batch_bytes),
-      group_commit_timer_(loop_.MakeOneShot([this] { TakeQueued(); })) {
+      group_commit_timer_(loop_.MakeOneShot([this] { TakeQueued(); })),
+      commit_delay_timer_(loop_.MakeOneShot([this] { TakeQueued(); })) {
   for (const std::string& address : options.storage_sockets) {
     links_.push_back(std::make_unique<DaemonLink>(loop_, network_, address, options.cluster_id,
                                                   fmt::format("writer in {}", options.az), *this));
@@ -168,6 +169,8 @@ void QuorumWriter::Commit(const CommitRequest& request, CommitCallback done) {
   });
   commit.done = std::move(done);
   commit.since_ms = clock_.MonotonicMillis();
+  if (const uint64_t delay_us = pace_.commit_delay().DelayUs(request.duration_us); delay_us > 0)
+    commit.delayed_until_us = NowUs() + delay_us;
   commit.chain = request.chain;
   commit.depends_on_chain = request.depends_on_chain;
   // Every durable record must be applied, so a record that cannot be applied would stop all copies.
@@ -285,8 +288,30 @@ bool QuorumWriter::IsBatchFull() const {
 }
 
 void QuorumWriter::SendReadyBatches() {
-  while (MaySendBatch()) BuildAndSendBatch();
-  if (inbox_.WakeAt(WakeThreshold())) loop_.Post([this] { TakeQueued(); });
+  const uint64_t delay_us = RemainingCommitDelayUs();
+  while (delay_us == 0 && MaySendBatch()) BuildAndSendBatch();
+  if (ScheduleWakeUp(delay_us)) loop_.Post([this] { TakeQueued(); });
+}
+
+/// Returns the time until the first of the waiting commits ends its delay, or 0 if they need not
+/// wait for more commits.
+uint64_t QuorumWriter::RemainingCommitDelayUs() const {
+  const uint64_t now_us = NowUs();
+  uint64_t until_us = UINT64_MAX;
+  for (const PendingCommit& commit : waiting_) {
+    until_us = std::min(until_us, commit.delayed_until_us);
+    if (until_us <= now_us) return 0;
+  }
+  return waiting_.empty() || IsBatchFull() ? 0 : until_us - now_us;
+}
+
+/// Arranges the next wake-up of the writer's thread, given the remaining commit delay. Returns true
+/// if the wake-up is due already.
+bool QuorumWriter::ScheduleWakeUp(uint64_t delay_us) {
+  if (delay_us == 0 || !open_batches_.empty()) return inbox_.WakeAt(WakeThreshold());
+  SIM_MARK("commits wait for more commits on a busy host");
+  commit_delay_timer_->Arm(delay_us);
+  return inbox_.WakeAtUrgentCommit();
 }
 
 /// Returns the number of new commits for which the writer's thread should be woken. Starts the
@@ -343,6 +368,7 @@ void QuorumWriter::SendBatch(BatchBuilder& builder, uint16_t flags, size_t commi
   if (open_batches_.empty()) progress_ms_ = clock_.MonotonicMillis();
   open_batches_.push_back({tail_.end, commits});
   pace_.OnSent();
+  pace_.commit_delay().CountCommits(commits);
   shipper_.Ship(std::move(batch));
 }
 
@@ -467,6 +493,7 @@ void QuorumWriter::Tick() {
   room_bytes_.store(space_.QuorumRoom(tracker_->membership(), FollowingCopies()),
                     std::memory_order_relaxed);
   inbox_.TakeInto(&waiting_);
+  pace_.commit_delay().Update(NowUs(), options_.cpus_are_busy);
   shipper_.SendHeartbeat();
   UpdateWritable();
   AdvanceMembership();

@@ -126,7 +126,9 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   void RefuseCommitsThatCannotBeLogged();
   /// Refuses the first waiting commit. `full_disk` is the directory that lacks space, or empty.
   void RefuseFirst(std::string full_disk);
+  bool ScheduleWakeUp(uint64_t delay_us);
   size_t WakeThreshold();
+  uint64_t RemainingCommitDelayUs() const;
   bool IsBatchFull() const;
   /// Builds one batch from the waiting commits, which gives them their LSNs, and sends it.
   void BuildAndSendBatch();
@@ -177,6 +179,7 @@ class QuorumWriter final : public VolumeWriter, public DaemonLink::Owner {
   MemberFeatures features_;
   MembershipChanger membership_changer_{links_};
   std::unique_ptr<TaskLoop::OneShot> group_commit_timer_;
+  std::unique_ptr<TaskLoop::OneShot> commit_delay_timer_;
   TaskLoop::Timer tick_;
 
   std::atomic<uint64_t> durable_{0};
