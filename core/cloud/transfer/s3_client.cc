@@ -1,8 +1,12 @@
 #include "core/cloud/transfer/s3_client.h"
 
+#include <absl/strings/ascii.h>
+#include <absl/strings/str_split.h>
+
 #include <algorithm>
 #include <utility>
 
+#include "core/base/uuid.h"
 #include "core/cloud/s3_response.h"
 
 namespace sixfold::cloud {
@@ -16,6 +20,21 @@ std::string FoldS3Path(std::string path) {
     if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
   }
   return path;
+}
+
+/// Returns true if `path` contains "{heads|volumes}/<cluster>/<volume>/<timeline>", as the data of
+/// every backup does (docs/internals/formats/backup.md). This protects the locations that no
+/// configuration names, such as those of snapshot copies.
+bool IsInBackupTimeline(const std::string& path) {
+  constexpr size_t kTimelineDigits = 20;
+  const std::vector<std::string> segments = absl::StrSplit(path, '/');
+  for (size_t i = 0; i + 3 < segments.size(); ++i) {
+    const std::string& timeline = segments[i + 3];
+    if ((segments[i] == "heads" || segments[i] == "volumes") && Uuid::Parse(segments[i + 2]) &&
+        timeline.size() == kTimelineDigits && std::ranges::all_of(timeline, absl::ascii_isdigit))
+      return true;
+  }
+  return false;
 }
 
 }  // namespace
@@ -55,8 +74,10 @@ Status S3Client::CheckPrefix(const S3Uri& prefix) const {
 
 Status S3Client::CheckOutsideBackups(const S3Uri& uri, std::string_view suffix) const {
   const std::string path = FoldS3Path(fmt::format("{}/{}{}", uri.bucket, uri.key, suffix));
-  for (const std::string& backup : backups_) {
-    if (!path.starts_with(backup) && !backup.starts_with(path)) continue;
+  const auto overlaps = [&](const std::string& backup) {
+    return path.starts_with(backup) || backup.starts_with(path);
+  };
+  if (std::ranges::any_of(backups_, overlaps) || IsInBackupTimeline(path)) {
     return MakeStatus(StatusCode::kPermissionDenied,
                       "{} overlaps a backup location, which imports and exports must not use; "
                       "choose another bucket or prefix",

@@ -153,6 +153,17 @@ class S3ImportExport(S3StatementTest):
             self.assert_load_fails(f"PREFIX 's3://{prefix}'", "backup location")
         self.assert_load_fails(f"'s3://exchange/{backup_key.replace('/', '%2F')}'", "NoSuchKey")
 
+    def test_data_of_a_snapshot_copy_is_refused(self):
+        self.shared.ctl("snapshot", "create", "original")
+        self.shared.ctl("snapshot", "copy", "original", "copied", "--to", "s3://exchange/archive")
+        keys = self.minio.keys("archive/volumes/")
+        self.assertTrue(keys)
+        for key in keys:
+            self.assert_load_fails(f"'s3://exchange/{key}'", "backup location")
+            self.assert_fails(f"SELECT 1 INTO OUTFILE S3 's3://exchange/{key}'", "backup location")
+        self.assert_load_fails("PREFIX 's3://exchange/archive/'", "backup location")
+        self.sql("SELECT 1 INTO OUTFILE S3 's3://exchange/volumes/of/sales/2026'")
+
     def test_each_statement_needs_its_own_role(self):
         self.minio.put("role", b"1\ta\n")
         self.sql("CREATE USER clerk IDENTIFIED BY 'clerk'")
