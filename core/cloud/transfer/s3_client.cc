@@ -127,6 +127,8 @@ StatusOr<std::vector<ObjectInfo>> S3Client::List(const S3Uri& prefix,
     const std::string& token = page->continuation_token;
     if (token.empty() && objects.size() <= kMaxListedObjects) {
       std::ranges::sort(objects, {}, &ObjectInfo::name);
+      if (std::ranges::adjacent_find(objects, {}, &ObjectInfo::name) != objects.end())
+        return Unavailable("{}: the server listed a key twice", context);
       return objects;
     }
     if (!token.empty() && std::exchange(call.query["continuation-token"], token) == token)

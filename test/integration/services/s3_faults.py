@@ -123,7 +123,8 @@ class S3Faults(S3StatementTest):
 
     def test_listing_is_read_in_pages_and_is_not_trusted(self):
         for page, pattern in ((listing("p/1", token="same"), "repeats"), (listing("p/../secret"), "not allowed"),
-                              (listing("secret"), "does not belong"), ((200, "<ListBucketResult>"), "malformed")):
+                              (listing("secret"), "does not belong"), (listing("p/1", "p/2", "p/1"), "a key twice"),
+                              ((200, "<ListBucketResult>"), "malformed")):
             self.service.handler = lambda request: page
             self.assert_load_fails("PREFIX 's3://data/p/'", pattern)
         self.assertTrue(all("list-type" in request.path for request in self.service.requests))
