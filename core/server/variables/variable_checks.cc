@@ -192,12 +192,16 @@ void RequireSessionSettable(Session& session, const VariableDef& def) {
   if (ContainsName(kSessionReadOnly, def.name)) {
     throw MakeError(ErrorCode::kVariableIsReadonly, "SESSION", def.name, "GLOBAL");
   }
-  if (!ContainsName(kRestricted, def.name)) return;
+  // The mode applies to the triggers of other definers, so it could make them report changes that
+  // are rolled back. An account with the role can make such calls anyway.
+  const bool is_lambda_mode = def.name == "sixfold_lambda_async_mode";
+  if (!is_lambda_mode && !ContainsName(kRestricted, def.name)) return;
   Accounts& accounts = session.server().accounts();
   if (accounts.HasDynamic(session, "SYSTEM_VARIABLES_ADMIN") ||
       accounts.HasDynamic(session, "SESSION_VARIABLES_ADMIN")) {
     return;
   }
+  if (is_lambda_mode) return accounts.RequireBuiltinRole(session, "AWS_LAMBDA_ACCESS");
   throw MakeError(ErrorCode::kSpecificAccessDeniedError,
                   "SUPER, SYSTEM_VARIABLES_ADMIN or SESSION_VARIABLES_ADMIN");
 }

@@ -105,6 +105,14 @@ class DurableCalls(DurableCallTest):
             with self.assertRaises(pymysql.MySQLError, msg=statement):
                 run(self.db, statement)
 
+    def test_leaving_durable_mode_needs_the_role(self):
+        run(self.db, "CREATE USER buyer IDENTIFIED BY 'p'", "GRANT ALL ON d.* TO buyer", "GRANT AWS_LAMBDA_ACCESS TO buyer")
+        buyer, leave = self.connect(user="buyer", password="p", database="d"), "SET sixfold_lambda_async_mode = IMMEDIATE"
+        self.assert_fails(1227, "AWS_LAMBDA_ACCESS", leave, buyer)
+        run(buyer, "BEGIN", "INSERT /*+ SET_VAR(sixfold_lambda_async_mode = IMMEDIATE) */ INTO t VALUES (1)", "ROLLBACK")
+        run(buyer, "SET ROLE ALL", leave, "INSERT INTO t VALUES (2)")
+        self.assertEqual(self.ids(), [2])
+
     def insert_until(self, stop, ids, acknowledged):
         """Inserts rows in transactions, and rolls back those whose ID is a multiple of 3."""
         while not stop.is_set():
