@@ -95,6 +95,12 @@ class DurableCalls(DurableCallTest):
         self.await_delivery()
         eventually(lambda: self.status("pending_calls") == 0, what="an empty backlog")
 
+    def test_discarding_ignores_the_select_limit(self):
+        self.service.handler = refuse("f")
+        run(self.db, "INSERT INTO t VALUES (1), (2), (3)", "SET sql_select_limit = 1")
+        self.assertEqual(self.db.cursor().execute(f"DELETE FROM {CALLS} WHERE function_name = 'f'"), 3)
+        eventually(lambda: self.status("pending_calls") == 0, what="an empty backlog")
+
     def test_calls_cannot_be_forged(self):
         run(self.db, "CREATE USER clerk IDENTIFIED BY 'p'", "GRANT ALL ON d.* TO clerk")
         clerk = self.connect(user="clerk", password="p")

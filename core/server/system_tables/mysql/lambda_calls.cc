@@ -112,7 +112,7 @@ ExecutedStatement DeleteLambdaCalls(StatementRunner& runner,
   CollectingSink calls;
   runner.RunInternal(
       "SELECT cluster_id, function_name, sequence_number, payload_bytes FROM "
-      "mysql.sixfold_lambda_calls",
+      "mysql.sixfold_lambda_calls LIMIT 18446744073709551615",  // This overrides sql_select_limit.
       calls, statement.where);
   return runner.bracket().Run([&] {
     for (const std::vector<types::Value>& call : calls.rows()) {
