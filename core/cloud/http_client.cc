@@ -8,6 +8,7 @@
 #include <chrono>
 #include <cstdio>
 #include <cstring>
+#include <exception>
 #include <thread>
 
 #include "core/base/check.h"
@@ -33,6 +34,7 @@ struct HttpTransfer {
   HttpResponse response;
   size_t header_bytes = 0;
   bool truncated = false;  // True if the transfer was ended because the body exceeds its limit.
+  std::exception_ptr refused_allocation;  // It is rethrown after libcurl has returned.
 };
 
 size_t ReadUpload(char* buffer, size_t size, size_t count, void* argument) {
@@ -58,7 +60,13 @@ size_t WriteDownload(char* bytes, size_t size, size_t count, void* argument) {
   const size_t limit = transfer->response.succeeded() ? transfer->request.limits.max_response_bytes
                                                       : kMaxErrorBodyBytes;
   const size_t room = limit - std::min(limit, body.size());
-  body.append(bytes, std::min(size * count, room));
+  try {
+    body.append(bytes, std::min(size * count, room));
+  } catch (const std::bad_alloc&) {
+    // libcurl never closes the handles and sockets of a callback that did not return.
+    transfer->refused_allocation = std::current_exception();
+    return 0;
+  }
   transfer->truncated = size * count > room;
   return transfer->truncated ? 0 : size * count;
 }
@@ -137,6 +145,7 @@ class HttpClient::Connection {
     SetRequest(request, headers.get());
     SetCallbacks(&transfer);
     const CURLcode result = Perform(cancelled);
+    if (transfer.refused_allocation) std::rethrow_exception(transfer.refused_allocation);
     if (result == CURLE_OK || (transfer.truncated && !transfer.response.succeeded()))
       return std::move(transfer.response);
     return StatusOf(result, transfer);

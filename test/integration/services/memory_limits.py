@@ -1,0 +1,30 @@
+"""Tests imports, exports and calls in sessions that may use only 32 MiB of memory."""
+import gzip
+
+from lib.backups import one_instance
+from lib.cluster import Cluster, eventually
+from lib.services.s3_statements import S3StatementTest
+from lib.services.scripted_service import ScriptedService
+
+MIB = 1 << 20
+
+
+class MemoryLimits(S3StatementTest):
+    @classmethod
+    def setUpClass(cls):
+        def change(config):
+            one_instance(config)
+            cls.service.configure(config)
+        cls.service = cls.enterClassContext(ScriptedService(None))
+        cls.shared = cls.enterClassContext(Cluster(cls.build, settings={"memory_bytes": 128 * MIB}, change=change))
+        cls.shared.query("CREATE DATABASE shop")
+
+    def serve(self, body):
+        self.service.handler = lambda request: (200, body)
+
+    def test_response_that_exceeds_the_memory_closes_its_connection(self):
+        self.serve(b"1" * (6 * MIB))
+        for number in range(27):
+            self.sql(f"SET @filler{number} = REPEAT('x', 1000000)")
+        self.assert_fails("DO lambda_sync('f', '1')", "Out of memory", 1041)
+        eventually(lambda: not self.service.server.connections, what="the connection to be closed")
