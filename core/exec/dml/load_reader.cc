@@ -156,12 +156,13 @@ bool LoadDataReader::NextRecord(std::vector<LoadField>* fields) {
     return true;
   }
   size_t count = 0;
-  while (!ReadField(ClearedField(fields, count++))) {
+  // Surplus fields are only reported, so they share one element.
+  while (!ReadField(ClearedField(fields, std::min(count++, widths_.size())))) {
     if (count != widths_.size()) continue;
     // A separator may follow the last field.
     if (format_.lines_terminated.empty() || AtEnd() || Skip(format_.lines_terminated)) break;
   }
-  fields->resize(count);
+  fields->resize(std::min(count, widths_.size() + 1));
   return true;
 }
 

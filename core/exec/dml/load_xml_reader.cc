@@ -1,6 +1,6 @@
 #include "core/exec/dml/load_xml_reader.h"
 
-#include <algorithm>
+#include <utility>
 
 namespace sixfold::exec {
 namespace {
@@ -19,16 +19,15 @@ LoadXmlReader::LoadXmlReader(std::string_view row_tag, std::vector<std::string> 
     : LoadReader(std::move(more)), names_(std::move(names)) {
   if (row_tag.size() > 2 && row_tag.front() == '<' && row_tag.back() == '>')
     row_tag_ = row_tag.substr(1, row_tag.size() - 2);
+  for (const std::string& name : names_) values_.try_emplace(name);
 }
 
 bool LoadXmlReader::NextRecord(std::vector<LoadField>* fields) {
   if (!FindRecord()) return false;
   fields->clear();
   for (const std::string& name : names_) {
-    const auto found = std::find_if(values_.rbegin(), values_.rend(),
-                                    [&](const NamedValue& value) { return value.name == name; });
-    const bool missing = found == values_.rend();
-    fields->push_back({missing ? std::string() : found->text, missing});
+    const std::vector<FieldValue>& values = values_.at(name);
+    fields->push_back({values.empty() ? std::string() : values.back().text, values.empty()});
   }
   return true;
 }
@@ -69,7 +68,9 @@ bool LoadXmlReader::ReadTag() {
   if (At("/")) return CloseTag();
   std::string element = ReadName();
   depth_++;
-  std::erase_if(values_, [this](const NamedValue& value) { return value.depth > depth_; });
+  for (auto& [name, values] : values_) {
+    while (!values.empty() && values.back().depth > depth_) values.pop_back();
+  }
   const bool is_row = element == row_tag_;
   ReadAttributes(&element);
   if (At("/")) {
@@ -78,7 +79,7 @@ bool LoadXmlReader::ReadTag() {
     return is_row;
   }
   if (!AtEnd()) at_++;
-  ReadElementText(std::move(element));
+  ReadElementText(element);
   return false;
 }
 
@@ -109,12 +110,12 @@ void LoadXmlReader::ReadAttributes(std::string* element) {
       *element = std::move(value);
     } else {
       // Attributes get the same depth as child elements, because both are fields of this element.
-      AddValue(depth_ + 1, std::move(name), std::move(value));
+      AddValue(depth_ + 1, name, std::move(value));
     }
   }
 }
 
-void LoadXmlReader::ReadElementText(std::string name) {
+void LoadXmlReader::ReadElementText(const std::string& name) {
   SkipSpaces();
   std::string text = ReadText("<");
   while (At(kCdataBegin)) {
@@ -123,7 +124,7 @@ void LoadXmlReader::ReadElementText(std::string name) {
     if (!AtEnd()) at_ += kCdataEnd.size();
     text += ReadText("<");
   }
-  AddValue(depth_, std::move(name), std::move(text));
+  AddValue(depth_, name, std::move(text));
 }
 
 std::string LoadXmlReader::ReadText(std::string_view ends) {
@@ -162,8 +163,13 @@ void LoadXmlReader::SkipSpaces() {
   while (!AtEnd() && IsSpace(text_[at_])) at_++;
 }
 
-void LoadXmlReader::AddValue(size_t depth, std::string name, std::string text) {
-  if (!text.empty()) values_.push_back({depth, std::move(name), std::move(text)});
+void LoadXmlReader::AddValue(size_t depth, const std::string& name, std::string text) {
+  const auto found = values_.find(name);
+  if (text.empty() || found == values_.end()) return;
+  std::vector<FieldValue>& values = found->second;
+  // These values would be hidden by the new one until they go out of scope.
+  while (!values.empty() && values.back().depth >= depth) values.pop_back();
+  values.push_back({depth, std::move(text)});
 }
 
 }  // namespace sixfold::exec

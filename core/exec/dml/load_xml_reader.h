@@ -15,6 +15,8 @@
 // - Elements do not have to be closed, or closed in order.
 #pragma once
 
+#include <map>
+
 #include "core/exec/dml/load_reader.h"
 
 namespace sixfold::exec {
@@ -31,9 +33,9 @@ class LoadXmlReader final : public LoadReader {
   void SkipRecord() override { FindRecord(); }
 
  private:
-  struct NamedValue {
+  struct FieldValue {
     size_t depth = 0;
-    std::string name, text;
+    std::string text;
   };
 
   /// Advances past the end of the next record. Returns false if there are no more records.
@@ -43,7 +45,7 @@ class LoadXmlReader final : public LoadReader {
   /// Reads an end tag. Returns true if it ends a record.
   bool CloseTag();
   void ReadAttributes(std::string* element);
-  void ReadElementText(std::string name);
+  void ReadElementText(const std::string& name);
   /// Reads text up to, but not including, the first character that is in `ends`. Entities are
   /// replaced by their characters.
   std::string ReadText(std::string_view ends);
@@ -54,13 +56,14 @@ class LoadXmlReader final : public LoadReader {
   /// Skips a comment, CDATA section, processing instruction or declaration. Returns false if the
   /// input is at an element tag instead.
   bool SkipOtherMarkup();
-  void AddValue(size_t depth, std::string name, std::string text);
+  void AddValue(size_t depth, const std::string& name, std::string text);
 
   /// The name of the record element without brackets. Empty if the tag was malformed.
   std::string row_tag_;
   std::vector<std::string> names_;
   size_t depth_ = 0;
-  std::vector<NamedValue> values_;
+  /// The values of each name in `names_`, by ascending depth. The last one is current.
+  std::map<std::string, std::vector<FieldValue>> values_;
 };
 
 }  // namespace sixfold::exec

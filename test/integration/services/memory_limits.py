@@ -22,6 +22,18 @@ class MemoryLimits(S3StatementTest):
     def serve(self, body):
         self.service.handler = lambda request: (200, body)
 
+    def test_load_does_not_keep_surplus_fields(self):
+        self.serve(gzip.compress(b"1\ta" + b"\t" * (2 * MIB) + b"\n2\tb\n"))
+        self.assert_load_fails("'s3://data/key.gz'", "Row 1 was truncated", 1262)
+        self.sql("LOAD DATA FROM S3 's3://data/key.gz' IGNORE INTO TABLE t")
+        self.assertEqual(self.rows(), [(1, "a"), (2, "b")])
+
+    def test_load_does_not_keep_the_elements_between_records(self):
+        elements = b"<v>%s</v><note>%s</note>" % (b"x" * 100, b"y" * 100)
+        self.serve(gzip.compress(b"<all>" + elements * 100_000 + b'<v>last</v><row id="1" v="own"/><row id="2"/></all>'))
+        self.sql("LOAD XML FROM S3 's3://data/key.gz' INTO TABLE t")
+        self.assertEqual(self.rows(), [(1, "own"), (2, "last")])
+
     def test_response_that_exceeds_the_memory_closes_its_connection(self):
         self.serve(b"1" * (6 * MIB))
         for number in range(27):
