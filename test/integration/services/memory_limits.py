@@ -5,6 +5,7 @@ from lib.backups import one_instance
 from lib.cluster import Cluster, eventually
 from lib.services.s3_statements import S3StatementTest
 from lib.services.scripted_service import ScriptedService
+from lib.test_case import slow
 
 MIB = 1 << 20
 
@@ -33,6 +34,14 @@ class MemoryLimits(S3StatementTest):
         self.serve(gzip.compress(b"<all>" + elements * 100_000 + b'<v>last</v><row id="1" v="own"/><row id="2"/></all>'))
         self.sql("LOAD XML FROM S3 's3://data/key.gz' INTO TABLE t")
         self.assertEqual(self.rows(), [(1, "own"), (2, "last")])
+
+    @slow
+    def test_export_of_long_rows(self):
+        self.serve("<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>")
+        for key in range(170):
+            self.sql(f"INSERT INTO t VALUES ({key}, REPEAT('x', 280000))")
+        self.sql("SELECT v FROM t INTO OUTFILE S3 's3://data/key.gz'")
+        self.assertEqual(len(gzip.decompress(self.service.requests[-1].body)), 170 * 280001)
 
     def test_response_that_exceeds_the_memory_closes_its_connection(self):
         self.serve(b"1" * (6 * MIB))

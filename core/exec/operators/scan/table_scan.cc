@@ -1,3 +1,5 @@
+#include <algorithm>
+
 #include "core/exec/operators/filter/scan_filter.h"
 #include "core/exec/operators/node_cursors.h"
 #include "core/exec/operators/scan/access_reader.h"
@@ -34,7 +36,7 @@ class TableScanCursor final : public Cursor {
   RowBatch* Next() override {
     while (true) {
       execution_.session().CheckInterrupted();
-      Grow();
+      ResetBatch();
       scratch_.Reset();
       EvalContext context = execution_.Context(&scratch_, outer_);
       if (!scan_.filters.empty()) PrepareFilter(context);
@@ -55,11 +57,23 @@ class TableScanCursor final : public Cursor {
     return access_.path.unique_point || access_.one_at_a_time ? 1 : types::kFirstBatchRows;
   }
 
-  void Grow() {
+  /// Returns the capacity for the next batch, given the memory that the previous one used. Batches
+  /// of long rows stay small.
+  uint32_t NextCapacity(size_t previous_bytes) const {
+    constexpr size_t kTargetBytes = size_t{4} << 20;
+    const uint32_t grown = NextBatchCapacity(batch_.capacity());
+    const size_t row_bytes = previous_bytes / batch_.capacity();
+    if (row_bytes * grown <= kTargetBytes) return grown;
+    return std::max(types::kFirstBatchRows, static_cast<uint32_t>(kTargetBytes / row_bytes));
+  }
+
+  void ResetBatch() {
+    const size_t previous_bytes =
+        (narrow_ != nullptr ? *narrow_ : batch_).arena()->bytes_allocated();
     batch_.Reset();
     if (narrow_ != nullptr) narrow_->Reset();
     if (access_.path.unique_point || access_.one_at_a_time || batches_++ == 0) return;
-    const uint32_t capacity = NextBatchCapacity(batch_.capacity());
+    const uint32_t capacity = NextCapacity(previous_bytes);
     if (capacity == batch_.capacity()) return;
     batch_.Reserve(capacity);
     if (narrow_ != nullptr) narrow_->Reserve(capacity);
