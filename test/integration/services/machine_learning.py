@@ -150,6 +150,14 @@ class MachineLearning(IntegrationTest):
             ("twice(IF(g = 1, twice(x), NULL))", [10, 100]),
             ("(twice(g), twice(x)) < (4, 50)", [100, 10])))
 
+    def test_calls_with_similar_arguments_do_not_share_a_result(self):
+        self.sql(f"CREATE FUNCTION repeated (s TEXT) RETURNS TEXT {SAGEMAKER} 'echo'")
+        self.sql("CREATE FUNCTION new_id () RETURNS TEXT RETURN UUID()")
+        for first, second in (("1.0", "1.00"), ("0e0", "-0e0"), ("CAST(-id AS SIGNED)", "CAST(-id AS UNSIGNED)"),
+                              ("JSON_ARRAY(id, TRUE)", "JSON_ARRAY(id, 1)"), ("new_id()", "new_id()")):
+            with self.subTest(first):
+                self.assertEqual(self.sql(f"SELECT repeated({first}) = repeated({second}) FROM picks"), ((0,),) * 3)
+
     def test_volatile_condition_is_evaluated_once(self):
         rows = self.sql("SELECT id, IF(RAND() < 0.5, twice(x), NULL) FROM t WHERE id <= 200")
         chosen = [(key, value) for key, value in rows if value is not None]

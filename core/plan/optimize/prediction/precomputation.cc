@@ -1,6 +1,7 @@
 #include "core/plan/optimize/prediction/precomputation.h"
 
 #include <algorithm>
+#include <cmath>
 
 #include "core/plan/expression/function.h"
 #include "core/plan/expression/model_call.h"
@@ -35,6 +36,42 @@ std::span<Expression** const> UpToLastModelCall(std::span<Expression** const> op
   return operands;
 }
 
+/// Returns the nodes of `root`, except those that only cache the value of another.
+std::vector<const Expression*> ComputingNodes(Expression* root) {
+  std::vector<const Expression*> nodes;
+  WalkExpression(root, [&](Expression* node) {
+    if (dynamic_cast<ConstantExpr*>(node) == nullptr &&
+        dynamic_cast<PrecomputedExpr*>(node) == nullptr)
+      nodes.push_back(node);
+  });
+  return nodes;
+}
+
+bool IsNegativeDoubleLiteral(const Expression* node) {
+  const auto* literal = dynamic_cast<const LiteralExpr*>(node);
+  return literal != nullptr && literal->value().kind() == types::ValueKind::kDouble &&
+         std::signbit(literal->value().double_value());
+}
+
+/// Returns true if two nodes that SameExpression() matches also yield the same text. That function
+/// accepts values that only compare as equal, such as 1.0 and 1.00, and any stored function.
+bool YieldSameText(const Expression* a, const Expression* b) {
+  if (const auto* call = dynamic_cast<const StoredCallExpr*>(a)) {
+    const auto* other = dynamic_cast<const StoredCallExpr*>(b);
+    const StoredFunction& function = call->function();
+    return other != nullptr && function.called_by == other->function().called_by &&
+           (function.deterministic || function.model != nullptr);
+  }
+  const types::DataType &x = a->type(), &y = b->type();
+  return x.scale == y.scale && x.is_unsigned == y.is_unsigned && x.is_boolean == y.is_boolean &&
+         IsNegativeDoubleLiteral(a) == IsNegativeDoubleLiteral(b);
+}
+
+bool CanShareResult(Expression* a, Expression* b) {
+  return a == b || (SameExpression(a, b) &&
+                    std::ranges::equal(ComputingNodes(a), ComputingNodes(b), YieldSameText));
+}
+
 }  // namespace
 
 void Precomputation::AddCalls(Expression*& expression) {
@@ -50,7 +87,7 @@ void Precomputation::AddCalls(Expression*& expression) {
 
 void Precomputation::AddModelCall(Expression*& call) {
   const auto known = std::ranges::find_if(
-      calls_, [&](const PrecomputedExpr* other) { return SameExpression(other->inner(), call); });
+      calls_, [&](const PrecomputedExpr* other) { return CanShareResult(other->inner(), call); });
   PrecomputedExpr* target =
       known != calls_.end() ? *known : calls_.emplace_back(AllocateSlots(call));
   node_.steps.push_back({guards_, target});
