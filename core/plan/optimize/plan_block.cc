@@ -80,15 +80,19 @@ const PlanNode* PlanOrder(Arena* arena, const PlanNode* root, QueryBlock* block,
   return PlanLimit(arena, root, block);
 }
 
-/// Returns true if the expression may have side effects, so that it matters when and for which rows
-/// it is evaluated.
-bool HasEffects(Expression* expression) {
+bool HasExternalEffects(Expression* expression) {
   bool is_external = false;
   WalkExpression(expression, [&is_external](Expression* node) {
     const auto* call = dynamic_cast<const FunctionCall*>(node);
     is_external |= call != nullptr && call->def().has_external_effects;
   });
-  return is_external || HasNode<AssignVariableExpr, StoredCallExpr>(expression);
+  return is_external;
+}
+
+/// Returns true if the expression may have side effects, so that it matters when and for which rows
+/// it is evaluated.
+bool HasEffects(Expression* expression) {
+  return HasExternalEffects(expression) || HasNode<AssignVariableExpr, StoredCallExpr>(expression);
 }
 
 /// Returns true if the select list computes a value that the sort does not need.
@@ -107,8 +111,10 @@ bool ComputesMoreThanSortKeys(const QueryBlock& block) {
 /// raise errors or warnings either. In other cases, it is cheaper to sort only the output columns.
 bool SortsBeforeOutput(const QueryBlock& block, const PredictionPlanner& predictions) {
   if (block.distinct) return false;
-  const bool saves_predictions = block.limit != nullptr && predictions.OutputCallsModel();
-  if ((block.grouped || !block.windows.empty()) && !saves_predictions) return false;
+  const bool saves_calls =
+      block.limit != nullptr &&
+      (predictions.OutputCallsModel() || std::ranges::any_of(block.output, HasExternalEffects));
+  if ((block.grouped || !block.windows.empty()) && !saves_calls) return false;
   const auto uses_variables = [&](const QueryBlock::OrderColumn& order) {
     return HasNode<AssignVariableExpr, UserVariableExpr>(block.output[order.output]);
   };

@@ -91,6 +91,8 @@ class LambdaCalls(LambdaTest):
                 (f"SELECT id FROM t WHERE {call} BETWEEN 1 AND 2", [1, 2, 3]), (f"SELECT id FROM t WHERE {call} IN (2, 3)", [1, 2, 3]),
                 (f"SELECT CASE {call} WHEN 5 THEN 1 WHEN 6 THEN 2 END FROM t", [1, 2, 3]), (f"SELECT COALESCE({call}, 1) FROM t", [1, 2, 3]),
                 (f"SELECT NULLIF({call}, 2) FROM t", [1, 2, 3]), (f"SELECT SUM({call}) OVER (ORDER BY id) FROM t", [1, 2, 3]),
+                (f"SELECT {call} FROM t GROUP BY id ORDER BY MAX(v) LIMIT 1", [3]),
+                (f"SELECT {call}, RANK() OVER (ORDER BY v) AS n FROM t ORDER BY n LIMIT 1", [3]),
                 (f"SELECT MAX({call}) FROM t", [1, 2, 3]), ("SELECT r, r FROM w WHERE r > 0", [1, 2, 3]), ("SELECT r, r FROM w FOR UPDATE", [1, 2, 3]),
                 (f"EXPLAIN SELECT * FROM w WHERE id = lambda_sync('f', '1') AND {call}", []), (f"UPDATE t SET v = {call}", [1, 2, 3]),
                 ("INSERT INTO t VALUES (4, lambda_sync('f', '4'))", [4]), ("SET @a = lambda_sync('f', '5')", [5])):
@@ -99,6 +101,7 @@ class LambdaCalls(LambdaTest):
                 run(self.db, statement)
                 self.assertEqual(self.payloads("f"), expected)
         self.assert_fails(1235, "derived table", f"SELECT {call} AS r FROM t HAVING r > 1")
+        self.assert_fails(1235, "derived table", f"SELECT GROUP_CONCAT({call} ORDER BY 1) FROM t")
 
     def test_update_does_not_call_twice_for_a_locked_row(self):
         self.create_rows()

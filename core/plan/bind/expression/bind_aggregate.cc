@@ -119,7 +119,14 @@ Aggregate Binder::BindArgumentsOf(const sql::AggregateCall& call) {
                         "order clause");
       key = call.arguments[literal->integer - 1];
     }
+    const uint32_t external_calls_before = memory_.external_call_count;
     aggregate.order_by.push_back({BindScalar(*key), item.descending});
+    // A position is a second evaluation of the argument, which would repeat the call.
+    if (key != item.expression && memory_.external_call_count != external_calls_before) {
+      throw MakeError(
+          ErrorCode::kNotSupportedYet,
+          "a reference to the position of a Lambda call; make the call in a derived table");
+    }
   }
   scope_->block->aggregates_allowed = was_allowed;
   inside_aggregate_ = was_inside;
