@@ -174,6 +174,9 @@ StatusOr<HttpResponse> AwsClient::SignAndSend(const AwsCall& call) {
   };
   StatusOr<HttpResponse> response = http_.SendWithRetries(build, is_temporary);
   RETURN_IF_ERROR(WithContext(response.status(), names.title));
+  // Lambda reports the failure of a function with the code 200, and messages quote that body.
+  if (call.service == AwsService::kLambda && response->headers.contains("x-amz-function-error"))
+    response->body = WithoutCredentials(response->body, settings->credentials);
   if (response->succeeded()) return response;
   return StatusOfAwsError(ParseAwsError(*response, settings->credentials), names.title);
 }

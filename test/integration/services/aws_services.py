@@ -168,6 +168,8 @@ class AwsServices(IntegrationTest):
         self.service.handler = lambda request: (403, {"message": f"{request.path} {request.headers['authorization']} {self.service.secret_key}"})
         shown += self.assert_fails(self.admin, CALL, LAMBDA_ERROR, "HTTP 403")
         shown += self.assert_fails(self.admin, "SELECT lambda_sync('hook', '{}')", LAMBDA_ERROR, "HTTP 403")
+        self.service.handler = lambda request: (200, f"{self.service.secret_key} {request.headers['authorization']}", {"X-Amz-Function-Error": "Unhandled"})
+        shown += self.assert_fails(self.admin, CALL, LAMBDA_ERROR, "failed")
         self.server.ctl("tag", "set", "team=shop")  # This rewrites the file.
         rewritten = yaml.safe_load(self.server.config_path.read_text())["clusters"][0]
         self.assertEqual((rewritten["aws"]["function_urls"]["hook"], rewritten["event_subscriptions"][0]["url"]), (url, url))
