@@ -69,8 +69,7 @@ void ServiceCaller::Fail(const Status& status) const {
   if (cause.starts_with(fmt::format("{}: ", name))) cause.remove_prefix(name.size() + 2);
   if (service_ == cloud::AwsService::kS3) throw MakeError(ErrorCode::kS3Service, cause);
   if (service_ == cloud::AwsService::kLambda) throw MakeError(ErrorCode::kLambdaService, cause);
-  throw MakeError(ErrorCode::kMachineLearningService,
-                  fmt::format("{} API returned error: {}", name, cause));
+  throw MakeError(ErrorCode::kMachineLearningService, fmt::format("{} error: {}", name, cause));
 }
 
 }  // namespace sixfold::server

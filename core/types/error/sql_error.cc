@@ -888,8 +888,8 @@ constexpr ErrorInfo kErrorTable[] = {
     {ErrorCode::kGipkColumnExists, "ER_GIPK_COLUMN_EXISTS", "HY000", "Failed to generate invisible primary key. Column 'my_row_id' already exists."},
     {ErrorCode::kGipkFailedAutoincColumnExists, "ER_GIPK_FAILED_AUTOINC_COLUMN_EXISTS", "HY000", "Failed to generate invisible primary key. Auto-increment column already exists."},
     {ErrorCode::kMachineLearningService, "ER_MACHINE_LEARNING_SERVICE", "HY000", "{}"},
-    {ErrorCode::kS3Service, "ER_S3_SERVICE", "HY000", "S3 API returned error: {}"},
-    {ErrorCode::kLambdaService, "ER_LAMBDA_SERVICE", "HY000", "Lambda API returned error: {}"},
+    {ErrorCode::kS3Service, "ER_S3_SERVICE", "HY000", "S3 error: {}"},
+    {ErrorCode::kLambdaService, "ER_LAMBDA_SERVICE", "HY000", "Lambda error: {}"},
 };
 // clang-format on
 
