@@ -117,7 +117,8 @@ class AwsServices(IntegrationTest):
         self.assertEqual(dict(run(app, status))["Sixfold_lambda_calls"], str(before + 1))
         self.assert_fails(app, "SELECT lambda_sync('other', '{}')", LAMBDA_ERROR, "allowed_functions")
         self.assert_fails(app, "SELECT 1 INTO OUTFILE S3 's3://exports/one'", ACCESS_DENIED, "AWS_SELECT_S3_ACCESS")
-        self.assert_fails(self.admin, "SELECT 1 INTO OUTFILE S3 's3://other/one'", S3_ERROR, "S3 error: the bucket 'other' is not allowed; add it to aws.allowed_buckets")
+        self.assert_fails(self.admin, "SELECT 1 INTO OUTFILE S3 's3://other/one'", S3_ERROR,
+                          "S3 error: the bucket 'other' is not allowed; add it to aws.allowed_buckets")
         self.assertEqual(len(self.service.requests), 1)
         self.assertEqual(self.server.pids()["db-1"], pids["db-1"])
 
