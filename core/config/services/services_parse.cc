@@ -41,6 +41,13 @@ constexpr NameSyntax kVaultKeySyntax{"the name of a transit key", "-_."};
 constexpr NameSyntax kVaultMountSyntax{"the path of a transit secrets engine", "-_/"};
 constexpr NameSyntax kNamespaceSyntax{"a namespace such as Sixfold/RDS", "-_./#: "};
 
+/// Returns true if `function_urls` has an entry for the function, which may be given by its ARN.
+bool HasFunctionUrl(const AwsConfig& aws, const std::string& function) {
+  return std::ranges::any_of(aws.function_urls, [&](const auto& entry) {
+    return (":" + function + ":").find(":" + entry.first + ":") != std::string::npos;
+  });
+}
+
 /// Converts the sections into their structs. Each method for a single key leaves its result
 /// unchanged if the key is absent.
 class ServicesParser : private YamlReader {
@@ -51,6 +58,8 @@ class ServicesParser : private YamlReader {
   Status Encryption(const Location& location, EncryptionConfig* encryption) const;
   Status CloudWatch(const Location& location, CloudWatchConfig* cloudwatch) const;
   Status Subscriptions(const Location& cluster, std::vector<EventSubscriptionConfig>* all) const;
+  /// Checks that `aws` names an endpoint for each service to which the cluster publishes.
+  Status CheckPublishingEndpoints(const Location& location, const ClusterConfig& cluster) const;
 
  private:
   using Names = std::vector<std::string>;
@@ -182,6 +191,28 @@ StatusOr<EventSubscriptionConfig> ServicesParser::Subscription(const Location& l
   return subscription;
 }
 
+Status ServicesParser::CheckPublishingEndpoints(const Location& location,
+                                                const ClusterConfig& cluster) const {
+  const AwsConfig& aws = cluster.aws;
+  if (!aws.region.empty() || !aws.endpoint.empty()) return OkStatus();
+  const auto require = [&](const char* section, std::string_view title, const char* service) {
+    if (aws.endpoints.contains(service)) return OkStatus();
+    return Error(
+        Key(location, section),
+        "no endpoint is configured for {}; set aws.region, aws.endpoint or aws.endpoints.{}", title,
+        service);
+  };
+  if (!cluster.cloudwatch.logs.empty() || cluster.cloudwatch.os_metrics)
+    RETURN_IF_ERROR(require("cloudwatch", "CloudWatch Logs", "logs"));
+  if (cluster.cloudwatch.metrics)
+    RETURN_IF_ERROR(require("cloudwatch", "CloudWatch", "cloudwatch"));
+  for (const EventSubscriptionConfig& subscription : cluster.event_subscriptions)
+    if (subscription.enabled && subscription.url.empty() &&
+        !HasFunctionUrl(aws, subscription.function))
+      RETURN_IF_ERROR(require("event_subscriptions", "Lambda", "lambda"));
+  return OkStatus();
+}
+
 Status ServicesParser::Url(const Location& location, bool may_have_query, std::string* url) const {
   if (!location.node.IsDefined()) return OkStatus();
   *url = location.node.IsScalar() ? location.node.Scalar() : "";
@@ -257,7 +288,7 @@ Status ParseServiceSections(const YamlReader& yaml, const YamlReader::Location& 
     RETURN_IF_ERROR(parser.CloudWatch(at, &cluster->cloudwatch));
   if (yaml.Key(location, "event_subscriptions").node.IsDefined())
     RETURN_IF_ERROR(parser.Subscriptions(location, &cluster->event_subscriptions));
-  return OkStatus();
+  return parser.CheckPublishingEndpoints(location, *cluster);
 }
 
 }  // namespace sixfold

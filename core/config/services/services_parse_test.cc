@@ -56,7 +56,8 @@ TEST(ServicesConfig, MakesThePathsOfKeysAbsolute) {
 }
 
 TEST(ServicesConfig, ReadsThePublishingSections) {
-  EXPECT_EQ(ParseWithServices("cloudwatch: {logs: [audit, error, audit], os_metrics: true, "
+  EXPECT_EQ(ParseWithServices("aws: {region: r}\n    "
+                              "cloudwatch: {logs: [audit, error, audit], os_metrics: true, "
                               "metrics: true, metrics_namespace: My/DB, interval_ms: 100}")
                 .value()
                 .cloudwatch,
@@ -69,6 +70,15 @@ TEST(ServicesConfig, ReadsThePublishingSections) {
       testing::ElementsAre(
           EventSubscriptionConfig{"a", "f", "", {}, false},
           EventSubscriptionConfig{"b", "", "https://h/x", {"configuration change"}, true}));
+}
+
+TEST(ServicesConfig, PublishingNeedsOnlyTheEndpointsThatItUses) {
+  EXPECT_EQ(
+      ParseWithServices("aws: {endpoints: {logs: 'http://h'}, function_urls: {f: 'http://h'}}\n"
+                        "    cloudwatch: {logs: [error]}\n"
+                        "    event_subscriptions: [{name: a, function: 'f:live'}]")
+          .status(),
+      OkStatus());
 }
 
 TEST(ServicesConfig, ErrorsNameTheKeyAndRepeatNoSecret) {
@@ -97,6 +107,10 @@ TEST(ServicesConfig, ErrorsNameTheKeyAndRepeatNoSecret) {
       {"encryption: {vault_key: k, vault_token: hush}", "vault_token: unknown key"},
       {"cloudwatch: {logs: [slow]}", "one of error, slowquery, general, audit"},
       {"cloudwatch: {interval_ms: 1}", "cloudwatch.interval_ms"},
+      {"cloudwatch: {logs: [error]}", "cloudwatch: no endpoint is configured for CloudWatch Logs"},
+      {"cloudwatch: {os_metrics: true}", "aws.endpoints.logs"},
+      {"cloudwatch: {metrics: true}", "aws.endpoints.cloudwatch"},
+      {"event_subscriptions: [{name: a, function: f}]", "aws.endpoints.lambda"},
       {"event_subscriptions: 'http://h/hush'", "expected a list"},
       {"event_subscriptions: ['http://h/hush']", "expected a mapping"},
       {"event_subscriptions: [{name: a}]", "found neither"},
