@@ -10,6 +10,8 @@
 namespace sixfold::publisher {
 namespace {
 
+constexpr char kUnsentEntrySuffix[] = "/unsent_ms";  // The time of the first unsent entry, or 0.
+
 LogPosition LoadLogPosition(const Cursor& cursor, const std::string& instance) {
   return {static_cast<uint64_t>(cursor.Get(instance + "/offset")),
           static_cast<uint64_t>(cursor.Get(instance + "/checksum")),
@@ -20,6 +22,7 @@ void StoreLogPosition(const LogPosition& position, const std::string& instance, 
   cursor.Set(instance + "/offset", static_cast<int64_t>(position.offset));
   cursor.Set(instance + "/checksum", static_cast<int64_t>(position.checksum));
   cursor.Set(instance + "/time_ms", position.time_ms);
+  if (position.offset != 0) cursor.Set(instance + kUnsentEntrySuffix, 0);
 }
 
 /// Returns true if `name` can be an instance's ID. SQL can give a query log almost any name.
@@ -27,6 +30,29 @@ bool IsStreamName(std::string_view name) {
   return !name.empty() && std::ranges::all_of(name, [](unsigned char c) {
     return std::isalnum(c) != 0 || c == '-' || c == '_';
   });
+}
+
+/// Returns true if the file `name` is an error log. The name alone does not tell, because
+/// "compute-1-slow.log" can belong to the instance "compute-1" or to the instance "1-slow".
+bool IsErrorLog(std::string_view name, const std::vector<control::LogFileInfo>& files) {
+  if (!name.starts_with("compute-")) return false;
+  if (!name.ends_with("-slow.log") && !name.ends_with("-general.log") &&
+      !name.ends_with("-audit.log"))
+    return true;
+  const std::string error_log = fmt::format("compute-{}.log", name.substr(0, name.rfind('-')));
+  return std::ranges::none_of(
+      files, [&](const control::LogFileInfo& file) { return file.name.starts_with(error_log); });
+}
+
+/// Returns true if the first unsent entry of an earlier round is no longer in the log. This detects
+/// the loss of a file before the first delivery, when the position does not identify one yet.
+bool LostFirstEntry(const LogPosition& from, const LogBatch& batch, const std::string& instance,
+                    Cursor& cursor) {
+  if (from.offset != 0 || batch.events().empty()) return false;
+  const std::string key = instance + kUnsentEntrySuffix;
+  const int64_t first_ms = batch.events().front().time_ms;
+  if (cursor.Get(key) == 0) cursor.Set(key, first_ms);
+  return cursor.Get(key) < first_ms;
 }
 
 }  // namespace
@@ -47,11 +73,13 @@ LogChannel::LogType LogChannel::FindType(std::string_view name) {
 std::vector<std::string> LogChannel::ListInstances() const {
   const std::string admin_audit = fmt::format("{}.log", control::kAdminAuditProgram);
   std::vector<std::string> instances;
-  for (const control::LogFileInfo& file : control::ListLogFiles(context_.config.LogDir())) {
+  const std::vector<control::LogFileInfo> files = control::ListLogFiles(context_.config.LogDir());
+  for (const control::LogFileInfo& file : files) {
     std::string_view name = file.name;
     // After a rotation by renaming, the current file does not exist until the next entry.
     if (name.ends_with(".1")) name.remove_suffix(2);
-    if (name == admin_audit || !name.starts_with(type_.prefix)) continue;
+    if (name == admin_audit || IsErrorLog(name, files) != (type_.format == LogFormat::kError))
+      continue;
     name.remove_prefix(type_.prefix.size());
     if (!name.ends_with(type_.suffix)) continue;
     name.remove_suffix(type_.suffix.size());
@@ -76,13 +104,14 @@ Status LogChannel::PublishInstance(const std::string& instance, Cursor& cursor,
   const LogPosition from = LoadLogPosition(cursor, instance);
   ASSIGN_OR_RETURN(const LogReading reading,
                    ReadLogBatch(path, type_.format, from, context_.clock.WallMicros() / 1'000));
+  const bool lost = reading.lost || LostFirstEntry(from, reading.batch, instance, cursor);
   round->backlog += reading.pending_bytes;
   RETURN_IF_ERROR(group_.Put(instance, reading.batch, round));
   round->backlog -= reading.batch_bytes;
   // A remainder below one event waits for the next interval, so a busy log is sent in batches.
   round->more |= reading.batch_bytes != 0 &&
                  reading.pending_bytes - reading.batch_bytes > LogBatch::kMaxMessageBytes;
-  if (reading.lost)
+  if (lost)
     round->gaps.push_back(fmt::format(
         "entries of {} after {} may be missing: their file was removed, truncated or compressed",
         path, FormatUtcTime(from.time_ms * 1'000)));

@@ -15,8 +15,7 @@ Status UnlessAlreadyExists(const Status& status) {
 }
 
 /// Returns how many of `count` events a response of PutLogEvents rejects.
-size_t CountRejectedEvents(const std::string& response, size_t count) {
-  const auto json = nlohmann::json::parse(response, nullptr, /*allow_exceptions=*/false);
+size_t CountRejectedEvents(const nlohmann::json& json, size_t count) {
   const auto rejected = json.find("rejectedLogEventsInfo");
   if (rejected == json.end() || rejected->empty()) return 0;
   const auto index = [&](const char* name, size_t otherwise) {
@@ -60,7 +59,12 @@ Status LogGroup::Put(const std::string& stream, const LogBatch& batch, Round* ro
     response = Call("PutLogEvents", request);
   }
   RETURN_IF_ERROR(response.status());
-  const size_t rejected = CountRejectedEvents(*response, count);
+  const auto result = nlohmann::json::parse(*response, nullptr, /*allow_exceptions=*/false);
+  if (!result.is_object())
+    return Unavailable(
+        "CloudWatch Logs: the response is not a result of PutLogEvents; check aws.endpoint and "
+        "aws.endpoints.logs");
+  const size_t rejected = CountRejectedEvents(result, count);
   round->published += count - rejected;
   if (rejected != 0)
     round->gaps.push_back(fmt::format(

@@ -189,7 +189,9 @@ class EntryCollector {
       time_ms = std::min(previous_ms, latest_ms);
     if (entry.ends_with('\n')) entry.remove_suffix(1);
     if (!reading_.batch.Add(time_ms, entry)) return false;
-    reading_.end.time_ms = time_ms;
+    // Otherwise a series of imitated timestamps could move the time back without limit.
+    reading_.end.time_ms =
+        std::min(std::max(previous_ms, time_ms), file.modified_ms + kModificationSlackMs);
     seeking_ = false;
     return true;
   }

@@ -23,7 +23,7 @@ enum class LogFormat { kError, kSlowQuery, kGeneral, kAudit };
 struct LogPosition {
   uint64_t offset = 0;  // 0 means the first entry at or after `time_ms`, in any file.
   uint64_t checksum = 0;
-  int64_t time_ms = 0;  // The Unix time of the last entry that was read.
+  int64_t time_ms = 0;  // The latest Unix time of the entries that were read.
 
   bool operator==(const LogPosition&) const = default;
 };

@@ -44,7 +44,10 @@ Status MetricsChannel::Publish(Cursor& cursor, Round* round) {
   const int64_t end_s =
       StartOfMinute(context_.clock.WallMicros() / 1'000'000 - kHistoryDelaySeconds);
   int64_t next_s = cursor.Get(kNextMinuteKey, StartOfMinute(cursor.since_us() / 1'000'000));
-  if (next_s >= end_s) return OkStatus();
+  if (next_s >= end_s) {
+    round->backlog = 0;
+    return OkStatus();
+  }
   ASSIGN_OR_RETURN(const bool leader, IsLeader(context_.config));
   if (leader) cursor.Set(kOwnMinutesKey, end_s);
   const int64_t own_until_s = std::min(end_s, cursor.Get(kOwnMinutesKey));
@@ -148,7 +151,11 @@ Status MetricsChannel::Put(const std::vector<Datum>& data) const {
   cloud::AwsCall call{.service = cloud::AwsService::kCloudWatch, .body = form};
   call.headers["content-type"] = "application/x-www-form-urlencoded; charset=utf-8";
   call.limits = context_.limits;
-  return context_.aws.Call(call).status();
+  ASSIGN_OR_RETURN(const cloud::HttpResponse response, context_.aws.Call(call));
+  if (response.body.find("PutMetricDataResponse") != std::string::npos) return OkStatus();
+  return Unavailable(
+      "CloudWatch: the response is not a result of PutMetricData; check aws.endpoint and "
+      "aws.endpoints.cloudwatch");
 }
 
 }  // namespace sixfold::publisher

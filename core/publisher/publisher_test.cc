@@ -125,6 +125,17 @@ TEST_F(LogReaderTest, DisbelievesTimestampsInStatements) {
   EXPECT_LE(position_.time_ms, last_ms_);
 }
 
+TEST_F(LogReaderTest, ImitatedTimestampsCannotMoveTheTimeBackStepByStep) {
+  std::string statement;
+  for (int64_t hours = 1; hours <= 400; ++hours)
+    statement += fmt::format("\n{}\tx", FormatUtcTime((start_ms_ - hours * 3'500'000) * 1'000));
+  Append(Entry(statement));
+  const LogReading reading =
+      ReadLogBatch(path_, LogFormat::kGeneral, position_, start_ms_ + delay_ms_).value();
+  ASSERT_EQ(reading.batch.events().size(), 401u);
+  EXPECT_GE(reading.batch.events().front().time_ms, start_ms_ - 3'600'000);
+}
+
 TEST(CursorTest, KeepsItsStartAndReportsCorruption) {
   const TemporaryDirectory directory("cursor");
   ASSERT_TRUE(Cursor(directory / "c", 5).Save().ok());

@@ -17,14 +17,16 @@ from lib.test_case import IntegrationTest, slow
 
 
 class FakeCloudWatch:
-    """Stores log events and metrics, and refuses all requests while `down` is true."""
+    """Stores log events and metrics, and refuses all requests while `down` is true. `web_page` imitates another server at its address."""
 
     def __init__(self):
-        self.groups, self.metrics, self.down = {}, [], False
+        self.groups, self.metrics, self.down, self.web_page = {}, [], False, False
 
     def __call__(self, request):
         def error(name):
             return 400, json.dumps({"__type": name, "message": "refused"})
+        if self.web_page:
+            return 200, "<html>Down for maintenance</html>"
         if self.down:
             return error("AccessDeniedException")
         target = request.headers.get("x-amz-target")
@@ -32,7 +34,7 @@ class FakeCloudWatch:
             form = dict(urllib.parse.parse_qsl(request.body.decode()))
             self.metrics += [{key.removeprefix(member): value for key, value in form.items() if key.startswith(member)}
                              for member in (key.removesuffix("MetricName") for key in form if key.endswith(".MetricName"))]
-            return 200, ""
+            return 200, "<PutMetricDataResponse/>"
         action, body = target.split(".")[1], json.loads(request.body)
         if action == "CreateLogGroup":
             self.groups.setdefault(body["logGroupName"], {})
@@ -119,20 +121,74 @@ class Logs(IntegrationTest):
         self.assertEqual(self.end_outage("gap"), ["before", "last"])
         self.assertRegex(wait_for_channel(self.shared, "logs/general", gaps=gaps + 1)["last_gap"], "db-1-general.log .* may be missing")
 
+    def test_a_web_page_does_not_count_as_a_delivery(self):
+        self.begin_outage("page")
+        self.fake.web_page = True
+        try:
+            eventually(lambda: "not a result of PutLogEvents" in channel(self.shared, "logs/general")["last_error"])
+        finally:
+            self.fake.web_page = False
+        self.assertEqual(self.end_outage("page"), ["before", "during", "last"])
+
+    def test_a_deleted_group_is_created_again(self):
+        self.begin_outage("deleted")
+        del self.fake.groups[f"/aws/rds/cluster/{self.shared.id}/general"]
+        self.assertEqual(self.end_outage("deleted"), ["during", "last"])
+
+
+class FirstDelivery(AwsTest):
+    def setUp(self):
+        self.fake = FakeCloudWatch()
+        self.service = self.enterContext(ScriptedService(self.fake))
+
+    def publishing_cluster(self, *instances):
+        def change(config):
+            config.update(instances=[{**instance, "id": name} for instance, name in zip(config["instances"], instances)],
+                          endpoints=config["endpoints"][:1], parameters={"general_log": "ON"},
+                          aws=self.service.aws, cloudwatch={"logs": ["error", "general"], "interval_ms": 100})
+        return self.cluster(change=change)
+
+    def test_entries_that_are_lost_before_the_first_delivery_are_reported(self):
+        self.fake.down = True
+        with self.publishing_cluster("db-1") as cluster:
+            cluster.query("SELECT 'lost'")
+            wait_for_channel(cluster, "logs/general", state="failing")
+            os.truncate(cluster.directory / "var/log/db-1-general.log", 0)
+            kill_publisher(cluster)
+            self.fake.down = False
+            cluster.query("SELECT 'kept'")
+            self.assertEqual(wait_for_channel(cluster, "logs/general", state="ok", backlog=0)["gaps"], 1)
+
+    def test_the_id_of_an_instance_cannot_put_a_log_into_another_group(self):
+        instances = {"compute-1", "db-general"}
+        with self.publishing_cluster(*sorted(instances)) as cluster:
+            cluster.query("SELECT 1")
+            eventually(lambda: self.fake.messages(cluster.id, "general", "compute-1"))
+        self.assertEqual(set(self.fake.groups[f"/aws/rds/cluster/{cluster.id}/error"]), instances)
+        self.assertLessEqual(set(self.fake.groups[f"/aws/rds/cluster/{cluster.id}/general"]), instances)
+
+    def test_publishing_without_an_endpoint_is_refused(self):
+        with self.cluster(change=one_instance) as cluster:
+            with self.assertAwsError("InvalidParameterValue", "set aws.region"):
+                DbCluster(cluster.client(), "shop").create(EnableCloudwatchLogsExports=["error"])
+            cluster.rewrite(lambda config: config.update(cloudwatch={"logs": ["error"]}))
+            self.assertIn("set aws.region", cluster.ctl("apply", check=False).stderr)
+            cluster.rewrite(lambda config: config.pop("cloudwatch"))
+
 
 @slow
 class Metrics(IntegrationTest):
     def test_each_minute_is_published_once_after_an_outage_and_a_kill(self):
         fake = FakeCloudWatch()
-        fake.down = True
+        fake.web_page = True
         with ScriptedService(fake) as service:
             def change(config):
                 one_instance(config)
                 config.update(aws=service.aws, cloudwatch={"metrics": True, "interval_ms": 100})
             with self.cluster(change=change) as cluster:
                 eventually(lambda: channel(cluster, "metrics")["backlog"] >= 2, 240, "a backlog of two minutes")
-                fake.down = False
                 kill_publisher(cluster)
+                fake.web_page = False
                 wait_for_channel(cluster, "metrics", state="ok", backlog=0)
                 kill_publisher(cluster)
                 names = {name for source in cluster.api("GET", "/v1/history/metrics")[1]["sources"] for name in source["metrics"]}
