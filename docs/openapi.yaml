@@ -334,7 +334,7 @@ paths:
                       properties:
                         name: {type: string, description: "logs/<type>, os-metrics, metrics or events/<subscription>."}
                         destination: {type: string, description: "A log group, a namespace, a function, or the word webhook."}
-                        state: {type: string, enum: [starting, ok, failing, paused]}
+                        state: {type: string, enum: [starting, idle, ok, failing, paused]}
                         backlog: {type: integer, format: int64}
                         backlog_unit: {type: string, enum: [bytes, samples, minutes, events]}
                         published: {type: integer, format: int64, description: The number of records that the destination has accepted.}

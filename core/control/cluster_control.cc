@@ -259,6 +259,8 @@ void ClusterControl::CreateControllers(const ControlOptions& options) {
       Reconfigurer::Dependencies{clock_, config_, data_dir_->state(), *sockets_, *supervisor_,
                                  *failover_, topology_->etcd(), *resources_, *events_},
       options.config_path);
+  reconfigurer_->AddFileObserver(
+      [this](const Config&, ChangeSummary*) { publisher_->NoticeChangedSettings(); });
   disks_ = std::make_unique<DiskService>(
       DiskTask::Dependencies{loop_, config_, *storage_, *reconfigurer_}, *operations_);
   encryption_ = std::make_unique<EncryptionService>(EncryptionService::Dependencies{
@@ -326,7 +328,7 @@ void ClusterControl::CreatePauseControl(const ControlOptions& options,
     events_->RecordCluster(config_.id, EventCategory::kNotification,
                            fmt::format("DB cluster {}.", verb));
     for (const InstanceConfig& instance : config_.instances)
-      events_->RecordInstance(config_.id, instance.id, EventCategory::kNotification,
+      events_->RecordInstance(config_.id, instance.id, EventCategory::kServerless,
                               fmt::format("Successfully {} the DB instance.", verb));
   };
   pause_ = std::make_unique<PauseController>(

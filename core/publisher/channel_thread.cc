@@ -12,6 +12,12 @@ namespace {
 constexpr uint64_t kFirstRetryDelayMs = 250;
 constexpr uint64_t kMaxRetryDelayMs = 30'000;
 
+/// Discards the success of the previous process, which may have had another destination.
+control::ChannelStatus InitialStatus(control::ChannelStatus previous) {
+  if (previous.state != "failing") previous.state = "starting";
+  return previous;
+}
+
 }  // namespace
 
 struct ChannelThread::Thread : std::thread {
@@ -24,7 +30,7 @@ ChannelThread::ChannelThread(const ChannelContext& context, std::unique_ptr<Chan
       channel_(std::move(channel)),
       cursor_(std::move(cursor)),
       interval_ms_(interval_ms),
-      status_(std::move(status)),
+      status_(InitialStatus(std::move(status))),
       thread_(std::make_unique<Thread>([this] { Run(); })) {}
 
 ChannelThread::~ChannelThread() { Join(); }
@@ -95,10 +101,11 @@ void ChannelThread::Record(const Round& round, const Status& outcome) {
     ++status_.gaps;
     status_.last_gap = gap;
   }
+  has_published_ |= round.published != 0;
   const bool was_failing = status_.state == "failing";
   if (outcome.ok()) {
     if (was_failing) log::Info("{}: publishing has resumed", status_.name);
-    status_.state = "ok";
+    status_.state = has_published_ ? "ok" : "idle";
   } else if (!stopping_) {  // A stop cancels calls, and sixfoldd may already be gone.
     if (!was_failing)
       log::Warning("{}: cannot publish, and will retry: {}", status_.name, MessageOf(outcome));

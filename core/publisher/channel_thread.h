@@ -38,6 +38,7 @@ class ChannelThread {
   const std::unique_ptr<Channel> channel_;
   Cursor cursor_;
   const uint64_t interval_ms_;
+  bool has_published_ = false;  // True if the destination has accepted data from this process.
 
   mutable Mutex mutex_;
   ConditionVariable stop_requested_;

@@ -12,12 +12,14 @@ namespace {
 using control::Event;
 
 constexpr int64_t kTakeoverWindowUs = 30'000'000;
+// Each round reads the whole backlog from sixfoldd, so it delivers events for this long.
+constexpr uint64_t kEventRoundMs = 500;
 
 // Each of these keys holds the time of an event.
 constexpr char kSharedEventKey[] = "shared_us";   // The last shared event that was handled.
 constexpr char kHostEventKey[] = "host_only_us";  // The last other event that was handled.
 constexpr char kOwnEventsKey[] = "own_until_us";  // The last event seen as the leader.
-constexpr char kUnsentEventKey[] = "unsent_us";   // The event whose delivery failed, or 0.
+constexpr char kUnsentEventKey[] = "unsent_us";   // The next event to deliver, or 0.
 
 int64_t HandledUntil(const Cursor& cursor, bool host_only) {
   return cursor.Get(host_only ? kHostEventKey : kSharedEventKey, cursor.since_us() - 1);
@@ -116,13 +118,16 @@ Status EventChannel::Publish(Cursor& cursor, Round* round) {
       SelectPendingEvents(events, leader, context_.clock.WallMicros(), cursor);
   round->backlog = static_cast<uint64_t>(
       std::ranges::count_if(pending, [this](const Event& event) { return Selects(event); }));
+  const uint64_t deadline_ms = context_.clock.MonotonicMillis() + kEventRoundMs;
   for (const Event& event : pending) {
     if (Selects(event)) {
-      if (round->published != 0) break;  // The cursor is saved after each delivery.
-      if (const Status delivered = Deliver(event); !delivered.ok()) {
-        cursor.Set(kUnsentEventKey, event.time_us);
-        return delivered;
+      cursor.Set(kUnsentEventKey, event.time_us);
+      if (round->published != 0) {
+        if (context_.clock.MonotonicMillis() >= deadline_ms) break;
+        RETURN_IF_ERROR(cursor.Save());  // A crash then repeats at most one event.
       }
+      RETURN_IF_ERROR(Deliver(event));
+      cursor.Set(kUnsentEventKey, 0);
       ++round->published;
       --round->backlog;
     }

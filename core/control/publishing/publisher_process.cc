@@ -42,9 +42,11 @@ PublisherProcess::PublisherProcess(const Dependencies& dependencies, const std::
 void PublisherProcess::Poll(bool paused) {
   NoticeChangedSettings();
   if (retiring_ && child_->running()) return;
+  // This precedes the reset, because a call that the stop has cancelled leaves a backlog.
+  const bool wanted = configured_ && (!paused || HasWorkWhilePaused());
   if (std::exchange(retiring_, false)) child_.reset();
+  settings_pending_ = false;
   if (!configured_) return RemoveCursors();
-  const bool wanted = !paused || HasWorkWhilePaused();
   if (wanted && child_ == nullptr) StartChild();
   if (!wanted) RetireChild();
 }
@@ -56,7 +58,8 @@ void PublisherProcess::NoticeChangedSettings() {
     return;
   settings_ = {config.aws, config.cloudwatch, config.event_subscriptions};
   configured_ = !ConfiguredChannels(config).empty();
-  since_us_ = with_.clock.WallMicros();
+  // A channel that an earlier change has added keeps its start until a process has seen it.
+  if (!std::exchange(settings_pending_, true)) since_us_ = with_.clock.WallMicros();
   RetireChild();
 }
 

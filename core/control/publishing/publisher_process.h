@@ -53,6 +53,9 @@ class PublisherProcess {
 
   /// Starts, replaces or stops the process as necessary. Call it periodically.
   void Poll(bool paused);
+  /// Starts to replace the process if its settings have changed. A new channel publishes from this
+  /// moment on, so call it before a change is confirmed to the user.
+  void NoticeChangedSettings();
   /// Lets the process send its remaining data for a moment. `done` runs when it has exited. Do not
   /// call Poll() afterwards.
   void Stop(std::function<void()> done);
@@ -68,7 +71,6 @@ class PublisherProcess {
     std::vector<EventSubscriptionConfig> subscriptions;
   };
 
-  void NoticeChangedSettings();
   bool HasWorkWhilePaused() const;
   void StartChild();
   void RetireChild();
@@ -83,7 +85,8 @@ class PublisherProcess {
   int64_t since_us_;                // The time from which a new channel publishes.
   ClusterSettings child_settings_;  // The cluster's settings with a longer backoff.
   std::unique_ptr<Supervised> child_;
-  bool retiring_ = false;  // True if `child_` has been told to stop.
+  bool retiring_ = false;          // True if `child_` has been told to stop.
+  bool settings_pending_ = false;  // True if changed settings wait for `child_` to exit.
   bool cursors_removed_ = false;
   std::string failure_;  // Why the process last exited or could not be started.
 };

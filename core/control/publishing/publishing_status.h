@@ -28,7 +28,7 @@ std::vector<ChannelSpec> ConfiguredChannels(const ClusterConfig& config);
 /// Times are Unix times in microseconds, and 0 means never.
 struct ChannelStatus {
   std::string name;
-  std::string state = "starting";  // One of starting, ok, failing and paused.
+  std::string state = "starting";  // One of starting, idle, ok, failing and paused.
   uint64_t backlog = 0;            // The amount that has not been sent, in the channel's unit.
   uint64_t published = 0;          // The number of records that the destination has accepted.
   int64_t last_success_us = 0;     // The time at which it last accepted any.

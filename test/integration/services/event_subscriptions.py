@@ -3,6 +3,7 @@ import json
 import os
 import signal
 import tempfile
+import threading
 
 from lib.cluster import Cluster, alive, eventually
 from lib.services.publishing import channel, guide_blocks, guide_config, kill_publisher, one_instance, publishing, run_guide_commands, wait_for_channel
@@ -54,7 +55,7 @@ class Subscriptions(IntegrationTest):
         self.shared.rewrite(lambda config: config.update(event_subscriptions=list(subscriptions)))
         self.shared.ctl("apply")
         for subscription in subscriptions:
-            wait_for_channel(self.shared, "events/" + subscription["name"], state="ok")
+            wait_for_channel(self.shared, "events/" + subscription["name"], state="idle")
 
     def cause_event(self, number):
         self.shared.rewrite(lambda config: config.update(parameters={"net_read_timeout": number}))
@@ -97,6 +98,24 @@ class Subscriptions(IntegrationTest):
         shown = [self.shared.ctl("publishing").stdout, self.shared.ctl("events").stdout, json.dumps(self.shared.api("GET", "/v1/clusters")[1])]
         self.assertNotIn("T0K3N", "".join(shown + [log.read_text() for log in self.shared.logs()]))
 
+    def test_a_channel_is_ok_only_after_its_current_destination_has_accepted_an_event(self):
+        self.subscribe(self.receiver.webhook("old", categories=["configuration change"]))
+        self.cause_event(61)
+        wait_for_channel(self.shared, "events/old", state="ok")
+        self.subscribe({**self.receiver.webhook("new", categories=["backtrack"]), "name": "old"})
+        self.assertRegex(self.shared.ctl("publishing").stdout, "events/old +webhook +idle")
+
+    def test_a_second_change_does_not_postpone_the_start_of_a_subscription(self):
+        self.subscribe(self.receiver.webhook("hang"))
+        self.cause_event(71)
+        eventually(lambda: any(request.path == "/hang" for request in self.receiver.service.requests))
+        for name, number in (("first", 72), ("second", 73)):  # The hanging call delays the replacement of the process.
+            self.shared.rewrite(lambda config: config["event_subscriptions"].append(self.receiver.webhook(name)))
+            self.shared.ctl("apply")
+            self.cause_event(number)
+        eventually(lambda: 73 in self.numbers_at("first"))
+        self.assertEqual(self.numbers_at("first"), [72, 73])
+
     @slow
     def test_the_process_and_the_positions_end_with_the_last_subscription(self):
         self.subscribe(self.receiver.webhook("again"))
@@ -137,6 +156,35 @@ class Faults(IntegrationTest):
             cluster.ctl("apply")
             self.receiver.wait_for("backup", "blocked")
             self.assertEqual(channel(cluster, "events/hang")["published"], 0)
+
+    def test_a_paused_cluster_retries_a_call_that_hangs(self):
+        def change(config):
+            one_instance(config)
+            config.update(event_subscriptions=[self.receiver.webhook("pauses", categories=["serverless"])],
+                          serverless={"min_acu": 0, "max_acu": 1, "pause_after_s": 86400})
+
+        def hang_once(request):
+            self.receiver.service.handler = self.receiver
+            self.receiver.service.closing.wait()
+        self.receiver.service.handler = hang_once
+        with self.cluster(change=change) as cluster:
+            eventually(lambda: cluster.ctl("pause"), 90, "a successful pause")
+            self.receiver.wait_for("pauses", "Successfully paused the DB instance.")
+            wait_for_channel(cluster, "events/pauses", state="paused", backlog=0)
+
+    def test_events_that_are_discarded_behind_a_slow_webhook_are_reported(self):
+        def change(config):
+            one_instance(config)
+            config.update(event_subscriptions=[self.receiver.webhook("slow", categories=["configuration change"])], aws={"timeout_ms": 600_000})
+        released = threading.Event()
+        self.receiver.service.handler = lambda request: released.wait(120) and self.receiver(request)
+        names = ("net_read_timeout", "net_write_timeout", "wait_timeout", "interactive_timeout", "lock_wait_timeout", "max_error_count")
+        with self.cluster(change=change) as cluster:
+            for value in range(100, 270):  # Each parameter is an event, and the history retains 1,000.
+                cluster.ctl("parameter", "set", *(f"{name}={value}" for name in names))
+                eventually(lambda: self.receiver.service.requests)
+            released.set()
+            self.assertEqual(wait_for_channel(cluster, "events/slow", state="ok", backlog=0)["gaps"], 1)
 
     def test_events_survive_a_crash_of_sixfoldd_and_cover_a_pause_and_a_stop(self):
         def change(config):
