@@ -25,7 +25,9 @@ echo "time from apt-get install to the first INSERT: $(($(date +%s) - begun)) s"
 [ "$(inside stat -c '%a %U' /var/lib/sixfold/master_password)" = "600 sixfold" ] || fail "the password file must have mode 600 and owner sixfold"
 logs="$root/var/log/sixfold"
 chroot --userspec=sixfold:sixfold "$root" sh -c 'echo "a line" | tee /var/log/sixfold/db-1-slow.log >/var/log/sixfold/db-1-audit.log'
-inside logrotate --force /etc/logrotate.d/sixfold-server || fail "logrotate"
+# Some distributions set dateext for all logs.
+printf 'dateext\ninclude /etc/logrotate.d/sixfold-server\n' >"$root/etc/logrotate-dated.conf"
+inside logrotate --force /etc/logrotate-dated.conf || fail "logrotate"
 [ -s "$logs/proxy.log.1" ] && [ -s "$logs/db-1-slow.log.1" ] || fail "logs are not rotated"
 [ ! -e "$logs/db-1-audit.log.1" ] || fail "logrotate rotated the audit log, which the instances rotate themselves"
 stop
