@@ -33,6 +33,7 @@ Status ErrnoStatus(int error_number, std::string_view attempted) {
     case ECONNRESET:
     case EPIPE:
     case EAGAIN:
+    case ENOKEY:  // The file is encrypted and locked, but intact.
       code = StatusCode::kUnavailable;
       break;
     case EADDRINUSE:

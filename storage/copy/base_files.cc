@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "core/base/disk/file_system.h"
+#include "core/base/disk/fscrypt.h"
 #include "core/base/disk/replace_file.h"
 #include "storage/copy/manifest/staged_base.h"
 
@@ -35,7 +36,7 @@ StatusOr<Manifest> LoadOrCreateManifest(const BaseOptions& options) {
   if (error) return ErrnoStatus(error.value(), "list " + options.directory);
   auto manifest = Manifest::Load(options.directory);
   if (absl::IsNotFound(manifest.status()))
-    return Corrupt("{}/manifest is missing", options.directory);
+    return fscrypt::MissingFileError(options.directory + "/manifest");
   return manifest;
 }
 

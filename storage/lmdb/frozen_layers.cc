@@ -9,6 +9,7 @@
 
 #include "core/base/bytes.h"
 #include "core/base/checksum.h"
+#include "core/base/disk/fscrypt.h"
 #include "core/base/disk/replace_file.h"
 #include "core/base/disk/write_ring.h"
 #include "storage/lmdb/lmdb_metas.h"
@@ -39,7 +40,7 @@ std::string LayerPath(const std::string& directory, const ListedLayer& layer) {
 off_t PageOffset(uint64_t page) { return static_cast<off_t>(page * kLayerPageBytes); }
 
 Status LayerFileError(int error_number, const std::string& path) {
-  return error_number == ENOENT ? Corrupt("{} is missing", path)
+  return error_number == ENOENT ? fscrypt::MissingFileError(path)
                                 : ErrnoStatus(error_number, "open " + path);
 }
 
@@ -120,7 +121,7 @@ StatusOr<UniqueFd> OpenListedLayer(const std::string& path, const ListedLayer& l
 
 Status LinkLayer(const std::string& from, const std::string& to) {
   if (::link(from.c_str(), to.c_str()) == 0) return OkStatus();
-  return errno == ENOENT ? Corrupt("{} is missing", from)
+  return errno == ENOENT ? fscrypt::MissingFileError(from)
                          : ErrnoStatus(errno, fmt::format("link {} to {}", from, to));
 }
 

@@ -270,7 +270,10 @@ void CopySwitch::OnDiskProbed(CopySlot& slot, const Status& status) {
         if (!*alive) return;
         transitions_[slot.number].probing = false;
         if (!MayReturn(slot)) return;
-        if (absl::IsUnavailable(*verified)) return KeepOffline(slot, *verified);  // A data mount.
+        // A missing data mount or encryption key says nothing about the base store.
+        if (absl::IsUnavailable(*verified) ||
+            (!verified->ok() && IsCopyLocked(options_, slot.directory)))
+          return KeepOffline(slot, *verified);
         if (!verified->ok()) {
           log::Warning(
               "copy {} at {}: verification failed: {}; rebuilding its base store from the other "

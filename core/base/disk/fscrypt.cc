@@ -146,6 +146,16 @@ bool IsLocked(const std::string& directory) {
   return key_id.ok() && key_id->has_value() && !HasKey(directory, **key_id);
 }
 
+Status MissingFileError(const std::string& path) {
+  for (auto above = std::filesystem::path(path).parent_path(); above.has_relative_path();
+       above = above.parent_path()) {
+    if (IsLocked(above)) return Unavailable("{}", MessageOf(Locked(above)));
+  }
+  // The key may have been added again since the caller looked for the file.
+  if (PathExists(path).value_or(false)) return Unavailable("{} was briefly inaccessible", path);
+  return Corrupt("{} is missing", path);
+}
+
 Status AddKey(const std::string& directory, std::string_view key) {
   CHECK_EQ(key.size(), kKeyBytes);
   fscrypt_add_key_arg header{};

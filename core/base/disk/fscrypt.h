@@ -24,6 +24,9 @@ StatusOr<std::optional<std::string>> KeyIdOf(const std::string& directory);
 bool HasKey(const std::string& directory, std::string_view key_id);
 /// Returns true if the directory is encrypted and its key is absent.
 bool IsLocked(const std::string& directory);
+/// Returns the error for a required file that was not found: Unavailable if a missing key has
+/// hidden it, and otherwise DataLoss.
+Status MissingFileError(const std::string& path);
 
 /// Gives a key of kKeyBytes to the file system of `directory`, on behalf of this user.
 Status AddKey(const std::string& directory, std::string_view key);

@@ -7,6 +7,7 @@
 
 #include "core/base/check.h"
 #include "core/base/checksum.h"
+#include "core/base/disk/fscrypt.h"
 #include "core/base/sim_hooks.h"
 #include "storage/lmdb/free_list.h"
 
@@ -18,7 +19,7 @@ Status RequireDataFile(const std::string& directory) {
   const std::string path = directory + "/data.mdb";
   struct stat info;
   if (::stat(path.c_str(), &info) != 0)
-    return errno == ENOENT ? Corrupt("{} is missing", path) : ErrnoStatus(errno, "stat " + path);
+    return errno == ENOENT ? fscrypt::MissingFileError(path) : ErrnoStatus(errno, "stat " + path);
   return info.st_size == 0 ? Corrupt("{} is empty", path) : OkStatus();
 }
 

@@ -138,12 +138,15 @@ void BaseScrub::Read() {
         }
         for (size_t i = 0; i < own_.size(); ++i) {
           auto digests = DigestRange({&compared[i], 1}, position_, peer_reply_.end, SIZE_MAX);
+          // Rows that cannot be reached now, as in a locked directory, are not corrupt.
+          if (absl::IsUnavailable(digests.status())) status->Update(digests.status());
           own_[i].digest = digests.ok() ? std::move(digests->front())
                                         : RangeDigest{peer_reply_.end, 0, digests.status()};
         }
       },
       [this, status, alive = alive_] {
         if (!*alive) return;
+        if (absl::IsUnavailable(*status)) log::Info("scrub: postponed: {}", MessageOf(*status));
         // The next step may need to run an exclusive job, and this one has not ended yet.
         loop_.Post([this, status, alive] {
           if (*alive) status->ok() && peer_ != nullptr ? CompareDigests() : End();
