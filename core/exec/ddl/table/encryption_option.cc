@@ -32,7 +32,10 @@ bool CheckEncryptionOption(SessionContext& session, std::string_view written) {
   if (!types::EqualsIgnoreAsciiCase(written, "Y"))
     throw MakeError(ErrorCode::kInvalidEncryptionOption);
   if (!IsEncryptionVariableOn(session, "sixfold_storage_encrypted"))
-    throw MakeError(ErrorCode::kCannotFindKeyInKeyring);
+    throw SqlError(
+        ErrorCode::kCannotFindKeyInKeyring, "HY000",
+        "Can't find master key: this cluster is not encrypted at rest. Specify ENCRYPTION='N', or "
+        "restore its backup into a cluster whose configuration has the section `encryption`.");
   return true;
 }
 
