@@ -110,6 +110,9 @@ StatusOr<Json> CopySnapshotJob(const JobContext& job) {
   const std::string volume = VolumePath(timeline.cluster, timeline.volume);
   RETURN_IF_ERROR(job.store.keys().Find(volume).status());  // Without the key, nothing is written.
   RETURN_IF_ERROR(to->keys().Import(volume, job.store.keys()));
+  // The target may have received the data key before a rotation, which covers only backup.url.
+  if (job.store.url() == job.cluster.backup.url && to->url() != job.store.url())
+    RETURN_IF_ERROR(to->keys().AddWrappings(volume, job.store.keys()));
   Hold source_hold(job.store, job.clock, NewHoldName(), snapshot.point);
   Hold target_hold(*to, job.clock, NewHoldName(), snapshot.point);
   const auto progress = [&](std::string_view phase, uint64_t done, uint64_t total) {

@@ -130,6 +130,19 @@ Status VolumeKeys::Import(const std::string& volume, VolumeKeys& source) {
       volume, store_.url(), source.store_.url());
 }
 
+Status VolumeKeys::AddWrappings(const std::string& volume, VolumeKeys& source) {
+  ASSIGN_OR_RETURN(const auto newer, source.LoadRecord(volume));
+  ASSIGN_OR_RETURN(auto record, LoadRecord(volume));
+  if (!newer || !record || newer->id != record->id) return OkStatus();
+  const size_t known = record->wrapped.size();
+  for (const encryption::WrappedKey& wrapped : newer->wrapped)
+    if (std::ranges::count(record->wrapped, wrapped) == 0) record->wrapped.push_back(wrapped);
+  if (record->wrapped.size() == known) return OkStatus();
+  for (const char* copy : kKeyCopyNames)
+    RETURN_IF_ERROR(StoreObject(store_, KeyCopyName(volume, copy), *record));
+  return OkStatus();
+}
+
 StatusOr<std::string> VolumeKeys::Rewrap(const std::string& volume,
                                          encryption::MasterKey& master_key, bool keep_previous) {
   ASSIGN_OR_RETURN(auto record, LoadRecord(volume));
@@ -140,9 +153,8 @@ StatusOr<std::string> VolumeKeys::Rewrap(const std::string& volume,
   ASSIGN_OR_RETURN(const std::string unwrapped, master_key.Unwrap(wrapped, KeyPurpose(volume)));
   if (unwrapped != data_key)
     return FailedPrecondition("master key {} returned another data key", wrapped.master_key_id);
-  std::erase_if(record->wrapped, [&](const encryption::WrappedKey& each) {
-    return !keep_previous || each.master_key_id == wrapped.master_key_id;
-  });
+  // Equal IDs do not imply equal keys: two Vault servers can each have a key with the same name.
+  if (!keep_previous) record->wrapped.clear();
   record->wrapped.push_back(wrapped);
   for (const char* copy : kKeyCopyNames)
     RETURN_IF_ERROR(StoreObject(store_, KeyCopyName(volume, copy), *record));

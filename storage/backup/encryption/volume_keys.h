@@ -71,7 +71,10 @@ class VolumeKeys {
   /// Gives the volume the same key record as in `source`, unless it has one already. Fails with
   /// FailedPrecondition if the volume is encrypted only here.
   Status Import(const std::string& volume, VolumeKeys& source);
-  /// Wraps the data key with `master_key`. Earlier wrappings by other master keys remain only if
+  /// Lets the master keys that open the volume in `source` open it here too, if both locations have
+  /// the same data key.
+  Status AddWrappings(const std::string& volume, VolumeKeys& source);
+  /// Wraps the data key with `master_key`. Earlier wrappings remain only if
   /// `keep_previous` is true. Returns the ID of the master key.
   StatusOr<std::string> Rewrap(const std::string& volume, encryption::MasterKey& master_key,
                                bool keep_previous);
