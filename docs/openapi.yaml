@@ -2462,6 +2462,11 @@ components:
       properties:
         ok: {type: boolean}
         encryption: {$ref: "#/components/schemas/Encryption"}
+        backup_rotated: {type: boolean, description: Present after a rotation. It is false if the backup is disabled.}
+        needed_keys:
+          type: object
+          description: Present after a rotation. The IDs of the master keys that this cluster and the backups in its location need, by cluster ID.
+          additionalProperties: {type: array, items: {type: string}}
 
     Encryption:
       type: object
@@ -2473,7 +2478,7 @@ components:
         master_key_id: {type: string, description: The master key that wraps the data key. It is empty if `uses_owner_key` is true.}
         wrapped_us: {type: integer, format: int64, description: "The time at which the data key was last wrapped, in Unix microseconds."}
         key_copies: {type: integer, description: The number of current copies of the wrapped key.}
-        problem: {type: string, description: Why a directory cannot be unlocked or a copy cannot be stored. It is normally empty.}
+        problem: {type: string, description: Why a key cannot be used or stored or a rotation is incomplete. It is normally empty.}
         warnings: {type: array, items: {type: string}}
 
     PauseResult:

@@ -1,4 +1,5 @@
 // Implements the job that wraps the data keys of a cluster's backups with another master key.
+#include <map>
 #include <nlohmann/json.hpp>
 #include <set>
 
@@ -77,6 +78,19 @@ StatusOr<std::vector<std::string>> AdoptedVolumes(const JobContext& job,
   return volumes;
 }
 
+/// Returns the IDs of the master keys that the volumes in the location need, by cluster ID.
+StatusOr<Json> NeededMasterKeys(VolumeKeys& keys) {
+  ASSIGN_OR_RETURN(const auto volumes, keys.ListVolumes(""));
+  std::map<std::string, std::set<std::string>> needed;
+  for (const std::string& volume : volumes) {
+    auto ids = MasterKeyIdsOf(keys, volume);
+    if (absl::IsFailedPrecondition(ids.status())) continue;  // Its key record is damaged.
+    RETURN_IF_ERROR(ids.status());
+    needed[volume.substr(0, volume.find('/'))].merge(*ids);
+  }
+  return Json(needed);
+}
+
 }  // namespace
 
 StatusOr<Json> RewrapKeysJob(const JobContext& job) {
@@ -97,7 +111,9 @@ StatusOr<Json> RewrapKeysJob(const JobContext& job) {
     ASSIGN_OR_RETURN(master_key_id,
                      job.store.keys().Rewrap(volumes[i], *master_key, keep_previous));
   }
-  return Json{{"rewrapped", volumes.size()}, {"master_key_id", master_key_id}};
+  ASSIGN_OR_RETURN(const Json needed, NeededMasterKeys(job.store.keys()));
+  return Json{
+      {"rewrapped", volumes.size()}, {"master_key_id", master_key_id}, {"needed_keys", needed}};
 }
 
 }  // namespace sixfold::storage::backup

@@ -44,14 +44,25 @@ std::string ResolvedPath(const std::string& path) {
   return error ? path : resolved.string();
 }
 
-StatusOr<std::unique_ptr<MasterKey>> OpenMasterKeyOf(const ClusterConfig& cluster) {
-  const std::string& file = cluster.encryption.key_file;
-  for (const std::string& directory : ConfiguredDirectories(cluster)) {
+/// Returns an error if a stolen disk or backup would include `file`, which gives access to its key.
+Status CheckKeptApart(const ClusterConfig& cluster, std::string_view kind,
+                      const std::string& file) {
+  constexpr std::string_view kFileScheme = "file://";
+  std::vector<std::string> directories = ConfiguredDirectories(cluster);
+  if (cluster.backup.url.starts_with(kFileScheme))
+    directories.push_back(cluster.backup.url.substr(kFileScheme.size()));
+  for (const std::string& directory : directories) {
     if (!file.empty() && ResolvedPath(file).starts_with(ResolvedPath(directory) + "/"))
       return FailedPrecondition(
-          "the key file {} is inside {}, which it is meant to protect. Keep it on other storage",
+          "the {} {} is inside {}, which it is meant to protect. Keep it on other storage", kind,
           file, directory);
   }
+  return OkStatus();
+}
+
+StatusOr<std::unique_ptr<MasterKey>> OpenMasterKeyOf(const ClusterConfig& cluster) {
+  RETURN_IF_ERROR(CheckKeptApart(cluster, "key file", cluster.encryption.key_file));
+  RETURN_IF_ERROR(CheckKeptApart(cluster, "Vault token file", cluster.encryption.vault_token_file));
   return OpenMasterKey(cluster.encryption, cluster.aws);
 }
 
@@ -172,6 +183,14 @@ StatusOr<DataKey> WrapDataKey(const ClusterConfig& cluster, DataKey key) {
     return FailedPrecondition("the master key {} does not unwrap the key that it has wrapped",
                               wrapped.master_key_id);
   return key;
+}
+
+StatusOr<std::string> ProbeMasterKey(const ClusterConfig& cluster,
+                                     const std::optional<StoredKey>& stored) {
+  ASSIGN_OR_RETURN(const auto master, OpenMasterKeyOf(cluster));
+  if (stored) RETURN_IF_ERROR(master->Unwrap(stored->wrapped, kDataKeyPurpose).status());
+  ASSIGN_OR_RETURN(const WrappedKey probe, master->Wrap(GenerateDataKey(), kDataKeyPurpose));
+  return probe.master_key_id;
 }
 
 Status StoreKeyCopy(const std::string& path, const StoredKey& key) {

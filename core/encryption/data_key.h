@@ -38,6 +38,10 @@ StatusOr<DataKey> LoadOrCreateDataKey(const ClusterConfig& cluster,
                                       const StatusOr<std::string>& initial);
 /// Returns the next generation of `key`, wrapped by the configured master key. Stores nothing.
 StatusOr<DataKey> WrapDataKey(const ClusterConfig& cluster, DataKey key);
+/// Verifies that the configured master key works, and that it unwraps `stored` if that is present.
+/// Returns the ID of the master key that a rotation would use.
+StatusOr<std::string> ProbeMasterKey(const ClusterConfig& cluster,
+                                     const std::optional<StoredKey>& stored);
 /// Writes one copy of a wrapped key, unless it is current. Fails if the file holds another key.
 Status StoreKeyCopy(const std::string& path, const StoredKey& key);
 

@@ -1,9 +1,12 @@
 #include "cmd/sixfoldctl/storage/encryption_commands.h"
 
+#include <fmt/ranges.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <map>
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "core/control/backup/backup_status.h"
@@ -39,10 +42,32 @@ StatusOr<std::vector<ClusterConfig>> EncryptedClustersOf(const ClusterConfig& ow
   return clusters;
 }
 
+/// Maps the ID of a master key to the IDs of the clusters whose data or backups need it.
+using MasterKeyUsers = std::map<std::string, std::set<std::string>>;
+
+/// Merges the response to the rotation of cluster `id` into the findings of earlier rotations.
+void MergeNeededKeys(const std::string& id, const Json& response, MasterKeyUsers* users) {
+  for (auto& [key, clusters] : *users) clusters.erase(id);
+  for (const auto& [cluster, keys] : response.at("needed_keys").items())
+    for (const Json& key : keys) (*users)[key.get<std::string>()].insert(cluster);
+  std::erase_if(*users, [](const auto& entry) { return entry.second.empty(); });
+}
+
+std::string NeededKeysText(const MasterKeyUsers& users, bool all) {
+  std::string text = "Keep these master keys, and those of backups in other locations:";
+  for (const auto& [key, clusters] : users)
+    text += fmt::format("\n  {}, for the data or backups of {}", key, fmt::join(clusters, ", "));
+  if (all) return text;
+  return text +
+         "\nBefore you retire a master key, rotate every cluster that uses it: "
+         "`sixfoldctl encryption rotate --all`";
+}
+
 int RotateMasterKeys(const Invocation& call, bool all) {
   const auto clusters = all ? EncryptedClustersOf(call.owner) : std::vector{call.cluster};
   if (!clusters.ok()) return ReportFailure(clusters.status());
   Json rotated = Json::object();
+  MasterKeyUsers users;
   for (const ClusterConfig& cluster : *clusters) {
     const auto response =
         RequestJson(cluster, "POST", "/v1/encryption/rotate", Json(), kRotationTimeoutMs);
@@ -52,13 +77,18 @@ int RotateMasterKeys(const Invocation& call, bool all) {
     }
     rotated[cluster.id] = response->at("encryption");
     if (!call.as_json) fmt::print("cluster {}: the master key was rotated\n", cluster.id);
+    MergeNeededKeys(cluster.id, *response, &users);
+    if (!response->value("backup_rotated", false))
+      fmt::print(stderr,
+                 "warning: the backup of cluster {} is disabled, so any earlier backup and "
+                 "snapshots still need the previous master key\n",
+                 cluster.id);
   }
   if (rotated.size() < clusters->size())
     return ReportFailure("keep the previous master key until the rotation has succeeded");
-  return ReportSuccess(call.as_json, Json{{"ok", true}, {"clusters", rotated}},
-                       all ? ""
-                           : "Before you retire a master key, rotate every cluster that uses it: "
-                             "`sixfoldctl encryption rotate --all`");
+  return ReportSuccess(call.as_json,
+                       Json{{"ok", true}, {"clusters", rotated}, {"master_keys", users}},
+                       NeededKeysText(users, all));
 }
 
 int GenerateMasterKey(const Invocation& call, const std::string& path, bool add) {

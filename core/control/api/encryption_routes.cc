@@ -5,17 +5,23 @@
 namespace sixfold::control {
 namespace {
 
-void SendEncryption(const ApiReply& reply, const EncryptionService& service) {
+OrderedJson EncryptionResponse(const EncryptionService& service) {
   const auto encryption = OrderedJson::parse(EncryptionJson(service.Describe()));
-  reply(200, Serialize({{"ok", true}, {"encryption", encryption}}));
+  return {{"ok", true}, {"encryption", encryption}};
 }
 
-void GetEncryption(Exchange& call) { SendEncryption(call.reply, *call.features.encryption); }
+void GetEncryption(Exchange& call) {
+  call.reply(200, Serialize(EncryptionResponse(*call.features.encryption)));
+}
 
 void RotateMasterKey(Exchange& call) {
   EncryptionService* const service = call.features.encryption;
-  service->Rotate([reply = call.reply, service](const Status& status) {
-    status.ok() ? SendEncryption(reply, *service) : SendError(reply, status);
+  service->Rotate([reply = call.reply, service](const StatusOr<RotationResult>& result) {
+    if (!result.ok()) return SendError(reply, result.status());
+    OrderedJson response = EncryptionResponse(*service);
+    response["backup_rotated"] = result->backup_rotated;
+    response["needed_keys"] = result->needed_keys;
+    reply(200, Serialize(response));
   });
 }
 

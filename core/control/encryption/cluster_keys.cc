@@ -133,6 +133,11 @@ Status ClusterKeys::CheckUnlocked(const ClusterConfig& cluster) {
                             cluster.id);
 }
 
+BackgroundWorker& ClusterKeys::ProbeWorker() {
+  if (probe_worker_ == nullptr) probe_worker_ = std::make_unique<WorkerThread>(loop_);
+  return *probe_worker_;
+}
+
 ClusterKeys::Entry* ClusterKeys::Find(const ClusterConfig& cluster) {
   const auto found = entries_.find(cluster.id);
   return found == entries_.end() || !cluster.encryption.enabled() ? nullptr : &found->second;

@@ -52,6 +52,9 @@ class ClusterKeys {
   /// Returns the entry of a cluster, or null if it is not encrypted. It lives as long as this
   /// object.
   Entry* Find(const ClusterConfig& cluster);
+  /// Returns the thread for periodic checks of master keys. It outlives the run-time clusters, so
+  /// that stopping one of them does not wait for a key service.
+  BackgroundWorker& ProbeWorker();
 
  private:
   using Attempt = std::optional<StatusOr<encryption::DataKey>>;  // It is empty while it runs.
@@ -65,7 +68,8 @@ class ClusterKeys {
   std::map<std::string, Entry> entries_;                      // By cluster ID.
   std::map<std::string, std::shared_ptr<Attempt>> attempts_;  // By volume.
   bool lock_ = false;
-  std::unique_ptr<WorkerThread> worker_;  // It is started on demand.
+  std::unique_ptr<WorkerThread> worker_;        // It is started on demand.
+  std::unique_ptr<WorkerThread> probe_worker_;  // It is started on demand.
 };
 
 }  // namespace sixfold::control

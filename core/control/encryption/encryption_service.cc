@@ -28,6 +28,17 @@ nlohmann::json MasterKeyJson(const EncryptionConfig& config) {
   return json;
 }
 
+StatusOr<RotationResult> ParseRewrapResult(const StatusOr<std::string>& text) {
+  RETURN_IF_ERROR(WithContext(text.status(), "cannot rewrap the key of the backup"));
+  RotationResult result{.backup_rotated = true};
+  try {
+    nlohmann::json::parse(*text).at("needed_keys").get_to(result.needed_keys);
+  } catch (const nlohmann::json::exception& error) {
+    return Unavailable("sixfold-backup returned an invalid result: {}", error.what());
+  }
+  return result;
+}
+
 }  // namespace
 
 EncryptionService::EncryptionService(const Dependencies& dependencies)
@@ -50,8 +61,10 @@ EncryptionService::EncryptionService(const Dependencies& dependencies)
     log::Warning("cluster {}: {}", config_.id, findings_.warnings.back());
   }
   CheckDirectories([](const Status&) {});
+  monitor_.emplace(config_, entry_->key, dependencies.keys.ProbeWorker(), dependencies.events);
   timer_ = dependencies.loop.Every(kDirectoryCheckUs, [this] {
     if (checks_ == 0) CheckDirectories([](const Status&) {});
+    if (!rotating_) monitor_->Poll(kDirectoryCheckUs);
   });
   // The configuration in effect names a master key that does not wrap the data key yet.
   if (entry_->cluster.encryption != config_.encryption) Rewrap(config_, [](const Status&) {});
@@ -61,6 +74,9 @@ EncryptionStatus EncryptionService::Describe() const {
   if (entry_ == nullptr) return {};
   EncryptionStatus status = findings_;
   status.enabled = true;
+  if (status.problem.empty()) status.problem = incomplete_;
+  if (!monitor_->problem().empty()) status.problem = monitor_->problem();
+  if (!monitor_->warning().empty()) status.warnings.push_back(monitor_->warning());
   status.data_key_id = entry_->key.id;
   status.uses_owner_key = !entry_->key.stored;
   if (const auto& stored = entry_->key.stored) {
@@ -70,19 +86,25 @@ EncryptionStatus EncryptionService::Describe() const {
   return status;
 }
 
-void EncryptionService::Rotate(const StatusCallback& done) {
+void EncryptionService::Rotate(const RotationCallback& done) {
   if (entry_ == nullptr)
     return done(
         FailedPrecondition("cluster {} is not encrypted, so it has no key to rotate", config_.id));
   Rewrap(config_, [this, done](const Status& rewrapped) {
     if (!rewrapped.ok()) return done(rewrapped);
     rotating_ = true;
-    RewrapBackup(config_.encryption, /*keep_previous=*/false, [this, done](Status status) {
+    RewrapBackup(config_.encryption, /*keep_previous=*/false, [this, done](auto result) {
       rotating_ = false;
+      Status status = result.status();
       if (status.ok() && !findings_.problem.empty()) status = Unavailable("{}", findings_.problem);
       status = WithContext(status, "the rotation is incomplete, so keep the previous master key");
-      if (!status.ok()) RecordFailure(std::string(MessageOf(status)));
-      done(status);
+      incomplete_ = MessageOf(status);
+      if (!status.ok()) {
+        RecordFailure(incomplete_);
+        return done(status);
+      }
+      result->needed_keys[config_.id].insert(rotated_to_);
+      done(std::move(result));
     });
   });
 }
@@ -112,16 +134,22 @@ void EncryptionService::Rewrap(const ClusterConfig& wanted, const StatusCallback
     if (!status.ok()) RecordFailure(std::string(MessageOf(described)));
     done(described);
   };
+  // Step 4 of the previous change would remove the new master key from the backup again.
+  if (!retiring_) return WrapAndStoreKey(wanted, finish);
+  after_retiring_ = [this, wanted, finish] { WrapAndStoreKey(wanted, finish); };
+}
+
+void EncryptionService::WrapAndStoreKey(const ClusterConfig& wanted, const StatusCallback& done) {
   const auto key = std::make_shared<encryption::DataKey>(entry_->key);
   const auto wrap = [wanted, key] {
     ASSIGN_OR_RETURN(*key, encryption::WrapDataKey(wanted, *key));
     return OkStatus();
   };
   RunInBackground(wrap, [=, this](const Status& wrapped) {
-    if (!wrapped.ok()) return finish(wrapped);
-    if (wanted.encryption == entry_->cluster.encryption) return StoreKey(wanted, *key, finish);
-    RewrapBackup(wanted.encryption, /*keep_previous=*/true, [=, this](const Status& added) {
-      added.ok() ? StoreKey(wanted, *key, finish) : finish(added);
+    if (!wrapped.ok()) return done(wrapped);
+    if (wanted.encryption == entry_->cluster.encryption) return StoreKey(wanted, *key, done);
+    RewrapBackup(wanted.encryption, /*keep_previous=*/true, [=, this](const auto& added) {
+      added.ok() ? StoreKey(wanted, *key, done) : done(added.status());
     });
   });
 }
@@ -136,8 +164,9 @@ void EncryptionService::StoreKey(const ClusterConfig& wanted, const encryption::
     if (!stored.ok()) return done(stored);
     if (owns_key) entry_->key = key;
     entry_->cluster.encryption = wanted.encryption;
-    const std::string message =
-        fmt::format("The master key was rotated to {}.", key.stored->wrapped.master_key_id);
+    monitor_->Reset();
+    rotated_to_ = key.stored->wrapped.master_key_id;
+    const std::string message = fmt::format("The master key was rotated to {}.", rotated_to_);
     log::Info("cluster {}: {}", config_.id, message);
     dependencies_.events.RecordCluster(config_.id, EventCategory::kConfigurationChange, message);
     // This updates the copies on the mounts. One that fails is a problem, and is retried.
@@ -146,8 +175,8 @@ void EncryptionService::StoreKey(const ClusterConfig& wanted, const encryption::
 }
 
 void EncryptionService::RewrapBackup(const EncryptionConfig& target, bool keep_previous,
-                                     const StatusCallback& done) {
-  if (!config_.backup.enabled()) return done(OkStatus());
+                                     const RotationCallback& done) {
+  if (!config_.backup.enabled()) return done(RotationResult());
   const nlohmann::json request{
       {"job", "rewrap_keys"},
       {"encryption", MasterKeyJson(target)},
@@ -156,7 +185,7 @@ void EncryptionService::RewrapBackup(const EncryptionConfig& target, bool keep_p
   dependencies_.backup_jobs.RunShort(
       request.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace),
       kRewrapBackupTimeoutMs, [done, alive = alive_](const StatusOr<std::string>& result) {
-        if (*alive) done(WithContext(result.status(), "cannot rewrap the key of the backup"));
+        if (*alive) done(ParseRewrapResult(result));
       });
 }
 
@@ -166,15 +195,26 @@ void EncryptionService::OnApplied(ChangeSummary* summary) {
     return Rewrap(config_, [](const Status&) {});
   if (std::exchange(applied_, config_.encryption) == config_.encryption) return;
   if (!findings_.problem.empty()) summary->warnings.push_back(findings_.problem);
-  if (config_.is_multi_host() && config_.backup.enabled())
+  if (!config_.backup.enabled())
+    return summary->warnings.push_back(
+        "the backup is disabled, so any earlier backup and snapshots still need the previous "
+        "master key");
+  if (config_.is_multi_host())
     return summary->warnings.push_back(
         "the previous master key still opens the backup. Apply the change on every host, and then "
         "run `sixfoldctl encryption rotate`");
-  RewrapBackup(config_.encryption, /*keep_previous=*/false, [this](const Status& status) {
-    if (status.ok()) return;
+  RetirePreviousKey();
+}
+
+void EncryptionService::RetirePreviousKey() {
+  retiring_ = true;
+  RewrapBackup(config_.encryption, /*keep_previous=*/false, [this](const auto& result) {
+    retiring_ = false;
+    if (after_retiring_) std::exchange(after_retiring_, nullptr)();
+    if (result.ok()) return incomplete_.clear();
     RecordFailure(fmt::format(
         "the previous master key still opens the backup: {}. Run `sixfoldctl encryption rotate`",
-        MessageOf(status)));
+        MessageOf(result.status())));
   });
 }
 

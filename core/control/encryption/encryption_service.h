@@ -13,11 +13,15 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
+#include <optional>
+#include <set>
 #include <string>
 
 #include "core/control/encryption/cluster_keys.h"
 #include "core/control/encryption/encryption_status.h"
+#include "core/control/encryption/master_key_monitor.h"
 #include "core/control/supervisor/callbacks.h"
 
 namespace sixfold::encryption {
@@ -31,8 +35,18 @@ class EventHistory;
 class Reconfigurer;
 struct ChangeSummary;
 
+/// Describes a completed rotation.
+struct RotationResult {
+  bool backup_rotated = false;  // False if the backup is disabled.
+  /// The IDs of the master keys that this cluster and the backups in its location still need, by
+  /// cluster ID.
+  std::map<std::string, std::set<std::string>> needed_keys;
+};
+
 class EncryptionService {
  public:
+  using RotationCallback = std::function<void(StatusOr<RotationResult>)>;
+
   struct Dependencies {
     EventLoop& loop;
     const ClusterConfig& config;
@@ -49,7 +63,7 @@ class EncryptionService {
 
   EncryptionStatus Describe() const;
   /// Wraps the data keys with the current version of the configured master key.
-  void Rotate(const StatusCallback& done);
+  void Rotate(const RotationCallback& done);
   /// Gives the key to disks that have just been mounted, without waiting for the periodic check.
   void UnlockDisks();
 
@@ -58,11 +72,14 @@ class EncryptionService {
   Status CheckNewDirectories(const ClusterConfig& wanted) const;
   /// Runs steps 1 to 3 for the master key of `wanted`.
   void Rewrap(const ClusterConfig& wanted, const StatusCallback& done);
+  void WrapAndStoreKey(const ClusterConfig& wanted, const StatusCallback& done);
   void StoreKey(const ClusterConfig& wanted, const encryption::DataKey& key,
                 const StatusCallback& done);
-  void RewrapBackup(const EncryptionConfig& target, bool keep_previous, const StatusCallback& done);
+  void RewrapBackup(const EncryptionConfig& target, bool keep_previous,
+                    const RotationCallback& done);
   /// Runs step 4 if a change of the master key has been applied.
   void OnApplied(ChangeSummary* summary);
+  void RetirePreviousKey();
   void CheckDirectories(const StatusCallback& done);
   void Record(const StatusOr<encryption::UnlockReport>& report);
   void RecordFailure(const std::string& message);
@@ -74,7 +91,12 @@ class EncryptionService {
   ClusterKeys::Entry* const entry_;  // Null if the cluster is not encrypted.
   EncryptionConfig applied_;         // The master key when the last change was applied.
   EncryptionStatus findings_;        // Only key_copies, problem and warnings are set.
+  std::optional<MasterKeyMonitor> monitor_;
+  std::string rotated_to_;  // The ID of the master key of the last rotation.
+  std::string incomplete_;  // The reason why the last rotation did not finish, if it did not.
   bool rotating_ = false;
+  bool retiring_ = false;                 // Step 4 of an applied change is running.
+  std::function<void()> after_retiring_;  // Starts the rotation that waits for that step.
   size_t checks_ = 0;  // The number of checks of the directories that have not ended.
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
   std::unique_ptr<WorkerThread> worker_;

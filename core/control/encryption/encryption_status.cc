@@ -24,7 +24,7 @@ void AddEncryptionMetrics(const EncryptionStatus& status, MetricsText* text) {
   text->Begin("sixfold_encrypted", "1 if the cluster is encrypted at rest, otherwise 0.");
   text->Add({}, status.enabled ? 1 : 0);
   text->Begin("sixfold_encryption_problem",
-              "1 if a directory cannot be unlocked or the wrapped key cannot be stored.");
+              "1 if a key is unusable or cannot be stored, or a rotation is incomplete.");
   text->Add({}, status.problem.empty() ? 0 : 1);
   text->Begin("sixfold_encryption_key_wrapped_timestamp_seconds",
               "Unix time at which the data key was last wrapped, or 0.");

@@ -3,6 +3,7 @@ import contextlib
 import fcntl
 import os
 import pathlib
+import re
 import secrets
 import shutil
 import struct
@@ -82,6 +83,8 @@ class EncryptedDirectories(IntegrationTest):
             places, visible = plant_markers(cluster)
             self.assertEqual(visible, places)
             self.assertEqual(cluster.encryption(), {"enabled": False})
+            with self.assertRaisesRegex(Exception, "3185.*this cluster is not encrypted"):
+                cluster.query("ALTER TABLE d.t ENCRYPTION='Y'")
             cluster.rewrite(lambda config: config.update(encryption={"key_file": str(cluster.disk.key_file)}))
             self.assertIn("cannot be encrypted in place", cluster.ctl("apply", check=False).stderr)
             cluster.stop()
@@ -130,6 +133,37 @@ class EncryptedDirectories(IntegrationTest):
         cluster = self.unstarted(disk, encryption={"key_file": str(disk.path / "var/key")})
         write_key_file(disk.path / "var/key")
         self.assertIn("which it is meant to protect", cluster.refusal())
+
+    def test_key_file_in_the_backup_and_token_in_data_dir_are_refused(self):
+        disk = self.disk()
+        (disk.path / "backup").mkdir()
+        cluster = self.unstarted(disk, encryption={"key_file": str(write_key_file(disk.path / "backup/key"))},
+                                 change=lambda config: config.update(backup={"url": str(disk.path / "backup")}))
+        self.assertIn("which it is meant to protect", cluster.refusal())
+        cluster.rewrite(lambda config: config.update(encryption={"vault_key": "main", "vault_token_file": str(disk.path / "var/token")}))
+        self.assertIn("which it is meant to protect", cluster.refusal())
+
+    @slow
+    def test_scrub_does_not_take_locked_files_for_lost_ones(self):
+        disk, second = self.disk(), self.disk()
+        settings = {"scrub_interval_ms": 100, "group_bytes": 1 << 20, "open_groups_max": 4}  # Only closed groups are hidden.
+        with ClusterOnDisk(self.build, disk, change=lambda config: config["azs"][0].update(mounts=[str(second.path)]), settings=settings) as cluster:
+            cluster.allow_error("is locked|Required key not available")
+            cluster.query("CREATE DATABASE d")
+            cluster.query("CREATE TABLE d.t (k INT PRIMARY KEY AUTO_INCREMENT, v TEXT)")
+            for _ in range(8):
+                cluster.query("INSERT INTO d.t (v) WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 900) "
+                              "SELECT HEX(RANDOM_BYTES(600)) FROM n")
+                cluster.ctl("compare")
+            eventually(lambda: len(list(second.path.rglob("data.mdb"))) > 20, what="the splits")
+            key_id, log = cluster.encryption()["data_key_id"], disk.path / "var/log/storage-az-a.log"
+            cluster.kill_daemon()  # Nothing adds the key now.
+            remove_key(second.path, key_id)
+            eventually(lambda: re.search("scrub: postponed|corrupt|taken offline", log.read_text()), what="the scrub")
+            cluster.start()
+            cluster.ctl("wait", "--healthy")
+            cluster.ctl("compare")
+            self.assertNotRegex(log.read_text(), "corrupt|rebuil")
 
     @slow
     def test_one_copy_of_the_wrapped_key_is_enough(self):

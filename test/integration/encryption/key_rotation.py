@@ -16,7 +16,7 @@ from lib.workload import prepare_load
 
 def guide_blocks(key_file):
     text = (ROOT / "docs/how-to/encryption.md").read_text().replace("/etc/sixfold/master.key", str(key_file))
-    return re.findall(r"^```\w+\n(.*?)^```", text, re.M | re.S)
+    return re.findall(r"^```(?:sh|yaml)\n(.*?)^```", text, re.M | re.S)
 
 
 def run_block(cluster, block):
