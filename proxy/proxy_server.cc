@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 
 namespace sixfold::proxy {
@@ -195,11 +196,10 @@ std::string ProxyServer::StatusJson() {
              {"denied", endpoint->filter.denied()},
              {"failed", endpoint->failed}});
   }
-  return Json{{"ok", true},
-              {"pid", ::getpid()},
-              {"epoch", dispatcher_.view().topology().epoch.value()},
-              {"endpoints", std::move(endpoints)}}
-      .dump();
+  return FormatJson(Json{{"ok", true},
+                         {"pid", ::getpid()},
+                         {"epoch", dispatcher_.view().topology().epoch.value()},
+                         {"endpoints", std::move(endpoints)}});
 }
 
 Status ProxyServer::Execute(const std::string& command) {
@@ -213,13 +213,13 @@ Status ProxyServer::Execute(const std::string& command) {
 }
 
 void ProxyServer::OnControl(const std::string& request, const topology::ControlReply& reply) {
-  const Json json = Json::parse(request, nullptr, /*allow_exceptions=*/false);
+  const Json json = TryParseJsonText(request);
   const std::string command =
       json.is_object() && json.contains("cmd") && json["cmd"].is_string() ? json["cmd"] : "";
   if (command == "status") return reply(StatusJson());
   const Status status = Execute(command);
-  if (status.ok()) return reply(Json{{"ok", true}}.dump());
-  reply(Json{{"ok", false}, {"error", MessageOf(status)}}.dump());
+  if (status.ok()) return reply(FormatJson(Json{{"ok", true}}));
+  reply(FormatJson(Json{{"ok", false}, {"error", MessageOf(status)}}));
 }
 
 }  // namespace sixfold::proxy

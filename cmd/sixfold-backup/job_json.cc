@@ -3,6 +3,8 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::storage::backup {
 
 namespace {
@@ -17,9 +19,7 @@ Json PointJson(const RecoveryPoint& point) {
 
 }  // namespace
 
-std::string ToText(const Json& json) {
-  return json.dump(-1, ' ', false, Json::error_handler_t::replace);
-}
+std::string ToText(const Json& json) { return FormatJsonLossy(json); }
 
 std::string TextOf(const Json& object, const char* key) {
   const auto found = object.find(key);
@@ -78,7 +78,7 @@ StatusOr<RecoveryPoint> ParsePlan(const Json& plan) {
 
 Json ReadBackupStatusFile(const ClusterConfig& cluster) {
   std::ifstream file(cluster.BackupStatusFile());
-  const Json status = Json::parse(file, nullptr, /*allow_exceptions=*/false);
+  const Json status = TryParseJsonText(std::string(std::istreambuf_iterator<char>(file), {}));
   return TextOf(status, "url") == cluster.backup.url ? status : Json::object();
 }
 

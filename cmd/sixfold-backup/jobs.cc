@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/base/random.h"
 
@@ -91,7 +92,7 @@ StatusOr<Json> RunAndLog(const JobKind& kind, const JobContext& job) {
 }
 
 StatusOr<Json> Dispatch(const ClusterConfig& cluster, const std::string& text) {
-  const Json request = Json::parse(text, nullptr, /*allow_exceptions=*/false);
+  const Json request = TryParseJsonText(text);
   if (!request.is_object()) return InvalidArgument("--job: expected a JSON object");
   const std::string name = TextOf(request, "job");
   const auto kind = std::ranges::find(kJobKinds, name, &JobKind::name);

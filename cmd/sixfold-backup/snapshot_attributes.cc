@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/checksum.h"
+#include "core/base/json_text.h"
 
 namespace sixfold::storage::backup {
 
@@ -28,7 +29,7 @@ StatusOr<Json> LoadAttributes(ObjectStore& store, const Snapshot& snapshot) {
   const StatusOr<std::string> text = store.Get(AttributesObjectName(snapshot));
   if (absl::IsNotFound(text.status())) return Json::object();
   RETURN_IF_ERROR(text.status());
-  const Json attributes = Json::parse(*text, nullptr, /*allow_exceptions=*/false);
+  const Json attributes = TryParseJsonText(*text);
   return attributes.is_object() ? attributes : Json::object();
 }
 

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfold-compute/job_output.h"
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/base/utc_time.h"
 #include "core/server/export/table_exporter.h"
@@ -74,8 +75,7 @@ StatusOr<nlohmann::json> WriteExport(const nlohmann::json& request,
                     {"compression", request.at("compression").get<std::string>()},
                     {"null", request.at("null").get<std::string>()}};
   ASSIGN_OR_RETURN(manifest["tables"], WriteTables(request, destination));
-  RETURN_IF_ERROR(
-      destination.Complete(manifest.dump(2, ' ', false, Manifest::error_handler_t::replace)));
+  RETURN_IF_ERROR(destination.Complete(FormatJsonLossy(manifest, 2)));
   log::Info("exported snapshot {} to {}", request.value("name", ""), destination.UrlOf(""));
   return SummarizeExport(manifest, destination);
 }
@@ -93,7 +93,7 @@ StatusOr<nlohmann::json> DispatchExportJob(const ClusterConfig& cluster,
       ExportDestination destination,
       ExportDestination::Open(s3, request.at("to").get<std::string>(), request.at("export_id")));
   ASSIGN_OR_RETURN(const auto completed, destination.FindCompleted());
-  if (completed) return SummarizeExport(Manifest::parse(*completed), destination);
+  if (completed) return SummarizeExport(ParseJsonText<Manifest>(*completed), destination);
   RETURN_IF_ERROR(job == "discard_export" ? destination.Discard() : destination.Claim());
   if (job == "write_export") return WriteExport(request, destination);
   return nlohmann::json::object();
@@ -104,7 +104,7 @@ StatusOr<nlohmann::json> DispatchExportJob(const ClusterConfig& cluster,
 int RunExportJob(const StatusOr<ClusterConfig>& cluster, const std::string& request) {
   if (!cluster.ok()) return PrintOutcome(cluster.status());
   try {
-    return PrintOutcome(DispatchExportJob(*cluster, nlohmann::json::parse(request)));
+    return PrintOutcome(DispatchExportJob(*cluster, ParseJsonText(request)));
   } catch (const nlohmann::json::exception& error) {
     return PrintOutcome(InvalidArgument("malformed request or manifest: {}", error.what()));
   }

@@ -3,13 +3,14 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::server {
 namespace {
 
 bool PrintJobLine(const char* key, const nlohmann::json& value) {
   const nlohmann::json object{{key, value}};
-  const std::string line =
-      object.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
+  const std::string line = FormatJsonLossy(object) + "\n";
   return std::fputs(line.c_str(), stdout) >= 0 && std::fflush(stdout) == 0;
 }
 

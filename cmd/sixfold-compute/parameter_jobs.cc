@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfold-compute/job_output.h"
+#include "core/base/json_text.h"
 #include "core/server/variables/parameter_value.h"
 #include "core/server/variables/session_variables.h"
 #include "core/server/variables/variable_effects.h"
@@ -62,7 +63,7 @@ int DescribeParametersJob() {
 int CheckParametersJob(const std::string& values) {
   try {
     return PrintOutcome(
-        WarningsAbout(json::parse(values).get<std::map<std::string, std::string>>()));
+        WarningsAbout(ParseJsonText(values).get<std::map<std::string, std::string>>()));
   } catch (const json::exception& error) {
     return PrintOutcome(InvalidArgument("expected a JSON object of strings: {}", error.what()));
   }

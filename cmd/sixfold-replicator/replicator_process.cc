@@ -4,6 +4,7 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/release/feature_level.h"
 
@@ -116,7 +117,7 @@ void ReplicatorProcess::RequestCheckpoint() {
 }
 
 void ReplicatorProcess::Serve(const std::string& request, const topology::ControlReply& reply) {
-  const auto parsed = nlohmann::json::parse(request, nullptr, /*allow_exceptions=*/false);
+  const auto parsed = TryParseJsonText(request);
   if (!parsed.is_object() || !parsed.contains("cmd") || !parsed["cmd"].is_string())
     return reply(Answer(InvalidArgument("expected a JSON object with the key \"cmd\"")));
   const std::string command = parsed["cmd"];
@@ -130,9 +131,8 @@ void ReplicatorProcess::Serve(const std::string& request, const topology::Contro
 
 std::string ReplicatorProcess::Answer(const Status& result) const {
   if (!result.ok()) {
-    return nlohmann::json{
-        {"ok", false}, {"error", MessageOf(result)}, {"code", static_cast<int>(result.code())}}
-        .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+    return FormatJsonLossy(nlohmann::json{
+        {"ok", false}, {"error", MessageOf(result)}, {"code", static_cast<int>(result.code())}});
   }
   if (replicator_ != nullptr) return replicator_->status().ToJson();
   return topology::ReplicatorStatus{.error = std::string(MessageOf(reader_error_))}.ToJson();

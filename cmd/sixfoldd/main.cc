@@ -15,6 +15,7 @@
 
 #include "core/base/disk/open_files.h"
 #include "core/base/disk/private_files.h"
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/base/os/crash_handler.h"
 #include "core/control/cluster_control.h"
@@ -264,7 +265,7 @@ int RunCheck(const std::string& config_path, const std::string& host) {
           ? Json{{"result", Json::object()}}
           : Json{{"error",
                   {{"code", static_cast<int>(status.code())}, {"message", MessageOf(status)}}}};
-  fmt::print("{}\n", outcome.dump(-1, ' ', false, Json::error_handler_t::replace));
+  fmt::print("{}\n", FormatJsonLossy(outcome));
   return status.ok() ? 0 : 1;
 }
 

@@ -2,6 +2,7 @@
 // A field that is missing from a row written by an older version gets its default value.
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/catalog/accounts.h"
 #include "core/types/json/json_print.h"
 
@@ -135,11 +136,11 @@ std::string EncodeAccount(const Account& account) {
               {"password_lifetime_days", account.password_lifetime_days}};
   WritePolicy(account, &out);
   WriteGrants(account, &out);
-  return out.dump(-1, ' ', false, Json::error_handler_t::replace);
+  return FormatJsonLossy(out);
 }
 
 std::optional<Account> DecodeAccount(std::string_view bytes) {
-  const Json in = Json::parse(bytes, nullptr, false);
+  const Json in = TryParseJsonText(bytes);
   if (in.is_discarded() || !in.is_object() || in.value("format", 0) != kAccountFormat)
     return std::nullopt;
   try {
@@ -156,14 +157,14 @@ std::string TextOf(const Json& object) {
   types::Json printed;
   std::string error;
   size_t error_at = 0;
-  const std::string text = object.dump(-1, ' ', false, Json::error_handler_t::replace);
+  const std::string text = FormatJsonLossy(object);
   return types::ParseJson(text, &printed, &error, &error_at) ? types::PrintJson(printed) : text;
 }
 
 }  // namespace
 
 void Account::SetComment(std::string_view comment) {
-  Json object = Json::parse(attribute, nullptr, false);
+  Json object = TryParseJsonText(attribute);
   if (!object.is_object()) object = Json::object();
   object["comment"] = comment;
   attribute = TextOf(object);
@@ -175,9 +176,9 @@ bool Account::MergeAttribute(std::string_view json) {
   std::string error;
   size_t error_at = 0;
   if (!types::ParseJson(json, &validated, &error, &error_at)) return false;
-  const Json added = Json::parse(json, nullptr, false);
+  const Json added = TryParseJsonText(json);
   if (!added.is_object()) return false;
-  Json object = Json::parse(attribute, nullptr, false);
+  Json object = TryParseJsonText(attribute);
   if (!object.is_object()) object = Json::object();
   object.merge_patch(added);
   attribute = TextOf(object);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/cloud/xml_text.h"
 
 namespace sixfold::cloud {
@@ -29,7 +30,7 @@ AwsError ReadErrorFields(const HttpResponse& response) {
   AwsError error{.http_code = response.code};
   const std::string body(absl::StripAsciiWhitespace(response.body));
   if (body.starts_with('{')) {
-    const auto object = nlohmann::json::parse(body, nullptr, /*allow_exceptions=*/false);
+    const auto object = TryParseJsonText(body);
     error.type = FirstJsonString(object, {"__type", "code", "Code", "ErrorCode"});
     error.message =
         FirstJsonString(object, {"message", "Message", "errorMessage", "OriginalMessage"});

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/check.h"
+#include "core/base/json_text.h"
 #include "core/cloud/aws_client.h"
 #include "core/encryption/key_file.h"
 #include "core/signature/signature_v4.h"
@@ -35,7 +36,7 @@ Status KeyServiceFailure(const Status& status, std::string_view verb, std::strin
 /// Returns the printable string at a JSON pointer of an untrusted response.
 StatusOr<std::string> ResponseText(const std::string& body, const char* pointer) {
   try {
-    std::string text = KeyJson::parse(body).at(KeyJson::json_pointer(pointer));
+    std::string text = ParseJsonText(body).at(KeyJson::json_pointer(pointer));
     if (!text.empty() && std::ranges::all_of(text, absl::ascii_isgraph)) return text;
   } catch (const KeyJson::exception&) {
     // The exception's message may quote key material.
@@ -48,10 +49,6 @@ StatusOr<std::string> ResponseBytes(const std::string& body, const char* pointer
   std::string bytes;
   if (absl::Base64Unescape(text, &bytes)) return bytes;
   return Unavailable("the response of the key service has no valid {}", pointer + 1);
-}
-
-std::string DumpKeyRequest(const KeyJson& request) {
-  return request.dump(-1, ' ', false, KeyJson::error_handler_t::replace);
 }
 
 Status OtherProvider(const WrappedKey& wrapped, std::string_view configured) {
@@ -87,7 +84,7 @@ class KmsMasterKey final : public MasterKey {
   StatusOr<std::string> Call(std::string_view target, std::string_view verb, std::string_view id,
                              std::string_view purpose, KeyJson request) {
     request["EncryptionContext"]["sixfold:purpose"] = purpose;
-    auto body = client_.CallJson(cloud::AwsService::kKms, target, DumpKeyRequest(request),
+    auto body = client_.CallJson(cloud::AwsService::kKms, target, FormatJsonLossy(request),
                                  KeyServiceLimits());
     if (!body.ok()) return KeyServiceFailure(body.status(), verb, id);
     return body;
@@ -153,7 +150,7 @@ class VaultMasterKey final : public MasterKey {
     const std::string url =
         fmt::format("{}/v1/{}/{}/{}", address, signature::PercentEncode(config_.vault_mount, true),
                     action, signature::PercentEncode(key, /*keep_slashes=*/false));
-    auto response = client_.PostJson(url, DumpKeyRequest(request), {{"x-vault-token", token}},
+    auto response = client_.PostJson(url, FormatJsonLossy(request), {{"x-vault-token", token}},
                                      KeyServiceLimits());
     if (!response.ok()) return WithContext(response.status(), "Vault");
     return std::move(response->body);

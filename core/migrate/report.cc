@@ -7,6 +7,8 @@
 #include <chrono>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::migrate {
 namespace {
 
@@ -55,7 +57,7 @@ void Report::Finish(const std::string& failure) const {
                                 {"source", ChecksumJson(source)},
                                 {"cluster", ChecksumJson(target)}});
   }
-  fmt::print("{}\n", result.dump(2, ' ', false, nlohmann::json::error_handler_t::replace));
+  fmt::print("{}\n", FormatJsonLossy(result, 2));
 }
 
 ProgressMeter::ProgressMeter(std::string activity, uint64_t estimated_bytes)

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::migrate {
 namespace {
 
@@ -90,7 +92,7 @@ ServerAddress ParseSourceUrl(std::string_view url) {
 
 Request ParseRequest(const std::string& text) {
   try {
-    const auto json = nlohmann::json::parse(text);
+    const auto json = ParseJsonText(text);
     return {.source = SourceOfRequest(json),
             .target = TargetOfRequest(json),
             .databases = json.at("databases"),

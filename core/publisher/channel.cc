@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/api/api_server.h"
 
 namespace sixfold::publisher {
@@ -12,7 +13,7 @@ StatusOr<nlohmann::json> QueryDaemon(const std::string& socket, const std::strin
   const auto response = control::CallApi(
       socket, {.method = "GET", .path = path, .body = "", .query = std::move(query)}, kTimeoutMs);
   if (!response.ok()) return WithContext(response.status(), "cannot reach sixfoldd");
-  auto body = nlohmann::json::parse(response->body);
+  auto body = ParseJsonText(response->body);
   if (response->http_status != 200)
     return Unavailable("sixfoldd refused GET {}: {}", path, body.value("error", ""));
   return StatusOr<nlohmann::json>(absl::in_place, std::move(body));

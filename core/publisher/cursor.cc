@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/disk/replace_file.h"
+#include "core/base/json_text.h"
 
 namespace sixfold::publisher {
 
@@ -13,7 +14,7 @@ Cursor::Cursor(std::string path, int64_t since_us) : path_(std::move(path)) {
   if (::access(path_.c_str(), F_OK) == 0) {
     std::ifstream file(path_);
     try {
-      saved_ = nlohmann::json::parse(file).get<decltype(saved_)>();
+      saved_ = ParseJsonText(file).get<decltype(saved_)>();
     } catch (const std::exception&) {
       was_corrupt_ = true;
     }
@@ -29,7 +30,7 @@ int64_t Cursor::Get(const std::string& name, int64_t otherwise) const {
 
 Status Cursor::Save() {
   if (values_ == saved_) return OkStatus();
-  RETURN_IF_ERROR(ReplaceFile(path_, nlohmann::json(values_).dump()));
+  RETURN_IF_ERROR(ReplaceFile(path_, FormatJson(nlohmann::json(values_))));
   saved_ = values_;
   return OkStatus();
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 #include "core/cloud/lambda_client.h"
 
@@ -50,16 +51,16 @@ std::string EventPayload(const Event& event, const std::string& id,
                               {"DBClusterIdentifier", event.cluster},
                               {"Date", FormatUtcTime(event.time_us)},
                               {"Message", event.message}};
-  return nlohmann::json{{"version", "0"},
-                        {"id", id},
-                        {"detail-type", of_instance   ? "RDS DB Instance Event"
-                                        : of_snapshot ? "RDS DB Cluster Snapshot Event"
-                                                      : "RDS DB Cluster Event"},
-                        {"source", "sixfold"},
-                        {"subscription", subscription},
-                        {"time", FormatUtcTime(event.time_us - event.time_us % 1'000'000)},
-                        {"detail", detail}}
-      .dump();
+  return FormatJson(
+      nlohmann::json{{"version", "0"},
+                     {"id", id},
+                     {"detail-type", of_instance   ? "RDS DB Instance Event"
+                                     : of_snapshot ? "RDS DB Cluster Snapshot Event"
+                                                   : "RDS DB Cluster Event"},
+                     {"source", "sixfold"},
+                     {"subscription", subscription},
+                     {"time", FormatUtcTime(event.time_us - event.time_us % 1'000'000)},
+                     {"detail", detail}});
 }
 
 }  // namespace

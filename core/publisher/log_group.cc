@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::publisher {
 namespace {
 
@@ -33,9 +35,8 @@ size_t CountRejectedEvents(const nlohmann::json& json, size_t count) {
 }  // namespace
 
 StatusOr<std::string> LogGroup::Call(std::string_view action, const nlohmann::json& request) const {
-  return context_.aws.CallJson(
-      cloud::AwsService::kLogs, fmt::format("Logs_20140328.{}", action),
-      request.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace), context_.limits);
+  return context_.aws.CallJson(cloud::AwsService::kLogs, fmt::format("Logs_20140328.{}", action),
+                               FormatJsonLossy(request), context_.limits);
 }
 
 /// Tries the stream first, so that an existing group needs no permission to create groups.
@@ -59,7 +60,7 @@ Status LogGroup::Put(const std::string& stream, const LogBatch& batch, Round* ro
     response = Call("PutLogEvents", request);
   }
   RETURN_IF_ERROR(response.status());
-  const auto result = nlohmann::json::parse(*response, nullptr, /*allow_exceptions=*/false);
+  const auto result = TryParseJsonText(*response);
   if (!result.is_object())
     return Unavailable(
         "CloudWatch Logs: the response is not a result of PutLogEvents; check aws.endpoint and "

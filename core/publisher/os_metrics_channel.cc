@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 
 namespace sixfold::publisher {
@@ -27,7 +28,7 @@ Status OsMetricsChannel::Publish(Cursor& cursor, Round* round) {
   LogBatch batch;
   for (const nlohmann::json& sample : samples) {
     ASSIGN_OR_RETURN(const int64_t time_us, SampleTimeUs(sample));
-    if (!batch.Add(time_us / 1'000, sample.dump())) break;
+    if (!batch.Add(time_us / 1'000, FormatJson(sample))) break;
   }
   const int64_t first_us = batch.events().front().time_ms * 1'000;
   if (cursor.Get(kUnsentSampleKey) == 0) cursor.Set(kUnsentSampleKey, first_us);

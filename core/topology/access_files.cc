@@ -4,12 +4,13 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/disk/replace_file.h"
+#include "core/base/json_text.h"
 
 namespace sixfold::topology {
 namespace {
 
 Status WriteAccessFile(const std::string& path, const nlohmann::json& json) {
-  return ReplaceFile(path, json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
+  return ReplaceFile(path, FormatJsonLossy(json));
 }
 
 template <typename Contents>
@@ -18,7 +19,7 @@ StatusOr<Contents> ReadAccessFile(const std::string& path,
   std::ifstream file(path);
   if (!file) return NotFound("cannot read {}", path);
   try {
-    return decode(nlohmann::json::parse(file));
+    return decode(ParseJsonText(file));
   } catch (const std::exception&) {  // The message of the exception could quote a secret.
     return Corrupt("{} is malformed; restart sixfoldd to write it again", path);
   }

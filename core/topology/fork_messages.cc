@@ -4,6 +4,8 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::topology {
 namespace {
 
@@ -18,23 +20,19 @@ ForkPoint ForkPointFrom(const nlohmann::json& json) {
           json.at("time_us").get<int64_t>()};
 }
 
-std::string ForkMessageText(const nlohmann::json& json) {
-  return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-}
-
 }  // namespace
 
 std::string EncodeForkRequest(const ForkRequest& request) {
-  return ForkMessageText({{"cmd", "fork"},
-                          {"step", kForkStepNames[static_cast<size_t>(request.step)]},
-                          {"attempt", request.attempt},
-                          {"cluster", request.target.cluster_id},
-                          {"volume_id", request.target.volume.ToString()},
-                          {"point", ForkPointJson(request.point)}});
+  return FormatJsonLossy(nlohmann::json{{"cmd", "fork"},
+                                        {"step", kForkStepNames[static_cast<size_t>(request.step)]},
+                                        {"attempt", request.attempt},
+                                        {"cluster", request.target.cluster_id},
+                                        {"volume_id", request.target.volume.ToString()},
+                                        {"point", ForkPointJson(request.point)}});
 }
 
 StatusOr<ForkRequest> ParseForkRequest(std::string_view text) try {
-  const auto json = nlohmann::json::parse(text);
+  const auto json = ParseJsonText(text);
   const auto step = std::ranges::find(kForkStepNames, json.at("step").get<std::string>());
   if (step == kForkStepNames.end())
     return InvalidArgument("fork: the step must be prepare, locate, seed or abort");
@@ -53,16 +51,16 @@ StatusOr<ForkRequest> ParseForkRequest(std::string_view text) try {
 
 std::string EncodeForkReply(const StatusOr<ForkReply>& reply) {
   if (!reply.ok()) {
-    return ForkMessageText(
-        {{"error", MessageOf(reply.status())}, {"code", static_cast<int>(reply.status().code())}});
+    return FormatJsonLossy(nlohmann::json{{"error", MessageOf(reply.status())},
+                                          {"code", static_cast<int>(reply.status().code())}});
   }
-  return ForkMessageText({{"point", ForkPointJson(reply->point)},
-                          {"copies", reply->copies},
-                          {"warning", reply->warning}});
+  return FormatJsonLossy(nlohmann::json{{"point", ForkPointJson(reply->point)},
+                                        {"copies", reply->copies},
+                                        {"warning", reply->warning}});
 }
 
 StatusOr<ForkReply> ParseForkReply(std::string_view text) try {
-  const auto json = nlohmann::json::parse(text);
+  const auto json = ParseJsonText(text);
   if (json.contains("error")) {
     // A daemon of an older release refuses the command without a code.
     const int code = json.value("code", 0);

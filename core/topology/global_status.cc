@@ -5,6 +5,8 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::topology {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(GlobalInstanceStatus, id, writer, durable_lsn,
@@ -19,7 +21,7 @@ std::string GlobalStatusFile(const std::string& run_dir) { return run_dir + "/gl
 Status WriteGlobalStatus(const std::string& path, const GlobalStatus& status) {
   const std::string temporary = path + ".tmp";
   std::ofstream file(temporary);
-  file << nlohmann::json(status).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  file << FormatJsonLossy(nlohmann::json(status));
   file.close();
   if (!file || std::rename(temporary.c_str(), path.c_str()) != 0)
     return ErrnoStatus(errno, "write " + path);
@@ -30,7 +32,7 @@ StatusOr<GlobalStatus> ReadGlobalStatus(const std::string& path) {
   std::ifstream file(path);
   if (!file) return NotFound("the cluster is not a member of a global cluster");
   try {
-    return nlohmann::json::parse(file).get<GlobalStatus>();
+    return ParseJsonText(file).get<GlobalStatus>();
   } catch (const nlohmann::json::exception& error) {
     return Corrupt("{} is malformed: {}", path, error.what());
   }

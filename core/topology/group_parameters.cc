@@ -5,6 +5,7 @@
 
 #include "core/base/disk/file_system.h"
 #include "core/base/disk/replace_file.h"
+#include "core/base/json_text.h"
 
 namespace sixfold::topology {
 namespace {
@@ -21,7 +22,8 @@ StatusOr<GroupParameters> GroupParameters::Read(const ClusterConfig& config) {
   GroupParameters values;
   if (!exists) return values;
   try {
-    const auto json = nlohmann::json::parse(std::ifstream(path));
+    std::ifstream file(path);
+    const auto json = ParseJsonText(file);
     json.at("cluster").get_to(values.cluster);
     json.at("instances").get_to(values.instances);
     return values;
@@ -32,7 +34,7 @@ StatusOr<GroupParameters> GroupParameters::Read(const ClusterConfig& config) {
 
 Status GroupParameters::Write(const ClusterConfig& config) const {
   const nlohmann::json json{{"cluster", cluster}, {"instances", instances}};
-  return ReplaceFile(GroupParametersFile(config), json.dump());
+  return ReplaceFile(GroupParametersFile(config), FormatJson(json));
 }
 
 void GroupParameters::AddTo(ClusterConfig& config) const {

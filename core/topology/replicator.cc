@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::topology {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ReplicatorPeer, name, addresses)
@@ -30,13 +32,14 @@ const ReplicatorPeer* ReplicatorSettings::FindPeer(std::string_view peer_name) c
 }
 
 std::string ReplicatorSettings::ToJson() const {
-  return nlohmann::json{
-      {"global_id", global_id}, {"name", name}, {"listen", listen}, {"peers", peers}}
-      .dump(2, ' ', false, nlohmann::json::error_handler_t::replace);
+  return FormatJsonLossy(
+      nlohmann::json{
+          {"global_id", global_id}, {"name", name}, {"listen", listen}, {"peers", peers}},
+      2);
 }
 
 StatusOr<ReplicatorSettings> ReplicatorSettings::FromJson(std::string_view text) try {
-  const auto json = nlohmann::json::parse(text);
+  const auto json = ParseJsonText(text);
   ReplicatorSettings settings;
   json.at("global_id").get_to(settings.global_id);
   json.at("name").get_to(settings.name);
@@ -56,11 +59,11 @@ std::string ReplicatorStatus::ToJson() const {
   if (seeding) json["seeding"] = *seeding;
   if (fork) json["fork"] = *fork;
   if (loss) json["loss"] = *loss;
-  return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return FormatJsonLossy(json);
 }
 
 StatusOr<ReplicatorStatus> ReplicatorStatus::FromJson(std::string_view reply) try {
-  const auto json = nlohmann::json::parse(reply);
+  const auto json = ParseJsonText(reply);
   if (json.at("ok") != true) {
     const int code = json.value("code", 0);
     return Status(code == 0 ? StatusCode::kUnknown : static_cast<StatusCode>(code),

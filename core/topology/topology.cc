@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/disk/private_files.h"
+#include "core/base/json_text.h"
 
 namespace sixfold::topology {
 namespace {
@@ -61,14 +62,16 @@ std::string EncodeTopology(const Topology& topology) {
   Json members = Json::array();
   for (const Member& member : topology.members)
     members.push_back(EncodeMember(member, member.id == topology.writer));
-  return Json{{"version", kTopologyVersion},     {"cluster", topology.cluster},
-              {"epoch", topology.epoch.value()}, {"revision", topology.revision},
-              {"writer", topology.writer},       {"instances", std::move(members)}}
-      .dump();
+  return FormatJson(Json{{"version", kTopologyVersion},
+                         {"cluster", topology.cluster},
+                         {"epoch", topology.epoch.value()},
+                         {"revision", topology.revision},
+                         {"writer", topology.writer},
+                         {"instances", std::move(members)}});
 }
 
 StatusOr<Topology> ParseTopology(std::string_view text) {
-  const Json json = Json::parse(text, nullptr, /*allow_exceptions=*/false);
+  const Json json = TryParseJsonText(text);
   if (!json.is_object()) return InvalidArgument("topology record: not a JSON object");
   try {
     if (json.at("version").get<int>() != kTopologyVersion)

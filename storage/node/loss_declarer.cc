@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/base/sim_hooks.h"
 #include "storage/node/state/mounts.h"
@@ -16,7 +17,7 @@ namespace {
 constexpr uint64_t kSurveyTimeoutMs = 3'000;
 
 StatusOr<LossDeclarer::Request> ParseLossRequest(const std::string& text) {
-  const auto json = nlohmann::json::parse(text, nullptr, /*allow_exceptions=*/false);
+  const auto json = TryParseJsonText(text);
   const Status malformed = InvalidArgument(R"(expected "copies": [ID, ...] and "confirm": BOOL)");
   if (!json.is_object()) return malformed;
   const auto copies = json.value("copies", nlohmann::json::array());
@@ -75,7 +76,7 @@ LossDeclarer::~LossDeclarer() = default;
 
 void LossDeclarer::Answer(const std::string& request, std::function<void(std::string)> reply) {
   const Done done = [reply = std::move(reply)](const StatusOr<Result>& result) {
-    reply(LossResultJson(result).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
+    reply(FormatJsonLossy(LossResultJson(result)));
   };
   auto parsed = ParseLossRequest(request);
   if (!parsed.ok()) return done(parsed.status());

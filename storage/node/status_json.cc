@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "storage/node/disk/disk_space_monitor.h"
 #include "storage/node/state/mounts.h"
 
@@ -90,7 +91,7 @@ nlohmann::json DisksJson(const std::vector<DiskStatus>& disks) {
 
 /// Returns a string member of a request, or "" if it has none.
 std::string TextOfRequest(const std::string& request, const char* key) {
-  const auto json = nlohmann::json::parse(request, nullptr, false);
+  const auto json = TryParseJsonText(request);
   if (!json.is_object()) return "";
   const auto member = json.find(key);
   return member != json.end() && member->is_string() ? member->get<std::string>() : "";
@@ -169,9 +170,9 @@ std::string EncodeNodeStatus(const NodeStatus& status) {
                                {"disks", DisksJson(status.disks)},
                                {"moved_bytes", status.moved_bytes},
                                {"moved_groups", status.moved_groups},
-                               {"placement", nlohmann::json::parse(status.placement_json)},
+                               {"placement", ParseJsonText(status.placement_json)},
                                {"copies", std::move(copies)}};
-  return json.dump();
+  return FormatJson(json);
 }
 
 std::string EncodeCopyHashes(const std::vector<CopyHash>& hashes, bool has_log_only) {
@@ -185,13 +186,13 @@ std::string EncodeCopyHashes(const std::vector<CopyHash>& hashes, bool has_log_o
     }
     copies.push_back(std::move(copy));
   }
-  return nlohmann::json{{"copies", std::move(copies)}, {"has_log_only", has_log_only}}.dump();
+  return FormatJson(nlohmann::json{{"copies", std::move(copies)}, {"has_log_only", has_log_only}});
 }
 
 std::string ControlCommand(const std::string& request) { return TextOfRequest(request, "cmd"); }
 
 CopyId ControlCopy(const std::string& request) {
-  const auto json = nlohmann::json::parse(request, nullptr, false);
+  const auto json = TryParseJsonText(request);
   if (!json.is_object()) return CopyId();
   const auto copy = json.find("copy");
   return copy != json.end() && copy->is_number_unsigned() ? CopyId(copy->get<uint64_t>())
@@ -204,7 +205,7 @@ std::string ControlAction(const std::string& request) { return TextOfRequest(req
 
 std::string EncodeOutcome(const Status& status) {
   if (status.ok()) return R"({"ok":true})";
-  return nlohmann::json{{"error", ToString(status)}}.dump();
+  return FormatJson(nlohmann::json{{"error", ToString(status)}});
 }
 
 }  // namespace sixfold::storage

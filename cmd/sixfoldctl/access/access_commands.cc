@@ -11,6 +11,7 @@
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/password_prompt.h"
 #include "cmd/sixfoldctl/command/table.h"
+#include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {
@@ -28,7 +29,7 @@ int ResetPassword(const ClusterConfig& cluster, bool as_json) {
   if (!password.ok()) return ReportFailure(MessageOf(password.status()));
   std::string body;
   try {
-    body = Json{{"password", *password}}.dump();
+    body = FormatJson(Json{{"password", *password}});
     // The exception's message would quote a byte of the password.
   } catch (const Json::type_error&) {
     return ReportFailure("the password is not valid UTF-8");
@@ -36,7 +37,7 @@ int ResetPassword(const ClusterConfig& cluster, bool as_json) {
   const auto response =
       SendApiRequest(cluster, "PUT", "/v1/master_password", body, kAccessTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  const Json json = Json::parse(*response);
+  const Json json = ParseJsonText<Json>(*response);
   if (json.contains("pending"))
     return ReportSuccess(as_json, json,
                          json["pending"] == true
@@ -52,7 +53,7 @@ int ResetPassword(const ClusterConfig& cluster, bool as_json) {
 int ListTokens(const ClusterConfig& cluster, bool as_json) {
   const auto response = SendApiRequest(cluster, "GET", "/v1/tokens", "", kAccessTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  const Json json = Json::parse(*response);
+  const Json json = ParseJsonText<Json>(*response);
   if (as_json) return ReportSuccess(as_json, json, "");
   std::vector<std::vector<std::string>> rows = {{"ID", "ROLE", "EXPIRES (UTC)"}};
   for (const Json& token : json.at("tokens"))
@@ -93,7 +94,7 @@ int AccessCommands::RevokeTokens(const ClusterConfig& cluster, bool as_json) con
   const auto response = SendApiRequest(cluster, "DELETE", path, "", kAccessTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
   return ReportSuccess(
-      as_json, Json::parse(*response),
+      as_json, ParseJsonText<Json>(*response),
       all_tokens_ ? "Revoked all tokens." : fmt::format("Revoked token {}.", token_id_));
 }
 

@@ -6,6 +6,7 @@
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/password_prompt.h"
 #include "cmd/sixfoldctl/command/table.h"
+#include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 
 namespace sixfold::control {
@@ -95,7 +96,7 @@ int SecretCommands::Set(const Invocation& call, const std::string& path) const {
   if (!password.ok()) return ReportFailure(password.status());
   Json body;
   try {
-    body["secret_string"] = Json{{"username", user_}, {"password", *password}}.dump();
+    body["secret_string"] = FormatJson(Json{{"username", user_}, {"password", *password}});
   } catch (const Json::type_error&) {  // Its message would quote a byte of the password.
     return ReportFailure("the user name or the password is not valid UTF-8");
   }

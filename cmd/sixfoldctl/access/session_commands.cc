@@ -5,6 +5,7 @@
 
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/resource_commands.h"
+#include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {
@@ -15,7 +16,7 @@ constexpr size_t kStatementColumnBytes = 100;
 /// Formats a value of a session, truncating strings after `max_bytes`. Clients choose these
 /// strings, so control characters are replaced before they reach the terminal.
 std::string SessionCell(const Json& value, size_t max_bytes) {
-  if (!value.is_string()) return value.is_null() ? "" : value.dump();
+  if (!value.is_string()) return value.is_null() ? "" : FormatJson(value);
   const std::string text = value.get<std::string>();
   std::string cell;
   for (size_t i = 0; i < text.size(); ++i) {
@@ -38,7 +39,7 @@ StatusOr<Json> FetchSessions(const ClusterConfig& cluster, std::string instance)
         fmt::format("/v1/sessions?instance={}&after={}", PercentEncode(instance), after);
     ASSIGN_OR_RETURN(const std::string response,
                      SendApiRequest(cluster, "GET", path, "", kSessionTimeoutMs));
-    const Json page = Json::parse(response);
+    const Json page = ParseJsonText<Json>(response);
     instance = page.at("instance").get<std::string>();
     for (const Json& session : page.at("sessions")) sessions.push_back(session);
     more = page.at("more").get<bool>();
@@ -108,9 +109,9 @@ int SessionCommands::Kill(const Invocation& call) const {
   const Json body{{"instance", instance_}, {"query_only", query_only_}};
   const auto response =
       SendApiRequest(call.cluster, "POST", fmt::format("/v1/sessions/{}/kill", session_),
-                     body.dump(), kSessionTimeoutMs);
+                     FormatJson(body), kSessionTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  const Json json = Json::parse(*response);
+  const Json json = ParseJsonText<Json>(*response);
   return ReportSuccess(
       call.as_json, json,
       fmt::format("Killed {}session {} on {}.", query_only_ ? "the statement of " : "", session_,

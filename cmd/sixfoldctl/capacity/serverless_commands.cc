@@ -7,6 +7,7 @@
 #include "cmd/sixfoldctl/command/apply_config.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
+#include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {
@@ -74,9 +75,9 @@ int ServerlessCommands::Run(const Invocation& call) {
   if (set_->parsed()) {
     edit.mapping = "serverless";
     for (const auto& [key, text] : values_) {
-      const Json number = Json::parse(text, nullptr, /*allow_exceptions=*/false);
+      const Json number = TryParseJsonText<Json>(text);
       if (!text.empty())
-        edit.values.emplace_back(key, number.is_number() ? number.dump() : ToYamlScalar(text));
+        edit.values.emplace_back(key, number.is_number() ? FormatJson(number) : ToYamlScalar(text));
     }
     if (edit.values.empty())
       return ReportFailure("serverless set: specify an option, for example --max-acu 8");

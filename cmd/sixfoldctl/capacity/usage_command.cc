@@ -7,6 +7,7 @@
 #include "cmd/sixfoldctl/command/api_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
+#include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 
 namespace sixfold::control {
@@ -29,7 +30,8 @@ Status AddTimeParameter(std::string_view name, const std::string& text,
 std::string InstanceSecondsText(const Json& by_class) {
   std::vector<std::string> parts;
   for (const auto& [name, seconds] : by_class.items())
-    parts.push_back(fmt::format("{} ({})", seconds.dump(), name == "none" ? "no class" : name));
+    parts.push_back(
+        fmt::format("{} ({})", FormatJson(seconds), name == "none" ? "no class" : name));
   return parts.empty() ? "0" : fmt::format("{}", fmt::join(parts, ", "));
 }
 

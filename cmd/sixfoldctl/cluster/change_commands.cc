@@ -5,6 +5,7 @@
 #include "cmd/sixfoldctl/command/apply_config.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/progress.h"
+#include "core/base/json_text.h"
 #include "core/control/reconfigure/member_edits.h"
 #include "core/control/reconfigure/scaled_readers.h"
 
@@ -54,7 +55,7 @@ constexpr Option kOptions[] = {
 std::string ListValue(const std::string& key, const std::vector<std::string>& names) {
   const bool keyword = key == "allow" && names.size() == 1;
   if (keyword && names[0] == "any") return "";
-  return keyword && names[0] == "none" ? "[]" : Json(names).dump();
+  return keyword && names[0] == "none" ? "[]" : FormatJson(Json(names));
 }
 
 /// Returns the edit that adds an endpoint for the instance that `instance` adds.
@@ -199,7 +200,7 @@ int ChangeCommands::Reboot(const ClusterConfig& cluster, bool as_json) {
     const auto status = SendApiRequest(cluster, "GET", "/v1/status", "", kStatusTimeoutMs);
     if (!status.ok()) return ReportFailure(MessageOf(status.status()));
     ids.clear();
-    const Json result = Json::parse(*status);
+    const Json result = ParseJsonText<Json>(*status);
     for (const Json& instance : result.at("instances"))
       ids.insert(
           instance.value("coordinator", instance.at("role") == "writer") ? ids.end() : ids.begin(),
@@ -209,7 +210,7 @@ int ChangeCommands::Reboot(const ClusterConfig& cluster, bool as_json) {
   for (const std::string& id : ids) {
     const auto response =
         SendApiRequest(cluster, "POST", fmt::format("/v1/instances/{}/reboot", id),
-                       Json{{"drain_timeout_s", drain_timeout_s_}}.dump(),
+                       FormatJson(Json{{"drain_timeout_s", drain_timeout_s_}}),
                        drain_timeout_s_ * 1000 + kRebootTimeoutMs, std::ref(progress));
     if (!response.ok()) return ReportFailure(MessageOf(response.status()));
     if (!as_json) fmt::print("{} is ready\n", id);

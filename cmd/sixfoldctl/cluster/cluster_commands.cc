@@ -8,6 +8,7 @@
 #include "cmd/sixfoldctl/command/follow_operation.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
+#include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 
 namespace sixfold::control {
@@ -15,10 +16,6 @@ namespace {
 
 constexpr uint64_t kClusterRequestTimeoutMs = 10'000;
 constexpr uint64_t kModifyClusterTimeoutMs = 90'000;  // Allows for a change of the password.
-
-std::string BodyText(const Json& body) {
-  return body.dump(-1, ' ', false, Json::error_handler_t::replace);
-}
 
 std::string ClusterEndpointOf(const Json& cluster) {
   for (const Json& endpoint : cluster.at("endpoints"))
@@ -36,7 +33,7 @@ void PrintClusterNotes(const Json& cluster) {
 int PrintClusters(const ClusterConfig& owner, bool as_json) {
   const auto response = SendApiRequest(owner, "GET", "/v1/clusters", "", kClusterRequestTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  const Json json = Json::parse(*response);
+  const Json json = ParseJsonText<Json>(*response);
   if (as_json) return ReportSuccess(as_json, json, "");
   std::vector<std::vector<std::string>> rows{
       {"CLUSTER", "STATE", "ORIGIN", "SOURCE", "CREATED", "DELETION PROTECTION", "ENDPOINT"}};
@@ -55,7 +52,7 @@ int PrintClusters(const ClusterConfig& owner, bool as_json) {
 }
 
 std::string RestoredClusterText(const std::string& result) {
-  const Json plan = Json::parse(result).at("origin_parameters").at("plan");
+  const Json plan = ParseJsonText<Json>(result).at("origin_parameters").at("plan");
   std::string warnings;
   for (const std::string& warning : plan.value("warnings", std::vector<std::string>()))
     warnings += "\nwarning: " + warning;
@@ -85,7 +82,7 @@ std::string PendingHostsText(const Json& json) {
 }
 
 std::string DeletedClusterText(const std::string& id, const std::string& result) {
-  const Json json = Json::parse(result);
+  const Json json = ParseJsonText<Json>(result);
   std::string text = fmt::format("deleted cluster {}", id);
   if (json.contains("final_snapshot"))
     text += "; its final snapshot is " + json["final_snapshot"].value("name", "");
@@ -96,7 +93,7 @@ std::string DeletedClusterText(const std::string& id, const std::string& result)
 }  // namespace
 
 std::string AvailableClusterText(const std::string& result) {
-  const Json cluster = Json::parse(result).at("cluster");
+  const Json cluster = ParseJsonText<Json>(result).at("cluster");
   size_t width = std::string_view("ENDPOINT").size();
   for (const Json& endpoint : cluster.at("endpoints"))
     width = std::max(width, endpoint.value("name", "").size());
@@ -190,8 +187,9 @@ int ClusterCommands::Run(const Invocation& call) {
                         AvailableClusterText);
   return RunOperation(owner, {"POST", "/v1/clusters/" + id_ + "/stop"}, {call.as_json, no_wait_},
                       [this](const std::string& result) {
-                        return fmt::format("cluster {} is stopped{}", id_,
-                                           PendingHostsText(Json::parse(result).at("cluster")));
+                        return fmt::format(
+                            "cluster {} is stopped{}", id_,
+                            PendingHostsText(ParseJsonText<Json>(result).at("cluster")));
                       });
 }
 
@@ -201,9 +199,10 @@ int ClusterCommands::Create(const SelectedCluster& selected, bool as_json) const
   if (const Status added = options_.AddToRequest(body); !added.ok())
     return ReportFailure(MessageOf(added));
   if (!restore_->parsed())
-    return RunOperation(selected.owner,
-                        {"POST", clone_->parsed() ? "/v1/clones" : "/v1/clusters", BodyText(body)},
-                        {as_json, no_wait_}, AvailableClusterText);
+    return RunOperation(
+        selected.owner,
+        {"POST", clone_->parsed() ? "/v1/clones" : "/v1/clusters", FormatJsonLossy(body)},
+        {as_json, no_wait_}, AvailableClusterText);
   if (restore_->count("--snapshot") + restore_->count("--time") + latest_ != 1)
     return ReportFailure("specify exactly one of --snapshot NAME, --time TIMESTAMP or --latest");
   if (restore_->count("--snapshot") != 0) body["snapshot"] = snapshot_;
@@ -212,8 +211,8 @@ int ClusterCommands::Create(const SelectedCluster& selected, bool as_json) const
   if (first_nodes_only_) body["first_nodes_only"] = true;
   if (!url_.empty()) body["url"] = url_;
   if (!backup_source_.empty()) body["backup_source"] = backup_source_;
-  return RunOperation(selected.owner, {"POST", "/v1/restore", BodyText(body)}, {as_json, no_wait_},
-                      RestoredClusterText);
+  return RunOperation(selected.owner, {"POST", "/v1/restore", FormatJsonLossy(body)},
+                      {as_json, no_wait_}, RestoredClusterText);
 }
 
 int ClusterCommands::Modify(const ClusterConfig& owner, bool as_json) const {
@@ -223,17 +222,17 @@ int ClusterCommands::Modify(const ClusterConfig& owner, bool as_json) const {
     return ReportFailure(MessageOf(added));
   if (body.empty())
     return ReportFailure("specify what to change; see `sixfoldctl cluster modify --help`");
-  const auto response =
-      SendApiRequest(owner, "PUT", "/v1/clusters/" + id_, BodyText(body), kModifyClusterTimeoutMs);
+  const auto response = SendApiRequest(owner, "PUT", "/v1/clusters/" + id_, FormatJsonLossy(body),
+                                       kModifyClusterTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  const Json json = Json::parse(*response);
+  const Json json = ParseJsonText<Json>(*response);
   return ReportSuccess(as_json, json, ModifiedClusterText(json, deletion_protection_));
 }
 
 int ClusterCommands::Delete(const ClusterConfig& owner, bool as_json) const {
   const Json body{{"final_snapshot", snapshot_}, {"skip_final_snapshot", skip_final_snapshot_}};
   return RunOperation(
-      owner, {"DELETE", "/v1/clusters/" + id_, BodyText(body)}, {as_json, no_wait_},
+      owner, {"DELETE", "/v1/clusters/" + id_, FormatJsonLossy(body)}, {as_json, no_wait_},
       [this](const std::string& result) { return DeletedClusterText(id_, result); });
 }
 

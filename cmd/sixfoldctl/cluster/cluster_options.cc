@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/command/password_prompt.h"
+#include "core/base/json_text.h"
 #include "core/config/cluster_config.h"
 #include "core/config/password_file.h"
 
@@ -15,7 +16,7 @@ using OptionValues = std::vector<std::string>;
 /// Serializing a request would replace invalid bytes, and so change the password.
 Status CheckPasswordIsUtf8(const std::string& password) {
   try {
-    (void)OptionsJson(password).dump();
+    (void)FormatJson(OptionsJson(password));
     return OkStatus();
   } catch (const OptionsJson::type_error&) {
     return InvalidArgument("the password is not valid UTF-8");

@@ -9,6 +9,7 @@
 #include "cmd/sixfoldctl/command/api_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "core/base/clock.h"
+#include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {
@@ -28,7 +29,7 @@ std::string_view WritabilityText(const nlohmann::ordered_json& health) {
 }  // namespace
 
 std::string HealthText(const std::string& health_json) {
-  const auto health = nlohmann::ordered_json::parse(health_json);
+  const auto health = ParseJsonText<nlohmann::ordered_json>(health_json);
   std::string text = fmt::format("health: {}, {}", health.value("ok", false) ? "ok" : "DEGRADED",
                                  WritabilityText(health));
   for (const std::string& reason : StringsOf(health, "reasons")) text += "\n  - " + reason;
@@ -43,7 +44,7 @@ int WaitForCluster(const ClusterConfig& cluster, double timeout_s, bool healthy,
     // If the cluster is degraded, the error message is the body of the response.
     const auto response = SendApiRequest(cluster, "GET", "/v1/health", "", kHealthTimeoutMs);
     std::string text = response.ok() ? *response : std::string(MessageOf(response.status()));
-    const auto health = nlohmann::ordered_json::parse(text, nullptr, /*allow_exceptions=*/false);
+    const auto health = TryParseJsonText<nlohmann::ordered_json>(text);
     if (response.ok()) return ReportSuccess(as_json, health, "");
     if (health.is_object()) {
       const bool serves = health.value("writable", false) || health.value("secondary", false);

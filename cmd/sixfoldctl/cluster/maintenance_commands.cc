@@ -4,6 +4,7 @@
 
 #include "cmd/sixfoldctl/command/apply_config.h"
 #include "cmd/sixfoldctl/command/outcome.h"
+#include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {
@@ -14,14 +15,14 @@ int ShowMaintenanceWindow(const ClusterConfig& cluster, bool as_json) {
   const auto response = SendApiRequest(cluster, "GET", "/v1/status", "", kShowWindowTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
   const std::string text = MaintenanceWindowText(*response);
-  return ReportSuccess(as_json, Json::parse(*response).value("maintenance_window", Json()),
+  return ReportSuccess(as_json, ParseJsonText<Json>(*response).value("maintenance_window", Json()),
                        text.empty() ? "no maintenance window" : text);
 }
 
 }  // namespace
 
 std::string MaintenanceWindowText(const std::string& status) {
-  const std::string window = Json::parse(status).value("maintenance_window", "");
+  const std::string window = ParseJsonText<Json>(status).value("maintenance_window", "");
   return window.empty() ? "" : fmt::format("maintenance window: {}, UTC", window);
 }
 

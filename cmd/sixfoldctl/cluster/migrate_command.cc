@@ -10,6 +10,7 @@
 
 #include "cmd/sixfoldctl/command/api_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
+#include "core/base/json_text.h"
 #include "core/config/password_file.h"
 
 namespace sixfold::control {
@@ -128,7 +129,7 @@ StatusOr<std::string> MigrateCommand::BuildRequest(const Invocation& call) const
     ASSIGN_OR_RETURN(request["target_password"], ReadPasswordFile(master_password_file_));
   }
   ASSIGN_OR_RETURN(request["password"], SourcePassword());
-  return request.dump(-1, ' ', false, Json::error_handler_t::replace);
+  return FormatJsonLossy(request);
 }
 
 int MigrateCommand::Run(const Invocation& call) {

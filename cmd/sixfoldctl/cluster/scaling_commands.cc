@@ -4,6 +4,7 @@
 
 #include "cmd/sixfoldctl/command/apply_config.h"
 #include "cmd/sixfoldctl/command/outcome.h"
+#include "core/base/json_text.h"
 #include "core/control/reconfigure/config_change.h"
 
 namespace sixfold::control {
@@ -32,14 +33,14 @@ int ShowScaling(const ClusterConfig& cluster, bool as_json) {
   const auto response = SendApiRequest(cluster, "GET", "/v1/status", "", kShowScalingTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
   const std::string text = ScalingText(*response);
-  return ReportSuccess(as_json, Json::parse(*response).value("auto_scaling", Json()),
+  return ReportSuccess(as_json, ParseJsonText<Json>(*response).value("auto_scaling", Json()),
                        text.empty() ? "auto scaling is disabled" : text);
 }
 
 }  // namespace
 
 std::string ScalingText(const std::string& status) {
-  const Json scaling = Json::parse(status).value("auto_scaling", Json::object());
+  const Json scaling = ParseJsonText<Json>(status).value("auto_scaling", Json::object());
   if (scaling.empty()) return "";
   return fmt::format("auto scaling: {} to {} readers, target {} {} per reader; current average {}",
                      scaling.value("min", 0), scaling.value("max", 0), scaling.value("target", 0),

@@ -15,6 +15,7 @@
 #include "cmd/sixfoldctl/recovery/backup_report.h"
 #include "cmd/sixfoldctl/storage/encryption_commands.h"
 #include "cmd/sixfoldctl/storage/node_commands.h"
+#include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {
@@ -88,13 +89,14 @@ int ShowStatus(const ClusterConfig& cluster, bool verbose, bool as_json) {
   if (!response.ok()) return ReportFailure(response.status());
   const Json& json = *response;
   if (as_json) return ReportSuccess(as_json, json, "");
-  if (json.contains("health")) fmt::print("{}\n\n", HealthText(json["health"].dump()));
+  if (json.contains("health")) fmt::print("{}\n\n", HealthText(FormatJson(json["health"])));
   PrintVolume(json, verbose);
   PrintEndpoints(json.at("endpoints"));
   PrintInstances(json.at("instances"), json.value("engine_mode", "") == "multimaster", verbose);
   for (const std::string& text :
-       {PauseText(json), BackupSummaryText(json.dump()), EncryptionText(json), ServerlessText(json),
-        ScalingText(json.dump()), MaintenanceWindowText(json.dump()), BacktrackText(json.dump())})
+       {PauseText(json), BackupSummaryText(FormatJson(json)), EncryptionText(json),
+        ServerlessText(json), ScalingText(FormatJson(json)),
+        MaintenanceWindowText(FormatJson(json)), BacktrackText(FormatJson(json))})
     if (!text.empty()) fmt::print("{}\n\n", text);
   if (json.contains("hosts"))
     PrintList(json.at("hosts"),

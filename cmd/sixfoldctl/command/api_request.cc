@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/config/runtime_mounts.h"
 #include "core/control/api/api_server.h"
 #include "core/signature/signature_v4.h"
@@ -29,7 +30,7 @@ StatusOr<std::string> SendApiRequest(const ClusterConfig& cluster, const std::st
         "cannot reach sixfoldd of cluster {}: {}. Is it running? Start it with `sixfoldd --config "
         "FILE`",
         cluster.id, MessageOf(response.status()));
-  const Json json = Json::parse(response->body, nullptr, /*allow_exceptions=*/false);
+  const Json json = TryParseJsonText<Json>(response->body);
   if (!json.is_object())
     return Internal("sixfoldd sent a malformed response: \"{}\"", response->body);
   if (response->http_status != 200)
@@ -43,7 +44,7 @@ StatusOr<Json> RequestJson(const ClusterConfig& cluster, const std::string& meth
   ASSIGN_OR_RETURN(const std::string response,
                    SendApiRequest(cluster, method, path, body.is_null() ? "" : SerializeJson(body),
                                   timeout_ms, on_wait));
-  return Json::parse(response);
+  return ParseJsonText<Json>(response);
 }
 
 StatusOr<Json> RequestJson(const ClusterConfig& cluster, const std::string& method,
@@ -51,9 +52,7 @@ StatusOr<Json> RequestJson(const ClusterConfig& cluster, const std::string& meth
   return RequestJson(cluster, method, path, nullptr);
 }
 
-std::string SerializeJson(const Json& json) {
-  return json.dump(-1, ' ', false, Json::error_handler_t::replace);
-}
+std::string SerializeJson(const Json& json) { return FormatJsonLossy(json); }
 
 std::string PercentEncode(std::string_view text) {
   return signature::PercentEncode(text, /*keep_slashes=*/false);

@@ -8,6 +8,7 @@
 #include "cmd/sixfoldctl/command/api_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "core/base/clock.h"
+#include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {
@@ -65,7 +66,7 @@ StatusOr<OperationRecord> RequestOperation(const ClusterConfig& cluster,
   ASSIGN_OR_RETURN(const std::string response,
                    SendApiRequest(cluster, request.method, request.path, request.body,
                                   kOperationRequestTimeoutMs));
-  return ParseOperation(nlohmann::ordered_json::parse(response)["operation"].dump());
+  return ParseOperation(FormatJson(ParseJsonText<nlohmann::ordered_json>(response)["operation"]));
 }
 
 StatusOr<OperationRecord> FollowOperation(const ClusterConfig& cluster, OperationRecord operation) {
@@ -91,7 +92,7 @@ StatusOr<OperationRecord> FollowOperation(const ClusterConfig& cluster, Operatio
 
 int ReportOperation(const OperationRecord& operation, bool as_json,
                     const DescribeResult& describe) {
-  if (as_json) PrintJson(nlohmann::ordered_json::parse(EncodeOperation(operation)));
+  if (as_json) PrintJson(ParseJsonText<nlohmann::ordered_json>(EncodeOperation(operation)));
   if (!operation.error.ok()) return ReportFailure(MessageOf(operation.error));
   if (!as_json) fmt::print("{}\n", describe(operation.result));
   return 0;
@@ -102,7 +103,8 @@ int RunOperation(const ClusterConfig& cluster, const ApiRequest& request,
   const auto started = RequestOperation(cluster, request);
   if (!started.ok()) return ReportFailure(MessageOf(started.status()));
   if (options.no_wait)
-    return ReportSuccess(options.as_json, nlohmann::ordered_json::parse(EncodeOperation(*started)),
+    return ReportSuccess(options.as_json,
+                         ParseJsonText<nlohmann::ordered_json>(EncodeOperation(*started)),
                          started->id);
   const auto finished = FollowOperation(cluster, *started);
   if (!finished.ok()) return ReportFailure(MessageOf(finished.status()));

@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <string_view>
 
+#include "core/base/json_text.h"
 #include "core/base/status.h"
 
 namespace sixfold::control {
@@ -23,7 +24,7 @@ inline int ReportFailure(const Status& error) { return ReportFailure(MessageOf(e
 template <typename Json>
 void PrintJson(const Json& json) {
   // Strings from the configuration file may be invalid UTF-8.
-  fmt::print("{}\n", json.dump(2, ' ', false, Json::error_handler_t::replace));
+  fmt::print("{}\n", FormatJsonLossy(json, 2));
 }
 
 /// Prints `json` if `as_json` is set, and otherwise `text` unless it is empty. Returns the exit

@@ -4,6 +4,7 @@
 
 #include "cmd/sixfoldctl/command/api_request.h"
 #include "core/base/clock.h"
+#include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {
@@ -18,7 +19,7 @@ Progress::Progress(const ClusterConfig& cluster)
 void Progress::operator()() {
   const auto response = SendApiRequest(cluster_, "GET", "/v1/events", "", kEventsTimeoutMs);
   if (!response.ok()) return;  // The command itself reports the failure.
-  const auto result = nlohmann::json::parse(*response);
+  const auto result = ParseJsonText(*response);
   for (const auto& event : result.at("events")) {
     const int64_t at_ms = event.value("at_ms", int64_t{0});
     if (at_ms <= printed_until_ms_) continue;

@@ -7,6 +7,7 @@
 #include "cmd/sixfoldctl/command/follow_operation.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/global/global_report.h"
+#include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {
@@ -139,7 +140,7 @@ int GlobalCommands::Add(const Invocation& call) const {
         return fmt::format(
             "cluster {0} is a member of global cluster {1}{2}\nto list its endpoints, "
             "run `sixfoldctl --cluster {0} status`",
-            member_, id_, GlobalEndpointText(Json::parse(result).at("global_cluster")));
+            member_, id_, GlobalEndpointText(ParseJsonText<Json>(result).at("global_cluster")));
       });
 }
 
@@ -156,7 +157,7 @@ int GlobalCommands::ChangeMember(const Invocation& call) const {
                       {call.as_json, no_wait_}, [this](const std::string& result) {
                         if (detach_->parsed())
                           return fmt::format("cluster {} has left global cluster {}", member_, id_);
-                        return PrimaryChangeText(Json::parse(result).at("global_cluster"));
+                        return PrimaryChangeText(ParseJsonText<Json>(result).at("global_cluster"));
                       });
 }
 

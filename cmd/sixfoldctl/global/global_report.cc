@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/command/table.h"
+#include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 
 namespace sixfold::control {
@@ -35,7 +36,7 @@ std::string DivergentText(const Json& member) {
   const Json& count = saved.at("commits");
   const std::string commits = count.is_null()
                                   ? "an unknown number of commits"
-                                  : count.dump() + (count == 1 ? " commit" : " commits");
+                                  : FormatJson(count) + (count == 1 ? " commit" : " commits");
   return fmt::format("lost: {} of {}{}{}, saved in snapshot {} in that region", commits,
                      MemberName(member), TimeText(" from ", saved, "first_commit_time_us"),
                      TimeText(" to ", saved, "last_commit_time_us"), saved.value("snapshot", ""));

@@ -8,6 +8,7 @@
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
 #include "core/base/clock.h"
+#include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {
@@ -48,7 +49,7 @@ int LoadCommand::Run(const Invocation& call) {
       path += fmt::format("&{}={}", kDimensions[i], PercentEncode(filters_[i]));
   const auto response = SendApiRequest(call.cluster, "GET", path, "", kLoadTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  const Json json = Json::parse(*response);
+  const Json json = ParseJsonText<Json>(*response);
   if (call.as_json) return ReportSuccess(call.as_json, json, "");
   std::string heading = by_;
   for (char& c : heading) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));

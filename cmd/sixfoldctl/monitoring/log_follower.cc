@@ -12,7 +12,7 @@
 namespace sixfold::control {
 namespace {
 
-constexpr unsigned kFollowIntervalUs = 100'000;
+constexpr unsigned kLogPollIntervalUs = 100'000;
 
 UniqueFd OpenFollowedLog(const std::string& path) {
   return UniqueFd(::open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
@@ -49,7 +49,7 @@ Status FollowLog(const std::string& path, uint64_t offset) {
       file = std::move(latest);
       offset = 0;
     } else {
-      ::usleep(kFollowIntervalUs);
+      ::usleep(kLogPollIntervalUs);
     }
   }
 }

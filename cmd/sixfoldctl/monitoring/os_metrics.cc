@@ -7,6 +7,7 @@
 #include "cmd/sixfoldctl/command/api_request.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
+#include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {
@@ -20,11 +21,12 @@ void PrintOsSummary(const Json& document) {
   fmt::print("{} at {}, up {}\n", document.at("instanceID").get<std::string>(),
              document.at("timestamp").get<std::string>(), document.at("uptime").get<std::string>());
   fmt::print("{} vCPUs {} % busy (user {}, system {}, I/O wait {}), load {} {} {}\n",
-             document.at("numVCPUs").dump(), cpu.at("total").dump(), cpu.at("user").dump(),
-             cpu.at("system").dump(), cpu.at("wait").dump(), load.at("one").dump(),
-             load.at("five").dump(), load.at("fifteen").dump());
-  fmt::print("memory: {} KiB, {} free, {} cached\n\n", memory.at("total").dump(),
-             memory.at("free").dump(), memory.at("cached").dump());
+             FormatJson(document.at("numVCPUs")), FormatJson(cpu.at("total")),
+             FormatJson(cpu.at("user")), FormatJson(cpu.at("system")), FormatJson(cpu.at("wait")),
+             FormatJson(load.at("one")), FormatJson(load.at("five")),
+             FormatJson(load.at("fifteen")));
+  fmt::print("memory: {} KiB, {} free, {} cached\n\n", FormatJson(memory.at("total")),
+             FormatJson(memory.at("free")), FormatJson(memory.at("cached")));
   PrintList(document.at("processList"), {{"PROCESS", "name"},
                                          {"PID", "id"},
                                          {"CPU %", "cpuUsedPc"},
@@ -54,7 +56,7 @@ int OsMetricsCommand::Run(const Invocation& call) {
   const auto response =
       SendApiRequest(call.cluster, "GET", "/v1/os-metrics", "", kOsMetricsTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  const Json json = Json::parse(*response);
+  const Json json = ParseJsonText<Json>(*response);
   const uint64_t interval_s = json.at("interval_s").get<uint64_t>();
   if (interval_s == 0)
     return ReportFailure("OS metrics are disabled because settings.os_metrics_interval_s is 0");

@@ -9,6 +9,7 @@
 #include "cmd/sixfoldctl/command/follow_operation.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
+#include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 
 namespace sixfold::control {
@@ -20,7 +21,7 @@ int ShowBacktracks(const ClusterConfig& cluster, bool as_json) {
   const auto response =
       SendApiRequest(cluster, "GET", "/v1/backtracks", "", kListBacktracksTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  const auto json = nlohmann::ordered_json::parse(*response);
+  const auto json = ParseJsonText<nlohmann::ordered_json>(*response);
   if (as_json) return ReportSuccess(as_json, json, "");
   fmt::print("{}\n\n", BacktrackText(*response));
   std::vector<std::vector<std::string>> rows{
@@ -30,7 +31,7 @@ int ShowBacktracks(const ClusterConfig& cluster, bool as_json) {
     std::string undo = entry.value("undo_time", "");
     if (!earliest_us.ok() || ParseUtcTime(undo).value_or(0) < *earliest_us) undo += " (expired)";
     rows.push_back({entry.value("id", ""), entry.value("state", ""), entry.value("to", ""),
-                    entry.at("keys").dump(), undo});
+                    FormatJson(entry.at("keys")), undo});
   }
   if (rows.size() > 1) PrintTable(rows);
   return 0;
@@ -56,7 +57,7 @@ Status ConfirmBacktrack(const ClusterConfig& cluster, const std::string& to) {
 }
 
 std::string DescribeBacktrackResult(const std::string& result) {
-  const auto json = nlohmann::json::parse(result);
+  const auto json = ParseJsonText(result);
   return fmt::format(
       "backtracked to {} ({} rows and index entries changed)\nTo undo this, run: sixfoldctl "
       "backtrack --to {}",
@@ -102,19 +103,20 @@ int BacktrackCommand::Run(const Invocation& call) {
   if (const Status confirmed = confirmed_ ? OkStatus() : ConfirmBacktrack(call.cluster, to);
       !confirmed.ok())
     return ReportFailure(MessageOf(confirmed));
-  return RunOperation(call.cluster, {"POST", "/v1/backtracks", nlohmann::json{{"to", to}}.dump()},
+  return RunOperation(call.cluster,
+                      {"POST", "/v1/backtracks", FormatJson(nlohmann::json{{"to", to}})},
                       {call.as_json, no_wait_}, DescribeBacktrackResult);
 }
 
 std::string BacktrackText(const std::string& response) {
-  const auto json = nlohmann::json::parse(response).value("backtrack", nlohmann::json());
+  const auto json = ParseJsonText(response).value("backtrack", nlohmann::json());
   if (json.is_null()) return "";
   std::string text = "backtrack window: " + BacktrackWindowText(json);
   if (json.contains("running")) {
     const auto& running = json.at("running");
     text += fmt::format("\nbacktrack {} to {}: {}, {} rows and index entries changed",
                         running.value("id", ""), running.value("to", ""),
-                        running.value("state", ""), running.at("keys").dump());
+                        running.value("state", ""), FormatJson(running.at("keys")));
   }
   if (json.contains("error")) text += "\nbacktrack error: " + json.value("error", "");
   return text;

@@ -7,6 +7,7 @@
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/resource_commands.h"
 #include "cmd/sixfoldctl/recovery/backup_report.h"
+#include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 #include "core/control/backup/backup_service.h"
 
@@ -25,7 +26,7 @@ int ShowBackupDocument(const ClusterConfig& cluster, const std::string& path, bo
                        void (*print)(const std::string& response)) {
   const auto response = SendApiRequest(cluster, "GET", path, "", kBackupRequestTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  if (as_json) return ReportSuccess(as_json, nlohmann::ordered_json::parse(*response), "");
+  if (as_json) return ReportSuccess(as_json, ParseJsonText<nlohmann::ordered_json>(*response), "");
   print(*response);
   return 0;
 }
@@ -33,7 +34,7 @@ int ShowBackupDocument(const ClusterConfig& cluster, const std::string& path, bo
 /// `original` and `url` are empty unless the snapshot is a copy.
 std::string DescribeNewSnapshot(const std::string& result, const std::string& original,
                                 const std::string& url) {
-  const auto snapshot = nlohmann::json::parse(result);
+  const auto snapshot = ParseJsonText(result);
   const std::string name = snapshot.value("name", "") + (url.empty() ? "" : " in " + url);
   return fmt::format("{} (cluster {} as of {})",
                      original.empty() ? "created snapshot " + name
@@ -56,7 +57,7 @@ int TagSnapshot(const ClusterConfig& cluster, const std::string& name,
 }
 
 std::string DescribeExport(const std::string& result) {
-  const auto json = nlohmann::json::parse(result);
+  const auto json = ParseJsonText(result);
   return fmt::format("exported snapshot {} (tables: {}, rows: {}, files: {}); see {}",
                      json.value("name", ""), json.value("tables", uint64_t{0}),
                      json.value("rows", uint64_t{0}), json.value("files", uint64_t{0}),
@@ -64,7 +65,7 @@ std::string DescribeExport(const std::string& result) {
 }
 
 std::string DescribeVerification(const std::string& result) {
-  const auto json = nlohmann::json::parse(result);
+  const auto json = ParseJsonText(result);
   return fmt::format("the backup is valid: it matches the cluster's data at LSN {}",
                      json.value("lsn", uint64_t{0}));
 }
@@ -128,8 +129,7 @@ int BackupCommands::RunExportCommand(const ClusterConfig& cluster, bool as_json)
                             {"only", export_.only},      {"compression", export_.compression},
                             {"null", export_.null_text}, {"file_mib", export_.file_mib}};
   return RunOperation(cluster,
-                      {"POST", "/v1/snapshots/" + name_ + "/export",
-                       body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)},
+                      {"POST", "/v1/snapshots/" + name_ + "/export", FormatJsonLossy(body)},
                       {as_json, no_wait_}, DescribeExport);
 }
 
@@ -172,8 +172,7 @@ int BackupCommands::RunSnapshotCommand(const ClusterConfig& cluster, bool as_jso
   nlohmann::json body{{"name", name_}};
   if (copies) body = {{"new_name", new_name_}, {"from", from_url_}, {"to", to_url_}};
   return RunOperation(cluster,
-                      {"POST", copies ? path + "/copy" : "/v1/snapshots",
-                       body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)},
+                      {"POST", copies ? path + "/copy" : "/v1/snapshots", FormatJsonLossy(body)},
                       options, [&](const std::string& result) {
                         return DescribeNewSnapshot(result, copies ? name_ : "", to_url_);
                       });

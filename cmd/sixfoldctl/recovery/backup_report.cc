@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cmd/sixfoldctl/command/table.h"
+#include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 #include "core/control/backup/backup_status.h"
 
@@ -12,7 +13,7 @@ namespace {
 using ReportRows = std::vector<std::vector<std::string>>;
 
 StatusOr<BackupStatus> BackupStatusIn(const std::string& response) {
-  return ParseBackupStatus(nlohmann::json::parse(response)["backup"].dump());
+  return ParseBackupStatus(FormatJson(ParseJsonText(response)["backup"]));
 }
 
 std::string RestorableTimesText(const BackupStatus& status) {
@@ -96,7 +97,7 @@ void PrintBackupDetails(const std::string& response) {
 }
 
 void PrintBackupListing(const std::string& response) {
-  nlohmann::json listing = nlohmann::json::parse(response);
+  nlohmann::json listing = ParseJsonText(response);
   if (listing.contains("volumes")) PrintVolumeTable(listing["volumes"]);
   if (listing["snapshots"].empty()) {
     fmt::print("no snapshots in {}\n", listing.value("url", "the backup location"));

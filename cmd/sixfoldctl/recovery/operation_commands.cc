@@ -6,6 +6,7 @@
 #include "cmd/sixfoldctl/command/follow_operation.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
+#include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 
 namespace sixfold::control {
@@ -32,12 +33,12 @@ int PrintOperations(const ClusterConfig& cluster, bool as_json) {
   const auto response =
       SendApiRequest(cluster, "GET", "/v1/operations", "", kListOperationsTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  const auto json = nlohmann::ordered_json::parse(*response);
+  const auto json = ParseJsonText<nlohmann::ordered_json>(*response);
   if (as_json) return ReportSuccess(as_json, json, "");
   std::vector<std::vector<std::string>> rows{
       {"OPERATION", "TYPE", "CLUSTER", "STATE", "STARTED", "DETAIL"}};
   for (const auto& entry : json.at("operations")) {
-    const auto record = ParseOperation(entry.dump());
+    const auto record = ParseOperation(FormatJson(entry));
     if (!record.ok()) return ReportFailure(MessageOf(record.status()));
     rows.push_back({record->id, CommandOfOperation(record->kind), record->cluster,
                     std::string(ToString(record->state)),
@@ -64,7 +65,8 @@ int CancelAndFollow(const ClusterConfig& cluster, const std::string& id,
   if (record->finished() && record->state != OperationState::kCancelled)
     return ReportFailure(
         fmt::format("operation {} {} before it could be cancelled", id, ToString(record->state)));
-  return ReportSuccess(options.as_json, nlohmann::ordered_json::parse(EncodeOperation(*record)),
+  return ReportSuccess(options.as_json,
+                       ParseJsonText<nlohmann::ordered_json>(EncodeOperation(*record)),
                        fmt::format("operation {} is {}", id, ToString(record->state)));
 }
 

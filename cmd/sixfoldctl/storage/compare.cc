@@ -7,6 +7,7 @@
 
 #include "cmd/sixfoldctl/storage/storage_call.h"
 #include "core/base/clock.h"
+#include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {
@@ -19,8 +20,7 @@ constexpr unsigned kRetryDelayUs = 200'000;
 size_t CollectDigests(const ClusterConfig& cluster, const AzConfig& az,
                       std::vector<CopyDigest>* digests) {
   const auto reply = StorageCall(cluster, az, R"({"cmd":"hash"})", kHashTimeoutMs);
-  const auto json =
-      nlohmann::json::parse(reply.ok() ? *reply : "", nullptr, /*allow_exceptions=*/false);
+  const auto json = TryParseJsonText(reply.ok() ? *reply : "");
   if (!json.is_object() || !json.contains("copies")) {
     digests->push_back(
         {az.name, 0, 0, "", reply.ok() ? *reply : std::string(MessageOf(reply.status()))});
@@ -38,8 +38,7 @@ uint64_t HighestAppliedLsn(const ClusterConfig& cluster) {
   uint64_t highest = 0;
   for (const AzConfig& az : cluster.azs) {
     const auto reply = StorageCall(cluster, az, R"({"cmd":"status"})", kStorageRequestTimeoutMs);
-    const auto json =
-        nlohmann::json::parse(reply.value_or(""), nullptr, /*allow_exceptions=*/false);
+    const auto json = TryParseJsonText(reply.value_or(""));
     if (json.is_object()) highest = std::max(highest, json.value("applied_lsn", uint64_t{0}));
   }
   return highest;

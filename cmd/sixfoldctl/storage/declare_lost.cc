@@ -11,6 +11,7 @@
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/storage/storage_call.h"
 #include "core/base/clock.h"
+#include "core/base/json_text.h"
 #include "core/control/api/api_server.h"
 
 namespace sixfold::control {
@@ -42,14 +43,14 @@ struct RecoveryState {
 nlohmann::json PollStorage(const ClusterConfig& cluster, const AzConfig& az) {
   const auto reply = StorageCall(cluster, az, R"({"cmd":"status"})", kStoragePollTimeoutMs);
   if (!reply.ok()) return nullptr;
-  auto status = nlohmann::json::parse(*reply, nullptr, /*allow_exceptions=*/false);
+  auto status = TryParseJsonText(*reply);
   return status.contains("membership") ? status : nlohmann::json();
 }
 
 StatusOr<DeclarationReplies> SendDeclaration(const ClusterConfig& cluster,
                                              const std::vector<AzConfig>& azs,
                                              const std::vector<uint64_t>& copies, bool confirm) {
-  const std::string body = nlohmann::json{{"copies", copies}, {"confirm", confirm}}.dump();
+  const std::string body = FormatJson(nlohmann::json{{"copies", copies}, {"confirm", confirm}});
   DeclarationReplies replies;
   for (const AzConfig& az : azs) {
     const auto text =
@@ -61,7 +62,7 @@ StatusOr<DeclarationReplies> SendDeclaration(const ClusterConfig& cluster,
       continue;
     }
     if (!text.ok()) return text.status();
-    const auto reply = nlohmann::json::parse(*text);
+    const auto reply = ParseJsonText(*text);
     if (replies.survivors.empty()) {
       replies.membership_version = reply.at("membership_version").get<uint64_t>();
       reply.at("survivors").get_to(replies.survivors);
@@ -121,7 +122,7 @@ RecoveryState PollRecovery(const ClusterConfig& cluster, const std::vector<AzCon
   const auto health =
       CallApi(cluster.ApiSocket(), {"GET", "/v1/health", ""}, kStoragePollTimeoutMs);
   if (!health.ok()) return state;
-  const auto json = nlohmann::json::parse(health->body, nullptr, /*allow_exceptions=*/false);
+  const auto json = TryParseJsonText(health->body);
   state.writable = json.is_object() && json.value("writable", false);
   return state;
 }

@@ -7,6 +7,7 @@
 #include "cmd/sixfoldctl/command/follow_operation.h"
 #include "cmd/sixfoldctl/command/outcome.h"
 #include "cmd/sixfoldctl/command/table.h"
+#include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {
@@ -16,7 +17,7 @@ constexpr uint64_t kListDisksTimeoutMs = 10'000;
 int PrintDisks(const ClusterConfig& cluster, bool as_json) {
   const auto response = SendApiRequest(cluster, "GET", "/v1/disks", "", kListDisksTimeoutMs);
   if (!response.ok()) return ReportFailure(MessageOf(response.status()));
-  const auto json = nlohmann::ordered_json::parse(*response);
+  const auto json = ParseJsonText<nlohmann::ordered_json>(*response);
   if (as_json) return ReportSuccess(as_json, json, "");
   std::vector<std::vector<std::string>> rows{
       {"AZ", "PATH", "STATE", "DIRECTORY", "HOLDS LOG", "GROUPS", "DATA", "FREE"}};
@@ -26,7 +27,7 @@ int PrintDisks(const ClusterConfig& cluster, bool as_json) {
     for (const int number : disk.at("copies")) copies.push_back(fmt::format("copy-{}", number));
     rows.push_back({disk.at("az"), disk.at("path"), disk.at("state"),
                     copies.empty() ? "-" : fmt::format("{}", fmt::join(copies, ",")),
-                    disk.at("holds_log") ? "yes" : "no", disk.at("groups").dump(),
+                    disk.at("holds_log") ? "yes" : "no", FormatJson(disk.at("groups")),
                     SizeText(disk.at("bytes")), SizeText(disk.at("available_bytes"))});
     const std::string reason = disk.at("reason");
     if (!reason.empty()) reasons += fmt::format("{}: {}\n", rows.back()[1], reason);
@@ -37,11 +38,11 @@ int PrintDisks(const ClusterConfig& cluster, bool as_json) {
 }
 
 std::string DescribeDiskResult(const std::string& text) {
-  const auto result = nlohmann::json::parse(text);
+  const auto result = ParseJsonText(text);
   const std::string az = result.at("az"), path = result.at("path");
   if (result.contains("groups")) {
     return fmt::format("added {} to AZ {}; it holds {} protection group{}", path, az,
-                       result.at("groups").dump(), result.at("groups") == 1 ? "" : "s");
+                       FormatJson(result.at("groups")), result.at("groups") == 1 ? "" : "s");
   }
   const std::vector<std::string> others = result.at("other_clusters");
   std::string message = fmt::format("removed {} from AZ {}", path, az);
@@ -82,10 +83,10 @@ int DiskCommands::Run(const Invocation& call) {
   if (path.size() > 1 && path.ends_with('/')) path.pop_back();
   nlohmann::json body = {{"az", az_}, {"path", path}};
   if (force_) body["force"] = true;
-  return RunOperation(call.cluster,
-                      {"POST", add_->parsed() ? "/v1/disks" : "/v1/disks/remove",
-                       body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)},
-                      {call.as_json, no_wait_}, DescribeDiskResult);
+  return RunOperation(
+      call.cluster,
+      {"POST", add_->parsed() ? "/v1/disks" : "/v1/disks/remove", FormatJsonLossy(body)},
+      {call.as_json, no_wait_}, DescribeDiskResult);
 }
 
 }  // namespace sixfold::control

@@ -5,6 +5,7 @@
 
 #include "cmd/sixfoldctl/command/follow_operation.h"
 #include "cmd/sixfoldctl/command/outcome.h"
+#include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {
@@ -18,21 +19,20 @@ int ListNodes(const Invocation& call) {
 }
 
 std::string DescribeNodeResult(const std::string& text) {
-  const Json result = Json::parse(text);
+  const Json result = ParseJsonText<Json>(text);
   const std::string name = result.at("name"), az = result.at("az");
   if (!result.contains("ranges"))
     return fmt::format("removed storage node {} from AZ {}", name, az);
   if (result.at("ranges") == 0)
     return fmt::format("added storage node {} to AZ {}; it holds no ranges yet", name, az);
   return fmt::format("added storage node {} to AZ {}; it holds {} in {} range{}", name, az,
-                     SizeText(result.at("bytes")), result.at("ranges").dump(),
+                     SizeText(result.at("bytes")), FormatJson(result.at("ranges")),
                      result.at("ranges") == 1 ? "" : "s");
 }
 
 int RunNodeOperation(const Invocation& call, const char* path, const Json& body, bool no_wait) {
-  return RunOperation(call.cluster,
-                      {"POST", path, body.dump(-1, ' ', false, Json::error_handler_t::replace)},
-                      {call.as_json, no_wait}, DescribeNodeResult);
+  return RunOperation(call.cluster, {"POST", path, FormatJsonLossy(body)}, {call.as_json, no_wait},
+                      DescribeNodeResult);
 }
 
 }  // namespace

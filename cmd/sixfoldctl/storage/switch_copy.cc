@@ -5,6 +5,7 @@
 
 #include "cmd/sixfoldctl/command/api_request.h"
 #include "cmd/sixfoldctl/storage/storage_call.h"
+#include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {
@@ -14,8 +15,9 @@ constexpr uint64_t kSwitchTimeoutMs = 60'000;
 
 StatusOr<nlohmann::json> CallStorage(const ClusterConfig& cluster, const AzConfig& az,
                                      const nlohmann::json& request, uint64_t timeout_ms) {
-  ASSIGN_OR_RETURN(const std::string reply, StorageCall(cluster, az, request.dump(), timeout_ms));
-  auto json = nlohmann::json::parse(reply, nullptr, /*allow_exceptions=*/false);
+  ASSIGN_OR_RETURN(const std::string reply,
+                   StorageCall(cluster, az, FormatJson(request), timeout_ms));
+  auto json = TryParseJsonText(reply);
   if (!json.is_object())
     return Internal("the storage daemon of {} sent a malformed reply: {}", az.name, reply);
   return json;
@@ -23,13 +25,13 @@ StatusOr<nlohmann::json> CallStorage(const ClusterConfig& cluster, const AzConfi
 
 StatusOr<nlohmann::json> CallThroughApi(const ClusterConfig& cluster, const AzConfig& az,
                                         const nlohmann::json& request) {
-  const auto reply =
-      SendApiRequest(cluster, "POST", "/v1/storage/" + az.name, request.dump(), kSwitchTimeoutMs);
+  const auto reply = SendApiRequest(cluster, "POST", "/v1/storage/" + az.name, FormatJson(request),
+                                    kSwitchTimeoutMs);
   if (reply.status().code() == StatusCode::kUnavailable)
     return Unavailable("{}. sixfoldd checks the write quorum; --force detaches without that check",
                        MessageOf(reply.status()));
   if (!reply.ok()) return reply.status();
-  return nlohmann::json::parse(*reply);
+  return ParseJsonText(*reply);
 }
 
 /// Has sixfoldd give the data key to a disk that was mounted a moment ago, as it does for every

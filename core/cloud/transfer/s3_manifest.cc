@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::cloud {
 namespace {
 
@@ -27,7 +29,7 @@ StatusOr<std::vector<S3ManifestEntry>> ParseS3Manifest(std::string_view text) {
   if (text.size() > kMaxS3ManifestBytes ||
       std::ranges::count_if(text, opens_container) > kMaxManifestContainers)
     return InvalidArgument("it is too large; divide the load between several manifests");
-  const nlohmann::json root = nlohmann::json::parse(text, nullptr, /*allow_exceptions=*/false);
+  const nlohmann::json root = TryParseJsonText(text);
   const auto list = root.find("entries");
   if (list == root.end() || !list->is_array())
     return InvalidArgument("it must be a JSON object with the array \"entries\"");
@@ -45,7 +47,7 @@ std::string FormatS3Manifest(const std::vector<S3ManifestEntry>& entries) {
   nlohmann::json root = {{"entries", nlohmann::json::array()}};
   for (const S3ManifestEntry& entry : entries)
     root["entries"].push_back({{"url", ToString(entry.object)}, {"mandatory", entry.mandatory}});
-  return root.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
+  return FormatJsonLossy(root, 2) + "\n";
 }
 
 }  // namespace sixfold::cloud

@@ -10,6 +10,7 @@
 #include <cstring>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/base/random.h"
 #include "core/base/unique_fd.h"
@@ -49,18 +50,14 @@ void RedactSecrets(AuditEntry& value) {
   }
 }
 
-std::string AuditText(const AuditEntry& entry) {
-  return entry.dump(-1, ' ', false, AuditEntry::error_handler_t::replace);
-}
-
 AuditEntry AuditedParameters(const std::string& text) {
   const auto is_shallow = [](int depth, AuditEntry::parse_event_t, AuditEntry&) {
     return depth < kMaxAuditedDepth;
   };
-  AuditEntry parameters = AuditEntry::parse(text, is_shallow, /*allow_exceptions=*/false);
+  AuditEntry parameters = TryParseJsonText<AuditEntry>(text, is_shallow);
   if (!parameters.is_object()) return AuditEntry::object();
   RedactSecrets(parameters);
-  const std::string redacted = AuditText(parameters);
+  const std::string redacted = FormatJsonLossy(parameters);
   if (redacted.size() <= kMaxAuditedParameterBytes) return parameters;
   return {{"truncated", redacted.substr(0, kMaxAuditedParameterBytes)}};
 }
@@ -89,7 +86,7 @@ void AdminAuditLog::RecordRequest(const std::string& request_id,
   entry["action"] = request.action.substr(0, kMaxAuditedTextBytes);
   if (!request.cluster.empty()) entry["cluster"] = request.cluster;
   entry["parameters"] = AuditedParameters(request.parameters);
-  Append(AuditText(entry));
+  Append(FormatJsonLossy(entry));
 }
 
 void AdminAuditLog::RecordResult(const std::string& request_id, int http_status,
@@ -98,7 +95,7 @@ void AdminAuditLog::RecordResult(const std::string& request_id, int http_status,
                    {"request_id", request_id},
                    {"status", http_status}};
   if (!error.empty()) entry["error"] = error.substr(0, kMaxAuditedTextBytes);
-  Append(AuditText(entry));
+  Append(FormatJsonLossy(entry));
 }
 
 void AdminAuditLog::Append(const std::string& line) const {

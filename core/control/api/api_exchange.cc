@@ -1,12 +1,11 @@
 #include "core/control/api/api_exchange.h"
 
+#include "core/base/json_text.h"
 #include "core/control/reconfigure/reconfigurer.h"
 
 namespace sixfold::control {
 
-std::string Serialize(const OrderedJson& json) {
-  return json.dump(-1, ' ', false, OrderedJson::error_handler_t::replace);
-}
+std::string Serialize(const OrderedJson& json) { return FormatJsonLossy(json); }
 
 void SendError(const ApiReply& reply, int http_status, std::string_view text) {
   reply(http_status, Serialize({{"ok", false}, {"error", text}}));

@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/access/admin_audit_log.h"
 #include "core/control/api/api_exchange.h"
 #include "core/control/console/console_files.h"
@@ -13,7 +14,7 @@ namespace {
 
 std::string ErrorTextOf(int http_status, const std::string& body) {
   if (http_status < 400) return "";
-  const auto json = nlohmann::json::parse(body, nullptr, /*allow_exceptions=*/false);
+  const auto json = TryParseJsonText(body);
   return json.contains("error") && json["error"].is_string() ? json["error"].get<std::string>()
                                                              : "";
 }
@@ -124,7 +125,7 @@ void HttpServers::OnConsole(ApiRequest request, const ApiReply& reply) {
   if (request.method == "GET")
     if (const auto file = ConsoleFile(request.path)) return reply(200, std::string(*file));
   const auto refuse = [&reply](int http_status, std::string_view text) {
-    reply(http_status, nlohmann::json{{"ok", false}, {"error", text}}.dump());
+    reply(http_status, FormatJson(nlohmann::json{{"ok", false}, {"error", text}}));
   };
   request.role = tokens_->Check(request.token, clock_.WallMicros() / 1'000'000);
   if (request.role != ApiRole::kUnauthenticated) {

@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/control/api/api_exchange.h"
 #include "core/control/api/openapi_text.h"
@@ -40,7 +41,7 @@ OrderedJson ParseBody(const std::string& body) {
     too_deep |= depth > kMaxBodyDepth;
     return !too_deep;
   };
-  OrderedJson json = OrderedJson::parse(body, keep, /*allow_exceptions=*/false);
+  OrderedJson json = TryParseJsonText<OrderedJson>(body, keep);
   return too_deep ? OrderedJson(OrderedJson::value_t::discarded) : json;
 }
 
@@ -78,7 +79,9 @@ std::optional<uint64_t> DrainTimeoutSeconds(const Exchange& call) {
 }
 
 /// Converts a JSON value to an entry of ConfigValues. JSON is valid YAML, and null removes the key.
-std::string ConfigValueOf(const OrderedJson& value) { return value.is_null() ? "" : value.dump(); }
+std::string ConfigValueOf(const OrderedJson& value) {
+  return value.is_null() ? "" : FormatJson(value);
+}
 
 /// Returns all members of the body, which must be scalars.
 StatusOr<ConfigValues> ScalarValues(const Exchange& call) {

@@ -3,6 +3,8 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::control {
 
 using OrderedJson = nlohmann::ordered_json;
@@ -149,17 +151,17 @@ std::string ServerlessJson(const ClusterDescription& cluster) {
   if (cluster.serverless) json["serverless"] = CapacityRangeJson(*cluster.serverless);
   for (const auto& instance : cluster.instances)
     json["instances"].push_back(InstanceCapacityJson(instance));
-  return json.dump();
+  return FormatJson(json);
 }
 
 std::string StatusJson(const ClusterDescription& cluster) {
   OrderedJson json{{"cluster", cluster.id},
-                   {"health", OrderedJson::parse(cluster.health.ToJson())},
+                   {"health", ParseJsonText<OrderedJson>(cluster.health.ToJson())},
                    {"pid", cluster.pid},
                    {"tags", cluster.tags}};
   json["engine_mode"] = ToString(cluster.engine_mode);
   json["pause"] = PauseJson(cluster.pause);
-  json["encryption"] = OrderedJson::parse(EncryptionJson(cluster.encryption));
+  json["encryption"] = ParseJsonText<OrderedJson>(EncryptionJson(cluster.encryption));
   json["endpoints"] = OrderedJson::array();
   for (const auto& endpoint : cluster.endpoints)
     json["endpoints"].push_back(EndpointJson(endpoint));
@@ -175,7 +177,7 @@ std::string StatusJson(const ClusterDescription& cluster) {
   if (cluster.maintenance_window)
     json["maintenance_window"] = cluster.maintenance_window->ToString();
   if (cluster.backtrack) {
-    json["backtrack"] = OrderedJson::parse(BacktrackStatusJson(
+    json["backtrack"] = ParseJsonText<OrderedJson>(BacktrackStatusJson(
         *cluster.backtrack, cluster.backtrack_window_s, /*with_history=*/false));
   }
   json["copies"] = OrderedJson::array();
@@ -184,9 +186,9 @@ std::string StatusJson(const ClusterDescription& cluster) {
     json["storage"].push_back(StorageDaemonJson(storage));
     for (const CopyStatus& copy : storage.copies) json["copies"].push_back(CopyJson(copy));
   }
-  if (!cluster.nodes.empty()) json["nodes"] = OrderedJson::parse(NodesJson(cluster.nodes));
+  if (!cluster.nodes.empty()) json["nodes"] = ParseJsonText<OrderedJson>(NodesJson(cluster.nodes));
   json["volume"] = VolumeJson(cluster.volume);
-  json["backup"] = OrderedJson::parse(EncodeBackupStatus(cluster.backup));
+  json["backup"] = ParseJsonText<OrderedJson>(EncodeBackupStatus(cluster.backup));
   json["proxy"] = OrderedJson{{"pid", cluster.proxy.pid},
                               {"state", ProcessStateName(cluster.proxy)},
                               {"restarts", cluster.proxy.restarts}};
@@ -194,7 +196,7 @@ std::string StatusJson(const ClusterDescription& cluster) {
                                      {"cpu", cluster.class_limits.cpu},
                                      {"reason", cluster.class_limits.reason}};
   for (const HostDescription& host : cluster.hosts) json["hosts"].push_back(HostJson(host));
-  return json.dump(-1, ' ', false, OrderedJson::error_handler_t::replace);
+  return FormatJsonLossy(json);
 }
 
 }  // namespace sixfold::control

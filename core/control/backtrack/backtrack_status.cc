@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 #include "core/control/monitor/metrics_text.h"
 
@@ -40,7 +41,7 @@ const BacktrackEntry* BacktrackStatus::FindFinished(std::string_view id) const {
 
 StatusOr<BacktrackStatus> ParseBacktrackStatus(std::string_view reply) {
   try {
-    const auto json = nlohmann::json::parse(reply);
+    const auto json = ParseJsonText(reply);
     BacktrackStatus status{.serving = json.at("serving").get<bool>(),
                            .error = json.value("error", "")};
     if (const auto& window = json.at("window"); !window.is_null()) {
@@ -58,7 +59,7 @@ StatusOr<BacktrackStatus> ParseBacktrackStatus(std::string_view reply) {
 }
 
 std::string BacktrackEntryJson(const BacktrackEntry& entry) {
-  return RenderBacktrackEntry(entry).dump();
+  return FormatJson(RenderBacktrackEntry(entry));
 }
 
 std::string BacktrackStatusJson(const BacktrackStatus& status, uint64_t window_s,
@@ -76,7 +77,7 @@ std::string BacktrackStatusJson(const BacktrackStatus& status, uint64_t window_s
     for (const BacktrackEntry& entry : status.history)
       history.push_back(RenderBacktrackEntry(entry));
   }
-  return json.dump();
+  return FormatJson(json);
 }
 
 void AddBacktrackMetrics(const BacktrackStatus& status, MetricsText* text) {

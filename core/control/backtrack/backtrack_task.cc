@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 #include "core/control/backtrack/backtracks.h"
 #include "core/control/failover/election.h"
@@ -16,7 +17,7 @@ constexpr int64_t kBacktrackBeginTimeoutUs = 60'000'000;
 constexpr uint64_t kReaderRestartTimeoutMs = 5'000;
 
 StatusOr<int64_t> BacktrackTargetOf(const OperationRecord& record) {
-  auto parameters = nlohmann::json::parse(record.parameters, nullptr, /*allow_exceptions=*/false);
+  auto parameters = TryParseJsonText(record.parameters);
   if (!parameters.is_object() || !parameters["to"].is_string())
     return Corrupt("the record of operation {} names no time", record.id);
   return ParseUtcTime(parameters["to"].get<std::string>());
@@ -67,7 +68,7 @@ void BacktrackTask::RequestStart() {
   const bool expired = clock_.WallMicros() - record.started_us > kBacktrackBeginTimeoutUs;
   const nlohmann::json request{
       {"cmd", "backtrack"}, {"id", record.id}, {"target_us", expired ? 0 : *target_us}};
-  Send(election_.topology().writer, request.dump(), [this, expired](const auto& reply) {
+  Send(election_.topology().writer, FormatJson(request), [this, expired](const auto& reply) {
     if (reply.ok()) phase_ = Phase::kFollowing;
     if (reply.ok() || absl::IsUnavailable(reply.status())) return StepLater();
     if (!expired) return context_.Finish(reply.status());
@@ -78,7 +79,7 @@ void BacktrackTask::RequestStart() {
 
 void BacktrackTask::RequestCancellation() {
   const nlohmann::json request{{"cmd", "cancel_backtrack"}, {"id", context_.record().id}};
-  Send(election_.topology().writer, request.dump(), [this](const auto& reply) {
+  Send(election_.topology().writer, FormatJson(request), [this](const auto& reply) {
     if (absl::IsNotFound(reply.status())) return context_.Finish(OperationCancelled());
     if (reply.ok() || absl::IsFailedPrecondition(reply.status())) {
       cancellation_pending_ = false;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/base/utc_time.h"
 #include "core/control/backtrack/backtrack_task.h"
@@ -23,7 +24,7 @@ StatusOr<std::string> DecodeBacktrackReply(const std::string& instance_id,
                                            StatusOr<std::string> reply) {
   if (!reply.ok())
     return Unavailable("instance {} is unreachable: {}", instance_id, MessageOf(reply.status()));
-  auto json = nlohmann::json::parse(*reply, nullptr, /*allow_exceptions=*/false);
+  auto json = TryParseJsonText(*reply);
   if (!json.is_object()) return Internal("instance {} sent a malformed reply", instance_id);
   if (json["ok"] == true) return reply;
   const bool has_code = json["code"].is_number_unsigned() && json["code"] != 0;
@@ -95,7 +96,7 @@ void Backtracks::Describe(std::optional<int64_t> target_us, ResultCallback<Backt
   calls_.Keep(
       [&](Call::Done answered) {
         return SendBacktrackRequest(parts_.loop, parts_.instances,
-                                    parts_.election.topology().writer, request.dump(),
+                                    parts_.election.topology().writer, FormatJson(request),
                                     std::move(answered));
       },
       [this, done = std::move(done)](const StatusOr<std::string>& reply) {
@@ -113,7 +114,7 @@ void Backtracks::Start(int64_t target_us, ResultCallback<OperationRecord> done) 
     log::Warning("backtracking cluster {} to {} at an administrator's request", parts_.config.id,
                  to);
     done(parts_.operations.Start(kBacktrackKind, parts_.config.id,
-                                 nlohmann::json{{"to", to}}.dump()));
+                                 FormatJson(nlohmann::json{{"to", to}})));
   });
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/control/backup/verify_task.h"
 
@@ -22,10 +23,6 @@ constexpr size_t kMaxSnapshotTagBytes = 256;
 constexpr uint64_t kListBackupsTimeoutMs = 60'000;
 constexpr uint64_t kScheduleCheckMs = 250;
 constexpr uint64_t kVerifyAfterFailureS = 3600;
-
-std::string DumpJobRequest(const JobRequest& json) {
-  return json.dump(-1, ' ', false, JobRequest::error_handler_t::replace);
-}
 
 Status ValidateSnapshotTags(const TextMap& tags) {
   const auto valid = [](const TextMap::value_type& tag) {
@@ -81,12 +78,12 @@ BackupService::BackupService(const Dependencies& dependencies)
 
 void BackupService::RegisterSnapshotJob(const std::string& kind, const std::string& job) {
   operations_.Register(kind, [this, job](OperationContext& context) {
-    JobRequest request = JobRequest::parse(context.record().parameters);
+    JobRequest request = ParseJsonText<JobRequest>(context.record().parameters);
     request["job"] = job;
     request["token"] = context.record().id;  // A resumed job recognizes its own snapshot by this.
     request["resumed"] = !context.record().checkpoint.empty();
     (void)context.SaveCheckpoint("started");  // Without it, a resumed deletion reports NotFound.
-    return jobs_.MakeTask(context, DumpJobRequest(request));
+    return jobs_.MakeTask(context, FormatJsonLossy(request));
   });
 }
 
@@ -111,7 +108,7 @@ StatusOr<std::string> BackupService::ResolveLocation(const std::string& url) con
 Status BackupService::CheckSnapshotIsIdle(const std::string& name, const std::string& url) const {
   for (const char* kind : {kCreateSnapshotKind, kCopySnapshotKind, kDeleteSnapshotKind}) {
     for (const OperationRecord& operation : operations_.Unfinished(kind)) {
-      const JobRequest other = JobRequest::parse(operation.parameters);
+      const JobRequest other = ParseJsonText<JobRequest>(operation.parameters);
       if (other.value("new_name", other.value("name", "")) == name &&
           other.value("to_url", other.value("url", "")) == url)
         return FailedPrecondition(
@@ -126,12 +123,13 @@ Status BackupService::CheckSnapshotIsIdle(const std::string& name, const std::st
 void BackupService::ListBackups(const std::string& url, const ResultCallback<std::string>& done) {
   const StatusOr<std::string> location = ResolveLocation(url);
   if (!location.ok()) return done(location.status());
-  jobs_.RunShort(DumpJobRequest({{"job", "list"}, {"url", *location}}), kListBackupsTimeoutMs,
+  jobs_.RunShort(FormatJsonLossy(JobRequest{{"job", "list"}, {"url", *location}}),
+                 kListBackupsTimeoutMs,
                  [done, url = *location](const StatusOr<std::string>& result) {
                    if (!result.ok()) return done(result.status());
-                   JobRequest listing = JobRequest::parse(*result);
+                   JobRequest listing = ParseJsonText<JobRequest>(*result);
                    listing["url"] = url;
-                   done(DumpJobRequest(listing));
+                   done(FormatJsonLossy(listing));
                  });
 }
 
@@ -142,8 +140,9 @@ StatusOr<OperationRecord> BackupService::CreateSnapshot(const std::string& name,
   RETURN_IF_ERROR(check_snapshot_());
   ASSIGN_OR_RETURN(const std::string url, ResolveLocation(""));
   RETURN_IF_ERROR(CheckSnapshotIsIdle(name, url));
-  return operations_.Start(kCreateSnapshotKind, config_.id,
-                           DumpJobRequest({{"name", name}, {"url", url}, {"tags", tags}}));
+  return operations_.Start(
+      kCreateSnapshotKind, config_.id,
+      FormatJsonLossy(JobRequest{{"name", name}, {"url", url}, {"tags", tags}}));
 }
 
 void BackupService::TagSnapshot(const std::string& name, const TextMap& set,
@@ -153,9 +152,9 @@ void BackupService::TagSnapshot(const std::string& name, const TextMap& set,
   for (const Status& check : {ValidateSnapshotName(name), ValidateSnapshotTags(set), url.status()})
     if (!check.ok()) return done(check);
   if (const Status idle = CheckSnapshotIsIdle(name, *url); !idle.ok()) return done(idle);
-  jobs_.RunShort(
-      DumpJobRequest({{"job", "tag_snapshot"}, {"name", name}, {"tags", set}, {"remove", remove}}),
-      kListBackupsTimeoutMs, done);
+  jobs_.RunShort(FormatJsonLossy(JobRequest{
+                     {"job", "tag_snapshot"}, {"name", name}, {"tags", set}, {"remove", remove}}),
+                 kListBackupsTimeoutMs, done);
 }
 
 StatusOr<OperationRecord> BackupService::CopySnapshot(const CopySnapshotRequest& request) {
@@ -167,11 +166,11 @@ StatusOr<OperationRecord> BackupService::CopySnapshot(const CopySnapshotRequest&
   RETURN_IF_ERROR(CheckSnapshotIsIdle(request.name, url));
   RETURN_IF_ERROR(CheckSnapshotIsIdle(request.new_name, to_url));
   return operations_.Start(kCopySnapshotKind, config_.id,
-                           DumpJobRequest({{"name", request.name},
-                                           {"url", url},
-                                           {"new_name", request.new_name},
-                                           {"to_url", to_url},
-                                           {"tags", request.tags}}));
+                           FormatJsonLossy(JobRequest{{"name", request.name},
+                                                      {"url", url},
+                                                      {"new_name", request.new_name},
+                                                      {"to_url", to_url},
+                                                      {"tags", request.tags}}));
 }
 
 StatusOr<OperationRecord> BackupService::ExportSnapshot(ExportSnapshotRequest request) {
@@ -188,7 +187,7 @@ StatusOr<OperationRecord> BackupService::DeleteSnapshot(const std::string& name,
   ASSIGN_OR_RETURN(const std::string location, ResolveLocation(url));
   RETURN_IF_ERROR(CheckSnapshotIsIdle(name, location));
   return operations_.Start(kDeleteSnapshotKind, config_.id,
-                           DumpJobRequest({{"name", name}, {"url", location}}));
+                           FormatJsonLossy(JobRequest{{"name", name}, {"url", location}}));
 }
 
 StatusOr<OperationRecord> BackupService::VerifyBackup() {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 
 namespace sixfold::control {
@@ -52,10 +53,6 @@ BackupStatus BackupStatusFromJson(const BackupJson& json) {
   if (json.contains("verification"))
     status.verification = VerificationFromJson(json["verification"]);
   return status;
-}
-
-std::string DumpBackupJson(const BackupJson& json) {
-  return json.dump(-1, ' ', false, BackupJson::error_handler_t::replace);
 }
 
 }  // namespace
@@ -131,24 +128,24 @@ std::string EncodeBackupStatus(const BackupStatus& status) {
     json["intervals"].push_back({{"from_us", interval.from_us}, {"to_us", interval.to_us}});
   if (!status.host.empty()) json["host"] = status.host;
   if (status.verification) json["verification"] = VerificationToJson(*status.verification);
-  return DumpBackupJson(json);
+  return FormatJsonLossy(json);
 }
 
 StatusOr<BackupStatus> ParseBackupStatus(std::string_view text) {
   try {
-    return BackupStatusFromJson(BackupJson::parse(text));
+    return BackupStatusFromJson(ParseJsonText<BackupJson>(text));
   } catch (const BackupJson::exception& error) {
     return Corrupt("the status of the backup is malformed: {}", error.what());
   }
 }
 
 std::string EncodeVerification(const BackupVerification& verification) {
-  return DumpBackupJson(VerificationToJson(verification));
+  return FormatJsonLossy(VerificationToJson(verification));
 }
 
 StatusOr<BackupVerification> ParseVerification(std::string_view text) {
   try {
-    return VerificationFromJson(BackupJson::parse(text));
+    return VerificationFromJson(ParseJsonText<BackupJson>(text));
   } catch (const BackupJson::exception& error) {
     return Corrupt("the result of the last verification is malformed: {}", error.what());
   }

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 
 namespace sixfold::control {
@@ -28,7 +29,7 @@ bool IsNullText(const std::string& text) {
 
 /// Returns true if the result of a job describes a complete export.
 bool IsCompleteExport(const StatusOr<std::string>& result) {
-  return result.ok() && nlohmann::json::parse(*result).contains("manifest");
+  return result.ok() && ParseJsonText(*result).contains("manifest");
 }
 
 }  // namespace
@@ -50,7 +51,7 @@ StatusOr<std::string> EncodeExportRequest(const ExportSnapshotRequest& request) 
       {"to", request.to_url},         {"only", request.only},
       {"compression", compression},   {"null", request.null_text},
       {"file_mib", request.file_mib}, {"annotations", request.annotations}};
-  std::string text = json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  std::string text = FormatJsonLossy(json);
   if (text.size() <= kMaxExportRequestBytes) return text;
   return InvalidArgument("the request is larger than {} KiB; name databases instead of tables",
                          kMaxExportRequestBytes >> 10);
@@ -78,13 +79,13 @@ void ExportTask::Cancel() {
 void ExportTask::StartJob(JobProgram program, std::string_view job, Step next,
                           const std::string& snapshot) {
   const OperationRecord& record = context_.record();
-  auto request = nlohmann::json::parse(record.parameters);
+  auto request = ParseJsonText(record.parameters);
   request["job"] = job;
   request["export_id"] = record.id;
   request["scratch_dir"] = scratch_dir_;
-  request["snapshot"] = nlohmann::json::parse(snapshot);
+  request["snapshot"] = ParseJsonText(snapshot);
   job_ = jobs_.Start(
-      request.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace), record.id,
+      FormatJsonLossy(request), record.id,
       [this](const OperationProgress& progress) { context_.ReportProgress(progress); },
       std::bind_front(next, this), program);
 }

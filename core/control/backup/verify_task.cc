@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 
 namespace sixfold::control {
@@ -21,7 +22,7 @@ VerifyTask::VerifyTask(EventLoop& loop, const Clock& clock, const ClusterConfig&
 void VerifyTask::Run() {
   const nlohmann::json request{{"job", "verify"}, {"scratch_dir", scratch_dir_}};
   job_ = jobs_.Start(
-      request.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace), "verify",
+      FormatJsonLossy(request), "verify",
       [this](const OperationProgress& progress) { context_.ReportProgress(progress); },
       [this](const StatusOr<std::string>& result) {
         if (!absl::IsCancelled(result.status())) Record(result);
@@ -38,7 +39,7 @@ void VerifyTask::Cancel() {
 void VerifyTask::Record(const StatusOr<std::string>& result) {
   BackupVerification verification{.url = url_, .finished_us = clock_.WallMicros()};
   if (result.ok()) {
-    auto json = nlohmann::json::parse(*result);
+    auto json = ParseJsonText(*result);
     if (json["lsn"].is_number_unsigned()) verification.lsn = json["lsn"];
     if (json["bytes"].is_number_unsigned()) verification.bytes = json["bytes"];
   } else {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/control/resources/resource_store.h"
 #include "core/signature/credential_text.h"
@@ -31,12 +32,12 @@ std::string EncodeCreatedKey(const AccessKeyEntry& entry) {
                       {"role", entry.key.role},
                       {"created_us", entry.created_us}};
   if (entry.key.db_users) json["db_users"] = *entry.key.db_users;
-  return json.dump();
+  return FormatJson(json);
 }
 
 std::optional<AccessKeyEntry> DecodeCreatedKey(const std::string& id, const std::string& text) {
   try {
-    const nlohmann::json json = nlohmann::json::parse(text);
+    const nlohmann::json json = ParseJsonText(text);
     AccessKeyEntry entry{.key = {id, json.at("secret_key"), json.at("role")},
                          .created_us = json.at("created_us")};
     if (json.contains("db_users"))

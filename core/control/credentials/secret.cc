@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::control {
 namespace {
 
@@ -158,7 +160,7 @@ nlohmann::ordered_json SecretJson(const Secret& secret, bool with_values) {
 
 StatusOr<Secret> DecodeSecret(const std::string& text) {
   try {
-    const nlohmann::json json = nlohmann::json::parse(text);
+    const nlohmann::json json = ParseJsonText(text);
     Secret secret{.id = json.at("id"),
                   .name = json.at("name"),
                   .description = json.at("description"),

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/resources/resource_store.h"
 #include "core/signature/credential_text.h"
 
@@ -134,7 +135,7 @@ void Secrets::Store(Edit edit, const ResultCallback<Secret>& done) {
     std::erase_if(records, [&secrets](const auto& record) {
       return !std::ranges::binary_search(secrets, record.first, {}, &Secret::name);
     });
-    records[result->name] = SecretJson(*result, /*with_values=*/true).dump();
+    records[result->name] = FormatJson(SecretJson(*result, /*with_values=*/true));
     if (IsPurged(*result, now_us)) records.erase(result->name);
     if (result->deleted_us != 0 || RecordBytes(records) <= kMaxSecretsBytes) return OkStatus();
     return FailedPrecondition("all secrets together may take at most {} bytes; delete some",

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/disks/mount_overlap.h"
 #include "core/control/state/preflight.h"
 
@@ -65,7 +66,7 @@ void DiskService::List(const ResultCallback<std::string>& done) {
       }
     }
     const nlohmann::ordered_json document = {{"ok", true}, {"disks", std::move(disks)}};
-    done(document.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
+    done(FormatJsonLossy(document));
   });
 }
 

@@ -4,19 +4,17 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::control {
 namespace {
 
 constexpr uint64_t kDiskStepUs = 200'000;
 
-std::string DiskJsonText(const nlohmann::ordered_json& json) {
-  return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-}
-
 /// Converts a storage daemon's reply, whose error starts with the name of its code.
 Status StatusOfDiskReply(const StatusOr<std::string>& reply) {
   if (!reply.ok()) return Unavailable("{}", MessageOf(reply.status()));
-  const auto json = nlohmann::json::parse(*reply, nullptr, /*allow_exceptions=*/false);
+  const auto json = TryParseJsonText(*reply);
   if (!json.is_object()) return Internal("the storage daemon sent a malformed reply: {}", *reply);
   if (!json.contains("error")) return OkStatus();
   const std::string error = json["error"].is_string() ? json["error"].get<std::string>() : *reply;
@@ -40,18 +38,20 @@ std::vector<std::string> OtherClustersOn(const std::string& path) {
 }  // namespace
 
 std::string DiskRequest::Encode() const {
-  return DiskJsonText({{"az", az}, {"path", path}, {"was_listed", was_listed}, {"force", force}});
+  return FormatJsonLossy(nlohmann::ordered_json{
+      {"az", az}, {"path", path}, {"was_listed", was_listed}, {"force", force}});
 }
 
 DiskRequest DiskRequest::Parse(const std::string& text) {
-  const auto json = nlohmann::json::parse(text, nullptr, /*allow_exceptions=*/false);
+  const auto json = TryParseJsonText(text);
   if (!json.is_object()) return {};
   return {json.value("az", ""), json.value("path", ""), json.value("was_listed", false),
           json.value("force", false)};
 }
 
 std::string DiskCommand(std::string_view action, const std::string& path) {
-  return DiskJsonText({{"cmd", "disk"}, {"action", action}, {"mount", path}});
+  return FormatJsonLossy(
+      nlohmann::ordered_json{{"cmd", "disk"}, {"action", action}, {"mount", path}});
 }
 
 DiskTask::DiskTask(const Dependencies& dependencies, const Operations& operations,
@@ -198,7 +198,7 @@ void DiskTask::Finish() {
     const bool local = dependencies_.config.IsLocal(az());
     result["other_clusters"] = local ? OtherClustersOn(request_.path) : std::vector<std::string>();
   }
-  context_.Finish(DiskJsonText(result));
+  context_.Finish(FormatJsonLossy(result));
 }
 
 }  // namespace sixfold::control

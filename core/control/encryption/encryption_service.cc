@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/config/data_key_files.h"
 #include "core/control/encryption/memory_exposure.h"
@@ -32,7 +33,7 @@ StatusOr<RotationResult> ParseRewrapResult(const StatusOr<std::string>& text) {
   RETURN_IF_ERROR(WithContext(text.status(), "cannot rewrap the key of the backup"));
   RotationResult result{.backup_rotated = true};
   try {
-    nlohmann::json::parse(*text).at("needed_keys").get_to(result.needed_keys);
+    ParseJsonText(*text).at("needed_keys").get_to(result.needed_keys);
   } catch (const nlohmann::json::exception& error) {
     return Unavailable("sixfold-backup returned an invalid result: {}", error.what());
   }
@@ -182,11 +183,10 @@ void EncryptionService::RewrapBackup(const EncryptionConfig& target, bool keep_p
       {"encryption", MasterKeyJson(target)},
       {"master_keys", nlohmann::json::array({MasterKeyJson(entry_->cluster.encryption)})},
       {"keep_previous", keep_previous}};
-  dependencies_.backup_jobs.RunShort(
-      request.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace),
-      kRewrapBackupTimeoutMs, [done, alive = alive_](const StatusOr<std::string>& result) {
-        if (*alive) done(ParseRewrapResult(result));
-      });
+  dependencies_.backup_jobs.RunShort(FormatJsonLossy(request), kRewrapBackupTimeoutMs,
+                                     [done, alive = alive_](const StatusOr<std::string>& result) {
+                                       if (*alive) done(ParseRewrapResult(result));
+                                     });
 }
 
 void EncryptionService::OnApplied(ChangeSummary* summary) {

@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/monitor/metrics_text.h"
 
 namespace sixfold::control {
@@ -17,7 +18,7 @@ std::string EncryptionJson(const EncryptionStatus& status) {
     json["problem"] = status.problem;
     json["warnings"] = status.warnings;
   }
-  return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
+  return FormatJsonLossy(json);
 }
 
 void AddEncryptionMetrics(const EncryptionStatus& status, MetricsText* text) {

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <vector>
 
+#include "core/base/json_text.h"
 #include "core/control/hosts/etcd_client.h"
 
 namespace sixfold::control {
@@ -13,9 +14,7 @@ namespace {
 
 constexpr std::string_view kJoinTokenPrefix = "sixfold-join-1.";
 
-std::string JoinLineOf(const nlohmann::json& json) {
-  return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
-}
+std::string JoinLineOf(const nlohmann::json& json) { return FormatJsonLossy(json) + "\n"; }
 
 }  // namespace
 
@@ -41,7 +40,7 @@ std::string JoinRequest::Encode() const {
 }
 
 StatusOr<JoinRequest> JoinRequest::Parse(const std::string& text) try {
-  const auto json = nlohmann::json::parse(text);
+  const auto json = ParseJsonText(text);
   return JoinRequest{json.at("host"), json.at("secret"), json.at("public_key")};
 } catch (const nlohmann::json::exception&) {
   return InvalidArgument("the request to join is malformed");
@@ -55,7 +54,7 @@ std::string JoinReply::Encode(const StatusOr<JoinReply>& reply) {
 }
 
 StatusOr<JoinReply> JoinReply::Parse(const std::string& text) try {
-  const auto json = nlohmann::json::parse(text);
+  const auto json = ParseJsonText(text);
   if (json.contains("error")) return FailedPrecondition("{}", json.at("error").get<std::string>());
   ASSIGN_OR_RETURN(std::string configuration,
                    DecodeBase64(json.at("configuration").get<std::string>()));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 
 namespace sixfold::control {
@@ -33,7 +34,7 @@ Status EventHistory::Load(const std::string& directory) {
   ASSIGN_OR_RETURN(store_, KeyStore::Open(directory, "event history", kMaxHistoryBytes));
   return store_->Scan("0", [this](std::string_view key, std::string_view value) {
     try {
-      auto event = nlohmann::json::parse(value);
+      auto event = ParseJsonText(value);
       event.emplace("host_only", false);  // Earlier releases did not store this member.
       Append(event.get<Event>());
     } catch (const nlohmann::json::exception& error) {
@@ -55,9 +56,7 @@ void EventHistory::Record(const std::string& cluster, EventSource source,
               .category = std::string(kEventCategoryNames[static_cast<size_t>(category)]),
               .message = message.substr(0, kMaxEventMessageBytes),
               .host_only = scope == EventScope::kThisHost};
-  unwritten_.emplace_back(
-      KeyOfEvent(event),
-      nlohmann::json(event).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
+  unwritten_.emplace_back(KeyOfEvent(event), FormatJsonLossy(nlohmann::json(event)));
   Append(std::move(event));
   if (!std::exchange(flush_scheduled_, true))
     flush_ = loop_.After(kEventFlushDelayUs, [this] { Flush(); });

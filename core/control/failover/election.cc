@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/control/failover/failover_target.h"
 #include "core/control/failover/promote_reply.h"
@@ -495,7 +496,7 @@ void Election::Demote(const std::string& old_writer) {
 
 void Election::OnDemoted(const std::string& old_writer, const std::string& target,
                          const StatusOr<std::string>& reply) {
-  const Json json = reply.ok() ? Json::parse(*reply, nullptr, /*allow_exceptions=*/false) : Json();
+  const Json json = reply.ok() ? TryParseJsonText(*reply) : Json();
   if (!json.is_object() || !json.value("ok", false)) {
     log::Warning("cannot demote writer {} ({}); it will be fenced when {} opens the volume",
                  old_writer, reply.ok() ? *reply : std::string(MessageOf(reply.status())), target);

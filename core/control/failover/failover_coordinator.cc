@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/hosts/peer_hosts.h"
 #include "core/control/supervisor/instance_list.h"
 
@@ -16,7 +17,7 @@ constexpr uint64_t kRemoteRebootMs = 180'000;  // Longer than the other host's o
 
 StatusOr<FailoverResult> ParseFailoverReply(const StatusOr<std::string>& reply) {
   if (!reply.ok()) return reply.status();
-  Json json = Json::parse(*reply, nullptr, /*allow_exceptions=*/false);
+  Json json = TryParseJsonText(*reply);
   if (!json.is_object() || !json["writer"].is_string() || !json["epoch"].is_number_unsigned())
     return Internal("the leader sent a malformed reply to a failover request: {}", *reply);
   return FailoverResult{json["writer"].get<std::string>(), json["epoch"].get<uint64_t>()};
@@ -25,7 +26,7 @@ StatusOr<FailoverResult> ParseFailoverReply(const StatusOr<std::string>& reply) 
 }  // namespace
 
 std::string EncodeFailoverReply(const FailoverResult& result) {
-  return Json{{"ok", true}, {"writer", result.writer}, {"epoch", result.epoch}}.dump();
+  return FormatJson(Json{{"ok", true}, {"writer", result.writer}, {"epoch", result.epoch}});
 }
 
 FailoverCoordinator::FailoverCoordinator(EventLoop& loop, const Clock& clock,
@@ -63,7 +64,7 @@ void FailoverCoordinator::Failover(const std::string& target, uint64_t drain_tim
     return done(
         Unavailable("cannot fail over: the cluster has no leader at the moment; try again"));
   const Json request{{"cmd", "failover"}, {"to", target}, {"drain_timeout_ms", drain_timeout_ms}};
-  peers_.CallHost(leader, request.dump(), drain_timeout_ms + kForwardTimeoutMs,
+  peers_.CallHost(leader, FormatJson(request), drain_timeout_ms + kForwardTimeoutMs,
                   [done](const StatusOr<std::string>& reply) { done(ParseFailoverReply(reply)); });
 }
 
@@ -80,7 +81,7 @@ void FailoverCoordinator::KeepWriter(const std::string& id, const StatusCallback
   const std::string leader = store_.leader();
   if (store_.is_leader() || leader == config_.this_host || config_.FindHost(leader) == nullptr)
     return done(election_.KeepWriter(id));
-  peers_.CallHost(leader, Json{{"cmd", "keep_writer"}, {"instance", id}}.dump(),
+  peers_.CallHost(leader, FormatJson(Json{{"cmd", "keep_writer"}, {"instance", id}}),
                   config_.settings.host_timeout_ms,
                   [done](const StatusOr<std::string>& reply) { done(reply.status()); });
 }
@@ -94,7 +95,7 @@ void FailoverCoordinator::Reboot(const std::string& id, uint64_t drain_timeout_m
                                        {"instance", id},
                                        {"drain_timeout_ms", drain_timeout_ms},
                                        {"turn", maintenance_turn}};
-  peers_.CallHost(config_.HostOf(instance->config()), request.dump(),
+  peers_.CallHost(config_.HostOf(instance->config()), FormatJson(request),
                   drain_timeout_ms + kRemoteRebootMs,
                   [done](const StatusOr<std::string>& reply) { done(reply.status()); });
 }

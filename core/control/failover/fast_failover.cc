@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/control/failover/failover_target.h"
 #include "core/control/failover/promote_reply.h"
@@ -19,7 +20,7 @@ constexpr ptrdiff_t kConfirmingAzs = 2;
 /// Returns true if `reply` says that the writer of `epoch` has been silent for `silence_ms`.
 bool ConfirmsSilence(const StatusOr<std::string>& reply, Epoch epoch, uint64_t silence_ms) {
   if (!reply.ok()) return false;
-  nlohmann::json json = nlohmann::json::parse(*reply, nullptr, /*allow_exceptions=*/false);
+  nlohmann::json json = TryParseJsonText(*reply);
   return json.is_object() && json["epoch"] == epoch.value() &&
          json["silent_ms"].is_number_unsigned() && json["silent_ms"] >= silence_ms;
 }

@@ -2,11 +2,13 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::control {
 
 StatusOr<Epoch> PromotedEpoch(const StatusOr<std::string>& reply) {
   if (!reply.ok()) return reply.status();
-  const auto json = nlohmann::json::parse(*reply, nullptr, /*allow_exceptions=*/false);
+  const auto json = TryParseJsonText(*reply);
   if (!json.is_object()) return Internal("malformed reply to the promote request: \"{}\"", *reply);
   if (!json.value("ok", false))
     return FailedPrecondition("{}", json.value("error", "no reason given"));

@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/gateway/tunnel.h"
 
 namespace sixfold::control {
@@ -10,10 +11,6 @@ namespace {
 /// Regions exchange their status every second, so a working connection is never silent this long.
 constexpr uint64_t kRegionSilenceUs = 5'000'000;
 constexpr auto kRegionRequestType = static_cast<uint16_t>(GatewayMessage::kRequest);
-
-std::string RegionMessageText(const nlohmann::json& json) {
-  return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-}
 
 StatusOr<std::string> OutcomeOfRegionReply(nlohmann::json& json) {
   if (json["reply"].is_string()) return json["reply"].get<std::string>();
@@ -30,17 +27,17 @@ void FinishRegionCall(const std::weak_ptr<Call::State>& call, StatusOr<std::stri
 }  // namespace
 
 StatusOr<std::pair<uint64_t, std::string>> ParseRegionRequest(std::string_view message) {
-  auto json = nlohmann::json::parse(message, nullptr, /*allow_exceptions=*/false);
+  auto json = TryParseJsonText(message);
   if (!json.is_object() || !json["tag"].is_number_unsigned() || !json["request"].is_string())
     return InvalidArgument("the request is malformed");
   return std::pair(json["tag"].get<uint64_t>(), json["request"].get<std::string>());
 }
 
 std::string EncodeRegionReply(uint64_t tag, const StatusOr<std::string>& reply) {
-  if (reply.ok()) return RegionMessageText({{"tag", tag}, {"reply", *reply}});
-  return RegionMessageText({{"tag", tag},
-                            {"code", static_cast<int>(reply.status().code())},
-                            {"error", MessageOf(reply.status())}});
+  if (reply.ok()) return FormatJsonLossy(nlohmann::json{{"tag", tag}, {"reply", *reply}});
+  return FormatJsonLossy(nlohmann::json{{"tag", tag},
+                                        {"code", static_cast<int>(reply.status().code())},
+                                        {"error", MessageOf(reply.status())}});
 }
 
 RegionLink::~RegionLink() {
@@ -60,7 +57,7 @@ Call RegionLink::Send(std::string_view request, uint64_t timeout_ms, Call::Done 
   std::erase_if(pending_, [](const auto& entry) { return entry.second.expired(); });
   const uint64_t tag = next_tag_++;
   pending_[tag] = state;
-  unsent_[tag] = RegionMessageText({{"tag", tag}, {"request", request}});
+  unsent_[tag] = FormatJsonLossy(nlohmann::json{{"tag", tag}, {"request", request}});
   connection_ != nullptr ? SendUnsent() : Connect();
   return Call(std::move(state));
 }
@@ -90,7 +87,7 @@ void RegionLink::SendUnsent() {
 
 void RegionLink::OnReply(std::string_view message) {
   silence_.Cancel();
-  auto json = nlohmann::json::parse(message, nullptr, /*allow_exceptions=*/false);
+  auto json = TryParseJsonText(message);
   if (!json.is_object() || !json["tag"].is_number_unsigned()) return;
   if (const auto call = pending_.extract(json["tag"].get<uint64_t>()))
     FinishRegionCall(call.mapped(), OutcomeOfRegionReply(json));

@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/topology/client_refusal.h"
 
 namespace sixfold::control {
@@ -94,7 +95,7 @@ void TunnelListeners::OnConnected(uint64_t id, std::unique_ptr<Connection> conne
       });
   const nlohmann::json request{{"target", listeners_.at(caller.listener).target},
                                {"client", caller.address}};
-  caller.tunnel->Send(GatewayMessage::kOpen, request.dump());
+  caller.tunnel->Send(GatewayMessage::kOpen, FormatJson(request));
 }
 
 void TunnelListeners::OnAnswer(uint64_t id, GatewayMessage answer) {

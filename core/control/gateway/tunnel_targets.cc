@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/net/tcp_options.h"
 #include "core/protocol/proxy_header.h"
 #include "core/topology/unix_socket.h"
@@ -89,7 +90,7 @@ void TunnelTargets::Reply(uint64_t connection, const std::string& reply) {
 }
 
 void TunnelTargets::Open(Incoming& incoming, std::string_view request) {
-  auto json = nlohmann::json::parse(request, nullptr, /*allow_exceptions=*/false);
+  auto json = TryParseJsonText(request);
   const bool valid = json.is_object() && json["target"].is_string() && json["client"].is_string();
   const auto target = valid ? targets_.find(json["target"].get<std::string>()) : targets_.end();
   if (target == targets_.end()) return incoming.tunnel->Send(GatewayMessage::kNoTarget);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 
 namespace sixfold::control {
@@ -97,7 +98,7 @@ void GlobalCatalog::Merge(const GlobalRecords& received) {
 
 std::string GlobalCatalog::EndpointOf(const std::string& uuid) const {
   const std::string* const text = store_.Find(kGlobalEndpointKind, uuid);
-  const auto json = nlohmann::json::parse(text != nullptr ? *text : "0", nullptr, false);
+  const auto json = TryParseJsonText(text != nullptr ? *text : "0");
   return json.is_string() ? json.get<std::string>() : "";
 }
 
@@ -105,7 +106,7 @@ void GlobalCatalog::SetEndpoint(const std::string& uuid, const std::string& addr
                                 StatusCallback done) {
   const auto apply = [uuid, address](Resources& stored) {
     stored.erase(uuid);
-    if (!address.empty()) stored[uuid] = nlohmann::json(address).dump();
+    if (!address.empty()) stored[uuid] = FormatJson(nlohmann::json(address));
     return OkStatus();
   };
   store_.Update(kGlobalEndpointKind, apply, Track(std::move(done)));

@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/global/global_clusters.h"
 #include "core/control/monitor/metrics_text.h"
 
@@ -124,10 +125,6 @@ GlobalJson GlobalClusterJson(GlobalClusters& global, const GlobalRecord& record)
           {"members", std::move(members)}};
 }
 
-std::string GlobalJsonText(const GlobalJson& json) {
-  return json.dump(-1, ' ', false, GlobalJson::error_handler_t::replace);
-}
-
 /// Adds one sample for each member for which `value` returns one.
 void AddGlobalMemberMetric(
     GlobalClusters& global, MetricsText& text, std::string_view name, std::string_view help,
@@ -155,7 +152,7 @@ void AddPeerRegionMetrics(const PeerRegions& peers, MetricsText& text) {
 }  // namespace
 
 std::string DescribeGlobalCluster(GlobalClusters& global, const GlobalRecord& record) {
-  return GlobalJsonText(GlobalClusterJson(global, record));
+  return FormatJsonLossy(GlobalClusterJson(global, record));
 }
 
 std::string DescribeGlobalClusters(GlobalClusters& global) {
@@ -167,18 +164,19 @@ std::string DescribeGlobalClusters(GlobalClusters& global) {
                        {"problem", peer.outcome ? MessageOf(*peer.outcome) : ""}});
   for (const auto& [uuid, record] : global.catalog().records())
     if (record.exists()) clusters.push_back(GlobalClusterJson(global, record));
-  return GlobalJsonText({{"ok", true},
-                         {"region", global.region()},
-                         {"regions", std::move(regions)},
-                         {"global_clusters", std::move(clusters)}});
+  return FormatJsonLossy(GlobalJson{{"ok", true},
+                                    {"region", global.region()},
+                                    {"regions", std::move(regions)},
+                                    {"global_clusters", std::move(clusters)}});
 }
 
 std::string DescribeGlobalMembership(const GlobalRecords& records, const std::string& volume) {
   for (const auto& [uuid, record] : records)
     for (const auto& [key, member] : record.members)
       if (member.live() && member.volume == volume)
-        return GlobalJsonText({{"id", record.settings.id},
-                               {"role", key == record.primary.member ? "primary" : "secondary"}});
+        return FormatJsonLossy(
+            GlobalJson{{"id", record.settings.id},
+                       {"role", key == record.primary.member ? "primary" : "secondary"}});
   return "null";
 }
 

@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "core/base/checksum.h"
+#include "core/base/json_text.h"
 
 namespace sixfold::control {
 
@@ -30,7 +31,7 @@ constexpr uint64_t kGenerationsPerRound = 1'000;
 
 template <typename Part>
 std::string RecordPartText(const Part& part) {
-  return nlohmann::json(part).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return FormatJsonLossy(nlohmann::json(part));
 }
 
 /// Keeps the value of higher rank. The text breaks a tie, in the same way in every region.
@@ -90,7 +91,7 @@ std::string EncodeGlobalRecord(const GlobalRecord& record) { return RecordPartTe
 
 StatusOr<GlobalRecord> ParseGlobalRecord(std::string_view text) {
   try {
-    const auto record = nlohmann::json::parse(text).get<GlobalRecord>();
+    const auto record = ParseJsonText(text).get<GlobalRecord>();
     if (!record.uuid.empty() && std::ranges::all_of(record.members, IsValidGlobalMember))
       return record;
     return Corrupt("the record of global cluster {} is invalid", record.settings.id);

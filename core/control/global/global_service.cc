@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/random.h"
 #include "core/base/uuid.h"
 #include "core/control/global/global_clusters.h"
@@ -200,7 +201,7 @@ void GlobalService::ChangePrimary(const MemberRequest& request, PrimaryChange ch
   if (!allowed.ok()) return done(allowed);
   const bool failover = change == PrimaryChange::kFailover;
   const std::string message =
-      nlohmann::json{{"uuid", record.uuid}, {"target", *key}, {"failover", failover}}.dump();
+      FormatJson(nlohmann::json{{"uuid", record.uuid}, {"target", *key}, {"failover", failover}});
   const StatusCallback follow =
       ThenFollow(failover ? kGlobalFailoverKind : kGlobalSwitchoverKind, record.uuid, *key, done);
   const std::string& region = RegionOfPrimaryChange(record, *key, change);
@@ -213,7 +214,7 @@ void GlobalService::ChangePrimary(const MemberRequest& request, PrimaryChange ch
 }
 
 void GlobalService::RecordPrimaryChange(const std::string& request, const StatusCallback& done) {
-  auto json = nlohmann::json::parse(request, nullptr, /*allow_exceptions=*/false);
+  auto json = TryParseJsonText(request);
   if (!json.is_object() || !json["uuid"].is_string() || !json["target"].is_string())
     return done(InvalidArgument("the request is malformed"));
   const auto change =

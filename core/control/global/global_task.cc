@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/global/global_description.h"
 #include "core/control/view/cluster_view.h"
 
@@ -19,7 +20,8 @@ StatusOr<OperationRecord> StartGlobalTask(Operations& operations, const std::str
                                   {"uuid", record.uuid},
                                   {"member", key},
                                   {"generation", record.primary.generation}};
-  const auto operation = operations.Start(kind, record.members.at(key).cluster, parameters.dump());
+  const auto operation =
+      operations.Start(kind, record.members.at(key).cluster, FormatJson(parameters));
   if (operation.ok()) return operation;
   return WithContext(operation.status(),
                      "the change is under way, but only `sixfoldctl global status` can follow it");
@@ -27,7 +29,7 @@ StatusOr<OperationRecord> StartGlobalTask(Operations& operations, const std::str
 
 GlobalTask::GlobalTask(GlobalClusters& global, OperationContext& context)
     : global_(global), context_(context) {
-  const auto parameters = nlohmann::json::parse(context.record().parameters, nullptr, false);
+  const auto parameters = TryParseJsonText(context.record().parameters);
   if (!parameters.is_object()) return;
   uuid_ = parameters.value("uuid", "");
   key_ = parameters.value("member", "");

@@ -2,6 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::control {
 namespace {
 
@@ -64,12 +66,12 @@ std::string MemberReports::Encode() const {
   nlohmann::json json = nlohmann::json::object();
   for (const auto& [key, entry] : entries_)
     if (Fresh(key) != nullptr) json[key] = MemberReportJson(entry.report);
-  return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return FormatJsonLossy(json);
 }
 
 Status MemberReports::Merge(std::string_view text) {
   try {
-    const auto reports = nlohmann::json::parse(text);
+    const auto reports = ParseJsonText(text);
     for (const auto& [key, json] : reports.items()) {
       MemberReport report = MemberReportOf(json);
       const MemberReport* const known = Last(key);

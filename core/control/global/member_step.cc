@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::control {
 namespace {
 
@@ -10,7 +12,7 @@ using StepKind = MemberStep::Kind;
 using topology::ReplicatorStatus;
 
 MemberStep CommandStep(const nlohmann::json& command) {
-  return {StepKind::kCommand, command.dump()};
+  return {StepKind::kCommand, FormatJson(command)};
 }
 
 MemberStep PromotionStep(uint64_t generation, bool force) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 
 namespace sixfold::control {
@@ -104,14 +105,14 @@ std::string PeerRegions::EncodeMessage(const std::string& request) const {
   std::vector<std::string> records;
   for (const auto& [uuid, record] : catalog_.records())
     records.push_back(EncodeGlobalRecord(record));
-  return nlohmann::json{{"records", records}, {"reports", reports_.Encode()}, {"request", request}}
-      .dump();
+  return FormatJson(
+      nlohmann::json{{"records", records}, {"reports", reports_.Encode()}, {"request", request}});
 }
 
 StatusOr<std::string> PeerRegions::MergeMessage(const StatusOr<std::string>& message) {
   RETURN_IF_ERROR(message.status());
   try {
-    const auto json = nlohmann::json::parse(*message);
+    const auto json = ParseJsonText(*message);
     GlobalRecords records;
     for (const nlohmann::json& text : json.at("records")) {
       ASSIGN_OR_RETURN(const GlobalRecord record, ParseGlobalRecord(text.get<std::string>()));

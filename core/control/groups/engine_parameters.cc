@@ -2,6 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::control {
 namespace {
 
@@ -14,14 +16,14 @@ auto ReadJobResult(const StatusOr<std::string>& result, Read read)
     -> StatusOr<decltype(read(nlohmann::json()))> {
   RETURN_IF_ERROR(result.status());
   try {
-    return read(nlohmann::json::parse(*result));
+    return read(ParseJsonText(*result));
   } catch (const nlohmann::json::exception& error) {
     return Internal("sixfold-compute printed a malformed result: {}", error.what());
   }
 }
 
 EngineParameters::Description DescriptionOfEngine(const nlohmann::json& result) {
-  EngineParameters::Description description{result.at("parameters").dump(), {}};
+  EngineParameters::Description description{FormatJson(result.at("parameters")), {}};
   for (const auto& row : result.at("parameters"))
     description.dynamic[row.at("name").get<std::string>()] = row.at("dynamic").get<bool>();
   return description;
@@ -53,8 +55,7 @@ void EngineParameters::Describe(const ResultCallback<const Description*>& done) 
 void EngineParameters::Check(const TextMap& values,
                              const ResultCallback<std::vector<std::string>>& done) {
   if (values.empty()) return done(std::vector<std::string>());
-  const std::string text =
-      nlohmann::json(values).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  const std::string text = FormatJsonLossy(nlohmann::json(values));
   if (text.size() > kMaxCheckedBytes)
     return done(
         InvalidArgument("the parameters exceed {} bytes; set fewer at a time", kMaxCheckedBytes));

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::control {
 
 void Health::Add(HealthReason reason) {
@@ -23,7 +25,7 @@ std::string Health::ToJson() const {
       {"writable", writable}, {"reasons", texts},
       {"missing", missing},   {"warnings", warnings},
       {"paused", paused},     {"secondary", secondary}};
-  return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
+  return FormatJsonLossy(json);
 }
 
 }  // namespace sixfold::control

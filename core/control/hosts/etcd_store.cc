@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/check.h"
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 
 namespace sixfold::control {
@@ -42,7 +43,8 @@ std::string PutWhere(const Json& compare, const std::string& key, const std::str
                      const std::string& lease = "") {
   Json put{{"key", EncodeBase64(key)}, {"value", EncodeBase64(value)}};
   if (!lease.empty()) put["lease"] = lease;
-  return Json{{"compare", compare}, {"success", Json::array({Json{{"request_put", put}}})}}.dump();
+  return FormatJson(
+      Json{{"compare", compare}, {"success", Json::array({Json{{"request_put", put}}})}});
 }
 
 }  // namespace
@@ -136,7 +138,7 @@ void EtcdStore::Resign() {
 void EtcdStore::Revoke() {
   if (lease_.empty()) return;
   const std::string lease = std::exchange(lease_, "");
-  client_.Post("/v3/lease/revoke", Json{{"ID", lease}}.dump(), [](const auto&) {});
+  client_.Post("/v3/lease/revoke", FormatJson(Json{{"ID", lease}}), [](const auto&) {});
 }
 
 /// Sends the most urgent request that is due, unless one is in progress.
@@ -180,22 +182,22 @@ void EtcdStore::OnRequestFailed(const std::string& last_error) {
 }
 
 void EtcdStore::GrantLease() {
-  Post("/v3/lease/grant", Json{{"TTL", config_.etcd.lease_s}, {"ID", 0}}.dump(),
+  Post("/v3/lease/grant", FormatJson(Json{{"TTL", config_.etcd.lease_s}, {"ID", 0}}),
        &EtcdStore::OnGranted);
 }
 
 void EtcdStore::OnGranted(const std::string& json, uint64_t sent_ms) {
-  lease_ = Json::parse(json).at("ID").get<std::string>();
+  lease_ = ParseJsonText(json).at("ID").get<std::string>();
   renewed_ms_ = sent_ms;
   lease_until_ms_ = sent_ms + config_.etcd.lease_s * 900;
 }
 
 void EtcdStore::KeepAlive() {
-  Post("/v3/lease/keepalive", Json{{"ID", lease_}}.dump(), &EtcdStore::OnLeaseRenewed);
+  Post("/v3/lease/keepalive", FormatJson(Json{{"ID", lease_}}), &EtcdStore::OnLeaseRenewed);
 }
 
 void EtcdStore::OnLeaseRenewed(const std::string& json, uint64_t sent_ms) {
-  const Json result = Json::parse(json).at("result");
+  const Json result = ParseJsonText(json).at("result");
   if (TextOf(result, "TTL", "0") == "0")
     return LoseLease("etcd reports that its lease has expired");
   renewed_ms_ = sent_ms;
@@ -208,14 +210,14 @@ void EtcdStore::ReadKeys() {
   std::string end = Key("");
   ++end.back();  // The end of the prefix range: "0" follows "/" in ASCII.
   Post("/v3/kv/range",
-       Json{{"key", EncodeBase64(Key(""))}, {"range_end", EncodeBase64(end)}}.dump(),
+       FormatJson(Json{{"key", EncodeBase64(Key(""))}, {"range_end", EncodeBase64(end)}}),
        &EtcdStore::OnRead);
 }
 
 void EtcdStore::OnRead(const std::string& json, uint64_t) {
   std::string leader, record, revision = "0", volume, readers;
   bool created = false;
-  const Json answer = Json::parse(json);
+  const Json answer = ParseJsonText(json);
   for (const Json& entry : answer.value("kvs", Json::array())) {
     const std::string key = DecodeBase64(entry.at("key").get<std::string>()).value_or("");
     const std::string value = DecodeBase64(TextOf(entry, "value", "")).value_or("");
@@ -275,7 +277,7 @@ void EtcdStore::StoreReaders() {
 }
 
 void EtcdStore::OnRecordStored(const std::string& json, uint64_t) {
-  const Json answer = Json::parse(json);
+  const Json answer = ParseJsonText(json);
   if (!answer.value("succeeded", false)) {
     storing_.reset();
     read_due_ = true;

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/check.h"
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/base/net/posix_network.h"
 
@@ -136,7 +137,7 @@ Call HostLinks::SendRequest(const std::string& host, const std::string& to,
   if (peer.sent_ms == 0) peer.sent_ms = clock_.MonotonicMillis();
   const Json message{
       {"cluster", config_.id}, {"tag", tag}, {"to", to}, {"request", std::string(request)}};
-  peer.connection->Send(kRequest, message.dump());
+  peer.connection->Send(kRequest, FormatJson(message));
   state->limit = loop_.After(timeout_ms * 1000, [weak, host, to, timeout_ms] {
     if (const auto self = weak.lock())
       self->Finish(
@@ -148,7 +149,7 @@ Call HostLinks::SendRequest(const std::string& host, const std::string& to,
 void HostLinks::OnReply(Peer& peer, std::string_view body) {
   peer.sent_ms = 0;
   std::erase_if(peer.pending, [](const auto& entry) { return entry.second.expired(); });
-  const Json json = Json::parse(body, nullptr, /*allow_exceptions=*/false);
+  const Json json = TryParseJsonText(body);
   if (!json.is_object() || !json.contains("tag") || !json["tag"].is_number_unsigned()) return;
   const auto found = peer.pending.find(json["tag"].get<uint64_t>());
   if (found == peer.pending.end()) return;  // The caller has canceled the request.
@@ -175,7 +176,7 @@ void HostLinks::Accept(std::unique_ptr<Connection> connection) {
 }
 
 void HostLinks::OnRequest(uint64_t incoming, std::string_view body) {
-  const Json json = Json::parse(body, nullptr, /*allow_exceptions=*/false);
+  const Json json = TryParseJsonText(body);
   const auto is_text = [&](const char* key) { return json.contains(key) && json[key].is_string(); };
   if (!json.is_object() || !json.contains("tag") || !is_text("to") || !is_text("request") ||
       !is_text("cluster") || !json["tag"].is_number_unsigned()) {
@@ -193,7 +194,7 @@ void HostLinks::OnRequest(uint64_t incoming, std::string_view body) {
     } else {
       response["error"] = std::string(MessageOf(reply.status()));
     }
-    found->second->Send(kReply, response.dump(-1, ' ', false, Json::error_handler_t::replace));
+    found->second->Send(kReply, FormatJsonLossy(response));
   };
   if (json["cluster"] != config_.id)
     return answer(InvalidArgument("the request is for another cluster; this host serves cluster {}",

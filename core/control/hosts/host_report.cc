@@ -2,6 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::control {
 
 using Json = nlohmann::json;
@@ -93,28 +95,27 @@ std::string EncodeHostReport(const HostReport& report) {
     instances[id] = std::move(entry);
   }
   for (const auto& [az, process] : report.storage) storage[az] = EncodeProcess(process);
-  return Json{{"host", report.host},
-              {"leads", report.is_leader},
-              {"instances", std::move(instances)},
-              {"storage", std::move(storage)},
-              {"proxy", EncodeProcess(report.proxy)},
-              {"claims_upgrade_turn", report.upgrade.claims_turn},
-              {"feature_level", report.upgrade.feature_level},
-              {"supported_level", report.upgrade.supported_level},
-              {"memory_bytes", report.resources.memory_bytes},
-              {"available_memory_bytes", report.resources.available_memory_bytes},
-              {"cpus", report.resources.cpus},
-              {"load", report.resources.load},
-              {"revision", report.revision.applied},
-              {"revision_problem", report.revision.problem},
-              {"file_problem", report.revision.file_problem},
-              {"has_ca_key", report.has_ca_key},
-              {"backup", report.backup}}
-      .dump(-1, ' ', false, Json::error_handler_t::replace);
+  return FormatJsonLossy(Json{{"host", report.host},
+                              {"leads", report.is_leader},
+                              {"instances", std::move(instances)},
+                              {"storage", std::move(storage)},
+                              {"proxy", EncodeProcess(report.proxy)},
+                              {"claims_upgrade_turn", report.upgrade.claims_turn},
+                              {"feature_level", report.upgrade.feature_level},
+                              {"supported_level", report.upgrade.supported_level},
+                              {"memory_bytes", report.resources.memory_bytes},
+                              {"available_memory_bytes", report.resources.available_memory_bytes},
+                              {"cpus", report.resources.cpus},
+                              {"load", report.resources.load},
+                              {"revision", report.revision.applied},
+                              {"revision_problem", report.revision.problem},
+                              {"file_problem", report.revision.file_problem},
+                              {"has_ca_key", report.has_ca_key},
+                              {"backup", report.backup}});
 }
 
 StatusOr<HostReport> ParseHostReport(std::string_view text) {
-  const Json json = Json::parse(text, nullptr, /*allow_exceptions=*/false);
+  const Json json = TryParseJsonText(text);
   if (!json.is_object()) return InvalidArgument("host report: not a JSON object");
   try {
     HostReport report;

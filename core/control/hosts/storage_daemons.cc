@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/control/hosts/peer_hosts.h"
 
@@ -15,13 +16,13 @@ constexpr uint64_t kStorageCallTimeoutMs = 60'000;
 
 /// Turns a storage daemon's refusal into an error, and logs a stored declaration as an event.
 StatusOr<std::string> CheckLossDeclaration(const std::string& az, const std::string& answer) {
-  const OrderedJson json = OrderedJson::parse(answer, nullptr, /*allow_exceptions=*/false);
+  const OrderedJson json = TryParseJsonText<OrderedJson>(answer);
   if (!json.is_object())
     return Internal("the storage daemon of {} sent a malformed reply: {}", az, answer);
   if (json.contains("error")) return FailedPrecondition("{}", json.value("error", ""));
   if (json.value("stored", false)) {
     log::Warning("copies were declared lost in {}; the surviving copies are {}", az,
-                 json.value("survivors", OrderedJson::array()).dump());
+                 FormatJson(json.value("survivors", OrderedJson::array())));
   }
   return answer;
 }
@@ -65,7 +66,7 @@ void StorageDaemons::DetachIfSafe(size_t az_index, uint64_t copy_id, Call::Done 
   monitor_.Refresh([this, az_index, copy_id, done = std::move(done)] {
     if (const Status safe = health_.BeginDetach(az_index, copy_id); !safe.ok()) return done(safe);
     const OrderedJson command{{"cmd", "detach"}, {"copy", copy_id}};
-    Send(az_index, command.dump(),
+    Send(az_index, FormatJson(command),
          [this, az_index, copy_id, done](const StatusOr<std::string>& reply) {
            health_.EndDetach(az_index, copy_id);
            done(reply);
@@ -76,7 +77,7 @@ void StorageDaemons::DetachIfSafe(size_t az_index, uint64_t copy_id, Call::Done 
 void StorageDaemons::DeclareLost(size_t az_index, const std::vector<uint64_t>& copy_ids,
                                  bool confirm, Call::Done done) {
   const OrderedJson command{{"cmd", "declare_lost"}, {"copies", copy_ids}, {"confirm", confirm}};
-  Send(az_index, command.dump(),
+  Send(az_index, FormatJson(command),
        [az = config_.azs[az_index].name,
         done = std::move(done)](const StatusOr<std::string>& reply) {
          done(reply.ok() ? CheckLossDeclaration(az, *reply) : reply);

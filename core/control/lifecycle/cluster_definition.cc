@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/config/runtime_mounts.h"
 #include "core/control/lifecycle/cluster_directories.h"
 #include "core/control/lifecycle/cluster_members.h"
@@ -155,7 +156,7 @@ StatusOr<ClusterDefinition> DefineCluster(const std::string& id, const DefinedCl
                                           const ClusterOverrides& overrides,
                                           const AssignEndpoints& assign) {
   try {
-    const ClusterPatch patch = ClusterPatch::parse(overrides.config);
+    const ClusterPatch patch = ParseJsonText<ClusterPatch>(overrides.config);
     const YAML::Node node = ClusterNodeOf(source);
     YAML::Node definition = InheritedKeys(node, source.config, overrides);
     if (patch.contains("encryption"))

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/disk/file_system.h"
+#include "core/base/json_text.h"
 #include "core/base/random.h"
 #include "core/base/uuid.h"
 #include "core/control/lifecycle/cloned_volume.h"
@@ -41,10 +42,6 @@ Status CheckIdentifier(std::string_view what, const std::string& text) {
       what, text, kMaxIdentifierBytes);
 }
 
-std::string RequestText(const nlohmann::json& json) {
-  return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-}
-
 /// `key` is the master key of the new cluster, which may be the only one that opens the backup.
 std::string PlanRestoreRequest(const RestorePoint& point, bool live, const EncryptionConfig& key) {
   nlohmann::json request{{"job", "plan_restore"}};
@@ -61,7 +58,7 @@ std::string PlanRestoreRequest(const RestorePoint& point, bool live, const Encry
   if (!point.url.empty()) request["url"] = (point.url[0] == '/' ? "file://" : "") + point.url;
   if (!point.backup_source.empty()) request["source"] = point.backup_source;
   if (live) request["live"] = true;
-  return RequestText(request);
+  return FormatJsonLossy(request);
 }
 
 Status CheckDeletionKeepsSnapshots(RuntimeClusters& clusters, const DeleteClusterRequest& request) {
@@ -74,7 +71,7 @@ Status CheckDeletionKeepsSnapshots(RuntimeClusters& clusters, const DeleteCluste
 /// Returns AlreadyExists if the result of the job `list` has a snapshot with this name.
 Status CheckSnapshotIsNew(const StatusOr<std::string>& listing, const std::string& name) {
   RETURN_IF_ERROR(WithContext(listing.status(), "no final snapshot can be taken"));
-  auto json = nlohmann::json::parse(*listing, nullptr, /*allow_exceptions=*/false);
+  auto json = TryParseJsonText(*listing);
   if (!json.is_object()) return OkStatus();
   for (const auto& snapshot : json["snapshots"])
     if (snapshot.contains("name") && snapshot["name"] == name)
@@ -84,7 +81,7 @@ Status CheckSnapshotIsNew(const StatusOr<std::string>& listing, const std::strin
 
 /// Returns the checked overrides of a new cluster, without the master password.
 StatusOr<ClusterOverrides> OverridesOf(const NewClusterRequest& request, bool has_data) {
-  ClusterPatch patch = ClusterPatch::parse(request.config, nullptr, /*allow_exceptions=*/false);
+  ClusterPatch patch = TryParseJsonText<ClusterPatch>(request.config);
   RETURN_IF_ERROR(CheckNewClusterPatch(patch));
   for (const auto& [key, value] : patch.items())
     if (has_data && (key == "master_password" || std::ranges::count(kInitialDataKeys, key) != 0))
@@ -93,12 +90,12 @@ StatusOr<ClusterOverrides> OverridesOf(const NewClusterRequest& request, bool ha
           "this key, and change the password afterwards if you need to",
           key);
   patch.erase("master_password");
-  return ClusterOverrides{request.inherit_all, has_data, patch.dump()};
+  return ClusterOverrides{request.inherit_all, has_data, FormatJson(patch)};
 }
 
 /// Returns true if a request sets a backtrack window, which excludes additional storage nodes.
 bool RequestsBacktrackWindow(const NewClusterRequest& request) {
-  const auto patch = nlohmann::json::parse(request.config, nullptr, /*allow_exceptions=*/false);
+  const auto patch = TryParseJsonText(request.config);
   const nlohmann::json::json_pointer window("/settings/backtrack_window_s");
   return patch.contains(window) && patch[window].is_number() && patch[window] != 0;
 }
@@ -106,7 +103,7 @@ bool RequestsBacktrackWindow(const NewClusterRequest& request) {
 /// Returns the parameters of a new cluster that a request sets.
 std::vector<ParameterChange> RequestedParameters(const NewClusterRequest& request,
                                                  const ClusterConfig& cluster) {
-  const ClusterPatch patch = ClusterPatch::parse(request.config);
+  const ClusterPatch patch = ParseJsonText<ClusterPatch>(request.config);
   std::vector<ParameterChange> changes;
   for (const auto& [name, value] : cluster.parameters)
     if (patch.contains("parameters")) changes.push_back({"", name, value});
@@ -238,7 +235,7 @@ void ClusterLifecycle::PlanRestore(const std::string& source, const std::string&
 StatusOr<std::string> ClusterLifecycle::RestoreParameters(const NewClusterRequest& request,
                                                           const std::string& plan) const {
   ASSIGN_OR_RETURN(const ClusterConfig cluster, CheckNewCluster(request, kRestoredOrigin));
-  const auto json = nlohmann::json::parse(plan, nullptr, /*allow_exceptions=*/false);
+  const auto json = TryParseJsonText(plan);
   if (!json.contains("bytes") || !json["bytes"].is_number_unsigned())
     return Internal("sixfold-backup returned a malformed restore plan");
   if (json.value("encrypted", false) && !cluster.encryption.enabled())
@@ -252,7 +249,7 @@ StatusOr<std::string> ClusterLifecycle::RestoreParameters(const NewClusterReques
   for (const std::string_view key : kInitialDataKeys)
     if (const auto value = json.find(key); value != json.end())
       config[std::string(key)] = *value == "" ? nlohmann::json() : *value;
-  return RequestText({{"plan", json}, {"config", config}});
+  return FormatJsonLossy(nlohmann::json{{"plan", json}, {"config", config}});
 }
 
 StatusOr<ClusterConfig> ClusterLifecycle::CheckNewCluster(const NewClusterRequest& request,
@@ -301,7 +298,7 @@ StatusOr<OperationRecord> ClusterLifecycle::StartCreation(const NewClusterReques
   SystemRandom random;
   const std::string volume = Uuid::Generate(random).ToString();
   const auto password_file = MasterPasswordFile::OfNewVolume(clusters_.owner(), volume);
-  auto config = nlohmann::json::parse(request.config);
+  auto config = ParseJsonText(request.config);
   if (config.contains("master_password"))
     RETURN_IF_ERROR(password_file.Write(config["master_password"]));
   config.erase("master_password");
@@ -313,11 +310,11 @@ StatusOr<OperationRecord> ClusterLifecycle::StartCreation(const NewClusterReques
       {"node_shares", request.node_shares},
       {"source", SourceOf(request)},
       {"origin", origin},
-      {"origin_parameters", nlohmann::json::parse(origin_parameters)},
+      {"origin_parameters", ParseJsonText(origin_parameters)},
       {"deletion_protection",
        request.deletion_protection.value_or(clusters_.owner().deletion_protection)}};
   auto operation = operations_.Start(clusters_.origin(origin).operation_kind, request.id,
-                                     RequestText(parameters));
+                                     FormatJsonLossy(parameters));
   if (!operation.ok()) password_file.Remove().IgnoreError();
   return operation;
 }
@@ -334,7 +331,7 @@ void ClusterLifecycle::Switch(const std::string& id, const std::string& kind, co
   WithRecord(id, [=, this](const StatusOr<ClusterRecord>& record) {
     if (!record.ok()) return done(record.status());
     if (const Status allowed = CheckCanSwitch(*record); !allowed.ok()) return done(allowed);
-    done(operations_.Start(kind, id, RequestText({{"volume", record->volume}})));
+    done(operations_.Start(kind, id, FormatJsonLossy(nlohmann::json{{"volume", record->volume}})));
   });
 }
 
@@ -352,7 +349,8 @@ void ClusterLifecycle::Delete(const DeleteClusterRequest& request, const Started
       if (!possible.ok()) return done(possible);
       done(operations_.Start(
           kDeleteClusterKind, request.id,
-          RequestText({{"volume", record->volume}, {"final_snapshot", request.final_snapshot}})));
+          FormatJsonLossy(nlohmann::json{{"volume", record->volume},
+                                         {"final_snapshot", request.final_snapshot}})));
     });
   });
 }

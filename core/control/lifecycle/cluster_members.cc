@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/reconfigure/member_edits.h"
 #include "core/control/reconfigure/scaled_readers.h"
 
@@ -16,7 +17,7 @@ constexpr char kDefaultEndpoints[] =
 
 YAML::Node PatchAsYaml(const ClusterPatch& value) {
   if (!value.is_structured())
-    return YAML::Node(value.is_string() ? value.get<std::string>() : value.dump());
+    return YAML::Node(value.is_string() ? value.get<std::string>() : FormatJson(value));
   YAML::Node node(value.is_array() ? YAML::NodeType::Sequence : YAML::NodeType::Map);
   node.SetStyle(YAML::EmitterStyle::Flow);
   for (const auto& [key, member] : value.items()) {
@@ -72,7 +73,7 @@ bool ClusterMembers::IsMemberKey(const std::string& key) {
 StatusOr<ClusterMembers> ClusterMembers::Of(const std::string& id, const YAML::Node& node,
                                             const ClusterConfig& source,
                                             const ClusterOverrides& overrides) {
-  const ClusterPatch patch = ClusterPatch::parse(overrides.config);
+  const ClusterPatch patch = ParseJsonText<ClusterPatch>(overrides.config);
   const bool same_instances = overrides.inherit_all && !patch.contains("instances");
   ClusterMembers members(source);
   members.request_ = {.multi_host = source.is_multi_host(),
@@ -80,8 +81,8 @@ StatusOr<ClusterMembers> ClusterMembers::Of(const std::string& id, const YAML::N
   if (overrides.inherit_all && !patch.contains("endpoints"))
     members.InheritEndpoints(id, node, same_instances);
   else
-    RETURN_IF_ERROR(
-        members.AddEndpoints(patch.value("endpoints", ClusterPatch::parse(kDefaultEndpoints))));
+    RETURN_IF_ERROR(members.AddEndpoints(
+        patch.value("endpoints", ParseJsonText<ClusterPatch>(kDefaultEndpoints))));
   if (same_instances) members.InheritInstances(node);
   RETURN_IF_ERROR(members.AddInstances(patch.value("instances", ClusterPatch::array())));
   if (members.instances_.empty() && !overrides.has_data)

@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/control/events/event_history.h"
 #include "core/control/lifecycle/cluster_directories.h"
@@ -107,7 +108,7 @@ class ClusterModification {
 
 void ModifyClusterConfig(RuntimeClusters& clusters, const std::string& id, const std::string& patch,
                          const ChangeCallback& done) {
-  ClusterPatch json = ClusterPatch::parse(patch, nullptr, /*allow_exceptions=*/false);
+  ClusterPatch json = TryParseJsonText<ClusterPatch>(patch);
   if (const Status valid = CheckClusterPatch(json); !valid.ok()) return done(valid);
   if (json.empty()) return done(ChangeSummary());
   ClusterModification(clusters, id, std::move(json), done).Run();

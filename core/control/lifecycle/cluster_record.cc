@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/uuid.h"
 
 namespace sixfold::control {
@@ -63,13 +64,13 @@ std::string EncodeClusterRecords(const ClusterRecords& records) {
         {"operation", record.operation},     {"has_run", record.has_run},
         {"reports", record.reports},         {"prepared_hosts", record.prepared_hosts},
         {"clone_group", record.clone_group}, {"node_shares", record.node_shares}};
-  return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return FormatJsonLossy(json);
 }
 
 StatusOr<ClusterRecords> ParseClusterRecords(std::string_view text) {
   try {
     ClusterRecords records;
-    const nlohmann::json json = nlohmann::json::parse(text);
+    const nlohmann::json json = ParseJsonText(text);
     for (const auto& [id, value] : json.items()) {
       ASSIGN_OR_RETURN(records[id], ClusterFromJson(id, value));
     }

@@ -5,6 +5,7 @@
 #include <future>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/control/lifecycle/cluster_directories.h"
 #include "core/control/operations/backup_jobs.h"
@@ -62,8 +63,8 @@ void ClusterRemoval::StartPurge(const ClusterConfig& cluster) {
   const nlohmann::json request{{"job", "purge"}, {"volume", record_.volume}};
   purge_ = std::make_unique<Job>(
       loop_,
-      BackupJobSpec(program_dir_, cluster, RuntimeConfigFile(owner_, record_.id), request.dump(),
-                    "purge"),
+      BackupJobSpec(program_dir_, cluster, RuntimeConfigFile(owner_, record_.id),
+                    FormatJson(request), "purge"),
       nullptr, [this, url = cluster.backup.url](const StatusOr<std::string>& result) {
         purged_ = true;
         if (result.ok()) return;

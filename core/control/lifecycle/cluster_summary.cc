@@ -5,6 +5,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/backtrack/backtracks.h"
 #include "core/control/lifecycle/cluster_directories.h"
 #include "core/control/lifecycle/runtime_clusters.h"
@@ -132,7 +133,7 @@ void AddConfigSummary(const ClusterFacts& facts, int64_t now_us, SummaryJson& js
   for (const InstanceConfig& instance : config.instances)
     if (instance.id != kBootstrapInstance)
       json["instances"].push_back(InstanceSummary(facts, instance, now_us));
-  json["config"] = SummaryJson::parse(described.json);
+  json["config"] = ParseJsonText<SummaryJson>(described.json);
 }
 
 /// Adds the members that are known only while the cluster is running.
@@ -184,16 +185,12 @@ SummaryJson Summarize(const RuntimeClusters& clusters, const ClusterRecord& reco
       {"clone_group", record.clone_group.empty() ? CloneGroupOfOriginal(clusters, record.volume)
                                                  : record.clone_group},
       {"created_us", record.created_us},
-      {"global_cluster", SummaryJson::parse(clusters.DescribeMembership(record.volume))},
+      {"global_cluster", ParseJsonText<SummaryJson>(clusters.DescribeMembership(record.volume))},
       {"problem", ClusterProblem(clusters, record)},
       {"pending_hosts", SummaryJson::array()}};
   AddLiveSummary(facts, json);
   AddConfigSummary(facts, clusters.clock().WallMicros(), json);
   return json;
-}
-
-std::string SummaryText(const SummaryJson& json) {
-  return json.dump(-1, ' ', false, SummaryJson::error_handler_t::replace);
 }
 
 }  // namespace
@@ -207,14 +204,14 @@ std::string ResourceIdOf(std::string volume) {
 std::string SummarizeOwner(const RuntimeClusters& clusters) {
   const std::string& id = clusters.owner().id;
   const ClusterFacts facts = CollectFacts(clusters, id, ClusterState::kAvailable);
-  return SummaryText(Summarize(clusters,
-                               {.id = id,
-                                .volume = facts.running->volume.id,
-                                .origin = "file",
-                                .created_us = facts.times.cluster_us,
-                                .deletion_protection = true,
-                                .state = ClusterState::kAvailable},
-                               facts));
+  return FormatJsonLossy(Summarize(clusters,
+                                   {.id = id,
+                                    .volume = facts.running->volume.id,
+                                    .origin = "file",
+                                    .created_us = facts.times.cluster_us,
+                                    .deletion_protection = true,
+                                    .state = ClusterState::kAvailable},
+                                   facts));
 }
 
 std::string SummarizeCluster(const RuntimeClusters& clusters, const ClusterRecord& record) {
@@ -223,7 +220,7 @@ std::string SummarizeCluster(const RuntimeClusters& clusters, const ClusterRecor
   json["config_file"] = RuntimeConfigFile(clusters.owner(), record.id);
   for (const std::string& host : clusters.owner().HostNames())
     if (!record.reports.contains(host)) json["pending_hosts"].push_back(host);
-  return SummaryText(json);
+  return FormatJsonLossy(json);
 }
 
 std::string RuntimeClusterMetrics(const RuntimeClusters& clusters) {

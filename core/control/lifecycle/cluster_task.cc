@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/lifecycle/cluster_summary.h"
 #include "core/control/supervisor/supervisor.h"
 #include "core/control/view/cluster_view.h"
@@ -23,7 +24,7 @@ ClusterTask::ClusterTask(RuntimeClusters& clusters, OperationContext& context)
       volume_(Parameter("volume")),
       created_ms_(clusters.clock().MonotonicMillis()),
       updater_(clusters.catalog()) {
-  const auto saved = nlohmann::json::parse(context.record().checkpoint, nullptr, false);
+  const auto saved = TryParseJsonText(context.record().checkpoint);
   if (!saved.is_object()) return;
   for (const auto& [key, value] : saved.items())
     if (value.is_string()) checkpoint_[key] = value;
@@ -116,8 +117,7 @@ bool ClusterTask::Save(const std::string& key, const std::string& value) {
   if (Saved(key) == value) return true;
   auto changed = checkpoint_;
   changed[key] = value;
-  const Status saved = context_.SaveCheckpoint(
-      nlohmann::json(changed).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
+  const Status saved = context_.SaveCheckpoint(FormatJsonLossy(nlohmann::json(changed)));
   if (saved.ok())
     checkpoint_ = std::move(changed);
   else
@@ -126,10 +126,10 @@ bool ClusterTask::Save(const std::string& key, const std::string& value) {
 }
 
 std::string ClusterTask::Parameter(const std::string& key) const {
-  const auto parameters = nlohmann::json::parse(context_.record().parameters, nullptr, false);
+  const auto parameters = TryParseJsonText(context_.record().parameters);
   const auto found = parameters.find(key);
   if (found == parameters.end()) return "";
-  return found->is_string() ? found->get<std::string>() : found->dump();
+  return found->is_string() ? found->get<std::string>() : FormatJson(*found);
 }
 
 void ClusterTask::FinishWithSummary(const ClusterRecord& record) {

@@ -6,6 +6,8 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::control {
 namespace {
 
@@ -19,7 +21,7 @@ ConfigJson ListedSettings(const DefinedCluster& cluster) {
     if (node["id"].Scalar() != cluster.config.id || !node["settings"]) continue;
     for (const auto& setting : node["settings"]) {
       const std::string& text = setting.second.Scalar();
-      const auto value = ConfigJson::parse(text, nullptr, /*allow_exceptions=*/false);
+      const auto value = TryParseJsonText<ConfigJson>(text);
       settings[setting.first.Scalar()] = value.is_discarded() ? ConfigJson(text) : value;
     }
   }
@@ -90,8 +92,7 @@ ConfigJson ClusterConfigJson(const DefinedCluster& cluster) {
 }  // namespace
 
 DescribedConfig::DescribedConfig(DefinedCluster defined)
-    : cluster(std::move(defined)),
-      json(ClusterConfigJson(cluster).dump(-1, ' ', false, ConfigJson::error_handler_t::replace)) {}
+    : cluster(std::move(defined)), json(FormatJsonLossy(ClusterConfigJson(cluster))) {}
 
 StatusOr<ConfigCache::Entry> ConfigCache::Get(
     const std::string& id, const std::string& file,

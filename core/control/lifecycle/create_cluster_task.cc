@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/control/lifecycle/cluster_directories.h"
 #include "core/control/lifecycle/cluster_summary.h"
@@ -30,15 +31,15 @@ Status CheckBeingCreated(const ClusterRecord& record) {
 
 /// Returns the requested overrides together with those that the volume's origin supplies.
 std::string PatchOfOperation(const OperationRecord& operation) {
-  const auto parameters = nlohmann::ordered_json::parse(operation.parameters);
+  const auto parameters = ParseJsonText<nlohmann::ordered_json>(operation.parameters);
   const auto none = nlohmann::ordered_json::object();
   auto patch = parameters.value("config", none);
   patch.update(parameters.value("origin_parameters", none).value("config", none));
-  return patch.dump();
+  return FormatJson(patch);
 }
 
 NodeShares NodeSharesOfOperation(const OperationRecord& operation) {
-  return nlohmann::json::parse(operation.parameters).value("node_shares", NodeShares());
+  return ParseJsonText(operation.parameters).value("node_shares", NodeShares());
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/lifecycle/cluster_directories.h"
 #include "core/control/lifecycle/cluster_summary.h"
 #include "core/control/operations/backup_jobs.h"
@@ -83,8 +84,8 @@ void DeleteClusterTask::TakeSnapshot(const ClusterRecord& record) {
                                {"check_objects", true}};
   snapshot_job_ = std::make_unique<Job>(
       clusters_.loop(),
-      BackupJobSpec(clusters_.program_dir(), cluster, cluster.AppliedConfigFile(), request.dump(),
-                    operation_id()),
+      BackupJobSpec(clusters_.program_dir(), cluster, cluster.AppliedConfigFile(),
+                    FormatJson(request), operation_id()),
       [this](const OperationProgress& progress) { context_.ReportProgress(progress); },
       [this](const StatusOr<std::string>& snapshot) {
         if (!snapshot.ok())
@@ -115,11 +116,10 @@ void DeleteClusterTask::AwaitRemoval(const ClusterRecord* record) {
     for (const std::string& host : clusters_.Hosts())
       if (!record->reports.contains(host)) result["pending_hosts"].push_back(host);
   }
-  if (!snapshot_name_.empty())
-    result["final_snapshot"] = nlohmann::json::parse(Saved("snapshot"), nullptr, false);
+  if (!snapshot_name_.empty()) result["final_snapshot"] = TryParseJsonText(Saved("snapshot"));
   if (const std::string warning = clusters_.TakeRemovalWarning(volume_); !warning.empty())
     result["warning"] = warning;
-  context_.Finish(result.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
+  context_.Finish(FormatJsonLossy(result));
 }
 
 void DeleteClusterTask::Reopen(const ClusterRecord* record) {

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/disk/file_system.h"
+#include "core/base/json_text.h"
 #include "core/control/operations/backup_jobs.h"
 
 namespace sixfold::control {
@@ -37,7 +38,7 @@ bool HasFilesOfEarlierAttempt(const ClusterConfig& cluster) {
 /// Returns the request of the job `restore`, after checking that its copies fit on this host.
 StatusOr<std::string> PrepareRestoreJob(const VolumeStepArguments& arguments) {
   try {
-    auto request = nlohmann::json::parse(arguments.record.origin_parameters);
+    auto request = ParseJsonText(arguments.record.origin_parameters);
     // The files of an earlier attempt occupy space that the job frees.
     if (!HasFilesOfEarlierAttempt(arguments.cluster))
       RETURN_IF_ERROR(CheckSpaceForCopies(arguments.cluster,
@@ -46,7 +47,7 @@ StatusOr<std::string> PrepareRestoreJob(const VolumeStepArguments& arguments) {
     request["job"] = "restore";
     request["volume"] = arguments.record.volume;
     request["node_shares"] = arguments.record.node_shares;
-    return request.dump();
+    return FormatJson(request);
   } catch (const nlohmann::json::exception& error) {
     return Corrupt("the restore plan is malformed: {}", error.what());
   }

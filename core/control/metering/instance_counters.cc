@@ -4,6 +4,8 @@
 #include <nlohmann/json.hpp>
 #include <span>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::control {
 namespace {
 
@@ -58,7 +60,7 @@ constexpr StatementSource kForwardingCounters[] = {
 
 CounterValues ParseCounters(std::string_view reply) {
   CounterValues values;
-  const auto json = nlohmann::json::parse(reply, nullptr, /*allow_exceptions=*/false);
+  const auto json = TryParseJsonText(reply);
   if (!json.is_object()) return values;
   const nlohmann::json flat = json.flatten();
   for (const auto& [pointer, value] : flat.items())

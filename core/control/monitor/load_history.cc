@@ -8,6 +8,7 @@
 
 #include "core/base/bytes.h"
 #include "core/base/checksum.h"
+#include "core/base/json_text.h"
 
 namespace sixfold::control {
 namespace {
@@ -76,7 +77,7 @@ StatusOr<std::unique_ptr<LoadHistory>> LoadHistory::Open(const std::string& dire
 }
 
 StatusOr<int64_t> LoadHistory::Add(const std::string& instance, std::string_view answer) {
-  const auto json = nlohmann::json::parse(answer, nullptr, /*allow_exceptions=*/false);
+  const auto json = TryParseJsonText(answer);
   try {
     const auto now_s = json.at("now").get<int64_t>();
     const std::vector<RecentLoad::Row> rows = RowsOfReply(json, now_s);

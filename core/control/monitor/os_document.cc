@@ -9,6 +9,7 @@
 #include <ctime>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/monitor/os_sample.h"
 
 namespace sixfold::control {
@@ -239,23 +240,23 @@ std::string OsDocument(const OsDocumentOwner& owner, const OsSample& before, con
   const double seconds =
       std::max(1.0, CounterIncrease(before.monotonic_ms, now.monotonic_ms)) / 1000;
   const auto& [one, five, fifteen] = now.load;
-  return OrderedJson{{"engine", "Sixfold"},
-                     {"instanceID", owner.host},
-                     {"instanceResourceID", owner.cluster},
-                     {"timestamp", Timestamp(now.at_us)},
-                     {"version", 1.0},
-                     {"uptime", UptimeText(now.uptime_s)},
-                     {"numVCPUs", now.cpu_count},
-                     {"cpuUtilization", CpuJson(before.cpu, now.cpu)},
-                     {"loadAverageMinute", {{"one", one}, {"five", five}, {"fifteen", fifteen}}},
-                     {"memory", MemoryJson(now)},
-                     {"swap", SwapJson(before, now)},
-                     {"tasks", TasksJson(now)},
-                     {"diskIO", DisksJson(before, now, seconds)},
-                     {"fileSys", FileSystemsJson(now)},
-                     {"network", NetworkJson(before, now, seconds)},
-                     {"processList", ProcessesJson(before, now, seconds)}}
-      .dump(-1, ' ', false, OrderedJson::error_handler_t::replace);
+  return FormatJsonLossy(
+      OrderedJson{{"engine", "Sixfold"},
+                  {"instanceID", owner.host},
+                  {"instanceResourceID", owner.cluster},
+                  {"timestamp", Timestamp(now.at_us)},
+                  {"version", 1.0},
+                  {"uptime", UptimeText(now.uptime_s)},
+                  {"numVCPUs", now.cpu_count},
+                  {"cpuUtilization", CpuJson(before.cpu, now.cpu)},
+                  {"loadAverageMinute", {{"one", one}, {"five", five}, {"fifteen", fifteen}}},
+                  {"memory", MemoryJson(now)},
+                  {"swap", SwapJson(before, now)},
+                  {"tasks", TasksJson(now)},
+                  {"diskIO", DisksJson(before, now, seconds)},
+                  {"fileSys", FileSystemsJson(now)},
+                  {"network", NetworkJson(before, now, seconds)},
+                  {"processList", ProcessesJson(before, now, seconds)}});
 }
 
 }  // namespace sixfold::control

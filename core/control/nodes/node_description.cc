@@ -3,6 +3,7 @@
 #include <functional>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/monitor/metrics_text.h"
 
 namespace sixfold::control {
@@ -26,7 +27,7 @@ std::string NodesJson(const std::vector<NodeDescription>& nodes) {
                     {"lag_bytes", node.lag_bytes},
                     {"shares_device_with", node.shares_device_with}});
   }
-  return list.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return FormatJsonLossy(list);
 }
 
 void AddNodeMetrics(const std::vector<NodeDescription>& nodes, MetricsText* text) {

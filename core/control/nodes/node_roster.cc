@@ -2,6 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::control {
 namespace {
 
@@ -16,7 +18,7 @@ void NodeRoster::RequestDraining(const StorageNodeConfig& node, bool draining) {
   if (config_.IsLocal(az)) return SetDraining(node.name, draining);
   const nlohmann::json request = {
       {"cmd", kPeerCommand}, {"node", node.name}, {"draining", draining}};
-  peers_.CallHost(az.host, request.dump(), kRosterCallTimeoutMs, [](const auto&) {});
+  peers_.CallHost(az.host, FormatJson(request), kRosterCallTimeoutMs, [](const auto&) {});
 }
 
 void NodeRoster::SetDraining(const std::string& node, bool draining) {
@@ -42,7 +44,7 @@ void NodeRoster::Poll(uint64_t now_ms) {
       const char* const state = draining_until_ms_.contains(node.name) ? "draining" : "active";
       command["nodes"].push_back({{"name", node.name}, {"state", state}});
     }
-    storage_.Send(i, command.dump(), kRosterCallTimeoutMs, [](const auto&) {});
+    storage_.Send(i, FormatJson(command), kRosterCallTimeoutMs, [](const auto&) {});
   }
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/reconfigure/node_edits.h"
 
 namespace sixfold::control {
@@ -14,23 +15,19 @@ constexpr uint64_t kSettleMs = 1'500;
 /// A removal fails if it has been impossible for this long.
 constexpr uint64_t kObstacleMs = 15'000;
 
-std::string NodeJsonText(const nlohmann::ordered_json& json) {
-  return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-}
-
 }  // namespace
 
 std::string EncodeNodeParameters(const StorageNodeConfig& node) {
-  return NodeJsonText({{"name", node.name},
-                       {"az", node.az},
-                       {"mounts", node.mounts},
-                       {"host", node.host},
-                       {"port", node.port},
-                       {"read_port", node.read_port}});
+  return FormatJsonLossy(nlohmann::ordered_json{{"name", node.name},
+                                                {"az", node.az},
+                                                {"mounts", node.mounts},
+                                                {"host", node.host},
+                                                {"port", node.port},
+                                                {"read_port", node.read_port}});
 }
 
 StorageNodeConfig ParseNodeParameters(const std::string& parameters) {
-  const auto json = nlohmann::json::parse(parameters, nullptr, /*allow_exceptions=*/false);
+  const auto json = TryParseJsonText(parameters);
   if (!json.is_object()) return {};
   return {json.value("name", ""),
           json.value("az", ""),
@@ -137,10 +134,8 @@ void AddNodeTask::AwaitRebalancing(const StorageStatus& first, const PlacedNodeS
     if (placement.pending_bytes == 0) return Wait("rebalancing");
     return Wait("moving ranges", moved, std::max(moved, placement.pending_bytes));
   }
-  context_.Finish(NodeJsonText({{"name", node_.name},
-                                {"az", node_.az},
-                                {"ranges", placed.ranges},
-                                {"bytes", placed.bytes}}));
+  context_.Finish(FormatJsonLossy(nlohmann::ordered_json{
+      {"name", node_.name}, {"az", node_.az}, {"ranges", placed.ranges}, {"bytes", placed.bytes}}));
 }
 
 Status RemoveNodeTask::CheckCancellable() const {
@@ -156,7 +151,8 @@ void RemoveNodeTask::Abandon(const Status& reason) {
 void RemoveNodeTask::Step() {
   if (!listed()) {
     if (parts_.supervisor.nodes().Find(node_.name) != nullptr) return Wait("stopping the node");
-    return context_.Finish(NodeJsonText({{"name", node_.name}, {"az", node_.az}}));
+    return context_.Finish(
+        FormatJsonLossy(nlohmann::ordered_json{{"name", node_.name}, {"az", node_.az}}));
   }
   parts_.roster.RequestDraining(node_, true);
   const StorageStatus* const first = first_node();

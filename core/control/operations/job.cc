@@ -11,6 +11,7 @@
 #include <csignal>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/control/supervisor/fork_child.h"
 #include "core/control/supervisor/process.h"
@@ -126,11 +127,11 @@ void Job::ReadOutput() {
 
 void Job::HandleLine(const std::string& line) {
   try {
-    const auto json = nlohmann::ordered_json::parse(line);
+    const auto json = ParseJsonText<nlohmann::ordered_json>(line);
     if (const auto at = json.find("progress"); at != json.end() && on_progress_)
       on_progress_({at->value("phase", ""), at->value("done", uint64_t{0}),
                     at->value("total", uint64_t{0})});
-    if (json.contains("result")) outcome_ = json["result"].dump();
+    if (json.contains("result")) outcome_ = FormatJson(json["result"]);
     if (const auto at = json.find("error"); at != json.end()) {
       const int code = at->value("code", 0);
       outcome_ = Status(code == 0 ? StatusCode::kUnknown : static_cast<StatusCode>(code),

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::control {
 namespace {
 
@@ -53,7 +55,7 @@ constexpr OperationWording kOperationWordings[] = {
 };
 
 std::string SnapshotNameOf(const OperationRecord& operation) {
-  const auto json = nlohmann::json::parse(operation.parameters, nullptr, false);
+  const auto json = TryParseJsonText(operation.parameters);
   const auto name = json.find("name");
   return name != json.end() && name->is_string() ? name->get<std::string>() : "";
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::control {
 namespace {
 
@@ -10,7 +12,7 @@ constexpr std::string_view kOperationStateNames[] = {"running", "cancelling", "s
                                                      "cancelled"};
 
 nlohmann::ordered_json ObjectOrEmpty(const std::string& text) {
-  auto json = nlohmann::ordered_json::parse(text, nullptr, /*allow_exceptions=*/false);
+  auto json = TryParseJsonText<nlohmann::ordered_json>(text);
   return json.is_object() ? json : nlohmann::ordered_json::object();
 }
 
@@ -21,14 +23,14 @@ StatusOr<OperationRecord> OperationFromJson(const nlohmann::ordered_json& json) 
   record.id = json.at("id");
   record.kind = json.at("kind");
   record.cluster = json.at("cluster");
-  record.parameters = json.at("parameters").dump();
+  record.parameters = FormatJson(json.at("parameters"));
   record.checkpoint = json.value("checkpoint", "");
   record.state = static_cast<OperationState>(state - std::begin(kOperationStateNames));
   const auto& progress = json.at("progress");
   record.progress = {progress.at("phase"), progress.at("done"), progress.at("total")};
   record.started_us = json.at("started_us");
   record.finished_us = json.value("finished_us", int64_t{0});
-  if (json.contains("result")) record.result = json["result"].dump();
+  if (json.contains("result")) record.result = FormatJson(json["result"]);
   if (json.contains("error"))
     record.error = Status(static_cast<StatusCode>(json["error"].at("code").get<int>()),
                           json["error"].at("message").get<std::string>());
@@ -56,12 +58,12 @@ std::string EncodeOperation(const OperationRecord& record, bool with_checkpoint)
   if (!record.error.ok())
     json["error"] = {{"code", record.error.raw_code()}, {"message", MessageOf(record.error)}};
   if (with_checkpoint) json["checkpoint"] = record.checkpoint;
-  return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
+  return FormatJsonLossy(json);
 }
 
 StatusOr<OperationRecord> ParseOperation(std::string_view text) {
   try {
-    return OperationFromJson(nlohmann::ordered_json::parse(text));
+    return OperationFromJson(ParseJsonText<nlohmann::ordered_json>(text));
   } catch (const nlohmann::ordered_json::exception& error) {
     return Corrupt("the operation record is malformed: {}", error.what());
   }

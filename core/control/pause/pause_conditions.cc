@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/backup/backup_status.h"
 #include "core/control/health/health.h"
 #include "core/control/operations/operations.h"
@@ -47,7 +48,7 @@ Status CheckNoBackgroundWork(const std::string& cluster, const Health& health,
 }
 
 StatusOr<int64_t> ResumeTimeForEvents(const StatusOr<std::string>& reply, int64_t now_us) {
-  auto json = nlohmann::json::parse(reply.value_or(""), nullptr, /*allow_exceptions=*/false);
+  auto json = TryParseJsonText(reply.value_or(""));
   if (!json.is_object() || !json["next_us"].is_number_integer())
     return FailedPrecondition("the writer did not report its scheduled events: {}",
                               reply.ok() ? *reply : std::string(MessageOf(reply.status())));

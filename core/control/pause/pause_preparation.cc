@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/hosts/storage_daemons.h"
 #include "core/control/pause/pause_conditions.h"
 #include "core/control/supervisor/instance_list.h"
@@ -68,8 +69,7 @@ void PausePreparation::HoldProxy() {
                            if (!reply.ok())
                              return Finish(FailedPrecondition("the proxy is unreachable: {}",
                                                               MessageOf(reply.status())));
-                           auto json =
-                               nlohmann::json::parse(*reply, nullptr, /*allow_exceptions=*/false);
+                           auto json = TryParseJsonText(*reply);
                            if (json.is_object() && json["ok"] == true) return Finish(resume_at_us_);
                            Finish(FailedPrecondition("the proxy is serving a client"));
                          });

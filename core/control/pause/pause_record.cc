@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/control/state/control_state.h"
 
@@ -16,7 +17,7 @@ std::optional<PauseRecord> LoadPauseRecord(const ControlState& state) {
   const auto stored = state.Get(kPauseRecordKey);
   if (!stored.ok() || !stored->has_value()) return std::nullopt;
   try {
-    const auto json = nlohmann::json::parse(**stored);
+    const auto json = ParseJsonText(**stored);
     return PauseRecord{json.at("paused_us"), json.at("resume_at_us"),
                        json.at("storage").get<std::vector<std::string>>()};
   } catch (const nlohmann::json::exception& error) {
@@ -29,8 +30,7 @@ Status StorePauseRecord(ControlState& state, const PauseRecord& record) {
   const nlohmann::json json{{"paused_us", record.paused_us},
                             {"resume_at_us", record.resume_at_us},
                             {"storage", record.storage_replies}};
-  return state.Put(kPauseRecordKey,
-                   json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
+  return state.Put(kPauseRecordKey, FormatJsonLossy(json));
 }
 
 Status DeletePauseRecord(ControlState& state) { return state.Delete(kPauseRecordKey); }

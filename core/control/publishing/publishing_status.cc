@@ -4,6 +4,8 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::control {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ChannelStatus, name, state, backlog, published, last_success_us,
@@ -14,7 +16,7 @@ namespace {
 std::vector<ChannelStatus> StoredChannelStatuses(const std::string& path) {
   std::ifstream file(path);
   try {
-    return nlohmann::json::parse(file).get<std::vector<ChannelStatus>>();
+    return ParseJsonText(file).get<std::vector<ChannelStatus>>();
   } catch (const std::exception&) {
     return {};
   }
@@ -49,7 +51,7 @@ std::string PublishingStatusFile(const ClusterConfig& config) {
 }
 
 std::string EncodeChannelStatuses(const std::vector<ChannelStatus>& statuses) {
-  return nlohmann::json(statuses).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return FormatJsonLossy(nlohmann::json(statuses));
 }
 
 std::vector<ChannelStatus> ReadChannelStatuses(const ClusterConfig& config) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/state/master_password_file.h"
 
 namespace sixfold::control {
@@ -56,7 +57,7 @@ Status CheckPatchKeys(std::string_view path, const ClusterPatch& patch, PatchKey
 }
 
 std::string PatchValueText(const ClusterPatch& value) {
-  return value.is_null() ? "" : value.dump();
+  return value.is_null() ? "" : FormatJson(value);
 }
 
 /// Appends the edit that merges one key into the cluster or the list entry that `target` selects.

@@ -3,6 +3,8 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::control {
 namespace {
 
@@ -44,17 +46,12 @@ ConfigEdit::Values ChooseNodePorts(const ClusterConfig& cluster, const StorageNo
   return PortValues(port, or_free(node.read_port));
 }
 
-/// JSON is valid YAML.
-std::string NodeValueText(const nlohmann::json& value) {
-  return value.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-}
-
 }  // namespace
 
 ConfigEdits AddNodeEdits(const ClusterConfig& cluster, const StorageNodeConfig& node) {
   ConfigEdit::Values values;
-  if (!node.host.empty()) values.emplace_back("host", NodeValueText(node.host));
-  values.emplace_back("mounts", NodeValueText(node.mounts));
+  if (!node.host.empty()) values.emplace_back("host", FormatJsonLossy<nlohmann::json>(node.host));
+  values.emplace_back("mounts", FormatJsonLossy<nlohmann::json>(node.mounts));
   if (cluster.is_multi_host())
     for (auto& port : ChooseNodePorts(cluster, node)) values.push_back(std::move(port));
   ConfigEdits edits = PinPortsOfNeighbors(cluster, node);

@@ -2,20 +2,17 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::control {
 
 using Json = nlohmann::json;
 
 namespace {
 
-/// Serializes a request. Invalid UTF-8, which the configuration file may contain, is replaced.
-std::string RequestOf(const Json& json) {
-  return json.dump(-1, ' ', false, Json::error_handler_t::replace);
-}
-
 /// Returns the list `key` of a reply, or an empty list if the reply has no such key.
 StatusOr<std::vector<std::string>> NamesIn(std::string_view reply, const char* key) {
-  const auto json = Json::parse(reply, nullptr, /*allow_exceptions=*/false);
+  const auto json = TryParseJsonText(reply);
   if (!json.is_object()) return Unavailable("an instance sent a malformed reply \"{}\"", reply);
   try {
     if (!json.value("ok", false)) return InvalidArgument("{}", json.value("error", "refused"));
@@ -34,7 +31,7 @@ std::string CheckParametersRequest(const std::vector<ParameterChange>& changes) 
     if (change.value) parameter["value"] = *change.value;
     parameters.push_back(std::move(parameter));
   }
-  return RequestOf({{"cmd", "check_parameters"}, {"parameters", std::move(parameters)}});
+  return FormatJsonLossy(Json{{"cmd", "check_parameters"}, {"parameters", std::move(parameters)}});
 }
 
 StatusOr<ParameterFindings> ParseParameterFindings(std::string_view reply) {
@@ -52,7 +49,7 @@ std::string ConfigureRequest(const ClusterConfig& cluster, const InstanceConfig&
                {"instance", instance.parameters}};
   if (const auto& range = cluster.serverless)
     request["serverless"] = {{"min_acu", range->min_acu}, {"max_acu", range->max_acu}};
-  return RequestOf(request);
+  return FormatJsonLossy(request);
 }
 
 StatusOr<std::vector<std::string>> PendingParameters(std::string_view reply) {

@@ -7,6 +7,8 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::control {
 
 using Json = nlohmann::json;
@@ -123,14 +125,14 @@ std::string EncodeReaders(const std::vector<InstanceConfig>& readers) {
                         {"tier", reader.tier},
                         {"port", reader.port},
                         {"class", reader.size_class}});
-  return list.dump();
+  return FormatJson(list);
 }
 
 StatusOr<std::vector<InstanceConfig>> ParseReaders(std::string_view text) {
   std::vector<InstanceConfig> readers;
   if (text.empty()) return readers;
   try {
-    for (const Json& entry : Json::parse(text)) {
+    for (const Json& entry : ParseJsonText(text)) {
       InstanceConfig reader;
       reader.id = entry.at("id").get<std::string>();
       reader.az = entry.at("az").get<std::string>();

@@ -2,6 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::control {
 namespace {
 
@@ -34,13 +36,13 @@ std::string DocumentTransaction(const std::string& key, int64_t revision,
                                {"range_end", EncodeBase64("/sixfold/" + id + "0")}};
     requests.push_back({{"request_delete_range", range}});
   }
-  return nlohmann::json{{"compare", conditions}, {"success", requests}}.dump();
+  return FormatJson(nlohmann::json{{"compare", conditions}, {"success", requests}});
 }
 
 /// Returns the revision that a transaction created, or 0 if its conditions failed.
 StatusOr<int64_t> WrittenRevision(const std::string& response) {
   try {
-    const auto json = nlohmann::json::parse(response);
+    const auto json = ParseJsonText(response);
     return json.value("succeeded", false) ? EtcdInteger(json.at("header"), "revision") : 0;
   } catch (const nlohmann::json::exception& error) {
     return Unavailable("etcd sent a malformed response: {}", error.what());
@@ -66,7 +68,7 @@ void EtcdDocument::Read() {
   const nlohmann::json request{{"key", EncodeBase64(key_)},
                                {"min_mod_revision", std::to_string(revision_ + 1)}};
   // A change that is queued after the request was sent needs a newer read.
-  client_.Post("/v3/kv/range", request.dump(),
+  client_.Post("/v3/kv/range", FormatJson(request),
                [this, for_change = !queue_.empty()](const StatusOr<std::string>& response) {
                  const Status read = response.ok() ? OnRead(*response) : response.status();
                  if (!read.ok()) return FailQueuedChanges(read);
@@ -78,7 +80,7 @@ void EtcdDocument::Read() {
 
 Status EtcdDocument::OnRead(const std::string& response) {
   try {
-    const auto json = nlohmann::json::parse(response);
+    const auto json = ParseJsonText(response);
     // If etcd has lost the key or was restored to an older state, its revisions start over.
     if (EtcdInteger(json, "count") == 0 || EtcdInteger(json.at("header"), "revision") < revision_)
       revision_ = 0;

@@ -2,6 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::control {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ParameterGroup, description, parameters, apply_methods, tags)
@@ -13,7 +15,7 @@ std::string_view ParameterGroupId::TypeName() const {
 std::string ParameterGroupId::Kind() const { return fmt::format("{} parameter group", TypeName()); }
 
 std::string EncodeParameterGroup(const ParameterGroup& group) {
-  return nlohmann::json(group).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return FormatJsonLossy(nlohmann::json(group));
 }
 
 StatusOr<ParameterGroup> FindParameterGroup(const ResourceStore& store,
@@ -25,7 +27,7 @@ StatusOr<ParameterGroup> FindParameterGroup(const ResourceStore& store,
   if (record == nullptr)
     return NotFound("{} does not exist; see `sixfoldctl parameter-group list`", id.Label());
   try {
-    return nlohmann::json::parse(*record).get<ParameterGroup>();
+    return ParseJsonText(*record).get<ParameterGroup>();
   } catch (const nlohmann::json::exception& error) {
     return Corrupt("the record of {} is corrupt: {}", id.Label(), error.what());
   }

@@ -2,6 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::control {
 namespace {
 
@@ -14,7 +16,8 @@ size_t StoredAnnotationBytes(const nlohmann::ordered_json& document) {
   size_t bytes = 0;
   for (auto kind = document.begin(); kind != document.end(); ++kind)
     if (kind.key().starts_with("annotation/"))
-      bytes += nlohmann::ordered_json(kind.key()).dump().size() + kind.value().dump().size();
+      bytes +=
+          FormatJson(nlohmann::ordered_json(kind.key())).size() + FormatJson(kind.value()).size();
   return bytes;
 }
 
@@ -84,8 +87,8 @@ StatusOr<std::optional<StoredDocument::Write>> ResourceStore::WriteOf(Kinds chan
     auto json = nlohmann::ordered_json::object();
     for (const auto& [kind, records] : changed)
       for (const auto& [name, record] : records)
-        json[kind][name] = nlohmann::ordered_json::parse(record);
-    text = json.dump();
+        json[kind][name] = ParseJsonText<nlohmann::ordered_json>(record);
+    text = FormatJson(json);
     if (StoredAnnotationBytes(json) > kMaxAnnotationBytes)
       return FailedPrecondition(
           "all annotations together, such as subnet groups, may take at most {} bytes; delete some "
@@ -104,11 +107,11 @@ StatusOr<std::optional<StoredDocument::Write>> ResourceStore::WriteOf(Kinds chan
 }
 
 Status ResourceStore::Load(const std::string& text) {
-  const auto json = nlohmann::ordered_json::parse(text, nullptr, /*allow_exceptions=*/false);
+  const auto json = TryParseJsonText<nlohmann::ordered_json>(text);
   if (!json.is_object()) return Corrupt("the stored document is not a JSON object");
   Kinds kinds;
   for (const auto& [kind, records] : json.items())
-    for (const auto& [name, record] : records.items()) kinds[kind][name] = record.dump();
+    for (const auto& [name, record] : records.items()) kinds[kind][name] = FormatJson(record);
   SetKinds(std::move(kinds));
   return OkStatus();
 }

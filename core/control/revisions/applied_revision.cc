@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/config/host_list.h"
 #include "core/control/hosts/etcd_client.h"
@@ -20,7 +21,7 @@ StatusOr<AppliedRevision> AppliedRevision::Load(const ControlState& state) try {
   ASSIGN_OR_RETURN(const auto text, state.Get(kAppliedRevisionKey));
   AppliedRevision applied;
   if (!text) return applied;
-  const auto json = nlohmann::json::parse(*text);
+  const auto json = ParseJsonText(*text);
   ASSIGN_OR_RETURN(applied.record, ParseRevision(json.at("record")));
   ASSIGN_OR_RETURN(applied.file_section, DecodeBase64(json.value("file_section", "")));
   ASSIGN_OR_RETURN(applied.baseline, DecodeBase64(json.value("baseline", "")));
@@ -35,7 +36,7 @@ Status AppliedRevision::Store(ControlState& state) const {
                             {"file_section", EncodeBase64(file_section)},
                             {"file_revision", file_revision},
                             {"baseline", EncodeBase64(baseline)}};
-  return state.Put(kAppliedRevisionKey, json.dump());
+  return state.Put(kAppliedRevisionKey, FormatJson(json));
 }
 
 Status StartFromAppliedRevision(const std::string& path, ControlState& state, std::string* text,

@@ -2,17 +2,12 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::control {
-namespace {
-
-std::string DumpHostReply(const nlohmann::json& json) {
-  return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-}
-
-}  // namespace
 
 std::string EncodeValidation(const Status& verdict) {
-  return DumpHostReply({{"refusal", MessageOf(verdict)}});
+  return FormatJsonLossy(nlohmann::json{{"refusal", MessageOf(verdict)}});
 }
 
 Status CheckValidations(const HostReplies& replies, std::vector<std::string>* warnings) try {
@@ -22,7 +17,7 @@ Status CheckValidations(const HostReplies& replies, std::vector<std::string>* wa
           fmt::format("host {} has not validated the change: {}", host, MessageOf(reply.status())));
       continue;
     }
-    const std::string refusal = nlohmann::json::parse(*reply).at("refusal");
+    const std::string refusal = ParseJsonText(*reply).at("refusal");
     if (!refusal.empty())
       return FailedPrecondition("host {} refuses the change: {}; nothing was changed", host,
                                 refusal);
@@ -33,9 +28,9 @@ Status CheckValidations(const HostReplies& replies, std::vector<std::string>* wa
 }
 
 std::string EncodeRevisionReport(const RevisionReport& report) {
-  return DumpHostReply({{"revision", report.applied},
-                        {"revision_problem", report.problem},
-                        {"file_problem", report.file_problem}});
+  return FormatJsonLossy(nlohmann::json{{"revision", report.applied},
+                                        {"revision_problem", report.problem},
+                                        {"file_problem", report.file_problem}});
 }
 
 HostOutcome OutcomeOf(const std::string& host, uint64_t revision,
@@ -45,7 +40,7 @@ HostOutcome OutcomeOf(const std::string& host, uint64_t revision,
     return {host, State::kPending, "it applies the revision when it has been upgraded"};
   if (!reply.ok())
     return {host, State::kPending, "it does not answer, and applies the revision when it returns"};
-  const auto json = nlohmann::json::parse(*reply);
+  const auto json = ParseJsonText(*reply);
   const std::string problem = json.at("revision_problem");
   if (!problem.empty()) return {host, State::kFailed, problem};
   if (json.at("revision") < revision)

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/hosts/etcd_client.h"
 #include "core/control/revisions/host_outcome.h"
 #include "core/encryption/aead.h"
@@ -142,7 +143,7 @@ void RevisionPublisher::ValidateOnOtherHosts(ChangeSummary summary) {
       {"section", EncodeBase64(proposal_.section.text)},
       {"origin", EncodeBase64(proposal_.base_revision == 0 ? proposal_.origin : "")},
       {"key", EncodeBase64(dry_run ? "" : proposal_.key)}};
-  poll_.Start(OtherHosts(), request.dump(), kValidateRevisionTimeoutMs,
+  poll_.Start(OtherHosts(), FormatJson(request), kValidateRevisionTimeoutMs,
               [=, this](const HostReplies& replies) mutable {
                 const Status accepted = CheckValidations(replies, &summary.warnings);
                 if (!accepted.ok()) return Finish(accepted);

@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/hosts/etcd_client.h"
 #include "core/encryption/aead.h"
 #include "core/signature/signature_v4.h"
@@ -23,15 +24,17 @@ std::string EncodeRevision(const RevisionRecord& record) {
     invitations[host] = {{"secret_sha256", invitation.secret_sha256},
                          {"expires_s", invitation.expires_s}};
   // The sections are in base64 because a file need not be valid UTF-8.
-  return nlohmann::json{{"revision", record.revision},   {"section", EncodeBase64(record.section)},
-                        {"author", record.author},       {"origin", EncodeBase64(record.origin)},
-                        {"removed_s", record.removed_s}, {"departed", record.departed},
-                        {"invitations", invitations}}
-      .dump();
+  return FormatJson(nlohmann::json{{"revision", record.revision},
+                                   {"section", EncodeBase64(record.section)},
+                                   {"author", record.author},
+                                   {"origin", EncodeBase64(record.origin)},
+                                   {"removed_s", record.removed_s},
+                                   {"departed", record.departed},
+                                   {"invitations", invitations}});
 }
 
 StatusOr<RevisionRecord> ParseRevision(const std::string& text) try {
-  const auto json = nlohmann::json::parse(text);
+  const auto json = ParseJsonText(text);
   RevisionRecord record{.revision = json.at("revision"), .author = json.at("author")};
   ASSIGN_OR_RETURN(record.section, DecodeBase64(json.at("section").get<std::string>()));
   ASSIGN_OR_RETURN(record.origin, DecodeBase64(json.at("origin").get<std::string>()));
@@ -50,7 +53,7 @@ SealedRevision SealedRevision::Of(const RevisionRecord& record, const std::strin
 }
 
 StatusOr<SealedRevision> SealedRevision::Parse(const std::string& text) try {
-  const auto json = nlohmann::json::parse(text);
+  const auto json = ParseJsonText(text);
   SealedRevision sealed{json.value("revision", uint64_t{0}),
                         json.value("departed", std::set<std::string>()), json.value("key_id", "")};
   ASSIGN_OR_RETURN(sealed.ciphertext, DecodeBase64(json.value("ciphertext", "")));
@@ -60,11 +63,10 @@ StatusOr<SealedRevision> SealedRevision::Parse(const std::string& text) try {
 }
 
 std::string SealedRevision::Encode() const {
-  return nlohmann::json{{"revision", revision},
-                        {"departed", departed},
-                        {"key_id", key_id},
-                        {"ciphertext", EncodeBase64(ciphertext)}}
-      .dump();
+  return FormatJson(nlohmann::json{{"revision", revision},
+                                   {"departed", departed},
+                                   {"key_id", key_id},
+                                   {"ciphertext", EncodeBase64(ciphertext)}});
 }
 
 StatusOr<RevisionRecord> SealedRevision::Open(const std::string& key) const {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/control/hosts/etcd_client.h"
 #include "core/control/state/control_state.h"
@@ -75,12 +76,13 @@ void RevisionStore::FetchKey(std::function<void()> done) {
   std::vector<std::string> hosts = config_.HostNames();
   std::erase(hosts, config_.this_host);
   const nlohmann::json request{{"cmd", "configuration_key"}, {"key_id", sealed_.key_id}};
-  key_poll_.Start(hosts, request.dump(), kKeyRequestTimeoutMs, [this](const HostReplies& replies) {
-    for (const auto& [host, reply] : replies)
-      if (const auto key = DecodeBase64(reply.value_or("")); key.ok() && !key->empty())
-        OfferKey(*key);
-    for (const auto& callback : std::exchange(awaiting_key_, {})) callback();
-  });
+  key_poll_.Start(
+      hosts, FormatJson(request), kKeyRequestTimeoutMs, [this](const HostReplies& replies) {
+        for (const auto& [host, reply] : replies)
+          if (const auto key = DecodeBase64(reply.value_or("")); key.ok() && !key->empty())
+            OfferKey(*key);
+        for (const auto& callback : std::exchange(awaiting_key_, {})) callback();
+      });
 }
 
 void RevisionStore::Attempt(const StoredDocument::Change& change, int attempts,

@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 
 namespace sixfold::control {
@@ -14,11 +15,11 @@ StatusOr<std::string> DecodeAdminReply(const std::string& instance,
                                        const StatusOr<std::string>& reply) {
   if (!reply.ok())
     return Unavailable("instance {} is unreachable: {}", instance, MessageOf(reply.status()));
-  auto json = nlohmann::ordered_json::parse(*reply, nullptr, /*allow_exceptions=*/false);
+  auto json = TryParseJsonText<nlohmann::ordered_json>(*reply);
   if (!json.is_object()) return Internal("instance {} sent a malformed reply", instance);
   if (json["ok"] == true) {
     json["instance"] = instance;
-    return json.dump();
+    return FormatJson(json);
   }
   const auto code = json["code"], error = json["error"];
   return MakeStatus(code.is_number() && code != 0 ? static_cast<StatusCode>(code.get<int>())
@@ -32,13 +33,13 @@ StatusOr<std::string> DecodeAdminReply(const std::string& instance,
 void AdminRequests::ListSessions(const std::string& instance, uint64_t after,
                                  const Call::Done& answer) const {
   const nlohmann::json request{{"cmd", "sessions"}, {"after", after}};
-  Send(instance, request.dump(), kSessionRequestTimeoutMs, answer);
+  Send(instance, FormatJson(request), kSessionRequestTimeoutMs, answer);
 }
 
 void AdminRequests::KillSession(const std::string& instance, uint64_t session, bool query_only,
                                 const Call::Done& answer) const {
   const nlohmann::json request{{"cmd", "kill"}, {"session", session}, {"query_only", query_only}};
-  Send(instance, request.dump(), kSessionRequestTimeoutMs, [=](StatusOr<std::string> reply) {
+  Send(instance, FormatJson(request), kSessionRequestTimeoutMs, [=](StatusOr<std::string> reply) {
     if (reply.ok())
       log::Info("{}: killed {}session {} at an operator's request", instance,
                 query_only ? "the statement of " : "", session);
@@ -49,7 +50,7 @@ void AdminRequests::KillSession(const std::string& instance, uint64_t session, b
 void AdminRequests::ResetMasterPassword(const std::string& writer, const std::string& password,
                                         const Call::Done& answer) const {
   const nlohmann::json request{{"cmd", "reset_password"}, {"password", password}};
-  Send(writer, request.dump(), kPasswordResetTimeoutMs, [answer](StatusOr<std::string> reply) {
+  Send(writer, FormatJson(request), kPasswordResetTimeoutMs, [answer](StatusOr<std::string> reply) {
     if (reply.ok()) log::Warning("the master password was reset at an administrator's request");
     answer(std::move(reply));
   });

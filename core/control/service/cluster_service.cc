@@ -5,6 +5,7 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/events/event_history.h"
 #include "core/control/hosts/storage_daemons.h"
 #include "core/control/monitor/monitoring.h"
@@ -33,9 +34,7 @@ int64_t ClampedOrDefault(std::optional<int64_t> requested, int64_t default_value
 }
 
 /// Returns `text` as a double-quoted YAML scalar, whose syntax includes that of JSON strings.
-std::string QuoteForYaml(const std::string& text) {
-  return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-}
+std::string QuoteForYaml(const std::string& text) { return FormatJsonLossy(nlohmann::json(text)); }
 
 }  // namespace
 
@@ -142,9 +141,8 @@ void ClusterService::ListSessions(const std::string& instance, uint64_t after,
                                   const ResultCallback<JsonDocument>& done) {
   const std::string id = InstanceOrWriter(instance);
   if (supervisor_.suspended() && config_.FindInstance(id) != nullptr)
-    return done(nlohmann::json{
-        {"ok", true}, {"instance", id}, {"sessions", nlohmann::json::array()}, {"more", false}}
-                    .dump());
+    return done(FormatJson(nlohmann::json{
+        {"ok", true}, {"instance", id}, {"sessions", nlohmann::json::array()}, {"more", false}}));
   admin_.ListSessions(id, after, done);
 }
 

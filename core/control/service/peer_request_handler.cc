@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/backup/backup_monitor.h"
 #include "core/control/failover/failover_coordinator.h"
 #include "core/control/hosts/etcd_store.h"
@@ -47,7 +48,7 @@ void PeerRequestHandler::Handle(const std::string& to, const std::string& reques
 }
 
 void PeerRequestHandler::HandleCommand(const std::string& request, const Call::Done& answer) {
-  const Json json = Json::parse(request, nullptr, /*allow_exceptions=*/false);
+  const Json json = TryParseJsonText(request);
   if (!json.is_object()) return answer(InvalidArgument("expected a JSON object"));
   try {
     const std::string command = json.value("cmd", "");
@@ -118,7 +119,7 @@ void PeerRequestHandler::Reboot(const std::string& id, const std::string& turn,
     return answer(NotFound("there is no {} on {}", id, config_.this_host));
   if (!turn.empty() && !maintenance_.TakeTurn(id, turn)) return answer("{}");
   const nlohmann::ordered_json reply{{"ok", true}, {"instance", id}};
-  failover_.Reboot(id, drain_timeout_ms, ReplyOnSuccess(answer, reply.dump()));
+  failover_.Reboot(id, drain_timeout_ms, ReplyOnSuccess(answer, FormatJson(reply)));
 }
 
 }  // namespace sixfold::control

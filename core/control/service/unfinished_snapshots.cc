@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/backup/backup_service.h"
 #include "core/control/lifecycle/cluster_lifecycle.h"
 
@@ -24,7 +25,7 @@ void AppendUnfinishedSnapshots(const ManagedCluster* cluster, nlohmann::json& li
   if (cluster == nullptr) return;
   for (const SnapshotOperation& each : kSnapshotOperations) {
     for (const OperationRecord& operation : cluster->operations().Unfinished(each.kind)) {
-      const auto parameters = nlohmann::json::parse(operation.parameters);
+      const auto parameters = ParseJsonText(operation.parameters);
       const std::string name = parameters.value(each.name_parameter, "");
       if (name.empty()) continue;
       list.push_back({{"name", name},
@@ -43,7 +44,7 @@ std::string ListUnfinishedSnapshots(const RuntimeClusters& clusters) {
   AppendUnfinishedSnapshots(clusters.FindRunning(clusters.owner().id), list);
   for (const auto& [id, record] : clusters.catalog().records())
     AppendUnfinishedSnapshots(clusters.FindRunning(id), list);
-  return list.dump();
+  return FormatJson(list);
 }
 
 }  // namespace sixfold::control

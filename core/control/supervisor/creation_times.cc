@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/disk/replace_file.h"
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/control/supervisor/instance_list.h"
 
@@ -19,7 +20,7 @@ void StoreCreationTimes(const ClusterConfig& cluster, const CreationTimes& times
   for (const auto& [id, instance] : times.instances)
     json["instances"][id] = {{"created_us", instance.created_us},
                              {"has_served", instance.has_served}};
-  if (const Status stored = ReplaceFile(CreationTimesFile(cluster), json.dump()); !stored.ok())
+  if (const Status stored = ReplaceFile(CreationTimesFile(cluster), FormatJson(json)); !stored.ok())
     log::Warning("cluster {}: cannot record the creation times: {}", cluster.id, MessageOf(stored));
 }
 
@@ -29,7 +30,7 @@ CreationTimes CreationTimes::Load(const ClusterConfig& cluster) {
   std::ifstream file(CreationTimesFile(cluster));
   if (!file) return {};
   try {
-    const auto json = nlohmann::json::parse(file);
+    const auto json = ParseJsonText(file);
     CreationTimes times{.cluster_us = json.at("created_us")};
     for (const auto& [id, instance] : json.at("instances").items())
       times.instances[id] = {instance.at("created_us"), instance.at("has_served")};

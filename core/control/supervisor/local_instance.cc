@@ -6,6 +6,7 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/control/supervisor/process_usage.h"
 
@@ -145,7 +146,7 @@ void LocalInstance::Probe(uint64_t now_ms) {
         probe_failed_ = reply.status().code() == StatusCode::kDeadlineExceeded && !slept &&
                         !UsedCpu(sent_cpu_ms, config_.settings.hang_after_ms) && !Runnable();
         if (!reply.ok()) return;
-        const auto status = nlohmann::json::parse(*reply, nullptr, /*allow_exceptions=*/false);
+        const auto status = TryParseJsonText(*reply);
         RecordQuorum(status.contains("without_quorum") && status["without_quorum"] == true);
         super_read_only_ = status.contains("super_read_only") && status["super_read_only"] == true;
         backtracking_ = status.contains("backtracking") && status["backtracking"] == true;

@@ -4,6 +4,8 @@
 #include <nlohmann/json.hpp>
 #include <tuple>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::control {
 
 using Json = nlohmann::json;
@@ -44,7 +46,7 @@ const DiskStatus* StorageStatus::FindDisk(const std::string& path) const {
 }
 
 StatusOr<StorageStatus> ParseStorageStatus(std::string_view text) {
-  const Json json = Json::parse(text, nullptr, /*allow_exceptions=*/false);
+  const Json json = TryParseJsonText(text);
   if (!json.is_object()) return InvalidArgument("storage status: not a JSON object");
   if (json.contains("ok") && json["ok"] == false)
     return Unavailable("{}", json.value("error", "no reason given"));

@@ -8,6 +8,7 @@
 
 #include "core/base/check.h"
 #include "core/base/disk/shared_memory_directories.h"
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/control/supervisor/endpoint_sockets.h"
 #include "core/control/supervisor/storage_status.h"
@@ -262,8 +263,7 @@ void Supervisor::ReloadProxy(std::function<void()> done) {
                               kReloadTimeoutMs, std::move(answered));
       },
       [this, done = std::move(done)](const StatusOr<std::string>& reply) {
-        const auto json =
-            nlohmann::json::parse(reply.ok() ? *reply : "", nullptr, /*allow_exceptions=*/false);
+        const auto json = TryParseJsonText(reply.ok() ? *reply : "");
         if (!json.is_object() || !json.value("ok", false)) {
           log::Warning(
               "the proxy failed to reload its endpoints ({}); restarting it, which closes the "

@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/failover/failover_coordinator.h"
 #include "core/control/supervisor/supervisor.h"
 
@@ -49,7 +50,7 @@ StatusOr<uint64_t> InstanceReplacement::StopOldProcess() {
 }
 
 void InstanceReplacement::OnOldProcessReply(const StatusOr<std::string>& reply) {
-  auto json = nlohmann::json::parse(reply.value_or(""), nullptr, /*allow_exceptions=*/false);
+  auto json = TryParseJsonText(reply.value_or(""));
   if (json.is_object() && json["kept"].is_number_unsigned() &&
       json["closed"].is_number_unsigned()) {
     sessions_ = SessionCounts{json["kept"].get<uint64_t>(), json["closed"].get<uint64_t>()};

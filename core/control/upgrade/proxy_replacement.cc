@@ -3,6 +3,7 @@
 #include <csignal>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/supervisor/supervised.h"
 
 namespace sixfold::control {
@@ -23,12 +24,13 @@ bool ProxyReplacement::HasStarted(uint64_t pid, uint64_t) {
     return true;
   }
   if (probe_.active()) return false;
-  probe_ = Call::OnSocket(
-      context_.loop, context_.config.ProxyControlSocket(), R"({"cmd":"status"})", kNewProxyProbeMs,
-      [this](const StatusOr<std::string>& reply) {
-        auto json = nlohmann::json::parse(reply.value_or(""), nullptr, /*allow_exceptions=*/false);
-        if (json.is_object() && json["pid"].is_number_unsigned()) answering_pid_ = json["pid"];
-      });
+  probe_ =
+      Call::OnSocket(context_.loop, context_.config.ProxyControlSocket(), R"({"cmd":"status"})",
+                     kNewProxyProbeMs, [this](const StatusOr<std::string>& reply) {
+                       auto json = TryParseJsonText(reply.value_or(""));
+                       if (json.is_object() && json["pid"].is_number_unsigned())
+                         answering_pid_ = json["pid"];
+                     });
   return false;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/control/backup/backup_metrics.h"
 #include "core/control/hosts/storage_daemons.h"
 #include "core/control/monitor/metrics_text.h"
@@ -176,7 +177,7 @@ void MetricsExporter::Collect(const std::function<void(const std::string& text)>
     if (--replies->outstanding == 0) done(Format(*replies));
   };
   const auto parsed = [](const StatusOr<std::string>& answer) {
-    return json::parse(answer.ok() ? *answer : "", nullptr, /*allow_exceptions=*/false);
+    return TryParseJsonText(answer.ok() ? *answer : "");
   };
   storage_.monitor().Refresh(settle);
   for (const auto& instance : instances_) {

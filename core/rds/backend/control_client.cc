@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "core/base/json_text.h"
 #include "core/control/api/api_server.h"
 #include "core/control/lifecycle/cluster_directories.h"
 
@@ -29,7 +30,7 @@ ErrorCode ErrorCodeOf(const ControlRequest& request, int http_status) {
 }
 
 std::string ErrorMessageOf(const control::ApiResponse& response) {
-  const Json body = Json::parse(response.body, nullptr, false);
+  const Json body = TryParseJsonText<Json>(response.body);
   return body.is_object() ? body.value("error", response.body) : response.body;
 }
 
@@ -82,7 +83,7 @@ std::vector<Json> ControlClient::ListClusters() const {
 }
 
 Json ControlClient::Send(const std::string& cluster, const ControlRequest& request) const {
-  return Json::parse(SendForText(cluster, request));
+  return ParseJsonText<Json>(SendForText(cluster, request));
 }
 
 std::string ControlClient::SendForText(const std::string& cluster,
@@ -94,7 +95,7 @@ std::string ControlClient::SendForText(const std::string& cluster,
           : ClusterConfig{.data_dir = control::RuntimeDataDir(owner, cluster)}.ApiSocket();
   const control::ApiRequest native{.method = request.method,
                                    .path = request.path,
-                                   .body = request.body.is_null() ? "" : request.body.dump(),
+                                   .body = request.body.is_null() ? "" : FormatJson(request.body),
                                    .query = request.query,
                                    .caller = caller_};
   auto response = control::CallApi(socket, native, request.timeout_ms);

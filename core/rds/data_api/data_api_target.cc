@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/json_text.h"
 #include "core/rds/data_api/data_api_errors.h"
 #include "core/rds/secrets/secret_lookup.h"
 #include "core/signature/iam_token.h"
@@ -50,9 +51,9 @@ bool IsLoginText(const Json& value) {
 
 DatabaseLogin LoginOfSecret(const Json& secret) {
   const Json* const version = FindSecretVersion(secret, std::nullopt, kCurrentStage);
-  Json value = Json::parse(
-      version ? version->value("secret_string", "") : "",
-      [](int depth, Json::parse_event_t, Json&) { return depth <= 1; }, false);
+  Json value =
+      TryParseJsonText<Json>(version ? version->value("secret_string", "") : "",
+                             [](int depth, Json::parse_event_t, Json&) { return depth <= 1; });
   if (!value.is_object() || !IsLoginText(value["username"]) || !IsLoginText(value["password"]))
     throw AwsError(kInvalidSecret,
                    "The secret must be a JSON object with the strings \"username\" and "

@@ -4,6 +4,7 @@
 
 #include <charconv>
 
+#include "core/base/json_text.h"
 #include "core/rds/data_api/data_api_errors.h"
 
 namespace sixfold::rds {
@@ -99,7 +100,7 @@ void ResultEncoder::AddFormattedRecord(ResultRow row) {
   for (size_t i = 0; i < row.size(); ++i)
     record[columns_[i].label] = row[i] ? Encode(i, row[i]).second : Json();
   if (!formatted_.empty()) formatted_ += ',';
-  formatted_ += record.dump(-1, ' ', false, Json::error_handler_t::replace);
+  formatted_ += FormatJsonLossy(record);
   if (formatted_.size() > kMaxFormattedRecordsBytes)
     exceeded_ = "The formatted records exceed the size limit 10 MB.";
 }

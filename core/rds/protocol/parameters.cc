@@ -6,6 +6,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 #include "core/rds/protocol/aws_error.h"
 
@@ -18,7 +19,7 @@ constexpr double kMaxUnixSeconds = 253'402'300'799;  // The end of the year 9999
 template <typename Number>
 std::optional<Number> ToNumber(const Json& value) {
   if (!value.is_string() && !value.is_number()) return std::nullopt;
-  const std::string text = value.is_string() ? value.get<std::string>() : value.dump();
+  const std::string text = value.is_string() ? value.get<std::string>() : FormatJson(value);
   Number number{};
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;

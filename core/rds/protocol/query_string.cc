@@ -7,6 +7,7 @@
 #include <charconv>
 #include <vector>
 
+#include "core/base/json_text.h"
 #include "core/rds/protocol/aws_error.h"
 #include "core/signature/signature_v4.h"
 
@@ -30,8 +31,7 @@ bool IsXmlText(const std::string& text) {
   };
   const Json value = text;
   return std::ranges::none_of(text, is_control) &&
-         value.dump(-1, ' ', false, Json::error_handler_t::ignore) ==
-             value.dump(-1, ' ', false, Json::error_handler_t::replace);
+         ParseJsonText<Json>(FormatJsonLossy(value)) == value;
 }
 
 /// One level of the names of a form. Exactly one of the members is set in a valid request.

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 
 namespace sixfold::rds {
@@ -16,10 +17,6 @@ bool IsTimestampValue(const Json& value) {
 bool IsListValue(const Json& value) {
   return value.is_object() && value.size() == 1 && value.begin().key().starts_with(kListMarker) &&
          value.front().is_array();
-}
-
-std::string DumpReplacingInvalidUtf8(const Json& value) {
-  return value.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
 /// Returns the length of the character at the start of `text` if XML 1.0 forbids it, otherwise 0.
@@ -45,7 +42,7 @@ std::string_view XmlEntityOf(char character) {
 }
 
 void AppendXmlText(const Json& value, std::string* xml) {
-  const auto valid = Json::parse(DumpReplacingInvalidUtf8(value)).get<std::string>();
+  const auto valid = ParseJsonText<Json>(FormatJsonLossy(value)).get<std::string>();
   for (std::string_view rest = valid; !rest.empty();) {
     const size_t forbidden = ForbiddenXmlBytes(rest);
     const std::string_view escaped = forbidden != 0 ? kReplacementCharacter : XmlEntityOf(rest[0]);
@@ -69,7 +66,7 @@ void AppendXmlContent(const Json& value, std::string* xml) {
   } else if (value.is_object()) {
     for (const auto& [name, member] : value.items()) AppendXmlElement(name, member, xml);
   } else {
-    xml->append(value.dump());
+    xml->append(FormatJson(value));
   }
 }
 
@@ -104,7 +101,7 @@ std::string EncodeXml(std::string_view root, std::string_view xml_namespace, con
 }
 
 std::string EncodeJson(const Json& content) {
-  return content.is_null() ? "{}" : DumpReplacingInvalidUtf8(ToPlainJson(content));
+  return content.is_null() ? "{}" : FormatJsonLossy(ToPlainJson(content));
 }
 
 }  // namespace sixfold::rds

@@ -1,5 +1,6 @@
 #include "core/rds/secrets/managed_secret.h"
 
+#include "core/base/json_text.h"
 #include "core/rds/secrets/secret_lookup.h"
 #include "core/signature/credential_text.h"
 
@@ -19,7 +20,7 @@ std::string GeneratePassword() {
 
 std::string PutMasterUserSecret(const Call& call, const std::string& cluster,
                                 const std::string& user, const std::string& password) {
-  Json body{{"secret_string", Json{{"username", user}, {"password", password}}.dump()}};
+  Json body{{"secret_string", FormatJson(Json{{"username", user}, {"password", password}})}};
   const std::string name = MasterUserSecretName(cluster);
   if (const auto existing = SecretNamed(call, name))
     return SecretArn(call.account, SendSecretRequest(call, "PUT", SecretPath(*existing), body));

@@ -1,5 +1,6 @@
 #include "core/rds/server/dispatcher.h"
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 
 namespace sixfold::rds {
@@ -68,7 +69,7 @@ control::HttpResponse Dispatcher::Execute(const control::ApiRequest& request,
           id, {.caller = CallerOf(signer),
                .address = request.address,
                .action = fmt::format("{}:{}", service.signing_name, action.name),
-               .parameters = MayCall(signer.key, action) ? decoded.parameters.dump() : ""});
+               .parameters = MayCall(signer.key, action) ? FormatJson(decoded.parameters) : ""});
     const Json result = RunAction(action, Parameters(std::move(decoded.parameters)), signer);
     if (audited) audit_.RecordResult(id, 200, "");
     return protocol.EncodeResult(action.name, result);

@@ -1,5 +1,6 @@
 #include "core/rds/server/wire_protocol.h"
 
+#include "core/base/json_text.h"
 #include "core/rds/protocol/query_string.h"
 #include "core/rds/protocol/response_text.h"
 
@@ -33,7 +34,7 @@ Json ParseJsonBody(const std::string& body) {
     if (event == Json::parse_event_t::object_start) members[depth + 1] = 0;
     return true;
   };
-  const Json json = Json::parse(body.empty() ? "{}" : body, check_limits, false);
+  const Json json = TryParseJsonText<Json>(body.empty() ? "{}" : body, check_limits);
   if (!json.is_object()) throw AwsError(kSerializationError, "The body is not a JSON object.");
   return json;
 }

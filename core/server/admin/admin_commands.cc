@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <vector>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/protocol/password.h"
 #include "core/server/admin/master_account.h"
@@ -35,11 +36,6 @@ struct ListedSession {
   bool logged_in = false;
   int64_t transaction_since_us = 0;
 };
-
-/// Serializes a reply. Replaces invalid UTF-8, which statements and user names may contain.
-std::string ReplyLine(const nlohmann::ordered_json& json) {
-  return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
-}
 
 /// Returns the statement with its passwords masked. Omits everything after the last complete token,
 /// because that may be the start of a password.
@@ -118,10 +114,11 @@ std::string ListSessions(const ConnectionRegistry& connections, Clock& clock, ui
   nlohmann::ordered_json page = nlohmann::ordered_json::array();
   for (size_t bytes = 0; page.size() < sessions.size() && bytes < kSessionPageBytes;) {
     page.push_back(SessionJson(sessions[page.size()], clock));
-    bytes += ReplyLine(page.back()).size();
+    bytes += FormatJsonLossy(page.back()).size();
   }
   const bool more = page.size() < sessions.size();
-  return ReplyLine({{"ok", true}, {"sessions", std::move(page)}, {"more", more}});
+  return FormatJsonLossy(
+      nlohmann::ordered_json{{"ok", true}, {"sessions", std::move(page)}, {"more", more}});
 }
 
 StatusOr<std::string> KillSession(ConnectionRegistry& connections, uint64_t session,
@@ -129,7 +126,8 @@ StatusOr<std::string> KillSession(ConnectionRegistry& connections, uint64_t sess
   if (!connections.Kill(ConnectionId(session),
                         query_only ? KillKind::kQuery : KillKind::kConnection))
     return NotFound("there is no session {}; `sixfoldctl sessions` lists them", session);
-  return ReplyLine({{"ok", true}, {"session", session}, {"query_only", query_only}});
+  return FormatJsonLossy(
+      nlohmann::ordered_json{{"ok", true}, {"session", session}, {"query_only", query_only}});
 }
 
 StatusOr<std::string> ResetMasterPassword(Server& server, std::string_view password) {
@@ -143,7 +141,8 @@ StatusOr<std::string> ResetMasterPassword(Server& server, std::string_view passw
     ASSIGN_OR_RETURN(const MasterAccountReset reset, CommitMasterAccount(server, password));
     const std::string account = reset.account.Quoted();
     log::Warning("the password of {} was reset through the control socket", account);
-    return ReplyLine({{"ok", true}, {"account", account}, {"notes", reset.notes}});
+    return FormatJsonLossy(
+        nlohmann::ordered_json{{"ok", true}, {"account", account}, {"notes", reset.notes}});
   } catch (const SqlError& error) {
     // Any error is reported to the caller, because this is the boundary of the request.
     if (error.code() == ErrorCode::kLockWaitTimeout)

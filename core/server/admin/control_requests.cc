@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/base/log.h"
 #include "core/base/os/process_memory.h"
 #include "core/base/runtime/event_loop.h"
@@ -48,16 +49,15 @@ namespace {
 using nlohmann::json;
 
 std::string Failure(std::string_view error) {
-  return json{{"ok", false}, {"error", error}}.dump(-1, ' ', false, json::error_handler_t::replace);
+  return FormatJsonLossy(json{{"ok", false}, {"error", error}});
 }
 
 /// Adds the number of the status code to a failure, from which sixfoldd derives the HTTP status.
 std::string ReplyOrFailure(const StatusOr<std::string>& reply) {
   if (reply.ok()) return *reply;
-  return json{{"ok", false},
-              {"error", MessageOf(reply.status())},
-              {"code", static_cast<int>(reply.status().code())}}
-      .dump(-1, ' ', false, json::error_handler_t::replace);
+  return FormatJsonLossy(json{{"ok", false},
+                              {"error", MessageOf(reply.status())},
+                              {"code", static_cast<int>(reply.status().code())}});
 }
 
 /// Validates changed parameters, names the static ones, and warns of those that will have no
@@ -83,8 +83,8 @@ std::string CheckParameters(const json& request, const PersistedVariables& persi
                       def.name, *value));
     }
   }
-  return json{{"ok", true}, {"static", std::move(fixed)}, {"warnings", std::move(warnings)}}.dump(
-      -1, ' ', false, json::error_handler_t::replace);
+  return FormatJsonLossy(
+      json{{"ok", true}, {"static", std::move(fixed)}, {"warnings", std::move(warnings)}});
 }
 
 /// Returns the result of `answer`, or a failure if a key of the request is missing or has the wrong
@@ -135,8 +135,8 @@ void ReplaceProcess(Server& server, uint64_t timeout_ms, const ControlRequests::
   const auto stop = [&server, reply](size_t sessions) {
     server.StopGracefully([&server, reply, sessions] {
       const size_t kept = server.handoffs().returned();
-      reply(json{{"ok", true}, {"kept", kept}, {"closed", sessions - std::min(sessions, kept)}}
-                .dump());
+      reply(FormatJson(
+          json{{"ok", true}, {"kept", kept}, {"closed", sessions - std::min(sessions, kept)}}));
     });
   };
   if (!server.graceful_shutdown().HoldSessions(timeout_ms, stop))
@@ -194,7 +194,7 @@ void AddForwardingCounters(const WriteForwarding::Counters& counters, json& coun
 ControlRequests::~ControlRequests() { promotion_.Join(); }
 
 void ControlRequests::Serve(const std::string& request, Reply reply) {
-  const json parsed = json::parse(request, nullptr, /*allow_exceptions=*/false);
+  const json parsed = TryParseJsonText(request);
   if (!parsed.is_object() || !parsed.contains("cmd") || !parsed["cmd"].is_string()) {
     return reply(Failure("invalid request: expected a JSON object with the key \"cmd\""));
   }
@@ -204,7 +204,7 @@ void ControlRequests::Serve(const std::string& request, Reply reply) {
   if (command == "follow_capacity")
     return reply(AnswerOrFailure([&] {
       server_.capacity().Follow(parsed.at("acu").get<double>());
-      return json{{"ok", true}}.dump();
+      return FormatJson(json{{"ok", true}});
     }));
   if (command == "promote") return Promote(std::move(reply));
   if (command == "demote" || command == "shutdown") return EndProcess(std::move(reply));
@@ -259,7 +259,7 @@ void ControlRequests::Serve(const std::string& request, Reply reply) {
     const json timeout = parsed.value("drain_timeout_ms", json(0));
     return server_.graceful_shutdown().DrainConnections(
         timeout.is_number_unsigned() ? timeout.get<uint64_t>() : 0, [reply = std::move(reply)] {
-          reply(json{{"ok", true}}.dump());
+          reply(FormatJson(json{{"ok", true}}));
         });
   }
   if (command == "replace") {
@@ -270,7 +270,7 @@ void ControlRequests::Serve(const std::string& request, Reply reply) {
   if (command == "undrain") {
     server_.graceful_shutdown().CancelConnectionDraining();
     server_.state().SetDraining(false);
-    return reply(json{{"ok", true}}.dump());
+    return reply(FormatJson(json{{"ok", true}}));
   }
   reply(Failure(fmt::format("unknown command \"{}\"", command)));
 }
@@ -280,22 +280,21 @@ std::string ControlRequests::Status() const {
   const storage::VolumeProgress progress = instance.Progress();
   const bool fenced = instance.fenced();
   const storage::VolumeWriter* const writer = instance.transactions()->writer();
-  return json{{"ok", true},
-              {"id", instance.id()},
-              {"az", instance.az()},
-              {"pid", ::getpid()},
-              {"role", instance.is_writer() ? "writer" : "reader"},
-              {"state", fenced ? "fenced" : "ready"},
-              {"without_quorum", writer != nullptr && !writer->writable()},
-              {"super_read_only", server_.globals().IsOn("super_read_only")},
-              {"backtracking", instance.backtracking()},
-              {"seeding", instance.backtrack_guard().observation().seeding},
-              {"epoch", progress.epoch.value()},
-              {"durable_lsn", progress.durable.value()},
-              {"applied_lsn", progress.applied.value()},
-              {"replica_lag_us", instance.is_writer() ? 0 : instance.LagMicros()},
-              {"sessions", server_.connections().connection_count()}}
-      .dump();
+  return FormatJson(json{{"ok", true},
+                         {"id", instance.id()},
+                         {"az", instance.az()},
+                         {"pid", ::getpid()},
+                         {"role", instance.is_writer() ? "writer" : "reader"},
+                         {"state", fenced ? "fenced" : "ready"},
+                         {"without_quorum", writer != nullptr && !writer->writable()},
+                         {"super_read_only", server_.globals().IsOn("super_read_only")},
+                         {"backtracking", instance.backtracking()},
+                         {"seeding", instance.backtrack_guard().observation().seeding},
+                         {"epoch", progress.epoch.value()},
+                         {"durable_lsn", progress.durable.value()},
+                         {"applied_lsn", progress.applied.value()},
+                         {"replica_lag_us", instance.is_writer() ? 0 : instance.LagMicros()},
+                         {"sessions", server_.connections().connection_count()}});
 }
 
 std::string ControlRequests::Counters() const {
@@ -353,7 +352,7 @@ std::string ControlRequests::Counters() const {
     counted["services"][std::string(usage.name)] = {
         {"calls", usage.calls}, {"failures", usage.failures}, {"waiting", usage.waiting_sessions}};
   }
-  return counted.dump();
+  return FormatJson(counted);
 }
 
 /// Runs a job that may wait for a lock or a log file on a background thread, so that it does not
@@ -376,12 +375,11 @@ std::string ControlRequests::ShowParameters() const {
                     {"pending", row.pending},
                     {"allowed", row.allowed},
                     {"has_effect", row.has_effect}});
-  return json{{"ok", true}, {"parameters", std::move(rows)}}.dump(-1, ' ', false,
-                                                                  json::error_handler_t::replace);
+  return FormatJsonLossy(json{{"ok", true}, {"parameters", std::move(rows)}});
 }
 
 std::string ControlRequests::Configure(const std::string& request) {
-  const json parsed = json::parse(request);
+  const json parsed = ParseJsonText(request);
   const sixfold::Status changed = server_.variables().parameters().Change(
       {parsed.at("cluster").get<std::map<std::string, std::string>>(),
        parsed.at("instance").get<std::map<std::string, std::string>>(),
@@ -389,7 +387,7 @@ std::string ControlRequests::Configure(const std::string& request) {
   if (!changed.ok()) return Failure(MessageOf(changed));
   server_.Resize(parsed.at("class").get<std::string>(), CapacityRangeIn(parsed));
   server_.GlobalsChanged();
-  return json{{"ok", true}, {"pending", server_.variables().parameters().Pending()}}.dump();
+  return FormatJson(json{{"ok", true}, {"pending", server_.variables().parameters().Pending()}});
 }
 
 void ControlRequests::Promote(Reply reply) {
@@ -400,7 +398,7 @@ void ControlRequests::Promote(Reply reply) {
     const sixfold::Status status = TakeWriterRole(server_);
     std::string answer;
     if (status.ok()) {
-      answer = json{{"ok", true}, {"epoch", server_.instance().WriterEpoch().value()}}.dump();
+      answer = FormatJson(json{{"ok", true}, {"epoch", server_.instance().WriterEpoch().value()}});
     } else {
       log::Error("promotion failed: {}", ToString(status));
       answer = Failure(ToString(status));
@@ -415,7 +413,7 @@ void ControlRequests::Promote(Reply reply) {
 }
 
 void ControlRequests::EndProcess(Reply reply) {
-  server_.StopGracefully([reply = std::move(reply)] { reply(json{{"ok", true}}.dump()); });
+  server_.StopGracefully([reply = std::move(reply)] { reply(FormatJson(json{{"ok", true}})); });
 }
 
 }  // namespace sixfold::server

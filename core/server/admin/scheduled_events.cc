@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/clock.h"
+#include "core/base/json_text.h"
 #include "core/catalog/event_schedule.h"
 #include "core/server/connection_registry.h"
 #include "core/server/instance.h"
@@ -49,12 +50,12 @@ StatusOr<std::string> DescribeScheduledEvents(Server& server) {
     size_t sessions = 0;
     server.connections().ForEachSession([&sessions](Session&, bool) { ++sessions; });
     const size_t running = sessions - std::min(sessions, server.connections().connection_count());
-    return nlohmann::json{{"ok", true},
-                          {"next_us", next_us},
-                          {"running", running},
-                          {"is_replica", server.replica().status().receiver.running},
-                          {"has_pending_calls", server.durable_calls().has_pending_calls()}}
-        .dump();
+    return FormatJson(
+        nlohmann::json{{"ok", true},
+                       {"next_us", next_us},
+                       {"running", running},
+                       {"is_replica", server.replica().status().receiver.running},
+                       {"has_pending_calls", server.durable_calls().has_pending_calls()}});
   } catch (const SqlError& error) {
     // Any error means that the catalog is unreadable, because none is specific to a client.
     return Unavailable("cannot read the scheduled events: {}", error.message());

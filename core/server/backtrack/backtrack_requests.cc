@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
 #include "core/server/backtrack/backtrack_thread.h"
 #include "core/server/instance.h"
 #include "core/topology/replicator.h"
@@ -108,7 +109,7 @@ StatusOr<std::string> DescribeBacktracks(Instance& instance, const Clock& clock,
     reply["history"].push_back(BacktrackJson(record));
   if (const BacktrackThread* const thread = instance.backtrack_thread())
     reply["error"] = MessageOf(thread->error());
-  return reply.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return FormatJsonLossy(reply);
 }
 
 }  // namespace sixfold::server

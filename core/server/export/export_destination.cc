@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::server {
 namespace {
 
@@ -54,7 +56,7 @@ std::string ExportDestination::FileName(const std::string& table_prefix, size_t 
 
 StatusOr<std::optional<std::string>> ExportDestination::FindCompleted() {
   ASSIGN_OR_RETURN(std::string text, Get(kManifestName));
-  auto manifest = nlohmann::json::parse(text, nullptr, /*allow_exceptions=*/false);
+  auto manifest = TryParseJsonText(text);
   if (!manifest.is_object() || manifest["export_id"] != export_id_) return std::nullopt;
   RETURN_IF_ERROR(Delete(kExportClaimName));
   return text;

@@ -4,6 +4,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "core/base/json_text.h"
 #include "core/base/text.h"
 #include "core/server/connection_registry.h"
 #include "core/server/logs/logged_text.h"
@@ -72,9 +73,8 @@ std::string LoadSamples::Json(int64_t after_s) const {
     seconds.push_back({{"at", second.at_s}, {"load", std::move(load)}});
   }
   const int64_t now_s = clock_.WallMicros() / 1'000'000;
-  return nlohmann::json{
-      {"ok", true}, {"now", now_s}, {"texts", strings}, {"seconds", std::move(seconds)}}
-      .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return FormatJsonLossy(nlohmann::json{
+      {"ok", true}, {"now", now_s}, {"texts", strings}, {"seconds", std::move(seconds)}});
 }
 
 }  // namespace sixfold::server

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::server {
 namespace {
 
@@ -108,11 +110,11 @@ StatusOr<std::vector<ModelText>> ParseModelResults(std::string_view csv, size_t 
 std::string SentimentRequest(std::string_view language, std::span<const std::string_view> texts) {
   nlohmann::json request = {{"LanguageCode", language}, {"TextList", nlohmann::json::array()}};
   for (const std::string_view text : texts) request["TextList"].push_back(text);
-  return request.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return FormatJsonLossy(request);
 }
 
 StatusOr<std::vector<Sentiment>> ParseSentiments(std::string_view json, size_t documents) {
-  const auto response = nlohmann::json::parse(json, nullptr, /*allow_exceptions=*/false);
+  const auto response = TryParseJsonText(json);
   const nlohmann::json& errors = SentimentMember(response, "ErrorList");
   if (errors.is_array() && !errors.empty()) {
     return InvalidArgument("a text could not be analyzed: {}: {}",

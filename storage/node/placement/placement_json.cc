@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/base/json_text.h"
+
 namespace sixfold::storage {
 namespace {
 
@@ -72,11 +74,11 @@ std::string EncodePlacementStatus(const PlacementStatus& status) {
                                {"moved_bytes", status.moved_bytes},
                                {"pending_bytes", status.outlook.pending_bytes},
                                {"nodes", std::move(nodes)}};
-  return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return FormatJsonLossy(json);
 }
 
 StatusOr<NodeRoster> ParseNodeRoster(const std::string& request) {
-  const auto json = nlohmann::json::parse(request, nullptr, false);
+  const auto json = TryParseJsonText(request);
   if (!json.is_object() || !json.contains("nodes") || !json["nodes"].is_array())
     return InvalidArgument("the request has no list of nodes");
   NodeRoster roster;

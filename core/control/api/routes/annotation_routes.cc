@@ -1,5 +1,6 @@
 // The routes of annotations: JSON objects that an API front end stores about things that have no
 // configuration of their own, such as the tags of a snapshot. sixfoldd does not interpret them.
+#include "core/base/json_text.h"
 #include "core/control/api/api_exchange.h"
 #include "core/control/resources/resource_store.h"
 
@@ -15,7 +16,7 @@ void ListAnnotations(Exchange& call) {
     if (!status.ok()) return SendError(reply, status);
     OrderedJson annotations = OrderedJson::object();
     for (const auto& [name, record] : store.List(kind))
-      annotations[name] = OrderedJson::parse(record, nullptr, /*allow_exceptions=*/false);
+      annotations[name] = TryParseJsonText<OrderedJson>(record);
     reply(200, Serialize({{"ok", true}, {"annotations", std::move(annotations)}}));
   });
 }

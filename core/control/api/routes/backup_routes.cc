@@ -1,4 +1,5 @@
 // The routes for the continuous backup and for snapshots.
+#include "core/base/json_text.h"
 #include "core/control/api/api_exchange.h"
 #include "core/control/backup/backup_service.h"
 #include "core/control/lifecycle/cluster_lifecycle.h"
@@ -30,8 +31,8 @@ void SendBackupListing(Exchange& call, bool with_volumes) {
       url, [reply = call.reply, with_volumes, unfinished](const StatusOr<std::string>& listing) {
         if (!listing.ok()) return SendError(reply, listing.status());
         OrderedJson json{{"ok", true}};
-        json.update(OrderedJson::parse(*listing));
-        json["unfinished"] = OrderedJson::parse(unfinished);
+        json.update(ParseJsonText<OrderedJson>(*listing));
+        json["unfinished"] = ParseJsonText<OrderedJson>(unfinished);
         if (!with_volumes) json.erase("volumes");
         reply(200, Serialize(json));
       });
@@ -43,7 +44,7 @@ void ListSnapshots(Exchange& call) { SendBackupListing(call, /*with_volumes=*/fa
 void ShowSnapshot(Exchange& call) {
   const auto send = [reply = call.reply, name = call.name](const StatusOr<std::string>& listing) {
     if (!listing.ok()) return SendError(reply, listing.status());
-    OrderedJson json = OrderedJson::parse(*listing);
+    OrderedJson json = ParseJsonText<OrderedJson>(*listing);
     for (OrderedJson& snapshot : json["snapshots"])
       if (snapshot["name"] == name)
         return reply(200, Serialize({{"ok", true}, {"snapshot", snapshot}}));

@@ -1,6 +1,7 @@
 // The routes that create, restore, clone, stop, start and delete run-time clusters.
 #include "core/control/api/routes/cluster_routes.h"
 
+#include "core/base/json_text.h"
 #include "core/base/utc_time.h"
 #include "core/control/api/api_exchange.h"
 #include "core/control/lifecycle/cloned_volume.h"
@@ -78,7 +79,7 @@ void ModifyCluster(Exchange& call) {
   const auto send = [reply = call.reply](const StatusOr<ModifiedCluster>& result) {
     if (!result.ok()) return SendError(reply, result.status());
     reply(200, Serialize({{"ok", true},
-                          {"cluster", OrderedJson::parse(result->cluster)},
+                          {"cluster", ParseJsonText<OrderedJson>(result->cluster)},
                           {"changes", result->changes.applied},
                           {"pending", result->changes.pending},
                           {"warnings", result->changes.warnings}}));

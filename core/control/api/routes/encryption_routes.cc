@@ -1,4 +1,5 @@
 // The routes that show the encryption of a cluster and rotate its master key.
+#include "core/base/json_text.h"
 #include "core/control/api/api_exchange.h"
 #include "core/control/encryption/encryption_service.h"
 
@@ -6,7 +7,7 @@ namespace sixfold::control {
 namespace {
 
 OrderedJson EncryptionResponse(const EncryptionService& service) {
-  const auto encryption = OrderedJson::parse(EncryptionJson(service.Describe()));
+  const auto encryption = ParseJsonText<OrderedJson>(EncryptionJson(service.Describe()));
   return {{"ok", true}, {"encryption", encryption}};
 }
 

@@ -1,6 +1,7 @@
 // The routes that list, create, change and delete parameter groups.
 #include <absl/strings/ascii.h>
 
+#include "core/base/json_text.h"
 #include "core/control/api/api_exchange.h"
 #include "core/control/groups/parameter_groups.h"
 
@@ -34,7 +35,7 @@ StatusOr<GroupChange::Values> GroupValuesOf(const Exchange& call, const char* ke
       return InvalidArgument("{}: expected a string, a number, true, false or null", name);
     values[name] = std::nullopt;
     if (!value.is_null())
-      values[name] = value.is_string() ? value.get<std::string>() : value.dump();
+      values[name] = value.is_string() ? value.get<std::string>() : FormatJson(value);
   }
   return values;
 }
