@@ -83,7 +83,7 @@ if(CCACHE)
 endif()
 if(SIXFOLD_UNITY)
   set(CMAKE_UNITY_BUILD ON)
-  set(CMAKE_UNITY_BUILD_BATCH_SIZE 12)
+  set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)  # A target is one unit, unless sixfold_unity_units() divides it.
 endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_compile_options("SHELL:--param ggc-min-heapsize=1048576")  # In KiB. Trades memory for compile time.
@@ -134,14 +134,22 @@ function(sixfold_precompile name)
   endif()
 endfunction()
 
-# Makes each directory of a target one unit of a unity build, so that a new file changes only the unit of its directory.
-function(sixfold_unity_by_directory name)
+# sixfold_unity_units(<target> <directory> [<path> ...]) divides the sources of a target into the units of a unity
+# build. The sources are sorted by their path below the directory, and a new unit begins at each of the given paths.
+# A new file therefore changes one unit only, and ccache still has the others. Every unit parses its headers and
+# instantiates its templates again, which takes 3 to 10 seconds, so a unit should have 4,000 to 8,000 lines.
+function(sixfold_unity_units name directory)
   set_target_properties(${name} PROPERTIES UNITY_BUILD_MODE GROUP)
   get_target_property(sources ${name} SOURCES)
   foreach(source ${sources})
-    cmake_path(GET source PARENT_PATH directory)
-    cmake_path(GET directory FILENAME group)
-    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
+    cmake_path(RELATIVE_PATH source BASE_DIRECTORY ${CMAKE_SOURCE_DIR}/${directory} OUTPUT_VARIABLE path)
+    set(unit first)
+    foreach(start ${ARGN})
+      if(NOT path STRLESS start)
+        string(MAKE_C_IDENTIFIER ${start} unit)
+      endif()
+    endforeach()
+    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${unit})
   endforeach()
 endfunction()
 
@@ -149,7 +157,6 @@ endfunction()
 function(sixfold_unit_tests directory module)
   string(REPLACE "/" "_" name ${directory})
   add_executable(${name}_test ${ARGN})
-  set_target_properties(${name}_test PROPERTIES UNITY_BUILD_BATCH_SIZE 6)
   target_link_libraries(${name}_test PRIVATE ${module} test_main)
   target_precompile_headers(${name}_test REUSE_FROM test_main)
   if(directory MATCHES "^(storage/|core/txn)")
@@ -158,10 +165,11 @@ function(sixfold_unit_tests directory module)
   add_test(NAME ${name} COMMAND ${name}_test)
 endfunction()
 
-# sixfold_module(<directory> [SEPARATE_TESTS <sub-directory> ...] DEPS <module or library> ...) defines a module's
-# library and its unit test program. Each of the listed sub-directories gets a test program of its own.
+# sixfold_module(<directory> [SEPARATE_TESTS <sub-directory> ...] [UNITS <path> ...] DEPS <module or library> ...)
+# defines a module's library and its unit test program. Each of the listed sub-directories gets a test program of its
+# own. UNITS lists, in alphabetical order, the paths for sixfold_unity_units().
 function(sixfold_module directory)
-  cmake_parse_arguments(ARG "" "" "SEPARATE_TESTS;DEPS" ${ARGN})
+  cmake_parse_arguments(ARG "" "" "SEPARATE_TESTS;UNITS;DEPS" ${ARGN})
   string(REPLACE "/" "_" name ${directory})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${directory}/*.cc)
   set(tests ${sources})
@@ -171,6 +179,7 @@ function(sixfold_module directory)
     add_library(${name} STATIC ${sources})
     target_link_libraries(${name} PUBLIC ${ARG_DEPS})
     sixfold_precompile(${name})
+    sixfold_unity_units(${name} ${directory} ${ARG_UNITS})
   else()
     add_library(${name} INTERFACE)
     target_link_libraries(${name} INTERFACE ${ARG_DEPS})
@@ -197,7 +206,7 @@ endif()
 
 sixfold_module(core/base DEPS Threads::Threads fmt::fmt spdlog::spdlog_header_only absl::status absl::statusor
   absl::flat_hash_map absl::flat_hash_set absl::btree absl::synchronization absl::time absl::symbolize
-  PkgConfig::LIBEVENT PkgConfig::XXHASH PkgConfig::URING OpenSSL::SSL OpenSSL::Crypto)
+  nlohmann_json::nlohmann_json PkgConfig::LIBEVENT PkgConfig::XXHASH PkgConfig::URING OpenSSL::SSL OpenSSL::Crypto)
 sixfold_module(core/config DEPS core_base PkgConfig::YAMLCPP)
 sixfold_module(core/release DEPS core_base)
 sixfold_module(core/topology DEPS core_config nlohmann_json::nlohmann_json)
@@ -205,7 +214,7 @@ sixfold_module(core/signature DEPS core_config absl::strings OpenSSL::Crypto)
 sixfold_module(core/cloud DEPS core_signature CURL::libcurl nlohmann_json::nlohmann_json PkgConfig::ZSTD ZLIB::ZLIB)
 sixfold_module(core/encryption DEPS core_cloud nlohmann_json::nlohmann_json OpenSSL::Crypto)
 sixfold_module(core/protocol DEPS core_base OpenSSL::SSL OpenSSL::Crypto PkgConfig::ZSTD ZLIB::ZLIB)
-sixfold_module(core/types DEPS core_base ICU::uc ICU::i18n absl::time absl::strings absl::inlined_vector)
+sixfold_module(core/types UNITS geometry numeric DEPS core_base ICU::uc ICU::i18n absl::time absl::strings absl::inlined_vector)
 set(target ${CMAKE_BINARY_DIR}/weight_table_text.cc)
 include(core/types/weights/embed.cmake)
 target_sources(core_types PRIVATE ${target})
@@ -215,7 +224,7 @@ set_source_files_properties(core/types/geometry/boost_geometry.cc core/types/geo
   SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON
   COMPILE_DEFINITIONS BOOST_ALLOW_DEPRECATED_HEADERS
   COMPILE_OPTIONS "-g0;$<IF:$<CONFIG:Release>,-O1,-O0>;$<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>")
-sixfold_module(core/sql DEPS core_types)
+sixfold_module(core/sql UNITS parse/e DEPS core_types)
 sixfold_module(core/catalog DEPS core_sql nlohmann_json::nlohmann_json)
 sixfold_module(core/binlog DEPS core_catalog ZLIB::ZLIB PkgConfig::ZSTD)
 sixfold_module(storage/log DEPS core_base PkgConfig::URING PkgConfig::ZSTD)
@@ -224,7 +233,7 @@ sixfold_module(storage/lmdb DEPS storage_log PkgConfig::LMDB)
 sixfold_module(storage/recent DEPS storage_lmdb)
 sixfold_module(storage/copy DEPS storage_recent storage_quorum PkgConfig::LMDB)
 sixfold_module(storage/placement DEPS storage_copy)
-sixfold_module(storage/node DEPS storage_placement core_topology)
+sixfold_module(storage/node UNITS placement DEPS storage_placement core_topology)
 sixfold_module(storage/client DEPS storage_placement core_topology)
 sixfold_module(storage/backtrack DEPS storage_client)
 sixfold_module(storage/remote DEPS storage_client)
@@ -232,13 +241,17 @@ sixfold_module(storage/routing DEPS storage_remote)
 sixfold_module(storage/access DEPS storage_routing)
 sixfold_module(storage/backup DEPS storage_node core_encryption PkgConfig::ZSTD)
 sixfold_module(storage/global DEPS storage_backtrack storage_node PkgConfig::ZSTD)
-sixfold_module(core/txn SEPARATE_TESTS multi_writer DEPS core_binlog storage_backtrack)
-sixfold_module(core/plan DEPS core_txn)
-sixfold_module(core/exec DEPS core_plan core_protocol OpenSSL::Crypto ZLIB::ZLIB)
-sixfold_module(core/server DEPS storage_access storage_global core_exec core_protocol core_release core_topology core_cloud PkgConfig::MARIADB)
-sixfold_module(core/control DEPS core_release core_topology core_protocol core_encryption nlohmann_json::nlohmann_json
+sixfold_module(core/txn SEPARATE_TESTS multi_writer UNITS maintenance table
+  DEPS core_binlog storage_backtrack)
+sixfold_module(core/plan UNITS expression
+  DEPS core_txn)
+sixfold_module(core/exec UNITS ddl/table dml functions functions/spatial maintenance operators/scan
+  DEPS core_plan core_protocol OpenSSL::Crypto ZLIB::ZLIB)
+sixfold_module(core/server UNITS export mysql replica session system_tables system_tables/performance_schema
+  DEPS storage_access storage_global core_exec core_protocol core_release core_topology core_cloud PkgConfig::MARIADB)
+sixfold_module(core/control UNITS disks hosts monitor service
+  DEPS core_release core_topology core_protocol core_encryption nlohmann_json::nlohmann_json
   PkgConfig::LMDB)
-sixfold_unity_by_directory(core_control)
 set(directory ${CMAKE_SOURCE_DIR}/core/control/console)
 set(target ${CMAKE_BINARY_DIR}/console_files.cc)
 include(core/control/console/embed.cmake)
@@ -246,7 +259,6 @@ target_sources(core_control PRIVATE ${target})
 # The control plane mostly waits for users and other processes, so it needs little optimization.
 target_compile_options(core_control PRIVATE $<$<CONFIG:Release>:-O1>)
 sixfold_module(core/rds DEPS core_control PkgConfig::MARIADB)
-sixfold_unity_by_directory(core_rds)
 target_compile_options(core_rds PRIVATE $<$<CONFIG:Release>:-O1>)
 sixfold_module(core/publisher DEPS core_control core_cloud)
 target_compile_options(core_publisher PRIVATE $<$<CONFIG:Release>:-O1>)
@@ -281,7 +293,6 @@ sixfold_program(sixfold-publisher core_publisher)
 sixfold_program(sixfold-rds-api core_rds)
 sixfold_program(sixfold-migrate core_migrate)
 sixfold_program(sixfoldctl core_control)
-sixfold_unity_by_directory(sixfoldctl)
 
 if(NOT SIXFOLD_TESTS AND with_fuzzers)
   include(test/fuzz/targets.cmake)

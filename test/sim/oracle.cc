@@ -67,6 +67,12 @@ std::string Oracle::TablePrefix(size_t lane, uint64_t number) {
   return fmt::format("{}t/{:08}/", Prefix(lane), number);
 }
 
+bool Oracle::IsInDroppedTable(const std::string& key, const std::vector<const LaneStep*>& heads) {
+  return std::ranges::any_of(heads, [&](const LaneStep* head) {
+    return key >= TablePrefix(head->lane, 0) && key < head->table;
+  });
+}
+
 void Oracle::Inherit(const Oracle& parent, Lsn fork_lsn, Epoch fork_epoch) {
   CHECK(txns_.empty());
   txns_ = parent.txns_;

@@ -104,6 +104,9 @@ class Oracle {
   static std::string Prefix(size_t lane);
   /// Returns the key prefix of a table in a lane. Table numbers ascend and are never reused.
   static std::string TablePrefix(size_t lane, uint64_t number);
+  /// Returns true if the key belongs to a table that was dropped before the steps `heads`. Its rows
+  /// may or may not be readable.
+  static bool IsInDroppedTable(const std::string& key, const std::vector<const LaneStep*>& heads);
   /// The key of the row that holds the highest transaction id, maintained with kMax mutations.
   static constexpr std::string_view kHighestKey = "Z/highest";
 

@@ -22,13 +22,6 @@ Lsn RandomLsn(Random& random, Lsn from, Lsn to) {
   return random.Uniform(4) == 0 ? from : from + random.Uniform(to - from + 1);
 }
 
-/// Returns true if the key belongs to a table that was dropped before the steps `heads`.
-bool IsInDroppedTable(const std::string& key, const std::vector<const LaneStep*>& heads) {
-  return std::ranges::any_of(heads, [&](const LaneStep* head) {
-    return key >= Oracle::TablePrefix(head->lane, 0) && key < head->table;
-  });
-}
-
 Status AddPastRow(std::string_view key, std::string_view value, Lsn lsn, Lsn at, ViewRows* rows) {
   if (lsn > at) return Internal("a row of LSN {} is visible", lsn);
   return rows->Add(key, value, lsn) ? OkStatus() : Internal("a row is returned twice");
@@ -150,7 +143,7 @@ Status SimWindow::CheckChangedKeys(Lsn since, const Rows& then, Lsn now) {
   std::vector<std::pair<std::string, std::string>> differing;
   std::ranges::set_symmetric_difference(then, current.rows, std::back_inserter(differing));
   for (const auto& [key, value] : differing) {
-    if (!changed.contains(key) && !IsInDroppedTable(key, heads))
+    if (!changed.contains(key) && !Oracle::IsInDroppedTable(key, heads))
       return Internal("{} is missing from the keys changed up to LSN {}", key.substr(0, 40), now);
   }
   return OkStatus();

@@ -9,13 +9,6 @@ namespace {
 constexpr size_t kRemoteSnapshots = 6;
 constexpr size_t kLookupsPerView = 8;
 
-/// Returns true if the key belongs to a dropped table, whose rows may or may not be readable.
-bool IsInDroppedTable(const std::string& key, const std::vector<const LaneStep*>& heads) {
-  return std::ranges::any_of(heads, [&](const LaneStep* head) {
-    return key >= Oracle::TablePrefix(head->lane, 0) && key < head->table;
-  });
-}
-
 }  // namespace
 
 Lsn RemoteChecker::ChooseLsn() {
@@ -87,7 +80,7 @@ void RemoteChecker::CompareLookups(const Lookups& lookups, const Rows& rows,
   for (const auto& [key, value] : lookups) {
     const auto row = rows.find(key);
     const bool agrees = row == rows.end() ? !value.has_value() : value == row->second;
-    if (!agrees && !IsInDroppedTable(key, heads))
+    if (!agrees && !Oracle::IsInDroppedTable(key, heads))
       oracle_.Fail(fmt::format("at LSN {}, a remote lookup of {} differs from a scan", lsn, key));
   }
 }
