@@ -148,6 +148,12 @@ class LoadDataPlan final : public Plan {
       }
       run.WriteRow();
     }
+    if (reader.WasTruncated()) {
+      throw SqlError(ErrorCode::kErrorOnRead, "HY000",
+                     fmt::format("Error reading file '{}': the XML ends after record {} with an "
+                                 "unclosed tag or element. Check that the file is complete",
+                                 file_, *records));
+    }
   }
 
   std::unique_ptr<LoadReader> NewReader(std::function<std::string()> more) const {

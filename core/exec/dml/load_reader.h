@@ -28,6 +28,9 @@ class LoadReader {
   virtual bool NextRecord(std::vector<LoadField>* fields) = 0;
   /// Skips one record, as counted by IGNORE n LINES.
   virtual void SkipRecord() = 0;
+  /// Returns true if the format shows that the end of the input is missing. Call it after
+  /// NextRecord() has returned false.
+  virtual bool WasTruncated() const { return false; }
   bool AtEnd() { return !EnsureBuffered(1); }
 
  protected:

@@ -60,7 +60,7 @@ bool LoadXmlReader::SkipOtherMarkup() {
 
 void LoadXmlReader::SkipPast(std::string_view mark) {
   while (!AtEnd() && !At(mark)) at_++;
-  if (!AtEnd()) at_ += mark.size();
+  if (!Skip(mark)) ended_in_markup_ = true;
 }
 
 bool LoadXmlReader::ReadTag() {
@@ -71,6 +71,8 @@ bool LoadXmlReader::ReadTag() {
   for (auto& [name, values] : values_) {
     while (!values.empty() && values.back().depth > depth_) values.pop_back();
   }
+  if (open_roots_ == 0) root_ = element;
+  const bool is_root = element == root_;
   const bool is_row = element == row_tag_;
   ReadAttributes(&element);
   if (At("/")) {
@@ -78,7 +80,8 @@ bool LoadXmlReader::ReadTag() {
     depth_--;
     return is_row;
   }
-  if (!AtEnd()) at_++;
+  SkipPast(">");
+  if (is_root) open_roots_++;
   ReadElementText(element);
   return false;
 }
@@ -88,6 +91,7 @@ bool LoadXmlReader::CloseTag() {
   const std::string element = ReadName();
   SkipPast(">");
   if (depth_ > 0) depth_--;
+  if (open_roots_ > 0 && element == root_) open_roots_--;
   return !element.empty() && element == row_tag_;
 }
 

@@ -13,6 +13,9 @@
 // - An empty value counts as missing.
 // - Leading whitespace in the text of an element is ignored.
 // - Elements do not have to be closed, or closed in order.
+//
+// Unlike MySQL, the parser notices truncation: the input must not end inside a tag or other markup,
+// or before the end tag of an outermost element.
 #pragma once
 
 #include <map>
@@ -31,6 +34,7 @@ class LoadXmlReader final : public LoadReader {
 
   bool NextRecord(std::vector<LoadField>* fields) override;
   void SkipRecord() override { FindRecord(); }
+  bool WasTruncated() const override { return ended_in_markup_ || open_roots_ > 0; }
 
  private:
   struct FieldValue {
@@ -62,6 +66,9 @@ class LoadXmlReader final : public LoadReader {
   std::string row_tag_;
   std::vector<std::string> names_;
   size_t depth_ = 0;
+  std::string root_;       // The name of the current outermost element.
+  size_t open_roots_ = 0;  // The number of open elements with that name.
+  bool ended_in_markup_ = false;
   /// The values of each name in `names_`, by ascending depth. The last one is current.
   std::map<std::string, std::vector<FieldValue>> values_;
 };

@@ -88,6 +88,17 @@ class S3ImportExport(S3StatementTest):
         self.sql("LOAD XML FROM S3 PREFIX 's3://exchange/xml/' INTO TABLE t ROWS IDENTIFIED BY '<item>'")
         self.assertEqual(self.rows(), [(1, "a"), (2, "b & c")])
 
+    def test_truncated_xml_loads_nothing(self):
+        document = b'<all><!-- c --><item id="1" v="a"/><all><br></all><item><id>2</id><v><![CDATA[b]]></v></item></all>'
+        load = "LOAD XML FROM S3 's3://exchange/cut.xml' IGNORE INTO TABLE t ROWS IDENTIFIED BY '<item>'"
+        for size in range(1, len(document)):
+            self.minio.put("cut.xml", document[:size])
+            self.assert_fails(load, "cut.xml.*Check that the file is complete", 1024)
+        self.assertEqual((self.rows(), self.history()), ([], []))
+        self.minio.put("cut.xml", document)
+        self.sql(load)
+        self.assertEqual(self.rows(), [(1, "a"), (2, "b")])
+
     def test_manifest_skips_only_objects_that_are_not_mandatory(self):
         self.minio.put("listed/1", b"1\ta\n")
         present, missing = {"url": "s3://exchange/listed/1"}, {"url": "s3://exchange/listed/2"}
