@@ -104,6 +104,18 @@ TEST_F(AwsClientTest, NamesTheErrorButNotTheUrlOrTheCredentials) {
   EXPECT_EQ(webhook.find("authorization"), webhook.npos);
 }
 
+TEST_F(AwsClientTest, AWebPageIsNotASuccessfulResult) {
+  const std::string page = Reply(200, "\n<!DOCTYPE html><title>Sign in</title>");
+  Serve({page, page, page, page, Reply(200, R"("<html>")"), Reply(200, "<Result/>")});
+  EXPECT_THAT(ToString(Invoke()), HasSubstr("an HTML page"));
+  EXPECT_TRUE(absl::IsUnavailable(client_->PostJson(server_->endpoint(), "{}").status()));
+  EXPECT_FALSE(client_->Call({.method = "PUT", .bucket = "b", .key = "k"}).ok());
+  EXPECT_EQ(client_->Call({.method = "GET", .bucket = "b", .key = "k"}).status(), OkStatus());
+  EXPECT_EQ(Invoke(), OkStatus());
+  EXPECT_EQ(Invoke(), OkStatus());
+  EXPECT_EQ(counters_[static_cast<size_t>(AwsService::kLambda)].failures, 2u);
+}
+
 TEST_F(AwsClientTest, RefusesRequestsThatCouldReachAnotherTarget) {
   Serve({Reply(200)});
   for (const AwsCall& call : std::vector<AwsCall>{

@@ -120,6 +120,31 @@ CurlHeaders MakeCurlHeaders(const HttpRequest& request) {
 
 Status RequestCancelled() { return MakeStatus(StatusCode::kCancelled, "the call was cancelled"); }
 
+/// Returns true if `body` starts like an HTML document. The header Content-Type does not tell,
+/// because web frameworks label any text as HTML by default.
+bool LooksLikeHtml(const std::string& body) {
+  constexpr size_t kInspectedBytes = 1024;
+  const std::string start = absl::AsciiStrToLower(body.substr(0, kInspectedBytes));
+  const size_t first = start.find_first_not_of(" \t\r\n\xEF\xBB\xBF");  // With a byte order mark.
+  if (first == start.npos || start[first] != '<') return false;
+  constexpr std::string_view kTags[] = {"<!doctype html", "<html",   "<head>", "<body", "<meta ",
+                                        "<script",        "<title>", "<h1",    "<div",  "<p>"};
+  return std::ranges::any_of(kTags, [&](auto tag) { return start.find(tag) != start.npos; });
+}
+
+/// Returns true if a request for an action received a web page with a successful code, as login
+/// pages and catch-all routes send. A GET may fetch any content, and so may a request that asks for
+/// the type that it receives.
+bool IsUnexpectedWebPage(const HttpRequest& request, const HttpResponse& response) {
+  if (request.method == "GET" || !response.succeeded()) return false;
+  const auto accepted = request.headers.find("accept");
+  const auto received = response.headers.find("content-type");
+  if (accepted != request.headers.end() && received != response.headers.end() &&
+      received->second.starts_with(accepted->second))
+    return false;
+  return LooksLikeHtml(response.body);
+}
+
 }  // namespace
 
 /// Owns the libcurl handles that keep one connection open. One thread uses it at a time.
@@ -251,7 +276,14 @@ StatusOr<HttpResponse> HttpClient::Send(const HttpRequest& request) {
   std::unique_ptr<Connection> connection = TakeConnection();
   StatusOr<HttpResponse> response =
       connection->Send(request, options_, [&] { return IsCancelled(request); });
-  if (response.ok()) ReturnConnection(std::move(connection));
+  if (!response.ok()) return response;
+  ReturnConnection(std::move(connection));
+  if (IsUnexpectedWebPage(request, *response)) {
+    return Unavailable(
+        "{}: the server answered with an HTML page instead of a result; check the URL and any "
+        "proxy on the way",
+        request.origin);
+  }
   return response;
 }
 

@@ -7,6 +7,7 @@
 // 4. An error message contains no path, header or body, because they may hold credentials.
 // 5. The size of a response is bounded. Of an error's body, only the first 64 KiB are returned.
 // 6. Only the protocols HTTP and HTTPS are used.
+// 7. An HTML page never counts as the successful result of a request other than GET.
 //
 // The client is thread-safe. Each call blocks its thread, and reuses an idle connection if there is
 // one. TLS certificates are verified, and the proxy variables of the environment apply.
@@ -76,8 +77,9 @@ class HttpClient {
   ~HttpClient();
 
   /// Sends a request once and returns the response, whatever its code. Fails with Unavailable if no
-  /// complete response arrives, in which case the request may have taken effect. Fails with
-  /// InvalidArgument if a header contains a control character or the response is too large.
+  /// complete response arrives or it violates rule 7, in which case the request may have taken
+  /// effect. Fails with InvalidArgument if a header contains a control character or the response is
+  /// too large.
   StatusOr<HttpResponse> Send(const HttpRequest& request);
 
   /// Sends a request until a response does not satisfy `is_temporary` or the retries

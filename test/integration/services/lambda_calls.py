@@ -81,6 +81,11 @@ class LambdaCalls(LambdaTest):
             self.assertEqual(len(self.service.requests), 1, pattern)
         self.assert_fails(LAMBDA_ERROR, r"^(?!.*secret-path).*'dead'", "DO lambda_async('dead', '1')")
 
+    def test_web_page_is_not_an_accepted_call(self):
+        self.service.handler = lambda request: (200, "<html><body>Please sign in</body></html>", {"Content-Type": "text/html"})
+        for call in ("lambda_sync('f', '1')", "lambda_async('f', '1')", "lambda_async('order-changed', '1')"):
+            self.assert_fails(LAMBDA_ERROR, "an HTML page", f"SELECT {call}")
+
     def test_one_call_for_each_row(self):
         self.create_rows()
         call = "lambda_sync('f', CONCAT(id))"
