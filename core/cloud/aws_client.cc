@@ -174,9 +174,6 @@ StatusOr<HttpResponse> AwsClient::SignAndSend(const AwsCall& call) {
   };
   StatusOr<HttpResponse> response = http_.SendWithRetries(build, is_temporary);
   RETURN_IF_ERROR(WithContext(response.status(), names.title));
-  // Lambda reports the failure of a function with the code 200, and messages quote that body.
-  if (call.service == AwsService::kLambda && response->headers.contains("x-amz-function-error"))
-    response->body = WithoutCredentials(response->body, settings->credentials);
   if (response->succeeded()) return response;
   return StatusOfAwsError(ParseAwsError(*response, settings->credentials), names.title);
 }
@@ -213,6 +210,16 @@ StatusOr<HttpResponse> AwsClient::PostJson(std::string_view url, std::string_vie
     response = StatusOfAwsError({.http_code = response->code}, request.origin);
   Count(service, response.status());
   return response;
+}
+
+std::string AwsClient::Quote(std::string_view text) const {
+  constexpr size_t kMaxQuotedBytes = 200;
+  const StatusOr<AwsSettings> settings = ResolveAwsSettings(
+      {.access_key = config_.access_key, .secret_key = config_.secret_key}, environment_);
+  if (absl::IsPermissionDenied(settings.status())) return PrintableExcerpt(text, kMaxQuotedBytes);
+  if (!settings.ok()) return "***";  // There are credentials, but they are not known here.
+  // Masking comes first, because truncation could leave a part of a credential.
+  return PrintableExcerpt(WithoutCredentials(text, settings->credentials), kMaxQuotedBytes);
 }
 
 void AwsClient::Count(AwsService service, const Status& status) const {

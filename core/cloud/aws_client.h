@@ -91,6 +91,10 @@ class AwsClient {
                                   const CallLimits& limits = {},
                                   AwsService service = AwsService::kLambda);
 
+  /// Returns the start of text from a response, for a message. It is printable ASCII, and the
+  /// credentials that the server may have repeated are masked.
+  std::string Quote(std::string_view text) const;
+
  private:
   StatusOr<HttpResponse> SignAndSend(const AwsCall& call);
   void Count(AwsService service, const Status& status) const;

@@ -98,6 +98,14 @@ std::string AwsError::Describe() const {
                      RemedyForAwsError(*this));
 }
 
+std::string PrintableExcerpt(std::string_view text, size_t max_bytes) {
+  std::string excerpt(text.substr(0, max_bytes));
+  for (char& c : excerpt) {
+    if (!absl::ascii_isprint(c)) c = '?';
+  }
+  return text.size() > max_bytes ? excerpt + "..." : excerpt;
+}
+
 AwsError ParseAwsError(const HttpResponse& response, const AwsCredentials& credentials) {
   AwsError error = ReadErrorFields(response);
   // Redaction comes first, because truncation could leave a part of a credential.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "core/base/status.h"
 #include "core/cloud/aws_settings.h"
@@ -22,6 +23,9 @@ struct AwsError {
   /// Returns the error as one line, with a remedy if one is known.
   std::string Describe() const;
 };
+
+/// Returns the start of untrusted text for a message, with '?' for each unprintable byte.
+std::string PrintableExcerpt(std::string_view text, size_t max_bytes);
 
 /// Returns the error in a response, without any of `credentials` that the server repeated.
 AwsError ParseAwsError(const HttpResponse& response, const AwsCredentials& credentials);

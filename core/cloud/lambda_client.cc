@@ -6,6 +6,7 @@
 #include <span>
 #include <vector>
 
+#include "core/cloud/aws_error.h"
 #include "core/signature/signature_v4.h"
 
 namespace sixfold::cloud {
@@ -15,7 +16,6 @@ constexpr size_t kMaxFunctionNameLength = 64;
 constexpr size_t kMaxQualifierLength = 128;
 constexpr size_t kMaxArnLength = 300;
 constexpr size_t kAccountDigits = 12;
-constexpr size_t kMaxQuotedBytes = 200;
 
 std::vector<std::string_view> SplitAtColons(std::string_view text) {
   std::vector<std::string_view> parts;
@@ -62,14 +62,6 @@ bool ParseFunctionParts(std::span<const std::string_view> parts, LambdaFunction*
   if (parts.size() == 1) return true;
   function->qualifier = parts[1];
   return parts[1] == "$LATEST" || IsLambdaIdentifier(parts[1], kMaxQualifierLength);
-}
-
-/// Returns the start of untrusted text in printable ASCII, for a message.
-std::string PrintableStart(std::string_view text) {
-  std::string start(text.substr(0, kMaxQuotedBytes));
-  std::ranges::replace_if(
-      start, [](char c) { return !absl::ascii_isprint(c); }, '?');
-  return text.size() > kMaxQuotedBytes ? start + "..." : start;
 }
 
 std::string UnqualifiedName(const LambdaFunction& function) {
@@ -130,7 +122,7 @@ StatusOr<LambdaFunction> LambdaFunction::Parse(std::string_view text) {
   return InvalidArgument(
       "'{}' is not the name or ARN of a Lambda function. To call a URL, give it a name in "
       "aws.function_urls",
-      PrintableStart(text));
+      PrintableExcerpt(text, kMaxArnLength));
 }
 
 Status CheckFunctionAllowed(const AwsConfig& config, const LambdaFunction& function) {
@@ -156,7 +148,7 @@ StatusOr<std::string> InvokeFunction(AwsClient& aws, const LambdaFunction& funct
                       cause);
   }
   if (response->headers.contains("x-amz-function-error"))
-    return Aborted("function '{}' failed: {}", function.name, PrintableStart(response->body));
+    return Aborted("function '{}' failed: {}", function.name, aws.Quote(response->body));
   return std::move(response->body);
 }
 

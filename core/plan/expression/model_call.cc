@@ -41,16 +41,6 @@ std::optional<types::Value> ConvertResult(std::string_view text, const types::Da
   }
 }
 
-/// Returns the start of a result for an error message, with '?' for each unprintable byte.
-std::string ResultExcerpt(std::string_view text) {
-  constexpr size_t kMaxBytes = 64;
-  std::string excerpt(text.substr(0, kMaxBytes));
-  for (char& c : excerpt) {
-    if (c < ' ' || c > '~') c = '?';
-  }
-  return text.size() > kMaxBytes ? excerpt + "..." : excerpt;
-}
-
 }  // namespace
 
 const StoredCallExpr* AsModelCall(const Expression* expression) {
@@ -159,10 +149,10 @@ types::Value PredictionBatch::ResultValue(std::string_view text,
   const StoredFunction& function = call_.function();
   const std::optional<types::Value> value = ConvertResult(text, function.returns, store);
   if (!value) {
-    session_.model_endpoints()->Fail(
-        model_,
-        fmt::format("the result '{}' is not a valid {}; check the return type of {}",
-                    ResultExcerpt(text), types::ColumnTypeText(function.returns), function.name));
+    session_.model_endpoints()->RejectResult(
+        model_, text,
+        fmt::format("is not a valid {}; check the return type of {}",
+                    types::ColumnTypeText(function.returns), function.name));
   }
   return *value;
 }

@@ -37,12 +37,15 @@ class ModelEndpoints {
   /// Returns one result for each row, in order. `arguments` holds the rows one after another, each
   /// with `model.parameters.size()` values. Sends as many requests as the limits of the model and
   /// its service require. Throws ER_SPECIFIC_ACCESS_DENIED_ERROR (1227) if the account lacks the
-  /// service's role, and as Fail() does if a request fails or its response is malformed.
+  /// service's role, and the error of the machine learning services (63950) if a request fails or
+  /// its response is malformed.
   virtual std::vector<ModelText> Predict(const RemoteModel& model,
                                          std::span<const ModelText> arguments) = 0;
 
-  /// Throws the error of the machine learning services (63950), which names `model` and `problem`.
-  [[noreturn]] virtual void Fail(const RemoteModel& model, std::string_view problem) = 0;
+  /// Throws error 63950 with the message "the result '<result>' <problem>". The message quotes only
+  /// the start of the result, and no credentials.
+  [[noreturn]] virtual void RejectResult(const RemoteModel& model, std::string_view result,
+                                         std::string_view problem) = 0;
 };
 
 }  // namespace sixfold::plan

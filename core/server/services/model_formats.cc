@@ -1,6 +1,5 @@
 #include "core/server/services/model_formats.h"
 
-#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "core/base/json_text.h"
@@ -45,14 +44,9 @@ const nlohmann::json& SentimentMember(const nlohmann::json& object, const char* 
   return found != object.end() ? *found : kMissing;
 }
 
-/// Returns the start of a string member for an error message, in printable ASCII.
 std::string SentimentErrorText(const nlohmann::json& error, const char* name) {
-  constexpr size_t kMaxBytes = 200;
   const nlohmann::json& member = SentimentMember(error, name);
-  std::string text = member.is_string() ? member.get<std::string>().substr(0, kMaxBytes) : "";
-  std::ranges::replace_if(
-      text, [](char c) { return c < ' ' || c > '~'; }, '?');
-  return text;
+  return member.is_string() ? member.get<std::string>() : "";
 }
 
 StatusOr<Sentiment> ParseSentiment(const nlohmann::json& result) {
@@ -113,13 +107,14 @@ std::string SentimentRequest(std::string_view language, std::span<const std::str
   return FormatJsonLossy(request);
 }
 
-StatusOr<std::vector<Sentiment>> ParseSentiments(std::string_view json, size_t documents) {
+StatusOr<std::vector<Sentiment>> ParseSentiments(std::string_view json, size_t documents,
+                                                 const QuoteResponse& quote) {
   const auto response = TryParseJsonText(json);
   const nlohmann::json& errors = SentimentMember(response, "ErrorList");
   if (errors.is_array() && !errors.empty()) {
     return InvalidArgument("a text could not be analyzed: {}: {}",
-                           SentimentErrorText(errors[0], "ErrorCode"),
-                           SentimentErrorText(errors[0], "ErrorMessage"));
+                           quote(SentimentErrorText(errors[0], "ErrorCode")),
+                           quote(SentimentErrorText(errors[0], "ErrorMessage")));
   }
   const nlohmann::json& results = SentimentMember(response, "ResultList");
   if (!results.is_array() || results.size() != documents) {

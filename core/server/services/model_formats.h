@@ -2,6 +2,7 @@
 // untrusted input: a malformed one yields InvalidArgument with a description of the problem.
 #pragma once
 
+#include <functional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -11,6 +12,9 @@
 #include "core/plan/services/model_endpoints.h"
 
 namespace sixfold::server {
+
+/// Makes text from a response safe to show in an error message.
+using QuoteResponse = std::function<std::string(std::string_view)>;
 
 /// Appends `fields` as one CSV record (RFC 4180) that ends with a line feed. NULL is an empty
 /// field, and the empty string is a pair of quotes.
@@ -31,6 +35,7 @@ struct Sentiment {
 
 /// Returns the results of BatchDetectSentiment in the order of its `documents` texts. Fails if the
 /// response reports an error for any of them.
-StatusOr<std::vector<Sentiment>> ParseSentiments(std::string_view json, size_t documents);
+StatusOr<std::vector<Sentiment>> ParseSentiments(std::string_view json, size_t documents,
+                                                 const QuoteResponse& quote);
 
 }  // namespace sixfold::server

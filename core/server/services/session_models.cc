@@ -36,6 +36,7 @@ class ModelCaller {
   std::vector<ModelText> InvokeModel(std::span<const ModelText> bodies);
   std::vector<ModelText> DetectSentiment(std::span<const ModelText> arguments);
 
+  std::string Quote(std::string_view text) const { return caller_.aws().Quote(text); }
   [[noreturn]] void Fail(const Status& status) const;
 
  private:
@@ -156,7 +157,8 @@ std::vector<Sentiment> ModelCaller::AnalyzeTexts(std::string_view language,
                   {"x-amz-target", "Comprehend_20171127.BatchDetectSentiment"}};
   call.body = body;
   call.idempotent = true;
-  StatusOr<std::vector<Sentiment>> parsed = ParseSentiments(Post(std::move(call)), texts.size());
+  StatusOr<std::vector<Sentiment>> parsed = ParseSentiments(
+      Post(std::move(call)), texts.size(), [this](std::string_view text) { return Quote(text); });
   if (!parsed.ok()) Fail(parsed.status());
   return *std::move(parsed);
 }
@@ -204,8 +206,10 @@ std::vector<ModelText> SessionModels::Predict(const RemoteModel& model,
   return ModelCaller(session_, model).DetectSentiment(arguments);
 }
 
-void SessionModels::Fail(const RemoteModel& model, std::string_view problem) {
-  ModelCaller(session_, model).Fail(InvalidArgument("{}", problem));
+void SessionModels::RejectResult(const RemoteModel& model, std::string_view result,
+                                 std::string_view problem) {
+  const ModelCaller caller(session_, model);
+  caller.Fail(InvalidArgument("the result '{}' {}", caller.Quote(result), problem));
 }
 
 }  // namespace sixfold::server

@@ -14,7 +14,8 @@ class SessionModels final : public plan::ModelEndpoints {
 
   std::vector<plan::ModelText> Predict(const plan::RemoteModel& model,
                                        std::span<const plan::ModelText> arguments) override;
-  [[noreturn]] void Fail(const plan::RemoteModel& model, std::string_view problem) override;
+  [[noreturn]] void RejectResult(const plan::RemoteModel& model, std::string_view result,
+                                 std::string_view problem) override;
 
  private:
   Session& session_;

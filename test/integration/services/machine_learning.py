@@ -221,6 +221,14 @@ class MachineLearning(IntegrationTest):
         self.service.handler = lambda request: (200, "1,,3")
         self.assertEqual(self.sql("SELECT twice(id) FROM picks"), ((1,), (None,), (3,)))
 
+    def test_errors_do_not_quote_credentials(self):
+        for padding in (0, 50, 190):  # With the last, an excerpt ends inside the secret.
+            echoed = "x" * padding + self.service.secret_key + " " + self.service.access_key
+            for statement, body in (("SELECT twice(1)", echoed),
+                                    ("SELECT aws_comprehend_detect_sentiment('a', 'en')", {"ErrorList": [{"ErrorMessage": echoed}]})):
+                self.service.handler = lambda request, body=body: (200, body)
+                self.assert_fails(statement, SERVICE_ERROR, r"^(?!.*scripted)(?!.*AKID).*\*\*\*")
+
     def test_hostile_responses_fail_the_statement_and_name_the_endpoint(self):
         self.sql("CREATE TABLE results (p BIGINT)")
         self.sql("SET sql_mode = ''")
