@@ -307,6 +307,12 @@ paths:
                                  notification, restoration, scaling, serverless]
                         message: {type: string}
                         host_only: {type: boolean, description: True if the cluster's other hosts do not record the event.}
+                  discarded:
+                    type: array
+                    description: >-
+                      Events since `from_us` that are no longer retained, in the form of `events` but with empty messages. It
+                      includes the latest one of each cluster, category and scope.
+                    items: {type: object}
         default: {$ref: "#/components/responses/Error"}
 
   /v1/publishing:

@@ -26,6 +26,22 @@ int64_t HandledUntil(const Cursor& cursor, bool host_only) {
   return cursor.Get(host_only ? kHostEventKey : kSharedEventKey, cursor.since_us() - 1);
 }
 
+/// Returns true if this host delivers the event whether or not it is the leader now.
+bool IsOwnEvent(const Event& event, const Cursor& cursor) {
+  return event.host_only || event.time_us <= cursor.Get(kOwnEventsKey);
+}
+
+std::vector<Event> EventsOf(const nlohmann::json& list) {
+  std::vector<Event> events;
+  for (const nlohmann::json& json : list) {
+    const auto text = [&json](const char* key) { return json.at(key).get<std::string>(); };
+    events.push_back({json.at("time_us").get<int64_t>(), text("cluster"), text("source_type"),
+                      text("source_id"), text("category"), text("message"),
+                      json.at("host_only").get<bool>()});
+  }
+  return events;
+}
+
 std::string EventId(const ClusterConfig& config, const Event& event) {
   const std::string host = config.is_multi_host() ? config.this_host + "-" : "";
   return fmt::format("{}-{}{}", config.id, host, event.time_us);
@@ -76,7 +92,7 @@ std::vector<Event> SelectPendingEvents(const std::vector<Event>& events, bool le
   bool owes_shared_event = false;
   for (const Event& event : events) {
     if (event.time_us <= HandledUntil(cursor, event.host_only)) continue;
-    if (event.host_only || event.time_us <= cursor.Get(kOwnEventsKey)) {
+    if (IsOwnEvent(event, cursor)) {
       pending.push_back(event);
       owes_shared_event |= !event.host_only;
     } else if (!owes_shared_event && event.time_us < now_us - kTakeoverWindowUs) {
@@ -86,20 +102,33 @@ std::vector<Event> SelectPendingEvents(const std::vector<Event>& events, bool le
   return pending;
 }
 
-StatusOr<std::vector<Event>> EventChannel::ReadEvents(const Cursor& cursor) const {
+StatusOr<EventChannel::History> EventChannel::ReadHistory(const Cursor& cursor) const {
   const int64_t from_us = std::min(HandledUntil(cursor, false), HandledUntil(cursor, true)) + 1;
   ASSIGN_OR_RETURN(
       const nlohmann::json response,
       QueryDaemon(context_.config.ApiSocket(), "/v1/event_history",
                   {{"cluster_id", context_.config.id}, {"from_us", std::to_string(from_us)}}));
-  std::vector<Event> events;
-  for (const nlohmann::json& json : response.at("events")) {
-    const auto text = [&json](const char* key) { return json.at(key).get<std::string>(); };
-    events.push_back({json.at("time_us").get<int64_t>(), text("cluster"), text("source_type"),
-                      text("source_id"), text("category"), text("message"),
-                      json.at("host_only").get<bool>()});
+  return History{EventsOf(response.at("events")),
+                 EventsOf(response.value("discarded", nlohmann::json::array()))};
+}
+
+void EventChannel::SkipLostEvents(const History& history, bool leader, Cursor& cursor,
+                                  Round* round) const {
+  int64_t lost_us =
+      cursor.Get(kUnsentEventKey);  // A crash of sixfoldd loses events without a trace.
+  if (std::ranges::count(history.events, lost_us, &Event::time_us) != 0) lost_us = 0;
+  cursor.Set(kUnsentEventKey, 0);
+  std::vector<Event> discarded = history.discarded;
+  std::ranges::sort(discarded, {}, &Event::time_us);
+  for (const Event& event : discarded) {
+    if (event.time_us <= HandledUntil(cursor, event.host_only)) continue;
+    if (Selects(event) && (leader || IsOwnEvent(event, cursor)))
+      lost_us = std::max(lost_us, event.time_us);
+    MarkEventHandled(event, cursor);
   }
-  return events;
+  if (lost_us == 0) return;
+  round->gaps.push_back(fmt::format("events up to {} are missing: sixfoldd no longer has them",
+                                    FormatUtcTime(lost_us)));
 }
 
 bool EventChannel::Selects(const Event& event) const {
@@ -108,13 +137,10 @@ bool EventChannel::Selects(const Event& event) const {
 }
 
 Status EventChannel::Publish(Cursor& cursor, Round* round) {
-  ASSIGN_OR_RETURN(const std::vector<Event> events, ReadEvents(cursor));
+  ASSIGN_OR_RETURN(const History history, ReadHistory(cursor));
+  const std::vector<Event>& events = history.events;
   ASSIGN_OR_RETURN(const bool leader, IsLeader(context_.config));
-  const int64_t unsent_us = cursor.Get(kUnsentEventKey);
-  if (unsent_us != 0 && std::ranges::count(events, unsent_us, &Event::time_us) == 0)
-    round->gaps.push_back(fmt::format("events from {} on are missing: sixfoldd no longer has them",
-                                      FormatUtcTime(unsent_us)));
-  cursor.Set(kUnsentEventKey, 0);
+  SkipLostEvents(history, leader, cursor, round);
   const std::vector<Event> pending =
       SelectPendingEvents(events, leader, context_.clock.WallMicros(), cursor);
   round->backlog = static_cast<uint64_t>(

@@ -31,7 +31,15 @@ class EventChannel final : public Channel {
   Status Publish(Cursor& cursor, Round* round) override;
 
  private:
-  StatusOr<std::vector<control::Event>> ReadEvents(const Cursor& cursor) const;
+  struct History {
+    std::vector<control::Event> events;
+    std::vector<control::Event> discarded;  // See EventHistory::ListDiscarded().
+  };
+
+  StatusOr<History> ReadHistory(const Cursor& cursor) const;
+  /// Reports a gap if events that this host should have delivered are gone, and advances `cursor`
+  /// past them.
+  void SkipLostEvents(const History& history, bool leader, Cursor& cursor, Round* round) const;
   bool Selects(const control::Event& event) const;
   Status Deliver(const control::Event& event) const;
 

@@ -19,6 +19,18 @@ constexpr uint64_t kEventFlushDelayUs = 250'000;
 
 std::string KeyOfEvent(const Event& event) { return fmt::format("{:020}", event.time_us); }
 
+/// These keys sort before those of the events.
+constexpr std::string_view kDiscardedPrefix = "-discarded/";
+
+std::string KeyOfDiscarded(const Event& event) {
+  return fmt::format("{}{}/{}/{}", kDiscardedPrefix, event.cluster, event.category,
+                     event.host_only);
+}
+
+bool IsListed(const Event& event, const std::optional<std::string>& cluster, int64_t from_us) {
+  return event.time_us >= from_us && (!cluster || event.cluster == *cluster);
+}
+
 }  // namespace
 
 EventHistory::EventHistory(EventLoop& loop, const Clock& clock, const std::string& directory)
@@ -32,11 +44,15 @@ EventHistory::~EventHistory() { Flush(); }
 
 Status EventHistory::Load(const std::string& directory) {
   ASSIGN_OR_RETURN(store_, KeyStore::Open(directory, "event history", kMaxHistoryBytes));
-  return store_->Scan("0", [this](std::string_view key, std::string_view value) {
+  return store_->Scan(kDiscardedPrefix, [this](std::string_view key, std::string_view value) {
     try {
       auto event = ParseJsonText(value);
       event.emplace("host_only", false);  // Earlier releases did not store this member.
-      Append(event.get<Event>());
+      if (key.starts_with(kDiscardedPrefix)) {
+        discarded_.emplace(key, event.get<Event>());
+      } else {
+        Append(event.get<Event>());
+      }
     } catch (const nlohmann::json::exception& error) {
       log::Warning("event {} is corrupt and is dropped: {}", key, error.what());
       unwritten_.emplace_back(key, std::nullopt);
@@ -73,7 +89,20 @@ void EventHistory::Append(Event event) {
 void EventHistory::Drop(const std::deque<Event>::iterator& event) {
   unwritten_.emplace_back(KeyOfEvent(*event), std::nullopt);
   if (--counts_[event->cluster] == 0) counts_.erase(event->cluster);
+  RememberDiscarded(std::move(*event));
   events_.erase(event);
+}
+
+void EventHistory::RememberDiscarded(Event event) {
+  event.message.clear();
+  const std::string key = KeyOfDiscarded(event);
+  unwritten_.emplace_back(key, FormatJsonLossy(nlohmann::json(event)));
+  discarded_.insert_or_assign(key, std::move(event));
+  if (discarded_.size() <= kMaxEvents) return;
+  const auto oldest = std::ranges::min_element(
+      discarded_, {}, [](const auto& entry) { return entry.second.time_us; });
+  unwritten_.emplace_back(oldest->first, std::nullopt);
+  discarded_.erase(oldest);
 }
 
 void EventHistory::Flush() {
@@ -89,7 +118,21 @@ std::vector<Event> EventHistory::List(const std::optional<std::string>& cluster,
   from_us = std::max(from_us, clock_.WallMicros() - kRetentionUs);
   std::vector<Event> found;
   for (const Event& event : events_)
-    if (event.time_us >= from_us && (!cluster || event.cluster == *cluster)) found.push_back(event);
+    if (IsListed(event, cluster, from_us)) found.push_back(event);
+  return found;
+}
+
+std::vector<Event> EventHistory::ListDiscarded(const std::optional<std::string>& cluster,
+                                               int64_t from_us) const {
+  std::vector<Event> found;
+  for (const auto& [key, event] : discarded_)
+    if (IsListed(event, cluster, from_us)) found.push_back(event);
+  // Expired events stay in `events_` until the next event is recorded.
+  const int64_t oldest_us = clock_.WallMicros() - kRetentionUs;
+  for (const Event& event : events_) {
+    if (event.time_us >= oldest_us) break;
+    if (IsListed(event, cluster, from_us)) found.emplace_back(event).message.clear();
+  }
   return found;
 }
 

@@ -6,7 +6,10 @@
 // 1. Recording never fails and never waits for the disk. Events are written in batches, so a crash
 //    of sixfoldd loses those of the last quarter of a second.
 // 2. Events are kept for 14 days, and within the limits below. The oldest are dropped first.
-// 3. If the store cannot be opened or written, the events are kept in memory.
+// 3. For each cluster, category and scope, the last dropped event is retained under a key of its
+// own,
+//    so that a reader can tell whether it has missed events.
+// 4. If the store cannot be opened or written, the events are kept in memory.
 //
 // All methods run on the event loop's thread.
 #pragma once
@@ -50,18 +53,24 @@ class EventHistory {
 
   /// Returns the events since `from_us`, oldest first: those of one cluster, or all.
   std::vector<Event> List(const std::optional<std::string>& cluster, int64_t from_us) const;
+  /// Returns events since `from_us` that List() no longer returns, without their messages. For each
+  /// cluster, category and scope, the result includes the latest such event.
+  std::vector<Event> ListDiscarded(const std::optional<std::string>& cluster,
+                                   int64_t from_us) const;
 
  private:
   Status Load(const std::string& directory);
   void Append(Event event);
   void Drop(const std::deque<Event>::iterator& event);
+  void RememberDiscarded(Event event);
   void Flush();
 
   EventLoop& loop_;
   const Clock& clock_;
-  std::unique_ptr<KeyStore> store_;       // Null if it could not be opened.
-  std::deque<Event> events_;              // Oldest first.
-  std::map<std::string, size_t> counts_;  // The number of events of each cluster.
+  std::unique_ptr<KeyStore> store_;         // Null if it could not be opened.
+  std::deque<Event> events_;                // Oldest first.
+  std::map<std::string, size_t> counts_;    // The number of events of each cluster.
+  std::map<std::string, Event> discarded_;  // By their keys in the store.
   KeyStore::Changes unwritten_;
   bool flush_scheduled_ = false;
   EventLoop::Watch flush_;

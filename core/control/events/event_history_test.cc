@@ -49,5 +49,22 @@ TEST_F(EventHistoryTest, KeepsTheOrderIfTheClockGoesBackAndDropsExpiredEvents) {
   EXPECT_TRUE(history_->List(std::nullopt, 0).empty());
 }
 
+TEST_F(EventHistoryTest, TellsWhichEventsWereDiscarded) {
+  const int64_t first_us = clock_.now_us;
+  Add("a", "expires");
+  EXPECT_TRUE(history_->ListDiscarded("a", 0).empty());
+  clock_.now_us += EventHistory::kRetentionUs + 1;
+  EXPECT_EQ(history_->ListDiscarded("a", first_us).size(), 1u);
+  Add("b", "drops the first");
+  Reopen();
+  const std::vector<Event> discarded = history_->ListDiscarded("a", first_us);
+  ASSERT_EQ(discarded.size(), 1u);
+  EXPECT_EQ(discarded[0].time_us, first_us);
+  EXPECT_EQ(discarded[0].category, "notification");
+  EXPECT_TRUE(history_->ListDiscarded("a", first_us + 1).empty());
+  EXPECT_TRUE(history_->ListDiscarded("b", 0).empty());
+  EXPECT_EQ(history_->List(std::nullopt, 0).size(), 1u);
+}
+
 }  // namespace
 }  // namespace sixfold::control

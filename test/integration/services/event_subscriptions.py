@@ -14,6 +14,13 @@ from lib.three_hosts_cluster import Switch, ThreeHosts, three_hosts_skip_reason
 GUIDE = "event-subscriptions.md"
 
 
+def overflow_history(cluster):
+    """Causes more events than the 1,000 that the history retains. Each changed parameter is an event."""
+    names = ("net_read_timeout", "net_write_timeout", "wait_timeout", "interactive_timeout", "lock_wait_timeout", "max_error_count")
+    for value in range(100, 270):
+        cluster.ctl("parameter", "set", *(f"{name}={value}" for name in names))
+
+
 class Receiver:
     """Stores the events by path. The paths in `refusing` respond with an error, and /hang never responds."""
 
@@ -178,13 +185,29 @@ class Faults(IntegrationTest):
             config.update(event_subscriptions=[self.receiver.webhook("slow", categories=["configuration change"])], aws={"timeout_ms": 600_000})
         released = threading.Event()
         self.receiver.service.handler = lambda request: released.wait(120) and self.receiver(request)
-        names = ("net_read_timeout", "net_write_timeout", "wait_timeout", "interactive_timeout", "lock_wait_timeout", "max_error_count")
         with self.cluster(change=change) as cluster:
-            for value in range(100, 270):  # Each parameter is an event, and the history retains 1,000.
-                cluster.ctl("parameter", "set", *(f"{name}={value}" for name in names))
-                eventually(lambda: self.receiver.service.requests)
+            cluster.ctl("parameter", "set", "wait_timeout=99")
+            eventually(lambda: self.receiver.service.requests)
+            overflow_history(cluster)
             released.set()
             self.assertEqual(wait_for_channel(cluster, "events/slow", state="ok", backlog=0)["gaps"], 1)
+
+    def test_events_that_are_discarded_while_the_publisher_is_stopped_are_reported(self):
+        def change(config):
+            one_instance(config)
+            config.update(event_subscriptions=[self.receiver.webhook("missed", categories=["configuration change"]),
+                                               self.receiver.webhook("other", categories=["backtrack"])])
+        with self.cluster(change=change) as cluster:
+            for name in ("missed", "other"):
+                wait_for_channel(cluster, "events/" + name, state="idle")
+            pid = publishing(cluster)["pid"]
+            os.kill(pid, signal.SIGSTOP)
+            try:
+                overflow_history(cluster)
+            finally:
+                os.kill(pid, signal.SIGKILL)
+            wait_for_channel(cluster, "events/missed", state="ok", backlog=0, gaps=1)
+            self.assertEqual(wait_for_channel(cluster, "events/other", state="idle")["gaps"], 0)
 
     def test_events_survive_a_crash_of_sixfoldd_and_cover_a_pause_and_a_stop(self):
         def change(config):

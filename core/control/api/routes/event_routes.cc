@@ -7,20 +7,28 @@
 namespace sixfold::control {
 namespace {
 
+OrderedJson EventsJson(const std::vector<Event>& events) {
+  OrderedJson list = OrderedJson::array();
+  for (const Event& event : events)
+    list.push_back(OrderedJson{{"time_us", event.time_us},
+                               {"cluster", event.cluster},
+                               {"source_type", event.source_type},
+                               {"source_id", event.source_id},
+                               {"category", event.category},
+                               {"message", event.message},
+                               {"host_only", event.host_only}});
+  return list;
+}
+
 void ShowEventHistory(Exchange& call) {
   int64_t from_us = 0;
   if (const auto text = QueryText(call, "from_us"); text && !absl::SimpleAtoi(*text, &from_us))
     return SendError(call.reply, 400, "expected from_us=<microseconds since 1970, UTC>");
-  OrderedJson events = OrderedJson::array();
-  for (const Event& event : call.features.events->List(QueryText(call, "cluster_id"), from_us))
-    events.push_back(OrderedJson{{"time_us", event.time_us},
-                                 {"cluster", event.cluster},
-                                 {"source_type", event.source_type},
-                                 {"source_id", event.source_id},
-                                 {"category", event.category},
-                                 {"message", event.message},
-                                 {"host_only", event.host_only}});
-  call.reply(200, Serialize({{"ok", true}, {"events", std::move(events)}}));
+  const EventHistory& history = *call.features.events;
+  const std::optional<std::string> cluster = QueryText(call, "cluster_id");
+  call.reply(200, Serialize({{"ok", true},
+                             {"events", EventsJson(history.List(cluster, from_us))},
+                             {"discarded", EventsJson(history.ListDiscarded(cluster, from_us))}}));
 }
 
 constexpr RouteHandler kEventRoutes[] = {
