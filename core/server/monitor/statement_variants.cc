@@ -6,6 +6,7 @@
 #include "core/server/monitor/status_counters.h"
 #include "core/sql/ast/ast.h"
 #include "core/sql/ast/reference_system.h"
+#include "core/sql/ast/replica.h"
 #include "core/sql/ast/trigger.h"
 
 namespace sixfold::server {
@@ -17,6 +18,8 @@ constexpr std::string_view kVariantNames[] = {
     "alter_tablespace",
     "alter_user_default_role",
     "analyze",
+    "change_repl_filter",
+    "change_replication_source",
     "checksum",
     "create_event",
     "create_function",
@@ -33,6 +36,9 @@ constexpr std::string_view kVariantNames[] = {
     "install_component",
     "optimize",
     "repair",
+    "replica_start",
+    "replica_stop",
+    "reset",
     "resignal",
     "uninstall_component",
     "unlock_instance",
@@ -56,6 +62,12 @@ constexpr std::string_view kCreateVariants[] = {"", "create_function", "create_t
 constexpr std::string_view kAlterVariants[] = {"", "alter_function", "", "alter_event", ""};
 constexpr std::string_view kDropVariants[] = {"", "drop_function", "drop_trigger", "drop_event",
                                               "drop_function"};
+constexpr std::string_view kReplicaVariants[] = {"change_replication_source",
+                                                 "change_repl_filter",
+                                                 "replica_start",
+                                                 "replica_stop",
+                                                 "reset",
+                                                 "reset"};
 constexpr std::string_view kSetVariants[] = {"", "install_component", "uninstall_component"};
 
 template <typename Enum>
@@ -82,6 +94,10 @@ std::string_view VariantName(const sql::Statement& tree) {
       return VariantAt(kDropVariants, sql::As<sql::DropRoutineStatement>(tree).routine);
     case Kind::kSetVariables:
       return VariantAt(kSetVariants, sql::As<sql::SetVariablesStatement>(tree).written_as);
+    case Kind::kReplica:
+      return VariantAt(kReplicaVariants, sql::As<sql::ReplicaStatement>(tree).action);
+    case Kind::kResetPersist:
+      return "reset";
     case Kind::kCreateTrigger:
       return "create_trigger";
     case Kind::kTablespace:

@@ -81,7 +81,7 @@ enum class Counted : uint16_t {
   kFirstOtherStatement = kFirstShow + 64,
   /// The first of one counter per entry of StatementVariantNames().
   kFirstVariant = kFirstOtherStatement + 128,
-  kCount = kFirstVariant + 32,
+  kCount = kFirstVariant + 40,
 };
 constexpr size_t kCountedCount = static_cast<size_t>(Counted::kCount);
 

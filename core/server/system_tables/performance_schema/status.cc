@@ -137,9 +137,6 @@ constexpr std::string_view kZeroStatus[] = {
     "Com_alter_server",
     "Com_assign_to_keycache",
     "Com_binlog",
-    "Com_change_master",
-    "Com_change_repl_filter",
-    "Com_change_replication_source",
     "Com_clone",
     "Com_create_resource_group",
     "Com_create_server",
@@ -150,11 +147,7 @@ constexpr std::string_view kZeroStatus[] = {
     "Com_import",
     "Com_install_plugin",
     "Com_preload_keys",
-    "Com_replica_start",
-    "Com_replica_stop",
     "Com_set_resource_group",
-    "Com_slave_start",
-    "Com_slave_stop",
     "Com_uninstall_plugin",
     "Connection_errors_internal",
     "Connection_errors_select",
@@ -285,6 +278,15 @@ constexpr std::string_view kZeroStatus[] = {
     "Threads_cached",
 };
 
+// MySQL 8.0 also shows these counters under their former names. The former name is first.
+constexpr std::pair<std::string_view, std::string_view> kFormerStatusNames[] = {
+    {"Com_change_master", "Com_change_replication_source"},
+    {"Com_show_slave_hosts", "Com_show_replicas"},
+    {"Com_show_slave_status", "Com_show_replica_status"},
+    {"Com_slave_start", "Com_replica_start"},
+    {"Com_slave_stop", "Com_replica_stop"},
+};
+
 using StatusLines = std::vector<std::pair<std::string, std::string>>;
 
 /// Adds the variables that exist in both scopes to `lines`. `counters` is the instance's
@@ -300,6 +302,10 @@ void AddCounts(const auto& counters, StatusLines* lines) {
   const auto variants = StatementVariantNames();
   for (size_t i = 0; i < variants.size(); ++i)
     add(fmt::format("Com_{}", variants[i]), CountedVariant(i));
+  for (const auto& [former, name] : kFormerStatusNames) {
+    std::string count = std::ranges::find(*lines, name, &StatusLines::value_type::first)->second;
+    lines->emplace_back(former, std::move(count));
+  }
 }
 
 void AddTlsStatus(Session& session, StatusLines* lines) {
