@@ -18,7 +18,7 @@ import shutil
 import signal
 import sys
 
-from comparison import chart, report
+from comparison import chart, report, targets
 from comparison.host import describe_machine
 from comparison.results import Results
 from comparison.runner import Runner
@@ -104,6 +104,8 @@ def run(options, sections, settings, builds):
 def publish(results):
     if any(run["profile"] == "smoke" for run in results.runs):
         sys.exit("The results include a run with the profile `smoke`, whose numbers mean nothing. Run `make bench` with another profile.")
+    if unlisted := targets.unlisted_keys(results):
+        sys.exit(f"The report would omit {', '.join(unlisted)}. Add a row for each to test/bench/comparison/targets.py.")
     page = DOCS / "benchmarks.md"
     page.write_text(report.replace_region(page.read_text(), report.render(results)))
     (DOCS / "benchmarks.svg").write_text(chart.render(results))

@@ -1,21 +1,22 @@
-"""Draws the ratios of the main table as a bar chart in SVG.
+"""Draws the main ratios of the report, and every loss in it, as a bar chart in SVG.
 
 The scale is logarithmic and the bars start at 1, so a loss is as long as a win by the same factor. The chart paints
 its own background, which keeps it readable on any page, and it follows the reader's preference for dark colors.
 """
+import dataclasses
 import math
 from xml.sax.saxutils import escape
 
 from . import targets
 from .report import label, number
 
-WIDTH, MARGIN = 860, 24
-PEER_X, PLOT_LEFT, PLOT_RIGHT, VALUE_X = 250, 392, 770, WIDTH - MARGIN
+WIDTH, MARGIN, INDENT = 860, 24, 12
+PEER_X, PLOT_LEFT, PLOT_RIGHT, VALUE_X = 272, 392, 770, WIDTH - MARGIN
 TOP, ROW_HEIGHT, BAR_HEIGHT = 106, 23, 13
-TITLE = "How many times better Sixfold is than MySQL and MariaDB"
+TITLE = "How many times better or worse Sixfold is than MySQL and MariaDB"
 STYLE = """
 text { font: 13px -apple-system, "Segoe UI", Helvetica, Arial, sans-serif; fill: #1f2328 }
-.title { font-size: 17px; font-weight: 600 } .value { font-weight: 600 } .muted { fill: #59636e; font-size: 12px }
+.title { font-size: 17px; font-weight: 600 } .value, .group { font-weight: 600 } .muted { fill: #59636e; font-size: 12px }
 .end { text-anchor: end } .middle { text-anchor: middle }
 .page { fill: #ffffff; stroke: #d1d9e0 } .stripe { fill: #f6f8fa } .grid { stroke: #d1d9e0 } .parity { stroke: #59636e }
 .win { fill: #4c9be8 } .loss { fill: #e8833a } .floor { fill: #ffffff; stroke: #1f2328 } .goal { fill: #1f2328; stroke: #ffffff }
@@ -25,6 +26,40 @@ text { font: 13px -apple-system, "Segoe UI", Helvetica, Arial, sans-serif; fill:
   .win { fill: #2f7bd0 } .loss { fill: #d0702a } .floor { fill: #0d1117; stroke: #e6edf3 } .goal { fill: #e6edf3; stroke: #0d1117 }
 }
 """
+
+
+@dataclasses.dataclass(frozen=True)
+class Bar:
+    """A row of the chart. Its ratio and targets are better if they are higher. The ratio is None if it was not measured."""
+    label: str
+    baseline: str
+    ratio: float
+    floor: float
+    goal: float
+
+
+def comparison_bars(results, rows):
+    for row in rows:
+        peer, ratio = row.outcome(results)
+        yield Bar(label(row, results), targets.SERVER_NAMES.get(peer), ratio, row.floor, row.goal)
+
+
+def quantity_bars(results, rows):
+    for row in rows:
+        ratios = (value if row.higher_is_better or not value else 1 / value for value in (results.value(row.key), row.floor, row.goal))
+        yield Bar(label(row, results), row.baseline, *ratios)
+
+
+def groups(results):
+    """Returns the bars by heading. A comparison is left out only if it is neither a main one nor a loss."""
+    main = targets.workloads(results)
+    shown = {row.key for row in main + targets.MEMORY}
+    other_losses = [row for row in targets.with_losses(results, targets.comparisons(results)) if row.key not in shown and row.is_loss(results)]
+    return {
+        "Short runs on data that fits in memory": comparison_bars(results, targets.with_losses(results, main) + other_losses),
+        "Data larger than memory": comparison_bars(results, [row for row in targets.with_losses(results, targets.MEMORY) if row.peers]),
+        "Stability and disk space": quantity_bars(results, [row for row in targets.UNDER_LOAD + targets.SPACE if row.baseline]),
+    }
 
 
 class Scale:
@@ -74,21 +109,24 @@ def axis(scale, bottom):
         yield text(x, bottom + 13, name, "muted middle")
 
 
-def bar(row, results, scale, y):
-    peer, ratio = row.outcome(results)
-    yield text(MARGIN, y, label(row, results))
-    if ratio is None:
+def draw_row(row, scale, y):
+    """Yields the elements of a row, which is a Bar or the heading of a group."""
+    if not isinstance(row, Bar):
+        yield text(MARGIN, y, row, "group")
+        return
+    yield text(MARGIN + INDENT, y, row.label)
+    if row.ratio is None:
         yield text(PEER_X, y, "Not measured", "muted")
     else:
-        yield text(PEER_X, y, targets.SERVER_NAMES[peer], "muted")
-        yield band(*sorted((scale.x(1), scale.x(ratio))), y, BAR_HEIGHT, "win" if ratio >= 1 else "loss")
-        yield text(VALUE_X, y, f"{number(ratio)}×", "value end")
+        yield text(PEER_X, y, row.baseline, "muted")
+        yield band(*sorted((scale.x(1), scale.x(row.ratio))), y, BAR_HEIGHT, "win" if row.ratio >= 1 else "loss")
+        yield text(VALUE_X, y, f"{number(row.ratio)}×", "value end")
     yield from (marker(scale.x(value), y, kind) for kind, value in (("floor", row.floor), ("goal", row.goal)) if value)
 
 
 def render(results):
-    rows = targets.workloads(results)
-    scale = Scale(value for row in rows for value in (row.outcome(results)[1], row.floor, row.goal))
+    rows = [row for title, bars in groups(results).items() for row in (title, *bars)]
+    scale = Scale(value for row in rows if isinstance(row, Bar) for value in (row.ratio, row.floor, row.goal))
     centers = [TOP + index * ROW_HEIGHT for index in range(len(rows))]
     bottom = centers[-1] + ROW_HEIGHT / 2
     height = round(bottom + 36)
@@ -97,4 +135,4 @@ def render(results):
         f"<title>{TITLE}</title>", f"<style>{STYLE}</style>",
         f'<rect x="0.5" y="0.5" width="{WIDTH - 1}" height="{height - 1}" rx="6" class="page"/>', *heading(),
         *(band(MARGIN / 2, WIDTH - MARGIN / 2, y, ROW_HEIGHT, "stripe") for y in centers[::2]), *axis(scale, bottom),
-        *(element for row, y in zip(rows, centers) for element in bar(row, results, scale, y)), "</svg>\n"])
+        *(element for row, y in zip(rows, centers) for element in draw_row(row, scale, y)), "</svg>\n"])

@@ -38,9 +38,9 @@ def target(value, prefix=""):
 
 def comparison_table(results, comparisons):
     rows = []
-    for row in comparisons:
+    for row in targets.with_losses(results, comparisons):
         peer, ratio = row.outcome(results)
-        shown = "" if not row.peers else f"**{number(ratio)}** (loss)" if ratio is not None and ratio < 1 else number(ratio)
+        shown = "" if not row.peers else f"**{number(ratio)}** (loss)" if row.is_loss(results) else number(ratio)
         rows.append([label(row, results), row.unit, *(number(results.value(row.key, server)) for server in SERVER_NAMES), SERVER_NAMES.get(peer, ""),
                      shown, target(row.floor), target(row.goal), targets.verdict(ratio, row.floor, row.goal) if row.peers else ""])
     return table(["Workload", "Unit", *SERVER_NAMES.values(), "Compared with", "Ratio", "Floor", "Goal", "Targets"], rows)
@@ -50,7 +50,8 @@ def quantity_table(results, quantities):
     rows = []
     for row in quantities:
         value, relation = results.value(row.key), "≥ " if row.higher_is_better else "≤ "
-        rows.append([label(row, results), number(value), row.unit, target(row.floor, relation), target(row.goal, relation),
+        name = label(row, results) + (f", relative to {row.baseline}" if row.baseline else "")
+        rows.append([name, number(value), row.unit, target(row.floor, relation), target(row.goal, relation),
                      targets.verdict(value, row.floor, row.goal, row.higher_is_better)])
     return table(["Measurement", "Sixfold", "Unit", "Floor", "Goal", "Targets"], rows)
 
@@ -82,7 +83,7 @@ def render(results):
         "Steady load, failover and replica lag": quantity_table(results, targets.UNDER_LOAD),
         "Space": quantity_table(results, targets.SPACE),
         "Data larger than memory": comparison_table(results, targets.MEMORY),
-        "TPC-H queries": comparison_table(results, map(targets.tpch_comparison, targets.TPCH_QUERIES)),
+        "TPC-H queries": comparison_table(results, targets.TPCH),
         "Notes of the run": [f"- `{section}`: {note}" for section, notes in results.notes.items() for note in notes],
     }
     lines = introduction(results)

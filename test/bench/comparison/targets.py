@@ -7,8 +7,8 @@ SERVER_NAMES = {"sixfold": "Sixfold", "before": "Earlier build", "mariadb": "Mar
 BEST = ("mariadb", "mysql")
 MYSQL = ("mysql",)
 REPLICATED = ("mysql_replicated",)
+ALL_PEERS = BEST + REPLICATED
 TPCH_QUERIES = range(1, 23)
-TPCH_MIN_SECONDS = 0.05  # The ratios of faster queries say little.
 
 
 @dataclasses.dataclass(frozen=True)
@@ -27,6 +27,10 @@ class Comparison:
         ratios = {peer: advantage(results.value(self.key), results.value(self.key, peer), higher_is_better) for peer in self.peers}
         return min(((peer, ratio) for peer, ratio in ratios.items() if ratio is not None), key=lambda pair: pair[1], default=(None, None))
 
+    def is_loss(self, results):
+        ratio = self.outcome(results)[1]
+        return ratio is not None and ratio < 1
+
 
 @dataclasses.dataclass(frozen=True)
 class Quantity:
@@ -37,6 +41,7 @@ class Quantity:
     floor: float = None
     goal: float = None
     higher_is_better: bool = False
+    baseline: str = ""  # If the value is a ratio, this names its divisor.
 
 
 def verdict(value, floor, goal, higher_is_better=True):
@@ -54,18 +59,40 @@ def tpch_key(number):
 
 
 def tpch_comparison(number, label="", floor=None, goal=None):
-    return Comparison(tpch_key(number), label or f"Query {number}", "s", BEST, floor, goal)
+    return Comparison(tpch_key(number), label or f"TPC-H query {number}", "s", BEST, floor, goal)
 
 
 def worst_tpch_query(results):
-    """Returns the number of the query with the lowest ratio among those that take a peer over 50 ms, or None."""
-    ratios = {number: tpch_comparison(number).outcome(results)[1] for number in TPCH_QUERIES
-              if any((results.value(tpch_key(number), peer) or 0) > TPCH_MIN_SECONDS for peer in BEST)}
+    """Returns the number of the query with the lowest ratio, or None."""
+    ratios = {number: tpch_comparison(number).outcome(results)[1] for number in TPCH_QUERIES}
     return min((number for number in ratios if ratios[number] is not None), key=ratios.get, default=None)
 
 
+def with_losses(results, rows):
+    """Returns the rows, and an additional one wherever Sixfold loses to a better peer than those with which the rows compare it."""
+    listed, complete = {(row.key, row.outcome(results)[0]) for row in rows}, []
+    for row in rows:
+        complete.append(row)
+        strictest = Comparison(row.key, row.label, row.unit, ALL_PEERS)
+        if row.peers and strictest.is_loss(results) and (pair := (row.key, strictest.outcome(results)[0])) not in listed:
+            complete.append(strictest)
+            listed.add(pair)
+    return complete
+
+
+def comparisons(results):
+    """Returns the rows of all tables that have peers."""
+    return workloads(results) + READ_THROUGHPUT + MEMORY + TPCH
+
+
+def unlisted_keys(results):
+    """Returns the keys that were measured on a peer but are in no table."""
+    measured = {key for key, values in results.values.items() if any(peer in values for peer in ALL_PEERS)}
+    return sorted(measured - {row.key for row in comparisons(results)})
+
+
 def workloads(results):
-    """Returns the rows of the main table and of the chart."""
+    """Returns the main comparisons, which the chart shows whatever their outcome."""
     worst = worst_tpch_query(results)
     return [
         Comparison("oltp.write_only_16", "write_only, 16 connections", "trx/s", REPLICATED, 4, 6),
@@ -98,13 +125,15 @@ READ_THROUGHPUT = [
     Comparison("oltp.read_only_16", "read_only, 16 connections", "trx/s", BEST),
 ]
 
+TPCH = [tpch_comparison(number) for number in TPCH_QUERIES]
+
 UNDER_LOAD = [
-    Quantity("steady.ratio", "Steady load: worst ten seconds, relative to the median", "", 0.7, 0.9, higher_is_better=True),
+    Quantity("steady.ratio", "Steady load: worst ten seconds", "", 0.7, 0.9, higher_is_better=True, baseline="Sixfold's median"),
     Quantity("steady.seconds", "Steady load: duration", "s"),
     Quantity("steady.median", "Steady load: median", "trx/s"),
     Quantity("steady.worst", "Steady load: worst ten seconds", "trx/s"),
     Quantity("steady.data", "Steady load: size of one base store at the start", "MiB"),
-    Quantity("connections.ratio", "Throughput with {many_connections:,} connections, relative to 16", "", 0.8, higher_is_better=True),
+    Quantity("connections.ratio", "Throughput with {many_connections:,} connections", "", 0.8, higher_is_better=True, baseline="16 connections"),
     Quantity("connections.many", "Throughput with {many_connections:,} connections", "trx/s"),
     Quantity("failover.median", "Failover, {kills} kills: median", "ms", 150, 50),
     Quantity("failover.p90", "Failover: 90th percentile", "ms", 300),
@@ -117,7 +146,7 @@ UNDER_LOAD = [
 ]
 
 SPACE = [
-    Quantity("space.ratio", "One base store, relative to InnoDB's file", "", 1.3),
+    Quantity("space.ratio", "Size of one of the six base stores", "", 1.3, baseline="InnoDB's file"),
     Quantity("space.table", "One base store with {bulk_rows:,} rows", "MiB"),
     Quantity("space.innodb", "InnoDB's file with the same rows", "MiB"),
     Quantity("space.disk_loaded", "All files of the cluster and its backup, directly after the load", "MiB"),

@@ -3,6 +3,7 @@ import contextlib
 import dataclasses
 import io
 import pathlib
+import re
 import sys
 import tempfile
 import threading
@@ -46,6 +47,13 @@ def report_row(results, label):
             if row[:1] == [label]:
                 return dict(zip(header, row))
     raise AssertionError(f"the report has no row {label}")
+
+
+def charted_losses(svg):
+    """Returns the label, the baseline and the ratio of each bar that is drawn as a loss."""
+    shapes = list(ElementTree.fromstring(svg))
+    return [(shapes[index - 2].text, shapes[index - 1].text, shapes[index + 1].text.removesuffix("×")) for index, shape in enumerate(shapes)
+            if shape.get("class") == "loss" and shape.get("height") == str(chart.BAR_HEIGHT)]
 
 
 class Statistics(unittest.TestCase):
@@ -162,10 +170,35 @@ class Report(unittest.TestCase):
             self.assertEqual(report_row(results, "Failover, 7 kills: median")["Targets"], expected)
         self.assertIn("`--kills 7`", report.render(results))
 
-    def test_the_worst_tpch_query_takes_a_peer_over_50_ms(self):
-        results = results_with({"tpch.q1": {"sixfold": 1, "mysql": 0.01, "mariadb": 0.04}, "tpch.q2": {"sixfold": 1, "mysql": 0.5, "mariadb": 2},
-                                "tpch.q3": {"sixfold": 1, "mysql": 0.9}})
-        self.assertEqual(targets.worst_tpch_query(results), 2)
+    def test_the_worst_tpch_query_has_the_lowest_ratio_however_fast_the_peers_are(self):
+        results = results_with({"tpch.q1": {"sixfold": 1, "mysql": 0.5, "mariadb": 2}, "tpch.q2": {"sixfold": 0.02, "mysql": 0.004, "mariadb": 0.002},
+                                "tpch.q3": {"sixfold": 1, "mysql": 0.9}, "tpch.q4": {"sixfold": 1, "mysql": 2}})
+        self.assertEqual(report_row(results, "TPC-H, worst query (2)")["Ratio"], "**0.100** (loss)")
+        self.assertEqual(charted_losses(chart.render(results)),
+                         [("TPC-H, worst query (2)", "MariaDB", "0.100"), ("TPC-H query 1", "MySQL", "0.500"), ("TPC-H query 3", "MySQL", "0.900")])
+
+    def test_a_loss_to_any_peer_in_any_comparison_is_in_the_report_and_the_chart(self):
+        for row in targets.comparisons(results_with({"tpch.q1": {"sixfold": 1, "mysql": 1}})):
+            for peer in targets.ALL_PEERS if row.peers else ():
+                better, worse = (8, 1) if "/" in row.unit else (0.5, 4)
+                results = results_with({row.key: {**dict.fromkeys(targets.ALL_PEERS, worse), "sixfold": 2, peer: better}})
+                with self.subTest(key=row.key, peer=peer):
+                    self.assertIn(f"| {targets.SERVER_NAMES[peer]} | **0.250** (loss) |", report.render(results))
+                    self.assertEqual([loss[1:] for loss in charted_losses(chart.render(results))], [(targets.SERVER_NAMES[peer], "0.250")])
+
+    def test_the_chart_shows_a_dip_in_throughput_and_larger_files_as_losses(self):
+        results = results_with({"steady.ratio": {"sixfold": 0.25}, "space.ratio": {"sixfold": 2}})
+        self.assertEqual([loss[1:] for loss in charted_losses(chart.render(results))], [("Sixfold's median", "0.250"), ("InnoDB's file", "0.500")])
+
+    def test_a_comparison_without_a_row_is_not_published(self):
+        with self.assertRaisesRegex(SystemExit, "would omit bulk.new"):
+            bench.publish(results_with({"bulk.new": {"sixfold": 2, "mysql": 1}}))
+
+    def test_the_published_chart_has_every_loss_of_the_published_page(self):
+        losses = set(re.findall(r"\| ([\w ]+) \| \*\*([\d.]+)\*\* \(loss\)", (ROOT / "docs/benchmarks.md").read_text()))
+        charted = {loss[1:] for loss in charted_losses((ROOT / "docs/benchmarks.svg").read_text())}
+        self.assertTrue(losses)
+        self.assertEqual(losses - charted, set())
 
     def test_only_the_marked_region_of_the_page_is_replaced(self):
         page = (ROOT / "docs/benchmarks.md").read_text()
