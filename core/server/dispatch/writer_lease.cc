@@ -49,9 +49,10 @@ void AwaitWriterLease(Session& session) {
     if (session.activity().killed_flag()->load(std::memory_order_relaxed) != 0)
       throw MakeError(ErrorCode::kQueryInterrupted);
     if (writer->fenced() || manager.clock().MonotonicMillis() - began_ms >= timeout_ms) {
-      throw SqlError(ErrorCode::kReadOnlyMode, "HY000",
-                     "This writer cannot reach three of the six storage copies, and may have been "
-                     "replaced. Connect through another host, or to a reader");
+      throw SqlError(
+          ErrorCode::kReadOnlyMode, "HY000",
+          "This writer reaches fewer than three of the six storage copies, and may have been "
+          "replaced. Connect through another host, or to a reader");
     }
     std::this_thread::sleep_for(kLeasePollInterval);
   }
