@@ -25,6 +25,7 @@ SQL_ERROR_HANDLER = re.compile(r"^( *)\} catch \(const SqlError&[^\n]*\n(?P<body
 UNANNOTATED_MUTEX = re.compile(r"std::(\w*mutex|lock_guard|unique_lock|scoped_lock|condition_variable)\b")
 # The first two wrap the standard mutex. The third passes it to a template of spdlog.
 MAY_USE_STANDARD_MUTEX = ("core/base/mutex.h", "core/base/mutex.cc", "core/base/log.cc")
+INLINE_JSON_TEXT = re.compile(r"[jJ]son::parse\(|(\.|->)dump\(")
 MARKDOWN_LINK = re.compile(r"\]\((?!https?:)([^)#\s]*)(?:#([^)]*))?\)")
 
 
@@ -70,6 +71,8 @@ def check_source(name):
             yield f"{name}:{number}: {len(line)} columns, but the limit is {MAX_SCRIPT_COLUMNS}"
         if is_product and name not in MAY_USE_STANDARD_MUTEX and UNANNOTATED_MUTEX.search(line):
             yield f"{name}:{number}: use the annotated types in core/base/mutex.h"
+        if is_product and name != "core/base/json_text.cc" and INLINE_JSON_TEXT.search(line):
+            yield f"{name}:{number}: use core/base/json_text.h, which compiles faster"
     if is_product:
         yield from check_error_handlers(name, text)
     if name.endswith(".h"):
