@@ -18,7 +18,7 @@ import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PRECOMPILED = re.compile(r"-include \S*cmake_pch\S*|-Winvalid-pch|-fpch-\S+")
-SHIPPED = re.compile(r"/CMakeFiles/(core|storage|proxy)_\w+(?<!_test)\.dir/Unity/|/CMakeFiles/proxy\.dir/Unity/|/cmd/")
+SHIPPED = re.compile(r"/CMakeFiles/(core_|storage_|proxy|sixfold)[\w-]*(?<!_test)\.dir/Unity/")
 DIAGNOSTIC = re.compile(r"^(/\S+?:\d+:\d+: (?:error|warning): .*)$", re.M)
 
 
