@@ -1,9 +1,11 @@
 # The entry point for building and testing Sixfold. `make help` lists the targets. CMake and Ninja do the actual build.
 .DEFAULT_GOAL := help
-.PHONY: help deps deps-test deps-services deps-drivers deps-clang build programs build-single run check test test-full test-slow test-browser \
-  test-sim test-asan test-tsan test-fuzz model sim soak fuzz fuzz-short fuzz-sql fuzz-differential sanitize lint tidy format bench \
+.PHONY: help deps deps-test deps-services deps-drivers deps-clang build programs build-single build-slow build-sim build-asan build-tsan \
+  run check test test-full test-status test-slow test-slow-control test-slow-hosts test-slow-replication test-slow-storage test-browser \
+  test-sim test-asan test-asan-unit test-asan-cluster test-tsan test-fuzz model sim soak fuzz fuzz-short fuzz-sql fuzz-differential \
+  sanitize lint tidy format bench \
   bench-control-plane bench-pause bench-insights bench-recovery bench-replication bench-report bench-scale-out bench-scaling bench-services bench-storage bench-upgrade \
-  deb test-deb test-systemd rpm test-rpm reproducible clean
+  deb test-deb test-systemd rpm test-rpm reproducible reproducible-deb reproducible-rpm clean
 
 JOBS ?= $(shell nproc)
 CONFIG ?= conf/sixfold.yaml
@@ -15,8 +17,7 @@ FUZZ := build/fuzz
 PYTHON := /usr/bin/python3
 CMAKE := cmake -S . -G Ninja
 CONFIGURE_RELEASE := $(CMAKE) -B $(RELEASE) -DCMAKE_BUILD_TYPE=Release -DSIXFOLD_UNITY=ON --log-level=WARNING >/dev/null
-CONFIGURE_ASAN := $(CMAKE) -B $(ASAN) -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_BUILD_TYPE=Debug -DSIXFOLD_SANITIZE=address,undefined --log-level=WARNING >/dev/null
-STAGES ?= test-slow test-browser test-sim test-deb tidy test-asan test-fuzz test-tsan test-rpm test-systemd reproducible
+CONFIGURE_ASAN := $(CMAKE) -B $(ASAN) -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_BUILD_TYPE=Debug -DSIXFOLD_UNITY=ON -DSIXFOLD_SANITIZE=address,undefined --log-level=WARNING >/dev/null
 NEW_SEEDS ?= 500
 
 help: ## List the targets
@@ -47,6 +48,7 @@ build: deps ## Compile everything into build/release
 	@$(CONFIGURE_RELEASE)
 	@ninja -C $(RELEASE) -j$(JOBS)
 
+# This build also checks that every file compiles on its own, which a unity build does not.
 build-single: deps-clang ## Compile a debug build with Clang, file by file, into build/dev (TARGETS=programs skips the tests)
 	@$(CMAKE) -B build/dev -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_BUILD_TYPE=Debug --log-level=WARNING >/dev/null
 	@ninja -C build/dev -j$(JOBS) $(TARGETS)
@@ -64,20 +66,30 @@ check: deps-test build ## Run the fast tests (under 3 minutes)
 test: deps-test deps-drivers build ## Build everything and run each test that takes less than a minute
 	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier test
 
-test-full: ## Run all checks that `make lint` and `make test` omit (needs root, over an hour); STAGES="tidy test-deb" selects some
-	@$(PYTHON) test/run_stages.py $(STAGES)
+test-full: ## Run the checks that `make lint` and `make test` omit, unless they have passed on these sources: STAGES="tidy test-deb", FORCE=1
+	@$(PYTHON) test/run_stages.py run $(if $(FORCE),--force) $(STAGES)
 
-test-slow: deps-services deps-drivers build ## Run the tests that are marked as slow
+test-status: ## Show the commit on which each stage of `make test-full` last passed
+	@$(PYTHON) test/run_stages.py status $(STAGES)
+
+build-slow: deps-services deps-drivers build
 	@packaging/install_packages.sh slow
+
+test-slow: build-slow ## Run the tests that are marked as slow
 	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier slow
+
+test-slow-control test-slow-hosts test-slow-replication test-slow-storage: build-slow
+	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier slow --part $(@:test-slow-%=%)
 
 test-browser: deps-test deps-drivers programs ## Test the web console in Chromium
 	@packaging/install_packages.sh browser
 	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier browser
 
-test-sim: deps-test ## Run long simulations: more fixed seeds, coverage of rare branches, and NEW_SEEDS=n random seeds (default: 500)
+build-sim: deps-test
 	@$(CONFIGURE_RELEASE)
 	@ninja -C $(RELEASE) -j$(JOBS) sim
+
+test-sim: build-sim ## Run long simulations: more fixed seeds, coverage of rare branches, and NEW_SEEDS=n random seeds (default: 500)
 	@$(PYTHON) test/run_tests.py --build $(RELEASE) --tier long-sim --new-seeds $(NEW_SEEDS) --jobs $(JOBS)
 
 model: deps-test ## Check the models of the quorum protocol with SPIN (SOAK=1 adds larger ones, which take many minutes)
@@ -97,15 +109,23 @@ soak: deps-test ## Run the larger models, grow a volume to 200 groups of 64 MiB,
 
 sanitize: test-asan test-tsan ## Run test-asan and test-tsan
 
-# This build also checks that Clang accepts the code and that every file compiles on its own.
-test-asan: deps-clang ## Run the unit, SQL and some integration tests under ASan and UBSan
+build-asan: deps-clang
 	@$(CONFIGURE_ASAN)
-	@ninja -C $(ASAN) -j$(JOBS)
-	@$(PYTHON) test/run_tests.py --build $(ASAN) --tier sanitize
+	@ninja -C $(ASAN) -j$(JOBS) all fuzzers
 
-test-tsan: deps-test ## Run the unit tests of storage and transactions under TSan
+test-asan: test-asan-unit test-asan-cluster ## Run the unit, SQL and some integration tests under ASan and UBSan
+
+test-asan-unit: build-asan
+	@$(PYTHON) test/run_tests.py --build $(ASAN) --tier sanitize --only unit sim
+
+test-asan-cluster: build-asan
+	@$(PYTHON) test/run_tests.py --build $(ASAN) --tier sanitize --only sql integration
+
+build-tsan: deps-test
 	@$(CMAKE) -B $(TSAN) -DCMAKE_BUILD_TYPE=Debug -DSIXFOLD_UNITY=ON -DSIXFOLD_SANITIZE=thread --log-level=WARNING >/dev/null
 	@ninja -C $(TSAN) -j$(JOBS) tsan_tests
+
+test-tsan: build-tsan ## Run the unit tests of storage and transactions under TSan
 	@$(PYTHON) test/run_tests.py --build $(TSAN) --tier sanitize --only unit
 
 test-fuzz: fuzz-short fuzz-sql ## Run every fuzzer briefly, using the build of test-asan
@@ -197,8 +217,13 @@ test-rpm: rpm ## Install, upgrade and remove the RPM packages, and run a cluster
 	@packaging/install_packages.sh package
 	@packaging/test_rpm.sh build/rpm
 
-reproducible: deb rpm ## Rebuild all packages in another directory and check that they are identical (10 minutes)
-	@packaging/test_reproducible.sh build/deb build/rpm
+reproducible: reproducible-deb reproducible-rpm ## Rebuild all packages in another directory and check that they are identical
+
+reproducible-deb: deb
+	@packaging/test_reproducible.sh deb build/deb
+
+reproducible-rpm: rpm
+	@packaging/test_reproducible.sh rpm build/rpm
 
 clean: ## Remove the build directory; the data in var/ is not touched
 	rm -rf build

@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 """Runs the tests of a build and ends with the line `N passed, N failed, N skipped`.
 
-    run_tests.py --build build/release [--tier TIER] [--only unit|sim|sql|remote|peer|mysql|integration|model]
-                 [--filter TEXT] [--jobs 2] [--new-seeds 500]
+    run_tests.py --build build/release [--tier TIER] [--only unit|sim|sql|remote|peer|mysql|integration|model ...]
+                 [--part PART] [--filter TEXT] [--jobs 2] [--new-seeds 500]
 
 unit         every bin/*_test (GoogleTest)
 sim          bin/sim: one history of the simulated cluster for each seed (docs/internals/testing.md)
@@ -22,6 +22,8 @@ long-sim  the remaining fixed seeds, coverage of the rare branches, and seeds th
 check     the quick part of `test`: without MySQL and the models, and only the integration tests marked @check
 sanitize  like `check`, but with the integration tests marked @sanitize
 all       `test`, `slow` and `browser` together
+
+A part is a share of a tier, by subject. Each part of the slow tier is a stage of `make test-full`.
 
 The longest jobs start first, according to test/durations.json. Each run writes an updated version of that file, and
 its logs, to <build>/test-logs. The exit status is 0 if nothing failed and something passed.
@@ -51,6 +53,10 @@ KINDS_OF_TIER = {"test": tuple(kind for kind in KINDS if kind not in ("remote", 
                  "slow": ("remote", "peer", "unit", "integration"), "browser": ("integration",),
                  "long-sim": ("sim",), "check": ("unit", "sim", "sql", "integration"),
                  "sanitize": ("unit", "sim", "sql", "integration")}
+# The subjects of each part. A subject is a directory of test/integration, or else a kind. "control" has all the others.
+PARTS = {"control": (), "hosts": ("failover", "hosts", "multi_writer", "peer", "remote"),
+         "replication": ("binlog", "forwarding", "global", "migration", "replica"),
+         "storage": ("encryption", "recovery", "storage", "unit")}
 DURATIONS = ROOT / "test/durations.json"
 SLOWEST_SHOWN = 15
 SLOW_TEST_S = 60
@@ -289,8 +295,14 @@ def sim_jobs(options):
     return jobs
 
 
+def is_in_part(subject, options):
+    return options.part in (None, next((part for part, subjects in PARTS.items() if subject in subjects), "control"))
+
+
 def jobs_of_kind(kind, options):
     """Returns the jobs by name. A job is a function that takes the options and returns an Outcome."""
+    if kind != "integration" and not is_in_part(kind, options):
+        return {}
     binaries = options.build / "bin"
     if kind == "model":
         return {kind: run_models}
@@ -305,7 +317,8 @@ def jobs_of_kind(kind, options):
     if kind in ("sql", "remote", "peer"):
         return {kind: functools.partial(run_sql, server=kind)}
     return {f"integration {test_file.stem}": functools.partial(run_integration, test_file)
-            for test_file in sorted((ROOT / "test/integration").glob("*/*.py")) if has_cases(test_file)}
+            for test_file in sorted((ROOT / "test/integration").glob("*/*.py"))
+            if has_cases(test_file) and is_in_part(test_file.parent.name, options)}
 
 
 def missing_programs(kind):
@@ -358,20 +371,22 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--build", type=pathlib.Path, required=True, help="the build directory")
     parser.add_argument("--tier", choices=KINDS_OF_TIER, default="test", help="the tier to run (default: test)")
-    parser.add_argument("--only", choices=KINDS, help="run only this kind of test")
+    parser.add_argument("--only", choices=KINDS, nargs="+", default=[], help="run only these kinds of tests")
+    parser.add_argument("--part", choices=PARTS, help="run only the tests of these subjects")
     parser.add_argument("--filter", help="run only the unit, SQL and integration tests whose names contain this text")
     parser.add_argument("--jobs", type=int, default=2, help="the number of concurrent jobs (default: 2)")
     parser.add_argument("--new-seeds", type=int, default=500, help="the number of random seeds in the tier long-sim")
     options = parser.parse_args()
-    if options.only not in (None, *KINDS_OF_TIER[options.tier]):
-        parser.error(f"the tier {options.tier} has no {options.only} tests")
+    for kind in options.only:
+        if kind not in KINDS_OF_TIER[options.tier]:
+            parser.error(f"the tier {options.tier} has no {kind} tests")
     options.build = options.build.resolve()
     options.logs = options.build / "test-logs"
     shutil.rmtree(options.logs, ignore_errors=True)
     options.logs.mkdir(parents=True)
 
     jobs = {}
-    for kind in [options.only] if options.only else KINDS_OF_TIER[options.tier]:
+    for kind in options.only or KINDS_OF_TIER[options.tier]:
         jobs.update(jobs_of_kind(kind, options))
     totals = Outcome()
     run_jobs(jobs, options, totals)
