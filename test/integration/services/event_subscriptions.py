@@ -190,6 +190,7 @@ class Faults(IntegrationTest):
             eventually(lambda: self.receiver.service.requests)
             overflow_history(cluster)
             released.set()
+            self.receiver.wait_for("slow", "269")  # Before that, the backlog is 0 for a moment after the first event.
             self.assertEqual(wait_for_channel(cluster, "events/slow", state="ok", backlog=0)["gaps"], 1)
 
     def test_events_that_are_discarded_while_the_publisher_is_stopped_are_reported(self):
