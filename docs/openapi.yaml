@@ -9,7 +9,8 @@ info:
     At the `console` address, every request needs a token, which `sixfoldctl console` or `POST /v1/tokens` issues.
     `x-role` is the minimum role that an operation requires. A viewer can read status and metrics. An operator can also
     read logs, kill sessions, fail over, reboot instances, detach copies, create snapshots and verify the backup. An admin
-    can do everything.
+    can do everything. `x-query-roles` lists the query parameters that require a higher role, and `x-command-roles` lists
+    the commands that an operation forwards, each with its role.
 
     The API of a cluster in the configuration file also reaches its run-time clusters: add the query parameter
     `target_cluster=ID` to any request. The same roles apply. The status is 404 if that cluster is not running.
@@ -89,6 +90,7 @@ paths:
       operationId: showLoad
       summary: Show the load of an instance in average active sessions
       x-role: viewer
+      x-query-roles: {by=text: operator, text: operator}
       parameters:
         - name: instance
           in: query
@@ -1024,6 +1026,7 @@ paths:
       operationId: listBackups
       summary: List the restorable periods and snapshots of all clusters in a backup location
       x-role: viewer
+      x-query-roles: {from: admin}
       parameters:
         - {$ref: "#/components/parameters/BackupLocation"}
       responses:
@@ -1051,6 +1054,7 @@ paths:
       operationId: listSnapshots
       summary: List the snapshots in a backup location
       x-role: viewer
+      x-query-roles: {from: admin}
       parameters:
         - {$ref: "#/components/parameters/BackupLocation"}
       responses:
@@ -2389,8 +2393,11 @@ paths:
       tags: [operations]
       operationId: sendStorageCommand
       summary: Send a command to an AZ's storage daemon
-      description: The commands and their replies are described in docs/internals/formats/control-api.md.
+      description: >-
+        The commands and their replies are described in docs/internals/formats/control-api.md. Any other command, and any
+        member that the command does not take, is refused with status 403.
       x-role: operator
+      x-command-roles: {status: operator, checkpoint: operator, hash: operator, detach: operator, attach: operator, replace: admin}
       requestBody:
         required: true
         content:
@@ -2398,6 +2405,7 @@ paths:
             schema:
               type: object
               required: [cmd]
+              additionalProperties: false
               properties:
                 cmd: {type: string, enum: [status, checkpoint, hash, detach, attach, replace]}
                 copy: {type: integer, description: "For detach and attach: the copy's id."}

@@ -1,9 +1,11 @@
 #include "storage/node/control_handler.h"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 #include <vector>
 
+#include "core/topology/storage_commands.h"
 #include "storage/node/placement/placement_service.h"
 
 namespace sixfold::storage {
@@ -24,6 +26,9 @@ ControlHandler::ControlHandler(const CopySet& copies, ServingState& serving,
 
 void ControlHandler::Answer(const std::string& request, topology::ControlReply reply) {
   const std::string command = ControlCommand(request);
+  if (std::ranges::count(topology::kStorageCommands, command) == 0)
+    return reply(fmt::format(R"({{"error":"unknown command; the commands are {}"}})",
+                             fmt::join(topology::kStorageCommands, ", ")));
   if (command == "status") return reply(status_json_());
   if (command == "attach" || command == "detach")
     return AnswerAttachOrDetach(request, command == "attach", std::move(reply));
@@ -46,8 +51,7 @@ void ControlHandler::Answer(const std::string& request, topology::ControlReply r
     return reply("{}");
   }
   if (command == "hash") return AnswerHash(std::move(reply));
-  reply(R"({"error":"unknown command; the commands are status, checkpoint, hash, detach, attach, )"
-        R"(replace, fork, disk, nodes, declare_lost and writer_silence"})");
+  reply(R"({"error":"this command is not implemented"})");
 }
 
 void ControlHandler::AnswerAttachOrDetach(const std::string& request, bool attach,

@@ -28,6 +28,13 @@ std::string RequestTarget(const ApiRequest& request) {
   return request.path + query;
 }
 
+std::string HeaderLines(const ApiRequest& request) {
+  std::string lines;
+  if (!request.caller.empty()) lines = fmt::format("{}: {}\r\n", kCallerHeader, request.caller);
+  for (const auto& [name, value] : request.headers) lines += fmt::format("{}: {}\r\n", name, value);
+  return lines;
+}
+
 Status SendWholeRequest(int fd, std::string_view text, const std::string& socket) {
   constexpr int kSendTimeoutMs = 10'000;
   while (!text.empty()) {
@@ -52,9 +59,8 @@ StatusOr<ApiResponse> CallApi(const std::string& socket, const ApiRequest& reque
   const std::string text = fmt::format(
       "{} {} HTTP/1.0\r\nHost: sixfold\r\n{}Content-Type: application/json\r\nContent-Length: "
       "{}\r\n\r\n{}",
-      request.method, RequestTarget(request),
-      request.caller.empty() ? "" : fmt::format("{}: {}\r\n", kCallerHeader, request.caller),
-      request.body.size(), request.body);
+      request.method, RequestTarget(request), HeaderLines(request), request.body.size(),
+      request.body);
   RETURN_IF_ERROR(SendWholeRequest(fd.get(), text, socket));
   const SystemClock clock;
   const uint64_t deadline_ms = clock.MonotonicMillis() + timeout_ms;

@@ -1,6 +1,7 @@
 // Declares what the files that implement NativeApi's routes share. A feature puts its handlers and
 // its table of routes into a file in routes/, declares the table here, and lists it in
-// native_api.cc. Only the source files here and in routes/ include this header.
+// native_api.cc. A route is refused until permissions.cc declares its role. Only the source files
+// here and in routes/ include this header.
 //
 // A handler may let nlohmann::json throw for a member of the wrong type, which NativeApi reports as
 // status 400. A callback that runs later must not throw, and must copy `reply`.

@@ -33,10 +33,8 @@ struct ApiRequest {
   std::map<std::string, std::string> query = {};
   std::string token = {};    // The bearer token from the Authorization header.
   std::string address = {};  // The client's address, without the port.
-  /// The caller's role. ApiServer does not authenticate and leaves it at kAdmin, which is right for
-  /// the Unix socket because file permissions protect it. A handler that serves the API over TCP
-  /// must derive the role from `token`, as HttpServers does.
-  ApiRole role = ApiRole::kAdmin;
+  /// The caller's role. A request has none until HttpServers has established it.
+  ApiRole role = ApiRole::kUnauthenticated;
   /// Identifies the caller in the audit log. CallApi() sends it to say on whose behalf it calls.
   std::string caller = {};
   std::string query_text = {};                      // The query string as it was sent.
@@ -44,6 +42,9 @@ struct ApiRequest {
 };
 /// The header in which a client of the Unix socket says on whose behalf it calls.
 inline constexpr char kCallerHeader[] = "x-sixfold-caller";
+/// The header in which a client of the Unix socket limits its request to the role of its own
+/// caller.
+inline constexpr char kRoleHeader[] = "x-sixfold-role";
 // Paths whose successful responses are not JSON.
 inline constexpr char kMetricsPath[] = "/metrics";
 inline constexpr char kOpenApiPath[] = "/v1/openapi";
@@ -101,7 +102,8 @@ struct ApiResponse {
 };
 /// Sends one request on a new connection to the Unix socket `socket`, and blocks until the response
 /// is complete. `on_wait` runs once a second while no data arrives. Returns DeadlineExceeded after
-/// `timeout_ms`. An HTTP error status is a normal result.
+/// `timeout_ms`. An HTTP error status is a normal result. The values in `request.headers` must not
+/// contain line breaks.
 StatusOr<ApiResponse> CallApi(const std::string& socket, const ApiRequest& request,
                               uint64_t timeout_ms, const std::function<void()>& on_wait = {});
 

@@ -46,6 +46,13 @@ ApiHandler WithAuditLog(const AdminAuditLog& audit, const std::string& cluster, 
   };
 }
 
+/// File permissions protect the Unix socket, so a client has every role unless it asks for less.
+ApiRole RoleOnUnixSocket(const ApiRequest& request) {
+  const auto limit = request.headers.find(kRoleHeader);
+  if (limit == request.headers.end()) return ApiRole::kAdmin;
+  return ParseApiRole(limit->second).value_or(ApiRole::kUnauthenticated);
+}
+
 }  // namespace
 
 HttpServers::HttpServers(EventLoop& loop, const Clock& clock, const ClusterConfig& config,
@@ -64,7 +71,10 @@ StatusOr<std::unique_ptr<HttpServers>> HttpServers::Open(EventLoop& loop, const 
   std::unique_ptr<HttpServers> servers(
       new HttpServers(loop, clock, config, audit_file, std::move(api)));
   ASSIGN_OR_RETURN(servers->tokens_, ApiTokens::Open(state));
-  const auto dispatch = std::bind_front(&HttpServers::Dispatch, servers.get());
+  const auto dispatch = [self = servers.get()](ApiRequest request, const ApiReply& reply) {
+    request.role = RoleOnUnixSocket(request);
+    self->Dispatch(request, reply);
+  };
   ASSIGN_OR_RETURN(servers->socket_,
                    ApiServer::Open(loop, config.settings, config.ApiSocket(), dispatch));
   RETURN_IF_ERROR(servers->ServeMetrics());
@@ -84,7 +94,8 @@ StatusOr<std::unique_ptr<ApiServer>> HttpServers::ServeAt(const ListenAddress& l
 
 /// Opens the metrics server, which serves no other path.
 Status HttpServers::ServeMetrics() {
-  const auto serve = [this](const ApiRequest& request, const ApiReply& reply) {
+  const auto serve = [this](ApiRequest request, const ApiReply& reply) {
+    request.role = ApiRole::kViewer;
     if (request.method == "GET" && request.path == kMetricsPath) return api_(request, reply);
     reply(404, R"({"error": "not found; this address serves only GET /metrics"})");
   };

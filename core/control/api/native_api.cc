@@ -138,9 +138,6 @@ void ShowLoad(Exchange& call) {
   request.to_s = QueryNumber(call, "to");
   request.max_series = QueryNumber(call, "limit");
   for (size_t i = 0; i < kLoadDimensions; ++i) request.filters[i] = QueryText(call, kBy[i]);
-  if (request.UsesText() && call.request.role < ApiRole::kOperator)
-    return SendError(call.reply, 403,
-                     "permission denied: the texts of statements require the role operator");
   const auto load = call.service.GetLoad(request);
   if (!load.ok()) return SendError(call.reply, load.status());
   OrderedJson json{
@@ -400,12 +397,6 @@ void SendStorageCommand(Exchange& call) {
   if (const auto az = call.service.FindAz(call.name); !az.ok())
     return SendError(call.reply, az.status());
   const std::string command = call.body.value("cmd", "");
-  if (command == "declare_lost")
-    return SendError(call.reply, 403,
-                     "declaring copies lost requires the admin role; use "
-                     "POST /v1/storage/<az>/declare-lost");
-  if (command == "fork")
-    return SendError(call.reply, 403, "only sixfoldd may fork the volume; use POST /v1/clones");
   // The command may refer to a disk that was mounted a moment ago.
   if (call.features.encryption != nullptr) call.features.encryption->UnlockDisks();
   if (command != "detach" || IsForced(call))
@@ -429,45 +420,45 @@ void DeclareLost(Exchange& call) {
 // Routing.
 
 constexpr RouteHandler kRoutes[] = {
-    {{ApiRole::kViewer, "GET", "/v1/status"}, ShowStatus},
-    {{ApiRole::kViewer, "GET", "/v1/health"}, ShowHealth},
-    {{ApiRole::kViewer, "GET", kMetricsPath}, ShowMetrics},
-    {{ApiRole::kViewer, "GET", "/v1/load"}, ShowLoad},
-    {{ApiRole::kViewer, "GET", "/v1/os-metrics"}, ShowOsMetrics},
-    {{ApiRole::kViewer, "GET", "/v1/events"}, ShowEvents},
-    {{ApiRole::kViewer, "GET", kOpenApiPath}, ShowOpenApi},
-    {{ApiRole::kOperator, "GET", "/v1/logs"}, ShowLogs},
-    {{ApiRole::kOperator, "GET", "/v1/logs/*"}, ShowLog},
-    {{ApiRole::kAdmin, "POST", "/v1/tokens"}, IssueToken},
-    {{ApiRole::kAdmin, "GET", "/v1/tokens"}, ListTokens},
-    {{ApiRole::kAdmin, "DELETE", "/v1/tokens"}, RevokeTokens},
-    {{ApiRole::kAdmin, "DELETE", "/v1/tokens/*"}, RevokeTokens},
-    {{ApiRole::kOperator, "GET", "/v1/sessions"}, ListSessions},
-    {{ApiRole::kOperator, "POST", "/v1/sessions/*/kill"}, KillSession},
-    {{ApiRole::kAdmin, "PUT", "/v1/master_password"}, ResetMasterPassword},
-    {{ApiRole::kOperator, "POST", "/v1/failover"}, FailOver},
-    {{ApiRole::kAdmin, "POST", "/v1/apply"}, ApplyConfig},
-    {{ApiRole::kAdmin, "POST", "/v1/instances"}, AddInstance},
-    {{ApiRole::kAdmin, "PUT", "/v1/instances/*"}, ChangeInstance},
-    {{ApiRole::kAdmin, "DELETE", "/v1/instances/*"}, RemoveInstance},
-    {{ApiRole::kOperator, "POST", "/v1/instances/*/reboot"}, RebootInstance},
-    {{ApiRole::kViewer, "GET", "/v1/instances/*/parameters"}, ShowInstanceParameters},
-    {{ApiRole::kAdmin, "PUT", "/v1/instances/*/parameters"}, ChangeInstanceParameters},
-    {{ApiRole::kViewer, "GET", "/v1/parameters"}, ShowParameters},
-    {{ApiRole::kAdmin, "PUT", "/v1/parameters"}, ChangeParameters},
-    {{ApiRole::kAdmin, "PUT", "/v1/tags"}, ChangeTags},
-    {{ApiRole::kAdmin, "PUT", "/v1/auto_scaling"}, ChangeAutoScaling},
-    {{ApiRole::kAdmin, "DELETE", "/v1/auto_scaling"}, DisableAutoScaling},
-    {{ApiRole::kViewer, "GET", "/v1/serverless"}, ShowServerless},
-    {{ApiRole::kAdmin, "PUT", "/v1/serverless"}, ChangeServerless},
-    {{ApiRole::kAdmin, "DELETE", "/v1/serverless"}, DisableServerless},
-    {{ApiRole::kAdmin, "PUT", "/v1/maintenance_window"}, ChangeWindow},
-    {{ApiRole::kAdmin, "DELETE", "/v1/maintenance_window"}, RemoveWindow},
-    {{ApiRole::kAdmin, "POST", "/v1/endpoints"}, AddEndpoint},
-    {{ApiRole::kAdmin, "PUT", "/v1/endpoints/*"}, ChangeEndpoint},
-    {{ApiRole::kAdmin, "DELETE", "/v1/endpoints/*"}, RemoveEndpoint},
-    {{ApiRole::kOperator, "POST", "/v1/storage/*"}, SendStorageCommand},
-    {{ApiRole::kAdmin, "POST", "/v1/storage/*/declare-lost"}, DeclareLost},
+    {{"GET", "/v1/status"}, ShowStatus},
+    {{"GET", "/v1/health"}, ShowHealth},
+    {{"GET", kMetricsPath}, ShowMetrics},
+    {{"GET", "/v1/load"}, ShowLoad},
+    {{"GET", "/v1/os-metrics"}, ShowOsMetrics},
+    {{"GET", "/v1/events"}, ShowEvents},
+    {{"GET", kOpenApiPath}, ShowOpenApi},
+    {{"GET", "/v1/logs"}, ShowLogs},
+    {{"GET", "/v1/logs/*"}, ShowLog},
+    {{"POST", "/v1/tokens"}, IssueToken},
+    {{"GET", "/v1/tokens"}, ListTokens},
+    {{"DELETE", "/v1/tokens"}, RevokeTokens},
+    {{"DELETE", "/v1/tokens/*"}, RevokeTokens},
+    {{"GET", "/v1/sessions"}, ListSessions},
+    {{"POST", "/v1/sessions/*/kill"}, KillSession},
+    {{"PUT", "/v1/master_password"}, ResetMasterPassword},
+    {{"POST", "/v1/failover"}, FailOver},
+    {{"POST", "/v1/apply"}, ApplyConfig},
+    {{"POST", "/v1/instances"}, AddInstance},
+    {{"PUT", "/v1/instances/*"}, ChangeInstance},
+    {{"DELETE", "/v1/instances/*"}, RemoveInstance},
+    {{"POST", "/v1/instances/*/reboot"}, RebootInstance},
+    {{"GET", "/v1/instances/*/parameters"}, ShowInstanceParameters},
+    {{"PUT", "/v1/instances/*/parameters"}, ChangeInstanceParameters},
+    {{"GET", "/v1/parameters"}, ShowParameters},
+    {{"PUT", "/v1/parameters"}, ChangeParameters},
+    {{"PUT", "/v1/tags"}, ChangeTags},
+    {{"PUT", "/v1/auto_scaling"}, ChangeAutoScaling},
+    {{"DELETE", "/v1/auto_scaling"}, DisableAutoScaling},
+    {{"GET", "/v1/serverless"}, ShowServerless},
+    {{"PUT", "/v1/serverless"}, ChangeServerless},
+    {{"DELETE", "/v1/serverless"}, DisableServerless},
+    {{"PUT", "/v1/maintenance_window"}, ChangeWindow},
+    {{"DELETE", "/v1/maintenance_window"}, RemoveWindow},
+    {{"POST", "/v1/endpoints"}, AddEndpoint},
+    {{"PUT", "/v1/endpoints/*"}, ChangeEndpoint},
+    {{"DELETE", "/v1/endpoints/*"}, RemoveEndpoint},
+    {{"POST", "/v1/storage/*"}, SendStorageCommand},
+    {{"POST", "/v1/storage/*/declare-lost"}, DeclareLost},
 };
 
 std::vector<RouteHandler> AllRoutes() {
@@ -511,6 +502,21 @@ std::optional<std::string> MatchPath(std::string_view pattern, std::string_view 
   return std::string(name);
 }
 
+/// Returns PermissionDenied if the route forwards its body as a command that `role` may not send.
+Status AuthorizeBody(ApiRole role, const ApiRoute& route, const OrderedJson& body) {
+  if (!ForwardsCommands(route)) return OkStatus();
+  std::string command;
+  std::vector<std::string> arguments;
+  for (const auto& [name, value] : body.items()) {
+    if (name != "cmd") {
+      arguments.push_back(name);
+    } else if (value.is_string()) {
+      command = value.get<std::string>();
+    }
+  }
+  return AuthorizeCommand(role, route, command, arguments);
+}
+
 }  // namespace
 
 std::vector<ApiRoute> NativeApi::Routes() {
@@ -530,17 +536,17 @@ void NativeApi::Handle(const ApiRequest& request, const ApiReply& reply) {
         fmt::format("{}{} {}", known_routes.empty() ? "" : ", ", route.method, route.path);
     const auto name = MatchPath(route.path, request.path);
     if (request.method != route.method || !name) continue;
-    if (request.role < route.required_role)
-      return SendError(
-          reply, 403,
-          fmt::format("permission denied: the token has role {}, this operation requires {}",
-                      NameOf(request.role), NameOf(route.required_role)));
+    if (const Status permitted = AuthorizeRoute(request.role, route, request.query);
+        !permitted.ok())
+      return SendError(reply, 403, MessageOf(permitted));
     Exchange call{service_, features_, tokens_, clock_,
                   request,  reply,     *name,   ParseBody(request.body)};
     if (!call.body.is_object())
       return SendError(
           reply, 400,
           fmt::format("expected no body, or a JSON object with at most {} levels", kMaxBodyDepth));
+    if (const Status permitted = AuthorizeBody(request.role, route, call.body); !permitted.ok())
+      return SendError(reply, 403, MessageOf(permitted));
     if (NeedsRunningCluster(route)) return HandleWhenRunning(call, route.handle);
     return CallHandler(call, route.handle);
   }

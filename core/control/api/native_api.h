@@ -6,12 +6,12 @@
 // All methods run on the event loop's thread.
 #pragma once
 
-#include <string_view>
 #include <vector>
 
 #include "core/base/clock.h"
 #include "core/control/api/api_server.h"
 #include "core/control/api/api_tokens.h"
+#include "core/control/api/permissions.h"
 
 namespace sixfold::control {
 
@@ -63,12 +63,6 @@ struct ApiFeatures {
   ParameterGroups* parameter_groups = nullptr;  // Null in a run-time cluster.
 };
 
-struct ApiRoute {
-  ApiRole required_role;
-  std::string_view method;
-  std::string_view path;  // A "*" matches one path segment.
-};
-
 class NativeApi {
  public:
   /// The arguments must outlive the object.
@@ -81,7 +75,7 @@ class NativeApi {
   /// Handles a request whose role is already established. `reply` runs once, possibly later.
   void Handle(const ApiRequest& request, const ApiReply& reply);
 
-  /// Returns all routes, which docs/openapi.yaml must describe.
+  /// Returns all routes, which permissions.cc must declare and docs/openapi.yaml must describe.
   static std::vector<ApiRoute> Routes();
 
  private:

@@ -6,8 +6,8 @@
 
 #include "core/config/serverless_config.h"
 #include "core/config/size_class.h"
-#include "core/control/api/native_api.h"
 #include "core/control/api/openapi_text.h"
+#include "core/control/api/permissions.h"
 
 namespace sixfold::control {
 namespace {
@@ -18,22 +18,34 @@ std::string WithStar(std::string path) {
   return begin == path.npos ? path : path.replace(begin, path.find('}') - begin + 1, "*");
 }
 
-TEST(OpenApi, DescribesExactlyTheServedRoutes) {
-  std::set<std::string> served, described;
-  for (const auto& route : NativeApi::Routes())
-    served.insert(
-        fmt::format("{} {} for {}s", route.method, route.path, NameOf(route.required_role)));
+/// Adds a line for the role of an operation, and for each query parameter and command with a role.
+void AddDescribedRoles(const std::string& route, const YAML::Node& operation,
+                       std::set<std::string>* lines) {
+  lines->insert(fmt::format("{} for {}s", route, operation["x-role"].Scalar()));
+  for (const char* key : {"x-query-roles", "x-command-roles"})
+    for (const auto& entry : operation[key])
+      lines->insert(
+          fmt::format("{} {} for {}s", route, entry.first.Scalar(), entry.second.Scalar()));
+}
+
+TEST(OpenApi, DescribesExactlyTheDeclaredPermissions) {
+  std::set<std::string> declared, described;
+  for (const Permission& row : Permissions()) {
+    const std::string_view condition = row.query.empty() ? row.command : row.query;
+    if (row.role == kNoRole) continue;
+    declared.insert(fmt::format("{} {}{}{} for {}s", row.method, row.path,
+                                condition.empty() ? "" : " ", condition, NameOf(row.role)));
+  }
   const YAML::Node document = YAML::Load(std::string(OpenApiText()));
   for (const auto& path : document["paths"])
     for (const auto& operation : path.second) {
       if (!operation.second.IsMap()) continue;  // Skips the path's shared "parameters".
       std::string method = operation.first.Scalar();
       for (char& c : method) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-      described.insert(fmt::format("{} {} for {}s", method, WithStar(path.first.Scalar()),
-                                   operation.second["x-role"].Scalar()));
+      AddDescribedRoles(method + " " + WithStar(path.first.Scalar()), operation.second, &described);
     }
-  EXPECT_THAT(described, testing::ContainerEq(served));
-  EXPECT_GT(served.size(), 20u);
+  EXPECT_THAT(described, testing::ContainerEq(declared));
+  EXPECT_GT(declared.size(), 20u);
 }
 
 TEST(OpenApi, AcceptsAllSizeClasses) {

@@ -11,6 +11,7 @@ import subprocess
 import pymysql
 import yaml
 
+from lib.backups import one_instance
 from lib.cluster import ROOT, eventually
 from lib.http_client import http_request
 from lib.test_case import IntegrationTest, check
@@ -22,10 +23,15 @@ def tokens(cluster):
     return {role: cluster.ctl("console", "--role", role).stdout.strip().split("#")[1] for role in ROLES[1:]}
 
 
+def described_paths():
+    """Returns the paths of the OpenAPI description, whose roles a unit test compares with the server's table."""
+    return yaml.safe_load((ROOT / "docs/openapi.yaml").read_text())["paths"]
+
+
 @check
 class ApiAuthorization(IntegrationTest):
     def test_every_operation_requires_its_role(self):
-        described = yaml.safe_load((ROOT / "docs/openapi.yaml").read_text())["paths"]
+        described = described_paths()
         checked = 0
         with self.cluster(fakes=True, change=lambda c: c.update(console="127.0.0.1:0")) as cluster:
             address, token_by_role = cluster.status()["console"], tokens(cluster)
@@ -38,8 +44,43 @@ class ApiAuthorization(IntegrationTest):
                     required = ROLES.index(operation["x-role"])
                     refused = {role: http_request(address, concrete_path, token_by_role.get(role), method.upper())[0] for role in ROLES[:required]}
                     self.assertEqual(refused, {role: 403 if role else 401 for role in ROLES[:required]}, f"{method} {path}")
+                    for parameter, role in operation.get("x-query-roles", {}).items():
+                        lower = token_by_role[ROLES[ROLES.index(role) - 1]]
+                        query = parameter if "=" in parameter else f"{parameter}=x"
+                        self.assertEqual(http_request(address, f"{concrete_path}?{query}", lower, method.upper())[0], 403, f"{path}?{query}")
             self.assertGreater(checked, 25)
             self.assertEqual(cluster.config_path.read_text(), before)
+
+    def test_only_declared_commands_reach_a_storage_daemon(self):
+        with self.cluster(change=lambda c: (one_instance(c), c.update(console="127.0.0.1:0"))) as cluster:
+            address, token_by_role = cluster.status()["console"], tokens(cluster)
+            mount = cluster.directory / "new-disk"
+            mount.mkdir()
+
+            def statuses(command):
+                return [http_request(address, "/v1/storage/az-a", token_by_role[role], "POST", command)[0] for role in ROLES[1:]]
+
+            self.assertEqual(statuses({"cmd": "status"}), [403, 200, 200])
+            self.assertEqual(statuses({"cmd": "replace", "mount": str(mount)}), [403, 403, 200])
+            for command in ({"cmd": "disk", "action": "add", "mount": str(mount)}, {"cmd": "nodes", "nodes": []}, {"cmd": "fork"},
+                            {"cmd": "checkpoint", "action": "release_log"}, {"cmd": "unknown"}, {"cmd": ["status"]}, {}):
+                self.assertEqual(statuses(command), [403, 403, 403], command)
+            self.assertEqual(list(mount.iterdir()), [])
+
+    def test_the_manual_states_the_described_roles(self):
+        def pattern(path):
+            return re.sub(r"{\w+}|<\w+>", "*", path)
+
+        paths = described_paths()
+        described = {f"{method.upper()} {pattern(path)}": operation["x-role"]
+                     for path, operations in paths.items() for method, operation in operations.items() if "x-role" in operation}
+        commands = paths["/v1/storage/{az}"]["post"]["x-command-roles"]
+        manual = (ROOT / "docs/internals/formats/control-api.md").read_text()
+        stated = {pattern(name): role for names, role in re.findall(r"^\| (`.*?`) \| `(viewer|operator|admin)` \|", manual, re.M)
+                  for name in re.findall(r"`(\w[^`]*)`", names)}
+        self.assertGreater(len(stated), 50)
+        self.assertLessEqual(commands.keys(), stated.keys())
+        self.assertEqual(stated, {name: (described | commands).get(name) for name in stated})
 
     def test_cross_site_requests_have_no_effect(self):
         """Browsers add cookies and Basic credentials to cross-site requests, so neither may authenticate a request.

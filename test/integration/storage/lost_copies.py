@@ -101,7 +101,7 @@ class LostCopies(IntegrationTest):
             for path in ("/v1/storage/az-a/declare-lost", "/v1/storage/az-a"):
                 self.assertEqual(http_request(address, path, operator, "POST", request)[0], 403, path)
             # The daemon's control socket takes one request per line, so line breaks in a body must not reach it.
-            smuggled = f'{{"cmd": "status", "x":\n{json.dumps(request)}\n}}'.encode()
+            smuggled = f'{{"cmd":\n{json.dumps(request)}\n, "cmd": "status"}}'.encode()
             status, _, text = http_request(address, "/v1/storage/az-a", operator, "POST", smuggled)
             self.assertEqual((status, json.loads(text).get("az")), (200, "az-a"))
 

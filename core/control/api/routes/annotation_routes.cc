@@ -38,9 +38,9 @@ void DeleteAnnotation(Exchange& call) {
 }
 
 constexpr RouteHandler kAnnotationRoutes[] = {
-    {{ApiRole::kViewer, "GET", "/v1/annotations/*"}, ListAnnotations},
-    {{ApiRole::kOperator, "PUT", "/v1/annotations/*"}, PutAnnotation},
-    {{ApiRole::kOperator, "DELETE", "/v1/annotations/*"}, DeleteAnnotation},
+    {{"GET", "/v1/annotations/*"}, ListAnnotations},
+    {{"PUT", "/v1/annotations/*"}, PutAnnotation},
+    {{"DELETE", "/v1/annotations/*"}, DeleteAnnotation},
 };
 
 }  // namespace

@@ -47,8 +47,8 @@ void StartBacktrack(Exchange& call) {
 }
 
 constexpr RouteHandler kBacktrackRoutes[] = {
-    {{ApiRole::kViewer, "GET", "/v1/backtracks"}, ListBacktracks},
-    {{ApiRole::kAdmin, "POST", "/v1/backtracks"}, StartBacktrack},
+    {{"GET", "/v1/backtracks"}, ListBacktracks},
+    {{"POST", "/v1/backtracks"}, StartBacktrack},
 };
 
 }  // namespace

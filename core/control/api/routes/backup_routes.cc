@@ -20,9 +20,6 @@ void VerifyBackup(Exchange& call) {
 /// Lists a location. Without `with_volumes`, the response has only the snapshots.
 void SendBackupListing(Exchange& call, bool with_volumes) {
   const std::string url = QueryText(call, "from").value_or("");
-  // Another location is read with the server's credentials and file permissions.
-  if (!url.empty() && call.request.role < ApiRole::kAdmin)
-    return SendError(call.reply, 403, "listing another backup location requires the admin role");
   // These are listed first, so that a snapshot that is finished meanwhile is in at least one list.
   ClusterLifecycle* const lifecycle = url.empty() ? call.features.lifecycle : nullptr;
   const std::string unfinished =
@@ -100,16 +97,16 @@ void DeleteSnapshot(Exchange& call) {
 }
 
 constexpr RouteHandler kBackupRoutes[] = {
-    {{ApiRole::kViewer, "GET", "/v1/backup"}, ShowBackup},
-    {{ApiRole::kViewer, "GET", "/v1/backup/contents"}, ListBackups},
-    {{ApiRole::kOperator, "POST", "/v1/backup/verify"}, VerifyBackup},
-    {{ApiRole::kViewer, "GET", "/v1/snapshots"}, ListSnapshots},
-    {{ApiRole::kOperator, "POST", "/v1/snapshots"}, CreateSnapshot},
-    {{ApiRole::kViewer, "GET", "/v1/snapshots/*"}, ShowSnapshot},
-    {{ApiRole::kAdmin, "PUT", "/v1/snapshots/*/tags"}, TagSnapshot},
-    {{ApiRole::kAdmin, "POST", "/v1/snapshots/*/copy"}, CopySnapshot},
-    {{ApiRole::kAdmin, "POST", "/v1/snapshots/*/export"}, ExportSnapshot},
-    {{ApiRole::kAdmin, "DELETE", "/v1/snapshots/*"}, DeleteSnapshot},
+    {{"GET", "/v1/backup"}, ShowBackup},
+    {{"GET", "/v1/backup/contents"}, ListBackups},
+    {{"POST", "/v1/backup/verify"}, VerifyBackup},
+    {{"GET", "/v1/snapshots"}, ListSnapshots},
+    {{"POST", "/v1/snapshots"}, CreateSnapshot},
+    {{"GET", "/v1/snapshots/*"}, ShowSnapshot},
+    {{"PUT", "/v1/snapshots/*/tags"}, TagSnapshot},
+    {{"POST", "/v1/snapshots/*/copy"}, CopySnapshot},
+    {{"POST", "/v1/snapshots/*/export"}, ExportSnapshot},
+    {{"DELETE", "/v1/snapshots/*"}, DeleteSnapshot},
 };
 
 }  // namespace

@@ -98,15 +98,15 @@ void DeleteCluster(Exchange& call) {
 }
 
 constexpr RouteHandler kClusterRoutes[] = {
-    {{ApiRole::kViewer, "GET", "/v1/clusters"}, ListClusters},
-    {{ApiRole::kAdmin, "POST", "/v1/clusters"}, CreateCluster},
-    {{ApiRole::kViewer, "GET", "/v1/clusters/*"}, ShowCluster},
-    {{ApiRole::kAdmin, "PUT", "/v1/clusters/*"}, ModifyCluster},
-    {{ApiRole::kAdmin, "DELETE", "/v1/clusters/*"}, DeleteCluster},
-    {{ApiRole::kAdmin, "POST", "/v1/clusters/*/stop"}, StopRuntimeCluster},
-    {{ApiRole::kAdmin, "POST", "/v1/clusters/*/start"}, StartRuntimeCluster},
-    {{ApiRole::kAdmin, "POST", "/v1/restore"}, RestoreCluster},
-    {{ApiRole::kAdmin, "POST", "/v1/clones"}, CloneCluster},
+    {{"GET", "/v1/clusters"}, ListClusters},
+    {{"POST", "/v1/clusters"}, CreateCluster},
+    {{"GET", "/v1/clusters/*"}, ShowCluster},
+    {{"PUT", "/v1/clusters/*"}, ModifyCluster},
+    {{"DELETE", "/v1/clusters/*"}, DeleteCluster},
+    {{"POST", "/v1/clusters/*/stop"}, StopRuntimeCluster},
+    {{"POST", "/v1/clusters/*/start"}, StartRuntimeCluster},
+    {{"POST", "/v1/restore"}, RestoreCluster},
+    {{"POST", "/v1/clones"}, CloneCluster},
 };
 
 }  // namespace

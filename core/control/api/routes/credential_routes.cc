@@ -148,17 +148,17 @@ void DeleteSecret(Exchange& call) {
 void RestoreSecret(Exchange& call) { call.features.secrets->Restore(call.name, SecretReply(call)); }
 
 constexpr RouteHandler kCredentialRoutes[] = {
-    {{ApiRole::kAdmin, "GET", "/v1/keys"}, InFirstCluster<ListAccessKeys>},
-    {{ApiRole::kAdmin, "POST", "/v1/keys"}, InFirstCluster<CreateAccessKey>},
-    {{ApiRole::kAdmin, "GET", "/v1/keys/*"}, InFirstCluster<ShowAccessKey>},
-    {{ApiRole::kAdmin, "DELETE", "/v1/keys/*"}, InFirstCluster<RevokeAccessKey>},
-    {{ApiRole::kViewer, "GET", "/v1/secrets"}, InFirstCluster<ListSecrets>},
-    {{ApiRole::kAdmin, "POST", "/v1/secrets"}, InFirstCluster<CreateSecret>},
-    {{ApiRole::kViewer, "GET", "/v1/secrets/*"}, InFirstCluster<ShowSecret>},
-    {{ApiRole::kAdmin, "PUT", "/v1/secrets/*"}, InFirstCluster<ModifySecret>},
-    {{ApiRole::kAdmin, "DELETE", "/v1/secrets/*"}, InFirstCluster<DeleteSecret>},
-    {{ApiRole::kAdmin, "GET", "/v1/secrets/*/values"}, InFirstCluster<ShowSecretValues>},
-    {{ApiRole::kAdmin, "POST", "/v1/secrets/*/restore"}, InFirstCluster<RestoreSecret>},
+    {{"GET", "/v1/keys"}, InFirstCluster<ListAccessKeys>},
+    {{"POST", "/v1/keys"}, InFirstCluster<CreateAccessKey>},
+    {{"GET", "/v1/keys/*"}, InFirstCluster<ShowAccessKey>},
+    {{"DELETE", "/v1/keys/*"}, InFirstCluster<RevokeAccessKey>},
+    {{"GET", "/v1/secrets"}, InFirstCluster<ListSecrets>},
+    {{"POST", "/v1/secrets"}, InFirstCluster<CreateSecret>},
+    {{"GET", "/v1/secrets/*"}, InFirstCluster<ShowSecret>},
+    {{"PUT", "/v1/secrets/*"}, InFirstCluster<ModifySecret>},
+    {{"DELETE", "/v1/secrets/*"}, InFirstCluster<DeleteSecret>},
+    {{"GET", "/v1/secrets/*/values"}, InFirstCluster<ShowSecretValues>},
+    {{"POST", "/v1/secrets/*/restore"}, InFirstCluster<RestoreSecret>},
 };
 
 }  // namespace

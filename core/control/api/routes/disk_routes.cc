@@ -35,12 +35,9 @@ void RemoveStorageNode(Exchange& call) {
 }
 
 constexpr RouteHandler kDiskRoutes[] = {
-    {{ApiRole::kViewer, "GET", "/v1/disks"}, ListDisks},
-    {{ApiRole::kAdmin, "POST", "/v1/disks"}, AddDisk},
-    {{ApiRole::kAdmin, "POST", "/v1/disks/remove"}, RemoveDisk},
-    {{ApiRole::kViewer, "GET", "/v1/nodes"}, ListStorageNodes},
-    {{ApiRole::kAdmin, "POST", "/v1/nodes"}, AddStorageNode},
-    {{ApiRole::kAdmin, "POST", "/v1/nodes/remove"}, RemoveStorageNode},
+    {{"GET", "/v1/disks"}, ListDisks},          {{"POST", "/v1/disks"}, AddDisk},
+    {{"POST", "/v1/disks/remove"}, RemoveDisk}, {{"GET", "/v1/nodes"}, ListStorageNodes},
+    {{"POST", "/v1/nodes"}, AddStorageNode},    {{"POST", "/v1/nodes/remove"}, RemoveStorageNode},
 };
 
 }  // namespace

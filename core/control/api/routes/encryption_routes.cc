@@ -27,8 +27,8 @@ void RotateMasterKey(Exchange& call) {
 }
 
 constexpr RouteHandler kEncryptionRoutes[] = {
-    {{ApiRole::kViewer, "GET", "/v1/encryption"}, GetEncryption},
-    {{ApiRole::kAdmin, "POST", "/v1/encryption/rotate"}, RotateMasterKey},
+    {{"GET", "/v1/encryption"}, GetEncryption},
+    {{"POST", "/v1/encryption/rotate"}, RotateMasterKey},
 };
 
 }  // namespace

@@ -32,7 +32,7 @@ void ShowEventHistory(Exchange& call) {
 }
 
 constexpr RouteHandler kEventRoutes[] = {
-    {{ApiRole::kViewer, "GET", "/v1/event_history"}, ShowEventHistory},
+    {{"GET", "/v1/event_history"}, ShowEventHistory},
 };
 
 }  // namespace

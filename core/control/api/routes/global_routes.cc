@@ -77,19 +77,15 @@ void FailOverGlobal(Exchange& call, GlobalService& service) {
 }
 
 constexpr RouteHandler kGlobalRoutes[] = {
-    {{ApiRole::kViewer, "GET", "/v1/global_clusters"}, WithGlobalService<ListGlobalClusters>},
-    {{ApiRole::kAdmin, "POST", "/v1/global_clusters"}, WithGlobalService<CreateGlobalCluster>},
-    {{ApiRole::kViewer, "GET", "/v1/global_clusters/*"}, WithGlobalService<ShowGlobalCluster>},
-    {{ApiRole::kAdmin, "PUT", "/v1/global_clusters/*"}, WithGlobalService<ModifyGlobalCluster>},
-    {{ApiRole::kAdmin, "DELETE", "/v1/global_clusters/*"}, WithGlobalService<DeleteGlobalCluster>},
-    {{ApiRole::kAdmin, "POST", "/v1/global_clusters/*/members"},
-     WithGlobalService<AddClusterToGlobal>},
-    {{ApiRole::kAdmin, "POST", "/v1/global_clusters/*/detach"},
-     WithGlobalService<DetachFromGlobal>},
-    {{ApiRole::kOperator, "POST", "/v1/global_clusters/*/switchover"},
-     WithGlobalService<SwitchOverGlobal>},
-    {{ApiRole::kAdmin, "POST", "/v1/global_clusters/*/failover"},
-     WithGlobalService<FailOverGlobal>},
+    {{"GET", "/v1/global_clusters"}, WithGlobalService<ListGlobalClusters>},
+    {{"POST", "/v1/global_clusters"}, WithGlobalService<CreateGlobalCluster>},
+    {{"GET", "/v1/global_clusters/*"}, WithGlobalService<ShowGlobalCluster>},
+    {{"PUT", "/v1/global_clusters/*"}, WithGlobalService<ModifyGlobalCluster>},
+    {{"DELETE", "/v1/global_clusters/*"}, WithGlobalService<DeleteGlobalCluster>},
+    {{"POST", "/v1/global_clusters/*/members"}, WithGlobalService<AddClusterToGlobal>},
+    {{"POST", "/v1/global_clusters/*/detach"}, WithGlobalService<DetachFromGlobal>},
+    {{"POST", "/v1/global_clusters/*/switchover"}, WithGlobalService<SwitchOverGlobal>},
+    {{"POST", "/v1/global_clusters/*/failover"}, WithGlobalService<FailOverGlobal>},
 };
 
 }  // namespace

@@ -82,10 +82,10 @@ void ShowSharedConfiguration(Exchange& call) {
 }
 
 constexpr RouteHandler kHostRoutes[] = {
-    {{ApiRole::kViewer, "GET", "/v1/hosts"}, ListHosts},
-    {{ApiRole::kAdmin, "POST", "/v1/hosts"}, AddHost},
-    {{ApiRole::kAdmin, "DELETE", "/v1/hosts/*"}, RemoveHost},
-    {{ApiRole::kAdmin, "GET", "/v1/configuration"}, ShowSharedConfiguration},
+    {{"GET", "/v1/hosts"}, ListHosts},
+    {{"POST", "/v1/hosts"}, AddHost},
+    {{"DELETE", "/v1/hosts/*"}, RemoveHost},
+    {{"GET", "/v1/configuration"}, ShowSharedConfiguration},
 };
 
 }  // namespace

@@ -111,9 +111,9 @@ void SendMetered(Exchange& call) {
 }
 
 constexpr RouteHandler kMeteringRoutes[] = {
-    {{ApiRole::kViewer, "GET", "/v1/usage"}, SendMetered<UsageJson>},
-    {{ApiRole::kViewer, "GET", "/v1/history"}, SendMetered<HistoryJson>},
-    {{ApiRole::kViewer, "GET", "/v1/history/metrics"}, SendMetered<HistorySourcesJson>},
+    {{"GET", "/v1/usage"}, SendMetered<UsageJson>},
+    {{"GET", "/v1/history"}, SendMetered<HistoryJson>},
+    {{"GET", "/v1/history/metrics"}, SendMetered<HistorySourcesJson>},
 };
 
 }  // namespace

@@ -23,9 +23,9 @@ void CancelOperation(Exchange& call) {
 }
 
 constexpr RouteHandler kOperationRoutes[] = {
-    {{ApiRole::kViewer, "GET", "/v1/operations"}, ListOperations},
-    {{ApiRole::kViewer, "GET", "/v1/operations/*"}, ShowOperation},
-    {{ApiRole::kAdmin, "POST", "/v1/operations/*/cancel"}, CancelOperation},
+    {{"GET", "/v1/operations"}, ListOperations},
+    {{"GET", "/v1/operations/*"}, ShowOperation},
+    {{"POST", "/v1/operations/*/cancel"}, CancelOperation},
 };
 
 }  // namespace

@@ -104,12 +104,12 @@ void ListEngineParameters(Exchange& call, ParameterGroups& groups, const Paramet
 }
 
 constexpr RouteHandler kParameterGroupRoutes[] = {
-    {{ApiRole::kViewer, "GET", "/v1/parameter_groups"}, WithGroupId<ListGroups>},
-    {{ApiRole::kAdmin, "POST", "/v1/parameter_groups"}, WithGroupId<CreateGroup>},
-    {{ApiRole::kViewer, "GET", "/v1/parameter_groups/*"}, WithGroupId<ShowGroup>},
-    {{ApiRole::kAdmin, "PUT", "/v1/parameter_groups/*"}, WithGroupId<ModifyGroup>},
-    {{ApiRole::kAdmin, "DELETE", "/v1/parameter_groups/*"}, WithGroupId<DeleteGroup>},
-    {{ApiRole::kViewer, "GET", "/v1/engine_parameters"}, WithGroupId<ListEngineParameters>},
+    {{"GET", "/v1/parameter_groups"}, WithGroupId<ListGroups>},
+    {{"POST", "/v1/parameter_groups"}, WithGroupId<CreateGroup>},
+    {{"GET", "/v1/parameter_groups/*"}, WithGroupId<ShowGroup>},
+    {{"PUT", "/v1/parameter_groups/*"}, WithGroupId<ModifyGroup>},
+    {{"DELETE", "/v1/parameter_groups/*"}, WithGroupId<DeleteGroup>},
+    {{"GET", "/v1/engine_parameters"}, WithGroupId<ListEngineParameters>},
 };
 
 }  // namespace

@@ -34,8 +34,8 @@ void ResumeCluster(Exchange& call) {
 }
 
 constexpr RouteHandler kPauseRoutes[] = {
-    {{ApiRole::kOperator, "POST", "/v1/pause"}, PauseCluster},
-    {{ApiRole::kOperator, "POST", "/v1/resume"}, ResumeCluster},
+    {{"POST", "/v1/pause"}, PauseCluster},
+    {{"POST", "/v1/resume"}, ResumeCluster},
 };
 
 }  // namespace

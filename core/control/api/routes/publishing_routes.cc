@@ -27,7 +27,7 @@ void ShowPublishing(Exchange& call) {
 }
 
 constexpr RouteHandler kPublishingRoutes[] = {
-    {{ApiRole::kViewer, "GET", "/v1/publishing"}, ShowPublishing},
+    {{"GET", "/v1/publishing"}, ShowPublishing},
 };
 
 }  // namespace

@@ -23,8 +23,8 @@ void ShowCaCertificate(Exchange& call) {
 }
 
 constexpr RouteHandler kReferenceRoutes[] = {
-    {{ApiRole::kViewer, "GET", "/v1/instance_classes"}, ListInstanceClasses},
-    {{ApiRole::kViewer, "GET", "/v1/ca_certificate"}, ShowCaCertificate},
+    {{"GET", "/v1/instance_classes"}, ListInstanceClasses},
+    {{"GET", "/v1/ca_certificate"}, ShowCaCertificate},
 };
 
 }  // namespace

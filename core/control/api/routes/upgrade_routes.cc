@@ -65,8 +65,8 @@ void StartUpgrade(Exchange& call) {
 }
 
 constexpr RouteHandler kUpgradeRoutes[] = {
-    {{ApiRole::kViewer, "GET", "/v1/upgrade"}, ShowUpgrade},
-    {{ApiRole::kAdmin, "POST", "/v1/upgrade"}, StartUpgrade},
+    {{"GET", "/v1/upgrade"}, ShowUpgrade},
+    {{"POST", "/v1/upgrade"}, StartUpgrade},
 };
 
 }  // namespace

@@ -1,0 +1,71 @@
+#include "core/control/api/permissions.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <set>
+
+#include "core/control/api/native_api.h"
+#include "core/topology/storage_commands.h"
+
+namespace sixfold::control {
+namespace {
+
+constexpr ApiRoute kStorageRoute{"POST", "/v1/storage/*"};
+
+bool MaySendToStorage(ApiRole role, std::string_view command,
+                      const std::vector<std::string>& arguments = {}) {
+  return AuthorizeCommand(role, kStorageRoute, command, arguments).ok();
+}
+
+TEST(Permissions, EveryRouteDeclaresOneRole) {
+  std::multiset<std::string> served, declared;
+  for (const ApiRoute& route : NativeApi::Routes())
+    served.insert(fmt::format("{} {}", route.method, route.path));
+  for (const Permission& row : Permissions()) {
+    const std::string route = fmt::format("{} {}", row.method, row.path);
+    EXPECT_EQ(served.count(route), 1u) << route;
+    if (row.query.empty() && row.command.empty() && row.role != kNoRole) declared.insert(route);
+  }
+  EXPECT_THAT(declared, testing::ContainerEq(served));
+}
+
+TEST(Permissions, EveryCommandOfTheStorageDaemonIsDeclaredOnce) {
+  const std::multiset<std::string_view> served(std::begin(topology::kStorageCommands),
+                                               std::end(topology::kStorageCommands));
+  std::multiset<std::string_view> declared;
+  for (const Permission& row : Permissions())
+    if (row.route() == kStorageRoute && !row.command.empty()) declared.insert(row.command);
+  EXPECT_THAT(declared, testing::ContainerEq(served));
+}
+
+TEST(Permissions, AnythingUndeclaredIsRefusedEvenToAnAdministrator) {
+  EXPECT_TRUE(AuthorizeRoute(ApiRole::kAdmin, {"GET", "/v1/status"}, {}).ok());
+  EXPECT_FALSE(AuthorizeRoute(ApiRole::kAdmin, {"PUT", "/v1/status"}, {}).ok());
+  EXPECT_FALSE(AuthorizeRoute(ApiRole::kAdmin, {"GET", "/v1/new"}, {}).ok());
+  EXPECT_TRUE(MaySendToStorage(ApiRole::kAdmin, "checkpoint"));
+  EXPECT_FALSE(MaySendToStorage(ApiRole::kAdmin, "checkpoint", {"action"}));
+  EXPECT_FALSE(MaySendToStorage(ApiRole::kAdmin, "checkpoint", {""}));
+  for (const char* command : {"", "new", "Status", "disk"})
+    EXPECT_FALSE(MaySendToStorage(ApiRole::kAdmin, command)) << command;
+}
+
+TEST(Permissions, ARequestHasNoRoleUntilOneIsEstablished) {
+  for (const ApiRoute& route : NativeApi::Routes())
+    EXPECT_FALSE(AuthorizeRoute(ApiRequest().role, route, {}).ok()) << route.path;
+  EXPECT_FALSE(Permits(ApiRole::kAdmin, ApiRole()));
+}
+
+TEST(Permissions, AParameterOrACommandCanRequireAHigherRole) {
+  constexpr ApiRoute kLoad{"GET", "/v1/load"};
+  EXPECT_TRUE(AuthorizeRoute(ApiRole::kViewer, kLoad, {{"by", "user"}, {"user", "text"}}).ok());
+  EXPECT_FALSE(AuthorizeRoute(ApiRole::kViewer, kLoad, {{"by", "text"}}).ok());
+  EXPECT_FALSE(AuthorizeRoute(ApiRole::kViewer, kLoad, {{"text", ""}}).ok());
+  EXPECT_TRUE(AuthorizeRoute(ApiRole::kOperator, kLoad, {{"by", "text"}}).ok());
+  EXPECT_TRUE(MaySendToStorage(ApiRole::kOperator, "detach", {"copy"}));
+  EXPECT_FALSE(MaySendToStorage(ApiRole::kOperator, "replace", {"mount"}));
+  EXPECT_TRUE(MaySendToStorage(ApiRole::kAdmin, "replace", {"mount"}));
+}
+
+}  // namespace
+}  // namespace sixfold::control
