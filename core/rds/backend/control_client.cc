@@ -18,6 +18,8 @@ ErrorCode ErrorCodeOf(const ControlRequest& request, int http_status) {
   switch (http_status) {
     case 400:
       return request.invalid;
+    case 403:
+      return kAccessDenied;
     case 404:
       return request.not_found;
     case 409:
@@ -97,7 +99,8 @@ std::string ControlClient::SendForText(const std::string& cluster,
                                    .path = request.path,
                                    .body = request.body.is_null() ? "" : FormatJson(request.body),
                                    .query = request.query,
-                                   .caller = caller_};
+                                   .caller = caller_,
+                                   .headers = {{control::kRoleHeader, std::string(NameOf(role_))}}};
   auto response = control::CallApi(socket, native, request.timeout_ms);
   if (!response.ok()) {
     if (owner.id != cluster && response.status().code() != StatusCode::kDeadlineExceeded)

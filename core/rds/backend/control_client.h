@@ -1,5 +1,6 @@
 // ControlClient calls the native API of sixfoldd (docs/openapi.yaml) on behalf of one request. The
-// actions have no other access to clusters, so they share the validation of the native API.
+// actions have no other access to clusters, so they share the validation of the native API, and its
+// table of permissions: an access key can do no more than a token of the same role.
 //
 // The methods block. They throw AwsError, with the message of the native API if it refused.
 #pragma once
@@ -10,6 +11,7 @@
 #include <vector>
 
 #include "core/config/cluster_config.h"
+#include "core/control/api/api_tokens.h"
 #include "core/rds/protocol/aws_error.h"
 #include "core/rds/protocol/json.h"
 
@@ -33,9 +35,13 @@ const std::string& PathSegment(const std::string& name, ErrorCode not_found);
 
 class ControlClient {
  public:
-  /// `config` must outlive the object. `caller` identifies the client in the audit log.
-  ControlClient(const Config& config, std::string caller)
-      : config_(config), caller_(std::move(caller)) {}
+  /// `config` must outlive the object. `caller` identifies the client in the audit log. A request
+  /// that needs a higher role than `role` throws kAccessDenied.
+  ControlClient(const Config& config, std::string caller, control::ApiRole role)
+      : config_(config), caller_(std::move(caller)), role_(role) {}
+
+  /// Returns a client with another role, for work that an action has to authorize itself.
+  ControlClient WithRole(control::ApiRole role) const { return {config_, caller_, role}; }
 
   /// Returns the ID of the first cluster in the configuration file. It owns the clusters that this
   /// API creates, and stores the resources that belong to no cluster.
@@ -60,6 +66,7 @@ class ControlClient {
 
   const Config& config_;
   const std::string caller_;
+  const control::ApiRole role_;
 };
 
 }  // namespace sixfold::rds

@@ -32,10 +32,14 @@ std::string RunDirOfCluster(const Call& call, const std::string& cluster) {
   }
 }
 
-/// Returns the secret with its values.
+/// Returns the secret with its values. They are read whatever the role of the key, because they are
+/// used only to log in, and only if the key's db_users allows that.
 Json SecretOfRequest(const Call& call) {
+  const ControlClient control = call.control.WithRole(ApiRole::kAdmin);
+  const Call as_admin{call.parameters, call.key,   call.account, call.config,
+                      control,         call.locks, call.clock};
   try {
-    return ReadSecretValues(call, call.parameters.RequiredText("secretArn"));
+    return ReadSecretValues(as_admin, call.parameters.RequiredText("secretArn"));
   } catch (const AwsError& error) {
     if (error.code().name != kSecretNotFound.name &&
         error.code().name != kInvalidSecretRequest.name)

@@ -81,9 +81,6 @@ LoadResult LoadReader::Read(const LoadWindow& window, const DimensionGroup& grou
                    {"to", std::to_string(window.to_s)},
                    {"limit", std::to_string(limit)}};
   for (const auto& [filtered, value] : filter) request.query[std::string(filtered->native)] = value;
-  const bool texts = group.is_text() || request.query.contains("text");
-  if (texts && call_.key.role == "viewer")
-    throw AwsError(kAccessDenied, "The texts of statements (db.sql) require the role operator.");
   if (window.by_second) {
     request.query["seconds"] = std::to_string(window.to_s - window.from_s);
   } else {

@@ -2,6 +2,7 @@
 
 #include "core/base/json_text.h"
 #include "core/base/log.h"
+#include "core/control/api/permissions.h"
 
 namespace sixfold::rds {
 namespace {
@@ -15,8 +16,12 @@ std::string CallerOf(const Signer& signer) {
   return fmt::format("access key {} ({})", signer.key.access_key, signer.key.role);
 }
 
+ApiRole RoleOfKey(const AccessKey& key) {
+  return control::ParseApiRole(key.role).value_or(ApiRole::kUnauthenticated);
+}
+
 bool MayCall(const AccessKey& key, const Action& action) {
-  return control::ParseApiRole(key.role).value_or(ApiRole::kUnauthenticated) >= action.role;
+  return control::Permits(RoleOfKey(key), action.role);
 }
 
 /// Converts the exception that is being handled. Anything but an AwsError is a bug.
@@ -97,7 +102,7 @@ Json Dispatcher::RunAction(const Action& action, const Parameters& parameters,
                    signer.key.access_key, signer.key.role, action.name, NameOf(action.role));
   parameters.CheckSupported(action.parameters);
   const Account account{config_.rds_api->account_id, signer.region};
-  const ControlClient control(config_, CallerOf(signer));
+  const ControlClient control(config_, CallerOf(signer), RoleOfKey(signer.key));
   return action.run({parameters, signer.key, account, config_, control, locks_, clock_});
 }
 

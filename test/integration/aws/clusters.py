@@ -166,6 +166,17 @@ class Clusters(DbClusterTest):
         with self.assertRefused("AccessDenied"):
             self.server.client(role="operator").delete_db_instance(**self.main.instance_key("a"))
 
+    def test_the_role_of_an_action_suffices_for_its_native_requests(self):
+        viewer, operator = self.server.client(role="viewer"), self.server.client(role="operator")
+        for subject in ("db_clusters", "db_instances", "db_cluster_endpoints", "db_cluster_snapshots", "db_cluster_parameter_groups",
+                        "db_subnet_groups", "events", "export_tasks", "global_clusters", "pending_maintenance_actions"):
+            self.assertEqual(getattr(viewer, f"describe_{subject}")()["ResponseMetadata"]["HTTPStatusCode"], 200, subject)
+        self.assertTrue(operator.describe_db_log_files(**self.main.instance_key("a"))["DescribeDBLogFiles"])
+        operator.create_db_subnet_group(DBSubnetGroupName="by-operator", DBSubnetGroupDescription="test", SubnetIds=["subnet-0a", "subnet-0b"])
+        operator.delete_db_subnet_group(DBSubnetGroupName="by-operator")
+        snapshot = operator.create_db_cluster_snapshot(DBClusterIdentifier=self.main.id, DBClusterSnapshotIdentifier="by-operator")
+        self.assertEqual(snapshot["DBClusterSnapshot"]["DBClusterIdentifier"], self.main.id)
+
     def test_the_engine_and_its_classes_are_listed(self):
         (version,) = self.rds.describe_db_engine_versions(Engine=ENGINE, DefaultOnly=True)["DBEngineVersions"]
         self.assertHas(version, EngineVersion=self.created["EngineVersion"], DBParameterGroupFamily="aurora-mysql8.0")
